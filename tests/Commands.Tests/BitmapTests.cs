@@ -110,6 +110,25 @@ public sealed class BitmapTests
         Assert.Equal($"${result.Length}\r\n{result}\r\n", _client.Run("GET d"));
     }
 
+    [Fact]
+    public void A_string_that_grows_although_every_write_overflows_is_propagated()
+    {
+        for (int i = 0; i < 2; i++) Assert.Equal("*1\r\n$-1\r\n", _client.Run("BITFIELD k OVERFLOW FAIL INCRBY u2 100 9"));
+        Assert.Equal("BITFIELD k OVERFLOW FAIL INCRBY u2 100 9", _node.Sink.Take());
+    }
+
+    [Fact]
+    public void Of_operations_that_older_servers_lack_the_result_is_propagated()
+    {
+        _client.Run("MSET x c y b");
+        _node.Sink.Take();
+        _client.Run("BITOP OR d x y");
+        _client.Run("BITOP ANDOR d x y");
+        _client.Run("BITOP ONE d none");
+        _client.Run("BITOP ONE d none");
+        Assert.Equal("BITOP OR d x y | SET d b | DEL d", _node.Sink.Take());
+    }
+
     [Theory]
     [InlineData("DIFF")]
     [InlineData("DIFF1")]

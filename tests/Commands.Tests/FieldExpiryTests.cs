@@ -13,6 +13,21 @@ public sealed class FieldExpiryTests
 
     public FieldExpiryTests() => _client = _node.Connect();
 
+    [Fact]
+    public void Options_may_follow_the_fields()
+    {
+        long at = _node.WallMs + 5000;
+        Assert.Equal(":1\r\n", _client.Run("HSETEX o FIELDS 2 a 1 b 2 EX 5 FNX"));
+        Assert.Equal("*1\r\n$1\r\n2\r\n", _client.Run("HGETEX o FIELDS 1 b PERSIST"));
+        _node.Sink.Take();
+        Assert.Equal(":1\r\n", _client.Run("HSETEX o FIELDS 2 a 3 b 4 KEEPTTL"));
+        Assert.Equal($"MULTI | HSET o a 3 b 4 | HPEXPIREAT o {at} FIELDS 1 a | EXEC", _node.Sink.Take());
+        Assert.Equal("*2\r\n:0\r\n:1\r\n", _client.Run("HEXPIRE o 9 FIELDS 2 a b NX"));
+        Assert.Equal("*1\r\n$1\r\n3\r\n", _client.Run("HGETEX o FIELDS 1 a PX 7000"));
+        Assert.Equal("*2\r\n:7\r\n:9\r\n", _client.Run("HTTL o FIELDS 2 a b"));
+        Assert.Equal(":2\r\n", _client.Run("HLEN o"));
+    }
+
     [Theory]
     [InlineData("512", "listpackex")]
     [InlineData("0", "hashtable")]
@@ -93,7 +108,7 @@ public sealed class FieldExpiryTests
         _node.Sink.Take();
         long at = _node.WallMs + 5000;
         _client.Run("HEXPIRE h 5 NX FIELDS 2 a x");
-        Assert.Equal($"HPEXPIREAT h {at} NX FIELDS 1 a", _node.Sink.Take());
+        Assert.Equal($"HPEXPIREAT h {at} FIELDS 1 a", _node.Sink.Take());
         Assert.Equal("*2\r\n:2\r\n:-2\r\n", _client.Run("HEXPIREAT h 5 FIELDS 2 b x"));
         Assert.Equal("HDEL h b", _node.Sink.Take());
         Assert.Equal("*1\r\n$1\r\n3\r\n", _client.Run("HGETEX h EX 5 FIELDS 1 c"));
@@ -103,10 +118,10 @@ public sealed class FieldExpiryTests
         Assert.Equal("*2\r\n$1\r\n3\r\n$-1\r\n", _client.Run("HGETEX h FIELDS 2 c x"));
         Assert.Equal("", _node.Sink.Take());
         Assert.Equal(":1\r\n", _client.Run("HSETEX h FXX EX 5 FIELDS 1 c 7"));
-        Assert.Equal($"HSETEX h FXX PXAT {at} FIELDS 1 c 7", _node.Sink.Take());
+        Assert.Equal($"MULTI | HSET h c 7 | HPEXPIREAT h {at} FIELDS 1 c | EXEC", _node.Sink.Take());
         Assert.Equal("*1\r\n:5000\r\n", _client.Run("HPTTL h FIELDS 1 c"));
         Assert.Equal("$3\r\n7.5\r\n", _client.Run("HINCRBYFLOAT h c 0.5"));
-        Assert.Equal("HSETEX h KEEPTTL FIELDS 1 c 7.5", _node.Sink.Take());
+        Assert.Equal($"MULTI | HSET h c 7.5 | HPEXPIREAT h {at} FIELDS 1 c | EXEC", _node.Sink.Take());
         Assert.Equal("*2\r\n$3\r\n7.5\r\n$-1\r\n", _client.Run("HGETDEL h FIELDS 2 c x"));
         Assert.Equal("HDEL h c x", _node.Sink.Take());
         Assert.Equal("*2\r\n$1\r\n1\r\n$1\r\n4\r\n", _client.Run("HGETDEL h FIELDS 2 a d"));
@@ -238,9 +253,9 @@ public sealed class FieldExpiryTests
         Assert.Equal(":0\r\n", _client.Run("HSETEX h XX FNX FIELDS 1 a 2"));
         _node.Sink.Take();
         Assert.Equal(":1\r\n", _client.Run("HSETEX h xx FXX EX 10 FIELDS 1 a 2"));
-        Assert.Equal($"HSETEX h FXX PXAT {_node.WallMs + 10_000} FIELDS 1 a 2", _node.Sink.Take());
+        Assert.Equal($"MULTI | HSET h a 2 | HPEXPIREAT h {_node.WallMs + 10_000} FIELDS 1 a | EXEC", _node.Sink.Take());
         Assert.Equal(":1\r\n", _client.Run("HSETEX h XX FIELDS 1 a 3"));
-        Assert.Equal("HSETEX h FIELDS 1 a 3", _node.Sink.Take());
+        Assert.Equal("HSET h a 3", _node.Sink.Take());
         Assert.Equal("-ERR syntax error\r\n", _client.Run("HSETEX h NX XX FIELDS 1 a 3"));
     }
 }

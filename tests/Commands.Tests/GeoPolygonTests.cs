@@ -15,6 +15,16 @@ public sealed class GeoPolygonTests
     }
 
     [Fact]
+    public void What_is_stored_is_propagated_without_the_polygon()
+    {
+        _node.Sink.Take();
+        Assert.Equal(":1\r\n", _client.Run("GEOSEARCHSTORE d s BYPOLYGON 3 13 38 16 38 16 37"));
+        Assert.Equal("MULTI | DEL d | ZADD d 3479447370796909 Catania | EXEC", _node.Sink.Take());
+        Assert.Equal(":0\r\n", _client.Run("GEOSEARCHSTORE d none BYPOLYGON 3 13 38 16 38 16 37"));
+        Assert.Equal("DEL d", _node.Sink.Take());
+    }
+
+    [Fact]
     public void Members_within_a_polygon_are_told_by_their_distance_from_its_centre()
     {
         Assert.Equal(

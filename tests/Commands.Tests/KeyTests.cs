@@ -105,7 +105,7 @@ public sealed class KeyTests
         _client.Run("SET k v");
         _node.Sink.Take();
         _client.Run("EXPIRE k 100 NX");
-        Assert.Equal($"PEXPIREAT k {_node.WallMs + 100_000} NX", _node.Sink.Take());
+        Assert.Equal($"PEXPIREAT k {_node.WallMs + 100_000}", _node.Sink.Take());
         _client.Run("EXPIREAT k 2000000000");
         Assert.Equal("PEXPIREAT k 2000000000000", _node.Sink.Take());
         Assert.Equal(":2000000000\r\n", _client.Run("EXPIRETIME k"));

@@ -192,6 +192,14 @@ public sealed class LoadTests
     }
 
     [Fact]
+    public void Options_of_newer_servers_are_accepted()
+    {
+        ConfigLoader loader = Load("server-cpulist 0\navailability-zone north");
+        Assert.Equal("0", loader.Options.ServerCpuList);
+        Assert.Equal("Option 'availability-zone' has no effect in Hexad.", Assert.Single(loader.Warnings));
+    }
+
+    [Fact]
     public void Only_a_pending_option_that_is_changed_is_warned_of_and_only_once()
     {
         Assert.Empty(Load("appendonly no\nio-threads 1").Warnings);

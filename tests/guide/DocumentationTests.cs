@@ -39,6 +39,22 @@ public sealed partial class DocumentationTests : IDisposable
         Assert.All(expected, text => Assert.Contains($"\n{text}\n", outcome.Output, StringComparison.Ordinal));
     }
 
+    public static TheoryData<string> Versions() => [.. OtherVersions.All];
+
+    [Theory]
+    [MemberData(nameof(Versions))]
+    public void Data_moves_from_other_versions_and_back(string version)
+    {
+        Assert.SkipUnless(OtherVersions.IsInstalled(version), OtherVersions.HowToInstall);
+        // The page says that Redis 6.2 cannot read the files of Hexad.
+        IEnumerable<string> sections = Read("docs/migrate.md").Split("\n## ")
+            .Where(section => version != "redis-6.2" || !section.StartsWith("With the files", StringComparison.Ordinal));
+        Outcome outcome = Run([("sh", $"PATH='{OtherVersions.Programs(version)}':$PATH"), .. sections.SelectMany(Blocks)]);
+        Assert.True(outcome.Code == 0, outcome.ToString());
+        Assert.All(["from Hexad", "cluster", "[OK] All 16384 slots covered."],
+            text => Assert.Contains($"\n{text}\n", outcome.Output, StringComparison.Ordinal));
+    }
+
     /// <summary>
     /// The page begins with a cluster. Its procedures follow, while a client writes: every write that a replica has confirmed must still be
     /// there in the end.

@@ -47,6 +47,19 @@ public sealed class ConfigLoader
     // As Redis: directives of older servers that have no effect any more are accepted with one argument.
     private static readonly string[] Obsolete = ["list-max-ziplist-entries", "list-max-ziplist-value", "lua-replicate-commands"];
 
+    // Of Redis 7.4 to 8.8 and Valkey 9: they tune what Hexad does in another way, or does not have. They are accepted with a warning.
+    private static readonly string[] OfNewerServers =
+    [
+        "active-defrag-cycle-us", "aof-load-corrupt-tail-max-size", "array-slice-size", "array-sparse-kmax", "array-sparse-kmin",
+        "availability-zone", "cluster-blacklist-ttl", "cluster-compatibility-sample-ratio", "cluster-config-save-behavior",
+        "cluster-manual-failover-timeout", "cluster-slot-migration-handoff-max-lag-bytes", "cluster-slot-migration-log-max-len",
+        "cluster-slot-migration-write-pause-timeout", "extended-redis-compatibility", "hash-seed", "import-mode", "key-memory-histograms",
+        "lookahead", "max-new-connections-per-cycle", "max-new-tls-connections-per-cycle", "mptcp", "prefetch-batch-max-size",
+        "rdb-version-check", "rdma-bind", "rdma-completion-vector", "rdma-port", "rdma-rx-size", "repl-mptcp",
+        "replica-full-sync-buffer-limit", "slot-migration-max-failover-repl-bytes", "slowlog-entry-max-argc",
+        "slowlog-entry-max-string-len", "stream-idmp-duration", "stream-idmp-maxsize", "vset-force-single-threaded-execution",
+    ];
+
     private readonly ConfigSources _sources;
     private readonly List<string> _warnings = [];
     private readonly HashSet<string> _warned = [];
@@ -152,6 +165,12 @@ public sealed class ConfigLoader
         OptionRow? row = NodeOptions.Find(directive);
         if (row is not null) return Option(row, values);
         if (values.Length == 1 && Array.IndexOf(Obsolete, directive) >= 0) return null;
+        if (Array.IndexOf(OfNewerServers, directive) >= 0)
+        {
+            Warn(directive, "Option '" + directive + "' has no effect in Hexad.");
+            return null;
+        }
+
         return directive switch
         {
             "include" when values.Length == 1 => Include(values[0], depth),

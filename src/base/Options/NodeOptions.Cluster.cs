@@ -41,8 +41,8 @@ public sealed partial class NodeOptions
     public partial string? ClusterBusAcceptedSecret { get; set; }
 
     [Option("cluster-bus-port-protected-mode", false, Live = true,
-        Help = "Whether the node refuses to start when anybody can connect to its cluster bus. A secret or TLS (tls-cluster) prevents "
-            + "that.")]
+        Help = "Whether the node refuses a configuration with which anybody can connect to its cluster bus. A secret or TLS "
+            + "(tls-cluster) prevents that.")]
     public partial bool ClusterBusPortProtectedMode { get; set; }
 
     [Option("cluster-announce-ip", null, Live = true, Updates = OptionUpdates.Cluster,

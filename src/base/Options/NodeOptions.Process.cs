@@ -132,19 +132,19 @@ public sealed partial class NodeOptions
         Help = "Has no effect. Redis turns off transparent huge pages because they make forking expensive; Hexad does not fork.")]
     public partial bool DisableHugePages { get; set; }
 
-    [Option("server_cpulist", null,
+    [Option("server_cpulist", null, Alias = "server-cpulist",
         Help = "CPUs that the main thread may use, such as 0-3 or 0,2. Empty means all.")]
     public partial string? ServerCpuList { get; set; }
 
-    [Option("bio_cpulist", null,
+    [Option("bio_cpulist", null, Alias = "bio-cpulist",
         Help = "CPUs that background threads may use, such as 0-3 or 0,2. Empty means all.")]
     public partial string? BackgroundCpuList { get; set; }
 
-    [Option("aof_rewrite_cpulist", null, Pending = "separate CPUs for this task",
+    [Option("aof_rewrite_cpulist", null, Alias = "aof-rewrite-cpulist", Pending = "separate CPUs for this task",
         Help = "CPUs that a rewrite of the append-only file may use, such as 0-3 or 0,2. Empty means all.")]
     public partial string? AppendRewriteCpuList { get; set; }
 
-    [Option("bgsave_cpulist", null, Pending = "separate CPUs for this task",
+    [Option("bgsave_cpulist", null, Alias = "bgsave-cpulist", Pending = "separate CPUs for this task",
         Help = "CPUs that a background save may use, such as 0-3 or 0,2. Empty means all.")]
     public partial string? SaveCpuList { get; set; }
 

@@ -98,6 +98,11 @@ public sealed partial class NodeOptions
         Help = "Seconds between the pings that a primary sends to its replicas.")]
     public partial int ReplPingPeriodSeconds { get; set; }
 
+    [Option("repl-assumed-version", "7.0", Live = true, Check = OptionCheck.RedisVersion,
+        Help = "Hexad only. Version of the replicas that run Redis, which does not report it. Replicas only receive data and commands "
+            + "that their version supports: set 7.4 to replicate hash fields that expire. Redis 8 and Valkey are recognized.")]
+    public partial string AssumedReplicaVersion { get; set; }
+
     [Option("min-replicas-to-write", 0, Live = true, Updates = OptionUpdates.Replication, Alias = "min-slaves-to-write",
         Help = "Number of connected replicas that a primary needs to accept writes. Only replicas with a lag of up to "
             + "min-replicas-max-lag count. 0 disables the check.")]

@@ -142,4 +142,5 @@ public enum OptionCheck : byte
     IpV6,
     ProcessTitle,
     Locale,
+    RedisVersion,
 }

@@ -21,6 +21,8 @@ internal static class OptionChecks
         OptionCheck.IpV6 => text.Length == 0 || AddressText.IsIpV6(text) ? null : OptionErrors.NotIpV6,
         OptionCheck.ProcessTitle => TitleTemplate(text),
         OptionCheck.Locale => text is "" or "C" or "POSIX" or "C.UTF-8" ? null : OptionErrors.BadLocale,
+        OptionCheck.RedisVersion =>
+            Version.TryParse(text, out Version? version) && version >= new Version(6, 2) ? null : OptionErrors.NotRedisVersion,
         _ => null,
     };
 

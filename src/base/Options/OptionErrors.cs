@@ -39,6 +39,7 @@ internal static class OptionErrors
     public const string NotIpV6 = "Invalid IPv6 address";
     public const string TitleTemplate = "template format is invalid or contains unknown variables";
     public const string BadLocale = "Invalid locale name";
+    public const string NotRedisVersion = "argument must be a version of Redis from 6.2 on, such as 7.4";
 
     public static string DuplicateUser(string name) =>
         "Error in user declaration '" + name + "': Duplicate user found. A user can only be defined once in config files";

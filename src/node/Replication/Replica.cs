@@ -39,6 +39,8 @@ public enum ReplicaCapabilities
     Sync = 16,
     /// <summary>"hexad": a Hexad node, which understands every format and command of Hexad.</summary>
     Hexad = 32,
+    /// <summary>"rdb-channel-repl": would accept the snapshot on a second connection. Only Redis 8 and newer report this.</summary>
+    RdbChannel = 64,
 }
 
 /// <summary>What a primary knows about one of its replicas.</summary>

@@ -17,10 +17,9 @@ internal sealed class Server : IDisposable
     private readonly ServerProcess _process;
     private Connection? _connection;
 
-    private Server(bool ours, string[] arguments)
+    private Server(string[] program, string[] arguments)
     {
         _arguments = arguments;
-        string[] program = ours ? [SourceTree.Hexad, "server"] : [RealProgram, "--repl-diskless-sync-delay", "0"];
         _process = ServerProcess.At(program, Directory.CreateTempSubdirectory("hexad-compat-").FullName, "127.0.0.1", FreePorts.Take(),
             arguments);
         _process.Start();
@@ -32,14 +31,24 @@ internal sealed class Server : IDisposable
     /// <summary>Where its files are.</summary>
     public string Folder => _process.Folder;
 
+    /// <summary>What it has logged so far.</summary>
+    public string Log => _process.Log;
+
     /// <summary>One of ours.</summary>
-    public static Server Ours(params string[] arguments) => new(true, arguments);
+    public static Server Ours(params string[] arguments) => new([SourceTree.Hexad, "server"], arguments);
 
     /// <summary>A real one; the test is skipped where there is none.</summary>
     public static Server Real(params string[] arguments)
     {
         Assert.SkipUnless(File.Exists(RealProgram), "redis-server is not installed (Debian: apt-get install redis-server)");
-        return new Server(false, arguments);
+        return new Server([RealProgram, "--repl-diskless-sync-delay", "0"], arguments);
+    }
+
+    /// <summary>A real one of one of the <see cref="OtherVersions"/>; the test is skipped where there is none.</summary>
+    public static Server OfVersion(string version, params string[] arguments)
+    {
+        Assert.SkipUnless(OtherVersions.IsInstalled(version), OtherVersions.HowToInstall);
+        return new Server([Path.Combine(OtherVersions.Programs(version), "redis-server"), "--repl-diskless-sync-delay", "0"], arguments);
     }
 
     /// <summary>Sends a command and gives its reply as text; lists as their elements between blanks.</summary>

@@ -19,25 +19,35 @@ public sealed class ReplicaReachTests
 
     [Theory]
     [InlineData("", "REDIS0010")]
-    [InlineData(" version 7.0.15", "REDIS0010")]
-    [InlineData(" version 7.2.6", "REDIS0011")]
-    [InlineData(" version 7.4.0", "REDIS0012")]
-    [InlineData(" version 8.0.3", "REDIS0012")]
+    [InlineData("", "REDIS0011", "7.2")]
+    [InlineData("", "REDIS0012", "7.4.7")]
+    [InlineData("", "REDIS0012", "9.0")]
+    [InlineData(" capa rdb-channel-repl", "REDIS0012")]
+    [InlineData(" version 8.0.3", "REDIS0011")]
+    [InlineData(" version 8.1.0", "REDIS0011", "7.4")]
     [InlineData(" version 9.0.0", "VALKEY080")]
     [InlineData(" version nonsense", "REDIS0010")]
     [InlineData(" capa hexad", "REDIS0012")]
-    public void A_snapshot_has_the_newest_form_that_the_replica_reads(string says, string magic)
+    public void A_snapshot_has_the_newest_form_that_the_replica_reads(string says, string magic, string assumedVersion = "7.0")
     {
+        Assert.Equal("+OK\r\n", _family.Run(_primary, $"CONFIG SET repl-assumed-version {assumedVersion}"));
         NetClient replica = Introduced(says);
         replica.Run("PSYNC ? -1");
         _family.Net.Run(1000);
         Assert.Contains(magic, replica.Read(), StringComparison.Ordinal);
     }
 
+    [Theory]
+    [InlineData("7")]
+    [InlineData("6.0")]
+    [InlineData("newest")]
+    public void The_assumed_version_is_one_that_can_replicate(string version) => Assert.Contains("a version of Redis from 6.2 on",
+        _family.Run(_primary, $"CONFIG SET repl-assumed-version {version}"), StringComparison.Ordinal);
+
     [Fact]
     public void Replicas_that_read_different_forms_get_snapshots_of_their_own()
     {
-        NetClient old = Introduced(""), young = Introduced(" version 7.2.6"), another = Introduced("");
+        NetClient old = Introduced(""), young = Introduced(" version 8.0.1"), another = Introduced("");
         foreach (NetClient replica in new[] { old, young, another }) replica.Run("PSYNC ? -1");
         _family.Net.Run(20_000);
         Assert.Contains("REDIS0010", old.Read(), StringComparison.Ordinal);
@@ -49,14 +59,14 @@ public sealed class ReplicaReachTests
     public void A_replica_that_cannot_hold_fields_that_expire_is_refused_while_there_are_some()
     {
         _family.Run(_primary, "HPEXPIRE h 100000 FIELDS 1 f");
-        NetClient replica = Introduced(" version 7.2.6");
+        NetClient replica = Introduced(" version 8.0.1");
         replica.Run("PSYNC ? -1");
         _family.Net.Run(1000);
         Assert.True(replica.IsClosed);
         Assert.Contains(_primary.Lines, static line =>
-            line.Contains("(version 7.2.6): it does not support expiration times of hash fields", StringComparison.Ordinal));
+            line.Contains("(Valkey 8.0.1): it does not support expiration times of hash fields", StringComparison.Ordinal));
         _family.Run(_primary, "HPERSIST h FIELDS 1 f");
-        replica = Introduced(" version 7.2.6");
+        replica = Introduced(" version 8.0.1");
         replica.Run("PSYNC ? -1");
         _family.Net.Run(1000);
         string snapshot = replica.Read();
@@ -68,7 +78,8 @@ public sealed class ReplicaReachTests
     [Fact]
     public void A_replica_is_sent_away_before_it_gets_a_command_that_it_does_not_know()
     {
-        NetClient old = Online(""), young = Online(" version 7.4.1"), ours = Online(" capa hexad");
+        NetClient old = Online(""), young = Online(" capa rdb-channel-repl"), ours = Online(" capa hexad");
+        NetClient valkey = Online(" version 8.0.1");
         _family.Run(_primary, "SET k v");
         _family.Net.Run(10);
         foreach (NetClient replica in new[] { old, young, ours })
@@ -78,10 +89,11 @@ public sealed class ReplicaReachTests
         _family.Run(_primary, "HPEXPIRE h 100000 FIELDS 1 f");
         _family.Run(_primary, "EXEC");
         _family.Net.Run(10);
-        Assert.True(old.IsClosed);
+        Assert.True(old.IsClosed && valkey.IsClosed);
         Assert.DoesNotContain("HPEXPIREAT", old.Read(), StringComparison.Ordinal);
         Assert.Contains(_primary.Lines, static line =>
-            line.Contains("(a version before 7.2): it does not support HPEXPIREAT (new in 7.4.0)", StringComparison.Ordinal));
+            line.Contains("(taken for Redis 7.0, see repl-assumed-version): it does not support HPEXPIREAT (new in 7.4.0)",
+                StringComparison.Ordinal));
         foreach (NetClient replica in new[] { young, ours })
         {
             Assert.False(replica.IsClosed);
@@ -92,7 +104,7 @@ public sealed class ReplicaReachTests
     [Fact]
     public void Replies_do_not_get_into_the_stream()
     {
-        NetClient replica = Online(" version 7.4.1");
+        NetClient replica = Online(" capa rdb-channel-repl");
         replica.Read();
         replica.Run("PING");
         _family.Run(_primary, "SET k v");

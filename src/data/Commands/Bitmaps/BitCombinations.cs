@@ -4,8 +4,8 @@
 //   NOT               of the only source    DIFF1   in one of the others at least, and not in the first
 //   ONE               in exactly one        ANDOR   in the first, and in one of the others at least
 //
-//
 // A source that is shorter than the longest one is padded with zero bytes, and the result is as long as the longest source.
+// Only Redis 8.2 has DIFF, DIFF1, ANDOR and ONE, so their result is propagated instead of the call (decision 091).
 using System;
 using System.Numerics;
 using Hexad.Keyspace;
@@ -82,19 +82,30 @@ internal static class BitCombinations
             longest = Math.Max(longest, entry.StringLength);
         }
 
+        bool isNew = operation > Operation.Not;
         if (longest > 0)
         {
             byte[] result = Combine(call, operation, longest);
             if (!call.FindForWrite(call[2]).Found) call.Created(call[2], call.Db);
             call.Db.SetString(call[2], result, Lifetime.Forever, StringForm.Raw);
             call.Wrote(call[2], EventClass.String, "set");
+            if (isNew) PropagateResult(call, result);
         }
         else if (call.Db.Delete(call[2]))
         {
             call.Deleted(call[2]);
+            if (isNew) call.Propagation.InsteadRemoval(call.Db.Index, call[2]);
         }
 
         call.Reply.Integer(longest);
+    }
+
+    private static void PropagateResult(in CommandContext call, ReadOnlySpan<byte> result)
+    {
+        call.Propagation.Instead(call.Db.Index, 3);
+        call.Propagation.Add("SET"u8);
+        call.Propagation.Add(call[2]);
+        call.Propagation.Add(result);
     }
 
     private static bool TryOperation(in CommandContext call, out Operation operation)

@@ -170,8 +170,9 @@ internal static class BitFields
             if (grown || value != old) changes++;
         }
 
-        if (changes == 0) return;
-        call.Wrote(call[1], EventClass.String, "setbit", changes);
+        // If every write has overflowed, the string may still have grown. Redis does not propagate that, and its replicas differ.
+        if (changes > 0) call.Wrote(call[1], EventClass.String, "setbit", changes);
+        else if (grown) call.Services.Changes++;
     }
 
     // As Redis: a negative value for an unsigned field is taken as its 64-bit pattern.

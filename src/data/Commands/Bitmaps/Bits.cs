@@ -147,7 +147,7 @@ internal static class Bits
     {
         ReadOnlySpan<byte> argument = call[index];
         bool scaled = width > 0 && argument.Length > 0 && argument[0] == '#';
-        long most = Math.Min(call.Services.Options.ProtoMaxBulkBytes, StringEdits.MaxBytes);
+        long most = StringEdits.LongestFor(call);
         bool valid = NumberText.TryInt64(scaled ? argument[1..] : argument, out offset) && offset >= 0 && offset <= long.MaxValue / 64;
         if (valid && scaled) offset *= width;
         if (valid && offset >> 3 < most) return true;

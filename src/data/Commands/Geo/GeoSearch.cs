@@ -90,15 +90,8 @@ internal static class GeoSearch
         if (!request.TryRead(ref call, entry)) return;
         ScoredList members = call.Services.Scored;
         members.Clear();
-        if (!entry.Found)
-        {
-            if (request.StoreAt == 0) call.Reply.Array(0);
-            else call.Reply.Integer(members.StoreAs(ref call, call[request.StoreAt], request.StoreEvent));
-            return;
-        }
-
         var hits = new List<Hit>();
-        Collect(SortedSetView.Of(call, entry), request.Area, request.Any ? request.Count : 0, members, hits);
+        if (entry.Found) Collect(SortedSetView.Of(call, entry), request.Area, request.Any ? request.Count : 0, members, hits);
         if (request.Order == GeoOrder.Nearest)
             hits.Sort(static (a, b) => a.Meters != b.Meters ? a.Meters.CompareTo(b.Meters) : a.Index.CompareTo(b.Index));
         else if (request.Order == GeoOrder.Farthest)
@@ -162,7 +155,25 @@ internal static class GeoSearch
         members.Sort();
         long stored = members.StoreAs(ref call, call[request.StoreAt], request.StoreEvent);
         if (stored > 1) call.Services.Changes += stored - 1;
+        if (request.IsByPolygon) PropagateResult(call, call[request.StoreAt], members);
         call.Reply.Integer(stored);
+    }
+
+    // Only Valkey 9 has BYPOLYGON (decision 091).
+    private static void PropagateResult(in CommandContext call, ReadOnlySpan<byte> key, ScoredList members)
+    {
+        Propagation instead = call.Propagation;
+        instead.InsteadRemoval(call.Db.Index, key);
+        if (members.Count == 0) return;
+        instead.Instead(call.Db.Index, 2 + 2 * members.Count);
+        instead.Add("ZADD"u8);
+        instead.Add(key);
+        Span<byte> score = stackalloc byte[32];
+        for (int i = 0; i < members.Count; i++)
+        {
+            instead.Add(score[..NumberText.Double(members.ScoreAt(i), score)]);
+            instead.Add(members.MemberAt(i));
+        }
     }
 }
 
@@ -189,7 +200,7 @@ internal enum GeoOrder : byte
 internal struct GeoRequest(GeoForm form)
 {
     public GeoArea Area;
-    private bool _fromMember, _fromPoint, _byRadius, _byBox, _byPolygon;
+    private bool _fromMember, _fromPoint, _byRadius, _byBox;
 
     public readonly int SourceAt => form == GeoForm.SearchStore ? 2 : 1;
 
@@ -197,6 +208,8 @@ internal struct GeoRequest(GeoForm form)
     public int StoreAt { get; private set; }
 
     public bool StoresDistance { get; private set; }
+
+    public bool IsByPolygon { get; private set; }
 
     public readonly string StoreEvent => IsSearch ? "geosearchstore" : "georadiusstore";
 
@@ -267,20 +280,20 @@ internal struct GeoRequest(GeoForm form)
 
     private bool TryReadArea(ref CommandContext call, EntryRef source, ref int at, int more)
     {
-        if (call.IsKeyword(at, "FROMMEMBER"u8) && more >= 1 && !_fromPoint && !_byPolygon)
+        if (call.IsKeyword(at, "FROMMEMBER"u8) && more >= 1 && !_fromPoint && !IsByPolygon)
         {
             _fromMember = true;
             return TryMember(ref call, source, ++at);
         }
 
-        if (call.IsKeyword(at, "FROMLONLAT"u8) && more >= 2 && !_fromMember && !_byPolygon)
+        if (call.IsKeyword(at, "FROMLONLAT"u8) && more >= 2 && !_fromMember && !IsByPolygon)
         {
             _fromPoint = true;
             at += 2;
             return GeoOptions.TryPoint(ref call, at - 1, out Area.Centre);
         }
 
-        if (call.IsKeyword(at, "BYRADIUS"u8) && more >= 2 && !_byBox && !_byPolygon)
+        if (call.IsKeyword(at, "BYRADIUS"u8) && more >= 2 && !_byBox && !IsByPolygon)
         {
             _byRadius = true;
             at += 2;
@@ -289,11 +302,11 @@ internal struct GeoRequest(GeoForm form)
 
         if (call.IsKeyword(at, "BYPOLYGON"u8) && more >= 1 && !_fromMember && !_fromPoint && !_byRadius && !_byBox)
         {
-            _byPolygon = true;
+            IsByPolygon = true;
             return GeoOptions.TryPolygon(ref call, ref at, ref Area);
         }
 
-        if (!call.IsKeyword(at, "BYBOX"u8) || more < 3 || _byRadius || _byPolygon) return Fail(ref call);
+        if (!call.IsKeyword(at, "BYBOX"u8) || more < 3 || _byRadius || IsByPolygon) return Fail(ref call);
         _byBox = true;
         at += 3;
         return GeoOptions.TryBox(ref call, at - 2, ref Area);
@@ -319,9 +332,9 @@ internal struct GeoRequest(GeoForm form)
     {
         if (StoreAt != 0 && (WithDistance || WithHash || WithPoint))
             call.Reply.Error(form == GeoForm.SearchStore ? ErrorReplies.GeoSearchStoreWith : ErrorReplies.GeoRadiusStoreWith);
-        else if (IsSearch && !_fromMember && !_fromPoint && !_byPolygon)
+        else if (IsSearch && !_fromMember && !_fromPoint && !IsByPolygon)
             call.Reply.Error("ERR exactly one of FROMMEMBER or FROMLONLAT can be specified for " + Encoding.Latin1.GetString(call[0]));
-        else if (IsSearch && !_byRadius && !_byBox && !_byPolygon)
+        else if (IsSearch && !_byRadius && !_byBox && !IsByPolygon)
             call.Reply.Error("ERR exactly one of BYRADIUS and BYBOX can be specified for " + Encoding.Latin1.GetString(call[0]));
         else if (Any && Count == 0)
             call.Reply.Error(ErrorReplies.GeoAnyNeedsCount);

@@ -11,17 +11,24 @@ internal static class FieldArguments
     public const long LatestMs = (1L << 46) - 1;
 
     /// <summary>
-    /// Checks that the arguments from <paramref name="at"/> to the end of the call are "FIELDS count field…". Replies with an error and
-    /// returns false if not. The first field is two arguments further.
+    /// Checks that the arguments from <paramref name="at"/> on are "FIELDS count field…", followed by <paramref name="following"/> more.
+    /// Replies with an error and returns false if not. The first field is two arguments further.
     /// </summary>
-    public static bool TryFields(ref CommandContext call, int at, ReadOnlySpan<byte> wrongCount)
+    public static bool TryFields(ref CommandContext call, int at, ReadOnlySpan<byte> wrongCount, int following = 0)
     {
         if (at + 1 >= call.Count || !call.IsKeyword(at, "FIELDS"u8)) call.Reply.Error(ErrorReplies.FieldsMissing);
         else if (!NumberText.TryInt64(call[at + 1], out long count) || count < 1) call.Reply.Error(wrongCount);
-        else if (count != call.Count - at - 2) call.Reply.Error(ErrorReplies.FieldsMismatch);
+        else if (count != call.Count - following - at - 2) call.Reply.Error(ErrorReplies.FieldsMismatch);
         else return true;
         return false;
     }
+
+    /// <summary>
+    /// Where the option of a call is: at <paramref name="at"/>, or after the fields if these begin there. Redis accepts both since 8.4.
+    /// </summary>
+    public static int OptionAt(in CommandContext call, int at) =>
+        call.IsKeyword(at, "FIELDS"u8) && NumberText.TryInt64(call[at + 1], out long count) && count > 0 && count < call.Count - at - 2
+            ? at + 2 + (int)count : at;
 
     /// <summary>Reads an expiration time into Unix milliseconds. Replies with an error and returns false if it is none.</summary>
     public static bool TryTime(ref CommandContext call, int at, bool seconds, bool absolute, out long whenMs)

@@ -12,11 +12,10 @@ internal static class FieldExchanges
     /// <summary>The options of HSETEX.</summary>
     private struct SetOptions
     {
-        public bool OnlyIfNone, OnlyIfAll, OnlyIfNoKey, OnlyIfKey, KeepsExpiry, HasTime, IsMsAbsolute;
+        public bool OnlyIfNone, OnlyIfAll, OnlyIfNoKey, OnlyIfKey, KeepsExpiry, HasTime;
         public long WhenMs;
-        public int TimeAt;
-        public int KeyConditionAt;
         public int FirstField;
+        public int EndOfFields;
     }
 
     [Command("HGETDEL", arity: -5, Flags.Write | Flags.Fast, Group.Hash, since: "8.0.0",
@@ -32,7 +31,7 @@ internal static class FieldExchanges
         call.Reply.Array(call.Count - FirstField);
         if (!entry.Found)
         {
-            ReplyNulls(ref call, FirstField);
+            ReplyNulls(ref call, call.Count - FirstField);
             return;
         }
 
@@ -47,7 +46,7 @@ internal static class FieldExchanges
         }
 
         hash.Finish(call, call[1], "hdel", removed);
-        if (removed > 0) Propagate(ref call, "HDEL"u8, FirstField);
+        if (removed > 0) Propagate(ref call, "HDEL"u8, FirstField, call.Count);
     }
 
     [Command("HGETEX", arity: -5, Flags.Write | Flags.Fast, Group.Hash, since: "8.0.0",
@@ -60,22 +59,25 @@ internal static class FieldExchanges
     {
         EntryRef entry = call.FindForWrite(call[1]);
         if (!call.Holds(entry, ObjectType.Hash)) return;
-        bool hasTime = FieldArguments.IsTime(ref call, 2, out bool seconds, out bool absolute), persists = call.IsKeyword(2, "PERSIST"u8);
+        int optionAt = FieldArguments.OptionAt(call, 2);
+        bool hasTime = FieldArguments.IsTime(ref call, optionAt, out bool seconds, out bool absolute) && optionAt + 1 < call.Count;
+        bool persists = call.IsKeyword(optionAt, "PERSIST"u8);
         long whenMs = 0;
-        if (hasTime && !FieldArguments.TryTime(ref call, 3, seconds, absolute, out whenMs)) return;
-        int fieldsAt = hasTime ? 4 : persists ? 3 : 2;
-        if (!FieldArguments.TryFields(ref call, fieldsAt, ErrorReplies.FieldCountNotPositive)) return;
-        int first = fieldsAt + 2;
-        call.Reply.Array(call.Count - first);
+        if (hasTime && !FieldArguments.TryTime(ref call, optionAt + 1, seconds, absolute, out whenMs)) return;
+        int optionLength = hasTime ? 2 : persists ? 1 : 0;
+        (int fieldsAt, int following) = optionAt == 2 ? (2 + optionLength, 0) : (2, optionLength);
+        if (!FieldArguments.TryFields(ref call, fieldsAt, ErrorReplies.FieldCountNotPositive, following)) return;
+        int first = fieldsAt + 2, end = call.Count - following;
+        call.Reply.Array(end - first);
         if (!entry.Found)
         {
-            ReplyNulls(ref call, first);
+            ReplyNulls(ref call, end - first);
             return;
         }
 
         HashEdit hash = HashEdit.Begin(call, entry);
         int updates = 0, deletions = 0;
-        for (int i = first; i < call.Count; i++)
+        for (int i = first; i < end; i++)
         {
             HashWrites.RemoveIfExpired(call, ref hash, call[i]);
             HashField field = hash.View.Find(call[i]);
@@ -89,8 +91,8 @@ internal static class FieldExchanges
 
         hash.Finish(call, call[1], updates == 0 ? "hdel" : persists ? "hpersist" : "hexpire", updates + deletions);
         if (updates == 0) call.Propagation.Nothing();
-        else if (persists) Propagate(ref call, "HPERSIST"u8, fieldsAt);
-        else Propagate(ref call, "HPEXPIREAT"u8, fieldsAt, whenMs);
+        else if (persists) Propagate(ref call, "HPERSIST"u8, fieldsAt, end);
+        else FieldExpirations.Propagate(call, whenMs, first, end, step: 1);
     }
 
     [Command("HSETEX", arity: -6, Flags.Write | Flags.DenyOom | Flags.Fast, Group.Hash, since: "8.0.0",
@@ -112,22 +114,22 @@ internal static class FieldExchanges
         }
 
         HashEdit hash = HashEdit.Begin(call, entry);
-        hash.Expect(call, options.FirstField);
+        hash.Expect(call, options.FirstField, options.EndOfFields);
         bool isPast = options.HasTime && call.IsPast(new UnixMs(options.WhenMs));
-        for (int i = options.FirstField; i < call.Count; i += 2)
+        for (int i = options.FirstField; i < options.EndOfFields; i += 2)
         {
             HashWrites.RemoveIfExpired(call, ref hash, call[i]);
             if (!isPast) hash.Set(call[i], call[i + 1], options.HasTime ? options.WhenMs : options.KeepsExpiry ? HashEdit.KeepExpiry : 0);
             else if (hash.Remove(call[i])) HashWrites.PropagateRemoval(call, call[i]);
         }
 
+        if (isPast) call.Propagation.Nothing();
+        else PropagateSet(ref call, hash.View, options);
         bool isEmpty = hash.Count == 0;
         hash.Save(call, call[1]);
-        call.Wrote(call[1], EventClass.Hash, "hset", changes: (call.Count - options.FirstField) / 2);
+        call.Wrote(call[1], EventClass.Hash, "hset", changes: (options.EndOfFields - options.FirstField) / 2);
         if (options.HasTime) call.Notify(EventClass.Hash, isPast ? "hdel" : "hexpire", call[1]);
         if (isEmpty) call.Notify(EventClass.Generic, "del", call[1]);
-        if (isPast) call.Propagation.Nothing();
-        else if ((options.HasTime && !options.IsMsAbsolute) || options.KeyConditionAt > 0) PropagateSet(ref call, options);
         call.Reply.Integer(1);
     }
 
@@ -138,50 +140,50 @@ internal static class FieldExchanges
         return field.Found;
     }
 
-    private static void ReplyNulls(ref CommandContext call, int first)
+    private static void ReplyNulls(ref CommandContext call, int count)
     {
-        for (int i = first; i < call.Count; i++) call.Reply.Null();
+        for (int i = 0; i < count; i++) call.Reply.Null();
     }
 
-    /// <summary>
-    /// Propagates another command: its name, the key, a time if given, and the arguments of the call from <paramref name="from"/> on.
-    /// </summary>
-    private static void Propagate(ref CommandContext call, ReadOnlySpan<byte> name, int from, long? whenMs = null)
+    /// <summary>Propagates another command: its name, the key, and a range of the arguments of the call.</summary>
+    private static void Propagate(scoped ref CommandContext call, ReadOnlySpan<byte> name, int first, int end)
     {
         Propagation instead = call.Propagation;
-        instead.Instead(call.Db.Index, (whenMs is null ? 2 : 3) + call.Count - from);
+        instead.Instead(call.Db.Index, 2 + end - first);
         instead.Add(name);
         instead.Add(call[1]);
-        if (whenMs is { } when) instead.Add(when);
-        for (int i = from; i < call.Count; i++) instead.Add(call[i]);
+        for (int i = first; i < end; i++) instead.Add(call[i]);
     }
 
-    // Propagates an absolute time, and leaves out the condition on the key, which was met and which Redis does not know.
-    private static void PropagateSet(ref CommandContext call, in SetOptions options)
+    // As HSET and HPEXPIREAT, since Redis 7.4 has fields that expire, but no HSETEX (decision 091).
+    private static void PropagateSet(scoped ref CommandContext call, scoped HashView hash, in SetOptions options)
     {
-        Propagation instead = call.Propagation;
-        instead.Instead(call.Db.Index, call.Count - (options.KeyConditionAt > 0 ? 1 : 0));
-        for (int i = 0; i < call.Count; i++)
-        {
-            if (options.HasTime && i == options.TimeAt - 1) instead.Add("PXAT"u8);
-            else if (options.HasTime && i == options.TimeAt) instead.Add(options.WhenMs);
-            else if (i == 0 || i != options.KeyConditionAt) instead.Add(call[i]);
-        }
+        Propagate(ref call, "HSET"u8, options.FirstField, options.EndOfFields);
+        if (options.HasTime) FieldExpirations.Propagate(call, options.WhenMs, options.FirstField, options.EndOfFields, step: 2);
+        for (int i = options.FirstField; options.KeepsExpiry && i < options.EndOfFields; i += 2)
+            if (hash.Find(call[i]).ExpiryMs is var keptMs and not 0) FieldExpirations.Propagate(call, keptMs, i, i + 1, step: 1);
     }
 
+    // Options may come before and after the fields.
     private static bool TryOptions(ref CommandContext call, out SetOptions options)
     {
         options = default;
         for (int i = 2; i < call.Count; i++)
         {
-            if (call.IsKeyword(i, "FIELDS"u8)) return TryPairs(ref call, i, ref options);
+            if (options.FirstField == 0 && call.IsKeyword(i, "FIELDS"u8))
+            {
+                if (!TryPairs(ref call, i, ref options)) return false;
+                i = options.EndOfFields - 1;
+                continue;
+            }
+
             bool isTime = FieldArguments.IsTime(ref call, i, out bool seconds, out bool absolute), keeps = call.IsKeyword(i, "KEEPTTL"u8);
             bool none = call.IsKeyword(i, "FNX"u8), all = call.IsKeyword(i, "FXX"u8);
             bool noKey = call.IsKeyword(i, "NX"u8), key = call.IsKeyword(i, "XX"u8);
             if ((isTime || keeps) && (options.HasTime || options.KeepsExpiry)) call.Reply.Error(ErrorReplies.OneExpiryOnly);
             else if ((none || all) && (options.OnlyIfNone || options.OnlyIfAll)) call.Reply.Error(ErrorReplies.OneConditionOnly);
             else if (isTime && i + 1 == call.Count) call.Reply.Error(ErrorReplies.MissingExpireTime);
-            else if ((noKey || key) && options.KeyConditionAt > 0) call.Reply.Error(ErrorReplies.Syntax);
+            else if ((noKey || key) && (options.OnlyIfNoKey || options.OnlyIfKey)) call.Reply.Error(ErrorReplies.Syntax);
             else if (!isTime && !keeps && !none && !all && !noKey && !key) call.Reply.Error(ErrorReplies.UnknownArgument(call[i]));
             else
             {
@@ -190,19 +192,15 @@ internal static class FieldExchanges
                 options.KeepsExpiry |= keeps;
                 options.OnlyIfNoKey |= noKey;
                 options.OnlyIfKey |= key;
-                if (noKey || key) options.KeyConditionAt = i;
-                if (!isTime) continue;
-                options.HasTime = true;
-                options.IsMsAbsolute = absolute && !seconds;
-                options.TimeAt = ++i;
-                if (FieldArguments.TryTime(ref call, i, seconds, absolute, out options.WhenMs)) continue;
+                options.HasTime |= isTime;
+                if (!isTime || FieldArguments.TryTime(ref call, ++i, seconds, absolute, out options.WhenMs)) continue;
             }
 
             return false;
         }
 
-        call.Reply.Error(ErrorReplies.FieldsMissing);
-        return false;
+        if (options.FirstField == 0) call.Reply.Error(ErrorReplies.FieldsMissing);
+        return options.FirstField > 0;
     }
 
     private static bool TryPairs(ref CommandContext call, int at, ref SetOptions options)
@@ -212,16 +210,16 @@ internal static class FieldExchanges
         if (arguments < 2) call.Reply.Error(ErrorReplies.WrongArity(call.Row.FullName));
         else if (!NumberText.TryInt64(call[at + 1], out long count) || count is < 1 or > int.MaxValue)
             call.Reply.Error(ErrorReplies.InvalidFieldCount);
-        else if (arguments % 2 != 0 || count != arguments / 2) call.Reply.Error(ErrorReplies.WrongArity(call.Row.FullName));
-        else return true;
-        return false;
+        else if (count > arguments / 2) call.Reply.Error(ErrorReplies.WrongArity(call.Row.FullName));
+        else options.EndOfFields = options.FirstField + 2 * (int)count;
+        return options.EndOfFields > 0;
     }
 
     private static bool IsMet(ref CommandContext call, EntryRef entry, SetOptions options)
     {
         if ((options.OnlyIfNoKey && entry.Found) || (options.OnlyIfKey && !entry.Found)) return false;
         if (!options.OnlyIfNone && !options.OnlyIfAll) return true;
-        for (int i = options.FirstField; i < call.Count; i += 2)
+        for (int i = options.FirstField; i < options.EndOfFields; i += 2)
             if ((entry.Found && HashView.Of(call, entry).Find(call[i]).Found) != options.OnlyIfAll) return false;
         return true;
     }

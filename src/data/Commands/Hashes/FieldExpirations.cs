@@ -129,21 +129,23 @@ internal static class FieldExpirations
     {
         EntryRef entry = call.FindForWrite(call[1]);
         if (!call.Holds(entry, ObjectType.Hash) || !FieldArguments.TryTime(ref call, 2, seconds, absolute, out long whenMs)) return;
-        Condition condition = ConditionOf(ref call);
-        int fieldsAt = condition == Condition.None ? 3 : 4;
-        if (!FieldArguments.TryFields(ref call, fieldsAt, ErrorReplies.NumFieldsNotPositive)) return;
-        int first = fieldsAt + 2;
-        call.Reply.Array(call.Count - first);
+        int optionAt = FieldArguments.OptionAt(call, 3);
+        Condition condition = ConditionAt(ref call, optionAt);
+        int optionLength = condition == Condition.None ? 0 : 1;
+        (int fieldsAt, int following) = optionAt == 3 ? (3 + optionLength, 0) : (3, optionLength);
+        if (!FieldArguments.TryFields(ref call, fieldsAt, ErrorReplies.NumFieldsNotPositive, following)) return;
+        int first = fieldsAt + 2, end = call.Count - following;
+        call.Reply.Array(end - first);
         if (!entry.Found)
         {
-            for (int i = first; i < call.Count; i++) call.Reply.Integer(NoSuchField);
+            for (int i = first; i < end; i++) call.Reply.Integer(NoSuchField);
             return;
         }
 
         HashEdit hash = HashEdit.Begin(call, entry);
         var updated = new bool[call.Count];
         int updates = 0, deletions = 0;
-        for (int i = first; i < call.Count; i++)
+        for (int i = first; i < end; i++)
         {
             HashWrites.RemoveIfExpired(call, ref hash, call[i]);
             int result = ExpireOne(call, ref hash, call[i], condition, whenMs);
@@ -154,16 +156,16 @@ internal static class FieldExpirations
         }
 
         hash.Finish(call, call[1], deletions > 0 ? "hdel" : "hexpire", updates + deletions);
-        if (updates > 0) PropagateExpiry(ref call, condition, whenMs, first, updated, updates);
+        if (updates > 0) PropagateUpdated(call, whenMs, updated, updates);
         else call.Propagation.Nothing();
     }
 
-    private static Condition ConditionOf(ref CommandContext call)
+    private static Condition ConditionAt(ref CommandContext call, int at)
     {
-        if (call.IsKeyword(3, "NX"u8)) return Condition.Nx;
-        if (call.IsKeyword(3, "XX"u8)) return Condition.Xx;
-        if (call.IsKeyword(3, "GT"u8)) return Condition.Gt;
-        return call.IsKeyword(3, "LT"u8) ? Condition.Lt : Condition.None;
+        if (call.IsKeyword(at, "NX"u8)) return Condition.Nx;
+        if (call.IsKeyword(at, "XX"u8)) return Condition.Xx;
+        if (call.IsKeyword(at, "GT"u8)) return Condition.Gt;
+        return call.IsKeyword(at, "LT"u8) ? Condition.Lt : Condition.None;
     }
 
     // As Redis: for LT, a field without an expiration time expires later than any other, but GT never changes such a field.
@@ -184,18 +186,29 @@ internal static class FieldExpirations
         return met ? SetOrDelete(call, ref hash, name, whenMs) : NotMet;
     }
 
-    private static void PropagateExpiry(ref CommandContext call, Condition condition, long whenMs, int first, bool[] updated, int updates)
+    /// <summary>Propagates the expiration time of the fields at every <paramref name="step"/>th argument of a range.</summary>
+    internal static void Propagate(scoped in CommandContext call, long whenMs, int first, int end, int step)
+    {
+        BeginPropagation(call, whenMs, (end - first + step - 1) / step);
+        for (int i = first; i < end; i += step) call.Propagation.Add(call[i]);
+    }
+
+    private static void PropagateUpdated(in CommandContext call, long whenMs, bool[] updated, int updates)
+    {
+        BeginPropagation(call, whenMs, updates);
+        for (int i = 0; i < call.Count; i++)
+            if (updated[i]) call.Propagation.Add(call[i]);
+    }
+
+    private static void BeginPropagation(scoped in CommandContext call, long whenMs, int fieldCount)
     {
         Propagation instead = call.Propagation;
-        instead.Instead(call.Db.Index, (condition == Condition.None ? 5 : 6) + updates);
+        instead.Instead(call.Db.Index, 5 + fieldCount);
         instead.Add("HPEXPIREAT"u8);
         instead.Add(call[1]);
         instead.Add(whenMs);
-        if (condition != Condition.None) instead.Add(call[3]);
         instead.Add("FIELDS"u8);
-        instead.Add(updates);
-        for (int i = first; i < call.Count; i++)
-            if (updated[i]) instead.Add(call[i]);
+        instead.Add(fieldCount);
     }
 
     private static void ReplyExpiry(ref CommandContext call, long fromMs, bool seconds)

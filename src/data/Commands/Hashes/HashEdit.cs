@@ -13,11 +13,11 @@ internal ref struct HashEdit
     /// <summary>For <see cref="Set"/>: the field keeps its expiration time.</summary>
     public const long KeepExpiry = -1;
 
-    private readonly CommandServices _services;
+    private readonly ValueServices _services;
     private CollectionEdit _edit;
     private EntryRef _entry;
 
-    public HashEdit(CommandServices services, CollectionEdit edit, EntryRef entry = default)
+    public HashEdit(ValueServices services, CollectionEdit edit, EntryRef entry = default)
     {
         _services = services;
         _edit = edit;
@@ -48,12 +48,12 @@ internal ref struct HashEdit
     /// Prepares for the fields and values in the arguments from <paramref name="first"/> on: a hash that would exceed the limits of a
     /// listpack becomes a hash table at once.
     /// </summary>
-    public void Expect(scoped in CommandContext call, int first)
+    public void Expect(scoped in CommandContext call, int first, int end)
     {
         if (Encoding == ObjectEncoding.HashTable) return;
-        long fields = (call.Count - first) / 2, bytes = 0;
+        long fields = (end - first) / 2, bytes = 0;
         bool fits = fields <= Options.HashMaxListpackEntries;
-        for (int i = first; i < call.Count && fits; i++)
+        for (int i = first; i < end && fits; i++)
         {
             bytes += call[i].Length;
             fits = call[i].Length <= Options.HashMaxListpackValueBytes;

@@ -10,7 +10,7 @@ namespace Hexad.Commands;
 internal static class HashParts
 {
     /// <summary>Loads a packed hash as it is if it is within the limits of the options, otherwise field by field.</summary>
-    public static bool Load(CommandServices services, ref CollectionEdit edit, in ValuePart part)
+    public static bool Load(ValueServices services, ref CollectionEdit edit, in ValuePart part)
     {
         bool isPacked = part.Encoding is ObjectEncoding.Listpack or ObjectEncoding.ListpackWithExpiry;
         if (isPacked && IsWithinLimits(services, part))
@@ -66,7 +66,7 @@ internal static class HashParts
         return true;
     }
 
-    private static bool IsWithinLimits(CommandServices services, in ValuePart part) =>
+    private static bool IsWithinLimits(ValueServices services, in ValuePart part) =>
         Listpack.Count(part.Bytes) / (part.Encoding == ObjectEncoding.Listpack ? 2 : 3) <= services.Options.HashMaxListpackEntries
             && PackLimits.AreShort(part.Bytes, services.Options.HashMaxListpackValueBytes);
 }

@@ -48,7 +48,7 @@ internal static class HashWrites
 
         HashEdit hash = HashEdit.Begin(call, entry);
         RemoveIfExpired(call, ref hash, call[2]);
-        hash.Expect(call, 2);
+        hash.Expect(call, 2, call.Count);
         hash.Set(call[2], call[3]);
         hash.Finish(call, call[1], "hset", changes: 1);
         call.Reply.Integer(1);
@@ -131,11 +131,11 @@ internal static class HashWrites
             return;
         }
 
-        bool expires = field.ExpiryMs != 0;
+        long expiryMs = field.ExpiryMs;
         byte[] text = sum.ToText();
         Replace(call, entry, text, "hincrbyfloat");
         call.Reply.Bulk(text);
-        PropagateSum(ref call, text, expires);
+        PropagateSum(call, text, expiryMs);
     }
 
     /// <summary>Removes a field that has expired, before a command works on it. Returns whether it did.</summary>
@@ -174,7 +174,7 @@ internal static class HashWrites
         EntryRef entry = call.FindForWrite(call[1]);
         if (!call.Holds(entry, ObjectType.Hash)) return false;
         HashEdit hash = HashEdit.Begin(call, entry);
-        hash.Expect(call, 2);
+        hash.Expect(call, 2, call.Count);
         for (int i = 2; i < call.Count; i += 2)
         {
             RemoveIfExpired(call, ref hash, call[i]);
@@ -203,22 +203,15 @@ internal static class HashWrites
         return false;
     }
 
-    // Replicas get the sum, since floating-point arithmetic could give another result there. They get it as HSET, which Redis 7 knows too,
-    // except for a field with an expiration time, which HSET would remove.
-    private static void PropagateSum(ref CommandContext call, byte[] text, bool expires)
+    // Replicas get the sum, since floating-point arithmetic could give another result there.
+    private static void PropagateSum(in CommandContext call, byte[] text, long expiryMs)
     {
         Propagation instead = call.Propagation;
-        instead.Instead(call.Db.Index, expires ? 7 : 4);
-        instead.Add(expires ? "HSETEX"u8 : "HSET"u8);
+        instead.Instead(call.Db.Index, 4);
+        instead.Add("HSET"u8);
         instead.Add(call[1]);
-        if (expires)
-        {
-            instead.Add("KEEPTTL"u8);
-            instead.Add("FIELDS"u8);
-            instead.Add("1"u8);
-        }
-
         instead.Add(call[2]);
         instead.Add(text);
+        if (expiryMs != 0) FieldExpirations.Propagate(call, expiryMs, first: 2, end: 3, step: 1);
     }
 }

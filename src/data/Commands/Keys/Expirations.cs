@@ -93,10 +93,10 @@ internal static class Expirations
     }
 
     /// <summary>
-    /// Sets the expiration time of the key at argument 1, or deletes the key if that is in the past. Propagates a PEXPIREAT with <paramref
-    /// name="arguments"/> arguments, which has those of the call from argument 3 on.
+    /// Sets the expiration time of the key at argument 1, or deletes the key if that is in the past. Propagates a PEXPIREAT without
+    /// conditions, which Redis 6.2 does not have.
     /// </summary>
-    internal static void Apply(ref CommandContext call, ref EntryRef entry, UnixMs when, int arguments)
+    internal static void Apply(ref CommandContext call, ref EntryRef entry, UnixMs when)
     {
         Propagation instead = call.Propagation;
         if (call.IsPast(when))
@@ -110,11 +110,10 @@ internal static class Expirations
 
         call.Db.SetExpiry(ref entry, when);
         call.Wrote(call[1], EventClass.Generic, "expire");
-        instead.Instead(call.Db.Index, arguments);
+        instead.Instead(call.Db.Index, 3);
         instead.Add("PEXPIREAT"u8);
         instead.Add(call[1]);
         instead.Add(when.Value);
-        for (int i = 3; i < arguments; i++) instead.Add(call[i]);
     }
 
     private static void Set(ref CommandContext call, bool seconds, bool absolute)
@@ -135,7 +134,7 @@ internal static class Expirations
             return;
         }
 
-        Apply(ref call, ref entry, when, call.Count);
+        Apply(ref call, ref entry, when);
         call.Reply.Integer(1);
     }
 

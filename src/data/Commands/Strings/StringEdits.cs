@@ -104,7 +104,7 @@ internal static class StringEdits
         UnixMs when = default;
         if (!call.Holds(entry, ObjectType.String) || (expiration.HasTime && !expiration.TryTime(ref call, out when))) return;
         StringReads.ReplyValue(ref call, entry);
-        if (expiration.HasTime) Expirations.Apply(ref call, ref entry, when, arguments: 3);
+        if (expiration.HasTime) Expirations.Apply(ref call, ref entry, when);
         else if (expiration.Has(StringOptions.Persist) && call.Db.Persist(ref entry))
         {
             call.Wrote(call[1], EventClass.Generic, "persist");
@@ -120,9 +120,13 @@ internal static class StringEdits
     /// </summary>
     internal static bool Fits(ref CommandContext call, long length, long more)
     {
-        long most = Math.Min(call.Services.Options.ProtoMaxBulkBytes, MaxBytes);
+        long most = LongestFor(call);
         if (length <= most && length + more <= most) return true;
         call.Reply.Error(ErrorReplies.StringTooLong);
         return false;
     }
+
+    /// <summary>The longest string that a call may make. The option does not limit the primary or the append-only file.</summary>
+    internal static long LongestFor(in CommandContext call) =>
+        call.Db.Expired == ExpiredKeys.Ignore ? MaxBytes : Math.Min(call.Services.Options.ProtoMaxBulkBytes, MaxBytes);
 }

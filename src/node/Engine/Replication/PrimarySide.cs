@@ -107,7 +107,7 @@ public sealed class PrimarySide
 
         var from = new ReplicationOffset(asked.Value - 1);
         // What is kept for a slower replica is good for every other one.
-        if (_replication.Backlog is not { } backlog || !backlog.Keeps(from) || !ReplicaReach.KnowsAll(replica, backlog, from))
+        if (_replication.Backlog is not { } backlog || !backlog.Keeps(from) || !Reach(replica).KnowsAll(backlog, from))
         {
             Log($"Unable to partial resync with replica {Name(replica)} for lack of backlog (Replica request was: {asked}).");
             _node.Statistics.RefusedPartialSyncs++;
@@ -330,17 +330,19 @@ public sealed class PrimarySide
     {
         foreach ((Replica replica, Session session) in new List<(Replica, Session)>(_bySession.Values))
         {
-            if (!replica.IsCounted || !ReplicaReach.IsForeign(replica) || ReplicaReach.FirstUnknown(replica, stream) is not { } row)
+            if (!replica.IsCounted || !Reach(replica).IsForeign || Reach(replica).FirstUnknown(stream) is not { } row)
                 continue;
-            Drop(session, $"Disconnecting replica {Name(replica)} ({ReplicaReach.Describe(replica)}): it does not support " +
+            Drop(session, $"Disconnecting replica {Name(replica)} ({Reach(replica).Software}): it does not support " +
                 $"{row.FullName.ToUpperInvariant()} (new in {row.Since}), which it would have to replicate");
         }
     }
 
+    private ReplicaReach Reach(Replica replica) => new(replica, _node.Options.AssumedReplicaVersion);
+
     private void LookForForeign()
     {
         AnyForeign = false;
-        foreach (Replica replica in Table.All) AnyForeign |= ReplicaReach.IsForeign(replica);
+        foreach (Replica replica in Table.All) AnyForeign |= Reach(replica).IsForeign;
     }
 
     // These replicas cannot load hash fields with expiration times, and without them their data would differ.
@@ -350,10 +352,10 @@ public sealed class PrimarySide
         foreach ((Replica replica, Session session) in new List<(Replica, Session)>(_bySession.Values))
         {
             if (replica.Stage != ReplicaStage.WaitingForSnapshot || replica.Has(ReplicaCapabilities.WithoutData)
-                || !ReplicaReach.IsForeign(replica))
+                || !Reach(replica).IsForeign)
                 continue;
-            if (ReplicaReach.FormFor(replica, RdbForm.Lowest).HoldsExpiringFields) continue;
-            Drop(session, $"Refusing replica {Name(replica)} ({ReplicaReach.Describe(replica)}): it does not support expiration times of " +
+            if (Reach(replica).Form(RdbForm.Lowest).HoldsExpiringFields) continue;
+            Drop(session, $"Refusing replica {Name(replica)} ({Reach(replica).Software}): it does not support expiration times of " +
                 $"hash fields, which the dataset contains");
         }
     }
@@ -384,7 +386,7 @@ public sealed class PrimarySide
         {
             if (replica.Stage != ReplicaStage.WaitingForSnapshot) continue;
             bool wantsData = !replica.Has(ReplicaCapabilities.WithoutData);
-            RdbForm reads = ReplicaReach.FormFor(replica, _node.Persistence.WantedForm);
+            RdbForm reads = Reach(replica).Form(_node.Persistence.WantedForm);
             if (wantsData != (withData ??= wantsData) || reads != (form ??= reads)) continue;
             chosen.Add((replica, _bySession[replica.Number].Session));
         }

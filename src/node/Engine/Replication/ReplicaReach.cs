@@ -1,8 +1,10 @@
 // Which snapshots and commands a replica supports, by what it sends with REPLCONF.
 //
-//   capa hexad            Hexad: everything
-//   version 7.4.0 …       what this version supports; sent by Redis and Valkey from 7.2 on
-//   nothing               7.0
+//   capa hexad               Hexad: everything
+//   version 9.0.0 …          Valkey 9, with its own snapshot format. No Redis reports a version.
+//   version 8.0.0 …          Valkey 8, which has the data types and commands of Redis 7.2
+//   capa rdb-channel-repl    Redis 8 or newer
+//   nothing                  Redis, in the version that repl-assumed-version names
 //
 // There is one stream for all replicas. A replica ignores commands that it does not support (HPEXPIREAT for Redis 7.0), and ignores the
 // whole transaction around them: from then on its data would differ, without anybody noticing. So it is disconnected before such a command
@@ -17,33 +19,44 @@ using Hexad.Wire.Resp;
 namespace Hexad.Engine;
 
 /// <summary>Decides what a replica can be sent.</summary>
-internal static class ReplicaReach
+internal readonly struct ReplicaReach(Replica replica, string assumedVersion)
 {
-    private const int Silent = 7_00_00, WithListpackSets = 7_02_00, WithExpiringFields = 7_04_00, FirstOfValkeysOwn = 9_00_00;
+    private const int WithListpackSets = 7_02_00, WithExpiringFields = 7_04_00, WithRdbChannel = 8_00_00, FirstOfValkeysOwn = 9_00_00;
     private const long MaxToSearchBytes = 16L << 20;
     private static readonly RequestLimits Limits = new() { MaxBulkLength = 1L << 40 };
 
-    /// <summary>The newest snapshot format that a replica can load; a client that only wants a file gets the format of files.</summary>
-    public static RdbForm FormFor(Replica replica, RdbForm ofFiles)
+    /// <summary>Whether the replica may not support all commands that this node propagates.</summary>
+    public bool IsForeign => !replica.Has(ReplicaCapabilities.Hexad) && !IsTool;
+
+    /// <summary>The software of the replica, for the log.</summary>
+    public string Software => IsValkey ? $"Valkey {replica.Version}"
+        : Version > Number(assumedVersion) ? "Redis 8"
+        : $"taken for Redis {assumedVersion}, see repl-assumed-version";
+
+    // Clients that want no stream, or send SYNC, only read the data (redis-cli --rdb, --replica).
+    private bool IsTool => replica.Has(ReplicaCapabilities.SnapshotOnly | ReplicaCapabilities.Sync);
+
+    private bool IsValkey => Number(replica.Version) >= WithListpackSets;
+
+    // The version of Redis whose commands the replica supports; Valkey 9 has all that Hexad propagates.
+    private int Version => IsValkey ? Number(replica.Version) >= FirstOfValkeysOwn ? FirstOfValkeysOwn : WithListpackSets
+        : Math.Max(Number(assumedVersion), replica.Has(ReplicaCapabilities.RdbChannel) ? WithRdbChannel : 0);
+
+    /// <summary>The newest snapshot format that the replica can load; a client that only wants a file gets the format of files.</summary>
+    public RdbForm Form(RdbForm ofFiles)
     {
-        if (IsTool(replica)) return ofFiles;
+        if (IsTool) return ofFiles;
         if (replica.Has(ReplicaCapabilities.Hexad)) return RdbForm.Newest;
-        int version = VersionOf(replica);
-        // Versions from 9 on are Valkey's, which uses other numbers beyond the common ones.
-        if (version >= FirstOfValkeysOwn) return RdbForm.NewestOfValkey;
-        if (version >= WithExpiringFields) return RdbForm.Newest;
-        return version >= WithListpackSets ? RdbForm.NewestOfAll : RdbForm.Lowest;
+        if (Version >= WithExpiringFields) return IsValkey ? RdbForm.NewestOfValkey : RdbForm.Newest;
+        return Version >= WithListpackSets ? RdbForm.NewestOfAll : RdbForm.Lowest;
     }
 
-    /// <summary>Whether a replica may not support all commands that this node propagates.</summary>
-    public static bool IsForeign(Replica replica) => !replica.Has(ReplicaCapabilities.Hexad) && !IsTool(replica);
-
     /// <summary>
-    /// The first command in a part of the stream that a replica does not support, or null. The part consists of whole commands.
+    /// The first command in a part of the stream that the replica does not support, or null. The part consists of whole commands.
     /// </summary>
-    public static CommandRow? FirstUnknown(Replica replica, ReadOnlySpan<byte> stream)
+    public CommandRow? FirstUnknown(ReadOnlySpan<byte> stream)
     {
-        int version = VersionOf(replica);
+        int version = Version;
         var parser = new RequestParser();
         while (stream.Length > 0 && parser.Parse(stream, Limits) != ParseOutcome.Malformed && parser.Count > 0)
         {
@@ -63,11 +76,11 @@ internal static class ReplicaReach
     }
 
     /// <summary>
-    /// Whether a replica supports all commands that the backlog has for it; false if they are too many to check.
+    /// Whether the replica supports all commands that the backlog has for it; false if they are too many to check.
     /// </summary>
-    public static bool KnowsAll(Replica replica, Backlog backlog, ReplicationOffset from)
+    public bool KnowsAll(Backlog backlog, ReplicationOffset from)
     {
-        if (!IsForeign(replica)) return true;
+        if (!IsForeign) return true;
         long length = backlog.End - from;
         if (length > MaxToSearchBytes) return false;
         byte[] stream = new byte[length];
@@ -78,16 +91,8 @@ internal static class ReplicaReach
             at += part.Length;
         }
 
-        return FirstUnknown(replica, stream) is null;
+        return FirstUnknown(stream) is null;
     }
-
-    /// <summary>The software of a replica, for the log.</summary>
-    public static string Describe(Replica replica) => replica.Version.Length > 0 ? $"version {replica.Version}" : "a version before 7.2";
-
-    // Clients that want no stream, or send SYNC, only read the data (redis-cli --rdb, --replica).
-    private static bool IsTool(Replica replica) => replica.Has(ReplicaCapabilities.SnapshotOnly | ReplicaCapabilities.Sync);
-
-    private static int VersionOf(Replica replica) => replica.Version.Length == 0 ? Silent : Number(replica.Version);
 
     // "7.4.12" is 7_04_12; a part that is not a number counts as 0.
     private static int Number(string version)

@@ -442,6 +442,7 @@ internal static class ReplicationCommands
         if (Ascii.EqualsIgnoreCase(value, "eof")) replica.Capabilities |= ReplicaCapabilities.EndMark;
         else if (Ascii.EqualsIgnoreCase(value, "psync2")) replica.Capabilities |= ReplicaCapabilities.SecondHistory;
         else if (Ascii.EqualsIgnoreCase(value, "hexad")) replica.Capabilities |= ReplicaCapabilities.Hexad;
+        else if (Ascii.EqualsIgnoreCase(value, "rdb-channel-repl")) replica.Capabilities |= ReplicaCapabilities.RdbChannel;
         else if (value.StartsWith("spool="u8) && NumberText.TryInt64(value[6..], out long spool))
             replica.SpoolBytes = Math.Max(0, spool);
         else if (value.StartsWith("node="u8) && node.Cluster?.Machine.Myself.Id.ToString() is { } mine && !Ascii.Equals(value[5..], mine))
