@@ -33,9 +33,14 @@ internal sealed class ScriptedNode : INode, IDisposable
     private int _exitCode = -1;
 
     internal ScriptedNode(string ground, params Listener[] listeners)
+        : this(ground, maxClients: 0, listeners)
+    {
+    }
+
+    internal ScriptedNode(string ground, int maxClients, params Listener[] listeners)
     {
         SocketLayer sockets = ground == "epoll" ? new EpollSockets() : new PortableSockets();
-        _loop = new NodeLoop(sockets, new NoLog(), () => "/tmp", new HostFacts(ground, "", 0), e => _crash = e);
+        _loop = new NodeLoop(sockets, new NoLog(), () => "/tmp", new HostFacts(ground, "", maxClients), e => _crash = e);
         _listeners = [.. listeners];
         _thread = new Thread(Run) { IsBackground = true };
     }

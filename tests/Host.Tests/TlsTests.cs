@@ -19,15 +19,8 @@ using Xunit;
 namespace Hexad.Host.Tests;
 
 /// <summary>Encrypted connections over the real loop, with .NET's own TLS as the other side.</summary>
-public sealed class TlsTests : IDisposable
+public sealed class TlsTests : TlsScene
 {
-    private readonly int _port = FreePorts.Take(2);
-    private readonly Certificates _certificates = new();
-
-    public static TheoryData<string> Grounds => ScriptedNode.Grounds;
-
-    public void Dispose() => _certificates.Dispose();
-
     [Theory]
     [MemberData(nameof(Grounds))]
     public void What_comes_in_records_of_any_size_is_answered_in_order(string ground)
@@ -140,129 +133,6 @@ public sealed class TlsTests : IDisposable
         Assert.Equal("closed ClosedByPeer", node.Next());
     }
 
-    [Theory]
-    [MemberData(nameof(Grounds))]
-    public void Who_speaks_no_TLS_is_disconnected_and_unknown_to_the_node(string ground)
-    {
-        using ScriptedNode node = Start(ground, n => n.OnOpened = (self, _) => self.Note("opened"));
-        // Plain text, an empty record, one longer than any may be, and a handshake that is none.
-        foreach (byte[] garbage in (byte[][])["PING\r\n"u8.ToArray(), [22, 3, 1, 0, 0], [22, 3, 1, 255, 255, 1],
-            [22, 3, 1, 0, 6, 1, 255, 255, 255, 0, 0], [.. new byte[100_000]]])
-        {
-            using Socket stranger = ScriptedNode.Client("127.0.0.1", _port);
-            try
-            {
-                stranger.Send(garbage);
-                if (garbage.Length == 5) continue;
-                while (stranger.Receive(new byte[100]) > 0)
-                {
-                }
-            }
-            catch (SocketException e)
-            {
-                Assert.Equal(SocketError.ConnectionReset, e.SocketErrorCode);
-            }
-        }
-
-        using SslStream client = Connect();
-        Assert.Equal("opened", node.Next());
-    }
-
-    [Theory]
-    [MemberData(nameof(Grounds))]
-    public void Peers_that_leave_while_a_worker_has_their_handshake_do_no_harm(string ground)
-    {
-        using ScriptedNode node = Start(ground, n => n.OnOpened = (self, _) => self.Note("opened"));
-        byte[] hello = Hello();
-        for (int i = 0; i < 300; i++)
-        {
-            using Socket hasty = ScriptedNode.Client("127.0.0.1", _port);
-            hasty.Send(hello);
-            // Half of them with a reset.
-            if (i % 2 == 0) hasty.LingerState = new LingerOption(true, 0);
-        }
-
-        using SslStream client = Connect();
-        Assert.Equal("opened", node.Next());
-    }
-
-    [Fact]
-    public void Silent_strangers_who_come_back_at_once_do_not_keep_others_out()
-    {
-        HostLimits.Raise();
-        using ScriptedNode node = Start("epoll", n => n.OnOpened = (self, _) => self.Note("opened"));
-        using var ends = new CancellationTokenSource();
-        var strangers = new Thread(() =>
-        {
-            var silent = new Socket[3000];
-            for (int i = 0; !ends.IsCancellationRequested; i = (i + 1) % silent.Length)
-            {
-                if (silent[i] is { } socket && !socket.Poll(0, SelectMode.SelectRead)) continue;
-                silent[i]?.Dispose();
-                silent[i] = new Socket(AddressFamily.InterNetwork, SocketType.Stream, ProtocolType.Tcp) { Blocking = false };
-                _ = silent[i].ConnectAsync("127.0.0.1", _port).ContinueWith(static done => done.Exception, TaskScheduler.Default);
-            }
-
-            foreach (Socket socket in silent) socket?.Dispose();
-        });
-        strangers.Start();
-        Thread.Sleep(500);
-        for (int i = 0; i < 20; i++)
-        {
-            using SslStream client = Connect();
-            Assert.Equal("opened", NextOpened(node));
-        }
-
-        ends.Cancel();
-        strangers.Join();
-    }
-
-    [Fact]
-    public void Strangers_on_the_port_for_clients_take_no_place_of_a_node()
-    {
-        HostLimits.Raise();
-        using ScriptedNode node = new("epoll",
-            new Listener { Kind = LinkKind.Client, At = new Endpoint("127.0.0.1", _port), UsesTls = true },
-            new Listener { Kind = LinkKind.BusInbound, At = new Endpoint("127.0.0.1", _port + 1), UsesTls = true });
-        node.OnOpened = (self, link) => self.Note($"{link.Kind}");
-        node.Start();
-        LoadCertificates(node, TlsClientAuth.No);
-        var silent = new List<Socket>();
-        for (int i = 0; i < 1000; i++) silent.Add(ScriptedNode.Client("127.0.0.1", _port));
-        node.Do(n => n.Host.Connect(Outgoing(n, _port + 1)));
-        Assert.Equal(["BusInbound", "BusOutbound"], new[] { node.Next(), node.Next() }.Order());
-        Assert.DoesNotContain(silent, static socket => socket.Poll(0, SelectMode.SelectRead));
-        foreach (Socket socket in silent) socket.Dispose();
-    }
-
-    [Fact]
-    public void Strangers_who_send_their_handshake_in_tiny_pieces_do_not_keep_others_out()
-    {
-        HostLimits.Raise();
-        using ScriptedNode node = Start("epoll", n => n.OnOpened = (self, _) => self.Note("opened"));
-        byte[] hello = Hello();
-        int sent = 0;
-        var slow = new List<Socket>();
-        using var timer = new Timer(_ =>
-        {
-            lock (slow) slow.RemoveAll(socket => !TrySend(socket, hello[sent]));
-            sent++;
-        });
-        try
-        {
-            for (int i = 0; i < 1100; i++) slow.Add(ScriptedNode.Client("127.0.0.1", _port));
-            timer.Change(0, 500);
-            using SslStream client = Connect();
-            Assert.Equal("opened", node.Next());
-        }
-        finally
-        {
-            timer.Change(Timeout.Infinite, Timeout.Infinite);
-            lock (slow)
-                foreach (Socket socket in slow) socket.Dispose();
-        }
-    }
-
     [Fact]
     public void The_node_gets_the_names_of_a_verified_certificate_also_when_the_session_is_resumed()
     {
@@ -272,7 +142,7 @@ public sealed class TlsTests : IDisposable
             found.Add(((LinkState)link.HostState!).Tls!.Connection.IsResumed);
             self.Note($"{link.PeerNames?.CommonName} {string.Join(' ', link.PeerNames?.Uris ?? [])}");
         });
-        using X509Certificate2 certificate = Load(_certificates.Issue("alice", "urn:team:a"));
+        using X509Certificate2 certificate = Load(Certificates.Issue("alice", "urn:team:a"));
         SslClientAuthenticationOptions options = Options(certificate);
         for (int i = 0; i < 3; i++)
         {
@@ -291,7 +161,7 @@ public sealed class TlsTests : IDisposable
     public void A_name_with_a_zero_byte_is_not_the_name_before_it()
     {
         using ScriptedNode node = Start("epoll", n => n.OnOpened = (self, link) => self.Note(link.PeerNames!.CommonName!));
-        using X509Certificate2 certificate = Load(_certificates.Issue("mallory", commonName: "admin\0.example"));
+        using X509Certificate2 certificate = Load(Certificates.Issue("mallory", commonName: "admin\0.example"));
         using SslStream client = Connect(Options(certificate));
         Assert.Equal("admin\0.example", node.Next());
     }
@@ -338,7 +208,7 @@ public sealed class TlsTests : IDisposable
     }
 
     [Fact]
-    public void A_reload_ends_the_sessions_of_earlier_certificates()
+    public void A_reload_ends_the_sessions_of_earlierCertificates()
     {
         var resumed = new List<bool>();
         using ScriptedNode node = Start("epoll", n => n.OnOpened = (self, link) =>
@@ -369,7 +239,7 @@ public sealed class TlsTests : IDisposable
     {
         using ScriptedNode node = Start("epoll", n => n.OnOpened = (self, _) => self.Note("opened"), TlsClientAuth.Yes);
         using var others = new Certificates("Another CA");
-        using X509Certificate2 wrong = Load(others.Issue("mallory")), right = Load(_certificates.Issue("alice"));
+        using X509Certificate2 wrong = Load(others.Issue("mallory")), right = Load(Certificates.Issue("alice"));
         foreach (X509Certificate2? certificate in (X509Certificate2?[])[null, wrong])
         {
             Assert.ThrowsAny<Exception>(() =>
@@ -391,8 +261,8 @@ public sealed class TlsTests : IDisposable
     public void Nodes_connect_to_each_other_and_learn_when_the_other_side_has_no_TLS(string ground)
     {
         using ScriptedNode node = new(ground,
-            new Listener { Kind = LinkKind.BusInbound, At = new Endpoint("127.0.0.1", _port), UsesTls = true },
-            new Listener { Kind = LinkKind.BusInbound, At = new Endpoint("127.0.0.1", _port + 1) });
+            new Listener { Kind = LinkKind.BusInbound, At = new Endpoint("127.0.0.1", Port), UsesTls = true },
+            new Listener { Kind = LinkKind.BusInbound, At = new Endpoint("127.0.0.1", Port + 1) });
         node.OnOpened = (self, link) =>
         {
             self.Note(link.Listener is null ? "connected" : "accepted");
@@ -407,13 +277,13 @@ public sealed class TlsTests : IDisposable
         };
         node.Start();
         LoadCertificates(node, TlsClientAuth.No);
-        node.Do(n => n.Host.Connect(Outgoing(n, _port)));
+        node.Do(n => n.Host.Connect(Outgoing(n, Port)));
         Assert.Equal(["accepted", "connected"], new[] { node.Next(), node.Next() }.Order());
         Assert.Equal("BusInbound got 5", node.Next());
         Assert.Equal("BusOutbound got 5", node.Next());
 
         // The plain side gets the beginning of a handshake as data, and does not answer it.
-        node.Do(n => n.Host.Connect(Outgoing(n, _port + 1, timeoutMs: 200)));
+        node.Do(n => n.Host.Connect(Outgoing(n, Port + 1, timeoutMs: 200)));
         Assert.Equal("accepted", node.Next());
         Assert.StartsWith("BusInbound got", node.Next());
         Assert.Equal(["closed ClosedByPeer", "closed TimedOut"], new[] { node.Next(), node.Next() }.Order());
@@ -447,7 +317,7 @@ public sealed class TlsTests : IDisposable
     public void A_key_with_a_password_and_unchanged_files_are_recognized()
     {
         using ScriptedNode node = Start("epoll");
-        (string certificate, string key) = _certificates.Issue("locked", password: "secret");
+        (string certificate, string key) = Certificates.Issue("locked", password: "secret");
         TlsWork Load(string? password, bool onlyIfChanged)
         {
             var work = new TlsWork
@@ -456,7 +326,7 @@ public sealed class TlsTests : IDisposable
                 OnlyIfChanged = onlyIfChanged,
                 Settings = new TlsSettings
                 {
-                    CertificateFile = certificate, KeyFile = key, KeyPassword = password, AuthorityFile = _certificates.Authority,
+                    CertificateFile = certificate, KeyFile = key, KeyPassword = password, AuthorityFile = Certificates.Authority,
                 },
             };
             node.Do(n => n.Host.Submit(work));
@@ -472,121 +342,9 @@ public sealed class TlsTests : IDisposable
         Assert.Equal(expected.SerialNumber, loaded.Server!.Serial);
         Assert.Equal(new DateTimeOffset(expected.NotAfter).ToUnixTimeSeconds(), loaded.Server.ExpiresAtSeconds);
         Assert.True(Load("secret", true).IsUnchanged);
-        _certificates.Issue("locked", password: "secret");
+        Certificates.Issue("locked", password: "secret");
         Assert.False(Load("secret", true).IsUnchanged);
     }
 
     // False if the connection is closed.
-    private static bool TrySend(Socket socket, byte one)
-    {
-        try
-        {
-            return socket.Send([one]) == 1;
-        }
-        catch (SocketException)
-        {
-            return false;
-        }
-    }
-
-    private ScriptedNode Start(string ground, Action<ScriptedNode>? script = null, TlsClientAuth authentication = TlsClientAuth.Optional)
-    {
-        var node = new ScriptedNode(ground, new Listener { Kind = LinkKind.Client, At = new Endpoint("127.0.0.1", _port), UsesTls = true });
-        script?.Invoke(node);
-        node.Start();
-        LoadCertificates(node, authentication);
-        return node;
-    }
-
-    /// <summary>The next note that is not about the end of an earlier connection.</summary>
-    private static string NextOpened(ScriptedNode node)
-    {
-        string note = node.Next();
-        while (note.StartsWith("closed", StringComparison.Ordinal)) note = node.Next();
-        return note;
-    }
-
-    private void LoadCertificates(ScriptedNode node, TlsClientAuth authentication)
-    {
-        TlsWork work = Work(authentication);
-        node.Do(n => n.Host.Submit(work));
-        Assert.Equal("done", NextOpened(node));
-        Assert.Null(work.Error);
-    }
-
-    private TlsWork Work(TlsClientAuth authentication)
-    {
-        (string certificate, string key) = _certificates.Issue("server");
-        return new TlsWork
-        {
-            Worker = Worker.State,
-            Settings = new TlsSettings
-            {
-                CertificateFile = certificate,
-                KeyFile = key,
-                AuthorityFile = _certificates.Authority,
-                ClientAuthentication = authentication,
-                AllowsResumption = true,
-                SessionCacheEntries = 100,
-                SessionSeconds = 300,
-            },
-        };
-    }
-
-    private static Link Outgoing(ScriptedNode node, int port, int timeoutMs = 20_000) =>
-        new(LinkKind.BusOutbound, node.Pool) { Remote = new Endpoint("127.0.0.1", port), UsesTls = true, ConnectTimeoutMs = timeoutMs };
-
-    private static X509Certificate2 Load((string Certificate, string Key) files) =>
-        X509Certificate2.CreateFromPemFile(files.Certificate, files.Key);
-
-    private SslClientAuthenticationOptions Options(X509Certificate2? certificate) => new()
-    {
-        TargetHost = "server.example",
-        ClientCertificates = certificate is null ? null : [certificate],
-        CertificateChainPolicy = new X509ChainPolicy
-        {
-            TrustMode = X509ChainTrustMode.CustomRootTrust,
-            CustomTrustStore = { X509CertificateLoader.LoadCertificateFromFile(_certificates.Authority) },
-            RevocationMode = X509RevocationMode.NoCheck,
-        },
-    };
-
-    private SslStream Connect(SslClientAuthenticationOptions? options = null)
-    {
-        var stream = new SslStream(new NetworkStream(ScriptedNode.Client("127.0.0.1", _port), ownsSocket: true));
-        try
-        {
-            stream.AuthenticateAsClient(options ?? Options(null));
-            return stream;
-        }
-        catch
-        {
-            stream.Dispose();
-            throw;
-        }
-    }
-
-    private static byte[] Read(SslStream stream, int count)
-    {
-        var bytes = new byte[count];
-        stream.ReadExactly(bytes);
-        return bytes;
-    }
-
-    /// <summary>The first bytes of a client's handshake.</summary>
-    private byte[] Hello()
-    {
-        var written = new RecordedStream();
-        using var stream = new SslStream(written);
-        Assert.ThrowsAny<Exception>(() => stream.AuthenticateAsClient(Options(null)));
-        return written.ToArray();
-    }
-
-    /// <summary>Keeps what is written, and is at its end for readers.</summary>
-    private sealed class RecordedStream : MemoryStream
-    {
-        public override int Read(byte[] buffer, int offset, int count) => 0;
-
-        public override int Read(Span<byte> buffer) => 0;
-    }
 }

@@ -360,7 +360,7 @@ internal sealed class Links : IDisposable
         Listener listener = listening.Listener!;
         for (int i = 0; i < AcceptsAtOnce && listening.Phase == LinkPhase.Listening; i++)
         {
-            if (listener.UsesTls && Tls.IsFull(listener.Kind, now.Monotonic.Value))
+            if (listener.UsesTls && Tls.IsFull(listener.Kind, now))
             {
                 PauseAccepting(listening, now.Monotonic.Value);
                 return;

@@ -5,8 +5,8 @@
 //                             done ─▶ LinkOpened ─▶ Open: records are decrypted and encrypted on the thread of the loop
 //
 // A client costs nothing but its socket until its first bytes have come. The number of unfinished handshakes is limited, for clients and
-// for nodes of the cluster separately: when there are too many, the oldest that has sent nothing is dropped, or one whose peer is slow, and
-// if all are busy, new ones wait in the backlog of the kernel.
+// for nodes of the cluster separately: when there are too many, the oldest whose peer is slow is dropped, and if all are busy, new ones
+// wait in the backlog of the kernel.
 //
 // Input is edge-triggered, so nothing may remain in OpenSSL unnoticed when the loop waits for a socket. If a node stops reading from a
 // connection, the rest stays there, and is delivered when the node resumes.
@@ -31,11 +31,9 @@ internal sealed class TlsLinks(Links links, SocketLayer sockets, INode node, Seg
     /// <summary>The time that a client has for its handshake.</summary>
     internal const int HandshakeMs = 30_000;
 
-    private const int MaxHandshakes = 1000;
-    private const int SlowMs = 2000;
-
-    // A client sends the first bytes as soon as it is connected.
-    private const int SilentMs = 100;
+    // For how long a peer may be waited for, in all, while others need its place. Short, since strangers fill the backlog of the
+    // kernel while nothing is accepted.
+    private const int SlowMs = 100;
 
     // How much is encrypted before it is sent: long enough for few system calls, short enough to remain in the cache.
     private const int EncryptedBytesAtOnce = 64 * 1024;
@@ -59,6 +57,9 @@ internal sealed class TlsLinks(Links links, SocketLayer sockets, INode node, Seg
     private TlsContexts? _contexts;
     private readonly RareWarnings _failures = new();
 
+    // Enough for all clients of a default configuration to connect at once, but strangers must not take all descriptors.
+    private int MaxHandshakes => field > 0 ? field : field = Math.Clamp(_host.Facts().MaxClients / 4, 1000, 10_000);
+
     /// <summary>The certificates that new connections use; null before they are loaded.</summary>
     internal TlsContexts? Contexts
     {
@@ -74,24 +75,20 @@ internal sealed class TlsLinks(Links links, SocketLayer sockets, INode node, Seg
     internal long NextDeadlineMs => Math.Min(DeadlineOf(_clients), DeadlineOf(_nodes));
 
     /// <summary>Whether no further connection of a kind can be accepted at the moment.</summary>
-    internal bool IsFull(LinkKind kind, long nowMs)
+    internal bool IsFull(LinkKind kind, StepTime now)
     {
         LinkedList<LinkState> unfinished = Unfinished(kind);
         if (unfinished.Count < MaxHandshakes) return false;
-        LinkState? slow = null;
         foreach (LinkState state in unfinished)
         {
-            if (state.Tls is null && nowMs - (state.DeadlineMs - HandshakeMs) >= SilentMs)
-            {
-                slow = state;
-                break;
-            }
-
-            if (state.Tls is { IsWithWorker: false } tls && nowMs - tls.WaitsSinceMs >= SlowMs) slow ??= state;
+            long acceptedAtMs = state.DeadlineMs - HandshakeMs;
+            if (now.Monotonic.Value - acceptedAtMs < SlowMs) break;
+            if (state.Tls is { } tls && (tls.IsWithWorker || now.Monotonic.Value - tls.WaitsSinceMs < SlowMs)) continue;
+            Fail(state, now, $"the peer is slow, and {MaxHandshakes} handshakes are unfinished");
+            return false;
         }
 
-        if (slow is not null) _links.Drop(slow);
-        return slow is null;
+        return true;
     }
 
     /// <summary>A connection has been accepted: its handshake begins with the first bytes of the client.</summary>

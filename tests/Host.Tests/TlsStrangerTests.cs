@@ -1,0 +1,192 @@
+using System;
+using System.Collections.Generic;
+using System.IO;
+using System.Linq;
+using System.Net.Security;
+using System.Net.Sockets;
+using System.Security.Authentication;
+using System.Security.Cryptography.X509Certificates;
+using System.Threading;
+using System.Threading.Tasks;
+
+using Hexad.Engine.Seam;
+using Hexad.Host.Loop;
+using Hexad.Options;
+using Hexad.Processes;
+
+using Xunit;
+
+namespace Hexad.Host.Tests;
+
+/// <summary>Peers that do not finish their handshakes.</summary>
+public sealed class TlsStrangerTests : TlsScene
+{
+    [Theory]
+    [MemberData(nameof(Grounds))]
+    public void Who_speaks_no_TLS_is_disconnected_and_unknown_to_the_node(string ground)
+    {
+        using ScriptedNode node = Start(ground, n => n.OnOpened = (self, _) => self.Note("opened"));
+        // Plain text, an empty record, one longer than any may be, and a handshake that is none.
+        foreach (byte[] garbage in (byte[][])["PING\r\n"u8.ToArray(), [22, 3, 1, 0, 0], [22, 3, 1, 255, 255, 1],
+            [22, 3, 1, 0, 6, 1, 255, 255, 255, 0, 0], [.. new byte[100_000]]])
+        {
+            using Socket stranger = ScriptedNode.Client("127.0.0.1", Port);
+            try
+            {
+                stranger.Send(garbage);
+                if (garbage.Length == 5) continue;
+                while (stranger.Receive(new byte[100]) > 0)
+                {
+                }
+            }
+            catch (SocketException e)
+            {
+                Assert.Equal(SocketError.ConnectionReset, e.SocketErrorCode);
+            }
+        }
+
+        using SslStream client = Connect();
+        Assert.Equal("opened", node.Next());
+    }
+
+    [Theory]
+    [MemberData(nameof(Grounds))]
+    public void Peers_that_leave_while_a_worker_has_their_handshake_do_no_harm(string ground)
+    {
+        using ScriptedNode node = Start(ground, n => n.OnOpened = (self, _) => self.Note("opened"));
+        byte[] hello = Hello();
+        for (int i = 0; i < 300; i++)
+        {
+            using Socket hasty = ScriptedNode.Client("127.0.0.1", Port);
+            hasty.Send(hello);
+            // Half of them with a reset.
+            if (i % 2 == 0) hasty.LingerState = new LingerOption(true, 0);
+        }
+
+        using SslStream client = Connect();
+        Assert.Equal("opened", node.Next());
+    }
+
+    [Fact]
+    public void Silent_strangers_who_come_back_at_once_do_not_keep_others_out()
+    {
+        HostLimits.Raise();
+        using ScriptedNode node = Start("epoll", n => n.OnOpened = (self, _) => self.Note("opened"));
+        using var ends = new CancellationTokenSource();
+        var strangers = new Thread(() =>
+        {
+            var silent = new Socket[3000];
+            for (int i = 0; !ends.IsCancellationRequested; i = (i + 1) % silent.Length)
+            {
+                if (silent[i] is { } socket && !socket.Poll(0, SelectMode.SelectRead)) continue;
+                silent[i]?.Dispose();
+                silent[i] = new Socket(AddressFamily.InterNetwork, SocketType.Stream, ProtocolType.Tcp) { Blocking = false };
+                _ = silent[i].ConnectAsync("127.0.0.1", Port).ContinueWith(static done => done.Exception, TaskScheduler.Default);
+            }
+
+            foreach (Socket socket in silent) socket?.Dispose();
+        });
+        strangers.Start();
+        Thread.Sleep(500);
+        for (int i = 0; i < 20; i++)
+        {
+            using SslStream client = Connect();
+            Assert.Equal("opened", NextOpened(node));
+        }
+
+        ends.Cancel();
+        strangers.Join();
+    }
+
+    [Fact]
+    public void Thousands_of_clients_may_connect_before_the_first_begins_its_handshake()
+    {
+        HostLimits.Raise();
+        using ScriptedNode node = new("epoll", maxClients: 20_000,
+            new Listener { Kind = LinkKind.Client, At = new Endpoint("127.0.0.1", Port), UsesTls = true });
+        node.OnOpened = (self, _) => self.Note("opened");
+        node.Start();
+        LoadCertificates(node, TlsClientAuth.No);
+        var waiting = new List<Socket>();
+        for (int i = 0; i < 2000; i++) waiting.Add(ScriptedNode.Client("127.0.0.1", Port));
+        using SslStream client = Connect();
+        Assert.Equal("opened", node.Next());
+        Assert.DoesNotContain(waiting, static socket => socket.Poll(0, SelectMode.SelectRead));
+        foreach (Socket socket in waiting) socket.Dispose();
+    }
+
+    [Fact]
+    public void Strangers_on_thePort_for_clients_take_no_place_of_a_node()
+    {
+        HostLimits.Raise();
+        using ScriptedNode node = new("epoll",
+            new Listener { Kind = LinkKind.Client, At = new Endpoint("127.0.0.1", Port), UsesTls = true },
+            new Listener { Kind = LinkKind.BusInbound, At = new Endpoint("127.0.0.1", Port + 1), UsesTls = true });
+        node.OnOpened = (self, link) => self.Note($"{link.Kind}");
+        node.Start();
+        LoadCertificates(node, TlsClientAuth.No);
+        var silent = new List<Socket>();
+        for (int i = 0; i < 1000; i++) silent.Add(ScriptedNode.Client("127.0.0.1", Port));
+        node.Do(n => n.Host.Connect(Outgoing(n, Port + 1)));
+        Assert.Equal(["BusInbound", "BusOutbound"], new[] { node.Next(), node.Next() }.Order());
+        Assert.DoesNotContain(silent, static socket => socket.Poll(0, SelectMode.SelectRead));
+        foreach (Socket socket in silent) socket.Dispose();
+    }
+
+    [Fact]
+    public void Strangers_who_send_their_handshake_in_tiny_pieces_do_not_keep_others_out()
+    {
+        HostLimits.Raise();
+        using ScriptedNode node = Start("epoll", n => n.OnOpened = (self, _) => self.Note("opened"));
+        byte[] hello = Hello();
+        int sent = 0;
+        var slow = new List<Socket>();
+        using var timer = new Timer(_ =>
+        {
+            lock (slow) slow.RemoveAll(socket => !TrySend(socket, hello[sent]));
+            sent++;
+        });
+        try
+        {
+            for (int i = 0; i < 1100; i++) slow.Add(ScriptedNode.Client("127.0.0.1", Port));
+            timer.Change(0, 500);
+            using SslStream client = Connect();
+            Assert.Equal("opened", node.Next());
+        }
+        finally
+        {
+            timer.Change(Timeout.Infinite, Timeout.Infinite);
+            lock (slow)
+                foreach (Socket socket in slow) socket.Dispose();
+        }
+    }
+
+    private static bool TrySend(Socket socket, byte one)
+    {
+        try
+        {
+            return socket.Send([one]) == 1;
+        }
+        catch (SocketException)
+        {
+            return false;
+        }
+    }
+
+    /// <summary>The first bytes of a client's handshake.</summary>
+    private byte[] Hello()
+    {
+        var written = new RecordedStream();
+        using var stream = new SslStream(written);
+        Assert.ThrowsAny<Exception>(() => stream.AuthenticateAsClient(Options(null)));
+        return written.ToArray();
+    }
+
+    /// <summary>Keeps what is written, and is at its end for readers.</summary>
+    private sealed class RecordedStream : MemoryStream
+    {
+        public override int Read(byte[] buffer, int offset, int count) => 0;
+
+        public override int Read(Span<byte> buffer) => 0;
+    }
+}
