@@ -156,6 +156,14 @@ public sealed class ScriptTests
     }
 
     [Fact]
+    public void The_code_of_scripts_counts_as_their_memory()
+    {
+        string functions = string.Concat(System.Linq.Enumerable.Repeat("f=function()end;", 10_000));
+        for (int i = 0; i < 20; i++) Assert.Equal($":{i}\r\n", Eval($"local f; if false then {functions} end return {i}", "0"));
+        Assert.DoesNotContain("evicted_scripts:0\r\n", _client.Run("INFO stats"));
+    }
+
+    [Fact]
     public void Read_only_variants_run_what_does_not_write()
     {
         _client.Run("SET a 1");

@@ -18,6 +18,16 @@ public sealed class Closure
         Environment = environment;
     }
 
+    /// <summary>About how much memory its code takes, with the functions in it.</summary>
+    public long CodeBytes => CodeBytesOf(Prototype);
+
+    private static long CodeBytesOf(Prototype prototype)
+    {
+        long bytes = prototype.Size;
+        foreach (Prototype inner in prototype.Functions) bytes += CodeBytesOf(inner);
+        return bytes;
+    }
+
     /// <summary>The table with its global variables.</summary>
     public Table Environment { get; set; }
 

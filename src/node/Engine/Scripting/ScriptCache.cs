@@ -18,20 +18,22 @@ internal sealed class Script(ScriptId id, ScriptFlags flags, byte[] source, Clos
 
     public Closure Function { get; } = function;
 
+    /// <summary>The memory of the source and the code, which can be ten times as long.</summary>
+    public long Bytes { get; } = source.Length + function.CodeBytes;
+
     /// <summary>Its place in the list of those that may be evicted; null for a script that SCRIPT LOAD has loaded.</summary>
     public LinkedListNode<Script>? Evictable { get; set; }
 }
 
 /// <summary>
 /// The compiled scripts by their SHA-1. As in newer servers, those that only EVAL has brought are evicted when there are more than 500, or
-/// when they are longer than 32 MB together, the least recently used first: programs that write their arguments into the script would fill
+/// when they take more than 32 MB together, the least recently used first: programs that write their arguments into the script would fill
 /// the memory. Scripts that were loaded stay, since clients rely on it.
 /// </summary>
 internal sealed class ScriptCache
 {
     private const int MostEvictable = 500;
     private const long MostEvictableBytes = 32 << 20;
-    private const int OverheadBytes = 300;
 
     private readonly Dictionary<ScriptId, Script> _scripts = [];
     private readonly LinkedList<Script> _evictable = [];
@@ -39,7 +41,7 @@ internal sealed class ScriptCache
 
     public int Count => _scripts.Count;
 
-    /// <summary>The sources and what keeps them.</summary>
+    /// <summary>The memory of all scripts.</summary>
     public long MemoryBytes { get; private set; }
 
     public Script? Find(ScriptId id) => _scripts.GetValueOrDefault(id);
@@ -56,17 +58,17 @@ internal sealed class ScriptCache
     public int Add(Script script, bool isLoaded)
     {
         _scripts.Add(script.Id, script);
-        MemoryBytes += SizeOf(script);
+        MemoryBytes += script.Bytes;
         if (isLoaded) return 0;
         script.Evictable = _evictable.AddLast(script);
-        _evictableBytes += SizeOf(script);
+        _evictableBytes += script.Bytes;
         int evicted = 0;
         for (; _evictable.Count > MostEvictable || (_evictableBytes > MostEvictableBytes && _evictable.Count > 1); evicted++)
         {
             Script oldest = _evictable.First!.Value;
             Keep(oldest);
             _scripts.Remove(oldest.Id);
-            MemoryBytes -= SizeOf(oldest);
+            MemoryBytes -= oldest.Bytes;
         }
 
         return evicted;
@@ -77,7 +79,7 @@ internal sealed class ScriptCache
     {
         if (script.Evictable is not { } node) return;
         _evictable.Remove(node);
-        _evictableBytes -= SizeOf(script);
+        _evictableBytes -= script.Bytes;
         script.Evictable = null;
     }
 
@@ -87,6 +89,4 @@ internal sealed class ScriptCache
         _evictable.Clear();
         MemoryBytes = _evictableBytes = 0;
     }
-
-    private static int SizeOf(Script script) => script.Source.Length + OverheadBytes;
 }
