@@ -2,6 +2,7 @@ using System;
 using System.IO;
 
 using Hexad.Core;
+using Hexad.Engine;
 using Hexad.Persistence.Rdb;
 
 namespace Hexad;
@@ -50,11 +51,16 @@ internal static class CheckRdb
         byte[] piece = new byte[PieceBytes];
         long keys = 0, expires = 0, expired = 0, nowMs = DateTimeOffset.UtcNow.ToUnixTimeMilliseconds();
         RdbOutcome outcome = RdbOutcome.NeedMore;
-        for (int got; outcome == RdbOutcome.NeedMore && (got = file.Read(piece)) > 0;)
+        using var values = new ValueCheck();
+        string? fault = null;
+        for (int got; outcome == RdbOutcome.NeedMore && fault is null && (got = file.Read(piece)) > 0;)
         {
             outcome = decoder.Decode(piece.AsSpan(0, got), batch);
             foreach (RdbRecord record in batch)
             {
+                fault = values.FaultOf(record);
+                if (fault is not null) break;
+                if (!record.IsLast) continue;
                 keys++;
                 if (!record.TryGetExpiry(out UnixMs expiry)) continue;
                 expires++;
@@ -64,7 +70,8 @@ internal static class CheckRdb
             batch.Clear();
         }
 
-        if (outcome == RdbOutcome.Finished)
+        if (outcome != RdbOutcome.Finished) fault ??= outcome == RdbOutcome.Faulty ? decoder.Fault : "Unexpected EOF reading RDB file";
+        if (fault is null)
         {
             Console.WriteLine($"[offset {decoder.Consumed}] Checksum OK");
             Console.WriteLine($@"[offset {decoder.Consumed}] \o/ RDB looks OK! \o/");
@@ -72,7 +79,6 @@ internal static class CheckRdb
         else
         {
             Console.WriteLine("--- RDB ERROR DETECTED ---");
-            string fault = outcome == RdbOutcome.Faulty ? decoder.Fault : "Unexpected EOF reading RDB file";
             Console.WriteLine($"[offset {decoder.Consumed}] {fault}");
         }
 
@@ -82,6 +88,6 @@ internal static class CheckRdb
         Console.WriteLine($"[info] {expires} expires");
         Console.WriteLine($"[info] {expired} already expired");
         end = decoder.Consumed;
-        return outcome == RdbOutcome.Finished;
+        return fault is null;
     }
 }

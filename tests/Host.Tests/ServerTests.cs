@@ -314,6 +314,21 @@ public sealed class ServerTests : IDisposable
         Assert.Equal(1, cut.ExitCode());
     }
 
+    [Fact]
+    public void A_snapshot_file_is_refused_if_a_node_would_refuse_a_value_and_a_long_value_is_one_key()
+    {
+        byte[] end = [0xFF, 0, 0, 0, 0, 0, 0, 0, 0];
+        File.WriteAllBytes(At("twice.rdb"), [.. "REDIS0010"u8, 2, 1, (byte)'s', 2, 1, (byte)'m', 1, (byte)'m', .. end]);
+        using var twice = new ServerUnderTest(null, "check-rdb", At("twice.rdb"));
+        twice.Expect("Bad data format: the value of 's'");
+        Assert.Equal(1, twice.ExitCode());
+        // A list of 2^20 empty elements.
+        File.WriteAllBytes(At("long.rdb"), [.. "REDIS0010"u8, 1, 1, (byte)'l', 0x80, 0, 0x10, 0, 0, .. new byte[1 << 20], .. end]);
+        using var whole = new ServerUnderTest(null, "check-rdb", At("long.rdb"));
+        whole.Expect("[info] 1 keys read");
+        Assert.Equal(0, whole.ExitCode());
+    }
+
     private static void AskUntilAnswered(int port)
     {
         var patience = Stopwatch.StartNew();

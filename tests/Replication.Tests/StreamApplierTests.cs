@@ -140,12 +140,13 @@ public sealed class StreamApplierTests
 
         public bool MayApply { get; set; } = true;
 
-        public void Apply(in Arguments call, int size)
+        public string? Apply(in Arguments call, int size)
         {
             var words = new string[call.Count];
             for (int i = 0; i < words.Length; i++) words[i] = Encoding.ASCII.GetString(call[i]);
             Calls.Add(string.Join(' ', words));
             if (StopAfter > 0 && Calls.Count >= StopAfter) MayApply = false;
+            return null;
         }
 
         public void Applied(ReadOnlySpan<byte> unit)

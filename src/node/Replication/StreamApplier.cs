@@ -22,8 +22,11 @@ public interface IStreamTarget
     /// <summary>Why a command cannot be executed here, or null. It ends the stream before the unit that it belongs to.</summary>
     string? WhyNot(in Arguments call) => null;
 
-    /// <summary>Executes a command, whose request has <paramref name="size"/> bytes.</summary>
-    void Apply(in Arguments call, int size);
+    /// <summary>
+    /// Executes a command, whose request has <paramref name="size"/> bytes. Returns null, or why the stream cannot continue after the unit
+    /// that it belongs to.
+    /// </summary>
+    string? Apply(in Arguments call, int size);
 
     /// <summary>The commands of a transaction follow, up to <see cref="Applied"/>. Clients must see all of their changes or none.</summary>
     void BeginTransaction();
@@ -134,8 +137,8 @@ public sealed class StreamApplier(IStreamTarget target, bool isFile = false)
         }
         else
         {
-            target.Apply(call, bytes.Length);
-            target.Applied(bytes);
+            Fault = target.Apply(call, bytes.Length) ?? "";
+            if (Fault.Length == 0) target.Applied(bytes);
         }
     }
 
@@ -153,7 +156,8 @@ public sealed class StreamApplier(IStreamTarget target, bool isFile = false)
             for (int i = 0; i < _inner.Count; i++)
             {
                 Arguments call = _inner.Request(i, rest);
-                if (!Is(call[0], "MULTI") && !Is(call[0], "EXEC")) target.Apply(call, _inner.EndOf(i) - end);
+                bool isFrame = Is(call[0], "MULTI") || Is(call[0], "EXEC");
+                if (!isFrame && target.Apply(call, _inner.EndOf(i) - end) is { } fault) Fault = fault;
                 end = _inner.EndOf(i);
             }
 

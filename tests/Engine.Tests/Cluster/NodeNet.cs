@@ -100,6 +100,9 @@ public sealed class NetHost(NodeNet net, int port, Action<NodeOptions>? change) 
     /// <summary>How long it takes to delete a file, in ms.</summary>
     public int DeleteMs { get; set; } = 1;
 
+    /// <summary>How long it takes to read a piece of a file.</summary>
+    public int ReadMs { get; set; } = 1;
+
     /// <summary>Why files cannot be replaced now, if they cannot.</summary>
     public FileFault ReplaceFault { get; set; }
 
@@ -307,7 +310,7 @@ public sealed class NetHost(NodeNet net, int port, Action<NodeOptions>? change) 
         }
         else ((Computation)work).Run();
         Node.WorkDone(net.Time, work);
-    }, work is not FileWork { Verb: var verb } ? 1 : verb == FileVerb.Replace ? ReplaceMs : verb == FileVerb.Delete ? DeleteMs : 1);
+    }, (work as FileWork)?.Verb switch { FileVerb.Replace => ReplaceMs, FileVerb.Delete => DeleteMs, FileVerb.Read => ReadMs, _ => 1 });
 
     void IHost.Exit(int code)
     {
@@ -362,7 +365,9 @@ public sealed class NetHost(NodeNet net, int port, Action<NodeOptions>? change) 
                 HeldLocks.Remove(file.Path);
                 break;
             case FileVerb.List:
-                file.Names = [.. Disk.Keys];
+                string inside = file.Path.TrimStart('.', '/') is { Length: > 0 } folder ? folder + "/" : "";
+                file.Names = [.. System.Linq.Enumerable.Select(Disk.Keys,
+                    path => path.StartsWith(inside, StringComparison.Ordinal) ? path[inside.Length..] : path)];
                 break;
             case FileVerb.Reserve:
                 long length = Disk.TryGetValue(file.Path, out byte[]? written) ? written.Length : 0;

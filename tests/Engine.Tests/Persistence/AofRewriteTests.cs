@@ -1,4 +1,5 @@
 using System;
+using System.Linq;
 using Hexad.Engine.Seam;
 using Hexad.Engine.Tests.Cluster;
 using Hexad.Engine.Tests.Replication;
@@ -153,19 +154,23 @@ public sealed class AofRewriteTests
         NetHost node = Logging();
         _family.Run(node, "CONFIG SET appendonly no");
         (node.WriteFault, node.Failing) = ("Input/output error", FileVerb.Rename);
-        _family.Run(node, "CONFIG SET appendonly yes");
-        _family.Net.Run(500);
-        node.WriteFault = null;
         NetClient client = node.Connect();
+        client.Run("CONFIG SET appendonly yes");
+        int acknowledged = 0;
         for (int i = 0; i < 3000; i++)
         {
-            client.Run("INCR n");
+            if (i == 500) node.WriteFault = null;
+            string replies = client.Run("INCR n");
             _family.Net.Run(1);
+            acknowledged += (replies + client.Read()).Split("\r\n").Count(static reply => reply.StartsWith(':'));
         }
 
+        _family.Net.Run(10);
+        acknowledged += client.Read().AsSpan().Count(':');
+        Assert.InRange(acknowledged, 1, 2999);
         Assert.Contains("aof_last_bgrewrite_status:ok\r\n", _family.Run(node, "INFO persistence"));
         _family.Reboot(node, orderly: false);
-        Assert.Equal("$4\r\n3000\r\n", _family.Run(node, "GET n"));
+        Assert.EndsWith($"\n{acknowledged}\r\n", _family.Run(node, "GET n"), StringComparison.Ordinal);
     }
 
     [Fact]

@@ -46,6 +46,8 @@ public sealed class AofStartTests
     [InlineData("damage", "Bad file format reading the append only file")]
     [InlineData("*1\r\n$5\r\nNOWAY\r\n", "Unknown command 'NOWAY' reading the append only file")]
     [InlineData("*1\r\n$5\r\nMULTI\r\n*1\r\n$5\r\nNOWAY\r\n", "Unknown command 'NOWAY' reading the append only file")]
+    [InlineData("*5\r\n$4\r\nXADD\r\n$1\r\ns\r\n$4\r\nIDMP\r\n$1\r\np\r\n$1\r\ni\r\n", "not support this form of the command 'XADD'")]
+    [InlineData("*2\r\n$6\r\nSELECT\r\n$2\r\n20\r\n", "more than the 16 databases")]
     public void A_damaged_file_stops_the_start_and_the_log_names_the_place(string damage, string message)
     {
         NetHost node = Logging();
@@ -58,6 +60,99 @@ public sealed class AofStartTests
         Assert.Equal(1, node.ExitCode);
         Assert.Contains(node.Lines, line => line.Contains(message, StringComparison.Ordinal)
             && line.Contains($", at byte {whole.Length}: ", StringComparison.Ordinal));
+    }
+
+    [Theory]
+    [InlineData(PropagationError.Ignore, null)]
+    [InlineData(PropagationError.Panic, 1)]
+    public void A_command_that_fails_is_logged(PropagationError behavior, int? exitCode)
+    {
+        NetHost node = Logging();
+        _family.Run(node, "SET a text");
+        node.Kill();
+        node.Disk[Increment] = [.. node.Disk[Increment], .. "*2\r\n$4\r\nINCR\r\n$1\r\na\r\n"u8];
+        node.Change = options => options.PropagationErrorBehavior = behavior;
+        node.Boot();
+        _family.Net.Run(50);
+        Assert.Equal(exitCode, node.ExitCode);
+        Assert.Contains(node.Lines, static line => line.Contains("'incr' in the append only file", StringComparison.Ordinal));
+    }
+
+    [Fact]
+    public void A_lower_limit_for_strings_does_not_shorten_those_in_the_file()
+    {
+        NetHost node = Logging();
+        _family.Run(node, "SETRANGE a 2000000 x");
+        _family.Run(node, "SETBIT b 16000000 1");
+        node.Change = options => options.ProtoMaxBulkBytes = 1 << 20;
+        _family.Reboot(node, orderly: false);
+        Assert.Equal(":2000001\r\n:2000001\r\n", _family.Run(node, "STRLEN a") + _family.Run(node, "STRLEN b"));
+    }
+
+    [Fact]
+    public void A_base_that_is_cut_off_stops_the_start()
+    {
+        NetHost node = Logging();
+        _family.Run(node, "CONFIG SET aof-use-rdb-preamble no");
+        _family.Run(node, "SET a 1");
+        _family.Run(node, "BGREWRITEAOF");
+        _family.Net.Run(500);
+        node.Kill();
+        const string Base = Folder + "appendonly.aof.2.base.aof";
+        node.Disk[Base] = node.Disk[Base][..^3];
+        node.Boot();
+        _family.Net.Run(50);
+        Assert.Equal(1, node.ExitCode);
+    }
+
+    [Fact]
+    public void Files_without_a_manifest_are_kept()
+    {
+        NetHost node = Logging();
+        _family.Run(node, "SET a 1");
+        byte[] written = node.Disk[Increment];
+        node.Kill();
+        node.Disk.Remove(Manifest);
+        node.Boot();
+        _family.Net.Run(500);
+        Assert.Equal("+OK\r\n", _family.Run(node, "SET b 2"));
+        Assert.Equal(written, Assert.Single(node.Disk, file => file.Key.StartsWith(Increment + ".orphan", StringComparison.Ordinal)).Value);
+        Assert.Contains(node.Lines, static line => line.Contains("NOT loaded, since there is no manifest", StringComparison.Ordinal));
+    }
+
+    [Theory]
+    [InlineData(AppendFsync.EverySecond)]
+    [InlineData(AppendFsync.Always)]
+    public void Without_room_for_the_first_base_writes_and_a_shutdown_are_refused(AppendFsync policy)
+    {
+        NetHost node = _family.Add(6379);
+        node.Kill();
+        node.Change = options => (options.AppendOnly, options.AppendFsync) = (true, policy);
+        (node.WriteFault, node.Failing) = ("No space left on device", FileVerb.Rename);
+        node.Boot();
+        _family.Net.Run(500);
+        Assert.StartsWith("-MISCONF", _family.Run(node, "SET a 1"), StringComparison.Ordinal);
+        Assert.StartsWith("-ERR Errors trying to SHUTDOWN", _family.Run(node, "SHUTDOWN NOSAVE"), StringComparison.Ordinal);
+        node.WriteFault = null;
+        _family.Net.Run(5000);
+        Assert.Equal("+OK\r\n", _family.Run(node, "SET a 2"));
+        _family.Reboot(node, orderly: false);
+        Assert.Equal("$1\r\n2\r\n", _family.Run(node, "GET a"));
+    }
+
+    [Fact]
+    public void An_append_that_is_under_way_when_a_file_begins_anew_counts_once()
+    {
+        NetHost node = Logging();
+        AofWriter writer = node.Node.Aof.Writer;
+        node.Step(() =>
+        {
+            writer.Append(0, "*1\r\n$4\r\nPING\r\n"u8, Commands.PropagationTarget.Both);
+            writer.Flush();
+            writer.Open(writer.Path, 0);
+        });
+        _family.Net.Run(50);
+        Assert.Equal(writer.End, writer.Written);
     }
 
     [Fact]

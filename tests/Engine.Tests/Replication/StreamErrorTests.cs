@@ -106,6 +106,19 @@ public sealed class StreamErrorTests
         Assert.Equal((2, 0), (_primary.Node.Statistics.FullSyncs, _primary.Node.Statistics.PartialSyncs));
     }
 
+    [Theory]
+    [InlineData("", "")]
+    [InlineData("*1\r\n$5\r\nMULTI\r\n", "*1\r\n$4\r\nEXEC\r\n")]
+    public void After_an_unsupported_option_all_data_is_copied(string before, string after)
+    {
+        NetHost replica = Replica(PropagationError.Ignore);
+        Send(before + "*4\r\n$3\r\nSET\r\n$1\r\nn\r\n$1\r\n2\r\n$3\r\nNEW\r\n" + after);
+        _family.Net.Run(10);
+        Assert.Contains(replica.Lines, static line => line.Contains("this form of the command 'SET'", StringComparison.Ordinal));
+        _family.AwaitUp(replica);
+        Assert.Equal((2, 0), (_primary.Node.Statistics.FullSyncs, _primary.Node.Statistics.PartialSyncs));
+    }
+
     [Fact]
     public void A_primary_that_goes_on_sending_unsupported_commands_makes_few_copies()
     {

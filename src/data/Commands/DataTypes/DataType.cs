@@ -18,7 +18,7 @@ namespace Hexad.Commands;
 /// <summary>
 /// Adds a part to a value that is being built or extended. Returns false if it does not fit, such as a member that occurs twice.
 /// </summary>
-internal delegate bool PartLoader(CommandServices services, ref CollectionEdit edit, in ValuePart part);
+internal delegate bool PartLoader(ValueServices services, ref CollectionEdit edit, in ValuePart part);
 
 /// <summary>Adds a part of a value to a digest.</summary>
 internal delegate void PartDigester(ValueDigest digest, ObjectEncoding encoding, ReadOnlySpan<byte> part);

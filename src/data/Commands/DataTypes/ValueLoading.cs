@@ -42,7 +42,7 @@ public static class ValueLoading
     /// counts with the first part. Returns false if the value is inconsistent (see <see cref="DataType.Fault"/>): the caller deletes the
     /// key.
     /// </summary>
-    public static bool TryLoad(CommandServices services, Database db, ReadOnlySpan<byte> key, Lifetime lifetime, in ValuePart part)
+    public static bool TryLoad(ValueServices services, Database db, ReadOnlySpan<byte> key, Lifetime lifetime, in ValuePart part)
     {
         if (part.Type == ObjectType.String)
         {
@@ -73,7 +73,7 @@ public static class ValueLoading
     /// <summary>
     /// Adds a part to a value, which is not a string, while it is being built or changed. Returns false if the value is inconsistent.
     /// </summary>
-    public static bool TryAdd(CommandServices services, ref CollectionEdit edit, in ValuePart part)
+    public static bool TryAdd(ValueServices services, ref CollectionEdit edit, in ValuePart part)
     {
         PartLoader load = DataType.Of(part.Type).Load ?? throw new ArgumentException("Strings are not built in parts", nameof(part));
         return load(services, ref edit, part);

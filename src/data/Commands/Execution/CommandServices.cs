@@ -8,22 +8,10 @@ using Hexad.Structures;
 namespace Hexad.Commands;
 
 /// <summary>What the data commands of one node share. The engine derives from it; the commands know nothing about sessions.</summary>
-public abstract class CommandServices
+public abstract class CommandServices(Databases databases, NodeOptions options, SeededRandom random) : ValueServices(databases, options)
 {
-    protected CommandServices(Databases databases, NodeOptions options, SeededRandom random)
-    {
-        Databases = databases;
-        Options = options;
-        SeededRandom = random;
-        Scored = new ScoredList(random);
-    }
-
-    public Databases Databases { get; }
-
-    public NodeOptions Options { get; }
-
     /// <summary>The random numbers of the node.</summary>
-    public SeededRandom SeededRandom { get; }
+    public SeededRandom SeededRandom { get; } = random;
 
     /// <summary>What the running command propagates.</summary>
     public Propagation Propagation { get; } = new();
@@ -41,7 +29,7 @@ public abstract class CommandServices
     internal System.Collections.Generic.HashSet<nint> Chosen { get; } = [];
 
     /// <summary>A buffer for members with scores.</summary>
-    internal ScoredList Scored { get; }
+    internal ScoredList Scored { get; } = new(random);
 
     /// <summary>A buffer in which HyperLogLogs are changed.</summary>
     internal SketchBench Sketches => field ??= new SketchBench();

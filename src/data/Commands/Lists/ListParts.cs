@@ -8,7 +8,7 @@ namespace Hexad.Commands;
 internal static class ListParts
 {
     /// <summary>Loads nodes and single elements. A list that is small enough in the end becomes one listpack.</summary>
-    public static bool Load(CommandServices services, ref CollectionEdit edit, in ValuePart part)
+    public static bool Load(ValueServices services, ref CollectionEdit edit, in ValuePart part)
     {
         ListChain chain = services.Databases.Collections.Lists;
         var fill = new ListFill(services.Options.ListMaxListpackSize);

@@ -14,11 +14,11 @@ internal ref struct SetEdit
     // A larger intset would not fit into one block.
     private const long MaxIntegers = 1 << 30;
 
-    private readonly CommandServices _services;
+    private readonly ValueServices _services;
     private CollectionEdit _edit;
     private EntryRef _entry;
 
-    public SetEdit(CommandServices services, CollectionEdit edit, EntryRef entry = default)
+    public SetEdit(ValueServices services, CollectionEdit edit, EntryRef entry = default)
     {
         _services = services;
         _edit = edit;

@@ -8,7 +8,7 @@ namespace Hexad.Commands;
 internal static class SetParts
 {
     /// <summary>Loads a packed set as it is if it is within the limits of the options, otherwise member by member.</summary>
-    public static bool Load(CommandServices services, ref CollectionEdit edit, in ValuePart part)
+    public static bool Load(ValueServices services, ref CollectionEdit edit, in ValuePart part)
     {
         bool packed = part.Encoding != ObjectEncoding.HashTable;
         if (packed && IsWithinLimits(services, part))
@@ -55,7 +55,7 @@ internal static class SetParts
         else set.Start(part.Encoding, expected: 0);
     }
 
-    private static bool IsWithinLimits(CommandServices services, in ValuePart part)
+    private static bool IsWithinLimits(ValueServices services, in ValuePart part)
     {
         if (part.Encoding == ObjectEncoding.IntegerSet) return IntegerSet.CountOf(part.Bytes) <= services.Options.SetMaxIntsetEntries;
         return Listpack.Count(part.Bytes) <= services.Options.SetMaxListpackEntries

@@ -42,7 +42,7 @@ internal ref struct SortedSetEdit
     private CollectionEdit _edit;
     private EntryRef _entry;
 
-    public SortedSetEdit(CommandServices services, CollectionEdit edit, EntryRef entry = default)
+    public SortedSetEdit(ValueServices services, CollectionEdit edit, EntryRef entry = default)
     {
         _tree = services.Databases.Collections.SortedSets;
         _memory = services.Databases.Collections.Memory.Slabs;

@@ -10,7 +10,7 @@ namespace Hexad.Commands;
 internal static class SortedSetParts
 {
     /// <summary>Loads a part. The options decide the encoding, whatever the source had.</summary>
-    public static bool Load(CommandServices services, ref CollectionEdit edit, in ValuePart part)
+    public static bool Load(ValueServices services, ref CollectionEdit edit, in ValuePart part)
     {
         SlabAllocator memory = services.Databases.Collections.Memory.Slabs;
         bool isPacked = part.Encoding == ObjectEncoding.Listpack;

@@ -24,7 +24,7 @@ internal ref struct StreamParts
     }
 
     /// <summary>Loads a part of a stream.</summary>
-    public static bool Load(CommandServices services, ref CollectionEdit edit, in ValuePart part)
+    public static bool Load(ValueServices services, ref CollectionEdit edit, in ValuePart part)
     {
         StreamTree streams = services.Databases.Collections.Streams;
         if (edit.Root == 0) edit.Become(ObjectEncoding.Stream, streams.Create());

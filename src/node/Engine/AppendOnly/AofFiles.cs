@@ -209,7 +209,7 @@ internal sealed class AofFiles(Node node, Action whenChanged, Action<FileWork> w
     {
         if (old.Fault != FileFault.None)
         {
-            then();
+            SetOrphansAside(then);
             return;
         }
 
@@ -220,6 +220,42 @@ internal sealed class AofFiles(Node node, Action whenChanged, Action<FileWork> w
             else End("Can't write the AOF manifest file");
         });
     });
+
+    // Files without a manifest: it was lost, or the node was killed before its first base was complete. New files would get their names.
+    private void SetOrphansAside(Action then) => node.Host.Submit(new FileWork
+    {
+        Worker = Worker.Log,
+        Verb = FileVerb.List,
+        Path = Folder,
+        WhenDone = work => SetAside([.. ((FileWork)work).Names.Where(IsBaseOrIncrement)], then),
+    });
+
+    private bool IsBaseOrIncrement(string name) => name.StartsWith(node.Options.AppendFileName + ".", StringComparison.Ordinal)
+        && Array.Exists([".base.rdb", ".base.aof", ".incr.aof"], end => name.EndsWith(end, StringComparison.Ordinal));
+
+    private void SetAside(string[] names, Action then)
+    {
+        if (names is not [string name, .. string[] rest])
+        {
+            then();
+            return;
+        }
+
+        string aside = $"{name}.orphan-{node.Now.Wall.Value}";
+        node.Host.Log(LogLevel.Warning, $"{PathOf(name)} is NOT loaded, since there is no manifest. It is kept as {aside}.");
+        node.Host.Submit(new FileWork
+        {
+            Worker = Worker.Log,
+            Verb = FileVerb.Rename,
+            Path = PathOf(name),
+            OtherPath = PathOf(aside),
+            WhenDone = work =>
+            {
+                if (((FileWork)work).Fault == FileFault.None) SetAside(rest, then);
+                else End($"Can't rename {PathOf(name)}: {((FileWork)work).Error}");
+            },
+        });
+    }
 
     private void MoveOldFile(Action then) => Read(PathOf(node.Options.AppendFileName), 1, moved =>
     {

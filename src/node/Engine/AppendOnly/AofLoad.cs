@@ -11,6 +11,7 @@ using System.Text;
 using Hexad.Commands;
 using Hexad.Core;
 using Hexad.Engine.Seam;
+using Hexad.Options;
 using Hexad.Persistence.Aof;
 using Hexad.Replication;
 using Hexad.Wire.Resp;
@@ -26,6 +27,7 @@ internal sealed class AofLoad : IStreamTarget
     private readonly Queue<AofFile> _files;
     private readonly Action<string?> _whenOver;
     private readonly Session _session;
+    private readonly RareWarnings _warnings = new();
     private AofFile? _file;
     private RdbLoad? _snapshot;
     private StreamApplier? _commands;
@@ -84,7 +86,18 @@ internal sealed class AofLoad : IStreamTarget
         ? $"Unknown command '{Encoding.Latin1.GetString(call[0])}' reading the append only file" : null;
 
     /// <inheritdoc/>
-    public void Apply(in Arguments call, int size) => _node.Dispatcher.Execute(_session, call, size);
+    public string? Apply(in Arguments call, int size)
+    {
+        if (StreamErrors.Execute(_node, _session, call, size) is not { } error) return null;
+        string name = Dispatcher.Find(call)!.FullName;
+        if (name == "select") return $"The file uses more than the {_node.Databases.VisibleCount} databases of the configuration";
+        if (StreamErrors.WhyUnsupported(error, call) is { } reason) return reason;
+        string text = $"The command '{name}' in the append only file {_file!.Name} has failed: {error}";
+        if (_node.Options.PropagationErrorBehavior == PropagationError.Panic) return text + ". propagation-error-behavior is panic";
+        _node.Statistics.UnexpectedErrorReplies++;
+        if (_warnings.Take(_node.Now.Monotonic, "== CRITICAL == " + text) is { } warning) _node.Host.Log(LogLevel.Warning, warning);
+        return null;
+    }
 
     /// <inheritdoc/>
     public void BeginTransaction()
@@ -161,7 +174,8 @@ internal sealed class AofLoad : IStreamTarget
         _zeros += zeros;
         if (_commands.Fault.Length == 0) Read();
         else _whenOver($"Bad file format reading the append only file {_file!.Name}, at byte {Position}: {_commands.Fault}. " +
-            "Make a backup of your AOF file, then use ./redis-check-aof --fix <filename.manifest>.");
+            "If a newer server has written the file, run BGREWRITEAOF there, without further writes of that kind. If it is damaged: " +
+            "Make a backup of your AOF file, then use ./redis-check-aof --fix <filename.manifest>, which cuts off all that follows.");
     }
 
     // The file has ended. Only the last one may end in the middle of a command: the server was killed while it wrote.
@@ -185,11 +199,12 @@ internal sealed class AofLoad : IStreamTarget
             $"configuration option to yes and restart the server. The last complete command ends at byte {Position}."));
     }
 
-    // Files that follow have to be empty: if the power fails in the middle of a rewrite, the next file may be named and not begun.
+    // Files that follow have to be empty: if the power fails in the middle of a rewrite, the next file may be named and not begun. A base
+    // is complete before anything follows it.
     private void CutEndOr(Action refuse)
     {
         var rest = new Queue<AofFile>(_files);
-        if (_node.Options.AppendLoadTruncated) Look();
+        if (_node.Options.AppendLoadTruncated && (_file!.Type != AofFileType.Base || rest.Count == 0)) Look();
         else refuse();
 
         void Look()

@@ -66,9 +66,9 @@ internal sealed class AofModule : IModule
     public bool IsRewriting => _rewrite is not null || _isPreparing;
 
     /// <summary>
-    /// Whether the first base of the current data is still being written: a node that ends now would start with older data, or none.
+    /// Whether the first base of the current data is not on disk yet: a node that ends now would start with older data, or none.
     /// </summary>
-    public bool LacksBase => _isOn && !LeadsHere && _failures == 0;
+    public bool LacksBase => _isOn && !LeadsHere;
 
     /// <summary>Whether the files on disk lead up to the end of what has been synced. Not so before the first base is complete.</summary>
     public bool IsComplete => LeadsHere && _files.IsSaved;
@@ -376,6 +376,13 @@ internal sealed class AofModule : IModule
         _node.Host.Log(LogLevel.Warning, $"Background AOF rewrite failed: {fault}");
         _isScheduled = _isOn;
         if (!_isOn) return;
+        if (LacksBase)
+        {
+            // No file would keep the writes, also not those that have waited for the base.
+            RefuseWrites(fault);
+            _node.Pause.End(PauseReason.AppendOnlyFile);
+        }
+
         _retryAt = _node.Now.Monotonic + Math.Min(MaxRetryMs, RetryMs << Math.Min(_failures, 6));
     }
 
@@ -414,11 +421,16 @@ internal sealed class AofModule : IModule
 
     private void Failed(FileWork work)
     {
-        if (_error != work.Error) _node.Host.Log(LogLevel.Warning, $"Error writing to the AOF file: {work.Error}");
-        _error = work.Error;
-        _node.Set(NodeConditions.AofFailed, true);
+        RefuseWrites(work.Error);
         if (Writer.HasFailed) Gate.Fail();
         _retryAt = _node.Now.Monotonic + RetryMs;
+    }
+
+    private void RefuseWrites(string error)
+    {
+        if (_error != error) _node.Host.Log(LogLevel.Warning, $"Error writing to the AOF file: {error}");
+        _error = error;
+        _node.Set(NodeConditions.AofFailed, true);
     }
 
     private void Retry()

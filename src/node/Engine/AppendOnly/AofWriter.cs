@@ -281,7 +281,7 @@ internal sealed class AofWriter(Node node, Action whenSafer, Action<FileWork> wh
         _submitted += bytes.Length;
         _appends++;
         string path = Path;
-        ReplicationOffset offset = _submittedOffset;
+        (long end, ReplicationOffset offset) = (_submitted, _submittedOffset);
         long began = node.Host.Ticks();
         node.Host.Submit(new FileWork
         {
@@ -292,12 +292,12 @@ internal sealed class AofWriter(Node node, Action whenSafer, Action<FileWork> wh
             WhenDone = work =>
             {
                 node.Latency.Add("aof-write", node.Host.Ticks() - began);
-                Appended((FileWork)work, path, offset);
+                Appended((FileWork)work, path, end, offset);
             },
         });
     }
 
-    private void Appended(FileWork work, string path, ReplicationOffset offset)
+    private void Appended(FileWork work, string path, long end, ReplicationOffset offset)
     {
         _appends--;
         if (work.Fault != FileFault.None)
@@ -308,7 +308,7 @@ internal sealed class AofWriter(Node node, Action whenSafer, Action<FileWork> wh
         }
 
         if (_isRetrying) HasFailed = _isRetrying = false;
-        Written += work.Bytes.Length;
+        Written = end;
         _writtenOffset = offset;
         if (path == Path) FileBytes = work.Size;
         whenSafer();

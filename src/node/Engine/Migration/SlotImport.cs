@@ -156,7 +156,13 @@ internal sealed class SlotImport : ILinkOwner, IStreamTarget
     }
 
     /// <inheritdoc/>
-    public void Apply(in Arguments call, int size)
+    public string? Apply(in Arguments call, int size)
+    {
+        Execute(call, size);
+        return null;
+    }
+
+    private void Execute(in Arguments call, int size)
     {
         if (_fault is not null) return;
         if (call[0].StartsWith("-"u8))

@@ -232,16 +232,13 @@ internal sealed class RdbLoad
 
         Database db = Target(record).With(ExpiredKeys.Ignore);
         Lifetime lifetime = expires ? Lifetime.Until(expiry) : Lifetime.Forever;
-        // Storing a string replaces what is there.
+        // Storing a string replaces what is there: the number of keys tells, without a look-up.
+        long keyCount = db.KeyCount;
         bool mayExist = record.IsFirst && (record.Type != ObjectType.String || !IsFirstData);
-        if (mayExist && db.PeekRaw(record.Key).Found && !(Merges && db.Delete(record.Key)))
-            return $"The key '{RdbDecoder.Printable(record.Key)}' in database {record.Database} is duplicated";
+        if (mayExist && db.PeekRaw(record.Key).Found && !(Merges && db.Delete(record.Key))) return Duplicated(record);
         if (!ValueLoading.TryLoad(_node.Services, db, record.Key, lifetime, PartOf(record)))
-        {
-            string fault = DataType.Of(record.Type).Fault;
-            return $"Bad data format: the value of '{RdbDecoder.Printable(record.Key)}' in database {record.Database}: {fault}";
-        }
-
+            return Inconsistent(record);
+        if (record.IsFirst && !mayExist && db.KeyCount == keyCount) return Duplicated(record);
         if (!record.IsLast) return null;
         bool lfu = _node.Databases.Eviction.IsLfu;
         if (lfu && record.TryGetFrequency(out int frequency)) db.SetFrequency(db.PeekRaw(record.Key), frequency);
@@ -249,6 +246,13 @@ internal sealed class RdbLoad
         KeysLoaded += hasExpired ? 0 : 1;
         return null;
     }
+
+    /// <summary>The fault of a value that cannot be loaded.</summary>
+    public static string Inconsistent(RdbRecord record) => $"Bad data format: the value of '{RdbDecoder.Printable(record.Key)}' in " +
+        $"database {record.Database}: {DataType.Of(record.Type).Fault}";
+
+    private static string Duplicated(RdbRecord record) =>
+        $"The key '{RdbDecoder.Printable(record.Key)}' in database {record.Database} is duplicated";
 
     private void Over(string? fault)
     {

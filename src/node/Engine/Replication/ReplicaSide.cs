@@ -341,17 +341,17 @@ public sealed class ReplicaSide : ILinkOwner, IStreamTarget
         Dispatcher.Find(call) is null ? $"Hexad does not support the command '{Encoding.Latin1.GetString(call[0])}'" : null;
 
     /// <inheritdoc/>
-    public void Apply(in Arguments call, int size)
+    public string? Apply(in Arguments call, int size)
     {
         if (call.Count == 2 && Ascii.EqualsIgnoreCase(call[0], "SELECT") && NumberText.TryInt64(call[1], out long database))
         {
             StreamDatabase = _node.Databases.Has(database) ? (int)database : _node.Databases.VisibleCount - 1;
-            return;
+            return null;
         }
 
         Session session = CommandSession;
         session.LastActive = _node.Now.Monotonic;
-        if (_errors.MayWrite(call)) _errors.Watch(session, call, size);
+        return _errors.MayWrite(call) ? _errors.Watch(session, call, size) : null;
     }
 
     /// <inheritdoc/>

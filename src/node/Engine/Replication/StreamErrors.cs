@@ -16,6 +16,8 @@ namespace Hexad.Engine;
 internal sealed class StreamErrors(Node node)
 {
     private const int RepeatMs = 10_000;
+    private static readonly string[] SyntaxErrors =
+        ["ERR syntax error", "ERR wrong number of arguments", "ERR unknown argument", "ERR Invalid stream ID"];
     private string _lastText = "";
     private MonotonicMs _textAgainAt;
     private MonotonicMs _diskAgainAt;
@@ -23,16 +25,32 @@ internal sealed class StreamErrors(Node node)
     /// <summary>Whether the node is shutting down because of an error: no more commands are applied.</summary>
     public bool HasPanicked { get; private set; }
 
-    /// <summary>Runs a command of the stream and checks for an error reply, which a command of the primary should never get.</summary>
-    public void Watch(Session session, in Arguments call, int size)
+    /// <summary>Runs a command of the stream. Returns why the stream cannot continue, or null.</summary>
+    public string? Watch(Session session, in Arguments call, int size)
+    {
+        if (Execute(node, session, call, size) is not { } error) return null;
+        Failed(error, call);
+        return WhyUnsupported(error, call);
+    }
+
+    /// <summary>Runs a command that has succeeded elsewhere. Returns its error reply, which it should never get, or null.</summary>
+    public static string? Execute(Node node, Session session, in Arguments call, int size)
     {
         ReplyWriter reply = node.Dispatcher.ReplyTo(session);
         long errors = reply.Errors;
         reply.KeepsErrorTexts = true;
         node.Dispatcher.Execute(session, call, size);
         reply.KeepsErrorTexts = false;
-        if (reply.Errors != errors) Failed(reply.LastErrorText, call);
+        return reply.Errors == errors ? null : reply.LastErrorText;
     }
+
+    /// <summary>
+    /// No server propagates a malformed command, so an error about the syntax means an option of a newer version. Returns the message about
+    /// that, or null for other errors.
+    /// </summary>
+    public static string? WhyUnsupported(string error, in Arguments call) =>
+        Array.Exists(SyntaxErrors, beginning => error.StartsWith(beginning, StringComparison.Ordinal))
+            ? $"Hexad does not support this form of the command '{Encoding.Latin1.GetString(call[0])}' ({error})" : null;
 
     /// <summary>Whether commands may be applied although saving fails; if not, the node shuts down.</summary>
     public bool MayWrite(in Arguments call)
