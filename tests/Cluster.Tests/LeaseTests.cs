@@ -103,6 +103,26 @@ public sealed class LeaseTests
             node.Log.Exists(static line => line.Contains("Starting a failover election", StringComparison.Ordinal));
     }
 
+    /// <summary>After some attempts, a candidate waits for seconds before it asks again. Until then, the votes that it has count.</summary>
+    [Fact]
+    public void A_voter_whose_vote_still_counts_does_not_let_the_primary_serve_again()
+    {
+        TestNetwork network = Scene.Cluster(settings: s => s.ClusterNodeTimeoutMs = 3_000);
+        TestNode primary = network.Nodes[0], late = network.Nodes[2], candidate = network.Nodes[3];
+        network.Isolate(primary);
+        Assert.True(network.RunUntil(() => Scene.View(candidate, primary).IsFailed, 60_000) >= 0);
+        network.Cut(candidate, late);
+        Assert.True(network.RunUntil(() => Requests() == 8, 60_000) >= 0);
+        network.Run(100);
+        network.Heal();
+        foreach ((TestNode one, TestNode other) in new[] { (candidate, late), (primary, candidate), (primary, late) })
+            network.Cut(one, other);
+        Assert.Equal(-1, network.RunUntil(() => Scene.Serves(primary), 5_800));
+        Assert.True(network.RunUntil(() => Scene.Serves(primary), 20_000) >= 0);
+
+        int Requests() => candidate.Log.FindAll(static line => line.Contains("Starting a failover", StringComparison.Ordinal)).Count;
+    }
+
     [Fact]
     public void A_pause_shorter_than_the_node_timeout_interrupts_nothing()
     {

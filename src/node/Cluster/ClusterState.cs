@@ -104,6 +104,9 @@ internal sealed class ClusterState
     public bool HealthDue { get; set; }
     public bool ElectionDue { get; set; }
 
+    /// <summary>Until when votes count for the last request of this replica; zero if it has no election.</summary>
+    public MonotonicMs CountsVotesUntil { get; set; }
+
     /// <summary>Where this node was last told to replicate from; none if it was told to be a primary.</summary>
     public (NodeId Primary, string Address, int Port) ReplicationTarget { get; set; }
 

@@ -151,6 +151,7 @@ internal sealed class Election(ClusterState state, SlotClaims claims, Ballot bal
     {
         _phase = Phase.Idle;
         _attempts = 0;
+        state.CountsVotesUntil = default;
         _votes.Clear();
     }
 
@@ -284,6 +285,7 @@ internal sealed class Election(ClusterState state, SlotClaims claims, Ballot bal
         _votes.Clear();
         _phase = Phase.Asking;
         _since = state.Now;
+        state.CountsVotesUntil = state.Now + Succession.LongestRequestMs(state);
         _attempts++;
         _retryAfterMs = RetryDelayMs();
         if (_attempts > 1 || force) Started++;
@@ -311,7 +313,7 @@ internal sealed class Election(ClusterState state, SlotClaims claims, Ballot bal
     private void Count(bool manual)
     {
         Electorate.Tally tally = state.Voters.Count(_votes);
-        if (tally.IsMajority)
+        if (tally.IsMajority && state.Now < state.CountsVotesUntil)
         {
             Win();
             return;

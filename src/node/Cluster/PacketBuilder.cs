@@ -179,6 +179,7 @@ internal sealed class PacketBuilder(ClusterState state)
         if (!state.Replication.HasData) standing |= HexadFlags.Empty;
         if (state.Replication.PrimaryLinkUp) standing |= HexadFlags.InSync;
         if (state.Replication.PrimaryRefuses) standing |= HexadFlags.PrimaryRefuses;
+        if (state.Now < state.CountsVotesUntil) standing |= HexadFlags.CountsVotes;
         if (Election.IsEligible(state)) standing |= HexadFlags.IsEligible;
         return standing;
     }
@@ -207,7 +208,7 @@ internal sealed class PacketBuilder(ClusterState state)
 
         foreach (ClusterNode node in nodes.Each)
         {
-            if (node is { IsSuspected: true, InHandshake: false, HasAddress: true }) _gossip.Add(EntryOf(node));
+            if (node is { IsSuspected: true, InHandshake: false }) _gossip.Add(EntryOf(node));
         }
     }
 

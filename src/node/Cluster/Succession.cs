@@ -1,4 +1,6 @@
+using System;
 using Hexad.Core;
+using Hexad.Wire.Bus;
 
 namespace Hexad.Cluster;
 
@@ -10,8 +12,11 @@ namespace Hexad.Cluster;
 /// </summary>
 internal static class Succession
 {
-    /// <summary>How long an election can be won with a vote. After that the candidate has to ask again, and another one may.</summary>
+    /// <summary>How long a vote is taken to count, unless its candidate says that it still does. After that, another one may ask.</summary>
     public const int RequestMs = 1_000;
+
+    /// <summary>How long a candidate counts the votes for a request at most: slow disks and networks need time.</summary>
+    public static long LongestRequestMs(ClusterState state) => Math.Max(RequestMs, state.NodeTimeoutMs * 2);
 
     /// <summary>
     /// Whether this node itself has lost a failed primary. FAIL messages are not enough: a process that was paused reads old ones, and asks
@@ -32,13 +37,14 @@ internal static class Succession
         if (voter.VotedAt.Value == 0 || state.Nodes.Find(voter.VotedFor) is not { IsReplica: true } successor) return false;
         // A replica knows about its own election: it goes on while the primary is taken for failed, or an operator wants it.
         if (successor.IsMyself) return successor.Primary == voter && (voter.IsFailed || state.ManualFailover.IsRunning);
-        return successor.OffsetReceived - voter.VotedAt <= RequestMs && !OthersWouldKnow(state, voter.VotedAt);
+        long countsMs = successor.Is(HexadFlags.CountsVotes) ? LongestRequestMs(state) : RequestMs;
+        return successor.OffsetReceived - voter.VotedAt <= countsMs && !OthersWouldKnow(state, voter.VotedAt);
     }
 
-    // No request is valid for longer than two node timeouts: a winner has told the other voters by then.
+    // When no request is valid any more, a winner has told the other voters.
     private static bool OthersWouldKnow(ClusterState state, MonotonicMs votedAt)
     {
-        MonotonicMs over = votedAt + state.NodeTimeoutMs * 2;
+        MonotonicMs over = votedAt + LongestRequestMs(state);
         foreach (ClusterNode node in state.Nodes.Each)
             if (state.Voters.Has(node) && !node.IsMyself && node.OffsetReceived <= over) return false;
         return true;

@@ -68,6 +68,9 @@ public sealed record ClusterPlan
     /// <summary>The size from which the append-only file is rewritten. Schedules write little.</summary>
     public long RewriteMinBytes { get; init; } = 64L << 20;
 
+    /// <summary>Whether data is read slowly, in small pieces: schedules have little, and things must happen while it is loaded.</summary>
+    public bool LoadsSlowly { get; init; }
+
     /// <summary>Whether machines use the same ports, as pods do: one that has another's address is taken for it.</summary>
     public bool HasEqualPorts { get; init; }
 

@@ -27,6 +27,7 @@ public sealed class Schedule
     // Seeds below have been kept for what they found: they must go on playing what they played then.
     private const ulong FirstThatMovesSlots = 100_000, FirstThatPausesShards = 500_000, FirstThatMigratesSlots = 1_000_000,
         FirstThatLogs = 2_000_000, FirstThatIsSmall = 10_000_000, FirstThatRewrites = 11_300_000, FirstThatIsNot = 20_000_000;
+    private const ulong FirstThatLoadsSlowly = 13_000_000, FirstThatDoesNot = 100_000_000;
     private readonly VirtualCluster _cluster;
     private readonly Faults _faults;
     private readonly StringBuilder _story = new();
@@ -43,6 +44,7 @@ public sealed class Schedule
         if (bug is InjectedBug.StaleReplicaElected) plan = plan with { Machines = 9, Primaries = 3, ReplicasEach = 2 };
         if (seed >= FirstThatLogs && seed % 3 > 0) plan = plan with { Log = seed % 3 == 1 ? AppendFsync.Always : AppendFsync.EverySecond };
         if (seed is >= FirstThatRewrites and < FirstThatIsNot) plan = plan with { RewriteMinBytes = 2 * 1024 };
+        if (seed is >= FirstThatLoadsSlowly and < FirstThatDoesNot) plan = plan with { LoadsSlowly = seed % 5 < 2 };
         _cluster = new VirtualCluster(seed, plan);
         _cluster.World.Network.DuplicatePermille = 300;
         _faults = new Faults(_cluster)

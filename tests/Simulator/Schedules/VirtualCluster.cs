@@ -29,7 +29,7 @@ public sealed class VirtualCluster
         Inspector.Views.Promoted = JudgeWinner;
         Inspector.Losses.Log = plan.Log;
         Inspector.Losses.MaxLeaseUs = 1_000L * plan.NodeTimeoutMs + Second / 2;
-        for (int i = 0; i < plan.Machines; i++) World.AddMachine($"10.0.0.{i + 1}");
+        for (int i = 0; i < plan.Machines; i++) World.AddMachine($"10.0.0.{i + 1}").Disk.LoadsSlowly = plan.LoadsSlowly;
         for (int i = 0; i < plan.Nodes; i++)
         {
             Machine machine = SeatMachine(i);

@@ -187,6 +187,9 @@ public sealed class Disk
         return Math.Min(us * Slowness, SlowestUs);
     }
 
+    /// <summary>Whether files with data are read in small pieces, each of which takes milliseconds.</summary>
+    public bool LoadsSlowly { get; set; }
+
     /// <summary>Puts the file that was torn back from the operator's copy; false when none was torn.</summary>
     public bool RestoreTorn()
     {

@@ -17,6 +17,7 @@ internal sealed class DiskQueue(World world, Process process) : IScheduled
     private static readonly int Workers = Enum.GetValues<Worker>().Length;
     private const long PausedRetryUs = 20_000;
     private readonly Queue<Work>[] _waiting = [.. Enumerable.Range(0, Workers).Select(_ => new Queue<Work>())];
+    private const int SlowPieces = 40, SlowPieceUs = 8_000;
     private readonly Work?[] _current = new Work?[Workers];
     private readonly int[] _step = new int[Workers];
     private readonly int[] _generation = new int[Workers];
@@ -87,10 +88,13 @@ internal sealed class DiskQueue(World world, Process process) : IScheduled
     private void Schedule(int lane)
     {
         long us = _current[lane] is FileWork file
-            ? Disk.Duration(IsSync(file.Verb, _step[lane]), file.Bytes.Length)
+            ? Disk.Duration(IsSync(file.Verb, _step[lane]), file.Bytes.Length) + (IsSlowRead(file) ? SlowPieceUs : 0)
             : 20 + world.ChanceOfDisks.Below(3_000);
         world.At(world.NowUs + us, this, lane, ++_generation[lane]);
     }
+
+    private bool IsSlowRead(FileWork work) => Disk.LoadsSlowly && work.Verb == FileVerb.Read
+        && (work.Path.EndsWith(".rdb", StringComparison.Ordinal) || work.Path.EndsWith(".aof", StringComparison.Ordinal));
 
     private static bool IsSync(FileVerb verb, int step) => verb switch
     {
@@ -237,7 +241,8 @@ internal sealed class DiskQueue(World world, Process process) : IScheduled
     {
         if (Disk.Find(path) is not { } file) return Fail(work, FileFault.NotFound);
         int from = (int)Math.Min(work.Offset, file.Length);
-        work.Result = process.Occupant.Reading(path, file.Bytes.Slice(from, Math.Min(work.MaxBytes, file.Length - from)).ToArray());
+        int most = IsSlowRead(work) ? Math.Min(work.MaxBytes, Math.Max(16, file.Length / SlowPieces)) : work.MaxBytes;
+        work.Result = process.Occupant.Reading(path, file.Bytes.Slice(from, Math.Min(most, file.Length - from)).ToArray());
         work.Size = file.Length;
         return true;
     }

@@ -58,6 +58,9 @@ public enum HexadFlags : ushort
     /// majority has noted its claim.
     /// </summary>
     Unconfirmed = 8192,
+
+    /// <summary>A replica that has asked for votes, and would still count them.</summary>
+    CountsVotes = 16384,
 }
 
 /// <summary>
