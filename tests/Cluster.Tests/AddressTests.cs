@@ -84,6 +84,30 @@ public sealed class AddressTests
     }
 
     [Fact]
+    public void A_node_finds_the_member_that_has_got_its_own_former_address()
+    {
+        TestNetwork network = Scene.Cluster();
+        Move(network, i => i == 2 ? 7000 : 7100 + i);
+        Assert.True(network.RunUntil(() => Scene.Agrees(network, 3) && AllKnowThePorts(network), 30_000) >= 0);
+    }
+
+    [Fact]
+    public void A_primary_whose_address_another_node_has_got_is_replaced()
+    {
+        TestNetwork network = Scene.Cluster(settings: s => s.ClusterFastSuspicion = false);
+        TestNode lost = network.Nodes[0], stranger = network.Add();
+        TestNode replica = network.Nodes.Find(node => node.ReplicatesFrom == lost.Id)!;
+        lost.Crash();
+        stranger.Crash();
+        (int port, int other) = (lost.Port, stranger.Port);
+        lost.MoveTo(other);
+        stranger.MoveTo(stranger.Options.Port = port);
+        stranger.Boot();
+        Assert.True(network.RunUntil(() => !Scene.View(replica, lost).HasAddress, 1_000) >= 0);
+        Assert.True(network.RunUntil(() => replica.IsPrimary, 30_000) >= 0);
+    }
+
+    [Fact]
     public void All_nodes_start_with_new_addresses_and_find_one_another_by_name()
     {
         int named = 0;

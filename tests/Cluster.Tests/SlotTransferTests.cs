@@ -335,6 +335,19 @@ public sealed class SlotTransferTests
         Assert.Equal("This node may have been replaced", Give(source, target));
     }
 
+    [Fact]
+    public void A_source_does_not_give_its_last_slots_away_if_the_others_are_no_majority()
+    {
+        TestNetwork network = Scene.Cluster(replicasEach: 0);
+        (TestNode source, TestNode target) = (network.Nodes[0], network.Nodes[1]);
+        network.Nodes[2].Crash();
+        Assert.True(network.RunUntil(() => Scene.View(source, network.Nodes[2]).IsFailed, 20_000) >= 0);
+        var all = new SlotSet();
+        all.Set(source.Machine.Myself.Slots.Bits);
+        Assert.Contains("no slots left", source.Do(op => op.GiveSlots(target.Id, all)), StringComparison.Ordinal);
+        Assert.Null(Give(source, target));
+    }
+
     /// <summary>
     /// Nodes are killed, paused and cut off while slots pass between them. Nobody ever serves a slot that another serves, and in the end
     /// every slot is served.

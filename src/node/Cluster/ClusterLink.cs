@@ -31,8 +31,8 @@ public sealed class ClusterLink
     /// <summary>Whether the connection stands.</summary>
     public bool Up { get; internal set; }
 
-    /// <summary>Whether it was opened to the node's host name, not to its address.</summary>
-    internal bool IsToName { get; init; }
+    /// <summary>Whether it was opened to the node's <see cref="ClusterNode.Detour"/>, not to its address.</summary>
+    internal bool IsDetour { get; init; }
 
     /// <summary>When the oldest PING that has no answer on this link was sent; zero if all are answered.</summary>
     internal MonotonicMs PingSent { get; set; }
@@ -54,7 +54,7 @@ internal sealed class LinkTable
     public ClusterLink Open(ClusterNode node, StepTime now)
     {
         Invariant.That(node.Link is null);
-        var link = new ClusterLink(++_last, inbound: false, now) { Node = node, IsToName = node.IsNameNext };
+        var link = new ClusterLink(++_last, inbound: false, now) { Node = node, IsDetour = node.Detour is not null };
         _links.Add(link.Id, link);
         node.Link = link;
         return link;

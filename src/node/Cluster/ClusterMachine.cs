@@ -116,11 +116,12 @@ public sealed class ClusterMachine
     public bool WillDropSlot(int slot) => _claims.WillDrop(slot);
 
     /// <summary>Why slots cannot pass between this node and another in one step; null if they can.</summary>
-    public string? WhyNoAtomicMigration(ClusterNode other)
+    public string? WhyNoAtomicMigration(ClusterNode source, ClusterNode target, SlotSet slots)
     {
+        ClusterNode other = source.IsMyself ? target : source;
         if (other.Badge is null) return $"{ClusterState.Name(other)} cannot take part in an atomic migration. {SlotTransfer.Classic}";
         if (HasForeignReplicas) return $"Not all replicas of this node can take part in an atomic migration. {SlotTransfer.Classic}";
-        return _state.Transfer.WhyNotHere();
+        return _state.Transfer.WhyNoMajority(source, target, slots);
     }
 
     /// <summary>The rules that a simulation may replace by broken ones.</summary>
@@ -150,6 +151,7 @@ public sealed class ClusterMachine
         {
             ConfigFault fault = ConfigFile.Load(config, _state, out badLine);
             if (fault != ConfigFault.None) return fault;
+            if (Myself.Address.Length > 0) _failures.FormerEndpoint = (Myself.Address, Myself.BusPort);
             _state.Notice($"Node configuration loaded, I'm {_state.Myself.Id}");
         }
 

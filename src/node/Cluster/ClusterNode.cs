@@ -82,9 +82,9 @@ public sealed class ClusterNode
     internal MonotonicMs OrphanedAt { get; set; }
     internal MonotonicMs NextConnectAt { get; set; }
 
-    /// <summary>Whether the next connection goes to its host name, since its address led nowhere or to another node.</summary>
-    internal bool IsNameNext { get; set; }
-    internal MonotonicMs NameTriedAt { get; set; }
+    /// <summary>Where the next connection goes instead of its address, which led nowhere or to another node; or null.</summary>
+    internal (string Host, int Port)? Detour { get; set; }
+    internal MonotonicMs DetourTriedAt { get; set; }
     internal ulong GossipedIn { get; set; }
 
     /// <summary>When this node last voted for a replica of that one, and for which; none once it is known who has won.</summary>

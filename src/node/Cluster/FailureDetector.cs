@@ -26,7 +26,7 @@ internal sealed class FailureDetector(ClusterState state)
     private const int RandomPingTries = 5;
     private const int ReconnectMs = 100;
     private const int MovedMs = 1_000;
-    private const int NameEveryMs = 3_000;
+    private const int DetourEveryMs = 3_000;
     private const int RefusalsApartMs = 100;
     private const int MinConnectMs = 500;
 
@@ -42,13 +42,16 @@ internal sealed class FailureDetector(ClusterState state)
     /// <summary>When <see cref="Tick"/> has something to do next, as far as it knew when it was last called.</summary>
     public MonotonicMs NextDue { get; private set; }
 
+    /// <summary>The bus address that this node had before it started, until another node answers.</summary>
+    public (string Host, int Port)? FormerEndpoint { get; set; }
+
     /// <summary>Looks after every node.</summary>
     public void Tick()
     {
         NextDue = new MonotonicMs(long.MaxValue);
         foreach (ClusterNode node in state.Nodes.Snapshot())
         {
-            if (node.IsMyself || !node.HasAddress) continue;
+            if (node.IsMyself) continue;
             LimitBuffer(node.Link);
             LimitBuffer(node.InboundLink);
             if (node.InHandshake && state.Now - node.CreatedAt > Math.Max(1_000, state.NodeTimeoutMs))
@@ -73,19 +76,21 @@ internal sealed class FailureDetector(ClusterState state)
         if (node.IsMyself || node.Link is not null || !node.HasAddress || state.Now < node.NextConnectAt) return;
         if (node.Address.Length == 0 || node.BusPort == 0) return;
         ClusterLink link = state.Links.Open(node, state.Time);
-        state.Effects.Connect(link.Id, link.IsToName ? node.Hostname : node.Address, node.BusPort);
+        (string host, int port) = node.Detour ?? (node.Address, node.BusPort);
+        state.Effects.Connect(link.Id, host, port);
     }
 
     /// <summary>
     /// A connection led nowhere, or to another node. If the node has a host name, the next one goes there, since the node may have moved;
-    /// but only now and then: the name may be meant for clients, and lead nowhere itself.
+    /// but only now and then: the name may be meant for clients, and lead nowhere itself. Without a name, and while no node has answered
+    /// since the start, it goes to the former address of this node: a member may have got that.
     /// </summary>
     public void TryOtherWay(ClusterNode node)
     {
         node.NextConnectAt = state.Now + ReconnectMs;
-        bool mayHaveMoved = state.Now - node.PongReceived >= MovedMs && state.Now - node.NameTriedAt >= NameEveryMs;
-        node.IsNameNext = mayHaveMoved && node.Hostname.Length > 0;
-        if (node.IsNameNext) node.NameTriedAt = state.Now;
+        bool mayHaveMoved = state.Now - node.PongReceived >= MovedMs && state.Now - node.DetourTriedAt >= DetourEveryMs;
+        node.Detour = !mayHaveMoved || node.InHandshake ? null : node.Hostname.Length > 0 ? (node.Hostname, node.BusPort) : FormerEndpoint;
+        if (node.Detour is not null) node.DetourTriedAt = state.Now;
     }
 
     /// <summary>The connection stands: the first packet on it is a ping, or MEET to a node that has to get to know us.</summary>
@@ -141,7 +146,7 @@ internal sealed class FailureDetector(ClusterState state)
         node.PongReceived = state.Now;
         node.PingSent = default;
         node.HadHealthyLink = true;
-        node.IsNameNext = false;
+        node.Detour = FormerEndpoint = null;
         if (node.IsSuspected)
         {
             node.Clear(NodeFlags.Suspected);
@@ -256,8 +261,8 @@ internal sealed class FailureDetector(ClusterState state)
     /// <summary>When there is something to do about a node next; connections that hang are looked at now and then only.</summary>
     private MonotonicMs DueOf(ClusterNode node)
     {
-        if (node.Link is null) return node.NextConnectAt;
-        if (node.InHandshake) return new MonotonicMs(long.MaxValue);
+        if (node.Link is null && node.HasAddress) return node.NextConnectAt;
+        if (node.InHandshake || !node.HasAddress) return new MonotonicMs(long.MaxValue);
         if (node.PingSent.Value == 0) return node.PongReceived + PingIntervalMs(node);
         long timeoutMs = state.NodeTimeoutMs;
         MonotonicMs anew = node.PingSent + (timeoutMs / 2 + 1);

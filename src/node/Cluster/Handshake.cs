@@ -104,10 +104,12 @@ internal sealed class Handshake(ClusterState state, FailureDetector failures, Go
     public void WrongNode(ClusterLink link, in BusPacket packet)
     {
         ClusterNode node = link.Node!;
-        if (!link.IsToName && state.Nodes.Find(packet.Sender) is { IsMyself: false, Link: not { Up: true } } found)
+        if (!link.IsDetour && state.Nodes.Find(packet.Sender) is { IsMyself: false, Link: not { Up: true } } found)
             UpdateAddress(found, link, packet);
         state.Close(link);
-        if (node.Hostname.Length > 0)
+        // Who is not where it was is suspected like any node that does not answer, so that its replica can replace it.
+        if (node.PingSent.Value == 0) node.PingSent = state.Now;
+        if (node.Hostname.Length > 0 || link.IsDetour)
         {
             failures.TryOtherWay(node);
             return;

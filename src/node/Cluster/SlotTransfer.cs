@@ -83,7 +83,7 @@ internal sealed class SlotTransfer(ClusterState state, Ballot ballot, Lease leas
         if (IsRunning) return "Slots of this node are being handed over already";
         if (!state.Myself.IsPrimary || !lease.Holds) return "This node may have been replaced";
         if (!target.IsPrimary || target.IsMyself) return "The target is not another master";
-        if (WhyNotHere() is { } reason) return reason;
+        if (WhyNoMajority(state.Myself, target, slots) is { } reason) return reason;
         for (int slot = slots.Next(0, present: true); slot < SlotIndex.Count; slot = slots.Next(slot + 1, present: true))
         {
             if (state.Slots.Owner(slot) != state.Myself) return $"I'm not the owner of hash slot {slot}";
@@ -107,7 +107,7 @@ internal sealed class SlotTransfer(ClusterState state, Ballot ballot, Lease leas
     {
         if (IsRunning || IsInDoubt) return "Slots are being handed over already";
         if (!state.Myself.IsPrimary || lease.HasLapsed) return "This node may have been replaced";
-        if (WhyNotHere() is { } reason) return reason;
+        if (WhyNoMajority(source, state.Myself, slots) is { } reason) return reason;
         Begin(source, sourceEpoch, slots);
         return null;
     }
@@ -119,8 +119,28 @@ internal sealed class SlotTransfer(ClusterState state, Ballot ballot, Lease leas
             Begin(state.Myself, state.Myself.ConfigEpoch, slots);
     }
 
-    /// <summary>Why slots cannot be handed over in this cluster.</summary>
-    public string? WhyNotHere()
+    /// <summary>
+    /// Why no majority would decide about a migration, or null. A source that gives all its slots away stops voting halfway: the voters
+    /// that are left have to confirm the new owner.
+    /// </summary>
+    public string? WhyNoMajority(ClusterNode source, ClusterNode target, SlotSet slots)
+    {
+        if (WhyNotHere() is { } reason) return reason;
+        if (slots.Count < source.Slots.Count || !state.Voters.List.FollowsSlots) return null;
+        int voters = 0, able = 0;
+        foreach (ClusterNode node in state.Nodes.Each)
+        {
+            if (node == source || (node != target && !node.ServesSlots)) continue;
+            voters++;
+            able += node.IsMyself || (node.Badge is not null && !node.IsFailed) ? 1 : 0;
+        }
+
+        return able > voters / 2 ? null
+            : "Without the source, which would have no slots left, no majority of the masters can take part in an atomic migration. "
+                + Classic;
+    }
+
+    private string? WhyNotHere()
     {
         Electorate.Tally able = state.Voters.Count();
         foreach (ClusterNode node in state.Nodes.Each)

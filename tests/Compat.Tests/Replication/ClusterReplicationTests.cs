@@ -25,6 +25,35 @@ public sealed class ClusterReplicationTests
         Replica_joins_holds_the_same_and_takes_over(() => Server.Real(InCluster), ours);
     }
 
+    [Theory]
+    [InlineData("redis-8.8")]
+    [InlineData("valkey-9.1")]
+    public void Our_replicas_follow_an_atomic_migration_between_real_primaries(string version)
+    {
+        using Server source = Server.OfVersion(version, InCluster), target = Server.OfVersion(version, InCluster);
+        using Server third = Server.OfVersion(version, InCluster), ofSource = Server.Ours(InCluster), ofTarget = Server.Ours(InCluster);
+        Join([source, target, third]);
+        // {06S} is in slot 0.
+        string[] writes = ["SET {06S}s v", "RPUSH {06S}l v", "HSET {06S}h f v", "SADD {06S}m v", "ZADD {06S}z 1 v", "XADD {06S}x 1 f v"];
+        foreach (string write in writes) source.Call(write.Split(' '));
+        Replicate(ofSource, source);
+        Replicate(ofTarget, target);
+        if (version == "redis-8.8") target.Call("CLUSTER", "MIGRATION", "IMPORT", "0", "9");
+        else Assert.Equal("OK", source.Call("CLUSTER", "MIGRATESLOTS", "SLOTSRANGE", "0", "9", "NODE", target.Call("CLUSTER", "MYID")));
+        Server.Until(() => ofSource.Call("DBSIZE") == "0" && ofTarget.Call("DBSIZE") == "6", "the keys have moved on the replicas");
+        Assert.DoesNotContain("CRITICAL", ofSource.Log + ofTarget.Log, StringComparison.Ordinal);
+    }
+
+    /// <summary>Returns the id of the primary.</summary>
+    private static string Replicate(Server replica, Server primary)
+    {
+        replica.Call("CLUSTER", "MEET", "127.0.0.1", primary.Port.ToString());
+        string id = primary.Call("CLUSTER", "MYID");
+        Server.Until(() => replica.Call("CLUSTER", "REPLICATE", id) == "OK", "the replica knows its primary");
+        replica.Await("master_link_status", "up");
+        return id;
+    }
+
     private static void Replica_joins_holds_the_same_and_takes_over(Func<Server> start, Server replica)
     {
         var primaries = new List<Server>();
@@ -37,10 +66,7 @@ public sealed class ClusterReplicationTests
                 if (primaries[0].Call("SET", "key:" + i.ToString(CultureInfo.InvariantCulture), "value " + i) == "OK") written++;
             Assert.InRange(written, 50, 150);
 
-            replica.Call("CLUSTER", "MEET", "127.0.0.1", primaries[0].Port.ToString());
-            string id = primaries[0].Call("CLUSTER", "MYID");
-            Server.Until(() => replica.Call("CLUSTER", "REPLICATE", id) == "OK", "the replica knows its primary");
-            replica.Await("master_link_status", "up");
+            string id = Replicate(replica, primaries[0]);
             replica.Call("READONLY");
             primaries[0].Call("DEL", "key:1");
             replica.AwaitSameData(primaries[0]);

@@ -50,6 +50,11 @@ public sealed class BusSecretTests
         Assert.Equal(1, open.ExitCode);
         Assert.Contains(open.Lines, line => line.Contains("set cluster-bus-secret or tls-cluster", StringComparison.Ordinal));
         Assert.True(closed.Listens);
+        NetClient client = closed.Connect();
+        Assert.Contains("everybody could connect", client.Call("CONFIG", "SET", "cluster-bus-secret", ""), StringComparison.Ordinal);
+        Assert.Contains("everybody could connect", client.Run("CONFIG SET cluster-bus-accepted-secret none"), StringComparison.Ordinal);
+        Assert.Contains("cannot be \"none\"", client.Run("CONFIG SET cluster-bus-secret none"), StringComparison.Ordinal);
+        Assert.Equal("secret", closed.Node.Options.ClusterBusSecret);
     }
 
     [Fact]

@@ -12,6 +12,7 @@ using System.Collections.Generic;
 using System.Security.Cryptography;
 using System.Text;
 using Hexad.Core;
+using Hexad.Options;
 
 namespace Hexad.Engine;
 
@@ -122,10 +123,21 @@ internal sealed class BusGreeting(Node node, Action<byte[]> send)
         return secrets;
     }
 
-    private bool AcceptsStrangers =>
-        string.IsNullOrEmpty(node.Options.ClusterBusSecret) || node.Options.ClusterBusAcceptedSecret == NoSecret;
+    private bool AcceptsStrangers => NeedsNoSecret(node.Options);
+
+    private static bool NeedsNoSecret(NodeOptions options) =>
+        string.IsNullOrEmpty(options.ClusterBusSecret) || options.ClusterBusAcceptedSecret == NoSecret;
 
     private byte[] Proof(string role) => Hmac.Of(_secret, [.. Encoding.ASCII.GetBytes(role), .. _nonces]);
 
     private static byte[] IdOf(byte[] secret) => Hmac.Of(secret, "id"u8)[..IdBytes];
+
+    /// <summary>What is wrong with the options that protect the cluster bus; null if nothing is.</summary>
+    public static string? WhyUnprotected(NodeOptions options)
+    {
+        if (options.ClusterBusSecret == NoSecret) return "cluster-bus-secret cannot be \"none\": an empty string means no secret";
+        return !NeedsNoSecret(options) || options.TlsCluster || !options.ClusterBusPortProtectedMode ? null
+            : "cluster-bus-port-protected-mode is on, and everybody could connect to the cluster bus: set cluster-bus-secret or " +
+                "tls-cluster, and do not accept \"none\"";
+    }
 }

@@ -79,12 +79,17 @@ internal static class ClusterCommands
         else if (call.Count == 4 && !hasMode) call.Reply.Error(ErrorReplies.Syntax);
         else
         {
-            foreach (Database database in session.Node.Databases.Visible) DeleteAll(ref call, database, new SlotIndex((ushort)slot));
+            DeleteAll(ref call, new SlotIndex((ushort)slot));
             call.Reply.Ok();
         }
     }
 
-    /// <summary>Propagated as DEL, which every replica and every reader of the log understands.</summary>
+    /// <summary>Deletes the keys of a slot. Propagated as DEL, which every replica and every reader of the log understands.</summary>
+    internal static void DeleteAll(ref CommandContext call, SlotIndex slot)
+    {
+        foreach (Database database in call.Services.Databases.Visible) DeleteAll(ref call, database, slot);
+    }
+
     private static void DeleteAll(ref CommandContext call, Database database, SlotIndex slot)
     {
         const int AtOnce = 128;

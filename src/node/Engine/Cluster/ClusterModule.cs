@@ -82,10 +82,9 @@ public sealed class ClusterModule : IModule, IClusterNeighbours
             return;
         }
 
-        if (_node.Options is { ClusterBusPortProtectedMode: true, TlsCluster: false, ClusterBusSecret: null or "" })
+        if (BusGreeting.WhyUnprotected(_node.Options) is { } fault)
         {
-            Stop("cluster-bus-port-protected-mode is on, and everybody can connect to the cluster bus: set cluster-bus-secret or " +
-                "tls-cluster");
+            Stop(fault);
             return;
         }
 
@@ -380,6 +379,9 @@ public sealed class ClusterModule : IModule, IClusterNeighbours
         _node.Host.Log(LogLevel.Notice, $"I have keys for {mine.Count} unassigned slots. Taking responsibility for them.");
         Machine.Operate(_node.Now, op => op.AddSlots(mine));
     }
+
+    /// <summary>See <see cref="BusEffects.DropSlots"/>.</summary>
+    internal void DropSlots(IReadOnlyList<SlotIndex> slots) => _effects.DropSlots(slots);
 
     /// <summary>The first few ranges of ascending slots, as <c>0-5460 7000 …</c>.</summary>
     private static string Ranges(List<int> slots)

@@ -45,6 +45,7 @@ internal sealed class ConfigChange(Session session, List<(string Name, OptionRow
     {
         if (Changed(OptionId.MaxClients) && _node.Host.Facts().MaxClients is var most && _node.Options.MaxClients > most)
             return Failed("maxclients", $"The operating system is not able to handle the specified number of clients, try with {most}");
+        if (_node.Cluster is not null && BusGreeting.WhyUnprotected(_node.Options) is { } open) return Failed(options[0].Name, open);
         string? changed = Changed(OptionId.MaxClients) ? "maxclients" : Changed(OptionId.MaxClientsReserved) ? "maxclients-reserved" : null;
         return changed is not null && _node.Options.Contradiction is { } fault ? Failed(changed, fault) : null;
     }

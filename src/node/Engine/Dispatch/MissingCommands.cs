@@ -15,7 +15,6 @@ public static class MissingCommands
         ("Hexad does not support vector sets yet",
             ["vadd", "vcard", "vdim", "vemb", "vgetattr", "vinfo", "vismember", "vlinks", "vrandmember", "vrange", "vrem", "vsetattr",
                 "vsim"]),
-        ("Hexad has no use for this command between nodes of Redis", ["trimslots"]),
         ("Hexad does not support this command of Valkey", ["client|import-source"]),
     ];
 

@@ -148,10 +148,53 @@ internal static class SlotMigrationCommands
             if (migrations.TryExport(session, id, new NodeId(target), slots) is { } refusal) call.Reply.Error(refusal);
             else call.Reply.Ok();
         }
+        else if (isFromPrimary)
+        {
+            migrations.ForeignImports.Note(call.Arguments);
+        }
         else
         {
             call.Reply.Error(ErrorReplies.Syntax);
         }
+    }
+
+    [Command("TRIMSLOTS", arity: -5, Flags.Write, Group.Server, since: "8.4.0",
+        syntax: "RANGES ranges:{numranges:integer slots:{startslot:integer endslot:integer}+}", Categories = Acl.Keyspace | Acl.Dangerous,
+        Summary = "Deletes the keys of hash slots that this node does not serve.",
+        Complexity = "O(N) where N is the number of keys in the slots.")]
+    internal static void TrimSlots(ref CommandContext call, Session session)
+    {
+        if (!ClusterCommands.IsReady(ref call, session, out ClusterModule cluster) || !TryCountedRanges(ref call, out SlotSet slots))
+            return;
+        if ((session.Flags & SessionFlags.Primary) != 0)
+        {
+            // Redis sends this after an atomic migration.
+            session.Node.SlotMigrations!.Drop(slots);
+            call.Propagation.Force();
+            return;
+        }
+
+        for (int slot = slots.Next(0, present: true); slot < SlotIndex.Count; slot = slots.Next(slot + 1, present: true))
+        {
+            if (cluster.Machine.Slots.Owner(slot) != cluster.Machine.Myself.Root) continue;
+            call.Reply.Error($"ERR the slot {slot} is served by this node");
+            return;
+        }
+
+        for (int slot = slots.Next(0, present: true); slot < SlotIndex.Count; slot = slots.Next(slot + 1, present: true))
+            ClusterCommands.DeleteAll(ref call, new SlotIndex((ushort)slot));
+        call.Reply.Ok();
+    }
+
+    // RANGES count first last …
+    private static bool TryCountedRanges(ref CommandContext call, out SlotSet slots)
+    {
+        slots = null!;
+        if (!call.IsKeyword(1, "RANGES"u8)) call.Reply.Error("ERR missing ranges argument"u8);
+        else if (!call.TryLong(2, out long count)) return false;
+        else if (call.Count % 2 == 0 || count != (call.Count - 3) / 2) call.Reply.Error("ERR invalid number of ranges"u8);
+        else return TryRanges(ref call, 3, call.Count, out slots);
+        return false;
     }
 
     private static void Import(ref CommandContext call, SlotMigrations migrations)

@@ -38,12 +38,16 @@ internal sealed class SlotMigrations : IModule
     public SlotMigrations(Node node)
     {
         _node = node;
+        ForeignImports = new ForeignImports(node);
         node.Sinks.Add(new SlotExportSink(this));
         node.Sessions.Ended += SessionEnded;
     }
 
     /// <summary>The one that leaves this node, if one does.</summary>
     public SlotExport? Export { get; private set; }
+
+    /// <summary>Those of this replica's primary, if that is Redis or Valkey.</summary>
+    public ForeignImports ForeignImports { get; }
 
     /// <summary>All that run or wait, and the last that have ended.</summary>
     public IReadOnlyList<SlotTask> Tasks => _tasks;
@@ -104,7 +108,7 @@ internal sealed class SlotMigrations : IModule
                     "GETKEYSINSLOT lists them, CLUSTER FLUSHSLOT removes them";
         }
 
-        if (Machine.WhyNoAtomicMigration(source!) is { } reason) return reason;
+        if (Machine.WhyNoAtomicMigration(source!, me, slots) is { } reason) return reason;
         task = new SlotTask(_node.SeededRandom.Id(), isImport: true, slots, source!.Id, me.Id, _node.Now.Wall);
         Add(task);
         return null;
@@ -123,7 +127,7 @@ internal sealed class SlotMigrations : IModule
                 return $"I am already migrating slot {slot}.";
         }
 
-        return null;
+        return Machine.WhyNoAtomicMigration(Machine.Myself, target, slots);
     }
 
     /// <summary>CLUSTER MIGRATESLOTS: asks the targets to import slots of this node, and answers the session.</summary>
@@ -155,7 +159,7 @@ internal sealed class SlotMigrations : IModule
         // Two nodes that import from each other would wait for each other: the smaller id comes first.
         if (_import?.Task.Source == target && Machine.Myself.Id.CompareTo(target) < 0) return "TRYAGAIN This node imports from the target";
         if (Machine.Nodes.Find(target) is not { IsPrimary: true, IsMyself: false } node) return $"ERR Unknown node {target}";
-        if (Machine.WhyNoAtomicMigration(node) is { } reason) return "ERR " + reason;
+        if (Machine.WhyNoAtomicMigration(Machine.Myself, node, slots) is { } reason) return "ERR " + reason;
         for (int slot = slots.Next(0, present: true); slot < SlotIndex.Count; slot = slots.Next(slot + 1, present: true))
             if (Machine.Slots.Owner(slot) != Machine.Myself) return $"ERR I'm not the owner of hash slot {slot}";
         // A target takes its orders one after the other.
@@ -258,11 +262,13 @@ internal sealed class SlotMigrations : IModule
 
     /// <summary>
     /// This node has become a primary, or has started as one: no migration goes on. What has come for slots that it owns is its own, the
-    /// rest goes. Not while it is in doubt which slots it owns: then the cluster layer says when that is decided.
+    /// rest goes. Not while it is in doubt which slots it owns, or loads its data: this is called again after each of those.
     /// </summary>
     public void Settle()
     {
-        if (_node.Databases.IncomingCount == 0 || Machine.DoubtsSlots) return;
+        if (Machine.DoubtsSlots || !_node.Persistence.IsReady) return;
+        ForeignImports.Abandon();
+        if (_node.Databases.IncomingCount == 0) return;
         var mine = new SlotSet();
         for (int i = 0; i < _node.Databases.VisibleCount; i++)
         {

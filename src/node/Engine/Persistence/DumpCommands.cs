@@ -44,7 +44,7 @@ internal static class DumpCommands
             "5.0.0|Added the `IDLETIME` and `FREQ` options.",
         ])]
     [Key(1, KeyFlags.Overwrite | KeyFlags.Update)]
-    internal static void Restore(ref CommandContext call, Session session) => RestoreKey(ref call, session.Node);
+    internal static void Restore(ref CommandContext call, Session session) => RestoreKey(ref call, session);
 
     [Command("RESTORE-ASKING", arity: -4, Flags.Write | Flags.DenyOom | Flags.Asking, Group.Server, since: "3.0.0",
         syntax: "key:key ttl:integer serialized-value [REPLACE^3.0.0] [ABSTTL^5.0.0] [IDLETIME seconds:integer^5.0.0] [FREQ " +
@@ -59,7 +59,7 @@ internal static class DumpCommands
             "5.0.0|Added the `IDLETIME` and `FREQ` options.",
         ])]
     [Key(1, KeyFlags.Overwrite | KeyFlags.Update)]
-    internal static void RestoreAsking(ref CommandContext call, Session session) => RestoreKey(ref call, session.Node);
+    internal static void RestoreAsking(ref CommandContext call, Session session) => RestoreKey(ref call, session);
 
     private struct Options
     {
@@ -67,7 +67,7 @@ internal static class DumpCommands
         public long IdleSeconds, Frequency;
     }
 
-    private static void RestoreKey(ref CommandContext call, Node node)
+    private static void RestoreKey(ref CommandContext call, Session session)
     {
         if (!TryOptions(ref call, out Options options)) return;
         if (!options.Replace && call.Db.Peek(call[1]).Found)
@@ -88,8 +88,11 @@ internal static class DumpCommands
             return;
         }
 
+        Node node = session.Node;
         using PayloadBuffers buffers = node.Persistence.PayloadBuffers;
-        var payload = new PayloadReader(call[3], node.ChecksPayloads, buffers);
+        // Redis leaves the checksum out when it migrates slots atomically, and passes these payloads on to its replicas.
+        bool isChecked = node.ChecksPayloads && !((session.Flags & SessionFlags.Primary) != 0 && call[3].EndsWith("\0\0\0\0\0\0\0\0"u8));
+        var payload = new PayloadReader(call[3], isChecked, buffers);
         // Every payload is checked. As Redis, only those that the option asks for are counted.
         if (node.Options.SanitizeDumpPayload != SanitizePayload.No) node.Statistics.CheckedPayloads++;
         if (payload.TryRead()) Store(ref call, node, options, ttl, ref payload, buffers.Batch);

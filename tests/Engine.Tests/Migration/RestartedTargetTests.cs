@@ -1,0 +1,37 @@
+using System;
+using System.Collections.Generic;
+using System.Linq;
+using System.Text;
+using Hexad.Core;
+using Hexad.Engine.Tests.Cluster;
+using Xunit;
+
+namespace Hexad.Engine.Tests.Migration;
+
+/// <summary>The target of an atomic migration is killed just after it has got the slots.</summary>
+public sealed class RestartedTargetTests
+{
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public void It_keeps_all_keys_if_it_learns_that_the_slots_are_its_own_while_it_loads(bool hasLog)
+    {
+        NodeNet net = NetScene.Three(options => options.AppendOnly = hasLog);
+        (NetHost source, NetHost target) = (net.Hosts[0], net.Hosts[1]);
+        NetClient from = source.Connect();
+        // Values that do not compress, so that the files are loaded in many pieces.
+        var dice = new SeededRandom(1);
+        List<string> keys = [.. Enumerable.Range(0, 400).Select(static i => "{b}" + i)];
+        foreach (string key in keys) from.Call("SET", key, string.Concat(Enumerable.Range(0, 1000).Select(_ => dice.Id())));
+        int slot = SlotIndex.Of(Encoding.ASCII.GetBytes(keys[0])).Value;
+        target.Connect().Run($"CLUSTER MIGRATION IMPORT {slot} {slot}");
+        Assert.True(net.RunUntil(() => NetScene.Machine(source).Slots.Owner(slot)!.Id == NetScene.Machine(target).Myself.Id, 20_000) >= 0);
+        target.Kill();
+        target.ReadMs = 20;
+        target.Boot();
+        Assert.True(net.RunUntil(() => target.Node.Persistence.IsReady && NetScene.Machine(target).IsHealthy, 20_000) >= 0);
+        int decided = target.Lines.FindIndex(static line => line.EndsWith("before the restart are mine", StringComparison.Ordinal));
+        Assert.InRange(decided, 0, target.Lines.FindLastIndex(static line => line.Contains("DB loaded", StringComparison.Ordinal)));
+        Assert.Equal(keys.Count, target.Node.Databases[0].KeyCount);
+    }
+}
