@@ -31,9 +31,9 @@ internal sealed class TlsLinks(Links links, SocketLayer sockets, INode node, Seg
     /// <summary>The time that a client has for its handshake.</summary>
     internal const int HandshakeMs = 30_000;
 
-    // For how long a peer may be waited for, in all, while others need its place. Short, since strangers fill the backlog of the
-    // kernel while nothing is accepted.
-    private const int SlowMs = 100;
+    // For how long a peer may be waited for, in all, while others need its place. A client sends its hello as soon as it is connected,
+    // and strangers who do not would fill the backlog of the kernel while nothing is accepted.
+    private const int HelloMs = 100, SlowMs = 2000;
 
     // How much is encrypted before it is sent: long enough for few system calls, short enough to remain in the cache.
     private const int EncryptedBytesAtOnce = 64 * 1024;
@@ -82,8 +82,10 @@ internal sealed class TlsLinks(Links links, SocketLayer sockets, INode node, Seg
         foreach (LinkState state in unfinished)
         {
             long acceptedAtMs = state.DeadlineMs - HandshakeMs;
-            if (now.Monotonic.Value - acceptedAtMs < SlowMs) break;
-            if (state.Tls is { } tls && (tls.IsWithWorker || now.Monotonic.Value - tls.WaitsSinceMs < SlowMs)) continue;
+            if (now.Monotonic.Value - acceptedAtMs < HelloMs) break;
+            if (state.Tls is { } tls
+                && (tls.IsWithWorker || now.Monotonic.Value - tls.WaitsSinceMs < (tls.Encrypted.Written == 0 ? HelloMs : SlowMs)))
+                continue;
             Fail(state, now, $"the peer is slow, and {MaxHandshakes} handshakes are unfinished");
             return false;
         }
