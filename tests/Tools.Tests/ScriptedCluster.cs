@@ -46,6 +46,9 @@ internal sealed class ScriptedNode(char id, string slots)
     /// <summary>Called at each CLUSTER SETSLOT.</summary>
     public Action? OnChange { get; set; }
 
+    /// <summary>Replies that replace the usual ones, by the whole text of their commands.</summary>
+    public Dictionary<string, string> Replies { get; } = [];
+
     public ScriptedServer Server { get; set; } = null!;
 
     public string Address => $"127.0.0.1:{Server.Port}";
@@ -68,10 +71,14 @@ internal sealed class ScriptedCluster : IDisposable
     }
 
     /// <summary>Runs the cluster tool.</summary>
-    public static (int Code, string Output) Run(params string[] arguments)
+    public static (int Code, string Output) Run(params string[] arguments) => RunWithAnswer(null, arguments);
+
+    /// <summary>Runs the cluster tool, with a line that somebody types on a terminal; null: without a terminal.</summary>
+    public static (int Code, string Output) RunWithAnswer(string? answer, params string[] arguments)
     {
         var output = new MemoryStream();
-        var console = new ToolConsole(Stream.Null, output, output);
+        var input = new MemoryStream(answer is null ? [] : Encoding.UTF8.GetBytes(answer + "\n"));
+        var console = new ToolConsole(input, output, output) { InputIsTerminal = answer is not null };
         int code = ClusterCommands.Run(TribArguments.Parse(arguments, _ => null, out _)!, console, CommandLineForm.RedisCli);
         console.Flush();
         return (code, Encoding.UTF8.GetString(output.ToArray()));
@@ -85,6 +92,7 @@ internal sealed class ScriptedCluster : IDisposable
     private string Answer(ScriptedNode me, string[] words)
     {
         if (me.Unknown.Contains(words[0])) return $"-ERR unknown command '{words[0]}'\r\n";
+        if (me.Replies.TryGetValue(string.Join(' ', words), out string? reply)) return reply;
         if (words is ["CLUSTER", "SETSLOT", ..]) me.OnChange?.Invoke();
         return words switch
         {
@@ -123,5 +131,5 @@ internal sealed class ScriptedCluster : IDisposable
         return "+OK\r\n";
     }
 
-    private static string Bulk(string text) => $"${text.Length}\r\n{text}\r\n";
+    public static string Bulk(string text) => $"${text.Length}\r\n{text}\r\n";
 }

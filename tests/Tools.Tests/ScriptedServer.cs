@@ -71,6 +71,8 @@ internal sealed class ScriptedServer : IDisposable
                 // An empty line between two requests is ignored.
                 string text = Encoding.Latin1.GetString(buffer, 0, count).Replace("\r\n\r\n*", "\r\n*", StringComparison.Ordinal);
                 if (text.StartsWith("\r\n*", StringComparison.Ordinal)) text = text[2..];
+                // The only request that the tools send inline.
+                if (text == "SYNC\r\n") text = "*1\r\n$4\r\nSYNC\r\n";
                 reader.Append(Encoding.Latin1.GetBytes(text));
                 while (reader.TryRead(out Reply request))
                 {

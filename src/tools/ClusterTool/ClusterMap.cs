@@ -29,6 +29,9 @@ public sealed class ClusterMap : IDisposable
     /// <summary>The ids of nodes that respond, but refuse our commands, or that the first node counts as failed.</summary>
     public HashSet<string> LeftOut { get; } = [];
 
+    /// <summary>Whether this is a single node without slots, as before <c>create</c>.</summary>
+    public bool IsUnformed => _nodes is [{ Others.Count: 0, Slots.Count: 0 }];
+
     /// <summary>A text that identifies the cluster as long as no node is added or removed: the smallest id.</summary>
     public string Identity => _nodes.SelectMany(static node => node.Others.Append(node.View))
         .Where(static view => !view.InHandshake).Min(static view => view.Id)!;

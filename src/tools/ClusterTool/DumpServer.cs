@@ -34,9 +34,10 @@ internal sealed class DumpServer : IDisposable
     {
         (string program, string[] leading) = Invocation.Server;
         var start = new ProcessStartInfo("/bin/sh") { RedirectStandardInput = true, UseShellExecute = false };
+        // A server creates a lock file beside its dump, which must not be in the folder of the backup.
+        File.CreateSymbolicLink(Path.Combine(_folder, "dump.rdb"), Path.GetFullPath(file));
         string[] options = ["--port", "0", "--unixsocket", Socket, "--save", "", "--appendonly", "no", "--logfile", LogFile,
-            "--databases", databases.ToString(),
-            "--dir", Path.GetDirectoryName(Path.GetFullPath(file))!, "--dbfilename", Path.GetFileName(file)];
+            "--databases", databases.ToString(), "--dir", _folder];
         foreach (string word in (string[])["-c", Launch, program, _folder, .. leading, .. options]) start.ArgumentList.Add(word);
         _process = Process.Start(start)!;
     }

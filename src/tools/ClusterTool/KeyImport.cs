@@ -26,6 +26,9 @@ public sealed class KeyImport(ClusterRequest request, ClusterMap map, ClusterLog
     /// <summary>Whether the import failed because the cluster has a key already.</summary>
     public bool FoundExisting { get; private set; }
 
+    /// <summary>The number of keys that have been transferred.</summary>
+    public long KeyCount { get; private set; }
+
     /// <summary>Transfers all keys of a database to the same one of the cluster; false after an error, which is printed.</summary>
     public bool Run(ClusterNode source, int database) => source.InDatabase(database, () => RunSelected(source, database));
 
@@ -75,6 +78,7 @@ public sealed class KeyImport(ClusterRequest request, ClusterMap map, ClusterLog
             return false;
         }
 
+        if (reply.Text != "NOKEY") KeyCount += keys.Length;
         Report(target, keys);
         return true;
     }
@@ -94,6 +98,7 @@ public sealed class KeyImport(ClusterRequest request, ClusterMap map, ClusterLog
         }
 
         if (!target.InDatabase(database, () => target.CallAll(commands, IsAccepted) is not null)) return false;
+        KeyCount += commands.Count;
         Report(target, keys);
         return true;
     }

@@ -28,9 +28,9 @@ public sealed class NodeCommands(ClusterRequest request, ClusterLog log)
 
         using ClusterMap? map = ClusterMap.Load(existing, log, request.Credentials);
         if (map is null) return 1;
-        if (map.Nodes is [{ Others.Count: 0, Slots.Count: 0 } alone])
+        if (map.IsUnformed)
         {
-            log.Bad($"[ERR] Node {alone.Address} is not in a cluster. The new node comes first, then a node of the cluster.");
+            log.Bad($"[ERR] Node {map.Nodes[0].Address} is not in a cluster. The new node comes first, then a node of the cluster.");
             return 1;
         }
 

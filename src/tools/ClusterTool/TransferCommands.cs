@@ -2,7 +2,6 @@ using System;
 using System.Collections.Generic;
 using System.IO;
 using System.Linq;
-using System.Text.Json;
 using Hexad.Client;
 
 namespace Hexad.ClusterTool;
@@ -10,7 +9,6 @@ namespace Hexad.ClusterTool;
 /// <summary>The commands import, backup and restore.</summary>
 public sealed class TransferCommands(ClusterRequest request, ClusterLog log)
 {
-    private const string Manifest = "nodes.json";
     private const int DefaultDatabases = 16;
     private readonly PlanRun _run = new(request, log);
 
@@ -33,7 +31,7 @@ public sealed class TransferCommands(ClusterRequest request, ClusterLog log)
 
         log.Step($">>> Importing data from {from.Host}:{from.Port} to cluster {endpoint.Host}:{endpoint.Port}");
         using ClusterMap? map = ClusterMap.Load(endpoint, log, request.Credentials);
-        if (map is null || !new ClusterCheck(map, log, request).Run(quiet: false)) return 1;
+        if (map is null || !CanTakeKeys(map, quiet: false)) return 1;
         using ClusterNode? source = ClusterNode.Connect(from, log, request.FromCredentials);
         if (source is null || !source.Ask(out Reply info, "INFO", "cluster")) return 1;
         if (InfoText.Number(info.Text, "cluster_enabled") == 1)
@@ -73,22 +71,6 @@ public sealed class TransferCommands(ClusterRequest request, ClusterLog log)
         return 0;
     }
 
-    private bool Prepare(string folder)
-    {
-        try
-        {
-            Directory.CreateDirectory(folder);
-            // Without this file, the folder is no backup. It comes last.
-            File.Delete(Path.Combine(folder, Manifest));
-            return true;
-        }
-        catch (Exception e) when (e is IOException or UnauthorizedAccessException)
-        {
-            log.Bad($"[ERR] The backup cannot be written to {folder}: {e.Message}");
-            return false;
-        }
-    }
-
     /// <summary>
     /// backup host:port folder — saves an RDB file of each primary and a description of the cluster; returns the exit code.
     /// </summary>
@@ -99,14 +81,19 @@ public sealed class TransferCommands(ClusterRequest request, ClusterLog log)
         int before = log.Errors;
         bool isHealthy = new ClusterCheck(map, log, request).Run(quiet: false);
         int errors = isHealthy ? 0 : log.Errors - before;
+        var backup = new BackupFolder(folder);
+        List<BackupDump>? earlier = backup.Read(out _);
+        if (earlier is not null) log.Warn($"*** {folder} has a backup already, which the new one replaces.");
+        List<string> stale = [.. (earlier ?? []).Select(static dump => dump.File)];
         var steps = new List<PlanStep>();
         foreach (ClusterNode master in map.Masters)
         {
             if (!master.Ask(out Reply memory, "INFO", "memory")) return 1;
-            string file = DumpFile(folder, master.Endpoint.Host, master.Endpoint.Port, master.Id);
+            string file = backup.DumpOf(master.Endpoint.Host, master.Endpoint.Port, master.Id);
+            stale.Remove(file);
             steps.Add(new PlanStep("save", $"Save {master.Address} to {file}", () =>
             {
-                if (!Prepare(folder)) return false;
+                if (!Change(folder, () => Directory.CreateDirectory(folder)) || !Delete(backup.Manifest)) return false;
                 log.Step($">>> Node {master.Address} -> Saving RDB...");
                 var stream = new ReplicationStream(master.Connection, log.Console) { Transferred = count => _run.Advance(count) };
                 return stream.SaveDump(file) == 0;
@@ -117,10 +104,17 @@ public sealed class TransferCommands(ClusterRequest request, ClusterLog log)
             });
         }
 
-        string description = Path.Combine(folder, Manifest);
-        steps.Add(new PlanStep("describe", $"Save the nodes and their slots to {description}",
-            () => Describe(map, endpoint, errors, description)) { Facts = [("file", description)] });
-        int exitCode = _run.Run(new Plan(steps) { Unit = "bytes" });
+        steps.Add(new PlanStep("describe", $"Save the nodes and their slots to {backup.Manifest}",
+            () => Describe(map, endpoint, errors, backup.Manifest)) { Facts = [("file", backup.Manifest)] });
+
+        // The old dump of a primary that is missing now may be the last copy of its keys.
+        if (map.Masters.Sum(static master => master.Slots.Count) < Layout.SlotCount) stale.Clear();
+        steps.AddRange(stale.Select(file =>
+            new PlanStep("delete", $"Delete {file} of the earlier backup", () => Delete(file)) { Facts = [("file", file)] }));
+
+        // Scripts that were written for redis-cli use the same folder again and again, and expect no question.
+        string? question = earlier is not null && log.Console.InputIsTerminal ? "Replace it? (type 'yes' to accept): " : null;
+        int exitCode = _run.Run(new Plan(steps) { Question = question, Unit = "bytes" });
         if (exitCode != 0) log.Bad("[ERR] Failed to back cluster!");
         if (exitCode != 0) return exitCode;
         List<NodeView> missing = [.. map.Missing.Where(static view => view.Slots.Count > 0)];
@@ -137,6 +131,23 @@ public sealed class TransferCommands(ClusterRequest request, ClusterLog log)
         return 0;
     }
 
+    private bool Delete(string file) => Change(file, () => File.Delete(file));
+
+    /// <summary>Changes a file or the folder of a backup; false after an error, which is printed.</summary>
+    private bool Change(string path, Action change)
+    {
+        try
+        {
+            change();
+            return true;
+        }
+        catch (Exception e) when (e is IOException or UnauthorizedAccessException)
+        {
+            log.Bad($"[ERR] The backup cannot be written to {path}: {e.Message}");
+            return false;
+        }
+    }
+
     /// <summary>
     /// restore host:port folder — copies the keys of a backup to a cluster, which may have another number of primaries; returns the exit
     /// code.
@@ -144,9 +155,9 @@ public sealed class TransferCommands(ClusterRequest request, ClusterLog log)
     public int Restore(Endpoint endpoint, string folder)
     {
         log.Step($">>> Restoring {folder} to cluster {endpoint.Host}:{endpoint.Port}");
-        if (ReadManifest(folder) is not { } dumps) return 1;
+        if (CheckBackup(folder) is not { } dumps) return 1;
         using ClusterMap? map = ClusterMap.Load(endpoint, log, request.Credentials);
-        if (map is null || !new ClusterCheck(map, log, request).Run(quiet: true)) return 1;
+        if (map is null || !CanTakeKeys(map, quiet: true)) return 1;
         foreach (ClusterNode node in map.Nodes) node.SetTimeout(2 * request.TimeoutMs);
         var state = new StateFile(request, log, map.Identity, Path.GetFullPath(folder));
         var import = new KeyImport(request, map, log, _run) { IsContinued = state.Exists };
@@ -159,8 +170,29 @@ public sealed class TransferCommands(ClusterRequest request, ClusterLog log)
             })]) { Unit = "keys" });
         if (exitCode != 0 || request.DryRun) return exitCode;
         state.Delete();
-        log.Good($"[OK] All keys of {folder} are in the cluster.");
+        log.Good($"[OK] Restored {import.KeyCount} keys from {folder}.");
+        log.Report.Results.Add([("keys", import.KeyCount)]);
         return 0;
+    }
+
+    /// <summary>The dumps of a backup; null if one of its files is missing or damaged, which is printed.</summary>
+    private List<BackupDump>? CheckBackup(string folder)
+    {
+        List<BackupDump>? dumps = new BackupFolder(folder).Read(out string unreadable);
+        List<string> faults = dumps is null ? [unreadable] : [.. dumps.Select(BackupFolder.FaultOf).OfType<string>()];
+        foreach (string fault in faults) log.Bad($"[ERR] {fault}");
+        if (dumps is null || faults.Count > 0) return null;
+        int slots = dumps.Sum(static dump => dump.Slots);
+        if (slots < Layout.SlotCount) log.Warn($"*** This backup has the keys of only {slots} of {Layout.SlotCount} slots.");
+        return dumps;
+    }
+
+    private bool CanTakeKeys(ClusterMap map, bool quiet)
+    {
+        if (!map.IsUnformed) return new ClusterCheck(map, log, request).Run(quiet);
+        log.Bad($"[ERR] Node {map.Nodes[0].Address} is not in a cluster. Create one first: "
+            + log.Commands.Tool("create HOST:PORT HOST:PORT HOST:PORT"));
+        return false;
     }
 
     private bool Restore(ClusterMap map, string file, KeyImport import, StateFile state)
@@ -205,9 +237,6 @@ public sealed class TransferCommands(ClusterRequest request, ClusterLog log)
         return false;
     }
 
-    private static string DumpFile(string folder, string host, int port, string id) =>
-        Path.Combine(folder, $"redis-node-{host}-{port}-{id}.rdb");
-
     /// <summary>Writes the manifest, unless slots have moved since the first dump: then keys may be missing in all dumps.</summary>
     private bool Describe(ClusterMap map, Endpoint endpoint, int errors, string file)
     {
@@ -220,40 +249,8 @@ public sealed class TransferCommands(ClusterRequest request, ClusterLog log)
             return false;
         }
 
-        try
-        {
-            File.WriteAllText(file, "[\n" + string.Join(",\n", now.Nodes.Select(n => Description(n, errors))) + "\n]");
-            return true;
-        }
-        catch (Exception e) when (e is IOException or UnauthorizedAccessException)
-        {
-            log.Bad($"Could not save nodes to: {file}");
-            return false;
-        }
-    }
-
-    /// <summary>The dumps of a backup with their numbers of keys; null after an error, which is printed.</summary>
-    private List<(string File, long Keys)>? ReadManifest(string folder)
-    {
-        string file = Path.Combine(folder, Manifest);
-        try
-        {
-            using JsonDocument document = JsonDocument.Parse(File.ReadAllBytes(file));
-            return [.. document.RootElement.EnumerateArray()
-                .Where(static node => node.GetProperty("replicate").ValueKind == JsonValueKind.Null)
-                .Select(node => (DumpFile(folder, node.GetProperty("host").GetString()!, node.GetProperty("port").GetInt32(),
-                    node.GetProperty("name").GetString()!), node.TryGetProperty("keys", out JsonElement keys) ? keys.GetInt64() : 0))];
-        }
-        catch (Exception e) when (e is IOException or UnauthorizedAccessException)
-        {
-            log.Bad($"[ERR] {folder} has no complete backup, because {Manifest} cannot be read: {e.Message}");
-        }
-        catch (Exception e) when (e is JsonException or KeyNotFoundException or InvalidOperationException or FormatException)
-        {
-            log.Bad($"[ERR] {file} is damaged: {e.Message}");
-        }
-
-        return null;
+        string text = "[\n" + string.Join(",\n", now.Nodes.Select(n => Description(n, errors))) + "\n]";
+        return Change(file, () => File.WriteAllText(file, text));
     }
 
     private static string Description(ClusterNode node, int errors)

@@ -47,6 +47,7 @@ public sealed class InterruptedToolTests(InterruptedToolTests.Servers servers) :
         Outcome whole = Run(arguments);
         Assert.True(whole.Code == 0, whole.ToString());
         Assert.Equal(command == "reshard", whole.Output.Contains("one by one", StringComparison.Ordinal));
+        if (command == "restore") AssertRestored(whole);
         // The replica hears of the last change a moment later.
         string expected = "";
         Patience.Until(() => !(expected = State()).Contains("->-", StringComparison.Ordinal) && State() == expected, "no slot is open");
@@ -67,6 +68,13 @@ public sealed class InterruptedToolTests(InterruptedToolTests.Servers servers) :
             Patience.Until(() => (actual = State()) == expected, "the state is that of a whole run", limitMs: 10_000,
                 () => $"{context}\nexpected:\n{expected}\nactual:\n{actual}");
         }
+    }
+
+    private void AssertRestored(Outcome outcome)
+    {
+        long keys = _cluster.Nodes.Sum(static node => node.Call("DBSIZE").Integer);
+        Assert.Contains($"[OK] Restored {keys} keys", outcome.Output, StringComparison.Ordinal);
+        Assert.Empty(Directory.GetFiles(Backup, "*.lock"));
     }
 
     private string Address(int node) => _cluster.Nodes[node].Address;

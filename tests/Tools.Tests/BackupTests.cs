@@ -1,0 +1,89 @@
+using System;
+using System.IO;
+using System.Linq;
+using System.Text;
+using Hexad.Core;
+using Xunit;
+
+namespace Hexad.Tools.Tests;
+
+/// <summary>What <c>backup</c> does with a folder that is in use, and what <c>restore</c> checks before it begins.</summary>
+public sealed class BackupTests : IDisposable
+{
+    private readonly ScriptedNode _a = new('a', "0-8191"), _b = new('b', "8192-16383"), _other = new('c', "0-16383");
+    private readonly ScriptedCluster _cluster, _otherCluster;
+    private readonly string _folder = Directory.CreateTempSubdirectory("hexad-backup-").FullName;
+
+    public BackupTests()
+    {
+        (_cluster, _otherCluster) = (new ScriptedCluster(_a, _b), new ScriptedCluster(_other));
+        byte[] empty = [.. "REDIS0010"u8, 0xFF];
+        string dump = Encoding.Latin1.GetString([.. empty, .. BitConverter.GetBytes(Crc64.Of(empty))]);
+        foreach (ScriptedNode node in (ScriptedNode[])[_a, _b, _other]) node.Replies["SYNC"] = $"${dump.Length}\r\n{dump}";
+        Assert.Equal(0, ScriptedCluster.Run("backup", _a.Address, _folder).Code);
+    }
+
+    public void Dispose()
+    {
+        _cluster.Dispose();
+        _otherCluster.Dispose();
+        Directory.Delete(_folder, recursive: true);
+    }
+
+    [Theory]
+    [InlineData(null, "is missing", "--dry-run")]
+    [InlineData(null, "is missing", "--yes")]
+    [InlineData("", "is damaged", "--dry-run")]
+    [InlineData("REDIS0010 and the first half of the keys", "is damaged", "--yes")]
+    public void A_restore_checks_all_files_before_it_asks_the_cluster(string? content, string fault, string option)
+    {
+        if (content is null) File.Delete(DumpOf(_b));
+        else File.WriteAllText(DumpOf(_b), content);
+        (int code, string output) = ScriptedCluster.Run("restore", option, _other.Address, _folder);
+        Assert.Equal(1, code);
+        Assert.Contains($"[ERR] {DumpOf(_b)} {fault}", output, StringComparison.Ordinal);
+        Assert.DoesNotContain(DumpOf(_a), output, StringComparison.Ordinal);
+        Assert.Empty(_other.Server.Asked);
+    }
+
+    [Fact]
+    public void A_restore_into_a_node_without_a_cluster_suggests_create()
+    {
+        _other.Slots = "";
+        (int code, string output) = ScriptedCluster.Run("restore", _other.Address, _folder);
+        Assert.Equal(1, code);
+        Assert.Contains("--cluster create", output, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public void A_backup_deletes_the_dumps_of_the_earlier_one_and_no_other_files()
+    {
+        string foreign = Path.Combine(_folder, "redis-node-kept.rdb");
+        File.WriteAllText(foreign, "");
+        (int code, string output) = ScriptedCluster.Run("backup", _other.Address, _folder);
+        Assert.Equal(0, code);
+        Assert.Contains("has a backup already", output, StringComparison.Ordinal);
+        Assert.Equal([DumpOf(_other), foreign], Directory.GetFiles(_folder, "*.rdb").Order(StringComparer.Ordinal));
+    }
+
+    [Fact]
+    public void A_backup_that_lacks_a_master_keeps_its_earlier_dump_and_a_restore_warns()
+    {
+        _b.Server.Dispose();
+        Assert.Equal(1, ScriptedCluster.Run("backup", _a.Address, _folder).Code);
+        Assert.True(File.Exists(DumpOf(_b)));
+        Assert.Contains("only 8192 of 16384 slots", ScriptedCluster.Run("restore", "--dry-run", _other.Address, _folder).Output,
+            StringComparison.Ordinal);
+    }
+
+    [Theory]
+    [InlineData("no", 1)]
+    [InlineData("yes", 0)]
+    public void On_a_terminal_a_backup_asks_before_it_replaces_another(string answer, int code)
+    {
+        Assert.Equal(code, ScriptedCluster.RunWithAnswer(answer, "backup", _other.Address, _folder).Code);
+        Assert.Equal((code == 1, code == 0), (File.Exists(DumpOf(_a)), File.Exists(DumpOf(_other))));
+    }
+
+    private string DumpOf(ScriptedNode node) => Path.Combine(_folder, $"redis-node-127.0.0.1-{node.Server.Port}-{node.Id}.rdb");
+}
