@@ -24,7 +24,7 @@ public sealed partial class DocumentationTests : IDisposable
 
     [Theory]
     [InlineData("README.md", "world", "[OK] All 16384 slots covered.")]
-    [InlineData("docs/migrate.md", "from Hexad", "cluster", "[OK] All 16384 slots covered.")]
+    [InlineData("docs/migrate.md", "from Hexad", "cluster", "[OK] All 16384 slots covered.", "from one server")]
     [InlineData("docs/monitoring.md", "redis_up 1", "redis_connected_slaves 0", "ready")]
     [InlineData("docs/persistence.md", "10")]
     [InlineData("docs/scripts.md", "allowed", "OUT only 1 left")]

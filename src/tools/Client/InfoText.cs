@@ -31,6 +31,14 @@ public static class InfoText
         return found;
     }
 
+    /// <summary>A number in the line of a database, such as <c>db0:keys=5,expires=1</c>; 0 if it is missing.</summary>
+    public static long KeyCount(string report, int database, string name)
+    {
+        foreach (string pair in Field(report, $"db{database}")?.Split(',') ?? [])
+            if (pair.Split('=') is [var found, var value] && found == name) return CNumber.Integer(value);
+        return 0;
+    }
+
     /// <summary>The number at the start of a field; 0 if it is missing.</summary>
     public static long Number(string report, string name) => Field(report, name) is { } value ? CNumber.Integer(value) : 0;
 }

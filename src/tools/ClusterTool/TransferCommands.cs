@@ -33,7 +33,7 @@ public sealed class TransferCommands(ClusterRequest request, ClusterLog log)
         using ClusterMap? map = ClusterMap.Load(endpoint, log, request.Credentials);
         if (map is null || !CanTakeKeys(map, quiet: false)) return 1;
         using ClusterNode? source = ClusterNode.Connect(from, log, request.FromCredentials);
-        if (source is null || !source.Ask(out Reply info, "INFO", "cluster")) return 1;
+        if (source is null || !source.Ask(out Reply info, "INFO")) return 1;
         if (InfoText.Number(info.Text, "cluster_enabled") == 1)
         {
             log.Bad("[ERR] The source node should not be a cluster node.");
@@ -49,19 +49,24 @@ public sealed class TransferCommands(ClusterRequest request, ClusterLog log)
         }
 
         log.Note($"*** Importing {size.Integer} keys from DB 0");
+        if (!request.Copy) log.Note($"*** The keys are deleted from {source.Address}. To keep them there, add {log.Option("copy")}.");
         source.SetTimeout(2 * request.TimeoutMs);
         var state = new StateFile(request, log, map.Identity, request.From, request.Copy.ToString());
         var import = new KeyImport(request, map, log, _run) { Moves = !request.Copy, IsContinued = state.Exists };
-        string verb = request.Copy ? "Copy" : "Move";
-        var step = new PlanStep("import", $"{verb} {size.Integer} keys from {source.Address} to {map.Masters.Count()} masters",
-            () => Transfer(source, [0], import, state))
+        string route = $"keys from {source.Address} to {map.Masters.Count()} masters";
+        string text = request.Copy ? $"Copy {size.Integer} {route}" : $"Move {size.Integer} {route}, and delete them from the source";
+        var step = new PlanStep("import", text, () => Transfer(source, [0], import, state))
         {
             Facts = [("from", source.Address), ("keys", size.Integer)],
             Size = size.Integer,
         };
         int exitCode = _run.Run(new Plan([step]) { Unit = "keys" });
-        if (exitCode != 0 || request.DryRun) return exitCode;
+        if (exitCode != 0) return exitCode;
+        WarnOfTheRest(info.Text);
+        if (request.DryRun) return 0;
         state.Delete();
+        log.Good($"[OK] {(request.Copy ? "Copied" : "Moved")} {import.KeyCount} {route}.");
+        log.Report.Results.Add([("keys", import.KeyCount)]);
         if (!request.Copy && source.Ask(out Reply rest, "DBSIZE") && rest.Integer > 0)
         {
             log.Warn($"*** Meanwhile, clients have written {rest.Integer} keys to {source.Address}. "
@@ -69,6 +74,15 @@ public sealed class TransferCommands(ClusterRequest request, ClusterLog log)
         }
 
         return 0;
+    }
+
+    /// <summary>Names what an import leaves behind, as INFO of the source shows it.</summary>
+    private void WarnOfTheRest(string info)
+    {
+        foreach (int database in InfoText.Databases(info).Where(static database => database != 0))
+            log.Warn($"*** Not imported: {InfoText.KeyCount(info, database, "keys")} keys in DB {database}. Only DB 0 is imported.");
+        if (InfoText.Number(info, "number_of_libraries") is > 0 and var libraries)
+            log.Warn($"*** Not imported: {libraries} function libraries. Load them on every master with FUNCTION LOAD.");
     }
 
     /// <summary>

@@ -1,0 +1,59 @@
+using System;
+using Xunit;
+
+namespace Hexad.Tools.Tests;
+
+/// <summary>What <c>import</c> reports about its source.</summary>
+public sealed class ImportTests : IDisposable
+{
+    private const string Rest = "*** Not imported: 7 keys in DB 3. Only DB 0 is imported.\n"
+        + "*** Not imported: 2 function libraries. Load them on every master with FUNCTION LOAD.\n";
+
+    private readonly ScriptedNode _node = new('a', "0-16383");
+    private readonly ScriptedCluster _cluster;
+    private readonly ScriptedServer _source;
+    private int _keys = 2;
+
+    public ImportTests()
+    {
+        _cluster = new ScriptedCluster(_node);
+        _source = new ScriptedServer(Answer);
+    }
+
+    public void Dispose()
+    {
+        _cluster.Dispose();
+        _source.Dispose();
+    }
+
+    [Theory]
+    [InlineData("Moved", "--yes")]
+    [InlineData("Copied", "--copy")]
+    public void An_import_ends_with_what_it_has_left_and_what_it_has_done(string verb, string option)
+    {
+        (int code, string output) = Import(option);
+        Assert.Equal(0, code);
+        Assert.EndsWith($"{Rest}[OK] {verb} 2 keys from 127.0.0.1:{_source.Port} to 1 masters.\n", output, StringComparison.Ordinal);
+        Assert.Equal(verb == "Moved", output.Contains("To keep them there, add --cluster-copy.", StringComparison.Ordinal));
+    }
+
+    [Fact]
+    public void The_plan_of_an_import_names_the_deletion_and_what_stays_behind() =>
+        Assert.EndsWith($"and delete them from the source\nNothing was changed.\n{Rest}", Import("--dry-run").Output,
+            StringComparison.Ordinal);
+
+    private (int Code, string Output) Import(string option) =>
+        ScriptedCluster.Run("import", option, _node.Address, "--from", $"127.0.0.1:{_source.Port}");
+
+    private string Answer(string[] words)
+    {
+        if (words[0] == "MIGRATE") _keys = 0;
+        return words[0] switch
+        {
+            "INFO" => ScriptedCluster.Bulk("number_of_libraries:2\r\ndb0:keys=2,expires=0\r\ndb3:keys=7,expires=1\r\n"),
+            "DBSIZE" => $":{_keys}\r\n",
+            "SCAN" => "*2\r\n$1\r\n0\r\n*2\r\n$1\r\na\r\n$1\r\nb\r\n",
+            _ => "+OK\r\n",
+        };
+    }
+}
