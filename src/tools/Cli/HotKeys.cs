@@ -18,6 +18,7 @@ public sealed class HotKeys(Connection connection, CliOptions options, ToolConso
         using PosixSignalRegistration stop =
             PosixSignalRegistration.Create(PosixSignal.SIGINT, context => context.Cancel = _interrupted = true);
         var scan = new KeyScan(connection, options);
+        scan.AllowReplica();
         long total = scan.CountKeys();
         long sampled = 0;
         double percent = 0;

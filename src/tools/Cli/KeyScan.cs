@@ -30,6 +30,10 @@ public sealed class KeyScan(Connection connection, CliOptions options)
         return reply.Elements[1].Elements;
     }
 
+    /// <summary>Lets a replica in a cluster reply to commands with keys, instead of redirecting them.</summary>
+    /// <remarks>Servers outside cluster mode refuse READONLY, and do not need it. Where it is needed, the next command fails.</remarks>
+    public void AllowReplica() => connection.Call("READONLY");
+
     /// <summary>Sleeps for the interval of the options after every 100 SCAN commands.</summary>
     public void Rest()
     {

@@ -24,12 +24,13 @@ public sealed class LargeKeys(Connection connection, CliOptions options, ToolCon
     ];
 
     /// <summary>Scans all keys; returns the exit code.</summary>
-    /// <exception cref="ConnectionException">The connection failed, or SCAN returned an error.</exception>
+    /// <exception cref="ConnectionException">The connection failed, or a command returned an error.</exception>
     public int Run()
     {
         using PosixSignalRegistration stop =
             PosixSignalRegistration.Create(PosixSignal.SIGINT, context => context.Cancel = _interrupted = true);
         var scan = new KeyScan(connection, options);
+        scan.AllowReplica();
         long total = scan.CountKeys();
         long sampled = 0;
         long keyBytes = 0;
@@ -65,7 +66,16 @@ public sealed class LargeKeys(Connection connection, CliOptions options, ToolCon
     private TypeStatistics?[] RequestTypes(IReadOnlyList<Reply> keys)
     {
         foreach (Reply key in keys) connection.Write("TYPE"u8.ToArray(), key.Bytes);
-        return keys.Select(_ => StatisticsOf(connection.Read().Text)).ToArray();
+        return keys.Select(_ => StatisticsOf(Read("TYPE").Text)).ToArray();
+    }
+
+    /// <summary>Reads a reply. The only error that does not end the scan is that of a key whose type has changed meanwhile.</summary>
+    private Reply Read(string command)
+    {
+        Reply reply = connection.Read();
+        return reply.IsError && !reply.StartsWith("WRONGTYPE"u8)
+            ? throw new ConnectionException(ConnectionFault.Protocol, $"{command} error: {reply.Text}")
+            : reply;
     }
 
     /// <summary>The statistics of a type; null if the key no longer exists. Types of modules are added when they occur.</summary>
@@ -93,10 +103,10 @@ public sealed class LargeKeys(Connection connection, CliOptions options, ToolCon
         for (int i = 0; i < keys.Count; i++)
         {
             if (!HasSize(i)) continue;
-            Reply reply = connection.Read();
+            string command = _byMemory ? "MEMORY USAGE" : types[i]!.SizeCommand!;
+            Reply reply = Read(command);
             if (reply.Kind == ReplyKind.Integer) sizes[i] = reply.Integer;
-            else console.WriteError(
-                $"Warning:  {(_byMemory ? "MEMORY USAGE" : types[i]!.SizeCommand)} on '{keys[i].Text}' failed (may have changed type)\n");
+            else console.WriteError($"Warning:  {command} on '{keys[i].Text}' failed (may have changed type)\n");
         }
 
         return sizes;
