@@ -119,11 +119,33 @@ public sealed class ClusterToolTests
         });
         using (server)
         {
-            (int code, string output) = Run("add-node", "--master-id", Id, "127.0.0.1:1", $"127.0.0.1:{server.Port}");
+            (int code, string output) = Run("add-node", "127.0.0.1:1", $"127.0.0.1:{server.Port}");
             Assert.Equal(1, code);
-            Assert.Contains("The master ID has no effect without --cluster-slave", output, StringComparison.Ordinal);
             Assert.Contains($"127.0.0.1:{server.Port} is not in a cluster. The new node comes first", output, StringComparison.Ordinal);
         }
+    }
+
+    [Fact]
+    public void Add_node_refuses_a_master_id_for_a_master()
+    {
+        var node = new ScriptedNode('a', "0-16383");
+        using var cluster = new ScriptedCluster(node);
+        (int code, string output) = Run("add-node", "--master-id", node.Id, "127.0.0.1:1", node.Address);
+        Assert.Equal(1, code);
+        Assert.Contains("[ERR] --cluster-master-id needs --cluster-slave.", output, StringComparison.Ordinal);
+        Assert.Empty(node.Server.Asked);
+    }
+
+    [Fact]
+    public void A_call_goes_to_all_nodes_and_fails_if_one_replies_with_an_error()
+    {
+        ScriptedNode a = new('a', "0-8191"), b = new('b', "8192-16383");
+        using var cluster = new ScriptedCluster(a, b);
+        Assert.Equal(0, Run("call", a.Address, "config", "rewrite").Code);
+        a.Replies["config rewrite"] = "-ERR The server is running without a config file\r\n";
+        (int code, string output) = Run("call", a.Address, "config", "rewrite");
+        Assert.Equal(1, code);
+        Assert.EndsWith($"{b.Address}: OK\n", output, StringComparison.Ordinal);
     }
 
     [Fact]

@@ -22,8 +22,8 @@ public sealed class NodeCommands(ClusterRequest request, ClusterLog log)
         log.Step($">>> Adding node {added.Host}:{added.Port} to cluster {existing.Host}:{existing.Port}");
         if (request is { MasterId: not null, Slave: false })
         {
-            log.Warn("[WARNING] The master ID has no effect without "
-                + $"{(log.Form == CommandLineForm.RedisTrib ? "--slave" : "--cluster-slave")}: the new node will be a master.");
+            log.Bad($"[ERR] {log.Option("master-id")} needs {log.Option("slave")}. To add a master, use neither.");
+            return 1;
         }
 
         using ClusterMap? map = ClusterMap.Load(existing, log, request.Credentials);
@@ -237,7 +237,7 @@ public sealed class NodeCommands(ClusterRequest request, ClusterLog log)
         })]));
     }
 
-    /// <summary>Sends a command to a node and prints the reply, which may be an error; false if there was none.</summary>
+    /// <summary>Sends a command to a node and prints the reply, which may be an error; false if it is one, or if there was none.</summary>
     private bool Call(ClusterNode node, byte[][] words)
     {
         log.Part($"{node.Address}: ");
@@ -248,7 +248,7 @@ public sealed class NodeCommands(ClusterRequest request, ClusterLog log)
         log.Console.Write(text.Bytes);
         log.Line("");
         log.Report.Results.Add([("node", node.Address), ("is_error", reply?.IsError ?? true), ("reply", text.ToString().TrimEnd('\n'))]);
-        return reply is not null;
+        return reply is { IsError: false };
     }
 
     /// <summary>
