@@ -63,6 +63,20 @@ public sealed class ClusterToolTests
     }
 
     [Fact]
+    public void A_node_that_runs_but_is_cut_off_from_the_bus_makes_the_check_fail()
+    {
+        ScriptedNode a = new('a', "0-16383"), b = new('b', "") { Primary = a, IsCutOff = true };
+        using var cluster = new ScriptedCluster(a, b);
+        (int code, string output) = Run("check", b.Address);
+        Assert.Equal(1, code);
+        Assert.Contains($"[ERR] Node {a.Address} has no bus connection to {b.Address}.", output, StringComparison.Ordinal);
+
+        // As with redis-cli, a replica that has stopped is no error.
+        b.Server.Dispose();
+        Assert.Equal(0, Run("check", a.Address).Code);
+    }
+
+    [Fact]
     public void A_server_outside_cluster_mode_is_named()
     {
         using var server = new ScriptedServer(

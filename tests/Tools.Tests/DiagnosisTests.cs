@@ -99,15 +99,16 @@ public sealed class DiagnosisTests
     }
 
     [Theory]
-    [InlineData("", "Node m1:9 refuses the commands of this tool.")]
-    [InlineData("master,fail", "Node m1:9 responds, but m1:1 counts it as failed.")]
-    public void A_node_that_responds_is_not_to_be_removed(string flags, string problem)
+    [InlineData("", "Node m1:9 refuses the commands of this tool.", "requirepass")]
+    [InlineData("master,fail", "Node m1:9 responds, but m1:1 counts it as failed.", "cluster-bus-secret")]
+    public void A_node_that_responds_is_not_to_be_removed(string flags, string problem, string option)
     {
         List<Patient> nodes = Patients(Sound);
         NodeView view = nodes[0].Views[5] with { Id = "x", Port = 9 };
         if (flags.Length > 0) view = view with { Flags = flags.Split(',') };
         Finding finding = new Diagnosis(nodes, [view], CommandText.Plain) { LeftOut = new HashSet<string> { "x" } }.Findings()[0];
         Assert.Equal(problem, finding.Problem);
+        Assert.Contains(option, finding.Remedy, StringComparison.Ordinal);
         Assert.DoesNotContain("del-node", finding.Remedy, StringComparison.Ordinal);
     }
 

@@ -46,6 +46,9 @@ internal sealed class ScriptedNode(char id, string slots)
     /// <summary>Called at each CLUSTER SETSLOT.</summary>
     public Action? OnChange { get; set; }
 
+    /// <summary>Whether the other nodes have no bus connection to it.</summary>
+    public bool IsCutOff { get; set; }
+
     /// <summary>Replies that replace the usual ones, by the whole text of their commands.</summary>
     public Dictionary<string, string> Replies { get; } = [];
 
@@ -104,7 +107,7 @@ internal sealed class ScriptedCluster : IDisposable
             ["CLUSTER", "NODES"] =>
                 Bulk(string.Concat(_nodes.Select(
                 n => $"{n.Id} {n.Address}@1 {(n == me ? "myself," : "")}{(n.Primary is null ? "master -" : "slave " + n.Primary.Id)} 0 0 1 "
-                + $"connected {(n == me ? n.Slots : n.Slots.Split(' ')[0])}\n"))),
+                + $"{(n.IsCutOff && n != me ? "dis" : "")}connected {(n == me ? n.Slots : n.Slots.Split(' ')[0])}\n"))),
             ["CLUSTER", "COUNTKEYSINSLOT", var slot] => $":{KeysIn(me, slot).Count}\r\n",
             ["CLUSTER", "GETKEYSINSLOT", var slot, _] => $"*{KeysIn(me, slot).Count}\r\n{string.Concat(KeysIn(me, slot).Select(Bulk))}",
             ["CLUSTER", "SETSLOT", _, "MIGRATING", _] when me.SetSlotError is { } error => $"-{error}\r\n",

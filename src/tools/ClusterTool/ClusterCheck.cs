@@ -57,8 +57,8 @@ public sealed class ClusterCheck(ClusterMap map, ClusterLog log, ClusterRequest 
     }
 
     /// <summary>
-    /// What redis-cli does not look at: whether nodes that were started have everything again, and accept commands. This keeps nobody from
-    /// moving slots.
+    /// What redis-cli does not look at: whether nodes that were started have everything again, reach the others, and accept commands.
+    /// This keeps nobody from moving slots.
     /// </summary>
     private bool CheckService()
     {
@@ -68,7 +68,16 @@ public sealed class ClusterCheck(ClusterMap map, ClusterLog log, ClusterRequest 
             if (node.IsInStep() is not { } isInStep || node.IsUp() is not { } isUp) return false;
             if (!isUp) log.Bad($"[ERR] Node {node.Address} accepts no commands: its cluster_state is fail.");
             if (!isInStep) log.Bad($"[ERR] Replica {node.Address} does not have all data of its master yet.");
-            isGood &= isUp && isInStep;
+            // Both directions count: to a node without the secret, its refused connections look established at times.
+            string[] unreached = [.. node.Others.Where(static view => !view.Connected).Select(view => map.Find(view.Id)?.Address)
+                .OfType<string>()];
+            if (unreached.Length > 0)
+            {
+                log.Bad($"[ERR] Node {node.Address} has no bus connection to {string.Join(", ", unreached)}. If it stays so, check the "
+                    + "bus ports and cluster-bus-secret.");
+            }
+
+            isGood &= isUp && isInStep && unreached.Length == 0;
         }
 
         return isGood;

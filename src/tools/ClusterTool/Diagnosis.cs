@@ -90,7 +90,8 @@ public sealed class Diagnosis(IReadOnlyList<Patient> nodes, IReadOnlyList<NodeVi
                 ? new Finding($"Node {node.Host}:{node.Port} responds, but {nodes[0].Address} counts it as failed.",
                     "Clients are not sent to it.",
                     "Wait: a master that is back is accepted after twice the cluster-node-timeout. If it stays so, look whether these "
-                    + "machines reach each other's bus ports.")
+                    + "machines reach each other's bus ports, and whether the node has the same cluster-bus-secret as the others: a "
+                    + "secret that is not in its configuration file is lost in a restart.")
                 : new Finding($"Node {node.Host}:{node.Port} refuses the commands of this tool.",
                     "It cannot be examined, and other nodes may not be able to log in either.",
                     "Give all nodes the same users and passwords (requirepass, masterauth).");
@@ -150,7 +151,8 @@ public sealed class Diagnosis(IReadOnlyList<Patient> nodes, IReadOnlyList<NodeVi
         if (down.Count == 0 || Covered < Layout.SlotCount) yield break;
         yield return new Finding($"Nodes accept no commands: {string.Join(", ", down.Select(static node => node.Address))}.",
             "They have just started, or reach no majority of the masters.",
-            "Wait some seconds. If it stays so, look whether these machines reach the bus ports of the others.");
+            "Wait some seconds. If it stays so, look whether these machines reach the bus ports of the others, and whether all nodes "
+            + "have the same cluster-bus-secret.");
     }
 
     private IEnumerable<Finding> OldKeys() =>

@@ -20,6 +20,7 @@ public sealed class BusSecretTests
         net.Run(20_000);
         Assert.Equal([2, 2, 1, 1], net.Hosts.Select(host => NetScene.Machine(host).Nodes.Count));
         Assert.Contains(first.Lines, line => line.Contains("does not know the cluster-bus-secret", StringComparison.Ordinal));
+        Assert.Contains(plain.Lines, line => line.Contains("but this node has none", StringComparison.Ordinal));
     }
 
     [Fact]

@@ -193,7 +193,9 @@ internal sealed class BusLink(Node node, ClusterModule part, BusEffects effects,
         _input.Consume(used);
         if (result == BusGreeting.Result.Refused)
         {
-            effects.Strangers.Warn($"{Address} does not know the cluster-bus-secret of this node: the connection is closed");
+            effects.Strangers.Warn(string.IsNullOrEmpty(node.Options.ClusterBusSecret)
+                ? $"{Address} uses a cluster-bus-secret, but this node has none: the connection is closed"
+                : $"{Address} does not know the cluster-bus-secret of this node: the connection is closed");
             Refuse();
         }
 
