@@ -35,6 +35,18 @@ public sealed record Patient(
     /// <summary>The slots of which it has keys, although another primary serves them.</summary>
     public SlotSet OldKeys { get; init; } = new();
 
+    /// <summary>The version of its server. Versions print the same ACL rules in different ways.</summary>
+    public string Version { get; init; } = "";
+
+    /// <summary>The rules of its ACL users, by name, with the hashes of their passwords; null if they are unknown.</summary>
+    public IReadOnlyDictionary<string, string>? Users { get; init; }
+
+    /// <summary>The memory that counts against <c>maxmemory</c>.</summary>
+    public long UsedBytes { get; init; }
+
+    /// <summary>Whether any of its keys has an expiration time.</summary>
+    public bool HasExpiringKeys { get; init; }
+
     /// <summary>Whether it is a primary with slots.</summary>
     public bool Serves => !Self.IsSlave && Self.Slots.Count > 0;
 }
@@ -53,6 +65,7 @@ public sealed class Diagnosis(IReadOnlyList<Patient> nodes, IReadOnlyList<NodeVi
 {
     private const int ClockToleranceMs = 500;
     private const double LoadTolerance = 0.25;
+    private const double NearlyFull = 0.9;
     private const long FewKeys = 1000;
     private const int FewestVoters = 3;
 
@@ -60,14 +73,15 @@ public sealed class Diagnosis(IReadOnlyList<Patient> nodes, IReadOnlyList<NodeVi
     private static readonly string[] OwnOptions =
     [
         "databases", "port", "tls-port", "cluster-port", "bind", "dir", "dbfilename", "appendfilename", "appenddirname", "logfile",
-        "pidfile", "unixsocket", "aclfile",
+        "pidfile", "unixsocket", "aclfile", "metrics-port",
         "cluster-config-file", "cluster-announce-", "cluster-replica-no-failover", "syslog-ident", "replicaof", "replica-priority",
         "replica-announce", "proc-title-template", "tls-cert", "tls-key", "tls-client-", "server_cpulist", "server-cpulist", "bio_cpulist",
         "bio-cpulist", "aof_rewrite_cpulist", "aof-rewrite-cpulist", "bgsave_cpulist", "bgsave-cpulist", "availability-zone",
     ];
 
     /// <summary>Parts of second names of other options.</summary>
-    private static readonly string[] SecondNames = ["slave", "ziplist", "commandlog-execution", "commandlog-slow"];
+    private static readonly string[] SecondNames =
+        ["slave", "ziplist", "commandlog-execution", "commandlog-slow", "primaryauth", "primaryuser", "lua-time-limit"];
 
     /// <summary>The ids of missing nodes that respond: they refuse our commands, or the first node counts them as failed.</summary>
     public IReadOnlySet<string> LeftOut { get; init; } = new HashSet<string>();
@@ -76,7 +90,7 @@ public sealed class Diagnosis(IReadOnlyList<Patient> nodes, IReadOnlyList<NodeVi
     public List<Finding> Findings() =>
     [
         .. missing.Select(Missing), .. BusPorts(), .. Slots(), .. Down(), .. OldKeys(), .. Machines(), .. Replicas(), .. Load(),
-        .. Clocks(), .. Logins(), .. Options(),
+        .. Memory(), .. Clocks(), .. Logins(), .. Users(), .. Options(),
     ];
 
     /// <summary>The number of slots that somebody serves.</summary>
@@ -149,7 +163,7 @@ public sealed class Diagnosis(IReadOnlyList<Patient> nodes, IReadOnlyList<NodeVi
     {
         List<Patient> down = [.. nodes.Where(static node => !node.IsUp)];
         if (down.Count == 0 || Covered < Layout.SlotCount) yield break;
-        yield return new Finding($"Nodes accept no commands: {string.Join(", ", down.Select(static node => node.Address))}.",
+        yield return new Finding($"Nodes accept no commands: {Addresses(down)}.",
             "They have just started, or reach no majority of the masters.",
             "Wait some seconds. If it stays so, look whether these machines reach the bus ports of the others, and whether all nodes "
             + "have the same cluster-bus-secret.");
@@ -204,8 +218,7 @@ public sealed class Diagnosis(IReadOnlyList<Patient> nodes, IReadOnlyList<NodeVi
             }
             else if (replicas.TrueForAll(replica => replica.Host == master.Host))
             {
-                yield return new Finding($"All replicas of {master.Address} are on its own machine: "
-                    + $"{string.Join(", ", replicas.Select(static replica => replica.Address))}.",
+                yield return new Finding($"All replicas of {master.Address} are on its own machine: {Addresses(replicas)}.",
                     "If this machine is lost, so are the keys of this shard.", $"Add a replica on another machine: {add}");
             }
 
@@ -239,6 +252,23 @@ public sealed class Diagnosis(IReadOnlyList<Patient> nodes, IReadOnlyList<NodeVi
             "It runs out of memory or CPU time before the others.", commands.Tool($"rebalance {nodes[0].Address} {Option("by")} keys"));
     }
 
+    /// <summary>A node that has just refused a write is a little below its limit again, because that request is gone.</summary>
+    private IEnumerable<Finding> Memory()
+    {
+        foreach (Patient master in nodes.Where(static node => node.Serves))
+        {
+            long limit = CNumber.Integer(master.Options.GetValueOrDefault("maxmemory", "0"));
+            string policy = master.Options.GetValueOrDefault("maxmemory-policy", "noeviction");
+            bool canEvict = policy.StartsWith("allkeys", StringComparison.Ordinal) || (policy != "noeviction" && master.HasExpiringKeys);
+            if (limit == 0 || master.UsedBytes < limit * NearlyFull || canEvict) continue;
+            yield return new Finding(
+                $"Master {master.Address} uses {master.UsedBytes * 100 / limit}% of maxmemory, and can evict no keys ({policy}).",
+                "At the limit, it refuses writes with the error OOM.",
+                $"Delete keys, add a shard, or raise the limit: {commands.Tool($"call {nodes[0].Address} CONFIG SET maxmemory BYTES")}. "
+                + "For a cache, set maxmemory-policy to allkeys-lru.");
+        }
+    }
+
     private IEnumerable<Finding> Clocks()
     {
         (Patient first, Patient last) = (nodes.MinBy(static node => node.ClockMs)!, nodes.MaxBy(static node => node.ClockMs)!);
@@ -256,10 +286,28 @@ public sealed class Diagnosis(IReadOnlyList<Patient> nodes, IReadOnlyList<NodeVi
         List<Patient> without = [.. nodes.Where(static node => node.Options.GetValueOrDefault("masterauth") == "")];
         if (without.Count == 0) yield break;
         yield return new Finding(
-            "Clients need a password (requirepass), but these nodes have no masterauth: "
-            + $"{string.Join(", ", without.Select(static node => node.Address))}.",
+            $"Clients need a password (requirepass), but these nodes have no masterauth: {Addresses(without)}.",
             "As replicas, they get no data after the next failover or interruption.",
             commands.Tool($"call {nodes[0].Address} CONFIG SET masterauth PASSWORD") + ", then the same with CONFIG REWRITE");
+    }
+
+    /// <summary>Names users and nodes, but no rules: they have the hashes of passwords.</summary>
+    private IEnumerable<Finding> Users()
+    {
+        List<Patient> known = [.. nodes.Where(static node => node.Users is not null)];
+        foreach (string name in known.SelectMany(static node => node.Users!.Keys).Distinct().Order(StringComparer.Ordinal))
+        {
+            List<Patient> without = known.FindAll(node => !node.Users!.ContainsKey(name));
+            List<IGrouping<string, Patient>>? rules = known.Except(without).GroupBy(static node => node.Version)
+                .Select(version => version.GroupBy(node => node.Users![name]).ToList()).FirstOrDefault(static groups => groups.Count > 1);
+            if (without.Count == 0 && rules is null) continue;
+            yield return new Finding(
+                without.Count > 0 ? $"The ACL user {name} is missing on {Addresses(without)}."
+                    : $"The ACL user {name} has other rules or passwords on {string.Join(" than on ", rules!.Select(Addresses))}.",
+                "What a client may do depends on the node, and changes with a failover.",
+                "Compare ACL LIST of these nodes. Give all nodes the same users in their ACL files (then ACL LOAD) or configuration "
+                + "files: ACL SETUSER alone is forgotten in a restart.");
+        }
     }
 
     private IEnumerable<Finding> Options()
@@ -276,12 +324,14 @@ public sealed class Diagnosis(IReadOnlyList<Patient> nodes, IReadOnlyList<NodeVi
             yield return new Finding(
                 isSecret ? $"The option {name} differs between nodes."
                     : $"The option {name} is {string.Join(", and ", values.Select(static group =>
-                        $"'{group.Key}' on {string.Join(", ", group.Select(static node => node.Address))}"))}.",
+                        $"'{group.Key}' on {Addresses(group)}"))}.",
                 "After a failover, the shard behaves differently.",
                 commands.Node(other.Host, other.Port, $"CONFIG SET {name} {(isSecret ? "VALUE" : $"'{values[0].Key}'")}")
                 + ", then CONFIG REWRITE");
         }
     }
+
+    private static string Addresses(IEnumerable<Patient> some) => string.Join(", ", some.Select(static node => node.Address));
 
     private string AddReplica() => commands.Tool($"add-node NEW-NODE {nodes[0].Address} {Option("slave")}");
 

@@ -33,7 +33,7 @@ public sealed class Doctor(ClusterRequest request, ClusterLog log)
         return findings.Count == 0 ? 0 : 1;
     }
 
-    private static Patient? Examine(ClusterNode node)
+    private Patient? Examine(ClusterNode node)
     {
         long beforeMs = DateTimeOffset.UtcNow.ToUnixTimeMilliseconds();
         if (!node.Ask(out Reply time, "TIME")) return null;
@@ -43,7 +43,8 @@ public sealed class Doctor(ClusterRequest request, ClusterLog log)
         string[] voters = InfoText.Field(state.Text, "cluster_voters")?.Split(',') ?? [];
         long keys = node.CountKeys();
         if (keys < 0 || !node.Ask(out Reply config, "CONFIG", "GET", "*")) return null;
-        if (node.IsInStep() is not { } isInStep) return null;
+        if (node.IsInStep() is not { } isInStep || !node.Ask(out Reply report, "INFO")) return null;
+        string info = report.Text;
         if ((keys == 0 || node.IsReplica ? new SlotSet() : node.SlotsWithOldKeys()) is not { } old) return null;
         var options = new Dictionary<string, string>();
         for (int i = 0; i + 1 < config.Elements.Count; i += 2) options[config.Elements[i].Text] = config.Elements[i + 1].Text;
@@ -52,6 +53,20 @@ public sealed class Doctor(ClusterRequest request, ClusterLog log)
             OldKeys = old,
             IsUp = InfoText.Field(state.Text, "cluster_state") != "fail",
             IsInStep = isInStep,
+            Version = InfoText.Field(info, "hexad_version") ?? InfoText.Field(info, "valkey_version")
+                ?? InfoText.Field(info, "redis_version") ?? "",
+            Users = UsersOf(node),
+            UsedBytes = InfoText.Number(info, "used_memory") - InfoText.Number(info, "mem_not_counted_for_evict"),
+            HasExpiringKeys = InfoText.Databases(info).Exists(database => InfoText.KeyCount(info, database, "expires") > 0),
         };
+    }
+
+    /// <summary>Reads the lines of ACL LIST: <c>user name rule…</c>. Null if the node refuses the command.</summary>
+    private Dictionary<string, string>? UsersOf(ClusterNode node)
+    {
+        if (node.TryRequest(out Reply list, out string fault, "ACL", "LIST"))
+            return list.Elements.Select(static line => line.Text).ToDictionary(static line => line.Split(' ')[1]);
+        log.Warn($"*** The ACL users of {node.Address} are not compared: {fault}");
+        return null;
     }
 }

@@ -62,6 +62,26 @@ public sealed class MemoryTests
         Assert.Contains(node.Lines, line => line.Contains("maxmemory (50000 bytes) is less than", StringComparison.Ordinal));
     }
 
+    [Theory]
+    [InlineData("noeviction", " EX 100", true)]
+    [InlineData("volatile-lru", "", true)]
+    [InlineData("volatile-lru", " EX 100", false)]
+    [InlineData("allkeys-lru", "", false)]
+    public void The_doctor_warns_near_the_limit_if_no_key_can_be_evicted(string policy, string expiry, bool warns)
+    {
+        NetHost node = _family.Add(6379);
+        for (int i = 0; i < 100; i++) _family.Run(node, $"SET key{i} {new string('v', 10_000)}{expiry}");
+        bool Warns(double limit)
+        {
+            Assert.Equal("+OK\r\n",
+                _family.Run(node, $"CONFIG SET maxmemory-policy {policy} maxmemory {(long)(node.Node.Eviction.UsedBytes * limit)}"));
+            return _family.Run(node, "MEMORY DOCTOR").Contains("writes are refused", StringComparison.Ordinal);
+        }
+
+        Assert.False(Warns(limit: 1.3));
+        Assert.Equal(warns, Warns(limit: 1.05));
+    }
+
     [Fact]
     public void The_doctor_knows_whether_memory_is_defragmented()
     {

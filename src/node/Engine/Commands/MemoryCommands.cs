@@ -96,9 +96,10 @@ internal static class MemoryCommands
         Node node = session.Node;
         long used = node.Eviction.AllBytes;
         var text = new StringBuilder();
-        if (node.Eviction.IsOverLimit && node.Options.MaxMemoryPolicy == EvictionPolicy.NoEviction)
-            text.Append("Writes are refused, because maxmemory is reached and maxmemory-policy is noeviction. Delete keys, raise " +
-                "maxmemory, or set another policy.\n");
+        // Not only above the limit: after a refused write, the node is a little below it again, because that request is gone.
+        if (node.Eviction.WouldExceedLimit((long)(node.Options.MaxMemoryBytes / 10)) && !CanEvict(node))
+            text.Append("More than 90% of maxmemory is in use, and maxmemory-policy allows no key to be evicted. At the limit, writes " +
+                "are refused. Delete keys, raise maxmemory, or set another policy.\n");
         if (used < 5 << 20) text.Append("The dataset is too small to analyze its memory usage.\n");
         else
         {
@@ -158,6 +159,16 @@ internal static class MemoryCommands
         "STATS", "    Return details about the memory usage of the server.",
         "USAGE <key> [SAMPLES <count>]", "    Return the number of bytes that <key> and its value use in memory.",
     ]);
+
+    private static bool CanEvict(Node node)
+    {
+        EvictionPolicy policy = node.Options.MaxMemoryPolicy;
+        if (policy == EvictionPolicy.NoEviction) return false;
+        if (policy is EvictionPolicy.AllKeysLru or EvictionPolicy.AllKeysLfu or EvictionPolicy.AllKeysRandom) return true;
+        for (int i = 0; i < node.Databases.VisibleCount; i++)
+            if (node.Databases[i].VolatileCount > 0) return true;
+        return false;
+    }
 
     private static string DefragAdvice(Node node) =>
         !node.Options.ActiveDefrag ? "To reduce this, turn on activedefrag."

@@ -1,0 +1,85 @@
+using System;
+using System.Linq;
+using Xunit;
+using static Hexad.Tools.Tests.ScriptedCluster;
+
+namespace Hexad.Tools.Tests;
+
+/// <summary>What <c>doctor</c> finds in the replies of scripted nodes.</summary>
+public sealed class DoctorTests : IDisposable
+{
+    private readonly ScriptedNode _a = new('a', "0-8191"), _b = new('b', "8192-16383");
+    private readonly ScriptedCluster _cluster;
+
+    public DoctorTests()
+    {
+        _cluster = new ScriptedCluster(_a, _b);
+        _a.Replies["TIME"] = _b.Replies["TIME"] = ArrayOf("1", "0");
+    }
+
+    public void Dispose() => _cluster.Dispose();
+
+    [Fact]
+    public void Users_are_compared_without_showing_their_passwords()
+    {
+        _a.Replies["ACL LIST"] = ArrayOf("user default off", "user same on #aa11", "user shop on #5e884898");
+        _b.Replies["ACL LIST"] = ArrayOf("user default on nopass +@all", "user same on #aa11");
+        string output = Examine();
+        Assert.Equal(
+            [
+                $"The ACL user default has other rules or passwords on {_a.Address} than on {_b.Address}.",
+                $"The ACL user shop is missing on {_b.Address}.",
+            ],
+            Lines(output, "The ACL user"));
+        Assert.DoesNotContain("5e884898", output, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public void Between_versions_only_the_names_of_users_are_compared()
+    {
+        _a.Replies["ACL LIST"] = ArrayOf("user default on nopass +@all", "user shop on");
+        _b.Replies["ACL LIST"] = ArrayOf("user default on nopass sanitize-payload +@all");
+        _a.Replies["INFO"] = Bulk("redis_version:7.0.15\r\n");
+        Assert.Equal([$"The ACL user shop is missing on {_b.Address}."], Lines(Examine(), "The ACL user"));
+    }
+
+    [Fact]
+    public void A_node_that_does_not_list_its_users_is_named()
+    {
+        (_a.Replies["ACL LIST"], _b.Replies["ACL LIST"]) = (ArrayOf("user shop on"), "-NOPERM no\r\n");
+        Assert.Equal([$"*** The ACL users of {_b.Address} are not compared: NOPERM no"], Lines(Examine(), "The ACL user"));
+    }
+
+    [Theory]
+    [InlineData(1090, "noeviction", 1, true)]
+    [InlineData(1090, "volatile-lru", 0, true)]
+    [InlineData(1090, "volatile-lru", 1, false)]
+    [InlineData(1090, "allkeys-lru", 0, false)]
+    [InlineData(950, "noeviction", 0, false)]
+    public void A_master_near_its_memory_limit_is_named_if_it_cannot_evict(int used, string policy, int expires, bool isNamed)
+    {
+        _a.Replies["CONFIG GET *"] = ArrayOf("maxmemory", "1000", "maxmemory-policy", policy);
+        _a.Replies["INFO"] = Bulk($"used_memory:{used}\r\nmem_not_counted_for_evict:100\r\ndb0:keys=5,expires={expires}\r\n");
+        Assert.Equal(isNamed ? [$"Master {_a.Address} uses 99% of maxmemory, and can evict no keys ({policy})."] : [],
+            Lines(Examine(), "of maxmemory"));
+    }
+
+    [Theory]
+    [InlineData(1, "masterauth", "primaryauth")]
+    [InlineData(1, "masteruser", "primaryuser")]
+    [InlineData(1, "busy-reply-threshold", "lua-time-limit")]
+    [InlineData(0, "metrics-port")]
+    public void An_option_that_differs_is_named_once_unless_it_belongs_to_its_node(int findings, params string[] names)
+    {
+        _a.Replies["CONFIG GET *"] = ArrayOf([.. names.SelectMany(static name => (string[])[name, "1"])]);
+        _b.Replies["CONFIG GET *"] = ArrayOf([.. names.SelectMany(static name => (string[])[name, "2"])]);
+        Assert.Equal(findings, Lines(Examine(), "The option").Length);
+    }
+
+    private string Examine() => Run("doctor", _a.Address).Output;
+
+    private static string[] Lines(string output, string part) =>
+        [.. output.Split('\n').Where(line => line.Contains(part, StringComparison.Ordinal))];
+
+    private static string ArrayOf(params string[] texts) => $"*{texts.Length}\r\n{string.Concat(texts.Select(Bulk))}";
+}
