@@ -9,7 +9,7 @@ namespace Hexad;
 /// <summary>
 /// Reads the commands of an append-only file as far as they are valid. A transaction is valid when it is complete.
 /// </summary>
-internal sealed class AofScan(Stream file, long start)
+internal sealed class AofScan(Stream file, long start, AofTimes? times)
 {
     private const int MaxLineLength = 64;
     private const int MaxNameLength = 32;
@@ -26,13 +26,14 @@ internal sealed class AofScan(Stream file, long start)
     /// <summary>What is wrong after <see cref="ValidTo"/>; empty if nothing is.</summary>
     public string Fault { get; private set; } = "";
 
-    /// <summary>Whether there are timestamps up to the requested one.</summary>
-    public bool HasTimestamps { get; private set; }
+    /// <summary>The offset of the first timestamp after the requested time; null if there is none.</summary>
+    public long? LaterFrom { get; private set; }
 
-    /// <summary>
-    /// Reads up to the end, to the first fault, or to a timestamp after <paramref name="untilSeconds"/>: then it returns true.
-    /// </summary>
-    public bool Run(long untilSeconds = long.MaxValue)
+    /// <summary>The number of commands after that timestamp.</summary>
+    public long LaterCommands { get; private set; }
+
+    /// <summary>Reads up to the end, or to the first fault.</summary>
+    public void Run()
     {
         file.Position = _position;
         while (Fault.Length == 0)
@@ -42,28 +43,27 @@ internal sealed class AofScan(Stream file, long start)
             if (first < 0)
             {
                 if (_inTransaction) Fault = "Reached EOF before reading EXEC for MULTI";
-                return false;
+                return;
             }
 
             if (first == '#')
             {
                 string note = ReadLine(1024);
-                if (!note.StartsWith("TS:", StringComparison.Ordinal)) continue;
+                if (times is null || !note.StartsWith("TS:", StringComparison.Ordinal)) continue;
                 if (!long.TryParse(note.AsSpan(3), CultureInfo.InvariantCulture, out long at)) continue;
-                if (at > untilSeconds) return true;
-                HasTimestamps = true;
+                times.NoteTimestamp(at);
+                if (at > times.Until) LaterFrom ??= ValidTo;
             }
             else if (first == '*')
             {
                 Command();
+                if (LaterFrom is not null) LaterCommands++;
             }
             else
             {
                 Fault = "format error";
             }
         }
-
-        return false;
     }
 
     private void Command()

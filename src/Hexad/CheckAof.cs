@@ -21,13 +21,13 @@ internal static class CheckAof
         "because it is not the last file. To do so nevertheless, first remove the files after it, and their lines "
         + "in the manifest.";
 
+    private const string TimeForm = "The timestamp is in seconds since 1970, not in milliseconds. For today at 14:30: $(date -d 14:30 +%s)";
+
     /// <summary>Checks the files; the exit code is 0 if all are valid or have been repaired.</summary>
     internal static int Run(string programName, string[] arguments)
     {
-        long until = 0;
         bool fixes = arguments.Length == 2 && arguments[0] == "--fix";
-        bool cuts = arguments.Length == 3 && arguments[0] == "--truncate-to-timestamp"
-            && long.TryParse(arguments[1], NumberStyles.None, CultureInfo.InvariantCulture, out until);
+        bool cuts = arguments.Length == 3 && arguments[0] == "--truncate-to-timestamp";
         if (arguments.Length == 1 && arguments[0] is "--version" or "-v")
         {
             Console.WriteLine($"redis-check-aof {Versions.Redis} (Hexad {Versions.Hexad})");
@@ -37,8 +37,12 @@ internal static class CheckAof
         if ((arguments.Length != 1 && !fixes && !cuts) || arguments[^1].StartsWith('-'))
         {
             Console.Error.WriteLine($"Usage: {programName} [--fix|--truncate-to-timestamp $timestamp] <file.manifest|file.aof>");
+            Console.Error.WriteLine(TimeForm);
             return 1;
         }
+
+        AofTimes? times = cuts ? ParseTime(arguments[1]) : null;
+        if (cuts && times is null) return 1;
 
         if (Directory.Exists(arguments[^1]))
         {
@@ -54,13 +58,22 @@ internal static class CheckAof
                 return 1;
             }
 
-            return Check(arguments[^1], fixes, cuts ? until : long.MaxValue) ? 0 : 1;
+            return Check(arguments[^1], fixes, times) ? 0 : 1;
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException)
         {
             Console.Error.WriteLine("Cannot open file: " + e.Message);
             return 1;
         }
+    }
+
+    /// <summary>The time to cut to; null if it is none, or in the future, as times in milliseconds are. The reason is printed.</summary>
+    private static AofTimes? ParseTime(string text)
+    {
+        bool isNumber = long.TryParse(text, NumberStyles.None, CultureInfo.InvariantCulture, out long seconds);
+        if (isNumber && seconds <= DateTimeOffset.UtcNow.ToUnixTimeSeconds()) return new AofTimes(seconds);
+        Console.Error.WriteLine((isNumber ? $"{AofTimes.Text(seconds)} is in the future. " : $"'{text}' is no timestamp. ") + TimeForm);
+        return null;
     }
 
     /// <summary>
@@ -93,13 +106,12 @@ internal static class CheckAof
         }
     }
 
-    private static bool Check(string path, bool fixes, long until)
+    private static bool Check(string path, bool fixes, AofTimes? times)
     {
-        bool hasTimes = until == long.MaxValue;
         if (!IsManifest(path))
         {
             Console.WriteLine("Start checking Old-Style AOF");
-            if (!CheckFile(path, isLast: true, fixes, until, ref hasTimes) || !CanTellTime(hasTimes, until)) return false;
+            if (!CheckFile(path, isLast: true, fixes, times) || !CanTellTime(times)) return false;
             Console.WriteLine($"AOF {path} is valid");
             return true;
         }
@@ -121,51 +133,53 @@ internal static class CheckAof
             if (kind == "BASE") Console.WriteLine($"Start to check BASE AOF ({(IsSnapshot(name) ? "RDB" : "RESP")} format).");
             else if (!announced) Console.WriteLine("Start to check INCR files.");
             announced |= kind == "INCR";
-            if (!CheckFile(name, file == files[^1], fixes, until, ref hasTimes)) return false;
+            if (!CheckFile(name, file == files[^1], fixes, times)) return false;
             Console.WriteLine($"{kind} AOF {file.Name} is valid");
         }
 
-        if (!CanTellTime(hasTimes, until)) return false;
+        if (!CanTellTime(times)) return false;
         Console.WriteLine("All AOF files and manifest are valid");
         return true;
     }
 
-    private static bool CanTellTime(bool hasTimes, long until)
+    private static bool CanTellTime(AofTimes? times)
     {
-        if (!hasTimes)
-            Console.WriteLine($"Nothing is truncated: the AOF has no timestamps up to {until}. It was rewritten after that time, or " +
-                "aof-timestamp-enabled was off.");
-        return hasTimes;
+        if (times is null || times.HasTimestamps) return true;
+        Console.WriteLine($"Nothing is truncated: the AOF has no timestamps up to {times.Until}. It was rewritten after that time, or " +
+            "aof-timestamp-enabled was off.");
+        return false;
     }
 
     /// <param name="path">The file.</param>
     /// <param name="isLast">Whether it is the last one, which may be cut.</param>
     /// <param name="fixes">Whether to cut it after its last valid command.</param>
-    /// <param name="until">The time after which to cut it.</param>
-    /// <param name="hasTimes">Becomes true if the file tells what was written up to that time.</param>
-    private static bool CheckFile(string path, bool isLast, bool fixes, long until, ref bool hasTimes)
+    /// <param name="times">The time after which to cut it, and the times of the files before it; null to keep all times.</param>
+    private static bool CheckFile(string path, bool isLast, bool fixes, AofTimes? times)
     {
-        using var file = new FileStream(path, FileMode.Open, fixes || until != long.MaxValue ? FileAccess.ReadWrite : FileAccess.Read);
+        using var file = new FileStream(path, FileMode.Open, fixes || times is not null ? FileAccess.ReadWrite : FileAccess.Read);
         string name = Path.GetFileName(path);
         long start = 0;
         if (IsSnapshot(path))
         {
-            if (!CheckRdb.IsValid(file, path, out start))
+            if (!CheckRdb.IsValid(file, path, out start, out long createdAtSeconds))
             {
                 Console.WriteLine("RDB preamble of AOF file is not sane, aborting.");
                 return false;
             }
 
+            times?.NoteSnapshot(createdAtSeconds);
             Console.WriteLine("RDB preamble is OK, proceeding with AOF tail...");
         }
 
-        var scan = new AofScan(file, start);
-        bool goesOn = scan.Run(until);
-        hasTimes |= goesOn || scan.HasTimestamps;
-        if (goesOn) return CutAfter(file, name, isLast, scan.ValidTo, until);
+        var scan = new AofScan(file, start, times);
+        scan.Run();
+        if (isLast && times is { HasTimestamps: true })
+            Console.WriteLine($"The AOF has the times from {AofTimes.Text(times.First)} to {AofTimes.Text(times.Last)}");
+        if (times is not null && scan.LaterFrom is not null) return CutAfter(file, name, isLast, scan, times);
         if (scan.Fault.Length > 0) Console.WriteLine($"AOF {name} {scan.Fault}");
         long damaged = file.Length - scan.ValidTo;
-        if (until != long.MaxValue && damaged == 0 && hasTimes) Console.WriteLine($"Truncate nothing in AOF {name} to timestamp {until}");
+        if (damaged == 0 && times is { HasTimestamps: true })
+            Console.WriteLine($"Truncate nothing in AOF {name} to timestamp {AofTimes.Text(times.Until)}");
         else Console.WriteLine($"AOF analyzed: filename={name}, size={file.Length}, ok_up_to={scan.ValidTo}, ok_up_to_line={scan.Line}, " +
             $"diff={damaged}");
         if (damaged == 0) return true;
@@ -196,22 +210,25 @@ internal static class CheckAof
         return true;
     }
 
-    private static bool CutAfter(FileStream file, string name, bool isLast, long length, long until)
+    private static bool CutAfter(FileStream file, string name, bool isLast, AofScan scan, AofTimes times)
     {
+        long length = scan.LaterFrom!.Value;
+        if (times.Until < times.First)
+        {
+            Console.WriteLine($"AOF {name} has nothing before timestamp {AofTimes.Text(times.Until)}: the AOF was begun or rewritten at " +
+                $"{AofTimes.Text(times.First)}. Nothing is truncated, aborting...");
+            return false;
+        }
+
         if (!isLast)
         {
-            Console.WriteLine($"Failed to truncate AOF {name} to timestamp {until} to offset {length} {Advice}");
+            Console.WriteLine($"Failed to truncate AOF {name} to timestamp {times.Until} to offset {length} {Advice}");
             return false;
         }
 
-        if (length == 0)
-        {
-            Console.WriteLine($"AOF {name} has nothing before timestamp {until}, aborting...");
-            return false;
-        }
-
+        string removed = $"{scan.LaterCommands} commands, {file.Length - length} of {file.Length} bytes";
         file.SetLength(length);
-        Console.WriteLine($"Successfully truncated AOF {name} to timestamp {until}");
+        Console.WriteLine($"Successfully truncated AOF {name} to timestamp {AofTimes.Text(times.Until)}: removed {removed}");
         return true;
     }
 

@@ -32,7 +32,7 @@ internal static class CheckRdb
         try
         {
             using FileStream file = File.OpenRead(arguments[0]);
-            return IsValid(file, arguments[0], out _) ? 0 : 1;
+            return IsValid(file, arguments[0], out _, out _) ? 0 : 1;
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException)
         {
@@ -42,7 +42,7 @@ internal static class CheckRdb
     }
 
     /// <summary>Checks the RDB file at the start of a file, and prints what it finds; <paramref name="end"/>: where it ends.</summary>
-    internal static bool IsValid(FileStream file, string path, out long end)
+    internal static bool IsValid(FileStream file, string path, out long end, out long createdAtSeconds)
     {
         Console.WriteLine("[offset 0] Checking RDB file " + path);
         var decoder = new RdbDecoder();
@@ -81,7 +81,7 @@ internal static class CheckRdb
         Console.WriteLine($"[info] {keys} keys read");
         Console.WriteLine($"[info] {expires} expires");
         Console.WriteLine($"[info] {expired} already expired");
-        end = decoder.Consumed;
+        (end, createdAtSeconds) = (decoder.Consumed, decoder.Facts.CreatedAtSeconds);
         return outcome == RdbOutcome.Finished;
     }
 }

@@ -26,7 +26,7 @@ public sealed partial class DocumentationTests : IDisposable
     [InlineData("README.md", "world", "[OK] All 16384 slots covered.")]
     [InlineData("docs/migrate.md", "from Hexad", "cluster", "[OK] All 16384 slots covered.", "from one server")]
     [InlineData("docs/monitoring.md", "redis_up 1", "redis_connected_slaves 0", "ready")]
-    [InlineData("docs/persistence.md", "10")]
+    [InlineData("docs/persistence.md", "10", "before the mistake")]
     [InlineData("docs/scripts.md", "allowed", "OUT only 1 left")]
     [InlineData("docs/security.md", "NOPERM No permissions to access a key", "User report has no permissions to run the 'set' command",
         "over TLS", "shop")]

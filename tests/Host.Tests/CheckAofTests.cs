@@ -1,0 +1,38 @@
+using System;
+using System.IO;
+using Hexad.Processes;
+using Xunit;
+
+namespace Hexad.Host.Tests;
+
+/// <summary><c>check-aof --truncate-to-timestamp</c>, with a snapshot of 02:37:40 and writes at 02:37:50 and 02:37:55.</summary>
+public sealed class CheckAofTests : IDisposable
+{
+    private const string Set = "*3\r\n$3\r\nSET\r\n$1\r\nk\r\n$1\r\nv\r\n";
+    private const string Writes = $"#note\r\n#TS:1628217470\r\n{Set}#TS:1628217475\r\n{Set}{Set}";
+    private const string Times =
+        "The AOF has the times from 1628217460 (2021-08-06 02:37:40 +00:00) to 1628217475 (2021-08-06 02:37:55 +00:00)\n";
+
+    private readonly string _folder = Directory.CreateTempSubdirectory("hexad-aof-").FullName;
+
+    public void Dispose() => Directory.Delete(_folder, recursive: true);
+
+    [Theory]
+    [InlineData("1628217472", 0, 50, Times, "(2021-08-06 02:37:52 +00:00): removed 2 commands, 70 of 120 bytes")]
+    [InlineData("1628217465", 0, 7, Times, "removed 3 commands")]
+    [InlineData("1628217459", 1, 120, Times, "Nothing is truncated")]
+    [InlineData("1628217472000", 1, 120, "is in the future", "not in milliseconds")]
+    [InlineData("14:30", 1, 120, "'14:30' is no timestamp", "date -d 14:30 +%s")]
+    public void A_file_is_cut_only_at_a_time_that_it_can_go_back_to(string time, int code, int length, params string[] texts)
+    {
+        File.WriteAllBytes(At("base.rdb"), [.. "REDIS0010"u8, 0xFA, 5, .. "ctime"u8, 10, .. "1628217460"u8, 0xFF, .. new byte[8]]);
+        File.WriteAllText(At("incr.aof"), Writes);
+        File.WriteAllText(At("manifest"), "file base.rdb seq 1 type b\nfile incr.aof seq 1 type i\n");
+        Outcome outcome =
+            Shell.Run("/usr/bin/env", ["TZ=UTC", SourceTree.Hexad, "check-aof", "--truncate-to-timestamp", time, At("manifest")]);
+        Assert.All(texts, text => Assert.Contains(text, outcome.Output + outcome.Error, StringComparison.Ordinal));
+        Assert.Equal((code, Writes[..length]), (outcome.Code, File.ReadAllText(At("incr.aof"))));
+    }
+
+    private string At(string name) => Path.Combine(_folder, name);
+}
