@@ -124,6 +124,18 @@ public sealed class ServerTests : IDisposable
         Assert.Equal(0, check.ExitCode());
     }
 
+    [Theory]
+    [InlineData("no", true)]
+    [InlineData("yes", false)]
+    public void An_append_only_file_that_is_not_loaded_is_named(string appendOnly, bool isNamed)
+    {
+        Directory.CreateDirectory(At("appendonlydir"));
+        using var server = new ServerUnderTest(null, "server", Config("a.conf", $"port {_port}", $"appendonly {appendOnly}"));
+        server.Expect("Ready to accept connections");
+        server.Signal("KILL");
+        Assert.Equal(isNamed, server.Output().Contains($"{At("appendonlydir")} is not loaded", StringComparison.Ordinal));
+    }
+
     [Fact]
     public void What_a_long_script_has_used_goes_back_to_the_system()
     {

@@ -60,6 +60,21 @@ public sealed class AofStartTests
             && line.Contains($", at byte {whole.Length}: ", StringComparison.Ordinal));
     }
 
+    [Theory]
+    [InlineData("damage")]
+    [InlineData("*3\r\n")]
+    public void The_log_has_the_command_that_repairs_a_damaged_file(string damage)
+    {
+        NetHost node = Logging();
+        node.Kill();
+        node.Disk[Increment] = Encoding.ASCII.GetBytes(damage);
+        node.Change = options => options.AppendLoadTruncated = false;
+        node.Boot();
+        _family.Net.Run(50);
+        Assert.Contains(node.Lines,
+            line => line.Contains("hexad check-aof --fix appendonlydir/appendonly.aof.manifest", StringComparison.Ordinal));
+    }
+
     [Fact]
     public void The_single_file_of_older_versions_is_moved_and_loaded()
     {

@@ -161,8 +161,10 @@ internal sealed class AofLoad : IStreamTarget
         _zeros += zeros;
         if (_commands.Fault.Length == 0) Read();
         else _whenOver($"Bad file format reading the append only file {_file!.Name}, at byte {Position}: {_commands.Fault}. " +
-            "Make a backup of your AOF file, then use ./redis-check-aof --fix <filename.manifest>.");
+            $"Make a backup of your AOF file, then use: {RepairCommand}");
     }
+
+    private string RepairCommand => $"hexad check-aof --fix {_node.Aof.ManifestPath}";
 
     // The file has ended. Only the last one may end in the middle of a command: the server was killed while it wrote.
     private void End()
@@ -181,7 +183,7 @@ internal sealed class AofLoad : IStreamTarget
         }
 
         CutEndOr(() => _whenOver($"Unexpected end of file reading the append only file {_file!.Name}. You can: 1) Make a backup of your " +
-            "AOF file, then use ./redis-check-aof --fix <filename.manifest>. 2) Alternatively you can set the 'aof-load-truncated' " +
+            $"AOF file, then use '{RepairCommand}'. 2) Alternatively you can set the 'aof-load-truncated' " +
             $"configuration option to yes and restart the server. The last complete command ends at byte {Position}."));
     }
 

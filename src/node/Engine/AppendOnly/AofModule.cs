@@ -119,6 +119,14 @@ internal sealed class AofModule : IModule
         });
     });
 
+    /// <summary>Warns if a node starts without the append-only file of an earlier run, which is among the names in its folder.</summary>
+    public void WarnIfIgnored(string[] names)
+    {
+        if (Options.AppendOnly || Array.IndexOf(names, Options.AppendDirName) < 0) return;
+        _node.Host.Log(LogLevel.Warning, $"{_files.Folder} is not loaded, because appendonly is no. It may have newer data than " +
+            $"{Options.DumpFileName}. To load it, start the node with appendonly yes: CONFIG SET appendonly yes would overwrite it.");
+    }
+
     /// <summary>See <see cref="AofFiles.Take"/>.</summary>
     public void Prepare(Action<string?> then) => _files.Take(then);
 

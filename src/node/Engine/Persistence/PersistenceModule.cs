@@ -132,7 +132,11 @@ public sealed class PersistenceModule : IModule
         }
 
         if (refusal is not null) _node.Host.Log(LogLevel.Warning, $"This node loads the dump and cannot save. {refusal}");
-        _node.TemporaryFiles.RemoveLeftovers(then);
+        _node.TemporaryFiles.RemoveLeftovers(names =>
+        {
+            _node.Aof.WarnIfIgnored(names);
+            then();
+        });
     });
 
     /// <summary>Loads what an earlier run has left. Called once, when the node knows its role.</summary>

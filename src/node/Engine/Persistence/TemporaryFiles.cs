@@ -25,8 +25,8 @@ internal sealed class TemporaryFiles(Node node)
         return path;
     }
 
-    /// <summary>Removes what killed nodes have left in the folder, then calls <paramref name="then"/>.</summary>
-    public void RemoveLeftovers(Action then)
+    /// <summary>Removes what killed nodes have left in the folder, then calls <paramref name="then"/> with the names in it.</summary>
+    public void RemoveLeftovers(Action<string[]> then)
     {
         node.Host.Submit(new FileWork
         {
@@ -35,9 +35,10 @@ internal sealed class TemporaryFiles(Node node)
             Path = node.Options.Directory,
             WhenDone = work =>
             {
-                foreach (string name in ((FileWork)work).Names)
+                string[] names = ((FileWork)work).Names;
+                foreach (string name in names)
                     if (IsOne(name)) RemoveIfLeft(node.Files.InFolder(name));
-                then();
+                then(names);
             },
         });
     }
