@@ -32,7 +32,7 @@ public static class LoadRun
         server.AwaitFreed();
         BenchmarkArguments arguments = BenchmarkArguments.Parse(
             "", ["-c", load.Connections.ToString(), "-P", load.Pipeline.ToString(), "-r", (type?.Range ?? Keys).ToString(), "-n",
-            load.Requests.ToString(), .. server.TlsPort == 0 ? (string[])[] : ["--tls", "--insecure"]]);
+            load.Requests.ToString(), .. server.TlsPort == 0 ? (string[])[] : ["--tls", "--insecure"]], static _ => null);
         int port = server.TlsPort == 0 ? server.Port : server.TlsPort;
         var value = new byte[ValueBytes];
         value.AsSpan().Fill((byte)'x');

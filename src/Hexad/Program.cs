@@ -64,7 +64,9 @@ internal static class Program
                 return Explain(0);
             default:
                 IEnumerable<string> names = Programs.SelectMany(p => (IEnumerable<string>)[p.Name, .. p.OtherNames]);
-                string? question = Misspelling.Question(arguments[0], names);
+                string? question = ClusterCommands.Has(arguments[0])
+                    ? $"Did you mean '{Invocation.Typed} trib {arguments[0]}'?"
+                    : Misspelling.Question(arguments[0], names);
                 Console.Error.WriteLine($"hexad: unknown program '{arguments[0]}'. {question}\n");
                 return Explain(1);
         }

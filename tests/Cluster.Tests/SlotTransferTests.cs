@@ -12,6 +12,17 @@ public sealed class SlotTransferTests
     private const int Moved = 100;
 
     [Fact]
+    public void Replicas_that_prevent_a_move_are_named()
+    {
+        var lone = new LoneMachine();
+        Peer other = lone.Meet(7001), foreign = lone.Meet(7002, hexad: false), own = lone.Meet(7003);
+        foreign.FollowMachine();
+        own.FollowMachine();
+        Assert.Contains($": {foreign.Id} ({foreign.Address}:7002). ", lone.Machine.WhyNoAtomicMigration(other.View),
+            StringComparison.Ordinal);
+    }
+
+    [Fact]
     public void The_target_serves_when_a_majority_has_promised_the_slots_and_that_is_on_disk()
     {
         TestNetwork network = Scene.Cluster();

@@ -163,6 +163,14 @@ public sealed class ServerTests : IDisposable
     }
 
     [Fact]
+    public void A_cluster_command_instead_of_a_program_points_to_the_cluster_tool()
+    {
+        using var program = new ServerUnderTest(null, "doctor");
+        program.Expect(" trib doctor'?");
+        Assert.Equal(1, program.ExitCode());
+    }
+
+    [Fact]
     public void A_log_file_that_cannot_be_opened_is_named()
     {
         using var server = new ServerUnderTest(null, "server", Config("a.conf", $"port {_port}", "logfile /nosuch/a.log"));

@@ -120,6 +120,23 @@ public sealed class PlanRunTests : IDisposable
     }
 
     [Fact]
+    public void The_file_of_an_interrupted_plan_is_named()
+    {
+        _a.Keys[0] = ["hello"];
+        _a.MigrateError = "IOERR error or timeout writing to target instance";
+        Assert.Equal(1, Reshard());
+        (_, _, string text) = Run("reshard", _a.Address, "--json", "--from", _a.Id, "--to", _b.Id, "--slots", "3", "--dry-run");
+        Assert.Contains($"delete {Directory.GetFiles(_state).Single()}\n", text, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public void A_reshard_announces_no_more_slots_than_its_sources_have()
+    {
+        (_, _, string text) = Run("reshard", _a.Address, "--json", "--from", _a.Id, "--to", _b.Id, "--slots", "10000", "--dry-run");
+        Assert.Contains("only 8192 slots, not 10000. All of them are moved.\n\nReady to move 8192 slots.", text, StringComparison.Ordinal);
+    }
+
+    [Fact]
     public void Moves_that_no_longer_fit_the_cluster_are_planned_anew()
     {
         _a.Keys[0] = ["hello"];

@@ -66,6 +66,26 @@ public sealed class TribArgumentsTests
     [Fact]
     public void Help_may_be_asked_for_behind_a_command() => Assert.Equal((0, ""), Run("create", "--help"));
 
+    [Fact]
+    public void The_help_explains_every_option()
+    {
+        string[] options = Array.FindAll(ClusterCommands.Help(CommandLineForm.RedisCli).Split('\n'),
+            static line => line.TrimStart().StartsWith("--", StringComparison.Ordinal));
+        Assert.NotEmpty(options);
+        Assert.All(options, static line => Assert.Matches(@"\S  +[A-Za-z]", line));
+    }
+
+    [Fact]
+    public void TLS_options_without_TLS_cause_a_warning()
+    {
+        const string Warning = "Warning: Without --tls, these options have no effect: --cacert ca.crt\n";
+        Assert.Equal((0, Warning), Run("help", "--cacert", "ca.crt"));
+        Assert.Equal((0, ""), Run("help", "--cacert", "ca.crt", "--tls"));
+        using var server = new ScriptedServer(_ => null);
+        Assert.StartsWith(Warning, CliSessionTests.Run("", "-p", $"{server.Port}", "--cacert", "ca.crt", "ping").Error,
+            StringComparison.Ordinal);
+    }
+
     private static (int Code, string Error) Run(params string[] arguments)
     {
         var error = new MemoryStream();

@@ -119,7 +119,12 @@ public sealed class ClusterMachine
     public string? WhyNoAtomicMigration(ClusterNode other)
     {
         if (other.Badge is null) return $"{ClusterState.Name(other)} cannot take part in an atomic migration. {SlotTransfer.Classic}";
-        if (HasForeignReplicas) return $"Not all replicas of this node can take part in an atomic migration. {SlotTransfer.Classic}";
+        if (HasForeignReplicas)
+        {
+            List<string> names = Myself.ReplicaList.FindAll(static replica => replica.Badge is null).ConvertAll(ClusterState.Name);
+            return $"These replicas cannot take part in an atomic migration: {string.Join(", ", names)}. {SlotTransfer.Classic}";
+        }
+
         return _state.Transfer.WhyNotHere();
     }
 

@@ -1,6 +1,7 @@
 using System;
 using System.Collections.Generic;
 using System.Globalization;
+using System.Linq;
 
 using Hexad.Client;
 using Hexad.Core;
@@ -60,9 +61,9 @@ public sealed class BenchmarkArguments
     public int ExitCode { get; private set; }
 
     /// <summary>Parses the command line. The first argument that is not an option starts the command to measure.</summary>
-    public static BenchmarkArguments Parse(string program, string[] arguments)
+    public static BenchmarkArguments Parse(string program, string[] arguments, Func<string, string?> environment)
     {
-        var parsed = new BenchmarkArguments();
+        var parsed = new BenchmarkArguments { Password = environment("REDISCLI_AUTH") };
         byte[][] bytes = ProcessArguments.ToBytes(arguments);
         for (int i = 0; i < arguments.Length && parsed.Message is null; i++)
         {
@@ -86,7 +87,19 @@ public sealed class BenchmarkArguments
         }
 
         if (parsed.Command.Count > 0 && parsed.Tests.Count > 0) parsed.Warnings.Add("WARNING: Option -t is ignored.");
+        if (parsed.Command.Count == 0 && parsed.Message is null) parsed.CheckTests(program);
+        if (parsed._tls.Warning is { } warning) parsed.Warnings.Add(warning);
         return parsed;
+    }
+
+    /// <summary>As Redis, the known tests run in spite of unknown ones: scripts may name those of other versions.</summary>
+    private void CheckTests(string program)
+    {
+        string[] unknown = [.. Tests.Where(static test => !Workload.IsStandard(test))];
+        if (unknown.Length == 0) return;
+        string text = $"Unknown test: {string.Join(", ", unknown)}. '{program} --help' lists the tests.";
+        if (unknown.Length == Tests.Count) Fail(text);
+        else Warnings.Add("WARNING: " + text);
     }
 
     private bool Flag(string name, string program)

@@ -23,7 +23,7 @@ public static class BenchmarkProgram
     public static int Run(string programName, string[] args)
     {
         ToolConsole console = ToolConsole.OfProcess();
-        BenchmarkArguments arguments = BenchmarkArguments.Parse(programName, args);
+        BenchmarkArguments arguments = BenchmarkArguments.Parse(programName, args, Environment.GetEnvironmentVariable);
         if (arguments.Message is not null)
         {
             console.WriteLine(arguments.Message);
@@ -31,6 +31,7 @@ public static class BenchmarkProgram
             return arguments.ExitCode;
         }
 
+        foreach (string line in arguments.Warnings) console.WriteError(line + "\n");
         try
         {
             return Measure(arguments, console);
@@ -56,7 +57,7 @@ public static class BenchmarkProgram
             return 1;
         }
 
-        foreach (string line in survey.Notes.Concat(arguments.Warnings)) console.WriteError(line + "\n");
+        foreach (string line in survey.Notes) console.WriteError(line + "\n");
         if (arguments.Cluster && !arguments.Csv) PrintNodes(survey, console);
         if (arguments.Idle) return HoldIdle(arguments, survey, console);
         List<Workload> workloads = Workloads(arguments, console);

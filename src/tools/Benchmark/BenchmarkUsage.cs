@@ -14,8 +14,8 @@ internal static class BenchmarkUsage
          -s <socket>        Connect to this Unix socket instead of a host and port
          -u <uri>           Connect to a URI: redis://user:password@host:port/dbnum
                             (rediss://… connects with TLS)
-         -a <password>      Password for AUTH
-         --user <username>  Username for AUTH; needs -a
+         -a <password>      Password for AUTH (default: the environment variable REDISCLI_AUTH)
+         --user <username>  Username for AUTH; needs a password
          --dbnum <db>       Number of the database to select (default 0)
          -3                 Use the RESP3 protocol
          --cluster          Cluster mode: distribute the clients over all primaries.

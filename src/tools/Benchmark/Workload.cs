@@ -60,6 +60,10 @@ public sealed class Workload
         return new Workload(title, [.. bytes]);
     }
 
+    /// <summary>Whether a name selects any of the standard tests.</summary>
+    public static bool IsStandard(string name) =>
+        Standard(new HashSet<string>(StringComparer.OrdinalIgnoreCase) { name }, [], cluster: false).Count > 0;
+
     /// <summary>The standard tests with these names, or all if there are no names, in the order in which they run.</summary>
     public static List<Workload> Standard(IReadOnlySet<string> names, byte[] value, bool cluster, bool randomKeys = true)
     {

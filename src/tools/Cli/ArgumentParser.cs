@@ -353,6 +353,7 @@ public sealed class ArgumentParser
             : _resp3Preferred ? ProtocolChoice.Resp3Preferred : ProtocolChoice.Default;
         _options.Password ??= environment("REDISCLI_AUTH");
         _options.Tls = _tls.Result;
+        if (_tls.Warning is { } warning) _warnings.Append(warning).Append('\n');
         if (_options.Cluster is not null)
         {
             _options.Cluster = _options.Cluster with

@@ -32,6 +32,9 @@ public sealed class TlsArguments
         _options with { TrustsSystem = _options.AuthorityFile is null && _options.AuthorityFolder is null }, _serverName)
         { Typed = " --tls" + _typed };
 
+    /// <summary>A warning if there are TLS options, but TLS is off; otherwise null. Call it when all arguments have been taken.</summary>
+    public string? Warning => IsOn || _typed.Length == 0 ? null : $"Warning: Without --tls, these options have no effect:{_typed}";
+
     /// <summary>The lines about these options for the help of a program.</summary>
     public static string Help(int indent, int width) => string.Concat(Array.ConvertAll(Options, option =>
         new string(' ', indent) + option.Name.PadRight(width) + option.Text + "\n"));

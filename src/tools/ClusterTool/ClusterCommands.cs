@@ -25,28 +25,51 @@ public static class ClusterCommands
 
     private const string AnyNode = "<host:port> or <host> <port> - separated by either colon or space";
 
-    /// <summary>A command: its number of arguments (negative: a minimum), and its arguments and options in the help.</summary>
-    private sealed record Row(string Name, int Arity, string Arguments, params string[] Options);
+    /// <summary>A command: its number of arguments (negative: a minimum), and its arguments, purpose and options in the help.</summary>
+    private sealed record Row(string Name, int Arity, string Arguments, string Text, params (string Name, string Text)[] Options);
+
+    private static readonly (string, string)
+        Owners = ("search-multiple-owners", "Also looks for slots of which several masters have keys"),
+        Timeout = ("timeout <arg>", "Timeout of MIGRATE, in milliseconds (default: 60000)"),
+        Pipeline = ("pipeline <arg>", "Number of keys in each MIGRATE (default: 10)"),
+        Replace = ("replace", "Overwrites keys that the target has already");
 
     private static readonly Row[] Rows =
     [
-        new("create", -2, "host1:port1 ... hostN:portN", "replicas <arg>"),
-        new("check", -1, AnyNode, "search-multiple-owners"),
-        new("info", -1, AnyNode),
-        new("fix", -1, AnyNode, "search-multiple-owners", "fix-with-unreachable-masters"),
-        new("reshard", -1, AnyNode, "from <arg>", "to <arg>", "slots <arg>", "yes", "timeout <arg>", "pipeline <arg>", "replace"),
-        new("rebalance", -1, AnyNode, "by <slots|keys|memory>", "weight <node1=w1...nodeN=wN>", "use-empty-masters",
-            "timeout <arg>", "simulate", "pipeline <arg>", "threshold <arg>", "replace"),
-        new("add-node", 2, "new_host:new_port existing_host:existing_port", "slave", "master-id <arg>"),
-        new("del-node", 2, "host:port node_id"),
-        new("call", -2, "host:port command arg arg .. arg", "only-masters", "only-replicas"),
-        new("set-timeout", 2, "host:port milliseconds"),
-        new("import", 1, "host:port", "from <arg>", "from-user <arg>", "from-pass <arg>", "from-askpass", "copy", "replace"),
-        new("backup", 2, "host:port backup_directory"),
-        new("restore", 2, "host:port backup_directory", "replace"),
-        new("doctor", -1, AnyNode),
-        new("help", 0, ""),
+        new("create", -2, "host1:port1 ... hostN:portN", "Makes a cluster of empty nodes.",
+            ("replicas <arg>", "Number of replicas for each master (default: 0)")),
+        new("check", -1, AnyNode, "Checks that all slots are served, and that the nodes agree and are ready.", Owners),
+        new("info", -1, AnyNode, "Lists the masters with their numbers of keys, slots and replicas."),
+        new("fix", -1, AnyNode, "Finishes half-moved slots, and assigns slots that have no master.", Owners,
+            ("fix-with-unreachable-masters", "Gives away the slots of unreachable masters, without their keys")),
+        new("reshard", -1, AnyNode, "Moves a number of slots to one master.",
+            ("from <arg>", "IDs or addresses of the sources, separated by commas, or all"), ("to <arg>", "ID or address of the target"),
+            ("slots <arg>", "Number of slots to move"), ("yes", "Does not ask before the slots are moved"), Timeout, Pipeline, Replace),
+        new("rebalance", -1, AnyNode, "Moves slots until every master has its share.",
+            ("by <slots|keys|memory>", "What to distribute evenly (default: slots)"),
+            ("weight <node1=w1...nodeN=wN>", "Relative shares of masters (default: 1; 0 takes all slots away)"),
+            ("use-empty-masters", "Also gives slots to masters that have none"), Timeout,
+            ("simulate", "Prints the moves without making them"), Pipeline,
+            ("threshold <arg>", "Deviation from a share that is tolerated, in percent (default: 2)"), Replace),
+        new("add-node", 2, "new_host:new_port existing_host:existing_port", "Adds an empty node, by default as a master without slots.",
+            ("slave", "Adds it as a replica"),
+            ("master-id <arg>", "ID or address of its master (default: the one with the fewest replicas)")),
+        new("del-node", 2, "host:port node_id", "Removes a node that has no slots."),
+        new("call", -2, "host:port command arg arg .. arg", "Sends a command to all nodes, and fails if one replies with an error.",
+            ("only-masters", "Sends it only to masters"), ("only-replicas", "Sends it only to replicas")),
+        new("set-timeout", 2, "host:port milliseconds", "Sets cluster-node-timeout on all nodes."),
+        new("import", 1, "host:port", "Moves the keys in database 0 of a single server to the cluster.",
+            ("from <arg>", "host:port of that server"), ("from-user <arg>", "Username for that server"),
+            ("from-pass <arg>", "Password for that server"), ("from-askpass", "Asks for that password"),
+            ("copy", "Keeps the keys on that server instead of deleting them"), Replace),
+        new("backup", 2, "host:port backup_directory", "Saves an RDB file of each master, and the list of nodes."),
+        new("restore", 2, "host:port backup_directory", "Copies the keys of a backup to a cluster.", Replace),
+        new("doctor", -1, AnyNode, "Reports what is wrong with a cluster, and how to mend it."),
+        new("help", 0, "", "Prints this help."),
     ];
+
+    /// <summary>Whether there is a command with this name.</summary>
+    public static bool Has(string name) => Rows.Any(row => row.Name == name);
 
     /// <summary>Runs a command; returns the exit code.</summary>
     public static int Run(ClusterRequest request, ToolConsole console, CommandLineForm form)
@@ -89,8 +112,8 @@ public static class ClusterCommands
         text.WriteLine("Cluster Manager Commands:");
         foreach (Row row in Rows)
         {
-            text.WriteLine($"  {row.Name,-15}{row.Arguments}");
-            foreach (string option in row.Options) text.WriteLine($"{"",15}  {prefix}{option}");
+            text.WriteLine($"  {row.Name,-15}{row.Arguments}\n{"",17}{row.Text}");
+            foreach ((string option, string purpose) in row.Options) text.WriteLine($"{"",17}{prefix}{option,-30}{purpose}");
         }
 
         text.WriteLine(

@@ -12,6 +12,9 @@ public sealed class MoveRecord(ClusterRequest request, ClusterMap map, ClusterLo
     private readonly StateFile _file = new(request, log, [map.Identity, request.From, request.To, request.Slots.ToString(), request.By,
         request.ThresholdPercent.ToString(), request.UseEmptyMasters.ToString(), .. request.Weights]);
 
+    /// <summary>See <see cref="StateFile.FilePath"/>.</summary>
+    public string? FilePath => _file.FilePath;
+
     /// <summary>
     /// The moves that an interrupted run has left; null if there was none, or if its moves no longer fit the cluster.
     /// </summary>

@@ -28,11 +28,13 @@ public sealed class ReshardCommands(ClusterRequest request, ClusterLog log)
             return 1;
         }
 
-        log.Line($"\nReady to move {count} slots.\n  Source nodes:");
+        List<(int Slot, string SourceId)> moves = ReshardPlan.Make(sources.ConvertAll(s => new SlotHolder(s.Id, s.Slots)), count);
+        int available = sources.Sum(static source => source.Slots.Count);
+        if (available < count) log.Warn($"*** The source nodes have only {available} slots, not {count}. All of them are moved.");
+        log.Line($"\nReady to move {moves.Count} slots.\n  Source nodes:");
         foreach (ClusterNode source in sources) log.Line(NodePrinter.Text(source, log.Form, 4));
         log.Line("  Destination node:");
         log.Line(NodePrinter.Text(target, log.Form, 4));
-        List<(int Slot, string SourceId)> moves = ReshardPlan.Make(sources.ConvertAll(s => new SlotHolder(s.Id, s.Slots)), count);
         log.Line("  Resharding plan:");
         foreach ((int slot, string source) in moves) log.Line($"    Moving slot {slot} from {source}");
         List<SlotMove> steps = moves.ConvertAll(m => new SlotMove(m.Slot, map.Find(m.SourceId)!, target));
@@ -113,6 +115,7 @@ public sealed class ReshardCommands(ClusterRequest request, ClusterLog log)
     {
         log.Note($"*** An earlier run of this command was interrupted. It left {rest.Count} slots to move"
             + (request.DryRun || request.Simulate ? "." : ", which are moved now."));
+        log.Line($"To drop that plan instead, delete {record.FilePath}");
         return Execute(map, record, rest, question: null);
     }
 

@@ -28,6 +28,9 @@ public sealed class StateFile
         _path = Path.Combine(request.StateFolder, $"{request.Command}-{Convert.ToHexStringLower(digest)}");
     }
 
+    /// <summary>The path of the file; null if there is no folder for it.</summary>
+    public string? FilePath => _path;
+
     /// <summary>Whether an earlier run was interrupted.</summary>
     public bool Exists => File.Exists(_path);
 

@@ -10,10 +10,12 @@ namespace Hexad.ClusterTool;
 /// </summary>
 public static class TribArguments
 {
-    /// <summary>Parses a command line; null if it is invalid, with the reason in <paramref name="fault"/>.</summary>
-    public static ClusterRequest? Parse(string[] args, Func<string, string?> environment, out string fault)
+    /// <summary>
+    /// Parses a command line; null if it is invalid. <paramref name="message"/> is the reason then; otherwise a warning, or empty.
+    /// </summary>
+    public static ClusterRequest? Parse(string[] args, Func<string, string?> environment, out string message)
     {
-        fault = "";
+        message = "";
         if (args.Length == 0) return new ClusterRequest { Command = "help" };
         string? password = environment("REDISCLI_AUTH");
         string? user = null;
@@ -40,7 +42,7 @@ public static class TribArguments
 
             if (i + 1 == args.Length)
             {
-                fault = $"Unknown option or missing value: {args[i]}\n{Hint(args[i])}".TrimEnd();
+                message = $"Unknown option or missing value: {args[i]}\n{Hint(args[i])}".TrimEnd();
                 return null;
             }
 
@@ -50,11 +52,12 @@ public static class TribArguments
             else if (Valued(request, name, value) is { } set) request = set;
             else
             {
-                fault = $"Unknown option: {args[i - 1]}\n{Hint(args[i - 1])}".TrimEnd();
+                message = $"Unknown option: {args[i - 1]}\n{Hint(args[i - 1])}".TrimEnd();
                 return null;
             }
         }
 
+        message = tls.Warning ?? "";
         return request with
         {
             Arguments = plain,

@@ -32,13 +32,14 @@ public static class TribProgram
     /// <summary>Runs the program with the given streams; returns the exit code.</summary>
     public static int Run(string programName, string[] args, ToolConsole console, Func<string, string?> environment)
     {
-        ClusterRequest? request = TribArguments.Parse(args, environment, out string fault);
+        ClusterRequest? request = TribArguments.Parse(args, environment, out string message);
         if (request is null)
         {
-            console.WriteError($"[ERR] {fault}\nTry {programName} help\n");
+            console.WriteError($"[ERR] {message}\nTry {programName} help\n");
             return 1;
         }
 
+        if (message.Length > 0) console.WriteError(message + "\n");
         if (request.Command is "help" or "--help" or "-h")
         {
             console.Write($"Usage: {programName} <command> <options> <arguments ...>\n\n{ClusterCommands.Help(CommandLineForm.RedisTrib)}");
