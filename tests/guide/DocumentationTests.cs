@@ -27,6 +27,7 @@ public sealed partial class DocumentationTests : IDisposable
     [InlineData("docs/migrate.md", "from Hexad", "cluster", "[OK] All 16384 slots covered.", "from one server")]
     [InlineData("docs/monitoring.md", "redis_up 1", "redis_connected_slaves 0", "ready")]
     [InlineData("docs/persistence.md", "10", "before the mistake")]
+    [InlineData("docs/caching.md", "invalidate")]
     [InlineData("docs/scripts.md", "allowed", "OUT only 1 left")]
     [InlineData("docs/security.md", "NOPERM No permissions to access a key", "User report has no permissions to run the 'set' command",
         "over TLS", "shop")]
@@ -144,6 +145,7 @@ public sealed partial class DocumentationTests : IDisposable
     [InlineData("docs/operations.md")]
     [InlineData("docs/persistence.md")]
     [InlineData("docs/security.md")]
+    [InlineData("docs/caching.md")]
     [InlineData("docs/configuration.md")]
     [InlineData("docs/embedding.md")]
     [InlineData("docs/monitoring.md")]
