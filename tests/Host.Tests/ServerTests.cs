@@ -124,6 +124,18 @@ public sealed class ServerTests : IDisposable
         Assert.Equal(0, check.ExitCode());
     }
 
+    [Theory]
+    [InlineData("no", true)]
+    [InlineData("yes", false)]
+    public void An_append_only_file_that_is_not_loaded_is_named(string appendOnly, bool isNamed)
+    {
+        Directory.CreateDirectory(At("appendonlydir"));
+        using var server = new ServerUnderTest(null, "server", Config("a.conf", $"port {_port}", $"appendonly {appendOnly}"));
+        server.Expect("Ready to accept connections");
+        server.Signal("KILL");
+        Assert.Equal(isNamed, server.Output().Contains($"{At("appendonlydir")} is not loaded", StringComparison.Ordinal));
+    }
+
     [Fact]
     public void What_a_long_script_has_used_goes_back_to_the_system()
     {
@@ -148,6 +160,14 @@ public sealed class ServerTests : IDisposable
         using var check = new ServerUnderTest(null, ["check-aof", .. arguments[..^1], At(arguments[^1])]);
         check.Expect(expected);
         Assert.Equal(expected == "Truncate nothing" ? 0 : 1, check.ExitCode());
+    }
+
+    [Fact]
+    public void A_cluster_command_instead_of_a_program_points_to_the_cluster_tool()
+    {
+        using var program = new ServerUnderTest(null, "doctor");
+        program.Expect(" trib doctor'?");
+        Assert.Equal(1, program.ExitCode());
     }
 
     [Fact]
