@@ -111,6 +111,15 @@ public sealed class ManualFailoverTests
     }
 
     [Fact]
+    public void Nothing_is_handed_over_to_a_replica_that_cannot_write_its_files()
+    {
+        TestNetwork network = Scene.Cluster();
+        network.Nodes[4].DiskFails = true;
+        network.Run(500);
+        Assert.Equal(HandOverState.NotNeeded, network.Nodes[1].Machine.BeginHandOver(network.Time));
+    }
+
+    [Fact]
     public void Nothing_is_handed_over_without_a_majority()
     {
         TestNetwork network = Scene.Cluster();

@@ -18,8 +18,8 @@ public sealed class SlotTransferTests
         Peer other = lone.Meet(7001), foreign = lone.Meet(7002, hexad: false), own = lone.Meet(7003);
         foreign.FollowMachine();
         own.FollowMachine();
-        Assert.Contains($": {foreign.Id} ({foreign.Address}:7002). ", lone.Machine.WhyNoAtomicMigration(other.View),
-            StringComparison.Ordinal);
+        Assert.Contains($": {foreign.Id} ({foreign.Address}:7002). ",
+            lone.Machine.WhyNoAtomicMigration(lone.Machine.Myself, other.View, Slots()), StringComparison.Ordinal);
     }
 
     [Fact]

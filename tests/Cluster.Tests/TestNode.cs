@@ -37,6 +37,7 @@ internal sealed class TestNode(TestNetwork network, int index) : IClusterEffects
     public bool WritesPaused { get; private set; }
     public long Offset { get; set; }
     public bool HasData { get; set; }
+    public bool DiskFails { get; set; }
 
     /// <summary>Holds the replication stream of this node back.</summary>
     public bool ReplicationStuck { get; set; }
@@ -126,7 +127,7 @@ internal sealed class TestNode(TestNetwork network, int index) : IClusterEffects
         {
             bool up = !LosesPrimary && PrimaryNode() is { IsUp: true, IsSilent: false } && HasData;
             return new ReplicationStatus(_history, new ReplicationOffset(Offset), up, up ? 0 : network.NowMs - _primaryLostAt, HasData,
-                PrimaryRefuses: !up && !IsCutOff);
+                PrimaryRefuses: !up && !IsCutOff, DiskFails: DiskFails);
         }
     }
 

@@ -116,18 +116,8 @@ public sealed class ClusterMachine
     public bool WillDropSlot(int slot) => _claims.WillDrop(slot);
 
     /// <summary>Why slots cannot pass between this node and another in one step; null if they can.</summary>
-    public string? WhyNoAtomicMigration(ClusterNode source, ClusterNode target, SlotSet slots)
-    {
-        ClusterNode other = source.IsMyself ? target : source;
-        if (other.Badge is null) return $"{ClusterState.Name(other)} cannot take part in an atomic migration. {SlotTransfer.Classic}";
-        if (HasForeignReplicas)
-        {
-            List<string> names = Myself.ReplicaList.FindAll(static replica => replica.Badge is null).ConvertAll(ClusterState.Name);
-            return $"These replicas cannot take part in an atomic migration: {string.Join(", ", names)}. {SlotTransfer.Classic}";
-        }
-
-        return _state.Transfer.WhyNoMajority(source, target, slots);
-    }
+    public string? WhyNoAtomicMigration(ClusterNode source, ClusterNode target, SlotSet slots) =>
+        _state.Transfer.WhyNot(source, target, slots);
 
     /// <summary>The rules that a simulation may replace by broken ones.</summary>
     internal SafetyRules Rules { set => _state.Rules = value; }
@@ -571,7 +561,7 @@ public sealed class ClusterMachine
     /// </summary>
     private void SendStatus()
     {
-        const HexadFlags worthSending = HexadFlags.IsEligible | HexadFlags.InSync | HexadFlags.PrimaryRefuses;
+        const HexadFlags worthSending = HexadFlags.IsEligible | HexadFlags.InSync | HexadFlags.PrimaryRefuses | HexadFlags.DiskFails;
         HexadFlags standing = _state.Packets.MyStanding() & worthSending;
         if (standing == _sentFlags || _state.Now < _nextStatusAt) return;
         _sentFlags = standing;

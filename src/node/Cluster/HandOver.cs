@@ -31,7 +31,8 @@ internal sealed class HandOver(ClusterState state)
     public HandOverState Begin()
     {
         state.Stopping = true;
-        if (!state.Myself.ServesSlots || !state.Healthy || state.ManualFailover.BestSuccessor(HexadFlags.InSync) is not { } successor)
+        if (!state.Myself.ServesSlots || !state.Healthy
+            || state.ManualFailover.BestSuccessor(HexadFlags.InSync, unwanted: HexadFlags.DiskFails) is not { } successor)
             return HandOverState.NotNeeded;
         _running = true;
         state.Notice($"Handing over to replica {ClusterState.Name(successor)} before shutting down.");

@@ -77,9 +77,10 @@ public interface IClusterEffects
 /// <param name="HasData">For a replica: it has synchronised once, or loaded a data set.</param>
 /// <param name="IsLoading">The data set of the start is still being loaded: the offset is not known yet.</param>
 /// <param name="PrimaryRefuses">For a replica: the primary refused its last connection.</param>
+/// <param name="DiskFails">Its append-only file or its snapshots cannot be written.</param>
 public readonly record struct ReplicationStatus(
     ReplicationId History, ReplicationOffset Offset, bool PrimaryLinkUp, long DataAgeMs, bool HasData, bool IsLoading = false,
-    bool PrimaryRefuses = false);
+    bool PrimaryRefuses = false, bool DiskFails = false);
 
 /// <summary>What the machine may ask about the rest of the node.</summary>
 public interface IClusterNeighbours

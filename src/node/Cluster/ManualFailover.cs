@@ -49,9 +49,10 @@ internal sealed class ManualFailover(ClusterState state)
 
     /// <summary>
     /// On the primary: the replica with the most data among those that it can reach, that said lately that they are
-    /// <paramref name="required"/>, and that are not stopping themselves. Replicas that are not Hexad nodes do not take over on request.
+    /// <paramref name="required"/> and not <paramref name="unwanted"/>, and that are not stopping themselves. Replicas that are not Hexad
+    /// nodes do not take over on request.
     /// </summary>
-    public ClusterNode? BestSuccessor(HexadFlags required)
+    public ClusterNode? BestSuccessor(HexadFlags required, HexadFlags unwanted = HexadFlags.None)
     {
         ClusterNode? best = null;
         foreach (ClusterNode replica in state.Myself.ReplicaList)
@@ -59,7 +60,7 @@ internal sealed class ManualFailover(ClusterState state)
             bool canTakeOver = replica is { IsFailed: false, IsSuspected: false, Link.Up: true }
                 && (replica.Flags & NodeFlags.NoFailover) == 0
                 && replica.Badge is not null && (required == HexadFlags.None || replica.Is(required))
-                && !replica.Is(HexadFlags.Empty | HexadFlags.Stopping)
+                && !replica.Is(HexadFlags.Empty | HexadFlags.Stopping | unwanted)
                 && state.Now - replica.BadgeReceived <= HeardMs + state.NodeTimeoutMs / 2;
             if (canTakeOver && (best is null || replica.Offset > best.Offset)) best = replica;
         }

@@ -179,6 +179,7 @@ internal sealed class PacketBuilder(ClusterState state)
         if (!state.Replication.HasData) standing |= HexadFlags.Empty;
         if (state.Replication.PrimaryLinkUp) standing |= HexadFlags.InSync;
         if (state.Replication.PrimaryRefuses) standing |= HexadFlags.PrimaryRefuses;
+        if (state.Replication.DiskFails) standing |= HexadFlags.DiskFails;
         if (state.Now < state.CountsVotesUntil) standing |= HexadFlags.CountsVotes;
         if (Election.IsEligible(state)) standing |= HexadFlags.IsEligible;
         return standing;

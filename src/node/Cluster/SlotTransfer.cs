@@ -119,11 +119,21 @@ internal sealed class SlotTransfer(ClusterState state, Ballot ballot, Lease leas
             Begin(state.Myself, state.Myself.ConfigEpoch, slots);
     }
 
+    /// <summary>Why slots cannot pass between this node and another in one step; null if they can.</summary>
+    public string? WhyNot(ClusterNode source, ClusterNode target, SlotSet slots)
+    {
+        ClusterNode other = source.IsMyself ? target : source;
+        if (other.Badge is null) return $"{ClusterState.Name(other)} cannot take part in an atomic migration. {Classic}";
+        List<string> foreign = state.Myself.ReplicaList.FindAll(static replica => replica.Badge is null).ConvertAll(ClusterState.Name);
+        return foreign.Count == 0 ? WhyNoMajority(source, target, slots)
+            : $"These replicas cannot take part in an atomic migration: {string.Join(", ", foreign)}. {Classic}";
+    }
+
     /// <summary>
     /// Why no majority would decide about a migration, or null. A source that gives all its slots away stops voting halfway: the voters
     /// that are left have to confirm the new owner.
     /// </summary>
-    public string? WhyNoMajority(ClusterNode source, ClusterNode target, SlotSet slots)
+    private string? WhyNoMajority(ClusterNode source, ClusterNode target, SlotSet slots)
     {
         if (WhyNotHere() is { } reason) return reason;
         if (slots.Count < source.Slots.Count || !state.Voters.List.FollowsSlots) return null;

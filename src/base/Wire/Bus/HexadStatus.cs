@@ -61,6 +61,9 @@ public enum HexadFlags : ushort
 
     /// <summary>A replica that has asked for votes, and would still count them.</summary>
     CountsVotes = 16384,
+
+    /// <summary>A replica that cannot write its files. As a primary, it would refuse writes.</summary>
+    DiskFails = 32768,
 }
 
 /// <summary>

@@ -80,7 +80,8 @@ public sealed class ReplicationModule : IModule
     public ReplicationStatus Status => new(
         History.Id, History.Offset, IsReplica && Replica.IsInTouch, IsReplica ? Replica.AgeMs : 0,
         Replica.HasSynchronised || _node.Persistence.HasLoaded,
-        !_node.Persistence.IsReady, IsReplica && Replica.IsRefused);
+        !_node.Persistence.IsReady, IsReplica && Replica.IsRefused,
+        (_node.Conditions & (uint)(NodeConditions.DiskFailed | NodeConditions.AofFailed)) != 0);
 
     /// <inheritdoc/>
     public MonotonicMs NextWake
