@@ -155,9 +155,9 @@ public sealed class ServerTests
         Assert.Equal("+OK\r\n", _client.Run($"CONFIG SET maxmemory {used * 3 / 4}"));
         Assert.Equal("-OOM command not allowed when used memory > 'maxmemory'.\r\n", _client.Run("SET k v"));
         Assert.Equal("$-1\r\n", _client.Run("GET k"));
-        Assert.Contains("Writes are refused", _client.Run("MEMORY DOCTOR"), StringComparison.Ordinal);
+        Assert.Contains("are refused", _client.Run("MEMORY DOCTOR"), StringComparison.Ordinal);
         Assert.Equal("+OK\r\n", _client.Run("CONFIG SET maxmemory-policy allkeys-lru"));
-        Assert.DoesNotContain("Writes are refused", _client.Run("MEMORY DOCTOR"), StringComparison.Ordinal);
+        Assert.DoesNotContain("are refused", _client.Run("MEMORY DOCTOR"), StringComparison.Ordinal);
         for (int i = 0; i < 100; i++) Assert.Equal("+OK\r\n", _client.Run("SET k v"));
         _node.Pass(1000);
         Assert.True(_node.Node.Eviction.UsedBytes <= used * 3 / 4 + 4096);

@@ -67,13 +67,16 @@ public sealed class BackupTests : IDisposable
     }
 
     [Fact]
-    public void A_backup_that_lacks_a_master_keeps_its_earlier_dump_and_a_restore_warns()
+    public void A_backup_that_lacks_a_master_replaces_no_other_and_a_restore_warns()
     {
         _b.Server.Dispose();
         Assert.Equal(1, ScriptedCluster.Run("backup", _a.Address, _folder).Code);
-        Assert.True(File.Exists(DumpOf(_b)));
-        Assert.Contains("only 8192 of 16384 slots", ScriptedCluster.Run("restore", "--dry-run", _other.Address, _folder).Output,
-            StringComparison.Ordinal);
+        Assert.DoesNotContain(" of 16384 slots", Plan(_folder), StringComparison.Ordinal);
+        string other = Path.Combine(_folder, "other");
+        Assert.Equal(1, ScriptedCluster.Run("backup", _a.Address, other).Code);
+        Assert.Contains("only 8192 of 16384 slots", Plan(other), StringComparison.Ordinal);
+
+        string Plan(string folder) => ScriptedCluster.Run("restore", "--dry-run", _other.Address, folder).Output;
     }
 
     [Theory]

@@ -49,6 +49,14 @@ public sealed class DiagnosisTests
     }
 
     [Fact]
+    public void The_list_of_voters_counts_also_if_the_first_node_has_none()
+    {
+        List<Patient> nodes = Patients("m1:1 master 0-16383", "m2:2 1", "m3:3 1");
+        nodes[0] = nodes[0] with { Voters = [] };
+        Assert.Empty(Find(nodes, []));
+    }
+
+    [Fact]
     public void Keys_that_no_client_can_read_are_named()
     {
         List<Patient> nodes = Patients(Sound);

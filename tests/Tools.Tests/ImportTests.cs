@@ -1,4 +1,7 @@
 using System;
+using System.IO;
+using System.Linq;
+using Hexad.ClusterTool;
 using Xunit;
 
 namespace Hexad.Tools.Tests;
@@ -12,7 +15,9 @@ public sealed class ImportTests : IDisposable
     private readonly ScriptedNode _node = new('a', "0-16383");
     private readonly ScriptedCluster _cluster;
     private readonly ScriptedServer _source;
+    private readonly string _state = Directory.CreateTempSubdirectory("hexad-state-").FullName;
     private int _keys = 2;
+    private int _leftMs = -1;
 
     public ImportTests()
     {
@@ -24,6 +29,7 @@ public sealed class ImportTests : IDisposable
     {
         _cluster.Dispose();
         _source.Dispose();
+        Directory.Delete(_state, recursive: true);
     }
 
     [Theory]
@@ -42,8 +48,31 @@ public sealed class ImportTests : IDisposable
         Assert.EndsWith($"and delete them from the source\nNothing was changed.\n{Rest}", Import("--dry-run").Output,
             StringComparison.Ordinal);
 
+    [Theory]
+    [InlineData(-1, "RESTORE a 0 OK")]
+    [InlineData(70, "RESTORE a 70 OK")]
+    [InlineData(0, null)]
+    [InlineData(-2, null)]
+    public void A_key_that_expires_while_it_is_copied_does_not_become_permanent(int leftMs, string? command)
+    {
+        _leftMs = leftMs;
+        Assert.Equal(0, Import("--copy").Code);
+        Assert.Equal(command, _node.Server.Asked.FirstOrDefault(static asked => asked.StartsWith("RESTORE a", StringComparison.Ordinal)));
+    }
+
+    [Fact]
+    public void An_import_that_continues_says_how_many_keys_keep_their_values()
+    {
+        _node.Replies["RESTORE b 0 OK"] = "-OOM no room\r\n";
+        Assert.Equal(1, Import("--copy").Code);
+        _node.Replies.Clear();
+        _node.Replies["RESTORE a 0 OK"] = "-BUSYKEY Target key name already exists.\r\n";
+        Assert.Contains("*** 1 keys were in the cluster already", Import("--copy").Output, StringComparison.Ordinal);
+    }
+
     private (int Code, string Output) Import(string option) =>
-        ScriptedCluster.Run("import", option, _node.Address, "--from", $"127.0.0.1:{_source.Port}");
+        ScriptedCluster.Run(TribArguments.Parse(["import", option, _node.Address, "--from", $"127.0.0.1:{_source.Port}"],
+            name => name == "XDG_STATE_HOME" ? _state : null, out _)!);
 
     private string Answer(string[] words)
     {
@@ -52,6 +81,7 @@ public sealed class ImportTests : IDisposable
         {
             "INFO" => ScriptedCluster.Bulk("number_of_libraries:2\r\ndb0:keys=2,expires=0\r\ndb3:keys=7,expires=1\r\n"),
             "DBSIZE" => $":{_keys}\r\n",
+            "PTTL" => $":{_leftMs}\r\n",
             "SCAN" => "*2\r\n$1\r\n0\r\n*2\r\n$1\r\na\r\n$1\r\nb\r\n",
             _ => "+OK\r\n",
         };

@@ -77,12 +77,16 @@ internal sealed class ScriptedCluster : IDisposable
     public static (int Code, string Output) Run(params string[] arguments) => RunWithAnswer(null, arguments);
 
     /// <summary>Runs the cluster tool, with a line that somebody types on a terminal; null: without a terminal.</summary>
-    public static (int Code, string Output) RunWithAnswer(string? answer, params string[] arguments)
+    public static (int Code, string Output) RunWithAnswer(string? answer, params string[] arguments) =>
+        Run(TribArguments.Parse(arguments, _ => null, out _)!, answer);
+
+    /// <summary>Runs a request of the cluster tool.</summary>
+    public static (int Code, string Output) Run(ClusterRequest request, string? answer = null)
     {
         var output = new MemoryStream();
         var input = new MemoryStream(answer is null ? [] : Encoding.UTF8.GetBytes(answer + "\n"));
         var console = new ToolConsole(input, output, output) { InputIsTerminal = answer is not null };
-        int code = ClusterCommands.Run(TribArguments.Parse(arguments, _ => null, out _)!, console, CommandLineForm.RedisCli);
+        int code = ClusterCommands.Run(request, console, CommandLineForm.RedisCli);
         console.Flush();
         return (code, Encoding.UTF8.GetString(output.ToArray()));
     }

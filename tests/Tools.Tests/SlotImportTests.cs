@@ -56,6 +56,15 @@ public sealed class SlotImportTests : IDisposable
         Assert.Equal([$"CLUSTER SETSLOT 0 IMPORTING {_a.Id}", "CLUSTER SETSLOT 0 STABLE"], _b.Changes);
     }
 
+    [Fact]
+    public void Between_Hexad_and_Redis_slots_move_one_by_one()
+    {
+        _a.Replies["INFO server"] = ScriptedCluster.Bulk("hexad_version:1.0\r\n");
+        _b.OnMigration = words => Reply(words, Task("failed", ""));
+        Assert.Equal(0, Reshard().Code);
+        Assert.DoesNotContain(_b.Server.Asked, static asked => asked.StartsWith("CLUSTER MIGRATION IMPORT", StringComparison.Ordinal));
+    }
+
     private (int Code, string Output) Reshard() =>
         ScriptedCluster.Run("reshard", "--from", _a.Id, "--to", _b.Id, "--slots", "1", "--yes", _a.Address);
 

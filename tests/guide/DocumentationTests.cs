@@ -2,7 +2,6 @@ using System;
 using System.Collections.Generic;
 using System.IO;
 using System.Linq;
-using System.Text;
 using System.Text.RegularExpressions;
 using System.Threading.Tasks;
 using Hexad.Processes;
@@ -11,17 +10,9 @@ using Xunit;
 
 namespace Hexad.Guide;
 
-/// <summary>
-/// Runs all commands and code samples of the pages for new users. All <c>sh</c> blocks of a page run in one shell, one after the other,
-/// in a network namespace, so that the ports of the page are free. A comment <c>&lt;!-- test: command --&gt;</c> prepares what the
-/// reader already has.
-/// </summary>
-public sealed partial class DocumentationTests : IDisposable
+/// <summary>Runs all commands and code samples of the pages for new users.</summary>
+public sealed partial class DocumentationTests : PageScene
 {
-    private readonly string _folder = Directory.CreateTempSubdirectory("hexad-docs-").FullName;
-
-    public void Dispose() => Directory.Delete(_folder, recursive: true);
-
     [Theory]
     [InlineData("README.md", "world", "[OK] All 16384 slots covered.")]
     [InlineData("docs/migrate.md", "from Hexad", "cluster", "[OK] All 16384 slots covered.", "from one server")]
@@ -40,22 +31,6 @@ public sealed partial class DocumentationTests : IDisposable
         Assert.All(expected, text => Assert.Contains($"\n{text}\n", outcome.Output, StringComparison.Ordinal));
     }
 
-    public static TheoryData<string> Versions() => [.. OtherVersions.All];
-
-    [Theory]
-    [MemberData(nameof(Versions))]
-    public void Data_moves_from_other_versions_and_back(string version)
-    {
-        Assert.SkipUnless(OtherVersions.IsInstalled(version), OtherVersions.HowToInstall);
-        // The page says that Redis 6.2 cannot read the files of Hexad.
-        IEnumerable<string> sections = Read("docs/migrate.md").Split("\n## ")
-            .Where(section => version != "redis-6.2" || !section.StartsWith("With the files", StringComparison.Ordinal));
-        Outcome outcome = Run([("sh", $"PATH='{OtherVersions.Programs(version)}':$PATH"), .. sections.SelectMany(Blocks)]);
-        Assert.True(outcome.Code == 0, outcome.ToString());
-        Assert.All(["from Hexad", "cluster", "[OK] All 16384 slots covered."],
-            text => Assert.Contains($"\n{text}\n", outcome.Output, StringComparison.Ordinal));
-    }
-
     /// <summary>
     /// The page begins with a cluster. Its procedures follow, while a client writes: every write that a replica has confirmed must still be
     /// there in the end.
@@ -70,7 +45,7 @@ public sealed partial class DocumentationTests : IDisposable
     {
         string[] sections = Read("docs/operations.md").Split("\n## ");
         IEnumerable<string> chosen = procedures.Select(name => sections.Single(s => s.StartsWith(name + "\n", StringComparison.Ordinal)));
-        File.WriteAllText(Path.Combine(_folder, "writer.sh"), Writer);
+        File.WriteAllText(Path.Combine(Folder, "writer.sh"), Writer);
         Outcome outcome = Run([.. Blocks(sections[0]), .. chosen.SelectMany(Blocks), ("sh", $"verify acknowledged {machine}")]);
         Assert.True(outcome.Code == 0, outcome.ToString());
     }
@@ -103,26 +78,6 @@ public sealed partial class DocumentationTests : IDisposable
         set -x
         """;
 
-    /// <summary>Runs all shell blocks in one shell.</summary>
-    private Outcome Run(IEnumerable<(string Language, string Text)> blocks)
-    {
-        Assert.SkipUnless(Shell.Run("/bin/sh", ["-c", "unshare --net ip link set lo up"]).Code == 0,
-            "A network namespace cannot be made here");
-        Assert.SkipUnless(Shell.Run("/bin/sh", ["-c", "command -v redis-server"]).Code == 0,
-            "There is no redis-server here (Debian: apt-get install redis-server)");
-        var script = new StringBuilder("set -eu\n");
-        foreach ((string language, string text) in blocks)
-            if (language == "sh") script.Append(text).Append('\n');
-        Prepare();
-        string file = Path.Combine(_folder, "page.sh");
-        File.WriteAllText(file, script.ToString());
-
-        // The shell is the first process of a PID namespace, so everything that the page starts ends with it.
-        return Shell.Run("unshare",
-            ["--net", "--pid", "--fork", "--kill-child", "--mount-proc", "sh", "-c",
-            $"ip link set lo up; cd '{_folder}'; PATH='{_folder}/bin':$PATH sh -x page.sh 2>&1"], limitMs: 240_000);
-    }
-
     [Fact]
     public async Task The_sample_in_CSharp_works_as_it_is_printed()
     {
@@ -133,7 +88,7 @@ public sealed partial class DocumentationTests : IDisposable
         Assert.Equal([sample], Blocks(Read("README.md")).Where(b => b.Language == "csharp").Select(b => b.Text.Trim()));
 
         int port = FreePorts.Take(3);
-        string cluster = Path.Combine(_folder, "cluster");
+        string cluster = Path.Combine(Folder, "cluster");
         Outcome up = Shell.Run(SourceTree.Hexad, ["up", "--detach", "--dir", cluster, "--port", $"{port}"]);
         try
         {
@@ -187,33 +142,6 @@ public sealed partial class DocumentationTests : IDisposable
             Assert.True(File.Exists(target) || Directory.Exists(target), link.Value);
         }
     }
-
-    private static string Read(string page) => File.ReadAllText(SourceTree.PathTo(page));
-
-    /// <summary>The fenced blocks with their languages, and the test comments between them.</summary>
-    private static IEnumerable<(string Language, string Text)> Blocks(string text) =>
-        Block().Matches(text)
-            .Select(m => m.Groups[3].Success ? ("sh", m.Groups[3].Value) : (m.Groups[1].Value, m.Groups[2].Value));
-
-    /// <summary>Creates out/hexad, and a "make" that checks the target and starts the demo without building.</summary>
-    private void Prepare()
-    {
-        Directory.CreateDirectory(Path.Combine(_folder, "out"));
-        Directory.CreateDirectory(Path.Combine(_folder, "bin"));
-        Script("out/hexad", $"exec '{SourceTree.Hexad}' \"$@\"");
-        Script("bin/make",
-            $"/usr/bin/make -n -C '{SourceTree.Root}' \"$@\" >/dev/null\nif [ \"$1\" = demo ]; then out/hexad up --detach; fi");
-    }
-
-    private void Script(string name, string text)
-    {
-        string file = Path.Combine(_folder, name);
-        File.WriteAllText(file, $"#!/bin/sh\nset -e\n{text}\n");
-        Shell.Run("/bin/chmod", ["755", file]);
-    }
-
-    [GeneratedRegex(@"^```(\w*)\n(.*?)^```$|^<!-- test: (.*?) -->$", RegexOptions.Multiline | RegexOptions.Singleline)]
-    private static partial Regex Block();
 
     [GeneratedRegex(@"(?<!`)`([^`\n]+)`(?!`)")]
     private static partial Regex Inline();

@@ -179,9 +179,11 @@ public sealed class Diagnosis(IReadOnlyList<Patient> nodes, IReadOnlyList<NodeVi
     /// <summary>Whether the nodes that vote keep a majority when a machine is lost.</summary>
     private IEnumerable<Finding> Machines()
     {
+        // Only Hexad nodes have the list.
+        IReadOnlyList<string> listed = nodes.FirstOrDefault(static node => node.Voters.Count > 0)?.Voters ?? [];
         List<Patient> voters = [.. nodes.Where(static node => node.Serves)];
-        if (nodes[0].Voters.Count > 0) voters = [.. nodes.Where(node => nodes[0].Voters.Contains(node.Self.Id))];
-        int all = nodes[0].Voters.Count > 0 ? nodes[0].Voters.Count : voters.Count + missing.Count(static node => node.Slots.Count > 0);
+        if (listed.Count > 0) voters = [.. nodes.Where(node => listed.Contains(node.Self.Id))];
+        int all = listed.Count > 0 ? listed.Count : voters.Count + missing.Count(static node => node.Slots.Count > 0);
         if (voters.Count < FewestVoters)
         {
             yield return new Finding($"The cluster has {nodes.Count} nodes, of which {voters.Count} vote.",
@@ -198,7 +200,7 @@ public sealed class Diagnosis(IReadOnlyList<Patient> nodes, IReadOnlyList<NodeVi
                 machines.Count == 1 ? $"All nodes that vote are on one machine, {machine.Key}."
                     : $"{machine.Count()} of the {voters.Count} nodes that vote are on {machine.Key}.",
                 "If this machine is lost, the others have no majority, so that no replica can take the place of a master.",
-                nodes[0].Voters.Count > 0
+                listed.Count > 0
                     ? $"Distribute the nodes over three machines or more. To add one: {AddReplica()}"
                     : $"Distribute the masters over three machines or more. To add a node of another machine: {AddReplica()}; then, to "
                     + "make it a master: CLUSTER FAILOVER");

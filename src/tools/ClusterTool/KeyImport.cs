@@ -29,6 +29,9 @@ public sealed class KeyImport(ClusterRequest request, ClusterMap map, ClusterLog
     /// <summary>The number of keys that have been transferred.</summary>
     public long KeyCount { get; private set; }
 
+    /// <summary>The number of those that the cluster had already when an interrupted run was continued.</summary>
+    public long KeptCount { get; private set; }
+
     /// <summary>Transfers all keys of a database to the same one of the cluster; false after an error, which is printed.</summary>
     public bool Run(ClusterNode source, int database) => source.InDatabase(database, () => RunSelected(source, database));
 
@@ -90,14 +93,17 @@ public sealed class KeyImport(ClusterRequest request, ClusterMap map, ClusterLog
         var commands = new List<byte[][]>();
         for (int i = 0; i < keys.Length; i++)
         {
-            // The key may have expired meanwhile.
-            if (values[2 * i].IsNull) continue;
-            byte[] timeToLive = Encoding.ASCII.GetBytes(Math.Max(0, values[2 * i + 1].Integer).ToString());
+            // The key may have expired before DUMP or before PTTL. To RESTORE, 0 means that it never does.
+            long leftMs = values[2 * i + 1].Integer;
+            if (values[2 * i].IsNull || leftMs is 0 or -2) continue;
+            byte[] timeToLive = Encoding.ASCII.GetBytes(Math.Max(0, leftMs).ToString());
             byte[][] command = [Restore, keys[i], timeToLive, values[2 * i].Bytes];
             commands.Add(request.Replace ? [.. command, "REPLACE"u8.ToArray()] : command);
         }
 
-        if (!target.InDatabase(database, () => target.CallAll(commands, IsAccepted) is not null)) return false;
+        List<Reply>? replies = null;
+        if (!target.InDatabase(database, () => (replies = target.CallAll(commands, IsAccepted)) is not null)) return false;
+        KeptCount += replies!.Count(static reply => reply.IsError);
         KeyCount += commands.Count;
         Report(target, keys);
         return true;

@@ -25,6 +25,13 @@ internal sealed class SlotImport(ClusterMap map, ClusterLog log)
     /// <summary>Moves slots. False if these nodes cannot do it, or not now: then the source still has them.</summary>
     public bool Run(ClusterNode source, ClusterNode target, int[] slots)
     {
+        // Redis would accept the task, and try again and again.
+        if (source.IsHexad() != target.IsHexad())
+        {
+            Explain($"only one of {source.Address} and {target.Address} is a Hexad node");
+            return false;
+        }
+
         IEnumerable<string> ranges = Layout.Ranges(Layout.SetOf(slots))
             .SelectMany(static range => (string[])[$"{range.First}", $"{range.Last}"]);
         if (!target.TryRequest(out Reply task, out string refusal, ["CLUSTER", "MIGRATION", "IMPORT", .. ranges]))

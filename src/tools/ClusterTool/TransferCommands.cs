@@ -65,6 +65,7 @@ public sealed class TransferCommands(ClusterRequest request, ClusterLog log)
         WarnOfTheRest(info.Text);
         if (request.DryRun) return 0;
         state.Delete();
+        WarnOfKeptKeys(import);
         log.Good($"[OK] {(request.Copy ? "Copied" : "Moved")} {import.KeyCount} {route}.");
         log.Report.Results.Add([("keys", import.KeyCount)]);
         if (!request.Copy && source.Ask(out Reply rest, "DBSIZE") && rest.Integer > 0)
@@ -74,6 +75,13 @@ public sealed class TransferCommands(ClusterRequest request, ClusterLog log)
         }
 
         return 0;
+    }
+
+    private void WarnOfKeptKeys(KeyImport import)
+    {
+        if (import.KeptCount == 0) return;
+        log.Warn($"*** {import.KeptCount} keys were in the cluster already, as after an interrupted run, and keep their values. "
+            + $"To overwrite them, run this command again with {log.Option("replace")}.");
     }
 
     /// <summary>Names what an import leaves behind, as INFO of the source shows it.</summary>
@@ -97,6 +105,20 @@ public sealed class TransferCommands(ClusterRequest request, ClusterLog log)
         int errors = isHealthy ? 0 : log.Errors - before;
         var backup = new BackupFolder(folder);
         List<BackupDump>? earlier = backup.Read(out _);
+        List<NodeView> missing = [.. map.Missing.Where(static view => view.Slots.Count > 0)];
+        foreach (NodeView view in missing)
+        {
+            log.Bad($"[ERR] The backup lacks the keys of {view.Slots.Count} slots: {view.Host}:{view.Port} does not respond, or "
+                + $"{map.Nodes[0].Address} counts it as failed.");
+        }
+
+        // The old dump of a primary that is missing now may be the last copy of its keys.
+        if (earlier is not null && map.Masters.Sum(static master => master.Slots.Count) < Layout.SlotCount)
+        {
+            log.Bad($"[ERR] An incomplete backup does not replace the one in {folder}. Use another folder.");
+            return 1;
+        }
+
         if (earlier is not null) log.Warn($"*** {folder} has a backup already, which the new one replaces.");
         List<string> stale = [.. (earlier ?? []).Select(static dump => dump.File)];
         var steps = new List<PlanStep>();
@@ -120,9 +142,6 @@ public sealed class TransferCommands(ClusterRequest request, ClusterLog log)
 
         steps.Add(new PlanStep("describe", $"Save the nodes and their slots to {backup.Manifest}",
             () => Describe(map, endpoint, errors, backup.Manifest)) { Facts = [("file", backup.Manifest)] });
-
-        // The old dump of a primary that is missing now may be the last copy of its keys.
-        if (map.Masters.Sum(static master => master.Slots.Count) < Layout.SlotCount) stale.Clear();
         steps.AddRange(stale.Select(file =>
             new PlanStep("delete", $"Delete {file} of the earlier backup", () => Delete(file)) { Facts = [("file", file)] }));
 
@@ -131,13 +150,6 @@ public sealed class TransferCommands(ClusterRequest request, ClusterLog log)
         int exitCode = _run.Run(new Plan(steps) { Question = question, Unit = "bytes" });
         if (exitCode != 0) log.Bad("[ERR] Failed to back cluster!");
         if (exitCode != 0) return exitCode;
-        List<NodeView> missing = [.. map.Missing.Where(static view => view.Slots.Count > 0)];
-        foreach (NodeView view in missing)
-        {
-            log.Bad($"[ERR] The backup lacks the keys of {view.Slots.Count} slots: {view.Host}:{view.Port} does not respond, or "
-                + $"{map.Nodes[0].Address} counts it as failed.");
-        }
-
         if (missing.Count > 0) return 1;
         if (request.DryRun) return 0;
         if (!isHealthy) log.Warn("*** Cluster seems to have some problems, please be aware of it if you're going to restore this backup.");
@@ -184,9 +196,12 @@ public sealed class TransferCommands(ClusterRequest request, ClusterLog log)
             })]) { Unit = "keys" });
         if (exitCode != 0 || request.DryRun) return exitCode;
         state.Delete();
-        log.Good($"[OK] Restored {import.KeyCount} keys from {folder}.");
+        WarnOfKeptKeys(import);
         log.Report.Results.Add([("keys", import.KeyCount)]);
-        return 0;
+        bool isComplete = dumps.Sum(static dump => dump.Slots) == Layout.SlotCount;
+        if (isComplete) log.Good($"[OK] Restored {import.KeyCount} keys from {folder}.");
+        else log.Bad($"[ERR] Restored {import.KeyCount} keys from {folder}, but this backup lacks the keys of some slots.");
+        return isComplete ? 0 : 1;
     }
 
     /// <summary>The dumps of a backup; null if one of its files is missing or damaged, which is printed.</summary>
