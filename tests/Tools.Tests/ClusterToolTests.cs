@@ -160,6 +160,8 @@ public sealed class ClusterToolTests
         (int code, string output) = Run("call", a.Address, "config", "rewrite");
         Assert.Equal(1, code);
         Assert.EndsWith($"{b.Address}: OK\n", output, StringComparison.Ordinal);
+        b.Server.Dispose();
+        Assert.Equal(1, Run("call", a.Address, "ping").Code);
     }
 
     [Fact]

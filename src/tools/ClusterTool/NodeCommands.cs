@@ -233,7 +233,10 @@ public sealed class NodeCommands(ClusterRequest request, ClusterLog log)
         return _run.Run(new Plan([new PlanStep("call", $"Send {text} to {nodes.Count} nodes", () =>
         {
             log.Step($">>> Calling {text}");
-            return nodes.Aggregate(true, (isGood, node) => Call(node, words) && isGood);
+            bool isGood = nodes.Aggregate(true, (soFar, node) => Call(node, words) && soFar);
+            List<NodeView> missed = [.. map.Missing.Where(view => view.IsSlave ? !request.OnlyMasters : !request.OnlyReplicas)];
+            foreach (NodeView view in missed) log.Bad($"[ERR] {view.Host}:{view.Port} did not get the command: it cannot be reached.");
+            return isGood && missed.Count == 0;
         })]));
     }
 

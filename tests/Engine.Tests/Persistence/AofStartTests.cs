@@ -79,6 +79,18 @@ public sealed class AofStartTests
     }
 
     [Fact]
+    public void A_command_that_has_been_renamed_stops_the_start()
+    {
+        NetHost node = Logging();
+        _family.Run(node, "INCR a");
+        node.Kill();
+        node.Change = options => options.RenamedCommands.Add(("INCR", ""));
+        node.Boot();
+        _family.Net.Run(50);
+        Assert.Equal(1, node.ExitCode);
+    }
+
+    [Fact]
     public void A_lower_limit_for_strings_does_not_shorten_those_in_the_file()
     {
         NetHost node = Logging();

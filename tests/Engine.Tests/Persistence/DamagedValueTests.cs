@@ -98,6 +98,18 @@ public sealed class DamagedValueTests
     }
 
     [Fact]
+    public void A_node_does_not_start_with_a_file_that_has_a_string_twice()
+    {
+        NetHost node = _family.Add(6379);
+        node.Kill();
+        byte[] key = [0, 1, (byte)'k', 1, (byte)'v'];
+        node.Disk["dump.rdb"] = [.. "REDIS0010"u8, .. key, .. key, 0xFF, 0, 0, 0, 0, 0, 0, 0, 0];
+        node.Boot();
+        _family.Net.Run(10);
+        Assert.Contains(node.Lines, line => line.Contains("The key 'k' in database 0 is duplicated", StringComparison.Ordinal));
+    }
+
+    [Fact]
     public void A_node_does_not_start_with_a_damaged_file_and_says_what_is_wrong_with_it()
     {
         NetHost node = _family.Add(6379);

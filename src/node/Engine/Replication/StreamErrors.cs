@@ -17,7 +17,7 @@ internal sealed class StreamErrors(Node node)
 {
     private const int RepeatMs = 10_000;
     private static readonly string[] SyntaxErrors =
-        ["ERR syntax error", "ERR wrong number of arguments", "ERR unknown argument", "ERR Invalid stream ID"];
+        ["ERR syntax error", "ERR wrong number of arguments", "ERR unknown argument", "ERR unknown command", "ERR Invalid stream ID"];
     private string _lastText = "";
     private MonotonicMs _textAgainAt;
     private MonotonicMs _diskAgainAt;
@@ -45,8 +45,8 @@ internal sealed class StreamErrors(Node node)
     }
 
     /// <summary>
-    /// No server propagates a malformed command, so an error about the syntax means an option of a newer version. Returns the message about
-    /// that, or null for other errors.
+    /// No server propagates a malformed command, so an error about the syntax means an option of a newer version, or a command that is
+    /// renamed here. Returns the message about that, or null for other errors.
     /// </summary>
     public static string? WhyUnsupported(string error, in Arguments call) =>
         Array.Exists(SyntaxErrors, beginning => error.StartsWith(beginning, StringComparison.Ordinal))
