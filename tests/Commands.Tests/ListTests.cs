@@ -181,7 +181,9 @@ public sealed class ListTests
     public void A_wait_ends_with_a_null_array_and_a_transaction_does_not_wait()
     {
         Assert.Equal("", _client.Run("BLMOVE l m RIGHT LEFT 0.1"));
-        _node.Pass(200);
+        _node.Pass(100);
+        Assert.Equal("", _client.Read());
+        _node.Pass(1);
         Assert.Equal("*-1\r\n", _client.Read());
         Assert.Equal("-ERR timeout is negative\r\n", _client.Run("BLPOP l -1"));
         Assert.Equal("-ERR timeout is not a float or out of range\r\n", _client.Run("BLMPOP x 1 l LEFT"));

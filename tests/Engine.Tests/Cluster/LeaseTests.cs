@@ -5,14 +5,16 @@ namespace Hexad.Engine.Tests.Cluster;
 
 public sealed class LeaseTests
 {
-    [Fact]
-    public void A_write_that_runs_after_a_pause_within_the_iteration_is_not_acknowledged()
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public void A_write_that_runs_after_a_pause_within_the_iteration_is_not_acknowledged(bool hasLog)
     {
-        NodeNet net = NetScene.Three();
+        NodeNet net = NetScene.Three(options => options.AppendOnly = hasLog);
         NetHost host = net.Hosts[0];
         string key = NetScene.KeyOf(host);
         NetClient writer = host.Connect(), reader = host.Connect();
-        Assert.Equal("+OK\r\n", writer.Run($"SET {key} before"));
+        Assert.Equal("+OK\r\n", NetScene.Await(net, writer, $"SET {key} before"));
 
         // Longer than the node timeout of 2 s lies between any two readings of the clock.
         host.TickNs = 3_000_000_000;

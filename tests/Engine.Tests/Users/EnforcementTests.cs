@@ -190,6 +190,7 @@ public sealed class EnforcementTests
     [InlineData("ACL DRYRUN default AUTH secret")]
     [InlineData("COMMAND GETKEYS MIGRATE host 1 a 0 1 AUTH secret")]
     [InlineData("CONFIG SET maxmemory 0 requirepas secret")]
+    [InlineData("CONFIG SET masteruser secret maxmemory")]
     public void Secrets_of_a_call_with_an_error_are_hidden_too(string line)
     {
         NetHost host = _family.Add(25121, options => options.SlowlogLogSlowerThanUs = 0);

@@ -25,6 +25,9 @@ internal sealed class ReplyGate(Node node, AofWriter writer)
     /// <summary>Whether output has to pass here.</summary>
     public bool IsUsed => IsOn || _marks.Count > 0;
 
+    /// <summary>How often held output has been released.</summary>
+    public long ReleaseCount { get; private set; }
+
     /// <summary>A link has output. It may be reported several times in an iteration.</summary>
     public void Flushed(Link link)
     {
@@ -40,6 +43,7 @@ internal sealed class ReplyGate(Node node, AofWriter writer)
         {
             if (isSafe)
             {
+                ReleaseCount += IsHeld(link) ? 1 : 0;
                 link.Output.HeldFrom = long.MaxValue;
                 continue;
             }
@@ -83,6 +87,7 @@ internal sealed class ReplyGate(Node node, AofWriter writer)
     private void Release(Link link, long output)
     {
         if (!IsHeld(link)) return;
+        ReleaseCount++;
         link.Output.HeldFrom = output == link.Output.Written ? long.MaxValue : output;
         node.Host.Flush(link);
     }

@@ -140,9 +140,10 @@ internal sealed class KeyWaits : IModule, ISessionWait, IDisposable
         Invariant.That(wait.KeyCount > 0 && !_waiters.ContainsKey(session.Id));
         Waiter? before = _runsAgain is { } again && ReferenceEquals(again.Session, session) ? again : null;
         SavedCall saved = before?.Call ?? new SavedCall(call.Arguments, _node.Dispatcher.RunningBytes);
+        // A part of the present millisecond has passed, and a timeout must not end early.
         MonotonicMs until = wait.TimeoutMs == 0
             ? new MonotonicMs(long.MaxValue)
-            : _node.Now.Monotonic + Math.Min(wait.TimeoutMs, long.MaxValue / 2);
+            : _node.Now.Monotonic + Math.Min(wait.TimeoutMs, long.MaxValue / 2) + 1;
         var waiter = new Waiter(session, call.Row, saved, wait.Type, wait.AlsoWithoutKey) { Until = before?.Until ?? until };
         for (int i = 0; i < wait.KeyCount; i++) Join(waiter, call.Db.Index, call.Arguments[wait.FirstKey + i]);
         if (waiter.Until.Value != long.MaxValue) _deadlines.Add((waiter.Until, session.Id));

@@ -111,14 +111,15 @@ internal static class ConfigCommands
     ]);
 
     /// <summary>
-    /// Keeps passwords out of MONITOR and the slow log, also if an argument is missing, a name is misspelled or the call is refused.
+    /// Keeps passwords out of MONITOR and the slow log, also if an argument is missing, a name is misspelled or the call is refused. As
+    /// Redis: also the name of the user for replication.
     /// </summary>
     private static void HideSecrets(Arguments call, Dispatcher dispatcher)
     {
         for (int i = 2; i < call.Count; i++)
         {
             OptionRow? row = NodeOptions.Find(Encoding.UTF8.GetString(call[i]));
-            if (row is null ? i % 2 == 0 : row.Is(OptionTraits.Sensitive)) dispatcher.Hide(i + 1);
+            if (row is null ? i % 2 == 0 : row.Is(OptionTraits.Sensitive) || row.Id == OptionId.MasterUser) dispatcher.Hide(i + 1);
         }
     }
 
