@@ -134,6 +134,27 @@ public sealed class TlsStrangerTests : TlsScene
     }
 
     [Fact]
+    public void A_slow_client_keeps_its_place_until_another_needs_it()
+    {
+        HostLimits.Raise();
+        using ScriptedNode node = Start("epoll", n => n.OnOpened = (self, _) => self.Note("opened"));
+        var silent = new List<Socket>();
+        for (int i = 0; i < 999; i++) silent.Add(ScriptedNode.Client("127.0.0.1", Port));
+        // They count as slow after that. The next client takes the last place.
+        Thread.Sleep(300);
+        using SslStream client = Connect();
+        Assert.Equal("opened", node.Next());
+        Assert.DoesNotContain(silent, static socket => socket.Poll(0, SelectMode.SelectRead));
+
+        silent.Add(ScriptedNode.Client("127.0.0.1", Port));
+        using SslStream another = Connect();
+        Assert.Equal("opened", node.Next());
+        Assert.Equal(0, silent[0].Receive(new byte[1]));
+        Assert.DoesNotContain(silent.Skip(1), static socket => socket.Poll(0, SelectMode.SelectRead));
+        foreach (Socket socket in silent) socket.Dispose();
+    }
+
+    [Fact]
     public void Strangers_who_send_their_handshake_in_tiny_pieces_do_not_keep_others_out()
     {
         HostLimits.Raise();

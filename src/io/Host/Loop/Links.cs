@@ -360,7 +360,7 @@ internal sealed class Links : IDisposable
         Listener listener = listening.Listener!;
         for (int i = 0; i < AcceptsAtOnce && listening.Phase == LinkPhase.Listening; i++)
         {
-            if (listener.UsesTls && Tls.IsFull(listener.Kind, now))
+            if (listener.UsesTls && Tls.IsFull(listener.Kind, now.Monotonic.Value))
             {
                 PauseAccepting(listening, now.Monotonic.Value);
                 return;
@@ -389,7 +389,7 @@ internal sealed class Links : IDisposable
             link.HostState = state;
             Place(state);
             _open++;
-            if (listener.UsesTls) Tls.Expect(state, now.Monotonic.Value);
+            if (listener.UsesTls) Tls.Expect(state, now);
             else Opened(state, now);
         }
     }

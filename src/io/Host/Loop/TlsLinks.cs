@@ -75,29 +75,17 @@ internal sealed class TlsLinks(Links links, SocketLayer sockets, INode node, Seg
     internal long NextDeadlineMs => Math.Min(DeadlineOf(_clients), DeadlineOf(_nodes));
 
     /// <summary>Whether no further connection of a kind can be accepted at the moment.</summary>
-    internal bool IsFull(LinkKind kind, StepTime now)
-    {
-        LinkedList<LinkState> unfinished = Unfinished(kind);
-        if (unfinished.Count < MaxHandshakes) return false;
-        foreach (LinkState state in unfinished)
-        {
-            long acceptedAtMs = state.DeadlineMs - HandshakeMs;
-            if (now.Monotonic.Value - acceptedAtMs < HelloMs) break;
-            if (state.Tls is { } tls
-                && (tls.IsWithWorker || now.Monotonic.Value - tls.WaitsSinceMs < (tls.Encrypted.Written == 0 ? HelloMs : SlowMs)))
-                continue;
-            Fail(state, now, $"the peer is slow, and {MaxHandshakes} handshakes are unfinished");
-            return false;
-        }
+    internal bool IsFull(LinkKind kind, long nowMs) =>
+        Unfinished(kind).Count >= MaxHandshakes && OldestSlow(Unfinished(kind), nowMs) is null;
 
-        return true;
-    }
-
-    /// <summary>A connection has been accepted: its handshake begins with the first bytes of the client.</summary>
-    internal void Expect(LinkState state, long nowMs)
+    /// <summary>A connection has been accepted: it takes a free place, or that of a slow peer, and waits for its hello.</summary>
+    internal void Expect(LinkState state, StepTime now)
     {
-        state.DeadlineMs = nowMs + HandshakeMs;
-        state.Handshake = Unfinished(state.Link!.Kind).AddLast(state);
+        LinkedList<LinkState> unfinished = Unfinished(state.Link!.Kind);
+        if (unfinished.Count >= MaxHandshakes && OldestSlow(unfinished, now.Monotonic.Value) is { } slow)
+            Fail(slow, now, $"the peer is slow, and {MaxHandshakes} handshakes are unfinished");
+        state.DeadlineMs = now.Monotonic.Value + HandshakeMs;
+        state.Handshake = unfinished.AddLast(state);
     }
 
     /// <summary>An outgoing connection is open: the handshake begins now.</summary>
@@ -268,6 +256,19 @@ internal sealed class TlsLinks(Links links, SocketLayer sockets, INode node, Seg
     {
         _workers.Dispose();
         Contexts = null;
+    }
+
+    private static LinkState? OldestSlow(LinkedList<LinkState> unfinished, long nowMs)
+    {
+        foreach (LinkState state in unfinished)
+        {
+            long acceptedAtMs = state.DeadlineMs - HandshakeMs;
+            if (nowMs - acceptedAtMs < HelloMs) break;
+            if (state.Tls is not { } tls) return state;
+            if (!tls.IsWithWorker && nowMs - tls.WaitsSinceMs >= (tls.Encrypted.Written == 0 ? HelloMs : SlowMs)) return state;
+        }
+
+        return null;
     }
 
     private LinkedList<LinkState> Unfinished(LinkKind kind) => kind == LinkKind.BusInbound ? _nodes : _clients;
