@@ -91,6 +91,35 @@ public sealed class AddressTests
         Assert.True(network.RunUntil(() => Scene.Agrees(network, 3) && AllKnowThePorts(network), 30_000) >= 0);
     }
 
+    [Theory]
+    [InlineData("hangs")]
+    [InlineData("closes")]
+    [InlineData("keeps silent")]
+    public void Neither_of_two_ways_to_a_node_keeps_the_other_from_being_tried(string trouble)
+    {
+        foreach ((string troubled, string refusing) in new[] { ("10.0.0.1", "10.0.0.89"), ("10.0.0.89", "10.0.0.1") })
+        {
+            var machine = new LoneMachine(ConfigOfBefore(), settings => settings.BindSourceAddress = "10.0.0.9");
+            machine.Unreachable.Add(refusing);
+            if (trouble == "hangs") machine.Unreachable.Add(troubled);
+            int seen = 0, late = 0;
+            for (int ms = 0; ms < 120_000; ms += 20)
+            {
+                int count = machine.Dialed.Count;
+                machine.Pass(20);
+                for (; seen < count; seen++)
+                {
+                    (long link, string address) = machine.Dialed[seen];
+                    if (address == refusing) machine.Machine.LinkRefused(machine.Time, link, LinkRefusal.Refused);
+                    else if (trouble == "closes") machine.Machine.LinkDown(machine.Time, link);
+                    if (address == refusing && ms > 60_000) late++;
+                }
+            }
+
+            Assert.True(late > 0, $"{refusing} is not tried any more while {troubled} {trouble}");
+        }
+    }
+
     [Fact]
     public void A_primary_whose_address_another_node_has_got_is_replaced()
     {

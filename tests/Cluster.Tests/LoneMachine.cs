@@ -41,6 +41,12 @@ internal sealed class LoneMachine : IClusterEffects, IClusterNeighbours
     /// <summary>Saves at once whatever asks for it.</summary>
     public bool SavesAtOnce { get; set; } = true;
 
+    /// <summary>Where each link was opened to.</summary>
+    public List<(long Link, string Address)> Dialed { get; } = [];
+
+    /// <summary>Addresses to which connections do not come about.</summary>
+    public HashSet<string> Unreachable { get; } = [];
+
     public void Pass(long ms)
     {
         for (long step = 0; step < ms; step += 20)
@@ -116,7 +122,11 @@ internal sealed class LoneMachine : IClusterEffects, IClusterNeighbours
 
     long IClusterNeighbours.KeysIn(SlotIndex slot) => HasNoKeys ? 0 : 1;
 
-    void IClusterEffects.Connect(long link, string address, int port) => Connecting.Add(link);
+    void IClusterEffects.Connect(long link, string address, int port)
+    {
+        Dialed.Add((link, address));
+        if (!Unreachable.Contains(address)) Connecting.Add(link);
+    }
 
     void IClusterEffects.Close(long link) => Connecting.Remove(link);
 

@@ -84,7 +84,7 @@ public sealed class ClusterNode
 
     /// <summary>Where the next connection goes instead of its address, which led nowhere or to another node; or null.</summary>
     internal (string Host, int Port)? Detour { get; set; }
-    internal MonotonicMs DetourTriedAt { get; set; }
+    internal MonotonicMs DetourFailedAt { get; set; }
     internal ulong GossipedIn { get; set; }
 
     /// <summary>When this node last voted for a replica of that one, and for which; none once it is known who has won.</summary>

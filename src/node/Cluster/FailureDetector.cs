@@ -77,20 +77,15 @@ internal sealed class FailureDetector(ClusterState state)
         if (node.Address.Length == 0 || node.BusPort == 0) return;
         ClusterLink link = state.Links.Open(node, state.Time);
         (string host, int port) = node.Detour ?? (node.Address, node.BusPort);
+        node.Detour = null;
         state.Effects.Connect(link.Id, host, port);
     }
 
-    /// <summary>
-    /// A connection led nowhere, or to another node. If the node has a host name, the next one goes there, since the node may have moved;
-    /// but only now and then: the name may be meant for clients, and lead nowhere itself. Without a name, and while no node has answered
-    /// since the start, it goes to the former address of this node: a member may have got that.
-    /// </summary>
-    public void TryOtherWay(ClusterNode node)
+    /// <summary>A connection led nowhere, or to another node: the next one follows after a short pause.</summary>
+    public void ConnectLater(ClusterNode node, ClusterLink failed)
     {
         node.NextConnectAt = state.Now + ReconnectMs;
-        bool mayHaveMoved = state.Now - node.PongReceived >= MovedMs && state.Now - node.DetourTriedAt >= DetourEveryMs;
-        node.Detour = !mayHaveMoved || node.InHandshake ? null : node.Hostname.Length > 0 ? (node.Hostname, node.BusPort) : FormerEndpoint;
-        if (node.Detour is not null) node.DetourTriedAt = state.Now;
+        ChooseWay(node, failed);
     }
 
     /// <summary>The connection stands: the first packet on it is a ping, or MEET to a node that has to get to know us.</summary>
@@ -120,8 +115,8 @@ internal sealed class FailureDetector(ClusterState state)
             return;
         }
 
-        if (wasUp) node.NextConnectAt = state.Now;
-        else TryOtherWay(node);
+        node.NextConnectAt = wasUp ? state.Now : state.Now + ReconnectMs;
+        ChooseWay(node, link);
         if (refusal is not null && node.PingSent.Value == 0) node.PingSent = state.Now;
         if (refusal == LinkRefusal.Refused) Refused(node);
         else node.ForgetRefusals();
@@ -146,7 +141,7 @@ internal sealed class FailureDetector(ClusterState state)
         node.PongReceived = state.Now;
         node.PingSent = default;
         node.HadHealthyLink = true;
-        node.Detour = FormerEndpoint = null;
+        FormerEndpoint = null;
         if (node.IsSuspected)
         {
             node.Clear(NodeFlags.Suspected);
@@ -225,7 +220,21 @@ internal sealed class FailureDetector(ClusterState state)
         if (state.Now - link.CreatedAt <= Math.Max(MinConnectMs, state.NodeTimeoutMs / 2)) return;
         if (node.PingSent.Value == 0) node.PingSent = state.Now;
         state.Close(link);
-        TryOtherWay(node);
+        ConnectLater(node, link);
+    }
+
+    /// <summary>
+    /// If the node never answered on the link that has ended, it may have moved, and the next connection goes to its host name; but only
+    /// now and then: the name may be meant for clients, and lead nowhere itself. Without a name, and while no node has answered since the
+    /// start, it goes to the former address of this node: a member may have got that. The pause between such detours begins when one has
+    /// failed, so one that hangs leaves time for the node's address.
+    /// </summary>
+    private void ChooseWay(ClusterNode node, ClusterLink ended)
+    {
+        if (node.InHandshake || node.PongReceived >= ended.CreatedAt) return;
+        if (ended.IsDetour) node.DetourFailedAt = state.Now;
+        if (state.Now - node.PongReceived < MovedMs || state.Now - node.DetourFailedAt < DetourEveryMs) return;
+        node.Detour = node.Hostname.Length > 0 ? (node.Hostname, node.BusPort) : FormerEndpoint;
     }
 
     private void Watch(ClusterNode node)
@@ -240,6 +249,7 @@ internal sealed class FailureDetector(ClusterState state)
             // that speaks on its own link but does not answer on ours is given the whole timeout: without a way to it,
             // no vote of ours would ever arrive there.
             state.Close(link);
+            ChooseWay(node, link);
             Connect(node);
         }
 

@@ -111,7 +111,7 @@ internal sealed class Handshake(ClusterState state, FailureDetector failures, Go
         if (node.PingSent.Value == 0) node.PingSent = state.Now;
         if (node.Hostname.Length > 0 || link.IsDetour)
         {
-            failures.TryOtherWay(node);
+            failures.ConnectLater(node, link);
             return;
         }
 
