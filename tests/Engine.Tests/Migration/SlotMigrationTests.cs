@@ -326,19 +326,6 @@ public sealed class SlotMigrationTests
     }
 
     [Fact]
-    public void A_replica_that_still_gets_its_first_data_holds_nothing_up()
-    {
-        AddReplica(_source, 7004);
-        AddReplica(_target, 7005);
-        Assert.Single(_target.Node.Replication.Primary.Table.All).Stage = ReplicaStage.ReceivingSnapshot;
-        string key = Keys(1)[0];
-        _from.Run($"SET {key} v");
-        _to.Run("CLUSTER MIGRATION IMPORT 0 5000");
-        Finish("completed");
-        Assert.Equal(Bulk("v"), _to.Run($"GET {key}"));
-    }
-
-    [Fact]
     public void A_target_that_was_killed_while_keys_came_notes_in_its_append_only_file_that_they_have_gone()
     {
         NodeNet net = NetScene.Three(options => options.AppendOnly = true);

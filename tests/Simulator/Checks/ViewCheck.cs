@@ -141,8 +141,10 @@ public sealed class ViewCheck(World world, Verdict verdict, LossCheck losses, Li
         observer.Replication = now;
         bool passed = cluster.Counters.SlotTransfers > observer.Transfers;
         // After a restart, a node learns that slots are its own which it had taken right before that.
-        if (!passed && !isElected && me.Slots.Count > observer.OwnSlots && observer is { HasComeBack: true, Restart: { } restart })
+        if (!passed && !isElected && me.Slots.Count > observer.OwnSlots
+            && observer is { HasComeBack: true, DoubtsSlots: true, Restart: { } restart })
             losses.Restarts.Add(restart with { Slots = me.Slots.Bits.ToArray() });
+        observer.DoubtsSlots = cluster.DoubtsSlots;
         if (passed && !cluster.IsClaimingSlots)
         {
             observer.Transfers = cluster.Counters.SlotTransfers;
@@ -253,6 +255,7 @@ public sealed class ViewCheck(World world, Verdict verdict, LossCheck losses, Li
         public long Transfers;
         public int OwnSlots;
         public bool HasComeBack;
+        public bool DoubtsSlots;
         public PrimaryRestart? Restart;
         public bool WasReplica;
         public int Messages;

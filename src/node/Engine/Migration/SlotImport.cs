@@ -7,6 +7,7 @@ using Hexad.Engine.Seam;
 using Hexad.Keyspace;
 using Hexad.Options;
 using Hexad.Replication;
+using Hexad.Wire.Bus;
 using Hexad.Wire.Resp;
 
 namespace Hexad.Engine;
@@ -18,7 +19,7 @@ namespace Hexad.Engine;
 ///     connects ─▶ EXPORT ─▶ applies ─▶ COPIED ─▶ a replica or a file has it ─▶ READY ─▶ GIVEN ─▶ a replica has all ─▶ is elected the owner
 ///
 /// It confirms to the source what one of its replicas has, too. So when the source gives the slots away, nobody waits for long.
-/// Without a replica and an append-only file, it saves a snapshot before it is ready.
+/// If its replicas are alive but none follows it, it waits for one. Without a replica and an append-only file, it saves a snapshot first.
 /// </summary>
 internal sealed class SlotImport : ILinkOwner, IStreamTarget
 {
@@ -44,6 +45,7 @@ internal sealed class SlotImport : ILinkOwner, IStreamTarget
     private bool _isClaimed;
     private Stage _stage;
     private ReplicationOffset _copiedAt;
+    private MonotonicMs _replicaDueAt;
     private string? _fault;
 
     private enum Stage
@@ -80,7 +82,7 @@ internal sealed class SlotImport : ILinkOwner, IStreamTarget
     public bool HasFile { get; private set; }
 
     /// <summary>Whether the next look is due at once.</summary>
-    public bool IsUrgent => _givenAt.Value != 0 || _applied > _confirmed || _stage == Stage.Copied;
+    public bool IsUrgent => _givenAt.Value != 0 || _applied > _confirmed || (_stage == Stage.Copied && !AwaitsReplica);
 
     /// <inheritdoc/>
     public bool MayApply => _fault is null && !_node.Replication.IsReplica && _node.Pause.Scope == PauseScope.None;
@@ -100,7 +102,7 @@ internal sealed class SlotImport : ILinkOwner, IStreamTarget
         MonotonicMs now = _node.Now.Monotonic;
         if (_givenAt.Value == 0 && now - _heardAt <= SlotTask.SilentMs) return null;
         if (_givenAt.Value == 0) return _applied > _confirmed ? "no replica of the target keeps up" : "the source does not answer";
-        if (HasReplica && !HasReplicaAll)
+        if (AwaitsReplica || (HasReplica && !HasReplicaAll))
             return now - _givenAt > ReplicaMs ? "no replica of the target has confirmed the keys in time" : null;
         if (_node.Aof.Writer is { IsOpen: true } log && log.Safe < _loggedTo)
             return now - _givenAt > ReplicaMs ? "the append-only file of the target does not have the keys in time" : null;
@@ -191,6 +193,7 @@ internal sealed class SlotImport : ILinkOwner, IStreamTarget
             _stage = Stage.Copied;
             AskReplicas();
             _copiedAt = _appliedAt;
+            _replicaDueAt = _node.Now.Monotonic + _node.Options.ReplTimeoutSeconds * 1000L;
             return;
         }
 
@@ -254,6 +257,13 @@ internal sealed class SlotImport : ILinkOwner, IStreamTarget
     private void SayWhenReady()
     {
         if (_stage is Stage.Copying or Stage.Ready) return;
+        if (AwaitsReplica)
+        {
+            _heardAt = _node.Now.Monotonic;
+            if (_heardAt > _replicaDueAt) _fault = "no replica of the target has synchronized within repl-timeout";
+            return;
+        }
+
         if (_stage == Stage.Saving || (NeedsFile && !HasFile))
         {
             // The source has nothing to say meanwhile. Another save may have to end first.
@@ -280,6 +290,18 @@ internal sealed class SlotImport : ILinkOwner, IStreamTarget
         && (_node.Options.Save.Rules.Length > 0 || _node.Cluster!.Machine.Nodes.Find(Task.Source) is { Replicas.Count: > 0 });
 
     private bool HasReplica => _node.Replication.Primary.Table.CountAcknowledged(default) > 0;
+
+    /// <summary>Whether no replica follows, but one is alive: if this node were lost, it would be elected, without the keys.</summary>
+    private bool AwaitsReplica
+    {
+        get
+        {
+            if (HasReplica) return false;
+            foreach (ClusterNode replica in _node.Cluster!.Machine.Myself.Replicas)
+                if (!replica.IsFailed && (replica.Flags & NodeFlags.NoFailover) == 0) return true;
+            return false;
+        }
+    }
 
     private bool HasReplicaAll => _node.Replication.Primary.Table.CountAcknowledged(_appliedAt) > 0;
 
