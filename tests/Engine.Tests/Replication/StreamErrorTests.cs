@@ -133,6 +133,29 @@ public sealed class StreamErrorTests
         Assert.False(replica.Node.Replication.Replica.IsLinkUp);
     }
 
+    /// <summary>Redis 6 may propagate scripts instead of their effects, and so do its append-only files.</summary>
+    [Theory]
+    [InlineData("redis.pcall('set', 'n', 1, 'bad option') redis.call('set', 'n', 2)", false, 0)]
+    [InlineData("for i = 1, 5e6 do end redis.call('set', 'n', 2)", true, 0)]
+    [InlineData("redis.call('set', 'n', 2) redis.call('lpush', 'n', 1)", false, 1)]
+    public void A_script_has_failed_only_if_it_replies_with_an_error(string script, bool isLong, int failures)
+    {
+        NetHost replica = Replica(PropagationError.Ignore);
+        NetClient other = replica.Connect();
+        string refusal = "";
+        if (isLong)
+        {
+            (replica.TickNs, replica.PumpMs, replica.Node.Options.BusyReplyThresholdMs) = (4_000_000, 20, 100);
+            _family.Net.At(1_000, () => refusal = other.Run("GET n"));
+        }
+
+        Send($"*3\r\n$4\r\nEVAL\r\n${script.Length}\r\n{script}\r\n$1\r\n0\r\n");
+        _family.Net.Run(2_000);
+        Assert.Equal(isLong, refusal.StartsWith("-BUSY", StringComparison.Ordinal));
+        Assert.Equal(failures, replica.Node.Statistics.UnexpectedErrorReplies);
+        Assert.Equal("$1\r\n2\r\n", other.Run("GET n"));
+    }
+
     private void Send(params string[] requests)
     {
         foreach (string request in requests) _primary.Node.Replication.Append(System.Text.Encoding.ASCII.GetBytes(request));

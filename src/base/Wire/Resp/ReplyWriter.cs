@@ -44,7 +44,7 @@ public sealed class ReplyWriter
     public bool SetsAside(OutputQueue queue) => ReferenceEquals(queue, _aside);
 
     /// <summary>The number of error replies so far. The dispatcher uses it to recognize failed commands.</summary>
-    public long Errors { get; private set; }
+    public long Errors { get; set; }
 
     /// <summary>
     /// The code of the last error reply, such as ERR or WRONGTYPE, for INFO errorstats; empty if it has been counted already.

@@ -257,6 +257,12 @@ public sealed class Dispatcher
         (RunningBytes, IsRunningAgain) = (bytes, runsAgain);
     }
 
+    /// <summary>The number of error replies so far, to any client or script.</summary>
+    internal long Errors => _reply.Errors;
+
+    /// <summary>Goes back to an earlier <see cref="Errors"/>: the later ones do not make the running command a failed one.</summary>
+    internal void ForgetErrorsSince(long errors) => (_reply.Errors, _errorsCounted) = (errors, Math.Min(_errorsCounted, errors));
+
     /// <summary>A script's call was refused with this error: it counts, although no client sees it.</summary>
     internal void CountRefused(CommandRow? row, string error)
     {

@@ -178,7 +178,10 @@ internal sealed class Scripts
     {
         Running = run;
         _node.LongScripts.Begin(run);
+        long errors = _node.Dispatcher.Errors;
         bool isDone = run.Sandbox.State.TryCall(function, values, out results, out error);
+        // Those that the script has caught, and those that other clients have got meanwhile.
+        _node.Dispatcher.ForgetErrorsSince(errors);
         bool mayBeLost = _node.LongScripts.End() && run.HasWritten;
         Running = null;
         if (mayBeLost) _node.Sessions.Close(run.Caller, CloseMode.Now);
