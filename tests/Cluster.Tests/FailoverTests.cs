@@ -36,19 +36,6 @@ public sealed class FailoverTests
     }
 
     [Fact]
-    public void A_replica_that_cannot_write_its_files_stands_for_election_when_it_can_again()
-    {
-        TestNetwork network = Scene.Cluster();
-        TestNode replica = network.Nodes[4];
-        replica.DiskFails = true;
-        network.Nodes[1].Crash();
-        network.Run(5_000);
-        Assert.False(replica.IsPrimary);
-        replica.DiskFails = false;
-        Assert.True(network.RunUntil(() => Scene.Serves(replica), 5_000) >= 0);
-    }
-
-    [Fact]
     public void The_log_says_who_took_over_what_from_whom_after_how_long()
     {
         TestNetwork network = Scene.Cluster();

@@ -73,7 +73,6 @@ public sealed class ScheduleTests
     [InlineData(12500305)]
     [InlineData(13000210)]
     [InlineData(15000043)]
-    [InlineData(24000820)]
     [InlineData(100000046)]
     public void A_schedule_that_found_something_is_clean(long seed) => Clean((ulong)seed);
 

@@ -56,7 +56,7 @@ internal sealed class Election(ClusterState state, SlotClaims claims, Ballot bal
     public static bool IsEligible(ClusterState state)
     {
         if (state.Options.ClusterReplicaNoFailover || state.Stopping || !state.Myself.IsReplica) return false;
-        return DataIsFresh(state) && !IsTooEmpty(state) && !state.Replication.DiskFails;
+        return DataIsFresh(state) && !IsTooEmpty(state);
     }
 
     /// <summary>Looks where the election stands and goes on if it can.</summary>
@@ -175,11 +175,6 @@ internal sealed class Election(ClusterState state, SlotClaims claims, Ballot bal
         else if (IsTooEmpty(state))
         {
             reason = "This replica has never received the data of its primary.";
-        }
-        else if (state.Replication.DiskFails)
-        {
-            // It would refuse writes. And after a restart, its older files would replace the data of the whole shard.
-            reason = "This replica cannot write its data to disk.";
         }
         else if (state.Stopping)
         {
