@@ -18,6 +18,7 @@ internal sealed class TestNode(TestNetwork network, int index) : IClusterEffects
     private int _life;
     private ReplicationId _history;
     private long _primaryLostAt;
+    private long _loadedAt;
 
     public int Index { get; } = index;
     public int Port { get; private set; } = 7000 + index;
@@ -38,6 +39,9 @@ internal sealed class TestNode(TestNetwork network, int index) : IClusterEffects
     public long Offset { get; set; }
     public bool HasData { get; set; }
     public bool DiskFails { get; set; }
+
+    /// <summary>How long it loads its data after a start.</summary>
+    public int LoadsMs { get; set; }
 
     /// <summary>Holds the replication stream of this node back.</summary>
     public bool ReplicationStuck { get; set; }
@@ -64,7 +68,8 @@ internal sealed class TestNode(TestNetwork network, int index) : IClusterEffects
         Waiting.Clear();
         ReplicatesFrom = null;
         _primaryLostAt = network.NowMs;
-        _history = new ReplicationId(new SeededRandom((ulong)(Index * 1000 + life)).Id());
+        _loadedAt = network.NowMs + LoadsMs;
+        if (_history.IsNone || !Options.AppendOnly) BranchHistory();
         Machine = new ClusterMachine(Options, new SeededRandom((ulong)(Index * 7919 + life)), this, this);
         StartFault = Machine.Start(network.Time, Disk, out _);
         if (StartFault != ConfigFault.None)
@@ -75,6 +80,10 @@ internal sealed class TestNode(TestNetwork network, int index) : IClusterEffects
 
         Tick(life);
     }
+
+    /// <summary>What it writes from now on belongs to a history of its own.</summary>
+    public void BranchHistory() =>
+        _history = new ReplicationId(new SeededRandom((ulong)(Index * 1000 + _life + network.NowMs * 7919)).Id());
 
     public ConfigFault StartFault { get; private set; }
 
@@ -125,6 +134,7 @@ internal sealed class TestNode(TestNetwork network, int index) : IClusterEffects
     {
         get
         {
+            if (IsLoading) return new ReplicationStatus { IsLoading = true };
             bool up = !LosesPrimary && PrimaryNode() is { IsUp: true, IsSilent: false } && HasData;
             return new ReplicationStatus(_history, new ReplicationOffset(Offset), up, up ? 0 : network.NowMs - _primaryLostAt, HasData,
                 PrimaryRefuses: !up && !IsCutOff, DiskFails: DiskFails);
@@ -196,6 +206,8 @@ internal sealed class TestNode(TestNetwork network, int index) : IClusterEffects
 
     void IClusterEffects.Log(ClusterLogLevel level, string line) => Log.Add($"{network.NowMs} {line}");
 
+    private bool IsLoading => network.NowMs < _loadedAt;
+
     private TestNode? PrimaryNode() => ReplicatesFrom is { } id ? network.Nodes.Find(node => node.IsUp && node.Id == id) : null;
 
     private void MustBeWritable() => Invariant.That(IsUp && IsPrimary && !WritesPaused);
@@ -224,7 +236,7 @@ internal sealed class TestNode(TestNetwork network, int index) : IClusterEffects
         if (LosesPrimary || PrimaryNode() is not { IsSilent: false } primary) return;
 
         _primaryLostAt = network.NowMs;
-        if (ReplicationStuck || !primary.IsPrimary) return;
+        if (ReplicationStuck || IsLoading || !primary.IsPrimary || primary.IsLoading || primary.Machine.IsComingBack) return;
         Offset = primary.Offset;
         _history = primary._history;
         HasData = true;

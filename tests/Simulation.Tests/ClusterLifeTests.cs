@@ -184,6 +184,26 @@ public sealed class ClusterLifeTests
     }
 
     [Fact]
+    public void Keys_that_expire_while_a_restarted_primary_waits_for_a_replica_do_not_count_as_newer_data()
+    {
+        VirtualCluster cluster = Made(26, new ClusterPlan { ReplicasEach = 2, NodeTimeoutMs = 15_000, FastSuspicion = false });
+        for (int i = 0; i < 20; i++) Assert.Equal("OK", Ask(cluster, 1, "SET", $"{{JOHN}}{i}", "brief", "PX", "3000"));
+        Assert.Equal("Background saving started", Ask(cluster, 1, "BGSAVE"));
+        cluster.World.RunFor(200 * Millisecond);
+        Assert.Equal("OK", Ask(cluster, 1, "SET", "JOHN", "Adams"));
+        cluster.World.RunFor(200 * Millisecond);
+        cluster.Seats[1].Process!.Kill();
+        cluster.Seats[7].Process!.Kill();
+        cluster.World.RunFor(4 * Second);
+        cluster.Start(cluster.Seats[1]);
+        ServedAfterMs(cluster, 60 * Second);
+        cluster.StartMissing();
+        Assert.True(cluster.World.RunUntil(() => cluster.IsConverged() && cluster.AllInSync(), 60 * Second), cluster.WhyNot());
+        Assert.Equal("Adams", Ask(cluster, 4, "GET", "JOHN"));
+        EndsClean(cluster);
+    }
+
+    [Fact]
     public void A_primary_that_starts_again_with_all_that_its_replicas_have_stays_primary()
     {
         VirtualCluster cluster = Made(24, new ClusterPlan { NodeTimeoutMs = 15_000 });

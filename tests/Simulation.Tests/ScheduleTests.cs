@@ -54,6 +54,7 @@ public sealed class ScheduleTests
     /// another primary was elected there with the data of the one that it had left. 3000026: a node gave migrated slots back since an old
     /// message of their former owner still claimed them. 3000064: a primary whose disk had failed got no replica, since it answered PING
     /// with an error. 11300008: a node did not start again, since a file that the manifest of its append-only file named had been deleted.
+    /// 24000820: a replica with a failing disk was elected, started again from an old log, and did not ask its predecessor, which had more.
     /// 100000046: what a node decided about migrated keys when it started was not in its append-only file.
     /// </summary>
     [Theory]
@@ -73,6 +74,7 @@ public sealed class ScheduleTests
     [InlineData(12500305)]
     [InlineData(13000210)]
     [InlineData(15000043)]
+    [InlineData(24000820)]
     [InlineData(100000046)]
     public void A_schedule_that_found_something_is_clean(long seed) => Clean((ulong)seed);
 

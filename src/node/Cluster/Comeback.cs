@@ -1,3 +1,4 @@
+using System.Collections.Generic;
 using Hexad.Core;
 using Hexad.Wire.Bus;
 
@@ -12,14 +13,19 @@ namespace Hexad.Cluster;
 ///                                                                 └──▶ one has more: hands over ──▶ its replica
 ///                                                                                └── not done in five seconds ──▶ serves
 ///
-/// Until then it serves nobody, and no replica gets a copy of its data. A primary without replicas has nothing to wait for.
+/// Until then it serves nobody, and no replica gets a copy of its data. A primary that is alone in its shard has nothing to wait for.
 /// Replicas that are no Hexad nodes cannot be asked to take over; they are heard and no more.
+///
+/// A primary that died soon after its election may have files that end before it: as a replica, it had not written them yet, or could not.
+/// Its predecessor has the rest then. nodes.conf lists that node as a member of the shard, but not as a replica: a latecomer.
 /// </summary>
 internal sealed class Comeback(ClusterState state)
 {
     private const int HearingMs = 2_000;
 
+    private readonly List<ClusterNode> _latecomers = [];
     private MonotonicMs _since;
+    private MonotonicMs _loadedAt;
     private bool _handsOver;
 
     /// <summary>Whether it has not been decided yet who goes on.</summary>
@@ -28,8 +34,12 @@ internal sealed class Comeback(ClusterState state)
     /// <summary>The node starts, with what nodes.conf says.</summary>
     public void Begin()
     {
+        ClusterNode me = state.Myself;
+        if (!me.ServesSlots) return;
+        foreach (ClusterNode node in state.Nodes.Each)
+            if (node.ShardId == me.ShardId && node.Primary != me && !node.ServesSlots) _latecomers.Add(node);
         _since = state.Now;
-        IsOpen = state.Myself.ServesSlots && state.Myself.ReplicaList.Count > 0;
+        IsOpen = me.ReplicaList.Count + _latecomers.Count > 0;
     }
 
     /// <summary>Looks whether it can be decided now.</summary>
@@ -38,20 +48,40 @@ internal sealed class Comeback(ClusterState state)
         if (!IsOpen) return;
         if (!state.Myself.ServesSlots) Close();
         else if (_handsOver) CloseIfGivenUp();
-        else if (!state.Replication.IsLoading && (AllHeard() || state.Now - _since >= HearingMs)) Decide();
+        else if (!state.Replication.IsLoading)
+        {
+            if (_loadedAt.Value == 0) _loadedAt = state.Now;
+            bool isHeard = AllHeard() || state.Now - _since >= HearingMs;
+            if (isHeard && (!IsLatecomerLoading() || state.Now - _loadedAt >= HearingMs)) Decide();
+        }
     }
 
     private bool AllHeard()
     {
         foreach (ClusterNode replica in state.Myself.ReplicaList)
             if (!replica.HadHealthyLink) return false;
-        return true;
+        // A latecomer becomes a replica when it hears of the election.
+        return _latecomers.TrueForAll(node => node.Primary == state.Myself);
+    }
+
+    private bool IsLatecomerLoading() => _latecomers.Exists(node => node.Primary == state.Myself && node.Is(HexadFlags.Empty));
+
+    /// <summary>
+    /// Whether a replica has more than this primary, however old its data is. A predecessor may have a larger offset from writes that the
+    /// election has dropped. A log names the history that this node wrote last, and so tells the two cases apart; a snapshot can be of any
+    /// earlier history.
+    /// </summary>
+    private bool HasMore(ClusterNode replica)
+    {
+        ReplicationStatus mine = state.Replication;
+        bool knowsHistory = state.Options.AppendOnly && mine.Offset.Value > 0;
+        bool hasDiverged = knowsHistory && _latecomers.Contains(replica) && replica.Badge?.History != PacketBuilder.HistoryOf(mine.History);
+        return replica.Offset > mine.Offset && !hasDiverged;
     }
 
     private void Decide()
     {
-        // However old the data of a replica is: what counts is that this primary has less.
-        if (state.ManualFailover.BestSuccessor(HexadFlags.None) is not { } better || better.Offset <= state.Replication.Offset)
+        if (state.ManualFailover.BestSuccessor(HasMore) is not { } better)
         {
             Close();
             return;
@@ -74,6 +104,7 @@ internal sealed class Comeback(ClusterState state)
     private void Close()
     {
         IsOpen = false;
+        _latecomers.Clear();
         state.HealthDue = true;
     }
 }

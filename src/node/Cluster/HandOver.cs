@@ -32,7 +32,8 @@ internal sealed class HandOver(ClusterState state)
     {
         state.Stopping = true;
         if (!state.Myself.ServesSlots || !state.Healthy
-            || state.ManualFailover.BestSuccessor(HexadFlags.InSync, unwanted: HexadFlags.DiskFails) is not { } successor)
+            || state.ManualFailover.BestSuccessor(static replica => replica.Is(HexadFlags.InSync) && !replica.Is(HexadFlags.DiskFails))
+                is not { } successor)
             return HandOverState.NotNeeded;
         _running = true;
         state.Notice($"Handing over to replica {ClusterState.Name(successor)} before shutting down.");

@@ -1,3 +1,4 @@
+using System;
 using Hexad.Core;
 using Hexad.Wire.Bus;
 
@@ -48,19 +49,17 @@ internal sealed class ManualFailover(ClusterState state)
         _started && (state.Replication.HasData || !_hadData) && (_target is not { } target || state.Replication.Offset >= target);
 
     /// <summary>
-    /// On the primary: the replica with the most data among those that it can reach, that said lately that they are
-    /// <paramref name="required"/> and not <paramref name="unwanted"/>, and that are not stopping themselves. Replicas that are not Hexad
-    /// nodes do not take over on request.
+    /// On the primary: the replica with the most data among those that it can reach, that it has heard lately, that are not stopping
+    /// themselves, and that <paramref name="isFit"/> accepts. Replicas that are not Hexad nodes do not take over on request.
     /// </summary>
-    public ClusterNode? BestSuccessor(HexadFlags required, HexadFlags unwanted = HexadFlags.None)
+    public ClusterNode? BestSuccessor(Predicate<ClusterNode> isFit)
     {
         ClusterNode? best = null;
         foreach (ClusterNode replica in state.Myself.ReplicaList)
         {
             bool canTakeOver = replica is { IsFailed: false, IsSuspected: false, Link.Up: true }
                 && (replica.Flags & NodeFlags.NoFailover) == 0
-                && replica.Badge is not null && (required == HexadFlags.None || replica.Is(required))
-                && !replica.Is(HexadFlags.Empty | HexadFlags.Stopping | unwanted)
+                && replica.Badge is not null && !replica.Is(HexadFlags.Empty | HexadFlags.Stopping) && isFit(replica)
                 && state.Now - replica.BadgeReceived <= HeardMs + state.NodeTimeoutMs / 2;
             if (canTakeOver && (best is null || replica.Offset > best.Offset)) best = replica;
         }

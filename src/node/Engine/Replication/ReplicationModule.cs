@@ -21,6 +21,7 @@ public sealed class ReplicationModule : IModule
     private readonly Node _node;
     private MonotonicMs _nextCron;
     private bool _historyIsFromFile;
+    private ReplicationPlace _loaded;
 
     internal ReplicationModule(Node node)
     {
@@ -82,6 +83,9 @@ public sealed class ReplicationModule : IModule
         Replica.HasSynchronised || _node.Persistence.HasLoaded,
         !_node.Persistence.IsReady, IsReplica && Replica.IsRefused,
         (_node.Conditions & (uint)(NodeConditions.DiskFailed | NodeConditions.AofFailed)) != 0);
+
+    /// <summary><see cref="Status"/> with the place of the loaded files: without what has expired or was deleted since.</summary>
+    internal ReplicationStatus StatusOfFiles => _loaded.Id.IsNone ? Status : Status with { History = _loaded.Id, Offset = _loaded.Offset };
 
     /// <inheritdoc/>
     public MonotonicMs NextWake
@@ -306,7 +310,7 @@ public sealed class ReplicationModule : IModule
         {
             Adopt(place.Id, place.Offset);
             if (saved is not null) (Backlog, saved) = (saved, Backlog);
-            _historyIsFromFile = true;
+            (_historyIsFromFile, _loaded) = (true, place);
             Replica.StreamDatabase = place.Database;
             Primary.NoReplicasSince = _node.Now.Monotonic;
         }
