@@ -49,6 +49,35 @@ public sealed class ComebackTests
     }
 
     [Fact]
+    public void A_primary_does_not_hand_over_to_a_replica_that_has_a_larger_offset_of_a_dropped_history()
+    {
+        Predecessor.Write(50);
+        Elect();
+        Elected.BranchHistory();
+        Elected.Write(10);
+        Predecessor.LosesPrimary = true;
+        Predecessor.Boot();
+        _network.Run(1_000);
+        Elected.Crash();
+        Elected.Boot();
+        _network.Run(4_000);
+        Assert.True(Scene.Serves(Elected));
+    }
+
+    [Fact]
+    public void A_primary_hands_over_to_a_replica_that_has_followed_it_into_a_history_that_its_log_does_not_name()
+    {
+        TestNode primary = _network.Nodes[0], replica = _network.Nodes[3];
+        replica.IsCutOff = true;
+        primary.Crash();
+        primary.BranchHistory();
+        primary.Offset -= 10;
+        primary.Boot();
+        _network.Run(4_000);
+        Assert.True(Scene.Serves(replica));
+    }
+
+    [Fact]
     public void A_predecessor_that_stays_away_is_waited_for_two_seconds()
     {
         Elect();

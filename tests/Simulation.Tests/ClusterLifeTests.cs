@@ -1,5 +1,6 @@
 using System;
 using System.Collections.Generic;
+using Hexad.Options;
 using Hexad.Simulator.Load;
 using Hexad.Simulator.Schedules;
 using Hexad.Simulator.Virtual;
@@ -200,6 +201,36 @@ public sealed class ClusterLifeTests
         cluster.StartMissing();
         Assert.True(cluster.World.RunUntil(() => cluster.IsConverged() && cluster.AllInSync(), 60 * Second), cluster.WhyNot());
         Assert.Equal("Adams", Ask(cluster, 4, "GET", "JOHN"));
+        EndsClean(cluster);
+    }
+
+    [Theory]
+    [InlineData(1)]
+    [InlineData(2)]
+    public void A_primary_whose_log_ends_within_an_append_does_not_hand_over_to_a_replica_that_is_behind(int starts)
+    {
+        VirtualCluster cluster = Made(27, new ClusterPlan { NodeTimeoutMs = 15_000, FastSuspicion = false, Log = AppendFsync.Always });
+        NodeSeat primary = cluster.Seats[1], replica = cluster.Seats[4];
+        Assert.Equal("OK", Ask(cluster, 1, "SET", "JOHN", new string('x', 1_000)));
+        cluster.World.RunFor(Second);
+        replica.Process!.Kill();
+        Assert.Equal("OK", Ask(cluster, 1, "SET", "JOHN", "Adams"));
+        primary.Process!.Kill();
+        string log = primary.Folder + "/appendonlydir/appendonly.aof.1.incr.aof";
+        primary.Machine.Disk.Place(log, [.. primary.Machine.Disk.Peek(log)!, .. "*2\r\n$3\r\nDEL\r\n$7\r\n{JOHN}2\r\n*2\r\n$3"u8]);
+        if (starts == 2)
+        {
+            cluster.Start(primary);
+            ServedAfterMs(cluster, 60 * Second);
+            Assert.Equal("OK", Ask(cluster, 1, "SET", "{JOHN}3", "Quincy"));
+            primary.Process!.Kill();
+        }
+
+        cluster.Start(replica);
+        cluster.World.RunFor(Second);
+        cluster.Start(primary);
+        ServedAfterMs(cluster, 60 * Second);
+        Assert.Equal("Adams", Ask(cluster, 1, "GET", "JOHN"));
         EndsClean(cluster);
     }
 

@@ -94,6 +94,9 @@ internal sealed class ClusterState
     /// </summary>
     public bool HasForeignData { get; set; }
 
+    /// <summary>This replica has synchronised with its present primary since it started: its data comes from there.</summary>
+    public bool HasFollowed { get; set; }
+
     /// <summary>The config has to be saved at the end of the step; with sync, later packets wait for it.</summary>
     public bool SaveDue { get; private set; }
     public bool SyncDue { get; private set; }
@@ -121,6 +124,7 @@ internal sealed class ClusterState
         Time = time;
         Voters.Begin();
         Replication = Neighbours.Replication;
+        HasFollowed |= Replication.PrimaryLinkUp;
         HasForeignData &= Myself.IsReplica && !Replication.PrimaryLinkUp;
         if (HasForeignData) Replication = Replication with { HasData = false };
     }

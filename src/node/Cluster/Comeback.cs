@@ -67,16 +67,16 @@ internal sealed class Comeback(ClusterState state)
     private bool IsLatecomerLoading() => _latecomers.Exists(node => node.Primary == state.Myself && node.Is(HexadFlags.Empty));
 
     /// <summary>
-    /// Whether a replica has more than this primary, however old its data is. A predecessor may have a larger offset from writes that the
-    /// election has dropped. A log names the history that this node wrote last, and so tells the two cases apart; a snapshot can be of any
-    /// earlier history.
+    /// Whether a replica has more than this primary, however old its data is. One that has not followed this node may have a larger
+    /// offset from writes that an election has dropped. A log names the history that this node wrote last, and so tells the two cases
+    /// apart; a snapshot can be of any earlier history.
     /// </summary>
     private bool HasMore(ClusterNode replica)
     {
         ReplicationStatus mine = state.Replication;
         bool knowsHistory = state.Options.AppendOnly && mine.Offset.Value > 0;
-        bool hasDiverged = knowsHistory && _latecomers.Contains(replica) && replica.Badge?.History != PacketBuilder.HistoryOf(mine.History);
-        return replica.Offset > mine.Offset && !hasDiverged;
+        bool continuesMine = replica.Is(HexadFlags.HasFollowed) || replica.Badge?.History == PacketBuilder.HistoryOf(mine.History);
+        return replica.Offset > mine.Offset && (continuesMine || !knowsHistory);
     }
 
     private void Decide()

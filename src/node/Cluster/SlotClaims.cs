@@ -123,6 +123,7 @@ internal sealed class SlotClaims(ClusterState state)
         }
 
         ForgetDeparted();
+        state.HasFollowed &= me.Primary == primary;
         me.Primary = primary;
         // Two primaries can be of one shard for a while: when one was replaced, but for some slots.
         state.HasForeignData |= me.ShardId != primary.ShardId || leavesPrimary || _lacksKeysOfShard;

@@ -46,7 +46,10 @@ public sealed class LossCheck(World world, Verdict verdict, Lineage lineage)
     /// <summary>For how long a primary may go on acknowledging writes after a replica was elected in its place.</summary>
     public long MaxLeaseUs { get; set; } = long.MaxValue / 2;
 
-    /// <summary>appendfsync of the append-only files. With "always", no restart may lose an acknowledged write.</summary>
+    /// <summary>
+    /// appendfsync of the append-only files. With "always", no restart may lose an acknowledged write, nor may the
+    /// primary hand over then to a replica that lacks one.
+    /// </summary>
     public AppendFsync? Log { get; set; }
 
     /// <summary>
@@ -120,6 +123,8 @@ public sealed class LossCheck(World world, Verdict verdict, Lineage lineage)
             if (winner is null && restart is null && IsContested(key.Slot, write, promotions))
                 world.Counters.Count(Counter.LostWritesExcused);
             else if (winner is null && (restart is null || Log is AppendFsync.Always)) Blame(key, write, promotions);
+            else if (Log is AppendFsync.Always && winner is { IsComeback: true } && winner.Replaced == write.Mark!.Node)
+                Blame(key, write, promotions);
             else if (restart is null || winner?.AtUs < restart.AtUs) world.Counters.Count(Counter.LostWritesExcused);
             else CountRestart(restart, write);
         }

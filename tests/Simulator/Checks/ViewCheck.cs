@@ -21,6 +21,9 @@ public sealed record Promotion(long AtUs, NodeId Winner, string Name, ulong Epoc
 {
     /// <summary>When the winner first told anybody; one that died before has replaced nobody.</summary>
     public long ToldAtUs { get; set; } = long.MaxValue;
+
+    /// <summary>Whether a primary that had started again handed over, since it took the winner's data for newer than its own.</summary>
+    public bool IsComeback { get; init; }
 }
 
 /// <summary>
@@ -33,6 +36,8 @@ public sealed class ViewCheck(World world, Verdict verdict, LossCheck losses, Li
     private const int ValidateEvery = 512;
     private const long AskedForUs = 30_000_000;
     private readonly Dictionary<NodeId, Dictionary<uint, int>> _incarnations = [];
+    private const long HandOverUs = 1_000_000;
+    private readonly Dictionary<NodeId, long> _comebacks = [];
     private readonly List<Promotion> _untold = [];
 
     /// <summary>All promotions in their order.</summary>
@@ -53,7 +58,8 @@ public sealed class ViewCheck(World world, Verdict verdict, LossCheck losses, Li
             _untold.RemoveAt(i);
         }
 
-        if (packet.Badge is not { Incarnation: uint incarnation }) return;
+        if (packet.Badge is not { Incarnation: uint incarnation, HexadFlags: var flags }) return;
+        if ((flags & (HexadFlags.TakeOver | HexadFlags.Stopping)) == HexadFlags.TakeOver) _comebacks[sender] = world.NowUs;
         if (!_incarnations.TryGetValue(sender, out Dictionary<uint, int>? known)) _incarnations.Add(sender, known = []);
         known.TryAdd(incarnation, known.Count);
     }
@@ -126,8 +132,9 @@ public sealed class ViewCheck(World world, Verdict verdict, LossCheck losses, Li
         if (isElected)
         {
             bool asked = world.NowUs - observer.AskedAtUs < AskedForUs;
+            bool isComeback = !asked && _comebacks.TryGetValue(observer.Primary, out long atUs) && world.NowUs - atUs < HandOverUs;
             Promotions.Add(new Promotion(world.NowUs, me.Id, process.Name, me.ConfigEpoch, observer.Primary, StateOf(observer.Replication),
-                me.Slots.Bits.ToArray(), asked));
+                me.Slots.Bits.ToArray(), asked) { IsComeback = isComeback });
             _untold.Add(Promotions[^1]);
             world.Counters.Count(Counter.Elections);
             Promoted?.Invoke(process, observer.Primary, observer.Replication, asked);

@@ -5,7 +5,7 @@ namespace Hexad.Wire.Bus;
 
 /// <summary>The state of a Hexad node, in each of its packets.</summary>
 [Flags]
-public enum HexadFlags : ushort
+public enum HexadFlags : uint
 {
     None = 0,
 
@@ -64,6 +64,9 @@ public enum HexadFlags : ushort
 
     /// <summary>A replica that cannot write its files. As a primary, it would refuse writes.</summary>
     DiskFails = 32768,
+
+    /// <summary>A replica that has synchronized with its present primary since it started, whether or not it is connected now.</summary>
+    HasFollowed = 65536,
 }
 
 /// <summary>
@@ -74,7 +77,7 @@ public enum HexadFlags : ushort
 ///     0  "Hexad"     8  first 8 bytes of the replication id: the history to which the offset belongs
 ///     5  version 1  16  incarnation: a random number for each start of the node
 ///     6  flags      20  sequence number: increases with every packet of the node, on all connections
-///                   28  zero
+///                   28  the upper 16 bits of the flags
 ///
 /// The sequence number orders all packets of a sender, although there are two connections between two nodes.
 /// </summary>
@@ -87,7 +90,7 @@ public readonly record struct HexadStatus(HexadFlags HexadFlags, ulong History, 
     {
         if (!reserved.StartsWith(Magic)) return null;
         return new HexadStatus(
-            (HexadFlags)BinaryPrimitives.ReadUInt16BigEndian(reserved[6..]),
+            (HexadFlags)(BinaryPrimitives.ReadUInt16BigEndian(reserved[6..]) | BinaryPrimitives.ReadUInt16BigEndian(reserved[28..]) << 16),
             BinaryPrimitives.ReadUInt64BigEndian(reserved[8..]),
             BinaryPrimitives.ReadUInt32BigEndian(reserved[16..]),
             BinaryPrimitives.ReadUInt64BigEndian(reserved[20..]));
@@ -101,6 +104,6 @@ public readonly record struct HexadStatus(HexadFlags HexadFlags, ulong History, 
         BinaryPrimitives.WriteUInt64BigEndian(reserved[8..], History);
         BinaryPrimitives.WriteUInt32BigEndian(reserved[16..], Incarnation);
         BinaryPrimitives.WriteUInt64BigEndian(reserved[20..], Sequence);
-        reserved[28..30].Clear();
+        BinaryPrimitives.WriteUInt16BigEndian(reserved[28..], (ushort)((uint)HexadFlags >> 16));
     }
 }

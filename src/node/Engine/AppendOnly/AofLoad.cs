@@ -59,7 +59,7 @@ internal sealed class AofLoad : IStreamTarget
     // Where the first command or transaction begins that has not been applied.
     private long Position => _offset - _zeros - (_commands?.Pending ?? 0);
 
-    /// <summary>The place in the replication history up to which the data goes, if the end of the files names it.</summary>
+    /// <summary>The last place in the replication history that the files name.</summary>
     public ReplicationPlace Place { get; private set; }
 
     /// <inheritdoc/>
@@ -107,7 +107,7 @@ internal sealed class AofLoad : IStreamTarget
     /// <inheritdoc/>
     public void Applied(ReadOnlySpan<byte> unit)
     {
-        if (unit[0] != '#') Place = default;
+        if (unit[0] != '#') Place = Place with { IsPassed = true };
         else if (ReplicationPlace.TryRead(unit, _history, out ReplicationPlace place)) (Place, _history) = (place, place.Id);
     }
 

@@ -90,7 +90,7 @@ internal sealed class BacklogFile(Node node)
         bool TryReadHeader(ref ReadOnlySpan<byte> bytes)
         {
             int line = bytes.IndexOf((byte)'\n') + 1;
-            if (place.Id.IsNone || bytes.Length < line + ChecksumBytes
+            if (place.Id.IsNone || place.IsPassed || bytes.Length < line + ChecksumBytes
                 || !ReplicationPlace.TryRead(bytes[..line], default, out ReplicationPlace saved)
                 || (saved.Id, saved.Offset) != (place.Id, place.Offset)) return false;
             expected = BinaryPrimitives.ReadUInt64LittleEndian(bytes[line..]);

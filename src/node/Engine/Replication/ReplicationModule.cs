@@ -308,9 +308,10 @@ public sealed class ReplicationModule : IModule
     {
         if (!place.Id.IsNone && Backlog is null or { Length: 0 } && !Replica.HasSynchronised)
         {
-            Adopt(place.Id, place.Offset);
+            // Data beyond the place is in no history that others know. The offset still shows that a stale replica has less.
+            Adopt(place.IsPassed ? History.Id : place.Id, place.Offset);
             if (saved is not null) (Backlog, saved) = (saved, Backlog);
-            (_historyIsFromFile, _loaded) = (true, place);
+            (_historyIsFromFile, _loaded) = (!place.IsPassed, place);
             Replica.StreamDatabase = place.Database;
             Primary.NoReplicasSince = _node.Now.Monotonic;
         }

@@ -10,8 +10,8 @@ namespace Hexad.Engine;
 
 /// <summary>
 /// The place in the replication history to which the data of a file belongs. A node that finds it can continue from there after a restart,
-/// without a full copy. RDB files have it in their aux fields. In the append-only file it is an annotation after each append, and counts
-/// only at the very end: what follows was written by another server.
+/// without a full copy. RDB files have it in their aux fields. In the append-only file it is an annotation after each append, and can be
+/// continued only at the very end: what follows is part of an append that was cut off, or was written by another server.
 ///
 ///     #REPL:offset:database:id     the id only where it differs from that of the annotation before
 /// </summary>
@@ -21,6 +21,9 @@ namespace Hexad.Engine;
 internal readonly record struct ReplicationPlace(ReplicationId Id, ReplicationOffset Offset, int Database)
 {
     private const int MaxLineBytes = 128;
+
+    /// <summary>Whether the file has commands after this place.</summary>
+    public bool IsPassed { get; init; }
 
     /// <summary>The place that an RDB file names.</summary>
     public static ReplicationPlace Of(RdbFacts facts) => new(facts.ReplicationId, facts.ReplicationOffset, facts.StreamDatabase);
