@@ -2,7 +2,7 @@ using Xunit;
 
 namespace Hexad.Cluster.Tests;
 
-/// <summary>A replica is elected and dies before its nodes.conf lists a replica. It starts again, and so does its predecessor.</summary>
+/// <summary>Who goes on when nodes of a shard start again from their files.</summary>
 public sealed class ComebackTests
 {
     private readonly TestNetwork _network = Scene.Cluster(settings: options => options.AppendOnly = true);
@@ -84,6 +84,83 @@ public sealed class ComebackTests
         Elected.Crash();
         Elected.Boot();
         Assert.InRange(_network.RunUntil(() => Scene.Serves(Elected), 10_000), 1_900, 2_200);
+    }
+
+    [Fact]
+    public void A_primary_waits_for_a_replica_that_is_still_loading()
+    {
+        (TestNode primary, TestNode replica) = StopShardWithNewerReplica();
+        replica.LoadsMs = 1_500;
+        replica.Boot();
+        primary.Boot();
+        _network.Run(4_000);
+        Assert.True(Scene.Serves(replica));
+    }
+
+    [Fact]
+    public void A_primary_goes_on_handing_over_until_there_is_a_majority()
+    {
+        (TestNode primary, TestNode replica) = StopShardWithNewerReplica();
+        _network.Nodes[1].Crash();
+        _network.Nodes[2].Crash();
+        replica.Boot();
+        primary.Boot();
+        _network.Run(14_950);
+        _network.Nodes[1].Boot();
+        _network.Nodes[2].Boot();
+        _network.Run(15_000);
+        Assert.True(Scene.Serves(replica));
+        Assert.Equal(100, replica.Offset);
+    }
+
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public void A_restarted_replica_with_a_larger_offset_of_another_history_takes_over_only_from_a_primary_with_nothing(bool hasNothing)
+    {
+        (TestNode primary, TestNode replica) = StopShardWithNewerReplica();
+        primary.Options.AppendOnly = false;
+        if (hasNothing) (primary.Offset, primary.HasData) = (0, false);
+        replica.Boot();
+        primary.Boot();
+        _network.Run(4_000);
+        Assert.True(Scene.Serves(hasNothing ? replica : primary));
+    }
+
+    [Theory]
+    [InlineData(10, false)]
+    [InlineData(0, true)]
+    public void A_replica_that_has_not_synchronized_since_its_start_is_elected_only_without_a_validity_limit(int factor, bool isElected)
+    {
+        (_, TestNode replica) = StopShardWithNewerReplica();
+        replica.Options.ClusterReplicaValidityFactor = factor;
+        replica.Boot();
+        _network.Run(60_000);
+        Assert.Equal(isElected, Scene.Serves(replica));
+        if (isElected) return;
+        Assert.Null(replica.Do(op => op.Failover(force: true, takeover: false)));
+        Assert.True(_network.RunUntil(() => Scene.Serves(replica), 5_000) >= 0);
+    }
+
+    [Fact]
+    public void A_predecessor_that_has_not_synchronized_since_its_start_is_not_elected()
+    {
+        Elect();
+        Predecessor.LosesPrimary = true;
+        Predecessor.Boot();
+        _network.Run(1_000);
+        Elected.Crash();
+        _network.Run(60_000);
+        Assert.False(Predecessor.IsPrimary);
+    }
+
+    private (TestNode Primary, TestNode Replica) StopShardWithNewerReplica()
+    {
+        (TestNode primary, TestNode replica) = (_network.Nodes[0], _network.Nodes[3]);
+        primary.Crash();
+        replica.Crash();
+        primary.Offset -= 10;
+        return (primary, replica);
     }
 
     private void Elect()

@@ -135,7 +135,7 @@ internal sealed class TestNode(TestNetwork network, int index) : IClusterEffects
         get
         {
             if (IsLoading) return new ReplicationStatus { IsLoading = true };
-            bool up = !LosesPrimary && PrimaryNode() is { IsUp: true, IsSilent: false } && HasData;
+            bool up = !LosesPrimary && PrimaryNode() is { IsUp: true, IsSilent: false, Machine.IsComingBack: false } && HasData;
             return new ReplicationStatus(_history, new ReplicationOffset(Offset), up, up ? 0 : network.NowMs - _primaryLostAt, HasData,
                 PrimaryRefuses: !up && !IsCutOff, DiskFails: DiskFails);
         }

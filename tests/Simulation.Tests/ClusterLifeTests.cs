@@ -184,8 +184,10 @@ public sealed class ClusterLifeTests
         }
     }
 
-    [Fact]
-    public void Keys_that_expire_while_a_restarted_primary_waits_for_a_replica_do_not_count_as_newer_data()
+    [Theory]
+    [InlineData(1)]
+    [InlineData(2)]
+    public void Keys_that_expire_while_a_restarted_primary_waits_for_a_replica_do_not_count_as_newer_data(int starts)
     {
         VirtualCluster cluster = Made(26, new ClusterPlan { ReplicasEach = 2, NodeTimeoutMs = 15_000, FastSuspicion = false });
         for (int i = 0; i < 20; i++) Assert.Equal("OK", Ask(cluster, 1, "SET", $"{{JOHN}}{i}", "brief", "PX", "3000"));
@@ -197,6 +199,14 @@ public sealed class ClusterLifeTests
         cluster.Seats[7].Process!.Kill();
         cluster.World.RunFor(4 * Second);
         cluster.Start(cluster.Seats[1]);
+        if (starts == 2)
+        {
+            cluster.World.RunFor(Second);
+            Assert.Equal("OK", Ask(cluster, 1, "SAVE"));
+            cluster.Seats[1].Process!.Kill();
+            cluster.Start(cluster.Seats[1]);
+        }
+
         ServedAfterMs(cluster, 60 * Second);
         cluster.StartMissing();
         Assert.True(cluster.World.RunUntil(() => cluster.IsConverged() && cluster.AllInSync(), 60 * Second), cluster.WhyNot());
@@ -230,6 +240,25 @@ public sealed class ClusterLifeTests
         cluster.World.RunFor(Second);
         cluster.Start(primary);
         ServedAfterMs(cluster, 60 * Second);
+        Assert.Equal("Adams", Ask(cluster, 1, "GET", "JOHN"));
+        EndsClean(cluster);
+    }
+
+    [Fact]
+    public void A_primary_knows_that_it_has_more_than_a_replica_that_was_cut_off_for_longer_than_the_backlog_is_kept()
+    {
+        VirtualCluster cluster = Made(28, new ClusterPlan { NodeTimeoutMs = 15_000, FastSuspicion = false, Log = AppendFsync.Always });
+        Assert.Equal("OK", Ask(cluster, 1, "SET", "JOHN", "Quincy"));
+        Assert.Equal("OK", Ask(cluster, 1, "CONFIG", "SET", "repl-backlog-ttl", "1"));
+        Assert.Equal("OK", Ask(cluster, 4, "CONFIG", "SET", "masteruser", "nobody", "masterauth", "wrong"));
+        Ask(cluster, 1, "CLIENT", "KILL", "TYPE", "replica");
+        cluster.World.RunFor(5 * Second);
+        Assert.Equal("OK", Ask(cluster, 1, "SET", "JOHN", "Adams"));
+        Assert.Equal("Background append only file rewriting started", Ask(cluster, 1, "BGREWRITEAOF"));
+        cluster.World.RunFor(Second);
+        cluster.Seats[1].Process!.Kill();
+        cluster.Start(cluster.Seats[1]);
+        cluster.World.RunFor(10 * Second);
         Assert.Equal("Adams", Ask(cluster, 1, "GET", "JOHN"));
         EndsClean(cluster);
     }

@@ -93,7 +93,7 @@ public sealed partial class NodeOptions
 
     [Option("cluster-replica-validity-factor", 10, Live = true, Updates = OptionUpdates.Cluster, Alias = "cluster-slave-validity-factor",
         Help = "Limits the age of the data of a replica that starts a failover: it must have been connected to its primary within this "
-            + "many times cluster-node-timeout. 0 means no limit.")]
+            + "many times cluster-node-timeout, and since it started. 0 means no limit.")]
     public partial int ClusterReplicaValidityFactor { get; set; }
 
     [Option("cluster-migration-barrier", 1, Live = true, Updates = OptionUpdates.Cluster,

@@ -87,7 +87,8 @@ public sealed partial class NodeOptions
     public partial long BacklogSizeBytes { get; set; }
 
     [Option("repl-backlog-ttl", 3600L, Live = true,
-        Help = "Seconds after which a primary without replicas frees its replication backlog. 0 means never.")]
+        Help = "Seconds after which a primary without replicas frees its replication backlog. 0 means never. In a cluster, "
+            + "replicas that are not connected count, too.")]
     public partial long BacklogTtlSeconds { get; set; }
 
     [Option("repl-timeout", 60, Live = true, Min = 1,

@@ -88,6 +88,9 @@ public sealed class ClusterMachine
     /// <summary>This primary has just started, and a replica may have more than it: nobody may copy its data yet.</summary>
     public bool IsComingBack => _comeback.IsOpen;
 
+    /// <summary>This primary has not served since it started: its data stays as it was loaded, to be compared with others.</summary>
+    public bool HasYetToServe => Myself.ServesSlots && !_state.HasBeenCurrent;
+
     /// <summary>How many primaries have slots.</summary>
     public int Size => _state.Size;
 

@@ -97,6 +97,9 @@ internal sealed class ClusterState
     /// <summary>This replica has synchronised with its present primary since it started: its data comes from there.</summary>
     public bool HasFollowed { get; set; }
 
+    /// <summary>This node has served slots or followed a primary since it started. Until then, its data can be of any age.</summary>
+    public bool HasBeenCurrent { get; private set; }
+
     /// <summary>The config has to be saved at the end of the step; with sync, later packets wait for it.</summary>
     public bool SaveDue { get; private set; }
     public bool SyncDue { get; private set; }
@@ -125,6 +128,7 @@ internal sealed class ClusterState
         Voters.Begin();
         Replication = Neighbours.Replication;
         HasFollowed |= Replication.PrimaryLinkUp;
+        HasBeenCurrent |= Replication.PrimaryLinkUp || (Healthy && Myself.ServesSlots);
         HasForeignData &= Myself.IsReplica && !Replication.PrimaryLinkUp;
         if (HasForeignData) Replication = Replication with { HasData = false };
     }

@@ -186,11 +186,14 @@ internal sealed class Election(ClusterState state, SlotClaims claims, Ballot bal
         return false;
     }
 
-    /// <summary>As Redis: the data may be as old as a ping period and the node timeout times the validity factor.</summary>
+    /// <summary>
+    /// As Redis: the data may be as old as a ping period and the node timeout times the validity factor. Data from files is too old.
+    /// </summary>
     private static bool DataIsFresh(ClusterState state)
     {
         int factor = state.Options.ClusterReplicaValidityFactor;
         if (factor == 0) return true;
+        if (state.Replication.HasData && !state.HasBeenCurrent) return false;
         long age = state.Replication.DataAgeMs;
         if (age > state.NodeTimeoutMs) age -= state.NodeTimeoutMs;
         return age <= state.Options.ReplPingPeriodSeconds * 1000L + state.NodeTimeoutMs * factor;

@@ -178,6 +178,7 @@ internal sealed class PacketBuilder(ClusterState state)
                 | (state.Transfer.IsInDoubt ? HexadFlags.InDoubt : HexadFlags.None);
         if (!state.Replication.HasData) standing |= HexadFlags.Empty;
         if (state.Replication.PrimaryLinkUp) standing |= HexadFlags.InSync;
+        if (state.Replication.IsLoading) standing |= HexadFlags.Loading;
         if (state.HasFollowed) standing |= HexadFlags.HasFollowed;
         if (state.Replication.PrimaryRefuses) standing |= HexadFlags.PrimaryRefuses;
         if (state.Replication.DiskFails) standing |= HexadFlags.DiskFails;

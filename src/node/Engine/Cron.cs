@@ -101,6 +101,7 @@ internal sealed class Cron(Node node) : IModule, ITickSource
         bool isPrimary = (node.Conditions & (uint)(NodeConditions.Replica | NodeConditions.Loading)) == 0;
         if (Expires) node.ReplicaExpiry.Slice();
         if (!Expires || !isPrimary || node.Pause.Scope != PauseScope.None) return;
+        if (node.Cluster is { IsStarted: true, Machine.HasYetToServe: true }) return;
         int percent = 25 + 2 * (node.Options.ActiveExpireEffort - 1);
         long startUs = TicksUs();
         var budget = new SliceBudget(int.MaxValue - 1, this, 10_000L * percent / Hz);

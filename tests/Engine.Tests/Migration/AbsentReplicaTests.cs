@@ -62,6 +62,17 @@ public sealed class AbsentReplicaTests
         AwaitStatus("completed");
     }
 
+    [Fact]
+    public void A_replica_that_never_takes_over_does_not_stand_in_for_one_that_would()
+    {
+        const string Stay = "CONFIG SET cluster-allow-replica-migration no";
+        _replica.Connect().Run(Stay);
+        NetScene.AddReplica(_net, _net.Hosts[1], 7005).Connect().Run(Stay + " cluster-replica-no-failover yes");
+        _net.Run(10_000);
+        Assert.Contains("connected_slaves:1", _to.Run("INFO replication"));
+        The_source_serves_the_slots_until_the_replica_has_caught_up();
+    }
+
     private void AwaitStatus(string text) =>
         Assert.True(_net.RunUntil(() => _to.Run("CLUSTER MIGRATION STATUS ALL").Contains(text, StringComparison.Ordinal), 30_000) >= 0,
             _to.Run("CLUSTER MIGRATION STATUS ALL"));

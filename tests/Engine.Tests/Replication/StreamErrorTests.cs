@@ -138,6 +138,7 @@ public sealed class StreamErrorTests
     [InlineData("redis.pcall('set', 'n', 1, 'bad option') redis.call('set', 'n', 2)", false, 0)]
     [InlineData("for i = 1, 5e6 do end redis.call('set', 'n', 2)", true, 0)]
     [InlineData("redis.call('set', 'n', 2) redis.call('lpush', 'n', 1)", false, 1)]
+    [InlineData("redis.call('set', 'n', 2) return redis.pcall('set', 'n', 1, 'bad option')", false, 1)]
     public void A_script_has_failed_only_if_it_replies_with_an_error(string script, bool isLong, int failures)
     {
         NetHost replica = Replica(PropagationError.Ignore);

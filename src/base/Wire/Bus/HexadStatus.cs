@@ -67,6 +67,9 @@ public enum HexadFlags : uint
 
     /// <summary>A replica that has synchronized with its present primary since it started, whether or not it is connected now.</summary>
     HasFollowed = 65536,
+
+    /// <summary>A replica that has started and is still loading its files: its offset is not known yet.</summary>
+    Loading = 131072,
 }
 
 /// <summary>

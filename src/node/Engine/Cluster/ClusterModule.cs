@@ -271,7 +271,7 @@ public sealed class ClusterModule : IModule, IClusterNeighbours
     public static Endpoint SourceOf(Node node) =>
         node.Options.SourceAddress is { Length: > 0 } address ? new Endpoint(address, 0) : Endpoint.None;
 
-    // Keys that expire after a restart add to the offset, but nothing to the data that is compared with a replica's.
+    // Keys that are deleted at the start add to the offset, but nothing to the data that is compared with a replica's.
     ReplicationStatus IClusterNeighbours.Replication => Machine.IsComingBack ? _node.Replication.StatusOfFiles : _node.Replication.Status;
 
     long IClusterNeighbours.KeysIn(SlotIndex slot) => _node.Databases.CountInSlot(slot);

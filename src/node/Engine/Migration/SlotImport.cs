@@ -1,4 +1,5 @@
 using System;
+using System.Collections.Generic;
 using System.Text;
 using Hexad.Cluster;
 using Hexad.Commands;
@@ -272,7 +273,7 @@ internal sealed class SlotImport : ILinkOwner, IStreamTarget
             return;
         }
 
-        if (HasReplica && _node.Replication.Primary.Table.CountAcknowledged(_copiedAt) == 0) return;
+        if (HasReplica && !IsReplicated(_copiedAt)) return;
         _stage = Stage.Ready;
         PeerCommand.Send(_node, _link, "CLUSTER", "SYNCSLOTS", "READY");
     }
@@ -289,21 +290,45 @@ internal sealed class SlotImport : ILinkOwner, IStreamTarget
     private bool NeedsFile => !HasReplica && !_node.Aof.IsComplete
         && (_node.Options.Save.Rules.Length > 0 || _node.Cluster!.Machine.Nodes.Find(Task.Source) is { Replicas.Count: > 0 });
 
-    private bool HasReplica => _node.Replication.Primary.Table.CountAcknowledged(default) > 0;
+    private int Followers => _node.Replication.Primary.Table.CountAcknowledged(default);
 
-    /// <summary>Whether no replica follows, but one is alive: if this node were lost, it would be elected, without the keys.</summary>
+    private bool HasReplica => Followers > 0;
+
+    /// <summary>How many replicas never take over. Their connections cannot be told from those of the others.</summary>
+    private int Unelectable
+    {
+        get
+        {
+            int count = 0;
+            IReadOnlyList<ClusterNode> replicas = _node.Cluster!.Machine.Myself.Replicas;
+            for (int i = 0; i < replicas.Count; i++) count += (replicas[i].Flags & NodeFlags.NoFailover) != 0 ? 1 : 0;
+            return count;
+        }
+    }
+
+    /// <summary>Whether electable replicas are alive, but none follows: if this node were lost, one would win without the keys.</summary>
     private bool AwaitsReplica
     {
         get
         {
-            if (HasReplica) return false;
+            if (Followers > Unelectable) return false;
+            bool isAnyAlive = false;
             foreach (ClusterNode replica in _node.Cluster!.Machine.Myself.Replicas)
-                if (!replica.IsFailed && (replica.Flags & NodeFlags.NoFailover) == 0) return true;
-            return false;
+            {
+                if (replica.IsFailed || (replica.Flags & NodeFlags.NoFailover) != 0) continue;
+                if (HasReplica && replica.IsInTouch) return false;
+                isAnyAlive = true;
+            }
+
+            return isAnyAlive;
         }
     }
 
-    private bool HasReplicaAll => _node.Replication.Primary.Table.CountAcknowledged(_appliedAt) > 0;
+    private bool HasReplicaAll => IsReplicated(_appliedAt);
+
+    // So many that one of them can be elected, if any can.
+    private bool IsReplicated(ReplicationOffset offset) =>
+        _node.Replication.Primary.Table.CountAcknowledged(offset) >= Math.Min(Followers, Unelectable + 1);
 
     private void AskReplicas()
     {

@@ -211,7 +211,8 @@ public sealed class PrimarySide
             if (!HoldsPings) _replication.Append("*1\r\n$4\r\nping\r\n"u8);
         }
 
-        if (Table.Count > 0) NoReplicasSince = now;
+        // Without a backlog the offset would stand still, and after a restart a replica of the cluster would seem to have more.
+        if (Table.Count > 0 || _replication.ExpectedReplicas > 0) NoReplicasSince = now;
         long ttlMs = _node.Options.BacklogTtlSeconds * 1000L;
         if (_replication.Backlog is not null && !_replication.IsReplica && ttlMs > 0 && now - NoReplicasSince > ttlMs)
         {

@@ -84,7 +84,7 @@ public sealed class ReplicationModule : IModule
         !_node.Persistence.IsReady, IsReplica && Replica.IsRefused,
         (_node.Conditions & (uint)(NodeConditions.DiskFailed | NodeConditions.AofFailed)) != 0);
 
-    /// <summary><see cref="Status"/> with the place of the loaded files: without what has expired or was deleted since.</summary>
+    /// <summary><see cref="Status"/> with the place of the loaded files: without what was deleted since.</summary>
     internal ReplicationStatus StatusOfFiles => _loaded.Id.IsNone ? Status : Status with { History = _loaded.Id, Offset = _loaded.Offset };
 
     /// <inheritdoc/>

@@ -46,10 +46,11 @@ internal sealed class StreamErrors(Node node)
 
     /// <summary>
     /// No server propagates a malformed command, so an error about the syntax means an option of a newer version, or a command that is
-    /// renamed here. Returns the message about that, or null for other errors.
+    /// renamed here. Returns the message about that, or null for other errors. A script can return any error, and did so elsewhere, too.
     /// </summary>
     public static string? WhyUnsupported(string error, in Arguments call) =>
         Array.Exists(SyntaxErrors, beginning => error.StartsWith(beginning, StringComparison.Ordinal))
+            && Dispatcher.Find(call)?.FullName is not ("eval" or "evalsha")
             ? $"Hexad does not support this form of the command '{Encoding.Latin1.GetString(call[0])}' ({error})" : null;
 
     /// <summary>Whether commands may be applied although saving fails; if not, the node shuts down.</summary>
