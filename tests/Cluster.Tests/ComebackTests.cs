@@ -98,7 +98,7 @@ public sealed class ComebackTests
     }
 
     [Fact]
-    public void A_primary_goes_on_handing_over_until_there_is_a_majority()
+    public void A_primary_waits_for_a_majority_before_it_hands_over()
     {
         (TestNode primary, TestNode replica) = StopShardWithNewerReplica();
         _network.Nodes[1].Crash();
@@ -106,11 +106,60 @@ public sealed class ComebackTests
         replica.Boot();
         primary.Boot();
         _network.Run(14_950);
+        Assert.False(primary.WritesPaused);
         _network.Nodes[1].Boot();
         _network.Nodes[2].Boot();
         _network.Run(15_000);
         Assert.True(Scene.Serves(replica));
         Assert.Equal(100, replica.Offset);
+    }
+
+    [Fact]
+    public void It_does_not_wait_for_ever_since_an_operator_may_have_to_repair_the_cluster()
+    {
+        (TestNode primary, TestNode replica) = StopShardWithNewerReplica();
+        _network.Nodes[1].Crash();
+        _network.Nodes[2].Crash();
+        replica.Boot();
+        primary.Boot();
+        Assert.InRange(_network.RunUntil(() => !primary.Machine.IsComingBack, 60_000), 29_000, 31_000);
+    }
+
+    [Theory]
+    [InlineData(0)]
+    [InlineData(6_000)]
+    public void Primaries_that_need_each_others_vote_hand_over_one_after_the_other(int laterMs)
+    {
+        foreach (TestNode node in _network.Nodes) node.Crash();
+        for (int shard = 0; shard < 2; shard++)
+        {
+            _network.Nodes[shard].Offset -= 10;
+            _network.Nodes[shard + 3].Boot();
+            _network.Nodes[shard].Boot();
+            _network.Run(laterMs);
+        }
+
+        _network.Run(15_000);
+        Assert.All([_network.Nodes[3], _network.Nodes[4]], replica => Assert.True(replica is { IsPrimary: true, Offset: 100 }));
+    }
+
+    [Fact]
+    public void A_replica_that_has_missed_a_whole_life_of_its_primary_does_not_take_over()
+    {
+        (TestNode primary, TestNode replica) = (_network.Nodes[0], _network.Nodes[3]);
+        replica.FallSilent();
+        primary.Crash();
+        primary.Offset -= 10;
+        primary.Boot();
+        Assert.True(_network.RunUntil(() => Scene.Serves(primary), 5_000) >= 0);
+        primary.BranchHistory();
+        primary.Write(5);
+        _network.Run(200);
+        primary.Crash();
+        primary.Boot();
+        replica.WakeUp();
+        _network.Run(4_000);
+        Assert.True(Scene.Serves(primary));
     }
 
     [Theory]
@@ -119,7 +168,7 @@ public sealed class ComebackTests
     public void A_restarted_replica_with_a_larger_offset_of_another_history_takes_over_only_from_a_primary_with_nothing(bool hasNothing)
     {
         (TestNode primary, TestNode replica) = StopShardWithNewerReplica();
-        primary.Options.AppendOnly = false;
+        replica.BranchHistory();
         if (hasNothing) (primary.Offset, primary.HasData) = (0, false);
         replica.Boot();
         primary.Boot();

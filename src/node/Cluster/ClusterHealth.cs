@@ -8,7 +8,7 @@ namespace Hexad.Cluster;
 /// the primaries can be reached, and has answered of late (<see cref="Lease"/>). A primary that comes back waits a moment before it takes
 /// writes again, so that the others can tell it if it was replaced.
 /// </summary>
-internal sealed class ClusterHealth(ClusterState state, Comeback comeback, Lease lease)
+internal sealed class ClusterHealth(ClusterState state, Lease lease)
 {
     private const int WritableDelayMs = 2_000;
     private const int MinRejoinMs = 500;
@@ -29,7 +29,7 @@ internal sealed class ClusterHealth(ClusterState state, Comeback comeback, Lease
         if (!majority && size > 0) _minoritySince = state.Now;
         bool healthy = majority && lease.Holds && (!state.Options.ClusterRequireFullCoverage || IsCovered());
         if (healthy == state.Healthy) return;
-        if (healthy && state.Myself.IsPrimary && (IsStarting() || IsRejoining() || comeback.IsOpen)) return;
+        if (healthy && state.Myself.IsPrimary && (IsStarting() || IsRejoining() || state.Comeback.IsOpen)) return;
         state.Healthy = healthy;
         if (lease.HasLapsed) state.Log(ClusterLogLevel.Warning, "No majority of the masters has answered for a node timeout.");
         state.Log(healthy ? ClusterLogLevel.Notice : ClusterLogLevel.Warning, $"Cluster state changed: {(healthy ? "ok" : "fail")}");

@@ -33,7 +33,6 @@ public sealed class ClusterMachine
     private readonly ClusterHealth _health;
     private readonly ReplicaMigration _migration;
     private readonly HandOver _handOver;
-    private readonly Comeback _comeback;
     private readonly Operator _operator;
     private readonly long[] _received = new long[PacketTypes.Count];
     private bool _started;
@@ -54,9 +53,8 @@ public sealed class ClusterMachine
         _handshake = new Handshake(_state, _failures, _gossip);
         _ballot = new Ballot(_state);
         _election = new Election(_state, _claims, _ballot);
-        _comeback = new Comeback(_state);
         _lease = new Lease(_state);
-        _health = new ClusterHealth(_state, _comeback, _lease);
+        _health = new ClusterHealth(_state, _lease);
         _migration = new ReplicaMigration(_state, _claims);
         _handOver = new HandOver(_state);
         _state.Transfer = new SlotTransfer(_state, _ballot, _lease);
@@ -86,7 +84,7 @@ public sealed class ClusterMachine
     public long SyncVersion => _state.Outbox.SyncVersion;
 
     /// <summary>This primary has just started, and a replica may have more than it: nobody may copy its data yet.</summary>
-    public bool IsComingBack => _comeback.IsOpen;
+    public bool IsComingBack => _state.Comeback.IsOpen;
 
     /// <summary>This primary has not served since it started: its data stays as it was loaded, to be compared with others.</summary>
     public bool HasYetToServe => Myself.ServesSlots && !_state.HasBeenCurrent;
@@ -117,6 +115,12 @@ public sealed class ClusterMachine
 
     /// <summary>Whether this node still has the keys of a slot that it has lost, and will drop them.</summary>
     public bool WillDropSlot(int slot) => _claims.WillDrop(slot);
+
+    /// <summary>
+    /// The loaded files have keys of a slot that another node owns. True if a move explains them: they go when the owner has been heard,
+    /// unless the slot turns out to be this node's.
+    /// </summary>
+    public bool TakeLeftovers(int slot) => _state.Transfer.Doubts(slot) || _claims.DropLeftovers(slot);
 
     /// <summary>Why slots cannot pass between this node and another in one step; null if they can.</summary>
     public string? WhyNoAtomicMigration(ClusterNode source, ClusterNode target, SlotSet slots) =>
@@ -159,7 +163,7 @@ public sealed class ClusterMachine
         else _handshake.CheckOwnAddress();
         FollowOptions();
         _state.HealthDue = true;
-        _comeback.Begin();
+        _state.Comeback.Begin();
         End();
         return ConfigFault.None;
     }
@@ -533,7 +537,7 @@ public sealed class ClusterMachine
     private void End()
     {
         if (_state.ElectionDue) _election.Step();
-        _comeback.Look();
+        _state.Comeback.Look();
         _state.Transfer.Look();
         _state.VoterChange.Look();
         if (_state.HealthDue) _health.Update();

@@ -26,6 +26,8 @@ internal sealed class ClusterState
         Packets = new PacketBuilder(this);
         ManualFailover = new ManualFailover(this);
         Pledges = new Pledges(this);
+        FormerSlots = new FormerSlots(this);
+        Comeback = new Comeback(this);
         Voters = new Electorate(this);
         Myself = new ClusterNode(default, NodeFlags.Myself | NodeFlags.Primary, default);
     }
@@ -45,9 +47,13 @@ internal sealed class ClusterState
     public Outbox Outbox { get; }
     public PacketBuilder Packets { get; }
     public ManualFailover ManualFailover { get; }
+    public Comeback Comeback { get; }
 
     /// <summary>What this node has promised to others who want slots.</summary>
     public Pledges Pledges { get; }
+
+    /// <summary>The slots that this shard has given away.</summary>
+    public FormerSlots FormerSlots { get; }
 
     /// <summary>Who votes about failures, elections and slots.</summary>
     public Electorate Voters { get; }
@@ -94,8 +100,8 @@ internal sealed class ClusterState
     /// </summary>
     public bool HasForeignData { get; set; }
 
-    /// <summary>This replica has synchronised with its present primary since it started: its data comes from there.</summary>
-    public bool HasFollowed { get; set; }
+    /// <summary>The replication history that this primary writes, if its files may not name it. Kept in nodes.conf.</summary>
+    public ReplicationId OwnHistory { get; set; }
 
     /// <summary>This node has served slots or followed a primary since it started. Until then, its data can be of any age.</summary>
     public bool HasBeenCurrent { get; private set; }
@@ -127,7 +133,6 @@ internal sealed class ClusterState
         Time = time;
         Voters.Begin();
         Replication = Neighbours.Replication;
-        HasFollowed |= Replication.PrimaryLinkUp;
         HasBeenCurrent |= Replication.PrimaryLinkUp || (Healthy && Myself.ServesSlots);
         HasForeignData &= Myself.IsReplica && !Replication.PrimaryLinkUp;
         if (HasForeignData) Replication = Replication with { HasData = false };

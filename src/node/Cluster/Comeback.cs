@@ -11,7 +11,7 @@ namespace Hexad.Cluster;
 ///
 ///     start ──▶ loading, hearing the replicas for two seconds ──▶ nobody has more ─────────────────▶ serves
 ///                                                            └──▶ one has more: hands over ──▶ its replica
-///                                                                   └── a majority has not agreed in five seconds ──▶ serves
+///                                                                   └── no majority in 30 seconds, or not done in five ──▶ serves
 ///
 /// Until then it serves nobody, and no replica gets a copy of its data. A primary that is alone in its shard has nothing to wait for.
 /// Replicas that are no Hexad nodes cannot be asked to take over; they are heard and no more.
@@ -22,12 +22,15 @@ namespace Hexad.Cluster;
 internal sealed class Comeback(ClusterState state)
 {
     private const int HearingMs = 2_000;
+    private const int TurnMs = 30_000;
 
     private readonly List<ClusterNode> _members = [];
     private MonotonicMs _since;
     private MonotonicMs _loadedAt;
     private bool _handsOver;
-    private bool _lackedMajority;
+
+    // The history that this node has loaded, or has followed as a replica.
+    private ReplicationId _inherited;
 
     /// <summary>Whether it has not been decided yet who goes on.</summary>
     public bool IsOpen => _members.Count > 0;
@@ -45,14 +48,25 @@ internal sealed class Comeback(ClusterState state)
     /// <summary>Looks whether it can be decided now.</summary>
     public void Look()
     {
-        if (!IsOpen) return;
-        if (!state.Myself.ServesSlots) Close();
-        else if (_handsOver) WatchHandOver();
+        if (!IsOpen) NoteHistory();
+        else if (!state.Myself.ServesSlots) Close();
+        else if (_handsOver) CloseIfGivenUp();
         else if (!state.Replication.IsLoading)
         {
-            if (_loadedAt.Value == 0) _loadedAt = state.Now;
+            if (_loadedAt.Value == 0) (_loadedAt, _inherited) = (state.Now, state.Replication.History);
             if (!_members.Exists(IsAwaited)) Decide();
         }
+    }
+
+    // For the next start: a snapshot can be older than the history that the replicas have followed.
+    private void NoteHistory()
+    {
+        if (state.Replication.IsLoading) return;
+        if (state.Myself.IsReplica) _inherited = state.Replication.History;
+        ReplicationId own = state.Myself.ServesSlots && state.Replication.History != _inherited ? state.Replication.History : default;
+        if (own == state.OwnHistory) return;
+        state.OwnHistory = own;
+        state.Save(isUrgent: true);
     }
 
     // The predecessor becomes a replica when it hears of the election.
@@ -72,7 +86,14 @@ internal sealed class Comeback(ClusterState state)
             return;
         }
 
-        (_handsOver, _lackedMajority) = (true, false);
+        if (!IsMyTurn() && state.Now - _loadedAt < TurnMs) return;
+        if (!ReachesMajority())
+        {
+            GiveUp();
+            return;
+        }
+
+        _handsOver = true;
         state.Notice($"Replica {ClusterState.Name(better)} has newer data (offset {better.Offset}) than this restarted primary (offset " +
             $"{state.Replication.Offset}). Handing over to it.");
         failover.Begin(better, handOver: true);
@@ -81,32 +102,41 @@ internal sealed class Comeback(ClusterState state)
 
     /// <summary>
     /// Whether the offset of a replica can be compared with ours. Otherwise its data may be that of another shard, or consist of writes
-    /// that an election has dropped.
+    /// that an election or an earlier restart has dropped.
     /// </summary>
-    private bool IsContinuation(ClusterNode replica) =>
-        replica.Is(HexadFlags.HasFollowed) || replica.Badge?.History == PacketBuilder.HistoryOf(state.Replication.History);
+    private bool IsContinuation(ClusterNode replica) => IsIn(_inherited, replica) || IsIn(state.OwnHistory, replica);
 
-    private void WatchHandOver()
+    private static bool IsIn(ReplicationId history, ClusterNode node) =>
+        !history.IsNone && node.Badge?.History == PacketBuilder.HistoryOf(history);
+
+    /// <summary>A primary that has voted for its successor votes for no other. So those that start together go by their ids.</summary>
+    private bool IsMyTurn()
     {
-        _lackedMajority |= !ReachesMajority();
-        if (state.ManualFailover.IsRunning) return;
-        // Without a majority it could not serve either: giving up would only overwrite the replica.
-        if (_lackedMajority)
-        {
-            Decide();
-            return;
-        }
-
-        state.Log(ClusterLogLevel.Warning, $"No replica has taken over. Continuing as primary with offset {state.Replication.Offset}.");
-        Close();
+        foreach (ClusterNode node in state.Nodes.Each)
+            if (IsReached(node) && node.Is(HexadFlags.ComingBack) && node.Id.CompareTo(state.Myself.Id) < 0) return false;
+        return ReachesMajority();
     }
 
     private bool ReachesMajority()
     {
         Electorate.Tally reached = state.Voters.Count();
         foreach (ClusterNode node in state.Nodes.Each)
-            if (node.IsMyself || node is { HadHealthyLink: true, IsFailed: false, IsSuspected: false }) reached.Add(node);
+            if (node.IsMyself || IsReached(node)) reached.Add(node);
         return reached.IsMajority;
+    }
+
+    private static bool IsReached(ClusterNode node) => node is { HadHealthyLink: true, IsFailed: false, IsSuspected: false };
+
+    private void CloseIfGivenUp()
+    {
+        if (!state.ManualFailover.IsRunning) GiveUp();
+    }
+
+    private void GiveUp()
+    {
+        state.Log(ClusterLogLevel.Warning,
+            $"A replica has newer data, but has not taken over. Continuing as primary with offset {state.Replication.Offset}.");
+        Close();
     }
 
     private void Close()

@@ -29,21 +29,26 @@ public enum ConfigFault
 /// nodes.conf: what this node must not forget. One line a node as in <see cref="NodeText"/>, then
 ///
 ///     vars currentEpoch N [votedFor PRIMARY:REPLICA]... [pledged CLAIMANT:EPOCH:SLOTS]...
-///          [giving TARGET:SLOTS] [taken SOURCE:EPOCH:SLOTS] [votersPromised EPOCH] [voters EPOCH:NODES[:NODES]] lastVoteEpoch M
+///          [giving TARGET:SLOTS] [taken SOURCE:EPOCH:SLOTS] [votersPromised EPOCH] [voters EPOCH:NODES[:NODES]]
+///          [formerSlots SLOTS] [history ID] lastVoteEpoch M
 ///
 /// as the last line, with the votes whose result is not known (<see cref="Succession"/>,
-/// <see cref="Pledges"/>, <see cref="SlotTransfer"/>) and the list of voters (<see cref="VoterChange"/>). The last line proves that the
-/// file is whole: a file without it, or cut within it, is refused, since a node that starts with half of its memory could vote twice in an
-/// epoch. Redis 7.0 and 7.2 read what is written here.
+/// <see cref="Pledges"/>, <see cref="SlotTransfer"/>), the list of voters (<see cref="VoterChange"/>), and what the data files may be too
+/// old to know (<see cref="FormerSlots"/>, <see cref="Comeback"/>). The last line proves that the file is whole: a file without it, or cut
+/// within it, is refused, since a node that starts with half of its memory could vote twice in an epoch. Redis 7.0 and 7.2 read what is
+/// written here.
 /// </summary>
 internal static class ConfigFile
 {
     /// <summary>The file's text.</summary>
-    public static string Write(ClusterState state) =>
-        NodeText.ForConfigFile(state) +
-        $"vars currentEpoch {state.CurrentEpoch}{UnsettledVotes(state)}{state.Pledges.Describe()}{state.Transfer.Describe()}" +
-        $"{state.VoterChange.Describe()} " +
-        $"lastVoteEpoch {state.LastVoteEpoch}\n";
+    public static string Write(ClusterState state)
+    {
+        state.FormerSlots.NoteOwn();
+        string history = state.OwnHistory.IsNone ? "" : $" history {state.OwnHistory}";
+        return NodeText.ForConfigFile(state) +
+            $"vars currentEpoch {state.CurrentEpoch}{UnsettledVotes(state)}{state.Pledges.Describe()}{state.Transfer.Describe()}" +
+            $"{state.VoterChange.Describe()}{state.FormerSlots.Describe()}{history} lastVoteEpoch {state.LastVoteEpoch}\n";
+    }
 
     private static string UnsettledVotes(ClusterState state)
     {
@@ -72,6 +77,7 @@ internal static class ConfigFile
 
         badLine = "";
         if (!loader.FoundMyself) return ConfigFault.NoMyself;
+        state.FormerSlots.NoteOwn();
         state.CurrentEpoch = Math.Max(state.LastVoteEpoch, state.Nodes.MaxEpoch(state.CurrentEpoch));
         return ConfigFault.None;
     }
@@ -102,12 +108,21 @@ internal static class ConfigFile
                 if (arguments[i] == "giving" && !state.Transfer.TryLoad(arguments[i + 1])) return false;
                 if (arguments[i] == "voters" && !state.VoterChange.TryLoad(arguments[i + 1])) return false;
                 if (arguments[i] == "votersPromised" && !state.VoterChange.TryLoadPromise(arguments[i + 1])) return false;
+                if (arguments[i] == "formerSlots" && !state.FormerSlots.TryLoad(arguments[i + 1])) return false;
+                if (arguments[i] == "history" && !TakeHistory(arguments[i + 1])) return false;
                 if (arguments[i] is not ("currentEpoch" or "lastVoteEpoch")) continue;
                 if (!ulong.TryParse(arguments[i + 1], NumberStyles.None, CultureInfo.InvariantCulture, out ulong value)) return false;
                 if (arguments[i] == "currentEpoch") state.CurrentEpoch = value;
                 else state.LastVoteEpoch = value;
             }
 
+            return true;
+        }
+
+        private bool TakeHistory(string text)
+        {
+            if (!HexId.TryParse(text, out HexId id)) return false;
+            state.OwnHistory = new ReplicationId(id);
             return true;
         }
 

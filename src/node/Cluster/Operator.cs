@@ -211,6 +211,7 @@ public sealed class Operator
         _state.Slots.StopAllMoves();
         _state.ManualFailover.Reset();
         _state.VoterChange.Reset();
+        _state.FormerSlots.Clear();
         _election.Stop();
         _state.Slots.ReleaseAll(me);
         foreach (ClusterNode node in _state.Nodes.Snapshot())

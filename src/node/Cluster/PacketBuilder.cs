@@ -172,6 +172,7 @@ internal sealed class PacketBuilder(ClusterState state)
         HexadFlags standing = state.Stopping ? HexadFlags.Stopping : HexadFlags.None;
         if (state.Myself.IsPrimary)
             return standing | (HasNothing() ? HexadFlags.Empty : HexadFlags.None)
+                | (state.Comeback.IsOpen ? HexadFlags.ComingBack : HexadFlags.None)
                 | (state.IsElected ? HexadFlags.Elected : HexadFlags.None)
                 | (state.Transfer.IsAsking ? HexadFlags.Claiming : HexadFlags.None)
                 | (state.Transfer.IsUnconfirmed ? HexadFlags.Unconfirmed : HexadFlags.None)
@@ -179,7 +180,6 @@ internal sealed class PacketBuilder(ClusterState state)
         if (!state.Replication.HasData) standing |= HexadFlags.Empty;
         if (state.Replication.PrimaryLinkUp) standing |= HexadFlags.InSync;
         if (state.Replication.IsLoading) standing |= HexadFlags.Loading;
-        if (state.HasFollowed) standing |= HexadFlags.HasFollowed;
         if (state.Replication.PrimaryRefuses) standing |= HexadFlags.PrimaryRefuses;
         if (state.Replication.DiskFails) standing |= HexadFlags.DiskFails;
         if (state.Now < state.CountsVotesUntil) standing |= HexadFlags.CountsVotes;

@@ -123,7 +123,6 @@ internal sealed class SlotClaims(ClusterState state)
         }
 
         ForgetDeparted();
-        state.HasFollowed &= me.Primary == primary;
         me.Primary = primary;
         // Two primaries can be of one shard for a while: when one was replaced, but for some slots.
         state.HasForeignData |= me.ShardId != primary.ShardId || leavesPrimary || _lacksKeysOfShard;
@@ -190,6 +189,8 @@ internal sealed class SlotClaims(ClusterState state)
         for (int slot = _departed.Next(0, present: true); slot < SlotIndex.Count; slot = _departed.Next(slot + 1, present: true))
         {
             if (state.Slots.Owner(slot) is not { } owner || owner.Is(NotServingYet)) continue;
+            // After a start, the owner is only what nodes.conf says.
+            if (!owner.IsMyself && (!owner.HadHealthyLink || state.Slots.IsUnclaimed(slot))) continue;
             _departed.Remove(slot);
             // On a replica, keys that have been moved back meanwhile look like old ones.
             if (owner.IsMyself || state.Slots.ImportingFrom(slot) is not null || !MayHaveKeys(slot)) continue;
@@ -221,9 +222,17 @@ internal sealed class SlotClaims(ClusterState state)
     /// <summary>Whether this node still has the keys of a slot that it has lost, and will drop them.</summary>
     public bool WillDrop(int slot) => _departed.Has(slot);
 
+    /// <summary>The loaded files have keys of another node's slot. False if this shard has never had it: then they stay.</summary>
+    public bool DropLeftovers(int slot)
+    {
+        if (state.FormerSlots.Has(slot)) _departed.Add(slot);
+        return _departed.Has(slot);
+    }
+
     /// <summary>A slot comes back key by key: what is left of its old ones goes first.</summary>
     public void ComesBack(int slot)
     {
+        state.FormerSlots.Remove(slot);
         if (_departed.Remove(slot)) state.Effects.DropSlots([new SlotIndex((ushort)slot)]);
     }
 

@@ -71,8 +71,11 @@ internal sealed class SlotTransfer(ClusterState state, Ballot ballot, Lease leas
     /// <summary>Whether it has started, and does not know yet whether it still owns what it had taken before.</summary>
     public bool IsInDoubt { get; private set; }
 
+    /// <summary>Whether this is one of those slots.</summary>
+    public bool Doubts(int slot) => IsInDoubt && _taken!.Slots.Has(slot);
+
     /// <summary>Whether it had taken a slot in a later epoch than this one, before it started again.</summary>
-    public bool IsNewerFor(int slot, ulong epoch) => IsInDoubt && epoch < _taken!.Epoch && _taken.Slots.Has(slot);
+    public bool IsNewerFor(int slot, ulong epoch) => Doubts(slot) && epoch < _taken!.Epoch;
 
     /// <summary>Whether time matters.</summary>
     public bool IsRunning => IsGiving || IsClaiming;

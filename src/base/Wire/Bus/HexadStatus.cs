@@ -65,8 +65,8 @@ public enum HexadFlags : uint
     /// <summary>A replica that cannot write its files. As a primary, it would refuse writes.</summary>
     DiskFails = 32768,
 
-    /// <summary>A replica that has synchronized with its present primary since it started, whether or not it is connected now.</summary>
-    HasFollowed = 65536,
+    /// <summary>A primary that has started, and may yet hand over to a replica that has newer data.</summary>
+    ComingBack = 65536,
 
     /// <summary>A replica that has started and is still loading its files: its offset is not known yet.</summary>
     Loading = 131072,

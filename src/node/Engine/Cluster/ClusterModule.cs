@@ -366,6 +366,7 @@ public sealed class ClusterModule : IModule, IClusterNeighbours
                 continue;
             }
 
+            if (Machine.TakeLeftovers(slot)) continue;
             foreign.Add(slot);
             foreignKeys += keys;
         }
