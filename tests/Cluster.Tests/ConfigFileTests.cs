@@ -76,6 +76,16 @@ public sealed class ConfigFileTests
     }
 
     [Fact]
+    public void The_time_of_a_PONG_stays_the_same_although_the_milliseconds_of_the_two_clocks_begin_at_different_moments()
+    {
+        var lone = new LoneMachine();
+        lone.Meet(7001);
+        string At(int us) => lone.Machine.Operate(
+            new StepTime(lone.Time.WallUs + 400 + us, lone.Time.MonotonicUs + us), _ => lone.Machine.DescribeConfig());
+        Assert.Equal(At(0), At(700));
+    }
+
+    [Fact]
     public void A_file_in_which_nobody_is_myself_is_refused()
     {
         string config = "aaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaa 127.0.0.1:1@2 master - 0 0 0 connected\nvars currentEpoch 1 " +

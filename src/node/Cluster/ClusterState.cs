@@ -160,7 +160,7 @@ internal sealed class ClusterState
     public void Notice(string line) => Effects.Log(ClusterLogLevel.Notice, line);
 
     /// <summary>A monotonic time as wall-clock milliseconds, 0 for never: for texts and packets.</summary>
-    public long WallMs(MonotonicMs at) => at.Value == 0 ? 0 : Time.Wall.Value - (Now - at);
+    public long WallMs(MonotonicMs at) => at.Value == 0 ? 0 : at.Value + (Time.WallUs - Time.MonotonicUs) / 1000;
 
     /// <summary>A wall-clock time of another node on this node's monotonic clock; never in the future, at least 1.</summary>
     public MonotonicMs FromWallMs(long wallMs) => new(Math.Clamp(Now.Value - (Time.Wall.Value - wallMs), 1, Math.Max(1, Now.Value)));
