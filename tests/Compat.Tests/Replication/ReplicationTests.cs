@@ -246,6 +246,8 @@ public sealed class ReplicationTests
             {
                 from.Call("SET", "k", value);
                 byte[] payload = from.Ask("DUMP", "k").Bytes;
+                // It may still be starting.
+                to.Call("PING");
                 using var client = new TcpClient("127.0.0.1", to.Port);
                 NetworkStream stream = client.GetStream();
                 stream.Write(Encoding.ASCII.GetBytes($"*5\r\n$7\r\nRESTORE\r\n$1\r\nr\r\n$1\r\n0\r\n${payload.Length}\r\n"));
