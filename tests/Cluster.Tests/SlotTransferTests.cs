@@ -6,7 +6,7 @@ using Xunit;
 
 namespace Hexad.Cluster.Tests;
 
-/// <summary>Slots pass from one living primary to another (decision 093). Slots 0 to 99 of the first go to the second.</summary>
+/// <summary>Slots pass from one living primary to another. Slots 0 to 99 of the first go to the second.</summary>
 public sealed class SlotTransferTests
 {
     private const int Moved = 100;

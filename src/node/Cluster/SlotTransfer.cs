@@ -6,8 +6,8 @@ using Hexad.Wire.Bus;
 namespace Hexad.Cluster;
 
 /// <summary>
-/// How slots pass from one living primary to another (decision 093). A majority of the primaries decides, as in an election, so that
-/// neither two nodes serve a slot nor an election gives it back to who had it before.
+/// How slots pass from one living primary to another (docs/cluster-protocol.md). A majority of the primaries decides, as in an
+/// election, so that neither two nodes serve a slot nor an election gives it back to who had it before.
 ///
 ///     source                          target                              voters, the two among them
 ///     serves ─▶ GIVES, on disk ─────▶ has all data: ASKS in a new epoch ─▶ still the source's, in the epoch named?

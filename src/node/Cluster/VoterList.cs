@@ -6,7 +6,7 @@ using Hexad.Wire.Bus;
 namespace Hexad.Cluster;
 
 /// <summary>
-/// Who votes about failures, elections and the owners of slots (decision 094).
+/// Who votes about failures, elections and the owners of slots (docs/cluster-protocol.md).
 /// </summary>
 /// <param name="Version">The epoch in which it was decided; 0 if none ever was.</param>
 /// <param name="Members">The voters. Empty: the primaries with slots, whoever they are.</param>
@@ -19,7 +19,7 @@ public sealed record VoterList(ulong Version, NodeId[] Members, NodeId[]? Former
     private const int MostPrimaries = 2, FewestNodes = 3;
 
     /// <summary>
-    /// How many of the nodes should vote: an odd number, or none where the primaries can form a majority, or nobody can (decision 094).
+    /// How many of the nodes should vote: an odd number, or none where the primaries can form a majority, or nobody can.
     /// </summary>
     public static int CountFor(int primaries, int nodes) =>
         primaries > MostPrimaries || nodes < FewestNodes ? 0 : Math.Min((nodes - 1) | 1, MostMembers);

@@ -3,7 +3,7 @@ using Xunit;
 
 namespace Hexad.Engine.Tests.Cluster;
 
-/// <summary>Nodes that have exchanged their addresses (decision 095).</summary>
+/// <summary>Nodes that have exchanged their addresses.</summary>
 public sealed class ExchangedAddressTests
 {
     /// <summary>Its data would come from a node of another shard, until the cluster has found out the right address.</summary>

@@ -9,7 +9,7 @@ using Xunit;
 
 namespace Hexad.Engine.Tests.Migration;
 
-/// <summary>Whole slots pass between production nodes in one step (decision 093). Slots 0 to 5460 are of the first node.</summary>
+/// <summary>Whole slots pass between production nodes in one step. Slots 0 to 5460 are of the first node.</summary>
 public sealed class SlotMigrationTests
 {
     private readonly NodeNet _net = NetScene.Three();

@@ -35,7 +35,7 @@ public enum HexadFlags : uint
     /// </summary>
     NoLease = 128,
 
-    /// <summary>A primary that is being elected the owner of slots: what voters have promised it still holds (decision 093).</summary>
+    /// <summary>A primary that is being elected the owner of slots: what voters have promised it still holds.</summary>
     Claiming = 256,
 
     /// <summary>In UPDATE: no news, but a request to vote for the sender as the next owner of these slots of that node.</summary>
@@ -44,7 +44,7 @@ public enum HexadFlags : uint
     /// <summary>A replica that lost its primary, and was refused when it connected to it again: nobody listens on that port.</summary>
     PrimaryRefuses = 1024,
 
-    /// <summary>In UPDATE: no news, but a request to let the sender change the list of voters that has this epoch (decision 094).</summary>
+    /// <summary>In UPDATE: no news, but a request to let the sender change the list of voters that has this epoch.</summary>
     VoterRequest = 2048,
 
     /// <summary>
@@ -75,7 +75,7 @@ public enum HexadFlags : uint
 /// <summary>
 /// Additional status with which Hexad nodes recognize each other. It uses 30 reserved bytes of the header, which Redis and Valkey set to
 /// zero and never read. It is not an extension, because Redis 7 logs a warning for each unknown one, and vote requests have none. See
-/// docs/decisions/020.
+/// docs/cluster-protocol.md.
 ///
 ///     0  "Hexad"     8  first 8 bytes of the replication id: the history to which the offset belongs
 ///     5  version 1  16  incarnation: a random number for each start of the node
