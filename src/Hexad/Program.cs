@@ -56,8 +56,7 @@ internal static class Program
                 Console.Write(SampleConfig.Write());
                 return 0;
             case "--version" or "-v" or "version":
-                Console.WriteLine($"Hexad {Versions.Hexad}, compatible with Redis {Versions.Redis}");
-                return 0;
+                return PrintVersion();
             case "sentinel":
                 return ServerProgram.Run("redis-sentinel", rest);
             case "--help" or "-h" or "help":
@@ -80,9 +79,18 @@ internal static class Program
         new("benchmark", ["redis-benchmark"], BenchmarkProgram.Run),
         new("check-rdb", ["redis-check-rdb"], CheckRdb.Run),
         new("check-aof", ["redis-check-aof"], CheckAof.Run),
-        new("up", [], UpProgram.Run),
-        new("down", [], UpProgram.Run),
+        new("up", [], RunLocalCluster),
+        new("down", [], RunLocalCluster),
     ];
+
+    private static int RunLocalCluster(string name, string[] arguments) => UpProgram.Run(name, arguments, PrintVersion);
+
+    // Scripts that install or detect a Redis server look for the second line.
+    private static int PrintVersion()
+    {
+        Console.WriteLine($"Hexad {Versions.Hexad}, compatible with Redis {Versions.Redis}");
+        return ServerProgram.Run("hexad", ["--version"]);
+    }
 
     private static SubProgram? Find(string name)
     {

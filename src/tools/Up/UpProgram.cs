@@ -1,6 +1,7 @@
 using System;
 using System.Collections.Generic;
 using System.CommandLine;
+using System.CommandLine.Invocation;
 using System.Globalization;
 using System.IO;
 using System.Linq;
@@ -50,12 +51,14 @@ public static class UpProgram
     private const string DefaultFolder = "hexad-cluster";
 
     /// <summary>Runs "up" or "down", depending on the name; returns the exit code.</summary>
-    public static int Run(string programName, string[] args)
+    public static int Run(string programName, string[] args, Func<int> printVersion)
     {
         ToolConsole console = ToolConsole.OfProcess();
         try
         {
-            int exitCode = programName.EndsWith("down", StringComparison.Ordinal) ? Down(args, console) : Up(args, console);
+            Command command = programName.EndsWith("down", StringComparison.Ordinal) ? DownCommand(console) : UpCommand(console);
+            command.Add(new Option<bool>("--version") { Description = "Print the version", Action = new VersionAction(printVersion) });
+            int exitCode = Invoke(command, args);
             console.Flush();
             return exitCode;
         }
@@ -67,7 +70,7 @@ public static class UpProgram
         }
     }
 
-    private static int Up(string[] args, ToolConsole console)
+    private static Command UpCommand(ToolConsole console)
     {
         Option<int?> nodes = NumberOption("--nodes", "Number of nodes [default: 6]");
         Option<int?> replicas = NumberOption("--replicas", "Number of replicas per primary [default: 1]");
@@ -88,15 +91,15 @@ public static class UpProgram
                     Path.GetFullPath(parsed.GetValue(folder) ?? DefaultFolder),
                 parsed.GetValue(timeout), parsed.GetValue(detach), parsed.GetValue(server)),
             console));
-        return Invoke(command, args);
+        return command;
     }
 
-    private static int Down(string[] args, ToolConsole console)
+    private static Command DownCommand(ToolConsole console)
     {
         Option<string> folder = FolderOption("Directory of the cluster");
         var command = new Command("down", "Stops a local cluster that \"hexad up\" started.") { folder };
         command.SetAction(parsed => Down(new ClusterFolder(Path.GetFullPath(parsed.GetValue(folder) ?? DefaultFolder)), console));
-        return Invoke(command, args);
+        return command;
     }
 
     private static Option<string> FolderOption(string description) =>
@@ -201,5 +204,10 @@ public static class UpProgram
     {
         context.Cancel = true;
         stop.Set();
+    }
+
+    private sealed class VersionAction(Func<int> print) : SynchronousCommandLineAction
+    {
+        public override int Invoke(ParseResult parseResult) => print();
     }
 }
