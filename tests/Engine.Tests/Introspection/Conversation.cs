@@ -49,11 +49,13 @@ internal sealed class Conversation : IHost
         return Read();
     }
 
-    public void Send(params string[] words)
+    public void Send(params string[] words) => SendBytes(Array.ConvertAll(words, Encoding.UTF8.GetBytes));
+
+    public void SendBytes(byte[][] words)
     {
         StringBuilder request = new($"*{words.Length}\r\n");
-        foreach (string word in words) request.Append($"${Encoding.UTF8.GetByteCount(word)}\r\n{word}\r\n");
-        Node.Received(Now, _link, Encoding.UTF8.GetBytes(request.ToString()));
+        foreach (byte[] word in words) request.Append($"${word.Length}\r\n{Encoding.Latin1.GetString(word)}\r\n");
+        Node.Received(Now, _link, Encoding.Latin1.GetBytes(request.ToString()));
         Node.EndBatch(Now);
     }
 
