@@ -48,7 +48,7 @@ internal sealed class NodeRun : ILogSink
         Action<string, Exception> failed)
     {
         (_name, _options, _sockets, _logger, _failed) = (name, options, sockets, logger, failed);
-        var facts = new HostFacts("epoll", "", HostFacts.RaiseFileLimit(0));
+        var facts = new HostFacts("epoll", "", HostFacts.RaiseFileLimit(0), build: Build.Of(typeof(NodeRun).Assembly));
         _loop = new NodeLoop(sockets, this, () => _options.Directory, facts, WorkerFailed)
         {
             Clock = clock,

@@ -30,7 +30,7 @@ internal static class CheckAof
         bool cuts = arguments.Length == 3 && arguments[0] == "--truncate-to-timestamp";
         if (arguments.Length == 1 && arguments[0] is "--version" or "-v")
         {
-            Console.WriteLine($"redis-check-aof {Versions.Redis} (Hexad {Versions.Hexad})");
+            Console.WriteLine($"redis-check-aof {Versions.Redis} (Hexad {Versions.Hexad}, {Build.OfProgram})");
             return 0;
         }
 

@@ -20,7 +20,7 @@ internal static class CheckRdb
     {
         if (arguments.Length > 0 && arguments[0] is "--version" or "-v")
         {
-            Console.WriteLine($"redis-check-rdb {Versions.Redis} (Hexad {Versions.Hexad})");
+            Console.WriteLine($"redis-check-rdb {Versions.Redis} (Hexad {Versions.Hexad}, {Build.OfProgram})");
             return 0;
         }
 

@@ -87,8 +87,8 @@ public sealed class InfoReport(Node node)
         text.Line("redis_version", Versions.Redis);
         text.Line("server_name", "hexad");
         text.Line("hexad_version", Versions.Hexad);
-        text.Line("redis_git_sha1", "00000000");
-        text.Line("redis_git_dirty", 0);
+        text.Line("redis_git_sha1", facts.Build.GitSha1);
+        text.Line("redis_git_dirty", facts.Build.IsModified ? 1 : 0);
         text.Line("redis_build_id", "0");
         text.Line("redis_mode", options.ClusterEnabled ? "cluster" : "standalone");
         text.Line("os", facts.System);

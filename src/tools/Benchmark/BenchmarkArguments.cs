@@ -117,7 +117,9 @@ public sealed class BenchmarkArguments
             case "-3": Resp3 = true; return true;
             case "--cluster": Cluster = true; return true;
             case "--enable-tracking": Tracking = true; return true;
-            case "-v" or "--version": Message = $"redis-benchmark {Versions.Redis} (Hexad {Versions.Hexad})"; return true;
+            case "-v" or "--version":
+                Message = $"redis-benchmark {Versions.Redis} (Hexad {Versions.Hexad}, {Build.OfProgram})";
+                return true;
             case "--help": Message = BenchmarkUsage.Of(program); return true;
             default: return false;
         }

@@ -102,7 +102,8 @@ public sealed class ArgumentParser
         {
             case "--help": return End(ParseOutcome.Done(UsageText.Of(_program)));
             case "-h" when _at + 1 == _arguments.Length: return End(ParseOutcome.Done(UsageText.Of(_program)));
-            case "-v" or "--version": return End(ParseOutcome.Done($"redis-cli {Versions.Redis} (Hexad {Versions.Hexad})\n"));
+            case "-v" or "--version":
+                return End(ParseOutcome.Done($"redis-cli {Versions.Redis} (Hexad {Versions.Hexad}, {Build.OfProgram})\n"));
             case "--cluster" when _at + 1 == _arguments.Length: return End(ParseOutcome.Wrong(UsageText.Of(_program)));
             case "-x": _options.LastArgumentFromInput = true; return true;
             case "--no-auth-warning": _options.NoPasswordWarning = true; return true;

@@ -30,7 +30,7 @@ public static class CrashReport
     /// </summary>
     internal static void Write(ServerLog log, string signal, INode? node)
     {
-        log.Write(LogLevel.Warning, LogRole.Primary, $"Hexad {Versions.Hexad} crashed by signal: {signal}");
+        log.Write(LogLevel.Warning, LogRole.Primary, $"Hexad {Versions.Hexad} ({Build.OfProgram}) crashed by signal: {signal}");
         log.WriteText(Text("", node));
     }
 

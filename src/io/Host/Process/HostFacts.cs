@@ -10,7 +10,8 @@ using Hexad.Host.Native;
 namespace Hexad.Host.Process;
 
 /// <summary>Reads what INFO says of the process and its machine. Called on the node's thread: its own CPU time is among it.</summary>
-public sealed unsafe class HostFacts(string multiplexing, string configFile, long maxClients, string supervisor = "no")
+public sealed unsafe class HostFacts(
+    string multiplexing, string configFile, long maxClients, string supervisor = "no", Build build = default)
 {
     private readonly string _system = SystemName();
     private readonly string _executable = Environment.ProcessPath ?? "";
@@ -36,7 +37,8 @@ public sealed unsafe class HostFacts(string multiplexing, string configFile, lon
             thread.UserSeconds + (thread.UserMicroseconds / 1e6),
             thread.SystemSeconds + (thread.SystemMicroseconds / 1e6),
             (int)maxClients,
-            supervisor);
+            supervisor,
+            build);
     }
 
     /// <summary>The CPU time that this thread has used, in nanoseconds.</summary>

@@ -47,7 +47,7 @@ internal sealed class NodeProcess : ILogSink, IDisposable
         if (options.SyslogEnabled) _log.UseSystemLog(options.SyslogIdent, options.SyslogFacility);
         SocketLayer sockets = portable || !OperatingSystem.IsLinux() ? new PortableSockets() : new EpollSockets();
         var facts = new HostFacts(portable ? "select" : "epoll", options.ConfigFile ?? "", RoomForClients, supervisor is null ? "no"
-            : "systemd");
+            : "systemd", Build.OfProgram);
         _loop = new NodeLoop(sockets, this, () => _options.Directory, facts, Crashed, () => Bind(options.BackgroundCpuList))
         {
             WhenPhaseChanges = supervisor is null ? null : supervisor.Report,
@@ -173,7 +173,7 @@ internal sealed class NodeProcess : ILogSink, IDisposable
         int pid = LibC.ProcessId();
         Write(LogLevel.Notice, LogRole.Child, "Hexad is starting");
         Write(LogLevel.Notice, LogRole.Child,
-            $"Hexad version={Versions.Hexad}, Redis version={Versions.Redis}, bits=64, pid={pid}, just started");
+            $"Hexad version={Versions.Hexad}, Redis version={Versions.Redis}, bits=64, {Build.OfProgram}, pid={pid}, just started");
         Write(LogLevel.Notice, LogRole.Child, _options.ConfigFile is null
             ? "No configuration file specified: using the default configuration and the options of the command line"
             : "Configuration loaded");

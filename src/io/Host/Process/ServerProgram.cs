@@ -141,7 +141,9 @@ public static class ServerProgram
         switch (arguments[0])
         {
             case "-v" or "--version":
-                Console.WriteLine($"Redis server v={Versions.Redis} sha=00000000:0 malloc=native bits=64 build=hexad-{Versions.Hexad}");
+                Build build = Build.OfProgram;
+                Console.WriteLine($"Redis server v={Versions.Redis} sha={build.GitSha1}:{(build.IsModified ? 1 : 0)} malloc=native "
+                    + $"bits=64 build=hexad-{Versions.Hexad}");
                 return 0;
             case "-h" or "--help":
                 Console.Error.WriteLine(Usage(programName));

@@ -240,4 +240,5 @@ public readonly record struct ProcessFacts(
     double LoopUserCpuSeconds,
     double LoopSystemCpuSeconds,
     int MaxClients,
-    string Supervisor = "no");
+    string Supervisor = "no",
+    Build Build = default);

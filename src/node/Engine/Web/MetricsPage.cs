@@ -51,7 +51,7 @@ internal sealed class MetricsPage(Node node)
             ("process_id", text.Fact("process_id")), ("redis_build_id", text.Fact("redis_build_id")),
             ("redis_mode", text.Fact("redis_mode")), ("redis_version", text.Fact("redis_version")), ("role", role),
             ("run_id", text.Fact("run_id")), ("tcp_port", text.Fact("tcp_port")));
-        text.Add("hexad_build_info", "1", ("version", text.Fact("hexad_version")));
+        text.Add("hexad_build_info", "1", ("version", text.Fact("hexad_version")), ("commit", text.Fact("redis_git_sha1")));
         if (role == "slave")
             text.Add("redis_slave_info", "1", ("master_host", text.Fact("master_host")), ("master_port", text.Fact("master_port")),
                 ("read_only", text.Fact("slave_read_only")));

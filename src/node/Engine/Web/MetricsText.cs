@@ -68,6 +68,8 @@ internal sealed class MetricsText : InfoText
     private void Plain(string name, string value)
     {
         _facts[name] = value;
+        // Hexadecimal digits can look like any number. The commit is a label of hexad_build_info.
+        if (name is "redis_git_sha1") value = "0";
         if (value is "ok" or "err" or "fail") value = value == "ok" ? "1" : "0";
         if (name is "master_link_status") (name, value) = ("master_link_up", value == "up" ? "1" : "0");
         if (!double.TryParse(value, NumberStyles.Float, CultureInfo.InvariantCulture, out _)) return;

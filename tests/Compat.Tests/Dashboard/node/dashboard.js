@@ -39,6 +39,8 @@ async function healthy(page) {
   // The figures of the others come from their own ports.
   await page.waitForFunction(() => document.querySelectorAll('#node-rows tr').length === 6
     && [...document.querySelectorAll('#node-rows tr')].every(row => row.textContent.includes('Hexad ')), null, patience);
+  const [, version, commit] = execFileSync(hexad, ['--version'], { encoding: 'utf8' }).match(/^Hexad (\S+),.* commit (\S+)/);
+  assert.equal(await nodesWith(page, commit === 'unknown' ? `Hexad ${version}` : `Hexad ${version} (${commit})`), 6);
   assert.equal(await nodesWith(page, 'primary'), 3);
   assert.equal(await nodesWith(page, 'in sync'), 3);
   await picture(page, 'healthy');

@@ -292,8 +292,14 @@ function showNodes() {
 
 const textOf = node => [node.title, node.name, node.id, node.role, node.health, version(node.figures)].join(' ').toLowerCase();
 
+// A build that does not know its commit reports zeros.
+function commit(figures) {
+  if (!/[^0]/.test(figures.redis_git_sha1 ?? '')) return '';
+  return ` (${figures.redis_git_sha1}${figures.redis_git_dirty === '1' ? '-modified' : ''})`;
+}
+
 function version(figures) {
-  if (figures.hexad_version) return `Hexad ${figures.hexad_version}`;
+  if (figures.hexad_version) return `Hexad ${figures.hexad_version}${commit(figures)}`;
   if (figures.valkey_version) return `Valkey ${figures.valkey_version}`;
   return figures.redis_version ? `Redis ${figures.redis_version}` : '';
 }
