@@ -12,7 +12,7 @@ SEED ?=
 SCHEDULES ?=
 TARGET ?=
 SECONDS ?= 60
-SOURCES := $(shell find src gen -name '*.cs' -o -name '*.csproj' | grep -v /obj/) Directory.Build.props Directory.Packages.props global.json
+SOURCES := $(shell find src gen \( -name bin -o -name obj \) -prune -o -type f -print) Directory.Build.props Directory.Packages.props global.json
 
 export DOTNET_SYSTEM_GLOBALIZATION_INVARIANT = 1
 export DOTNET_CLI_TELEMETRY_OPTOUT = 1

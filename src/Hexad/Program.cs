@@ -88,7 +88,7 @@ internal static class Program
     // Scripts that install or detect a Redis server look for the second line.
     private static int PrintVersion()
     {
-        Console.WriteLine($"Hexad {Versions.Hexad}, compatible with Redis {Versions.Redis}");
+        Console.WriteLine($"Hexad {Versions.Hexad}, compatible with Redis {Versions.Redis}, {Build.OfProgram}");
         return ServerProgram.Run("hexad", ["--version"]);
     }
 
