@@ -3,6 +3,7 @@
 # make packages   builds NuGet packages, a Debian package, a container image and Kubernetes manifests in out/packages
 # make demo       builds it and starts a cluster of six nodes on 127.0.0.1, 127.0.0.2 and 127.0.0.3
 # make test       runs all tests
+# make format     formats new C# and JavaScript files, which CI checks
 # make bench      compares its performance with a real server
 # make fuzz       fuzzes the parsers; TARGET=name SECONDS=n selects one and sets the duration
 # make sim        runs random schedules of the simulator; SCHEDULES=n sets their number, SEED=n repeats one
@@ -18,7 +19,7 @@ export DOTNET_SYSTEM_GLOBALIZATION_INVARIANT = 1
 export DOTNET_CLI_TELEMETRY_OPTOUT = 1
 export DOTNET_NOLOGO = 1
 
-.PHONY: all install packages demo test bench sim fuzz clean
+.PHONY: all install packages demo test format bench sim fuzz clean
 
 all: out/.built
 	@:
@@ -46,6 +47,10 @@ test:
 	@scripts/prepare build test
 	@$(MAKE) --no-print-directory all
 	@scripts/run-tests
+
+format:
+	@scripts/prepare format
+	@scripts/format
 
 bench: all
 	@scripts/prepare build test
