@@ -91,7 +91,7 @@ public sealed class Checker(History history, Promise promise)
             if (isCertain || (access.IsWrite && outcome != Outcome.Refused)) steps.Add(new Step(access, isCertain));
         }
 
-        return steps;
+        return [.. steps.OrderBy(static step => step.InvokedUs)];
     }
 
     private Violation Describe(Key key, Anomaly kind, Conflict conflict, Operation[] lost)

@@ -17,7 +17,7 @@ internal sealed class AppendOrder(KeyModel model) : IOrder
 {
     public Conflict? FindConflict(List<Step> steps)
     {
-        List<Step> writes = [.. steps.Where(static step => step.IsWrite).OrderBy(static step => step.InvokedUs)];
+        List<Step> writes = steps.FindAll(static step => step.IsWrite);
         List<Step> reads = [.. steps.Where(static step => !step.IsWrite).OrderBy(static step => step.Size)];
         var positions = new Step?[(int)steps.Select(static step => step.Size ?? 0).DefaultIfEmpty().Max() + 1];
         var segments = new List<Segment>();

@@ -6,7 +6,7 @@ namespace Hexad.Histories.Orders;
 /// <summary>The decision procedure of a model. It may rely on everything that <see cref="Integrity"/> checks.</summary>
 internal interface IOrder
 {
-    /// <summary>Returns null exactly if the steps are linearizable.</summary>
+    /// <summary>Returns null exactly if the steps, which are sorted by their invocation, are linearizable.</summary>
     Conflict? FindConflict(List<Step> steps);
 
     /// <summary>Returns the acknowledged writes that replies prove to be gone.</summary>
