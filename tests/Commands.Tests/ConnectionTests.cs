@@ -150,7 +150,7 @@ public sealed class ConnectionTests
         Assert.Equal("+OK\r\n$1\r\nv\r\n", other.Read());
         Assert.Equal("+OK\r\n", _client.Run("CLIENT PAUSE 100000"));
         Assert.Equal("", other.Run("GET k"));
-        _node.Node.Pause.End(Hexad.Engine.PauseReason.Command);
+        _node.Node.Pause.ByCommand.End();
         _node.Pass(1);
         Assert.Equal("$1\r\nv\r\n", other.Read());
         Assert.Equal("-ERR timeout is negative\r\n", _client.Run("CLIENT PAUSE -1"));

@@ -57,7 +57,7 @@ public sealed class LoopTests
             }
 
             link.WantsDrained = true;
-            n.Host.Flush(link);
+            n.Send(link);
         };
         node.OnDrained = (n, _) => n.Note("drained");
         node.Start();
@@ -82,7 +82,7 @@ public sealed class LoopTests
             served = link;
             link.Output.Write(new byte[Size]);
             link.WantsDrained = true;
-            n.Host.Flush(link);
+            n.Send(link);
         };
         node.OnEndBatch = _ =>
         {
@@ -135,7 +135,7 @@ public sealed class LoopTests
             {
                 each.Output.Write([0]);
                 each.WantsDrained = true;
-                n.Host.Flush(each);
+                n.Send(each);
             }
         };
         node.OnDrained = (n, link) => n.Note(link == replica ? "sent to the replica" : "sent to the client");
@@ -331,6 +331,7 @@ public sealed class LoopTests
         node.OnReceived = (n, link, _) =>
         {
             link.Output.Write(new byte[size]);
+            link.Output.Release(link.Output.Written);
             n.Host.Close(link, CloseMode.AfterFlush);
         };
         node.Start();
@@ -430,7 +431,7 @@ public sealed class LoopTests
         {
             total += bytes.Length;
             link.Output.Write(BitConverter.GetBytes(total));
-            n.Host.Flush(link);
+            n.Send(link);
         };
         node.Start();
         foreach (int pieces in (int[])[1, 2, 3, 4, 5, 8, 9, 40])
@@ -482,7 +483,7 @@ public sealed class LoopTests
             }
 
             link.Output.Write(bytes);
-            n.Host.Flush(link);
+            n.Send(link);
         };
         node.Start();
         using Socket busy = ScriptedNode.Client("127.0.0.1", _port);
@@ -515,7 +516,7 @@ public sealed class LoopTests
             }
 
             link.Output.Write(bytes);
-            n.Host.Flush(link);
+            n.Send(link);
         };
         node.Start();
         using Socket busy = ScriptedNode.Client("127.0.0.1", _port);

@@ -160,6 +160,13 @@ internal sealed class ScriptedNode : INode, IDisposable
         }
 
         link.Output.Write(bytes);
+        Send(link);
+    }
+
+    /// <summary>Releases all output of a link, and has it sent.</summary>
+    public void Send(Link link)
+    {
+        link.Output.Release(link.Output.Written);
         Host.Flush(link);
     }
 

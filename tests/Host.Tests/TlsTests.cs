@@ -70,7 +70,7 @@ public sealed class TlsTests : TlsScene
             {
                 for (int i = 0; i < Size / 4096; i++) link.Output.Write(Enumerable.Repeat((byte)i, 4096).ToArray());
                 link.WantsDrained = true;
-                self.Host.Flush(link);
+                self.Send(link);
             };
             n.OnDrained = (self, _) => self.Note("drained");
         });
@@ -90,7 +90,7 @@ public sealed class TlsTests : TlsScene
         {
             held = link;
             link.Output.Write("sent"u8);
-            link.Output.HeldFrom = link.Output.Written;
+            link.Output.Release(link.Output.Written);
             link.Output.Write("held"u8);
             self.Host.Flush(link);
             self.Note("written");
@@ -103,9 +103,8 @@ public sealed class TlsTests : TlsScene
         {
             n.Note($"{held!.Output.Length} left");
             held.Output.Clear();
-            held.Output.HeldFrom = long.MaxValue;
             held.Output.Write("next"u8);
-            n.Host.Flush(held);
+            n.Send(held);
         });
         Assert.Equal("4 left", node.Next());
         Assert.Equal("next"u8, Read(client, 4));
@@ -118,7 +117,7 @@ public sealed class TlsTests : TlsScene
         using ScriptedNode node = Start(ground, n => n.OnReceived = (self, link, bytes) =>
         {
             link.Output.Write("bye"u8);
-            self.Host.Flush(link);
+            self.Send(link);
             self.Host.Close(link, CloseMode.AfterFlush);
         });
         using (SslStream client = Connect())
@@ -267,13 +266,14 @@ public sealed class TlsTests : TlsScene
         {
             self.Note(link.Listener is null ? "connected" : "accepted");
             if (link.Listener is null) link.Output.Write("hello"u8);
+            link.Output.Release(link.Output.Written);
         };
         node.OnReceived = (self, link, bytes) =>
         {
             self.Note($"{link.Kind} got {bytes.Length}");
             if (link.Listener is null || !link.UsesTls) return;
             link.Output.Write(bytes);
-            self.Host.Flush(link);
+            self.Send(link);
         };
         node.Start();
         LoadCertificates(node, TlsClientAuth.No);

@@ -43,6 +43,7 @@ internal sealed class EchoNode(Process process) : Occupant, INode
     public void Say(Link link, string text)
     {
         link.Output.Write(Encoding.ASCII.GetBytes(text));
+        link.Output.Release(link.Output.Written);
         process.Flush(link);
     }
 
@@ -67,6 +68,7 @@ internal sealed class EchoNode(Process process) : Occupant, INode
         Heard[link].Append(Encoding.ASCII.GetString(bytes));
         if (!Echoes || link.Kind != LinkKind.Client) return;
         link.Output.Write(bytes);
+        link.Output.Release(link.Output.Written);
         process.Flush(link);
     }
 

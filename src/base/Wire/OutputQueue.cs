@@ -18,12 +18,15 @@ namespace Hexad.Wire;
 /// If the queue may not grow any more (<see cref="SegmentPool.MayGrow"/>), it is cut: further data overwrites the last segment, so that
 /// commands need not handle this. After that, nothing may be sent, and the connection must be closed.
 /// </summary>
-public sealed class OutputQueue(SegmentPool pool)
+/// <param name="pool">The pool of its segments.</param>
+/// <param name="isHeld">Whether data may be sent only after <see cref="Release(long)"/>.</param>
+public sealed class OutputQueue(SegmentPool pool, bool isHeld = false)
 {
     private readonly SegmentPool _pool = pool;
     private Segment? _head;
     private Segment? _tail;
     private bool _isClosed;
+    private long _releasedTo = isHeld ? 0 : long.MaxValue;
 
     /// <summary>The number of bytes to send.</summary>
     public long Length { get; private set; }
@@ -46,13 +49,11 @@ public sealed class OutputQueue(SegmentPool pool)
     /// <summary>Whether there is nothing to send.</summary>
     public bool IsEmpty => Length == 0;
 
-    /// <summary>
-    /// Bytes from this one on, counted as <see cref="Written"/> counts them, are held: they may not be sent yet.
-    /// </summary>
-    public long HeldFrom { get; set; } = long.MaxValue;
-
     /// <summary>The number of bytes that may be sent now.</summary>
-    public long Sendable => Math.Min(Length, Math.Max(0, HeldFrom - Sent));
+    public long Sendable => Math.Min(Length, Math.Max(0, _releasedTo - Sent));
+
+    /// <summary>Allows to send the data up to a position, which is counted as <see cref="Written"/> is.</summary>
+    public void Release(long position) => _releasedTo = Math.Max(_releasedTo, Math.Min(position, Written));
 
     /// <summary>
     /// Returns a buffer for at least <paramref name="size"/> bytes at the tail. Call <see cref="Advance"/> after writing to it.
@@ -189,6 +190,7 @@ public sealed class OutputQueue(SegmentPool pool)
         _tail = null;
         Length = 0;
         IsCut = false;
+        if (_releasedTo != long.MaxValue) _releasedTo = Sent;
     }
 
     /// <summary>Removes all data, and discards everything that is written later, because the connection is closed.</summary>

@@ -74,6 +74,7 @@ public sealed class Node : INode, IDisposable
         _modules.Add(Shutdown);
         Persistence = new PersistenceModule(this);
         Aof = new AofModule(this);
+        Commit = new CommitPoint(this, Aof.Writer);
         Replication = new ReplicationModule(this);
         if (options.ClusterEnabled)
         {
@@ -254,12 +255,8 @@ public sealed class Node : INode, IDisposable
         if (condition == NodeConditions.Replica && !holds) ReplicaExpiry.Clear();
     }
 
-    /// <summary>Sends the output of a client or replica, when everything that it follows from is as safe as the options want it.</summary>
-    internal void Flush(Link link)
-    {
-        if (Aof.Gate.IsUsed) Aof.Gate.Flushed(link);
-        Host.Flush(link);
-    }
+    /// <summary>The only way for output to leave.</summary>
+    internal CommitPoint Commit { get; }
 
     /// <summary>The listening sockets for clients.</summary>
     internal Listeners Listeners { get; }
@@ -354,6 +351,7 @@ public sealed class Node : INode, IDisposable
         if (LongScripts.IsServing)
         {
             Cluster?.TickInScript();
+            Commit.Release();
             return;
         }
 
@@ -367,18 +365,20 @@ public sealed class Node : INode, IDisposable
     {
         if (LongScripts.AnyKept) LongScripts.TakeKept();
         KeyWaits.Serve();
-        Sessions.GoOnYielded();
-        Sessions.ResumeDue();
+        Sessions.RunQueued();
         Replication.EndBatch();
         KeyWaits.Serve();
         Tracking.EndBatch();
-        Aof.EndBatch();
+        Dispatcher.PropagatePending();
+        Aof.Writer.EndBatch();
         if (_clockStarted)
         {
             long tookNs = Dispatcher.Clock.EndIteration();
             Cluster?.EndIteration(tookNs);
         }
 
+        Commit.Seal();
+        Commit.Release();
         _clockStarted = false;
     }
 

@@ -26,6 +26,7 @@ public sealed class Shutdown(Node node) : IModule
 
     private const int LookEveryMs = 10;
     private readonly List<Session> _waiting = [];
+    private readonly PauseSwitch _pause = new(node.Pause, "shutdown_in_progress");
     private Phase _phase;
     private ShutdownModes _ways;
     private MonotonicMs _deadline;
@@ -102,7 +103,7 @@ public sealed class Shutdown(Node node) : IModule
         }
 
         _phase = Phase.WaitingForReplicas;
-        node.Pause.Begin(PauseReason.Failover, PauseScope.Writes, new MonotonicMs(long.MaxValue));
+        _pause.HoldWrites();
         node.Host.Log(LogLevel.Notice, "Waiting for replicas before shutting down.");
     }
 
@@ -127,7 +128,7 @@ public sealed class Shutdown(Node node) : IModule
         bool saves = (_ways & ShutdownModes.Save) != 0 || ((_ways & ShutdownModes.NoSave) == 0 && node.Options.Save.Rules.Length > 0);
         if ((node.Conditions & (uint)NodeConditions.Loading) != 0) saves = false;
         // Writes after this point would not be on disk: they would be acknowledged and lost, and a replica would be ahead of this node.
-        node.Pause.Begin(PauseReason.Failover, PauseScope.Writes, new MonotonicMs(long.MaxValue));
+        _pause.HoldWrites();
         if (!saves)
         {
             End(isSaved: false);
@@ -179,7 +180,7 @@ public sealed class Shutdown(Node node) : IModule
     private void Cancel()
     {
         _phase = Phase.None;
-        node.Pause.End(PauseReason.Failover);
+        _pause.End();
         Session[] sessions = [.. _waiting];
         _waiting.Clear();
         foreach (Session session in sessions)

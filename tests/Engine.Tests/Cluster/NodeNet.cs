@@ -198,7 +198,12 @@ public sealed class NetHost(NodeNet net, int port, Action<NodeOptions>? change) 
     {
         if (!IsUp) return;
         input();
-        if (_isPumping) return;
+        if (_isPumping)
+        {
+            Node.Tick(net.Time);
+            return;
+        }
+
         Node.EndBatch(net.Time);
         // A snapshot goes on in the next iteration: it does not wait for the regular tick.
         if (_ticksSoon || Node.Persistence.NextWake > net.Time.Monotonic) return;
@@ -275,6 +280,7 @@ public sealed class NetHost(NodeNet net, int port, Action<NodeOptions>? change) 
         {
             if (end.Host._ends.ContainsKey(end.Link)) end.Host.Node.Received(net.Time, end.Link, bytes);
         }));
+        if (link.Output.IsEmpty && Closed.Contains(link)) Disconnect(link);
         if (!link.WantsDrained || !link.Output.IsEmpty) return;
         link.WantsDrained = false;
         Later(() =>
@@ -286,6 +292,11 @@ public sealed class NetHost(NodeNet net, int port, Action<NodeOptions>? change) 
     void IHost.Close(Link link, CloseMode mode)
     {
         Closed.Add(link);
+        if (mode == CloseMode.Now || link.Output.IsEmpty) Disconnect(link);
+    }
+
+    private void Disconnect(Link link)
+    {
         if (_ends.Remove(link, out (NetHost Host, Link Link) end)) end.Host.LoseLater(end.Link, LinkFault.ClosedByPeer, link);
     }
 

@@ -268,7 +268,7 @@ public sealed class RoutingTests
         NetHost host = net.Hosts[0];
         string key = NetScene.KeyOf(host);
         NetClient writer = host.Connect(), reader = host.Connect();
-        host.Node.Pause.Begin(PauseReason.Failover, PauseScope.Writes, net.Time.Monotonic + 500);
+        new PauseSwitch(host.Node.Pause, "failover_in_progress").Begin(PauseScope.Writes, net.Time.Monotonic + 500);
         Assert.Equal("", writer.Run($"SET {key} 1"));
         Assert.Equal("", writer.Run($"APPEND {key} 2"));
         Assert.Equal("$-1\r\n", reader.Run($"GET {key}"));

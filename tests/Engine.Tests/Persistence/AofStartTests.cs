@@ -127,7 +127,7 @@ public sealed class AofStartTests
         node.Disk.Remove(Manifest);
         node.Boot();
         _family.Net.Run(500);
-        Assert.Equal("+OK\r\n", _family.Run(node, "SET b 2"));
+        Assert.Equal("+OK\r\n", NetScene.Await(_family.Net, node.Connect(), "SET b 2"));
         Assert.Equal(written, Assert.Single(node.Disk, file => file.Key.StartsWith(Increment + ".orphan", StringComparison.Ordinal)).Value);
         Assert.Contains(node.Lines, static line => line.Contains("NOT loaded, since there is no manifest", StringComparison.Ordinal));
     }

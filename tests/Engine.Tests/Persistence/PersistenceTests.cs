@@ -244,12 +244,12 @@ public sealed class PersistenceTests
     public void While_data_is_loaded_only_few_commands_are_answered()
     {
         NetHost node = _family.Net.Add(6379, options => options.ClusterEnabled = false);
-        Assert.NotEqual(-1, _family.Net.RunUntil(() => node.Listens, 100));
-        node.Node.Pause.End(PauseReason.Load);
+        node.ReadMs = 300;
+        Assert.NotEqual(-1, _family.Net.RunUntil(() => node.Listens && node.Node.Pause.Scope == PauseScope.None, 1000));
         NetClient client = node.Connect();
         Assert.StartsWith("-LOADING", client.Run("GET k"), StringComparison.Ordinal);
         Assert.StartsWith("$", client.Run("INFO"), StringComparison.Ordinal);
-        _family.Net.Run(10);
+        _family.Net.Run(1000);
         Assert.Equal("$-1\r\n", client.Run("GET k"));
     }
 

@@ -23,9 +23,10 @@ public sealed class LoadBesideTests
     public void Data_of_another_history_is_kept_though_not_served_and_then_exchanged()
     {
         _family.Run(_replica, "SET mine old");
+        _replica.Node.Options.KeyLoadDelayUs = 100;
         _family.Run(_replica, "REPLICAOF 127.0.0.1 6379");
         Assert.NotEqual(-1, _family.Net.RunUntil(() => _replica.Node.Persistence.IsLoading, 5000));
-        _replica.Node.Pause.End(PauseReason.Load);
+        _family.Net.RunUntil(() => _replica.Node.Pause.Scope == PauseScope.None, 1000);
         Assert.StartsWith("-LOADING", _replica.Connect().Run("GET mine"), StringComparison.Ordinal);
         Assert.Equal(1, _replica.Node.Databases.KeyCount);
         _family.AwaitUp(_replica);

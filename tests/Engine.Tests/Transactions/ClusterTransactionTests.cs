@@ -104,7 +104,7 @@ public sealed class ClusterTransactionTests
         foreach (NetHost host in net.Hosts)
             if (host != source) host.Kill();
         net.Run(10_000);
-        Assert.Equal("-CLUSTERDOWN The cluster is down\r\n:1\r\n", from.Read());
-        Assert.Equal("*-1\r\n", second.Read());
+        Assert.Equal("-CLUSTERDOWN The cluster is down\r\n:0\r\n", from.Read());
+        Assert.Equal("-CLUSTERDOWN The cluster is down\r\n", second.Read());
     }
 }

@@ -61,14 +61,8 @@ internal sealed class StoredUsers(Node node)
             }
 
             // The reply leaves first: the new file may close this connection.
-            if (session.EndWait())
-            {
-                node.Dispatcher.ReplyTo(session).Ok();
-                node.Flush(session.Link!);
-            }
-
+            session.EndWait(static reply => reply.Ok());
             node.Users.Replace(users);
-            session.Resume();
         });
     }
 

@@ -23,6 +23,7 @@ internal sealed class AofModule : IModule
     private const int UnnoticedMs = 200;
     private readonly Node _node;
     private readonly AofFiles _files;
+    private readonly PauseSwitch _pause;
     private AofLoad? _load;
     private SnapshotFile? _rewrite;
     private MonotonicMs _retryAt = new(long.MaxValue);
@@ -43,15 +44,12 @@ internal sealed class AofModule : IModule
         _node = node;
         Writer = new AofWriter(node, Safer, Failed);
         _files = new AofFiles(node, () => node.Replication.Waits.Acknowledged(), Writer.Fail);
-        Gate = new ReplyGate(node, Writer);
+        _pause = new PauseSwitch(node.Pause, "append_only_file");
         node.Sinks.Add(Writer);
     }
 
     /// <summary>Writes commands.</summary>
     public AofWriter Writer { get; }
-
-    /// <summary>Holds replies until the writes before them are in the file.</summary>
-    public ReplyGate Gate { get; }
 
     /// <summary>Whether the files are being loaded.</summary>
     public bool IsLoading => _load is not null;
@@ -97,13 +95,6 @@ internal sealed class AofModule : IModule
         Writer.Tick();
         if (_node.Now.Monotonic >= _retryAt) Retry();
         else if (!IsRewriting && (_isScheduled || HasGrown) && _retryAt.Value == long.MaxValue) TryRewrite();
-    }
-
-    /// <summary>An iteration has ended: what was propagated is written, and the replies after it are held if they have to be.</summary>
-    public void EndBatch()
-    {
-        Writer.EndBatch();
-        if (Gate.IsUsed) Gate.EndBatch();
     }
 
     /// <summary>
@@ -177,7 +168,6 @@ internal sealed class AofModule : IModule
 
         // With "always", only an append is followed by a sync: what was appended before has to be synced now.
         if (Options.AppendFsync == AppendFsync.Always && Writer.Synced < Writer.End) Writer.Flush();
-        Gate.IsOn = _isOn;
         _files.RemoveHistory();
     }
 
@@ -227,7 +217,14 @@ internal sealed class AofModule : IModule
         string path = Writer.Path;
         Writer.NotePlace();
         Writer.Close();
-        _node.Host.Submit(new FileWork { Worker = Worker.Log, Verb = FileVerb.Sync, Path = path, WhenDone = _ => then() });
+        _node.Host.Submit(new FileWork { Worker = Worker.Log, Verb = FileVerb.Sync, Path = path, WhenDone = Synced });
+
+        void Synced(Work work)
+        {
+            if (work is FileWork { Fault: not FileFault.None } failed)
+                _node.Host.Log(LogLevel.Warning, $"Fail to fsync the AOF file: {failed.Error}.");
+            then();
+        }
     }
 
     /// <summary>DEBUG LOADAOF: replaces the data by that of the files. As Redis, the node ends if they cannot be loaded.</summary>
@@ -372,7 +369,7 @@ internal sealed class AofModule : IModule
             _rewrites++;
             _node.Host.Log(LogLevel.Notice, "Background AOF rewrite finished successfully");
             if (!Writer.HasFailed && !Writer.IsShortOfSpace) Recover();
-            _node.Pause.End(PauseReason.AppendOnlyFile);
+            _pause.End();
         });
     }
 
@@ -388,7 +385,7 @@ internal sealed class AofModule : IModule
         {
             // No file would keep the writes, also not those that have waited for the base.
             RefuseWrites(fault);
-            _node.Pause.End(PauseReason.AppendOnlyFile);
+            _pause.End();
         }
 
         _retryAt = _node.Now.Monotonic + Math.Min(MaxRetryMs, RetryMs << Math.Min(_failures, 6));
@@ -410,18 +407,17 @@ internal sealed class AofModule : IModule
         Writer.Close();
         _isScheduled = false;
         _retryAt = new MonotonicMs(long.MaxValue);
-        _node.Pause.End(PauseReason.AppendOnlyFile);
+        _pause.End();
         Recover();
         _node.Replication.Waits.Acknowledged();
     }
 
-    private void PauseWrites(MonotonicMs until) => _node.Pause.Begin(PauseReason.AppendOnlyFile, PauseScope.Writes, until);
+    private void PauseWrites(MonotonicMs until) => _pause.Begin(PauseScope.Writes, until);
 
     // ---- Errors ----
 
     private void Safer()
     {
-        Gate.Release();
         _node.Replication.Waits.Acknowledged();
         bool isWell = !Writer.HasFailed && !Writer.IsShortOfSpace && Writer.End == Writer.Safe;
         if (_error.Length > 0 && isWell && LeadsHere) Recover();
@@ -430,7 +426,7 @@ internal sealed class AofModule : IModule
     private void Failed(FileWork work)
     {
         RefuseWrites(work.Error);
-        if (Writer.HasFailed) Gate.Fail();
+        if (Writer.HasFailed) _node.Commit.DropUnsafe();
         _retryAt = _node.Now.Monotonic + RetryMs;
     }
 

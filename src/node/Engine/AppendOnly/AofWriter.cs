@@ -67,6 +67,11 @@ internal sealed class AofWriter(Node node, Action whenSafer, Action<FileWork> wh
     /// </summary>
     public long Safe => node.Options.AppendFsync == AppendFsync.Always ? Synced : Written;
 
+    /// <summary>
+    /// Whether commands are on their way to <see cref="Safe"/>. Not so after a failure: writes are refused then, and reads are served.
+    /// </summary>
+    public bool IsBehind => End > Safe && !HasFailed && (IsOpen || _appends + PendingSyncs > 0);
+
     /// <summary>The replication offset up to which the data is on disk.</summary>
     public ReplicationOffset SyncedOffset => End == Synced ? node.Replication.Offset : _syncedOffset;
 
@@ -137,6 +142,8 @@ internal sealed class AofWriter(Node node, Action whenSafer, Action<FileWork> wh
     public void EndBatch()
     {
         if (_filling.Length == 0 || _appends > 0 || HasFailed || !IsOpen || IsDelayed()) return;
+        // In the middle of a script of the primary, the replication offset is not that of the commands so far.
+        if (_depth > 0 || node.Dispatcher is { Depth: > 0, Outermost.IsClient: false }) return;
         long began = node.Host.CpuTicks();
         NotePlace();
         (_filling, _appending) = (_appending, _filling);
@@ -199,6 +206,7 @@ internal sealed class AofWriter(Node node, Action whenSafer, Action<FileWork> wh
         {
             Worker = Worker.Log,
             Verb = FileVerb.Reserve,
+            PassesScripts = true,
             Path = path,
             MaxBytes = (int)Math.Min(int.MaxValue, (long)appendBytes + Math.Max(ReservedAtOnce, 2 * SpareBytes)),
             WhenDone = work =>
@@ -287,6 +295,7 @@ internal sealed class AofWriter(Node node, Action whenSafer, Action<FileWork> wh
         {
             Worker = Worker.Log,
             Verb = FileVerb.Append,
+            PassesScripts = true,
             Path = path,
             Bytes = bytes,
             WhenDone = work =>
@@ -327,6 +336,7 @@ internal sealed class AofWriter(Node node, Action whenSafer, Action<FileWork> wh
         {
             Worker = worker,
             Verb = FileVerb.Sync,
+            PassesScripts = true,
             Path = path,
             WhenDone = work =>
             {

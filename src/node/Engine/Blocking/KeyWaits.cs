@@ -117,7 +117,6 @@ internal sealed class KeyWaits : IModule, ISessionWait, IDisposable
         _nextClusterCheck = now + ClusterCheckMs;
         foreach (Waiter waiter in Snapshot())
         {
-            if (!IsWaiting(waiter)) continue;
             ReadOnlySpan<byte> key = NameQueues.TextOf(NameQueues.NameOf(NameQueues.FirstOf(waiter.Places)));
             string? redirection = _node.Cluster.Router.BlockedRedirection(waiter.Session, waiter.Row, key);
             if (redirection is not null) Refuse(waiter, redirection);
@@ -213,7 +212,6 @@ internal sealed class KeyWaits : IModule, ISessionWait, IDisposable
     {
         foreach (Waiter waiter in Snapshot())
         {
-            if (!IsWaiting(waiter)) continue;
             Refuse(waiter, "UNBLOCKED force unblock from blocking operation, instance state changed (master -> replica?)");
             _node.Sessions.Close(waiter.Session, CloseMode.AfterFlush);
         }
@@ -226,9 +224,6 @@ internal sealed class KeyWaits : IModule, ISessionWait, IDisposable
         Array.Sort(all, static (a, b) => a.Session.Id.CompareTo(b.Session.Id));
         return all;
     }
-
-    // A client that gets its reply continues at once, and may end the wait of another.
-    private bool IsWaiting(Waiter waiter) => _waiters.TryGetValue(waiter.Session.Id, out Waiter? known) && ReferenceEquals(known, waiter);
 
     private void Refuse(Waiter waiter, string error)
     {
@@ -264,8 +259,7 @@ internal sealed class KeyWaits : IModule, ISessionWait, IDisposable
         int readyBefore = _ready.Count;
         _node.Dispatcher.RunAgain(session, waiter.Row, waiter.Call);
         _runsAgain = null;
-        if ((session.Flags & SessionFlags.Blocked) == 0) _node.Sessions.ResumeSoon(session);
-        else ForgetReady(readyBefore);
+        if ((session.Flags & SessionFlags.Blocked) != 0) ForgetReady(readyBefore);
     }
 
     // A call that found nothing may still have changed its key (XREADGROUP creates a consumer). That must not make the key ready again:

@@ -21,6 +21,7 @@ internal sealed class BusEffects(Node node, ClusterModule part) : IClusterEffect
 
     private readonly Dictionary<long, BusLink> _links = [];
     private readonly SlotSet _lostWhileLoading = new();
+    private readonly PauseSwitch _pause = new(node.Pause, "failover_in_progress");
     private MonotonicMs _saveAgainAt;
     private MonotonicMs _saveDueAt;
     private MonotonicMs _logRetryAt;
@@ -129,9 +130,9 @@ internal sealed class BusEffects(Node node, ClusterModule part) : IClusterEffect
         node.SlotMigrations!.Settle();
     }
 
-    public void PauseWrites(MonotonicMs until) => node.Pause.Begin(PauseReason.Failover, PauseScope.Writes, until);
+    public void PauseWrites(MonotonicMs until) => _pause.Begin(PauseScope.Writes, until);
 
-    public void ResumeWrites() => node.Pause.End(PauseReason.Failover);
+    public void ResumeWrites() => _pause.End();
 
     public void Publish(ReadOnlySpan<byte> channel, ReadOnlySpan<byte> message, bool sharded) =>
         node.PubSub.Send(channel, message, sharded);

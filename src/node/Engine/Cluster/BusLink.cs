@@ -25,7 +25,7 @@ internal sealed class BusLink(Node node, ClusterModule part, BusEffects effects,
     private readonly BusGreeting _greeting = new(node, bytes =>
     {
         link.Output.Write(bytes);
-        node.Host.Flush(link);
+        node.Commit.Send(link);
     });
 
     private bool _isGreeted;
@@ -66,7 +66,7 @@ internal sealed class BusLink(Node node, ClusterModule part, BusEffects effects,
             Link.WantsDrained = true;
         }
 
-        node.Host.Flush(Link);
+        node.Commit.Send(Link);
     }
 
     /// <summary>The machine closed it: nothing more is taken from it.</summary>
@@ -119,7 +119,7 @@ internal sealed class BusLink(Node node, ClusterModule part, BusEffects effects,
         }
 
         Link.WantsDrained = _messages.Count > 0;
-        node.Host.Flush(Link);
+        node.Commit.Send(Link);
     }
 
     public void Closed(Link link, LinkFault fault)

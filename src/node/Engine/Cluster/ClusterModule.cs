@@ -27,7 +27,7 @@ public sealed class ClusterModule : IModule, IClusterNeighbours
     private MonotonicMs _lastTick;
     private Action? _afterHandOver;
     private MonotonicMs _iterationBegan;
-    private (long Changes, long Releases) _before;
+    private long _changesBefore;
     private bool _isStopping;
     private readonly List<Listener> _listeners = [];
     private int _listenersAwaited;
@@ -144,18 +144,15 @@ public sealed class ClusterModule : IModule, IClusterNeighbours
     /// </summary>
     internal void BeginIteration()
     {
-        (_iterationBegan, _before) = (_node.Now.Monotonic, WritesAndReleases);
+        (_iterationBegan, _changesBefore) = (_node.Now.Monotonic, _node.Services.Changes);
         if (_iterationBegan >= Machine.LeaseEnd) EndLease();
     }
-
-    // With an append-only file, an iteration may release the replies to earlier writes.
-    private (long Changes, long Releases) WritesAndReleases => (_node.Services.Changes, _node.Aof.Gate.ReleaseCount);
 
     // Replies that still wait for the append-only file must not leave either: a replica may have taken over without these writes.
     private void EndLease()
     {
         Machine.LeaseEnded(_node.Now);
-        if (!Machine.IsHealthy) _node.Aof.Gate.DropReplies();
+        if (!Machine.IsHealthy) _node.Commit.DropHeldReplies();
     }
 
     /// <summary>Time passes in the middle of a script: the node must not look dead.</summary>
@@ -174,14 +171,8 @@ public sealed class ClusterModule : IModule, IClusterNeighbours
     internal bool EndIteration(long tookNs)
     {
         if (_iterationBegan + tookNs / 1_000_000 < Machine.LeaseEnd) return false;
-        if (WritesAndReleases == _before) return true;
-        foreach (Session session in _node.Sessions.ToArray())
-        {
-            if (!session.IsClient || session.Link!.Output.IsEmpty) continue;
-            session.Link.Output.Clear();
-            _node.Sessions.Close(session, CloseMode.Now);
-        }
-
+        // With an append-only file, an iteration may release the replies to earlier writes.
+        if (_node.Services.Changes != _changesBefore || _node.Commit.HasDue) _node.Commit.DropAllReplies();
         return true;
     }
 

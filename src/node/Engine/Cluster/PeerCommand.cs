@@ -15,7 +15,7 @@ internal static class PeerCommand
         encoder.Begin(arguments.Length);
         foreach (string argument in arguments) encoder.Add(Encoding.UTF8.GetBytes(argument));
         link.Output.Write(encoder.Bytes);
-        node.Host.Flush(link);
+        node.Commit.Send(link);
     }
 
     /// <summary>Logs in as masteruser with masterauth. False if no password is set: then there is no reply.</summary>

@@ -231,7 +231,7 @@ internal static class ClientCommands
         else if (milliseconds > long.MaxValue - node.Now.Monotonic.Value) call.Reply.Error("ERR timeout is out of range"u8);
         else
         {
-            node.Pause.Begin(PauseReason.Command, all ? PauseScope.Everything : PauseScope.Writes, node.Now.Monotonic + milliseconds);
+            node.Pause.ByCommand.Begin(all ? PauseScope.Everything : PauseScope.Writes, node.Now.Monotonic + milliseconds);
             call.Reply.Ok();
         }
     }
@@ -241,7 +241,7 @@ internal static class ClientCommands
     internal static void Unpause(ref CommandContext call, Session session)
     {
         call.Reply.Ok();
-        session.Node.Pause.End(PauseReason.Command);
+        session.Node.Pause.ByCommand.End();
     }
 
     [Command("CLIENT|UNBLOCK", arity: -3, Flags.Admin | Flags.NoScript | Flags.Loading | Flags.Stale, Group.Connection, since: "5.0.0",

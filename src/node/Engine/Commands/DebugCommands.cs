@@ -162,7 +162,7 @@ internal static class DebugCommands
             }
         }
 
-        session.Wait();
+        if (!BeginReload(session)) return;
         session.Node.Persistence.Reload(steps, loaded => session.EndWait(reply =>
         {
             if (loaded) reply.Ok();
@@ -172,8 +172,16 @@ internal static class DebugCommands
 
     private static void ReloadAof(Session session)
     {
-        session.Wait();
-        session.Node.Persistence.ReloadAof(() => session.EndWait(static reply => reply.Ok()));
+        if (BeginReload(session)) session.Node.Persistence.ReloadAof(() => session.EndWait(static reply => reply.Ok()));
+    }
+
+    // One at a time: the first to finish would let writes in that the other one loses.
+    private static bool BeginReload(Session session)
+    {
+        bool isFree = !session.Node.Persistence.IsReloading;
+        if (isFree) session.Wait();
+        else session.Node.Dispatcher.ReplyTo(session).Error(ErrorReplies.Loading);
+        return isFree;
     }
 
     private static void Object(ref CommandContext call)

@@ -273,9 +273,21 @@ public sealed class Dispatcher
     /// <summary>Propagates what was collected outside of commands (expiration, eviction), not as a transaction.</summary>
     public void PropagatePending() => _propagation.AfterPending();
 
-    /// <summary>Continues EXEC after a call that was blocked.</summary>
+    /// <summary>Why a call of an interrupted transaction may not run now, or null.</summary>
+    internal string? RefusalOfQueued(Session session, CommandRow row, in Arguments call) =>
+        _gatekeeper.Refusal(session, row, call, HashForRouter(session, row, call), out _);
+
+    /// <summary>Continues EXEC after a call that was blocked. Meanwhile, writes may have been paused.</summary>
     internal void GoOn(Session session, Transaction transaction)
     {
+        for (int i = transaction.Next; i < transaction.Calls.Count; i++)
+        {
+            (CommandRow row, SavedCall call) = transaction.Calls[i];
+            if (_node.SlotMigrations?.Holds(session, row, call.Words) != true && !IsPaused(session, row, call.Words, out _)) continue;
+            session.Stopped = transaction;
+            return;
+        }
+
         Session? outer = Running;
         _running = session;
         if (Depth == 0) Outermost = session;
@@ -295,8 +307,7 @@ public sealed class Dispatcher
         Session session, CommandRow row, in Arguments call, ReplyWriter reply, KeyHash key = default, bool sharesTime = false)
     {
         // In cluster mode the router needs the slot of the key and the command needs its hash: they are computed together.
-        if (key.IsNone && _node.Cluster is not null && row.FirstKey > 0 && row.FirstKey < call.Count)
-            key = session.Db.HashOf(call[row.FirstKey]);
+        if (key.IsNone) key = HashForRouter(session, row, call);
         const uint Starting = (uint)(NodeConditions.Loading | NodeConditions.Paused);
         if ((_node.Conditions & Starting) == Starting && _node.Pause.Holds(session, row.Flags)) return false;
         if (_node.SlotMigrations is { } migrations && migrations.Holds(session, row, call)) return false;
@@ -309,8 +320,7 @@ public sealed class Dispatcher
             return true;
         }
 
-        Flags effective = _gatekeeper.Effective(session, row, call);
-        if (_node.Pause.Holds(session, effective) || _node.Migrations.Holds(session, row, call, effective)) return false;
+        if (IsPaused(session, row, call, out Flags effective)) return false;
         reply = ReplyTo(session);
         if ((session.Flags & SessionFlags.Multi) != 0 && _node.Transactions.Queues(row))
         {
@@ -331,6 +341,15 @@ public sealed class Dispatcher
         Send(session);
         _node.KeyWaits.Serve();
         return true;
+    }
+
+    private KeyHash HashForRouter(Session session, CommandRow row, in Arguments call) =>
+        _node.Cluster is not null && row.FirstKey > 0 && row.FirstKey < call.Count ? session.Db.HashOf(call[row.FirstKey]) : default;
+
+    private bool IsPaused(Session session, CommandRow row, in Arguments call, out Flags effective)
+    {
+        effective = _gatekeeper.Effective(session, row, call);
+        return _node.Pause.Holds(session, effective) || _node.Migrations.Holds(session, row, call, effective);
     }
 
     private void CallCounted(
@@ -367,7 +386,7 @@ public sealed class Dispatcher
     private void Send(Session session)
     {
         if (session.Link is not { } link || link.Output.IsEmpty || session.IsClosing) return;
-        _node.Flush(link);
+        _node.Commit.Send(link);
         if (_node.Sessions.WatchesOutput(session, link)) _node.Sessions.CheckOutput(session);
     }
 

@@ -93,7 +93,7 @@ internal sealed class KeyMigrations(Node node) : IModule
         if (_running.Count == 0) node.Set(NodeConditions.MovingKeys, false);
         List<Session> waiting = _waiting;
         _waiting = [];
-        foreach (Session session in waiting) session.EndWaitSoon();
+        foreach (Session session in waiting) session.EndWait();
     }
 
     /// <summary>An idle connection is gone.</summary>

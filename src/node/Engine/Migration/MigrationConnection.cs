@@ -86,7 +86,7 @@ internal sealed class MigrationConnection : ILinkOwner
         Add(digits[..length]);
     }
 
-    public void Flush() => _node.Host.Flush(_link);
+    public void Flush() => _node.Commit.Send(_link);
 
     public void Close()
     {

@@ -225,7 +225,7 @@ internal sealed class SlotExport(Node node, Session session, SlotTask task) : ID
         if (commands.Length == 0 || session.IsClosing) return;
         session.Link!.Output.Write(commands.Bytes);
         _sent += commands.Length;
-        node.Flush(session.Link);
+        node.Commit.Send(session.Link);
     }
 }
 

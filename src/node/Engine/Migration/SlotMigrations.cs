@@ -333,7 +333,7 @@ internal sealed class SlotMigrations : IModule
         {
             if (!all && now < until) continue;
             if (all) _held.Remove(session);
-            session.EndWaitSoon();
+            session.EndWait();
         }
     }
 

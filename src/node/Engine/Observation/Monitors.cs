@@ -50,7 +50,7 @@ public sealed class Monitors(Node node)
         {
             if (monitor.IsClosing) continue;
             monitor.Link!.Output.Write(bytes);
-            node.Flush(monitor.Link);
+            node.Commit.Send(monitor.Link);
             node.Sessions.CheckOutput(monitor);
         }
     }

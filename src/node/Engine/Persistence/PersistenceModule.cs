@@ -36,6 +36,7 @@ public sealed class PersistenceModule : IModule
     private readonly Node _node;
     private readonly List<Action<string?>> _whenSaved = [];
     private readonly DumpPayload _payloadWriter = new();
+    private readonly PauseSwitch _loadPause, _reloadPause;
     private MonotonicMs _nextTick;
     private SnapshotJob? _job;
     private SnapshotFile? _file;
@@ -57,7 +58,8 @@ public sealed class PersistenceModule : IModule
     private long _lastSnapshotPeakBytes;
     private (long Loaded, long Expired) _lastLoad;
 
-    internal PersistenceModule(Node node) => _node = node;
+    internal PersistenceModule(Node node) =>
+        (_node, _loadPause, _reloadPause) = (node, new PauseSwitch(node.Pause, "starting"), new PauseSwitch(node.Pause, "reload"));
 
     /// <inheritdoc/>
     public MonotonicMs NextWake
@@ -375,13 +377,13 @@ public sealed class PersistenceModule : IModule
     private void BeginReload()
     {
         IsReloading = true;
-        _node.Pause.Begin(PauseReason.Reload, PauseScope.Writes, new MonotonicMs(long.MaxValue));
+        _reloadPause.HoldWrites();
     }
 
     private void EndReload()
     {
         IsReloading = false;
-        _node.Pause.End(PauseReason.Reload);
+        _reloadPause.End();
     }
 
     private void BeginLoading(bool drops)
@@ -410,11 +412,11 @@ public sealed class PersistenceModule : IModule
         _node.Set(NodeConditions.Loading, loading && !serves);
         _node.Set(NodeConditions.LoadingStaging, loading && serves);
         if (loading && !serves) PauseForLoad();
-        else _node.Pause.End(PauseReason.Load);
+        else _loadPause.End();
     }
 
     // As Redis, which loads little data before it serves the next request: clients wait a moment instead of getting an error.
-    private void PauseForLoad() => _node.Pause.Begin(PauseReason.Load, PauseScope.Everything, _node.Now.Monotonic + UnnoticedMs);
+    private void PauseForLoad() => _loadPause.Begin(PauseScope.Everything, _node.Now.Monotonic + UnnoticedMs);
 
     /// <summary>Releases the files that CONFIG SET has moved the node away from, but not the one that is being written.</summary>
     internal void ReleaseOldFiles() => _node.Files.ReleaseOthers(_file?.Path);
@@ -577,7 +579,7 @@ public sealed class PersistenceModule : IModule
     private void Ready(ReplicationPlace place, Backlog? backlog)
     {
         _node.Set(NodeConditions.Loading, false);
-        _node.Pause.End(PauseReason.Load);
+        _loadPause.End();
         IsReady = true;
         _node.Replication.DataIsReady(place, backlog);
         if (_node.Options.AppendOnly) _node.Aof.Begin();

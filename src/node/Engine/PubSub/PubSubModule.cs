@@ -239,7 +239,7 @@ internal sealed class PubSubModule : IModule, IDisposable
         if (session.Link is { } link && !session.IsClosing)
         {
             link.Output.TakeAll(_behind);
-            _node.Flush(link);
+            _node.Commit.Send(link);
         }
         else
         {
@@ -313,7 +313,7 @@ internal sealed class PubSubModule : IModule, IDisposable
     {
         if (IsRunning(session)) return;
         Link link = session.Link!;
-        _node.Flush(link);
+        _node.Commit.Send(link);
         if (_node.Sessions.WatchesOutput(session, link)) _watched.Add(session);
     }
 

@@ -23,13 +23,15 @@ public sealed class PlannedFailover
 
     private readonly Node _node;
     private readonly ReplicationModule _replication;
+    private readonly PauseSwitch _pause;
     private MonotonicMs _until;
     private string _host = "";
     private int _port;
     private bool _forced;
     private Stage _stage;
 
-    internal PlannedFailover(Node node, ReplicationModule replication) => (_node, _replication) = (node, replication);
+    internal PlannedFailover(Node node, ReplicationModule replication) =>
+        (_node, _replication, _pause) = (node, replication, new PauseSwitch(node.Pause, "failover_in_progress"));
 
     /// <summary>Whether a failover is in progress.</summary>
     public bool IsOn => _stage != Stage.None;
@@ -54,7 +56,7 @@ public sealed class PlannedFailover
         _until = timeoutMs > 0 ? _node.Now.Monotonic + timeoutMs : new MonotonicMs(long.MaxValue);
         _stage = Stage.WaitsForReplica;
         Log(host.Length > 0 ? $"FAILOVER requested to {host}:{port}." : "FAILOVER requested to any replica.");
-        _node.Pause.Begin(PauseReason.Failover, PauseScope.Writes, new MonotonicMs(long.MaxValue));
+        _pause.HoldWrites();
     }
 
     internal void Tick()
@@ -107,7 +109,7 @@ public sealed class PlannedFailover
     private void Clear()
     {
         _stage = Stage.None;
-        _node.Pause.End(PauseReason.Failover);
+        _pause.End();
     }
 
     private void Log(string text) => _node.Host.Log(LogLevel.Notice, text);

@@ -123,7 +123,7 @@ public sealed class PrimarySide
         Log($"Partial resynchronization request from {Name(replica)} accepted. Sending {backlog.End - from} bytes of backlog starting " +
             $"from offset {asked}.");
         Feed(replica, session);
-        _node.Flush(session.Link);
+        _node.Commit.Send(session.Link);
         CountGood();
         return true;
     }
@@ -414,7 +414,7 @@ public sealed class PrimarySide
             replica.Position = _replication.Offset;
             if (!replica.Has(ReplicaCapabilities.Sync))
                 session.Link!.Output.Write(Encoding.ASCII.GetBytes($"+FULLRESYNC {_replication.History.Id} {_replication.Offset}\r\n"));
-            _node.Flush(session.Link!);
+            _node.Commit.Send(session.Link!);
         }
 
         Log($"Starting BGSAVE for SYNC with target: {(options.DisklessSync ? "replicas sockets" : "disk")}");
@@ -437,7 +437,7 @@ public sealed class PrimarySide
         }
 
         session.Link.WantsDrained = replica.Position < backlog.End;
-        if (!output.IsEmpty) _node.Flush(session.Link);
+        if (!output.IsEmpty) _node.Commit.SendStream(session.Link);
     }
 
     private void Trim() => _replication.Backlog?.Trim(Table.SlowestReader(_replication.Backlog.End));
@@ -451,7 +451,7 @@ public sealed class PrimarySide
             case ReplicaStage.WaitingForSnapshot:
             case ReplicaStage.ReceivingSnapshot when replica.WaitsForFile:
                 session.Link!.Output.Write("\n"u8);
-                _node.Flush(session.Link);
+                _node.Commit.SendIndependent(session.Link);
                 break;
             case ReplicaStage.ReceivingSnapshot when now - replica.ProgressAt > timeoutMs && !session.Link!.Output.IsEmpty:
                 Drop(session, $"Disconnecting timedout replica (full sync): {Name(replica)}");
@@ -463,7 +463,7 @@ public sealed class PrimarySide
                 when IsStreamQuiet && replica.Has(ReplicaCapabilities.Hexad) && replica.Position == _replication.Offset:
                 // An empty line keeps the connection alive. Only Hexad replicas know that it does not count for the offset.
                 session.Link!.Output.Write("\n"u8);
-                _node.Flush(session.Link);
+                _node.Commit.SendIndependent(session.Link);
                 break;
         }
 

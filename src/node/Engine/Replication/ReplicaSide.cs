@@ -239,7 +239,7 @@ public sealed class ReplicaSide : ILinkOwner, IStreamTarget
             case FollowStage.Transfer or FollowStage.Loading when _link is not null:
                 // Keeps the link alive while there is nothing to acknowledge.
                 _link.Output.Write("\n"u8);
-                _node.Host.Flush(_link);
+                _node.Commit.Send(_link);
                 break;
         }
     }
@@ -260,7 +260,7 @@ public sealed class ReplicaSide : ILinkOwner, IStreamTarget
         }
 
         _link.Output.Write(_acknowledgement.Bytes);
-        _node.Host.Flush(_link);
+        _node.Commit.Send(_link);
     }
 
     /// <inheritdoc/>
@@ -448,7 +448,7 @@ public sealed class ReplicaSide : ILinkOwner, IStreamTarget
         bool stops = _intake is { IsBehind: true } || _spool is { IsBehind: true };
         if (_link is null || stops == _readingStopped) return;
         _readingStopped = stops;
-        _node.Host.SetReading(_link, !stops);
+        _link.SetReading(_node.Host, ReadingStop.Owner, !stops);
     }
 
     private void Connect()
@@ -636,7 +636,7 @@ public sealed class ReplicaSide : ILinkOwner, IStreamTarget
         byte[] bytes = _handshake!.TakeOutput();
         if (bytes.Length == 0 || _link is null) return;
         _link.Output.Write(bytes);
-        _node.Host.Flush(_link);
+        _node.Commit.Send(_link);
     }
 
     private void Fail(string why)

@@ -140,7 +140,7 @@ internal sealed class SnapshotSpool : IReplicaTransfer
         if (!reader.IsDone && reader.Offset < _file.Length) link.WantsDrained = true;
         bool isOver = reader.Offset >= _file.Length;
         if (isOver) reader.Output.End();
-        _node.Host.Flush(link);
+        _node.Commit.SendIndependent(link);
         if (!isOver) return;
         reader.IsDone = true;
         _node.Replication.Primary.SnapshotSent(reader.Replica, reader.Session, reader.Output.EndsInMark);

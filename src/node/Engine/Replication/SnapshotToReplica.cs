@@ -90,7 +90,7 @@ internal sealed class SnapshotToReplica : IReplicaTransfer
         bool isOver = _isComplete && _pieces.Count == 0;
         if (isOver) _output.End();
         link.WantsDrained = _pieces.Count > 0;
-        _node.Host.Flush(link);
+        _node.Commit.SendIndependent(link);
         if (!isOver) return;
         _whenOver(this);
         _node.Replication.Primary.SnapshotSent(_replica, _session, _output.EndsInMark);

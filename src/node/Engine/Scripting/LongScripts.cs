@@ -12,7 +12,8 @@ namespace Hexad.Engine;
 /// <code>
 ///   cluster bus       taken at once: a node that runs a long script is not dead, and it still votes
 ///   clients           kept at first. After busy-reply-threshold they are executed: SCRIPT KILL and a few others run, the rest gets BUSY
-///   everything else   kept until the script has ended: replication, finished work, signals
+///   append-only file  written and synced: the replies to earlier calls wait for it. Output of the script itself waits for its end
+///   everything else   kept until the script has ended: replication, other finished work, signals
 /// </code>
 /// For the script, and for the data, time stands still. What the cluster decides about this node's role and slots takes effect after the
 /// script; if the node may have been replaced by then, the client gets no reply, as after a partition.
@@ -21,7 +22,7 @@ internal sealed class LongScripts(Node node)
 {
     private const long ServeEveryNs = 4_000_000;
 
-    private static readonly object workKey = new();
+    private static readonly object signalKey = new();
 
     private readonly Queue<KeptInput> _kept = new();
     private readonly Dictionary<object, int> _keptByKey = [];
@@ -51,6 +52,7 @@ internal sealed class LongScripts(Node node)
     /// <summary>A script begins.</summary>
     public void Begin(ScriptRun run)
     {
+        if (node.Dispatcher.Depth <= 1) node.Commit.Seal();
         _run = run;
         _beganNs = node.Dispatcher.Clock.LastReading;
         _dueNs = _beganNs + ServeEveryNs;
@@ -91,23 +93,25 @@ internal sealed class LongScripts(Node node)
         bool mayTake = !IsServing || link.Kind is LinkKind.BusInbound or LinkKind.BusOutbound or LinkKind.Web
             || (link.Kind == LinkKind.Client && IsBusy);
         if (mayTake && !_keptByKey.ContainsKey(link)) return false;
-        if (stopsReading) node.Host.SetReading(link, false);
+        if (stopsReading) link.SetReading(node.Host, ReadingStop.Script, false);
         Keep(link, input, stopsReading);
         return true;
     }
 
     /// <summary>
-    /// Keeps finished work if it may not be taken now. What the cluster saves decides whether it may speak, so that is not kept.
+    /// Keeps finished work if it may not be taken now; the results of a worker keep their order. What the cluster saves decides whether it
+    /// may speak, so that is not kept.
     /// </summary>
     public bool Keeps(Work work)
     {
-        if (work.Worker == Worker.State || (!IsServing && !_keptByKey.ContainsKey(workKey))) return false;
-        Keep(workKey, () => work.WhenDone?.Invoke(work));
+        bool mayTake = !IsServing || work.Worker == Worker.State || work is FileWork { PassesScripts: true, Fault: FileFault.None };
+        if (mayTake && !_keptByKey.ContainsKey(work.Worker)) return false;
+        Keep(work.Worker, () => work.WhenDone?.Invoke(work));
         return true;
     }
 
     /// <summary>Does something when the script has ended.</summary>
-    public void Later(Action action) => Keep(workKey, action);
+    public void Later(Action action) => Keep(signalKey, action);
 
     /// <summary>The script has ended: takes what was kept, in its order.</summary>
     public void TakeKept()
@@ -126,7 +130,7 @@ internal sealed class LongScripts(Node node)
     {
         KeptInput kept = _kept.Dequeue();
         if (--_keptByKey[kept.Key] == 0) _keptByKey.Remove(kept.Key);
-        if (kept.ReadsAgain) node.Host.SetReading((Link)kept.Key, true);
+        if (kept.ReadsAgain) ((Link)kept.Key).SetReading(node.Host, ReadingStop.Script, true);
         kept.Take();
     }
 
@@ -146,6 +150,8 @@ internal sealed class LongScripts(Node node)
         if (node.Cluster is { IsStarted: true } cluster) NoteOwnership(cluster);
         // Replies of earlier calls leave now; replicas must have the writes before.
         node.Replication.EndBatch();
+        node.Aof.Writer.EndBatch();
+        node.Commit.Release();
         IsServing = true;
         node.Set(NodeConditions.Busy, IsBusy);
         if (becomesBusy) TakeKeptOfClients();

@@ -40,11 +40,16 @@ public readonly record struct Endpoint(string Address, int Port)
 }
 
 /// <summary>
-/// A connection between the node and a client or peer. The node appends to <see cref="Output"/> and calls <see cref="IHost.Flush"/>. The
-/// host sets the addresses, sends the output, and reports events.
+/// A connection between the node and a client or peer. The node appends to <see cref="Output"/>, and its commit point releases that and
+/// calls <see cref="IHost.Flush"/>. The host sets the addresses, sends the released output, and reports events.
 /// </summary>
 public sealed class Link(LinkKind kind, SegmentPool pool)
 {
+    /// <summary>What the output waits for.</summary>
+    internal LinkCommit Commit;
+
+    private ReadingStop _stops;
+
     /// <summary>The purpose of the connection.</summary>
     public LinkKind Kind { get; } = kind;
 
@@ -72,8 +77,8 @@ public sealed class Link(LinkKind kind, SegmentPool pool)
     /// <summary>The interval of TCP keepalive probes; 0: none.</summary>
     public int KeepAliveSeconds { get; set; }
 
-    /// <summary>The bytes to send.</summary>
-    public OutputQueue Output { get; } = new(pool);
+    /// <summary>The bytes to send. They are held until they are released.</summary>
+    public OutputQueue Output { get; } = new(pool, isHeld: true);
 
     /// <summary>Whether to call <see cref="INode.Drained"/> once when <see cref="Output"/> is empty.</summary>
     public bool WantsDrained { get; set; }
@@ -92,6 +97,26 @@ public sealed class Link(LinkKind kind, SegmentPool pool)
 
     /// <summary>The file descriptor of the socket, for CLIENT LIST; -1 if there is none.</summary>
     public int Descriptor { get; set; } = -1;
+
+    /// <summary>Stops reading for one reason, or ends that stop. The host reads while there is none.</summary>
+    internal void SetReading(IHost host, ReadingStop reason, bool reading)
+    {
+        _stops = reading ? _stops & ~reason : _stops | reason;
+        host.SetReading(this, _stops == ReadingStop.None);
+    }
+}
+
+/// <summary>Who has stopped reading from a link.</summary>
+[Flags]
+internal enum ReadingStop
+{
+    None = 0,
+
+    /// <summary>The owner of the link, for backpressure.</summary>
+    Owner = 1,
+
+    /// <summary>A long script: the input so far waits for its end.</summary>
+    Script = 2,
 }
 
 /// <summary>An address at which connections are accepted.</summary>

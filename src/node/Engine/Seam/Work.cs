@@ -32,6 +32,9 @@ public abstract class Work
 
     /// <summary>Called on the thread of the node when the work is done.</summary>
     public Action<Work>? WhenDone { get; init; }
+
+    /// <summary>Whether its success is reported in the middle of a long script, too, because replies wait for it.</summary>
+    internal bool PassesScripts { get; init; }
 }
 
 /// <summary>

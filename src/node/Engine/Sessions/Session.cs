@@ -8,6 +8,8 @@
 //
 // So does a session that has used its share of an iteration of the event loop, in time or in bytes of replies: it continues in the next
 // iteration, when its replies so far have left and the others have been served. Until then nothing more is read from its link.
+//
+// Requests run in two places only: when bytes arrive, and when SessionTable runs its queue between steps. Ending a wait queues the session.
 using System;
 using Hexad.Core;
 using Hexad.Engine.Seam;
@@ -267,7 +269,7 @@ public sealed class Session : ILinkOwner
         LastActive = _node.Now.Monotonic;
         BytesIn += bytes.Length;
         ReadCount++;
-        if (PendingBytes == 0 && !_consuming && MayGoOn)
+        if (PendingBytes == 0 && !_consuming && MayGoOn && Stopped is null)
         {
             KeepRest(bytes, Consume(bytes));
         }
@@ -278,19 +280,25 @@ public sealed class Session : ILinkOwner
         }
     }
 
-    /// <summary>Goes on with what waits in the buffer: after a block or a suspension has ended.</summary>
-    public void Resume()
+    /// <summary>Its turn in the queue has come: it goes on with what it has sent while it waited.</summary>
+    internal void Continue()
+    {
+        Invariant.That(_node.Sessions.IsRunningQueue);
+        Resume();
+    }
+
+    private void Resume()
     {
         if (_consuming || (PendingBytes == 0 && Stopped is null) || !MayGoOn) return;
-        if (!_node.Dispatcher.MayExecute)
-        {
-            // A command runs that let this session go on: the two may not be mixed.
-            _node.Sessions.ResumeSoon(this);
-            return;
-        }
-
         if (Stopped is { } transaction)
         {
+            // In the middle of a script, requests get BUSY; the rest of a transaction cannot.
+            if (_node.LongScripts.IsServing)
+            {
+                _node.Sessions.Queue(this);
+                return;
+            }
+
             Stopped = null;
             _node.Dispatcher.GoOn(this, transaction);
             if (PendingBytes == 0 || !MayGoOn) return;
@@ -307,8 +315,8 @@ public sealed class Session : ILinkOwner
     {
         if (IsClosing) return;
         Flags &= ~SessionFlags.Yielded;
-        Resume();
-        if (!IsClosing && (Flags & SessionFlags.Yielded) == 0) _node.Host.SetReading(Link!, true);
+        Continue();
+        if (!IsClosing && (Flags & SessionFlags.Yielded) == 0) Link!.SetReading(_node.Host, ReadingStop.Owner, true);
     }
 
     /// <summary>Calls follow: from here on, their time and their replies count.</summary>
@@ -346,25 +354,20 @@ public sealed class Session : ILinkOwner
         WaitsFor = wait;
     }
 
-    /// <summary>Ends the wait without a reply; the caller resumes the session. False if the client is gone.</summary>
+    /// <summary>
+    /// Ends the wait without a reply. What the client has sent is executed when the batch ends, not here: the caller may be in the middle
+    /// of a change, of its list of waiters or of the node's role. False if the client is gone.
+    /// </summary>
     internal bool EndWait()
     {
         if (IsClosing) return false;
         Flags &= ~SessionFlags.Blocked;
         WaitsFor = null;
+        _node.Sessions.Queue(this);
         return true;
     }
 
-    /// <summary>
-    /// Ends the wait without a reply. What the client has sent is executed when the batch ends, not here: the caller may be in the middle
-    /// of a change, of the node's role or of the file that writes go to.
-    /// </summary>
-    internal void EndWaitSoon()
-    {
-        if (EndWait()) _node.Sessions.ResumeSoon(this);
-    }
-
-    /// <summary>Ends the wait with a reply, and executes what the client has sent meanwhile. Does nothing if the client is gone.</summary>
+    /// <summary>Ends the wait with a reply. Does nothing if the client is gone.</summary>
     internal void EndWait(Action<ReplyWriter> reply)
     {
         if (!EndWait()) return;
@@ -374,8 +377,7 @@ public sealed class Session : ILinkOwner
         // A command that runs now and ended this wait continues with its own reply, and counts the error.
         if (_node.Dispatcher.Running is { } running) _node.Dispatcher.ReplyTo(running);
         else if (writer.Errors != errorsBefore) _node.Statistics.CountError(writer.LastErrorCode);
-        if (Link is not null) _node.Flush(Link);
-        Resume();
+        if (Link is not null) _node.Commit.Send(Link);
     }
 
     /// <summary>
@@ -388,7 +390,7 @@ public sealed class Session : ILinkOwner
     {
         int waited = PendingBytes;
         int length = waited + bytes.Length;
-        if (_consuming || !MayGoOn || Stopped is not null || !_node.Dispatcher.MayExecute) return false;
+        if (_consuming || !MayGoOn || Stopped is not null) return false;
         if (bytes.Length < waited || _parser.AwaitedLength > length) return false;
         if (!_node.Sessions.JoinBuffer.TryTake(length, out Span<byte> joined)) return false;
         _input.Waiting.CopyTo(joined);
@@ -422,7 +424,7 @@ public sealed class Session : ILinkOwner
         }
         else
         {
-            _node.Host.SetReading(Link!, false);
+            Link!.SetReading(_node.Host, ReadingStop.Owner, false);
             _node.Sessions.GoOnLater(this);
         }
     }
@@ -430,6 +432,7 @@ public sealed class Session : ILinkOwner
     /// <summary>Executes the whole requests at the front of <paramref name="bytes"/>; returns how many bytes they took.</summary>
     private int Consume(ReadOnlySpan<byte> bytes)
     {
+        Invariant.That(_node.Dispatcher.MayExecute);
         _consuming = _isNewPipeline = true;
         BeginShare();
         int total = 0;

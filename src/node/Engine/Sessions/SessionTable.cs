@@ -27,7 +27,7 @@ public sealed class SessionTable(Node node)
     private const long LongReplyBytes = 512 * 1024 * 1024;
     private const int MaxDataInReply = 8;
 
-    private readonly List<Session> _resuming = [];
+    private readonly Queue<Session> _resuming = [];
     private readonly Queue<Session> _yielded = [];
     private int _yieldedBefore;
     private long _outputBudgetBytes = long.MaxValue;
@@ -41,6 +41,9 @@ public sealed class SessionTable(Node node)
 
     /// <summary>The session with this id, or null.</summary>
     public Session? Find(long id) => _byId.GetValueOrDefault(id);
+
+    /// <summary>The session of a link; null if it has ended.</summary>
+    internal static Session? Of(Link link) => link.Owner as Session ?? (link.Owner as DebugSession)?.Client;
 
     /// <summary>All sessions that have a link, in an array that stays as it is while sessions end.</summary>
     public Session[] ToArray() => [.. _byId.Values];
@@ -90,7 +93,7 @@ public sealed class SessionTable(Node node)
             node.Statistics.ConnectionsRejected++;
             link.Output.Write("-ERR max number of clients reached\r\n"u8);
             link.Owner = Gone.Instance;
-            node.Host.Flush(link);
+            node.Commit.Send(link);
             node.Host.Close(link, CloseMode.AfterFlush);
             return;
         }
@@ -126,7 +129,7 @@ public sealed class SessionTable(Node node)
             session.Link.Output.Clear();
         }
 
-        if (mode == CloseMode.AfterFlush) node.Flush(session.Link);
+        if (mode == CloseMode.AfterFlush) node.Commit.Send(session.Link);
         node.Host.Close(session.Link, mode);
     }
 
@@ -162,18 +165,21 @@ public sealed class SessionTable(Node node)
         Close(session, CloseMode.Now);
     }
 
-    /// <summary>Lets a session go on when the batch ends, because a command runs now.</summary>
-    internal void ResumeSoon(Session session) => _resuming.Add(session);
+    /// <summary>Whether <see cref="RunQueued"/> is running.</summary>
+    internal bool IsRunningQueue { get; private set; }
 
-    /// <summary>The batch ends: those that may go on do.</summary>
-    internal void ResumeDue()
+    /// <summary>Lets a session go on when the batch ends.</summary>
+    internal void Queue(Session session) => _resuming.Enqueue(session);
+
+    /// <summary>The batch ends: sessions go on that yielded in an earlier iteration, and then those whose wait has ended.</summary>
+    internal void RunQueued()
     {
-        while (_resuming.Count > 0)
-        {
-            Session[] sessions = [.. _resuming];
-            _resuming.Clear();
-            foreach (Session session in sessions) session.Resume();
-        }
+        Invariant.That(!IsRunningQueue && node.Dispatcher.Depth == 0);
+        IsRunningQueue = true;
+        for (int left = _yieldedBefore; left > 0; left--) _yielded.Dequeue().GoOn();
+        _yieldedBefore = _yielded.Count;
+        while (_resuming.TryDequeue(out Session? session)) session.Continue();
+        IsRunningQueue = false;
     }
 
     /// <summary>Whether sessions go on in the next iteration: they used up their share of this one, or their wait ended too late.</summary>
@@ -181,13 +187,6 @@ public sealed class SessionTable(Node node)
 
     /// <summary>Lets a session go on in the next iteration: it has used its share of this one.</summary>
     internal void GoOnLater(Session session) => _yielded.Enqueue(session);
-
-    /// <summary>The batch ends: those that yielded in an earlier iteration go on.</summary>
-    internal void GoOnYielded()
-    {
-        for (int left = _yieldedBefore; left > 0; left--) _yielded.Dequeue().GoOn();
-        _yieldedBefore = _yielded.Count;
-    }
 
     /// <summary>Reads the limits of output again: the option has changed, or the node starts.</summary>
     public void ReadOutputLimits()

@@ -107,6 +107,8 @@ internal sealed class Transactions
         else
         {
             _node.Watches.Forget(session);
+            // One of its calls may be a long script.
+            _node.Commit.Seal();
             reply.Array(transaction.Calls.Count);
             GoOn(session, transaction);
             return;
@@ -116,21 +118,27 @@ internal sealed class Transactions
     }
 
     /// <summary>
-    /// Runs the remaining calls. Stops after one that has to wait for its reply; <see cref="Session.Resume"/> then continues here.
+    /// Runs the remaining calls. Stops after one that has to wait for its reply; the session then continues here. Others have run
+    /// meanwhile, so each remaining write is checked again: the node may have lost its role, the slot or its disk.
     /// </summary>
     public void GoOn(Session session, Transaction transaction)
     {
+        bool wasInterrupted = transaction.Next > 0;
         while (transaction.Next < transaction.Calls.Count && (session.Flags & SessionFlags.Blocked) == 0)
         {
             (CommandRow row, SavedCall call) = transaction.Calls[transaction.Next++];
             ReplyWriter reply = _node.Dispatcher.ReplyTo(session);
             if ((session.Flags & SessionFlags.Restricted) != 0 && NoPermission(session, row, call.Words) is { } denial) reply.Error(denial);
+            else if (wasInterrupted && Refusal(session, row, call.Words) is { } refusal) reply.Error(refusal);
             else _node.Dispatcher.CallQueued(session, row, call, reply);
         }
 
         if ((session.Flags & SessionFlags.Blocked) != 0) session.Stopped = transaction;
         else Discard(session);
     }
+
+    private string? Refusal(Session session, CommandRow row, in Arguments call) =>
+        (row.Flags & (Flags.Write | Flags.RunsScript)) != 0 ? _node.Dispatcher.RefusalOfQueued(session, row, call) : null;
 
     // The rights of the user may have changed since the call was queued.
     private string? NoPermission(Session session, CommandRow row, in Arguments call)

@@ -93,7 +93,7 @@ internal sealed class WebConnection(Node node, WebModule web, Link link) : ILink
             $"HTTP/1.1 {response.Status}\r\nContent-Type: {response.Type}\r\nContent-Length: {body.Length}\r\n{response.Headers}" +
             $"Cache-Control: no-store\r\nX-Content-Type-Options: nosniff\r\n{(keepsAlive ? "" : "Connection: close\r\n")}\r\n")));
         if (!isHead) link.Output.Write(body);
-        node.Host.Flush(link);
+        node.Commit.Send(link);
         if (!keepsAlive) Close(CloseMode.AfterFlush);
     }
 }

@@ -52,6 +52,9 @@ internal sealed class DebugSession : ILinkOwner
         node.Sessions.Ended += Ended;
     }
 
+    /// <summary>The session of the debugger.</summary>
+    public Session Client => _client;
+
     /// <summary>What the client has said so far.</summary>
     public List<string[]> Commands { get; } = [];
 
@@ -155,7 +158,7 @@ internal sealed class DebugSession : ILinkOwner
             Scripts.Reply(reply, run, results, failure);
             _node.Sessions.Close(_client, CloseMode.AfterFlush);
         }
-        else _node.Host.Flush(_client.Link!);
+        else _node.Commit.Send(_client.Link!);
     }
 
     private void Ended(Session session)
