@@ -1,0 +1,25 @@
+using System;
+using System.Collections.Generic;
+using System.IO;
+using System.Linq;
+using Hexad.Processes;
+using Xunit;
+
+namespace Hexad.Releases.Tests;
+
+/// <summary>A recorded release: a folder in <c>data</c>, named after its commit, with what it offered and what it stored.</summary>
+internal sealed record Release(string Name)
+{
+    private static readonly string Data = SourceTree.PathTo("tests/Releases.Tests/data");
+
+    public static IEnumerable<Release> All =>
+        Directory.GetDirectories(Data).Order(StringComparer.Ordinal).Select(static folder => new Release(Path.GetFileName(folder)));
+
+    public string Folder => Path.Combine(Data, Name);
+
+    /// <summary>The releases that have a file or folder. An early one may lack the feature that writes it.</summary>
+    public static TheoryData<string> With(string path) =>
+        [.. All.Where(release => Path.Exists(release.PathTo(path))).Select(static release => release.Name)];
+
+    public string PathTo(string relative) => Path.Combine(Folder, relative);
+}

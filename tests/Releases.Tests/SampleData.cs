@@ -1,0 +1,57 @@
+using System;
+using System.Collections.Generic;
+using System.Linq;
+using Hexad.Client;
+
+namespace Hexad.Releases.Tests;
+
+/// <summary>Keys of every type, in the encodings for small and for large values, with the commands that read them.</summary>
+internal static class SampleData
+{
+    // In the year 2200.
+    private const string Deadline = "7258118400000";
+    private static readonly string LongValue = new('x', 100);
+
+    /// <summary>Writes keys that have a hash tag; returns the commands that read them.</summary>
+    public static IEnumerable<string> Write(Endpoint server, string tag)
+    {
+        var reads = new List<string>();
+        Add("text", ["SET * zero\0é\r\n"], "GET *");
+        Add("number", ["SET * -12345678900", "DECR *"], "GET *");
+        Add("compressed", [$"SET * {LongValue}"], "GET *");
+        Add("expiring", [$"SET * value PXAT {Deadline}"], "GET *");
+        Add("deleted", ["SET * value", "DEL *"]);
+        Add("bits", ["SETBIT * 100 1"], "GET *");
+        Add("counter", ["PFADD * a b c"], "PFCOUNT *");
+        Add("list", ["RPUSH * a 1 b -300", "LPOP *", $"PEXPIREAT * {Deadline}"], "LRANGE * 0 -1");
+        Add("long-list", [$"RPUSH * {string.Join(' ', Enumerable.Range(0, 100).Select(static i => LongValue + i))}"], "LRANGE * 0 -1");
+        Add("integers", ["SADD * 3 -70000 5000000000"], "SMEMBERS *");
+        Add("set", ["SADD * a b 1"], "SMEMBERS *");
+        Add("wide-set", [$"SADD * a {LongValue}"], "SMEMBERS *");
+        Add("hash", ["HSET * a 1 b two"], "HLEN *", "HMGET * a b");
+        Add("wide-hash", [$"HSET * a 1 b {LongValue}"], "HLEN *", "HMGET * a b");
+        string[] fieldReads = ["HLEN *", "HMGET * a b", "HPEXPIRETIME * FIELDS 2 a b"];
+        Add("expiring-fields", ["HSET * a 1 b two", $"HPEXPIREAT * {Deadline} FIELDS 1 a"], fieldReads);
+        Add("wide-expiring-fields", [$"HSET * a 1 b {LongValue}", $"HPEXPIREAT * {Deadline} FIELDS 1 b"], fieldReads);
+        Add("scores", ["ZADD * 1.5 a -inf b 3 c"], "ZRANGE * 0 -1 WITHSCORES");
+        Add("wide-scores", [$"ZADD * 0.1 a 2 {LongValue}"], "ZRANGE * 0 -1 WITHSCORES");
+        Add("places", ["GEOADD * 13.4 52.5 a"], "GEOHASH * a");
+        Add("stream",
+            [
+                "XADD * 1-1 a 1", "XADD * 2-1 a 2 b 3", "XADD * 3-1 c 4", "XADD * 4-1 a 5", "XDEL * 3-1", "XGROUP CREATE * group 0",
+                "XREADGROUP GROUP group reader COUNT 2 STREAMS * >", "XACK * group 1-1", "XGROUP CREATECONSUMER * group idle",
+            ],
+            "XRANGE * - +", "XINFO GROUPS *", "XPENDING * group - + 10");
+        if (server.Has("EVAL"))
+            Add("scripted", ["EVAL redis.call('RPUSH',KEYS[1],'a');redis.call('RPUSH',KEYS[1],'b') 1 *"], "LRANGE * 0 -1");
+        return reads;
+
+        // A star stands for the key.
+        void Add(string name, string[] writes, params string[] keyReads)
+        {
+            string key = $"{{{tag}}}{name}";
+            foreach (string write in writes) server.Require([.. write.Split(' ').Select(argument => argument == "*" ? key : argument)]);
+            reads.AddRange(keyReads.Append("PEXPIRETIME *").Select(read => read.Replace("*", key, StringComparison.Ordinal)));
+        }
+    }
+}

@@ -1,0 +1,91 @@
+using System.IO;
+using System.Linq;
+using System.Text.RegularExpressions;
+using Hexad.Client;
+using Hexad.Processes;
+using Xunit;
+
+namespace Hexad.Releases.Tests;
+
+/// <summary>Data that a release has stored opens whole. <see cref="StoredFiles"/> describes the folders.</summary>
+public sealed class StoredFileTests
+{
+    public static TheoryData<string> With(string path) => Release.With(path);
+
+    [Theory]
+    [MemberData(nameof(With), "snapshot")]
+    public void A_dump_a_rewritten_configuration_and_an_ACL_file_open(string release)
+    {
+        using Workspace workspace = Open(release, "snapshot");
+        AssertContents(workspace, workspace.StartConfigured());
+    }
+
+    [Theory]
+    [MemberData(nameof(With), "append-only")]
+    public void An_append_only_directory_and_a_configuration_with_users_open(string release)
+    {
+        using Workspace workspace = Open(release, "append-only");
+        workspace.Run("check-aof", Directory.GetFiles(workspace.Folder, "*.manifest", SearchOption.AllDirectories).Single());
+        AssertContents(workspace, workspace.StartConfigured());
+    }
+
+    [Theory]
+    [MemberData(nameof(With), $"snapshot/{StoredFiles.BacklogStart}")]
+    public void A_replica_continues_from_a_saved_backlog(string release)
+    {
+        using Workspace workspace = Open(release, "snapshot");
+        using Connection replica = workspace.StartConfigured().Connect();
+        Reply reply = replica.Call(["PSYNC", .. File.ReadAllText(workspace.PathTo(StoredFiles.BacklogStart)).TrimEnd().Split(' ')]);
+        Assert.StartsWith("CONTINUE", reply.Text);
+        Reply command = replica.Read();
+        while (command.Elements[0].Text is "SELECT" or "PING") command = replica.Read();
+        Assert.Equal(StoredFiles.LastWrite, command.Elements.Select(static argument => argument.Text));
+    }
+
+    [Theory]
+    [MemberData(nameof(With), "nodes-conf")]
+    public void A_node_finds_its_cluster_in_nodes_conf(string release)
+    {
+        using Workspace workspace = Open(release, "nodes-conf");
+        AssertContents(workspace, workspace.Start("", workspace.Port, "--cluster-enabled", "yes"));
+    }
+
+    [Theory]
+    [MemberData(nameof(With), "up")]
+    public void A_local_cluster_starts_again_with_its_keys(string release)
+    {
+        using Workspace workspace = Open(release, "up");
+        AssertContents(workspace, workspace.Up());
+    }
+
+    [Theory]
+    [MemberData(nameof(With), "backup")]
+    public void A_backup_is_restored(string release)
+    {
+        using Workspace backup = Open(release, "backup");
+        using var workspace = new Workspace(SourceTree.Hexad);
+        Endpoint node = workspace.Start("node", workspace.Port, "--cluster-enabled", "yes");
+        node.Require("CLUSTER", "ADDSLOTSRANGE", "0", "16383");
+        node.AwaitLine("cluster_state:ok", "CLUSTER", "INFO");
+        workspace.Run("cli", "--cluster", "restore", $"{node}", backup.Folder, "--cluster-yes");
+
+        // Keys are copied with their time to live, so a deadline moves by the duration of the copy.
+        AssertContents(backup, node, ignored: @"(?<=^PEXPIRETIME \S+ => \d{7})\d{6}");
+    }
+
+    private static Workspace Open(string release, string folder)
+    {
+        var workspace = new Workspace(SourceTree.Hexad);
+        workspace.CopyIn(new Release(release).PathTo(folder));
+        return workspace;
+    }
+
+    private static void AssertContents(Workspace workspace, Endpoint server, string ignored = "")
+    {
+        string file = workspace.PathTo(Transcript.FileName);
+        string[] recorded = File.ReadAllLines(file);
+        Assert.NotEmpty(recorded);
+        Assert.All(recorded.Zip(Transcript.Repeat(server, file)),
+            line => Assert.Equal(Regex.Replace(line.First, ignored, ""), Regex.Replace(line.Second, ignored, "")));
+    }
+}

@@ -1,0 +1,167 @@
+using System.Collections.Generic;
+using System.IO;
+using System.Linq;
+using Hexad.Client;
+using Hexad.Processes;
+
+namespace Hexad.Releases.Tests;
+
+/// <summary>
+/// Has a release write its files. Each folder gets a <see cref="Transcript"/> of what they contain.
+/// <code>
+/// snapshot      dump, saved backlog, rewritten configuration, ACL file
+/// append-only   append-only directory with a base and an increment, rewritten configuration with users
+/// up            the folder of "hexad up", with the dumps and nodes.conf of six nodes
+/// nodes-conf    the nodes.conf of one of them
+/// backup        what "--cluster backup" has saved of that cluster
+/// </code>
+/// </summary>
+internal sealed class StoredFiles(Release release, string program)
+{
+    /// <summary>The file with the arguments of a PSYNC that the saved backlog can answer.</summary>
+    public const string BacklogStart = "psync.txt";
+
+    /// <summary>The only write after that position.</summary>
+    public static string[] LastWrite => ["SET", "last", "write"];
+
+    // Their slots belong to different shards of three.
+    private static readonly string[] Tags = ["a", "b", "c"];
+
+    private static readonly Dictionary<string, string> ChangedOptions = new()
+    {
+        ["maxmemory"] = "100mb",
+        ["maxmemory-policy"] = "volatile-lru",
+        ["save"] = "900 1 60 500",
+        ["notify-keyspace-events"] = "Egx",
+        ["proc-title-template"] = "{title} a \"quoted\" word\\",
+        ["client-output-buffer-limit"] = "pubsub 10mb 5mb 30",
+        ["slave-priority"] = "50",
+        ["lazyfree-lazy-expire"] = "yes",
+    };
+
+    public void Record()
+    {
+        (bool hasUsers, bool hasLog) = Features();
+        Snapshot(hasUsers);
+        if (hasLog) AppendOnly();
+        Cluster();
+    }
+
+    private (bool HasUsers, bool HasLog) Features()
+    {
+        using var workspace = new Workspace(program);
+        Endpoint server = workspace.Start("server", workspace.Port);
+        return (server.Has("ACL"), server.Has("BGREWRITEAOF"));
+    }
+
+    private void Snapshot(bool hasUsers)
+    {
+        using var workspace = new Workspace(program);
+        if (hasUsers) File.WriteAllText(workspace.PathTo("users.acl"), "");
+        Endpoint server = StartConfigured(workspace, hasUsers ? $"aclfile {workspace.PathTo("users.acl")}" : "");
+        string history = StartBacklog(server);
+        List<string> reads = [.. Configure(server), .. SampleData.Write(server, "a"), .. OtherDatabase(server), "GET last", "KEYS *"];
+        if (hasUsers) server.Require("ACL", "SAVE");
+        string start = $"{history} {server.Require("ROLE").Elements[1].Integer + 1}";
+        server.Require(LastWrite);
+        Finish(workspace, server, reads, "snapshot");
+        if (File.Exists(workspace.PathTo("dump.rdb.backlog"))) File.WriteAllText(release.PathTo($"snapshot/{BacklogStart}"), start + "\n");
+    }
+
+    private void AppendOnly()
+    {
+        using var workspace = new Workspace(program);
+        Endpoint server = StartConfigured(workspace, "aof-timestamp-enabled yes");
+        List<string> reads = [.. Configure(server), .. SampleData.Write(server, "base")];
+        server.Require("CONFIG", "SET", "appendonly", "yes", "save", "");
+        server.AwaitLine("aof_rewrites:1", "INFO");
+        server.AwaitLine("aof_rewrite_in_progress:0", "INFO");
+        server.Require("CONFIG", "REWRITE");
+        Finish(workspace, server, [.. reads, .. SampleData.Write(server, "increment"), .. OtherDatabase(server), "KEYS *"], "append-only");
+    }
+
+    private void Cluster()
+    {
+        using var workspace = new Workspace(program);
+        Endpoint node = workspace.Up("--port", $"{workspace.Port}");
+        string[] reads = [.. Tags.SelectMany(tag => SampleData.Write(node, tag))];
+        Transcript.Record(node, reads, workspace.PathTo(Transcript.FileName));
+        Directory.CreateDirectory(workspace.PathTo("backup"));
+        workspace.Run("cli", "--cluster", "backup", $"{node}", workspace.PathTo("backup"));
+        File.Copy(workspace.PathTo(Transcript.FileName), workspace.PathTo($"backup/{Transcript.FileName}"));
+        workspace.CopyOut("backup", release.PathTo("backup"));
+        Directory.Delete(workspace.PathTo("backup"), recursive: true);
+        workspace.Down();
+        workspace.CopyOut("", release.PathTo("up"));
+
+        // Alone, a node knows nothing but its file.
+        Directory.CreateDirectory(workspace.PathTo("alone"));
+        Directory.CreateDirectory(workspace.PathTo("nodes-conf"));
+        string file = workspace.PathTo($"{node.Host}-{node.Port}/nodes-{node.Port}.conf");
+        File.Copy(file, workspace.PathTo("alone/nodes.conf"));
+        File.Copy(file, workspace.PathTo("nodes-conf/nodes.conf"));
+        Endpoint alone = workspace.Start("alone", node.Port, "--cluster-enabled", "yes");
+        Transcript.Record(alone, ["CLUSTER MYID", "CLUSTER MYSHARDID", "CLUSTER NODES"],
+            workspace.PathTo($"nodes-conf/{Transcript.FileName}"));
+        workspace.CopyOut("nodes-conf", release.PathTo("nodes-conf"));
+    }
+
+    private static Endpoint StartConfigured(Workspace workspace, string line)
+    {
+        File.WriteAllLines(workspace.PathTo("hexad.conf"),
+            ["bind 127.0.0.1", $"port {workspace.Port}", $"dir {workspace.Folder}", $"logfile {workspace.PathTo("log")}", line]);
+        return workspace.StartConfigured();
+    }
+
+    private void Finish(Workspace workspace, Endpoint server, List<string> reads, string name)
+    {
+        Transcript.Record(server, reads, workspace.PathTo(Transcript.FileName));
+        workspace.StopLast();
+        workspace.CopyOut("", release.PathTo(name));
+    }
+
+    private static List<string> Configure(Endpoint server)
+    {
+        foreach ((string name, string value) in ChangedOptions) server.Require("CONFIG", "SET", name, value);
+        List<string> reads = [.. ChangedOptions.Keys.Select(static name => $"CONFIG GET {name}")];
+        if (server.Has("ACL"))
+        {
+            server.Require("ACL", "SETUSER", "app", "on", ">secret", "~app:*", "%R~shared:*", "&news", "+@read", "+@write", "-flushall",
+                "+publish", "+config|get", "(~other:* +get)");
+            server.Require("ACL", "SETUSER", "former", "off", ">secret", "+@all");
+            reads.AddRange("ACL USERS", "AUTH app secret", "AUTH app wrong", "AUTH former secret");
+            string[] calls =
+            [
+                "SET app:1 a", "GET shared:1", "SET shared:1 a", "GET other:1", "DEL other:1", "FLUSHALL", "PUBLISH news a",
+                "PUBLISH sport a", "CONFIG GET port", "CONFIG SET port 1",
+            ];
+            reads.AddRange(calls.Select(static call => $"ACL DRYRUN app {call}"));
+        }
+
+        if (server.Has("FUNCTION"))
+        {
+            server.Require("FUNCTION", "LOAD", "#!lua name=sample\nredis.register_function('answer', function() return 42 end)");
+            reads.Add("FCALL answer 0");
+        }
+
+        server.Require("CONFIG", "REWRITE");
+        return reads;
+    }
+
+    // Each command of a transcript has a connection of its own, so SWAPDB takes the place of SELECT.
+    private static string[] OtherDatabase(Endpoint server)
+    {
+        server.Require("SET", "elsewhere", "value");
+        server.Require("MOVE", "elsewhere", "9");
+        return ["SWAPDB 0 9", "KEYS *", "GET elsewhere", "SWAPDB 0 9"];
+    }
+
+    // A primary has a backlog once a replica has asked for its data. Returns the replication id.
+    private static string StartBacklog(Endpoint server)
+    {
+        server.Require("CONFIG", "SET", "repl-diskless-sync-delay", "0");
+        string[] reply = server.Require("PSYNC", "?", "-1").Text.Split(' ');
+        Patience.Until(() => server.Call("ROLE").Elements[2].Elements.Count == 0, "the replica is gone");
+        return reply[1];
+    }
+}
