@@ -2,7 +2,6 @@ using System;
 using System.Collections.Generic;
 using System.IO;
 using System.Linq;
-using System.Text;
 using System.Text.RegularExpressions;
 using Hexad.Processes;
 using Xunit;
@@ -11,7 +10,7 @@ namespace Hexad.Guide;
 
 /// <summary>
 /// Runs a page of the documentation. All <c>sh</c> blocks run in one shell, one after the other, in a network namespace, so that the ports
-/// of the page are free. A comment <c>&lt;!-- test: command --&gt;</c> prepares what the reader already has.
+/// of the page are free. A line that ends with the comment <c># prints TEXT</c> must print that line.
 /// </summary>
 public abstract partial class PageScene : IDisposable
 {
@@ -23,32 +22,44 @@ public abstract partial class PageScene : IDisposable
         GC.SuppressFinalize(this);
     }
 
-    /// <summary>Runs all shell blocks in one shell.</summary>
-    private protected Outcome Run(IEnumerable<(string Language, string Text)> blocks)
+    /// <summary>Runs commands in one shell, and returns their trace and output. None may fail or print an error reply.</summary>
+    private protected string Run(params IEnumerable<string> commands)
     {
         Assert.SkipUnless(Shell.Run("/bin/sh", ["-c", "unshare --net ip link set lo up"]).Code == 0,
             "A network namespace cannot be made here");
         Assert.SkipUnless(Shell.Run("/bin/sh", ["-c", "command -v redis-server"]).Code == 0,
             "There is no redis-server here (Debian: apt-get install redis-server)");
-        var script = new StringBuilder("set -eu\n");
-        foreach ((string language, string text) in blocks)
-            if (language == "sh") script.Append(text).Append('\n');
+        string script = Prints().Replace(string.Join('\n', commands), "echo '[begin]'\n$0\necho '[end]'");
         Prepare();
-        string file = Path.Combine(Folder, "page.sh");
-        File.WriteAllText(file, script.ToString());
+        File.WriteAllText(Path.Combine(Folder, "page.sh"), script + "\n");
 
         // The shell is the first process of a PID namespace, so everything that the page starts ends with it.
-        return Shell.Run("unshare",
+        Outcome outcome = Shell.Run("unshare",
             ["--net", "--pid", "--fork", "--kill-child", "--mount-proc", "sh", "-c",
-            $"ip link set lo up; cd '{Folder}'; PATH='{Folder}/bin':$PATH sh -x page.sh 2>&1"], limitMs: 240_000);
+            $"ip link set lo up; cd '{Folder}'; PATH='{Folder}/bin':'{Folder}/out':$PATH XDG_STATE_HOME='{Folder}' sh -eux page.sh 2>&1"],
+            limitMs: 240_000);
+        Assert.True(outcome.Code == 0 && !outcome.Output.Contains("\nERR ", StringComparison.Ordinal), outcome.ToString());
+        (MatchCollection expected, MatchCollection printed) = (Prints().Matches(script), Printed().Matches(outcome.Output));
+        Assert.Equal(expected.Count, printed.Count);
+        foreach ((Match line, Match output) in expected.Zip(printed))
+            Assert.True(output.Value.Split('\n').Contains(line.Groups[1].Value), $"{line.Value}\n{output.Value}");
+        return outcome.Output;
     }
 
     private protected static string Read(string page) => File.ReadAllText(SourceTree.PathTo(page));
 
-    /// <summary>The fenced blocks with their languages, and the test comments between them.</summary>
+    /// <summary>The start of a page, and then each section from the text of its heading on.</summary>
+    private protected static string[] Sections(string page) => Read(page).Split("\n## ");
+
+    private protected static string Section(string page, string heading) =>
+        Sections(page).Single(section => section.StartsWith(heading + "\n", StringComparison.Ordinal));
+
+    /// <summary>The <c>sh</c> blocks.</summary>
+    private protected static string[] Commands(string text) => [.. Blocks(text).Where(b => b.Language == "sh").Select(b => b.Text)];
+
+    /// <summary>The fenced blocks with their languages.</summary>
     private protected static IEnumerable<(string Language, string Text)> Blocks(string text) =>
-        Block().Matches(text)
-            .Select(m => m.Groups[3].Success ? ("sh", m.Groups[3].Value) : (m.Groups[1].Value, m.Groups[2].Value));
+        Block().Matches(text).Select(m => (m.Groups[1].Value, m.Groups[2].Value));
 
     /// <summary>Creates out/hexad, and a "make" that checks the target and starts the demo without building.</summary>
     private void Prepare()
@@ -67,6 +78,12 @@ public abstract partial class PageScene : IDisposable
         Shell.Run("/bin/chmod", ["755", file]);
     }
 
-    [GeneratedRegex(@"^```(\w*)\n(.*?)^```$|^<!-- test: (.*?) -->$", RegexOptions.Multiline | RegexOptions.Singleline)]
+    [GeneratedRegex(@"^```(\w*)\n(.*?)^```$", RegexOptions.Multiline | RegexOptions.Singleline)]
     private static partial Regex Block();
+
+    [GeneratedRegex(@"^.* # prints (.*)$", RegexOptions.Multiline)]
+    private static partial Regex Prints();
+
+    [GeneratedRegex(@"^\[begin\]$.*?^\[end\]$", RegexOptions.Multiline | RegexOptions.Singleline)]
+    private static partial Regex Printed();
 }
