@@ -16,9 +16,6 @@ namespace Hexad.Structures;
 /// </summary>
 public static class ExpiringPack
 {
-    /// <summary>The latest expiration time of a field, in Unix milliseconds: the limit of RDB files.</summary>
-    public const long LatestExpiryMs = (1L << 48) - 1;
-
     private const int Others = 2;
 
     /// <summary>Converts a hash of pairs, without expiration times.</summary>
@@ -106,7 +103,7 @@ public static class ExpiringPack
         {
             int valueAt = Listpack.Next(pack, at);
             ListpackElement expiry = Listpack.Read(pack, Listpack.Next(pack, valueAt), out at);
-            if (!expiry.IsInteger || expiry.Integer is < 0 or > LatestExpiryMs) return false;
+            if (!expiry.IsInteger || expiry.Integer < 0) return false;
             if (expiry.Integer != 0 && (last == 0 || expiry.Integer < last)) return false;
             last = expiry.Integer;
         }

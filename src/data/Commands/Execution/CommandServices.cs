@@ -28,6 +28,9 @@ public abstract class CommandServices(Databases databases, NodeOptions options, 
     /// <summary>A buffer for the blocks of random members.</summary>
     internal System.Collections.Generic.HashSet<nint> Chosen { get; } = [];
 
+    /// <summary>A buffer for the positions of hash fields that have not expired.</summary>
+    internal List<nint> LiveFields { get; } = [];
+
     /// <summary>A buffer for members with scores.</summary>
     internal ScoredList Scored { get; } = new(random);
 

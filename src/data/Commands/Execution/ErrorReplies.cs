@@ -30,6 +30,12 @@ public static class ErrorReplies
     public static ReadOnlySpan<byte> ValueNanOrInfinity => "ERR value is NaN or Infinity"u8;
     public static ReadOnlySpan<byte> FieldsMissing => "ERR Mandatory argument FIELDS is missing or not at the right position"u8;
     public static ReadOnlySpan<byte> FieldsMismatch => "ERR The `numfields` parameter must match the number of arguments"u8;
+    public static ReadOnlySpan<byte> FieldsNotGiven => "ERR missing FIELDS argument"u8;
+    public static ReadOnlySpan<byte> FieldsRepeated => "ERR FIELDS keyword specified multiple times"u8;
+    public static ReadOnlySpan<byte> FieldsEmpty => "ERR FIELDS requires at least numfields and one field argument"u8;
+    public static ReadOnlySpan<byte> FieldsTooFew => "ERR wrong number of arguments"u8;
+    public static ReadOnlySpan<byte> FieldConditions => "ERR Multiple condition flags specified"u8;
+    public static ReadOnlySpan<byte> OneExpiryOrPersist => "ERR Only one of EX, PX, EXAT, PXAT or PERSIST arguments can be specified"u8;
     public static ReadOnlySpan<byte> NumFieldsNotPositive => "ERR Parameter `numFields` should be greater than 0"u8;
     public static ReadOnlySpan<byte> FieldCountNotPositive => "ERR Number of fields must be a positive integer"u8;
     public static ReadOnlySpan<byte> InvalidFieldCount => "ERR invalid number of fields"u8;

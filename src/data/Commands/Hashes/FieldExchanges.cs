@@ -9,15 +9,6 @@ namespace Hexad.Commands;
 
 internal static class FieldExchanges
 {
-    /// <summary>The options of HSETEX.</summary>
-    private struct SetOptions
-    {
-        public bool OnlyIfNone, OnlyIfAll, OnlyIfNoKey, OnlyIfKey, KeepsExpiry, HasTime;
-        public long WhenMs;
-        public int FirstField;
-        public int EndOfFields;
-    }
-
     [Command("HGETDEL", arity: -5, Flags.Write | Flags.Fast, Group.Hash, since: "8.0.0",
         syntax: "key:key FIELDS fields:{numfields:integer field+}",
         Summary = "Returns the values of hash fields and deletes the fields.", Complexity = "O(N) where N is the number of fields.")]
@@ -26,8 +17,8 @@ internal static class FieldExchanges
     {
         const int FirstField = 4;
         EntryRef entry = call.FindForWrite(call[1]);
-        if (!call.Holds(entry, ObjectType.Hash) || !FieldArguments.TryFields(ref call, FirstField - 2, ErrorReplies.FieldCountNotPositive))
-            return;
+        if (!call.Holds(entry, ObjectType.Hash) || !FieldArguments.TryFields(ref call, FirstField - 2)) return;
+        ExpiredFields.Remove(call, ref entry, new FieldRange(FirstField, call.Count));
         call.Reply.Array(call.Count - FirstField);
         if (!entry.Found)
         {
@@ -39,7 +30,6 @@ internal static class FieldExchanges
         int removed = 0;
         for (int i = FirstField; i < call.Count; i++)
         {
-            HashWrites.RemoveIfExpired(call, ref hash, call[i]);
             if (!ReplyValue(ref call, hash.View.Find(call[i]))) continue;
             hash.Remove(call[i]);
             removed++;
@@ -58,16 +48,10 @@ internal static class FieldExchanges
     internal static void HGetEx(ref CommandContext call)
     {
         EntryRef entry = call.FindForWrite(call[1]);
-        if (!call.Holds(entry, ObjectType.Hash)) return;
-        int optionAt = FieldArguments.OptionAt(call, 2);
-        bool hasTime = FieldArguments.IsTime(ref call, optionAt, out bool seconds, out bool absolute) && optionAt + 1 < call.Count;
-        bool persists = call.IsKeyword(optionAt, "PERSIST"u8);
-        long whenMs = 0;
-        if (hasTime && !FieldArguments.TryTime(ref call, optionAt + 1, seconds, absolute, out whenMs)) return;
-        int optionLength = hasTime ? 2 : persists ? 1 : 0;
-        (int fieldsAt, int following) = optionAt == 2 ? (2 + optionLength, 0) : (2, optionLength);
-        if (!FieldArguments.TryFields(ref call, fieldsAt, ErrorReplies.FieldCountNotPositive, following)) return;
-        int first = fieldsAt + 2, end = call.Count - following;
+        if (!call.Holds(entry, ObjectType.Hash) || !ExchangeOptions.TryRead(ref call, sets: false, out ExchangeOptions options)) return;
+        (bool hasTime, bool persists, long whenMs) = (options.HasTime, options.Persists, options.WhenMs);
+        (int first, int end, _) = options.Fields;
+        ExpiredFields.Remove(call, ref entry, options.Fields);
         call.Reply.Array(end - first);
         if (!entry.Found)
         {
@@ -79,7 +63,6 @@ internal static class FieldExchanges
         int updates = 0, deletions = 0;
         for (int i = first; i < end; i++)
         {
-            HashWrites.RemoveIfExpired(call, ref hash, call[i]);
             HashField field = hash.View.Find(call[i]);
             bool expires = field.ExpiryMs != 0;
             if (!ReplyValue(ref call, field)) continue;
@@ -91,8 +74,8 @@ internal static class FieldExchanges
 
         hash.Finish(call, call[1], updates == 0 ? "hdel" : persists ? "hpersist" : "hexpire", updates + deletions);
         if (updates == 0) call.Propagation.Nothing();
-        else if (persists) Propagate(ref call, "HPERSIST"u8, fieldsAt, end);
-        else FieldExpirations.Propagate(call, whenMs, first, end, step: 1);
+        else if (persists) Propagate(ref call, "HPERSIST"u8, first - 2, end);
+        else FieldExpirations.Propagate(call, whenMs, options.Fields);
     }
 
     [Command("HSETEX", arity: -6, Flags.Write | Flags.DenyOom | Flags.Fast, Group.Hash, since: "8.0.0",
@@ -104,9 +87,10 @@ internal static class FieldExchanges
     [Key(1, KeyFlags.ReadWrite | KeyFlags.Update)]
     internal static void HSetEx(ref CommandContext call)
     {
-        if (!TryOptions(ref call, out SetOptions options)) return;
+        if (!ExchangeOptions.TryRead(ref call, sets: true, out ExchangeOptions options)) return;
         EntryRef entry = call.FindForWrite(call[1]);
         if (!call.Holds(entry, ObjectType.Hash)) return;
+        ExpiredFields.Remove(call, ref entry, options.Fields);
         if (!IsMet(ref call, entry, options))
         {
             call.Reply.Integer(0);
@@ -114,20 +98,19 @@ internal static class FieldExchanges
         }
 
         HashEdit hash = HashEdit.Begin(call, entry);
-        hash.Expect(call, options.FirstField, options.EndOfFields);
+        hash.Expect(call, options.Fields.First, options.Fields.End);
         bool isPast = options.HasTime && call.IsPast(new UnixMs(options.WhenMs));
-        for (int i = options.FirstField; i < options.EndOfFields; i += 2)
+        for (int i = options.Fields.First; i < options.Fields.End; i += 2)
         {
-            HashWrites.RemoveIfExpired(call, ref hash, call[i]);
             if (!isPast) hash.Set(call[i], call[i + 1], options.HasTime ? options.WhenMs : options.KeepsExpiry ? HashEdit.KeepExpiry : 0);
-            else if (hash.Remove(call[i])) HashWrites.PropagateRemoval(call, call[i]);
+            else if (hash.Remove(call[i])) ExpiredFields.PropagateRemoval(call, call[i]);
         }
 
         if (isPast) call.Propagation.Nothing();
         else PropagateSet(ref call, hash.View, options);
         bool isEmpty = hash.Count == 0;
         hash.Save(call, call[1]);
-        call.Wrote(call[1], EventClass.Hash, "hset", changes: (options.EndOfFields - options.FirstField) / 2);
+        call.Wrote(call[1], EventClass.Hash, "hset", changes: options.Fields.Count);
         if (options.HasTime) call.Notify(EventClass.Hash, isPast ? "hdel" : "hexpire", call[1]);
         if (isEmpty) call.Notify(EventClass.Generic, "del", call[1]);
         call.Reply.Integer(1);
@@ -156,70 +139,19 @@ internal static class FieldExchanges
     }
 
     // As HSET and HPEXPIREAT, since Redis 7.4 has fields that expire, but no HSETEX (decision 091).
-    private static void PropagateSet(scoped ref CommandContext call, scoped HashView hash, in SetOptions options)
+    private static void PropagateSet(scoped ref CommandContext call, scoped HashView hash, in ExchangeOptions options)
     {
-        Propagate(ref call, "HSET"u8, options.FirstField, options.EndOfFields);
-        if (options.HasTime) FieldExpirations.Propagate(call, options.WhenMs, options.FirstField, options.EndOfFields, step: 2);
-        for (int i = options.FirstField; options.KeepsExpiry && i < options.EndOfFields; i += 2)
-            if (hash.Find(call[i]).ExpiryMs is var keptMs and not 0) FieldExpirations.Propagate(call, keptMs, i, i + 1, step: 1);
+        Propagate(ref call, "HSET"u8, options.Fields.First, options.Fields.End);
+        if (options.HasTime) FieldExpirations.Propagate(call, options.WhenMs, options.Fields);
+        for (int i = options.Fields.First; options.KeepsExpiry && i < options.Fields.End; i += 2)
+            if (hash.Find(call[i]).ExpiryMs is var keptMs and not 0) FieldExpirations.Propagate(call, keptMs, new FieldRange(i, i + 1));
     }
 
-    // Options may come before and after the fields.
-    private static bool TryOptions(ref CommandContext call, out SetOptions options)
-    {
-        options = default;
-        for (int i = 2; i < call.Count; i++)
-        {
-            if (options.FirstField == 0 && call.IsKeyword(i, "FIELDS"u8))
-            {
-                if (!TryPairs(ref call, i, ref options)) return false;
-                i = options.EndOfFields - 1;
-                continue;
-            }
-
-            bool isTime = FieldArguments.IsTime(ref call, i, out bool seconds, out bool absolute), keeps = call.IsKeyword(i, "KEEPTTL"u8);
-            bool none = call.IsKeyword(i, "FNX"u8), all = call.IsKeyword(i, "FXX"u8);
-            bool noKey = call.IsKeyword(i, "NX"u8), key = call.IsKeyword(i, "XX"u8);
-            if ((isTime || keeps) && (options.HasTime || options.KeepsExpiry)) call.Reply.Error(ErrorReplies.OneExpiryOnly);
-            else if ((none || all) && (options.OnlyIfNone || options.OnlyIfAll)) call.Reply.Error(ErrorReplies.OneConditionOnly);
-            else if (isTime && i + 1 == call.Count) call.Reply.Error(ErrorReplies.MissingExpireTime);
-            else if ((noKey || key) && (options.OnlyIfNoKey || options.OnlyIfKey)) call.Reply.Error(ErrorReplies.Syntax);
-            else if (!isTime && !keeps && !none && !all && !noKey && !key) call.Reply.Error(ErrorReplies.UnknownArgument(call[i]));
-            else
-            {
-                options.OnlyIfNone |= none;
-                options.OnlyIfAll |= all;
-                options.KeepsExpiry |= keeps;
-                options.OnlyIfNoKey |= noKey;
-                options.OnlyIfKey |= key;
-                options.HasTime |= isTime;
-                if (!isTime || FieldArguments.TryTime(ref call, ++i, seconds, absolute, out options.WhenMs)) continue;
-            }
-
-            return false;
-        }
-
-        if (options.FirstField == 0) call.Reply.Error(ErrorReplies.FieldsMissing);
-        return options.FirstField > 0;
-    }
-
-    private static bool TryPairs(ref CommandContext call, int at, ref SetOptions options)
-    {
-        options.FirstField = at + 2;
-        int arguments = call.Count - options.FirstField;
-        if (arguments < 2) call.Reply.Error(ErrorReplies.WrongArity(call.Row.FullName));
-        else if (!NumberText.TryInt64(call[at + 1], out long count) || count is < 1 or > int.MaxValue)
-            call.Reply.Error(ErrorReplies.InvalidFieldCount);
-        else if (count > arguments / 2) call.Reply.Error(ErrorReplies.WrongArity(call.Row.FullName));
-        else options.EndOfFields = options.FirstField + 2 * (int)count;
-        return options.EndOfFields > 0;
-    }
-
-    private static bool IsMet(ref CommandContext call, EntryRef entry, SetOptions options)
+    private static bool IsMet(ref CommandContext call, EntryRef entry, ExchangeOptions options)
     {
         if ((options.OnlyIfNoKey && entry.Found) || (options.OnlyIfKey && !entry.Found)) return false;
         if (!options.OnlyIfNone && !options.OnlyIfAll) return true;
-        for (int i = options.FirstField; i < options.EndOfFields; i += 2)
+        for (int i = options.Fields.First; i < options.Fields.End; i += 2)
             if ((entry.Found && HashView.Of(call, entry).Find(call[i]).Found) != options.OnlyIfAll) return false;
         return true;
     }

@@ -14,13 +14,14 @@ internal static class FieldExpirations
     /// <summary>Replies for one field.</summary>
     internal const int NoSuchField = -2, NoExpiry = -1, NotMet = 0, Done = 1, Deleted = 2;
 
-    private enum Condition
+    [Flags]
+    private enum Conditions
     {
-        None,
-        Nx,
-        Xx,
-        Gt,
-        Lt,
+        None = 0,
+        Nx = 1,
+        Xx = 2,
+        Gt = 4,
+        Lt = 8,
     }
 
     [Command("HEXPIRE", arity: -6, Flags.Write | Flags.Fast, Group.Hash, since: "7.4.0",
@@ -86,8 +87,8 @@ internal static class FieldExpirations
     {
         const int FirstField = 4;
         EntryRef entry = call.FindForWrite(call[1]);
-        if (!call.Holds(entry, ObjectType.Hash) || !FieldArguments.TryFields(ref call, FirstField - 2, ErrorReplies.FieldCountNotPositive))
-            return;
+        if (!call.Holds(entry, ObjectType.Hash) || !FieldArguments.TryFields(ref call, FirstField - 2)) return;
+        ExpiredFields.Remove(call, ref entry, new FieldRange(FirstField, call.Count));
         call.Reply.Array(call.Count - FirstField);
         if (!entry.Found)
         {
@@ -121,7 +122,7 @@ internal static class FieldExpirations
         }
 
         hash.Remove(field);
-        HashWrites.PropagateRemoval(call, field);
+        ExpiredFields.PropagateRemoval(call, field);
         return Deleted;
     }
 
@@ -129,26 +130,21 @@ internal static class FieldExpirations
     {
         EntryRef entry = call.FindForWrite(call[1]);
         if (!call.Holds(entry, ObjectType.Hash) || !FieldArguments.TryTime(ref call, 2, seconds, absolute, out long whenMs)) return;
-        int optionAt = FieldArguments.OptionAt(call, 3);
-        Condition condition = ConditionAt(ref call, optionAt);
-        int optionLength = condition == Condition.None ? 0 : 1;
-        (int fieldsAt, int following) = optionAt == 3 ? (3 + optionLength, 0) : (3, optionLength);
-        if (!FieldArguments.TryFields(ref call, fieldsAt, ErrorReplies.NumFieldsNotPositive, following)) return;
-        int first = fieldsAt + 2, end = call.Count - following;
-        call.Reply.Array(end - first);
+        if (!TryOptions(ref call, out Conditions conditions, out FieldRange fields)) return;
+        ExpiredFields.Remove(call, ref entry, fields);
+        call.Reply.Array(fields.Count);
         if (!entry.Found)
         {
-            for (int i = first; i < end; i++) call.Reply.Integer(NoSuchField);
+            for (int i = 0; i < fields.Count; i++) call.Reply.Integer(NoSuchField);
             return;
         }
 
         HashEdit hash = HashEdit.Begin(call, entry);
         var updated = new bool[call.Count];
         int updates = 0, deletions = 0;
-        for (int i = first; i < end; i++)
+        for (int i = fields.First; i < fields.End; i++)
         {
-            HashWrites.RemoveIfExpired(call, ref hash, call[i]);
-            int result = ExpireOne(call, ref hash, call[i], condition, whenMs);
+            int result = ExpireOne(call, ref hash, call[i], conditions, whenMs);
             call.Reply.Integer(result);
             updated[i] = result == Done;
             updates += result == Done ? 1 : 0;
@@ -160,37 +156,45 @@ internal static class FieldExpirations
         else call.Propagation.Nothing();
     }
 
-    private static Condition ConditionAt(ref CommandContext call, int at)
+    // Conditions may come before and after the fields, as in Redis. XX may be combined with GT or LT, as in Valkey.
+    private static bool TryOptions(ref CommandContext call, out Conditions conditions, out FieldRange fields)
     {
-        if (call.IsKeyword(at, "NX"u8)) return Condition.Nx;
-        if (call.IsKeyword(at, "XX"u8)) return Condition.Xx;
-        if (call.IsKeyword(at, "GT"u8)) return Condition.Gt;
-        return call.IsKeyword(at, "LT"u8) ? Condition.Lt : Condition.None;
+        (conditions, fields) = (Conditions.None, default);
+        for (int i = 3; i < call.Count; i++)
+        {
+            if (call.IsKeyword(i, "NX"u8)) conditions |= Conditions.Nx;
+            else if (call.IsKeyword(i, "XX"u8)) conditions |= Conditions.Xx;
+            else if (call.IsKeyword(i, "GT"u8)) conditions |= Conditions.Gt;
+            else if (call.IsKeyword(i, "LT"u8)) conditions |= Conditions.Lt;
+            else if (!call.IsKeyword(i, "FIELDS"u8)) return FieldArguments.Refuse(call, ErrorReplies.UnknownArgument(call[i]));
+            else if (!fields.IsGiven && i + 2 >= call.Count) return FieldArguments.Refuse(call, ErrorReplies.FieldsEmpty);
+            else if (FieldArguments.TryRange(ref call, i, step: 1, ErrorReplies.NumFieldsNotPositive, ref fields)) i = fields.End - 1;
+            else return false;
+        }
+
+        if (!fields.IsGiven) return FieldArguments.Refuse(call, ErrorReplies.FieldsNotGiven);
+        return conditions == Conditions.Nx || (conditions & ~Conditions.Xx) is Conditions.None or Conditions.Gt or Conditions.Lt
+            || FieldArguments.Refuse(call, ErrorReplies.FieldConditions);
     }
 
     // As Redis: for LT, a field without an expiration time expires later than any other, but GT never changes such a field.
     private static int ExpireOne(
-        scoped in CommandContext call, ref HashEdit hash, scoped ReadOnlySpan<byte> name, Condition condition, long whenMs)
+        scoped in CommandContext call, ref HashEdit hash, scoped ReadOnlySpan<byte> name, Conditions conditions, long whenMs)
     {
         HashField field = hash.View.Find(name);
         if (!field.Found) return NoSuchField;
         long beforeMs = field.ExpiryMs;
-        bool met = condition switch
-        {
-            Condition.Nx => beforeMs == 0,
-            Condition.Xx => beforeMs != 0,
-            Condition.Gt => beforeMs != 0 && beforeMs < whenMs,
-            Condition.Lt => beforeMs == 0 || beforeMs > whenMs,
-            _ => true,
-        };
-        return met ? SetOrDelete(call, ref hash, name, whenMs) : NotMet;
+        Conditions met = beforeMs == 0
+            ? Conditions.Nx | Conditions.Lt
+            : Conditions.Xx | (whenMs > beforeMs ? Conditions.Gt : whenMs < beforeMs ? Conditions.Lt : Conditions.None);
+        return (conditions & ~met) == 0 ? SetOrDelete(call, ref hash, name, whenMs) : NotMet;
     }
 
-    /// <summary>Propagates the expiration time of the fields at every <paramref name="step"/>th argument of a range.</summary>
-    internal static void Propagate(scoped in CommandContext call, long whenMs, int first, int end, int step)
+    /// <summary>Propagates the expiration time of fields of the call.</summary>
+    internal static void Propagate(scoped in CommandContext call, long whenMs, FieldRange fields)
     {
-        BeginPropagation(call, whenMs, (end - first + step - 1) / step);
-        for (int i = first; i < end; i += step) call.Propagation.Add(call[i]);
+        BeginPropagation(call, whenMs, fields.Count);
+        for (int i = fields.First; i < fields.End; i += fields.Step) call.Propagation.Add(call[i]);
     }
 
     private static void PropagateUpdated(in CommandContext call, long whenMs, bool[] updated, int updates)
@@ -215,15 +219,16 @@ internal static class FieldExpirations
     {
         const int FirstField = 4;
         EntryRef entry = call.Find(call[1]);
-        if (!call.Holds(entry, ObjectType.Hash) || !FieldArguments.TryFields(ref call, FirstField - 2, ErrorReplies.FieldCountNotPositive))
-            return;
+        if (!call.Holds(entry, ObjectType.Hash) || !FieldArguments.TryFields(ref call, FirstField - 2)) return;
         call.Reply.Array(call.Count - FirstField);
         for (int i = FirstField; i < call.Count; i++)
         {
             HashField field = entry.Found ? HashView.Of(call, entry).Find(call[i]) : default;
             if (!field.Found) call.Reply.Integer(NoSuchField);
             else if (field.ExpiryMs == 0) call.Reply.Integer(NoExpiry);
-            else call.Reply.Integer(seconds ? (field.ExpiryMs + 999 - fromMs) / 1000 : field.ExpiryMs - fromMs);
+            else call.Reply.Integer(seconds ? CeilingSeconds(field.ExpiryMs - fromMs) : field.ExpiryMs - fromMs);
         }
     }
+
+    private static long CeilingSeconds(long ms) => ms / 1000 + (ms % 1000 > 0 ? 1 : 0);
 }

@@ -77,6 +77,9 @@ internal readonly ref struct HashView
     /// <summary>Whether any field has an expiration time.</summary>
     public bool MayExpire => FirstExpiryMs != 0;
 
+    /// <summary>Whether any field has expired.</summary>
+    public bool HasExpired => IsExpired(FirstExpiryMs);
+
     /// <summary>The earliest expiration time of a field, in Unix milliseconds; 0 if no field expires.</summary>
     public long FirstExpiryMs => Encoding switch
     {
@@ -140,16 +143,21 @@ internal ref struct HashWalk
 
     public readonly HashField Current => _current;
 
+    /// <summary>Where the current field is: the block of its member, or its offset in the listpack.</summary>
+    public nint Position { get; private set; }
+
     public bool MoveNext()
     {
         if (_hash.Encoding == ObjectEncoding.HashTable)
         {
             if (!_members.MoveNext()) return false;
             _current = HashView.Of(_members.Current);
+            Position = _members.Current.Block;
             return true;
         }
 
         if (_next == Listpack.None) return false;
+        Position = _next;
         ListpackElement name = Listpack.Read(_hash.Packed, _next, out int at);
         ListpackElement value = Listpack.Read(_hash.Packed, at, out _next);
         long expiryMs = 0;

@@ -3,7 +3,6 @@ using System;
 using System.Text;
 using Hexad.Core;
 using Hexad.Keyspace;
-using Hexad.Options;
 using Hexad.Structures;
 
 namespace Hexad.Commands;
@@ -46,8 +45,8 @@ internal static class HashWrites
             return;
         }
 
+        ExpiredFields.Remove(call, ref entry, new FieldRange(2, 3));
         HashEdit hash = HashEdit.Begin(call, entry);
-        RemoveIfExpired(call, ref hash, call[2]);
         hash.Expect(call, 2, call.Count);
         hash.Set(call[2], call[3]);
         hash.Finish(call, call[1], "hset", changes: 1);
@@ -63,16 +62,18 @@ internal static class HashWrites
     internal static void HDel(ref CommandContext call)
     {
         EntryRef entry = call.FindForWrite(call[1]);
-        if (!entry.Found || !call.Holds(entry, ObjectType.Hash))
+        if (!call.Holds(entry, ObjectType.Hash)) return;
+        ExpiredFields.Remove(call, ref entry, new FieldRange(2, call.Count));
+        if (!entry.Found)
         {
-            if (!entry.Found) call.Reply.Integer(0);
+            call.Reply.Integer(0);
             return;
         }
 
         HashEdit hash = HashEdit.Begin(call, entry);
         int removed = 0;
         for (int i = 2; i < call.Count && hash.Count > 0; i++)
-            if (!RemoveIfExpired(call, ref hash, call[i]) && hash.Remove(call[i])) removed++;
+            if (hash.Remove(call[i])) removed++;
         hash.Finish(call, call[1], "hdel", removed);
         call.Reply.Integer(removed);
     }
@@ -138,30 +139,6 @@ internal static class HashWrites
         PropagateSum(call, text, expiryMs);
     }
 
-    /// <summary>Removes a field that has expired, before a command works on it. Returns whether it did.</summary>
-    internal static bool RemoveIfExpired(scoped in CommandContext call, ref HashEdit hash, scoped ReadOnlySpan<byte> field)
-    {
-        if (hash.Encoding == ObjectEncoding.Listpack || call.Db.Expired != ExpiredKeys.Remove) return false;
-        HashField found = hash.View.FindAny(field);
-        if (!hash.View.IsExpired(found.ExpiryMs)) return false;
-        hash.Remove(field);
-        PropagateRemoval(call, field);
-        call.Services.ExpiredFields++;
-        call.Services.KeyChanged(call.Db, call[1]);
-        call.Notify(EventClass.Hash, "hexpired", call[1]);
-        return true;
-    }
-
-    /// <summary>Propagates the removal of a field, in addition to what else the call propagates.</summary>
-    internal static void PropagateRemoval(scoped in CommandContext call, scoped ReadOnlySpan<byte> field)
-    {
-        Propagation also = call.Propagation;
-        also.Also(call.Db.Index, 3);
-        also.Add("HDEL"u8);
-        also.Add(call[1]);
-        also.Add(field);
-    }
-
     private static bool TrySet(ref CommandContext call, out int created)
     {
         created = 0;
@@ -173,14 +150,10 @@ internal static class HashWrites
 
         EntryRef entry = call.FindForWrite(call[1]);
         if (!call.Holds(entry, ObjectType.Hash)) return false;
+        ExpiredFields.Remove(call, ref entry, new FieldRange(2, call.Count, Step: 2));
         HashEdit hash = HashEdit.Begin(call, entry);
         hash.Expect(call, 2, call.Count);
-        for (int i = 2; i < call.Count; i += 2)
-        {
-            RemoveIfExpired(call, ref hash, call[i]);
-            created += hash.Set(call[i], call[i + 1]) ? 1 : 0;
-        }
-
+        for (int i = 2; i < call.Count; i += 2) created += hash.Set(call[i], call[i + 1]) ? 1 : 0;
         hash.Finish(call, call[1], "hset", changes: (call.Count - 2) / 2);
         return true;
     }
@@ -188,8 +161,8 @@ internal static class HashWrites
     /// <summary>Sets the field of the call to a number. The field keeps its expiration time.</summary>
     private static void Replace(in CommandContext call, EntryRef entry, scoped ReadOnlySpan<byte> text, string eventName)
     {
+        ExpiredFields.Remove(call, ref entry, new FieldRange(2, 3));
         HashEdit hash = HashEdit.Begin(call, entry);
-        RemoveIfExpired(call, ref hash, call[2]);
         hash.Set(call[2], text, HashEdit.KeepExpiry);
         hash.Finish(call, call[1], eventName, changes: 1);
     }
@@ -212,6 +185,6 @@ internal static class HashWrites
         instead.Add(call[1]);
         instead.Add(call[2]);
         instead.Add(text);
-        if (expiryMs != 0) FieldExpirations.Propagate(call, expiryMs, first: 2, end: 3, step: 1);
+        if (expiryMs != 0) FieldExpirations.Propagate(call, expiryMs, new FieldRange(2, 3));
     }
 }

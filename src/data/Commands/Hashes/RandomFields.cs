@@ -1,5 +1,9 @@
 // HRANDFIELD: random fields, each with the same probability. RandomMembers explains how several distinct ones are chosen.
+//
+// Expired fields are never chosen. In a hash that has some, they are skipped when they are drawn. If that happens too often, the choice is
+// made from a list of the others.
 using System;
+using System.Collections.Generic;
 using Hexad.Core;
 using Hexad.Keyspace;
 using Hexad.Structures;
@@ -8,6 +12,10 @@ namespace Hexad.Commands;
 
 internal static class RandomFields
 {
+    private const int DrawsPerField = 8;
+    private const int SpareDraws = 32;
+    private const int MaxKeptFields = 16 * 1024;
+
     [Command("HRANDFIELD", arity: -2, Flags.ReadOnly, Group.Hash, since: "6.2.0",
         syntax: "key:key [options:{count:integer [WITHVALUES]}]",
         Summary = "Returns random fields of a hash, optionally with their values.",
@@ -20,7 +28,11 @@ internal static class RandomFields
         if (call.Count > 2 && !TryCount(ref call, out count)) return;
         EntryRef entry = call.Find(call[1]);
         if (!call.Holds(entry, ObjectType.Hash)) return;
-        if (call.Count == 2)
+        if (entry.Found && HashView.Of(call, entry).HasExpired && (count != 0 || call.Count == 2))
+        {
+            ReplyLive(ref call, HashView.Of(call, entry), call.Count == 2 ? 1 : count, withValues);
+        }
+        else if (call.Count == 2)
         {
             if (entry.Found) call.Reply.Bulk(Any(call.Services, HashView.Of(call, entry)).Name);
             else call.Reply.Null();
@@ -45,9 +57,7 @@ internal static class RandomFields
         SeededRandom random = services.SeededRandom;
         if (hash.Encoding == ObjectEncoding.HashTable) return HashView.Of(services.Databases.Collections.Members.Random(hash.Root, random));
         int width = hash.Encoding == ObjectEncoding.Listpack ? 2 : 3;
-        int at = Listpack.Seek(hash.Packed, random.Below(hash.Count) * width);
-        ListpackElement name = Listpack.Read(hash.Packed, at, out at);
-        return new HashField(name, Listpack.Read(hash.Packed, at), 0);
+        return FieldAt(hash, Listpack.Seek(hash.Packed, random.Below(hash.Count) * width));
     }
 
     private static void Begin(ref CommandContext call, long count, bool withValues) =>
@@ -90,5 +100,55 @@ internal static class RandomFields
             Reply(ref call, field, withValues);
             if (--wanted == 0) return;
         }
+    }
+
+    private static void ReplyLive(ref CommandContext call, scoped HashView hash, long count, bool withValues)
+    {
+        List<nint> live = call.Services.LiveFields;
+        bool isDrawn = TryDrawLive(call.Services, hash, count, live);
+        if (!isDrawn) ListLive(hash, live);
+        long wanted = count < 0 && live.Count > 0 ? -count : Math.Min(Math.Abs(count), live.Count);
+        if (count < 0 && !RandomMembers.MayRepeat(call.Reply, wanted)) return;
+        if (call.Count > 2) Begin(ref call, wanted, withValues);
+        else if (wanted == 0) call.Reply.Null();
+        for (int i = 0; i < wanted && !call.Reply.IsCut; i++)
+        {
+            int from = count < 0 ? 0 : i;
+            int chosen = isDrawn ? i : from + call.Services.SeededRandom.Below(live.Count - from);
+            Reply(ref call, FieldAt(hash, live[chosen]), withValues);
+            if (count > 0) live[chosen] = live[i];
+        }
+
+        live.Clear();
+        if (live.Capacity > MaxKeptFields) live.Capacity = 0;
+    }
+
+    private static bool TryDrawLive(CommandServices services, scoped HashView hash, long count, List<nint> live)
+    {
+        long wanted = Math.Abs(count);
+        if (hash.Encoding != ObjectEncoding.HashTable || wanted > hash.Count / DrawsPerField) return false;
+        services.Chosen.Clear();
+        live.Clear();
+        for (long draws = wanted * DrawsPerField + SpareDraws; draws > 0 && live.Count < wanted; draws--)
+        {
+            Member member = services.Databases.Collections.Members.Random(hash.Root, services.SeededRandom);
+            if (!hash.IsExpired(member.ExpiryMs) && (count < 0 || services.Chosen.Add(member.Block))) live.Add(member.Block);
+        }
+
+        return live.Count == wanted;
+    }
+
+    private static void ListLive(scoped HashView hash, List<nint> live)
+    {
+        live.Clear();
+        for (HashWalk walk = hash.GetEnumerator(); walk.MoveNext();)
+            if (!hash.IsExpired(walk.Current.ExpiryMs)) live.Add(walk.Position);
+    }
+
+    private static HashField FieldAt(HashView hash, nint position)
+    {
+        if (hash.Encoding == ObjectEncoding.HashTable) return HashView.Of(new Member(position));
+        ListpackElement name = Listpack.Read(hash.Packed, (int)position, out int at);
+        return new HashField(name, Listpack.Read(hash.Packed, at), 0);
     }
 }

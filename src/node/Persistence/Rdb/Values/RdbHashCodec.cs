@@ -84,7 +84,7 @@ internal sealed class RdbHashCodec : RdbCodec
     public override long BeginRead(RdbFormat format, ref RdbCursor cursor)
     {
         _firstExpiryMs = format.Code is RdbType.HashWithExpiry or RdbType.HashListpackWithExpiry ? cursor.Int64() : 1;
-        if (_firstExpiryMs is < 0 or > ExpiringPack.LatestExpiryMs) cursor.Refuse();
+        if (_firstExpiryMs < 0) cursor.Refuse();
         return base.BeginRead(format, ref cursor);
     }
 
@@ -99,11 +99,11 @@ internal sealed class RdbHashCodec : RdbCodec
 
         long distanceMs = format.Code == RdbType.Hash ? 0 : cursor.Length();
         ReadOnlySpan<byte> field = cursor.String(scratch.First), value = cursor.String(scratch.Second);
-        if (cursor.IsGood && (distanceMs < 0 || distanceMs > ExpiringPack.LatestExpiryMs - _firstExpiryMs)) cursor.Refuse();
+        if (cursor.IsGood && (distanceMs < 0 || distanceMs - 1 > long.MaxValue - _firstExpiryMs)) cursor.Refuse();
         if (!cursor.IsGood) return false;
         items.Add(field);
         items.Add(value);
-        items.Add(distanceMs == 0 ? NoExpiry : _firstExpiryMs + distanceMs - 1);
+        items.Add(distanceMs == 0 ? NoExpiry : _firstExpiryMs + (distanceMs - 1));
         return false;
     }
 
@@ -111,7 +111,7 @@ internal sealed class RdbHashCodec : RdbCodec
     {
         ReadOnlySpan<byte> field = cursor.String(scratch.First), value = cursor.String(scratch.Second);
         long expiryMs = cursor.Int64();
-        if (cursor.IsGood && expiryMs is < NoExpiryInValkey or > ExpiringPack.LatestExpiryMs) cursor.Refuse();
+        if (cursor.IsGood && expiryMs < NoExpiryInValkey) cursor.Refuse();
         if (!cursor.IsGood) return;
         items.Add(field);
         items.Add(value);
