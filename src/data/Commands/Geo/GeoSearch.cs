@@ -155,25 +155,9 @@ internal static class GeoSearch
         members.Sort();
         long stored = members.StoreAs(ref call, call[request.StoreAt], request.StoreEvent);
         if (stored > 1) call.Services.Changes += stored - 1;
-        if (request.IsByPolygon) PropagateResult(call, call[request.StoreAt], members);
+        // Only Valkey 9 has BYPOLYGON (decision 091).
+        if (request.IsByPolygon) members.PropagateAs(call, call[request.StoreAt]);
         call.Reply.Integer(stored);
-    }
-
-    // Only Valkey 9 has BYPOLYGON (decision 091).
-    private static void PropagateResult(in CommandContext call, ReadOnlySpan<byte> key, ScoredList members)
-    {
-        Propagation instead = call.Propagation;
-        instead.InsteadRemoval(call.Db.Index, key);
-        if (members.Count == 0) return;
-        instead.Instead(call.Db.Index, 2 + 2 * members.Count);
-        instead.Add("ZADD"u8);
-        instead.Add(key);
-        Span<byte> score = stackalloc byte[32];
-        for (int i = 0; i < members.Count; i++)
-        {
-            instead.Add(score[..NumberText.Double(members.ScoreAt(i), score)]);
-            instead.Add(members.MemberAt(i));
-        }
     }
 }
 

@@ -139,6 +139,23 @@ internal sealed class ScoredList
         }
     }
 
+    /// <summary>Propagates the members as the new value of a key, instead of a call that not every replica supports.</summary>
+    public void PropagateAs(in CommandContext call, ReadOnlySpan<byte> key)
+    {
+        Propagation instead = call.Propagation;
+        instead.InsteadRemoval(call.Db.Index, key);
+        if (Count == 0) return;
+        instead.Instead(call.Db.Index, 2 + 2 * Count);
+        instead.Add("ZADD"u8);
+        instead.Add(key);
+        Span<byte> score = stackalloc byte[32];
+        for (int i = 0; i < Count; i++)
+        {
+            instead.Add(score[..NumberText.Double(ScoreAt(i), score)]);
+            instead.Add(MemberAt(i));
+        }
+    }
+
     /// <summary>
     /// Stores the sorted list as the value of a key, replacing what it holds. An empty list only deletes the key. Returns the number of
     /// members.

@@ -20,17 +20,20 @@ internal static class SortedSetAlgebra
         Sum,
         Min,
         Max,
+
+        /// <summary>The sum of the weights of the inputs that have the member; its scores are ignored.</summary>
+        Count,
     }
 
     [Command("ZUNION", arity: -3, Flags.ReadOnly, Group.SortedSet, since: "6.2.0",
-        syntax: "numkeys:integer key:key+ [WEIGHTS weight:integer+] [AGGREGATE aggregate:(SUM | MIN | MAX)] [WITHSCORES]",
+        syntax: "numkeys:integer key:key+ [WEIGHTS weight:integer+] [AGGREGATE aggregate:(SUM | MIN | MAX | COUNT^8.8.0)] [WITHSCORES]",
         Summary = "Returns the union of several sorted sets. The scores of a member are combined.",
         Complexity = "O(N)+O(M*log(M)) where N is the number of members in all sorted sets together and M the size of the result.")]
     [Key(1, KeyFlags.ReadOnly | KeyFlags.Access, KeyNum = 0, FirstKey = 1)]
     internal static void ZUnion(ref CommandContext call) => Reply(ref call, Operation.Union);
 
     [Command("ZINTER", arity: -3, Flags.ReadOnly, Group.SortedSet, since: "6.2.0",
-        syntax: "numkeys:integer key:key+ [WEIGHTS weight:integer+] [AGGREGATE aggregate:(SUM | MIN | MAX)] [WITHSCORES]",
+        syntax: "numkeys:integer key:key+ [WEIGHTS weight:integer+] [AGGREGATE aggregate:(SUM | MIN | MAX | COUNT^8.8.0)] [WITHSCORES]",
         Summary = "Returns the intersection of several sorted sets. The scores of a member are combined.",
         Complexity = "O(N*K)+O(M*log(M)) where N is the size of the smallest sorted set, K the number of sorted sets and M the size of "
             + "the result.")]
@@ -46,7 +49,7 @@ internal static class SortedSetAlgebra
     internal static void ZDiff(ref CommandContext call) => Reply(ref call, Operation.Difference);
 
     [Command("ZUNIONSTORE", arity: -4, Flags.Write | Flags.DenyOom, Group.SortedSet, since: "2.0.0",
-        syntax: "destination:key numkeys:integer key:key+ [WEIGHTS weight:integer+] [AGGREGATE aggregate:(SUM | MIN | MAX)]",
+        syntax: "destination:key numkeys:integer key:key+ [WEIGHTS weight:integer+] [AGGREGATE aggregate:(SUM | MIN | MAX | COUNT^8.8.0)]",
         Summary = "Stores the union of several sorted sets at another key. The scores of a member are combined.",
         Complexity = "O(N)+O(M*log(M)) where N is the number of members in all sorted sets together and M the size of the result.")]
     [Key(1, KeyFlags.Overwrite | KeyFlags.Update)]
@@ -54,7 +57,7 @@ internal static class SortedSetAlgebra
     internal static void ZUnionStore(ref CommandContext call) => Store(ref call, Operation.Union, "zunionstore");
 
     [Command("ZINTERSTORE", arity: -4, Flags.Write | Flags.DenyOom, Group.SortedSet, since: "2.0.0",
-        syntax: "destination:key numkeys:integer key:key+ [WEIGHTS weight:integer+] [AGGREGATE aggregate:(SUM | MIN | MAX)]",
+        syntax: "destination:key numkeys:integer key:key+ [WEIGHTS weight:integer+] [AGGREGATE aggregate:(SUM | MIN | MAX | COUNT^8.8.0)]",
         Summary = "Stores the intersection of several sorted sets at another key. The scores of a member are combined.",
         Complexity = "O(N*K)+O(M*log(M)) where N is the size of the smallest sorted set, K the number of sorted sets and M the size of "
             + "the result.")]
@@ -216,6 +219,7 @@ internal static class SortedSetAlgebra
             if (call.IsKeyword(at, "SUM"u8)) Aggregate = Aggregate.Sum;
             else if (call.IsKeyword(at, "MIN"u8)) Aggregate = Aggregate.Min;
             else if (call.IsKeyword(at, "MAX"u8)) Aggregate = Aggregate.Max;
+            else if (call.IsKeyword(at, "COUNT"u8)) Aggregate = Aggregate.Count;
             else return false;
             return true;
         }
@@ -238,6 +242,8 @@ internal static class SortedSetAlgebra
         if (!request.TryRead(ref call)) return;
         ScoredList found = Compute(ref call, operation, request);
         call.Reply.Integer(found.StoreAs(ref call, call[1], eventName));
+        // Only Redis 8.8 has COUNT (decision 091).
+        if (request.Aggregate == Aggregate.Count) found.PropagateAs(call, call[1]);
         found.Clear();
     }
 
@@ -276,7 +282,7 @@ internal static class SortedSetAlgebra
             ScoredSource.ScoredWalk walk = source.Open(call).Walk(scratch);
             while (walk.MoveNext())
             {
-                double score = source.Weigh(walk.Score);
+                double score = source.Weigh(Counted(walk.Score, aggregate));
                 int index = found.FindOrAdd(walk.Member, score, out bool added);
                 if (!added) Combine(ref found.ScoreAt(index), score, aggregate);
             }
@@ -291,10 +297,10 @@ internal static class SortedSetAlgebra
         while (walk.MoveNext())
         {
             ReadOnlySpan<byte> member = walk.Member;
-            double score = sources[0].Weigh(walk.Score);
+            double score = sources[0].Weigh(Counted(walk.Score, aggregate));
             int i = 1;
             for (; i < sources.Length && sources[i].Open(call).TryScore(member, out double other); i++)
-                Combine(ref score, other * sources[i].Weight, aggregate);
+                Combine(ref score, Counted(other, aggregate) * sources[i].Weight, aggregate);
             if (i == sources.Length) found.Add(member, score);
         }
     }
@@ -336,11 +342,13 @@ internal static class SortedSetAlgebra
         return false;
     }
 
+    private static double Counted(double score, Aggregate aggregate) => aggregate == Aggregate.Count ? 1 : score;
+
     private static void Combine(ref double target, double score, Aggregate aggregate)
     {
         switch (aggregate)
         {
-            case Aggregate.Sum:
+            case Aggregate.Sum or Aggregate.Count:
                 target += score;
                 // As Redis: infinity plus minus infinity is 0.
                 if (double.IsNaN(target)) target = 0;

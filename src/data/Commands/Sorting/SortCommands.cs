@@ -10,6 +10,7 @@ namespace Hexad.Commands;
 
 internal static class SortCommands
 {
+    private const int BatchElements = 1024;
     private const string Complexity =
         "O(N+M*log(M)) where N is the number of elements and M the number of returned elements; O(N) when they are not sorted.";
 
@@ -163,7 +164,24 @@ internal static class SortCommands
         ListEdit list = ListEdit.BuildChain(call);
         for (int i = start; i < end; i++) list.Push(atHead: false, rows.ElementAt(i));
         list.Replace(call, target, "sortstore", count);
+        if (count > 0 && (options.Gets > 0 || (options.Sorts && options.By > 0))) PropagateList(call, target, rows, start, end);
         call.Reply.Integer(count);
+    }
+
+    // With patterns, the same call may give another list elsewhere: equal weights leave the order to the hash table of a set, and a replica
+    // still sees hash fields that have expired.
+    private static void PropagateList(in CommandContext call, ReadOnlySpan<byte> target, SortRows rows, int start, int end)
+    {
+        Propagation instead = call.Propagation;
+        instead.InsteadRemoval(call.Db.Index, target, unlink: call.Services.Options.LazyServerDelete);
+        for (int first = start; first < end; first += BatchElements)
+        {
+            int count = Math.Min(BatchElements, end - first);
+            instead.Instead(call.Db.Index, 2 + count);
+            instead.Add("RPUSH"u8);
+            instead.Add(target);
+            for (int i = 0; i < count; i++) instead.Add(rows.ElementAt(first + i));
+        }
     }
 
     /// <summary>

@@ -184,7 +184,7 @@ internal static class StreamNewEntries
         {
             Begin(call, plan, index, isFirst);
             (isHistory ? after : group.LastId).TryNext(out StreamId start);
-            if (isHistory) ReplyPending(call, plan, root, group, consumer, start);
+            if (isHistory) ReplyPending(call, plan, key, root, group, consumer, start);
             else
             {
                 long count = hasNew ? StreamReplies.Count(root, start, plan.Most - claimable.Count) : 0;
@@ -209,7 +209,7 @@ internal static class StreamNewEntries
     }
 
     private static void ReplyPending(
-        in CommandContext call, in Plan plan, nint root, StreamGroup group, StreamConsumer consumer, StreamId start)
+        in CommandContext call, in Plan plan, ReadOnlySpan<byte> key, nint root, StreamGroup group, StreamConsumer consumer, StreamId start)
     {
         StreamGroups groups = call.Services.Databases.Collections.Streams.Groups;
         call.Reply.Array(consumer.CountPendingFrom(start, plan.Most));
@@ -218,6 +218,8 @@ internal static class StreamNewEntries
             if (StreamReplies.TryEntry(call.Reply, root, pending.Id))
             {
                 groups.Deliver(root, group, consumer, pending.Id, call.Now.Value, pending.Deliveries + 1);
+                group.TryFindPending(pending.Id, out StreamPending given);
+                StreamPropagation.Claim(call, key, group, given);
             }
             else
             {

@@ -115,6 +115,7 @@ internal static class StreamPendingCommands
             call.Services.Changes++;
         }
 
+        if (isNewConsumer && count == 0) StreamPropagation.Consumer(call, call[1], group, consumer);
         call.Reply.EndCountedArray(count);
         stream.Save(call, call[1]);
         if (isNewConsumer) StreamEdit.CreatedConsumer(call, call[1]);
@@ -162,6 +163,7 @@ internal static class StreamPendingCommands
             }
         }
 
+        if (isNewConsumer && claimed.Count == 0) StreamPropagation.Consumer(call, call[1], group, consumer);
         call.Reply.Array(3);
         StreamReplies.Id(call.Reply, hasMore && group.TryPendingFrom(start, out StreamPending next) ? next.Id : StreamId.Zero);
         call.Reply.Array(claimed.Count);
@@ -274,8 +276,8 @@ internal static class StreamPendingCommands
             }
         }
 
-        // An impossible time becomes the current time: clients compute it from their own clocks.
-        if (claim.DeliveredMs < 0 || claim.DeliveredMs > now) claim.DeliveredMs = now;
+        // An impossible time becomes the current time: clients compute it from their own clocks. That of a primary may be ahead.
+        if (claim.DeliveredMs < 0 || (claim.DeliveredMs > now && call.Db.Expired != ExpiredKeys.Ignore)) claim.DeliveredMs = now;
         return true;
     }
 

@@ -16,6 +16,7 @@ internal ref struct StreamTrimArguments
     private const long MaxDefaultLimit = 1_000_000;
 
     private bool _limitGiven;
+    private bool _isIdempotent;
 
     public StreamTrim Trim;
 
@@ -30,6 +31,12 @@ internal ref struct StreamTrimArguments
 
     /// <summary>XADD: whether not to create a stream that does not exist.</summary>
     public bool NeedsStream { get; private set; }
+
+    /// <summary>
+    /// XADD from Redis with IDMP or IDMPAUTO: whether Redis has added nothing, since the entry was a duplicate. It propagates such a call
+    /// as it came, and all others with their ID.
+    /// </summary>
+    public readonly bool IsDuplicate => _isIdempotent && !HasId;
 
     /// <summary>XADD: the index of the ID.</summary>
     public int IdAt { get; private set; }
@@ -71,6 +78,11 @@ internal ref struct StreamTrimArguments
             {
                 arguments.NeedsStream = true;
             }
+            else if (adds && IdempotenceArguments(call, i) is var skipped and > 0 && more > skipped)
+            {
+                arguments._isIdempotent = true;
+                i += skipped;
+            }
             else if (adds)
             {
                 if (!StreamIdText.TryParse(call[i], 0, allowsNoSeq: true, out StreamId id, out bool hasSeq))
@@ -84,6 +96,10 @@ internal ref struct StreamTrimArguments
         arguments.IdAt = i;
         return arguments.TryLimit(call, adds);
     }
+
+    // Hexad does not remember the IDs of producers, so it accepts these options only from a primary or a file, which have checked them.
+    private static int IdempotenceArguments(in CommandContext call, int at) =>
+        call.Db.Expired != ExpiredKeys.Ignore ? 0 : call.IsKeyword(at, "IDMP"u8) ? 2 : call.IsKeyword(at, "IDMPAUTO"u8) ? 1 : 0;
 
     private bool TryStrategy(in CommandContext call, ref int i)
     {

@@ -56,7 +56,7 @@ internal static class StreamWrites
 
         EntryRef entry = call.FindForWrite(call[1]);
         if (entry.Found && entry.Type != ObjectType.Stream) call.Reply.Error(ErrorReplies.WrongType);
-        else if (!entry.Found && arguments.NeedsStream) call.Reply.Null();
+        else if ((!entry.Found && arguments.NeedsStream) || arguments.IsDuplicate) call.Reply.Null();
         else
         {
             StreamId last = entry.Found ? StreamTree.FactsOf(entry.Root).LastId : StreamId.Zero;

@@ -377,9 +377,11 @@ public sealed class Dispatcher
         const SessionFlags Special = SessionFlags.Primary | SessionFlags.NoTouch;
         const uint Hiding = (uint)(NodeConditions.Replica | NodeConditions.Paused);
         if (((uint)(session.Flags & Special) | (_node.Conditions & Hiding)) == 0) return session.Db;
+        // A write that runs although writes are paused, in the transaction that has paused them, must propagate what it finds expired.
+        uint hides = _node.Conditions & ((row.Flags & Flags.Write) == 0 ? Hiding : (uint)NodeConditions.Replica);
         ExpiredKeys expired = (session.Flags & SessionFlags.Primary) != 0 || session.Db.Expired == ExpiredKeys.Ignore
             ? ExpiredKeys.Ignore
-            : (_node.Conditions & Hiding) != 0 ? ExpiredKeys.Hide : ExpiredKeys.Remove;
+            : hides != 0 ? ExpiredKeys.Hide : ExpiredKeys.Remove;
         return session.Db.With(expired, touches: (session.Flags & SessionFlags.NoTouch) == 0 || (row.Flags & Flags.AlwaysTouches) != 0);
     }
 
