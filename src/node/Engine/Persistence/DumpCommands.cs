@@ -111,9 +111,10 @@ internal static class DumpCommands
     {
         ReadOnlySpan<byte> key = call[1];
         var expiry = new UnixMs(ttl != 0 && !options.AbsoluteTtl ? ttl + call.Now.Value : ttl);
-        if (!TryBuild(ref call, node, ref payload, batch, out BuiltValue? built)) return;
+        bool isPast = ttl != 0 && call.IsPast(expiry);
+        if (!TryBuild(ref call, node, ref payload, batch, isKept: !isPast, out BuiltValue? built)) return;
         bool deleted = options.Replace && call.Db.Delete(key);
-        if (ttl != 0 && expiry <= call.Now && call.Db.Expired == ExpiredKeys.Remove)
+        if (isPast)
         {
             if (deleted)
             {
@@ -139,7 +140,8 @@ internal static class DumpCommands
     }
 
     // A payload that is no value is refused before the old value is touched. A string is stored straight from the batch.
-    private static bool TryBuild(ref CommandContext call, Node node, ref PayloadReader payload, RdbBatch batch, out BuiltValue? built)
+    private static bool TryBuild(
+        ref CommandContext call, Node node, ref PayloadReader payload, RdbBatch batch, bool isKept, out BuiltValue? built)
     {
         built = null;
         ObjectType type = First(batch).Type;
@@ -155,7 +157,8 @@ internal static class DumpCommands
         if (payload.Fault != PayloadFault.None) fault = payload.Why;
         if (fault is null)
         {
-            built = build.End();
+            if (isKept) built = build.End();
+            else build.Discard();
             return true;
         }
 
