@@ -11,6 +11,9 @@ namespace Hexad.Engine;
 /// <summary>The tables <c>redis</c> and <c>server</c>: what scripts can ask of the server.</summary>
 internal sealed class ServerLibrary
 {
+    // The version of Valkey whose commands Hexad has. Libraries that were written for Valkey check it while they load.
+    private const string ValkeyVersion = "9.1.0";
+
     private readonly Node _node;
     private readonly LuaState _state;
     private readonly ReplyFields _fields;
@@ -80,10 +83,17 @@ internal sealed class ServerLibrary
         Add(table, "LOG_VERBOSE", (int)LogLevel.Verbose);
         Add(table, "LOG_NOTICE", (int)LogLevel.Notice);
         Add(table, "LOG_WARNING", (int)LogLevel.Warning);
-        Add(table, "REDIS_VERSION", _state.Constant(Versions.Redis));
-        var version = Version.Parse(Versions.Redis);
-        Add(table, "REDIS_VERSION_NUM", (version.Major << 16) | (version.Minor << 8) | version.Build);
+        Add(table, "SERVER_NAME", _state.Constant("hexad"));
+        AddVersion(table, "REDIS_VERSION", Versions.Redis);
+        AddVersion(table, "VALKEY_VERSION", ValkeyVersion);
         return table;
+    }
+
+    private void AddVersion(Table table, string name, string text)
+    {
+        var version = Version.Parse(text);
+        Add(table, name, _state.Constant(text));
+        Add(table, name + "_NUM", (version.Major << 16) | (version.Minor << 8) | version.Build);
     }
 
     private void Add(Table table, string name, HostBody body) => Add(table, name, new HostFunction(name, body));
