@@ -10,7 +10,7 @@ namespace Hexad.Options.Tests;
 public sealed class ValueTests
 {
     [Fact]
-    public void Every_default_is_that_of_the_real_server()
+    public void Every_default_is_that_of_the_real_server_except_that_a_replica_resynchronizes_after_an_error()
     {
         NodeOptions options = new();
         foreach (string line in LoadTests.Data("defaults-7.0.15.tsv").Split('\n', StringSplitOptions.RemoveEmptyEntries))
@@ -18,7 +18,8 @@ public sealed class ValueTests
             string[] field = line.Split('\t');
             OptionRow? row = NodeOptions.Find(field[0]);
             Assert.True(row is not null, field[0]);
-            Assert.Equal(line.TrimEnd(), (field[0] + "\t" + options.GetText(row)).TrimEnd());
+            string expected = row.Id == OptionId.PropagationErrorBehavior ? field[0] + "\tresync" : line.TrimEnd();
+            Assert.Equal(expected, (field[0] + "\t" + options.GetText(row)).TrimEnd());
         }
     }
 

@@ -113,8 +113,9 @@ public sealed partial class NodeOptions
         Help = "Maximum lag, in seconds, of a replica that counts for min-replicas-to-write. 0 disables the check.")]
     public partial int MinReplicasMaxLagSeconds { get; set; }
 
-    [Option("propagation-error-behavior", PropagationError.Ignore, Live = true,
-        Help = "What a replica does when a command from its primary fails: ignore (log the error and continue), panic or "
-            + "panic-on-replicas (exit).")]
+    [Option("propagation-error-behavior", PropagationError.Resync, Live = true,
+        Help = "What a replica does when a command from its primary fails: resync (confirm nothing beyond it, close the link and "
+            + "copy all data, at growing intervals), ignore (log the error and continue), panic or panic-on-replicas (exit). A writable "
+            + "replica continues, unless Hexad does not support the command.")]
     public partial PropagationError PropagationErrorBehavior { get; set; }
 }

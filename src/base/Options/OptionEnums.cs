@@ -98,7 +98,7 @@ public enum EndpointType : byte
 
 public enum PropagationError : byte
 {
-    Ignore, Panic, PanicOnReplicas,
+    Ignore, Panic, PanicOnReplicas, Resync,
 }
 
 /// <summary>Which RDB format is written where Redis and Valkey differ.</summary>

@@ -4,7 +4,7 @@
 //
 // When a whole unit has been applied, its bytes are added to the history and are passed on unchanged to the replicas of this node. A
 // transaction is buffered until its EXEC has arrived. So if the connection breaks in the middle of a transaction, none of it has been
-// applied, and the replica requests it again from its MULTI on.
+// applied, and the replica requests it again from its MULTI on. A unit with a command that fails ends there, and is no part of the history.
 using System;
 using System.Text;
 using Hexad.Core;
@@ -23,13 +23,18 @@ public interface IStreamTarget
     string? WhyNot(in Arguments call) => null;
 
     /// <summary>
-    /// Executes a command, whose request has <paramref name="size"/> bytes. Returns null, or why the stream cannot continue after the unit
-    /// that it belongs to.
+    /// Executes a command, whose request has <paramref name="size"/> bytes. Returns null, or why the stream ends here: no further
+    /// command is executed, and its unit does not count as applied.
     /// </summary>
     string? Apply(in Arguments call, int size);
 
     /// <summary>The commands of a transaction follow, up to <see cref="Applied"/>. Clients must see all of their changes or none.</summary>
     void BeginTransaction();
+
+    /// <summary>A command of the transaction has ended the stream. The changes of the commands before it remain.</summary>
+    void AbandonTransaction()
+    {
+    }
 
     /// <summary>A whole unit has been executed, or an annotation of a file has been read; these are its bytes.</summary>
     void Applied(ReadOnlySpan<byte> unit);
@@ -148,12 +153,12 @@ public sealed class StreamApplier(IStreamTarget target, bool isFile = false)
         ReadOnlySpan<byte> rest = all;
         _inner.Reset();
         target.BeginTransaction();
-        while (rest.Length > 0)
+        while (rest.Length > 0 && Fault.Length == 0)
         {
             ParseOutcome outcome = _inner.Parse(rest, Limits);
             Invariant.That(outcome != ParseOutcome.Malformed && _inner.Count > 0);
             int end = 0;
-            for (int i = 0; i < _inner.Count; i++)
+            for (int i = 0; i < _inner.Count && Fault.Length == 0; i++)
             {
                 Arguments call = _inner.Request(i, rest);
                 bool isFrame = Is(call[0], "MULTI") || Is(call[0], "EXEC");
@@ -165,7 +170,8 @@ public sealed class StreamApplier(IStreamTarget target, bool isFile = false)
             rest = rest[end..];
         }
 
-        target.Applied(all);
+        if (Fault.Length == 0) target.Applied(all);
+        else target.AbandonTransaction();
         _transaction.Clear();
     }
 

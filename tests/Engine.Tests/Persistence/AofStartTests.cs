@@ -63,6 +63,7 @@ public sealed class AofStartTests
     }
 
     [Theory]
+    [InlineData(PropagationError.Resync, null)]
     [InlineData(PropagationError.Ignore, null)]
     [InlineData(PropagationError.Panic, 1)]
     public void A_command_that_fails_is_logged(PropagationError behavior, int? exitCode)

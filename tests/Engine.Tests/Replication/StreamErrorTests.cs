@@ -93,7 +93,7 @@ public sealed class StreamErrorTests
     [Fact]
     public void An_unsupported_command_ends_the_stream_before_its_transaction_and_all_data_is_copied()
     {
-        NetHost replica = Replica(PropagationError.Ignore);
+        NetHost replica = Replica(PropagationError.Resync);
         Send("*1\r\n$5\r\nMULTI\r\n",
             "*3\r\n$3\r\nSET\r\n$1\r\nn\r\n$1\r\n2\r\n", "*2\r\n$5\r\nXNACK\r\n$1\r\ns\r\n", "*1\r\n$4\r\nEXEC\r\n");
         _family.Net.Run(10);
@@ -111,7 +111,7 @@ public sealed class StreamErrorTests
     [InlineData("*1\r\n$5\r\nMULTI\r\n", "*1\r\n$4\r\nEXEC\r\n")]
     public void After_an_unsupported_option_all_data_is_copied(string before, string after)
     {
-        NetHost replica = Replica(PropagationError.Ignore);
+        NetHost replica = Replica(PropagationError.Resync);
         Send(before + "*4\r\n$3\r\nSET\r\n$1\r\nn\r\n$1\r\n2\r\n$3\r\nNEW\r\n" + after);
         _family.Net.Run(10);
         Assert.Contains(replica.Lines, static line => line.Contains("this form of the command 'SET'", StringComparison.Ordinal));
@@ -122,7 +122,7 @@ public sealed class StreamErrorTests
     [Fact]
     public void A_primary_that_goes_on_sending_unsupported_commands_makes_few_copies()
     {
-        NetHost replica = Replica(PropagationError.Ignore);
+        NetHost replica = Replica(PropagationError.Resync);
         for (int i = 0; i < 3000; i++)
         {
             Send("*2\r\n$5\r\nXNACK\r\n$1\r\ns\r\n");

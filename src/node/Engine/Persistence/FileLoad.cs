@@ -21,13 +21,14 @@ internal sealed class FileLoad
     /// <param name="whenUnreadable">Told when the file cannot be read at all.</param>
     /// <param name="dropsExpired">See <see cref="RdbLoad.DropsExpired"/>.</param>
     /// <param name="steps">See <see cref="RdbLoad.Steps"/>.</param>
+    /// <param name="onlyChecks">See <see cref="RdbLoad.OnlyChecks"/>.</param>
     public FileLoad(Node node, string path, Action<string?> whenOver, Action<FileFault, string> whenUnreadable, bool dropsExpired,
-        ReloadSteps steps = ReloadSteps.Flush)
+        ReloadSteps steps = ReloadSteps.Flush, bool onlyChecks = false)
     {
         _node = node;
         _path = path;
         _whenUnreadable = whenUnreadable;
-        Load = new RdbLoad(node, whenOver) { WhenHungry = ReadOn, DropsExpired = dropsExpired, Steps = steps };
+        Load = new RdbLoad(node, whenOver) { WhenHungry = ReadOn, DropsExpired = dropsExpired, Steps = steps, OnlyChecks = onlyChecks };
     }
 
     /// <summary>What it feeds.</summary>

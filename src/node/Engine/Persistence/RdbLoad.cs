@@ -65,6 +65,9 @@ internal sealed class RdbLoad
     /// <summary>Whether the databases are empty when it begins, and whether keys that exist are replaced.</summary>
     public ReloadSteps Steps { get; init; } = ReloadSteps.Flush;
 
+    /// <summary>Whether it only finds out if this node can read the file: the node's keys and functions do not change.</summary>
+    public bool OnlyChecks { get; init; }
+
     /// <summary>The databases that are filled; null: the node's own.</summary>
     public Database[]? Into { get; init; }
 
@@ -180,12 +183,14 @@ internal sealed class RdbLoad
             if (Databases.IsHidden(record.Database) && !_node.Databases.Has(record.Database)) continue;
             if (!_node.Databases.Has(record.Database))
             {
-                fault = "FATAL: Data file was created with a Redis server configured to handle more than " +
-                    $"{_node.Databases.VisibleCount} databases. Exiting";
+                fault = OnlyChecks
+                    ? $"it has keys in database {record.Database}, and this node has {_node.Databases.VisibleCount} databases"
+                    : "FATAL: Data file was created with a Redis server configured to handle more than " +
+                        $"{_node.Databases.VisibleCount} databases. Exiting";
                 break;
             }
 
-            fault = Store(record);
+            if (!OnlyChecks) fault = Store(record);
             if (fault is not null) break;
         }
 
@@ -257,7 +262,7 @@ internal sealed class RdbLoad
     private void Over(string? fault)
     {
         // The file has all libraries, as it has all keys.
-        if (fault is null) _node.Functions.Replace(Libraries);
+        if (fault is null && !OnlyChecks) _node.Functions.Replace(Libraries);
         Cancel();
         _whenOver(fault);
     }

@@ -6,6 +6,9 @@
 //
 // Staging needs twice the memory. In return, the current data is served until the new data is complete, if both are of the same history,
 // and stays ours if the transfer fails.
+//
+// What a replica could not apply from the stream is often in the snapshot as well: a database that it lacks, or an unknown type. So after
+// such a failure, the file is checked before the flush, and the replica keeps its data if the file cannot be loaded.
 using System;
 using Hexad.Core;
 using Hexad.Engine.Seam;
@@ -144,8 +147,28 @@ internal sealed class IncomingSnapshot : ISnapshotSink
             return;
         }
 
-        void Unreadable(FileFault fault, string error) => Fault($"Failed to read the file with the snapshot from master: {error}");
-        var file = new FileLoad(_node, _file.Path, Loaded, Unreadable, dropsExpired: false)
+        if (_side.NeedsFullCopy) CheckFile();
+        else LoadFile();
+    }
+
+    private void CheckFile()
+    {
+        var file = new FileLoad(_node, _file!.Path, Checked, Unreadable, dropsExpired: false, onlyChecks: true);
+        _load = file.Load;
+        file.Start();
+    }
+
+    private void Checked(string? fault)
+    {
+        if (fault is null) LoadFile();
+        else Fault($"The snapshot from master cannot be loaded, so this replica keeps its data: {fault}", isUnreadable: true);
+    }
+
+    private void Unreadable(FileFault fault, string error) => Fault($"Failed to read the file with the snapshot from master: {error}");
+
+    private void LoadFile()
+    {
+        var file = new FileLoad(_node, _file!.Path, Loaded, Unreadable, dropsExpired: false)
         {
             WhenFound = () =>
             {

@@ -16,10 +16,9 @@
 //
 // The old data is kept until the new has arrived completely, unless there is none, or the options ask for loading it directly from the
 // link.
-// Commands of the stream are counted and passed on to other replicas after they have been applied.
+// Commands of the stream are counted and passed on to other replicas after they have been applied. One that fails is not: StreamErrors.
 using System;
 using System.Collections.Generic;
-using System.Text;
 using Hexad.Commands;
 using Hexad.Core;
 using Hexad.Engine.Seam;
@@ -62,7 +61,6 @@ public sealed class ReplicaSide : ILinkOwner, IStreamTarget
     private const int FastRetryMs = 250;
     private const int RetryMs = 1000;
     private const int FastRetries = 8;
-    private const int MaxRefusedRetryMs = 60_000;
 
     // Long enough for two SYN packets, which TCP sends a second apart. The third would follow two seconds later; a new connection is
     // faster.
@@ -93,9 +91,10 @@ public sealed class ReplicaSide : ILinkOwner, IStreamTarget
     private long _lastLinkNumber;
     private readonly StreamErrors _errors;
     private bool _primaryIsOld;
-    private bool _mustCopy;
-    private MonotonicMs _refusedAt;
-    private int _refusedRetryMs = RetryMs;
+    private readonly FullCopies _copies = new();
+    private int? _missingDatabase;
+    private long _changesBeforeTransaction;
+    private int _databaseBeforeTransaction;
 
     internal ReplicaSide(Node node, ReplicationModule replication)
     {
@@ -129,12 +128,19 @@ public sealed class ReplicaSide : ILinkOwner, IStreamTarget
     /// <summary>The data has been removed for a snapshot that is not loaded yet.</summary>
     internal void DataIsGone() => HasSynchronised = false;
 
-    /// <summary>The database that the stream has selected.</summary>
+    /// <summary>The database that the stream has selected. This node may lack it.</summary>
     public int StreamDatabase
     {
-        get => CommandSession.Db.Index;
-        internal set => CommandSession.Db = _node.Databases[_node.Databases.Has(value) ? value : 0];
+        get => _missingDatabase ?? CommandSession.Db.Index;
+        internal set
+        {
+            _missingDatabase = _node.Databases.Has(value) ? null : value;
+            CommandSession.Db = _node.Databases[_missingDatabase is null ? value : 0];
+        }
     }
+
+    /// <summary>Whether this node could not use what the primary has sent, and has not loaded a snapshot since.</summary>
+    internal bool NeedsFullCopy => _copies.IsNeeded;
 
     /// <summary>Milliseconds since the last data from the primary, or, with the link down, since it was lost.</summary>
     public long AgeMs => _node.Now.Monotonic - (IsLinkUp ? _lastInteraction : _downSince);
@@ -167,7 +173,7 @@ public sealed class ReplicaSide : ILinkOwner, IStreamTarget
         Port = port;
         PrimaryId = id;
         _attempts = 0;
-        _refusedRetryMs = RetryMs;
+        _copies.PrimaryChanged();
         if (Stage is FollowStage.None || _downSince.Value == 0) _downSince = _node.Now.Monotonic;
         Stage = FollowStage.Waits;
         _retryAt = _node.Now.Monotonic;
@@ -203,12 +209,12 @@ public sealed class ReplicaSide : ILinkOwner, IStreamTarget
     {
         if (IsCatchingUp) ApplySpooled();
         if (Stage == FollowStage.Waits && _node.Now.Monotonic >= _retryAt) Connect();
-        _applier?.Resume();
+        ResumeStream();
     }
 
     internal void EndBatch()
     {
-        if (_applier is { Pending: > 0 }) _applier.Resume();
+        if (_applier is { Pending: > 0 }) ResumeStream();
         // A new primary is contacted at once, not at the next tick.
         if (Stage == FollowStage.Waits && _attempts == 0) Connect();
     }
@@ -273,7 +279,7 @@ public sealed class ReplicaSide : ILinkOwner, IStreamTarget
         link.KeepAliveSeconds = Options.TcpKeepaliveSeconds;
         _node.Host.SetAckTimeout(link, AckTimeoutMs);
         ReplicationHistory history = _replication.History;
-        bool canContinue = _replication.HasPast && !_mustCopy;
+        bool canContinue = _replication.HasPast && !_copies.IsNeeded;
         int port = Options.ReplicaAnnouncePort != 0 ? Options.ReplicaAnnouncePort
             : Options.TlsReplication && Options.TlsPort != 0 ? Options.TlsPort : Options.Port;
         _handshake = new Handshake(new Introduction(
@@ -337,38 +343,61 @@ public sealed class ReplicaSide : ILinkOwner, IStreamTarget
     }
 
     /// <inheritdoc/>
-    public string? WhyNot(in Arguments call) =>
-        Dispatcher.Find(call) is null ? $"Hexad does not support the command '{Encoding.Latin1.GetString(call[0])}'" : null;
+    public string? WhyNot(in Arguments call) => _errors.WhyNot(call);
 
     /// <inheritdoc/>
     public string? Apply(in Arguments call, int size)
     {
-        if (call.Count == 2 && Ascii.EqualsIgnoreCase(call[0], "SELECT") && NumberText.TryInt64(call[1], out long database))
+        if (SelectedDatabase.IsSelect(call, out int database))
         {
-            StreamDatabase = _node.Databases.Has(database) ? (int)database : _node.Databases.VisibleCount - 1;
+            StreamDatabase = database;
             return null;
         }
 
+        if (_missingDatabase is { } missing && SelectedDatabase.IsUsedBy(call)) return _errors.LacksDatabase(missing, call);
         Session session = CommandSession;
         session.LastActive = _node.Now.Monotonic;
-        return _errors.MayWrite(call) ? _errors.Watch(session, call, size) : null;
+        long changes = _node.Services.Changes;
+        string? fault = _errors.Watch(session, call, size);
+        if (fault is not null) LeaveHistoryIfChanged(changes);
+        return fault;
     }
 
     /// <inheritdoc/>
     public void BeginTransaction()
     {
+        (_changesBeforeTransaction, _databaseBeforeTransaction) = (_node.Services.Changes, StreamDatabase);
         _node.KeyWaits.IsHeld = true;
         _node.Aof.Writer.BeginTransaction();
+    }
+
+    /// <inheritdoc/>
+    public void AbandonTransaction()
+    {
+        StreamDatabase = _databaseBeforeTransaction;
+        LeaveHistoryIfChanged(_changesBeforeTransaction);
+        EndTransaction();
     }
 
     /// <inheritdoc/>
     public void Applied(ReadOnlySpan<byte> unit)
     {
         _replication.Append(unit);
-        if (!_node.KeyWaits.IsHeld) return;
+        if (_node.KeyWaits.IsHeld) EndTransaction();
+    }
+
+    private void EndTransaction()
+    {
         _node.KeyWaits.IsHeld = false;
         _node.Aof.Writer.EndTransaction();
         _node.KeyWaits.Serve();
+    }
+
+    // Data with half of a transaction or a script belongs to no offset of the primary's history. Nobody may continue from it: neither this
+    // node after a restart, nor another replica after a failover.
+    private void LeaveHistoryIfChanged(long changesBefore)
+    {
+        if (_node.Services.Changes != changesBefore) _replication.ChangeHistory();
     }
 
     /// <summary>The state as ROLE shows it.</summary>
@@ -405,6 +434,7 @@ public sealed class ReplicaSide : ILinkOwner, IStreamTarget
         }
 
         if (!IsInTouch) text.Line("master_link_down_since_seconds", !IsLinkUp && _downSince.Value == 0 ? -1 : AgeMs / 1000);
+        _copies.AddInfo(text, now);
         text.Line("slave_priority", Options.ReplicaPriority);
         text.Line("slave_read_only", Options.ReplicaReadOnly);
         text.Line("replica_announced", Options.ReplicaAnnounced);
@@ -414,7 +444,7 @@ public sealed class ReplicaSide : ILinkOwner, IStreamTarget
     internal void SnapshotLoaded(ReplicationId history, ReplicationOffset offset, int streamDatabase)
     {
         _intake = null;
-        _mustCopy = false;
+        _copies.Completed();
         Log("MASTER <-> REPLICA sync: Finished with success");
         _replication.Adopt(history, offset);
         StreamDatabase = streamDatabase;
@@ -611,10 +641,22 @@ public sealed class ReplicaSide : ILinkOwner, IStreamTarget
         if (applier.Pending == 0)
             while (bytes.Length > 0 && bytes[0] == '\n') bytes = bytes[1..];
         applier.Receive(bytes);
+        EndIfFailed(applier);
+    }
+
+    private void ResumeStream()
+    {
+        if (_applier is not { } applier) return;
+        applier.Resume();
+        EndIfFailed(applier);
+    }
+
+    private void EndIfFailed(StreamApplier applier)
+    {
         // What was applied may have given this node another primary: then there is no applier any more.
         if (applier.Fault.Length == 0 || !ReferenceEquals(applier, _applier)) return;
         EndSpool();
-        Refuse($"== CRITICAL == This replica cannot continue the stream of its master, and will copy all data: {applier.Fault}");
+        Refuse(applier.Fault, "== CRITICAL == This replica cannot continue the stream of its master, and will copy all data: ");
     }
 
     private static Session AsPrimary(Session session)
@@ -666,15 +708,13 @@ public sealed class ReplicaSide : ILinkOwner, IStreamTarget
         LinkChanged();
     }
 
-    // This node cannot use what the primary sends. Since each copy of all data costs the primary much, the pauses between them grow.
-    private void Refuse(string why)
+    // This node cannot use what the primary sends.
+    private void Refuse(string why, string headline = "")
     {
-        Fail(why);
-        _mustCopy = true;
-        if (_node.Now.Monotonic - _refusedAt > 2 * MaxRefusedRetryMs) _refusedRetryMs = RetryMs;
-        _refusedAt = _node.Now.Monotonic;
-        _retryAt = _refusedAt + _refusedRetryMs;
-        _refusedRetryMs = Math.Min(_refusedRetryMs * 2, MaxRefusedRetryMs);
+        string reason = StreamErrors.OneLine(why);
+        _node.Host.Log(LogLevel.Warning, headline + reason);
+        Fail("");
+        _retryAt = _copies.Require(reason, _node.Now.Monotonic);
     }
 
     // The cluster tells the other nodes at once: how fast they replace a dead primary rests on it.

@@ -182,7 +182,7 @@ public sealed class ReplicationModule : IModule
         Replica.SetStale();
     }
 
-    /// <summary>Starts another replication history (DEBUG CHANGE-REPL-ID).</summary>
+    /// <summary>Starts another replication history, which no other node can continue.</summary>
     internal void ChangeHistory() => History.Renew(_node.SeededRandom);
 
     /// <summary>Creates the backlog if there is none; true if it did.</summary>

@@ -10,12 +10,20 @@ namespace Hexad.Engine;
 
 /// <summary>
 /// What a replica does if a command of the replication stream fails, or if writes cannot be saved on disk: its data may then differ from
-/// the primary's. Errors are always logged; the options decide whether the node continues (<c>propagation-error-behavior</c>,
-/// <c>replica-ignore-disk-write-errors</c>).
+/// the primary's. Errors are always logged; the options decide what follows (<c>propagation-error-behavior</c>,
+/// <c>replica-ignore-disk-write-errors</c>):
+///
+/// <code>
+///                    unsupported command    other failure    other failure on a writable replica
+///   resync           full copy              full copy        continue
+///   ignore           continue               continue         continue
+///   panic…           full copy              exit             continue
+/// </code>
 /// </summary>
 internal sealed class StreamErrors(Node node)
 {
     private const int RepeatMs = 10_000;
+    private const int MaxTextLength = 400;
     private static readonly string[] SyntaxErrors =
         ["ERR syntax error", "ERR wrong number of arguments", "ERR unknown argument", "ERR unknown command", "ERR Invalid stream ID"];
     private string _lastText = "";
@@ -25,12 +33,38 @@ internal sealed class StreamErrors(Node node)
     /// <summary>Whether the node is shutting down because of an error: no more commands are applied.</summary>
     public bool HasPanicked { get; private set; }
 
+    /// <summary>Why the stream ends before the unit that has this command, or null.</summary>
+    public string? WhyNot(in Arguments call)
+    {
+        if (Dispatcher.Find(call) is not null || node.Options.PropagationErrorBehavior == PropagationError.Ignore) return null;
+        node.Statistics.UnexpectedErrorReplies++;
+        return $"Hexad does not support the command '{Encoding.Latin1.GetString(call[0])}'";
+    }
+
     /// <summary>Runs a command of the stream. Returns why the stream cannot continue, or null.</summary>
     public string? Watch(Session session, in Arguments call, int size)
     {
+        if (!MayWrite(call)) return "the node is unable to write to disk";
+        long returned = node.Scripts.ReturnedCount;
         if (Execute(node, session, call, size) is not { } error) return null;
-        Failed(error, call);
-        return WhyUnsupported(error, call);
+        // A script that has run to its end may return an error as its result, and did so on the primary, too.
+        return Failed(error, call, mayBeExpected: node.Scripts.ReturnedCount != returned);
+    }
+
+    /// <summary>A command needs a database that this node lacks. Returns why the stream cannot continue, or null.</summary>
+    public string? LacksDatabase(int index, in Arguments call)
+    {
+        string option = node.Options.ClusterEnabled ? "cluster-databases" : "databases";
+        return Failed($"ERR DB index is out of range: the master uses database {index}, and {option} is {node.Databases.VisibleCount} here",
+            call, mayBeExpected: false);
+    }
+
+    /// <summary>A text that may contain arguments, as one line of limited length for the log and for INFO.</summary>
+    public static string OneLine(string text)
+    {
+        var line = new StringBuilder();
+        foreach (char c in text.AsSpan(0, Math.Min(text.Length, MaxTextLength))) line.Append(c is >= ' ' and <= '~' ? c : '?');
+        return line.ToString();
     }
 
     /// <summary>Runs a command that has succeeded elsewhere. Returns its error reply, which it should never get, or null.</summary>
@@ -53,8 +87,8 @@ internal sealed class StreamErrors(Node node)
             && Dispatcher.Find(call)?.FullName is not ("eval" or "evalsha")
             ? $"Hexad does not support this form of the command '{Encoding.Latin1.GetString(call[0])}' ({error})" : null;
 
-    /// <summary>Whether commands may be applied although saving fails; if not, the node shuts down.</summary>
-    public bool MayWrite(in Arguments call)
+    // Whether commands may be applied although saving fails; if not, the node shuts down.
+    private bool MayWrite(in Arguments call)
     {
         if ((node.Conditions & (uint)NodeConditions.DiskFailed) == 0) return true;
         if (Dispatcher.Find(call) is not { } row || (row.Flags & Flags.Write) == 0) return true;
@@ -70,21 +104,28 @@ internal sealed class StreamErrors(Node node)
         return true;
     }
 
-    private void Failed(string error, in Arguments call)
+    private string? Failed(string error, in Arguments call, bool mayBeExpected)
     {
         node.Statistics.UnexpectedErrorReplies++;
         string command = Dispatcher.Find(call)?.FullName ?? "<unknown>";
-        string text = $"== CRITICAL == This replica is sending an error to its master: '-{error}' after processing the command '{command}'";
-        if (text != _lastText || node.Now.Monotonic >= _textAgainAt)
-        {
-            _lastText = text;
-            _textAgainAt = node.Now.Monotonic + RepeatMs;
-            node.Host.Log(LogLevel.Warning, text);
-        }
-
+        Log($"== CRITICAL == This replica is sending an error to its master: '-{OneLine(error)}' after processing the command '{command}'");
+        PropagationError behavior = node.Options.PropagationErrorBehavior;
+        if (behavior == PropagationError.Ignore) return null;
+        string? unsupported = WhyUnsupported(error, call);
         // As Redis: the data of a writable replica may differ, so it continues.
-        if (node.Options.ReplicaReadOnly && node.Options.PropagationErrorBehavior != PropagationError.Ignore)
+        if (!node.Options.ReplicaReadOnly) return unsupported;
+        if (behavior != PropagationError.Resync)
             Panic($"This replica panicked sending an error to its master after processing the command '{command}'");
+        else if (mayBeExpected) return null;
+        return unsupported ?? $"the command '{command}' has failed ({error})";
+    }
+
+    private void Log(string text)
+    {
+        if (text == _lastText && node.Now.Monotonic < _textAgainAt) return;
+        _lastText = text;
+        _textAgainAt = node.Now.Monotonic + RepeatMs;
+        node.Host.Log(LogLevel.Warning, text);
     }
 
     private void Panic(string why)

@@ -41,6 +41,9 @@ internal sealed class Scripts
     /// <summary>The script that runs now, or null.</summary>
     public ScriptRun? Running { get; private set; }
 
+    /// <summary>The number of runs that have ended with a result, not with a raised error.</summary>
+    public long ReturnedCount { get; private set; }
+
     /// <summary>Whether scripts may call commands that are not meant for them (DEBUG SET-DISABLE-DENY-SCRIPTS).</summary>
     public bool AllowsEveryCommand { get; set; }
 
@@ -180,6 +183,7 @@ internal sealed class Scripts
         _node.LongScripts.Begin(run);
         long errors = _node.Dispatcher.Errors;
         bool isDone = run.Sandbox.State.TryCall(function, values, out results, out error);
+        if (isDone) ReturnedCount++;
         // Those that the script has caught, and those that other clients have got meanwhile.
         _node.Dispatcher.ForgetErrorsSince(errors);
         bool mayBeLost = _node.LongScripts.End() && run.HasWritten;
