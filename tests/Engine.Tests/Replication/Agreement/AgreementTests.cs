@@ -1,0 +1,42 @@
+using System;
+using System.Collections.Generic;
+using System.Globalization;
+using System.Linq;
+using Hexad.Commands;
+using Xunit;
+
+namespace Hexad.Engine.Tests.Replication.Agreement;
+
+/// <summary>
+/// A primary, its replica and their append-only files have the same data after random commands. HEXAD_AGREEMENT_SEED names another first
+/// seed, and HEXAD_AGREEMENT_RUNS the number of seeds from there on.
+/// </summary>
+public sealed class AgreementTests
+{
+    private const int FixedRuns = 36;
+
+    [Fact]
+    public void Replicas_and_files_agree_with_the_primary_after_every_write_command()
+    {
+        ulong? chosen = Number("HEXAD_AGREEMENT_SEED");
+        ulong first = chosen ?? 1, runs = Number("HEXAD_AGREEMENT_RUNS") ?? (chosen is null ? FixedRuns : 1UL);
+        HashSet<CommandRow> succeeded = [];
+        (long keys, long fields) = (0, 0);
+        for (ulong i = 0; i < runs; i++)
+        {
+            var run = new AgreementRun(first + i);
+            run.Run();
+            succeeded.UnionWith(run.Succeeded);
+            (keys, fields) = (keys + run.Expired.Keys, fields + run.Expired.Fields);
+        }
+
+        // A few seeds cannot draw everything.
+        if (runs < FixedRuns) return;
+        Assert.Empty(CommandTable.AllRows().Where(row => (row.Flags & Flags.Write) != 0 && !succeeded.Contains(row))
+            .Select(static row => row.FullName));
+        Assert.True(keys > 200 && fields > 200, $"Only {keys} keys and {fields} fields have expired.");
+    }
+
+    private static ulong? Number(string variable) =>
+        Environment.GetEnvironmentVariable(variable) is { Length: > 0 } text ? ulong.Parse(text, CultureInfo.InvariantCulture) : null;
+}

@@ -1,0 +1,76 @@
+using System;
+using System.Collections.Generic;
+using System.Linq;
+using System.Text;
+using System.Text.RegularExpressions;
+using Hexad.Engine.Tests.Cluster;
+using Hexad.Engine.Tests.Introspection;
+using Hexad.Keyspace;
+
+namespace Hexad.Engine.Tests.Replication.Agreement;
+
+/// <summary>
+/// Reads all that clients can learn about the data of a node, and changes nothing. It includes keys and fields that have expired and are
+/// not removed yet: a copy must have them, too, since later commands of the stream may rely on them.
+/// </summary>
+internal static partial class ObservedState
+{
+    public const int DatabaseCount = 2;
+
+    /// <summary>A text for each key, named "database key", and for each library of functions.</summary>
+    public static Dictionary<string, string> Of(NetHost host)
+    {
+        NetClient client = host.Connect();
+        client.SpeakResp3();
+        Session session = host.Node.Sessions.Find((long)ReplyTree.Parse(client.Run("CLIENT ID"))!)!;
+        session.Flags |= SessionFlags.ReadOnly;
+        Dictionary<string, string> state = [];
+        for (int index = 0; index < DatabaseCount; index++)
+        {
+            session.Db = host.Node.Databases[index].With(ExpiredKeys.Ignore);
+            foreach (string key in Keys(session.Db))
+                state[$"{index} {key}"] = $"{Value(client, key)} expires {client.Call("PEXPIRETIME", key)}";
+        }
+
+        foreach (Dictionary<string, object?> library in ((object?[])ReplyTree.Parse(client.Run("FUNCTION LIST WITHCODE"))!)
+            .Cast<Dictionary<string, object?>>())
+            state[$"library {library["library_name"]}"] = (string)library["library_code"]!;
+        client.Leave();
+        return state;
+    }
+
+    // KEYS would leave out those that have expired.
+    private static IEnumerable<string> Keys(Database database)
+    {
+        var keys = new KeyBuffer();
+        ulong cursor = 0;
+        do cursor = database.Scan(cursor, keys);
+        while (cursor != 0);
+        return Enumerable.Range(0, keys.Count).Select(i => Encoding.Latin1.GetString(keys[i]));
+    }
+
+    private static string Value(NetClient client, string key) => client.Call("TYPE", key).TrimEnd() switch
+    {
+        "+string" => "string " + client.Call("GET", key),
+        "+list" => "list " + client.Call("LRANGE", key, "0", "-1"),
+        "+set" => "set " + string.Join("\r\n", Sorted(client.Call("SMEMBERS", key))),
+        "+zset" => "zset " + client.Call("ZRANGE", key, "0", "-1", "WITHSCORES"),
+        "+hash" => "hash " + Hash(client, key),
+        "+stream" => "stream " + NodeLocal().Replace(client.Call("XINFO", "STREAM", key, "FULL", "COUNT", "0"), "$1"),
+        var other => throw new InvalidOperationException($"There is no way to read '{key}': {other}"),
+    };
+
+    private static string Hash(NetClient client, string key)
+    {
+        string[] fields = Sorted(client.Call("HKEYS", key));
+        return string.Join("\r\n", fields) + client.Call(["HMGET", key, .. fields])
+            + client.Call(["HPEXPIRETIME", key, "FIELDS", $"{fields.Length}", .. fields]);
+    }
+
+    private static string[] Sorted(string reply) => [.. ((object?[])ReplyTree.Parse(reply)!).Cast<string>().Order(StringComparer.Ordinal)];
+
+    // The layout in memory, and the times at which a node has seen a consumer, which no command can set. That it has never been active
+    // (-1) is compared.
+    [GeneratedRegex(@"(radix-tree-keys|radix-tree-nodes|seen-time|active-time)\r\n:\d+")]
+    private static partial Regex NodeLocal();
+}
