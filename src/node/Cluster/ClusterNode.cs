@@ -56,6 +56,21 @@ public sealed class ClusterNode
     /// <summary>Whether it answers, and, if it is a replica, says that it follows its primary.</summary>
     public bool IsInTouch => IsMyself || (HadHealthyLink && !IsSuspected && !IsFailed && (Primary is null || Is(HexadFlags.InSync)));
 
+    /// <summary>Whether it is suspected or has failed, or has not been heard since this node started.</summary>
+    public bool IsMissing => !IsMyself && (IsSuspected || IsFailed || (Badge is null && !HadHealthyLink));
+
+    /// <summary>Whether it has failed because its process has ended, and not because it is silent.</summary>
+    public bool HasEnded => IsFailed && FailedFast;
+
+    /// <summary>Whether its options let it start an election.</summary>
+    public bool MayBeElected => (Flags & NodeFlags.NoFailover) == 0;
+
+    /// <summary>Whether it is a replica that would take over from a primary that stops, once it is in sync.</summary>
+    public bool AcceptsHandOver => MayBeElected && Badge is not null && !Is(HexadFlags.Stopping | HexadFlags.DiskFails);
+
+    /// <summary>Whether it is a replica that can take over from a primary that stops now.</summary>
+    public bool CanTakeOver => AcceptsHandOver && IsInTouch && Link is { Up: true } && !Is(HexadFlags.Empty);
+
     /// <summary>The version of the list of voters that it has on disk, as far as known (<see cref="VoterList"/>).</summary>
     internal ulong VotersVersion { get; set; }
 
@@ -114,6 +129,10 @@ public sealed class ClusterNode
 
     /// <summary>Its port for clients, or for nodes, with or without TLS.</summary>
     public int ClusterPort(bool tls) => tls ? TlsPort : Port;
+
+    /// <summary>Whether it has said that it follows a replication history, and has applied it up to an offset.</summary>
+    public bool HasReached(ReplicationId history, ReplicationOffset offset) =>
+        Is(HexadFlags.InSync) && Offset >= offset && Badge?.History == PacketBuilder.HistoryOf(history);
 
     internal bool Is(HexadFlags standing) => Badge is { } badge && (badge.HexadFlags & standing) != 0;
 

@@ -140,6 +140,9 @@ public sealed class Operator
     public string? GiveSlots(NodeId target, SlotSet slots) =>
         _state.Nodes.Find(target) is { } node ? _state.Transfer.Give(node, slots) : $"Unknown node {target}";
 
+    /// <summary>Asks a node for its state now, and not when its next PING is due.</summary>
+    public void Ping(ClusterNode node) => _state.Packets.SendGossip(node.Link, PacketType.Ping);
+
     /// <summary>The node that was to take the slots is gone, or does not want them: ask to keep them.</summary>
     public void KeepSlots() => _state.Transfer.Keep();
 

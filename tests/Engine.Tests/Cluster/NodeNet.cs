@@ -79,6 +79,9 @@ public sealed class NetHost(NodeNet net, int port, Action<NodeOptions>? change) 
     /// <summary>What is sent to this node does not arrive before.</summary>
     public long ReceivesAtMs { get; set; }
 
+    /// <summary>Whether it has stopped for good without closing its connections, as when its machine is cut off.</summary>
+    public bool IsFrozen { get; set; }
+
     /// <summary>When set, writing to files fails with these words.</summary>
     public string? WriteFault { get; set; }
 
@@ -196,7 +199,7 @@ public sealed class NetHost(NodeNet net, int port, Action<NodeOptions>? change) 
 
     public void Step(Action input)
     {
-        if (!IsUp) return;
+        if (!IsUp || IsFrozen) return;
         input();
         if (_isPumping)
         {

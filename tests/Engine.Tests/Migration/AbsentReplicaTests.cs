@@ -47,14 +47,6 @@ public sealed class AbsentReplicaTests
     }
 
     [Fact]
-    public void A_replica_that_has_failed_is_not_waited_for()
-    {
-        _replica.Kill();
-        _to.Run("CLUSTER MIGRATION IMPORT 0 5000");
-        AwaitStatus("completed");
-    }
-
-    [Fact]
     public void A_replica_that_never_takes_over_is_not_waited_for()
     {
         _replica.Connect().Run("CONFIG SET cluster-replica-no-failover yes");

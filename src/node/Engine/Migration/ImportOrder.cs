@@ -9,13 +9,16 @@ namespace Hexad.Engine;
 
 /// <summary>
 /// CLUSTER MIGRATESLOTS: the source asks each target to import, one after the other. The client is answered when all have agreed, or the
-/// first has not.
+/// first has not. It asks with CLUSTER SYNCSLOTS OFFER, which the user of the nodes may run. A target of version 0.1 does not know that,
+/// and gets CLUSTER MIGRATION IMPORT.
 /// </summary>
-internal sealed class ImportOrder(Node node, Session session, List<(ClusterNode Target, SlotSet Slots)> orders) : IMigrationCaller
+internal sealed class ImportOrder(Node node, Session session, List<(ClusterNode Target, SlotSet Slots)> orders, bool isForced)
+    : IMigrationCaller
 {
     private const int TimeoutMs = 5_000;
 
     private MigrationConnection? _connection;
+    private SlotTask? _offer;
     private int _next;
     private int _greetingsAwaited;
 
@@ -24,6 +27,7 @@ internal sealed class ImportOrder(Node node, Session session, List<(ClusterNode 
     {
         ClusterNode target = orders[_next].Target;
         int port = target.ClusterPort(node.Options.TlsCluster);
+        _offer = node.SlotMigrations!.Offer(target.Id, orders[_next].Slots, isForced);
         _connection = new MigrationConnection(node, new MigrateRequest(target.Address, port, 0, TimeoutMs));
         _connection.Serve(this);
     }
@@ -43,6 +47,20 @@ internal sealed class ImportOrder(Node node, Session session, List<(ClusterNode 
             to.Add(Encoding.UTF8.GetBytes(password));
         }
 
+        to.Command(isForced ? 6 : 5);
+        to.Add("CLUSTER"u8);
+        to.Add("SYNCSLOTS"u8);
+        to.Add("OFFER"u8);
+        to.Add(Encoding.ASCII.GetBytes(_offer!.Id.ToString()));
+        to.Add(Encoding.ASCII.GetBytes(_offer.Slots.Describe(',')));
+        if (isForced) to.Add("FORCE"u8);
+        to.Flush();
+    }
+
+    private void SendImport()
+    {
+        MigrationConnection to = _connection!;
+        Withdraw();
         string[] ranges = orders[_next].Slots.Describe(' ').Split(' ');
         to.Command(3 + ranges.Length * 2);
         to.Add("CLUSTER"u8);
@@ -63,7 +81,8 @@ internal sealed class ImportOrder(Node node, Session session, List<(ClusterNode 
     {
         // The length of the task's id, which follows; or the reply to AUTH.
         if (line.StartsWith('$') || (!line.StartsWith('-') && _greetingsAwaited-- > 0)) return true;
-        if (line.StartsWith('-')) End($"ERR Target node refuses: {line[1..]}");
+        if (line == "-ERR syntax error" && _offer is not null) SendImport();
+        else if (line.StartsWith('-')) End($"ERR Target node refuses: {line[1..]}");
         else if (HexId.TryParse(line, out HexId task)) Accepted(task);
         else End($"ERR Target node {orders[_next].Target.Id} does not answer as Hexad does");
         return true;
@@ -78,6 +97,7 @@ internal sealed class ImportOrder(Node node, Session session, List<(ClusterNode 
 
     private void Accepted(HexId task)
     {
+        _offer = null;
         node.SlotMigrations!.Ordered(task, orders[_next].Target.Id, orders[_next].Slots);
         if (++_next == orders.Count)
         {
@@ -89,8 +109,15 @@ internal sealed class ImportOrder(Node node, Session session, List<(ClusterNode 
         Start();
     }
 
+    private void Withdraw()
+    {
+        if (_offer is not null) node.SlotMigrations!.Withdraw(_offer);
+        _offer = null;
+    }
+
     private void End(string? error)
     {
+        Withdraw();
         _connection?.Close();
         session.EndWait(reply =>
         {

@@ -1,5 +1,4 @@
 using System;
-using System.Collections.Generic;
 using System.Text;
 using Hexad.Cluster;
 using Hexad.Commands;
@@ -17,15 +16,19 @@ namespace Hexad.Engine;
 /// The target's side of an atomic migration. It connects to the source as a client, and applies what comes to the hidden database
 /// beside the one of the source (<see cref="Databases.Incoming"/>); the replication stream takes that to the replicas of this node.
 ///
-///     connects ─▶ EXPORT ─▶ applies ─▶ COPIED ─▶ a replica or a file has it ─▶ READY ─▶ GIVEN ─▶ a replica has all ─▶ is elected the owner
+///     EXPORT ─▶ applies ─▶ COPIED ─▶ replicas or a file have it ─▶ READY ─▶ GIVEN ─▶ replicas have all ─▶ is elected the owner
 ///
-/// It confirms to the source what one of its replicas has, too. So when the source gives the slots away, nobody waits for long.
-/// If its replicas are alive but none follows it, it waits for one. Without a replica and an append-only file, it saves a snapshot first.
+/// It confirms to the source what its replicas have, too. So when the source gives the slots away, nobody waits for long. It waits for a
+/// replica that is alive and does not follow it yet, and fails if one is missing (<see cref="TargetReplicas"/>). Without a replica and an
+/// append-only file, it saves a snapshot first.
 /// </summary>
 internal sealed class SlotImport : ILinkOwner, IStreamTarget
 {
     private const int ConnectTimeoutMs = 2_000;
     private const int ReplicaMs = 1_000;
+
+    // Less than the patience of the source, which could not name the replica.
+    private const int StalledMs = SlotTask.SilentMs - 2 * ReplicaMs;
     private const int RefusedAgainMs = 100;
     private const long ConfirmBytes = 32 * 1024;
 
@@ -33,6 +36,7 @@ internal sealed class SlotImport : ILinkOwner, IStreamTarget
     private readonly Link _link;
     private readonly Session _session;
     private readonly StreamApplier _applier;
+    private readonly TargetReplicas _replicas;
     private readonly StringBuilder _line = new();
     private int _repliesAwaited;
     private long _received;
@@ -41,6 +45,7 @@ internal sealed class SlotImport : ILinkOwner, IStreamTarget
     private MonotonicMs _heardAt;
     private ulong _sourceEpoch;
     private ReplicationOffset _appliedAt;
+    private MonotonicMs _askedAt;
     private long _loggedTo;
     private MonotonicMs _givenAt;
     private bool _isClaimed;
@@ -53,6 +58,7 @@ internal sealed class SlotImport : ILinkOwner, IStreamTarget
     {
         Copying,
         Copied,
+        Replicated,
         Saving,
         Ready,
     }
@@ -63,6 +69,7 @@ internal sealed class SlotImport : ILinkOwner, IStreamTarget
         _session = node.Sessions.AddInternal();
         _session.Db = node.Databases.Incoming(0);
         _applier = new StreamApplier(this);
+        _replicas = new TargetReplicas(node, task.IsForced);
         _link = new Link(LinkKind.AsClient, node.Segments)
         {
             Remote = new Endpoint(source.Address, source.ClusterPort(node.Options.TlsCluster)),
@@ -83,10 +90,13 @@ internal sealed class SlotImport : ILinkOwner, IStreamTarget
     public bool HasFile { get; private set; }
 
     /// <summary>Whether the next look is due at once.</summary>
-    public bool IsUrgent => _givenAt.Value != 0 || _applied > _confirmed || (_stage == Stage.Copied && !AwaitsReplica);
+    public bool IsUrgent => _givenAt.Value != 0 || _applied > _confirmed || _stage == Stage.Replicated
+        || (_stage == Stage.Copied && _node.Now.Monotonic - _askedAt < ReplicaMs);
 
     /// <inheritdoc/>
     public bool MayApply => _fault is null && !_node.Replication.IsReplica && _node.Pause.Scope == PauseScope.None;
+
+    private ClusterMachine Machine => _node.Cluster!.Machine;
 
     /// <summary>Looks how far it is. The reason when it has failed.</summary>
     public string? Look()
@@ -94,27 +104,14 @@ internal sealed class SlotImport : ILinkOwner, IStreamTarget
         if (_node.Replication.IsReplica) return "this node has become a replica";
         // A majority may agree at any moment: whatever happens here, the keys stay until that is certain.
         if (_isClaimed) return LookAtClaim();
+        if (!Task.IsForced && TargetReplicas.WhyUnsafe(Machine, Machine.Myself) is { } missing) return missing;
         if (_fault is not null) return _fault;
         if (IsOutOfMemory) return "the target has no memory left";
         if ((_node.Conditions & (uint)(NodeConditions.DiskFailed | NodeConditions.AofFailed)) != 0)
             return "the target cannot write to its disk";
         _applier.Resume();
         SayWhenReady();
-        MonotonicMs now = _node.Now.Monotonic;
-        if (_givenAt.Value == 0 && now - _heardAt <= SlotTask.SilentMs) return null;
-        if (_givenAt.Value == 0) return _applied > _confirmed ? "no replica of the target keeps up" : "the source does not answer";
-        if (AwaitsReplica || (HasReplica && !HasReplicaAll))
-            return now - _givenAt > ReplicaMs ? "no replica of the target has confirmed the keys in time" : null;
-        if (_node.Aof.Writer is { IsOpen: true } log && log.Safe < _loggedTo)
-            return now - _givenAt > ReplicaMs ? "the append-only file of the target does not have the keys in time" : null;
-        ClusterMachine machine = _node.Cluster!.Machine;
-        if (NeedsFile && !HasFile)
-            return now - _givenAt > ReplicaMs ? "the target has lost its replica, or its append-only file" : null;
-        // One decision at a time: this node's own slots may be on their way to another.
-        if (machine.IsDecidingSlots) return null;
-        string? refusal = machine.Operate(_node.Now, op => op.ClaimSlots(Task.Source, _sourceEpoch, Task.Slots));
-        _isClaimed = refusal is null;
-        return refusal;
+        return _givenAt.Value == 0 ? WhyStalled() : Claim();
     }
 
     /// <summary>Closes the link.</summary>
@@ -128,8 +125,8 @@ internal sealed class SlotImport : ILinkOwner, IStreamTarget
     public void Opened(Link link)
     {
         if (PeerCommand.LogIn(_node, _link)) _repliesAwaited++;
-        PeerCommand.Send(_node, _link,
-            "CLUSTER", "SYNCSLOTS", "EXPORT", Task.Id.ToString(), Task.Target.ToString(), Task.Slots.Describe(','));
+        string[] request = ["CLUSTER", "SYNCSLOTS", "EXPORT", Task.Id.ToString(), Task.Target.ToString(), Task.Slots.Describe(',')];
+        PeerCommand.Send(_node, _link, Task.IsOffered ? [.. request, Task.IsForced ? "FORCED" : "OFFERED"] : request);
         _repliesAwaited++;
     }
 
@@ -240,16 +237,42 @@ internal sealed class SlotImport : ILinkOwner, IStreamTarget
             AskReplicas();
         }
 
-        if (HasReplica && !HasReplicaAll) return;
+        if (!_replicas.HaveAcknowledged(_appliedAt)) return;
         _confirmed = _applied;
         PeerCommand.Send(_node, _link, "CLUSTER", "SYNCSLOTS", "ACK", _applied.ToString(System.Globalization.CultureInfo.InvariantCulture));
     }
 
+    private string? WhyStalled()
+    {
+        MonotonicMs now = _node.Now.Monotonic;
+        if (_applied > _confirmed && now - _askedAt > ReplicaMs && _replicas.Lacking(_appliedAt) is { Count: > 0 } lacking
+            && now - _askedAt > StalledMs)
+            return TargetReplicas.Refusal("a replica of the target does not keep up", lacking);
+        if (now - _heardAt <= SlotTask.SilentMs) return null;
+        return _applied > _confirmed ? "no replica of the target keeps up" : "the source does not answer";
+    }
+
+    // The source has given the slots away. They are claimed when everything that it has sent is safe.
+    private string? Claim()
+    {
+        bool isLate = _node.Now.Monotonic - _givenAt > ReplicaMs;
+        if (_replicas.Lacking(_appliedAt) is { Count: > 0 } lacking)
+            return isLate ? TargetReplicas.Refusal("a replica of the target has not confirmed the keys in time", lacking) : null;
+        if (!_replicas.HaveAcknowledged(_appliedAt) && !isLate) return null;
+        if (_node.Aof.Writer is { IsOpen: true } log && log.Safe < _loggedTo)
+            return isLate ? "the append-only file of the target does not have the keys in time" : null;
+        if (NeedsFile && !HasFile) return isLate ? "the target has lost its replica, or its append-only file" : null;
+        // One decision at a time: this node's own slots may be on their way to another.
+        if (Machine.IsDecidingSlots) return null;
+        string? refusal = Machine.Operate(_node.Now, op => op.ClaimSlots(Task.Source, _sourceEpoch, Task.Slots));
+        _isClaimed = refusal is null;
+        return refusal;
+    }
+
     private string? LookAtClaim()
     {
-        ClusterMachine machine = _node.Cluster!.Machine;
-        if (machine.IsClaimingSlots) return null;
-        if (machine.Slots.Owner(Task.Slots.Next(0, present: true)) != machine.Myself) return "no majority has agreed";
+        if (Machine.IsClaimingSlots) return null;
+        if (Machine.Slots.Owner(Task.Slots.Next(0, present: true)) != Machine.Myself) return "no majority has agreed";
         Task.Become(SlotTaskState.Completed, _node.Now.Wall);
         return null;
     }
@@ -258,81 +281,44 @@ internal sealed class SlotImport : ILinkOwner, IStreamTarget
     private void SayWhenReady()
     {
         if (_stage is Stage.Copying or Stage.Ready) return;
-        if (AwaitsReplica)
+        if (_stage == Stage.Copied && _replicas.Lacking(_copiedAt) is { Count: > 0 } lacking)
         {
             _heardAt = _node.Now.Monotonic;
-            if (_heardAt > _replicaDueAt) _fault = "no replica of the target has synchronized within repl-timeout";
+            string which = lacking.Count == Machine.Myself.Replicas.Count ? "no" : "not every";
+            if (_heardAt > _replicaDueAt)
+                _fault = TargetReplicas.Refusal($"{which} replica of the target has synchronized within repl-timeout", lacking);
             return;
         }
 
+        if (_stage == Stage.Copied) _stage = Stage.Replicated;
         if (_stage == Stage.Saving || (NeedsFile && !HasFile))
         {
             // The source has nothing to say meanwhile. Another save may have to end first.
             _heardAt = _node.Now.Monotonic;
-            if (_stage == Stage.Copied && _node.Persistence.BeginSave(Saved)) _stage = Stage.Saving;
+            if (_stage == Stage.Replicated && _node.Persistence.BeginSave(Saved)) _stage = Stage.Saving;
             return;
         }
 
-        if (HasReplica && !IsReplicated(_copiedAt)) return;
+        if (!_replicas.HaveAcknowledged(_copiedAt)) return;
         _stage = Stage.Ready;
         PeerCommand.Send(_node, _link, "CLUSTER", "SYNCSLOTS", "READY");
     }
 
     private void Saved(string? fault)
     {
-        _stage = Stage.Copied;
+        _stage = Stage.Replicated;
         HasFile = fault is null;
         // One that FLUSHALL has ended is no failure: the next one follows.
         if (fault is not null && _node.Persistence.HasFailed) _fault ??= $"the target has no replica, and cannot save the keys: {fault}";
     }
 
     /// <summary>Whether only a snapshot can keep what comes: from a safer place, or to a node that is to have its data on disk.</summary>
-    private bool NeedsFile => !HasReplica && !_node.Aof.IsComplete
-        && (_node.Options.Save.Rules.Length > 0 || _node.Cluster!.Machine.Nodes.Find(Task.Source) is { Replicas.Count: > 0 });
-
-    private int Followers => _node.Replication.Primary.Table.CountAcknowledged(default);
-
-    private bool HasReplica => Followers > 0;
-
-    /// <summary>How many replicas never take over. Their connections cannot be told from those of the others.</summary>
-    private int Unelectable
-    {
-        get
-        {
-            int count = 0;
-            IReadOnlyList<ClusterNode> replicas = _node.Cluster!.Machine.Myself.Replicas;
-            for (int i = 0; i < replicas.Count; i++) count += (replicas[i].Flags & NodeFlags.NoFailover) != 0 ? 1 : 0;
-            return count;
-        }
-    }
-
-    /// <summary>Whether electable replicas are alive, but none follows: if this node were lost, one would win without the keys.</summary>
-    private bool AwaitsReplica
-    {
-        get
-        {
-            if (Followers > Unelectable) return false;
-            bool isAnyAlive = false;
-            foreach (ClusterNode replica in _node.Cluster!.Machine.Myself.Replicas)
-            {
-                if (replica.IsFailed || (replica.Flags & NodeFlags.NoFailover) != 0) continue;
-                if (HasReplica && replica.IsInTouch) return false;
-                isAnyAlive = true;
-            }
-
-            return isAnyAlive;
-        }
-    }
-
-    private bool HasReplicaAll => IsReplicated(_appliedAt);
-
-    // So many that one of them can be elected, if any can.
-    private bool IsReplicated(ReplicationOffset offset) =>
-        _node.Replication.Primary.Table.CountAcknowledged(offset) >= Math.Min(Followers, Unelectable + 1);
+    private bool NeedsFile => !_replicas.Any && !_node.Aof.IsComplete
+        && (_node.Options.Save.Rules.Length > 0 || Machine.Nodes.Find(Task.Source) is { Replicas.Count: > 0 });
 
     private void AskReplicas()
     {
-        _appliedAt = _node.Replication.Offset;
+        (_appliedAt, _askedAt) = (_node.Replication.Offset, _node.Now.Monotonic);
         _node.Replication.Waits.RequestAcknowledgements();
     }
 

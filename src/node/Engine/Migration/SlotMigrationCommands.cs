@@ -3,8 +3,11 @@
 //   Redis 8.4, at the target:   CLUSTER MIGRATION IMPORT | STATUS | CANCEL
 //   Valkey 9, at the source:    CLUSTER MIGRATESLOTS, GETSLOTMIGRATIONS, CANCELSLOTMIGRATIONS
 //
-// CLUSTER SYNCSLOTS is what nodes say to each other: EXPORT, ACK and READY to the source, COPIED and GIVEN to the
-// target, TAKEN and DROPPED to replicas.
+// IMPORT and MIGRATESLOTS take FORCE as their last argument, which only Hexad has (TargetReplicas). CLUSTER HELP lists it; COMMAND DOCS
+// has the arguments of the other servers.
+//
+// CLUSTER SYNCSLOTS is what nodes say to each other: EXPORT, ACK and READY to the source, OFFER, COPIED and GIVEN to the
+// target, TAKEN and DROPPED to replicas, REPORT for the dashboard. So the user of the nodes needs no other command for any of this.
 using System;
 using System.Collections.Generic;
 using System.Text;
@@ -44,7 +47,8 @@ internal static class SlotMigrationCommands
     {
         if (!ClusterCommands.IsReady(ref call, session, out ClusterModule part)) return;
         var orders = new List<(ClusterNode Target, SlotSet Slots)>();
-        for (int i = 2; i < call.Count; i += 2)
+        bool isForced = call.IsKeyword(call.Count - 1, "FORCE"u8);
+        for (int i = 2; i < call.Count - (isForced ? 1 : 0); i += 2)
         {
             int node = i + 1;
             while (node < call.Count && !call.IsKeyword(node, "NODE"u8)) node++;
@@ -60,7 +64,7 @@ internal static class SlotMigrationCommands
             ClusterNode? target = isId ? part.Machine.Nodes.Find(new NodeId(parsed)) : null;
             string? error = !isId ? $"Invalid node name: {id}" : target is null ? $"Unknown node name: {id}"
                 : orders.Exists(order => order.Slots.Overlaps(slots.Bits)) ? "Slot ranges in migrations overlap"
-                : session.Node.SlotMigrations!.WhyNoOrder(target, slots);
+                : session.Node.SlotMigrations!.WhyNoOrder(target, slots, isForced);
             if (error is not null)
             {
                 call.Reply.Error("ERR " + error);
@@ -72,7 +76,7 @@ internal static class SlotMigrationCommands
         }
 
         if (!call.MayBlock) call.Reply.Error("ERR CLUSTER MIGRATESLOTS cannot wait for the target in a transaction or a script"u8);
-        else session.Node.SlotMigrations!.Order(session, orders);
+        else session.Node.SlotMigrations!.Order(session, orders, isForced);
     }
 
     [Command("CLUSTER|GETSLOTMIGRATIONS", arity: 2, Flags.Admin | Flags.Stale | Flags.NoAsyncLoading, Group.Cluster, since: "9.0.0",
@@ -142,15 +146,26 @@ internal static class SlotMigrationCommands
             migrations.Drop(dropped);
             call.Propagation.Force();
         }
-        else if (call.Count == 6 && call.IsKeyword(2, "EXPORT"u8) && HexId.TryParse(call[3], out HexId id) && !isFromPrimary
+        else if (call.Count is 6 or 7 && call.IsKeyword(2, "EXPORT"u8) && HexId.TryParse(call[3], out HexId id) && !isFromPrimary
             && HexId.TryParse(call[4], out HexId target) && TrySlots(call[5], out SlotSet slots) && call.MayBlock)
         {
-            if (migrations.TryExport(session, id, new NodeId(target), slots) is { } refusal) call.Reply.Error(refusal);
+            if (call.Count == 7 && !migrations.HasOffered(id, new NodeId(target), slots, isForced: call.IsKeyword(6, "FORCED"u8)))
+                call.Reply.Error("ERR This node has not offered these slots"u8);
+            else if (migrations.TryExport(session, id, new NodeId(target), slots) is { } refusal) call.Reply.Error(refusal);
             else call.Reply.Ok();
         }
         else if (isFromPrimary)
         {
             migrations.ForeignImports.Note(call.Arguments);
+        }
+        else if (call.Count is 5 or 6 && call.IsKeyword(2, "OFFER"u8) && HexId.TryParse(call[3], out HexId offer)
+            && TrySlots(call[4], out SlotSet offered) && (call.Count == 5 || call.IsKeyword(5, "FORCE"u8)))
+        {
+            Import(ref call, migrations, offered, isForced: call.Count == 6, offer);
+        }
+        else if (call.Count == 3 && call.IsKeyword(2, "REPORT"u8))
+        {
+            call.Reply.Bulk(NodeReport.Of(session.Node, withSlowCalls: false));
         }
         else
         {
@@ -199,8 +214,14 @@ internal static class SlotMigrationCommands
 
     private static void Import(ref CommandContext call, SlotMigrations migrations)
     {
-        if (!TryRanges(ref call, 3, call.Count, out SlotSet slots)) return;
-        if (migrations.TryImport(slots, out SlotTask? task) is { } error) call.Reply.Error("ERR " + error);
+        bool isForced = call.IsKeyword(call.Count - 1, "FORCE"u8);
+        if (TryRanges(ref call, 3, call.Count - (isForced ? 1 : 0), out SlotSet slots))
+            Import(ref call, migrations, slots, isForced, offer: null);
+    }
+
+    private static void Import(ref CommandContext call, SlotMigrations migrations, SlotSet slots, bool isForced, HexId? offer)
+    {
+        if (migrations.TryImport(slots, isForced, offer, out SlotTask? task) is { } error) call.Reply.Error("ERR " + error);
         else call.Reply.Bulk(task!.Id.ToString());
     }
 

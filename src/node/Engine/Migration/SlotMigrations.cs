@@ -83,8 +83,10 @@ internal sealed class SlotMigrations : IModule
         ReleaseHeld();
     }
 
-    /// <summary>CLUSTER MIGRATION IMPORT: the task, or why there is none.</summary>
-    public string? TryImport(SlotSet slots, out SlotTask? task)
+    /// <summary>
+    /// CLUSTER MIGRATION IMPORT, or the <paramref name="offer"/> of a source with its id for the task: the task, or why there is none.
+    /// </summary>
+    public string? TryImport(SlotSet slots, bool isForced, HexId? offer, out SlotTask? task)
     {
         task = null;
         ClusterNode me = Machine.Myself;
@@ -108,14 +110,18 @@ internal sealed class SlotMigrations : IModule
                     "GETKEYSINSLOT lists them, CLUSTER FLUSHSLOT removes them";
         }
 
-        if (Machine.WhyNoAtomicMigration(source!, me, slots) is { } reason) return reason;
-        task = new SlotTask(_node.SeededRandom.Id(), isImport: true, slots, source!.Id, me.Id, _node.Now.Wall);
+        if (WhyNot(source!, me, slots, isForced) is { } reason) return reason;
+        task = new SlotTask(offer ?? _node.SeededRandom.Id(), isImport: true, slots, source!.Id, me.Id, _node.Now.Wall)
+        {
+            IsForced = isForced,
+            IsOffered = offer is not null,
+        };
         Add(task);
         return null;
     }
 
     /// <summary>Why slots cannot be offered to a target, as far as this node knows; or null.</summary>
-    public string? WhyNoOrder(ClusterNode target, SlotSet slots)
+    public string? WhyNoOrder(ClusterNode target, SlotSet slots, bool isForced)
     {
         if (target.IsMyself) return "Target node can not be this node.";
         if (target.IsReplica) return "Target node is not a master.";
@@ -127,15 +133,41 @@ internal sealed class SlotMigrations : IModule
                 return $"I am already migrating slot {slot}.";
         }
 
-        return Machine.WhyNoAtomicMigration(Machine.Myself, target, slots);
+        return WhyNot(Machine.Myself, target, slots, isForced);
     }
 
     /// <summary>CLUSTER MIGRATESLOTS: asks the targets to import slots of this node, and answers the session.</summary>
-    public void Order(Session session, List<(ClusterNode Target, SlotSet Slots)> orders)
+    public void Order(Session session, List<(ClusterNode Target, SlotSet Slots)> orders, bool isForced)
     {
         session.Wait();
-        new ImportOrder(_node, session, orders).Start();
+        new ImportOrder(_node, session, orders, isForced).Start();
     }
+
+    /// <summary>Notes that slots are about to be offered to a target, which may come for them before its reply is here.</summary>
+    public SlotTask Offer(NodeId target, SlotSet slots, bool isForced)
+    {
+        var task = new SlotTask(_node.SeededRandom.Id(), isImport: false, slots, Machine.Myself.Id, target, _node.Now.Wall)
+        {
+            IsForced = isForced,
+            IsOffered = true,
+        };
+        Add(task);
+        return task;
+    }
+
+    /// <summary>The target has not accepted an offer.</summary>
+    public void Withdraw(SlotTask offer)
+    {
+        if (offer.IsOrder) _tasks.Remove(offer);
+    }
+
+    /// <summary>
+    /// Whether this node has offered these slots. An offer needs only the rights of a node, so a target does not take it on trust: the
+    /// user of the nodes must not be able to begin a migration.
+    /// </summary>
+    public bool HasOffered(HexId id, NodeId target, SlotSet slots, bool isForced) => _tasks.Exists(task =>
+        task is { IsOffered: true, IsImport: false, State: not SlotTaskState.Completed } && task.Id == id && task.Target == target
+        && task.IsForced == isForced && task.Slots.Bits.SequenceEqual(slots.Bits));
 
     /// <summary>A target has agreed to import slots of this node. It asks for them when it is their turn, or has done so.</summary>
     public void Ordered(HexId id, NodeId target, SlotSet slots)
@@ -310,6 +342,9 @@ internal sealed class SlotMigrations : IModule
         session.Wait();
         return true;
     }
+
+    private string? WhyNot(ClusterNode source, ClusterNode target, SlotSet slots, bool isForced) =>
+        (isForced ? null : TargetReplicas.WhyUnsafe(Machine, target)) ?? Machine.WhyNoAtomicMigration(source, target, slots);
 
     private int SlotOf(Session session, CommandRow row, in Arguments call)
     {

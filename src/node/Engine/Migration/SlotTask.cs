@@ -34,6 +34,12 @@ internal sealed class SlotTask(HexId id, bool isImport, SlotSet slots, NodeId so
     /// <summary>Whether the slots come to this node.</summary>
     public bool IsImport => isImport;
 
+    /// <summary>Whether the operator accepts that a replica of the target may lack the keys.</summary>
+    public bool IsForced { get; init; }
+
+    /// <summary>Whether it began at the source, with CLUSTER MIGRATESLOTS.</summary>
+    public bool IsOffered { get; init; }
+
     public SlotSet Slots => slots;
     public NodeId Source => source;
     public NodeId Target => target;

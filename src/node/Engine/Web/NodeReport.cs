@@ -25,14 +25,14 @@ internal static class NodeReport
     private const int MaxTextLength = 200;
     private static readonly UTF8Encoding utf8 = new(encoderShouldEmitUTF8Identifier: false);
 
-    /// <summary>The report of this node.</summary>
-    public static string Of(Node node) => Write(json =>
+    /// <summary>The report of this node. Slow calls show what other clients have sent, which needs the right to CLUSTER REPORT.</summary>
+    public static string Of(Node node, bool withSlowCalls = true) => Write(json =>
     {
         var figures = new FiguresText();
         var info = new InfoReport(node);
         foreach (string section in FiguresText.Sections) info.Write(figures, section);
         Write(json, figures);
-        Write(json, "slow", SlowCalls(node));
+        Write(json, "slow", withSlowCalls ? SlowCalls(node) : []);
         Write(json, "hot", HotKeys(node));
         json.WriteBoolean("countsHotKeys", node.Observer.HotKeys.Rates is not null);
         if (node.Cluster is not { IsStarted: true } cluster) return;

@@ -14,18 +14,22 @@ internal sealed class PeerReport : ILinkOwner
     private const int MaxBytes = 256 * 1024;
     private const int PatienceMs = 5_000;
 
+    // What it asks for, until one is not refused: another server has only INFO, and masteruser may have no more than a node needs.
+    private static readonly string[][] Requests = [["CLUSTER", "REPORT"], ["INFO"], ["CLUSTER", "SYNCSLOTS", "REPORT"]];
+
     private readonly Node _node;
     private readonly Link _link;
     private readonly InputBuffer _input = new();
     private bool _isOpen, _isLoggingIn, _isWaiting;
-    private bool _hasOnlyInfo;
+    private int _request;
+    private string _refusal = "";
     private MonotonicMs _askedAt;
 
     /// <summary>Connects. What an earlier connection has brought is shown until there is something newer.</summary>
     public PeerReport(Node node, ClusterNode peer, PeerReport? before)
     {
         (_node, _askedAt) = (node, node.Now.Monotonic);
-        if (before is not null) (Json, Fault, _hasOnlyInfo) = (before.Json, before.Fault, before._hasOnlyInfo);
+        if (before is not null) (Json, Fault, _request, _refusal) = (before.Json, before.Fault, before._request, before._refusal);
         At = AddressOf(node, peer);
         _link = new Link(LinkKind.AsClient, node.Segments)
         {
@@ -64,8 +68,7 @@ internal sealed class PeerReport : ILinkOwner
 
         _isWaiting = true;
         _askedAt = _node.Now.Monotonic;
-        if (_hasOnlyInfo) PeerCommand.Send(_node, _link, "INFO");
-        else PeerCommand.Send(_node, _link, "CLUSTER", "REPORT");
+        PeerCommand.Send(_node, _link, Requests[_request]);
     }
 
     /// <summary>Closes the connection.</summary>
@@ -129,11 +132,15 @@ internal sealed class PeerReport : ILinkOwner
     private void Refused(string error)
     {
         if (_isLoggingIn) Fail("It refuses masteruser and masterauth: " + error);
-        else if (_hasOnlyInfo) Fail("It refuses CLUSTER REPORT and INFO: " + error);
+        else if (_request == Requests.Length - 1)
+        {
+            // The next connection begins again: the cause may be gone then.
+            _request = 0;
+            Fail("It refuses CLUSTER REPORT and INFO: " + _refusal);
+        }
         else
         {
-            // Another server, or masteruser may not see slow commands.
-            _hasOnlyInfo = true;
+            (_request, _refusal) = (_request + 1, error);
             _isWaiting = false;
             Ask();
         }
@@ -144,8 +151,9 @@ internal sealed class PeerReport : ILinkOwner
         _isWaiting = false;
         try
         {
-            if (!_hasOnlyInfo) JsonDocument.Parse(text).Dispose();
-            Json = _hasOnlyInfo ? NodeReport.Of(text) : text;
+            bool isInfo = Requests[_request] is ["INFO"];
+            if (!isInfo) JsonDocument.Parse(text).Dispose();
+            Json = isInfo ? NodeReport.Of(text) : text;
             Fault = "";
         }
         catch (JsonException)

@@ -1,0 +1,99 @@
+// The replicas of a shard that gets slots. If one of them is elected without the keys, they are gone: the source has dropped them. So
+// every replica that could be elected must have them before the slots change hands, unless the operator forces the migration.
+//
+// A replication connection does not say which node it belongs to. Acknowledgements on it only set the pace of the copy; the proof that a
+// certain replica has the keys is the offset in its packets on the cluster bus.
+using System;
+using System.Collections.Generic;
+using Hexad.Cluster;
+using Hexad.Core;
+using Hexad.Replication;
+
+namespace Hexad.Engine;
+
+/// <summary>What an import needs to know about the replicas of this node.</summary>
+internal sealed class TargetReplicas(Node node, bool isForced)
+{
+    // Replicas acknowledge once a second.
+    private const int SilentMs = 3_000;
+
+    private readonly Dictionary<ClusterNode, (MonotonicMs At, int PauseMs)> _asked = [];
+    private ReplicationOffset _askedFor;
+
+    /// <summary>Whether a replica will have the keys.</summary>
+    public bool Any => Awaited.Count > 0 || Followers(default) > 0;
+
+    private ClusterMachine Machine => node.Cluster!.Machine;
+
+    private List<ClusterNode> Awaited => isForced ? [] : new List<ClusterNode>(Machine.Myself.Replicas).FindAll(static r => r.MayBeElected);
+
+    /// <summary>
+    /// Why slots must not be moved to a primary, as far as this node knows; or null. A predecessor that is cut off counts, too: it becomes
+    /// a replica when it hears of the election. One whose process has ended does not, since it has to synchronize after its start.
+    /// </summary>
+    public static string? WhyUnsafe(ClusterMachine machine, ClusterNode target)
+    {
+        var missing = new List<ClusterNode>();
+        foreach (ClusterNode member in machine.Nodes.All)
+        {
+            if (member == target || !member.IsMissing || !member.MayBeElected) continue;
+            bool isPredecessor = member.IsPrimary && member.ShardId == target.ShardId && !member.ServesSlots;
+            if (member.Primary == target || (isPredecessor && !member.HasEnded)) missing.Add(member);
+        }
+
+        return missing.Count == 0 ? null : Refusal("a replica of the target is missing", missing);
+    }
+
+    /// <summary>The text of a refusal. The cluster tool recognizes it by CLUSTER FORGET.</summary>
+    public static string Refusal(string what, List<ClusterNode> replicas)
+    {
+        string names = string.Join(", ", replicas.ConvertAll(static replica =>
+            $"{replica.Id} ({replica.Address}:{(replica.Port != 0 ? replica.Port : replica.TlsPort)})"));
+        return $"{what}: {names}. It could be elected without the keys. Bring it back, or remove it with CLUSTER FORGET on all nodes. " +
+            "To accept the risk, add FORCE to the command";
+    }
+
+    /// <summary>Whether all replicas that are connected and not silent have acknowledged an offset.</summary>
+    public bool HaveAcknowledged(ReplicationOffset offset) =>
+        Followers(offset) >= Math.Min(Followers(default), Machine.Myself.Replicas.Count);
+
+    /// <summary>The replicas that could be elected and have not reported an offset yet. They are asked for theirs.</summary>
+    public List<ClusterNode> Lacking(ReplicationOffset offset)
+    {
+        if (offset > _askedFor)
+        {
+            _asked.Clear();
+            _askedFor = offset;
+        }
+
+        List<ClusterNode> lacking = Awaited.FindAll(replica => !replica.HasReached(node.Replication.History.Id, offset));
+        foreach (ClusterNode replica in lacking) Ask(replica);
+        return lacking;
+    }
+
+    // The first answers decide how long clients wait for the slots. A replica that needs minutes is asked less often.
+    private void Ask(ClusterNode replica)
+    {
+        const int MaxPauseMs = 100;
+        MonotonicMs now = node.Now.Monotonic;
+        if (_asked.TryGetValue(replica, out (MonotonicMs At, int PauseMs) last) && now - last.At < last.PauseMs) return;
+        _asked[replica] = (now, Math.Clamp(2 * last.PauseMs, 1, MaxPauseMs));
+        Machine.Operate(node.Now, op =>
+        {
+            op.Ping(replica);
+            return true;
+        });
+    }
+
+    private int Followers(ReplicationOffset from)
+    {
+        int count = 0;
+        foreach (Replica replica in node.Replication.Primary.Table.All)
+        {
+            bool follows = replica.Stage == ReplicaStage.Online && node.Now.Monotonic - replica.AcknowledgedAt <= SilentMs;
+            if (follows && replica.Acknowledged >= from) count++;
+        }
+
+        return count;
+    }
+}
