@@ -48,6 +48,53 @@ public sealed class SlotImportTests : IDisposable
         Assert.Empty(_a.Changes.Concat(_b.Changes));
     }
 
+    [Theory]
+    [InlineData("reshard", true)]
+    [InlineData("reshard", false)]
+    [InlineData("rebalance", true)]
+    [InlineData("rebalance", false)]
+    public void A_missing_replica_of_the_target_ends_the_command_unless_that_is_allowed(string command, bool isRefusedAtOnce)
+    {
+        const string Refusal = "a replica of the target is missing: ccc (10.0.0.3:7000). It could be elected without the keys. "
+            + "Bring it back, or remove it with CLUSTER FORGET on all nodes.";
+        const string Reason = Refusal + " To accept the risk, add FORCE to the command";
+        bool isForced = false;
+        _a.Replies["INFO server"] = _b.Replies["INFO server"] = ScriptedCluster.Bulk("hexad_version:0.2.0\r\n");
+        _a.OnMigration = words => Reply(words, Task("failed", ""));
+        _b.OnMigration = words =>
+        {
+            isForced |= words[^1] == "FORCE";
+            if (isForced) _b.Slots = "0-16383";
+            if (isForced) return Reply(words, Task("completed", ""));
+            return isRefusedAtOnce && words[2] == "IMPORT" ? $"-ERR {Reason}\r\n" : Reply(words, Task("failed", Reason));
+        };
+        string[] arguments = command == "reshard"
+            ? [command, "--from", _a.Id, "--to", _b.Id, "--slots", "1", "--yes", _a.Address]
+            : [command, "--weight", $"{_a.Id}=0.9", _a.Address];
+        (int code, string output) = ScriptedCluster.Run(arguments);
+        Assert.Equal(1, code);
+        Assert.Contains($"{_b.Address}: {Refusal} To accept the risk, add --cluster-allow-missing-replicas.", output);
+        Assert.Equal(0, ScriptedCluster.Run([.. arguments, "--allow-missing-replicas"]).Code);
+        Assert.Empty(_a.Changes.Concat(_b.Changes));
+    }
+
+    [Theory]
+    [InlineData("slave,fail", 1)]
+    [InlineData("slave,fail?", 1)]
+    [InlineData("slave,fail,nofailover", 0)]
+    public void Keys_do_not_move_one_by_one_to_a_Hexad_node_whose_replica_is_missing(string flags, int expected)
+    {
+        string replica = new('c', 40);
+        _b.Replies["INFO server"] = ScriptedCluster.Bulk("hexad_version:0.2.0\r\n");
+        _b.Replies["CLUSTER NODES"] = ScriptedCluster.Bulk($"{_a.Id} {_a.Address}@1 master - 0 0 1 connected {_a.Slots}\n"
+            + $"{_b.Id} {_b.Address}@1 myself,master - 0 0 1 connected {_b.Slots}\n"
+            + $"{replica} 127.0.0.1:1@1 {flags} {_b.Id} 0 0 1 disconnected\n");
+        (int code, string output) = Reshard();
+        Assert.True(code == expected, output);
+        Assert.Equal(expected == 1, output.Contains($"is missing: {replica}", StringComparison.Ordinal));
+        Assert.Equal(expected == 1, _b.Changes.Count == 0);
+    }
+
     [Fact]
     public void A_slot_that_the_source_does_not_open_is_closed_at_the_target()
     {

@@ -32,7 +32,8 @@ public static class ClusterCommands
         Owners = ("search-multiple-owners", "Also looks for slots of which several masters have keys"),
         Timeout = ("timeout <arg>", "Timeout of MIGRATE, in milliseconds (default: 60000)"),
         Pipeline = ("pipeline <arg>", "Number of keys in each MIGRATE (default: 10)"),
-        Replace = ("replace", "Overwrites keys that the target has already");
+        Replace = ("replace", "Overwrites keys that the target has already"),
+        MissingReplicas = ("allow-missing-replicas", "Moves slots although a replica of the target could be elected without them");
 
     private static readonly Row[] Rows =
     [
@@ -44,13 +45,14 @@ public static class ClusterCommands
             ("fix-with-unreachable-masters", "Gives away the slots of unreachable masters, without their keys")),
         new("reshard", -1, AnyNode, "Moves a number of slots to one master.",
             ("from <arg>", "IDs or addresses of the sources, separated by commas, or all"), ("to <arg>", "ID or address of the target"),
-            ("slots <arg>", "Number of slots to move"), ("yes", "Does not ask before the slots are moved"), Timeout, Pipeline, Replace),
+            ("slots <arg>", "Number of slots to move"), ("yes", "Does not ask before the slots are moved"), Timeout, Pipeline, Replace,
+            MissingReplicas),
         new("rebalance", -1, AnyNode, "Moves slots until every master has its share.",
             ("by <slots|keys|memory>", "What to distribute evenly (default: slots)"),
             ("weight <node1=w1...nodeN=wN>", "Relative shares of masters (default: 1; 0 takes all slots away)"),
             ("use-empty-masters", "Also gives slots to masters that have none"), Timeout,
             ("simulate", "Prints the moves without making them"), Pipeline,
-            ("threshold <arg>", "Deviation from a share that is tolerated, in percent (default: 2)"), Replace),
+            ("threshold <arg>", "Deviation from a share that is tolerated, in percent (default: 2)"), Replace, MissingReplicas),
         new("add-node", 2, "new_host:new_port existing_host:existing_port", "Adds an empty node, by default as a master without slots.",
             ("slave", "Adds it as a replica"),
             ("master-id <arg>", "ID or address of its master (default: the one with the fewest replicas)")),

@@ -20,6 +20,7 @@ public static class ClusterOptions
         "replace" => request with { Replace = true },
         "simulate" => request with { Simulate = true },
         "use-empty-masters" => request with { UseEmptyMasters = true },
+        "allow-missing-replicas" => request with { AllowMissingReplicas = true },
         "search-multiple-owners" => request with { SearchMultipleOwners = true },
         "fix-with-unreachable-masters" => request with { FixWithUnreachableMasters = true },
         "only-masters" => request with { OnlyMasters = true },

@@ -72,6 +72,9 @@ public sealed record ClusterRequest
     /// <summary>Whether rebalancing includes primaries without slots.</summary>
     public bool UseEmptyMasters { get; init; }
 
+    /// <summary>Whether to move slots to a primary although a replica of it is missing, and could be elected without them.</summary>
+    public bool AllowMissingReplicas { get; init; }
+
     /// <summary>Whether to check for slots with several owners.</summary>
     public bool SearchMultipleOwners { get; init; }
 

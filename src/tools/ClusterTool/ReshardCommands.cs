@@ -106,7 +106,7 @@ public sealed class ReshardCommands(ClusterRequest request, ClusterLog log)
     private ClusterMap? Load(Endpoint endpoint)
     {
         ClusterMap? map = ClusterMap.Load(endpoint, log, request.Credentials);
-        if (map is null || !new SlotImport(map, log).AwaitOthers()) return map;
+        if (map is null || !new SlotImport(map, log, request).AwaitOthers()) return map;
         map.Dispose();
         return ClusterMap.Load(endpoint, log, request.Credentials);
     }
@@ -121,11 +121,14 @@ public sealed class ReshardCommands(ClusterRequest request, ClusterLog log)
 
     private int Execute(ClusterMap map, MoveRecord record, List<SlotMove> moves, string? question)
     {
-        if (!KeyTransfer.Allows(moves, log)) return 1;
+        var import = new SlotImport(map, log, request);
+        if (!KeyTransfer.Allows(moves, log) || !moves.Select(static move => move.Target).Distinct().All(import.HasItsReplicas)) return 1;
+        IEnumerable<SlotMove> lessSafe = moves.Where(static move => move.Source.ReplicaCount > 0 && move.Target.ReplicaCount == 0);
+        foreach (ClusterNode alone in lessSafe.Select(static move => move.Target).Distinct())
+            log.Warn($"[WARNING] {alone.Address} gets slots, and has no replica. If it is lost, nobody takes its place.");
         foreach (ClusterNode node in map.Nodes) node.SetTimeout(2 * request.TimeoutMs);
         var run = new PlanRun(request, log);
         var mover = new SlotMover(map, log, request);
-        var import = new SlotImport(map, log);
         var steps = new List<PlanStep>();
         foreach (IGrouping<(ClusterNode Source, ClusterNode Target), SlotMove> route in moves.GroupBy(m => (m.Source, m.Target)))
         {
@@ -163,6 +166,7 @@ public sealed class ReshardCommands(ClusterRequest request, ClusterLog log)
             if (import.IsForbidden) return false;
             foreach (int slot in part)
             {
+                if (!isMoved && !import.HasItsReplicas(target)) return false;
                 if (!isMoved && !mover.Move(source, target, slot, announce: !isRebalancing && !isTerminal)) return false;
                 if (isRebalancing && !isTerminal) log.Part("#");
                 else if (isMoved && !isTerminal) log.Line(SlotMover.Announcement(source, target, slot));

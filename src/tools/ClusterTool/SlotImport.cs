@@ -12,21 +12,42 @@ namespace Hexad.ClusterTool;
 /// Moves many slots in one step with CLUSTER MIGRATION, which Hexad and Redis 8.4 have. The nodes finish such a move even if this program
 /// is interrupted.
 /// </summary>
-internal sealed class SlotImport(ClusterMap map, ClusterLog log)
+internal sealed class SlotImport(ClusterMap map, ClusterLog log, ClusterRequest request)
 {
     private const int LookEveryMs = 20;
     private const int AgreementMs = 10_000;
 
+    // In the refusal of a target whose replica is missing. The sentence after it is about the override of the node's own commands.
+    private const string Forget = "CLUSTER FORGET on all nodes.";
+
+    private readonly Dictionary<ClusterNode, bool> _isHexad = [];
     private string _explained = "";
 
     /// <summary>Whether no other way may be tried: an operator has cancelled the last move, or the target cannot keep the keys.</summary>
     public bool IsForbidden { get; private set; }
 
+    /// <summary>
+    /// Whether no replica of a Hexad node is known to be missing; prints the refusal otherwise. The node checks this itself for a move in
+    /// one step, but keys that are moved one by one are lost in the same way.
+    /// </summary>
+    public bool HasItsReplicas(ClusterNode target)
+    {
+        if (request.AllowMissingReplicas || !IsHexad(target)) return true;
+        // If it does not answer, the next command reports that.
+        string[] missing = [.. (target.RequestViews() ?? [])
+            .Where(view => view.MasterId == target.Id && !view.Has("nofailover") && (view.IsGone || view.Has("fail?")))
+            .Select(static view => $"{view.Id} ({view.Host}:{view.Port})")];
+        if (missing.Length == 0) return true;
+        RefuseForReplica(target, $"a replica of the target is missing: {string.Join(", ", missing)}. It could be elected without the "
+            + $"keys. Bring it back, or remove it with {Forget}");
+        return false;
+    }
+
     /// <summary>Moves slots. False if these nodes cannot do it, or not now: then the source still has them.</summary>
     public bool Run(ClusterNode source, ClusterNode target, int[] slots)
     {
         // Redis would accept the task, and try again and again.
-        if (source.IsHexad() != target.IsHexad())
+        if (IsHexad(source) != IsHexad(target))
         {
             Explain($"only one of {source.Address} and {target.Address} is a Hexad node");
             return false;
@@ -34,10 +55,12 @@ internal sealed class SlotImport(ClusterMap map, ClusterLog log)
 
         IEnumerable<string> ranges = Layout.Ranges(Layout.SetOf(slots))
             .SelectMany(static range => (string[])[$"{range.First}", $"{range.Last}"]);
+        if (request.AllowMissingReplicas && KnowsForce(target)) ranges = ranges.Append("FORCE");
         if (!target.TryRequest(out Reply task, out string refusal, ["CLUSTER", "MIGRATION", "IMPORT", .. ranges]))
         {
+            if (refusal.Contains(Forget, StringComparison.Ordinal)) RefuseForReplica(target, refusal);
             // Other servers do not know the command.
-            if (!refusal.Contains("unknown subcommand", StringComparison.OrdinalIgnoreCase)) Explain(refusal);
+            else if (!refusal.Contains("unknown subcommand", StringComparison.OrdinalIgnoreCase)) Explain(refusal);
             return false;
         }
 
@@ -55,9 +78,11 @@ internal sealed class SlotImport(ClusterMap map, ClusterLog log)
             // Until the source has noticed it, it refuses everything else that is done with these slots.
             while (IsRunning(source, "ID", task.Text)) Thread.Sleep(LookEveryMs);
             // A target says this of itself: it has no memory left, for example, or no replica and no room on its disk.
-            bool isUnfit = reason.StartsWith("the target ", StringComparison.Ordinal);
+            bool isUnfit = reason.StartsWith("the target ", StringComparison.Ordinal)
+                || (reason.StartsWith("no replica of the target ", StringComparison.Ordinal) && !request.AllowMissingReplicas);
             IsForbidden = isUnfit || state == "canceled";
-            if (isUnfit) log.Bad($"[ERR] Slots cannot be moved to {target.Address}: {reason}");
+            if (reason.Contains(Forget, StringComparison.Ordinal)) RefuseForReplica(target, reason);
+            else if (isUnfit) log.Bad($"[ERR] Slots cannot be moved to {target.Address}: {reason}");
             else if (IsForbidden) log.Bad($"[ERR] The move from {source.Address} to {target.Address} was cancelled.");
             else Explain(reason);
             return false;
@@ -71,6 +96,21 @@ internal sealed class SlotImport(ClusterMap map, ClusterLog log)
 
         AwaitAgreement(target, slots[0]);
         return true;
+    }
+
+    private bool IsHexad(ClusterNode node) => _isHexad.TryGetValue(node, out bool isHexad) ? isHexad : _isHexad[node] = node.IsHexad();
+
+    // Version 0.1 and Redis do not know the word, and do not refuse a migration for a replica that has failed.
+    private static bool KnowsForce(ClusterNode node) => node.TryRequest(out Reply info, out _, "INFO", "server")
+        && InfoText.Field(info.Text, "hexad_version") is { } version && !version.StartsWith("0.1.", StringComparison.Ordinal);
+
+    private void RefuseForReplica(ClusterNode target, string refusal)
+    {
+        IsForbidden = true;
+        string reason = refusal[..(refusal.IndexOf(Forget, StringComparison.Ordinal) + Forget.Length)];
+        if (reason.StartsWith("ERR ", StringComparison.Ordinal)) reason = reason["ERR ".Length..];
+        log.Bad($"[ERR] Slots cannot be moved to {target.Address}: {reason} To accept the risk, add "
+            + $"{log.Option("allow-missing-replicas")}.");
     }
 
     private void Explain(string reason)
