@@ -82,8 +82,14 @@ internal sealed class WebConnection(Node node, WebModule web, Link link) : ILink
             return;
         }
 
-        string status = outcome == HttpOutcome.TooLong ? "431 Request Header Fields Too Large" : "400 Bad Request";
-        Answer(new WebResponse(status, status + "\n"), isHead: false, keepsAlive: false);
+        string status = outcome switch
+        {
+            HttpOutcome.TooLong => "431 Request Header Fields Too Large",
+            HttpOutcome.TargetTooLong => "414 URI Too Long",
+            HttpOutcome.OtherVersion => "505 HTTP Version Not Supported",
+            _ => "400 Bad Request",
+        };
+        Answer(new WebResponse(status, status + "\n"), isHead: _input.Waiting.StartsWith("HEAD "u8), keepsAlive: false);
     }
 
     private void Answer(in WebResponse response, bool isHead, bool keepsAlive)
@@ -91,6 +97,7 @@ internal sealed class WebConnection(Node node, WebModule web, Link link) : ILink
         byte[] body = Encoding.UTF8.GetBytes(response.Body);
         link.Output.Write(Encoding.Latin1.GetBytes(string.Create(CultureInfo.InvariantCulture,
             $"HTTP/1.1 {response.Status}\r\nContent-Type: {response.Type}\r\nContent-Length: {body.Length}\r\n{response.Headers}" +
+            $"Date: {DateTimeOffset.FromUnixTimeMilliseconds(node.Now.Wall.Value):R}\r\n" +
             $"Cache-Control: no-store\r\nX-Content-Type-Options: nosniff\r\n{(keepsAlive ? "" : "Connection: close\r\n")}\r\n")));
         if (!isHead) link.Output.Write(body);
         node.Commit.Send(link);

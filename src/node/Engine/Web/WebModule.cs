@@ -26,6 +26,9 @@ internal sealed class WebModule(Node node) : IModule
     /// <summary>What the other nodes report to the dashboard.</summary>
     public PeerReports Peers { get; } = new(node);
 
+    /// <summary>Whether the node has the data of its shard.</summary>
+    public Readiness Readiness { get; } = new(node);
+
     /// <summary>The pages.</summary>
     public WebPages Pages { get; } = new(node);
 
@@ -37,6 +40,7 @@ internal sealed class WebModule(Node node) : IModule
     /// <inheritdoc/>
     public void Tick()
     {
+        Readiness.Tick();
         Peers.Tick();
         while (_connections.Count > 0 && node.Now.Monotonic - _connections[0].UsedAt >= MaxIdleMs) _connections[0].Close(CloseMode.Now);
     }

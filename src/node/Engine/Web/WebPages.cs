@@ -1,7 +1,7 @@
 // What monitoring tools find at metrics-port:
 //
 //   /health/live     200 as long as the node works, also while it loads its data or runs a long script
-//   /health/ready    200 while it serves clients, else 503 with the reason
+//   /health/ready    200 while it serves clients and has the data of its shard, else 503 with the reason
 //   /metrics         its counters, for Prometheus
 //   /                the dashboard of the cluster, which reads /status.json once a second
 //
@@ -32,8 +32,11 @@ internal sealed class WebPages(Node node)
     /// <summary>The response to a request.</summary>
     public WebResponse Get(HttpRequest request, Link link)
     {
-        if (request.Method is not ("GET" or "HEAD"))
-            return new WebResponse("405 Method Not Allowed", "Only GET and HEAD are supported.\n", Headers: "Allow: GET, HEAD\r\n");
+        const string Methods = "Only GET and HEAD are supported.\n";
+        if (request.Method is "POST" or "PUT" or "PATCH" or "DELETE" or "CONNECT" or "OPTIONS" or "TRACE")
+            return new WebResponse("405 Method Not Allowed", Methods, Headers: "Allow: GET, HEAD\r\n");
+        if (request.Method is not ("GET" or "HEAD")) return new WebResponse("501 Not Implemented", Methods);
+        if (request.HasContent) return new WebResponse("400 Bad Request", "A request must have no content.\n");
         return request.Path switch
         {
             "/health/live" => new WebResponse("200 OK", "live\n"),
@@ -68,22 +71,20 @@ internal sealed class WebPages(Node node)
     {
         NodePhase.Starting => "starting",
         NodePhase.Stopping => "stopping",
+        _ when node.Web.Readiness.LacksData => "synchronizing",
         _ when node.LongScripts.IsServing => "busy",
         _ => null,
     };
 
     private WebResponse? Refusal(HttpRequest request, Link link, string command)
     {
-        string host = request["Host"];
-        // A browser sends it with the requests of scripts.
-        string origin = request["Origin"];
-        if (origin.Length > 0 && origin != "http://" + host) return Forbidden("Requests of other web sites are refused.");
+        if (request.IsCrossOrigin) return Forbidden("Requests of other web sites are refused.");
         if (request["Authorization"] is { Length: > 0 } credentials)
             return Authenticate(credentials, link) is { } user && MayRun(user, command, link) ? null : Unauthorized(command);
         if (node.Users.RequiresLogin) return Unauthorized(command);
         if (node.Options.ProtectedMode && !Admission.IsLocal(link))
             return Forbidden("In protected mode, other machines need a password: set requirepass, or protected-mode no.");
-        if (!IsAddress(host)) return Forbidden("Without a password, use the IP address of the node instead of its name.");
+        if (!IsAddress(request.Host)) return Forbidden("Without a password, use the IP address of the node instead of its name.");
         return MayRun(node.Users.Default, command, link) ? null : Unauthorized(command);
     }
 
@@ -118,11 +119,9 @@ internal sealed class WebPages(Node node)
 
     private static string TextOf(Link link) => $"addr={link.Remote} laddr={link.Local}";
 
-    private static bool IsAddress(string host)
-    {
-        string name = host.StartsWith('[') ? host[..(host.IndexOf(']') + 1)] : host.Split(':')[0];
-        return name == "localhost" || IPAddress.TryParse(name.Trim('[', ']'), out _);
-    }
+    // A browser always names a host. An IPv6 address may have a zone.
+    private static bool IsAddress(string host) =>
+        host is "" or "localhost" or "localhost." || IPAddress.TryParse(host.Contains(':') ? host.Split('%')[0] : host, out _);
 
     private static WebResponse Unauthorized(string command) => new("401 Unauthorized", $"Log in as a user who may run {command}.\n",
         Headers: "WWW-Authenticate: Basic realm=\"hexad\", charset=\"UTF-8\"\r\n");
