@@ -1,9 +1,10 @@
 // Graceful shutdown, for SHUTDOWN, SIGTERM and SIGINT:
 //
-//   hand over (cluster) ─▶ wait for replicas ─▶ save the data, and the backlog for replicas that are behind ─▶ exit 0
+//   wait for a replica that synchronizes ─▶ hand over (cluster) ─▶ wait for replicas to catch up
+//       ─▶ save the data, and the backlog for replicas that are behind ─▶ exit 0
 //
-// Writes are paused while replicas catch up. A failure on the way cancels the shutdown, unless it is forced; with NOW nothing is
-// waited for.
+// All waits together end after shutdown-timeout. Writes go on while a replica synchronizes, and are paused while replicas catch up.
+// A failure on the way cancels the shutdown, unless it is forced; with NOW nothing is waited for.
 using System;
 using System.Collections.Generic;
 using Hexad.Core;
@@ -18,6 +19,7 @@ public sealed class Shutdown(Node node) : IModule
     private enum Phase
     {
         None,
+        WaitingForSync,
         HandingOver,
         WaitingForReplicas,
         Saving,
@@ -40,7 +42,8 @@ public sealed class Shutdown(Node node) : IModule
 
     /// <inheritdoc/>
     public MonotonicMs NextWake =>
-        _phase is Phase.HandingOver or Phase.WaitingForReplicas ? node.Now.Monotonic + LookEveryMs : new MonotonicMs(long.MaxValue);
+        _phase is Phase.WaitingForSync or Phase.HandingOver or Phase.WaitingForReplicas
+            ? node.Now.Monotonic + LookEveryMs : new MonotonicMs(long.MaxValue);
 
     /// <summary>Begins a shutdown, or joins the one in progress. The session gets a reply only if it fails.</summary>
     public void Begin(Session? session, ShutdownModes ways)
@@ -55,7 +58,17 @@ public sealed class Shutdown(Node node) : IModule
         _ways = ways;
         _attempt++;
         _deadline = node.Now.Monotonic + node.Options.ShutdownTimeoutSeconds * 1000L;
-        bool patient = (ways & ShutdownModes.Now) == 0;
+        if ((ways & ShutdownModes.Now) == 0 && LeftMs > 0 && SynchronizingReplicas.AreWorthWaitingFor(node))
+        {
+            _phase = Phase.WaitingForSync;
+            node.Host.Log(LogLevel.Notice, "Waiting for a replica to synchronize before shutting down.");
+        }
+        else HandOver();
+    }
+
+    private void HandOver()
+    {
+        bool patient = (_ways & ShutdownModes.Now) == 0;
         if (patient && node.Cluster is { } cluster && node.Options.AutoFailoverOnShutdown)
         {
             _phase = Phase.HandingOver;
@@ -89,7 +102,13 @@ public sealed class Shutdown(Node node) : IModule
     public void Tick()
     {
         bool late = node.Now.Monotonic >= _deadline;
-        if (_phase == Phase.HandingOver && late) WaitForReplicas();
+        if (_phase == Phase.WaitingForSync && late)
+        {
+            node.Host.Log(LogLevel.Warning, "No replica has synchronized within shutdown-timeout.");
+            WaitForReplicas();
+        }
+        else if (_phase == Phase.WaitingForSync && !SynchronizingReplicas.AreWorthWaitingFor(node)) HandOver();
+        else if (_phase == Phase.HandingOver && late) WaitForReplicas();
         else if (_phase == Phase.WaitingForReplicas && (late || !MustWait())) SaveAndEnd(hasWaited: true);
     }
 
