@@ -1,7 +1,6 @@
 using System;
 using System.Collections.Generic;
 using System.Globalization;
-using System.Text;
 
 namespace Hexad.Engine;
 
@@ -16,7 +15,7 @@ namespace Hexad.Engine;
 /// </summary>
 internal sealed class MetricsText : InfoText
 {
-    private readonly Dictionary<string, StringBuilder> _metrics = [];
+    private readonly Exposition _page = new();
     private readonly Dictionary<string, string> _facts = [];
     private readonly Dictionary<string, (string Calls, string Us)> _commands = [];
 
@@ -38,32 +37,13 @@ internal sealed class MetricsText : InfoText
     }
 
     /// <summary>Adds a value of a metric.</summary>
-    public void Add(string name, string value, params ReadOnlySpan<(string Name, string Value)> labels)
-    {
-        if (!_metrics.TryGetValue(name, out StringBuilder? lines)) _metrics.Add(name, lines = new StringBuilder());
-        lines.Append(name);
-        for (int i = 0; i < labels.Length; i++)
-            lines.Append(i == 0 ? '{' : ',').Append(labels[i].Name).Append("=\"").Append(Escaped(labels[i].Value)).Append('"');
-        if (labels.Length > 0) lines.Append('}');
-        lines.Append(' ').Append(value).Append('\n');
-    }
+    public void Add(string name, string value, params ReadOnlySpan<(string Name, string Value)> labels) => _page.Add(name, value, labels);
 
     /// <summary>A fact from a line that has no number, such as "redis_version"; empty if there was none.</summary>
     public string Fact(string name) => _facts.GetValueOrDefault(name, "");
 
     /// <inheritdoc/>
-    public override string ToString()
-    {
-        var text = new StringBuilder();
-        foreach ((string name, StringBuilder lines) in _metrics)
-        {
-            string type = name.EndsWith("_total", StringComparison.Ordinal) ? "counter"
-                : name == "redis_latency_percentiles_usec" ? "summary" : "gauge";
-            text.Append("# TYPE ").Append(name).Append(' ').Append(type).Append('\n').Append(lines);
-        }
-
-        return text.ToString();
-    }
+    public override string ToString() => _page.ToString();
 
     private void Plain(string name, string value)
     {
@@ -72,7 +52,6 @@ internal sealed class MetricsText : InfoText
         if (name is "redis_git_sha1") value = "0";
         if (value is "ok" or "err" or "fail") value = value == "ok" ? "1" : "0";
         if (name is "master_link_status") (name, value) = ("master_link_up", value == "up" ? "1" : "0");
-        if (!double.TryParse(value, NumberStyles.Float, CultureInfo.InvariantCulture, out _)) return;
         bool isAboutPrimary = name is "master_link_up" or "master_last_io_seconds_ago" or "master_sync_in_progress" or "slave_repl_offset";
         if (isAboutPrimary) Add(MetricNames.Of(name), value, ("master_host", Fact("master_host")), ("master_port", Fact("master_port")));
         else Add(MetricNames.Of(name), value);
@@ -90,11 +69,10 @@ internal sealed class MetricsText : InfoText
 
     private void Latencies(string command, string value)
     {
-        const string name = "redis_latency_percentiles_usec";
-        foreach ((string percentile, string us) in Fields(value)) Add(name, us, ("cmd", command), ("quantile", percentile[1..]));
+        var quantiles = new Dictionary<string, string>();
+        foreach ((string percentile, string us) in Fields(value)) quantiles[percentile[1..]] = us;
         (string calls, string sum) = _commands.GetValueOrDefault(command, ("0", "0"));
-        string label = $"{{cmd=\"{Escaped(command)}\"}}";
-        _metrics[name].Append($"{name}_sum{label} {sum}\n{name}_count{label} {calls}\n");
+        _page.AddSummary("redis_latency_percentiles_usec", ("cmd", command), quantiles, sum, calls);
     }
 
     private void Database(string name, Dictionary<string, string> fields)
@@ -131,8 +109,4 @@ internal sealed class MetricsText : InfoText
 
     private static string Scaled(string value, double factor) =>
         Math.Round(double.Parse(value, CultureInfo.InvariantCulture) * factor, 9).ToString("0.#########", CultureInfo.InvariantCulture);
-
-    private static string Escaped(string value) => value.AsSpan().IndexOfAny('\\', '"', '\n') < 0 ? value
-        : value.Replace("\\", "\\\\", StringComparison.Ordinal).Replace("\"", "\\\"", StringComparison.Ordinal)
-            .Replace("\n", "\\n", StringComparison.Ordinal);
 }
