@@ -69,10 +69,34 @@ public sealed class DoctorTests : IDisposable
     [InlineData(1, "masteruser", "primaryuser")]
     [InlineData(1, "busy-reply-threshold", "lua-time-limit")]
     [InlineData(0, "metrics-port")]
+    [InlineData(0, "daemonize", "supervised", "syslog-enabled")]
     public void An_option_that_differs_is_named_once_unless_it_belongs_to_its_node(int findings, params string[] names)
     {
         _a.Replies["CONFIG GET *"] = ArrayOf([.. names.SelectMany(static name => (string[])[name, "1"])]);
         _b.Replies["CONFIG GET *"] = ArrayOf([.. names.SelectMany(static name => (string[])[name, "2"])]);
+        Assert.Equal(findings, Lines(Examine(), "The option").Length);
+    }
+
+    [Theory]
+    [InlineData("tcp-backlog", "1", "Set tcp-backlog to '1' in the configuration file")]
+    [InlineData("enable-debug-command", "no", "Set enable-debug-command to 'no' in the configuration file")]
+    [InlineData("tls-ciphers", "it's", @"CONFIG SET tls-ciphers 'it'\''s', then")]
+    public void The_advice_for_an_option_can_be_followed(string name, string value, string advice)
+    {
+        (_a.Replies["CONFIG GET *"], _b.Replies["CONFIG GET *"]) = (ArrayOf(name, value), ArrayOf(name, "other"));
+        Assert.Contains(advice, Assert.Single(Lines(Examine(), "To mend it"), line => line.Contains(name, StringComparison.Ordinal)));
+    }
+
+    [Theory]
+    [InlineData("1048576", "10485760", 0)]
+    [InlineData("10485760", "1048576", 1)]
+    [InlineData("1048576", "99999999", 1)]
+    public void The_default_of_another_server_is_no_difference(string ofHexad, string ofValkey, int findings)
+    {
+        _a.Replies["INFO"] = Bulk("redis_version:7.2.6\r\nhexad_version:0.2.0\r\n");
+        _b.Replies["INFO"] = Bulk("redis_version:7.2.4\r\nvalkey_version:9.1.0\r\n");
+        _a.Replies["CONFIG GET *"] = ArrayOf("repl-backlog-size", ofHexad);
+        _b.Replies["CONFIG GET *"] = ArrayOf("repl-backlog-size", ofValkey);
         Assert.Equal(findings, Lines(Examine(), "The option").Length);
     }
 

@@ -111,10 +111,11 @@ public sealed class CreateCommand(ClusterRequest request, ClusterLog log)
             return null;
         }
 
-        if (Risk(isSmall) is { } risk) log.Warn($"[WARNING] {risk}");
+        CreationPlan plan = MakePlan();
+        foreach (string risk in Risks(plan)) log.Warn($"[WARNING] {risk}");
 
         log.Step($">>> Performing hash slots allocation on {_nodes.Count} nodes...");
-        return MakePlan();
+        return plan;
     }
 
     /// <summary>The same nodes always result in the same plan, so that an interrupted run can be continued.</summary>
@@ -124,14 +125,18 @@ public sealed class CreateCommand(ClusterRequest request, ClusterLog log)
         return Planner is not null ? Planner(planned) : CreationPlan.Make(planned, request.Replicas, new SeededRandom(1));
     }
 
-    /// <summary>What the loss of one machine or node would do that people do not expect; null if nothing.</summary>
-    private string? Risk(bool isSmall)
+    /// <summary>What the loss of one machine or node would do that people do not expect.</summary>
+    private IEnumerable<string> Risks(CreationPlan plan)
     {
-        int machines = _nodes.Select(static node => node.Endpoint.Host).Distinct().Count();
-        if (machines == 2)
-            return "All nodes are on two machines. If the one with half of the masters or more is lost, no replica can take over. "
+        if (_nodes.Select(static node => node.Endpoint.Host).Distinct().Count() == 2)
+        {
+            yield return "All nodes are on two machines. If the one with half of the masters or more is lost, no replica can take over. "
                 + "Use a third machine.";
-        return isSmall && request.Replicas == 0 ? "Without replicas, the data of a lost master is lost, and nobody takes its place." : null;
+        }
+
+        if (plan.Assignments.Count > 0) yield break;
+        yield return "Without replicas, the data of a lost master is lost, and nobody takes its place."
+            + (Planner is null ? $" With {log.Option("replicas")} 1, half of the nodes become replicas." : "");
     }
 
     private void Show(CreationPlan plan)

@@ -6,6 +6,14 @@ using Hexad.Wire.Bus;
 
 namespace Hexad.ClusterTool;
 
+/// <summary>The servers that a cluster can consist of.</summary>
+public enum ServerKind
+{
+    Redis,
+    Valkey,
+    Hexad,
+}
+
 /// <summary>What <c>doctor</c> knows about a node.</summary>
 /// <param name="Address">host:port.</param>
 /// <param name="Views">Its reply to CLUSTER NODES.</param>
@@ -34,6 +42,9 @@ public sealed record Patient(
 
     /// <summary>The slots of which it has keys, although another primary serves them.</summary>
     public SlotSet OldKeys { get; init; } = new();
+
+    /// <summary>Which server it is.</summary>
+    public ServerKind Server { get; init; }
 
     /// <summary>The version of its server. Versions print the same ACL rules in different ways.</summary>
     public string Version { get; init; } = "";
@@ -69,20 +80,6 @@ public sealed class Diagnosis(IReadOnlyList<Patient> nodes, IReadOnlyList<NodeVi
     private const long FewKeys = 1000;
     private const int FewestVoters = 3;
 
-    /// <summary>The first letters of options that belong to a single node.</summary>
-    private static readonly string[] OwnOptions =
-    [
-        "databases", "port", "tls-port", "cluster-port", "bind", "dir", "dbfilename", "appendfilename", "appenddirname", "logfile",
-        "pidfile", "unixsocket", "aclfile", "metrics-port",
-        "cluster-config-file", "cluster-announce-", "cluster-replica-no-failover", "syslog-ident", "replicaof", "replica-priority",
-        "replica-announce", "proc-title-template", "tls-cert", "tls-key", "tls-client-", "server_cpulist", "server-cpulist", "bio_cpulist",
-        "bio-cpulist", "aof_rewrite_cpulist", "aof-rewrite-cpulist", "bgsave_cpulist", "bgsave-cpulist", "availability-zone",
-    ];
-
-    /// <summary>Parts of second names of other options.</summary>
-    private static readonly string[] SecondNames =
-        ["slave", "ziplist", "commandlog-execution", "commandlog-slow", "primaryauth", "primaryuser", "lua-time-limit"];
-
     /// <summary>The ids of missing nodes that respond: they refuse our commands, or the first node counts them as failed.</summary>
     public IReadOnlySet<string> LeftOut { get; init; } = new HashSet<string>();
 
@@ -90,7 +87,7 @@ public sealed class Diagnosis(IReadOnlyList<Patient> nodes, IReadOnlyList<NodeVi
     public List<Finding> Findings() =>
     [
         .. missing.Select(Missing), .. BusPorts(), .. Slots(), .. Down(), .. OldKeys(), .. Machines(), .. Replicas(), .. Load(),
-        .. Memory(), .. Clocks(), .. Logins(), .. Users(), .. Options(),
+        .. Memory(), .. Clocks(), .. Logins(), .. Users(), .. OptionComparison.Findings(nodes, commands),
     ];
 
     /// <summary>The number of slots that somebody serves.</summary>
@@ -312,34 +309,9 @@ public sealed class Diagnosis(IReadOnlyList<Patient> nodes, IReadOnlyList<NodeVi
         }
     }
 
-    private IEnumerable<Finding> Options()
-    {
-        IEnumerable<string> names = nodes.Select(static node => node.Options.Keys).Aggregate(static (a, b) => a.Intersect(b));
-        foreach (string name in names.Where(static name => !IsOwn(name)).Order(StringComparer.Ordinal))
-        {
-            List<IGrouping<string, Patient>> values =
-                [.. nodes.GroupBy(node => node.Options[name]).OrderByDescending(static group => group.Count())];
-            if (values.Count == 1) continue;
-            bool isSecret = name.Contains("pass", StringComparison.Ordinal) || name.Contains("auth", StringComparison.Ordinal)
-                || name.Contains("secret", StringComparison.Ordinal);
-            Patient other = values[1].First();
-            yield return new Finding(
-                isSecret ? $"The option {name} differs between nodes."
-                    : $"The option {name} is {string.Join(", and ", values.Select(static group =>
-                        $"'{group.Key}' on {Addresses(group)}"))}.",
-                "After a failover, the shard behaves differently.",
-                commands.Node(other.Host, other.Port, $"CONFIG SET {name} {(isSecret ? "VALUE" : $"'{values[0].Key}'")}")
-                + ", then CONFIG REWRITE");
-        }
-    }
-
     private static string Addresses(IEnumerable<Patient> some) => string.Join(", ", some.Select(static node => node.Address));
 
     private string AddReplica() => commands.Tool($"add-node NEW-NODE {nodes[0].Address} {Option("slave")}");
 
     private string Option(string name) => commands.Option(name);
-
-    private static bool IsOwn(string option) =>
-        Array.Exists(OwnOptions, own => option.StartsWith(own, StringComparison.Ordinal))
-        || Array.Exists(SecondNames, old => option.Contains(old, StringComparison.Ordinal));
 }

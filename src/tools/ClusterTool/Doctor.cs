@@ -53,6 +53,8 @@ public sealed class Doctor(ClusterRequest request, ClusterLog log)
             OldKeys = old,
             IsUp = InfoText.Field(state.Text, "cluster_state") != "fail",
             IsInStep = isInStep,
+            Server = InfoText.Field(info, "hexad_version") is not null ? ServerKind.Hexad
+                : InfoText.Field(info, "valkey_version") is not null ? ServerKind.Valkey : ServerKind.Redis,
             Version = InfoText.Field(info, "hexad_version") ?? InfoText.Field(info, "valkey_version")
                 ?? InfoText.Field(info, "redis_version") ?? "",
             Users = UsersOf(node),

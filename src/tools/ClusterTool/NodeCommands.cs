@@ -113,6 +113,8 @@ public sealed class NodeCommands(ClusterRequest request, ClusterLog log)
             return 1;
         }
 
+        if (map.Find(leaving.View.MasterId ?? "") is { ReplicaCount: 1, Slots.Count: > 0 } alone)
+            log.Warn($"[WARNING] This is the last replica of {alone.Address}. If that master is lost, nobody takes its place.");
         var steps = new List<PlanStep>();
         foreach (ClusterNode orphan in map.Nodes.Where(node => node.IsReplica && node.View.MasterId == leaving.Id))
         {

@@ -1,0 +1,35 @@
+using System;
+using System.Linq;
+using Hexad.Processes;
+using Xunit;
+
+namespace Hexad.Compat.Tests.Monitoring;
+
+/// <summary>What <c>create</c> and <c>doctor</c> say about real servers.</summary>
+public sealed class DoctorTests
+{
+    [Fact]
+    public void Servers_with_their_own_defaults_have_no_options_that_differ()
+    {
+        Assert.SkipUnless(OtherVersions.All.All(OtherVersions.IsInstalled), OtherVersions.HowToInstall);
+        string[][] programs =
+        [
+            [SourceTree.Hexad, "server"], [SourceTree.Hexad, "server", "--always-show-logo", "yes"],
+            .. OtherVersions.All.Select(static version => (string[])[$"{OtherVersions.Programs(version)}/redis-server"]),
+        ];
+        int port = FreePorts.Take(programs.Length);
+        using var cluster = new ProcessCluster();
+        foreach (string[] program in programs) cluster.Add(program, "127.0.0.1", port++, 15_000);
+        cluster.Start();
+        Outcome created = Tool(["create", .. cluster.Nodes.Select(static node => node.Address), "--cluster-yes"]);
+        Assert.True(created.Code == 0, created.ToString());
+        Assert.Contains("[WARNING] Without replicas", created.Output, StringComparison.Ordinal);
+
+        Patience.Until(() => cluster.Nodes[^1].Ask("CONFIG", "SET", "maxmemory-samples", "7") == "OK", "an option differs");
+        string[] report = Tool("doctor", cluster.Nodes[0].Address).Output.Split('\n');
+        string finding = Assert.Single(report, static line => line.StartsWith("The option", StringComparison.Ordinal));
+        Assert.StartsWith("The option maxmemory-samples ", finding, StringComparison.Ordinal);
+    }
+
+    private static Outcome Tool(params string[] arguments) => Shell.Run(SourceTree.Hexad, ["cli", "--cluster", .. arguments]);
+}
