@@ -108,6 +108,7 @@ public sealed class HexadCluster : IAsyncDisposable
     /// Kills the primary of a shard, like <c>kill -9</c>, and waits until a replica has taken over and all slots are served again. Returns
     /// the killed node, which can be started again. To see how your code behaves in between, use <see cref="HexadNode.KillAsync"/>.
     /// </summary>
+    /// <exception cref="InvalidOperationException">No replica could take over. Nothing has been killed.</exception>
     public async Task<HexadNode> KillPrimaryAsync(int shard)
     {
         if (_replicasPerShard == 0) throw new InvalidOperationException("The cluster has no replicas that could take over.");
@@ -117,6 +118,12 @@ public sealed class HexadCluster : IAsyncDisposable
                 + "or unreachable. Use two replicas, or more shards.");
         }
 
+        ArgumentOutOfRangeException.ThrowIfNegative(shard);
+        ArgumentOutOfRangeException.ThrowIfGreaterThanOrEqual(shard, _shards);
+        Group.Check();
+        if (WhyNoFailover(await LookAsync().ConfigureAwait(false), shard) is { } reason) throw new InvalidOperationException(reason);
+        // A replica that has just started cannot be elected before it has synchronized.
+        await WaitUntilHealthyAsync().ConfigureAwait(false);
         HexadNode primary = await GetPrimaryAsync(shard).ConfigureAwait(false);
         await primary.KillAsync().ConfigureAwait(false);
         await WaitUntilHealthyAsync().ConfigureAwait(false);
@@ -146,6 +153,22 @@ public sealed class HexadCluster : IAsyncDisposable
     /// <summary>Stops all nodes at once and deletes their files.</summary>
     /// <exception cref="HexadException">A node had failed.</exception>
     public ValueTask DisposeAsync() => _group.DisposeAsync();
+
+    // The views are those of the nodes that run, and are neither paused nor isolated.
+    private string? WhyNoFailover(NodeView[] views, int shard)
+    {
+        // A replica may have migrated to another shard.
+        int ShardOf(NodeView view) => (Array.Find(views, other => other.Id == view.Primary) ?? view).Node.Shard;
+        ILookup<int, NodeView> members = views.ToLookup(ShardOf);
+        for (int other = 0; other < _shards; other++)
+            if (!members.Contains(other)) return $"Shard {other} has no primary: its nodes have ended, or are paused or isolated.";
+        if (members[shard].Count() < 2)
+            return $"Shard {shard} has no replica that could take over: its other nodes have ended, or are paused or isolated.";
+        NodeView? primary = members[shard].Where(static view => view.ServesSlots).MaxBy(static view => view.Epoch);
+        if (!members[shard].Any(view => view.MayBeElected && !ReferenceEquals(view, primary)))
+            return $"Shard {shard} has no replica that could take over: cluster-replica-no-failover is set.";
+        return views.Length > 2 ? null : "Only one node would be left, which is no majority that could elect it.";
+    }
 
     private async Task WaitAsync(CancellationToken cancellationToken)
     {

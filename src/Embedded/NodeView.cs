@@ -19,6 +19,12 @@ namespace Hexad.Embedded;
 internal sealed record NodeView(HexadNode Node, NodeId Id, bool ServesSlots, ulong Epoch, bool IsWell, NodeId[] Lost,
     (int First, NodeId Owner)[] Owners)
 {
+    /// <summary>Its primary, if it is a replica.</summary>
+    internal NodeId? Primary { get; private init; }
+
+    /// <summary>Whether its options let it take over from a primary.</summary>
+    internal bool MayBeElected { get; private init; }
+
     /// <summary>Asks a node, on its thread.</summary>
     internal static NodeView Of(HexadNode node, Node asked)
     {
@@ -28,7 +34,11 @@ internal sealed record NodeView(HexadNode Node, NodeId Id, bool ServesSlots, ulo
         bool follows = machine.Myself.IsPrimary || (replication.PrimaryLinkUp && replication.HasData);
         NodeId[] lost = [.. machine.Nodes.All.Where(static other => !other.IsInTouch).Select(static other => other.Id)];
         return new NodeView(node, machine.Myself.Id, machine.Myself.ServesSlots, machine.Myself.ConfigEpoch, machine.IsHealthy && follows,
-            lost, OwnersOf(machine.Slots));
+            lost, OwnersOf(machine.Slots))
+        {
+            Primary = machine.Myself.Primary?.Id,
+            MayBeElected = !asked.Options.ClusterReplicaNoFailover,
+        };
     }
 
     /// <summary>Whether all slots are served by nodes that are here, everybody knows that, and no replica is behind.</summary>

@@ -121,6 +121,29 @@ public sealed class ClusterTests
     }
 
     [Fact]
+    public async Task Nor_is_one_whose_replica_is_gone_paused_or_isolated()
+    {
+        await using HexadCluster cluster = await HexadCluster.StartAsync();
+        await cluster.KillPrimaryAsync(shard: 0);
+        await cluster.Nodes[4].PauseAsync();
+        await cluster.IsolateAsync(cluster.Nodes[5]);
+        for (int shard = 0; shard < 3; shard++)
+        {
+            Exception refused = await Assert.ThrowsAsync<InvalidOperationException>(() => cluster.KillPrimaryAsync(shard));
+            Assert.StartsWith($"Shard {shard} has no replica", refused.Message, StringComparison.Ordinal);
+            Assert.True((await cluster.GetPrimaryAsync(shard)).IsRunning);
+        }
+    }
+
+    [Fact]
+    public async Task Nor_is_one_whose_replica_never_takes_over()
+    {
+        await using HexadCluster cluster = await HexadCluster.StartAsync(configure: o => o.Settings["cluster-replica-no-failover"] = "yes");
+        Exception refused = await Assert.ThrowsAsync<InvalidOperationException>(() => cluster.KillPrimaryAsync(shard: 0));
+        Assert.Contains("cluster-replica-no-failover", refused.Message, StringComparison.Ordinal);
+    }
+
+    [Fact]
     public async Task A_stopped_primary_hands_over_and_is_started_again_with_its_files()
     {
         await using HexadCluster cluster = await HexadCluster.StartAsync(configure: o => o.Settings["appendonly"] = "yes");
