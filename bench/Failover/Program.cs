@@ -21,9 +21,9 @@ using Hexad.Processes;
 var given = new GivenOptions(args);
 string[] ours = given.Server("ours");
 int runs = given.Number("runs", 20);
-var servers = new List<ServerKind> { new("hexad", ours, runs) };
+var servers = new List<ServerKind> { new("Hexad", ours, runs) };
 if (given.Text("peer", "redis-server") is { Length: > 0 } peer)
-    servers.Add(new(given.Text("peer-name", "redis"), peer.Split(' '), given.Number("peer-runs", runs)));
+    servers.Add(new(given.Text("peer-name", "Redis"), peer.Split(' '), given.Number("peer-runs", runs)));
 var samples = new SampleFile(given.Text("samples", "failover.csv"));
 int firstPort = given.Number("first-port", 20_000);
 int port = firstPort;

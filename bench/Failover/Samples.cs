@@ -81,6 +81,7 @@ internal sealed class SampleFile
     public string Page()
     {
         var page = new StringBuilder(Heading);
+        page.Append("<!-- table: failover -->\n");
         page.Append(
             "| server | node timeout ms | way | runs | min ms | median ms | p95 ms | max ms | without a write in time | keys lost "
             + "|\n|---|---|---|---|---|---|---|---|---|---|\n");
@@ -99,7 +100,7 @@ internal sealed class SampleFile
                 + $"| {figures}| {group.Count(static s => s.Ms is null)} | {group.Sum(static s => s.Lost)} |\n");
         }
 
-        return page.ToString();
+        return page.Append("<!-- end -->\n").ToString();
     }
 
     private IEnumerable<Sample> All() => File.ReadAllLines(_path).Skip(1).Select(Sample.Parse);

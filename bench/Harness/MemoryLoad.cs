@@ -1,7 +1,6 @@
 using System;
 using System.Collections.Generic;
 using System.Globalization;
-using System.Text;
 
 namespace Hexad.Harness;
 
@@ -66,24 +65,6 @@ public static class MemoryRun
             for (; sent > 0; sent--)
                 if (connection.Read().IsError) throw new InvalidOperationException("an element could not be stored");
         }
-    }
-
-    /// <summary>The results as a table.</summary>
-    public static string Page(IReadOnlyList<MemorySample> samples, string ours, string peer)
-    {
-        var text = new StringBuilder($"\n| bytes each, of a million | {ours} | {peer} | share |\n|---|---|---|---|\n");
-        foreach (MemorySample own in samples)
-        {
-            if (own.Server != ours) continue;
-            foreach (MemorySample other in samples)
-            {
-                if (other.Server == peer && other.Case == own.Case)
-                    text.Append(CultureInfo.InvariantCulture,
-                        $"| {own.Case} | {own.BytesEach:F1} | {other.BytesEach:F1} | **{own.BytesEach / other.BytesEach:F2}** |\n");
-            }
-        }
-
-        return text.ToString();
     }
 
     private static string[] Hash(string key, Func<long, int, string> field, Func<long, int, string> value, long i)

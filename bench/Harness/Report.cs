@@ -1,6 +1,5 @@
 using System;
 using System.Collections.Generic;
-using System.Globalization;
 using System.IO;
 using System.Linq;
 using System.Text;
@@ -8,128 +7,89 @@ using System.Text;
 namespace Hexad.Harness;
 
 /// <summary>Measurements of a server without load.</summary>
-public sealed record StillSample(string Server, double StartMs, double IdleMegabytes, double BytesPerKey);
+public sealed record StillSample(string Server, double StartMs, double IdleMegabytes);
 
-/// <summary>Writes the results: a page with the ratios, a chart, and all samples.</summary>
-public sealed class Report(string folder, string machine, IReadOnlyList<LoadSample> load, IReadOnlyList<StillSample> still,
-    IReadOnlyList<MemorySample> memory, string ours, string peer)
+/// <summary>
+/// Writes the results: all samples, and a page of tables that compare the first server with the best of the others. Each table stands
+/// between the markers that it has in docs/performance.md.
+/// </summary>
+public sealed class Report(string folder, string machine, IReadOnlyList<ServerFacts> servers, IReadOnlyList<LoadSample> load,
+    IReadOnlyList<StillSample> still, IReadOnlyList<MemorySample> memory)
 {
-    private static readonly CultureInfo Invariant = CultureInfo.InvariantCulture;
+    private readonly string[] _names = [.. servers.Select(static s => s.Command.Name)];
+    private readonly StringBuilder _page = new();
+
+    private string Share => $"{_names[0]} / {(_names.Length > 2 ? "best other" : _names[1])}";
 
     /// <summary>Writes the files; returns the page.</summary>
     public string Write()
     {
+        Table("setup", ["server", "version", "allocator"], servers.Select(static s => (string[])[s.Command.Name, s.Version, s.Allocator]),
+            $"Measured on {machine}.");
+        Load("strings", [.. Cases().Where(static name => TypeLoad.Of(name[..name.LastIndexOf('-')]) is null)]);
+        Load("types", [.. Cases().Where(static name => TypeLoad.Of(name[..name.LastIndexOf('-')]) is not null)]);
+        Table("memory", ["bytes for each", .. _names, Share], memory.GroupBy(static s => s.Case)
+            .Select(group => Row(group.Key, name => group.Single(s => s.Server == name).BytesEach)));
+        Table("process", ["", .. _names, Share], still.Count == 0 ? [] :
+        [
+            Row("from the start to the first reply, ms", name => Still(name, static s => s.StartMs)),
+            Row("memory when idle, MB", name => Still(name, static s => s.IdleMegabytes)),
+            ["size of the executable, MB", .. servers.Select(static s => $"{s.ProgramMegabytes:F1}"), ""],
+        ]);
+
         Directory.CreateDirectory(folder);
-        string page = Page();
-        File.WriteAllText(Path.Combine(folder, "report.md"), page);
-        File.WriteAllText(Path.Combine(folder, "samples.csv"), Samples());
-        File.WriteAllText(Path.Combine(folder, "ratios.svg"), Chart());
-        return page;
+        File.WriteAllText(Path.Combine(folder, "report.md"), _page.ToString());
+        Samples("load.csv", "case,server,round,cpu_us_per_request,requests_per_second,p50_ms,generator_use", load.Select(static s =>
+            $"{s.Case},{s.Server},{s.Pair},{s.CpuUsPerRequest:F4},{s.PerSecond:F1},{s.P50Ms:F3},{s.GeneratorUse:F3}"));
+        Samples("process.csv", "server,start_ms,idle_mb", still.Select(static s => $"{s.Server},{s.StartMs:F2},{s.IdleMegabytes:F2}"));
+        Samples("memory.csv", "case,server,bytes_each", memory.Select(static s => $"{s.Case},{s.Server},{s.BytesEach:F2}"));
+        return _page.ToString();
     }
 
-    private string Page()
+    private void Load(string marker, string[] cases)
     {
-        var text = new StringBuilder($"# {ours} beside {peer}\n\n{machine}\n\n");
-        text.Append("Server and load on a core each; pairs ran in turn. CPU is the server's time per request as the scheduler counts it; ");
-        text.Append("the ratio says how many times as much the peer needs (higher is better), with its 95 % interval. ");
-        text.Append("Generator: the share of its core that the load generator used; near 1 it was the limit of the throughput.\n\n");
-        text.Append(
-            $"| case | pairs | {ours} µs | {peer} µs | CPU ratio | {ours} req/s | {peer} req/s | throughput ratio | p50 ms | generator "
-            + "|\n|---|---|---|---|---|---|---|---|---|---|\n");
-        foreach (string name in Cases())
-        {
-            LoadSample[] a = Of(name, ours), b = Of(name, peer);
-            Interval cpu = Statistics.PairedRatio(Column(b, s => s.CpuUsPerRequest), Column(a, s => s.CpuUsPerRequest));
-            Interval speed = Statistics.PairedRatio(Column(a, s => s.PerSecond), Column(b, s => s.PerSecond));
-            text.Append(Invariant,
-                $"| {name} | {a.Length} | {Spread(a, s => s.CpuUsPerRequest, "F2")} | {Spread(b, s => s.CpuUsPerRequest, "F2")} | ");
-            text.Append(
-                Invariant,
-                $"**{cpu.Middle:F2}** ({cpu.Low:F2}–{cpu.High:F2}) | {Spread(a, s => s.PerSecond, "F0")} "
-                + $"| {Spread(b, s => s.PerSecond, "F0")} | ");
-            text.Append(
-                Invariant,
-                $"{speed.Middle:F2} ({speed.Low:F2}–{speed.High:F2}) | {Median(a, s => s.P50Ms):F2} / {Median(b, s => s.P50Ms):F2} "
-                + $"| {Median(a, s => s.GeneratorUse):F2} / {Median(b, s => s.GeneratorUse):F2} |\n");
-        }
-
-        text.Append("\n| | start to first PONG, ms | idle memory, MB | bytes per key (16+32) |\n|---|---|---|---|\n");
-        foreach (IGrouping<string, StillSample> group in still.GroupBy(static s => s.Server))
-        {
-            StillSample[] rows = [.. group];
-            double[] keyed = [.. rows.Select(static r => r.BytesPerKey).Where(static b => b > 0)];
-            text.Append(
-                Invariant,
-                $"| {group.Key} | {Line(Column(rows, r => r.StartMs), "F1")} | {Line(Column(rows, r => r.IdleMegabytes), "F1")} "
-                + $"| {(keyed.Length == 0 ? "not measured" : Line(keyed, "F1"))} |\n");
-        }
-
-        return text.Append(MemoryRun.Page(memory, ours, peer)).ToString();
+        Interval[] shares = Array.ConvertAll(cases, CpuShare);
+        string[] header = ["µs of CPU for a request", .. _names, Share, "95% interval", "rounds"];
+        IEnumerable<string[]> rows = cases.Zip(shares, (name, share) => (string[])
+        [
+            name, .. _names.Select(server => $"{Statistics.Median(Cpu(name, server)):F2}"), Marked(share.Middle),
+            $"{share.Low:F2}–{share.High:F2}", $"{Cpu(name, _names[0]).Length}",
+        ]);
+        int lost = shares.Count(static share => IsLoss(share.Middle));
+        Table(marker, header, rows, $"{_names[0]} takes more CPU time than another server in {lost} of these {cases.Length} cases.");
     }
 
-    private string Samples()
+    private Interval CpuShare(string name)
     {
-        var text = new StringBuilder("case,server,pair,cpu_us_per_request,requests_per_second,p50_ms,generator_use\n");
-        foreach (LoadSample s in load)
-            text.Append(
-                Invariant, $"{s.Case},{s.Server},{s.Pair},{s.CpuUsPerRequest:F4},{s.PerSecond:F1},{s.P50Ms:F3},{s.GeneratorUse:F3}\n");
-        text.Append("\nserver,start_ms,idle_mb,bytes_per_key\n");
-        foreach (StillSample s in still) text.Append(Invariant, $"{s.Server},{s.StartMs:F2},{s.IdleMegabytes:F2},{s.BytesPerKey:F2}\n");
-        text.Append("\nmemory,server,bytes_each\n");
-        foreach (MemorySample s in memory) text.Append(Invariant, $"{s.Case.Replace(',', ';')},{s.Server},{s.BytesEach:F2}\n");
-        return text.ToString();
+        string best = _names.Skip(1).MinBy(server => Statistics.Median(Cpu(name, server)))!;
+        return Statistics.PairedRatio(Cpu(name, _names[0]), Cpu(name, best));
     }
 
-    // A bar for each case, with a line for its confidence interval. 1 is the other server.
-    private string Chart()
+    private string[] Row(string title, Func<string, double> of) =>
+        [title, .. _names.Select(name => $"{of(name):F1}"), Marked(of(_names[0]) / _names.Skip(1).Min(of))];
+
+    private void Table(string marker, string[] header, IEnumerable<string[]> rows, string sentence = "")
     {
-        string[] cases = [.. Cases()];
-        Interval[] ratios =
-            [.. cases.Select(name =>
-            Statistics.PairedRatio(Column(Of(name, peer), s => s.CpuUsPerRequest), Column(Of(name, ours), s => s.CpuUsPerRequest)))];
-        double most = Math.Max(2, ratios.Length == 0 ? 0 : ratios.Max(static r => r.High));
-        const int Left = 170, Width = 520, Row = 34;
-        int height = 60 + (cases.Length * Row);
-        double X(double ratio) => Left + (ratio / most * Width);
-        var svg = new StringBuilder();
-        svg.Append(Invariant, $"<svg xmlns=\"http://www.w3.org/2000/svg\" width=\"{Left + Width + 70}\" height=\"{height}\" ");
-        svg.Append("font-family=\"sans-serif\" font-size=\"13\">\n");
-        svg.Append(
-            "<rect width=\"100%\" height=\"100%\" fill=\"white\"/>\n<text x=\"10\" y=\"24\" font-size=\"15\">Server CPU per "
-            + $"request: {peer} / {ours}, higher is better</text>\n");
-        for (int i = 0; i < cases.Length; i++)
-        {
-            int y = 44 + (i * Row);
-            svg.Append(Invariant, $"<text x=\"{Left - 8}\" y=\"{y + 16}\" text-anchor=\"end\">{cases[i]}</text>");
-            svg.Append(
-                Invariant, $"<rect x=\"{Left}\" y=\"{y}\" width=\"{X(ratios[i].Middle) - Left:F1}\" height=\"22\" fill=\"#2a7f9e\"/>");
-            svg.Append(
-                Invariant,
-                $"<line x1=\"{X(ratios[i].Low):F1}\" x2=\"{X(ratios[i].High):F1}\" y1=\"{y + 11}\" y2=\"{y + 11}\" stroke=\"#111\" "
-                + $"stroke-width=\"2\"/>");
-            svg.Append(Invariant, $"<text x=\"{X(ratios[i].High) + 6:F1}\" y=\"{y + 16}\">{ratios[i].Middle:F2}</text>\n");
-        }
-
-        svg.Append(Invariant,
-            $"<line x1=\"{X(1):F1}\" x2=\"{X(1):F1}\" y1=\"36\" y2=\"{height - 12}\" stroke=\"#c33\" stroke-dasharray=\"4 3\"/>\n</svg>\n");
-        return svg.ToString();
+        if (!rows.Any()) return;
+        _page.Append($"<!-- table: {marker} -->\n");
+        if (sentence.Length > 0) _page.Append(sentence).Append("\n\n");
+        foreach (string[] row in rows.Prepend(Array.ConvertAll(header, static _ => "---")).Prepend(header))
+            _page.Append($"| {string.Join(" | ", row)} |\n");
+        _page.Append("<!-- end -->\n\n");
     }
+
+    private void Samples(string file, string header, IEnumerable<string> lines) =>
+        File.WriteAllLines(Path.Combine(folder, file), lines.Prepend(header));
 
     private IEnumerable<string> Cases() => load.Select(static s => s.Case).Distinct();
 
-    private LoadSample[] Of(string name, string server) =>
-        [.. load.Where(s => s.Case == name && s.Server == server).OrderBy(static s => s.Pair)];
+    private double[] Cpu(string name, string server) =>
+        [.. load.Where(s => s.Case == name && s.Server == server).OrderBy(static s => s.Pair).Select(static s => s.CpuUsPerRequest)];
 
-    private static double[] Column<T>(T[] rows, Func<T, double> of) => Array.ConvertAll(rows, row => of(row));
+    private double Still(string server, Func<StillSample, double> of) =>
+        Statistics.Median([.. still.Where(s => s.Server == server).Select(of)]);
 
-    private static double Median(LoadSample[] rows, Func<LoadSample, double> of) => Statistics.Median(Column(rows, of));
+    private static bool IsLoss(double share) => Math.Round(share, 2) > 1;
 
-    private static string Spread(LoadSample[] rows, Func<LoadSample, double> of, string format) => Line(Column(rows, of), format);
-
-    private static string Line(double[] values, string format)
-    {
-        Interval spread = Statistics.Spread(values);
-        return $"{spread.Middle.ToString(format, Invariant)} "
-            + $"({spread.Low.ToString(format, Invariant)}–{spread.High.ToString(format, Invariant)})";
-    }
+    private static string Marked(double share) => IsLoss(share) ? $"**{share:F2}**" : $"{share:F2}";
 }

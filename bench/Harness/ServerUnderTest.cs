@@ -102,6 +102,9 @@ public sealed class ServerUnderTest : IDisposable
         return nanoseconds / 1e9;
     }
 
+    /// <summary>The size of the file that it runs, in bytes.</summary>
+    public long ExecutableBytes() => new FileInfo(File.ResolveLinkTarget($"/proc/{_process.Id}/exe", true)!.FullName).Length;
+
     /// <summary>Its resident memory in bytes.</summary>
     public long ResidentBytes()
     {
