@@ -4,7 +4,7 @@
 # make demo       builds it and starts a cluster of six nodes on 127.0.0.1, 127.0.0.2 and 127.0.0.3
 # make test       runs all tests
 # make format     formats new C# and JavaScript files, which CI checks
-# make bench      compares its performance with a real server
+# make bench      compares its performance with Redis and Valkey, as in docs/performance.md
 # make fuzz       fuzzes the parsers; TARGET=name SECONDS=n selects one and sets the duration
 # make sim        runs random schedules of the simulator; SCHEDULES=n sets their number, SEED=n repeats one
 
@@ -52,8 +52,9 @@ format:
 	@scripts/prepare format
 	@scripts/format
 
-bench: all
-	@scripts/prepare build test
+bench:
+	@scripts/prepare build bench
+	@$(MAKE) --no-print-directory all
 	@scripts/bench
 
 sim:
