@@ -1,5 +1,6 @@
 using System;
 using System.Runtime.InteropServices;
+using Hexad.Core;
 
 namespace Hexad.Tls;
 
@@ -75,25 +76,30 @@ internal static unsafe partial class OpenSsl
     [LibraryImport(Tls, EntryPoint = "SSL_CTX_set_default_passwd_cb_userdata")]
     internal static partial void SetPassword(nint context, nint password);
 
-    [LibraryImport(Tls, EntryPoint = "SSL_CTX_use_certificate_chain_file", StringMarshalling = StringMarshalling.Utf8)]
+    [LibraryImport(Tls, EntryPoint = "SSL_CTX_use_certificate_chain_file",
+        StringMarshalling = StringMarshalling.Custom, StringMarshallingCustomType = typeof(LosslessUtf8Marshaller))]
     internal static partial int UseCertificates(nint context, string file);
 
-    [LibraryImport(Tls, EntryPoint = "SSL_CTX_use_PrivateKey_file", StringMarshalling = StringMarshalling.Utf8)]
+    [LibraryImport(Tls, EntryPoint = "SSL_CTX_use_PrivateKey_file",
+        StringMarshalling = StringMarshalling.Custom, StringMarshallingCustomType = typeof(LosslessUtf8Marshaller))]
     internal static partial int UseKey(nint context, string file, int type);
 
     [LibraryImport(Tls, EntryPoint = "SSL_CTX_get0_certificate")]
     internal static partial nint OwnCertificate(nint context);
 
-    [LibraryImport(Tls, EntryPoint = "SSL_CTX_load_verify_locations", StringMarshalling = StringMarshalling.Utf8)]
+    [LibraryImport(Tls, EntryPoint = "SSL_CTX_load_verify_locations",
+        StringMarshalling = StringMarshalling.Custom, StringMarshallingCustomType = typeof(LosslessUtf8Marshaller))]
     internal static partial int TrustFiles(nint context, string? file, string? folder);
 
     [LibraryImport(Tls, EntryPoint = "SSL_CTX_set_default_verify_paths")]
     internal static partial int TrustSystem(nint context);
 
-    [LibraryImport(Tls, EntryPoint = "SSL_CTX_set_cipher_list", StringMarshalling = StringMarshalling.Utf8)]
+    [LibraryImport(Tls, EntryPoint = "SSL_CTX_set_cipher_list",
+        StringMarshalling = StringMarshalling.Custom, StringMarshallingCustomType = typeof(LosslessUtf8Marshaller))]
     internal static partial int SetCiphers(nint context, string names);
 
-    [LibraryImport(Tls, EntryPoint = "SSL_CTX_set_ciphersuites", StringMarshalling = StringMarshalling.Utf8)]
+    [LibraryImport(Tls, EntryPoint = "SSL_CTX_set_ciphersuites",
+        StringMarshalling = StringMarshalling.Custom, StringMarshallingCustomType = typeof(LosslessUtf8Marshaller))]
     internal static partial int SetCipherSuites(nint context, string names);
 
     [LibraryImport(Tls, EntryPoint = "SSL_CTX_set0_tmp_dh_pkey")]
@@ -117,7 +123,8 @@ internal static unsafe partial class OpenSsl
     [LibraryImport(Tls, EntryPoint = "SSL_set_verify")]
     internal static partial void SetVerificationOf(nint ssl, int mode, nint callback);
 
-    [LibraryImport(Tls, EntryPoint = "SSL_ctrl", StringMarshalling = StringMarshalling.Utf8)]
+    [LibraryImport(Tls, EntryPoint = "SSL_ctrl",
+        StringMarshalling = StringMarshalling.Custom, StringMarshallingCustomType = typeof(LosslessUtf8Marshaller))]
     internal static partial long Control(nint ssl, int command, long number, string text);
 
     [LibraryImport(Tls, EntryPoint = "SSL_do_handshake")]
@@ -150,7 +157,8 @@ internal static unsafe partial class OpenSsl
     [LibraryImport(Crypto, EntryPoint = "BIO_new")]
     internal static partial nint NewBuffer(nint method);
 
-    [LibraryImport(Crypto, EntryPoint = "BIO_new_file", StringMarshalling = StringMarshalling.Utf8)]
+    [LibraryImport(Crypto, EntryPoint = "BIO_new_file",
+        StringMarshalling = StringMarshalling.Custom, StringMarshallingCustomType = typeof(LosslessUtf8Marshaller))]
     internal static partial nint OpenFile(string file, string mode);
 
     [LibraryImport(Crypto, EntryPoint = "BIO_free")]

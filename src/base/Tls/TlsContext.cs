@@ -126,7 +126,7 @@ public sealed unsafe class TlsContext : IDisposable
 
     private void Identify(string certificate, string key, string? password)
     {
-        nint text = Marshal.StringToCoTaskMemUTF8(password);
+        nint text = LosslessUtf8Marshaller.ConvertToUnmanaged(password);
         try
         {
             OpenSsl.SetPassword(Handle, text);

@@ -236,7 +236,7 @@ public sealed class Handshake(Introduction introduction)
         _awaited.Enqueue(step);
         _encoder.Clear();
         _encoder.Begin(arguments.Length);
-        foreach (string argument in arguments) _encoder.Add(Encoding.UTF8.GetBytes(argument));
+        foreach (string argument in arguments) _encoder.Add(LosslessUtf8.GetBytes(argument));
         _toSend.AddRange(_encoder.Bytes);
     }
 

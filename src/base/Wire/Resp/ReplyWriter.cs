@@ -103,7 +103,7 @@ public sealed class ReplyWriter
     }
 
     /// <summary><c>-text\r\n</c></summary>
-    public void Error(string text) => Error(System.Text.Encoding.UTF8.GetBytes(text));
+    public void Error(string text) => Error(LosslessUtf8.GetBytes(text));
 
     /// <summary><c>:number\r\n</c></summary>
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
@@ -146,7 +146,7 @@ public sealed class ReplyWriter
     }
 
     /// <summary>A bulk string of the UTF-8 form of <paramref name="text"/>.</summary>
-    public void Bulk(string text) => Bulk(System.Text.Encoding.UTF8.GetBytes(text));
+    public void Bulk(string text) => Bulk(LosslessUtf8.GetBytes(text));
 
     /// <summary>A bulk string of the decimal form of <paramref name="value"/>.</summary>
     public void BulkInteger(long value)

@@ -63,7 +63,7 @@ internal sealed class BusGreeting(Node node, Action<byte[]> send)
     {
         if (node.Options.ClusterBusSecret is not { Length: > 0 } mine) return true;
         _connects = true;
-        _secret = Encoding.UTF8.GetBytes(mine);
+        _secret = LosslessUtf8.GetBytes(mine);
         var hello = new byte[Magic.Length + NonceBytes + IdBytes];
         Magic.CopyTo(hello);
         node.Host.FillSecret(_nonces.AsSpan(0, NonceBytes));
@@ -119,7 +119,7 @@ internal sealed class BusGreeting(Node node, Action<byte[]> send)
     {
         var secrets = new List<byte[]>();
         foreach (string? text in (string?[])[node.Options.ClusterBusSecret, node.Options.ClusterBusAcceptedSecret])
-            if (text is not (null or "" or NoSecret)) secrets.Add(Encoding.UTF8.GetBytes(text));
+            if (text is not (null or "" or NoSecret)) secrets.Add(LosslessUtf8.GetBytes(text));
         return secrets;
     }
 

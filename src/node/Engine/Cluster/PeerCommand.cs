@@ -1,5 +1,5 @@
 using System;
-using System.Text;
+using Hexad.Core;
 using Hexad.Engine.Seam;
 using Hexad.Wire.Resp;
 
@@ -13,7 +13,7 @@ internal static class PeerCommand
     {
         var encoder = new CommandEncoder();
         encoder.Begin(arguments.Length);
-        foreach (string argument in arguments) encoder.Add(Encoding.UTF8.GetBytes(argument));
+        foreach (string argument in arguments) encoder.Add(LosslessUtf8.GetBytes(argument));
         link.Output.Write(encoder.Bytes);
         node.Commit.Send(link);
     }

@@ -7,6 +7,7 @@ using System.Collections.Generic;
 using System.Runtime.CompilerServices;
 using System.Text;
 using Hexad.Commands;
+using Hexad.Core;
 using Hexad.Options;
 using Hexad.Wire.Resp;
 
@@ -23,10 +24,10 @@ public sealed class CommandNames
         _renamed = new Dictionary<string, CommandRow?>(StringComparer.OrdinalIgnoreCase);
         foreach ((string name, string newName) in options.RenamedCommands)
         {
-            byte[] bytes = Encoding.Latin1.GetBytes(name);
+            byte[] bytes = LosslessUtf8.GetBytes(name);
             CommandRow? row = Top(bytes);
-            _renamed[name] = null;
-            if (newName.Length > 0) _renamed[newName] = row;
+            _renamed[Encoding.Latin1.GetString(bytes)] = null;
+            if (newName.Length > 0) _renamed[Encoding.Latin1.GetString(LosslessUtf8.GetBytes(newName))] = row;
         }
     }
 

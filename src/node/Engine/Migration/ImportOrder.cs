@@ -43,8 +43,8 @@ internal sealed class ImportOrder(Node node, Session session, List<(ClusterNode 
             bool isNamed = node.Options.MasterUser is { Length: > 0 };
             to.Command(isNamed ? 3 : 2);
             to.Add("AUTH"u8);
-            if (isNamed) to.Add(Encoding.UTF8.GetBytes(node.Options.MasterUser!));
-            to.Add(Encoding.UTF8.GetBytes(password));
+            if (isNamed) to.Add(LosslessUtf8.GetBytes(node.Options.MasterUser!));
+            to.Add(LosslessUtf8.GetBytes(password));
         }
 
         to.Command(isForced ? 6 : 5);
