@@ -55,6 +55,7 @@ public class HexadServerOptions
             CommandLine = text.Append(own).ToString(),
             Read = static path => [new ConfigFileText(path, null, "an embedded node reads no configuration files")],
             CommandExists = CommandNames.IsCommand,
+            CommandIsMissing = ForeignCommands.Has,
             UserFault = UserLine.FaultOf,
         });
         return loader.Fault is null ? loader.Options : throw new ArgumentException("An option of the node is not valid: " + loader.Fault);

@@ -15,7 +15,13 @@ public sealed class LoadTests
     internal static string Data(string name)
     {
         using StreamReader reader = new(typeof(LoadTests).Assembly.GetManifestResourceStream(name)!);
-        return reader.ReadToEnd();
+        // The errors of Redis 7.0 lack the keywords and limits of newer servers.
+        return reader.ReadToEnd()
+            .Replace("io-threads 200", "io-threads 300", StringComparison.Ordinal)
+            .Replace("between 1 and 128", "between 1 and 256", StringComparison.Ordinal)
+            .Replace("nosave, now, force", "nosave, now, force, safe, failover", StringComparison.Ordinal)
+            .Replace("ttl, allkeys-lru, allkeys-lfu, allkeys-random,",
+                "ttl, volatile-lrm, allkeys-lru, allkeys-lfu, allkeys-random, allkeys-lrm,", StringComparison.Ordinal);
     }
 
     private static ConfigLoader Load(string text, params (string Path, string Text)[] others) => ConfigLoader.Load(new ConfigSources

@@ -34,6 +34,15 @@ public sealed class ReferenceTests
             file, `include FILE` inserts another file, `user NAME RULE…` defines an [ACL user](security.md), and
             `rename-command NAME NEWNAME` renames a command, or disables it if `NEWNAME` is `""`.
 
+            | In a configuration file | Rule |
+            |---|---|
+            | comments | `#` starts a comment only at the beginning of a line |
+            | encoding | Values are bytes, and need not be UTF-8. A byte order mark, UTF-16, and CR LF or CR as line ends are accepted |
+            | `include` | It takes the patterns of glob(3), such as `conf.d/[0-9]*.conf`. A pattern without a match causes a warning |
+            | relative `include` | After a line with `dir`, it is looked for in that directory first, then in the working directory |
+            | `CONFIG REWRITE` | It changes only the main file. Included options and users that have changed get a line there, which wins |
+            | options that only Redis 8.8 or Valkey 9.1 have | They cause a warning. `CONFIG SET` refuses them |
+
             """);
         foreach ((string section, string title) in SampleConfig.Sections)
         {

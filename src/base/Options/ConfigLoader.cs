@@ -3,6 +3,8 @@
 //
 // A line is a directive, followed by its arguments; '#' starts a comment only at the beginning of a line. Besides options, there are the
 // directives include, rename-command, user and loadmodule. The caller reads the files and expands patterns: this layer has no I/O.
+//
+// A user is defined once. The exception is a main file that CONFIG REWRITE has written: its users replace those of included files.
 using System;
 using System.Collections.Generic;
 using System.Globalization;
@@ -11,7 +13,11 @@ using Hexad.Core;
 namespace Hexad.Options;
 
 /// <summary>The text of a file, or the reason why it could not be read.</summary>
-public readonly record struct ConfigFileText(string Path, string? Text, string? Error);
+public readonly record struct ConfigFileText(string Path, string? Text, string? Error)
+{
+    /// <summary>Whether the reason is that there is no such file.</summary>
+    public bool IsMissing { get; init; }
+}
 
 /// <summary>Reads one file, or all files that match a pattern with * ? [ ], which may be none.</summary>
 public delegate IReadOnlyList<ConfigFileText> ReadConfigFiles(string pathOrPattern);
@@ -33,6 +39,9 @@ public sealed class ConfigSources
     /// <summary>Whether a command exists, for rename-command. Null: not checked.</summary>
     public Func<string, bool>? CommandExists { get; init; }
 
+    /// <summary>Whether Redis or Valkey have a command that Hexad lacks: renaming it has no effect, and is no error.</summary>
+    public Func<string, bool>? CommandIsMissing { get; init; }
+
     /// <summary>What is wrong with the name and the rules of a "user" line, or null. Without this function, they are not checked.</summary>
     public Func<string[], string?>? UserFault { get; init; }
 }
@@ -47,25 +56,20 @@ public sealed class ConfigLoader
     // As Redis: directives of older servers that have no effect any more are accepted with one argument.
     private static readonly string[] Obsolete = ["list-max-ziplist-entries", "list-max-ziplist-value", "lua-replicate-commands"];
 
-    // Of Redis 7.4 to 8.8 and Valkey 9: they tune what Hexad does in another way, or does not have. They are accepted with a warning.
-    private static readonly string[] OfNewerServers =
-    [
-        "active-defrag-cycle-us", "aof-load-corrupt-tail-max-size", "array-slice-size", "array-sparse-kmax", "array-sparse-kmin",
-        "availability-zone", "cluster-blacklist-ttl", "cluster-compatibility-sample-ratio", "cluster-config-save-behavior",
-        "cluster-manual-failover-timeout", "cluster-slot-migration-handoff-max-lag-bytes", "cluster-slot-migration-log-max-len",
-        "cluster-slot-migration-write-pause-timeout", "extended-redis-compatibility", "hash-seed", "import-mode", "key-memory-histograms",
-        "lookahead", "max-new-connections-per-cycle", "max-new-tls-connections-per-cycle", "mptcp", "prefetch-batch-max-size",
-        "rdb-version-check", "rdma-bind", "rdma-completion-vector", "rdma-port", "rdma-rx-size", "repl-mptcp",
-        "replica-full-sync-buffer-limit", "slot-migration-max-failover-repl-bytes", "slowlog-entry-max-argc",
-        "slowlog-entry-max-string-len", "stream-idmp-duration", "stream-idmp-maxsize", "vset-force-single-threaded-execution",
-    ];
-
     private readonly ConfigSources _sources;
     private readonly List<string> _warnings = [];
     private readonly HashSet<string> _warned = [];
+    private readonly HashSet<string> _mainUsers = [];
+
+    // Whether there is a command of this name, for the names that rename-command has changed.
+    private readonly Dictionary<string, bool> _renamed = new(StringComparer.OrdinalIgnoreCase);
 
     // The options of the command line follow the lines of the file.
     private int _fileLines;
+    private bool _isRewritten;
+
+    // The value of dir, once a line has set it.
+    private string? _folder;
 
     private ConfigLoader(ConfigSources sources) => _sources = sources;
 
@@ -86,13 +90,16 @@ public sealed class ConfigLoader
         string text = "";
         string? path = null;
         if (sources.Path is not null && !loader.TryReadMain(sources.Path, ref text, out path)) return loader;
-        if (sources.StandardInput is not null) text += sources.StandardInput;
+        if (sources.StandardInput is not null) text = Joined(text, sources.StandardInput);
+        loader._isRewritten = text.Contains(ConfigRewriter.Marker, StringComparison.Ordinal);
         loader._fileLines = text.Split('\n').Length;
         if (sources.CommandLine is not null) text += "\n" + sources.CommandLine;
         loader.Options.ConfigFile = path;
         if (loader.Lines(text, path, 0)) loader.Conclude();
         return loader;
     }
+
+    private static string Joined(string text, string more) => text.Length == 0 || text[^1] == '\n' ? text + more : text + "\n" + more;
 
     private bool TryReadMain(string name, ref string text, out string? path)
     {
@@ -107,12 +114,15 @@ public sealed class ConfigLoader
                 return false;
             }
 
-            text += file.Text;
+            text = Joined(text, file.Text);
             path = file.Path;
         }
 
+        if (path is null) WarnOfNoMatch(name);
         return true;
     }
+
+    private void WarnOfNoMatch(string pattern) => Warn(pattern, "No configuration file matches the pattern '" + pattern + "'.");
 
     private bool CannotOpen(ConfigFileText file)
     {
@@ -131,7 +141,7 @@ public sealed class ConfigLoader
             string? fault = Line(line, depth);
             if (Error is not null) return false;
             if (fault is null) continue;
-            Fault = "'" + WithoutSecrets(line) + "'\n" + fault;
+            Fault = "'" + WithoutSecrets(line) + "'\n" + fault + (LineHints.For(line) is { } hint ? "\n" + hint : "");
             Error = Head() + "Reading the configuration file, at line " + (i + 1).ToString(CultureInfo.InvariantCulture)
                 + "\n>>> " + Fault + "\n"
                 + (depth == 0 && i >= _fileLines ? "(on the command line)\n" : path is null ? "" : "(in " + path + ")\n");
@@ -163,9 +173,9 @@ public sealed class ConfigLoader
         string directive = words[0].ToLowerInvariant();
         ReadOnlySpan<string> values = words.AsSpan(1);
         OptionRow? row = NodeOptions.Find(directive);
-        if (row is not null) return Option(row, values);
+        if (row is not null) return Option(row, values, isIncluded: depth > 0);
         if (values.Length == 1 && Array.IndexOf(Obsolete, directive) >= 0) return null;
-        if (Array.IndexOf(OfNewerServers, directive) >= 0)
+        if (ForeignOptions.Has(directive))
         {
             Warn(directive, "Option '" + directive + "' has no effect in Hexad.");
             return null;
@@ -175,25 +185,29 @@ public sealed class ConfigLoader
         {
             "include" when values.Length == 1 => Include(values[0], depth),
             "rename-command" when values.Length == 2 => Rename(values[0], values[1]),
-            "user" when values.Length >= 1 => User(values.ToArray()),
+            "user" when values.Length >= 1 => User(values.ToArray(), isIncluded: depth > 0),
             "loadmodule" when values.Length >= 1 => Module(values[0]),
             "sentinel" => values.Length == 0 ? null : OptionErrors.SentinelDirective,
-            _ when directive.Contains('.', StringComparison.Ordinal) => ModuleOption(directive, values.Length),
+            _ when ForeignOptions.IsOfModule(directive) => ModuleOption(directive, values.Length),
             _ => NodeOptions.Suggest(directive) is { } question ? OptionErrors.BadDirective + "\n" + question : OptionErrors.BadDirective,
         };
     }
 
-    private string? Option(OptionRow row, ReadOnlySpan<string> values)
+    private string? Option(OptionRow row, ReadOnlySpan<string> values, bool isIncluded)
     {
-        string? fault = Options.SetFromFile(row, values);
-        if (fault is null && row.PendingWarning is { } warning && !Options.IsDefault(row)) Warn(row.Name, warning);
-        return fault;
+        if (Options.SetFromFile(row, values) is { } fault) return fault;
+        if (Options.WarningAbout(row) is { } warning) Warn(row.Name, warning);
+        if (isIncluded) Options.Included.Values[row.Id] = Options.GetText(row);
+        if (row.Id == OptionId.Directory) _folder = Options.Directory;
+        return null;
     }
 
     private string? Include(string name, int depth)
     {
         if (depth == MaxIncludeDepth) return "Too many nested include directives";
-        foreach (ConfigFileText file in _sources.Read(name))
+        IReadOnlyList<ConfigFileText> files = InFolder(name) ?? _sources.Read(name);
+        if (files.Count == 0) WarnOfNoMatch(name);
+        foreach (ConfigFileText file in files)
         {
             if (file.Text is null ? !CannotOpen(file) : !Lines(file.Text, file.Path, depth + 1)) return null;
         }
@@ -201,31 +215,50 @@ public sealed class ConfigLoader
         return null;
     }
 
+    // As Redis, which changes its working directory at once: after a line with dir, a relative path starts there. Null if nothing is there.
+    private IReadOnlyList<ConfigFileText>? InFolder(string name)
+    {
+        if (string.IsNullOrEmpty(_folder) || name.StartsWith('/')) return null;
+        IReadOnlyList<ConfigFileText> files = _sources.Read(_folder + "/" + name);
+        return files is [] or [{ IsMissing: true }] ? null : files;
+    }
+
     private string? Rename(string name, string newName)
     {
-        if (_sources.CommandExists is not null && !_sources.CommandExists(name)) return "No such command in rename-command";
-        if (newName.Length > 0 && _sources.CommandExists is not null && _sources.CommandExists(newName) && !IsRenamedAway(newName))
-            return "Target command name already exists";
+        if (_sources.CommandExists is { } isInTable)
+        {
+            bool Exists(string command) => _renamed.TryGetValue(command, out bool exists) ? exists : isInTable(command);
+            if (!Exists(name))
+            {
+                if (_sources.CommandIsMissing?.Invoke(name) != true) return "No such command in rename-command";
+                Warn(name, "rename-command " + name + " has no effect: Hexad does not have this command.");
+                return null;
+            }
+
+            _renamed[name] = false;
+            if (newName.Length > 0 && Exists(newName)) return "Target command name already exists";
+            if (newName.Length > 0) _renamed[newName] = true;
+        }
+
         Options.RenamedCommands.Add((name, newName));
         return null;
     }
 
-    private bool IsRenamedAway(string name)
+    private string? User(string[] values, bool isIncluded)
     {
-        foreach ((string old, _) in Options.RenamedCommands)
+        string name = values[0];
+        bool isNew = isIncluded ? Options.Included.Users.TryAdd(name, values) : _mainUsers.Add(name);
+        bool isInBoth = _mainUsers.Contains(name) && Options.Included.Users.ContainsKey(name);
+        if (!isNew || (isInBoth && !_isRewritten)) return OptionErrors.DuplicateUser(name);
+        if (_sources.UserFault?.Invoke(values) is { } fault) return fault;
+        if (!isInBoth) Options.Users.Add(values);
+        else
         {
-            if (old.Equals(name, StringComparison.OrdinalIgnoreCase)) return true;
+            if (!isIncluded) Options.Users[Options.Users.IndexOf(Options.Included.Users[name])] = values;
+            Warn("user " + name, "The user '" + name + "' of an included file is replaced by the line in the main configuration file.");
         }
 
-        return false;
-    }
-
-    private string? User(string[] values)
-    {
-        if (Options.Users.Exists(known => known[0] == values[0])) return OptionErrors.DuplicateUser(values[0]);
-        string? fault = _sources.UserFault?.Invoke(values);
-        if (fault is null) Options.Users.Add(values);
-        return fault;
+        return null;
     }
 
     private string? Module(string path)

@@ -2,6 +2,9 @@
 //
 // The lines of an option are replaced in place. Additional lines go to the end of the file, below a marker; surplus lines are removed. An
 // option that has its default value and is not in the file is not written. Rewriting twice gives the same text.
+//
+// Included files are not changed. An option that they set is left to them while it has their value. Otherwise it is written after the last
+// include directive, where it overrides theirs.
 using System;
 using System.Collections.Generic;
 using System.Linq;
@@ -25,14 +28,30 @@ public static class ConfigRewriter
         Page page = new(text);
         foreach (OptionRow row in NodeOptions.Rows)
         {
-            if (row.Is(OptionTraits.Hidden) && options.IsDefault(row)) continue;
+            if (options.Included.Values.TryGetValue(row.Id, out string? included))
+            {
+                page.Override(row.Name, OverridingLines(options, row), everything || options.GetText(row) != included);
+                continue;
+            }
+
+            if (row.Is(OptionTraits.Hidden) && options.IsDefault(row) && !page.Has(row.Name)) continue;
             bool writeAnyway = everything || !options.IsDefault(row);
             page.Replace(row.Name, row.Alias, options.FileLines(row), writeAnyway);
         }
 
         if (userLines is not null)
             page.Replace("user", null, userLines.Select(l => l.StartsWith("user ", StringComparison.Ordinal) ? l[5..] : l), true);
+        // The marker is what lets a user of this file replace one of an included file.
+        if (userLines is { Count: > 0 } && options.Included.Users.Count > 0) page.Mark();
         return page.ToString();
+    }
+
+    // Lines that give an option its value, whatever earlier lines have set.
+    private static string[] OverridingLines(NodeOptions options, OptionRow row)
+    {
+        string[] lines = [.. options.FileLines(row)];
+        if (row.Id == OptionId.Save && options.Save.Rules.Length > 0) return ["\"\"", .. lines];
+        return lines.Length > 0 ? lines : [row.Id == OptionId.ReplicaOf ? "no one" : "\"\""];
     }
 
     /// <summary>The lines of the file, with an index by directive.</summary>
@@ -40,8 +59,7 @@ public static class ConfigRewriter
     {
         private readonly List<string?> _lines = [];
         private readonly Dictionary<string, Queue<int>> _positions = new(StringComparer.Ordinal);
-        private readonly bool _hasMarker;
-        private bool _appended;
+        private bool _hasMarker;
 
         public Page(string text)
         {
@@ -72,6 +90,23 @@ public static class ConfigRewriter
             Append(extra);
         }
 
+        public bool Has(string name) => _positions.ContainsKey(name);
+
+        /// <summary>As <see cref="Replace"/>, but only after the last include directive: earlier lines of the option are removed.</summary>
+        public void Override(string name, IEnumerable<string> values, bool writeAnyway)
+        {
+            int lastInclude = _positions.TryGetValue("include", out Queue<int>? includes) ? includes.Max() : -1;
+            bool isInFile = _positions.TryGetValue(name, out Queue<int>? old);
+            while (old is { Count: > 0 } && old.Peek() < lastInclude) _lines[old.Dequeue()] = null;
+            Replace(name, null, values, writeAnyway || isInFile);
+        }
+
+        public void Mark()
+        {
+            if (!_hasMarker) _lines.Add(Marker);
+            _hasMarker = true;
+        }
+
         public override string ToString()
         {
             StringBuilder text = new();
@@ -85,12 +120,7 @@ public static class ConfigRewriter
 
         private void Append(List<string> extra)
         {
-            if (extra.Count > 0 && !_hasMarker && !_appended)
-            {
-                _lines.Add(Marker);
-                _appended = true;
-            }
-
+            if (extra.Count > 0) Mark();
             _lines.AddRange(extra);
         }
 

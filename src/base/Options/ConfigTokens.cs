@@ -4,10 +4,12 @@
 //              |  "…"   with \n \r \t \a \b \\ \" and \xHH
 //              |  '…'   with \' only
 //
-// A closing quote must be followed by a space or the end of the line. \xHH is one byte; arguments are UTF-8.
+// A closing quote must be followed by a space or the end of the line. \xHH is one byte. Arguments are any bytes (LosslessUtf8).
+using System;
 using System.Collections.Generic;
 using System.Globalization;
 using System.Text;
+using Hexad.Core;
 
 namespace Hexad.Options;
 
@@ -19,7 +21,7 @@ public static class ConfigTokens
     {
         List<string> arguments = [];
         List<byte> argument = [];
-        byte[] bytes = Encoding.UTF8.GetBytes(line);
+        byte[] bytes = LosslessUtf8.GetBytes(line);
         int at = 0;
         while (true)
         {
@@ -27,7 +29,7 @@ public static class ConfigTokens
             if (at == bytes.Length) return [.. arguments];
             argument.Clear();
             if (!ReadArgument(bytes, ref at, argument)) return null;
-            arguments.Add(Encoding.UTF8.GetString([.. argument]));
+            arguments.Add(LosslessUtf8.GetString([.. argument]));
         }
     }
 
@@ -35,7 +37,7 @@ public static class ConfigTokens
     public static string Quote(string argument)
     {
         StringBuilder text = new("\"");
-        foreach (byte b in Encoding.UTF8.GetBytes(argument))
+        foreach (byte b in LosslessUtf8.GetBytes(argument))
         {
             switch (b)
             {
@@ -52,6 +54,11 @@ public static class ConfigTokens
 
         return text.Append('"').ToString();
     }
+
+    /// <summary>The argument as it is if it reads back the same, else in quotes.</summary>
+    public static string QuoteIfNeeded(string argument) =>
+        argument.Length == 0 || argument.AsSpan().ContainsAnyExceptInRange('!', '~') || argument.AsSpan().ContainsAny('"', '\'')
+            ? Quote(argument) : argument;
 
     private static bool ReadArgument(byte[] line, ref int at, List<byte> argument)
     {

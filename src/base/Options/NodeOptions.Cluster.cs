@@ -45,7 +45,7 @@ public sealed partial class NodeOptions
             + "(tls-cluster) prevents that.")]
     public partial bool ClusterBusPortProtectedMode { get; set; }
 
-    [Option("cluster-announce-ip", null, Live = true, Updates = OptionUpdates.Cluster,
+    [Option("cluster-announce-ip", null, Live = true, Updates = OptionUpdates.Cluster, Check = OptionCheck.Address,
         Help = "IP address that this node announces to clients and other nodes, for example behind NAT. Empty means the address that "
             + "other nodes detect.")]
     public partial string? ClusterAnnounceIp { get; set; }
@@ -120,10 +120,10 @@ public sealed partial class NodeOptions
         Help = "Whether this node serves shard channels while the cluster is down.")]
     public partial bool ClusterAllowShardPubSubWhenDown { get; set; }
 
-    [Option("cluster-slot-stats-enabled", false, Live = true, Updates = OptionUpdates.Observation,
-        Help = "Whether to measure CPU time and network traffic per hash slot, for CLUSTER SLOT-STATS. The number of keys is always "
-            + "available.")]
-    public partial bool ClusterSlotStats { get; set; }
+    [Option("cluster-slot-stats-enabled", "no", Live = true, Updates = OptionUpdates.Observation,
+        Help = "Which metrics CLUSTER SLOT-STATS returns for each hash slot: one or more of cpu, net and mem, yes for all, or no. The "
+            + "number of keys is always available.")]
+    public partial SlotStatSelection SlotStats { get; set; }
 
     [Option("cluster-link-sendbuf-limit", 0ul, Live = true, Updates = OptionUpdates.Cluster, Unit = OptionUnit.Memory,
         Help = "Maximum size of the send buffer of a cluster bus connection, in bytes. A connection that exceeds it is closed. 0 means "

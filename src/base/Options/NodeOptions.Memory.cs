@@ -11,7 +11,7 @@ public sealed partial class NodeOptions
     [Option("maxmemory-policy", EvictionPolicy.NoEviction, Live = true,
         Help = "Which keys to evict when maxmemory is reached. volatile-lru, volatile-lfu, volatile-random and volatile-ttl choose among "
             + "the keys with an expiration time; allkeys-lru, allkeys-lfu and allkeys-random among all keys. noeviction evicts nothing "
-            + "and refuses writes.")]
+            + "and refuses writes. volatile-lrm and allkeys-lrm evict like the lru policies, and cause a warning.")]
     public partial EvictionPolicy MaxMemoryPolicy { get; set; }
 
     [Option("maxmemory-samples", 5, Live = true, Min = 1,

@@ -116,6 +116,10 @@ public sealed partial class NodeOptions
         Help = "Who may run the DEBUG command: no (nobody), yes (all clients) or local (clients on this machine).")]
     public partial ProtectedAction EnableDebugCommand { get; set; }
 
+    [Option("hide-secrets-from-config-get", false,
+        Help = "Hexad only. Whether CONFIG GET returns (redacted) instead of passwords and secrets, such as requirepass and masterauth.")]
+    public partial bool HideSecretsFromConfigGet { get; set; }
+
     [Option("enable-module-command", ProtectedAction.No, Pending = "modules",
         Help = "Who may run the MODULE command: no (nobody), yes (all clients) or local (clients on this machine).")]
     public partial ProtectedAction EnableModuleCommand { get; set; }

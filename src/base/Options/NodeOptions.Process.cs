@@ -66,7 +66,7 @@ public sealed partial class NodeOptions
     [Option("watchdog-period", 0, Live = true, Hidden = true, Pending = "the software watchdog")]
     public partial int WatchdogPeriodMs { get; set; }
 
-    [Option("dir", ".", Live = true, Protected = true, DenyLoading = true, Sample = "dir ./",
+    [Option("dir", ".", Live = true, Protected = true, DenyLoading = true, Sample = "dir ./", Check = OptionCheck.Path,
         Help = "Working directory, where the node stores its data files.")]
     public partial string Directory { get; set; }
 
@@ -106,13 +106,13 @@ public sealed partial class NodeOptions
     public partial int ShutdownTimeoutSeconds { get; set; }
 
     [Option("shutdown-on-sigint", "default", Live = true,
-        Help = "How the node shuts down when it receives SIGINT: default, or one or more of the SHUTDOWN options save, nosave, now and "
-            + "force.")]
+        Help = "How the node shuts down when it receives SIGINT: default, or one or more of the SHUTDOWN options save, nosave, now, "
+            + "force, failover (hand over to a replica first) and safe (keep running while it is a primary with hash slots).")]
     public partial ShutdownFlags ShutdownOnSigint { get; set; }
 
     [Option("shutdown-on-sigterm", "default", Live = true,
-        Help = "How the node shuts down when it receives SIGTERM: default, or one or more of the SHUTDOWN options save, nosave, now and "
-            + "force.")]
+        Help = "How the node shuts down when it receives SIGTERM: default, or one or more of the SHUTDOWN options save, nosave, now, "
+            + "force, failover (hand over to a replica first) and safe (keep running while it is a primary with hash slots).")]
     public partial ShutdownFlags ShutdownOnSigterm { get; set; }
 
     [Option("auto-failover-on-shutdown", true, Live = true,
@@ -152,7 +152,7 @@ public sealed partial class NodeOptions
         Help = "Names of the startup warnings to suppress, such as ARM64-COW-BUG.")]
     public partial string IgnoreWarnings { get; set; }
 
-    [Option("io-threads", 1, Min = 1, Max = 128, Pending = "I/O threads",
+    [Option("io-threads", 1, Min = 1, Max = 256, Pending = "I/O threads",
         Help = "Number of threads that read requests and write replies. A Hexad node uses one thread: to use more CPUs, run more nodes.")]
     public partial int IoThreads { get; set; }
 

@@ -69,7 +69,8 @@ public sealed partial class NodeOptions
 
     [Option("repl-diskless-load", DisklessLoad.Disabled, Live = true, DenyLoading = true,
         Help = "How a replica that already has data loads a snapshot: swapdb (into memory, and the old data is kept until the new data "
-            + "is complete), or disabled or on-empty-db (into a file first). An empty replica always loads directly into memory.")]
+            + "is complete), flushdb or flush-before-load (into memory, after the old data is deleted), or disabled or on-empty-db (into a "
+            + "file first). An empty replica always loads directly into memory.")]
     public partial DisklessLoad DisklessLoad { get; set; }
 
     [Option("dual-channel-replication-enabled", false, Live = true,

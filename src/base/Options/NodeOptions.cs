@@ -29,6 +29,16 @@ public sealed partial class NodeOptions
     /// <summary>The arguments of each "user" line.</summary>
     public List<string[]> Users { get; } = [];
 
+    /// <summary>What included files have set.</summary>
+    public IncludedSettings Included { get; } = new();
+
+    /// <summary>Whether any metric of <see cref="SlotStats"/> is enabled.</summary>
+    public bool ClusterSlotStats
+    {
+        get => SlotStats.Groups != SlotStatGroups.None;
+        set => SlotStats = new SlotStatSelection(value ? SlotStatGroups.All : SlotStatGroups.None);
+    }
+
     /// <summary>The absolute path of the configuration file, which CONFIG REWRITE writes; null if there is none.</summary>
     public string? ConfigFile { get; set; }
 
@@ -77,6 +87,16 @@ public sealed partial class NodeOptions
 
     /// <summary>Whether the option has its default value.</summary>
     public bool IsDefault(OptionRow row) => GetText(row) == row.DefaultText;
+
+    /// <summary>The warning for the log if the value of an option does not do what it does in Redis or Valkey; else null.</summary>
+    public string? WarningAbout(OptionRow row) => row.Id switch
+    {
+        _ when IsDefault(row) => null,
+        OptionId.MaxMemoryPolicy when GetText(row).EndsWith("-lrm", StringComparison.Ordinal) =>
+            $"maxmemory-policy {GetText(row)} evicts like {GetText(row)[..^1]}u in Hexad: reading a key counts as a use, too.",
+        OptionId.NotifyKeyspaceEvents => NotifyKeyspaceEvents.Warning,
+        _ => row.PendingWarning,
+    };
 
     private static Dictionary<string, OptionRow> IndexNames()
     {

@@ -133,11 +133,13 @@ public enum OptionUnit : byte
 public enum OptionCheck : byte
 {
     None,
+    Path,
     DumpFileName,
     AppendFileName,
     AppendDirName,
     HostName,
     NodeName,
+    Address,
     IpV4,
     IpV6,
     ProcessTitle,

@@ -10,6 +10,8 @@ internal static class OptionChecks
     /// <returns>Null if the text is valid, else what is wrong.</returns>
     public static string? Run(OptionCheck check, string text) => check switch
     {
+        OptionCheck.Path or OptionCheck.DumpFileName or OptionCheck.AppendFileName or OptionCheck.AppendDirName
+            when text.Contains('\0', StringComparison.Ordinal) => OptionErrors.PathHasZero,
         OptionCheck.DumpFileName => IsBareName(text) ? null : OptionErrors.DumpFileIsPath,
         OptionCheck.AppendFileName =>
             text.Length == 0 ? OptionErrors.AppendFileEmpty : IsBareName(text) ? null : OptionErrors.AppendFileIsPath,
@@ -17,16 +19,27 @@ internal static class OptionChecks
             text.Length == 0 ? OptionErrors.AppendDirEmpty : IsBareName(text) ? null : OptionErrors.AppendDirIsPath,
         OptionCheck.HostName => HostName(text),
         OptionCheck.NodeName => AddressText.IsNodeName(text) ? null : OptionErrors.NodeNameCharacters,
+        // It becomes a field of nodes.conf and CLUSTER NODES.
+        OptionCheck.Address => AddressText.IsNodeName(text) && !text.Contains('@', StringComparison.Ordinal)
+            ? null : OptionErrors.AnnouncedAddress,
         OptionCheck.IpV4 => text.Length == 0 || AddressText.IsIpV4(text) ? null : OptionErrors.NotIpV4,
         OptionCheck.IpV6 => text.Length == 0 || AddressText.IsIpV6(text) ? null : OptionErrors.NotIpV6,
         OptionCheck.ProcessTitle => TitleTemplate(text),
-        OptionCheck.Locale => text is "" or "C" or "POSIX" or "C.UTF-8" ? null : OptionErrors.BadLocale,
+        OptionCheck.Locale => IsLocale(text) ? null : OptionErrors.BadLocale,
         OptionCheck.RedisVersion =>
             Version.TryParse(text, out Version? version) && version >= new Version(6, 2) ? null : OptionErrors.NotRedisVersion,
         _ => null,
     };
 
     private static bool IsBareName(string text) => !text.Contains('/', StringComparison.Ordinal);
+
+    // language_TERRITORY[.codeset][@modifier]
+    private static bool IsLocale(string text) => text.Split('.', '@')[0] switch
+    {
+        "" => text.Length == 0,
+        "C" or "POSIX" => true,
+        string name => name.Split('_') is [{ Length: 2 or 3 }, { Length: 2 }],
+    };
 
     private static string? HostName(string text) => Encoding.UTF8.GetByteCount(text) >= 256 ? OptionErrors.HostNameTooLong
         : AddressText.IsHostName(text) ? null : OptionErrors.HostNameCharacters;

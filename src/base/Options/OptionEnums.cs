@@ -20,10 +20,11 @@ public enum LogTimestampFormat : byte
 
 public enum EvictionPolicy : byte
 {
-    VolatileLru, VolatileLfu, VolatileRandom, VolatileTtl,
+    VolatileLru, VolatileLfu, VolatileRandom, VolatileTtl, VolatileLrm,
     [OptionKeyword("allkeys-lru")] AllKeysLru,
     [OptionKeyword("allkeys-lfu")] AllKeysLfu,
     [OptionKeyword("allkeys-random")] AllKeysRandom,
+    [OptionKeyword("allkeys-lrm")] AllKeysLrm,
     [OptionKeyword("noeviction")] NoEviction,
 }
 
@@ -47,6 +48,10 @@ public enum DisklessLoad : byte
     Disabled,
     [OptionKeyword("on-empty-db")] OnEmptyDatabase,
     [OptionKeyword("swapdb")] SwapDatabase,
+
+    // The names of Redis and of Valkey for the same thing.
+    [OptionKeyword("flushdb")] FlushDatabase,
+    FlushBeforeLoad,
 }
 
 public enum TlsClientAuth : byte

@@ -39,6 +39,9 @@ internal static class OptionErrors
     public const string NotIpV6 = "Invalid IPv6 address";
     public const string TitleTemplate = "template format is invalid or contains unknown variables";
     public const string BadLocale = "Invalid locale name";
+    public const string PathHasZero = "A path can't contain a zero byte";
+    public const string NotAnAddress = "arguments must be IP addresses or hostnames";
+    public const string AnnouncedAddress = "argument must be an IP address or a hostname";
     public const string NotRedisVersion = "argument must be a version of Redis from 6.2 on, such as 7.4";
 
     public static string DuplicateUser(string name) =>

@@ -46,7 +46,8 @@ internal sealed class EvictionPool(Databases all)
     }
 
     private bool IsVolatile =>
-        all.Eviction.Policy is EvictionPolicy.VolatileLru or EvictionPolicy.VolatileLfu or EvictionPolicy.VolatileTtl;
+        all.Eviction.Policy is EvictionPolicy.VolatileLru or EvictionPolicy.VolatileLfu or EvictionPolicy.VolatileTtl
+            or EvictionPolicy.VolatileLrm;
 
     private static bool HasCandidates(Database database, bool isVolatile)
     {

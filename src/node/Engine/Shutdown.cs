@@ -69,7 +69,8 @@ public sealed class Shutdown(Node node) : IModule
     private void HandOver()
     {
         bool patient = (_ways & ShutdownModes.Now) == 0;
-        if (patient && node.Cluster is { } cluster && node.Options.AutoFailoverOnShutdown)
+        bool handsOver = (_ways & ShutdownModes.Failover) != 0 || (patient && node.Options.AutoFailoverOnShutdown);
+        if (handsOver && node.Cluster is { } cluster)
         {
             _phase = Phase.HandingOver;
             int attempt = _attempt;
@@ -133,6 +134,12 @@ public sealed class Shutdown(Node node) : IModule
     {
         _phase = Phase.Saving;
         node.Replication.Primary.LogLags(hasWaited);
+        if (!IsSafeToEnd())
+        {
+            Fail();
+            return;
+        }
+
         if (node.Aof.LacksBase)
         {
             bool isForced = (_ways & ShutdownModes.Force) != 0;
@@ -171,6 +178,16 @@ public sealed class Shutdown(Node node) : IModule
                 Fail();
             }
         });
+    }
+
+    // As Valkey: with SAFE, a primary that still has hash slots keeps running, unless FORCE is given too.
+    private bool IsSafeToEnd()
+    {
+        if ((_ways & ShutdownModes.Safe) == 0 || node.Cluster is not { IsStarted: true, Machine.Myself.ServesSlots: true }) return true;
+        bool isForced = (_ways & ShutdownModes.Force) != 0;
+        node.Host.Log(LogLevel.Warning,
+            "This is a voting primary. Shutting down may cause the cluster to go down. " + (isForced ? "Exit anyway." : "Can't exit."));
+        return isForced;
     }
 
     private void End(bool isSaved)

@@ -23,8 +23,11 @@ public sealed class ConfigTests
         {
             string[] halves = line.Split('\t');
             string[] words = JsonSerializer.Deserialize<string[]>(halves[0])!;
-            // The real server shows passwords.
-            string expected = JsonSerializer.Deserialize<string>(halves[1])!.Replace("$9\r\npass word", "$10\r\n(redacted)");
+            // The errors of Redis 7.0 lack the keywords of newer servers.
+            string expected = JsonSerializer.Deserialize<string>(halves[1])!
+                .Replace("nosave, now, force", "nosave, now, force, safe, failover", StringComparison.Ordinal)
+                .Replace("ttl, allkeys-lru, allkeys-lfu, allkeys-random,",
+                    "ttl, volatile-lrm, allkeys-lru, allkeys-lfu, allkeys-random, allkeys-lrm,", StringComparison.Ordinal);
             if (expected.Contains("\r\n~", StringComparison.Ordinal) || expected[0] == '%'
                 || expected.Contains("\r\n_", StringComparison.Ordinal))
                 talk.Node.Sessions.All.Single().Resp3 = true; // the recording went on after HELLO 3
@@ -143,13 +146,16 @@ public sealed class ConfigTests
         Assert.Equal((9u, 8u), (talk.Node.Options.MaxClients, talk.Node.Options.MaxClientsReserved));
     }
 
-    [Fact]
-    public void Passwords_are_hidden_and_names_are_not()
+    [Theory]
+    [InlineData(false, "secret")]
+    [InlineData(true, "(redacted)")]
+    public void Passwords_are_hidden_on_request_and_names_are_not(bool hides, string shown)
     {
-        Conversation talk = new();
+        Conversation talk = new(new NodeOptions { HideSecretsFromConfigGet = hides });
         Assert.Equal("+OK\r\n", talk.Call("CONFIG", "SET", "masteruser", "node", "masterauth", "secret"));
         Assert.EndsWith("\r\nnode\r\n", talk.Call("CONFIG", "GET", "masteruser"), StringComparison.Ordinal);
-        Assert.EndsWith("\r\n(redacted)\r\n", talk.Call("CONFIG", "GET", "masterauth"), StringComparison.Ordinal);
+        Assert.EndsWith($"\r\n{shown}\r\n", talk.Call("CONFIG", "GET", "masterauth"), StringComparison.Ordinal);
+        Assert.Contains("immutable", talk.Call("CONFIG", "SET", "hide-secrets-from-config-get", "no"), StringComparison.Ordinal);
     }
 
     [Fact]

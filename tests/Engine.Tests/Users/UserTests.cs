@@ -54,9 +54,9 @@ public sealed class UserTests
     }
 
     [Fact]
-    public void Passwords_are_not_shown_and_what_is_shown_instead_is_no_password()
+    public void Passwords_can_be_hidden_and_what_is_shown_instead_is_no_password()
     {
-        NetClient admin = _family.Add(25083).Connect();
+        NetClient admin = _family.Add(25083, options => options.HideSecretsFromConfigGet = true).Connect();
         Assert.Equal("*2\r\n$10\r\nmasterauth\r\n$0\r\n\r\n", admin.Run("CONFIG GET masterauth"));
         Assert.Equal(Ok, admin.Run("CONFIG SET masterauth secret"));
         Assert.Equal("*2\r\n$10\r\nmasterauth\r\n$10\r\n(redacted)\r\n", admin.Run("CONFIG GET masterauth"));

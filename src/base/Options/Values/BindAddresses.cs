@@ -20,6 +20,8 @@ public sealed class BindAddresses : IOptionValue<BindAddresses>
     {
         value = old ?? new BindAddresses([]);
         if (words.Length > MaxCount) return OptionErrors.TooManyAddresses;
+        foreach (string word in words)
+            if (word.StartsWith('#') || (word.Length > 0 && ConfigTokens.QuoteIfNeeded(word) != word)) return OptionErrors.NotAnAddress;
         value = new BindAddresses(words.Length == 1 && words[0].Length == 0 ? [] : words.ToArray());
         return null;
     }

@@ -1,5 +1,6 @@
 using System;
 using System.Collections.Generic;
+using System.Linq;
 using System.Text;
 
 namespace Hexad.Options;
@@ -67,9 +68,17 @@ public sealed class KeyspaceEvents : IOptionValue<KeyspaceEvents>
         EventClass.Keyevent, EventClass.KeyMiss,
     ];
 
-    private KeyspaceEvents(EventClass classes) => Classes = classes;
+    // Classes of Redis 8 whose events Hexad does not publish: of arrays, overwritten keys, changed types, and fields of hashes.
+    private const string UnpublishedLetters = "aocSTIV";
+    private readonly string _unpublished;
+
+    private KeyspaceEvents(EventClass classes, string unpublished = "") => (Classes, _unpublished) = (classes, unpublished);
 
     public EventClass Classes { get; }
+
+    /// <summary>The warning for the log if some of the classes have no events in Hexad; else null.</summary>
+    public string? Warning => _unpublished.Length == 0 ? null
+        : $"notify-keyspace-events: the classes '{_unpublished}' have no effect. Hexad does not publish these events.";
 
     public static string? TryParse(ReadOnlySpan<string> words, KeyspaceEvents? old, OptionSource source, out KeyspaceEvents value)
     {
@@ -81,10 +90,10 @@ public sealed class KeyspaceEvents : IOptionValue<KeyspaceEvents>
             int index = Letters.IndexOf(letter, StringComparison.Ordinal);
             if (letter == 'A') classes |= EventClass.All;
             else if (index >= 0) classes |= ClassOfLetter[index];
-            else return OptionErrors.BadEventClass;
+            else if (!UnpublishedLetters.Contains(letter, StringComparison.Ordinal)) return OptionErrors.BadEventClass;
         }
 
-        value = new KeyspaceEvents(classes);
+        value = new KeyspaceEvents(classes, string.Concat(UnpublishedLetters.Intersect(words[0])));
         return null;
     }
 
@@ -99,7 +108,7 @@ public sealed class KeyspaceEvents : IOptionValue<KeyspaceEvents>
             if (!covered && (Classes & ClassOfLetter[i]) != 0) text.Append(Letters[i]);
         }
 
-        return text.ToString();
+        return text.Append(_unpublished).ToString();
     }
 
     public IEnumerable<string> FileLines() => [ConfigTokens.Quote(Format())];

@@ -42,5 +42,6 @@ public sealed class ReplicaSource : IOptionValue<ReplicaSource>
 
     public string Format() => Host is null ? "" : string.Create(CultureInfo.InvariantCulture, $"{Host} {Port}");
 
-    public IEnumerable<string> FileLines() => Host is null ? [] : [Format()];
+    public IEnumerable<string> FileLines() =>
+        Host is null ? [] : [string.Create(CultureInfo.InvariantCulture, $"{ConfigTokens.QuoteIfNeeded(Host)} {Port}")];
 }

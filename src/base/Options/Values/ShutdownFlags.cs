@@ -17,15 +17,24 @@ public enum ShutdownModes : byte
 
     /// <summary>Shut down even if saving fails.</summary>
     Force = 1 << 3,
+
+    /// <summary>Do not shut down while this node is a primary with hash slots, unless forced.</summary>
+    Safe = 1 << 4,
+
+    /// <summary>Hand over to a replica first, even if auto-failover-on-shutdown is off.</summary>
+    Failover = 1 << 5,
 }
 
 /// <summary>The options shutdown-on-sigint and shutdown-on-sigterm: one or more keywords.</summary>
 public sealed class ShutdownFlags : IOptionValue<ShutdownFlags>
 {
-    private static readonly string[] Names = ["default", "save", "nosave", "now", "force"];
+    private static readonly string[] Names = ["default", "save", "nosave", "now", "force", "safe", "failover"];
 
     private static readonly ShutdownModes[] Modes =
-        [ShutdownModes.Default, ShutdownModes.Save, ShutdownModes.NoSave, ShutdownModes.Now, ShutdownModes.Force];
+    [
+        ShutdownModes.Default, ShutdownModes.Save, ShutdownModes.NoSave, ShutdownModes.Now, ShutdownModes.Force, ShutdownModes.Safe,
+        ShutdownModes.Failover,
+    ];
 
     private ShutdownFlags(ShutdownModes ways) => Ways = ways;
 

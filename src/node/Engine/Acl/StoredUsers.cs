@@ -9,6 +9,7 @@ using System;
 using System.Collections.Generic;
 using System.Linq;
 using System.Text;
+using Hexad.Core;
 using Hexad.Engine.Seam;
 using Hexad.Options;
 using Hexad.Wire.Resp;
@@ -42,6 +43,8 @@ internal sealed class StoredUsers(Node node)
                     return;
                 }
 
+                if (users.Count == 0)
+                    node.Host.Log(LogLevel.Warning, $"The ACL file {Path} defines no users: there is only the default user.");
                 node.Users.Replace(users);
                 then();
             });
@@ -92,14 +95,23 @@ internal sealed class StoredUsers(Node node)
 
     /// <summary>
     /// The "user" lines for the configuration file; none if there is an ACL file. As long as requirepass says all about the default user,
-    /// it has no line: that would count on the next start, also if somebody changes requirepass in the file.
+    /// it has no line: that would count on the next start, also if somebody changes requirepass in the file. Likewise, a user of an
+    /// included file has a line only if it has changed. If it has been deleted, its line disables it.
     /// </summary>
     public string[] ConfigLines()
     {
         if (node.Options.AclFile.Length > 0) return [];
-        string undefined = node.Users.UndefinedDefault().ToString();
-        return [.. node.Users.All.Where(user => user.Name != UserTable.DefaultName || user.Rights.ToString() != undefined)
-            .Select(UserLine.Write)];
+        var withoutLine = new Dictionary<string, string> { [UserTable.DefaultName] = node.Users.UndefinedDefault().ToString() };
+        var lines = new List<string>();
+        foreach (string[] line in node.Options.Included.Users.Values)
+        {
+            UserRights? included = UserLine.Read(line, node.Users.AllChannelsByDefault, out string name, out _);
+            withoutLine[name] = included?.ToString() ?? "";
+            if (node.Users.Find(name) is null) lines.Add(UserLine.Write(name, new UserRights(allChannelsByDefault: false)));
+        }
+
+        return [.. node.Users.All.Where(user => withoutLine.GetValueOrDefault(user.Name) != user.Rights.ToString())
+            .Select(user => UserLine.Write(user.Name, user.Rights)), .. lines];
     }
 
     private void Read(Action<SortedDictionary<string, UserRights>?, string> then) => node.Host.Submit(new FileWork
@@ -116,7 +128,7 @@ internal sealed class StoredUsers(Node node)
                 return;
             }
 
-            string text = Encoding.Latin1.GetString(done.Result);
+            string text = TextFile.ReadAsLatin1(done.Result);
             then(UserFile.Read(text, node.Options.AclFile, node.Users.AllChannelsByDefault, out string errors), errors);
         },
     });

@@ -1,10 +1,12 @@
-// The ACL file (aclfile): one line for each user, "user NAME rule…". There are no comments, because ACL SAVE would lose them.
+// The ACL file (aclfile): one line for each user, "user NAME rule…". A line that begins with '#' is a comment; ACL SAVE drops it.
 //
 // All lines are read before any takes effect, and one error is enough to refuse the file. As Redis: the texts of the errors. Rules that are
 // not about commands may be passwords, so that they are not repeated.
 using System;
 using System.Collections.Generic;
 using System.Text;
+using Hexad.Core;
+using Hexad.Options;
 
 namespace Hexad.Engine;
 
@@ -19,9 +21,13 @@ internal static class UserFile
         string[] lines = text.Split('\n');
         for (int i = 0; i < lines.Length; i++)
         {
+            string line = lines[i].Trim(' ', '\t', '\r');
+            if (line.Length == 0 || line[0] == '#') continue;
             // A name may be empty: then two spaces follow "user".
-            string[] words = lines[i].Trim(' ', '\t', '\r').Split(' ');
-            if (words is not [""] && ReadLine(words, (fileName, i + 1), allChannelsByDefault, users) is { } fault) faults.Append(fault);
+            if (ReadLine(line.Split(' '), (fileName, i + 1), allChannelsByDefault, users) is not { Length: > 0 } fault) continue;
+            faults.Append(fault);
+            if (LineHints.For(LosslessUtf8.GetString(Encoding.Latin1.GetBytes(line))) is { } hint) faults.Append(hint).Append(". ");
+            else if (line.Contains('\t', StringComparison.Ordinal)) faults.Append("The line contains tabs: separate rules with spaces. ");
         }
 
         errors = "";
@@ -38,6 +44,25 @@ internal static class UserFile
         return text.ToString();
     }
 
+    /// <summary>
+    /// The rules in the words of a line; null if a parenthesis is not closed. A pattern in a selector may end with ')' itself. It does not
+    /// close the selector if a rule about commands does so later, which is how selectors are written.
+    /// </summary>
+    public static List<string>? Rules(string[] words)
+    {
+        var joined = new List<string>();
+        for (int first = 0; first < words.Length; first++)
+        {
+            int last = first;
+            for (int i = first + 1; words[first].StartsWith('(') && i < words.Length && !words[i].StartsWith('('); i++)
+                if (words[i] is ['+' or '-', .., ')']) last = i;
+            joined.Add(string.Join(' ', words, first, last - first + 1));
+            first = last;
+        }
+
+        return UserRules.Join(joined, out _);
+    }
+
     private static string? ReadLine(
         string[] words, (string File, int Line) at, bool allChannelsByDefault, SortedDictionary<string, UserRights> users)
     {
@@ -47,7 +72,7 @@ internal static class UserFile
         var rights = new UserRights(allChannelsByDefault);
         if (UserRules.HasSpaces(name)) return $"'{place}: username '{name}' contains invalid characters. ";
         if (!users.TryAdd(name, rights)) return $"WARNING: Duplicate user '{name}' found on line {at.Line}. ";
-        return UserRules.Join(words[2..], out _) is { } rules
+        return Rules(words[2..]) is { } rules
             ? Apply(rules, rights, place)
             : $"{place}: Unmatched parenthesis in selector definition. ";
     }

@@ -1,7 +1,8 @@
-// A "user" line in the configuration: a name and its rules. The configuration is UTF-8; here, texts have one character for each byte.
+// A "user" line in the configuration: a name and its rules. Here, texts have one character for each byte of the configuration.
 using System;
 using System.Linq;
 using System.Text;
+using Hexad.Core;
 using Hexad.Options;
 
 namespace Hexad.Engine;
@@ -21,7 +22,7 @@ public static class UserLine
         if (UserRules.HasSpaces(name)) return null;
         var rights = new UserRights(allChannelsByDefault);
         error = $"Unmatched parenthesis in the rules of user '{name}'";
-        if (UserRules.Join(line.Skip(1).Select(Latin), out _) is not { } rules) return null;
+        if (UserFile.Rules([.. line.Skip(1).Select(Latin)]) is not { } rules) return null;
         foreach (string rule in rules)
         {
             if (UserRules.Apply(rights, rule) is not { } fault) continue;
@@ -35,14 +36,10 @@ public static class UserLine
     }
 
     /// <summary>The line for a user.</summary>
-    internal static string Write(User user) => string.Join(' ', user.ToString().Split(' ').Select(Quoted));
+    internal static string Write(string name, UserRights rights) => string.Join(' ', $"user {name} {rights}".Split(' ').Select(Quoted));
 
     // Only what a configuration file would read as something else: names and patterns are easier to recognize without quotes.
-    private static string Quoted(string word)
-    {
-        bool isPlain = !word.AsSpan().ContainsAnyExceptInRange('!', '~') && !word.AsSpan().ContainsAny('"', '\'');
-        return isPlain ? word : ConfigTokens.Quote(Encoding.UTF8.GetString(Encoding.Latin1.GetBytes(word)));
-    }
+    private static string Quoted(string word) => ConfigTokens.QuoteIfNeeded(LosslessUtf8.GetString(Encoding.Latin1.GetBytes(word)));
 
-    private static string Latin(string text) => Encoding.Latin1.GetString(Encoding.UTF8.GetBytes(text));
+    private static string Latin(string text) => Encoding.Latin1.GetString(LosslessUtf8.GetBytes(text));
 }

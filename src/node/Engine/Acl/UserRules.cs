@@ -199,7 +199,8 @@ internal static class UserRules
 
     private static string? SetCategory(Selector selector, string name, bool allowed)
     {
-        if (!CommandReplies.TryCategory(name, out Commands.Acl category)) return UnknownCommand;
+        if (!CommandReplies.TryCategory(name, out Commands.Acl category))
+            return !allowed && ForeignCommands.HasCategory(name) ? Note(selector, "@" + name, allowed: false) : UnknownCommand;
         selector.SetCategory(category, name, allowed);
         return null;
     }
@@ -224,7 +225,8 @@ internal static class UserRules
 
     private static string? DenyCommand(Selector selector, string name)
     {
-        if (Find(name) is not { } row) return IsMissing(name) ? Note(selector, name, allowed: false) : UnknownCommand;
+        if (Find(name) is not { } row)
+            return IsMissing(name) || ForeignCommands.Has(name) ? Note(selector, name, allowed: false) : UnknownCommand;
         selector.SetCommand(row, allowed: false);
         return null;
     }

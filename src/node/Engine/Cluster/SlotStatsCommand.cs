@@ -7,16 +7,18 @@ using System.Collections.Generic;
 using System.Text;
 using Hexad.Commands;
 using Hexad.Core;
+using Hexad.Options;
 using Hexad.Wire.Resp;
 
 namespace Hexad.Engine;
 
 internal static class SlotStatsCommand
 {
-    private static readonly (string Name, SlotMetric Metric)[] Metrics =
+    private static readonly (string Name, SlotMetric Metric, SlotStatGroups Group)[] Metrics =
     [
-        ("key-count", SlotMetric.KeyCount), ("memory-bytes", SlotMetric.MemoryBytes), ("cpu-usec", SlotMetric.CpuMicroseconds),
-        ("network-bytes-in", SlotMetric.BytesIn), ("network-bytes-out", SlotMetric.BytesOut),
+        ("key-count", SlotMetric.KeyCount, SlotStatGroups.None), ("memory-bytes", SlotMetric.MemoryBytes, SlotStatGroups.Memory),
+        ("cpu-usec", SlotMetric.CpuMicroseconds, SlotStatGroups.Cpu), ("network-bytes-in", SlotMetric.BytesIn, SlotStatGroups.Network),
+        ("network-bytes-out", SlotMetric.BytesOut, SlotStatGroups.Network),
     ];
 
     private ref struct Order
@@ -80,7 +82,7 @@ internal static class SlotStatsCommand
         for (int i = 0; i < Metrics.Length; i++)
             if (call.IsKeyword(3, Encoding.ASCII.GetBytes(Metrics[i].Name))) found = i;
         // What is not counted is no metric.
-        if (found < 0 || (found > 0 && !node.Options.ClusterSlotStats)) return Refuse(call, "ERR Unrecognized sort metric for ORDERBY."u8);
+        if (found < 0 || !IsEnabled(node, found)) return Refuse(call, "ERR Unrecognized sort metric for ORDERBY."u8);
         order.Metric = Metrics[found].Metric;
         bool hasLimit = false, hasDirection = false;
         for (int i = 4; i < call.Count; i++)
@@ -135,14 +137,19 @@ internal static class SlotStatsCommand
         _ => part.SlotUse.Of(metric, slot),
     };
 
+    private static bool IsEnabled(Node node, int metric) => node.Options.SlotStats.Groups.HasFlag(Metrics[metric].Group);
+
     private static void Tell(ReplyWriter reply, ClusterModule part, Node node, int slot)
     {
-        int shown = node.Options.ClusterSlotStats ? Metrics.Length : 1;
+        int shown = 0;
+        for (int i = 0; i < Metrics.Length; i++)
+            if (IsEnabled(node, i)) shown++;
         reply.Array(2);
         reply.Integer(slot);
         reply.Map(shown);
-        for (int i = 0; i < shown; i++)
+        for (int i = 0; i < Metrics.Length; i++)
         {
+            if (!IsEnabled(node, i)) continue;
             reply.Bulk(Metrics[i].Name);
             reply.Integer(Value(part, node, Metrics[i].Metric, slot));
         }

@@ -16,7 +16,7 @@ namespace Hexad.Engine;
     Summary = "Contains the subcommands that read and change the configuration of the server.", Complexity = "Depends on the subcommand.")]
 internal static class ConfigCommands
 {
-    // Shown instead of passwords.
+    // Shown instead of passwords with hide-secrets-from-config-get.
     private const string Redacted = "(redacted)";
 
     [Command("CONFIG|GET", arity: -3, Flags.Admin | Flags.NoScript | Flags.Loading | Flags.Stale, Group.Server, since: "2.0.0",
@@ -35,7 +35,7 @@ internal static class ConfigCommands
         {
             call.Reply.Bulk(name);
             string text = options.GetText(row);
-            call.Reply.Bulk(row.Is(OptionTraits.Sensitive) && text.Length > 0 ? Redacted : text);
+            call.Reply.Bulk(options.HideSecretsFromConfigGet && row.Is(OptionTraits.Sensitive) && text.Length > 0 ? Redacted : text);
         }
     }
 
@@ -58,8 +58,8 @@ internal static class ConfigCommands
         List<string> texts = [];
         for (int i = 2; i < call.Count; i += 2)
         {
-            string name = Encoding.UTF8.GetString(call[i]);
-            string text = Encoding.UTF8.GetString(call[i + 1]);
+            string name = LosslessUtf8.GetString(call[i]);
+            string text = LosslessUtf8.GetString(call[i + 1]);
             string? refusal = Refusal(session, name, text, options, out OptionRow? row);
             if (refusal is not null)
             {
@@ -118,14 +118,14 @@ internal static class ConfigCommands
     {
         for (int i = 2; i < call.Count; i++)
         {
-            OptionRow? row = NodeOptions.Find(Encoding.UTF8.GetString(call[i]));
+            OptionRow? row = NodeOptions.Find(LosslessUtf8.GetString(call[i]));
             if (row is null ? i % 2 == 0 : row.Is(OptionTraits.Sensitive) || row.Id == OptionId.MasterUser) dispatcher.Hide(i + 1);
         }
     }
 
     private static void Match(ReadOnlySpan<byte> pattern, List<(string Name, OptionRow Row)> found, HashSet<string> seen)
     {
-        string text = Encoding.UTF8.GetString(pattern);
+        string text = LosslessUtf8.GetString(pattern);
         if (pattern.IndexOfAny("[*?"u8) < 0)
         {
             if (NodeOptions.Find(text) is { } named && seen.Add(text)) found.Add((text, named));
@@ -147,7 +147,8 @@ internal static class ConfigCommands
         row = NodeOptions.Find(name);
         if (row is null)
             return "ERR Unknown option or number of arguments for CONFIG SET - '" + name + "'" +
-                (NodeOptions.Suggest(name) is { } question ? ". " + question : "");
+                (ForeignOptions.Has(name) ? ". This option of Redis or Valkey has no effect in Hexad"
+                    : NodeOptions.Suggest(name) is { } question ? ". " + question : "");
         if (!row.Is(OptionTraits.Live)) return ConfigChange.Failed(name, "can't set immutable config");
         if (row.Is(OptionTraits.Protected) && !session.Node.Admission.Allows(session.Node.Options.EnableProtectedConfigs, session))
             return ConfigChange.Failed(name, "can't set protected config");

@@ -1,5 +1,5 @@
 // Runs one CONFIG REWRITE: reads the file, rewrites it in memory, and replaces it atomically, while the session is blocked.
-using System.Text;
+using Hexad.Core;
 using Hexad.Engine.Seam;
 using Hexad.Options;
 
@@ -29,13 +29,13 @@ internal sealed class ConfigRewrite(Session session, string path, bool everythin
         }
 
         string text = ConfigRewriter.Rewrite(
-            Encoding.UTF8.GetString(read.Result), _node.Options, _node.StoredUsers.ConfigLines(), everything);
+            TextFile.Read(read.Result), _node.Options, _node.StoredUsers.ConfigLines(), everything);
         _node.Host.Submit(new FileWork
         {
             Worker = Worker.State,
             Verb = FileVerb.Replace,
             Path = path,
-            Bytes = Encoding.UTF8.GetBytes(text),
+            Bytes = LosslessUtf8.GetBytes(text),
             WhenDone = work => Conclude((FileWork)work),
         });
     }

@@ -164,7 +164,8 @@ internal static class MemoryCommands
     {
         EvictionPolicy policy = node.Options.MaxMemoryPolicy;
         if (policy == EvictionPolicy.NoEviction) return false;
-        if (policy is EvictionPolicy.AllKeysLru or EvictionPolicy.AllKeysLfu or EvictionPolicy.AllKeysRandom) return true;
+        if (policy is EvictionPolicy.AllKeysLru or EvictionPolicy.AllKeysLfu or EvictionPolicy.AllKeysRandom or EvictionPolicy.AllKeysLrm)
+            return true;
         for (int i = 0; i < node.Databases.VisibleCount; i++)
             if (node.Databases[i].VolatileCount > 0) return true;
         return false;

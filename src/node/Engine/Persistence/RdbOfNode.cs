@@ -22,6 +22,7 @@ internal sealed class RdbOfNode : ISnapshotEncoder
             Notes = node.Databases.Eviction.Policy switch
             {
                 EvictionPolicy.AllKeysLru or EvictionPolicy.VolatileLru => AccessMetadata.Idle,
+                EvictionPolicy.AllKeysLrm or EvictionPolicy.VolatileLrm => AccessMetadata.Idle,
                 EvictionPolicy.AllKeysLfu or EvictionPolicy.VolatileLfu => AccessMetadata.Frequency,
                 _ => AccessMetadata.None,
             },

@@ -1,6 +1,6 @@
 // Receives a snapshot from the primary and loads it.
 //
-//   direct:    link ─▶ SnapshotReceiver ─▶ RdbLoad ─▶ databases                       there was nothing to lose
+//   direct:    link ─▶ SnapshotReceiver ─▶ RdbLoad ─▶ databases                       nothing to lose, or repl-diskless-load flushdb
 //   staging:   link ─▶ SnapshotReceiver ─▶ RdbLoad ─▶ staging databases ─▶ swap       repl-diskless-load swapdb
 //   by file:   link ─▶ SnapshotReceiver ─▶ file ─▶ complete? ─▶ flush ─▶ RdbLoad ─▶ databases
 //
@@ -60,7 +60,7 @@ internal sealed class IncomingSnapshot : ISnapshotSink
         _receiver = new SnapshotReceiver(this);
         bool isEmpty = node.Databases.KeyCount == 0;
         _usesStaging = !isEmpty && node.Options.DisklessLoad == DisklessLoad.SwapDatabase;
-        _usesFile = !isEmpty && !_usesStaging;
+        _usesFile = !isEmpty && node.Options.DisklessLoad is DisklessLoad.Disabled or DisklessLoad.OnEmptyDatabase;
         _serves = _usesStaging && node.Replication.HasPast && node.Replication.History.Id == history;
     }
 
