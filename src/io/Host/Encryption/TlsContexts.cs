@@ -4,6 +4,7 @@ using System.IO;
 
 using Hexad.Core;
 using Hexad.Engine.Seam;
+using Hexad.Host.Native;
 using Hexad.Options;
 using Hexad.Tls;
 
@@ -117,19 +118,19 @@ internal sealed class TlsContexts(TlsContext server, TlsContext client, PeerChec
     private static byte[] DigestOf(TlsSettings settings, Func<string?, string?> at)
     {
         using var all = new GrowableBuffer();
-        all.Append(System.Text.Encoding.UTF8.GetBytes(settings.ToString()));
+        all.Append(LosslessUtf8.GetBytes(settings.ToString()));
         foreach (string? file in (string?[])[settings.CertificateFile, settings.KeyFile, settings.ClientCertificateFile,
             settings.ClientKeyFile, settings.DhParametersFile, settings.AuthorityFile])
-            if (at(file) is { } path && File.Exists(path)) all.Append(Sha256.Of(File.ReadAllBytes(path)));
+            if (at(file) is { } path && FileSystem.Read(path, out byte[] bytes) == SystemError.None) all.Append(Sha256.Of(bytes));
         if (at(settings.AuthorityFolder) is { } folder)
-            foreach (string found in FilesIn(folder)) all.Append(Sha256.Of(File.ReadAllBytes(found)));
+            foreach (string found in FilesIn(folder))
+                if (FileSystem.Read(found, out byte[] bytes) == SystemError.None) all.Append(Sha256.Of(bytes));
         return Sha256.Of(all.Written);
     }
 
     private static string[] FilesIn(string folder)
     {
-        string[] files = Directory.Exists(folder) ? Directory.GetFiles(folder) : [];
-        Array.Sort(files, StringComparer.Ordinal);
-        return files;
+        FileSystem.List(folder, out string[] names);
+        return Array.FindAll(Array.ConvertAll(names, name => Path.Combine(folder, name)), static path => !FileSystem.IsFolder(path));
     }
 }

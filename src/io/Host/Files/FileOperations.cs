@@ -17,7 +17,7 @@ namespace Hexad.Host.Files;
 /// <para>After a failed sync, nothing is appended to a file until it is emptied: the kernel may have dropped what was not on disk yet, and
 /// would report success the next time. So such a gap is always at the end of the file.</para>
 /// </summary>
-internal sealed unsafe class FileOperations(Func<string> folder) : IDisposable
+internal sealed unsafe class FileOperations(Func<string> folder, Action<string> warn) : IDisposable
 {
     private const int LockRetryMs = 10;
     private const uint FileMode = 0x1A4; // rw-r--r--
@@ -28,6 +28,7 @@ internal sealed unsafe class FileOperations(Func<string> folder) : IDisposable
     private const int MinReservedBytes = 4096;
 
     private readonly Func<string> _folder = folder;
+    private readonly FolderSync _folders = new(warn);
     private readonly Dictionary<string, int> _open = [];
     private readonly Dictionary<string, int> _locked = [];
     private readonly HashSet<string> _settled = [];
@@ -78,8 +79,8 @@ internal sealed unsafe class FileOperations(Func<string> folder) : IDisposable
         int fd = LibC.Open(temporary, LibC.OpenWriteOnly | LibC.OpenCreate | LibC.OpenCloseOnExec, FileMode);
         if (fd < 0) return LibC.Error;
         // Whoever could not read the old version cannot read the new one: it may contain passwords.
-        if ((int)new FileInfo(path).UnixFileMode is >= 0 and var mode) LibC.ChangeMode(temporary, FileMode & (uint)mode);
-        SystemError error = Write(fd, work.Bytes.Span);
+        if (FileSystem.ModeOf(path) is { } mode) LibC.ChangeMode(temporary, FileMode & mode);
+        SystemError error = FileSystem.Write(fd, work.Bytes.Span);
         // Only now: emptied first, the file would give up the space that it keeps.
         if (error == SystemError.None && LibC.Truncate(fd, work.Bytes.Length) < 0) error = LibC.Error;
         if (error == SystemError.None && LibC.Sync(fd) < 0) error = LibC.Error;
@@ -123,7 +124,7 @@ internal sealed unsafe class FileOperations(Func<string> folder) : IDisposable
         }
 
         long before = LibC.Seek(fd, 0, 2);
-        error = Write(fd, work.Bytes.Span);
+        error = FileSystem.Write(fd, work.Bytes.Span);
         // A part that was written before the disk filled up would end the file in the middle of something.
         if (error != SystemError.None && LibC.Truncate(fd, before) == 0) LibC.Seek(fd, before, 0);
         work.Size = LibC.Seek(fd, 0, 2);
@@ -265,7 +266,8 @@ internal sealed unsafe class FileOperations(Func<string> folder) : IDisposable
         }
 
         // The lock counts even if the disk has no room for the name of its holder: then that is empty.
-        if (work.Bytes.Length > 0 && LibC.Truncate(fd, 0) == 0 && Write(fd, work.Bytes.Span) != SystemError.None) LibC.Truncate(fd, 0);
+        if (work.Bytes.Length > 0 && LibC.Truncate(fd, 0) == 0 && FileSystem.Write(fd, work.Bytes.Span) != SystemError.None)
+            LibC.Truncate(fd, 0);
         lock (_gate) _locked[path] = fd;
         return SystemError.None;
     }
@@ -307,57 +309,20 @@ internal sealed unsafe class FileOperations(Func<string> folder) : IDisposable
 
     private static SystemError List(string path, FileWork work)
     {
-        try
-        {
-            var names = new List<string>();
-            foreach (string entry in Directory.EnumerateFileSystemEntries(path)) names.Add(Path.GetFileName(entry));
-            names.Sort(StringComparer.Ordinal);
-            work.Names = [.. names];
-            return SystemError.None;
-        }
-        catch (DirectoryNotFoundException)
-        {
-            return SystemError.NotFound;
-        }
-        catch (Exception e) when (e is IOException or UnauthorizedAccessException)
-        {
-            return SystemError.AccessDenied;
-        }
+        SystemError error = FileSystem.List(path, out string[] names);
+        work.Names = names;
+        return error;
     }
 
-    private static SystemError MakeFolder(string path)
+    private SystemError MakeFolder(string path)
     {
         if (LibC.MakeFolder(path, FolderMode) == 0) return SyncFolder(path);
         SystemError error = LibC.Error;
         if (error != SystemError.Exists) return error;
-        return Directory.Exists(path) ? SystemError.None : SystemError.NotDirectory;
+        return FileSystem.IsFolder(path) ? SystemError.None : SystemError.NotDirectory;
     }
 
-    private static SystemError SyncFolder(string path)
-    {
-        int fd = LibC.Open(Path.GetDirectoryName(path) is { Length: > 0 } parent ? parent : "/", LibC.OpenReadOnly | LibC.OpenDirectory
-            | LibC.OpenCloseOnExec, 0);
-        if (fd < 0) return LibC.Error;
-        SystemError error = LibC.Sync(fd) < 0 ? LibC.Error : SystemError.None;
-        LibC.Close(fd);
-        return error;
-    }
-
-    private static SystemError Write(int fd, ReadOnlySpan<byte> bytes)
-    {
-        fixed (byte* start = bytes)
-        {
-            int written = 0;
-            while (written < bytes.Length)
-            {
-                nint took = LibC.Write(fd, start + written, (nuint)(bytes.Length - written));
-                if (took >= 0) written += (int)took;
-                else if (LibC.Error != SystemError.Interrupted) return LibC.Error;
-            }
-        }
-
-        return SystemError.None;
-    }
+    private SystemError SyncFolder(string path) => _folders.Sync(Path.GetDirectoryName(path) is { Length: > 0 } parent ? parent : "/");
 
     private int OpenToWrite(string path, out SystemError error)
     {

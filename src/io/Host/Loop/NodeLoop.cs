@@ -59,7 +59,7 @@ public sealed class NodeLoop : IHost, IDisposable
         _sockets = sockets;
         _log = log;
         _facts = facts;
-        _files = new FileOperations(folder);
+        _files = new FileOperations(folder, warning => log.Write(LogLevel.Warning, LogRole.Child, warning));
         void LoadTls(TlsWork work) => TlsContexts.Load(work, _links?.Tls.Contexts, _files.Absolute);
         _workers = new Workers(_files, LoadTls, sockets.Wake, crashed, workerStarts);
         _handshakes = new HandshakeWorkers(sockets.Wake, crashed, workerStarts);

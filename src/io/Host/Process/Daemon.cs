@@ -1,10 +1,8 @@
 using System;
-using System.Collections;
-using System.Collections.Generic;
 using System.IO;
 using System.Runtime.InteropServices;
-using System.Text;
 
+using Hexad.Core;
 using Hexad.Host.Native;
 
 namespace Hexad.Host.Process;
@@ -17,6 +15,8 @@ namespace Hexad.Host.Process;
 internal static unsafe partial class Daemon
 {
     private const string Mark = "HEXAD_DAEMON";
+    private const int MemoryFileCall = 319; // memfd_create, for which the C library has a function only since glibc 2.27
+    private const int CloseOnExec = 1;
     private const short NewSession = 0x80;
     private const int AttributeBytes = 512; // glibc: posix_spawnattr_t has 336, posix_spawn_file_actions_t 80
 
@@ -24,16 +24,12 @@ internal static unsafe partial class Daemon
     internal static bool IsDaemon => Environment.GetEnvironmentVariable(Mark) is not null;
 
     /// <summary>
-    /// Starts the daemon. <paramref name="input"/> is what this process has read from its standard input, for the
-    /// daemon to read again.
+    /// Starts the daemon, with <paramref name="input"/> as its standard input.
     /// </summary>
-    internal static bool TryStart(string? input, out string error)
+    internal static bool TryStart(byte[] input, out string error)
     {
-        string[] arguments = File.ReadAllText("/proc/self/cmdline").TrimEnd('\0').Split('\0');
-        var environment = new List<string>();
-        foreach (DictionaryEntry entry in Environment.GetEnvironmentVariables()) environment.Add($"{entry.Key}={entry.Value}");
-        environment.Add(Mark + "=1");
-
+        string[] arguments = Entries("/proc/self/cmdline");
+        string[] environment = [.. Entries("/proc/self/environ"), Mark + "=1"];
         int source = OpenInput(input);
         byte* attributes = stackalloc byte[AttributeBytes];
         byte* actions = stackalloc byte[AttributeBytes];
@@ -54,23 +50,24 @@ internal static unsafe partial class Daemon
         return failure == 0;
     }
 
-    /// <summary>A descriptor that gives the text: of a file without a name, gone with its last reader.</summary>
-    private static int OpenInput(string? input)
+    // Each entry ends with a zero byte, also an empty one.
+    private static string[] Entries(string file) => LosslessUtf8.GetString(File.ReadAllBytes(file)).Split('\0')[..^1];
+
+    /// <summary>A descriptor that gives the bytes: of a file without a name, gone with its last reader.</summary>
+    private static int OpenInput(byte[] input)
     {
-        if (input is null) return LibC.Open("/dev/null", LibC.OpenReadOnly | LibC.OpenCloseOnExec, 0);
-        string path = Path.GetTempFileName();
-        File.WriteAllText(path, input);
-        int fd = LibC.Open(path, LibC.OpenReadOnly | LibC.OpenCloseOnExec, 0);
-        File.Delete(path);
-        return fd;
+        int fd = CreateInMemory("configuration", CloseOnExec);
+        if (fd >= 0 && FileSystem.Write(fd, input) == SystemError.None && LibC.Seek(fd, 0, 0) == 0) return fd;
+        LibC.Close(fd);
+        return -1;
     }
 
-    private static byte** Block(IReadOnlyList<string> texts)
+    private static byte** Block(string[] texts)
     {
-        var block = (byte**)NativeMemory.AllocZeroed((nuint)(texts.Count + 1), (nuint)sizeof(byte*));
-        for (int i = 0; i < texts.Count; i++)
+        var block = (byte**)NativeMemory.AllocZeroed((nuint)(texts.Length + 1), (nuint)sizeof(byte*));
+        for (int i = 0; i < texts.Length; i++)
         {
-            byte[] bytes = Encoding.UTF8.GetBytes(texts[i]);
+            byte[] bytes = LosslessUtf8.GetBytes(texts[i]);
             block[i] = (byte*)NativeMemory.AllocZeroed((nuint)bytes.Length + 1);
             bytes.CopyTo(new Span<byte>(block[i], bytes.Length));
         }
@@ -84,8 +81,14 @@ internal static unsafe partial class Daemon
         NativeMemory.Free(block);
     }
 
-    [LibraryImport("libc", EntryPoint = "posix_spawn", StringMarshalling = StringMarshalling.Utf8)]
+    [LibraryImport("libc", EntryPoint = "posix_spawn",
+        StringMarshalling = StringMarshalling.Custom, StringMarshallingCustomType = typeof(LosslessUtf8Marshaller))]
     private static partial int Spawn(int* child, string path, byte* actions, byte* attributes, byte** arguments, byte** environment);
+
+    private static int CreateInMemory(string name, nint flags) => (int)Call(MemoryFileCall, name, flags);
+
+    [LibraryImport("libc", EntryPoint = "syscall", StringMarshalling = StringMarshalling.Utf8)]
+    private static partial nint Call(nint number, string name, nint flags);
 
     [LibraryImport("libc", EntryPoint = "posix_spawnattr_init")]
     private static partial int InitAttributes(byte* attributes);
@@ -99,7 +102,8 @@ internal static unsafe partial class Daemon
     [LibraryImport("libc", EntryPoint = "posix_spawn_file_actions_init")]
     private static partial int InitActions(byte* actions);
 
-    [LibraryImport("libc", EntryPoint = "posix_spawn_file_actions_addopen", StringMarshalling = StringMarshalling.Utf8)]
+    [LibraryImport("libc", EntryPoint = "posix_spawn_file_actions_addopen",
+        StringMarshalling = StringMarshalling.Custom, StringMarshallingCustomType = typeof(LosslessUtf8Marshaller))]
     private static partial int AddOpen(byte* actions, int fd, string path, int flags, uint mode);
 
     [LibraryImport("libc", EntryPoint = "posix_spawn_file_actions_adddup2")]

@@ -1,5 +1,6 @@
 using System.Text;
 
+using Hexad.Core;
 using Hexad.Host.Native;
 using Hexad.Options;
 
@@ -19,7 +20,7 @@ internal sealed class ProcessTitle
     }
 
     /// <summary>Shows the title that the options ask for.</summary>
-    internal void Show(NodeOptions options) => _area?.Write(Encoding.UTF8.GetBytes(Text(options, _startedAs)));
+    internal void Show(NodeOptions options) => _area?.Write(LosslessUtf8.GetBytes(Text(options, _startedAs)));
 
     /// <summary>The title: the template with its variables replaced, spaces at the end left out.</summary>
     internal static string Text(NodeOptions options, string startedAs)

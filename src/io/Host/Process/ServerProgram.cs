@@ -5,7 +5,6 @@ using System.Threading;
 
 using Hexad.Core;
 using Hexad.Engine.Seam;
-using Hexad.Host.Files;
 using Hexad.Host.Loop;
 using Hexad.Host.Native;
 using Hexad.Keyspace;
@@ -38,7 +37,7 @@ public static class ServerProgram
         if (arguments.Length > 0 && Immediate(programName, arguments) is { } code) return code;
         bool portable = TakeLoop(ref arguments);
         ServerArguments parsed = ServerArguments.Parse(arguments);
-        string? input = parsed.StandardInput ? Console.In.ReadToEnd() : null;
+        ConfigInput input = ConfigInput.OfProcess(parsed.StandardInput);
 
         var loaded = new List<ConfigLoader>();
         string?[] files = parsed.Files;
@@ -48,10 +47,11 @@ public static class ServerProgram
             ConfigLoader one = ConfigLoader.Load(new ConfigSources
             {
                 Path = file,
-                StandardInput = input,
+                StandardInput = input.StandardInput,
                 CommandLine = parsed.Lines,
-                Read = ConfigFiles.Read,
+                Read = input.Read,
                 CommandExists = Engine.CommandNames.IsCommand,
+                CommandIsMissing = Engine.ForeignCommands.Has,
                 UserFault = Engine.UserLine.FaultOf,
             });
             if (one.Error is not null) return Refuse(one.Error);
@@ -69,7 +69,7 @@ public static class ServerProgram
                 if (probe.Check() is { } refused) return Refuse(refused + "\n");
             }
 
-            return Daemon.TryStart(input, out string error) ? 0 : Refuse($"Can't start in the background: {error}\n");
+            return Daemon.TryStart(input.ForDaemon(), out string error) ? 0 : Refuse($"Can't start in the background: {error}\n");
         }
 
         return RunNodes(programName, loaded, portable, background, Supervisor.Find(isSupervised, loaded.Count));

@@ -2,9 +2,9 @@ using System;
 using System.Buffers.Binary;
 using System.Net;
 using System.Net.Sockets;
-using System.Text;
 using System.Threading.Tasks;
 
+using Hexad.Core;
 using Hexad.Host.Native;
 
 namespace Hexad.Host.Sockets;
@@ -77,7 +77,9 @@ public readonly record struct SocketAddress
         if (Ip is null)
         {
             BinaryPrimitives.WriteInt16LittleEndian(native, LibC.FamilyUnix);
-            return 2 + Encoding.UTF8.GetBytes(Path ?? "", native[2..109]) + 1;
+            byte[] path = LosslessUtf8.GetBytes(Path ?? "");
+            path.CopyTo(native[2..109]);
+            return 2 + path.Length + 1;
         }
 
         bool six = Ip.AddressFamily == AddressFamily.InterNetworkV6;
@@ -103,7 +105,7 @@ public readonly record struct SocketAddress
             case LibC.FamilyUnix:
                 ReadOnlySpan<byte> path = native[2..];
                 int end = path.IndexOf((byte)0);
-                return Unix(Encoding.UTF8.GetString(end < 0 ? path : path[..end]));
+                return Unix(LosslessUtf8.GetString(end < 0 ? path : path[..end]));
             default:
                 return default;
         }

@@ -1,0 +1,155 @@
+// Whole files and directories, by names that may be any bytes (LosslessUtf8). The classes of System.IO would replace the bytes that are not
+// UTF-8, and so use another file.
+using System;
+using System.Collections.Generic;
+using System.IO;
+using System.Runtime.InteropServices;
+using System.Runtime.InteropServices.Marshalling;
+using Hexad.Core;
+
+namespace Hexad.Host.Native;
+
+/// <summary>Reads files and directories. Unsafe contract: what the C library allocates is freed before a call returns.</summary>
+internal static unsafe partial class FileSystem
+{
+    private const uint NewFileMode = 0x1B6; // rw-rw-rw-, less the umask
+    private const int PieceBytes = 1 << 14;
+    private const int EntryNameOffset = 19; // d_name in struct dirent
+    private const int StatusBytes = 144; // struct stat
+    private const int StatusModeOffset = 24;
+    private const int StatusCall = 4; // By its number: the C library has a function for it only since glibc 2.33.
+    private const int GlobStopsAtErrors = 1;
+    private const int GlobMarksFolders = 2;
+    private const int GlobAborted = 2;
+    private const int GlobWords = 16; // glob_t: the count, the paths, and fields of the library
+
+    /// <summary>The absolute form of a path.</summary>
+    internal static string FullPath(string path)
+    {
+        if (Path.IsPathRooted(path)) return Path.GetFullPath(path);
+        byte* current = CurrentFolder(null, 0);
+        string folder = current is null ? Environment.CurrentDirectory : Text(current);
+        NativeMemory.Free(current);
+        return Path.GetFullPath(path, folder);
+    }
+
+    /// <summary>The type and the permissions of a file (st_mode); null if it does not exist.</summary>
+    internal static uint? ModeOf(string path)
+    {
+        byte* status = stackalloc byte[StatusBytes];
+        return Status(StatusCall, path, status) == 0 ? *(uint*)(status + StatusModeOffset) : null;
+    }
+
+    /// <summary>Whether there is a directory of this name.</summary>
+    internal static bool IsFolder(string path) => ModeOf(path + "/") is not null;
+
+    /// <summary>Reads a file up to its end, which a pipe does not know in advance.</summary>
+    internal static SystemError Read(string path, out byte[] bytes)
+    {
+        bytes = [];
+        int fd = LibC.Open(path, LibC.OpenReadOnly | LibC.OpenCloseOnExec, 0);
+        if (fd < 0) return LibC.Error;
+        using var all = new MemoryStream();
+        byte* piece = stackalloc byte[PieceBytes];
+        SystemError error = SystemError.None;
+        for (nint got; error == SystemError.None && (got = LibC.Read(fd, piece, PieceBytes)) != 0;)
+        {
+            if (got > 0) all.Write(new ReadOnlySpan<byte>(piece, (int)got));
+            else if (LibC.Error != SystemError.Interrupted) error = LibC.Error;
+        }
+
+        LibC.Close(fd);
+        bytes = all.ToArray();
+        return error;
+    }
+
+    /// <summary>Creates or overwrites a file.</summary>
+    internal static SystemError Write(string path, ReadOnlySpan<byte> bytes)
+    {
+        int fd = LibC.Open(path, LibC.OpenWriteOnly | LibC.OpenCreate | LibC.OpenTruncate | LibC.OpenCloseOnExec, NewFileMode);
+        if (fd < 0) return LibC.Error;
+        SystemError error = Write(fd, bytes);
+        LibC.Close(fd);
+        return error;
+    }
+
+    /// <summary>Writes all bytes to an open file.</summary>
+    internal static SystemError Write(int fd, ReadOnlySpan<byte> bytes)
+    {
+        fixed (byte* start = bytes)
+        {
+            int written = 0;
+            while (written < bytes.Length)
+            {
+                nint took = LibC.Write(fd, start + written, (nuint)(bytes.Length - written));
+                if (took >= 0) written += (int)took;
+                else if (LibC.Error != SystemError.Interrupted) return LibC.Error;
+            }
+        }
+
+        return SystemError.None;
+    }
+
+    /// <summary>The names in a directory, sorted.</summary>
+    internal static SystemError List(string path, out string[] names)
+    {
+        names = [];
+        nint folder = OpenFolder(path);
+        if (folder == 0) return LibC.Error;
+        var found = new List<string>();
+        for (byte* entry; (entry = ReadFolder(folder)) is not null;)
+            if (Text(entry + EntryNameOffset) is var name and not ("." or "..")) found.Add(name);
+        SystemError error = LibC.Error;
+        _ = CloseFolder(folder);
+        found.Sort(StringComparer.Ordinal);
+        names = [.. found];
+        return error;
+    }
+
+    /// <summary>
+    /// The files that match a pattern of glob(3), sorted, without directories. It is an error if a directory may not be read, because its
+    /// files could match.
+    /// </summary>
+    internal static SystemError Match(string pattern, out List<string> files)
+    {
+        if (Match(pattern, GlobStopsAtErrors, out files) is not { } error) return SystemError.None;
+        if (error is not (SystemError.NotFound or SystemError.NotDirectory)) return error;
+        return Match(pattern, 0, out files) ?? SystemError.None;
+    }
+
+    private static SystemError? Match(string pattern, int flags, out List<string> files)
+    {
+        files = [];
+        nint* found = stackalloc nint[GlobWords];
+        new Span<nint>(found, GlobWords).Clear();
+        int result = Glob(pattern, flags | GlobMarksFolders, 0, found);
+        SystemError error = LibC.Error;
+        for (nint i = 0; result == 0 && i < found[0]; i++)
+            if (Text(((byte**)found[1])[i]) is [.., not '/'] and var file) files.Add(file);
+        FreeGlob(found);
+        return result == GlobAborted ? error : null;
+    }
+
+    private static string Text(byte* text) => LosslessUtf8.GetString(MemoryMarshal.CreateReadOnlySpanFromNullTerminated(text));
+
+    [LibraryImport("libc", EntryPoint = "getcwd")]
+    private static partial byte* CurrentFolder(byte* buffer, nuint length);
+
+    [LibraryImport("libc", EntryPoint = "syscall")]
+    private static partial nint Status(nint number, [MarshalUsing(typeof(LosslessUtf8Marshaller))] string path, byte* status);
+
+    [LibraryImport("libc", EntryPoint = "opendir", SetLastError = true)]
+    private static partial nint OpenFolder([MarshalUsing(typeof(LosslessUtf8Marshaller))] string path);
+
+    [LibraryImport("libc", EntryPoint = "readdir", SetLastError = true)]
+    private static partial byte* ReadFolder(nint folder);
+
+    [LibraryImport("libc", EntryPoint = "closedir")]
+    private static partial int CloseFolder(nint folder);
+
+    [LibraryImport("libc", EntryPoint = "glob", SetLastError = true)]
+    private static partial int Glob([MarshalUsing(typeof(LosslessUtf8Marshaller))] string pattern, int flags, nint onError, nint* found);
+
+    [LibraryImport("libc", EntryPoint = "globfree")]
+    private static partial void FreeGlob(nint* found);
+}
