@@ -6,7 +6,7 @@
 // it history. So a node that is killed at any moment finds a complete set of files, and deletes the rest after its next start.
 using System;
 using System.Linq;
-using System.Text;
+using Hexad.Core;
 using Hexad.Engine.Seam;
 using Hexad.Persistence.Aof;
 
@@ -77,7 +77,7 @@ internal sealed class AofFiles(Node node, Action whenChanged, Action<FileWork> w
 
         Read(ManifestPath, int.MaxValue, file =>
         {
-            Manifest = AofManifest.Parse(Encoding.UTF8.GetString(file.Result), out _, out _) ?? AofManifest.Empty;
+            Manifest = AofManifest.Parse(TextFile.Read(file.Result), out _, out _) ?? AofManifest.Empty;
             _hasFailed = false;
             IsTaken = true;
             then(null);
@@ -94,10 +94,13 @@ internal sealed class AofFiles(Node node, Action whenChanged, Action<FileWork> w
         }
 
         IsTaken = true;
+        // The worker lists the directory before it reads the manifest.
+        string[] names = [];
+        List(found => names = found);
         Read(ManifestPath, int.MaxValue, manifest =>
         {
-            if (manifest.Fault == FileFault.NotFound) Upgrade(then);
-            else if (manifest.Fault == FileFault.None) Parse(manifest.Result, then);
+            if (manifest.Fault == FileFault.NotFound) Upgrade(names, then);
+            else if (manifest.Fault == FileFault.None) Parse(manifest.Result, names, then);
             else End($"Fatal error: can't open the AOF manifest file {ManifestPath} for reading: {manifest.Error}");
         });
     });
@@ -128,7 +131,7 @@ internal sealed class AofFiles(Node node, Action whenChanged, Action<FileWork> w
             Worker = Worker.Log,
             Verb = FileVerb.Replace,
             Path = ManifestPath,
-            Bytes = Encoding.UTF8.GetBytes(next.ToString()),
+            Bytes = LosslessUtf8.GetBytes(next.ToString()),
             WhenDone = work =>
             {
                 _manifestsInProgress--;
@@ -187,9 +190,9 @@ internal sealed class AofFiles(Node node, Action whenChanged, Action<FileWork> w
         },
     });
 
-    private void Parse(byte[] text, Action then)
+    private void Parse(byte[] text, string[] names, Action then)
     {
-        AofManifest? read = AofManifest.Parse(Encoding.UTF8.GetString(text), out string fault, out (int Number, string Text) line);
+        AofManifest? read = AofManifest.Parse(TextFile.Read(text), out string fault, out (int Number, string Text) line);
         if (read is null)
         {
             node.Host.Log(LogLevel.Warning, "*** FATAL AOF MANIFEST FILE ERROR ***");
@@ -200,16 +203,29 @@ internal sealed class AofFiles(Node node, Action whenChanged, Action<FileWork> w
 
         Manifest = read;
         if (read.Base?.Name == node.Options.AppendFileName) MoveOldFile(then);
-        else then();
+        else SetUnlistedAside(read.LaterIncrements(node.Options.AppendFileName, names), then);
+    }
+
+    // The manifest was cut, or the node was killed before its first base was complete. The next increment would overwrite such a file.
+    private void SetUnlistedAside(string[] names, Action then)
+    {
+        if (names is not [string name, .. string[] rest])
+        {
+            then();
+            return;
+        }
+
+        Read(PathOf(name), 1, file =>
+            SetAside(file.Result.Length > 0 ? [name] : [], "the manifest does not name it", () => SetUnlistedAside(rest, then)));
     }
 
     // Versions before 7.0 have one file, in the node's directory. The manifest comes first: a node that is killed between the two steps
     // finds the file where it was.
-    private void Upgrade(Action then) => Read(node.Files.InFolder(node.Options.AppendFileName), 1, old =>
+    private void Upgrade(string[] names, Action then) => Read(node.Files.InFolder(node.Options.AppendFileName), 1, old =>
     {
         if (old.Fault != FileFault.None)
         {
-            SetOrphansAside(then);
+            SetOrphansAside(names, then);
             return;
         }
 
@@ -222,18 +238,21 @@ internal sealed class AofFiles(Node node, Action whenChanged, Action<FileWork> w
     });
 
     // Files without a manifest: it was lost, or the node was killed before its first base was complete. New files would get their names.
-    private void SetOrphansAside(Action then) => node.Host.Submit(new FileWork
+    private void SetOrphansAside(string[] names, Action then) =>
+        SetAside([.. names.Where(IsBaseOrIncrement)], "there is no manifest", then);
+
+    private void List(Action<string[]> then) => node.Host.Submit(new FileWork
     {
         Worker = Worker.Log,
         Verb = FileVerb.List,
         Path = Folder,
-        WhenDone = work => SetAside([.. ((FileWork)work).Names.Where(IsBaseOrIncrement)], then),
+        WhenDone = work => then(((FileWork)work).Names),
     });
 
     private bool IsBaseOrIncrement(string name) => name.StartsWith(node.Options.AppendFileName + ".", StringComparison.Ordinal)
         && Array.Exists([".base.rdb", ".base.aof", ".incr.aof"], end => name.EndsWith(end, StringComparison.Ordinal));
 
-    private void SetAside(string[] names, Action then)
+    private void SetAside(string[] names, string reason, Action then)
     {
         if (names is not [string name, .. string[] rest])
         {
@@ -242,7 +261,7 @@ internal sealed class AofFiles(Node node, Action whenChanged, Action<FileWork> w
         }
 
         string aside = $"{name}.orphan-{node.Now.Wall.Value}";
-        node.Host.Log(LogLevel.Warning, $"{PathOf(name)} is NOT loaded, since there is no manifest. It is kept as {aside}.");
+        node.Host.Log(LogLevel.Warning, $"{PathOf(name)} is NOT loaded, since {reason}. It is kept as {aside}.");
         node.Host.Submit(new FileWork
         {
             Worker = Worker.Log,
@@ -251,7 +270,7 @@ internal sealed class AofFiles(Node node, Action whenChanged, Action<FileWork> w
             OtherPath = PathOf(aside),
             WhenDone = work =>
             {
-                if (((FileWork)work).Fault == FileFault.None) SetAside(rest, then);
+                if (((FileWork)work).Fault == FileFault.None) SetAside(rest, reason, then);
                 else End($"Can't rename {PathOf(name)}: {((FileWork)work).Error}");
             },
         });

@@ -131,6 +131,12 @@ internal sealed class AofLoad : IStreamTarget
             return;
         }
 
+        if (_offset == 0 && AofFile.FaultOfStart(_file!.Name, work.Result) is { } fault)
+        {
+            _whenOver(fault);
+            return;
+        }
+
         if (work.Result.Length == 0)
         {
             End();

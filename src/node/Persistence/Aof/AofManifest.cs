@@ -26,7 +26,20 @@ public enum AofFileType
 }
 
 /// <summary>One file: its name in the directory of the append-only file, and its number among those of its type.</summary>
-public sealed record AofFile(string Name, long Sequence, AofFileType Type);
+public sealed record AofFile(string Name, long Sequence, AofFileType Type)
+{
+    /// <summary>
+    /// What is wrong with a file of this name that begins with these bytes, or null. A base in RDB format is complete before a manifest
+    /// names it, and has a header even without keys. A file of commands may be empty.
+    /// </summary>
+    public static string? FaultOfStart(string name, ReadOnlySpan<byte> start)
+    {
+        bool hasContent = start.StartsWith("REDIS"u8) || start.StartsWith("VALKEY"u8) || start is [(byte)'*' or (byte)'#', ..];
+        if (hasContent || !name.EndsWith(".base.rdb", StringComparison.Ordinal)) return null;
+        return $"The base file {name} {(start.IsEmpty ? "is empty" : "does not begin with an RDB header")}: the keys that it had are "
+            + "missing. Restore it from a backup. To start without these keys, remove its line from the manifest.";
+    }
+}
 
 /// <summary>The manifest, which does not change: a change makes another one.</summary>
 public sealed class AofManifest
@@ -97,6 +110,21 @@ public sealed class AofManifest
     /// <summary>The files that are not needed any more, the latest first.</summary>
     public IEnumerable<AofFile> History => Files.Where(static file => file.Type == AofFileType.History);
 
+    /// <summary>
+    /// The increments among the files of the directory that come after all that this manifest names: it may have lost its last lines.
+    /// </summary>
+    public string[] LaterIncrements(string appendFileName, IEnumerable<string> names)
+    {
+        const string Suffix = ".incr.aof";
+        string prefix = appendFileName + ".";
+        long last = Files.Where(static file => file.Type != AofFileType.Base).Max(static file => (long?)file.Sequence) ?? 0;
+        bool IsLater(string name) => name.Length > prefix.Length + Suffix.Length && name.StartsWith(prefix, StringComparison.Ordinal)
+            && name.EndsWith(Suffix, StringComparison.Ordinal) && !Files.Any(file => file.Name == name)
+            && long.TryParse(name[prefix.Length..^Suffix.Length], NumberStyles.None, CultureInfo.InvariantCulture, out long sequence)
+            && sequence > last;
+        return [.. names.Where(IsLater)];
+    }
+
     /// <summary>This manifest without some of its files.</summary>
     public AofManifest Without(AofFile[] files) => new() { Files = [.. Files.Except(files)] };
 
@@ -137,7 +165,7 @@ public sealed class AofManifest
     private AofFile? Last(AofFileType type) => Files.LastOrDefault(file => file.Type == type);
 
     private static string NameOf(AofFile file) =>
-        file.Name.AsSpan().IndexOfAny(" \"'\\") < 0 ? file.Name : ConfigTokens.Quote(file.Name);
+        file.Name.Contains('\\', StringComparison.Ordinal) ? ConfigTokens.Quote(file.Name) : ConfigTokens.QuoteIfNeeded(file.Name);
 
     private static bool Is(string word, string key) => word.Equals(key, StringComparison.OrdinalIgnoreCase);
 
