@@ -43,8 +43,22 @@ public sealed class ConfigFileTests
     public void A_file_cut_at_any_byte_is_refused()
     {
         string whole = Real("redis-unstable");
-        for (int length = 1; length < whole.Length; length++)
+        for (int length = 1; length <= whole.LastIndexOf(' ') + 1; length++)
             Assert.Equal(ConfigFault.Torn, new LoneMachine(whole[..length]).Fault);
+    }
+
+    [Theory]
+    [InlineData("7 lastVoteEpoch 5", "7 lastVoteEpoch 5")]
+    [InlineData("25 lastVoteEpoch 0", "25 lastVoteEpoch 0")]
+    [InlineData("25 lastVoteEpoch 24", "25 lastVoteEpoch 24")]
+    [InlineData("25 lastVoteEpoch 2\n\n \n", "25 lastVoteEpoch 2")]
+    // The last number may have been 25.
+    [InlineData("25 lastVoteEpoch 2", "25 lastVoteEpoch 25")]
+    public void A_complete_file_needs_no_line_end_and_never_allows_a_second_vote(string end, string loaded)
+    {
+        var lone = new LoneMachine($"{new string('a', 40)} 127.0.0.1:1@2 myself,master - 0 0 0 connected\nvars currentEpoch {end}");
+        Assert.Equal(ConfigFault.None, lone.Fault);
+        Assert.EndsWith($"vars currentEpoch {loaded}\n", lone.Machine.DescribeConfig(), StringComparison.Ordinal);
     }
 
     [Fact]

@@ -63,14 +63,15 @@ internal static class ConfigFile
     {
         badLine = "";
         if (text.Length == 0) return ConfigFault.Empty;
-        string[] lines = text.Split('\n');
-        if (!IsWhole(lines)) return ConfigFault.Torn;
+        string[] lines = text.TrimEnd(' ', '\t', '\r', '\n').Split('\n');
+        bool endsInWord = !char.IsWhiteSpace(text[^1]);
+        if (!IsWhole(lines[^1], endsInWord)) return ConfigFault.Torn;
         var loader = new Loader(state);
         foreach (string line in lines)
         {
             if (line.Length == 0) continue;
             badLine = line;
-            string[] arguments = line.TrimEnd('\r').Split(' ', StringSplitOptions.RemoveEmptyEntries);
+            string[] arguments = Fields(line);
             bool good = arguments.Length == 0 || (arguments[0] == "vars" ? loader.TakeVariables(arguments) : loader.TakeNode(arguments));
             if (!good) return ConfigFault.Corrupt;
         }
@@ -79,17 +80,22 @@ internal static class ConfigFile
         if (!loader.FoundMyself) return ConfigFault.NoMyself;
         state.FormerSlots.NoteOwn();
         state.CurrentEpoch = Math.Max(state.LastVoteEpoch, state.Nodes.MaxEpoch(state.CurrentEpoch));
+        // Without a line end, the last number may have lost digits. If a longer one is possible, this node does not vote in this epoch.
+        if (endsInWord && state.LastVoteEpoch > 0 && state.LastVoteEpoch <= state.CurrentEpoch / 10)
+            state.LastVoteEpoch = state.CurrentEpoch;
         return ConfigFault.None;
     }
 
-    /// <summary>The text ends with an end of line, and the line before it is a complete line of variables.</summary>
-    private static bool IsWhole(string[] lines)
+    /// <summary>Whether the last line is a complete line of variables. Editors may drop its line end.</summary>
+    private static bool IsWhole(string line, bool endsInWord)
     {
-        if (lines.Length < 2 || lines[^1].Length != 0) return false;
-        string[] arguments = lines[^2].TrimEnd('\r').Split(' ', StringSplitOptions.RemoveEmptyEntries);
+        string[] arguments = Fields(line);
+        if (endsInWord && arguments is not [.., "lastVoteEpoch", _]) return false;
         return arguments.Length >= 5 && arguments.Length % 2 == 1 && arguments[0] == "vars"
             && Array.IndexOf(arguments, "currentEpoch") > 0 && Array.IndexOf(arguments, "lastVoteEpoch") > 0;
     }
+
+    private static string[] Fields(string line) => line.Split([' ', '\t', '\r'], StringSplitOptions.RemoveEmptyEntries);
 
     private sealed class Loader(ClusterState state)
     {
