@@ -7,7 +7,6 @@
 // waiting for it costs no second attempt. Nothing in a file is trusted: invalid data ends in a fault with a message,
 // never in an exception.
 using System;
-using System.Buffers.Binary;
 using System.Collections.Generic;
 using System.Text;
 using Hexad.Core;
@@ -204,8 +203,7 @@ public sealed class RdbDecoder : IDisposable
                 Aux(ref cursor);
                 break;
             case RdbOpcode.ModuleAux:
-                long id = ModuleId(ref cursor);
-                if (cursor.IsGood) Fail($"The RDB file contains AUX module data I can't load: no matching module '{ModuleName(id)}'");
+                if (ModuleAux.Skip(ref cursor) is { } refusal) Fail(refusal);
                 break;
             case RdbOpcode.Function2:
                 ReadOnlySpan<byte> source = cursor.String(_otherScratch);
@@ -324,30 +322,6 @@ public sealed class RdbDecoder : IDisposable
         else if (stored != 0 && ChecksChecksum && stored != computed)
             Fail($"Wrong RDB checksum expected: ({stored:x}) but got ({computed:x}). Aborting now: RDB CRC error");
         return true;
-    }
-
-    private static long ModuleId(ref RdbCursor cursor)
-    {
-        // A module's id is a 64-bit length whose sign bit may be set.
-        byte form = cursor.Byte();
-        if (form == 0x81)
-        {
-            ReadOnlySpan<byte> eight = cursor.Take(8);
-            return eight.IsEmpty ? 0 : BinaryPrimitives.ReadInt64BigEndian(eight);
-        }
-
-        if (cursor.IsGood) cursor.Refuse();
-        return 0;
-    }
-
-    // Nine characters of six bits each, above ten bits of version.
-    private static string ModuleName(long id)
-    {
-        const string Alphabet = "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789-_";
-        Span<char> name = stackalloc char[9];
-        ulong bits = (ulong)id >> 10;
-        for (int i = 8; i >= 0; i--, bits >>= 6) name[i] = Alphabet[(int)(bits & 63)];
-        return new string(name);
     }
 
     private static bool TryDigits(ReadOnlySpan<byte> text, out int value)
