@@ -3,6 +3,7 @@ using System.Globalization;
 using System.IO;
 using System.Threading;
 
+using Hexad.Client;
 using Hexad.Core;
 using Hexad.Persistence.Aof;
 
@@ -43,6 +44,12 @@ internal static class CheckAof
 
         AofTimes? times = cuts ? ParseTime(arguments[1]) : null;
         if (cuts && times is null) return 1;
+
+        if (ProcessArguments.FaultOfPath(arguments[^1]) is { } unusable)
+        {
+            Console.Error.WriteLine(unusable);
+            return 1;
+        }
 
         if (Directory.Exists(arguments[^1]))
         {
@@ -117,13 +124,15 @@ internal static class CheckAof
         }
 
         Console.WriteLine("Start checking Multi Part AOF");
-        AofManifest? manifest = AofManifest.Parse(File.ReadAllText(path), out string fault, out (int Number, string Text) line);
+        AofManifest? manifest =
+            AofManifest.Parse(TextFile.Read(File.ReadAllBytes(path)), out string fault, out (int Number, string Text) line);
         if (manifest is null)
         {
             Console.WriteLine($"{fault}: line {line.Number}: '{line.Text}'");
             return false;
         }
 
+        WarnOfUnlistedFiles(path, manifest);
         AofFile[] files = manifest.ToLoad;
         bool announced = false;
         foreach (AofFile file in files)
@@ -142,6 +151,14 @@ internal static class CheckAof
         return true;
     }
 
+    private static void WarnOfUnlistedFiles(string path, AofManifest manifest)
+    {
+        FileInfo[] files = Array.FindAll(new FileInfo(path).Directory!.GetFiles(), static file => file.Length > 0);
+        string[] names = Array.ConvertAll(files, static file => file.Name);
+        foreach (string name in manifest.LaterIncrements(Path.GetFileNameWithoutExtension(path), names))
+            Console.WriteLine($"Warning: {name} is not in the manifest, which may have lost its last lines. It will not be loaded.");
+    }
+
     private static bool CanTellTime(AofTimes? times)
     {
         if (times is null || times.HasTimestamps) return true;
@@ -158,6 +175,12 @@ internal static class CheckAof
     {
         using var file = new FileStream(path, FileMode.Open, fixes || times is not null ? FileAccess.ReadWrite : FileAccess.Read);
         string name = Path.GetFileName(path);
+        if (AofFile.FaultOfStart(name, StartOf(path)) is { } fault)
+        {
+            Console.WriteLine(fault);
+            return false;
+        }
+
         long start = 0;
         if (IsSnapshot(path))
         {
@@ -232,20 +255,23 @@ internal static class CheckAof
         return true;
     }
 
-    // By its content, since any file can be named: the first line of a manifest begins with 'file'.
+    // By its name, or else by its content, since any file can be named: the first line of a manifest begins with 'file'.
     private static bool IsManifest(string path)
     {
+        if (path.EndsWith(".manifest", StringComparison.Ordinal)) return true;
         using var text = new StreamReader(path);
         for (string? line = text.ReadLine(); line is not null; line = text.ReadLine())
             if (!line.StartsWith('#')) return line.StartsWith("file ", StringComparison.Ordinal);
         return false;
     }
 
-    private static bool IsSnapshot(string path)
+    private static bool IsSnapshot(string path) =>
+        StartOf(path) is var start && (start.StartsWith("REDIS"u8) || start.StartsWith("VALKEY"u8));
+
+    private static ReadOnlySpan<byte> StartOf(string path)
     {
-        Span<byte> head = stackalloc byte[6];
+        var head = new byte[6];
         using FileStream file = File.OpenRead(path);
-        int got = file.ReadAtLeast(head, head.Length, throwOnEndOfStream: false);
-        return head[..got].StartsWith("REDIS"u8) || head[..got].StartsWith("VALKEY"u8);
+        return head.AsSpan(0, file.ReadAtLeast(head, head.Length, throwOnEndOfStream: false));
     }
 }

@@ -1,6 +1,7 @@
 using System;
 using System.IO;
 
+using Hexad.Client;
 using Hexad.Core;
 using Hexad.Engine;
 using Hexad.Persistence.Rdb;
@@ -27,6 +28,12 @@ internal static class CheckRdb
         if (arguments.Length != 1 || arguments[0] is "--help" or "-h")
         {
             Console.Error.WriteLine($"Usage: {programName} <rdb-file-name>");
+            return 1;
+        }
+
+        if (ProcessArguments.FaultOfPath(arguments[^1]) is { } unusable)
+        {
+            Console.Error.WriteLine(unusable);
             return 1;
         }
 

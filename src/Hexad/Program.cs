@@ -40,6 +40,7 @@ internal static class Program
 
     private static int Main(string[] arguments)
     {
+        arguments = ProcessArguments.Recover(arguments);
         string name = Path.GetFileName(Invocation.Typed);
         if (Find(name) is { } byName) return byName.Run(Invocation.Typed, arguments);
         if (name is "redis-sentinel" or "valkey-sentinel") return ServerProgram.Run(name, arguments);

@@ -34,5 +34,24 @@ public sealed class CheckAofTests : IDisposable
         Assert.Equal((code, Writes[..length]), (outcome.Code, File.ReadAllText(At("incr.aof"))));
     }
 
+    [Theory]
+    [InlineData("a.1.base.rdb", "", "a.manifest", 1, "a.1.base.rdb is empty")]
+    [InlineData("a.1.base.rdb", "", "a.1.base.rdb", 1, "a.1.base.rdb is empty")]
+    [InlineData("a.1.base.rdb", "RED", "a.manifest", 1, "does not begin with an RDB header")]
+    [InlineData("a.1.base.aof", "", "a.manifest", 0, "All AOF files and manifest are valid")]
+    [InlineData("a.1.base.aof", "", "empty.manifest", 1, "Found an empty AOF manifest")]
+    [InlineData("a.1.base.aof", "", "a.manifest", 0, "a.2.incr.aof is not in the manifest")]
+    public void An_empty_or_cut_file_is_named(string baseName, string content, string checkedName, int code, string text)
+    {
+        File.WriteAllText(At(baseName), content);
+        File.WriteAllText(At("a.1.incr.aof"), Set);
+        File.WriteAllText(At("a.2.incr.aof"), Set);
+        File.WriteAllText(At("empty.manifest"), "");
+        File.WriteAllText(At("a.manifest"), $"file {baseName} seq 1 type b\r\nfile a.1.incr.aof seq 1 type i");
+        Outcome outcome = Shell.Run(SourceTree.Hexad, ["check-aof", At(checkedName)]);
+        Assert.Contains(text, outcome.Output, StringComparison.Ordinal);
+        Assert.Equal(code, outcome.Code);
+    }
+
     private string At(string name) => Path.Combine(_folder, name);
 }

@@ -31,6 +31,14 @@ public sealed class LineEditorTests
     }
 
     [Fact]
+    public void Bytes_that_are_not_UTF8_are_typed_edited_and_recalled_as_they_are()
+    {
+        const string Line = "set M\uDCFCller \uDCE4 é \U0010FFFD \uDCE4";
+        Assert.Equal(Line, Read(History.InMemory(), Line + "\uDCDF\x7f\r"));
+        Assert.Equal(Line, Read(Remembering(Line), Up + "\r"));
+    }
+
+    [Fact]
     public void History_goes_back_and_forth_and_returns_to_what_was_begun()
     {
         History history = Remembering("first", "second");

@@ -2,13 +2,14 @@ using System.Collections.Generic;
 using System.Linq;
 using System.Text;
 using Hexad.Cli;
+using Hexad.Core;
 
 namespace Hexad.Tools.Tests;
 
 /// <summary>A terminal with scripted keys, which records its screen.</summary>
 internal sealed class ScriptedTerminal(string keys, int columns = 80) : ITerminal
 {
-    private readonly byte[] _keys = Encoding.UTF8.GetBytes(keys);
+    private readonly byte[] _keys = LosslessUtf8.GetBytes(keys);
     private readonly List<StringBuilder> _rows = [new()];
     private int _next;
     private int _row;

@@ -23,7 +23,7 @@ public static class BenchmarkProgram
     public static int Run(string programName, string[] args)
     {
         ToolConsole console = ToolConsole.OfProcess();
-        BenchmarkArguments arguments = BenchmarkArguments.Parse(programName, args, Environment.GetEnvironmentVariable);
+        BenchmarkArguments arguments = BenchmarkArguments.Parse(programName, args, ProcessArguments.Variable);
         if (arguments.Message is not null)
         {
             console.WriteLine(arguments.Message);

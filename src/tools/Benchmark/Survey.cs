@@ -1,8 +1,8 @@
 using System;
 using System.Collections.Generic;
-using System.Text;
 
 using Hexad.Client;
+using Hexad.Core;
 using Hexad.Host.Sockets;
 
 namespace Hexad.Benchmark;
@@ -68,7 +68,7 @@ internal sealed class Survey
 
         void Add(string[] words)
         {
-            bytes.AddRange(Workload.Of("", Array.ConvertAll(words, Encoding.UTF8.GetBytes)).Request);
+            bytes.AddRange(Workload.Of("", Array.ConvertAll(words, LosslessUtf8.GetBytes)).Request);
             replies++;
         }
     }

@@ -163,11 +163,11 @@ public sealed class ArgumentParser
             case "-r": _options.Repeat = CNumber.Integer(value); break;
             case "-i": _options.IntervalUs = (long)(CNumber.Real(value) * 1_000_000); break;
             case "-X": _options.InputTag = value; break;
-            case "-d": _options.ElementDelimiter = Encoding.UTF8.GetBytes(value); break;
-            case "-D": _options.ReplyDelimiter = Encoding.UTF8.GetBytes(value); break;
-            case "--pattern": _options.Pattern = Encoding.UTF8.GetBytes(value); break;
+            case "-d": _options.ElementDelimiter = LosslessUtf8.GetBytes(value); break;
+            case "-D": _options.ReplyDelimiter = LosslessUtf8.GetBytes(value); break;
+            case "--pattern": _options.Pattern = LosslessUtf8.GetBytes(value); break;
             case "--quoted-pattern":
-                _options.Pattern = QuotedText.Unquote(Encoding.UTF8.GetBytes(value));
+                _options.Pattern = QuotedText.Unquote(LosslessUtf8.GetBytes(value));
                 if (_options.Pattern is null) End(ParseOutcome.Wrong("Invalid quoted string specified for --quoted-pattern.\n"));
                 break;
             case "--count": _options.ScanCount = CNumber.Int32(value); break;

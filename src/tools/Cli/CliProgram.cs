@@ -5,6 +5,7 @@ using System.Runtime.InteropServices;
 using System.Text;
 using Hexad.Client;
 using Hexad.ClusterTool;
+using Hexad.Core;
 
 namespace Hexad.Cli;
 
@@ -22,7 +23,7 @@ public static class CliProgram
         try
         {
             byte[][] raw = ProcessArguments.ToBytes(args);
-            int exitCode = Run(programName, args, raw, console, Environment.GetEnvironmentVariable, help);
+            int exitCode = Run(programName, args, raw, console, ProcessArguments.Variable, help);
             console.Flush();
             return exitCode;
         }
@@ -48,6 +49,13 @@ public static class CliProgram
         }
 
         if (outcome.Message.Length > 0) console.WriteError(outcome.Message);
+        if ((ProcessArguments.FaultOfPath(options.ScriptFile) ?? ProcessArguments.FaultOfPath(options.RdbFile)
+            ?? ProcessArguments.FaultOfPath(options.SocketPath)) is { } fault)
+        {
+            console.WriteError(fault + "\n");
+            return 1;
+        }
+
         if (options.AskPassword) options.Password = AskPassword(console, "Please input password: ");
         byte[][] command = rawArgs[options.CommandStart..];
         return options.Mode switch
@@ -143,7 +151,7 @@ public static class CliProgram
 
     private static int PrintHelp(CliSession session, byte[][] arguments, ToolConsole console, HelpSource help)
     {
-        string[] words = Array.ConvertAll(arguments[1..], Encoding.UTF8.GetString);
+        string[] words = Array.ConvertAll(arguments[1..], word => LosslessUtf8.GetString(word));
         if (words.Length > 0) session.Connect(quiet: true);
         (words.Length > 0 ? help.Ask(session) : CommandHelp.Empty).Print(console, words);
         return 0;
@@ -169,7 +177,7 @@ public static class CliProgram
 
         if (options.LastArgumentFromInput) arguments.Add(console.ReadToEnd());
         if (options.InputTag is null) return [.. arguments];
-        byte[] tag = Encoding.UTF8.GetBytes(options.InputTag);
+        byte[] tag = LosslessUtf8.GetBytes(options.InputTag);
         int at = arguments.FindIndex(a => a.AsSpan().SequenceEqual(tag));
         if (at < 0)
         {
@@ -187,7 +195,7 @@ public static class CliProgram
         byte[] script;
         try
         {
-            script = File.ReadAllBytes(options.ScriptFile!);
+            script = TextFile.ToUtf8(File.ReadAllBytes(options.ScriptFile!)).ToArray();
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException)
         {
@@ -217,7 +225,7 @@ public static class CliProgram
         }
 
         if (options.LastArgumentFromInput)
-            request = request with { Arguments = [.. request.Arguments, Encoding.UTF8.GetString(console.ReadToEnd())] };
+            request = request with { Arguments = [.. request.Arguments, LosslessUtf8.GetString(console.ReadToEnd())] };
         if (options.InputTag is { } tag)
         {
             var replaced = new List<string>(request.Arguments);
@@ -228,7 +236,7 @@ public static class CliProgram
                 return 1;
             }
 
-            replaced[at] = Encoding.UTF8.GetString(console.ReadToEnd());
+            replaced[at] = LosslessUtf8.GetString(console.ReadToEnd());
             request = request with { Arguments = replaced };
         }
 

@@ -2,6 +2,7 @@ using System;
 using System.Collections.Generic;
 using System.IO;
 using System.Linq;
+using Hexad.Core;
 
 namespace Hexad.Cli;
 
@@ -28,7 +29,8 @@ public sealed class History
         {
             if (file is not null && File.Exists(file))
             {
-                foreach (string line in File.ReadLines(file).TakeLast(Limit)) history._lines.Add(line);
+                history._lines.AddRange(
+                    TextFile.Read(File.ReadAllBytes(file)).Split('\n', StringSplitOptions.RemoveEmptyEntries).TakeLast(Limit));
             }
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException)
@@ -55,8 +57,8 @@ public sealed class History
         {
             var options = new FileStreamOptions { Mode = FileMode.Create, Access = FileAccess.Write };
             if (!OperatingSystem.IsWindows()) options.UnixCreateMode = UnixFileMode.UserRead | UnixFileMode.UserWrite;
-            using var writer = new StreamWriter(_file, options);
-            foreach (string line in _lines) writer.Write(line + "\n");
+            using var writer = new FileStream(_file, options);
+            foreach (string line in _lines) writer.Write(LosslessUtf8.GetBytes(line + "\n"));
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException)
         {

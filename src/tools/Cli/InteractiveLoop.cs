@@ -5,6 +5,7 @@ using System.IO;
 using System.Linq;
 using System.Text;
 using Hexad.Client;
+using Hexad.Core;
 
 namespace Hexad.Cli;
 
@@ -18,6 +19,7 @@ public sealed class InteractiveLoop(
     private const int SlowMs = 500;
     private const string MessageNotice = "Reading messages... (press Ctrl-C to quit or any key to type command)";
     private readonly bool _hasColors = environment("TERM")?.Contains("xterm", StringComparison.Ordinal) ?? false;
+    private readonly CommandInput _input = new(console);
     private CommandHelp? _help;
     private History _history = History.InMemory();
     private string? _scriptDebugMode;
@@ -48,8 +50,9 @@ public sealed class InteractiveLoop(
             }
         }
 
+        if (_input.Fault is not null) console.WriteError(_input.Fault + "\n");
         console.Flush();
-        return 0;
+        return _input.Fault is null ? 0 : 1;
     }
 
     /// <summary>Prints messages until the user presses a key.</summary>
@@ -73,7 +76,7 @@ public sealed class InteractiveLoop(
 
     private string? ReadLine(string prompt)
     {
-        if (!console.InputIsTerminal) return console.ReadLine();
+        if (!console.InputIsTerminal) return _input.ReadLine();
         using Terminal terminal = Terminal.Take(console);
         return new LineEditor(terminal, _history, _help ?? CommandHelp.Empty).Read(prompt);
     }
@@ -170,7 +173,7 @@ public sealed class InteractiveLoop(
     {
         string? file = DotFile("REDISCLI_RCFILE", ".redisclirc");
         if (file is null || !File.Exists(file)) return;
-        foreach (string line in File.ReadLines(file))
+        foreach (string line in TextFile.Read(File.ReadAllBytes(file)).Split('\n'))
         {
             if (QuotedText.Split(line) is { Count: > 0 } words)
                 SetPreference(words.Select(w => Encoding.UTF8.GetString(w)).ToArray(), ".redisclirc: ");

@@ -1,6 +1,7 @@
 using System;
 using System.Collections.Generic;
 using System.Text;
+using Hexad.Core;
 
 namespace Hexad.Cli;
 
@@ -84,14 +85,7 @@ public sealed class LineEditor(ITerminal terminal, History history, ILineAdvisor
         }
     }
 
-    private string Text() => ToText(_line);
-
-    private static string ToText(List<Rune> runes)
-    {
-        var text = new StringBuilder();
-        foreach (Rune rune in runes) text.Append(rune.ToString());
-        return text.ToString();
-    }
+    private string Text() => LineCharacters.ToText(_line);
 
     private void Press(int key)
     {
@@ -115,7 +109,7 @@ public sealed class LineEditor(ITerminal terminal, History history, ILineAdvisor
                 _rowOfCursor = 0;
                 break;
             case Escape: PressSequence(); break;
-            case >= 32: Type(key); break;
+            case >= 32: _cursor = LineCharacters.Insert(_line, _cursor, (byte)key); break;
         }
     }
 
@@ -154,23 +148,6 @@ public sealed class LineEditor(ITerminal terminal, History history, ILineAdvisor
             case '~' when parameters.ToString() is "4" or "8": _cursor = _line.Count; break;
             case '~' when parameters.ToString() == "3": Remove(_cursor, _cursor + 1); break;
         }
-    }
-
-    /// <summary>Inserts a character, of which this is the first UTF-8 byte.</summary>
-    private void Type(int first)
-    {
-        int length = first switch { < 0x80 => 1, >= 0xf0 => 4, >= 0xe0 => 3, >= 0xc0 => 2, _ => 0 };
-        if (length == 0) return;
-        Span<byte> bytes = stackalloc byte[4];
-        bytes[0] = (byte)first;
-        for (int i = 1; i < length; i++)
-        {
-            int next = terminal.ReadByte();
-            if (next < 0) return;
-            bytes[i] = (byte)next;
-        }
-
-        if (Rune.DecodeFromUtf8(bytes[..length], out Rune rune, out _) == System.Buffers.OperationStatus.Done) Insert([rune]);
     }
 
     private void Insert(List<Rune> runes)
@@ -228,7 +205,7 @@ public sealed class LineEditor(ITerminal terminal, History history, ILineAdvisor
     private void Set(string text)
     {
         _line.Clear();
-        foreach (Rune rune in text.EnumerateRunes()) _line.Add(rune);
+        foreach (byte value in LosslessUtf8.GetBytes(text)) LineCharacters.Insert(_line, _line.Count, value);
         _cursor = _line.Count;
     }
 
@@ -318,7 +295,7 @@ public sealed class LineEditor(ITerminal terminal, History history, ILineAdvisor
         int widthToCursor = width;
         for (int i = 0; i < _line.Count; i++)
         {
-            screen.Append(Masked ? "*" : _line[i].ToString());
+            screen.Append(Masked ? "*" : LineCharacters.Picture(_line[i]));
             width += Masked ? 1 : TextWidth.Of(_line[i]);
             if (i < _cursor) widthToCursor = width;
         }

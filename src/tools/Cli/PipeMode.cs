@@ -2,6 +2,7 @@ using System;
 using System.Diagnostics;
 using System.Security.Cryptography;
 using Hexad.Client;
+using Hexad.Core;
 
 namespace Hexad.Cli;
 
@@ -13,6 +14,7 @@ namespace Hexad.Cli;
 public sealed class PipeMode(Connection connection, CliOptions options, ToolConsole console)
 {
     private const int MarkLength = 20;
+    private const int StartBytes = 4;
     private readonly byte[] _buffer = new byte[16 * 1024];
     private readonly byte[] _mark = RandomNumberGenerator.GetBytes(MarkLength);
     private int _start;
@@ -26,6 +28,12 @@ public sealed class PipeMode(Connection connection, CliOptions options, ToolCons
     /// <exception cref="ConnectionException">The connection failed.</exception>
     public int Run()
     {
+        if (ReadStart() is { } fault)
+        {
+            console.WriteError(fault + "\n");
+            return 1;
+        }
+
         long lastReply = Stopwatch.GetTimestamp();
         while (!_answered)
         {
@@ -50,6 +58,17 @@ public sealed class PipeMode(Connection connection, CliOptions options, ToolCons
 
         console.WriteLine($"errors: {_errors}, replies: {_replies}");
         return _errors == 0 ? 0 : 1;
+    }
+
+    /// <summary>Reads the first part of the input, and skips a byte order mark. Returns why it cannot be sent, or null.</summary>
+    private string? ReadStart()
+    {
+        _end = console.Input.ReadAtLeast(_buffer, StartBytes, throwOnEndOfStream: false);
+        ReadOnlySpan<byte> start = _buffer.AsSpan(0, _end);
+        if (start.StartsWith(TextFile.ByteOrderMark)) _start = TextFile.ByteOrderMark.Length;
+        bool hasOnlyCr = !start.Contains((byte)'\n') && start.TrimEnd((byte)'\r').Contains((byte)'\r');
+        return CommandInput.FaultOfStart(start)
+            ?? (hasOnlyCr ? "The lines of the input end with CR only. Convert it: tr '\\r' '\\n'" : null);
     }
 
     /// <summary>Sends the rest of the buffer, or the next part of the input; true if anything was sent.</summary>

@@ -1,8 +1,8 @@
 using System;
 using System.Collections.Generic;
 using System.Linq;
-using System.Text;
 using Hexad.Client;
+using Hexad.Core;
 
 namespace Hexad.Cli;
 
@@ -118,7 +118,7 @@ internal sealed class ScriptDebugger(CliSession session, ToolConsole console, st
     {
         string name = line.Split(' ')[0];
         if (name is "e" or "eval" && line.Length > name.Length)
-            return [Encoding.UTF8.GetBytes(name), Encoding.UTF8.GetBytes(line[(name.Length + 1)..])];
+            return [LosslessUtf8.GetBytes(name), LosslessUtf8.GetBytes(line[(name.Length + 1)..])];
         List<byte[]>? arguments = QuotedText.Split(line);
         return arguments?.ToArray();
     }

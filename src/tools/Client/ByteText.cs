@@ -1,5 +1,8 @@
 using System;
+using System.Buffers;
 using System.Text;
+using System.Text.Unicode;
+using Hexad.Core;
 
 namespace Hexad.Client;
 
@@ -30,10 +33,13 @@ public sealed class ByteText(ByteSink? sink = null)
         return this;
     }
 
-    /// <summary>Appends text as UTF-8.</summary>
+    /// <summary>Appends text; see <see cref="LosslessUtf8"/>.</summary>
     public ByteText Add(string text)
     {
-        Length += Encoding.UTF8.GetBytes(text, Room(Encoding.UTF8.GetByteCount(text)));
+        Span<byte> room = Room(Encoding.UTF8.GetByteCount(text));
+        if (Utf8.FromUtf16(text, room, out _, out int written, replaceInvalidSequences: false) != OperationStatus.Done)
+            return Add(LosslessUtf8.GetBytes(text));
+        Length += written;
         return this;
     }
 
@@ -50,7 +56,7 @@ public sealed class ByteText(ByteSink? sink = null)
     /// <summary>Removes all bytes.</summary>
     public void Clear() => Length = 0;
 
-    public override string ToString() => Encoding.UTF8.GetString(Bytes);
+    public override string ToString() => LosslessUtf8.GetString(Bytes);
 
     private Span<byte> Room(int count)
     {

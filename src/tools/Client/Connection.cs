@@ -4,7 +4,7 @@ using System.Collections.Generic;
 using System.IO;
 using System.Net;
 using System.Net.Sockets;
-using System.Text;
+using Hexad.Core;
 
 namespace Hexad.Client;
 
@@ -156,7 +156,7 @@ public sealed class Connection : IDisposable
     }
 
     /// <summary>Adds a command to the output buffer.</summary>
-    public void Write(params string[] arguments) => Write(Array.ConvertAll(arguments, Encoding.UTF8.GetBytes));
+    public void Write(params string[] arguments) => Write(Array.ConvertAll(arguments, LosslessUtf8.GetBytes));
 
     /// <summary>Adds bytes to the output buffer as they are.</summary>
     public void Raw(ReadOnlySpan<byte> bytes)

@@ -1,6 +1,7 @@
 using System;
 using System.Collections.Generic;
 using System.Text;
+using Hexad.Core;
 using Hexad.Wire.Resp;
 
 namespace Hexad.Client;
@@ -24,7 +25,7 @@ public static class QuotedText
     }
 
     /// <summary>Splits a line of text; see <see cref="Split(ReadOnlySpan{byte})"/>.</summary>
-    public static List<byte[]>? Split(string line) => Split(Encoding.UTF8.GetBytes(line));
+    public static List<byte[]>? Split(string line) => Split(LosslessUtf8.GetBytes(line));
 
     /// <summary>Removes the quotes of one argument; null if the text is not exactly one argument.</summary>
     public static byte[]? Unquote(ReadOnlySpan<byte> text) => Split(text) is { Count: 1 } one ? one[0] : null;

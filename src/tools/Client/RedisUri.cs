@@ -1,5 +1,5 @@
 using System;
-using System.Text;
+using Hexad.Core;
 
 namespace Hexad.Client;
 
@@ -74,7 +74,9 @@ public sealed record RedisUri
         {
             if (encoded[i] != '%')
             {
-                bytes.Add(encoded[i].ToString());
+                int length = char.IsSurrogatePair(encoded, i) ? 2 : 1;
+                bytes.Add(encoded.Substring(i, length));
+                i += length - 1;
                 continue;
             }
 
@@ -83,6 +85,6 @@ public sealed record RedisUri
             i += 2;
         }
 
-        return Encoding.UTF8.GetString(bytes.Bytes);
+        return LosslessUtf8.GetString(bytes.Bytes);
     }
 }

@@ -1,6 +1,7 @@
 using System;
 using System.Collections.Generic;
 using System.Text;
+using Hexad.Core;
 
 namespace Hexad.Client;
 
@@ -102,13 +103,13 @@ public sealed class Reply
     public bool IsAggregate => Kind is ReplyKind.Array or ReplyKind.Set or ReplyKind.Map or ReplyKind.Push or ReplyKind.Attribute;
 
     /// <summary>The payload as UTF-8 text.</summary>
-    public string Text => Encoding.UTF8.GetString(Bytes);
+    public string Text => LosslessUtf8.GetString(Bytes);
 
     /// <summary>Creates a scalar that is not a number.</summary>
     public static Reply Scalar(ReplyKind kind, byte[] bytes) => new(kind, bytes, 0, NoElements);
 
     /// <summary>Creates a scalar that is not a number.</summary>
-    public static Reply Scalar(ReplyKind kind, string text) => Scalar(kind, Encoding.UTF8.GetBytes(text));
+    public static Reply Scalar(ReplyKind kind, string text) => Scalar(kind, LosslessUtf8.GetBytes(text));
 
     /// <summary>Creates a verbatim string.</summary>
     public static Reply Verbatim(string format, byte[] bytes) => new(ReplyKind.Verbatim, bytes, 0, NoElements) { Format = format };

@@ -1,6 +1,6 @@
 using System;
 using System.IO;
-using System.Text;
+using Hexad.Core;
 
 namespace Hexad.Client;
 
@@ -56,7 +56,7 @@ public sealed class ToolConsole(Stream input, Stream output, Stream error)
     public void WriteError(string text)
     {
         Flush();
-        error.Write(Encoding.UTF8.GetBytes(text));
+        error.Write(LosslessUtf8.GetBytes(text));
         error.Flush();
     }
 

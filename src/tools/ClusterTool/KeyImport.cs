@@ -120,6 +120,6 @@ public sealed class KeyImport(ClusterRequest request, ClusterMap map, ClusterLog
     private void Report(ClusterNode target, byte[][] keys)
     {
         if (log.Console.OutputIsTerminal || request.Json || request.Command != "import") return;
-        foreach (byte[] key in keys) log.Line($"Migrating {Encoding.UTF8.GetString(key)} to {target.Address}: OK");
+        foreach (byte[] key in keys) log.Line($"Migrating {LosslessUtf8.GetString(key)} to {target.Address}: OK");
     }
 }

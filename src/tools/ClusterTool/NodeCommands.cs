@@ -2,9 +2,9 @@ using System;
 using System.Collections.Generic;
 using System.Diagnostics;
 using System.Linq;
-using System.Text;
 using System.Threading;
 using Hexad.Client;
+using Hexad.Core;
 
 namespace Hexad.ClusterTool;
 
@@ -230,7 +230,7 @@ public sealed class NodeCommands(ClusterRequest request, ClusterLog log)
         using ClusterMap? map = ClusterMap.Load(endpoint, log, request.Credentials);
         if (map is null) return 1;
         string text = string.Join(' ', command);
-        byte[][] words = command.Select(Encoding.UTF8.GetBytes).ToArray();
+        byte[][] words = command.Select(LosslessUtf8.GetBytes).ToArray();
         List<ClusterNode> nodes = [.. map.Nodes.Where(n => n.IsReplica ? !request.OnlyMasters : !request.OnlyReplicas)];
         return _run.Run(new Plan([new PlanStep("call", $"Send {text} to {nodes.Count} nodes", () =>
         {

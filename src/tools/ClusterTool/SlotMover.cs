@@ -1,8 +1,8 @@
 using System;
 using System.Collections.Generic;
 using System.Linq;
-using System.Text;
 using Hexad.Client;
+using Hexad.Core;
 
 namespace Hexad.ClusterTool;
 
@@ -166,7 +166,7 @@ public sealed class SlotMover(ClusterMap map, ClusterLog log, ClusterRequest req
         if (replace) words.Add("REPLACE");
         words.AddRange(AuthArguments(request.Credentials));
         words.Add("KEYS");
-        return [.. words.Select(Encoding.UTF8.GetBytes), .. keys];
+        return [.. words.Select(LosslessUtf8.GetBytes), .. keys];
     }
 
     /// <summary>The arguments of MIGRATE for authentication at the target.</summary>
@@ -190,7 +190,7 @@ public sealed class SlotMover(ClusterMap map, ClusterLog log, ClusterRequest req
             for (int i = 0; i < keys.Length && i < ours.Elements.Count && i < theirs.Elements.Count; i++)
             {
                 (string a, string b) = (ours.Elements[i].Text, theirs.Elements[i].Text);
-                if (a != ZeroDigest && b != ZeroDigest && a != b) different.Add(Encoding.UTF8.GetString(keys[i]));
+                if (a != ZeroDigest && b != ZeroDigest && a != b) different.Add(LosslessUtf8.GetString(keys[i]));
             }
 
             return different;
@@ -202,7 +202,7 @@ public sealed class SlotMover(ClusterMap map, ClusterLog log, ClusterRequest req
             if (Dump(source, key) is not { } ourDump || Dump(target, key) is not { } theirDump) return null;
             if (ourDump.IsNull || theirDump.IsNull) continue;
             if (!ourDump.Bytes.AsSpan(..^DumpFooterBytes).SequenceEqual(theirDump.Bytes.AsSpan(..^DumpFooterBytes)))
-                different.Add(Encoding.UTF8.GetString(key));
+                different.Add(LosslessUtf8.GetString(key));
         }
 
         return different;

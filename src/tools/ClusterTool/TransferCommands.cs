@@ -98,6 +98,7 @@ public sealed class TransferCommands(ClusterRequest request, ClusterLog log)
     /// </summary>
     public int Backup(Endpoint endpoint, string folder)
     {
+        if (!IsUsable(folder)) return 1;
         using ClusterMap? map = ClusterMap.Load(endpoint, log, request.Credentials);
         if (map is null) return 1;
         int before = log.Errors;
@@ -157,6 +158,13 @@ public sealed class TransferCommands(ClusterRequest request, ClusterLog log)
         return 0;
     }
 
+    private bool IsUsable(string folder)
+    {
+        if (ProcessArguments.FaultOfPath(folder) is not { } fault) return true;
+        log.Bad($"[ERR] {fault}");
+        return false;
+    }
+
     private bool Delete(string file) => Change(file, () => File.Delete(file));
 
     /// <summary>Changes a file or the folder of a backup; false after an error, which is printed.</summary>
@@ -180,6 +188,7 @@ public sealed class TransferCommands(ClusterRequest request, ClusterLog log)
     /// </summary>
     public int Restore(Endpoint endpoint, string folder)
     {
+        if (!IsUsable(folder)) return 1;
         log.Step($">>> Restoring {folder} to cluster {endpoint.Host}:{endpoint.Port}");
         if (CheckBackup(folder) is not { } dumps) return 1;
         using ClusterMap? map = ClusterMap.Load(endpoint, log, request.Credentials);

@@ -17,7 +17,7 @@ public static class TribProgram
         ToolConsole console = ToolConsole.OfProcess();
         try
         {
-            int exitCode = Run(programName, args, console, Environment.GetEnvironmentVariable);
+            int exitCode = Run(programName, args, console, ProcessArguments.Variable);
             console.Flush();
             return exitCode;
         }
