@@ -122,7 +122,7 @@ public sealed class LocalClusterSafetyTests : IDisposable
     private static LocalNode Node(ScriptedServer server) => new("127.0.0.1", server.Port, 0, true);
 
     // A free port whose bus port is free, too.
-    private static int FreePort() => Enumerable.Range(20_000, 10_000)
+    internal static int FreePort() => Enumerable.Range(20_000, 10_000)
         .First(p => ServerProcess.IsPortFree("127.0.0.7", p) && ServerProcess.IsPortFree("127.0.0.7", p + 10_000));
 
     private string Output()

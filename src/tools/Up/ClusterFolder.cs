@@ -5,6 +5,7 @@ using System.IO;
 using System.Linq;
 using System.Text.RegularExpressions;
 using Hexad.Client;
+using Hexad.Core;
 
 namespace Hexad.Up;
 
@@ -40,15 +41,38 @@ public sealed partial class ClusterFolder(string root)
     {
         if (!File.Exists(ListFile)) return null;
         var nodes = new List<LocalNode>();
-        foreach (string line in File.ReadAllLines(ListFile))
+        foreach (string line in TextFile.Read(File.ReadAllBytes(ListFile)).Split('\n'))
         {
             // host port shard master|replica
-            string[] fields = line.Split(' ', StringSplitOptions.RemoveEmptyEntries);
-            if (fields.Length == 4)
-                nodes.Add(new LocalNode(fields[0], CNumber.Int32(fields[1]), CNumber.Int32(fields[2]), fields[3] == "master"));
+            string[] fields = line.Split([' ', '\t'], StringSplitOptions.RemoveEmptyEntries);
+            if (fields is [] or [['#', ..], ..]) continue;
+            if (fields is not [_, _, _, "master" or "replica"])
+                throw new InvalidDataException($"{ListFile} is damaged: '{line}' is not 'host port shard master|replica'.");
+            nodes.Add(new LocalNode(fields[0], CNumber.Int32(fields[1]), CNumber.Int32(fields[2]), fields[3] == "master"));
         }
 
-        return nodes;
+        return nodes.Exists(node => node.IsMaster) ? nodes : throw new InvalidDataException($"{ListFile} is damaged: it lists no primary.");
+    }
+
+    /// <summary>Where this directory was moved or copied from, if the configuration of an instance refers to that; else null.</summary>
+    public string? FormerRoot(LocalNode node)
+    {
+        if (!File.Exists(ConfigFile(node))) return null;
+        string? written = InstanceConfig.RootOf(ReadConfig(node), Path.GetFileName(Folder(node)), Path.GetFileName(PidFile(node)));
+        return written == root.TrimEnd('/') ? null : written;
+    }
+
+    /// <summary>Makes the configuration of an instance refer to this directory, before the instance is started.</summary>
+    /// <exception cref="InvalidDataException">It is empty: the server would start with its default port and directory.</exception>
+    public void Adopt(LocalNode node)
+    {
+        string file = ConfigFile(node);
+        if (new FileInfo(file) is { Exists: true, Length: 0 }) throw new InvalidDataException($"{file} is empty.");
+        if (FormerRoot(node) is not { } former) return;
+        // A new file, because a copy may share the old one with the original through a link. It gets the same permissions.
+        File.Copy(file, file + ".new", overwrite: true);
+        File.WriteAllBytes(file + ".new", LosslessUtf8.GetBytes(InstanceConfig.Move(ReadConfig(node), former, root.TrimEnd('/'))));
+        File.Move(file + ".new", file, overwrite: true);
     }
 
     /// <summary>
@@ -123,18 +147,21 @@ public sealed partial class ClusterFolder(string root)
     [GeneratedRegex(@"Failover completed: .* \((\S+)\), (\S+) seconds after it stopped answering")]
     private static partial Regex FailoverLine();
 
+    private string ReadConfig(LocalNode node) => TextFile.Read(File.ReadAllBytes(ConfigFile(node)));
+
     private string Folder(LocalNode node) => Path.Combine(root, $"{node.Host}-{node.Port}");
 
     private string Config(LocalNode node, int nodeTimeoutMs, bool pinSource) =>
         $"""
-        # An instance of a local cluster. "hexad up" has written this file and will not overwrite it, so you can edit it.
-        # To start this instance alone: {Invocation.Of("server")} {ConfigFile(node)}
+        # An instance of a local cluster. You can edit this file: "hexad up" only updates its paths, when it
+        # starts the cluster after the directory has been moved or copied.
+        # To start this instance alone: {Invocation.Of("server")} {Invocation.Word(ConfigFile(node).ReplaceLineEndings(" "))}
         bind {node.Host}
         protected-mode no
         port {node.Port}
-        dir {Folder(node)}
-        pidfile {PidFile(node)}
-        logfile {LogFile(node)}
+        dir {InstanceConfig.Quote(Folder(node))}
+        pidfile {InstanceConfig.Quote(PidFile(node))}
+        logfile {InstanceConfig.Quote(LogFile(node))}
         cluster-enabled yes
         cluster-config-file nodes-{node.Port}.conf
         {TimeoutOption}{nodeTimeoutMs}

@@ -40,8 +40,8 @@ public sealed record Hints(string Program, string Folder)
     {
         string here = Directory.GetCurrentDirectory() + "/";
         bool isRelative = program.Contains('/') && !Path.IsPathRooted(program) && folder.StartsWith(here, StringComparison.Ordinal);
-        if (!isRelative) return new Hints(program, $" --dir {folder}");
-        return new Hints(program, folder == Path.GetFullPath(defaultFolder) ? "" : $" --dir {folder[here.Length..]}");
+        if (!isRelative) return new Hints(program, $" --dir {Invocation.Word(folder)}");
+        return new Hints(program, folder == Path.GetFullPath(defaultFolder) ? "" : $" --dir {Invocation.Word(folder[here.Length..])}");
     }
 
     /// <summary>An instance that is a primary with a replica, and not the node of the first hint, if there is another.</summary>

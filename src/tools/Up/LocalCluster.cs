@@ -49,6 +49,7 @@ public sealed class LocalCluster(IReadOnlyList<LocalNode> nodes, ClusterFolder f
                 : Unidentified(node, found));
         }
 
+        if (!isFree) ExplainMove();
         if (!isFree) console.WriteError(
             "Nothing was started. Use other ports with --port (and another --dir, if this directory has a cluster), or stop "
             + "the other program.\n");
@@ -67,6 +68,7 @@ public sealed class LocalCluster(IReadOnlyList<LocalNode> nodes, ClusterFolder f
             ? $"All nodes in {folder.Root} are running already"
             : $"Starting {missing.Count} {(missing.Count == 1 ? "node" : "nodes")}. The files are in {folder.Root}");
         console.Flush();
+        foreach (LocalNode node in missing) folder.Adopt(node);
         foreach (LocalNode node in missing)
         {
             if (stop.IsSet) return false;
@@ -136,12 +138,24 @@ public sealed class LocalCluster(IReadOnlyList<LocalNode> nodes, ClusterFolder f
             isClean = false;
         }
 
+        ExplainMove();
         if (running.Count == 0 && isClean) console.WriteLine($"No node of the cluster in {folder.Root} is running");
         return Stop(running) && isClean;
     }
 
     /// <summary>Stops the instances that <see cref="Start"/> has started, and none that ran before.</summary>
     public bool StopStarted() => Stop(_started.Where(s => ServerProcess.IsAlive(s.Value)).Select(s => (s.Key, s.Value)).ToList());
+
+    // Nodes that were running when the directory was moved or copied go on using the old path.
+    private void ExplainMove()
+    {
+        string? former = nodes.Where(n => folder.FormerRoot(n) is not null)
+            .Where(n => Look(n) is { Kind: OccupantKind.Stranger, Pid: { } pid } && pid == folder.ReadPid(n))
+            .Select(folder.FormerRoot).FirstOrDefault();
+        if (former is null) return;
+        console.WriteError($"The running nodes were started in {former}. If that directory has been moved, move it back, so that they can "
+            + $"save their data. To stop them: {Invocation.Of("down")} --dir {Invocation.Word(former)}\n");
+    }
 
     private bool WaitUntilReady(LocalNode node, int pid, ManualResetEventSlim stop)
     {

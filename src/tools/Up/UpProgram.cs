@@ -62,9 +62,9 @@ public static class UpProgram
             console.Flush();
             return exitCode;
         }
-        catch (Exception e) when (e is IOException or UnauthorizedAccessException)
+        catch (Exception e) when (e is IOException or UnauthorizedAccessException or InvalidDataException)
         {
-            // The directory cannot be written, or the reader of our output has gone.
+            // The directory cannot be written, a file in it is damaged, or the reader of our output has gone.
             Console.Error.WriteLine(e.Message);
             return 1;
         }
@@ -88,7 +88,7 @@ public static class UpProgram
         command.SetAction(parsed => Up(
             new UpRequest(
                 parsed.GetValue(nodes), parsed.GetValue(replicas), parsed.GetValue(port),
-                    Path.GetFullPath(parsed.GetValue(folder) ?? DefaultFolder),
+                    FullPath(parsed.GetValue(folder) ?? DefaultFolder),
                 parsed.GetValue(timeout), parsed.GetValue(detach), parsed.GetValue(server)),
             console));
         return command;
@@ -98,9 +98,13 @@ public static class UpProgram
     {
         Option<string> folder = FolderOption("Directory of the cluster");
         var command = new Command("down", "Stops a local cluster that \"hexad up\" started.") { folder };
-        command.SetAction(parsed => Down(new ClusterFolder(Path.GetFullPath(parsed.GetValue(folder) ?? DefaultFolder)), console));
+        command.SetAction(parsed => Down(new ClusterFolder(FullPath(parsed.GetValue(folder) ?? DefaultFolder)), console));
         return command;
     }
+
+    private static string FullPath(string folder) =>
+        ProcessArguments.FaultOfPath(folder) is { } fault
+            ? throw new IOException(fault) : Path.GetFullPath(folder, Environment.CurrentDirectory);
 
     private static Option<string> FolderOption(string description) =>
         new("--dir") { Description = description, DefaultValueFactory = _ => DefaultFolder };
