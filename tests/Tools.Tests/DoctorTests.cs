@@ -100,6 +100,15 @@ public sealed class DoctorTests : IDisposable
         Assert.Equal(findings, Lines(Examine(), "The option").Length);
     }
 
+    [Theory]
+    [InlineData("secret", 0)]
+    [InlineData("", 1)]
+    public void A_hidden_secret_differs_only_from_none(string other, int findings)
+    {
+        (_a.Replies["CONFIG GET *"], _b.Replies["CONFIG GET *"]) = (ArrayOf("masterauth", "(redacted)"), ArrayOf("masterauth", other));
+        Assert.Equal(findings, Lines(Examine(), "The option").Length);
+    }
+
     private string Examine() => Run("doctor", _a.Address).Output;
 
     private static string[] Lines(string output, string part) =>

@@ -96,6 +96,17 @@ public sealed class SlotImportTests : IDisposable
     }
 
     [Fact]
+    public void The_tool_warns_before_keys_are_left_without_a_replica()
+    {
+        ScriptedNode a = new('a', "0-8191"), b = new('b', "8192-16383"), replica = new('c', "") { Primary = a };
+        using var cluster = new ScriptedCluster(a, b, replica);
+        Assert.Contains($"[WARNING] {b.Address} gets slots, and has no replica.",
+            ScriptedCluster.Run("reshard", "--from", a.Id, "--to", b.Id, "--slots", "1", "--dry-run", a.Address).Output);
+        Assert.Contains($"[WARNING] This is the last replica of {a.Address}.",
+            ScriptedCluster.Run("del-node", "--dry-run", a.Address, replica.Id).Output);
+    }
+
+    [Fact]
     public void A_slot_that_the_source_does_not_open_is_closed_at_the_target()
     {
         _a.SetSlotError = "ERR Slot export in progress.";

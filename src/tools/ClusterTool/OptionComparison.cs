@@ -7,12 +7,14 @@ namespace Hexad.ClusterTool;
 /// <summary>The options that differ between the nodes of a cluster, and how each of them can be changed.</summary>
 internal static class OptionComparison
 {
+    private const string Hidden = "(redacted)";
+
     /// <summary>The first letters of options that belong to a single node, its process or its machine.</summary>
     private static readonly string[] Own =
     [
         "databases", "port", "tls-port", "cluster-port", "bind", "dir", "dbfilename", "appendfilename", "appenddirname", "logfile",
         "pidfile", "unixsocket", "aclfile", "metrics-port", "daemonize", "supervised", "syslog-", "always-show-logo", "set-proc-title",
-        "socket-mark-id", "disable-thp", "rdma-", "io-threads",
+        "socket-mark-id", "disable-thp", "rdma-", "io-threads", "hide-secrets-from-config-get",
         "cluster-config-file", "cluster-announce-", "cluster-replica-no-failover", "replicaof", "replica-priority",
         "replica-announce", "proc-title-template", "tls-cert", "tls-key", "tls-client-", "server_cpulist", "server-cpulist", "bio_cpulist",
         "bio-cpulist", "aof_rewrite_cpulist", "aof-rewrite-cpulist", "bgsave_cpulist", "bgsave-cpulist", "availability-zone",
@@ -36,8 +38,11 @@ internal static class OptionComparison
         foreach (string name in names.Where(static name => !IsOwn(name)).Order(StringComparer.Ordinal))
         {
             List<Patient> knowing = [.. nodes.Where(node => node.Options.ContainsKey(name))];
-            List<IGrouping<string, Patient>> values =
-                [.. knowing.GroupBy(node => node.Options[name]).OrderByDescending(static group => group.Count())];
+            // If one node hides a secret, all that can be compared is whether it is set.
+            bool isHidden = knowing.Exists(node => node.Options[name] == Hidden);
+            List<IGrouping<string, Patient>> values = [.. knowing
+                .GroupBy(node => isHidden && node.Options[name].Length > 0 ? Hidden : node.Options[name])
+                .OrderByDescending(static group => group.Count())];
             if (values.Count == 1 || knowing.TrueForAll(node => node.Options[name] == DefaultOf(name, node))) continue;
             bool isSecret = name.Contains("pass", StringComparison.Ordinal) || name.Contains("auth", StringComparison.Ordinal)
                 || name.Contains("secret", StringComparison.Ordinal);
