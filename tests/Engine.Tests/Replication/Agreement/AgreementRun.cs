@@ -14,7 +14,7 @@ namespace Hexad.Engine.Tests.Replication.Agreement;
 /// One seed: a primary under <see cref="RandomWrites"/>, and the copies of its data that must agree with it.
 ///
 /// <code>
-///   primary ─▶ replica          lags at times, loses its link, and may copy all data while the writes go on
+///   primary ─▶ replica          lags at times, loses its link, and may restart or copy all data while the writes go on
 ///      │          │
 ///     AOF        AOF ─▶ a node that starts from a copy of the files
 /// </code>
@@ -111,7 +111,7 @@ internal sealed class AgreementRun
     private void Disturb()
     {
         int kind = _random.Below(10);
-        if (kind < 3) _replica.ReceivesAtMs = Net.NowMs + _random.Below(200);
+        if (kind < 3) _replica.ReceivesAtMs = Math.Max(_replica.ReceivesAtMs, Net.NowMs) + _random.Below(200);
         else if (kind < 6 && Rewrites) _family.Run(kind == 5 ? _replica : _primary, "BGREWRITEAOF");
         else if (kind is 6 or 7)
         {
@@ -119,6 +119,15 @@ internal sealed class AgreementRun
             if (kind == 7 && Rewrites) _primary.Node.Replication.ChangeHistory();
             _family.Run(_replica, "CLIENT KILL TYPE master");
         }
+        else if (kind == 8 && Rewrites && _replica.Node.Replication.Replica.IsLinkUp) RestartReplica();
+        else if (kind == 9) _writes.Evict();
+    }
+
+    private void RestartReplica()
+    {
+        AssertNoFailure(_replica, "the replica");
+        if (!IsCluster) _replica.Change = options => options.ReplicaOf = ReplicaSource.To("127.0.0.1", _primary.Port);
+        _family.Reboot(_replica, orderly: _random.Percent(50));
     }
 
     // Nothing changes on the primary from here on, and everything arrives.

@@ -84,6 +84,14 @@ internal sealed class RandomWrites
         return reply;
     }
 
+    /// <summary>Makes a call evict the keys that have an expiration time.</summary>
+    public void Evict()
+    {
+        Send("CONFIG", "SET", "maxmemory-policy", "volatile-random", "maxmemory", "1");
+        Send(Draw());
+        Send("CONFIG", "SET", "maxmemory", "0");
+    }
+
     /// <summary>Waits until the client that blocks has its reply.</summary>
     public void Finish() => _net.RunUntil(() => !IsWaiterBlocked(), 1_000);
 
