@@ -87,6 +87,17 @@ public sealed class FailedCommandTests
     }
 
     [Theory]
+    [InlineData("CLUSTER SETSLOT 5 STABLE", true)]
+    [InlineData("CLUSTER FLUSHSLOT 5", false)]
+    public void A_replica_outside_the_cluster_of_its_primary_skips_only_what_changes_no_data(string command, bool continues)
+    {
+        NetHost replica = Replica();
+        Send(_primary, command);
+        _family.Net.Run(50);
+        Assert.Equal(continues, replica.Node.Replication.Replica.IsLinkUp);
+    }
+
+    [Theory]
     [InlineData("replica-read-only no", "INCR text")]
     [InlineData("propagation-error-behavior ignore", "INCR text")]
     [InlineData("propagation-error-behavior ignore", "XNACK s")]
@@ -167,6 +178,9 @@ public sealed class FailedCommandTests
     [InlineData("HPEXPIREAT h 9223372036854775807 FIELDS 1 g", "HEXPIRETIME h FIELDS 1 g", ":9223372036854776")]
     [InlineData("HSETEX h EX 99 PXAT 3000000000000 FIELDS 1 g 1", "HPEXPIRETIME h FIELDS 1 g", ":3000000000000")]
     [InlineData("HSETEX h KEEPTTL KEEPTTL FIELDS 1 f 1", "HPEXPIRETIME h FIELDS 1 f", ":4000000000000")]
+    [InlineData("SET text b IFNE c XX", "GET text", "b")]
+    [InlineData("SET text b IFEQ c IFEQ a", "GET text", "b")]
+    [InlineData("SET new b IFNE c NX", "GET new", "b")]
     [InlineData("ZUNIONSTORE d 2 z z WEIGHTS 2 3 AGGREGATE COUNT", "ZSCORE d m", "\n5")]
     [InlineData("ZINTERSTORE d 2 z z AGGREGATE COUNT", "ZSCORE d m", "\n2")]
     [InlineData("XADD s IDMP producer 7 5-0 f v", "XLEN s", ":2")]

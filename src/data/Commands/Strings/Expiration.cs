@@ -6,6 +6,7 @@
 // The options may come in any order, and each command allows some of them.
 using System;
 using Hexad.Core;
+using Hexad.Keyspace;
 
 namespace Hexad.Commands;
 
@@ -57,7 +58,9 @@ internal readonly record struct Expiration(StringOptions Options, int TimeIndex,
             StringOptions option = Option(ref call, i);
             bool takesTime = (option & StringOptions.AnyTime) != 0;
             bool compares = (option & StringOptions.AnyComparison) != 0;
-            if ((option & allowed) == 0 || Contradicts(options, option) || ((takesTime || compares) && i + 1 == call.Count))
+            // Redis lets NX, XX or the same comparison follow a comparison, and propagates the call as it came.
+            StringOptions before = call.Db.Expired == ExpiredKeys.Ignore ? options & ~StringOptions.AnyComparison : options;
+            if ((option & allowed) == 0 || Contradicts(before, option) || ((takesTime || compares) && i + 1 == call.Count))
             {
                 call.Reply.Error(ErrorReplies.Syntax);
                 expiration = default;

@@ -48,7 +48,10 @@ internal sealed class StreamErrors(Node node)
         long returned = node.Scripts.ReturnedCount;
         if (Execute(node, session, call, size) is not { } error) return null;
         // A script that has run to its end may return an error as its result, and did so on the primary, too.
-        return Failed(error, call, mayBeExpected: node.Scripts.ReturnedCount != returned);
+        bool isResult = node.Scripts.ReturnedCount != returned;
+        // A primary in a cluster reports the state of its slots, also to a replica that is in no cluster. That changes no data.
+        bool isAboutSlots = Dispatcher.Find(call) is { Group: Group.Cluster } row && (row.Flags & Flags.Write) == 0;
+        return Failed(error, call, isHarmless: isResult || isAboutSlots);
     }
 
     /// <summary>A command needs a database that this node lacks. Returns why the stream cannot continue, or null.</summary>
@@ -56,7 +59,7 @@ internal sealed class StreamErrors(Node node)
     {
         string option = node.Options.ClusterEnabled ? "cluster-databases" : "databases";
         return Failed($"ERR DB index is out of range: the master uses database {index}, and {option} is {node.Databases.VisibleCount} here",
-            call, mayBeExpected: false);
+            call, isHarmless: false);
     }
 
     /// <summary>A text that may contain arguments, as one line of limited length for the log and for INFO.</summary>
@@ -104,7 +107,7 @@ internal sealed class StreamErrors(Node node)
         return true;
     }
 
-    private string? Failed(string error, in Arguments call, bool mayBeExpected)
+    private string? Failed(string error, in Arguments call, bool isHarmless)
     {
         node.Statistics.UnexpectedErrorReplies++;
         string command = Dispatcher.Find(call)?.FullName ?? "<unknown>";
@@ -116,7 +119,7 @@ internal sealed class StreamErrors(Node node)
         if (!node.Options.ReplicaReadOnly) return unsupported;
         if (behavior != PropagationError.Resync)
             Panic($"This replica panicked sending an error to its master after processing the command '{command}'");
-        else if (mayBeExpected) return null;
+        else if (isHarmless) return null;
         return unsupported ?? $"the command '{command}' has failed ({error})";
     }
 
