@@ -181,6 +181,7 @@ public sealed class FailedCommandTests
     [InlineData("SET text b IFNE c XX", "GET text", "b")]
     [InlineData("SET text b IFEQ c IFEQ a", "GET text", "b")]
     [InlineData("SET new b IFNE c NX", "GET new", "b")]
+    [InlineData("MSETEX 1 new b EX 0 PXAT 3000000000000", "PEXPIRETIME new", ":3000000000000")]
     [InlineData("ZUNIONSTORE d 2 z z WEIGHTS 2 3 AGGREGATE COUNT", "ZSCORE d m", "\n5")]
     [InlineData("ZINTERSTORE d 2 z z AGGREGATE COUNT", "ZSCORE d m", "\n2")]
     [InlineData("XADD s IDMP producer 7 5-0 f v", "XLEN s", ":2")]

@@ -58,8 +58,11 @@ internal readonly record struct Expiration(StringOptions Options, int TimeIndex,
             StringOptions option = Option(ref call, i);
             bool takesTime = (option & StringOptions.AnyTime) != 0;
             bool compares = (option & StringOptions.AnyComparison) != 0;
-            // Redis lets NX, XX or the same comparison follow a comparison, and propagates the call as it came.
-            StringOptions before = call.Db.Expired == ExpiredKeys.Ignore ? options & ~StringOptions.AnyComparison : options;
+            // Redis propagates what it has accepted: NX, XX or the same comparison after a comparison, and a repeated time, of which it
+            // makes only the last one absolute.
+            bool isReplayed = call.Db.Expired == ExpiredKeys.Ignore;
+            if (isReplayed && takesTime) options &= ~(StringOptions.AnyTime | StringOptions.Absolute);
+            StringOptions before = isReplayed ? options & ~StringOptions.AnyComparison : options;
             if ((option & allowed) == 0 || Contradicts(before, option) || ((takesTime || compares) && i + 1 == call.Count))
             {
                 call.Reply.Error(ErrorReplies.Syntax);
