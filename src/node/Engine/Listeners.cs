@@ -7,8 +7,8 @@ using Hexad.Engine.Seam;
 namespace Hexad.Engine;
 
 /// <summary>
-/// The listening sockets for clients and monitoring tools, from the options <c>bind</c>, <c>port</c>, <c>tls-port</c>, <c>metrics-port</c>
-/// and <c>unixsocket</c>.
+/// The listening sockets for clients, monitoring tools and the cluster bus, from the options <c>bind</c>, <c>port</c>, <c>tls-port</c>,
+/// <c>metrics-port</c>, <c>cluster-port</c>, <c>tls-cluster</c> and <c>unixsocket</c>.
 /// </summary>
 internal sealed class Listeners(Node node) : IModule
 {
@@ -32,9 +32,16 @@ internal sealed class Listeners(Node node) : IModule
     /// </summary>
     public void Open() => node.StoredUsers.Start(() => node.Tls.WhenReady(OpenAll));
 
+    /// <summary>Opens the bus port, and then the others.</summary>
+    public void OpenBus()
+    {
+        foreach (Place place in Places().Where(static p => p.Kind == LinkKind.BusInbound)) Listen(place);
+        if (_waiting == 0) Open();
+    }
+
     private void OpenAll()
     {
-        foreach (Place place in Places()) Listen(place);
+        foreach (Place place in Places().Where(static p => p.Kind != LinkKind.BusInbound)) Listen(place);
         if (node.Options.UnixSocket is { } path)
         {
             _waiting++;
@@ -58,7 +65,7 @@ internal sealed class Listeners(Node node) : IModule
 
     /// <summary>
     /// Closes the listeners that the options no longer name and opens new ones; reports whether all required ones are open. Existing
-    /// connections are kept.
+    /// connections are kept: through those of the bus, the other nodes learn the new ports.
     /// </summary>
     public void Move(Action<bool> moved)
     {
@@ -99,7 +106,8 @@ internal sealed class Listeners(Node node) : IModule
             node.Host.Log(LogLevel.Warning, $"Warning: Could not create server TCP listening socket {listener.At}: {error}");
             if (!listener.Optional && _moved is null)
             {
-                node.Host.Log(LogLevel.Warning, $"Failed listening on port {listener.At.Port} (TCP), aborting: {error}");
+                string use = listener.Kind == LinkKind.BusInbound ? "cluster" : "TCP";
+                node.Host.Log(LogLevel.Warning, $"Failed listening on port {listener.At.Port} ({use}), aborting: {error}");
                 _failed = true;
                 node.Host.Exit(1);
                 return;
@@ -114,7 +122,11 @@ internal sealed class Listeners(Node node) : IModule
             _moved = null;
             moved(!_failed);
         }
-        else if (_open.Count > 0)
+        else if (listener.Kind == LinkKind.BusInbound)
+        {
+            if (!_failed) Open();
+        }
+        else if (_open.Exists(static l => l.Kind != LinkKind.BusInbound))
         {
             // The node is about to exit, although some of its addresses are free.
             if (_failed) return;
@@ -147,6 +159,7 @@ internal sealed class Listeners(Node node) : IModule
             Add(LinkKind.Client, node.Options.Port, usesTls: false);
             Add(LinkKind.Client, node.Options.TlsPort, usesTls: true);
             Add(LinkKind.Web, node.Options.MetricsPort, usesTls: false);
+            Add(LinkKind.BusInbound, node.Cluster?.BusPort ?? 0, node.Options.TlsCluster);
 
             void Add(LinkKind kind, int port, bool usesTls)
             {

@@ -285,8 +285,7 @@ public sealed class Node : INode, IDisposable
     public void ListenerOpened(StepTime now, Listener listener, string? error)
     {
         Begin(now);
-        if (listener.Kind == LinkKind.BusInbound) Cluster!.ListenerOpened(listener, error);
-        else Listeners.Opened(listener, error);
+        Listeners.Opened(listener, error);
     }
 
     /// <inheritdoc/>

@@ -29,8 +29,6 @@ public sealed class ClusterModule : IModule, IClusterNeighbours
     private MonotonicMs _iterationBegan;
     private long _changesBefore;
     private bool _isStopping;
-    private readonly List<Listener> _listeners = [];
-    private int _listenersAwaited;
 
     internal ClusterModule(Node node)
     {
@@ -183,20 +181,6 @@ public sealed class ClusterModule : IModule, IClusterNeighbours
         else _node.Host.Close(link, CloseMode.Now);
     }
 
-    /// <summary>The bus listens, or cannot.</summary>
-    internal void ListenerOpened(Listener listener, string? error)
-    {
-        if (error is null || listener.Optional)
-        {
-            if (--_listenersAwaited == 0 && !_node.Listeners.AreOpen) _node.Listeners.Open();
-            return;
-        }
-
-        _node.Host.Log(LogLevel.Warning, $"Could not create server TCP listening socket {listener.At}: {error}");
-        if (_node.Listeners.AreOpen) return;
-        Stop($"Failed listening on port {listener.At.Port} (cluster), aborting: {error}");
-    }
-
     /// <summary>
     /// Runs an operator's command; an error that it returns goes to the client, else OK, which leaves when nodes.conf with
     /// what was changed is on disk: what an operator was told holds after a crash. Only the states of slots that are being moved
@@ -326,11 +310,7 @@ public sealed class ClusterModule : IModule, IClusterNeighbours
         IsStarted = true;
         TickSoon();
         _node.Persistence.Load();
-        _node.Tls.WhenReady(() =>
-        {
-            Listen();
-            if (_listeners.Count == 0) _node.Listeners.Open();
-        });
+        _node.Tls.WhenReady(_node.Listeners.OpenBus);
     }
 
     /// <summary>
@@ -396,25 +376,6 @@ public sealed class ClusterModule : IModule, IClusterNeighbours
         return text.ToString();
     }
 
-    private void Listen()
-    {
-        foreach (string address in _node.Options.Bind.Addresses)
-        {
-            bool optional = address.StartsWith('-');
-            _listeners.Add(new Listener
-            {
-                Kind = LinkKind.BusInbound,
-                At = new Endpoint(optional ? address[1..] : address, _node.Options.BusPort),
-                UsesTls = _node.Options.TlsCluster,
-                Backlog = _node.Options.TcpBacklog,
-                Optional = optional,
-            });
-        }
-
-        _listenersAwaited = _listeners.Count;
-        foreach (Listener listener in _listeners) _node.Host.Listen(listener);
-    }
-
     private void Stop(string why)
     {
         _node.Host.Log(LogLevel.Warning, why);
@@ -427,11 +388,5 @@ public sealed class ClusterModule : IModule, IClusterNeighbours
         if (!IsStarted) return;
         Machine.OptionsChanged(_node.Now);
         _effects.SecretsChanged();
-        if (_listeners.Count == 0 || _listeners[0].UsesTls == _node.Options.TlsCluster) return;
-
-        // Existing connections remain, so the nodes of a cluster can change to TLS one after the other.
-        foreach (Listener listener in _listeners) _node.Host.StopListening(listener);
-        _listeners.Clear();
-        Listen();
     }
 }

@@ -14,6 +14,7 @@ namespace Hexad.Engine;
 internal sealed class ConfigChange(Session session, List<(string Name, OptionRow Row)> options)
 {
     private const string AofStays = "The append-only file is in the current directory. First disable it: CONFIG SET appendonly no";
+    private const string BusPortTooHigh = "The cluster bus port is 10000 above this port, which must therefore be 55535 or less";
 
     private readonly Node _node = session.Node;
     private readonly List<string> _before = [];
@@ -22,6 +23,11 @@ internal sealed class ConfigChange(Session session, List<(string Name, OptionRow
     /// <summary>The error that names the option.</summary>
     public static string Failed(string name, string reason) =>
         "ERR CONFIG SET failed (possibly related to argument '" + name + "') - " + reason;
+
+    // The changed option that decides where the node listens, if there is one.
+    private string? ListenerOption => Changed(OptionId.Port) ? "port" : Changed(OptionId.TlsPort) ? "tls-port"
+        : Changed(OptionId.MetricsPort) ? "metrics-port" : Changed(OptionId.Bind) ? "bind"
+        : Changed(OptionId.TlsCluster) ? "tls-cluster" : null;
 
     public void Run(List<string> texts)
     {
@@ -46,6 +52,7 @@ internal sealed class ConfigChange(Session session, List<(string Name, OptionRow
         if (Changed(OptionId.MaxClients) && _node.Host.Facts().MaxClients is var most && _node.Options.MaxClients > most)
             return Failed("maxclients", $"The operating system is not able to handle the specified number of clients, try with {most}");
         if (_node.Cluster is not null && BusGreeting.WhyUnprotected(_node.Options) is { } open) return Failed(options[0].Name, open);
+        if (_node.Cluster is { BusPort: > ushort.MaxValue }) return Failed(ListenerOption ?? options[0].Name, BusPortTooHigh);
         string? changed = Changed(OptionId.MaxClients) ? "maxclients" : Changed(OptionId.MaxClientsReserved) ? "maxclients-reserved" : null;
         return changed is not null && _node.Options.Contradiction is { } fault ? Failed(changed, fault) : null;
     }
@@ -144,14 +151,12 @@ internal sealed class ConfigChange(Session session, List<(string Name, OptionRow
 
     private void MoveListeners()
     {
-        if (!Changed(OptionId.Port) && !Changed(OptionId.TlsPort) && !Changed(OptionId.MetricsPort) && !Changed(OptionId.Bind))
+        if (ListenerOption is not { } name)
         {
             Conclude(null);
             return;
         }
 
-        string name = Changed(OptionId.Port) ? "port" : Changed(OptionId.TlsPort) ? "tls-port"
-            : Changed(OptionId.MetricsPort) ? "metrics-port" : "bind";
         string reason = name != "bind"
             ? "Unable to listen on this port. Check server logs."
             : "Failed to bind to specified addresses.";
