@@ -15,6 +15,9 @@ internal sealed class TlsLink(TlsConnection connection, SegmentPool pool)
     /// <summary>Whether a worker continues the handshake.</summary>
     internal bool IsWithWorker { get; set; }
 
+    /// <summary>Whether the peer has announced that no more data follows.</summary>
+    internal bool HasCloseNotify { get; set; }
+
     /// <summary>What the worker has found out.</summary>
     internal HandshakeState State { get; set; }
 

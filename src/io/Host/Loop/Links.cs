@@ -1,6 +1,5 @@
 using System;
 using System.Collections.Generic;
-using System.Text;
 
 using Hexad.Core;
 using Hexad.Engine.Seam;
@@ -27,7 +26,6 @@ internal sealed class Links : IDisposable
     internal const int SendBytesAtOnce = 1024 * 1024;
     private const int LastFlushMs = 30_000;
     private const int AcceptPauseMs = 100;
-    private const int MaxUnixPathLength = 107;
 
     private readonly SocketLayer _sockets;
     private readonly INode _node;
@@ -79,7 +77,7 @@ internal sealed class Links : IDisposable
     internal void Listen(Listener listener)
     {
         string? refused = null;
-        int socket = TryAddress(listener.At, listener.IsUnix, out SocketAddress address)
+        int socket = LinkAddresses.TryResolve(listener, _absolutePath, out SocketAddress address)
             ? _sockets.Listen(address, listener.Backlog, () => refused = UnixSocketFile.Dress(address.Path, listener))
             : -(int)(listener.IsUnix ? SystemError.NameTooLong : SystemError.AddressNotAvailable);
         if (socket < 0)
@@ -116,7 +114,7 @@ internal sealed class Links : IDisposable
         if (!target.IsNone)
         {
             SocketAddress source = default;
-            if (!link.Local.IsNone && TryAddress(link.Local, false, out SocketAddress wanted)
+            if (!link.Local.IsNone && SocketAddress.TryResolve(link.Local.Address, link.Local.Port, out SocketAddress wanted)
                 && wanted.Ip!.AddressFamily == target.Ip!.AddressFamily) source = wanted;
             socket = _sockets.Connect(target, source);
         }
@@ -168,7 +166,7 @@ internal sealed class Links : IDisposable
         state.Reading = reading;
         _sockets.Watch(state.Socket, reading, state.AwaitsRoom);
         // The socket does not report what has been taken from it.
-        if (reading && state.Tls is { Connection.HasInput: true })
+        if (reading && state.Tls is { Connection.HasInput: true } or { HasCloseNotify: true })
             _reports.Enqueue(new Report(ReportKind.Received, state, null, link, default, null));
     }
 
@@ -275,6 +273,7 @@ internal sealed class Links : IDisposable
             switch (state.Phase)
             {
                 case LinkPhase.Connecting or LinkPhase.Handshake when over:
+                case LinkPhase.Open when over && state.HasInputEnded:
                     Fail(state, LinkFault.TimedOut);
                     break;
                 case LinkPhase.Ending when over:
@@ -284,6 +283,7 @@ internal sealed class Links : IDisposable
                     _sockets.Watch(state.Socket, input: true, output: false);
                     break;
                 case LinkPhase.Connecting or LinkPhase.Handshake or LinkPhase.Ending or LinkPhase.Listening:
+                case LinkPhase.Open when state.HasInputEnded:
                     continue;
                 default:
                     break;
@@ -333,7 +333,7 @@ internal sealed class Links : IDisposable
 
         _sockets.Tune(state.Socket, link.KeepAliveSeconds);
         _sockets.Watch(state.Socket, input: true, output: false);
-        link.Local = EndpointOf(_sockets.Local(state.Socket));
+        link.Local = LinkAddresses.EndpointOf(_sockets.Local(state.Socket));
         if (link.UsesTls)
         {
             state.Phase = LinkPhase.Handshake;
@@ -380,8 +380,8 @@ internal sealed class Links : IDisposable
             {
                 Number = NextNumber(),
                 Listener = listener,
-                Remote = listener.IsUnix ? listener.At : EndpointOf(peer),
-                Local = listener.IsUnix ? listener.At : EndpointOf(_sockets.Local(socket)),
+                Remote = listener.IsUnix ? listener.At : LinkAddresses.EndpointOf(peer),
+                Local = listener.IsUnix ? listener.At : LinkAddresses.EndpointOf(_sockets.Local(socket)),
                 Descriptor = socket,
                 UsesTls = listener.UsesTls,
             };
@@ -436,7 +436,7 @@ internal sealed class Links : IDisposable
 
             if (got == SocketLayer.WouldBlock) return;
             if (i > 0) break;
-            if (got == 0) EndNow(state, now, LinkFault.ClosedByPeer);
+            if (got == 0) EndInput(state, now);
             else EndNow(state, now, ((SystemError)(-got)).Fault());
             return;
         }
@@ -483,6 +483,7 @@ internal sealed class Links : IDisposable
 
         if (left > 0 || !output.IsEmpty) return;
         if (state.Phase == LinkPhase.Ending) Drop(state);
+        else if (state.HasInputEnded) Fail(state, LinkFault.ClosedByPeer);
         else if (link.WantsDrained) _reports.Enqueue(new Report(ReportKind.Drained, state, null, link, default, null));
     }
 
@@ -528,6 +529,21 @@ internal sealed class Links : IDisposable
         }
 
         return room ? 1 : 0;
+    }
+
+    /// <summary>The peer sends no more. A client still gets the replies that have been written, even those that are held back.</summary>
+    internal void EndInput(LinkState state, StepTime now)
+    {
+        if (state.Link!.Kind is not (LinkKind.Client or LinkKind.Web) || !state.HasOutput)
+        {
+            EndNow(state, now, LinkFault.ClosedByPeer);
+            return;
+        }
+
+        (state.HasInputEnded, state.Reading) = (true, false);
+        _sockets.Watch(state.Socket, input: false, state.AwaitsRoom);
+        SetDeadline(state, now.Monotonic.Value + LastFlushMs);
+        QueueFlush(state.Link);
     }
 
     /// <summary>Closes a connection after an error or by the peer, and reports that to the node at once.</summary>
@@ -581,18 +597,4 @@ internal sealed class Links : IDisposable
         _timed.Remove(state);
         _timed.Add(state);
     }
-
-    private bool TryAddress(Endpoint at, bool isUnix, out SocketAddress address)
-    {
-        if (!isUnix) return SocketAddress.TryResolve(at.Address, at.Port, out address);
-        string path = _absolutePath(at.Address);
-        address = SocketAddress.Unix(path);
-        if (Encoding.UTF8.GetByteCount(path) > MaxUnixPathLength) return false;
-        // As Redis: a socket that an earlier server left behind is taken over.
-        LibC.Unlink(path);
-        return true;
-    }
-
-    private static Endpoint EndpointOf(in SocketAddress address) =>
-        address.Ip is null ? new Endpoint(address.Path ?? "", 0) : new Endpoint(address.Ip.ToString(), address.Port);
 }

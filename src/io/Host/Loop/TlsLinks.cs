@@ -163,7 +163,7 @@ internal sealed class TlsLinks(Links links, SocketLayer sockets, INode node, Seg
     internal void Receive(LinkState state, ReadOnlySpan<byte> received, StepTime now, int depth)
     {
         TlsConnection connection = state.Tls!.Connection;
-        while (!received.IsEmpty)
+        while (!received.IsEmpty && !state.Tls.HasCloseNotify)
         {
             // In parts, so that the buffer of OpenSSL stays short.
             int part = Math.Min(received.Length, TlsConnection.RecordBytes + TlsConnection.OverheadBytes);
@@ -184,10 +184,16 @@ internal sealed class TlsLinks(Links links, SocketLayer sockets, INode node, Seg
             int length = tls.Connection.ReadAll(plain, out int last);
             bool isEmpty = last > 0 && plain.Length - length >= TlsConnection.RecordBytes;
             if (length > 0) _node.Received(now, state.Link!, plain.AsSpan(0, length));
-            if (last < 0 && state.Phase == LinkPhase.Open)
+            if (last == TlsConnection.Closed && state.Phase == LinkPhase.Open)
             {
-                if (last == TlsConnection.Failed) _host.Log(LogLevel.Verbose, $"TLS error of {state.Link!.Remote}: {tls.Connection.Fault}");
-                _links.EndNow(state, now, last == TlsConnection.Closed ? LinkFault.ClosedByPeer : LinkFault.Tls);
+                // A node that does not read has requests left. The end is delivered when it reads again.
+                tls.HasCloseNotify = true;
+                if (state.Reading) _links.EndInput(state, now);
+            }
+            else if (last < 0 && state.Phase == LinkPhase.Open)
+            {
+                _host.Log(LogLevel.Verbose, $"TLS error of {state.Link!.Remote}: {tls.Connection.Fault}");
+                _links.EndNow(state, now, LinkFault.Tls);
             }
 
             if (isEmpty) break;
