@@ -86,9 +86,9 @@ public sealed class StreamClaimTests
     }
 
     [Theory]
-    [InlineData("XREADGROUP GROUP g a CLAIM x STREAMS s >", "ERR min-idle-time is not an integer")]
-    [InlineData("XREADGROUP GROUP g a CLAIM -0 STREAMS s >", "ERR min-idle-time is not an integer")]
-    [InlineData("XREADGROUP GROUP g a CLAIM STREAMS s >", "ERR min-idle-time is not an integer")]
+    [InlineData("XREADGROUP GROUP g a CLAIM x STREAMS s >", "ERR min-idle-time is not an integer or out of range")]
+    [InlineData("XREADGROUP GROUP g a CLAIM -0 STREAMS s >", "ERR min-idle-time is not an integer or out of range")]
+    [InlineData("XREADGROUP GROUP g a CLAIM STREAMS s >", "ERR min-idle-time is not an integer or out of range")]
     [InlineData("XREADGROUP GROUP g a CLAIM -10 STREAMS s >", "ERR min-idle-time must be a positive integer")]
     [InlineData("XREADGROUP GROUP g CLAIM 50 a STREAMS s >", "ERR syntax error")]
     [InlineData("XREADGROUP GROUP g a STREAMS s > CLAIM 50", "ERR Invalid stream ID specified as stream command argument")]

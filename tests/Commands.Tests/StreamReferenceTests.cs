@@ -159,10 +159,9 @@ public sealed class StreamReferenceTests
         _client.Run("XACK s g 1-0 2-0 3-0 4-0");
         _client.Run("XACK s h 1-0 3-0 4-0");
         _node.Sink.Take();
-        Assert.Equal(":0\r\n", _client.Run("XTRIM s MAXLEN ~ 3 ACKED"));
-        Assert.Equal(":2\r\n", _client.Run("XTRIM s MAXLEN 4 ACKED"));
+        Assert.Equal(":2\r\n", _client.Run("XTRIM s MAXLEN ~ 4 ACKED"));
         Assert.Equal("2-0 4-0 5-0 6-0", Ids());
-        Assert.Equal("XDEL s 1-0 3-0", _node.Sink.Take());
+        Assert.Equal("MULTI | XDEL s 1-0 3-0 | XSETID s 6-0 MAXDELETEDID 0-0 MAXDELETEDID 0-0 | EXEC", _node.Sink.Take());
         Assert.Equal(":1\r\n", _client.Run("XTRIM s MAXLEN 0 ACKED"));
         Assert.Equal("2-0 5-0 6-0", Ids());
         Assert.Equal(":0\r\n", _client.Run("XTRIM s MINID 9 ACKED"));
@@ -170,14 +169,14 @@ public sealed class StreamReferenceTests
         _node.Sink.Take();
         Assert.Equal("$3\r\n7-0\r\n", _client.Run("XADD s NOMKSTREAM ACKED MINID 5 7-0 f v"));
         Assert.Equal("5-0 6-0 7-0", Ids());
-        Assert.Equal("MULTI | XADD s 7-0 f v | XDEL s 2-0 | EXEC", _node.Sink.Take());
+        Assert.Equal("MULTI | XADD s 7-0 f v | XTRIM s MAXLEN 3 | EXEC", _node.Sink.Take());
         Fill(3);
         Assert.Equal(":2\r\n", _client.Run("XTRIM s MAXLEN 1 ACKED"));
         Assert.Equal("XTRIM s MAXLEN = 1", _node.Sink.Take());
     }
 
     [Fact]
-    public void An_approximate_trim_goes_by_whole_nodes_here_too()
+    public void An_approximate_trim_with_a_policy_keeps_to_its_limit()
     {
         _client.Run("CONFIG SET stream-node-max-entries 3");
         Fill(10, "g");
@@ -185,7 +184,7 @@ public sealed class StreamReferenceTests
         _node.Sink.Take();
         Assert.Equal(":6\r\n", _client.Run("XTRIM s MAXLEN ~ 2 ACKED"));
         Assert.Equal("3-0 8-0 9-0 10-0", Ids());
-        Assert.Equal("XDEL s 1-0 2-0 4-0 5-0 6-0 7-0", _node.Sink.Take());
+        Assert.Equal("MULTI | XDEL s 1-0 2-0 4-0 5-0 6-0 7-0 | XSETID s 10-0 MAXDELETEDID 0-0 MAXDELETEDID 0-0 | EXEC", _node.Sink.Take());
         Assert.Equal(":1\r\n", _client.Run("XTRIM s MAXLEN ~ 3 DELREF LIMIT 2"));
         Assert.Equal(("8-0 9-0 10-0", "8-0 9-0 10-0"), (Ids(), Pending("g")));
         Assert.Equal("MULTI | XACK s g 3-0 | XTRIM s MAXLEN = 3 | EXEC", _node.Sink.Take());

@@ -212,7 +212,7 @@ public class StreamTests
         Assert.Equal("-ERR syntax error, LIMIT cannot be used without the special ~ option\r\n",
             client.Run("XADD s MAXLEN 3 LIMIT 1 * f v"));
         Assert.Equal("-ERR syntax error, XTRIM must be called with a trimming strategy\r\n", client.Run("XTRIM s LIMIT 0"));
-        Assert.Equal("-ERR Unbalanced 'xread' list of streams: for each stream key an ID or '$' must be specified.\r\n",
+        Assert.Equal("-ERR Unbalanced 'xread' list of streams: for each stream key an ID, '+', or '$' must be specified.\r\n",
             client.Run("XREAD STREAMS a b c"));
         Assert.Equal("-ERR Missing GROUP option for XREADGROUP\r\n", client.Run("XREADGROUP COUNT 1 COUNT 1 STREAMS s >"));
         Assert.Equal("-NOGROUP No such key 's' or consumer group 'g'\r\n", client.Run("XPENDING s g"));
@@ -231,7 +231,7 @@ public class StreamTests
     [InlineData("XGROUP CREATE s h $ ENTRIESREAD 100", 2, 0)]
     [InlineData("XGROUP CREATE s h 1-0 ENTRIESREAD 1", 1, 1)]
     [InlineData("XGROUP SETID s g $ ENTRIESREAD 100", 2, 0)]
-    [InlineData("XGROUP SETID s g 0 ENTRIESREAD 2 | XREADGROUP GROUP g c COUNT 1 STREAMS s >", 2, 0)]
+    [InlineData("XGROUP SETID s g 1-0 ENTRIESREAD 2 | XREADGROUP GROUP g c COUNT 1 STREAMS s >", 2, 0)]
     [InlineData("XGROUP SETID s g $ ENTRIESREAD 2 | XTRIM s MAXLEN 0 | XSETID s 9-0 ENTRIESADDED 1", 1, 0)]
     public void A_group_has_never_read_more_than_was_added(string lines, int read, int lag)
     {

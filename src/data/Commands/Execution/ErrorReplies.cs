@@ -112,7 +112,7 @@ public static class ErrorReplies
     public static ReadOnlySpan<byte> IdCountNotPositive => "ERR Number of IDs must be a positive integer"u8;
     public static ReadOnlySpan<byte> IdCountMismatch => "ERR The `numids` parameter must match the number of arguments"u8;
     public static ReadOnlySpan<byte> ClaimOfXRead => "ERR The CLAIM option is only supported by XREADGROUP. You called XREAD instead."u8;
-    public static ReadOnlySpan<byte> MinIdleNotAnInteger => "ERR min-idle-time is not an integer"u8;
+    public static ReadOnlySpan<byte> MinIdleNotAnInteger => "ERR min-idle-time is not an integer or out of range"u8;
     public static ReadOnlySpan<byte> MinIdleNegative => "ERR min-idle-time must be a positive integer"u8;
     public static ReadOnlySpan<byte> UpperCountNotPositive => "ERR COUNT must be > 0"u8;
 
@@ -212,9 +212,9 @@ public static class ErrorReplies
         [.. "NOGROUP No such consumer group '"u8, .. group, .. "' for key name '"u8, .. key, .. "'"u8];
 
     /// <summary>"Unbalanced 'xread' list of streams: for each stream key an ID or '$' must be specified."</summary>
-    public static byte[] UnbalancedStreams(string command, char symbol) =>
+    public static byte[] UnbalancedStreams(string command, string ids) =>
         System.Text.Encoding.ASCII.GetBytes(
-            $"ERR Unbalanced '{command}' list of streams: for each stream key an ID or '{symbol}' must be specified.");
+            $"ERR Unbalanced '{command}' list of streams: for each stream key {ids} must be specified.");
 
     /// <summary>"invalid expire time in 'set' command"</summary>
     public static string InvalidExpire(string command) => $"ERR invalid expire time in '{command}' command";

@@ -19,17 +19,23 @@ internal static class StreamCounters
     public static bool TryLag(in StreamFacts facts, StreamGroup group, out long lag)
     {
         lag = 0;
-        if (facts.EntriesAdded == 0) return true;
+        if (facts.EntriesAdded == 0 || facts.Length == 0) return true;
+
+        // Entries that were trimmed before the group read them do not wait for it.
+        lag = facts.Length;
+        if (group.LastId < facts.FirstId && facts.MaxDeletedId < facts.FirstId) return true;
         long read = group.EntriesRead;
         if (read == StreamGroup.UnknownEntriesRead || HasDeletedAfter(facts, group.LastId)) read = EntriesUpTo(facts, group.LastId);
         lag = facts.EntriesAdded - read;
         return read != StreamGroup.UnknownEntriesRead;
     }
 
-    /// <summary>The number of entries that a group has read after the one with this ID.</summary>
-    public static long AfterReading(in StreamFacts facts, StreamId id, long entriesRead)
+    /// <summary>The number of entries that a group has read when it moves on to the entry with this ID.</summary>
+    public static long AfterReading(in StreamFacts facts, StreamGroup group, StreamId id)
     {
-        if (entriesRead != StreamGroup.UnknownEntriesRead && !HasDeletedAfter(facts, id))
+        // One more is right only if no entry is missing between the position of the group and this one.
+        long entriesRead = group.EntriesRead;
+        if (entriesRead != StreamGroup.UnknownEntriesRead && group.LastId >= facts.FirstId && !HasDeletedAfter(facts, group.LastId))
             return Capped(entriesRead + 1, facts.EntriesAdded);
         return facts.EntriesAdded != 0 ? EntriesUpTo(facts, id) : entriesRead;
     }
@@ -47,6 +53,7 @@ internal static class StreamCounters
     {
         if (facts.EntriesAdded == 0) return 0;
         if (facts.Length == 0 && id <= facts.LastId) return facts.EntriesAdded;
+        if (!id.IsZero && id < facts.MaxDeletedId) return StreamGroup.UnknownEntriesRead;
         if (id == facts.LastId) return facts.EntriesAdded;
         if (id > facts.LastId) return StreamGroup.UnknownEntriesRead;
         if (facts.MaxDeletedId.IsZero || facts.MaxDeletedId < facts.FirstId)
@@ -58,7 +65,7 @@ internal static class StreamCounters
         return StreamGroup.UnknownEntriesRead;
     }
 
-    /// <summary>Whether an entry with this ID or a later one was deleted while an earlier one still exists.</summary>
+    /// <summary>Whether an entry with this ID or a later one was deleted from a stream that still has entries.</summary>
     private static bool HasDeletedAfter(in StreamFacts facts, StreamId id) =>
-        facts.Length != 0 && !facts.MaxDeletedId.IsZero && facts.FirstId <= facts.MaxDeletedId && id <= facts.MaxDeletedId;
+        facts.Length != 0 && !facts.MaxDeletedId.IsZero && id <= facts.MaxDeletedId;
 }

@@ -1,5 +1,6 @@
 using System;
 using System.Collections.Generic;
+using Hexad.Keyspace;
 using Hexad.Structures;
 
 namespace Hexad.Commands;
@@ -41,6 +42,51 @@ internal ref struct StreamDeletion
     {
         if (_deleted.Count > 0) _streams.NoteDeleted(_root, _greatest, _isFirstDeleted);
     }
+
+    /// <summary>Ends the deletions of a trim, which do not count for the greatest deleted ID.</summary>
+    public readonly void EndTrim()
+    {
+        if (_deleted.Count > 0) _streams.NoteDeleted(_root, StreamId.Zero, _isFirstDeleted);
+    }
+
+    /// <summary>
+    /// Propagates the last deletions as a trim: XTRIM if they were the oldest entries, otherwise XDEL, and an XSETID that takes back what
+    /// XDEL does to the greatest deleted ID.
+    /// </summary>
+    public static void PropagateTrim(in CommandContext call, in StreamFacts facts)
+    {
+        List<StreamId> deleted = call.Services.DeletedIds;
+        if (deleted.Count == 0) return;
+        Propagation also = call.Propagation;
+        if (facts.Length == 0 || deleted[^1] < facts.FirstId)
+        {
+            also.Also(call.Db.Index, 4);
+            also.Add("XTRIM"u8);
+            also.Add(call[1]);
+            also.Add("MAXLEN"u8);
+            also.Add(facts.Length);
+            return;
+        }
+
+        Propagate(call);
+        Span<byte> text = stackalloc byte[StreamId.MaxBytes];
+        also.Also(call.Db.Index, 7);
+        also.Add("XSETID"u8);
+        also.Add(call[1]);
+        also.Add(facts.LastId.Format(text));
+        for (int i = 0; i < 2; i++)
+        {
+            also.Add("MAXDELETEDID"u8);
+            also.Add(facts.MaxDeletedId.Format(text));
+        }
+    }
+
+    /// <summary>
+    /// Whether an XSETID is that of <see cref="PropagateTrim"/>. XSETID ignores the ID 0-0, and a form that other servers refuse would end
+    /// their replication, so that one names the option twice.
+    /// </summary>
+    public static bool RestoresMaxDeleted(in CommandContext call) => call.Db.Expired == ExpiredKeys.Ignore && call.Count == 7
+        && call.IsKeyword(3, "MAXDELETEDID"u8) && call.IsKeyword(5, "MAXDELETEDID"u8);
 
     /// <summary>Propagates the last deletions on the stream under argument 1 as XDEL, after what the call has propagated so far.</summary>
     public static void Propagate(in CommandContext call)

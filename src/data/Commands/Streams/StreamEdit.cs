@@ -78,6 +78,12 @@ internal ref struct StreamEdit
     public static bool TryFindGroup(in CommandContext call, out EntryRef entry, out StreamGroup group)
     {
         entry = call.Find(call[1]);
+        return TryGroupOf(call, entry, out group);
+    }
+
+    /// <summary>As <see cref="TryFindGroup"/>, if the key has been looked up already.</summary>
+    public static bool TryGroupOf(in CommandContext call, EntryRef entry, out StreamGroup group)
+    {
         group = default;
         if (entry.Found && !call.Holds(entry, ObjectType.Stream)) return false;
         if (entry.Found) group = StreamGroups.Find(entry.Root, call[2]);

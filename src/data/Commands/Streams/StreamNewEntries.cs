@@ -90,7 +90,8 @@ internal static class StreamNewEntries
             }
             else if (more > 0 && call.IsKeyword(i, "STREAMS"u8))
             {
-                if (more % 2 != 0) return Refuse(call, ErrorReplies.UnbalancedStreams(call.Row.FullName, plan.IsGroup ? '>' : '$'));
+                string ids = plan.IsGroup ? "an ID or '>'" : "an ID, '+', or '$'";
+                if (more % 2 != 0) return Refuse(call, ErrorReplies.UnbalancedStreams(call.Row.FullName, ids));
                 plan.KeysAt = i + 1;
                 plan.Streams = more / 2;
             }
@@ -278,7 +279,7 @@ internal static class StreamNewEntries
         var reader = new StreamReader(root, start, StreamId.Max);
         for (long left = count; left > 0 && reader.MoveNext(); left--)
         {
-            groups.SetPosition(root, group, reader.Id, StreamCounters.AfterReading(facts, reader.Id, group.EntriesRead));
+            groups.SetPosition(root, group, reader.Id, StreamCounters.AfterReading(facts, group, reader.Id));
             StreamReplies.Entry(call.Reply, ref reader, more: plan.Claims ? 2 : 0);
             if (plan.Claims)
             {

@@ -130,11 +130,10 @@ internal static class StreamPendingCommands
     [Key(1, KeyFlags.ReadWrite | KeyFlags.Delete)]
     internal static void ClaimIdle(ref CommandContext call)
     {
+        EntryRef entry = call.Find(call[1]);
         if (!call.TryLong(4, out long minIdleMs, ErrorReplies.MinIdleOfXAutoClaim) || !StreamIdText.TryStart(call, 5, out StreamId start))
             return;
-        if (!TryAutoOptions(call, out long most, out bool justIds)
-            || !StreamEdit.TryFindGroup(call, out EntryRef entry, out StreamGroup group))
-            return;
+        if (!TryAutoOptions(call, out long most, out bool justIds) || !StreamEdit.TryGroupOf(call, entry, out StreamGroup group)) return;
         List<StreamId> claimed = call.Services.ClaimedIds, deleted = call.Services.DeletedIds;
         claimed.Clear();
         deleted.Clear();

@@ -40,16 +40,8 @@ internal static class StreamReferences
     [Key(1, KeyFlags.ReadWrite | KeyFlags.Delete)]
     internal static void Delete(ref CommandContext call)
     {
-        if (!TryPlan(call, 2, out Plan plan)) return;
         EntryRef entry = call.FindForWrite(call[1]);
-        if (entry.Found && !call.Holds(entry, ObjectType.Stream)) return;
-        call.Reply.Array(plan.IdCount);
-        if (!entry.Found)
-        {
-            for (int i = 0; i < plan.IdCount; i++) call.Reply.Integer(NoSuchId);
-            return;
-        }
-
+        if (!call.Holds(entry, ObjectType.Stream) || !TryPlan(call, 2, out Plan plan) || !BeginReply(call, plan, entry.Found)) return;
         call.Propagation.Nothing();
         StreamEdit stream = StreamEdit.Begin(call, entry);
         var deletion = new StreamDeletion(call, stream.Root);
@@ -76,17 +68,10 @@ internal static class StreamReferences
     [Key(1, KeyFlags.ReadWrite | KeyFlags.Update | KeyFlags.Delete)]
     internal static void AcknowledgeAndDelete(ref CommandContext call)
     {
-        if (!TryPlan(call, 3, out Plan plan)) return;
-        EntryRef entry = call.FindForWrite(call[1]);
-        if (entry.Found && !call.Holds(entry, ObjectType.Stream)) return;
-        call.Reply.Array(plan.IdCount);
+        EntryRef entry = call.Find(call[1]);
+        if (!call.Holds(entry, ObjectType.Stream) || !TryPlan(call, 3, out Plan plan)) return;
         StreamGroup group = entry.Found ? StreamGroups.Find(entry.Root, call[2]) : default;
-        if (!group.Found)
-        {
-            for (int i = 0; i < plan.IdCount; i++) call.Reply.Integer(NoSuchId);
-            return;
-        }
-
+        if (!BeginReply(call, plan, group.Found)) return;
         call.Propagation.Nothing();
         StreamEdit stream = StreamEdit.Begin(call, entry);
         var deletion = new StreamDeletion(call, stream.Root);
@@ -178,10 +163,19 @@ internal static class StreamReferences
             else return Refuse(call, ErrorReplies.Syntax);
         }
 
-        if (plan.IdCount == 0) return Refuse(call, ErrorReplies.Syntax);
-        for (int i = 0; i < plan.IdCount; i++)
+        return plan.IdCount > 0 || Refuse(call, ErrorReplies.Syntax);
+    }
+
+    /// <summary>
+    /// Returns false if the reply is complete already. As Redis: without the stream or the group, the IDs are not even checked.
+    /// </summary>
+    private static bool BeginReply(in CommandContext call, in Plan plan, bool isFound)
+    {
+        for (int i = 0; isFound && i < plan.IdCount; i++)
             if (!StreamIdText.TryId(call, plan.IdsAt + i, out _)) return false;
-        return true;
+        call.Reply.Array(plan.IdCount);
+        for (int i = 0; !isFound && i < plan.IdCount; i++) call.Reply.Integer(NoSuchId);
+        return isFound;
     }
 
     private static void PropagateAcknowledgement(in CommandContext call, StreamGroup group, List<StreamId> ids)

@@ -24,21 +24,25 @@ internal static class StreamTrimming
     {
         StreamTree streams = call.Services.Databases.Collections.Streams;
         StreamReferencePolicy policy = PolicyFor(root, arguments);
+
+        // As Redis: DELREF and ACKED look at single entries, so "~" only sets the limit.
+        StreamTrim trim = arguments.Trim;
+        if (arguments.Policy is StreamReferencePolicy.Delete or StreamReferencePolicy.Acknowledged) trim.IsApproximate = false;
         if (policy == StreamReferencePolicy.Acknowledged)
         {
             var needed = new NeededByGroups(root);
             List<StreamId> selected = call.Services.ClaimedIds;
             selected.Clear();
-            StreamTree.SelectTrimmed(root, arguments.Trim, ref needed, selected);
+            StreamTree.SelectTrimmed(root, trim, ref needed, selected);
             var deletion = new StreamDeletion(call, root);
             foreach (StreamId id in selected) deletion.Delete(id);
-            deletion.End();
+            deletion.EndTrim();
             return deletion.Count;
         }
 
-        if (policy != StreamReferencePolicy.Delete) return streams.Trim(root, arguments.Trim);
-        List<StreamId> referenced = References(call, root, arguments.Trim);
-        long removed = streams.Trim(root, arguments.Trim);
+        if (policy != StreamReferencePolicy.Delete) return streams.Trim(root, trim);
+        List<StreamId> referenced = References(call, root, trim);
+        long removed = streams.Trim(root, trim);
         StreamId first = StreamTree.FactsOf(root).FirstId;
         if (!first.IsZero) referenced.RemoveAll(id => id >= first);
         call.Services.Changes += StreamReferences.Remove(call, root, referenced);
@@ -65,16 +69,15 @@ internal static class StreamTrimming
 
         if (trims)
         {
-            instead.Add(arguments.Trim.ByMinId ? "MINID"u8 : "MAXLEN"u8);
+            instead.Add(arguments.Trim is { ByMinId: true, IsApproximate: false } ? "MINID"u8 : "MAXLEN"u8);
             instead.Add("="u8);
             if (!arguments.Trim.IsApproximate) instead.Add(call[arguments.ThresholdAt]);
-            else if (arguments.Trim.ByMinId) instead.Add(StreamTree.FirstIdOf(root, withDeleted: true).Format(text));
             else instead.Add(StreamTree.FactsOf(root).Length);
         }
 
         if (adds) instead.Add(id.Format(text));
         for (int i = arguments.IdAt + 1; adds && i < call.Count; i++) instead.Add(call[i]);
-        if (arguments.HasTrim && namesIds) StreamDeletion.Propagate(call);
+        if (arguments.HasTrim && namesIds) StreamDeletion.PropagateTrim(call, StreamTree.FactsOf(root));
     }
 
     // Without groups, no policy makes a difference.

@@ -149,7 +149,7 @@ internal static class StreamWrites
             ref StreamFacts changed = ref stream.Tree.ChangeFacts(stream.Root);
             changed.LastId = id;
             if (added != -1) changed.EntriesAdded = added;
-            if (!deleted.IsZero) changed.MaxDeletedId = deleted;
+            if (!deleted.IsZero || StreamDeletion.RestoresMaxDeleted(call)) changed.MaxDeletedId = deleted;
             CapEntriesRead(stream, changed.EntriesAdded);
             stream.FinishMetadata(call, call[1], "xsetid");
             call.Reply.Ok();

@@ -289,7 +289,6 @@ public sealed unsafe class StreamTree : ICollection
             bool whole = trim.ByMinId
                 ? !StreamPack.TryLastId(node, out StreamId last) || last < trim.MinId
                 : length - live >= trim.MaxLength;
-            if (!whole && trim.IsApproximate) return;
             var reader = new StreamReader(root, position.Id, StreamId.Max);
             for (; live > 0 && reader.MoveNext(); live--)
             {
@@ -298,6 +297,9 @@ public sealed unsafe class StreamTree : ICollection
                 selected.Add(reader.Id);
                 length--;
             }
+
+            // As Redis: the trim ends with the node in which it would have ended without skipping.
+            if (!whole) return;
         }
     }
 
