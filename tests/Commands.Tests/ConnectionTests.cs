@@ -34,7 +34,7 @@ public sealed class ConnectionTests
         var node = new TestNode(o => o.RequirePass = "secret");
         TestClient client = node.Connect();
         Assert.Equal("-NOAUTH Authentication required.\r\n", client.Run("GET k"));
-        Assert.Equal("-ERR unknown command 'FOO', with args beginning with: \r\n", client.Run("FOO"));
+        Assert.Equal("-ERR unknown command 'FOO'\r\n", client.Run("FOO"));
         Assert.Equal("-WRONGPASS invalid username-password pair or user is disabled.\r\n", client.Run("AUTH wrong"));
         Assert.Equal("-WRONGPASS invalid username-password pair or user is disabled.\r\n", client.Run("AUTH other secret"));
         Assert.StartsWith("-NOAUTH HELLO must be called", client.Run("HELLO 3"), StringComparison.Ordinal);

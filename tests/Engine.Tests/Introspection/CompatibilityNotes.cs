@@ -6,12 +6,15 @@ namespace Hexad.Engine.Tests.Introspection;
 
 /// <summary>
 /// What is known beside the tables: why commands are missing, why a column differs, what two servers define differently.
-/// From data/compatibility.tsv, whose lines begin with their kind.
+/// From data/compatibility.tsv and data/replies.tsv, whose lines begin with their kind.
 /// </summary>
 internal sealed class CompatibilityNotes
 {
     private readonly string[][] _lines =
-        [.. Conversation.Data("compatibility.tsv").Split('\n', StringSplitOptions.RemoveEmptyEntries).Select(l => l.Split('\t'))];
+    [
+        .. (Conversation.Data("compatibility.tsv") + Conversation.Data("replies.tsv")).Split('\n', StringSplitOptions.RemoveEmptyEntries)
+            .Select(l => l.Split('\t')),
+    ];
 
     /// <summary>Features that are not there, and why: name, text.</summary>
     public IEnumerable<string[]> Features => Of("feature");
@@ -27,6 +30,9 @@ internal sealed class CompatibilityNotes
 
     /// <summary>What a command does in another way here: command, text.</summary>
     public IEnumerable<string[]> Differences => Of("differs");
+
+    /// <summary>Where a reply differs from that of Redis 8.8 on purpose: what, in Redis, here.</summary>
+    public IEnumerable<string[]> Replies => Of("reply");
 
     /// <summary>The feature without which a command is missing, or null.</summary>
     public string? FeatureOf(string command) => Missing.FirstOrDefault(m => Matches(m[0], command))?[1];

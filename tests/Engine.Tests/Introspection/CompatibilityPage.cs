@@ -35,6 +35,7 @@ internal sealed class CompatibilityPage
         page.Overview();
         page.MissingFeatures();
         page.Doubles();
+        page.Replies();
         page.Differences();
         page.AllCommands();
         return page._text.ToString();
@@ -103,6 +104,19 @@ internal sealed class CompatibilityPage
         Line();
         Head("Feature", "Redis", "Valkey", "Hexad");
         foreach (string[] note in _notes.Doubles)
+            Row(note);
+        Line();
+    }
+
+    private void Replies()
+    {
+        Line("## Replies that differ from Redis 8.8");
+        Line();
+        Line("A test sends the same random calls, valid and malformed, to Redis 8.8 and to Hexad, and compares the replies, the keyspace");
+        Line("notifications and the data (`tests/Compat.Tests/Differential`). It excuses exactly these differences:");
+        Line();
+        Head("What", "Redis 8.8", "Hexad");
+        foreach (string[] note in _notes.Replies)
             Row(note);
         Line();
     }

@@ -13,6 +13,7 @@ internal sealed class JsonSettings
     public bool KeepsBuffer = true;
     public InvalidNumbers EncodeInvalid = InvalidNumbers.Refused;
     public bool DecodesInvalid = true;
+    public bool MarksArrays;
 }
 
 internal enum InvalidNumbers : byte
@@ -25,6 +26,9 @@ internal enum InvalidNumbers : byte
 /// <summary>The table "cjson".</summary>
 internal static class JsonLibrary
 {
+    /// <summary>The field of a metatable that makes a table an array, even an empty one.</summary>
+    public static ReadOnlySpan<byte> ArrayMark => "__is_cjson_array"u8;
+
     public static void Open(LuaState state)
     {
         // One null for all instances: scripts compare with it.
@@ -45,6 +49,7 @@ internal static class JsonLibrary
         Library.Add(state, table, "encode_keep_buffer", call => SetFlag(call, ref settings.KeepsBuffer));
         Library.Add(state, table, "encode_invalid_numbers", call => SetInvalid(call, settings));
         Library.Add(state, table, "decode_invalid_numbers", call => SetFlag(call, ref settings.DecodesInvalid));
+        Library.Add(state, table, "decode_array_with_array_mt", call => SetFlag(call, ref settings.MarksArrays));
         Library.Add(state, table, "new", call => call.Return(Create(call.State, none)));
         table[state.Constant("null")] = none;
         table[state.Constant("_NAME")] = state.Constant("cjson");
@@ -164,12 +169,14 @@ internal readonly ref struct JsonWriter(Call caller, JsonSettings settings, Valu
     private void WriteTable(Table table, int level)
     {
         if (level > Math.Min(settings.EncodeDepth, MaxLevels)) _call.Fail($"Cannot serialise, excessive nesting ({level})");
-        int length = ArrayLength(table);
-        if (length > 0)
+        bool isMarked = IsMarkedAsArray(table);
+        int length = isMarked ? table.Length : ArrayLength(table);
+        if (isMarked || length > 0)
         {
+            result.Append((byte)'[');
             for (int i = 1; i <= length; i++)
             {
-                result.Append(i == 1 ? (byte)'[' : (byte)',');
+                if (i > 1) result.Append((byte)',');
                 Write(table.Get(i), level);
             }
 
@@ -202,6 +209,9 @@ internal readonly ref struct JsonWriter(Call caller, JsonSettings settings, Valu
         if (separator == '{') result.Append(separator);
         result.Append((byte)'}');
     }
+
+    private bool IsMarkedAsArray(Table table) =>
+        table.Metatable is { } metatable && metatable[_call.State.Constant(JsonLibrary.ArrayMark)].IsTruthy;
 
     // The largest key if all are positive whole numbers without too many gaps; else -1.
     private int ArrayLength(Table table)

@@ -124,6 +124,13 @@ internal ref struct JsonReader
 
     private void FillArray(Table table, int level)
     {
+        if (_settings.MarksArrays)
+        {
+            table.Metatable = new Table(_call.State);
+            table.Metatable[_call.State.Constant(JsonLibrary.ArrayMark)] = true;
+            table.Metatable.IsReadOnly = true;
+        }
+
         Next();
         if (_kind == Kind.ArrayEnd) return;
         for (int i = 1; ; i++)

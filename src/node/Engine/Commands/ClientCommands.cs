@@ -122,7 +122,7 @@ internal static class ClientCommands
         }
     }
 
-    [Command("CLIENT|REPLY", arity: 3, Flags.NoScript | Flags.Loading | Flags.Stale, Group.Connection, since: "3.2.0",
+    [Command("CLIENT|REPLY", arity: 3, Flags.NoScript | Flags.Loading | Flags.Stale | Flags.NoMulti, Group.Connection, since: "3.2.0",
         syntax: "action:(ON | OFF | SKIP)",
         Summary = "Sets whether the server sends replies to this connection.", Complexity = "O(1)")]
     internal static void Reply(ref CommandContext call, Session session)

@@ -59,7 +59,7 @@ internal sealed class Gatekeeper(Node node, CommandNames names)
         SessionFlags flags = session.Flags;
         if ((row.Flags & Flags.Protected) != 0 && !IsProtectedAllowed(session, row)) return ProtectedText(row);
         if ((flags & SessionFlags.Unauthenticated) != 0 && (row.Flags & Flags.NoAuth) == 0) return Text(ErrorReplies.NoAuth);
-        if ((flags & SessionFlags.Multi) != 0 && (row.Flags & Flags.NoMulti) != 0) return "ERR Command not allowed inside a transaction";
+        if ((flags & SessionFlags.Multi) != 0 && (row.Flags & Flags.NoMulti) != 0) return NotInTransactionText(row);
         if ((flags & SessionFlags.Restricted) != 0 && NoPermission(session, row, call) is { } denial) return denial;
         bool obeyed = (flags & (SessionFlags.Primary | SessionFlags.Internal)) != 0;
         Transaction? transaction = node.Transactions.IsExec(row) ? session.Transaction : null;
@@ -111,7 +111,9 @@ internal sealed class Gatekeeper(Node node, CommandNames names)
         if (container is not null)
             return $"ERR unknown subcommand '{Latin(call[1], 128)}'. Try {container.Name.ToUpperInvariant()} " +
                 $"HELP.{Lack($"{container.Name}|{Latin(call[1], 128)}")}";
-        var text = new StringBuilder($"ERR unknown command '{Latin(call[0], 128)}', with args beginning with: ");
+        var text = new StringBuilder($"ERR unknown command '{Latin(call[0], 128)}'");
+        if (call.Count == 1) return text.Append(Lack(Latin(call[0], 128))).ToString();
+        text.Append(", with args beginning with: ");
         int room = 128;
         for (int i = 1; i < call.Count && room > 0; i++)
         {
@@ -139,7 +141,7 @@ internal sealed class Gatekeeper(Node node, CommandNames names)
     {
         bool writes = (does & Flags.Write) != 0;
         if (Holds(NodeConditions.MemoryLimited) && !Holds(NodeConditions.Busy) && !node.Eviction.EnsureCapacity() && !obeyed
-            && NeedsMemory(session, row, does))
+            && (does & Flags.DenyOom) != 0)
             return Text(ErrorReplies.OutOfMemory);
         if (Holds(NodeConditions.DiskFailed) && !obeyed && (writes || (row.Flags & Flags.HealthCheck) != 0)) return DiskFailedText;
         if (Holds(NodeConditions.AofFailed) && !obeyed && (writes || (row.Flags & Flags.HealthCheck) != 0)) return node.Aof.FailedText;
@@ -164,10 +166,6 @@ internal sealed class Gatekeeper(Node node, CommandNames names)
         return null;
     }
 
-    // Within MULTI every command takes memory, except those that end the transaction.
-    private bool NeedsMemory(Session session, CommandRow row, Flags does) =>
-        (does & Flags.DenyOom) != 0 || ((session.Flags & SessionFlags.Multi) != 0 && !node.Transactions.MayRunShortOfMemory(row));
-
     private bool Holds(NodeConditions condition) => (node.Conditions & (uint)condition) != 0;
 
     private bool IsProtectedAllowed(Session session, CommandRow row)
@@ -177,6 +175,10 @@ internal sealed class Gatekeeper(Node node, CommandNames names)
             : node.Options.EnableModuleCommand;
         return node.Admission.Allows(who, session) || (session.Flags & SessionFlags.Internal) != 0;
     }
+
+    // Redis refuses only commands, and does not name them. Valkey also refuses a subcommand, CLIENT REPLY, and names it.
+    private static string NotInTransactionText(CommandRow row) =>
+        $"ERR Command {(row.FullName == row.Name ? "" : $"'{row.FullName}' ")}not allowed inside a transaction";
 
     private static string ProtectedText(CommandRow row)
     {

@@ -63,7 +63,8 @@ internal sealed class CallObserver(Node node)
     /// </summary>
     public void Observe(Session session, CommandRow row, in Arguments call, ulong hidden, in CallCost cost)
     {
-        bool isMonitored = (row.Flags & (Flags.SkipMonitor | Flags.Admin)) == 0 && (session.Flags & SessionFlags.Primary) == 0;
+        bool isFromFile = (session.Flags & SessionFlags.Primary) != 0 && session.Link is null;
+        bool isMonitored = (row.Flags & (Flags.SkipMonitor | Flags.Admin)) == 0 && !isFromFile;
         if (node.Monitors.Any && isMonitored && !node.Dispatcher.IsRunningAgain) node.Monitors.Feed(session, call, hidden);
         if (HotKeys.IsOn) HotKeys.Add(session, row, call, cost);
         if (node.Latency.IsOn) node.Latency.Add((row.Flags & Flags.Fast) != 0 ? "fast-command" : "command", cost.Nanoseconds);

@@ -34,9 +34,7 @@ public sealed class Monitors(Node node)
     /// <summary>Sends the line of a call to all monitors, without the arguments whose bits are set in <paramref name="hidden"/>.</summary>
     public void Feed(Session session, in Arguments call, ulong hidden)
     {
-        _line.Clear();
-        long wallUs = node.Now.WallUs;
-        _line.Append(CultureInfo.InvariantCulture, $"+{wallUs / 1_000_000}.{wallUs % 1_000_000:D6} [{session.Db.Index} {Peer(session)}] ");
+        BeginLine(session);
         for (int i = 0; i < call.Count; i++)
         {
             if (i > 0) _line.Append(' ');
@@ -44,6 +42,27 @@ public sealed class Monitors(Node node)
             else QuotedText.Append(_line, call[i]);
         }
 
+        SendLine();
+    }
+
+    /// <summary>Sends the line of a MULTI or EXEC of the primary, which the replica applies without running a command.</summary>
+    public void Feed(Session session, ReadOnlySpan<byte> command)
+    {
+        if (!Any) return;
+        BeginLine(session);
+        QuotedText.Append(_line, command);
+        SendLine();
+    }
+
+    private void BeginLine(Session session)
+    {
+        _line.Clear();
+        long wallUs = node.Now.WallUs;
+        _line.Append(CultureInfo.InvariantCulture, $"+{wallUs / 1_000_000}.{wallUs % 1_000_000:D6} [{session.Db.Index} {Peer(session)}] ");
+    }
+
+    private void SendLine()
+    {
         _line.Append("\r\n");
         byte[] bytes = Encoding.Latin1.GetBytes(_line.ToString());
         foreach (Session monitor in _sessions.ToArray())

@@ -369,6 +369,7 @@ public sealed class ReplicaSide : ILinkOwner, IStreamTarget
         (_changesBeforeTransaction, _databaseBeforeTransaction) = (_node.Services.Changes, StreamDatabase);
         _node.KeyWaits.IsHeld = true;
         _node.Aof.Writer.BeginTransaction();
+        _node.Monitors.Feed(CommandSession, "MULTI"u8);
     }
 
     /// <inheritdoc/>
@@ -388,6 +389,7 @@ public sealed class ReplicaSide : ILinkOwner, IStreamTarget
 
     private void EndTransaction()
     {
+        _node.Monitors.Feed(CommandSession, "EXEC"u8);
         _node.KeyWaits.IsHeld = false;
         _node.Aof.Writer.EndTransaction();
         _node.KeyWaits.Serve();

@@ -48,10 +48,6 @@ internal sealed class Transactions
         !ReferenceEquals(row, _exec) && !ReferenceEquals(row, _discard) && !ReferenceEquals(row, _multi) && !ReferenceEquals(row, _watch) &&
         !ReferenceEquals(row, _quit) && !ReferenceEquals(row, _reset);
 
-    /// <summary>Whether a command may run within MULTI although memory is short, since it ends the transaction.</summary>
-    public bool MayRunShortOfMemory(CommandRow row) =>
-        ReferenceEquals(row, _exec) || ReferenceEquals(row, _discard) || ReferenceEquals(row, _quit) || ReferenceEquals(row, _reset);
-
     /// <summary>MULTI.</summary>
     public static void Begin(Session session)
     {
@@ -68,6 +64,9 @@ internal sealed class Transactions
         if ((session.Flags & (SessionFlags.DirtyWatch | SessionFlags.DirtyExec)) != 0) return;
         if (ReferenceEquals(row, _select) && NumberText.TryInt64(call[1], out long index)) session.Transaction!.Database = (int)index;
         MemoryBytes += session.Transaction!.Add(row, new SavedCall(call, _node.Dispatcher.RunningBytes), effective);
+
+        // Queued calls are input that has not run yet.
+        if (session.Transaction.MemoryBytes > _node.Options.ClientQueryBufferLimitBytes) _node.Sessions.QueryBufferExceeded(session);
     }
 
     /// <summary>
