@@ -160,7 +160,7 @@ public sealed class KeyTests
     public void What_is_known_of_a_value_is_told()
     {
         _client.Run("MSET i 7 big 70000 s text");
-        Assert.Equal(":2147483647\r\n", _client.Run("OBJECT REFCOUNT i"));
+        Assert.Equal(":1\r\n", _client.Run("OBJECT REFCOUNT i"));
         Assert.Equal(":1\r\n", _client.Run("OBJECT REFCOUNT big"));
         _node.Pass(5000);
         Assert.Equal(":5\r\n", _client.Run("OBJECT IDLETIME s"));

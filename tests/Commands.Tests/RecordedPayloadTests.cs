@@ -3,8 +3,8 @@
 //
 //   file key(hex)|type|sha1 of the value|digest|"expires" or nothing|payload(hex)
 //
-// The value is hashed as each element's length, a colon and its bytes; members in order, scores as doubles. There is no
-// digest for sorted sets of the newer servers, which write scores in other digits, nor for those with a score of -0, which 7.2 packs as 0.
+// The value is hashed as each element's length, a colon and its bytes; members in order, scores as doubles. The digests of sorted
+// sets are those of Redis 8.8. Some of them have none, such as those with a score of -0, which is packed as 0.
 using System;
 using System.Collections.Generic;
 using System.Globalization;

@@ -71,6 +71,8 @@ public sealed class SortTests
     {
         Fill();
         _client.Run("SET str x");
+        _client.Call("RPUSH", "blank", "1", " 2");
+        Assert.StartsWith("-ERR One or more scores", _client.Run("SORT blank"), StringComparison.Ordinal);
         Assert.StartsWith("-WRONGTYPE", _client.Run("SORT str"), StringComparison.Ordinal);
         Assert.Equal("-ERR One or more scores can't be converted into double\r\n", _client.Run("SORT s"));
         Assert.Equal("-ERR syntax error\r\n", _client.Run("SORT l LIMIT 1"));

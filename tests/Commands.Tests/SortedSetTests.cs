@@ -266,7 +266,7 @@ public sealed class SortedSetTests
         Assert.Equal("$11\r\n166274.1516\r\n", _client.Run("GEODIST Sicily Palermo Catania"));
         Assert.Equal("$8\r\n166.2742\r\n", _client.Run("GEODIST Sicily Palermo Catania km"));
         Assert.Equal("*2\r\n$11\r\nsqc8b49rny0\r\n$-1\r\n", _client.Run("GEOHASH Sicily Palermo x"));
-        Assert.Equal("*2\r\n*2\r\n$20\r\n13.36138933897018433\r\n$20\r\n38.11555639549629859\r\n*-1\r\n",
+        Assert.Equal("*2\r\n*2\r\n$18\r\n13.361389338970184\r\n$16\r\n38.1155563954963\r\n*-1\r\n",
             _client.Run("GEOPOS Sicily Palermo x"));
         Assert.Equal("*2\r\n$7\r\nPalermo\r\n$7\r\nCatania\r\n", _client.Run("GEORADIUS Sicily 15 37 200 km"));
         Assert.Equal("*1\r\n$7\r\nCatania\r\n", _client.Run("GEORADIUS_RO Sicily 15 37 100 km"));
@@ -277,9 +277,9 @@ public sealed class SortedSetTests
         Assert.Equal(":2\r\n", _client.Run("GEOSEARCHSTORE near Sicily FROMMEMBER Palermo BYRADIUS 200 km STOREDIST"));
         Assert.Equal("-ERR invalid longitude,latitude pair 200.000000,100.000000\r\n", _client.Run("GEOADD Sicily 200 100 x"));
         _client.Run("ZADD odd inf i -inf m 18446744073709551615 q");
-        Assert.Equal("*1\r\n*2\r\n$22\r\n-179.99999731779098511\r\n$21\r\n-85.05112751263942528\r\n", _client.Run("GEOPOS odd i"));
+        Assert.Equal("*1\r\n*2\r\n$19\r\n-179.99999731779099\r\n$18\r\n-85.05112751263943\r\n", _client.Run("GEOPOS odd i"));
         Assert.Equal(_client.Run("GEOPOS odd i"), _client.Run("GEOPOS odd q"));
-        Assert.Equal("*1\r\n*2\r\n$3\r\n180\r\n$21\r\n-85.05112751263942528\r\n", _client.Run("GEOPOS odd m"));
+        Assert.Equal("*1\r\n*2\r\n$3\r\n180\r\n$18\r\n-85.05112751263943\r\n", _client.Run("GEOPOS odd m"));
     }
 
     [Fact]

@@ -78,6 +78,10 @@ public static class NumberText
         return at + Scientific(digits[..count], exponent, 2, to[at..]);
     }
 
+    /// <summary>As <see cref="Double"/>, but a large round integer gets an exponent, too.</summary>
+    public static int DoubleOfFewestDigits(double value, Span<byte> to) =>
+        !double.IsFinite(value) || value == 0 ? Double(value, to) : Shortest(value, to);
+
     private static int Shortest(double value, Span<byte> to)
     {
         Span<byte> text = stackalloc byte[40];

@@ -47,7 +47,7 @@ public sealed class RoutingTests
         Assert.Equal("-ERR BY " + Denied, third.Run("SORT {a}l BY by*"));
         Assert.Equal("-ERR BY " + Denied, third.Run("SORT {a}l BY {b}by*"));
         Assert.Equal("-ERR GET " + Denied, third.Run("SORT {a}l GET get*"));
-        Assert.Equal("-ERR GET " + Denied, third.Run("SORT_RO {a}l GET #"));
+        Assert.Equal("*2\r\n$1\r\n1\r\n$1\r\n2\r\n", third.Run("SORT_RO {a}l GET #"));
     }
 
     /// <summary>

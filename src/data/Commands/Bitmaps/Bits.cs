@@ -63,6 +63,15 @@ internal static class Bits
     [Key(1, KeyFlags.ReadOnly | KeyFlags.Access)]
     internal static void BitCount(ref CommandContext call)
     {
+        if (call.Count is 3 or > 5)
+        {
+            call.Reply.Error(ErrorReplies.Syntax);
+            return;
+        }
+
+        long start = 0, end = -1;
+        if (call.Count > 3 && (!call.TryLong(2, out start) || !call.TryLong(3, out end))) return;
+        if (!TryUnit(ref call, 4, out bool inBits)) return;
         EntryRef entry = call.Find(call[1]);
         if (!entry.Found)
         {
@@ -73,27 +82,7 @@ internal static class Bits
         if (!call.Holds(entry, ObjectType.String)) return;
         Span<byte> scratch = stackalloc byte[Database.ScratchBytes];
         ReadOnlySpan<byte> bytes = entry.GetString(scratch);
-        var range = new BitRange(0, bytes.Length * 8L - 1);
-        if (call.Count is 3 or > 5)
-        {
-            call.Reply.Error(ErrorReplies.Syntax);
-            return;
-        }
-
-        if (call.Count > 3)
-        {
-            if (!call.TryLong(2, out long start) || !call.TryLong(3, out long end)) return;
-            if (start < 0 && end < 0 && start > end)
-            {
-                call.Reply.Integer(0);
-                return;
-            }
-
-            if (!TryUnit(ref call, 4, out bool inBits)) return;
-            range = Resolve(start, end, bytes.Length, inBits);
-        }
-
-        call.Reply.Integer(Count(bytes, range));
+        call.Reply.Integer(start < 0 && end < 0 && start > end ? 0 : Count(bytes, Resolve(start, end, bytes.Length, inBits)));
     }
 
     [Command("BITPOS", arity: -3, Flags.ReadOnly, Group.Bitmap, since: "2.8.7",
@@ -110,16 +99,6 @@ internal static class Bits
             return;
         }
 
-        EntryRef entry = call.Find(call[1]);
-        if (!entry.Found)
-        {
-            call.Reply.Integer(bit == 1 ? -1 : 0);
-            return;
-        }
-
-        if (!call.Holds(entry, ObjectType.String)) return;
-        Span<byte> scratch = stackalloc byte[Database.ScratchBytes];
-        ReadOnlySpan<byte> bytes = entry.GetString(scratch);
         long start = 0;
         long end = long.MaxValue;
         bool inBits = false;
@@ -131,6 +110,16 @@ internal static class Bits
 
         if (call.Count > 3 && !call.TryLong(3, out start)) return;
         if (!TryUnit(ref call, 5, out inBits) || (call.Count > 4 && !call.TryLong(4, out end))) return;
+        EntryRef entry = call.Find(call[1]);
+        if (!entry.Found)
+        {
+            call.Reply.Integer(bit == 1 ? -1 : 0);
+            return;
+        }
+
+        if (!call.Holds(entry, ObjectType.String)) return;
+        Span<byte> scratch = stackalloc byte[Database.ScratchBytes];
+        ReadOnlySpan<byte> bytes = entry.GetString(scratch);
         BitRange range = Resolve(start, end, bytes.Length, inBits);
         long found = range.First > range.Last ? -1 : First(bytes, range, bit == 1);
 

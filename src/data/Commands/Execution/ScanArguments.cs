@@ -85,11 +85,13 @@ internal ref struct ScanArguments
         reply.Bulk(digits[..length]);
     }
 
-    // As Redis, which uses strtoul: an empty argument is 0, and a sign is allowed.
+    // As Redis, which refuses a negative integer and leaves the rest to strtoull: leading blanks and a sign are allowed.
     internal static bool TryCursor(ReadOnlySpan<byte> argument, out ulong cursor)
     {
         cursor = 0;
-        if (argument.IsEmpty) return true;
+        if (NumberText.TryInt64(argument, out long signed) && signed < 0) return false;
+        argument = argument.TrimStart(" \t\n\v\f\r"u8);
+        if (argument.IsEmpty) return false;
         bool negative = argument[0] == '-';
         if (argument[0] is (byte)'-' or (byte)'+') argument = argument[1..];
         if (argument.IsEmpty) return false;

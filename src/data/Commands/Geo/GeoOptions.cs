@@ -96,21 +96,12 @@ internal static class GeoOptions
         call.Reply.Bulk(text[..length]);
     }
 
-    /// <summary>Writes longitude and latitude with up to 17 decimals.</summary>
+    /// <summary>Writes longitude and latitude.</summary>
     public static void ReplyPoint(ref CommandContext call, GeoPoint point)
     {
         call.Reply.Array(2);
-        ReplyCoordinate(ref call, point.Longitude);
-        ReplyCoordinate(ref call, point.Latitude);
-    }
-
-    private static void ReplyCoordinate(ref CommandContext call, double degrees)
-    {
-        Span<byte> text = stackalloc byte[48];
-        degrees.TryFormat(text, out int length, "F17", CultureInfo.InvariantCulture);
-        while (text[length - 1] == '0') length--;
-        if (text[length - 1] == '.') length--;
-        call.Reply.DoubleText(text[..length]);
+        call.Reply.Double(point.Longitude);
+        call.Reply.Double(point.Latitude);
     }
 
     private static bool TryDouble(ref CommandContext call, int at, ReadOnlySpan<byte> error, out double value)

@@ -110,6 +110,9 @@ internal static class FieldExchanges
         else PropagateSet(ref call, hash.View, options);
         bool isEmpty = hash.Count == 0;
         hash.Save(call, call[1]);
+
+        // As Redis, which creates the key before it finds that all fields have expired.
+        if (isEmpty && !entry.Found) call.Created(call[1], call.Db);
         call.Wrote(call[1], EventClass.Hash, "hset", changes: options.Fields.Count);
         if (options.HasTime) call.Notify(EventClass.Hash, isPast ? "hdel" : "hexpire", call[1]);
         if (isEmpty) call.Notify(EventClass.Generic, "del", call[1]);

@@ -10,10 +10,6 @@ namespace Hexad.Commands;
     Summary = "Contains the subcommands that inspect how the value of a key is stored.", Complexity = "Depends on the subcommand.")]
 internal static class ObjectCommands
 {
-    // Redis keeps one shared object for each small integer, with this reference count.
-    private const int SharedReferences = int.MaxValue;
-    private const long SharedIntegers = 10_000;
-
     [Command("OBJECT|ENCODING", arity: 3, Flags.ReadOnly, Group.Generic, since: "2.2.3",
         syntax: "key:key",
         Summary = "Returns the internal encoding of the value stored at a key.", Complexity = "O(1)", Tips = "nondeterministic_output")]
@@ -58,7 +54,7 @@ internal static class ObjectCommands
     {
         EntryRef entry = call.Db.Peek(call[2]);
         if (!entry.Found) call.Reply.Null();
-        else call.Reply.Integer(IsShared(ref call, entry) ? SharedReferences : 1);
+        else call.Reply.Integer(1);
     }
 
     [Command("OBJECT|HELP", arity: 2, Flags.Loading | Flags.Stale, Group.Generic, since: "6.2.0",
@@ -70,12 +66,4 @@ internal static class ObjectCommands
         "IDLETIME <key>", "    Return the seconds since <key> was last accessed. Not available with an LFU maxmemory-policy.",
         "REFCOUNT <key>", "    Return the reference count of the value stored at <key>.",
     ]);
-
-    private static bool IsShared(ref CommandContext call, EntryRef entry)
-    {
-        EvictionPolicy policy = call.Services.Databases.Eviction.Policy;
-        bool tracksUse = call.Services.Options.MaxMemoryBytes > 0 &&
-            policy is EvictionPolicy.AllKeysLru or EvictionPolicy.AllKeysLfu or EvictionPolicy.VolatileLru or EvictionPolicy.VolatileLfu;
-        return entry.Encoding == ObjectEncoding.Int && !tracksUse && entry.TryGetLong(out long value) && value is >= 0 and < SharedIntegers;
-    }
 }

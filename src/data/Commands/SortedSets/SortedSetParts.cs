@@ -33,7 +33,7 @@ internal static class SortedSetParts
             for (var reader = new ElementReader(part); !reader.IsAtEnd;)
             {
                 ReadOnlySpan<byte> member = reader.Bytes();
-                digest.XorPair(member, text[..NumberText.DoubleOf17Digits(reader.Double(), text)]);
+                digest.XorPair(member, text[..NumberText.DoubleOfFewestDigits(reader.Double(), text)]);
             }
 
             return;
@@ -42,7 +42,7 @@ internal static class SortedSetParts
         for (int at = Listpack.First(part); at != Listpack.None; at = Listpack.Next(part, at))
         {
             ReadOnlySpan<byte> member = Listpack.Read(part, at, out at).WriteText(scratch);
-            digest.XorPair(member, text[..NumberText.DoubleOf17Digits(PackedScore.Read(part, at), text)]);
+            digest.XorPair(member, text[..NumberText.DoubleOfFewestDigits(PackedScore.Read(part, at), text)]);
         }
     }
 

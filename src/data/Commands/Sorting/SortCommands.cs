@@ -125,7 +125,7 @@ internal static class SortCommands
         {
             if (!pattern.TryFind(call, rows.ElementAt(i), scratch, ref key, out ReadOnlySpan<byte> by)) continue;
             if (options.Alpha) rows.SetBy(i, by);
-            else if (TryNumber(by, out double score)) rows.SetScore(i, score);
+            else if (TryNumber(call, by, out double score)) rows.SetScore(i, score);
             else areNumbers = false;
         }
 
@@ -135,9 +135,10 @@ internal static class SortCommands
         return true;
     }
 
-    // As Redis, which uses strtod: leading blanks and an empty text are allowed, a number out of range is not.
-    private static bool TryNumber(ReadOnlySpan<byte> text, out double number) =>
-        FloatText.TryParse(text, out number) || (FloatText.TryParseBound(text, out number) && double.IsFinite(number));
+    // Older servers allow leading blanks and an empty text, so what a primary or a file has sorted may contain them.
+    private static bool TryNumber(in CommandContext call, ReadOnlySpan<byte> text, out double number) =>
+        FloatText.TryParse(text, out number)
+        || (call.Db.Expired == ExpiredKeys.Ignore && FloatText.TryParseBound(text, out number) && double.IsFinite(number));
 
     private static void Reply(ref CommandContext call, in SortOptions options, SortRows rows, int start, int end)
     {

@@ -99,7 +99,7 @@ internal struct SortOptions
     // command runs, so the user must have permission to read all keys.
     private static bool IsDenied(ref CommandContext call, int pattern, ReadOnlySpan<byte> otherSlot, ReadOnlySpan<byte> notPermitted)
     {
-        bool isInSlot = !call.Services.Databases.Settings.ClusterMode
+        bool isInSlot = !call.Services.Databases.Settings.ClusterMode || call[pattern].SequenceEqual("#"u8)
             || (SlotIndex.TryOfPattern(call[pattern], out SlotIndex slot) && slot == SlotIndex.Of(call[1]));
         if (isInSlot && call.Services.MayReadAllKeys(call)) return false;
         call.Reply.Error(isInSlot ? notPermitted : otherSlot);

@@ -62,7 +62,7 @@ internal static class StringConditions
             return;
         }
 
-        EntryRef entry = call.FindForWrite(call[1]);
+        EntryRef entry = call.Count == 2 ? call.FindForWrite(call[1]) : call.Find(call[1]);
         if (!entry.Found)
         {
             call.Reply.Integer(0);

@@ -160,6 +160,12 @@ internal static class StringWrites
             return;
         }
 
+        Put(ref call, key, value, lifetime);
+        call.Notify(EventClass.String, "set", key);
+    }
+
+    private static void Put(ref CommandContext call, ReadOnlySpan<byte> key, ReadOnlySpan<byte> value, Lifetime lifetime)
+    {
         // The look-up removes an expired key first, so that its expiration is notified before the new value.
         EntryRef entry = call.FindForWrite(key);
         if (entry.Found) call.Db.Overwrite(ref entry, value, lifetime);
@@ -168,8 +174,6 @@ internal static class StringWrites
             call.Db.SetString(key, value, lifetime);
             call.Created(key, call.Db);
         }
-
-        call.Notify(EventClass.String, "set", key);
     }
 
     private static void SetWithOptions(ref CommandContext call, Expiration expiration)
@@ -190,6 +194,14 @@ internal static class StringWrites
             ConditionVerdict verdict = StringConditions.Judge(call, entry, expiration.Options, expiration.ComparedIndex);
             if (verdict == ConditionVerdict.NotMet && !returnsOld) call.Reply.Null();
             if (verdict != ConditionVerdict.Met) return;
+        }
+
+        if (expiration.HasTime && call.IsPast(when))
+        {
+            // The value would expire at once, so only the old one is removed.
+            if (entry.Found) Expirations.Apply(ref call, ref entry, when);
+            if (!returnsOld) call.Reply.Ok();
+            return;
         }
 
         Lifetime lifetime = expiration.HasTime ? Lifetime.Until(when)
@@ -214,16 +226,13 @@ internal static class StringWrites
     private static void StoreOne(ref CommandContext call, int at, Expiration expiration, UnixMs when)
     {
         bool keepsTtl = expiration.Has(StringOptions.KeepTtl);
-        Store(ref call, call[at], call[at + 1], expiration.HasTime ? Lifetime.Until(when) : keepsTtl ? Lifetime.Keep : Lifetime.Forever);
-        call.Changed(call[at]);
-        if (!expiration.HasTime)
-        {
-            PropagateSet(ref call, call[at], call[at + 1], keepsTtl);
-            return;
-        }
+        Put(ref call, call[at], call[at + 1], expiration.HasTime ? Lifetime.Until(when) : keepsTtl ? Lifetime.Keep : Lifetime.Forever);
 
-        call.Notify(EventClass.Generic, "expire", call[at]);
-        PropagateWithTimestamp(ref call, call[at], call[at + 1], when);
+        // As Redis: in the opposite order to SET.
+        if (expiration.HasTime) call.Notify(EventClass.Generic, "expire", call[at]);
+        call.Wrote(call[at], EventClass.String, "set");
+        if (expiration.HasTime) PropagateWithTimestamp(ref call, call[at], call[at + 1], when);
+        else PropagateSet(ref call, call[at], call[at + 1], keepsTtl);
     }
 
     private static void SetWithExpiry(ref CommandContext call, bool seconds)

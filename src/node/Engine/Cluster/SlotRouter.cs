@@ -52,6 +52,10 @@ public sealed class SlotRouter(Node node, ClusterModule part)
             null => null,
             DownReadsOnly => "ERR Script attempted to execute a write command while the cluster is down and readonly",
             Down => "ERR Script attempted to execute a command while the cluster is down",
+            CrossSlot => $"ERR Command '{row.FullName}' in script attempted to access keys that don't hash to the same slot",
+            TryAgain => $"ERR Unable to execute command '{row.FullName}' in script because undeclared keys were accessed during rehashing "
+                + "of the slot",
+            NotServed => "ERR Script attempted to access a slot not served",
             _ => "ERR Script attempted to access a non local key in a cluster node",
         };
     }

@@ -51,7 +51,7 @@ internal sealed class ClientFilter(UserTable users)
         bool negated = argument.Length > 4 && Ascii.EqualsIgnoreCase(argument[..4], "NOT-"u8);
         if (negated) argument = argument[4..];
         int before = _tests.Count;
-        bool added = Ascii.EqualsIgnoreCase(argument, "ID"u8) ? TryIds(call, ref at) : TryOne(call, argument, at + 1, negated);
+        bool added = Ascii.EqualsIgnoreCase(argument, "ID"u8) ? TryIds(call, ref at, negated) : TryOne(call, argument, at + 1, negated);
         if (!added) return false;
         at += 2;
         for (int i = before; negated && i < _tests.Count; i++)
@@ -76,8 +76,8 @@ internal sealed class ClientFilter(UserTable users)
         else if (Ascii.EqualsIgnoreCase(argument, "LIB-VER"u8)) _tests.Add(session => session.LibraryVersion.AsSpan().SequenceEqual(bytes));
         else if (Ascii.EqualsIgnoreCase(argument, "TYPE"u8)) return TryType(call, at);
         else if (Ascii.EqualsIgnoreCase(argument, "USER"u8)) return TryUser(call, at);
-        else if (Ascii.EqualsIgnoreCase(argument, "DB"u8)) return TryDatabase(call, at);
-        else if (Ascii.EqualsIgnoreCase(argument, "FLAGS"u8)) return TryFlags(call, at, value);
+        else if (Ascii.EqualsIgnoreCase(argument, "DB"u8)) return TryDatabase(call, at, negated ? "NOT-DB" : "DB");
+        else if (Ascii.EqualsIgnoreCase(argument, "FLAGS"u8)) return TryFlags(call, value, negated ? "NOT-FLAGS" : "provided");
         else if (negated) return Refuse(call, ErrorReplies.Syntax);
         else if (Ascii.EqualsIgnoreCase(argument, "MAXAGE"u8))
             return TrySeconds(call, at, "maxage", session => session.Node.Now.Monotonic - session.CreatedAt);
@@ -90,8 +90,10 @@ internal sealed class ClientFilter(UserTable users)
     }
 
     /// <summary>One or more numbers.</summary>
-    private bool TryIds(in CommandContext call, ref int at)
+    private bool TryIds(in CommandContext call, ref int at, bool negated)
     {
+        // Only Valkey has NOT-ID, and another error than Redis has for ID.
+        if (negated && !NumberText.TryInt64(call[at + 1], out _)) return Refuse(call, ErrorReplies.Syntax);
         var ids = new HashSet<long>();
         for (; at + 1 < call.Count && (ids.Count == 0 || NumberText.TryInt64(call[at + 1], out _)); at++)
         {
@@ -120,21 +122,20 @@ internal sealed class ClientFilter(UserTable users)
         return true;
     }
 
-    private bool TryDatabase(in CommandContext call, int at)
+    private bool TryDatabase(in CommandContext call, int at, string name)
     {
-        if (!call.TryLong(at, out long index, "ERR DB is not an integer or out of range"u8)) return false;
+        if (!call.TryLong(at, out long index, Encoding.ASCII.GetBytes($"ERR {name} is not an integer or out of range"))) return false;
         int count = call.Services.Databases.VisibleCount;
-        if (index < 0 || index >= count) return Refuse(call, Encoding.ASCII.GetBytes($"ERR DB number should be between 0 and {count - 1}"));
+        if (index < 0 || index >= count)
+            return Refuse(call, Encoding.ASCII.GetBytes($"ERR {name} number should be between 0 and {count - 1}"));
         _tests.Add(session => session.Db.Index == index);
         return true;
     }
 
-    private bool TryFlags(in CommandContext call, int at, string letters)
+    private bool TryFlags(in CommandContext call, string letters, string name)
     {
-        string unknown =
-            string.Concat(Array.FindAll(letters.ToCharArray(), letter => !FlagLetters.Contains(letter, StringComparison.Ordinal)));
-        if (unknown.Length > 0)
-            return Refuse(call, [.. "ERR Unknown flags found in the provided filter: "u8, .. Encoding.UTF8.GetBytes(unknown)]);
+        if (letters.AsSpan().IndexOfAnyExcept(FlagLetters) >= 0)
+            return Refuse(call, Encoding.UTF8.GetBytes($"ERR Unknown flags found in the {name} filter: {letters}"));
         _tests.Add(session =>
             Array.TrueForAll(letters.ToCharArray(), letter => SessionText.Flags(session).Contains(letter, StringComparison.Ordinal)));
         return true;

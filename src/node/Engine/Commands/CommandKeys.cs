@@ -1,5 +1,5 @@
 // The keys of a call for COMMAND GETKEYS and for permissions. For the first, a call whose arguments do not match the key specifications has
-// none. For the second, each specification counts that does match: PFMERGE without sources has a target all the same.
+// none. For the second, each specification counts that does match.
 using System;
 using System.Collections.Generic;
 using System.Text;
@@ -78,6 +78,9 @@ internal sealed class CommandKeys
         {
             last = spec.Last >= 0 ? first + spec.Last : spec.Limit == 0 ? call.Count + spec.Last
                 : first + ((call.Count - first) / spec.Limit) + spec.Last;
+
+            // A list of keys after another key may be empty if the arity allows it: PFMERGE without sources.
+            if (spec is { Begin: KeyBegin.Index, Last: -1 } && first == call.Count && _keys.Count > 0) return true;
             isValid = last >= first && last < call.Count;
             last = Math.Min(last, call.Count - 1);
         }

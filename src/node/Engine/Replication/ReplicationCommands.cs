@@ -191,6 +191,7 @@ internal static class ReplicationCommands
             return;
         }
 
+        if (!call.TryTimeoutMs(3, out _)) return;
         if (local == 1 && !session.Node.Options.AppendOnly)
         {
             call.Reply.Error(WaitTable.WithoutFile);

@@ -45,7 +45,7 @@ internal static class FunctionCommands
         {
             if (!call.IsKeyword(i, "REPLACE"u8))
             {
-                call.Reply.Error([.. "ERR Unknown option given: "u8, .. call[i]]);
+                call.Reply.Error([.. "ERR Unknown option given: "u8, .. call[i].TrimEnd("\r\n"u8)]);
                 return;
             }
 
@@ -157,11 +157,11 @@ internal static class FunctionCommands
     internal static void List(ref CommandContext call, Session session)
     {
         bool withCode = false;
-        ReadOnlySpan<byte> pattern = default;
+        int pattern = 0;
         for (int i = 2; i < call.Count; i++)
         {
             if (!withCode && call.IsKeyword(i, "WITHCODE"u8)) withCode = true;
-            else if (!pattern.IsEmpty || !call.IsKeyword(i, "LIBRARYNAME"u8))
+            else if (pattern > 0 || !call.IsKeyword(i, "LIBRARYNAME"u8))
             {
                 call.Reply.Error([.. "ERR Unknown argument "u8, .. call[i]]);
                 return;
@@ -171,12 +171,12 @@ internal static class FunctionCommands
                 call.Reply.Error("ERR library name argument was not given"u8);
                 return;
             }
-            else pattern = call[i];
+            else pattern = i;
         }
 
         var found = new List<FunctionLibrary>();
         foreach (FunctionLibrary library in session.Node.Functions.Libraries.All)
-            if (pattern.IsEmpty || Glob.Matches(pattern, Encoding.Latin1.GetBytes(library.Name), ignoreCase: true)) found.Add(library);
+            if (pattern == 0 || Glob.Matches(call[pattern], Encoding.Latin1.GetBytes(library.Name), ignoreCase: true)) found.Add(library);
         call.Reply.Array(found.Count);
         foreach (FunctionLibrary library in found) Write(call.Reply, library, withCode);
     }

@@ -105,7 +105,7 @@ internal static class ScriptSubcommands
     {
         if (ScriptId.TryParse(call[2], out ScriptId id) && session.Node.Scripts.Cache.Find(id) is { } script)
             call.Reply.Bulk(script.Source);
-        else call.Reply.Error(Scripts.NoScript);
+        else call.Reply.Error("NOSCRIPT No matching script."u8);
     }
 
     [Command("SCRIPT|HELP", arity: 2, Flags.Loading | Flags.Stale, Group.Scripting, since: "5.0.0",
