@@ -22,7 +22,7 @@ internal sealed class ArgumentValues(SeededRandom random, CallSettings settings)
         [Group.Set] = ["e1", "e2", "e3"],
         [Group.SortedSet] = ["z1", "z2", "z3"],
         [Group.Hash] = ["h1", "h2"],
-        [Group.Geo] = ["g1", "g1", "g2"],
+        [Group.Geo] = ["m1", "m1", "m2"],
         [Group.Stream] = ["x1", "x2"],
     };
 

@@ -108,27 +108,17 @@ internal sealed class DifferentialRun(RawClient real, RawClient ours, SeededRand
         if (_history.Count > Remembered) _history.Dequeue();
         if (expected.SequenceEqual(actual)) return;
         string first = Encoding.Latin1.GetString(expected), second = Encoding.Latin1.GetString(actual);
-        if (!Agree(order, first, second) && !IsNewer(words[0], first, second) && !IsSharing(words, first, second))
-            Fail(string.Join(' ', words), first, second);
+        if (!Agree(order, first, second) && !IsKnown(words, first, second)) Fail(string.Join(' ', words), first, second);
     }
 
     // What chance has a part in, unless all is asked for; and scans, whose cursors mean something else with each server.
     private static bool IsChance(string command) =>
         command == "SPOP" || command.Contains("RAND", StringComparison.Ordinal) || command.Contains("SCAN", StringComparison.Ordinal);
 
-    // Errors that 7.2 words otherwise, or finds where 7.0 still miscounts words.
-    private static bool IsNewer(string command, string expected, string actual) =>
-        expected[0] == '-' && actual[0] == '-' && command switch
-        {
-            "ZRANK" or "ZREVRANK" => expected.StartsWith("-ERR wrong number", StringComparison.Ordinal), // 7.2 has WITHSCORE.
-            "XREAD" or "XREADGROUP" => expected.StartsWith("-ERR Unbalanced", StringComparison.Ordinal)
-                && actual.StartsWith("-ERR Unbalanced", StringComparison.Ordinal),
-            _ => expected == "-ERR timeout is negative\r\n" && actual == "-ERR timeout is out of range\r\n",
-        };
-
-    // A small integer is one object for all keys there, but for the keys that COPY made: with us it is always in its entry.
-    private static bool IsSharing(string[] words, string expected, string actual) =>
-        words.Length == 3 && words[1] == "REFCOUNT" && expected == ":1\r\n" && actual == ":2147483647\r\n";
+    // What docs/compatibility.md lists.
+    private static bool IsKnown(string[] words, string expected, string actual) =>
+        new Differential.Comparison(MaxSecondsApart * 1000, excuses: true)
+            .Agree(new Differential.Call(words), Differential.Value.Parse(expected), Differential.Value.Parse(actual));
 
     private static bool Agree(char order, string expected, string actual) => order switch
     {

@@ -98,16 +98,22 @@ public sealed class PayloadTests
         Assert.StartsWith("-ERR", there.Call("RESTORE", "k", "0", Text(here.Call("DUMP", "k"))), StringComparison.Ordinal);
     }
 
+    // Redis 7.0 writes scores with more digits, in digests as well.
+    private static string Digest(RawClient server, string key) => server.Call("TYPE", key) != "+zset\r\n"
+        ? server.Call("DEBUG", "DIGEST-VALUE", key)
+        : string.Join(' ', Differential.Value.Parse(server.Call("ZRANGE", key, "0", "-1", "WITHSCORES")).Items
+            .Select((item, i) => i % 2 == 1 && double.TryParse(item.Text, out double score) ? $"{score}" : item.Text));
+
     private static void Travel(string name, RawClient from, RawClient to, string? encoding)
     {
-        string digest = from.Call("DEBUG", "DIGEST-VALUE", "k"), payload = Text(from.Call("DUMP", "k"));
+        string digest = Digest(from, "k"), payload = Text(from.Call("DUMP", "k"));
         string taken = to.Call("RESTORE", "k", "0", payload, "REPLACE");
         Assert.True(taken == "+OK\r\n", $"{name}: {taken}");
-        Assert.True(to.Call("DEBUG", "DIGEST-VALUE", "k") == digest, $"{name}: it is another value there");
+        Assert.True(Digest(to, "k") == digest, $"{name}: it is another value there");
         if (encoding is not null) Assert.True(Text(to.Call("OBJECT", "ENCODING", "k")) == encoding,
             $"{name}: there it is kept as {to.Call("OBJECT", "ENCODING", "k")}");
         Assert.Equal("+OK\r\n", from.Call("RESTORE", "back", "0", Text(to.Call("DUMP", "k")), "REPLACE"));
-        Assert.True(from.Call("DEBUG", "DIGEST-VALUE", "back") == digest, $"{name}: it comes back as another value");
+        Assert.True(Digest(from, "back") == digest, $"{name}: it comes back as another value");
     }
 
     private static string[] Defaults(RawClient client)

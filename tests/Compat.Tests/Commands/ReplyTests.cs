@@ -52,7 +52,7 @@ public sealed class ReplyTests
     [InlineData(2)]
     public void Replies_are_those_of_a_real_server(ulong seed)
     {
-        using Server real = Server.Real("--enable-debug-command", "yes");
+        using Server real = Server.OfVersion("redis-8.8", "--enable-debug-command", "yes");
         using Server ours = Server.Ours("--enable-debug-command", "yes");
         Assert.Equal("PONG", real.Call("PING"));
         Assert.Equal("PONG", ours.Call("PING"));
@@ -64,7 +64,6 @@ public sealed class ReplyTests
             string[] words = CommandShapes.Words(dice, Shapes[dice.Below(Shapes.Length)]);
             string expected = first.Call(words);
             string actual = second.Call(words);
-            if (words[0] == "OBJECT" && expected == "$9\r\nquicklist\r\n") continue; // Before 7.2 small lists were not packed.
             Assert.True(expected == actual, $"{string.Join(' ', words)}\nreal: {expected}\nours: {actual}");
         }
 

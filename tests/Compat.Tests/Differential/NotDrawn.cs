@@ -1,0 +1,21 @@
+namespace Hexad.Compat.Tests.Differential;
+
+/// <summary>The commands, and the options of other commands, that random calls cannot compare.</summary>
+internal static class NotDrawn
+{
+    public static (string Reason, string Commands)[] Reasons { get; } =
+    [
+        ("Describes the program, or measures its process",
+            "INFO, LOLWUT, COMMAND COUNT, LATENCY DOCTOR, MEMORY DOCTOR, MEMORY MALLOC-STATS, MEMORY STATS, SLOWLOG LEN, "
+            + "COMMANDLOG GET SLOW, COMMANDLOG LEN SLOW, HOTKEYS GET, HOTKEYS RESET, HOTKEYS START, HOTKEYS STOP, CLUSTER INFO"),
+        ("Contains the address of the server, or its own format", "CLUSTER SHARDS, CLUSTER SLOTS, CLUSTERSCAN, FUNCTION DUMP"),
+        ("Goes on in the background, or takes seconds", "BGREWRITEAOF, BGSAVE SCHEDULE, CLUSTER SAVECONFIG, PFSELFTEST"),
+        ("Ends the connection, or changes its protocol", "QUIT, MONITOR, PSYNC, SYNC, REPLCONF, SCRIPT DEBUG"),
+        ("Needs another server",
+            "MIGRATE, CLUSTER MEET, CLUSTER MIGRATESLOTS, CLUSTER MIGRATION, CLUSTER SYNCSLOTS, CLUSTER GETSLOTMIGRATIONS, "
+            + "CLUSTER CANCELSLOTMIGRATIONS, TRIMSLOTS"),
+        ("Changes the cluster for the episodes that follow",
+            "CLUSTER BUMPEPOCH, CLUSTER FLUSHSLOT, CLUSTER FLUSHSLOTS, CLUSTER RESET HARD, CLUSTER RESET SOFT"),
+        ("Only Hexad has it", "CLUSTER REPORT"),
+    ];
+}

@@ -1,0 +1,147 @@
+// Both servers get a whole episode in one pipeline. Each step is followed by two markers: one ends its replies, the other its
+// notifications, which a second connection receives.
+using System;
+using System.Collections.Generic;
+using System.Diagnostics;
+using System.IO;
+using System.Linq;
+using Hexad.Compat.Tests.Commands;
+using Hexad.Compat.Tests.Replication;
+using Xunit.Sdk;
+
+namespace Hexad.Compat.Tests.Differential;
+
+/// <summary>The first thing in a step in which the servers differ.</summary>
+/// <param name="Subject">The command, and whether its reply or its notifications differ.</param>
+/// <param name="IsHarmless">Both refused the call, so they still have the same data.</param>
+internal sealed record Mismatch(int Step, string Subject, string Expected, string Actual, bool IsHarmless);
+
+/// <summary>A real server and ours, with the same options.</summary>
+internal sealed class ServerPair : IDisposable
+{
+    private const string Marker = "end of step";
+    private readonly Side _real;
+    private readonly Side _ours;
+
+    public ServerPair(Reference reference)
+    {
+        bool isCluster = reference == Reference.RedisCluster;
+
+        // A blocked call ends at the next tick. The limit of strings keeps a stray offset from allocating 512 MB. Without
+        // a limit for its time, a server knows at once that it is out of memory.
+        string[] options =
+        [
+            "--enable-debug-command", "yes", "--save", "", "--hz", "500", "--proto-max-bulk-len", "1mb",
+            "--maxmemory-eviction-tenacity", "100",
+            .. isCluster ? (string[])["--cluster-enabled", "yes"] : [],
+        ];
+        _real = new Side(Server.OfVersion(reference == Reference.Valkey ? "valkey-9.1" : "redis-8.8", options));
+        _ours = new Side(Server.Ours(options));
+        foreach (Side side in (Side[])[_real, _ours]) side.Connect(isCluster);
+    }
+
+    /// <summary>Runs the steps on both, and returns the mismatches up to the first after which the data may differ.</summary>
+    public List<Mismatch> Run(IReadOnlyList<Call[]> steps, bool excuses = true)
+    {
+        long began = Stopwatch.GetTimestamp();
+        string[][] requests =
+            [.. steps.SelectMany(step => step.Select(call => call.Arguments).Concat([["ECHO", Marker], ["PUBLISH", "__key", Marker]]))];
+        _real.Client.Send(requests);
+        _ours.Client.Send(requests);
+        (List<string> Replies, string Events)[] expected = _real.Receive(steps), actual = _ours.Receive(steps);
+        Comparison comparison = new((long)Stopwatch.GetElapsedTime(began).TotalMilliseconds + 2, excuses);
+        List<Mismatch> found = [];
+        for (int i = 0; i < steps.Count && found.All(mismatch => mismatch.IsHarmless); i++)
+        {
+            if (excuses && KnownDifferences.HasDiverged(steps[i], expected[i].Replies)) break;
+            if (CompareReplies(comparison, i, steps[i], expected[i].Replies, actual[i].Replies) is { } mismatch) found.Add(mismatch);
+            else if (Unspecified.Defined(steps[i], expected[i].Events) != Unspecified.Defined(steps[i], actual[i].Events))
+                found.Add(new Mismatch(i, $"notifications of {Subject(steps[i])}", expected[i].Events, actual[i].Events, IsHarmless: true));
+        }
+
+        return found;
+    }
+
+    public void Dispose()
+    {
+        _real.Dispose();
+        _ours.Dispose();
+    }
+
+    private static Mismatch? CompareReplies(Comparison comparison, int index, Call[] step, List<string> expected, List<string> actual)
+    {
+        if (expected.Count != actual.Count)
+            return new Mismatch(index, $"number of replies to {Subject(step)}", Text(expected), Text(actual), IsHarmless: false);
+        for (int i = 0; i < expected.Count; i++)
+        {
+            if (expected[i] == actual[i]) continue;
+
+            // With subscriptions or CLIENT REPLY, replies do not belong to calls one by one.
+            Call call = expected.Count == step.Length ? step[i] : i == expected.Count - 1 ? step[^1] : new Call(step[0].Name);
+            (Value first, Value second) = (Value.Parse(expected[i]), Value.Parse(actual[i]));
+            if (comparison.Agree(call, first, second)) continue;
+            return new Mismatch(index, $"reply to {Subject([call])}", first.ToString(), second.ToString(), first.IsError && second.IsError);
+        }
+
+        return null;
+    }
+
+    private static string Subject(IReadOnlyList<Call> calls) =>
+        calls.FirstOrDefault(call => call.Inner.Count > 0) is { } outer ? Subject(outer.Inner) : calls[0].Name;
+
+    private static string Text(List<string> replies) => string.Join(", ", replies.Select(Value.Parse));
+
+    private sealed class Side(Server server) : IDisposable
+    {
+        private RawClient? _subscriber;
+
+        public RawClient Client { get; private set; } = null!;
+
+        public void Connect(bool isCluster)
+        {
+            server.Call("PING");
+            if (isCluster) server.Call("CLUSTER", "ADDSLOTSRANGE", "0", "16383");
+            Server.Until(() => !isCluster || server.Call("CLUSTER", "INFO").Contains("cluster_state:ok"), "the cluster is up");
+            Client = new RawClient(server.Port);
+            _subscriber = new RawClient(server.Port);
+            _subscriber.Call("PSUBSCRIBE", "__key*");
+        }
+
+        public (List<string> Replies, string Events)[] Receive(IReadOnlyList<Call[]> steps)
+        {
+            (List<string> Replies, string Events)[] results = new (List<string>, string)[steps.Count];
+            for (int i = 0; i < steps.Count; i++)
+            {
+                results[i] = (Replies(steps[i]), "");
+                Client.Receive();
+                for (string message; !IsMarker(message = _subscriber!.Receive());)
+                    results[i].Events += $"{string.Join(' ', Value.Parse(message).Items[2..].Select(item => Call.Quoted(item.Text)))}; ";
+            }
+
+            return results;
+        }
+
+        public void Dispose()
+        {
+            Client?.Dispose();
+            _subscriber?.Dispose();
+            server.Dispose();
+        }
+
+        private List<string> Replies(Call[] step)
+        {
+            List<string> replies = [];
+            try
+            {
+                for (string reply; !IsMarker(reply = Client.Receive());) replies.Add(reply);
+                return replies;
+            }
+            catch (Exception e) when (e is IOException or XunitException)
+            {
+                throw new IOException($"No reply to: {string.Join("; ", step.Select(call => call.ToString()))}\n{server.Log}", e);
+            }
+        }
+
+        private static bool IsMarker(string reply) => reply.EndsWith($"\n{Marker}\r\n", StringComparison.Ordinal);
+    }
+}
