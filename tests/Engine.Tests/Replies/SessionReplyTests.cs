@@ -27,6 +27,10 @@ public sealed partial class SessionReplyTests
     }
 
     [Fact]
+    public void A_count_that_cannot_be_negated_is_refused() =>
+        Assert.StartsWith("-ERR value is out of range", _client.Run("LREM k -9223372036854775808 v"));
+
+    [Fact]
     public void Queued_calls_count_for_the_limit_of_the_query_buffer()
     {
         _client.Run("CONFIG SET client-query-buffer-limit 1mb");

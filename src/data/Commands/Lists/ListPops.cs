@@ -88,6 +88,14 @@ internal static class ListPops
     internal static void LRem(ref CommandContext call)
     {
         if (!call.TryLong(2, out long most)) return;
+
+        // Older servers accept this count, so a primary or a file may have it.
+        if (most == long.MinValue && call.Db.Expired != ExpiredKeys.Ignore)
+        {
+            call.Reply.Error(ErrorReplies.LongRange);
+            return;
+        }
+
         EntryRef entry = call.FindForWrite(call[1]);
         if (!call.Holds(entry, ObjectType.List)) return;
         if (!entry.Found)
