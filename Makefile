@@ -7,11 +7,13 @@
 # make bench      compares its performance with Redis and Valkey, as in docs/performance.md
 # make fuzz       fuzzes the parsers; TARGET=name SECONDS=n selects one and sets the duration
 # make sim        runs random schedules of the simulator; SCHEDULES=n sets their number, SEED=n repeats one
+# make chaos      counts the writes that real clusters of Hexad and Redis lose in faults; CHAOS="--help" lists the options
 
 PREFIX ?= /usr/local
 SEED ?=
 SCHEDULES ?=
 TARGET ?=
+CHAOS ?=
 SECONDS ?= 60
 SOURCES := $(shell find src gen \( -name bin -o -name obj \) -prune -o -type f -print) Directory.Build.props Directory.Packages.props global.json
 
@@ -19,7 +21,7 @@ export DOTNET_SYSTEM_GLOBALIZATION_INVARIANT = 1
 export DOTNET_CLI_TELEMETRY_OPTOUT = 1
 export DOTNET_NOLOGO = 1
 
-.PHONY: all install packages demo test format bench sim fuzz clean
+.PHONY: all install packages demo test format bench sim chaos fuzz clean
 
 all: out/.built
 	@:
@@ -60,6 +62,11 @@ bench:
 sim:
 	@scripts/prepare build
 	@scripts/sim "$(SEED)" "$(SCHEDULES)"
+
+chaos:
+	@scripts/prepare build test
+	@$(MAKE) --no-print-directory all
+	@scripts/chaos $(CHAOS)
 
 fuzz:
 	@scripts/prepare build

@@ -1,0 +1,113 @@
+using System;
+using System.Diagnostics;
+using System.IO;
+using System.Linq;
+using System.Text.RegularExpressions;
+using Hexad.Processes;
+using Xunit;
+using Finished = Hexad.Processes.Outcome;
+
+namespace Hexad.Histories.Tests;
+
+/// <summary>The program behind "make chaos", with real nodes.</summary>
+public sealed class ChaosTests : IDisposable
+{
+    private const int LimitMs = 300_000;
+    private static readonly string Chaos = SourceTree.PathTo("tests/Chaos/bin/Release/net10.0/Hexad.Chaos");
+    private readonly DirectoryInfo _logs = Directory.CreateTempSubdirectory("hexad-chaos-");
+
+    public void Dispose() => _logs.Delete(recursive: true);
+
+    [Fact]
+    public void A_primary_that_is_cut_off_loses_writes_within_the_promise()
+    {
+        Finished run = CutOffPrimary();
+        Assert.True(run.Code == 0, run.ToString());
+        Assert.True(Cell(run, "writes lost") > 0, run.ToString());
+        Assert.Equal(Cell(run, "writes lost"), Cell(run, "when a machine was cut off"));
+        Assert.Empty(_logs.GetFileSystemInfos());
+    }
+
+    [Fact]
+    public void A_loss_that_the_promise_does_not_allow_fails_the_run()
+    {
+        Finished run = CutOffPrimary("--strict");
+        Assert.True(run.Code == 1, run.ToString());
+        Assert.True(Cell(run, "beyond Hexad's promise") > 0, run.ToString());
+        Assert.Contains("allows no loss in this fault (Failover", run.Output);
+        Assert.Equal(6, _logs.GetFiles("*.log", SearchOption.AllDirectories).Length);
+    }
+
+    [Fact]
+    public void A_run_that_is_killed_leaves_no_process()
+    {
+        SkipWithoutNamespaces();
+        using Process chaos = Shell.Start(Chaos, ["--logs", _logs.FullName, "hexad"]);
+        int[] started = [];
+        try
+        {
+            Patience.Until(() => (started = Descendants(chaos.Id)).Count(static id => Stat(id) is ["hexad", ..]) == 6, "six nodes run");
+        }
+        finally
+        {
+            chaos.Kill();
+        }
+
+        Patience.Until(() => started.All(static id => Stat(id) is [] or [_, "Z", ..]), "all processes of the run have ended");
+    }
+
+    [Theory]
+    [InlineData("--faults needs a number", "--faults", "many")]
+    [InlineData("--kinds needs one of", "--kinds", "kill,flood")]
+    [InlineData("--mode needs a value", "--mode")]
+    [InlineData("there is no /missing/server", "/missing/server")]
+    public void A_wrong_command_line_is_explained(string expected, params string[] arguments)
+    {
+        Finished run = Shell.Run(Chaos, arguments);
+        Assert.Equal(2, run.Code);
+        Assert.Contains(expected, run.Error);
+    }
+
+    private Finished CutOffPrimary(params string[] options)
+    {
+        SkipWithoutNamespaces();
+        return Shell.Run(Chaos, ["--faults", "1", "--kinds", "isolate", "--node-timeout", "1500", "--logs", _logs.FullName, .. options,
+            "hexad"], limitMs: LimitMs);
+    }
+
+    private static void SkipWithoutNamespaces()
+    {
+        Finished probe = Shell.Run("/bin/sh",
+        [
+            "-c", "unshare $([ $(id -u) = 0 ] || echo --user --map-root-user) --net --pid --fork --mount-proc sh -c " +
+                "'ip link add name hub type bridge && ip link add name one type veth peer name two && iptables -A INPUT -j DROP'",
+        ]);
+        Assert.SkipUnless(probe.Code == 0, "Network namespaces with a bridge and a firewall cannot be made here: " + probe.Error.Trim());
+    }
+
+    private static int Cell(Finished run, string row) =>
+        int.Parse(Regex.Match(run.Output, $@"^ *{row} +(\d+)$", RegexOptions.Multiline).Groups[1].Value);
+
+    private static int[] Descendants(int root)
+    {
+        ILookup<string?, int> children = Directory.EnumerateDirectories("/proc")
+            .Select(static path => int.TryParse(Path.GetFileName(path), out int id) ? id : 0).Where(static id => id > 0)
+            .ToLookup(static id => Stat(id).ElementAtOrDefault(2));
+        int[] Below(int parent) => [.. children[$"{parent}"].SelectMany(child => Below(child).Append(child))];
+        return Below(root);
+    }
+
+    /// <summary>The name of a process, its state and its parent; nothing if it is gone.</summary>
+    private static string[] Stat(int id)
+    {
+        try
+        {
+            string stat = File.ReadAllText($"/proc/{id}/stat");
+            return [stat[(stat.IndexOf('(') + 1)..stat.LastIndexOf(')')], .. stat[(stat.LastIndexOf(')') + 2)..].Split(' ')[..2]];
+        }
+        catch (IOException)
+        {
+            return [];
+        }
+    }
+}
