@@ -1,0 +1,86 @@
+using System;
+using System.Collections.Generic;
+using System.IO;
+using System.Linq;
+using System.Text.RegularExpressions;
+using Hexad.Processes;
+using Xunit;
+
+namespace Hexad.Guide;
+
+/// <summary>What the pages refer to exists, and they use the same words.</summary>
+public sealed partial class LinkTests
+{
+    public static TheoryData<string> Pages() => [.. AllPages()];
+
+    [Theory]
+    [MemberData(nameof(Pages))]
+    public void Links_and_anchors_resolve(string page)
+    {
+        string file = SourceTree.PathTo(page);
+        foreach (Match link in Link().Matches(Prose(file)))
+        {
+            string path = link.Groups["path"].Value;
+            string target = path.Length == 0 ? file : Path.Combine(Path.GetDirectoryName(file)!, path);
+            Assert.True(Path.Exists(target), $"{link.Value} leads to no file");
+            if (link.Groups["anchor"].Success) Assert.Contains(link.Groups["anchor"].Value, Anchors(target));
+        }
+    }
+
+    [Fact]
+    public void The_README_links_to_every_page() => Assert.All(
+        Directory.GetFiles(SourceTree.PathTo("docs"), "*.md"),
+        page => Assert.Contains($"](docs/{Path.GetFileName(page)}", Prose(SourceTree.PathTo("README.md")), StringComparison.Ordinal));
+
+    /// <summary>The generated pages quote the names and help of Redis's options.</summary>
+    [Fact]
+    public void The_roles_are_called_primary_and_replica() => Assert.All(
+        AllPages().Except(["docs/configuration.md", "docs/compatibility.md"]),
+        page => Assert.DoesNotMatch(OtherRole(), Prose(SourceTree.PathTo(page))));
+
+    [Theory]
+    [InlineData("README.md")]
+    [InlineData("docs/clients.md")]
+    [InlineData("docs/modes.md")]
+    public void Tests_that_a_page_names_exist(string page)
+    {
+        MatchCollection names = TestClass().Matches(File.ReadAllText(SourceTree.PathTo(page)));
+        Assert.NotEmpty(names);
+        Assert.All(names, name => Assert.NotEmpty(
+            Directory.EnumerateFiles(SourceTree.PathTo("tests"), $"{name.Groups[1].Value}.cs", SearchOption.AllDirectories)));
+    }
+
+    private static IEnumerable<string> AllPages() => Directory.GetFiles(SourceTree.Root, "*.md")
+        .Concat(Directory.GetFiles(SourceTree.PathTo("docs"), "*.md", SearchOption.AllDirectories))
+        .Select(file => Path.GetRelativePath(SourceTree.Root, file))
+        .Concat(["bench/README.md", "src/Aspire/README.md", "src/Embedded/README.md"]);
+
+    private static string Prose(string file) => InlineCode().Replace(WithoutBlocks(file), "");
+
+    private static string WithoutBlocks(string file) => CodeBlock().Replace(File.ReadAllText(file), "");
+
+    /// <summary>An anchor is a heading in lower case, without punctuation, and with hyphens for spaces.</summary>
+    private static IEnumerable<string> Anchors(string file) => Heading().Matches(WithoutBlocks(file))
+        .Select(heading => Punctuation().Replace(heading.Groups[1].Value.ToLowerInvariant(), "").Replace(' ', '-'));
+
+    [GeneratedRegex(@"\]\((?<path>[^)#:]*)(#(?<anchor>[^)]*))?\)")]
+    private static partial Regex Link();
+
+    [GeneratedRegex(@"\b(master|slave)s?\b(?![-_])", RegexOptions.IgnoreCase)]
+    private static partial Regex OtherRole();
+
+    [GeneratedRegex(@"`(\w+Tests)`")]
+    private static partial Regex TestClass();
+
+    [GeneratedRegex("^```.*?^```", RegexOptions.Multiline | RegexOptions.Singleline)]
+    private static partial Regex CodeBlock();
+
+    [GeneratedRegex(@"`[^`\n]+`")]
+    private static partial Regex InlineCode();
+
+    [GeneratedRegex("^#+ (.*)$", RegexOptions.Multiline)]
+    private static partial Regex Heading();
+
+    [GeneratedRegex(@"[^\w -]")]
+    private static partial Regex Punctuation();
+}
