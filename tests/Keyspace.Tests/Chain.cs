@@ -1,3 +1,4 @@
+using System;
 using System.Collections.Generic;
 using System.Runtime.InteropServices;
 using Hexad.Core;
@@ -77,8 +78,9 @@ internal sealed unsafe class Chain(CollectionMemory memory) : ICollection, IUnor
 
     public long ItemCountOf(nint root) => CountOf(root);
 
-    public ulong CopyPage(nint root, ulong cursor, ElementBuffer into, int targetBytes)
+    public UInt128 CopyPage(nint root, UInt128 position, ElementBuffer into, int targetBytes)
     {
+        ulong cursor = (ulong)position;
         Node* node = cursor == 0 ? ((Head*)root)->First : (Node*)cursor;
         for (; node != null; node = node->Next)
         {

@@ -348,7 +348,7 @@ public class ListChainTests
         chain.Relocate(ref copy, 0, ref budget);
         AssertSame(chain, copy, twin, dice);
         var buffer = new ElementBuffer();
-        ulong cursor = 0;
+        UInt128 cursor = 0;
         do cursor = chain.CopyPage(copy, cursor, buffer, dice.Below(2000)); while (cursor != 0);
         Assert.Equal(chain.ItemCountOf(copy), buffer.Count);
         Assert.Equal(twin, Texts(buffer));

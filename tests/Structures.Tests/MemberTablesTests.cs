@@ -231,7 +231,7 @@ public class MemberTablesTests
         public List<string> Items(nint root)
         {
             var buffer = new ElementBuffer();
-            ulong cursor = 0;
+            UInt128 cursor = 0;
             do cursor = Tables.CopyPage(root, cursor, buffer, 1000); while (cursor != 0);
             var items = new List<string>();
             for (var reader = new ElementReader(buffer.Bytes); !reader.IsAtEnd;)

@@ -84,7 +84,7 @@ public class SortedTreeTests
         for (int i = 0; i < 5000; i++) pair.Put(Name(i), dice.Below(100));
         var buffer = new ElementBuffer();
         var told = new List<(double, string)>();
-        ulong cursor = 0;
+        UInt128 cursor = 0;
         int pages = 0;
         do
         {

@@ -100,7 +100,7 @@ internal sealed class StreamBench : IDisposable, INodeGuard
     public ElementBuffer CopyAll()
     {
         var items = new ElementBuffer();
-        ulong cursor = 0;
+        UInt128 cursor = 0;
         do cursor = _streams.CopyPage(_root, cursor, items, 1 + SeededRandom.Below(500)); while (cursor != 0);
         return items;
     }

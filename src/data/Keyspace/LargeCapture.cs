@@ -54,7 +54,7 @@ internal sealed class CollectionCapture : LargeCapture, INodeGuard
     private readonly ICollection _structure;
     private readonly Collections _collections;
     private readonly NodeCapture? _nodes;
-    private ulong _cursor;
+    private UInt128 _cursor;
 
     public CollectionCapture(Collections collections, SnapshotFacts facts, byte[] key, nint root) : base(facts, key, root)
     {

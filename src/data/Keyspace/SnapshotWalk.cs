@@ -423,7 +423,7 @@ public sealed class SnapshotWalk
     {
         _items.Clear();
         ICollection structure = _all.Collections.Of(type);
-        ulong cursor = 0;
+        UInt128 cursor = 0;
         do cursor = structure.CopyPage(root, cursor, _items, int.MaxValue); while (cursor != 0);
     }
 

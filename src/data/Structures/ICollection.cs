@@ -21,7 +21,7 @@ public interface ICollection
     /// about <paramref name="targetBytes"/> bytes. Returns the next cursor, 0 at the end. The collection must not change between calls.
     /// Lists return their items in order.
     /// </summary>
-    ulong CopyPage(nint root, ulong cursor, ElementBuffer into, int targetBytes);
+    UInt128 CopyPage(nint root, UInt128 cursor, ElementBuffer into, int targetBytes);
 
     /// <summary>
     /// Begins to capture the collection node by node while it may change. All of its nodes have another mark than <see

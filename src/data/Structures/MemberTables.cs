@@ -172,7 +172,10 @@ public sealed unsafe class MemberTables : ICollection, IUnorderedNodes
     }
 
     /// <inheritdoc/>
-    public ulong CopyPage(nint root, ulong cursor, ElementBuffer into, int targetBytes)
+    public UInt128 CopyPage(nint root, UInt128 cursor, ElementBuffer into, int targetBytes) =>
+        CopyFrom(root, (ulong)cursor, into, targetBytes);
+
+    private ulong CopyFrom(nint root, ulong cursor, ElementBuffer into, int targetBytes)
     {
         var copier = new Copier(into, At(root)->IsHash != 0);
         int before = into.Length;

@@ -271,7 +271,10 @@ public sealed unsafe class ListChain : ICollection
     public long ItemCountOf(nint root) => ((ListHead*)root)->NodeCount;
 
     /// <inheritdoc/>
-    public ulong CopyPage(nint root, ulong cursor, ElementBuffer into, int targetBytes)
+    public UInt128 CopyPage(nint root, UInt128 cursor, ElementBuffer into, int targetBytes) =>
+        CopyFrom(root, (ulong)cursor, into, targetBytes);
+
+    private ulong CopyFrom(nint root, ulong cursor, ElementBuffer into, int targetBytes)
     {
         ListNode* node = cursor == 0 ? ((ListHead*)root)->First : (ListNode*)cursor;
         while (node != null)

@@ -171,7 +171,10 @@ public sealed unsafe class SortedTree : ICollection, IUnorderedNodes
     public long ItemCountOf(nint root) => CountOf(root);
 
     /// <inheritdoc/>
-    public ulong CopyPage(nint root, ulong cursor, ElementBuffer into, int targetBytes)
+    public UInt128 CopyPage(nint root, UInt128 cursor, ElementBuffer into, int targetBytes) =>
+        CopyFrom(root, (ulong)cursor, into, targetBytes);
+
+    private ulong CopyFrom(nint root, ulong cursor, ElementBuffer into, int targetBytes)
     {
         // The cursor is the rank of the first member of the next leaf.
         var own = (SortedRoot*)root;

@@ -20,37 +20,36 @@ public enum StreamPiece : byte
 
 /// <summary>
 /// Copies streams for snapshots, page by page, in the pieces that <see cref="StreamTree"/> lists. The position between two pages is a
-/// section, and a path in the tree of that section:
+/// section, a part of it, and a path in the tree of that part:
 ///
 /// <code>
-/// 0 packs   1 facts   then for each group: itself with what is pending, then one section for each of its consumers
+/// 0 packs   1 facts   then a section for each group: part 0 is the group with what is pending, the others are its consumers
 /// </code>
 /// </summary>
 internal static unsafe class StreamCapture
 {
-    private const ulong Packs = 0, Facts = 1, FirstGroup = 2;
-    private const ulong PathMask = (1UL << IdTrees.PathBits) - 1;
+    private const int Packs = 0, Facts = 1, FirstGroup = 2;
 
     /// <summary>Copies the next pieces. Returns the next position, 0 at the end.</summary>
-    public static ulong CopyPage(StreamRoot* stream, ulong cursor, ElementBuffer into, int targetBytes)
+    public static UInt128 CopyPage(StreamRoot* stream, UInt128 cursor, ElementBuffer into, int targetBytes)
     {
         int began = into.Length;
-        ulong section = cursor >> IdTrees.PathBits, path = cursor & PathMask;
+        (int section, int part, ulong path) = ((int)(cursor >> 96), (int)(cursor >> 64), (ulong)cursor);
         do
         {
+            StreamGroup group = section < FirstGroup ? default : new StreamGroup(stream->Groups[section - FirstGroup]);
             bool isOver = section switch
             {
                 Packs => CopyNextPack(stream, ref path, into),
                 Facts => CopyFacts(stream, into),
-                _ => CopyOfGroup(stream, section - FirstGroup, ref path, into),
+                _ => CopyOfGroup(group, part, ref path, into),
             };
             if (!isOver) continue;
-            (section, path) = (section + 1, 0);
-            if (section - FirstGroup == SectionsOf(stream)) return 0;
-            Invariant.That(section < 1UL << (64 - IdTrees.PathBits));
+            (section, part, path) = group.Found && part < group.ConsumerCount ? (section, part + 1, 0UL) : (section + 1, 0, 0UL);
+            if (section - FirstGroup == stream->Groups.Count) return 0;
         }
         while (into.Length - began < targetBytes);
-        return section << IdTrees.PathBits | path;
+        return new UInt128((ulong)section << 32 | (uint)part, path);
     }
 
     /// <summary>Copies one guarded node.</summary>
@@ -78,13 +77,6 @@ internal static unsafe class StreamCapture
         }
     }
 
-    private static ulong SectionsOf(StreamRoot* stream)
-    {
-        ulong sections = (ulong)stream->Groups.Count;
-        for (int i = 0; i < stream->Groups.Count; i++) sections += (ulong)new StreamGroup(stream->Groups[i]).ConsumerCount;
-        return sections;
-    }
-
     private static bool CopyNextPack(StreamRoot* stream, ref ulong path, ElementBuffer into)
     {
         if (!IdTrees.TryFollow(stream->Packs, ref path, out IdPosition position)) return true;
@@ -94,20 +86,16 @@ internal static unsafe class StreamCapture
     }
 
     /// <summary>
-    /// Copies the next pieces of a consumer group. Returns true at the end of the section. Path 0 stands for what precedes the leaves.
+    /// Copies the next pieces of a consumer group. Returns true at the end of the part. Path 0 stands for what precedes the leaves.
     /// </summary>
-    private static bool CopyOfGroup(StreamRoot* stream, ulong section, ref ulong path, ElementBuffer into)
+    private static bool CopyOfGroup(StreamGroup group, int part, ref ulong path, ElementBuffer into)
     {
-        int index = 0;
-        var group = new StreamGroup(stream->Groups[0]);
-        for (; section > (ulong)group.ConsumerCount; group = new StreamGroup(stream->Groups[++index]))
-            section -= (ulong)group.ConsumerCount + 1;
-        bool isGroup = section == 0;
-        ref readonly IdTree tree = ref isGroup ? ref group.Block->Pending : ref group.ConsumerAt((int)section - 1).Block->Pending;
+        bool isGroup = part == 0;
+        ref readonly IdTree tree = ref isGroup ? ref group.Block->Pending : ref group.ConsumerAt(part - 1).Block->Pending;
         if (path == 0)
         {
             if (isGroup) CopyGroup(group, into);
-            else CopyConsumer(group.ConsumerAt((int)section - 1), into);
+            else CopyConsumer(group.ConsumerAt(part - 1), into);
         }
 
         if (IdTrees.TryFollow(tree, ref path, out IdPosition position))

@@ -195,10 +195,10 @@ public sealed unsafe class StreamGroups
         }
     }
 
-    /// <summary>The group that was created last, unless it was removed.</summary>
+    /// <summary>The group that was created last, unless it was removed. In a file, that is the last one by name.</summary>
     public static StreamGroup Newest(nint root)
     {
-        for (int i = 0; i < CountOf(root); i++)
+        for (int i = CountOf(root) - 1; i >= 0; i--)
             if (At(root, i).Block->Named.Number == StreamRoot.Of(root)->NextGroup) return At(root, i);
         return default;
     }
@@ -206,7 +206,7 @@ public sealed unsafe class StreamGroups
     /// <summary>The consumer of a group that was created last, unless it was removed.</summary>
     public static StreamConsumer Newest(StreamGroup group)
     {
-        for (int i = 0; i < group.ConsumerCount; i++)
+        for (int i = group.ConsumerCount - 1; i >= 0; i--)
             if (group.ConsumerAt(i).Block->Named.Number == group.Block->NextConsumer) return group.ConsumerAt(i);
         return default;
     }

@@ -39,6 +39,7 @@ internal sealed unsafe class StreamHead
         public Group(StreamGroup group, ElementBuffer scratch)
         {
             Number = group.Block->Named.Number;
+            Name = group.Name.ToArray();
             StreamCapture.CopyGroup(group, scratch);
             Told = Taken(scratch);
             StreamCapture.CopyConsumerCount(group, scratch);
@@ -55,6 +56,9 @@ internal sealed unsafe class StreamHead
 
         /// <summary>The number of the group, which is unique within the stream.</summary>
         public uint Number { get; }
+
+        /// <summary>The name of the group.</summary>
+        public byte[] Name { get; }
 
         /// <summary>The piece of the group itself.</summary>
         public byte[] Told { get; }

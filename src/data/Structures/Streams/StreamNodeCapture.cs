@@ -135,7 +135,7 @@ internal sealed unsafe class StreamNodeCapture : NodeCapture
         }
 
         _scratch.Clear();
-        if (NextPending(group.Number))
+        if (NextPending(group.Name, group.Number))
         {
             _ids.Gather(_scratch.Bytes);
             into.AddRaw(_scratch.Bytes);
@@ -155,13 +155,12 @@ internal sealed unsafe class StreamNodeCapture : NodeCapture
     }
 
     /// <summary>Copies the next leaf of the group. Returns false if there is none.</summary>
-    private bool NextPending(uint number)
+    private bool NextPending(byte[] name, uint number)
     {
         nint leaf = 0;
-        for (int i = 0; i < Stream->Groups.Count && leaf == 0; i++)
+        // The group may have been removed, and its name may be that of a new one.
+        if (StreamGroups.Find(_root, name) is { Found: true } group && group.Block->Named.Number == number)
         {
-            var group = new StreamGroup(Stream->Groups[i]);
-            if (group.Block->Named.Number != number) continue;
             IdPosition position = IdTrees.AtOrAfter(group.Block->Pending, _from);
             leaf = position.Leaf;
             while (leaf != 0 && IdNode.Of(leaf)->Mark == Mark) leaf = IdNode.Of(leaf)->Next;

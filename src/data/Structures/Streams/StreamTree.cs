@@ -334,7 +334,7 @@ public sealed unsafe class StreamTree : ICollection
     public long ItemCountOf(nint root) => StreamRoot.Of(root)->Packs.Count;
 
     /// <inheritdoc/>
-    public ulong CopyPage(nint root, ulong cursor, ElementBuffer into, int targetBytes) =>
+    public UInt128 CopyPage(nint root, UInt128 cursor, ElementBuffer into, int targetBytes) =>
         StreamCapture.CopyPage(StreamRoot.Of(root), cursor, into, targetBytes);
 
     /// <inheritdoc/>

@@ -35,7 +35,7 @@ internal static class ValueCapture
 
         ICollection structure = collections.Of(entry.Type);
         using var items = new ElementBuffer();
-        ulong cursor = 0;
+        UInt128 cursor = 0;
         do
         {
             items.Clear();
