@@ -86,6 +86,9 @@ public sealed class LuaState
         set => Memory.Limit = value;
     }
 
+    /// <summary>The error of a script that exceeds <see cref="MemoryLimit"/>.</summary>
+    public string MemoryLimitError { get; set; } = "not enough memory";
+
     /// <summary>Bytes that are in use or were not yet found to be free again.</summary>
     public long MemoryUsed => Memory.Used;
 
@@ -173,6 +176,7 @@ public sealed class LuaState
         function = null;
         error = null;
         long held = Memory.Held;
+        Memory.Attempts++;
         try
         {
             function = new Closure(ChunkCompiler.Compile(this, source.ToArray(), chunkName, isFollowed), [], Globals);
@@ -180,6 +184,10 @@ public sealed class LuaState
         catch (LuaException failure) when (!failure.IsStop || NativeCalls == 0)
         {
             error = failure;
+        }
+        finally
+        {
+            Memory.Attempts--;
         }
 
         Memory.Held = held;
@@ -197,9 +205,17 @@ public sealed class LuaState
         thread.EnsureStack(slot + 1 + arguments.Length);
         arguments.CopyTo(thread.Stack.AsSpan(slot + 1));
         thread.Stack[slot] = function;
-        if (!TryCallAt(thread, slot, arguments.Length, out int count, out error)) return false;
-        results = thread.Stack.AsSpan(slot, count);
-        return true;
+        Memory.Attempts++;
+        try
+        {
+            if (!TryCallAt(thread, slot, arguments.Length, out int count, out error)) return false;
+            results = thread.Stack.AsSpan(slot, count);
+            return true;
+        }
+        finally
+        {
+            Memory.Attempts--;
+        }
     }
 
     /// <summary>

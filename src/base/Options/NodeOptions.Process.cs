@@ -216,6 +216,11 @@ public sealed partial class NodeOptions
         Help = "Milliseconds that a script may run before other clients receive BUSY errors.")]
     public partial long BusyReplyThresholdMs { get; set; }
 
+    [Option("script-memory-limit", 0ul, Live = true, Unit = OptionUnit.Memory,
+        Help = "Bytes that scripts may use for their Lua values, and for their reply; functions have as much again. A script that needs "
+            + "more fails. 0 means a quarter of the machine's memory, but with maxmemory at most that limit or 256 MB, whichever is more.")]
+    public partial ulong ScriptMemoryLimitBytes { get; set; }
+
     [Option("tracking-table-max-keys", 1000000L, Live = true,
         Help = "Maximum number of keys that the node tracks for client-side caching. 0 means no limit. Their memory is also limited "
             + "by maxmemory-clients.")]

@@ -1,6 +1,7 @@
 using System;
 using System.Collections.Generic;
 using System.Runtime.CompilerServices;
+using System.Text;
 using Hexad.Lua.Compiler;
 
 namespace Hexad.Lua.Runtime;
@@ -34,6 +35,11 @@ internal sealed class Memory
     /// restores the old number.
     /// </summary>
     public long Held { get; set; }
+
+    /// <summary>
+    /// The number of running calls and compilations, which can fail. What the host allocates between them counts, but is never refused.
+    /// </summary>
+    public int Attempts { get; set; }
 
     public long Limit
     {
@@ -74,6 +80,7 @@ internal sealed class Memory
 
     private void Check(long bytes)
     {
+        if (Attempts == 0) return;
         // The new object does not exist yet, so a large one is refused before it uses memory.
         _nextMeasure = long.MaxValue;
         long live = bytes > _limit ? 0 : Measure();
@@ -86,7 +93,8 @@ internal sealed class Memory
 
         _used = live;
         _nextMeasure = live + (_limit / 4);
-        _state.ThrowMemory();
+        // The text is not charged: there is no room for it.
+        _state.ThrowValue(_state.Adopt(Encoding.Latin1.GetBytes(_state.MemoryLimitError)));
     }
 
     private void Visit(in Value value)

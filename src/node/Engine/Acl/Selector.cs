@@ -10,6 +10,7 @@
 // the permission that the user's author wanted, not the one that follows from a list of today's commands.
 using System;
 using System.Collections.Generic;
+using System.Linq;
 using System.Text;
 using Hexad.Commands;
 using Hexad.Wire.Resp;
@@ -22,8 +23,12 @@ internal sealed class Selector
     private readonly ulong[] _commands = new ulong[(CommandTable.RowCount + 63) / 64];
     private readonly List<KeyRule> _keys = [];
     private readonly List<NamePattern> _channels = [];
-    private readonly List<string> _commandRules = [];
-    private readonly Dictionary<int, List<byte[]>> _firstArguments = [];
+    private readonly CommandRules _commandRules = new();
+    private readonly Dictionary<int, Dictionary<string, byte[]>> _firstArguments = [];
+
+    // Which patterns there are. Only a change needs that, so a copy begins without.
+    private Dictionary<string, int>? _keyIndexes;
+    private HashSet<string>? _channelTexts;
     private int[]? _databases;
     private bool _startsWithAll;
 
@@ -36,8 +41,8 @@ internal sealed class Selector
         other._commands.CopyTo(_commands, 0);
         _keys.AddRange(other._keys);
         _channels.AddRange(other._channels);
-        _commandRules.AddRange(other._commandRules);
-        foreach ((int id, List<byte[]> arguments) in other._firstArguments) _firstArguments[id] = [.. arguments];
+        _commandRules = new CommandRules(other._commandRules);
+        foreach ((int id, Dictionary<string, byte[]> arguments) in other._firstArguments) _firstArguments[id] = new(arguments);
         _startsWithAll = other._startsWithAll;
         _databases = other._databases;
         AllowsAllKeys = other.AllowsAllKeys;
@@ -54,7 +59,7 @@ internal sealed class Selector
     public bool IsUnrestricted => AllowsAllKeys && AllowsAllChannels && AllowsAllDatabases && CommandTable.AllRows().TrueForAll(HasCommand);
 
     /// <summary>The rules about commands: +@all or -@all, and what follows.</summary>
-    public string CommandText => string.Join(' ', [_startsWithAll ? "+@all" : "-@all", .. _commandRules]);
+    public string CommandText => string.Join(' ', [_startsWithAll ? "+@all" : "-@all", .. _commandRules.InOrder()]);
 
     /// <summary>The rules about keys.</summary>
     public string KeyText => AllowsAllKeys ? "~*" : string.Join(' ', _keys.ConvertAll(static rule =>
@@ -136,9 +141,8 @@ internal sealed class Selector
     /// <summary>Allows a command if this is its first argument.</summary>
     public void AllowFirstArgument(CommandRow row, string argument)
     {
-        if (!_firstArguments.TryGetValue(row.Id, out List<byte[]>? arguments)) _firstArguments[row.Id] = arguments = [];
-        byte[] bytes = Encoding.Latin1.GetBytes(argument);
-        if (!arguments.Exists(known => Ascii.EqualsIgnoreCase(known, bytes))) arguments.Add(bytes);
+        if (!_firstArguments.TryGetValue(row.Id, out Dictionary<string, byte[]>? arguments)) _firstArguments[row.Id] = arguments = [];
+        arguments.TryAdd(UserRules.Lower(argument), Encoding.Latin1.GetBytes(argument));
         AddCommandRule(row.FullName + "|" + argument, allowed: true);
     }
 
@@ -146,24 +150,22 @@ internal sealed class Selector
     /// Adds the text of a rule about a command or a category. The last one counts, and one about a command replaces those about its
     /// subcommands.
     /// </summary>
-    public void AddCommandRule(string name, bool allowed)
-    {
-        name = UserRules.Lower(name);
-        _commandRules.RemoveAll(rule => rule[1..] == name || rule[1..].StartsWith(name + "|", StringComparison.Ordinal));
-        _commandRules.Add((allowed ? "+" : "-") + name);
-    }
+    public void AddCommandRule(string name, bool allowed) => _commandRules.Add(UserRules.Lower(name), allowed);
 
     /// <summary>Allows all keys or none.</summary>
     public void SetAllKeys(bool allowed)
     {
         AllowsAllKeys = allowed;
         _keys.Clear();
+        _keyIndexes = null;
     }
 
     /// <summary>Allows more keys. A pattern that is known already gets more access.</summary>
     public void AllowKeys(byte[] pattern, KeyAccess access)
     {
-        int known = _keys.FindIndex(rule => rule.Pattern.Text.AsSpan().SequenceEqual(pattern));
+        _keyIndexes ??= _keys.Index().ToDictionary(static rule => Text(rule.Item.Pattern), static rule => rule.Index);
+        string text = Encoding.Latin1.GetString(pattern);
+        int known = _keyIndexes.TryAdd(text, _keys.Count) ? -1 : _keyIndexes[text];
         if (known < 0) _keys.Add(new KeyRule(new NamePattern(pattern), access));
         else _keys[known] = _keys[known] with { Access = _keys[known].Access | access };
     }
@@ -173,20 +175,22 @@ internal sealed class Selector
     {
         AllowsAllChannels = allowed;
         _channels.Clear();
+        _channelTexts = null;
     }
 
     /// <summary>Allows more channels.</summary>
     public void AllowChannels(byte[] pattern)
     {
-        if (!_channels.Exists(known => known.Text.AsSpan().SequenceEqual(pattern))) _channels.Add(new NamePattern(pattern));
+        _channelTexts ??= [.. _channels.Select(Text)];
+        if (_channelTexts.Add(Encoding.Latin1.GetString(pattern))) _channels.Add(new NamePattern(pattern));
     }
 
     private bool HasCommand(CommandRow row) => (_commands[row.Id >> 6] >> row.Id & 1) != 0;
 
     private bool AllowsFirstArgument(CommandRow row, in Arguments call)
     {
-        if (call.Count < 2 || !_firstArguments.TryGetValue(row.Id, out List<byte[]>? arguments)) return false;
-        foreach (byte[] argument in arguments)
+        if (call.Count < 2 || !_firstArguments.TryGetValue(row.Id, out Dictionary<string, byte[]>? arguments)) return false;
+        foreach (byte[] argument in arguments.Values)
             if (Ascii.EqualsIgnoreCase(argument, call[1])) return true;
         return false;
     }

@@ -1,5 +1,6 @@
 using System;
 using System.Collections.Generic;
+using System.Linq;
 using System.Runtime.InteropServices;
 using System.Security.Cryptography;
 using System.Text;
@@ -17,6 +18,9 @@ internal sealed class User(string name, UserRights rights)
     /// <summary>What it may do. Only <see cref="UserTable"/> replaces them, because its sessions depend on them.</summary>
     public UserRights Rights { get; set; } = rights;
 
+    /// <summary>Whether a session has ever belonged to it. If not, a change need not look for any.</summary>
+    public bool WasUsed { get; set; }
+
     /// <summary>The user as a line of a configuration or of an ACL file.</summary>
     public override string ToString() => $"user {name} {Rights}";
 }
@@ -24,9 +28,10 @@ internal sealed class User(string name, UserRights rights)
 /// <summary>Passwords and permissions of a user. They do not change any more once a user has them: a change starts with a copy.</summary>
 internal sealed class UserRights
 {
-    private readonly List<byte[]> _passwords = [];
+    private readonly Dictionary<string, (long Order, byte[] Digest)> _passwords = [];
     private readonly List<Selector> _selectors;
     private readonly bool _allChannelsByDefault;
+    private long _addedPasswords;
     private bool? _isUnrestricted;
 
     /// <summary>The rights of a new user: none, and it is off.</summary>
@@ -40,7 +45,7 @@ internal sealed class UserRights
     public UserRights(UserRights other, bool allChannelsByDefault)
     {
         _allChannelsByDefault = allChannelsByDefault;
-        _passwords.AddRange(other._passwords);
+        (_passwords, _addedPasswords) = (new(other._passwords), other._addedPasswords);
         _selectors = other._selectors.ConvertAll(static selector => new Selector(selector));
         IsOn = other.IsOn;
         HasNoPassword = other.HasNoPassword;
@@ -56,8 +61,8 @@ internal sealed class UserRights
     /// <summary>skip-sanitize-payload. It has no effect: RESTORE always checks the whole payload.</summary>
     public bool SkipsPayloadCheck { get; set; }
 
-    /// <summary>The SHA-256 digests of the passwords.</summary>
-    public IReadOnlyList<byte[]> Passwords => _passwords;
+    /// <summary>The SHA-256 digests of the passwords, the oldest first.</summary>
+    public IReadOnlyList<byte[]> Passwords => [.. _passwords.Values.OrderBy(static one => one.Order).Select(static one => one.Digest)];
 
     /// <summary>The selectors; the first is the root selector, which rules outside of parentheses change.</summary>
     public ReadOnlySpan<Selector> Selectors => CollectionsMarshal.AsSpan(_selectors);
@@ -104,7 +109,7 @@ internal sealed class UserRights
     public override string ToString()
     {
         var text = new StringBuilder().AppendJoin(' ', Flags);
-        foreach (byte[] digest in _passwords) text.Append(" #").Append(Convert.ToHexStringLower(digest));
+        foreach (byte[] digest in Passwords) text.Append(" #").Append(Convert.ToHexStringLower(digest));
         text.Append(' ').Append(_selectors[0]);
         for (int i = 1; i < _selectors.Count; i++) text.Append(" (").Append(_selectors[i]).Append(')');
         return text.ToString();
@@ -117,19 +122,19 @@ internal sealed class UserRights
     public bool HasPassword(ReadOnlySpan<byte> digest)
     {
         bool found = HasNoPassword;
-        foreach (byte[] password in _passwords) found |= CryptographicOperations.FixedTimeEquals(password, digest);
+        foreach ((_, byte[] password) in _passwords.Values) found |= CryptographicOperations.FixedTimeEquals(password, digest);
         return found;
     }
 
     /// <summary>Adds a password, by its digest.</summary>
     public void AddPassword(byte[] digest)
     {
-        if (!_passwords.Exists(known => known.AsSpan().SequenceEqual(digest))) _passwords.Add(digest);
+        _passwords.TryAdd(Convert.ToHexString(digest), (_addedPasswords++, digest));
         HasNoPassword = false;
     }
 
     /// <summary>Removes a password, by its digest; false if the user does not have it.</summary>
-    public bool RemovePassword(byte[] digest) => _passwords.RemoveAll(known => known.AsSpan().SequenceEqual(digest)) > 0;
+    public bool RemovePassword(byte[] digest) => _passwords.Remove(Convert.ToHexString(digest));
 
     /// <summary>Removes all passwords: then every one is right, or none.</summary>
     public void ClearPasswords(bool hasNoPassword)

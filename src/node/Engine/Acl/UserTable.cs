@@ -149,7 +149,8 @@ internal sealed class UserTable
         Set(DefaultName, rights);
     }
 
-    private Session[] SessionsOf(User user) => Array.FindAll(_node.Sessions.ToArray(), session => ReferenceEquals(session.User, user));
+    private Session[] SessionsOf(User user) =>
+        user.WasUsed ? Array.FindAll(_node.Sessions.ToArray(), session => ReferenceEquals(session.User, user)) : [];
 
     /// <summary>The rights of the default user where nothing defines it: everything, with the password of requirepass.</summary>
     public UserRights UndefinedDefault()

@@ -12,14 +12,25 @@ internal sealed class FunctionLibrary(string name, byte[] source)
 {
     private const int OverheadBytes = 300, FunctionBytes = 150;
 
+    private readonly List<Function> _functions = [];
+    private readonly HashSet<string> _names = [];
+
     public string Name => name;
 
     public byte[] Source => source;
 
     /// <summary>In the order in which they were registered.</summary>
-    public List<Function> Functions { get; } = [];
+    public IReadOnlyList<Function> Functions => _functions;
 
     public long MemoryBytes => OverheadBytes + source.Length + ((long)Functions.Count * FunctionBytes);
+
+    /// <summary>Adds a function; false if its name is taken.</summary>
+    public bool TryAdd(Function function)
+    {
+        if (!_names.Add(function.Name)) return false;
+        _functions.Add(function);
+        return true;
+    }
 
     public static bool IsName(ReadOnlySpan<char> name)
     {

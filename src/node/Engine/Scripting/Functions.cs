@@ -80,6 +80,7 @@ internal sealed class Functions(Node node)
     private string? Register(FunctionLibrary library, ReadOnlySpan<byte> source, bool isTrusted)
     {
         Sandbox sandbox = Sandbox;
+        sandbox.LimitMemory(isTrusted);
         if (!sandbox.State.TryLoad(source, "@user_function", out Closure? chunk, out LuaException? error))
             return "ERR Error compiling function: " + error.Value;
         _loading = library;
@@ -136,9 +137,9 @@ internal sealed class Functions(Node node)
         else error = "calling redis.register_function with a single argument is only applicable to Lua table (representing named " +
             "arguments).";
         if (error is null && !FunctionLibrary.IsName(name)) error = BadName[4..];
-        if (error is null && _loading!.Functions.Exists(f => f.Name == name)) error = "Function already exists in the library";
+        if (error is null && !_loading!.TryAdd(new Function(name, body!, flags, description)))
+            error = "Function already exists in the library";
         if (error is not null) return call.Raise(ServerLibrary.NewError(call.State, sandbox.Fields, "ERR " + error));
-        _loading!.Functions.Add(new Function(name, body!, flags, description));
         return call.Return();
     }
 

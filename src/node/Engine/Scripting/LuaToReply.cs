@@ -13,7 +13,7 @@ namespace Hexad.Engine;
 internal readonly ref struct LuaToReply(ReplyWriter reply, ReplyFields fields, bool scriptUsesResp3)
 {
     // As deep as Redis lets scripts nest them: 8000 places on its stack of values, four a level.
-    private const int DeepestTable = 2000;
+    public const int DeepestTable = 2000;
 
     public void Write(Value value) => Write(value, 0);
 

@@ -2,6 +2,7 @@ using System;
 using System.Collections.Generic;
 using Hexad.Core;
 using Hexad.Lua;
+using Hexad.Options;
 using Hexad.Wire.Resp;
 
 namespace Hexad.Engine;
@@ -20,13 +21,18 @@ internal sealed class Sandbox
     // About a tenth of a millisecond.
     private const int InstructionsPerInterrupt = 20_000;
 
+    private const long DefaultLimitFloorBytes = 256L << 20;
+
+    private readonly NodeOptions _options;
+    private readonly long _machineShareBytes;
     private readonly Value _pcall, _keysName, _argumentsName;
 
     /// <summary>A new state whose <c>redis</c> and <c>server</c> are the table that <paramref name="library"/> makes.</summary>
     public Sandbox(Node node, SeededRandom random, Func<LuaState, ReplyFields, Table> library, Func<string?> interrupt)
     {
         long machineBytes = node.Host.Facts().TotalSystemBytes;
-        State = new LuaState((uint)random.Next(), machineBytes > 0 ? machineBytes / 4 : 1L << 30)
+        (_options, _machineShareBytes) = (node.Options, machineBytes > 0 ? machineBytes / 4 : 1L << 30);
+        State = new LuaState((uint)random.Next())
         {
             Clock = () => node.Host.Ticks() / 1e9,
             Interrupt = interrupt,
@@ -46,11 +52,27 @@ internal sealed class Sandbox
         Protect(globals);
         if (State.StringMetatable is { } strings) Protect(strings);
         (_keysName, _argumentsName) = (State.Constant("KEYS"), State.Constant("ARGV"));
+        LimitMemory(isTrusted: false);
     }
 
     public LuaState State { get; }
 
     public ReplyFields Fields { get; }
+
+    /// <summary>
+    /// Applies <c>script-memory-limit</c> to what runs next. Code from a file or from the primary is trusted: it has run before, and this
+    /// node would lose data if it failed now.
+    /// </summary>
+    public void LimitMemory(bool isTrusted)
+    {
+        long limit = (long)Math.Min(_options.ScriptMemoryLimitBytes, long.MaxValue / 2);
+        if (isTrusted) limit = Math.Max(limit, _machineShareBytes);
+        else if (limit == 0 && _options.MaxMemoryBytes == 0) limit = _machineShareBytes;
+        else if (limit == 0) limit = (long)Math.Min((ulong)_machineShareBytes, Math.Max(_options.MaxMemoryBytes, DefaultLimitFloorBytes));
+        if (limit == State.MemoryLimit) return;
+        State.MemoryLimit = limit;
+        State.MemoryLimitError = $"not enough memory: scripts may use {limit} bytes (script-memory-limit)";
+    }
 
     /// <summary>The keys and the other arguments of EVAL or FCALL.</summary>
     public (Table Keys, Table Others) NewArguments(in Arguments call, int keyCount) =>

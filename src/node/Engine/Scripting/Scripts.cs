@@ -100,6 +100,7 @@ internal sealed class Scripts
         }
 
         if (ScriptHeader.ReadFlags(source, out ScriptFlags flags, out _) is { } refusal) return refusal;
+        Sandbox.LimitMemory(isTrusted: _node.Dispatcher.Running is { IsClient: false });
         if (Compile(Sandbox, source, isFollowed: false, out Closure? function) is { } error) return error;
         script = new Script(id, flags, source.ToArray(), function!);
         _node.Statistics.EvictedScripts += Cache.Add(script, isLoaded);
@@ -180,6 +181,7 @@ internal sealed class Scripts
             [NotNullWhen(false)] out LuaException? error)
     {
         Running = run;
+        run.Sandbox.LimitMemory(isTrusted: !run.Caller.IsClient);
         _node.LongScripts.Begin(run);
         long errors = _node.Dispatcher.Errors;
         bool isDone = run.Sandbox.State.TryCall(function, values, out results, out error);
@@ -195,8 +197,10 @@ internal sealed class Scripts
     /// <summary>Replies with the result of a script, or with its error.</summary>
     public static void Reply(ReplyWriter reply, ScriptRun run, ReadOnlySpan<Value> results, LuaException? error)
     {
-        if (error is null) new LuaToReply(reply, run.Sandbox.Fields, run.Session.Resp3).Write(results.IsEmpty ? Value.Nil : results[0]);
-        else ReplyWithError(reply, run.Sandbox, error, run.Name);
+        Value result = results.IsEmpty ? Value.Nil : results[0];
+        if (error is not null) ReplyWithError(reply, run.Sandbox, error, run.Name);
+        else if (ReplySize.Refusal(run.Sandbox, result) is { } refusal) reply.Error(refusal);
+        else new LuaToReply(reply, run.Sandbox.Fields, run.Session.Resp3).Write(result);
     }
 
     private string? Prepare(in Arguments call, bool bySha, bool isReadOnly, out Script? script, out int keyCount)

@@ -140,6 +140,7 @@ public sealed class Session : ILinkOwner
         set
         {
             field = value;
+            value?.WasUsed = true;
             if (value is null || value.Rights.IsUnrestricted) Flags &= ~SessionFlags.Restricted;
             else Flags |= SessionFlags.Restricted;
         }
