@@ -189,8 +189,7 @@ internal sealed class ConfigChange(Session session, List<(string Name, OptionRow
             foreach ((_, OptionRow row) in options)
             {
                 updates |= row.Updates;
-                if (row.PendingWarning is { } warning && !_node.Options.IsDefault(row))
-                    _node.Host.Log(LogLevel.Warning, warning);
+                if (_node.Options.WarningAbout(row) is { } warning) _node.Host.Log(LogLevel.Warning, warning);
             }
 
             OptionChanges.Apply(_node, updates);

@@ -20,7 +20,7 @@ internal static class ServerCommands
     {
         var sections = new List<string>();
         for (int i = 1; i < call.Count; i++) sections.Add(Encoding.UTF8.GetString(call[i]));
-        call.Reply.Verbatim(Encoding.UTF8.GetBytes(new InfoReport(session.Node).Text(sections)), "txt"u8);
+        call.Reply.Verbatim(LosslessUtf8.GetBytes(new InfoReport(session.Node).Text(sections)), "txt"u8);
     }
 
     [Command("TIME", arity: 1, Flags.Loading | Flags.Stale | Flags.Fast, Group.Server, since: "2.6.0",
@@ -51,7 +51,7 @@ internal static class ServerCommands
 
     [Command("SHUTDOWN", arity: -1, Flags.Admin | Flags.NoScript | Flags.Loading | Flags.Stale | Flags.NoMulti | Flags.AllowBusy,
         Group.Server, since: "1.0.0",
-        syntax: "[save-selector:(NOSAVE | SAVE)] [NOW^7.0.0] [FORCE^7.0.0] [ABORT^7.0.0]",
+        syntax: "[save-selector:(NOSAVE | SAVE)] [NOW^7.0.0] [FORCE^7.0.0] [ABORT^7.0.0] [SAFE^9.0.0] [FAILOVER^9.0.0]",
         Summary = "Saves the dataset, if configured, and stops the server.",
         Complexity = "O(N) when saving, where N is the number of keys.",
         History = ["7.0.0|Added the `NOW`, `FORCE` and `ABORT` options."])]
@@ -65,6 +65,8 @@ internal static class ServerCommands
             else if (call.IsKeyword(i, "SAVE"u8)) ways |= ShutdownModes.Save;
             else if (call.IsKeyword(i, "NOW"u8)) ways |= ShutdownModes.Now;
             else if (call.IsKeyword(i, "FORCE"u8)) ways |= ShutdownModes.Force;
+            else if (call.IsKeyword(i, "SAFE"u8)) ways |= ShutdownModes.Safe;
+            else if (call.IsKeyword(i, "FAILOVER"u8)) ways |= ShutdownModes.Failover;
             else if (call.IsKeyword(i, "ABORT"u8)) abort = true;
             else
             {
@@ -83,6 +85,8 @@ internal static class ServerCommands
 
         const ShutdownModes Both = ShutdownModes.Save | ShutdownModes.NoSave;
         if ((ways & Both) == Both || (abort && ways != ShutdownModes.Default)) call.Reply.Error(ErrorReplies.Syntax);
+        else if ((ways & ShutdownModes.Failover) != 0 && session.Node.Cluster is null)
+            call.Reply.Error("ERR SHUTDOWN FAILOVER is only supported in cluster mode."u8);
         else if (!abort)
         {
             session.Node.Host.Log(Seam.LogLevel.Warning, "User requested shutdown...");

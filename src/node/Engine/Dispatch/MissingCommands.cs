@@ -11,7 +11,6 @@ public static class MissingCommands
 {
     private static readonly (string Reason, string[] Names)[] Features =
     [
-        ("Hexad does not support modules", ["module"]),
         ("Hexad does not support vector sets yet",
             ["vadd", "vcard", "vdim", "vemb", "vgetattr", "vinfo", "vismember", "vlinks", "vrandmember", "vrange", "vrem", "vsetattr",
                 "vsim"]),
