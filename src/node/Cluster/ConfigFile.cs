@@ -1,6 +1,7 @@
 using System;
 using System.Collections.Generic;
 using System.Globalization;
+using System.Text;
 using Hexad.Core;
 using Hexad.Wire.Bus;
 
@@ -58,13 +59,14 @@ internal static class ConfigFile
         return votes;
     }
 
-    /// <summary>Fills an empty state from the text.</summary>
+    /// <summary>Fills an empty state from the text, which has one character for each byte of the file.</summary>
     public static ConfigFault Load(string text, ClusterState state, out string badLine)
     {
         badLine = "";
         if (text.Length == 0) return ConfigFault.Empty;
+        text = TextFile.ReadAsLatin1(Encoding.Latin1.GetBytes(text));
         string[] lines = text.TrimEnd(' ', '\t', '\r', '\n').Split('\n');
-        bool endsInWord = !char.IsWhiteSpace(text[^1]);
+        bool endsInWord = text.Length > 0 && !char.IsWhiteSpace(text[^1]);
         if (!IsWhole(lines[^1], endsInWord)) return ConfigFault.Torn;
         var loader = new Loader(state);
         foreach (string line in lines)

@@ -36,7 +36,7 @@ internal sealed class NodeProcess : ILogSink, IDisposable
     {
         _options = options;
         _fileLimit = fileLimit;
-        _folder = options.Directory = Path.GetFullPath(options.Directory);
+        _folder = options.Directory = FileSystem.FullPath(options.Directory);
         _log = new ServerLog
         {
             File = options.LogFile.Length == 0 ? "" : Absolute(options.LogFile),
@@ -75,9 +75,9 @@ internal sealed class NodeProcess : ILogSink, IDisposable
     /// </summary>
     internal string? Check()
     {
-        if (!Directory.Exists(_folder))
+        if (!FileSystem.IsFolder(_folder))
         {
-            SystemError error = File.Exists(_folder) ? SystemError.NotDirectory : SystemError.NotFound;
+            SystemError error = FileSystem.ModeOf(_folder) is not null ? SystemError.NotDirectory : SystemError.NotFound;
             return $"Can't chdir to '{_options.Directory}': {error.Text()}";
         }
 
@@ -217,14 +217,8 @@ internal sealed class NodeProcess : ILogSink, IDisposable
 
     private void WritePidFile()
     {
-        try
-        {
-            File.WriteAllText(PidPath, LibC.ProcessId().ToString(CultureInfo.InvariantCulture) + "\n");
-        }
-        catch (Exception e) when (e is IOException or UnauthorizedAccessException)
-        {
-            Warn("Failed to write PID file: " + e.Message);
-        }
+        SystemError error = FileSystem.Write(PidPath, LosslessUtf8.GetBytes(FormattableString.Invariant($"{LibC.ProcessId()}\n")));
+        if (error != SystemError.None) Warn($"Failed to write PID file: {PidPath}: {error.Text()}");
     }
 
     /// <summary>The process dies of a signal.</summary>
