@@ -115,7 +115,7 @@ public sealed class StreamReferenceTests
     [InlineData("XACKDEL l g IDS 1 1-1", "WRONGTYPE Operation against a key holding the wrong kind of value")]
     [InlineData("XDELEX s IDS 1", "ERR wrong number of arguments for 'xdelex' command")]
     [InlineData("XTRIM s MAXLEN 1 ACKED DELREF", "ERR syntax error")]
-    [InlineData("XADD s KEEPREF KEEPREF * f v", "ERR syntax error")]
+    [InlineData("XADD s KEEPREF KEEPREF * f v", "ERR Invalid stream ID specified as stream command argument")]
     public void What_is_no_such_call_is_refused(string line, string error)
     {
         _client.Run("RPUSH l a");

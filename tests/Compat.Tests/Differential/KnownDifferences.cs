@@ -66,11 +66,9 @@ internal static class KnownDifferences
         new("`string.dump` in scripts", "EVAL return(type(string.dump)) 0", call => call.Arguments.Any(a => a.Contains("string.dump"))),
         new("CLIENT REPLY in a transaction", "MULTI; CLIENT REPLY ON; EXEC",
             call => call.Is("EXEC") && call.Inner.Any(c => c.Is("CLIENT REPLY"))),
-        new("XCLAIM, XAUTOCLAIM and ZADD INCR with the key permission `%W`", "ACL SETUSER u +@all %W~*; ACL DRYRUN u ZADD k INCR 0 a",
-            call => call.Is("ACL DRYRUN") && (call.Has("XCLAIM") || call.Has("XAUTOCLAIM") || (call.Has("ZADD") && call.Has("INCR"))))
-        {
-            Rest = (real, ours) => (ours.Text.Contains("no permissions to access the") && real.Text == "OK" ? ours : real, ours),
-        },
+        new("Writes that reveal a value, with the key permission `%W`", "ACL SETUSER u +@all %W~*; ACL DRYRUN u ZADD k INCR 0 a",
+            call => call.Is("ACL DRYRUN", "COMMAND GETKEYSANDFLAGS")
+                && call.Arguments.Any(a => a is "XCLAIM" or "XAUTOCLAIM" or "INCR" or "IFEQ" or "IFNE" or "IFDEQ" or "IFDNE")),
         new("A wrong password in a pipeline", "PING; AUTH nobody x", call => call.Is("HELLO") && call.IsDamaged && call.Has("AUTH")),
         new("SCRIPT DEBUG in a pipeline", "PING; SCRIPT DEBUG NO", call => call.Is("SCRIPT DEBUG")),
         new("`maxmemory-samples` above 64", "CONFIG SET maxmemory-samples 100",

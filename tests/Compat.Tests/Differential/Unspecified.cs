@@ -22,6 +22,9 @@ internal static class Unspecified
         || (call.Is("MSETEX") && call.After("EXAT", "PXAT").Any(time => time.Length < 10))
         || (call.Has("BYPOLYGON") && call.Has("ANY"))
 
+        // Ranges of names are defined only while all scores are equal.
+        || (call.IsDamaged && call.Is("ZADD", "ZRANGESTORE") && call.Has("lex"))
+
         // The oldest deliveries come first, and which of them share a millisecond is chance.
         || (call.Is("XREADGROUP") && call.Has("CLAIM") && call.Has("COUNT"))
 

@@ -26,9 +26,19 @@ public sealed partial class SessionReplyTests
         Assert.Equal("*2\r\n$1\r\nv\r\n:1\r\n", _client.Run("EXEC"));
     }
 
+    [Theory]
+    [InlineData("LREM k -9223372036854775808 v", "-ERR value is out of range")]
+    [InlineData("ZINCRBY k NX m", "-ERR syntax error")]
+    [InlineData("XADD k ACKED KEEPREF 1 f v", "-ERR Invalid stream ID")]
+    [InlineData("EVAL return(cjson.decode('1\\0')) 0", "-ERR user_script:1: JSON parser does not support UTF-16")]
+    public void A_rare_mistake_has_the_error_of_Redis(string call, string error) => Assert.StartsWith(error, _client.Run(call));
+
     [Fact]
-    public void A_count_that_cannot_be_negated_is_refused() =>
-        Assert.StartsWith("-ERR value is out of range", _client.Run("LREM k -9223372036854775808 v"));
+    public void Tracked_prefixes_are_listed_in_order()
+    {
+        _client.Run("CLIENT TRACKING ON BCAST PREFIX b PREFIX a");
+        Assert.EndsWith("*2\r\n$1\r\na\r\n$1\r\nb\r\n", _client.Run("CLIENT TRACKINGINFO"));
+    }
 
     [Fact]
     public void Queued_calls_count_for_the_limit_of_the_query_buffer()

@@ -69,6 +69,7 @@ internal static class JsonLibrary
     {
         if (call.Count != 1) call.FailArgument(1, "expected 1 argument");
         LuaString text = call.Text(1);
+        if (text.Span is [0, _, ..] or [_, 0, ..]) call.Fail("JSON parser does not support UTF-16 or UTF-32");
         return call.Return(new JsonReader(call, settings, none, text.Span).ReadDocument());
     }
 

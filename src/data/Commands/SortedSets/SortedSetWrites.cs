@@ -20,9 +20,11 @@ internal static class SortedSetWrites
             "6.2.0|Added the `GT` and `LT` options.",
         ])]
     [Key(1, KeyFlags.ReadWrite | KeyFlags.Update)]
-    internal static void ZAdd(ref CommandContext call)
+    internal static void ZAdd(ref CommandContext call) => AddWithOptions(ref call, AddOptions.None);
+
+    // As Redis: ZINCRBY is read like ZADD, so an option in place of its increment is a syntax error.
+    private static void AddWithOptions(ref CommandContext call, AddOptions options)
     {
-        var options = AddOptions.None;
         bool countChanges = false;
         int at = 2;
         for (; at < call.Count; at++)
@@ -47,10 +49,7 @@ internal static class SortedSetWrites
         Summary = "Adds a number to the score of a member of a sorted set; a missing member counts as 0.",
         Complexity = "O(log(N)) where N is the number of members in the sorted set.")]
     [Key(1, KeyFlags.ReadWrite | KeyFlags.Access | KeyFlags.Update)]
-    internal static void ZIncrBy(ref CommandContext call)
-    {
-        if (AreScores(ref call, 2)) Add(ref call, new ScoreArguments(2, isGeo: false), AddOptions.Increment, countChanges: false);
-    }
+    internal static void ZIncrBy(ref CommandContext call) => AddWithOptions(ref call, AddOptions.Increment);
 
     [Command("ZREM", arity: -3, Flags.Write | Flags.Fast, Group.SortedSet, since: "1.2.0",
         syntax: "key:key member+",

@@ -69,9 +69,9 @@ internal ref struct StreamTrimArguments
                 if (arguments.Trim.Limit < 0) return Refuse(call, ErrorReplies.NegativeTrimLimit);
                 arguments._limitGiven = true;
             }
-            else if (StreamReferences.PolicyOf(call, i) is var policy and not StreamReferencePolicy.NotGiven)
+            else if (arguments.Policy == StreamReferencePolicy.NotGiven
+                && StreamReferences.PolicyOf(call, i) is var policy and not StreamReferencePolicy.NotGiven)
             {
-                if (arguments.Policy != StreamReferencePolicy.NotGiven) return Refuse(call, ErrorReplies.Syntax);
                 arguments.Policy = policy;
             }
             else if (adds && call.IsKeyword(i, "NOMKSTREAM"u8))

@@ -119,8 +119,11 @@ internal static class TrackingCommands
         call.Reply.Bulk("prefixes"u8);
         call.Reply.Array(session.Tracking?.Prefixes.Count ?? 0);
         if (session.Tracking is not { } client) return;
+        List<byte[]> prefixes = [];
         for (QueuePosition place = NameQueues.FirstOf(client.Prefixes); place.Exists; place = NameQueues.NextOf(place))
-            call.Reply.Bulk(NameQueues.TextOf(NameQueues.NameOf(place)));
+            prefixes.Add(NameQueues.TextOf(NameQueues.NameOf(place)).ToArray());
+        prefixes.Sort(static (a, b) => a.AsSpan().SequenceCompareTo(b));
+        foreach (byte[] prefix in prefixes) call.Reply.Bulk(prefix);
     }
 
     private static List<string> FlagsOf(TrackedClient? client)
