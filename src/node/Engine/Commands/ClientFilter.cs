@@ -134,7 +134,7 @@ internal sealed class ClientFilter(UserTable users)
 
     private bool TryFlags(in CommandContext call, string letters, string name)
     {
-        if (letters.AsSpan().IndexOfAnyExcept(FlagLetters) >= 0)
+        if (Array.Exists(letters.ToCharArray(), letter => !FlagLetters.Contains(letter, StringComparison.Ordinal)))
             return Refuse(call, Encoding.UTF8.GetBytes($"ERR Unknown flags found in the {name} filter: {letters}"));
         _tests.Add(session =>
             Array.TrueForAll(letters.ToCharArray(), letter => SessionText.Flags(session).Contains(letter, StringComparison.Ordinal)));
