@@ -37,7 +37,7 @@ public static class ProcessArguments
     /// <summary>Why a tool cannot use a file name; null if it can. .NET would use another name instead.</summary>
     public static string? FaultOfPath(string? path)
     {
-        if (path is null) return null;
+        if (string.IsNullOrEmpty(path)) return null;
         if (!LosslessUtf8.IsValid(path)) return $"Can't use the path {QuotedText.Quote(LosslessUtf8.GetBytes(path))}: it is not UTF-8.";
         if (Path.IsPathRooted(path)) return null;
         string current = Directory.GetCurrentDirectory();
