@@ -233,6 +233,7 @@ public sealed class ReplicationModule : IModule
     /// <summary>Appends bytes to the stream.</summary>
     internal void Append(ReadOnlySpan<byte> bytes)
     {
+        Invariant.That(IsReplica || !_historyIsFromFile);
         if (Primary.AnyForeign) Primary.DropWhoDoesNotKnow(bytes);
         Backlog!.Append(bytes);
         History.Advance(bytes.Length);

@@ -90,7 +90,9 @@ internal sealed class WaitTable(Node node, ReplicationModule replication) : ISes
         // would need a full resynchronization. The request is sent when the pause ends.
         if (!_requestAcknowledgements || (!_askInPause && (node.Conditions & (uint)NodeConditions.Paused) != 0)) return;
         _requestAcknowledgements = _askInPause = false;
-        if (replication.Backlog is not null && !replication.IsReplica)
+
+        // A restarted primary that no replica follows yet has to keep its offset: it is compared with theirs.
+        if (replication.Backlog is not null && !replication.IsReplica && replication.Primary.Table.Count > 0)
             replication.Append("*3\r\n$8\r\nREPLCONF\r\n$6\r\nGETACK\r\n$1\r\n*\r\n"u8);
     }
 
