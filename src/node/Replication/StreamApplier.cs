@@ -52,6 +52,7 @@ public sealed class StreamApplier(IStreamTarget target, bool isFile = false)
     private readonly RequestParser _inner = new();
     private readonly InputBuffer _kept = new();
     private readonly InputBuffer _transaction = new();
+    private (long Length, long Count) _zeros;
     private bool _busy;
 
     /// <summary>The number of received bytes that have not been applied yet.</summary>
@@ -59,6 +60,9 @@ public sealed class StreamApplier(IStreamTarget target, bool isFile = false)
 
     /// <summary>Why the stream cannot continue, or empty.</summary>
     public string Fault { get; private set; } = "";
+
+    /// <summary>Whether the fault is in the bytes themselves, and not in what a command means.</summary>
+    public bool IsDamaged { get; private set; }
 
     /// <summary>Processes the next bytes of the stream.</summary>
     public void Receive(ReadOnlySpan<byte> bytes)
@@ -104,10 +108,10 @@ public sealed class StreamApplier(IStreamTarget target, bool isFile = false)
             else _parser.Reset();
             total += end;
             bytes = bytes[end..];
-            if (outcome == ParseOutcome.Malformed) Fault = _parser.Fault;
+            if (outcome == ParseOutcome.Malformed) Damage(_parser.Fault);
             if (outcome != ParseOutcome.NeedMore) continue;
             // Of a command that is cut off, at least the beginning is right.
-            if (isFile && Fault.Length == 0 && bytes.Length > 0 && bytes[0] is not ((byte)'*' or (byte)'#')) Fault = NoCommand;
+            if (isFile && Fault.Length == 0 && bytes.Length > 0 && bytes[0] is not ((byte)'*' or (byte)'#')) Damage(NoCommand);
             break;
         }
 
@@ -122,12 +126,16 @@ public sealed class StreamApplier(IStreamTarget target, bool isFile = false)
         ReadOnlySpan<byte> name = call[0];
         if (isFile && (bytes[0] != '*' || bytes[^1] != '\n'))
         {
-            if (bytes[0] == '#') target.Applied(bytes);
-            else Fault = bytes[0] == '*' ? "a command does not end with a line break" : NoCommand;
+            if (bytes[0] == '#') Annotation(bytes);
+            else Damage(bytes[0] == '*' ? "a command does not end with a line break" : NoCommand);
             return;
         }
 
-        if (target.WhyNot(call) is { } reason)
+        if (isFile && HasOtherZeros(name, bytes))
+        {
+            Damage("a command has other bytes than were written");
+        }
+        else if (target.WhyNot(call) is { } reason)
         {
             Fault = reason;
         }
@@ -145,6 +153,33 @@ public sealed class StreamApplier(IStreamTarget target, bool isFile = false)
             Fault = target.Apply(call, bytes.Length) ?? "";
             if (Fault.Length == 0) target.Applied(bytes);
         }
+    }
+
+    private void Damage(string fault) => (Fault, IsDamaged) = (fault, true);
+
+    private void Annotation(ReadOnlySpan<byte> line)
+    {
+        if (line.Contains((byte)0))
+        {
+            Damage("an annotation has zero bytes");
+            return;
+        }
+
+        _zeros = AofNotes.ReadZeros(line);
+        target.Applied(line);
+    }
+
+    /// <summary>
+    /// Whether a command ends a unit that differs from its annotation. One of another length is not meant by it: the file was cut off after
+    /// the annotation, and continued.
+    /// </summary>
+    private bool HasOtherZeros(ReadOnlySpan<byte> name, ReadOnlySpan<byte> command)
+    {
+        if (_zeros.Length == 0 || (_transaction.Length > 0 ? !Is(name, "EXEC") : Is(name, "MULTI"))) return false;
+        (long length, long count) = _zeros;
+        _zeros = default;
+        return length == (long)_transaction.Length + command.Length
+            && count != _transaction.Waiting.Count((byte)0) + command.Count((byte)0);
     }
 
     private void ApplyTransaction()

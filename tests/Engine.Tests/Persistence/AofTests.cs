@@ -40,7 +40,7 @@ public sealed class AofTests
         Assert.NotEqual(-1, _family.Net.RunUntil(() => node.Listens, 100));
         NetClient client = node.Connect();
         Assert.Equal("", client.Run("SET b 2"));
-        _family.Net.Run(10);
+        _family.Net.Run(50);
         Assert.Equal("+OK\r\n", client.Read());
         _family.Reboot(node, orderly: false);
         Assert.Equal("$1\r\n2\r\n", _family.Run(node, "GET b"));

@@ -74,6 +74,15 @@ public sealed class CommandEncoder
         Length += commands.Length;
     }
 
+    /// <summary>Inserts encoded bytes before those from a position on.</summary>
+    public void Insert(int position, ReadOnlySpan<byte> bytes)
+    {
+        Reserve(bytes.Length);
+        Bytes[position..].CopyTo(_bytes.AsSpan(position + bytes.Length));
+        bytes.CopyTo(_bytes.AsSpan(position));
+        Length += bytes.Length;
+    }
+
     private void AddReserved(ReadOnlySpan<byte> argument)
     {
         Header((byte)'$', argument.Length);

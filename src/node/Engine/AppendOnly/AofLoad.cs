@@ -4,7 +4,8 @@
 //         └▶ commands ─▶ StreamApplier ─▶ a session of the node's own ─▶ databases
 //
 // Transactions are applied when they are complete. What is incomplete at the end of the last file can be cut off. Zeros at the end are cut
-// off as well: the power failed, and the length of the file had reached the disk before its last bytes.
+// off as well: the power failed, and the length of the file had reached the disk before its last bytes. So is everything from
+// a hole on, if that had not been synced (AofHole).
 using System;
 using System.Collections.Generic;
 using System.Text;
@@ -34,6 +35,7 @@ internal sealed class AofLoad : IStreamTarget
     private ReplicationId _history;
     private long _offset;
     private long _zeros;
+    private bool _notesSyncs;
 
     /// <param name="node">The node.</param>
     /// <param name="folder">The directory of the files.</param>
@@ -68,13 +70,15 @@ internal sealed class AofLoad : IStreamTarget
     /// <summary>Begins with the first file, or the next one.</summary>
     public void Next()
     {
-        if (!_files.TryDequeue(out _file))
+        if (!_files.TryDequeue(out AofFile? next))
         {
-            _whenOver(null);
+            SyncLastFile();
             return;
         }
 
+        _file = next;
         _offset = _zeros = 0;
+        _notesSyncs = false;
         _history = default;
         _snapshot = null;
         _commands = null;
@@ -109,6 +113,30 @@ internal sealed class AofLoad : IStreamTarget
     {
         if (unit[0] != '#') Place = Place with { IsPassed = true };
         else if (ReplicationPlace.TryRead(unit, _history, out ReplicationPlace place)) (Place, _history) = (place, place.Id);
+        else _notesSyncs |= AofNotes.GreatestSynced(unit) >= 0;
+    }
+
+    // A process that was killed leaves its last appends in the kernel's memory. Clients must not read what a power failure would take back.
+    private void SyncLastFile()
+    {
+        if (_file is not { Type: AofFileType.Increment })
+        {
+            _whenOver(null);
+            return;
+        }
+
+        _node.Host.Submit(new FileWork
+        {
+            Worker = Worker.Log,
+            Verb = FileVerb.Sync,
+            Path = FilePath,
+            WhenDone = work =>
+            {
+                if (work is FileWork { Fault: not FileFault.None } failed)
+                    _node.Host.Log(LogLevel.Warning, $"Cannot sync the append only file {_file.Name}: {failed.Error}");
+                _whenOver(null);
+            },
+        });
     }
 
     private void Read() => Read(_file!, _offset, PieceBytes, Take);
@@ -179,10 +207,26 @@ internal sealed class AofLoad : IStreamTarget
 
         _zeros += zeros;
         if (_commands.Fault.Length == 0) Read();
-        else _whenOver($"Bad file format reading the append only file {_file!.Name}, at byte {Position}: {_commands.Fault}. " +
+        else if (MayHaveHole) new AofHole(_node, FilePath, Position, _offset, CutHoleOrRefuse).Search();
+        else RefuseDamage();
+    }
+
+    // Of a file that does not note its syncs, nothing says whether a hole was ever on disk. The first note comes soon.
+    private bool MayHaveHole =>
+        _commands!.IsDamaged && _file!.Type == AofFileType.Increment && (_notesSyncs || Position < AofNotes.SyncedEveryBytes);
+
+    private string FilePath => _folder + "/" + _file!.Name;
+
+    private void CutHoleOrRefuse(bool isHole)
+    {
+        if (isHole) CutEndOr(RefuseDamage);
+        else RefuseDamage();
+    }
+
+    private void RefuseDamage() =>
+        _whenOver($"Bad file format reading the append only file {_file!.Name}, at byte {Position}: {_commands!.Fault}. " +
             "If a newer server has written the file, run BGREWRITEAOF there, without further writes of that kind. If it is damaged: " +
             $"Make a backup of your AOF file, then cut off all from there with: {RepairCommand}");
-    }
 
     private string RepairCommand => $"hexad check-aof --fix {_node.Aof.ManifestPath}";
 

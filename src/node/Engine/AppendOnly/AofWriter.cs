@@ -5,7 +5,8 @@
 // While an append is under way, further commands gather in the other buffer, so that all writes of that time share one append and one
 // sync. Positions count the bytes of all files since the node started.
 //
-// Each append ends with an annotation: to which place in the replication history the data belongs (ReplicationPlace).
+// Each append ends with an annotation: to which place in the replication history the data belongs (ReplicationPlace). Further
+// annotations tell a hole that a power failure has left from data and from damage (AofNotes).
 //
 // Disk space is reserved ahead of the commands. So when the disk fills up, there is still room for the writes that have been executed, and
 // clients are refused the next ones with an error, instead of losing replies.
@@ -14,6 +15,7 @@ using Hexad.Commands;
 using Hexad.Core;
 using Hexad.Engine.Seam;
 using Hexad.Options;
+using Hexad.Replication;
 using Hexad.Wire.Resp;
 
 namespace Hexad.Engine;
@@ -31,6 +33,9 @@ internal sealed class AofWriter(Node node, Action whenSafer, Action<FileWork> wh
     private int _selected = -1;
     private int _depth;
     private bool _transactionBegun;
+    private int _transactionStart;
+    private bool _hasLargeCommand;
+    private long _syncedNotedAt;
     private long _stampedAtSeconds;
     private int _appends;
     private bool _isRetrying;
@@ -146,6 +151,7 @@ internal sealed class AofWriter(Node node, Action whenSafer, Action<FileWork> wh
         if (_depth > 0 || node.Dispatcher is { Depth: > 0, Outermost.IsClient: false }) return;
         long began = node.Host.CpuTicks();
         NotePlace();
+        NoteSynced();
         (_filling, _appending) = (_appending, _filling);
         _filling.Clear();
         _submittedOffset = node.Replication.Offset;
@@ -229,6 +235,8 @@ internal sealed class AofWriter(Node node, Action whenSafer, Action<FileWork> wh
         if (--_depth > 0 || !_transactionBegun) return;
         _transactionBegun = false;
         _filling.AddEncoded("*1\r\n$4\r\nEXEC\r\n"u8);
+        if (_hasLargeCommand) AofNotes.NoteZeros(_filling, _transactionStart);
+        _hasLargeCommand = false;
     }
 
     /// <inheritdoc/>
@@ -237,6 +245,17 @@ internal sealed class AofWriter(Node node, Action whenSafer, Action<FileWork> wh
         if ((target & PropagationTarget.AppendOnlyFile) == 0) return;
         Prepare(database);
         _filling.AddEncoded(encoded);
+        if (encoded.Length < AofNotes.SectorBytes) return;
+        if (_transactionBegun) _hasLargeCommand = true;
+        else AofNotes.NoteZeros(_filling, _filling.Length - encoded.Length);
+    }
+
+    // What is written and not synced is at the end of this file, or in an earlier one: so the noted length is never too great.
+    private void NoteSynced()
+    {
+        if (FileBytes + _filling.Length - _syncedNotedAt < AofNotes.SyncedEveryBytes) return;
+        _syncedNotedAt = FileBytes;
+        AofNotes.NoteSynced(_filling, Math.Max(0, FileBytes - Math.Max(0, Written - Synced)));
     }
 
     private void Continue(string path, long fileBytes)
@@ -246,6 +265,7 @@ internal sealed class AofWriter(Node node, Action whenSafer, Action<FileWork> wh
         FileBytes = fileBytes;
         _selected = -1;
         _noted = default;
+        _syncedNotedAt = 0;
         _syncDue = node.Now.Monotonic + SyncEveryMs;
         IsShortOfSpace = false;
         Reserve();
@@ -257,6 +277,7 @@ internal sealed class AofWriter(Node node, Action whenSafer, Action<FileWork> wh
         if (_depth > 0 && !_transactionBegun)
         {
             _transactionBegun = true;
+            _transactionStart = _filling.Length;
             _filling.AddEncoded("*1\r\n$5\r\nMULTI\r\n"u8);
         }
 
@@ -279,8 +300,14 @@ internal sealed class AofWriter(Node node, Action whenSafer, Action<FileWork> wh
     public void Flush()
     {
         if (!IsOpen || HasFailed) return;
-        if (_filling.Length > 0) Append(_filling.Bytes.ToArray());
+        if (_filling.Length > 0)
+        {
+            if (!_transactionBegun) NoteSynced();
+            Append(_filling.Bytes.ToArray());
+        }
+
         _filling.Clear();
+        _transactionStart = 0;
         if (node.Options.AppendFsync != AppendFsync.No) SyncAppended();
     }
 
