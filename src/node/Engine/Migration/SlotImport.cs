@@ -199,6 +199,8 @@ internal sealed class SlotImport : ILinkOwner, IStreamTarget
         {
             _sourceEpoch = NumberText.TryInt64(call[3], out long epoch) ? (ulong)epoch : 0;
             _givenAt = _node.Now.Monotonic;
+            // The keys may be old, so they are synced now and not within the next second.
+            _node.Aof.Writer.Flush();
             _loggedTo = _node.Aof.Writer.End;
             Task.Become(SlotTaskState.HandingOver, _node.Now.Wall);
             AskReplicas();
@@ -259,7 +261,7 @@ internal sealed class SlotImport : ILinkOwner, IStreamTarget
         if (_replicas.Lacking(_appliedAt) is { Count: > 0 } lacking)
             return isLate ? TargetReplicas.Refusal("a replica of the target has not confirmed the keys in time", lacking) : null;
         if (!_replicas.HaveAcknowledged(_appliedAt) && !isLate) return null;
-        if (_node.Aof.Writer is { IsOpen: true } log && log.Safe < _loggedTo)
+        if (_node.Aof.Writer is { IsOpen: true } log && (_node.Options.AppendFsync == AppendFsync.No ? log.Safe : log.Synced) < _loggedTo)
             return isLate ? "the append-only file of the target does not have the keys in time" : null;
         if (NeedsFile && !HasFile) return isLate ? "the target has lost its replica, or its append-only file" : null;
         // One decision at a time: this node's own slots may be on their way to another.
