@@ -33,6 +33,7 @@ internal sealed class LongScripts(Node node)
     private byte[]? _slotsBefore;
     private bool _wasReplica;
     private bool _leaseEnded;
+    private MonotonicMs _leaseEnd;
 
     /// <summary>Whether inputs are delivered in the middle of a script now.</summary>
     public bool IsServing { get; private set; }
@@ -58,6 +59,7 @@ internal sealed class LongScripts(Node node)
         _dueNs = _beganNs + ServeEveryNs;
         _slotsBefore = null;
         _leaseEnded = false;
+        _leaseEnd = new MonotonicMs(long.MaxValue);
     }
 
     /// <summary>The script has ended. Returns whether the node may have been replaced meanwhile, so that its writes may be lost.</summary>
@@ -159,6 +161,8 @@ internal sealed class LongScripts(Node node)
         node.Set(NodeConditions.Busy, false);
         IsServing = false;
         _latest = node.Now;
+        // A node that sees the cluster fail reports no lease any more, so the last one counts.
+        _leaseEnded |= node.Now.Monotonic >= _leaseEnd && !node.Cluster!.Machine.IsHealthy;
         node.SetClock(scriptTime);
         _dueNs = node.Host.Ticks() + ServeEveryNs;
     }
@@ -175,6 +179,7 @@ internal sealed class LongScripts(Node node)
     private void NoteOwnership(ClusterModule cluster)
     {
         _leaseEnded |= cluster.EndIteration(node.Dispatcher.Clock.IterationNs);
+        if (cluster.Machine.IsHealthy) _leaseEnd = cluster.Machine.LeaseEnd;
         if (_slotsBefore is not null) return;
         _slotsBefore = cluster.Machine.Myself.Slots.Bits.ToArray();
         _wasReplica = cluster.Machine.Myself.IsReplica;
