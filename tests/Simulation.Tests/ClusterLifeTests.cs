@@ -1,7 +1,7 @@
 using System;
 using System.Collections.Generic;
 using Hexad.Options;
-using Hexad.Simulator.Load;
+using Hexad.Simulator.Faults;
 using Hexad.Simulator.Schedules;
 using Hexad.Simulator.Virtual;
 using Xunit;
@@ -176,10 +176,7 @@ public sealed class ClusterLifeTests
             Assert.InRange(ServedAfterMs(cluster, 60 * Second), 0, 3000);
             Assert.True(cluster.World.RunUntil(() => cluster.IsConverged() && cluster.AllInSync(), 60 * Second), cluster.WhyNot());
             Assert.True(cluster.Seats[0].View!.Myself.IsReplica);
-            Assert.Equal(0, cluster.World.Counters[Counter.LostThoughReplicated]);
-            cluster.JudgeLosses();
-            Assert.Equal(0, cluster.World.Counters[Counter.LostWithRestart]);
-            Assert.Equal(0, cluster.World.Counters[Counter.LostThoughReplicated]);
+            Assert.Equal(0, cluster.Judge()!.LostWrites);
             EndsClean(cluster);
         }
     }
@@ -325,7 +322,7 @@ public sealed class ClusterLifeTests
             foreach (NodeSeat seat in cluster.Seats) Assert.False(seat.View!.Nodes.Find(behind.View!.Myself.Id)!.IsFailed);
         }
 
-        Assert.Empty(cluster.Inspector.Views.Promotions);
+        Assert.Empty(cluster.Inspector.Owners.Promotions);
         EndsClean(cluster);
     }
 
@@ -340,14 +337,13 @@ public sealed class ClusterLifeTests
             VirtualCluster cluster = Made(seed, new ClusterPlan { Machines = 6, NodeTimeoutMs = timeoutMs, ClientPauseUs = 10_000 });
             cluster.StartClients();
             cluster.World.RunFor(5 * Second);
-            Action open = new Faults(cluster).ResetBus(cluster.Seats[0].Machine);
+            Mend open = new NetworkFaults(cluster, cluster.World.ChanceOfFaults).ResetBus(cluster.Seats[0].Machine);
             cluster.World.RunFor(blipMs * Millisecond);
-            open();
+            Assert.True(open().IsCompleted);
             cluster.World.RunFor(3 * timeoutMs * Millisecond);
-            Assert.Equal(blipMs < timeoutMs ? 0 : 1, cluster.Inspector.Views.Promotions.Count);
+            Assert.Equal(blipMs < timeoutMs ? 0 : 1, cluster.Inspector.Owners.Promotions.Count);
             Assert.True(cluster.World.RunUntil(() => cluster.IsConverged() && cluster.AllInSync(), 60 * Second), cluster.WhyNot());
-            cluster.JudgeLosses();
-            Assert.Equal(0, cluster.World.Counters[Counter.LostWritesExcused]);
+            Assert.Equal(0, cluster.Judge()!.LostWrites);
             EndsClean(cluster);
         }
     }
@@ -374,8 +370,7 @@ public sealed class ClusterLifeTests
             Assert.All(replies, reply => Assert.True(reply.StartsWith("CLUSTERDOWN", StringComparison.Ordinal)
                 || reply.StartsWith("MOVED", StringComparison.Ordinal), reply));
             Assert.True(cluster.World.RunUntil(() => cluster.IsConverged() && cluster.AllInSync(), 60 * Second), cluster.WhyNot());
-            cluster.JudgeLosses();
-            Assert.Equal(0, cluster.World.Counters[Counter.LostWritesExcused]);
+            Assert.Equal(0, cluster.Judge()!.LostWrites);
             EndsClean(cluster);
         }
     }
@@ -393,8 +388,7 @@ public sealed class ClusterLifeTests
             Assert.True(cluster.Seats[3 + i].View!.Myself.IsPrimary);
         }
 
-        cluster.JudgeLosses();
-        Assert.Equal(0, cluster.World.Counters[Counter.LostWritesExcused]);
+        Assert.Equal(0, cluster.Judge()!.LostWrites);
         EndsClean(cluster);
     }
 
@@ -409,8 +403,7 @@ public sealed class ClusterLifeTests
         Assert.True(cluster.World.RunUntil(() => stopping.State == ProcessState.Ended, 15 * Second));
         Assert.Equal(0, stopping.ExitCode);
         Assert.InRange(ServedAfterMs(cluster, 5 * Second), 0, 1000);
-        cluster.JudgeLosses();
-        Assert.Equal(0, cluster.World.Counters[Counter.LostWritesExcused]);
+        Assert.Equal(0, cluster.Judge()!.LostWrites);
         EndsClean(cluster);
     }
 

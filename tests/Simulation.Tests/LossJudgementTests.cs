@@ -1,7 +1,9 @@
 using System;
 using Hexad.Core;
+using Hexad.Histories;
+using Hexad.Options;
 using Hexad.Simulator.Checks;
-using Hexad.Simulator.Load;
+using Hexad.Simulator.Faults;
 using Hexad.Simulator.Schedules;
 using Hexad.Simulator.Virtual;
 using Xunit;
@@ -9,19 +11,18 @@ using Xunit;
 namespace Hexad.Simulation.Tests;
 
 /// <summary>
-/// What excuses a lost write, and what does not: a restarted primary may have less than it had, but not less than what
-/// it knew to be on its disk. In all of these a whole shard (nodes 0 and 3) dies, so that nobody is elected.
+/// What excuses a lost write, and what does not. Node 0 is a primary, and node 3 its replica.
 /// </summary>
 public sealed class LossJudgementTests
 {
     private const long Second = 1_000_000;
 
-    private static VirtualCluster MadeWithClients(ulong seed)
+    private static VirtualCluster MadeWithClients(ulong seed, AppendFsync? log = null)
     {
-        var cluster = new VirtualCluster(seed, new ClusterPlan { NodeTimeoutMs = 5_000, ClientPauseUs = 20_000 });
+        var cluster = new VirtualCluster(seed, new ClusterPlan { Machines = 6, ClientPauseUs = 20_000, Log = log });
         Assert.True(cluster.Create(), string.Join("\n", cluster.Verdict.Violations));
         cluster.StartClients();
-        cluster.World.RunFor(10 * Second);
+        cluster.World.RunFor(5 * Second);
         return cluster;
     }
 
@@ -43,8 +44,111 @@ public sealed class LossJudgementTests
 
     private static void StartShard(VirtualCluster cluster)
     {
-        cluster.StartMissing();
+        cluster.SwitchOnAll();
         Assert.True(cluster.World.RunUntil(() => cluster.IsConverged() && cluster.AllInSync(), 60 * Second), cluster.WhyNot());
+    }
+
+    private static void StopClients(VirtualCluster cluster)
+    {
+        cluster.Load.Workload.IsPaused = true;
+        cluster.World.RunFor(3 * Second);
+    }
+
+    private static void AssertExcused(VirtualCluster cluster, Fault fault)
+    {
+        Judgment judgment = cluster.Judge()!;
+        cluster.End();
+        Assert.Empty(cluster.Verdict.Violations);
+        ExcusedLoss loss = Assert.Single(judgment.Losses);
+        Assert.Equal((fault, judgment.LostWrites), (loss.Excuse.Fault, loss.Writes));
+    }
+
+    private static void AssertBlamed(VirtualCluster cluster, string reason)
+    {
+        cluster.Judge();
+        cluster.End();
+        Assert.Contains(cluster.Verdict.Violations, violation => violation.Contains(reason, StringComparison.Ordinal));
+    }
+
+    [Fact]
+    public void What_a_primary_wrote_while_it_was_cut_off_may_go_with_a_failover()
+    {
+        VirtualCluster cluster = MadeWithClients(4, AppendFsync.Always);
+        Mend mend = new NetworkFaults(cluster, cluster.World.ChanceOfFaults).Isolate(cluster.Seats[0].Machine, CutDirection.Both, true);
+        cluster.World.RunFor(6 * Second);
+        Assert.True(mend().IsCompleted);
+        StartShard(cluster);
+        AssertExcused(cluster, Fault.Failover);
+    }
+
+    [Fact]
+    public void A_failover_does_not_excuse_the_loss_of_what_the_replica_had()
+    {
+        VirtualCluster cluster = MadeWithClients(5);
+        StopClients(cluster);
+        cluster.Seats[0].Process!.Kill();
+        Assert.True(cluster.World.RunUntil(cluster.IsServed, cluster.FailoverBoundUs));
+        StartShard(cluster);
+        Assert.Equal("OK", cluster.Operator.Ask(cluster.Seats[3].Address, "FLUSHALL")?.Text);
+        AssertBlamed(cluster, "the present owner holds it");
+    }
+
+    [Fact]
+    public void A_power_failure_does_not_excuse_the_loss_of_what_was_synced()
+    {
+        VirtualCluster cluster = MadeWithClients(6, AppendFsync.EverySecond);
+        NodeSeat primary = cluster.Seats[0];
+        string log = primary.Folder + "/appendonlydir/appendonly.aof.1.incr.aof";
+        byte[] older = primary.Machine.Disk.Peek(log)!;
+        cluster.Seats[3].Process!.Kill();
+        cluster.World.RunFor(3 * Second);
+        StopClients(cluster);
+        primary.Machine.PowerFailure();
+        primary.Machine.Disk.Place(log, older);
+        StartShard(cluster);
+        AssertBlamed(cluster, "its files had to hold");
+    }
+
+    [Fact]
+    public void What_a_killed_node_had_not_synced_is_on_disk_before_it_serves_again()
+    {
+        VirtualCluster cluster = MadeWithClients(8, AppendFsync.EverySecond);
+        NodeSeat primary = cluster.Seats[0];
+        string log = primary.Folder + "/appendonlydir/appendonly.aof.1.incr.aof";
+        Disk disk = primary.Machine.Disk;
+        bool HasUnsynced() => disk.SyncedLength(log) < disk.Peek(log)!.Length && !primary.Process!.IsWriting;
+        Assert.True(cluster.World.RunUntil(HasUnsynced, 10 * Second));
+        KillShard(cluster);
+        int length = disk.Peek(log)!.Length;
+        cluster.Start(primary);
+        Assert.True(cluster.World.RunUntil(() => ((ClusterOccupant)primary.Process!.Occupant).HasLoaded, 10 * Second));
+        Assert.Equal(length, disk.SyncedLength(log));
+        cluster.End();
+    }
+
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public void Keys_that_have_migrated_are_on_the_disk_of_the_target_and_no_power_failure_excuses_their_loss(bool losesThem)
+    {
+        VirtualCluster cluster = MadeWithClients(7, AppendFsync.EverySecond);
+        StopClients(cluster);
+        NodeSeat target = cluster.Seats[0];
+        string log = target.Folder + "/appendonlydir/appendonly.aof.1.incr.aof";
+        byte[] before = target.Machine.Disk.Peek(log)!;
+        Assert.Equal('$', cluster.Operator.Ask(target.Address, "CLUSTER", "MIGRATION", "IMPORT", "5461", "10000")?.Sign);
+        Assert.True(cluster.World.RunUntil(() => cluster.World.Counters[Counter.Migrations] > 0, 30 * Second));
+        cluster.World.RunFor(Second / 5);
+        target.Machine.PowerFailure();
+        cluster.Seats[3].Machine.PowerFailure();
+        if (losesThem) target.Machine.Disk.Place(log, before);
+        cluster.Seats[3].Machine.SwitchOn();
+        target.Machine.SwitchOn();
+        cluster.Start(target);
+        Assert.True(cluster.World.RunUntil(() => cluster.Server(6000) == target, 30 * Second));
+        StartShard(cluster);
+        if (losesThem) AssertBlamed(cluster, "a migration took it along");
+        else Assert.Equal(0, cluster.Judge()!.LostWrites);
     }
 
     [Fact]
@@ -55,26 +159,19 @@ public sealed class LossJudgementTests
         cluster.World.RunFor(5 * Second);
         KillShard(cluster);
         StartShard(cluster);
-        cluster.JudgeLosses();
-        cluster.End();
-        Assert.Empty(cluster.Verdict.Violations);
-        Assert.True(cluster.World.Counters[Counter.LostWithRestart] > 0);
-        Assert.Equal(0, cluster.World.Counters[Counter.LostThoughReplicated]);
+        AssertExcused(cluster, Fault.ProcessRestart);
     }
 
     [Fact]
     public void A_restart_does_not_excuse_the_loss_of_a_write_that_its_file_held()
     {
         VirtualCluster cluster = MadeWithClients(2);
-        foreach (VirtualClient client in cluster.Clients) client.ReadAll();
+        StopClients(cluster);
         Save(cluster);
         KillShard(cluster);
         StartShard(cluster);
         Assert.Equal("OK", cluster.Operator.Ask(cluster.Seats[0].Address, "FLUSHALL")?.Text);
-        foreach (VirtualClient client in cluster.Clients)
-            foreach (KeyHistory key in client.Keys)
-                if (key.Slot.Value < SlotIndex.Count / 3) cluster.Inspector.Losses.Judge(Gone(key), cluster.Inspector.Views.Promotions);
-        Assert.Contains(cluster.Verdict.Violations, violation => violation.Contains("is lost: 0 is left", StringComparison.Ordinal));
+        AssertBlamed(cluster, "LostWrite");
     }
 
     [Fact]
@@ -112,10 +209,4 @@ public sealed class LossJudgementTests
     }
 
     private static DataState At(ReplicationId history, long offset) => new(history, new ReplicationOffset(offset));
-
-    private static KeyHistory Gone(KeyHistory key)
-    {
-        key.Final = 0;
-        return key;
-    }
 }

@@ -119,6 +119,27 @@ public sealed class PartitionTests
     }
 
     [Fact]
+    public void WAIT_does_not_make_a_restarted_primary_look_as_if_it_had_what_only_its_replica_has()
+    {
+        VirtualCluster cluster = Made(38, new ClusterPlan { NodeTimeoutMs = 60_000 });
+        Assert.Equal("OK", Ask(cluster, 0, "SET", "JAMES", "saved"));
+        Assert.Equal("OK", Ask(cluster, 0, "SAVE"));
+        Assert.Equal("OK", Ask(cluster, 0, "SET", "JAMES", "only on the replica"));
+        cluster.World.RunFor(Second);
+        cluster.Seats[3].Process!.Pause();
+        cluster.Seats[0].Process!.Kill();
+        cluster.Start(cluster.Seats[0]);
+        cluster.World.RunFor(Second / 2);
+        for (int i = 0; i < 10; i++) Assert.Equal("0", Ask(cluster, 0, "WAIT", "1", "1"));
+        cluster.Seats[3].Process!.Resume();
+        cluster.World.RunFor(10 * Second);
+        Assert.True(cluster.World.RunUntil(() => cluster.IsConverged() && cluster.AllLevel(), 60 * Second), cluster.WhyNot());
+        cluster.JudgeReplicas();
+        Assert.Equal("only on the replica", Ask(cluster, 3, "GET", "JAMES"));
+        EndsClean(cluster);
+    }
+
+    [Fact]
     public void A_replica_says_that_its_link_is_down_once_the_pings_of_its_primary_are_overdue()
     {
         VirtualCluster cluster = Made(35, new ClusterPlan { NodeTimeoutMs = 60_000 });

@@ -1,114 +1,113 @@
 using System;
-using System.Diagnostics;
+using System.IO;
+using System.Linq;
+using Hexad.Simulator;
+using Hexad.Simulator.Faults;
 using Hexad.Simulator.Schedules;
-using Hexad.Simulator.Virtual;
 using Xunit;
 
 namespace Hexad.Simulation.Tests;
 
-/// <summary>Whole schedules: some that are always the same, some of today, and the proof that the simulator finds bugs.</summary>
+/// <summary>Whole schedules, drawn and named, and what the simulator does with them.</summary>
 public sealed class ScheduleTests
 {
-    private const int FixedSchedules = 21;
-    private const int MaxFixedSchedules = 72;
-    private const ulong FirstWithMovedSlots = 100_001;
-    private const ulong WithMovedSlots = 4;
-    private const ulong FirstWithPausedShards = 500_001;
-    private const ulong WithPausedShards = 4;
-    private const ulong FirstWithMigratedSlots = 1_000_001;
-    private const ulong WithMigratedSlots = 3;
-    private const ulong FirstWithUpkeep = 10_000_001;
-    private const ulong WithUpkeep = 3;
-    private const int FreshSchedules = 4;
+    public static TheoryData<string> Regressions => [.. Scenarios.Regressions.Keys];
+
+    public static TheoryData<InjectedBug> Bugs => [.. Enum.GetValues<InjectedBug>().Where(static bug => bug != InjectedBug.None)];
 
     [Fact]
-    public void Fixed_schedules_find_no_violation_and_everything_that_is_counted_happens()
+    public void Drawn_schedules_find_no_violation()
     {
-        var total = new Counters();
-        for (ulong seed = 1; seed <= FixedSchedules; seed++) total.Add(Clean(seed));
-        for (ulong i = 0; i < WithMovedSlots; i++) total.Add(Clean(FirstWithMovedSlots + i));
-        for (ulong i = 0; i < WithPausedShards; i++) total.Add(Clean(FirstWithPausedShards + i));
-        for (ulong i = 0; i < WithMigratedSlots; i++) total.Add(Clean(FirstWithMigratedSlots + i));
-        for (ulong i = 0; i < WithUpkeep; i++) total.Add(Clean(FirstWithUpkeep + i));
-        for (ulong seed = FixedSchedules + 1; seed <= MaxFixedSchedules && Missing(total).Length > 0; seed++) total.Add(Clean(seed));
-        Assert.Empty(Missing(total));
-    }
-
-    [Fact]
-    public void Fresh_schedules_find_no_violation()
-    {
-        ulong first = (ulong)Stopwatch.GetTimestamp();
-        for (ulong i = 0; i < FreshSchedules; i++) Clean(first + i);
-    }
-
-    /// <summary>
-    /// Seeds that found something once, one for each kind. 1286: a takeover in a minority made a majority there, which elected somebody in
-    /// the epoch in which the others elected somebody else. 2260: a primary voted for its successor, was cut off, and voted on, so that two
-    /// majorities elected in one epoch. 4684: a primary that was still loading said that it had no data, so that a replica that had emptied
-    /// itself was elected in its place. 21092: a primary that had been replaced took a new epoch, because its own was another's too, before
-    /// it had heard of that. 520098: a primary that had been replaced during a pause found CLUSTER SETSLOT NODE in its socket, and its new
-    /// epoch took all slots back. 1000015: slots were migrated to a node that was killed before its nodes.conf said so, but its replica had
-    /// told everybody. 1000206: one that was killed right after it had taken all slots of another left them to that one, which was its
-    /// replica by then. 1401276: a replaced primary dropped the keys that its successor had taken, and was elected in its place. 1410161: a
-    /// primary that does not vote pinged the voters too rarely, and stopped serving now and then. 1430885: a replica that had moved to
-    /// another primary was elected there with the data of the one that it had left. 3000026: a node gave migrated slots back since an old
-    /// message of their former owner still claimed them. 3000064: a primary whose disk had failed got no replica, since it answered PING
-    /// with an error. 11300008: a node did not start again, since a file that the manifest of its append-only file named had been deleted.
-    /// 24000820: a replica with a failing disk was elected, started again from an old log, and did not ask its predecessor, which had more.
-    /// 100000046: what a node decided about migrated keys when it started was not in its append-only file.
-    /// </summary>
-    [Theory]
-    [InlineData(1286)]
-    [InlineData(2260)]
-    [InlineData(4684)]
-    [InlineData(21092)]
-    [InlineData(520098)]
-    [InlineData(1000015)]
-    [InlineData(1000206)]
-    [InlineData(1401276)]
-    [InlineData(1410161)]
-    [InlineData(1430885)]
-    [InlineData(3000026)]
-    [InlineData(3000064)]
-    [InlineData(11300008)]
-    [InlineData(12500305)]
-    [InlineData(13000210)]
-    [InlineData(15000043)]
-    [InlineData(24000820)]
-    [InlineData(100000046)]
-    public void A_schedule_that_found_something_is_clean(long seed) => Clean((ulong)seed);
-
-    [Fact]
-    public void A_seed_replays_byte_by_byte()
-    {
-        ScheduleResult one = new Schedule(77).Run(), two = new Schedule(77).Run();
-        Assert.Equal(one.Events, two.Events);
-        Assert.Equal(one.Trace, two.Trace);
-        Assert.Equal(one.Story, two.Story);
+        for (ulong seed = 1; seed <= 16; seed++) AssertClean(Scenario.Draw(seed), $"run --seed {seed}");
     }
 
     [Theory]
-    [InlineData(InjectedBug.VoteBeforeStored, 50)]
-    [InlineData(InjectedBug.StalePacketAccepted, 100)]
-    [InlineData(InjectedBug.StaleReplicaElected, 200)]
-    [InlineData(InjectedBug.EpochReused, 100)]
-    [InlineData(InjectedBug.TornConfigTrusted, 100)]
-    [InlineData(InjectedBug.LeaseIgnored, 50)]
-    [InlineData(InjectedBug.NewAddressIgnored, 20)]
-    [InlineData(InjectedBug.OldSecretRefused, 20)]
-    public void An_injected_bug_is_found_within_a_bounded_number_of_schedules(InjectedBug bug, int most)
+    [MemberData(nameof(Regressions))]
+    public void A_named_scenario_finds_no_violation(string name) => AssertClean(Scenarios.Regressions[name], $"scenario {name}");
+
+    [Theory]
+    [MemberData(nameof(Bugs))]
+    public void The_scenario_of_a_bug_fails_with_it_and_not_without(InjectedBug bug)
     {
-        for (int i = 1; i <= most; i++)
-            if (new Schedule((ulong)i, bug).Run().Violations.Count > 0) return;
-        Assert.Fail($"{bug} was not found in {most} schedules");
+        ScheduleResult failure = new Schedule(Scenarios.OfBugs[bug].With(bug)).Run();
+        Assert.False(failure.IsClean, failure.Story);
+        AssertClean(failure.Scenario.With(InjectedBug.None), $"scenario {Choices.NameOf(bug)}");
     }
 
-    private static Counter[] Missing(Counters total) => Array.FindAll(Enum.GetValues<Counter>(), counter => total[counter] == 0);
-
-    private static Counters Clean(ulong seed)
+    [Theory]
+    [InlineData(0)]
+    [InlineData(15_000_000)]
+    [InlineData(uint.MaxValue)]
+    [InlineData(ulong.MaxValue - 1_000)]
+    public void Seeds_of_any_range_draw_every_fault_and_every_kind_of_cluster(ulong first)
     {
-        ScheduleResult result = new Schedule(seed).Run();
-        Assert.True(result.Violations.Count == 0, $"again: make sim SEED={seed}\n{result.Story}{string.Join("\n", result.Violations)}");
-        return result.Counters;
+        Scenario[] drawn = [.. Enumerable.Range(0, 400).Select(i => Scenario.Draw(first + (ulong)i))];
+        Assert.Empty(Enum.GetValues<FaultKind>().Except(drawn.SelectMany(static each => each.Faults).Select(static fault => fault.Kind)));
+        Assert.Equal(2 * 4 * 2, drawn.Select(static each => (each.Cluster.IsSmall, each.Cluster.Promise, each.Cluster.ScriptSteps > 0))
+            .Distinct().Count());
+    }
+
+    [Fact]
+    public void A_scenario_replays_byte_by_byte_and_its_variants_differ()
+    {
+        Scenario scenario = Scenario.Draw(77).Only(static fault => fault.Episode < 3);
+        ScheduleResult one = new Schedule(scenario).Run(), two = new Schedule(scenario).Run();
+        Assert.Equal((one.Events, one.Trace, one.Story), (two.Events, two.Trace, two.Story));
+        Assert.NotEqual(one.Trace, new Schedule(scenario with { Variant = 1 }).Run().Trace);
+    }
+
+    [Fact]
+    public void The_shrinker_keeps_the_faults_that_the_same_violation_needs()
+    {
+        static ScheduleResult Play(Scenario scenario)
+        {
+            int[] numbers = [.. scenario.Faults.Select(static fault => fault.Number)];
+            string? kind = !numbers.Contains(5) ? null : numbers.Contains(1) && scenario.Variant == 2 ? "wanted" : "another";
+            return new ScheduleResult(scenario, kind is null ? [] : [kind], kind, new Coverage(), 0, 0, 0, "");
+        }
+
+        FaultKind[] episode = [FaultKind.Split, FaultKind.KillPrimary];
+        Scenario whole = Scenario.Of(new ClusterPlan(), episode, episode, episode, episode) with { Variant = 2 };
+        Assert.Equal([1, 5], new Shrinker(Play).Shrink(Play(whole)).Scenario.Faults.Select(static fault => fault.Number));
+    }
+
+    [Fact]
+    public void A_failing_schedule_is_printed_as_a_story_with_the_arguments_that_play_it_again()
+    {
+        (int exitCode, string output) = Run("scenario", "vote-before-stored", "--bug", "vote-before-stored");
+        Assert.Equal(1, exitCode);
+        Assert.Matches(@"(?s), 1 of \d+ faults.* killed.*VIOLATION .* voted in epoch", output);
+        string again = output.Split("again: scripts/sim ")[1].Trim();
+        Assert.Contains(output.Split('\n').First(static line => line.StartsWith("VIOLATION")), Run(again.Split(' ')).Output);
+    }
+
+    [Fact]
+    public void A_long_run_fails_if_it_has_not_reached_everything()
+    {
+        Coverage coverage = new Schedule(Scenario.Of(new ClusterPlan(), [FaultKind.KillProcess])).Run().Coverage;
+        Assert.Equal(1, coverage[FaultKind.KillProcess]);
+        Assert.Null(Campaign.WhyIncomplete(999, coverage));
+        Assert.Contains("KillPrimary", Campaign.WhyIncomplete(1_000, coverage));
+        Assert.DoesNotContain("KillProcess", Campaign.WhyIncomplete(1_000, coverage));
+    }
+
+    [Theory]
+    [InlineData("find-bug", "no-such-bug")]
+    [InlineData("scenario", "no-such-scenario")]
+    [InlineData("--schedules", "-1")]
+    [InlineData("--faults", "1,x")]
+    public void Wrong_arguments_are_refused(string option, string value) =>
+        Assert.Throws<FormatException>(() => new Choices(option, value));
+
+    private static (int ExitCode, string Output) Run(params string[] arguments)
+    {
+        using var output = new StringWriter();
+        return (new Campaign(new Choices(arguments), output).Play(), output.ToString());
+    }
+
+    private static void AssertClean(Scenario scenario, string arguments)
+    {
+        ScheduleResult result = new Schedule(scenario).Run();
+        Assert.True(result.IsClean, $"again: scripts/sim {arguments}\n{result}");
     }
 }

@@ -207,6 +207,48 @@ public sealed class VirtualWorldTests
         Assert.True(lengths.Count > 8);
     }
 
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public void Only_a_disk_that_reorders_keeps_later_sectors_and_names_without_earlier_ones(bool reorders)
+    {
+        (bool hasHole, bool skipsName) = (false, false);
+        byte[] appended = Encoding.ASCII.GetBytes(new string('x', 4_000));
+        for (ulong seed = 0; seed < 100; seed++)
+        {
+            var world = new World(seed);
+            Machine machine = world.AddMachine("10.0.0.1");
+            machine.Disk.Reorders = reorders;
+            machine.Disk.Place("/data/a/log", "synced"u8);
+            Process process = Start(world, machine, "a", p => new EchoNode(p));
+            foreach (string path in new[] { "log", "first", "second" })
+                process.Submit(new FileWork { Worker = Worker.Log, Verb = FileVerb.Append, Path = path, Bytes = appended });
+            world.RunFor(Second);
+            machine.PowerFailure();
+            string left = Encoding.ASCII.GetString(machine.Disk.Peek("/data/a/log")!);
+            Assert.StartsWith("synced", left);
+            hasHole |= left.Contains("\0x", StringComparison.Ordinal);
+            skipsName |= machine.Disk.Peek("/data/a/first") is null && machine.Disk.Peek("/data/a/second") is not null;
+        }
+
+        Assert.Equal((reorders, reorders), (hasHole, skipsName));
+    }
+
+    [Fact]
+    public void A_change_of_drift_moves_no_clock_and_a_step_moves_only_the_wall_clock()
+    {
+        var world = new World(7);
+        Machine machine = world.AddMachine("10.0.0.1");
+        world.RunFor(100 * Second);
+        (StepTime before, long errorUs) = (machine.Clock, machine.WallErrorUs);
+        machine.SetDrift(500);
+        Assert.Equal(before, machine.Clock);
+        machine.StepWallClock(-3 * Second);
+        world.RunFor(100 * Second);
+        Assert.Equal(100 * Second + 50_000, machine.Clock.MonotonicUs - before.MonotonicUs);
+        Assert.Equal(errorUs - 3 * Second + 50_000, machine.WallErrorUs);
+    }
+
     [Fact]
     public void A_lock_is_held_as_long_as_the_process_lives()
     {

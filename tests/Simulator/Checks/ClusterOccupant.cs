@@ -1,5 +1,4 @@
 using Hexad.Cluster;
-using Hexad.Simulator.Load;
 using Hexad.Simulator.Virtual;
 
 namespace Hexad.Simulator.Checks;
@@ -7,13 +6,11 @@ namespace Hexad.Simulator.Checks;
 /// <summary>A cluster node as the checkers see it: its view of the cluster, and how its replication stands.</summary>
 public abstract class ClusterOccupant : Occupant
 {
-    private ReplicationMark? _mark;
-
     /// <summary>The node's part in the cluster; null as long as it has not read its files.</summary>
     public abstract ClusterMachine? Cluster { get; }
 
-    /// <summary>The world's time in microseconds.</summary>
-    protected abstract long NowUs { get; }
+    /// <summary>What its append-only file holds.</summary>
+    public abstract LogWatch Log { get; }
 
     /// <summary>How its replication stands.</summary>
     public abstract ReplicationStatus Replication { get; }
@@ -42,19 +39,11 @@ public abstract class ClusterOccupant : Occupant
     /// <summary>Whole-structure checks of the node's data and of its memory accounting; slow.</summary>
     public abstract void Validate();
 
-    /// <inheritdoc/>
-    public override object? Mark
-    {
-        get
-        {
-            if (Cluster is not { } cluster) return null;
-            ReplicationStatus now = Replication;
-            if (_mark is null || _mark.Offset != now.Offset || _mark.History != now.History
-                || _mark.ConfigEpoch != cluster.Myself.ConfigEpoch)
-                _mark = new ReplicationMark(cluster.Myself.Id, now.History, now.Offset, cluster.Myself.ConfigEpoch, NowUs);
-            return _mark;
-        }
-    }
+    /// <summary>A digest of its keys and their values; slow.</summary>
+    public abstract string Digest();
+
+    /// <summary>The state of its data.</summary>
+    public DataState State => new(Replication.History, Replication.Offset);
 }
 
 /// <summary>Where a node has a key.</summary>

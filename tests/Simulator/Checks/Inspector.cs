@@ -2,6 +2,7 @@ using System;
 using Hexad.Cluster;
 using Hexad.Core;
 using Hexad.Engine.Seam;
+using Hexad.Histories;
 using Hexad.Simulator.Virtual;
 using Hexad.Wire.Bus;
 
@@ -12,14 +13,16 @@ public sealed class Inspector : IWatcher
 {
     private readonly World _world;
 
-    public Inspector(World world)
+    public Inspector(World world, Checker checker, Promise promise, int nodeTimeoutMs)
     {
         _world = world;
         Verdict = new Verdict(world);
         Wire = new WireCheck(world, Verdict);
         Lineage = new Lineage();
-        Losses = new LossCheck(world, Verdict, Lineage);
-        Views = new ViewCheck(world, Verdict, Losses, Lineage);
+        Story = new Story(world);
+        Excuses = new Excuses(world, checker, promise, Lineage) { LeaseUs = 1_001L * nodeTimeoutMs };
+        Owners = new OwnerWatch(world, Verdict, Story, Excuses, Lineage);
+        Views = new ViewCheck(Verdict);
     }
 
     public Verdict Verdict { get; }
@@ -28,7 +31,11 @@ public sealed class Inspector : IWatcher
 
     public ViewCheck Views { get; }
 
-    public LossCheck Losses { get; }
+    public OwnerWatch Owners { get; }
+
+    public Excuses Excuses { get; }
+
+    public Story Story { get; }
 
     public Lineage Lineage { get; }
 
@@ -37,6 +44,7 @@ public sealed class Inspector : IWatcher
         try
         {
             Views.Stepped(process);
+            Owners.Stepped(process);
         }
         catch (InvariantFailedException failed)
         {
@@ -49,6 +57,7 @@ public sealed class Inspector : IWatcher
         if (packet.IsLight) return;
         Wire.Sent(from, socket, packet, sender);
         Views.Sent(packet, sender);
+        Owners.Sent(from, packet);
     }
 
     void IWatcher.BusMessageCame(Process to, Link link, in BusPacket packet, NodeId sender)

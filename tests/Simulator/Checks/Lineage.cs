@@ -8,6 +8,8 @@ namespace Hexad.Simulator.Checks;
 /// <summary>A state of some node's data: a history, and how much of it the data holds.</summary>
 public readonly record struct DataState(ReplicationId History, ReplicationOffset Offset)
 {
+    public override string ToString() => History.IsNone ? "nothing" : $"offset {Offset} of {History.ToString()[..6]}";
+
     /// <summary>
     /// The state that a snapshot file says it is, read from its notes "repl-id" and "repl-offset" with nothing of the nodes'
     /// own code; null when it says none. A note's value is a string behind its length, or a number of 1, 2 or 4 bytes behind

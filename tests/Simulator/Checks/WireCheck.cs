@@ -1,5 +1,6 @@
 using System;
 using System.Collections.Generic;
+using System.Text;
 using Hexad.Core;
 using Hexad.Simulator.Virtual;
 using Hexad.Wire.Bus;
@@ -7,7 +8,7 @@ using Hexad.Wire.Bus;
 namespace Hexad.Simulator.Checks;
 
 /// <summary>
-/// Judges the cluster by what its nodes say on the wire, knowing nothing of their insides:
+/// Judges the cluster by what its nodes say on the wire and have on disk, knowing nothing of their insides:
 /// a node votes for one candidate an epoch, for ever, crashes included; a slot has one owner an epoch; the epochs that a
 /// process says never fall, and the config epoch with which a node owns slots does not fall over a restart either.
 /// </summary>
@@ -56,11 +57,21 @@ public sealed class WireCheck(World world, Verdict verdict)
     {
         string candidate = ((socket.Peer?.Owner as Process)?.Name) ?? socket.Remote.ToString();
         VoteLeaves?.Invoke(from);
+        CheckStored(from, packet.CurrentEpoch);
         var vote = (packet.Sender, packet.CurrentEpoch);
         if (_withoutConsent.Contains(packet.Sender)
             && socket.Peer?.Owner is Process { Occupant: ClusterOccupant { Cluster: { } elected } }) _withoutConsent.Add(elected.Myself.Id);
         if (_votes.TryAdd(vote, candidate) || _votes[vote] == candidate) return;
         verdict.Violated($"{from.Name} voted twice in epoch {packet.CurrentEpoch}: for {_votes[vote]} and for {candidate}");
+    }
+
+    private void CheckStored(Process voter, ulong epoch)
+    {
+        string config = Encoding.Latin1.GetString(voter.Machine.Disk.Peek(voter.Folder + "/nodes.conf") ?? []);
+        string[] words = config.Split(' ', '\n');
+        int name = Array.LastIndexOf(words, "lastVoteEpoch");
+        if (name < 0 || ulong.Parse(words[name + 1]) < epoch)
+            verdict.Violated($"{voter.Name} voted in epoch {epoch} before its nodes.conf said so");
     }
 
     private void CheckEpochs(Process from, Sender sender, in BusPacket packet)

@@ -1,6 +1,5 @@
 using System;
-using System.Collections.Generic;
-using System.Text;
+using System.Threading.Tasks;
 using Hexad.Engine.Seam;
 using Hexad.Simulator.Virtual;
 
@@ -14,18 +13,21 @@ public sealed class OperatorConsole(World world, Machine machine) : IStation
     /// <summary>Sends a command; <paramref name="heard"/> gets the reply, or null when the connection failed.</summary>
     public void Send(Endpoint to, Action<Reply?>? heard, params string[] words)
     {
-        var call = new Call { Request = Encoding.Latin1.GetBytes(VirtualClient.Request(words)), Heard = heard };
+        var call = new Call { Request = Requests.Encode(words), Heard = heard };
         var socket = new Socket(world, this) { Tag = call };
         socket.Dial(to, 3000);
     }
 
     /// <summary>Sends a command and lets the world run until the answer is there; null when there is none within ten seconds.</summary>
-    public Reply? Ask(Endpoint to, params string[] words)
+    public Reply? Ask(Endpoint to, params string[] words) => world.Timeline.Play(() => AskAsync(to, words));
+
+    /// <summary>The same within a method of the timeline.</summary>
+    public async Task<Reply?> AskAsync(Endpoint to, params string[] words)
     {
         Reply? answer = null;
         bool done = false;
         Send(to, reply => (answer, done) = (reply, true), words);
-        world.RunUntil(() => done, 10_000_000);
+        await world.Timeline.Until(() => done, 10_000_000);
         return answer;
     }
 

@@ -1,21 +1,10 @@
+using System.Linq;
 using Hexad.Core;
+using Hexad.Histories;
 using Hexad.Options;
+using Hexad.Traffic;
 
 namespace Hexad.Simulator.Schedules;
-
-/// <summary>The bugs that can be put into the nodes to see whether the simulator finds them.</summary>
-public enum InjectedBug
-{
-    None,
-    VoteBeforeStored,
-    StalePacketAccepted,
-    StaleReplicaElected,
-    EpochReused,
-    TornConfigTrusted,
-    LeaseIgnored,
-    NewAddressIgnored,
-    OldSecretRefused,
-}
 
 /// <summary>What a cluster looks like: how many machines and nodes, who replicates whom, and how it is configured.</summary>
 public sealed record ClusterPlan
@@ -43,27 +32,32 @@ public sealed record ClusterPlan
 
     public int Clients { get; init; } = 3;
 
-    public int KeysPerClient { get; init; } = 30;
+    /// <summary>The features of the load that clients use more often than the others.</summary>
+    public LoadFeatures Favored { get; init; }
 
-    /// <summary>Longest usual pause between two requests of a client, in microseconds.</summary>
+    /// <summary>Longest pause between two requests of a client, in microseconds.</summary>
     public long ClientPauseUs { get; init; } = 300_000;
 
-    /// <summary>
-    /// The longest loop in the scripts by which clients write one value in four; 0: no scripts. A million take about a second.
-    /// </summary>
+    /// <summary>The longest loop in the scripts of clients. A million take about a second.</summary>
     public int ScriptSteps { get; init; }
+
+    /// <summary>The size of the largest value.</summary>
+    public int LargeBytes { get; init; } = 5_000;
 
     /// <summary>repl-backlog-size in bytes: a small one makes for full resynchronisations.</summary>
     public int BacklogBytes { get; init; } = 1 << 20;
 
-    /// <summary>
-    /// Whether the operator lets no primary start again before a replica has taken its place, and never stops everything:
-    /// then no data goes with a restart, and every lost write has to be explained by an election.
-    /// </summary>
+    /// <summary>Whether the operator waits for a replica to take the place of a primary before he starts that again.</summary>
     public bool CarefulOperator { get; init; }
 
     /// <summary>appendfsync of the append-only files; null: the nodes have none.</summary>
     public AppendFsync? Log { get; init; }
+
+    /// <summary>The time after which a change is saved in a snapshot; 0: never. Null keeps the default of the option.</summary>
+    public int? SaveSeconds { get; init; }
+
+    /// <summary>See <see cref="Virtual.Disk.Reorders"/>.</summary>
+    public bool DisksReorder { get; init; }
 
     /// <summary>The size from which the append-only file is rewritten. Schedules write little.</summary>
     public long RewriteMinBytes { get; init; } = 64L << 20;
@@ -84,62 +78,64 @@ public sealed record ClusterPlan
 
     public int Nodes => Primaries * (1 + ReplicasEach);
 
-    /// <summary>Draws a plan with one or two shards, where replicas vote too.</summary>
-    public static ClusterPlan DrawSmall(SeededRandom dice, InjectedBug bug)
-    {
-        (int machines, int primaries, int replicas) = dice.Below(8) switch
-        {
-            < 3 => (3, 1, 2),
-            < 4 => (5, 1, 4),
-            < 5 => (4, 1, 3),
-            < 6 => (4, 2, 1),
-            < 7 => (3, 2, 2),
-            _ => (6, 2, 2),
-        };
-        return Draw(dice, bug) with
-        {
-            Machines = machines,
-            Primaries = primaries,
-            ReplicasEach = replicas,
-            HasEqualPorts = true,
-            HasHostNames = dice.Below(2) == 0,
-            BusSecret = dice.Below(4) == 0 ? "first secret" : null,
-        };
-    }
+    /// <summary>Whether it has so few shards that replicas vote, too.</summary>
+    public bool IsSmall => Primaries <= 2;
 
-    /// <summary>Draws a plan.</summary>
-    public static ClusterPlan Draw(SeededRandom dice, InjectedBug bug)
+    public Promise Promise => Log switch
     {
-        int shape = dice.Below(16);
-        (int machines, int primaries, int replicas) = shape switch
+        AppendFsync.Always => Promise.Always,
+        AppendFsync.EverySecond => Promise.EverySecond,
+        _ => SaveSeconds == 0 ? Promise.NoPersistence : Promise.Snapshots,
+    };
+
+    public override string ToString() =>
+        $"{Primaries} primaries with {ReplicasEach} replicas each on {Machines} machines, node timeout {NodeTimeoutMs} ms, {Promise.Name}" +
+        string.Concat(new (bool Holds, string Text)[]
         {
-            < 5 => (3, 3, 1),
-            < 9 => (6, 3, 1),
-            < 12 => (3, 3, 2),
-            < 13 => (5, 5, 1),
-            < 14 => (4, 4, 1),
-            < 15 => (8, 4, 1),
-            _ => (9, 3, 2),
-        };
-        int timeoutMs = dice.Below(8) switch { < 3 => 1_000 + dice.Below(1_000), < 6 => 2_000 + dice.Below(3_000), _ =>
-            5_000 + dice.Below(10_001) };
+            (!FastSuspicion, "no fast suspicion"), (!FullCoverage, "no full coverage"), (ScriptSteps > 0, "long scripts"),
+            (DisksReorder, "disks reorder"), (LoadsSlowly, "slow loading"), (Bug != InjectedBug.None, $"bug {Bug}"),
+        }.Where(static each => each.Holds).Select(static each => $", {each.Text}"));
+
+    /// <summary>Draws a plan. Each feature is drawn by itself, so every seed can have any of them.</summary>
+    public static ClusterPlan Draw(SeededRandom random)
+    {
+        bool OneIn(int count) => random.Below(count) == 0;
+        (int machines, int primaries, int replicas) = Shapes[random.Below(Shapes.Length)];
+        int mode = random.Below(8);
         return new ClusterPlan
         {
             Machines = machines,
             Primaries = primaries,
             ReplicasEach = replicas,
-            NodeTimeoutMs = timeoutMs,
-            FastSuspicion = dice.Below(4) != 0,
-            FullCoverage = dice.Below(3) != 0,
-            SetsEpochs = dice.Below(4) != 0,
-            TroubledStart = dice.Below(3) == 0,
-            LatencyUs = dice.Below(4) == 0 ? 1_000 + dice.Below(10_000) : 50 + dice.Below(400),
-            Clients = 2 + dice.Below(3),
-            KeysPerClient = 10 + dice.Below(40),
-            ClientPauseUs = 100_000 + dice.Below(400_000),
-            BacklogBytes = dice.Below(3) == 0 ? 16 * 1024 : 1 << 20,
-            CarefulOperator = dice.Below(2) == 0,
-            Bug = bug,
+            NodeTimeoutMs = random.Below(16) switch { 0 => 5_000 + random.Below(10_001), < 5 => 2_000 + random.Below(3_000), _ =>
+                1_000 + random.Below(1_000) },
+            FastSuspicion = !OneIn(4),
+            FullCoverage = !OneIn(3),
+            SetsEpochs = !OneIn(4),
+            TroubledStart = OneIn(3),
+            LatencyUs = OneIn(4) ? 1_000 + random.Below(10_000) : 50 + random.Below(400),
+            Clients = 3 + random.Below(3),
+            ClientPauseUs = 10_000 + random.Below(20_000),
+            Favored = (LoadFeatures)(1 << random.Below(9)) | (OneIn(3) ? LoadFeatures.Transactions : LoadFeatures.None),
+            ScriptSteps = random.Below(12) switch { 0 => 1_500_000, < 5 => 300_000, _ => 0 },
+            LargeBytes = random.Below(8) switch { 0 => 200_000, < 3 => 20_000, _ => 3_000 },
+            BacklogBytes = OneIn(3) ? 16 * 1024 : 1 << 20,
+            CarefulOperator = OneIn(2),
+            Log = mode switch { < 3 => AppendFsync.Always, < 6 => AppendFsync.EverySecond, _ => null },
+            SaveSeconds = mode == 7 && OneIn(2) ? 0 : OneIn(2) ? null : 2 + random.Below(20),
+            DisksReorder = OneIn(2),
+            RewriteMinBytes = OneIn(2) ? 16 * 1024 : 64L << 20,
+            LoadsSlowly = OneIn(3),
+            HasEqualPorts = OneIn(2),
+            HasHostNames = OneIn(2),
+            BusSecret = OneIn(8) ? "first secret" : null,
         };
     }
+
+    /// <summary>Machines, primaries, and the replicas of each. Small ones are more frequent, since they cost less.</summary>
+    private static (int, int, int)[] Shapes { get; } =
+    [
+        (3, 1, 2), (3, 1, 2), (3, 1, 2), (4, 1, 3), (5, 1, 4), (4, 2, 1), (4, 2, 1), (3, 2, 2), (6, 2, 2),
+        (3, 3, 1), (3, 3, 1), (3, 3, 1), (3, 3, 1), (6, 3, 1), (6, 3, 1), (6, 3, 1), (3, 3, 2), (9, 3, 2), (4, 4, 1), (10, 5, 1),
+    ];
 }

@@ -8,7 +8,6 @@ using Hexad.Options;
 using Hexad.Simulator.Checks;
 using Hexad.Simulator.Virtual;
 using Hexad.Wire;
-using Hexad.Wire.Bus;
 
 namespace Hexad.Simulator.Schedules;
 
@@ -16,8 +15,8 @@ namespace Hexad.Simulator.Schedules;
 public sealed class HexadOccupant : ClusterOccupant, IDisposable
 {
     private readonly Node _node;
-    private readonly World _world;
-    private readonly InjectedBug _bug;
+    private readonly Process _process;
+    private readonly Sabotage? _sabotage;
 
     private HexadOccupant(Process process, ulong chance, ClusterPlan plan, NodeSeat seat)
     {
@@ -38,11 +37,17 @@ public sealed class HexadOccupant : ClusterOccupant, IDisposable
             AppendOnly = plan.Log is not null,
             AppendFsync = plan.Log ?? AppendFsync.EverySecond,
             AutoRewriteMinBytes = plan.RewriteMinBytes,
+            ClusterAllowReadsWhenDown = plan.Bug == InjectedBug.ReadAfterLease,
         };
+        if (plan.SaveSeconds is { } seconds)
+        {
+            Invariant.That(SaveRules.TryParse(seconds == 0 ? [""] : [$"{seconds}", "1"], null, default, out SaveRules rules) is null);
+            options.Save = rules;
+        }
+
         _node = new Node(options, process, chance);
-        _world = process.Machine.World;
-        _bug = plan.Bug;
-        _node.Cluster!.Machine.Rules = new BrokenRules(plan.Bug);
+        (_process, Log) = (process, seat.Log);
+        if (plan.Bug != InjectedBug.None) _sabotage = new Sabotage(plan.Bug, _node, process);
     }
 
     /// <summary>Makes the node of a seat.</summary>
@@ -55,7 +60,9 @@ public sealed class HexadOccupant : ClusterOccupant, IDisposable
 
     public override ClusterMachine? Cluster => _node.Cluster is { IsStarted: true } part ? part.Machine : null;
 
-    protected override long NowUs => _world.NowUs;
+    public override LogWatch Log { get; }
+
+    public override object? RunningScript => _node.Scripts.Running;
 
     public override ReplicationStatus Replication => _node.Cluster is null ? default : _node.Replication.Status;
 
@@ -84,37 +91,39 @@ public sealed class HexadOccupant : ClusterOccupant, IDisposable
         return _node.Databases.Incoming(0).PeekRaw(name).Found ? KeyPlace.Hidden : KeyPlace.Nowhere;
     }
 
+    public override string Digest()
+    {
+        Span<byte> digest = stackalloc byte[Sha1.Length];
+        DatasetDigest.OfAll(_node.Databases, digest);
+        return Convert.ToHexString(digest);
+    }
+
+    public override object? NewMark() => Cluster is not { Myself: var me } ? null
+        : new Position(_process.Name, me.ShardId, me.ConfigEpoch, State, _process.Machine.World.NowUs, IsLogged && !Replication.DiskFails);
+
+    public override void Submitted(FileWork work)
+    {
+        if (work.Verb == FileVerb.Append && work.Path.EndsWith(".incr.aof", StringComparison.Ordinal) && IsLogged)
+            Log.Submitted(work, State);
+    }
+
+    public override void Finished(FileWork work) => Log.Finished(work);
+
+    public override void Receive(StepTime now, Link link, ReadOnlySpan<byte> bytes)
+    {
+        if (_sabotage is null) _node.Received(now, link, bytes);
+        else _sabotage.Receive(now, link, bytes);
+    }
+
+    public override void Pumping() => _sabotage?.Pumping();
+
+    public override byte[] Reading(string path, byte[] bytes) => _sabotage?.Reading(path, bytes) ?? bytes;
+
     public override void Free() => Dispose();
 
     /// <summary>Gives the memory of its data back.</summary>
     public void Dispose() => _node.Dispose();
 
-    /// <summary>With <see cref="InjectedBug.TornConfigTrusted"/>, a torn nodes.conf is completed before the node reads it.</summary>
-    public override byte[] Reading(string path, byte[] bytes)
-    {
-        if (_bug != InjectedBug.TornConfigTrusted || !path.EndsWith("/nodes.conf", StringComparison.Ordinal)) return bytes;
-        string text = Encoding.Latin1.GetString(bytes);
-        string whole = text[..(text.LastIndexOf('\n') + 1)];
-        bool isTorn = whole.Contains("myself", StringComparison.Ordinal)
-            && (whole.Length < text.Length || !whole.Contains("\nvars ", StringComparison.Ordinal));
-        return isTorn ? Encoding.Latin1.GetBytes(whole + "vars currentEpoch 0 lastVoteEpoch 0\n") : bytes;
-    }
-
-    /// <summary>The cluster's rules, one of them broken.</summary>
-    private sealed class BrokenRules(InjectedBug bug) : SafetyRules
-    {
-        public override bool IsStale(in PacketStamp packet, ClusterNode sender, ClusterLink link) =>
-            base.IsStale(packet, sender, link) && bug != InjectedBug.StalePacketAccepted;
-
-        public override bool WaitsForDisk(PacketType type) => bug != InjectedBug.VoteBeforeStored || type != PacketType.Vote;
-
-        public override ulong NextEpoch(ulong current) => bug == InjectedBug.EpochReused ? current : base.NextEpoch(current);
-
-        public override bool NeedsLease => bug != InjectedBug.LeaseIgnored;
-
-        public override bool FollowsAddresses => bug != InjectedBug.NewAddressIgnored;
-
-        public override int CompareData(ReplicationOffset one, ReplicationOffset other) =>
-            bug == InjectedBug.StaleReplicaElected ? 0 : base.CompareData(one, other);
-    }
+    /// <summary>Whether the node would load its present append-only file: not before the first base of its data is complete.</summary>
+    private bool IsLogged => _node.Options.AppendOnly && HasLoaded && !_node.Aof.LacksBase;
 }

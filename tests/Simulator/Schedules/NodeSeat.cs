@@ -24,6 +24,8 @@ public sealed class NodeSeat(int index, Machine machine, int port)
 
     public string Folder { get; } = $"/data/{port}";
 
+    public LogWatch Log { get; } = new(machine.Disk);
+
     /// <summary>The process that was started last.</summary>
     public Process? Process { get; set; }
 
@@ -40,4 +42,7 @@ public sealed class NodeSeat(int index, Machine machine, int port)
     public ClusterMachine? View => IsAlive ? ((ClusterOccupant)Process!.Occupant).Cluster : null;
 
     public ReplicationStatus Replication => ((ClusterOccupant)Process!.Occupant).Replication;
+
+    /// <summary>Its name and its present role.</summary>
+    public override string ToString() => View is { } view ? $"{Name} ({(view.Myself.IsPrimary ? "primary" : "replica")})" : Name;
 }

@@ -1,225 +1,212 @@
 using System;
 using System.Collections.Generic;
-using System.Text;
+using System.Linq;
+using System.Threading.Tasks;
+using Hexad.Cluster;
 using Hexad.Core;
-using Hexad.Options;
-using Hexad.Simulator.Checks;
+using Hexad.Histories;
+using Hexad.Simulator.Faults;
 using Hexad.Simulator.Virtual;
 
 namespace Hexad.Simulator.Schedules;
 
-/// <summary>What came of one schedule.</summary>
-public sealed record ScheduleResult(
-    ulong Seed, ClusterPlan Plan, IReadOnlyList<string> Violations, Counters Counters, ulong Trace, long VirtualUs, long Events,
-        int Faults, string Story);
+/// <summary>What came of playing a scenario.</summary>
+/// <param name="Scenario">The scenario, without the faults that had not begun when a violation ended the run.</param>
+/// <param name="Violations">What was found.</param>
+/// <param name="Kind">The check that found the first of them.</param>
+/// <param name="Coverage">What was reached.</param>
+/// <param name="Trace">The hash of all events.</param>
+/// <param name="VirtualUs">The duration.</param>
+/// <param name="Events">The number of events.</param>
+/// <param name="Story">The faults and their consequences.</param>
+public sealed record ScheduleResult(Scenario Scenario, IReadOnlyList<string> Violations, string? Kind, Coverage Coverage, ulong Trace,
+    long VirtualUs, long Events, string Story)
+{
+    public bool IsClean => Violations.Count == 0;
+
+    public override string ToString() =>
+        $"{Scenario.Cluster}\n{Story}{string.Concat(Violations.Select(static each => $"VIOLATION {each}\n"))}";
+}
 
 /// <summary>
-/// One seed's story: a cluster is made, clients write and read, and for at least ten virtual minutes faults come, alone
-/// and together, and are mended. After each mending the cluster must come to rest within a bound; after the loss of a
-/// single primary its replica must serve within another. In the end all data is read back and judged.
+/// Plays a scenario: a cluster is made, clients write and read, and faults come, alone and together, and are mended. After each episode the
+/// cluster must come to rest within a bound, and then all keys are read and the history is judged. After the loss of a single primary its
+/// replica must serve within another bound. The first violation ends the run.
 /// </summary>
 public sealed class Schedule
 {
     private const long Second = 1_000_000;
-    private const long MinUs = 600 * Second;
-    private const int MinFaults = 5;
+    private const long HurryUs = 300_000;
+    private const int Slowdown = 25;
+    private readonly Scenario _scenario;
+    private readonly Coverage _coverage = new();
+    private int _lastBegun = -1;
 
-    // Seeds below have been kept for what they found: they must go on playing what they played then.
-    private const ulong FirstThatMovesSlots = 100_000, FirstThatPausesShards = 500_000, FirstThatMigratesSlots = 1_000_000,
-        FirstThatLogs = 2_000_000, FirstThatIsSmall = 10_000_000, FirstThatRewrites = 11_300_000, FirstThatIsNot = 20_000_000;
-    private const ulong FirstThatLoadsSlowly = 13_000_000, FirstThatDoesNot = 100_000_000;
-    private readonly VirtualCluster _cluster;
-    private readonly Faults _faults;
-    private readonly StringBuilder _story = new();
-    private int _count;
-
-    public Schedule(ulong seed, InjectedBug bug = InjectedBug.None)
+    public Schedule(Scenario scenario)
     {
-        Seed = seed;
-        var dice = new SeededRandom(seed ^ 0x5EED);
-        bool isSmall = seed is >= FirstThatIsSmall and < FirstThatIsNot
-            || bug is InjectedBug.LeaseIgnored or InjectedBug.NewAddressIgnored or InjectedBug.OldSecretRefused;
-        ClusterPlan plan = isSmall ? ClusterPlan.DrawSmall(dice, bug) : ClusterPlan.Draw(dice, bug);
-        if (bug is InjectedBug.VoteBeforeStored) plan = plan with { Machines = 10, Primaries = 5, ReplicasEach = 1 };
-        if (bug is InjectedBug.StaleReplicaElected) plan = plan with { Machines = 9, Primaries = 3, ReplicasEach = 2 };
-        if (seed >= FirstThatLogs && seed % 3 > 0) plan = plan with { Log = seed % 3 == 1 ? AppendFsync.Always : AppendFsync.EverySecond };
-        if (seed is >= FirstThatRewrites and < FirstThatIsNot) plan = plan with { RewriteMinBytes = 2 * 1024 };
-        if (seed is >= FirstThatLoadsSlowly and < FirstThatDoesNot) plan = plan with { LoadsSlowly = seed % 5 < 2 };
-        _cluster = new VirtualCluster(seed, plan);
-        _cluster.World.Network.DuplicatePermille = 300;
-        _faults = new Faults(_cluster)
-        {
-            MovesSlots = seed >= FirstThatMovesSlots,
-            MigratesSlots = seed >= FirstThatMigratesSlots && (seed < FirstThatLogs || seed % 2 == 0),
-            PausesShards = seed >= FirstThatPausesShards,
-            ChangesVoters = isSmall,
-            HasUpkeep = isSmall,
-            Favourite = bug switch
-            {
-                InjectedBug.VoteBeforeStored => FaultKind.ContestedElection,
-                InjectedBug.StaleReplicaElected => FaultKind.LaggingReplica,
-                InjectedBug.StalePacketAccepted => FaultKind.StalledFlows,
-                InjectedBug.TornConfigTrusted => FaultKind.TornConfig,
-                InjectedBug.LeaseIgnored => FaultKind.IsolateMachine,
-                InjectedBug.NewAddressIgnored => FaultKind.NewAddresses,
-                InjectedBug.OldSecretRefused => FaultKind.ChangedSecret,
-                _ => null,
-            },
-        };
+        _scenario = scenario;
+        Cluster = new VirtualCluster(scenario.Seed ^ ((ulong)scenario.Variant << 48), scenario.Cluster);
+        World.Network.DuplicatePermille = 300;
+        Cluster.Load.Slowdown = Slowdown;
     }
 
-    public ulong Seed { get; }
+    public VirtualCluster Cluster { get; }
 
-    public VirtualCluster Cluster => _cluster;
+    private World World => Cluster.World;
 
-    private World World => _cluster.World;
+    private Timeline Timeline => World.Timeline;
 
-    private SeededRandom SeededRandom => _cluster.World.ChanceOfFaults;
+    private bool IsClean => Cluster.Verdict.IsClean;
 
-    /// <summary>Plays it.</summary>
+    private long NodeTimeoutUs => 1000L * Cluster.Plan.NodeTimeoutMs;
+
     public ScheduleResult Run()
     {
         try
         {
-            Play();
+            if (Cluster.Create()) Timeline.Play(Play);
         }
         catch (Exception thrown)
         {
-            _cluster.Verdict.Violated($"the run itself failed: {thrown}");
+            Cluster.Verdict.Violated($"the run itself failed: {thrown}");
         }
 
-        _cluster.End();
-        return new ScheduleResult(
-            Seed, _cluster.Plan, _cluster.Verdict.Violations, World.Counters, World.Trace.Value, World.NowUs, World.EventCount, _count,
-                _story.ToString());
+        Cluster.End();
+        _coverage.Add(Cluster);
+        foreach (ExcusedLoss loss in Cluster.Judgment?.Losses ?? []) Tell($"excused: {loss.Writes} writes lost by {loss.Excuse}");
+        return new ScheduleResult(_scenario.Only(fault => fault.Number <= _lastBegun), Cluster.Verdict.Violations, Cluster.Verdict.Kind,
+            _coverage, World.Trace.Value, World.NowUs, World.EventCount, Cluster.Inspector.Story.ToString());
     }
 
-    private bool IsClean => _cluster.Verdict.IsClean;
-
-    private void Play()
+    private async Task<bool> Play()
     {
-        if (!_cluster.Create()) return;
-        Tell("created");
-        _cluster.StartClients();
-        World.RunFor(2 * Second + SeededRandom.Below(5 * Second));
-        while (IsClean && (World.NowUs < MinUs || _count < MinFaults)) Episode();
-        if (!IsClean) return;
-        World.RunUntil(() => _cluster.IsConverged() && _cluster.AllInSync(), _cluster.HealBoundUs);
-        _cluster.JudgeLosses();
-        _cluster.JudgeReplicas();
+        Tell("the cluster is created");
+        Cluster.StartClients();
+        await Hurry();
+        foreach (IGrouping<int, PlannedFault> episode in _scenario.Faults.GroupBy(static fault => fault.Episode))
+        {
+            await Episode([.. episode]);
+            if (!IsClean || !await Rest()) return false;
+        }
+
+        return await End();
     }
 
-    /// <summary>One to three faults, their mending, and the return to rest.</summary>
-    private void Episode()
+    private async Task Episode(PlannedFault[] faults)
     {
-        int together = SeededRandom.Below(4) switch { 0 => 3, 1 => 2, _ => 1 };
-        var mending = new List<Action>();
-        bool alone = together == 1;
-        for (int i = 0; i < together && IsClean; i++)
+        var mends = new List<(PlannedFault Fault, Mend Mend, SeededRandom Random)>();
+        foreach (PlannedFault fault in faults.TakeWhile(_ => IsClean))
         {
-            FaultKind kind = _faults.Draw();
-            if (alone && kind is FaultKind.KillPrimary or FaultKind.PowerFailure)
+            var random = new SeededRandom(new SeededRandom(_scenario.Seed).Next() + (ulong)fault.Number);
+            var pace = new SeededRandom(random.Next());
+            if (mends.Count == 0 && pace.Below(3) != 0) await Timeline.Delay(Second + pace.Below(4 * Second));
+            await Hurry();
+            bool wasWell = faults.Length == 1 && IsWell();
+            _lastBegun = fault.Number;
+            Cluster.ActiveFaults++;
+            Cluster.Load.Hurry(HurryUs);
+            Mend? mend = await FaultTable.Begin(fault, Cluster, random);
+            if (mend is null)
             {
-                LoseOne(kind, mending);
-            }
-            else
-            {
-                Tell($"{kind}");
-                mending.Add(_faults.Begin(kind));
-                World.RunFor(SeededRandom.Below(Math.Max(2, 2 * _cluster.Plan.NodeTimeoutMs)) * 1000L);
+                Cluster.ActiveFaults--;
+                continue;
             }
 
-            _count++;
+            _coverage.Add(fault.Kind);
+            mends.Add((fault, mend, pace));
+            if (wasWell && fault.Kind is FaultKind.KillPrimary or FaultKind.PowerFailure && pace.Below(3) != 0) await CheckFailover();
+            else await Timeline.Delay(pace.Below(pace.Below(4) == 0 ? Second / 4 : 3 * NodeTimeoutUs));
         }
 
-        World.RunFor(SeededRandom.Below(4) == 0 ? SeededRandom.Below(Second) : SeededRandom.Below(3 * _cluster.Plan.NodeTimeoutMs) * 1000L);
-        while (mending.Count > 0)
+        foreach ((PlannedFault fault, Mend mend, SeededRandom pace) in mends.OrderBy(static each => each.Random.Next()))
         {
-            int at = SeededRandom.Below(mending.Count);
-            mending[at]();
-            mending.RemoveAt(at);
-            if (mending.Count > 0) World.RunFor(SeededRandom.Below(2 * Second));
+            await Hurry();
+            Tell($"mending {fault.Kind}");
+            await mend();
+            Cluster.ActiveFaults--;
+            if (Cluster.ActiveFaults > 0) await Timeline.Delay(pace.Below(Second));
         }
-
-        Rest();
     }
+
+    private Task Hurry()
+    {
+        Cluster.Load.Hurry(HurryUs);
+        return Timeline.Delay(HurryUs * 2 / 3);
+    }
+
+    private bool IsWell() =>
+        Cluster.IsUndisturbed(World.NowUs - NodeTimeoutUs) && Cluster.IsConverged() && Cluster.AllInSync() && Cluster.AgreesOnVoters();
 
     /// <summary>A primary or a machine is lost while all else is well: whoever has an heir must be replaced within the bound.</summary>
-    private void LoseOne(FaultKind kind, List<Action> mending)
+    private async Task CheckFailover()
     {
-        bool wellBefore = _cluster.IsConverged() && _cluster.AllInSync() && _cluster.AgreesOnVoters();
-        mending.Add(_faults.Begin(kind));
-        Tell($"{kind} alone, {(wellBefore ? "all well before" : "not all well before")}");
-        if (!wellBefore || !MajorityAndHeirsLive() || SeededRandom.Below(3) == 0) return;
-        if (World.RunUntil(_cluster.IsServed, _cluster.FailoverBoundUs)) return;
-        _cluster.Verdict.Violated(
-            $"{_cluster.FailoverBoundUs / 1000} ms after a loss with a living majority and replicas in sync, not every slot is served");
+        if (!MajorityAndHeirsLive() || await Timeline.Until(Cluster.IsServed, Cluster.FailoverBoundUs, VirtualCluster.LookEveryUs)) return;
+        Cluster.Verdict.Violated(
+            $"{Cluster.FailoverBoundUs / 1000} ms after a loss with a living majority and replicas in sync, not every slot is served");
     }
 
     private bool MajorityAndHeirsLive()
     {
-        NodeSeat? witness = _cluster.Seats.Find(seat => seat.IsRunning);
-        if (witness?.View is not { } view) return false;
-        int voting = Array.FindAll(view.Voters.Members, id => _cluster.Find(id) is { IsRunning: true }).Length;
-        if (voting * 2 < view.Voters.Members.Length) return false;
-        int primaries = 0, living = 0;
-        for (int i = 0; i < view.Nodes.All.Count; i++)
-        {
-            Cluster.ClusterNode node = view.Nodes.All[i];
-            if (!node.IsPrimary || node.Slots.Count == 0) continue;
-            primaries++;
-            if (_cluster.Find(node.Id) is { IsRunning: true })
-            {
-                living++;
-                continue;
-            }
-
-            // Its process is gone; is one of its replicas, which was in sync a moment ago, alive?
-            bool heir = false;
-            foreach (NodeSeat seat in _cluster.Seats)
-                heir |= seat is { IsRunning: true, View.Myself.IsReplica: true } && seat.View!.Myself.Primary?.Id == node.Id;
-            if (!heir) return false;
-        }
-
-        return voting > 0 || living > primaries / 2;
+        if (Cluster.Seats.Find(static seat => seat.IsRunning)?.View is not { } view) return false;
+        bool Runs(NodeId id) => Cluster.Find(id) is { IsRunning: true };
+        bool HasHeir(ClusterNode primary) => Cluster.Seats.Exists(seat => seat.IsRunning && seat.View?.Myself.Primary?.Id == primary.Id);
+        ClusterNode[] primaries = [.. view.Nodes.All.Where(static node => node.ServesSlots)];
+        int voting = view.Voters.Members.Count(Runs);
+        return voting * 2 >= view.Voters.Members.Length && primaries.All(primary => Runs(primary.Id) || HasHeir(primary))
+            && (voting > 0 || primaries.Count(primary => Runs(primary.Id)) > primaries.Length / 2);
     }
 
-    private void Rest()
+    /// <summary>Waits until all nodes agree, and judges the history.</summary>
+    private async Task<bool> Rest()
     {
-        if (!IsClean) return;
-        _faults.SwitchOnAll();
-        long from = World.NowUs;
-        bool rested = World.RunUntil(() => ComesToRest(), _cluster.HealBoundUs);
-        Tell($"at rest again after {(World.NowUs - from) / 1000} ms");
-        if (rested)
-        {
-            _faults.EndMoves();
-            _cluster.Inspector.Wire.Settled();
-            _cluster.Inspector.Losses.Settled();
-        }
-
-        if (!rested)
-        {
-            _cluster.Verdict.Violated(
-                $"{_cluster.HealBoundUs / 1000} ms after everything was mended the cluster is not at rest: {_cluster.WhyNot()}");
-            return;
-        }
-
-        World.RunFor(SeededRandom.Below(3) == 0 ? 100_000 : Second + SeededRandom.Below(20 * Second));
+        Cluster.SwitchOnAll();
+        if (!await Converge()) return false;
+        await CloseOpenSlots();
+        Cluster.Inspector.Wire.Settled();
+        Cluster.Inspector.Excuses.Settled();
+        if (await Cluster.JudgeAsync() is not { } judgment) return false;
+        Cluster.JudgeReplicas();
+        Tell($"at rest; {judgment.LostWrites} of {judgment.AcknowledgedWrites} acknowledged writes are lost so far");
+        return IsClean;
     }
 
-    private long _nextLookUs;
-    private bool _lookedWell;
-
-    /// <summary>Looked at four times a second only: the question is dear.</summary>
-    private bool ComesToRest()
+    private async Task<bool> Converge()
     {
-        if (World.NowUs < _nextLookUs) return _lookedWell;
-        _nextLookUs = World.NowUs + Second / 4;
-        _cluster.StartMissing();
-        _lookedWell = _cluster.IsConverged();
-        return _lookedWell;
+        long mendedAtUs = World.NowUs;
+        string? WhyNot() => Cluster.WhyNot() ?? Cluster.WhoIsBehind(mendedAtUs);
+        bool IsAtRest()
+        {
+            foreach (NodeSeat seat in Cluster.Seats)
+                if (seat.Process is { ExitCode: not (null or 0) } failed && failed.StartedAtUs > mendedAtUs)
+                    Cluster.Verdict.Violated($"{seat.Name} does not start: {failed.LastLog.LastOrDefault()?.Trim()}", "Refusal");
+            Cluster.StartMissing();
+            return !IsClean || WhyNot() is null;
+        }
+
+        if (await Timeline.Until(IsAtRest, Cluster.HealBoundUs, VirtualCluster.LookEveryUs)) return IsClean;
+        Cluster.Verdict.Violated($"{Cluster.HealBoundUs / 1000} ms after everything was mended the cluster is not at rest: {WhyNot()}");
+        return false;
     }
 
-    private void Tell(string what) => _story.Append($"{World.NowUs / 1000,8} ms  {what}\n");
+    /// <summary>The operator ends the moves of single slots that a fault has interrupted, on every primary.</summary>
+    private async Task CloseOpenSlots()
+    {
+        foreach (int slot in Cluster.OpenSlots)
+            foreach (NodeSeat seat in Cluster.Seats.Where(static seat => seat.View is { Myself.IsPrimary: true }))
+                await Cluster.Operator.AskAsync(seat.Address, "CLUSTER", "SETSLOT", $"{slot}", "STABLE");
+        Cluster.OpenSlots.Clear();
+    }
+
+    /// <summary>Without load, every replica catches up, and nothing is left of a migration.</summary>
+    private async Task<bool> End()
+    {
+        Cluster.Load.Workload.IsPaused = true;
+        bool IsOver() => Cluster.AllLevel() && Cluster.WithIncomingKeys() is null;
+        if (await Timeline.Until(IsOver, 2 * Cluster.HealBoundUs, VirtualCluster.LookEveryUs)) return await Rest();
+        Cluster.Verdict.Violated(Cluster.WithIncomingKeys() is { } seat
+            ? $"{seat.Name} still holds keys that came for slots of others" : "a replica does not catch up with its primary");
+        return false;
+    }
+
+    private void Tell(string line) => Cluster.Inspector.Story.Add(line);
 }

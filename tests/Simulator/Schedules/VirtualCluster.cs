@@ -1,11 +1,15 @@
 using System;
 using System.Collections.Generic;
 using System.Linq;
+using System.Threading.Tasks;
 using Hexad.Cluster;
 using Hexad.Core;
+using Hexad.Histories;
 using Hexad.Simulator.Checks;
+using Hexad.Simulator.Faults;
 using Hexad.Simulator.Load;
 using Hexad.Simulator.Virtual;
+using Hexad.Traffic;
 
 namespace Hexad.Simulator.Schedules;
 
@@ -15,21 +19,33 @@ namespace Hexad.Simulator.Schedules;
 /// </summary>
 public sealed class VirtualCluster
 {
+    /// <summary>How often to ask a question about all nodes, which is too dear to be asked after every event.</summary>
+    public const long LookEveryUs = 100_000;
+
     private const long Second = 1_000_000;
     private const long FreshMs = 10_500;
-    private readonly Engine.Seam.Endpoint[] _seeds;
+    private readonly Checker _checker;
+    private readonly Machine[] _clientMachines;
+    private long _stalledUntilUs;
 
     public VirtualCluster(ulong seed, ClusterPlan plan)
     {
         Plan = plan;
         World = new World(seed);
         World.Network.BaseLatencyUs = plan.LatencyUs;
-        Inspector = new Inspector(World);
+        var history = new History();
+        _checker = new Checker(history, plan.Promise);
+        Inspector = new Inspector(World, _checker, plan.Promise, plan.NodeTimeoutMs);
         World.Watcher = Inspector;
-        Inspector.Views.Promoted = JudgeWinner;
-        Inspector.Losses.Log = plan.Log;
-        Inspector.Losses.MaxLeaseUs = 1_000L * plan.NodeTimeoutMs + Second / 2;
-        for (int i = 0; i < plan.Machines; i++) World.AddMachine($"10.0.0.{i + 1}").Disk.LoadsSlowly = plan.LoadsSlowly;
+        Inspector.Owners.Elected = JudgeWinner;
+        Inspector.Owners.HasLogs = plan.Log is not null;
+        history.Completed += Inspector.Owners.CheckConfirmed;
+        for (int i = 0; i < plan.Machines; i++)
+        {
+            Disk disk = World.AddMachine($"10.0.0.{i + 1}").Disk;
+            (disk.LoadsSlowly, disk.Reorders) = (plan.LoadsSlowly, plan.DisksReorder);
+        }
+
         for (int i = 0; i < plan.Nodes; i++)
         {
             Machine machine = SeatMachine(i);
@@ -37,9 +53,16 @@ public sealed class VirtualCluster
             Seats.Add(new NodeSeat(i, machine, port) { BusSecret = plan.BusSecret });
         }
 
-        _seeds = new Engine.Seam.Endpoint[plan.Nodes];
-        ClientMachine = World.AddMachine("10.0.1.1");
+        _clientMachines = [World.AddMachine("10.0.1.1"), World.AddMachine("10.0.1.3")];
         Operator = new OperatorConsole(World, World.AddMachine("10.0.1.2"));
+        Upkeep = new UpkeepProgress(plan.BusSecret);
+        Load = new VirtualLoad(World, new Workload(history, new LoadOptions
+        {
+            PauseUs = plan.ClientPauseUs,
+            ScriptSteps = plan.ScriptSteps,
+            Favored = plan.Favored,
+            LargeBytes = plan.LargeBytes,
+        }));
     }
 
     public ClusterPlan Plan { get; }
@@ -53,12 +76,20 @@ public sealed class VirtualCluster
     /// <summary>The nodes: first the primaries of the start, then the replicas, each of the primary i modulo their number.</summary>
     public List<NodeSeat> Seats { get; } = [];
 
-    /// <summary>Where the clients run.</summary>
-    public Machine ClientMachine { get; }
-
     public OperatorConsole Operator { get; }
 
-    public List<VirtualClient> Clients { get; } = [];
+    public VirtualLoad Load { get; }
+
+    public UpkeepProgress Upkeep { get; }
+
+    /// <summary>The slots for which an operator has begun a move by SETSLOT.</summary>
+    public List<int> OpenSlots { get; } = [];
+
+    /// <summary>The number of faults that have begun and have not been mended.</summary>
+    public int ActiveFaults { get; set; }
+
+    /// <summary>The last verdict on the history of the clients; null before the first.</summary>
+    public Judgment? Judgment { get; private set; }
 
     /// <summary>How long after all faults are mended the views must agree and every slot must be served, in microseconds.</summary>
     public long HealBoundUs => 45 * Second + 4_000L * Plan.NodeTimeoutMs;
@@ -78,8 +109,7 @@ public sealed class VirtualCluster
     {
         Invariant.That(!seat.IsAlive);
         seat.ShouldRun = true;
-        seat.Process = new Process(World, seat.Machine, seat.Name, seat.Folder,
-            HexadOccupant.Maker(Plan, seat)) { ReadingNs = Plan.ScriptSteps > 0 ? 20_000_000 : 250 };
+        seat.Process = new Process(World, seat.Machine, seat.Name, seat.Folder, HexadOccupant.Maker(Plan, seat));
     }
 
     /// <summary>Starts every node that ought to run and does not, on machines that are on.</summary>
@@ -94,11 +124,37 @@ public sealed class VirtualCluster
     }
 
     /// <summary>A careful operator looks first whether what has stopped has been replaced, for a while; then he starts it.</summary>
-    public void StartWhenReplaced()
+    public async Task StartWhenReplaced()
     {
-        if (Plan.CarefulOperator) World.RunUntil(IsServed, FailoverBoundUs);
+        if (Plan.CarefulOperator) await World.Timeline.Until(IsServed, FailoverBoundUs, LookEveryUs);
         StartMissing();
     }
+
+    /// <summary>Switches every machine on and starts every process that ought to run.</summary>
+    public void SwitchOnAll()
+    {
+        foreach (Machine machine in World.Machines)
+            if (!machine.IsOn) machine.SwitchOn();
+        StartMissing();
+    }
+
+    /// <summary>Holds back what one end of a connection sends. No mending ends that sooner.</summary>
+    public void Stall(Socket socket, long untilUs)
+    {
+        socket.Stall(untilUs);
+        _stalledUntilUs = Math.Max(_stalledUntilUs, untilUs);
+    }
+
+    public void StepWallClock(Machine machine, long byUs)
+    {
+        NoteClocks();
+        machine.StepWallClock(byUs);
+        NoteClocks();
+    }
+
+    /// <summary>Tells the checker how wrong the wall clocks are. Between two calls, their errors change linearly.</summary>
+    public void NoteClocks() =>
+        _checker.ClockErrorUs = Math.Max(_checker.ClockErrorUs, World.Machines.Max(static machine => Math.Abs(machine.WallErrorUs)));
 
     /// <summary>Starts all nodes and makes a cluster of them; false when they do not come together in time.</summary>
     public bool Create()
@@ -128,60 +184,62 @@ public sealed class VirtualCluster
     public void StartClients()
     {
         SeedsChanged();
-        for (int i = 0; i < Plan.Clients; i++)
-        {
-            var client = new VirtualClient(World, ClientMachine, i, Plan.KeysPerClient, _seeds, Plan.ClientPauseUs,
-                Verdict.Violated) { ScriptSteps = Plan.ScriptSteps };
-            Clients.Add(client);
-            client.Start();
-        }
+        for (int i = 0; i < Plan.Clients; i++) Load.AddClient(_clientMachines[i % _clientMachines.Length]);
     }
 
     /// <summary>Clients know where the nodes are when they start to look for a slot.</summary>
     public void SeedsChanged()
     {
-        for (int i = 0; i < _seeds.Length; i++) _seeds[i] = Seats[i].Address;
+        Load.Seeds.Clear();
+        Load.Seeds.AddRange(Seats.Select(static seat => seat.Address.ToString()));
     }
 
-    /// <summary>Lets the clients read everything back and judges what is lost.</summary>
-    public void JudgeLosses()
-    {
-        foreach (VirtualClient client in Clients) client.ReadAll();
-        World.RunUntil(() => Clients.TrueForAll(client => client.IsFinished), 120 * Second);
-        foreach (VirtualClient client in Clients)
-        {
-            if (client.IsFinished) continue;
-            Verdict.Violated($"a client cannot read everything in the end: {client}");
-            return;
-        }
-
-        foreach (VirtualClient client in Clients)
-            foreach (KeyHistory key in client.Keys) Inspector.Losses.Judge(key, Inspector.Views.Promotions);
-    }
-
-    private static long IncomingKeys(NodeSeat seat) =>
-        seat.View is null ? 0 : ((ClusterOccupant)seat.Process!.Occupant).IncomingKeyCount;
+    /// <summary>Runs the world until <see cref="JudgeAsync"/> is done.</summary>
+    public Judgment? Judge() => World.Timeline.Play(JudgeAsync);
 
     /// <summary>
-    /// A replica that has come as far as its primary holds as many keys as it; and no keys are left that came for slots of others.
+    /// Lets the clients of a cluster at rest read everything, and judges their whole history. Null if they cannot read everything.
     /// </summary>
+    public async Task<Judgment?> JudgeAsync()
+    {
+        if (await Load.Audit(HealBoundUs + Math.Max(0, _stalledUntilUs - World.NowUs)) is { } obstacle)
+        {
+            Verdict.Violated(obstacle, "Unreadable");
+            return null;
+        }
+
+        NoteClocks();
+        World.Counters.Count(Counter.Verdicts);
+        Judgment = Inspector.Excuses.Judge(slot => Owner(slot) is { } owner ? Occupant(owner).State : default);
+        foreach (Violation violation in Judgment.Violations.Take(3))
+        {
+            Verdict.Violated($"{violation.Kind} in {violation.Key} (slot {violation.Operations[0].Slot}): {violation.Text}" + string.Concat(
+                violation.Operations.Select(each => $"\n    {each}\n        {Inspector.Excuses.Explain(each)}")), $"{violation.Kind}");
+        }
+
+        return Judgment;
+    }
+
+    /// <summary>Whether every replica has come as far as its primary.</summary>
+    public bool AllLevel() => Seats.TrueForAll(seat => seat.View is { Myself.IsPrimary: true } || LevelPrimary(seat) is not null);
+
+    /// <summary>A replica that has come as far as its primary has the same keys and values.</summary>
     public void JudgeReplicas()
     {
-        World.RunFor(5 * Second);
-        // A target waits ten seconds for a source that has gone silent.
-        World.RunUntil(() => Seats.TrueForAll(static seat => IncomingKeys(seat) == 0), 15 * Second);
+        var digests = new Dictionary<NodeSeat, string>();
         foreach (NodeSeat seat in Seats)
         {
-            if (IncomingKeys(seat) is > 0 and var left)
-                Verdict.Violated($"{seat.Name} still holds {left} keys that came for slots of others");
-            if (seat.View is not { Myself: { IsReplica: true, Primary: { } followed } } || Find(followed.Id) is not { } primary) continue;
-            ReplicationStatus here = seat.Replication, there = primary.Replication;
-            if (here.History != there.History || here.Offset != there.Offset) continue;
-            long mine = ((ClusterOccupant)seat.Process!.Occupant).KeyCount, theirs = ((ClusterOccupant)primary.Process!.Occupant).KeyCount;
-            if (mine != theirs) Verdict.Violated(
-                $"{seat.Name} holds {mine} keys and its primary {primary.Name} {theirs}, both at offset {here.Offset}");
+            if (LevelPrimary(seat) is not { } primary) continue;
+            World.Counters.Count(Counter.ComparedReplicas);
+            if (!digests.TryGetValue(primary, out string? digest)) digest = digests[primary] = Occupant(primary).Digest();
+            if (Occupant(seat).Digest() == digest) continue;
+            Verdict.Violated($"{seat.Name} ({Occupant(seat).KeyCount} keys) has other data than its primary {primary.Name} " +
+                $"({Occupant(primary).KeyCount} keys), both with {Occupant(seat).State}");
         }
     }
+
+    /// <summary>The first node that holds keys which came for slots of others.</summary>
+    public NodeSeat? WithIncomingKeys() => Seats.Find(static seat => seat.View is not null && Occupant(seat).IncomingKeyCount > 0);
 
     /// <summary>Ends everything: counts what nodes counted, gives memory back.</summary>
     public void End()
@@ -205,13 +263,8 @@ public sealed class VirtualCluster
 
     // ---- questions
 
-    /// <summary>
-    /// How many things now disturb the network, a disk or a process in a way that may delay what nodes know of each other.
-    /// </summary>
-    public int Disturbances { get; set; }
-
-    /// <summary>When the last of them was mended.</summary>
-    public long DisturbedAtUs { get; set; }
+    /// <summary>Whether there is one fault at most, and no earlier one has had an effect on the network since a time.</summary>
+    public bool IsUndisturbed(long sinceUs) => ActiveFaults <= 1 && _stalledUntilUs < sinceUs;
 
     /// <summary>The node with this id, if its process is alive.</summary>
     public NodeSeat? Find(NodeId id) => Seats.Find(seat => seat.View?.Myself.Id == id);
@@ -260,6 +313,20 @@ public sealed class VirtualCluster
         return null;
     }
 
+    /// <summary>A node that is loading, or has not heard from another since a time: views that agree may only be old.</summary>
+    public string? WhoIsBehind(long sinceUs)
+    {
+        foreach (NodeSeat seat in Seats)
+        {
+            if (seat.View is not null && !Occupant(seat).HasLoaded) return $"{seat.Name} is loading";
+            bool IsSilent(ClusterNode node) => !node.IsMyself && seat.Machine.WorldTimeUs(node.DataReceived) < sinceUs;
+            if (seat.View?.Nodes.All.FirstOrDefault(IsSilent) is { } silent)
+                return $"{seat.Name} hears nothing from {Find(silent.Id)?.Name ?? silent.Id.ToString()}";
+        }
+
+        return null;
+    }
+
     /// <summary>Whether all nodes go by the same list of voters, and in a cluster with one or two shards replicas are on it.</summary>
     public bool AgreesOnVoters()
     {
@@ -284,6 +351,16 @@ public sealed class VirtualCluster
     }
 
     // ---- details
+
+    private static ClusterOccupant Occupant(NodeSeat seat) => (ClusterOccupant)seat.Process!.Occupant;
+
+    private NodeSeat? Owner(int slot) => Seats.Where(seat => seat.View is { } view && view.Slots.Owner(slot) == view.Myself)
+        .MaxBy(static seat => seat.View!.Myself.ConfigEpoch);
+
+    /// <summary>The primary of a replica, if both have the same state and neither is in the middle of a change.</summary>
+    private NodeSeat? LevelPrimary(NodeSeat seat) =>
+        seat.View is { Myself: { IsReplica: true, Primary: { } followed } } && seat.Replication is { PrimaryLinkUp: true, IsLoading: false }
+        && Find(followed.Id) is { Process.IsInScript: false } primary && Occupant(primary).State == Occupant(seat).State ? primary : null;
 
     private Machine SeatMachine(int index)
     {
@@ -360,25 +437,11 @@ public sealed class VirtualCluster
         return false;
     }
 
-    /// <summary>
-    /// Nobody is elected while the primary still serves. The right replica wins: nobody without data while somebody has it, and, when
-    /// nothing but a loss disturbed the cluster, nobody who has less than a living sibling of the same history.
-    /// </summary>
-    private void JudgeWinner(Process winner, NodeId replaced, ReplicationStatus before, bool asked)
+    /// <summary>Nobody is elected while the primary still serves.</summary>
+    private void JudgeWinner(Process winner, NodeId replaced)
     {
-        if (asked) return;
         if (Find(replaced) is { } old && Serves(old) && !IsAgreed(old, winner))
             Verdict.Violated($"{winner.Name} was elected while {old.Name} served");
-        bool calm = Disturbances == 0 && World.NowUs - DisturbedAtUs > 60 * Second;
-        foreach (NodeSeat seat in Seats)
-        {
-            if (!seat.IsRunning || seat.Process == winner || seat.View is not { } view || seat.Replication is not { HasData: true } theirs)
-                continue;
-            if (view.Myself.Id != replaced && view.Myself.Primary?.Id != replaced) continue;
-            if (!before.HasData && calm) Verdict.Violated($"{winner.Name} was elected without data although {seat.Name} has it");
-            else if (calm && view.Myself.IsReplica && theirs.History == before.History && theirs.Offset > before.Offset)
-                Verdict.Violated($"{winner.Name} was elected at offset {before.Offset} although {seat.Name} is at {theirs.Offset}");
-        }
     }
 
     /// <summary>

@@ -1,6 +1,7 @@
 using System;
 using System.IO;
 using System.Threading;
+using Hexad.Simulator.Virtual;
 
 namespace Hexad.Simulator.Schedules;
 
@@ -11,14 +12,15 @@ namespace Hexad.Simulator.Schedules;
 internal sealed class Watchdog : IDisposable
 {
     private static readonly TimeSpan Period = TimeSpan.FromSeconds(30);
-    private readonly Schedule _schedule;
+    private readonly World _world;
+    private readonly string _command;
     private readonly TextWriter _output;
     private readonly Timer _timer;
     private long _events = -1;
 
-    public Watchdog(Schedule schedule, TextWriter output)
+    public Watchdog(World world, TextWriter output, string command)
     {
-        (_schedule, _output) = (schedule, output);
+        (_world, _output, _command) = (world, output, command);
         _timer = new Timer(_ => Look(), null, Period, Period);
     }
 
@@ -26,15 +28,15 @@ internal sealed class Watchdog : IDisposable
 
     private void Look()
     {
-        long events = _schedule.Cluster.World.EventCount;
+        long events = _world.EventCount;
         if (events != _events)
         {
             _events = events;
             return;
         }
 
-        _output.WriteLine($"seed {_schedule.Seed}: VIOLATION one step of a node does not end");
-        _output.WriteLine($"again: make sim SEED={_schedule.Seed}");
+        _output.WriteLine("VIOLATION one step of a node does not end");
+        _output.WriteLine($"again: {_command}");
         _output.Flush();
         Environment.Exit(1);
     }

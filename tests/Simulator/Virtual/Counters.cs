@@ -1,22 +1,23 @@
-using System.Text;
-
 namespace Hexad.Simulator.Virtual;
 
-/// <summary>What a run counts. None may be zero at the end of a run of many schedules: what never happened was not tested.</summary>
+/// <summary>
+/// The rare states that a run counts. None may be zero at the end of a run of many schedules: what never happened was not tested.
+/// </summary>
 public enum Counter
 {
+    SmallClusters,
+    LargeClusters,
+    WithoutPersistence,
+    WithSnapshots,
+    WithSyncEverySecond,
+    WithSyncAlways,
     ProcessCrashes,
     MachineCrashes,
+    CrashesInScripts,
     Restarts,
     GracefulStops,
-    WholeRestarts,
     Pauses,
-    PausedShards,
-    SymmetricPartitions,
-    OneWayPartitions,
-    LossyPaths,
-    SlowPaths,
-    StalledFlows,
+    ScriptPumps,
     ConnectionResets,
     HalfOpenLinks,
     RejectedConnects,
@@ -25,28 +26,25 @@ public enum Counter
     LateDeliveries,
     DuplicatedMessages,
     FragmentedReads,
-    ClockSteps,
-    SlowDisks,
-    FullDisks,
     SyncErrors,
     TornWrites,
-    TornConfigs,
-    ContestedElections,
-    LaggingReplicas,
-    LatePrimaryLosses,
+    HolesInFiles,
     InterruptedReplaces,
     LostUnsyncedRenames,
-    ManualFailovers,
-    ForcedFailovers,
-    Takeovers,
-    MovedNodes,
-    ChangedSecrets,
-    MovedSlots,
-    MigrationsBegun,
+    ReorderedNames,
+    RefusedTornConfigs,
+    LogRewrites,
+    StartsFromSnapshots,
+    RestartedPrimaries,
     Migrations,
     ElectionsBegun,
     Elections,
+    ElectionsWithRivals,
+    PlannedPromotions,
+    ForcedPromotions,
+    Takeovers,
     VotesGiven,
+    VoterChanges,
     FastSuspicions,
     SlowSuspicions,
     StalePackets,
@@ -54,18 +52,14 @@ public enum Counter
     HalfDoneHandshakes,
     FullResyncs,
     PartialResyncs,
+    ComparedReplicas,
+    Verdicts,
     WritesAcknowledged,
     ReadsAnswered,
-    Redirections,
-    ClusterDownReplies,
     UnknownOutcomes,
-    LostWritesExcused,
-    LostWithRestart,
-    LostThoughReplicated,
-    StartsFromSnapshots,
 }
 
-/// <summary>The counts of one world, or of many added up.</summary>
+/// <summary>The counts of one world.</summary>
 public sealed class Counters
 {
     private static readonly int Size = System.Enum.GetValues<Counter>().Length;
@@ -79,19 +73,4 @@ public sealed class Counters
 
     /// <summary>Counts many.</summary>
     public void Count(Counter counter, long times) => _counts[(int)counter] += times;
-
-    /// <summary>Adds the counts of another world.</summary>
-    public void Add(Counters other)
-    {
-        for (int i = 0; i < Size; i++) _counts[i] += other._counts[i];
-    }
-
-    /// <summary>One line a counter, the zeros marked.</summary>
-    public override string ToString()
-    {
-        var text = new StringBuilder();
-        for (int i = 0; i < Size; i++)
-            text.Append($"{(Counter)i,-24}{_counts[i],12}").Append(_counts[i] == 0 ? "  never happened\n" : "\n");
-        return text.ToString();
-    }
 }

@@ -14,7 +14,7 @@ namespace Hexad.Simulator.Virtual;
 /// </code>
 ///
 /// At a power failure a file keeps its durable image and, of bytes appended since, any number, perhaps with zeros at
-/// the end; of the journal any prefix is kept, as journalling file systems do.
+/// the end; of the journal any prefix is kept, as ext4 does it. A disk that <see cref="Reorders"/> keeps no more than POSIX promises.
 /// </summary>
 public sealed class Disk
 {
@@ -45,9 +45,21 @@ public sealed class Disk
 
     /// <summary>
     /// Whether the drive lied about its last sync: then the next power failure tears the file that was replaced last, at any
-    /// byte but the ends. What was there before is kept as an operator's copy.
+    /// byte before its last word. What was there before is kept as an operator's copy.
     /// </summary>
     public bool LiesAboutSync { get; set; }
+
+    /// <summary>
+    /// Whether a power failure keeps any subset of the sectors and of the changes of names that were not synced. Only the sync of a folder
+    /// makes its names durable then.
+    /// </summary>
+    public bool Reorders { get; set; }
+
+    /// <summary>Whether no fault affects it now.</summary>
+    public bool IsWell => Slowness == 1 && SyncErrorPermille == 0 && CapacityBytes == long.MaxValue;
+
+    /// <summary>How many bytes of a file survive a power failure.</summary>
+    public int SyncedLength(string path) => Find(path)?.SyncedLength ?? 0;
 
     /// <summary>All bytes in files.</summary>
     public long UsedBytes { get; private set; }
@@ -147,11 +159,23 @@ public sealed class Disk
         _journal.Add(new NameChange(path, null));
     }
 
-    internal void SyncNames()
+    /// <summary>Syncs the folder that contains a file.</summary>
+    internal void SyncFolder(string path)
     {
-        foreach (NameChange change in _journal) Apply(change);
-        _journal.Clear();
+        string folder = FolderOf(path);
+        bool IsSynced(NameChange change) => !Reorders || FolderOf(change.Path) == folder;
+        foreach (NameChange change in _journal)
+            if (IsSynced(change)) Apply(change);
+        _journal.RemoveAll(IsSynced);
     }
+
+    /// <summary>A file has been synced. A file system with one journal commits all names with it.</summary>
+    internal void FileSynced()
+    {
+        if (!Reorders) SyncFolder("/");
+    }
+
+    private static string FolderOf(string path) => path[..path.LastIndexOf('/')];
 
     internal string[] List(string folder)
     {
@@ -221,15 +245,12 @@ public sealed class Disk
     {
         _locks.Clear();
         SeededRandom dice = _world.ChanceOfDisks;
-        int kept = dice.Below(_journal.Count + 1);
-        if (kept < _journal.Count) _world.Counters.Count(Counter.LostUnsyncedRenames);
-        for (int i = 0; i < kept; i++) Apply(_journal[i]);
-        _journal.Clear();
+        LoseNames(dice);
         _names.Clear();
         UsedBytes = 0;
         foreach ((string path, DiskFile file) in _durableNames)
         {
-            if (file.PowerFailure(dice)) _world.Counters.Count(Counter.TornWrites);
+            file.PowerFailure(dice, Reorders, _world.Counters);
             _names[path] = file;
             UsedBytes += file.TakenBytes;
         }
@@ -237,14 +258,37 @@ public sealed class Disk
         if (LiesAboutSync) Tear();
     }
 
+    private void LoseNames(SeededRandom random)
+    {
+        // A change builds on the earlier ones of the same name, so it is lost with them.
+        var lost = new HashSet<string>();
+        int prefix = random.Below(_journal.Count + 1);
+        for (int i = 0; i < _journal.Count; i++)
+        {
+            NameChange change = _journal[i];
+            bool isKept = Reorders ? random.Below(2) == 0 : i < prefix;
+            if (isKept && !lost.Contains(change.Path) && !lost.Contains(change.Gone ?? change.Path))
+            {
+                if (lost.Count > 0) _world.Counters.Count(Counter.ReorderedNames);
+                Apply(change);
+                continue;
+            }
+
+            lost.Add(change.Path);
+            lost.Add(change.Gone ?? change.Path);
+        }
+
+        if (lost.Count > 0) _world.Counters.Count(Counter.LostUnsyncedRenames);
+        _journal.Clear();
+    }
+
     private void Tear()
     {
         LiesAboutSync = false;
         if (_lastReplaced is null || !_names.TryGetValue(_lastReplaced, out DiskFile? file) || file.Length < 2) return;
         _torn = (_lastReplaced, file.Bytes.ToArray());
-        Cut(file, 1 + _world.ChanceOfDisks.Below(file.Length - 1));
+        Cut(file, 1 + _world.ChanceOfDisks.Below(Math.Max(1, file.Bytes.LastIndexOf((byte)' '))));
         file.Sync();
-        _world.Counters.Count(Counter.TornConfigs);
     }
 
     private void Apply(in NameChange change)
@@ -261,109 +305,5 @@ public sealed class Disk
 
         /// <summary>The file that has the name <see cref="Gone"/> now, if another one has.</summary>
         public DiskFile? InPlaceOfGone { get; init; }
-    }
-}
-
-/// <summary>A file's content, and how much of it survives a power failure for sure.</summary>
-internal sealed class DiskFile
-{
-    private byte[] _durableImage = [];
-    private bool _rewritten;
-    private int _durableLength;
-    private (int From, int To) _dropped;
-
-    /// <summary>
-    /// Whether a sync has failed since the file was emptied: nothing is appended to it any more. (On a real machine, a process that starts
-    /// again does not know that. The simulator does not play this case.)
-    /// </summary>
-    public bool IsSpoiled { get; private set; }
-
-    /// <summary>The how many-th file of its disk it is; 0 for one from outside.</summary>
-    public required long Number { get; init; }
-
-    public byte[] Content { get; private set; } = [];
-
-    public int Length { get; private set; }
-
-    /// <summary>The length up to which disk space is reserved.</summary>
-    public int ReservedTo { get; set; }
-
-    /// <summary>The disk space of the file.</summary>
-    public long TakenBytes => Math.Max(Length, ReservedTo);
-
-    public ReadOnlySpan<byte> Bytes => Content.AsSpan(0, Length);
-
-    public void Append(ReadOnlySpan<byte> bytes)
-    {
-        if (Length + bytes.Length > Content.Length)
-        {
-            byte[] grown = new byte[Math.Max(Length + bytes.Length, Content.Length * 2)];
-            Bytes.CopyTo(grown);
-            Content = grown;
-        }
-
-        bytes.CopyTo(Content.AsSpan(Length));
-        Length += bytes.Length;
-    }
-
-    public void Cut(int length)
-    {
-        if (length < _durableLength && !_rewritten)
-        {
-            _rewritten = true;
-            _durableImage = Content[.._durableLength];
-        }
-
-        if (length > Length) Append(new byte[length - Length]);
-        Length = length;
-        _dropped = (_dropped.From, Math.Min(_dropped.To, length));
-        IsSpoiled &= length > 0;
-    }
-
-    /// <summary>
-    /// A sync has failed: the kernel regards the unsynced bytes as written now, and the next sync succeeds, but they are only in memory.
-    /// </summary>
-    public void DropUnsynced()
-    {
-        IsSpoiled = true;
-        _dropped = (_dropped.To > 0 ? _dropped.From : _durableLength, Length);
-    }
-
-    public void Sync() => Sync(Length);
-
-    /// <summary>The bytes up to a length, or up to the end of the file, are on disk.</summary>
-    public void Sync(int length)
-    {
-        _durableLength = Math.Min(length, Length);
-        _rewritten = false;
-        _durableImage = [];
-    }
-
-    /// <summary>What is left of it; true when that is neither what was synced nor what was written.</summary>
-    public bool PowerFailure(SeededRandom dice)
-    {
-        if (_rewritten)
-        {
-            if (dice.Below(2) == 0) (Content, Length) = (_durableImage, _durableImage.Length);
-            Sync();
-            return true;
-        }
-
-        (int from, int to) = (_dropped.From, Math.Min(_dropped.To, Length));
-        _dropped = default;
-        if (from < to) Content.AsSpan(from, to - from).Clear();
-        int unsynced = Length - _durableLength;
-        if (unsynced == 0) return false;
-        int kept = dice.Below(unsynced + 1);
-        Length = _durableLength + kept;
-        if (kept > 0 && dice.Below(4) == 0)
-        {
-            // The length reached the platter before the bytes did.
-            int zeros = 1 + dice.Below(kept);
-            Content.AsSpan(Length - zeros, zeros).Clear();
-        }
-
-        Sync();
-        return kept < unsynced;
     }
 }

@@ -71,6 +71,7 @@ internal sealed class DiskQueue(World world, Process process) : IScheduled
         }
 
         (work as Computation)?.Run();
+        if (work is FileWork finished) process.Occupant.Finished(finished);
         _current[kind] = null;
         Next(kind);
         process.WorkFinished(work);
@@ -151,7 +152,7 @@ internal sealed class DiskQueue(World world, Process process) : IScheduled
                 if (hasSpare && !_settled.Remove(path))
                 {
                     if (SyncFails()) return Fail(work, FileFault.Other);
-                    Disk.SyncNames();
+                    Disk.SyncFolder(path);
                 }
 
                 if (Disk.Overwrite(Disk.Find(beside) ?? Disk.Make(beside), work.Bytes.Span)) return false;
@@ -172,7 +173,7 @@ internal sealed class DiskQueue(World world, Process process) : IScheduled
                 return false;
             default:
                 if (SyncFails()) return Fail(work, FileFault.Other);
-                Disk.SyncNames();
+                Disk.SyncFolder(path);
                 if (path.EndsWith("/nodes.conf", StringComparison.Ordinal)) Disk.Replaced(path);
                 if (hasSpare) _settled.Add(path);
                 work.Size = work.Bytes.Length;
@@ -217,7 +218,7 @@ internal sealed class DiskQueue(World world, Process process) : IScheduled
 
         // What is appended during a sync may be on disk after it, or not.
         file.Sync(_lengthAtStart[(int)work.Worker]);
-        Disk.SyncNames();
+        Disk.FileSynced();
         work.Size = file.Length;
         return true;
     }
@@ -232,8 +233,9 @@ internal sealed class DiskQueue(World world, Process process) : IScheduled
         }
 
         if (SyncFails()) return Fail(work, FileFault.Other);
-        Disk.SyncNames();
+        Disk.SyncFolder(process.Absolute(work.OtherPath));
         Disk.Kept(process.Absolute(work.OtherPath));
+        if (work.OtherPath.Contains(".base.", StringComparison.Ordinal)) world.Counters.Count(Counter.LogRewrites);
         return true;
     }
 

@@ -12,9 +12,9 @@ public sealed class Machine
     private const long WallStartUs = 1_700_000_000_000_000;
     private readonly World _world;
     private readonly Dictionary<int, ListenerSlot> _listeners = [];
-    private long _bootedAtUs;
-    private long _monotonicAtBootUs;
-    private long _wallOffsetUs;
+    private long _baseUs;
+    private long _monotonicAtBaseUs;
+    private long _wallAtBaseUs;
     private int _nextEphemeralPort = 32768;
 
     internal Machine(World world, int index, string address)
@@ -24,7 +24,8 @@ public sealed class Machine
         Name = $"machine-{index}";
         Address = address;
         DriftPpm = world.ChanceOfMachines.Below(401) - 200;
-        _wallOffsetUs = world.ChanceOfMachines.Below(2_000_000) - 1_000_000;
+        _baseUs = world.NowUs;
+        _wallAtBaseUs = WallStartUs + world.NowUs + world.ChanceOfMachines.Below(40_000) - 20_000;
         Disk = new Disk(world, this);
         SwitchOn();
     }
@@ -45,7 +46,7 @@ public sealed class Machine
     public Disk Disk { get; }
 
     /// <summary>How fast both clocks run, in millionths more than the world's time.</summary>
-    public long DriftPpm { get; }
+    public long DriftPpm { get; private set; }
 
     /// <summary>Whether it runs.</summary>
     public bool IsOn { get; private set; }
@@ -61,23 +62,29 @@ public sealed class Machine
     {
         get
         {
-            long now = _world.NowUs;
-            return new StepTime(WallStartUs + _wallOffsetUs + Drifted(now), _monotonicAtBootUs + Drifted(now - _bootedAtUs));
+            long passedUs = Drifted(_world.NowUs - _baseUs);
+            return new StepTime(_wallAtBaseUs + passedUs, _monotonicAtBaseUs + passedUs);
         }
     }
+
+    /// <summary>By how much the wall clock is ahead of the true time.</summary>
+    public long WallErrorUs => _wallAtBaseUs + Drifted(_world.NowUs - _baseUs) - WallStartUs - _world.NowUs;
 
     /// <summary>The world's time at which the monotonic clock will show this many milliseconds.</summary>
     public long WorldTimeUs(MonotonicMs monotonic)
     {
-        long aheadUs = monotonic.Value * 1000 - _monotonicAtBootUs;
-        return _bootedAtUs + aheadUs - (long)((System.Int128)aheadUs * DriftPpm / (1_000_000 + DriftPpm)) + 1;
+        long aheadUs = monotonic.Value * 1000 - _monotonicAtBaseUs;
+        return _baseUs + aheadUs - (long)((System.Int128)aheadUs * DriftPpm / (1_000_000 + DriftPpm)) + 1;
     }
 
     /// <summary>Steps the wall clock, as an operator or a time daemon does.</summary>
-    public void StepWallClock(long byUs)
+    public void StepWallClock(long byUs) => _wallAtBaseUs += byUs;
+
+    /// <summary>Changes the speed of both clocks, as a time daemon does to correct them.</summary>
+    public void SetDrift(long ppm)
     {
-        _wallOffsetUs += byUs;
-        _world.Counters.Count(Counter.ClockSteps);
+        Rebase();
+        DriftPpm = ppm;
     }
 
     /// <summary>Starts the machine; its processes are started by whoever runs the world.</summary>
@@ -86,8 +93,8 @@ public sealed class Machine
         Invariant.That(!IsOn);
         IsOn = true;
         Boot++;
-        _bootedAtUs = _world.NowUs;
-        _monotonicAtBootUs = 1_000_000 + _world.ChanceOfMachines.Below(100_000_000_000);
+        Rebase();
+        _monotonicAtBaseUs = 1_000_000 + _world.ChanceOfMachines.Below(100_000_000_000);
     }
 
     /// <summary>Cuts the power: processes vanish without a word to anybody, the disk keeps what was synced and perhaps more.</summary>
@@ -141,7 +148,13 @@ public sealed class Machine
         return found;
     }
 
-    private long Drifted(long us) => us + (long)((System.Int128)us * DriftPpm / 1_000_000);
+    private void Rebase()
+    {
+        long passedUs = Drifted(_world.NowUs - _baseUs);
+        (_baseUs, _wallAtBaseUs, _monotonicAtBaseUs) = (_world.NowUs, _wallAtBaseUs + passedUs, _monotonicAtBaseUs + passedUs);
+    }
+
+    private long Drifted(long us) => us + us * DriftPpm / 1_000_000;
 
     private readonly record struct ListenerSlot(Process Process, Engine.Seam.Listener Listener);
 }

@@ -20,6 +20,9 @@ public struct NetworkPath
 
     /// <summary>Nanoseconds a byte takes: the inverse of the bandwidth.</summary>
     public int NanosecondsPerByte;
+
+    /// <summary>The last time at which the path held bytes back, broke a connection or prevented one.</summary>
+    public long TroubledAtUs;
 }
 
 /// <summary>A firewall's rule: what comes from one machine to a port of another is rejected.</summary>
@@ -31,6 +34,7 @@ public sealed record RejectRule(Machine From, Machine To, int Port);
 /// </summary>
 public sealed class Network(World world)
 {
+    private const long PromptUs = 40_000;
     private NetworkPath[] _paths = [];
     private int _machines;
 
@@ -58,8 +62,19 @@ public sealed class Network(World world)
     /// <summary>Cuts or mends (-1) one direction.</summary>
     public void Cut(Machine from, Machine to, int by)
     {
-        if (from != to) Path(from, to).Cuts += by;
+        if (from == to) return;
+        Path(from, to).Cuts += by;
+        Trouble(from, to, world.NowUs);
     }
+
+    /// <summary>Whether both directions between two machines have delivered everything promptly since a time.</summary>
+    public bool IsCalm(Machine one, Machine other, long sinceUs) =>
+        Path(one, other) is { Cuts: 0 } there && there.TroubledAtUs < sinceUs
+        && Path(other, one) is { Cuts: 0 } back && back.TroubledAtUs < sinceUs;
+
+    /// <summary>Notes that a path is not calm until a time.</summary>
+    internal void Trouble(Machine from, Machine to, long untilUs) =>
+        Path(from, to).TroubledAtUs = Math.Max(Path(from, to).TroubledAtUs, untilUs);
 
     /// <summary>Whether a rule of the firewall rejects this.</summary>
     public bool IsRejected(Machine from, Machine to, int port)
@@ -85,6 +100,7 @@ public sealed class Network(World world)
             retryUs *= 2;
         }
 
+        if (at - world.NowUs > PromptUs) Trouble(from, to, at);
         return at;
     }
 

@@ -1,3 +1,5 @@
+using System;
+using Hexad.Core;
 using Hexad.Engine.Seam;
 using Hexad.Wire;
 
@@ -13,10 +15,30 @@ public abstract class Occupant
     public abstract SegmentPool Segments { get; }
 
     /// <summary>
-    /// Something that travels with the bytes that leave after a step, for the checkers: how far the node's replication
-    /// had come when it said this. Null when there is nothing to say.
+    /// Describes the node's present state for the checkers. The result travels with the replies that the node has just written.
     /// </summary>
-    public virtual object? Mark => null;
+    public virtual object? NewMark() => null;
+
+    /// <summary>The script that the node is executing, or null. Only scripts take virtual time.</summary>
+    public virtual object? RunningScript => null;
+
+    /// <summary>Gives received bytes to the node.</summary>
+    public virtual void Receive(StepTime now, Link link, ReadOnlySpan<byte> bytes) => Node.Received(now, link, bytes);
+
+    /// <summary>The host is about to send output in the middle of a script.</summary>
+    public virtual void Pumping()
+    {
+    }
+
+    /// <summary>The node has submitted a file operation.</summary>
+    public virtual void Submitted(FileWork work)
+    {
+    }
+
+    /// <summary>The disk has finished a file operation; the node does not know that yet.</summary>
+    public virtual void Finished(FileWork work)
+    {
+    }
 
     /// <summary>What the node gets when it reads these bytes of a file.</summary>
     public virtual byte[] Reading(string path, byte[] bytes) => bytes;

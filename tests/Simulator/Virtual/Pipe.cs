@@ -217,7 +217,9 @@ internal sealed class Pipe(World world, Socket from, Socket to) : IScheduled
             return;
         }
 
-        world.At(Math.Min(world.NowUs + _retryPauseUs, giveUpAtUs + 1), this, Arrival);
+        long retryAtUs = Math.Min(world.NowUs + _retryPauseUs, giveUpAtUs + 1);
+        if (from.IsOpen) world.Network.Trouble(from.Owner.Machine, to.Owner.Machine, retryAtUs);
+        world.At(retryAtUs, this, Arrival);
         _retryPauseUs = Math.Min(_retryPauseUs * 2, world.Network.MaxRetryUs);
     }
 

@@ -27,12 +27,14 @@ public enum ProcessState
 public sealed class Process : IHost, IStation, IScheduled
 {
     private const int RunEvent = 0, WakeEvent = 1;
+    private const int ReadingNs = 250, ScriptReadingNs = 25_000_000, ShortScriptReadings = 10;
     private readonly World _world;
     private readonly Queue<Input> _inputs = new();
     private readonly List<Effect> _effects = [];
     private readonly HashSet<Link> _links = [];
     private readonly List<Link> _order = [];
     private readonly HashSet<Link> _forgotten = [];
+    private readonly List<LinkTag> _clients = [];
     private readonly Occupant _occupant;
     private readonly DiskQueue _disk;
     private readonly Dictionary<Endpoint, (string? To, byte[] Message)> _sentBefore = [];
@@ -46,6 +48,8 @@ public sealed class Process : IHost, IStation, IScheduled
     private long _batchAtUs;
     private bool _inBatch;
     private bool _isPumping;
+    private object? _script;
+    private int _scriptReadings;
 
     /// <summary>Starts a node in a process of its own.</summary>
     public Process(World world, Machine machine, string name, string folder, OccupantMaker make)
@@ -56,6 +60,7 @@ public sealed class Process : IHost, IStation, IScheduled
         machine.Disk.MakeFolder(folder);
         _disk = new DiskQueue(world, this);
         _ticksNs = world.NowUs * 1000;
+        StalledAtUs = StartedAtUs = world.NowUs;
         _occupant = make(this, world.ChanceOfProcesses.Next());
         _inputs.Enqueue(new Input(InputKind.Start, null, null, default));
         RunAt(world.NowUs);
@@ -74,11 +79,23 @@ public sealed class Process : IHost, IStation, IScheduled
     /// <summary>The node and what is known of it.</summary>
     public Occupant Occupant => _occupant;
 
+    public long StartedAtUs { get; }
+
     /// <summary>The code it ended with by itself; null while it runs or when it was killed.</summary>
     public int? ExitCode { get; private set; }
 
     /// <summary>Whether work that it submitted is being done.</summary>
     public bool IsWriting => State != ProcessState.Ended && !_disk.IsIdle;
+
+    /// <summary>Whether it is in the middle of a long script.</summary>
+    public bool IsInScript => _isPumping && State != ProcessState.Ended;
+
+    /// <summary>The last time at which it had not started, was paused or ran a long script.</summary>
+    public long StalledAtUs
+    {
+        get => _isPumping || State != ProcessState.Running ? _world.NowUs : field;
+        private set;
+    }
 
     /// <summary>What it listens on.</summary>
     public List<Listener> Listeners { get; } = [];
@@ -107,6 +124,7 @@ public sealed class Process : IHost, IStation, IScheduled
     {
         if (State != ProcessState.Paused) return;
         State = ProcessState.Running;
+        StalledAtUs = _world.NowUs;
         RunAt(_world.NowUs);
     }
 
@@ -157,9 +175,11 @@ public sealed class Process : IHost, IStation, IScheduled
     private void Forget()
     {
         _world.Watcher?.Ending(this);
+        if (_isPumping) _world.Counters.Count(Counter.CrashesInScripts);
         State = ProcessState.Ended;
         _links.Clear();
         _order.Clear();
+        _clients.Clear();
         _inputs.Clear();
         _effects.Clear();
         if (!_inBatch) _occupant.Free();
@@ -221,34 +241,36 @@ public sealed class Process : IHost, IStation, IScheduled
 
     private void Batch()
     {
-        StepTime now = Machine.Clock;
         _ticksNs = Math.Max(_ticksNs, _world.NowUs * 1000);
         (_batchTicksNs, _batchAtUs) = (_ticksNs, _world.NowUs);
         _inBatch = true;
         try
         {
-            DeliverInputs(now);
+            DeliverInputs();
+            StepTime now = Machine.Clock;
             if (_occupant.Node.NextWake <= now.Monotonic) _occupant.Node.Tick(now);
+            NoteReplies();
             _occupant.Node.EndBatch(now);
+            NoteReplies();
         }
         catch (Exception thrown)
         {
-            _inBatch = false;
+            _inBatch = _isPumping = false;
             if (_world.Watcher is null) throw;
             _world.Watcher.NodeThrew(this, thrown);
             if (State != ProcessState.Ended) Kill();
             return;
         }
 
-        CarryOut();
-        _world.Watcher?.Stepped(this);
-        _inBatch = false;
         if (State == ProcessState.Ended)
         {
             _occupant.Free();
             return;
         }
 
+        CarryOut();
+        _world.Watcher?.Stepped(this);
+        _inBatch = false;
         SeededRandom dice = _world.ChanceOfProcesses;
         _busyUntilUs = _world.NowUs + 5 + (dice.Below(64) == 0 ? dice.Below(5_000) : dice.Below(40));
         if (_inputs.Count > 0) RunAt(_busyUntilUs);
@@ -266,13 +288,26 @@ public sealed class Process : IHost, IStation, IScheduled
         _world.At(atUs, this, WakeEvent, atUs);
     }
 
-    private void DeliverInputs(StepTime now)
+    private void DeliverInputs()
     {
         while (State == ProcessState.Running && _inputs.TryDequeue(out Input input))
         {
             _world.Trace.Add(_world.NowUs);
             _world.Trace.Add(((long)Machine.Index << 8) | (long)input.Kind);
-            Deliver(now, input);
+            Deliver(Machine.Clock, input);
+            NoteReplies();
+        }
+    }
+
+    /// <summary>Marks new replies with the state in which the node wrote them. They may leave much later.</summary>
+    private void NoteReplies()
+    {
+        object? mark = null;
+        foreach (LinkTag tag in _clients)
+        {
+            if (tag.Link.Output.Written <= tag.MarkedTo) continue;
+            tag.MarkedTo = tag.Link.Output.Written;
+            tag.Marks.Enqueue((tag.MarkedTo, mark ??= _occupant.NewMark()));
         }
     }
 
@@ -306,7 +341,9 @@ public sealed class Process : IHost, IStation, IScheduled
             Descriptor = 10 + (int)(_lastNumber % 1000),
             UsesTls = listener.UsesTls,
         };
-        socket.Tag = new LinkTag(link);
+        var tag = new LinkTag(link);
+        socket.Tag = tag;
+        if (socket.Peer!.Owner is not Process) _clients.Add(tag);
         Remember(link);
         _occupant.Node.LinkOpened(now, link);
         socket.KeepAliveSeconds = link.KeepAliveSeconds;
@@ -342,9 +379,13 @@ public sealed class Process : IHost, IStation, IScheduled
             _world.Trace.Add(bytes[..size]);
             if (IsBus(tag.Link))
                 (tag.BusIn ??= new BusTap(_world, this, tag.Link, outgoing: false, tag.BusOut)).Passing(socket, bytes[..size]);
-            _occupant.Node.Received(now, tag.Link, bytes[..size]);
-            if (socket.Incoming!.HasUnread) socket.Consume(size);
-            if (socket.Incoming.HasUnread || socket.IsAtEnd) ((IStation)this).Readable(socket);
+            // A long script reads from the sockets again before this call returns.
+            byte[] copy = _world.Arrays.Rent(size);
+            bytes[..size].CopyTo(copy);
+            socket.Consume(size);
+            _occupant.Receive(now, tag.Link, copy.AsSpan(0, size));
+            _world.Arrays.Return(copy);
+            if (socket.Incoming!.HasUnread || socket.IsAtEnd) ((IStation)this).Readable(socket);
         }
         else if (socket.IsAtEnd)
         {
@@ -371,29 +412,40 @@ public sealed class Process : IHost, IStation, IScheduled
 
     // ---- what the node asks for
 
-    /// <summary>What the node takes between two readings of the clock, in nanoseconds. Scripts take long only if this is long.</summary>
-    public int ReadingNs { get; init; } = 250;
-
-    public long Ticks() => _ticksNs += ReadingNs;
+    /// <summary>The interpreter reads the clock every few thousand instructions, so a script that loops takes long.</summary>
+    public long Ticks()
+    {
+        object? script = _isPumping ? null : _occupant?.RunningScript;
+        if (script is null) return _ticksNs += ReadingNs;
+        if (script != _script) (_script, _scriptReadings) = (script, 0);
+        return _ticksNs += ++_scriptReadings > ShortScriptReadings ? ScriptReadingNs : ReadingNs;
+    }
 
     public void Pump()
     {
         if (!_inBatch || State != ProcessState.Running) return;
+        _world.Counters.Count(Counter.ScriptPumps);
         _isPumping = true;
+        NoteReplies();
         Serve();
         // What the script has taken so far passes for the others, too. They may run long scripts themselves, so this process is served
         // meanwhile.
         _world.RunFor(Math.Max(20, ((_ticksNs - _batchTicksNs) / 1000) - (_world.NowUs - _batchAtUs)));
+        while (State == ProcessState.Paused && _world.Timeline.IsWaiting) _world.StepUntil(long.MaxValue);
         _ticksNs = Math.Max(_ticksNs, _world.NowUs * 1000);
         if (State == ProcessState.Running) Serve();
         _isPumping = false;
+        StalledAtUs = _world.NowUs;
     }
 
     private void Serve()
     {
-        DeliverInputs(Machine.Clock);
+        DeliverInputs();
         _occupant.Node.Tick(Machine.Clock);
+        NoteReplies();
+        _occupant.Pumping();
         CarryOut();
+        _world.Watcher?.Stepped(this);
         ScheduleWake();
     }
 
@@ -431,7 +483,11 @@ public sealed class Process : IHost, IStation, IScheduled
 
     public void SetAckTimeout(Link link, int timeoutMs) => _effects.Add(new Effect(EffectKind.SetAckTimeout, link, timeoutMs));
 
-    public void Submit(Work work) => _effects.Add(new Effect(EffectKind.Submit, work, 0));
+    public void Submit(Work work)
+    {
+        if (work is FileWork file) _occupant.Submitted(file);
+        _effects.Add(new Effect(EffectKind.Submit, work, 0));
+    }
 
     public void Exit(int code) => _exitCode = code;
 
@@ -498,7 +554,6 @@ public sealed class Process : IHost, IStation, IScheduled
     {
         if (!socket.IsOpen) return;
         var tag = (LinkTag)socket.Tag!;
-        socket.Mark = _occupant.Mark;
         while (link.Output.Sendable > 0)
         {
             ReadOnlySpan<byte> part = link.Output.FirstPart;
@@ -509,6 +564,9 @@ public sealed class Process : IHost, IStation, IScheduled
                 return;
             }
 
+            while (tag.Marks.TryPeek(out (long End, object? Mark) next) && next.End <= link.Output.Sent) tag.Marks.Dequeue();
+            if (tag.Marks.TryPeek(out (long End, object? Mark) first)) size = (int)Math.Min(size, first.End - link.Output.Sent);
+            socket.Mark = first.Mark;
             if (tag.BusOut is null && link.Kind == LinkKind.BusOutbound && !BusTap.IsGreeting(part)) RepeatOldMessage(socket);
             if (IsBus(link)) (tag.BusOut ??= new BusTap(_world, this, link, outgoing: true, tag.BusIn)).Passing(socket, part[..size]);
             socket.Send(part[..size]);
@@ -601,6 +659,7 @@ public sealed class Process : IHost, IStation, IScheduled
     {
         if (!_links.Remove(link)) return false;
         _order.Remove(link);
+        if (link.HostState is Socket { Tag: LinkTag tag }) _clients.Remove(tag);
         return true;
     }
 
@@ -639,6 +698,8 @@ public sealed class Process : IHost, IStation, IScheduled
     private sealed class LinkTag(Link link)
     {
         public readonly Link Link = link;
+        public readonly Queue<(long End, object? Mark)> Marks = new();
+        public long MarkedTo;
         public bool ReadQueued;
         public bool FlushQueued;
         public bool Closing;

@@ -145,6 +145,7 @@ public sealed class Socket : IScheduled
     public void BreakBothEnds()
     {
         Socket? peer = Peer;
+        if (peer is not null) _world.Network.Trouble(Owner.Machine, peer.Owner.Machine, _world.NowUs);
         Broken(LinkFault.Reset);
         peer?.Broken(LinkFault.Reset);
     }
@@ -162,7 +163,6 @@ public sealed class Socket : IScheduled
     {
         if (Outgoing is null) return;
         Outgoing.StalledUntilUs = untilUs;
-        _world.Counters.Count(Counter.StalledFlows);
     }
 
     public void Fire(int kind, long argument)
@@ -210,6 +210,7 @@ public sealed class Socket : IScheduled
             if (network.IsRejected(here, there, Remote.Port))
             {
                 _world.Counters.Count(Counter.RejectedConnects);
+                network.Trouble(here, there, _world.NowUs);
                 _world.At(_world.NowUs + roundTripUs, this, Refuse);
             }
             else if (!there.TryListener(Remote.Port, out Process? process, out Listener? listener))
@@ -238,7 +239,9 @@ public sealed class Socket : IScheduled
             return;
         }
 
-        _world.At(Math.Min(_world.NowUs + _dialPauseUs, _dialDeadlineUs), this, Dialling);
+        long againAtUs = Math.Min(_world.NowUs + _dialPauseUs, _dialDeadlineUs);
+        if (there is not null) network.Trouble(here, there, againAtUs);
+        _world.At(againAtUs, this, Dialling);
         _dialPauseUs *= 2;
     }
 

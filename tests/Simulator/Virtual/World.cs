@@ -50,6 +50,7 @@ public sealed class World
         ChanceOfClients = new SeededRandom(root.Next());
         ChanceOfFaults = new SeededRandom(root.Next());
         Network = new Network(this);
+        Timeline = new Timeline(this);
     }
 
     /// <summary>The seed that decides everything.</summary>
@@ -70,6 +71,9 @@ public sealed class World
 
     /// <summary>The paths between the machines.</summary>
     public Network Network { get; }
+
+    /// <summary>Waits in virtual time.</summary>
+    public Timeline Timeline { get; }
 
     /// <summary>All machines, in the order of their making.</summary>
     public List<Machine> Machines { get; } = [];
@@ -127,6 +131,7 @@ public sealed class World
         NowUs = System.Math.Max(NowUs, atUs);
         EventCount++;
         target.Fire(kind, argument);
+        Timeline.AfterEvent();
         return true;
     }
 

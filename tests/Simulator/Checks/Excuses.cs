@@ -1,0 +1,190 @@
+// Decides for each acknowledged operation whether a fault may have discarded it. The checker asks only about keys that are not
+// linearizable as they are.
+//
+//   the reply's position ─▶ was the node replaced by then? ─ yes ─▶ excused during a takeover, or within the lease after FORCE
+//           │ no
+//           ├─▶ does the present owner hold it? ─ yes ─▶ not excused
+//           ├─▶ did a migration take it along? ─ yes ─▶ it counts as a write of the target that no failover may lose
+//           └─▶ the first later owner without it ─▶ excused if that fault may lose it; else the next one is asked
+//
+// Positions are compared by the tree of replication histories, never by time or by a window around a fault.
+using System;
+using System.Collections.Generic;
+using System.Linq;
+using Hexad.Histories;
+using Hexad.Simulator.Virtual;
+
+namespace Hexad.Simulator.Checks;
+
+/// <summary>The losses that the promise of a mode allows, computed from what each node had when.</summary>
+public sealed class Excuses(World world, Checker checker, Promise promise, Lineage lineage)
+{
+    private const long OpenEnd = long.MaxValue;
+    private readonly List<OwnerChange> _changes = [];
+    private readonly Dictionary<OwnerChange, Excuse> _excuses = new(ReferenceEqualityComparer.Instance);
+    private readonly List<OwnerChange> _departures = [];
+    private readonly List<Overruling> _overrulings = [];
+    private readonly Dictionary<OwnerChange, Excuse> _unstored = new(ReferenceEqualityComparer.Instance);
+    private readonly Dictionary<Operation, Ruling> _rulings = [];
+    private Func<int, DataState> _ownerOf = static _ => default;
+
+    /// <summary>For how long a primary may serve without an answer of the voters.</summary>
+    public required long LeaseUs { get; init; }
+
+    /// <summary>All changes in their order.</summary>
+    public IReadOnlyList<OwnerChange> Changes => _changes;
+
+    public void Add(OwnerChange change)
+    {
+        _changes.Add(change);
+        _excuses.Add(change, NewExcuse(change.Cause, change.ToString()));
+        if (change.IsRestart) _unstored.Add(change, NewExcuse(Fault.Failover, $"{change}, which had not stored all that it had received"));
+        if (change.Cause == Fault.Operator) _overrulings.Add(new Overruling(null, world.NowUs, _excuses[change]));
+    }
+
+    /// <summary>A primary has stopped serving some of its slots, to give them away with this data.</summary>
+    public void Departs(Position source, byte[] slots) => _departures.Add(new OwnerChange(Fault.Migration, source, slots));
+
+    /// <summary>An operator gives a slot to another node without its keys.</summary>
+    public void SlotIsSet(int slot) =>
+        _overrulings.Add(new Overruling(slot, 0, NewExcuse(Fault.Operator, $"SETSLOT {slot} at {world.NowUs / 1000} ms")));
+
+    /// <summary>All nodes agree about the owners again.</summary>
+    public void Settled()
+    {
+        foreach (Overruling overruling in _overrulings) overruling.ToUs = Math.Min(overruling.ToUs, world.NowUs);
+    }
+
+    /// <summary>Judges the history of a cluster that is at rest, given the data of the owner of each slot.</summary>
+    public Judgment Judge(Func<int, DataState> ownerOf)
+    {
+        _ownerOf = ownerOf;
+        _rulings.Clear();
+        return checker.Judge();
+    }
+
+    /// <summary>The row of an excuse in the table of losses.</summary>
+    public string NameOf(Excuse excuse) => _unstored.ContainsValue(excuse) ? "Failover, then restart" : $"{excuse.Fault}";
+
+    /// <summary>Says where an operation was executed, and why it is excused or not.</summary>
+    public string Explain(Operation operation) => operation.Mark is not Position mark ? "no reply"
+        : $"by {mark}: {(RulingOf(operation) is { Excuse: { } excuse } ? $"excused by {excuse}" : RulingOf(operation).Reason)}";
+
+    private Excuse NewExcuse(Fault fault, string story)
+    {
+        Excuse excuse = null!;
+        excuse = new Excuse(fault, story, operation => ReferenceEquals(RulingOf(operation).Excuse, excuse));
+        checker.Add(excuse);
+        return excuse;
+    }
+
+    private Ruling RulingOf(Operation operation)
+    {
+        if (_rulings.TryGetValue(operation, out Ruling known)) return known;
+        return _rulings[operation] = operation.Mark is Position mark ? Rule(operation, mark) : new Ruling(null, "it has no position");
+    }
+
+    private Ruling Rule(Operation operation, Position mark)
+    {
+        int slot = operation.Slot;
+        if (_overrulings.Find(each => each.Slot == slot && each.Contains(mark.AtUs)) is { } set) return new Ruling(set.Excuse);
+
+        // A takeover in a minority can make a majority there, so any shard may have two primaries until all agree again.
+        Overruling? takeover = _overrulings.Find(each => each.Slot is null && each.Contains(mark.AtUs));
+        if (SuccessorBefore(mark, slot) is { } successor)
+        {
+            if (takeover is not null) return new Ruling(takeover.Excuse);
+            bool hasLease = successor.IsForced && mark.AtUs <= successor.Owner.AtUs + LeaseUs;
+            return hasLease ? new Ruling(_excuses[successor]) : new Ruling(null, $"it had been replaced ({successor})");
+        }
+
+        Ruling ruling = Follow(operation, mark);
+        return ruling is { Excuse: null, IsKept: false } && takeover is not null ? new Ruling(takeover.Excuse) : ruling;
+    }
+
+    /// <summary>
+    /// The change that had replaced a node when it replied. A winner that died before it told anybody has replaced nobody: the present
+    /// owner holds what the old primary wrote afterwards.
+    /// </summary>
+    private OwnerChange? SuccessorBefore(Position mark, int slot) => _changes.Find(change =>
+        !change.IsRestart && change.Owner.AtUs <= mark.AtUs && change.Owner.Name != mark.Name && change.Owner.Epoch >= mark.Epoch
+        && change.Has(slot) && (change.Cause != Fault.Failover || change.IsForced || HasServed(change, slot)));
+
+    private bool HasServed(OwnerChange change, int slot) => lineage.Holds(_ownerOf(slot), change.Owner.State);
+
+    private Ruling Follow(Operation operation, Position mark)
+    {
+        int slot = operation.Slot;
+        bool isLogged = mark.IsLogged || (operation.IsWrite && promise == Promise.Always);
+        (Position position, Position holder) = (mark, mark with { IsLogged = isLogged });
+        OwnerChange? arrival = null;
+        string? refusal = null;
+        foreach (OwnerChange change in _changes)
+        {
+            if (change.Owner.AtUs < position.AtUs || !change.Has(slot)) continue;
+            if (lineage.Holds(_ownerOf(slot), position.State)) break;
+            if (Migration(position, slot) is { } next)
+            {
+                (arrival, position, holder) = (next, next.Owner, next.Owner);
+                continue;
+            }
+
+            if (change.Owner.Shard != position.Shard || lineage.Holds(change.Owner.State, position.State)) continue;
+            Ruling ruling = MayLose(change, holder, position.State, hasMigrated: arrival is not null);
+            if (ruling.Excuse is not null) return ruling;
+            refusal ??= ruling.Reason;
+            position = change.Owner;
+        }
+
+        bool isKept = refusal is null && lineage.Holds(_ownerOf(slot), position.State);
+        string reason = refusal ?? (isKept ? "the present owner holds it" : "no fault explains its loss");
+        return new Ruling(null, arrival is null ? reason : $"a migration took it along ({arrival}); {reason}", isKept);
+    }
+
+    /// <summary>The next owner in another shard, if the primary held this position when it last gave slots away.</summary>
+    private OwnerChange? Migration(Position position, int slot)
+    {
+        foreach (OwnerChange arrival in _changes)
+        {
+            if (arrival.Owner.AtUs < position.AtUs || arrival.Owner.Shard == position.Shard || !arrival.Has(slot)) continue;
+            Position? source = _departures.FindLast(each => each.Owner.AtUs <= arrival.Owner.AtUs && each.Has(slot))?.Owner;
+            if (source is null || source.AtUs < position.AtUs || source.Epoch >= arrival.Owner.Epoch) continue;
+            return lineage.Holds(source.State, position.State) ? arrival : null;
+        }
+
+        return null;
+    }
+
+    /// <param name="change">A change to an owner that lacks the operation.</param>
+    /// <param name="holder">The node that has executed or imported it.</param>
+    /// <param name="state">The least state that has it.</param>
+    /// <param name="hasMigrated">Whether it was imported.</param>
+    private Ruling MayLose(OwnerChange change, Position holder, DataState state, bool hasMigrated)
+    {
+        if (change.Cause == Fault.Operator) return new Ruling(_excuses[change]);
+        if (change.Rivals.FirstOrDefault(rival => lineage.Holds(rival.State, state)) is { } rival)
+            return new Ruling(null, $"{change} lacks it, but the replica {rival} had it and could be elected");
+        if (change.Stored.Any(stored => lineage.Holds(stored, state)))
+            return new Ruling(null, $"{change} lacks it, but its files had to hold {string.Join(" and ", change.Stored)}");
+
+        // What a node has acknowledged or imported itself is in its file. What it has only received, or had without a file, need not be.
+        bool isInLog = holder.Name == change.Owner.Name && holder.IsLogged;
+        bool isAllowed = promise.LossIn(change.Cause) != Loss.Nothing;
+        bool isCrash = change.Cause is Fault.ProcessRestart or Fault.PowerFailure;
+        Excuse? excuse = hasMigrated && (isInLog || !change.IsRestart) ? null
+            : isAllowed ? _excuses[change]
+            : isCrash && !isInLog ? _unstored[change] : null;
+        return new Ruling(excuse, $"{change} lacks it, and may not");
+    }
+
+    /// <summary>The excuse of an operation, or the reason why it has none, and whether the data should have it for sure.</summary>
+    private readonly record struct Ruling(Excuse? Excuse, string Reason = "", bool IsKept = false);
+
+    /// <summary>The time from an operator's decision about a slot, or about the primary of a shard, until all nodes agree.</summary>
+    private sealed record Overruling(int? Slot, long FromUs, Excuse Excuse)
+    {
+        public long ToUs { get; set; } = OpenEnd;
+
+        public bool Contains(long atUs) => atUs >= FromUs && atUs <= ToUs;
+    }
+}

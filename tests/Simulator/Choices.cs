@@ -1,0 +1,105 @@
+using System;
+using System.Linq;
+using System.Text.Json;
+using Hexad.Simulator.Schedules;
+
+namespace Hexad.Simulator;
+
+/// <summary>What the command line asks for.</summary>
+public sealed class Choices
+{
+    private const int SchedulesToFindBug = 200;
+
+    public Choices(params string[] arguments)
+    {
+        for (int i = 0; i < arguments.Length; i++)
+        {
+            switch (arguments[i])
+            {
+                case "run": break;
+                case "scenario": ScenarioName = Next(arguments, ref i); break;
+                case "find-bug": (Bug, SeeksBug, Schedules) = (BugNamed(Next(arguments, ref i)), true, SchedulesToFindBug); break;
+                case "--bug": Bug = BugNamed(Next(arguments, ref i)); break;
+                case "--seed": Seed = Number<ulong>(Next(arguments, ref i)); break;
+                case "--schedules": Schedules = Number<int>(Next(arguments, ref i)); break;
+                case "--jobs": Jobs = Number<int>(Next(arguments, ref i)); break;
+                case "--report": ReportEvery = Number<int>(Next(arguments, ref i)); break;
+                case "--variant": Variant = Number<int>(Next(arguments, ref i)); break;
+                case "--faults": Faults = Numbers(Next(arguments, ref i)); break;
+                case "--no-shrink": Shrinks = false; break;
+                case "--verbose": Verbose = true; break;
+                case "--log": Log = true; break;
+                case "--key": Key = Next(arguments, ref i); break;
+                case "--twice": Twice = true; break;
+                default: throw new FormatException($"the simulator knows no \"{arguments[i]}\"");
+            }
+        }
+
+        if (ScenarioName is not null && Scenarios.Find(ScenarioName) is null)
+            throw new FormatException($"there is no scenario \"{ScenarioName}\"; there are: " +
+                string.Join(", ", Scenarios.Regressions.Keys.Concat(Scenarios.OfBugs.Keys.Select(NameOf))));
+    }
+
+    public ulong Seed { get; } = 1;
+
+    public int Schedules { get; } = 1;
+
+    public int Jobs { get; } = 1;
+
+    /// <summary>After how many schedules the counts so far are shown; 0: only in the end.</summary>
+    public int ReportEvery { get; }
+
+    /// <summary>The named scenario to play; null to draw them.</summary>
+    public string? ScenarioName { get; }
+
+    /// <summary>The numbers of the faults to keep; null for all.</summary>
+    public int[]? Faults { get; }
+
+    public int Variant { get; }
+
+    public InjectedBug Bug { get; }
+
+    /// <summary>Whether the first violation is the aim, and ends the run.</summary>
+    public bool SeeksBug { get; }
+
+    public bool Shrinks { get; } = true;
+
+    public bool Verbose { get; }
+
+    public bool Log { get; }
+
+    /// <summary>The key whose places the log shows, or null.</summary>
+    public string? Key { get; }
+
+    public bool Twice { get; }
+
+    public static string NameOf(InjectedBug bug) => JsonNamingPolicy.KebabCaseLower.ConvertName(bug.ToString());
+
+    /// <summary>The scenario that is asked for, with a seed.</summary>
+    public Scenario ScenarioOf(ulong seed)
+    {
+        Scenario whole = ScenarioName is null ? Scenario.Draw(seed) : Scenarios.Find(ScenarioName)! with { Seed = seed };
+        return whole.With(Bug).Only(fault => Faults?.Contains(fault.Number) ?? true) with { Variant = Variant };
+    }
+
+    /// <summary>The arguments that play a scenario of this run again.</summary>
+    public string ArgumentsOf(Scenario scenario) =>
+        $"{(ScenarioName is null ? "run" : $"scenario {ScenarioName}")} --seed {scenario.Seed} --variant {scenario.Variant} --faults " +
+        (scenario.Faults.Count == 0 ? "none" : string.Join(',', scenario.Faults.Select(static fault => fault.Number))) +
+        (Bug == InjectedBug.None ? "" : $" --bug {NameOf(Bug)}");
+
+    private static InjectedBug BugNamed(string name)
+    {
+        InjectedBug[] bugs = Enum.GetValues<InjectedBug>()[1..];
+        return Array.Find(bugs, bug => NameOf(bug) == name) is var found and not InjectedBug.None ? found
+            : throw new FormatException($"there is no bug \"{name}\"; there are: {string.Join(", ", bugs.Select(NameOf))}");
+    }
+
+    private static string Next(string[] arguments, ref int at) =>
+        ++at < arguments.Length ? arguments[at] : throw new FormatException($"a value is missing after {arguments[at - 1]}");
+
+    private static int[] Numbers(string text) => text == "none" ? [] : Array.ConvertAll(text.Split(','), Number<int>);
+
+    private static T Number<T>(string text) where T : IParsable<T> =>
+        !text.StartsWith('-') && T.TryParse(text, null, out T? value) ? value : throw new FormatException($"\"{text}\" is no number");
+}

@@ -1,0 +1,81 @@
+using System;
+using System.Threading.Tasks;
+using Hexad.Core;
+using Hexad.Simulator.Schedules;
+
+namespace Hexad.Simulator.Faults;
+
+/// <summary>For each kind of fault, how often it is drawn and what brings it about.</summary>
+public static class FaultTable
+{
+    /// <summary>The weight of a kind in a cluster; 0 if it cannot happen there.</summary>
+    public static int Weight(FaultKind kind, ClusterPlan plan) => kind switch
+    {
+        FaultKind.MigratedSlots => plan.Primaries > 1 ? 5 : 0,
+        FaultKind.MovedSlot => plan.Primaries > 1 ? 1 : 0,
+        FaultKind.ContestedElection => plan.Primaries > 2 ? 2 : 0,
+        FaultKind.LaggingReplica => plan.ReplicasEach > 1 ? 3 : 0,
+        FaultKind.ChangedVoters => plan.IsSmall ? 1 : 0,
+        FaultKind.CrashInScript => plan.ScriptSteps > 0 ? 6 : 0,
+        FaultKind.ShardPowerFailure => plan.Log is null ? 1 : 4,
+        FaultKind.KillPrimary or FaultKind.QuickRestart => 3,
+        FaultKind.KillProcess or FaultKind.PowerFailure or FaultKind.PauseProcess or FaultKind.Split or FaultKind.IsolateMachine
+            or FaultKind.IsolatePrimary or FaultKind.OneWayCut or FaultKind.StalledFlows or FaultKind.ResetConnections
+            or FaultKind.ManualFailover => 2,
+        _ => 1,
+    };
+
+    /// <summary>Brings a fault about. Returns what mends it, or null if the cluster is not in a state for it.</summary>
+    public static async Task<Mend?> Begin(PlannedFault fault, VirtualCluster cluster, SeededRandom random)
+    {
+        var processes = new ProcessFaults(cluster, random);
+        var network = new NetworkFaults(cluster, random);
+        var machines = new MachineFaults(cluster, random);
+        var elections = new ElectionFaults(cluster, random);
+        var commands = new OperatorFaults(cluster, random);
+        return fault.Kind switch
+        {
+            FaultKind.KillProcess => await processes.KillAny(),
+            FaultKind.KillPrimary => await processes.KillPrimary(),
+            FaultKind.QuickRestart => await processes.QuickRestart(),
+            FaultKind.PowerFailure => await processes.PowerFailure(),
+            FaultKind.ShardPowerFailure => processes.ShardPowerFailure(),
+            FaultKind.CrashInScript => await processes.CrashInScript(),
+            FaultKind.KillEverything => processes.KillEverything(),
+            FaultKind.PowerFailureEverywhere => processes.PowerFailureEverywhere(),
+            FaultKind.StopGracefully => processes.StopAny(),
+            FaultKind.StopEverything => processes.StopEverything(),
+            FaultKind.RollingRestart => await processes.RollingRestart(),
+            FaultKind.PauseProcess => processes.PauseAny(),
+            FaultKind.PauseShard => await processes.PauseShard(),
+            FaultKind.Split => network.Split(),
+            FaultKind.IsolateMachine => network.IsolateAny(),
+            FaultKind.IsolatePrimary => await network.IsolatePrimary(),
+            FaultKind.OneWayCut => network.OneWayCut(),
+            FaultKind.LossyPaths => network.LossyPaths(),
+            FaultKind.SlowPaths => network.SlowPaths(),
+            FaultKind.StalledFlows => network.StalledFlows(),
+            FaultKind.ResetConnections => network.ResetConnections(),
+            FaultKind.RejectBusPort => network.RejectBusPort(),
+            FaultKind.ResetBus => network.ResetAnyBus(),
+            FaultKind.SlowDisk => machines.SlowDisk(),
+            FaultKind.FullDisk => machines.FullDisk(),
+            FaultKind.SyncErrors => machines.SyncErrors(),
+            FaultKind.TornConfig => machines.TornConfig(),
+            FaultKind.ClockStep => machines.ClockStep(),
+            FaultKind.ClockDrift => machines.ClockDrift(),
+            FaultKind.ManualFailover => commands.ManualFailover(),
+            FaultKind.ForcedFailover => commands.ForcedFailover(),
+            FaultKind.Takeover => commands.Takeover(),
+            FaultKind.MovedSlot => await commands.MoveSlot(),
+            FaultKind.MigratedSlots => await commands.MigrateSlots(),
+            FaultKind.ContestedElection => await elections.ContestedElection(),
+            FaultKind.LaggingReplica => await elections.LaggingReplica(),
+            FaultKind.LatePrimaryLoss => await elections.LatePrimaryLoss(),
+            FaultKind.ChangedVoters => await elections.ChangeVoters(),
+            FaultKind.NewAddresses => new Upkeep(cluster, random).Move(),
+            FaultKind.ChangedSecret => await new Upkeep(cluster, random).ChangeSecret(),
+            _ => throw new ArgumentOutOfRangeException(nameof(fault)),
+        };
+    }
+}

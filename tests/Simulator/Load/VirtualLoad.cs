@@ -1,0 +1,48 @@
+using System;
+using System.Collections.Generic;
+using System.Threading.Tasks;
+using Hexad.Simulator.Virtual;
+using Hexad.Traffic;
+
+namespace Hexad.Simulator.Load;
+
+/// <summary>The clients of a cluster. Requests are what a run pays for, so they are dense only while something happens.</summary>
+public sealed class VirtualLoad(World world, Workload workload)
+{
+    private readonly List<VirtualClient> _clients = [];
+    private long _hurryUntilUs;
+
+    public Workload Workload { get; } = workload;
+
+    /// <summary>The addresses at which clients look for a slot.</summary>
+    public List<string> Seeds { get; } = [];
+
+    /// <summary>How many times longer the pauses between requests are while the clients do not hurry.</summary>
+    public int Slowdown { get; set; } = 1;
+
+    public void AddClient(Machine machine) => _clients.Add(new VirtualClient(machine, this, Seeds));
+
+    /// <summary>Makes the clients send at full speed for a duration.</summary>
+    public void Hurry(long us)
+    {
+        _hurryUntilUs = Math.Max(_hurryUntilUs, world.NowUs + us);
+        foreach (VirtualClient client in _clients) client.Reschedule();
+    }
+
+    /// <summary>Reads every key. Returns what has kept the clients from it, or null.</summary>
+    public async Task<string?> Audit(long withinUs)
+    {
+        Workload.BeginAudit(everything: true);
+        Hurry(0);
+        if (await world.Timeline.Until(() => !Workload.IsAuditing, withinUs)) return null;
+        return $"{Workload.Unread.Count} keys cannot be read, such as {Workload.Unread[0]}\n    {string.Join("\n    ", _clients)}";
+    }
+
+    /// <summary>When a client goes on that wants to at a time. Timeouts stay as they are.</summary>
+    internal long Stretch(long wakeAtUs)
+    {
+        long pauseUs = wakeAtUs - world.NowUs;
+        bool isStretched = pauseUs > 1 && pauseUs <= Workload.Options.PauseUs && world.NowUs >= _hurryUntilUs && !Workload.IsAuditing;
+        return isStretched ? world.NowUs + pauseUs * Slowdown : wakeAtUs;
+    }
+}

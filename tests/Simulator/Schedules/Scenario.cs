@@ -1,0 +1,53 @@
+using System;
+using System.Collections.Generic;
+using System.Linq;
+using Hexad.Core;
+using Hexad.Simulator.Faults;
+
+namespace Hexad.Simulator.Schedules;
+
+/// <summary>One fault of a scenario.</summary>
+/// <param name="Number">Names it, and together with the seed decides its victims and durations.</param>
+/// <param name="Episode">Faults of the same episode overlap. After each episode the cluster comes to rest and is judged.</param>
+/// <param name="Kind">What happens.</param>
+public sealed record PlannedFault(int Number, int Episode, FaultKind Kind);
+
+/// <summary>Everything that decides a run: the cluster, the faults, and the seed of all other choices.</summary>
+public sealed record Scenario(ulong Seed, ClusterPlan Cluster, IReadOnlyList<PlannedFault> Faults)
+{
+    private const int Episodes = 5;
+
+    /// <summary>Other variants have the same faults and victims, but other delays and requests.</summary>
+    public int Variant { get; init; }
+
+    /// <summary>
+    /// Draws a scenario. It uses a random third of the kinds of faults, so that these meet each other more often than in a mix of all.
+    /// </summary>
+    public static Scenario Draw(ulong seed)
+    {
+        var random = new SeededRandom(seed ^ 0x5EED);
+        ClusterPlan plan = ClusterPlan.Draw(random);
+        FaultKind[] urn = [];
+        while (urn.Length == 0)
+        {
+            urn = [.. Enum.GetValues<FaultKind>().Where(_ => random.Below(3) == 0)
+                .SelectMany(kind => Enumerable.Repeat(kind, FaultTable.Weight(kind, plan)))];
+        }
+
+        FaultKind[] DrawEpisode(int _) =>
+            [.. Enumerable.Range(0, random.Below(6) switch { 0 => 3, < 3 => 2, _ => 1 }).Select(_ => urn[random.Below(urn.Length)])];
+        return Of(plan, [.. Enumerable.Range(0, Episodes).Select(DrawEpisode)]) with { Seed = seed };
+    }
+
+    /// <summary>A scenario with these episodes.</summary>
+    public static Scenario Of(ClusterPlan plan, params FaultKind[][] episodes) => new(1, plan,
+    [
+        .. episodes.SelectMany(static (kinds, episode) => kinds.Select(kind => (episode, kind)))
+            .Select(static (each, number) => new PlannedFault(number, each.episode, each.kind)),
+    ]);
+
+    public Scenario With(InjectedBug bug) => this with { Cluster = Cluster with { Bug = bug } };
+
+    /// <summary>The same with only some of its faults.</summary>
+    public Scenario Only(Func<PlannedFault, bool> isKept) => this with { Faults = [.. Faults.Where(isKept)] };
+}

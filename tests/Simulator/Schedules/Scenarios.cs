@@ -1,0 +1,72 @@
+using System.Collections.Generic;
+using System.Linq;
+using Hexad.Options;
+using Hexad.Simulator.Faults;
+using Hexad.Traffic;
+using static Hexad.Simulator.Faults.FaultKind;
+
+namespace Hexad.Simulator.Schedules;
+
+/// <summary>
+/// Scenarios with names. They say which faults meet, not when, and repeat them: so they keep their point when a change of the nodes shifts
+/// all timing.
+/// </summary>
+public static class Scenarios
+{
+    private static readonly ClusterPlan Usual = new() { NodeTimeoutMs = 1_000, Clients = 4, ClientPauseUs = 15_000 };
+    private static readonly ClusterPlan Spread = Usual with { Machines = 6 };
+    private static readonly ClusterPlan OneShard = Usual with { Primaries = 1, ReplicasEach = 2 };
+    private static readonly ClusterPlan TwoShards = Usual with { Machines = 4, Primaries = 2 };
+
+    /// <summary>For each bug, a scenario that is clean without it and fails with it.</summary>
+    public static IReadOnlyDictionary<InjectedBug, Scenario> OfBugs { get; } = new Dictionary<InjectedBug, Scenario>
+    {
+        [InjectedBug.VoteBeforeStored] = Repeat(2, Spread, ContestedElection, KillPrimary),
+        [InjectedBug.StalePacketAccepted] = Repeat(30, OneShard, StalledFlows, ManualFailover, ResetConnections, ManualFailover),
+        [InjectedBug.StaleReplicaElected] = Repeat(30, OneShard, LaggingReplica),
+        [InjectedBug.EpochReused] = Repeat(6, Spread, KillPrimary),
+        [InjectedBug.TornConfigTrusted] = Repeat(20, OneShard, TornConfig),
+        [InjectedBug.LeaseIgnored] = Repeat(40, OneShard, IsolateMachine),
+        [InjectedBug.NewAddressIgnored] = Repeat(10, OneShard, NewAddresses),
+        [InjectedBug.OldSecretRefused] = Repeat(20, OneShard with { BusSecret = "first secret" }, ChangedSecret),
+        [InjectedBug.ReplyBeforeSync] = Repeat(30, OneShard with { Log = AppendFsync.Always, ScriptSteps = 300_000 }, CrashInScript),
+        [InjectedBug.WriteDropped] = Repeat(12, OneShard with { ClientPauseUs = 2_000 }, ClockDrift),
+        [InjectedBug.AppliedTwice] = Repeat(20, OneShard, ManualFailover),
+        [InjectedBug.ReadAfterLease] = Repeat(10, OneShard, IsolatePrimary),
+        [InjectedBug.HalfTransaction] =
+            Repeat(60, OneShard with { Log = AppendFsync.EverySecond, Favored = LoadFeatures.Transactions }, PowerFailureEverywhere),
+        [InjectedBug.MigrationForgetsKey] = Repeat(12, TwoShards, MigratedSlots),
+    };
+
+    /// <summary>Combinations of faults for which the nodes have rules of their own.</summary>
+    public static IReadOnlyDictionary<string, Scenario> Regressions { get; } = new Dictionary<string, Scenario>
+    {
+        ["takeover-in-a-minority"] = Repeat(6, Spread, Split, Takeover, KillPrimary),
+        ["primary-cut-off-as-it-hands-over"] = Repeat(6, Spread, ManualFailover, IsolatePrimary, KillPrimary),
+        ["election-while-a-primary-loads"] = Repeat(6, Usual with { LoadsSlowly = true, SaveSeconds = 2 }, QuickRestart, KillProcess),
+        ["replaced-primary-with-a-colliding-epoch"] = Repeat(3, Spread with { SetsEpochs = false }, IsolatePrimary, Takeover),
+        ["setslot-waits-in-the-socket-of-a-paused-primary"] = Repeat(8, Spread, PauseProcess, MovedSlot),
+        ["node-dies-as-slots-migrate"] = Repeat(10, Usual with { Log = AppendFsync.Always }, MigratedSlots, KillPrimary),
+        ["shard-gives-all-its-slots-away"] = Repeat(12, TwoShards with { Log = AppendFsync.EverySecond }, MigratedSlots),
+        ["old-claims-arrive-after-a-migration"] = Repeat(8, Usual with { Log = AppendFsync.Always }, StalledFlows, MigratedSlots),
+        ["power-fails-after-a-migration"] = Repeat(6, Usual with { Log = AppendFsync.Always }, MigratedSlots, PowerFailureEverywhere),
+        ["primary-that-does-not-vote"] = Repeat(2, TwoShards with { Machines = 6, ReplicasEach = 2 }, ChangedVoters, KillPrimary),
+        ["failing-disk-and-a-new-replica"] = Repeat(6, OneShard with { Log = AppendFsync.Always }, SyncErrors, KillProcess),
+        ["replica-with-a-failing-disk-is-elected"] =
+            Repeat(8, OneShard with { Log = AppendFsync.Always }, SyncErrors, KillPrimary, QuickRestart),
+        ["power-fails-during-rewrites"] = Repeat(12,
+            OneShard with { Log = AppendFsync.EverySecond, RewriteMinBytes = 2_048, DisksReorder = true },
+            SlowDisk, PowerFailureEverywhere),
+        ["primary-dies-while-all-run-long-scripts"] =
+            Repeat(4, Usual with { ScriptSteps = 2_000_000, Favored = LoadFeatures.Scripts }, KillPrimary),
+        ["addresses-and-secret-change"] =
+            Repeat(5, TwoShards with { HasEqualPorts = true, HasHostNames = true }, NewAddresses, ChangedSecret),
+    };
+
+    /// <summary>The scenario of a regression or of a bug, without the bug; null if there is none of this name.</summary>
+    public static Scenario? Find(string name) =>
+        Regressions.GetValueOrDefault(name) ?? OfBugs.FirstOrDefault(each => Choices.NameOf(each.Key) == name).Value;
+
+    private static Scenario Repeat(int times, ClusterPlan plan, params FaultKind[] episode) =>
+        Scenario.Of(plan, [.. Enumerable.Repeat(episode, times)]);
+}

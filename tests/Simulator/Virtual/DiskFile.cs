@@ -1,0 +1,128 @@
+using System;
+using Hexad.Core;
+
+namespace Hexad.Simulator.Virtual;
+
+/// <summary>A file's content, and how much of it survives a power failure for sure.</summary>
+internal sealed class DiskFile
+{
+    private const int SectorBytes = 512;
+    private byte[] _durableImage = [];
+    private bool _rewritten;
+    private int _durableLength;
+    private (int From, int To) _dropped;
+
+    /// <summary>
+    /// Whether a sync has failed since the file was emptied: nothing is appended to it any more. (On a real machine, a process that starts
+    /// again does not know that. The simulator does not play this case.)
+    /// </summary>
+    public bool IsSpoiled { get; private set; }
+
+    /// <summary>The how many-th file of its disk it is; 0 for one from outside.</summary>
+    public required long Number { get; init; }
+
+    public byte[] Content { get; private set; } = [];
+
+    public int Length { get; private set; }
+
+    /// <summary>The length up to which the content is on the platter.</summary>
+    public int SyncedLength => _durableLength;
+
+    /// <summary>The length up to which disk space is reserved.</summary>
+    public int ReservedTo { get; set; }
+
+    /// <summary>The disk space of the file.</summary>
+    public long TakenBytes => Math.Max(Length, ReservedTo);
+
+    public ReadOnlySpan<byte> Bytes => Content.AsSpan(0, Length);
+
+    public void Append(ReadOnlySpan<byte> bytes)
+    {
+        if (Length + bytes.Length > Content.Length)
+        {
+            byte[] grown = new byte[Math.Max(Length + bytes.Length, Content.Length * 2)];
+            Bytes.CopyTo(grown);
+            Content = grown;
+        }
+
+        bytes.CopyTo(Content.AsSpan(Length));
+        Length += bytes.Length;
+    }
+
+    public void Cut(int length)
+    {
+        if (length < _durableLength && !_rewritten)
+        {
+            _rewritten = true;
+            _durableImage = Content[.._durableLength];
+        }
+
+        _durableLength = Math.Min(_durableLength, length);
+        if (length > Length) Append(new byte[length - Length]);
+        Length = length;
+        _dropped = (_dropped.From, Math.Min(_dropped.To, length));
+        IsSpoiled &= length > 0;
+    }
+
+    /// <summary>
+    /// A sync has failed: the kernel regards the unsynced bytes as written now, and the next sync succeeds, but they are only in memory.
+    /// </summary>
+    public void DropUnsynced()
+    {
+        IsSpoiled = true;
+        _dropped = (_dropped.To > 0 ? _dropped.From : _durableLength, Length);
+    }
+
+    public void Sync() => Sync(Length);
+
+    /// <summary>The bytes up to a length, or up to the end of the file, are on disk.</summary>
+    public void Sync(int length)
+    {
+        _durableLength = Math.Min(length, Length);
+        _rewritten = false;
+        _durableImage = [];
+    }
+
+    /// <summary>Keeps what was synced, and a part of the rest: a prefix, or any sectors if the disk reorders writes.</summary>
+    public void PowerFailure(SeededRandom random, bool reorders, Counters counters)
+    {
+        if (_rewritten && random.Below(2) == 0)
+            (Content, Length, _durableLength) = (_durableImage, _durableImage.Length, _durableImage.Length);
+        (int from, int to) = (_dropped.From, Math.Min(_dropped.To, Length));
+        _dropped = default;
+        IsSpoiled = false;
+        if (from < to) Content.AsSpan(from, to - from).Clear();
+        int unsynced = Length - _durableLength;
+        int kept = random.Below(unsynced + 1);
+        if (kept < unsynced) counters.Count(Counter.TornWrites);
+        Length = _durableLength + kept;
+        if (reorders && random.Below(2) == 0)
+        {
+            LoseSectors(random, counters);
+        }
+        else if (kept > 0 && random.Below(4) == 0)
+        {
+            // The length reached the platter before the bytes did.
+            int zeros = 1 + random.Below(kept);
+            Content.AsSpan(Length - zeros, zeros).Clear();
+        }
+
+        Sync();
+    }
+
+    private void LoseSectors(SeededRandom random, Counters counters)
+    {
+        int oneIn = 2 + random.Below(8);
+        bool isAnyLost = false, hasHole = false;
+        for (int start = _durableLength, end; start < Length; start = end)
+        {
+            end = Math.Min(Length, (start / SectorBytes + 1) * SectorBytes);
+            bool isLost = random.Below(oneIn) == 0;
+            if (isLost) Content.AsSpan(start, end - start).Clear();
+            hasHole |= isAnyLost && !isLost;
+            isAnyLost |= isLost;
+        }
+
+        if (hasHole) counters.Count(Counter.HolesInFiles);
+    }
+}
