@@ -127,7 +127,8 @@ internal sealed class AgreementRun
     {
         AssertNoFailure(_replica, "the replica");
         if (!IsCluster) _replica.Change = options => options.ReplicaOf = ReplicaSource.To("127.0.0.1", _primary.Port);
-        _family.Reboot(_replica, orderly: _random.Percent(50));
+        // SHUTDOWN is refused while the first file after a full copy is written.
+        _family.Reboot(_replica, orderly: _random.Percent(50) && !_replica.Node.Aof.LacksBase);
     }
 
     // Nothing changes on the primary from here on, and everything arrives.
