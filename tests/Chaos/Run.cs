@@ -41,9 +41,9 @@ internal sealed class Run
         {
             try
             {
-                var dice = new Random(_settings.Seed);
+                var random = new Random(_settings.Seed);
                 for (int i = 0; i < _settings.FaultCount; i++)
-                    Episode(_settings.Kinds[i % _settings.Kinds.Length], _cluster.Heads[dice.Next(_settings.Shards)], workload, load);
+                    Episode(_settings.Kinds[i % _settings.Kinds.Length], _cluster.Heads[random.Next(_settings.Shards)], workload, load);
             }
             catch (Exception stuck) when (stuck is StuckException or ConnectionException)
             {

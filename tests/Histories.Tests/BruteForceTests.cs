@@ -19,11 +19,11 @@ public sealed class BruteForceTests
     [InlineData(KeyModel.Expiring)]
     public void The_checker_agrees_with_a_search_of_all_orders(KeyModel model)
     {
-        var dice = new SeededRandom((ulong)model);
+        var random = new SeededRandom((ulong)model);
         int linearizable = 0;
         for (int i = 0; i < Histories; i++)
         {
-            (History history, List<Access> accesses) = Generate(model, dice);
+            (History history, List<Access> accesses) = Generate(model, random);
             bool expected = Search(model, [.. accesses.Where(static access => access.Operation.Outcome != Outcome.Refused)], []);
             Judgment judgment = new Checker(history, Promise.Strict) { ClockErrorUs = long.MaxValue }.Judge();
             if (judgment.IsClean != expected)
@@ -35,28 +35,28 @@ public sealed class BruteForceTests
     }
 
     /// <summary>Runs operations one after the other, with a few slips, and gives them timestamps that are about right.</summary>
-    private static (History, List<Access>) Generate(KeyModel model, SeededRandom dice)
+    private static (History, List<Access>) Generate(KeyModel model, SeededRandom random)
     {
         var key = new Key("a", model);
         var history = new History();
         List<Access> accesses = [];
         List<long> state = [];
-        int count = 2 + dice.Below(MaxOperations - 1), spread = 1 + dice.Below(8);
+        int count = 2 + random.Below(MaxOperations - 1), spread = 1 + random.Below(8);
         for (int i = 1; i <= count; i++)
         {
-            bool isWrite = dice.Below(5) < 3 && (model != KeyModel.Expiring || !accesses.Exists(static access => access.IsWrite));
-            Outcome outcome = dice.Below(12) switch { 0 => Outcome.Refused, < 4 => Outcome.Unknown, _ => Outcome.Acknowledged };
+            bool isWrite = random.Below(5) < 3 && (model != KeyModel.Expiring || !accesses.Exists(static access => access.IsWrite));
+            Outcome outcome = random.Below(12) switch { 0 => Outcome.Refused, < 4 => Outcome.Unknown, _ => Outcome.Acknowledged };
             Access access = isWrite ? Access.Write(key, model == KeyModel.Counter ? 0 : i, timeToLiveUs: 1) : Access.Read(key);
-            if (dice.Below(10) == 0 && state.Count > 0) state.RemoveAt(dice.Below(state.Count));
-            if (dice.Below(10) == 0) state.Reverse();
-            long before = model == KeyModel.Expiring && dice.Below(3) == 0 ? 0 : state.LastOrDefault();
-            if (isWrite && (outcome == Outcome.Acknowledged || dice.Below(outcome == Outcome.Unknown ? 2 : 8) == 0)) state.Add(i);
-            if (outcome == Outcome.Acknowledged) SetResult(access, before, state, dice);
+            if (random.Below(10) == 0 && state.Count > 0) state.RemoveAt(random.Below(state.Count));
+            if (random.Below(10) == 0) state.Reverse();
+            long before = model == KeyModel.Expiring && random.Below(3) == 0 ? 0 : state.LastOrDefault();
+            if (isWrite && (outcome == Outcome.Acknowledged || random.Below(outcome == Outcome.Unknown ? 2 : 8) == 0)) state.Add(i);
+            if (outcome == Outcome.Acknowledged) SetResult(access, before, state, random);
             else if (model == KeyModel.Deliveries) access.Id = 0;
 
             var operation = new Operation(access);
-            long atUs = 20 + (dice.Below(6) == 0 ? dice.Below(2 * count) : 2 * i), endUs = atUs + dice.Below(spread);
-            history.Invoke(operation, atUs - dice.Below(spread));
+            long atUs = 20 + (random.Below(6) == 0 ? random.Below(2 * count) : 2 * i), endUs = atUs + random.Below(spread);
+            history.Invoke(operation, atUs - random.Below(spread));
             if (outcome == Outcome.Acknowledged) history.Acknowledge(operation, endUs);
             else if (outcome == Outcome.Refused) history.Refuse(operation, endUs);
             else history.Abandon(operation, endUs);
@@ -66,12 +66,12 @@ public sealed class BruteForceTests
         return (history, accesses);
     }
 
-    private static void SetResult(Access access, long before, List<long> state, SeededRandom dice)
+    private static void SetResult(Access access, long before, List<long> state, SeededRandom random)
     {
         KeyModel model = access.Key.Model;
-        if (access.IsWrite && (model == KeyModel.Expiring || dice.Below(2) == 0)) return;
+        if (access.IsWrite && (model == KeyModel.Expiring || random.Below(2) == 0)) return;
         if (model is KeyModel.Register or KeyModel.Expiring) access.Found = before;
-        else if (access.IsWrite || model == KeyModel.Counter || dice.Below(4) == 0) access.Size = state.Count;
+        else if (access.IsWrite || model == KeyModel.Counter || random.Below(4) == 0) access.Size = state.Count;
         else access.Elements = [.. state];
     }
 

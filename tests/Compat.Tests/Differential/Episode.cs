@@ -149,7 +149,7 @@ internal sealed class Episode
         {
             string[] arguments = [.. CommandShapes.Words(_random, part.TrimStart('!')).SelectMany(Expanded)];
             bool isDamaged = part[0] != '!' && _random.Percent(DamagePercent / 2);
-            
+
             // A subcommand stays, or the call could become one that describes the whole server.
             int kept = CommandTable.Find(Encoding.Latin1.GetBytes(arguments[0]))?.Subcommands is not null && arguments.Length > 1 ? 1 : 0;
             Call call = !isDamaged ? new(arguments)
