@@ -185,8 +185,8 @@ internal sealed class RdbLoad
             {
                 fault = OnlyChecks
                     ? $"it has keys in database {record.Database}, and this node has {_node.Databases.VisibleCount} databases"
-                    : "FATAL: Data file was created with a Redis server configured to handle more than " +
-                        $"{_node.Databases.VisibleCount} databases. Exiting";
+                    : "Data file was created with a Redis server configured to handle more than " +
+                        $"{_node.Databases.VisibleCount} databases: it has keys in database {record.Database}";
                 break;
             }
 

@@ -208,7 +208,8 @@ internal sealed class IncomingSnapshot : ISnapshotSink
             return;
         }
 
-        int database = _load!.Decoder.Facts.StreamDatabase;
+        // If the snapshot names no database, the stream begins in database 0, like any connection.
+        int database = Math.Max(0, _load!.Decoder.Facts.StreamDatabase);
         _stage = Stage.Over;
         if (_staging is not null)
         {
