@@ -59,7 +59,7 @@ internal sealed class Functions(Node node)
     {
         name = "";
         headerLength = 0;
-        if (!ScriptHeader.IsPresent(source)) return "ERR Missing library metadata";
+        if (!ScriptHeader.IsPresent(source)) return "ERR Missing library metadata" + ScriptHeader.EncodingHint(source);
         if (!ScriptHeader.TryRead(source, out ScriptHeader header) || header.Engine is null) return "ERR Invalid library metadata";
         headerLength = header.Length;
         string? found = null;

@@ -113,7 +113,7 @@ internal sealed class Scripts
         ScriptHeader.ReadFlags(source, out _, out int headerLength);
         return sandbox.State.TryLoad(source[headerLength..], ChunkName, out function, out LuaException? error, isFollowed)
             ? null
-            : "ERR Error compiling script (new function): " + error.Value;
+            : "ERR Error compiling script (new function): " + error.Value + ScriptHeader.EncodingHint(source);
     }
 
     /// <summary>FCALL and FCALL_RO.</summary>
