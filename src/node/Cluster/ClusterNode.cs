@@ -59,6 +59,9 @@ public sealed class ClusterNode
     /// <summary>Whether it is suspected or has failed, or has not been heard since this node started.</summary>
     public bool IsMissing => !IsMyself && (IsSuspected || IsFailed || (Badge is null && !HadHealthyLink));
 
+    /// <summary>When something last came from it on the bus.</summary>
+    public MonotonicMs HeardAt => DataReceived;
+
     /// <summary>Whether it has failed because its process has ended, and not because it is silent.</summary>
     public bool HasEnded => IsFailed && FailedFast;
 

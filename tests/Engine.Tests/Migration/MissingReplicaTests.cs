@@ -44,6 +44,18 @@ public sealed class MissingReplicaTests
     }
 
     [Fact]
+    public void One_that_is_cut_off_for_the_replication_timeout_is_refused_before_it_is_suspected()
+    {
+        foreach (NetHost host in _net.Hosts) Run(host, "CONFIG SET cluster-node-timeout 60000 repl-timeout 3");
+        Freeze(_replica);
+        Assert.True(_net.RunUntil(() => _target.Node.Replication.Primary.Table.All.Count == 0, 10_000) >= 0);
+        AssertRefusal(Run(_target, Import));
+        AssertRefusal(Run(_source, Offer));
+        Run(_target, Import + " FORCE");
+        Assert.Contains("completed", AwaitEnd());
+    }
+
+    [Fact]
     public void A_second_replica_that_follows_does_not_stand_in_for_it()
     {
         AddReplica(7005);

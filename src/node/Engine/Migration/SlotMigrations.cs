@@ -111,6 +111,7 @@ internal sealed class SlotMigrations : IModule
         }
 
         if (WhyNot(source!, me, slots, isForced) is { } reason) return reason;
+        if (!isForced && TargetReplicas.WhyCutOff(_node) is { } cutOff) return cutOff;
         task = new SlotTask(offer ?? _node.SeededRandom.Id(), isImport: true, slots, source!.Id, me.Id, _node.Now.Wall)
         {
             IsForced = isForced,

@@ -15,7 +15,9 @@ namespace Hexad.Engine;
 internal sealed class TargetReplicas(Node node, bool isForced)
 {
     // Replicas acknowledge once a second.
-    private const int SilentMs = 3_000;
+    private const int AcknowledgementMs = 1_000;
+    private const int SilentMs = 3 * AcknowledgementMs;
+    private const string Missing = "a replica of the target is missing";
 
     private readonly Dictionary<ClusterNode, (MonotonicMs At, int PauseMs)> _asked = [];
     private ReplicationOffset _askedFor;
@@ -41,7 +43,21 @@ internal sealed class TargetReplicas(Node node, bool isForced)
             if (member.Primary == target || (isPredecessor && !member.HasEnded)) missing.Add(member);
         }
 
-        return missing.Count == 0 ? null : Refusal("a replica of the target is missing", missing);
+        return missing.Count == 0 ? null : Refusal(Missing, missing);
+    }
+
+    /// <summary>
+    /// Why this node must not begin an import, or null: no replica is connected, and one has been silent on the bus for repl-timeout.
+    /// With a long node timeout, nobody suspects it yet. While any replica is connected, a silent one may be that one, and is waited for.
+    /// </summary>
+    public static string? WhyCutOff(Node node)
+    {
+        if (node.Replication.Primary.Table.All.Count > 0) return null;
+        // The timeout counts from the last acknowledgement, which may be older than the last packet on the bus.
+        long limitMs = Math.Max(AcknowledgementMs, node.Options.ReplTimeoutSeconds * 1000L - AcknowledgementMs);
+        List<ClusterNode> silent = new List<ClusterNode>(node.Cluster!.Machine.Myself.Replicas)
+            .FindAll(replica => replica.MayBeElected && node.Now.Monotonic - replica.HeardAt > limitMs);
+        return silent.Count == 0 ? null : Refusal(Missing, silent);
     }
 
     /// <summary>The text of a refusal. The cluster tool recognizes it by CLUSTER FORGET.</summary>
