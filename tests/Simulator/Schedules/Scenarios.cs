@@ -13,6 +13,9 @@ namespace Hexad.Simulator.Schedules;
 /// </summary>
 public static class Scenarios
 {
+    // A bug needs about ten episodes at most, and its run ends there. The rest is a margin against any shift of the timing.
+    private const int Tries = 150;
+
     private static readonly ClusterPlan Usual = new() { NodeTimeoutMs = 1_000, Clients = 4, ClientPauseUs = 15_000 };
     private static readonly ClusterPlan Spread = Usual with { Machines = 6 };
     private static readonly ClusterPlan OneShard = Usual with { Primaries = 1, ReplicasEach = 2 };
@@ -21,21 +24,22 @@ public static class Scenarios
     /// <summary>For each bug, a scenario that is clean without it and fails with it.</summary>
     public static IReadOnlyDictionary<InjectedBug, Scenario> OfBugs { get; } = new Dictionary<InjectedBug, Scenario>
     {
-        [InjectedBug.VoteBeforeStored] = Repeat(2, Spread, ContestedElection, KillPrimary),
-        [InjectedBug.StalePacketAccepted] = Repeat(30, OneShard, StalledFlows, ManualFailover, ResetConnections, ManualFailover),
-        [InjectedBug.StaleReplicaElected] = Repeat(30, OneShard, LaggingReplica),
-        [InjectedBug.EpochReused] = Repeat(6, Spread, KillPrimary),
-        [InjectedBug.TornConfigTrusted] = Repeat(20, OneShard, TornConfig),
-        [InjectedBug.LeaseIgnored] = Repeat(40, OneShard, IsolateMachine),
-        [InjectedBug.NewAddressIgnored] = Repeat(10, OneShard, NewAddresses),
-        [InjectedBug.OldSecretRefused] = Repeat(20, OneShard with { BusSecret = "first secret" }, ChangedSecret),
-        [InjectedBug.ReplyBeforeSync] = Repeat(30, OneShard with { Log = AppendFsync.Always, ScriptSteps = 300_000 }, CrashInScript),
-        [InjectedBug.WriteDropped] = Repeat(12, OneShard with { ClientPauseUs = 2_000 }, ClockDrift),
-        [InjectedBug.AppliedTwice] = Repeat(20, OneShard, ManualFailover),
-        [InjectedBug.ReadAfterLease] = Repeat(10, OneShard, IsolatePrimary),
+        [InjectedBug.VoteBeforeStored] = Repeat(Tries, Spread, ContestedElection, KillPrimary),
+        [InjectedBug.StalePacketAccepted] = Repeat(Tries, OneShard, StalledFlows, ManualFailover, ResetConnections, ManualFailover),
+        [InjectedBug.StaleReplicaElected] = Repeat(Tries, OneShard, LaggingReplica),
+        [InjectedBug.EpochReused] = Repeat(Tries, Spread, KillPrimary),
+        [InjectedBug.TornConfigTrusted] = Repeat(Tries, OneShard, TornConfig),
+        [InjectedBug.LeaseIgnored] = Repeat(Tries, OneShard, IsolateMachine),
+        [InjectedBug.NewAddressIgnored] = Repeat(Tries, OneShard, NewAddresses),
+        [InjectedBug.OldSecretRefused] = Repeat(Tries, OneShard with { BusSecret = "first secret" }, ChangedSecret),
+        [InjectedBug.ReplyBeforeSync] =
+            Repeat(Tries, OneShard with { Log = AppendFsync.Always, ScriptSteps = 300_000 }, CrashInScript),
+        [InjectedBug.WriteDropped] = Repeat(Tries, OneShard with { ClientPauseUs = 2_000 }, ClockDrift),
+        [InjectedBug.AppliedTwice] = Repeat(Tries, OneShard, ManualFailover),
+        [InjectedBug.ReadAfterLease] = Repeat(Tries, OneShard, IsolatePrimary),
         [InjectedBug.HalfTransaction] =
-            Repeat(60, OneShard with { Log = AppendFsync.EverySecond, Favored = LoadFeatures.Transactions }, PowerFailureEverywhere),
-        [InjectedBug.MigrationForgetsKey] = Repeat(12, TwoShards, MigratedSlots),
+            Repeat(Tries, OneShard with { Log = AppendFsync.EverySecond, Favored = LoadFeatures.Transactions }, PowerFailureEverywhere),
+        [InjectedBug.MigrationForgetsKey] = Repeat(Tries, TwoShards, MigratedSlots),
     };
 
     /// <summary>Combinations of faults for which the nodes have rules of their own.</summary>
