@@ -190,6 +190,27 @@ public sealed class DebuggerTests
         Assert.Equal(1, _host.Node.Sessions.Count);
     }
 
+    [Theory]
+    [InlineData(50)]
+    [InlineData(300)]
+    public void A_step_waits_for_the_busy_script_of_another_client(int afterMs)
+    {
+        NetClient killer = _host.Connect();
+        Debug("YES", Counts);
+        _host.Node.Options.BusyReplyThresholdMs = 100;
+        (_host.TickNs, _host.PumpMs) = (100_000, 20);
+        string? meanwhile = null;
+        _family.Net.At(afterMs, () => _client.Send("step\r\n"u8.ToArray()));
+        _family.Net.At(500, () =>
+        {
+            meanwhile = _client.Read();
+            killer.Run("SCRIPT KILL");
+        });
+        Assert.StartsWith("-ERR Script killed", _other.Call("EVAL", "while true do end", "0"), StringComparison.Ordinal);
+        Assert.Equal("", meanwhile);
+        Assert.Contains("Stopped at 2", _client.Read(), StringComparison.Ordinal);
+    }
+
     [Fact]
     public void An_endless_loop_ends_the_script_when_others_would_get_busy()
     {

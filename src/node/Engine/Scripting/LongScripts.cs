@@ -93,7 +93,7 @@ internal sealed class LongScripts(Node node)
     public bool Keeps(Link link, Action input, bool stopsReading = false)
     {
         bool mayTake = !IsServing || link.Kind is LinkKind.BusInbound or LinkKind.BusOutbound or LinkKind.Web
-            || (link.Kind == LinkKind.Client && IsBusy);
+            || (IsBusy && GetsBusy(link));
         if (mayTake && !_keptByKey.ContainsKey(link)) return false;
         if (stopsReading) link.SetReading(node.Host, ReadingStop.Script, false);
         Keep(link, input, stopsReading);
@@ -167,11 +167,14 @@ internal sealed class LongScripts(Node node)
         _dueNs = node.Host.Ticks() + ServeEveryNs;
     }
 
+    // A command of a debugger runs its script, and scripts do not nest.
+    private static bool GetsBusy(Link link) => link is { Kind: LinkKind.Client, Owner: not DebugSession };
+
     private void TakeKeptOfClients()
     {
         for (int left = _kept.Count; left > 0; left--)
         {
-            if (_kept.Peek().Key is Link { Kind: LinkKind.Client }) Take();
+            if (_kept.Peek().Key is Link link && GetsBusy(link)) Take();
             else _kept.Enqueue(_kept.Dequeue());
         }
     }
