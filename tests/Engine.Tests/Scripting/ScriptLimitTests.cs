@@ -31,6 +31,20 @@ public sealed class ScriptLimitTests
         Assert.Equal(":20\r\n", _client.Call("EVAL", Hoard, "0", "20"));
     }
 
+    [Theory]
+    [InlineData("call")]
+    [InlineData("pcall")]
+    [InlineData("acl_check_cmd")]
+    public void A_string_counts_each_time_that_it_is_an_argument_of_a_command(string function)
+    {
+        string script = "local s, t = ('x'):rep(1e6), {} for i = 1, ARGV[1] do t[i] = s end "
+            + $"return redis.{function}('exists', unpack(t))";
+        _client.Run("CONFIG SET script-memory-limit 10mb");
+        Assert.StartsWith(":", _client.Call("EVAL", script, "0", "10"), StringComparison.Ordinal);
+        Assert.StartsWith("-ERR The arguments of the command are longer than 10485760 bytes", _client.Call("EVAL", script, "0", "11"),
+            StringComparison.Ordinal);
+    }
+
     [Fact]
     public void A_function_has_the_limit_too()
     {

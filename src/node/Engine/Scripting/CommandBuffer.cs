@@ -18,6 +18,14 @@ internal sealed class CommandBuffer
 
     public Arguments Arguments => new(_bytes, _ranges.AsSpan(0, _count));
 
+    /// <summary>The length of all strings among the arguments. One string can be among them thousands of times.</summary>
+    public static long BytesOf(ReadOnlySpan<Value> arguments)
+    {
+        long bytes = 0;
+        foreach (ref readonly Value argument in arguments) bytes += argument.AsString?.Length ?? 0;
+        return bytes;
+    }
+
     /// <summary>Takes the arguments of a call; false if one of them is neither string nor number.</summary>
     public bool TryFill(ReadOnlySpan<Value> arguments)
     {

@@ -19,6 +19,8 @@ internal class ScriptRun(Node node, Sandbox sandbox, Session caller, Session ses
     /// <summary>What is to run: the SHA-1 of a script or the name of a function, its flags, and whether it must not write.</summary>
     public readonly record struct Request(string Name, ScriptFlags Flags, bool IsFunction, bool IsReadOnly);
 
+    private const long MaxCommandBytes = 1L << 30;
+
     private readonly bool _isObeyed = (caller.Flags & (SessionFlags.Primary | SessionFlags.Internal)) != 0;
     private readonly bool _isShortOfMemory = (node.Conditions & (uint)NodeConditions.MemoryLimited) != 0 && node.Eviction.HasFailed;
     private int _slot = -1;
@@ -150,6 +152,9 @@ internal class ScriptRun(Node node, Sandbox sandbox, Session caller, Session ses
     private static string? FaultOf(Call call, CommandBuffer buffer)
     {
         if (call.Count == 0) return "ERR Please specify at least one argument for this redis lib call";
+        long limit = Math.Min(call.State.MemoryLimit, MaxCommandBytes);
+        if (CommandBuffer.BytesOf(call.Arguments) > limit)
+            return $"ERR The arguments of the command are longer than {limit} bytes (see script-memory-limit)";
         return buffer.TryFill(call.Arguments) ? null : "ERR Lua redis lib command arguments must be strings or integers";
     }
 
