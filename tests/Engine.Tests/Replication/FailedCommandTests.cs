@@ -67,6 +67,22 @@ public sealed class FailedCommandTests
     }
 
     [Fact]
+    public void A_replica_that_is_promoted_before_the_copy_can_hand_over_later()
+    {
+        NetHost promoted = Replica(), next = _family.Add(6381);
+        Send(_primary, "INCR text");
+        _family.Net.Run(50);
+        Assert.Equal("1", Info(promoted, "replica_resync_pending"));
+        _family.Run(promoted, "REPLICAOF NO ONE");
+        _family.Follow(next, promoted);
+        _family.Run(promoted, "SET later 1");
+        Assert.Equal("+OK\r\n", _family.Run(promoted, "FAILOVER"));
+        _family.Net.Run(3_000);
+        Assert.Equal(("slave", "master"), (Info(promoted, "role"), Info(next, "role")));
+        Assert.Equal(0, next.Node.Statistics.FullSyncs);
+    }
+
+    [Fact]
     public void A_command_that_has_waited_for_a_pause_ends_the_link_as_soon_as_it_fails()
     {
         NetHost replica = Replica();

@@ -30,7 +30,7 @@ internal sealed class FullCopies
         return _dueAt;
     }
 
-    /// <summary>A snapshot has been loaded.</summary>
+    /// <summary>A snapshot has been loaded, or the node has become a primary: its data is what counts then.</summary>
     public void Completed() => IsNeeded = false;
 
     /// <summary>The node has another primary, which is asked at once.</summary>

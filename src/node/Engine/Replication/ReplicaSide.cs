@@ -187,6 +187,7 @@ public sealed class ReplicaSide : ILinkOwner, IStreamTarget
             _node.Host.Log(LogLevel.Warning,
                 $"{_spool.Length} bytes that the master has sent are discarded, since this node was told to lead");
         Disconnect();
+        _copies.Completed();
         Stage = FollowStage.None;
         Host = "";
         Port = 0;
