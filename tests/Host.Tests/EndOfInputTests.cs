@@ -1,9 +1,11 @@
+using System;
 using System.IO;
 using System.Net.Security;
 using System.Net.Sockets;
 using System.Threading;
 using System.Threading.Tasks;
 
+using Hexad.Engine;
 using Hexad.Engine.Seam;
 
 using Xunit;
@@ -70,6 +72,42 @@ public sealed class EndOfInputTests : TlsScene
         Assert.Equal("ping"u8.ToArray(), ScriptedNode.Read(client, 4));
     }
 
+    [Theory]
+    [MemberData(nameof(Grounds))]
+    public void Replies_that_are_still_being_made_are_sent_after_the_end_of_the_input(string ground)
+    {
+        Link? asked = null;
+        SlowOwner owner = new();
+        using ScriptedNode node = new(ground, ScriptedNode.Tcp("127.0.0.1", Port));
+        node.OnReceived = (self, link, _) =>
+        {
+            (asked = link).Owner = owner;
+            self.Note("asked");
+        };
+        node.Start();
+        using Socket client = ScriptedNode.Client("127.0.0.1", Port);
+        client.Send("ping"u8);
+        Assert.Equal("asked", node.Next());
+        client.Shutdown(SocketShutdown.Send);
+
+        // The loop has seen the end once it has served a later connection.
+        using Socket later = ScriptedNode.Client("127.0.0.1", Port);
+        later.Shutdown(SocketShutdown.Send);
+        Assert.Equal("closed ClosedByPeer", node.Next());
+        foreach (bool hasMore in (bool[])[true, false])
+        {
+            node.Do(n =>
+            {
+                owner.IsAnswering = hasMore;
+                asked!.Output.Write("pong"u8);
+                n.Send(asked);
+            });
+            Assert.Equal("pong"u8.ToArray(), ScriptedNode.Read(client, 4));
+        }
+
+        Assert.Equal("closed ClosedByPeer", node.Next());
+    }
+
     // The loop is kept busy meanwhile, so that it finds both in one read.
     private async Task<SslStream> RequestAndEnd(ScriptedNode node)
     {
@@ -94,5 +132,19 @@ public sealed class EndOfInputTests : TlsScene
         using MemoryStream rest = new();
         stream.CopyTo(rest);
         return rest.ToArray();
+    }
+
+    // A scripted node takes the events of its links itself.
+    private sealed class SlowOwner : ILinkOwner
+    {
+        public bool IsAnswering { get; set; } = true;
+
+        public void Opened(Link link) => throw new NotSupportedException();
+
+        public void Received(Link link, ReadOnlySpan<byte> bytes) => throw new NotSupportedException();
+
+        public void Drained(Link link) => throw new NotSupportedException();
+
+        public void Closed(Link link, LinkFault fault) => throw new NotSupportedException();
     }
 }

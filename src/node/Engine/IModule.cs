@@ -23,6 +23,9 @@ public interface IModule
 /// <summary>Handles the events of a link: see <see cref="Link.Owner"/>.</summary>
 public interface ILinkOwner
 {
+    /// <summary>Whether a request has begun and its reply will follow. The link then outlasts the end of the peer's input.</summary>
+    bool IsAnswering => false;
+
     /// <summary>A connection that the node requested is open.</summary>
     void Opened(Link link);
 

@@ -122,6 +122,45 @@ public sealed class EndOfWaitTests
     }
 
     [Fact]
+    public void A_request_waits_for_the_end_of_its_own_interrupted_transaction()
+    {
+        (NetHost host, NetClient client) = InterruptedTransaction("EVAL \"while true do end\" 0");
+        NetClient killer = host.Connect();
+        host.Node.Options.BusyReplyThresholdMs = 100;
+        (host.TickNs, host.PumpMs) = (100_000, 20);
+        bool isBeingAnswered = false;
+        _family.Net.At(500, () =>
+        {
+            client.Send("ECHO late\r\n"u8.ToArray());
+            isBeingAnswered = client.IsBeingAnswered;
+        });
+        _family.Net.At(700, () => killer.Run("SCRIPT KILL"));
+        _family.Net.Run(1_000);
+        Assert.Matches(@"\*2\r\n\+OK\r\n-ERR Script killed.*\n\$4\r\nlate\r\n$", client.Read());
+        Assert.True(isBeingAnswered);
+    }
+
+    [Theory]
+    [InlineData("PING", "ACL SAVE", true)]
+    [InlineData("PING", "SAVE", true)]
+    [InlineData("PING", "GET a", false)]
+    [InlineData("PING", "BLPOP a 0", false)]
+    [InlineData("PING", "WAIT 1 0", false)]
+    [InlineData("CLIENT PAUSE 100000 WRITE", "SET a 1", false)]
+    public void Only_a_wait_for_the_work_of_the_node_outlasts_the_end_of_the_input(string before, string request, bool outlasts)
+    {
+        NetHost host = _family.Add(6379);
+        host.Node.Options.AclFile = "users.acl";
+        host.ReplaceMs = 100;
+        _family.Run(host, before);
+        NetClient client = host.Connect();
+        client.Run(request);
+        Assert.Equal(outlasts, client.IsBeingAnswered);
+        _family.Net.Run(1_000);
+        Assert.False(client.IsBeingAnswered);
+    }
+
+    [Fact]
     public void A_reload_is_refused_while_another_one_runs()
     {
         NetHost host = _family.Add(6379, options => options.EnableDebugCommand = ProtectedAction.Yes);
@@ -129,13 +168,13 @@ public sealed class EndOfWaitTests
         Assert.StartsWith("-LOADING ", host.Connect().Run("DEBUG RELOAD"), StringComparison.Ordinal);
     }
 
-    private (NetHost, NetClient) InterruptedTransaction()
+    private (NetHost, NetClient) InterruptedTransaction(string rest = "SET a 1")
     {
         NetHost host = _family.Add(6379);
         host.Node.Options.AclFile = "users.acl";
         host.ReplaceMs = 100;
         NetClient client = host.Connect();
-        client.Send("MULTI\r\nACL SAVE\r\nSET a 1\r\nEXEC\r\n"u8.ToArray());
+        client.Send(Encoding.ASCII.GetBytes($"MULTI\r\nACL SAVE\r\n{rest}\r\nEXEC\r\n"));
         return (host, client);
     }
 

@@ -449,6 +449,8 @@ public sealed class NetClient(NodeNet net, NetHost host, Link link)
 
     public bool IsClosed => host.Closed.Contains(link);
 
+    public bool IsBeingAnswered => link.Owner!.IsAnswering;
+
     public void Send(byte[] bytes) => host.Step(() => host.Node.Received(net.Time, link, bytes));
 
     public string Read()

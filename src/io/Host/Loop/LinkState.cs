@@ -42,6 +42,9 @@ internal sealed class LinkState
     /// <summary>Whether output is waiting to be sent.</summary>
     internal bool HasOutput => !Link!.Output.IsEmpty || Tls is { Encrypted.IsEmpty: false };
 
+    /// <summary>Whether output is waiting to be sent, or the node works on a request.</summary>
+    internal bool ExpectsOutput => HasOutput || Link!.Owner is { IsAnswering: true };
+
     /// <summary>Whether the peer has ended its input. The connection is closed when the replies have been sent.</summary>
     internal bool HasInputEnded { get; set; }
 

@@ -483,7 +483,7 @@ internal sealed class Links : IDisposable
 
         if (left > 0 || !output.IsEmpty) return;
         if (state.Phase == LinkPhase.Ending) Drop(state);
-        else if (state.HasInputEnded) Fail(state, LinkFault.ClosedByPeer);
+        else if (state is { HasInputEnded: true, ExpectsOutput: false }) Fail(state, LinkFault.ClosedByPeer);
         else if (link.WantsDrained) _reports.Enqueue(new Report(ReportKind.Drained, state, null, link, default, null));
     }
 
@@ -531,10 +531,10 @@ internal sealed class Links : IDisposable
         return room ? 1 : 0;
     }
 
-    /// <summary>The peer sends no more. A client still gets the replies that have been written, even those that are held back.</summary>
+    /// <summary>The peer sends no more. A client still gets the replies that are held back, and those that are being made.</summary>
     internal void EndInput(LinkState state, StepTime now)
     {
-        if (state.Link!.Kind is not (LinkKind.Client or LinkKind.Web) || !state.HasOutput)
+        if (state.Link!.Kind is not (LinkKind.Client or LinkKind.Web) || !state.ExpectsOutput)
         {
             EndNow(state, now, LinkFault.ClosedByPeer);
             return;

@@ -100,6 +100,9 @@ public sealed class Session : ILinkOwner
     private long _shareEndsNs;
     private long _shareEndsBytes;
     private bool _consuming;
+
+    // Whether its next request waits for a pause or a migration, and has not begun.
+    private bool _isHeldBack;
     private long _countedOutput;
     private bool _isNewPipeline;
     private long _countedSends;
@@ -248,6 +251,13 @@ public sealed class Session : ILinkOwner
     /// <summary>Whether it has ended or is about to: it executes nothing more.</summary>
     public bool IsClosing => (Flags & SessionFlags.Closing) != 0;
 
+    /// <summary>
+    /// Whether it runs, or waits for the node's own work, such as a file. A client that waits for other clients, or for the end of a pause,
+    /// has given up when it ends its input.
+    /// </summary>
+    public bool IsAnswering => !IsClosing && (_consuming || (Flags & SessionFlags.Yielded) != 0
+        || ((Flags & SessionFlags.Blocked) != 0 ? WaitsFor is null && !_isHeldBack : Stopped is not null));
+
     /// <summary>Whether it may execute a request now.</summary>
     private bool MayGoOn => (Flags & (SessionFlags.Blocked | SessionFlags.Closing | SessionFlags.Yielded)) == 0;
 
@@ -301,8 +311,14 @@ public sealed class Session : ILinkOwner
             }
 
             Stopped = null;
+            _consuming = true;
             _node.Dispatcher.GoOn(this, transaction);
-            if (PendingBytes == 0 || !MayGoOn) return;
+            _consuming = false;
+            if (PendingBytes == 0 || !MayGoOn)
+            {
+                FinishShare();
+                return;
+            }
         }
 
         NativeBlock? read = _input.Block;
@@ -364,6 +380,7 @@ public sealed class Session : ILinkOwner
         if (IsClosing) return false;
         Flags &= ~SessionFlags.Blocked;
         WaitsFor = null;
+        _isHeldBack = false;
         _node.Sessions.Queue(this);
         return true;
     }
@@ -482,6 +499,7 @@ public sealed class Session : ILinkOwner
         {
             if (!_node.Dispatcher.Execute(this, _parser.Request(i, bytes), _parser.EndOf(i) - end, batch, i))
             {
+                _isHeldBack = true;
                 RequestCount -= count - i;
                 _parser.Reset();
                 return end;
