@@ -34,6 +34,9 @@ public sealed class OperatorFaults(VirtualCluster cluster, SeededRandom random) 
         Cluster.OpenSlots.Add(slot);
         await Cluster.Operator.AskAsync(target.Address, "CLUSTER", "SETSLOT", $"{slot}", "IMPORTING", from.ToString());
         if (OneIn(2)) await Cluster.Operator.AskAsync(source.Address, "CLUSTER", "SETSLOT", $"{slot}", "MIGRATING", to.ToString());
+
+        // A client gets ASK only for a key that the source lacks. An audit also reads those that have expired.
+        Cluster.Load.Workload.BeginAudit(everything: true);
         await Delay(Random.Below(2 * Second));
         await Cluster.Operator.AskAsync(target.Address, "CLUSTER", "SETSLOT", $"{slot}", "NODE", to.ToString());
         return Nothing;
