@@ -27,6 +27,12 @@ public sealed partial class LinkTests
         }
     }
 
+    [Theory]
+    [MemberData(nameof(Pages))]
+    public void Decisions_that_a_page_names_exist(string page) => Assert.All(
+        Decision().Matches(Prose(SourceTree.PathTo(page))),
+        decision => Assert.Single(Directory.GetFiles(SourceTree.PathTo("docs/decisions"), $"{decision.Groups[1].Value}-*")));
+
     [Fact]
     public void The_README_links_to_every_page() => Assert.All(
         Directory.GetFiles(SourceTree.PathTo("docs"), "*.md"),
@@ -65,6 +71,9 @@ public sealed partial class LinkTests
 
     [GeneratedRegex(@"\]\((?<path>[^)#:]*)(#(?<anchor>[^)]*))?\)")]
     private static partial Regex Link();
+
+    [GeneratedRegex(@"(?:[Dd]ecisions? |\((?=\d{3}\)))([01]\d\d)\b")]
+    private static partial Regex Decision();
 
     [GeneratedRegex(@"\b(master|slave)s?\b(?![-_])", RegexOptions.IgnoreCase)]
     private static partial Regex OtherRole();
