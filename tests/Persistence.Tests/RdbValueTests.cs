@@ -161,11 +161,12 @@ public sealed class RdbValueTests
     }
 
     [Theory]
-    [InlineData(0, (1L << 48) - 1, PayloadFault.None)]
-    [InlineData(0, 1L << 48, PayloadFault.BadFormat)]
-    [InlineData((1L << 48) - 1, 0, PayloadFault.None)]
-    [InlineData(1L << 48, 0, PayloadFault.BadFormat)]
-    public void A_field_that_expires_later_than_a_table_can_keep_is_refused(long first, long expiry, PayloadFault fault)
+    [InlineData(0, 1L << 48, PayloadFault.None)]
+    [InlineData(0, long.MaxValue, PayloadFault.None)]
+    [InlineData(0, -2, PayloadFault.BadFormat)]
+    [InlineData(1L << 48, 0, PayloadFault.None)]
+    [InlineData(-1, 0, PayloadFault.BadFormat)]
+    public void A_field_may_expire_at_any_time_that_is_not_negative(long first, long expiry, PayloadFault fault)
     {
         byte[] block = Pack("f", "v", expiry.ToString(CultureInfo.InvariantCulture));
         byte[] payload = [25, .. BitConverter.GetBytes(first), (byte)block.Length, .. block, 12, 0, 0, 0, 0, 0, 0, 0, 0, 0];

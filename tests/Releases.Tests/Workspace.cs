@@ -94,7 +94,8 @@ internal sealed class Workspace(string program) : IDisposable
             if (Regex.IsMatch(Path.GetFileName(file), @"^(log|output\.txt|temp-.*|.*\.(log|pid|lock))$")) continue;
             string copy = Path.Combine(to, relocate(Path.GetRelativePath(from, file)));
             Directory.CreateDirectory(Path.GetDirectoryName(copy)!);
-            if (Path.GetExtension(file) is ".conf" or ".spare" or ".txt" or ".json") File.WriteAllText(copy, relocate(File.ReadAllText(file)));
+            if (Path.GetExtension(file) is ".conf" or ".spare" or ".txt" or ".json")
+                File.WriteAllText(copy, relocate(File.ReadAllText(file)));
             else File.Copy(file, copy);
         }
     }

@@ -71,7 +71,8 @@ public sealed class ScriptLimitTests
     public void Arguments_above_the_limit_fail_the_script_and_not_the_node(string limit)
     {
         _client.Run($"CONFIG SET script-memory-limit {limit}");
-        Assert.StartsWith("-ERR ", _client.Call("EVAL", "return {ARGV[1] .. 'x'}", "0", new string('a', 1 << 20)), StringComparison.Ordinal);
+        string reply = _client.Call("EVAL", "return {ARGV[1] .. 'x'}", "0", new string('a', 1 << 20));
+        Assert.StartsWith("-ERR ", reply, StringComparison.Ordinal);
         _client.Run("CONFIG SET script-memory-limit 0");
         Assert.Equal(":1\r\n", _client.Call("EVAL", "return 1", "0"));
     }
