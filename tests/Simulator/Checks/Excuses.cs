@@ -89,8 +89,8 @@ public sealed class Excuses(World world, Checker checker, Promise promise, Linea
         int slot = operation.Slot;
         if (_overrulings.Find(each => each.Slot == slot && each.Contains(mark.AtUs)) is { } set) return new Ruling(set.Excuse);
 
-        // A takeover in a minority can make a majority there, so any shard may have two primaries until all agree again.
-        Overruling? takeover = _overrulings.Find(each => each.Slot is null && each.Contains(mark.AtUs));
+        // A takeover in a minority can make a majority there, so any shard may elect a second primary until all agree again.
+        Overruling? takeover = _overrulings.Find(each => each.Slot is null && each.Contains(mark.AtUs) && ReplacesOwner(each, slot));
         if (SuccessorBefore(mark, slot) is { } successor)
         {
             if (takeover is not null) return new Ruling(takeover.Excuse);
@@ -109,6 +109,10 @@ public sealed class Excuses(World world, Checker checker, Promise promise, Linea
     private OwnerChange? SuccessorBefore(Position mark, int slot) => _changes.Find(change =>
         !change.IsRestart && change.Owner.AtUs <= mark.AtUs && change.Owner.Name != mark.Name && change.Owner.Epoch >= mark.Epoch
         && change.Has(slot) && (change.Cause != Fault.Failover || change.IsForced || HasServed(change, slot)));
+
+    private bool ReplacesOwner(Overruling takeover, int slot) => _changes.Exists(change =>
+        !change.IsRestart && change.Cause != Fault.Migration && change.Has(slot)
+        && (ReferenceEquals(_excuses[change], takeover.Excuse) || takeover.Contains(change.Owner.AtUs)));
 
     private bool HasServed(OwnerChange change, int slot) => lineage.Holds(_ownerOf(slot), change.Owner.State);
 
