@@ -78,6 +78,18 @@ public sealed class ScriptLimitTests
     }
 
     [Fact]
+    public void A_script_gets_an_error_when_its_writes_are_too_long_to_be_propagated()
+    {
+        NetHost host = _family.Add(6380, static options => options.AppendOnly = true);
+        _family.Net.Run(300);
+        const string Script = "redis.set_repl(redis.REPL_NONE) local s = ('x'):rep(1e7) for i = 1, 300 do redis.call('set', 'k', s) end";
+        NetClient client = host.Connect();
+        string reply = client.Call("EVAL", Script, "0");
+        _family.Net.Run(10);
+        Assert.StartsWith("-ERR The writes of one script may have at most", reply + client.Read(), StringComparison.Ordinal);
+    }
+
+    [Fact]
     public void Stored_libraries_are_loaded_whatever_the_limit_is()
     {
         _client.Call("FUNCTION", "LOAD", "#!lua name=l\nlocal s = ('x'):rep(1e6) redis.register_function('f', function() return #s end)");

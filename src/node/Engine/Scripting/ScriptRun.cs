@@ -20,6 +20,7 @@ internal class ScriptRun(Node node, Sandbox sandbox, Session caller, Session ses
     public readonly record struct Request(string Name, ScriptFlags Flags, bool IsFunction, bool IsReadOnly);
 
     private const long MaxCommandBytes = 1L << 30;
+    private const long MaxPropagatedBytes = 1536L << 20;
 
     private readonly bool _isObeyed = (caller.Flags & (SessionFlags.Primary | SessionFlags.Internal)) != 0;
     private readonly bool _isShortOfMemory = (node.Conditions & (uint)NodeConditions.MemoryLimited) != 0 && node.Eviction.HasFailed;
@@ -176,8 +177,19 @@ internal class ScriptRun(Node node, Sandbox sandbox, Session caller, Session ses
         if (request.IsReadOnly && (row.Flags & (Flags.Write | Flags.MayReplicate)) != 0)
             return "ERR Write commands are not allowed from read-only scripts.";
         if (node.Conditions != 0 && !HasWritten && ByCondition(row, writes) is { } refusal) return refusal;
+        if ((row.Flags & (Flags.Write | Flags.MayReplicate)) != 0 && PropagatedBytesWith(call) > MaxPropagatedBytes)
+            return $"ERR The writes of one script may have at most {MaxPropagatedBytes} bytes";
         if (writes) HasWritten = true;
         return node.Cluster is { } cluster && !_isObeyed ? OtherSlot(cluster, row, call) : null;
+    }
+
+    // The writes of a script are propagated together, from one buffer.
+    private long PropagatedBytesWith(in Arguments call)
+    {
+        const int HeaderBytes = 16;
+        long bytes = node.Services.Propagation.Bytes.Length;
+        for (int i = 0; i < call.Count; i++) bytes += call[i].Length + HeaderBytes;
+        return bytes;
     }
 
     private string? ByCondition(CommandRow row, bool writes)
