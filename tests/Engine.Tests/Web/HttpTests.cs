@@ -28,6 +28,7 @@ public sealed class HttpTests
     [InlineData("GET /health/../%6detrics HTTP/1.1|Host: localhost||")]
     [InlineData("GET /metrics HTTP/1.2|Host: localhost||")]
     [InlineData("||" + Local + "|")]
+    [InlineData("GET /health/live HTTP/1.1||")]
     [InlineData("GET /metrics HTTP/1.1\nHost: localhost\n\n")]
     public void A_valid_request_is_answered_also_byte_by_byte_and_the_connection_stays_open(string request)
     {
@@ -40,7 +41,6 @@ public sealed class HttpTests
     [Theory]
     [InlineData("GET /metrics HTTP/1.0||", 200)]
     [InlineData(Local + "Connection: keep-alive|Connection: TE, Close||", 200)]
-    [InlineData(Get + "|", 400)]
     [InlineData(Local + "HOST: localhost||", 400)]
     [InlineData(Get + "Host: localhost:x||", 400)]
     [InlineData(Get + "Host: localhost/x||", 400)]
@@ -91,7 +91,7 @@ public sealed class HttpTests
     [Fact]
     public void A_response_has_a_date_and_that_to_HEAD_has_no_content_even_if_it_is_an_error()
     {
-        string response = Send("HEAD /metrics HTTP/1.1||");
+        string response = Send("HEAD /metrics HTTP/1.1|Host: [||");
         Assert.Matches(@"\r\nDate: Fri, 15 Jan 2027 \d\d:\d\d:\d\d GMT\r\n", response);
         Assert.EndsWith("\r\n\r\n", response, StringComparison.Ordinal);
     }

@@ -210,7 +210,7 @@ public sealed partial class WebTests
 
     [Theory]
     [InlineData("*1\r\n$4\r\nPING\r\n\r\n", "400")]
-    [InlineData("GET http://other/ HTTP/1.1\r\n\r\n", "400")]
+    [InlineData("GET other/ HTTP/1.1\r\n\r\n", "400")]
     [InlineData("GET /metrics HTTP/1.1\r\nHost: a\r\nHost: b\r\n\r\n", "400")]
     [InlineData("GET /metrics HTTP/1.1\r\nContent-Length: 5\r\n\r\nhello", "400")]
     [InlineData("GET /metrics HTTP/1.1\r\nTransfer-Encoding : chunked\r\n\r\n", "400")]

@@ -127,7 +127,8 @@ public sealed class HttpRequest
     // request-target = origin-form / absolute-form / authority-form / asterisk-form
     private bool TryTarget(string target)
     {
-        if (!(IsOld || _headers.ContainsKey("Host")) || !HttpSyntax.TryAuthority(this["Host"], out string host, out _port)) return false;
+        // RFC 9112 requires a Host header, but health probes that a shell script writes often have none.
+        if (!HttpSyntax.TryAuthority(this["Host"], out string host, out _port)) return false;
         Host = host;
         if (target.AsSpan().ContainsAnyInRange('\0', ' ') || target.Contains('\x7f')) return false;
         if (Method == "CONNECT") return HttpSyntax.TryAuthority(target, out _, out _);
