@@ -15,6 +15,7 @@ public sealed class LoadTests
     internal static string Data(string name)
     {
         using StreamReader reader = new(typeof(LoadTests).Assembly.GetManifestResourceStream(name)!);
+        if (name is "hexad.conf" or "configuration.md") return reader.ReadToEnd();
         // The errors of Redis 7.0 lack the keywords and limits of newer servers.
         return reader.ReadToEnd()
             .Replace("io-threads 200", "io-threads 300", StringComparison.Ordinal)

@@ -16,6 +16,8 @@ internal static class NotDrawn
             + "CLUSTER CANCELSLOTMIGRATIONS, TRIMSLOTS"),
         ("Changes the cluster for the episodes that follow",
             "CLUSTER BUMPEPOCH, CLUSTER FLUSHSLOT, CLUSTER FLUSHSLOTS, CLUSTER RESET HARD, CLUSTER RESET SOFT"),
+        ("Ends the server", "SHUTDOWN SAFE, SHUTDOWN FAILOVER"),
+        ("Hexad loads no modules", "MODULE, MODULE HELP, MODULE LIST, MODULE LOAD, MODULE LOADEX, MODULE UNLOAD"),
         ("Only Hexad has it", "CLUSTER REPORT"),
     ];
 }
