@@ -169,6 +169,9 @@ public sealed class Disk
         _journal.RemoveAll(IsSynced);
     }
 
+    /// <summary>Whether a power failure could undo the creation of this file, and keep later changes of its directory.</summary>
+    internal bool MayLoseName(string path) => Reorders && _journal.Exists(change => change.Path == path);
+
     /// <summary>A file has been synced. A file system with one journal commits all names with it.</summary>
     internal void FileSynced()
     {

@@ -101,7 +101,7 @@ internal sealed class DiskQueue(World world, Process process) : IScheduled
     {
         FileVerb.Replace => step is 1 or 3,
         FileVerb.Sync => true,
-        FileVerb.Rename => step == 1,
+        FileVerb.Rename or FileVerb.Truncate => step == 1,
         _ => false,
     };
 
@@ -114,7 +114,10 @@ internal sealed class DiskQueue(World world, Process process) : IScheduled
             case FileVerb.Replace: return Replace(work, path, step);
             case FileVerb.Append: return Append(work, path);
             case FileVerb.Reserve: return Reserve(work, path);
-            case FileVerb.Truncate: return Cut(work, Disk.Find(path) ?? Disk.Make(path), 0);
+            case FileVerb.Truncate when step == 0: return Cut(work, Disk.Find(path) ?? Disk.Make(path), 0) && !work.SyncsName;
+            case FileVerb.Truncate:
+                Disk.SyncFolder(path);
+                return true;
             case FileVerb.CutTo: return Disk.Find(path) is { } file ? Cut(work, file, (int)work.Offset) : Fail(work, FileFault.NotFound);
             case FileVerb.Sync: return Sync(work, path);
             case FileVerb.Rename: return Rename(work, path, step);
@@ -168,6 +171,7 @@ internal sealed class DiskQueue(World world, Process process) : IScheduled
                 if (!hasSpare) Disk.Delete(beside);
                 return Fail(work, FileFault.Other);
             case 2:
+                if (path.EndsWith(".manifest", StringComparison.Ordinal)) CheckManifest(path, work.Bytes.Span);
                 if (hasSpare && Disk.Find(path) is not null) Disk.Exchange(beside, path);
                 else Disk.Rename(beside, path);
                 return false;
@@ -179,6 +183,14 @@ internal sealed class DiskQueue(World world, Process process) : IScheduled
                 work.Size = work.Bytes.Length;
                 return true;
         }
+    }
+
+    // The new manifest may reach the disk before any other change of its directory. Few power failures hit that moment.
+    private void CheckManifest(string path, ReadOnlySpan<byte> text)
+    {
+        string folder = path[..(path.LastIndexOf('/') + 1)];
+        foreach (string line in System.Text.Encoding.Latin1.GetString(text).Split('\n'))
+            if (line.Split(' ') is ["file", string name, .., "type", "i"]) Invariant.That(!Disk.MayLoseName(folder + name));
     }
 
     private bool Append(FileWork work, string path)

@@ -168,7 +168,7 @@ internal sealed unsafe class FileOperations(Func<string> folder, Action<string> 
 
         LibC.Close(fd);
         work.Size = size;
-        return error;
+        return error == SystemError.None && work.SyncsName ? SyncFolder(path) : error;
     }
 
     private SystemError Sync(string path)

@@ -113,6 +113,8 @@ internal sealed class AofFiles(Node node, Action whenChanged, Action<FileWork> w
         {
             Worker = Worker.Log,
             Verb = FileVerb.Truncate,
+            // Changes of a directory can reach the disk in any order, and a manifest that names a missing file stops the start.
+            SyncsName = true,
             Path = PathOf(file.Name),
             WhenDone = work => then(((FileWork)work).Fault == FileFault.None ? null : $"{PathOf(file.Name)}: {((FileWork)work).Error}"),
         });

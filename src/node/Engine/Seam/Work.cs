@@ -142,6 +142,9 @@ public sealed class FileWork : Work
     /// <summary>The new name, for <see cref="FileVerb.Rename"/>; the spare file, if any, for <see cref="FileVerb.Replace"/>.</summary>
     public string OtherPath { get; init; } = "";
 
+    /// <summary>For <see cref="FileVerb.Truncate"/>: whether the directory is synced, too, so that the name survives a crash.</summary>
+    public bool SyncsName { get; init; }
+
     /// <summary>The bytes to write, which must not change until the work is done.</summary>
     public ReadOnlyMemory<byte> Bytes { get; init; }
 
