@@ -42,6 +42,9 @@ public abstract class ClusterOccupant : Occupant
     /// <summary>A digest of its keys and their values; slow.</summary>
     public abstract string Digest();
 
+    /// <summary>A line for each key, with a digest of its value.</summary>
+    public abstract System.Collections.Generic.SortedSet<string> KeyDigests();
+
     /// <summary>The state of its data.</summary>
     public DataState State => new(Replication.History, Replication.Offset);
 }

@@ -1,12 +1,15 @@
 using System;
+using System.Collections.Generic;
 using System.Text;
 using Hexad.Cluster;
 using Hexad.Core;
 using Hexad.Engine;
 using Hexad.Engine.Seam;
+using Hexad.Keyspace;
 using Hexad.Options;
 using Hexad.Simulator.Checks;
 using Hexad.Simulator.Virtual;
+using Hexad.Structures;
 using Hexad.Wire;
 
 namespace Hexad.Simulator.Schedules;
@@ -98,6 +101,13 @@ public sealed class HexadOccupant : ClusterOccupant, IDisposable
         return Convert.ToHexString(digest);
     }
 
+    public override SortedSet<string> KeyDigests()
+    {
+        var keys = new KeyDigester(_node.Databases.Collections, new SortedSet<string>(StringComparer.Ordinal));
+        foreach (Database database in _node.Databases.All) database.Visit(ref keys);
+        return keys.Lines;
+    }
+
     public override object? NewMark() => Cluster is not { Myself: var me } ? null
         : new Position(_process.Name, me.ShardId, me.ConfigEpoch, State, _process.Machine.World.NowUs, IsLogged && !Replication.DiskFails);
 
@@ -123,6 +133,18 @@ public sealed class HexadOccupant : ClusterOccupant, IDisposable
 
     /// <summary>Gives the memory of its data back.</summary>
     public void Dispose() => _node.Dispose();
+
+    private readonly record struct KeyDigester(Collections Collections, SortedSet<string> Lines) : IEntryVisitor
+    {
+        public bool Visit(EntryRef entry)
+        {
+            byte[] digest = new byte[Sha1.Length];
+            DatasetDigest.AddValue(Collections, entry, digest);
+            string expiry = entry.TryGetExpiry(out UnixMs at) ? $" until {at}" : "";
+            Lines.Add($"{Encoding.Latin1.GetString(entry.Key)} ({entry.Type} {Convert.ToHexString(digest, 0, 4)}{expiry})");
+            return true;
+        }
+    }
 
     /// <summary>Whether the node would load its present append-only file: not before the first base of its data is complete.</summary>
     private bool IsLogged => _node.Options.AppendOnly && HasLoaded && !_node.Aof.LacksBase;

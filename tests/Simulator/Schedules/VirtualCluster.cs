@@ -233,8 +233,10 @@ public sealed class VirtualCluster
             World.Counters.Count(Counter.ComparedReplicas);
             if (!digests.TryGetValue(primary, out string? digest)) digest = digests[primary] = Occupant(primary).Digest();
             if (Occupant(seat).Digest() == digest) continue;
+            (SortedSet<string> own, SortedSet<string> right) = (Occupant(seat).KeyDigests(), Occupant(primary).KeyDigests());
             Verdict.Violated($"{seat.Name} ({Occupant(seat).KeyCount} keys) has other data than its primary {primary.Name} " +
-                $"({Occupant(primary).KeyCount} keys), both with {Occupant(seat).State}");
+                $"({Occupant(primary).KeyCount} keys), both with {Occupant(seat).State}: " +
+                $"[{string.Join(", ", own.Except(right).Take(3))}] instead of [{string.Join(", ", right.Except(own).Take(3))}]");
         }
     }
 
