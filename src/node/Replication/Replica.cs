@@ -82,7 +82,14 @@ public sealed class Replica(long number)
     public ReplicationOffset Position { get; set; }
 
     /// <summary>The offset up to which it has acknowledged the stream.</summary>
-    public ReplicationOffset Acknowledged { get; set; }
+    public ReplicationOffset Acknowledged
+    {
+        get;
+        set => (field, HasAcknowledged) = (value, true);
+    }
+
+    /// <summary>Whether it has confirmed any offset. Before that it may lack the snapshot, whose writes can be at offset 0.</summary>
+    public bool HasAcknowledged { get; private set; }
 
     /// <summary>The offset up to which its append-only file is on disk, as it last reported; 0 without such a file.</summary>
     public ReplicationOffset Synced { get; set; }

@@ -57,7 +57,11 @@ public sealed class ReplicaTable
     {
         int count = 0;
         foreach (Replica replica in _all)
-            if (replica.Stage == ReplicaStage.Online && (synced ? replica.Synced : replica.Acknowledged) >= offset) count++;
+        {
+            if (replica is not { Stage: ReplicaStage.Online, HasAcknowledged: true }) continue;
+            if ((synced ? replica.Synced : replica.Acknowledged) >= offset) count++;
+        }
+
         return count;
     }
 

@@ -453,6 +453,9 @@ public sealed class NetClient(NodeNet net, NetHost host, Link link)
 
     public void Send(byte[] bytes) => host.Step(() => host.Node.Received(net.Time, link, bytes));
 
+    /// <summary>Passes bytes to the node within a step that has begun.</summary>
+    public void Deliver(byte[] bytes) => host.Node.Received(net.Time, link, bytes);
+
     public string Read()
     {
         byte[] bytes = link.Output.ToArray()[..(int)link.Output.Sendable];

@@ -152,7 +152,7 @@ public sealed class PrimarySide
     internal void Acknowledge(Session session, ReplicationOffset offset)
     {
         if (Find(session) is not { } replica) return;
-        if (offset > replica.Acknowledged) replica.Acknowledged = offset;
+        if (offset >= replica.Acknowledged) replica.Acknowledged = offset;
         replica.AcknowledgedAt = _node.Now.Monotonic;
         if (replica.Stage == ReplicaStage.Loading && replica.Has(ReplicaCapabilities.EndMark)) GoOnline(replica, session);
         _replication.Waits.Acknowledged();
@@ -192,6 +192,12 @@ public sealed class PrimarySide
     internal void EndBatch()
     {
         if (MayBegin) BeginSnapshot();
+        FeedAll();
+    }
+
+    /// <summary>Sends the replicas what has been propagated.</summary>
+    internal void FeedAll()
+    {
         if (!HasNews) return;
         HasNews = false;
         foreach ((Replica replica, Session session) in _bySession.Values)
@@ -372,6 +378,8 @@ public sealed class PrimarySide
 
     private void BeginSnapshot()
     {
+        // The writes of a running script would be in the snapshot, and again in the stream after it.
+        Invariant.That(_node.Scripts.Running is null);
         MayBegin = false;
         NodeOptions options = _node.Options;
         if (_node.Persistence.IsSnapshotting || _node.Persistence.IsLoading || !_node.Databases.CanStartWalk) return;

@@ -151,7 +151,7 @@ internal sealed class LongScripts(Node node)
         StepTime scriptTime = node.Now;
         if (node.Cluster is { IsStarted: true } cluster) NoteOwnership(cluster);
         // Replies of earlier calls leave now; replicas must have the writes before.
-        node.Replication.EndBatch();
+        node.Replication.Primary.FeedAll();
         node.Aof.Writer.EndBatch();
         node.Commit.Release();
         IsServing = true;
