@@ -55,7 +55,9 @@ LoadCase[] cases =
 [
     .. from test in (string[])["get", "set", .. TypeLoad.Tests.Select(static t => t.Name)]
        let type = TypeLoad.Of(test)
-       from shape in type is null ? shapes : type.HasLongReplies ? [(50, 1, 40_000), (50, 16, 60_000)] : shapes[..2]
+       from shape in type is null ? shapes
+           : type.PerSecond > 0 ? [(4, 4, type.PerSecond)]
+           : type.HasLongReplies ? [(50, 1, 40_000), (50, 16, 60_000)] : shapes[..2]
        let name = $"{test}-{shape.Connections}x{shape.Pipeline}"
        where chosen is [] || chosen.Contains(name) || (chosen is ["page"] && (type is null || shape.Pipeline > 1))
        select new LoadCase(name, test, shape.Connections, shape.Pipeline, (long)(shape.PerSecond * seconds)),

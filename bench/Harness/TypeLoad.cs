@@ -1,6 +1,7 @@
 using System;
 using System.Collections.Generic;
 using System.Globalization;
+using System.Linq;
 using System.Text;
 
 using Hexad.Benchmark;
@@ -14,6 +15,9 @@ namespace Hexad.Harness;
 /// </summary>
 public sealed record TypeTest(string Name, string[] Words, long Range, Action<ServerUnderTest>? Before = null, bool HasLongReplies = false)
 {
+    /// <summary>For a request that takes long: about how many the slowest server answers in a second. 0 for others.</summary>
+    public long PerSecond { get; init; }
+
     /// <summary>The request, encoded.</summary>
     public Workload Workload { get; } = Workload.Of(Words[0], Array.ConvertAll(Words, Encoding.ASCII.GetBytes));
 }
@@ -100,6 +104,19 @@ public static class TypeLoad
         new("evalsha-get", ["EVALSHA", IdOf(Get), "1", $"key:{Number}"], Million, static s => LoadScript(s, Get)),
         new("evalsha-5calls", ["EVALSHA", IdOf(FiveCalls), "2", $"key:{Number}", $"limit:{Number}", "10"], Million, static s =>
             LoadScript(s, FiveCalls)),
+        new("mget20-1m", ["MGET", .. Enumerable.Repeat($"key:{Number}", 20)], Million, HasLongReplies: true),
+        new("zrange100-scores-1m", ["ZRANGE", "zset", "0", "99", "WITHSCORES"], Million,
+            static s => MakeLarge(s, "ZADD", "zset", Scored, unlessThere: true), HasLongReplies: true),
+        new("zunion-1k", ["ZUNION", "2", "za", "zb"], 1,
+            static s => Prepare(s, Words("ZADD", "za", 0, 1000, Scored), Words("ZADD", "zb", 500, 1000, Scored))) { PerSecond = 2_000 },
+        new("pfcount-two", ["PFCOUNT", "pa", "pb"], 1,
+            static s => Prepare(s, Words("PFADD", "pa", 0, 50_000, Element), Words("PFADD", "pb", 25_000, 50_000, Element)))
+        { PerSecond = 10_000 },
+        new("bitcount-1mb", ["BITCOUNT", "bits"], 1, static s => Prepare(s, ["SET", "bits", new string('x', 1 << 20)]))
+        { PerSecond = 10_000 },
+        new("get-100kb", ["GET", "long"], 1, static s => Prepare(s, ["SET", "long", new string('x', 100_000)])) { PerSecond = 20_000 },
+        new("set-100kb", ["SET", "long", new string('x', 100_000)], 1) { PerSecond = 20_000 },
+        new("info", ["INFO"], 1) { PerSecond = 5_000 },
     ];
 
     /// <summary>The test with this name; null if there is none.</summary>
@@ -116,6 +133,13 @@ public static class TypeLoad
     {
         using Client.Connection connection = server.Connect();
         if (connection.Call("SCRIPT", "LOAD", script).IsError) throw new InvalidOperationException("a script could not be loaded");
+    }
+
+    private static void Prepare(ServerUnderTest server, params string[][] calls)
+    {
+        using Client.Connection connection = server.Connect();
+        foreach (string[] call in calls)
+            if (connection.Call(call).IsError) throw new InvalidOperationException($"{call[0]} has failed");
     }
 
     private static string[] Mset()
