@@ -95,7 +95,11 @@ public sealed class Excuses(World world, Checker checker, Promise promise, Linea
         {
             if (takeover is not null) return new Ruling(takeover.Excuse);
             bool hasLease = successor.IsForced && mark.AtUs <= successor.Owner.AtUs + LeaseUs;
-            return hasLease ? new Ruling(_excuses[successor]) : new Ruling(null, $"it had been replaced ({successor})");
+            if (hasLease) return new Ruling(_excuses[successor]);
+            // What a read has seen may be lost later, like any other data. If it was stale, the present owner holds it: no excuse.
+            bool isHandedOver = successor.Cause == Fault.PlannedFailover && !operation.IsWrite
+                && lineage.Holds(successor.Owner.State, mark.State);
+            if (!isHandedOver) return new Ruling(null, $"it had been replaced ({successor})");
         }
 
         Ruling ruling = Follow(operation, mark);
