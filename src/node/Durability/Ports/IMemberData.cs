@@ -1,0 +1,68 @@
+using Hexad.Core;
+
+namespace Hexad.Durability;
+
+/// <summary>The data of a member and its replication stream, as the shard's rules use them.</summary>
+public interface IMemberData
+{
+    /// <summary>Whether <see cref="Life"/> and <see cref="Position"/> are known: no file or snapshot is being loaded.</summary>
+    bool IsLoaded { get; }
+
+    /// <summary>The present life. It ends whenever the node may have lost something that it has confirmed.</summary>
+    Life Life { get; }
+
+    /// <summary>Whether the life would survive a crash now.</summary>
+    bool IsLifeStored { get; }
+
+    /// <summary>The end of the stream. Its term is none until the data has a marker of the joined shard.</summary>
+    Position Position { get; }
+
+    /// <summary>The offset that this node may confirm in its life, also as a primary: with a stored life, what is on disk.</summary>
+    ReplicationOffset Confirmable { get; }
+
+    /// <summary>The time of the last confirmation, or of the node's start, plus <see cref="ReadLease.GrantedMs"/>.</summary>
+    MonotonicMs GrantedUntil { get; }
+
+    /// <summary>
+    /// The node is a member of this shard: at its start, before the files are loaded, or later, with a new life. Role, data, history and
+    /// open links stay. From now on it synchronizes only with nodes that have joined the same shard, and as the rules admit.
+    /// </summary>
+    void Join(ShardId shard, NodeId myself, IStreamRules rules);
+
+    /// <summary>The node is no member any more. Its life ends; role, data and history stay.</summary>
+    void Leave();
+
+    /// <summary>
+    /// Makes the node a replica without a primary, and closes its replication links. Until it follows a primary or begins a term, it
+    /// confirms nothing, and neither its data nor its position changes.
+    /// </summary>
+    void Detach();
+
+    /// <summary>
+    /// Makes the node the primary, if it is not: a new replication id continues the history, replicas must connect again, and the term's
+    /// marker is appended to the stream. Returns the offset after the marker.
+    /// </summary>
+    ReplicationOffset BeginTerm(Term term);
+
+    /// <summary>Appends bytes without an effect to the stream, also while writes are paused, so that replicas confirm again.</summary>
+    void Probe();
+}
+
+/// <summary>What replication asks of the shard's rules, and reports to them. No call changes the node's role before it returns.</summary>
+public interface IStreamRules
+{
+    /// <summary>The number of replicas in the decided in-sync set, for <c>min-replicas-to-write</c>.</summary>
+    int InSyncReplicas { get; }
+
+    /// <summary>
+    /// Whether a replica may synchronize now: from the backlog if it <paramref name="canContinue"/>, else with a snapshot. If not, it asks
+    /// again soon.
+    /// </summary>
+    bool Admit(Member replica, Position position, bool canContinue);
+
+    /// <summary>A replica has confirmed a position. Allocates nothing.</summary>
+    void Confirmed(Member replica, Position position);
+
+    /// <summary>This node has begun a new life. If it is the primary, nothing more is committed.</summary>
+    void LifeEnded();
+}

@@ -1,0 +1,41 @@
+using Hexad.Core;
+
+namespace Hexad.Durability;
+
+/// <summary>The commit point, as the shard's rules use it. They never call it while a command is half done.</summary>
+public interface IReplyGate
+{
+    /// <summary>This node serves as the primary of a term: from now on, replies wait for it.</summary>
+    void TermBegan(ITermCommit term);
+
+    /// <summary>The term has ended: the outcome of the replies that still wait for it is unknown.</summary>
+    void TermEnded();
+
+    /// <summary>Durability is switched off: the replies that wait for the term may leave.</summary>
+    void SwitchedOff();
+
+    /// <summary>Holds the commands of all clients, or lets them go on: for a hand-over, so that no client gets an error.</summary>
+    void Pause(bool isPaused);
+}
+
+/// <summary>What replies wait for in one term. No member allocates.</summary>
+public interface ITermCommit
+{
+    /// <summary>The end of the replication stream: a write that has been propagated is committed when this offset is.</summary>
+    ReplicationOffset StreamEnd { get; }
+
+    /// <summary>The commit offset. It never goes back, and is negative until it covers the term's marker.</summary>
+    ReplicationOffset Committed { get; }
+
+    /// <summary>Updates <see cref="Committed"/> with the primary's own progress. Call it once before output is released.</summary>
+    void Refresh();
+
+    /// <summary>
+    /// Whether the reads that were executed before the clock was read saw the data of the only primary, and the marker is committed.
+    /// It may start a round trip to renew the lease early.
+    /// </summary>
+    bool HasLease(MonotonicMs now);
+
+    /// <summary>For reads without a lease: appends to the stream, and returns the offset for which their replies must wait.</summary>
+    ReplicationOffset RoundTrip();
+}
