@@ -41,7 +41,8 @@ public sealed partial class CommandFactsTests
         foreach ((string name, CommandFact fact) in CommandFact.Recorded("8.8")) redis.Add(name, fact);
         foreach (CommandFact ours in CommandFact.Told(new Conversation()).Values)
         {
-            if (ours.Name == Own) continue;
+            // The recorded servers run without the modules for JSON, filters and sketches.
+            if (ours.Name == Own || (ours.Group == "module" && !redis.ContainsKey(ours.Name))) continue;
             if (!redis.TryGetValue(ours.Name, out CommandFact? theirs) && !valkey.TryGetValue(ours.Name, out theirs))
             {
                 wrong.Add(ours.Name + " is a command of nobody's");
