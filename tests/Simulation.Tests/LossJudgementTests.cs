@@ -151,6 +151,33 @@ public sealed class LossJudgementTests
         else Assert.Equal(0, cluster.Judge()!.LostWrites);
     }
 
+    [Theory]
+    [InlineData(null, 0)]
+    [InlineData(null, 3)]
+    [InlineData(AppendFsync.EverySecond, 3)]
+    public void Migrated_keys_survive_a_power_failure_of_the_target_or_of_its_elected_replica(AppendFsync? log, int survivor)
+    {
+        VirtualCluster cluster = MadeWithClients(7, log);
+        StopClients(cluster);
+        NodeSeat target = cluster.Seats[0], replica = cluster.Seats[3], owner = cluster.Seats[survivor];
+        // The snapshot that follows every migration comes too late.
+        foreach (NodeSeat seat in new[] { target, replica })
+            Assert.Equal("OK", cluster.Operator.Ask(seat.Address, "CONFIG", "SET", "rdb-key-save-delay", "50000")?.Text);
+        Assert.Equal('$', cluster.Operator.Ask(target.Address, "CLUSTER", "MIGRATION", "IMPORT", "5461", "10000")?.Sign);
+        Assert.True(cluster.World.RunUntil(() => cluster.World.Counters[Counter.Migrations] > 0, 30 * Second));
+        NodeId ownerId = owner.View!.Myself.Id;
+        target.Process!.Kill();
+        Assert.True(cluster.World.RunUntil(() => cluster.Seats[2].View!.Slots.Owner(6000)?.Id == ownerId, 30 * Second));
+        target.Machine.PowerFailure();
+        replica.Machine.PowerFailure();
+        owner.Machine.SwitchOn();
+        cluster.Start(owner);
+        Assert.True(cluster.World.RunUntil(() => cluster.Server(6000) == owner, 30 * Second));
+        StartShard(cluster);
+        Assert.NotNull(cluster.Judge());
+        Assert.Empty(cluster.Verdict.Violations);
+    }
+
     [Fact]
     public void What_was_written_after_the_last_save_may_go_with_a_restart_and_what_was_saved_may_not()
     {

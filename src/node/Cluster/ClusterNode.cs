@@ -74,6 +74,9 @@ public sealed class ClusterNode
     /// <summary>Whether it is a replica that can take over from a primary that stops now.</summary>
     public bool CanTakeOver => AcceptsHandOver && IsInTouch && Link is { Up: true } && !Is(HexadFlags.Empty);
 
+    /// <summary>Whether it is a replica that has yet to store the keys that its primary imports.</summary>
+    public bool IsStoringImport => Is(HexadFlags.StoringImport);
+
     /// <summary>The version of the list of voters that it has on disk, as far as known (<see cref="VoterList"/>).</summary>
     internal ulong VotersVersion { get; set; }
 

@@ -78,9 +78,10 @@ public interface IClusterEffects
 /// <param name="IsLoading">The data set of the start is still being loaded: the offset is not known yet.</param>
 /// <param name="PrimaryRefuses">For a replica: the primary refused its last connection.</param>
 /// <param name="DiskFails">Its append-only file or its snapshots cannot be written.</param>
+/// <param name="IsStoringImport">Keys that its primary imports are not in its files yet.</param>
 public readonly record struct ReplicationStatus(
     ReplicationId History, ReplicationOffset Offset, bool PrimaryLinkUp, long DataAgeMs, bool HasData, bool IsLoading = false,
-    bool PrimaryRefuses = false, bool DiskFails = false);
+    bool PrimaryRefuses = false, bool DiskFails = false, bool IsStoringImport = false);
 
 /// <summary>What the machine may ask about the rest of the node.</summary>
 public interface IClusterNeighbours

@@ -182,6 +182,7 @@ internal sealed class PacketBuilder(ClusterState state)
         if (state.Replication.IsLoading) standing |= HexadFlags.Loading;
         if (state.Replication.PrimaryRefuses) standing |= HexadFlags.PrimaryRefuses;
         if (state.Replication.DiskFails) standing |= HexadFlags.DiskFails;
+        if (state.Replication.IsStoringImport) standing |= HexadFlags.StoringImport;
         if (state.Now < state.CountsVotesUntil) standing |= HexadFlags.CountsVotes;
         if (Election.IsEligible(state)) standing |= HexadFlags.IsEligible;
         return standing;

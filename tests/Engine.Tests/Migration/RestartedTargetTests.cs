@@ -34,4 +34,24 @@ public sealed class RestartedTargetTests
         Assert.InRange(decided, 0, target.Lines.FindLastIndex(static line => line.Contains("DB loaded", StringComparison.Ordinal)));
         Assert.Equal(keys.Count, target.Node.Databases[0].KeyCount);
     }
+
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public void The_source_serves_the_slots_until_a_replica_of_the_target_has_stored_the_keys(bool hasLog)
+    {
+        NodeNet net = NetScene.Three();
+        (NetHost source, NetHost target) = (net.Hosts[0], net.Hosts[1]);
+        NetClient from = source.Connect(), to = target.Connect(), replica = NetScene.AddReplica(net, target, 7004).Connect();
+        from.Run("SET {b} v");
+        for (int i = 0; i < 30; i++) to.Run($"SET {{{NetScene.KeyOf(target)}}}{i} v");
+        net.Run(100);
+        replica.Run("CONFIG SET rdb-key-save-delay 1000000");
+        if (hasLog) Assert.Equal("+OK\r\n", NetScene.Await(net, replica, "CONFIG SET appendonly yes"));
+        to.Run("CLUSTER MIGRATION IMPORT 0 5000");
+        net.Run(12_000);
+        Assert.Equal("$1\r\nv\r\n", from.Run("GET {b}"));
+        replica.Run("CONFIG SET rdb-key-save-delay 0");
+        Assert.True(net.RunUntil(() => to.Run("CLUSTER MIGRATION STATUS ALL").Contains("completed", StringComparison.Ordinal), 5_000) >= 0);
+    }
 }

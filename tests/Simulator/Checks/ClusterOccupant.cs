@@ -33,6 +33,9 @@ public abstract class ClusterOccupant : Occupant
     /// <summary>How many keys have come for slots that it does not own yet.</summary>
     public abstract long IncomingKeyCount { get; }
 
+    /// <summary>Whether it has sent all keys of a migration, so that only later writes follow.</summary>
+    public abstract bool HasCopiedSlots { get; }
+
     /// <summary>Where it has a key.</summary>
     public abstract KeyPlace Place(string key);
 

@@ -4,7 +4,7 @@
 //   the reply's position ─▶ was the node replaced by then? ─ yes ─▶ excused during a takeover, or within the lease after FORCE
 //           │ no
 //           ├─▶ does the present owner hold it? ─ yes ─▶ not excused
-//           ├─▶ did a migration take it along? ─ yes ─▶ it counts as a write of the target that no failover may lose
+//           ├─▶ did a migration take it along? ─ yes ─▶ no failover may lose it, nor a restart of a node that had to store it
 //           └─▶ the first later owner without it ─▶ excused if that fault may lose it; else the next one is asked
 //
 // Positions are compared by the tree of replication histories, never by time or by a window around a fault.
@@ -43,7 +43,11 @@ public sealed class Excuses(World world, Checker checker, Promise promise, Linea
     }
 
     /// <summary>A primary has stopped serving some of its slots, to give them away with this data.</summary>
-    public void Departs(Position source, byte[] slots) => _departures.Add(new OwnerChange(Fault.Migration, source, slots));
+    /// <param name="source">The primary.</param>
+    /// <param name="stored">What the target must have in its files: all of it in a log, and what was copied in a snapshot.</param>
+    /// <param name="slots">Its slots.</param>
+    public void Departs(Position source, DataState stored, byte[] slots) =>
+        _departures.Add(new OwnerChange(Fault.Migration, source, slots) { Stored = [stored] });
 
     /// <summary>An operator gives a slot to another node without its keys.</summary>
     public void SlotIsSet(int slot) =>
@@ -138,7 +142,10 @@ public sealed class Excuses(World world, Checker checker, Promise promise, Linea
             }
 
             if (change.Owner.Shard != position.Shard || lineage.Holds(change.Owner.State, position.State)) continue;
-            Ruling ruling = MayLose(change, holder, position.State, hasMigrated: arrival is not null);
+            Ruling ruling = arrival is not null && change.Cause != Fault.Operator
+                && (!change.IsRestart || arrival.Receivers.Contains(change.Owner.Name))
+                ? new Ruling(null, $"{change} lacks it, and may not")
+                : MayLose(change, holder, position.State);
             if (ruling.Excuse is not null) return ruling;
             refusal ??= ruling.Reason;
             position = change.Owner;
@@ -149,15 +156,20 @@ public sealed class Excuses(World world, Checker checker, Promise promise, Linea
         return new Ruling(null, arrival is null ? reason : $"a migration took it along ({arrival}); {reason}", isKept);
     }
 
-    /// <summary>The next owner in another shard, if the primary held this position when it last gave slots away.</summary>
+    /// <summary>
+    /// The next owner in another shard, if the primary held this position when it last gave slots away. Its receivers are the nodes that
+    /// had to store the position.
+    /// </summary>
     private OwnerChange? Migration(Position position, int slot)
     {
         foreach (OwnerChange arrival in _changes)
         {
             if (arrival.Owner.AtUs < position.AtUs || arrival.Owner.Shard == position.Shard || !arrival.Has(slot)) continue;
-            Position? source = _departures.FindLast(each => each.Owner.AtUs <= arrival.Owner.AtUs && each.Has(slot))?.Owner;
-            if (source is null || source.AtUs < position.AtUs || source.Epoch >= arrival.Owner.Epoch) continue;
-            return lineage.Holds(source.State, position.State) ? arrival : null;
+            OwnerChange? departure = _departures.FindLast(each => each.Owner.AtUs <= arrival.Owner.AtUs && each.Has(slot));
+            if (departure?.Owner is not { } source || source.AtUs < position.AtUs || source.Epoch >= arrival.Owner.Epoch) continue;
+            if (!lineage.Holds(source.State, position.State)) return null;
+            bool isStored = promise != Promise.NoPersistence && lineage.Holds(departure.Stored[0], position.State);
+            return isStored ? arrival : arrival with { Receivers = [] };
         }
 
         return null;
@@ -166,8 +178,7 @@ public sealed class Excuses(World world, Checker checker, Promise promise, Linea
     /// <param name="change">A change to an owner that lacks the operation.</param>
     /// <param name="holder">The node that has executed or imported it.</param>
     /// <param name="state">The least state that has it.</param>
-    /// <param name="hasMigrated">Whether it was imported.</param>
-    private Ruling MayLose(OwnerChange change, Position holder, DataState state, bool hasMigrated)
+    private Ruling MayLose(OwnerChange change, Position holder, DataState state)
     {
         if (change.Cause == Fault.Operator) return new Ruling(_excuses[change]);
         if (change.Rivals.FirstOrDefault(rival => lineage.Holds(rival.State, state)) is { } rival)
@@ -179,9 +190,7 @@ public sealed class Excuses(World world, Checker checker, Promise promise, Linea
         bool isInLog = holder.Name == change.Owner.Name && holder.IsLogged;
         bool isAllowed = promise.LossIn(change.Cause) != Loss.Nothing;
         bool isCrash = change.Cause is Fault.ProcessRestart or Fault.PowerFailure;
-        Excuse? excuse = hasMigrated && (isInLog || !change.IsRestart) ? null
-            : isAllowed ? _excuses[change]
-            : isCrash && !isInLog ? _unstored[change] : null;
+        Excuse? excuse = isAllowed ? _excuses[change] : isCrash && !isInLog ? _unstored[change] : null;
         return new Ruling(excuse, $"{change} lacks it, and may not");
     }
 

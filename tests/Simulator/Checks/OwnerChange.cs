@@ -26,11 +26,14 @@ public sealed record OwnerChange(Fault Cause, Position Owner, byte[] Slots)
     /// <summary>Whether an operator had the replica elected without asking the primary, whose lease may not have ended.</summary>
     public bool IsForced { get; init; }
 
-    /// <summary>For a restart: the states that the files of the node must hold.</summary>
+    /// <summary>For a restart or a migration: the states that the files of the new owner must hold.</summary>
     public IReadOnlyList<DataState> Stored { get; init; } = [];
 
     /// <summary>The replicas that could be reached and elected instead.</summary>
     public IReadOnlyList<Position> Rivals { get; set; } = [];
+
+    /// <summary>For a migration: the target and its replicas.</summary>
+    public IReadOnlyList<string> Receivers { get; init; } = [];
 
     public bool IsRestart => Cause is Fault.ProcessRestart or Fault.PowerFailure or Fault.CleanRestart;
 

@@ -67,6 +67,7 @@ public sealed class OwnerWatch(World world, Verdict verdict, Story story, Excuse
         ClusterNode me = cluster.Myself;
         if (me.IsPrimary && notes.Primary is { } replaced && me.Slots.Count > 0) Promoted(process, notes, cluster, replaced);
         else if (occupant.HasLoaded) CheckStart(process, notes, cluster, occupant);
+        if (HasLogs || !occupant.HasCopiedSlots) notes.Copied = state;
         CheckMigration(process, notes, cluster);
         if (cluster.Voters.Version != notes.VotersVersion && notes.IsServing) world.Counters.Count(Counter.VoterChanges);
         notes.Primary = me.IsReplica ? me.Primary?.Id : null;
@@ -200,14 +201,17 @@ public sealed class OwnerWatch(World world, Verdict verdict, Story story, Excuse
     private void CheckMigration(Process process, Notes notes, ClusterMachine cluster)
     {
         bool isGiving = cluster.IsGivingSlots;
-        if (isGiving && !notes.WasGiving) excuses.Departs(PositionOf(process), cluster.Myself.Slots.Bits.ToArray());
+        if (isGiving && !notes.WasGiving) excuses.Departs(PositionOf(process), notes.Copied, cluster.Myself.Slots.Bits.ToArray());
         notes.WasGiving = isGiving;
         if (cluster.Counters.SlotTransfers == notes.Transfers || cluster.IsClaimingSlots) return;
         notes.Transfers = cluster.Counters.SlotTransfers;
         world.Counters.Count(Counter.Migrations);
         Position position = PositionOf(process);
         story.Add($"{process.Name} has {cluster.Myself.Slots.Count} slots after a migration, in epoch {position.Epoch}");
-        excuses.Add(new OwnerChange(Fault.Migration, position, cluster.Myself.Slots.Bits.ToArray()));
+        IEnumerable<string> receivers = _lastLoaded.Values
+            .Where(last => last.Process == process || cluster.Myself.Replicas.Any(replica => replica.Id == Of(last.Process).Id))
+            .Select(static last => last.Process.Name);
+        excuses.Add(new OwnerChange(Fault.Migration, position, cluster.Myself.Slots.Bits.ToArray()) { Receivers = [.. receivers] });
     }
 
     /// <summary>What a process was after its last step.</summary>
@@ -216,7 +220,7 @@ public sealed class OwnerWatch(World world, Verdict verdict, Story story, Excuse
         public long TroubledAtUs;
         public NodeId Id;
         public NodeId? Primary;
-        public DataState State;
+        public DataState State, Copied;
         public int SlotCount;
         public ulong VotersVersion;
         public OwnerChange? Restart;

@@ -87,6 +87,8 @@ public sealed class HexadOccupant : ClusterOccupant, IDisposable
 
     public override long IncomingKeyCount => _node.Databases.IncomingCount;
 
+    public override bool HasCopiedSlots => _node.SlotMigrations?.Export?.Task.State >= SlotTaskState.Following;
+
     public override KeyPlace Place(string key)
     {
         byte[] name = Encoding.UTF8.GetBytes(key);

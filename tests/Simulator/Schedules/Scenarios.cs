@@ -54,6 +54,7 @@ public static class Scenarios
         ["shard-gives-all-its-slots-away"] = Repeat(12, TwoShards with { Log = AppendFsync.EverySecond }, MigratedSlots),
         ["old-claims-arrive-after-a-migration"] = Repeat(8, Usual with { Log = AppendFsync.Always }, StalledFlows, MigratedSlots),
         ["power-fails-after-a-migration"] = Repeat(6, Usual with { Log = AppendFsync.Always }, MigratedSlots, PowerFailureEverywhere),
+        ["migrated-keys-with-snapshots-alone"] = Repeat(4, TwoShards, MigratedSlots, PowerFailureEverywhere),
         ["primary-that-does-not-vote"] = Repeat(2, TwoShards with { Machines = 6, ReplicasEach = 2 }, ChangedVoters, KillPrimary),
         ["failing-disk-and-a-new-replica"] = Repeat(6, OneShard with { Log = AppendFsync.Always }, SyncErrors, KillProcess),
         ["replica-with-a-failing-disk-is-elected"] =

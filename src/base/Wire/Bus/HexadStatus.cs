@@ -70,6 +70,9 @@ public enum HexadFlags : uint
 
     /// <summary>A replica that has started and is still loading its files: its offset is not known yet.</summary>
     Loading = 131072,
+
+    /// <summary>A replica that was asked to store the keys that its primary imports, and does not have them in its files yet.</summary>
+    StoringImport = 1 << 18,
 }
 
 /// <summary>

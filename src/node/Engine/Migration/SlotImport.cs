@@ -16,11 +16,11 @@ namespace Hexad.Engine;
 /// The target's side of an atomic migration. It connects to the source as a client, and applies what comes to the hidden database
 /// beside the one of the source (<see cref="Databases.Incoming"/>); the replication stream takes that to the replicas of this node.
 ///
-///     EXPORT ─▶ applies ─▶ COPIED ─▶ replicas or a file have it ─▶ READY ─▶ GIVEN ─▶ replicas have all ─▶ is elected the owner
+///     EXPORT ─▶ applies ─▶ COPIED ─▶ the shard has stored it ─▶ READY ─▶ GIVEN ─▶ the shard has all ─▶ is elected the owner
 ///
 /// It confirms to the source what its replicas have, too. So when the source gives the slots away, nobody waits for long. It waits for a
-/// replica that is alive and does not follow it yet, and fails if one is missing (<see cref="TargetReplicas"/>). Without a replica and an
-/// append-only file, it saves a snapshot first.
+/// replica that is alive and does not follow it yet, and fails if one is missing (<see cref="TargetReplicas"/>). This node and
+/// its replicas put the keys into their files first (<see cref="ImportedKeyStorage"/>).
 /// </summary>
 internal sealed class SlotImport : ILinkOwner, IStreamTarget
 {
@@ -37,6 +37,7 @@ internal sealed class SlotImport : ILinkOwner, IStreamTarget
     private readonly Session _session;
     private readonly StreamApplier _applier;
     private readonly TargetReplicas _replicas;
+    private readonly HexId _storageRequest;
     private readonly StringBuilder _line = new();
     private int _repliesAwaited;
     private long _received;
@@ -46,7 +47,6 @@ internal sealed class SlotImport : ILinkOwner, IStreamTarget
     private ulong _sourceEpoch;
     private ReplicationOffset _appliedAt;
     private MonotonicMs _askedAt;
-    private long _loggedTo;
     private MonotonicMs _givenAt;
     private bool _isClaimed;
     private Stage _stage;
@@ -58,8 +58,7 @@ internal sealed class SlotImport : ILinkOwner, IStreamTarget
     {
         Copying,
         Copied,
-        Replicated,
-        Saving,
+        Storing,
         Ready,
     }
 
@@ -69,6 +68,7 @@ internal sealed class SlotImport : ILinkOwner, IStreamTarget
         _session = node.Sessions.AddInternal();
         _session.Db = node.Databases.Incoming(0);
         _applier = new StreamApplier(this);
+        _storageRequest = node.SeededRandom.Id();
         _replicas = new TargetReplicas(node, task.IsForced);
         _link = new Link(LinkKind.AsClient, node.Segments)
         {
@@ -86,17 +86,16 @@ internal sealed class SlotImport : ILinkOwner, IStreamTarget
     /// <summary>The source is busy with another migration: it is to be asked again at this time.</summary>
     public MonotonicMs AgainAt { get; private set; }
 
-    /// <summary>Whether it has saved what has come.</summary>
-    public bool HasFile { get; private set; }
-
     /// <summary>Whether the next look is due at once.</summary>
-    public bool IsUrgent => _givenAt.Value != 0 || _applied > _confirmed || _stage == Stage.Replicated
-        || (_stage == Stage.Copied && _node.Now.Monotonic - _askedAt < ReplicaMs);
+    public bool IsUrgent => _givenAt.Value != 0 || _applied > _confirmed
+        || (_stage is Stage.Copied or Stage.Storing && _node.Now.Monotonic - _askedAt < ReplicaMs);
 
     /// <inheritdoc/>
     public bool MayApply => _fault is null && !_node.Replication.IsReplica && _node.Pause.Scope == PauseScope.None;
 
     private ClusterMachine Machine => _node.Cluster!.Machine;
+
+    private ImportedKeyStorage Storage => _node.SlotMigrations!.Storage;
 
     /// <summary>Looks how far it is. The reason when it has failed.</summary>
     public string? Look()
@@ -106,6 +105,8 @@ internal sealed class SlotImport : ILinkOwner, IStreamTarget
         if (_isClaimed) return LookAtClaim();
         if (!Task.IsForced && TargetReplicas.WhyUnsafe(Machine, Machine.Myself) is { } missing) return missing;
         if (_fault is not null) return _fault;
+        if (_stage >= Stage.Storing && Storage.Fault is { } fault)
+            return $"the target {(_replicas.Any ? "" : "has no replica, and ")}cannot save the keys: {fault}";
         if (IsOutOfMemory) return "the target has no memory left";
         if ((_node.Conditions & (uint)(NodeConditions.DiskFailed | NodeConditions.AofFailed)) != 0)
             return "the target cannot write to its disk";
@@ -199,11 +200,8 @@ internal sealed class SlotImport : ILinkOwner, IStreamTarget
         {
             _sourceEpoch = NumberText.TryInt64(call[3], out long epoch) ? (ulong)epoch : 0;
             _givenAt = _node.Now.Monotonic;
-            // The keys may be old, so they are synced now and not within the next second.
-            _node.Aof.Writer.Flush();
-            _loggedTo = _node.Aof.Writer.End;
             Task.Become(SlotTaskState.HandingOver, _node.Now.Wall);
-            AskReplicas();
+            Store();
             return;
         }
 
@@ -258,12 +256,10 @@ internal sealed class SlotImport : ILinkOwner, IStreamTarget
     private string? Claim()
     {
         bool isLate = _node.Now.Monotonic - _givenAt > ReplicaMs;
-        if (_replicas.Lacking(_appliedAt) is { Count: > 0 } lacking)
+        if (_replicas.Lacking(_appliedAt, isStored: true) is { Count: > 0 } lacking)
             return isLate ? TargetReplicas.Refusal("a replica of the target has not confirmed the keys in time", lacking) : null;
         if (!_replicas.HaveAcknowledged(_appliedAt) && !isLate) return null;
-        if (_node.Aof.Writer is { IsOpen: true } log && (_node.Options.AppendFsync == AppendFsync.No ? log.Safe : log.Synced) < _loggedTo)
-            return isLate ? "the append-only file of the target does not have the keys in time" : null;
-        if (NeedsFile && !HasFile) return isLate ? "the target has lost its replica, or its append-only file" : null;
+        if (Storage.IsPending) return isLate ? "the files of the target do not have the keys in time" : null;
         // One decision at a time: this node's own slots may be on their way to another.
         if (Machine.IsDecidingSlots) return null;
         string? refusal = Machine.Operate(_node.Now, op => op.ClaimSlots(Task.Source, _sourceEpoch, Task.Slots));
@@ -283,40 +279,46 @@ internal sealed class SlotImport : ILinkOwner, IStreamTarget
     private void SayWhenReady()
     {
         if (_stage is Stage.Copying or Stage.Ready) return;
-        if (_stage == Stage.Copied && _replicas.Lacking(_copiedAt) is { Count: > 0 } lacking)
+        // The source has nothing to say while the keys are stored.
+        if (_stage == Stage.Storing && Storage.IsPending)
+        {
+            _heardAt = _node.Now.Monotonic;
+            _replicaDueAt = _heardAt + _node.Options.ReplTimeoutSeconds * 1000L;
+        }
+        else if (_replicas.Lacking(_copiedAt, isStored: _stage == Stage.Storing) is { Count: > 0 } lacking)
         {
             _heardAt = _node.Now.Monotonic;
             string which = lacking.Count == Machine.Myself.Replicas.Count ? "no" : "not every";
+            string what = _stage == Stage.Copied ? "synchronized" : "stored the keys";
             if (_heardAt > _replicaDueAt)
-                _fault = TargetReplicas.Refusal($"{which} replica of the target has synchronized within repl-timeout", lacking);
-            return;
+                _fault = TargetReplicas.Refusal($"{which} replica of the target has {what} within repl-timeout", lacking);
         }
-
-        if (_stage == Stage.Copied) _stage = Stage.Replicated;
-        if (_stage == Stage.Saving || (NeedsFile && !HasFile))
+        else if (_stage == Stage.Copied)
         {
-            // The source has nothing to say meanwhile. Another save may have to end first.
-            _heardAt = _node.Now.Monotonic;
-            if (_stage == Stage.Replicated && _node.Persistence.BeginSave(Saved)) _stage = Stage.Saving;
-            return;
+            _stage = Stage.Storing;
+            Store();
+            _copiedAt = _appliedAt;
         }
-
-        if (!_replicas.HaveAcknowledged(_copiedAt)) return;
-        _stage = Stage.Ready;
-        PeerCommand.Send(_node, _link, "CLUSTER", "SYNCSLOTS", "READY");
+        else if (_replicas.HaveAcknowledged(_copiedAt))
+        {
+            _stage = Stage.Ready;
+            PeerCommand.Send(_node, _link, "CLUSTER", "SYNCSLOTS", "READY");
+        }
     }
 
-    private void Saved(string? fault)
+    // Without a replica, only a file can keep what was safe at the source.
+    private void Store()
     {
-        _stage = Stage.Replicated;
-        HasFile = fault is null;
-        // One that FLUSHALL has ended is no failure: the next one follows.
-        if (fault is not null && _node.Persistence.HasFailed) _fault ??= $"the target has no replica, and cannot save the keys: {fault}";
+        Propagation request = _node.Services.Propagation;
+        request.Also(0, 4);
+        request.Add("CLUSTER"u8);
+        request.Add("SYNCSLOTS"u8);
+        request.Add("STORE"u8);
+        request.Add(Encoding.ASCII.GetBytes(_storageRequest.ToString()));
+        _node.Dispatcher.PropagatePending();
+        Storage.Begin(_storageRequest, wantsSnapshot: !_replicas.Any && Machine.Nodes.Find(Task.Source) is { Replicas.Count: > 0 });
+        AskReplicas();
     }
-
-    /// <summary>Whether only a snapshot can keep what comes: from a safer place, or to a node that is to have its data on disk.</summary>
-    private bool NeedsFile => !_replicas.Any && !_node.Aof.IsComplete
-        && (_node.Options.Save.Rules.Length > 0 || Machine.Nodes.Find(Task.Source) is { Replicas.Count: > 0 });
 
     private void AskReplicas()
     {

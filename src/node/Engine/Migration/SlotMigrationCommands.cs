@@ -146,6 +146,10 @@ internal static class SlotMigrationCommands
             migrations.Drop(dropped);
             call.Propagation.Force();
         }
+        else if (call.Count == 4 && call.IsKeyword(2, "STORE"u8) && isFromPrimary && HexId.TryParse(call[3], out HexId request))
+        {
+            if (!session.Node.Aof.IsLoading) migrations.Storage.Begin(request, wantsSnapshot: false);
+        }
         else if (call.Count is 6 or 7 && call.IsKeyword(2, "EXPORT"u8) && HexId.TryParse(call[3], out HexId id) && !isFromPrimary
             && HexId.TryParse(call[4], out HexId target) && TrySlots(call[5], out SlotSet slots) && call.MayBlock)
         {

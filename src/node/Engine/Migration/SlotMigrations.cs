@@ -39,6 +39,7 @@ internal sealed class SlotMigrations : IModule
     {
         _node = node;
         ForeignImports = new ForeignImports(node);
+        Storage = new ImportedKeyStorage(node);
         node.Sinks.Add(new SlotExportSink(this));
         node.Sessions.Ended += SessionEnded;
     }
@@ -48,6 +49,9 @@ internal sealed class SlotMigrations : IModule
 
     /// <summary>Those of this replica's primary, if that is Redis or Valkey.</summary>
     public ForeignImports ForeignImports { get; }
+
+    /// <summary>Stores the keys that this node or its primary imports.</summary>
+    public ImportedKeyStorage Storage { get; }
 
     /// <summary>All that run or wait, and the last that have ended.</summary>
     public IReadOnlyList<SlotTask> Tasks => _tasks;
@@ -62,8 +66,8 @@ internal sealed class SlotMigrations : IModule
             MonotonicMs now = _node.Now.Monotonic;
             if (Export is { HasMore: true }) return now;
             if (_import is { IsUrgent: true } || _held.Count > 0) return now + 1;
-            return _import is null && Export is null && !_tasks.Exists(static task => !task.IsOver) ? new MonotonicMs(long.MaxValue)
-                : now + IdleTickMs;
+            bool isIdle = _import is null && Export is null && !Storage.IsPending && !_tasks.Exists(static task => !task.IsOver);
+            return isIdle ? new MonotonicMs(long.MaxValue) : now + IdleTickMs;
         }
     }
 
@@ -76,6 +80,7 @@ internal sealed class SlotMigrations : IModule
     public void Tick()
     {
         if (!_node.Cluster!.IsStarted) return;
+        Storage.Tick();
         LookAtOrders();
         LookAtExport();
         LookAtImport();
@@ -277,7 +282,7 @@ internal sealed class SlotMigrations : IModule
             }
         }
 
-        KeysMoved(isSaved: false);
+        KeysMoved();
     }
 
     /// <summary>The primary of this replica, or who was that then, has been elected the owner of slots.</summary>
@@ -468,10 +473,10 @@ internal sealed class SlotMigrations : IModule
     }
 
     // A node that starts from an older dump would lack the keys that have come, and have those that have gone.
-    private void KeysMoved(bool isSaved)
+    private void KeysMoved()
     {
         _node.Services.KeysReplaced(null);
-        if (!isSaved) _node.Persistence.DumpIsOld();
+        _node.Persistence.DumpIsOld();
     }
 
     private void Adopt(SlotSet slots)
@@ -479,7 +484,7 @@ internal sealed class SlotMigrations : IModule
         for (int i = 0; i < _node.Databases.VisibleCount; i++)
             for (int slot = slots.Next(0, present: true); slot < SlotIndex.Count; slot = slots.Next(slot + 1, present: true))
                 _node.Databases.Incoming(i).MoveSlot(new SlotIndex((ushort)slot), _node.Databases[i]);
-        KeysMoved(isSaved: _import is { HasFile: true });
+        KeysMoved();
     }
 
     private void DropIncoming()

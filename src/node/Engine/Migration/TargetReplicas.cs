@@ -74,7 +74,9 @@ internal sealed class TargetReplicas(Node node, bool isForced)
         Followers(offset) >= Math.Min(Followers(default), Machine.Myself.Replicas.Count);
 
     /// <summary>The replicas that could be elected and have not reported an offset yet. They are asked for theirs.</summary>
-    public List<ClusterNode> Lacking(ReplicationOffset offset)
+    /// <param name="offset">The offset.</param>
+    /// <param name="isStored">Whether they must also have the imported keys in their files.</param>
+    public List<ClusterNode> Lacking(ReplicationOffset offset, bool isStored = false)
     {
         if (offset > _askedFor)
         {
@@ -82,7 +84,8 @@ internal sealed class TargetReplicas(Node node, bool isForced)
             _askedFor = offset;
         }
 
-        List<ClusterNode> lacking = Awaited.FindAll(replica => !replica.HasReached(node.Replication.History.Id, offset));
+        List<ClusterNode> lacking = Awaited.FindAll(replica =>
+            !replica.HasReached(node.Replication.History.Id, offset) || (isStored && replica.IsStoringImport));
         foreach (ClusterNode replica in lacking) Ask(replica);
         return lacking;
     }

@@ -82,7 +82,8 @@ public sealed class ReplicationModule : IModule
         History.Id, History.Offset, IsReplica && Replica.IsInTouch, IsReplica ? Replica.AgeMs : 0,
         Replica.HasSynchronised || _node.Persistence.HasLoaded,
         !_node.Persistence.IsReady, IsReplica && Replica.IsRefused,
-        (_node.Conditions & (uint)(NodeConditions.DiskFailed | NodeConditions.AofFailed)) != 0);
+        (_node.Conditions & (uint)(NodeConditions.DiskFailed | NodeConditions.AofFailed)) != 0,
+        _node.SlotMigrations is { Storage.IsPending: true });
 
     /// <summary><see cref="Status"/> with the place of the loaded files: without what was deleted since.</summary>
     internal ReplicationStatus StatusOfFiles => _loaded.Id.IsNone ? Status : Status with { History = _loaded.Id, Offset = _loaded.Offset };
