@@ -1,6 +1,7 @@
 using System;
 using System.Collections.Generic;
 using System.Text;
+using Hexad.Commands;
 using Hexad.Core;
 using Hexad.Persistence.Rdb;
 using Xunit;

@@ -2,6 +2,7 @@ using System;
 using System.Collections.Generic;
 using System.Linq;
 using System.Text;
+using Hexad.Commands;
 using Hexad.Persistence.Rdb;
 using Hexad.Structures;
 using Xunit;

@@ -5,6 +5,7 @@ using System.IO;
 using System.Linq;
 using System.Text;
 using System.Text.Json;
+using Hexad.Commands;
 using Hexad.Memory;
 using Hexad.Persistence.Rdb;
 using Hexad.Structures;

@@ -8,7 +8,8 @@ namespace Hexad.Keyspace;
 /// <summary>The structures of a node's collections, one object for each kind, and the memory that they share.</summary>
 public sealed class Collections
 {
-    private readonly ICollection?[] _byType = new ICollection?[16];
+    private readonly ICollection?[] _byType = new ICollection?[256];
+    private readonly long[] _nativeCounts = new long[256];
     private readonly PackScratch _read = new(TightPack.MaxExpandedBytes(Entry.MaxInlineBytes));
     private readonly PackScratch _edited = new(TightPack.MaxExpandedBytes(Entry.MaxInlineBytes));
 
@@ -16,18 +17,22 @@ public sealed class Collections
     {
         Memory = new CollectionMemory(slabs);
         Lists = new ListChain(Memory);
-        Register(ObjectType.List, Lists);
         Members = new MemberTables(Memory, hasher);
+        SortedSets = new SortedTree(Memory, hasher);
+        Streams = new StreamTree(Memory);
+        Hasher = hasher;
+        Register(ObjectType.List, Lists);
         Register(ObjectType.Set, Members);
         Register(ObjectType.Hash, Members);
-        SortedSets = new SortedTree(Memory, hasher);
         Register(ObjectType.SortedSet, SortedSets);
-        Streams = new StreamTree(Memory);
         Register(ObjectType.Stream, Streams);
     }
 
     /// <summary>What the structures share.</summary>
     public CollectionMemory Memory { get; }
+
+    /// <summary>The node's hash function, for structures with tables of names that clients choose.</summary>
+    public KeyHasher Hasher { get; }
 
     /// <summary>Lists of more than one pack.</summary>
     public ListChain Lists { get; }
@@ -68,8 +73,11 @@ public sealed class Collections
             ? ObjectEncoding.HashTableWithExpiry
             : entry.Encoding;
 
-    /// <summary>Registers the structure that holds the collections of a type.</summary>
-    internal void Register(ObjectType type, ICollection structure) => _byType[(int)type] = structure;
+    /// <summary>Registers the structure that holds the collections of a type, unless it has one.</summary>
+    public void Register(ObjectType type, ICollection structure) => _byType[(int)type] ??= structure;
+
+    /// <summary>The number of stored values of a type with the encoding <see cref="ObjectEncoding.Native"/>.</summary>
+    internal ref long NativeCountOf(ObjectType type) => ref _nativeCounts[(int)type];
 
     /// <summary>What the keyspace knows of a collection.</summary>
     internal unsafe ref CollectionHeader HeaderOf(nint root) => ref *(CollectionHeader*)root;

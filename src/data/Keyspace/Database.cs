@@ -231,8 +231,11 @@ public sealed class Database
     }
 
     /// <summary>Puts a value that was built (<see cref="CollectionEdit.End"/>) under a key that is not there.</summary>
-    public EntryRef Store(ReadOnlySpan<byte> key, BuiltValue value, Lifetime lifetime = default) =>
-        Insert(key, value.Type, value.Encoding, lifetime, value.Packed, value.Root);
+    public EntryRef Store(ReadOnlySpan<byte> key, BuiltValue value, Lifetime lifetime = default)
+    {
+        if (value.Encoding == ObjectEncoding.Native) Collections.NativeCountOf(value.Type)++;
+        return Insert(key, value.Type, value.Encoding, lifetime, value.Packed, value.Root);
+    }
 
     private EntryRef Insert(ReadOnlySpan<byte> key, ObjectType type, ObjectEncoding encoding, Lifetime lifetime, Blob packed, nint root)
     {

@@ -203,6 +203,11 @@ public sealed class Databases : IDisposable
         foreach (Database database in staging) Discard(database.Set, mode);
     }
 
+    /// <summary>
+    /// Whether a key has this type, which is one after streams. Flushed keys count until they are freed, and so do staged ones.
+    /// </summary>
+    public bool Holds(ObjectType type) => Collections.NativeCountOf(type) > 0;
+
     /// <summary>Whether fields of any hash expire.</summary>
     public bool HasExpiringFields
     {
@@ -496,6 +501,7 @@ public sealed class Databases : IDisposable
         Collections.Memory.Mark = original.Mark;
         long before = Memory.UsedBytes;
         copied.Root = Collections.Of(source.Type).Duplicate(source.Root);
+        if (source.Encoding == ObjectEncoding.Native) Collections.NativeCountOf(source.Type)++;
         ref CollectionHeader header = ref copied.Header;
         header.ChargeBytes = Memory.UsedBytes - before;
         header.Mark = original.Mark;

@@ -40,6 +40,7 @@ internal sealed class FreeQueue(BucketTables<Entry> tables, Databases all)
     public void FreeCollection(ObjectType type, nint root, FreeMode mode = FreeMode.Now)
     {
         ICollection structure = all.Collections.Of(type);
+        if (type > ObjectType.Stream) all.Collections.NativeCountOf(type)--;
         if (all.Collections.HeaderOf(root).ChargeBytes > (mode == FreeMode.Later ? LaterCollectionBytes : LargeCollectionBytes))
         {
             PendingCount++;

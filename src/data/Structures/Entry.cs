@@ -11,8 +11,8 @@ namespace Hexad.Structures;
 ///
 /// <code>
 /// 0   access u24, epoch u8     LRU time or LFU counter; the last snapshot walk that has passed it
-/// 4   type u4, encoding u4
-/// 5   flags                    expiry 1, outside 2, long key 4, in the expiry index 8
+/// 4   type u8
+/// 5   encoding u4, flags u4    expiry 1, outside 2, long key 4, in the expiry index 8
 /// 6   key length u8            unless long
 /// 7   inline value length u8   unless outside
 /// 8   [expiry: time i64 ms, position in the expiry index u64]
@@ -63,10 +63,10 @@ public readonly unsafe struct Entry : IBlockKeys
     public ReadOnlySpan<byte> Key => new(_block + KeyOffset, KeyLength);
 
     /// <summary>What kind of value it is.</summary>
-    public ObjectType Type => (ObjectType)(_block[4] & 15);
+    public ObjectType Type => (ObjectType)_block[4];
 
     /// <summary>How the value is represented.</summary>
-    public ObjectEncoding Encoding => (ObjectEncoding)(_block[4] >> 4);
+    public ObjectEncoding Encoding => (ObjectEncoding)(_block[FlagsAt] >> 4);
 
     /// <summary>Whether there is an expiry.</summary>
     public bool HasExpiry => (_block[FlagsAt] & FlagExpiry) != 0;
@@ -203,7 +203,8 @@ public readonly unsafe struct Entry : IBlockKeys
     }
 
     /// <summary>Says what the value is; the caller puts it there.</summary>
-    public void SetKind(ObjectType type, ObjectEncoding encoding) => _block[4] = (byte)((int)type | (int)encoding << 4);
+    public void SetKind(ObjectType type, ObjectEncoding encoding) =>
+        *(ushort*)(_block + 4) = (ushort)((int)type | (_block[FlagsAt] & 15) << 8 | (int)encoding << 12);
 
     /// <summary>
     /// Gives the entry another shape. Key, access, epoch, type and what both shapes have in common (the expiry; the
@@ -242,7 +243,7 @@ public readonly unsafe struct Entry : IBlockKeys
     {
         Entry made = Create(memory, key, HasExpiry, IsOutside, IsOutside ? 0 : ValueLength);
         made.Access = Access;
-        made._block[4] = _block[4];
+        made.SetKind(Type, Encoding);
         if (HasExpiry) made.ExpiryMs = ExpiryMs;
         if (!IsOutside)
         {

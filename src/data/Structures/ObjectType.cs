@@ -1,6 +1,6 @@
 namespace Hexad.Structures;
 
-/// <summary>The data types of values, with the numbers that Redis gives them. See DataType for what else belongs to a type.</summary>
+/// <summary>The data types of values, up to arrays with the numbers that Redis gives them. Each has a row in DataTypes.</summary>
 public enum ObjectType : byte
 {
     String = 0,
@@ -9,6 +9,14 @@ public enum ObjectType : byte
     SortedSet = 3,
     Hash = 4,
     Stream = 6,
+    Array = 7,
+    Json = 16,
+    VectorSet = 17,
+    Bloom = 18,
+    Cuckoo = 19,
+    CountMin = 20,
+    TopK = 21,
+    TDigest = 22,
 }
 
 /// <summary>The encodings of values, as OBJECT ENCODING returns them.</summary>
@@ -46,4 +54,7 @@ public enum ObjectEncoding : byte
 
     /// <summary>In snapshots only: a hash table with fields that expire. To clients it is a <see cref="HashTable"/>.</summary>
     HashTableWithExpiry = 10,
+
+    /// <summary>The only encoding of the types after streams: a collection. The row of the type has the name that clients see.</summary>
+    Native = 11,
 }

@@ -68,7 +68,10 @@ public sealed class InfoReport(Node node)
             case "replication": text.Section("Replication"); node.Replication.AddInfo(text); break;
             case "cpu": Cpu(text, node.Host.Facts()); break;
             case "hotkeys": text.Section("Hotkeys"); node.Observer.HotKeys.AddInfo(text); break;
-            case "modules": text.Section("Modules"); break;
+            case "modules":
+                text.Section("Modules");
+                foreach (string module in ModuleList.InfoLines) text.Line("module", module);
+                break;
             case "commandstats": CommandStats(text); break;
             case "errorstats": ErrorStats(text); break;
             case "latencystats": LatencyStats(text); break;

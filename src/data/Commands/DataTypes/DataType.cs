@@ -1,79 +1,77 @@
-// The data types of values. To add one:
+// The row of a data type: everything that the rest of the program asks of it. A new type is a subclass in the folder of its family, and a
+// line in DataTypes. One that Redis keeps in a module derives from ModuleType.
 //
-//   here                 its row in the table below, and the names of its encodings
-//   ObjectType.cs        its number and its encodings
-//   Collections.cs       the structure behind it, which also copies it for snapshots
-//   RdbCodec.cs          its type numbers in RDB files, and its codec
-//   KeyspaceEvents.cs    the class of its notifications, if it has one of its own
-//   CommandFlags.cs      the group and the ACL category of its commands, with their names
-//
-// Everything else is in files of its own: XView, XEdit, XParts and the commands.
+//   to                                    the program asks
+//   free, copy, capture, defragment       the structure (NewStructure), which also accounts for its memory
+//   encode and decode                     the codec (NewCodec), then Load
+//   compare                               Digest
+//   migrate, or rewrite as commands       WriteCommands, or RESTORE
+//   judge another server                  Feature, OldestRedis, OldestRdb
 using System;
 using System.Text;
 using Hexad.Keyspace;
+using Hexad.Options;
 using Hexad.Structures;
+using Hexad.Wire.Resp;
 
 namespace Hexad.Commands;
 
-/// <summary>
-/// Adds a part to a value that is being built or extended. Returns false if it does not fit, such as a member that occurs twice.
-/// </summary>
-internal delegate bool PartLoader(ValueServices services, ref CollectionEdit edit, in ValuePart part);
+/// <summary>A module of Redis, as MODULE LIST names it. Clients look for it before they use its commands.</summary>
+public sealed record ServerModule(string Name, int Version);
 
-/// <summary>Adds a part of a value to a digest.</summary>
-internal delegate void PartDigester(ValueDigest digest, ObjectEncoding encoding, ReadOnlySpan<byte> part);
-
-/// <summary>A data type, as far as it concerns more than its own commands.</summary>
-public sealed class DataType
+/// <summary>A data type, as far as it concerns more than its commands. A row has no state: all nodes of a process share it.</summary>
+public abstract class DataType(ObjectType type, string name)
 {
-    // Type, name, message for an inconsistent value (as in Redis), loader, digester. ValueLoading loads strings itself.
-    private static readonly DataType[] Table =
-    [
-        new(ObjectType.String, "string", "", null, static (digest, _, text) => digest.Mix(text)),
-        new(ObjectType.List, "list", "List integrity check failed.", ListParts.Load, ListParts.Digest),
-        new(ObjectType.Set, "set", "Set integrity check failed: dup member detected.", SetParts.Load, SetParts.Digest),
-        new(ObjectType.SortedSet, "zset", "Zset integrity check failed: dup member detected.", SortedSetParts.Load, SortedSetParts.Digest),
-        new(ObjectType.Hash, "hash", "Hash integrity check failed: dup field detected.", HashParts.Load, HashParts.Digest),
-        new(ObjectType.Stream, "stream",
-            "Stream integrity check failed: Duplicate stream consumer detected, or a group or pending entry twice, "
-            + "or one without a consumer.", StreamParts.Load, StreamParts.Digest),
-    ];
+    private readonly byte[] _name = Encoding.ASCII.GetBytes(name);
 
-    private readonly ObjectType _type;
-    private readonly byte[] _name;
-
-    private DataType(ObjectType type, string name, string fault, PartLoader? load, PartDigester digest)
-    {
-        _type = type;
-        _name = Encoding.ASCII.GetBytes(name);
-        Fault = fault;
-        Load = load;
-        Digest = digest;
-    }
+    /// <summary>The number of the type in entries.</summary>
+    public ObjectType Type => type;
 
     /// <summary>The name that clients know (TYPE).</summary>
     public ReadOnlySpan<byte> Name => _name;
 
+    /// <summary>The class of its keyspace notifications.</summary>
+    public abstract EventClass Events { get; }
+
+    /// <summary>The ACL category of its commands.</summary>
+    public abstract Acl Category { get; }
+
     /// <summary>The message when the parts of a value are valid but do not fit together.</summary>
-    public string Fault { get; }
+    public abstract string Fault { get; }
 
-    internal PartLoader? Load { get; }
+    /// <summary>The name under which Hexad nodes announce that they have the type; null if every release has it.</summary>
+    public virtual string? Feature => null;
 
-    internal PartDigester Digest { get; }
+    /// <summary>The oldest Redis that has the type: 7_04_00 is 7.4.0.</summary>
+    public virtual int OldestRedis => 0;
+
+    /// <summary>The lowest version of RDB that has the type, in the numbers of Redis.</summary>
+    public virtual int OldestRdb => RdbVersion.Written;
+
+    /// <summary>The module that has the type in Redis; null for a type of the core.</summary>
+    public virtual ServerModule? Module => null;
+
+    /// <summary>The number that stands for the type in a digest.</summary>
+    public virtual int DigestNumber => (int)type;
+
+    /// <summary>The name of its line in INFO keysizes; null if it has none.</summary>
+    public virtual string? SizesName => null;
+
+    /// <summary>Whether <see cref="WriteCommands"/> creates values. If not, each is written as one RESTORE.</summary>
+    public virtual bool HasCommands => false;
+
+    /// <summary>What OBJECT ENCODING calls <see cref="ObjectEncoding.Native"/>.</summary>
+    protected virtual ReadOnlySpan<byte> EncodingName => "raw"u8;
 
     /// <summary>The row of a type.</summary>
-    public static DataType Of(ObjectType type)
-    {
-        foreach (DataType row in Table)
-            if (row._type == type) return row;
-        throw new ArgumentOutOfRangeException(nameof(type));
-    }
+    public static DataType Of(ObjectType type) => DataTypes.Of(type);
 
-    /// <summary>The name of an encoding (OBJECT ENCODING).</summary>
-    public static ReadOnlySpan<byte> NameOf(ObjectEncoding encoding) => encoding switch
+    /// <summary>The name of the encoding of a value (OBJECT ENCODING).</summary>
+    public static ReadOnlySpan<byte> EncodingNameOf(EntryRef entry) => entry.Encoding switch
     {
         ObjectEncoding.Int => "int"u8,
         ObjectEncoding.Embedded => "embstr"u8,
+        ObjectEncoding.Raw => "raw"u8,
         ObjectEncoding.Listpack => "listpack"u8,
         ObjectEncoding.ListpackWithExpiry => "listpackex"u8,
         ObjectEncoding.IntegerSet => "intset"u8,
@@ -81,6 +79,28 @@ public sealed class DataType
         ObjectEncoding.Quicklist => "quicklist"u8,
         ObjectEncoding.SkipList => "skiplist"u8,
         ObjectEncoding.Stream => "stream"u8,
-        _ => "raw"u8,
+        ObjectEncoding.Native => Of(entry.Type).EncodingName,
+        _ => throw new ArgumentOutOfRangeException(nameof(entry)),
     };
+
+    /// <summary>The structure that holds the values of one node; null if there is none. It must not allocate native memory yet.</summary>
+    public abstract ICollection? NewStructure(ValueServices services);
+
+    /// <summary>
+    /// Adds a part to a value that is being built or extended. Returns false if it does not fit, such as a member that occurs twice.
+    /// </summary>
+    public abstract bool Load(ValueServices services, ref CollectionEdit edit, in ValuePart part);
+
+    /// <summary>Adds a part of a value to a digest.</summary>
+    public abstract void Digest(ValueDigest digest, ObjectEncoding encoding, ReadOnlySpan<byte> part);
+
+    /// <summary>The size of a value for INFO keysizes: its number of elements.</summary>
+    public virtual long SizeOf(Database db, EntryRef entry) => db.Collections.Of(type).CountOf(entry.Root);
+
+    /// <summary>Writes commands that add a part to its key. The first part of a collection with several follows a DEL.</summary>
+    public virtual void WriteCommands(SnapshotRecord part, CommandEncoder to) =>
+        throw new NotSupportedException($"A value of type {name} is written as RESTORE");
+
+    /// <summary>A reader and writer of the type's forms in RDB files.</summary>
+    internal abstract RdbCodec NewCodec();
 }

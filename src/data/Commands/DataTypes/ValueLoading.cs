@@ -32,6 +32,16 @@ public readonly ref struct ValuePart(
 
     /// <summary>For a string that is compressed with LZF: its size after expansion, which has been validated. Otherwise 0.</summary>
     public int ExpandedBytes { get; init; }
+
+    /// <summary>What the row of the type keeps from one part to the next. <see cref="ValueLoading"/> provides it.</summary>
+    public LoadState State { get; init; } = null!;
+}
+
+/// <summary>The progress of loading a value.</summary>
+public sealed class LoadState
+{
+    /// <summary>Set at the first part by a type that needs it.</summary>
+    public object? Loader { get; set; }
 }
 
 /// <summary>Loads values of every type.</summary>
@@ -53,7 +63,7 @@ public static class ValueLoading
         if (part.IsFirst)
         {
             CollectionEdit build = db.Build(part.Type);
-            bool isBuilt = TryAdd(services, ref build, part);
+            bool isBuilt = DataType.Of(part.Type).Load(services, ref build, part with { State = services.OfFile });
             if (isBuilt) build.Store(key, lifetime);
             else build.Discard();
             return isBuilt;
@@ -61,7 +71,7 @@ public static class ValueLoading
 
         EntryRef entry = db.PeekRaw(key);
         CollectionEdit edit = db.Edit(ref entry);
-        bool isAdded = TryAdd(services, ref edit, part);
+        bool isAdded = DataType.Of(part.Type).Load(services, ref edit, part with { State = services.OfFile });
         edit.Commit(ref entry);
         return isAdded;
     }
@@ -71,11 +81,8 @@ public static class ValueLoading
         part.ExpandedBytes == 0 ? db.SetString(key, part.Bytes, lifetime) : db.SetCompressed(key, part.Bytes, part.ExpandedBytes, lifetime);
 
     /// <summary>
-    /// Adds a part to a value, which is not a string, while it is being built or changed. Returns false if the value is inconsistent.
+    /// Adds a part of a payload, which is not a string, to the value that is being built. Returns false if the value is inconsistent.
     /// </summary>
-    public static bool TryAdd(ValueServices services, ref CollectionEdit edit, in ValuePart part)
-    {
-        PartLoader load = DataType.Of(part.Type).Load ?? throw new ArgumentException("Strings are not built in parts", nameof(part));
-        return load(services, ref edit, part);
-    }
+    public static bool TryAdd(ValueServices services, ref CollectionEdit edit, in ValuePart part) =>
+        DataType.Of(part.Type).Load(services, ref edit, part with { State = services.OfPayload });
 }

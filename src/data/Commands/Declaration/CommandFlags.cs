@@ -94,6 +94,13 @@ public enum Acl : uint
     Connection = 1 << 18,
     Transaction = 1 << 19,
     Scripting = 1 << 20,
+    Array = 1 << 21,
+    Json = 1 << 22,
+    Bloom = 1 << 23,
+    Cuckoo = 1 << 24,
+    Cms = 1 << 25,
+    TopK = 1 << 26,
+    TDigest = 1 << 27,
 }
 
 /// <summary>What a command does with the keys of a specification. The order of the bits is that of COMMAND INFO.</summary>
@@ -160,6 +167,7 @@ public static class FlagNames
     public static readonly string[] Categories =
     [
         "keyspace", "read", "write", "set", "sortedset", "list", "hash", "string", "bitmap", "hyperloglog", "geo", "stream", "pubsub",
-        "admin", "fast", "slow", "blocking", "dangerous", "connection", "transaction", "scripting",
+        "admin", "fast", "slow", "blocking", "dangerous", "connection", "transaction", "scripting", "array", "json", "bloom", "cuckoo",
+        "cms", "topk", "tdigest",
     ];
 }

@@ -17,7 +17,7 @@ internal static class ObjectCommands
     internal static void Encoding(ref CommandContext call)
     {
         EntryRef entry = call.Db.Peek(call[2]);
-        if (entry.Found) call.Reply.Bulk(DataType.NameOf(entry.Encoding));
+        if (entry.Found) call.Reply.Bulk(DataType.EncodingNameOf(entry));
         else call.Reply.Null();
     }
 

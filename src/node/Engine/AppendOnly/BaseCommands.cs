@@ -1,10 +1,8 @@
 using System;
-using System.Buffers.Binary;
 using System.Globalization;
 using System.Text;
 using Hexad.Core;
 using Hexad.Keyspace;
-using Hexad.Structures;
 using Hexad.Wire.Resp;
 
 namespace Hexad.Engine;
@@ -14,15 +12,13 @@ namespace Hexad.Engine;
 ///
 ///     #TS:…    FUNCTION LOAD …    SELECT 0    SET k v    PEXPIREAT k …    RPUSH l a b …    #REPL:…
 ///
-/// Streams are RESTORE commands: no other command creates all parts of their consumer groups.
+/// Values of a type without such commands, as streams, are RESTORE commands.
 /// </summary>
 internal sealed class BaseCommands : ISnapshotEncoder
 {
     private readonly CommandEncoder _commands = new();
     private readonly SnapshotCommands _values;
     private readonly ReplicationPlace _place;
-    private readonly byte[] _digits = new byte[DecimalText.MaxBytes];
-    private readonly byte[] _moreDigits = new byte[DecimalText.MaxBytes];
     private int _database = -1;
 
     /// <summary>Begins a base of the current data.</summary>
@@ -76,63 +72,6 @@ internal sealed class BaseCommands : ISnapshotEncoder
             _commands.Add(_database);
         }
 
-        switch (record.Encoding)
-        {
-            case ObjectEncoding.Int:
-                SnapshotCommands.Begin(_commands, "SET"u8, record.Key, 1);
-                _commands.Add(BinaryPrimitives.ReadInt64LittleEndian(record.Value));
-                break;
-            case ObjectEncoding.IntegerSet: Integers(record.Key, record.Value); break;
-            case ObjectEncoding.ListpackWithExpiry: ExpiringFields(record.Key, record.Value); break;
-            case ObjectEncoding.Listpack: Packed(record); break;
-            case ObjectEncoding.Stream: _values.Add(record, _commands); return;
-            default: _values.AddPart(record, _commands); return;
-        }
-
-        SnapshotCommands.Expire(record, _commands);
-    }
-
-    private void Integers(ReadOnlySpan<byte> key, ReadOnlySpan<byte> set)
-    {
-        int count = IntegerSet.CountOf(set);
-        SnapshotCommands.Begin(_commands, "SADD"u8, key, count);
-        for (int i = 0; i < count; i++) _commands.Add(IntegerSet.At(set, i));
-    }
-
-    private void Packed(SnapshotRecord record)
-    {
-        ReadOnlySpan<byte> pack = record.Value;
-        ReadOnlySpan<byte> name = record.Type switch
-        {
-            ObjectType.List => "RPUSH"u8,
-            ObjectType.Set => "SADD"u8,
-            ObjectType.Hash => "HSET"u8,
-            _ => "ZADD"u8,
-        };
-        SnapshotCommands.Begin(_commands, name, record.Key, Listpack.Count(pack));
-        for (int at = Listpack.First(pack); at != Listpack.None;)
-        {
-            ReadOnlySpan<byte> element = Listpack.Read(pack, at, out at).WriteText(_digits);
-            // The score comes first in the command, and last in the listpack.
-            if (record.Type == ObjectType.SortedSet) _commands.Add(Listpack.Read(pack, at, out at).WriteText(_moreDigits));
-            _commands.Add(element);
-        }
-    }
-
-    private void ExpiringFields(ReadOnlySpan<byte> key, ReadOnlySpan<byte> pack)
-    {
-        SnapshotCommands.Begin(_commands, "HSET"u8, key, 2 * ExpiringPack.CountOf(pack));
-        for (int at = Listpack.First(pack); at != Listpack.None;)
-        {
-            _commands.Add(Listpack.Read(pack, at).WriteText(_digits));
-            _commands.Add(ExpiringPack.ValueAt(pack, at, out _, out at).WriteText(_digits));
-        }
-
-        for (int at = Listpack.First(pack); at != Listpack.None;)
-        {
-            ReadOnlySpan<byte> field = Listpack.Read(pack, at).WriteText(_digits);
-            ExpiringPack.ValueAt(pack, at, out long expiryMs, out at);
-            if (expiryMs != 0) SnapshotCommands.ExpireField(_commands, key, field, expiryMs);
-        }
+        _values.AddReadable(record, _commands);
     }
 }

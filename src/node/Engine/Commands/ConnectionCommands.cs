@@ -200,7 +200,7 @@ internal static class ConnectionCommands
         reply.Bulk("role"u8);
         reply.Bulk((session.Node.Conditions & (uint)NodeConditions.Replica) != 0 ? "replica"u8 : "master"u8);
         reply.Bulk("modules"u8);
-        reply.Array(0);
+        ModuleList.Write(reply);
     }
 
     private static ReadOnlySpan<byte> WrongPassword => "WRONGPASS invalid username-password pair or user is disabled."u8;

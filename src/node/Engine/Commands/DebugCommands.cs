@@ -195,7 +195,7 @@ internal static class DebugCommands
 
         bool lfu = call.Services.Databases.Eviction.IsLfu;
         long idle = lfu ? 0 : call.Db.IdleSeconds(entry);
-        string encoding = Encoding.ASCII.GetString(DataType.NameOf(entry.Encoding));
+        string encoding = Encoding.ASCII.GetString(DataType.EncodingNameOf(entry));
         long lru = lfu ? call.Db.Frequency(entry) : (call.Now.Value / 1000 - idle) & 0xFFFFFF;
         string more = entry.Encoding == ObjectEncoding.Quicklist
             ? DebugStructures.Describe(call.Services.Databases.Collections.Lists, entry) : "";

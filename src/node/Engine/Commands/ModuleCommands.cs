@@ -11,8 +11,9 @@ internal static class ModuleCommands
     private const string CannotLoad = "ERR Error loading the extension. Hexad does not support modules.";
 
     [Command("MODULE|LIST", arity: 2, Flags.Admin | Flags.NoScript, Group.Server, since: "4.0.0",
-        Tips = "nondeterministic_output_order", Summary = "Returns the loaded modules: an empty array.", Complexity = "O(1)")]
-    internal static void List(ref CommandContext call, Session session) => call.Reply.Array(0);
+        Tips = "nondeterministic_output_order",
+        Summary = "Returns the modules of Redis whose data types are built in.", Complexity = "O(1)")]
+    internal static void List(ref CommandContext call, Session session) => ModuleList.Write(call.Reply);
 
     [Command("MODULE|LOAD", arity: -3, Changes, Group.Server, since: "4.0.0", syntax: "path [arg+]",
         Summary = "Returns an error, because Hexad cannot load modules.", Complexity = "O(1)")]
@@ -33,6 +34,6 @@ internal static class ModuleCommands
     internal static void Help(ref CommandContext call, Session session) => HelpText.Write(call.Reply, "MODULE",
     [
         "LIST",
-        "    Return the loaded modules. There are none: Hexad does not support modules, so LOAD, LOADEX and UNLOAD fail.",
+        "    Return the modules of Redis whose data types are built in. Hexad loads no modules, so LOAD, LOADEX and UNLOAD fail.",
     ]);
 }

@@ -10,8 +10,7 @@ namespace Hexad.Engine;
 /// </summary>
 public static class ForeignCommands
 {
-    private static readonly HashSet<string> Categories =
-        new(["array", "bloom", "cms", "cuckoo", "json", "search", "tdigest", "timeseries", "topk"], StringComparer.OrdinalIgnoreCase);
+    private static readonly HashSet<string> Categories = new(["search", "timeseries"], StringComparer.OrdinalIgnoreCase);
 
     private static readonly (string Prefix, string Names)[] Families =
     [

@@ -38,7 +38,7 @@ public static class DatasetDigest
     public static void AddValue(Collections collections, EntryRef entry, Span<byte> digest)
     {
         Span<byte> type = stackalloc byte[4];
-        BinaryPrimitives.WriteInt32BigEndian(type, (int)entry.Type);
+        BinaryPrimitives.WriteInt32BigEndian(type, DataTypes.Of(entry.Type).DigestNumber);
         var own = new ValueDigest(digest);
         own.Mix(type);
         var sum = new ValueSum(digest, entry.Type, entry.Encoding);

@@ -1,11 +1,11 @@
 using System;
 using System.Globalization;
+using System.Linq;
 using System.Numerics;
 using System.Text;
 using Hexad.Commands;
 using Hexad.Core;
 using Hexad.Keyspace;
-using Hexad.Structures;
 
 namespace Hexad.Engine;
 
@@ -20,11 +20,7 @@ namespace Hexad.Engine;
 internal static class KeySizes
 {
     private const int MaxKeys = 10_000;
-    private static readonly (ObjectType Type, string Name)[] Types =
-    [
-        (ObjectType.String, "strings_sizes"), (ObjectType.List, "lists_items"), (ObjectType.Set, "sets_items"),
-        (ObjectType.SortedSet, "zsets_items"), (ObjectType.Hash, "hashes_items"),
-    ];
+    private static readonly DataType[] Types = [.. DataTypes.All.Where(type => type.SizesName is not null)];
 
     /// <summary>Adds the lines of a database.</summary>
     public static void AddInfo(InfoText text, Database db)
@@ -41,7 +37,7 @@ internal static class KeySizes
                 groups.Append(groups.Length == 0 ? "" : ",").Append(CultureInfo.InvariantCulture, $"{Label(group)}={keys}");
             }
 
-            if (groups.Length > 0) text.Line($"db{db.Index}_distrib_{Types[type].Name}", groups.ToString());
+            if (groups.Length > 0) text.Line($"db{db.Index}_distrib_{Types[type].SizesName}", groups.ToString());
         }
     }
 
@@ -64,17 +60,8 @@ internal static class KeySizes
         {
             KeyCount++;
             int type = Array.FindIndex(Types, t => t.Type == entry.Type);
-            if (type >= 0) counts[type, 64 - BitOperations.LeadingZeroCount((ulong)SizeOf(entry))]++;
+            if (type >= 0) counts[type, 64 - BitOperations.LeadingZeroCount((ulong)Types[type].SizeOf(db, entry))]++;
             return KeyCount < MaxKeys;
         }
-
-        private readonly long SizeOf(EntryRef entry) => entry.Type switch
-        {
-            ObjectType.List => ListView.Of(db.Collections, entry).Count,
-            ObjectType.Set => SetView.Of(db.Collections, entry).Count,
-            ObjectType.SortedSet => SortedSetView.Of(db.Collections, entry).Count,
-            ObjectType.Hash => HashView.Of(db, entry).Count,
-            _ => entry.StringLength,
-        };
     }
 }

@@ -206,7 +206,7 @@ public sealed class PersistenceModule : IModule
     internal bool TryBeginSnapshot(RdbFacts facts, RdbForm form, bool withData, IReadOnlyList<ISnapshotTarget> targets)
     {
         if (IsSnapshotting || (withData && !_node.Databases.CanStartWalk)) return false;
-        if (_node.Databases.HasExpiringFields) form = form.WithExpiringFields;
+        form = form.For(_node.Databases);
         SnapshotWalk? walk = withData ? _node.Databases.StartWalk() : null;
         BeginSnapshot(walk, new RdbOfNode(_node, walk, facts, form), targets);
         return true;
@@ -468,7 +468,7 @@ public sealed class PersistenceModule : IModule
     /// <summary>The form of files and of what DUMP gives, as the options have it.</summary>
     internal RdbForm WantedForm => RdbForm.Of(
         _node.Options.RdbVersion,
-        _node.Options.RdbFlavour == Options.RdbFlavour.Valkey ? Persistence.Rdb.RdbFlavour.Valkey : Persistence.Rdb.RdbFlavour.Redis);
+        _node.Options.RdbFlavour == Options.RdbFlavour.Valkey ? Commands.RdbFlavour.Valkey : Commands.RdbFlavour.Redis);
 
     /// <summary>Decodes the payloads of RESTORE; one at a time.</summary>
     internal PayloadBuffers PayloadBuffers { get; } = new();

@@ -1,4 +1,5 @@
 using System.Collections.Generic;
+using Hexad.Commands;
 using Hexad.Keyspace;
 using Hexad.Options;
 using Hexad.Persistence.Rdb;

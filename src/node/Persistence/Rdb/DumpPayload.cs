@@ -3,6 +3,7 @@
 //   payload = type value  version u16  crc64 u64        little end first; the checksum covers all before it
 using System;
 using System.Buffers.Binary;
+using Hexad.Commands;
 using Hexad.Core;
 using Hexad.Structures;
 
@@ -47,7 +48,7 @@ public sealed class DumpPayload : IDisposable
         (_type, _encoding) = (type, encoding);
         bool expires = encoding == ObjectEncoding.HashTableWithExpiry
             || (encoding == ObjectEncoding.ListpackWithExpiry && ExpiringPack.FirstExpiryOf(firstPart) != 0);
-        _written = expires ? Form.WithExpiringFields : Form;
+        _written = (expires ? Form.WithExpiringFields : Form).With(DataTypes.Of(type));
         RdbCodec codec = _codecs[type];
         _buffer.Byte(codec.CodeOf(encoding, _written));
         codec.BeginWrite(_buffer, _written, encoding, items, firstPart);
@@ -59,6 +60,7 @@ public sealed class DumpPayload : IDisposable
     /// <summary>Ends the payload; it is valid until the next begins.</summary>
     public ReadOnlySpan<byte> End()
     {
+        _codecs[_type].EndWrite(_buffer);
         _buffer.Int16((ushort)_written.Version);
         _buffer.Int64(Crc64.Of(_buffer.Written));
         return _buffer.Written;
@@ -125,6 +127,9 @@ public ref struct PayloadReader
     /// <summary>After <see cref="PayloadFault.BadFormat"/>: what is wrong with the value, as far as anybody could say.</summary>
     public string Why { get; private set; } = "";
 
+    /// <summary>After <see cref="PayloadFault.BadFormat"/>: the name of the type, if another server has it and Hexad does not.</summary>
+    public string? UnsupportedType { get; private set; }
+
     /// <summary>
     /// Adds the next part of the value to a batch; false when there is none: the value is whole, or <see cref="Fault"/> says why not.
     /// </summary>
@@ -141,6 +146,13 @@ public ref struct PayloadReader
         return false;
     }
 
+    private bool Unsupported()
+    {
+        UnsupportedType = RdbType.NameOfUnsupported(_type, _flavour, _cursor);
+        if (UnsupportedType is not null) _cursor.Refuse($"It has a value of type {UnsupportedType}, which Hexad does not support.");
+        return false;
+    }
+
     private bool TryString()
     {
         ReadOnlySpan<byte> text = _cursor.Value(_buffers.Scratch, out int expandedBytes);
@@ -154,7 +166,8 @@ public ref struct PayloadReader
         {
             if (!_cursor.IsGood) return false;
             _value = new RdbValueReader(_buffers.Scratch, _buffers.OtherScratch);
-            if (!_value.TryBegin(_type, _flavour, ref _cursor) || !_cursor.IsGood || _value.WasEmpty) return false;
+            if (!_value.TryBegin(_type, _flavour, ref _cursor)) return Unsupported();
+            if (!_cursor.IsGood || _value.WasEmpty) return false;
         }
 
         RdbBatch batch = _buffers.Batch;

@@ -4,6 +4,7 @@
 using System;
 using System.Buffers.Binary;
 using System.Collections.Generic;
+using Hexad.Commands;
 using Hexad.Core;
 
 namespace Hexad.Persistence.Rdb;

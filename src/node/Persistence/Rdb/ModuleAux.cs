@@ -4,7 +4,7 @@
 //
 // The modules of Redis Stack write such records even if they are not used, with a count of 0 for their indexes, dictionaries, libraries or
 // graphs. Nothing is lost by skipping those. Any other record is refused.
-using System;
+using Hexad.Commands;
 
 namespace Hexad.Persistence.Rdb;
 
@@ -21,7 +21,7 @@ internal static class ModuleAux
     /// <summary>Skips a record that describes nothing. Returns why the record cannot be skipped, or null.</summary>
     public static string? Skip(ref RdbCursor cursor)
     {
-        string module = NameOf(cursor.Unsigned());
+        string module = new ModuleId(cursor.Unsigned()).Name;
         bool isEmpty = module is Indexes or Dictionaries or "GearsType" or "graphdata" && HasOnlyZeros(ref cursor);
         if (isEmpty || !cursor.IsGood) return null;
         return $"The RDB file contains AUX module data I can't load: no matching module '{module}'" + module switch
@@ -45,14 +45,5 @@ internal static class ModuleAux
         }
 
         return false;
-    }
-
-    private static string NameOf(ulong id)
-    {
-        const string Alphabet = "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789-_";
-        Span<char> name = stackalloc char[9];
-        ulong bits = id >> 10;
-        for (int i = name.Length - 1; i >= 0; i--, bits >>= 6) name[i] = Alphabet[(int)(bits & 63)];
-        return new string(name);
     }
 }

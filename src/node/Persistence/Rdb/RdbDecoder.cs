@@ -9,6 +9,7 @@
 using System;
 using System.Collections.Generic;
 using System.Text;
+using Hexad.Commands;
 using Hexad.Core;
 using Hexad.Structures;
 using Hexad.Wire;
@@ -247,7 +248,7 @@ public sealed class RdbDecoder : IDisposable
 
         if (!_value.TryBegin(type, Flavour, ref cursor))
         {
-            string? name = RdbType.NameOfUnsupported(type, Flavour);
+            string? name = RdbType.NameOfUnsupported(type, Flavour, cursor);
             if (name is null) cursor.Refuse();
             else Fail($"Key '{Printable(key)}' in database {_database} has a value of type {name} (RDB type {type}, version " +
                 $"{VersionText}), which Hexad does not support");

@@ -6,6 +6,7 @@
 using System;
 using System.Buffers.Binary;
 using System.Buffers.Text;
+using Hexad.Commands;
 using Hexad.Core;
 using Hexad.Keyspace;
 using Hexad.Structures;
@@ -128,8 +129,11 @@ public sealed class RdbEncoder
             return;
         }
 
-        _codecs[record.Type].Write(_buffer, Form, record.Encoding, record.Value);
-        if (record.IsLast) KeyCount++;
+        RdbCodec codec = _codecs[record.Type];
+        codec.Write(_buffer, Form, record.Encoding, record.Value);
+        if (!record.IsLast) return;
+        codec.EndWrite(_buffer);
+        KeyCount++;
     }
 
     // A long string comes in parts and is one string in the file, compressed as a whole.

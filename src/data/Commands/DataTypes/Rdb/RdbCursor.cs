@@ -15,7 +15,7 @@ using System.Buffers.Binary;
 using System.Buffers.Text;
 using Hexad.Core;
 
-namespace Hexad.Persistence.Rdb;
+namespace Hexad.Commands;
 
 /// <summary>How reading went so far.</summary>
 internal enum CursorState : byte

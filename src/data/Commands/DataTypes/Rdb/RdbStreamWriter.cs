@@ -3,7 +3,7 @@
 using System;
 using Hexad.Structures;
 
-namespace Hexad.Persistence.Rdb;
+namespace Hexad.Commands;
 
 internal static class RdbStreamWriter
 {

@@ -1,6 +1,7 @@
 // Reads values of any type and size as they arrive:
 //
 //   TryBegin ─▶ Read × n        each reads the elements that have arrived as one part
+using Hexad.Commands;
 using Hexad.Core;
 using Hexad.Structures;
 
@@ -23,7 +24,7 @@ internal sealed class RdbValueReader
     public RdbValueReader(GrowableBuffer scratch, GrowableBuffer otherScratch)
     {
         _scratch = new RdbScratch(scratch, otherScratch);
-        _codecs.TryFind(RdbType.String, RdbFlavour.Redis, out _codec, out _format);
+        _codecs.TryFind(RdbType.String, RdbFlavour.Redis, default, out _codec, out _format);
     }
 
     /// <summary>Whether a value has begun and not ended.</summary>
@@ -44,7 +45,16 @@ internal sealed class RdbValueReader
     /// <summary>Begins a value. Returns false if Hexad cannot read this type number.</summary>
     public bool TryBegin(byte code, RdbFlavour flavour, ref RdbCursor cursor)
     {
-        if (!_codecs.TryFind(code, flavour, out _codec, out _format)) return false;
+        // The type of a module's value is known only with its id.
+        RdbCursor ahead = cursor;
+        if (code == RdbType.Module2) ahead.Unsigned();
+        if (!ahead.IsGood)
+        {
+            cursor = ahead;
+            return true;
+        }
+
+        if (!_codecs.TryFind(code, flavour, cursor, out _codec, out _format)) return false;
         WasEmpty = _hasItems = IsOpen = false;
         _left = ItemCount = _codec.BeginRead(_format, ref cursor);
         if (!cursor.IsGood) return true;

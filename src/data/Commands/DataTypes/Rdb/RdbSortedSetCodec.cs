@@ -3,7 +3,7 @@ using System.Buffers.Text;
 using Hexad.Core;
 using Hexad.Structures;
 
-namespace Hexad.Persistence.Rdb;
+namespace Hexad.Commands;
 
 /// <summary>
 /// Sorted sets:

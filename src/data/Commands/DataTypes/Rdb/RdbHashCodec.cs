@@ -1,7 +1,7 @@
 using System;
 using Hexad.Structures;
 
-namespace Hexad.Persistence.Rdb;
+namespace Hexad.Commands;
 
 /// <summary>
 /// Hashes:

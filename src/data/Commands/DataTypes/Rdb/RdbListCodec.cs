@@ -2,7 +2,7 @@ using System;
 using Hexad.Core;
 using Hexad.Structures;
 
-namespace Hexad.Persistence.Rdb;
+namespace Hexad.Commands;
 
 /// <summary>
 /// Lists:

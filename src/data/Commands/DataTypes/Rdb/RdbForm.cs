@@ -1,6 +1,7 @@
 using System;
+using Hexad.Keyspace;
 
-namespace Hexad.Persistence.Rdb;
+namespace Hexad.Commands;
 
 /// <summary>
 /// The version that is written to an RDB file, and who reads it: Redis and Valkey have different numbers from 12 on.
@@ -40,6 +41,22 @@ public readonly record struct RdbForm(RdbFlavour Flavour, int Version)
     /// <summary>This form if it can hold hashes of which fields expire, else the lowest one that can.</summary>
     public RdbForm WithExpiringFields =>
         HoldsExpiringFields ? this : Flavour == RdbFlavour.Valkey ? NewestOfValkey : new(RdbFlavour.Redis, OldestWithExpiringFields);
+
+    /// <summary>This form if it can hold values of a type, else the lowest one that can.</summary>
+    public RdbForm With(DataType type) =>
+        type.OldestRdb <= (IsValkeys ? NewestCommon : Version) ? this : new(RdbFlavour.Redis, type.OldestRdb);
+
+    /// <summary>This form if it can hold all data of the databases, else the lowest one that can.</summary>
+    public RdbForm For(Databases databases)
+    {
+        RdbForm form = databases.HasExpiringFields ? WithExpiringFields : this;
+        foreach (DataType type in DataTypes.All)
+        {
+            if (databases.Holds(type.Type)) form = form.With(type);
+        }
+
+        return form;
+    }
 
     /// <summary>
     /// What the options ask for: at least version <paramref name="version"/> (0: the lowest that holds the data), and beyond

@@ -22,7 +22,7 @@ using System.Buffers.Binary;
 using Hexad.Core;
 using Hexad.Structures;
 
-namespace Hexad.Persistence.Rdb;
+namespace Hexad.Commands;
 
 internal sealed class RdbStreamReader
 {

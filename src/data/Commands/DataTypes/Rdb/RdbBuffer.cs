@@ -3,7 +3,7 @@ using System.Buffers.Binary;
 using System.Buffers.Text;
 using Hexad.Core;
 
-namespace Hexad.Persistence.Rdb;
+namespace Hexad.Commands;
 
 /// <summary>
 /// Writes the small parts that RDB is made of; <see cref="RdbCursor"/> describes their formats. A string is written as an
@@ -40,6 +40,12 @@ public sealed class RdbBuffer : IDisposable
     {
         BinaryPrimitives.WriteUInt16LittleEndian(_bytes.Reserve(2), value);
         _bytes.Advance(2);
+    }
+
+    internal void Int32(uint value)
+    {
+        BinaryPrimitives.WriteUInt32LittleEndian(_bytes.Reserve(4), value);
+        _bytes.Advance(4);
     }
 
     internal void Int64(ulong value)

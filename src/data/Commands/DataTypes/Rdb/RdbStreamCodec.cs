@@ -1,7 +1,7 @@
 using System;
 using Hexad.Structures;
 
-namespace Hexad.Persistence.Rdb;
+namespace Hexad.Commands;
 
 /// <summary>
 /// Streams, in the forms that <see cref="RdbStreamReader"/> describes. Versions below 11 do not have the time when a consumer was

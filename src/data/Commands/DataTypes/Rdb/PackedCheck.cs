@@ -6,7 +6,7 @@ using System.Text;
 using Hexad.Core;
 using Hexad.Structures;
 
-namespace Hexad.Persistence.Rdb;
+namespace Hexad.Commands;
 
 internal static class PackedCheck
 {

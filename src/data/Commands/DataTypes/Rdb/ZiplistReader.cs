@@ -8,7 +8,7 @@ using System;
 using System.Buffers.Binary;
 using System.Buffers.Text;
 
-namespace Hexad.Persistence.Rdb;
+namespace Hexad.Commands;
 
 /// <summary>Enumerates the entries of a ziplist that may be corrupt.</summary>
 internal ref struct ZiplistReader

@@ -1,15 +1,15 @@
-// How RDB files hold the values of each data type. For a new data type, add its type numbers to RdbType, a subclass of RdbCodec in a file
-// of its own, and an instance of that to RdbCodecs.
+// How RDB files hold the values of each data type. The row of a type names its codec.
 //
 // Written values come from a snapshot in one or more parts (see SnapshotRecord and ElementBuffer). Read values are returned in the same
 // form: a packed value as one block that has been validated, anything else as items. Old forms (ziplists, zipmaps, scores as text) are
 // converted to items. A codec checks a packed value for duplicates; for items, whoever stores the value does.
 using System;
 using System.Buffers.Binary;
+using System.Linq;
 using Hexad.Core;
 using Hexad.Structures;
 
-namespace Hexad.Persistence.Rdb;
+namespace Hexad.Commands;
 
 /// <summary>The type numbers of values in RDB files.</summary>
 internal static class RdbType
@@ -24,7 +24,12 @@ internal static class RdbType
 
     /// <summary>With scores as doubles.</summary>
     public const byte SortedSet2 = 5;
-    private const byte Module = 6, Module2 = 7;
+
+    /// <summary>A value of a module, as release candidates of Redis 4 wrote it: without tags.</summary>
+    public const byte Module = 6;
+
+    /// <summary>A value of a module. <see cref="RdbModuleCodec"/> describes the format.</summary>
+    public const byte Module2 = 7;
     public const byte HashZipmap = 9;
     public const byte ListZiplist = 10;
     public const byte SetIntegerSet = 11;
@@ -65,9 +70,10 @@ internal static class RdbType
     public const byte StreamListpacks5 = 27;
 
     /// <summary>The name of a known type that Hexad cannot read, for a message; null if there is no such type.</summary>
-    public static string? NameOfUnsupported(byte type, RdbFlavour flavour) => (flavour, type) switch
+    public static string? NameOfUnsupported(byte type, RdbFlavour flavour, RdbCursor value) => (flavour, type) switch
     {
-        (_, Module or Module2) => "module value",
+        (_, Module) => "module value",
+        (_, Module2) => NameOfUnsupported(new ModuleId(value.Unsigned())),
         (RdbFlavour.Valkey, 23) => "path hash",
         (RdbFlavour.Valkey, 24) => "set with expiring members",
         (RdbFlavour.Redis, 28) => "array",
@@ -77,6 +83,15 @@ internal static class RdbType
         (RdbFlavour.Redis, 36) => "rate limiter",
         _ => null,
     };
+
+    private static string NameOfUnsupported(ModuleId id) => id.Name switch
+    {
+        "TSDB-TYPE" => "time series",
+        "ft_index0" or "ft_invidx" or "numericdx" or "ft_tagidx" => "search index",
+        "trietype0" => "search suggestions",
+        "bloomfltr" => "Bloom filter of Valkey",
+        _ => "module value",
+    } + $" '{id.Name}' with encoding {id.Version}";
 }
 
 /// <summary>One of the forms in which a data type can be read: a type number of RDB.</summary>
@@ -98,35 +113,30 @@ internal readonly record struct RdbScratch(GrowableBuffer First, GrowableBuffer 
 /// <summary>The codecs of all data types. They have state while they read, so every reader and writer of files has its own.</summary>
 internal sealed class RdbCodecs
 {
-    private readonly RdbCodec[] _all =
-    [
-        new RdbStringCodec(), new RdbListCodec(), new RdbSetCodec(), new RdbSortedSetCodec(), new RdbHashCodec(), new RdbStreamCodec(),
-    ];
+    // A codec is made when it is needed. These only answer which forms they read, which changes no state.
+    private static readonly RdbCodec[] Known = [.. DataTypes.All.Select(row => row.NewCodec())];
 
-    private readonly RdbCodec?[] _byType = new RdbCodec?[16];
+    private readonly RdbCodec?[] _byType = new RdbCodec?[HighestType + 1];
 
-    public RdbCodecs()
-    {
-        foreach (RdbCodec codec in _all) _byType[(int)codec.Type] = codec;
-    }
+    private static int HighestType { get; } = DataTypes.All.Max(row => (int)row.Type);
 
     /// <summary>The codec of a data type.</summary>
-    public RdbCodec this[ObjectType type] => _byType[(int)type] ?? throw new InvalidOperationException($"RDB has no form for a {type}");
+    public RdbCodec this[ObjectType type] => _byType[(int)type] ??= DataTypes.Of(type).NewCodec();
 
-    /// <summary>Finds the codec and the format for a type number. Returns false if Hexad cannot read it.</summary>
-    public bool TryFind(byte code, RdbFlavour flavour, out RdbCodec codec, out RdbFormat format)
+    /// <summary>Finds the codec and the format for a type number and a value. Returns false if Hexad cannot read it.</summary>
+    public bool TryFind(byte code, RdbFlavour flavour, RdbCursor value, out RdbCodec codec, out RdbFormat format)
     {
-        foreach (RdbCodec candidate in _all)
+        foreach (RdbCodec candidate in Known)
         {
             foreach (RdbFormat form in candidate.Formats)
             {
-                if (form.Code != code || (form.Only ?? flavour) != flavour) continue;
-                (codec, format) = (candidate, form);
+                if (form.Code != code || (form.Only ?? flavour) != flavour || !candidate.Claims(value)) continue;
+                (codec, format) = (this[candidate.Type], form);
                 return true;
             }
         }
 
-        (codec, format) = (_all[0], _all[0].Formats[0]);
+        (codec, format) = (Known[0], Known[0].Formats[0]);
         return false;
     }
 }
@@ -142,6 +152,9 @@ internal abstract class RdbCodec
     /// <summary>The forms that can be read.</summary>
     public abstract RdbFormat[] Formats { get; }
 
+    /// <summary>Whether a value with one of its type numbers is of its type. Modules share a number.</summary>
+    public virtual bool Claims(RdbCursor value) => true;
+
     /// <summary>The type number under which a value is written.</summary>
     public abstract byte CodeOf(ObjectEncoding encoding, RdbForm form);
 
@@ -153,6 +166,11 @@ internal abstract class RdbCodec
 
     /// <summary>Writes one part of a value. By default it is a block that RDB stores as it is.</summary>
     public virtual void Write(RdbBuffer buffer, RdbForm form, ObjectEncoding encoding, ReadOnlySpan<byte> part) => buffer.String(part);
+
+    /// <summary>Writes what follows the last part.</summary>
+    public virtual void EndWrite(RdbBuffer buffer)
+    {
+    }
 
     /// <summary>Reads what precedes the elements, and returns their number.</summary>
     public virtual long BeginRead(RdbFormat format, ref RdbCursor cursor) => format.IsCounted ? cursor.Length() : 1;

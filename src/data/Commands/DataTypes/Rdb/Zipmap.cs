@@ -7,7 +7,7 @@ using System.Buffers.Binary;
 using System.Collections.Generic;
 using Hexad.Structures;
 
-namespace Hexad.Persistence.Rdb;
+namespace Hexad.Commands;
 
 internal static class Zipmap
 {

@@ -1,6 +1,6 @@
 using System;
 
-namespace Hexad.Persistence.Rdb;
+namespace Hexad.Commands;
 
 /// <summary>What the first byte of an item of an RDB file may be when it is not the type of a key's value.</summary>
 internal static class RdbOpcode

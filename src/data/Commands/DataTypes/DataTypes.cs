@@ -1,0 +1,40 @@
+using System;
+using System.Collections.Generic;
+using System.Linq;
+using Hexad.Core;
+using Hexad.Structures;
+
+namespace Hexad.Commands;
+
+/// <summary>The table of data types.</summary>
+public static class DataTypes
+{
+    private static DataType[] _rows =
+    [
+        new StringType(),
+        new ListType(),
+        new SetType(),
+        new SortedSetType(),
+        new HashType(),
+        new StreamType(),
+    ];
+
+    private static readonly DataType?[] ByType = [.. Enumerable.Range(0, 256).Select(i => Array.Find(_rows, row => (int)row.Type == i))];
+
+    /// <summary>All rows.</summary>
+    public static IReadOnlyList<DataType> All => _rows;
+
+    /// <summary>The modules in which Redis has some of the types.</summary>
+    public static IEnumerable<ServerModule> Modules => _rows.Select(row => row.Module).OfType<ServerModule>().Distinct();
+
+    /// <summary>The row of a type.</summary>
+    public static DataType Of(ObjectType type) => ByType[(int)type] ?? throw new ArgumentOutOfRangeException(nameof(type));
+
+    /// <summary>Adds a row from outside this assembly. Must be called before the first node of the process is made.</summary>
+    public static void Add(DataType row)
+    {
+        Invariant.That(ByType[(int)row.Type] is null && row.Type > ObjectType.Stream);
+        ByType[(int)row.Type] = row;
+        _rows = [.. _rows, row];
+    }
+}

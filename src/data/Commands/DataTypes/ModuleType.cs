@@ -1,0 +1,90 @@
+// The data types that Redis keeps in modules. All have the same type byte in RDB files, and differ in their names:
+//
+//   save    structure.CopyPage ─▶ tagged items (ModuleWriter) ─▶ RdbModuleCodec ─▶ file
+//   load    file ─▶ RdbModuleCodec ─▶ tagged items ─▶ ModuleLoader.Take ─▶ structure
+using System;
+using System.Buffers.Binary;
+using Hexad.Keyspace;
+using Hexad.Options;
+using Hexad.Structures;
+
+namespace Hexad.Commands;
+
+/// <summary>Builds one value from its items, which nobody has checked. It runs within edits: one for each part of the value.</summary>
+public abstract class ModuleLoader
+{
+    /// <summary>Creates the root. It must be possible to free and to defragment the value at every stage.</summary>
+    public abstract nint Create();
+
+    /// <summary>
+    /// Takes the next item; a string comes whole. Returns false if the value is damaged. Blocks may move between two calls.
+    /// </summary>
+    public abstract bool Take(nint root, in ModuleItem item);
+
+    /// <summary>There are no more items. Returns false if the value is incomplete or inconsistent.</summary>
+    [System.Diagnostics.CodeAnalysis.SuppressMessage("Naming", "CA1716", Justification = "No other language implements it.")]
+    public abstract bool End(nint root);
+}
+
+/// <summary>A data type whose values are saved as those of a module.</summary>
+/// <param name="type">Its number in entries.</param>
+/// <param name="name">Its name for TYPE and in files: nine letters, digits, '-' or '_'.</param>
+/// <param name="version">The version of the encoding that is written.</param>
+public abstract class ModuleType(ObjectType type, string name, int version) : DataType(type, name)
+{
+    private const int NumberOfModuleValues = 5;
+
+    /// <summary>The name and the version, as files have them.</summary>
+    public ModuleId Id { get; } = ModuleId.Of(name, version);
+
+    /// <inheritdoc/>
+    public override EventClass Events => EventClass.Module;
+
+    /// <inheritdoc/>
+    public override Acl Category => Acl.None;
+
+    /// <inheritdoc/>
+    public override string Fault => $"The value of type {Id.Name} is incomplete, inconsistent or beyond a limit.";
+
+    /// <inheritdoc/>
+    public abstract override string Feature { get; }
+
+    /// <inheritdoc/>
+    public override int OldestRedis => 8_00_00;
+
+    /// <inheritdoc/>
+    public override int DigestNumber => NumberOfModuleValues;
+
+    /// <summary>Whether values in this version of the encoding can be loaded.</summary>
+    public virtual bool Reads(int version) => version == Id.Version;
+
+    /// <summary>A loader for one value in a version that <see cref="Reads"/> accepts.</summary>
+    public abstract ModuleLoader NewLoader(ValueServices services, int version);
+
+    /// <inheritdoc/>
+    public sealed override bool Load(ValueServices services, ref CollectionEdit edit, in ValuePart part)
+    {
+        var items = new ModuleReader(part.Bytes);
+        if (part.IsFirst) part.State.Loader = NewLoader(services, (int)items.Next().Signed);
+        var loader = (ModuleLoader)part.State.Loader!;
+        if (part.IsFirst) edit.Become(ObjectEncoding.Native, loader.Create());
+        bool isGood = true;
+        while (isGood && !items.IsAtEnd) isGood = loader.Take(edit.Root, items.Next());
+        if (!isGood || part.IsLast) part.State.Loader = null;
+        return isGood && (!part.IsLast || loader.End(edit.Root));
+    }
+
+    /// <summary>Adds all items in their order.</summary>
+    public override void Digest(ValueDigest digest, ObjectEncoding encoding, ReadOnlySpan<byte> part)
+    {
+        Span<byte> number = stackalloc byte[sizeof(long)];
+        for (var items = new ModuleReader(part); !items.IsAtEnd;)
+        {
+            ModuleItem item = items.Next();
+            BinaryPrimitives.WriteInt64LittleEndian(number, item.Signed);
+            digest.Mix(item.Tag is ModuleTag.String or ModuleTag.Fragment ? item.Bytes : number);
+        }
+    }
+
+    internal sealed override RdbCodec NewCodec() => new RdbModuleCodec(this);
+}
