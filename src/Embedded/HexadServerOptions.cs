@@ -4,6 +4,7 @@ using System.Text;
 
 using Hexad.Engine;
 using Hexad.Options;
+using Hexad.Serving;
 
 using Microsoft.Extensions.Logging;
 
@@ -54,9 +55,9 @@ public class HexadServerOptions
         {
             CommandLine = text.Append(own).ToString(),
             Read = static path => [new ConfigFileText(path, null, "an embedded node reads no configuration files")],
-            CommandExists = CommandNames.IsCommand,
+            CommandExists = CommandTable.IsCommand,
             CommandIsMissing = ForeignCommands.Has,
-            UserFault = UserLine.FaultOf,
+            UserFault = CommandTable.FaultOfUser,
         });
         return loader.Fault is null ? loader.Options : throw new ArgumentException("An option of the node is not valid: " + loader.Fault);
     }

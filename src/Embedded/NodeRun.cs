@@ -6,15 +6,15 @@ using System.Threading.Tasks;
 
 using Hexad.Core;
 using Hexad.Engine;
-using Hexad.Engine.Seam;
 using Hexad.Host.Log;
 using Hexad.Host.Loop;
 using Hexad.Host.Process;
 using Hexad.Options;
+using Hexad.Serving.Seam;
 
 using Microsoft.Extensions.Logging;
 
-using LogLevel = Hexad.Engine.Seam.LogLevel;
+using LogLevel = Hexad.Serving.Seam.LogLevel;
 
 namespace Hexad.Embedded;
 

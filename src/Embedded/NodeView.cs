@@ -3,6 +3,7 @@ using System.Collections.Generic;
 using System.Linq;
 
 using Hexad.Cluster;
+using Hexad.Clustering;
 using Hexad.Core;
 using Hexad.Engine;
 

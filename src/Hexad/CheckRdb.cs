@@ -3,8 +3,8 @@ using System.IO;
 
 using Hexad.Client;
 using Hexad.Core;
-using Hexad.Engine;
 using Hexad.Persistence.Rdb;
+using Hexad.Storage;
 
 namespace Hexad;
 

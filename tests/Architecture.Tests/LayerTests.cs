@@ -18,7 +18,7 @@ public sealed class LayerTests
 
     private static readonly string[] PureLayers =
         ["Core", "Lua", "Wire", "Options", "Memory", "Structures", "Keyspace", "Commands", "Cluster", "Replication", "Persistence",
-            "Engine"];
+            "Serving", "Messaging", "Access", "Scripting", "Storage", "Replicating", "Clustering", "Migration", "Web", "Engine"];
 
     public static TheoryData<string> Pure => [.. PureLayers];
 
@@ -49,9 +49,9 @@ public sealed class LayerTests
     }
 
     [Theory]
-    [InlineData("Cluster", "Hexad.Replication", "Hexad.Persistence", "Hexad.Engine")]
-    [InlineData("Replication", "Hexad.Cluster", "Hexad.Persistence", "Hexad.Engine")]
-    [InlineData("Persistence", "Hexad.Cluster", "Hexad.Replication", "Hexad.Engine")]
+    [InlineData("Cluster", "Hexad.Replication", "Hexad.Persistence", "Hexad.Serving")]
+    [InlineData("Replication", "Hexad.Cluster", "Hexad.Persistence", "Hexad.Serving")]
+    [InlineData("Persistence", "Hexad.Cluster", "Hexad.Replication", "Hexad.Serving")]
     public void Cluster_replication_and_persistence_are_independent(string layer, params string[] others)
     {
         NetArchTest.Rules.TestResult result = Types.InAssembly(Assembly.Load("Hexad." + layer)).ShouldNot().HaveDependencyOnAny(others)

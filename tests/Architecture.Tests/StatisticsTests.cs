@@ -11,11 +11,11 @@ public sealed partial class StatisticsTests
     [Fact]
     public void Every_counter_is_counted_and_reported()
     {
-        const string File = "src/node/Engine/Statistics.cs";
+        const string File = "src/node/Serving/Statistics.cs";
         string text = Repository.Read(File);
         string[] counters = [.. Counter().Matches(text[..text.IndexOf("struct CommandCounters", System.StringComparison.Ordinal)])
             .Select(m => m.Groups[1].Value)];
-        string others = string.Concat(Repository.Files("*.cs", "src/node/Engine").Where(f => f != File).Select(Repository.Read));
+        string others = string.Concat(Repository.Files("*.cs", "src/node").Where(f => f != File).Select(Repository.Read));
         Assert.True(counters.Length > 20);
         Assert.Equal([], counters.Where(c => !Regex.IsMatch(text, $@"^ +{c}(\+\+| \+= )", RegexOptions.Multiline)
             && !Regex.IsMatch(others, $@"tatistics\.{c}(\+\+| \+= | = )|\+\+[\w.]*tatistics\.{c}\b")));

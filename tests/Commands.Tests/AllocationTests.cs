@@ -29,7 +29,7 @@ public sealed class AllocationTests
     public void A_pipelined_command_allocates_nothing(params string[] words)
     {
         var node = new TestNode();
-        node.Node.Sinks.Clear();
+        node.Node.Serving.Sinks.Clear();
         TestClient client = node.Connect();
         client.Call("SET", "key:1", "value");
         client.Call("RPUSH", "list", "element");
@@ -48,7 +48,7 @@ public sealed class AllocationTests
     {
         const int Read = 64 * 1024;
         var node = new TestNode();
-        node.Node.Sinks.Clear();
+        node.Node.Serving.Sinks.Clear();
         TestClient client = node.Connect();
         var text = new StringBuilder();
         for (int i = 0; i < 5000; i++) text.Append(Encoding.ASCII.GetString(TestClient.Encode("SADD", "set", $"element:{i:D12}")));

@@ -1,7 +1,7 @@
 using System;
 using System.Linq;
 using System.Text;
-using Hexad.Engine.Seam;
+using Hexad.Serving.Seam;
 using Xunit;
 
 namespace Hexad.Commands.Tests;
@@ -150,7 +150,7 @@ public sealed class ConnectionTests
         Assert.Equal("+OK\r\n$1\r\nv\r\n", other.Read());
         Assert.Equal("+OK\r\n", _client.Run("CLIENT PAUSE 100000"));
         Assert.Equal("", other.Run("GET k"));
-        _node.Node.Pause.ByCommand.End();
+        _node.Node.Serving.Pause.ByCommand.End();
         _node.Pass(1);
         Assert.Equal("$1\r\nv\r\n", other.Read());
         Assert.Equal("-ERR timeout is negative\r\n", _client.Run("CLIENT PAUSE -1"));

@@ -21,8 +21,8 @@ public class FalseCountTests
         // The type, a count of 4 million, one element, RDB version 10, the checksum.
         byte[] payload = [type, 0x80, 0, 0x40, 0, 0, 1, (byte)'a', 1, (byte)'b', .. new byte[16], 10, 0, .. new byte[8]];
         BinaryPrimitives.WriteUInt64LittleEndian(payload.AsSpan(payload.Length - 8), Crc64.Of(payload.AsSpan(0, payload.Length - 8)));
-        long before = node.Node.Databases.Collections.Memory.Slabs.ReservedBytes;
+        long before = node.Node.State.Databases.Collections.Memory.Slabs.ReservedBytes;
         Assert.StartsWith("-ERR Bad data format", client.Call("RESTORE", "k", "0", Encoding.Latin1.GetString(payload)));
-        Assert.InRange(node.Node.Databases.Collections.Memory.Slabs.ReservedBytes - before, 0, 1_000_000);
+        Assert.InRange(node.Node.State.Databases.Collections.Memory.Slabs.ReservedBytes - before, 0, 1_000_000);
     }
 }

@@ -56,7 +56,7 @@ public sealed class FieldExpiryTests
         Assert.Contains("expired_subkeys:2\r\n", _client.Run("INFO stats"), StringComparison.Ordinal);
         _client.Run("CONFIG RESETSTAT");
         Assert.Contains("expired_subkeys:0\r\n", _client.Run("INFO stats"), StringComparison.Ordinal);
-        _node.Node.Databases.Validate();
+        _node.Node.State.Databases.Validate();
     }
 
     [Theory]
@@ -76,7 +76,7 @@ public sealed class FieldExpiryTests
         string heard = listener.Read();
         Assert.All(events, what => Assert.Contains("__keyevent@0__:" + what, heard, StringComparison.Ordinal));
         Assert.Contains("__keyevent@0__:hexpire\r\n", heard, StringComparison.Ordinal);
-        _node.Node.Databases.Validate();
+        _node.Node.State.Databases.Validate();
     }
 
     [Theory]
@@ -165,7 +165,7 @@ public sealed class FieldExpiryTests
         _client.Run("DEL gone");
         _client.Run("HSETEX text PX 500 FIELDS 1 a 1");
         _client.Run("SET text v");
-        _node.Node.Databases.Validate();
+        _node.Node.State.Databases.Validate();
         _node.Pass(800);
         Assert.Equal(":1\r\n", _client.Run("HLEN other"));
         Assert.Equal("$1\r\nv\r\n", _client.Run("GET text"));
@@ -174,7 +174,7 @@ public sealed class FieldExpiryTests
         _client.Run("HSETEX h PX 500 FIELDS 1 a 1");
         _client.Run("FLUSHALL");
         _node.Pass(800);
-        _node.Node.Databases.Validate();
+        _node.Node.State.Databases.Validate();
     }
 
     [Fact]
@@ -205,7 +205,7 @@ public sealed class FieldExpiryTests
 
             if (dice.Below(10) == 0) _node.Pass(dice.Below(100));
             if (i % 200 != 199) continue;
-            _node.Node.Databases.Validate();
+            _node.Node.State.Databases.Validate();
             foreach (string name2 in expiries.Keys.ToArray())
                 if (expiries[name2] < _node.WallMs) expiries.Remove(name2);
             foreach (string other in new[] { "h0", "h1", "h2", "h3" })

@@ -163,7 +163,7 @@ public sealed class HashTests
             Assert.Equal(
                 model.Select(pair => pair.Key + pair.Value).Order(StringComparer.Ordinal),
                 Enumerable.Range(0, all.Length / 2).Select(i => all[2 * i] + all[2 * i + 1]).Order(StringComparer.Ordinal));
-            _node.Node.Databases.Validate();
+            _node.Node.State.Databases.Validate();
         }
     }
 

@@ -127,9 +127,9 @@ public sealed class KeyTests
         _client.Run("SET b v");
         _node.Sink.Take();
         _node.Pass(500);
-        Assert.Equal(1, _node.Node.Databases[0].KeyCount);
+        Assert.Equal(1, _node.Node.State.Databases[0].KeyCount);
         Assert.Equal("DEL a", _node.Sink.Take());
-        Assert.Equal(1, _node.Node.Statistics.ExpiredKeys);
+        Assert.Equal(1, _node.Node.State.Statistics.ExpiredKeys);
     }
 
     [Fact]

@@ -109,7 +109,7 @@ public sealed class ListTests
         Assert.Equal(":1\r\n", _client.Run("LREM l 1 f"));
         Assert.Equal("1 e g last", Elements("l"));
         Assert.Equal(":3\r\n", _client.Run("LPOS l last"));
-        _node.Node.Databases.Validate();
+        _node.Node.State.Databases.Validate();
     }
 
     [Fact]

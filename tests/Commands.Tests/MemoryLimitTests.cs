@@ -14,7 +14,7 @@ public sealed class MemoryLimitTests
 
     public MemoryLimitTests() => _client = _node.Connect();
 
-    private long AllocatedBytes => _node.Node.Databases.Collections.Memory.Slabs.UsedBytes;
+    private long AllocatedBytes => _node.Node.State.Databases.Collections.Memory.Slabs.UsedBytes;
 
     [Fact]
     public void Sets_that_are_removed_as_fast_as_they_are_made_keep_to_the_limit()
@@ -47,7 +47,7 @@ public sealed class MemoryLimitTests
 
         // Memory that waited to be freed was freed first, so no more keys were evicted than necessary.
         _node.Pass(1000);
-        Assert.InRange(_node.Node.Databases.KeyCount, 4, 8);
+        Assert.InRange(_node.Node.State.Databases.KeyCount, 4, 8);
     }
 
     /// <summary>What a write adds at the limit is evicted before the next one. Only an eviction that lags behind has exceeded it.</summary>
@@ -57,7 +57,7 @@ public sealed class MemoryLimitTests
         string value = new('v', 100);
         for (int i = 0; i < 3_000; i++)
         {
-            if (i == 1_000) _client.Run($"CONFIG SET maxmemory {_node.Node.Eviction.UsedBytes} maxmemory-policy allkeys-lru");
+            if (i == 1_000) _client.Run($"CONFIG SET maxmemory {_node.Node.Serving.Eviction.UsedBytes} maxmemory-policy allkeys-lru");
             _client.Call("SET", $"k{i}", value);
             if (i % 10 == 0) _node.Pass(100);
         }
@@ -92,7 +92,7 @@ public sealed class MemoryLimitTests
     public void Clients_over_their_limit_go_before_keys()
     {
         for (int i = 0; i < 20; i++) _client.Call("SET", $"k{i}", new string('v', 100_000));
-        long used = _node.Node.Eviction.UsedBytes;
+        long used = _node.Node.Serving.Eviction.UsedBytes;
         _client.Run($"CONFIG SET maxmemory {used + 1_000_000} maxmemory-policy allkeys-lru maxmemory-clients 500000");
         TestClient[] slow = [.. Enumerable.Range(0, 5).Select(_ => _node.Connect())];
         // All of it arrives in one iteration.
@@ -109,10 +109,10 @@ public sealed class MemoryLimitTests
         _client.Run("CONFIG SET maxmemory 40000000 maxmemory-clients 5%");
         int keys = 0;
         while (_client.Call("SET", $"k{keys}", new string('v', 100_000)) == "+OK\r\n") keys++;
-        Assert.InRange(_node.Node.Eviction.AllBytes, 37_500_000, 38_500_000);
+        Assert.InRange(_node.Node.Serving.Eviction.AllBytes, 37_500_000, 38_500_000);
         TestClient other = _node.Connect();
         other.Send(Encoding.ASCII.GetBytes($"*2\r\n$3\r\nGET\r\n$1500000\r\n{new string('x', 1_400_000)}"));
-        Assert.InRange(_node.Node.Eviction.AllBytes, 39_000_000, 40_000_000);
+        Assert.InRange(_node.Node.Serving.Eviction.AllBytes, 39_000_000, 40_000_000);
         _client.Run("DEL k0 k1");
         Assert.Equal("+OK\r\n", _client.Call("SET", "k0", new string('v', 100_000)));
     }
@@ -124,12 +124,12 @@ public sealed class MemoryLimitTests
         string value = new('v', 1_000);
         for (int i = 0; i < Keys; i++) _client.Call("SET", $"k{i}", value);
         for (int i = 0; i < Keys; i += 2) _client.Call("DEL", $"k{i}");
-        long used = _node.Node.Databases.UsedBytes;
+        long used = _node.Node.State.Databases.UsedBytes;
         _node.Pass(2_000);
-        Assert.InRange(_node.Node.Databases.ReservedBytes, used * 3 / 2, used * 5 / 2);
+        Assert.InRange(_node.Node.State.Databases.ReservedBytes, used * 3 / 2, used * 5 / 2);
         _client.Run($"CONFIG SET maxmemory {used + 10_000_000}");
         _node.Pass(10_000);
-        Assert.InRange(_node.Node.Databases.ReservedBytes, used, used + 20_000_000);
+        Assert.InRange(_node.Node.State.Databases.ReservedBytes, used, used + 20_000_000);
         Assert.Equal($":{Keys / 2}\r\n", _client.Run("DBSIZE"));
     }
 
@@ -140,14 +140,14 @@ public sealed class MemoryLimitTests
         TestClient[] slow = [.. Enumerable.Range(0, 20).Select(_ => _node.Connect())];
         foreach (TestClient client in slow) _node.Node.Received(_node.Now, client.Link, TestClient.Encode("GET", "large"));
         _node.Node.EndBatch(_node.Now);
-        long limit = _node.Node.Eviction.UsedBytes;
+        long limit = _node.Node.Serving.Eviction.UsedBytes;
         _client.Run($"CONFIG SET maxmemory {limit}");
         foreach (TestClient client in slow) client.Read();
         _node.Pass(1);
-        Assert.InRange(_node.Node.Segments.KeptBytes, limit / 2, limit);
+        Assert.InRange(_node.Node.State.Segments.KeptBytes, limit / 2, limit);
         for (int i = 0; i < 20; i++) _client.Call("SET", $"more{i}", new string('v', 900_000));
         for (int i = 0; i < 20; i++) _node.Pass(1);
-        Assert.InRange(_node.Node.Segments.KeptBytes, 0, limit / 4);
+        Assert.InRange(_node.Node.State.Segments.KeptBytes, 0, limit / 4);
     }
 
     [Fact]
@@ -173,7 +173,7 @@ public sealed class MemoryLimitTests
         _node.Host.TickNs = 50_000;
         _node.Pass(100);
         int ticks = 0;
-        for (; _node.Node.Databases.PendingFreeCount > 0; ticks++)
+        for (; _node.Node.State.Databases.PendingFreeCount > 0; ticks++)
         {
             _node.Host.Spend(25_000_000);
             _node.Pass(1);
@@ -188,7 +188,7 @@ public sealed class MemoryLimitTests
     {
         TestClient other = _node.Connect();
         string value = new('v', 100_000);
-        _client.Run($"CONFIG SET maxmemory {_node.Node.Eviction.UsedBytes + 1_000_000}");
+        _client.Run($"CONFIG SET maxmemory {_node.Node.Serving.Eviction.UsedBytes + 1_000_000}");
         _client.Run("MULTI");
         int queued = 0;
         while (queued < 100 && _client.Call("SET", "k", value) == "+QUEUED\r\n") queued++;
@@ -211,19 +211,19 @@ public sealed class MemoryLimitTests
     [InlineData("PING", null)]
     public void What_is_kept_for_a_client_counts_until_it_is_released(string begin, string? end)
     {
-        long before = _node.Node.ClientMemory.Bytes;
+        long before = _node.Node.Serving.ClientMemory.Bytes;
         TestClient keeper = _node.Connect();
         string key = new('k', 100_000);
         keeper.Run(begin);
         if (begin == "MULTI") keeper.Call("GET", key);
         else if (begin == "PING") keeper.Call("BLPOP", key, "0");
         else keeper.Call(begin.Split(' ')[0], key);
-        Assert.InRange(_node.Node.ClientMemory.Bytes - before, 100_000, 250_000);
+        Assert.InRange(_node.Node.Serving.ClientMemory.Bytes - before, 100_000, 250_000);
         if (end is null) keeper.Disconnect();
         else if (end == "CLIENT UNBLOCK") _client.Run($"{end} {keeper.Session.Id}");
         else keeper.Run(end);
         keeper.Read();
-        Assert.InRange(_node.Node.ClientMemory.Bytes - before, 0, 2_500);
+        Assert.InRange(_node.Node.Serving.ClientMemory.Bytes - before, 0, 2_500);
     }
 
     [Theory]
@@ -232,11 +232,11 @@ public sealed class MemoryLimitTests
     [InlineData(2_000)]
     public void Nothing_of_a_client_counts_when_it_has_left(int arguments)
     {
-        long before = _node.Node.ClientMemory.Bytes;
+        long before = _node.Node.Serving.ClientMemory.Bytes;
         TestClient client = _node.Connect();
         client.Call(["MGET", .. Enumerable.Range(0, arguments).Select(static i => $"k{i}")]);
         client.Disconnect();
-        Assert.Equal(before, _node.Node.ClientMemory.Bytes);
+        Assert.Equal(before, _node.Node.Serving.ClientMemory.Bytes);
     }
 
     [Fact]
@@ -245,7 +245,7 @@ public sealed class MemoryLimitTests
         for (int i = 0; i < 2_000; i++) _client.Call("SET", $"k{i}", new string('v', 1_000));
         _client.Run($"CONFIG SET maxmemory-eviction-tenacity 0 maxmemory-policy allkeys-lru maxmemory {AllocatedBytes / 2}");
         Assert.Equal("+OK\r\n", _client.Call("EVAL", "return redis.call('SET', 'a', 'b')", "0"));
-        Assert.True(_node.Node.Eviction.IsOverLimit);
+        Assert.True(_node.Node.Serving.Eviction.IsOverLimit);
     }
 
     [Theory]
@@ -254,17 +254,17 @@ public sealed class MemoryLimitTests
     public void The_positions_of_many_arguments_count_until_the_request_is_over(bool isCompleted)
     {
         const int Arguments = 100_000, PositionBytes = 8;
-        long before = _node.Node.ClientMemory.Bytes;
+        long before = _node.Node.Serving.ClientMemory.Bytes;
         TestClient greedy = _node.Connect();
         byte[] argument = Encoding.ASCII.GetBytes("$1\r\na\r\n");
         greedy.Send(Encoding.ASCII.GetBytes($"*{Arguments}\r\n"));
         for (int i = 1; i < Arguments; i++) greedy.Send(argument);
-        long taken = _node.Node.ClientMemory.Bytes - before;
+        long taken = _node.Node.Serving.ClientMemory.Bytes - before;
         Assert.InRange(taken, Arguments * (argument.Length + PositionBytes), 3 * Arguments * (argument.Length + PositionBytes));
         if (isCompleted) greedy.Send(argument);
         else greedy.Disconnect();
         greedy.Read();
-        Assert.InRange(_node.Node.ClientMemory.Bytes - before, 0, 2_500);
+        Assert.InRange(_node.Node.Serving.ClientMemory.Bytes - before, 0, 2_500);
     }
 
     [Fact]

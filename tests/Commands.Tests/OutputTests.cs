@@ -2,7 +2,7 @@ using System;
 using System.Collections.Generic;
 using System.Linq;
 using System.Text;
-using Hexad.Engine;
+using Hexad.Serving;
 using Xunit;
 
 namespace Hexad.Commands.Tests;
@@ -142,7 +142,7 @@ public sealed class OutputTests
         client.Run("ZADD z 1 a");
         client.Send(TestClient.Encode(call.Split(' ')));
         Assert.True(client.IsClosed);
-        Assert.InRange(node.Node.Segments.KeptBytes, 0, 100_000);
+        Assert.InRange(node.Node.State.Segments.KeptBytes, 0, 100_000);
         Assert.Equal("+PONG\r\n", node.Connect().Run("PING"));
     }
 
@@ -161,7 +161,7 @@ public sealed class OutputTests
         client.Call("CONFIG", "SET", "client-output-buffer-limit", "normal 2000000 0 0");
         client.Send(TestClient.Encode(Repeated(call)));
         Assert.True(client.IsClosed);
-        Assert.InRange(node.Node.Segments.KeptBytes, Megabyte, 5 * Megabyte);
+        Assert.InRange(node.Node.State.Segments.KeptBytes, Megabyte, 5 * Megabyte);
     }
 
     [Fact]
@@ -175,7 +175,7 @@ public sealed class OutputTests
         client.Run("SET done yes");
         client.Send("EXEC\r\n"u8);
         Assert.True(client.IsClosed);
-        Assert.InRange(node.Node.Segments.KeptBytes, Megabyte, 5 * Megabyte);
+        Assert.InRange(node.Node.State.Segments.KeptBytes, Megabyte, 5 * Megabyte);
         Assert.Equal("$3\r\nyes\r\n", other.Run("GET done"));
     }
 
@@ -209,7 +209,7 @@ public sealed class OutputTests
         client.Call("CONFIG", "SET", "client-output-buffer-limit", "normal 0 0 0"); // The node reads the size of the memory again.
         client.Send(TestClient.Encode(Repeated("MGET {k}")));
         Assert.True(client.IsClosed);
-        Assert.InRange(node.Node.Segments.KeptBytes, 8 * Megabyte, 32 * Megabyte);
+        Assert.InRange(node.Node.State.Segments.KeptBytes, 8 * Megabyte, 32 * Megabyte);
         reader.Send(TestClient.Encode("MGET", "k", "k", "k", "k"));
         Assert.InRange(reader.Read().Length, 4 * Megabyte, 4 * Megabyte + 100);
         Assert.False(reader.IsClosed);
@@ -229,8 +229,8 @@ public sealed class OutputTests
         client.Link.Output.Clear();
         node.Pass(1000);
         Assert.Equal(0, session.PendingCapacity);
-        Assert.Equal(0, node.Node.Segments.RentedBytes);
-        Assert.InRange(node.Node.Segments.KeptBytes, 0, Megabyte);
+        Assert.Equal(0, node.Node.State.Segments.RentedBytes);
+        Assert.InRange(node.Node.State.Segments.KeptBytes, 0, Megabyte);
     }
 
     [Fact]

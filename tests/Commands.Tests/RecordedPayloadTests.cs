@@ -47,7 +47,7 @@ public class RecordedPayloadTests
         }
 
         Assert.Equal(880, count);
-        node.Node.Databases.Validate();
+        node.Node.State.Databases.Validate();
     }
 
     private static IEnumerable<string[]> Lines()

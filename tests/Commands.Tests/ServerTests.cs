@@ -1,7 +1,7 @@
 using System;
-using Hexad.Engine;
-using Hexad.Engine.Seam;
 using Hexad.Options;
+using Hexad.Serving;
+using Hexad.Serving.Seam;
 using Xunit;
 
 namespace Hexad.Commands.Tests;
@@ -151,7 +151,7 @@ public sealed class ServerTests
     public void Keys_are_evicted_to_keep_the_limit()
     {
         for (int i = 0; i < 2000; i++) _client.Run($"SET key:{i} {new string('x', 500)}");
-        long used = _node.Node.Eviction.UsedBytes;
+        long used = _node.Node.Serving.Eviction.UsedBytes;
         Assert.Equal("+OK\r\n", _client.Run($"CONFIG SET maxmemory {used * 3 / 4}"));
         Assert.Equal("-OOM command not allowed when used memory > 'maxmemory'.\r\n", _client.Run("SET k v"));
         Assert.Equal("$-1\r\n", _client.Run("GET k"));
@@ -160,8 +160,8 @@ public sealed class ServerTests
         Assert.DoesNotContain("are refused", _client.Run("MEMORY DOCTOR"), StringComparison.Ordinal);
         for (int i = 0; i < 100; i++) Assert.Equal("+OK\r\n", _client.Run("SET k v"));
         _node.Pass(1000);
-        Assert.True(_node.Node.Eviction.UsedBytes <= used * 3 / 4 + 4096);
-        Assert.True(_node.Node.Statistics.EvictedKeys > 300);
+        Assert.True(_node.Node.Serving.Eviction.UsedBytes <= used * 3 / 4 + 4096);
+        Assert.True(_node.Node.State.Statistics.EvictedKeys > 300);
         Assert.Contains("DEL key:", _node.Sink.Take(), StringComparison.Ordinal);
     }
 
@@ -209,21 +209,21 @@ public sealed class ServerTests
     public void A_read_only_replica_refuses_writers_and_hides_expired_keys()
     {
         _client.Run("SET k v PX 10");
-        _node.Node.Set(NodeConditions.Replica, true);
+        _node.Node.State.Set(NodeConditions.Replica, true);
         Assert.Equal("-READONLY You can't write against a read only replica.\r\n", _client.Run("SET k w"));
-        _node.Node.Set(NodeConditions.Replica, false);
-        _node.Node.Set(NodeConditions.Loading, true);
+        _node.Node.State.Set(NodeConditions.Replica, false);
+        _node.Node.State.Set(NodeConditions.Loading, true);
         Assert.Equal("-LOADING Redis is loading the dataset in memory\r\n", _client.Run("GET k"));
         Assert.Equal("$2\r\nhi\r\n", _client.Run("ECHO hi"));
-        _node.Node.Set(NodeConditions.Loading, false);
-        _node.Node.Set(NodeConditions.DiskFailed, true);
+        _node.Node.State.Set(NodeConditions.Loading, false);
+        _node.Node.State.Set(NodeConditions.DiskFailed, true);
         Assert.StartsWith("-MISCONF Redis is configured to save RDB snapshots", _client.Run("SET k w"), StringComparison.Ordinal);
         Assert.StartsWith("-MISCONF", _client.Run("PING"), StringComparison.Ordinal);
-        _node.Node.Set(NodeConditions.DiskFailed, false);
-        _node.Node.Set(NodeConditions.FewReplicas, true);
+        _node.Node.State.Set(NodeConditions.DiskFailed, false);
+        _node.Node.State.Set(NodeConditions.FewReplicas, true);
         Assert.Equal("-NOREPLICAS Not enough good replicas to write.\r\n", _client.Run("SET k w"));
-        _node.Node.Set(NodeConditions.FewReplicas, false);
-        _node.Node.Set(NodeConditions.Stale, true);
+        _node.Node.State.Set(NodeConditions.FewReplicas, false);
+        _node.Node.State.Set(NodeConditions.Stale, true);
         Assert.StartsWith("-MASTERDOWN", _client.Run("GET k"), StringComparison.Ordinal);
     }
 
@@ -231,13 +231,13 @@ public sealed class ServerTests
     public void A_writable_replica_ends_the_keys_that_its_own_clients_made()
     {
         _client.Run("SET primary v PX 50");
-        _node.Node.Set(NodeConditions.Replica, true);
+        _node.Node.State.Set(NodeConditions.Replica, true);
         _client.Run("CONFIG SET replica-read-only no");
         Assert.Equal("+OK\r\n", _client.Run("SET own v PX 50"));
         _node.Sink.Take();
         _node.Pass(300);
-        Assert.Equal(1, _node.Node.Databases[0].KeyCount);
-        Assert.Equal(1, _node.Node.Statistics.ExpiredKeys);
+        Assert.Equal(1, _node.Node.State.Databases[0].KeyCount);
+        Assert.Equal(1, _node.Node.State.Statistics.ExpiredKeys);
         Assert.Equal("", _node.Sink.Take());
     }
 

@@ -211,7 +211,7 @@ public sealed class SetTests
             model[target] = new SortedSet<string>(result, StringComparer.Ordinal);
         }
 
-        _node.Node.Databases.Validate();
+        _node.Node.State.Databases.Validate();
     }
 
     [Fact]

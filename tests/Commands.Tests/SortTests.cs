@@ -63,7 +63,7 @@ public sealed class SortTests
         Assert.Equal("5  10 ", Elements(_client.Run("LRANGE d 0 -1")));
         Assert.Equal(":0\r\n", _client.Run("SORT none STORE d"));
         Assert.Equal(":0\r\n", _client.Run("EXISTS d"));
-        _node.Node.Databases.Validate();
+        _node.Node.State.Databases.Validate();
     }
 
     [Fact]

@@ -95,7 +95,7 @@ public sealed class SortedSetTests
             Assert.Equal(":1\r\n", _client.Run("ZREMRANGEBYRANK z 0 0"));
             Assert.Equal(":298\r\n", _client.Run("ZREMRANGEBYSCORE z 2 +inf"));
             Assert.Equal(":0\r\n", _client.Run("EXISTS z"));
-            long now = _node.Node.Databases.Collections.Memory.Slabs.UsedBytes;
+            long now = _node.Node.State.Databases.Collections.Memory.Slabs.UsedBytes;
             if (round > 0) Assert.Equal(used, now);
             used = now;
         }

@@ -40,7 +40,7 @@ public class StreamPayloadTests
             if (isOurForm && dump.Length == ours.Length) Assert.Equal(dump, ours);
         }
 
-        node.Node.Databases.Validate();
+        node.Node.State.Databases.Validate();
     }
 
     [Fact]
@@ -66,7 +66,7 @@ public class StreamPayloadTests
                 if (client.Call("RESTORE", "s", "0", Latin(changed), "REPLACE") == "+OK\r\n") Use(client);
             }
 
-            node.Node.Databases.Validate();
+            node.Node.State.Databases.Validate();
         }
     }
 

@@ -198,7 +198,7 @@ public class StreamTests
         Assert.Equal("+OK\r\n", client.Run("RENAME u v"));
         Assert.Equal(told, client.Run("XINFO STREAM v FULL COUNT 0"));
         Assert.Equal(client.Run("DEBUG DIGEST-VALUE s"), client.Run("DEBUG DIGEST-VALUE v"));
-        _node.Node.Databases.Validate();
+        _node.Node.State.Databases.Validate();
     }
 
     [Fact]

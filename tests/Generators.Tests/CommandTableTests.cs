@@ -135,7 +135,7 @@ public sealed class CommandTableTests
         Assert.Empty(both.Errors());
         string written = both.Compilation.SyntaxTrees.Last().ToString();
         Assert.Contains("&global::Strings.Get", written, StringComparison.Ordinal);
-        Assert.Contains("&global::T.Engine.Ping", written, StringComparison.Ordinal);
+        Assert.Contains("=> global::T.Engine.Ping(ref call, session)", written, StringComparison.Ordinal);
         Assert.Contains("object|freq", written, StringComparison.Ordinal);
 
         Compiled orphaned = Compiled.With(

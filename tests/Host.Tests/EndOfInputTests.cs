@@ -5,8 +5,8 @@ using System.Net.Sockets;
 using System.Threading;
 using System.Threading.Tasks;
 
-using Hexad.Engine;
-using Hexad.Engine.Seam;
+using Hexad.Serving;
+using Hexad.Serving.Seam;
 
 using Xunit;
 

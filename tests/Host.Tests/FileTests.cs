@@ -3,7 +3,7 @@ using System.IO;
 using System.Runtime.Versioning;
 using System.Text;
 
-using Hexad.Engine.Seam;
+using Hexad.Serving.Seam;
 
 using Xunit;
 

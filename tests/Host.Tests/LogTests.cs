@@ -1,13 +1,13 @@
 using System;
 using System.IO;
 
-using Hexad.Engine.Seam;
 using Hexad.Host.Log;
 using Hexad.Options;
+using Hexad.Serving.Seam;
 
 using Xunit;
 
-using LogLevel = Hexad.Engine.Seam.LogLevel;
+using LogLevel = Hexad.Serving.Seam.LogLevel;
 
 namespace Hexad.Host.Tests;
 

@@ -8,9 +8,9 @@ using System.Runtime.Versioning;
 using System.Text;
 
 using Hexad.Core;
-using Hexad.Engine.Seam;
 using Hexad.Host.Sockets;
 using Hexad.Processes;
+using Hexad.Serving.Seam;
 
 using Xunit;
 

@@ -6,11 +6,11 @@ using System.Threading;
 using System.Threading.Tasks;
 
 using Hexad.Core;
-using Hexad.Engine.Seam;
 using Hexad.Host.Log;
 using Hexad.Host.Loop;
 using Hexad.Host.Process;
 using Hexad.Host.Sockets;
+using Hexad.Serving.Seam;
 using Hexad.Wire;
 
 using Xunit;

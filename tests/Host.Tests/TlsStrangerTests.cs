@@ -9,10 +9,10 @@ using System.Security.Cryptography.X509Certificates;
 using System.Threading;
 using System.Threading.Tasks;
 
-using Hexad.Engine.Seam;
 using Hexad.Host.Loop;
 using Hexad.Options;
 using Hexad.Processes;
+using Hexad.Serving.Seam;
 
 using Xunit;
 

@@ -106,7 +106,8 @@ internal static class ServerOffers
         if (server.Require("CONFIG", "GET", "metrics-port").Elements.Count == 0) return offers;
         server.Require("CONFIG", "SET", "metrics-port", $"{port}");
         using var client = new HttpClient(new SocketsHttpHandler { UseProxy = false });
-        foreach (string route in InSources(Path.Combine(sources, "src/node/Engine/Web"), @"""(/[\w./-]*)"""))
+        string web = Directory.GetDirectories(Path.Combine(sources, "src/node"), "Web", SearchOption.AllDirectories)[0];
+        foreach (string route in InSources(web, @"""(/[\w./-]*)"""))
         {
             using var request = new HttpRequestMessage(HttpMethod.Get, $"http://{server.Host}:{port}{route}");
             using HttpResponseMessage response = client.Send(request);

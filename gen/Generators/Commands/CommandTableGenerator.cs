@@ -38,7 +38,7 @@ public sealed class CommandTableGenerator : IIncrementalGenerator
         INamedTypeSymbol? table = compilation.Assembly.GetTypeByMetadataName(tableName);
         if (table == null) return;
         List<Diagnostic> complaints = new List<Diagnostic>();
-        bool includeReferenced = IncludesReferenced(table);
+        bool includeReferenced = Argument(table, "IncludeReferenced") is true;
         DeclarationReader reader = new DeclarationReader(compilation.Assembly, complaints);
         reader.Read(compilation.Assembly.GlobalNamespace);
         if (includeReferenced)
@@ -54,16 +54,17 @@ public sealed class CommandTableGenerator : IIncrementalGenerator
         }
 
         List<DeclaredCommand> commands = CommandChecks.Arrange(reader.Found, includeReferenced, complaints);
-        string? session = SessionOf(compilation, reader.Found);
-        string text = new CommandTableWriter(session, complaints).Write(table.ContainingNamespace.ToDisplayString(), table.Name, commands);
+        ITypeSymbol? session = reader.Found.FirstOrDefault(c => c.Entry == EntryKind.Engine)?.Needs[0];
+        CommandTableWriter writer = new CommandTableWriter(session, Argument(table, "Modules") as ITypeSymbol, complaints);
+        string text = writer.Write(table.ContainingNamespace.ToDisplayString(), table.Name, commands);
         foreach (Diagnostic complaint in complaints) output.ReportDiagnostic(complaint);
         output.AddSource(tableName + ".g.cs", SourceText.From(text, Encoding.UTF8));
     }
 
-    private static bool IncludesReferenced(INamedTypeSymbol table)
+    private static object? Argument(INamedTypeSymbol table, string name)
     {
         AttributeData attribute = table.GetAttributes().First(a => a.AttributeClass?.ToDisplayString() == TableAttribute);
-        return attribute.NamedArguments.Any(n => n.Key == "IncludeReferenced" && n.Value.Value is true);
+        return attribute.NamedArguments.Where(n => n.Key == name).Select(n => n.Value.Value).FirstOrDefault();
     }
 
     /// <summary>Whether an assembly can declare commands: it contains the attribute, or references the assembly that does.</summary>
@@ -71,11 +72,4 @@ public sealed class CommandTableGenerator : IIncrementalGenerator
         assembly.GetTypeByMetadataName(DeclarationReader.CommandAttribute) != null
         || assembly.Modules.SelectMany(m => m.ReferencedAssemblySymbols)
             .Any(r => r.GetTypeByMetadataName(DeclarationReader.CommandAttribute) != null);
-
-    private static string? SessionOf(Compilation compilation, List<DeclaredCommand> found)
-    {
-        if (!found.Any(c => c.Entry == EntryKind.Engine)) return null;
-        INamedTypeSymbol? session = compilation.GetTypeByMetadataName("Hexad.Engine.Session");
-        return session?.ToDisplayString(SymbolDisplayFormat.FullyQualifiedFormat) ?? "global::Hexad.Engine.Session";
-    }
 }

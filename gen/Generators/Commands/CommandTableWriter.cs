@@ -14,13 +14,16 @@ internal sealed class CommandTableWriter
     private readonly StringBuilder _text = new StringBuilder();
     private readonly List<Diagnostic> _complaints;
     private readonly string? _session;
+    private readonly ITypeSymbol? _modules;
     private int _nextId;
 
-    /// <param name="session">The type of the session, as C# writes it; null if the table has no engine commands.</param>
+    /// <param name="session">The type of the session; null if the table has no engine commands.</param>
+    /// <param name="modules">The class whose properties engine commands may take; null if there is none.</param>
     /// <param name="complaints">Receives errors.</param>
-    public CommandTableWriter(string? session, List<Diagnostic> complaints)
+    public CommandTableWriter(ITypeSymbol? session, ITypeSymbol? modules, List<Diagnostic> complaints)
     {
-        _session = session;
+        _session = session is null ? null : NameOf(session);
+        _modules = modules;
         _complaints = complaints;
     }
 
@@ -51,6 +54,14 @@ internal sealed class CommandTableWriter
         return _text.ToString();
     }
 
+    private string EngineParameters =>
+        $"ref {Context} call, {_session} session" + (_modules is null ? "" : $", {NameOf(_modules)} modules");
+
+    private string EnginePointer =>
+        $"delegate* managed<ref {Context}, {_session}, {(_modules is null ? "" : NameOf(_modules) + ", ")}void>";
+
+    private static string NameOf(ITypeSymbol type) => type.ToDisplayString(SymbolDisplayFormat.FullyQualifiedFormat);
+
     private void Line(string line) => _text.Append(line).Append('\n');
 
     private void Invoke()
@@ -63,9 +74,9 @@ internal sealed class CommandTableWriter
             return;
         }
 
-        Line($"    public static void Invoke(CommandRow row, ref {Context} call, {_session} session)\n    {{");
+        Line($"    public static void Invoke(CommandRow row, {EngineParameters})\n    {{");
         Line($"        if (row.DataEntry != null) {data};");
-        Line($"        else ((delegate* managed<ref {Context}, {_session}, void>)row.EngineEntry)(ref call, session);\n    }}\n");
+        Line($"        else (({EnginePointer})row.EngineEntry)(ref call, session{(_modules is null ? "" : ", modules")});\n    }}\n");
     }
 
     /// <summary>The code that creates the table of some commands.</summary>
@@ -108,6 +119,20 @@ internal sealed class CommandTableWriter
         Keys(command);
         if (command.Subcommands.Count > 0) Line($"        Subcommands = {Table(command.Subcommands, command.Name)},");
         Line("    };\n");
+        if (command.Entry != EntryKind.Engine) return;
+        string modules = string.Concat(command.Needs.Skip(1).Select(type => ", " + Module(command, type)));
+        Line($"    private static void Run{RowName(command)}({EngineParameters}) => {command.Method}(ref call, session{modules});\n");
+    }
+
+    /// <summary>The expression for the module of a type.</summary>
+    private string Module(DeclaredCommand command, ITypeSymbol type)
+    {
+        if (SymbolEqualityComparer.Default.Equals(type, _modules)) return "modules";
+        IPropertySymbol? property = _modules?.GetMembers().OfType<IPropertySymbol>()
+            .FirstOrDefault(p => p.Type.IsReferenceType && SymbolEqualityComparer.Default.Equals(p.Type, type));
+        if (property != null) return "modules." + property.Name;
+        _complaints.Add(Diagnostic.Create(DeclarationErrors.Shape, command.Location, command.Method, $"{type.Name} is no module"));
+        return "default!";
     }
 
     private void Entry(DeclaredCommand command)
@@ -115,7 +140,7 @@ internal sealed class CommandTableWriter
         if (command.Entry == EntryKind.Data)
             Line($"        DataEntry = (delegate* managed<ref {Context}, void>)&{command.Method},");
         else if (command.Entry == EntryKind.Engine)
-            Line($"        EngineEntry = (delegate* managed<ref {Context}, {_session}, void>)&{command.Method},");
+            Line($"        EngineEntry = ({EnginePointer})&Run{RowName(command)},");
     }
 
     private void Keys(DeclaredCommand command)

@@ -126,12 +126,13 @@ internal sealed class DeclarationReader
         if (!method.IsStatic || !method.ReturnsVoid || method.IsGenericMethod || method.ContainingType.IsGenericType)
             objection = "it must be static, return nothing, and not be generic";
         else if (!IsReachable(method)) objection = "the table cannot reach it: make the method and its class internal or public";
-        else if (!TakesContext(method) || method.Parameters.Length > 2)
-            objection = "it must take (ref CommandContext) or (ref CommandContext, Session)";
-        else if (method.Parameters.Length == 2 && method.Parameters[1] is not { RefKind: RefKind.None, Type.Name: "Session" })
+        else if (!TakesContext(method))
+            objection = "it must take (ref CommandContext) or (ref CommandContext, Session, modules)";
+        else if (method.Parameters.Length >= 2 && method.Parameters[1] is not { RefKind: RefKind.None, Type.Name: "Session" })
             objection = "its second parameter must be the Session";
         if (objection != null) _complaints.Add(Diagnostic.Create(DeclarationErrors.Shape, command.Location, command.Method, objection));
-        command.Entry = objection != null ? EntryKind.None : method.Parameters.Length == 2 ? EntryKind.Engine : EntryKind.Data;
+        command.Entry = objection != null ? EntryKind.None : method.Parameters.Length >= 2 ? EntryKind.Engine : EntryKind.Data;
+        command.Needs.AddRange(method.Parameters.Skip(1).Select(parameter => parameter.Type));
     }
 
     private static bool TakesContext(IMethodSymbol method) =>

@@ -39,6 +39,9 @@ internal sealed class DeclaredCommand
 
     /// <summary>The full name of the method, with global::.</summary>
     public string Method = "";
+
+    /// <summary>The types of the parameters after the context: the session, then modules.</summary>
+    public List<ITypeSymbol> Needs { get; } = new List<ITypeSymbol>();
     public Location? Location;
     public List<DeclaredCommand> Subcommands = new List<DeclaredCommand>();
 

@@ -1,5 +1,6 @@
 using System.Net;
 using Hexad.Core;
+using Hexad.Options;
 using Hexad.Wire.Bus;
 
 namespace Hexad.Cluster;

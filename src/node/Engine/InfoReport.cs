@@ -4,14 +4,17 @@ using System.Collections.Generic;
 using System.Globalization;
 using Hexad.Commands;
 using Hexad.Core;
-using Hexad.Engine.Seam;
 using Hexad.Keyspace;
 using Hexad.Options;
+using Hexad.Scripting;
+using Hexad.Serving;
+using Hexad.Serving.Seam;
+using Hexad.Web;
 
 namespace Hexad.Engine;
 
 /// <summary>Writes INFO.</summary>
-public sealed class InfoReport(Node node)
+public sealed class InfoReport(Node node) : IInfoSections
 {
     private static readonly string[] All =
     [
@@ -56,18 +59,18 @@ public sealed class InfoReport(Node node)
     }
 
     /// <summary>Writes one section.</summary>
-    internal void Write(InfoText text, string section)
+    public void Write(InfoText text, string section)
     {
         switch (section)
         {
-            case "server": Server(text, node.Host.Facts()); break;
+            case "server": Server(text, node.State.Host.Facts()); break;
             case "clients": Clients(text); break;
-            case "memory": Memory(text, node.Host.Facts()); break;
-            case "persistence": text.Section("Persistence"); node.Persistence.AddInfo(text); break;
+            case "memory": Memory(text, node.State.Host.Facts()); break;
+            case "persistence": text.Section("Persistence"); node.Storage.Persistence.AddInfo(text); break;
             case "stats": Stats(text); break;
             case "replication": text.Section("Replication"); node.Replication.AddInfo(text); break;
-            case "cpu": Cpu(text, node.Host.Facts()); break;
-            case "hotkeys": text.Section("Hotkeys"); node.Observer.HotKeys.AddInfo(text); break;
+            case "cpu": Cpu(text, node.State.Host.Facts()); break;
+            case "hotkeys": text.Section("Hotkeys"); node.Serving.Observer.HotKeys.AddInfo(text); break;
             case "modules":
                 text.Section("Modules");
                 foreach (string module in ModuleList.InfoLines) text.Line("module", module);
@@ -84,8 +87,8 @@ public sealed class InfoReport(Node node)
 
     private void Server(InfoText text, ProcessFacts facts)
     {
-        NodeOptions options = node.Options;
-        long uptimeSeconds = (node.Now.Monotonic - node.StartedAt.Monotonic) / 1000;
+        NodeOptions options = node.State.Options;
+        long uptimeSeconds = (node.State.Now.Monotonic - node.State.StartedAt.Monotonic) / 1000;
         text.Section("Server");
         text.Line("redis_version", Versions.Redis);
         text.Line("server_name", "hexad");
@@ -102,14 +105,14 @@ public sealed class InfoReport(Node node)
         text.Line("gcc_version", "0.0.0");
         text.Line("process_id", facts.ProcessId);
         text.Line("process_supervised", facts.Supervisor);
-        text.Line("run_id", node.RunId.ToString());
+        text.Line("run_id", node.State.RunId.ToString());
         text.Line("tcp_port", options.Port != 0 ? options.Port : options.TlsPort);
-        text.Line("server_time_usec", node.Now.WallUs);
+        text.Line("server_time_usec", node.State.Now.WallUs);
         text.Line("uptime_in_seconds", uptimeSeconds);
         text.Line("uptime_in_days", uptimeSeconds / 86400);
-        text.Line("hz", node.Cron.Hz);
+        text.Line("hz", node.Serving.Cron.Hz);
         text.Line("configured_hz", options.Hz);
-        text.Line("lru_clock", node.Now.Wall.Value / 1000 & 0xFFFFFF);
+        text.Line("lru_clock", node.State.Now.Wall.Value / 1000 & 0xFFFFFF);
         text.Line("executable", facts.Executable);
         text.Line("config_file", facts.ConfigFile);
         text.Line("io_threads_active", 0);
@@ -122,36 +125,36 @@ public sealed class InfoReport(Node node)
     private void Clients(InfoText text)
     {
         text.Section("Clients");
-        text.Line("maxclients", node.Options.MaxClients);
+        text.Line("maxclients", node.State.Options.MaxClients);
         text.Line("tracking_clients", node.Tracking.Count);
-        node.Sessions.AddInfo(text);
-        node.ClientMemory.AddInfo(text);
-        node.KeyWaits.AddInfo(text);
-        node.Pause.AddInfo(text);
-        text.Line("total_watched_keys", node.Watches.KeyCount);
+        node.Serving.Sessions.AddInfo(text);
+        node.Serving.ClientMemory.AddInfo(text);
+        node.Serving.KeyWaits.AddInfo(text);
+        node.Serving.Pause.AddInfo(text);
+        text.Line("total_watched_keys", node.Serving.Watches.KeyCount);
         text.Line("cluster_connections", node.Cluster?.LinkCount ?? 0);
     }
 
     private void Memory(InfoText text, ProcessFacts facts)
     {
-        long used = node.Eviction.AllBytes;
-        long reserved = Math.Max(node.Databases.ReservedBytes, used);
+        long used = node.Serving.Eviction.AllBytes;
+        long reserved = Math.Max(node.State.Databases.ReservedBytes, used);
         long resident = Math.Max(facts.ResidentBytes, reserved);
 
         // Memory lost to fragmentation, without the program and its runtime, which are most of the resident memory of an empty node.
         long wasted = reserved - used;
-        long peak = node.Eviction.PeakBytes;
-        long keys = node.Databases.UsedBytes - node.StartupBytes;
+        long peak = node.Serving.Eviction.PeakBytes;
+        long keys = node.State.Databases.UsedBytes - node.State.StartupBytes;
         text.Section("Memory");
         text.Bytes("used_memory", used);
         text.Bytes("used_memory_rss", facts.ResidentBytes);
         text.Bytes("used_memory_peak", peak);
-        text.Line("used_memory_peak_time", node.Eviction.PeakTime.Value / 1000);
+        text.Line("used_memory_peak_time", node.Serving.Eviction.PeakTime.Value / 1000);
         text.Fraction("used_memory_peak_perc", Percent(used, peak), "%");
         text.Line("used_memory_overhead", used - keys);
-        text.Line("used_memory_startup", node.StartupBytes);
+        text.Line("used_memory_startup", node.State.StartupBytes);
         text.Line("used_memory_dataset", keys);
-        text.Fraction("used_memory_dataset_perc", Percent(keys, used - node.StartupBytes), "%");
+        text.Fraction("used_memory_dataset_perc", Percent(keys, used - node.State.StartupBytes), "%");
         text.Line("allocator_allocated", used);
         text.Line("allocator_active", reserved);
         text.Line("allocator_resident", reserved);
@@ -168,7 +171,7 @@ public sealed class InfoReport(Node node)
         text.Bytes("used_memory_vm_total", scriptBytes + functionBytes);
         text.Line("used_memory_functions", node.Functions.Libraries.MemoryBytes);
         text.Bytes("used_memory_scripts", scripts.Cache.MemoryBytes + node.Functions.Libraries.MemoryBytes);
-        text.Bytes("maxmemory", (long)Math.Min(node.Options.MaxMemoryBytes, long.MaxValue));
+        text.Bytes("maxmemory", (long)Math.Min(node.State.Options.MaxMemoryBytes, long.MaxValue));
         text.Line("maxmemory_policy", PolicyName());
         text.Fraction("allocator_frag_ratio", Ratio(reserved, used));
         text.Line("allocator_frag_bytes", wasted);
@@ -178,29 +181,29 @@ public sealed class InfoReport(Node node)
         text.Line("rss_overhead_bytes", resident - reserved);
         text.Fraction("mem_fragmentation_ratio", Ratio(resident, resident - wasted));
         text.Line("mem_fragmentation_bytes", wasted);
-        text.Line("mem_not_counted_for_evict", node.Eviction.UncountedBytes);
+        text.Line("mem_not_counted_for_evict", node.Serving.Eviction.UncountedBytes);
         text.Line("mem_replication_backlog", node.Replication.Backlog?.ReservedBytes ?? 0);
         text.Line("mem_total_replication_buffers", node.Replication.Backlog?.Capacity ?? 0);
         text.Line("mem_clients_slaves", node.Replication.Primary.MemoryBytes);
-        text.Line("mem_clients_normal", node.ClientMemory.NormalBytes);
+        text.Line("mem_clients_normal", node.Serving.ClientMemory.NormalBytes);
         text.Line("mem_cluster_links", node.Cluster?.LinkBytes ?? 0);
-        text.Line("mem_aof_buffer", node.Aof.Writer.BufferedBytes);
+        text.Line("mem_aof_buffer", node.Storage.Aof.Writer.BufferedBytes);
         text.Line("mem_allocator", "hexad-slabs");
-        text.Line("active_defrag_running", node.Cron.DefragPercent);
-        text.Line("lazyfree_pending_objects", node.Databases.PendingFreeCount);
-        text.Line("lazyfreed_objects", node.Statistics.LazyFreedObjects);
+        text.Line("active_defrag_running", node.Serving.Cron.DefragPercent);
+        text.Line("lazyfree_pending_objects", node.State.Databases.PendingFreeCount);
+        text.Line("lazyfreed_objects", node.State.Statistics.LazyFreedObjects);
     }
 
     private void Stats(InfoText text)
     {
         text.Section("Stats");
-        node.Statistics.AddInfo(text);
-        node.Services.AddInfo(text);
-        node.Eviction.AddInfo(text);
-        node.Cron.AddInfo(text);
+        node.State.Statistics.AddInfo(text);
+        node.Serving.Services.AddInfo(text);
+        node.Serving.Eviction.AddInfo(text);
+        node.Serving.Cron.AddInfo(text);
         node.PubSub.AddInfo(text);
         node.Tracking.AddInfo(text);
-        node.ReplicaExpiry.AddInfo(text);
+        node.Serving.ReplicaExpiry.AddInfo(text);
         node.Migrations.AddInfo(text);
         foreach (string name in Absent) text.Line(name, 0);
     }
@@ -221,7 +224,7 @@ public sealed class InfoReport(Node node)
         text.Section("Commandstats");
         foreach (CommandRow row in CommandTable.AllRows())
         {
-            CommandCounters counters = node.Statistics.ByCommand[row.Id];
+            CommandCounters counters = node.State.Statistics.ByCommand[row.Id];
             if (counters.Calls == 0 && counters.Rejected == 0 && counters.Failed == 0) continue;
             long us = counters.Nanoseconds / 1000;
             double perCall = counters.Calls == 0 ? 0 : (double)us / counters.Calls;
@@ -234,7 +237,7 @@ public sealed class InfoReport(Node node)
     private void ErrorStats(InfoText text)
     {
         text.Section("Errorstats");
-        var errors = new SortedDictionary<string, long>(node.Statistics.ErrorsByCode, StringComparer.Ordinal);
+        var errors = new SortedDictionary<string, long>(node.State.Statistics.ErrorsByCode, StringComparer.Ordinal);
         foreach ((string code, long count) in errors)
             text.Line("errorstat_" + code, string.Create(CultureInfo.InvariantCulture, $"count={count}"));
     }
@@ -242,12 +245,12 @@ public sealed class InfoReport(Node node)
     private void LatencyStats(InfoText text)
     {
         text.Section("Latencystats");
-        if (!node.Options.LatencyTracking) return;
+        if (!node.State.Options.LatencyTracking) return;
         foreach (CommandRow row in CommandTable.AllRows())
         {
-            if (node.Statistics.Latencies[row.Id] is not { Count: > 0 } latencies) continue;
+            if (node.State.Statistics.Latencies[row.Id] is not { Count: > 0 } latencies) continue;
             var parts = new List<string>();
-            foreach (double percent in node.Options.LatencyPercentiles.Values)
+            foreach (double percent in node.State.Options.LatencyPercentiles.Values)
                 parts.Add(string.Create(CultureInfo.InvariantCulture, $"p{percent:R}={latencies.Percentile(percent) / 1000.0:F3}"));
             text.Line("latency_percentiles_usec_" + row.FullName, string.Join(',', parts));
         }
@@ -256,15 +259,15 @@ public sealed class InfoReport(Node node)
     private void Cluster(InfoText text)
     {
         text.Section("Cluster");
-        text.Line("cluster_enabled", node.Options.ClusterEnabled);
+        text.Line("cluster_enabled", node.State.Options.ClusterEnabled);
     }
 
     private void Keyspace(InfoText text)
     {
         text.Section("Keyspace");
-        for (int i = 0; i < node.Databases.VisibleCount; i++)
+        for (int i = 0; i < node.State.Databases.VisibleCount; i++)
         {
-            Database db = node.Databases[i];
+            Database db = node.State.Databases[i];
             if (db.KeyCount == 0) continue;
             text.Line($"db{i}",
                 string.Create(CultureInfo.InvariantCulture, $"keys={db.KeyCount},expires={db.VolatileCount},avg_ttl={db.AverageTtlMs}"));
@@ -274,17 +277,17 @@ public sealed class InfoReport(Node node)
     private void KeySizeGroups(InfoText text)
     {
         text.Section("Keysizes");
-        for (int i = 0; i < node.Databases.VisibleCount; i++)
-            if (node.Databases[i].KeyCount > 0) KeySizes.AddInfo(text, node.Databases[i]);
+        for (int i = 0; i < node.State.Databases.VisibleCount; i++)
+            if (node.State.Databases[i].KeyCount > 0) KeySizes.AddInfo(text, node.State.Databases[i]);
     }
 
     private void Debug(InfoText text)
     {
         text.Section("Debug");
-        node.Statistics.AddDebugInfo(text);
+        node.State.Statistics.AddDebugInfo(text);
     }
 
-    private string PolicyName() => node.Options.GetText(NodeOptions.Find("maxmemory-policy")!);
+    private string PolicyName() => node.State.Options.GetText(NodeOptions.Find("maxmemory-policy")!);
 
     private static string Seconds(double seconds) => seconds.ToString("F6", CultureInfo.InvariantCulture);
 

@@ -2,7 +2,9 @@ using System;
 using System.Collections.Generic;
 using System.Linq;
 using Hexad.Core;
-using Hexad.Engine.Seam;
+using Hexad.Options;
+using Hexad.Serving;
+using Hexad.Serving.Seam;
 
 namespace Hexad.Engine;
 
@@ -10,15 +12,13 @@ namespace Hexad.Engine;
 /// The listening sockets for clients, monitoring tools and the cluster bus, from the options <c>bind</c>, <c>port</c>, <c>tls-port</c>,
 /// <c>metrics-port</c>, <c>cluster-port</c>, <c>tls-cluster</c> and <c>unixsocket</c>.
 /// </summary>
-internal sealed class Listeners(Node node) : IModule
+internal sealed class Listeners(NodeState node) : IModule
 {
     private readonly List<Listener> _open = [];
     private int _waiting;
     private bool _failed;
     private Action<bool>? _moved;
-
-    /// <summary>Whether clients can connect.</summary>
-    public bool AreOpen { get; private set; }
+    private Action? _whenBusIsOpen;
 
     public MonotonicMs NextWake => new(long.MaxValue);
 
@@ -26,20 +26,16 @@ internal sealed class Listeners(Node node) : IModule
     {
     }
 
-    /// <summary>
-    /// Opens all of them, when the users are loaded. Called when the node has locked its files, and in a cluster when the bus port is open:
-    /// a node that replies to PING must not exit a moment later because another node has its dump or its bus port.
-    /// </summary>
-    public void Open() => node.StoredUsers.Start(() => node.Tls.WhenReady(OpenAll));
-
-    /// <summary>Opens the bus port, and then the others.</summary>
-    public void OpenBus()
+    /// <summary>Opens the bus port. The node ends if that fails.</summary>
+    public void OpenBus(Action then)
     {
+        _whenBusIsOpen = then;
         foreach (Place place in Places().Where(static p => p.Kind == LinkKind.BusInbound)) Listen(place);
-        if (_waiting == 0) Open();
+        if (_waiting == 0) then();
     }
 
-    private void OpenAll()
+    /// <summary>Opens all others. The node ends if one that is required fails.</summary>
+    public void OpenAll()
     {
         foreach (Place place in Places().Where(static p => p.Kind != LinkKind.BusInbound)) Listen(place);
         if (node.Options.UnixSocket is { } path)
@@ -124,16 +120,16 @@ internal sealed class Listeners(Node node) : IModule
         }
         else if (listener.Kind == LinkKind.BusInbound)
         {
-            if (!_failed) Open();
+            if (!_failed) _whenBusIsOpen!();
         }
         else if (_open.Exists(static l => l.Kind != LinkKind.BusInbound))
         {
             // The node is about to exit, although some of its addresses are free.
             if (_failed) return;
-            AreOpen = true;
+            node.IsListening = true;
             // Scripts and test suites wait for this line, and connect at once.
             node.Host.Log(LogLevel.Notice, "Server initialized");
-            string bus = node.Cluster is { } cluster ? $", cluster bus on port {cluster.BusPort}" : "";
+            string bus = node.Options.ClusterEnabled ? $", cluster bus on port {node.Options.BusPort}" : "";
             IEnumerable<string> places = _open.Where(static l => l.Kind == LinkKind.Client)
                 .Select(static l => l.IsUnix ? l.At.Address : l.At.ToString());
             node.Host.Log(LogLevel.Notice, $"Ready to accept connections tcp on {string.Join(", ", places)}{bus}");
@@ -159,7 +155,7 @@ internal sealed class Listeners(Node node) : IModule
             Add(LinkKind.Client, node.Options.Port, usesTls: false);
             Add(LinkKind.Client, node.Options.TlsPort, usesTls: true);
             Add(LinkKind.Web, node.Options.MetricsPort, usesTls: false);
-            Add(LinkKind.BusInbound, node.Cluster?.BusPort ?? 0, node.Options.TlsCluster);
+            Add(LinkKind.BusInbound, node.Options.ClusterEnabled ? node.Options.BusPort : 0, node.Options.TlsCluster);
 
             void Add(LinkKind kind, int port, bool usesTls)
             {

@@ -8,20 +8,29 @@
 // This file connects the modules and passes inputs on. What a module does, counts and reports is in the module.
 using System;
 using System.Collections.Generic;
+using Hexad.Access;
+using Hexad.Clustering;
 using Hexad.Commands;
 using Hexad.Core;
-using Hexad.Engine.Seam;
 using Hexad.Keyspace;
+using Hexad.Messaging;
+using Hexad.Migration;
 using Hexad.Options;
+using Hexad.Replicating;
+using Hexad.Scripting;
+using Hexad.Serving;
+using Hexad.Serving.Seam;
+using Hexad.Storage;
+using Hexad.Web;
 using Hexad.Wire;
 using Hexad.Wire.Resp;
 
 namespace Hexad.Engine;
 
 /// <summary>One node.</summary>
-public sealed class Node : INode, IDisposable
+public sealed class Node : INode, IEngineCommands, IDisposable
 {
-    private readonly List<IModule> _modules = [];
+    private readonly IModule[] _modules;
     private bool _clockStarted;
 
     /// <summary>A node that has not started.</summary>
@@ -30,242 +39,109 @@ public sealed class Node : INode, IDisposable
     /// <param name="seed">The seed of all random numbers.</param>
     public Node(NodeOptions options, IHost host, ulong seed)
     {
-        Options = options;
-        Host = host;
-        SeededRandom = new SeededRandom(seed);
-        RunId = SeededRandom.Id();
-        var settings = new KeyspaceSettings(options.ClusterEnabled ? options.ClusterDatabases : options.Databases, options.ClusterEnabled);
-        Databases = new Databases(settings, options, SeededRandom, new RemovedKeys(this));
-        StartupBytes = Databases.UsedBytes;
-        Services = new EngineServices(this, Databases, SeededRandom);
-        Dispatcher = new Dispatcher(this);
-        Sessions = new SessionTable(this);
-        Segments.MayGrow = Sessions.MayGrow;
-        Admission = new Admission(this);
-        Users = new UserTable(this);
-        Permissions = new Permissions(this);
-        StoredUsers = new StoredUsers(this);
-        var nameDice = new SeededRandom(~seed);
-        KeyWaits = new KeyWaits(this, nameDice);
-        Watches = new Watches(this, nameDice);
-        Transactions = new Transactions(this);
-        Migrations = new KeyMigrations(this);
-        Scripts = new Scripts(this);
-        LongScripts = new LongScripts(this);
-        Functions = new Functions(this);
-        Pause = new ClientPause(this);
-        ClientMemory = new ClientMemory(this);
-        Observer = new CallObserver(this);
-        Monitors = new Monitors(this);
-        Latency = new LatencyMonitor(this);
-        Eviction = new Eviction(this);
-        ReplicaExpiry = new ReplicaExpiry(this);
-        Shutdown = new Shutdown(this);
-        Listeners = new Listeners(this);
-        Files = new OwnedFiles(this);
-        TemporaryFiles = new TemporaryFiles(this);
-        Cron = new Cron(this);
-        Web = new WebModule(this);
-        Tls = new TlsModule(this);
-        _modules.Add(Tls);
-        _modules.Add(Listeners);
-        _modules.Add(Web);
-        _modules.Add(Cron);
-        _modules.Add(Shutdown);
-        Persistence = new PersistenceModule(this);
-        Aof = new AofModule(this);
-        Commit = new CommitPoint(this, Aof.Writer);
-        Replication = new ReplicationModule(this);
+        var nameRandom = new SeededRandom(~seed);
+        Serving = new ServingModule(options, host, CommandTable.Set, this, seed, nameRandom);
+        State = Serving.State;
+        PubSub = new PubSubModule(State, Serving, nameRandom);
+        Tracking = new KeyTracking(State, Serving, PubSub, nameRandom);
+        Users = new UserTable(State, Serving);
+        Permissions = new Permissions(State, Serving);
+        StoredUsers = new StoredUsers(State, Users);
+        Tls = new TlsModule(State, Users, Permissions);
+        Admission = new Admission(State, Serving, Users, Permissions, Tls);
+        Scripts = new Scripts(State, Serving, Permissions, () => new DataCopy(this));
+        Storage = new StorageModule(State, Serving, Functions, Scripts);
+        Replication = new ReplicationModule(State, Serving, Tls, Functions, Scripts, Storage);
+        Migrations = new KeyMigrations(State, Serving, Storage);
         if (options.ClusterEnabled)
         {
-            Cluster = new ClusterModule(this);
-            SlotMigrations = new SlotMigrations(this);
-            _modules.Add(Cluster);
-            _modules.Add(SlotMigrations);
-            Set(NodeConditions.Cluster, true);
+            Cluster = new ClusterModule(State, Serving, PubSub, Storage, Replication);
+            SlotMigrations = new SlotMigrations(State, Serving, Storage, Replication, Cluster, Migrations);
+            ConnectCluster(Cluster, SlotMigrations);
         }
 
-        PubSub = new PubSubModule(this, nameDice);
-        Tracking = new KeyTracking(this, nameDice);
-        _modules.Add(Persistence);
-        _modules.Add(Aof);
-        _modules.Add(Replication);
-        _modules.Add(KeyWaits);
-        _modules.Add(Migrations);
-        _modules.Add(PubSub);
-        _modules.Add(Tracking);
+        Web = new WebModule(State, Serving, Users, Permissions, Replication, Cluster, SlotMigrations, () => new InfoReport(this));
+        Listeners = new Listeners(State);
+        Shutdown = new Shutdown(State, Serving, Storage, Replication, Cluster);
+        Connect();
+        IModule[] cluster = Cluster is null ? [] : [Cluster, SlotMigrations!];
+        _modules =
+        [
+            Tls, Listeners, Web, Serving.Cron, Shutdown, .. cluster, Storage.Persistence, Storage.Aof, Replication, Serving.KeyWaits,
+            Migrations, PubSub, Tracking,
+        ];
     }
 
-    public NodeOptions Options { get; }
+    /// <summary>Options, time, keys and counters.</summary>
+    public NodeState State { get; }
 
-    public IHost Host { get; }
-
-    public SeededRandom SeededRandom { get; }
-
-    public Databases Databases { get; }
-
-    /// <summary>Memory of the keyspace without keys.</summary>
-    public long StartupBytes { get; }
-
-    public EngineServices Services { get; }
-
-    public Dispatcher Dispatcher { get; }
-
-    public SessionTable Sessions { get; }
-
-    public Admission Admission { get; }
-
-    /// <summary>The users (ACL).</summary>
-    internal UserTable Users { get; }
-
-    /// <summary>Loads and saves users.</summary>
-    internal StoredUsers StoredUsers { get; }
-
-    /// <summary>Checks what users may do.</summary>
-    internal Permissions Permissions { get; }
-
-    /// <summary>MULTI and EXEC.</summary>
-    internal Transactions Transactions { get; }
-
-    /// <summary>MIGRATE.</summary>
-    internal KeyMigrations Migrations { get; }
-
-    /// <summary>Atomic migrations of slots; null outside cluster mode.</summary>
-    internal SlotMigrations? SlotMigrations { get; }
-
-    /// <summary>Runs scripts and functions.</summary>
-    internal Scripts Scripts { get; }
-
-    /// <summary>Libraries of functions.</summary>
-    internal Functions Functions { get; }
-
-    /// <summary>Serves other clients while a script runs for long.</summary>
-    internal LongScripts LongScripts { get; }
-
-    /// <summary>WATCH.</summary>
-    internal Watches Watches { get; }
+    /// <summary>Sessions, dispatch and the commit point.</summary>
+    public ServingModule Serving { get; }
 
     /// <summary>Channels and their subscribers.</summary>
-    internal PubSubModule PubSub { get; }
+    public PubSubModule PubSub { get; }
 
     /// <summary>CLIENT TRACKING.</summary>
-    internal KeyTracking Tracking { get; }
+    public KeyTracking Tracking { get; }
 
-    /// <summary>Clients that are blocked on keys.</summary>
-    internal KeyWaits KeyWaits { get; }
+    /// <summary>The users (ACL).</summary>
+    public UserTable Users { get; }
 
-    /// <summary>CLIENT PAUSE, and pauses during a failover.</summary>
-    public ClientPause Pause { get; }
+    /// <summary>Checks what users may do.</summary>
+    public Permissions Permissions { get; }
 
-    /// <summary>The cluster; null outside cluster mode.</summary>
-    public ClusterModule? Cluster { get; }
+    /// <summary>Loads and saves users.</summary>
+    public StoredUsers StoredUsers { get; }
 
-    public Monitors Monitors { get; }
+    /// <summary>TLS.</summary>
+    public TlsModule Tls { get; }
 
-    /// <summary>The latency monitor.</summary>
-    public LatencyMonitor Latency { get; }
+    /// <summary>Authentication and protected mode.</summary>
+    public Admission Admission { get; }
 
-    /// <summary>The last calls, for the report of a crash.</summary>
-    internal RecentCalls Recent { get; } = new();
+    /// <summary>Libraries of functions.</summary>
+    public Functions Functions => Scripts.Functions;
 
-    public Eviction Eviction { get; }
+    /// <summary>Runs scripts and functions.</summary>
+    public Scripts Scripts { get; }
 
-    public Shutdown Shutdown { get; }
-
-    /// <summary>Expiration of keys that exist only on this writable replica.</summary>
-    internal ReplicaExpiry ReplicaExpiry { get; }
-
-    /// <summary>Files that are locked for this node.</summary>
-    internal OwnedFiles Files { get; }
-
-    /// <summary>Temporary files for snapshots.</summary>
-    internal TemporaryFiles TemporaryFiles { get; }
-
-    /// <summary>Snapshots on disk.</summary>
-    public PersistenceModule Persistence { get; }
-
-    /// <summary>The append-only file.</summary>
-    internal AofModule Aof { get; }
+    /// <summary>Snapshots and the append-only file.</summary>
+    public StorageModule Storage { get; }
 
     /// <summary>Replication, as primary and as replica.</summary>
     public ReplicationModule Replication { get; }
 
-    public Statistics Statistics { get; private set; } = new();
+    /// <summary>The cluster; null outside cluster mode.</summary>
+    public ClusterModule? Cluster { get; }
 
-    /// <summary>CONFIG RESETSTAT.</summary>
-    internal void ResetStatistics()
-    {
-        // Bytes that have been sent until now belong to the old statistics.
-        ClientMemory.Measure();
-        Statistics = new Statistics();
-    }
+    /// <summary>Atomic migrations of slots; null outside cluster mode.</summary>
+    public SlotMigrations? SlotMigrations { get; }
 
-    /// <summary>Memory that clients take.</summary>
-    public ClientMemory ClientMemory { get; }
+    /// <summary>MIGRATE.</summary>
+    public KeyMigrations Migrations { get; }
 
-    /// <summary>Periodic work.</summary>
-    internal Cron Cron { get; }
+    /// <summary>The port for monitoring tools.</summary>
+    public WebModule Web { get; }
 
-    /// <summary>Passes calls to monitors, the slow log and the latency monitor.</summary>
-    internal CallObserver Observer { get; }
+    /// <summary>The listening sockets.</summary>
+    internal Listeners Listeners { get; }
 
-    /// <summary>How long DEBUG SLEEP has slept in this step: clients that are served afterwards see a later time.</summary>
-    internal long SleptMs { get; set; }
-
-    /// <summary>Whether RESTORE verifies checksums (DEBUG SET-SKIP-CHECKSUM-VALIDATION).</summary>
-    public bool ChecksPayloads { get; set; } = true;
-
-    /// <summary>The pool of output buffers.</summary>
-    public SegmentPool Segments { get; } = new();
-
-    /// <summary>A random ID of this run.</summary>
-    public HexId RunId { get; }
-
-    /// <summary>The time of the current step.</summary>
-    public StepTime Now { get; private set; }
-
-    /// <summary>When the node started.</summary>
-    public StepTime StartedAt { get; private set; }
-
-    /// <summary>Receivers of propagated commands.</summary>
-    public List<IPropagationSink> Sinks { get; } = [];
-
-    /// <summary>The <see cref="NodeConditions"/> that are set.</summary>
-    internal uint Conditions { get; private set; }
+    /// <summary>SHUTDOWN and the signals that stop the node.</summary>
+    public Shutdown Shutdown { get; }
 
     /// <inheritdoc/>
     public MonotonicMs NextWake
     {
         get
         {
-            if (LongScripts.IsServing) return Cluster?.NextWake ?? new MonotonicMs(long.MaxValue);
-            if (Sessions.AnyWaiting || LongScripts.AnyKept) return Now.Monotonic;
-            MonotonicMs next = Pause.NextWake;
+            if (Serving.LongScripts.IsServing) return Cluster?.NextWake ?? new MonotonicMs(long.MaxValue);
+            if (Serving.Sessions.AnyWaiting || Serving.LongScripts.AnyKept) return State.Now.Monotonic;
+            MonotonicMs next = Serving.Pause.NextWake;
             foreach (IModule module in _modules)
                 if (module.NextWake < next) next = module.NextWake;
             return next;
         }
     }
-
-    /// <summary>Sets or clears a condition.</summary>
-    public void Set(NodeConditions condition, bool holds)
-    {
-        if (holds) Conditions |= (uint)condition;
-        else Conditions &= ~(uint)condition;
-        if (condition == NodeConditions.Replica && !holds) ReplicaExpiry.Clear();
-    }
-
-    /// <summary>The only way for output to leave.</summary>
-    internal CommitPoint Commit { get; }
-
-    /// <summary>The listening sockets for clients.</summary>
-    internal Listeners Listeners { get; }
-
-    /// <summary>The port for monitoring tools.</summary>
-    internal WebModule Web { get; }
-
-    /// <summary>TLS.</summary>
-    internal TlsModule Tls { get; }
 
     /// <summary>Raised when an option has changed that the title of the process shows.</summary>
     public event Action? TitleChanged;
@@ -275,10 +151,11 @@ public sealed class Node : INode, IDisposable
     /// <inheritdoc/>
     public void Start(StepTime now)
     {
-        StartedAt = now;
+        State.StartedAt = now;
         Begin(now);
         OptionChanges.Apply(this, OptionUpdates.All);
         foreach (IModule module in _modules) module.Start();
+        new Startup(State, StoredUsers, Tls, Storage, Replication, Cluster, Listeners).Begin();
     }
 
     /// <inheritdoc/>
@@ -292,17 +169,17 @@ public sealed class Node : INode, IDisposable
     public void LinkOpened(StepTime now, Link link)
     {
         Begin(now);
-        if (LongScripts.IsActive && LongScripts.Keeps(link, () => Opened(link))) return;
+        if (Serving.LongScripts.IsActive && Serving.LongScripts.Keeps(link, () => Opened(link))) return;
         Opened(link);
     }
 
     private void Opened(Link link)
     {
         if (link.Owner is { } owner) owner.Opened(link);
-        else if (link.Kind == LinkKind.Client) Sessions.Accept(link);
+        else if (link.Kind == LinkKind.Client) Serving.Sessions.Accept(link);
         else if (link.Kind == LinkKind.BusInbound) Cluster!.Accepted(link);
         else if (link.Kind == LinkKind.Web) Web.Accept(link);
-        else Host.Close(link, CloseMode.Now);
+        else State.Host.Close(link, CloseMode.Now);
     }
 
     /// <inheritdoc/>
@@ -311,11 +188,11 @@ public sealed class Node : INode, IDisposable
         Begin(now);
         if (link.Kind == LinkKind.Client)
         {
-            Statistics.BytesIn += bytes.Length;
-            Statistics.ReadsProcessed++;
+            State.Statistics.BytesIn += bytes.Length;
+            State.Statistics.ReadsProcessed++;
         }
 
-        if (LongScripts.IsActive && KeepsReceived(link, bytes)) return;
+        if (Serving.LongScripts.IsActive && KeepsReceived(link, bytes)) return;
         Owner(link).Received(link, bytes);
     }
 
@@ -323,7 +200,7 @@ public sealed class Node : INode, IDisposable
     public void Drained(StepTime now, Link link)
     {
         Begin(now);
-        if (LongScripts.IsActive && LongScripts.Keeps(link, () => Owner(link).Drained(link))) return;
+        if (Serving.LongScripts.IsActive && Serving.LongScripts.Keeps(link, () => Owner(link).Drained(link))) return;
         Owner(link).Drained(link);
     }
 
@@ -331,7 +208,7 @@ public sealed class Node : INode, IDisposable
     public void LinkClosed(StepTime now, Link link, LinkFault fault)
     {
         Begin(now);
-        if (LongScripts.IsActive && LongScripts.Keeps(link, () => Owner(link).Closed(link, fault))) return;
+        if (Serving.LongScripts.IsActive && Serving.LongScripts.Keeps(link, () => Owner(link).Closed(link, fault))) return;
         Owner(link).Closed(link, fault);
     }
 
@@ -339,7 +216,7 @@ public sealed class Node : INode, IDisposable
     public void WorkDone(StepTime now, Work work)
     {
         Begin(now);
-        if (LongScripts.IsActive && LongScripts.Keeps(work)) return;
+        if (Serving.LongScripts.IsActive && Serving.LongScripts.Keeps(work)) return;
         work.WhenDone?.Invoke(work);
     }
 
@@ -347,37 +224,37 @@ public sealed class Node : INode, IDisposable
     public void Tick(StepTime now)
     {
         Begin(now);
-        if (LongScripts.IsServing)
+        if (Serving.LongScripts.IsServing)
         {
             Cluster?.TickInScript();
-            Commit.Release();
+            Serving.Commit.Release();
             return;
         }
 
-        Pause.Tick();
+        Serving.Pause.Tick();
         foreach (IModule module in _modules) module.Tick();
-        Dispatcher.PropagatePending();
+        Serving.Dispatcher.PropagatePending();
     }
 
     /// <inheritdoc/>
     public void EndBatch(StepTime now)
     {
-        if (LongScripts.AnyKept) LongScripts.TakeKept();
-        KeyWaits.Serve();
-        Sessions.RunQueued();
+        if (Serving.LongScripts.AnyKept) Serving.LongScripts.TakeKept();
+        Serving.KeyWaits.Serve();
+        Serving.Sessions.RunQueued();
         Replication.EndBatch();
-        KeyWaits.Serve();
+        Serving.KeyWaits.Serve();
         Tracking.EndBatch();
-        Dispatcher.PropagatePending();
-        Aof.Writer.EndBatch();
+        Serving.Dispatcher.PropagatePending();
+        Storage.Aof.Writer.EndBatch();
         if (_clockStarted)
         {
-            long tookNs = Dispatcher.Clock.EndIteration();
+            long tookNs = Serving.Dispatcher.Clock.EndIteration();
             Cluster?.EndIteration(tookNs);
         }
 
-        Commit.Seal();
-        Commit.Release();
+        Serving.Commit.Seal();
+        Serving.Commit.Release();
         _clockStarted = false;
     }
 
@@ -385,7 +262,7 @@ public sealed class Node : INode, IDisposable
     public void StopRequested(StepTime now, StopReason reason)
     {
         Begin(now);
-        if (LongScripts.IsServing) LongScripts.Later(() => Stop(reason));
+        if (Serving.LongScripts.IsServing) Serving.LongScripts.Later(() => Stop(reason));
         else Stop(reason);
     }
 
@@ -397,18 +274,17 @@ public sealed class Node : INode, IDisposable
     }
 
     /// <inheritdoc/>
-    public void HandshakeFailed() => Statistics.FailedTlsHandshakes++;
+    public void HandshakeFailed() => State.Statistics.FailedTlsHandshakes++;
 
     private void Stop(StopReason reason)
     {
         bool isInterrupt = reason == StopReason.Interrupt;
-        Host.Log(LogLevel.Warning, $"Received {(isInterrupt ? "SIGINT" : "SIGTERM")} scheduling shutdown...");
-        Shutdown.Begin(null, isInterrupt ? Options.ShutdownOnSigint.Ways : Options.ShutdownOnSigterm.Ways);
+        State.Host.Log(LogLevel.Warning, $"Received {(isInterrupt ? "SIGINT" : "SIGTERM")} scheduling shutdown...");
+        Shutdown.Begin(null, isInterrupt ? State.Options.ShutdownOnSigint.Ways : State.Options.ShutdownOnSigterm.Ways);
     }
 
     /// <inheritdoc/>
-    public NodePhase Phase =>
-        Shutdown.IsInProgress ? NodePhase.Stopping : Listeners.AreOpen && !Persistence.IsLoading ? NodePhase.Ready : NodePhase.Starting;
+    public NodePhase Phase => State.Phase;
 
     /// <inheritdoc/>
     public bool IsReplica => Replication.IsReplica;
@@ -416,61 +292,80 @@ public sealed class Node : INode, IDisposable
     /// <inheritdoc/>
     public string CrashNotes()
     {
-        string running = Dispatcher.Running is { } session
+        string running = Serving.Dispatcher.Running is { } session
             ? $"Running command: {session.LastCommand?.Name}, client id={session.Id} addr={session.PeerText}"
             : "Running command: none";
-        return running + "\n\nLast commands, newest first:\n" + Recent.Text() + "\n" + new InfoReport(this).Text([]);
+        return running + "\n\nLast commands, newest first:\n" + Serving.Recent.Text(State.Commands) + "\n" + new InfoReport(this).Text([]);
     }
 
     /// <summary>Frees all memory; the node may not be used afterwards.</summary>
     public void Dispose()
     {
         SlotMigrations?.Export?.Dispose();
-        Databases.Dispose();
+        State.Databases.Dispose();
         DisposeRest();
     }
 
     /// <summary>The same for a node that has failed: its data may be broken, and is not looked at.</summary>
     public void Abandon()
     {
-        Databases.Abandon();
+        State.Databases.Abandon();
         DisposeRest();
     }
 
+    void IEngineCommands.Run(CommandRow row, ref CommandContext call, Session session) => CommandTable.Invoke(row, ref call, session, this);
+
     private void DisposeRest()
     {
-        KeyWaits.Dispose();
-        Watches.Dispose();
         PubSub.Dispose();
         Tracking.Dispose();
         Replication.Backlog?.Dispose();
-        Sessions.SpareInput.Dispose();
-        Segments.Dispose();
+        Serving.Dispose();
+    }
+
+    // What a module needs of one above it.
+    private void Connect()
+    {
+        Serving.AccessControl = Permissions;
+        Serving.Messages = PubSub;
+        Serving.Tracker = Tracking;
+        Serving.ScriptFlags = Scripts;
+        Serving.ReplicaSessions = Replication.Primary;
+        Serving.MigrationHolds = new MigrationHolds(Migrations, SlotMigrations);
+        Serving.MemoryUsers.AddRange([Scripts, Replication]);
+        Serving.Sessions.Accepted += Admission.Greet;
+        Serving.LongScripts.Interrupting += Replication.Primary.FeedAll;
+        Serving.LongScripts.Interrupting += Storage.Aof.Writer.EndBatch;
+        Storage.DataHistory = Replication;
+    }
+
+    private void ConnectCluster(ClusterModule cluster, SlotMigrations migrations)
+    {
+        Serving.Router = cluster.Router;
+        Serving.LongScripts.Ownership = cluster.Ownership;
+        PubSub.Cluster = cluster;
+        Replication.Shard = cluster;
+        Storage.OpenMigrations = migrations;
+        cluster.Moves = migrations;
+        migrations.NodeReport = () => NodeReport.Of(State, Serving, cluster, migrations, Web, withSlowCalls: false);
+        State.Set(NodeConditions.Cluster, true);
     }
 
     private void Begin(StepTime now)
     {
-        Now = now;
-        Databases.Now = now.Wall;
-        SleptMs = 0;
+        State.SetClock(now);
+        State.SleptMs = 0;
         if (_clockStarted) return;
         _clockStarted = true;
-        Dispatcher.Clock.StartIteration();
-        ClientMemory.Enforce();
+        Serving.Dispatcher.Clock.StartIteration();
+        Serving.ClientMemory.Enforce();
         Cluster?.BeginIteration();
-    }
-
-    /// <summary>Puts the clock back for a script that goes on, and forward when it has ended.</summary>
-    internal void SetClock(StepTime time)
-    {
-        Now = time;
-        Databases.Now = time.Wall;
     }
 
     private bool KeepsReceived(Link link, ReadOnlySpan<byte> bytes)
     {
         byte[] copy = bytes.ToArray();
-        return LongScripts.Keeps(link, () => Owner(link).Received(link, copy), stopsReading: true);
+        return Serving.LongScripts.Keeps(link, () => Owner(link).Received(link, copy), stopsReading: true);
     }
 
     private static ILinkOwner Owner(Link link)

@@ -10,14 +10,14 @@ internal static class OptionChanges
     /// <summary>Options have changed, or the node starts.</summary>
     public static void Apply(Node node, OptionUpdates updates)
     {
-        if ((updates & OptionUpdates.MemoryLimit) != 0) node.Eviction.LimitChanged();
-        if ((updates & OptionUpdates.OutputLimits) != 0) node.Sessions.ReadOutputLimits();
-        if ((updates & OptionUpdates.Observation) != 0) node.Observer.Refresh();
+        if ((updates & OptionUpdates.MemoryLimit) != 0) node.Serving.Eviction.LimitChanged();
+        if ((updates & OptionUpdates.OutputLimits) != 0) node.Serving.Sessions.ReadOutputLimits();
+        if ((updates & OptionUpdates.Observation) != 0) node.Serving.Observer.Refresh();
         if ((updates & OptionUpdates.Replication) != 0) node.Replication.OptionsChanged();
-        if ((updates & OptionUpdates.Password) != 0) node.Users.SetDefaultPassword(node.Options.RequirePass);
+        if ((updates & OptionUpdates.Password) != 0) node.Users.SetDefaultPassword(node.State.Options.RequirePass);
         if ((updates & OptionUpdates.Persistence) != 0) {
-            node.Persistence.OptionsChanged();
-            node.Aof.OptionsChanged();
+            node.Storage.Persistence.OptionsChanged();
+            node.Storage.Aof.OptionsChanged();
         }
 
         if ((updates & OptionUpdates.Cluster) != 0) node.Cluster?.OptionsChanged();

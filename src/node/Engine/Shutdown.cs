@@ -7,14 +7,20 @@
 // A failure on the way cancels the shutdown, unless it is forced; with NOW nothing is waited for.
 using System;
 using System.Collections.Generic;
+using Hexad.Clustering;
 using Hexad.Core;
-using Hexad.Engine.Seam;
 using Hexad.Options;
+using Hexad.Replicating;
+using Hexad.Serving;
+using Hexad.Serving.Seam;
+using Hexad.Storage;
 
 namespace Hexad.Engine;
 
 /// <summary>The shutdown of a node.</summary>
-public sealed class Shutdown(Node node) : IModule
+public sealed class Shutdown(
+    NodeState node, ServingModule serving, StorageModule storage, ReplicationModule replication, ClusterModule? cluster)
+    : IModule
 {
     private enum Phase
     {
@@ -28,7 +34,7 @@ public sealed class Shutdown(Node node) : IModule
 
     private const int LookEveryMs = 10;
     private readonly List<Session> _waiting = [];
-    private readonly PauseSwitch _pause = new(node.Pause, "shutdown_in_progress");
+    private readonly PauseSwitch _pause = new(serving.Pause, "shutdown_in_progress");
     private Phase _phase;
     private ShutdownModes _ways;
     private MonotonicMs _deadline;
@@ -57,8 +63,9 @@ public sealed class Shutdown(Node node) : IModule
         if (IsInProgress) return;
         _ways = ways;
         _attempt++;
+        node.IsStopping = true;
         _deadline = node.Now.Monotonic + node.Options.ShutdownTimeoutSeconds * 1000L;
-        if ((ways & ShutdownModes.Now) == 0 && LeftMs > 0 && SynchronizingReplicas.AreWorthWaitingFor(node))
+        if ((ways & ShutdownModes.Now) == 0 && LeftMs > 0 && SynchronizingReplicas.AreWorthWaitingFor(node, replication, cluster))
         {
             _phase = Phase.WaitingForSync;
             node.Host.Log(LogLevel.Notice, "Waiting for a replica to synchronize before shutting down.");
@@ -70,7 +77,7 @@ public sealed class Shutdown(Node node) : IModule
     {
         bool patient = (_ways & ShutdownModes.Now) == 0;
         bool handsOver = (_ways & ShutdownModes.Failover) != 0 || (patient && node.Options.AutoFailoverOnShutdown);
-        if (handsOver && node.Cluster is { } cluster)
+        if (handsOver && cluster is not null)
         {
             _phase = Phase.HandingOver;
             int attempt = _attempt;
@@ -108,7 +115,7 @@ public sealed class Shutdown(Node node) : IModule
             node.Host.Log(LogLevel.Warning, "No replica has synchronized within shutdown-timeout.");
             WaitForReplicas();
         }
-        else if (_phase == Phase.WaitingForSync && !SynchronizingReplicas.AreWorthWaitingFor(node)) HandOver();
+        else if (_phase == Phase.WaitingForSync && !SynchronizingReplicas.AreWorthWaitingFor(node, replication, cluster)) HandOver();
         else if (_phase == Phase.HandingOver && late) WaitForReplicas();
         else if (_phase == Phase.WaitingForReplicas && (late || !MustWait())) SaveAndEnd(hasWaited: true);
     }
@@ -128,19 +135,19 @@ public sealed class Shutdown(Node node) : IModule
     }
 
     // As Redis, whose cron does what a signal asks for: DEBUG PAUSE-CRON holds a shutdown up.
-    private bool MustWait() => node.Cron.IsPaused || node.Replication.Primary.AnyLags();
+    private bool MustWait() => serving.Cron.IsPaused || replication.Primary.AnyLags();
 
     private void SaveAndEnd(bool hasWaited)
     {
         _phase = Phase.Saving;
-        node.Replication.Primary.LogLags(hasWaited);
+        replication.Primary.LogLags(hasWaited);
         if (!IsSafeToEnd())
         {
             Fail();
             return;
         }
 
-        if (node.Aof.LacksBase)
+        if (storage.Aof.LacksBase)
         {
             bool isForced = (_ways & ShutdownModes.Force) != 0;
             node.Host.Log(LogLevel.Warning, isForced ? "Writing initial AOF. Exit anyway." : "Writing initial AOF, can't exit");
@@ -163,7 +170,7 @@ public sealed class Shutdown(Node node) : IModule
 
         node.Host.Log(LogLevel.Notice, "Saving the final RDB snapshot before exiting.");
         int attempt = _attempt;
-        node.Persistence.SaveBeforeExit(saved =>
+        storage.Persistence.SaveBeforeExit(saved =>
         {
             if (_phase != Phase.Saving || attempt != _attempt) return;
             if (saved) End(isSaved: true);
@@ -183,7 +190,7 @@ public sealed class Shutdown(Node node) : IModule
     // As Valkey: with SAFE, a primary that still has hash slots keeps running, unless FORCE is given too.
     private bool IsSafeToEnd()
     {
-        if ((_ways & ShutdownModes.Safe) == 0 || node.Cluster is not { IsStarted: true, Machine.Myself.ServesSlots: true }) return true;
+        if ((_ways & ShutdownModes.Safe) == 0 || cluster is not { IsStarted: true, Machine.Myself.ServesSlots: true }) return true;
         bool isForced = (_ways & ShutdownModes.Force) != 0;
         node.Host.Log(LogLevel.Warning,
             "This is a voting primary. Shutting down may cause the cluster to go down. " + (isForced ? "Exit anyway." : "Can't exit."));
@@ -193,10 +200,10 @@ public sealed class Shutdown(Node node) : IModule
     private void End(bool isSaved)
     {
         _phase = Phase.Ended;
-        isSaved |= node.Aof.Writer is { IsOpen: true, HasFailed: false };
-        node.Aof.Finish(() =>
+        isSaved |= storage.Aof.Writer is { IsOpen: true, HasFailed: false };
+        storage.Aof.Finish(() =>
         {
-            if (isSaved) node.Replication.SaveBacklog(Exit);
+            if (isSaved) replication.SaveBacklog(Exit);
             else Exit();
         });
     }
@@ -216,6 +223,7 @@ public sealed class Shutdown(Node node) : IModule
     private void Cancel()
     {
         _phase = Phase.None;
+        node.IsStopping = false;
         _pause.End();
         Session[] sessions = [.. _waiting];
         _waiting.Clear();

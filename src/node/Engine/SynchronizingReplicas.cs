@@ -1,5 +1,8 @@
 using Hexad.Cluster;
+using Hexad.Clustering;
+using Hexad.Replicating;
 using Hexad.Replication;
+using Hexad.Serving;
 
 namespace Hexad.Engine;
 
@@ -13,17 +16,17 @@ internal static class SynchronizingReplicas
     private const int SilentMs = 2_000;
 
     /// <summary>Whether no replica could replace this primary now, but one will when it has synchronized.</summary>
-    public static bool AreWorthWaitingFor(Node node)
+    public static bool AreWorthWaitingFor(NodeState node, ReplicationModule replication, ClusterModule? cluster)
     {
-        if (node.Replication.IsReplica) return false;
+        if (replication.IsReplica) return false;
         bool isAnyCopying = false, isAnyFollowing = false;
-        foreach (Replica replica in node.Replication.Primary.Table.All)
+        foreach (Replica replica in replication.Primary.Table.All)
         {
             if (replica.Stage != ReplicaStage.Online) isAnyCopying |= !replica.Has(ReplicaCapabilities.SnapshotOnly);
             else isAnyFollowing |= node.Now.Monotonic - replica.AcknowledgedAt <= SilentMs;
         }
 
-        if (node.Cluster is not { IsStarted: true, Machine: var machine }) return isAnyCopying;
+        if (cluster is not { IsStarted: true, Machine: var machine }) return isAnyCopying;
         if (!machine.Myself.ServesSlots) return false;
         bool isAnyComing = false;
         foreach (ClusterNode replica in machine.Myself.Replicas)

@@ -1,6 +1,6 @@
 using System;
 using System.Collections.Generic;
-using Hexad.Engine.Seam;
+using Hexad.Serving.Seam;
 
 namespace Hexad.Commands.Tests;
 

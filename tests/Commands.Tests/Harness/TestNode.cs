@@ -4,8 +4,9 @@ using System.Text;
 using Hexad.Commands;
 using Hexad.Core;
 using Hexad.Engine;
-using Hexad.Engine.Seam;
 using Hexad.Options;
+using Hexad.Serving;
+using Hexad.Serving.Seam;
 using Hexad.Wire.Resp;
 
 namespace Hexad.Commands.Tests;
@@ -28,7 +29,7 @@ public sealed class TestNode
         foreach (Listener listener in Host.Listeners.ToArray()) Node.ListenerOpened(Now, listener, null);
         Node.EndBatch(Now);
         Sink = new PropagationLog();
-        Node.Sinks.Add(Sink);
+        Node.Serving.Sinks.Add(Sink);
     }
 
     public FakeHost Host { get; }
@@ -55,7 +56,7 @@ public sealed class TestNode
 
     public TestClient Connect(string address = "127.0.0.1")
     {
-        var link = new Link(LinkKind.Client, Node.Segments)
+        var link = new Link(LinkKind.Client, Node.State.Segments)
         {
             Number = ++_links,
             Listener = Host.Listeners[0],

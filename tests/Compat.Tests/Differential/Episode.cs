@@ -7,6 +7,8 @@ using Hexad.Compat.Tests.Commands;
 using Hexad.Core;
 using Hexad.Engine;
 using Hexad.RandomCalls;
+using Hexad.Scripting;
+using Hexad.Serving;
 
 namespace Hexad.Compat.Tests.Differential;
 

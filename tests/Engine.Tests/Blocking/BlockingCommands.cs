@@ -22,7 +22,7 @@ internal static unsafe class BlockingCommands
     private static void Add(NetHost host, string name, delegate*<ref CommandContext, void> entry, int arity, int lastKey)
     {
         CommandRow stand = CommandTable.Find("getdel"u8)!;
-        host.Node.Dispatcher.Names.Add(name,
+        host.Node.Serving.Dispatcher.Names.Add(name,
             new CommandRow(stand.Id, name, name, arity, Flags.Write | Flags.Blocking, Group.String, Acl.Write, "0")
         {
             DataEntry = entry,

@@ -5,6 +5,8 @@ using Hexad.Core;
 using Hexad.Engine.Tests.Cluster;
 using Hexad.Engine.Tests.Replication;
 using Hexad.Options;
+using Hexad.Serving;
+using Hexad.Serving.Seam;
 using Xunit;
 
 namespace Hexad.Engine.Tests.Blocking;
@@ -80,7 +82,7 @@ public sealed class EndOfWaitTests
     {
         NetHost primary = WithStoppedReplica();
         Assert.Equal("+OK\r\n", _family.Run(primary, begin));
-        primary.Hanging = Seam.FileVerb.Rename;
+        primary.Hanging = FileVerb.Rename;
         primary.Connect().Run("SHUTDOWN NOW SAVE");
         if (end is not null) Assert.Equal("+OK\r\n", _family.Run(primary, end));
         _family.Net.Run(1500);
@@ -102,7 +104,7 @@ public sealed class EndOfWaitTests
     public void The_rest_of_an_interrupted_transaction_waits_for_a_pause()
     {
         (NetHost host, NetClient client) = InterruptedTransaction();
-        var pause = new PauseSwitch(host.Node.Pause, "test");
+        var pause = new PauseSwitch(host.Node.Serving.Pause, "test");
         pause.Begin(PauseScope.Writes, new MonotonicMs(long.MaxValue));
         _family.Net.Run(200);
         client.Send("GET a\r\n"u8.ToArray());
@@ -126,7 +128,7 @@ public sealed class EndOfWaitTests
     {
         (NetHost host, NetClient client) = InterruptedTransaction("EVAL \"while true do end\" 0");
         NetClient killer = host.Connect();
-        host.Node.Options.BusyReplyThresholdMs = 100;
+        host.Node.State.Options.BusyReplyThresholdMs = 100;
         (host.TickNs, host.PumpMs) = (100_000, 20);
         bool isBeingAnswered = false;
         _family.Net.At(500, () =>
@@ -150,7 +152,7 @@ public sealed class EndOfWaitTests
     public void Only_a_wait_for_the_work_of_the_node_outlasts_the_end_of_the_input(string before, string request, bool outlasts)
     {
         NetHost host = _family.Add(6379);
-        host.Node.Options.AclFile = "users.acl";
+        host.Node.State.Options.AclFile = "users.acl";
         host.ReplaceMs = 100;
         _family.Run(host, before);
         NetClient client = host.Connect();
@@ -171,7 +173,7 @@ public sealed class EndOfWaitTests
     private (NetHost, NetClient) InterruptedTransaction(string rest = "SET a 1")
     {
         NetHost host = _family.Add(6379);
-        host.Node.Options.AclFile = "users.acl";
+        host.Node.State.Options.AclFile = "users.acl";
         host.ReplaceMs = 100;
         NetClient client = host.Connect();
         client.Send(Encoding.ASCII.GetBytes($"MULTI\r\nACL SAVE\r\n{rest}\r\nEXEC\r\n"));

@@ -1,5 +1,6 @@
 using System;
 using System.Linq;
+using Hexad.Clustering;
 using Xunit;
 
 namespace Hexad.Engine.Tests.Cluster;
@@ -33,8 +34,8 @@ public sealed class BusSecretTests
             // One node after the other, and all connections are opened again: whatever both sides have now, they understand each other.
             foreach (NetHost host in net.Hosts)
             {
-                host.Node.Options.ClusterBusSecret = secret;
-                host.Node.Options.ClusterBusAcceptedSecret = accepted;
+                host.Node.State.Options.ClusterBusSecret = secret;
+                host.Node.State.Options.ClusterBusAcceptedSecret = accepted;
                 BreakAll(net);
                 Assert.True(net.RunUntil(() => net.Hosts.TrueForAll(IsConnected), 1_500) >= 0, $"{secret} and {accepted} at {host.Port}");
             }
@@ -55,7 +56,7 @@ public sealed class BusSecretTests
         Assert.Contains("everybody could connect", client.Call("CONFIG", "SET", "cluster-bus-secret", ""), StringComparison.Ordinal);
         Assert.Contains("everybody could connect", client.Run("CONFIG SET cluster-bus-accepted-secret none"), StringComparison.Ordinal);
         Assert.Contains("cannot be \"none\"", client.Run("CONFIG SET cluster-bus-secret none"), StringComparison.Ordinal);
-        Assert.Equal("secret", closed.Node.Options.ClusterBusSecret);
+        Assert.Equal("secret", closed.Node.State.Options.ClusterBusSecret);
     }
 
     [Fact]

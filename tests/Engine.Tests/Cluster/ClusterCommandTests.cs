@@ -3,6 +3,7 @@ using System.Linq;
 using System.Text;
 using Hexad.Core;
 using Hexad.Options;
+using Hexad.Serving;
 using Xunit;
 
 namespace Hexad.Engine.Tests.Cluster;
@@ -40,7 +41,7 @@ public sealed class ClusterCommandTests
     public void A_node_that_loads_its_data_still_says_what_the_cluster_looks_like()
     {
         (_, NetHost host, NetClient client) = NetScene.Fresh();
-        host.Node.Set(NodeConditions.Loading, true);
+        host.Node.State.Set(NodeConditions.Loading, true);
         Assert.StartsWith("$85\r\n", client.Run("CLUSTER NODES"));
         Assert.StartsWith("$", client.Run("CLUSTER INFO"));
         Assert.StartsWith("-LOADING", client.Run("DBSIZE"));
@@ -56,7 +57,7 @@ public sealed class ClusterCommandTests
     public void A_replica_that_loads_its_data_says_that_SETSLOT_is_for_masters()
     {
         (NodeNet net, NetHost host, NetClient client) = NetScene.Fresh();
-        host.Node.Set(NodeConditions.Loading, true);
+        host.Node.State.Set(NodeConditions.Loading, true);
         string command = $"CLUSTER SETSLOT 5 NODE {NetScene.Id(host)}";
         Assert.StartsWith("-LOADING", client.Run(command));
         NetHost replica = net.Add(7002);
@@ -64,7 +65,7 @@ public sealed class ClusterCommandTests
         NetClient other = replica.Connect();
         other.Run("CLUSTER MEET 127.0.0.1 7001");
         Assert.True(net.RunUntil(() => other.Run($"CLUSTER REPLICATE {NetScene.Id(host)}") == "+OK\r\n", 20_000) >= 0);
-        replica.Node.Set(NodeConditions.Loading, true);
+        replica.Node.State.Set(NodeConditions.Loading, true);
         Assert.Equal("-ERR Please use SETSLOT only with masters.\r\n", other.Run(command));
     }
 
@@ -314,11 +315,11 @@ public sealed class ClusterCommandTests
         Assert.Equal("+OK\r\n", mover.Run($"CLUSTER SETSLOT {slot} IMPORTING {id}"));
         Assert.Equal("+OK\r\n", mover.Run($"CLUSTER SETSLOT {slot} NODE {NetScene.Id(target)}"));
         net.Run(1000);
-        Assert.Equal(1, successor.Node.Databases[0].KeyCount);
+        Assert.Equal(1, successor.Node.State.Databases[0].KeyCount);
         Assert.Equal("+OK\r\n", successor.Connect().Run("CLUSTER FAILOVER TAKEOVER"));
         net.Run(3000);
-        Assert.Equal(0, successor.Node.Databases[0].KeyCount);
-        Assert.Equal(0, sibling.Node.Databases[0].KeyCount);
+        Assert.Equal(0, successor.Node.State.Databases[0].KeyCount);
+        Assert.Equal(0, sibling.Node.State.Databases[0].KeyCount);
         Assert.True(NetScene.Machine(successor).Myself.IsPrimary);
         Assert.DoesNotContain(sibling.Lines, static line => line.Contains("Taking over", StringComparison.Ordinal));
     }
@@ -334,10 +335,10 @@ public sealed class ClusterCommandTests
         Assert.Equal("-ERR Invalid or out of range slot\r\n", client.Run("CLUSTER FLUSHSLOT 99999"));
         Assert.Equal("-ERR syntax error\r\n", client.Run("CLUSTER FLUSHSLOT 3300 NOW"));
         Assert.StartsWith("-ERR wrong number of arguments", client.Run("CLUSTER FLUSHSLOT"), StringComparison.Ordinal);
-        long before = net.Hosts[0].Node.Databases[0].KeyCount;
+        long before = net.Hosts[0].Node.State.Databases[0].KeyCount;
         Assert.Equal("+OK\r\n", client.Run("CLUSTER FLUSHSLOT 3300 ASYNC"));
-        Assert.Equal(before - 300, net.Hosts[0].Node.Databases[0].KeyCount);
+        Assert.Equal(before - 300, net.Hosts[0].Node.State.Databases[0].KeyCount);
         net.Run(100);
-        Assert.Equal(before - 300, replica.Node.Databases[0].KeyCount);
+        Assert.Equal(before - 300, replica.Node.State.Databases[0].KeyCount);
     }
 }

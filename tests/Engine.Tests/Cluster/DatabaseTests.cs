@@ -41,9 +41,9 @@ public sealed class DatabaseTests
         Assert.Contains("db3:keys=1", _here.Run("INFO keyspace"), StringComparison.Ordinal);
         Assert.Contains("$9\r\nkey-count\r\n:4\r\n", _here.Run($"CLUSTER SLOT-STATS SLOTSRANGE {Slot} {Slot}"), StringComparison.Ordinal);
         Assert.Equal("+OK\r\n", _here.Run("FLUSHDB"));
-        Assert.Equal(3, _owner.Node.Databases.KeyCount);
+        Assert.Equal(3, _owner.Node.State.Databases.KeyCount);
         Assert.Equal("+OK\r\n", _here.Run($"CLUSTER FLUSHSLOT {Slot}"));
-        Assert.Equal(0, _owner.Node.Databases.KeyCount);
+        Assert.Equal(0, _owner.Node.State.Databases.KeyCount);
     }
 
     [Fact]
@@ -116,12 +116,12 @@ public sealed class DatabaseTests
         Assert.Equal(45, written);
         Assert.True(_net.RunUntil(() => NetScene.Machine(_other).Slots.IsMine(new SlotIndex((ushort)Slot)), 10_000) >= 0);
         _net.Run(1_000);
-        Assert.Equal(0, _owner.Node.Databases.KeyCount);
+        Assert.Equal(0, _owner.Node.State.Databases.KeyCount);
         foreach (NetHost host in (NetHost[])[_other, replica])
         {
             Assert.Equal([50, 50, 50, 95], Counts(host));
-            Assert.Equal(0, host.Node.Databases.IncomingCount);
-            host.Node.Databases.Validate();
+            Assert.Equal(0, host.Node.State.Databases.IncomingCount);
+            host.Node.State.Databases.Validate();
         }
 
         _there.Run("SELECT 3");
@@ -151,22 +151,22 @@ public sealed class DatabaseTests
         for (int i = 0; i < 50; i++) _here.Call("SET", $"{{a}}{i}", new string('v', 200_000));
         _there.Run("SET key 1");
         _there.Run($"CLUSTER MIGRATION IMPORT {Slot} {Slot}");
-        Assert.True(_net.RunUntil(() => _other.Node.Databases.IncomingCount > 0, 1_000) >= 0);
+        Assert.True(_net.RunUntil(() => _other.Node.State.Databases.IncomingCount > 0, 1_000) >= 0);
         _there.Run("SAVE");
         _net.Run(100);
-        long before = _other.Node.Databases[0].KeyCount;
+        long before = _other.Node.State.Databases[0].KeyCount;
         _other.Kill();
         _other.Change = options => options.ClusterDatabases = 16;
         _other.Boot();
         Assert.True(_net.RunUntil(() => _other.Listens && NetScene.Machine(_other).IsHealthy, 20_000) >= 0);
-        Assert.Equal(16, _other.Node.Databases.VisibleCount);
-        Assert.Equal(before, _other.Node.Databases.KeyCount);
+        Assert.Equal(16, _other.Node.State.Databases.VisibleCount);
+        Assert.Equal(before, _other.Node.State.Databases.KeyCount);
     }
 
     private static long[] Counts(NetHost host)
     {
-        var counts = new long[host.Node.Databases.VisibleCount];
-        for (int i = 0; i < counts.Length; i++) counts[i] = host.Node.Databases[i].KeyCount;
+        var counts = new long[host.Node.State.Databases.VisibleCount];
+        for (int i = 0; i < counts.Length; i++) counts[i] = host.Node.State.Databases[i].KeyCount;
         return counts;
     }
 

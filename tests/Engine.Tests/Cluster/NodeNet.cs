@@ -2,8 +2,9 @@ using System;
 using System.Collections.Generic;
 using System.Text;
 using Hexad.Core;
-using Hexad.Engine.Seam;
 using Hexad.Options;
+using Hexad.Serving;
+using Hexad.Serving.Seam;
 
 namespace Hexad.Engine.Tests.Cluster;
 
@@ -184,7 +185,7 @@ public sealed class NetHost(NodeNet net, int port, Action<NodeOptions>? change) 
     private NetClient Connect(LinkKind kind, string from, bool tls = false, PeerNames? names = null)
     {
         Listener listener = _listeners.Find(l => l.Kind == kind && (kind != LinkKind.Client || l.UsesTls == tls))!;
-        var link = new Link(kind, Node.Segments)
+        var link = new Link(kind, Node.State.Segments)
         {
             UsesTls = tls,
             PeerNames = names,
@@ -209,7 +210,7 @@ public sealed class NetHost(NodeNet net, int port, Action<NodeOptions>? change) 
 
         Node.EndBatch(net.Time);
         // A snapshot goes on in the next iteration: it does not wait for the regular tick.
-        if (_ticksSoon || Node.Persistence.NextWake > net.Time.Monotonic) return;
+        if (_ticksSoon || Node.Storage.Persistence.NextWake > net.Time.Monotonic) return;
         _ticksSoon = true;
         Later(() =>
         {
@@ -259,7 +260,7 @@ public sealed class NetHost(NodeNet net, int port, Action<NodeOptions>? change) 
                 return;
             }
 
-            var other = new Link(listener.Kind, to.Node.Segments)
+            var other = new Link(listener.Kind, to.Node.State.Segments)
             {
                 Number = ++to._numbers,
                 Listener = listener,

@@ -2,6 +2,7 @@ using System;
 using System.Text;
 using Hexad.Engine.Tests.Replication;
 using Hexad.Options;
+using Hexad.Web;
 using Xunit;
 
 namespace Hexad.Engine.Tests.Cluster;
@@ -29,7 +30,7 @@ public sealed class RollingUpdateTests
         RestartReplica(msPerKey: 200);
         Assert.Equal("503 synchronizing", Readiness(_replica));
         AwaitReady(_replica);
-        Assert.Equal(Keys, _replica.Node.Databases.KeyCount);
+        Assert.Equal(Keys, _replica.Node.State.Databases.KeyCount);
     }
 
     [Fact]
@@ -79,7 +80,7 @@ public sealed class RollingUpdateTests
         Assert.InRange(_net.RunUntil(() => !_primary.IsUp, 40_000), 1_000, 25_000);
         if (handsOver) Assert.True(NetScene.Machine(_replica).Myself.IsPrimary);
         Assert.True(_net.RunUntil(() => NetScene.Machine(_replica) is { Myself.IsPrimary: true, IsHealthy: true }, 10_000) >= 0);
-        Assert.Equal(Keys, _replica.Node.Databases.KeyCount);
+        Assert.Equal(Keys, _replica.Node.State.Databases.KeyCount);
         Assert.Equal("$5\r\nlater\r\n", Run(_replica, "GET {b}0"));
     }
 
@@ -125,7 +126,7 @@ public sealed class RollingUpdateTests
         Assert.Equal("200 ready", Readiness(orphan));
         primary.Connect().Run("SHUTDOWN NOSAVE");
         Assert.True(family.Net.RunUntil(() => !primary.IsUp, 20_000) >= 0);
-        Assert.Equal(Keys, replica.Node.Databases.KeyCount);
+        Assert.Equal(Keys, replica.Node.State.Databases.KeyCount);
         Assert.Equal("200 ready", Readiness(replica));
 
         static Action<NodeOptions> Following(int port) => options =>

@@ -1,6 +1,7 @@
 using System.Collections.Generic;
 using System.Text;
 using Hexad.Core;
+using Hexad.Serving;
 using Xunit;
 
 namespace Hexad.Engine.Tests.Cluster;
@@ -190,7 +191,7 @@ public sealed class RoutingTests
         Assert.Equal("+OK\r\n", client.Run($"CLUSTER SETSLOT 12182 NODE {NetScene.Id(winner)}"));
         client.Run("CLUSTER BUMPEPOCH");
         net.Run(2_000);
-        Assert.Equal(0, loser.Node.Databases[0].CountInSlot(new SlotIndex(12182)));
+        Assert.Equal(0, loser.Node.State.Databases[0].CountInSlot(new SlotIndex(12182)));
         Assert.Equal("-MOVED 12182 127.0.0.1:7001\r\n", loser.Connect().Run("GET foo"));
     }
 
@@ -207,11 +208,11 @@ public sealed class RoutingTests
         client.Run("SET a 2");
         Assert.Equal("+OK\r\n", winner.Connect().Run($"CLUSTER SETSLOT 12182 NODE {id}"));
         net.Run(2_000);
-        Assert.Equal(0, loser.Node.Databases[0].CountInSlot(new SlotIndex(12182)));
+        Assert.Equal(0, loser.Node.State.Databases[0].CountInSlot(new SlotIndex(12182)));
         Assert.Equal("$1\r\n2\r\n", client.Run("GET a"));
         Assert.Equal(":1\r\n", client.Run("DBSIZE"));
-        Assert.Equal(0, loser.Node.Databases.PendingFreeCount);
-        loser.Node.Databases.Validate();
+        Assert.Equal(0, loser.Node.State.Databases.PendingFreeCount);
+        loser.Node.State.Databases.Validate();
     }
 
     [Fact]
@@ -268,7 +269,7 @@ public sealed class RoutingTests
         NetHost host = net.Hosts[0];
         string key = NetScene.KeyOf(host);
         NetClient writer = host.Connect(), reader = host.Connect();
-        new PauseSwitch(host.Node.Pause, "failover_in_progress").Begin(PauseScope.Writes, net.Time.Monotonic + 500);
+        new PauseSwitch(host.Node.Serving.Pause, "failover_in_progress").Begin(PauseScope.Writes, net.Time.Monotonic + 500);
         Assert.Equal("", writer.Run($"SET {key} 1"));
         Assert.Equal("", writer.Run($"APPEND {key} 2"));
         Assert.Equal("$-1\r\n", reader.Run($"GET {key}"));

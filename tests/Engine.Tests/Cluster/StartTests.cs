@@ -87,10 +87,10 @@ public sealed class StartTests
         owner.Change = options => options.KeyLoadDelayUs = 500_000;
         owner.Boot();
         net.Run(300);
-        Assert.False(owner.Node.Persistence.IsReady);
+        Assert.False(owner.Node.Storage.Persistence.IsReady);
         Assert.NotEqual(NetScene.Machine(owner).Myself, NetScene.Machine(owner).Slots.Owner(slot));
         net.Run(2_000);
-        Assert.True(owner.Node.Persistence.IsReady);
+        Assert.True(owner.Node.Storage.Persistence.IsReady);
         Assert.Equal(":0\r\n", owner.Connect().Run("DBSIZE"));
     }
 
@@ -111,7 +111,7 @@ public sealed class StartTests
         Assert.Contains(other.Lines, line =>
             line.Contains($"dump.rdb has {keys.Length} keys in {keys.Length} slots that other nodes own (",
                 System.StringComparison.Ordinal));
-        Assert.Equal(keys.Length, other.Node.Databases[0].KeyCount);
+        Assert.Equal(keys.Length, other.Node.State.Databases[0].KeyCount);
     }
 
     [Fact]

@@ -4,7 +4,7 @@ using System.Collections.Generic;
 using System.Linq;
 using Hexad.Cluster;
 using Hexad.Core;
-using Hexad.Engine.Seam;
+using Hexad.Serving.Seam;
 using Hexad.Wire.Bus;
 using Xunit;
 

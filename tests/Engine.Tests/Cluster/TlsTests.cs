@@ -1,8 +1,9 @@
 using System;
 using System.Linq;
-using Hexad.Engine.Seam;
 using Hexad.Engine.Tests.Replication;
 using Hexad.Options;
+using Hexad.Serving.Seam;
+using Hexad.Web;
 using Xunit;
 
 namespace Hexad.Engine.Tests.Cluster;
@@ -126,13 +127,13 @@ public sealed class TlsTests
         var family = new Family();
         NetHost host = family.Add(7001, options => options.MetricsPort = 9121);
         Assert.Contains("tls_server_cert_expires_in_seconds:0\r\n", family.Run(host, "INFO tls"));
-        Assert.DoesNotContain("cert_expires", new MetricsPage(host.Node).Text());
+        Assert.DoesNotContain("cert_expires", host.Node.Web.Metrics());
         host.TlsCertificate = new TlsCertificate("AB", (family.Net.Time.Wall.Value / 1000) - 86_400);
         Assert.Equal("+OK\r\n", family.Run(host, "CONFIG SET tls-cert-file old.crt tls-port 7501"));
         string date = DateTimeOffset.FromUnixTimeSeconds(host.TlsCertificate.ExpiresAtSeconds).ToString("yyyy-MM-dd");
         Assert.Contains(host.Lines, line => line.Contains($"The certificate in old.crt expired on {date}", StringComparison.Ordinal));
         Assert.Contains("tls_server_cert_expires_in_seconds:-864", family.Run(host, "INFO tls"));
-        Assert.Contains("redis_tls_server_cert_expires_in_seconds -864", new MetricsPage(host.Node).Text());
+        Assert.Contains("redis_tls_server_cert_expires_in_seconds -864", host.Node.Web.Metrics());
     }
 
     [Fact]
@@ -142,7 +143,7 @@ public sealed class TlsTests
         NetHost host = family.Add(7001);
         host.Step(() => host.Node.HandshakeFailed());
         Assert.Contains("tls_failed_handshakes:1\r\n", family.Run(host, "INFO tls"));
-        Assert.Contains("redis_tls_failed_handshakes_total 1\n", new MetricsPage(host.Node).Text());
+        Assert.Contains("redis_tls_failed_handshakes_total 1\n", host.Node.Web.Metrics());
     }
 
     [Fact]
@@ -166,8 +167,8 @@ public sealed class TlsTests
         Assert.Equal("-ERR CONFIG SET failed (possibly related to argument 'tls-cert-file') - Unable to update TLS configuration. Check " +
             "server logs.\r\n", family.Run(host, "CONFIG SET maxclients 77 tls-cert-file nosuch"));
         Assert.Contains("Warning no such file", host.Lines);
-        Assert.Equal("", host.Node.Options.TlsCertFile ?? "");
-        Assert.NotEqual(77u, host.Node.Options.MaxClients);
+        Assert.Equal("", host.Node.State.Options.TlsCertFile ?? "");
+        Assert.NotEqual(77u, host.Node.State.Options.MaxClients);
         host.TlsFault = null;
         Assert.Equal("+OK\r\n", family.Run(host, "CONFIG SET tls-cert-file here"));
     }

@@ -173,7 +173,7 @@ public sealed partial class CommandFactsTests
             + "*2\r\n*6\r\n$4\r\nname\r\n$9\r\nparameter\r\n$4\r\ntype\r\n$6\r\nstring\r\n$12\r\ndisplay_text\r\n$9\r\nparameter\r\n"
             + "*6\r\n$4\r\nname\r\n$5\r\nvalue\r\n$4\r\ntype\r\n$6\r\nstring\r\n$12\r\ndisplay_text\r\n$5\r\nvalue\r\n", set,
                 StringComparison.Ordinal);
-        talk.Node.Sessions.All.Single().Resp3 = true;
+        talk.Node.Serving.Sessions.All.Single().Resp3 = true;
         Assert.StartsWith("%1\r\n$11\r\nconfig|help\r\n%4\r\n", talk.Call("COMMAND", "DOCS", "config|help"), StringComparison.Ordinal);
         Assert.StartsWith("%" + CommandTable.Rows.Length + "\r\n", talk.Call("COMMAND", "DOCS"), StringComparison.Ordinal);
         Assert.StartsWith("*" + CommandTable.Rows.Length + "\r\n", talk.Call("COMMAND"), StringComparison.Ordinal);

@@ -3,6 +3,7 @@ using System.Collections.Generic;
 using System.Linq;
 using System.Text;
 using Hexad.Commands;
+using Hexad.Serving;
 using Hexad.Wire.Resp;
 using Xunit;
 

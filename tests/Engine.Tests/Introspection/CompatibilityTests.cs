@@ -2,6 +2,7 @@ using System;
 using System.Collections.Generic;
 using System.IO;
 using System.Linq;
+using Hexad.Serving;
 using Xunit;
 
 namespace Hexad.Engine.Tests.Introspection;

@@ -5,6 +5,7 @@ using Hexad.Commands;
 using Hexad.Engine.Tests.Cluster;
 using Hexad.Engine.Tests.Replication;
 using Hexad.Options;
+using Hexad.Serving.Seam;
 using Xunit;
 
 namespace Hexad.Engine.Tests.Introspection;
@@ -30,7 +31,7 @@ public sealed class ConfigTests
                     "ttl, volatile-lrm, allkeys-lru, allkeys-lfu, allkeys-random, allkeys-lrm,", StringComparison.Ordinal);
             if (expected.Contains("\r\n~", StringComparison.Ordinal) || expected[0] == '%'
                 || expected.Contains("\r\n_", StringComparison.Ordinal))
-                talk.Node.Sessions.All.Single().Resp3 = true; // the recording went on after HELLO 3
+                talk.Node.Serving.Sessions.All.Single().Resp3 = true; // the recording went on after HELLO 3
             Assert.Equal(halves[0] + expected, halves[0] + talk.Call(words));
             compared++;
         }
@@ -67,7 +68,7 @@ public sealed class ConfigTests
         talk.Taken.Add(7000);
         Assert.Equal("-ERR CONFIG SET failed (possibly related to argument 'port') - Unable to listen on this port. Check server logs.\r\n",
             talk.Call("CONFIG", "SET", "timeout", "5", "port", "7000"));
-        Assert.Equal((6379, 0), (talk.Node.Options.Port, talk.Node.Options.ClientTimeoutSeconds));
+        Assert.Equal((6379, 0), (talk.Node.State.Options.Port, talk.Node.State.Options.ClientTimeoutSeconds));
         Assert.All(talk.Open, l => Assert.Equal(6379, l.At.Port));
     }
 
@@ -75,7 +76,7 @@ public sealed class ConfigTests
     public void An_address_that_stays_is_not_closed()
     {
         Conversation talk = new();
-        Seam.Listener before = talk.Open.Single(l => l.At.Address == "*");
+        Listener before = talk.Open.Single(l => l.At.Address == "*");
         Assert.Equal("+OK\r\n", talk.Call("CONFIG", "SET", "bind", "* -10.0.0.1"));
         Assert.Contains(before, talk.Open);
         Assert.Equal(["*", "10.0.0.1"], talk.Open.Select(l => l.At.Address).Order());
@@ -88,9 +89,9 @@ public sealed class ConfigTests
         talk.Call("CONFIG", "SET", "notify-keyspace-events", "KEg$xnm");
         Assert.Equal(EventClass.Keyspace | EventClass.Keyevent | EventClass.Generic | EventClass.String | EventClass.Expired
             | EventClass.New | EventClass.KeyMiss,
-            talk.Node.Services.NotifiedClasses);
+            talk.Node.Serving.Services.NotifiedClasses);
         talk.Call("CONFIG", "SET", "notify-keyspace-events", "A");
-        Assert.Equal(EventClass.All, talk.Node.Services.NotifiedClasses);
+        Assert.Equal(EventClass.All, talk.Node.Serving.Services.NotifiedClasses);
         int titles = 0;
         talk.Node.TitleChanged += () => titles++;
         talk.Call("CONFIG", "SET", "timeout", "3");
@@ -130,7 +131,7 @@ public sealed class ConfigTests
         Conversation talk = new();
         Assert.Equal("-ERR CONFIG SET failed (possibly related to argument 'maxclients') - The operating system is not able to handle " +
             "the specified number of clients, try with 20000\r\n", talk.Call("CONFIG", "SET", "timeout", "5", "maxclients", "20001"));
-        Assert.Equal((10_000u, 0), (talk.Node.Options.MaxClients, talk.Node.Options.ClientTimeoutSeconds));
+        Assert.Equal((10_000u, 0), (talk.Node.State.Options.MaxClients, talk.Node.State.Options.ClientTimeoutSeconds));
         Assert.Equal("+OK\r\n", talk.Call("CONFIG", "SET", "maxclients", "20000"));
     }
 
@@ -143,7 +144,7 @@ public sealed class ConfigTests
         Assert.Equal("+OK\r\n", talk.Call("CONFIG", "SET", "maxclients-reserved", "8", "maxclients", "9"));
         Assert.Contains("maxclients-reserved (8) must be less than maxclients (8)", talk.Call("CONFIG", "SET", "maxclients", "8"),
             StringComparison.Ordinal);
-        Assert.Equal((9u, 8u), (talk.Node.Options.MaxClients, talk.Node.Options.MaxClientsReserved));
+        Assert.Equal((9u, 8u), (talk.Node.State.Options.MaxClients, talk.Node.State.Options.MaxClientsReserved));
     }
 
     [Theory]
@@ -164,10 +165,10 @@ public sealed class ConfigTests
         Conversation talk = new(new NodeOptions { EnableProtectedConfigs = ProtectedAction.Yes, Directory = "/data/a" });
         talk.Folders.Add("/data/b");
         Assert.Equal("+OK\r\n", talk.Call("CONFIG", "SET", "dir", "../b", "port", "7001"));
-        Assert.Equal(("/data/b", 7001), (talk.Node.Options.Directory, talk.Node.Options.Port));
+        Assert.Equal(("/data/b", 7001), (talk.Node.State.Options.Directory, talk.Node.State.Options.Port));
         Assert.Equal("-ERR CONFIG SET failed (possibly related to argument 'dir') - No such file or directory\r\n",
             talk.Call("CONFIG", "SET", "dir", "c"));
-        Assert.Equal("/data/b", talk.Node.Options.Directory);
+        Assert.Equal("/data/b", talk.Node.State.Options.Directory);
     }
 
     [Fact]
@@ -225,9 +226,9 @@ public sealed class ConfigTests
     {
         Conversation talk = new();
         talk.Call("CONFIG", "GET", "port");
-        Assert.True(talk.Node.Statistics.CommandsProcessed > 0);
+        Assert.True(talk.Node.State.Statistics.CommandsProcessed > 0);
         talk.Call("CONFIG", "RESETSTAT");
-        Assert.Equal((0, 1), (talk.Node.Statistics.BytesIn, talk.Node.Statistics.CommandsProcessed));
+        Assert.Equal((0, 1), (talk.Node.State.Statistics.BytesIn, talk.Node.State.Statistics.CommandsProcessed));
     }
 
     [Fact]

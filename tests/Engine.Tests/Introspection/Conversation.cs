@@ -3,8 +3,8 @@ using System.Collections.Generic;
 using System.IO;
 using System.Text;
 using Hexad.Core;
-using Hexad.Engine.Seam;
 using Hexad.Options;
+using Hexad.Serving.Seam;
 
 namespace Hexad.Engine.Tests.Introspection;
 
@@ -21,7 +21,7 @@ internal sealed class Conversation : IHost
         Node = new Node(options ?? new NodeOptions { ProtectedMode = false }, this, seed: 1);
         Node.Start(Now);
         Settle();
-        _link = new Link(LinkKind.Client, Node.Segments) { Number = 1, Listener = Open[0], Remote = new Endpoint("127.0.0.1", 50000),
+        _link = new Link(LinkKind.Client, Node.State.Segments) { Number = 1, Listener = Open[0], Remote = new Endpoint("127.0.0.1", 50000),
             Local = new Endpoint("127.0.0.1", 6379) };
         Node.LinkOpened(Now, _link);
     }

@@ -4,6 +4,7 @@ using System.Text;
 using Hexad.Engine.Tests.Cluster;
 using Hexad.Engine.Tests.Replication;
 using Hexad.Keyspace;
+using Hexad.Serving;
 using Xunit;
 
 namespace Hexad.Engine.Tests.Introspection;
@@ -128,7 +129,7 @@ public sealed class HotKeysTests
     public void Frequent_keys_are_found_among_many_others()
     {
         var top = new TopKeys();
-        Database db = _node.Node.Databases[0];
+        Database db = _node.Node.State.Databases[0];
         void Add(string key)
         {
             byte[] bytes = Encoding.ASCII.GetBytes(key);

@@ -40,7 +40,7 @@ public sealed class KeySizesTests
     public void Sizes_of_many_keys_are_estimated()
     {
         for (int i = 0; i < 40_000; i++)
-            _node.Node.Databases[0].SetString(Encoding.ASCII.GetBytes("key:" + i), i % 4 == 0 ? "long"u8 : "a"u8);
+            _node.Node.State.Databases[0].SetString(Encoding.ASCII.GetBytes("key:" + i), i % 4 == 0 ? "long"u8 : "a"u8);
         Match sizes = Regex.Match(Run("INFO keysizes"), "strings_sizes:1=([0-9]+),4=([0-9]+)");
         int many = int.Parse(sizes.Groups[1].Value, CultureInfo.InvariantCulture);
         int few = int.Parse(sizes.Groups[2].Value, CultureInfo.InvariantCulture);

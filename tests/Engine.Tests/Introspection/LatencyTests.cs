@@ -1,6 +1,7 @@
 using System;
 using Hexad.Engine.Tests.Cluster;
 using Hexad.Engine.Tests.Replication;
+using Hexad.Serving;
 using Xunit;
 
 namespace Hexad.Engine.Tests.Introspection;
@@ -15,7 +16,7 @@ public sealed class LatencyTests
     [Fact]
     public void Each_second_keeps_its_longest_event_and_each_kind_its_longest_of_all()
     {
-        LatencyMonitor monitor = _host.Node.Latency;
+        LatencyMonitor monitor = _host.Node.Serving.Latency;
         monitor.Add("command", 9_999_999);
         Assert.Empty(monitor.All);
         monitor.Add("command", 20_000_000);
@@ -23,7 +24,7 @@ public sealed class LatencyTests
         _family.Net.Run(3000);
         monitor.Add("command", 12_000_000);
         monitor.Add("expire-cycle", 11_000_000);
-        long now = _host.Node.Now.Wall.Value / 1000;
+        long now = _host.Node.State.Now.Wall.Value / 1000;
         Assert.Equal($"*2\r\n*4\r\n$7\r\ncommand\r\n:{now}\r\n:12\r\n:20\r\n*4\r\n$12\r\nexpire-cycle\r\n:{now}\r\n:11\r\n:11\r\n",
             _family.Run(_host, "LATENCY LATEST"));
         Assert.Equal($"*2\r\n*2\r\n:{now - 3}\r\n:20\r\n*2\r\n:{now}\r\n:12\r\n", _family.Run(_host, "LATENCY HISTORY command"));
@@ -56,7 +57,7 @@ public sealed class LatencyTests
     [Fact]
     public void The_doctor_explains_how_to_find_slow_commands()
     {
-        _host.Node.Latency.Add("command", 20_000_000);
+        _host.Node.Serving.Latency.Add("command", 20_000_000);
         Assert.Contains("1. command: 1 spike of 20 ms; the longest ever took 20 ms.\n", _family.Run(_host, "LATENCY DOCTOR"),
             StringComparison.Ordinal);
         Assert.Contains(" Find them with SLOWLOG GET", _family.Run(_host, "LATENCY DOCTOR"), StringComparison.Ordinal);
@@ -68,7 +69,7 @@ public sealed class LatencyTests
     public void The_doctor_speaks_to_Dave()
     {
         Assert.Contains("\r\nDave, ", _family.Run(_host, "LATENCY DOCTOR"), StringComparison.Ordinal);
-        _host.Node.Latency.Add("command", 20_000_000);
+        _host.Node.Serving.Latency.Add("command", 20_000_000);
         Assert.Contains("\r\nDave, ", _family.Run(_host, "LATENCY DOCTOR"), StringComparison.Ordinal);
         _family.Run(_host, "CONFIG SET latency-monitor-threshold 0");
         Assert.Contains("\r\nI'm sorry, Dave", _family.Run(_host, "LATENCY DOCTOR"), StringComparison.Ordinal);
@@ -79,11 +80,11 @@ public sealed class LatencyTests
     {
         for (int i = 0; i < 200; i++)
         {
-            _host.Node.Latency.Add("command", (i + 10) * 1_000_000L);
+            _host.Node.Serving.Latency.Add("command", (i + 10) * 1_000_000L);
             _family.Net.Run(1000);
         }
 
-        LatencySeries series = _host.Node.Latency.Find("command")!;
+        LatencySeries series = _host.Node.Serving.Latency.Find("command")!;
         Assert.Equal((160, 50L, 209L), (series.Samples.Count, series.Samples[0].Milliseconds, series.MaxMs));
     }
 
@@ -121,16 +122,16 @@ public sealed class LatencyTests
         for (int i = 0; i < 20_000; i++) _family.Run(_host, $"SET key:{i} {new string('v', 100 + i % 50)}");
         for (int i = 0; i < 20_000; i++)
             if (i % 10 != 0) _family.Run(_host, $"DEL key:{i}");
-        long before = _host.Node.Databases.ReservedBytes;
+        long before = _host.Node.State.Databases.ReservedBytes;
         _family.Net.Run(5000);
-        Assert.True(_host.Node.Databases.ReservedBytes < before);
+        Assert.True(_host.Node.State.Databases.ReservedBytes < before);
         Assert.Contains("active_defrag_running:", _family.Run(_host, "INFO memory"), StringComparison.Ordinal);
         string stats = _family.Run(_host, "INFO stats");
         Assert.Matches("active_defrag_hits:[1-9]", stats);
         Assert.Matches("active_defrag_key_hits:[1-9]", stats);
         Assert.Matches("total_active_defrag_time:[1-9]", stats);
-        _host.Node.Databases.Validate();
+        _host.Node.State.Databases.Validate();
         for (int i = 0; i < 20_000; i += 10)
-            Assert.Equal(100 + i % 50, _host.Node.Databases[0].Peek(System.Text.Encoding.ASCII.GetBytes($"key:{i}")).StringLength);
+            Assert.Equal(100 + i % 50, _host.Node.State.Databases[0].Peek(System.Text.Encoding.ASCII.GetBytes($"key:{i}")).StringLength);
     }
 }

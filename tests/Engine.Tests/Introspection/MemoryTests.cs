@@ -6,6 +6,7 @@ using System.Text;
 using Hexad.Core;
 using Hexad.Engine.Tests.Cluster;
 using Hexad.Engine.Tests.Replication;
+using Hexad.Serving;
 using Xunit;
 
 namespace Hexad.Engine.Tests.Introspection;
@@ -42,7 +43,7 @@ public sealed class MemoryTests
         }
 
         Assert.Equal(0, Field("used_memory_dataset"));
-        node.Node.ClientMemory.Measure();
+        node.Node.Serving.ClientMemory.Measure();
         Assert.InRange(Field("mem_clients_normal"), 1000, 100_000);
         Assert.Equal(Field("used_memory"), Field("used_memory_startup") + Field("mem_clients_normal"));
         Assert.Equal(Field("used_memory"), Field("used_memory_overhead"));
@@ -74,7 +75,8 @@ public sealed class MemoryTests
         bool Warns(double limit)
         {
             Assert.Equal("+OK\r\n",
-                _family.Run(node, $"CONFIG SET maxmemory-policy {policy} maxmemory {(long)(node.Node.Eviction.UsedBytes * limit)}"));
+                _family.Run(
+                    node, $"CONFIG SET maxmemory-policy {policy} maxmemory {(long)(node.Node.Serving.Eviction.UsedBytes * limit)}"));
             return _family.Run(node, "MEMORY DOCTOR").Contains("writes are refused", StringComparison.Ordinal);
         }
 
@@ -163,9 +165,9 @@ public sealed class MemoryTests
         }
 
         _family.Net.Run(5000);
-        Assert.True(node.Node.Persistence.IsSnapshotting);
-        Assert.Equal(10, node.Node.Sessions.All.Count(session => (session.Flags & SessionFlags.Replica) != 0));
-        Assert.All(node.Node.Sessions.All.Where(session => !session.IsClient), session =>
+        Assert.True(node.Node.Storage.Persistence.IsSnapshotting);
+        Assert.Equal(10, node.Node.Serving.Sessions.All.Count(session => (session.Flags & SessionFlags.Replica) != 0));
+        Assert.All(node.Node.Serving.Sessions.All.Where(session => !session.IsClient), session =>
             Assert.InRange(session.Link!.Output.Length, 1, 600 * 1024));
     }
 
@@ -177,7 +179,7 @@ public sealed class MemoryTests
         NetClient greedy = node.Connect();
         greedy.Run("MGET" + string.Concat(Enumerable.Repeat(" key", 2000)));
         Assert.True(greedy.IsClosed);
-        Assert.InRange(node.Node.Segments.KeptBytes, 0, 700L << 20);
+        Assert.InRange(node.Node.State.Segments.KeptBytes, 0, 700L << 20);
         Assert.Equal("+PONG\r\n", _family.Run(node, "PING"));
         NetClient modest = node.Connect();
         Assert.Equal(20 * ((1 << 20) + 12) + 5, modest.Run("MGET" + string.Concat(Enumerable.Repeat(" key", 20))).Length);

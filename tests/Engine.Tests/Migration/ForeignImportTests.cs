@@ -26,10 +26,10 @@ public sealed class ForeignImportTests
     public void After_an_election_it_drops_the_keys_of_an_import_that_has_not_ended(string first, string last, int keyCount)
     {
         Propagate("CLUSTER SYNCSLOTS " + first, "SET a 1", "CLUSTER SYNCSLOTS " + last);
-        Assert.Equal(1, _replica.Node.Databases.KeyCount);
+        Assert.Equal(1, _replica.Node.State.Databases.KeyCount);
         _net.Hosts[0].Kill();
         Assert.True(_net.RunUntil(() => NetScene.Machine(_replica).Myself.IsPrimary, 20_000) >= 0);
-        Assert.Equal(keyCount, _replica.Node.Databases.KeyCount);
+        Assert.Equal(keyCount, _replica.Node.State.Databases.KeyCount);
     }
 
     [Fact]
@@ -37,9 +37,9 @@ public sealed class ForeignImportTests
     {
         const string Payload = "\0\u0001v\u000e\0\0\0\0\0\0\0\0\0";
         Propagate($"RESTORE a 0 {Payload} ABSTTL");
-        Assert.Equal(1, _replica.Node.Databases.KeyCount);
+        Assert.Equal(1, _replica.Node.State.Databases.KeyCount);
         Propagate("TRIMSLOTS RANGES 2 15000 15001 15495 15495");
-        Assert.Equal(0, _replica.Node.Databases.KeyCount);
+        Assert.Equal(0, _replica.Node.State.Databases.KeyCount);
         Assert.Contains("checksum", _net.Hosts[2].Connect().Call("RESTORE", "a", "0", Payload), StringComparison.Ordinal);
     }
 
@@ -60,6 +60,6 @@ public sealed class ForeignImportTests
         }
 
         _net.Run(50);
-        Assert.Equal(0, _replica.Node.Statistics.UnexpectedErrorReplies);
+        Assert.Equal(0, _replica.Node.State.Statistics.UnexpectedErrorReplies);
     }
 }

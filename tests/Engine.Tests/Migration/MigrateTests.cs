@@ -1,7 +1,7 @@
 using System;
 using Hexad.Core;
-using Hexad.Engine.Seam;
 using Hexad.Engine.Tests.Cluster;
+using Hexad.Serving.Seam;
 using Xunit;
 
 namespace Hexad.Engine.Tests.Migration;
@@ -187,7 +187,7 @@ public sealed class MigrateTests
 
         Assert.Equal("+OK\r\n", to.Run($"CLUSTER SETSLOT 12182 NODE {NetScene.Id(target)}"));
         Assert.Equal("+OK\r\n", from.Run($"CLUSTER SETSLOT 12182 NODE {NetScene.Id(target)}"));
-        Assert.Equal(50, target.Node.Databases[0].CountInSlot(new SlotIndex(12182)));
+        Assert.Equal(50, target.Node.State.Databases[0].CountInSlot(new SlotIndex(12182)));
         Assert.Equal("$2\r\n49\r\n", to.Run("GET {foo}49"));
     }
 
@@ -208,12 +208,12 @@ public sealed class MigrateTests
         Assert.Equal("+OK\r\n", from.Run($"CLUSTER SETSLOT 12182 MIGRATING {NetScene.Id(target)}"));
         Assert.Equal("", from.Run("MIGRATE 127.0.0.1 7001 {foo} 0 1000"));
         net.Run(500);
-        Assert.Equal(0, target.Node.Databases[0].KeyCount);
-        Assert.Equal(1, source.Node.Databases[0].KeyCount);
+        Assert.Equal(0, target.Node.State.Databases[0].KeyCount);
+        Assert.Equal(1, source.Node.State.Databases[0].KeyCount);
         net.Run(1_000);
         Assert.Equal("+OK\r\n", from.Read());
-        Assert.Equal(1, target.Node.Databases[0].KeyCount);
-        Assert.Equal(0, source.Node.Databases[0].KeyCount);
+        Assert.Equal(1, target.Node.State.Databases[0].KeyCount);
+        Assert.Equal(0, source.Node.State.Databases[0].KeyCount);
     }
 
     private string Migrate(string arguments)

@@ -103,7 +103,7 @@ public sealed class MissingReplicaTests
             string status = scene.AwaitEnd();
             if (status.Contains("completed", StringComparison.Ordinal))
             {
-                Assert.Equal(1, scene._replica.Node.Databases.KeyCount);
+                Assert.Equal(1, scene._replica.Node.State.Databases.KeyCount);
                 break;
             }
 

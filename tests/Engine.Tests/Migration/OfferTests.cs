@@ -1,5 +1,6 @@
 using System;
 using Hexad.Engine.Tests.Cluster;
+using Hexad.Migration;
 using Xunit;
 
 namespace Hexad.Engine.Tests.Migration;

@@ -33,9 +33,9 @@ public sealed class RestartedSourceTests
         Source.Disk["dump.rdb"] = _dump;
         Source.Boot();
         _net.Run(1_000);
-        Assert.Equal(1, Source.Node.Databases[0].KeyCount);
+        Assert.Equal(1, Source.Node.State.Databases[0].KeyCount);
         Target.Boot();
-        Assert.True(_net.RunUntil(() => Source.Node.Databases[0].KeyCount == 0, 20_000) >= 0);
+        Assert.True(_net.RunUntil(() => Source.Node.State.Databases[0].KeyCount == 0, 20_000) >= 0);
         Assert.DoesNotContain(Source.Lines, static line => line.Contains("other nodes own", StringComparison.Ordinal));
     }
 
@@ -52,7 +52,8 @@ public sealed class RestartedSourceTests
     private void Move(NetHost to, NetHost from)
     {
         to.Connect().Run("CLUSTER MIGRATION IMPORT 3300 3300");
-        Assert.True(_net.RunUntil(() => from.Node.Databases[0].KeyCount == 0 && to.Node.Databases[0].KeyCount == 1, 20_000) >= 0);
+        Assert.True(_net.RunUntil(() =>
+            from.Node.State.Databases[0].KeyCount == 0 && to.Node.State.Databases[0].KeyCount == 1, 20_000) >= 0);
         _net.Run(1_000);
     }
 }

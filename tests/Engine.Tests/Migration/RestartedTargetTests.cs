@@ -29,10 +29,10 @@ public sealed class RestartedTargetTests
         target.Kill();
         target.ReadMs = 20;
         target.Boot();
-        Assert.True(net.RunUntil(() => target.Node.Persistence.IsReady && NetScene.Machine(target).IsHealthy, 20_000) >= 0);
+        Assert.True(net.RunUntil(() => target.Node.Storage.Persistence.IsReady && NetScene.Machine(target).IsHealthy, 20_000) >= 0);
         int decided = target.Lines.FindIndex(static line => line.EndsWith("before the restart are mine", StringComparison.Ordinal));
         Assert.InRange(decided, 0, target.Lines.FindLastIndex(static line => line.Contains("DB loaded", StringComparison.Ordinal)));
-        Assert.Equal(keys.Count, target.Node.Databases[0].KeyCount);
+        Assert.Equal(keys.Count, target.Node.State.Databases[0].KeyCount);
     }
 
     [Theory]

@@ -111,8 +111,8 @@ public sealed class SlotMigrationTests
         Assert.StartsWith("$40\r\n", _to.Run("CLUSTER MIGRATION IMPORT 0 5000"));
         Finish("completed");
         for (int i = 0; i < questions.Length; i++) Assert.Equal(before[i], _to.Run(questions[i]));
-        _target.Node.Databases.Validate();
-        _source.Node.Databases.Validate();
+        _target.Node.State.Databases.Validate();
+        _source.Node.State.Databases.Validate();
     }
 
     /// <summary>Nothing that happens at the target may take the keys away when a majority can already have made it their owner.</summary>
@@ -123,7 +123,7 @@ public sealed class SlotMigrationTests
         _from.Run($"SET {key} v");
         _to.Run("CLUSTER MIGRATION IMPORT 0 5000");
         Assert.True(_net.RunUntil(() => NetScene.Machine(_target).IsClaimingSlots, 10_000) >= 0);
-        _target.Node.Options.MaxMemoryBytes = 1;
+        _target.Node.State.Options.MaxMemoryBytes = 1;
         Finish("completed");
         Assert.Equal("$1\r\nv\r\n", _to.Run($"GET {key}"));
     }
@@ -278,7 +278,7 @@ public sealed class SlotMigrationTests
         foreach (string key in Keys(10)) _from.Run($"SET {key} v");
         _to.Run("CONFIG SET rdb-key-save-delay 100000");
         _to.Run("CLUSTER MIGRATION IMPORT 0 5000");
-        Assert.True(_net.RunUntil(() => _target.Node.Persistence.IsSaving, 5_000) >= 0);
+        Assert.True(_net.RunUntil(() => _target.Node.Storage.Persistence.IsSaving, 5_000) >= 0);
         Assert.Equal("+OK\r\n", _to.Run("FLUSHALL"));
         Finish("completed");
         Assert.Equal(":10\r\n", _to.Run("DBSIZE"));
@@ -293,7 +293,7 @@ public sealed class SlotMigrationTests
         _to.Run("CLUSTER MIGRATION IMPORT 0 5000");
         Finish("completed");
         _net.Run(1_000);
-        Assert.True(_source.Node.Persistence.IsSaving);
+        Assert.True(_source.Node.Storage.Persistence.IsSaving);
     }
 
     [Fact]
@@ -332,11 +332,11 @@ public sealed class SlotMigrationTests
         (NetHost source, NetHost target) = (net.Hosts[0], net.Hosts[1]);
         foreach (string key in Keys(50)) source.Connect().Call("SET", key, new string('v', 200_000));
         target.Connect().Run("CLUSTER MIGRATION IMPORT 0 5000");
-        Assert.True(net.RunUntil(() => target.Node.Databases.IncomingCount > 0, 1_000) >= 0);
+        Assert.True(net.RunUntil(() => target.Node.State.Databases.IncomingCount > 0, 1_000) >= 0);
         net.Run(5);
         Restart(net, target);
         net.Run(100);
-        Assert.Equal(0, target.Node.Databases.IncomingCount);
+        Assert.Equal(0, target.Node.State.Databases.IncomingCount);
         Assert.Contains(target.Disk, static file => file.Key.EndsWith(".incr.aof", StringComparison.Ordinal)
             && Encoding.Latin1.GetString(file.Value).Contains("FLUSHDB", StringComparison.Ordinal));
     }
@@ -358,7 +358,7 @@ public sealed class SlotMigrationTests
             replica.Kill();
             replica.Boot();
             Assert.True(_net.RunUntil(() => replica.Listens && replica.Node.Replication.Replica.IsInTouch, 10_000) >= 0);
-            Assert.Equal(replica == ofTarget ? 2 : 1, replica.Node.Databases[0].KeyCount);
+            Assert.Equal(replica == ofTarget ? 2 : 1, replica.Node.State.Databases[0].KeyCount);
         }
     }
 
@@ -378,7 +378,7 @@ public sealed class SlotMigrationTests
         // Now nobody can see any more that it is being moved, --cluster fix included.
         _to.Run($"CLUSTER SETSLOT {slot} STABLE");
         Assert.Contains("CLUSTER FLUSHSLOT removes them", _to.Run($"CLUSTER MIGRATION IMPORT {slot} {slot}"), StringComparison.Ordinal);
-        Assert.Equal(1, _target.Node.Databases[0].KeyCount);
+        Assert.Equal(1, _target.Node.State.Databases[0].KeyCount);
         Assert.Equal("+OK\r\n", _to.Run($"CLUSTER FLUSHSLOT {slot}"));
         Assert.StartsWith("$40", _to.Run($"CLUSTER MIGRATION IMPORT {slot} {slot}"), StringComparison.Ordinal);
     }
@@ -401,10 +401,10 @@ public sealed class SlotMigrationTests
         List<string> keys = Keys(50);
         foreach (string key in keys) _from.Call("SET", key, new string('v', 200_000));
         _to.Run("CLUSTER MIGRATION IMPORT 0 5000");
-        Assert.True(_net.RunUntil(() => _target.Node.Databases.KeyCount > 0, 1_000) >= 0);
+        Assert.True(_net.RunUntil(() => _target.Node.State.Databases.KeyCount > 0, 1_000) >= 0);
         Assert.Equal(":1\r\n", _to.Run("CLUSTER MIGRATION CANCEL ALL"));
         _net.Run(500);
-        Assert.Equal(0, _target.Node.Databases.KeyCount);
+        Assert.Equal(0, _target.Node.State.Databases.KeyCount);
         Assert.Contains("canceled", _to.Run("CLUSTER MIGRATION STATUS ALL"));
         Assert.Equal("+OK\r\n", _from.Run($"SET {keys[0]} new"));
         _to.Run("CLUSTER MIGRATION IMPORT 0 5000");
@@ -418,7 +418,7 @@ public sealed class SlotMigrationTests
         string value = Noise(200_000);
         for (int i = 0; i < 60; i++) _from.Call("SET", $"{{slot}}{i}", value);
         _to.Run($"CLUSTER MIGRATION IMPORT {SlotRange("slot")}");
-        Assert.True(_net.RunUntil(() => _target.Node.Databases.IncomingCount > 0, 1_000) >= 0);
+        Assert.True(_net.RunUntil(() => _target.Node.State.Databases.IncomingCount > 0, 1_000) >= 0);
         for (int i = 0; i < 40; i++) _from.Call("SET", $"{{slot}}{i}", value);
         Finish("completed");
         Assert.Equal(":60\r\n", _to.Run("DBSIZE"));
@@ -533,17 +533,17 @@ public sealed class SlotMigrationTests
     {
         List<string> keys = Keys(200);
         foreach (string key in keys) _from.Call("SET", key, new string('v', 50_000));
-        _target.Node.Options.EnableDebugCommand = Options.ProtectedAction.Yes;
+        _target.Node.State.Options.EnableDebugCommand = Options.ProtectedAction.Yes;
         _to.Run("SAVE");
         _net.Run(100);
         _to.Read();
         _to.Run("CLUSTER MIGRATION IMPORT 0 5000");
-        Assert.True(_net.RunUntil(() => _target.Node.Databases.IncomingCount > 20, 1_000) >= 0);
+        Assert.True(_net.RunUntil(() => _target.Node.State.Databases.IncomingCount > 20, 1_000) >= 0);
         Assert.Equal("", _to.Run("DEBUG RELOAD" + option));
         _net.Run(300);
         Assert.Equal("+OK\r\n", _to.Read());
         Finish("completed");
-        Assert.Equal(keys.Count, _target.Node.Databases[0].KeyCount);
+        Assert.Equal(keys.Count, _target.Node.State.Databases[0].KeyCount);
     }
 
     private static void Restart(NodeNet net, NetHost host)

@@ -1,8 +1,8 @@
 using System;
 using System.Linq;
-using Hexad.Engine.Seam;
 using Hexad.Engine.Tests.Cluster;
 using Hexad.Engine.Tests.Replication;
+using Hexad.Serving.Seam;
 using Xunit;
 using static Hexad.Engine.Tests.Persistence.AofTests;
 

@@ -1,9 +1,10 @@
 using System;
 using System.Text;
-using Hexad.Engine.Seam;
 using Hexad.Engine.Tests.Cluster;
 using Hexad.Engine.Tests.Replication;
 using Hexad.Options;
+using Hexad.Serving.Seam;
+using Hexad.Storage;
 using Xunit;
 using static Hexad.Engine.Tests.Persistence.AofTests;
 
@@ -157,7 +158,7 @@ public sealed class AofStartTests
     public void An_append_that_is_under_way_when_a_file_begins_anew_counts_once()
     {
         NetHost node = Logging();
-        AofWriter writer = node.Node.Aof.Writer;
+        AofWriter writer = node.Node.Storage.Aof.Writer;
         node.Step(() =>
         {
             writer.Append(0, "*1\r\n$4\r\nPING\r\n"u8, Commands.PropagationTarget.Both);

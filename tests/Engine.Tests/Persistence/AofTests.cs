@@ -1,10 +1,11 @@
 using System;
 using System.Linq;
 using System.Text;
-using Hexad.Engine.Seam;
 using Hexad.Engine.Tests.Cluster;
 using Hexad.Engine.Tests.Replication;
 using Hexad.Options;
+using Hexad.Scripting;
+using Hexad.Serving.Seam;
 using Xunit;
 
 namespace Hexad.Engine.Tests.Persistence;
@@ -184,7 +185,7 @@ public sealed class AofTests
     public void No_reply_is_ahead_of_a_slow_disk()
     {
         NetHost node = Logging();
-        node.Node.Options.EnableDebugCommand = ProtectedAction.Yes;
+        node.Node.State.Options.EnableDebugCommand = ProtectedAction.Yes;
         _family.Run(node, "DEBUG AOF-FLUSH-SLEEP 500000");
         NetClient client = node.Connect();
         Assert.Equal("", client.Run("SET a 1"));
@@ -351,7 +352,7 @@ public sealed class AofTests
         _family.Run(primary, "SET meanwhile 1");
         _family.Follow(replica, primary);
         AwaitSame(replica, primary);
-        Assert.Equal((fullSyncs, partialSyncs), (primary.Node.Statistics.FullSyncs, primary.Node.Statistics.PartialSyncs));
+        Assert.Equal((fullSyncs, partialSyncs), (primary.Node.State.Statistics.FullSyncs, primary.Node.State.Statistics.PartialSyncs));
     }
 
     [Fact]
@@ -366,7 +367,7 @@ public sealed class AofTests
         _family.AwaitUp(replica);
         _family.Run(primary, "SET later 1");
         AwaitSame(replica, primary);
-        Assert.Equal((0, 1), (primary.Node.Statistics.FullSyncs, primary.Node.Statistics.PartialSyncs));
+        Assert.Equal((0, 1), (primary.Node.State.Statistics.FullSyncs, primary.Node.State.Statistics.PartialSyncs));
     }
 
     [Fact]

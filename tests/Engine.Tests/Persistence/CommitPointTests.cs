@@ -1,9 +1,9 @@
 using System;
 using System.Text;
-using Hexad.Engine.Seam;
 using Hexad.Engine.Tests.Cluster;
 using Hexad.Engine.Tests.Replication;
 using Hexad.Options;
+using Hexad.Serving.Seam;
 using Xunit;
 
 namespace Hexad.Engine.Tests.Persistence;
@@ -126,7 +126,7 @@ public sealed class CommitPointTests
     [Fact]
     public void Output_that_has_not_passed_the_commit_point_does_not_leave()
     {
-        var link = new Link(LinkKind.Client, _host.Node.Segments);
+        var link = new Link(LinkKind.Client, _host.Node.State.Segments);
         link.Output.Write("+OK\r\n"u8);
         Assert.Equal(0, link.Output.Sendable);
         link.Output.Release(3);

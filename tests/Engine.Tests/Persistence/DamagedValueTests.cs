@@ -74,7 +74,7 @@ public sealed class DamagedValueTests
 
                 taken++;
                 foreach (string read in reads.Split('|')) Assert.NotEqual("", client.Run(read));
-                node.Node.Databases.Validate();
+                node.Node.State.Databases.Validate();
             }
         }
 
@@ -130,20 +130,20 @@ public sealed class DamagedValueTests
         NetHost node = _family.Add(6379, options => options.Save = Rules("3600 1"));
         _family.Run(node, "SET a 1");
         _family.Run(node, "SET b 1");
-        Assert.Equal(2, node.Node.Persistence.Unsaved);
+        Assert.Equal(2, node.Node.Storage.Persistence.Unsaved);
         Assert.Equal("+OK\r\n", _family.Run(node, "FLUSHALL"));
-        Assert.Equal(0, node.Node.Persistence.Unsaved);
+        Assert.Equal(0, node.Node.Storage.Persistence.Unsaved);
         _family.Net.Run(500);
-        Assert.Equal(0, node.Node.Persistence.Unsaved);
+        Assert.Equal(0, node.Node.Storage.Persistence.Unsaved);
         _family.Run(node, "SET c 1");
         node.WriteFault = "No space left on device";
         _family.Run(node, "FLUSHALL");
-        Assert.Equal(0, node.Node.Persistence.Unsaved);
+        Assert.Equal(0, node.Node.Storage.Persistence.Unsaved);
         _family.Net.Run(500);
-        Assert.NotEqual(0, node.Node.Persistence.Unsaved);
+        Assert.NotEqual(0, node.Node.Storage.Persistence.Unsaved);
         node.WriteFault = null;
         Assert.Equal("+OK\r\n", _family.Run(node, "SAVE"));
-        Assert.Equal(0, node.Node.Persistence.Unsaved);
+        Assert.Equal(0, node.Node.Storage.Persistence.Unsaved);
     }
 
     private string Restore(NetHost node, string payload)

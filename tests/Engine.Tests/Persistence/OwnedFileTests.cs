@@ -75,7 +75,7 @@ public sealed class OwnedFileTests
         Assert.StartsWith("-ERR CONFIG SET failed (possibly related to argument 'dbfilename') - a.rdb belongs to another node",
             _family.Run(second, "CONFIG SET dbfilename a.rdb"), StringComparison.Ordinal);
         _family.Net.Run(5);
-        Assert.Equal(("dump.rdb", Lock), (second.Node.Options.DumpFileName, Assert.Single(second.HeldLocks.Keys)));
+        Assert.Equal(("dump.rdb", Lock), (second.Node.State.Options.DumpFileName, Assert.Single(second.HeldLocks.Keys)));
     }
 
     [Fact]
@@ -88,7 +88,7 @@ public sealed class OwnedFileTests
         _family.Net.Run(5);
         Assert.StartsWith("-ERR CONFIG SET failed (possibly related to argument 'save') - dump.rdb belongs to another node",
             _family.Client(second).Read(), StringComparison.Ordinal);
-        Assert.Empty(second.Node.Options.Save.Rules);
+        Assert.Empty(second.Node.State.Options.Save.Rules);
         first.Kill();
         _family.Client(second).Send(setSave);
         _family.Net.Run(5);
@@ -142,9 +142,10 @@ public sealed class OwnedFileTests
         for (int i = 0; i < 1000; i++) _family.Run(node, $"SET key:{i} v");
         Assert.StartsWith("+Background saving started", _family.Run(node, "BGSAVE"), StringComparison.Ordinal);
         _family.Net.Run(2);
-        Assert.True(node.Node.Persistence.IsSaving);
+        Assert.True(node.Node.Storage.Persistence.IsSaving);
         _family.Client(node).Run("CONFIG SET dir /b");
-        Assert.NotEqual(-1, _family.Net.RunUntil(() => node.Node.Options.Directory == "/b" && !node.Node.Persistence.IsSaving, 10_000));
+        Assert.NotEqual(-1, _family.Net.RunUntil(() =>
+            node.Node.State.Options.Directory == "/b" && !node.Node.Storage.Persistence.IsSaving, 10_000));
         _family.Net.Run(10);
         Assert.Equal(["/a/dump.rdb"], node.Disk.Keys);
         Assert.Equal(["/b/dump.rdb.lock"], node.HeldLocks.Keys);
@@ -182,7 +183,8 @@ public sealed class OwnedFileTests
             NotSaving(options);
             options.ClusterEnabled = false;
         }, first);
-        Assert.NotEqual(-1, _family.Net.RunUntil(() => !first.Node.Persistence.IsSaving && second.Node.Persistence.IsReady, 10_000));
+        Assert.NotEqual(-1, _family.Net.RunUntil(() =>
+            !first.Node.Storage.Persistence.IsSaving && second.Node.Storage.Persistence.IsReady, 10_000));
         Assert.Equal(["dump.rdb"], first.Disk.Keys);
         Assert.Contains("rdb_last_bgsave_status:ok", _family.Run(first, "INFO persistence"), StringComparison.Ordinal);
         Assert.DoesNotContain(second.Lines, line => line.Contains("Removing", StringComparison.Ordinal));

@@ -4,6 +4,7 @@ using System.Text;
 using Hexad.Engine.Tests.Cluster;
 using Hexad.Engine.Tests.Replication;
 using Hexad.Options;
+using Hexad.Serving;
 using Xunit;
 
 namespace Hexad.Engine.Tests.Persistence;
@@ -245,7 +246,7 @@ public sealed class PersistenceTests
     {
         NetHost node = _family.Net.Add(6379, options => options.ClusterEnabled = false);
         node.ReadMs = 300;
-        Assert.NotEqual(-1, _family.Net.RunUntil(() => node.Listens && node.Node.Pause.Scope == PauseScope.None, 1000));
+        Assert.NotEqual(-1, _family.Net.RunUntil(() => node.Listens && node.Node.Serving.Pause.Scope == PauseScope.None, 1000));
         NetClient client = node.Connect();
         Assert.StartsWith("-LOADING", client.Run("GET k"), StringComparison.Ordinal);
         Assert.StartsWith("$", client.Run("INFO"), StringComparison.Ordinal);
@@ -273,7 +274,7 @@ public sealed class PersistenceTests
         _family.Run(node, $"DEBUG POPULATE {Keys}");
         _family.Run(node, "BGSAVE");
         int before = 0;
-        while (node.Node.Persistence.IsSnapshotting)
+        while (node.Node.Storage.Persistence.IsSnapshotting)
         {
             string[] lines = _family.Run(node, "INFO persistence").Split("\r\n");
             string line = Array.Find(lines, static l => l.StartsWith(Done, StringComparison.Ordinal))!;
@@ -295,7 +296,7 @@ public sealed class PersistenceTests
         _family.Run(replica, "SET k old");
         NetClient client = replica.Connect();
         Assert.Equal("+OK\r\n", client.Run("REPLICAOF 127.0.0.1 6379"));
-        Assert.NotEqual(-1, _family.Net.RunUntil(() => replica.Node.Persistence.IsLoading, 5_000));
+        Assert.NotEqual(-1, _family.Net.RunUntil(() => replica.Node.Storage.Persistence.IsLoading, 5_000));
         Assert.Equal("", client.Run("GET k"));
         _family.AwaitUp(replica);
         Assert.Equal("$3\r\nnew\r\n", client.Read());
@@ -318,13 +319,13 @@ public sealed class PersistenceTests
         _family.Run(primary, "SET b 1");
         _family.AwaitUp(replica);
         _family.AwaitSame(replica, primary);
-        Assert.Equal((1, 1), (primary.Node.Statistics.FullSyncs, primary.Node.Statistics.PartialSyncs));
+        Assert.Equal((1, 1), (primary.Node.State.Statistics.FullSyncs, primary.Node.State.Statistics.PartialSyncs));
 
         _family.Reboot(primary, orderly: true);
         _family.AwaitUp(replica);
         _family.Run(primary, "SET c 1");
         _family.AwaitSame(replica, primary);
-        Assert.Equal((0, 1), (primary.Node.Statistics.FullSyncs, primary.Node.Statistics.PartialSyncs));
+        Assert.Equal((0, 1), (primary.Node.State.Statistics.FullSyncs, primary.Node.State.Statistics.PartialSyncs));
     }
 
     [Fact]

@@ -37,7 +37,7 @@ public sealed class ValueTests
             Assert.Equal((value.Key, Digest: Line(value.Digest)), (value.Key, Digest: _family.Run(node, "DEBUG DIGEST-VALUE again")));
             Assert.Equal(":1\r\n", _family.Run(node, "COPY k copied REPLACE"));
             Assert.Equal((value.Key, Digest: Line(value.Digest)), (value.Key, Digest: _family.Run(node, "DEBUG DIGEST-VALUE copied")));
-            node.Node.Databases.Validate();
+            node.Node.State.Databases.Validate();
         }
     }
 
@@ -56,7 +56,7 @@ public sealed class ValueTests
         Assert.InRange(GC.GetAllocatedBytesForCurrentThread() - before, 0, text.Length / 4);
         Assert.Equal($":{text.Length}\r\n", _family.Run(node, "STRLEN k"));
         Assert.Equal("$3\r\nxxx\r\n", _family.Run(node, "GETRANGE k -3 -1"));
-        node.Node.Databases.Validate();
+        node.Node.State.Databases.Validate();
     }
 
     [Fact]
@@ -72,7 +72,7 @@ public sealed class ValueTests
         _family.Net.Run(300);
         _family.Reboot(primary, orderly: false);
         Assert.Equal(digest, _family.Run(primary, "DEBUG DIGEST"));
-        primary.Node.Databases.Validate();
+        primary.Node.State.Databases.Validate();
     }
 
     [Theory]
@@ -101,7 +101,7 @@ public sealed class ValueTests
         _family.Reboot(primary, orderly: false);
         Assert.Equal(digest, _family.Run(primary, "DEBUG DIGEST"));
         Assert.Equal(Expected, _family.Run(primary, Times));
-        primary.Node.Databases.Validate();
+        primary.Node.State.Databases.Validate();
     }
 
     [Fact]
@@ -111,7 +111,7 @@ public sealed class ValueTests
         foreach (Recorded value in Values())
         {
             _family.Run(node, "SET k old");
-            long used = node.Node.Databases.UsedBytes;
+            long used = node.Node.State.Databases.UsedBytes;
             var random = new Random(1);
             for (int i = 0; i < 40; i++)
             {
@@ -121,7 +121,7 @@ public sealed class ValueTests
                 string reply = Restore(node, "k", bad);
                 if (reply == "+OK\r\n")
                 {
-                    node.Node.Databases.Validate();
+                    node.Node.State.Databases.Validate();
                     _family.Run(node, "DEBUG DIGEST-VALUE k");
                     _family.Run(node, "SET k old");
                 }
@@ -132,7 +132,7 @@ public sealed class ValueTests
                 }
 
                 _family.Run(node, "MEMORY PURGE");
-                Assert.Equal(used, node.Node.Databases.UsedBytes);
+                Assert.Equal(used, node.Node.State.Databases.UsedBytes);
             }
         }
     }

@@ -1,10 +1,11 @@
 using System;
 using System.Text;
+using Hexad.Clustering;
 using Hexad.Core;
-using Hexad.Engine.Seam;
 using Hexad.Engine.Tests.Cluster;
 using Hexad.Engine.Tests.Introspection;
 using Hexad.Engine.Tests.Replication;
+using Hexad.Serving.Seam;
 using Hexad.Wire.Bus;
 using Xunit;
 
@@ -144,8 +145,8 @@ public sealed class PubSubTests
     [Fact]
     public void A_listener_that_does_not_read_is_sent_away_when_it_passes_its_classes_limit()
     {
-        _host.Node.Options.ClientOutputBufferLimits = Limits("normal 0 0 0 replica 0 0 0 pubsub 20000 0 0");
-        _host.Node.Sessions.ReadOutputLimits();
+        _host.Node.State.Options.ClientOutputBufferLimits = Limits("normal 0 0 0 replica 0 0 0 pubsub 20000 0 0");
+        _host.Node.Serving.Sessions.ReadOutputLimits();
         _listener.Run("SUBSCRIBE a");
         string message = new('x', 8000);
         Assert.Equal(":1\r\n", _other.Run("PUBLISH a " + message));
@@ -267,8 +268,8 @@ public sealed class PubSubTests
     public void Gossip_goes_before_messages_that_fill_a_link_of_the_bus()
     {
         Conversation talk = new();
-        var link = new Link(LinkKind.BusOutbound, talk.Node.Segments);
-        var bus = new BusLink(talk.Node, null!, null!, 1, link);
+        var link = new Link(LinkKind.BusOutbound, talk.Node.State.Segments);
+        var bus = new BusLink(talk.Node.State, talk.Node.Serving, null!, null!, 1, link);
         byte[] message = PacketWriter.LightPublish(PacketType.Publish, "channel"u8, new byte[1000]);
         for (int i = 0; i < 5000; i++) bus.Send(message);
         Assert.InRange(link.Output.Length, 256 * 1024, 258 * 1024);

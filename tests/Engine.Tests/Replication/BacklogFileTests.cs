@@ -91,6 +91,6 @@ public sealed class BacklogFileTests
         _family.Follow(replica, primary);
         _family.Run(primary, "SET later 1");
         _family.AwaitSame(replica, primary);
-        return (primary.Node.Statistics.FullSyncs, primary.Node.Statistics.PartialSyncs);
+        return (primary.Node.State.Statistics.FullSyncs, primary.Node.State.Statistics.PartialSyncs);
     }
 }

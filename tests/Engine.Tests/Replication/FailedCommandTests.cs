@@ -45,7 +45,7 @@ public sealed class FailedCommandTests
             && line.Contains(reason, StringComparison.Ordinal));
         _family.AwaitUp(replica);
         _family.AwaitSame(replica, _primary);
-        Assert.Equal((2, 0), (_primary.Node.Statistics.FullSyncs, _primary.Node.Statistics.PartialSyncs));
+        Assert.Equal((2, 0), (_primary.Node.State.Statistics.FullSyncs, _primary.Node.State.Statistics.PartialSyncs));
         Assert.Equal(("1", "0"), (Info(replica, "replica_apply_failures"), Info(replica, "replica_resync_pending")));
     }
 
@@ -63,7 +63,7 @@ public sealed class FailedCommandTests
         _family.Reboot(replica, orderly: true);
         _family.AwaitUp(replica);
         _family.AwaitSame(replica, _primary);
-        Assert.Equal((2, 0), (_primary.Node.Statistics.FullSyncs, _primary.Node.Statistics.PartialSyncs));
+        Assert.Equal((2, 0), (_primary.Node.State.Statistics.FullSyncs, _primary.Node.State.Statistics.PartialSyncs));
     }
 
     [Fact]
@@ -79,7 +79,7 @@ public sealed class FailedCommandTests
         Assert.Equal("+OK\r\n", _family.Run(promoted, "FAILOVER"));
         _family.Net.Run(3_000);
         Assert.Equal(("slave", "master"), (Info(promoted, "role"), Info(next, "role")));
-        Assert.Equal(0, next.Node.Statistics.FullSyncs);
+        Assert.Equal(0, next.Node.State.Statistics.FullSyncs);
     }
 
     [Fact]
@@ -125,7 +125,7 @@ public sealed class FailedCommandTests
         Send(_primary, command);
         _family.Run(_primary, "SET later 1");
         Assert.Equal(":1\r\n", _family.Run(_primary, "WAIT 1 500"));
-        Assert.Equal((1, 1), (_primary.Node.Statistics.FullSyncs, replica.Node.Statistics.UnexpectedErrorReplies));
+        Assert.Equal((1, 1), (_primary.Node.State.Statistics.FullSyncs, replica.Node.State.Statistics.UnexpectedErrorReplies));
     }
 
     [Fact]
@@ -138,7 +138,7 @@ public sealed class FailedCommandTests
         _family.Net.Run(10);
         Assert.Contains("uses database 20, and databases is 16", Info(replica, "replica_last_apply_failure"), StringComparison.Ordinal);
         _family.Net.Run(200_000);
-        Assert.InRange(_primary.Node.Statistics.FullSyncs, 5, 10);
+        Assert.InRange(_primary.Node.State.Statistics.FullSyncs, 5, 10);
         Assert.Equal(("down", before), (Info(replica, "master_link_status"), Family.Data(replica)));
         Assert.Contains("keys in database 20", Info(replica, "replica_last_apply_failure"), StringComparison.Ordinal);
         _family.Run(_primary, "DEL k");
@@ -155,7 +155,7 @@ public sealed class FailedCommandTests
         _family.Run(_primary, "SELECT 3");
         _family.Run(_primary, "SET k v");
         _family.AwaitSame(replica, _primary);
-        Assert.Equal(1, _primary.Node.Statistics.FullSyncs);
+        Assert.Equal(1, _primary.Node.State.Statistics.FullSyncs);
     }
 
     [Fact]
@@ -182,7 +182,7 @@ public sealed class FailedCommandTests
         net.Hosts[0].Connect().Run($"SET {NetScene.KeyOf(net.Hosts[0])} v");
         Send(net.Hosts[0], "SELECT 2", "FLUSHDB");
         net.Run(50);
-        Assert.Equal((1, false), (replica.Node.Databases.KeyCount, replica.Node.Replication.Replica.IsLinkUp));
+        Assert.Equal((1, false), (replica.Node.State.Databases.KeyCount, replica.Node.Replication.Replica.IsLinkUp));
     }
 
     /// <summary>The commands are those that Valkey 9.1 and Redis 8.8 propagate.</summary>
@@ -212,7 +212,7 @@ public sealed class FailedCommandTests
         Send(_primary, "HSET h f 1 g 1", "HPEXPIREAT h 4000000000000 FIELDS 1 f", "ZADD z 7 m", "XADD s 1-0 f v", "XGROUP CREATE s g 0");
         Send(_primary, command);
         _family.Net.Run(10);
-        Assert.Equal(0, replica.Node.Statistics.UnexpectedErrorReplies);
+        Assert.Equal(0, replica.Node.State.Statistics.UnexpectedErrorReplies);
         Assert.Contains(answer + "\r\n", _family.Run(replica, question), StringComparison.Ordinal);
         Assert.Equal("+OK\r\n", _family.Run(replica, "DEBUG RELOAD"));
         Assert.Contains(answer + "\r\n", _family.Run(replica, question), StringComparison.Ordinal);

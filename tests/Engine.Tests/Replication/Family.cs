@@ -82,7 +82,7 @@ internal sealed class Family
     public static string Data(NetHost host)
     {
         var visitor = new Collector();
-        foreach (Database database in host.Node.Databases.All)
+        foreach (Database database in host.Node.State.Databases.All)
         {
             visitor.Database = database.Index;
             database.Visit(ref visitor);

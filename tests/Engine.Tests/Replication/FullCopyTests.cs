@@ -1,6 +1,7 @@
 using System.Text;
 
 using Hexad.Engine.Tests.Cluster;
+using Hexad.Scripting;
 
 using Xunit;
 

@@ -1,6 +1,7 @@
 using System;
 using Hexad.Engine.Tests.Cluster;
 using Hexad.Options;
+using Hexad.Serving;
 using Xunit;
 
 namespace Hexad.Engine.Tests.Replication;
@@ -23,16 +24,16 @@ public sealed class LoadBesideTests
     public void Data_of_another_history_is_kept_though_not_served_and_then_exchanged()
     {
         _family.Run(_replica, "SET mine old");
-        _replica.Node.Options.KeyLoadDelayUs = 100;
+        _replica.Node.State.Options.KeyLoadDelayUs = 100;
         _family.Run(_replica, "REPLICAOF 127.0.0.1 6379");
-        Assert.NotEqual(-1, _family.Net.RunUntil(() => _replica.Node.Persistence.IsLoading, 5000));
-        _family.Net.RunUntil(() => _replica.Node.Pause.Scope == PauseScope.None, 1000);
+        Assert.NotEqual(-1, _family.Net.RunUntil(() => _replica.Node.Storage.Persistence.IsLoading, 5000));
+        _family.Net.RunUntil(() => _replica.Node.Serving.Pause.Scope == PauseScope.None, 1000);
         Assert.StartsWith("-LOADING", _replica.Connect().Run("GET mine"), StringComparison.Ordinal);
-        Assert.Equal(1, _replica.Node.Databases.KeyCount);
+        Assert.Equal(1, _replica.Node.State.Databases.KeyCount);
         _family.AwaitUp(_replica);
         _family.AwaitSame(_replica, _primary);
         Assert.Contains(_replica.Lines, line => line.Contains("Swapping active DB with loaded DB", StringComparison.Ordinal));
-        _replica.Node.Databases.Validate();
+        _replica.Node.State.Databases.Validate();
     }
 
     [Fact]
@@ -42,7 +43,7 @@ public sealed class LoadBesideTests
         _family.Run(_primary, "SET was here");
         _family.AwaitSame(_replica, _primary);
         LoseTrack();
-        Assert.NotEqual(-1, _family.Net.RunUntil(() => _replica.Node.Persistence.IsLoading, 60_000));
+        Assert.NotEqual(-1, _family.Net.RunUntil(() => _replica.Node.Storage.Persistence.IsLoading, 60_000));
         NetClient reader = _replica.Connect();
         Assert.Equal("$4\r\nhere\r\n", reader.Run("GET was"));
         Assert.Contains("async_loading:1", reader.Run("INFO persistence"), StringComparison.Ordinal);
@@ -50,7 +51,7 @@ public sealed class LoadBesideTests
         Assert.StartsWith("-LOADING", reader.Run("CONFIG SET appendonly yes"), StringComparison.Ordinal);
         _family.AwaitUp(_replica);
         _family.AwaitSame(_replica, _primary);
-        Assert.Equal(2, _primary.Node.Statistics.FullSyncs);
+        Assert.Equal(2, _primary.Node.State.Statistics.FullSyncs);
     }
 
     [Fact]
@@ -59,14 +60,14 @@ public sealed class LoadBesideTests
         _family.Follow(_replica, _primary);
         _family.AwaitSame(_replica, _primary);
         string before = Family.Data(_replica);
-        _primary.Node.Options.RdbKeySaveDelayUs = 1000;
+        _primary.Node.State.Options.RdbKeySaveDelayUs = 1000;
         LoseTrack();
-        Assert.NotEqual(-1, _family.Net.RunUntil(() => _replica.Node.Persistence.IsLoading, 60_000));
+        Assert.NotEqual(-1, _family.Net.RunUntil(() => _replica.Node.Storage.Persistence.IsLoading, 60_000));
         _primary.Kill();
         _family.Net.Run(200);
-        Assert.False(_replica.Node.Persistence.IsLoading);
+        Assert.False(_replica.Node.Storage.Persistence.IsLoading);
         Assert.Equal(before, Family.Data(_replica));
-        _replica.Node.Databases.Validate();
+        _replica.Node.State.Databases.Validate();
     }
 
     // The link breaks and more is written than the backlog holds.

@@ -15,7 +15,7 @@ public sealed class PingTests
         NetHost replica = _family.Add(6380, options => options.ReplTimeoutSeconds = 5);
         _family.Follow(replica, primary);
         _family.Net.Run(30_000);
-        Assert.Equal((1, 0), (primary.Node.Statistics.FullSyncs, primary.Node.Statistics.PartialSyncs));
+        Assert.Equal((1, 0), (primary.Node.State.Statistics.FullSyncs, primary.Node.State.Statistics.PartialSyncs));
         Assert.True(replica.Node.Replication.Replica.IsLinkUp);
     }
 

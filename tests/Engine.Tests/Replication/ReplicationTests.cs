@@ -4,6 +4,7 @@ using System.Text;
 using Hexad.Core;
 using Hexad.Engine.Tests.Cluster;
 using Hexad.Options;
+using Hexad.Replicating;
 using Hexad.Replication;
 using Xunit;
 
@@ -47,7 +48,7 @@ public sealed class ReplicationTests
         _family.Run(primary, "SELECT 3");
         _family.Run(primary, "SET elsewhere 1 PX 100000");
         _family.AwaitSame(replica, primary);
-        Assert.Equal(1, primary.Node.Statistics.FullSyncs);
+        Assert.Equal(1, primary.Node.State.Statistics.FullSyncs);
     }
 
     [Fact]
@@ -110,7 +111,7 @@ public sealed class ReplicationTests
         _family.Net.Run(5);
         _family.AwaitUp(replica);
         _family.AwaitSame(replica, primary);
-        Assert.Equal((1, 1), (primary.Node.Statistics.FullSyncs, primary.Node.Statistics.PartialSyncs));
+        Assert.Equal((1, 1), (primary.Node.State.Statistics.FullSyncs, primary.Node.State.Statistics.PartialSyncs));
     }
 
     [Fact]
@@ -127,7 +128,7 @@ public sealed class ReplicationTests
         Assert.Equal("+OK\r\n", replica.Connect().Run("REPLICAOF 127.0.0.1 6379"));
         _family.AwaitUp(replica);
         _family.AwaitSame(replica, primary);
-        Assert.Equal(2, primary.Node.Statistics.FullSyncs);
+        Assert.Equal(2, primary.Node.State.Statistics.FullSyncs);
     }
 
     [Fact]
@@ -147,7 +148,7 @@ public sealed class ReplicationTests
         Assert.Equal("+OK\r\n", _family.Run(first, "SET after promotion"));
         _family.Follow(second, first);
         _family.AwaitSame(second, first);
-        Assert.Equal((0, 1), (first.Node.Statistics.FullSyncs, first.Node.Statistics.PartialSyncs));
+        Assert.Equal((0, 1), (first.Node.State.Statistics.FullSyncs, first.Node.State.Statistics.PartialSyncs));
         Assert.Equal(first.Node.Replication.History.Id, second.Node.Replication.History.Id);
     }
 
@@ -167,7 +168,7 @@ public sealed class ReplicationTests
         _family.Net.Run(5);
         _family.AwaitUp(last);
         _family.AwaitSame(last, middle);
-        Assert.Equal(1, middle.Node.Statistics.FullSyncs);
+        Assert.Equal(1, middle.Node.State.Statistics.FullSyncs);
     }
 
     [Fact]
@@ -194,7 +195,7 @@ public sealed class ReplicationTests
         primary.Kill();
         _family.Net.Run(100);
         Assert.Equal("$1\r\n0\r\n", _family.Run(replica, "GET key:0"));
-        replica.Node.Options.ReplicaServeStaleData = false;
+        replica.Node.State.Options.ReplicaServeStaleData = false;
         _family.Net.Run(2000);
         Assert.StartsWith("-MASTERDOWN", _family.Run(replica, "GET key:0"), StringComparison.Ordinal);
         Assert.StartsWith("$", _family.Run(replica, "INFO"), StringComparison.Ordinal);
@@ -370,7 +371,7 @@ public sealed class ReplicationTests
         _family.Net.Run(500);
         _family.Follow(replica, primary);
         Assert.True(ofReplica.Node.Replication.Replica.IsLinkUp);
-        Assert.Equal((1, 0), (replica.Node.Statistics.FullSyncs, replica.Node.Statistics.PartialSyncs));
+        Assert.Equal((1, 0), (replica.Node.State.Statistics.FullSyncs, replica.Node.State.Statistics.PartialSyncs));
         _family.Run(primary, "SET later 1");
         _family.Net.Run(50);
         _family.AwaitSame(ofReplica, primary);
@@ -539,7 +540,7 @@ public sealed class ReplicationTests
         Assert.False(replica.Node.Replication.IsReplica);
         Assert.Equal("+OK\r\n", _family.Run(replica, "SET after 1"));
         _family.AwaitSame(primary, replica);
-        Assert.Equal((0, 1), (replica.Node.Statistics.FullSyncs, replica.Node.Statistics.PartialSyncs));
+        Assert.Equal((0, 1), (replica.Node.State.Statistics.FullSyncs, replica.Node.State.Statistics.PartialSyncs));
         Assert.Contains("master_failover_state:no-failover", _family.Run(primary, "INFO replication"), StringComparison.Ordinal);
     }
 
@@ -591,7 +592,7 @@ public sealed class ReplicationTests
         _family.Net.Run(3000);
         _family.Reboot(primary, orderly: false);
         _family.AwaitUp(replica);
-        Assert.Equal(0, primary.Node.Statistics.FullSyncs);
+        Assert.Equal(0, primary.Node.State.Statistics.FullSyncs);
         Assert.Equal(":1\r\n", _family.Run(primary, "INCR n"));
         _family.AwaitSame(replica, primary);
     }

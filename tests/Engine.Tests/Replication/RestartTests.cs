@@ -1,7 +1,7 @@
 using System;
 using System.Collections.Generic;
-using Hexad.Engine.Seam;
 using Hexad.Engine.Tests.Cluster;
+using Hexad.Serving.Seam;
 using Xunit;
 
 namespace Hexad.Engine.Tests.Replication;
@@ -48,16 +48,16 @@ public sealed class RestartTests
         Write(1_000);
         Restart(_second);
         AwaitUp(_second);
-        Assert.Equal(0, _first.Node.Statistics.FullSyncs);
+        Assert.Equal(0, _first.Node.State.Statistics.FullSyncs);
     }
 
     [Fact]
     public void A_replica_that_restarts_goes_on_where_it_was()
     {
-        long before = _first.Node.Statistics.FullSyncs;
+        long before = _first.Node.State.Statistics.FullSyncs;
         Restart(_second);
         AwaitUp(_second);
-        Assert.Equal(before, _first.Node.Statistics.FullSyncs);
+        Assert.Equal(before, _first.Node.State.Statistics.FullSyncs);
     }
 
     [Fact]
@@ -75,7 +75,7 @@ public sealed class RestartTests
         }
 
         alone.Boot();
-        _net.RunUntil(() => alone.Node.Persistence.IsReady && NetScene.Machine(alone).IsHealthy, 20_000);
+        _net.RunUntil(() => alone.Node.Storage.Persistence.IsReady && NetScene.Machine(alone).IsHealthy, 20_000);
         string reply = alone.Connect().Run($"GET {key}");
         Assert.Contains(answered == 0 ? "$-1\r\n" : $"\r\n{answered}\r\n", reply, StringComparison.Ordinal);
     }
@@ -84,7 +84,7 @@ public sealed class RestartTests
     {
         Write(500);
         Assert.True(primary.Node.Replication.IsReplica is false && replica.Node.Replication.IsReplica);
-        Assert.Equal((0, true), (primary.Node.Statistics.FullSyncs, primary.Node.Statistics.PartialSyncs > 0));
+        Assert.Equal((0, true), (primary.Node.State.Statistics.FullSyncs, primary.Node.State.Statistics.PartialSyncs > 0));
         Assert.NotEqual(-1, _net.RunUntil(() => replica.Node.Replication.Offset == primary.Node.Replication.Offset, 5_000));
         Assert.Equal(Family.Data(primary), Family.Data(replica));
     }

@@ -25,10 +25,10 @@ public sealed class SlowReplicaTests
             _family.Net.Run(30);
         }
 
-        Assert.True(replica.Node.Persistence.IsLoading);
+        Assert.True(replica.Node.Storage.Persistence.IsLoading);
         _family.AwaitUp(replica);
         _family.AwaitSame(replica, primary);
-        Assert.Equal(1, primary.Node.Statistics.FullSyncs);
+        Assert.Equal(1, primary.Node.State.Statistics.FullSyncs);
     }
 
     [Fact]
@@ -53,10 +53,10 @@ public sealed class SlowReplicaTests
         _family.Net.Run(10);
         _family.Run(primary, "CLIENT KILL TYPE replica");
         _family.Run(primary, "SET after 1");
-        Assert.True(replica.Node.Persistence.IsLoading);
+        Assert.True(replica.Node.Storage.Persistence.IsLoading);
         _family.AwaitUp(replica);
         _family.AwaitSame(replica, primary);
-        Assert.Equal((1, 1), (primary.Node.Statistics.FullSyncs, primary.Node.Statistics.PartialSyncs));
+        Assert.Equal((1, 1), (primary.Node.State.Statistics.FullSyncs, primary.Node.State.Statistics.PartialSyncs));
     }
 
     [Fact]
@@ -68,7 +68,7 @@ public sealed class SlowReplicaTests
         string data = Family.Data(primary);
         _family.Net.Run(10);
         primary.Kill();
-        Assert.NotEqual(-1, _family.Net.RunUntil(() => !replica.Node.Persistence.IsLoading, 20_000));
+        Assert.NotEqual(-1, _family.Net.RunUntil(() => !replica.Node.Storage.Persistence.IsLoading, 20_000));
         Assert.NotEqual(data, Family.Data(replica));
         Assert.Equal("+OK\r\n", _family.Run(replica, "REPLICAOF NO ONE"));
         Assert.Equal(data, Family.Data(replica));
@@ -90,11 +90,11 @@ public sealed class SlowReplicaTests
             _family.Net.Run(10);
         }
 
-        Assert.True(replica.Node.Persistence.IsLoading);
+        Assert.True(replica.Node.Storage.Persistence.IsLoading);
         Assert.Contains(replica.Disk.Keys, static path => path.Contains("temp-stream", StringComparison.Ordinal));
         _family.AwaitUp(replica);
         _family.AwaitSame(replica, primary);
-        Assert.Equal(1, primary.Node.Statistics.FullSyncs);
+        Assert.Equal(1, primary.Node.State.Statistics.FullSyncs);
         _family.Net.Run(100);
         Assert.DoesNotContain(replica.Disk.Keys, static path => path.Contains("temp-stream", StringComparison.Ordinal));
     }
@@ -134,7 +134,7 @@ public sealed class SlowReplicaTests
     private void AwaitLoading(NetHost replica)
     {
         _family.Run(replica, "REPLICAOF 127.0.0.1 6379");
-        Assert.NotEqual(-1, _family.Net.RunUntil(() => replica.Node.Persistence.IsLoading, 20_000));
+        Assert.NotEqual(-1, _family.Net.RunUntil(() => replica.Node.Storage.Persistence.IsLoading, 20_000));
         _family.Net.Run(10);
     }
 }

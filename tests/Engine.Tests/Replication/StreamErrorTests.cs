@@ -86,7 +86,7 @@ public sealed class StreamErrorTests
         _family.AwaitUp(replica);
         _family.Run(_primary, "SET b 2");
         _family.AwaitSame(replica, _primary);
-        Assert.Equal((1, 1), (_primary.Node.Statistics.FullSyncs, _primary.Node.Statistics.PartialSyncs));
+        Assert.Equal((1, 1), (_primary.Node.State.Statistics.FullSyncs, _primary.Node.State.Statistics.PartialSyncs));
         Assert.Contains("cmd=set", _family.Run(replica, "CLIENT LIST TYPE master"), StringComparison.Ordinal);
     }
 
@@ -103,7 +103,7 @@ public sealed class StreamErrorTests
         _family.Run(_primary, "SET n 3");
         _family.AwaitUp(replica);
         _family.AwaitSame(replica, _primary);
-        Assert.Equal((2, 0), (_primary.Node.Statistics.FullSyncs, _primary.Node.Statistics.PartialSyncs));
+        Assert.Equal((2, 0), (_primary.Node.State.Statistics.FullSyncs, _primary.Node.State.Statistics.PartialSyncs));
     }
 
     [Theory]
@@ -116,7 +116,7 @@ public sealed class StreamErrorTests
         _family.Net.Run(10);
         Assert.Contains(replica.Lines, static line => line.Contains("this form of the command 'SET'", StringComparison.Ordinal));
         _family.AwaitUp(replica);
-        Assert.Equal((2, 0), (_primary.Node.Statistics.FullSyncs, _primary.Node.Statistics.PartialSyncs));
+        Assert.Equal((2, 0), (_primary.Node.State.Statistics.FullSyncs, _primary.Node.State.Statistics.PartialSyncs));
     }
 
     [Fact]
@@ -129,7 +129,7 @@ public sealed class StreamErrorTests
             _family.Net.Run(100);
         }
 
-        Assert.InRange(_primary.Node.Statistics.FullSyncs, 5, 12);
+        Assert.InRange(_primary.Node.State.Statistics.FullSyncs, 5, 12);
         Assert.False(replica.Node.Replication.Replica.IsLinkUp);
     }
 
@@ -146,14 +146,14 @@ public sealed class StreamErrorTests
         string refusal = "";
         if (isLong)
         {
-            (replica.TickNs, replica.PumpMs, replica.Node.Options.BusyReplyThresholdMs) = (4_000_000, 20, 100);
+            (replica.TickNs, replica.PumpMs, replica.Node.State.Options.BusyReplyThresholdMs) = (4_000_000, 20, 100);
             _family.Net.At(1_000, () => refusal = other.Run("GET n"));
         }
 
         Send($"*3\r\n$4\r\nEVAL\r\n${script.Length}\r\n{script}\r\n$1\r\n0\r\n");
         _family.Net.Run(2_000);
         Assert.Equal(isLong, refusal.StartsWith("-BUSY", StringComparison.Ordinal));
-        Assert.Equal(failures, replica.Node.Statistics.UnexpectedErrorReplies);
+        Assert.Equal(failures, replica.Node.State.Statistics.UnexpectedErrorReplies);
         Assert.Equal("$1\r\n2\r\n", other.Run("GET n"));
     }
 

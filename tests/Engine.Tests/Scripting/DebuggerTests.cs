@@ -187,7 +187,7 @@ public sealed class DebuggerTests
         _client.Leave();
         Assert.Equal("$-1\r\n", _other.Run("GET k"));
         Assert.Equal("-NOTBUSY No scripts in execution right now.\r\n", _other.Run("SCRIPT KILL"));
-        Assert.Equal(1, _host.Node.Sessions.Count);
+        Assert.Equal(1, _host.Node.Serving.Sessions.Count);
     }
 
     [Theory]
@@ -197,7 +197,7 @@ public sealed class DebuggerTests
     {
         NetClient killer = _host.Connect();
         Debug("YES", Counts);
-        _host.Node.Options.BusyReplyThresholdMs = 100;
+        _host.Node.State.Options.BusyReplyThresholdMs = 100;
         (_host.TickNs, _host.PumpMs) = (100_000, 20);
         string? meanwhile = null;
         _family.Net.At(afterMs, () => _client.Send("step\r\n"u8.ToArray()));
@@ -215,7 +215,7 @@ public sealed class DebuggerTests
     public void An_endless_loop_ends_the_script_when_others_would_get_busy()
     {
         (_host.TickNs, _host.PumpMs) = (4_000_000, 20);
-        _host.Node.Options.BusyReplyThresholdMs = 1_000;
+        _host.Node.State.Options.BusyReplyThresholdMs = 1_000;
         Debug("YES", "while true do end");
         Assert.StartsWith("*1\r\n+<endsession>\r\n-ERR The script has run for too long without a stop. Is it an endless loop?",
             _client.Run("continue"));

@@ -2,6 +2,7 @@ using System.Text;
 using Hexad.Engine.Tests.Cluster;
 using Hexad.Engine.Tests.Replication;
 using Hexad.Options;
+using Hexad.Serving;
 using Xunit;
 
 namespace Hexad.Engine.Tests.Scripting;
@@ -28,9 +29,9 @@ public sealed class LongScriptTests
     [Fact]
     public void While_data_is_loaded_that_is_what_others_hear()
     {
-        _host.Node.Set(NodeConditions.Busy | NodeConditions.Loading, true);
+        _host.Node.State.Set(NodeConditions.Busy | NodeConditions.Loading, true);
         Assert.StartsWith("-LOADING ", _other.Run("GET k"), System.StringComparison.Ordinal);
-        _host.Node.Set(NodeConditions.Busy | NodeConditions.Loading, false);
+        _host.Node.State.Set(NodeConditions.Busy | NodeConditions.Loading, false);
     }
 
     [Fact]

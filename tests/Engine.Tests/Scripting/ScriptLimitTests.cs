@@ -2,6 +2,7 @@ using System;
 
 using Hexad.Engine.Tests.Cluster;
 using Hexad.Engine.Tests.Replication;
+using Hexad.Scripting;
 
 using Xunit;
 

@@ -49,7 +49,7 @@ public sealed class TransactionTests
         Assert.Equal($"${value.Length}\r\n{value}\r\n", _other.Run("GET before"));
         Assert.Equal($"${value.Length}\r\n{value}\r\n", _other.Run("GET after"));
         Assert.Contains("tot-mem=", _other.Run("CLIENT LIST"), System.StringComparison.Ordinal);
-        Assert.Equal(0, _host.Node.Transactions.MemoryBytes);
+        Assert.Equal(0, _host.Node.Serving.Transactions.MemoryBytes);
     }
 
     [Fact]

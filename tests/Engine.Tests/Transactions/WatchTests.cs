@@ -130,7 +130,7 @@ public sealed class WatchTests
         _client.Run("DISCARD");
         _other.Run("SET k 1");
         Assert.Equal(Done, Exec());
-        Assert.Equal(0, _host.Node.Watches.Count);
+        Assert.Equal(0, _host.Node.Serving.Watches.Count);
     }
 
     [Fact]
@@ -198,9 +198,9 @@ public sealed class WatchTests
     public void A_session_that_ends_leaves_no_watch_behind()
     {
         _client.Run("WATCH a b c a");
-        Assert.Equal(3, _host.Node.Watches.Count);
+        Assert.Equal(3, _host.Node.Serving.Watches.Count);
         _client.Run("QUIT");
-        Assert.Equal(0, _host.Node.Watches.Count);
+        Assert.Equal(0, _host.Node.Serving.Watches.Count);
         _other.Run("SET a 1");
     }
 

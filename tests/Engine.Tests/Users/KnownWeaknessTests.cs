@@ -3,6 +3,7 @@ using System.Linq;
 using System.Text;
 using Hexad.Engine.Tests.Cluster;
 using Hexad.Engine.Tests.Replication;
+using Hexad.Scripting;
 using Xunit;
 
 namespace Hexad.Engine.Tests.Users;

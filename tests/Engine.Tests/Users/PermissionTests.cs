@@ -1,9 +1,11 @@
 using System;
 using System.Linq;
 using System.Text;
+using Hexad.Access;
 using Hexad.Commands;
 using Hexad.Engine.Tests.Cluster;
 using Hexad.Engine.Tests.Replication;
+using Hexad.Serving;
 using Hexad.Wire.Resp;
 using Xunit;
 
@@ -61,7 +63,7 @@ public sealed class PermissionTests
                 var parser = new RequestParser();
                 parser.Parse(bytes, default);
                 Arguments call = parser.Request(0, bytes);
-                if (!Permissions.AllowsAtOnce(guest, row, call)) continue;
+                if (!_host.Node.Permissions.AllowsAtOnce(guest, row, call)) continue;
                 allowed++;
                 Assert.True(_host.Node.Permissions.Check(guest, row, call, 0, out _) == Denial.None, $"{row.FullName}, {count} words");
             }

@@ -76,7 +76,7 @@ public sealed class UserFileTests
         Assert.Equal("+OK\r\n", saved.Call("CONFIG", "REWRITE"));
         Assert.Equal(users, Restarted(saved.Files).Call("ACL", "LIST"));
 
-        saved.Node.Options.AclFile = loaded.Node.Options.AclFile = File;
+        saved.Node.State.Options.AclFile = loaded.Node.State.Options.AclFile = File;
         Assert.Equal("+OK\r\n", saved.Call("ACL", "SAVE"));
         loaded.Files[File] = saved.Files[File];
         Assert.Equal("+OK\r\n", loaded.Call("ACL", "LOAD"));
@@ -105,7 +105,7 @@ public sealed class UserFileTests
         {
             Path = "/main",
             Read = path => [new ConfigFileText(path, files[path], null)],
-            UserFault = UserLine.FaultOf,
+            UserFault = CommandTable.FaultOfUser,
         });
         Assert.Null(loader.Error);
         Conversation talk = new(loader.Options);

@@ -1,5 +1,6 @@
 using System;
 using System.Linq;
+using Hexad.Access;
 using Hexad.Commands;
 using Hexad.Core;
 using Hexad.Wire.Resp;
@@ -48,10 +49,10 @@ public sealed class UserRuleTests
         var dice = new SeededRandom(11);
         for (int round = 0; round < 3000; round++)
         {
-            var rights = new UserRights(allChannelsByDefault: false);
+            var rights = new UserRights(CommandTable.Set, allChannelsByDefault: false);
             string[] given = [.. Enumerable.Range(0, 1 + dice.Below(8)).Select(_ => rules[dice.Below(rules.Length)])];
             foreach (string rule in given) Assert.Null(UserRules.Apply(rights, rule));
-            var again = new UserRights(allChannelsByDefault: false);
+            var again = new UserRights(CommandTable.Set, allChannelsByDefault: false);
             foreach (string rule in rights.ToString().Split(' ')) Assert.Null(UserRules.Apply(again, rule));
             foreach (CommandRow row in CommandTable.AllRows())
             {
@@ -96,7 +97,7 @@ public sealed class UserRuleTests
     [Fact]
     public void Names_and_patterns_have_no_spaces()
     {
-        var rights = new UserRights(allChannelsByDefault: false);
+        var rights = new UserRights(CommandTable.Set, allChannelsByDefault: false);
         Assert.Equal("Syntax error", UserRules.Apply(rights, "~a b"));
         Assert.Equal("Syntax error", UserRules.Apply(rights, "&a\0"));
         Assert.Equal("Syntax error", UserRules.Apply(rights, "+select|a b"));
@@ -105,9 +106,10 @@ public sealed class UserRuleTests
     [Fact]
     public void A_file_is_read_as_a_whole_and_its_faults_show_no_passwords()
     {
-        var users = UserFile.Read("user a on >secret ~x\r\n\nuser b  +get \n", "users.acl", allChannelsByDefault: false, out _);
+        var users = UserFile.Read("user a on >secret ~x\r\n\nuser b  +get \n", "users.acl", CommandTable.Set, false, out _);
         Assert.Equal(["a", "b"], users!.Keys);
-        Assert.Null(UserFile.Read("user a <secret +nosuch\nuser a\nnobody b\nuser c (+get\n", "users.acl", false, out string errors));
+        Assert.Null(UserFile.Read(
+            "user a <secret +nosuch\nuser a\nnobody b\nuser c (+get\n", "users.acl", CommandTable.Set, false, out string errors));
         Assert.Equal("users.acl:1: The password you are trying to remove from the user does not exist. users.acl:1: Error in applying "
             + "operation '+nosuch': Unknown command or category name in ACL. WARNING: Duplicate user 'a' found on line 2. users.acl:3 "
             + "should start with user keyword followed by the username. users.acl:4: Unmatched parenthesis in selector definition. "
@@ -116,7 +118,7 @@ public sealed class UserRuleTests
 
     private static string Apply(string rules)
     {
-        var rights = new UserRights(allChannelsByDefault: false);
+        var rights = new UserRights(CommandTable.Set, allChannelsByDefault: false);
         string? error = UserRules.Join(rules.Split(' '), out _)!.Select(rule => UserRules.Apply(rights, rule))
             .FirstOrDefault(static fault => fault is not null);
         return error ?? rights.ToString();

@@ -1,6 +1,7 @@
 using System;
 using System.Linq;
 using System.Text;
+using Hexad.Access;
 using Hexad.Engine.Tests.Cluster;
 using Hexad.Engine.Tests.Introspection;
 using Hexad.Engine.Tests.Replication;
@@ -66,7 +67,7 @@ public sealed class UserTests
     [Fact]
     public void All_passwords_are_compared_whether_one_matches_or_not()
     {
-        var rights = new UserRights(allChannelsByDefault: false);
+        var rights = new UserRights(CommandTable.Set, allChannelsByDefault: false);
         string[] passwords = ["first", "second", "third"];
         foreach (string password in passwords) UserRules.Apply(rights, ">" + password);
         foreach (string password in passwords) Assert.True(rights.HasPassword(Core.Sha256.Of(Encoding.ASCII.GetBytes(password))));

@@ -1,5 +1,6 @@
 using System.Collections.Generic;
 using Hexad.Engine.Tests.Cluster;
+using Hexad.Web;
 using Xunit;
 
 namespace Hexad.Engine.Tests.Web;
@@ -52,6 +53,6 @@ public sealed class ExpositionTests
     {
         (_, NetHost host, NetClient client) = NetScene.Fresh();
         Assert.Equal("+OK\r\n", client.Call("CONFIG", "SET", "latency-tracking-info-percentiles", ""));
-        Assert.Contains("redis_latency_percentiles_usec_count{cmd=\"config|set\"} 1\n", new MetricsPage(host.Node).Text());
+        Assert.Contains("redis_latency_percentiles_usec_count{cmd=\"config|set\"} 1\n", host.Node.Web.Metrics());
     }
 }

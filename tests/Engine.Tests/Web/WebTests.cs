@@ -8,6 +8,8 @@ using Hexad.Cluster;
 using Hexad.Engine.Tests.Cluster;
 using Hexad.Engine.Tests.Introspection;
 using Hexad.Options;
+using Hexad.Serving;
+using Hexad.Web;
 using Xunit;
 
 namespace Hexad.Engine.Tests.Web;
@@ -172,7 +174,8 @@ public sealed partial class WebTests
 
     private static PeerReport ReportOfPeer(Node node)
     {
-        var report = new PeerReport(node, node.Cluster!.Machine.Nodes.All.First(static member => !member.IsMyself), before: null);
+        var report = new PeerReport(
+            node.State, node.Serving, node.Cluster!.Machine.Nodes.All.First(static member => !member.IsMyself), before: null);
         ((ILinkOwner)report).Opened(null!);
         return report;
     }

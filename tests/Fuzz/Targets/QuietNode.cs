@@ -3,8 +3,8 @@ using System.Collections.Generic;
 using System.Text;
 using Hexad.Core;
 using Hexad.Engine;
-using Hexad.Engine.Seam;
 using Hexad.Options;
+using Hexad.Serving.Seam;
 
 namespace Hexad.Fuzz.Targets;
 

@@ -1,8 +1,8 @@
 using System;
 using Hexad.Cluster;
 using Hexad.Core;
-using Hexad.Engine.Seam;
 using Hexad.Histories;
+using Hexad.Serving.Seam;
 using Hexad.Simulator.Virtual;
 using Hexad.Wire.Bus;
 

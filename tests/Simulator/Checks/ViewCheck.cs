@@ -1,7 +1,7 @@
 using System.Collections.Generic;
 using Hexad.Cluster;
 using Hexad.Core;
-using Hexad.Engine.Seam;
+using Hexad.Serving.Seam;
 using Hexad.Simulator.Virtual;
 using Hexad.Wire.Bus;
 

@@ -2,7 +2,7 @@ using System.Collections.Generic;
 using System.Linq;
 using System.Threading.Tasks;
 using Hexad.Core;
-using Hexad.Engine.Seam;
+using Hexad.Serving.Seam;
 using Hexad.Simulator.Checks;
 using Hexad.Simulator.Schedules;
 using Hexad.Simulator.Virtual;

@@ -1,6 +1,6 @@
 using System;
 using System.Threading.Tasks;
-using Hexad.Engine.Seam;
+using Hexad.Serving.Seam;
 using Hexad.Simulator.Virtual;
 
 namespace Hexad.Simulator.Load;

@@ -4,11 +4,13 @@ using System.Text;
 using Hexad.Cluster;
 using Hexad.Core;
 using Hexad.Engine;
-using Hexad.Engine.Seam;
 using Hexad.Keyspace;
+using Hexad.Migration;
 using Hexad.Options;
+using Hexad.Serving.Seam;
 using Hexad.Simulator.Checks;
 using Hexad.Simulator.Virtual;
+using Hexad.Storage;
 using Hexad.Structures;
 using Hexad.Wire;
 
@@ -59,7 +61,7 @@ public sealed class HexadOccupant : ClusterOccupant, IDisposable
 
     public override INode Node => _node;
 
-    public override SegmentPool Segments => _node.Segments;
+    public override SegmentPool Segments => _node.State.Segments;
 
     public override ClusterMachine? Cluster => _node.Cluster is { IsStarted: true } part ? part.Machine : null;
 
@@ -69,44 +71,44 @@ public sealed class HexadOccupant : ClusterOccupant, IDisposable
 
     public override ReplicationStatus Replication => _node.Cluster is null ? default : _node.Replication.Status;
 
-    public override bool HasLoaded => _node.Persistence.IsReady;
+    public override bool HasLoaded => _node.Storage.Persistence.IsReady;
 
     public override DataState Origin => new(_node.Replication.History.Id2, _node.Replication.History.SecondOffset + -1);
 
-    public override long FullResyncs => _node.Statistics.FullSyncs;
+    public override long FullResyncs => _node.State.Statistics.FullSyncs;
 
-    public override long PartialResyncs => _node.Statistics.PartialSyncs;
+    public override long PartialResyncs => _node.State.Statistics.PartialSyncs;
 
     public override void Validate()
     {
         Cluster?.Validate();
-        _node.Databases.Validate();
+        _node.State.Databases.Validate();
     }
 
-    public override long KeyCount => _node.Databases[0].KeyCount;
+    public override long KeyCount => _node.State.Databases[0].KeyCount;
 
-    public override long IncomingKeyCount => _node.Databases.IncomingCount;
+    public override long IncomingKeyCount => _node.State.Databases.IncomingCount;
 
     public override bool HasCopiedSlots => _node.SlotMigrations?.Export?.Task.State >= SlotTaskState.Following;
 
     public override KeyPlace Place(string key)
     {
         byte[] name = Encoding.UTF8.GetBytes(key);
-        if (_node.Databases[0].PeekRaw(name).Found) return KeyPlace.Visible;
-        return _node.Databases.Incoming(0).PeekRaw(name).Found ? KeyPlace.Hidden : KeyPlace.Nowhere;
+        if (_node.State.Databases[0].PeekRaw(name).Found) return KeyPlace.Visible;
+        return _node.State.Databases.Incoming(0).PeekRaw(name).Found ? KeyPlace.Hidden : KeyPlace.Nowhere;
     }
 
     public override string Digest()
     {
         Span<byte> digest = stackalloc byte[Sha1.Length];
-        DatasetDigest.OfAll(_node.Databases, digest);
+        DatasetDigest.OfAll(_node.State.Databases, digest);
         return Convert.ToHexString(digest);
     }
 
     public override SortedSet<string> KeyDigests()
     {
-        var keys = new KeyDigester(_node.Databases.Collections, new SortedSet<string>(StringComparer.Ordinal));
-        foreach (Database database in _node.Databases.All) database.Visit(ref keys);
+        var keys = new KeyDigester(_node.State.Databases.Collections, new SortedSet<string>(StringComparer.Ordinal));
+        foreach (Database database in _node.State.Databases.All) database.Visit(ref keys);
         return keys.Lines;
     }
 
@@ -149,5 +151,5 @@ public sealed class HexadOccupant : ClusterOccupant, IDisposable
     }
 
     /// <summary>Whether the node would load its present append-only file: not before the first base of its data is complete.</summary>
-    private bool IsLogged => _node.Options.AppendOnly && HasLoaded && !_node.Aof.LacksBase;
+    private bool IsLogged => _node.State.Options.AppendOnly && HasLoaded && !_node.Storage.Aof.LacksBase;
 }

@@ -1,5 +1,5 @@
 using Hexad.Cluster;
-using Hexad.Engine.Seam;
+using Hexad.Serving.Seam;
 using Hexad.Simulator.Checks;
 using Hexad.Simulator.Virtual;
 

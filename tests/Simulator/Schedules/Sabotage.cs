@@ -5,7 +5,8 @@ using System.Text;
 using Hexad.Cluster;
 using Hexad.Core;
 using Hexad.Engine;
-using Hexad.Engine.Seam;
+using Hexad.Serving;
+using Hexad.Serving.Seam;
 using Hexad.Simulator.Load;
 using Hexad.Simulator.Virtual;
 using Hexad.Wire.Bus;
@@ -127,7 +128,7 @@ internal sealed class Sabotage
         if (bytes.IndexOf("+CONTINUE"u8) >= 0) _links.Add(link);
         if (!_links.Contains(link) || Requests.Decode(bytes).Find(IsWrite) is not { } write) return;
         _links.Remove(link);
-        Session session = _node.Sessions.AddInternal();
+        Session session = _node.Serving.Sessions.AddInternal();
         session.Flags = SessionFlags.Primary;
         session.Receive(Requests.Encode(write));
     }

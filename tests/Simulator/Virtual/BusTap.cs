@@ -1,7 +1,7 @@
 using System;
 using System.Buffers.Binary;
 using Hexad.Core;
-using Hexad.Engine.Seam;
+using Hexad.Serving.Seam;
 using Hexad.Wire.Bus;
 
 namespace Hexad.Simulator.Virtual;

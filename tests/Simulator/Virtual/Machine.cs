@@ -122,7 +122,7 @@ public sealed class Machine
         return _nextEphemeralPort;
     }
 
-    internal string? Open(Process process, Engine.Seam.Listener listener)
+    internal string? Open(Process process, Hexad.Serving.Seam.Listener listener)
     {
         if (listener.IsUnix || listener.At.Address == "::*" || listener.At.Address.Contains(':')) return null;
         string address = listener.At.Address;
@@ -130,7 +130,7 @@ public sealed class Machine
         return _listeners.TryAdd(listener.At.Port, new ListenerSlot(process, listener)) ? null : "Address already in use";
     }
 
-    internal void Close(Engine.Seam.Listener listener)
+    internal void Close(Hexad.Serving.Seam.Listener listener)
     {
         if (_listeners.TryGetValue(listener.At.Port, out ListenerSlot slot) && slot.Listener == listener)
             _listeners.Remove(listener.At.Port);
@@ -138,10 +138,10 @@ public sealed class Machine
 
     internal void CloseAllOf(Process process)
     {
-        foreach (Engine.Seam.Listener listener in process.Listeners) Close(listener);
+        foreach (Hexad.Serving.Seam.Listener listener in process.Listeners) Close(listener);
     }
 
-    internal bool TryListener(int port, out Process? process, out Engine.Seam.Listener? listener)
+    internal bool TryListener(int port, out Process? process, out Hexad.Serving.Seam.Listener? listener)
     {
         bool found = _listeners.TryGetValue(port, out ListenerSlot slot);
         (process, listener) = (slot.Process, slot.Listener);
@@ -156,5 +156,5 @@ public sealed class Machine
 
     private long Drifted(long us) => us + us * DriftPpm / 1_000_000;
 
-    private readonly record struct ListenerSlot(Process Process, Engine.Seam.Listener Listener);
+    private readonly record struct ListenerSlot(Process Process, Hexad.Serving.Seam.Listener Listener);
 }

@@ -1,6 +1,6 @@
 using System;
 using Hexad.Core;
-using Hexad.Engine.Seam;
+using Hexad.Serving.Seam;
 using Hexad.Wire;
 
 namespace Hexad.Simulator.Virtual;

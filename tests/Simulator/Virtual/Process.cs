@@ -3,7 +3,7 @@ using System;
 using System.Collections.Generic;
 using System.IO;
 using Hexad.Core;
-using Hexad.Engine.Seam;
+using Hexad.Serving.Seam;
 
 namespace Hexad.Simulator.Virtual;
 

@@ -1,7 +1,7 @@
 using System;
 using System.Collections.Generic;
 using Hexad.Core;
-using Hexad.Engine.Seam;
+using Hexad.Serving.Seam;
 
 namespace Hexad.Simulator.Virtual;
 

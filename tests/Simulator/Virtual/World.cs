@@ -1,6 +1,6 @@
 using System.Collections.Generic;
 using Hexad.Core;
-using Hexad.Engine.Seam;
+using Hexad.Serving.Seam;
 using Hexad.Wire.Bus;
 
 namespace Hexad.Simulator.Virtual;
@@ -91,7 +91,7 @@ public sealed class World
     public IWatcher? Watcher { get; set; }
 
     /// <summary>Where the nodes' log lines go, or null: time in milliseconds, process, level, text.</summary>
-    public System.Action<long, Process, Engine.Seam.LogLevel, string>? LogSink { get; set; }
+    public System.Action<long, Process, Hexad.Serving.Seam.LogLevel, string>? LogSink { get; set; }
 
     /// <summary>Adds a machine that runs.</summary>
     public Machine AddMachine(string address)

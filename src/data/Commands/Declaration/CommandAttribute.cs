@@ -75,4 +75,10 @@ public sealed class CommandTableAttribute : Attribute
 {
     /// <summary>Whether to include the commands of referenced assemblies. Then a subcommand without its container is an error.</summary>
     public bool IncludeReferenced { get; set; }
+
+    /// <summary>
+    /// The class whose properties are the modules. A command lists those that it uses as parameters after its session, and gets each by
+    /// its type.
+    /// </summary>
+    public Type? Modules { get; set; }
 }

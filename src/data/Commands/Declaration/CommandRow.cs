@@ -36,7 +36,7 @@ public sealed unsafe class CommandRow
     /// <summary>The function of a data command; null for others. Its type is a function of ref CommandContext.</summary>
     public void* DataEntry { get; init; }
 
-    /// <summary>The function of an engine command; null for others. Its type is a function of ref CommandContext and Session.</summary>
+    /// <summary>The function of an engine command; null for others. It takes ref CommandContext, Session and Node.</summary>
     public void* EngineEntry { get; init; }
 
     public int Arity { get; }
@@ -87,6 +87,13 @@ public sealed unsafe class CommandRow
     public string[] History { get; init; } = [];
 
     internal PackedName Packed => packed;
+
+    /// <summary>Whether it needs nothing but its <see cref="CommandContext"/>.</summary>
+    public bool IsDataCommand => DataEntry != null;
+
+    /// <summary>Runs a data command.</summary>
+    [MethodImpl(MethodImplOptions.AggressiveInlining)]
+    public void Run(ref CommandContext call) => ((delegate* managed<ref CommandContext, void>)DataEntry)(ref call);
 
     /// <summary>Whether a call with this many arguments matches the arity.</summary>
     [MethodImpl(MethodImplOptions.AggressiveInlining)]

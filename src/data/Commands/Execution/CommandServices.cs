@@ -17,7 +17,7 @@ public abstract class CommandServices(Databases databases, NodeOptions options, 
     public Propagation Propagation { get; } = new();
 
     /// <summary>A buffer for the keys of one step of SCAN.</summary>
-    internal KeyBuffer Scanned { get; } = new();
+    public KeyBuffer Scanned { get; } = new();
 
     /// <summary>A buffer for the elements of SORT.</summary>
     internal SortRows Sorted { get; } = new();

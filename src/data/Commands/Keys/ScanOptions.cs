@@ -5,7 +5,7 @@ using Hexad.Keyspace;
 namespace Hexad.Commands;
 
 /// <summary>What SCAN and CLUSTERSCAN have in common: COUNT, MATCH, TYPE, and the reply.</summary>
-internal ref struct ScanOptions()
+public ref struct ScanOptions()
 {
     private const int StepsPerKey = 10;
     private ReadOnlySpan<byte> _pattern = "*"u8;

@@ -6,7 +6,7 @@ using Hexad.Wire.Resp;
 namespace Hexad.Commands;
 
 /// <summary>The options of SORT. Patterns are given by their index in the call, 0 for none.</summary>
-internal struct SortOptions
+public struct SortOptions
 {
     private const int FirstOption = 2;
 
@@ -74,7 +74,7 @@ internal struct SortOptions
     }
 
     /// <summary>The index of the key that a call of SORT stores to, even if the call is wrong; 0 if there is none.</summary>
-    internal static int StoredKeyOf(Arguments call)
+    public static int StoredKeyOf(Arguments call)
     {
         int found = 0;
         for (int i = FirstOption; i < call.Count; i++)

@@ -3,9 +3,9 @@ using System.Collections.Generic;
 using System.IO;
 
 using Hexad.Core;
-using Hexad.Engine.Seam;
 using Hexad.Host.Native;
 using Hexad.Options;
+using Hexad.Serving.Seam;
 using Hexad.Tls;
 
 namespace Hexad.Host.Encryption;

@@ -3,8 +3,8 @@ using System.Collections.Generic;
 using System.IO;
 using System.Threading;
 
-using Hexad.Engine.Seam;
 using Hexad.Host.Native;
+using Hexad.Serving.Seam;
 
 namespace Hexad.Host.Files;
 

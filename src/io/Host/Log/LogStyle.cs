@@ -12,7 +12,7 @@ using System.Text;
 
 using Hexad.Options;
 
-using LogLevel = Hexad.Engine.Seam.LogLevel;
+using LogLevel = Hexad.Serving.Seam.LogLevel;
 
 namespace Hexad.Host.Log;
 

@@ -3,11 +3,11 @@ using System.Runtime.InteropServices;
 using System.Text;
 using System.Threading;
 
-using Hexad.Engine.Seam;
 using Hexad.Host.Native;
 using Hexad.Options;
+using Hexad.Serving.Seam;
 
-using LogLevel = Hexad.Engine.Seam.LogLevel;
+using LogLevel = Hexad.Serving.Seam.LogLevel;
 
 namespace Hexad.Host.Log;
 

@@ -1,8 +1,8 @@
 using System;
 using System.Net;
 using Hexad.Core;
-using Hexad.Engine.Seam;
 using Hexad.Host.Sockets;
+using Hexad.Serving.Seam;
 using SocketAddress = Hexad.Host.Sockets.SocketAddress;
 
 namespace Hexad.Host.Loop;

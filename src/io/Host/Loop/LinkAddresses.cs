@@ -1,9 +1,9 @@
 using System;
 using System.Text;
 
-using Hexad.Engine.Seam;
 using Hexad.Host.Native;
 using Hexad.Host.Sockets;
+using Hexad.Serving.Seam;
 
 namespace Hexad.Host.Loop;
 

@@ -1,7 +1,7 @@
 using System.Collections.Generic;
 
-using Hexad.Engine.Seam;
 using Hexad.Host.Encryption;
+using Hexad.Serving.Seam;
 
 namespace Hexad.Host.Loop;
 

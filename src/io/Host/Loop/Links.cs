@@ -2,10 +2,10 @@ using System;
 using System.Collections.Generic;
 
 using Hexad.Core;
-using Hexad.Engine.Seam;
 using Hexad.Host.Encryption;
 using Hexad.Host.Native;
 using Hexad.Host.Sockets;
+using Hexad.Serving.Seam;
 using Hexad.Wire;
 
 namespace Hexad.Host.Loop;

@@ -3,12 +3,12 @@ using System.Collections.Concurrent;
 using System.Threading;
 
 using Hexad.Core;
-using Hexad.Engine.Seam;
 using Hexad.Host.Encryption;
 using Hexad.Host.Files;
 using Hexad.Host.Log;
 using Hexad.Host.Process;
 using Hexad.Host.Sockets;
+using Hexad.Serving.Seam;
 using Hexad.Wire;
 
 namespace Hexad.Host.Loop;

@@ -15,10 +15,10 @@ using System.Collections.Generic;
 using System.Net;
 
 using Hexad.Core;
-using Hexad.Engine.Seam;
 using Hexad.Host.Encryption;
 using Hexad.Host.Native;
 using Hexad.Host.Sockets;
+using Hexad.Serving.Seam;
 using Hexad.Tls;
 using Hexad.Wire;
 

@@ -1,8 +1,8 @@
 using System;
 using System.Collections.Concurrent;
 
-using Hexad.Engine.Seam;
 using Hexad.Host.Files;
+using Hexad.Serving.Seam;
 
 namespace Hexad.Host.Loop;
 

@@ -1,6 +1,6 @@
 using System.Runtime.InteropServices;
 
-using Hexad.Engine.Seam;
+using Hexad.Serving.Seam;
 
 namespace Hexad.Host.Native;
 

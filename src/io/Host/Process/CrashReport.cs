@@ -1,8 +1,8 @@
 using System;
 
 using Hexad.Core;
-using Hexad.Engine.Seam;
 using Hexad.Host.Log;
+using Hexad.Serving.Seam;
 
 namespace Hexad.Host.Process;
 

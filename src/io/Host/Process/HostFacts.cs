@@ -4,8 +4,8 @@ using System.IO;
 using System.Runtime.InteropServices;
 
 using Hexad.Core;
-using Hexad.Engine.Seam;
 using Hexad.Host.Native;
+using Hexad.Serving.Seam;
 
 namespace Hexad.Host.Process;
 

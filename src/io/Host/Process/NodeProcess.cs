@@ -4,14 +4,14 @@ using System.IO;
 
 using Hexad.Core;
 using Hexad.Engine;
-using Hexad.Engine.Seam;
 using Hexad.Host.Log;
 using Hexad.Host.Loop;
 using Hexad.Host.Native;
 using Hexad.Host.Sockets;
 using Hexad.Options;
+using Hexad.Serving.Seam;
 
-using LogLevel = Hexad.Engine.Seam.LogLevel;
+using LogLevel = Hexad.Serving.Seam.LogLevel;
 
 namespace Hexad.Host.Process;
 
@@ -95,7 +95,7 @@ internal sealed class NodeProcess : ILogSink, IDisposable
             _node = new Node(_options, _loop, HostFacts.Entropy());
             ShowTitle(_node);
             WarmCollector();
-            int code = _loop.Run(_node, _node.Segments);
+            int code = _loop.Run(_node, _node.State.Segments);
             if (isDaemon || _options.PidFile is not null) LibC.Unlink(PidPath);
             return code;
         }

@@ -4,11 +4,11 @@ using System.Linq;
 using System.Threading;
 
 using Hexad.Core;
-using Hexad.Engine.Seam;
 using Hexad.Host.Loop;
 using Hexad.Host.Native;
 using Hexad.Keyspace;
 using Hexad.Options;
+using Hexad.Serving.Seam;
 
 namespace Hexad.Host.Process;
 
@@ -50,9 +50,9 @@ public static class ServerProgram
                 StandardInput = input.StandardInput,
                 CommandLine = parsed.Lines,
                 Read = input.Read,
-                CommandExists = Engine.CommandNames.IsCommand,
-                CommandIsMissing = Engine.ForeignCommands.Has,
-                UserFault = Engine.UserLine.FaultOf,
+                CommandExists = Engine.CommandTable.IsCommand,
+                CommandIsMissing = Hexad.Serving.ForeignCommands.Has,
+                UserFault = Engine.CommandTable.FaultOfUser,
             });
             if (one.Error is not null) return Refuse(one.Error);
             loaded.Add(one);

@@ -2,8 +2,8 @@ using System;
 using System.Collections.Generic;
 using System.Runtime.InteropServices;
 
-using Hexad.Engine.Seam;
 using Hexad.Host.Native;
+using Hexad.Serving.Seam;
 
 namespace Hexad.Host.Process;
 

@@ -4,8 +4,8 @@ using System.Net.Sockets;
 using System.Text;
 using System.Threading;
 
-using Hexad.Engine.Seam;
 using Hexad.Options;
+using Hexad.Serving.Seam;
 
 namespace Hexad.Host.Process;
 

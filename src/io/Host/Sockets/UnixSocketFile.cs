@@ -1,5 +1,5 @@
-using Hexad.Engine.Seam;
 using Hexad.Host.Native;
+using Hexad.Serving.Seam;
 
 namespace Hexad.Host.Sockets;
 

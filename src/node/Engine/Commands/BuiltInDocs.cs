@@ -1,4 +1,5 @@
 using Hexad.Commands;
+using Hexad.Serving;
 using Hexad.Wire;
 using Hexad.Wire.Resp;
 

@@ -2,9 +2,11 @@
 using System;
 using System.Collections.Generic;
 using System.Text;
+using Hexad.Access;
 using Hexad.Commands;
 using Hexad.Core;
-using Hexad.Engine.Seam;
+using Hexad.Serving;
+using Hexad.Serving.Seam;
 
 namespace Hexad.Engine;
 
@@ -46,22 +48,22 @@ internal static class ClientCommands
             "9.0.0|Added the filters of CLIENT KILL and many more.",
         ],
         Tips = "nondeterministic_output")]
-    internal static void List(ref CommandContext call, Session session)
+    internal static void List(ref CommandContext call, Session session, NodeState node, ServingModule serving, UserTable users)
     {
         var sessions = new List<Session>();
-        if (call.Count == 2) sessions.AddRange(session.Node.Sessions.ByAge());
+        if (call.Count == 2) sessions.AddRange(serving.Sessions.ByAge());
         else if (call.Count > 3 && call.IsKeyword(2, "ID"u8) && IsOnlyIds(call))
         {
             for (int i = 3; i < call.Count; i++)
             {
                 if (!call.TryLong(i, out long id, "ERR Invalid client ID"u8)) return;
-                if (session.Node.Sessions.Find(id) is { } found) sessions.Add(found);
+                if (serving.Sessions.Find(id) is { } found) sessions.Add(found);
             }
         }
         else
         {
-            if (ClientFilter.Read(session.Node, call, 2, skipMe: false) is not { } filter) return;
-            foreach (Session other in session.Node.Sessions.ByAge())
+            if (ClientFilter.Read(node, users, call, 2, skipMe: false) is not { } filter) return;
+            foreach (Session other in serving.Sessions.ByAge())
                 if (filter.Matches(other) && !(filter.SkipMe && ReferenceEquals(other, session))) sessions.Add(other);
         }
 
@@ -125,12 +127,12 @@ internal static class ClientCommands
     [Command("CLIENT|REPLY", arity: 3, Flags.NoScript | Flags.Loading | Flags.Stale | Flags.NoMulti, Group.Connection, since: "3.2.0",
         syntax: "action:(ON | OFF | SKIP)",
         Summary = "Sets whether the server sends replies to this connection.", Complexity = "O(1)")]
-    internal static void Reply(ref CommandContext call, Session session)
+    internal static void Reply(ref CommandContext call, Session session, ServingModule serving)
     {
         if (call.IsKeyword(2, "ON"u8))
         {
             session.Flags &= ~(SessionFlags.ReplyOff | SessionFlags.ReplySkip);
-            session.Node.Dispatcher.ReplyTo(session).Ok();
+            serving.Dispatcher.ReplyTo(session).Ok();
         }
         else if (call.IsKeyword(2, "OFF"u8)) session.Flags |= SessionFlags.ReplyOff;
         else if (!call.IsKeyword(2, "SKIP"u8)) call.Reply.Error(ErrorReplies.Syntax);
@@ -179,34 +181,34 @@ internal static class ClientCommands
             "7.4.0|Added the `MAXAGE` filter.",
             "9.0.0|Added many more filters.",
         ])]
-    internal static void Kill(ref CommandContext call, Session session)
+    internal static void Kill(ref CommandContext call, Session session, NodeState node, ServingModule serving, UserTable users)
     {
         ClientFilter? filter = call.Count == 3
-            ? ClientFilter.OfAddress(session.Node, Encoding.UTF8.GetString(call[2]))
-            : ClientFilter.Read(session.Node, call, 2, skipMe: true);
+            ? ClientFilter.OfAddress(users, Encoding.UTF8.GetString(call[2]))
+            : ClientFilter.Read(node, users, call, 2, skipMe: true);
         if (filter is null) return;
         int killed = 0;
         bool killsItself = false;
-        foreach (Session other in session.Node.Sessions.ToArray())
+        foreach (Session other in serving.Sessions.ToArray())
         {
             bool itself = ReferenceEquals(other, session);
             if (!filter.Matches(other) || (itself && filter.SkipMe)) continue;
             killed++;
             if (itself) killsItself = true;
-            else session.Node.Sessions.Close(other, CloseMode.Now);
+            else serving.Sessions.Close(other, CloseMode.Now);
         }
 
         if (call.Count > 3) call.Reply.Integer(killed);
         else if (killed > 0) call.Reply.Ok();
         else call.Reply.Error("ERR No such client"u8);
-        if (killsItself) session.Node.Sessions.Close(session, CloseMode.AfterFlush);
+        if (killsItself) serving.Sessions.Close(session, CloseMode.AfterFlush);
     }
 
     [Command("CLIENT|PAUSE", arity: -3, Flags.Admin | Flags.NoScript | Flags.Loading | Flags.Stale, Group.Connection, since: "3.0.0",
         syntax: "timeout:integer [mode:(WRITE | ALL)^6.2.0]",
         Summary = "Suspends commands from all clients for a number of milliseconds.", Complexity = "O(1)",
         History = ["6.2.0|Added the `WRITE` and `ALL` modes."])]
-    internal static void Pause(ref CommandContext call, Session session)
+    internal static void Pause(ref CommandContext call, Session session, NodeState node, ServingModule serving)
     {
         bool all = true;
         if (call.Count > 4)
@@ -226,29 +228,28 @@ internal static class ClientCommands
         }
 
         if (!call.TryLong(2, out long milliseconds, "ERR timeout is not an integer or out of range"u8)) return;
-        Node node = session.Node;
         if (milliseconds < 0) call.Reply.Error("ERR timeout is negative"u8);
         else if (milliseconds > long.MaxValue - node.Now.Monotonic.Value) call.Reply.Error("ERR timeout is out of range"u8);
         else
         {
-            node.Pause.ByCommand.Begin(all ? PauseScope.Everything : PauseScope.Writes, node.Now.Monotonic + milliseconds);
+            serving.Pause.ByCommand.Begin(all ? PauseScope.Everything : PauseScope.Writes, node.Now.Monotonic + milliseconds);
             call.Reply.Ok();
         }
     }
 
     [Command("CLIENT|UNPAUSE", arity: 2, Flags.Admin | Flags.NoScript | Flags.Loading | Flags.Stale, Group.Connection, since: "6.2.0",
         Summary = "Resumes the clients that CLIENT PAUSE suspended.", Complexity = "O(N) where N is the number of suspended clients.")]
-    internal static void Unpause(ref CommandContext call, Session session)
+    internal static void Unpause(ref CommandContext call, Session session, ServingModule serving)
     {
         call.Reply.Ok();
-        session.Node.Pause.ByCommand.End();
+        serving.Pause.ByCommand.End();
     }
 
     [Command("CLIENT|UNBLOCK", arity: -3, Flags.Admin | Flags.NoScript | Flags.Loading | Flags.Stale, Group.Connection, since: "5.0.0",
         syntax: "client-id:integer [unblock-type:(TIMEOUT | ERROR)]",
         Summary = "Ends the blocking command of another client, as if it had timed out or failed.",
         Complexity = "O(log(N)) where N is the number of connections.")]
-    internal static void Unblock(ref CommandContext call, Session session)
+    internal static void Unblock(ref CommandContext call, Session session, ServingModule serving)
     {
         bool withError = call.Count == 4 && call.IsKeyword(3, "ERROR"u8);
         if (call.Count > 4)
@@ -264,7 +265,7 @@ internal static class ClientCommands
         }
 
         if (!call.TryLong(2, out long id)) return;
-        Session? target = session.Node.Sessions.Find(id);
+        Session? target = serving.Sessions.Find(id);
         if (target?.WaitsFor is not { } wait)
         {
             call.Reply.Integer(0);

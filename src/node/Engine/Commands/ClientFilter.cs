@@ -7,8 +7,10 @@
 using System;
 using System.Collections.Generic;
 using System.Text;
+using Hexad.Access;
 using Hexad.Commands;
 using Hexad.Core;
+using Hexad.Serving;
 
 namespace Hexad.Engine;
 
@@ -23,9 +25,9 @@ internal sealed class ClientFilter(UserTable users)
     public bool SkipMe { get; private set; }
 
     /// <summary>The connections from an address and port.</summary>
-    public static ClientFilter OfAddress(Node node, string address)
+    public static ClientFilter OfAddress(UserTable users, string address)
     {
-        var filter = new ClientFilter(node.Users);
+        var filter = new ClientFilter(users);
         filter._tests.Add(session => session.PeerText == address);
         return filter;
     }
@@ -33,25 +35,27 @@ internal sealed class ClientFilter(UserTable users)
     /// <summary>
     /// Reads the arguments from <paramref name="from"/> on; replies with an error and returns null if they are not valid.
     /// </summary>
-    public static ClientFilter? Read(Node node, in CommandContext call, int from, bool skipMe)
+    public static ClientFilter? Read(NodeState node, UserTable users, in CommandContext call, int from, bool skipMe)
     {
-        var filter = new ClientFilter(node.Users) { SkipMe = skipMe };
+        var filter = new ClientFilter(users) { SkipMe = skipMe };
         for (int at = from; at < call.Count;)
-            if (!filter.TryAdd(call, ref at)) return null;
+            if (!filter.TryAdd(node, call, ref at)) return null;
         return filter;
     }
 
     /// <summary>Whether a connection matches.</summary>
     public bool Matches(Session session) => _tests.TrueForAll(test => test(session));
 
-    private bool TryAdd(in CommandContext call, ref int at)
+    private bool TryAdd(NodeState node, in CommandContext call, ref int at)
     {
         if (at + 1 >= call.Count) return Refuse(call, ErrorReplies.Syntax);
         ReadOnlySpan<byte> argument = call[at];
         bool negated = argument.Length > 4 && Ascii.EqualsIgnoreCase(argument[..4], "NOT-"u8);
         if (negated) argument = argument[4..];
         int before = _tests.Count;
-        bool added = Ascii.EqualsIgnoreCase(argument, "ID"u8) ? TryIds(call, ref at, negated) : TryOne(call, argument, at + 1, negated);
+        bool added = Ascii.EqualsIgnoreCase(argument, "ID"u8)
+            ? TryIds(call, ref at, negated)
+            : TryOne(node, call, argument, at + 1, negated);
         if (!added) return false;
         at += 2;
         for (int i = before; negated && i < _tests.Count; i++)
@@ -63,7 +67,7 @@ internal sealed class ClientFilter(UserTable users)
         return true;
     }
 
-    private bool TryOne(in CommandContext call, ReadOnlySpan<byte> argument, int at, bool negated)
+    private bool TryOne(NodeState node, in CommandContext call, ReadOnlySpan<byte> argument, int at, bool negated)
     {
         string value = Encoding.UTF8.GetString(call[at]);
         byte[] bytes = call[at].ToArray();
@@ -80,9 +84,9 @@ internal sealed class ClientFilter(UserTable users)
         else if (Ascii.EqualsIgnoreCase(argument, "FLAGS"u8)) return TryFlags(call, value, negated ? "NOT-FLAGS" : "provided");
         else if (negated) return Refuse(call, ErrorReplies.Syntax);
         else if (Ascii.EqualsIgnoreCase(argument, "MAXAGE"u8))
-            return TrySeconds(call, at, "maxage", session => session.Node.Now.Monotonic - session.CreatedAt);
+            return TrySeconds(call, at, "maxage", session => node.Now.Monotonic - session.CreatedAt);
         else if (Ascii.EqualsIgnoreCase(argument, "IDLE"u8))
-            return TrySeconds(call, at, "idle", session => session.Node.Now.Monotonic - session.LastActive);
+            return TrySeconds(call, at, "idle", session => node.Now.Monotonic - session.LastActive);
         else if (Ascii.EqualsIgnoreCase(argument, "SKIPME"u8) && (call.IsKeyword(at, "YES"u8) || call.IsKeyword(at, "NO"u8)))
             SkipMe = call.IsKeyword(at, "YES"u8);
         else return Refuse(call, ErrorReplies.Syntax);

@@ -3,6 +3,7 @@ using System;
 using System.Text;
 using Hexad.Commands;
 using Hexad.Core;
+using Hexad.Serving;
 using Hexad.Wire.Resp;
 
 namespace Hexad.Engine;
@@ -49,16 +50,16 @@ internal static class CommandCommands
         syntax: "command [arg+]",
         Categories = Acl.Connection,
         Summary = "Returns the key names among the arguments of a command.", Complexity = "O(N) where N is the number of arguments.")]
-    internal static void GetKeys(ref CommandContext call, Session session) =>
-        Keys(session, call.Arguments.From(2), call.Reply, withFlags: false);
+    internal static void GetKeys(ref CommandContext call, Session session, ServingModule serving) =>
+        Keys(session, serving, call.Arguments.From(2), call.Reply, withFlags: false);
 
     [Command("COMMAND|GETKEYSANDFLAGS", arity: -3, Flags.Loading | Flags.Stale, Group.Server, since: "7.0.0",
         syntax: "command [arg+]",
         Categories = Acl.Connection,
         Summary = "Returns the key names among the arguments of a command, and how it accesses each key.",
         Complexity = "O(N) where N is the number of arguments.")]
-    internal static void GetKeysAndFlags(ref CommandContext call, Session session) =>
-        Keys(session, call.Arguments.From(2), call.Reply, withFlags: true);
+    internal static void GetKeysAndFlags(ref CommandContext call, Session session, ServingModule serving) =>
+        Keys(session, serving, call.Arguments.From(2), call.Reply, withFlags: true);
 
     [Command("COMMAND|HELP", arity: 2, Flags.Loading | Flags.Stale, Group.Server, since: "5.0.0",
         Categories = Acl.Connection,
@@ -140,11 +141,11 @@ internal static class CommandCommands
         CommandReplies.Docs(reply, row);
     }
 
-    private static void Keys(Session session, Arguments inner, ReplyWriter reply, bool withFlags)
+    private static void Keys(Session session, ServingModule serving, Arguments inner, ReplyWriter reply, bool withFlags)
     {
         // They may contain a password. The first two are COMMAND and its subcommand.
-        for (int i = 1; i < inner.Count; i++) session.Node.Dispatcher.Hide(i + 2);
-        CommandRow? row = session.Node.Dispatcher.Names.Find(inner);
+        for (int i = 1; i < inner.Count; i++) serving.Dispatcher.Hide(i + 2);
+        CommandRow? row = serving.Dispatcher.Names.Find(inner);
         string? error = row is null
             ? "ERR Invalid command specified"
             : !CommandKeys.HasKeys(row) ? "ERR The command has no key arguments"

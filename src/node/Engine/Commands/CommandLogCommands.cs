@@ -2,6 +2,7 @@ using System;
 using System.Text;
 using Hexad.Commands;
 using Hexad.Core;
+using Hexad.Serving;
 using Hexad.Structures;
 using Hexad.Wire.Resp;
 
@@ -16,26 +17,27 @@ internal static class CommandLogCommands
         syntax: "count:integer type:(SLOW | LARGE-REQUEST | LARGE-REPLY)",
         Summary = "Returns the latest entries of a log.",
         Complexity = "O(N) where N is the number of entries returned.", Tips = "request_policy:all_nodes nondeterministic_output")]
-    internal static void Get(ref CommandContext call, Session session)
+    internal static void Get(ref CommandContext call, Session session, ServingModule serving)
     {
-        if (TryCount(ref call, out long count) && TryLog(ref call, session, 3, out CommandLog? log)) Write(call.Reply, log!, count);
+        if (TryCount(ref call, out long count) && TryLog(ref call, session, serving, 3, out CommandLog? log))
+            Write(call.Reply, log!, count);
     }
 
     [Command("COMMANDLOG|LEN", arity: 3, Flags.Admin | Flags.Loading | Flags.Stale, Group.Server, since: "8.1.0",
         syntax: "type:(SLOW | LARGE-REQUEST | LARGE-REPLY)", Summary = "Returns the number of entries in a log.", Complexity = "O(1)",
         Tips = "request_policy:all_nodes response_policy:agg_sum nondeterministic_output")]
-    internal static void Length(ref CommandContext call, Session session)
+    internal static void Length(ref CommandContext call, Session session, ServingModule serving)
     {
-        if (TryLog(ref call, session, 2, out CommandLog? log)) call.Reply.Integer(log!.Count);
+        if (TryLog(ref call, session, serving, 2, out CommandLog? log)) call.Reply.Integer(log!.Count);
     }
 
     [Command("COMMANDLOG|RESET", arity: 3, Flags.Admin | Flags.Loading | Flags.Stale, Group.Server, since: "8.1.0",
         syntax: "type:(SLOW | LARGE-REQUEST | LARGE-REPLY)", Summary = "Deletes all entries of a log.",
         Complexity = "O(N) where N is the number of entries in the log.",
         Tips = "request_policy:all_nodes response_policy:all_succeeded")]
-    internal static void Reset(ref CommandContext call, Session session)
+    internal static void Reset(ref CommandContext call, Session session, ServingModule serving)
     {
-        if (TryLog(ref call, session, 2, out CommandLog? log)) Clear(ref call, log!);
+        if (TryLog(ref call, session, serving, 2, out CommandLog? log)) Clear(ref call, log!);
     }
 
     [Command("COMMANDLOG|HELP", arity: 2, Flags.Loading | Flags.Stale, Group.Server, since: "8.1.0",
@@ -62,9 +64,9 @@ internal static class CommandLogCommands
         return false;
     }
 
-    private static bool TryLog(ref CommandContext call, Session session, int at, out CommandLog? log)
+    private static bool TryLog(ref CommandContext call, Session session, ServingModule serving, int at, out CommandLog? log)
     {
-        CallObserver logs = session.Node.Observer;
+        CallObserver logs = serving.Observer;
         ReadOnlySpan<byte> type = call[at];
         log = Ascii.EqualsIgnoreCase(type, "slow"u8) ? logs.SlowLog
             : Ascii.EqualsIgnoreCase(type, "large-request"u8) ? logs.LargeRequests

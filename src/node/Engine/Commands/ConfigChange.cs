@@ -5,18 +5,20 @@
 using System;
 using System.Collections.Generic;
 using System.IO;
-using Hexad.Engine.Seam;
+using Hexad.Clustering;
 using Hexad.Options;
+using Hexad.Serving;
+using Hexad.Serving.Seam;
 using Hexad.Wire.Resp;
 
 namespace Hexad.Engine;
 
-internal sealed class ConfigChange(Session session, List<(string Name, OptionRow Row)> options)
+internal sealed class ConfigChange(Node node, Session session, List<(string Name, OptionRow Row)> options)
 {
     private const string AofStays = "The append-only file is in the current directory. First disable it: CONFIG SET appendonly no";
     private const string BusPortTooHigh = "The cluster bus port is 10000 above this port, which must therefore be 55535 or less";
 
-    private readonly Node _node = session.Node;
+    private readonly Node _node = node;
     private readonly List<string> _before = [];
     private bool _waits;
 
@@ -31,38 +33,38 @@ internal sealed class ConfigChange(Session session, List<(string Name, OptionRow
 
     public void Run(List<string> texts)
     {
-        foreach ((_, OptionRow row) in options) _before.Add(_node.Options.GetText(row));
+        foreach ((_, OptionRow row) in options) _before.Add(_node.State.Options.GetText(row));
         for (int i = 0; i < options.Count; i++)
         {
-            string? error = _node.Options.Set(options[i].Row, texts[i]);
+            string? error = _node.State.Options.Set(options[i].Row, texts[i]);
             if (error is null) continue;
             Restore();
-            _node.Dispatcher.ReplyTo(session).Error(Failed(options[i].Name, error));
+            _node.Serving.Dispatcher.ReplyTo(session).Error(Failed(options[i].Name, error));
             return;
         }
 
         if (Contradiction() is { } contradiction) Refuse(contradiction);
         else if (!Changed(OptionId.Directory)) TakeDump();
-        else if (_node.Options.AppendOnly && !Changed(OptionId.AppendOnly)) Refuse(Failed("dir", AofStays));
+        else if (_node.State.Options.AppendOnly && !Changed(OptionId.AppendOnly)) Refuse(Failed("dir", AofStays));
         else MoveFolder();
     }
 
     private string? Contradiction()
     {
-        if (Changed(OptionId.MaxClients) && _node.Host.Facts().MaxClients is var most && _node.Options.MaxClients > most)
+        if (Changed(OptionId.MaxClients) && _node.State.Host.Facts().MaxClients is var most && _node.State.Options.MaxClients > most)
             return Failed("maxclients", $"The operating system is not able to handle the specified number of clients, try with {most}");
-        if (_node.Cluster is not null && BusGreeting.WhyUnprotected(_node.Options) is { } open) return Failed(options[0].Name, open);
+        if (_node.Cluster is not null && BusGreeting.WhyUnprotected(_node.State.Options) is { } open) return Failed(options[0].Name, open);
         if (_node.Cluster is { BusPort: > ushort.MaxValue }) return Failed(ListenerOption ?? options[0].Name, BusPortTooHigh);
         string? changed = Changed(OptionId.MaxClients) ? "maxclients" : Changed(OptionId.MaxClientsReserved) ? "maxclients-reserved" : null;
-        return changed is not null && _node.Options.Contradiction is { } fault ? Failed(changed, fault) : null;
+        return changed is not null && _node.State.Options.Contradiction is { } fault ? Failed(changed, fault) : null;
     }
 
     private void MoveFolder()
     {
         string from = _before[options.FindIndex(o => o.Row.Id == OptionId.Directory)];
-        string to = Path.GetFullPath(_node.Options.Directory, Path.GetFullPath(from, "/"));
+        string to = Path.GetFullPath(_node.State.Options.Directory, Path.GetFullPath(from, "/"));
         Wait();
-        _node.Host.Submit(new FileWork
+        _node.State.Host.Submit(new FileWork
         {
             Worker = Worker.State,
             Verb = FileVerb.List,
@@ -71,7 +73,7 @@ internal sealed class ConfigChange(Session session, List<(string Name, OptionRow
             {
                 if (((FileWork)work).Fault == FileFault.None)
                 {
-                    _node.Options.Directory = to;
+                    _node.State.Options.Directory = to;
                     TakeDump();
                     return;
                 }
@@ -94,15 +96,15 @@ internal sealed class ConfigChange(Session session, List<(string Name, OptionRow
         }
 
         Wait();
-        _node.Files.TakeDump(refusal =>
+        _node.Storage.Files.TakeDump(refusal =>
         {
-            if (refusal is not null && _node.Options.Save.Rules.Length > 0) Refuse(Failed(name, refusal));
+            if (refusal is not null && _node.State.Options.Save.Rules.Length > 0) Refuse(Failed(name, refusal));
             else if (name == "dir" && _node.Cluster is { } cluster) TakeClusterConfig(cluster);
             else TakeAofFolder();
         });
     }
 
-    private void TakeClusterConfig(ClusterModule cluster) => _node.Files.Take(cluster.ConfigPath, Worker.State, (fault, text) =>
+    private void TakeClusterConfig(ClusterModule cluster) => _node.Storage.Files.Take(cluster.ConfigPath, Worker.State, (fault, text) =>
     {
         if (fault != FileFault.None)
             Refuse(Failed("dir", fault == FileFault.Locked ? cluster.ConfigIsTaken(text) : text));
@@ -111,14 +113,14 @@ internal sealed class ConfigChange(Session session, List<(string Name, OptionRow
 
     private void TakeAofFolder()
     {
-        if (!Changed(OptionId.AppendOnly) || !_node.Options.AppendOnly)
+        if (!Changed(OptionId.AppendOnly) || !_node.State.Options.AppendOnly)
         {
             LoadCertificates();
             return;
         }
 
         Wait();
-        _node.Aof.Prepare(fault =>
+        _node.Storage.Aof.Prepare(fault =>
         {
             if (fault is null) LoadCertificates();
             else Refuse(Failed("appendonly", fault));
@@ -189,20 +191,20 @@ internal sealed class ConfigChange(Session session, List<(string Name, OptionRow
             foreach ((_, OptionRow row) in options)
             {
                 updates |= row.Updates;
-                if (_node.Options.WarningAbout(row) is { } warning) _node.Host.Log(LogLevel.Warning, warning);
+                if (_node.State.Options.WarningAbout(row) is { } warning) _node.State.Host.Log(LogLevel.Warning, warning);
             }
 
             OptionChanges.Apply(_node, updates);
             if (Changed(OptionId.Directory))
             {
-                if (!_node.Options.AppendOnly) _node.Aof.FolderMoved();
+                if (!_node.State.Options.AppendOnly) _node.Storage.Aof.FolderMoved();
                 _node.Cluster?.FolderMoved();
             }
         }
 
-        _node.Persistence.ReleaseOldFiles();
+        _node.Storage.Persistence.ReleaseOldFiles();
         if (_waits) session.EndWait(reply => Write(reply, error));
-        else Write(_node.Dispatcher.ReplyTo(session), error);
+        else Write(_node.Serving.Dispatcher.ReplyTo(session), error);
     }
 
     private static void Write(ReplyWriter reply, string? error)
@@ -215,7 +217,7 @@ internal sealed class ConfigChange(Session session, List<(string Name, OptionRow
     {
         for (int i = 0; i < options.Count; i++)
         {
-            if (options[i].Row.Id == id) return _node.Options.GetText(options[i].Row) != _before[i];
+            if (options[i].Row.Id == id) return _node.State.Options.GetText(options[i].Row) != _before[i];
         }
 
         return false;
@@ -223,6 +225,6 @@ internal sealed class ConfigChange(Session session, List<(string Name, OptionRow
 
     private void Restore()
     {
-        for (int i = 0; i < options.Count; i++) _node.Options.Set(options[i].Row, _before[i]);
+        for (int i = 0; i < options.Count; i++) _node.State.Options.Set(options[i].Row, _before[i]);
     }
 }

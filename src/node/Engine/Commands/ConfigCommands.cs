@@ -8,6 +8,7 @@ using System.Text;
 using Hexad.Commands;
 using Hexad.Core;
 using Hexad.Options;
+using Hexad.Serving;
 using Hexad.Wire.Resp;
 
 namespace Hexad.Engine;
@@ -24,12 +25,12 @@ internal static class ConfigCommands
         Summary = "Returns the configuration parameters that match the given patterns, with their values.",
         Complexity = "O(N) where N is the number of patterns.",
         History = ["7.0.0|Accepts several patterns."])]
-    internal static void Get(ref CommandContext call, Session session)
+    internal static void Get(ref CommandContext call, Session session, Node node)
     {
         List<(string Name, OptionRow Row)> found = [];
         HashSet<string> seen = new(StringComparer.OrdinalIgnoreCase);
         for (int i = 2; i < call.Count; i++) Match(call[i], found, seen);
-        NodeOptions options = session.Node.Options;
+        NodeOptions options = node.State.Options;
         call.Reply.Map(found.Count);
         foreach ((string name, OptionRow row) in found)
         {
@@ -45,9 +46,9 @@ internal static class ConfigCommands
         Summary = "Sets configuration parameters of the running server. If one value is invalid, none is changed.",
         Complexity = "O(N) where N is the number of parameters.",
         History = ["7.0.0|Sets several parameters in one call."])]
-    internal static void Set(ref CommandContext call, Session session)
+    internal static void Set(ref CommandContext call, Session session, Node node)
     {
-        HideSecrets(call.Arguments, session.Node.Dispatcher);
+        HideSecrets(call.Arguments, node.Serving.Dispatcher);
         if (call.Count % 2 != 0)
         {
             call.Reply.Error(ErrorReplies.Syntax);
@@ -60,7 +61,7 @@ internal static class ConfigCommands
         {
             string name = LosslessUtf8.GetString(call[i]);
             string text = LosslessUtf8.GetString(call[i + 1]);
-            string? refusal = Refusal(session, name, text, options, out OptionRow? row);
+            string? refusal = Refusal(session, node, name, text, options, out OptionRow? row);
             if (refusal is not null)
             {
                 call.Reply.Error(refusal);
@@ -71,16 +72,16 @@ internal static class ConfigCommands
             texts.Add(text);
         }
 
-        new ConfigChange(session, options).Run(texts);
+        new ConfigChange(node, session, options).Run(texts);
     }
 
     [Command("CONFIG|RESETSTAT", arity: 2, Flags.Admin | Flags.NoScript | Flags.Loading | Flags.Stale, Group.Server, since: "2.0.0",
         Tips = "request_policy:all_nodes response_policy:all_succeeded",
         Summary = "Resets the statistics that INFO returns.", Complexity = "O(1)")]
-    internal static void ResetStat(ref CommandContext call, Session session)
+    internal static void ResetStat(ref CommandContext call, Session session, Node node)
     {
-        session.Node.ResetStatistics();
-        session.Node.Cluster?.SlotUse.Reset();
+        node.Serving.ResetStatistics();
+        node.Serving.SlotUse.Reset();
         call.Services.KeyspaceHits = 0;
         call.Services.ExpiredFields = 0;
         call.Services.KeyspaceMisses = 0;
@@ -90,9 +91,9 @@ internal static class ConfigCommands
     [Command("CONFIG|REWRITE", arity: 2, Flags.Admin | Flags.NoScript | Flags.Loading | Flags.Stale, Group.Server, since: "2.8.0",
         Tips = "request_policy:all_nodes response_policy:all_succeeded",
         Summary = "Writes the current configuration to the configuration file.", Complexity = "O(1)")]
-    internal static void Rewrite(ref CommandContext call, Session session)
+    internal static void Rewrite(ref CommandContext call, Session session, Node node)
     {
-        if (session.Node.Options.ConfigFile is { } path) new ConfigRewrite(session, path).Run();
+        if (node.State.Options.ConfigFile is { } path) new ConfigRewrite(node.State, node.StoredUsers, session, path).Run();
         else call.Reply.Error("ERR The server is running without a config file");
     }
 
@@ -142,7 +143,7 @@ internal static class ConfigCommands
 
     /// <summary>The error if an option may not be set now, or null.</summary>
     private static string? Refusal(
-        Session session, string name, string text, List<(string Name, OptionRow Row)> before, out OptionRow? row)
+        Session session, Node node, string name, string text, List<(string Name, OptionRow Row)> before, out OptionRow? row)
     {
         row = NodeOptions.Find(name);
         if (row is null)
@@ -150,11 +151,11 @@ internal static class ConfigCommands
                 (ForeignOptions.Has(name) ? ". This option of Redis or Valkey has no effect in Hexad"
                     : NodeOptions.Suggest(name) is { } question ? ". " + question : "");
         if (!row.Is(OptionTraits.Live)) return ConfigChange.Failed(name, "can't set immutable config");
-        if (row.Is(OptionTraits.Protected) && !session.Node.Admission.Allows(session.Node.Options.EnableProtectedConfigs, session))
+        if (row.Is(OptionTraits.Protected) && !session.MayDo(node.State.Options.EnableProtectedConfigs))
             return ConfigChange.Failed(name, "can't set protected config");
         if (row.Is(OptionTraits.Sensitive) && text == Redacted)
             return ConfigChange.Failed(name, $"{Redacted} is what CONFIG GET shows instead of a password");
-        if (row.Is(OptionTraits.DenyLoading) && session.Node.Persistence.IsLoading)
+        if (row.Is(OptionTraits.DenyLoading) && node.Storage.Persistence.IsLoading)
             return Encoding.ASCII.GetString(ErrorReplies.Loading);
         // As Redis: an option and its alias are no duplicates; the later one wins.
         return before.Exists(b => b.Name.Equals(name, StringComparison.OrdinalIgnoreCase))

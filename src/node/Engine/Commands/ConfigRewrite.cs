@@ -1,18 +1,18 @@
 // Runs one CONFIG REWRITE: reads the file, rewrites it in memory, and replaces it atomically, while the session is blocked.
+using Hexad.Access;
 using Hexad.Core;
-using Hexad.Engine.Seam;
 using Hexad.Options;
+using Hexad.Serving;
+using Hexad.Serving.Seam;
 
 namespace Hexad.Engine;
 
-internal sealed class ConfigRewrite(Session session, string path, bool everything = false)
+internal sealed class ConfigRewrite(NodeState node, StoredUsers storedUsers, Session session, string path, bool everything = false)
 {
-    private readonly Node _node = session.Node;
-
     public void Run()
     {
         session.Wait();
-        _node.Host.Submit(new FileWork
+        node.Host.Submit(new FileWork
         {
             Worker = Worker.State, Verb = FileVerb.Read, Path = path,
             WhenDone = work => Write((FileWork)work),
@@ -29,8 +29,8 @@ internal sealed class ConfigRewrite(Session session, string path, bool everythin
         }
 
         string text = ConfigRewriter.Rewrite(
-            TextFile.Read(read.Result), _node.Options, _node.StoredUsers.ConfigLines(), everything);
-        _node.Host.Submit(new FileWork
+            TextFile.Read(read.Result), node.Options, storedUsers.ConfigLines(), everything);
+        node.Host.Submit(new FileWork
         {
             Worker = Worker.State,
             Verb = FileVerb.Replace,
@@ -43,8 +43,8 @@ internal sealed class ConfigRewrite(Session session, string path, bool everythin
     private void Conclude(FileWork last)
     {
         bool done = last.Fault == FileFault.None;
-        if (done) _node.Host.Log(LogLevel.Notice, "CONFIG REWRITE executed with success.");
-        else _node.Host.Log(LogLevel.Warning, "CONFIG REWRITE failed: " + last.Error);
+        if (done) node.Host.Log(LogLevel.Notice, "CONFIG REWRITE executed with success.");
+        else node.Host.Log(LogLevel.Warning, "CONFIG REWRITE failed: " + last.Error);
         session.EndWait(reply =>
         {
             if (done) reply.Ok();

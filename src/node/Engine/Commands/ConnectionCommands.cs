@@ -1,9 +1,12 @@
 // Commands about the connection: authentication, protocol, database.
 using System;
 using System.Text;
+using Hexad.Access;
 using Hexad.Commands;
 using Hexad.Core;
-using Hexad.Engine.Seam;
+using Hexad.Messaging;
+using Hexad.Serving;
+using Hexad.Serving.Seam;
 using Hexad.Wire.Resp;
 
 namespace Hexad.Engine;
@@ -37,17 +40,19 @@ internal static class ConnectionCommands
         Flags.NoScript | Flags.Loading | Flags.Stale | Flags.Fast | Flags.NoAuth | Flags.AllowBusy | Flags.AllowSubscribed,
         Group.Connection, since: "1.0.0", Summary = "Closes the connection.",
         Complexity = "O(1)", Doc = DocFlags.Deprecated, DeprecatedSince = "7.2.0", ReplacedBy = "just closing the connection")]
-    internal static void Quit(ref CommandContext call, Session session)
+    internal static void Quit(ref CommandContext call, Session session, ServingModule serving)
     {
         call.Reply.Ok();
-        session.Node.Sessions.Close(session, CloseMode.AfterFlush);
+        serving.Sessions.Close(session, CloseMode.AfterFlush);
     }
 
     [Command("RESET", arity: 1,
         Flags.NoScript | Flags.Loading | Flags.Stale | Flags.Fast | Flags.NoAuth | Flags.AllowBusy | Flags.AllowSubscribed,
         Group.Connection, since: "6.2.0",
         Summary = "Resets the connection to the state of a new one.", Complexity = "O(1)")]
-    internal static void Reset(ref CommandContext call, Session session)
+    internal static void Reset(
+        ref CommandContext call, Session session, NodeState node, ServingModule serving, PubSubModule pubSub, KeyTracking tracking,
+        Admission admission)
     {
         if ((session.Flags & (SessionFlags.Replica | SessionFlags.Primary)) != 0)
         {
@@ -55,35 +60,34 @@ internal static class ConnectionCommands
             return;
         }
 
-        Node node = session.Node;
-        if ((session.Flags & SessionFlags.Monitor) != 0) node.Monitors.Remove(session);
-        node.Transactions.Discard(session);
-        node.PubSub.Forget(session);
-        node.Tracking.Stop(session);
+        if ((session.Flags & SessionFlags.Monitor) != 0) serving.Monitors.Remove(session);
+        serving.Transactions.Discard(session);
+        pubSub.Forget(session);
+        tracking.Stop(session);
         session.Flags &= SessionFlags.Closing | SessionFlags.Unix | SessionFlags.Internal;
-        node.Admission.BeDefault(session);
+        admission.BeDefault(session);
         session.Db = node.Databases[0];
         session.Name = [];
         session.Resp3 = false;
-        node.Dispatcher.ReplyTo(session).Simple("RESET"u8);
+        serving.Dispatcher.ReplyTo(session).Simple("RESET"u8);
     }
 
     [Command("SELECT", arity: 2, Flags.Loading | Flags.Stale | Flags.Fast, Group.Connection, since: "1.0.0",
         syntax: "index:integer",
         Summary = "Selects the database that this connection uses.", Complexity = "O(1)")]
-    internal static void Select(ref CommandContext call, Session session)
+    internal static void Select(ref CommandContext call, Session session, NodeState node)
     {
         if (!call.TryLong(1, out long index)) return;
         // The append-only file has the hidden databases of a cluster node, too.
         bool isFromLog = (session.Flags & SessionFlags.Primary) != 0;
-        Keyspace.Databases all = session.Node.Databases;
+        Keyspace.Databases all = node.Databases;
         bool exists = isFromLog ? all.Has(index) : index >= 0 && index < all.VisibleCount;
         if (index is < int.MinValue or > int.MaxValue) call.Reply.Error(ErrorReplies.IntegerOutOfRange);
         else if (!exists && all is { Settings.ClusterMode: true, VisibleCount: 1 }) call.Reply.Error(ErrorReplies.SelectInCluster);
         else if (!exists) call.Reply.Error(ErrorReplies.DbIndexOutOfRange);
         else
         {
-            session.Db = session.Node.Databases[(int)index];
+            session.Db = node.Databases[(int)index];
             call.Reply.Ok();
         }
     }
@@ -94,31 +98,30 @@ internal static class ConnectionCommands
         Summary = "Authenticates the connection with a password and, optionally, a username.",
         Complexity = "O(N) where N is the number of passwords of the user.",
         History = ["6.0.0|Added the `username` argument."])]
-    internal static void Auth(ref CommandContext call, Session session)
+    internal static void Auth(ref CommandContext call, Session session, ServingModule serving, UserTable users, Admission admission)
     {
-        Node node = session.Node;
-        for (int i = 1; i < call.Count; i++) node.Dispatcher.Hide(i);
+        for (int i = 1; i < call.Count; i++) serving.Dispatcher.Hide(i);
         if (call.Count > 3)
         {
             call.Reply.Error(ErrorReplies.Syntax);
             return;
         }
 
-        if (call.Count == 2 && node.Users.Default.Rights.HasNoPassword)
+        if (call.Count == 2 && users.Default.Rights.HasNoPassword)
         {
             call.Reply.Error(NoPasswordSet);
             return;
         }
 
         ReadOnlySpan<byte> user = call.Count == 3 ? call[1] : "default"u8;
-        if (!node.Admission.Authenticate(session, user, call[call.Count - 1], call[0]))
+        if (!admission.Authenticate(session, user, call[call.Count - 1], call[0]))
         {
             call.Reply.Error(WrongPassword);
             return;
         }
 
         call.Reply.Ok();
-        node.Users.CloseIfOverhearing(session);
+        users.CloseIfOverhearing(session);
     }
 
     [Command("HELLO", arity: -1, Flags.NoScript | Flags.Loading | Flags.Stale | Flags.Fast | Flags.NoAuth | Flags.AllowBusy,
@@ -126,9 +129,10 @@ internal static class ConnectionCommands
         syntax: "[arguments:{protover:integer [AUTH auth:{username password}] [SETNAME clientname]}]",
         Summary = "Sets the protocol version of the connection and returns details about the server.", Complexity = "O(1)",
         History = ["6.2.0|`protover` is optional: without it, the protocol version stays as it is."])]
-    internal static void Hello(ref CommandContext call, Session session)
+    internal static void Hello(
+        ref CommandContext call, Session session, NodeState node, ServingModule serving, UserTable users, Admission admission)
     {
-        session.Node.Dispatcher.HideAfter("AUTH"u8, 2, call.Arguments);
+        serving.Dispatcher.HideAfter("AUTH"u8, 2, call.Arguments);
         long version = session.Resp3 ? 3 : 2;
         if (call.Count >= 2)
         {
@@ -166,7 +170,7 @@ internal static class ConnectionCommands
             }
         }
 
-        if (credentials > 0 && !session.Node.Admission.Authenticate(session, call[credentials], call[credentials + 1], call[0]))
+        if (credentials > 0 && !admission.Authenticate(session, call[credentials], call[credentials + 1], call[0]))
         {
             call.Reply.Error(WrongPassword);
             return;
@@ -180,11 +184,11 @@ internal static class ConnectionCommands
 
         if (name is not null) session.Name = name;
         session.Resp3 = version == 3;
-        Describe(session.Node.Dispatcher.ReplyTo(session), session);
-        if (credentials > 0) session.Node.Users.CloseIfOverhearing(session);
+        Describe(serving.Dispatcher.ReplyTo(session), session, node);
+        if (credentials > 0) users.CloseIfOverhearing(session);
     }
 
-    private static void Describe(ReplyWriter reply, Session session)
+    private static void Describe(ReplyWriter reply, Session session, NodeState node)
     {
         reply.Map(7);
         reply.Bulk("server"u8);
@@ -196,9 +200,9 @@ internal static class ConnectionCommands
         reply.Bulk("id"u8);
         reply.Integer(session.Id);
         reply.Bulk("mode"u8);
-        reply.Bulk(session.Node.Options.ClusterEnabled ? "cluster"u8 : "standalone"u8);
+        reply.Bulk(node.Options.ClusterEnabled ? "cluster"u8 : "standalone"u8);
         reply.Bulk("role"u8);
-        reply.Bulk((session.Node.Conditions & (uint)NodeConditions.Replica) != 0 ? "replica"u8 : "master"u8);
+        reply.Bulk((node.Conditions & (uint)NodeConditions.Replica) != 0 ? "replica"u8 : "master"u8);
         reply.Bulk("modules"u8);
         ModuleList.Write(reply);
     }

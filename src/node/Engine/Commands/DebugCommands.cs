@@ -5,6 +5,9 @@ using System.Text;
 using Hexad.Commands;
 using Hexad.Core;
 using Hexad.Keyspace;
+using Hexad.Serving;
+using Hexad.Serving.Seam;
+using Hexad.Storage;
 using Hexad.Structures;
 using Hexad.Wire.Resp;
 
@@ -17,31 +20,31 @@ internal static class DebugCommands
     [Command("DEBUG", arity: -2, Flags.Admin | Flags.NoScript | Flags.Loading | Flags.Stale | Flags.Protected, Group.Server, since: "1.0.0",
         Summary = "Contains the subcommands for testing and debugging the server.",
         Complexity = "Depends on the subcommand.", Doc = DocFlags.SysCmd)]
-    internal static void Debug(ref CommandContext call, Session session)
+    internal static void Debug(ref CommandContext call, Session session, Node node)
     {
         string name = Encoding.Latin1.GetString(call[1]).ToLowerInvariant();
         bool done = call.Count switch
         {
-            2 => Alone(ref call, session, name),
-            _ => WithArguments(ref call, session, name),
+            2 => Alone(ref call, session, node, name),
+            _ => WithArguments(ref call, session, node, name),
         };
         if (!done) call.Reply.Error(ErrorReplies.WrongSubcommand(call[0], call[1]));
     }
 
-    private static bool Alone(ref CommandContext call, Session session, string name)
+    private static bool Alone(ref CommandContext call, Session session, Node node, string name)
     {
         switch (name)
         {
             case "digest": Digest(ref call); break;
             case "digest-value": call.Reply.Array(0); break;
-            case "reload": Reload(ref call, session); break;
-            case "loadaof": ReloadAof(session); break;
+            case "reload": Reload(ref call, session, node); break;
+            case "loadaof": ReloadAof(session, node); break;
             case "change-repl-id":
-                session.Node.Replication.ChangeHistory();
+                node.Replication.ChangeHistory();
                 call.Reply.Ok();
                 break;
-            case "config-rewrite-force-all" when session.Node.Options.ConfigFile is { } path:
-                new ConfigRewrite(session, path, everything: true).Run();
+            case "config-rewrite-force-all" when node.State.Options.ConfigFile is { } path:
+                new ConfigRewrite(node.State, node.StoredUsers, session, path, everything: true).Run();
                 break;
             case "stringmatch-test": call.Reply.Simple("Apparently Redis did not crash: test passed"u8); break;
             case "assert" or "panic" or "segfault":
@@ -54,61 +57,61 @@ internal static class DebugCommands
         return true;
     }
 
-    private static bool WithArguments(ref CommandContext call, Session session, string name)
+    private static bool WithArguments(ref CommandContext call, Session session, Node node, string name)
     {
         switch (name)
         {
             case "digest-value": DigestValues(ref call); break;
-            case "reload": Reload(ref call, session); break;
+            case "reload": Reload(ref call, session, node); break;
             case "object" when call.Count == 3 || (call.Count == 4 && call.IsKeyword(3, "FAST"u8)): Object(ref call); break;
             case "quicklist-packed-threshold" when call.Count == 3: DebugStructures.SetPlainBytes(ref call); break;
-            case "listpack" when call.Count == 3: DebugStructures.ShowPack(ref call, session); break;
-            case "quicklist" when call.Count <= 4: DebugStructures.ShowList(ref call, session); break;
+            case "listpack" when call.Count == 3: DebugStructures.ShowPack(ref call, session, node.State); break;
+            case "quicklist" when call.Count <= 4: DebugStructures.ShowList(ref call, session, node.State); break;
             case "sdslen" when call.Count == 3: Lengths(ref call); break;
             case "populate" when call.Count <= 5: Populate(ref call); break;
             case "protocol" when call.Count == 3: Protocol(ref call); break;
-            case "sleep" when call.Count == 3: Sleep(ref call, session); break;
+            case "sleep" when call.Count == 3: Sleep(ref call, session, node); break;
             case "set-active-expire" when call.Count == 3:
-                session.Node.Cron.Expires = !call[2].SequenceEqual("0"u8);
+                node.Serving.Cron.Expires = !call[2].SequenceEqual("0"u8);
                 call.Reply.Ok();
                 break;
             case "dict-resizing" when call.Count == 3:
-                session.Node.Databases.TablesShrink = !call[2].SequenceEqual("0"u8);
+                node.State.Databases.TablesShrink = !call[2].SequenceEqual("0"u8);
                 call.Reply.Ok();
                 break;
             case "pause-cron" when call.Count == 3:
-                session.Node.Cron.IsPaused = !call[2].SequenceEqual("0"u8);
+                node.Serving.Cron.IsPaused = !call[2].SequenceEqual("0"u8);
                 call.Reply.Ok();
                 break;
             case "drop-cluster-packet-filter" when call.Count == 3
                 && int.TryParse(call[2], NumberStyles.AllowLeadingSign, CultureInfo.InvariantCulture, out int type):
-                if (session.Node.Cluster is { } filtering) filtering.Unwanted = filtering.Unwanted with { Type = type };
+                if (node.Cluster is { } filtering) filtering.Unwanted = filtering.Unwanted with { Type = type };
                 call.Reply.Ok();
                 break;
             case "close-cluster-link-on-packet-drop" when call.Count == 3:
                 bool closesLink = !call[2].SequenceEqual("0"u8);
-                if (session.Node.Cluster is { } closing) closing.Unwanted = closing.Unwanted with { ClosesLink = closesLink };
+                if (node.Cluster is { } closing) closing.Unwanted = closing.Unwanted with { ClosesLink = closesLink };
                 call.Reply.Ok();
                 break;
-            case "clusterlink" when call.Count == 5 && call.IsKeyword(2, "KILL"u8): BreakLinks(ref call, session); break;
+            case "clusterlink" when call.Count == 5 && call.IsKeyword(2, "KILL"u8): BreakLinks(ref call, session, node); break;
             case "set-skip-checksum-validation" when call.Count == 3:
-                session.Node.ChecksPayloads = call[2].SequenceEqual("0"u8);
+                node.State.ChecksPayloads = call[2].SequenceEqual("0"u8);
                 call.Reply.Ok();
                 break;
             case "set-disable-deny-scripts" when call.Count == 3:
-                session.Node.Scripts.AllowsEveryCommand = !call[2].SequenceEqual("0"u8);
+                node.Scripts.AllowsEveryCommand = !call[2].SequenceEqual("0"u8);
                 call.Reply.Ok();
                 break;
             case "log" when call.Count == 3:
-                session.Node.Host.Log(Seam.LogLevel.Warning, "DEBUG LOG: " + Encoding.UTF8.GetString(call[2]));
+                node.State.Host.Log(LogLevel.Warning, "DEBUG LOG: " + Encoding.UTF8.GetString(call[2]));
                 call.Reply.Ok();
                 break;
             case "replicate":
-                session.Node.Replication.Inject(Encoded(ref call));
+                node.Replication.Inject(Encoded(ref call));
                 call.Reply.Ok();
                 break;
             case "aof-flush-sleep" when call.Count == 3 && NumberText.TryInt64(call[2], out long sleepUs):
-                session.Node.Aof.Writer.FlushDelayMs = sleepUs / 1000;
+                node.Storage.Aof.Writer.FlushDelayMs = sleepUs / 1000;
                 call.Reply.Ok();
                 break;
             case "error" when call.Count == 3: call.Reply.Error(call[2]); break;
@@ -147,7 +150,7 @@ internal static class DebugCommands
         }
     }
 
-    private static void Reload(ref CommandContext call, Session session)
+    private static void Reload(ref CommandContext call, Session session, Node node)
     {
         ReloadSteps steps = ReloadSteps.Save | ReloadSteps.Flush;
         for (int i = 2; i < call.Count; i++)
@@ -162,25 +165,25 @@ internal static class DebugCommands
             }
         }
 
-        if (!BeginReload(session)) return;
-        session.Node.Persistence.Reload(steps, loaded => session.EndWait(reply =>
+        if (!BeginReload(session, node)) return;
+        node.Storage.Persistence.Reload(steps, loaded => session.EndWait(reply =>
         {
             if (loaded) reply.Ok();
             else reply.Error("ERR Error trying to load the RDB dump, check server logs."u8);
         }));
     }
 
-    private static void ReloadAof(Session session)
+    private static void ReloadAof(Session session, Node node)
     {
-        if (BeginReload(session)) session.Node.Persistence.ReloadAof(() => session.EndWait(static reply => reply.Ok()));
+        if (BeginReload(session, node)) node.Storage.Persistence.ReloadAof(() => session.EndWait(static reply => reply.Ok()));
     }
 
     // One at a time: the first to finish would let writes in that the other one loses.
-    private static bool BeginReload(Session session)
+    private static bool BeginReload(Session session, Node node)
     {
-        bool isFree = !session.Node.Persistence.IsReloading;
+        bool isFree = !node.Storage.Persistence.IsReloading;
         if (isFree) session.Wait();
-        else session.Node.Dispatcher.ReplyTo(session).Error(ErrorReplies.Loading);
+        else node.Serving.Dispatcher.ReplyTo(session).Error(ErrorReplies.Loading);
         return isFree;
     }
 
@@ -325,10 +328,10 @@ internal static class DebugCommands
         reply.Bulk("Some real reply following the push reply"u8);
     }
 
-    private static void BreakLinks(ref CommandContext call, Session session)
+    private static void BreakLinks(ref CommandContext call, Session session, Node node)
     {
         bool to = call.IsKeyword(3, "TO"u8), from = call.IsKeyword(3, "FROM"u8), all = call.IsKeyword(3, "ALL"u8);
-        if (session.Node.Cluster is not { } cluster)
+        if (node.Cluster is not { } cluster)
             call.Reply.Error("ERR Debug option only available for cluster mode enabled setup!");
         else if (!HexId.TryParse(call[4], out HexId id) || cluster.Machine.Nodes.Find(new NodeId(id)) is not { } peer)
             call.Reply.Error($"ERR Unknown node {Encoding.Latin1.GetString(call[4])}");
@@ -343,10 +346,10 @@ internal static class DebugCommands
     }
 
     // The node cannot sleep: it spins until the time has passed on the host's clock.
-    private static void Sleep(ref CommandContext call, Session session)
+    private static void Sleep(ref CommandContext call, Session session, Node node)
     {
         if (!double.TryParse(call[2], NumberStyles.Float, CultureInfo.InvariantCulture, out double seconds)) seconds = 0;
-        Seam.IHost host = session.Node.Host;
+        IHost host = node.State.Host;
         long start = host.Ticks();
         long lengthNs = (long)(Math.Clamp(seconds, 0, 86400) * 1e9);
         long last = start;
@@ -357,7 +360,7 @@ internal static class DebugCommands
             last = now;
         }
 
-        session.Node.SleptMs += (last - start) / 1_000_000;
+        node.State.SleptMs += (last - start) / 1_000_000;
         call.Reply.Ok();
     }
 

@@ -5,6 +5,8 @@ using System.Globalization;
 using System.Text;
 using Hexad.Commands;
 using Hexad.Keyspace;
+using Hexad.Serving;
+using Hexad.Serving.Seam;
 using Hexad.Structures;
 
 namespace Hexad.Engine;
@@ -46,7 +48,7 @@ internal static class DebugStructures
     }
 
     /// <summary>DEBUG LISTPACK: logs every element of a listpack.</summary>
-    public static void ShowPack(ref CommandContext call, Session session)
+    public static void ShowPack(ref CommandContext call, Session session, NodeState node)
     {
         EntryRef entry = call.Db.PeekRaw(call[2]);
         if (!entry.Found)
@@ -76,12 +78,12 @@ internal static class DebugStructures
             }
         }
 
-        session.Node.Host.Log(Seam.LogLevel.Warning, lines.ToString());
+        node.Host.Log(LogLevel.Warning, lines.ToString());
         call.Reply.Simple("Listpack structure printed on stdout"u8);
     }
 
     /// <summary>DEBUG QUICKLIST: logs the nodes of a list.</summary>
-    public static void ShowList(ref CommandContext call, Session session)
+    public static void ShowList(ref CommandContext call, Session session, NodeState node)
     {
         EntryRef entry = call.Db.PeekRaw(call[2]);
         if (!entry.Found)
@@ -96,7 +98,7 @@ internal static class DebugStructures
             return;
         }
 
-        session.Node.Host.Log(Seam.LogLevel.Warning, Describe(call.Services.Databases.Collections.Lists, entry));
+        node.Host.Log(LogLevel.Warning, Describe(call.Services.Databases.Collections.Lists, entry));
         call.Reply.Simple("Quicklist structure printed on stdout"u8);
     }
 

@@ -4,8 +4,10 @@
 //
 // As Redis: METRICS comes first, and its unknown metrics are ignored next to a known one.
 using System;
+using Hexad.Clustering;
 using Hexad.Commands;
 using Hexad.Core;
+using Hexad.Serving;
 using Hexad.Wire.Resp;
 
 namespace Hexad.Engine;
@@ -20,12 +22,12 @@ internal static class HotKeysCommands
         syntax: "METRICS metrics:{count:integer [CPU] [NET]} [COUNT k:integer] [DURATION seconds:integer] [SAMPLE ratio:integer] " +
             "[SLOTS slots:{count:integer slot:integer+}]",
         Summary = "Starts to measure which keys cause the most load.", Complexity = "O(1)", Tips = "request_policy:special")]
-    internal static void Start(ref CommandContext call, Session session)
+    internal static void Start(ref CommandContext call, Session session, ServingModule serving, ClusterModule? cluster)
     {
-        HotKeys hotKeys = session.Node.Observer.HotKeys;
+        HotKeys hotKeys = serving.Observer.HotKeys;
         hotKeys.StopDue();
         if (hotKeys.Session is { IsActive: true }) call.Reply.Error("ERR hotkey tracking session already in progress"u8);
-        else if (Plan(ref call, session.Node, out string error) is not { } plan) call.Reply.Error(error);
+        else if (Plan(ref call, cluster, out string error) is not { } plan) call.Reply.Error(error);
         else
         {
             hotKeys.Start(plan);
@@ -35,9 +37,9 @@ internal static class HotKeysCommands
 
     [Command("HOTKEYS|STOP", arity: 2, Flags.Admin | Flags.NoScript, Group.Server, since: "8.6.0",
         Summary = "Stops measuring; the results remain.", Complexity = "O(1)", Tips = "request_policy:special")]
-    internal static void Stop(ref CommandContext call, Session session)
+    internal static void Stop(ref CommandContext call, Session session, ServingModule serving)
     {
-        HotKeys hotKeys = session.Node.Observer.HotKeys;
+        HotKeys hotKeys = serving.Observer.HotKeys;
         hotKeys.StopDue();
         if (hotKeys.Session is not { IsActive: true })
         {
@@ -52,9 +54,9 @@ internal static class HotKeysCommands
     [Command("HOTKEYS|GET", arity: 2, Flags.Admin | Flags.NoScript, Group.Server, since: "8.6.0",
         Summary = "Returns the keys that cause the most load.", Complexity = "O(K) where K is the number of keys returned.",
         Tips = "nondeterministic_output request_policy:special response_policy:special")]
-    internal static void Get(ref CommandContext call, Session session)
+    internal static void Get(ref CommandContext call, Session session, ServingModule serving)
     {
-        HotKeys hotKeys = session.Node.Observer.HotKeys;
+        HotKeys hotKeys = serving.Observer.HotKeys;
         hotKeys.StopDue();
         if (hotKeys.Session is { } tracking) Write(call.Reply, tracking);
         else if (hotKeys.Rates is { } rates) Write(call.Reply, rates);
@@ -63,9 +65,9 @@ internal static class HotKeysCommands
 
     [Command("HOTKEYS|RESET", arity: 2, Flags.Admin | Flags.NoScript, Group.Server, since: "8.6.0",
         Summary = "Deletes the results.", Complexity = "O(1)", Tips = "request_policy:special")]
-    internal static void Reset(ref CommandContext call, Session session)
+    internal static void Reset(ref CommandContext call, Session session, ServingModule serving)
     {
-        HotKeys hotKeys = session.Node.Observer.HotKeys;
+        HotKeys hotKeys = serving.Observer.HotKeys;
         hotKeys.StopDue();
         if (hotKeys.Session is { IsActive: true })
         {
@@ -92,7 +94,7 @@ internal static class HotKeysCommands
     ]);
 
     // Returns null and an error if the arguments are wrong.
-    private static HotKeyPlan? Plan(ref CommandContext call, Node node, out string error)
+    private static HotKeyPlan? Plan(ref CommandContext call, ClusterModule? cluster, out string error)
     {
         int at = 3;
         if (call.Count < 4 || !call.IsKeyword(2, "METRICS"u8))
@@ -102,7 +104,7 @@ internal static class HotKeysCommands
         }
 
         HotKeyPlan? plan = Metrics(ref call, ref at, out error);
-        while (plan is not null && at < call.Count) plan = Option(ref call, node, plan, ref at, out error);
+        while (plan is not null && at < call.Count) plan = Option(ref call, cluster, plan, ref at, out error);
         return plan;
     }
 
@@ -126,7 +128,7 @@ internal static class HotKeysCommands
         return cpu || net ? new HotKeyPlan(cpu, net) : null;
     }
 
-    private static HotKeyPlan? Option(ref CommandContext call, Node node, HotKeyPlan plan, ref int at, out string error)
+    private static HotKeyPlan? Option(ref CommandContext call, ClusterModule? cluster, HotKeyPlan plan, ref int at, out string error)
     {
         error = "ERR syntax error";
         int option = at++;
@@ -151,7 +153,7 @@ internal static class HotKeysCommands
 
         if (!call.IsKeyword(option, "SLOTS"u8)) return null;
         error = "ERR SLOTS parameter cannot be used in non-cluster mode";
-        return node.Cluster is not null && Slots(call, ref at, out error) is { } slots ? plan with { Slots = slots } : null;
+        return cluster is not null && Slots(call, ref at, out error) is { } slots ? plan with { Slots = slots } : null;
     }
 
     private static bool[]? Slots(in CommandContext call, ref int at, out string error)

@@ -3,6 +3,7 @@ using System;
 using System.Collections.Generic;
 using System.Text;
 using Hexad.Commands;
+using Hexad.Serving;
 
 namespace Hexad.Engine;
 
@@ -17,7 +18,7 @@ internal static class LatencyCommands
         Summary = "Returns a latency histogram for each of the given commands, or for all.",
         Complexity = "O(N) where N is the number of commands.",
         Tips = "nondeterministic_output request_policy:all_nodes response_policy:special")]
-    internal static void Histogram(ref CommandContext call, Session session)
+    internal static void Histogram(ref CommandContext call, Session session, NodeState node)
     {
         var rows = new List<CommandRow>();
         if (call.Count == 2) rows.AddRange(CommandTable.AllRows());
@@ -26,7 +27,7 @@ internal static class LatencyCommands
         int count = 0;
         foreach (CommandRow row in rows)
         {
-            if (session.Node.Statistics.Latencies[row.Id] is not { Count: > 0 } latencies) continue;
+            if (node.Statistics.Latencies[row.Id] is not { Count: > 0 } latencies) continue;
             Describe(ref call, row, latencies);
             count++;
         }
@@ -37,9 +38,9 @@ internal static class LatencyCommands
     [Command("LATENCY|LATEST", arity: 2, Flags.Admin | Flags.NoScript | Flags.Loading | Flags.Stale, Group.Server, since: "2.8.13",
         Summary = "Returns the latest latency sample of each event.",
         Complexity = "O(1)", Tips = "nondeterministic_output request_policy:all_nodes response_policy:special")]
-    internal static void Latest(ref CommandContext call, Session session)
+    internal static void Latest(ref CommandContext call, Session session, ServingModule serving)
     {
-        LatencyMonitor monitor = session.Node.Latency;
+        LatencyMonitor monitor = serving.Latency;
         call.Reply.Array(monitor.All.Count);
         foreach ((string name, LatencySeries series) in monitor.All)
         {
@@ -55,9 +56,9 @@ internal static class LatencyCommands
         syntax: "event",
         Summary = "Returns the recorded latency samples of an event.",
         Complexity = "O(1)", Tips = "nondeterministic_output request_policy:all_nodes response_policy:special")]
-    internal static void History(ref CommandContext call, Session session)
+    internal static void History(ref CommandContext call, Session session, ServingModule serving)
     {
-        LatencySeries? series = session.Node.Latency.Find(Encoding.Latin1.GetString(call[2]));
+        LatencySeries? series = serving.Latency.Find(Encoding.Latin1.GetString(call[2]));
         call.Reply.Array(series?.Samples.Count ?? 0);
         if (series is null) return;
         foreach (LatencySample sample in series.Samples)
@@ -72,9 +73,9 @@ internal static class LatencyCommands
         syntax: "[event+]",
         Summary = "Deletes the latency samples of the given events, or of all.",
         Complexity = "O(1)", Tips = "request_policy:all_nodes response_policy:agg_sum")]
-    internal static void Reset(ref CommandContext call, Session session)
+    internal static void Reset(ref CommandContext call, Session session, ServingModule serving)
     {
-        LatencyMonitor monitor = session.Node.Latency;
+        LatencyMonitor monitor = serving.Latency;
         int count = call.Count == 2 ? monitor.Reset() : 0;
         for (int i = 2; i < call.Count; i++)
             if (monitor.Reset(Encoding.Latin1.GetString(call[i]))) count++;
@@ -85,19 +86,19 @@ internal static class LatencyCommands
         syntax: "event",
         Summary = "Returns a text graph of the latency samples of an event.",
         Complexity = "O(1)", Tips = "nondeterministic_output request_policy:all_nodes response_policy:special")]
-    internal static void Graph(ref CommandContext call, Session session)
+    internal static void Graph(ref CommandContext call, Session session, ServingModule serving)
     {
         string name = Encoding.Latin1.GetString(call[2]);
-        if (session.Node.Latency.Find(name) is { } series)
-            call.Reply.Verbatim(Encoding.Latin1.GetBytes(session.Node.Latency.Graph(name, series)), "txt"u8);
+        if (serving.Latency.Find(name) is { } series)
+            call.Reply.Verbatim(Encoding.Latin1.GetBytes(serving.Latency.Graph(name, series)), "txt"u8);
         else call.Reply.Error($"ERR No samples available for event '{name}'");
     }
 
     [Command("LATENCY|DOCTOR", arity: 2, Flags.Admin | Flags.NoScript | Flags.Loading | Flags.Stale, Group.Server, since: "2.8.13",
         Summary = "Returns an analysis of the recorded latency samples in plain English.",
         Complexity = "O(1)", Tips = "nondeterministic_output request_policy:all_nodes response_policy:special")]
-    internal static void Doctor(ref CommandContext call, Session session) =>
-        call.Reply.Verbatim(Encoding.Latin1.GetBytes(session.Node.Latency.Diagnosis()), "txt"u8);
+    internal static void Doctor(ref CommandContext call, Session session, ServingModule serving) =>
+        call.Reply.Verbatim(Encoding.Latin1.GetBytes(serving.Latency.Diagnosis()), "txt"u8);
 
     [Command("LATENCY|HELP", arity: 2, Flags.Loading | Flags.Stale, Group.Server, since: "2.8.13",
         Summary = "Lists the subcommands of LATENCY.", Complexity = "O(1)")]

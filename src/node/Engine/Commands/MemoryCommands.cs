@@ -1,11 +1,16 @@
 // MEMORY: memory usage.
 using System;
 using System.Text;
+using Hexad.Clustering;
 using Hexad.Commands;
 using Hexad.Core;
-using Hexad.Engine.Seam;
 using Hexad.Keyspace;
 using Hexad.Options;
+using Hexad.Replicating;
+using Hexad.Scripting;
+using Hexad.Serving;
+using Hexad.Serving.Seam;
+using Hexad.Storage;
 
 namespace Hexad.Engine;
 
@@ -48,32 +53,33 @@ internal static class MemoryCommands
     [Command("MEMORY|STATS", arity: 2, Flags.None, Group.Server, since: "4.0.0",
         Summary = "Returns details about the memory usage of the server.",
         Complexity = "O(1)", Tips = "nondeterministic_output request_policy:all_shards response_policy:special")]
-    internal static void Stats(ref CommandContext call, Session session)
+    internal static void Stats(
+        ref CommandContext call, Session session, NodeState node, ServingModule serving, Functions functions, Scripts scripts,
+        StorageModule storage, ReplicationModule replication, ClusterModule? cluster)
     {
-        Node node = session.Node;
         ProcessFacts facts = node.Host.Facts();
-        long used = node.Eviction.AllBytes;
+        long used = serving.Eviction.AllBytes;
         long keys = node.Databases.UsedBytes - node.StartupBytes;
         long reserved = Math.Max(node.Databases.ReservedBytes, used);
-        long backlog = node.Replication.Backlog?.ReservedBytes ?? 0;
+        long backlog = replication.Backlog?.ReservedBytes ?? 0;
         call.Reply.BeginCounted();
         int count = 0;
-        Number(ref call, ref count, "peak.allocated", node.Eviction.PeakBytes);
+        Number(ref call, ref count, "peak.allocated", serving.Eviction.PeakBytes);
         Number(ref call, ref count, "total.allocated", used);
         Number(ref call, ref count, "startup.allocated", node.StartupBytes);
         Number(ref call, ref count, "replication.backlog", backlog);
-        Number(ref call, ref count, "clients.slaves", node.Replication.Primary.MemoryBytes);
-        Number(ref call, ref count, "clients.normal", node.ClientMemory.NormalBytes);
-        Number(ref call, ref count, "cluster.links", node.Cluster?.LinkBytes ?? 0);
-        Number(ref call, ref count, "aof.buffer", node.Aof.Writer.BufferedBytes);
-        Number(ref call, ref count, "lua.caches", node.Scripts.Cache.MemoryBytes);
-        Number(ref call, ref count, "functions.caches", node.Functions.Libraries.MemoryBytes);
+        Number(ref call, ref count, "clients.slaves", replication.Primary.MemoryBytes);
+        Number(ref call, ref count, "clients.normal", serving.ClientMemory.NormalBytes);
+        Number(ref call, ref count, "cluster.links", cluster?.LinkBytes ?? 0);
+        Number(ref call, ref count, "aof.buffer", storage.Aof.Writer.BufferedBytes);
+        Number(ref call, ref count, "lua.caches", scripts.Cache.MemoryBytes);
+        Number(ref call, ref count, "functions.caches", functions.Libraries.MemoryBytes);
         Number(ref call, ref count, "overhead.total", used - keys);
         Number(ref call, ref count, "keys.count", node.Databases.KeyCount);
         Number(ref call, ref count, "keys.bytes-per-key", node.Databases.KeyCount == 0 ? 0 : keys / node.Databases.KeyCount);
         Number(ref call, ref count, "dataset.bytes", keys);
         Ratio(ref call, ref count, "dataset.percentage", used == node.StartupBytes ? 0 : 100.0 * keys / (used - node.StartupBytes));
-        Ratio(ref call, ref count, "peak.percentage", 100.0 * used / Math.Max(1, node.Eviction.PeakBytes));
+        Ratio(ref call, ref count, "peak.percentage", 100.0 * used / Math.Max(1, serving.Eviction.PeakBytes));
         Number(ref call, ref count, "allocator.allocated", used);
         Number(ref call, ref count, "allocator.active", reserved);
         Number(ref call, ref count, "allocator.resident", facts.ResidentBytes);
@@ -91,29 +97,29 @@ internal static class MemoryCommands
     [Command("MEMORY|DOCTOR", arity: 2, Flags.None, Group.Server, since: "4.0.0",
         Summary = "Returns a report of possible memory problems in plain English.",
         Complexity = "O(1)", Tips = "nondeterministic_output request_policy:all_shards response_policy:special")]
-    internal static void Doctor(ref CommandContext call, Session session)
+    internal static void Doctor(
+        ref CommandContext call, Session session, NodeState node, ServingModule serving, Scripts scripts, ReplicationModule replication)
     {
-        Node node = session.Node;
-        long used = node.Eviction.AllBytes;
+        long used = serving.Eviction.AllBytes;
         var text = new StringBuilder();
         // Not only above the limit: after a refused write, the node is a little below it again, because that request is gone.
-        if (node.Eviction.WouldExceedLimit((long)(node.Options.MaxMemoryBytes / 10)) && !CanEvict(node))
+        if (serving.Eviction.WouldExceedLimit((long)(node.Options.MaxMemoryBytes / 10)) && !CanEvict(node))
             text.Append("More than 90% of maxmemory is in use, and maxmemory-policy allows no key to be evicted. At the limit, writes " +
                 "are refused. Delete keys, raise maxmemory, or set another policy.\n");
         if (used < 5 << 20) text.Append("The dataset is too small to analyze its memory usage.\n");
         else
         {
             double fragmentation = (double)node.Databases.ReservedBytes / Math.Max(1, node.Databases.UsedBytes);
-            if (node.Eviction.PeakBytes > used * 3 / 2)
+            if (serving.Eviction.PeakBytes > used * 3 / 2)
                 text.Append("The peak memory usage was much higher than the current usage. Memory that has not been returned to the " +
                     "operating system is reused for new keys.\n");
             if (fragmentation > 1.4)
                 text.Append(System.Globalization.CultureInfo.InvariantCulture,
-                    $"Memory is fragmented: {fragmentation:F2} bytes are allocated for each byte of data. {DefragAdvice(node)}\n");
-            long replicaBytes = node.Replication.Primary.MemoryBytes;
-            long clientBytes = node.ClientMemory.NormalBytes;
-            int replicaCount = node.Replication.Primary.Table.Count, scriptCount = node.Scripts.Cache.Count;
-            if (clientBytes / Math.Max(1, node.Sessions.Count) > LargeClientBytes)
+                    $"Memory is fragmented: {fragmentation:F2} bytes are allocated for each byte of data. {DefragAdvice(node, serving)}\n");
+            long replicaBytes = replication.Primary.MemoryBytes;
+            long clientBytes = serving.ClientMemory.NormalBytes;
+            int replicaCount = replication.Primary.Table.Count, scriptCount = scripts.Cache.Count;
+            if (clientBytes / Math.Max(1, serving.Sessions.Count) > LargeClientBytes)
                 text.Append($"Clients need {InfoText.Human(clientBytes)} for requests and replies. Some may read their replies too ")
                     .Append("slowly: look for large values of tot-mem in CLIENT LIST.\n");
             if (replicaBytes / Math.Max(1, replicaCount) > LargeReplicaBytes)
@@ -131,20 +137,20 @@ internal static class MemoryCommands
     [Command("MEMORY|PURGE", arity: 2, Flags.None, Group.Server, since: "4.0.0",
         Summary = "Returns unused memory to the operating system.",
         Complexity = "Depends on the amount of unused memory.", Tips = "request_policy:all_shards response_policy:all_succeeded")]
-    internal static void Purge(ref CommandContext call, Session session)
+    internal static void Purge(ref CommandContext call, Session session, NodeState node, ServingModule serving)
     {
         var budget = Structures.SliceBudget.Unlimited;
-        session.Node.Eviction.FreeRemoved(ref budget);
-        session.Node.Databases.ReturnUnusedMemory();
+        serving.Eviction.FreeRemoved(ref budget);
+        node.Databases.ReturnUnusedMemory();
         call.Reply.Ok();
     }
 
     [Command("MEMORY|MALLOC-STATS", arity: 2, Flags.None, Group.Server, since: "4.0.0",
         Summary = "Returns the statistics of the memory allocator.",
         Complexity = "O(1)", Tips = "nondeterministic_output request_policy:all_shards response_policy:special")]
-    internal static void MallocStats(ref CommandContext call, Session session)
+    internal static void MallocStats(ref CommandContext call, Session session, NodeState node)
     {
-        Databases databases = session.Node.Databases;
+        Databases databases = node.Databases;
         call.Reply.Verbatim(Encoding.UTF8.GetBytes($"used bytes: {databases.UsedBytes}\nallocated bytes: " +
             $"{databases.ReservedBytes}\nvalues waiting to be freed: {databases.PendingFreeCount}\n"), "txt"u8);
     }
@@ -160,7 +166,7 @@ internal static class MemoryCommands
         "USAGE <key> [SAMPLES <count>]", "    Return the number of bytes that <key> and its value use in memory.",
     ]);
 
-    private static bool CanEvict(Node node)
+    private static bool CanEvict(NodeState node)
     {
         EvictionPolicy policy = node.Options.MaxMemoryPolicy;
         if (policy == EvictionPolicy.NoEviction) return false;
@@ -171,9 +177,9 @@ internal static class MemoryCommands
         return false;
     }
 
-    private static string DefragAdvice(Node node) =>
+    private static string DefragAdvice(NodeState node, ServingModule serving) =>
         !node.Options.ActiveDefrag ? "To reduce this, turn on activedefrag."
-        : node.Cron.IgnoresWaste
+        : serving.Cron.IgnoresWaste
             ? "activedefrag is on, but ignores less than active-defrag-ignore-bytes. To reduce this, lower that option."
             : "activedefrag is on and reduces this.";
 

@@ -1,5 +1,6 @@
 // MODULE: Hexad loads no modules. Clients ask for the list to find out which commands there are, and configurations disable the command.
 using Hexad.Commands;
+using Hexad.Serving;
 
 namespace Hexad.Engine;
 

@@ -2,9 +2,13 @@
 using System;
 using System.Collections.Generic;
 using System.Text;
+using Hexad.Clustering;
 using Hexad.Commands;
 using Hexad.Core;
 using Hexad.Options;
+using Hexad.Scripting;
+using Hexad.Serving;
+using Hexad.Serving.Seam;
 
 namespace Hexad.Engine;
 
@@ -16,19 +20,19 @@ internal static class ServerCommands
         Complexity = "O(1)", Categories = Acl.Dangerous,
         Tips = "nondeterministic_output request_policy:all_shards response_policy:special",
         History = ["7.0.0|Accepts several `section` arguments."])]
-    internal static void Info(ref CommandContext call, Session session)
+    internal static void Info(ref CommandContext call, Session session, Node node)
     {
         var sections = new List<string>();
         for (int i = 1; i < call.Count; i++) sections.Add(Encoding.UTF8.GetString(call[i]));
-        call.Reply.Verbatim(LosslessUtf8.GetBytes(new InfoReport(session.Node).Text(sections)), "txt"u8);
+        call.Reply.Verbatim(LosslessUtf8.GetBytes(new InfoReport(node).Text(sections)), "txt"u8);
     }
 
     [Command("TIME", arity: 1, Flags.Loading | Flags.Stale | Flags.Fast, Group.Server, since: "2.6.0",
         Summary = "Returns the time of the server, as a Unix timestamp and microseconds.",
         Complexity = "O(1)", Tips = "nondeterministic_output")]
-    internal static void Time(ref CommandContext call, Session session)
+    internal static void Time(ref CommandContext call, Session session, NodeState node)
     {
-        long wallUs = session.Node.Now.WallUs;
+        long wallUs = node.Now.WallUs;
         call.Reply.Array(2);
         call.Reply.BulkInteger(wallUs / 1_000_000);
         call.Reply.BulkInteger(wallUs % 1_000_000);
@@ -36,7 +40,7 @@ internal static class ServerCommands
 
     [Command("MONITOR", arity: 1, Flags.Admin | Flags.NoScript | Flags.Loading | Flags.Stale, Group.Server, since: "1.0.0",
         Summary = "Streams all commands that the server processes to this connection.", Complexity = "O(1)")]
-    internal static void Monitor(ref CommandContext call, Session session)
+    internal static void Monitor(ref CommandContext call, Session session, ServingModule serving)
     {
         if (!call.MayBlock)
         {
@@ -46,7 +50,7 @@ internal static class ServerCommands
 
         if ((session.Flags & (SessionFlags.Monitor | SessionFlags.Replica)) != 0) return;
         call.Reply.Ok();
-        session.Node.Monitors.Add(session);
+        serving.Monitors.Add(session);
     }
 
     [Command("SHUTDOWN", arity: -1, Flags.Admin | Flags.NoScript | Flags.Loading | Flags.Stale | Flags.NoMulti | Flags.AllowBusy,
@@ -55,7 +59,9 @@ internal static class ServerCommands
         Summary = "Saves the dataset, if configured, and stops the server.",
         Complexity = "O(N) when saving, where N is the number of keys.",
         History = ["7.0.0|Added the `NOW`, `FORCE` and `ABORT` options."])]
-    internal static void ShutDown(ref CommandContext call, Session session)
+    internal static void ShutDown(
+        ref CommandContext call, Session session, NodeState node, ServingModule serving, Scripts scripts, ClusterModule? cluster,
+        Shutdown shutdown)
     {
         var ways = ShutdownModes.Default;
         bool abort = false;
@@ -75,31 +81,36 @@ internal static class ServerCommands
             }
         }
 
-        if (session.Node.Scripts.Running is { } script)
+        if (scripts.Running is { } script)
         {
             // Nothing can be saved in the middle of a script, nor handed over.
-            if ((ways & ShutdownModes.NoSave) == 0) call.Reply.Error(session.Node.Scripts.BusyError);
-            else script.Abandon();
+            if ((ways & ShutdownModes.NoSave) == 0) call.Reply.Error(serving.LongScripts.BusyError);
+            else
+            {
+                script.Abandon();
+                shutdown.Begin(null, ShutdownModes.NoSave | ShutdownModes.Now | ShutdownModes.Force);
+            }
+
             return;
         }
 
         const ShutdownModes Both = ShutdownModes.Save | ShutdownModes.NoSave;
         if ((ways & Both) == Both || (abort && ways != ShutdownModes.Default)) call.Reply.Error(ErrorReplies.Syntax);
-        else if ((ways & ShutdownModes.Failover) != 0 && session.Node.Cluster is null)
+        else if ((ways & ShutdownModes.Failover) != 0 && cluster is null)
             call.Reply.Error("ERR SHUTDOWN FAILOVER is only supported in cluster mode."u8);
         else if (!abort)
         {
-            session.Node.Host.Log(Seam.LogLevel.Warning, "User requested shutdown...");
-            session.Node.Shutdown.Begin(session, ways);
+            node.Host.Log(LogLevel.Warning, "User requested shutdown...");
+            shutdown.Begin(session, ways);
         }
-        else if (session.Node.Shutdown.Abort()) session.Node.Dispatcher.ReplyTo(session).Ok();
+        else if (shutdown.Abort()) serving.Dispatcher.ReplyTo(session).Ok();
         else call.Reply.Error("ERR No shutdown in progress."u8);
     }
 
     [Command("LOLWUT", arity: -1, Flags.ReadOnly | Flags.Fast, Group.Server, since: "5.0.0",
         syntax: "[VERSION version:integer]",
         Summary = "Returns a piece of computer art and the version of the server.", Complexity = "O(1)")]
-    internal static void Lolwut(ref CommandContext call, Session session)
+    internal static void Lolwut(ref CommandContext call, Session session, NodeState node)
     {
         if (call.Count > 1 && call.IsKeyword(1, "VERSION"u8) && (call.Count < 3 || !NumberText.TryInt64(call[2], out _)))
         {
@@ -108,6 +119,6 @@ internal static class ServerCommands
         }
 
         string versions = $"Redis ver. {Versions.Redis}, Hexad {Versions.Hexad}\n";
-        call.Reply.Verbatim(Encoding.UTF8.GetBytes(LolwutDrawing.Draw(session.Node.SeededRandom) + versions), "txt"u8);
+        call.Reply.Verbatim(Encoding.UTF8.GetBytes(LolwutDrawing.Draw(node.SeededRandom) + versions), "txt"u8);
     }
 }

@@ -1,5 +1,6 @@
 using System;
 using Hexad.Commands;
+using Hexad.Serving;
 
 namespace Hexad.Engine;
 
@@ -12,24 +13,25 @@ internal static class SlowlogCommands
         Summary = "Returns the latest entries of the slow log.",
         Complexity = "O(N) where N is the number of entries returned.", Tips = "request_policy:all_nodes nondeterministic_output",
         History = ["4.0.0|Entries include the address and the name of the client."])]
-    internal static void Get(ref CommandContext call, Session session)
+    internal static void Get(ref CommandContext call, Session session, ServingModule serving)
     {
         long count = 10;
         if (call.Count > 3) call.Reply.Error(ErrorReplies.WrongSubcommand(call[0], call[1]));
         else if (call.Count < 3 || CommandLogCommands.TryCount(ref call, out count))
-            CommandLogCommands.Write(call.Reply, session.Node.Observer.SlowLog, count);
+            CommandLogCommands.Write(call.Reply, serving.Observer.SlowLog, count);
     }
 
     [Command("SLOWLOG|LEN", arity: 2, Flags.Admin | Flags.Loading | Flags.Stale, Group.Server, since: "2.2.12",
         Summary = "Returns the number of entries in the slow log.",
         Complexity = "O(1)", Tips = "request_policy:all_nodes response_policy:agg_sum nondeterministic_output")]
-    internal static void Length(ref CommandContext call, Session session) => call.Reply.Integer(session.Node.Observer.SlowLog.Count);
+    internal static void Length(ref CommandContext call, Session session, ServingModule serving) =>
+        call.Reply.Integer(serving.Observer.SlowLog.Count);
 
     [Command("SLOWLOG|RESET", arity: 2, Flags.Admin | Flags.Loading | Flags.Stale, Group.Server, since: "2.2.12",
         Summary = "Deletes all entries of the slow log.", Complexity = "O(N) where N is the number of entries in the slow log.",
         Tips = "request_policy:all_nodes response_policy:all_succeeded")]
-    internal static void Reset(ref CommandContext call, Session session) =>
-        CommandLogCommands.Clear(ref call, session.Node.Observer.SlowLog);
+    internal static void Reset(ref CommandContext call, Session session, ServingModule serving) =>
+        CommandLogCommands.Clear(ref call, serving.Observer.SlowLog);
 
     [Command("SLOWLOG|HELP", arity: 2, Flags.Loading | Flags.Stale, Group.Server, since: "6.2.0",
         Summary = "Lists the subcommands of SLOWLOG.", Complexity = "O(1)")]

@@ -49,10 +49,11 @@ internal sealed class AgreementRun
 
     /// <summary>The commands that have succeeded on the primary.</summary>
     public IEnumerable<CommandRow> Succeeded =>
-        CommandTable.AllRows().Where(row => _primary.Node.Statistics.ByCommand[row.Id] is var counted && counted.Calls > counted.Failed);
+        CommandTable.AllRows().Where(row =>
+            _primary.Node.State.Statistics.ByCommand[row.Id] is var counted && counted.Calls > counted.Failed);
 
     /// <summary>How many keys and hash fields have expired on the primary.</summary>
-    public (long Keys, long Fields) Expired => (_primary.Node.Statistics.ExpiredKeys, _primary.Node.Services.ExpiredFields);
+    public (long Keys, long Fields) Expired => (_primary.Node.State.Statistics.ExpiredKeys, _primary.Node.Serving.Services.ExpiredFields);
 
     private NodeNet Net => _family.Net;
 
@@ -65,7 +66,7 @@ internal sealed class AgreementRun
     {
         for (int round = 1; round <= Rounds; round++)
         {
-            _primary.Node.Cron.Expires = _random.Percent(50);
+            _primary.Node.Serving.Cron.Expires = _random.Percent(50);
             int disturbed = _random.Below(StepsPerRound);
             for (int step = 0; step < StepsPerRound; step++)
             {
@@ -128,15 +129,15 @@ internal sealed class AgreementRun
         AssertNoFailure(_replica, "the replica");
         if (!IsCluster) _replica.Change = options => options.ReplicaOf = ReplicaSource.To("127.0.0.1", _primary.Port);
         // SHUTDOWN is refused while the first file after a full copy is written.
-        _family.Reboot(_replica, orderly: _random.Percent(50) && !_replica.Node.Aof.LacksBase);
+        _family.Reboot(_replica, orderly: _random.Percent(50) && !_replica.Node.Storage.Aof.LacksBase);
     }
 
     // Nothing changes on the primary from here on, and everything arrives.
     private void Settle()
     {
         _writes.Finish();
-        _primary.Node.Cron.Expires = false;
-        bool isLevel = Net.RunUntil(() => _replica.Node.Statistics.UnexpectedErrorReplies > 0 || IsLevel(), 20_000) >= 0;
+        _primary.Node.Serving.Cron.Expires = false;
+        bool isLevel = Net.RunUntil(() => _replica.Node.State.Statistics.UnexpectedErrorReplies > 0 || IsLevel(), 20_000) >= 0;
         Net.Run(5);
         AssertNoFailure(_replica, "the replica");
         Assert.True(isLevel, $"Seed {_seed}: the replica does not catch up.\n{string.Join('\n', _replica.Lines.TakeLast(10))}");
@@ -144,7 +145,7 @@ internal sealed class AgreementRun
 
     private bool IsLevel() => _replica.Node.Replication.Replica is { IsLinkUp: true, IsCatchingUp: false }
         && _replica.Node.Replication.Offset == _primary.Node.Replication.Offset
-        && _replica.Node.Aof is { IsRewriting: false, IsComplete: true } && !_primary.Node.Aof.IsRewriting;
+        && _replica.Node.Storage.Aof is { IsRewriting: false, IsComplete: true } && !_primary.Node.Storage.Aof.IsRewriting;
 
     private NetHost Reload(NetHost source)
     {
@@ -152,15 +153,15 @@ internal sealed class AgreementRun
         _reloaded.Disk.Clear();
         foreach ((string path, byte[] bytes) in source.Disk) _reloaded.Disk[path] = bytes;
         _reloaded.Boot();
-        _reloaded.Node.Cron.Expires = false;
-        Assert.True(Net.RunUntil(() => _reloaded.IsUp && _reloaded.Node.Persistence.IsReady, 1_000) >= 0,
+        _reloaded.Node.Serving.Cron.Expires = false;
+        Assert.True(Net.RunUntil(() => _reloaded.IsUp && _reloaded.Node.Storage.Persistence.IsReady, 1_000) >= 0,
             $"Seed {_seed}: the file is not loaded.\n{string.Join('\n', _reloaded.Lines.TakeLast(10))}");
         return _reloaded;
     }
 
     private void AssertNoFailure(NetHost host, string name)
     {
-        if (host.Node.Statistics.UnexpectedErrorReplies == 0) return;
+        if (host.Node.State.Statistics.UnexpectedErrorReplies == 0) return;
         string line = host.Lines.First(static line => line.Contains("CRITICAL", StringComparison.Ordinal));
         Assert.Fail($"Seed {_seed}: a command has failed in {name}.\n{line}\n{Calls(static _ => true)}");
     }

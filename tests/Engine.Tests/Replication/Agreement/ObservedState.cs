@@ -6,6 +6,7 @@ using System.Text.RegularExpressions;
 using Hexad.Engine.Tests.Cluster;
 using Hexad.Engine.Tests.Introspection;
 using Hexad.Keyspace;
+using Hexad.Serving;
 
 namespace Hexad.Engine.Tests.Replication.Agreement;
 
@@ -22,12 +23,12 @@ internal static partial class ObservedState
     {
         NetClient client = host.Connect();
         client.SpeakResp3();
-        Session session = host.Node.Sessions.Find((long)ReplyTree.Parse(client.Run("CLIENT ID"))!)!;
+        Session session = host.Node.Serving.Sessions.Find((long)ReplyTree.Parse(client.Run("CLIENT ID"))!)!;
         session.Flags |= SessionFlags.ReadOnly;
         Dictionary<string, string> state = [];
         for (int index = 0; index < DatabaseCount; index++)
         {
-            session.Db = host.Node.Databases[index].With(ExpiredKeys.Ignore);
+            session.Db = host.Node.State.Databases[index].With(ExpiredKeys.Ignore);
             foreach (string key in Keys(session.Db))
                 state[$"{index} {key}"] = $"{Value(client, key)} expires {client.Call("PEXPIRETIME", key)}";
         }

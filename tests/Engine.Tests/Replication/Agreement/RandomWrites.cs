@@ -6,6 +6,8 @@ using Hexad.Core;
 using Hexad.Engine.Tests.Cluster;
 using Hexad.Engine.Tests.Introspection;
 using Hexad.RandomCalls;
+using Hexad.Scripting;
+using Hexad.Serving;
 
 namespace Hexad.Engine.Tests.Replication.Agreement;
 

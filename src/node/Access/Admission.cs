@@ -1,0 +1,58 @@
+using System;
+using Hexad.Options;
+using Hexad.Serving;
+using Hexad.Serving.Seam;
+
+namespace Hexad.Access;
+
+/// <summary>Who may come in: authentication and protected mode.</summary>
+public sealed class Admission(NodeState node, ServingModule serving, UserTable users, Permissions permissions, TlsModule tls)
+{
+    /// <summary>Gives a new session the user of its TLS certificate, or the default user. Protected mode may refuse that.</summary>
+    public void Greet(Session session)
+    {
+        BeDefault(session);
+        if (tls.UserOf(session) is { } user)
+        {
+            session.User = user;
+            session.Flags &= ~SessionFlags.Unauthenticated;
+            return;
+        }
+
+        if (!node.Options.ProtectedMode || !users.Default.Rights.HasNoPassword || session.Link!.IsLocal) return;
+        serving.Dispatcher.ReplyTo(session).Error(ProtectedModeText);
+        serving.Sessions.Close(session, CloseMode.AfterFlush);
+    }
+
+    /// <summary>Makes a session one of the default user, which may have to authenticate first.</summary>
+    public void BeDefault(Session session)
+    {
+        session.User = users.Default;
+        if (users.RequiresLogin) session.Flags |= SessionFlags.Unauthenticated;
+    }
+
+    /// <summary>
+    /// Checks a name and a password; if they are right, the session is this user's from now on. <paramref name="command"/> is the name of
+    /// the command for the log, as the client wrote it.
+    /// </summary>
+    public bool Authenticate(Session session, ReadOnlySpan<byte> name, ReadOnlySpan<byte> password, ReadOnlySpan<byte> command)
+    {
+        if (users.Authenticate(name, password) is { } user)
+        {
+            session.User = user;
+            session.Flags &= ~SessionFlags.Unauthenticated;
+            return true;
+        }
+
+        CallOrigin origin = (session.Flags & SessionFlags.Multi) != 0 ? CallOrigin.Multi : CallOrigin.TopLevel;
+        permissions.Log.Add(SessionText.Of(session), Denial.Auth, origin, command, name);
+        return false;
+    }
+
+    // Clients show this text to their users; they recognize it by its beginning.
+    private const string ProtectedModeText =
+        "DENIED Redis is running in protected mode because protected mode is enabled and no password is set for the default user. " +
+        "In this mode connections are only accepted from the loopback interface. " +
+        "To accept others: set a password, or run CONFIG SET protected-mode no from a local connection, " +
+        "or put 'protected-mode no' into the configuration file and restart, or start the server with '--protected-mode no'.";
+}

@@ -1,0 +1,292 @@
+using System;
+using System.Collections.Generic;
+using System.Linq;
+using System.Text;
+using Hexad.Cluster;
+using Hexad.Core;
+using Hexad.Keyspace;
+using Hexad.Messaging;
+using Hexad.Replicating;
+using Hexad.Serving;
+using Hexad.Serving.Seam;
+using Hexad.Storage;
+using Hexad.Wire.Bus;
+
+namespace Hexad.Clustering;
+
+/// <summary>Carries out what the cluster machine wants done: links, nodes.conf, replication, keys, log.</summary>
+internal sealed class BusEffects(
+    NodeState node, ServingModule serving, PubSubModule pubSub, StorageModule storage, ReplicationModule replication, ClusterModule part)
+    : IClusterEffects
+{
+    private const int KeysPerDelete = 128;
+
+    private const int RetrySaveMs = 100;
+    private const int CollectChangesMs = 100;
+    private const int LogRetryMs = 60_000;
+
+    private readonly Dictionary<long, BusLink> _links = [];
+    private readonly SlotSet _lostWhileLoading = new();
+    private readonly PauseSwitch _pause = new(serving.Pause, "failover_in_progress");
+    private MonotonicMs _saveAgainAt;
+    private MonotonicMs _saveDueAt;
+    private MonotonicMs _logRetryAt;
+    private long? _nextSave;
+    private bool _saving;
+
+    /// <summary>Connections to the bus port that may be anybody's.</summary>
+    public BusStrangers Strangers { get; } = new(node, part);
+
+    /// <summary>Number of connections.</summary>
+    public int LinkCount => _links.Count;
+
+    /// <summary>Bytes in their buffers.</summary>
+    public long LinkBytes => _links.Values.Sum(l => l.BufferedBytes);
+
+    /// <summary>Someone connected to the bus port.</summary>
+    public void Accepted(Link link)
+    {
+        link.KeepAliveSeconds = KeepAliveSeconds;
+        long id = part.Machine.Accept(node.Now, link.Remote.Address, link.Local.Address);
+        Strangers.Add(Add(id, link));
+    }
+
+    /// <summary>Saves nodes.conf if that is due, or was not possible the last time.</summary>
+    public void Tick()
+    {
+        if (!_saving && node.Now.Monotonic >= _saveAgainAt && node.Now.Monotonic >= _saveDueAt) SaveNext();
+    }
+
+    /// <summary>Tells the machine how much waits in each link.</summary>
+    public void ReportQueues()
+    {
+        foreach ((long id, BusLink link) in _links)
+        {
+            if (part.Machine.FindLink(id) is { } known) known.QueuedBytes = link.QueuedBytes;
+        }
+    }
+
+    /// <summary>cluster-bus-secret or cluster-bus-accepted-secret has changed.</summary>
+    public void SecretsChanged()
+    {
+        foreach (BusLink link in _links.Values.ToArray()) link.SecretsChanged();
+    }
+
+    /// <summary>The link is gone.</summary>
+    public void Forget(long id) => _links.Remove(id);
+
+    public void Connect(long link, string address, int port)
+    {
+        var outgoing = new Link(LinkKind.BusOutbound, node.Segments)
+        {
+            Number = -link,
+            Remote = new Endpoint(address, port),
+            Local = node.Source,
+            UsesTls = node.Options.TlsCluster,
+            ConnectTimeoutMs = (int)Math.Clamp(node.Options.ClusterNodeTimeoutMs, 100, 60_000),
+            KeepAliveSeconds = KeepAliveSeconds,
+        };
+        Add(link, outgoing);
+        node.Host.Connect(outgoing);
+    }
+
+    /// <summary>Breaks a connection, as if the other side had closed it.</summary>
+    public void Break(long link)
+    {
+        if (_links.TryGetValue(link, out BusLink? found)) found.Refuse();
+    }
+
+    public void Close(long link)
+    {
+        if (!_links.Remove(link, out BusLink? found)) return;
+        found.IsClosed = true;
+        node.Host.Close(found.Link, CloseMode.Now);
+    }
+
+    public void Send(long link, byte[] packet)
+    {
+        if (!_links.TryGetValue(link, out BusLink? found)) return;
+        found.Send(packet);
+    }
+
+    /// <summary>
+    /// One file at a time: what comes while one is being written waits, and only the newest of it is written. Changes that may be lost in a
+    /// crash are collected for a moment.
+    /// </summary>
+    public void SaveConfig(long version, bool isUrgent)
+    {
+        if (isUrgent) _saveDueAt = default;
+        else if (_nextSave is null) _saveDueAt = node.Now.Monotonic + CollectChangesMs;
+        _nextSave = version;
+        Tick();
+    }
+
+    public void ReplicateFrom(NodeId primary, string address, int port)
+    {
+        if (IsLater(() => ReplicateFrom(primary, address, port))) return;
+        node.Set(NodeConditions.Replica, true);
+        replication.Follow(address, port, primary.ToString());
+    }
+
+    public void BecomePrimary()
+    {
+        if (IsLater(BecomePrimary)) return;
+        node.Set(NodeConditions.Replica, false);
+        replication.Lead();
+        part.Moves.Settle();
+    }
+
+    public void PauseWrites(MonotonicMs until) => _pause.Begin(PauseScope.Writes, until);
+
+    public void ResumeWrites() => _pause.End();
+
+    public void Publish(ReadOnlySpan<byte> channel, ReadOnlySpan<byte> message, bool sharded) =>
+        pubSub.Send(channel, message, sharded);
+
+    public void SlotsTaken(SlotSet slots, ulong epoch)
+    {
+        if (!IsLater(() => SlotsTaken(slots, epoch))) part.Moves.Taken(slots, epoch);
+    }
+
+    public void SlotsCertain()
+    {
+        if (!IsLater(SlotsCertain)) part.Moves.Settle();
+    }
+
+    /// <summary>
+    /// Takes the whole table of each slot away, to be freed in slices. Replicas do the same; if one of them is no Hexad node, all are told
+    /// to DEL the keys, which every server understands.
+    /// </summary>
+    public void DropSlots(IReadOnlyList<SlotIndex> slots)
+    {
+        if (IsLater(() => DropSlots(slots))) return;
+        if (!storage.Persistence.IsReady)
+        {
+            foreach (SlotIndex slot in slots) _lostWhileLoading.Add(slot.Value);
+            return;
+        }
+
+        foreach (SlotIndex slot in slots) part.SlotUse.Reset(slot.Value);
+        if (!part.Machine.HasForeignReplicas) part.Moves.Drop(slots);
+        else DropOneByOne(slots);
+    }
+
+    /// <summary>The data has been loaded: the keys of slots that this primary has lost meanwhile go now.</summary>
+    public void DataLoaded()
+    {
+        var lost = new List<SlotIndex>();
+        for (int slot = 0; slot < SlotIndex.Count; slot++)
+            if (_lostWhileLoading.Has(slot) && part.Machine.Slots.Owner(slot) != part.Machine.Myself) lost.Add(new SlotIndex((ushort)slot));
+        _lostWhileLoading.Clear();
+        if (lost.Count > 0) DropSlots(lost);
+    }
+
+    private void DropOneByOne(IReadOnlyList<SlotIndex> slots)
+    {
+        var keys = new KeyBuffer();
+        foreach (Database database in node.Databases.Visible)
+        {
+            foreach (SlotIndex slot in slots)
+            {
+                keys.Clear();
+                database.KeysInSlot(slot, int.MaxValue, keys);
+                database.FlushSlot(slot, FreeMode.Later);
+                for (int i = 0; i < keys.Count; i += KeysPerDelete)
+                    PropagateDelete(database, keys, i, Math.Min(KeysPerDelete, keys.Count - i));
+            }
+        }
+    }
+
+    public void DropAllData()
+    {
+        if (IsLater(DropAllData)) return;
+        node.Databases.FlushVisible(FreeMode.Later);
+        serving.Services.DatabaseChanged(null);
+    }
+
+    public void Log(ClusterLogLevel level, string line)
+    {
+        if (level >= ClusterLogLevel.Notice) part.Events.Add(node.Now.Wall, line);
+        node.Host.Log(
+            level switch
+            {
+                ClusterLogLevel.Debug => LogLevel.Debug,
+                ClusterLogLevel.Verbose => LogLevel.Verbose,
+                ClusterLogLevel.Notice => LogLevel.Notice,
+                _ => LogLevel.Warning,
+            },
+            line);
+    }
+
+    // In the middle of a script, roles and data stay as they are until it has ended.
+    private bool IsLater(Action effect)
+    {
+        if (!serving.LongScripts.IsServing) return false;
+        serving.LongScripts.Later(effect);
+        return true;
+    }
+
+    private int KeepAliveSeconds => (int)Math.Max(1, node.Options.ClusterNodeTimeoutMs / 1000 * 2);
+
+    private void PropagateDelete(Database database, KeyBuffer keys, int first, int count)
+    {
+        serving.Services.Propagation.Also(database.Index, 1 + count);
+        serving.Services.Propagation.Add("DEL"u8);
+        for (int i = first; i < first + count; i++) serving.Services.Propagation.Add(keys[i]);
+        serving.Dispatcher.PropagatePending();
+        serving.Services.Changes += count;
+        for (int i = first; i < first + count; i++) serving.Services.KeyChanged(database, keys[i]);
+    }
+
+    private BusLink Add(long id, Link link)
+    {
+        var bus = new BusLink(node, serving, part, this, id, link);
+        link.Owner = bus;
+        _links.Add(id, bus);
+        return bus;
+    }
+
+    private void SaveNext()
+    {
+        if (_nextSave is not { } version) return;
+        _nextSave = null;
+        _saving = true;
+        node.Host.Submit(new FileWork
+        {
+            Worker = Worker.State,
+            Verb = FileVerb.Replace,
+            Path = part.ConfigPath,
+            OtherPath = part.ConfigPath + ".spare",
+            Bytes = Encoding.Latin1.GetBytes(part.Machine.DescribeConfig()),
+            WhenDone = work => Saved((FileWork)work, version),
+        });
+    }
+
+    private void Saved(FileWork work, long version)
+    {
+        _saving = false;
+        if (work.Fault is FileFault.NoDescriptor or FileFault.NoSpace)
+        {
+            // Descriptors and disk space become free again. Until then nothing leaves that rests on what could not be saved.
+            if (node.Now.Monotonic >= _logRetryAt)
+            {
+                node.Host.Log(LogLevel.Warning, $"Can't update cluster config file {work.Path} now, trying again: {work.Error}");
+                _logRetryAt = node.Now.Monotonic + LogRetryMs;
+            }
+
+            _nextSave ??= version;
+            _saveAgainAt = node.Now.Monotonic + RetrySaveMs;
+            return;
+        }
+
+        if (work.Fault != FileFault.None)
+        {
+            node.Host.Log(LogLevel.Warning, $"Fatal: can't update cluster config file {work.Path}: {work.Error}");
+            node.Host.Exit(1);
+            return;
+        }
+
+        part.Saved(version);
+        Tick();
+    }
+}

@@ -1,0 +1,296 @@
+using System;
+using System.Text;
+using Hexad.Cluster;
+using Hexad.Commands;
+using Hexad.Core;
+using Hexad.Keyspace;
+using Hexad.Options;
+using Hexad.Serving;
+using Hexad.Serving.Seam;
+using Hexad.Wire.Resp;
+
+namespace Hexad.Clustering;
+
+/// <summary>
+/// Decides whether a call may be served here, and if not, where. On the common path, one key in a slot of this node
+/// that nothing is done with, it costs one look-up.
+/// </summary>
+public sealed class SlotRouter(NodeState node, ServingModule serving, ClusterModule part) : ISlotRouter
+{
+    private const string CrossSlot = "CROSSSLOT Keys in request don't hash to the same slot";
+    private const string TryAgain = "TRYAGAIN Multiple keys request during rehashing of slot";
+    private const string Down = "CLUSTERDOWN The cluster is down";
+    private const string DownReadsOnly = "CLUSTERDOWN The cluster is down and only accepts read commands";
+    private const string Undecided = "TRYAGAIN The hash slot is being handed over to another node";
+    private const string NotServed = "CLUSTERDOWN Hash slot not served";
+    private const string AddressUnknown = "CLUSTERDOWN The address of the node that serves the hash slot is not known at the moment";
+
+    /// <inheritdoc/>
+    public bool HasYetToServe => part is { IsStarted: true, Machine.HasYetToServe: true };
+
+    /// <inheritdoc/>
+    public string? Redirection(Session session, CommandRow row, in Arguments call, KeyHash firstKey)
+    {
+        int first = row.FirstKey;
+        if (first == 0 && row.Keys.Length == 0) return null;
+        if (!part.IsStarted) return Down;
+        ClusterMachine machine = part.Machine;
+        bool single = row.Keys.Length <= 1 && first > 0 && row.LastKey == first && first < call.Count;
+        if (!single) return Look(session, row, call);
+        bool isServed = !firstKey.IsNone && machine.Slots.IsMine(new SlotIndex((ushort)firstKey.Slot)) && machine.IsHealthy;
+        return isServed ? null : Look(session, row, call);
+    }
+
+    /// <summary>
+    /// The same for a call within a script, whose client cannot be sent elsewhere. <paramref name="slot"/> is that of its keys, -1 for
+    /// none.
+    /// </summary>
+    public string? ScriptRefusal(Session session, CommandRow row, in Arguments call, out int slot)
+    {
+        var keys = new CallKeys(row, call);
+        slot = keys.MoveNext() ? SlotIndex.Of(call[keys.Position]).Value : -1;
+        // A slot that is lost in the middle of a script stays until it has ended: half a script would be worse.
+        if (slot >= 0 && part.Ownership.OwnedBefore(slot)) return null;
+        return Redirection(session, row, call, default) switch
+        {
+            null => null,
+            DownReadsOnly => "ERR Script attempted to execute a write command while the cluster is down and readonly",
+            Down => "ERR Script attempted to execute a command while the cluster is down",
+            CrossSlot => $"ERR Command '{row.FullName}' in script attempted to access keys that don't hash to the same slot",
+            TryAgain => $"ERR Unable to execute command '{row.FullName}' in script because undeclared keys were accessed during rehashing "
+                + "of the slot",
+            NotServed => "ERR Script attempted to access a slot not served",
+            _ => "ERR Script attempted to access a non local key in a cluster node",
+        };
+    }
+
+    /// <summary>The slot that a call of a client or the primary counts for in the statistics of slots, -1 for none.</summary>
+    public int SlotOf(Session session, CommandRow row, in Arguments call)
+    {
+        // What is loaded from a file has been counted when it was written.
+        bool loads = (node.Conditions & (uint)NodeConditions.Loading) != 0;
+        if (loads || (session.Flags & SessionFlags.Internal) != 0) return -1;
+        var keys = new CallKeys(row, call);
+        return keys.MoveNext() ? SlotIndex.Of(call[keys.Position]).Value : -1;
+    }
+
+    /// <summary>The slot of the last transaction that was looked at; -1 when it had no keys.</summary>
+    public int TransactionSlot { get; private set; } = -1;
+
+    /// <summary>The same for EXEC: all keys of all its calls.</summary>
+    public string? Redirection(Session session, Transaction transaction)
+    {
+        var found = new FoundKeys(transaction.Any);
+        foreach ((CommandRow row, SavedCall call) in transaction.Calls)
+        {
+            if (row.FirstKey == 0 && row.Keys.Length == 0) continue;
+            if (!part.IsStarted) return Down;
+            if (Gather(row, call.Words, ref found) is { } error) return error;
+        }
+
+        TransactionSlot = found.Slot;
+        if (found.Slot < 0) return null;
+        if (part.Machine.Slots.IsWithheld(found.Slot)) return Undecided;
+        return Unhealthy(found) ?? (IsMoving(found) ? Moving(session, found, Count(session, transaction)) : Elsewhere(session, found));
+    }
+
+    /// <summary>The whole look: all keys, and everything that may be the matter with their slot.</summary>
+    private string? Look(Session session, CommandRow row, in Arguments call)
+    {
+        // A script that may write belongs to the primary, like a write.
+        var found = new FoundKeys((row.Flags & Flags.RunsScript) != 0 ? serving.ScriptFlags.FlagsOf(row, call) : row.Flags);
+        if (Gather(row, call, ref found) is { } error) return error;
+        if (found.Slot < 0) return null;
+        if (part.Machine.Slots.IsWithheld(found.Slot)) return Undecided;
+        string? refusal = Unhealthy(found);
+        bool serves = refusal is null && part.Machine.Myself.IsPrimary && IsMoving(found) && row.Name == "migrate";
+        if (refusal is not null || serves) return refusal;
+        return IsMoving(found) ? Moving(session, found, Count(DatabaseOf(session), row, call)) : Elsewhere(session, found);
+    }
+
+    /// <summary>Adds the keys of a call to what was found; an error when they cannot be served together, or by anybody.</summary>
+    private string? Gather(CommandRow row, Arguments call, ref FoundKeys found)
+    {
+        var keys = new CallKeys(row, call);
+        while (keys.MoveNext())
+        {
+            ReadOnlySpan<byte> key = call[keys.Position];
+            int here = SlotIndex.Of(key).Value;
+            if (found.Slot < 0)
+            {
+                found.Slot = here;
+                found.First = key;
+                if (part.Machine.Slots.Owner(here) is null) return NotServed;
+            }
+            else if (here != found.Slot)
+            {
+                return CrossSlot;
+            }
+            else
+            {
+                found.Several |= !key.SequenceEqual(found.First);
+            }
+        }
+
+        found.IsShardChannel |= row.Keys.Length > 0 && (row.Keys[0].Flags & KeyFlags.NotKey) != 0;
+        return null;
+    }
+
+    private string? Unhealthy(in FoundKeys found)
+    {
+        if (part.Machine.IsHealthy) return null;
+        if (found.IsShardChannel) return node.Options.ClusterAllowShardPubSubWhenDown ? null : Down;
+        if (!node.Options.ClusterAllowReadsWhenDown) return Down;
+        return found.Writes ? DownReadsOnly : null;
+    }
+
+    private bool IsMoving(in FoundKeys found)
+    {
+        SlotMap slots = part.Machine.Slots;
+        if (found.IsShardChannel) return false;
+        return slots.MigratingTo(found.Slot) is not null || slots.ImportingFrom(found.Slot) is not null;
+    }
+
+    // The slot is on its way from us or to us.
+    private string? Moving(Session session, in FoundKeys found, in KeysHere keys)
+    {
+        SlotMap slots = part.Machine.Slots;
+        bool isServed = Elsewhere(session, found) is null;
+        if (isServed && slots.MigratingTo(found.Slot) is { } target && (keys.Missing > 0 || keys.InTwoDatabases))
+            return keys.Existing > 0 || keys.InTwoDatabases ? TryAgain : Ask(session, found.Slot, target);
+        // A replica answers what its primary would, if the client may read there.
+        bool mayServe = part.Machine.Myself.IsPrimary || ((session.Flags & SessionFlags.ReadOnly) != 0 && !found.Writes);
+        bool asking = (session.Flags & SessionFlags.Asking) != 0 || (found.Does & Flags.Asking) != 0;
+        if (slots.ImportingFrom(found.Slot) is not null && asking && mayServe)
+            return (found.Several && keys.Missing > 0) || keys.InTwoDatabases ? TryAgain : null;
+        return Elsewhere(session, found);
+    }
+
+    // The slot may be another node's.
+    private string? Elsewhere(Session session, in FoundKeys found)
+    {
+        ClusterNode me = part.Machine.Myself, owner = part.Machine.Slots.Owner(found.Slot)!;
+        if (owner == me) return null;
+        bool mayRead = (session.Flags & SessionFlags.ReadOnly) != 0 || found.IsShardChannel;
+        if (mayRead && !found.Writes && me.IsReplica && me.Primary == owner) return null;
+        return Moved(session, found.Slot, owner);
+    }
+
+    /// <summary>The error that ends the wait of a client for this key, or null while the key may still be served here.</summary>
+    public string? BlockedRedirection(Session session, CommandRow row, ReadOnlySpan<byte> key)
+    {
+        ClusterMachine machine = part.Machine;
+        bool reads = (row.Flags & Flags.ReadOnly) != 0;
+        // Even where reads are allowed meanwhile: what would end the wait is a write.
+        if (!machine.IsHealthy) return Down;
+        int slot = SlotIndex.Of(key).Value;
+        ClusterNode me = machine.Myself;
+        ClusterNode? owner = machine.Slots.Owner(slot);
+        if (owner == me || machine.Slots.ImportingFrom(slot) is not null) return null;
+        if (owner is null) return NotServed;
+        bool mayRead = reads && (session.Flags & SessionFlags.ReadOnly) != 0 && me.IsReplica && me.Primary == owner;
+        return mayRead ? null : Moved(session, slot, owner);
+    }
+
+    /// <summary>Whether a slot is this node's or its primary's.</summary>
+    internal bool IsOfShard(int slot)
+    {
+        ClusterNode me = part.Machine.Myself;
+        ClusterNode? owner = part.Machine.Slots.Owner(slot);
+        return owner is not null && (owner == me || (me.IsReplica && me.Primary == owner));
+    }
+
+    /// <summary>MOVED slot endpoint:port; another error while it is not known where the owner is.</summary>
+    public string Moved(Session session, int slot, ClusterNode owner) =>
+        owner.IsReachable ? $"MOVED {slot} {Endpoint(session, owner)}:{ViewOf(session, node, serving).PortOf(owner)}" : AddressUnknown;
+
+    private string Ask(Session session, int slot, ClusterNode target) =>
+        target.IsReachable ? $"ASK {slot} {Endpoint(session, target)}:{ViewOf(session, node, serving).PortOf(target)}" : AddressUnknown;
+
+    /// <summary>The host in a redirection, as cluster-preferred-endpoint-type selects it; empty: the host that the client has connected
+    /// to.</summary>
+    public string Endpoint(Session session, ClusterNode at) => node.Options.ClusterEndpointType switch
+    {
+        EndpointType.HostName => at.Hostname.Length > 0 ? at.Hostname : "?",
+        EndpointType.UnknownEndpoint => "",
+        _ => at.IsReachable ? ViewOf(session, node, serving).AddressOf(at) : "?",
+    };
+
+    /// <summary>Which addresses and ports a client gets. A script gets those of its caller.</summary>
+    public static ClientView ViewOf(Session session, NodeState node, ServingModule serving)
+    {
+        Link? link = serving.Dispatcher.ClientOf(session).Link;
+        bool isIpV6 = link is { Listener: not { IsUnix: true } } && link.Remote.Address.Contains(':', StringComparison.Ordinal);
+        return new ClientView(link?.UsesTls ?? node.Options.TlsCluster, isIpV6);
+    }
+
+    /// <summary>The database of the next call; within MULTI, a queued SELECT may have changed it.</summary>
+    private Database DatabaseOf(Session session)
+    {
+        int index = Transactions.DatabaseOf(session);
+        return index >= 0 && index < node.Databases.VisibleCount ? node.Databases[index] : session.Db;
+    }
+
+    private KeysHere Count(Session session, Transaction transaction)
+    {
+        var all = new KeysHere(0, 0, false);
+        Database database = session.Db;
+        foreach ((CommandRow row, SavedCall call) in transaction.Calls)
+        {
+            if (row.Name == "select" && NumberText.TryInt64(call.Words[1], out long index) && index >= 0
+                && index < node.Databases.VisibleCount) database = node.Databases[(int)index];
+            KeysHere keys = Count(database, row, call.Words);
+            all = new KeysHere(all.Existing + keys.Existing, all.Missing + keys.Missing, all.InTwoDatabases || keys.InTwoDatabases);
+        }
+
+        return all;
+    }
+
+    private static KeysHere Count(Database database, CommandRow row, in Arguments call)
+    {
+        int existing = 0, missing = 0;
+        var keys = new CallKeys(row, call);
+        while (keys.MoveNext())
+        {
+            EntryRef entry = database.PeekRaw(call[keys.Position]);
+            if (entry.Found && !database.IsExpired(entry)) existing++;
+            else missing++;
+        }
+
+        return new KeysHere(existing, missing, row.Name == "move" || (row.Name == "copy" && NamesDatabase(call)));
+    }
+
+    private static bool NamesDatabase(in Arguments call)
+    {
+        for (int i = 3; i < call.Count; i++)
+            if (Ascii.EqualsIgnoreCase(call[i], "DB")) return true;
+        return false;
+    }
+
+    /// <summary>
+    /// How many keys of a call, or of a transaction, are here while their slot is moving. One that works in two databases (MOVE, COPY … DB)
+    /// cannot know what the other node has.
+    /// </summary>
+    private readonly record struct KeysHere(int Existing, int Missing, bool InTwoDatabases);
+
+    /// <summary>What is known of the keys of a call or a transaction.</summary>
+    private ref struct FoundKeys(Flags does)
+    {
+        /// <summary>What is done to them.</summary>
+        public readonly Flags Does = does;
+
+        /// <summary>The slot of all of them, or -1 before there is one.</summary>
+        public int Slot = -1;
+
+        /// <summary>The first of them.</summary>
+        public ReadOnlySpan<byte> First;
+
+        /// <summary>Whether there are different ones.</summary>
+        public bool Several;
+
+        /// <summary>Whether they are no keys but channels of a shard.</summary>
+        public bool IsShardChannel;
+
+        public readonly bool Writes => (Does & Flags.Write) != 0;
+    }
+}

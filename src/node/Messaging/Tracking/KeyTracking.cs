@@ -1,0 +1,266 @@
+// Client-side caching: the node notifies clients when keys change that they keep copies of.
+//
+//   client 7: GET a ─▶ _keys: "a" ─▶ { 7 }               SET a ─▶ "invalidate a" to 7, which is forgotten until it reads a again
+//   client 9: BCAST PREFIX user: ─▶ _prefixes            SET user:1 ─▶ _changes ─▶ at the end of the iteration one message with all keys
+//
+// A client gets the message after the reply to the command that it is running. While nobody tracks keys, commands do not come here.
+using System;
+using System.Collections.Generic;
+using System.Globalization;
+using System.Text;
+using Hexad.Commands;
+using Hexad.Core;
+using Hexad.Keyspace;
+using Hexad.Serving;
+using Hexad.Structures;
+using Hexad.Wire.Resp;
+
+namespace Hexad.Messaging;
+
+/// <summary>The keys that clients keep copies of.</summary>
+public sealed class KeyTracking : IModule, IKeyTracker, IDisposable
+{
+    private const int StepsPerTick = 1_000;
+    private const int MaxChanges = 10_000;
+    private const int LongNameBytes = 1024;
+
+    // With more prefixes than this, a change is compared with them at the end of the iteration only.
+    private const int FewPrefixes = 16;
+
+    private readonly NodeState _node;
+    private readonly ServingModule _serving;
+    private readonly PubSubModule _pubSub;
+    private readonly SeededRandom _dice;
+    private readonly NameQueues _prefixes;
+    private readonly NameQueues _changes;
+    private readonly Dictionary<long, TrackedClient> _clients = [];
+    private readonly Queue<TrackedClient> _gone = new();
+    private readonly CommandEncoder _message = new();
+    private readonly CommandEncoder _ownMessage = new();
+    private NameQueues _keys;
+    private MemberPositions _changers;
+    private long _lastNumber;
+
+    public KeyTracking(NodeState node, ServingModule serving, PubSubModule pubSub, SeededRandom random)
+    {
+        _node = node;
+        _serving = serving;
+        _pubSub = pubSub;
+        _dice = random;
+        (_keys, _prefixes, _changes) = (new NameQueues(random), new NameQueues(random), new NameQueues(random));
+        serving.Sessions.Ended += Stop;
+    }
+
+    /// <summary>How many clients track keys.</summary>
+    public int Count => _clients.Count - _gone.Count;
+
+    /// <summary>Whether changes of keys matter to a client.</summary>
+    public bool IsUsed => _clients.Count > 0;
+
+    /// <summary>Memory of what is tracked.</summary>
+    public long MemoryBytes => _keys.MemoryBytes + _prefixes.MemoryBytes + _changes.MemoryBytes;
+
+    /// <inheritdoc/>
+    public MonotonicMs NextWake => _gone.Count > 0 || IsOverLimit ? _node.Now.Monotonic : new MonotonicMs(long.MaxValue);
+
+    // Keys with very long names, which need not even exist, count as several.
+    private bool IsOverLimit => (_node.Options.TrackingTableMaxKeys is > 0 and var most
+            && (_keys.CountOf(0) > most || _keys.NameBytes / LongNameBytes > most))
+        || (_serving.ClientMemory.LimitBytes is > 0 and var bytes && _keys.UsedBytes > bytes);
+
+    /// <summary>Lines of INFO stats.</summary>
+    public void AddInfo(InfoText text)
+    {
+        text.Line("tracking_total_keys", _keys.CountOf(0));
+        text.Line("tracking_total_items", _keys.PositionCount);
+        text.Line("tracking_total_prefixes", _prefixes.CountOf(0));
+    }
+
+    /// <inheritdoc/>
+    public void Start()
+    {
+    }
+
+    /// <inheritdoc/>
+    public void Tick()
+    {
+        for (int i = 0; i < StepsPerTick && IsOverLimit; i++) Invalidate(_keys.FirstOf(0), null);
+        Forget(StepsPerTick);
+    }
+
+    /// <summary>The iteration of the event loop ends: clients with prefixes are notified of what has changed.</summary>
+    public void EndBatch()
+    {
+        if (_changes.CountOf(0) > 0) SendChanges();
+    }
+
+    /// <summary>The state of a session with CLIENT TRACKING ON; it begins here if it was off.</summary>
+    public TrackedClient Begin(Session session)
+    {
+        if (session.Tracking is { } client) return client;
+        client = new TrackedClient(session, ++_lastNumber);
+        _clients.Add(client.Number, client);
+        return session.Tracking = client;
+    }
+
+    /// <summary>Adds a prefix: the client is notified of changes of all keys that begin with it.</summary>
+    public void AddPrefix(TrackedClient client, ReadOnlySpan<byte> prefix) => _prefixes.Join(0, prefix, client.Number, ref client.Prefixes);
+
+    /// <summary>CLIENT TRACKING OFF, or the end of a session.</summary>
+    public void Stop(Session session)
+    {
+        if (session.Tracking is not { } client) return;
+        session.Tracking = null;
+        session.Flags &= ~SessionFlags.ChoseCaching;
+        _gone.Enqueue(client);
+        Forget(StepsPerTick);
+    }
+
+    /// <summary>A session has read keys. A script reads none itself: the commands that it calls do.</summary>
+    public void Read(Session session, CommandRow row, in Arguments call)
+    {
+        if (session.Tracking is not { Remembers: true } client || row.Group == Group.Scripting) return;
+        var keys = new CallKeys(row, call);
+        while (keys.MoveNext())
+        {
+            _keys.Join(0, call[keys.Position], client.Number, ref client.Keys);
+            // The oldest one goes.
+            if (IsOverLimit) Invalidate(_keys.FirstOf(0), null);
+        }
+    }
+
+    /// <summary>A key has changed: by a command of this session, or of its own accord.</summary>
+    public void KeyChanged(Database db, ReadOnlySpan<byte> key, Session? by)
+    {
+        // Keys on their way to this node have no readers here.
+        if (db.Index >= _node.Databases.VisibleCount) return;
+        QueuedName tracked = _keys.Find(0, key);
+        if (tracked.Exists) Invalidate(tracked, by);
+        if (!IsWanted(key)) return;
+        _changes.Join(0, key, by?.Id ?? 0, ref _changers);
+        if (_changes.CountOf(0) >= MaxChanges) SendChanges();
+    }
+
+    /// <summary>All keys of a database have been removed or replaced: clients drop all copies.</summary>
+    public void DatabaseChanged()
+    {
+        foreach (TrackedClient client in _clients.Values)
+            if (!client.IsGone) Notify(client, default);
+        _pubSub.EndPushes();
+        _keys.Dispose();
+        _keys = new NameQueues(_dice);
+        foreach (TrackedClient client in _clients.Values) client.Keys = default;
+    }
+
+    /// <inheritdoc/>
+    public void Dispose()
+    {
+        _keys.Dispose();
+        _prefixes.Dispose();
+        _changes.Dispose();
+    }
+
+    private bool IsWanted(ReadOnlySpan<byte> key)
+    {
+        if (_prefixes.CountOf(0) > FewPrefixes) return true;
+        for (QueuedName prefix = _prefixes.FirstOf(0); prefix.Exists; prefix = NameQueues.Next(prefix))
+            if (key.StartsWith(NameQueues.TextOf(prefix))) return true;
+        return false;
+    }
+
+    private void Invalidate(QueuedName key, Session? by)
+    {
+        _message.Clear();
+        _message.Begin(1);
+        _message.Add(NameQueues.TextOf(key));
+        NameQueues.Hold(key);
+        for (QueuePosition reader = NameQueues.FirstIn(key); reader.Exists; reader = NameQueues.FirstIn(key))
+        {
+            TrackedClient client = _clients[NameQueues.MemberOf(reader)];
+            _keys.Leave(reader, ref client.Keys);
+            if (!client.IsGone && !(client.SkipsOwn && client.Session == by)) Notify(client, _message.Bytes);
+        }
+
+        _keys.LetGo(key);
+        _pubSub.EndPushes();
+    }
+
+    private void SendChanges()
+    {
+        for (QueuedName prefix = _prefixes.FirstOf(0); prefix.Exists; prefix = NameQueues.Next(prefix))
+        {
+            if (!Encode(_message, NameQueues.TextOf(prefix), null)) continue;
+            for (QueuePosition place = NameQueues.FirstIn(prefix); place.Exists; place = NameQueues.NextIn(place))
+            {
+                TrackedClient client = _clients[NameQueues.MemberOf(place)];
+                if (client.IsGone) continue;
+                if (!client.SkipsOwn && client.MayHearOfAllKeys) Notify(client, _message.Bytes);
+                else if (Encode(_ownMessage, NameQueues.TextOf(prefix), client)) Notify(client, _ownMessage.Bytes);
+            }
+        }
+
+        while (_changers.Count > 0) _changes.Leave(NameQueues.FirstOf(_changers), ref _changers);
+        _pubSub.EndPushes();
+    }
+
+    // The changed keys with a prefix, or only those that concern this client; false if there is none.
+    private bool Encode(CommandEncoder message, ReadOnlySpan<byte> prefix, TrackedClient? client)
+    {
+        int count = 0;
+        for (QueuedName key = _changes.FirstOf(0); key.Exists; key = NameQueues.Next(key)) count += Concerns(key, prefix, client) ? 1 : 0;
+        if (count == 0) return false;
+        message.Clear();
+        message.Begin(count);
+        for (QueuedName key = _changes.FirstOf(0); key.Exists; key = NameQueues.Next(key))
+            if (Concerns(key, prefix, client)) message.Add(NameQueues.TextOf(key));
+        return true;
+    }
+
+    private static bool Concerns(QueuedName key, ReadOnlySpan<byte> prefix, TrackedClient? client)
+    {
+        ReadOnlySpan<byte> name = NameQueues.TextOf(key);
+        if (!name.StartsWith(prefix)) return false;
+        if (client is null) return true;
+        bool isOwn = client.SkipsOwn && NameQueues.CountOf(key) == 1
+            && NameQueues.MemberOf(NameQueues.FirstIn(key)) == client.Session.Id;
+        return !isOwn && client.MayHearOf(name);
+    }
+
+    // The keys are an encoded array; none means all.
+    private void Notify(TrackedClient client, ReadOnlySpan<byte> keys)
+    {
+        Session receiver = client.Session;
+        if (client.Redirection != 0)
+        {
+            if (_serving.Sessions.Find(client.Redirection) is not { } other)
+            {
+                client.IsRedirectionBroken = true;
+                byte[] broken = Encoding.ASCII.GetBytes(
+                    string.Create(CultureInfo.InvariantCulture, $">2\r\n$21\r\ntracking-redir-broken\r\n:{client.Redirection}\r\n"));
+                if (receiver.Resp3) _pubSub.Push(receiver, broken, default);
+                return;
+            }
+
+            receiver = other;
+        }
+
+        if (receiver.Resp3)
+            _pubSub.Push(receiver, ">2\r\n$10\r\ninvalidate\r\n"u8, keys.IsEmpty ? "_\r\n"u8 : keys);
+        else if (client.Redirection != 0 && (receiver.Flags & SessionFlags.PubSub) != 0)
+            _pubSub.Push(receiver, "*3\r\n$7\r\nmessage\r\n$20\r\n__redis__:invalidate\r\n"u8, keys.IsEmpty ? "$-1\r\n"u8 : keys);
+    }
+
+    // A client may have read a million keys: they are forgotten in steps.
+    private void Forget(int steps)
+    {
+        while (_gone.TryPeek(out TrackedClient? client))
+        {
+            for (; client.Prefixes.Count > 0 && steps > 0; steps--)
+                _prefixes.Leave(NameQueues.FirstOf(client.Prefixes), ref client.Prefixes);
+            for (; client.Keys.Count > 0 && steps > 0; steps--) _keys.Leave(NameQueues.FirstOf(client.Keys), ref client.Keys);
+            if (client.Prefixes.Count + client.Keys.Count > 0) return;
+            _clients.Remove(client.Number);
+            _gone.Dequeue();
+        }
+    }
+}

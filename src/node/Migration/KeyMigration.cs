@@ -1,0 +1,195 @@
+using System;
+using System.Collections.Generic;
+using System.Text;
+using Hexad.Core;
+using Hexad.Keyspace;
+using Hexad.Options;
+using Hexad.Persistence.Rdb;
+using Hexad.Serving;
+using Hexad.Serving.Seam;
+using Hexad.Storage;
+
+namespace Hexad.Migration;
+
+/// <summary>
+/// A running MIGRATE. The target replies to AUTH and SELECT, if they were sent, and then to the RESTORE of each key. The keys that it has
+/// confirmed are deleted together, after the last reply or when the connection is lost.
+/// </summary>
+public sealed class KeyMigration(
+    NodeState node, ServingModule serving, StorageModule storage, KeyMigrations keyMigrations, Session session,
+    MigrateRequest request, Database database, List<byte[]> keys)
+    : IMigrationCaller
+{
+    private readonly List<byte[]> _confirmed = [];
+    private List<byte[]> _sent = [];
+    private MigrationConnection? _connection;
+    private bool _isReused;
+    private bool _hasReply;
+    private int _greetingsAwaited;
+    private int _replies;
+    private string? _error;
+    private bool _isDone;
+    private MonotonicMs _deadline;
+    private long _sentBefore;
+
+    /// <summary>The keys, which no other command may change until the end.</summary>
+    public List<byte[]> Keys => keys;
+
+    /// <summary>When <see cref="Tick"/> has something to do at the latest.</summary>
+    public MonotonicMs NextWake => _isDone ? serving.Pause.NextWake : _deadline;
+
+    /// <summary>Sends the keys, at once or as soon as the connection is open.</summary>
+    public void Start(MigrationConnection connection)
+    {
+        _connection = connection;
+        _isReused = connection.IsOpen;
+        _hasReply = false;
+        _deadline = node.Now.Monotonic + request.TimeoutMs;
+        connection.Serve(this);
+        if (connection.IsOpen) Send();
+    }
+
+    /// <summary>The connection is open: log in, select the database, and send the keys.</summary>
+    public void Send()
+    {
+        MigrationConnection to = _connection!;
+        _greetingsAwaited = 0;
+        if (request.Password is { } password)
+        {
+            to.Command(request.User is null ? 2 : 3);
+            to.Add("AUTH"u8);
+            if (request.User is { } user) to.Add(user);
+            to.Add(password);
+            _greetingsAwaited++;
+        }
+
+        if (to.Database != request.Database)
+        {
+            to.Command(2);
+            to.Add("SELECT"u8);
+            to.Add(request.Database);
+            to.Database = request.Database;
+            _greetingsAwaited++;
+        }
+
+        _sent = new List<byte[]>(keys.Count);
+        using DumpPayload payload = storage.Persistence.PayloadWriter();
+        foreach (byte[] key in keys)
+        {
+            EntryRef entry = database.Peek(key);
+            if (!entry.Found) continue;
+            long ttl = entry.TryGetExpiry(out UnixMs expiry) ? Math.Max(1, expiry.Value - node.Databases.Now.Value) : 0;
+            to.Command(request.Replaces ? 5 : 4);
+            to.Add(node.Options.ClusterEnabled ? "RESTORE-ASKING"u8 : "RESTORE"u8);
+            to.Add(key);
+            to.Add(ttl);
+            to.Add(ValueCapture.Dump(node.Databases.Collections, entry, payload));
+            if (request.Replaces) to.Add("REPLACE"u8);
+            _sent.Add(key);
+        }
+
+        _replies = 0;
+        _deadline = node.Now.Monotonic + request.TimeoutMs;
+        to.Flush();
+        if (_greetingsAwaited + _sent.Count == 0) Finish();
+    }
+
+    /// <summary>The next reply of the target.</summary>
+    public bool Replied(string line)
+    {
+        // Whatever another service says must not confirm a key, which would be deleted here.
+        if (line != "+OK" && !line.StartsWith('-')) return false;
+        _hasReply = true;
+        _deadline = node.Now.Monotonic + request.TimeoutMs;
+        bool isError = line.StartsWith('-');
+        if (isError) _error ??= $"ERR Target instance replied with error: {line[1..]}";
+        // As Redis: after a failed login or selection nobody knows where the keys went, so all stay here.
+        if (isError && _greetingsAwaited > 0) _connection!.Database = null;
+        else if (!isError && _greetingsAwaited == 0 && _connection!.Database is not null) _confirmed.Add(_sent[_replies]);
+        if (_greetingsAwaited > 0) _greetingsAwaited--;
+        else _replies++;
+        if (_greetingsAwaited == 0 && _replies == _sent.Count) Finish();
+        return true;
+    }
+
+    /// <summary>
+    /// The connection is gone. One that had been idle may have been closed by the target meanwhile: then a new one is tried.
+    /// </summary>
+    public void ConnectionLost(LinkFault fault)
+    {
+        MigrationConnection lost = _connection!;
+        _connection = null;
+        if (_isReused && !_hasReply && fault != LinkFault.TimedOut)
+        {
+            Start(keyMigrations.Connect(request, mayReuse: false));
+            return;
+        }
+
+        _error ??= fault == LinkFault.BadAddress
+            ? "IOERR error or timeout connecting to the client"
+            : $"IOERR error or timeout {(lost.IsOpen ? "reading" : "writing")} to target instance";
+        Finish();
+    }
+
+    /// <summary>Fails after a timeout without progress. If only a pause of writes has delayed the end, finishes after it.</summary>
+    public void Tick()
+    {
+        if (_isDone)
+        {
+            Finish();
+            return;
+        }
+
+        if (_connection!.Sent != _sentBefore)
+        {
+            // A large value is on its way.
+            _sentBefore = _connection.Sent;
+            _deadline = node.Now.Monotonic + request.TimeoutMs;
+        }
+
+        if (node.Now.Monotonic < _deadline) return;
+        MigrationConnection slow = _connection;
+        slow.Close();
+        ConnectionLost(LinkFault.TimedOut);
+    }
+
+    private void Finish()
+    {
+        _isDone = true;
+        if (_connection is { } connection) keyMigrations.Release(connection);
+        _connection = null;
+        // While writes are paused the replication offset must stand still: a replica may be taking over.
+        if (serving.Pause.Scope != PauseScope.None) return;
+        bool isReplica = (node.Conditions & (uint)NodeConditions.Replica) != 0;
+        if (isReplica)
+            _error ??= "READONLY This node became a replica while the keys were on their way: they exist here and at the target.";
+        else if (!request.Copies) Delete();
+        string? error = _error;
+        keyMigrations.Ended(this);
+        session.EndWait(reply =>
+        {
+            if (error is null) reply.Ok();
+            else reply.Error(Encoding.Latin1.GetBytes(error));
+        });
+    }
+
+    private void Delete()
+    {
+        var deleted = new List<byte[]>(_confirmed.Count);
+        foreach (byte[] key in _confirmed)
+        {
+            if (!database.Delete(key, FreeMode.Later)) continue;
+            deleted.Add(key);
+            serving.Services.Changes++;
+            serving.Services.KeyChanged(database, key);
+            if ((serving.Services.NotifiedClasses & EventClass.Generic) != 0)
+                serving.Services.Notify(EventClass.Generic, "del", key, database);
+        }
+
+        if (deleted.Count == 0) return;
+        serving.Services.Propagation.Also(database.Index, 1 + deleted.Count);
+        serving.Services.Propagation.Add("DEL"u8);
+        foreach (byte[] key in deleted) serving.Services.Propagation.Add(key);
+        serving.Dispatcher.PropagatePending();
+    }
+}

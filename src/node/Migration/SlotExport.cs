@@ -1,0 +1,260 @@
+using System;
+using Hexad.Clustering;
+using Hexad.Commands;
+using Hexad.Core;
+using Hexad.Keyspace;
+using Hexad.Serving;
+using Hexad.Serving.Seam;
+using Hexad.Storage;
+using Hexad.Structures;
+using Hexad.Wire.Bus;
+using Hexad.Wire.Resp;
+
+namespace Hexad.Migration;
+
+/// <summary>
+/// The source's side of an atomic migration. The slots are copied one after the other:
+///
+///     slot 5: snapshot walk ─▶ RESTORE … ─┐                  writes to a slot that has been copied go out at once,
+///             writes meanwhile ─▶ kept ───┴─▶ link           to the one that is being copied after its last key,
+///     slot 6: …                                              and to one that has not begun not at all: its snapshot will have them
+///
+/// So what waits is what is written to one slot while it is being copied, however long the whole takes.
+/// </summary>
+public sealed class SlotExport(
+    NodeState node, ServingModule serving, StorageModule storage, ClusterModule cluster, Session session, SlotTask task)
+    : IDisposable
+{
+    /// <summary>A target that has all copied keys in a safe place, and all changes but this much, is level.</summary>
+    private const long LevelBytes = 64 * 1024;
+
+    private const long WindowBytes = 4L << 20;
+    private const long StepBytes = 512 * 1024;
+    private const long BehindBytes = 8L << 20;
+    private const long MinLimitBytes = 64L << 20;
+
+    private readonly SnapshotCommands _snapshot = new(storage.Persistence.WantedForm, node.Databases.Eviction.IsLfu);
+    private readonly CommandEncoder _encoded = new();
+    private readonly CommandEncoder _kept = new();
+    private readonly RequestParser _parser = new();
+    private readonly SnapshotPage _page = new();
+    private int _database;
+    private int _keptDatabase;
+    private readonly SlotSet _begun = new();
+    private SnapshotWalk? _walk;
+    private int _slot = -1;
+    private long _sent;
+    private bool _isTargetReady;
+    private long _confirmed;
+    private long _givenBy = long.MaxValue;
+    private long _taken;
+    private MonotonicMs _takenAt = node.Now.Monotonic;
+
+    public SlotTask Task => task;
+    public Session Session => session;
+
+    /// <summary>Whether changes of the slots are still sent.</summary>
+    public bool Follows { get; private set; } = true;
+
+    /// <summary>Whether there is something to send now.</summary>
+    public bool HasMore => task.State == SlotTaskState.Copying && Unconfirmed < WindowBytes;
+
+    /// <summary>Whether the target is so far behind that those who write to the slots have to wait a little.</summary>
+    public bool IsBehind => Follows && Backlog > BehindBytes;
+
+    private long Unconfirmed => _sent - _confirmed;
+
+    // What is kept is sent after the last key of its slot, so it must not close the window.
+    private long Backlog => Unconfirmed + _kept.Length;
+
+    /// <summary>The target has applied this many bytes in all.</summary>
+    public void Confirmed(long bytes)
+    {
+        _confirmed = bytes;
+        task.HeardAt = node.Now.Wall;
+        Advance();
+    }
+
+    /// <summary>What has been copied is safe at the target.</summary>
+    public void Ready()
+    {
+        _isTargetReady = true;
+        Advance();
+    }
+
+    /// <summary>Sends what the target can take; gives the slots away when it is level.</summary>
+    public void Advance()
+    {
+        // A slot that has begun is finished if it is not large: while one is being copied, no snapshot of all data can begin.
+        long end = _sent + StepBytes;
+        while (HasMore && _sent < (_walk is null ? end : end + StepBytes)) Copy();
+        if (task.State == SlotTaskState.Following && _isTargetReady && Unconfirmed <= LevelBytes) Give();
+        if (!Follows) return;
+        if (Backlog > Math.Max(MinLimitBytes, (long)node.Options.ClientOutputBufferLimits.Replica.HardBytes))
+            Fail("the slots are written to faster than the target can follow");
+        else if (IsSilent()) Fail("the target does not answer");
+    }
+
+    /// <summary>Ends it from this side: the target hears why by the end of the link.</summary>
+    public void Fail(string why, SlotTaskState state = SlotTaskState.Failed)
+    {
+        if (task.IsOver) return;
+        cluster.Warn($"Migration of slots {task.Slots.Describe(' ')} to {task.Target}: {why}");
+        task.Become(state, node.Now.Wall, why);
+        serving.Sessions.Close(session, CloseMode.Now);
+    }
+
+    /// <summary>nodes.conf of this version is on disk: if it says that the slots are given away, the target may know.</summary>
+    public void ConfigSaved(long version)
+    {
+        if (version < _givenBy) return;
+        _givenBy = long.MaxValue;
+        Follows = false;
+        _encoded.Clear();
+        _encoded.Begin(4);
+        _encoded.Add("CLUSTER"u8);
+        _encoded.Add("SYNCSLOTS"u8);
+        _encoded.Add("GIVEN"u8);
+        _encoded.Add((long)cluster.Machine.Myself.ConfigEpoch);
+        Send(_encoded);
+    }
+
+    /// <summary>
+    /// A command that has changed something. Transactions need not stay together: the target serves nobody from these slots before it has
+    /// everything.
+    /// </summary>
+    public void Changed(int database, ReadOnlySpan<byte> command)
+    {
+        _parser.Reset();
+        _parser.Parse(command, new RequestLimits { MaxBulkLength = 1L << 40 });
+        Arguments call = _parser.Request(0, command);
+        if (database >= node.Databases.VisibleCount || node.Commands.Find(call) is not { } row) return;
+        if (row.Name is "flushall" or "flushdb") Fail($"{row.Name.ToUpperInvariant()} has deleted all keys");
+        var keys = new CallKeys(row, call);
+        if (!keys.MoveNext()) return;
+        int slot = SlotIndex.Of(call[keys.Position]).Value;
+        if (!_begun.Has(slot)) return;
+        bool waits = slot == _slot && _walk is not null;
+        CommandEncoder to = waits ? _kept : _encoded;
+        if (!waits) to.Clear();
+        Select(database, to, ref (waits ? ref _keptDatabase : ref _database));
+        to.AddEncoded(command);
+        if (!waits) Send(to);
+    }
+
+    /// <inheritdoc/>
+    public void Dispose()
+    {
+        Follows = false;
+        _walk?.Cancel();
+        _snapshot.Dispose();
+    }
+
+    // The next page of a slot, or the next slot.
+    private void Copy()
+    {
+        if (_walk is null)
+        {
+            _slot = task.Slots.Next(_slot + 1, present: true);
+            if (_slot == SlotIndex.Count)
+            {
+                task.Become(SlotTaskState.Following, node.Now.Wall);
+                _encoded.Clear();
+                _encoded.Begin(3);
+                _encoded.Add("CLUSTER"u8);
+                _encoded.Add("SYNCSLOTS"u8);
+                _encoded.Add("COPIED"u8);
+                Send(_encoded);
+                return;
+            }
+
+            _begun.Add(_slot);
+            var slot = new SlotIndex((ushort)_slot);
+            if (node.Databases.CountInSlot(slot) == 0) return;
+            _walk = node.Databases.StartWalk(slot);
+            _keptDatabase = -1;
+        }
+
+        var budget = new SliceBudget(1024);
+        bool more = _walk.NextPage(_page, ref budget);
+        _encoded.Clear();
+        foreach (SnapshotRecord record in _page)
+        {
+            Select(record.Database, _encoded, ref _database);
+            _snapshot.Add(record, _encoded);
+        }
+
+        Send(_encoded);
+        if (more) return;
+        _walk = null;
+        if (_kept.Length == 0) return;
+        Send(_kept);
+        _kept.Clear();
+        _database = _keptDatabase;
+    }
+
+    private static void Select(int database, CommandEncoder to, ref int selected)
+    {
+        if (selected == database) return;
+        selected = database;
+        to.Begin(2);
+        to.Add("SELECT"u8);
+        to.Add(database);
+    }
+
+    // A target that has nothing to confirm has nothing to say. One that is given a large value confirms it late, but takes bytes.
+    private bool IsSilent()
+    {
+        long taken = _sent - session.Link!.Output.Length + _confirmed;
+        if (taken != _taken || Unconfirmed == 0) (_taken, _takenAt) = (taken, node.Now.Monotonic);
+        return node.Now.Monotonic - _takenAt > SlotTask.SilentMs;
+    }
+
+    private void Give()
+    {
+        if (cluster.Machine.IsDecidingSlots) return;
+        string? error = cluster.Machine.Operate(node.Now, op => op.GiveSlots(task.Target, task.Slots));
+        if (error is not null)
+        {
+            Fail(error);
+            return;
+        }
+
+        task.Become(SlotTaskState.HandingOver, node.Now.Wall);
+        _givenBy = cluster.Machine.SyncVersion;
+    }
+
+    private void Send(CommandEncoder commands)
+    {
+        if (commands.Length == 0 || session.IsClosing) return;
+        session.Link!.Output.Write(commands.Bytes);
+        _sent += commands.Length;
+        serving.Commit.Send(session.Link);
+    }
+}
+
+/// <summary>Passes changes to the migration that runs.</summary>
+internal sealed class SlotExportSink(SlotMigrations migrations) : IPropagationSink
+{
+    /// <inheritdoc/>
+    public bool WantsOwn => migrations.Export is { Follows: true };
+
+    /// <inheritdoc/>
+    public bool Wants(Session session) => WantsOwn;
+
+    /// <inheritdoc/>
+    public void BeginTransaction()
+    {
+    }
+
+    /// <inheritdoc/>
+    public void EndTransaction()
+    {
+    }
+
+    /// <inheritdoc/>
+    public void Append(int database, ReadOnlySpan<byte> encoded, PropagationTarget target)
+    {
+        if ((target & PropagationTarget.Replicas) != 0) migrations.Export?.Changed(database, encoded);
+    }
+}

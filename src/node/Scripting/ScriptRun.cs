@@ -1,0 +1,221 @@
+using System;
+using System.Text;
+using Hexad.Access;
+using Hexad.Commands;
+using Hexad.Lua;
+using Hexad.Options;
+using Hexad.Serving;
+using Hexad.Wire;
+using Hexad.Wire.Resp;
+
+namespace Hexad.Scripting;
+
+/// <summary>
+/// One run of a script or function: who has called it, what it may do, and its calls of commands. What these want repeated elsewhere
+/// is collected and leaves as one unit when the script has ended, as after EXEC.
+///
+/// A script that has written something is not stopped by a state of the node any more (memory, replicas, disk): half of it would be worse.
+/// </summary>
+public class ScriptRun(
+    NodeState node, ServingModule serving, Permissions permissions, Scripts scripts, Sandbox sandbox, Session caller, Session session,
+    ScriptRun.Request request)
+    : ILongCall
+{
+    /// <summary>What is to run: the SHA-1 of a script or the name of a function, its flags, and whether it must not write.</summary>
+    public readonly record struct Request(string Name, ScriptFlags Flags, bool IsFunction, bool IsReadOnly);
+
+    private const long MaxCommandBytes = 1L << 30;
+    private const long MaxPropagatedBytes = 1536L << 20;
+
+    private readonly bool _isObeyed = (caller.Flags & (SessionFlags.Primary | SessionFlags.Internal)) != 0;
+    private readonly bool _isShortOfMemory = (node.Conditions & (uint)NodeConditions.MemoryLimited) != 0 && serving.Eviction.HasFailed;
+    private int _slot = -1;
+
+    /// <summary>The SHA-1 of the script, or the name of the function.</summary>
+    public string Name => request.Name;
+
+    public bool IsFunction => request.IsFunction;
+
+    /// <summary>What it runs in.</summary>
+    public Sandbox Sandbox => sandbox;
+
+    /// <summary>Who has called it.</summary>
+    public Session Caller => caller;
+
+    /// <summary>Why it must end at once; null while it may go on.</summary>
+    public string? StopReason { get; protected set; }
+
+    /// <summary>Whether the node ends: what the script has done so far is not repeated anywhere.</summary>
+    public bool IsAbandoned { get; private set; }
+
+    /// <summary>What its commands run in: the database and protocol that the script has chosen.</summary>
+    public Session Session => session;
+
+    /// <summary>Where its commands are repeated (<c>redis.set_repl</c>).</summary>
+    public PropagationTarget Target { get; set; } = PropagationTarget.Both;
+
+    /// <summary>Whether it has called a command that may change data.</summary>
+    public bool HasWritten { get; private set; }
+
+    /// <summary>The keys that the caller has declared, and its other arguments, as the script has them.</summary>
+    public required (Table Keys, Table Others) Arguments { get; init; }
+
+    /// <summary>The slot of the declared keys; -1: that of the first key that the script uses.</summary>
+    public int Slot { init => _slot = value; }
+
+    /// <summary>Where its commands run, and the queue for their replies.</summary>
+    protected virtual (ServingModule Serving, OutputQueue Output) Data => (serving, scripts.Output);
+
+    /// <summary><c>redis.call</c> and <c>redis.pcall</c>.</summary>
+    public int Call(Call call, bool raisesErrors)
+    {
+        CommandBuffer buffer = scripts.Buffer;
+        if (FaultOf(call, buffer) is { } fault) return Fail(call, fault, raisesErrors, isCounted: false);
+        ReadOnlySpan<byte> reply = Execute(buffer.Arguments);
+        bool isError = reply[0] == (byte)'-';
+        Value result = new ReplyToLua(call.State, sandbox.Fields, reply).Read();
+        OutputQueue output = Data.Output;
+        output.Consume(output.Length);
+        if (serving.LongScripts.IsDue) call.State.RunInterrupt();
+        return isError && raisesErrors ? call.Raise(result) : call.Return(result);
+    }
+
+    /// <summary>Whether <c>redis.breakpoint</c> has an effect: a debugger stops at the next line.</summary>
+    public virtual bool Break() => false;
+
+    /// <summary><c>redis.debug</c>: shows values to the user of a debugger.</summary>
+    public virtual void Show(ReadOnlySpan<Value> values) { }
+
+    /// <summary>Whether the script does again what it has done before, so that its messages are in the log already.</summary>
+    public virtual bool IsRepeating => false;
+
+    /// <summary>Runs a command, or refuses it. Returns the reply as a client would get it, valid until the next call.</summary>
+    protected virtual ReadOnlySpan<byte> Execute(in Arguments arguments)
+    {
+        CommandRow? row = serving.Dispatcher.Names.Find(arguments);
+        if (Refusal(row, arguments) is { } refusal)
+        {
+            serving.Dispatcher.CountRefused(row, refusal);
+            return Encoding.Latin1.GetBytes($"-{refusal}\r\n");
+        }
+
+        OutputQueue output = Data.Output;
+        if (!output.IsEmpty) output.Clear();
+        Propagation propagation = Data.Serving.Services.Propagation;
+        int before = propagation.Count;
+        Data.Serving.Dispatcher.CallForScript(session, row!, arguments, output);
+        if (Target != PropagationTarget.Both) propagation.Restrict(before, Target);
+        if (output.IsCut) return "-ERR the reply is too long for a script\r\n"u8;
+        ReadOnlySpan<byte> reply = output.FirstPart;
+        return reply.Length < output.Length ? output.ToArray() : reply;
+    }
+
+    /// <summary><c>redis.acl_check_cmd</c>: whether the caller's user may run a command.</summary>
+    public int MayCall(Call call)
+    {
+        CommandBuffer buffer = scripts.Buffer;
+        if (FaultOf(call, buffer) is { } fault) return Fail(call, fault, raises: true, isCounted: false);
+        if (serving.Dispatcher.Names.Find(buffer.Arguments) is not { } row)
+            return Fail(call, "ERR Invalid command passed to redis.acl_check_cmd()", raises: true, isCounted: false);
+        return call.Return(permissions.Check(session.User, row, buffer.Arguments, session.Db.Index, out _) == Denial.None);
+    }
+
+    /// <summary>Replies with the command that runs this function, for FUNCTION STATS.</summary>
+    public void WriteCommand(ReplyWriter reply)
+    {
+        (Table keys, Table others) = Arguments;
+        reply.Array(3 + keys.Length + others.Length);
+        reply.Bulk(request.IsReadOnly ? "fcall_ro"u8 : "fcall"u8);
+        reply.Bulk(Name);
+        reply.BulkInteger(keys.Length);
+        for (int i = 1; i <= keys.Length; i++) reply.Bulk(sandbox.State.ToText(keys[i]).Span);
+        for (int i = 1; i <= others.Length; i++) reply.Bulk(sandbox.State.ToText(others[i]).Span);
+    }
+
+    /// <summary>SCRIPT KILL and FUNCTION KILL: ends the script, unless it has written something. Returns the error if it goes on.</summary>
+    public string? Kill(bool isFunction)
+    {
+        if (_isObeyed)
+            return "UNKILLABLE The busy script was sent by a master instance in the context of replication and cannot be killed.";
+        if (HasWritten)
+        {
+            return "UNKILLABLE Sorry the script already executed write commands against the dataset. You can either wait the script " +
+                "termination " +
+                "or kill the server in a hard way using the SHUTDOWN NOSAVE command.";
+        }
+
+        if (isFunction != IsFunction) return serving.LongScripts.BusyError;
+        StopReason = "Script killed by user with SCRIPT KILL...";
+        return null;
+    }
+
+    /// <summary>SHUTDOWN NOSAVE: the node ends, and with it the script.</summary>
+    public void Abandon()
+    {
+        IsAbandoned = true;
+        StopReason = "The server shuts down";
+    }
+
+    // Fills the buffer with the arguments of a call; returns the error if they are no command.
+    private static string? FaultOf(Call call, CommandBuffer buffer)
+    {
+        if (call.Count == 0) return "ERR Please specify at least one argument for this redis lib call";
+        long limit = Math.Min(call.State.MemoryLimit, MaxCommandBytes);
+        if (CommandBuffer.BytesOf(call.Arguments) > limit)
+            return $"ERR The arguments of the command are longer than {limit} bytes (see script-memory-limit)";
+        return buffer.TryFill(call.Arguments) ? null : "ERR Lua redis lib command arguments must be strings or integers";
+    }
+
+    private int Fail(Call call, string text, bool raises, bool isCounted)
+    {
+        Table error = ServerLibrary.NewError(call.State, sandbox.Fields, text, isCounted);
+        return raises ? call.Raise(error) : call.Return(error);
+    }
+
+    private string? Refusal(CommandRow? row, in Arguments call)
+    {
+        if (row is null) return "ERR Unknown Redis command called from script";
+        if (!row.Accepts(call.Count)) return "ERR Wrong number of args calling Redis command from script";
+        if ((row.Flags & Flags.NoScript) != 0 && !scripts.AllowsEveryCommand)
+            return "ERR This Redis command is not allowed from script";
+        if (session.User is { } user && permissions.Check(session, row, call, CallOrigin.Lua, out _) is not Denial.None and var denial)
+            return "ERR ACL failure in script: " + Denials.TextOf(denial, user, row);
+        bool writes = (row.Flags & Flags.Write) != 0;
+        if (request.IsReadOnly && (row.Flags & (Flags.Write | Flags.MayReplicate)) != 0)
+            return "ERR Write commands are not allowed from read-only scripts.";
+        if (node.Conditions != 0 && !HasWritten && ByCondition(row) is { } refusal) return refusal;
+        if ((row.Flags & (Flags.Write | Flags.MayReplicate)) != 0 && PropagatedBytesWith(call) > MaxPropagatedBytes)
+            return $"ERR The writes of one script may have at most {MaxPropagatedBytes} bytes";
+        if (writes) HasWritten = true;
+        return serving.Router is { } router && !_isObeyed ? OtherSlot(router, row, call) : null;
+    }
+
+    // The writes of a script are propagated together, from one buffer.
+    private long PropagatedBytesWith(in Arguments call)
+    {
+        const int HeaderBytes = 16;
+        long bytes = serving.Services.Propagation.Bytes.Length;
+        for (int i = 0; i < call.Count; i++) bytes += call[i].Length + HeaderBytes;
+        return bytes;
+    }
+
+    private string? ByCondition(CommandRow row)
+    {
+        if (Holds(NodeConditions.Stale) && (row.Flags & Flags.Stale) == 0) return "ERR Can not execute the command on a stale replica";
+        if (_isObeyed) return null;
+        Flags does = (request.Flags & ScriptFlags.AllowOom) != 0 ? row.Flags & ~Flags.DenyOom : row.Flags;
+        return serving.Refusals.OfScriptCall(does, _isShortOfMemory);
+    }
+
+    // Keys that the caller has not declared may be elsewhere, or in another slot than the others.
+    private string? OtherSlot(ISlotRouter router, CommandRow row, in Arguments call)
+    {
+        if (router.ScriptRefusal(session, row, call, out int slot) is { } refusal) return refusal;
+        if (slot >= 0) serving.SlotUse.Use(slot);
+        if (slot < 0 || (request.Flags & (ScriptFlags.Undeclared | ScriptFlags.AllowCrossSlotKeys)) != 0) return null;
+        if (_slot < 0) _slot = slot;
+        return _slot == slot ? null : "ERR Script attempted to access keys that do not hash to the same slot";
+    }
+
+    private bool Holds(NodeConditions condition) => (node.Conditions & (uint)condition) != 0;
+}

@@ -1,0 +1,40 @@
+using System;
+using System.Collections.Generic;
+using System.Linq;
+
+namespace Hexad.Serving;
+
+/// <summary>
+/// Commands and ACL categories that Redis 8.8, with the modules that come with it, or Valkey 9.1 have, and Hexad lacks. A configuration
+/// that takes them away, with an ACL rule or with rename-command, is valid here: it has what it asks for.
+/// </summary>
+public static class ForeignCommands
+{
+    private static readonly HashSet<string> Categories = new(["search", "timeseries"], StringComparer.OrdinalIgnoreCase);
+
+    private static readonly (string Prefix, string Names)[] Families =
+    [
+        ("", "increx xcfgset xidmprecord xnack"),
+        ("ar", "count del delrange get getrange grep info insert lastitems len mget mset next op ring scan seek set"),
+        ("bf.", "add card debug exists info insert loadchunk madd mexists reserve scandump"),
+        ("cf.", "add addnx compact count debug del exists info insert insertnx loadchunk mexists reserve scandump"),
+        ("cms.", "incrby info initbydim initbyprob merge query"),
+        ("ft.", "_list aggregate aliasadd aliasdel aliasupdate alter config create cursor dictadd dictdel dictdump drop dropindex explain "
+            + "explaincli hybrid info profile search spellcheck sugadd sugdel sugget suglen syndump synupdate tagvals"),
+        ("json.", "arrappend arrindex arrinsert arrlen arrpop arrtrim clear debug del forget get merge mget mset numincrby nummultby "
+            + "numpowby objkeys objlen resp set strappend strlen toggle type"),
+        ("tdigest.", "add byrank byrevrank cdf create info max merge min quantile rank reset revrank trimmed_mean"),
+        ("topk.", "add count incrby info list query reserve"),
+        ("ts.", "add alter create createrule decrby del deleterule get incrby info madd mget mrange mrevrange queryindex range revrange"),
+    ];
+
+    private static readonly HashSet<string> Names = new(
+        Families.SelectMany(family => family.Names.Split(' ').Select(name => family.Prefix + name)).Concat(MissingCommands.Names),
+        StringComparer.OrdinalIgnoreCase);
+
+    /// <summary>Whether this is the name of such a command.</summary>
+    public static bool Has(string name) => Names.Contains(name);
+
+    /// <summary>Whether this is the name of such a category, without '@'.</summary>
+    public static bool HasCategory(string name) => Categories.Contains(name);
+}

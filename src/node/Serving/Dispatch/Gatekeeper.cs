@@ -1,0 +1,158 @@
+using System;
+using System.Text;
+using Hexad.Commands;
+using Hexad.Options;
+using Hexad.Wire.Resp;
+
+namespace Hexad.Serving;
+
+/// <summary>Decides whether a command may run now. As Redis: the order of the checks, and the texts of the errors.</summary>
+internal sealed class Gatekeeper(NodeState node, ServingModule serving, CommandNames names)
+{
+    private const Flags MovesData = Flags.Write | Flags.MayReplicate;
+    private readonly CommandRow _setSlot = node.Commands.FindFull("cluster|setslot"u8)!;
+
+    /// <summary>
+    /// The error that keeps the command from running, or null. <paramref name="firstKey"/> is the hash of its first key, if it has one.
+    /// </summary>
+    public string? Refusal(Session session, CommandRow row, in Arguments call, Keyspace.KeyHash firstKey, out bool isRedirection)
+    {
+        isRedirection = false;
+        SessionFlags flags = session.Flags;
+        if ((row.Flags & Flags.Protected) != 0 && !IsProtectedAllowed(session, row)) return ProtectedText(row);
+        if ((flags & SessionFlags.Unauthenticated) != 0 && (row.Flags & Flags.NoAuth) == 0) return Text(ErrorReplies.NoAuth);
+        if ((flags & SessionFlags.Multi) != 0 && (row.Flags & Flags.NoMulti) != 0) return NotInTransactionText(row);
+        if ((flags & SessionFlags.Restricted) != 0 && NoPermission(session, row, call) is { } denial) return denial;
+        bool obeyed = (flags & (SessionFlags.Primary | SessionFlags.Internal)) != 0;
+        Transaction? transaction = serving.Transactions.IsExec(row) ? session.Transaction : null;
+        if (serving.Router is { } router && !obeyed && (row.Keys.Length > 0 || row.FirstKey > 0 || transaction is not null))
+        {
+            string? redirection = transaction is null
+                ? router.Redirection(session, row, call, firstKey)
+                : router.Redirection(session, transaction);
+            // Within a transaction ASKING applies to all calls.
+            if ((flags & SessionFlags.Multi) == 0 || transaction is not null) session.Flags &= ~SessionFlags.Asking;
+            isRedirection = redirection is not null;
+            if (isRedirection) return redirection;
+        }
+
+        if (node.Conditions == 0 && (flags & (SessionFlags.Replica | SessionFlags.PubSub)) == 0) return null;
+        Flags does = Effective(session, row, call);
+        isRedirection = (flags & SessionFlags.Redirects) != 0 && !obeyed && BelongsToPrimary(session, does);
+        return isRedirection
+            ? $"REDIRECT {node.Options.ReplicaOf.Host}:{node.Options.ReplicaOf.Port}"
+            : ByCondition(session, row, does, obeyed);
+    }
+
+    // In a cluster, the slot decides.
+    private bool BelongsToPrimary(Session session, Flags does) => serving.Router is null && Holds(NodeConditions.Replica)
+        && ((does & Flags.Write) != 0 || ((does & Flags.ReadOnly) != 0 && (session.Flags & SessionFlags.ReadOnly) == 0));
+
+    /// <summary>
+    /// The flags that are checked for a call. Those of EXEC combine the flags of the queued calls; a script declares its own.
+    /// </summary>
+    public Flags Effective(Session session, CommandRow row, in Arguments call)
+    {
+        if ((row.Flags & Flags.RunsScript) != 0) return serving.ScriptFlags.FlagsOf(row, call);
+        if (!serving.Transactions.IsExec(row) || session.Transaction is not { } transaction) return row.Flags;
+        const Flags Permissions = Flags.Stale | Flags.Loading;
+        return (row.Flags & ~Permissions) | (transaction.Any & ~Permissions) | (row.Flags & transaction.Common & Permissions);
+    }
+
+    /// <summary>Whether an argument starts an HTTP request: a browser has been tricked into sending it.</summary>
+    public static bool IsForeignProtocol(ReadOnlySpan<byte> argument) =>
+        Ascii.EqualsIgnoreCase(argument, "POST"u8) || Ascii.EqualsIgnoreCase(argument, "Host:"u8);
+
+    /// <summary>
+    /// The error for an unknown command. It starts as in Redis, since clients check that; the reason why Hexad lacks a command of another
+    /// server is appended.
+    /// </summary>
+    public string Unknown(in Arguments call)
+    {
+        CommandRow? container = names.Top(call[0]);
+        if (container is not null)
+            return $"ERR unknown subcommand '{Latin(call[1], 128)}'. Try {container.Name.ToUpperInvariant()} " +
+                $"HELP.{Lack($"{container.Name}|{Latin(call[1], 128)}")}";
+        var text = new StringBuilder($"ERR unknown command '{Latin(call[0], 128)}'");
+        if (call.Count == 1) return text.Append(Lack(Latin(call[0], 128))).ToString();
+        text.Append(", with args beginning with: ");
+        int room = 128;
+        for (int i = 1; i < call.Count && room > 0; i++)
+        {
+            string argument = $"'{Latin(call[i], room)}' ";
+            text.Append(argument);
+            room -= argument.Length;
+        }
+
+        return text.Append(Lack(Latin(call[0], 128)).TrimStart()).ToString();
+    }
+
+    private static string Lack(string name) => MissingCommands.Reason(name) is { } reason ? $" ({reason})" : "";
+
+    private string? NoPermission(Session session, CommandRow row, in Arguments call)
+    {
+        // As Redis: the log shows the denied command as the last one of the client.
+        session.LastCommand = row;
+        CallOrigin origin = (session.Flags & SessionFlags.Multi) != 0 ? CallOrigin.Multi : CallOrigin.TopLevel;
+        Denial denial = serving.AccessControl.Check(session, row, call, origin, out _);
+        return denial == Denial.None ? null : "NOPERM " + Denials.TextOf(denial, session.User!, row);
+    }
+
+    // Checks the state of the node. As Redis: the order.
+    private string? ByCondition(Session session, CommandRow row, Flags does, bool obeyed)
+    {
+        bool isShortOfMemory = Holds(NodeConditions.MemoryLimited) && !Holds(NodeConditions.Busy) && !serving.Eviction.EnsureCapacity();
+        // EXEC is no health check, even if PING is among its calls.
+        Flags judged = (does & ~Flags.HealthCheck) | (row.Flags & Flags.HealthCheck);
+        if (!obeyed && serving.Refusals.OfCall(judged, isShortOfMemory) is { } refusal) return refusal;
+        if ((session.Flags & SessionFlags.PubSub) != 0 && !session.Resp3 && (row.Flags & Flags.AllowSubscribed) == 0)
+            return $"ERR Can't execute '{row.FullName}': only (P|S)SUBSCRIBE / (P|S)UNSUBSCRIBE / PING / QUIT / RESET are allowed in " +
+                $"this context";
+        if (Holds(NodeConditions.Stale) && (does & Flags.Stale) == 0 && !obeyed) return Text(ErrorReplies.MasterDown);
+        // Commands that only read the state of the cluster are allowed: tools use them while a new replica loads its first snapshot. Those
+        // that change it are not: a replica that took over while loading would do so with part of the data.
+        bool asksCluster = row.Group == Group.Cluster && (row.Flags & (Flags.Admin | Flags.NoAsyncLoading)) == 0;
+        // A node that has given away its last slot becomes a replica. Then redis-cli --cluster reshard expects the answer that SETSLOT is
+        // for masters only.
+        bool isForMasters = ReferenceEquals(row, _setSlot) && Holds(NodeConditions.Replica);
+        bool mayLoad = asksCluster || isForMasters || obeyed;
+        if (Holds(NodeConditions.Loading) && (does & Flags.Loading) == 0 && !mayLoad) return Text(ErrorReplies.Loading);
+        if (Holds(NodeConditions.LoadingStaging) && (row.Flags & Flags.NoAsyncLoading) != 0 && !mayLoad) return Text(ErrorReplies.Loading);
+        if (Holds(NodeConditions.Busy) && (row.Flags & Flags.AllowBusy) == 0) return serving.LongScripts.BusyError;
+        if ((session.Flags & SessionFlags.Replica) != 0 && (does & (MovesData | Flags.ReadOnly)) != 0)
+            return "ERR Replica can't interact with the keyspace";
+        return null;
+    }
+
+    private bool Holds(NodeConditions condition) => (node.Conditions & (uint)condition) != 0;
+
+    private bool IsProtectedAllowed(Session session, CommandRow row)
+    {
+        ProtectedAction who = row.Group == Group.Server && row.Name == "debug"
+            ? node.Options.EnableDebugCommand
+            : node.Options.EnableModuleCommand;
+        return session.MayDo(who) || (session.Flags & SessionFlags.Internal) != 0;
+    }
+
+    // Redis refuses only commands, and does not name them. Valkey also refuses a subcommand, CLIENT REPLY, and names it.
+    private static string NotInTransactionText(CommandRow row) =>
+        $"ERR Command {(row.FullName == row.Name ? "" : $"'{row.FullName}' ")}not allowed inside a transaction";
+
+    private static string ProtectedText(CommandRow row)
+    {
+        bool debug = row.Name == "debug";
+        return $"ERR {(debug ? "DEBUG" : "MODULE")} command not allowed. If the " +
+            $"{(debug ? "enable-debug-command" : "enable-module-command")} option is set to \"local\", you can run it from a local " +
+            "connection, otherwise you need to set this option in the configuration file, and then restart the server.";
+    }
+
+    private static string Text(ReadOnlySpan<byte> text) => Encoding.Latin1.GetString(text);
+
+    // As Redis: an argument is shown up to its first zero byte.
+    private static string Latin(ReadOnlySpan<byte> bytes, int most)
+    {
+        int zero = bytes.IndexOf((byte)0);
+        if (zero >= 0) bytes = bytes[..zero];
+        return Encoding.Latin1.GetString(bytes[..Math.Min(bytes.Length, most)]);
+    }
+}

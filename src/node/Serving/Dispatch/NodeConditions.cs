@@ -1,0 +1,41 @@
+using System;
+
+namespace Hexad.Serving;
+
+/// <summary>
+/// States of the node in which commands may be refused. The module that causes a condition sets and clears it. While none is set, requests
+/// of sessions without flags need no further checks.
+/// </summary>
+[Flags]
+public enum NodeConditions : uint
+{
+    None = 0,
+    /// <summary>Cluster mode: the slots of keys must be checked.</summary>
+    Cluster = 1 << 0,
+    /// <summary>A memory limit is set.</summary>
+    MemoryLimited = 1 << 1,
+    /// <summary>The node is a replica.</summary>
+    Replica = 1 << 2,
+    /// <summary>The node is a replica, its link is down, and replica-serve-stale-data is off.</summary>
+    Stale = 1 << 3,
+    /// <summary>Data is being loaded.</summary>
+    Loading = 1 << 4,
+    /// <summary>Saving has failed, and writes are refused because of it.</summary>
+    DiskFailed = 1 << 5,
+    /// <summary>Writes are refused: there are fewer replicas than min-replicas-to-write.</summary>
+    FewReplicas = 1 << 6,
+    /// <summary>Clients are paused, by CLIENT PAUSE or a failover.</summary>
+    Paused = 1 << 7,
+    /// <summary>Somebody monitors.</summary>
+    Monitored = 1 << 8,
+    /// <summary>Data is being loaded into staging databases, while the live ones serve.</summary>
+    LoadingStaging = 1 << 9,
+    /// <summary>Keys are on their way to another server.</summary>
+    MovingKeys = 1 << 10,
+    /// <summary>A script has been running for too long.</summary>
+    Busy = 1 << 11,
+    /// <summary>The append-only file cannot be written, and writes are refused because of it.</summary>
+    AofFailed = 1 << 12,
+    /// <summary>The memory of all clients together has a limit.</summary>
+    ClientsLimited = 1 << 13,
+}

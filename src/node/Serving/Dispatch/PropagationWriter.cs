@@ -1,0 +1,97 @@
+using System;
+using Hexad.Commands;
+using Hexad.Wire.Resp;
+
+namespace Hexad.Serving;
+
+/// <summary>
+/// Passes the changes of a command to the sinks: the call itself, or the commands that it names instead. Several commands are sent as one
+/// transaction, so that a replica or a log never has half of them.
+/// </summary>
+internal sealed class PropagationWriter(ServingModule serving)
+{
+    /// <summary>After a call that is not within another one.</summary>
+    public void AfterCall(Session session, CommandRow row, in Arguments call, bool changed)
+    {
+        Propagation said = serving.Services.Propagation;
+        bool itself = (changed || said.Forced) && !said.InsteadOfCall;
+        if (!itself && said.Count == 0)
+        {
+            if (said.InsteadOfCall) said.Clear();
+            return;
+        }
+
+        Write(session, row, call, itself, said);
+        said.Clear();
+    }
+
+    /// <summary>
+    /// After a call within EXEC or a script: all of them are propagated together when the outer call has ended.
+    /// </summary>
+    public void AfterInnerCall(Session session, in Arguments call, bool changed)
+    {
+        Propagation said = serving.Services.Propagation;
+        bool itself = (changed || said.Forced) && !said.InsteadOfCall;
+        if (itself && IsWanted(session)) said.Also(session.Db.Index, call);
+        said.EndInnerCall();
+    }
+
+    /// <summary>After periodic work: each command on its own.</summary>
+    public void AfterPending()
+    {
+        Propagation said = serving.Services.Propagation;
+        if (said.Count == 0) return;
+        foreach (IPropagationSink sink in serving.Sinks)
+        {
+            if (sink.WantsOwn) Items(sink, said);
+        }
+
+        said.Clear();
+    }
+
+    private bool IsWanted(Session session)
+    {
+        // No foreach: its enumerator would cost more than the rest of this method.
+        for (int i = 0; i < serving.Sinks.Count; i++)
+            if (serving.Sinks[i].Wants(session)) return true;
+        return false;
+    }
+
+    private void Write(Session session, CommandRow row, in Arguments call, bool itself, Propagation said)
+    {
+        if (IsWanted(session))
+        {
+            // Most calls are propagated as they came: then nothing is encoded again.
+            if (itself && said.Count == 0 && call.TryGetEncoded(out ReadOnlySpan<byte> received)) Pass(session, received);
+            else PassAll(session, row, call, itself, said);
+        }
+
+        for (int i = 0; i < serving.Sinks.Count; i++) serving.Sinks[i].NotePosition(session);
+    }
+
+    private void Pass(Session session, ReadOnlySpan<byte> call)
+    {
+        for (int i = 0; i < serving.Sinks.Count; i++)
+            if (serving.Sinks[i].Wants(session)) serving.Sinks[i].Append(session.Db.Index, call, PropagationTarget.Both);
+    }
+
+    private void PassAll(Session session, CommandRow row, in Arguments call, bool itself, Propagation said)
+    {
+        if (itself) said.Also(session.Db.Index, call);
+        // Expired keys that a scan has removed on its way are no transaction.
+        bool several = said.Count > 1 && (row.Flags & Flags.TouchesArbitraryKeys) == 0;
+        foreach (IPropagationSink sink in serving.Sinks)
+        {
+            if (!sink.Wants(session)) continue;
+            if (several) sink.BeginTransaction();
+            Items(sink, said);
+            if (several) sink.EndTransaction();
+        }
+    }
+
+    private static void Items(IPropagationSink sink, Propagation said)
+    {
+        foreach (PropagatedCommand item in said.Items)
+            sink.Append(item.Database, said.Bytes.Slice(item.Start, item.Length), item.Target);
+    }
+}

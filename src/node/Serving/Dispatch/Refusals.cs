@@ -1,0 +1,92 @@
+using System;
+using System.Text;
+using Hexad.Commands;
+using Hexad.Core;
+using Hexad.Wire.Resp;
+
+namespace Hexad.Serving;
+
+/// <summary>What keeps a node from changing data.</summary>
+public enum RefusalCause
+{
+    /// <summary><c>maxmemory</c> is exceeded, and nothing can be evicted.</summary>
+    Memory,
+
+    /// <summary>The last snapshot has failed.</summary>
+    Snapshot,
+
+    /// <summary>The append-only file cannot be written.</summary>
+    Log,
+
+    /// <summary>There are fewer replicas than <c>min-replicas-to-write</c>.</summary>
+    Replicas,
+
+    /// <summary>The node is a read-only replica.</summary>
+    Role,
+
+    /// <summary>Writes are paused. The call waits instead of getting an error.</summary>
+    Pause,
+}
+
+/// <summary>The one table of refusals, for calls, transactions and the calls of scripts.</summary>
+public sealed class Refusals(NodeState node)
+{
+    // Clients look for MISCONF; upstream's tests for the sentence.
+    private const string SnapshotFailed =
+        "MISCONF Redis is configured to save RDB snapshots, but it's currently unable to persist to disk. Commands that may modify the " +
+        "data set are disabled, because this instance is configured to report errors during writes if RDB snapshotting fails " +
+        "(stop-writes-on-bgsave-error option). Please check the Redis logs for details about the RDB error.";
+
+    // By cause: the condition of the node, and the commands that it concerns.
+    private static readonly (NodeConditions Condition, Flags Concerns)[] Table =
+    [
+        (NodeConditions.MemoryLimited, Flags.DenyOom),
+        (NodeConditions.DiskFailed, Flags.Write | Flags.HealthCheck),
+        (NodeConditions.AofFailed, Flags.Write | Flags.HealthCheck),
+        (NodeConditions.FewReplicas, Flags.Write),
+        (NodeConditions.Replica, Flags.Write),
+        (NodeConditions.Paused, Flags.Write | Flags.MayReplicate),
+    ];
+
+    /// <summary>Why the append-only file cannot be written.</summary>
+    public string LogError { get; set; } = "";
+
+    // As Redis: of several causes, clients and scripts are given different ones.
+    private static ReadOnlySpan<RefusalCause> ForCalls =>
+        [RefusalCause.Memory, RefusalCause.Snapshot, RefusalCause.Log, RefusalCause.Replicas, RefusalCause.Role];
+
+    private static ReadOnlySpan<RefusalCause> ForScripts =>
+        [RefusalCause.Role, RefusalCause.Snapshot, RefusalCause.Log, RefusalCause.Replicas, RefusalCause.Memory];
+
+    /// <summary>The error for a client's call or transaction with these flags, or null.</summary>
+    public string? OfCall(Flags does, bool isShortOfMemory) => First(ForCalls, does, isShortOfMemory);
+
+    /// <summary>The error for a call of a script that has not written yet, or null.</summary>
+    public string? OfScriptCall(Flags does, bool isShortOfMemory) => First(ForScripts, does & ~Flags.HealthCheck, isShortOfMemory);
+
+    /// <summary>Whether the condition of a cause is set, and concerns a call with these flags.</summary>
+    public bool Concerns(RefusalCause cause, Flags does) =>
+        (node.Conditions & (uint)Table[(int)cause].Condition) != 0 && (does & Table[(int)cause].Concerns) != 0;
+
+    private static string Text(ReadOnlySpan<byte> text) => Encoding.Latin1.GetString(text);
+
+    private string? First(ReadOnlySpan<RefusalCause> order, Flags does, bool isShortOfMemory)
+    {
+        const NodeConditions Refusing =
+            NodeConditions.DiskFailed | NodeConditions.AofFailed | NodeConditions.FewReplicas | NodeConditions.Replica;
+        if (!isShortOfMemory && (node.Conditions & (uint)Refusing) == 0) return null;
+        foreach (RefusalCause cause in order)
+            if (Concerns(cause, does) && ErrorOf(cause, isShortOfMemory) is { } error) return error;
+        return null;
+    }
+
+    private string? ErrorOf(RefusalCause cause, bool isShortOfMemory) => cause switch
+    {
+        RefusalCause.Memory => isShortOfMemory ? Text(ErrorReplies.OutOfMemory) : null,
+        RefusalCause.Snapshot => SnapshotFailed,
+        RefusalCause.Log => $"MISCONF Errors writing to the AOF file: {LogError}",
+        RefusalCause.Replicas => Text(ErrorReplies.NoReplicas),
+        RefusalCause.Role => node.Options.ReplicaReadOnly ? Text(ErrorReplies.ReadOnlyReplica) : null,
+        _ => throw new ArgumentOutOfRangeException(nameof(cause)),
+    };
+}

@@ -1,0 +1,71 @@
+using System;
+using Hexad.Commands;
+using Hexad.Core;
+using Hexad.Keyspace;
+using Hexad.Options;
+
+namespace Hexad.Serving;
+
+/// <summary>What data commands need from the node.</summary>
+public sealed class EngineServices(NodeState node, ServingModule serving, Databases databases, SeededRandom random)
+    : CommandServices(databases, node.Options, random)
+{
+    /// <summary>Raised when all keys have been removed or replaced.</summary>
+    public event Action? Flushed;
+
+    /// <summary>Lines of INFO stats.</summary>
+    public void AddInfo(InfoText text)
+    {
+        text.Line("keyspace_hits", KeyspaceHits);
+        text.Line("keyspace_misses", KeyspaceMisses);
+        text.Line("expired_subkeys", ExpiredFields);
+    }
+
+    /// <inheritdoc/>
+    public override void KeyChanged(Database db, ReadOnlySpan<byte> key) =>
+        KeyChanged(db, key, serving.Dispatcher.Running is null ? null : serving.Dispatcher.Outermost);
+
+    /// <summary>A key was changed by a client, or has expired or was evicted: then <paramref name="by"/> is null.</summary>
+    internal void KeyChanged(Database db, ReadOnlySpan<byte> key, Session? by)
+    {
+        if (node.Conditions != 0) serving.ReplicaExpiry.KeyChanged(db, key);
+        if (serving.KeyWaits.Any) serving.KeyWaits.KeyChanged(db, key);
+        if (serving.Watches.Count > 0) serving.Watches.KeyChanged(db, key);
+        if (serving.Tracker.IsUsed) serving.Tracker.KeyChanged(db, key, by);
+    }
+
+    /// <inheritdoc/>
+    public override void KeyReady(Database db, ReadOnlySpan<byte> key)
+    {
+        if (serving.KeyWaits.Any) serving.KeyWaits.KeyChanged(db, key);
+    }
+
+    /// <inheritdoc/>
+    public override void DatabaseChanged(Database? db)
+    {
+        if (db is null) Flushed?.Invoke();
+        KeysReplaced(db);
+    }
+
+    /// <summary>Many keys have come or gone in a database, or in any if it is null; the rest of the data is still there.</summary>
+    public void KeysReplaced(Database? db)
+    {
+        if (serving.KeyWaits.Any) serving.KeyWaits.DatabaseChanged(db);
+        if (serving.Watches.Count > 0) serving.Watches.DatabaseChanged(db);
+        if (serving.Tracker.IsUsed) serving.Tracker.DatabaseChanged();
+    }
+
+    /// <inheritdoc/>
+    public override void Block(in CommandContext call, in KeyWait wait) => serving.KeyWaits.Block(serving.Dispatcher.Running!, call, wait);
+
+    /// <inheritdoc/>
+    public override bool MayReadAllKeys(in CommandContext call) =>
+        serving.AccessControl.MayReadAllKeys(serving.Dispatcher.Running?.User, call.Row, call.Arguments);
+
+    /// <inheritdoc/>
+    public override void Notify(EventClass eventClass, string what, ReadOnlySpan<byte> key, Database db)
+    {
+        // What happens to keys that are on their way here is no event yet.
+        if (db.Index < node.Databases.VisibleCount) serving.Messages.Notify(what, key, db.Index);
+    }
+}

@@ -1,0 +1,14 @@
+namespace Hexad.Serving;
+
+/// <summary>A place that writes have to reach before output that may depend on them leaves.</summary>
+public interface ICommitSource
+{
+    /// <summary>The position after the last write.</summary>
+    long End { get; }
+
+    /// <summary>The position up to which writes have reached it.</summary>
+    long Safe { get; }
+
+    /// <summary>Whether output has to wait for it now.</summary>
+    bool IsBehind { get; }
+}

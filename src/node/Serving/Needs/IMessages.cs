@@ -1,0 +1,20 @@
+using System;
+using Hexad.Wire;
+
+namespace Hexad.Serving;
+
+/// <summary>Messages for subscribers, which calls cause and whose order among replies matters.</summary>
+public interface IMessages
+{
+    /// <summary>Memory of channels and subscriptions.</summary>
+    long MemoryBytes { get; }
+
+    /// <summary>Publishes a keyspace notification.</summary>
+    void Notify(string what, ReadOnlySpan<byte> key, int database);
+
+    /// <summary>A command has its reply: the messages that it has caused for its own client follow.</summary>
+    void CommandEnded(Session session);
+
+    /// <summary>Whether such messages wait in this queue.</summary>
+    bool SetsAside(OutputQueue queue);
+}

@@ -1,0 +1,22 @@
+using System;
+
+namespace Hexad.Serving;
+
+/// <summary>The user of a session, as far as dispatch and tracking ask about it.</summary>
+public abstract class SessionUser
+{
+    /// <summary>The name, as Latin-1.</summary>
+    public abstract string Name { get; }
+
+    /// <summary>Whether it may do everything.</summary>
+    public abstract bool IsUnrestricted { get; }
+
+    /// <summary>Whether it may use every key.</summary>
+    public abstract bool AllowsAllKeys { get; }
+
+    /// <summary>Whether a session has ever belonged to it.</summary>
+    public bool WasUsed { get; set; }
+
+    /// <summary>Whether it may use this key in any way.</summary>
+    public abstract bool KnowsKey(ReadOnlySpan<byte> key);
+}

@@ -1,0 +1,105 @@
+using System;
+using System.IO;
+using Hexad.Core;
+using Hexad.Keyspace;
+using Hexad.Options;
+using Hexad.Serving.Seam;
+using Hexad.Wire;
+
+namespace Hexad.Serving;
+
+/// <summary>
+/// What a node is apart from its modules: options, host, time, random numbers, counters, conditions and keys. It leads to no module, and
+/// a test keeps it so.
+/// </summary>
+public sealed class NodeState
+{
+    internal NodeState(NodeOptions options, IHost host, CommandSet commands, ulong seed, IKeyspaceEvents events)
+    {
+        (Options, Host, Commands) = (options, host, commands);
+        SeededRandom = new SeededRandom(seed);
+        RunId = SeededRandom.Id();
+        var settings = new KeyspaceSettings(options.ClusterEnabled ? options.ClusterDatabases : options.Databases, options.ClusterEnabled);
+        Databases = new Databases(settings, options, SeededRandom, events);
+        StartupBytes = Databases.UsedBytes;
+        Statistics = new Statistics(commands.Count);
+    }
+
+    /// <summary>Raised when the condition <see cref="NodeConditions.Replica"/> is cleared.</summary>
+    internal event Action? BecamePrimary;
+
+    /// <summary>The configuration, which CONFIG SET changes.</summary>
+    public NodeOptions Options { get; }
+
+    /// <summary>Carries out the effects.</summary>
+    public IHost Host { get; }
+
+    /// <summary>The commands that exist.</summary>
+    public CommandSet Commands { get; }
+
+    /// <summary>The source of all random numbers that are no secrets.</summary>
+    public SeededRandom SeededRandom { get; }
+
+    /// <summary>A random ID of this run.</summary>
+    public HexId RunId { get; }
+
+    /// <summary>The keys.</summary>
+    public Databases Databases { get; }
+
+    /// <summary>Memory of the keyspace without keys.</summary>
+    public long StartupBytes { get; }
+
+    /// <summary>The pool of output buffers.</summary>
+    public SegmentPool Segments { get; } = new();
+
+    /// <summary>The counters since the start, or since CONFIG RESETSTAT.</summary>
+    public Statistics Statistics { get; internal set; }
+
+    /// <summary>The time of the current step.</summary>
+    public StepTime Now { get; private set; }
+
+    /// <summary>When the node started.</summary>
+    public StepTime StartedAt { get; set; }
+
+    /// <summary>How long DEBUG SLEEP has slept in this step: clients that are served afterwards see a later time.</summary>
+    public long SleptMs { get; set; }
+
+    /// <summary>Whether RESTORE verifies checksums (DEBUG SET-SKIP-CHECKSUM-VALIDATION).</summary>
+    public bool ChecksPayloads { get; set; } = true;
+
+    /// <summary>The <see cref="NodeConditions"/> that are set.</summary>
+    public uint Conditions { get; private set; }
+
+    /// <summary>Whether data is being loaded, from files or from the primary.</summary>
+    public bool IsLoading => (Conditions & (uint)(NodeConditions.Loading | NodeConditions.LoadingStaging)) != 0;
+
+    /// <summary>Whether clients can connect.</summary>
+    public bool IsListening { get; set; }
+
+    /// <summary>Whether a shutdown is in progress.</summary>
+    public bool IsStopping { get; set; }
+
+    /// <summary>Whether the node starts, serves or stops.</summary>
+    public NodePhase Phase => IsStopping ? NodePhase.Stopping : IsListening && !IsLoading ? NodePhase.Ready : NodePhase.Starting;
+
+    /// <summary>The address that this node's own connections leave from.</summary>
+    public Endpoint Source => Options.SourceAddress is { Length: > 0 } address ? new Endpoint(address, 0) : Endpoint.None;
+
+    /// <summary>Where a file in the node's folder is. The server program makes the folder's path absolute before the node starts.</summary>
+    public string InFolder(string name) => Path.IsPathRooted(Options.Directory) ? Path.Combine(Options.Directory, name) : name;
+
+    /// <summary>Sets or clears a condition.</summary>
+    public void Set(NodeConditions condition, bool holds)
+    {
+        if (holds) Conditions |= (uint)condition;
+        else Conditions &= ~(uint)condition;
+        if (condition == NodeConditions.Replica && !holds) BecamePrimary?.Invoke();
+    }
+
+    /// <summary>A step begins; or the clock goes back for a script that goes on, and forward when it has ended.</summary>
+    public void SetClock(StepTime time)
+    {
+        Now = time;
+        Databases.Now = time.Wall;
+    }
+}

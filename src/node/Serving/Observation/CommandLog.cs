@@ -1,0 +1,105 @@
+using System;
+using System.Text;
+using Hexad.Core;
+using Hexad.Serving.Seam;
+using Hexad.Structures;
+using Hexad.Wire.Resp;
+
+namespace Hexad.Serving;
+
+/// <summary>
+/// One call in a log. <paramref name="Amount"/> is why it is there: its duration in microseconds, or the size of its request or reply in
+/// bytes. Its arguments are in one array, each with its length before it, as <see cref="ElementReader"/> reads them.
+/// </summary>
+public readonly record struct LoggedCall(long Id, long UnixSeconds, long Amount, int ArgumentCount, byte[] Arguments, Endpoint Peer,
+    byte[] Name);
+
+/// <summary>
+/// The latest calls that were slow, or had a large request or reply, in a ring. There may be millions, so a call needs only one small
+/// object besides its entry in the ring. It shares the address and name of its connection.
+/// </summary>
+public sealed class CommandLog(NodeState node, ServingModule serving)
+{
+    private const int MaxArguments = 32;
+    private const int MaxArgumentLength = 128;
+    private readonly ElementBuffer _arguments = new();
+    private LoggedCall[] _ring = [];
+    private int _oldest;
+    private long _nextId;
+    private long _maxCount;
+
+    /// <summary>Number of calls.</summary>
+    public int Count { get; private set; }
+
+    /// <summary>The call that is <paramref name="index"/> calls before the latest.</summary>
+    public LoggedCall Latest(int index) => _ring[PositionOf(Count - 1 - index)];
+
+    /// <summary>Forgets all calls; the numbers go on.</summary>
+    public void Clear()
+    {
+        _ring = [];
+        _oldest = Count = 0;
+    }
+
+    /// <summary>Adds a call.</summary>
+    public void Add(Session session, in Arguments call, ulong hidden, long amount)
+    {
+        if (_maxCount == 0) return;
+        if (Count == _maxCount) RemoveOldest();
+        if (Count == _ring.Length) Grow();
+        _arguments.Clear();
+        int kept = AddTrimmed(call, hidden);
+        Session client = serving.Dispatcher.ClientOf(session);
+        _ring[PositionOf(Count++)] = new LoggedCall(
+            _nextId++, node.Now.Wall.Value / 1000, amount, kept, _arguments.Bytes.ToArray(), client.Link?.Remote ?? default,
+                client.Name);
+    }
+
+    /// <summary>Keeps at most this many calls from now on.</summary>
+    public void Limit(long maxCount)
+    {
+        _maxCount = maxCount;
+        while (Count > maxCount) RemoveOldest();
+    }
+
+    /// <summary>Whether the argument at an index is a secret, according to the bits of <paramref name="hidden"/>.</summary>
+    internal static bool IsHidden(ulong hidden, int index) => (hidden & HiddenBit(index)) != 0;
+
+    /// <summary>The bit that marks an argument as secret. All from the 64th on share the last bit.</summary>
+    internal static ulong HiddenBit(int index) => 1UL << Math.Min(index, 63);
+
+    private int AddTrimmed(in Arguments call, ulong hidden)
+    {
+        int kept = Math.Min(call.Count, MaxArguments);
+        for (int i = 0; i < kept; i++)
+        {
+            ReadOnlySpan<byte> argument = call[i];
+            if (kept != call.Count && i == kept - 1)
+                _arguments.Add(Encoding.ASCII.GetBytes($"... ({call.Count - kept + 1} more arguments)"));
+            else if (IsHidden(hidden, i)) _arguments.Add("(redacted)"u8);
+            else if (argument.Length > MaxArgumentLength)
+                _arguments.Add([.. argument[..MaxArgumentLength],
+                    .. Encoding.ASCII.GetBytes($"... ({argument.Length - MaxArgumentLength} more bytes)")]);
+            else _arguments.Add(argument);
+        }
+
+        return kept;
+    }
+
+    private int PositionOf(int index) => (int)(((long)_oldest + index) % _ring.Length);
+
+    private void RemoveOldest()
+    {
+        _ring[_oldest] = default;
+        _oldest = PositionOf(1);
+        Count--;
+    }
+
+    private void Grow()
+    {
+        var larger = new LoggedCall[Math.Max(16, Math.Min(_ring.Length * 2L, Math.Min(_maxCount, Array.MaxLength)))];
+        for (int i = 0; i < Count; i++) larger[i] = _ring[PositionOf(i)];
+        _ring = larger;
+        _oldest = 0;
+    }
+}

@@ -1,0 +1,158 @@
+using System;
+using Hexad.Core;
+using Hexad.Wire;
+
+namespace Hexad.Serving.Seam;
+
+/// <summary>The purpose of a connection.</summary>
+public enum LinkKind
+{
+    /// <summary>Accepted on the client port or the unix socket.</summary>
+    Client,
+
+    /// <summary>Accepted on the bus port.</summary>
+    BusInbound,
+
+    /// <summary>Opened to a peer's bus port.</summary>
+    BusOutbound,
+
+    /// <summary>Opened to a primary's client port, to replicate from it.</summary>
+    Primary,
+
+    /// <summary>Opened to the client port of another server, to move keys or to read its figures.</summary>
+    AsClient,
+
+    /// <summary>Accepted on the port for monitoring tools, with HTTP.</summary>
+    Web,
+}
+
+/// <summary>One end of a connection: an IP address and a port, or the path of a Unix socket and port 0.</summary>
+public readonly record struct Endpoint(string Address, int Port)
+{
+    /// <summary>No address.</summary>
+    public static Endpoint None => new("", 0);
+
+    /// <summary>Whether there is no address.</summary>
+    public bool IsNone => Address is null or "";
+
+    /// <summary><c>address:port</c>, as CLIENT LIST prints it.</summary>
+    public override string ToString() => $"{Address}:{Port}";
+}
+
+/// <summary>
+/// A connection between the node and a client or peer. The node appends to <see cref="Output"/>, and its commit point releases that and
+/// calls <see cref="IHost.Flush"/>. The host sets the addresses, sends the released output, and reports events.
+/// </summary>
+public sealed class Link(LinkKind kind, SegmentPool pool)
+{
+    /// <summary>Whether the client of an accepted link is on this machine.</summary>
+    public bool IsLocal => Listener!.IsUnix || Remote.Address.StartsWith("127.", StringComparison.Ordinal) || Remote.Address == "::1";
+
+    /// <summary>What the output waits for.</summary>
+    internal LinkCommit Commit;
+
+    private ReadingStop _stops;
+
+    /// <summary>The purpose of the connection.</summary>
+    public LinkKind Kind { get; } = kind;
+
+    /// <summary>An id that is unique in this node.</summary>
+    public long Number { get; init; }
+
+    /// <summary>The address of the peer.</summary>
+    public Endpoint Remote { get; set; }
+
+    /// <summary>The local address. Before an outgoing connection is open: the source address to use, or none; port 0 means any.</summary>
+    public Endpoint Local { get; set; }
+
+    /// <summary>The listener that has accepted the connection; null for an outgoing one.</summary>
+    public Listener? Listener { get; init; }
+
+    /// <summary>The timeout for opening an outgoing connection; 0: that of the system.</summary>
+    public int ConnectTimeoutMs { get; init; }
+
+    /// <summary>Whether the connection is encrypted. The host does that: the node writes and receives plain text.</summary>
+    public bool UsesTls { get; init; }
+
+    /// <summary>The names in the certificate of a client; null if there is none. Set before the link is opened.</summary>
+    public PeerNames? PeerNames { get; set; }
+
+    /// <summary>The interval of TCP keepalive probes; 0: none.</summary>
+    public int KeepAliveSeconds { get; set; }
+
+    /// <summary>The bytes to send. They are held until they are released.</summary>
+    public OutputQueue Output { get; } = new(pool, isHeld: true);
+
+    /// <summary>Whether to call <see cref="INode.Drained"/> once when <see cref="Output"/> is empty.</summary>
+    public bool WantsDrained { get; set; }
+
+    /// <summary>
+    /// Whether its output is sent before that of other connections. A write is sent to replicas before the reply is sent to the client, so
+    /// that a process killed between the two does not lose an acknowledged write.
+    /// </summary>
+    public bool SendsFirst { get; set; }
+
+    /// <summary>The object of the node that uses the connection, such as a session.</summary>
+    public ILinkOwner? Owner { get; set; }
+
+    /// <summary>The state of the host for the connection.</summary>
+    public object? HostState { get; set; }
+
+    /// <summary>The file descriptor of the socket, for CLIENT LIST; -1 if there is none.</summary>
+    public int Descriptor { get; set; } = -1;
+
+    /// <summary>Stops reading for one reason, or ends that stop. The host reads while there is none.</summary>
+    public void SetReading(IHost host, ReadingStop reason, bool reading)
+    {
+        _stops = reading ? _stops & ~reason : _stops | reason;
+        host.SetReading(this, _stops == ReadingStop.None);
+    }
+}
+
+/// <summary>Who has stopped reading from a link.</summary>
+[Flags]
+public enum ReadingStop
+{
+    None = 0,
+
+    /// <summary>The owner of the link, for backpressure.</summary>
+    Owner = 1,
+
+    /// <summary>A long script: the input so far waits for its end.</summary>
+    Script = 2,
+}
+
+/// <summary>An address at which connections are accepted.</summary>
+public sealed class Listener
+{
+    /// <summary>The kind of the accepted connections.</summary>
+    public required LinkKind Kind { get; init; }
+
+    /// <summary>
+    /// Address and port, or the path of a Unix socket and port 0. "*" means all IPv4 addresses, "::*" all IPv6 addresses.
+    /// </summary>
+    public required Endpoint At { get; init; }
+
+    /// <summary>Whether <see cref="At"/> is the path of a Unix socket.</summary>
+    public bool IsUnix { get; init; }
+
+    /// <summary>Whether the accepted connections are encrypted. The node is told of them after the TLS handshake.</summary>
+    public bool UsesTls { get; init; }
+
+    /// <summary>The file mode of the Unix socket; 0: the default of the system.</summary>
+    public int UnixMode { get; init; }
+
+    /// <summary>The group of the Unix socket; null: that of the process.</summary>
+    public string? UnixGroup { get; init; }
+
+    /// <summary>The maximum number of connections that wait to be accepted.</summary>
+    public int Backlog { get; init; } = 511;
+
+    /// <summary>
+    /// Whether the node starts without this listener if it cannot be opened: the option <c>bind</c> has the address with a "-".
+    /// </summary>
+    public bool Optional { get; init; }
+
+    /// <summary>The state of the host for the listener.</summary>
+    public object? HostState { get; set; }
+}

@@ -1,0 +1,154 @@
+using System;
+using System.Collections.Generic;
+using Hexad.Serving.Seam;
+
+namespace Hexad.Serving;
+
+/// <summary>
+/// Memory that clients take: sessions with their buffers, and what the node keeps for them beyond one command (queued calls, blocked calls,
+/// watched and tracked keys).
+/// </summary>
+public sealed class ClientMemory(NodeState node, ServingModule serving)
+{
+    private long _longestInputBytes;
+    private long _longestOutputBytes;
+    private long _limitedBytes;
+    private bool _mayExceedLimit;
+
+    /// <summary>All of it, replicas included.</summary>
+    public long Bytes => serving.Sessions.Count * (long)SessionText.ObjectBytes + serving.Sessions.SpareInput.UsedBytes
+        + node.Segments.RentedBytes + serving.Transactions.MemoryBytes + serving.KeyWaits.MemoryBytes + serving.Watches.MemoryBytes
+        + serving.Tracker.MemoryBytes + serving.Messages.MemoryBytes;
+
+    /// <summary>
+    /// The part of <c>maxmemory</c> that keys must leave to clients, as far as these do not use it: the whole <c>maxmemory-clients</c>, but
+    /// never more than 1/16. Without it, keys would take that room whenever clients are quiet, and busy clients would exceed the limit.
+    /// </summary>
+    internal long ReservedBytes =>
+        LimitBytes is > 0 and var bytes && node.Options.MaxMemoryBytes is > 0 and var limit
+            ? Math.Max(0, Math.Min(bytes, (long)(limit / 16)) - NormalBytes)
+            : 0;
+
+    /// <summary>
+    /// Whether free buffers take memory that keys need: they are given back at once. 1/64 of <c>maxmemory</c> always stays for them.
+    /// </summary>
+    internal bool KeepsTooMuch => SurplusBytes > 0;
+
+    private long SurplusBytes
+    {
+        get
+        {
+            long limit = (long)Math.Min(node.Options.MaxMemoryBytes, long.MaxValue);
+            long kept = node.Segments.KeptBytes, allowed = limit / 64;
+            return limit == 0 || kept <= allowed ? 0 : Math.Min(kept, serving.Eviction.UsedBytes + kept - limit) - allowed;
+        }
+    }
+
+    /// <summary>Gives buffers back that were not needed for a moment. Called a few times a second.</summary>
+    internal void Trim()
+    {
+        const long TrimBytes = 64 * 1024 * 1024;
+        node.Segments.Trim(TrimBytes);
+        serving.Sessions.SpareInput.Trim();
+    }
+
+    /// <summary>Gives some of the buffers back that take too much, if any do.</summary>
+    internal void GiveBack()
+    {
+        const long SliceBytes = 4 * 1024 * 1024;
+        node.Segments.Free(Math.Min(SurplusBytes, SliceBytes));
+    }
+
+    /// <summary>The same without replicas.</summary>
+    public long NormalBytes => Bytes - serving.ReplicaSessions.SessionBytes;
+
+    /// <summary>Notes the longest buffers, and how much was sent.</summary>
+    public void Measure()
+    {
+        (_longestInputBytes, _longestOutputBytes) = (0, 0);
+        foreach (Session session in serving.Sessions.All)
+        {
+            session.CountOutput();
+            _longestInputBytes = Math.Max(_longestInputBytes, session.PendingCapacity);
+            _longestOutputBytes = Math.Max(_longestOutputBytes, session.Link?.Output.Length ?? 0);
+        }
+    }
+
+    /// <summary><c>maxmemory-clients</c>; 0 if there is no limit.</summary>
+    public long LimitBytes => node.Options.MaxMemoryClientsBytes is >= 0 and var bytes
+        ? bytes
+        : (long)(node.Options.MaxMemoryBytes / 100) * -node.Options.MaxMemoryClientsBytes;
+
+    /// <summary>The option has changed.</summary>
+    internal void LimitChanged()
+    {
+        node.Set(NodeConditions.ClientsLimited, node.Options.MaxMemoryClientsBytes != 0);
+        _mayExceedLimit = true;
+    }
+
+    /// <summary>
+    /// The memory of a client has changed: by requests, replies, or what the node keeps for it. Does nothing without a limit.
+    /// </summary>
+    internal void Changed(Session session)
+    {
+        if ((node.Conditions & (uint)NodeConditions.ClientsLimited) == 0) return;
+        const SessionFlags Exempt = SessionFlags.Primary | SessionFlags.Replica | SessionFlags.NoEvict | SessionFlags.Closing;
+        // Of the input buffer, only what the request needs counts, not the room that it has grown by.
+        long bytes = (session.Flags & Exempt) != 0 ? 0
+            : SessionText.MemoryOf(session) - session.PendingCapacity + session.NeededBytes + SessionText.MemoryBeyond(session);
+        _limitedBytes += bytes - session.LimitedBytes;
+        session.LimitedBytes = bytes;
+        if (_limitedBytes > LimitBytes) _mayExceedLimit = true;
+    }
+
+    /// <summary>A part of a request has arrived. If it alone is longer than the limit, there is nothing to wait for.</summary>
+    internal void RequestGrew(Session session)
+    {
+        Changed(session);
+        if (_mayExceedLimit && session.NeededBytes >= LimitBytes) Evict();
+    }
+
+    /// <summary>
+    /// An iteration of the event loop begins, and replies have left as far as clients read them; or memory is needed at once.
+    /// </summary>
+    public void Enforce()
+    {
+        if (_mayExceedLimit) Evict();
+    }
+
+    /// <summary>
+    /// Ends the clients that take most until all together keep to the limit. Primary, replicas and those with CLIENT NO-EVICT on are
+    /// neither counted nor ended.
+    /// </summary>
+    internal void Evict()
+    {
+        _mayExceedLimit = false;
+        long limit = LimitBytes;
+        if (limit == 0) return;
+        _limitedBytes = 0;
+        var counted = new List<Session>();
+        foreach (Session session in serving.Sessions.All)
+        {
+            session.LimitedBytes = 0;
+            Changed(session);
+            if (session.LimitedBytes > 0) counted.Add(session);
+        }
+
+        _mayExceedLimit = false;
+        if (_limitedBytes <= limit) return;
+        counted.Sort(static (a, b) => b.LimitedBytes.CompareTo(a.LimitedBytes));
+        for (int i = 0; i < counted.Count && _limitedBytes > limit; i++)
+        {
+            node.Statistics.EvictedClients++;
+            node.Host.Log(LogLevel.Notice, $"Evicting client: {SessionText.Of(counted[i])}");
+            serving.Sessions.Close(counted[i], CloseMode.Now);
+        }
+    }
+
+    /// <summary>Lines of INFO clients.</summary>
+    public void AddInfo(InfoText text)
+    {
+        text.Line("client_recent_max_input_buffer", _longestInputBytes);
+        text.Line("client_recent_max_output_buffer", _longestOutputBytes);
+    }
+}

@@ -1,0 +1,310 @@
+// The files of an append-only file, and the manifest that names them.
+//
+//   a rewrite is done ─▶ manifest with the new files, and the old ones as history ─▶ old files deleted ─▶ manifest without history
+//
+// A change of the manifest replaces the whole file, after what it names is on disk. A file is deleted only when the manifest on disk calls
+// it history. So a node that is killed at any moment finds a complete set of files, and deletes the rest after its next start.
+using System;
+using System.Linq;
+using Hexad.Core;
+using Hexad.Persistence.Aof;
+using Hexad.Serving;
+using Hexad.Serving.Seam;
+
+namespace Hexad.Storage;
+
+/// <summary>The directory of an append-only file.</summary>
+/// <param name="node">The node.</param>
+/// <param name="whenChanged">Called when another manifest is on disk.</param>
+/// <param name="whenFailed">Called when the manifest could not be written.</param>
+internal sealed class AofFiles(NodeState node, StorageModule storage, Action whenChanged, Action<FileWork> whenFailed)
+{
+    private int _manifestsInProgress;
+    private bool _hasFailed;
+    private bool _isDeleting;
+
+    /// <summary>The manifest, which may be on its way to the disk.</summary>
+    public AofManifest Manifest { get; private set; } = AofManifest.Empty;
+
+    /// <summary>Whether the manifest is on disk.</summary>
+    public bool IsSaved => _manifestsInProgress == 0 && !_hasFailed;
+
+    /// <summary>Whether the folder is this node's.</summary>
+    public bool IsTaken { get; private set; }
+
+    /// <summary>The directory.</summary>
+    public string Folder => node.InFolder(node.Options.AppendDirName);
+
+    /// <summary>The path of the manifest, whose lock the node holds while it uses the folder.</summary>
+    public string ManifestPath => PathOf(node.Options.AppendFileName + ".manifest");
+
+    /// <summary>The next increment. The number of a file that may still have to be deleted is not used again.</summary>
+    public AofFile NextIncrement
+    {
+        get
+        {
+            long last = Manifest.Files.Where(static file => file.Type != AofFileType.Base).Max(static file => (long?)file.Sequence) ?? 0;
+            return new AofFile($"{node.Options.AppendFileName}.{last + 1}.incr.aof", last + 1, AofFileType.Increment);
+        }
+    }
+
+    /// <summary>The next base.</summary>
+    public AofFile NextBase
+    {
+        get
+        {
+            long sequence = (Manifest.Base?.Sequence ?? 0) + 1;
+            string extension = node.Options.AppendRdbPreamble ? "rdb" : "aof";
+            return new AofFile($"{node.Options.AppendFileName}.{sequence}.base.{extension}", sequence, AofFileType.Base);
+        }
+    }
+
+    /// <summary>The path of a file in the directory.</summary>
+    public string PathOf(string name) => Folder + "/" + name;
+
+    /// <summary>Another node may use the folder from now on, or this one uses another.</summary>
+    public void Leave() => IsTaken = false;
+
+    /// <summary>
+    /// Takes the folder for a running node; reports why that is impossible, or null. Files of an earlier run are replaced by the next base.
+    /// </summary>
+    public void Take(Action<string?> then) => Lock(fault =>
+    {
+        if (fault is not null)
+        {
+            then(fault);
+            return;
+        }
+
+        Read(ManifestPath, int.MaxValue, file =>
+        {
+            Manifest = AofManifest.Parse(TextFile.Read(file.Result), out _, out _) ?? AofManifest.Empty;
+            _hasFailed = false;
+            IsTaken = true;
+            then(null);
+        });
+    });
+
+    /// <summary>Takes the folder and reads the manifest, for a node that starts. The node ends if that is impossible.</summary>
+    public void Open(Action then) => Lock(fault =>
+    {
+        if (fault is not null)
+        {
+            End(fault);
+            return;
+        }
+
+        IsTaken = true;
+        // The worker lists the directory before it reads the manifest.
+        string[] names = [];
+        List(found => names = found);
+        Read(ManifestPath, int.MaxValue, manifest =>
+        {
+            if (manifest.Fault == FileFault.NotFound) Upgrade(names, then);
+            else if (manifest.Fault == FileFault.None) Parse(manifest.Result, names, then);
+            else End($"Fatal error: can't open the AOF manifest file {ManifestPath} for reading: {manifest.Error}");
+        });
+    });
+
+    /// <summary>Creates an empty file, and the directory if somebody has removed it; reports why that failed, or null.</summary>
+    public void Create(AofFile file, Action<string?> then)
+    {
+        node.Host.Submit(new FileWork { Worker = Worker.Log, Verb = FileVerb.MakeFolder, Path = Folder });
+        node.Host.Submit(new FileWork
+        {
+            Worker = Worker.Log,
+            Verb = FileVerb.Truncate,
+            // Changes of a directory can reach the disk in any order, and a manifest that names a missing file stops the start.
+            SyncsName = true,
+            Path = PathOf(file.Name),
+            WhenDone = work => then(((FileWork)work).Fault == FileFault.None ? null : $"{PathOf(file.Name)}: {((FileWork)work).Error}"),
+        });
+    }
+
+    /// <summary>
+    /// Saves another manifest; reports whether that succeeded. The work of one worker is done in order: what is appended later goes to a
+    /// file that the manifest names.
+    /// </summary>
+    public void Save(AofManifest next, Action<bool>? then = null)
+    {
+        Manifest = next;
+        _manifestsInProgress++;
+        node.Host.Submit(new FileWork
+        {
+            Worker = Worker.Log,
+            Verb = FileVerb.Replace,
+            Path = ManifestPath,
+            Bytes = LosslessUtf8.GetBytes(next.ToString()),
+            WhenDone = work =>
+            {
+                _manifestsInProgress--;
+                _hasFailed = ((FileWork)work).Fault != FileFault.None;
+                if (_hasFailed) whenFailed((FileWork)work);
+                then?.Invoke(!_hasFailed);
+                if (_hasFailed) return;
+                RemoveHistory();
+                whenChanged();
+            },
+        });
+    }
+
+    /// <summary>Deletes the files that are not needed any more, unless <c>aof-disable-auto-gc</c> keeps them.</summary>
+    public void RemoveHistory()
+    {
+        if (_isDeleting || !IsTaken || !IsSaved || !Manifest.History.Any() || node.Options.AppendKeepHistory) return;
+        _isDeleting = true;
+        string folder = Folder;
+        AofFile[] old = [.. Manifest.History];
+        // Deleting a large file can take long, and writes wait for the other worker.
+        foreach (AofFile file in old)
+        {
+            node.Host.Submit(new FileWork
+            {
+                Worker = Worker.Snapshot,
+                Verb = FileVerb.Delete,
+                Path = PathOf(file.Name),
+                WhenDone = file == old[^1] ? _ => Removed(folder, old) : null,
+            });
+        }
+    }
+
+    private void Removed(string folder, AofFile[] old)
+    {
+        _isDeleting = false;
+        if (IsTaken && folder == Folder) Save(Manifest.Without(old));
+    }
+
+    private void Lock(Action<string?> then) => node.Host.Submit(new FileWork
+    {
+        Worker = Worker.Log,
+        Verb = FileVerb.MakeFolder,
+        Path = Folder,
+        WhenDone = work =>
+        {
+            if (((FileWork)work).Fault != FileFault.None)
+            {
+                then($"Can't open or create the directory {Folder}: {((FileWork)work).Error}");
+                return;
+            }
+
+            storage.Files.Take(ManifestPath, Worker.Log, (fault, holder) => then(fault != FileFault.Locked ? null : storage.Files.WhyTaken(
+                ManifestPath, holder,
+                $"{ManifestPath} belongs to another node: {holder}. Give each node a directory of its own with 'dir'.")));
+        },
+    });
+
+    private void Parse(byte[] text, string[] names, Action then)
+    {
+        AofManifest? read = AofManifest.Parse(TextFile.Read(text), out string fault, out (int Number, string Text) line);
+        if (read is null)
+        {
+            node.Host.Log(LogLevel.Warning, "*** FATAL AOF MANIFEST FILE ERROR ***");
+            node.Host.Log(LogLevel.Warning, $"Reading the manifest file, at line {line.Number}: '{line.Text}'");
+            End(fault);
+            return;
+        }
+
+        Manifest = read;
+        if (read.Base?.Name == node.Options.AppendFileName) MoveOldFile(then);
+        else SetUnlistedAside(read.LaterIncrements(node.Options.AppendFileName, names), then);
+    }
+
+    // The manifest was cut, or the node was killed before its first base was complete. The next increment would overwrite such a file.
+    private void SetUnlistedAside(string[] names, Action then)
+    {
+        if (names is not [string name, .. string[] rest])
+        {
+            then();
+            return;
+        }
+
+        Read(PathOf(name), 1, file =>
+            SetAside(file.Result.Length > 0 ? [name] : [], "the manifest does not name it", () => SetUnlistedAside(rest, then)));
+    }
+
+    // Versions before 7.0 have one file, in the node's directory. The manifest comes first: a node that is killed between the two steps
+    // finds the file where it was.
+    private void Upgrade(string[] names, Action then) => Read(node.InFolder(node.Options.AppendFileName), 1, old =>
+    {
+        if (old.Fault != FileFault.None)
+        {
+            SetOrphansAside(names, then);
+            return;
+        }
+
+        node.Host.Log(LogLevel.Notice, $"Moving {node.Options.AppendFileName} into {Folder}, where append-only files are now.");
+        Save(new AofManifest { Files = [new AofFile(node.Options.AppendFileName, 1, AofFileType.Base)] }, isSaved =>
+        {
+            if (isSaved) MoveOldFile(then);
+            else End("Can't write the AOF manifest file");
+        });
+    });
+
+    // Files without a manifest: it was lost, or the node was killed before its first base was complete. New files would get their names.
+    private void SetOrphansAside(string[] names, Action then) =>
+        SetAside([.. names.Where(IsBaseOrIncrement)], "there is no manifest", then);
+
+    private void List(Action<string[]> then) => node.Host.Submit(new FileWork
+    {
+        Worker = Worker.Log,
+        Verb = FileVerb.List,
+        Path = Folder,
+        WhenDone = work => then(((FileWork)work).Names),
+    });
+
+    private bool IsBaseOrIncrement(string name) => name.StartsWith(node.Options.AppendFileName + ".", StringComparison.Ordinal)
+        && Array.Exists([".base.rdb", ".base.aof", ".incr.aof"], end => name.EndsWith(end, StringComparison.Ordinal));
+
+    private void SetAside(string[] names, string reason, Action then)
+    {
+        if (names is not [string name, .. string[] rest])
+        {
+            then();
+            return;
+        }
+
+        string aside = $"{name}.orphan-{node.Now.Wall.Value}";
+        node.Host.Log(LogLevel.Warning, $"{PathOf(name)} is NOT loaded, since {reason}. It is kept as {aside}.");
+        node.Host.Submit(new FileWork
+        {
+            Worker = Worker.Log,
+            Verb = FileVerb.Rename,
+            Path = PathOf(name),
+            OtherPath = PathOf(aside),
+            WhenDone = work =>
+            {
+                if (((FileWork)work).Fault == FileFault.None) SetAside(rest, reason, then);
+                else End($"Can't rename {PathOf(name)}: {((FileWork)work).Error}");
+            },
+        });
+    }
+
+    private void MoveOldFile(Action then) => Read(PathOf(node.Options.AppendFileName), 1, moved =>
+    {
+        if (moved.Fault != FileFault.NotFound)
+        {
+            then();
+            return;
+        }
+
+        node.Host.Submit(new FileWork
+        {
+            Worker = Worker.Log,
+            Verb = FileVerb.Rename,
+            Path = node.InFolder(node.Options.AppendFileName),
+            OtherPath = PathOf(node.Options.AppendFileName),
+            WhenDone = _ => then(),
+        });
+    });
+
+    private void Read(string path, int maxBytes, Action<FileWork> then) => node.Host.Submit(new FileWork
+    {
+        Worker = Worker.Log, Verb = FileVerb.Read, Path = path, MaxBytes = maxBytes, WhenDone = work => then((FileWork)work),
+    });
+
+    private void End(string fault)
+    {
+        node.Host.Log(LogLevel.Warning, fault);
+        node.Host.Exit(1);
+    }
+}

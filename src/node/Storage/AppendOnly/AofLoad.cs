@@ -1,0 +1,302 @@
+// Loads the files of an append-only file, one after the other:
+//
+//   piece ─▶ an RDB file? ─▶ RdbLoad ─▶ databases ─▶ commands may follow in the same file
+//         └▶ commands ─▶ StreamApplier ─▶ a session of the node's own ─▶ databases
+//
+// Transactions are applied when they are complete. What is incomplete at the end of the last file can be cut off. Zeros at the end are cut
+// off as well: the power failed, and the length of the file had reached the disk before its last bytes. So is everything from
+// a hole on, if that had not been synced (AofHole).
+using System;
+using System.Collections.Generic;
+using System.Text;
+using Hexad.Commands;
+using Hexad.Core;
+using Hexad.Options;
+using Hexad.Persistence.Aof;
+using Hexad.Replication;
+using Hexad.Scripting;
+using Hexad.Serving;
+using Hexad.Serving.Seam;
+using Hexad.Wire.Resp;
+
+namespace Hexad.Storage;
+
+/// <summary>Loads an append-only file.</summary>
+internal sealed class AofLoad : IStreamTarget
+{
+    private const int PieceBytes = 1 << 18;
+    private readonly NodeState _node;
+    private readonly ServingModule _serving;
+    private readonly Functions _functions;
+    private readonly StorageModule _storage;
+    private readonly string _folder;
+    private readonly Queue<AofFile> _files;
+    private readonly Action<string?> _whenOver;
+    private readonly Session _session;
+    private readonly RareWarnings _warnings = new();
+    private AofFile? _file;
+    private RdbLoad? _snapshot;
+    private StreamApplier? _commands;
+    private ReplicationId _history;
+    private long _offset;
+    private long _zeros;
+    private bool _notesSyncs;
+
+    /// <param name="node">The node.</param>
+    /// <param name="folder">The directory of the files.</param>
+    /// <param name="files">The files, in order.</param>
+    /// <param name="whenOver">Called with null, or with what was wrong.</param>
+    public AofLoad(
+        NodeState node, ServingModule serving, Functions functions, StorageModule storage, string folder, IEnumerable<AofFile> files,
+        Action<string?> whenOver)
+    {
+        _node = node;
+        _serving = serving;
+        _functions = functions;
+        _storage = storage;
+        _folder = folder;
+        _files = new Queue<AofFile>(files);
+        _whenOver = whenOver;
+        _session = serving.Sessions.AddInternal();
+        // As the commands of a primary: expired keys are there until a command removes them, and nothing blocks.
+        _session.Flags = SessionFlags.Primary;
+    }
+
+    /// <summary>Number of bytes read so far, of all files.</summary>
+    public long LoadedBytes { get; private set; }
+
+    /// <summary>Number of bytes of the last file.</summary>
+    public long LastFileBytes { get; private set; }
+
+    // Where the first command or transaction begins that has not been applied.
+    private long Position => _offset - _zeros - (_commands?.Pending ?? 0);
+
+    /// <summary>The last place in the replication history that the files name.</summary>
+    public ReplicationPlace Place { get; private set; }
+
+    /// <inheritdoc/>
+    public bool MayApply => true;
+
+    /// <summary>Begins with the first file, or the next one.</summary>
+    public void Next()
+    {
+        if (!_files.TryDequeue(out AofFile? next))
+        {
+            SyncLastFile();
+            return;
+        }
+
+        _file = next;
+        _offset = _zeros = 0;
+        _notesSyncs = false;
+        _history = default;
+        _snapshot = null;
+        _commands = null;
+        Read();
+    }
+
+    /// <inheritdoc/>
+    public string? WhyNot(in Arguments call) => _node.Commands.Find(call) is null
+        ? $"Unknown command '{Encoding.Latin1.GetString(call[0])}' reading the append only file" : null;
+
+    /// <inheritdoc/>
+    public string? Apply(in Arguments call, int size)
+    {
+        if (StreamErrors.Execute(_serving, _session, call, size) is not { } error) return null;
+        string name = _node.Commands.Find(call)!.FullName;
+        if (name == "select") return $"The file uses more than the {_node.Databases.VisibleCount} databases of the configuration";
+        if (StreamErrors.WhyUnsupported(_node, error, call) is { } reason) return reason;
+        string text = $"The command '{name}' in the append only file {_file!.Name} has failed: {error}";
+        if (_node.Options.PropagationErrorBehavior == PropagationError.Panic) return text + ". propagation-error-behavior is panic";
+        _node.Statistics.UnexpectedErrorReplies++;
+        if (_warnings.Take(_node.Now.Monotonic, "== CRITICAL == " + text) is { } warning) _node.Host.Log(LogLevel.Warning, warning);
+        return null;
+    }
+
+    /// <inheritdoc/>
+    public void BeginTransaction()
+    {
+    }
+
+    /// <inheritdoc/>
+    public void Applied(ReadOnlySpan<byte> unit)
+    {
+        if (unit[0] != '#') Place = Place with { IsPassed = true };
+        else if (ReplicationPlace.TryRead(unit, _history, out ReplicationPlace place)) (Place, _history) = (place, place.Id);
+        else _notesSyncs |= AofNotes.GreatestSynced(unit) >= 0;
+    }
+
+    // A process that was killed leaves its last appends in the kernel's memory. Clients must not read what a power failure would take back.
+    private void SyncLastFile()
+    {
+        if (_file is not { Type: AofFileType.Increment })
+        {
+            _whenOver(null);
+            return;
+        }
+
+        _node.Host.Submit(new FileWork
+        {
+            Worker = Worker.Log,
+            Verb = FileVerb.Sync,
+            Path = FilePath,
+            WhenDone = work =>
+            {
+                if (work is FileWork { Fault: not FileFault.None } failed)
+                    _node.Host.Log(LogLevel.Warning, $"Cannot sync the append only file {_file.Name}: {failed.Error}");
+                _whenOver(null);
+            },
+        });
+    }
+
+    private void Read() => Read(_file!, _offset, PieceBytes, Take);
+
+    private void Read(AofFile file, long offset, int maxBytes, Action<FileWork> then) => _node.Host.Submit(new FileWork
+    {
+        Worker = Worker.Log,
+        Verb = FileVerb.Read,
+        Path = _folder + "/" + file.Name,
+        Offset = offset,
+        MaxBytes = maxBytes,
+        WhenDone = work => then((FileWork)work),
+    });
+
+    private void Take(FileWork work)
+    {
+        if (work.Fault != FileFault.None)
+        {
+            _whenOver($"Fatal error: can't open the append log file {_file!.Name} for reading: {work.Error}");
+            return;
+        }
+
+        if (_offset == 0 && AofFile.FaultOfStart(_file!.Name, work.Result) is { } fault)
+        {
+            _whenOver(fault);
+            return;
+        }
+
+        if (work.Result.Length == 0)
+        {
+            End();
+            return;
+        }
+
+        if (_offset == 0 && IsSnapshot(work.Result))
+            _snapshot = new RdbLoad(_node, _serving, _functions, _storage, SnapshotLoaded) { WhenHungry = Read };
+        _offset += work.Result.Length;
+        LoadedBytes += work.Result.Length;
+        if (_snapshot is { IsOver: false }) _snapshot.Feed(work.Result);
+        else Apply(work.Result);
+    }
+
+    private static bool IsSnapshot(ReadOnlySpan<byte> bytes) => bytes.StartsWith("REDIS"u8) || bytes.StartsWith("VALKEY"u8);
+
+    private void SnapshotLoaded(string? fault)
+    {
+        if (fault is not null)
+            _whenOver($"Error reading the RDB preamble of the append only file {_file!.Name} near byte {_snapshot!.Decoder.Consumed}, " +
+                $"AOF loading aborted: {fault}");
+        else
+        {
+            Place = ReplicationPlace.Of(_snapshot!.Decoder.Facts);
+            Apply(_snapshot.Decoder.Rest);
+        }
+    }
+
+    private void Apply(ReadOnlySpan<byte> bytes)
+    {
+        _commands ??= new StreamApplier(this, isFile: true);
+        // Until something follows them, these may be zeros at the end of the file.
+        ReadOnlySpan<byte> text = bytes.TrimEnd((byte)0);
+        int zeros = bytes.Length - text.Length;
+        if (text.Length > 0)
+        {
+            for (; _zeros > 0; _zeros -= Math.Min(_zeros, PieceBytes)) _commands.Receive(new byte[Math.Min(_zeros, PieceBytes)]);
+            _commands.Receive(text);
+        }
+
+        _zeros += zeros;
+        if (_commands.Fault.Length == 0) Read();
+        else if (MayHaveHole) new AofHole(_node, FilePath, Position, _offset, CutHoleOrRefuse).Search();
+        else RefuseDamage();
+    }
+
+    // Of a file that does not note its syncs, nothing says whether a hole was ever on disk. The first note comes soon.
+    private bool MayHaveHole =>
+        _commands!.IsDamaged && _file!.Type == AofFileType.Increment && (_notesSyncs || Position < AofNotes.SyncedEveryBytes);
+
+    private string FilePath => _folder + "/" + _file!.Name;
+
+    private void CutHoleOrRefuse(bool isHole)
+    {
+        if (isHole) CutEndOr(RefuseDamage);
+        else RefuseDamage();
+    }
+
+    private void RefuseDamage() =>
+        _whenOver($"Bad file format reading the append only file {_file!.Name}, at byte {Position}: {_commands!.Fault}. " +
+            "If a newer server has written the file, run BGREWRITEAOF there, without further writes of that kind. If it is damaged: " +
+            $"Make a backup of your AOF file, then cut off all from there with: {RepairCommand}");
+
+    private string RepairCommand => $"hexad check-aof --fix {_storage.Aof.ManifestPath}";
+
+    // The file has ended. Only the last one may end in the middle of a command: the server was killed while it wrote.
+    private void End()
+    {
+        if (_snapshot is { IsOver: false })
+        {
+            _snapshot.End();
+            return;
+        }
+
+        if (Position == _offset)
+        {
+            LastFileBytes = _offset;
+            Next();
+            return;
+        }
+
+        CutEndOr(() => _whenOver($"Unexpected end of file reading the append only file {_file!.Name}. You can: 1) Make a backup of your " +
+            $"AOF file, then use '{RepairCommand}'. 2) Alternatively you can set the 'aof-load-truncated' " +
+            $"configuration option to yes and restart the server. The last complete command ends at byte {Position}."));
+    }
+
+    // Files that follow have to be empty: if the power fails in the middle of a rewrite, the next file may be named and not begun. A base
+    // is complete before anything follows it.
+    private void CutEndOr(Action refuse)
+    {
+        var rest = new Queue<AofFile>(_files);
+        if (_node.Options.AppendLoadTruncated && (_file!.Type != AofFileType.Base || rest.Count == 0)) Look();
+        else refuse();
+
+        void Look()
+        {
+            if (!rest.TryDequeue(out AofFile? next)) CutEnd();
+            else Read(next, 0, 1, first =>
+            {
+                if (first.Size > 0) refuse();
+                else Look();
+            });
+        }
+    }
+
+    private void CutEnd()
+    {
+        LastFileBytes = Position;
+        _node.Host.Log(LogLevel.Warning, $"!!! Warning: short read while loading the AOF file {_file!.Name}!!!");
+        _node.Host.Log(LogLevel.Warning, $"AOF {_file.Name} loaded anyway because aof-load-truncated is enabled");
+        _node.Host.Log(LogLevel.Warning, $"Truncating the AOF {_file.Name} at offset {LastFileBytes}");
+        _node.Host.Submit(new FileWork
+        {
+            Worker = Worker.Log,
+            Verb = FileVerb.CutTo,
+            Path = _folder + "/" + _file.Name,
+            Offset = LastFileBytes,
+            WhenDone = work =>
+            {
+                if (((FileWork)work).Fault == FileFault.None) Next();
+                else _whenOver($"Error truncating the AOF file {_file.Name}: {((FileWork)work).Error}");
+            },
+        });
+    }
+}

@@ -1,0 +1,405 @@
+// Writes propagated commands to the append-only file.
+//
+//   command ─▶ buffer ─▶ (end of the iteration) append ─▶ sync: after each append, each second, or never
+//
+// While an append is under way, further commands gather in the other buffer, so that all writes of that time share one append and one
+// sync. Positions count the bytes of all files since the node started.
+//
+// Each append ends with an annotation: to which place in the replication history the data belongs (ReplicationPlace). Further
+// annotations tell a hole that a power failure has left from data and from damage (AofNotes).
+//
+// Disk space is reserved ahead of the commands. So when the disk fills up, there is still room for the writes that have been executed, and
+// clients are refused the next ones with an error, instead of losing replies.
+using System;
+using Hexad.Commands;
+using Hexad.Core;
+using Hexad.Options;
+using Hexad.Replication;
+using Hexad.Serving;
+using Hexad.Serving.Seam;
+using Hexad.Wire.Resp;
+
+namespace Hexad.Storage;
+
+/// <summary>Writes to the last increment of the append-only file.</summary>
+public sealed class AofWriter(NodeState node, ServingModule serving, StorageModule storage, Action whenSafer, Action<FileWork> whenFailed)
+    : IPropagationSink, ICommitSource, IMemoryUser
+{
+    private const int SyncEveryMs = 1000;
+    private const int MinReservedBytes = 1 << 20;
+    private const int MaxReservedBytes = 16 << 20;
+    private const int MinSpareBytes = 64 << 10;
+    private CommandEncoder _filling = new();
+    private CommandEncoder _appending = new();
+    private long _submitted;
+    private int _selected = -1;
+    private int _depth;
+    private bool _transactionBegun;
+    private int _transactionStart;
+    private bool _hasLargeCommand;
+    private long _syncedNotedAt;
+    private long _stampedAtSeconds;
+    private int _appends;
+    private bool _isRetrying;
+    private MonotonicMs _syncDue;
+    private ReplicationOffset _submittedOffset;
+    private ReplicationOffset _writtenOffset;
+    private ReplicationOffset _syncedOffset;
+    private ReplicationPlace _noted;
+    private MonotonicMs _flushAt;
+    private long _reservedTo;
+    private int _largestAppend;
+
+    /// <summary>The file that is written to; empty if there is none.</summary>
+    public string Path { get; private set; } = "";
+
+    /// <summary>Whether commands are written.</summary>
+    public bool IsOpen => Path.Length > 0;
+
+    /// <summary>The position after the last command.</summary>
+    public long End => _submitted + _filling.Length;
+
+    /// <summary>The position up to which the system has taken the bytes.</summary>
+    public long Written { get; private set; }
+
+    /// <summary>Bytes of commands that the system has not taken yet.</summary>
+    public long BufferedBytes => End - Written;
+
+    /// <summary>The position up to which the bytes are on disk.</summary>
+    public long Synced { get; private set; }
+
+    /// <summary>
+    /// The position up to which the bytes are as safe as <c>appendfsync</c> wants them before a reply: on disk, or with the system, so that
+    /// they survive the end of this process.
+    /// </summary>
+    public long Safe => node.Options.AppendFsync == AppendFsync.Always ? Synced : Written;
+
+    /// <summary>
+    /// Whether commands are on their way to <see cref="Safe"/>. Not so after a failure: writes are refused then, and reads are served.
+    /// </summary>
+    public bool IsBehind => End > Safe && !HasFailed && (IsOpen || _appends + PendingSyncs > 0);
+
+    /// <summary>The replication offset up to which the data is on disk.</summary>
+    public ReplicationOffset SyncedOffset => End == Synced ? storage.DataHistory.Offset : _syncedOffset;
+
+    /// <summary>Length of the file that is written to.</summary>
+    public long FileBytes { get; private set; }
+
+    /// <summary>Number of syncs that are under way.</summary>
+    public int PendingSyncs { get; private set; }
+
+    /// <summary>Number of times that a sync was due while another one was still under way.</summary>
+    public long DelayedSyncs { get; private set; }
+
+    /// <summary>Whether writing has failed: nothing more is written until <see cref="Retry"/> or <see cref="Open"/>.</summary>
+    public bool HasFailed { get; private set; }
+
+    /// <summary>Whether the disk was full, and the file still ends with a whole command: <see cref="Retry"/> can continue it.</summary>
+    public bool CanRetry { get; private set; }
+
+    /// <summary>Whether the disk has no room for more than the writes that are on their way: the next ones have to be refused.</summary>
+    public bool IsShortOfSpace { get; private set; }
+
+    /// <summary>When <see cref="Tick"/> has something to do.</summary>
+    public MonotonicMs NextWake =>
+        _flushAt.Value > 0 ? _flushAt : IsOpen && Written > Synced && SyncsEachSecond ? _syncDue : new MonotonicMs(long.MaxValue);
+
+    /// <summary>For tests that need a slow disk: how long each append is delayed.</summary>
+    public long FlushDelayMs { get; set; }
+
+    /// <inheritdoc/>
+    public bool WantsOwn => IsOpen && !storage.Aof.IsLoading;
+
+    // Space that must be reserved beyond the last append. An iteration is rarely twice as large as all before it.
+    private int SpareBytes => Math.Clamp(_largestAppend, MinSpareBytes / 2, int.MaxValue / 8) * 2;
+
+    // More for a longer file: appends that follow a reservation wait for it.
+    private long ReservedAtOnce => Math.Clamp(FileBytes / 16, MinReservedBytes, MaxReservedBytes);
+
+    private bool SyncsEachSecond => node.Options.AppendFsync == AppendFsync.EverySecond;
+
+    /// <inheritdoc/>
+    public bool Wants(Session session) => IsOpen && !storage.Aof.IsLoading;
+
+    /// <inheritdoc/>
+    public void NotePosition(Session session) => session.LoggedTo = End;
+
+    long IMemoryUser.MemoryBytes => BufferedBytes;
+
+    long IMemoryUser.UncountedBytes => BufferedBytes;
+
+    /// <summary>Continues at the end of a file, or begins one, and drops what an earlier file has not got.</summary>
+    public void Open(string path, long fileBytes)
+    {
+        _filling.Clear();
+        Written = Synced = _submitted;
+        HasFailed = CanRetry = _isRetrying = false;
+        Continue(path, fileBytes);
+    }
+
+    /// <summary>Puts the rest of the commands so far on disk, and continues with another file.</summary>
+    public void SwitchTo(string path)
+    {
+        NotePlace();
+        Flush();
+        Continue(path, 0);
+    }
+
+    /// <summary>Puts the rest on disk and ends.</summary>
+    public void Close()
+    {
+        Flush();
+        Path = "";
+    }
+
+    /// <summary>An iteration has ended.</summary>
+    public void EndBatch()
+    {
+        if (_filling.Length == 0 || _appends > 0 || HasFailed || !IsOpen || IsDelayed()) return;
+        // In the middle of a script of the primary, the replication offset is not that of the commands so far.
+        if (_depth > 0 || serving.Dispatcher is { Depth: > 0, Outermost.IsClient: false }) return;
+        long began = node.Host.CpuTicks();
+        NotePlace();
+        NoteSynced();
+        (_filling, _appending) = (_appending, _filling);
+        _filling.Clear();
+        _submittedOffset = storage.DataHistory.Offset;
+        _largestAppend = Math.Max(_largestAppend, _appending.Length);
+        if (!IsShortOfSpace && FileBytes + _appending.Length + SpareBytes > _reservedTo) Reserve(_appending.Length);
+        Append(_appending.Memory);
+        if (node.Options.AppendFsync == AppendFsync.Always) SyncAppended();
+        node.Statistics.AofNs += node.Host.CpuTicks() - began;
+    }
+
+    private bool IsDelayed()
+    {
+        if (FlushDelayMs > 0 && _flushAt.Value == 0) _flushAt = node.Now.Monotonic + FlushDelayMs;
+        if (node.Now.Monotonic < _flushAt) return true;
+        _flushAt = default;
+        return false;
+    }
+
+    /// <summary>Does the sync of each second.</summary>
+    public void Tick()
+    {
+        if (!IsOpen || HasFailed || Written <= Synced || !SyncsEachSecond || node.Now.Monotonic < _syncDue) return;
+        _syncDue = node.Now.Monotonic + SyncEveryMs;
+        if (node.Options.NoFsyncOnRewrite && storage.Persistence.IsSnapshotting) return;
+        if (PendingSyncs > 0) DelayedSyncs++;
+        else Sync(Worker.Sync, Written, _writtenOffset);
+    }
+
+    /// <summary>Notes to which place in the replication history the data belongs, unless the file says so already.</summary>
+    public void NotePlace()
+    {
+        ReplicationPlace place = storage.DataHistory.Place;
+        if (place.Id.IsNone || place == _noted) return;
+        place.Write(_filling, withId: place.Id != _noted.Id);
+        _noted = place;
+    }
+
+    /// <summary>Tries again to append what could not be written, for example because the disk was full.</summary>
+    public void Retry()
+    {
+        Invariant.That(HasFailed && CanRetry);
+        CanRetry = false;
+        _isRetrying = true;
+        _submitted -= _appending.Length;
+        Reserve(_appending.Length);
+        Append(_appending.Memory);
+        SyncAppended();
+    }
+
+    /// <summary>
+    /// Reserves disk space for an append that follows, if any, and for the next ones. Reports a failure if there is not enough.
+    /// </summary>
+    public void Reserve(int appendBytes = 0)
+    {
+        string path = Path;
+        long needed = FileBytes + appendBytes + SpareBytes;
+        node.Host.Submit(new FileWork
+        {
+            Worker = Worker.Log,
+            Verb = FileVerb.Reserve,
+            PassesScripts = true,
+            Path = path,
+            MaxBytes = (int)Math.Min(int.MaxValue, (long)appendBytes + Math.Max(ReservedAtOnce, 2 * SpareBytes)),
+            WhenDone = work =>
+            {
+                if (path != Path) return;
+                _reservedTo = ((FileWork)work).Size;
+                IsShortOfSpace = ((FileWork)work).Fault == FileFault.NoSpace && _reservedTo < needed;
+                if (IsShortOfSpace) whenFailed((FileWork)work);
+                else whenSafer();
+            },
+        });
+    }
+
+    /// <inheritdoc/>
+    public void BeginTransaction() => _depth++;
+
+    /// <inheritdoc/>
+    public void EndTransaction()
+    {
+        if (--_depth > 0 || !_transactionBegun) return;
+        _transactionBegun = false;
+        _filling.AddEncoded("*1\r\n$4\r\nEXEC\r\n"u8);
+        if (_hasLargeCommand) AofNotes.NoteZeros(_filling, _transactionStart);
+        _hasLargeCommand = false;
+    }
+
+    /// <inheritdoc/>
+    public void Append(int database, ReadOnlySpan<byte> encoded, PropagationTarget target)
+    {
+        if ((target & PropagationTarget.AppendOnlyFile) == 0) return;
+        Prepare(database);
+        _filling.AddEncoded(encoded);
+        if (encoded.Length < AofNotes.SectorBytes) return;
+        if (_transactionBegun) _hasLargeCommand = true;
+        else AofNotes.NoteZeros(_filling, _filling.Length - encoded.Length);
+    }
+
+    // What is written and not synced is at the end of this file, or in an earlier one: so the noted length is never too great.
+    private void NoteSynced()
+    {
+        if (FileBytes + _filling.Length - _syncedNotedAt < AofNotes.SyncedEveryBytes) return;
+        _syncedNotedAt = FileBytes;
+        AofNotes.NoteSynced(_filling, Math.Max(0, FileBytes - Math.Max(0, Written - Synced)));
+    }
+
+    private void Continue(string path, long fileBytes)
+    {
+        Invariant.That(_depth == 0);
+        Path = path;
+        FileBytes = fileBytes;
+        _selected = -1;
+        _noted = default;
+        _syncedNotedAt = 0;
+        _syncDue = node.Now.Monotonic + SyncEveryMs;
+        IsShortOfSpace = false;
+        Reserve();
+    }
+
+    private void Prepare(int database)
+    {
+        if (node.Options.AppendTimestamps && !_transactionBegun) Stamp();
+        if (_depth > 0 && !_transactionBegun)
+        {
+            _transactionBegun = true;
+            _transactionStart = _filling.Length;
+            _filling.AddEncoded("*1\r\n$5\r\nMULTI\r\n"u8);
+        }
+
+        if (_selected == database) return;
+        _selected = database;
+        _filling.Begin(2);
+        _filling.Add("SELECT"u8);
+        _filling.Add(database);
+    }
+
+    private void Stamp()
+    {
+        long seconds = node.Now.Wall.Value / 1000;
+        if (seconds == _stampedAtSeconds) return;
+        _stampedAtSeconds = seconds;
+        _filling.AddEncoded(System.Text.Encoding.ASCII.GetBytes($"#TS:{seconds}\r\n"));
+    }
+
+    /// <summary>Puts the commands so far on disk. They are copied, since an append may be under way.</summary>
+    public void Flush()
+    {
+        if (!IsOpen || HasFailed) return;
+        if (_filling.Length > 0)
+        {
+            if (!_transactionBegun) NoteSynced();
+            Append(_filling.Bytes.ToArray());
+        }
+
+        _filling.Clear();
+        _transactionStart = 0;
+        if (node.Options.AppendFsync != AppendFsync.No) SyncAppended();
+    }
+
+    private void Append(ReadOnlyMemory<byte> bytes)
+    {
+        _submitted += bytes.Length;
+        _appends++;
+        string path = Path;
+        (long end, ReplicationOffset offset) = (_submitted, _submittedOffset);
+        long began = node.Host.Ticks();
+        node.Host.Submit(new FileWork
+        {
+            Worker = Worker.Log,
+            Verb = FileVerb.Append,
+            PassesScripts = true,
+            Path = path,
+            Bytes = bytes,
+            WhenDone = work =>
+            {
+                serving.Latency.Add("aof-write", node.Host.Ticks() - began);
+                Appended((FileWork)work, path, end, offset);
+            },
+        });
+    }
+
+    private void Appended(FileWork work, string path, long end, ReplicationOffset offset)
+    {
+        _appends--;
+        if (work.Fault != FileFault.None)
+        {
+            CanRetry = work.Fault == FileFault.NoSpace && _appends == 0 && path == Path && work.Bytes.Equals(_appending.Memory);
+            Fail(work);
+            return;
+        }
+
+        if (_isRetrying) HasFailed = _isRetrying = false;
+        Written = end;
+        _writtenOffset = offset;
+        if (path == Path) FileBytes = work.Size;
+        whenSafer();
+        EndBatch();
+    }
+
+    private void SyncAppended() => Sync(Worker.Log, _submitted, _submittedOffset);
+
+    /// <summary>Puts the file on disk up to a position, which the worker has reached when it comes to it.</summary>
+    private void Sync(Worker worker, long end, ReplicationOffset offset)
+    {
+        string path = Path;
+        PendingSyncs++;
+        long began = node.Host.Ticks();
+        node.Host.Submit(new FileWork
+        {
+            Worker = worker,
+            Verb = FileVerb.Sync,
+            PassesScripts = true,
+            Path = path,
+            WhenDone = work =>
+            {
+                PendingSyncs--;
+                // With the other policies, nobody waits for it.
+                if (node.Options.AppendFsync == AppendFsync.Always) serving.Latency.Add("aof-fsync-always", node.Host.Ticks() - began);
+                // A new base can have replaced the file in the meantime.
+                bool isDeleted = path != Path && ((FileWork)work).Fault == FileFault.NotFound;
+                if (HasFailed || isDeleted) return;
+                if (((FileWork)work).Fault != FileFault.None)
+                {
+                    Fail((FileWork)work);
+                    return;
+                }
+
+                if (end < Synced) return;
+                (Synced, _syncedOffset) = (end, offset);
+                whenSafer();
+            },
+        });
+    }
+
+    /// <summary>Something that the file depends on could not be written.</summary>
+    public void Fail(FileWork work)
+    {
+        HasFailed = true;
+        _isRetrying = false;
+        whenFailed(work);
+    }
+}

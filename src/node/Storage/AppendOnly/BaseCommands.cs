@@ -1,0 +1,79 @@
+using System;
+using System.Globalization;
+using System.Text;
+using Hexad.Core;
+using Hexad.Keyspace;
+using Hexad.Scripting;
+using Hexad.Serving;
+using Hexad.Wire.Resp;
+
+namespace Hexad.Storage;
+
+/// <summary>
+/// Encodes the base of an append-only file as commands (<c>aof-use-rdb-preamble no</c>), which a person can read and edit:
+///
+///     #TS:…    FUNCTION LOAD …    SELECT 0    SET k v    PEXPIREAT k …    RPUSH l a b …    #REPL:…
+///
+/// Values of a type without such commands, as streams, are RESTORE commands.
+/// </summary>
+internal sealed class BaseCommands : ISnapshotEncoder
+{
+    private readonly CommandEncoder _commands = new();
+    private readonly SnapshotCommands _values;
+    private readonly ReplicationPlace _place;
+    private int _database = -1;
+
+    /// <summary>Begins a base of the current data.</summary>
+    public BaseCommands(NodeState node, Functions functions, StorageModule storage)
+    {
+        _values = new SnapshotCommands(storage.Persistence.WantedForm, node.Databases.Eviction.IsLfu);
+        _place = storage.DataHistory.Place;
+        if (node.Options.AppendTimestamps)
+        {
+            string time = string.Create(CultureInfo.InvariantCulture, $"#TS:{node.Now.Wall.Value / 1000}\r\n");
+            _commands.AddEncoded(Encoding.ASCII.GetBytes(time));
+        }
+
+        foreach (FunctionLibrary library in functions.Libraries.All)
+        {
+            _commands.Begin(3);
+            _commands.Add("FUNCTION"u8);
+            _commands.Add("LOAD"u8);
+            _commands.Add(library.Source);
+        }
+    }
+
+    /// <inheritdoc/>
+    public void Page(SnapshotPage page)
+    {
+        foreach (SnapshotRecord record in page) Add(record);
+    }
+
+    /// <inheritdoc/>
+    public void End()
+    {
+        if (!_place.Id.IsNone) _place.Write(_commands, withId: true);
+        _values.Dispose();
+    }
+
+    /// <inheritdoc/>
+    public byte[] Take()
+    {
+        byte[] taken = _commands.Bytes.ToArray();
+        _commands.Clear();
+        return taken;
+    }
+
+    private void Add(SnapshotRecord record)
+    {
+        if (record.Database != _database)
+        {
+            _database = record.Database;
+            _commands.Begin(2);
+            _commands.Add("SELECT"u8);
+            _commands.Add(_database);
+        }
+
+        _values.AddReadable(record, _commands);
+    }
+}

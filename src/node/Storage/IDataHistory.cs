@@ -1,0 +1,26 @@
+using Hexad.Core;
+using Hexad.Persistence.Rdb;
+
+namespace Hexad.Storage;
+
+/// <summary>The place of the data in the replication history, which files record, and those who wait for files.</summary>
+public interface IDataHistory
+{
+    /// <summary>Whether the data follows a primary.</summary>
+    bool IsReplica { get; }
+
+    /// <summary>The replication offset of the data.</summary>
+    ReplicationOffset Offset { get; }
+
+    /// <summary>Where the data is in the history.</summary>
+    ReplicationPlace Place { get; }
+
+    /// <summary>The metadata for an RDB file of the current data.</summary>
+    RdbFacts DescribeData();
+
+    /// <summary>A snapshot has ended: another one may begin.</summary>
+    void SnapshotOver();
+
+    /// <summary>More of the append-only file is on disk, or it has been switched off.</summary>
+    void LogAdvanced();
+}

@@ -1,0 +1,45 @@
+using System.Collections.Generic;
+using Hexad.Commands;
+using Hexad.Keyspace;
+using Hexad.Options;
+using Hexad.Persistence.Rdb;
+using Hexad.Scripting;
+using Hexad.Serving;
+
+namespace Hexad.Storage;
+
+/// <summary>Encodes a snapshot as an RDB file, as the options of the node want it.</summary>
+internal sealed class RdbOfNode : ISnapshotEncoder
+{
+    private readonly RdbEncoder _encoder;
+
+    /// <summary>Begins a file with the functions of the node; the keys come from <paramref name="walk"/>, if there is one.</summary>
+    public RdbOfNode(NodeState node, Functions functions, SnapshotWalk? walk, RdbFacts facts, RdbForm form)
+    {
+        IReadOnlyDictionary<int, (long Keys, long Volatile)>? sizes = walk?.Sizes;
+        _encoder = new RdbEncoder(database => sizes![database])
+        {
+            Compresses = node.Options.RdbCompression,
+            WritesChecksum = node.Options.RdbChecksum,
+            Form = form,
+            Notes = node.Databases.Eviction.Policy switch
+            {
+                EvictionPolicy.AllKeysLru or EvictionPolicy.VolatileLru => AccessMetadata.Idle,
+                EvictionPolicy.AllKeysLrm or EvictionPolicy.VolatileLrm => AccessMetadata.Idle,
+                EvictionPolicy.AllKeysLfu or EvictionPolicy.VolatileLfu => AccessMetadata.Frequency,
+                _ => AccessMetadata.None,
+            },
+        };
+        _encoder.Begin(facts);
+        foreach (FunctionLibrary library in functions.Libraries.All) _encoder.Function(library.Source);
+    }
+
+    /// <inheritdoc/>
+    public void Page(SnapshotPage page) => _encoder.Page(page);
+
+    /// <inheritdoc/>
+    public void End() => _encoder.End();
+
+    /// <inheritdoc/>
+    public byte[] Take() => _encoder.Take();
+}

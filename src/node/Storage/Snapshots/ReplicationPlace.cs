@@ -1,0 +1,52 @@
+using System;
+using System.Globalization;
+using System.Text;
+using System.Text.Unicode;
+using Hexad.Core;
+using Hexad.Persistence.Rdb;
+using Hexad.Wire.Resp;
+
+namespace Hexad.Storage;
+
+/// <summary>
+/// The place in the replication history to which the data of a file belongs. A node that finds it can continue from there after a restart,
+/// without a full copy. RDB files have it in their aux fields. In the append-only file it is an annotation after each append, and can be
+/// continued only at the very end: what follows is part of an append that was cut off, or was written by another server.
+///
+///     #REPL:offset:database:id     the id only where it differs from that of the annotation before
+/// </summary>
+/// <param name="Id">The replication id; none if there is no history to continue.</param>
+/// <param name="Offset">The replication offset.</param>
+/// <param name="Database">The database that the stream has selected.</param>
+public readonly record struct ReplicationPlace(ReplicationId Id, ReplicationOffset Offset, int Database)
+{
+    private const int MaxLineBytes = 128;
+
+    /// <summary>Whether the file has commands after this place.</summary>
+    public bool IsPassed { get; init; }
+
+    /// <summary>The place that an RDB file names.</summary>
+    public static ReplicationPlace Of(RdbFacts facts) => new(facts.ReplicationId, facts.ReplicationOffset, facts.StreamDatabase);
+
+    /// <summary>Reads an annotation; false if it is about something else. <paramref name="id"/> is that of the annotation before.</summary>
+    public static bool TryRead(ReadOnlySpan<byte> line, ReplicationId id, out ReplicationPlace place)
+    {
+        place = default;
+        string[] parts = line.Length > MaxLineBytes ? [] : Encoding.ASCII.GetString(line).TrimEnd().Split(':');
+        if (parts is not ["#REPL", var at, var selected, ..] || !long.TryParse(at, CultureInfo.InvariantCulture, out long offset)
+            || !int.TryParse(selected, CultureInfo.InvariantCulture, out int database)) return false;
+        if (parts.Length > 3) id = HexId.TryParse(Encoding.ASCII.GetBytes(parts[3]), out HexId named) ? new ReplicationId(named) : default;
+        place = new ReplicationPlace(id, new ReplicationOffset(offset), database);
+        return true;
+    }
+
+    /// <summary>Adds the annotation to commands for the append-only file.</summary>
+    public void Write(CommandEncoder to, bool withId)
+    {
+        Span<byte> line = stackalloc byte[MaxLineBytes];
+        Invariant.That(Utf8.TryWrite(line, CultureInfo.InvariantCulture, $"#REPL:{Offset.Value}:{Database}", out int length));
+        to.AddEncoded(line[..length]);
+        if (withId) to.AddEncoded(Encoding.ASCII.GetBytes($":{Id}"));
+        to.AddEncoded("\r\n"u8);
+    }
+}

@@ -1,0 +1,233 @@
+// One snapshot of all databases on its way to its targets.
+//
+//   walk ─▶ page (raw copies) ─▶ worker encodes ─▶ bytes ─▶ every target: a file, replicas
+//
+// At most four pages are on their way, so a snapshot needs a fixed amount of memory besides the old values that the walk holds. One is made
+// from one tick to the next, so at most two in an iteration. Each takes about a quarter of a millisecond if the keys are in no cache, and
+// ends early if it takes longer, as when the system has to bring back memory that was not used for long.
+// The walk pauses while a target is full; what it holds meanwhile is bounded by dropping that target.
+using System;
+using System.Collections.Generic;
+using Hexad.Core;
+using Hexad.Keyspace;
+using Hexad.Serving;
+using Hexad.Serving.Seam;
+using Hexad.Structures;
+
+namespace Hexad.Storage;
+
+/// <summary>Takes the bytes of a snapshot.</summary>
+public interface ISnapshotTarget
+{
+    /// <summary>Whether the walk should pause, because the target is slower.</summary>
+    bool IsFull { get; }
+
+    /// <summary>Whether it does not want the rest any more.</summary>
+    bool IsGone { get; }
+
+    /// <summary>The next bytes; they do not change any more.</summary>
+    void Take(byte[] bytes);
+
+    /// <summary>The snapshot is complete.</summary>
+    void Complete();
+
+    /// <summary>There will be no more: the snapshot is worth nothing.</summary>
+    void Abort(string why);
+}
+
+/// <summary>Encodes the pages of a snapshot: one call at a time, on any thread.</summary>
+internal interface ISnapshotEncoder
+{
+    /// <summary>Encodes the keys of a page.</summary>
+    void Page(SnapshotPage page);
+
+    /// <summary>Encodes the end.</summary>
+    void End();
+
+    /// <summary>Returns what has been encoded since the last call.</summary>
+    byte[] Take();
+}
+
+/// <summary>A target that sends the snapshot to one or more replicas, and may be at it after the last byte has been taken.</summary>
+public interface IReplicaTransfer : ISnapshotTarget
+{
+    /// <summary>The output of a session has run empty, or it has ended.</summary>
+    void Changed(Session session);
+}
+
+/// <summary>One snapshot.</summary>
+internal sealed class SnapshotJob
+{
+    private const int MaxInFlight = 4;
+    private const int UnitsPerPage = 1024;
+    private const long MaxPageUs = 600;
+    private readonly NodeState _node;
+    private readonly ServingModule _serving;
+    private readonly SnapshotWalk? _walk;
+    private readonly ISnapshotEncoder _encoder;
+    private readonly List<ISnapshotTarget> _targets = [];
+    private readonly Action<SnapshotJob> _whenOver;
+    private readonly Stack<SnapshotPage> _free = new();
+    private int _onTheWay;
+    private bool _ending;
+    private bool _hasMadePage;
+
+    /// <param name="node">The node.</param>
+    /// <param name="walk">The walk over all databases, or null for a snapshot without keys.</param>
+    /// <param name="encoder">Encodes what the walk returns.</param>
+    /// <param name="targets">Who gets it.</param>
+    /// <param name="whenOver">Called when it has ended, well or not.</param>
+    public SnapshotJob(
+        NodeState node, ServingModule serving, SnapshotWalk? walk, ISnapshotEncoder encoder, IEnumerable<ISnapshotTarget> targets,
+        Action<SnapshotJob> whenOver)
+    {
+        _node = node;
+        _serving = serving;
+        _whenOver = whenOver;
+        _targets.AddRange(targets);
+        StartedAt = node.Now.Monotonic;
+        (_walk, _encoder) = (walk, encoder);
+    }
+
+    /// <summary>When it began.</summary>
+    public MonotonicMs StartedAt { get; }
+
+    /// <summary>Whether it is over, well or not.</summary>
+    public bool IsOver { get; private set; }
+
+    /// <summary>Whether it waits for <c>rdb-key-save-delay</c>, for tests that need a snapshot to last.</summary>
+    public bool IsDelayed => _node.Options.RdbKeySaveDelayUs > 0 && _node.Now.Monotonic < DelayedUntil;
+
+    /// <summary>When that delay ends.</summary>
+    public MonotonicMs DelayedUntil { get; private set; }
+
+    /// <summary>Whether the next page has to wait for the next tick: see <see cref="Resume"/>.</summary>
+    public bool IsHeldBack { get; private set; }
+
+    /// <summary>How many keys it has, and how many of them are done.</summary>
+    public (long Done, long All) Progress => (_walk?.KeysDone ?? 0, _walk?.KeyCount ?? 0);
+
+    /// <summary>A tick: goes on if it was held back.</summary>
+    public void Resume()
+    {
+        if (!IsHeldBack) return;
+        _hasMadePage = false;
+        Advance();
+    }
+
+    /// <summary>Goes on as far as it can.</summary>
+    public void Advance()
+    {
+        if (IsOver) return;
+        DropGone();
+        if (_targets.Count == 0)
+        {
+            Finish();
+            return;
+        }
+
+        IsHeldBack = false;
+        while (_onTheWay < MaxInFlight && !_ending && !AnyFull() && !IsDelayed)
+        {
+            IsHeldBack = _hasMadePage;
+            if (IsHeldBack) break;
+            _hasMadePage = true;
+            SnapshotPage? page = null;
+            long began = _node.Host.CpuTicks();
+            if (_walk is not null)
+            {
+                page = _free.TryPop(out SnapshotPage? used) ? used : new SnapshotPage();
+                var budget = new SliceBudget(UnitsPerPage, _serving.Cron, MaxPageUs);
+                if (!_walk.NextPage(page, ref budget)) page = null;
+                else DelayedUntil = _node.Now.Monotonic + (long)page.Count * _node.Options.RdbKeySaveDelayUs / 1000;
+            }
+
+            _ending = page is null;
+            _onTheWay++;
+            _node.Host.Submit(new EncodeWork(_encoder, page) { Worker = Worker.Compute, WhenDone = work => Encoded((EncodeWork)work) });
+            _node.Statistics.SnapshotNs += _node.Host.CpuTicks() - began;
+        }
+
+        if (_walk is not null && !IsOver && _walk.HeldBytes > MaxHeldBytes) DropSlowest();
+    }
+
+    /// <summary>Gives the snapshot up.</summary>
+    public void Cancel(string why)
+    {
+        if (IsOver) return;
+        foreach (ISnapshotTarget target in _targets) target.Abort(why);
+        _targets.Clear();
+        Finish();
+    }
+
+    // Beside the data itself: half as much again, and never less than what a slow replica may cost anyway.
+    private long MaxHeldBytes => Math.Max(
+        Math.Max(64L << 20, _node.Databases.UsedBytes / 2),
+        (long)Math.Min(_node.Options.ClientOutputBufferLimits.Replica.HardBytes, long.MaxValue));
+
+    private void Encoded(EncodeWork work)
+    {
+        _onTheWay--;
+        if (work.Page is { } page) _free.Push(page);
+        if (IsOver) return;
+        DropGone();
+        if (work.Result.Length > 0)
+            foreach (ISnapshotTarget target in _targets) target.Take(work.Result);
+        if (_ending && _onTheWay == 0)
+        {
+            foreach (ISnapshotTarget target in _targets) target.Complete();
+            Finish();
+            return;
+        }
+
+        Advance();
+    }
+
+    private bool AnyFull()
+    {
+        foreach (ISnapshotTarget target in _targets)
+            if (target.IsFull) return true;
+        return false;
+    }
+
+    private void DropGone() => _targets.RemoveAll(static target => target.IsGone);
+
+    private void DropSlowest()
+    {
+        const string Why = "the receiver is too slow, and the values that are kept for it use too much memory";
+        if (!AnyFull())
+        {
+            // Nobody keeps us from it: the data changes faster than it can be encoded.
+            Cancel("the data changes too fast, and the old values that are kept until they are saved use too much memory");
+            return;
+        }
+
+        foreach (ISnapshotTarget target in _targets)
+            if (target.IsFull) target.Abort(Why);
+        _targets.RemoveAll(static target => target.IsFull || target.IsGone);
+        Advance();
+    }
+
+    private void Finish()
+    {
+        if (IsOver) return;
+        IsOver = true;
+        _walk?.Cancel();
+        _whenOver(this);
+    }
+
+    /// <summary>Encodes a page, or without one the end of the file.</summary>
+    private sealed class EncodeWork(ISnapshotEncoder encoder, SnapshotPage? page) : Computation
+    {
+        public SnapshotPage? Page => page;
+
+        public byte[] Result { get; private set; } = [];
+
+        public override void Run()
+        {
+            if (page is null) encoder.End();
+            else encoder.Page(page);
+            Result = encoder.Take();
+        }
+    }
+}

@@ -1,0 +1,142 @@
+using System;
+using System.Text;
+using Hexad.Commands;
+using Hexad.Core;
+using Hexad.Options;
+using Hexad.Scripting;
+using Hexad.Serving;
+using Hexad.Serving.Seam;
+using Hexad.Wire.Resp;
+
+namespace Hexad.Storage;
+
+/// <summary>
+/// What a replica does if a command of the replication stream fails, or if writes cannot be saved on disk: its data may then differ from
+/// the primary's. Errors are always logged; the options decide what follows (<c>propagation-error-behavior</c>,
+/// <c>replica-ignore-disk-write-errors</c>):
+///
+/// <code>
+///                    unsupported command    other failure    other failure on a writable replica
+///   resync           full copy              full copy        continue
+///   ignore           continue               continue         continue
+///   panic…           full copy              exit             continue
+/// </code>
+/// </summary>
+public sealed class StreamErrors(NodeState node, ServingModule serving, Scripts scripts)
+{
+    private const int RepeatMs = 10_000;
+    private const int MaxTextLength = 400;
+    private static readonly string[] SyntaxErrors =
+        ["ERR syntax error", "ERR wrong number of arguments", "ERR unknown argument", "ERR unknown command", "ERR Invalid stream ID"];
+    private string _lastText = "";
+    private MonotonicMs _textAgainAt;
+    private MonotonicMs _diskAgainAt;
+
+    /// <summary>Whether the node is shutting down because of an error: no more commands are applied.</summary>
+    public bool HasPanicked { get; private set; }
+
+    /// <summary>Why the stream ends before the unit that has this command, or null.</summary>
+    public string? WhyNot(in Arguments call)
+    {
+        if (node.Commands.Find(call) is not null || node.Options.PropagationErrorBehavior == PropagationError.Ignore) return null;
+        node.Statistics.UnexpectedErrorReplies++;
+        return $"Hexad does not support the command '{Encoding.Latin1.GetString(call[0])}'";
+    }
+
+    /// <summary>Runs a command of the stream. Returns why the stream cannot continue, or null.</summary>
+    public string? Watch(Session session, in Arguments call, int size)
+    {
+        if (!MayWrite(call)) return "the node is unable to write to disk";
+        long returned = scripts.ReturnedCount;
+        if (Execute(serving, session, call, size) is not { } error) return null;
+        // A script that has run to its end may return an error as its result, and did so on the primary, too.
+        bool isResult = scripts.ReturnedCount != returned;
+        // A primary in a cluster reports the state of its slots, also to a replica that is in no cluster. That changes no data.
+        bool isAboutSlots = node.Commands.Find(call) is { Group: Group.Cluster } row && (row.Flags & Flags.Write) == 0;
+        return Failed(error, call, isHarmless: isResult || isAboutSlots);
+    }
+
+    /// <summary>A command needs a database that this node lacks. Returns why the stream cannot continue, or null.</summary>
+    public string? LacksDatabase(int index, in Arguments call)
+    {
+        string option = node.Options.ClusterEnabled ? "cluster-databases" : "databases";
+        return Failed($"ERR DB index is out of range: the master uses database {index}, and {option} is {node.Databases.VisibleCount} here",
+            call, isHarmless: false);
+    }
+
+    /// <summary>A text that may contain arguments, as one line of limited length for the log and for INFO.</summary>
+    public static string OneLine(string text)
+    {
+        var line = new StringBuilder();
+        foreach (char c in text.AsSpan(0, Math.Min(text.Length, MaxTextLength))) line.Append(c is >= ' ' and <= '~' ? c : '?');
+        return line.ToString();
+    }
+
+    /// <summary>Runs a command that has succeeded elsewhere. Returns its error reply, which it should never get, or null.</summary>
+    public static string? Execute(ServingModule serving, Session session, in Arguments call, int size)
+    {
+        ReplyWriter reply = serving.Dispatcher.ReplyTo(session);
+        long errors = reply.Errors;
+        reply.KeepsErrorTexts = true;
+        serving.Dispatcher.Execute(session, call, size);
+        reply.KeepsErrorTexts = false;
+        return reply.Errors == errors ? null : reply.LastErrorText;
+    }
+
+    /// <summary>
+    /// No server propagates a malformed command, so an error about the syntax means an option of a newer version, or a command that is
+    /// renamed here. Returns the message about that, or null for other errors. A script can return any error, and did so elsewhere, too.
+    /// </summary>
+    public static string? WhyUnsupported(NodeState node, string error, in Arguments call) =>
+        Array.Exists(SyntaxErrors, beginning => error.StartsWith(beginning, StringComparison.Ordinal))
+            && node.Commands.Find(call)?.FullName is not ("eval" or "evalsha")
+            ? $"Hexad does not support this form of the command '{Encoding.Latin1.GetString(call[0])}' ({error})" : null;
+
+    // Whether commands may be applied although saving fails; if not, the node shuts down.
+    private bool MayWrite(in Arguments call)
+    {
+        if ((node.Conditions & (uint)NodeConditions.DiskFailed) == 0) return true;
+        if (node.Commands.Find(call) is not { } row || (row.Flags & Flags.Write) == 0) return true;
+        if (!node.Options.ReplicaIgnoreDiskErrors)
+        {
+            Panic("Replica was unable to write command to disk.");
+            return false;
+        }
+
+        if (node.Now.Monotonic < _diskAgainAt) return true;
+        _diskAgainAt = node.Now.Monotonic + RepeatMs;
+        node.Host.Log(LogLevel.Warning, "Replica is applying a command even though it is unable to write to disk.");
+        return true;
+    }
+
+    private string? Failed(string error, in Arguments call, bool isHarmless)
+    {
+        node.Statistics.UnexpectedErrorReplies++;
+        string command = node.Commands.Find(call)?.FullName ?? "<unknown>";
+        Log($"== CRITICAL == This replica is sending an error to its master: '-{OneLine(error)}' after processing the command '{command}'");
+        PropagationError behavior = node.Options.PropagationErrorBehavior;
+        if (behavior == PropagationError.Ignore) return null;
+        string? unsupported = WhyUnsupported(node, error, call);
+        // As Redis: the data of a writable replica may differ, so it continues.
+        if (!node.Options.ReplicaReadOnly) return unsupported;
+        if (behavior != PropagationError.Resync)
+            Panic($"This replica panicked sending an error to its master after processing the command '{command}'");
+        else if (isHarmless) return null;
+        return unsupported ?? $"the command '{command}' has failed ({error})";
+    }
+
+    private void Log(string text)
+    {
+        if (text == _lastText && node.Now.Monotonic < _textAgainAt) return;
+        _lastText = text;
+        _textAgainAt = node.Now.Monotonic + RepeatMs;
+        node.Host.Log(LogLevel.Warning, text);
+    }
+
+    private void Panic(string why)
+    {
+        HasPanicked = true;
+        node.Host.Log(LogLevel.Warning, "Exiting, as configured by propagation-error-behavior or replica-ignore-disk-write-errors: " + why);
+        node.Host.Exit(1);
+    }
+}

@@ -1,0 +1,35 @@
+using Hexad.Scripting;
+using Hexad.Serving;
+
+namespace Hexad.Storage;
+
+/// <summary>The data on disk: snapshots, the append-only file, and the locks and temporary files of both.</summary>
+public sealed class StorageModule
+{
+    /// <summary>Snapshots contain the libraries of <paramref name="functions"/>, and old logs contain scripts.</summary>
+    public StorageModule(NodeState node, ServingModule serving, Functions functions, Scripts scripts)
+    {
+        Files = new OwnedFiles(node, this);
+        TemporaryFiles = new TemporaryFiles(node);
+        Persistence = new PersistenceModule(node, serving, functions, this);
+        Aof = new AofModule(node, serving, functions, this);
+    }
+
+    /// <summary>Files that are locked for this node.</summary>
+    public OwnedFiles Files { get; }
+
+    /// <summary>Temporary files for snapshots.</summary>
+    internal TemporaryFiles TemporaryFiles { get; }
+
+    /// <summary>Snapshots on disk.</summary>
+    public PersistenceModule Persistence { get; }
+
+    /// <summary>The append-only file.</summary>
+    public AofModule Aof { get; }
+
+    /// <summary>The replication history of the data.</summary>
+    public IDataHistory DataHistory { get; set; } = null!;
+
+    /// <summary>Migrations of slots; null outside cluster mode.</summary>
+    public IOpenMigrations? OpenMigrations { get; set; }
+}
