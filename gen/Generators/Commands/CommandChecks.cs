@@ -56,8 +56,8 @@ internal static class CommandChecks
                 objection = "each part must have 1 to " + PackedName.MaxBytes + " characters";
             foreach (char c in part)
             {
-                if (!((c >= 'A' && c <= 'Z') || (c >= '0' && c <= '9') || c == '-' || c == '_'))
-                    objection = "only capital letters, digits, '-' and '_' are allowed";
+                if (!((c >= 'A' && c <= 'Z') || (c >= '0' && c <= '9') || c is '-' or '_' or '.'))
+                    objection = "only capital letters, digits, '-', '_' and '.' are allowed";
             }
         }
 
