@@ -89,7 +89,7 @@ internal sealed class CommandTableWriter
     }
 
     private static string RowName(DeclaredCommand command) =>
-        $"Row_{command.Name.Replace('|', '_').Replace('-', '_')}_{(command.IsSubcommand ? "s" : "t")}";
+        $"Row_{command.Name.Replace('|', '_').Replace('-', '_').Replace('.', '_')}_{(command.IsSubcommand ? "s" : "t")}";
 
     private void WriteRows(List<DeclaredCommand> commands)
     {
