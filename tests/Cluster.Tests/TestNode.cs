@@ -25,6 +25,8 @@ internal sealed class TestNode(TestNetwork network, int index) : IClusterEffects
     public int BusPort => Port + 10_000;
     public NodeOptions Options { get; } = new() { Port = 7000 + index };
     public ClusterMachine Machine { get; private set; } = null!;
+    public ShardRouting Routing { get; private set; } = null!;
+    public ScriptedShards Shards { get; } = new();
     public bool IsUp { get; private set; }
     public bool IsSilent { get; private set; }
     public Queue<Action> Waiting { get; } = new();
@@ -71,6 +73,7 @@ internal sealed class TestNode(TestNetwork network, int index) : IClusterEffects
         _loadedAt = network.NowMs + LoadsMs;
         if (_history.IsNone || !Options.AppendOnly) BranchHistory();
         Machine = new ClusterMachine(Options, new SeededRandom((ulong)(Index * 7919 + life)), this, this);
+        Routing = new ShardRouting(Machine, () => network.Time) { Shards = Shards };
         StartFault = Machine.Start(network.Time, Disk, out _);
         if (StartFault != ConfigFault.None)
         {

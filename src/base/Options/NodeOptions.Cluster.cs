@@ -86,6 +86,11 @@ public sealed partial class NodeOptions
         Help = "Readable name of this node, which log messages show next to the node ID. Empty means none.")]
     public partial string? ClusterAnnounceHumanName { get; set; }
 
+    [Option("cluster-machine", null, Live = true, Updates = OptionUpdates.Cluster, Check = OptionCheck.NodeName,
+        Help = "Hexad only. Name of the machine or failure domain of this node. The voters of a shard are spread over as many machines as "
+            + "possible. Empty means the address of the node.")]
+    public partial string? ClusterMachine { get; set; }
+
     [Option("cluster-preferred-endpoint-type", EndpointType.Ip, Live = true,
         Help = "How redirections and CLUSTER SLOTS identify a node: ip, hostname, or unknown-endpoint (clients keep the address they are "
             + "connected to).")]

@@ -6,6 +6,9 @@ public sealed record Announcement
     public string Hostname { get; init; } = "";
     public string HumanName { get; init; } = "";
 
+    /// <summary>The name of its machine; empty: its address.</summary>
+    public string Machine { get; init; } = "";
+
     /// <summary>The address for clients that have connected over IPv4; empty: the one that nodes use.</summary>
     public string ClientAddressV4 { get; init; } = "";
 

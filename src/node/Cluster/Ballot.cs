@@ -80,6 +80,7 @@ internal sealed class Ballot(ClusterState state)
     {
         if (candidate.IsPrimary) return "it is a master node";
         if (candidate.Primary is not { } primary) return "I don't know its master";
+        if (!candidate.IsMyself && !candidate.KnowsRecords && state.DurableSlots.IsDurable(primary)) return "its shard is durable";
         if (!force && !Succession.HasLost(state, primary)) return "its master is up";
         return WhyNotAgain(candidate, primary) ?? (force ? null : WhyAnotherIsBetter(candidate, primary));
     }
@@ -102,6 +103,7 @@ internal sealed class Ballot(ClusterState state)
     /// </summary>
     public string? WhyNotThisMajority(ClusterNode candidate)
     {
+        if (state.Voters.List.FollowsSlots && state.Role.IsInDoubt) return "my durable shard may have another primary";
         if (MayBeReplaced(state.Myself, candidate)) return "I voted to replace myself, and the result of that election is not known yet";
         Electorate.Tally certain = state.Voters.Count();
         ClusterNode? doubtful = null;

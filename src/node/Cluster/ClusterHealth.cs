@@ -24,12 +24,28 @@ internal sealed class ClusterHealth(ClusterState state, Lease lease)
         if (_firstCall.Value == 0) _firstCall = state.Now;
         int size = state.Size = CountPrimaries();
         lease.Renew();
+        if (state.Role.IsMember)
+        {
+            _minoritySince = default;
+            Set(state.Role.Kind != MemberRole.Waiting);
+            return;
+        }
+
         bool majority = IsMajorityReachable() && !lease.HasLapsed;
         // Where nobody has slots yet there is no minority to have been in: a new cluster serves as soon as it is joined.
         if (!majority && size > 0) _minoritySince = state.Now;
         bool healthy = majority && lease.Holds && (!state.Options.ClusterRequireFullCoverage || IsCovered());
         if (healthy == state.Healthy) return;
         if (healthy && state.Myself.IsPrimary && (IsStarting() || IsRejoining() || state.Comeback.IsOpen)) return;
+        Set(healthy);
+    }
+
+    /// <summary>What CLUSTER INFO reports. A durable shard serves its slots whatever happens to the others, but clients need them all.</summary>
+    public bool IsClusterOk => state.Healthy && (!state.Role.IsMember || !state.Options.ClusterRequireFullCoverage || IsCovered());
+
+    private void Set(bool healthy)
+    {
+        if (healthy == state.Healthy) return;
         state.Healthy = healthy;
         if (lease.HasLapsed) state.Log(ClusterLogLevel.Warning, "No majority of the masters has answered for a node timeout.");
         state.Log(healthy ? ClusterLogLevel.Notice : ClusterLogLevel.Warning, $"Cluster state changed: {(healthy ? "ok" : "fail")}");

@@ -37,6 +37,9 @@ public sealed class ClusterLink
     /// <summary>When the oldest PING that has no answer on this link was sent; zero if all are answered.</summary>
     internal MonotonicMs PingSent { get; set; }
 
+    /// <summary>Whether a PING, PONG or MEET has been sent on it. Before that, the other end accepts only short packets.</summary>
+    internal bool HasIntroduced { get; set; }
+
     internal MonotonicMs CreatedAt { get; }
     internal string PeerAddress { get; init; } = "";
     internal string LocalAddress { get; init; } = "";

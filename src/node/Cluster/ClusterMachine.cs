@@ -20,12 +20,11 @@ public sealed class ClusterMachine
     private const int StatusIntervalMs = 100;
     private const int LeastTickMs = 20;
     private const int MostTickMs = 100;
-    private const ulong MaxEpoch = 1UL << 62;
 
     private readonly ClusterState _state;
     private readonly SlotClaims _claims;
     private readonly FailureDetector _failures;
-    private readonly GossipReader _gossip;
+    private readonly Inbox _inbox;
     private readonly Handshake _handshake;
     private readonly Election _election;
     private readonly Ballot _ballot;
@@ -48,11 +47,13 @@ public sealed class ClusterMachine
     {
         _state = new ClusterState(options, dice, effects, neighbours);
         _claims = new SlotClaims(_state);
+        _state.Role = new DurableRole(_state, _claims);
         _failures = new FailureDetector(_state);
-        _gossip = new GossipReader(_state, _failures, _claims);
-        _handshake = new Handshake(_state, _failures, _gossip);
+        var gossip = new GossipReader(_state, _failures, _claims);
+        _handshake = new Handshake(_state, _failures, gossip);
         _ballot = new Ballot(_state);
         _election = new Election(_state, _claims, _ballot);
+        _inbox = new Inbox(_state, _claims, _failures, gossip, _handshake, _election, _ballot);
         _lease = new Lease(_state);
         _health = new ClusterHealth(_state, _lease);
         _migration = new ReplicaMigration(_state, _claims);
@@ -126,6 +127,9 @@ public sealed class ClusterMachine
     public string? WhyNoAtomicMigration(ClusterNode source, ClusterNode target, SlotSet slots) =>
         _state.Transfer.WhyNot(source, target, slots);
 
+    /// <summary>For <see cref="ShardRouting"/>.</summary>
+    internal ClusterState State => _state;
+
     /// <summary>The rules that a simulation may replace by broken ones.</summary>
     internal SafetyRules Rules { set => _state.Rules = value; }
 
@@ -189,6 +193,7 @@ public sealed class ClusterMachine
 
         if (!_state.Healthy) _state.HealthDue = true;
         End();
+        ReportPeers();
     }
 
     /// <summary>The time of <see cref="LeaseEnd"/> has come.</summary>
@@ -214,6 +219,7 @@ public sealed class ClusterMachine
         _state.Begin(time);
         _failures.LinkUp(found);
         End();
+        ReportPeers();
     }
 
     /// <summary>A link that the machine asked for did not come about.</summary>
@@ -223,6 +229,7 @@ public sealed class ClusterMachine
         _state.Begin(time);
         _failures.LinkLost(found, refusal);
         End();
+        ReportPeers();
     }
 
     /// <summary>A link broke, or the other side closed it.</summary>
@@ -232,6 +239,7 @@ public sealed class ClusterMachine
         _state.Begin(time);
         _failures.LinkLost(found, null);
         End();
+        ReportPeers();
     }
 
     /// <summary>Someone connected to the bus port; returns the number under which the link goes from now on.</summary>
@@ -251,6 +259,7 @@ public sealed class ClusterMachine
         _state.Begin(time);
         PacketFault fault = BusPacket.TryRead(bytes, out BusPacket packet);
         bool hopeless = fault is PacketFault.BadSignature or PacketFault.BadLength;
+        ClusterNode? recordSender = null;
         if (hopeless)
         {
             _state.LogFault($"Bad message length or signature received on the Cluster bus from {found.PeerAddress}");
@@ -260,10 +269,13 @@ public sealed class ClusterMachine
         else if (fault == PacketFault.None)
         {
             _received[(int)packet.Type]++;
-            Handle(found, packet);
+            if (packet.IsRecord) recordSender = _inbox.RecordSender(found, packet);
+            else _inbox.Handle(found, packet);
         }
 
         End();
+        ReportPeers();
+        if (recordSender is not null) _state.Shards?.Receive(recordSender.Id, packet.RecordMessage);
         return !hopeless && _state.Links.Find(link) is not null;
     }
 
@@ -331,7 +343,8 @@ public sealed class ClusterMachine
     public string DescribeConfig() => ConfigFile.Write(_state);
 
     /// <summary>The text of CLUSTER INFO.</summary>
-    public string DescribeHealth() => InfoText.Write(_state, _state.Outbox.Sent, _received, _failures.BufferLimitExceeded);
+    public string DescribeHealth() =>
+        InfoText.Write(_state, _health.IsClusterOk, _state.Outbox.Sent, _received, _failures.BufferLimitExceeded);
 
     /// <summary>Checks what must always hold, everywhere: for tests and for the simulator.</summary>
     public void Validate()
@@ -349,171 +362,6 @@ public sealed class ClusterMachine
 
         Invariant.That(_state.Nodes.Find(_state.Myself.Id) == _state.Myself);
         Invariant.That(_state.LastVoteEpoch <= _state.CurrentEpoch);
-    }
-
-    private void Handle(ClusterLink link, in BusPacket packet)
-    {
-        // An epoch near the end of its range is a lie, and believing it would leave no room for the next one.
-        if (!packet.IsLight && Math.Max(packet.CurrentEpoch, packet.ConfigEpoch) > MaxEpoch) return;
-        if (!packet.IsLight && packet.Sender == _state.Myself.Id)
-        {
-            HandleOwn(link, packet);
-            return;
-        }
-
-        ClusterNode? sender = FindSender(link, packet);
-        if (link.Inbound && sender is not null && !packet.IsLight && packet.Sender != sender.Id)
-        {
-            // The node at the other end was reset and has a new id: it has to introduce itself again.
-            _state.Close(link);
-            return;
-        }
-
-        if (sender is not null) _failures.Heard(sender);
-        if (sender is { InHandshake: false } && !packet.IsLight)
-        {
-            TakeHeader(sender, packet);
-            _failures.ReplicaReported(sender);
-        }
-
-        switch (packet.Type)
-        {
-            case PacketType.Ping or PacketType.Meet:
-                HandlePing(link, sender, packet);
-                break;
-            case PacketType.Pong:
-                HandleGossip(link, sender, packet);
-                break;
-            case PacketType.Fail when sender is not null:
-                if (_state.Nodes.Find(packet.FailedNode) is { } failed)
-                    _failures.FailReported(failed, sender, ((packet.Badge?.HexadFlags ?? 0) & HexadFlags.FastFailure) != 0);
-                break;
-            case PacketType.Publish or PacketType.PublishShard when sender is not null:
-                _state.Effects.Publish(packet.Channel, packet.Message, packet.Type == PacketType.PublishShard);
-                break;
-            case PacketType.VoteRequest when sender is not null:
-                _election.Defer(sender);
-                _ballot.Asked(sender, packet);
-                break;
-            case PacketType.Vote when sender is not null:
-                _election.Voted(sender, packet.CurrentEpoch);
-                _state.Transfer.Voted(sender, packet.CurrentEpoch);
-                _state.VoterChange.Voted(sender, packet.CurrentEpoch);
-                break;
-            case PacketType.ManualFailoverStart when sender is not null && sender.Primary == _state.Myself:
-                _state.ManualFailover.Begin(sender, handOver: false);
-                _state.ManualFailover.PingSuccessor();
-                break;
-            case PacketType.Update when sender is not null && ((packet.Badge?.HexadFlags ?? 0) & HexadFlags.SlotRequest) != 0:
-                _state.Transfer.Asked(sender, packet);
-                break;
-            case PacketType.Update when sender is not null && ((packet.Badge?.HexadFlags ?? 0) & HexadFlags.VoterRequest) != 0:
-                _state.VoterChange.Asked(sender, packet);
-                break;
-            case PacketType.Update when sender is not null && packet.UpdateNode == _state.Myself.Id:
-                _state.Transfer.Noted(sender, packet);
-                break;
-            case PacketType.Update when sender is not null:
-                _claims.Updated(packet);
-                break;
-        }
-    }
-
-    /// <summary>This node was told to meet itself: it answers, and then sees that the answer is its own.</summary>
-    private void HandleOwn(ClusterLink link, in BusPacket packet)
-    {
-        if (packet.Type is PacketType.Ping or PacketType.Meet) _state.Packets.SendGossip(link, PacketType.Pong);
-        else if (link.Node is { InHandshake: true } node) _state.RemoveNode(node);
-        else if (link is { Inbound: false, Node: not null }) _handshake.WrongNode(link, packet);
-    }
-
-    /// <summary>Whom a packet comes from: whoever the link belongs to, else whoever it names, if we know that one.</summary>
-    private ClusterNode? FindSender(ClusterLink link, in BusPacket packet)
-    {
-        if (link.Node is { InHandshake: false } owner) return owner;
-        if (!packet.IsLight) link.Named = packet.Sender;
-        ClusterNode? named = _state.Nodes.Find(link.Named);
-        if (named is null || named.InHandshake || !link.Inbound) return named;
-        if (named.InboundLink is { } older) _state.Close(older);
-        named.InboundLink = link;
-        link.Node = named;
-        return named;
-    }
-
-    /// <summary>What every packet of a known node says: epochs, offset, standing.</summary>
-    private void TakeHeader(ClusterNode sender, in BusPacket packet)
-    {
-        if (packet.Sender != sender.Id) return;
-        _state.CurrentEpoch = Math.Max(_state.CurrentEpoch, Math.Max(packet.CurrentEpoch, packet.ConfigEpoch));
-        if (packet.ConfigEpoch > sender.ConfigEpoch)
-        {
-            sender.ConfigEpoch = packet.ConfigEpoch;
-            _state.Save(sync: true);
-        }
-
-        if (IsOvertaken(sender, packet)) return;
-        sender.Offset = packet.Offset;
-        sender.OffsetReceived = _state.Now;
-        if (packet.Badge is { } badge) sender.TakeBadge(badge, _state.Now);
-        if ((packet.MessageFlags & MessageFlags.ExtensionData) != 0) sender.Set(NodeFlags.Extensions);
-    }
-
-    /// <summary>
-    /// What a node had, and what it wanted, is told by its newest words only: these may have been overtaken on the other link, and who has
-    /// just started remembers none but the config epoch, which never falls.
-    /// </summary>
-    private static bool IsOvertaken(ClusterNode sender, in BusPacket packet) =>
-        (packet.Badge is not null && PacketStamp.Of(packet).IsOlderThan(sender.LastStamp))
-        || (packet.ClaimsPrimary && packet.ConfigEpoch < sender.ConfigEpoch);
-
-    private void LookAtHandOver(ClusterNode sender, in BusPacket packet)
-    {
-        if (_state.Myself.Primary != sender || (packet.MessageFlags & MessageFlags.Paused) == 0 || IsOvertaken(sender, packet)) return;
-        bool takeOver = packet.Badge is { } badge && (badge.HexadFlags & HexadFlags.TakeOver) != 0;
-        _state.ManualFailover.PausedAt(sender, packet.Offset, takeOver);
-    }
-
-    private void HandlePing(ClusterLink link, ClusterNode? sender, in BusPacket packet)
-    {
-        bool meet = packet.Type == PacketType.Meet;
-        _handshake.LearnOwnAddress(link, meet);
-        if (sender is null && meet) _handshake.Met(link, packet);
-        _state.Packets.SendGossip(link, PacketType.Pong);
-        HandleGossip(link, sender, packet);
-    }
-
-    private void HandleGossip(ClusterLink link, ClusterNode? sender, in BusPacket packet)
-    {
-        if (!link.Inbound && link.Node is { } node)
-        {
-            if (node.InHandshake)
-            {
-                if (!_handshake.Answered(link, sender, packet)) return;
-                sender = node;
-                TakeHeader(node, packet);
-            }
-            else if (node.Id != packet.Sender)
-            {
-                _handshake.WrongNode(link, packet);
-                return;
-            }
-        }
-
-        if (sender is not null) TakeFlags(sender, packet.Flags);
-        if (sender is { InHandshake: false } && packet.Type == PacketType.Ping) _handshake.UpdateAddress(sender, link, packet);
-        if (!link.Inbound && link.Node is { } answering && packet.Type == PacketType.Pong) _failures.Answered(answering, link, packet);
-        if (sender is null) return;
-        LookAtHandOver(sender, packet);
-        _claims.Heard(sender, link, packet);
-        _gossip.Read(sender, packet);
-        _gossip.ReadExtensions(sender, packet);
-    }
-
-    private static void TakeFlags(ClusterNode sender, NodeFlags flags)
-    {
-        const NodeFlags own = NodeFlags.NoFailover | NodeFlags.LightHeaders;
-        sender.Clear(own);
-        sender.Set(flags & own);
     }
 
     /// <summary>This node's own entry follows the options.</summary>
@@ -537,6 +385,7 @@ public sealed class ClusterMachine
     private void End()
     {
         if (_state.ElectionDue) _election.Step();
+        _state.Role.Look();
         _state.Comeback.Look();
         _state.Transfer.Look();
         _state.VoterChange.Look();
@@ -545,6 +394,14 @@ public sealed class ClusterMachine
         SendStatus();
         _state.Outbox.SaveIfDue();
         HurryTick();
+    }
+
+    /// <summary>After a step that the shard's rules have not caused, since they may call the machine.</summary>
+    private void ReportPeers()
+    {
+        if (!_state.Records.HavePeersChanged) return;
+        _state.Records.HavePeersChanged = false;
+        _state.Shards?.PeersChanged();
     }
 
     /// <summary>An idle node wakes ten times a second, and for its pings and time-outs when they are due.</summary>
@@ -581,6 +438,7 @@ public sealed class ClusterMachine
     /// <summary>Tells replication when the primary, or where it lives, is another than before.</summary>
     private void FollowPrimary()
     {
+        if (!_state.Role.AllowsReplication) return;
         ClusterNode? primary = _state.Myself.IsReplica ? _state.Myself.Primary : null;
         int port = primary?.ClusterPort(_state.Options.TlsReplication) ?? 0;
         if (_state.Myself.IsReplica && (primary is null || primary.Address.Length == 0 || port == 0)) return;

@@ -29,6 +29,9 @@ public sealed class ClusterNode
     public string Hostname => Announced.Hostname;
     public string HumanName => Announced.HumanName;
 
+    /// <summary>Its <c>cluster-machine</c>, or its address.</summary>
+    public string Machine => Announced.Machine.Length > 0 ? Announced.Machine : Address;
+
     public ClusterLink? Link { get; internal set; }
     public ClusterLink? InboundLink { get; internal set; }
 
@@ -90,6 +93,19 @@ public sealed class ClusterNode
             return node;
         }
     }
+
+    /// <summary>Whether it has announced that it knows durable shards.</summary>
+    public bool KnowsRecords => Is(HexadFlags.KnowsRecords);
+
+    /// <summary>What it claims as the primary of a durable shard, and in which config epoch it did.</summary>
+    internal DurableClaim? Claim { get; set; }
+    internal ulong ClaimEpoch { get; set; }
+
+    /// <summary>When a message about a record last went to it or came from it.</summary>
+    internal MonotonicMs RecordTrafficAt { get; set; }
+
+    /// <summary>Whether the last connection to it was refused, and nothing has come from it since.</summary>
+    internal bool Refuses { get; set; }
 
     internal List<ClusterNode> ReplicaList { get; } = [];
     internal FailureReports Reports { get; } = new();

@@ -1,5 +1,6 @@
 using System;
 using Hexad.Core;
+using Hexad.Durability;
 using Hexad.Options;
 using Hexad.Wire.Bus;
 
@@ -16,6 +17,9 @@ internal sealed class ClusterState
 
     private const int FaultLogMs = 60_000;
 
+    /// <summary>A <see cref="ReplicationTarget"/> that differs from every role: replication is directed anew, whatever comes next.</summary>
+    public static readonly (NodeId, string, int) NoTarget = (default, "", -1);
+
     private MonotonicMs _nextFaultLog;
 
     public ClusterState(NodeOptions options, SeededRandom dice, IClusterEffects effects, IClusterNeighbours neighbours)
@@ -28,6 +32,9 @@ internal sealed class ClusterState
         Pledges = new Pledges(this);
         FormerSlots = new FormerSlots(this);
         Comeback = new Comeback(this);
+        Records = new RecordBus(this);
+        DurableSlots = new DurableSlots(this);
+        Refusals = new DurableRefusals(this);
         Voters = new Electorate(this);
         Myself = new ClusterNode(default, NodeFlags.Myself | NodeFlags.Primary, default);
     }
@@ -66,6 +73,13 @@ internal sealed class ClusterState
 
     /// <summary>Slots that pass between this node and another.</summary>
     public SlotTransfer Transfer { get; set; } = null!;
+
+    /// <summary>The rules of durable shards; null on a node that has none.</summary>
+    public IShardDecisions? Shards { get; set; }
+    public RecordBus Records { get; }
+    public DurableSlots DurableSlots { get; }
+    public DurableRefusals Refusals { get; }
+    public DurableRole Role { get; set; } = null!;
 
     public ClusterNode Myself { get; set; }
     public ulong CurrentEpoch { get; set; }
@@ -186,6 +200,7 @@ internal sealed class ClusterState
         if (wasMyPrimary) Slots.Reroute();
         ManualFailover.NodeRemoved(node);
         Pledges.Release(node);
+        Records.HavePeersChanged = true;
     }
 
     /// <summary>A primary with slots in a cluster that has replicas may be given one.</summary>

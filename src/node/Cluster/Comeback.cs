@@ -49,7 +49,7 @@ internal sealed class Comeback(ClusterState state)
     public void Look()
     {
         if (!IsOpen) NoteHistory();
-        else if (!state.Myself.ServesSlots) Close();
+        else if (!state.Myself.ServesSlots || state.Role.IsMember) Close();
         else if (_handsOver) CloseIfGivenUp();
         else if (!state.Replication.IsLoading)
         {

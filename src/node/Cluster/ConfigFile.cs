@@ -31,24 +31,28 @@ public enum ConfigFault
 ///
 ///     vars currentEpoch N [votedFor PRIMARY:REPLICA]... [pledged CLAIMANT:EPOCH:SLOTS]...
 ///          [giving TARGET:SLOTS] [taken SOURCE:EPOCH:SLOTS] [votersPromised EPOCH] [voters EPOCH:NODES[:NODES]]
-///          [formerSlots SLOTS] [history ID] lastVoteEpoch M
+///          [formerSlots SLOTS] [history ID] [durableSlots SLOTS] [generations RANGES] lastVoteEpoch M
 ///
 /// as the last line, with the votes whose result is not known (<see cref="Succession"/>,
 /// <see cref="Pledges"/>, <see cref="SlotTransfer"/>), the list of voters (<see cref="VoterChange"/>), and what the data files may be too
 /// old to know (<see cref="FormerSlots"/>, <see cref="Comeback"/>). The last line proves that the file is whole: a file without it, or cut
 /// within it, is refused, since a node that starts with half of its memory could vote twice in an epoch. Redis 7.0 and 7.2 read what is
-/// written here.
+/// written here, unless the node holds a record of a durable shard: then a first line keeps out every program that does not know records.
 /// </summary>
 internal static class ConfigFile
 {
+    // Older releases print the line that they refuse.
+    private const string RecordsLine = "durable-shards This node holds records. Switch durability off before a downgrade";
+
     /// <summary>The file's text.</summary>
     public static string Write(ClusterState state)
     {
         state.FormerSlots.NoteOwn();
         string history = state.OwnHistory.IsNone ? "" : $" history {state.OwnHistory}";
-        return NodeText.ForConfigFile(state) +
+        return (state.Records.HoldsRecords ? RecordsLine + "\n" : "") + NodeText.ForConfigFile(state) +
             $"vars currentEpoch {state.CurrentEpoch}{UnsettledVotes(state)}{state.Pledges.Describe()}{state.Transfer.Describe()}" +
-            $"{state.VoterChange.Describe()}{state.FormerSlots.Describe()}{history} lastVoteEpoch {state.LastVoteEpoch}\n";
+            $"{state.VoterChange.Describe()}{state.FormerSlots.Describe()}{history}{state.DurableSlots.Describe()}" +
+            $" lastVoteEpoch {state.LastVoteEpoch}\n";
     }
 
     private static string UnsettledVotes(ClusterState state)
@@ -74,6 +78,12 @@ internal static class ConfigFile
             if (line.Length == 0) continue;
             badLine = line;
             string[] arguments = Fields(line);
+            if (arguments is ["durable-shards", ..])
+            {
+                state.Records.Loaded();
+                continue;
+            }
+
             bool good = arguments.Length == 0 || (arguments[0] == "vars" ? loader.TakeVariables(arguments) : loader.TakeNode(arguments));
             if (!good) return ConfigFault.Corrupt;
         }
@@ -117,6 +127,8 @@ internal static class ConfigFile
                 if (arguments[i] == "voters" && !state.VoterChange.TryLoad(arguments[i + 1])) return false;
                 if (arguments[i] == "votersPromised" && !state.VoterChange.TryLoadPromise(arguments[i + 1])) return false;
                 if (arguments[i] == "formerSlots" && !state.FormerSlots.TryLoad(arguments[i + 1])) return false;
+                if (arguments[i] == "durableSlots" && !state.DurableSlots.TryLoad(arguments[i + 1])) return false;
+                if (arguments[i] == "generations" && !state.DurableSlots.TryLoadGenerations(arguments[i + 1])) return false;
                 if (arguments[i] == "history" && !TakeHistory(arguments[i + 1])) return false;
                 if (arguments[i] is not ("currentEpoch" or "lastVoteEpoch")) continue;
                 if (!ulong.TryParse(arguments[i + 1], NumberStyles.None, CultureInfo.InvariantCulture, out ulong value)) return false;
@@ -216,6 +228,9 @@ internal static class ConfigFile
                     return true;
                 case "nodename":
                     node.Announced = node.Announced with { HumanName = value };
+                    return true;
+                case "machine":
+                    node.Announced = node.Announced with { Machine = value };
                     return true;
                 case "client-ipv4":
                     node.Announced = node.Announced with { ClientAddressV4 = value };

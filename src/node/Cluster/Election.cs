@@ -55,7 +55,7 @@ internal sealed class Election(ClusterState state, SlotClaims claims, Ballot bal
     /// <summary>Whether this replica's data would let it stand if its primary failed now.</summary>
     public static bool IsEligible(ClusterState state)
     {
-        if (state.Options.ClusterReplicaNoFailover || state.Stopping || !state.Myself.IsReplica) return false;
+        if (state.Options.ClusterReplicaNoFailover || state.Stopping || !state.Myself.IsReplica || state.Role.IsBound) return false;
         return DataIsFresh(state) && !IsTooEmpty(state);
     }
 
@@ -160,6 +160,7 @@ internal sealed class Election(ClusterState state, SlotClaims claims, Ballot bal
         manual = state.ManualFailover is { IsRunning: true, CanStart: true };
         return state.Myself is { IsReplica: true, Primary: { } primary }
             && primary.Slots.Count > 0
+            && !state.Role.IsBound && state.Refusals.WhyNoElection(primary) is null
             && (primary.IsFailed || manual)
             && (!state.Options.ClusterReplicaNoFailover || manual);
     }

@@ -50,7 +50,8 @@ internal sealed class Electorate(ClusterState state)
     /// Whether an election may have taken a voter's vote away, so that it counts in no majority (<see cref="Succession"/>). Elections do
     /// not change a list of voters.
     /// </summary>
-    public bool IsInDoubt(ClusterNode voter) => List.FollowsSlots && Succession.MayBeReplaced(state, voter);
+    public bool IsInDoubt(ClusterNode voter) =>
+        List.FollowsSlots && (Succession.MayBeReplaced(state, voter) || (voter.IsMyself && state.Role.IsInDoubt));
 
     /// <summary>Begins to count voters.</summary>
     public Tally Count() => new(this, List);

@@ -93,6 +93,7 @@ internal sealed class FailureDetector(ClusterState state)
     {
         link.Up = true;
         if (link.Node is not { } node) return;
+        (node.Refuses, state.Records.HavePeersChanged) = (false, true);
         MonotonicMs waitingSince = node.PingSent;
         bool meet = (node.Flags & NodeFlags.Meet) != 0;
         state.Packets.SendGossip(link, meet ? PacketType.Meet : PacketType.Ping);
@@ -106,6 +107,8 @@ internal sealed class FailureDetector(ClusterState state)
         bool wasUp = link.Up;
         state.Links.Remove(link);
         if (node is null) return;
+        state.Records.HavePeersChanged |= wasUp;
+        if (!link.Inbound) state.Records.SetRefuses(node, refusal == LinkRefusal.Refused && !link.IsDetour);
         if ((wasUp || link.Inbound) && node.LinkLostAt.Value == 0) node.LinkLostAt = state.Now;
         if (link.Inbound)
         {
@@ -128,6 +131,7 @@ internal sealed class FailureDetector(ClusterState state)
     {
         node.DataReceived = state.Now;
         node.LinkLostAt = default;
+        state.Records.SetRefuses(node, false);
         node.ForgetRefusals();
     }
 
@@ -140,6 +144,7 @@ internal sealed class FailureDetector(ClusterState state)
         if (state.Voters.Has(node)) state.HealthDue = true;
         node.PongReceived = state.Now;
         node.PingSent = default;
+        state.Records.HavePeersChanged |= !node.HadHealthyLink || node.IsSuspected || node.IsFailed;
         node.HadHealthyLink = true;
         FormerEndpoint = null;
         if (node.IsSuspected)
@@ -217,8 +222,9 @@ internal sealed class FailureDetector(ClusterState state)
     private void GiveUpConnecting(ClusterNode node)
     {
         if (node.Link is not { Up: false } link) return;
-        if (state.Now - link.CreatedAt <= Math.Max(MinConnectMs, state.NodeTimeoutMs / 2)) return;
+        if (state.Now - link.CreatedAt <= Math.Max(MinConnectMs, state.Records.LinkTimeoutMsOf(node) / 2)) return;
         if (node.PingSent.Value == 0) node.PingSent = state.Now;
+        state.Records.SetRefuses(node, false);
         state.Close(link);
         ConnectLater(node, link);
     }
@@ -239,7 +245,7 @@ internal sealed class FailureDetector(ClusterState state)
 
     private void Watch(ClusterNode node)
     {
-        long timeoutMs = state.NodeTimeoutMs;
+        long timeoutMs = state.Records.LinkTimeoutMsOf(node);
         long silentMs = state.Now - node.DataReceived;
         long unansweredMs = node.PingSent.Value == 0 ? 0 : state.Now - node.PingSent;
         if (node.Link is { } link && state.Now - link.CreatedAt > timeoutMs && unansweredMs > timeoutMs / 2 &&
@@ -261,7 +267,7 @@ internal sealed class FailureDetector(ClusterState state)
 
         if (node == state.Myself.Primary) ReplicaReported(state.Myself);
         if (node.PingSent.Value == 0 || node.IsSuspected || node.IsFailed) return;
-        if (Math.Min(state.Now - node.PingSent, state.SilenceMs(node)) > timeoutMs)
+        if (Math.Min(state.Now - node.PingSent, state.SilenceMs(node)) > state.NodeTimeoutMs)
         {
             SlowSuspicions++;
             Suspect(node, fast: false);
@@ -283,9 +289,9 @@ internal sealed class FailureDetector(ClusterState state)
 
     private long PingIntervalMs(ClusterNode node)
     {
-        long timeoutMs = state.NodeTimeoutMs;
-        if (!state.Voters.PingsOften(node)) return timeoutMs / 2;
-        return Math.Min(timeoutMs / 2, Math.Max(Math.Min(FastPingMs, timeoutMs / 4), (state.Size - 1) * FastPingPerVoterMs));
+        long timeoutMs = state.NodeTimeoutMs, longestMs = state.Records.PingMsOf(node);
+        if (!state.Voters.PingsOften(node)) return longestMs;
+        return Math.Min(longestMs, Math.Max(Math.Min(FastPingMs, timeoutMs / 4), (state.Size - 1) * FastPingPerVoterMs));
     }
 
     /// <summary>

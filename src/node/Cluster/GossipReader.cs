@@ -49,6 +49,9 @@ internal sealed class GossipReader(ClusterState state, FailureDetector failures,
                 case ExtensionType.HumanName when AddressText.IsNodeName(extension.Text):
                     said = said with { HumanName = extension.Text };
                     break;
+                case ExtensionType.Machine when AddressText.IsNodeName(extension.Text):
+                    said = said with { Machine = extension.Text };
+                    break;
                 case ExtensionType.ClientAddressV4 when AddressText.IsIpV4(extension.Text):
                     said = said with { ClientAddressV4 = extension.Text };
                     break;
@@ -101,7 +104,8 @@ internal sealed class GossipReader(ClusterState state, FailureDetector failures,
             long pongMs = entry.PongReceivedSeconds * 1000L;
             MonotonicMs pong = state.FromWallMs(pongMs);
             // Hearsay must not stretch the interval in which voters are pinged.
-            bool usable = pongMs > 0 && pongMs <= state.Time.Wall.Value + ClockSlackMs && !state.Voters.PingsOften(node);
+            bool usable = pongMs > 0 && pongMs <= state.Time.Wall.Value + ClockSlackMs && !state.Voters.PingsOften(node)
+                && !state.Records.IsPartner(node);
             if (usable && pong > node.PongReceived) node.PongReceived = pong;
         }
 

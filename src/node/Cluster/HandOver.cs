@@ -31,7 +31,7 @@ internal sealed class HandOver(ClusterState state)
     public HandOverState Begin()
     {
         state.Stopping = true;
-        if (!state.Myself.ServesSlots || !state.Healthy
+        if (!state.Myself.ServesSlots || !state.Healthy || state.Role.IsBound
             || state.ManualFailover.BestSuccessor(static replica => replica.Is(HexadFlags.InSync) && !replica.Is(HexadFlags.DiskFails))
                 is not { } successor)
             return HandOverState.NotNeeded;

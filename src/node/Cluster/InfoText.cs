@@ -7,13 +7,13 @@ namespace Hexad.Cluster;
 /// <summary>The text of CLUSTER INFO: the fields of Redis 7.2, in its order, a line each that ends with CR LF.</summary>
 internal static class InfoText
 {
-    public static string Write(ClusterState state, long[] sent, long[] received, long bufferLimitExceeded)
+    public static string Write(ClusterState state, bool isOk, long[] sent, long[] received, long bufferLimitExceeded)
     {
         (int ok, int suspected, int failed) = CountSlots(state);
         ClusterNode me = state.Myself;
         ulong myEpoch = me is { IsReplica: true, Primary: { } primary } ? primary.ConfigEpoch : me.ConfigEpoch;
         var text = new StringBuilder();
-        Line(text, "cluster_state", state.Healthy ? "ok" : "fail");
+        Line(text, "cluster_state", isOk ? "ok" : "fail");
         Line(text, "cluster_slots_assigned", state.Slots.Assigned);
         Line(text, "cluster_slots_ok", ok);
         Line(text, "cluster_slots_pfail", suspected);

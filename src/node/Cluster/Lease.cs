@@ -40,7 +40,7 @@ internal sealed class Lease(ClusterState state)
     /// <summary>A voter has answered, or who votes has changed. What a majority has granted stays granted.</summary>
     public void Renew()
     {
-        if (!state.Myself.ServesSlots || state.Voters.IsAlone || !state.Rules.NeedsLease)
+        if (!state.Myself.ServesSlots || state.Voters.IsAlone || !state.Rules.NeedsLease || state.Role.IsMember)
         {
             End = Never;
             return;

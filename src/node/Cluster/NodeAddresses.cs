@@ -21,6 +21,7 @@ public static class NodeAddresses
         {
             Hostname = options.ClusterAnnounceHostname ?? "",
             HumanName = options.ClusterAnnounceHumanName ?? "",
+            Machine = options.ClusterMachine ?? "",
             ClientAddressV4 = options.ClusterAnnounceClientIpV4 ?? "",
             ClientAddressV6 = options.ClusterAnnounceClientIpV6 ?? "",
             ClientPort = options.ClusterAnnounceClientPort,

@@ -105,6 +105,7 @@ internal static class NodeText
         if (said.ClientAddressV6.Length > 0) text.Append(",client-ipv6=").Append(said.ClientAddressV6);
         if (said.ClientPort != 0) text.Append(",client-tcp-port=").Append(said.ClientPort);
         if (said.ClientTlsPort != 0) text.Append(",client-tls-port=").Append(said.ClientTlsPort);
+        if (said.Machine.Length > 0) text.Append(",machine=").Append(said.Machine);
         text.Append(",shard-id=").Append(node.ShardId);
     }
 

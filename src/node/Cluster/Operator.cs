@@ -46,12 +46,30 @@ public sealed class Operator
     /// <summary>CLUSTER ADDSLOTS and ADDSLOTSRANGE: ranges of first and last slot.</summary>
     public string? AddSlots(IReadOnlyList<(int First, int Last)> ranges) => ChangeSlots(ranges, add: true);
 
+    /// <summary>CLUSTER ADDSLOTS with TAKEOVER, on a node that is no member: the slots may be those of a lost durable shard.</summary>
+    public string? TakeOverSlots(SlotSet slots)
+    {
+        if (!_state.Myself.IsPrimary) return "Only a primary can take slots over";
+        if (_state.Refusals.WhyNotAdded(slots, takesOver: true) is { } refusal) return refusal;
+        _state.Myself.ConfigEpoch = ++_state.CurrentEpoch;
+        _state.Slots.Take(slots, _state.Myself, _state.CurrentEpoch);
+        _state.DurableSlots.Raise(_state.DurableSlots.WithNextGeneration(slots));
+        _state.DurableSlots.Mark(_state.Myself, isDurable: false);
+        Changed();
+        _state.Packets.BroadcastPong();
+        return null;
+    }
+
+    /// <summary>Why gossip cannot hand this primary over to a record now.</summary>
+    internal string? WhyNotDurable() => _state.Refusals.WhyNotDurable(_claims, _lease);
+
     /// <summary>CLUSTER DELSLOTS and DELSLOTSRANGE.</summary>
     public string? RemoveSlots(IReadOnlyList<(int First, int Last)> ranges) => ChangeSlots(ranges, add: false);
 
     /// <summary>CLUSTER FLUSHSLOTS.</summary>
     public string? FlushSlots()
     {
+        if (_state.Refusals.WhyNoRemoval is { } refusal) return refusal;
         if (!_state.Neighbours.HasNoKeys) return "DB must be empty to perform CLUSTER FLUSHSLOTS.";
         _state.Slots.ReleaseAll(_state.Myself);
         Changed();
@@ -63,7 +81,8 @@ public sealed class Operator
     {
         if (_state.Myself.IsReplica) return "Please use SETSLOT only with masters.";
         if (_state.Slots.Owner(slot) != _state.Myself) return $"I'm not the owner of hash slot {slot}";
-        string? error = FindPrimary(id, $"I don't know about node {id}", out ClusterNode? target);
+        string? error = FindPrimary(id, $"I don't know about node {id}", out ClusterNode? target)
+            ?? _state.Refusals.WhyNoSetSlot(slot, target!);
         if (error is not null) return error;
         _state.Slots.SetMigrating(slot, target);
         return MovesChanged();
@@ -74,7 +93,8 @@ public sealed class Operator
     {
         if (_state.Myself.IsReplica) return "Please use SETSLOT only with masters.";
         if (_state.Slots.Owner(slot) == _state.Myself) return $"I'm already the owner of hash slot {slot}";
-        string? error = FindPrimary(id, $"I don't know about node {id}", out ClusterNode? source);
+        string? error = FindPrimary(id, $"I don't know about node {id}", out ClusterNode? source)
+            ?? _state.Refusals.WhyNoSetSlot(slot, source!);
         if (error is not null) return error;
         _claims.ComesBack(slot);
         _state.Slots.SetImporting(slot, source);
@@ -103,7 +123,7 @@ public sealed class Operator
     {
         ClusterNode me = _state.Myself;
         if (me.IsReplica) return "Please use SETSLOT only with masters.";
-        string? error = FindPrimary(id, $"Unknown node {id}", out ClusterNode? owner);
+        string? error = FindPrimary(id, $"Unknown node {id}", out ClusterNode? owner) ?? _state.Refusals.WhyNoSetSlot(slot, owner!);
         if (error is not null) return error;
         bool imports = owner == me && _state.Slots.ImportingFrom(slot) is not null;
         if (imports && me.ServesSlots && !_lease.Holds)
@@ -168,13 +188,20 @@ public sealed class Operator
     {
         ClusterNode me = _state.Myself;
         if (Find(id) is not { } primary) return $"Unknown node {id}";
-        if (primary == me) return "Can't replicate myself";
-        if (primary.IsReplica) return "I can only replicate a master, not a replica.";
-        if (me.IsPrimary && (me.Slots.Count > 0 || !_state.Neighbours.HasNoKeys))
-            return "To set a master the node must be empty and without assigned slots.";
+        if (WhyNoReplica(primary) is { } refusal) return refusal;
         if (me.Primary != primary) _claims.SetMyPrimary(primary);
         Changed();
         return null;
+    }
+
+    /// <summary>Why this node cannot replicate another, or null.</summary>
+    public string? WhyNoReplica(ClusterNode primary)
+    {
+        ClusterNode me = _state.Myself;
+        if (primary == me) return "Can't replicate myself";
+        if (primary.IsReplica) return "I can only replicate a master, not a replica.";
+        return me.IsPrimary && (me.Slots.Count > 0 || !_state.Neighbours.HasNoKeys)
+            ? "To set a master the node must be empty and without assigned slots." : null;
     }
 
     /// <summary>CLUSTER FAILOVER [FORCE | TAKEOVER].</summary>
@@ -183,6 +210,7 @@ public sealed class Operator
         ClusterNode me = _state.Myself;
         if (me.IsPrimary) return "You should send CLUSTER FAILOVER to a replica";
         if (me.Primary is not { } primary) return "I'm a replica but my master is unknown to me";
+        if (_state.Refusals.WhyNoElection(primary) is { } refusal) return refusal;
         if (!force && !takeover && (primary.IsFailed || primary.Link is not { Up: true }))
             return "Master is down or failed, please use CLUSTER FAILOVER FORCE";
         if (takeover)
@@ -215,6 +243,7 @@ public sealed class Operator
         _state.ManualFailover.Reset();
         _state.VoterChange.Reset();
         _state.FormerSlots.Clear();
+        _state.DurableSlots.Clear();
         _election.Stop();
         _state.Slots.ReleaseAll(me);
         foreach (ClusterNode node in _state.Nodes.Snapshot())
@@ -291,6 +320,7 @@ public sealed class Operator
 
     private string? ChangeSlots(IReadOnlyList<(int First, int Last)> ranges, bool add)
     {
+        if (_state.Refusals.WhyNoRemoval is { } bound) return bound;
         var named = new bool[SlotIndex.Count];
         foreach ((int first, int last) in ranges)
         {
@@ -300,6 +330,7 @@ public sealed class Operator
                 bool assigned = _state.Slots.Owner(slot) is not null;
                 if (!add && !assigned) return $"Slot {slot} is already unassigned";
                 if (add && assigned) return $"Slot {slot} is already busy";
+                if (_state.Refusals.WhyNotThisSlot(slot, add) is { } refusal) return refusal;
                 if (named[slot]) return $"Slot {slot} specified multiple times";
                 named[slot] = true;
             }

@@ -39,6 +39,13 @@ internal sealed class Outbox(ClusterState state)
         else Hold(link.Id, packet, needed);
     }
 
+    /// <summary>Sends a packet that follows from nothing in nodes.conf, ahead of those that are held back.</summary>
+    public void SendAtOnce(ClusterLink link, PacketType type, byte[] packet)
+    {
+        Sent[(int)type]++;
+        state.Effects.Send(link.Id, packet);
+    }
+
     // The disk may be full for hours. Peers that hear nothing give up their links; what waits for those must not pile up.
     private void Hold(long link, byte[] packet, long needed)
     {

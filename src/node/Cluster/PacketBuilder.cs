@@ -13,6 +13,7 @@ namespace Hexad.Cluster;
 internal sealed class PacketBuilder(ClusterState state)
 {
     private const int MinimumGossip = 3;
+    private const int MaxFirstClaimBytes = 4_096;
 
     private readonly List<GossipEntry> _gossip = [];
     private readonly List<ExtensionData> _extensions = [];
@@ -28,6 +29,7 @@ internal sealed class PacketBuilder(ClusterState state)
         if (type == PacketType.Pong && GivesNoLease(link.Node)) add |= HexadFlags.NoLease;
         FillGossip();
         FillExtensions(link.Node);
+        AddClaim(link);
         state.Outbox.Send(link, type, PacketWriter.Gossip(type, Header(add: add), _gossip, _extensions));
     }
 
@@ -170,6 +172,8 @@ internal sealed class PacketBuilder(ClusterState state)
     public HexadFlags MyStanding()
     {
         HexadFlags standing = state.Stopping ? HexadFlags.Stopping : HexadFlags.None;
+        if (state.Shards is not null) standing |= HexadFlags.KnowsRecords;
+        if (state.Role.IsMember) standing |= HexadFlags.Member;
         if (state.Myself.IsPrimary)
             return standing | (HasNothing() ? HexadFlags.Empty : HexadFlags.None)
                 | (state.Comeback.IsOpen ? HexadFlags.ComingBack : HexadFlags.None)
@@ -241,6 +245,7 @@ internal sealed class PacketBuilder(ClusterState state)
         ClusterNode me = state.Myself;
         if (me.Hostname.Length > 0) _extensions.Add(ExtensionData.Hostname(me.Hostname));
         if (to is null || (to.Flags & NodeFlags.Extensions) == 0) return;
+        if (to.Badge is not null && me.Announced.Machine.Length > 0) _extensions.Add(ExtensionData.Machine(me.Announced.Machine));
         if (me.HumanName.Length > 0) _extensions.Add(ExtensionData.HumanName(me.HumanName));
         bool knowsAddresses = (to.Flags & NodeFlags.LightHeaders) != 0;
         if (knowsAddresses) AddClientAddresses(me.Announced);
@@ -249,6 +254,15 @@ internal sealed class PacketBuilder(ClusterState state)
             _extensions.Add(ExtensionData.SlotMoves(SlotMoves.Describe(state.Slots)));
         state.Nodes.WriteForgotten(_extensions, state.Time.Wall);
         _extensions.Add(ExtensionData.Shard(me.ShardId));
+    }
+
+    private void AddClaim(ClusterLink link)
+    {
+        bool isFirst = !link.HasIntroduced;
+        link.HasIntroduced = true;
+        if (link.Node is not { KnowsRecords: true }) return;
+        if (state.Myself.Claim is { } claim && (!isFirst || claim.Text.Length <= MaxFirstClaimBytes))
+            _extensions.Add(ExtensionData.DurableClaim(claim.Text));
     }
 
     private void AddClientAddresses(Announcement mine)

@@ -14,8 +14,8 @@ internal sealed class ReplicaMigration(ClusterState state, SlotClaims claims)
     /// <summary>Moves this replica if it is the one.</summary>
     public void Tick()
     {
-        if (!state.Options.ClusterAllowReplicaMigration || !state.Healthy) return;
-        if (state.Myself is not { IsReplica: true, Primary: { } mine }) return;
+        if (!state.Options.ClusterAllowReplicaMigration || !state.Healthy || state.Role.IsBound) return;
+        if (state.Myself is not { IsReplica: true, Primary: { } mine } || state.DurableSlots.IsDurable(mine)) return;
         int most = 0;
         bool orphans = false;
         foreach (ClusterNode node in state.Nodes.Each)
@@ -33,8 +33,8 @@ internal sealed class ReplicaMigration(ClusterState state, SlotClaims claims)
         claims.SetMyPrimary(target);
     }
 
-    private static bool IsOrphan(ClusterNode node) =>
-        node is { IsPrimary: true, IsFailed: false } && node.Slots.Count > 0 &&
+    private bool IsOrphan(ClusterNode node) =>
+        node is { IsPrimary: true, IsFailed: false } && node.Slots.Count > 0 && !state.DurableSlots.IsDurable(node) &&
         (node.Flags & NodeFlags.MigrateTo) != 0 && node.LivingReplicas() == 0;
 
     private static int GoodReplicas(ClusterNode primary)

@@ -41,13 +41,14 @@ internal sealed class SlotClaims(ClusterState state)
     /// <summary>The role and the slots in a PING or PONG of a known node.</summary>
     public void Heard(ClusterNode sender, ClusterLink link, in BusPacket packet)
     {
-        if (state.Rules.IsStale(PacketStamp.Of(packet), sender, link))
+        if (state.Rules.IsStale(PacketStamp.Of(packet), sender, link) || (!packet.ClaimsPrimary && state.Role.Follows(sender)))
         {
             StalePackets++;
             return;
         }
 
         TakeRole(sender, packet);
+        state.DurableSlots.TakeClaim(sender, packet);
         ClusterNode? claimant = sender.IsPrimary ? sender : sender.Primary;
         // A replica names the slots and the epoch of its primary. This may be the only way to hear of an election: without it, a node that
         // reaches only the replicas of the others would believe that nobody but itself has slots, and be a majority of one.
@@ -55,6 +56,7 @@ internal sealed class SlotClaims(ClusterState state)
             Learn(claimant, packet.ConfigEpoch, packet.Slots);
         bool differs = claimant is not null && !state.Slots.HasClaimed(claimant, packet.Slots);
         if (sender.IsPrimary && differs) Claim(sender, packet.ConfigEpoch, packet.Slots, sender.Is(HexadFlags.InDoubt));
+        if (sender.IsPrimary) state.DurableSlots.Mark(sender, isDurable: sender.Is(HexadFlags.Member));
         if (differs) CorrectOldView(sender, packet);
         LeaveReplica();
         ResolveCollision(sender, packet);
@@ -124,6 +126,8 @@ internal sealed class SlotClaims(ClusterState state)
 
         ForgetDeparted();
         me.Primary = primary;
+        state.Role.HasLeft = false;
+        state.Records.HavePeersChanged = true;
         // Two primaries can be of one shard for a while: when one was replaced, but for some slots.
         state.HasForeignData |= me.ShardId != primary.ShardId || leavesPrimary || _lacksKeysOfShard;
         _lacksKeysOfShard = false;
@@ -236,7 +240,10 @@ internal sealed class SlotClaims(ClusterState state)
         if (_departed.Remove(slot)) state.Effects.DropSlots([new SlotIndex((ushort)slot)]);
     }
 
-    private void ForgetDeparted()
+    /// <summary>Whether keys of slots that have gone are still to be dropped.</summary>
+    public bool HasDeparted => _departed.Count > 0;
+
+    public void ForgetDeparted()
     {
         _departed.Clear();
         _replacedAt = default;
@@ -307,7 +314,8 @@ internal sealed class SlotClaims(ClusterState state)
     {
         ClusterNode me = state.Myself;
         if (claimant == me) return;
-        ClusterNode? mine = me.IsPrimary ? me : me.Primary;
+        // The record of a durable shard decides about the role and the keys of its members.
+        ClusterNode? mine = state.Role.IsMember ? null : me.IsPrimary ? me : me.Primary;
         int taken = 0, claimed = 0, takenFromMine = 0;
         ClusterNode? replaced = null;
         SlotMap map = state.Slots;
@@ -328,7 +336,8 @@ internal sealed class SlotClaims(ClusterState state)
 
             claimed++;
             if (owner == claimant) map.MarkClaimed(slot, true);
-            else if ((map.IsUnclaimed(slot) || owner!.ConfigEpoch < epoch) && !state.Transfer.IsNewerFor(slot, epoch))
+            else if (state.DurableSlots.Yields(slot, claimant, epoch)
+                ?? ((map.IsUnclaimed(slot) || owner!.ConfigEpoch < epoch) && !state.Transfer.IsNewerFor(slot, epoch)))
             {
                 taken++;
                 if (owner is not null && owner == mine)
@@ -391,7 +400,7 @@ internal sealed class SlotClaims(ClusterState state)
     // The primary of this node has become a replica itself: it has lost its last slot, or was replaced.
     private void LeaveReplica()
     {
-        if (state.Myself.Primary?.Primary is not { IsPrimary: true, IsMyself: false } grand) return;
+        if (state.Role.IsMember || state.Myself.Primary?.Primary is not { IsPrimary: true, IsMyself: false } grand) return;
         state.Notice($"I'm a sub-replica! Reconfiguring myself as a replica of grandmaster {ClusterState.Name(grand)}");
         SetMyPrimary(grand);
     }
@@ -425,6 +434,12 @@ internal sealed class SlotClaims(ClusterState state)
         if (!me.IsPrimary || !sender.IsPrimary || epoch != me.ConfigEpoch || sender.ConfigEpoch != me.ConfigEpoch) return;
         bool overlaps = me.Slots.Overlaps(packet.Slots);
         if (!IsMineToSettle(sender, overlaps)) return;
+        if (state.Role.IsMember)
+        {
+            state.Role.Contest(epoch);
+            return;
+        }
+
         if (me.Slots.Count > 0 && !overlaps && !IsConfirmed(epoch)) return;
         EpochCollisions++;
         state.CurrentEpoch++;

@@ -29,6 +29,7 @@ internal sealed class SlotTransfer(ClusterState state, Ballot ballot, Lease leas
     /// <summary>What to do where slots cannot pass in one step.</summary>
     public const string Classic = "Use CLUSTER SETSLOT and MIGRATE, as redis-cli --cluster reshard does";
 
+    private const string BecameDurable = "This shard has become durable meanwhile";
     private const int RetryMs = 250;
     private const int MostRetryMs = 4_000;
     private const int GiveUpMs = 2_000;
@@ -85,6 +86,7 @@ internal sealed class SlotTransfer(ClusterState state, Ballot ballot, Lease leas
     {
         if (IsRunning) return "Slots of this node are being handed over already";
         if (!state.Myself.IsPrimary || !lease.Holds) return "This node may have been replaced";
+        if (state.Role.IsBound) return BecameDurable;
         if (!target.IsPrimary || target.IsMyself) return "The target is not another master";
         if (WhyNoMajority(state.Myself, target, slots) is { } reason) return reason;
         for (int slot = slots.Next(0, present: true); slot < SlotIndex.Count; slot = slots.Next(slot + 1, present: true))
@@ -110,6 +112,7 @@ internal sealed class SlotTransfer(ClusterState state, Ballot ballot, Lease leas
     {
         if (IsRunning || IsInDoubt) return "Slots are being handed over already";
         if (!state.Myself.IsPrimary || lease.HasLapsed) return "This node may have been replaced";
+        if (state.Role.IsBound) return BecameDurable;
         if (WhyNoMajority(source, state.Myself, slots) is { } reason) return reason;
         Begin(source, sourceEpoch, slots);
         return null;
@@ -126,6 +129,11 @@ internal sealed class SlotTransfer(ClusterState state, Ballot ballot, Lease leas
     public string? WhyNot(ClusterNode source, ClusterNode target, SlotSet slots)
     {
         ClusterNode other = source.IsMyself ? target : source;
+        bool isDurable = state.DurableSlots.IsDurable(source);
+        if (isDurable != state.DurableSlots.IsDurable(target))
+            return "Slots move only between shards of the same mode. " +
+                $"Run CLUSTER DURABILITY ON on {ClusterState.Name(isDurable ? target : source)}";
+        if (isDurable) return null;
         if (other.Badge is null) return $"{ClusterState.Name(other)} cannot take part in an atomic migration. {Classic}";
         List<string> foreign = state.Myself.ReplicaList.FindAll(static replica => replica.Badge is null).ConvertAll(ClusterState.Name);
         return foreign.Count == 0 ? WhyNoMajority(source, target, slots)

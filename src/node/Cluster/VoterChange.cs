@@ -184,7 +184,7 @@ internal sealed class VoterChange(ClusterState state, Ballot ballot, Lease lease
     }
 
     private static int Neighbours(ClusterNode node, List<ClusterNode> chosen) =>
-        chosen.FindAll(other => other.Address == node.Address).Count;
+        chosen.FindAll(other => other.Machine == node.Machine).Count;
 
     private bool Loses(NodeId[] wanted) => Array.Exists(_newest.Members, id => Array.IndexOf(wanted, id) < 0);
 

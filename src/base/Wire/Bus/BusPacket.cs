@@ -114,6 +114,13 @@ public readonly ref struct BusPacket
     /// <summary>The slots of the node that an UPDATE is about.</summary>
     public ReadOnlySpan<byte> UpdateSlots => _bytes.Slice(HeaderLength + 8 + HexId.TextLength, SlotSet.Bytes);
 
+    /// <summary>Whether this is a message about the record of a durable shard.</summary>
+    public bool IsRecord => IsLight && Type == PacketType.Module;
+
+    public NodeId RecordSender => Id(LightHeader);
+    public NodeId RecordReceiver => Id(PacketLayout.RecordReceiver);
+    public ReadOnlySpan<byte> RecordMessage => _bytes[RecordHeader..];
+
     private ReadOnlySpan<byte> Body => _bytes[(IsLight ? LightHeader : HeaderLength)..];
 
     /// <summary>
@@ -149,7 +156,8 @@ public readonly ref struct BusPacket
         bool light = (type & LightBit) != 0;
         type &= ~LightBit;
         if (type >= PacketTypes.Count) return PacketFault.UnknownType;
-        if (light && (PacketType)type is not (PacketType.Publish or PacketType.PublishShard)) return PacketFault.UnknownType;
+        if (light && (PacketType)type is not (PacketType.Publish or PacketType.PublishShard or PacketType.Module))
+            return PacketFault.UnknownType;
         if (!light && length < HeaderLength) return PacketFault.BadLength;
 
         fault = CheckBody(bytes, (PacketType)type, light ? LightHeader : HeaderLength);
@@ -171,6 +179,8 @@ public readonly ref struct BusPacket
                 return Exactly(body, 8L + BinaryPrimitives.ReadUInt32BigEndian(body) + BinaryPrimitives.ReadUInt32BigEndian(body[4..]));
             case PacketType.Update:
                 return Exactly(body, 8 + HexId.TextLength + SlotSet.Bytes);
+            case PacketType.Module when header == LightHeader:
+                return bytes.Length >= RecordHeader ? PacketFault.None : PacketFault.LengthMismatch;
             case PacketType.Module:
                 if (body.Length < 13) return PacketFault.LengthMismatch;
                 return Exactly(body, 13L + BinaryPrimitives.ReadUInt32BigEndian(body[8..]));

@@ -25,6 +25,12 @@ public enum ExtensionType
 
     /// <summary>Only from a Hexad primary to its replicas: the slots that are being moved, as text.</summary>
     SlotMoves = 0x4859,
+
+    /// <summary>Only from the primary of a durable shard to nodes that know records: its term and its slots' generations, as text.</summary>
+    DurableClaim = 0x485A,
+
+    /// <summary>Only between Hexad nodes: the name of the sender's machine.</summary>
+    Machine = 0x485B,
     InternalSecret = 0x1_0004,
     Unknown = 0x1_FFFF,
 }
@@ -91,7 +97,7 @@ public ref struct ExtensionReader(ReadOnlySpan<byte> rest, int count)
         2 => dataLength == 48 ? ExtensionType.ForgottenNode : ExtensionType.Unknown,
         3 => dataLength == 40 ? ExtensionType.ShardId : ExtensionType.Unknown,
         4 => dataLength == 40 ? ExtensionType.InternalSecret : dataLength <= 16 ? ExtensionType.ClientAddressV4 : ExtensionType.Unknown,
-        (int)ExtensionType.Voters or (int)ExtensionType.SlotMoves => (ExtensionType)type,
+        >= (int)ExtensionType.Voters and <= (int)ExtensionType.Machine => (ExtensionType)type,
         _ => ExtensionType.Unknown,
     };
 }

@@ -73,6 +73,12 @@ public enum HexadFlags : uint
 
     /// <summary>A replica that was asked to store the keys that its primary imports, and does not have them in its files yet.</summary>
     StoringImport = 1 << 18,
+
+    /// <summary>It knows durable shards, and takes messages about their records.</summary>
+    KnowsRecords = 1 << 19,
+
+    /// <summary>A member of a durable shard: the record decides its role and its slots.</summary>
+    Member = 1 << 20,
 }
 
 /// <summary>

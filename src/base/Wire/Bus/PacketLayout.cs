@@ -31,6 +31,9 @@ internal static class PacketLayout
     /// <summary>The length of Valkey's light header. It has no sender: the connection identifies it.</summary>
     public const int LightHeader = 16;
 
+    /// <summary>A message about a record has the light header, the ids of its sender and its receiver, and the message.</summary>
+    public const int RecordReceiver = LightHeader + 40, RecordHeader = RecordReceiver + 40;
+
     public const ushort LightBit = 0x8000;
     public const int ExtensionHeader = 8;
 }

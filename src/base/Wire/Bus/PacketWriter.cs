@@ -44,6 +44,12 @@ public readonly struct ExtensionData
     /// <summary>The slots that the sender moves.</summary>
     public static ExtensionData SlotMoves(string moves) => new(ExtensionType.SlotMoves, Terminated(moves));
 
+    /// <summary>The claim of a durable shard's primary.</summary>
+    public static ExtensionData DurableClaim(string claim) => new(ExtensionType.DurableClaim, Terminated(claim));
+
+    /// <summary>The machine that the sender runs on.</summary>
+    public static ExtensionData Machine(string name) => new(ExtensionType.Machine, Terminated(name));
+
     /// <summary>A forgotten node, which other nodes must ignore for some seconds.</summary>
     public static ExtensionData Forgotten(NodeId node, ulong seconds)
     {
@@ -110,12 +116,28 @@ public static class PacketWriter
     /// <summary>The same as a light packet, for a peer that supports it.</summary>
     public static byte[] LightPublish(PacketType type, ReadOnlySpan<byte> channel, ReadOnlySpan<byte> message)
     {
-        var bytes = new byte[LightHeader + 8 + channel.Length + message.Length];
+        byte[] bytes = StartLight(type, LightHeader + 8 + channel.Length + message.Length);
+        PutPublished(bytes.AsSpan(LightHeader), channel, message);
+        return bytes;
+    }
+
+    /// <summary>A message about the record of a durable shard: a light MODULE packet with the ids of sender and receiver.</summary>
+    public static byte[] Record(NodeId sender, NodeId receiver, ReadOnlySpan<byte> message)
+    {
+        byte[] bytes = StartLight(PacketType.Module, RecordHeader + message.Length);
+        sender.Value.Write(bytes.AsSpan(LightHeader));
+        receiver.Value.Write(bytes.AsSpan(RecordReceiver));
+        message.CopyTo(bytes.AsSpan(RecordHeader));
+        return bytes;
+    }
+
+    private static byte[] StartLight(PacketType type, int length)
+    {
+        var bytes = new byte[length];
         "RCmb"u8.CopyTo(bytes);
         BinaryPrimitives.WriteUInt32BigEndian(bytes.AsSpan(Total), (uint)bytes.Length);
         BinaryPrimitives.WriteUInt16BigEndian(bytes.AsSpan(PacketLayout.Version), 1);
         BinaryPrimitives.WriteUInt16BigEndian(bytes.AsSpan(PacketLayout.Type), (ushort)((ushort)type | LightBit));
-        PutPublished(bytes.AsSpan(LightHeader), channel, message);
         return bytes;
     }
 

@@ -1,0 +1,119 @@
+using System;
+using Hexad.Core;
+using Hexad.Durability;
+using Hexad.Wire.Bus;
+
+namespace Hexad.Cluster;
+
+/// <summary>
+/// What every node knows about the slots of durable shards: which they are, and the highest generation of each. Both are in nodes.conf, so
+/// that they outlast the shard. Generations never fall, also not when a shard is switched off.
+/// </summary>
+internal sealed class DurableSlots(ClusterState state)
+{
+    private readonly SlotSet _durable = new();
+
+    public SlotRanges Generations { get; private set; } = SlotRanges.Empty;
+
+    /// <summary>Whether a durable shard was the last to claim this slot.</summary>
+    public bool Has(int slot) => _durable.Has(slot);
+
+    /// <summary>Whether a node is a member of a durable shard, or has slots of one.</summary>
+    public bool IsDurable(ClusterNode node) => node.IsMyself ? state.Role.IsBound
+        : node.Is(HexadFlags.Member) || (_durable.Count > 0 && _durable.Overlaps(node.Slots.Bits));
+
+    /// <summary>Takes the claim in a PING or PONG, before its slots are compared with the table.</summary>
+    public void TakeClaim(ClusterNode sender, in BusPacket packet)
+    {
+        if (!packet.ClaimsPrimary || !sender.Is(HexadFlags.Member))
+        {
+            sender.Claim = null;
+            return;
+        }
+
+        DurableClaim? claim = null;
+        foreach (Extension extension in packet.Extensions)
+        {
+            if (extension.Type != ExtensionType.DurableClaim) continue;
+            string text = extension.Text;
+            claim = sender.Claim?.Text == text ? sender.Claim : DurableClaim.Parse(text);
+        }
+
+        if (claim is not null && claim != sender.Claim) Raise(claim.Slots);
+        (sender.Claim, sender.ClaimEpoch) = (claim, packet.ConfigEpoch);
+    }
+
+    /// <summary>Notes of which kind the slots are that the table gives to a primary.</summary>
+    public void Mark(ClusterNode owner, bool isDurable)
+    {
+        if (!isDurable && (_durable.Count == 0 || !_durable.Overlaps(owner.Slots.Bits))) return;
+        Span<byte> bits = stackalloc byte[SlotSet.Bytes];
+        state.Slots.WriteClaimed(owner, bits);
+        for (int i = 0; i < bits.Length; i++) bits[i] = (byte)(isDurable ? _durable.Bits[i] | bits[i] : _durable.Bits[i] & ~bits[i]);
+        if (_durable.Equals(bits)) return;
+        _durable.Set(bits);
+        state.Save();
+    }
+
+    /// <summary>Notes the generations of a claim or a record.</summary>
+    public void Raise(SlotRanges slots)
+    {
+        SlotRanges raised = Generations.With(slots);
+        if (raised.Ranges.AsSpan().SequenceEqual(Generations.Ranges.AsSpan())) return;
+        Generations = raised;
+        state.Save();
+    }
+
+    /// <summary>These slots, each with a generation above all that are known for it.</summary>
+    public SlotRanges WithNextGeneration(SlotSet slots) => SlotRanges.Of(slot => slots.Has(slot) ? Generations.GenerationOf(slot) + 1 : 0);
+
+    /// <summary>These slots without those for which a higher generation is known.</summary>
+    public SlotRanges WithoutOutdated(SlotRanges slots) =>
+        SlotRanges.Of(slot => slots.GenerationOf(slot) is var generation && generation >= Generations.GenerationOf(slot) ? generation : 0);
+
+    /// <summary>
+    /// Whether the claimant gets a slot from its owner in the table; null if config epochs decide. A claim counts only in the epoch in
+    /// which it was heard: news of a later epoch can come through other nodes, without one.
+    /// </summary>
+    public bool? Yields(int slot, ClusterNode claimant, ulong epoch)
+    {
+        DurableClaim? claim = claimant.ClaimEpoch == epoch ? claimant.Claim : null;
+        ClusterNode? owner = state.Slots.Owner(slot);
+        if (owner is { IsMyself: true, Claim: { } mine })
+        {
+            if (claim?.Beats(mine, slot) == true) return true;
+            state.Role.Contest(epoch);
+            return false;
+        }
+
+        return claim is null || state.Slots.IsUnclaimed(slot) || ClaimOf(owner!) is not { } held ? null : claim.Beats(held, slot);
+    }
+
+    /// <summary>The claim of another node, if it still makes it, as far as known.</summary>
+    public static DurableClaim? ClaimOf(ClusterNode node) =>
+        node is { IsPrimary: true, IsSuspected: false, IsFailed: false } && node.ClaimEpoch == node.ConfigEpoch ? node.Claim : null;
+
+    public void Clear()
+    {
+        _durable.Clear();
+        Generations = SlotRanges.Empty;
+    }
+
+    /// <summary>For the variables of nodes.conf.</summary>
+    public string Describe() => (_durable.Count == 0 ? "" : $" durableSlots {_durable.Describe(',')}")
+        + (Generations.IsEmpty ? "" : $" generations {Generations}");
+
+    public bool TryLoad(string text)
+    {
+        if (SlotSet.Parse(text, ',') is not { } slots) return false;
+        _durable.Set(slots.Bits);
+        return true;
+    }
+
+    public bool TryLoadGenerations(string text)
+    {
+        if (DurableClaim.TryParseSlots(text) is not { } slots) return false;
+        Generations = slots;
+        return true;
+    }
+}
