@@ -127,6 +127,9 @@ public sealed class ClusterMachine
     public string? WhyNoAtomicMigration(ClusterNode source, ClusterNode target, SlotSet slots) =>
         _state.Transfer.WhyNot(source, target, slots);
 
+    /// <summary>Whether a node is a member of a durable shard, as far as known.</summary>
+    public bool IsDurable(ClusterNode node) => _state.DurableSlots.IsDurable(node);
+
     /// <summary>For <see cref="ShardRouting"/>.</summary>
     internal ClusterState State => _state;
 

@@ -53,7 +53,7 @@ public sealed class Operator
         if (_state.Refusals.WhyNotAdded(slots, takesOver: true) is { } refusal) return refusal;
         _state.Myself.ConfigEpoch = ++_state.CurrentEpoch;
         _state.Slots.Take(slots, _state.Myself, _state.CurrentEpoch);
-        _state.DurableSlots.Raise(_state.DurableSlots.WithNextGeneration(slots));
+        _state.DurableSlots.Raise(_state.DurableSlots.WithNextGeneration(slots, takesOver: true));
         _state.DurableSlots.Mark(_state.Myself, isDurable: false);
         Changed();
         _state.Packets.BroadcastPong();
@@ -232,7 +232,7 @@ public sealed class Operator
     public string? Reset(bool hard)
     {
         ClusterNode me = _state.Myself;
-        if (me.IsPrimary && !_state.Neighbours.HasNoKeys) return "CLUSTER RESET can't be called with master nodes containing keys";
+        if (WhyNoReset is { } refusal) return refusal;
         if (me.IsReplica)
         {
             _claims.MakePrimary(me);
@@ -266,6 +266,10 @@ public sealed class Operator
         _state.HealthDue = true;
         return null;
     }
+
+    /// <summary>Why CLUSTER RESET is refused, or null.</summary>
+    public string? WhyNoReset => _state.Myself.IsPrimary && !_state.Neighbours.HasNoKeys
+        ? "CLUSTER RESET can't be called with master nodes containing keys" : null;
 
     /// <summary>CLUSTER BUMPEPOCH: a new config epoch without asking anyone, unless this node has the greatest already.</summary>
     public (bool Bumped, ulong Epoch) BumpEpoch()

@@ -5,6 +5,7 @@ using System.Text;
 using Hexad.Cluster;
 using Hexad.Commands;
 using Hexad.Core;
+using Hexad.Durability;
 using Hexad.Keyspace;
 using Hexad.Options;
 using Hexad.Replicating;
@@ -29,7 +30,7 @@ public static class ClusterCommands
     public static void AddSlots(ref CommandContext call, Session session, ClusterModule? cluster)
     {
         if (IsReady(ref call, cluster, out ClusterModule part) && TrySlots(ref call, out var slots))
-            part.Operate(ref call, session, op => op.AddSlots(slots));
+            part.Members.AddSlots(ref call, session, slots, takesOver: false);
     }
 
     [Command("CLUSTER|ADDSLOTSRANGE", arity: -4, Flags.Admin | Flags.Stale | Flags.NoAsyncLoading, Group.Cluster, since: "7.0.0",
@@ -38,8 +39,9 @@ public static class ClusterCommands
         Complexity = "O(N) where N is the number of slots in the ranges.")]
     public static void AddSlotsRange(ref CommandContext call, Session session, ClusterModule? cluster)
     {
-        if (IsReady(ref call, cluster, out ClusterModule part) && TryRanges(ref call, out var slots))
-            part.Operate(ref call, session, op => op.AddSlots(slots));
+        bool takesOver = call.IsKeyword(call.Count - 1, "TAKEOVER"u8);
+        if (IsReady(ref call, cluster, out ClusterModule part) && TryRanges(ref call, call.Count - (takesOver ? 1 : 0), out var slots))
+            part.Members.AddSlots(ref call, session, slots, takesOver);
     }
 
     [Command("CLUSTER|DELSLOTS", arity: -3, Flags.Admin | Flags.Stale | Flags.NoAsyncLoading, Group.Cluster, since: "3.0.0",
@@ -58,7 +60,7 @@ public static class ClusterCommands
         Complexity = "O(N) where N is the number of slots in the ranges.")]
     public static void DelSlotsRange(ref CommandContext call, Session session, ClusterModule? cluster)
     {
-        if (IsReady(ref call, cluster, out ClusterModule part) && TryRanges(ref call, out var slots))
+        if (IsReady(ref call, cluster, out ClusterModule part) && TryRanges(ref call, call.Count, out var slots))
             part.Operate(ref call, session, op => op.RemoveSlots(slots));
     }
 
@@ -120,6 +122,12 @@ public static class ClusterCommands
     public static void BumpEpoch(ref CommandContext call, Session session, NodeState node, ServingModule serving, ClusterModule? cluster)
     {
         if (!IsReady(ref call, cluster, out ClusterModule part)) return;
+        if (part.Routing.WhyNoEpoch is { } refusal)
+        {
+            call.Reply.Error("ERR " + refusal);
+            return;
+        }
+
         (bool bumped, ulong epoch) = part.Machine.Operate(node.Now, static op => op.BumpEpoch());
         byte[] text = Encoding.ASCII.GetBytes($"{(bumped ? "BUMPED" : "STILL")} {epoch}");
         if (bumped && call.MayBlock)
@@ -186,7 +194,7 @@ public static class ClusterCommands
         bool force = call.Count == 3 && Ascii.EqualsIgnoreCase(call[2], "force");
         if (call.Count > 3) call.Reply.Error(ErrorReplies.WrongArity("cluster|failover"));
         else if (call.Count == 3 && !force && !takeover) call.Reply.Error(ErrorReplies.Syntax);
-        else part.Operate(ref call, session, op => op.Failover(force || takeover, takeover));
+        else part.Members.Failover(ref call, session, takeover ? FailoverKind.Takeover : force ? FailoverKind.Force : FailoverKind.Planned);
     }
 
     [Command("CLUSTER|FORGET", arity: 3, Flags.Admin | Flags.Stale | Flags.NoAsyncLoading, Group.Cluster, since: "3.0.0", syntax: "node-id",
@@ -302,9 +310,7 @@ public static class ClusterCommands
         Summary = "Makes this node a replica of a primary.", Complexity = "O(1)")]
     public static void Replicate(ref CommandContext call, Session session, ClusterModule? cluster)
     {
-        if (!IsReady(ref call, cluster, out ClusterModule part)) return;
-        string id = Text(call[2]);
-        part.Operate(ref call, session, op => op.Replicate(id));
+        if (IsReady(ref call, cluster, out ClusterModule part)) part.Members.Replicate(ref call, session, Text(call[2]));
     }
 
     [Command("CLUSTER|RESET", arity: -2, Flags.Admin | Flags.NoScript | Flags.Stale, Group.Cluster, since: "3.0.0",
@@ -317,7 +323,7 @@ public static class ClusterCommands
         bool hard = call.Count == 3 && Ascii.EqualsIgnoreCase(call[2], "hard");
         bool soft = call.Count == 3 && Ascii.EqualsIgnoreCase(call[2], "soft");
         if (call.Count > 3 || (call.Count == 3 && !hard && !soft)) call.Reply.Error(ErrorReplies.Syntax);
-        else part.Operate(ref call, session, op => op.Reset(hard));
+        else part.Members.Reset(ref call, session, hard);
     }
 
     [Command("CLUSTER|SAVECONFIG", arity: 2, Flags.Admin | Flags.Stale | Flags.NoAsyncLoading, Group.Cluster, since: "3.0.0",
@@ -431,16 +437,16 @@ public static class ClusterCommands
         return true;
     }
 
-    private static bool TryRanges(ref CommandContext call, out List<(int First, int Last)> ranges)
+    private static bool TryRanges(ref CommandContext call, int end, out List<(int First, int Last)> ranges)
     {
         ranges = new List<(int, int)>(call.Count / 2);
-        if (call.Count % 2 == 1)
+        if (end % 2 == 1)
         {
             call.Reply.Error(ErrorReplies.WrongArity(call.Row.FullName));
             return false;
         }
 
-        for (int i = 2; i < call.Count; i += 2)
+        for (int i = 2; i < end; i += 2)
         {
             if (!TrySlot(call[i], out int first) || !TrySlot(call[i + 1], out int last))
             {

@@ -10,6 +10,7 @@ using System.Text;
 using Hexad.Cluster;
 using Hexad.Commands;
 using Hexad.Core;
+using Hexad.Durability;
 using Hexad.Messaging;
 using Hexad.Options;
 using Hexad.Replicating;
@@ -49,6 +50,8 @@ public sealed class ClusterModule : IModule, IClusterNeighbours, IClusterChannel
         _replication = replication;
         _effects = new BusEffects(node, serving, pubSub, storage, replication, this);
         Machine = new ClusterMachine(node.Options, new SeededRandom(node.SeededRandom.Next()), _effects, this);
+        Routing = new ShardRouting(Machine, () => node.Now);
+        Members = new MemberCommands(node, this);
         Router = new SlotRouter(node, serving, this);
         Ownership = new ScriptOwnership(node, this);
         Machine.Slots.Released = pubSub.DropSlot;
@@ -56,6 +59,18 @@ public sealed class ClusterModule : IModule, IClusterNeighbours, IClusterChannel
 
     /// <summary>The atomic migrations of slots.</summary>
     public ISlotMoves Moves { get; set; } = null!;
+
+    /// <summary>The bus and the routing table, for the rules of durable shards.</summary>
+    public ShardRouting Routing { get; }
+
+    /// <summary>The rules of durable shards; to be set before the bus opens.</summary>
+    public IShardDecisions? Shards
+    {
+        get => Routing.Shards;
+        set => Routing.Shards = value;
+    }
+
+    internal MemberCommands Members { get; }
 
     /// <summary>What this node owned when the running script began.</summary>
     public ScriptOwnership Ownership { get; }
@@ -233,6 +248,9 @@ public sealed class ClusterModule : IModule, IClusterNeighbours, IClusterChannel
     /// <summary>Logs a warning about the cluster.</summary>
     public void Warn(string line) => _effects.Log(ClusterLogLevel.Warning, line);
 
+    /// <summary>Logs an event of the cluster, which the dashboard lists.</summary>
+    public void Notice(string line) => _effects.Log(ClusterLogLevel.Notice, line);
+
     /// <summary>For tests: breaks a connection to another node, if it stands.</summary>
     public void BreakLink(ClusterLink? link)
     {
@@ -341,7 +359,7 @@ public sealed class ClusterModule : IModule, IClusterNeighbours, IClusterChannel
     /// </summary>
     public void DataLoaded()
     {
-        if (!Machine.Myself.IsPrimary) return;
+        if (!Machine.Myself.IsPrimary || Routing.Role != MemberRole.None) return;
         _effects.DataLoaded();
         Moves.Settle();
         if (_node.Databases.KeyCount == 0) return;

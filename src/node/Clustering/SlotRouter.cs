@@ -22,6 +22,7 @@ public sealed class SlotRouter(NodeState node, ServingModule serving, ClusterMod
     private const string Down = "CLUSTERDOWN The cluster is down";
     private const string DownReadsOnly = "CLUSTERDOWN The cluster is down and only accepts read commands";
     private const string Undecided = "TRYAGAIN The hash slot is being handed over to another node";
+    private const string MoveIsOpen = "TRYAGAIN Hash slots are being handed over between this shard and another";
     private const string NotServed = "CLUSTERDOWN Hash slot not served";
     private const string AddressUnknown = "CLUSTERDOWN The address of the node that serves the hash slot is not known at the moment";
 
@@ -32,7 +33,7 @@ public sealed class SlotRouter(NodeState node, ServingModule serving, ClusterMod
     public string? Redirection(Session session, CommandRow row, in Arguments call, KeyHash firstKey)
     {
         int first = row.FirstKey;
-        if (first == 0 && row.Keys.Length == 0) return null;
+        if (first == 0 && row.Keys.Length == 0) return WaitsForMoves(row) ? MoveIsOpen : null;
         if (!part.IsStarted) return Down;
         ClusterMachine machine = part.Machine;
         bool single = row.Keys.Length <= 1 && first > 0 && row.LastKey == first && first < call.Count;
@@ -59,6 +60,7 @@ public sealed class SlotRouter(NodeState node, ServingModule serving, ClusterMod
             CrossSlot => $"ERR Command '{row.FullName}' in script attempted to access keys that don't hash to the same slot",
             TryAgain => $"ERR Unable to execute command '{row.FullName}' in script because undeclared keys were accessed during rehashing "
                 + "of the slot",
+            MoveIsOpen => "ERR Script attempted to delete all keys while hash slots are being handed over",
             NotServed => "ERR Script attempted to access a slot not served",
             _ => "ERR Script attempted to access a non local key in a cluster node",
         };
@@ -83,6 +85,7 @@ public sealed class SlotRouter(NodeState node, ServingModule serving, ClusterMod
         var found = new FoundKeys(transaction.Any);
         foreach ((CommandRow row, SavedCall call) in transaction.Calls)
         {
+            if (WaitsForMoves(row)) return MoveIsOpen;
             if (row.FirstKey == 0 && row.Keys.Length == 0) continue;
             if (!part.IsStarted) return Down;
             if (Gather(row, call.Words, ref found) is { } error) return error;
@@ -93,6 +96,12 @@ public sealed class SlotRouter(NodeState node, ServingModule serving, ClusterMod
         if (part.Machine.Slots.IsWithheld(found.Slot)) return Undecided;
         return Unhealthy(found) ?? (IsMoving(found) ? Moving(session, found, Count(session, transaction)) : Elsewhere(session, found));
     }
+
+    /// <summary>
+    /// Whether a command deletes keys that it does not name, while a move of a durable shard is open: the keys of that move would survive.
+    /// </summary>
+    public bool WaitsForMoves(CommandRow row) => (row.Flags & Flags.Write) != 0 && part.Shards is { HasOpenMoves: true }
+        && row.Name is "flushall" or "flushdb" or "flushslot" or "trimslots";
 
     /// <summary>The whole look: all keys, and everything that may be the matter with their slot.</summary>
     private string? Look(Session session, CommandRow row, in Arguments call)
@@ -140,9 +149,12 @@ public sealed class SlotRouter(NodeState node, ServingModule serving, ClusterMod
     {
         if (part.Machine.IsHealthy) return null;
         if (found.IsShardChannel) return node.Options.ClusterAllowShardPubSubWhenDown ? null : Down;
+        if (part.Routing.Role == MemberRole.Waiting) return IsOfShard(found.Slot) ? NoPrimary : null;
         if (!node.Options.ClusterAllowReadsWhenDown) return Down;
         return found.Writes ? DownReadsOnly : null;
     }
+
+    private string NoPrimary => "CLUSTERDOWN " + part.Shards!.WhyNotServing;
 
     private bool IsMoving(in FoundKeys found)
     {
@@ -182,8 +194,8 @@ public sealed class SlotRouter(NodeState node, ServingModule serving, ClusterMod
         ClusterMachine machine = part.Machine;
         bool reads = (row.Flags & Flags.ReadOnly) != 0;
         // Even where reads are allowed meanwhile: what would end the wait is a write.
-        if (!machine.IsHealthy) return Down;
         int slot = SlotIndex.Of(key).Value;
+        if (!machine.IsHealthy && (part.Routing.Role != MemberRole.Waiting || IsOfShard(slot))) return Down;
         ClusterNode me = machine.Myself;
         ClusterNode? owner = machine.Slots.Owner(slot);
         if (owner == me || machine.Slots.ImportingFrom(slot) is not null) return null;

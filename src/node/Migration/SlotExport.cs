@@ -1,7 +1,10 @@
 using System;
+using System.Globalization;
+using System.Text;
 using Hexad.Clustering;
 using Hexad.Commands;
 using Hexad.Core;
+using Hexad.Durability;
 using Hexad.Keyspace;
 using Hexad.Serving;
 using Hexad.Serving.Seam;
@@ -45,6 +48,9 @@ public sealed class SlotExport(
     private int _slot = -1;
     private long _sent;
     private bool _isTargetReady;
+    private ShardId _targetShard;
+    private DurableGiving? _giving;
+    private bool _asksToKeep;
     private long _confirmed;
     private long _givenBy = long.MaxValue;
     private long _taken;
@@ -75,10 +81,10 @@ public sealed class SlotExport(
         Advance();
     }
 
-    /// <summary>What has been copied is safe at the target.</summary>
-    public void Ready()
+    /// <summary>What has been copied is safe at the target, which names its shard if that is durable.</summary>
+    public void Ready(ShardId target)
     {
-        _isTargetReady = true;
+        (_isTargetReady, _targetShard) = (true, target);
         Advance();
     }
 
@@ -109,13 +115,63 @@ public sealed class SlotExport(
     {
         if (version < _givenBy) return;
         _givenBy = long.MaxValue;
+        SayGiven(cluster.Machine.Myself.ConfigEpoch.ToString(CultureInfo.InvariantCulture));
+    }
+
+    /// <summary>The link to the target has ended while the slots are handed over.</summary>
+    public void TargetLost()
+    {
+        if (_giving is not null) _giving.Hurry();
+        else _asksToKeep = true;
+    }
+
+    /// <summary>Ends the task if it has been decided who owns the slots that were handed over. Returns whether it has.</summary>
+    public bool LookAtOutcome()
+    {
+        if (task.State != SlotTaskState.HandingOver) return false;
+        if (_giving is not null)
+        {
+            if (_giving.HasGiven) task.Become(SlotTaskState.Completed, node.Now.Wall);
+            else if (_giving.TryGiveUp(node.Now.Monotonic)) Fail("the record of the target has not accepted the slots in time");
+            return task.IsOver;
+        }
+
+        // The target claims them all the same, or is gone: a majority decides.
+        if (_asksToKeep)
+        {
+            _asksToKeep = false;
+            cluster.Machine.Operate(node.Now, static op =>
+            {
+                op.KeepSlots();
+                return true;
+            });
+        }
+
+        if (cluster.Machine.IsGivingSlots) return false;
+        bool isKept = cluster.Machine.Slots.Owner(task.Slots.Next(0, present: true)) == cluster.Machine.Myself;
+        if (isKept) Fail("the target was not elected the owner of the slots");
+        else task.Become(SlotTaskState.Completed, node.Now.Wall);
+        return true;
+    }
+
+    /// <summary>The export is over, whatever the reason: a durable source serves the slots again if it still may.</summary>
+    public void End()
+    {
+        _giving?.Hurry();
+        if (task.State != SlotTaskState.Completed) _giving?.TryGiveUp(node.Now.Monotonic);
+        Dispose();
+    }
+
+    // The terms are the config epoch of this node, or the move of its durable shard.
+    private void SayGiven(string terms)
+    {
         Follows = false;
         _encoded.Clear();
         _encoded.Begin(4);
         _encoded.Add("CLUSTER"u8);
         _encoded.Add("SYNCSLOTS"u8);
         _encoded.Add("GIVEN"u8);
-        _encoded.Add((long)cluster.Machine.Myself.ConfigEpoch);
+        _encoded.Add(Encoding.ASCII.GetBytes(terms));
         Send(_encoded);
     }
 
@@ -212,6 +268,12 @@ public sealed class SlotExport(
 
     private void Give()
     {
+        if (!_targetShard.IsNone)
+        {
+            GiveByRecord();
+            return;
+        }
+
         if (cluster.Machine.IsDecidingSlots) return;
         string? error = cluster.Machine.Operate(node.Now, op => op.GiveSlots(task.Target, task.Slots));
         if (error is not null)
@@ -222,6 +284,19 @@ public sealed class SlotExport(
 
         task.Become(SlotTaskState.HandingOver, node.Now.Wall);
         _givenBy = cluster.Machine.SyncVersion;
+    }
+
+    private void GiveByRecord()
+    {
+        _giving = DurableGiving.Begin(cluster, task.Slots, _targetShard, node.Now.Monotonic);
+        if (_giving is null)
+        {
+            Fail("the source is not the primary of a durable shard with these slots, or is switching its mode");
+            return;
+        }
+
+        task.Become(SlotTaskState.HandingOver, node.Now.Wall);
+        SayGiven(_giving.Move.ToString());
     }
 
     private void Send(CommandEncoder commands)

@@ -4,6 +4,7 @@ using Hexad.Cluster;
 using Hexad.Clustering;
 using Hexad.Commands;
 using Hexad.Core;
+using Hexad.Durability;
 using Hexad.Keyspace;
 using Hexad.Options;
 using Hexad.Replicating;
@@ -52,6 +53,7 @@ internal sealed class SlotImport : ILinkOwner, IStreamTarget
     private long _confirmed;
     private MonotonicMs _heardAt;
     private ulong _sourceEpoch;
+    private Move? _move;
     private ReplicationOffset _appliedAt;
     private MonotonicMs _askedAt;
     private MonotonicMs _givenAt;
@@ -213,6 +215,7 @@ internal sealed class SlotImport : ILinkOwner, IStreamTarget
         if (row.Name == "syncslots")
         {
             _sourceEpoch = NumberText.TryInt64(call[3], out long epoch) ? (ulong)epoch : 0;
+            _move = Move.TryParse(Encoding.Latin1.GetString(call[3]), out Move? move) ? move : null;
             _givenAt = _node.Now.Monotonic;
             Task.Become(SlotTaskState.HandingOver, _node.Now.Wall);
             Store();
@@ -275,6 +278,12 @@ internal sealed class SlotImport : ILinkOwner, IStreamTarget
             return isLate ? TargetReplicas.Refusal("a replica of the target has not confirmed the keys in time", lacking) : null;
         if (!_replicas.HaveAcknowledged(_appliedAt) && !isLate) return null;
         if (Storage.IsPending) return isLate ? "the files of the target do not have the keys in time" : null;
+        if (_move is not null)
+        {
+            _isClaimed = _move.Slots.ToSet().Equals(Task.Slots.Bits) && _cluster.Shards?.BeginReceiving(_move) == true;
+            return _isClaimed ? null : "the target is not the primary of a durable shard that can take these slots now";
+        }
+
         // One decision at a time: this node's own slots may be on their way to another.
         if (Machine.IsDecidingSlots) return null;
         string? refusal = Machine.Operate(_node.Now, op => op.ClaimSlots(Task.Source, _sourceEpoch, Task.Slots));
@@ -284,8 +293,19 @@ internal sealed class SlotImport : ILinkOwner, IStreamTarget
 
     private string? LookAtClaim()
     {
-        if (Machine.IsClaimingSlots) return null;
-        if (Machine.Slots.Owner(Task.Slots.Next(0, present: true)) != Machine.Myself) return "no majority has agreed";
+        int slot = Task.Slots.Next(0, present: true);
+        if (_move is null)
+        {
+            if (Machine.IsClaimingSlots) return null;
+            if (Machine.Slots.Owner(slot) != Machine.Myself) return "no majority has agreed";
+        }
+        else if (_cluster.Shards!.Leading?.Slots.Has(slot) != true)
+        {
+            if (!_cluster.Shards.IsOpen(slot)) return "the source has kept the slots";
+            return _node.Now.Monotonic - _givenAt <= SlotTask.SilentMs ? null
+                : "the shard of the source does not answer. Its record decides about the slots when it is back";
+        }
+
         Task.Become(SlotTaskState.Completed, _node.Now.Wall);
         return null;
     }
@@ -317,7 +337,8 @@ internal sealed class SlotImport : ILinkOwner, IStreamTarget
         else if (_replicas.HaveAcknowledged(_copiedAt))
         {
             _stage = Stage.Ready;
-            PeerCommand.Send(_serving, _link, "CLUSTER", "SYNCSLOTS", "READY");
+            string[] ready = ["CLUSTER", "SYNCSLOTS", "READY"];
+            PeerCommand.Send(_serving, _link, _cluster.Shards is { Shard.IsNone: false } shards ? [.. ready, $"{shards.Shard}"] : ready);
         }
     }
 

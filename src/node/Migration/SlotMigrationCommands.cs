@@ -15,6 +15,7 @@ using Hexad.Cluster;
 using Hexad.Clustering;
 using Hexad.Commands;
 using Hexad.Core;
+using Hexad.Durability;
 using Hexad.Serving;
 using Hexad.Storage;
 using Hexad.Wire.Bus;
@@ -138,7 +139,11 @@ public static class SlotMigrationCommands
         }
         else if (call.Count == 3 && call.IsKeyword(2, "READY"u8) && export is not null)
         {
-            export.Ready();
+            export.Ready(default);
+        }
+        else if (call.Count == 4 && call.IsKeyword(2, "READY"u8) && export is not null && HexId.TryParse(call[3], out HexId shard))
+        {
+            export.Ready(new ShardId(shard));
         }
         else if (call.Count == 6 && call.IsKeyword(2, "TAKEN"u8) && isFromPrimary && HexId.TryParse(call[3], out HexId owner)
             && NumberText.TryInt64(call[4], out long epoch) && TrySlots(call[5], out SlotSet taken))

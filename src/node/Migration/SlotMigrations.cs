@@ -37,9 +37,9 @@ public sealed class SlotMigrations : IModule, ISlotMoves, IOpenMigrations
     private readonly KeyMigrations _keyMigrations;
     private readonly List<SlotTask> _tasks = [];
     private readonly Dictionary<Session, MonotonicMs> _held = [];
+    private readonly DurableMoves _durable;
     private SlotImport? _import;
     private MonotonicMs _nextImportAt;
-    private bool _asksToKeep;
 
     public SlotMigrations(
         NodeState node, ServingModule serving, StorageModule storage, ReplicationModule replication, ClusterModule? cluster,
@@ -53,6 +53,10 @@ public sealed class SlotMigrations : IModule, ISlotMoves, IOpenMigrations
         _keyMigrations = keyMigrations;
         ForeignImports = new ForeignImports(cluster);
         Storage = new ImportedKeyStorage(node, storage);
+        _durable = new DurableMoves(node, cluster!, this);
+        cluster!.Routing.RecordDecided += _ => _durable.Align(isImporting: _import is not null);
+        cluster.Routing.LeadEnded += LeadEnded;
+        cluster.Routing.Obstacle = () => _tasks.Exists(static task => !task.IsOver) ? "Slots are being migrated. Try again later" : null;
         serving.Sinks.Add(new SlotExportSink(this));
         serving.Sessions.Ended += SessionEnded;
     }
@@ -206,6 +210,7 @@ public sealed class SlotMigrations : IModule, ISlotMoves, IOpenMigrations
         SlotTask? task = _tasks.Find(task => task.Id == id);
         if (task is { State: SlotTaskState.Cancelled }) return $"ERR {task.Message}";
         if (Machine.IsComingBack) return "TRYAGAIN " + ClusterModule.JustStarted;
+        if (_cluster!.Routing.Role == MemberRole.Waiting) return "ERR " + _cluster.Shards!.WhyNotServing;
         if (Export is not null) return "TRYAGAIN Another migration runs";
         // Two nodes that import from each other would wait for each other: the smaller id comes first.
         if (_import?.Task.Source == target && Machine.Myself.Id.CompareTo(target) < 0) return "TRYAGAIN This node imports from the target";
@@ -312,7 +317,7 @@ public sealed class SlotMigrations : IModule, ISlotMoves, IOpenMigrations
     {
         Adopt(slots);
         // From its own append-only file this node learns nothing new: nodes.conf says which slots it has.
-        if (owner == Machine.Myself.Id) return;
+        if (owner == Machine.Myself.Id || _durable.Applies) return;
         Machine.Operate(_node.Now, op =>
         {
             op.Took(owner, epoch, slots);
@@ -326,7 +331,7 @@ public sealed class SlotMigrations : IModule, ISlotMoves, IOpenMigrations
     /// </summary>
     public void Settle()
     {
-        if (Machine.DoubtsSlots || !_storage.Persistence.IsReady) return;
+        if (Machine.DoubtsSlots || !_storage.Persistence.IsReady || _durable.Applies) return;
         ForeignImports.Abandon();
         if (_node.Databases.IncomingCount == 0) return;
         var mine = new SlotSet();
@@ -352,9 +357,10 @@ public sealed class SlotMigrations : IModule, ISlotMoves, IOpenMigrations
         bool isWrite = (row.Flags & (Flags.Write | Flags.MayReplicate)) != 0;
         bool isBehind = isWrite && Export is { IsBehind: true };
         bool isUnsaved = isWrite && Machine.HasUnsavedMoves;
-        if ((!isUndecided && !isBehind && !isUnsaved) || !session.IsClient) return false;
+        bool isFlush = isWrite && _cluster!.Router.WaitsForMoves(row);
+        if ((!isUndecided && !isBehind && !isUnsaved && !isFlush) || !session.IsClient) return false;
         int slot = SlotOf(session, row, call);
-        isUndecided = isUndecided && slot >= 0 && Machine.Slots.IsWithheld(slot);
+        isUndecided = isFlush || (isUndecided && slot >= 0 && Machine.Slots.IsWithheld(slot));
         isBehind = isBehind && slot >= 0 && Export!.Task.Slots.Has(slot);
         isUnsaved = isUnsaved && slot >= 0 && (Machine.Slots.ImportingFrom(slot) ?? Machine.Slots.MigratingTo(slot)) is not null;
         if (!isUndecided && !isBehind && !isUnsaved) return false;
@@ -391,7 +397,8 @@ public sealed class SlotMigrations : IModule, ISlotMoves, IOpenMigrations
     {
         if (_held.Count == 0) return;
         MonotonicMs now = _node.Now.Monotonic;
-        bool all = !Machine.Slots.WithholdsAny && !Machine.HasUnsavedMoves && Export is not { IsBehind: true };
+        bool all = !Machine.Slots.WithholdsAny && !Machine.HasUnsavedMoves && Export is not { IsBehind: true }
+            && _cluster!.Shards is not { HasOpenMoves: true };
         foreach ((Session session, MonotonicMs until) in new List<KeyValuePair<Session, MonotonicMs>>(_held))
         {
             if (!all && now < until) continue;
@@ -420,29 +427,24 @@ public sealed class SlotMigrations : IModule, ISlotMoves, IOpenMigrations
     private void LookAtExport()
     {
         if (Export is not { } export) return;
-        if (_asksToKeep)
-        {
-            _asksToKeep = false;
-            Machine.Operate(_node.Now, static op =>
-            {
-                op.KeepSlots();
-                return true;
-            });
-        }
-
         export.Advance();
-        if (export.Task.State != SlotTaskState.HandingOver || Machine.IsGivingSlots) return;
-        int slot = export.Task.Slots.Next(0, present: true);
-        if (Machine.Slots.Owner(slot) == Machine.Myself) export.Fail("the target was not elected the owner of the slots");
-        else export.Task.Become(SlotTaskState.Completed, _node.Now.Wall);
-        EndExport();
+        if (export.LookAtOutcome()) EndExport();
     }
 
     private void EndExport()
     {
         SlotExport? export = Export;
         Export = null;
-        export?.Dispose();
+        export?.End();
+    }
+
+    // The keys stay as they are: the next primary finds the outcome of open moves in the record.
+    private void LeadEnded()
+    {
+        const string Why = "this node does not lead its durable shard any more";
+        Export?.Fail(Why);
+        EndExport();
+        if (_import is not null) EndImport(Why, SlotTaskState.Failed);
     }
 
     private void LookAtImport()
@@ -476,7 +478,7 @@ public sealed class SlotMigrations : IModule, ISlotMoves, IOpenMigrations
         import.Close();
         import.Task.Become(state, _node.Now.Wall, why);
         _cluster!.Warn($"Migration of slots {import.Task.Slots.Describe(' ')} from {import.Task.Source}: {why}");
-        if (!_replication.IsReplica) DropIncoming();
+        if (!_replication.IsReplica) DropUnclaimed();
     }
 
     private void StartNext()
@@ -486,10 +488,16 @@ public sealed class SlotMigrations : IModule, ISlotMoves, IOpenMigrations
         int slot = next.Slots.Next(0, present: true);
         if (Machine.Myself.IsReplica || source is null || Machine.Slots.Owner(slot) != source)
             next.Become(SlotTaskState.Failed, _node.Now.Wall, "the slots have another owner now, or this node is no master");
+        else if (_durable.Applies && _cluster!.Routing.Role != MemberRole.Leading)
+            next.Become(SlotTaskState.Failed, _node.Now.Wall, "this node does not lead its durable shard");
+        else if (_durable.Delays(next, out bool hasWaitedTooLong))
+        {
+            if (hasWaitedTooLong) next.Become(SlotTaskState.Failed, _node.Now.Wall, "an earlier move is open, and its other shard is down");
+        }
         else if (_storage.Persistence is { IsReady: true, IsLoading: false })
         {
             // After DEBUG RELOAD NOSAVE: what an older dump had of a migration.
-            DropIncoming();
+            DropUnclaimed();
             _import = new SlotImport(_node, _serving, _replication, _cluster!, this, next, source);
         }
     }
@@ -509,7 +517,14 @@ public sealed class SlotMigrations : IModule, ISlotMoves, IOpenMigrations
         KeysMoved();
     }
 
-    private void DropIncoming()
+    private void DropUnclaimed()
+    {
+        if (_durable.Applies) _durable.Align(isImporting: false);
+        else DropIncoming();
+    }
+
+    /// <summary>Deletes all staged keys, here and on the replicas.</summary>
+    internal void DropIncoming()
     {
         for (int i = 0; i < _node.Databases.VisibleCount; i++)
         {
@@ -536,8 +551,7 @@ public sealed class SlotMigrations : IModule, ISlotMoves, IOpenMigrations
         SlotTask task = Export.Task;
         if (task.State == SlotTaskState.HandingOver)
         {
-            // The target claims them all the same, or is gone: a majority decides.
-            _asksToKeep = true;
+            Export.TargetLost();
             return;
         }
 

@@ -30,7 +30,7 @@ internal sealed class TargetReplicas(NodeState node, ReplicationModule replicati
 
     private ClusterMachine Machine => cluster.Machine;
 
-    private List<ClusterNode> Awaited => isForced ? [] : new List<ClusterNode>(Machine.Myself.Replicas).FindAll(static r => r.MayBeElected);
+    private List<ClusterNode> Awaited => isForced ? [] : new List<ClusterNode>(Machine.Myself.Replicas).FindAll(MayBeElected);
 
     /// <summary>
     /// Why slots must not be moved to a primary, as far as this node knows; or null. A predecessor that is cut off counts, too: it becomes
@@ -38,6 +38,7 @@ internal sealed class TargetReplicas(NodeState node, ReplicationModule replicati
     /// </summary>
     public static string? WhyUnsafe(ClusterMachine machine, ClusterNode target)
     {
+        if (machine.IsDurable(target)) return null;
         var missing = new List<ClusterNode>();
         foreach (ClusterNode member in machine.Nodes.All)
         {
@@ -55,7 +56,7 @@ internal sealed class TargetReplicas(NodeState node, ReplicationModule replicati
     /// </summary>
     public static string? WhyCutOff(NodeState node, ReplicationModule replication, ClusterModule cluster)
     {
-        if (replication.Primary.Table.All.Count > 0) return null;
+        if (replication.Primary.Table.All.Count > 0 || cluster.Machine.IsDurable(cluster.Machine.Myself)) return null;
         // The timeout counts from the last acknowledgement, which may be older than the last packet on the bus.
         long limitMs = Math.Max(AcknowledgementMs, node.Options.ReplTimeoutSeconds * 1000L - AcknowledgementMs);
         List<ClusterNode> silent = new List<ClusterNode>(cluster.Machine.Myself.Replicas)
@@ -92,6 +93,10 @@ internal sealed class TargetReplicas(NodeState node, ReplicationModule replicati
         foreach (ClusterNode replica in lacking) Ask(replica);
         return lacking;
     }
+
+    // A durable shard removes a missing replica from its in-sync set, and elects no other.
+    private bool MayBeElected(ClusterNode replica) =>
+        cluster.Shards?.Leading is { } record ? !record.LifeOf(replica.Id).IsNone : replica.MayBeElected;
 
     // The first answers decide how long clients wait for the slots. A replica that needs minutes is asked less often.
     private void Ask(ClusterNode replica)

@@ -64,8 +64,12 @@ internal sealed class DurableSlots(ClusterState state)
         state.Save();
     }
 
-    /// <summary>These slots, each with a generation above all that are known for it.</summary>
-    public SlotRanges WithNextGeneration(SlotSet slots) => SlotRanges.Of(slot => slots.Has(slot) ? Generations.GenerationOf(slot) + 1 : 0);
+    /// <summary>
+    /// These slots, each with a generation above all that are known for it. A takeover skips one: the lost shard may have got that
+    /// in a move, and not have announced it.
+    /// </summary>
+    public SlotRanges WithNextGeneration(SlotSet slots, bool takesOver) =>
+        SlotRanges.Of(slot => slots.Has(slot) ? Generations.GenerationOf(slot) + (takesOver ? 2 : 1) : 0);
 
     /// <summary>These slots without those for which a higher generation is known.</summary>
     public SlotRanges WithoutOutdated(SlotRanges slots) =>

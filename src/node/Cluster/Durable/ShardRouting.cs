@@ -42,9 +42,6 @@ public sealed class ShardRouting(ClusterMachine machine, Func<StepTime> clock) :
     /// <summary>Why CLUSTER BUMPEPOCH is refused, or null.</summary>
     public string? WhyNoEpoch => _state.Refusals.WhyNoEpoch;
 
-    /// <summary>Whether a node is a member of a durable shard, as far as known.</summary>
-    public bool IsDurable(ClusterNode node) => _state.DurableSlots.IsDurable(node);
-
     /// <inheritdoc/>
     public Peer? Find(NodeId node) => _state.Nodes.Find(node) is { InHandshake: false } found ? PeerOf(found) : null;
 
@@ -64,7 +61,7 @@ public sealed class ShardRouting(ClusterMachine machine, Func<StepTime> clock) :
     }
 
     /// <inheritdoc/>
-    public SlotRanges OwnSlots() => _state.DurableSlots.WithNextGeneration(_state.Myself.Slots);
+    public SlotRanges OwnSlots() => _state.DurableSlots.WithNextGeneration(_state.Myself.Slots, takesOver: false);
 
     /// <inheritdoc/>
     public SlotRanges WithoutOutdated(SlotRanges slots) => _state.DurableSlots.WithoutOutdated(slots);
@@ -96,7 +93,7 @@ public sealed class ShardRouting(ClusterMachine machine, Func<StepTime> clock) :
     {
         if (Role != MemberRole.Leading) done("Slots are added to a durable shard at its primary, while that serves");
         else if (_state.Refusals.WhyNotAdded(slots, takesOver) is { } refusal) done(refusal);
-        else Shards!.AddSlots(_state.DurableSlots.WithNextGeneration(slots), done);
+        else Shards!.AddSlots(_state.DurableSlots.WithNextGeneration(slots, takesOver), done);
     }
 
     private Peer PeerOf(ClusterNode node) => new(
