@@ -40,7 +40,7 @@ internal sealed class ClusterHealth(ClusterState state, Lease lease)
         Set(healthy);
     }
 
-    /// <summary>What CLUSTER INFO reports. A durable shard serves its slots whatever happens to the others, but clients need them all.</summary>
+    /// <summary>What CLUSTER INFO reports. A durable shard serves whatever happens to the others, but clients need all slots.</summary>
     public bool IsClusterOk => state.Healthy && (!state.Role.IsMember || !state.Options.ClusterRequireFullCoverage || IsCovered());
 
     private void Set(bool healthy)

@@ -17,7 +17,7 @@ internal sealed class ClusterState
 
     private const int FaultLogMs = 60_000;
 
-    /// <summary>A <see cref="ReplicationTarget"/> that differs from every role: replication is directed anew, whatever comes next.</summary>
+    /// <summary>A <see cref="ReplicationTarget"/> that differs from every role, so that replication is directed anew.</summary>
     public static readonly (NodeId, string, int) NoTarget = (default, "", -1);
 
     private MonotonicMs _nextFaultLog;

@@ -26,7 +26,7 @@ public enum ExtensionType
     /// <summary>Only from a Hexad primary to its replicas: the slots that are being moved, as text.</summary>
     SlotMoves = 0x4859,
 
-    /// <summary>Only from the primary of a durable shard to nodes that know records: its term and its slots' generations, as text.</summary>
+    /// <summary>Only from the primary of a durable shard to nodes that know records: its term and generations, as text.</summary>
     DurableClaim = 0x485A,
 
     /// <summary>Only between Hexad nodes: the name of the sender's machine.</summary>

@@ -42,7 +42,7 @@ internal sealed class DurableRole(ClusterState state, SlotClaims claims)
     /// <summary>Whether this node is a member, or a primary that is switching its shard on.</summary>
     public bool IsBound => IsMember || state.Shards is { Shard.IsNone: false };
 
-    /// <summary>Whether it is a member with slots in the table that may have been replaced: it counts in no majority of other shards.</summary>
+    /// <summary>Whether it is a member with slots that may have been replaced: it counts in no majority of other shards.</summary>
     public bool IsInDoubt => IsMember && state.Myself.ServesSlots && !IsCurrent;
 
     /// <summary>Whether this replica has seen its shard switched off. Its primary may have died before it announced that.</summary>
@@ -196,7 +196,7 @@ internal sealed class DurableRole(ClusterState state, SlotClaims claims)
     {
         ClusterNode? target = null;
         foreach (ClusterNode node in state.Nodes.Each)
-            if (node.IsPrimary && node.Claim is { } claim && claim.Shard == move.Target && !(target?.Claim!.Term > claim.Term)) target = node;
+            if (node.Claim is { } claim && claim.Shard == move.Target && !(target?.Claim!.Term > claim.Term)) target = node;
         SlotSet slots = move.Slots.ToSet();
         for (int slot = slots.Next(0, present: true); slot < SlotIndex.Count; slot = slots.Next(slot + 1, present: true))
         {
