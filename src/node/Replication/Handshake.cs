@@ -2,9 +2,11 @@
 //
 //   replica ──▶ PING                                           ◀── +PONG, or an error that requests AUTH
 //   replica ──▶ [AUTH …]  REPLCONF listening-port …  [REPLCONF ip-address …]
-//               REPLCONF capa eof capa psync2 capa hexad capa spool=… [capa node=…]  REPLCONF version …
+//               REPLCONF capa eof capa psync2 capa hexad capa spool=… [capa node=…] [capa member=…]  REPLCONF version …
 //                                                              ◀── one reply for each; only errors of AUTH and WRONGNODE are fatal
 //   replica ──▶ PSYNC id offset                                ◀── +CONTINUE [id] | +FULLRESYNC id offset | error
+//
+// A member of a durable shard accepts CONTINUE and FULLRESYNC only with "admitted" at the end of the line.
 //
 // If the primary does not support PSYNC, the replica sends SYNC. If it is only unable to synchronize at the moment (it is loading its
 // data, or has lost its own primary), the replica tries again later.
@@ -34,7 +36,11 @@ namespace Hexad.Replication;
 /// <param name="Failover">Whether the primary must become a replica of this node (FAILOVER).</param>
 public readonly record struct Introduction(
     string User, string Password, int Port, string AnnouncedAddress, ReplicationId History, ReplicationOffset Next, long SpoolBytes,
-    string Node, bool Failover);
+    string Node, bool Failover)
+{
+    /// <summary>Who the replica is in a durable shard; null if it is no member of one.</summary>
+    public MemberClaim? Claim { get; init; }
+}
 
 /// <summary>The state of the handshake after a reply.</summary>
 public enum HandshakeOutcome
@@ -85,6 +91,9 @@ public sealed class Handshake(Introduction introduction)
 
     /// <summary>Whether the replica had to use SYNC: then there are no offsets and no acknowledgements.</summary>
     public bool UsesSync => _sentSync;
+
+    /// <summary>Whether the replica has asked as a member of a durable shard.</summary>
+    public bool IsOfMember => introduction.Claim is not null;
 
     /// <summary>Why it failed, or must be tried later; for the log.</summary>
     public string Fault { get; private set; } = "";
@@ -175,6 +184,7 @@ public sealed class Handshake(Introduction introduction)
         if (introduction.AnnouncedAddress.Length > 0) Send(Step.Address, "REPLCONF", "ip-address", introduction.AnnouncedAddress);
         string[] capabilities = ["REPLCONF", "capa", "eof", "capa", "psync2", "capa", "hexad", "capa", $"spool={introduction.SpoolBytes}"];
         if (introduction.Node.Length > 0) capabilities = [.. capabilities, "capa", $"node={introduction.Node}"];
+        if (introduction.Claim is { } claim) capabilities = [.. capabilities, "capa", $"member={claim}"];
         Send(Step.Capabilities, capabilities);
         Send(Step.Version, "REPLCONF", "version", ReadsLike);
         return HandshakeOutcome.More;
@@ -191,6 +201,12 @@ public sealed class Handshake(Introduction introduction)
     private HandshakeOutcome PsyncReplied(string line, bool isError)
     {
         string[] arguments = line.Split(' ', StringSplitOptions.RemoveEmptyEntries);
+        if (IsOfMember && (isError || arguments is not [.., MemberClaim.Admitted]))
+        {
+            Fault = $"Master has not admitted this member of a durable shard: {line}";
+            return HandshakeOutcome.TryLater;
+        }
+
         if (arguments[0] == "+CONTINUE")
         {
             if (arguments.Length > 1)

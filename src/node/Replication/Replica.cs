@@ -67,6 +67,12 @@ public sealed class Replica(long number)
     /// <summary>The source address of its connection.</summary>
     public string Address { get; set; } = "";
 
+    /// <summary>What it has said about itself as a member of a durable shard; null if it is none.</summary>
+    public MemberClaim? Claim { get; set; }
+
+    /// <summary>Whether this node has admitted it as a member: only then do its confirmations count.</summary>
+    public bool IsAdmitted { get; set; }
+
     /// <summary>Its version; empty if it has not announced one.</summary>
     public string Version { get; set; } = "";
 

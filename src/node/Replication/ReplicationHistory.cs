@@ -31,6 +31,9 @@ public sealed class ReplicationHistory
     /// <summary>The offset up to which the data includes the history (<c>master_repl_offset</c>).</summary>
     public ReplicationOffset Offset { get; private set; }
 
+    /// <summary>The last marker of a durable shard's term in the history, or none.</summary>
+    public TermMarker Marker { get; set; }
+
     /// <summary>Adds a number of bytes to the offset.</summary>
     public void Advance(long bytes)
     {
@@ -83,6 +86,7 @@ public sealed class ReplicationHistory
 
     private void Forget()
     {
+        Marker = default;
         Id2 = default;
         SecondOffset = new ReplicationOffset(-1);
     }
