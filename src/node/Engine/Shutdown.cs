@@ -162,6 +162,7 @@ public sealed class Shutdown(
         if ((node.Conditions & (uint)NodeConditions.Loading) != 0) saves = false;
         // Writes after this point would not be on disk: they would be acknowledged and lost, and a replica would be ahead of this node.
         _pause.HoldWrites();
+        replication.Member.SetStopped(true);
         if (!saves)
         {
             End(isSaved: false);
@@ -203,7 +204,7 @@ public sealed class Shutdown(
         isSaved |= storage.Aof.Writer is { IsOpen: true, HasFailed: false };
         storage.Aof.Finish(() =>
         {
-            if (isSaved) replication.SaveBacklog(Exit);
+            if (isSaved) storage.LifeFile.Finish(() => replication.SaveBacklog(Exit));
             else Exit();
         });
     }
@@ -225,6 +226,7 @@ public sealed class Shutdown(
         _phase = Phase.None;
         node.IsStopping = false;
         _pause.End();
+        replication.Member.SetStopped(false);
         Session[] sessions = [.. _waiting];
         _waiting.Clear();
         foreach (Session session in sessions)

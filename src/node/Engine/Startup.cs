@@ -1,6 +1,6 @@
 // The start of a node, from its first lock to its first client. The steps in brackets are for cluster mode.
 //
-//   [lock nodes.conf] ─▶ lock the dump ─▶ [read nodes.conf] ─┬─▶ load the log, or else the dump ─▶ load the backlog ─▶ data is ready
+//   [lock nodes.conf] ─▶ lock the dump ─▶ [read nodes.conf] ─┬─▶ [read the life] ─▶ load the log or the dump ─▶ backlog ─▶ ready
 //                                                            └─▶ [TLS ─▶ open the bus] ─▶ load users ─▶ TLS ─▶ open the ports
 //
 // The role is known before data is loaded: a replica must neither expire keys by itself nor begin a replication history. Ports are opened
@@ -29,6 +29,7 @@ internal sealed class Startup(
         LockDump,
         ReadClusterConfig,
         RoleIsKnown,
+        ReadLife,
         LoadLog,
         LoadDump,
         LoadBacklog,
@@ -56,6 +57,7 @@ internal sealed class Startup(
             case Step.ReadClusterConfig: cluster!.ReadConfig(Then(Step.RoleIsKnown)); break;
             case Step.RoleIsKnown: Fork(); break;
 
+            case Step.ReadLife: storage.LifeFile.Load(Then(FirstOfData)); break;
             case Step.LoadLog: storage.Persistence.LoadLog(Loaded); break;
             case Step.LoadDump: storage.Persistence.LoadDump(place => Loaded(place)); break;
             case Step.LoadBacklog: new BacklogFile(node, storage).Load(_place, LoadedBacklog); break;
@@ -73,7 +75,7 @@ internal sealed class Startup(
     private void Fork()
     {
         if (cluster is null) Run(Step.LoadUsers);
-        Run(FirstOfData);
+        Run(Step.ReadLife);
         if (cluster is not null) Run(Step.AwaitTlsForBus);
     }
 

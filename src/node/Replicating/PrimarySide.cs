@@ -81,6 +81,9 @@ public sealed class PrimarySide : IReplicaSessions
 
     internal MonotonicMs NextWake => Table.AnyWaits() ? _node.Now.Monotonic + CheckMs : new MonotonicMs(long.MaxValue);
 
+    private int GoodReplicas =>
+        _replication.Member.InSyncReplicas ?? Table.CountGood(_node.Now.Monotonic, _node.Options.MinReplicasMaxLagSeconds);
+
     /// <summary>The replica of a session; created when it first sends REPLCONF or PSYNC.</summary>
     internal Replica Of(Session session)
     {
@@ -93,6 +96,11 @@ public sealed class PrimarySide : IReplicaSessions
     /// <summary>The replica of a session, or null.</summary>
     internal Replica? Find(Session session) => _bySession.TryGetValue(session.Id, out (Replica Replica, Session Session) known)
         ? known.Replica : null;
+
+    /// <summary>Whether <see cref="TryContinue"/> would succeed.</summary>
+    internal bool CanContinue(Replica replica, ReadOnlySpan<byte> id, ReplicationOffset asked) =>
+        HexId.TryParse(id, out HexId parsed) && _replication.History.Contains(new ReplicationId(parsed), asked)
+        && CanFeed(replica, asked + -1);
 
     /// <summary>Tries a partial resynchronization from offset <paramref name="asked"/> of history <paramref name="id"/>.</summary>
     internal bool TryContinue(Session session, ReadOnlySpan<byte> id, ReplicationOffset asked)
@@ -116,8 +124,7 @@ public sealed class PrimarySide : IReplicaSessions
         }
 
         var from = new ReplicationOffset(asked.Value - 1);
-        // What is kept for a slower replica is good for every other one.
-        if (_replication.Backlog is not { } backlog || !backlog.Keeps(from) || !Reach(replica).KnowsAll(backlog, from))
+        if (_replication.Backlog is not { } backlog || !CanFeed(replica, from))
         {
             Log($"Unable to partial resync with replica {Name(replica)} for lack of backlog (Replica request was: {asked}).");
             _node.Statistics.RefusedPartialSyncs++;
@@ -128,7 +135,7 @@ public sealed class PrimarySide : IReplicaSessions
         Join(session, replica, ReplicaStage.Online);
         replica.Position = replica.Acknowledged = from;
         replica.AcknowledgedAt = _node.Now.Monotonic;
-        string reply = replica.Has(ReplicaCapabilities.SecondHistory) ? $"+CONTINUE {history.Id}\r\n" : "+CONTINUE\r\n";
+        string reply = replica.Has(ReplicaCapabilities.SecondHistory) ? $"+CONTINUE {history.Id}{replica.Admission}\r\n" : "+CONTINUE\r\n";
         session.Link!.Output.Write(Encoding.ASCII.GetBytes(reply));
         Log($"Partial resynchronization request from {Name(replica)} accepted. Sending {backlog.End - from} bytes of backlog starting " +
             $"from offset {asked}.");
@@ -137,6 +144,10 @@ public sealed class PrimarySide : IReplicaSessions
         CountGood();
         return true;
     }
+
+    // What is kept for a slower replica is good for every other one.
+    private bool CanFeed(Replica replica, ReplicationOffset from) => _replication.Backlog is { } backlog && backlog.Keeps(from)
+        && Reach(replica).KnowsAll(backlog, from) && _replication.Member.WillKnowTerm(replica, from);
 
     /// <summary>Queues a replica for a snapshot.</summary>
     internal void AwaitSnapshot(Session session, bool old)
@@ -194,6 +205,13 @@ public sealed class PrimarySide : IReplicaSessions
                 _serving.Sessions.Close(known.Session, CloseMode.AfterFlush);
     }
 
+    /// <summary>Closes the earlier links of a member of a durable shard, which has opened another.</summary>
+    internal void DropLinksOf(NodeId member)
+    {
+        foreach (Replica replica in new List<Replica>(Table.All))
+            if (replica.Claim?.Member.Node == member) _serving.Sessions.Close(_bySession[replica.Number].Session, CloseMode.Now);
+    }
+
     internal void Tick()
     {
         if (MayBegin || Table.AnyWaits()) BeginSnapshot();
@@ -228,7 +246,7 @@ public sealed class PrimarySide : IReplicaSessions
         }
 
         // Without a backlog the offset would stand still, and after a restart a replica of the cluster would seem to have more.
-        if (Table.Count > 0 || _replication.ExpectedReplicas > 0) NoReplicasSince = now;
+        if (Table.Count > 0 || _replication.ExpectedReplicas > 0 || _node.IsDurableMember) NoReplicasSince = now;
         long ttlMs = _node.Options.BacklogTtlSeconds * 1000L;
         if (_replication.Backlog is not null && !_replication.IsReplica && ttlMs > 0 && now - NoReplicasSince > ttlMs)
         {
@@ -250,7 +268,7 @@ public sealed class PrimarySide : IReplicaSessions
         // In Valkey, those that still lack the stream on their second connection. Hexad nodes have one for both.
         text.Line("replicas_waiting_psync", 0);
         if (options.MinReplicasToWrite > 0 && options.MinReplicasMaxLagSeconds > 0)
-            text.Line("min_slaves_good_slaves", Table.CountGood(now, options.MinReplicasMaxLagSeconds));
+            text.Line("min_slaves_good_slaves", GoodReplicas);
         int index = 0;
         foreach (Replica replica in Table.All)
         {
@@ -303,7 +321,7 @@ public sealed class PrimarySide : IReplicaSessions
     {
         NodeOptions options = _node.Options;
         bool few = options.MinReplicasToWrite > 0 && options.MinReplicasMaxLagSeconds > 0 && !_replication.IsReplica
-            && Table.CountGood(_node.Now.Monotonic, options.MinReplicasMaxLagSeconds) < options.MinReplicasToWrite;
+            && GoodReplicas < options.MinReplicasToWrite;
         _node.Set(NodeConditions.FewReplicas, few);
     }
 
@@ -431,7 +449,8 @@ public sealed class PrimarySide : IReplicaSessions
             replica.Stage = ReplicaStage.ReceivingSnapshot;
             replica.Position = _replication.Offset;
             if (!replica.Has(ReplicaCapabilities.Sync))
-                session.Link!.Output.Write(Encoding.ASCII.GetBytes($"+FULLRESYNC {_replication.History.Id} {_replication.Offset}\r\n"));
+                session.Link!.Output.Write(Encoding.ASCII.GetBytes(
+                    $"+FULLRESYNC {_replication.History.Id} {_replication.Offset}{replica.Admission}\r\n"));
             _serving.Commit.Send(session.Link!);
         }
 
@@ -455,7 +474,10 @@ public sealed class PrimarySide : IReplicaSessions
         }
 
         session.Link.WantsDrained = replica.Position < backlog.End;
-        if (!output.IsEmpty) _serving.Commit.SendStream(session.Link);
+        if (output.IsEmpty) return;
+        // In a durable shard, replies wait for this node's file as for any member's, so that all of them can write at the same time.
+        if (replica.IsAdmitted && _node.IsDurableMember) _serving.Commit.SendIndependent(session.Link);
+        else _serving.Commit.SendStream(session.Link);
     }
 
     private void Trim() => _replication.Backlog?.Trim(Table.SlowestReader(_replication.Backlog.End));

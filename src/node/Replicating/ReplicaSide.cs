@@ -66,6 +66,10 @@ public sealed class ReplicaSide : ILinkOwner, IStreamTarget
     private const int RetryMs = 1000;
     private const int FastRetries = 8;
 
+    // A member of a durable shard is often refused until a record is decided.
+    private const int MemberRetryMs = 50;
+    private const int MemberRetries = 40;
+
     // Long enough for two SYN packets, which TCP sends a second apart. The third would follow two seconds later; a new connection is
     // faster.
     private const int ConnectTimeoutMs = 2000;
@@ -99,6 +103,7 @@ public sealed class ReplicaSide : ILinkOwner, IStreamTarget
     private long _lastLinkNumber;
     private readonly StreamErrors _errors;
     private bool _primaryIsOld;
+    private bool _isAdmitted;
     private readonly FullCopies _copies = new();
     private int? _missingDatabase;
     private long _changesBeforeTransaction;
@@ -132,6 +137,9 @@ public sealed class ReplicaSide : ILinkOwner, IStreamTarget
 
     /// <summary>Whether the node receives the replication stream.</summary>
     public bool IsLinkUp => Stage == FollowStage.Connected;
+
+    /// <summary>Whether it receives the stream as a member of a durable shard, whose confirmations count.</summary>
+    internal bool IsAdmitted => _isAdmitted && IsLinkUp;
 
     /// <summary>Whether the node receives the stream and the last ping is not overdue.</summary>
     public bool IsInTouch => IsLinkUp && _node.Now.Monotonic - _lastInteraction <= Options.ReplPingPeriodSeconds * 1000L + PingSlackMs;
@@ -207,6 +215,21 @@ public sealed class ReplicaSide : ILinkOwner, IStreamTarget
         Port = 0;
     }
 
+    /// <summary>The node has joined or left a durable shard: what it has said in a handshake no longer holds.</summary>
+    internal void MembershipChanged()
+    {
+        _isAdmitted = false;
+        if (Stage == FollowStage.Handshake) Reconnect();
+    }
+
+    /// <summary>Ends the stream or the handshake, and connects again. A snapshot that is on its way goes on.</summary>
+    internal void Reconnect()
+    {
+        if (Stage is not (FollowStage.Handshake or FollowStage.Connected) && !IsCatchingUp) return;
+        Disconnect();
+        Fail("");
+    }
+
     /// <summary>The node has loaded its own data, or there was none: the first attempt may begin.</summary>
     internal void DataIsReady()
     {
@@ -270,7 +293,8 @@ public sealed class ReplicaSide : ILinkOwner, IStreamTarget
     {
         if (_link is null || !IsLinkUp || _primaryIsOld) return;
         _acknowledgement.Clear();
-        _acknowledgement.Begin(_storage.Aof.IsComplete ? 5 : 3);
+        bool confirms = _replication.Member.TryConfirm();
+        _acknowledgement.Begin((_storage.Aof.IsComplete ? 5 : 3) + (confirms ? 4 : 0));
         _acknowledgement.Add("REPLCONF"u8);
         _acknowledgement.Add("ACK"u8);
         _acknowledgement.Add(_replication.Offset.Value);
@@ -280,6 +304,7 @@ public sealed class ReplicaSide : ILinkOwner, IStreamTarget
             _acknowledgement.Add(_storage.Aof.Writer.SyncedOffset.Value);
         }
 
+        if (confirms) _replication.Member.AddConfirmation(_acknowledgement);
         _link.Output.Write(_acknowledgement.Bytes);
         _serving.Commit.Send(_link);
     }
@@ -300,7 +325,10 @@ public sealed class ReplicaSide : ILinkOwner, IStreamTarget
         _handshake = new Handshake(new Introduction(
             Options.MasterUser ?? "", Options.MasterAuth ?? "", port, Options.ReplicaAnnounceIp ?? "",
             canContinue ? history.Id : default, history.Offset + 1, long.MaxValue,
-            PrimaryId, _replication.Failover.Asks));
+            PrimaryId, _replication.Failover.Asks)
+        {
+            Claim = _replication.Member.Claim,
+        });
         _handshake.Begin();
         SendHandshake();
     }
@@ -400,6 +428,7 @@ public sealed class ReplicaSide : ILinkOwner, IStreamTarget
     public void Applied(ReadOnlySpan<byte> unit)
     {
         _replication.Append(unit);
+        if (TermMarker.TryRead(unit, out TermMarker marker)) _replication.History.Marker = marker;
         if (_serving.KeyWaits.IsHeld) EndTransaction();
     }
 
@@ -415,7 +444,7 @@ public sealed class ReplicaSide : ILinkOwner, IStreamTarget
     // node after a restart, nor another replica after a failover.
     private void LeaveHistoryIfChanged(long changesBefore)
     {
-        if (_serving.Services.Changes != changesBefore) _replication.ChangeHistory();
+        if (_serving.Services.Changes != changesBefore) _replication.History.Renew(_node.SeededRandom);
     }
 
     /// <summary>The state as ROLE shows it.</summary>
@@ -459,12 +488,13 @@ public sealed class ReplicaSide : ILinkOwner, IStreamTarget
     }
 
     /// <summary>The snapshot has been loaded; the stream follows.</summary>
-    internal void SnapshotLoaded(ReplicationId history, ReplicationOffset offset, int streamDatabase)
+    internal void SnapshotLoaded(ReplicationId history, ReplicationOffset offset, int streamDatabase, TermMarker marker)
     {
         _intake = null;
         _copies.Completed();
         Log("MASTER <-> REPLICA sync: Finished with success");
-        _replication.Adopt(history, offset);
+        _replication.Adopt(history, offset, marker);
+        _replication.Member.DataReplaced(isLoaded: true);
         StreamDatabase = streamDatabase;
         if (_link is not null)
         {
@@ -501,6 +531,12 @@ public sealed class ReplicaSide : ILinkOwner, IStreamTarget
 
     private void Connect()
     {
+        if (_replication.Member.IsStopped)
+        {
+            _retryAt = _node.Now.Monotonic + FastRetryMs;
+            return;
+        }
+
         if (!_storage.Persistence.IsReady || IsCatchingUp || !_tls.IsReady) return;
         _attempts++;
         _readingStopped = false;
@@ -526,6 +562,7 @@ public sealed class ReplicaSide : ILinkOwner, IStreamTarget
         foreach (string remark in _handshake.Warnings) Log(remark);
         _handshake.Warnings.Clear();
         SendHandshake();
+        _isAdmitted = _handshake.IsOfMember;
         switch (outcome)
         {
             case HandshakeOutcome.Continues:
@@ -675,6 +712,7 @@ public sealed class ReplicaSide : ILinkOwner, IStreamTarget
         if (applier.Fault.Length == 0 || !ReferenceEquals(applier, _applier)) return;
         EndSpool();
         Refuse(applier.Fault, "== CRITICAL == This replica cannot continue the stream of its master, and will copy all data: ");
+        _replication.Member.DataDiffers("a command of its primary has failed");
     }
 
     private static Session AsPrimary(Session session)
@@ -719,6 +757,7 @@ public sealed class ReplicaSide : ILinkOwner, IStreamTarget
         {
             0 => 0,
             <= 2 => FirstRetryMs,
+            <= MemberRetries when _replication.Member.IsJoined => MemberRetryMs,
             <= FastRetries => FastRetryMs,
             _ => RetryMs,
         };

@@ -98,7 +98,9 @@ public static class ReplicationCommands
         }
 
         PrimarySide primary = replication.Primary;
-        if (!primary.TryContinue(session, call[1], new ReplicationOffset(offset))) primary.AwaitSnapshot(session, old: false);
+        var next = new ReplicationOffset(offset);
+        if (replication.Member.Refusal(primary.Of(session), call[1], next) is { } refusal) call.Reply.Error(refusal);
+        else if (!primary.TryContinue(session, call[1], next)) primary.AwaitSnapshot(session, old: false);
     }
 
     [Command("SYNC", arity: 1, Flags.Admin | Flags.NoScript | Flags.NoAsyncLoading | Flags.NoMulti, Group.Server, since: "1.0.0",
@@ -333,6 +335,7 @@ public static class ReplicationCommands
     {
         node.Host.Log(LogLevel.Warning, $"Failover request received for replid {Encoding.Latin1.GetString(call[1])}.");
         if (!replication.IsReplica) return Refuse(ref call, "ERR PSYNC FAILOVER can't be sent to a master."u8);
+        if (node.IsDurableMember) return Refuse(ref call, "ERR PSYNC FAILOVER is not allowed in a durable shard. Use CLUSTER FAILOVER."u8);
         if (!HexId.TryParse(call[1], out HexId id) || new ReplicationId(id) != replication.History.Id)
             return Refuse(ref call, "ERR PSYNC FAILOVER replid must match my replid."u8);
         replication.Lead();
@@ -386,6 +389,7 @@ public static class ReplicationCommands
                 if (hasFile && NumberText.TryInt64(call[4], out long synced))
                     replication.Primary.Of(session).Synced = new ReplicationOffset(synced);
                 replication.Primary.Acknowledge(session, new ReplicationOffset(acknowledged));
+                replication.Member.ReadConfirmation(replication.Primary.Of(session), call.Arguments);
             }
 
             return false;
@@ -448,6 +452,8 @@ public static class ReplicationCommands
         else if (Ascii.EqualsIgnoreCase(value, "rdb-channel-repl")) replica.Capabilities |= ReplicaCapabilities.RdbChannel;
         else if (value.StartsWith("spool="u8) && NumberText.TryInt64(value[6..], out long spool))
             replica.SpoolBytes = Math.Max(0, spool);
+        else if (value.StartsWith("member="u8) && !replica.IsCounted)
+            replica.Claim = MemberClaim.Parse(Encoding.Latin1.GetString(value[7..]));
         else if (value.StartsWith("node="u8) && replication.Shard?.NodeId is { } mine && !Ascii.Equals(value[5..], mine))
             return Refuse(ref call, Encoding.ASCII.GetBytes($"WRONGNODE This is node {mine}"));
         return true;

@@ -39,6 +39,7 @@ public sealed class ReplicationModule : IModule, IDataHistory, IMemoryUser
         History = new ReplicationHistory(node.SeededRandom);
         Primary = new PrimarySide(node, serving, storage, this);
         Replica = new ReplicaSide(node, serving, tls, functions, scripts, storage, this);
+        Member = new ShardMember(node, storage, this);
         Waits = new WaitTable(node, serving, storage, this);
         Failover = new PlannedFailover(node, serving, this);
         serving.Sinks.Add(new BacklogSink(this));
@@ -53,6 +54,8 @@ public sealed class ReplicationModule : IModule, IDataHistory, IMemoryUser
 
     void IDataHistory.LogAdvanced() => Waits.Acknowledged();
 
+    void IDataHistory.Reloading() => Member.DataDiffers("its data is loaded again");
+
     /// <summary>The replication ID and offset of the data.</summary>
     public ReplicationHistory History { get; }
 
@@ -64,6 +67,9 @@ public sealed class ReplicationModule : IModule, IDataHistory, IMemoryUser
 
     /// <summary>The primary of this node.</summary>
     public ReplicaSide Replica { get; }
+
+    /// <summary>This node as a member of a durable shard.</summary>
+    public ShardMember Member { get; }
 
     /// <summary>Clients in WAIT.</summary>
     public WaitTable Waits { get; }
@@ -94,7 +100,10 @@ public sealed class ReplicationModule : IModule, IDataHistory, IMemoryUser
 
     /// <summary>Where the data is in the replication history; without an id if no other node can know it.</summary>
     public ReplicationPlace Place =>
-        new(Backlog is null ? default : History.Id, History.Offset, Math.Max(0, IsReplica ? Replica.StreamDatabase : StreamDatabase));
+        new(Backlog is null ? default : History.Id, History.Offset, Math.Max(0, IsReplica ? Replica.StreamDatabase : StreamDatabase))
+        {
+            Member = Backlog is null ? default : Member.Note,
+        };
 
     /// <summary>The state that the cluster needs.</summary>
     public ReplicationStatus Status => new(
@@ -145,6 +154,7 @@ public sealed class ReplicationModule : IModule, IDataHistory, IMemoryUser
     public void EndBatch()
     {
         Replica.EndBatch();
+        Member.EndBatch();
         Waits.EndBatch();
         Primary.EndBatch();
     }
@@ -156,9 +166,25 @@ public sealed class ReplicationModule : IModule, IDataHistory, IMemoryUser
     public void Follow(string address, int port, string id = "")
     {
         if (IsReplica && Replica.Host == address && Replica.Port == port && Replica.PrimaryId == id) return;
+        if (!_node.Options.ClusterEnabled) _node.Options.ReplicaOf = ReplicaSource.To(address, port);
+        BecomeReplica();
+        // The replicas of a replica stay connected: if the new primary continues the same history, they notice nothing.
+        Replica.Follow(address, port, id);
+    }
+
+    /// <summary>Makes the node a replica without a primary and without replicas.</summary>
+    internal void Detach()
+    {
+        BecomeReplica();
+        Primary.DropAll();
+        Replica.Stop();
+        Replica.SetStale();
+    }
+
+    private void BecomeReplica()
+    {
         bool wasPrimary = !IsReplica;
         IsReplica = true;
-        if (!_node.Options.ClusterEnabled) _node.Options.ReplicaOf = ReplicaSource.To(address, port);
         _node.Set(NodeConditions.Replica, true);
         _node.Set(NodeConditions.FewReplicas, false);
         if (wasPrimary)
@@ -168,15 +194,17 @@ public sealed class ReplicationModule : IModule, IDataHistory, IMemoryUser
             NeedBacklog();
             Primary.DropAll();
         }
-
-        // The replicas of a replica stay connected: if the new primary continues the same history, they notice nothing.
-        Replica.Follow(address, port, id);
     }
 
-    /// <summary>Makes the node a primary, with the data that it has.</summary>
+    /// <summary>Makes the node a primary, with the data that it has. A member of a durable shard becomes one only with a term.</summary>
     public void Lead()
     {
-        if (!IsReplica) return;
+        if (IsReplica && !Member.IsJoined) BeginHistory();
+    }
+
+    /// <summary>Continues the history as its primary, under a new replication ID.</summary>
+    internal void BeginHistory()
+    {
         Replica.Stop();
         IsReplica = false;
         if (!_node.Options.ClusterEnabled) _node.Options.ReplicaOf = ReplicaSource.None;
@@ -203,7 +231,11 @@ public sealed class ReplicationModule : IModule, IDataHistory, IMemoryUser
     }
 
     /// <summary>Starts another replication history, which no other node can continue.</summary>
-    public void ChangeHistory() => History.Renew(_node.SeededRandom);
+    public void ChangeHistory()
+    {
+        History.Renew(_node.SeededRandom);
+        Member.DataDiffers("its replication ID has been changed");
+    }
 
     /// <summary>Creates the backlog if there is none; true if it did.</summary>
     internal bool NeedBacklog()
@@ -222,10 +254,11 @@ public sealed class ReplicationModule : IModule, IDataHistory, IMemoryUser
     }
 
     /// <summary>The data is now that of this offset of this history. The old backlog is useless.</summary>
-    internal void Adopt(ReplicationId id, ReplicationOffset offset)
+    internal void Adopt(ReplicationId id, ReplicationOffset offset, TermMarker marker)
     {
         _historyIsFromFile = false;
         History.Adopt(id, offset);
+        History.Marker = marker;
         Backlog?.Dispose();
         Backlog = new Backlog(offset, _node.Options.BacklogSizeBytes);
     }
@@ -240,14 +273,17 @@ public sealed class ReplicationModule : IModule, IDataHistory, IMemoryUser
         Backlog = null;
         History.Adopt(new ReplicationId(_node.SeededRandom.Id()), default);
         Replica.DataIsGone();
+        Member.DataReplaced(isLoaded: false);
         _storage.Persistence.DataIsGone();
     }
 
     /// <summary>A primary has saved its data and ends: replicas that are behind will need the end of the stream.</summary>
     public void SaveBacklog(Action then)
     {
-        if (IsReplica || Backlog is null or { Length: 0 }) then();
-        else new BacklogFile(_node, _storage).Save(Backlog, Place, then);
+        // Any member of a durable shard may be the next primary.
+        bool isNeeded = !IsReplica || (Member.IsStopped && Replica.Stage is FollowStage.None or FollowStage.Waits);
+        if (!isNeeded || Backlog is null or { Length: 0 }) then();
+        else new BacklogFile(_node, _storage).Save(Backlog, Place with { Member = default }, then);
     }
 
     /// <summary>Appends bytes to the stream.</summary>
@@ -292,6 +328,7 @@ public sealed class ReplicationModule : IModule, IDataHistory, IMemoryUser
             ReplicationId = place.Id,
             ReplicationOffset = place.Offset,
             StreamDatabase = place.Database,
+            Member = place.Member.Text,
         };
     }
 
@@ -330,7 +367,7 @@ public sealed class ReplicationModule : IModule, IDataHistory, IMemoryUser
         if (!place.Id.IsNone && Backlog is null or { Length: 0 } && !Replica.HasSynchronised)
         {
             // Data beyond the place is in no history that others know. The offset still shows that a stale replica has less.
-            Adopt(place.IsPassed ? History.Id : place.Id, place.Offset);
+            Adopt(place.IsPassed ? History.Id : place.Id, place.Offset, place.IsPassed ? default : place.Member.Marker);
             if (saved is not null) (Backlog, saved) = (saved, Backlog);
             (_historyIsFromFile, _loaded) = (!place.IsPassed, place);
             Replica.StreamDatabase = place.Database;
@@ -338,6 +375,7 @@ public sealed class ReplicationModule : IModule, IDataHistory, IMemoryUser
         }
 
         saved?.Dispose();
+        Member.DataIsReady(place);
         Replica.DataIsReady();
     }
 }

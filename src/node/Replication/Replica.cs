@@ -73,6 +73,9 @@ public sealed class Replica(long number)
     /// <summary>Whether this node has admitted it as a member: only then do its confirmations count.</summary>
     public bool IsAdmitted { get; set; }
 
+    /// <summary>What the reply to its PSYNC ends with.</summary>
+    public string Admission => IsAdmitted ? " " + MemberClaim.Admitted : "";
+
     /// <summary>Its version; empty if it has not announced one.</summary>
     public string Version { get; set; } = "";
 

@@ -172,6 +172,8 @@ internal sealed class ServerLibrary
         long target = IsNumber(call[1]) ? call.Integer(1) : 0;
         if ((target & ~(long)PropagationTarget.Both) != 0)
             return Fail(call, "Invalid replication flags. Use REPL_AOF, REPL_REPLICA, REPL_ALL or REPL_NONE.");
+        if (_node.IsDurableMember && target != (long)PropagationTarget.Both)
+            return Fail(call, "redis.set_repl() is not allowed in a durable shard: every write must reach all members.");
         Running(call).Target = (PropagationTarget)target;
         return call.Return();
     }

@@ -168,7 +168,7 @@ public sealed class Eviction(NodeState node, ServingModule serving)
     // A replica follows its primary, and during a pause nothing may change.
     private bool MayEvict =>
         serving.Pause.Scope == PauseScope.None
-            && ((node.Conditions & (uint)NodeConditions.Replica) == 0 || !node.Options.ReplicaIgnoreMaxMemory);
+            && ((node.Conditions & (uint)NodeConditions.Replica) == 0 || !(node.Options.ReplicaIgnoreMaxMemory || node.IsDurableMember));
 
     private long SliceUs
     {

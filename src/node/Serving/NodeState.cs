@@ -73,6 +73,12 @@ public sealed class NodeState
     /// <summary>Whether data is being loaded, from files or from the primary.</summary>
     public bool IsLoading => (Conditions & (uint)(NodeConditions.Loading | NodeConditions.LoadingStaging)) != 0;
 
+    /// <summary>Whether the node is a member of a durable shard: then nothing but the stream may change its data.</summary>
+    public bool IsDurableMember { get; set; }
+
+    /// <summary>Whether clients cannot write to it while it is a replica.</summary>
+    public bool IsReadOnlyAsReplica => Options.ReplicaReadOnly || IsDurableMember;
+
     /// <summary>Whether clients can connect.</summary>
     public bool IsListening { get; set; }
 

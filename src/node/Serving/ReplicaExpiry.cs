@@ -22,7 +22,7 @@ public sealed class ReplicaExpiry(NodeState node, ServingModule serving)
     /// <summary>A key has changed: tracks it if it has an expiration time and the change did not come from the primary.</summary>
     public void KeyChanged(Database db, ReadOnlySpan<byte> key)
     {
-        if ((node.Conditions & (uint)NodeConditions.Replica) == 0 || node.Options.ReplicaReadOnly) return;
+        if ((node.Conditions & (uint)NodeConditions.Replica) == 0 || node.IsReadOnlyAsReplica) return;
         if (serving.Dispatcher.Running is not { } session || (session.Flags & SessionFlags.Primary) != 0) return;
         EntryRef entry = db.PeekRaw(key);
         if (!entry.Found || !entry.HasExpiry) return;

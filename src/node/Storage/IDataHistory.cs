@@ -18,6 +18,9 @@ public interface IDataHistory
     /// <summary>The metadata for an RDB file of the current data.</summary>
     RdbFacts DescribeData();
 
+    /// <summary>The data is about to be loaded from files again, while the node runs.</summary>
+    void Reloading();
+
     /// <summary>A snapshot has ended: another one may begin.</summary>
     void SnapshotOver();
 

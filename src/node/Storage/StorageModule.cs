@@ -13,6 +13,7 @@ public sealed class StorageModule
         TemporaryFiles = new TemporaryFiles(node);
         Persistence = new PersistenceModule(node, serving, functions, this);
         Aof = new AofModule(node, serving, functions, this);
+        LifeFile = new LifeFile(node, this);
     }
 
     /// <summary>Files that are locked for this node.</summary>
@@ -26,6 +27,9 @@ public sealed class StorageModule
 
     /// <summary>The append-only file.</summary>
     public AofModule Aof { get; }
+
+    /// <summary>The life of a member of a durable shard.</summary>
+    public LifeFile LifeFile { get; }
 
     /// <summary>The replication history of the data.</summary>
     public IDataHistory DataHistory { get; set; } = null!;

@@ -68,6 +68,9 @@ internal static class DebugCommands
             case "listpack" when call.Count == 3: DebugStructures.ShowPack(ref call, session, node.State); break;
             case "quicklist" when call.Count <= 4: DebugStructures.ShowList(ref call, session, node.State); break;
             case "sdslen" when call.Count == 3: Lengths(ref call); break;
+            case "populate" or "replicate" when node.State.IsDurableMember:
+                call.Reply.Error("ERR This would make the members of a durable shard differ."u8);
+                break;
             case "populate" when call.Count <= 5: Populate(ref call); break;
             case "protocol" when call.Count == 3: Protocol(ref call); break;
             case "sleep" when call.Count == 3: Sleep(ref call, session, node); break;

@@ -82,6 +82,7 @@ public sealed class RdbEncoder
             Aux("repl-stream-db"u8, facts.StreamDatabase);
             Aux("repl-id"u8, id);
             Aux("repl-offset"u8, facts.ReplicationOffset.Value);
+            if (facts.Member.Length > 0) Aux("hexad-member"u8, System.Text.Encoding.Latin1.GetBytes(facts.Member));
         }
 
         Aux("aof-base"u8, facts.IsAofBase ? 1 : 0);

@@ -28,6 +28,9 @@ public sealed class RdbFacts
     /// <summary>Whether the file has a replication id and offset.</summary>
     public bool HasReplication => !ReplicationId.IsNone;
 
+    /// <summary>The term and the life of the data, if a member of a durable shard wrote it (<c>hexad-member</c>); else empty.</summary>
+    public string Member { get; set; } = "";
+
     /// <summary>Whether it is the base file of an append-only log (<c>aof-base</c>).</summary>
     public bool IsAofBase { get; set; }
 
@@ -36,6 +39,7 @@ public sealed class RdbFacts
         bool isNumber = NumberText.TryInt64(value, out long number);
         if (name.SequenceEqual("redis-ver"u8) || name.SequenceEqual("valkey-ver"u8)) ServerVersion = Encoding.Latin1.GetString(value);
         else if (name.SequenceEqual("repl-id"u8) && HexId.TryParse(value, out HexId id)) ReplicationId = new ReplicationId(id);
+        else if (name.SequenceEqual("hexad-member"u8)) Member = Encoding.Latin1.GetString(value);
         else if (!isNumber) return;
         else if (name.SequenceEqual("ctime"u8)) CreatedAtSeconds = number;
         else if (name.SequenceEqual("used-mem"u8)) UsedMemoryBytes = number;

@@ -86,7 +86,7 @@ public sealed class Refusals(NodeState node)
         RefusalCause.Snapshot => SnapshotFailed,
         RefusalCause.Log => $"MISCONF Errors writing to the AOF file: {LogError}",
         RefusalCause.Replicas => Text(ErrorReplies.NoReplicas),
-        RefusalCause.Role => node.Options.ReplicaReadOnly ? Text(ErrorReplies.ReadOnlyReplica) : null,
+        RefusalCause.Role => node.IsReadOnlyAsReplica ? Text(ErrorReplies.ReadOnlyReplica) : null,
         _ => throw new ArgumentOutOfRangeException(nameof(cause)),
     };
 }

@@ -22,6 +22,7 @@ internal sealed class AofFiles(NodeState node, StorageModule storage, Action whe
     private int _manifestsInProgress;
     private bool _hasFailed;
     private bool _isDeleting;
+    private (AofManifest? Manifest, string Directory, string? Path) _last;
 
     /// <summary>The manifest, which may be on its way to the disk.</summary>
     public AofManifest Manifest { get; private set; } = AofManifest.Empty;
@@ -37,6 +38,17 @@ internal sealed class AofFiles(NodeState node, StorageModule storage, Action whe
 
     /// <summary>The path of the manifest, whose lock the node holds while it uses the folder.</summary>
     public string ManifestPath => PathOf(node.Options.AppendFileName + ".manifest");
+
+    /// <summary>The path of the last increment in the manifest, or null. A member of a durable shard asks in every iteration.</summary>
+    public string? LastIncrementPath
+    {
+        get
+        {
+            if (!ReferenceEquals(_last.Manifest, Manifest) || _last.Directory != node.Options.Directory)
+                _last = (Manifest, node.Options.Directory, Manifest.LastIncrement is { } last ? PathOf(last.Name) : null);
+            return _last.Path;
+        }
+    }
 
     /// <summary>The next increment. The number of a file that may still have to be deleted is not used again.</summary>
     public AofFile NextIncrement

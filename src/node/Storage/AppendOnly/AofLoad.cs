@@ -5,7 +5,8 @@
 //
 // Transactions are applied when they are complete. What is incomplete at the end of the last file can be cut off. Zeros at the end are cut
 // off as well: the power failed, and the length of the file had reached the disk before its last bytes. So is everything from
-// a hole on, if that had not been synced (AofHole).
+// a hole on, if that had not been synced (AofHole). A member of a durable shard whose life is stored also cuts off an append that lacks
+// its end (WholeAppends).
 using System;
 using System.Collections.Generic;
 using System.Text;
@@ -36,8 +37,10 @@ internal sealed class AofLoad : IStreamTarget
     private readonly RareWarnings _warnings = new();
     private AofFile? _file;
     private RdbLoad? _snapshot;
-    private StreamApplier? _commands;
+    private WholeAppends? _commands;
     private ReplicationId _history;
+    private MemberNote _member;
+    private MemberNote _announced;
     private long _offset;
     private long _zeros;
     private bool _notesSyncs;
@@ -122,9 +125,22 @@ internal sealed class AofLoad : IStreamTarget
     public void Applied(ReadOnlySpan<byte> unit)
     {
         if (unit[0] != '#') Place = Place with { IsPassed = true };
-        else if (ReplicationPlace.TryRead(unit, _history, out ReplicationPlace place)) (Place, _history) = (place, place.Id);
+        else if (ReplicationPlace.TryRead(unit, _history, out ReplicationPlace place)) Reached(place, namesId: unit.Count((byte)':') > 2);
+        else if (MemberNote.TryRead(unit, out MemberNote note)) _announced = note;
+        else if (unit.SequenceEqual(MemberNote.Cut)) Reached(Place, namesId: true);
         else _notesSyncs |= AofNotes.GreatestSynced(unit) >= 0;
     }
+
+    // The note about the member comes before the annotation with the replication id, and holds until the next one.
+    private void Reached(ReplicationPlace place, bool namesId)
+    {
+        if (namesId) _member = _announced;
+        (Place, _history, _announced) = (place with { Member = _member }, place.Id, default);
+        _commands!.Holds = MayResumeLife;
+    }
+
+    private bool MayResumeLife => _file!.Type == AofFileType.Increment && !_storage.Persistence.IsReady && !Place.IsPassed
+        && !Place.Member.Life.IsNone && Place.Member.Life == _storage.LifeFile.Life.LifeInFile;
 
     // A process that was killed leaves its last appends in the kernel's memory. Clients must not read what a power failure would take back.
     private void SyncLastFile()
@@ -205,7 +221,7 @@ internal sealed class AofLoad : IStreamTarget
 
     private void Apply(ReadOnlySpan<byte> bytes)
     {
-        _commands ??= new StreamApplier(this, isFile: true);
+        _commands ??= new WholeAppends(this) { Holds = MayResumeLife };
         // Until something follows them, these may be zeros at the end of the file.
         ReadOnlySpan<byte> text = bytes.TrimEnd((byte)0);
         int zeros = bytes.Length - text.Length;
@@ -249,6 +265,12 @@ internal sealed class AofLoad : IStreamTarget
             return;
         }
 
+        if (Position == _offset && _commands is { HeldBytes: > 0 })
+        {
+            CutEndOr(ApplyHeld);
+            return;
+        }
+
         if (Position == _offset)
         {
             LastFileBytes = _offset;
@@ -259,6 +281,13 @@ internal sealed class AofLoad : IStreamTarget
         CutEndOr(() => _whenOver($"Unexpected end of file reading the append only file {_file!.Name}. You can: 1) Make a backup of your " +
             $"AOF file, then use '{RepairCommand}'. 2) Alternatively you can set the 'aof-load-truncated' " +
             $"configuration option to yes and restart the server. The last complete command ends at byte {Position}."));
+    }
+
+    private void ApplyHeld()
+    {
+        _commands!.Release();
+        if (_commands.Fault.Length == 0) End();
+        else RefuseDamage();
     }
 
     // Files that follow have to be empty: if the power fails in the middle of a rewrite, the next file may be named and not begun. A base
@@ -282,7 +311,7 @@ internal sealed class AofLoad : IStreamTarget
 
     private void CutEnd()
     {
-        LastFileBytes = Position;
+        LastFileBytes = Position - (_commands?.HeldBytes ?? 0);
         _node.Host.Log(LogLevel.Warning, $"!!! Warning: short read while loading the AOF file {_file!.Name}!!!");
         _node.Host.Log(LogLevel.Warning, $"AOF {_file.Name} loaded anyway because aof-load-truncated is enabled");
         _node.Host.Log(LogLevel.Warning, $"Truncating the AOF {_file.Name} at offset {LastFileBytes}");

@@ -65,7 +65,7 @@ public sealed class AofModule : IModule
     public bool IsLoading => _load is not null;
 
     /// <summary>Where the loaded files end in the replication history.</summary>
-    public ReplicationPlace LoadedPlace => _load?.Place ?? default;
+    public ReplicationPlace LoadedPlace => (_load?.Place ?? default) with { IsFromLog = true };
 
     /// <summary>Whether the folder is this node's.</summary>
     public bool UsesFolder => _files.IsTaken;
@@ -271,7 +271,7 @@ public sealed class AofModule : IModule
     }
 
     // Whether the files that the manifest names lead up to this moment. After an error, they do again when there is a new base.
-    private bool LeadsHere => Writer.IsOpen && _files.Manifest.LastIncrement is { } last && Writer.Path == _files.PathOf(last.Name);
+    private bool LeadsHere => Writer.IsOpen && Writer.Path == _files.LastIncrementPath;
 
     private bool HasGrown =>
         Options.AutoRewritePercent > 0 && CurrentBytes > Options.AutoRewriteMinBytes

@@ -42,9 +42,9 @@ public sealed class AofWriter(NodeState node, ServingModule serving, StorageModu
     private int _appends;
     private bool _isRetrying;
     private MonotonicMs _syncDue;
-    private ReplicationOffset _submittedOffset;
-    private ReplicationOffset _writtenOffset;
-    private ReplicationOffset _syncedOffset;
+    private ReplicationPlace _submittedPlace;
+    private ReplicationPlace _writtenPlace;
+    private long _notedEnd;
     private ReplicationPlace _noted;
     private MonotonicMs _flushAt;
     private long _reservedTo;
@@ -80,7 +80,13 @@ public sealed class AofWriter(NodeState node, ServingModule serving, StorageModu
     public bool IsBehind => End > Safe && !HasFailed && (IsOpen || _appends + PendingSyncs > 0);
 
     /// <summary>The replication offset up to which the data is on disk.</summary>
-    public ReplicationOffset SyncedOffset => End == Synced ? storage.DataHistory.Offset : _syncedOffset;
+    public ReplicationOffset SyncedOffset => End == Synced ? storage.DataHistory.Offset : SyncedPlace.Offset;
+
+    /// <summary>The place at the end of the last append that is on disk.</summary>
+    public ReplicationPlace SyncedPlace { get; private set; }
+
+    /// <summary>Whether all commands are on disk, and after them a note with the present history, term and life.</summary>
+    public bool IsAtRest => End == Synced && !LacksNote;
 
     /// <summary>Length of the file that is written to.</summary>
     public long FileBytes { get; private set; }
@@ -115,6 +121,9 @@ public sealed class AofWriter(NodeState node, ServingModule serving, StorageModu
 
     // More for a longer file: appends that follow a reservation wait for it.
     private long ReservedAtOnce => Math.Clamp(FileBytes / 16, MinReservedBytes, MaxReservedBytes);
+
+    // A member of a durable shard cuts off what no note follows, and confirms a new term only when a note on disk names it.
+    private bool LacksNote => storage.DataHistory.Place is { Id.IsNone: false } place && (End != _notedEnd || !place.IsNamedLike(_noted));
 
     private bool SyncsEachSecond => node.Options.AppendFsync == AppendFsync.EverySecond;
 
@@ -155,15 +164,16 @@ public sealed class AofWriter(NodeState node, ServingModule serving, StorageModu
     /// <summary>An iteration has ended.</summary>
     public void EndBatch()
     {
-        if (_filling.Length == 0 || _appends > 0 || HasFailed || !IsOpen || IsDelayed()) return;
+        if (!IsOpen || (_filling.Length == 0 && !(node.IsDurableMember && LacksNote)) || _appends > 0 || HasFailed || IsDelayed()) return;
         // In the middle of a script of the primary, the replication offset is not that of the commands so far.
         if (_depth > 0 || serving.Dispatcher is { Depth: > 0, Outermost.IsClient: false }) return;
         long began = node.Host.CpuTicks();
         NotePlace();
         NoteSynced();
+        _notedEnd = End;
         (_filling, _appending) = (_appending, _filling);
         _filling.Clear();
-        _submittedOffset = storage.DataHistory.Offset;
+        _submittedPlace = storage.DataHistory.Place;
         _largestAppend = Math.Max(_largestAppend, _appending.Length);
         if (!IsShortOfSpace && FileBytes + _appending.Length + SpareBytes > _reservedTo) Reserve(_appending.Length);
         Append(_appending.Memory);
@@ -186,15 +196,15 @@ public sealed class AofWriter(NodeState node, ServingModule serving, StorageModu
         _syncDue = node.Now.Monotonic + SyncEveryMs;
         if (node.Options.NoFsyncOnRewrite && storage.Persistence.IsSnapshotting) return;
         if (PendingSyncs > 0) DelayedSyncs++;
-        else Sync(Worker.Sync, Written, _writtenOffset);
+        else Sync(Worker.Sync, Written, _writtenPlace);
     }
 
     /// <summary>Notes to which place in the replication history the data belongs, unless the file says so already.</summary>
     public void NotePlace()
     {
         ReplicationPlace place = storage.DataHistory.Place;
-        if (place.Id.IsNone || place == _noted) return;
-        place.Write(_filling, withId: place.Id != _noted.Id);
+        if (place.Id.IsNone || (place == _noted && !node.IsDurableMember)) return;
+        place.Write(_filling, withId: !place.IsNamedLike(_noted));
         _noted = place;
     }
 
@@ -325,7 +335,7 @@ public sealed class AofWriter(NodeState node, ServingModule serving, StorageModu
         _submitted += bytes.Length;
         _appends++;
         string path = Path;
-        (long end, ReplicationOffset offset) = (_submitted, _submittedOffset);
+        (long end, ReplicationPlace place) = (_submitted, _submittedPlace);
         long began = node.Host.Ticks();
         node.Host.Submit(new FileWork
         {
@@ -337,12 +347,12 @@ public sealed class AofWriter(NodeState node, ServingModule serving, StorageModu
             WhenDone = work =>
             {
                 serving.Latency.Add("aof-write", node.Host.Ticks() - began);
-                Appended((FileWork)work, path, end, offset);
+                Appended((FileWork)work, path, end, place);
             },
         });
     }
 
-    private void Appended(FileWork work, string path, long end, ReplicationOffset offset)
+    private void Appended(FileWork work, string path, long end, ReplicationPlace place)
     {
         _appends--;
         if (work.Fault != FileFault.None)
@@ -354,16 +364,16 @@ public sealed class AofWriter(NodeState node, ServingModule serving, StorageModu
 
         if (_isRetrying) HasFailed = _isRetrying = false;
         Written = end;
-        _writtenOffset = offset;
+        _writtenPlace = place;
         if (path == Path) FileBytes = work.Size;
         whenSafer();
         EndBatch();
     }
 
-    private void SyncAppended() => Sync(Worker.Log, _submitted, _submittedOffset);
+    private void SyncAppended() => Sync(Worker.Log, _submitted, _submittedPlace);
 
     /// <summary>Puts the file on disk up to a position, which the worker has reached when it comes to it.</summary>
-    private void Sync(Worker worker, long end, ReplicationOffset offset)
+    private void Sync(Worker worker, long end, ReplicationPlace place)
     {
         string path = Path;
         PendingSyncs++;
@@ -389,7 +399,7 @@ public sealed class AofWriter(NodeState node, ServingModule serving, StorageModu
                 }
 
                 if (end < Synced) return;
-                (Synced, _syncedOffset) = (end, offset);
+                (Synced, SyncedPlace) = (end, place);
                 whenSafer();
             },
         });

@@ -391,6 +391,7 @@ public sealed class PersistenceModule : IModule
 
     private void BeginLoading(bool drops)
     {
+        _storage.DataHistory.Reloading();
         _loadStartedAt = _node.Now.Monotonic;
         _node.Set(NodeConditions.Loading, true);
         if (!drops) return;

@@ -4,6 +4,7 @@ using System.Text;
 using System.Text.Unicode;
 using Hexad.Core;
 using Hexad.Persistence.Rdb;
+using Hexad.Replication;
 using Hexad.Wire.Resp;
 
 namespace Hexad.Storage;
@@ -25,8 +26,15 @@ public readonly record struct ReplicationPlace(ReplicationId Id, ReplicationOffs
     /// <summary>Whether the file has commands after this place.</summary>
     public bool IsPassed { get; init; }
 
+    /// <summary>Whether it has been read from an append-only file.</summary>
+    public bool IsFromLog { get; init; }
+
+    /// <summary>The term and the life of the data, in a durable shard.</summary>
+    public MemberNote Member { get; init; }
+
     /// <summary>The place that an RDB file names.</summary>
-    public static ReplicationPlace Of(RdbFacts facts) => new(facts.ReplicationId, facts.ReplicationOffset, facts.StreamDatabase);
+    public static ReplicationPlace Of(RdbFacts facts) =>
+        new(facts.ReplicationId, facts.ReplicationOffset, facts.StreamDatabase) { Member = MemberNote.Parse(facts.Member) };
 
     /// <summary>Reads an annotation; false if it is about something else. <paramref name="id"/> is that of the annotation before.</summary>
     public static bool TryRead(ReadOnlySpan<byte> line, ReplicationId id, out ReplicationPlace place)
@@ -40,9 +48,13 @@ public readonly record struct ReplicationPlace(ReplicationId Id, ReplicationOffs
         return true;
     }
 
+    /// <summary>Whether both belong to one history, term and life.</summary>
+    public bool IsNamedLike(in ReplicationPlace other) => Id == other.Id && Member == other.Member;
+
     /// <summary>Adds the annotation to commands for the append-only file.</summary>
     public void Write(CommandEncoder to, bool withId)
     {
+        if (withId) to.AddEncoded(Member.ToLine());
         Span<byte> line = stackalloc byte[MaxLineBytes];
         Invariant.That(Utf8.TryWrite(line, CultureInfo.InvariantCulture, $"#REPL:{Offset.Value}:{Database}", out int length));
         to.AddEncoded(line[..length]);

@@ -35,10 +35,14 @@ public sealed class StreamErrors(NodeState node, ServingModule serving, Scripts 
     /// <summary>Whether the node is shutting down because of an error: no more commands are applied.</summary>
     public bool HasPanicked { get; private set; }
 
+    // A member of a durable shard must not confirm a command that it has passed over.
+    private PropagationError Behavior => node is { IsDurableMember: true, Options.PropagationErrorBehavior: PropagationError.Ignore }
+        ? PropagationError.Resync : node.Options.PropagationErrorBehavior;
+
     /// <summary>Why the stream ends before the unit that has this command, or null.</summary>
     public string? WhyNot(in Arguments call)
     {
-        if (node.Commands.Find(call) is not null || node.Options.PropagationErrorBehavior == PropagationError.Ignore) return null;
+        if (node.Commands.Find(call) is not null || Behavior == PropagationError.Ignore) return null;
         node.Statistics.UnexpectedErrorReplies++;
         return $"Hexad does not support the command '{Encoding.Latin1.GetString(call[0])}'";
     }
@@ -114,11 +118,11 @@ public sealed class StreamErrors(NodeState node, ServingModule serving, Scripts 
         node.Statistics.UnexpectedErrorReplies++;
         string command = node.Commands.Find(call)?.FullName ?? "<unknown>";
         Log($"== CRITICAL == This replica is sending an error to its master: '-{OneLine(error)}' after processing the command '{command}'");
-        PropagationError behavior = node.Options.PropagationErrorBehavior;
+        PropagationError behavior = Behavior;
         if (behavior == PropagationError.Ignore) return null;
         string? unsupported = WhyUnsupported(node, error, call);
         // As Redis: the data of a writable replica may differ, so it continues.
-        if (!node.Options.ReplicaReadOnly) return unsupported;
+        if (!node.IsReadOnlyAsReplica) return unsupported;
         if (behavior != PropagationError.Resync)
             Panic($"This replica panicked sending an error to its master after processing the command '{command}'");
         else if (isHarmless) return null;
