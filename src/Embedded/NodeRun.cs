@@ -153,7 +153,7 @@ internal sealed class NodeRun : ILogSink
         try
         {
             node = new Node(_options, _loop, HostFacts.Entropy());
-            int code = _loop.Run(node, node.Segments);
+            int code = _loop.Run(node, node.State.Segments);
             if (code != 0) failure = new HexadException(_lastWarning);
         }
         catch (KilledException)

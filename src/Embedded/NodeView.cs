@@ -38,7 +38,7 @@ internal sealed record NodeView(HexadNode Node, NodeId Id, bool ServesSlots, ulo
             lost, OwnersOf(machine.Slots))
         {
             Primary = machine.Myself.Primary?.Id,
-            MayBeElected = !asked.Options.ClusterReplicaNoFailover,
+            MayBeElected = !asked.State.Options.ClusterReplicaNoFailover,
         };
     }
 

@@ -95,10 +95,10 @@ internal abstract class NodeTarget : FuzzTarget, IDisposable
             Must(isSame || HaveSameScores(node, key, copy), "what we dump is another value");
         }
 
-        node.Node.Databases.Validate();
+        node.Node.State.Databases.Validate();
         Must(Replies.Integer(node.Run("DEL"u8.ToArray(), key, copy)) == (dumped is null ? 0 : 2), "a key cannot be deleted");
         Must(Replies.Is(node.Run("FLUSHALL"u8.ToArray()), "+OK\r\n"), "the node cannot be emptied");
-        node.Node.Databases.Validate();
+        node.Node.State.Databases.Validate();
     }
 
     // As Redis: a score of -0 becomes 0 when a sorted set is packed.

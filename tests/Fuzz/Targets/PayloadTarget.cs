@@ -20,7 +20,7 @@ internal sealed class PayloadTarget : NodeTarget
         var dice = DiceOf(bytes);
         QuietNode node = Empty(dice);
         if (!Restore(node, bytes.ToArray())) return;
-        node.Node.Databases.Validate();
+        node.Node.State.Databases.Validate();
         byte[] digest = node.Run("DEBUG"u8.ToArray(), "DIGEST-VALUE"u8.ToArray(), "key"u8.ToArray());
         Must(Replies.Integer(node.Run("COPY"u8.ToArray(), "key"u8.ToArray(), "other"u8.ToArray())) == 1, "a restored key cannot be copied");
         Must(node.Run("DEBUG"u8.ToArray(), "DIGEST-VALUE"u8.ToArray(), "other"u8.ToArray()).AsSpan().SequenceEqual(digest),

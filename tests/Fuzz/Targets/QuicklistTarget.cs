@@ -41,7 +41,7 @@ internal sealed class QuicklistTarget : NodeTarget
         }
 
         if (!taken) return;
-        node.Node.Databases.Validate();
+        node.Node.State.Databases.Validate();
         if (code is 9 or 12 or 13) new ValueUse(node, dice).Run(10);
         else Change(node, dice);
         Finish(node);
@@ -81,7 +81,7 @@ internal sealed class QuicklistTarget : NodeTarget
             ChangeOnce(node, twin, dice);
             if (i % 3 != 2) continue;
             Must(Same(twin, Elements(node)), "a change makes another list");
-            node.Node.Databases.Validate();
+            node.Node.State.Databases.Validate();
         }
     }
 

@@ -34,7 +34,7 @@ internal sealed class QuietNode : IHost
 
         foreach (Listener listener in _listeners.ToArray()) Node.ListenerOpened(Now, listener, null);
 
-        _link = new Link(LinkKind.Client, Node.Segments)
+        _link = new Link(LinkKind.Client, Node.State.Segments)
         {
             Number = 1,
             Listener = _listeners[0],

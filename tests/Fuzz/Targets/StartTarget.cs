@@ -35,9 +35,9 @@ internal sealed class StartTarget : FuzzTarget
             return;
         }
 
-        Must(node.Persistence.IsReady, "the node neither ends nor serves");
+        Must(node.Storage.Persistence.IsReady, "the node neither ends nor serves");
         Must(Replies.Is(host.Run("PING"u8.ToArray()), "+PONG\r\n"), "the node does not answer");
-        node.Databases.Validate();
+        node.State.Databases.Validate();
     }
 
     protected override IEnumerable<byte[]> OwnSeeds()

@@ -38,7 +38,7 @@ internal sealed class StreamTarget : NodeTarget
 
         QuietNode node = Empty(dice);
         if (!Restore(node, Payload(Codes[form], bytes[1..]))) return;
-        node.Node.Databases.Validate();
+        node.Node.State.Databases.Validate();
         Change(node, dice);
         new ValueUse(node, dice).Run(12);
         Finish(node);
@@ -135,7 +135,7 @@ internal sealed class StreamTarget : NodeTarget
             for (int j = 0; j < now.Count; j++) Must(now[j] == twin[j], "a change makes other entries");
         }
 
-        node.Node.Databases.Validate();
+        node.Node.State.Databases.Validate();
     }
 
     // Both ways, which must give the same.
