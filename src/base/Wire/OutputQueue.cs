@@ -177,6 +177,28 @@ public sealed class OutputQueue(SegmentPool pool, bool isHeld = false)
         }
     }
 
+    /// <summary>Removes the data from a position on, none of which has been released, and passes its parts to a reader.</summary>
+    public void TakeBack(long position, Action<ReadOnlySpan<byte>> reader)
+    {
+        Invariant.That(!IsCut && position >= Sent && position <= Written && (position >= _releasedTo || _releasedTo == long.MaxValue));
+        long kept = Length = position - Sent;
+        Segment? next = _head;
+        _tail = null;
+        while (next is { } segment)
+        {
+            next = segment.Next;
+            int here = Within(kept, segment);
+            reader(segment.Waiting[here..]);
+            segment.Used = segment.Start + here;
+            if (kept > 0) _tail = segment;
+            else Release(segment);
+            kept -= here;
+        }
+
+        if (_tail is null) _head = null;
+        else _tail.Next = null;
+    }
+
     /// <summary>Removes all data.</summary>
     public void Clear()
     {

@@ -254,6 +254,8 @@ public sealed class Node : INode, IEngineCommands, IDisposable
         }
 
         Serving.Commit.Seal();
+        // A read without a lease has asked for a round trip.
+        if (Serving.Commit.Gate.IsOn) Replication.Primary.FeedAll();
         Serving.Commit.Release();
         _clockStarted = false;
     }

@@ -29,6 +29,7 @@ public sealed class EngineServices(NodeState node, ServingModule serving, Databa
     internal void KeyChanged(Database db, ReadOnlySpan<byte> key, Session? by)
     {
         if (node.Conditions != 0) serving.ReplicaExpiry.KeyChanged(db, key);
+        if (by is null && serving.Commit.Gate.IsOn) serving.Commit.Gate.KeyChanged(key);
         if (serving.KeyWaits.Any) serving.KeyWaits.KeyChanged(db, key);
         if (serving.Watches.Count > 0) serving.Watches.KeyChanged(db, key);
         if (serving.Tracker.IsUsed) serving.Tracker.KeyChanged(db, key, by);
@@ -50,6 +51,7 @@ public sealed class EngineServices(NodeState node, ServingModule serving, Databa
     /// <summary>Many keys have come or gone in a database, or in any if it is null; the rest of the data is still there.</summary>
     public void KeysReplaced(Database? db)
     {
+        serving.Commit.Gate.EverythingChanged();
         if (serving.KeyWaits.Any) serving.KeyWaits.DatabaseChanged(db);
         if (serving.Watches.Count > 0) serving.Watches.DatabaseChanged(db);
         if (serving.Tracker.IsUsed) serving.Tracker.DatabaseChanged();

@@ -36,6 +36,7 @@ public sealed class Statistics(int commandCount)
     public long LazyFreedObjects;
     public long QueryBufferDisconnections;
     public long OutputBufferDisconnections;
+    public long UncommittedReplies;
     public long ErrorReplies;
     public long UnexpectedErrorReplies;
     public long FullSyncs;
@@ -121,6 +122,7 @@ public sealed class Statistics(int commandCount)
         text.Line("total_writes_processed", WritesProcessed);
         text.Line("client_query_buffer_limit_disconnections", QueryBufferDisconnections);
         text.Line("client_output_buffer_limit_disconnections", OutputBufferDisconnections);
+        text.Line("uncommitted_replies", UncommittedReplies);
         text.Line("acl_access_denied_auth", DeniedAccesses[(int)Denial.Auth]);
         text.Line("acl_access_denied_cmd", DeniedAccesses[(int)Denial.Command]);
         text.Line("acl_access_denied_key", DeniedAccesses[(int)Denial.Key]);

@@ -18,6 +18,6 @@ internal static class NotDrawn
             "CLUSTER BUMPEPOCH, CLUSTER FLUSHSLOT, CLUSTER FLUSHSLOTS, CLUSTER RESET HARD, CLUSTER RESET SOFT"),
         ("Ends the server", "SHUTDOWN SAFE, SHUTDOWN FAILOVER"),
         ("Hexad loads no modules", "MODULE, MODULE HELP, MODULE LIST, MODULE LOAD, MODULE LOADEX, MODULE UNLOAD"),
-        ("Only Hexad has it", "CLUSTER REPORT"),
+        ("Only Hexad has it", "CLIENT DURABILITY, CLUSTER REPORT"),
     ];
 }

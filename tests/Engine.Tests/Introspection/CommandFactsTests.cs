@@ -15,7 +15,7 @@ namespace Hexad.Engine.Tests.Introspection;
 public sealed partial class CommandFactsTests
 {
     // What nodes tell each other for the dashboard. No other server has it.
-    private const string Own = "cluster|report";
+    private static readonly string[] Own = ["cluster|report", "client|durability"];
 
     /// <summary>Where a running node says something else than the recorded table, by command and column, with the reason.</summary>
     private static readonly (string Command, string Column)[] reasoned = [.. new CompatibilityNotes().Excuses.Select(e => (e[0], e[1]))];
@@ -42,7 +42,7 @@ public sealed partial class CommandFactsTests
         foreach (CommandFact ours in CommandFact.Told(new Conversation()).Values)
         {
             // The recorded servers run without the modules for JSON, filters and sketches.
-            if (ours.Name == Own || (ours.Group == "module" && !redis.ContainsKey(ours.Name))) continue;
+            if (Own.Contains(ours.Name) || (ours.Group == "module" && !redis.ContainsKey(ours.Name))) continue;
             if (!redis.TryGetValue(ours.Name, out CommandFact? theirs) && !valkey.TryGetValue(ours.Name, out theirs))
             {
                 wrong.Add(ours.Name + " is a command of nobody's");

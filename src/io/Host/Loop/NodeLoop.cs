@@ -104,6 +104,9 @@ public sealed class NodeLoop : IHost, IDisposable
     public long Ticks() => Clock.GetTimestamp();
 
     /// <inheritdoc/>
+    public MonotonicMs ReadClock(MonotonicMs estimate) => new(Clock.GetTimestamp() / (Clock.TimestampFrequency / 1000));
+
+    /// <inheritdoc/>
     public long CpuTicks() => HostFacts.ThreadCpuNs();
 
     /// <inheritdoc/>

@@ -149,6 +149,22 @@ internal static class ClientCommands
         Summary = "Sets whether commands from this connection leave the last access time of keys unchanged.", Complexity = "O(1)")]
     internal static void NoTouch(ref CommandContext call, Session session) => Switch(ref call, session, SessionFlags.NoTouch);
 
+    [Command("CLIENT|DURABILITY", arity: 3, Flags.NoScript | Flags.Loading | Flags.Stale, Group.Connection, since: "8.4.0",
+        syntax: "enabled:(ON | OFF)",
+        Summary = "Sets whether replies to this connection wait for the in-sync members of a durable shard.", Complexity = "O(1)")]
+    internal static void Durability(ref CommandContext call, Session session)
+    {
+        if (call.IsKeyword(2, "ON"u8)) session.Flags &= ~SessionFlags.SkipsCommit;
+        else if (call.IsKeyword(2, "OFF"u8)) session.Flags |= SessionFlags.SkipsCommit;
+        else
+        {
+            call.Reply.Error(ErrorReplies.Syntax);
+            return;
+        }
+
+        call.Reply.Ok();
+    }
+
     [Command("CLIENT|CAPA", arity: -3, Flags.NoScript | Flags.Loading | Flags.Stale | Flags.AllowBusy, Group.Connection, since: "8.0.0",
         syntax: "capability+",
         Summary = "Declares what the client supports. With `redirect`, a replica redirects it to its primary.", Complexity = "O(1)")]
@@ -301,6 +317,7 @@ internal static class ClientCommands
         "    * ID <client-id> [<client-id> ...]", "      Connections with these IDs.",
         "    * All other options of CLIENT KILL.",
         "NO-EVICT (ON|OFF)", "    Exempt this connection from client eviction, or end the exemption.",
+        "DURABILITY (ON|OFF)", "    Set whether replies to this connection wait for the in-sync members of a durable shard.",
         "NO-TOUCH (ON|OFF)", "    Set whether commands from this connection leave the last access time of keys unchanged.",
         "PAUSE <timeout> [WRITE|ALL]", "    Suspend all commands, or only writes, from all clients for <timeout> milliseconds.",
         "REPLY (ON|OFF|SKIP)", "    Turn replies to this connection on or off, or skip the next one.",

@@ -1,5 +1,6 @@
 using System;
 using Hexad.Commands;
+using Hexad.Core;
 
 namespace Hexad.Serving;
 
@@ -66,6 +67,9 @@ public sealed class CallClock(NodeState node, ServingModule serving)
 
     /// <summary>How long the iteration has been running, in ns.</summary>
     public long IterationNs => node.Host.Ticks() - _iterationBegan;
+
+    /// <summary>The monotonic clock as it is now, for leases: the process may have been paused since the step began.</summary>
+    public MonotonicMs FreshTime => node.Host.ReadClock(node.Now.Monotonic + (IterationNs / 1_000_000));
 
     /// <summary>A call begins. If its command differs from that of the calls that wait for a reading, they are timed now.</summary>
     public void Begin(CommandRow row)

@@ -199,6 +199,7 @@ public sealed class Dispatcher
         if (row.IsDataCommand) row.Run(ref context);
         else _engineCommands.Run(row, ref context, session);
         if ((row.Flags & Flags.ReadOnly) != 0 && _serving.Tracker.IsUsed) _serving.Tracker.Read(ClientOf(session), row, call);
+        if (_serving.Commit.Gate.IsOn) _serving.Commit.Gate.Ran(ClientOf(session), row, call, key);
         Depth--;
         if (outer is not null) _running = outer;
         long replyBytes = reply.Target.Length - written;
@@ -377,7 +378,9 @@ public sealed class Dispatcher
         const uint Hiding = (uint)(NodeConditions.Replica | NodeConditions.Paused);
         if (((uint)(session.Flags & Special) | (_node.Conditions & Hiding)) == 0) return session.Db;
         // A write that runs although writes are paused, in the transaction that has paused them, must propagate what it finds expired.
-        uint hides = _node.Conditions & ((row.Flags & Flags.Write) == 0 ? Hiding : (uint)NodeConditions.Replica);
+        // In a durable shard, so must a read: the next primary may have an earlier clock, and would show the key again.
+        bool mayHide = (row.Flags & Flags.Write) == 0 && !_serving.Commit.Gate.IsOn;
+        uint hides = _node.Conditions & (mayHide ? Hiding : (uint)NodeConditions.Replica);
         ExpiredKeys expired = (session.Flags & SessionFlags.Primary) != 0 || session.Db.Expired == ExpiredKeys.Ignore
             ? ExpiredKeys.Ignore
             : hides != 0 ? ExpiredKeys.Hide : ExpiredKeys.Remove;
@@ -387,7 +390,7 @@ public sealed class Dispatcher
     private void Send(Session session)
     {
         if (session.Link is not { } link || link.Output.IsEmpty || session.IsClosing) return;
-        _serving.Commit.Send(link);
+        _serving.Commit.SendReply(link);
         if (_serving.Sessions.WatchesOutput(session, link)) _serving.Sessions.CheckOutput(session);
     }
 

@@ -1,17 +1,20 @@
 // The only way from a link's output to its socket. Bytes that are written to a link stay there until this class releases them.
 //
-//   Send ─▶ open ─▶ (no call is half done) sealed ─▶ is the append-only file behind? ─ no ─▶ clear ─▶ (end of the batch) released
-//                                                                 └─ yes ─▶ held until the file is safe up to its present end ─┘
+//   Send ─▶ open ─▶ (no call is half done) sealed ─▶ is a source behind? ─ no ─▶ clear ─▶ (end of the batch) released
+//                                                             └─ yes ─▶ held until it has caught up ─┘
 //
 // Output is open while it may depend on writes that have not been propagated yet: a script can publish a message long before it ends.
-// When it is sealed, it depends on everything that has been propagated, also if its client only reads: it may have seen these writes.
-// The file is safe when the bytes are on disk with appendfsync always, else when the system has them.
+// There are two sources. Of the append-only file, sealed output depends on everything that has been propagated, also if its client only
+// reads; the file is safe when the bytes are on disk with appendfsync always, else when the system has them. What it needs of the in-sync
+// members of a durable shard is decided by ReplyGate.
 //
 // The cluster bus, the web port and this node's own requests to other servers depend on nothing, so that a slow disk does not make the
 // node look dead. Neither do replies in the middle of a script, which cannot read data; but the bytes of a link keep their order.
+using System;
 using System.Collections.Generic;
 using Hexad.Core;
 using Hexad.Serving.Seam;
+using Hexad.Wire.Resp;
 
 namespace Hexad.Serving;
 
@@ -21,16 +24,34 @@ public sealed class CommitPoint(NodeState node, ServingModule serving)
     private readonly List<Link> _open = [];
     private readonly List<Link> _held = [];
     private readonly List<Link> _clear = [];
-    private long _firstDue = long.MaxValue;
+
+    // The least position and the least offset that the first hold of a link still waits for.
+    private long _duePosition = long.MaxValue, _dueOffset = long.MaxValue;
+
+    /// <summary>The in-sync members of a durable shard.</summary>
+    public ReplyGate Gate { get; } = new(serving);
 
     /// <summary>The append-only file.</summary>
     public ICommitSource Log { get; set; } = null!;
 
     /// <summary>Whether held output will be released at the end of this batch.</summary>
-    public bool HasDue => _held.Count > 0 && IsSafe(_firstDue);
+    public bool HasDue =>
+        _held.Count > 0 && (_duePosition <= SafePosition || (_dueOffset != long.MaxValue && _dueOffset <= Gate.Committed));
+
+    private static ReadOnlySpan<byte> Uncommitted =>
+        "-UNCOMMITTED The shard has not confirmed this command: it may or may not have taken effect\r\n"u8;
+
+    private long SafePosition => Log.IsBehind ? Log.Safe : long.MaxValue - 1;
 
     /// <summary>Sends the output of a link, with what is added to it in this batch, when all writes so far are safe.</summary>
     public void Send(Link link)
+    {
+        if (Gate.IsOn && link.Kind == LinkKind.Client && !serving.LongScripts.IsServing) Gate.Pushed(link);
+        SendReply(link);
+    }
+
+    /// <summary>The same for replies, whose calls have noted what they need of a durable shard.</summary>
+    public void SendReply(Link link)
     {
         if (link.Commit.IsOpen) return;
         if (link.Kind != LinkKind.Client || (serving.LongScripts.IsServing && link != serving.LongScripts.Running!.Caller.Link))
@@ -46,7 +67,7 @@ public sealed class CommitPoint(NodeState node, ServingModule serving)
     /// <summary>Sends the replication stream: it has only writes that have been propagated, so it does not wait for a script.</summary>
     public void SendStream(Link link)
     {
-        if (!link.Commit.IsOpen) Seal(link);
+        if (!link.Commit.IsOpen) Seal(link, ReplyGate.Nothing);
     }
 
     /// <summary>Sends output that depends on no write beyond those that the earlier output of its link waits for.</summary>
@@ -70,10 +91,13 @@ public sealed class CommitPoint(NodeState node, ServingModule serving)
     public void Seal()
     {
         if (serving.Services.Propagation.Count > 0) return;
+        if (Gate.IsOn) Gate.BeginSeal();
         for (int i = 0; i < _open.Count; i++)
         {
-            _open[i].Commit.IsOpen = false;
-            Seal(_open[i]);
+            Link link = _open[i];
+            long offset = Gate.IsOn ? Gate.OffsetOf(link) : ReplyGate.Nothing;
+            (link.Commit.IsOpen, link.Commit.HasNeeds) = (false, false);
+            Seal(link, offset);
         }
 
         _open.Clear();
@@ -82,6 +106,7 @@ public sealed class CommitPoint(NodeState node, ServingModule serving)
     /// <summary>Passes the output that is sealed and safe to the host.</summary>
     public void Release()
     {
+        Gate.Refresh();
         if (HasDue) EndHolds();
         for (int i = 0; i < _clear.Count; i++)
         {
@@ -97,32 +122,51 @@ public sealed class CommitPoint(NodeState node, ServingModule serving)
     public void DropUnsafe()
     {
         foreach (Link link in (Link[])[.. _held, .. _open])
-            if (link.Commit.IsOpen ? Log.End > Log.Safe : link.Commit.LastPosition > Log.Safe) Drop(link);
+            if (link.Commit.IsOpen ? Log.End > Log.Safe : link.Commit.IsHeld && link.Commit.LastPosition > Log.Safe)
+                Fail(link);
     }
 
     /// <summary>This node may have been replaced: clients must not take a write for done whose reply waits for the file.</summary>
-    public void DropHeldReplies() => DropReplies([.. _held]);
+    public void DropHeldReplies() => DropReplies([.. _held.FindAll(static link => link.Commit.IsHeld)]);
 
     /// <summary>This node may have been replaced in the middle of this batch: no reply that has not been released may leave.</summary>
     public void DropAllReplies() => DropReplies([.. _held, .. _open, .. _clear]);
 
-    private bool IsSafe(long position) => position <= Log.Safe || !Log.IsBehind;
+    /// <summary>The term of a durable shard has ended: the replies that it has not committed will never be.</summary>
+    internal void FailUncommitted()
+    {
+        Gate.Refresh();
+        EndHolds();
+        foreach (Link link in (Link[])[.. _held, .. _open])
+        {
+            bool waits = link.Commit.IsHeld && link.Commit.LastOffset > Gate.Committed;
+            if ((waits || link.Commit.HasNeeds) && link.Owner is not Session { IsClient: false }) Fail(link);
+        }
+    }
 
-    private void Seal(Link link)
+    private void Seal(Link link, long offset)
     {
         ref LinkCommit commit = ref link.Commit;
         long from = commit.SealedTo;
         commit.SealedTo = link.Output.Written;
-        if (Log.IsBehind && commit.SealedTo > from)
+        bool waitsForTerm = offset != ReplyGate.Nothing && offset > Gate.Committed;
+        if ((waitsForTerm || Log.IsBehind) && commit.SealedTo > from)
         {
-            if (!commit.IsHeld) _held.Add(link);
-            commit.Hold(from, Log.End);
-            if (Log.End < _firstDue) _firstDue = Log.End;
+            if (!commit.IsListed) _held.Add(link);
+            commit.IsListed = true;
+            commit.Add(new Hold(from, Log.IsBehind ? Log.End : 0, waitsForTerm ? offset : ReplyGate.Nothing));
+            NoteDue(commit.First, SafePosition);
         }
         else if (!commit.IsHeld)
         {
             MarkClear(link);
         }
+    }
+
+    private void NoteDue(Hold hold, long safe)
+    {
+        if (hold.Position > safe) _duePosition = Math.Min(_duePosition, hold.Position);
+        else _dueOffset = Math.Min(_dueOffset, hold.Offset);
     }
 
     private void MarkClear(Link link)
@@ -134,16 +178,17 @@ public sealed class CommitPoint(NodeState node, ServingModule serving)
 
     private void EndHolds()
     {
-        long safe = Log.IsBehind ? Log.Safe : long.MaxValue;
+        (long safe, long committed) = (SafePosition, Gate.Committed);
         int kept = 0;
-        _firstDue = long.MaxValue;
+        _duePosition = _dueOffset = long.MaxValue;
         for (int i = 0; i < _held.Count; i++)
         {
             Link link = _held[i];
-            if (link.Commit.EndHolds(safe)) MarkClear(link);
+            if (link.Commit.EndHolds(safe, committed)) MarkClear(link);
+            link.Commit.IsListed = link.Commit.IsHeld;
             if (!link.Commit.IsHeld) continue;
             _held[kept++] = link;
-            if (link.Commit.FirstPosition < _firstDue) _firstDue = link.Commit.FirstPosition;
+            NoteDue(link.Commit.First, safe);
         }
 
         _held.RemoveRange(kept, _held.Count - kept);
@@ -155,13 +200,41 @@ public sealed class CommitPoint(NodeState node, ServingModule serving)
             if (link.Owner is not Session { IsClient: false }) Drop(link);
     }
 
+    // In a durable shard, a client gets an error for each reply whose outcome is unknown, and no message.
+    private void Fail(Link link)
+    {
+        Session? session = SessionTable.Of(link);
+        if (!Gate.IsOn || link.Output.IsCut || session is { IsClient: false } || (session?.Flags & SessionFlags.Monitor) > 0)
+        {
+            Drop(link);
+            return;
+        }
+
+        // Output has been cleared if the connection is closed.
+        long from = Math.Clamp(link.Commit.ClearTo, link.Output.Sent, link.Output.Written);
+        var replies = new ReplyCounter(hasMessages: link.Commit.HasPushes);
+        link.Output.TakeBack(from, replies.Add);
+        for (long i = 0; i < replies.Count; i++) link.Output.Write(Uncommitted);
+        node.Statistics.UncommittedReplies += replies.Count;
+        Forget(link);
+        if (session is not null) serving.Sessions.Close(session, CloseMode.AfterFlush);
+    }
+
+    // What is in the output of a link now waits for nothing.
+    private void Forget(Link link)
+    {
+        link.Commit.HasNeeds = false;
+        link.Commit.SealedTo = link.Output.Written;
+        link.Commit.EndHolds(long.MaxValue, long.MaxValue);
+        MarkClear(link);
+    }
+
     // A client that has sent QUIT has no session, and the host closes its link when the output is empty.
     private void Drop(Link link)
     {
         if (link.Output.IsEmpty) return;
         link.Output.Clear();
-        link.Commit.SealedTo = link.Output.Written;
-        MarkClear(link);
+        Forget(link);
         if (SessionTable.Of(link) is { } session) serving.Sessions.Close(session, CloseMode.Now);
     }
 

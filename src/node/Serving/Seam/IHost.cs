@@ -16,6 +16,9 @@ public interface IHost
     /// </summary>
     long Ticks();
 
+    /// <summary>Reads the monotonic clock again. A host whose time stands still within a step returns the estimate.</summary>
+    MonotonicMs ReadClock(MonotonicMs estimate) => estimate;
+
     /// <summary>
     /// The CPU time of this thread in nanoseconds, only for statistics: unlike <see cref="Ticks"/>, it stands still while another thread
     /// has the CPU.

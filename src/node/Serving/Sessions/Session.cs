@@ -78,6 +78,9 @@ public enum SessionFlags : uint
     ChoseCaching = 1 << 23,
     /// <summary>CLIENT CAPA REDIRECT: it understands -REDIRECT, which a replica outside a cluster answers with.</summary>
     Redirects = 1 << 24,
+
+    /// <summary>CLIENT DURABILITY OFF: its replies do not wait for the in-sync members of a durable shard.</summary>
+    SkipsCommit = 1 << 30,
 }
 
 /// <summary>What a blocked session waits for.</summary>
@@ -402,7 +405,8 @@ public sealed class Session : ILinkOwner
         // A command that runs now and ended this wait continues with its own reply, and counts the error.
         if (_serving.Dispatcher.Running is { } running) _serving.Dispatcher.ReplyTo(running);
         else if (writer.Errors != errorsBefore) _node.Statistics.CountError(writer.LastErrorCode);
-        if (Link is not null) _serving.Commit.Send(Link);
+        _serving.Commit.Gate.WaitEnded(this);
+        if (Link is not null) _serving.Commit.SendReply(Link);
     }
 
     /// <summary>

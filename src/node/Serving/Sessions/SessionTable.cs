@@ -93,7 +93,7 @@ public sealed class SessionTable(NodeState node, ServingModule serving)
             node.Statistics.ConnectionsRejected++;
             link.Output.Write("-ERR max number of clients reached\r\n"u8);
             link.Owner = Gone.Instance;
-            serving.Commit.Send(link);
+            serving.Commit.SendReply(link);
             node.Host.Close(link, CloseMode.AfterFlush);
             return;
         }
@@ -129,7 +129,7 @@ public sealed class SessionTable(NodeState node, ServingModule serving)
             session.Link.Output.Clear();
         }
 
-        if (mode == CloseMode.AfterFlush) serving.Commit.Send(session.Link);
+        if (mode == CloseMode.AfterFlush) serving.Commit.SendReply(session.Link);
         node.Host.Close(session.Link, mode);
     }
 

@@ -104,6 +104,8 @@ public sealed class Transactions
     public void Execute(Session session, ReplyWriter reply)
     {
         Transaction transaction = session.Transaction!;
+        // Whether a watched key has changed is a read.
+        if (session.Watched.Count > 0 || (session.Flags & SessionFlags.DirtyWatch) != 0) _serving.Commit.Gate.ReadsEverything(session);
         if (_serving.Watches.AnyExpired(session)) session.Flags |= SessionFlags.DirtyWatch;
         if ((session.Flags & SessionFlags.DirtyExec) != 0) reply.Error("EXECABORT Transaction discarded because of previous errors."u8);
         else if ((session.Flags & SessionFlags.DirtyWatch) != 0) reply.NullArray();

@@ -1,0 +1,172 @@
+// What the output of a durable shard's primary waits for. Calls note their needs on the link; the commit point asks for them when it seals.
+//
+//   a write, a push, KEYS, SCAN, DBSIZE, SORT      the end of the stream
+//   a read of keys                                 the last write to their slots
+//   any call on data that added nothing            in addition the lease, or else a round trip to the in-sync members
+//   PING, INFO, CLUSTER, CONFIG …                  nothing: an operator has to see a shard that is stalled
+//
+// The offset of a write is known only when it has been propagated. Until the next seal, its slot is marked as open.
+using System;
+using System.Collections.Generic;
+using Hexad.Commands;
+using Hexad.Core;
+using Hexad.Durability;
+using Hexad.Keyspace;
+using Hexad.Serving.Seam;
+using Hexad.Wire.Resp;
+
+namespace Hexad.Serving;
+
+/// <summary>The second source of the commit point: the in-sync members of a durable shard.</summary>
+public sealed class ReplyGate(ServingModule serving) : IReplyGate
+{
+    /// <summary>An offset that is always committed.</summary>
+    internal const long Nothing = long.MinValue;
+
+    /// <summary>The end of the stream at the next seal.</summary>
+    private const long Open = long.MaxValue;
+
+    private const Flags OnData = Flags.Write | Flags.ReadOnly | Flags.RunsScript;
+    private readonly PauseSwitch _pause = new(serving.Pause, "failover_in_progress");
+    private readonly List<int> _openSlots = [];
+    private long[] _writtenBySlot = [];
+    private long _writtenAnywhere;
+    private ITermCommit? _term;
+
+    // Of the seal in progress.
+    private long _end;
+    private long? _forReads;
+
+    /// <summary>Whether this node is the primary of a running term. Otherwise nothing is noted, and nothing waits.</summary>
+    public bool IsOn => _term is not null;
+
+    /// <summary>The offset up to which output may leave.</summary>
+    internal long Committed => _term is null ? long.MaxValue : _term.Committed.Value;
+
+    /// <inheritdoc/>
+    public void TermBegan(ITermCommit term)
+    {
+        Invariant.That(_term is null && serving.Dispatcher.Depth == 0);
+        _term = term;
+        if (_writtenBySlot.Length == 0) _writtenBySlot = new long[SlotIndex.Count];
+        Array.Fill(_writtenBySlot, Nothing);
+        _writtenAnywhere = Nothing;
+        _openSlots.Clear();
+    }
+
+    /// <inheritdoc/>
+    public void TermEnded()
+    {
+        if (_term is null) return;
+        serving.Commit.FailUncommitted();
+        _term = null;
+    }
+
+    /// <inheritdoc/>
+    public void SwitchedOff() => _term = null;
+
+    /// <inheritdoc/>
+    public void Pause(bool isPaused)
+    {
+        if (isPaused) _pause.Begin(PauseScope.Everything, new MonotonicMs(long.MaxValue));
+        else _pause.End();
+    }
+
+    /// <summary>The reply that a session gets next shows data beyond the keys of its call.</summary>
+    public void ReadsEverything(Session session)
+    {
+        if (IsOn) Need(serving.Dispatcher.ClientOf(session), Open, readAt: Open);
+    }
+
+    /// <summary>
+    /// A call of <paramref name="client"/>, or of its script, has run and is not propagated yet. <paramref name="key"/> is the hash of its
+    /// first key, if that is known.
+    /// </summary>
+    internal void Ran(Session client, CommandRow row, in Arguments call, KeyHash key)
+    {
+        if (!IsOnData(row)) return;
+        bool writes = (row.Flags & Flags.Write) != 0;
+        long written = !key.IsNone && row.Keys.Length == 1 && row.LastKey == row.FirstKey && NamesKeys(row.Keys[0])
+            ? Use(key.Slot, writes)
+            : UseAll(row, call, writes);
+        Need(client, Math.Max(written, _writtenAnywhere), writes ? _term!.StreamEnd.Value : Open);
+    }
+
+    /// <summary>A session gets the reply to a call that has waited.</summary>
+    internal void WaitEnded(Session session)
+    {
+        if (session.LastCommand is not { } row || IsOnData(row) || row.Group == Group.Transactions) ReadsEverything(session);
+    }
+
+    /// <summary>A link gets output that no call of its client has asked for.</summary>
+    internal void Pushed(Link link)
+    {
+        if (SessionTable.Of(link) is not { } session) return;
+        link.Commit.HasPushes = true;
+        Need(session, Open, readAt: Nothing);
+    }
+
+    /// <summary>A key has changed without a call that names it.</summary>
+    internal void KeyChanged(ReadOnlySpan<byte> key) => Use(SlotIndex.Of(key).Value, writes: true);
+
+    /// <summary>Any key may have changed.</summary>
+    internal void EverythingChanged() => _writtenAnywhere = Open;
+
+    /// <summary>A seal begins: all writes have been propagated.</summary>
+    internal void BeginSeal()
+    {
+        _end = _term!.StreamEnd.Value;
+        _forReads = null;
+        if (_writtenAnywhere == Open) _writtenAnywhere = _end;
+        for (int i = 0; i < _openSlots.Count; i++) _writtenBySlot[_openSlots[i]] = _end;
+        _openSlots.Clear();
+    }
+
+    /// <summary>The offset that the open output of a link waits for.</summary>
+    internal long OffsetOf(Link link)
+    {
+        // The stream must not wait for those who confirm it, also if their session was a client's a moment ago.
+        if (!link.Commit.HasNeeds || link.Owner is Session { IsClient: false }) return Nothing;
+        long offset = Math.Min(link.Commit.NeededOffset, _end);
+        long readAt = link.Commit.ReadAt;
+        if (readAt == Nothing || offset > readAt) return offset;
+        _forReads ??= _term!.HasLease(serving.Dispatcher.Clock.FreshTime) ? Nothing : _term.RoundTrip().Value;
+        return Math.Max(offset, _forReads.Value);
+    }
+
+    /// <summary>Updates <see cref="Committed"/> with this node's own progress.</summary>
+    internal void Refresh() => _term?.Refresh();
+
+    // The libraries of functions are data, too.
+    private static bool IsOnData(CommandRow row) =>
+        (row.Flags & OnData) != 0 || (row.Group == Group.Scripting && (row.Flags & Flags.AllowBusy) == 0);
+
+    // SORT reads keys that follow from the data, and the cursor of CLUSTERSCAN only routes.
+    private static bool NamesKeys(KeySpec spec) => spec.Begin != KeyBegin.Unknown && (spec.Flags & KeyFlags.NotKey) == 0;
+
+    private static void Need(Session session, long offset, long readAt)
+    {
+        if (session.Link is { } link && (session.Flags & SessionFlags.SkipsCommit) == 0) link.Commit.Need(offset, readAt);
+    }
+
+    // Returns the offset of the last write to a slot.
+    private long Use(int slot, bool writes)
+    {
+        if (!writes || _writtenBySlot[slot] == Open) return _writtenBySlot[slot];
+        _openSlots.Add(slot);
+        return _writtenBySlot[slot] = Open;
+    }
+
+    private long UseAll(CommandRow row, in Arguments call, bool writes)
+    {
+        // The calls of a script are noted one by one.
+        if (row.Group == Group.Scripting && !writes) return Nothing;
+        long written = Nothing;
+        bool hasKeys = false;
+        for (var keys = new CallKeys(row, call); keys.MoveNext(); hasKeys = true)
+            written = Math.Max(written, Use(SlotIndex.Of(call[keys.Position]).Value, writes));
+        if (!hasKeys && writes) EverythingChanged();
+        foreach (KeySpec spec in row.Keys) hasKeys &= NamesKeys(spec);
+        return hasKeys ? written : Open;
+    }
+}
