@@ -73,6 +73,12 @@ public sealed class NodeCommands(ClusterRequest request, ClusterLog log)
         {
             Facts = [("node", node.Address), ("id", node.Id)],
         });
+        if (master is null && map.Masters.Any(DurableShards.Has))
+        {
+            steps.Add(new PlanStep("durability", $"Switch durability on for {node.Address}",
+                () => new DurableShards(map, log).SwitchOn(node)) { Facts = [("node", node.Address), ("id", node.Id)] });
+        }
+
         if (master is not null)
         {
             steps.Add(new PlanStep("replicate", $"Make {node.Address} a replica of {master.Address}", () =>
@@ -113,6 +119,7 @@ public sealed class NodeCommands(ClusterRequest request, ClusterLog log)
             return 1;
         }
 
+        if (!new DurableShards(map, log).MayRemove(leaving)) return 1;
         if (map.Find(leaving.View.MasterId ?? "") is { ReplicaCount: 1, Slots.Count: > 0 } alone)
             log.Warn($"[WARNING] This is the last replica of {alone.Address}. If that master is lost, nobody takes its place.");
         var steps = new List<PlanStep>();
@@ -148,7 +155,7 @@ public sealed class NodeCommands(ClusterRequest request, ClusterLog log)
         log.Step(">>> Sending CLUSTER FORGET messages to the cluster...");
         if (!map.Nodes.All(node => node == leaving || node.Forget(leaving.Id))) return false;
         state.Delete();
-        return true;
+        return new DurableShards(map, log).AwaitVoters(leaving.Id);
     }
 
     /// <summary>Removes a node that is gone: the others forget it.</summary>
@@ -180,7 +187,8 @@ public sealed class NodeCommands(ClusterRequest request, ClusterLog log)
         return _run.Run(new Plan([new PlanStep("forget", $"Remove {id}, which cannot be reached, from the cluster", () =>
         {
             log.Step(">>> The node cannot be reached. Sending CLUSTER FORGET messages to the cluster...");
-            return map.Nodes.Aggregate(true, (isForgotten, node) => node.Forget(gone.Id) && isForgotten);
+            return map.Nodes.Aggregate(true, (isForgotten, node) => node.Forget(gone.Id) && isForgotten)
+                && new DurableShards(map, log).AwaitVoters(gone.Id);
         })
         {
             Facts = [("id", gone.Id)],

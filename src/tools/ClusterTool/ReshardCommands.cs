@@ -159,8 +159,7 @@ public sealed class ReshardCommands(ClusterRequest request, ClusterLog log)
     {
         bool isRebalancing = request.Command == "rebalance", isTerminal = log.Console.OutputIsTerminal;
         if (isRebalancing) log.Line($"Moving {slots.Length} slots from {source.Address} to {target.Address}");
-        // A target without a replica saves all its keys each time.
-        foreach (int[] part in slots.Chunk(target.ReplicaCount > 0 ? SlotsAtOnce : slots.Length))
+        foreach (int[] part in slots.Chunk(import.SavesEachTime(target) ? slots.Length : SlotsAtOnce))
         {
             bool isMoved = request.Simulate || import.Run(source, target, part);
             if (import.IsForbidden) return false;

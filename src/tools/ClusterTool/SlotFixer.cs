@@ -51,7 +51,7 @@ public sealed class SlotFixer(ClusterMap map, ClusterLog log, ClusterRequest req
     /// <summary>Assigns owners to all slots without one; false after an error.</summary>
     public bool Cover(SlotSet covered)
     {
-        if (!MayFix("slots coverage")) return false;
+        if (!new DurableShards(map, log).MayCover() || !MayFix("slots coverage")) return false;
         log.Step(">>> Fixing slots coverage...");
         var holders = new SortedDictionary<int, List<ClusterNode>>();
         for (int slot = 0; slot < Layout.SlotCount; slot++)
@@ -279,14 +279,31 @@ public sealed class SlotFixer(ClusterMap map, ClusterLog log, ClusterRequest req
         return _run.Do(new PlanStep("assign-slots", $"Assign slots {text} to {node.Address}", () =>
         {
             log.Step($">>> Covering slots {text} with {node.Address}");
-            // Slots of a lost primary still have their old owner here. DELSLOTS refuses all slots if one has none.
-            string[] owned = [.. slots.Where(slot => node.Others.Any(other => other.Slots.Has(slot))).Select(static slot => $"{slot}")];
-            if (owned.Length > 0 && !node.Do(["CLUSTER", "DELSLOTS", .. owned])) return false;
-            if (!node.Do(["CLUSTER", "ADDSLOTS", .. slots.Select(static slot => $"{slot}")])) return false;
-            if (!node.Do("CLUSTER", "BUMPEPOCH")) return false;
+            if (!Assign(node, [.. slots])) return false;
             foreach (int slot in slots) node.Slots.Add(slot);
             return true;
         }) { Facts = [("node", node.Address), ("id", node.Id), ("slots", text)] });
+    }
+
+    private bool Assign(ClusterNode node, int[] slots)
+    {
+        // Slots of a lost primary still have their old owner here. DELSLOTS refuses all slots if one has none.
+        string[] owned = [.. slots.Where(slot => node.Others.Any(other => other.Slots.Has(slot))).Select(static slot => $"{slot}")];
+        string fault = "";
+        if ((owned.Length == 0 || node.TryRequest(out _, out fault, ["CLUSTER", "DELSLOTS", .. owned]))
+            && !DurableShards.Has(node)
+            && node.TryRequest(out _, out fault, ["CLUSTER", "ADDSLOTS", .. slots.Select(static slot => $"{slot}")]))
+            return node.Do("CLUSTER", "BUMPEPOCH");
+        if (fault.Length > 0 && !fault.Contains("durable shard", StringComparison.Ordinal))
+        {
+            log.Bad($"Node {node.Address} replied with error:\n{fault}");
+            return false;
+        }
+
+        // The node or the slots are of a durable shard.
+        IEnumerable<string> ranges = Layout.Ranges(Layout.SetOf(slots))
+            .SelectMany(static range => (string[])[$"{range.First}", $"{range.Last}"]);
+        return node.Do(["CLUSTER", "ADDSLOTSRANGE", .. ranges, "TAKEOVER"]);
     }
 
     private bool Do(string action, string text, int slot, Func<bool> run) =>

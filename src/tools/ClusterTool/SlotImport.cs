@@ -23,6 +23,9 @@ internal sealed class SlotImport(ClusterMap map, ClusterLog log, ClusterRequest 
     private readonly Dictionary<ClusterNode, bool> _isHexad = [];
     private string _explained = "";
 
+    // Slots of durable shards move in one step or not at all.
+    private bool _isDurable;
+
     /// <summary>Whether no other way may be tried: an operator has cancelled the last move, or the target cannot keep the keys.</summary>
     public bool IsForbidden { get; private set; }
 
@@ -32,7 +35,7 @@ internal sealed class SlotImport(ClusterMap map, ClusterLog log, ClusterRequest 
     /// </summary>
     public bool HasItsReplicas(ClusterNode target)
     {
-        if (request.AllowMissingReplicas || !IsHexad(target)) return true;
+        if (request.AllowMissingReplicas || !IsHexad(target) || DurableShards.Has(target)) return true;
         // If it does not answer, the next command reports that.
         string[] missing = [.. (target.RequestViews() ?? [])
             .Where(view => view.MasterId == target.Id && !view.Has("nofailover") && (view.IsGone || view.Has("fail?")))
@@ -43,8 +46,23 @@ internal sealed class SlotImport(ClusterMap map, ClusterLog log, ClusterRequest 
         return false;
     }
 
+    /// <summary>Whether a target writes a snapshot of all its keys before each move: then fewer and larger moves are faster.</summary>
+    public bool SavesEachTime(ClusterNode target) => target.ReplicaCount == 0
+        || (IsHexad(target) && Option(target, "appendonly") == "no" && Option(target, "save") is { Length: > 0 });
+
     /// <summary>Moves slots. False if these nodes cannot do it, or not now: then the source still has them.</summary>
     public bool Run(ClusterNode source, ClusterNode target, int[] slots)
+    {
+        _isDurable = (IsHexad(source) && DurableShards.Has(source)) || (IsHexad(target) && DurableShards.Has(target));
+        bool isMoved = Import(source, target, slots);
+        if (isMoved || !_isDurable || IsForbidden) return isMoved;
+        IsForbidden = true;
+        log.Bad($"[ERR] The move from {source.Address} to {target.Address} has not completed: {_explained}.\n"
+            + "No key is lost. Slots of durable shards are not moved one by one: remove the cause, and run this command again.");
+        return false;
+    }
+
+    private bool Import(ClusterNode source, ClusterNode target, int[] slots)
     {
         // Redis would accept the task, and try again and again.
         if (IsHexad(source) != IsHexad(target))
@@ -68,7 +86,12 @@ internal sealed class SlotImport(ClusterMap map, ClusterLog log, ClusterRequest 
         do
         {
             Thread.Sleep(LookEveryMs);
-            if (!target.TryRequest(out Reply status, out _, "CLUSTER", "MIGRATION", "STATUS", "ID", task.Text)) return false;
+            if (!target.TryRequest(out Reply status, out string lost, "CLUSTER", "MIGRATION", "STATUS", "ID", task.Text))
+            {
+                _explained = lost;
+                return false;
+            }
+
             state = status.Elements is [var only] ? only.Find("state")?.Text ?? "" : "failed";
             if (state == "failed") reason = status.Elements is [var failed] ? failed.Find("last_error")?.Text ?? "" : "";
         }
@@ -100,6 +123,9 @@ internal sealed class SlotImport(ClusterMap map, ClusterLog log, ClusterRequest 
 
     private bool IsHexad(ClusterNode node) => _isHexad.TryGetValue(node, out bool isHexad) ? isHexad : _isHexad[node] = node.IsHexad();
 
+    private static string? Option(ClusterNode node, string name) =>
+        node.TryRequest(out Reply reply, out _, "CONFIG", "GET", name) && reply.Elements is [_, var value] ? value.Text : null;
+
     // Version 0.1 and Redis do not know the word, and do not refuse a migration for a replica that has failed.
     private static bool KnowsForce(ClusterNode node) => node.TryRequest(out Reply info, out _, "INFO", "server")
         && InfoText.Field(info.Text, "hexad_version") is { } version && !version.StartsWith("0.1.", StringComparison.Ordinal);
@@ -117,7 +143,7 @@ internal sealed class SlotImport(ClusterMap map, ClusterLog log, ClusterRequest 
     {
         if (reason == _explained) return;
         _explained = reason;
-        log.Note($"*** Moving the slots one by one, because they could not be moved in one step: {reason}");
+        if (!_isDurable) log.Note($"*** Moving the slots one by one, because they could not be moved in one step: {reason}");
     }
 
     /// <summary>Waits for moves that others have started, or an interrupted run; returns whether there were any.</summary>

@@ -130,6 +130,7 @@ public sealed class TransferCommands(ClusterRequest request, ClusterLog log)
             stale.Remove(file);
             steps.Add(new PlanStep("save", $"Save {master.Address} to {file}", () =>
             {
+                if (!new DurableShards(map, log).HasAllWrites(master)) return false;
                 if (!Change(folder, () => Directory.CreateDirectory(folder)) || !Delete(backup.Manifest)) return false;
                 log.Step($">>> Node {master.Address} -> Saving RDB...");
                 var stream = new ReplicationStream(master.Connection, log.Console) { Transferred = count => _run.Advance(count) };
@@ -281,7 +282,8 @@ public sealed class TransferCommands(ClusterRequest request, ClusterLog log)
         log.Step($"Saving cluster configuration to: {file}");
         using ClusterMap? now = ClusterMap.Load(endpoint, log, request.Credentials);
         if (now is null) return false;
-        if (Layout.Signature(now.Masters.Select(static m => m.View)) != Layout.Signature(map.Masters.Select(static m => m.View)))
+        if (Layout.Signature(now.Masters.Select(static m => m.View)) != Layout.Signature(map.Masters.Select(static m => m.View))
+            || !new DurableShards(now, log).IsAtRestSince(map))
         {
             log.Bad("[ERR] Slots have moved to other nodes during the backup, so that it may lack keys. Run it again.");
             return false;

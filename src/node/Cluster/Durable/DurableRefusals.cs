@@ -48,7 +48,7 @@ internal sealed class DurableRefusals(ClusterState state)
     {
         for (int slot = slots.Next(0, present: true); slot < SlotIndex.Count; slot = slots.Next(slot + 1, present: true))
         {
-            bool isLost = takesOver && state.DurableSlots.Has(slot) && (state.Slots.IsUnclaimed(slot)
+            bool isLost = takesOver && (state.Slots.IsUnclaimed(slot)
                 || state.Slots.Owner(slot) is { IsSuspected: true } or { IsFailed: true } or { Refuses: true });
             if (isLost) continue;
             if (state.Slots.Owner(slot) is not null) return $"Slot {slot} is already busy";

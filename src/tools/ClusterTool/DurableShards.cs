@@ -1,0 +1,120 @@
+using System;
+using System.Diagnostics;
+using System.Linq;
+using System.Text;
+using System.Threading;
+using Hexad.Client;
+using Hexad.Core;
+using Hexad.Wire.Bus;
+
+namespace Hexad.ClusterTool;
+
+/// <summary>What the commands that add, remove, repair and save nodes have to do in addition where shards are durable.</summary>
+internal sealed class DurableShards(ClusterMap map, ClusterLog log)
+{
+    private const int MinVoters = 3;
+    private const int PatienceMs = 20_000;
+    private const int LookEveryMs = 50;
+
+    /// <summary>Whether a node is a member of a durable shard.</summary>
+    public static bool Has(ClusterNode node) => Status(node, "mode") is "on" or "starting";
+
+    /// <summary>Switches durability on for a primary that has just joined. It may not have heard from enough voters yet.</summary>
+    public bool SwitchOn(ClusterNode node)
+    {
+        log.Step($">>> Switching durability on for {node.Address}, so that it can get slots of the durable shards.");
+        string fault = "";
+        if (Await(() => node.TryRequest(out _, out fault, "CLUSTER", "DURABILITY", "ON"))) return true;
+        log.Bad($"[ERR] {node.Address} has joined, but is not durable, so it cannot get slots: {fault}");
+        return false;
+    }
+
+    /// <summary>Whether every durable shard can replace a node as its voter; prints the refusal otherwise.</summary>
+    public bool MayRemove(ClusterNode leaving)
+    {
+        // The shard of a primary ends with it.
+        foreach (ClusterNode member in map.Nodes.Where(node => node != leaving && node.View.MasterId != leaving.Id))
+        {
+            string[] voters = Voters(member);
+            if (!voters.Contains(leaving.Id)) continue;
+            int left = voters.Count(id => id != leaving.Id && map.Find(id) is not null);
+            if (map.Nodes.Count > MinVoters && left > voters.Length / 2) continue;
+            log.Bad($"[ERR] {leaving.Address} is a voter of the durable shard of {member.Address}, which could not replace it. "
+                + (left > voters.Length / 2 ? "Add another node first" : "Bring its other voters back first")
+                + $", or switch durability off: {log.Commands.Tool($"durability {member.Address} off")}");
+            return false;
+        }
+
+        return true;
+    }
+
+    /// <summary>Waits until no shard has a removed node as a voter. Removing the next one before that could stop a shard.</summary>
+    public bool AwaitVoters(string removedId)
+    {
+        ClusterNode? Pending() => map.Masters.FirstOrDefault(master => master.Id != removedId && Voters(master).Contains(removedId));
+        if (Pending() is null) return true;
+        log.Step(">>> Waiting until the durable shards have replaced the node as a voter...");
+        if (Await(() => Pending() is null)) return true;
+        log.Bad("[ERR] The node is removed, but a durable shard still counts it as a voter. Remove no other node before "
+            + $"{log.Commands.Tool($"check {map.Nodes[0].Address}")} reports no problem.");
+        return false;
+    }
+
+    /// <summary>Whether no node is left that may have the keys of uncovered slots; prints the better way otherwise.</summary>
+    public bool MayCover()
+    {
+        foreach (ClusterNode node in map.Nodes)
+        {
+            string takeover = log.Commands.Node(node.Endpoint.Host, node.Endpoint.Port, "CLUSTER FAILOVER TAKEOVER");
+            bool isOrphan = node.IsReplica && map.Find(node.View.MasterId ?? "") is null && Has(node);
+            if (!isOrphan && Status(node, "open_moves") is "" or "0") continue;
+            log.Bad($"[ERR] No slots were assigned. {node.Address} " + (isOrphan
+                ? $"has data of a durable shard without a primary. Bring the other members back, or go on with its data: {takeover}"
+                : $"has an open move, which ends when the other shard is back. If that is lost for good, end the move: {takeover}"));
+            return false;
+        }
+
+        return true;
+    }
+
+    /// <summary>
+    /// Whether the primary of a durable shard has every write that was acknowledged so far; true for any other primary. A read proves
+    /// that, since a primary that has been replaced gives no reply to it.
+    /// </summary>
+    public bool HasAllWrites(ClusterNode master)
+    {
+        if (master.Slots.Count == 0 || !Has(master)) return true;
+        if (master.TryRequest(out _, out string fault, "EXISTS", KeyIn(master.Slots))) return true;
+        log.Bad($"[ERR] {master.Address} does not serve its durable shard, so it may lack acknowledged writes: {fault}");
+        return false;
+    }
+
+    /// <summary>
+    /// Whether no durable shard has a move open, or has got slots since an <paramref name="earlier"/> map. Its dump would lack their keys
+    /// even if they have gone back since.
+    /// </summary>
+    public bool IsAtRestSince(ClusterMap earlier) => map.Masters.All(master => !Has(master)
+        || (Status(master, "open_moves") == "0" && earlier.Find(master.Id)?.View.Epoch == master.View.Epoch));
+
+    /// <summary>A field of CLUSTER DURABILITY STATUS; empty if the node does not have it.</summary>
+    private static string Status(ClusterNode node, string field) =>
+        (node.TryRequest(out Reply status, out _, "CLUSTER", "DURABILITY", "STATUS") ? InfoText.Field(status.Text, "durability_" + field)
+            : null) ?? "";
+
+    private static string[] Voters(ClusterNode node) => Status(node, "voters").Split(',', StringSplitOptions.RemoveEmptyEntries);
+
+    private static string KeyIn(SlotSet slots) => Enumerable.Range(0, int.MaxValue).Select(static number => $"{number}")
+        .First(key => slots.Has(SlotIndex.Of(Encoding.ASCII.GetBytes(key)).Value));
+
+    private static bool Await(Func<bool> isDone)
+    {
+        long start = Stopwatch.GetTimestamp();
+        while (!isDone())
+        {
+            if (Stopwatch.GetElapsedTime(start).TotalMilliseconds > PatienceMs) return false;
+            Thread.Sleep(LookEveryMs);
+        }
+
+        return true;
+    }
+}
