@@ -61,6 +61,17 @@ public sealed class EngineServices(NodeState node, ServingModule serving, Databa
     public override void Block(in CommandContext call, in KeyWait wait) => serving.KeyWaits.Block(serving.Dispatcher.Running!, call, wait);
 
     /// <inheritdoc/>
+    public override object? Progress => serving.Dispatcher.Running!.Progress;
+
+    /// <inheritdoc/>
+    public override void Yield(object progress)
+    {
+        Session session = serving.Dispatcher.Running!;
+        session.Progress = progress;
+        session.Flags |= SessionFlags.Unfinished | SessionFlags.Yielded;
+    }
+
+    /// <inheritdoc/>
     public override bool MayReadAllKeys(in CommandContext call) =>
         serving.AccessControl.MayReadAllKeys(serving.Dispatcher.Running?.User, call.Row, call.Arguments);
 

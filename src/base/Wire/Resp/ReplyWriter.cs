@@ -293,6 +293,15 @@ public sealed class ReplyWriter
         if (!_resp3) Array(2);
     }
 
+    /// <summary>Starts a map whose keys have several values each, which RESP2 lists flat. <see cref="Tuple"/> follows each key.</summary>
+    public void MapOfTuples(long keys, int values) => Header(_resp3 ? (byte)'%' : (byte)'*', _resp3 ? keys : keys * (1 + values));
+
+    /// <summary>Starts the values of a key of <see cref="MapOfTuples"/>: an array in RESP3, if there are several.</summary>
+    public void Tuple(int values)
+    {
+        if (_resp3 && values > 1) Array(values);
+    }
+
     /// <summary>Ends the collection as a map; in RESP2, it is an array of arrays with two elements each.</summary>
     public void EndCountedPairs(long pairs)
     {

@@ -5,6 +5,7 @@
 //   call.Wrote(key, class, event)    counts a change, informs watchers and caches, and publishes a keyspace notification
 //   call.Changed(key)                the same without a notification
 //   call.Block(type, keys, timeout)  there is nothing to return yet: the client waits (KeyWait.cs)
+//   call.Yield(progress)             this is taking long: other clients are served, and then the call runs again
 //   call.Propagation.Instead(…)      propagates another command than the call itself (Propagation.cs)
 //
 // By default, a write command that changed something is propagated as it was called.
@@ -183,6 +184,19 @@ public ref struct CommandContext
     {
         if (MayBlock) Services.Block(this, new KeyWait(type, firstKey, keyCount, timeoutMs, alsoWithoutKey, againInMs));
         else Reply.NullArray();
+    }
+
+    /// <summary>What this call has passed to <see cref="Yield"/> in its last slice; null in its first.</summary>
+    public readonly object? Progress => Services.Progress;
+
+    /// <summary>
+    /// Ends a slice of a long call, which <see cref="MayBlock"/>, is not fast, and has neither replied nor changed anything. In the next
+    /// iteration it runs again from the start, with all checks of a new call; anything may have happened to its keys by then.
+    /// </summary>
+    public readonly void Yield(object progress)
+    {
+        Invariant.That(MayBlock);
+        Services.Yield(progress);
     }
 
     /// <summary>

@@ -61,6 +61,12 @@ public abstract class CommandServices(Databases databases, NodeOptions options, 
     /// <summary>The classes of notifications that are wanted; none costs nothing.</summary>
     public EventClass NotifiedClasses => Options.NotifyKeyspaceEvents.Classes;
 
+    /// <summary>What the running call has passed to <see cref="Yield"/> in its last slice; null in its first.</summary>
+    public abstract object? Progress { get; }
+
+    /// <summary>Lets the running call run again; commands call <see cref="CommandContext.Yield"/>.</summary>
+    public abstract void Yield(object progress);
+
     /// <summary>Blocks the client of <paramref name="call"/>; commands call <see cref="CommandContext.Block"/>.</summary>
     public abstract void Block(in CommandContext call, in KeyWait wait);
 

@@ -119,7 +119,7 @@ public sealed class Dispatcher
             || (special == (uint)SessionFlags.Restricted && _serving.AccessControl.AllowsAtOnce(session.User!, row, call));
         if (!isAllowed || (row.Flags & Flags.Protected) != 0)
         {
-            bool hasRun = ExecuteGuarded(session, row, call, reply, key, sharesTime);
+            bool hasRun = ExecuteSlice(session, row, call, reply, key, sharesTime);
             _serving.ClientMemory.Changed(session);
             return hasRun;
         }
@@ -127,7 +127,7 @@ public sealed class Dispatcher
         Call(session, row, call, reply, key, sharesTime);
         Send(session);
         _serving.KeyWaits.Serve();
-        return true;
+        return (session.Flags & SessionFlags.Unfinished) == 0;
     }
 
     /// <summary>Runs the call of a blocked client again from the start: its key may have a value now.</summary>
@@ -301,6 +301,21 @@ public sealed class Dispatcher
         _serving.KeyWaits.Serve();
     }
 
+    // A call that yields stays the next request of its session, and passes all checks again. What holds for one request stays with it.
+    private bool ExecuteSlice(Session session, CommandRow row, in Arguments call, ReplyWriter reply, KeyHash key, bool sharesTime)
+    {
+        SessionFlags once = session.Flags & (SessionFlags.Asking | SessionFlags.ReplySkip | SessionFlags.ChoseCaching);
+        SessionFlags resumed = session.Flags & SessionFlags.Unfinished;
+        session.Flags &= ~resumed;
+        IsRunningAgain = resumed != 0;
+        bool hasRun = ExecuteGuarded(session, row, call, reply, key, sharesTime);
+        IsRunningAgain = false;
+        if (!hasRun) session.Flags |= resumed;
+        if ((session.Flags & SessionFlags.Unfinished) != 0) session.Flags |= once;
+        else if (resumed != 0) (session.Progress, session.ProgressNs) = (null, 0);
+        return hasRun && (session.Flags & SessionFlags.Unfinished) == 0;
+    }
+
     // Runs a call if the session or the node is not in its normal state.
     private bool ExecuteGuarded(
         Session session, CommandRow row, in Arguments call, ReplyWriter reply, KeyHash key = default, bool sharesTime = false)
@@ -400,12 +415,13 @@ public sealed class Dispatcher
     {
         Clock.Read();
         long took = Clock.LastReading - beganNs;
-        // A call that waits for keys counts when it ends.
-        bool waits = WaitsForKeys(session);
-        if (!waits)
+        // A call that waits for keys, or has yielded, counts when it ends.
+        bool waits = WaitsForKeys(session), hasYielded = (session.Flags & SessionFlags.Unfinished) != 0;
+        if (hasYielded) session.ProgressNs += took;
+        if (!waits && !hasYielded)
         {
             Count(row, reply, errorsBefore);
-            Clock.Count(row, took);
+            Clock.Count(row, took + session.ProgressNs);
         }
 
         if (Depth == 0) session.CheckShare(Clock.LastReading);

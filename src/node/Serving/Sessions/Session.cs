@@ -78,6 +78,8 @@ public enum SessionFlags : uint
     ChoseCaching = 1 << 23,
     /// <summary>CLIENT CAPA REDIRECT: it understands -REDIRECT, which a replica outside a cluster answers with.</summary>
     Redirects = 1 << 24,
+    /// <summary>Its next request has run for a slice, and runs again: see <see cref="Session.Progress"/>.</summary>
+    Unfinished = 1 << 25,
 
     /// <summary>CLIENT DURABILITY OFF: its replies do not wait for the in-sync members of a durable shard.</summary>
     SkipsCommit = 1 << 30,
@@ -95,7 +97,7 @@ public sealed class Session : ILinkOwner
 {
     private readonly NodeState _node;
     private readonly ServingModule _serving;
-    // A session's share of an iteration. One call may exceed it: calls are never interrupted.
+    // A session's share of an iteration. One call may exceed it: a call ends, or yields, by itself.
     private const long ShareNs = 2_000_000;
     private const long ShareBytes = 1024 * 1024;
 
@@ -191,6 +193,12 @@ public sealed class Session : ILinkOwner
 
     /// <summary>What it waits for while it is blocked, if CLIENT UNBLOCK can end that.</summary>
     public ISessionWait? WaitsFor { get; private set; }
+
+    /// <summary>How far its unfinished call has come, as the command has noted it; otherwise null.</summary>
+    internal object? Progress { get; set; }
+
+    /// <summary>The duration of the earlier slices of its unfinished call.</summary>
+    internal long ProgressNs { get; set; }
 
     /// <summary>What it has queued since MULTI; null outside of a transaction.</summary>
     public Transaction? Transaction { get; set; }
@@ -510,7 +518,7 @@ public sealed class Session : ILinkOwner
         {
             if (!_serving.Dispatcher.Execute(this, _parser.Request(i, bytes), _parser.EndOf(i) - end, batch, i))
             {
-                _isHeldBack = true;
+                _isHeldBack = (Flags & SessionFlags.Yielded) == 0;
                 RequestCount -= count - i;
                 _parser.Reset();
                 return end;
