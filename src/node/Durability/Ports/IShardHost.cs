@@ -1,0 +1,35 @@
+using Hexad.Core;
+
+namespace Hexad.Durability;
+
+/// <summary>The time, the options, the file and the log of the node, as the shard's rules use them.</summary>
+public interface IShardHost
+{
+    /// <summary>The time of the present iteration.</summary>
+    MonotonicMs Now { get; }
+
+    /// <summary><c>cluster-durable-timeout</c>.</summary>
+    int TimeoutMs { get; }
+
+    /// <summary>Whether this node may replace a lost primary without an operator.</summary>
+    bool MayFailOver { get; }
+
+    /// <summary>Whether the node keeps its data in files.</summary>
+    bool HasPersistence { get; }
+
+    /// <summary>Whether a script is running: neither role nor data may change.</summary>
+    bool IsInScript { get; }
+
+    /// <summary>
+    /// Replaces the file of the records, whole or not at all, and calls <see cref="ShardMachine.Saved"/> when it is on disk. It is not
+    /// called again before that.
+    /// </summary>
+    void Save(string text);
+
+    /// <summary>This node has replaced a primary that it had not heard for this long.</summary>
+    void Replaced(NodeId primary, long silentMs);
+
+    void Notice(string line);
+
+    void Warn(string line);
+}

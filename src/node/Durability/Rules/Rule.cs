@@ -1,0 +1,75 @@
+// The safety of a durable shard rests on this folder alone. It knows no timeout, no peer and no message format: whatever calls its
+// methods, in any order and with answers of any age, cannot lose an acknowledged write. Decision 120 has the argument.
+//
+//   Voter        what a node has promised and stored, in memory and on disk
+//   Election     a candidate collects promises, and claims the newest record
+//   Tenure       the primary of a term changes the record, one decided change at a time
+//   CommitRule   how far the stream is confirmed by all that may become the primary, and the read lease
+//   MoveRule     slots pass between two shards
+using System;
+
+namespace Hexad.Durability;
+
+/// <summary>The rules that a test can switch off, to see that it finds what each of them prevents.</summary>
+[Flags]
+internal enum Rule
+{
+    None = 0,
+
+    /// <summary>A voter stores no record of a term below its promise.</summary>
+    Promise = 1 << 0,
+
+    /// <summary>A voter answers with what is on its disk.</summary>
+    DiskFirst = 1 << 1,
+
+    /// <summary>A candidate stores its term before it asks, so that it never uses a term twice.</summary>
+    OwnTermFirst = 1 << 2,
+
+    /// <summary>Only a life that the newest record names may claim it.</summary>
+    InSync = 1 << 3,
+
+    /// <summary>A primary changes nothing until its last record, at first its claim, is decided.</summary>
+    ClaimFirst = 1 << 4,
+
+    /// <summary>A change adds or removes at most one voter.</summary>
+    OneVoter = 1 << 5,
+
+    /// <summary>The commit offset waits for the decided set.</summary>
+    WaitOld = 1 << 6,
+
+    /// <summary>The commit offset waits for the proposed set.</summary>
+    WaitNew = 1 << 7,
+
+    /// <summary>Only confirmations of the primary's term count.</summary>
+    ThisTerm = 1 << 8,
+
+    /// <summary>A member enters the set when it has confirmed the commit offset.</summary>
+    CaughtUp = 1 << 9,
+
+    /// <summary>No member follows a primary to an earlier position.</summary>
+    NeverBack = 1 << 10,
+
+    /// <summary>A member of the set gets no snapshot.</summary>
+    RemovalFirst = 1 << 11,
+
+    /// <summary>The set names lives, not nodes.</summary>
+    Life = 1 << 12,
+
+    /// <summary>A new primary waits until the lease that it has granted has run out.</summary>
+    Lease = 1 << 13,
+
+    /// <summary>The target of a move commits the staged keys before it records the move.</summary>
+    StagedFirst = 1 << 14,
+
+    /// <summary>The source gives slots only if it has not served them since the move began.</summary>
+    StillStopped = 1 << 15,
+
+    /// <summary>The source cannot give up a move that it has proposed.</summary>
+    NoReturn = 1 << 16,
+
+    /// <summary>The source answers the target from a decided record.</summary>
+    DecidedAnswer = 1 << 17,
+
+    /// <summary>The source forgets a move only after a later record of the target than the one that had it.</summary>
+    SettledFirst = 1 << 18,
+}

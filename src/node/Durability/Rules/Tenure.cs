@@ -1,0 +1,105 @@
+using System.Collections.Immutable;
+using System.Linq;
+using Hexad.Core;
+
+namespace Hexad.Durability;
+
+/// <summary>
+/// A term at its primary. It is never stored: a primary that restarts or gives up needs a new term.
+///
+///   first record proposed ─▶ decided ─▶ the granted lease has run out ─▶ marker ─▶ (change proposed ─▶ decided)*
+///
+/// A later term may claim the decided record or the proposed one. So every life in either set has all that is committed.
+/// </summary>
+internal sealed class Tenure
+{
+    private readonly Rule _without;
+
+    /// <summary>Proposes the first record of a term: a claim, the first record of a shard, or a takeover.</summary>
+    public Tenure(ShardRecord first, Rule without = Rule.None)
+    {
+        Invariant.That(first.IsWellFormed());
+        (Proposed, _without) = (first, without);
+        Commit = new CommitRule(first.Term, without);
+    }
+
+    public Term Term => Proposed.Term;
+
+    /// <summary>The newest record of this term.</summary>
+    public ShardRecord Proposed { get; private set; }
+
+    /// <summary>The newest record of this term that is known to be decided.</summary>
+    public ShardRecord? Decided { get; private set; }
+
+    /// <summary>The nodes that have stored <see cref="Proposed"/>, while it is not decided.</summary>
+    public ImmutableArray<NodeId> StoredBy { get; private set; } = [];
+
+    public CommitRule Commit { get; private set; }
+
+    public bool IsSettled => ReferenceEquals(Decided, Proposed);
+
+    public bool CanChange => (IsSettled || (_without & Rule.ClaimFirst) != 0) && Proposed.Mode != ShardMode.Off;
+
+    /// <summary>A node has the record with this stamp on its disk.</summary>
+    public void Stored(NodeId node, Stamp stamp)
+    {
+        if (IsSettled || stamp != Proposed.Stamp || StoredBy.Contains(node)) return;
+        StoredBy = StoredBy.Add(node);
+        if (!Proposed.HasMajority(StoredBy.Contains)) return;
+        (Decided, StoredBy) = (Proposed, []);
+        Commit.WaitFor(Decided, Proposed);
+    }
+
+    /// <summary>Whether the primary may append its marker: no earlier primary still answers reads.</summary>
+    public bool MayBegin(MonotonicMs now, MonotonicMs grantedUntil) =>
+        Decided is not null && !Commit.HasBegun && (now >= grantedUntil || (_without & Rule.Lease) != 0);
+
+    /// <summary>Whether a replica may continue its stream, or else get a snapshot. Either is a step forward for it.</summary>
+    public bool Admits(Member replica, Position position, bool canContinue) =>
+        Commit.HasBegun
+        && (position.Term <= Term || (_without & Rule.NeverBack) != 0)
+        && (canContinue || !Names(replica) || (_without & Rule.RemovalFirst) != 0);
+
+    /// <summary>Whether the decided or the proposed set has this life.</summary>
+    public bool Names(Member member) => Proposed.IsInSync(member) || Decided?.IsInSync(member) == true;
+
+    public bool TryAdd(Member replica) =>
+        Proposed.LifeOf(replica.Node).IsNone && Commit.HasCaughtUp(replica)
+        && TryPropose(Proposed with { InSync = Proposed.InSync.Add(replica) });
+
+    public bool TryRemove(Member replica) =>
+        replica.Node != Term.Node && Proposed.IsInSync(replica) && TryPropose(Proposed with { InSync = Proposed.InSync.Remove(replica) });
+
+    /// <summary>Any two majorities of the old and the new voters must have a node in common.</summary>
+    public bool TrySetVoters(ImmutableArray<NodeId> voters)
+    {
+        int changes = voters.Except(Proposed.Voters).Count() + Proposed.Voters.Except(voters).Count();
+        return !voters.IsEmpty && (changes == 1 || (changes > 1 && (_without & Rule.OneVoter) != 0))
+            && TryPropose(Proposed with { Voters = voters });
+    }
+
+    /// <summary>The promise begins with a set that has all the data of the primary.</summary>
+    public bool TrySwitchOn() =>
+        Proposed.Mode == ShardMode.Starting && Commit.CoversMarker && TryPropose(Proposed with { Mode = ShardMode.On });
+
+    public bool TrySwitchOff() => Proposed.Moves.IsEmpty && TryPropose(Proposed with { Mode = ShardMode.Off });
+
+    public bool TrySetSlots(SlotRanges slots, ImmutableArray<Move> moves) =>
+        Commit.HasBegun && TryPropose(Proposed with { Slots = slots, Moves = moves });
+
+    public Tenure Copy()
+    {
+        var copy = (Tenure)MemberwiseClone();
+        copy.Commit = Commit.Copy();
+        return copy;
+    }
+
+    private bool TryPropose(ShardRecord changed)
+    {
+        if (!CanChange) return false;
+        (Proposed, StoredBy) = (changed with { Stamp = new Stamp(Term, Proposed.Stamp.Version + 1) }, []);
+        Invariant.That(Proposed.IsWellFormed());
+        if (Decided is not null) Commit.WaitFor(Decided, Proposed);
+        return true;
+    }
+}

@@ -1,0 +1,87 @@
+using System;
+using System.Collections.Generic;
+using System.Linq;
+using Hexad.Core;
+
+namespace Hexad.Durability;
+
+/// <summary>What a primary knows of another node from the answers to its heartbeats.</summary>
+internal sealed class Contact(MonotonicMs since)
+{
+    /// <summary>Its last answer.</summary>
+    public ShardMessage? Answer { get; set; }
+
+    /// <summary>The time of that answer, or of the first heartbeat.</summary>
+    public MonotonicMs HeardAt { get; set; } = since;
+
+    /// <summary>When it last got a heartbeat.</summary>
+    public MonotonicMs SentAt { get; set; } = since;
+}
+
+/// <summary>A primary's heartbeats to voters and members. They carry the newest record to each node until it has stored it.</summary>
+internal sealed class Heartbeats(Tenure tenure, Voice voice, IShardHost host, IShardRouting routing)
+{
+    private const int IntervalMs = 250;
+    private const int ForgetMs = 60_000;
+
+    private readonly Dictionary<NodeId, Contact> _contacts = [];
+    private (Stamp Stamp, bool IsSettled, bool IsServing) _sent;
+
+    public MonotonicMs NextAt { get; private set; }
+
+    /// <summary>Nodes that get heartbeats although they are neither voters nor replicas: those that are to become voters.</summary>
+    public IReadOnlyList<NodeId> Guests { get; set; } = [];
+
+    /// <summary>The latest term that a node has promised.</summary>
+    public Term LatestPromise { get; private set; }
+
+    /// <summary>Whether a node has a record of a later term.</summary>
+    public bool IsReplaced { get; private set; }
+
+    /// <summary>The nodes that replicate this one, as far as gossip knows.</summary>
+    public IEnumerable<Peer> Replicas => routing.Peers().Where(peer => peer.Primary == voice.Myself);
+
+    public Contact? Find(NodeId node) => _contacts.GetValueOrDefault(node);
+
+    /// <summary>The last answer of a node, if it is not older than this.</summary>
+    public ShardMessage? Recent(NodeId node, long maxAgeMs) =>
+        Find(node) is { } contact && host.Now - contact.HeardAt <= maxAgeMs ? contact.Answer : null;
+
+    public bool HasMajority(ShardRecord record, long maxAgeMs) =>
+        record.HasMajority(voter => Recent(voter, maxAgeMs) is { } answer && answer.Term == tenure.Term);
+
+    public void Answered(NodeId sender, ShardMessage answer)
+    {
+        tenure.Stored(sender, answer.Stamp);
+        if (answer.Term > LatestPromise) LatestPromise = answer.Term;
+        IsReplaced |= answer.Stamp.Term > tenure.Term;
+        if (Find(sender) is { } contact) (contact.Answer, contact.HeardAt) = (answer, host.Now);
+    }
+
+    /// <summary>Sends heartbeats if they are due, or if there is news.</summary>
+    public void Step(bool isServing)
+    {
+        (Stamp, bool, bool) news = (tenure.Proposed.Stamp, tenure.IsSettled, isServing);
+        if (host.Now < NextAt && _sent == news) return;
+        (NextAt, _sent) = (host.Now + Math.Min(IntervalMs, host.TimeoutMs / 4), news);
+        ShardRecord record = tenure.Proposed;
+        IEnumerable<NodeId> members = record.InSync.Select(static member => member.Node).Concat(Replicas.Select(static peer => peer.Id));
+        foreach (NodeId node in record.Voters.Union(members).Union(Guests)) Send(node);
+        foreach (NodeId node in _contacts.Where(entry => host.Now - entry.Value.SentAt > ForgetMs).Select(static e => e.Key).ToArray())
+            _contacts.Remove(node);
+    }
+
+    public void Send(NodeId node)
+    {
+        if (Find(node) is not { } contact) _contacts.Add(node, contact = new Contact(host.Now));
+        contact.SentAt = host.Now;
+        voice.Send(node, new ShardMessage(MessageKind.Heartbeat, tenure.Proposed.Shard)
+        {
+            Traits = (_sent.IsServing ? MessageTraits.Serving : 0)
+                | (tenure.Decided?.LifeOf(node).IsNone == false ? MessageTraits.InSync : 0),
+            Term = tenure.Term,
+            Stamp = tenure.Proposed.Stamp,
+            Record = contact.Answer?.Stamp == tenure.Proposed.Stamp ? null : tenure.Proposed,
+        });
+    }
+}

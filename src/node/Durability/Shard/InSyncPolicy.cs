@@ -1,0 +1,150 @@
+using System;
+using System.Collections.Generic;
+using Hexad.Core;
+
+namespace Hexad.Durability;
+
+/// <summary>Measures for how long an offset has stayed unconfirmed, by following one offset at a time.</summary>
+internal struct Lag
+{
+    private ReplicationOffset _target;
+    private MonotonicMs _since;
+    private bool _isBehind;
+
+    /// <summary>How long it took to confirm the last offset that was followed.</summary>
+    public long LastMs { get; private set; }
+
+    public readonly long PendingMs(MonotonicMs now) => _isBehind ? now - _since : 0;
+
+    public void Update(ReplicationOffset confirmed, ReplicationOffset end, MonotonicMs now)
+    {
+        if (_isBehind && confirmed < _target) return;
+        LastMs = _isBehind ? now - _since : confirmed < end ? long.MaxValue : 0;
+        (_target, _since, _isBehind) = (end, now, confirmed < end);
+    }
+}
+
+/// <summary>When a primary proposes to remove a replica from the in-sync set, and to add one.</summary>
+internal sealed class InSyncPolicy(Tenure tenure, Heartbeats beats, Voice voice, IShardHost host, IShardRouting routing, IMemberData data)
+{
+    private const int SmallLagMs = 200;
+    private const int GoneMs = 20;
+    private const int FirstBackOffMs = 500;
+    private const int MaxBackOffMs = 30_000;
+
+    private readonly Dictionary<NodeId, Replica> _replicas = [];
+
+    public long Removals { get; private set; }
+
+    /// <summary>Whether a replica is about to enter or to leave the set.</summary>
+    public bool IsUrgent { get; private set; }
+
+    /// <summary>A replica wants to synchronize, and the set is in the way.</summary>
+    public void NeedsSnapshot(Member replica) => Of(replica.Node).Doomed = replica.Life;
+
+    /// <summary>The primary itself was slow, so that the lags say nothing about the replicas.</summary>
+    public void ResetLags()
+    {
+        foreach (Replica replica in _replicas.Values) replica.Lag = default;
+    }
+
+    public void Step()
+    {
+        IsUrgent = false;
+        foreach (Member member in tenure.Proposed.InSync)
+            if (member.Node != voice.Myself) Watch(member);
+        foreach (CommitRule.Progress progress in tenure.Commit.Replicas.ToArray())
+            if (tenure.Proposed.LifeOf(progress.Member.Node).IsNone) Consider(progress);
+    }
+
+    private void Watch(Member member)
+    {
+        Replica replica = Of(member.Node);
+        ReplicationOffset confirmed = tenure.Commit.OffsetOf(member);
+        bool isGone = routing.Find(member.Node) is not { IsGone: false };
+        // An idle shard must notice a lost replica before the next write does.
+        bool isSilent = beats.Find(member.Node) is { } contact && host.Now - contact.HeardAt > host.TimeoutMs / 2;
+        if ((isGone || isSilent) && confirmed == data.Position.Offset && host.Now >= replica.ProbeAt)
+        {
+            replica.ProbeAt = host.Now + (host.TimeoutMs / 4);
+            data.Probe();
+        }
+
+        replica.Lag.Update(confirmed, data.Position.Offset, host.Now);
+        IsUrgent |= isGone;
+        bool isSlow = replica.Lag.PendingMs(host.Now) >= host.TimeoutMs;
+        string? why = isGone && replica.Lag.PendingMs(host.Now) >= GoneMs ? "its process is gone"
+            : isSlow ? $"it has not confirmed a write for {host.TimeoutMs} ms"
+            : WhyItCannotConfirm(member, replica);
+        if (why is null || !tenure.TryRemove(member)) return;
+        Removals++;
+        Dismiss(member.Node, replica, isSlow);
+        host.Warn($"Removing {voice.Name(member.Node)} from the in-sync set: {why}.");
+    }
+
+    private string? WhyItCannotConfirm(Member member, Replica replica)
+    {
+        if (replica.Doomed == member.Life) return "it needs a snapshot";
+        if (tenure.Commit.OffsetOf(member) == CommitRule.None && HasConfirmed(member.Node)) return "it has lost data";
+        if (beats.Find(member.Node) is not { Answer: { } answer } contact || contact.HeardAt < replica.TrustedFrom) return null;
+        if (answer.Has(MessageTraits.Stopping)) return voice.IsStopping ? null : "it is shutting down";
+        return answer.Life == member.Life ? null : "it has restarted or left the shard";
+    }
+
+    private void Consider(CommitRule.Progress progress)
+    {
+        NodeId node = progress.Member.Node;
+        Replica replica = Of(node);
+        replica.Lag.Update(progress.Offset, data.Position.Offset, host.Now);
+        long pendingMs = replica.Lag.PendingMs(host.Now);
+        bool isLeaving = routing.Find(node) is not { IsGone: false } || beats.Find(node)?.Answer?.Has(MessageTraits.Stopping) == true;
+        if (isLeaving || (progress.IsAwaited && pendingMs >= host.TimeoutMs / 2))
+        {
+            Dismiss(node, replica, !isLeaving);
+            return;
+        }
+
+        if (host.Now < replica.BackAt || beats.Recent(node, host.TimeoutMs) is not { } answer) return;
+        if (!progress.IsAwaited && (replica.Lag.LastMs > SmallLagMs || pendingMs > SmallLagMs || !tenure.CanChange)) return;
+        IsUrgent = true;
+        tenure.Commit.Await(node, !tenure.TryAdd(progress.Member));
+        if (!tenure.Proposed.IsInSync(progress.Member)) return;
+        // An answer that is on its way may be from before the snapshot with which this life began.
+        (replica.Doomed, replica.TrustedFrom) = (default, host.Now + (answer.Life == progress.Member.Life ? 0 : host.TimeoutMs / 2));
+        host.Notice($"Adding {voice.Name(node)} to the in-sync set.");
+    }
+
+    // A replica that is too slow again and again would stall the writes each time.
+    private void Dismiss(NodeId node, Replica replica, bool isSlow)
+    {
+        tenure.Commit.Forget(node);
+        replica.Lag = default;
+        if (!isSlow) return;
+        bool isRepeated = replica.BackOffMs > 0 && host.Now - replica.BackAt < MaxBackOffMs;
+        replica.BackOffMs = isRepeated ? Math.Min(replica.BackOffMs * 2, MaxBackOffMs) : FirstBackOffMs;
+        replica.BackAt = host.Now + replica.BackOffMs;
+    }
+
+    private bool HasConfirmed(NodeId node)
+    {
+        foreach (CommitRule.Progress progress in tenure.Commit.Replicas)
+            if (progress.Member.Node == node) return true;
+        return false;
+    }
+
+    private Replica Of(NodeId node)
+    {
+        if (!_replicas.TryGetValue(node, out Replica? replica)) _replicas.Add(node, replica = new Replica());
+        return replica;
+    }
+
+    private sealed class Replica
+    {
+        public Lag Lag;
+        public Life Doomed;
+        public MonotonicMs ProbeAt;
+        public MonotonicMs TrustedFrom;
+        public MonotonicMs BackAt;
+        public int BackOffMs;
+    }
+}

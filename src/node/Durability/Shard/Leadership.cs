@@ -1,0 +1,175 @@
+using System.Collections.Generic;
+using System.Linq;
+using Hexad.Core;
+
+namespace Hexad.Durability;
+
+/// <summary>Why a term ends, and who is to follow.</summary>
+/// <param name="Why">For the log.</param>
+/// <param name="Successor">The member that is asked to stand, which may be this node; none to leave it to an election.</param>
+/// <param name="IsUnfit">Whether this node cannot confirm writes.</param>
+internal sealed record Resignation(string Why, NodeId Successor = default, bool IsUnfit = false);
+
+/// <summary>A primary's term from its first proposal on: when it begins, which changes it proposes, and when it ends.</summary>
+internal sealed class Leadership : ITermCommit
+{
+    private readonly Voice _voice;
+    private readonly IShardHost _host;
+    private readonly IShardRouting _routing;
+    private readonly IMemberData _data;
+    private readonly VoterPolicy _voters;
+    private readonly MonotonicMs _proposedAt;
+    private MonotonicMs _settledAt;
+    private MonotonicMs? _outbidAt;
+    private (Resignation Then, MonotonicMs Deadline)? _handOver;
+    private Lag _ownLag;
+    private Lag _commitLag;
+
+    public Leadership(Tenure tenure, Voice voice, IShardHost host, IShardRouting routing, IMemberData data)
+    {
+        (Tenure, _voice, _host, _routing, _data) = (tenure, voice, host, routing, data);
+        Beats = new Heartbeats(tenure, voice, host, routing);
+        InSync = new InSyncPolicy(tenure, Beats, voice, host, routing, data);
+        _voters = new VoterPolicy(tenure, Beats, voice, host, routing);
+        Moves = new MoveRule(tenure);
+        Exchange = new MoveExchange(tenure, Moves, voice, host);
+        _proposedAt = _settledAt = host.Now;
+    }
+
+    public Tenure Tenure { get; }
+
+    public Heartbeats Beats { get; }
+
+    public InSyncPolicy InSync { get; }
+
+    public MoveRule Moves { get; }
+
+    public MoveExchange Exchange { get; }
+
+    /// <summary>Whether this is the first term of the shard. Until it begins, the node serves as a primary without a record.</summary>
+    public bool IsFirst { get; init; }
+
+    /// <summary>The primary of the record that this term has claimed.</summary>
+    public NodeId Predecessor { get; init; }
+
+    /// <summary>Whether the life that the record names has ended.</summary>
+    public bool HasLostData { get; set; }
+
+    public bool HasBegun => Tenure.Commit.HasBegun;
+
+    public bool IsHandingOver => _handOver is not null;
+
+    public bool IsUrgent => !HasBegun || IsHandingOver || InSync.IsUrgent || Moves.HasOpen;
+
+    public long CommitLagMs => _commitLag.PendingMs(_host.Now);
+
+    public ReplicationOffset StreamEnd => _data.Position.Offset;
+
+    public ReplicationOffset Committed => Tenure.Commit.Committed;
+
+    /// <summary>The voters and replicas that have yet to store the first record.</summary>
+    public IEnumerable<NodeId> Unprepared =>
+        Tenure.Proposed.Voters.Where(voter => Beats.Find(voter)?.Answer?.Stamp != Tenure.Proposed.Stamp).Union(Beats.Replicas
+            .Select(static replica => replica.Id).Where(replica => Beats.Find(replica)?.Answer?.Has(MessageTraits.Member) != true));
+
+    /// <summary>The living replicas that are not in the decided set.</summary>
+    public IEnumerable<NodeId> Lagging => Beats.Replicas
+        .Where(replica => replica.IsReachable && !replica.IsGone && Tenure.Decided?.LifeOf(replica.Id).IsNone != false)
+        .Select(static replica => replica.Id);
+
+    public void Refresh()
+    {
+        if (!HasLostData) Tenure.Commit.Observe(StreamEnd, _data.Confirmable, _host.Now);
+    }
+
+    public bool HasLease(MonotonicMs now)
+    {
+        if (HasLostData || !Tenure.Commit.HasLease(now)) return false;
+        if (!Tenure.Commit.HasLease(now + (ReadLease.HeldMs / 2)) && Committed == StreamEnd) RoundTrip();
+        return true;
+    }
+
+    public ReplicationOffset RoundTrip()
+    {
+        Refresh();
+        _data.Probe();
+        return StreamEnd;
+    }
+
+    /// <summary>Whether the marker may be appended now. A first term that cannot begin in time proposes to switch off again.</summary>
+    public bool MayBegin()
+    {
+        if (!IsFirst) return Tenure.MayBegin(_host.Now, _data.GrantedUntil);
+        if (HasBegun || !Tenure.CanChange) return false;
+        bool isUnchanged = _routing.WhyNotDurable() is null && _routing.OwnSlots().Ranges.SequenceEqual(Tenure.Proposed.Slots.Ranges);
+        if (isUnchanged && !Unprepared.Any()) return true;
+        if (!isUnchanged || _host.Now - _proposedAt > 2L * _host.TimeoutMs) Tenure.TrySwitchOff();
+        return false;
+    }
+
+    /// <summary>The in-sync replica that is best suited to take over; none if no such replica answers.</summary>
+    public NodeId BestSuccessor() => Tenure.Proposed.InSync
+        .Where(member => member.Node != _voice.Myself && Tenure.Decided?.IsInSync(member) == true
+            && _routing.Find(member.Node) is { IsGone: false }
+            && Beats.Recent(member.Node, _host.TimeoutMs / 2) is { } answer && answer.Has(MessageTraits.Eligible))
+        .OrderByDescending(Tenure.Commit.OffsetOf).FirstOrDefault().Node;
+
+    /// <summary>The term ends when all is committed. The caller pauses the clients.</summary>
+    public void HandOver(Resignation then) => _handOver ??= (then, _host.Now + (_host.TimeoutMs / 2));
+
+    /// <summary>Whether a promise to a later term keeps a node from storing records, and no claim has followed it.</summary>
+    public bool IsOutbid()
+    {
+        if (Beats.LatestPromise <= Tenure.Term) return false;
+        _outbidAt ??= _host.Now;
+        return _host.Now - _outbidAt.Value >= _host.TimeoutMs / 2;
+    }
+
+    /// <summary>Proposes the change that is due, if any.</summary>
+    public void Govern()
+    {
+        Refresh();
+        _ownLag.Update(_data.Confirmable, StreamEnd, _host.Now);
+        _commitLag.Update(Committed, StreamEnd, _host.Now);
+        if (_ownLag.PendingMs(_host.Now) > _host.TimeoutMs / 2) InSync.ResetLags();
+        InSync.Step();
+        if (IsHandingOver) return;
+        if (Tenure.Proposed.Mode == ShardMode.Starting && !Lagging.Any()) Tenure.TrySwitchOn();
+        Exchange.Step();
+        _voters.Step();
+    }
+
+    /// <summary>Null while the term may go on.</summary>
+    public Resignation? WhyToEnd()
+    {
+        long timeoutMs = _host.TimeoutMs;
+        if (Tenure.IsSettled) _settledAt = _host.Now;
+        if (HasLostData) return new Resignation("this node has lost data", BestSuccessor(), IsUnfit: true);
+        if (Beats.IsReplaced) return new Resignation("a later term has claimed the record");
+        bool isUndecided = _host.Now - _settledAt > 2 * timeoutMs;
+        if (!HasBegun)
+        {
+            if (Tenure.Decided is null && Beats.LatestPromise > Tenure.Term) return new Resignation("a voter has promised a later term");
+            return isUndecided && !IsFirst ? new Resignation("too few voters have stored its claim") : null;
+        }
+
+        if (isUndecided && CommitLagMs > 2 * timeoutMs) return new Resignation("neither its replicas nor enough voters answer");
+        // Without a promise, any member may be elected, and need not be one that this node waits for.
+        if (Tenure.Decided!.Mode == ShardMode.Starting && _host.Now - _proposedAt > timeoutMs
+            && !Beats.HasMajority(Tenure.Decided, timeoutMs)) return new Resignation("too few voters answer");
+        if (_ownLag.PendingMs(_host.Now) >= timeoutMs && BestSuccessor() is { IsNone: false } fitter)
+            return new Resignation("its append-only file has stalled", fitter, IsUnfit: true);
+        return _handOver is var (then, deadline) ? FinishHandOver(then, deadline) : null;
+    }
+
+    private Resignation? FinishHandOver(Resignation then, MonotonicMs deadline)
+    {
+        bool isPossible = then.Successor.IsNone || !Tenure.Proposed.LifeOf(then.Successor).IsNone;
+        if (isPossible && Committed == StreamEnd) return then;
+        if (isPossible && _host.Now < deadline) return null;
+        if (then.Successor.IsNone || then.Successor == _voice.Myself) return then;
+        _host.Warn($"No hand-over to {_voice.Name(then.Successor)}: it has not confirmed all writes in time.");
+        _handOver = null;
+        return null;
+    }
+}

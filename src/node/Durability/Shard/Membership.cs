@@ -1,0 +1,327 @@
+using System;
+using System.Linq;
+using Hexad.Core;
+
+namespace Hexad.Durability;
+
+/// <summary>
+/// This node as a member of one shard. Messages only leave facts here; every change of the role happens in <see cref="Step"/>.
+///
+///   waiting ── a primary's heartbeat ──▶ following ── no heartbeats, and this node stands ──▶ waiting
+///      └── its claim is decided ──▶ leading ── the term ends ──▶ waiting
+/// </summary>
+internal sealed class Membership(Seat seat, Witness witness, Voice voice, ShardPorts ports, ShardCounts counts) : IStreamRules
+{
+    private readonly IShardHost _host = ports.Host;
+    private readonly IShardRouting _routing = ports.Routing;
+    private readonly IMemberData _data = ports.Data;
+    private ShardMessage? _heartbeat;
+    private Term _followed;
+    private Term _forcedAgainst;
+    private bool _isInDecidedSet;
+    private ShardRecord? _routed;
+    private (Resignation Resignation, Term Term, MonotonicMs Until, MonotonicMs RepeatAt)? _handedOver;
+    private bool _isPaused;
+    private bool _takesOver;
+    private bool _isHalted;
+    private MonotonicMs _primaryHeardAt = ports.Host.Now;
+    private string? _stopReason;
+
+    public Seat Seat => seat;
+
+    public Leadership? Leadership { get; private set; }
+
+    public Succession? Succession { get; private set; }
+
+    /// <summary>The leadership, once its marker is in the stream.</summary>
+    public Leadership? Serving => Leadership is { HasBegun: true } serving ? serving : null;
+
+    /// <summary>The newest record that this node knows.</summary>
+    public ShardRecord Record => Leadership?.Tenure.Decided ?? Succession?.Record ?? seat.Record!;
+
+    /// <summary>Whether the node replicates a primary that it hears.</summary>
+    public bool IsFollowing => !_followed.IsNone && seat.Leader == _followed.Node && !witness.IsLeaderLost(seat);
+
+    public bool IsInSync => Serving is not null || (IsFollowing && _isInDecidedSet && _data.IsLoaded && Record.IsInSync(Me));
+
+    /// <summary>Whether a hand-over has begun, and no successor has been heard yet.</summary>
+    public bool IsHandingOver => Leadership?.IsHandingOver == true || _handedOver is not null;
+
+    /// <summary>Whether <see cref="Step"/> has something to do at once.</summary>
+    public bool IsDue { get; set; }
+
+    public int InSyncReplicas => Serving is { } serving ? serving.Tenure.Decided!.InSync.Length - 1 : 0;
+
+    private Member Me => new(voice.Myself, _data.Life);
+
+    public bool Admit(Member replica, Position position, bool canContinue)
+    {
+        if (Serving is not { HasLostData: false } serving) return false;
+        if (serving.Tenure.Admits(replica, position, canContinue))
+        {
+            if (!canContinue) serving.Tenure.Commit.Forget(replica.Node);
+            return true;
+        }
+
+        if (position.Term <= serving.Tenure.Term) serving.InSync.NeedsSnapshot(replica);
+        IsDue = true;
+        return false;
+    }
+
+    public void Confirmed(Member replica, Position position)
+    {
+        if (Serving is not { HasLostData: false } serving || position.Offset > serving.StreamEnd) return;
+        IsDue |= serving.IsHandingOver || (position.Term == serving.Tenure.Term && serving.Tenure.Commit.OffsetOf(replica) == CommitRule.None);
+        serving.Tenure.Commit.Confirmed(replica, position);
+    }
+
+    public void LifeEnded()
+    {
+        IsDue = true;
+        Leadership?.HasLostData = true;
+        Succession?.GiveUp();
+    }
+
+    /// <summary>A member starts, before its files are loaded.</summary>
+    public void Restart()
+    {
+        Join();
+        Wait();
+    }
+
+    /// <summary>A replica has stored the record of its primary.</summary>
+    public void Enter(Term term)
+    {
+        Join();
+        Follow(term);
+    }
+
+    /// <summary>A primary offers the first record, with the life that begins when it joins.</summary>
+    public void Found(ShardRecord first)
+    {
+        Join();
+        Propose(new Leadership(new Tenure(first with { InSync = [Me] }), voice, _host, _routing, _data) { IsFirst = true });
+    }
+
+    public void Receive(NodeId sender, ShardMessage message)
+    {
+        switch (message.Kind)
+        {
+            case MessageKind.Heartbeat when sender != voice.Myself && message.Has(MessageTraits.Serving)
+                && message.Term >= seat.Record!.Term && message.Term >= (_heartbeat?.Term ?? _followed):
+                _heartbeat = message;
+                break;
+            case MessageKind.Stored:
+                Leadership?.Beats.Answered(sender, message);
+                break;
+            case MessageKind.Report or MessageKind.Promise:
+                Succession?.Answered(sender, message);
+                break;
+            case MessageKind.Inquiry when message.Has(MessageTraits.Member) && sender != voice.Myself:
+                Serving?.Beats.Send(sender);
+                break;
+            case MessageKind.StepAside when Serving is { } serving && !serving.Tenure.Proposed.LifeOf(sender).IsNone:
+                serving.HandOver(new Resignation($"{voice.Name(sender)} has asked for a failover", sender));
+                break;
+            case MessageKind.HandOver when Leadership is null && message.Term >= seat.Record!.Term:
+                Force(message.Term).Unfit = message.Has(MessageTraits.Unfit) ? sender : default;
+                break;
+            case >= MessageKind.Receiving when message.Move is { } move:
+                Serving?.Exchange.Receive(sender, message, move);
+                break;
+        }
+    }
+
+    /// <summary>Lets this node stand although the primary of a term may be alive.</summary>
+    public Succession Force(Term against)
+    {
+        Succession ??= new Succession(seat, voice, _host, _routing, _data);
+        (Succession.ForcedUntil, Succession.HoldsBackUntil, _forcedAgainst) = (_host.Now + _host.TimeoutMs, default, against);
+        return Succession;
+    }
+
+    public void TakeOver() => _takesOver = IsDue = true;
+
+    /// <summary>The node saves its data and ends, unless <paramref name="isHalted"/> is false again: it has no term until then.</summary>
+    public void Halt(bool isHalted)
+    {
+        _isHalted = isHalted;
+        if (isHalted && Leadership is not null) Resign(new Resignation("this node is shutting down"));
+    }
+
+    public void Step()
+    {
+        IsDue = false;
+        if (_takesOver) BeginTakeover();
+        if (Leadership is { } leadership) Lead(leadership);
+        if (Leadership is null && !_isHalted) Seek();
+        RepeatHandOver();
+        witness.HasTerm = Leadership is not null || Succession?.Election is not null;
+        if (_isPaused != IsHandingOver) ports.Gate.Pause(_isPaused = IsHandingOver);
+    }
+
+    /// <summary>A script runs: the primary must not look dead, and its replicas cannot confirm what it does not read.</summary>
+    public void StepInScript()
+    {
+        Serving?.Beats.Step(isServing: true);
+        Serving?.InSync.ResetLags();
+    }
+
+    /// <summary>Ends the membership; <paramref name="last"/> is the decided end of the shard, if that is the reason.</summary>
+    public void Leave(ShardRecord? last)
+    {
+        if (Serving is { } serving && (last is null || last.Term <= serving.Tenure.Term)) ports.Gate.SwitchedOff();
+        else if (Serving is not null) Resign(new Resignation("a later term has switched durability off"));
+        bool servesOn = Leadership is { HasBegun: true } or { IsFirst: true };
+        if (last is not null && !servesOn && last.Primary != voice.Myself && last.Term > _followed) Follow(last.Term);
+        bool isGoverned = Leadership is not { IsFirst: true, HasBegun: false };
+        counts.Removals += Leadership?.InSync.Removals ?? 0;
+        (Leadership, Succession, witness.HasTerm, voice.Joined) = (null, null, false, default);
+        if (_isPaused) ports.Gate.Pause(false);
+        _data.Leave();
+        if (isGoverned) _routing.Leave();
+    }
+
+    private void Lead(Leadership leadership)
+    {
+        Tenure tenure = leadership.Tenure;
+        if (leadership.MayBegin()) Begin(leadership);
+        if (leadership.HasBegun)
+        {
+            Route(tenure.Decided!);
+            leadership.Beats.Step(isServing: true);
+            if (leadership.IsOutbid()) leadership.HandOver(new Resignation("a voter has promised a later term", voice.Myself));
+            else if (voice.IsStopping && leadership.BestSuccessor() is { IsNone: false } successor)
+                leadership.HandOver(new Resignation("this node is shutting down", successor));
+            leadership.Govern();
+        }
+
+        Resignation? resignation = seat.Record!.Term > tenure.Term ? new Resignation("a later term has claimed the record") : leadership.WhyToEnd();
+        if (resignation is not null) Resign(resignation);
+        else if (seat.Voter.MayAnnounce(tenure.Term)) leadership.Beats.Step(leadership.HasBegun);
+    }
+
+    private void Begin(Leadership leadership)
+    {
+        Tenure tenure = leadership.Tenure;
+        tenure.Commit.Begin(_data.BeginTerm(tenure.Term));
+        ports.Gate.TermBegan(leadership);
+        (_handedOver, _stopReason) = (null, null);
+        _host.Notice($"This node is the primary of the durable shard in term {tenure.Term.Number}, with {tenure.Proposed.InSync.Length} " +
+            "in-sync copies.");
+        if (leadership.IsFirst) return;
+        counts.Elections++;
+        if (leadership.Predecessor != voice.Myself) _host.Replaced(leadership.Predecessor, _host.Now - _primaryHeardAt);
+    }
+
+    private void Route(ShardRecord decided)
+    {
+        if (ReferenceEquals(_routed, decided)) return;
+        _routed = decided;
+        _routing.Lead(decided);
+    }
+
+    private void Resign(Resignation resignation)
+    {
+        Leadership ended = Leadership!;
+        _host.Warn($"Term {ended.Tenure.Term.Number} of the durable shard ends: {resignation.Why}.");
+        counts.Removals += ended.InSync.Removals;
+        (Leadership, _routed, witness.HasTerm, _primaryHeardAt) = (null, null, false, _host.Now);
+        if (ended.HasBegun) ports.Gate.TermEnded();
+        Wait();
+        Succession = new Succession(seat, voice, _host, _routing, _data);
+        if (resignation.Successor.IsNone) return;
+        _handedOver = (resignation, ended.Tenure.Term, _host.Now + _host.TimeoutMs, _host.Now);
+        if (resignation.Successor == voice.Myself) Force(ended.Tenure.Term);
+        else Succession.HoldsBackUntil = _host.Now + (resignation.IsUnfit ? _host.TimeoutMs : _host.TimeoutMs / 2);
+    }
+
+    private void RepeatHandOver()
+    {
+        if (_handedOver is not var (resignation, term, until, repeatAt) || _host.Now < repeatAt) return;
+        _handedOver = _host.Now < until ? (resignation, term, until, _host.Now + 100) : null;
+        if (resignation.Successor == voice.Myself || Succession is null || _host.Now >= Succession.HoldsBackUntil) return;
+        voice.Send(resignation.Successor, new ShardMessage(MessageKind.HandOver, seat.Shard)
+        {
+            Term = term,
+            Traits = resignation.IsUnfit ? MessageTraits.Unfit : 0,
+        });
+    }
+
+    private void Seek()
+    {
+        if (_heartbeat is { } beat && beat.Term >= seat.Record!.Term && (Succession?.IsForced != true || beat.Term > _forcedAgainst))
+        {
+            Follow(beat.Term);
+            _isInDecidedSet = beat.Has(MessageTraits.InSync);
+        }
+
+        _heartbeat = null;
+        bool isLost = witness.IsLeaderLost(seat);
+        if (isLost) Succession ??= new Succession(seat, voice, _host, _routing, _data);
+        else if (Succession is { Election: null, IsForced: false } && _handedOver is null) Succession = null;
+        if (Succession is not { } succession) return;
+        if (succession.Election is { IsWon: true } election)
+        {
+            var claim = new Leadership(election.Claim(succession.IsPresent), voice, _host, _routing, _data) { Predecessor = election.Newest!.Primary };
+            claim.Beats.Guests = [.. election.Newest.InSync.Select(static member => member.Node)];
+            Propose(claim);
+            return;
+        }
+
+        if (succession.Step())
+        {
+            Wait();
+            succession.Stand();
+        }
+
+        if (succession.WhyStopped() is not var (reason, _) || reason == _stopReason) return;
+        _host.Warn($"The durable shard has stopped. {_stopReason = reason}.");
+    }
+
+    // With this node as its only voter, the record is decided on its own disk. More voters follow one by one.
+    private void BeginTakeover()
+    {
+        if (!_data.IsLoaded) return;
+        _takesOver = false;
+        ShardRecord old = Leadership?.Tenure.Proposed ?? Record;
+        Term known = Succession?.Latest ?? old.Term;
+        bool dropsMoves = Serving is not null;
+        if (Leadership is not null) Resign(new Resignation("an operator has asked for a takeover"));
+        Wait();
+        long takeovers = Math.Max(known.Takeovers, seat.Voter.Memory.Promised.Takeovers) + 1;
+        Term term = seat.Voter.NextTerm(voice.Myself, known with { Takeovers = takeovers });
+        var first = new ShardRecord(seat.Shard, new Stamp(term, 1), old.Mode, [Me], [voice.Myself], _routing.WithoutOutdated(old.Slots),
+            dropsMoves ? [] : old.Moves);
+        _host.Warn($"Taking over the durable shard at offset {_data.Position.Offset}, as an operator has asked: later writes are lost.");
+        var takeover = new Leadership(new Tenure(first), voice, _host, _routing, _data) { Predecessor = old.Primary };
+        takeover.Beats.Guests = [.. old.Voters.Union(old.InSync.Select(static member => member.Node))];
+        Propose(takeover);
+    }
+
+    private void Propose(Leadership leadership)
+    {
+        (Leadership, Succession, _heartbeat, IsDue, seat.Leader) = (leadership, null, null, true, voice.Myself);
+        seat.Voter.Store(leadership.Tenure.Proposed);
+    }
+
+    private void Join()
+    {
+        voice.Joined = seat.Shard;
+        _data.Join(seat.Shard, voice.Myself, this);
+    }
+
+    private void Wait()
+    {
+        (_followed, _isInDecidedSet) = (default, false);
+        _data.Detach();
+        _routing.Wait(seat.Shard);
+    }
+
+    private void Follow(Term term)
+    {
+        (Succession, _handedOver, _stopReason, _primaryHeardAt) = (null, null, null, _host.Now);
+        if (_followed.Node != term.Node) _routing.Follow(seat.Shard, term.Node);
+        _followed = term;
+    }
+}

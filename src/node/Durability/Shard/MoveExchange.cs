@@ -1,0 +1,57 @@
+using System.Linq;
+using Hexad.Core;
+
+namespace Hexad.Durability;
+
+/// <summary>
+/// Carries the questions and answers of <see cref="MoveRule"/> between the primaries of two shards, and repeats them until a record makes
+/// them needless. They go to the primary that the move names, and to all nodes if that one does not end the matter.
+/// </summary>
+internal sealed class MoveExchange(Tenure tenure, MoveRule moves, Voice voice, IShardHost host)
+{
+    private const int RepeatMs = 20;
+    private const int BroadcastMs = 250;
+
+    private MonotonicMs _repeatAt;
+    private MonotonicMs _broadcastAt;
+    private Stamp _sent;
+
+    public void Receive(NodeId sender, ShardMessage message, Move move)
+    {
+        switch (message.Kind)
+        {
+            case MessageKind.Receiving when moves.Asked(move) is not Verdict.Unknown and var verdict:
+                Send(sender, verdict == Verdict.Gave ? MessageKind.Gave : MessageKind.Never, move.Target, tenure.Decided!.Find(move) ?? move);
+                break;
+            case MessageKind.Gave when moves.HasSettled(move):
+                Send(sender, MessageKind.Settled, move.Source, move);
+                break;
+            case MessageKind.Gave or MessageKind.Never:
+                moves.Settle(move, message.Kind == MessageKind.Gave ? Verdict.Gave : Verdict.Never);
+                break;
+            case MessageKind.Settled:
+                moves.Forget(move);
+                break;
+        }
+    }
+
+    public void Step()
+    {
+        moves.TryRecordReceiving();
+        ShardRecord decided = tenure.Decided!;
+        if (decided.Moves.IsEmpty || (host.Now < _repeatAt && _sent == decided.Stamp)) return;
+        if (_sent != decided.Stamp) (_sent, _broadcastAt) = (decided.Stamp, host.Now + BroadcastMs);
+        bool isLate = host.Now >= _broadcastAt;
+        _repeatAt = host.Now + (isLate ? BroadcastMs : RepeatMs);
+        foreach (Move move in moves.Questions()) Send(isLate ? default : move.Id.Term.Node, MessageKind.Receiving, move.Source, move);
+        foreach (Move move in decided.Moves.Where(move => move.Source == decided.Shard))
+            Send(isLate ? default : move.Received.Term.Node, MessageKind.Gave, move.Target, move);
+    }
+
+    private void Send(NodeId node, MessageKind kind, ShardId shard, Move move)
+    {
+        var message = new ShardMessage(kind, shard) { Move = move };
+        if (node.IsNone) voice.Broadcast(message);
+        else voice.Send(node, message);
+    }
+}

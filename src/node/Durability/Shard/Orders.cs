@@ -1,0 +1,61 @@
+using System;
+using System.Collections.Generic;
+using System.Linq;
+using Hexad.Core;
+
+namespace Hexad.Durability;
+
+/// <summary>An operator's changes of the record. Each is tried until it is decided, the term ends, or its time is up.</summary>
+internal sealed class Orders(Voice voice, IShardHost host)
+{
+    private const int Timeouts = 5;
+
+    private readonly List<Order> _open = [];
+
+    public bool IsEmpty => _open.Count == 0;
+
+    public void SwitchOn(Action<string?> done) => Add(done, static record => record?.Mode == ShardMode.On, static _ => { });
+
+    public void SwitchOff(Action<string?> done) => Add(done, static record => record is null, static tenure => tenure.TrySwitchOff());
+
+    public void AddSlots(SlotRanges slots, Action<string?> done) => Add(done,
+        record => record is not null && slots.Without(record.Slots).IsEmpty,
+        tenure => tenure.TrySetSlots(tenure.Proposed.Slots.With(slots), tenure.Proposed.Moves));
+
+    public void Step(Membership? member)
+    {
+        foreach (Order order in _open.ToArray())
+        {
+            Leadership? leadership = member?.Leadership;
+            string? error = null;
+            if (member is { Leadership.Tenure.Decided: null } or { Leadership: null } || !order.IsDone(leadership?.Tenure.Decided))
+            {
+                error = member is null ? "Durability is off again: a node has not answered in time, or slots have changed"
+                    : leadership is null && member.Seat.Last is null ? "This node is not the primary any more, and the outcome is unknown"
+                    : host.Now >= order.Deadline ? WhyLate(leadership) : null;
+                if (error is null && leadership is not null) order.Propose(leadership.Tenure);
+                if (error is null) continue;
+            }
+
+            _open.Remove(order);
+            order.Done(error);
+        }
+    }
+
+    private void Add(Action<string?> done, Func<ShardRecord?, bool> isDone, Action<Tenure> propose) =>
+        _open.Add(new Order(done, isDone, propose, host.Now + ((long)Timeouts * host.TimeoutMs)));
+
+    private string WhyLate(Leadership? leadership)
+    {
+        NodeId[] late = leadership is null ? [voice.Myself]
+            : !leadership.Tenure.IsSettled ? [.. leadership.Tenure.Proposed.Voters.Except(leadership.Tenure.StoredBy)]
+            : [.. leadership.Lagging];
+        return $"The change has not taken effect yet, and may do so later: waiting for {(late.Length > 0 ? voice.Names(late) : "the disk")}";
+    }
+
+    /// <param name="Done">Gets null, or an error.</param>
+    /// <param name="IsDone">Gets the decided record, or null if the node is no member.</param>
+    /// <param name="Propose">Tries the change.</param>
+    /// <param name="Deadline">When the operator gets an error.</param>
+    private sealed record Order(Action<string?> Done, Func<ShardRecord?, bool> IsDone, Action<Tenure> Propose, MonotonicMs Deadline);
+}

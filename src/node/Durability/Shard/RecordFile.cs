@@ -1,0 +1,141 @@
+using System;
+using System.Collections.Generic;
+using System.Globalization;
+using System.Text;
+using Hexad.Core;
+
+namespace Hexad.Durability;
+
+/// <summary>This node's part in one shard, as a voter or a member.</summary>
+internal sealed class Seat(ShardId shard, Register disk)
+{
+    public ShardId Shard => shard;
+
+    public Voter Voter { get; } = new(disk);
+
+    public ShardRecord? Record => Voter.Memory.Record;
+
+    /// <summary>The shard's last record, if it is known to be decided.</summary>
+    public ShardRecord? Last { get; set; }
+
+    public bool IsLastSaved { get; set; }
+
+    /// <summary>The primary or candidate that this node has heard last.</summary>
+    public NodeId Leader { get; set; } = disk.Record?.Primary ?? default;
+
+    /// <summary>From when on this node would promise another node, unless it hears <see cref="Leader"/> again.</summary>
+    public MonotonicMs SilentAt { get; set; }
+
+    /// <summary>When a witness that hears nothing next asks what has become of the shard.</summary>
+    public MonotonicMs InquireAt { get; set; }
+
+    /// <summary>The answers that wait for the disk.</summary>
+    public List<(NodeId Node, MessageKind Kind)> Unanswered { get; } = [];
+}
+
+/// <summary>
+/// The promises and records of a node, and the shard of which it is a member. One write is under way at a time, with all changes so far.
+///
+///     node ID member SHARD       40 zeros for no shard
+///     open SHARD PROMISE RECORD  one line for each shard; "last" instead of "open" for a record that has ended it
+///     crc HEX                    CRC-64 of the lines before
+/// </summary>
+internal sealed class RecordFile(NodeId node)
+{
+    private readonly Dictionary<ShardId, Seat> _byShard = [];
+    private readonly List<Seat> _seats = [];
+    private readonly List<(Seat Seat, Register Written, bool IsLast)> _writing = [];
+    private ShardId _writingMembership;
+    private bool _hasChanged;
+
+    public NodeId Node { get; private set; } = node;
+
+    public IReadOnlyList<Seat> Seats => _seats;
+
+    public ShardId Membership
+    {
+        get;
+        set => (field, _hasChanged) = (value, true);
+    }
+
+    public ShardId SavedMembership { get; private set; }
+
+    public bool IsWriting { get; private set; }
+
+    /// <summary>Null if the text is damaged.</summary>
+    public static RecordFile? Parse(string text)
+    {
+        int end = text.LastIndexOf("crc ", StringComparison.Ordinal);
+        if (end < 0 || text[end..] != Checksum(text[..end])) return null;
+        string[] lines = text[..end].Split('\n', StringSplitOptions.RemoveEmptyEntries);
+        if (lines.Length == 0 || lines[0].Split(' ') is not ["node", var id, "member", var own] || !Fields.TryNode(id, out NodeId node)
+            || !ShardId.TryParse(own, out ShardId membership)) return null;
+        var file = new RecordFile(node) { Membership = membership, SavedMembership = membership };
+        file._hasChanged = false;
+        foreach (string line in lines.AsSpan(1))
+        {
+            ShardRecord? record = null;
+            if (line.Split(' ', 4) is not [("open" or "last") and var state, var name, var term, var rest]
+                || !ShardId.TryParse(name, out ShardId shard) || !Term.TryParse(term, out Term promised) || file.Find(shard) is not null
+                || (rest.Length > 0 && !ShardRecord.TryParse(rest, out record))) return null;
+            file.Add(new Seat(shard, new Register(promised, record)) { Last = state == "last" ? record : null, IsLastSaved = state == "last" });
+        }
+
+        return membership.IsNone || file.Find(membership)?.Record is not null ? file : null;
+    }
+
+    public Seat? Find(ShardId shard) => _byShard.GetValueOrDefault(shard);
+
+    public Seat FindOrAdd(ShardId shard) => Find(shard) ?? Add(new Seat(shard, default));
+
+    public void Finish(Seat seat, ShardRecord last) => (seat.Last, _hasChanged) = (last, true);
+
+    /// <summary>The node has a new id: it is another node, which has promised nothing.</summary>
+    public void Reset(NodeId renamed)
+    {
+        if (_seats.Count > 0) Membership = default;
+        Node = renamed;
+        _seats.Clear();
+        _byShard.Clear();
+    }
+
+    /// <summary>The text to write now; null if nothing has changed, or a write is under way.</summary>
+    public string? BeginWrite()
+    {
+        if (IsWriting || (!_hasChanged && _seats.TrueForAll(static seat => seat.Voter.IsSaved))) return null;
+        (IsWriting, _hasChanged, _writingMembership) = (true, false, Membership);
+        var text = new StringBuilder($"node {Node} member {Membership}\n");
+        foreach (Seat seat in _seats)
+        {
+            _writing.Add((seat, seat.Voter.Memory, seat.Last is not null));
+            text.Append(CultureInfo.InvariantCulture,
+                $"{(seat.Last is null ? "open" : "last")} {seat.Shard} {seat.Voter.Memory.Promised} {seat.Last ?? seat.Record}\n");
+        }
+
+        string lines = text.ToString();
+        return lines + Checksum(lines);
+    }
+
+    public void EndWrite()
+    {
+        Invariant.That(IsWriting);
+        foreach ((Seat seat, Register written, bool isLast) in _writing)
+        {
+            seat.Voter.Saved(written);
+            seat.IsLastSaved = isLast;
+        }
+
+        _writing.Clear();
+        (IsWriting, SavedMembership) = (false, _writingMembership);
+    }
+
+    private static string Checksum(string lines) =>
+        string.Create(CultureInfo.InvariantCulture, $"crc {Crc64.Of(Encoding.Latin1.GetBytes(lines)):x16}\n");
+
+    private Seat Add(Seat seat)
+    {
+        _byShard.Add(seat.Shard, seat);
+        _seats.Add(seat);
+        return seat;
+    }
+}

@@ -1,0 +1,355 @@
+using System;
+using System.Collections.Generic;
+using System.Collections.Immutable;
+using System.Linq;
+using Hexad.Core;
+
+namespace Hexad.Durability;
+
+/// <summary>
+/// One node's part in all durable shards: a witness of any number, and a member of at most one. Deterministic and pure: messages, finished
+/// writes and time come in, calls of <see cref="ShardPorts"/> go out. This folder decides when things happen; whether they may happen is
+/// decided in Rules. Commands only leave wishes, which the next step carries out, so that no role changes within a transaction.
+/// </summary>
+public sealed class ShardMachine : IShardDecisions
+{
+    private const int UrgentTickMs = 10;
+    private const int MemberTickMs = 50;
+    private const int WitnessTickMs = 1000;
+    private const int StoppedTogetherMs = 5000;
+    private const string NoPrimary = "This node is not the primary of a durable shard";
+
+    private readonly ShardPorts _ports;
+    private readonly IShardHost _host;
+    private readonly IShardRouting _routing;
+    private readonly SeededRandom _random;
+    private readonly RecordFile _file;
+    private readonly Voice _voice;
+    private readonly Witness _witness;
+    private readonly Orders _orders;
+    private readonly ShardCounts _counts = new();
+    private Membership? _member;
+    private MonotonicMs _tickAt;
+    private bool _isStepping;
+
+    private ShardMachine(ShardPorts ports, SeededRandom random, RecordFile file)
+    {
+        (_ports, _host, _routing, _random, _file) = (ports, ports.Host, ports.Routing, random, file);
+        _voice = new Voice(_host, _routing, ports.Data);
+        _witness = new Witness(file, _voice, _host, _routing);
+        _orders = new Orders(_voice, _host);
+    }
+
+    public ShardId Shard => _member?.Seat.Shard ?? default;
+
+    public ShardRecord? Leading => _member?.Serving?.Tenure.Decided;
+
+    public bool IsCurrent => _member?.Serving is { } serving && serving.Beats.HasMajority(serving.Tenure.Decided!, _host.TimeoutMs / 2);
+
+    public string WhyNotServing => _member?.Succession?.WhyStopped() is var (reason, _)
+        ? $"The durable shard has stopped. {reason}" : "The durable shard is electing a primary";
+
+    public bool HasOpenMoves => _member?.Serving?.Moves.HasOpen == true;
+
+    /// <summary>Whether the node is no member, or one of the decided set.</summary>
+    public bool IsReady => _member is null or { IsInSync: true } or { Leadership.IsFirst: true };
+
+    /// <summary>When <see cref="Tick"/> is to be called.</summary>
+    public MonotonicMs NextTick => _member?.IsDue == true && !_host.IsInScript ? default : _tickAt;
+
+    /// <summary>After <see cref="SetStopping"/>: whether waiting longer would not bring a successor.</summary>
+    public bool MayStop => _member is not { } member || (!member.IsHandingOver && (member.Serving is not { } serving
+        || !serving.Beats.Replicas.Any(replica => MaySucceed(serving, replica))));
+
+    public ShardStatus Status
+    {
+        get
+        {
+            int witnessOf = _file.Seats.Count(seat => seat.Shard != Shard && seat.Last is null && seat.Record?.Voters.Contains(_file.Node) == true);
+            return _member is null ? new ShardStatus(MemberState.Off, witnessOf, null) : ShardStatus.Of(_member, witnessOf, _ports, _counts);
+        }
+    }
+
+    /// <summary>
+    /// Starts with the text of the file, or null if there is none, before the node loads its data. Returns null if the file is damaged, or
+    /// is missing although nodes.conf says that it is needed: a voter that has forgotten a promise could let two primaries decide.
+    /// </summary>
+    public static ShardMachine? Start(ShardPorts ports, SeededRandom random, string? text)
+    {
+        RecordFile? file = text is not null ? RecordFile.Parse(text) : ports.Routing.HoldsRecords ? null : new RecordFile(ports.Routing.Myself);
+        if (file is null) return null;
+        if (file.Node != ports.Routing.Myself) file.Reset(ports.Routing.Myself);
+        var machine = new ShardMachine(ports, random, file);
+        foreach (Seat seat in file.Seats) seat.SilentAt = ports.Host.Now + ports.Host.TimeoutMs;
+        if (file.Find(file.Membership) is { } own)
+        {
+            if (own.Last is null) machine.Admit(own).Restart();
+            else file.Membership = default;
+        }
+
+        return machine;
+    }
+
+    public void Tick() => Step();
+
+    public void PeersChanged() => _tickAt = _file.Seats.Count > 0 ? default : _tickAt;
+
+    public void Receive(NodeId sender, ReadOnlySpan<byte> message)
+    {
+        if (!ShardMessage.TryParse(message, out ShardMessage? parsed)) return;
+        if (_file.Node != _routing.Myself) _file.Reset(_routing.Myself);
+        Handle(sender, parsed);
+        Step();
+    }
+
+    /// <summary>The text of the last <see cref="IShardHost.Save"/> is on disk.</summary>
+    public void Saved()
+    {
+        _file.EndWrite();
+        UpdateHolding();
+        if (!_host.IsInScript) EnterOrLeave();
+        _witness.Saved();
+        Step();
+    }
+
+    /// <summary>CLUSTER DURABILITY ON. Returns an error, or later calls <paramref name="done"/> with null or an error.</summary>
+    public string? SwitchOn(Action<string?> done)
+    {
+        if (_member is { Leadership: null } || _routing.Find(_file.Node) is not { Primary.IsNone: true })
+            return "Durability is switched at the primary of a shard";
+        if (_member?.Leadership?.Tenure.Proposed.Mode == ShardMode.Off || (_member is null && !_file.Membership.IsNone))
+            return "Durability is being switched. Try again in a moment";
+        if (_member is null && Found() is { } error) return error;
+        _orders.SwitchOn(done);
+        _tickAt = default;
+        return null;
+    }
+
+    /// <summary>CLUSTER DURABILITY OFF. Returns an error, or later calls <paramref name="done"/> with null or an error.</summary>
+    public string? SwitchOff(Action<string?> done)
+    {
+        if (_member is { Leadership: null } || _routing.Find(_file.Node) is not { Primary.IsNone: true })
+            return "Durability is switched at the primary of a shard";
+        if (HasOpenMoves) return "Slots of this shard are moving. Try again when that has ended";
+        _orders.SwitchOff(done);
+        _tickAt = default;
+        return null;
+    }
+
+    /// <summary>The node is to shut down, or not after all: it does not stand, and a primary hands over.</summary>
+    public void SetStopping(bool isStopping)
+    {
+        (_voice.IsStopping, _tickAt) = (isStopping, default);
+        if (_member is not { } member) return;
+        if (!isStopping) member.Halt(false);
+        if (member.IsFollowing) _witness.Answer(member.Seat, member.Seat.Leader, MessageKind.Stored);
+    }
+
+    /// <summary>The node saves its data for the last time: a term that still runs ends here.</summary>
+    public void Halt() => _member?.Halt(true);
+
+    public string? Failover(FailoverKind kind)
+    {
+        if (_member is not { } member) return "This node is no member of a durable shard";
+        if (member.Serving is not null && (kind != FailoverKind.Takeover || !HasOpenMoves))
+            return "You should send CLUSTER FAILOVER to a replica";
+        if (!_ports.Data.IsLoaded) return "This node is loading its data";
+        _tickAt = default;
+        if (kind == FailoverKind.Takeover)
+        {
+            member.TakeOver();
+            return null;
+        }
+
+        if (!Election.IsEligible(member.Record, new Member(_file.Node, _ports.Data.Life)))
+            return "This node is not in sync, and may lack acknowledged writes. CLUSTER FAILOVER TAKEOVER accepts their loss";
+        if (kind == FailoverKind.Planned && !member.IsFollowing) return "Master is down or failed, please use CLUSTER FAILOVER FORCE";
+        if (kind == FailoverKind.Planned) _voice.Send(member.Seat.Leader, new ShardMessage(MessageKind.StepAside, Shard));
+        else if (member.Leadership is null) member.Force(member.Record.Term);
+        return null;
+    }
+
+    public string? TryLeave()
+    {
+        if (_member is { } member)
+        {
+            ShardRecord record = member.Leadership?.Tenure.Proposed ?? member.Record;
+            bool mayBeNeeded = member.Leadership is not null || (!member.IsFollowing && !record.LifeOf(_file.Node).IsNone
+                && (!_ports.Data.IsLoaded || record.LifeOf(_file.Node) == _ports.Data.Life));
+            if (mayBeNeeded && (!record.Slots.IsEmpty || !record.Moves.IsEmpty || HasOpenMoves))
+                return "This node may have the only copy of a durable shard. Move its slots away, or let another member become the primary";
+            if (member.Serving is { } serving && serving.Tenure.TrySwitchOff()) serving.Beats.Step(isServing: true);
+            NodeId primary = member.IsFollowing ? member.Seat.Leader : default;
+            Leave(member, last: null);
+            if (!primary.IsNone) _witness.Answer(member.Seat, primary, MessageKind.Stored);
+        }
+        else if (!_file.Membership.IsNone)
+        {
+            _file.Membership = default;
+        }
+
+        _tickAt = default;
+        return null;
+    }
+
+    public void AddSlots(SlotRanges slots, Action<string?> done)
+    {
+        if (_member?.Serving is not { } serving) done(NoPrimary);
+        else if (serving.Moves.Open.Any(move => move.Slots.Overlaps(slots))) done("One of these slots is moving");
+        else _orders.AddSlots(slots, done);
+        _tickAt = default;
+    }
+
+    public Move? BeginGiving(SlotRanges slots, ShardId target) =>
+        _member?.Serving is { } serving ? serving.Moves.BeginGiving(slots, target, serving.StreamEnd) : null;
+
+    public bool TryGiveUp(Move move) => _member?.Serving?.Moves.TryGiveUp(move) == true;
+
+    public bool BeginReceiving(Move move)
+    {
+        _tickAt = default;
+        return _member?.Serving is { } serving && serving.Moves.BeginReceiving(move, serving.StreamEnd);
+    }
+
+    public bool IsOpen(int slot) => HasOpenMoves && _member!.Serving!.Moves.Open.Any(move => move.Slots.Has(slot));
+
+    private void Handle(NodeId sender, ShardMessage message)
+    {
+        Seat? seat = _file.Find(message.Shard);
+        if (seat?.Last is { } last)
+        {
+            if (message.Kind is MessageKind.Heartbeat or MessageKind.Inquiry or MessageKind.Candidacy && seat.IsLastSaved)
+                _voice.Send(sender, new ShardMessage(MessageKind.Finished, seat.Shard) { Record = last });
+            return;
+        }
+
+        switch (message.Kind)
+        {
+            case MessageKind.Heartbeat when message.Term.Node == sender:
+                ConsiderJoining(sender, message);
+                _witness.Heartbeat(sender, message);
+                break;
+            case MessageKind.Inquiry:
+                _witness.Inquiry(sender, message);
+                break;
+            case MessageKind.Candidacy:
+                _witness.Candidacy(sender, message);
+                break;
+            case MessageKind.Report when message.Record is { } newer:
+                seat?.Voter.Store(newer);
+                break;
+            case MessageKind.Finished when seat is not null && message.Record is { Mode: ShardMode.Off } decided:
+                _file.Finish(seat, decided);
+                break;
+        }
+
+        if (message.Shard == Shard) _member!.Receive(sender, message);
+    }
+
+    // A node becomes a member by replicating the primary, and joins when that is on disk.
+    private void ConsiderJoining(NodeId sender, ShardMessage beat)
+    {
+        if (!_file.Membership.IsNone || _member is not null || _routing.Find(_file.Node)?.Primary != sender) return;
+        Seat? seat = beat.Record is null ? _file.Find(beat.Shard) : _file.FindOrAdd(beat.Shard);
+        if (beat.Record is not null) seat!.Voter.Store(beat.Record);
+        if (seat?.Record is { Mode: not ShardMode.Off } record && record.Term == beat.Term) _file.Membership = beat.Shard;
+    }
+
+    private string? Found()
+    {
+        if (!_ports.Data.IsLoaded) return "This node is loading its data";
+        if (_routing.WhyNotDurable() is { } reason) return reason;
+        NodeId myself = _file.Node;
+        IReadOnlyList<Peer> peers = _routing.Peers();
+        foreach (Peer replica in peers.Where(peer => peer.Primary == myself))
+        {
+            if (!replica.IsReachable || replica.IsGone) return $"The replica {_voice.Name(replica.Id)} is not connected";
+            if (!replica.KnowsRecords) return $"The replica {_voice.Name(replica.Id)} is no Hexad node that knows durable shards";
+        }
+
+        var shard = new ShardId(_random.Id());
+        ImmutableArray<NodeId> voters = VoterPolicy.Choose(shard, myself, peers, [], peer => peer.Id != myself && (!peer.IsReachable || peer.IsGone));
+        if (voters.Length < 3) return $"A durable shard needs three connected Hexad nodes as voters, and this cluster has {voters.Length}";
+        Seat seat = _file.FindOrAdd(shard);
+        _file.Membership = shard;
+        Admit(seat).Found(new ShardRecord(shard, new Stamp(seat.Voter.NextTerm(myself, default), 1), ShardMode.Starting, [], voters,
+            _routing.OwnSlots(), []));
+        return null;
+    }
+
+    private Membership Admit(Seat seat) => _member = new Membership(seat, _witness, _voice, _ports, _counts);
+
+    private void Leave(Membership member, ShardRecord? last)
+    {
+        (_member, _file.Membership) = (null, default);
+        member.Leave(last);
+        _host.Notice(last is null ? "This node has left its durable shard." : "Durability is switched off for this shard.");
+    }
+
+    private void Step()
+    {
+        if (_isStepping) return;
+        _isStepping = true;
+        if (_file.Node != _routing.Myself) _file.Reset(_routing.Myself);
+        _witness.Tick();
+        do
+        {
+            while (_voice.ToMyself.TryDequeue(out ShardMessage? own)) Handle(_file.Node, own);
+            if (_host.IsInScript) _member?.StepInScript();
+            else StepMember();
+        }
+        while (_voice.ToMyself.Count > 0);
+        if (_file.BeginWrite() is { } text) _host.Save(text);
+        if (_member is null && !_file.IsWriting) UpdateHolding();
+        _tickAt = NextStep();
+        _isStepping = false;
+    }
+
+    private void StepMember()
+    {
+        EnterOrLeave();
+        _member?.Step();
+        if (_member is { Seat.Last: null, Leadership: { } leadership, Leadership.Tenure.Decided: { Mode: ShardMode.Off } last }
+            && (leadership.HasBegun || leadership.IsFirst)) _file.Finish(_member.Seat, last);
+        if (_orders.IsEmpty) return;
+        _orders.Step(_member);
+        _member?.Step();
+    }
+
+    private void EnterOrLeave()
+    {
+        if (_member is { Seat: { IsLastSaved: true, Last: { } last } } finished)
+        {
+            if (finished.Leadership is not null) _voice.Broadcast(new ShardMessage(MessageKind.Finished, last.Shard) { Record = last });
+            Leave(finished, last);
+        }
+        else if (_member is { Leadership: { IsFirst: true, HasBegun: false } } founder && _routing.Find(_file.Node) is { Primary.IsNone: false })
+        {
+            Leave(founder, last: null);
+        }
+        else if (_member is null && _file.Membership == _file.SavedMembership && _file.Find(_file.Membership) is { } seat)
+        {
+            if (seat.Last is null) Admit(seat).Enter(seat.Record!.Term);
+            else _file.Membership = default;
+        }
+    }
+
+    private void UpdateHolding()
+    {
+        bool holds = _witness.HoldsRecords;
+        if (holds != _routing.HoldsRecords) _routing.HoldsRecords = holds;
+    }
+
+    private MonotonicMs NextStep()
+    {
+        if (_member is not { } member) return _routing.HoldsRecords || !_file.Membership.IsNone ? _host.Now + WitnessTickMs : new(long.MaxValue);
+        bool isUrgent = member.IsHandingOver || !_orders.IsEmpty || member.Leadership?.IsUrgent == true || member.Succession?.IsUrgent == true;
+        MonotonicMs next = _host.Now + (isUrgent ? UrgentTickMs : MemberTickMs), leaseEnd = _ports.Data.GrantedUntil;
+        return member.Leadership is { HasBegun: false } && leaseEnd > _host.Now && leaseEnd < next ? leaseEnd : next;
+    }
+
+    // A replica that is away may come back in time. That is worth waiting for only if the data would otherwise be lost.
+    private bool MaySucceed(Leadership serving, Peer replica) =>
+        serving.Beats.Recent(replica.Id, StoppedTogetherMs)?.Has(MessageTraits.Stopping) != true
+        && ((replica.IsReachable && !replica.IsGone) || !_host.HasPersistence);
+}

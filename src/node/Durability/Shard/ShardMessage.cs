@@ -1,0 +1,137 @@
+using System;
+using System.Diagnostics.CodeAnalysis;
+using System.Globalization;
+using System.Text;
+
+namespace Hexad.Durability;
+
+/// <summary>The messages between the nodes of a shard, and between shards. Each may be lost, repeated or late.</summary>
+internal enum MessageKind
+{
+    /// <summary>From a primary: its term, the stamp of its newest record, and that record if the receiver may lack it.</summary>
+    Heartbeat,
+
+    /// <summary>The answer to a heartbeat: promise and stamp on disk.</summary>
+    Stored,
+
+    /// <summary>Would the receiver promise? It changes nothing.</summary>
+    Inquiry,
+
+    /// <summary>The answer to an inquiry: promise and record on disk.</summary>
+    Report,
+
+    /// <summary>A candidate asks for a promise.</summary>
+    Candidacy,
+
+    /// <summary>The answer to a candidacy: promise and record on disk.</summary>
+    Promise,
+
+    /// <summary>This last record is decided.</summary>
+    Finished,
+
+    /// <summary>A member asks its primary to hand over.</summary>
+    StepAside,
+
+    /// <summary>A primary has ended its term: the receiver is to stand.</summary>
+    HandOver,
+
+    /// <summary>From the target of a move: "receiving" is decided.</summary>
+    Receiving,
+
+    /// <summary>From the source of a move: "gave" is decided.</summary>
+    Gave,
+
+    /// <summary>From the source of a move: it will never happen.</summary>
+    Never,
+
+    /// <summary>From the target of a move: the outcome is decided.</summary>
+    Settled,
+}
+
+/// <summary>What the sender of a message says about itself or its request.</summary>
+[Flags]
+internal enum MessageTraits
+{
+    None = 0,
+
+    /// <summary>The sender is a member of the shard.</summary>
+    Member = 1,
+
+    /// <summary>It would stand if the record allowed it.</summary>
+    Eligible = 2,
+
+    /// <summary>It is shutting down.</summary>
+    Stopping = 4,
+
+    /// <summary>In a report: it would promise.</summary>
+    Willing = 8,
+
+    /// <summary>In an inquiry or a candidacy: the primary hands over, or an operator has asked.</summary>
+    Forced = 16,
+
+    /// <summary>In a heartbeat: members are to replicate the sender.</summary>
+    Serving = 32,
+
+    /// <summary>In a heartbeat: the receiver is in the decided set.</summary>
+    InSync = 64,
+
+    /// <summary>In a hand-over: the sender cannot confirm writes.</summary>
+    Unfit = 128,
+}
+
+/// <summary>
+/// A message, as three lines of text. A node ignores kinds and traits that it does not know, and further lines.
+///
+///     kind shard traits term stamp life position
+///     record, or nothing
+///     move, or nothing
+/// </summary>
+internal sealed record ShardMessage(MessageKind Kind, ShardId Shard)
+{
+    public MessageTraits Traits { get; init; }
+
+    /// <summary>The term of a primary or a candidate; in an answer, the promise.</summary>
+    public Term Term { get; init; }
+
+    public Stamp Stamp { get; init; }
+
+    /// <summary>The life of a member whose data is loaded.</summary>
+    public Life Life { get; init; }
+
+    public Position Position { get; init; }
+
+    public ShardRecord? Record { get; init; }
+
+    public Move? Move { get; init; }
+
+    public static bool TryParse(ReadOnlySpan<byte> bytes, [NotNullWhen(true)] out ShardMessage? message)
+    {
+        message = null;
+        ShardRecord? record = null;
+        Move? move = null;
+        if (Encoding.Latin1.GetString(bytes).Split('\n') is not [var head, var second, var third, ..]
+            || head.Split(' ') is not { Length: >= 7 } fields
+            || !Fields.TryCount(fields[0], out long kind) || kind > (long)MessageKind.Settled
+            || !ShardId.TryParse(fields[1], out ShardId shard) || shard.IsNone || !Fields.TryCount(fields[2], out long traits)
+            || !Term.TryParse(fields[3], out Term term) || !Stamp.TryParse(fields[4], out Stamp stamp)
+            || !Life.TryParse(fields[5], out Life life) || !Position.TryParse(fields[6], out Position position)
+            || (second.Length > 0 && (!ShardRecord.TryParse(second, out record) || record.Shard != shard))
+            || (third.Length > 0 && !Move.TryParse(third, out move))) return false;
+        message = new ShardMessage((MessageKind)kind, shard)
+        {
+            Traits = (MessageTraits)(int)traits,
+            Term = term,
+            Stamp = stamp,
+            Life = life,
+            Position = position,
+            Record = record,
+            Move = move,
+        };
+        return true;
+    }
+
+    public bool Has(MessageTraits trait) => (Traits & trait) != 0;
+
+    public byte[] ToBytes() => Encoding.Latin1.GetBytes(string.Create(CultureInfo.InvariantCulture,
+        $"{(int)Kind} {Shard} {(int)Traits} {Term} {Stamp} {Life} {Position}\n{Record}\n{Move}"));
+}

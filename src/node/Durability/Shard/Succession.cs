@@ -1,0 +1,176 @@
+using System;
+using System.Collections.Generic;
+using System.Linq;
+using Hexad.Core;
+
+namespace Hexad.Durability;
+
+/// <summary>
+/// A member that knows no working primary, until it hears one or claims the record.
+///
+///   inquiring ── a majority is willing, and no sibling is further ──▶ standing ── a majority has promised ──▶ claim
+///       ▲                                                                │
+///       └───────────── a later term, or no majority in time ─────────────┘
+/// </summary>
+internal sealed class Succession(Seat seat, Voice voice, IShardHost host, IShardRouting routing, IMemberData data)
+{
+    private const int EagerMs = 40;
+    private const int PatientMs = 250;
+    private const int SiblingsMs = 100;
+
+    private readonly Dictionary<NodeId, (ShardMessage Report, MonotonicMs At)> _reports = [];
+    private readonly MonotonicMs _began = host.Now;
+    private MonotonicMs? _possibleSince;
+    private MonotonicMs _askAt;
+    private MonotonicMs _broadcastAt = host.Now + host.TimeoutMs;
+    private MonotonicMs _giveUpAt;
+    private Stamp _asked;
+    private Term _latest;
+    private ShardRecord? _newest;
+    private int _failures;
+
+    /// <summary>Until when the primary is known to hand over, or an operator's order holds.</summary>
+    public MonotonicMs ForcedUntil { get; set; }
+
+    /// <summary>Until when this node leaves the election to others.</summary>
+    public MonotonicMs HoldsBackUntil { get; set; }
+
+    /// <summary>A primary that has handed over because it cannot go on.</summary>
+    public NodeId Unfit { get; set; }
+
+    /// <summary>The latest term that this node has heard of.</summary>
+    public Term Latest => _latest > Record.Term ? _latest : Record.Term;
+
+    public Election? Election { get; private set; }
+
+    public bool IsForced => host.Now < ForcedUntil;
+
+    public bool IsUrgent => Election is not null || host.Now - _began < host.TimeoutMs;
+
+    /// <summary>The newest record that this node has seen. Its own promise may keep it from storing that one.</summary>
+    public ShardRecord Record => _newest is { } newest && newest.Stamp > seat.Record!.Stamp ? newest : seat.Record!;
+
+    private Member Me => new(voice.Myself, data.Life);
+
+    private MessageTraits Traits => IsForced ? MessageTraits.Forced : 0;
+
+    public void Answered(NodeId sender, ShardMessage answer)
+    {
+        if (answer.Term > _latest) _latest = answer.Term;
+        if (answer.Record is { } record && record.Stamp > Record.Stamp) _newest = record;
+        if (answer.Kind == MessageKind.Report) _reports[sender] = (answer, host.Now);
+        else if (answer.Stamp == (answer.Record?.Stamp ?? default)) Election?.Answered(sender, new Register(answer.Term, answer.Record));
+    }
+
+    /// <summary>Asks what is due. True if the node is to stand now.</summary>
+    public bool Step()
+    {
+        if (Election is { } election)
+        {
+            if (!IsHopeless(election))
+            {
+                if (seat.Voter.MayAnnounce(election.Term))
+                    Ask(new ShardMessage(MessageKind.Candidacy, seat.Shard) { Term = election.Term, Traits = Traits });
+                return false;
+            }
+
+            _failures = Math.Min(_failures + 1, 4);
+            GiveUp();
+        }
+
+        Inquire();
+        if (!IsEligible() || !Record.HasMajority(voter => Recent(voter)?.Has(MessageTraits.Willing) == true))
+        {
+            _possibleSince = null;
+            return false;
+        }
+
+        _possibleSince ??= host.Now;
+        return !Record.InSync.Any(sibling => sibling.Node != voice.Myself && DefersTo(sibling, host.Now - _possibleSince.Value));
+    }
+
+    /// <summary>The node has stopped confirming.</summary>
+    public void Stand()
+    {
+        Election = new Election(seat.Voter.NextTerm(voice.Myself, Latest), data.Life);
+        (seat.Leader, _askAt, _giveUpAt) = (voice.Myself, default, host.Now + ((long)host.TimeoutMs << _failures));
+        host.Notice($"Standing for term {Election.Term.Number} of the durable shard, at offset {data.Position.Offset}.");
+    }
+
+    public void GiveUp()
+    {
+        (Election, _possibleSince) = (null, null);
+        _reports.Clear();
+    }
+
+    /// <summary>Whether a member has answered in this election, with the life that the record names.</summary>
+    public bool IsPresent(Member member) =>
+        _reports.TryGetValue(member.Node, out (ShardMessage Report, MonotonicMs At) known) && known.Report.Life == member.Life
+        && !known.Report.Has(MessageTraits.Stopping) && member.Node != Unfit;
+
+    /// <summary>Why no election can succeed now, and the nodes that could change that; null if one can.</summary>
+    public (string Reason, NodeId[] WaitsFor)? WhyStopped()
+    {
+        const string Remedy = "CLUSTER FAILOVER TAKEOVER on the member with the most data goes on without them";
+        Member[] possible = [.. Record.InSync.Where(member => LifeOf(member.Node) is var life && (life.IsNone || life == member.Life))];
+        if (possible.Length == 0 && Record.Mode != ShardMode.Starting)
+        {
+            return ("Every in-sync member has restarted without data that it had confirmed. CLUSTER FAILOVER TAKEOVER on the member " +
+                "with the most data accepts the loss", []);
+        }
+
+        if (host.Now - _began < host.TimeoutMs / 2) return null;
+        NodeId[] absent = [.. possible.Where(member => Recent(member.Node) is null).Select(static member => member.Node)];
+        if (absent.Length == possible.Length && Record.Mode != ShardMode.Starting)
+            return ($"Only {voice.Names(absent)} may have all acknowledged writes. {Remedy}, and accepts the loss", absent);
+        if (Record.HasMajority(voter => Recent(voter) is not null)) return null;
+        NodeId[] silent = [.. Record.Voters.Where(voter => Recent(voter) is null)];
+        return ($"Too few voters answer: waiting for {voice.Names(silent)}. {Remedy}, and may lose acknowledged writes", silent);
+    }
+
+    private bool IsHopeless(Election election) =>
+        _latest > election.Term || seat.Voter.Memory.Promised != election.Term || host.Now >= _giveUpAt || voice.IsStopping
+        || (election.HasMajority && !election.IsWon);
+
+    private bool IsEligible() =>
+        data.IsLoaded && !voice.IsStopping && host.Now >= HoldsBackUntil && Election.IsEligible(Record, Me)
+        && (IsForced || host.MayFailOver || Record.Primary == voice.Myself);
+
+    // The member that is furthest stands first, so that the others can continue its stream. None waits for it longer than the timeout.
+    private bool DefersTo(Member sibling, long waitedMs)
+    {
+        if (Recent(sibling.Node) is not { } report)
+        {
+            bool isLost = (sibling.Node == Record.Primary && !IsForced) || routing.Find(sibling.Node) is not { IsGone: false };
+            return !isLost && waitedMs < SiblingsMs;
+        }
+
+        if (IsForced || report.Life != sibling.Life || !report.Has(MessageTraits.Eligible) || waitedMs >= host.TimeoutMs) return false;
+        if (report.Position != data.Position) return report.Position > data.Position;
+        return Record.Primary != voice.Myself && (sibling.Node == Record.Primary || sibling.Node.CompareTo(voice.Myself) < 0);
+    }
+
+    private void Inquire()
+    {
+        var inquiry = new ShardMessage(MessageKind.Inquiry, seat.Shard) { Stamp = Record.Stamp, Traits = Traits };
+        Ask(inquiry);
+        // All voters that this node knows may have been replaced while it was away.
+        if (host.Now < _broadcastAt) return;
+        _broadcastAt = host.Now + host.TimeoutMs;
+        voice.Broadcast(inquiry);
+    }
+
+    private void Ask(ShardMessage request)
+    {
+        if (host.Now < _askAt && _asked == Record.Stamp) return;
+        (_askAt, _asked) = (host.Now + (IsUrgent ? EagerMs : PatientMs), Record.Stamp);
+        voice.SendToShard(Record, request);
+        if (!Record.Voters.Contains(voice.Myself) && Record.LifeOf(voice.Myself).IsNone) voice.Send(voice.Myself, request);
+    }
+
+    private Life LifeOf(NodeId node) => Recent(node)?.Life ?? default;
+
+    private ShardMessage? Recent(NodeId node) =>
+        _reports.TryGetValue(node, out (ShardMessage Report, MonotonicMs At) known) && host.Now - known.At <= 3 * PatientMs
+            ? known.Report : null;
+}

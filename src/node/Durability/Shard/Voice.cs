@@ -1,0 +1,54 @@
+using System.Collections.Generic;
+using System.Linq;
+using Hexad.Core;
+
+namespace Hexad.Durability;
+
+/// <summary>Sends this node's messages, each with what the node says about itself. Those to the node itself wait in a queue.</summary>
+internal sealed class Voice(IShardHost host, IShardRouting routing, IMemberData data)
+{
+    /// <summary>The shard that the node's data has joined.</summary>
+    public ShardId Joined { get; set; }
+
+    public bool IsStopping { get; set; }
+
+    public Queue<ShardMessage> ToMyself { get; } = new();
+
+    public NodeId Myself => routing.Myself;
+
+    public void Send(NodeId node, ShardMessage message)
+    {
+        if (message.Shard == Joined)
+        {
+            bool isEligible = data.IsLoaded && !IsStopping && host.MayFailOver;
+            message = message with
+            {
+                Traits = message.Traits | MessageTraits.Member | (isEligible ? MessageTraits.Eligible : 0)
+                    | (IsStopping ? MessageTraits.Stopping : 0),
+                Life = data.IsLoaded ? data.Life : default,
+                Position = data.IsLoaded ? data.Position : default,
+            };
+        }
+
+        if (node == Myself) ToMyself.Enqueue(message);
+        else if (routing.Find(node) is { KnowsRecords: true }) routing.Send(node, message.ToBytes());
+    }
+
+    /// <summary>Sends to the voters and the in-sync members of a record.</summary>
+    public void SendToShard(ShardRecord record, ShardMessage message)
+    {
+        foreach (NodeId node in record.Voters.Union(record.InSync.Select(static member => member.Node))) Send(node, message);
+    }
+
+    /// <summary>Sends to every other node.</summary>
+    public void Broadcast(ShardMessage message)
+    {
+        foreach (Peer peer in routing.Peers())
+            if (peer.Id != Myself) Send(peer.Id, message);
+    }
+
+    /// <summary>A node as an operator knows it.</summary>
+    public string Name(NodeId node) => routing.Find(node) is { } peer ? $"{node} ({peer.Endpoint})" : node.ToString();
+
+    public string Names(IEnumerable<NodeId> nodes) => string.Join(", ", nodes.Select(Name));
+}

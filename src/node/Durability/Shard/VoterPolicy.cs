@@ -1,0 +1,67 @@
+using System;
+using System.Collections.Generic;
+using System.Collections.Immutable;
+using System.Linq;
+using Hexad.Core;
+
+namespace Hexad.Durability;
+
+/// <summary>
+/// Which nodes a primary wants as voters, and how it gets there: it adds one that has answered, and then removes one. The spread over
+/// machines counts most. A lost voter stays while it is the only one on its machine and no other machine has a node to offer.
+/// </summary>
+internal sealed class VoterPolicy(Tenure tenure, Heartbeats beats, Voice voice, IShardHost host, IShardRouting routing)
+{
+    private const int LostMs = 30_000;
+    private const int IntervalMs = 1000;
+
+    private MonotonicMs _lookAt;
+    private Stamp _looked;
+
+    /// <summary>Three voters, or five for a shard of four or more members; fewer if there are no more nodes.</summary>
+    public static ImmutableArray<NodeId> Choose(
+        ShardId shard, NodeId primary, IReadOnlyList<Peer> peers, ImmutableArray<NodeId> voters, Func<Peer, bool> isLost)
+    {
+        List<Peer> left = [.. peers.Where(peer => voters.Contains(peer.Id) || peer.Id == primary || (peer.KnowsRecords && !isLost(peer)))];
+        int members = peers.Count(peer => peer.Id == primary || peer.Primary == primary);
+        int count = members >= 4 && left.Count >= 5 ? 5 : Math.Min(3, left.Count);
+        var chosen = new List<Peer>();
+        while (chosen.Count < count)
+        {
+            // The last criterion spreads the witnesses of different shards over the cluster.
+            Peer best = left.MinBy(peer => (peer.Id != primary, chosen.Count(other => other.Machine == peer.Machine), isLost(peer),
+                peer.Primary != primary, !voters.Contains(peer.Id), peer.Id.Value.GetHashCode() ^ shard.Value.GetHashCode(), peer.Id));
+            chosen.Add(best);
+            left.Remove(best);
+        }
+
+        return [.. chosen.Select(static peer => peer.Id)];
+    }
+
+    public void Step()
+    {
+        ShardRecord record = tenure.Proposed;
+        if (!tenure.CanChange || (host.Now < _lookAt && _looked == record.Stamp)) return;
+        ImmutableArray<NodeId> wanted = Choose(record.Shard, voice.Myself, routing.Peers(), record.Voters, IsLost);
+        beats.Guests = [.. wanted.Except(record.Voters)];
+        (_lookAt, _looked) = (host.Now + (beats.Guests.Count > 0 ? IntervalMs / 10 : IntervalMs), record.Stamp);
+        NodeId added = beats.Guests.FirstOrDefault(guest => beats.Recent(guest, host.TimeoutMs / 2)?.Stamp == record.Stamp);
+        NodeId removed = record.Voters.Length <= wanted.Length ? default
+            : record.Voters.Except(wanted).MinBy(voter => beats.Find(voter)?.HeardAt ?? default);
+        if (!removed.IsNone && Propose(record.Voters.Remove(removed))) host.Notice($"{voice.Name(removed)} is no voter any more.");
+        else if (!added.IsNone && Propose(record.Voters.Add(added))) host.Notice($"{voice.Name(added)} becomes a voter.");
+    }
+
+    // A proposal cannot be taken back, and no other change is possible until it is decided.
+    private bool Propose(ImmutableArray<NodeId> voters) =>
+        beats.HasMajority(tenure.Proposed with { Voters = voters }, host.TimeoutMs / 2) && tenure.TrySetVoters(voters);
+
+    private bool IsLost(Peer peer)
+    {
+        if (peer.Id == voice.Myself) return false;
+        Contact? contact = beats.Find(peer.Id);
+        long silentMs = contact is null ? 0 : contact.SentAt - contact.HeardAt;
+        return tenure.Proposed.Voters.Contains(peer.Id) ? silentMs > LostMs
+            : peer.IsGone || !peer.IsReachable || (silentMs > host.TimeoutMs && host.Now - contact!.SentAt < LostMs);
+    }
+}
