@@ -5,15 +5,6 @@ using Hexad.Core;
 
 namespace Hexad.Durability;
 
-/// <summary>What the source of a move answers its target.</summary>
-internal enum Verdict
-{
-    /// <summary>Not decided yet, or this node cannot know: ask again.</summary>
-    Unknown,
-    Gave,
-    Never,
-}
-
 /// <summary>
 /// The moves of one term: a two-phase commit in which the record of the source decides.
 ///
@@ -59,28 +50,6 @@ internal sealed class MoveRule(Tenure tenure, Rule without = Rule.None)
         return isKept || (without & Rule.NoReturn) != 0;
     }
 
-    /// <summary>At the source: the decided record of the target with the stamp <see cref="Move.Received"/> has this move.</summary>
-    public Verdict Asked(Move move)
-    {
-        if (!_tenure.Commit.HasBegun || move.Source != Proposed.Shard || move.Id.Term > _tenure.Term) return Verdict.Unknown;
-        if (_tenure.Decided!.Find(move) is not null) return Verdict.Gave;
-        if (Proposed.Find(move) is not null) return (without & Rule.DecidedAnswer) != 0 ? Verdict.Gave : Verdict.Unknown;
-        (Move? begun, ReplicationOffset end) = Begun.FirstOrDefault(entry => entry.Move.Is(move));
-        if ((without & Rule.StillStopped) != 0 && Proposed.Slots.Overlaps(move.Slots)) begun ??= move;
-        if (begun is null) return Verdict.Never;
-        if (_tenure.Commit.Committed >= end
-            && _tenure.TrySetSlots(Proposed.Slots.Without(begun.Slots), Proposed.Moves.Add(begun with { Received = move.Received })))
-            TryTake(move);
-        return Verdict.Unknown;
-    }
-
-    /// <summary>At the source: the target has recorded the outcome.</summary>
-    public void Forget(Move move)
-    {
-        if (move.Source == Proposed.Shard && Proposed.Find(move) is { } given)
-            _tenure.TrySetSlots(Proposed.Slots, Proposed.Moves.Remove(given));
-    }
-
     /// <summary>At the target, whose stream has all staged keys before <paramref name="end"/>. Once for each move.</summary>
     public bool BeginReceiving(Move move, ReplicationOffset end)
     {
@@ -107,17 +76,17 @@ internal sealed class MoveRule(Tenure tenure, Rule without = Rule.None)
         _tenure.Decided is not { } decided ? []
         : decided.Moves.Where(move => move.Target == decided.Shard).Select(move => move with { Received = decided.Stamp });
 
-    /// <summary>At the target: proposes the outcome that the source has answered.</summary>
-    public void Settle(Move move, Verdict verdict)
+    /// <summary>Takes a message of the other shard about a move. Returns the answer, if there is one yet.</summary>
+    public (MessageKind Kind, Move Move)? Receive(MessageKind kind, Move move)
     {
-        if (verdict == Verdict.Unknown || move.Target != Proposed.Shard || Proposed.Find(move) is not { } open) return;
-        _tenure.TrySetSlots(verdict == Verdict.Gave ? Proposed.Slots.With(open.Slots) : Proposed.Slots, Proposed.Moves.Remove(open));
+        bool isForSource = kind is MessageKind.Receiving or MessageKind.Settled;
+        if (!_tenure.Commit.HasBegun || (isForSource ? move.Source : move.Target) != Proposed.Shard) return null;
+        if (kind == MessageKind.Receiving) return Decide(move);
+        if (kind == MessageKind.Gave && HasSettled(move)) return (MessageKind.Settled, move);
+        if (Proposed.Find(move) is { } open)
+            _tenure.TrySetSlots(kind == MessageKind.Gave ? Proposed.Slots.With(open.Slots) : Proposed.Slots, Proposed.Moves.Remove(open));
+        return null;
     }
-
-    /// <summary>At the target: whether it will never ask about a move again. A replaced primary may not have seen it begin.</summary>
-    public bool HasSettled(Move move) =>
-        _tenure.Decided is { } decided && move.Target == decided.Shard && decided.Find(move) is null
-        && (decided.Stamp > move.Received || (without & Rule.SettledFirst) != 0);
 
     public MoveRule Copy(Tenure copied)
     {
@@ -125,6 +94,25 @@ internal sealed class MoveRule(Tenure tenure, Rule without = Rule.None)
         copy._tenure = copied;
         return copy;
     }
+
+    // A move that is neither begun nor recorded here was given up, is of an earlier term, or is over at the target too.
+    private (MessageKind, Move)? Decide(Move move)
+    {
+        if (move.Id.Term > _tenure.Term) return null;
+        if (_tenure.Decided!.Find(move) is { } given) return (MessageKind.Gave, given);
+        if (Proposed.Find(move) is { } proposed) return (without & Rule.DecidedAnswer) != 0 ? (MessageKind.Gave, proposed) : null;
+        (Move? begun, ReplicationOffset end) = Begun.FirstOrDefault(entry => entry.Move.Is(move));
+        if ((without & Rule.StillStopped) != 0 && Proposed.Slots.Overlaps(move.Slots)) begun ??= move;
+        if (begun is null) return (MessageKind.Never, move);
+        if (_tenure.Commit.Committed >= end
+            && _tenure.TrySetSlots(Proposed.Slots.Without(begun.Slots), Proposed.Moves.Add(begun with { Received = move.Received })))
+            TryTake(move);
+        return null;
+    }
+
+    // A replaced primary of the target may not have seen the move begin.
+    private bool HasSettled(Move move) =>
+        _tenure.Decided!.Find(move) is null && (_tenure.Decided.Stamp > move.Received || (without & Rule.SettledFirst) != 0);
 
     private bool TryTake(Move move)
     {

@@ -1,4 +1,4 @@
-// The safety of a durable shard rests on this folder alone. It knows no timeout, no peer and no message format: whatever calls its
+// The safety of a durable shard rests on this folder alone. It knows no timeout and no peer: whatever calls its
 // methods, in any order and with answers of any age, cannot lose an acknowledged write. Decision 120 has the argument.
 //
 //   Voter        what a node has promised and stored, in memory and on disk

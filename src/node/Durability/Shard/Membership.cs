@@ -50,7 +50,9 @@ internal sealed class Membership(Seat seat, Witness witness, Voice voice, ShardP
     /// <summary>Whether <see cref="Step"/> has something to do at once.</summary>
     public bool IsDue { get; set; }
 
-    public int InSyncReplicas => Serving is { } serving ? serving.Tenure.Decided!.InSync.Length - 1 : 0;
+    // Switching on must not refuse writes for the moment in which the replicas enter the set.
+    public int InSyncReplicas => Leadership is { IsFirst: true, Tenure.Proposed.Mode: ShardMode.Starting } ? int.MaxValue
+        : Serving is { } serving ? serving.Tenure.Decided!.InSync.Length - 1 : 0;
 
     private Member Me => new(voice.Myself, _data.Life);
 
@@ -127,7 +129,7 @@ internal sealed class Membership(Seat seat, Witness witness, Voice voice, ShardP
                 Force(message.Term).Unfit = message.Has(MessageTraits.Unfit) ? sender : default;
                 break;
             case >= MessageKind.Receiving when message.Move is { } move:
-                Serving?.Exchange.Receive(sender, message, move);
+                Serving?.Exchange.Receive(sender, message.Kind, move);
                 break;
         }
     }

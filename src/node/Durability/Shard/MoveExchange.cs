@@ -16,23 +16,9 @@ internal sealed class MoveExchange(Tenure tenure, MoveRule moves, Voice voice, I
     private MonotonicMs _broadcastAt;
     private Stamp _sent;
 
-    public void Receive(NodeId sender, ShardMessage message, Move move)
+    public void Receive(NodeId sender, MessageKind kind, Move move)
     {
-        switch (message.Kind)
-        {
-            case MessageKind.Receiving when moves.Asked(move) is not Verdict.Unknown and var verdict:
-                Send(sender, verdict == Verdict.Gave ? MessageKind.Gave : MessageKind.Never, move.Target, tenure.Decided!.Find(move) ?? move);
-                break;
-            case MessageKind.Gave when moves.HasSettled(move):
-                Send(sender, MessageKind.Settled, move.Source, move);
-                break;
-            case MessageKind.Gave or MessageKind.Never:
-                moves.Settle(move, message.Kind == MessageKind.Gave ? Verdict.Gave : Verdict.Never);
-                break;
-            case MessageKind.Settled:
-                moves.Forget(move);
-                break;
-        }
+        if (moves.Receive(kind, move) is var (answer, named)) Send(sender, answer, named);
     }
 
     public void Step()
@@ -43,13 +29,14 @@ internal sealed class MoveExchange(Tenure tenure, MoveRule moves, Voice voice, I
         if (_sent != decided.Stamp) (_sent, _broadcastAt) = (decided.Stamp, host.Now + BroadcastMs);
         bool isLate = host.Now >= _broadcastAt;
         _repeatAt = host.Now + (isLate ? BroadcastMs : RepeatMs);
-        foreach (Move move in moves.Questions()) Send(isLate ? default : move.Id.Term.Node, MessageKind.Receiving, move.Source, move);
+        foreach (Move move in moves.Questions()) Send(isLate ? default : move.Id.Term.Node, MessageKind.Receiving, move);
         foreach (Move move in decided.Moves.Where(move => move.Source == decided.Shard))
-            Send(isLate ? default : move.Received.Term.Node, MessageKind.Gave, move.Target, move);
+            Send(isLate ? default : move.Received.Term.Node, MessageKind.Gave, move);
     }
 
-    private void Send(NodeId node, MessageKind kind, ShardId shard, Move move)
+    private void Send(NodeId node, MessageKind kind, Move move)
     {
+        ShardId shard = move.Source == tenure.Proposed.Shard ? move.Target : move.Source;
         var message = new ShardMessage(kind, shard) { Move = move };
         if (node.IsNone) voice.Broadcast(message);
         else voice.Send(node, message);

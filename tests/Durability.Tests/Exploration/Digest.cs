@@ -1,0 +1,63 @@
+using System.Linq;
+using Hexad.Core;
+
+namespace Hexad.Durability.Tests.Exploration;
+
+/// <summary>Small numbers as the ids of nodes and shards.</summary>
+internal static class Ids
+{
+    public static NodeId Node(int index) => new(HexId.FromRandom((ulong)index + 1, 0, 0));
+
+    public static ShardId Shard(int index) => new(HexId.FromRandom((ulong)index + 1, 0, 0));
+
+    public static int IndexOf(NodeId node) => node.Value.GetHashCode() - 1;
+}
+
+/// <summary>A 64-bit hash of the state of the rules. Lists whose order does not matter are added up.</summary>
+internal readonly record struct Digest(ulong Value)
+{
+    public Digest And(ulong number)
+    {
+        ulong mixed = (Value ^ number) * 0x9E3779B97F4A7C15 + 0x632BE59BD9B4E019;
+        mixed = (mixed ^ (mixed >> 32)) * 0xD6E8FEB86659FD93;
+        return new Digest(mixed ^ (mixed >> 29));
+    }
+
+    public Digest And(long number) => And((ulong)number);
+
+    public Digest And(bool fact) => And(fact ? 1L : 0L);
+
+    public Digest And(Term term) => And((term.Number * 8) + Ids.IndexOf(term.Node));
+
+    public Digest And(Stamp stamp) => And(stamp.Term).And(stamp.Version);
+
+    public Digest And(Member member) => And(Ids.IndexOf(member.Node)).And(member.Life.Value);
+
+    public Digest And(Move move) => And(move.Id).And(move.Received);
+
+    public Digest And(Register register) => And(register.Promised).And(register.Stamp);
+
+    public Digest And(ShardRecord? record)
+    {
+        if (record is null) return And(-1);
+        ulong sum = 0;
+        foreach (Member member in record.InSync) sum += new Digest(1).And(member).Value;
+        foreach (NodeId voter in record.Voters) sum += new Digest(2).And(Ids.IndexOf(voter)).Value;
+        foreach (Move move in record.Moves) sum += new Digest(3).And(move).Value;
+        return And(record.Stamp).And(sum).And(record.Slots.IsEmpty);
+    }
+
+    public Digest And(Election? election) => election is null ? And(-1)
+        : And(election.Term).And(election.Newest?.Stamp ?? default).And(election.Promises.Sum(static node => 1 << Ids.IndexOf(node)));
+
+    public Digest And(Tenure? tenure, MonotonicMs now)
+    {
+        if (tenure is null) return And(-1);
+        CommitRule commit = tenure.Commit;
+        ulong sum = 0;
+        foreach (NodeId node in tenure.StoredBy) sum += new Digest(1).And(Ids.IndexOf(node)).Value;
+        foreach (CommitRule.Progress replica in commit.Replicas) sum += new Digest(2).And(replica.Member).And(replica.Offset.Value).Value;
+        return And(tenure.Proposed).And(tenure.Decided).And(sum).And(commit.Marker.Value).And(commit.Own.Value).And(commit.Committed.Value)
+            .And(commit.Mark.Offset.Value).And(commit.Mark.Time == now).And(commit.LeaseEnd > now);
+    }
+}
