@@ -26,7 +26,7 @@ public interface IShardHost
     /// </summary>
     void Save(string text);
 
-    /// <summary>This node has replaced a primary that it had not heard for this long.</summary>
+    /// <summary>This node has replaced a primary that it had not heard for this long; negative after a hand-over.</summary>
     void Replaced(NodeId primary, long silentMs);
 
     void Notice(string line);

@@ -23,8 +23,7 @@ internal sealed class Membership(Seat seat, Witness witness, Voice voice, ShardP
     private (Resignation Resignation, Term Term, MonotonicMs Until, MonotonicMs RepeatAt)? _handedOver;
     private bool _isPaused;
     private bool _takesOver;
-    private bool _isHalted;
-    private MonotonicMs _primaryHeardAt = ports.Host.Now;
+    private MonotonicMs _lostAt = ports.Host.Now;
     private string? _stopReason;
 
     public Seat Seat => seat;
@@ -144,19 +143,12 @@ internal sealed class Membership(Seat seat, Witness witness, Voice voice, ShardP
 
     public void TakeOver() => _takesOver = IsDue = true;
 
-    /// <summary>The node saves its data and ends, unless <paramref name="isHalted"/> is false again: it has no term until then.</summary>
-    public void Halt(bool isHalted)
-    {
-        _isHalted = isHalted;
-        if (isHalted && Leadership is not null) Resign(new Resignation("this node is shutting down"));
-    }
-
     public void Step()
     {
         IsDue = false;
         if (_takesOver) BeginTakeover();
         if (Leadership is { } leadership) Lead(leadership);
-        if (Leadership is null && !_isHalted) Seek();
+        if (Leadership is null) Seek();
         RepeatHandOver();
         witness.HasTerm = Leadership is not null || Succession?.Election is not null;
         if (_isPaused != IsHandingOver) ports.Gate.Pause(_isPaused = IsHandingOver);
@@ -213,7 +205,8 @@ internal sealed class Membership(Seat seat, Witness witness, Voice voice, ShardP
             "in-sync copies.");
         if (leadership.IsFirst) return;
         counts.Elections++;
-        if (leadership.Predecessor != voice.Myself) _host.Replaced(leadership.Predecessor, _host.Now - _primaryHeardAt);
+        if (leadership.Predecessor == voice.Myself) return;
+        _host.Replaced(leadership.Predecessor, _forcedAgainst.Node == leadership.Predecessor ? -1 : _host.Now - _lostAt);
     }
 
     private void Route(ShardRecord decided)
@@ -228,7 +221,7 @@ internal sealed class Membership(Seat seat, Witness witness, Voice voice, ShardP
         Leadership ended = Leadership!;
         _host.Warn($"Term {ended.Tenure.Term.Number} of the durable shard ends: {resignation.Why}.");
         counts.Removals += ended.InSync.Removals;
-        (Leadership, _routed, witness.HasTerm, _primaryHeardAt) = (null, null, false, _host.Now);
+        (Leadership, _routed, witness.HasTerm, _lostAt) = (null, null, false, _host.Now);
         if (ended.HasBegun) ports.Gate.TermEnded();
         Wait();
         Succession = new Succession(seat, voice, _host, _routing, _data);
@@ -260,6 +253,8 @@ internal sealed class Membership(Seat seat, Witness witness, Voice voice, ShardP
 
         _heartbeat = null;
         bool isLost = witness.IsLeaderLost(seat);
+        // A process that is gone has stopped just now, not at its last heartbeat.
+        if (isLost && Succession is null && _host.Now < seat.SilentAt) _lostAt = _host.Now;
         if (isLost) Succession ??= new Succession(seat, voice, _host, _routing, _data);
         else if (Succession is { Election: null, IsForced: false } && _handedOver is null) Succession = null;
         if (Succession is not { } succession) return;
@@ -322,7 +317,7 @@ internal sealed class Membership(Seat seat, Witness witness, Voice voice, ShardP
 
     private void Follow(Term term)
     {
-        (Succession, _handedOver, _stopReason, _primaryHeardAt) = (null, null, null, _host.Now);
+        (Succession, _handedOver, _stopReason, _forcedAgainst, _lostAt) = (null, null, null, default, _host.Now);
         if (_followed.Node != term.Node) _routing.Follow(seat.Shard, term.Node);
         _followed = term;
     }

@@ -88,6 +88,8 @@ internal sealed class RecordFile(NodeId node)
 
     public Seat FindOrAdd(ShardId shard) => Find(shard) ?? Add(new Seat(shard, default));
 
+    public void Touch() => _hasChanged |= _seats.Count > 0;
+
     public void Finish(Seat seat, ShardRecord last) => (seat.Last, _hasChanged) = (last, true);
 
     /// <summary>The node has a new id: it is another node, which has promised nothing.</summary>

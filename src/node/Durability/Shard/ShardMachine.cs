@@ -140,13 +140,15 @@ public sealed class ShardMachine : IShardDecisions
     public void SetStopping(bool isStopping)
     {
         (_voice.IsStopping, _tickAt) = (isStopping, default);
-        if (_member is not { } member) return;
-        if (!isStopping) member.Halt(false);
-        if (member.IsFollowing) _witness.Answer(member.Seat, member.Seat.Leader, MessageKind.Stored);
+        if (_member is { IsFollowing: true, Seat: var seat }) _witness.Answer(seat, seat.Leader, MessageKind.Stored);
     }
 
-    /// <summary>The node saves its data for the last time: a term that still runs ends here.</summary>
-    public void Halt() => _member?.Halt(true);
+    /// <summary>The file belongs into another folder now.</summary>
+    public void SaveAgain()
+    {
+        _file.Touch();
+        _tickAt = default;
+    }
 
     public string? Failover(FailoverKind kind)
     {

@@ -1,0 +1,156 @@
+// The node's part in durable shards: joins the machine of Hexad.Durability to the clock, the options and its file.
+//
+//   start:  nodes.conf is read ─▶ read nodes.conf.records ─▶ ShardMachine.Start ─▶ the data is loaded, and the bus opens
+//   then:   bus messages, ticks, finished writes ─▶ ShardMachine ─▶ replication, routing, the commit point, the file
+//
+// A node that holds no record has no file, and is never woken.
+using System;
+using System.Globalization;
+using System.Text;
+using Hexad.Clustering;
+using Hexad.Core;
+using Hexad.Durability;
+using Hexad.Replicating;
+using Hexad.Serving;
+using Hexad.Serving.Seam;
+
+namespace Hexad.DurableNode;
+
+/// <summary>The node's part in durable shards; there is one in cluster mode only.</summary>
+public sealed class DurableModule(NodeState node, ServingModule serving, ReplicationModule replication, ClusterModule cluster)
+    : IModule, IShardHost
+{
+    private const int RetryMs = 100;
+    private const int LogRetryMs = 10_000;
+
+    private (string Text, MonotonicMs At)? _retry;
+    private MonotonicMs _logRetryAt;
+
+    /// <summary>The rules and their state; null until the file has been read.</summary>
+    public ShardMachine? Machine { get; private set; }
+
+    /// <summary>Whether the node is a member of a durable shard.</summary>
+    public bool IsMember => Machine is { Shard.IsNone: false };
+
+    /// <summary>The state of the node's shard.</summary>
+    public ShardStatus Status => Machine?.Status ?? new ShardStatus(MemberState.Off, 0, null);
+
+    /// <inheritdoc/>
+    public MonotonicMs NextWake => Machine is null ? new MonotonicMs(long.MaxValue)
+        : _retry is { } retry && retry.At < Machine.NextTick ? retry.At : Machine.NextTick;
+
+    MonotonicMs IShardHost.Now => node.Now.Monotonic;
+
+    int IShardHost.TimeoutMs => node.Options.ClusterDurableTimeoutMs;
+
+    bool IShardHost.MayFailOver => !node.Options.ClusterReplicaNoFailover;
+
+    bool IShardHost.HasPersistence => node.Options.AppendOnly || node.Options.Save.Rules.Length > 0;
+
+    bool IShardHost.IsInScript => serving.LongScripts.Running is not null;
+
+    private string Path => cluster.ConfigPath + ".records";
+
+    /// <inheritdoc/>
+    public void Start()
+    {
+    }
+
+    /// <summary>Reads the records, after nodes.conf and before the data. If they are needed and unreadable, the node ends.</summary>
+    public void Load(Action then) => node.Host.Submit(new FileWork
+    {
+        Worker = Worker.State,
+        Verb = FileVerb.Read,
+        Path = Path,
+        WhenDone = work => Loaded((FileWork)work, then),
+    });
+
+    /// <inheritdoc/>
+    public void Tick()
+    {
+        MonotonicMs now = node.Now.Monotonic;
+        if (_retry is { } retry && now >= retry.At) Save(retry.Text);
+        if (Machine is { } machine && now >= machine.NextTick) machine.Tick();
+    }
+
+    /// <summary>Switches durability on or off. <paramref name="done"/> gets null when that holds, or an error without a prefix.</summary>
+    public void Switch(bool isOn, Action<string?> done)
+    {
+        string? error = Machine is null ? "This node is starting" : isOn ? Machine.SwitchOn(done) : Machine.SwitchOff(done);
+        if (error is not null) done(error);
+    }
+
+    /// <summary>Adds the lines of INFO durability.</summary>
+    public void AddInfo(InfoText text)
+    {
+        foreach ((string name, string value) in Status.Fields()) text.Line(name, value);
+    }
+
+    /// <inheritdoc/>
+    public void Save(string text)
+    {
+        _retry = null;
+        node.Host.Submit(new FileWork
+        {
+            Worker = Worker.Records,
+            Verb = FileVerb.Replace,
+            Path = Path,
+            OtherPath = Path + ".spare",
+            Bytes = Encoding.Latin1.GetBytes(text),
+            PassesScripts = true,
+            WhenDone = work => Saved((FileWork)work, text),
+        });
+    }
+
+    // The line is that of an election by epochs, which tools read.
+    void IShardHost.Replaced(NodeId primary, long silentMs)
+    {
+        string place = cluster.Routing.Find(primary)?.Endpoint ?? "address unknown";
+        string since = silentMs < 0 ? "which still answers"
+            : string.Create(CultureInfo.InvariantCulture, $"{silentMs / 1000.0:F3} seconds after it stopped answering");
+        cluster.Notice($"Failover completed: took over {Machine!.Leading!.Slots.ToSet().Count} slots from {primary} ({place}), {since}");
+    }
+
+    void IShardHost.Notice(string line) => cluster.Notice(line);
+
+    void IShardHost.Warn(string line) => cluster.Warn(line);
+
+    private void Loaded(FileWork work, Action then)
+    {
+        if (work.Fault is not (FileFault.None or FileFault.NotFound))
+        {
+            Stop($"Loading the records of durable shards from {Path}: {work.Error}");
+            return;
+        }
+
+        string? text = work.Fault == FileFault.None ? Encoding.Latin1.GetString(work.Result) : null;
+        var ports = new ShardPorts(this, cluster.Routing, replication.Member, serving.Commit.Gate);
+        cluster.Shards = Machine = ShardMachine.Start(ports, node.SeededRandom, text);
+        if (Machine is not null) then();
+        else
+        {
+            Stop($"Unrecoverable error: {Path} is {(text is null ? "missing" : "damaged")}. It has this node's promises to durable " +
+                $"shards, which would not be safe without them. To join the cluster as a new node, remove it and {cluster.ConfigPath}.");
+        }
+    }
+
+    private void Saved(FileWork work, string text)
+    {
+        MonotonicMs now = node.Now.Monotonic;
+        if (work.Fault == FileFault.None) Machine!.Saved();
+        else if (work.Fault is not (FileFault.NoDescriptor or FileFault.NoSpace)) Stop($"Fatal: can't update {work.Path}: {work.Error}");
+        else
+        {
+            _retry = (text, now + RetryMs);
+            if (now < _logRetryAt) return;
+            _logRetryAt = now + LogRetryMs;
+            cluster.Warn($"Can't update {work.Path} now, trying again: {work.Error}");
+        }
+    }
+
+    private void Stop(string why)
+    {
+        node.Host.Log(LogLevel.Warning, why);
+        node.Host.Exit(1);
+    }
+}
