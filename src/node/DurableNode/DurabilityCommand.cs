@@ -1,4 +1,4 @@
-using System.Linq;
+using System.Text;
 using Hexad.Clustering;
 using Hexad.Commands;
 using Hexad.Serving;
@@ -17,7 +17,11 @@ public static class DurabilityCommand
         if (!ClusterCommands.IsReady(ref call, cluster, out _)) return;
         bool isOn = call.IsKeyword(2, "ON"u8);
         if (call.IsKeyword(2, "STATUS"u8))
-            call.Reply.Verbatim(string.Concat(durable!.Status.Fields().Select(static line => $"{line.Name}:{line.Value}\r\n")));
+        {
+            var text = new InfoText();
+            durable!.AddInfo(text);
+            call.Reply.Verbatim(Encoding.Latin1.GetBytes(text.ToString()), "txt"u8);
+        }
         else if (!isOn && !call.IsKeyword(2, "OFF"u8)) call.Reply.Error(ErrorReplies.Syntax);
         else if (!call.MayBlock) call.Reply.Error("ERR CLUSTER DURABILITY ON and OFF wait for other nodes, which a transaction cannot");
         else

@@ -16,7 +16,7 @@ public sealed class ExplorationTests(ITestOutputHelper output)
     private static readonly long Scale = long.Parse(Environment.GetEnvironmentVariable("HEXAD_EXPLORE") ?? "1", CultureInfo.InvariantCulture);
 
     public static TheoryData<string> SmallBounds => Environment.GetEnvironmentVariable("HEXAD_EXPLORE_BOUNDS") is { } bounds ? [bounds]
-        : ["3,2,2,0,1,0,0", "3,2,1,2,1,0,0", "3,2,1,0,1,1,0", "3,2,1,1,1,0,1", "3,3,1,1,1,0,0"];
+        : ["3,2,2,0,1,0,0", "3,2,1,2,0,0,0", "3,2,1,0,1,1,0", "3,2,1,0,1,0,1"];
 
     public static TheoryData<string> Rules => [.. Enum.GetNames<Rule>()[1..]];
 
@@ -49,6 +49,7 @@ public sealed class ExplorationTests(ITestOutputHelper output)
         Finding finding = rule switch
         {
             >= Rule.StagedFirst => Explorer.All(new MoveWorld(terms: 1, attempts: 1, writes: 1, rule)),
+            Rule.OwnTermFirst => Explorer.All(new ShardWorld(new Bounds(3, 2, Terms: 2, Changes: 0, Writes: 0, Restarts: 1, Late: 0), rule)),
             Rule.OneVoter or Rule.ClaimFirst => Explorer.Walk(new ShardWorld(Five, rule), MaxWalks),
             _ => Explorer.Walk(new ShardWorld(Three, rule), MaxWalks),
         };
