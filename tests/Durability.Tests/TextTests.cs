@@ -11,7 +11,8 @@ public sealed class TextTests
 {
     private static readonly Term Term = new(1, 7, Ids.Node(0));
 
-    private static readonly Move Move = new(Ids.Shard(0), new Stamp(Term, 2), Ids.Shard(1), SlotRanges.Of(static slot => slot == 500 ? 4 : 0));
+    private static readonly Move Move =
+        new(Ids.Shard(0), new Stamp(Term, 2), Ids.Shard(1), SlotRanges.Of(static slot => slot == 500 ? 4 : 0));
 
     private static readonly ShardRecord Record = new(Ids.Shard(0), new Stamp(Term, 3), ShardMode.On,
         [new Member(Ids.Node(0), new Life(5)), new Member(Ids.Node(1), new Life(ulong.MaxValue))], [Ids.Node(0), Ids.Node(1), Ids.Node(2)],
@@ -43,7 +44,8 @@ public sealed class TextTests
         byte[] bytes = Message.ToBytes();
         for (int at = 0; at < bytes.Length; at++)
         {
-            foreach (byte[] changed in "0f -,/;\n"u8.ToArray().Select(b => (byte[])[.. bytes[..at], b, .. bytes[(at + 1)..]]).Append(bytes[..at]))
+            byte[] With(byte other) => [.. bytes[..at], other, .. bytes[(at + 1)..]];
+            foreach (byte[] changed in "0f -,/;\n"u8.ToArray().Select(With).Append(bytes[..at]))
                 Assert.True(!ShardMessage.TryParse(changed, out ShardMessage? read) || read.Record?.IsWellFormed() != false);
         }
     }

@@ -136,7 +136,8 @@ public sealed class DurableShardTests
         using var scene = new DurableScene(Logged);
         for (int round = 0; round < 3; round++)
         {
-            scene.Await(() => scene.Ask(0, "SET", Key, $"{round}") == "OK" || scene.Ask(3, "SET", Key, $"{round}") == "OK", Second, "a write");
+            scene.Await(() => scene.Ask(0, "SET", Key, $"{round}") == "OK" || scene.Ask(3, "SET", Key, $"{round}") == "OK",
+                Second, "a write");
             for (int machine = 0; machine < 3; machine++) scene.World.Machines[machine].PowerFailure();
             scene.Cluster.SwitchOnAll();
             scene.AwaitStatus(scene.AwaitValue($"{round}", 3 * Second, 0, 3), "copies", "2");

@@ -13,7 +13,8 @@ public sealed class ExplorationTests(ITestOutputHelper output)
     private static readonly Bounds Three = new(Nodes: 3, Members: 3, Terms: 5, Changes: 6, Writes: 4, Restarts: 3, Late: 4);
     private static readonly Bounds Five = new(Nodes: 5, Members: 2, Terms: 5, Changes: 8, Writes: 4, Restarts: 1, Late: 2);
 
-    private static readonly long Scale = long.Parse(Environment.GetEnvironmentVariable("HEXAD_EXPLORE") ?? "1", CultureInfo.InvariantCulture);
+    private static readonly long Scale =
+        long.Parse(Environment.GetEnvironmentVariable("HEXAD_EXPLORE") ?? "1", CultureInfo.InvariantCulture);
 
     public static TheoryData<string> SmallBounds => Environment.GetEnvironmentVariable("HEXAD_EXPLORE_BOUNDS") is { } bounds ? [bounds]
         : ["3,2,2,0,1,0,0", "3,2,1,2,0,0,0", "3,2,1,0,1,1,0", "3,2,1,0,1,0,1"];
@@ -49,7 +50,7 @@ public sealed class ExplorationTests(ITestOutputHelper output)
         Finding finding = rule switch
         {
             >= Rule.StagedFirst => Explorer.All(new MoveWorld(terms: 1, attempts: 1, writes: 1, rule)),
-            Rule.OwnTermFirst => Explorer.All(new ShardWorld(new Bounds(3, 2, Terms: 2, Changes: 0, Writes: 0, Restarts: 1, Late: 0), rule)),
+            Rule.OwnTermFirst => Explorer.Walk(new ShardWorld(Three with { Members = 2, Terms = 20, Restarts = 20 }, rule), MaxWalks),
             Rule.OneVoter or Rule.ClaimFirst => Explorer.Walk(new ShardWorld(Five, rule), MaxWalks),
             _ => Explorer.Walk(new ShardWorld(Three, rule), MaxWalks),
         };

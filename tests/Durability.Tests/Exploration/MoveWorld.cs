@@ -7,9 +7,9 @@ using Hexad.Core;
 namespace Hexad.Durability.Tests.Exploration;
 
 /// <summary>
-/// One slot moves from shard 0 to shard 1. What <see cref="ShardWorld"/> checks is taken for granted: the voters of a shard act as one, only
-/// its latest term serves, and a new term has all committed data. Replaced primaries go on answering and proposing, and every message that
-/// was ever sent can arrive at any of them, at any time. The data of the slot is the number of writes to it.
+/// One slot moves from shard 0 to shard 1. What <see cref="ShardWorld"/> checks is taken for granted: the voters of a shard act as one,
+/// only its latest term serves, and a new term has all committed data. Replaced primaries go on answering and proposing, and every message
+/// that was ever sent can arrive at any of them, at any time. The data of the slot is the number of writes to it.
 /// </summary>
 internal sealed class MoveWorld : IWorld<MoveWorld>
 {
@@ -79,7 +79,8 @@ internal sealed class MoveWorld : IWorld<MoveWorld>
         foreach ((MessageKind kind, Move move) in _messages) sum += new Digest(1).And((int)kind).And(move).Value;
         foreach (Primary primary in _primaries)
         {
-            Digest one = new Digest(2).And(primary.Tenure, default).And(primary.End).And(primary.Stopped?.Id ?? default).And(primary.Moves.Attempts);
+            Digest one = new Digest(2).And(primary.Tenure, default).And(primary.End).And(primary.Stopped?.Id ?? default)
+                .And(primary.Moves.Attempts);
             foreach ((Move move, ReplicationOffset end) in primary.Moves.Begun) one = one.And(move).And(end.Value);
             sum += one.Value;
         }
@@ -100,7 +101,8 @@ internal sealed class MoveWorld : IWorld<MoveWorld>
         if (primary.Stopped is not null) steps.Add(new("tries to give up", shard, 0.2, w => w.GiveUp(i)));
         if (!primary.Moves.Begun.IsEmpty) steps.Add(new("records", shard, 2, w => w._primaries[i].Moves.TryRecordReceiving()));
         foreach (Move move in primary.Moves.Questions()) steps.Add(new("asks", shard, 1, w => w.Send(MessageKind.Receiving, move)));
-        foreach (Move move in tenure.Decided!.Moves.Where(_ => shard == 0)) steps.Add(new("reports", 0, 1, w => w.Send(MessageKind.Gave, move)));
+        foreach (Move move in tenure.Decided!.Moves.Where(_ => shard == 0))
+            steps.Add(new("reports", 0, 1, w => w.Send(MessageKind.Gave, move)));
         foreach ((MessageKind kind, Move move) in _messages)
             if (kind is MessageKind.Receiving or MessageKind.Settled == (shard == 0))
                 steps.Add(new(kind.ToString(), shard, 1, w => w.Receive(i, kind, move)));

@@ -210,7 +210,8 @@ internal sealed class ShardWorld : IWorld<ShardWorld>
         Voter voter = _nodes[n].Voter;
         voter.Saved(voter.Memory);
         for (int i = 0; i < _records.Length; i++)
-            if (_records[i].Record.Stamp == voter.Disk.Stamp) _records = _records.SetItem(i, (_records[i].Record, _records[i].StoredBy | 1 << n));
+            if (_records[i].Record.Stamp == voter.Disk.Stamp)
+                _records = _records.SetItem(i, (_records[i].Record, _records[i].StoredBy | 1 << n));
     }
 
     private void Announce(ShardRecord proposed)
@@ -246,10 +247,12 @@ internal sealed class ShardWorld : IWorld<ShardWorld>
         ref Node me = ref _nodes[n];
         _left = _left with { Terms = _left.Terms - 1 };
         (me.Tenure, me.Link) = (null, default);
-        me.Election = new Election(me.Voter.NextTerm(Ids.Node(n), _asked.DefaultIfEmpty().Max()), new Life(me.Life), _without);
+        Term known = _asked.Where(term => term.Node != Ids.Node(n)).DefaultIfEmpty().Max();
+        me.Election = new Election(me.Voter.NextTerm(Ids.Node(n), known), new Life(me.Life), _without);
     }
 
-    private void Claim(int n, Func<Member, bool> keeps) => (_nodes[n].Tenure, _nodes[n].Election) = (_nodes[n].Election!.Claim(keeps), null);
+    private void Claim(int n, Func<Member, bool> keeps) =>
+        (_nodes[n].Tenure, _nodes[n].Election) = (_nodes[n].Election!.Claim(keeps), null);
 
     private void Begin(int n)
     {
@@ -334,7 +337,8 @@ internal sealed class ShardWorld : IWorld<ShardWorld>
         ? new Position(new Term(0, last / 8, Ids.Node(last % 8)), new ReplicationOffset(_nodes[n].Log.Length)) : default;
 
     /// <summary><paramref name="Link"/> is the term whose stream the node has been admitted to.</summary>
-    private record struct Node(Voter Voter, ulong Life, string Log, char Link, MonotonicMs GrantedUntil, Election? Election, Tenure? Tenure);
+    private record struct Node(
+        Voter Voter, ulong Life, string Log, char Link, MonotonicMs GrantedUntil, Election? Election, Tenure? Tenure);
 
     /// <summary>A confirmation if the sender has a life, else a voter's answer.</summary>
     private readonly record struct Message(int To, Member From, Register Answer, Position Position);

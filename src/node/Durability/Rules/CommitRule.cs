@@ -45,7 +45,7 @@ internal sealed class CommitRule(Term term, Rule without)
         Marker = marker;
     }
 
-    /// <summary>The primary's stream ends at <paramref name="end"/> at this time or later, and it confirms <paramref name="own"/>.</summary>
+    /// <summary>The end of the primary's stream, what it confirms itself, and a time no later than the present.</summary>
     public void Observe(ReplicationOffset end, ReplicationOffset own, MonotonicMs now)
     {
         Invariant.That(HasBegun && own <= end);

@@ -64,9 +64,7 @@ internal sealed class Heartbeats(Tenure tenure, Voice voice, IShardHost host, IS
         (Stamp, bool, bool) news = (tenure.Proposed.Stamp, tenure.IsSettled, isServing);
         if (host.Now < NextAt && _sent == news) return;
         (NextAt, _sent) = (host.Now + Math.Min(IntervalMs, host.TimeoutMs / 4), news);
-        ShardRecord record = tenure.Proposed;
-        IEnumerable<NodeId> members = record.InSync.Select(static member => member.Node).Concat(Replicas.Select(static peer => peer.Id));
-        foreach (NodeId node in record.Voters.Union(members).Union(Guests)) Send(node);
+        foreach (NodeId node in tenure.Proposed.Nodes.Union(Replicas.Select(static peer => peer.Id)).Union(Guests)) Send(node);
         foreach (NodeId node in _contacts.Where(entry => host.Now - entry.Value.SentAt > ForgetMs).Select(static e => e.Key).ToArray())
             _contacts.Remove(node);
     }

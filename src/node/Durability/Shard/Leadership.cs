@@ -47,7 +47,7 @@ internal sealed class Leadership : ITermCommit
     public MoveExchange Exchange { get; }
 
     /// <summary>Whether this is the first term of the shard. Until it begins, the node serves as a primary without a record.</summary>
-    public bool IsFirst { get; init; }
+    public bool IsFirst => Predecessor.IsNone;
 
     /// <summary>The primary of the record that this term has claimed.</summary>
     public NodeId Predecessor { get; init; }

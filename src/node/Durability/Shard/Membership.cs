@@ -1,5 +1,4 @@
 using System;
-using System.Linq;
 using Hexad.Core;
 
 namespace Hexad.Durability;
@@ -72,7 +71,8 @@ internal sealed class Membership(Seat seat, Witness witness, Voice voice, ShardP
     public void Confirmed(Member replica, Position position)
     {
         if (Serving is not { HasLostData: false } serving || position.Offset > serving.StreamEnd) return;
-        IsDue |= serving.IsHandingOver || (position.Term == serving.Tenure.Term && serving.Tenure.Commit.OffsetOf(replica) == CommitRule.None);
+        IsDue |= serving.IsHandingOver
+            || (position.Term == serving.Tenure.Term && serving.Tenure.Commit.OffsetOf(replica) == CommitRule.None);
         serving.Tenure.Commit.Confirmed(replica, position);
     }
 
@@ -101,7 +101,7 @@ internal sealed class Membership(Seat seat, Witness witness, Voice voice, ShardP
     public void Found(ShardRecord first)
     {
         Join();
-        Propose(new Leadership(new Tenure(first with { InSync = [Me] }), voice, _host, _routing, _data) { IsFirst = true });
+        Propose(new Tenure(first with { InSync = [Me] }), replaced: null);
     }
 
     public void Receive(NodeId sender, ShardMessage message)
@@ -190,7 +190,8 @@ internal sealed class Membership(Seat seat, Witness witness, Voice voice, ShardP
             leadership.Govern();
         }
 
-        Resignation? resignation = seat.Record!.Term > tenure.Term ? new Resignation("a later term has claimed the record") : leadership.WhyToEnd();
+        Resignation? resignation = seat.Record!.Term > tenure.Term
+            ? new Resignation("a later term has claimed the record") : leadership.WhyToEnd();
         if (resignation is not null) Resign(resignation);
         else if (seat.Voter.MayAnnounce(tenure.Term)) leadership.Beats.Step(leadership.HasBegun);
     }
@@ -260,9 +261,7 @@ internal sealed class Membership(Seat seat, Witness witness, Voice voice, ShardP
         if (Succession is not { } succession) return;
         if (succession.Election is { IsWon: true } election)
         {
-            var claim = new Leadership(election.Claim(succession.IsPresent), voice, _host, _routing, _data) { Predecessor = election.Newest!.Primary };
-            claim.Beats.Guests = [.. election.Newest.InSync.Select(static member => member.Node)];
-            Propose(claim);
+            Propose(election.Claim(succession.IsPresent), election.Newest);
             return;
         }
 
@@ -291,15 +290,16 @@ internal sealed class Membership(Seat seat, Witness witness, Voice voice, ShardP
         var first = new ShardRecord(seat.Shard, new Stamp(term, 1), old.Mode, [Me], [voice.Myself], _routing.WithoutOutdated(old.Slots),
             dropsMoves ? [] : old.Moves);
         _host.Warn($"Taking over the durable shard at offset {_data.Position.Offset}, as an operator has asked: later writes are lost.");
-        var takeover = new Leadership(new Tenure(first), voice, _host, _routing, _data) { Predecessor = old.Primary };
-        takeover.Beats.Guests = [.. old.Voters.Union(old.InSync.Select(static member => member.Node))];
-        Propose(takeover);
+        Propose(new Tenure(first), old);
     }
 
-    private void Propose(Leadership leadership)
+    /// <summary>Proposes the first record of a term. All nodes of the record that it replaces, if there is one, hear of it.</summary>
+    private void Propose(Tenure tenure, ShardRecord? replaced)
     {
-        (Leadership, Succession, _heartbeat, IsDue, seat.Leader) = (leadership, null, null, true, voice.Myself);
-        seat.Voter.Store(leadership.Tenure.Proposed);
+        Leadership = new Leadership(tenure, voice, _host, _routing, _data) { Predecessor = replaced?.Primary ?? default };
+        Leadership.Beats.Guests = [.. replaced?.Nodes ?? []];
+        (Succession, _heartbeat, IsDue, seat.Leader) = (null, null, true, voice.Myself);
+        seat.Voter.Store(tenure.Proposed);
     }
 
     private void Join()

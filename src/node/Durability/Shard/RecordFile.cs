@@ -78,7 +78,8 @@ internal sealed class RecordFile(NodeId node)
             if (line.Split(' ', 4) is not [("open" or "last") and var state, var name, var term, var rest]
                 || !ShardId.TryParse(name, out ShardId shard) || !Term.TryParse(term, out Term promised) || file.Find(shard) is not null
                 || (rest.Length > 0 && !ShardRecord.TryParse(rest, out record))) return null;
-            file.Add(new Seat(shard, new Register(promised, record)) { Last = state == "last" ? record : null, IsLastSaved = state == "last" });
+            Seat seat = file.Add(new Seat(shard, new Register(promised, record)));
+            if (state == "last") (seat.Last, seat.IsLastSaved) = (record, true);
         }
 
         return membership.IsNone || file.Find(membership)?.Record is not null ? file : null;

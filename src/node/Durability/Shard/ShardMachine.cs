@@ -65,8 +65,10 @@ public sealed class ShardMachine : IShardDecisions
     {
         get
         {
-            int witnessOf = _file.Seats.Count(seat => seat.Shard != Shard && seat.Last is null && seat.Record?.Voters.Contains(_file.Node) == true);
-            return _member is null ? new ShardStatus(MemberState.Off, witnessOf, null) : ShardStatus.Of(_member, witnessOf, _ports, _counts);
+            int witnessOf = _file.Seats.Count(seat =>
+                seat.Shard != Shard && seat.Last is null && seat.Record?.Voters.Contains(_file.Node) == true);
+            return _member is null ? new ShardStatus(MemberState.Off, witnessOf, null)
+                : ShardStatus.Of(_member, witnessOf, _ports, _counts);
         }
     }
 
@@ -76,7 +78,8 @@ public sealed class ShardMachine : IShardDecisions
     /// </summary>
     public static ShardMachine? Start(ShardPorts ports, SeededRandom random, string? text)
     {
-        RecordFile? file = text is not null ? RecordFile.Parse(text) : ports.Routing.HoldsRecords ? null : new RecordFile(ports.Routing.Myself);
+        RecordFile? file = text is not null ? RecordFile.Parse(text)
+            : ports.Routing.HoldsRecords ? null : new RecordFile(ports.Routing.Myself);
         if (file is null) return null;
         if (file.Node != ports.Routing.Myself) file.Reset(ports.Routing.Myself);
         var machine = new ShardMachine(ports, random, file);
@@ -270,7 +273,8 @@ public sealed class ShardMachine : IShardDecisions
         }
 
         var shard = new ShardId(_random.Id());
-        ImmutableArray<NodeId> voters = VoterPolicy.Choose(shard, myself, peers, [], peer => peer.Id != myself && (!peer.IsReachable || peer.IsGone));
+        ImmutableArray<NodeId> voters = VoterPolicy.Choose(shard, myself, peers, [],
+            peer => peer.Id != myself && (!peer.IsReachable || peer.IsGone));
         if (voters.Length < 3) return $"A durable shard needs three connected Hexad nodes as voters, and this cluster has {voters.Length}";
         Seat seat = _file.FindOrAdd(shard);
         _file.Membership = shard;
@@ -325,7 +329,8 @@ public sealed class ShardMachine : IShardDecisions
             if (finished.Leadership is not null) _voice.Broadcast(new ShardMessage(MessageKind.Finished, last.Shard) { Record = last });
             Leave(finished, last);
         }
-        else if (_member is { Leadership: { IsFirst: true, HasBegun: false } } founder && _routing.Find(_file.Node) is { Primary.IsNone: false })
+        else if (_member is { Leadership: { IsFirst: true, HasBegun: false } } founder
+            && _routing.Find(_file.Node) is { Primary.IsNone: false })
         {
             Leave(founder, last: null);
         }
@@ -344,8 +349,10 @@ public sealed class ShardMachine : IShardDecisions
 
     private MonotonicMs NextStep()
     {
-        if (_member is not { } member) return _routing.HoldsRecords || !_file.Membership.IsNone ? _host.Now + WitnessTickMs : new(long.MaxValue);
-        bool isUrgent = member.IsHandingOver || !_orders.IsEmpty || member.Leadership?.IsUrgent == true || member.Succession?.IsUrgent == true;
+        if (_member is not { } member)
+            return _routing.HoldsRecords || !_file.Membership.IsNone ? _host.Now + WitnessTickMs : new(long.MaxValue);
+        bool isUrgent = member.IsHandingOver || !_orders.IsEmpty || member.Leadership?.IsUrgent == true
+            || member.Succession?.IsUrgent == true;
         MonotonicMs next = _host.Now + (isUrgent ? UrgentTickMs : MemberTickMs), leaseEnd = _ports.Data.GrantedUntil;
         return member.Leadership is { HasBegun: false } && leaseEnd > _host.Now && leaseEnd < next ? leaseEnd : next;
     }

@@ -37,7 +37,7 @@ internal sealed class Voice(IShardHost host, IShardRouting routing, IMemberData 
     /// <summary>Sends to the voters and the in-sync members of a record.</summary>
     public void SendToShard(ShardRecord record, ShardMessage message)
     {
-        foreach (NodeId node in record.Voters.Union(record.InSync.Select(static member => member.Node))) Send(node, message);
+        foreach (NodeId node in record.Nodes) Send(node, message);
     }
 
     /// <summary>Sends to every other node.</summary>

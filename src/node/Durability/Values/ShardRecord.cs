@@ -1,6 +1,8 @@
 using System;
+using System.Collections.Generic;
 using System.Collections.Immutable;
 using System.Diagnostics.CodeAnalysis;
+using System.Linq;
 using Hexad.Core;
 
 namespace Hexad.Durability;
@@ -39,6 +41,9 @@ public sealed record ShardRecord(ShardId Shard, Stamp Stamp, ShardMode Mode, Imm
     public NodeId Primary => Stamp.Term.Node;
 
     public string ModeName => ModeNames[(int)Mode];
+
+    /// <summary>The voters and the in-sync members.</summary>
+    public IEnumerable<NodeId> Nodes => Voters.Union(InSync.Select(static member => member.Node));
 
     public static bool TryParse(string text, [NotNullWhen(true)] out ShardRecord? record)
     {
