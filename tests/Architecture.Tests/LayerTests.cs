@@ -17,8 +17,9 @@ public sealed class LayerTests
     private static readonly string[] Layers = ["base", "data", "node", "io", "tools"];
 
     private static readonly string[] PureLayers =
-        ["Core", "Lua", "Wire", "Options", "Memory", "Structures", "Keyspace", "Commands", "Cluster", "Replication", "Persistence",
-            "Serving", "Messaging", "Access", "Scripting", "Storage", "Replicating", "Clustering", "Migration", "Web", "Engine"];
+        ["Core", "Lua", "Wire", "Options", "Memory", "Structures", "Keyspace", "Commands", "Cluster", "Durability", "Replication",
+            "Persistence", "Serving", "Messaging", "Access", "Scripting", "Storage", "Replicating", "Clustering", "DurableNode",
+            "Migration", "Web", "Engine"];
 
     public static TheoryData<string> Pure => [.. PureLayers];
 

@@ -12,6 +12,8 @@ internal sealed class ScriptedShards : IShardDecisions
     public ShardId Shard { get; set; }
     public ShardRecord? Leading { get; set; }
     public bool IsCurrent { get; set; }
+    public bool IsReady => true;
+
     public string WhyNotServing => "The test has not named a primary";
     public bool HasOpenMoves => false;
     public List<(NodeId Sender, string Text)> Messages { get; } = [];

@@ -96,7 +96,7 @@ internal sealed class DurableScene : IDisposable
         this[seat].Machine.Disk.Peek($"{this[seat].Folder}/{name}") is { } bytes ? System.Text.Encoding.Latin1.GetString(bytes) : null;
 
     /// <summary>Whether its nodes.conf has the form that older releases refuse.</summary>
-    public bool HoldsRecords(int seat) => File(seat, "nodes.conf")!.Contains("durable", StringComparison.Ordinal);
+    public bool HoldsRecords(int seat) => File(seat, "nodes.conf")!.StartsWith("durable-shards", StringComparison.Ordinal);
 
     public void Dispose()
     {

@@ -86,6 +86,11 @@ public sealed partial class NodeOptions
         Help = "Readable name of this node, which log messages show next to the node ID. Empty means none.")]
     public partial string? ClusterAnnounceHumanName { get; set; }
 
+    [Option("cluster-durable-timeout", 2000, Live = true, Min = 100, Max = 3_600_000,
+        Help = "Hexad only. Milliseconds after which a durable shard replaces a silent primary, or goes on without a silent replica. "
+            + "Writes wait for that long. No value can lose a write.")]
+    public partial int ClusterDurableTimeoutMs { get; set; }
+
     [Option("cluster-machine", null, Live = true, Updates = OptionUpdates.Cluster, Check = OptionCheck.NodeName,
         Help = "Hexad only. Name of the machine or failure domain of this node. The voters of a shard are spread over as many machines as "
             + "possible. Empty means the address of the node.")]

@@ -23,6 +23,8 @@ internal static class ClusterHelp
         "    Mark hash slots as unassigned on this node.",
         "DELSLOTSRANGE <start slot> <end slot> [<start slot> <end slot> ...]",
         "    Mark ranges of hash slots as unassigned on this node. The end slots are included.",
+        "DURABILITY (ON|OFF|STATUS)",
+        "    Switch the promise that this shard loses no acknowledged write, or return its state.",
         "FAILOVER [FORCE|TAKEOVER]",
         "    Start a manual failover: this replica replaces its primary.",
         "FLUSHSLOT <slot> [ASYNC|SYNC]",

@@ -8,7 +8,7 @@ namespace Hexad.DurableNode;
 /// <summary>CLUSTER DURABILITY.</summary>
 public static class DurabilityCommand
 {
-    [Command("CLUSTER|DURABILITY", arity: 3, Flags.Admin | Flags.Stale | Flags.Loading | Flags.NoScript, Group.Cluster, since: "7.2.0",
+    [Command("CLUSTER|DURABILITY", arity: 3, Flags.Admin | Flags.Stale | Flags.Loading | Flags.NoScript, Group.Cluster, since: "8.4.0",
         syntax: "action:(ON | OFF | STATUS)",
         Summary = "Switches the promise that no acknowledged write is lost on or off for this shard, or returns its state.",
         Complexity = "O(N) where N is the number of nodes.")]

@@ -1,6 +1,6 @@
 // The node's part in durable shards: joins the machine of Hexad.Durability to the clock, the options and its file.
 //
-//   start:  nodes.conf is read ─▶ read nodes.conf.records ─▶ ShardMachine.Start ─▶ the data is loaded, and the bus opens
+//   start:  read nodes.conf.records ─▶ nodes.conf is read ─▶ ShardMachine.Start ─▶ the data is loaded, and the bus opens
 //   then:   bus messages, ticks, finished writes ─▶ ShardMachine ─▶ replication, routing, the commit point, the file
 //
 // A node that holds no record has no file, and is never woken.
@@ -23,6 +23,7 @@ public sealed class DurableModule(NodeState node, ServingModule serving, Replica
     private const int RetryMs = 100;
     private const int LogRetryMs = 10_000;
 
+    private string? _loaded;
     private (string Text, MonotonicMs At)? _retry;
     private MonotonicMs _logRetryAt;
 
@@ -56,7 +57,7 @@ public sealed class DurableModule(NodeState node, ServingModule serving, Replica
     {
     }
 
-    /// <summary>Reads the records, after nodes.conf and before the data. If they are needed and unreadable, the node ends.</summary>
+    /// <summary>Reads the file, before nodes.conf: gossip must not take a step without knowing whether this node is a member.</summary>
     public void Load(Action then) => node.Host.Submit(new FileWork
     {
         Worker = Worker.State,
@@ -64,6 +65,22 @@ public sealed class DurableModule(NodeState node, ServingModule serving, Replica
         Path = Path,
         WhenDone = work => Loaded((FileWork)work, then),
     });
+
+    /// <summary>Starts the rules, when nodes.conf has been read. If the file is needed and of no use, the node ends.</summary>
+    public void Begin(Action then)
+    {
+        var ports = new ShardPorts(this, cluster.Routing, replication.Member, serving.Commit.Gate);
+        cluster.Shards = Machine = ShardMachine.Start(ports, node.SeededRandom, _loaded);
+        if (Machine is null)
+        {
+            Stop($"Unrecoverable error: {Path} is {(_loaded is null ? "missing" : "damaged")}. It has this node's promises to durable " +
+                $"shards, which would not be safe without them. To join the cluster as a new node, remove it and {cluster.ConfigPath}.");
+            return;
+        }
+
+        _loaded = null;
+        then();
+    }
 
     /// <inheritdoc/>
     public void Tick()
@@ -80,7 +97,14 @@ public sealed class DurableModule(NodeState node, ServingModule serving, Replica
         if (error is not null) done(error);
     }
 
-    /// <summary>Adds the lines of INFO durability.</summary>
+    /// <summary>Adds INFO durability.</summary>
+    public void AddSection(InfoText text)
+    {
+        text.Section("Durability");
+        AddInfo(text);
+    }
+
+    /// <summary>Adds the lines of CLUSTER DURABILITY STATUS.</summary>
     public void AddInfo(InfoText text)
     {
         foreach ((string name, string value) in Status.Fields()) text.Line(name, value);
@@ -123,15 +147,8 @@ public sealed class DurableModule(NodeState node, ServingModule serving, Replica
             return;
         }
 
-        string? text = work.Fault == FileFault.None ? Encoding.Latin1.GetString(work.Result) : null;
-        var ports = new ShardPorts(this, cluster.Routing, replication.Member, serving.Commit.Gate);
-        cluster.Shards = Machine = ShardMachine.Start(ports, node.SeededRandom, text);
-        if (Machine is not null) then();
-        else
-        {
-            Stop($"Unrecoverable error: {Path} is {(text is null ? "missing" : "damaged")}. It has this node's promises to durable " +
-                $"shards, which would not be safe without them. To join the cluster as a new node, remove it and {cluster.ConfigPath}.");
-        }
+        _loaded = work.Fault == FileFault.None ? Encoding.Latin1.GetString(work.Result) : null;
+        then();
     }
 
     private void Saved(FileWork work, string text)

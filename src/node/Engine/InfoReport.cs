@@ -19,13 +19,13 @@ public sealed class InfoReport(Node node) : IInfoSections
     private static readonly string[] All =
     [
         "server", "clients", "memory", "persistence", "stats", "replication", "cpu", "hotkeys", "modules", "commandstats", "errorstats",
-        "latencystats", "cluster", "keyspace", "keysizes", "tls",
+        "latencystats", "cluster", "durability", "keyspace", "keysizes", "tls",
     ];
 
     private static readonly string[] Default =
     [
         "server", "clients", "memory", "persistence", "stats", "replication", "cpu", "hotkeys", "modules", "errorstats", "cluster",
-        "keyspace",
+        "durability", "keyspace",
     ];
 
     // Lines that tools expect about features that Hexad does not have: it does not fork, and has no I/O threads.
@@ -79,6 +79,7 @@ public sealed class InfoReport(Node node) : IInfoSections
             case "errorstats": ErrorStats(text); break;
             case "latencystats": LatencyStats(text); break;
             case "cluster": Cluster(text); break;
+            case "durability": node.Durable?.AddSection(text); break;
             case "keysizes": KeySizeGroups(text); break;
             case "tls": text.Section("TLS"); node.Tls.AddInfo(text); break;
             default: Keyspace(text); break;

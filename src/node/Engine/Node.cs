@@ -12,6 +12,7 @@ using Hexad.Access;
 using Hexad.Clustering;
 using Hexad.Commands;
 using Hexad.Core;
+using Hexad.DurableNode;
 using Hexad.Keyspace;
 using Hexad.Messaging;
 using Hexad.Migration;
@@ -56,15 +57,16 @@ public sealed class Node : INode, IEngineCommands, IDisposable
         if (options.ClusterEnabled)
         {
             Cluster = new ClusterModule(State, Serving, PubSub, Storage, Replication);
+            Durable = new DurableModule(State, Serving, Replication, Cluster);
             SlotMigrations = new SlotMigrations(State, Serving, Storage, Replication, Cluster, Migrations);
             ConnectCluster(Cluster, SlotMigrations);
         }
 
         Web = new WebModule(State, Serving, Users, Permissions, Replication, Cluster, SlotMigrations, () => new InfoReport(this));
         Listeners = new Listeners(State);
-        Shutdown = new Shutdown(State, Serving, Storage, Replication, Cluster);
+        Shutdown = new Shutdown(State, Serving, Storage, Replication, Cluster, Durable);
         Connect();
-        IModule[] cluster = Cluster is null ? [] : [Cluster, SlotMigrations!];
+        IModule[] cluster = Cluster is null ? [] : [Cluster, Durable!, SlotMigrations!];
         _modules =
         [
             Tls, Listeners, Web, Serving.Cron, Shutdown, .. cluster, Storage.Persistence, Storage.Aof, Replication, Serving.KeyWaits,
@@ -114,6 +116,9 @@ public sealed class Node : INode, IEngineCommands, IDisposable
     /// <summary>The cluster; null outside cluster mode.</summary>
     public ClusterModule? Cluster { get; }
 
+    /// <summary>Durable shards; null outside cluster mode.</summary>
+    public DurableModule? Durable { get; }
+
     /// <summary>Atomic migrations of slots; null outside cluster mode.</summary>
     public SlotMigrations? SlotMigrations { get; }
 
@@ -134,7 +139,8 @@ public sealed class Node : INode, IEngineCommands, IDisposable
     {
         get
         {
-            if (Serving.LongScripts.IsServing) return Cluster?.NextWake ?? new MonotonicMs(long.MaxValue);
+            if (Serving.LongScripts.IsServing)
+                return Cluster is null ? new(long.MaxValue) : Durable!.NextWake < Cluster.NextWake ? Durable.NextWake : Cluster.NextWake;
             if (Serving.Sessions.AnyWaiting || Serving.LongScripts.AnyKept) return State.Now.Monotonic;
             MonotonicMs next = Serving.Pause.NextWake;
             foreach (IModule module in _modules)
@@ -155,7 +161,7 @@ public sealed class Node : INode, IEngineCommands, IDisposable
         Begin(now);
         OptionChanges.Apply(this, OptionUpdates.All);
         foreach (IModule module in _modules) module.Start();
-        new Startup(State, StoredUsers, Tls, Storage, Replication, Cluster, Listeners).Begin();
+        new Startup(State, StoredUsers, Tls, Storage, Replication, Cluster, Durable, Listeners).Begin();
     }
 
     /// <inheritdoc/>
@@ -227,6 +233,7 @@ public sealed class Node : INode, IEngineCommands, IDisposable
         if (Serving.LongScripts.IsServing)
         {
             Cluster?.TickInScript();
+            Durable?.Tick();
             Serving.Commit.Release();
             return;
         }

@@ -3,12 +3,14 @@
 //   wait for a replica that synchronizes ─▶ hand over (cluster) ─▶ wait for replicas to catch up
 //       ─▶ save the data, and the backlog for replicas that are behind ─▶ exit 0
 //
+// The primary of a durable shard takes the first two steps as one: it waits until an in-sync replica has taken over.
 // All waits together end after shutdown-timeout. Writes go on while a replica synchronizes, and are paused while replicas catch up.
 // A failure on the way cancels the shutdown, unless it is forced; with NOW nothing is waited for.
 using System;
 using System.Collections.Generic;
 using Hexad.Clustering;
 using Hexad.Core;
+using Hexad.DurableNode;
 using Hexad.Options;
 using Hexad.Replicating;
 using Hexad.Serving;
@@ -19,12 +21,14 @@ namespace Hexad.Engine;
 
 /// <summary>The shutdown of a node.</summary>
 public sealed class Shutdown(
-    NodeState node, ServingModule serving, StorageModule storage, ReplicationModule replication, ClusterModule? cluster)
+    NodeState node, ServingModule serving, StorageModule storage, ReplicationModule replication, ClusterModule? cluster,
+    DurableModule? durable)
     : IModule
 {
     private enum Phase
     {
         None,
+        WaitingForSuccessor,
         WaitingForSync,
         HandingOver,
         WaitingForReplicas,
@@ -48,7 +52,7 @@ public sealed class Shutdown(
 
     /// <inheritdoc/>
     public MonotonicMs NextWake =>
-        _phase is Phase.WaitingForSync or Phase.HandingOver or Phase.WaitingForReplicas
+        _phase is Phase.WaitingForSuccessor or Phase.WaitingForSync or Phase.HandingOver or Phase.WaitingForReplicas
             ? node.Now.Monotonic + LookEveryMs : new MonotonicMs(long.MaxValue);
 
     /// <summary>Begins a shutdown, or joins the one in progress. The session gets a reply only if it fails.</summary>
@@ -65,7 +69,14 @@ public sealed class Shutdown(
         _attempt++;
         node.IsStopping = true;
         _deadline = node.Now.Monotonic + node.Options.ShutdownTimeoutSeconds * 1000L;
-        if ((ways & ShutdownModes.Now) == 0 && LeftMs > 0 && SynchronizingReplicas.AreWorthWaitingFor(node, replication, cluster))
+        bool isPatient = (ways & ShutdownModes.Now) == 0 && LeftMs > 0;
+        durable?.Machine?.SetStopping(true);
+        if (durable is { IsMember: true })
+        {
+            if (isPatient && !durable.Machine!.MayStop) _phase = Phase.WaitingForSuccessor;
+            else WaitForReplicas();
+        }
+        else if (isPatient && SynchronizingReplicas.AreWorthWaitingFor(node, replication, cluster))
         {
             _phase = Phase.WaitingForSync;
             node.Host.Log(LogLevel.Notice, "Waiting for a replica to synchronize before shutting down.");
@@ -110,7 +121,8 @@ public sealed class Shutdown(
     public void Tick()
     {
         bool late = node.Now.Monotonic >= _deadline;
-        if (_phase == Phase.WaitingForSync && late)
+        if (_phase == Phase.WaitingForSuccessor && (late || durable!.Machine!.MayStop)) WaitForReplicas();
+        else if (_phase == Phase.WaitingForSync && late)
         {
             node.Host.Log(LogLevel.Warning, "No replica has synchronized within shutdown-timeout.");
             WaitForReplicas();
@@ -225,6 +237,7 @@ public sealed class Shutdown(
     {
         _phase = Phase.None;
         node.IsStopping = false;
+        durable?.Machine?.SetStopping(false);
         _pause.End();
         replication.Member.SetStopped(false);
         Session[] sessions = [.. _waiting];

@@ -1,13 +1,14 @@
 // The start of a node, from its first lock to its first client. The steps in brackets are for cluster mode.
 //
-//   [lock nodes.conf] ─▶ lock the dump ─▶ [read nodes.conf] ─┬─▶ [read the life] ─▶ load the log or the dump ─▶ backlog ─▶ ready
-//                                                            └─▶ [TLS ─▶ open the bus] ─▶ load users ─▶ TLS ─▶ open the ports
+//   [lock nodes.conf] ─▶ lock the dump ─▶ [records, nodes.conf] ─┬─▶ [read the life] ─▶ load the log or the dump ─▶ backlog ─▶ ready
+//                                                                └─▶ [TLS ─▶ open the bus] ─▶ load users ─▶ TLS ─▶ open the ports
 //
 // The role is known before data is loaded: a replica must neither expire keys by itself nor begin a replication history. Ports are opened
 // after the locks and the bus: a node that replies to PING must not exit a moment later because another node has its dump or its bus port.
 using System;
 using Hexad.Access;
 using Hexad.Clustering;
+using Hexad.DurableNode;
 using Hexad.Replicating;
 using Hexad.Replication;
 using Hexad.Serving;
@@ -18,7 +19,7 @@ namespace Hexad.Engine;
 /// <summary>The start of a node. Each step asks one module for one thing, and names the next step. One that fails ends the node.</summary>
 internal sealed class Startup(
     NodeState node, StoredUsers users, TlsModule tls, StorageModule storage, ReplicationModule replication, ClusterModule? cluster,
-    Listeners listeners)
+    DurableModule? durable, Listeners listeners)
 {
     private ReplicationPlace _place;
     private Backlog? _backlog;
@@ -27,7 +28,9 @@ internal sealed class Startup(
     {
         LockClusterConfig,
         LockDump,
+        ReadRecords,
         ReadClusterConfig,
+        JoinShard,
         RoleIsKnown,
         ReadLife,
         LoadLog,
@@ -53,8 +56,10 @@ internal sealed class Startup(
         switch (step)
         {
             case Step.LockClusterConfig: cluster!.LockConfig(Then(Step.LockDump)); break;
-            case Step.LockDump: storage.Persistence.Prepare(Then(cluster is null ? Step.RoleIsKnown : Step.ReadClusterConfig)); break;
-            case Step.ReadClusterConfig: cluster!.ReadConfig(Then(Step.RoleIsKnown)); break;
+            case Step.LockDump: storage.Persistence.Prepare(Then(cluster is null ? Step.RoleIsKnown : Step.ReadRecords)); break;
+            case Step.ReadRecords: durable!.Load(Then(Step.ReadClusterConfig)); break;
+            case Step.ReadClusterConfig: cluster!.ReadConfig(Then(Step.JoinShard)); break;
+            case Step.JoinShard: durable!.Begin(Then(Step.RoleIsKnown)); break;
             case Step.RoleIsKnown: Fork(); break;
 
             case Step.ReadLife: storage.LifeFile.Load(Then(FirstOfData)); break;

@@ -9,7 +9,7 @@ namespace Hexad.Web;
 /// <summary>
 /// Whether a node that has started has the data of its shard. A rolling update stops the next node when this one is ready, and that may
 /// be its primary. So a replica is ready when it has synchronized since its start. It is also ready when its primary is gone: it cannot
-/// synchronize then, and must not keep the update from reaching the primary.
+/// synchronize then, and must not keep the update from reaching the primary. A member of a durable shard is ready when it is in sync.
 /// </summary>
 public sealed class Readiness(NodeState node, ReplicationModule replication, ClusterModule? cluster)
 {
@@ -21,7 +21,7 @@ public sealed class Readiness(NodeState node, ReplicationModule replication, Clu
     private MonotonicMs? _heardAt;
 
     /// <summary>Whether it is a replica that has to synchronize first, or a restarted primary whose replicas may have newer data.</summary>
-    public bool LacksData => replication.IsReplica
+    public bool LacksData => cluster?.Shards is { Shard.IsNone: false } durable ? !durable.IsReady : replication.IsReplica
         ? !(replication.Replica.HasSynchronised && (_hasCaughtUp || IsLevel)) && !IsPrimaryGone
         : cluster is { IsStarted: true, Machine.IsComingBack: true };
 

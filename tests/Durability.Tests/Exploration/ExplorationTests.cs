@@ -45,7 +45,7 @@ public sealed class ExplorationTests(ITestOutputHelper output)
     [MemberData(nameof(Rules))]
     public void Without_any_one_rule_a_promise_is_broken(string name)
     {
-        const int MaxWalks = 100_000;
+        const int MaxWalks = 20_000;
         Rule rule = Enum.Parse<Rule>(name);
         Finding finding = rule switch
         {

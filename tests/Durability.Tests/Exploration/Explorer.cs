@@ -30,8 +30,11 @@ internal sealed record Finding(string? Violation, long Count, string Trace = "")
 /// <summary>Visits all states of a world, or walks through it at random.</summary>
 internal static class Explorer
 {
+    /// <summary>The disk of node n takes its steps as node n + Disks, so that it can be slow alone.</summary>
+    public const int Disks = 10;
+
     private const int WalkSteps = 200;
-    private const int MaxNodes = 5;
+    private const int MaxNodes = 15;
 
     public static Finding All<TWorld>(TWorld first)
         where TWorld : IWorld<TWorld>

@@ -133,7 +133,7 @@ internal sealed class ShardWorld : IWorld<ShardWorld>
     private void ListAsVoter(List<Step<ShardWorld>> steps, int n)
     {
         Voter voter = _nodes[n].Voter;
-        if (!voter.IsSaved) steps.Add(new("saves", n, 2, w => w.Save(n)));
+        if (!voter.IsSaved) steps.Add(new("saves", n + Explorer.Disks, 2, w => w.Save(n)));
         foreach (Term term in _asked)
             if (term > voter.Memory.Promised) steps.Add(new("promises", n, 1, w => w._nodes[n].Voter.Promise(term)));
         foreach ((ShardRecord record, _) in _records)

@@ -20,7 +20,7 @@ public interface IShardRouting
 {
     NodeId Myself { get; }
 
-    /// <summary>Whether nodes.conf has the form that older releases refuse. Messages that are sent after a change wait for the file.</summary>
+    /// <summary>Whether nodes.conf has the form that older releases refuse. Messages after a change wait for the file.</summary>
     bool HoldsRecords { get; set; }
 
     /// <summary>A known node, this one included; null for any other.</summary>
@@ -84,6 +84,9 @@ public interface IShardDecisions
 
     /// <summary>Whether this node is the primary, and a majority of the voters has recently confirmed its term.</summary>
     bool IsCurrent { get; }
+
+    /// <summary>Whether the node is no member, or is in the decided set of a shard that serves.</summary>
+    bool IsReady { get; }
 
     /// <summary>Why the shard does not serve, as far as this member knows: for CLUSTERDOWN.</summary>
     string WhyNotServing { get; }

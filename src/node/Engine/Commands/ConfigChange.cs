@@ -200,6 +200,7 @@ internal sealed class ConfigChange(Node node, Session session, List<(string Name
             {
                 if (!_node.State.Options.AppendOnly) _node.Storage.Aof.FolderMoved();
                 _node.Cluster?.FolderMoved();
+                _node.Durable?.Machine?.SaveAgain();
             }
         }
 

@@ -19,6 +19,9 @@ public enum Worker
 
     /// <summary>Computations: encoding and decoding.</summary>
     Compute,
+
+    /// <summary>The records of durable shards, which must not wait for nodes.conf.</summary>
+    Records,
 }
 
 /// <summary>
