@@ -45,6 +45,24 @@ public sealed class DurableShardTests
         Assert.Equal("OK", scene.Ask(0, "CLUSTER", "DURABILITY", "ON"));
     }
 
+    [Fact]
+    public void A_primary_that_dies_while_switching_on_is_replaced_and_does_not_take_its_slots_back()
+    {
+        for (long afterUs = 0; afterUs <= 24_000; afterUs += 3_000)
+        {
+            using var scene = new DurableScene(InMemory, switchesOn: false);
+            Assert.Equal("OK", scene.Ask(0, "SET", Key, "before"));
+            scene.Send(0, "CLUSTER", "DURABILITY", "ON");
+            scene.World.RunFor(afterUs);
+            scene.Kill(0);
+            scene.AwaitValue("before", 5 * Second, 3);
+            Assert.Equal("OK", scene.Ask(3, "SET", Key, "after"));
+            scene.Start(0);
+            scene.World.RunFor(5 * Second);
+            Assert.Equal("after", scene.Ask(3, "GET", Key));
+        }
+    }
+
     [Theory]
     [InlineData(3, 1)]
     [InlineData(1, 2)]

@@ -25,7 +25,7 @@ internal sealed class Election(Term term, Life life, Rule without = Rule.None)
         || ((without & Rule.Life) != 0 && !Newest!.LifeOf(term.Node).IsNone));
 
     /// <summary>Whether a member has every write that a record promises to keep.</summary>
-    public static bool IsEligible(ShardRecord record, Member member) => record.IsInSync(member) || record.Mode == ShardMode.Starting;
+    public static bool IsEligible(ShardRecord record, Member member) => record.IsInSync(member) || record.Mode < ShardMode.On;
 
     public void Answered(NodeId voter, Register answer)
     {

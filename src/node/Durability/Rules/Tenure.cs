@@ -78,11 +78,14 @@ internal sealed class Tenure
             && TryPropose(Proposed with { Voters = voters });
     }
 
+    /// <summary>Every member has stored the offer, so that gossip cannot elect one of them any more.</summary>
+    public bool TryStart() => Proposed.Mode == ShardMode.Offered && TryPropose(Proposed with { Mode = ShardMode.Starting });
+
     /// <summary>The promise begins with a set that has all the data of the primary.</summary>
     public bool TrySwitchOn() =>
         Proposed.Mode == ShardMode.Starting && Commit.CoversMarker && TryPropose(Proposed with { Mode = ShardMode.On });
 
-    public bool TrySwitchOff() => Proposed.Moves.IsEmpty && TryPropose(Proposed with { Mode = ShardMode.Off });
+    public bool TrySwitchOff() => Commit.HasBegun && Proposed.Moves.IsEmpty && TryPropose(Proposed with { Mode = ShardMode.Off });
 
     public bool TrySetSlots(SlotRanges slots, ImmutableArray<Move> moves) =>
         Commit.HasBegun && TryPropose(Proposed with { Slots = slots, Moves = moves });

@@ -19,7 +19,7 @@ internal sealed class Contact(MonotonicMs since)
 }
 
 /// <summary>A primary's heartbeats to voters and members. They carry the newest record to each node until it has stored it.</summary>
-internal sealed class Heartbeats(Tenure tenure, Voice voice, IShardHost host, IShardRouting routing)
+internal sealed class Heartbeats(Tenure tenure, Voter own, Voice voice, IShardHost host, IShardRouting routing)
 {
     private const int IntervalMs = 250;
     private const int ForgetMs = 60_000;
@@ -62,7 +62,7 @@ internal sealed class Heartbeats(Tenure tenure, Voice voice, IShardHost host, IS
     public void Step(bool isServing)
     {
         (Stamp, bool, bool) news = (tenure.Proposed.Stamp, tenure.IsSettled, isServing);
-        if (host.Now < NextAt && _sent == news) return;
+        if ((host.Now < NextAt && _sent == news) || !MayAnnounce()) return;
         (NextAt, _sent) = (host.Now + Math.Min(IntervalMs, host.TimeoutMs / 4), news);
         foreach (NodeId node in tenure.Proposed.Nodes.Union(Replicas.Select(static peer => peer.Id)).Union(Guests)) Send(node);
         foreach (NodeId node in _contacts.Where(entry => host.Now - entry.Value.SentAt > ForgetMs).Select(static e => e.Key).ToArray())
@@ -71,6 +71,7 @@ internal sealed class Heartbeats(Tenure tenure, Voice voice, IShardHost host, IS
 
     public void Send(NodeId node)
     {
+        if (!MayAnnounce()) return;
         if (Find(node) is not { } contact) _contacts.Add(node, contact = new Contact(host.Now));
         contact.SentAt = host.Now;
         voice.Send(node, new ShardMessage(MessageKind.Heartbeat, tenure.Proposed.Shard)
@@ -82,4 +83,8 @@ internal sealed class Heartbeats(Tenure tenure, Voice voice, IShardHost host, IS
             Record = contact.Answer?.Stamp == tenure.Proposed.Stamp ? null : tenure.Proposed,
         });
     }
+
+    // A founder that restarts with the offer on its disk must be sure that nobody has seen a later record.
+    private bool MayAnnounce() =>
+        own.MayAnnounce(tenure.Term) && (tenure.Decided?.Mode != ShardMode.Offered || own.Disk.Stamp >= tenure.Proposed.Stamp);
 }

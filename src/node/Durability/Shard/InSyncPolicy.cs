@@ -27,7 +27,6 @@ internal struct Lag
 /// <summary>When a primary proposes to remove a replica from the in-sync set, and to add one.</summary>
 internal sealed class InSyncPolicy(Tenure tenure, Heartbeats beats, Voice voice, IShardHost host, IShardRouting routing, IMemberData data)
 {
-    private const int SmallLagMs = 200;
     private const int GoneMs = 20;
     private const int FirstBackOffMs = 500;
     private const int MaxBackOffMs = 30_000;
@@ -105,7 +104,7 @@ internal sealed class InSyncPolicy(Tenure tenure, Heartbeats beats, Voice voice,
         }
 
         if (host.Now < replica.BackAt || beats.Recent(node, host.TimeoutMs) is not { } answer) return;
-        if (!progress.IsAwaited && (replica.Lag.LastMs > SmallLagMs || pendingMs > SmallLagMs || !tenure.CanChange)) return;
+        if (!progress.IsAwaited && (Math.Max(replica.Lag.LastMs, pendingMs) > host.TimeoutMs / 4 || !tenure.CanChange)) return;
         IsUrgent = true;
         tenure.Commit.Await(node, !tenure.TryAdd(progress.Member));
         if (!tenure.Proposed.IsInSync(progress.Member)) return;

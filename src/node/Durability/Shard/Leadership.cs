@@ -25,10 +25,10 @@ internal sealed class Leadership : ITermCommit
     private Lag _ownLag;
     private Lag _commitLag;
 
-    public Leadership(Tenure tenure, Voice voice, IShardHost host, IShardRouting routing, IMemberData data)
+    public Leadership(Tenure tenure, Voter own, Voice voice, IShardHost host, IShardRouting routing, IMemberData data)
     {
         (Tenure, _voice, _host, _routing, _data) = (tenure, voice, host, routing, data);
-        Beats = new Heartbeats(tenure, voice, host, routing);
+        Beats = new Heartbeats(tenure, own, voice, host, routing);
         InSync = new InSyncPolicy(tenure, Beats, voice, host, routing, data);
         _voters = new VoterPolicy(tenure, Beats, voice, host, routing);
         Moves = new MoveRule(tenure);
@@ -54,6 +54,9 @@ internal sealed class Leadership : ITermCommit
 
     /// <summary>Whether the life that the record names has ended.</summary>
     public bool HasLostData { get; set; }
+
+    /// <summary>Whether a first term will never begin.</summary>
+    public bool IsWithdrawn { get; set; }
 
     public bool HasBegun => Tenure.Commit.HasBegun;
 
@@ -96,15 +99,20 @@ internal sealed class Leadership : ITermCommit
         return StreamEnd;
     }
 
-    /// <summary>Whether the marker may be appended now. A first term that cannot begin in time proposes to switch off again.</summary>
-    public bool MayBegin()
+    /// <summary>Whether the marker may be appended now.</summary>
+    public bool MayBegin() => IsFirst
+        ? !HasBegun && Tenure.IsSettled && !IsWithdrawn && !Unprepared.Any() && IsOfferValid()
+        : Tenure.Proposed.Mode != ShardMode.Offered && Tenure.MayBegin(_host.Now, _data.GrantedUntil);
+
+    /// <summary>The record with which this term ends the shard; null if it does not, or not yet.</summary>
+    public ShardRecord? LastRecord()
     {
-        if (!IsFirst) return Tenure.MayBegin(_host.Now, _data.GrantedUntil);
-        if (HasBegun || !Tenure.CanChange) return false;
-        bool isUnchanged = _routing.WhyNotDurable() is null && _routing.OwnSlots().Ranges.SequenceEqual(Tenure.Proposed.Slots.Ranges);
-        if (isUnchanged && !Unprepared.Any()) return true;
-        if (!isUnchanged || _host.Now - _proposedAt > 2L * _host.TimeoutMs) Tenure.TrySwitchOff();
-        return false;
+        if (HasBegun) return Tenure.Decided is { Mode: ShardMode.Off } off ? off : null;
+        if (!IsFirst) return Tenure.Decided is { Mode: ShardMode.Offered } claimed ? claimed : null;
+        // Nobody else can go on from an offer, so its founder needs no majority to withdraw it.
+        IsWithdrawn |= _host.Now - _proposedAt > 2L * _host.TimeoutMs || Beats.LatestPromise > Tenure.Term
+            || HasLostData || !IsOfferValid();
+        return IsWithdrawn ? Tenure.Proposed : null;
     }
 
     /// <summary>The in-sync replica that is best suited to take over; none if no such replica answers.</summary>
@@ -132,6 +140,7 @@ internal sealed class Leadership : ITermCommit
         _ownLag.Update(_data.Confirmable, StreamEnd, _host.Now);
         _commitLag.Update(Committed, StreamEnd, _host.Now);
         if (_ownLag.PendingMs(_host.Now) > _host.TimeoutMs / 2) InSync.ResetLags();
+        if (Tenure.Decided!.Mode == ShardMode.Offered) return;
         InSync.Step();
         if (IsHandingOver) return;
         if (Tenure.Proposed.Mode == ShardMode.Starting && !Lagging.Any()) Tenure.TrySwitchOn();
@@ -150,17 +159,20 @@ internal sealed class Leadership : ITermCommit
         if (!HasBegun)
         {
             if (Tenure.Decided is null && Beats.LatestPromise > Tenure.Term) return new Resignation("a voter has promised a later term");
-            return isUndecided && !IsFirst ? new Resignation("too few voters have stored its claim") : null;
+            return isUndecided ? new Resignation("too few voters have stored its claim") : null;
         }
 
         if (isUndecided && CommitLagMs > 2 * timeoutMs) return new Resignation("neither its replicas nor enough voters answer");
         // Without a promise, any member may be elected, and need not be one that this node waits for.
-        if (Tenure.Decided!.Mode == ShardMode.Starting && _host.Now - _proposedAt > timeoutMs
+        if (Tenure.Decided!.Mode < ShardMode.On && _host.Now - _proposedAt > timeoutMs
             && !Beats.HasMajority(Tenure.Decided, timeoutMs)) return new Resignation("too few voters answer");
         if (_ownLag.PendingMs(_host.Now) >= timeoutMs && BestSuccessor() is { IsNone: false } fitter)
             return new Resignation("its append-only file has stalled", fitter, IsUnfit: true);
         return _handOver is var (then, deadline) ? FinishHandOver(then, deadline) : null;
     }
+
+    private bool IsOfferValid() => _routing.Find(_voice.Myself) is { Primary.IsNone: true } && _routing.WhyNotDurable() is null
+        && _routing.OwnSlots().Ranges.SequenceEqual(Tenure.Proposed.Slots.Ranges);
 
     private Resignation? FinishHandOver(Resignation then, MonotonicMs deadline)
     {

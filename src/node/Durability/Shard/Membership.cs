@@ -49,7 +49,7 @@ internal sealed class Membership(Seat seat, Witness witness, Voice voice, ShardP
     public bool IsDue { get; set; }
 
     // Switching on must not refuse writes for the moment in which the replicas enter the set.
-    public int InSyncReplicas => Leadership is { IsFirst: true, Tenure.Proposed.Mode: ShardMode.Starting } ? int.MaxValue
+    public int InSyncReplicas => Leadership is { IsFirst: true, Tenure.Proposed.Mode: < ShardMode.On } ? int.MaxValue
         : Serving is { } serving ? serving.Tenure.Decided!.InSync.Length - 1 : 0;
 
     private Member Me => new(voice.Myself, _data.Life);
@@ -148,7 +148,7 @@ internal sealed class Membership(Seat seat, Witness witness, Voice voice, ShardP
         IsDue = false;
         if (_takesOver) BeginTakeover();
         if (Leadership is { } leadership) Lead(leadership);
-        if (Leadership is null) Seek();
+        if (Leadership is null && seat.Last is null) Seek();
         RepeatHandOver();
         witness.HasTerm = Leadership is not null || Succession?.Election is not null;
         if (_isPaused != IsHandingOver) ports.Gate.Pause(_isPaused = IsHandingOver);
@@ -164,10 +164,11 @@ internal sealed class Membership(Seat seat, Witness witness, Voice voice, ShardP
     /// <summary>Ends the membership; <paramref name="last"/> is the decided end of the shard, if that is the reason.</summary>
     public void Leave(ShardRecord? last)
     {
-        if (Serving is { } serving && (last is null || last.Term <= serving.Tenure.Term)) ports.Gate.SwitchedOff();
+        // No promise has been made if the shard ends with its offer.
+        if (Serving is { } serving && (last is not { Mode: ShardMode.Off } || last.Term <= serving.Tenure.Term)) ports.Gate.SwitchedOff();
         else if (Serving is not null) Resign(new Resignation("a later term has switched durability off"));
         bool servesOn = Leadership is { HasBegun: true } or { IsFirst: true };
-        if (last is not null && !servesOn && last.Primary != voice.Myself && last.Term > _followed) Follow(last.Term);
+        if (last is { Mode: ShardMode.Off } && !servesOn && last.Primary != voice.Myself && last.Term > _followed) Follow(last.Term);
         bool isGoverned = Leadership is not { IsFirst: true, HasBegun: false };
         counts.Removals += Leadership?.InSync.Removals ?? 0;
         (Leadership, Succession, witness.HasTerm, voice.Joined) = (null, null, false, default);
@@ -179,7 +180,7 @@ internal sealed class Membership(Seat seat, Witness witness, Voice voice, ShardP
     private void Lead(Leadership leadership)
     {
         Tenure tenure = leadership.Tenure;
-        if (leadership.MayBegin()) Begin(leadership);
+        if (seat.Last is null && leadership.MayBegin()) Begin(leadership);
         if (leadership.HasBegun)
         {
             Route(tenure.Decided!);
@@ -190,10 +191,11 @@ internal sealed class Membership(Seat seat, Witness witness, Voice voice, ShardP
             leadership.Govern();
         }
 
-        Resignation? resignation = seat.Record!.Term > tenure.Term
-            ? new Resignation("a later term has claimed the record") : leadership.WhyToEnd();
+        bool isOffer = leadership is { IsFirst: true, HasBegun: false };
+        Resignation? resignation = isOffer ? null
+            : seat.Record!.Term > tenure.Term ? new Resignation("a later term has claimed the record") : leadership.WhyToEnd();
         if (resignation is not null) Resign(resignation);
-        else if (seat.Voter.MayAnnounce(tenure.Term)) leadership.Beats.Step(leadership.HasBegun);
+        else leadership.Beats.Step(leadership.HasBegun);
     }
 
     private void Begin(Leadership leadership)
@@ -204,7 +206,13 @@ internal sealed class Membership(Seat seat, Witness witness, Voice voice, ShardP
         (_handedOver, _stopReason) = (null, null);
         _host.Notice($"This node is the primary of the durable shard in term {tenure.Term.Number}, with {tenure.Proposed.InSync.Length} " +
             "in-sync copies.");
-        if (leadership.IsFirst) return;
+        if (leadership.IsFirst)
+        {
+            Invariant.That(tenure.TryStart());
+            seat.Voter.Store(tenure.Proposed);
+            return;
+        }
+
         counts.Elections++;
         if (leadership.Predecessor == voice.Myself) return;
         _host.Replaced(leadership.Predecessor, _forcedAgainst.Node == leadership.Predecessor ? -1 : _host.Now - _lostAt);
@@ -296,7 +304,7 @@ internal sealed class Membership(Seat seat, Witness witness, Voice voice, ShardP
     /// <summary>Proposes the first record of a term. All nodes of the record that it replaces, if there is one, hear of it.</summary>
     private void Propose(Tenure tenure, ShardRecord? replaced)
     {
-        Leadership = new Leadership(tenure, voice, _host, _routing, _data) { Predecessor = replaced?.Primary ?? default };
+        Leadership = new Leadership(tenure, seat.Voter, voice, _host, _routing, _data) { Predecessor = replaced?.Primary ?? default };
         Leadership.Beats.Guests = [.. replaced?.Nodes ?? []];
         (Succession, _heartbeat, IsDue, seat.Leader) = (null, null, true, voice.Myself);
         seat.Voter.Store(tenure.Proposed);

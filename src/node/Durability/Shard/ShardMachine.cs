@@ -84,12 +84,11 @@ public sealed class ShardMachine : IShardDecisions
         if (file.Node != ports.Routing.Myself) file.Reset(ports.Routing.Myself);
         var machine = new ShardMachine(ports, random, file);
         foreach (Seat seat in file.Seats) seat.SilentAt = ports.Host.Now + ports.Host.TimeoutMs;
-        if (file.Find(file.Membership) is { } own)
-        {
-            if (own.Last is null) machine.Admit(own).Restart();
-            else file.Membership = default;
-        }
-
+        if (file.Find(file.Membership) is not { } own) return machine;
+        if (own is { Last: null, Record: { Mode: ShardMode.Offered } offer } && offer.Primary == file.Node && offer.Term.Number == 1)
+            file.Finish(own, offer);
+        if (own.Last is null) machine.Admit(own).Restart();
+        else file.Membership = default;
         return machine;
     }
 
@@ -120,7 +119,8 @@ public sealed class ShardMachine : IShardDecisions
     {
         if (_member is { Leadership: null } || _routing.Find(_file.Node) is not { Primary.IsNone: true })
             return "Durability is switched at the primary of a shard";
-        if (_member?.Leadership?.Tenure.Proposed.Mode == ShardMode.Off || (_member is null && !_file.Membership.IsNone))
+        if (_member is { Seat.Last: not null } or { Leadership.Tenure.Proposed.Mode: ShardMode.Off }
+            || (_member is null && !_file.Membership.IsNone))
             return "Durability is being switched. Try again in a moment";
         if (_member is null && Found() is { } error) return error;
         _orders.SwitchOn(done);
@@ -134,6 +134,7 @@ public sealed class ShardMachine : IShardDecisions
         if (_member is { Leadership: null } || _routing.Find(_file.Node) is not { Primary.IsNone: true })
             return "Durability is switched at the primary of a shard";
         if (HasOpenMoves) return "Slots of this shard are moving. Try again when that has ended";
+        if (_member?.Leadership is { IsFirst: true, HasBegun: false } offer) offer.IsWithdrawn = true;
         _orders.SwitchOff(done);
         _tickAt = default;
         return null;
@@ -181,7 +182,7 @@ public sealed class ShardMachine : IShardDecisions
             ShardRecord record = member.Leadership?.Tenure.Proposed ?? member.Record;
             bool mayBeNeeded = member.Leadership is not null || (!member.IsFollowing && !record.LifeOf(_file.Node).IsNone
                 && (!_ports.Data.IsLoaded || record.LifeOf(_file.Node) == _ports.Data.Life));
-            if (mayBeNeeded && (!record.Slots.IsEmpty || !record.Moves.IsEmpty || HasOpenMoves))
+            if (mayBeNeeded && (!_routing.WithoutOutdated(record.Slots).IsEmpty || !record.Moves.IsEmpty || HasOpenMoves))
                 return "This node may have the only copy of a durable shard. Move its slots away, or let another member become the primary";
             if (member.Serving is { } serving && serving.Tenure.TrySwitchOff()) serving.Beats.Step(isServing: true);
             NodeId primary = member.IsFollowing ? member.Seat.Leader : default;
@@ -243,8 +244,8 @@ public sealed class ShardMachine : IShardDecisions
             case MessageKind.Report when message.Record is { } newer:
                 seat?.Voter.Store(newer);
                 break;
-            case MessageKind.Finished when seat is not null && message.Record is { Mode: ShardMode.Off } decided:
-                _file.Finish(seat, decided);
+            case MessageKind.Finished when seat is not null && message.Record is { Mode: ShardMode.Off or ShardMode.Offered } end:
+                _file.Finish(seat, end);
                 break;
         }
 
@@ -278,7 +279,7 @@ public sealed class ShardMachine : IShardDecisions
         if (voters.Length < 3) return $"A durable shard needs three connected Hexad nodes as voters, and this cluster has {voters.Length}";
         Seat seat = _file.FindOrAdd(shard);
         _file.Membership = shard;
-        Admit(seat).Found(new ShardRecord(shard, new Stamp(seat.Voter.NextTerm(myself, default), 1), ShardMode.Starting, [], voters,
+        Admit(seat).Found(new ShardRecord(shard, new Stamp(seat.Voter.NextTerm(myself, default), 1), ShardMode.Offered, [], voters,
             _routing.OwnSlots(), []));
         return null;
     }
@@ -315,8 +316,7 @@ public sealed class ShardMachine : IShardDecisions
     {
         EnterOrLeave();
         _member?.Step();
-        if (_member is { Seat.Last: null, Leadership: { } leadership, Leadership.Tenure.Decided: { Mode: ShardMode.Off } last }
-            && (leadership.HasBegun || leadership.IsFirst)) _file.Finish(_member.Seat, last);
+        if (_member is { Seat.Last: null } member && member.Leadership?.LastRecord() is { } last) _file.Finish(member.Seat, last);
         if (_orders.IsEmpty) return;
         _orders.Step(_member);
         _member?.Step();
@@ -328,11 +328,6 @@ public sealed class ShardMachine : IShardDecisions
         {
             if (finished.Leadership is not null) _voice.Broadcast(new ShardMessage(MessageKind.Finished, last.Shard) { Record = last });
             Leave(finished, last);
-        }
-        else if (_member is { Leadership: { IsFirst: true, HasBegun: false } } founder
-            && _routing.Find(_file.Node) is { Primary.IsNone: false })
-        {
-            Leave(founder, last: null);
         }
         else if (_member is null && _file.Membership == _file.SavedMembership && _file.Find(_file.Membership) is { } seat)
         {
@@ -359,6 +354,7 @@ public sealed class ShardMachine : IShardDecisions
 
     // A replica that is away may come back in time. That is worth waiting for only if the data would otherwise be lost.
     private bool MaySucceed(Leadership serving, Peer replica) =>
-        serving.Beats.Recent(replica.Id, StoppedTogetherMs)?.Has(MessageTraits.Stopping) != true
-        && ((replica.IsReachable && !replica.IsGone) || !_host.HasPersistence);
+        (serving.Beats.Recent(replica.Id, StoppedTogetherMs) is not { } answer || answer.Has(MessageTraits.Eligible)
+            || (answer.Life.IsNone && !answer.Has(MessageTraits.Stopping)))
+        && (replica.IsReachable && !replica.IsGone ? replica.KnowsRecords : !_host.HasPersistence);
 }

@@ -63,7 +63,7 @@ public sealed record ShardStatus(MemberState State, int WitnessOf, ShardRecord? 
     /// <summary>The lines of INFO durability.</summary>
     public IEnumerable<(string Name, string Value)> Fields()
     {
-        yield return ("durability_mode", Record?.ModeName ?? "off");
+        yield return ("durability_mode", Record is null ? "off" : Record.Mode < ShardMode.On ? "starting" : Record.ModeName);
         yield return ("durability_state", StateName);
         yield return ("durability_witness_of", Text(WitnessOf));
         if (Record is not { } record) yield break;

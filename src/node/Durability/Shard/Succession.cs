@@ -20,6 +20,7 @@ internal sealed class Succession(Seat seat, Voice voice, IShardHost host, IShard
 
     private readonly Dictionary<NodeId, (ShardMessage Report, MonotonicMs At)> _reports = [];
     private readonly MonotonicMs _began = host.Now;
+    private MonotonicMs _inquiringSince = host.Now;
     private MonotonicMs? _possibleSince;
     private MonotonicMs _askAt;
     private MonotonicMs _broadcastAt = host.Now + host.TimeoutMs;
@@ -86,7 +87,12 @@ internal sealed class Succession(Seat seat, Voice voice, IShardHost host, IShard
         }
 
         _possibleSince ??= host.Now;
-        return !Record.InSync.Any(sibling => sibling.Node != voice.Myself && DefersTo(sibling, host.Now - _possibleSince.Value));
+        long waitedMs = host.Now - _possibleSince.Value;
+        // While the shard is starting, members outside the set may have more data, and are known only by their reports.
+        if (Record.Mode == ShardMode.Starting && waitedMs < SiblingsMs) return false;
+        IEnumerable<Member> siblings = Record.Mode != ShardMode.Starting ? Record.InSync
+            : _reports.Keys.Where(node => Recent(node) is not null).Select(node => new Member(node, LifeOf(node)));
+        return !siblings.Any(sibling => sibling.Node != voice.Myself && DefersTo(sibling, waitedMs));
     }
 
     /// <summary>The node has stopped confirming.</summary>
@@ -99,7 +105,7 @@ internal sealed class Succession(Seat seat, Voice voice, IShardHost host, IShard
 
     public void GiveUp()
     {
-        (Election, _possibleSince) = (null, null);
+        (Election, _possibleSince, _inquiringSince) = (null, null, host.Now);
         _reports.Clear();
     }
 
@@ -113,15 +119,15 @@ internal sealed class Succession(Seat seat, Voice voice, IShardHost host, IShard
     {
         const string Remedy = "CLUSTER FAILOVER TAKEOVER on the member with the most data goes on without them";
         Member[] possible = [.. Record.InSync.Where(member => LifeOf(member.Node) is var life && (life.IsNone || life == member.Life))];
-        if (possible.Length == 0 && Record.Mode != ShardMode.Starting)
+        if (possible.Length == 0 && Record.Mode >= ShardMode.On)
         {
             return ("Every in-sync member has restarted without data that it had confirmed. CLUSTER FAILOVER TAKEOVER on the member " +
                 "with the most data accepts the loss", []);
         }
 
-        if (host.Now - _began < host.TimeoutMs / 2) return null;
+        if (Election is not null || host.Now - _inquiringSince < host.TimeoutMs / 2) return null;
         NodeId[] absent = [.. possible.Where(member => Recent(member.Node) is null).Select(static member => member.Node)];
-        if (absent.Length == possible.Length && Record.Mode != ShardMode.Starting)
+        if (absent.Length == possible.Length && Record.Mode >= ShardMode.On)
             return ($"Only {voice.Names(absent)} may have all acknowledged writes. {Remedy}, and accepts the loss", absent);
         if (Record.HasMajority(voter => Recent(voter) is not null)) return null;
         NodeId[] silent = [.. Record.Voters.Where(voter => Recent(voter) is null)];

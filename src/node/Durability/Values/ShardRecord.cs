@@ -10,6 +10,11 @@ namespace Hexad.Durability;
 /// <summary>What a record promises.</summary>
 public enum ShardMode
 {
+    /// <summary>
+    /// Gossip still decides, since a member may not have the record yet. Only the first term can go on from here: a later one ends it.
+    /// </summary>
+    Offered,
+
     /// <summary>The record decides roles and slots, but nothing is promised yet: any member may become the primary.</summary>
     Starting,
 
@@ -34,7 +39,7 @@ public enum ShardMode
 public sealed record ShardRecord(ShardId Shard, Stamp Stamp, ShardMode Mode, ImmutableArray<Member> InSync,
     ImmutableArray<NodeId> Voters, SlotRanges Slots, ImmutableArray<Move> Moves)
 {
-    private static readonly string[] ModeNames = ["starting", "on", "off"];
+    private static readonly string[] ModeNames = ["offered", "starting", "on", "off"];
 
     public Term Term => Stamp.Term;
 
