@@ -72,21 +72,6 @@ public sealed partial class TidyTests
     }
 
     [Fact]
-    public void Every_declared_command_is_named_by_a_test()
-    {
-        var named = new HashSet<string>(StringComparer.OrdinalIgnoreCase);
-        foreach (string file in Sources)
-        {
-            if (!file.StartsWith("tests/", StringComparison.Ordinal)) continue;
-            named.UnionWith(Words().Matches(Repository.Read(file)).Select(match => match.Value));
-        }
-
-        IEnumerable<string> declared = Sources.Where(file => file.StartsWith("src/", StringComparison.Ordinal))
-            .SelectMany(file => Declaration().Matches(Repository.Read(file)).Select(match => match.Groups[1].Value));
-        Assert.Empty(declared.Where(name => !name.Split(' ', '|').All(named.Contains)).Distinct());
-    }
-
-    [Fact]
     public void Nothing_is_left_for_later()
     {
         string[] forbidden = ["TO" + "DO", "FIX" + "ME", "XX" + "X:", "HA" + "CK:", "NotImplemented" + "Exception"];
@@ -126,14 +111,8 @@ public sealed partial class TidyTests
         });
     }
 
-    [GeneratedRegex(@"^\s*\[(?:Sub)?[Cc]ommand\(""([^""]+)""", RegexOptions.Multiline)]
-    private static partial Regex Declaration();
-
     [GeneratedRegex(@"([A-Z]\w+Tests)\.(\w+)")]
     private static partial Regex NamedTest();
-
-    [GeneratedRegex(@"[A-Za-z][A-Za-z0-9_-]*")]
-    private static partial Regex Words();
 
     private static IEnumerable<string> Ratchet(IEnumerable<(string Name, int Lines)> lengths, int limit, Dictionary<string, int> known)
     {

@@ -96,6 +96,7 @@ internal sealed class CommandTableWriter
         foreach (DeclaredCommand command in commands)
         {
             Row(command);
+            foreach (DeclaredCommand subcommand in command.Subcommands) subcommand.Traits |= command.Traits;
             WriteRows(command.Subcommands);
         }
     }
@@ -115,6 +116,7 @@ internal sealed class CommandTableWriter
         Property("ReplacedBy", command.ReplacedBy);
         Strings("Tips", command.Tips?.Split([' '], StringSplitOptions.RemoveEmptyEntries));
         Strings("History", command.History);
+        if (command.Traits != 0) Line($"        Traits = (Traits){command.Traits},");
         if (command.Doc != 0) Line($"        Doc = (DocFlags){command.Doc},");
         Keys(command);
         if (command.Subcommands.Count > 0) Line($"        Subcommands = {Table(command.Subcommands, command.Name)},");

@@ -111,7 +111,11 @@ public sealed unsafe class TlsConnection : IDisposable
     /// <summary>Adds received bytes.</summary>
     public void Feed(ReadOnlySpan<byte> received)
     {
-        fixed (byte* start = received) Invariant.That(OpenSsl.Fill(_input, start, received.Length) == received.Length);
+        fixed (byte* start = received)
+        {
+            long taken = OpenSsl.Fill(_input, start, received.Length);
+            Invariant.That(taken == received.Length);
+        }
     }
 
     /// <summary>Moves bytes to send into <paramref name="target"/>; returns their number.</summary>

@@ -59,6 +59,6 @@ internal readonly ref struct StringPlan
         entry.SetKind(ObjectType.String, Encoding);
         if (Encoding == ObjectEncoding.Int) entry.Integer = _integer;
         else if (!IsOutside || _text.Length == OutsideLength) _text.CopyTo(entry.Value);
-        else Invariant.That(Lzf.TryExpand(_text, entry.Value));
+        else if (!Lzf.TryExpand(_text, entry.Value)) Invariant.Unreachable("a text that was checked does not expand");
     }
 }

@@ -73,7 +73,8 @@ public static class ClusterCommands
 
     [Command("CLUSTER|FLUSHSLOT", arity: -3, Flags.Write | Flags.Admin | Flags.NoAsyncLoading, Group.Cluster, since: "9.0.0",
         syntax: "slot:integer [flush-type:(ASYNC | SYNC)]", Categories = Acl.Keyspace | Acl.Dangerous,
-        Summary = "Deletes all keys in a hash slot.", Complexity = "O(N) where N is the number of keys in the slot.")]
+        Summary = "Deletes all keys in a hash slot.", Complexity = "O(N) where N is the number of keys in the slot.",
+        Traits = Traits.EmptiesSlots)]
     public static void FlushSlot(ref CommandContext call, Session session, ClusterModule? cluster)
     {
         if (!IsReady(ref call, cluster, out _)) return;

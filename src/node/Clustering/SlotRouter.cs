@@ -101,7 +101,7 @@ public sealed class SlotRouter(NodeState node, ServingModule serving, ClusterMod
     /// Whether a command deletes keys that it does not name, while a move of a durable shard is open: the keys of that move would survive.
     /// </summary>
     public bool WaitsForMoves(CommandRow row) => (row.Flags & Flags.Write) != 0 && part.Shards is { HasOpenMoves: true }
-        && row.Name is "flushall" or "flushdb" or "flushslot" or "trimslots";
+        && row.Has(Traits.EmptiesDatabase | Traits.EmptiesAllDatabases | Traits.EmptiesSlots);
 
     /// <summary>The whole look: all keys, and everything that may be the matter with their slot.</summary>
     private string? Look(Session session, CommandRow row, in Arguments call)
@@ -112,7 +112,7 @@ public sealed class SlotRouter(NodeState node, ServingModule serving, ClusterMod
         if (found.Slot < 0) return null;
         if (part.Machine.Slots.IsWithheld(found.Slot)) return Undecided;
         string? refusal = Unhealthy(found);
-        bool serves = refusal is null && part.Machine.Myself.IsPrimary && IsMoving(found) && row.Name == "migrate";
+        bool serves = refusal is null && part.Machine.Myself.IsPrimary && IsMoving(found) && row.Has(Traits.MigratesKeys);
         if (refusal is not null || serves) return refusal;
         return IsMoving(found) ? Moving(session, found, Count(DatabaseOf(session), row, call)) : Elsewhere(session, found);
     }
@@ -249,7 +249,7 @@ public sealed class SlotRouter(NodeState node, ServingModule serving, ClusterMod
         Database database = session.Db;
         foreach ((CommandRow row, SavedCall call) in transaction.Calls)
         {
-            if (row.Name == "select" && NumberText.TryInt64(call.Words[1], out long index) && index >= 0
+            if (row.Has(Traits.SelectsDatabase) && NumberText.TryInt64(call.Words[1], out long index) && index >= 0
                 && index < node.Databases.VisibleCount) database = node.Databases[(int)index];
             KeysHere keys = Count(database, row, call.Words);
             all = new KeysHere(all.Existing + keys.Existing, all.Missing + keys.Missing, all.InTwoDatabases || keys.InTwoDatabases);
@@ -269,7 +269,8 @@ public sealed class SlotRouter(NodeState node, ServingModule serving, ClusterMod
             else missing++;
         }
 
-        return new KeysHere(existing, missing, row.Name == "move" || (row.Name == "copy" && NamesDatabase(call)));
+        bool usesTwo = row.Has(Traits.WritesOtherDatabase) || (row.Has(Traits.MayWriteOtherDatabase) && NamesDatabase(call));
+        return new KeysHere(existing, missing, usesTwo);
     }
 
     private static bool NamesDatabase(in Arguments call)

@@ -39,7 +39,7 @@ public static class MigrateCommand
             "3.0.6|Added the `KEYS` option.",
             "4.0.7|Added the `AUTH` option.",
             "6.0.0|Added the `AUTH2` option.",
-        ])]
+        ], Traits = Traits.MigratesKeys)]
     [Key(3, KeyFlags.ReadWrite | KeyFlags.Access | KeyFlags.Delete)]
     [Key("KEYS", KeyFlags.ReadWrite | KeyFlags.Access | KeyFlags.Delete | KeyFlags.Incomplete, StartFrom = -2, Last = -1)]
     public static void Migrate(ref CommandContext call, Session session, ServingModule serving, KeyMigrations keyMigrations)

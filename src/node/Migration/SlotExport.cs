@@ -185,7 +185,7 @@ public sealed class SlotExport(
         _parser.Parse(command, new RequestLimits { MaxBulkLength = 1L << 40 });
         Arguments call = _parser.Request(0, command);
         if (database >= node.Databases.VisibleCount || node.Commands.Find(call) is not { } row) return;
-        if (row.Name is "flushall" or "flushdb") Fail($"{row.Name.ToUpperInvariant()} has deleted all keys");
+        if (row.Has(Traits.EmptiesDatabase | Traits.EmptiesAllDatabases)) Fail($"{row.Name.ToUpperInvariant()} has deleted all keys");
         var keys = new CallKeys(row, call);
         if (!keys.MoveNext()) return;
         int slot = SlotIndex.Of(call[keys.Position]).Value;

@@ -195,7 +195,7 @@ internal sealed class SlotImport : ILinkOwner, IStreamTarget
             return;
         }
 
-        if (row.Name == "select")
+        if (row.Has(Traits.SelectsDatabase))
         {
             if (!NumberText.TryInt64(call[1], out long database) || database < 0 || database >= _node.Databases.VisibleCount)
                 _fault = $"the source has more databases than this node: cluster-databases is {_node.Databases.VisibleCount} here";
@@ -203,7 +203,7 @@ internal sealed class SlotImport : ILinkOwner, IStreamTarget
             return;
         }
 
-        if (row.Name == "syncslots" && call.Count == 3)
+        if (row.Has(Traits.ControlsMigration) && call.Count == 3)
         {
             _stage = Stage.Copied;
             AskReplicas();
@@ -212,7 +212,7 @@ internal sealed class SlotImport : ILinkOwner, IStreamTarget
             return;
         }
 
-        if (row.Name == "syncslots")
+        if (row.Has(Traits.ControlsMigration))
         {
             _sourceEpoch = NumberText.TryInt64(call[3], out long epoch) ? (ulong)epoch : 0;
             _move = Move.TryParse(Encoding.Latin1.GetString(call[3]), out Move? move) ? move : null;

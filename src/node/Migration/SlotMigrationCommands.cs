@@ -125,7 +125,8 @@ public static class SlotMigrationCommands
 
     [Command("CLUSTER|SYNCSLOTS", arity: -3, Flags.Admin | Flags.Stale | Flags.NoAsyncLoading, Group.Cluster,
         since: "8.4.0", Tips = "nondeterministic_output",
-        Summary = "Contains what nodes say to each other during an atomic migration of hash slots.", Complexity = "O(1)")]
+        Summary = "Contains what nodes say to each other during an atomic migration of hash slots.", Complexity = "O(1)",
+        Traits = Traits.ControlsMigration)]
     public static void SyncSlots(
         ref CommandContext call, Session session, StorageModule storage, ClusterModule? cluster, SlotMigrations? slotMigrations)
     {
@@ -190,7 +191,7 @@ public static class SlotMigrationCommands
     [Command("TRIMSLOTS", arity: -5, Flags.Write, Group.Server, since: "8.4.0",
         syntax: "RANGES ranges:{numranges:integer slots:{startslot:integer endslot:integer}+}", Categories = Acl.Keyspace | Acl.Dangerous,
         Summary = "Deletes the keys of hash slots that this node does not serve.",
-        Complexity = "O(N) where N is the number of keys in the slots.")]
+        Complexity = "O(N) where N is the number of keys in the slots.", Traits = Traits.EmptiesSlots)]
     public static void TrimSlots(ref CommandContext call, Session session, ClusterModule? cluster, SlotMigrations? slotMigrations)
     {
         if (!ClusterCommands.IsReady(ref call, cluster, out ClusterModule part) || !TryCountedRanges(ref call, out SlotSet slots))

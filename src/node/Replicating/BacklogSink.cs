@@ -1,5 +1,6 @@
 using System;
 using Hexad.Commands;
+using Hexad.Core;
 using Hexad.Replication;
 using Hexad.Serving;
 using Hexad.Wire.Resp;
@@ -29,6 +30,7 @@ internal sealed class BacklogSink(ReplicationModule replication) : IPropagationS
     public void Append(int database, ReadOnlySpan<byte> encoded, PropagationTarget target)
     {
         if ((target & PropagationTarget.Replicas) == 0) return;
+        Invariant.That(WantsOwn);
         Select(database);
         replication.Append(encoded);
     }

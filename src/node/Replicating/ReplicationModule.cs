@@ -291,7 +291,8 @@ public sealed class ReplicationModule : IModule, IDataHistory, IMemoryUser
     {
         Invariant.That(IsReplica || !_historyIsFromFile);
         if (Primary.AnyForeign) Primary.DropWhoDoesNotKnow(bytes);
-        Backlog!.Append(bytes);
+        Invariant.That(Backlog!.End == History.Offset);
+        Backlog.Append(bytes);
         History.Advance(bytes.Length);
         Primary.HasNews = true;
     }

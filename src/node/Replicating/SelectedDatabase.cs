@@ -25,5 +25,6 @@ internal static class SelectedDatabase
 
     /// <summary>Whether the effect of a call depends on the selected database.</summary>
     public static bool IsUsedBy(CommandRow? row) => row is not null
-        && ((row.Flags & Flags.RunsScript) != 0 || ((row.Flags & Flags.Write) != 0 && (row.Keys.Length > 0 || row.FullName == "flushdb")));
+        && ((row.Flags & Flags.RunsScript) != 0 || ((row.Flags & Flags.Write) != 0 && row.Keys.Length > 0)
+            || row.Has(Traits.EmptiesDatabase));
 }

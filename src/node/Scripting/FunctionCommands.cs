@@ -16,14 +16,14 @@ public static class FunctionCalls
 
     [Command("FCALL", arity: -3, Calls | Flags.MayReplicate, Group.Scripting, since: "7.0.0",
         syntax: "function numkeys:integer [key:key+] [arg+]",
-        Summary = "Invokes a function.", Complexity = "Depends on the function that is executed.")]
+        Summary = "Invokes a function.", Complexity = "Depends on the function that is executed.", Traits = Traits.NamesFunction)]
     [Key(2, KeyFlags.ReadWrite | KeyFlags.Access | KeyFlags.Update, KeyNum = 0, FirstKey = 1)]
     public static void FunctionCall(ref CommandContext call, Session session, Scripts scripts) =>
         scripts.CallFunction(call, session, isReadOnly: false);
 
     [Command("FCALL_RO", arity: -3, Calls | Flags.ReadOnly, Group.Scripting, since: "7.0.0",
         syntax: "function numkeys:integer [key:key+] [arg+]",
-        Summary = "Invokes a read-only function.", Complexity = "Depends on the function that is executed.")]
+        Summary = "Invokes a read-only function.", Complexity = "Depends on the function that is executed.", Traits = Traits.NamesFunction)]
     [Key(2, KeyFlags.ReadOnly | KeyFlags.Access, KeyNum = 0, FirstKey = 1)]
     public static void FunctionCallReadOnly(ref CommandContext call, Session session, Scripts scripts) =>
         scripts.CallFunction(call, session, isReadOnly: true);

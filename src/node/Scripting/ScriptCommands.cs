@@ -20,7 +20,7 @@ public static class ScriptCommands
 
     [Command("EVALSHA", arity: -3, Evaluates | Flags.MayReplicate, Group.Scripting, since: "2.6.0",
         syntax: "sha1 numkeys:integer [key:key+] [arg+]",
-        Summary = "Executes a server-side Lua script by its SHA-1 digest.", Complexity = Cost)]
+        Summary = "Executes a server-side Lua script by its SHA-1 digest.", Complexity = Cost, Traits = Traits.NamesScript)]
     [Key(2, KeyFlags.ReadWrite | KeyFlags.Access | KeyFlags.Update, KeyNum = 0, FirstKey = 1)]
     public static void EvalSha(ref CommandContext call, Session session, Scripts scripts) =>
         scripts.Evaluate(call, session, bySha: true, isReadOnly: false);
@@ -34,7 +34,7 @@ public static class ScriptCommands
 
     [Command("EVALSHA_RO", arity: -3, Evaluates | Flags.ReadOnly, Group.Scripting, since: "7.0.0",
         syntax: "sha1 numkeys:integer [key:key+] [arg+]",
-        Summary = "Executes a read-only server-side Lua script by its SHA-1 digest.", Complexity = Cost)]
+        Summary = "Executes a read-only server-side Lua script by its SHA-1 digest.", Complexity = Cost, Traits = Traits.NamesScript)]
     [Key(2, KeyFlags.ReadOnly | KeyFlags.Access, KeyNum = 0, FirstKey = 1)]
     public static void EvalShaReadOnly(ref CommandContext call, Session session, Scripts scripts) =>
         scripts.Evaluate(call, session, bySha: true, isReadOnly: true);

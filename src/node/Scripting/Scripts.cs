@@ -78,11 +78,11 @@ public sealed class Scripts : IScriptFlags, IMemoryUser
     /// <summary>The flags of a command that runs a script, for this call.</summary>
     public Flags FlagsOf(CommandRow row, in Arguments call)
     {
-        if (row.Name.StartsWith("fcall", StringComparison.Ordinal))
+        if (row.Has(Traits.NamesFunction))
             return Functions.Libraries.FindFunction(Encoding.Latin1.GetString(call[1])) is { } function
                 ? ScriptFlagNames.ForCall(row.Flags, function.Flags) : row.Flags;
         ReadOnlySpan<byte> source = call[1];
-        if (row.Name.StartsWith("evalsha", StringComparison.Ordinal))
+        if (row.Has(Traits.NamesScript))
             return ScriptId.TryParse(source, out ScriptId id) && Cache.Find(id) is { } script
                 ? ScriptFlagNames.ForCall(row.Flags, script.Flags) : row.Flags;
         return ScriptHeader.ReadFlags(source, out ScriptFlags flags, out _) is null ? ScriptFlagNames.ForCall(row.Flags, flags) : row.Flags;

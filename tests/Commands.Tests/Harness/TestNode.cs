@@ -24,6 +24,7 @@ public sealed class TestNode
         configure?.Invoke(options);
         Host = new FakeHost();
         Node = new Node(options, Host, seed: 7);
+        ExecutedCommands.Watch(Node);
         Node.Start(Now);
         DoFileWork();
         foreach (Listener listener in Host.Listeners.ToArray()) Node.ListenerOpened(Now, listener, null);

@@ -1,6 +1,7 @@
 using System;
 using System.Collections.Generic;
 using System.Text;
+using Hexad.Commands.Tests;
 using Hexad.Core;
 using Hexad.Options;
 using Hexad.Serving;
@@ -139,6 +140,7 @@ public sealed class NetHost(NodeNet net, int port, Action<NodeOptions>? change) 
         change?.Invoke(options);
         Change?.Invoke(options);
         Node = new Node(options, this, (ulong)(port * 31 + life));
+        ExecutedCommands.Watch(Node);
         Step(() => Node.Start(net.Time));
         Tick(life);
     }

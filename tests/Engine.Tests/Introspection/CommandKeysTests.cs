@@ -107,12 +107,11 @@ public sealed class CommandKeysTests
     [InlineData("bitfield", "bitfield a get u8 0 INCRBY u8 0 1", KeyFlags.ReadWrite | KeyFlags.Access | KeyFlags.Update)]
     public void Some_flags_depend_on_the_call(string name, string line, KeyFlags flags)
     {
-        KeySpec variable = new() { Begin = KeyBegin.Index, Index = 1, Flags = KeyFlags.ReadWrite | KeyFlags.VariableFlags };
         string[] words = line.Split(' ');
         int start = 0;
         ArgumentRange[] ranges = [.. words.Select(w => new ArgumentRange((start += w.Length + 1) - w.Length - 1, w.Length))];
         var keys = new CommandKeys();
-        keys.Read(Row(name, variable), new Arguments(Encoding.ASCII.GetBytes(line), ranges));
+        keys.Read(CommandTable.Set[Encoding.ASCII.GetBytes(name)], new Arguments(Encoding.ASCII.GetBytes(line), ranges));
         Assert.Equal(flags, keys.Flags(0));
     }
 

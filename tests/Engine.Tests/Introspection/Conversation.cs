@@ -2,6 +2,7 @@ using System;
 using System.Collections.Generic;
 using System.IO;
 using System.Text;
+using Hexad.Commands.Tests;
 using Hexad.Core;
 using Hexad.Options;
 using Hexad.Serving.Seam;
@@ -19,6 +20,7 @@ internal sealed class Conversation : IHost
     public Conversation(NodeOptions? options = null)
     {
         Node = new Node(options ?? new NodeOptions { ProtectedMode = false }, this, seed: 1);
+        ExecutedCommands.Watch(Node);
         Node.Start(Now);
         Settle();
         _link = new Link(LinkKind.Client, Node.State.Segments) { Number = 1, Listener = Open[0], Remote = new Endpoint("127.0.0.1", 50000),

@@ -2,6 +2,7 @@ using System;
 using System.Collections.Generic;
 using System.Text;
 using Hexad.Cluster;
+using Hexad.Commands.Tests;
 using Hexad.Core;
 using Hexad.Engine;
 using Hexad.Keyspace;
@@ -51,6 +52,7 @@ public sealed class HexadOccupant : ClusterOccupant, IDisposable
         }
 
         _node = new Node(options, process, chance);
+        ExecutedCommands.Watch(_node);
         (_process, Log) = (process, seat.Log);
         if (plan.Bug != InjectedBug.None) _sabotage = new Sabotage(plan.Bug, _node, process);
     }

@@ -104,7 +104,8 @@ internal static class FloatFormat
             text[1] = (byte)'0';
             Span<byte> rest = text.Slice(digits + 2, more);
             if (more == FewMore && rest.SequenceEqual("500"u8)) continue;
-            Invariant.That(Utf8Parser.TryParse(text[(digits + more + 3)..], out int exponent, out _));
+            bool hasExponent = Utf8Parser.TryParse(text[(digits + more + 3)..], out int exponent, out _);
+            Invariant.That(hasExponent);
             RoundAt(text[1..], digits + 1, rest);
             int start = text[1] == '0' ? 2 : 1;
             text.Slice(start, digits).CopyTo(text);

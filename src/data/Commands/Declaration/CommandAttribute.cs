@@ -59,6 +59,9 @@ public sealed class CommandAttribute : Attribute
     /// <summary>Replaces the ACL category that follows from the group. Those that follow from the flags are still added.</summary>
     public Acl Categories { get; set; }
 
+    /// <summary>What other modules have to know about it.</summary>
+    public Traits Traits { get; set; }
+
     public DocFlags Doc { get; set; }
 
     public string? DeprecatedSince { get; set; }

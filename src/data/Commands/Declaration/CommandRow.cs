@@ -78,6 +78,8 @@ public sealed unsafe class CommandRow
 
     public string[] Tips { get; init; } = [];
 
+    public Traits Traits { get; init; }
+
     public DocFlags Doc { get; init; }
 
     public string? DeprecatedSince { get; init; }
@@ -94,6 +96,9 @@ public sealed unsafe class CommandRow
     /// <summary>Runs a data command.</summary>
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
     public void Run(ref CommandContext call) => ((delegate* managed<ref CommandContext, void>)DataEntry)(ref call);
+
+    /// <summary>Whether it has one of these traits.</summary>
+    public bool Has(Traits traits) => (Traits & traits) != 0;
 
     /// <summary>Whether a call with this many arguments matches the arity.</summary>
     [MethodImpl(MethodImplOptions.AggressiveInlining)]

@@ -81,7 +81,7 @@ internal static class KeyCommands
     [Command("COPY", arity: -3, Flags.Write | Flags.DenyOom, Group.Generic, since: "6.2.0",
         syntax: "source:key destination:key [DB destination-db:integer] [REPLACE]",
         Summary = "Copies the value and the expiration time of a key to another key.",
-        Complexity = "O(N) for collections of N elements, O(1) for strings.")]
+        Complexity = "O(N) for collections of N elements, O(1) for strings.", Traits = Traits.MayWriteOtherDatabase)]
     [Key(1, KeyFlags.ReadOnly | KeyFlags.Access)]
     [Key(2, KeyFlags.Overwrite | KeyFlags.Update)]
     internal static void Copy(ref CommandContext call)
@@ -109,7 +109,7 @@ internal static class KeyCommands
 
     [Command("MOVE", arity: 3, Flags.Write | Flags.Fast, Group.Generic, since: "1.0.0",
         syntax: "key:key db:integer",
-        Summary = "Moves a key from the selected database to another one.", Complexity = "O(1)")]
+        Summary = "Moves a key from the selected database to another one.", Complexity = "O(1)", Traits = Traits.WritesOtherDatabase)]
     [Key(1, KeyFlags.ReadWrite | KeyFlags.Access | KeyFlags.Update)]
     internal static void Move(ref CommandContext call)
     {

@@ -69,7 +69,7 @@ internal static class KeySearch
         Summary = "Deletes all keys in the selected database.",
         Complexity = "O(N) where N is the number of keys in the database.", Categories = Acl.Keyspace | Acl.Dangerous,
         Tips = "request_policy:all_shards response_policy:all_succeeded",
-        History = ["4.0.0|Added the `ASYNC` option.", "6.2.0|Added the `SYNC` option."])]
+        History = ["4.0.0|Added the `ASYNC` option.", "6.2.0|Added the `SYNC` option."], Traits = Traits.EmptiesDatabase)]
     internal static void FlushDb(ref CommandContext call)
     {
         if (!TryFlushMode(ref call, out FreeMode mode)) return;
@@ -85,7 +85,7 @@ internal static class KeySearch
         Summary = "Deletes all keys in all databases.",
         Complexity = "O(N) where N is the number of keys in all databases.", Categories = Acl.Keyspace | Acl.Dangerous,
         Tips = "request_policy:all_shards response_policy:all_succeeded",
-        History = ["4.0.0|Added the `ASYNC` option.", "6.2.0|Added the `SYNC` option."])]
+        History = ["4.0.0|Added the `ASYNC` option.", "6.2.0|Added the `SYNC` option."], Traits = Traits.EmptiesAllDatabases)]
     internal static void FlushAll(ref CommandContext call)
     {
         if (!TryFlushMode(ref call, out FreeMode mode)) return;

@@ -52,7 +52,7 @@ internal static class StringConditions
     [Command("DELEX", arity: -2, Flags.Write | Flags.Fast, Group.String, since: "8.4.0",
         syntax: "key:key [condition:(IFEQ ifeq-value | IFNE ifne-value | IFDEQ ifdeq-digest:integer | IFDNE ifdne-digest:integer)]",
         Summary = "Deletes a key, optionally only if its string value or its digest equals, or differs from, a given one.",
-        Complexity = "O(1) without a condition, O(N) with one, where N is the length of the string.")]
+        Complexity = "O(1) without a condition, O(N) with one, where N is the length of the string.", Traits = Traits.DeletesByCondition)]
     [Key(1, KeyFlags.ReadWrite | KeyFlags.Delete | KeyFlags.VariableFlags)]
     internal static void DelEx(ref CommandContext call)
     {

@@ -25,7 +25,8 @@ internal static class StringWrites
             "6.2.0|Added the `GET`, `EXAT` and `PXAT` options.",
             "7.0.0|`GET` and `NX` can be combined.",
             "8.4.0|Added the `IFEQ`, `IFNE`, `IFDEQ` and `IFDNE` options.",
-        ])]
+        ],
+        Traits = Traits.ReadsByOption)]
     [Key(1, KeyFlags.ReadWrite | KeyFlags.Access | KeyFlags.Update | KeyFlags.VariableFlags)]
     internal static void Set(ref CommandContext call)
     {

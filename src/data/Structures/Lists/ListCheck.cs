@@ -23,8 +23,8 @@ internal static unsafe class ListCheck
                 continue;
             }
 
-            Invariant.That(Listpack.Validate(packer.Look(node), out int elements));
-            Invariant.That(elements == node->Count);
+            bool isValid = Listpack.Validate(packer.Look(node), out int elements);
+            Invariant.That(isValid && elements == node->Count);
             bool isOuter = nodes < list->Depth || nodes >= list->NodeCount - list->Depth;
             Invariant.That(node->IsCompressed == 0 || (list->Depth > 0 && !isOuter));
         }

@@ -83,7 +83,11 @@ public sealed unsafe class HostFacts(
         for (; !secret.IsEmpty; secret = secret[Math.Min(secret.Length, AtOnce)..])
         {
             int size = Math.Min(secret.Length, AtOnce);
-            fixed (byte* target = secret) Invariant.That(LibC.Random(target, (nuint)size, 0) == size);
+            fixed (byte* target = secret)
+            {
+                long filled = LibC.Random(target, (nuint)size, 0);
+                Invariant.That(filled == size);
+            }
         }
     }
 

@@ -11,7 +11,8 @@ using Hexad.Serving.Seam;
 namespace Hexad.Engine;
 
 [Command("CLIENT", arity: -2, Flags.None, Group.Connection, since: "2.4.0",
-    Summary = "Contains the subcommands that inspect and control client connections.", Complexity = "Depends on the subcommand.")]
+    Summary = "Contains the subcommands that inspect and control client connections.", Complexity = "Depends on the subcommand.",
+    Traits = Traits.KeepsCachingChoice)]
 internal static class ClientCommands
 {
     private const int MaxNameBytes = 1024;
@@ -317,6 +318,7 @@ internal static class ClientCommands
         "    * ID <client-id> [<client-id> ...]", "      Connections with these IDs.",
         "    * All other options of CLIENT KILL.",
         "NO-EVICT (ON|OFF)", "    Exempt this connection from client eviction, or end the exemption.",
+        "CAPA <capability> [...]", "    Declare what the client supports: REDIRECT.",
         "DURABILITY (ON|OFF)", "    Set whether replies to this connection wait for the in-sync members of a durable shard.",
         "NO-TOUCH (ON|OFF)", "    Set whether commands from this connection leave the last access time of keys unchanged.",
         "PAUSE <timeout> [WRITE|ALL]", "    Suspend all commands, or only writes, from all clients for <timeout> milliseconds.",

@@ -74,7 +74,7 @@ internal static class ConnectionCommands
 
     [Command("SELECT", arity: 2, Flags.Loading | Flags.Stale | Flags.Fast, Group.Connection, since: "1.0.0",
         syntax: "index:integer",
-        Summary = "Selects the database that this connection uses.", Complexity = "O(1)")]
+        Summary = "Selects the database that this connection uses.", Complexity = "O(1)", Traits = Traits.SelectsDatabase)]
     internal static void Select(ref CommandContext call, Session session, NodeState node)
     {
         if (!call.TryLong(1, out long index)) return;

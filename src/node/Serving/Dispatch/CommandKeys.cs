@@ -43,14 +43,14 @@ public sealed class CommandKeys
     private static KeyFlags FlagsOf(CommandRow row, KeySpec spec, Arguments call)
     {
         if ((spec.Flags & KeyFlags.VariableFlags) == 0) return spec.Flags;
-        if (row.Name == "set")
+        if (row.Has(Traits.ReadsByOption))
         {
             return Has(call, 3, "get") || Has(call, 3, "ifeq") || Has(call, 3, "ifne") || Has(call, 3, "ifdeq") || Has(call, 3, "ifdne")
                 ? KeyFlags.ReadWrite | KeyFlags.Access | KeyFlags.Update
                 : KeyFlags.Overwrite | KeyFlags.Update;
         }
 
-        if (row.Name == "delex")
+        if (row.Has(Traits.DeletesByCondition))
             return call.Count == 2 ? KeyFlags.Remove | KeyFlags.Delete : KeyFlags.ReadWrite | KeyFlags.Access | KeyFlags.Delete;
         bool writes = Has(call, 2, "set") || Has(call, 2, "incrby");
         return writes ? KeyFlags.ReadWrite | KeyFlags.Access | KeyFlags.Update : KeyFlags.ReadOnly | KeyFlags.Access;

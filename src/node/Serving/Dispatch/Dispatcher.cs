@@ -452,8 +452,7 @@ public sealed class Dispatcher
     {
         const SessionFlags Once = SessionFlags.ReplySkip | SessionFlags.ChoseCaching;
         if ((session.Flags & Once) == 0) return;
-        bool keepsChoice = (session.Flags & SessionFlags.Multi) != 0
-            || row?.FullName.StartsWith("client|", StringComparison.Ordinal) == true;
+        bool keepsChoice = (session.Flags & SessionFlags.Multi) != 0 || row?.Has(Traits.KeepsCachingChoice) == true;
         session.Flags &= keepsChoice ? ~SessionFlags.ReplySkip : ~Once;
     }
 

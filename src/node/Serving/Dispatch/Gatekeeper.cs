@@ -129,7 +129,7 @@ internal sealed class Gatekeeper(NodeState node, ServingModule serving, CommandN
 
     private bool IsProtectedAllowed(Session session, CommandRow row)
     {
-        ProtectedAction who = row.Group == Group.Server && row.Name == "debug"
+        ProtectedAction who = row.Has(Traits.Debugs)
             ? node.Options.EnableDebugCommand
             : node.Options.EnableModuleCommand;
         return session.MayDo(who) || (session.Flags & SessionFlags.Internal) != 0;
@@ -141,7 +141,7 @@ internal sealed class Gatekeeper(NodeState node, ServingModule serving, CommandN
 
     private static string ProtectedText(CommandRow row)
     {
-        bool debug = row.Name == "debug";
+        bool debug = row.Has(Traits.Debugs);
         return $"ERR {(debug ? "DEBUG" : "MODULE")} command not allowed. If the " +
             $"{(debug ? "enable-debug-command" : "enable-module-command")} option is set to \"local\", you can run it from a local " +
             "connection, otherwise you need to set this option in the configuration file, and then restart the server.";

@@ -95,6 +95,7 @@ public sealed class CommitPoint(NodeState node, ServingModule serving)
         for (int i = 0; i < _open.Count; i++)
         {
             Link link = _open[i];
+            Invariant.That(link.Commit.IsOpen && link.Kind == LinkKind.Client);
             long offset = Gate.IsOn ? Gate.OffsetOf(link) : ReplyGate.Nothing;
             (link.Commit.IsOpen, link.Commit.HasNeeds) = (false, false);
             Seal(link, offset);
@@ -111,6 +112,7 @@ public sealed class CommitPoint(NodeState node, ServingModule serving)
         for (int i = 0; i < _clear.Count; i++)
         {
             Link link = _clear[i];
+            Invariant.That(link.Commit.IsClear && (link.Commit.IsListed || !link.Commit.IsHeld));
             link.Commit.IsClear = false;
             Release(link, link.Commit.ClearTo);
         }

@@ -385,6 +385,7 @@ public sealed class Session : ILinkOwner
     /// </summary>
     public void Wait(ISessionWait? wait = null)
     {
+        Invariant.That(WaitsFor is null);
         Flags |= SessionFlags.Blocked;
         WaitsFor = wait;
     }
@@ -470,6 +471,7 @@ public sealed class Session : ILinkOwner
     private int Consume(ReadOnlySpan<byte> bytes)
     {
         Invariant.That(_serving.Dispatcher.MayExecute);
+        Invariant.That(!_consuming && MayGoOn && Stopped is null);
         _consuming = _isNewPipeline = true;
         BeginShare();
         int total = 0;

@@ -298,6 +298,7 @@ public sealed class SessionTable(NodeState node, ServingModule serving)
 
     private void Forget(Session session)
     {
+        Invariant.That(!session.IsClosing && _byId.ContainsKey(session.Id) == (session.Link is not null));
         if ((session.Flags & SessionFlags.Monitor) != 0) serving.Monitors.Remove(session);
         session.Flags |= SessionFlags.Closing;
         session.CountOutput();

@@ -54,33 +54,37 @@ public static class SessionText
         int argumentBytes = runs ? serving.Dispatcher.RunningBytes : 0;
         long total = ObjectBytes + used + room + session.ArgumentBytes + outputRoom + argumentBytes + MemoryBeyond(session);
         Span<byte> part = text.Reserve(MaxPartBytes);
-        Invariant.That(Utf8.TryWrite(part, CultureInfo.InvariantCulture,
+        bool fits = Utf8.TryWrite(part, CultureInfo.InvariantCulture,
             $"id={session.Id} addr={session.PeerText} laddr={session.LocalText} fd={session.Link?.Descriptor ?? -1} name=",
-            out int length));
+            out int length);
+        Invariant.That(fits);
         text.Advance(length);
         text.Append(session.Name);
         part = text.Reserve(MaxPartBytes);
-        Invariant.That(Utf8.TryWrite(part, CultureInfo.InvariantCulture,
+        fits = Utf8.TryWrite(part, CultureInfo.InvariantCulture,
             $" age={(now - session.CreatedAt) / 1000} idle={(now - session.LastActive) / 1000}" +
             $" flags={Flags(session)} db={session.Db.Index} {Subscribed(session)} multi={session.Transaction?.Calls.Count ?? -1}" +
             $" qbuf={used} qbuf-free={room} argv-mem={argumentBytes} multi-mem={session.Transaction?.MemoryBytes ?? 0}" +
             $" rbs={outputRoom} rbp={outputRoom} obl={output} oll=0 omem={(runs ? 0 : output)} tot-mem={total}" +
-            $" events=r{(output > 0 && !runs ? "w" : "")} cmd={session.LastCommand?.FullName ?? "NULL"} user=", out length));
+            $" events=r{(output > 0 && !runs ? "w" : "")} cmd={session.LastCommand?.FullName ?? "NULL"} user=", out length);
+        Invariant.That(fits);
         text.Advance(length);
         text.Append(Encoding.Latin1.GetBytes(session.User?.Name ?? "(superuser)"));
         part = text.Reserve(MaxPartBytes);
-        Invariant.That(Utf8.TryWrite(part, CultureInfo.InvariantCulture,
-            $" redir={session.Tracking?.Redirection ?? -1} resp={(session.Resp3 ? 3 : 2)} lib-name=", out length));
+        fits = Utf8.TryWrite(part, CultureInfo.InvariantCulture,
+            $" redir={session.Tracking?.Redirection ?? -1} resp={(session.Resp3 ? 3 : 2)} lib-name=", out length);
+        Invariant.That(fits);
         text.Advance(length);
         text.Append(session.LibraryName);
         text.Append(" lib-ver="u8);
         text.Append(session.LibraryVersion);
         part = text.Reserve(MaxPartBytes);
         // The fields up to here are those of Redis 7.2, in its order. All sessions belong to the node's only thread, which Redis calls 0.
-        Invariant.That(Utf8.TryWrite(part, CultureInfo.InvariantCulture,
+        fits = Utf8.TryWrite(part, CultureInfo.InvariantCulture,
             $" watch={session.Watched.Count} io-thread=0 tot-net-in={session.BytesIn} tot-net-out={session.Link?.Output.Sent ?? 0}" +
             $" tot-cmds={session.CallCount} read-events={session.ReadCount} avg-pipeline-len-sum={session.RequestCount}" +
-            $" avg-pipeline-len-cnt={session.PipelineCount}", out length));
+            $" avg-pipeline-len-cnt={session.PipelineCount}", out length);
+        Invariant.That(fits);
         text.Advance(length);
     }
 

@@ -167,6 +167,7 @@ public sealed class AofWriter(NodeState node, ServingModule serving, StorageModu
         if (!IsOpen || (_filling.Length == 0 && !(node.IsDurableMember && LacksNote)) || _appends > 0 || HasFailed || IsDelayed()) return;
         // In the middle of a script of the primary, the replication offset is not that of the commands so far.
         if (_depth > 0 || serving.Dispatcher is { Depth: > 0, Outermost.IsClient: false }) return;
+        Invariant.That(Synced <= Written && Written <= _submitted && !_transactionBegun);
         long began = node.Host.CpuTicks();
         NotePlace();
         NoteSynced();
@@ -251,6 +252,7 @@ public sealed class AofWriter(NodeState node, ServingModule serving, StorageModu
     /// <inheritdoc/>
     public void EndTransaction()
     {
+        Invariant.That(_depth > 0);
         if (--_depth > 0 || !_transactionBegun) return;
         _transactionBegun = false;
         _filling.AddEncoded("*1\r\n$4\r\nEXEC\r\n"u8);
@@ -262,6 +264,7 @@ public sealed class AofWriter(NodeState node, ServingModule serving, StorageModu
     public void Append(int database, ReadOnlySpan<byte> encoded, PropagationTarget target)
     {
         if ((target & PropagationTarget.AppendOnlyFile) == 0) return;
+        Invariant.That(IsOpen);
         Prepare(database);
         _filling.AddEncoded(encoded);
         if (encoded.Length < AofNotes.SectorBytes) return;
@@ -354,6 +357,7 @@ public sealed class AofWriter(NodeState node, ServingModule serving, StorageModu
 
     private void Appended(FileWork work, string path, long end, ReplicationPlace place)
     {
+        Invariant.That(_appends > 0);
         _appends--;
         if (work.Fault != FileFault.None)
         {

@@ -56,7 +56,8 @@ public readonly record struct ReplicationPlace(ReplicationId Id, ReplicationOffs
     {
         if (withId) to.AddEncoded(Member.ToLine());
         Span<byte> line = stackalloc byte[MaxLineBytes];
-        Invariant.That(Utf8.TryWrite(line, CultureInfo.InvariantCulture, $"#REPL:{Offset.Value}:{Database}", out int length));
+        bool fits = Utf8.TryWrite(line, CultureInfo.InvariantCulture, $"#REPL:{Offset.Value}:{Database}", out int length);
+        Invariant.That(fits);
         to.AddEncoded(line[..length]);
         if (withId) to.AddEncoded(Encoding.ASCII.GetBytes($":{Id}"));
         to.AddEncoded("\r\n"u8);

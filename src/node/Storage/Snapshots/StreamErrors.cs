@@ -93,7 +93,7 @@ public sealed class StreamErrors(NodeState node, ServingModule serving, Scripts 
     /// </summary>
     public static string? WhyUnsupported(NodeState node, string error, in Arguments call) =>
         Array.Exists(SyntaxErrors, beginning => error.StartsWith(beginning, StringComparison.Ordinal))
-            && node.Commands.Find(call)?.FullName is not ("eval" or "evalsha")
+            && (node.Commands.Find(call)?.Flags & Flags.RunsScript) is null or 0
             ? $"Hexad does not support this form of the command '{Encoding.Latin1.GetString(call[0])}' ({error})" : null;
 
     // Whether commands may be applied although saving fails; if not, the node shuts down.
