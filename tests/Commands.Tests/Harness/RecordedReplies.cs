@@ -42,7 +42,7 @@ internal static class RecordedReplies
                 'n' => '\n',
                 'r' => '\r',
                 't' => '\t',
-                'x' => (char)Convert.ToByte(escaped[(i + 1)..(i += 2)], 16),
+                'x' => (char)Convert.ToByte(escaped.Substring((i += 2) - 1, 2), 16),
                 _ => next,
             });
         }

@@ -17,6 +17,11 @@ internal static class NotDrawn
         ("Changes the cluster for the episodes that follow",
             "CLUSTER BUMPEPOCH, CLUSTER FLUSHSLOT, CLUSTER FLUSHSLOTS, CLUSTER RESET HARD, CLUSTER RESET SOFT"),
         ("Ends the server", "SHUTDOWN SAFE, SHUTDOWN FAILOVER"),
+        ("The servers at hand lack the module; JsonCommandTests has its recorded replies",
+            "JSON.ARRAPPEND, JSON.ARRINDEX, JSON.ARRINSERT, JSON.ARRLEN, JSON.ARRPOP, JSON.ARRTRIM, JSON.CLEAR, JSON.DEBUG, JSON.DEL, "
+            + "JSON.FORGET, JSON.GET, JSON.MERGE, JSON.MGET, JSON.MSET, JSON.NUMINCRBY, JSON.NUMMULTBY, JSON.NUMPOWBY, JSON.OBJKEYS, "
+            + "JSON.OBJLEN, JSON.RESP, JSON.SET, JSON.STRAPPEND, JSON.STRLEN, JSON.TOGGLE, JSON.TYPE, JSON.DEBUG HELP, "
+            + "JSON.DEBUG MEMORY"),
         ("Hexad loads no modules", "MODULE, MODULE HELP, MODULE LIST, MODULE LOAD, MODULE LOADEX, MODULE UNLOAD"),
         ("Only Hexad has it", "CLIENT DURABILITY, CLUSTER DURABILITY, CLUSTER REPORT"),
     ];

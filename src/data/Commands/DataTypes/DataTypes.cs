@@ -17,6 +17,7 @@ public static class DataTypes
         new SortedSetType(),
         new HashType(),
         new StreamType(),
+        new JsonType(),
     ];
 
     private static readonly DataType?[] ByType = [.. Enumerable.Range(0, 256).Select(i => Array.Find(_rows, row => (int)row.Type == i))];

@@ -21,8 +21,6 @@ public static class ForeignCommands
         ("cms.", "incrby info initbydim initbyprob merge query"),
         ("ft.", "_list aggregate aliasadd aliasdel aliasupdate alter config create cursor dictadd dictdel dictdump drop dropindex explain "
             + "explaincli hybrid info profile search spellcheck sugadd sugdel sugget suglen syndump synupdate tagvals"),
-        ("json.", "arrappend arrindex arrinsert arrlen arrpop arrtrim clear debug del forget get merge mget mset numincrby nummultby "
-            + "numpowby objkeys objlen resp set strappend strlen toggle type"),
         ("tdigest.", "add byrank byrevrank cdf create info max merge min quantile rank reset revrank trimmed_mean"),
         ("topk.", "add count incrby info list query reserve"),
         ("ts.", "add alter create createrule decrby del deleterule get incrby info madd mget mrange mrevrange queryindex range revrange"),

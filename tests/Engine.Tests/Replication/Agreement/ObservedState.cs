@@ -58,6 +58,7 @@ internal static partial class ObservedState
         // As Redis: the scores -0 and 0 are equal, and only the larger encoding keeps the sign.
         "+zset" => "zset " + client.Call("ZRANGE", key, "0", "-1", "WITHSCORES").Replace("\n,-0\r", "\n,0\r", StringComparison.Ordinal),
         "+hash" => "hash " + Hash(client, key),
+        "+ReJSON-RL" => "json " + client.Call("JSON.GET", key),
         "+stream" => "stream " + NodeLocal().Replace(client.Call("XINFO", "STREAM", key, "FULL", "COUNT", "0"), "$1"),
         var other => throw new InvalidOperationException($"There is no way to read '{key}': {other}"),
     };

@@ -29,6 +29,7 @@ internal sealed class RandomWrites
     private readonly NetHost _primary;
     private readonly int _otherPort;
     private readonly CallGenerator _calls;
+    private readonly JsonCalls _json;
     private readonly NetClient _client, _waiter;
     private readonly string _clientId;
     private bool _waiterIsBlocked;
@@ -40,6 +41,7 @@ internal sealed class RandomWrites
         (_random, _net, _primary, _otherPort) = (random, net, primary, otherPort);
         (_client, _waiter) = (primary.Connect(), primary.Connect());
         _clientId = _client.Run("CLIENT ID")[1..^2];
+        _json = new JsonCalls(random, Tag);
         _calls = new CallGenerator(random, new CallSettings
         {
             // One or two families give long histories of single keys; hashes and streams have the most state.
@@ -99,12 +101,13 @@ internal sealed class RandomWrites
 
     private string[] Draw()
     {
+        if (_random.Percent(6)) return _json.NextWrite();
         CommandRow command = _calls.NextCommand();
         string[] call = _calls.Next(command);
         return _random.Percent(5) ? _random.Damage(call, _calls.Next(command)) : call;
     }
 
-    private string AnyKey() => _random.Pick([.. _calls.Keys]);
+    private string AnyKey() => _random.Pick([.. _calls.Keys, .. _json.Keys]);
 
     private void Select() => Send("SELECT", $"{_random.Below(ObservedState.DatabaseCount)}");
 

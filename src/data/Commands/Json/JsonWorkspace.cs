@@ -1,0 +1,153 @@
+using System;
+using System.Collections.Generic;
+using System.Runtime.InteropServices;
+using Hexad.Core;
+using Hexad.Keyspace;
+using Hexad.Structures;
+
+namespace Hexad.Commands;
+
+/// <summary>
+/// What the JSON commands of a node work with: the parsed path, its matches, and buffers. It is made by the first such command. A method
+/// that takes the call and returns false has replied with an error.
+/// </summary>
+internal sealed class JsonWorkspace
+{
+    private const int KeptEntries = 4096;
+
+    private readonly List<long> _keys = [];
+    private readonly List<int> _order = [];
+    private readonly List<JsonValue> _results = [];
+    private readonly HashSet<nint> _covered = [];
+
+    public JsonWorkspace(JsonTree tree)
+    {
+        Tree = tree;
+        Search = new PathSearch(Path, Tree.Heap.Index);
+    }
+
+    public JsonTree Tree { get; }
+
+    public JsonPath Path { get; } = new();
+
+    public PathSearch Search { get; }
+
+    public ReadOnlySpan<JsonPlace> Matches => Search.Matches;
+
+    /// <summary>A buffer for the text of a reply.</summary>
+    public GrowableBuffer Text { get; } = new();
+
+    /// <summary>A buffer for the values that a command adds to arrays or removes from them.</summary>
+    public List<JsonItem> Items { get; } = [];
+
+    /// <summary>A buffer for the results of a calculation.</summary>
+    public List<JsonNumber> Numbers { get; } = [];
+
+    /// <summary>A buffer for the numbers that it replaces.</summary>
+    public List<JsonNumber> OldNumbers { get; } = [];
+
+    /// <summary>A buffer for the hashes of the paths that JSON.GET has written.</summary>
+    public HashSet<ulong> WrittenPaths { get; } = [];
+
+    public JsonRemoval Removal { get; } = new();
+
+    /// <summary>Whether an entry, if found, holds a document.</summary>
+    public static bool Holds(in CommandContext call, EntryRef entry) =>
+        !entry.Found || entry.Type == ObjectType.Json || Fail(call, JsonErrors.OtherType);
+
+    public static bool Fail(in CommandContext call, ReadOnlySpan<byte> error)
+    {
+        call.Reply.Error(error);
+        return false;
+    }
+
+    public static bool FailArity(in CommandContext call)
+    {
+        call.Reply.Error(ErrorReplies.WrongArity(call.Row.Name));
+        return false;
+    }
+
+    /// <summary>The path at an argument, or the legacy path of the whole document if the call ends before it.</summary>
+    public static ReadOnlySpan<byte> PathAt(in CommandContext call, int index) => index < call.Count ? call[index] : "."u8;
+
+    /// <summary>Parses a value, which the caller must free or add to a document. Errors about the text begin with the code given.</summary>
+    public bool TryParse(
+        in CommandContext call, ReadOnlySpan<byte> text, out JsonItem item, string code = "", JsonPrecision precision = JsonPrecision.None)
+    {
+        var parser = new JsonParser(Tree.Builder, text, JsonDocument.MaxSize, precision);
+        if (parser.TryParse(out item)) return true;
+        call.Reply.Error(JsonErrors.Of(parser.Fault, text[..parser.Position], precision, code));
+        return false;
+    }
+
+    /// <summary>Parses a path, and begins the work on a document.</summary>
+    public bool TryBegin(in CommandContext call, ReadOnlySpan<byte> path, nint root)
+    {
+        var parser = new PathParser(Path, path);
+        Search.Begin(Tree.Open(root));
+        if (parser.TryParse()) return true;
+        call.Reply.Error(JsonErrors.Of(parser));
+        return false;
+    }
+
+    /// <summary>Finds the <see cref="Matches"/> of a path in a document.</summary>
+    public bool TryFind(in CommandContext call, ReadOnlySpan<byte> path, nint root) =>
+        TryBegin(call, path, root) && (Search.Find() || FailSearch(call));
+
+    public bool FailSearch(in CommandContext call) => Fail(call, JsonErrors.Of(Search.Fault));
+
+    /// <summary>A value for each match, null at first.</summary>
+    public Span<JsonValue> NewResults()
+    {
+        Span<JsonValue> results = Renew(_results, Matches.Length);
+        results.Fill(JsonValue.Null);
+        return results;
+    }
+
+    /// <summary>The indexes of the matches, in an order in which they can be changed.</summary>
+    public Span<int> DeepestFirst()
+    {
+        ReadOnlySpan<JsonPlace> matches = Matches;
+        Span<long> keys = Renew(_keys, matches.Length);
+        Span<int> order = Renew(_order, matches.Length);
+        for (int i = 0; i < keys.Length; i++) keys[i] = (long)(JsonValue.MaxDepth - matches[i].Depth) << 32 | (uint)i;
+        keys.Sort();
+        for (int i = 0; i < keys.Length; i++) order[i] = (int)keys[i];
+        return order;
+    }
+
+    /// <summary>As <see cref="DeepestFirst"/>, with each place once, and without those within other matches.</summary>
+    public Span<int> Outermost()
+    {
+        Span<int> order = DeepestFirst();
+        if (order.Length < 2) return order;
+        int kept = order.Length, deepest = Matches[order[0]].Depth;
+        for (int i = order.Length - 1; i >= 0; i--)
+        {
+            JsonPlace place = Matches[order[i]];
+            if (_covered.Contains(place.Id)) continue;
+            Cover(place, deepest);
+            order[--kept] = order[i];
+        }
+
+        _covered.Clear();
+        if (_covered.Capacity > KeptEntries) _covered.TrimExcess(KeptEntries / 4);
+        return order[kept..];
+    }
+
+    /// <summary>Gives a buffer a new length, and gives up memory that one large call has needed.</summary>
+    public static Span<T> Renew<T>(List<T> buffer, int length)
+    {
+        buffer.Clear();
+        if (buffer.Capacity > Math.Max(KeptEntries, 4L * length)) buffer.Capacity = length;
+        CollectionsMarshal.SetCount(buffer, length);
+        return CollectionsMarshal.AsSpan(buffer);
+    }
+
+    private void Cover(in JsonPlace place, int deepest)
+    {
+        _covered.Add(place.Id);
+        if (!place.Value.IsContainer || place.Depth == deepest) return;
+        for (int i = 0; i < place.Value.Count; i++) Cover(place.Child(i), deepest);
+    }
+}
