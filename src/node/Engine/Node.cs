@@ -239,8 +239,12 @@ public sealed class Node : INode, IEngineCommands, IDisposable
         }
 
         Serving.Pause.Tick();
-        foreach (IModule module in _modules) module.Tick();
-        Serving.Dispatcher.PropagatePending();
+        foreach (IModule module in _modules)
+        {
+            module.Tick();
+            // The next module may begin a snapshot or change the role: keys that have expired must be in the stream by then.
+            Serving.Dispatcher.PropagatePending();
+        }
     }
 
     /// <inheritdoc/>
