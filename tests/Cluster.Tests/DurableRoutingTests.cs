@@ -41,6 +41,15 @@ public sealed class DurableRoutingTests
     }
 
     [Fact]
+    public void A_killed_primary_that_has_been_replaced_is_marked_as_failed_without_the_node_timeout()
+    {
+        A.Crash();
+        Lead(B, _shard, 2, _slots);
+        _network.Run(500);
+        Assert.All(Nodes.FindAll(static node => node.IsUp), node => Assert.True(Scene.View(node, A).IsFailed));
+    }
+
+    [Fact]
     public void A_primary_needs_no_majority_of_the_cluster()
     {
         foreach (int i in new[] { 1, 2, 4, 5 }) _network.Isolate(Nodes[i]);

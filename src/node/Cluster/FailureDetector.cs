@@ -302,7 +302,7 @@ internal sealed class FailureDetector(ClusterState state)
     private void Refused(ClusterNode node)
     {
         if (!state.Options.ClusterFastSuspicion || !state.Voters.Has(state.Myself)) return;
-        if (!node.ServesSlots || node.IsSuspected || node.IsFailed) return;
+        if ((!node.ServesSlots && !node.Is(HexadFlags.Member)) || node.IsSuspected || node.IsFailed) return;
         if (!node.HadHealthyLink || node.InboundLink is not null)
         {
             node.ForgetRefusals();
@@ -310,7 +310,10 @@ internal sealed class FailureDetector(ClusterState state)
         }
 
         if (node.FirstRefusalAt.Value == 0) node.FirstRefusalAt = state.Now;
-        else if (node.ReplicasAskedAt.Value == 0 && state.Now - node.FirstRefusalAt >= RefusalsApartMs) PingReplicas(node);
+        if (state.Now - node.FirstRefusalAt < RefusalsApartMs) return;
+        // No election follows from the failure of a durable shard's member without slots. Clients and operators learn of it sooner.
+        if (!node.ServesSlots) Suspect(node, fast: true);
+        else if (node.ReplicasAskedAt.Value == 0) PingReplicas(node);
     }
 
     private void PingReplicas(ClusterNode primary)
