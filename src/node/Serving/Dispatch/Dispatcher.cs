@@ -322,8 +322,9 @@ public sealed class Dispatcher
     {
         // In cluster mode the router needs the slot of the key and the command needs its hash: they are computed together.
         if (key.IsNone) key = HashForRouter(session, row, call);
-        const uint Starting = (uint)(NodeConditions.Loading | NodeConditions.Paused);
-        if ((_node.Conditions & Starting) == Starting && _serving.Pause.Holds(session, row.Flags)) return false;
+        // A node that is loading, or has handed its durable shard over, can route a call only after the pause.
+        bool cannotRoute = (_node.Conditions & (uint)NodeConditions.Loading) != 0 || (_node.IsDurableMember && !_serving.Commit.Gate.IsOn);
+        if (cannotRoute && _serving.Pause.Holds(session, row.Flags)) return false;
         if (_serving.MigrationHolds.HoldsSlot(session, row, call)) return false;
         string? refusal = _gatekeeper.Refusal(session, row, call, key, out bool isRedirection);
         if (session.IsClosing) return true;
