@@ -712,7 +712,7 @@ public sealed class ReplicaSide : ILinkOwner, IStreamTarget
         if (applier.Fault.Length == 0 || !ReferenceEquals(applier, _applier)) return;
         EndSpool();
         Refuse(applier.Fault, "== CRITICAL == This replica cannot continue the stream of its master, and will copy all data: ");
-        _replication.Member.DataDiffers("a command of its primary has failed");
+        if (!_errors.HasDiskPanic) _replication.Member.DataDiffers("a command of its primary has failed");
     }
 
     private static Session AsPrimary(Session session)
