@@ -6,6 +6,8 @@
 //                                                                   BGSAVE, BGREWRITEAOF, full synchronization and restart of both servers
 //   persistence log      [--rounds 9] [--requests 2000000] [--peer redis-server]
 //                                                                   SET with and without the append-only file, on both servers
+//   persistence durable  [--rounds 15] [--ms 1000] [--peer redis-server]
+//                                                                   a durable shard, against asynchronous replication and against WAIT
 //
 //   for all: [--server "out/hexad server"] [--first-port 21000] [--seed N]
 //
@@ -34,7 +36,11 @@ switch (args.FirstOrDefault())
         cost.Measure("peer", peer, rounds);
         cost.Measure("hexad", server, rounds);
         return 0;
+    case "durable":
+        using (var durable = new DurableCost(TimeSpan.FromMilliseconds(given.Number("ms", 1000))))
+            durable.Measure(server, peer, port, given.Number("rounds", 15));
+        return 0;
     default:
-        Console.Error.WriteLine("The first argument is kills, links, duration or log.");
+        Console.Error.WriteLine("The first argument is kills, links, duration, log or durable.");
         return 2;
 }
