@@ -6,7 +6,7 @@ using Hexad.Client;
 
 namespace Hexad.Chaos;
 
-/// <summary>The servers of a run. It uses only commands that every Redis Cluster has.</summary>
+/// <summary>The servers of a run. Until it is made durable, it uses only commands that every Redis Cluster has.</summary>
 internal sealed class Cluster(Network network, string[] command, Settings settings)
 {
     private const int SlotCount = 16384, PollMs = 200;
@@ -20,6 +20,8 @@ internal sealed class Cluster(Network network, string[] command, Settings settin
 
     /// <summary>The servers that are the primaries when a fault begins.</summary>
     public Server[] Heads => Array.FindAll(Servers, static server => server.Member == 0);
+
+    public bool IsDurable { get; private set; }
 
     public Server[] MembersOf(int shard) => Array.FindAll(Servers, server => server.Shard == shard);
 
@@ -50,6 +52,23 @@ internal sealed class Cluster(Network network, string[] command, Settings settin
     /// <summary>Waits until the replicas of a small cluster of Hexad nodes vote. Until then none of them can take over.</summary>
     public void AwaitVoters() => Await(() => settings.Shards >= 3 || Servers.Length < 3
         || Servers.All(static server => server.Field("cluster_voters", "CLUSTER", "INFO") != "") ? null : "the replicas do not vote");
+
+    public void MakeDurable()
+    {
+        foreach (Server head in Heads) Await(() => head.Call("CLUSTER", "DURABILITY", "ON") is { IsError: true } error ? error.Text : null);
+        IsDurable = true;
+        AwaitRest();
+    }
+
+    /// <summary>Waits until all members of a durable shard say that it has lost data, and lets the one with the most go on.</summary>
+    public void AcceptLoss(int shard)
+    {
+        Server[] members = MembersOf(shard);
+        Await(() => Array.Find(members, static member => member.Durability("state") != "stopped" || member.Durability("waits_for") != ""
+            || member.Field("loading", "INFO", "persistence") != "0") is { } other ? $"{other.Address} has not stopped" : null);
+        members.MaxBy(static member => long.Parse(member.Field("master_repl_offset", "INFO", "replication")))!
+            .Order("CLUSTER", "FAILOVER", "TAKEOVER");
+    }
 
     /// <summary>Gives the role of the primary back to a head, so that each fault meets the same layout with every server.</summary>
     public void HandBack(Server head)
@@ -91,6 +110,8 @@ internal sealed class Cluster(Network network, string[] command, Settings settin
             bool Knows(Server other) => lines.Any(line => line.Length > 2 && line[1].StartsWith(other.Address + "@")
                 && line[2].Replace("myself,", "") == (primaries.Contains(other) ? "master" : "slave"));
             if (!Servers.All(Knows)) return $"{server.Address} sees\n{nodes}";
+            if (IsDurable && server.Durability("state") is not ("primary" or "in-sync") and var state) return $"{server.Address} is {state}";
+            if (IsDurable && server.Durability("voter_machines") != $"{Network.MachineCount}") return $"{server.Address} lacks voters";
             if (primaries.Contains(server)) continue;
             bool follows = server.Field("master_link_status", "INFO", "replication") == "up"
                 && server.Field("master_port", "INFO", "replication") == $"{primaries[server.Shard].Endpoint.Port}";

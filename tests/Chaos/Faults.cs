@@ -28,7 +28,11 @@ internal enum FaultKind
 /// <param name="Victims">The primaries that it hit.</param>
 /// <param name="FromUs">A timestamp before it began.</param>
 /// <param name="ServedUntilUs">The latest time at which a victim may have served, if it was replaced.</param>
-internal sealed record Incident(FaultKind Kind, Server[] Victims, long FromUs, long ServedUntilUs);
+internal sealed record Incident(FaultKind Kind, Server[] Victims, long FromUs, long ServedUntilUs)
+{
+    /// <summary>Whether a durable shard has stopped, and TAKEOVER has made it go on.</summary>
+    public bool IsOverruled { get; init; }
+}
 
 /// <summary>
 /// Causes faults, and says what they excuse. Nothing here sees what a replica has received, so an excuse covers what the replaced primary
@@ -56,7 +60,10 @@ internal sealed class Faults(Cluster cluster, Network network, Settings settings
         if (isCut) network.Heal();
         if (kind == FaultKind.Pause) victim.Signal("CONT");
         Server[] victims = isCut ? [.. cluster.Heads.Where(head => head.Machine == victim.Machine)] : [victim];
-        return new Incident(kind, victims, fromUs, servedUntilUs);
+        bool stops = cluster.IsDurable && kind == FaultKind.KillShard
+            && Promise.Durable(settings.Mode.Promise).LossIn(Fault.ProcessRestart) == Loss.Stop;
+        if (stops) cluster.AcceptLoss(victim.Shard);
+        return new Incident(kind, victims, fromUs, servedUntilUs) { IsOverruled = stops };
     }
 
     /// <summary>Returns the excuses of an incident, given the primaries that were replaced between the rests before and after it.</summary>
@@ -79,7 +86,11 @@ internal sealed class Faults(Cluster cluster, Network network, Settings settings
 
         // The last snapshot can be of any age.
         string[] shard = [.. cluster.MembersOf(victim.Shard).Select(static member => member.Address)];
-        yield return new Excuse(Fault.ProcessRestart, $"{story}: shard {victim.Shard} started from its files",
-            operation => shard.Contains(operation.Server) && operation.InvokedUs <= incident.ServedUntilUs);
+        bool IsBefore(Operation operation) => shard.Contains(operation.Server) && operation.InvokedUs <= incident.ServedUntilUs;
+        yield return new Excuse(Fault.ProcessRestart, $"{story}: shard {victim.Shard} started from its files", IsBefore);
+
+        // An append-only file keeps everything through a kill, although the member cannot know that.
+        if (incident.IsOverruled && settings.Mode.Promise.Allows(Fault.ProcessRestart))
+            yield return new Excuse(Fault.Operator, $"{story}: shard {victim.Shard} went on by TAKEOVER", IsBefore);
     }
 }

@@ -61,7 +61,8 @@ internal static class Program
         start.Environment["PATH"] += ":/usr/sbin:/sbin";
         using Process run = Process.Start(start)!;
         Task<string> output = run.StandardOutput.ReadToEndAsync();
-        if (!run.WaitForExit(TimeSpan.FromMilliseconds((settings.FaultCount + 1L) * (settings.Shards + 4) * settings.PatienceMs)))
+        TimeSpan patience = TimeSpan.FromMilliseconds((settings.FaultCount + 1L) * (settings.Shards + 4) * settings.PatienceMs);
+        if (!run.WaitForExit(TimeSpan.FromMinutes(settings.Minutes) + patience))
         {
             run.Kill();
             throw new SetupException($"the run of {server} did not end");

@@ -11,22 +11,41 @@ internal sealed record Report(string Server, bool IsJudged, int Faults, int Fail
 {
     private const int PrintedViolations = 5;
 
+    public int HandOvers { get; init; }
+
+    /// <summary>How often a durable shard has stopped, and gone on by TAKEOVER.</summary>
+    public int Takeovers { get; init; }
+
+    /// <summary>The lost writes for which WAIT, in the place of durability, had counted no replica.</summary>
+    public int Unconfirmed { get; init; }
+
+    /// <summary>The number of keys in which a write took effect twice.</summary>
+    public int Doubled { get; init; }
+
+    /// <summary>The number of keys of which a read returned old data, or a write that was lost later, and that have no other fault.</summary>
+    public int Stale { get; init; }
+
     /// <summary>The first violations of each server, and a table with a column for each.</summary>
     public static string Table(Report[] reports, Settings settings)
     {
-        (string Title, Func<Report, object> Cell)[] rows =
+        (string Title, Func<Report, object> Cell)[] none = [], rows =
         [
             ("", static report => report.Server),
             ("faults", static report => report.Faults),
-            ("primaries replaced", static report => report.Failovers),
+            ("elections that replaced a primary", static report => report.Failovers),
+            ("planned hand-overs", static report => report.HandOvers),
+            .. settings.IsDurable ? [("stops that TAKEOVER ended", static report => report.Takeovers)] : none,
             ("reads checked", static report => report.Reads),
             ("writes of unknown outcome", static report => report.Unknown),
             ("writes acknowledged", static report => report.Acknowledged),
             ("writes lost", static report => report.Lost),
             .. settings.Kinds.Distinct().Select(static kind =>
                 ($"  {Describe(kind)}", (Func<Report, object>)(report => report.Excused[kind]))),
-            ("  beyond Hexad's promise", static report => report.Lost - report.Excused.Values.Sum()),
+            .. settings.IsDurable ? [("  when WAIT had counted no replica", static report => report.Unconfirmed)] : none,
+            ("  beyond Hexad's promise", static report => report.Lost - report.Excused.Values.Sum() - report.Unconfirmed),
             ("writes lost though WAIT counted a replica", static report => report.LostAfterWait),
+            ("keys with a doubled write", static report => report.Doubled),
+            ("keys with a stale read", static report => report.Stale),
             ("violations of Hexad's promise", static report => report.Violations.Length),
             ("verdict", static report => !report.IsJudged ? "not judged" : report.Violations.Length == 0 ? "kept" : "BROKEN"),
         ];
@@ -39,6 +58,7 @@ internal sealed record Report(string Server, bool IsJudged, int Faults, int Fail
 
         text.Append($"\n{settings.Shards} x {settings.Replicas + 1} nodes on {Network.MachineCount} machines, ");
         text.Append($"{settings.Mode.Promise.Name}, node timeout {settings.NodeTimeoutMs} ms");
+        text.Append(settings.IsDurable ? ", durable shards, or else WAIT 1" : "");
         text.Append(settings.AlwaysWaits ? ", WAIT after each write" : "").Append(settings.IsStrict ? ", no loss allowed\n" : "\n");
         int titleWidth = rows.Max(static row => row.Title.Length), width = reports.Max(static report => report.Server.Length) + 4;
         foreach ((string title, Func<Report, object> cell) in rows)

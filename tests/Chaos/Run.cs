@@ -20,7 +20,7 @@ internal sealed class Run
     private readonly Checker _checker;
     private readonly Dictionary<Excuse, FaultKind> _causes = [];
     private readonly List<Violation> _violations = [];
-    private int _faultCount, _failoverCount;
+    private int _faultCount, _failoverCount, _handOverCount, _takeoverCount;
 
     public Run(string name, Settings settings, Network network)
     {
@@ -42,8 +42,13 @@ internal sealed class Run
             try
             {
                 var random = new Random(_settings.Seed);
-                for (int i = 0; i < _settings.FaultCount; i++)
-                    Episode(_settings.Kinds[i % _settings.Kinds.Length], _cluster.Heads[random.Next(_settings.Shards)], workload, load);
+                long endUs = SocketLoad.NowUs + (_settings.Minutes * 60_000_000L);
+                for (bool isLast = false; !isLast;)
+                {
+                    isLast = _settings.Minutes > 0 ? SocketLoad.NowUs >= endUs : _faultCount + 1 == _settings.FaultCount;
+                    Episode(_settings.Kinds[_faultCount % _settings.Kinds.Length], _cluster.Heads[random.Next(_settings.Shards)], workload,
+                        load, isLast);
+                }
             }
             catch (Exception stuck) when (stuck is StuckException or ConnectionException)
             {
@@ -55,10 +60,18 @@ internal sealed class Run
         violations.AddRange(_violations.Select(static violation => violation.ToString()));
         if (violations.Count > 0) KeepLogs();
         Dictionary<FaultKind, int> excused = Enum.GetValues<FaultKind>().ToDictionary(static kind => kind,
-            kind => judgment.Losses.Where(loss => _causes[loss.Excuse] == kind).Sum(static loss => loss.Writes));
+            kind => judgment.Losses.Where(loss => _causes.TryGetValue(loss.Excuse, out FaultKind cause) && cause == kind)
+                .Sum(static loss => loss.Writes));
         return new Report(version, isHexad, _faultCount, _failoverCount, judgment.AcknowledgedWrites, judgment.Reads,
             judgment.UnknownOutcomes, judgment.LostWrites, judgment.Lost.Count(static write => write.ConfirmedReplicas > 0), excused,
-            [.. violations]);
+            [.. violations])
+        {
+            HandOvers = _handOverCount,
+            Takeovers = _takeoverCount,
+            Unconfirmed = judgment.Losses.Where(static loss => loss.Excuse.Fault == Fault.OptOut).Sum(static loss => loss.Writes),
+            Doubled = _violations.Count(static violation => violation.Kind == Anomaly.Duplicate),
+            Stale = _violations.Count(static violation => violation.Kind == Anomaly.StaleRead),
+        };
     }
 
     private (string Version, bool IsHexad, Workload Workload) Prepare()
@@ -71,6 +84,12 @@ internal sealed class Run
                 .Select(name => (name, server.Field($"{name.ToLowerInvariant()}_version", "INFO", "server")))
                 .FirstOrDefault(static each => each.Item2 != "", (_name, ""));
             if (product == "Hexad") _cluster.AwaitVoters();
+            if (product == "Hexad" && _settings.IsDurable) _cluster.MakeDurable();
+
+            // The most that another server offers: its client takes a write for done only when WAIT has counted a replica.
+            bool waitsInstead = _settings.IsDurable && !_cluster.IsDurable;
+            if (waitsInstead)
+                _checker.Add(new Excuse(Fault.OptOut, "WAIT counted no replica", static each => each.IsWrite && each.ConfirmedReplicas == 0));
             bool hasFieldExpiry = server.Call("COMMAND", "INFO", "HPEXPIRE").Elements is [{ IsNull: false }];
             return ($"{product} {version}", product == "Hexad", new Workload(_history, new LoadOptions
             {
@@ -80,8 +99,8 @@ internal sealed class Run
                 PauseUs = 4_000_000L * ClientCount / _settings.Rate,
                 TimeoutUs = 500_000,
                 ScriptSteps = 100_000,
-                WaitReplicas = _settings.Replicas,
-                AlwaysWaits = _settings.AlwaysWaits,
+                WaitReplicas = waitsInstead ? 1 : _settings.Replicas,
+                AlwaysWaits = waitsInstead || _settings.AlwaysWaits,
             }));
         }
         catch (Exception stuck) when (stuck is StuckException or ConnectionException)
@@ -91,12 +110,13 @@ internal sealed class Run
         }
     }
 
-    private void Episode(FaultKind kind, Server victim, Workload workload, SocketLoad load)
+    private void Episode(FaultKind kind, Server victim, Workload workload, SocketLoad load, bool isLast)
     {
         foreach (Server head in _cluster.Heads.Where(static head => !head.IsPrimary()))
         {
             long fromUs = SocketLoad.NowUs;
             _cluster.HandBack(head);
+            _handOverCount++;
             long toUs = SocketLoad.NowUs;
             AddExcuse(kind, new Excuse(Fault.PlannedFailover, $"to {head.Address} at {fromUs / 1000} ms",
                 operation => operation.CompletedUs >= fromUs && operation.InvokedUs <= toUs));
@@ -108,10 +128,11 @@ internal sealed class Run
         _faultCount++;
         _cluster.AwaitRest();
         Server[] replaced = Array.FindAll(_cluster.Heads, static head => !head.IsPrimary());
-        _failoverCount += replaced.Length;
+        if (incident.IsOverruled) _takeoverCount++;
+        else _failoverCount += replaced.Length;
         foreach (Excuse excuse in _faults.Excuses(incident, replaced, restUs)) AddExcuse(kind, excuse);
 
-        using (load.Hold()) workload.BeginAudit(everything: _faultCount == _settings.FaultCount);
+        using (load.Hold()) workload.BeginAudit(everything: isLast);
         _cluster.Await(() =>
         {
             using (load.Hold()) return workload.Unread is [string key, ..] ? $"{key} cannot be read" : null;

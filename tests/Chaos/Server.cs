@@ -72,6 +72,8 @@ internal sealed class Server(Network network, string[] command, Settings setting
     public string Field(string name, params string[] arguments) =>
         Call(arguments).Text.Split("\r\n").FirstOrDefault(line => line.StartsWith(name + ":"))?[(name.Length + 1)..] ?? "";
 
+    public string Durability(string name) => Field($"durability_{name}", "CLUSTER", "DURABILITY", "STATUS");
+
     public bool IsPrimary() => Field("role", "INFO", "replication") == "master";
 
     private Process Running() => _process is { HasExited: false } ? _process

@@ -21,8 +21,10 @@ internal sealed record Settings
         Runs a load with faults against a cluster of each server, and prints what each has lost.
           SERVER             hexad, a name in tests/Processes/versions.txt, or the path of a program (default: hexad redis-8.8)
           --faults N         the number of faults for each server (10)
+          --minutes N        causes faults for this long instead
           --kinds A,B        the faults that take turns: kill, isolate, pause, one-way, kill-shard (all)
           --mode MODE        none, snapshots, everysec or always (everysec)
+          --durable          switches durable shards on; other servers get WAIT 1 after every write instead
           --strict           allows no loss at all, whatever the mode
           --wait             sends WAIT after every write
           --shards N         (3)
@@ -55,9 +57,14 @@ internal sealed record Settings
 
     public int FaultCount { get; init; } = 10;
 
+    /// <summary>For how long faults are caused; 0 if <see cref="FaultCount"/> decides.</summary>
+    public int Minutes { get; init; }
+
     public FaultKind[] Kinds { get; init; } = [.. KindNames.Values];
 
     public Mode Mode { get; init; } = Modes["everysec"];
+
+    public bool IsDurable { get; init; }
 
     public bool IsStrict { get; init; }
 
@@ -75,7 +82,7 @@ internal sealed record Settings
 
     public string Logs { get; init; } = SourceTree.PathTo("TestResults/chaos");
 
-    public Promise Promise => IsStrict ? Promise.Strict : Mode.Promise;
+    public Promise Promise => IsStrict ? Promise.Strict : IsDurable ? Promise.Durable(Mode.Promise) : Mode.Promise;
 
     /// <summary>How long a cluster may take to come to rest, and an audit to end.</summary>
     public int PatienceMs => 60_000 + (10 * NodeTimeoutMs);
@@ -94,6 +101,8 @@ internal sealed record Settings
             settings = name switch
             {
                 "--faults" => settings with { FaultCount = Number(1, 1000) },
+                "--minutes" => settings with { Minutes = Number(1, 600) },
+                "--durable" => settings with { IsDurable = true },
                 "--kinds" => settings with { Kinds = [.. Value().Split(',').Select(kind => Choice(KindNames, kind))] },
                 "--mode" => settings with { Mode = Choice(Modes, Value()) },
                 "--strict" => settings with { IsStrict = true },
@@ -109,6 +118,7 @@ internal sealed record Settings
             };
         }
 
+        if (settings is { IsDurable: true, Shards: 1, Replicas: 1 }) throw new SetupException("--durable needs three nodes");
         return settings.Servers.Length > 0 ? settings : settings with { Servers = ["hexad", "redis-8.8"] };
     }
 

@@ -39,6 +39,15 @@ public sealed class ChaosTests : IDisposable
     }
 
     [Fact]
+    public void A_durable_primary_that_is_cut_off_loses_nothing()
+    {
+        Finished run = CutOffPrimary("--durable", "--shards", "1", "--replicas", "2");
+        Assert.True(run.Code == 0, run.ToString());
+        Assert.True(Cell(run, "writes of unknown outcome") > 0, run.ToString());
+        Assert.Equal((1, 0), (Cell(run, "elections that replaced a primary"), Cell(run, "writes lost")));
+    }
+
+    [Fact]
     public void A_run_that_is_killed_leaves_no_process()
     {
         SkipWithoutNamespaces();
@@ -59,6 +68,7 @@ public sealed class ChaosTests : IDisposable
     [Theory]
     [InlineData("--faults needs a number", "--faults", "many")]
     [InlineData("--kinds needs one of", "--kinds", "kill,flood")]
+    [InlineData("--durable needs three nodes", "--durable", "--shards", "1")]
     [InlineData("--mode needs a value", "--mode")]
     [InlineData("there is no /missing/server", "/missing/server")]
     public void A_wrong_command_line_is_explained(string expected, params string[] arguments)

@@ -27,6 +27,18 @@ public sealed class DurabilityPageTests
         [Fault.Operator] = "An operator overrules the cluster: `CLUSTER FAILOVER TAKEOVER`, or `CLUSTER SETSLOT` without the keys",
     };
 
+    private static readonly Dictionary<Fault, string> DurableRows = new()
+    {
+        [Fault.Failover] = "Members die, hang or are cut off, and one in-sync member keeps running",
+        [Fault.ProcessRestart] = "All in-sync members are killed",
+        [Fault.PowerFailure] = "All in-sync members lose power",
+        [Fault.CleanRestart] = "All in-sync members are shut down",
+        [Fault.PlannedFailover] = "The primary hands over: `CLUSTER FAILOVER`, or `SHUTDOWN`",
+        [Fault.Migration] = "Slots move with their keys",
+        [Fault.Operator] = "An operator accepts a loss: `CLUSTER FAILOVER TAKEOVER`",
+        [Fault.OptOut] = "A fault follows `CLUSTER DURABILITY OFF`, or hits a write with `CLIENT DURABILITY OFF`",
+    };
+
     private static readonly Dictionary<Loss, string> Cells = new()
     {
         [Loss.Nothing] = "nothing",
@@ -35,20 +47,29 @@ public sealed class DurabilityPageTests
         [Loss.Unsaved] = "writes since the last snapshot",
         [Loss.Overruled] = "writes that the chosen node does not have",
         [Loss.Everything] = "everything",
+        [Loss.Stop] = "the shard stops",
+        [Loss.Unpromised] = "as without durability",
     };
 
     [Fact]
-    public void The_table_of_losses_is_the_data_of_the_checker()
+    public void The_table_of_losses_is_the_data_of_the_checker() =>
+        AssertTable("fault", Enum.GetValues<Fault>().Except([Fault.OptOut]), Rows, static mode => mode);
+
+    [Fact]
+    public void The_table_of_durable_shards_is_the_data_of_the_checker() =>
+        AssertTable("fault in a durable shard", Enum.GetValues<Fault>(), DurableRows, Promise.Durable);
+
+    private static void AssertTable(string title, IEnumerable<Fault> faults, Dictionary<Fault, string> rows, Func<Promise, Promise> of)
     {
         static string Line(string first, IEnumerable<string> rest) => $"| {first} | {string.Join(" | ", rest)} |";
         string[] expected =
         [
-            Line("fault", Promise.Modes.Select(static mode => Columns[mode])),
+            Line(title, Promise.Modes.Select(static mode => Columns[mode])),
             string.Concat(Enumerable.Repeat("|---", Promise.Modes.Count + 1)) + "|",
-            .. Enum.GetValues<Fault>().Select(static fault => Line(Rows[fault], Promise.Modes.Select(mode => Cells[mode.LossIn(fault)]))),
+            .. faults.Select(fault => Line(rows[fault], Promise.Modes.Select(mode => Cells[of(mode).LossIn(fault)]))),
         ];
         IEnumerable<string> table = File.ReadLines(Path.Combine(AppContext.BaseDirectory, "durability.md"))
-            .SkipWhile(static line => !line.StartsWith('|')).TakeWhile(static line => line.StartsWith('|'));
+            .SkipWhile(line => !line.StartsWith($"| {title} |", StringComparison.Ordinal)).TakeWhile(static line => line.StartsWith('|'));
         Assert.Equal(string.Join('\n', expected), string.Join('\n', table));
     }
 }

@@ -38,6 +38,7 @@ public sealed class LoadClientTests : ITransport
     [InlineData("-CLUSTERDOWN The cluster is down\r\n", 0, true)]
     [InlineData("-BUSY Redis is busy running a script.\r\n", 0, true)]
     [InlineData("-READONLY You can't write against a read only replica. script: 0, on @user_script:1.\r\n", 1, true)]
+    [InlineData("-UNCOMMITTED The outcome is unknown\r\n", 1, true)]
     [InlineData("-WRONGTYPE Operation against a key holding the wrong kind of value\r\n", 1, false)]
     [InlineData("-MOVED 1\r\n", 1, false)]
     [InlineData("$5\r\n1:9:a\r\n", 1, false)]

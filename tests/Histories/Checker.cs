@@ -79,7 +79,7 @@ public sealed class Checker(History history, Promise promise)
         _ => new AppendOrder(model),
     };
 
-    private bool IsAllowed(Excuse excuse) => promise.LossIn(excuse.Fault) != Loss.Nothing;
+    private bool IsAllowed(Excuse excuse) => promise.Allows(excuse.Fault);
 
     private static List<Step> Steps(Key key, Func<Access, bool> isDoubted)
     {

@@ -37,6 +37,9 @@ public sealed class Operation(params Access[] accesses)
     /// <summary>The names of its commands, for reports.</summary>
     public string Commands { get; init; } = "";
 
+    /// <summary>Whether its connection had sent CLIENT DURABILITY OFF.</summary>
+    public bool OptsOut { get; init; }
+
     public long InvokedUs { get; internal set; }
 
     /// <summary>When the client got the reply or gave up.</summary>
@@ -54,7 +57,7 @@ public sealed class Operation(params Access[] accesses)
     {
         string end = Outcome == Outcome.Pending ? "" : $"{CompletedUs / 1000.0:F3}";
         string confirmed = ConfirmedReplicas > 0 ? $", WAIT returned {ConfirmedReplicas}" : "";
-        return $"{InvokedUs / 1000.0:F3}..{end} ms, client {Client} to {Server}, {Commands}, {Outcome}{confirmed}: " +
-            string.Join("; ", Accesses);
+        return $"{InvokedUs / 1000.0:F3}..{end} ms, client {Client} to {Server}, {Commands}, {Outcome}{confirmed}" +
+            (OptsOut ? ", opted out: " : ": ") + string.Join("; ", Accesses);
     }
 }

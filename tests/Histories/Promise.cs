@@ -1,9 +1,10 @@
 using System;
 using System.Collections.Generic;
+using System.Linq;
 
 namespace Hexad.Histories;
 
-/// <summary>An event after which other data than before serves a slot. These are the rows of the table in docs/durability.md.</summary>
+/// <summary>An event after which other data than before serves a slot. These are the rows of the tables in docs/durability.md.</summary>
 public enum Fault
 {
     /// <summary>A replica replaces a primary that has died, hangs or is cut off.</summary>
@@ -26,9 +27,12 @@ public enum Fault
 
     /// <summary>An operator overrules the cluster with TAKEOVER or SETSLOT.</summary>
     Operator,
+
+    /// <summary>A durable shard is switched off, or a client does not wait for its confirmations.</summary>
+    OptOut,
 }
 
-/// <summary>Which acknowledged writes a fault may cost. These are the cells of the table in docs/durability.md.</summary>
+/// <summary>Which acknowledged writes a fault may cost. These are the cells of the tables in docs/durability.md.</summary>
 public enum Loss
 {
     Nothing,
@@ -46,6 +50,12 @@ public enum Loss
     Overruled,
 
     Everything,
+
+    /// <summary>Nothing, until an operator accepts a loss: a durable shard stops if this happens to all its in-sync members.</summary>
+    Stop,
+
+    /// <summary>What a shard that is not durable may lose.</summary>
+    Unpromised,
 }
 
 /// <summary>What a mode promises: every key is linearizable, except for the losses that are listed here.</summary>
@@ -68,10 +78,30 @@ public sealed record Promise(string Name, IReadOnlyDictionary<Fault, Loss> Losse
     /// <summary>The modes that Hexad has, which are the columns of the table in docs/durability.md.</summary>
     public static IReadOnlyList<Promise> Modes { get; } = [NoPersistence, Snapshots, EverySecond, Always];
 
+    private static Dictionary<Promise, Promise> DurableModes { get; } = Modes.ToDictionary(static mode => mode, DurableOf);
+
     /// <summary>Whether a key that a client has seen expired stays so, even if a node with a slower clock takes over.</summary>
     public bool IsExpiryFinal { get; init; }
 
+    public bool IsDurable { get; private init; }
+
     public Loss LossIn(Fault fault) => Losses.GetValueOrDefault(fault, Loss.Nothing);
+
+    /// <summary>Whether a fault excuses a loss.</summary>
+    public bool Allows(Fault fault) => LossIn(fault) is not (Loss.Nothing or Loss.Stop);
+
+    /// <summary>The promise of durable shards with the persistence of one of the <see cref="Modes"/>.</summary>
+    public static Promise Durable(Promise mode) => DurableModes[mode];
+
+    private static Promise DurableOf(Promise mode) => new($"durable, {mode.Name}", new Dictionary<Fault, Loss>
+    {
+        [Fault.ProcessRestart] = mode == Always ? Loss.Nothing : Loss.Stop,
+        [Fault.PowerFailure] = mode == Always ? Loss.Nothing : Loss.Stop,
+        [Fault.CleanRestart] = mode == NoPersistence ? Loss.Stop : Loss.Nothing,
+        [Fault.Operator] = Loss.Overruled,
+        [Fault.OptOut] = Loss.Unpromised,
+    })
+    { IsExpiryFinal = true, IsDurable = true };
 
     private static Promise Asynchronous(string name, Loss kill, Loss power, Loss shutdown = Loss.Nothing) =>
         new(name, new Dictionary<Fault, Loss>

@@ -22,8 +22,8 @@ public sealed class Campaign(Choices choices, TextWriter output)
     private long _events;
 
     /// <summary>Why a run without violations fails all the same, or null.</summary>
-    public static string? WhyIncomplete(int scheduleCount, Coverage coverage) =>
-        scheduleCount >= SchedulesForCoverage && coverage.Missing is [_, ..] missing
+    public static string? WhyIncomplete(int scheduleCount, Coverage coverage, bool isDurable = false) =>
+        scheduleCount >= SchedulesForCoverage && (isDurable ? coverage.MissingOfDurable : coverage.Missing) is [_, ..] missing
             ? $"{scheduleCount} schedules never reached: {string.Join<Enum>(", ", missing)}" : null;
 
     /// <summary>Plays them; 0 when all is as it should be.</summary>
@@ -47,7 +47,7 @@ public sealed class Campaign(Choices choices, TextWriter output)
 
         WriteTotals();
         foreach (Scenario scenario in _failed) output.WriteLine($"again: scripts/sim {choices.ArgumentsOf(scenario)}");
-        string? gap = choices.ScenarioName is null ? WhyIncomplete(_done, _total) : null;
+        string? gap = choices.ScenarioName is null ? WhyIncomplete(_done, _total, choices.IsDurable) : null;
         if (gap is not null) output.WriteLine(gap);
         return _failed.Count == 0 && gap is null ? 0 : 1;
     }

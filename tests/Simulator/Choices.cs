@@ -26,6 +26,7 @@ public sealed class Choices
                 case "--report": ReportEvery = Number<int>(Next(arguments, ref i)); break;
                 case "--variant": Variant = Number<int>(Next(arguments, ref i)); break;
                 case "--faults": Faults = Numbers(Next(arguments, ref i)); break;
+                case "--durable": IsDurable = true; break;
                 case "--no-shrink": Shrinks = false; break;
                 case "--verbose": Verbose = true; break;
                 case "--log": Log = true; break;
@@ -62,6 +63,9 @@ public sealed class Choices
     /// <summary>Whether the first violation is the aim, and ends the run.</summary>
     public bool SeeksBug { get; }
 
+    /// <summary>Whether only durable clusters are drawn.</summary>
+    public bool IsDurable { get => field || Bug >= InjectedBug.ReplyBeforeConfirmation; }
+
     public bool Shrinks { get; } = true;
 
     public bool Verbose { get; }
@@ -78,7 +82,8 @@ public sealed class Choices
     /// <summary>The scenario that is asked for, with a seed.</summary>
     public Scenario ScenarioOf(ulong seed)
     {
-        Scenario whole = ScenarioName is null ? Scenario.Draw(seed) : Scenarios.Find(ScenarioName)! with { Seed = seed };
+        Scenario whole = ScenarioName is not null ? Scenarios.Find(ScenarioName)! with { Seed = seed }
+            : IsDurable || Bug != InjectedBug.None ? Scenario.Draw(seed, IsDurable) : Scenario.Draw(seed);
         return whole.With(Bug).Only(fault => Faults?.Contains(fault.Number) ?? true) with { Variant = Variant };
     }
 
@@ -86,7 +91,7 @@ public sealed class Choices
     public string ArgumentsOf(Scenario scenario) =>
         $"{(ScenarioName is null ? "run" : $"scenario {ScenarioName}")} --seed {scenario.Seed} --variant {scenario.Variant} --faults " +
         (scenario.Faults.Count == 0 ? "none" : string.Join(',', scenario.Faults.Select(static fault => fault.Number))) +
-        (Bug == InjectedBug.None ? "" : $" --bug {NameOf(Bug)}");
+        (Bug == InjectedBug.None ? "" : $" --bug {NameOf(Bug)}") + (IsDurable ? " --durable" : "");
 
     private static InjectedBug BugNamed(string name)
     {

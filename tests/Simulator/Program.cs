@@ -5,7 +5,7 @@ namespace Hexad.Simulator;
 /// <summary>
 /// The simulator as a program:
 ///
-///     run           [--seed N] [--schedules M] [--jobs J] [--report R] [--bug NAME] [--no-shrink]
+///     run           [--seed N] [--schedules M] [--jobs J] [--report R] [--bug NAME] [--durable] [--no-shrink]
 ///     scenario NAME [--seed N] [--schedules M] [--bug NAME]
 ///     find-bug NAME [--seed N] [--schedules M] [--jobs J]
 ///     with any:     [--faults 1,4] [--variant V] [--verbose] [--log] [--key NAME] [--twice]
@@ -14,6 +14,7 @@ namespace Hexad.Simulator;
 /// 1,000 or more drawn scenarios have reached everything that is counted. A failing one is shrunk and printed with the arguments that play
 /// it again. <c>find-bug</c> puts a bug into the nodes and ends with 0 when a drawn scenario has found it. <c>--report</c> prints the
 /// counts after every R schedules. <c>--log</c> shows what the nodes log, and with <c>--key</c> also which nodes have a key.
+/// <c>--durable</c> draws only durable clusters.
 /// <c>--twice</c> plays each schedule twice and compares. A node that never ends a step is found too, and ends the program with 1.
 /// </summary>
 public static class Program

@@ -15,12 +15,23 @@ internal sealed class Exchange
     ];
 
     private readonly List<Reply> _replies = [];
+    private readonly int _preludeCount;
 
-    public Exchange(Job job, Call call, int client, string server)
+    public Exchange(Job job, Call call, int client, string server, bool optsOut)
     {
         (Job, Call) = (job, call);
-        Operation = new Operation(call.Accesses) { Client = client, Slot = job.Subject.Slot, Server = server, Commands = call.Summary };
-        Requests = job.AskAt is null ? [.. call.Requests] : [["ASKING"], .. call.Requests];
+        Operation = new Operation(call.Accesses)
+        {
+            Client = client,
+            Slot = job.Subject.Slot,
+            Server = server,
+            Commands = call.Summary,
+            OptsOut = optsOut,
+        };
+        List<string[]> prelude = [];
+        if (optsOut) prelude.Add(["CLIENT", "DURABILITY", "OFF"]);
+        if (job.AskAt is not null) prelude.Add(["ASKING"]);
+        (_preludeCount, Requests) = (prelude.Count, [.. prelude, .. call.Requests]);
     }
 
     public Job Job { get; }
@@ -37,7 +48,7 @@ internal sealed class Exchange
     public Reply? Error { get; private set; }
 
     /// <summary>Whether the connection watches a key now.</summary>
-    public bool IsWatching => Call.Envelope == Envelope.Watch && !_replies[0].IsError;
+    public bool IsWatching => Call.Envelope == Envelope.Watch && !_replies[_preludeCount].IsError;
 
     public void Add(Reply reply) => _replies.Add(reply);
 
@@ -45,7 +56,9 @@ internal sealed class Exchange
     /// <exception cref="BadReplyException">No correct server replies so.</exception>
     public Outcome Interpret()
     {
-        List<Reply> replies = _replies[(Job.AskAt is null ? 0 : 1)..];
+        List<Reply> replies = _replies[_preludeCount..];
+        Error = replies.Find(IsUncommitted);
+        if (Error is not null) return Outcome.Unknown;
         bool isTransaction = Call.Envelope is Envelope.Transaction or Envelope.WatchedTransaction;
         Reply last = replies[^1];
         if (isTransaction) replies[0].Expect("OK");
@@ -64,6 +77,9 @@ internal sealed class Exchange
 
     /// <summary>Whether an error says that a command was not executed.</summary>
     public static bool IsRefusal(Reply error) => Array.IndexOf(Refusals, error.Code) >= 0;
+
+    /// <summary>Whether a durable shard has put this error in the place of a reply: the command may or may not take effect.</summary>
+    public static bool IsUncommitted(Reply reply) => reply is { IsError: true, Code: "UNCOMMITTED" };
 
     private static Outcome OutcomeOf(Reply error)
     {

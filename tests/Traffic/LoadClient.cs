@@ -45,6 +45,8 @@ public sealed class LoadClient(Workload workload, ITransport transport, IReadOnl
 
     public long WakeAtUs { get; private set; }
 
+    public ClientRole Role { get; init; }
+
     private History History => workload.History;
 
     private bool IsWaiting => _answered < _batch.Count || _awaitsReplicas;
@@ -109,7 +111,7 @@ public sealed class LoadClient(Workload workload, ITransport transport, IReadOnl
     {
         long count = workload.IsAuditing ? AuditPipeline
             : _draw.Uses(LoadFeatures.Pipelines, odds: 5) ? 2 + _draw.Below(MaxPipeline - 1) : 1;
-        while (_jobs.Count < count && workload.NextJob(_draw) is { } job) _jobs.Add(job);
+        while (_jobs.Count < count && workload.NextJob(_draw, Role) is { } job) _jobs.Add(job);
     }
 
     /// <summary>Chooses the server of the first job, and takes all jobs that go there.</summary>
@@ -134,7 +136,7 @@ public sealed class LoadClient(Workload workload, ITransport transport, IReadOnl
         _answered = 0;
         foreach (Job job in jobs)
         {
-            var exchange = new Exchange(job, makeCall(job, jobs.Count == 1), _number, _server);
+            var exchange = new Exchange(job, makeCall(job, jobs.Count == 1), _number, _server, optsOut: Role == ClientRole.Cache);
             History.Invoke(exchange.Operation, nowUs);
             workload.Use(job);
             _batch.Add(exchange);
@@ -205,6 +207,7 @@ public sealed class LoadClient(Workload workload, ITransport transport, IReadOnl
             "MOVED" => LoadEvent.Moved,
             "ASK" => LoadEvent.Asked,
             "CLUSTERDOWN" => LoadEvent.ClusterDown,
+            "UNCOMMITTED" => LoadEvent.Uncommitted,
             _ => LoadEvent.Refused,
         });
         if (error.Code is not ("MOVED" or "ASK") || job.Redirects == MaxRedirects)
@@ -239,7 +242,8 @@ public sealed class LoadClient(Workload workload, ITransport transport, IReadOnl
 
     private void Confirm(Reply reply)
     {
-        bool isRefused = reply.IsError && (Exchange.IsRefusal(reply) || reply.Text.Contains("with replica", StringComparison.Ordinal));
+        bool isRefused = reply.IsError
+            && (Exchange.IsRefusal(reply) || Exchange.IsUncommitted(reply) || reply.Text.Contains("with replica", StringComparison.Ordinal));
         int replicaCount = isRefused ? 0 : (int)reply.Number;
         _awaitsReplicas = false;
         Operation[] writes = [.. _batch.Select(static exchange => exchange.Operation)

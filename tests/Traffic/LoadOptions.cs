@@ -25,6 +25,18 @@ public enum LoadFeatures
     All = 511,
 }
 
+/// <summary>What a client does.</summary>
+public enum ClientRole
+{
+    Usual,
+
+    /// <summary>It only reads, so that no write keeps it from asking a primary that has been replaced.</summary>
+    Reader,
+
+    /// <summary>It sends CLIENT DURABILITY OFF, and takes no part in audits.</summary>
+    Cache,
+}
+
 /// <summary>What the load counts, so that a run can show what it has reached.</summary>
 public enum LoadEvent
 {
@@ -34,6 +46,9 @@ public enum LoadEvent
 
     /// <summary>Any other error that means "not executed".</summary>
     Refused,
+
+    /// <summary>A durable shard has said that the outcome is unknown.</summary>
+    Uncommitted,
     TimedOut,
     Disconnected,
     Pipeline,

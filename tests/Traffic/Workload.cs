@@ -67,15 +67,15 @@ public sealed class Workload(History history, LoadOptions options)
     internal void Count(LoadEvent kind) => _counts[kind]++;
 
     /// <summary>Returns the next job, or null if there is none now.</summary>
-    internal Job? NextJob(Draw draw)
+    internal Job? NextJob(Draw draw, ClientRole role)
     {
-        if (IsAuditing) return _auditJobs.TryDequeue(out Job? job) ? job : null;
+        if (IsAuditing) return role != ClientRole.Cache && _auditJobs.TryDequeue(out Job? job) ? job : null;
         if (IsPaused) return null;
         int awaited = Array.FindIndex(_active, static subject => subject is { IsAwaited: true });
         bool answers = awaited >= 0 && draw.OneIn(2);
         int index = answers ? awaited : (int)draw.Below(_active.Length);
         Subject subject = _active[index] ??= NewSubject(draw);
-        bool isWrite = answers || !draw.OneIn(4);
+        bool isWrite = role != ClientRole.Reader && (answers || !draw.OneIn(4));
         if (isWrite && --subject.WritesLeft <= 0) _active[index] = null;
         return new Job(subject, isWrite);
     }

@@ -1,4 +1,5 @@
 using Hexad.Cluster;
+using Hexad.Durability;
 using Hexad.Simulator.Virtual;
 
 namespace Hexad.Simulator.Checks;
@@ -8,6 +9,12 @@ public abstract class ClusterOccupant : Occupant
 {
     /// <summary>The node's part in the cluster; null as long as it has not read its files.</summary>
     public abstract ClusterMachine? Cluster { get; }
+
+    /// <summary>Its part in durable shards; null as long as it has not read its records.</summary>
+    public abstract ShardMachine? Shards { get; }
+
+    /// <summary>Its data as a member of a durable shard.</summary>
+    public abstract IMemberData Member { get; }
 
     /// <summary>What its append-only file holds.</summary>
     public abstract LogWatch Log { get; }

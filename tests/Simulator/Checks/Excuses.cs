@@ -16,8 +16,21 @@ using Hexad.Simulator.Virtual;
 
 namespace Hexad.Simulator.Checks;
 
+/// <summary>Decides which operations a fault may have discarded.</summary>
+public interface IExcuses
+{
+    /// <summary>Judges the history of a cluster that is at rest, given the data of the owner of each slot.</summary>
+    Judgment Judge(Func<int, DataState> ownerOf);
+
+    /// <summary>The row of an excuse in the table of losses.</summary>
+    string NameOf(Excuse excuse);
+
+    /// <summary>Says where an operation was executed, and why it is excused or not.</summary>
+    string Explain(Operation operation);
+}
+
 /// <summary>The losses that the promise of a mode allows, computed from what each node had when.</summary>
-public sealed class Excuses(World world, Checker checker, Promise promise, Lineage lineage)
+public sealed class Excuses(World world, Checker checker, Promise promise, Lineage lineage) : IExcuses
 {
     private const long OpenEnd = long.MaxValue;
     private readonly List<OwnerChange> _changes = [];
@@ -59,7 +72,6 @@ public sealed class Excuses(World world, Checker checker, Promise promise, Linea
         foreach (Overruling overruling in _overrulings) overruling.ToUs = Math.Min(overruling.ToUs, world.NowUs);
     }
 
-    /// <summary>Judges the history of a cluster that is at rest, given the data of the owner of each slot.</summary>
     public Judgment Judge(Func<int, DataState> ownerOf)
     {
         _ownerOf = ownerOf;
@@ -67,10 +79,8 @@ public sealed class Excuses(World world, Checker checker, Promise promise, Linea
         return checker.Judge();
     }
 
-    /// <summary>The row of an excuse in the table of losses.</summary>
     public string NameOf(Excuse excuse) => _unstored.ContainsValue(excuse) ? "Failover, then restart" : $"{excuse.Fault}";
 
-    /// <summary>Says where an operation was executed, and why it is excused or not.</summary>
     public string Explain(Operation operation) => operation.Mark is not Position mark ? "no reply"
         : $"by {mark}: {(RulingOf(operation) is { Excuse: { } excuse } ? $"excused by {excuse}" : RulingOf(operation).Reason)}";
 

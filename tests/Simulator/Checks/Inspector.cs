@@ -17,11 +17,12 @@ public sealed class Inspector : IWatcher
     {
         _world = world;
         Verdict = new Verdict(world);
-        Wire = new WireCheck(world, Verdict);
+        Wire = new WireCheck(world, Verdict) { IsDurable = promise.IsDurable };
         Lineage = new Lineage();
         Story = new Story(world);
         Excuses = new Excuses(world, checker, promise, Lineage) { LeaseUs = 1_001L * nodeTimeoutMs };
-        Owners = new OwnerWatch(world, Verdict, Story, Excuses, Lineage);
+        Owners = new OwnerWatch(world, Verdict, Story, Excuses, Lineage) { IsDurable = promise.IsDurable };
+        if (promise.IsDurable) Durable = new DurableWatch(world, Verdict, Story, promise, new DurableExcuses(world, checker, Lineage));
         Views = new ViewCheck(Verdict);
     }
 
@@ -35,6 +36,12 @@ public sealed class Inspector : IWatcher
 
     public Excuses Excuses { get; }
 
+    /// <summary>Null unless the cluster is durable.</summary>
+    public DurableWatch? Durable { get; }
+
+    /// <summary>The excuses by which the history is judged.</summary>
+    public IExcuses Rulings => Durable is null ? Excuses : Durable.Excuses;
+
     public Story Story { get; }
 
     public Lineage Lineage { get; }
@@ -45,6 +52,7 @@ public sealed class Inspector : IWatcher
         {
             Views.Stepped(process);
             Owners.Stepped(process);
+            Durable?.Stepped(process);
         }
         catch (InvariantFailedException failed)
         {
@@ -72,6 +80,7 @@ public sealed class Inspector : IWatcher
 
     void IWatcher.Ending(Process process)
     {
+        Durable?.Ending(process);
         if (process.Occupant is not ClusterOccupant { Cluster: { } cluster } occupant) return;
         Counters counters = _world.Counters;
         ClusterCounters figures = cluster.Counters;

@@ -14,7 +14,11 @@ namespace Hexad.Simulator.Checks;
 /// <param name="IsLogged">Whether it had an append-only file that worked and led up to its data.</param>
 public sealed record Position(string Name, HexId Shard, ulong Epoch, DataState State, long AtUs, bool IsLogged = false)
 {
-    public override string ToString() => $"{Name} at {AtUs / 1000.0:F3} ms in epoch {Epoch} with {State}";
+    /// <summary>The decided record, if the node was the primary of a durable shard.</summary>
+    public Durability.ShardRecord? Record { get; init; }
+
+    public override string ToString() => $"{Name} at {AtUs / 1000.0:F3} ms in " +
+        (Record is null ? $"epoch {Epoch}" : $"term {Record.Term.Takeovers}.{Record.Term.Number} ({Record.ModeName})") + $" with {State}";
 }
 
 /// <summary>From this time on, other data may serve some slots: a promotion, the restart of a primary, or the end of a migration.</summary>

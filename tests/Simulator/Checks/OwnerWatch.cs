@@ -24,6 +24,9 @@ public sealed class OwnerWatch(World world, Verdict verdict, Story story, Excuse
     /// <summary>Whether the nodes have append-only files.</summary>
     public bool HasLogs { get; set; }
 
+    /// <summary>Whether records decide the owners: then only the histories of the nodes are followed here.</summary>
+    public bool IsDurable { get; init; }
+
     /// <summary>All promotions in their order.</summary>
     public List<OwnerChange> Promotions { get; } = [];
 
@@ -61,6 +64,7 @@ public sealed class OwnerWatch(World world, Verdict verdict, Story story, Excuse
         ReplicationStatus status = occupant.Replication;
         var state = new DataState(status.History, status.Offset);
         if (state != notes.State) NoteState(process, notes, state, occupant);
+        if (IsDurable) return;
         bool isDiskWell = process.Machine.Disk.IsWell && !status.DiskFails;
         notes.TroubledAtUs = isDiskWell ? Math.Max(notes.TroubledAtUs, process.StalledAtUs) : world.NowUs;
         occupant.Log.Stepped(world.NowUs, notes.TroubledAtUs);

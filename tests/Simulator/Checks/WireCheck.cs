@@ -21,6 +21,9 @@ public sealed class WireCheck(World world, Verdict verdict)
     private readonly HashSet<NodeId> _withoutConsent = [];
     private long _lastTakeoverUs;
 
+    /// <summary>Whether the primaries of durable shards take their epochs without a vote, so that these may meet.</summary>
+    public bool IsDurable { get; init; }
+
     /// <summary>Told of each vote as it leaves.</summary>
     public Action<Process>? VoteLeaves { get; set; }
 
@@ -50,7 +53,7 @@ public sealed class WireCheck(World world, Verdict verdict)
         if (packet.Type == PacketType.Vote) Voted(from, socket, packet);
         if (!_senders.TryGetValue(id, out Sender? sender)) _senders.Add(id, sender = new Sender());
         CheckEpochs(from, sender, packet);
-        if (packet.Type is PacketType.Ping or PacketType.Pong && packet.ClaimsPrimary) CheckClaims(from, sender, packet);
+        if (packet.Type is PacketType.Ping or PacketType.Pong && packet.ClaimsPrimary && !IsDurable) CheckClaims(from, sender, packet);
     }
 
     private void Voted(Process from, Socket socket, in BusPacket packet)

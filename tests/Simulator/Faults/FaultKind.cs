@@ -43,4 +43,12 @@ public enum FaultKind
     ChangedVoters,
     NewAddresses,
     ChangedSecret,
+
+    /// <summary>From here on, only durable clusters have them.</summary>
+    SwitchedDurability,
+    ReplacedMember,
+    MovedMember,
+    KillShard,
+    ShrunkSet,
+    LostVoter,
 }

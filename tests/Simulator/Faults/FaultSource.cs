@@ -27,7 +27,8 @@ public abstract class FaultSource(VirtualCluster cluster, SeededRandom random)
 
     protected World World => Cluster.World;
 
-    protected long NodeTimeoutUs => 1000L * Cluster.Plan.NodeTimeoutMs;
+    /// <summary>The time after which a silent primary is replaced.</summary>
+    protected long NodeTimeoutUs => 1000L * Cluster.Plan.SilenceMs;
 
     protected static Mend MendBy(Action action) => () =>
     {

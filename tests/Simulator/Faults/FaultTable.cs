@@ -11,6 +11,11 @@ public static class FaultTable
     /// <summary>The weight of a kind in a cluster; 0 if it cannot happen there.</summary>
     public static int Weight(FaultKind kind, ClusterPlan plan) => kind switch
     {
+        >= FaultKind.SwitchedDurability when !plan.IsDurable => 0,
+        FaultKind.MovedSlot or FaultKind.ContestedElection or FaultKind.ChangedVoters when plan.IsDurable => 0,
+        FaultKind.SwitchedDurability or FaultKind.ShrunkSet => 4,
+        FaultKind.MovedMember => plan.Primaries > 1 ? 2 : 0,
+        FaultKind.ReplacedMember or FaultKind.KillShard => 2,
         FaultKind.MigratedSlots => plan.Primaries > 1 ? 5 : 0,
         FaultKind.MovedSlot => plan.Primaries > 1 ? 1 : 0,
         FaultKind.ContestedElection => plan.Primaries > 2 ? 2 : 0,
@@ -33,6 +38,7 @@ public static class FaultTable
         var machines = new MachineFaults(cluster, random);
         var elections = new ElectionFaults(cluster, random);
         var commands = new OperatorFaults(cluster, random);
+        var durable = new DurableFaults(cluster, random);
         return fault.Kind switch
         {
             FaultKind.KillProcess => await processes.KillAny(),
@@ -66,7 +72,7 @@ public static class FaultTable
             FaultKind.ClockDrift => machines.ClockDrift(),
             FaultKind.ManualFailover => commands.ManualFailover(),
             FaultKind.ForcedFailover => commands.ForcedFailover(),
-            FaultKind.Takeover => commands.Takeover(),
+            FaultKind.Takeover => cluster.Plan.IsDurable ? durable.Takeover() : commands.Takeover(),
             FaultKind.MovedSlot => await commands.MoveSlot(),
             FaultKind.MigratedSlots => await commands.MigrateSlots(),
             FaultKind.ContestedElection => await elections.ContestedElection(),
@@ -75,6 +81,12 @@ public static class FaultTable
             FaultKind.ChangedVoters => await elections.ChangeVoters(),
             FaultKind.NewAddresses => new Upkeep(cluster, random).Move(),
             FaultKind.ChangedSecret => await new Upkeep(cluster, random).ChangeSecret(),
+            FaultKind.SwitchedDurability => await durable.Switch(),
+            FaultKind.ReplacedMember => await durable.ReplaceMember(),
+            FaultKind.MovedMember => durable.MoveMember(),
+            FaultKind.KillShard => processes.KillShard(),
+            FaultKind.ShrunkSet => await durable.ShrinkSet(),
+            FaultKind.LostVoter => await durable.LoseVoter(),
             _ => throw new ArgumentOutOfRangeException(nameof(fault)),
         };
     }

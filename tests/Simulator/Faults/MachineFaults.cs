@@ -11,6 +11,9 @@ public sealed class MachineFaults(VirtualCluster cluster, SeededRandom random) :
     // The most by which a time daemon changes the speed of a clock.
     private const int MaxSlewPpm = 500;
 
+    // The reads of a durable shard assume that the rates of two clocks differ by less than a tenth.
+    private const int MaxLeaseDriftPpm = 47_000;
+
     public Mend SlowDisk()
     {
         Machine machine = AnyMachine();
@@ -73,9 +76,10 @@ public sealed class MachineFaults(VirtualCluster cluster, SeededRandom random) :
 
     public Mend ClockDrift()
     {
-        Tell($"from now on each clock is {MaxSlewPpm} ppm too fast or too slow");
+        int ppm = Cluster.Plan.IsDurable ? MaxLeaseDriftPpm : MaxSlewPpm;
+        Tell($"from now on each clock is {ppm} ppm too fast or too slow");
         Cluster.NoteClocks();
-        foreach (Machine machine in World.Machines) machine.SetDrift(OneIn(2) ? MaxSlewPpm : -MaxSlewPpm);
+        foreach (Machine machine in World.Machines) machine.SetDrift(OneIn(2) ? ppm : -ppm);
         return Nothing;
     }
 }

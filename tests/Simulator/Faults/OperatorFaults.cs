@@ -50,14 +50,16 @@ public sealed class OperatorFaults(VirtualCluster cluster, SeededRandom random) 
     {
         NodeSeat? target = AnySeat(static seat => seat.View is { IsHealthy: true, Myself.IsPrimary: true });
         NodeSeat? source = AnySeat(seat => seat != target && IsPrimary(seat));
-        if (target is null || source is null) return null;
+        if (target is null || source is null || Cluster.Durable?.TryBegin(Procedure.Upkeep) == false) return null;
         SlotSet owned = source.View!.Myself.Slots;
         int first = owned.Next(Random.Below(SlotIndex.Count), present: true);
         if (first == SlotIndex.Count || OneIn(4)) first = owned.Next(0, present: true);
         int last = Math.Min(owned.Next(first, present: false) - 1, first + Random.Below(SlotIndex.Count / (OneIn(8) ? 1 : 4)));
         Tell($"{target} is to import the slots {first}-{last} of {source}");
+        Cluster.Inspector.Durable?.Excuses.Migrates(first, last);
         Cluster.Operator.Send(target.Address, null, "CLUSTER", "MIGRATION", "IMPORT", $"{first}", $"{last}");
-        await Delay(Random.Below(200_000));
+        if (Cluster.Plan.IsDurable && !OneIn(4)) await UntilMoveIsRecorded(OneIn(2) ? source : target);
+        else await Delay(Random.Below(200_000));
         NodeSeat victim = OneIn(2) ? source : target;
         return Random.Below(4) switch
         {
@@ -66,6 +68,13 @@ public sealed class OperatorFaults(VirtualCluster cluster, SeededRandom random) 
             2 => new NetworkFaults(Cluster, Random).Isolate(victim.Machine, (CutDirection)Random.Below(3)),
             _ => null,
         } ?? Nothing;
+    }
+
+    /// <summary>The steps of a move between durable shards take milliseconds, so that chance alone would hardly meet them.</summary>
+    private async Task UntilMoveIsRecorded(NodeSeat seat)
+    {
+        await Until(() => seat.Shards is { HasOpenMoves: true }, Second);
+        await Delay(Random.Below(OneIn(2) ? 5_000 : 60_000));
     }
 
     private Mend? Failover(Action<NodeSeat> announce, params string[] option)

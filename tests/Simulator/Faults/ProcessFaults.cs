@@ -48,6 +48,15 @@ public sealed class ProcessFaults(VirtualCluster cluster, SeededRandom random) :
     public Mend? ShardPowerFailure() =>
         AnySeat(IsPrimary) is { } primary ? CutPower(ShardOf(primary).Select(static seat => seat.Machine)) : null;
 
+    public Mend? KillShard()
+    {
+        if (AnySeat(IsPrimary) is not { } primary) return null;
+        List<NodeSeat> shard = ShardOf(primary);
+        Tell($"{string.Join(" and ", shard)} are killed");
+        shard.ForEach(static seat => seat.Process!.Kill());
+        return MendBy(Cluster.StartMissing);
+    }
+
     /// <summary>A primary whose disk is slow dies in the middle of a script, if it can while writes still wait for the disk.</summary>
     public async Task<Mend?> CrashInScript()
     {

@@ -17,10 +17,10 @@ internal sealed class VirtualClient : IStation, IScheduled, ITransport
     private long _dueAtUs;
     private long _eventAtUs = long.MaxValue;
 
-    public VirtualClient(Machine machine, VirtualLoad load, IReadOnlyList<string> seeds)
+    public VirtualClient(Machine machine, VirtualLoad load, IReadOnlyList<string> seeds, ClientRole role)
     {
         (Machine, _world, _load) = (machine, machine.World, load);
-        _client = new LoadClient(load.Workload, this, seeds, _world.ChanceOfClients.Next());
+        _client = new LoadClient(load.Workload, this, seeds, _world.ChanceOfClients.Next()) { Role = role };
         Schedule();
     }
 

@@ -20,7 +20,11 @@ public sealed class VirtualLoad(World world, Workload workload)
     /// <summary>How many times longer the pauses between requests are while the clients do not hurry.</summary>
     public int Slowdown { get; set; } = 1;
 
-    public void AddClient(Machine machine) => _clients.Add(new VirtualClient(machine, this, Seeds));
+    /// <summary>Whether the clients send at full speed.</summary>
+    public bool IsHurrying => world.NowUs < _hurryUntilUs;
+
+    public void AddClient(Machine machine, ClientRole role = ClientRole.Usual) =>
+        _clients.Add(new VirtualClient(machine, this, Seeds, role));
 
     /// <summary>Makes the clients send at full speed for a duration.</summary>
     public void Hurry(long us)

@@ -17,6 +17,9 @@ public sealed record ClusterPlan
 
     public int NodeTimeoutMs { get; init; } = 2_000;
 
+    /// <summary>cluster-durable-timeout; null unless the operator switches durability on.</summary>
+    public int? DurableTimeoutMs { get; init; }
+
     public bool FastSuspicion { get; init; } = true;
 
     public bool FullCoverage { get; init; } = true;
@@ -31,6 +34,9 @@ public sealed record ClusterPlan
     public int LatencyUs { get; init; } = 100;
 
     public int Clients { get; init; } = 3;
+
+    /// <summary>How long a client waits for a reply.</summary>
+    public long ClientTimeoutUs { get; init; } = 1_500_000;
 
     /// <summary>The features of the load that clients use more often than the others.</summary>
     public LoadFeatures Favored { get; init; }
@@ -81,7 +87,15 @@ public sealed record ClusterPlan
     /// <summary>Whether it has so few shards that replicas vote, too.</summary>
     public bool IsSmall => Primaries <= 2;
 
-    public Promise Promise => Log switch
+    public bool IsDurable => DurableTimeoutMs is not null;
+
+    /// <summary>The time after which a silent primary is replaced.</summary>
+    public int SilenceMs => DurableTimeoutMs ?? NodeTimeoutMs;
+
+    public Promise Promise => IsDurable ? Promise.Durable(Persistence) : Persistence;
+
+    /// <summary>What its persistence promises without durable shards.</summary>
+    public Promise Persistence => Log switch
     {
         AppendFsync.Always => Promise.Always,
         AppendFsync.EverySecond => Promise.EverySecond,
@@ -92,6 +106,7 @@ public sealed record ClusterPlan
         $"{Primaries} primaries with {ReplicasEach} replicas each on {Machines} machines, node timeout {NodeTimeoutMs} ms, {Promise.Name}" +
         string.Concat(new (bool Holds, string Text)[]
         {
+            (IsDurable, $"durable timeout {DurableTimeoutMs} ms"),
             (!FastSuspicion, "no fast suspicion"), (!FullCoverage, "no full coverage"), (ScriptSteps > 0, "long scripts"),
             (DisksReorder, "disks reorder"), (LoadsSlowly, "slow loading"), (Bug != InjectedBug.None, $"bug {Bug}"),
         }.Where(static each => each.Holds).Select(static each => $", {each.Text}"));
@@ -131,6 +146,31 @@ public sealed record ClusterPlan
             BusSecret = OneIn(8) ? "first secret" : null,
         };
     }
+
+    /// <summary>Draws the plan of a durable cluster.</summary>
+    public static ClusterPlan DrawDurable(SeededRandom random)
+    {
+        ClusterPlan plan = Draw(random);
+        (int machines, int primaries, int replicas) = DurableShapes[random.Below(DurableShapes.Length)];
+        return plan with
+        {
+            Machines = machines,
+            Primaries = primaries,
+            ReplicasEach = replicas,
+            NodeTimeoutMs = random.Below(8) == 0 ? 15_000 : 1_500 + random.Below(3_000),
+            DurableTimeoutMs = random.Below(4) == 0 ? 2_000 : 500 + random.Below(700),
+            ClientTimeoutUs = random.Below(2) == 0 ? 1_500_000 : 6_000_000,
+            Clients = 2 + random.Below(3),
+            ScriptSteps = random.Below(2) == 0 ? plan.ScriptSteps : 0,
+            SaveSeconds = plan.Log is null && random.Below(3) == 0 ? 0 : plan.SaveSeconds,
+        };
+    }
+
+    private static (int, int, int)[] DurableShapes { get; } =
+    [
+        (3, 3, 1), (3, 3, 1), (3, 3, 1), (3, 3, 1), (3, 3, 1), (3, 1, 2), (3, 1, 2), (3, 1, 2), (3, 1, 2), (3, 1, 2),
+        (3, 2, 1), (3, 2, 1), (4, 2, 1), (4, 2, 1), (3, 2, 2), (6, 3, 1), (4, 1, 3), (5, 1, 4), (3, 3, 0),
+    ];
 
     /// <summary>Machines, primaries, and the replicas of each. Small ones are more frequent, since they cost less.</summary>
     private static (int, int, int)[] Shapes { get; } =

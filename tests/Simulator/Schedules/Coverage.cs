@@ -21,6 +21,10 @@ public sealed class Coverage
     /// <summary>What was never reached.</summary>
     public Enum[] Missing => Array.FindAll(Expected, each => _counts[each] == 0);
 
+    /// <summary>What only durable clusters can reach, and was never reached.</summary>
+    public Enum[] MissingOfDurable =>
+        Array.FindAll(Missing, static each => each is >= Counter.DurableClusters or >= FaultKind.SwitchedDurability or LoadEvent.Uncommitted);
+
     /// <summary>The count of a <see cref="FaultKind"/>, a <see cref="Counter"/> or a <see cref="LoadEvent"/>.</summary>
     public long this[Enum what] => _counts[what];
 
@@ -36,12 +40,13 @@ public sealed class Coverage
         _counts[Counter.WritesAcknowledged] += history.AcknowledgedWrites;
         _counts[Counter.ReadsAnswered] += history.Reads;
         _counts[Counter.UnknownOutcomes] += history.UnknownOutcomes;
-        Promise promise = cluster.Plan.Promise;
+        Promise promise = cluster.Plan.Persistence;
+        if (cluster.Plan.IsDurable) _counts[Counter.DurableClusters]++;
         _counts[cluster.Plan.IsSmall ? Counter.SmallClusters : Counter.LargeClusters]++;
         _counts[promise == Promise.Always ? Counter.WithSyncAlways : promise == Promise.EverySecond ? Counter.WithSyncEverySecond
             : promise == Promise.Snapshots ? Counter.WithSnapshots : Counter.WithoutPersistence]++;
         foreach (ExcusedLoss loss in cluster.Judgment?.Losses ?? [])
-            AddLoss($"{promise.Name}, {cluster.Inspector.Excuses.NameOf(loss.Excuse)}", (1, loss.Writes, loss.Writes));
+            AddLoss($"{cluster.Plan.Promise.Name}, {cluster.Inspector.Rulings.NameOf(loss.Excuse)}", (1, loss.Writes, loss.Writes));
     }
 
     public void Add(Coverage other)

@@ -10,6 +10,7 @@ using Hexad.Migration;
 using Hexad.Options;
 using Hexad.Serving.Seam;
 using Hexad.Simulator.Checks;
+using Hexad.Simulator.Load;
 using Hexad.Simulator.Virtual;
 using Hexad.Storage;
 using Hexad.Structures;
@@ -45,6 +46,13 @@ public sealed class HexadOccupant : ClusterOccupant, IDisposable
             AutoRewriteMinBytes = plan.RewriteMinBytes,
             ClusterAllowReadsWhenDown = plan.Bug == InjectedBug.ReadAfterLease,
         };
+        if (plan.DurableTimeoutMs is { } timeoutMs)
+        {
+            options.ClusterDurableTimeoutMs = timeoutMs;
+            Invariant.That(KeyspaceEvents.TryParse([Onlooker.Events], null, default, out KeyspaceEvents events) is null);
+            options.NotifyKeyspaceEvents = events;
+        }
+
         if (plan.SaveSeconds is { } seconds)
         {
             Invariant.That(SaveRules.TryParse(seconds == 0 ? [""] : [$"{seconds}", "1"], null, default, out SaveRules rules) is null);
@@ -66,6 +74,10 @@ public sealed class HexadOccupant : ClusterOccupant, IDisposable
     public override SegmentPool Segments => _node.State.Segments;
 
     public override ClusterMachine? Cluster => _node.Cluster is { IsStarted: true } part ? part.Machine : null;
+
+    public override Durability.ShardMachine? Shards => _node.Durable?.Machine;
+
+    public override Durability.IMemberData Member => _node.Replication.Member;
 
     public override LogWatch Log { get; }
 
@@ -115,7 +127,10 @@ public sealed class HexadOccupant : ClusterOccupant, IDisposable
     }
 
     public override object? NewMark() => Cluster is not { Myself: var me } ? null
-        : new Position(_process.Name, me.ShardId, me.ConfigEpoch, State, _process.Machine.World.NowUs, IsLogged && !Replication.DiskFails);
+        : new Position(_process.Name, me.ShardId, me.ConfigEpoch, State, _process.Machine.World.NowUs, IsLogged && !Replication.DiskFails)
+        {
+            Record = Shards?.Leading,
+        };
 
     public override void Submitted(FileWork work)
     {

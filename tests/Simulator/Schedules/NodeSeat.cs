@@ -1,4 +1,5 @@
 using Hexad.Cluster;
+using Hexad.Durability;
 using Hexad.Serving.Seam;
 using Hexad.Simulator.Checks;
 using Hexad.Simulator.Virtual;
@@ -22,7 +23,7 @@ public sealed class NodeSeat(int index, Machine machine, int port)
 
     public string Name { get; } = $"n{index}";
 
-    public string Folder { get; } = $"/data/{port}";
+    public string Folder { get; set; } = $"/data/{port}";
 
     public LogWatch Log { get; } = new(machine.Disk);
 
@@ -40,6 +41,12 @@ public sealed class NodeSeat(int index, Machine machine, int port)
 
     /// <summary>Its view of the cluster; null when it does not run or has not loaded its files yet.</summary>
     public ClusterMachine? View => IsAlive ? ((ClusterOccupant)Process!.Occupant).Cluster : null;
+
+    /// <summary>Its part in durable shards; null when it does not run or has not read its records yet.</summary>
+    public ShardMachine? Shards => IsAlive ? Occupant.Shards : null;
+
+    /// <summary>What the process that was started last contains.</summary>
+    public ClusterOccupant Occupant => (ClusterOccupant)Process!.Occupant;
 
     public ReplicationStatus Replication => ((ClusterOccupant)Process!.Occupant).Replication;
 

@@ -1,9 +1,12 @@
 using System;
 using System.Collections.Generic;
 using System.Linq;
+using System.Runtime.CompilerServices;
 using System.Text;
 using Hexad.Cluster;
+using Hexad.Commands;
 using Hexad.Core;
+using Hexad.Durability;
 using Hexad.Engine;
 using Hexad.Serving;
 using Hexad.Serving.Seam;
@@ -43,6 +46,15 @@ public enum InjectedBug
 
     /// <summary>The target of a migration leaves out the first key.</summary>
     MigrationForgetsKey,
+
+    /// <summary>The primary of a durable shard does not wait for its replicas. From here on, only durable clusters have the bugs.</summary>
+    ReplyBeforeConfirmation,
+
+    /// <summary>The primary of a durable shard serves reads when its lease has ended.</summary>
+    ReadWithoutLease,
+
+    /// <summary>Keyspace notifications do not wait for the commit offset.</summary>
+    NotificationBeforeCommit,
 }
 
 /// <summary>Gives a node a bug from outside, by changing its rules, its inputs or its files.</summary>
@@ -75,19 +87,15 @@ internal sealed class Sabotage
     {
         if (_bug == InjectedBug.WriteDropped && link.Kind == LinkKind.Client) bytes = DropWrite(bytes);
         if (_bug == InjectedBug.MigrationForgetsKey && link.Kind == LinkKind.AsClient) bytes = ForgetKey(link, bytes);
+        if (_bug is InjectedBug.ReplyBeforeConfirmation or InjectedBug.ReadWithoutLease) BreakTerm();
         _node.Received(now, link, bytes);
+        if (_bug == InjectedBug.NotificationBeforeCommit) ReleaseOutput(static session => session.LastCommand?.Group == Group.PubSub);
         if (_bug == InjectedBug.AppliedTwice && link.Kind == LinkKind.Primary) ApplyAgain(link, bytes);
     }
 
     public void Pumping()
     {
-        if (_bug != InjectedBug.ReplyBeforeSync) return;
-        foreach (Link link in _process.Links)
-        {
-            if (link.Owner is not Session { IsClient: true }) continue;
-            link.Output.Release(link.Output.Written);
-            _process.Flush(link);
-        }
+        if (_bug == InjectedBug.ReplyBeforeSync) ReleaseOutput(static _ => true);
     }
 
     /// <summary>With <see cref="InjectedBug.TornConfigTrusted"/>, a torn nodes.conf is completed before the node reads it.</summary>
@@ -102,6 +110,25 @@ internal sealed class Sabotage
     }
 
     private static bool IsWrite(string[] request) => Writes.Contains(request[0], StringComparer.OrdinalIgnoreCase);
+
+    [UnsafeAccessor(UnsafeAccessorKind.Field, Name = "_term")]
+    private static extern ref ITermCommit? TermOf(ReplyGate gate);
+
+    private void BreakTerm()
+    {
+        ref ITermCommit? term = ref TermOf(_node.Serving.Commit.Gate);
+        if (term is not (null or BrokenTerm)) term = new BrokenTerm(term, _bug);
+    }
+
+    private void ReleaseOutput(Func<Session, bool> fits)
+    {
+        foreach (Link link in _process.Links)
+        {
+            if (link.Owner is not Session { IsClient: true } session || !fits(session)) continue;
+            link.Output.Release(link.Output.Written);
+            _process.Flush(link);
+        }
+    }
 
     private ReadOnlySpan<byte> DropWrite(ReadOnlySpan<byte> bytes)
     {
@@ -146,6 +173,20 @@ internal sealed class Sabotage
             if (begin >= 0 && file[begin..].IndexOf("\r\nEXEC\r\n"u8) < 0)
                 disk.Place($"{folder}/{name}", [.. file[..begin], .. file[(begin + multi.Length)..]]);
         }
+    }
+
+    /// <summary>What replies wait for in a durable shard, without the confirmations or without the lease.</summary>
+    private sealed class BrokenTerm(ITermCommit term, InjectedBug bug) : ITermCommit
+    {
+        public ReplicationOffset StreamEnd => term.StreamEnd;
+
+        public ReplicationOffset Committed => bug == InjectedBug.ReplyBeforeConfirmation ? term.StreamEnd : term.Committed;
+
+        public void Refresh() => term.Refresh();
+
+        public bool HasLease(MonotonicMs now) => term.HasLease(now) || bug == InjectedBug.ReadWithoutLease;
+
+        public ReplicationOffset RoundTrip() => term.RoundTrip();
     }
 
     /// <summary>The cluster's rules, one of them broken.</summary>

@@ -15,28 +15,32 @@ public sealed record PlannedFault(int Number, int Episode, FaultKind Kind);
 /// <summary>Everything that decides a run: the cluster, the faults, and the seed of all other choices.</summary>
 public sealed record Scenario(ulong Seed, ClusterPlan Cluster, IReadOnlyList<PlannedFault> Faults)
 {
-    private const int Episodes = 5;
+    private const int Episodes = 5, DurableEpisodes = 3;
 
     /// <summary>Other variants have the same faults and victims, but other delays and requests.</summary>
     public int Variant { get; init; }
 
     /// <summary>
     /// Draws a scenario. It uses a random third of the kinds of faults, so that these meet each other more often than in a mix of all.
+    /// One cluster in three is durable.
     /// </summary>
-    public static Scenario Draw(ulong seed)
+    public static Scenario Draw(ulong seed) => Draw(seed, isDurable: seed % 3 == 0);
+
+    /// <summary>Draws a scenario for a cluster that is durable, or not.</summary>
+    public static Scenario Draw(ulong seed, bool isDurable)
     {
         var random = new SeededRandom(seed ^ 0x5EED);
-        ClusterPlan plan = ClusterPlan.Draw(random);
+        ClusterPlan plan = isDurable ? ClusterPlan.DrawDurable(random) : ClusterPlan.Draw(random);
         FaultKind[] urn = [];
         while (urn.Length == 0)
         {
-            urn = [.. Enum.GetValues<FaultKind>().Where(_ => random.Below(3) == 0)
+            urn = [.. Enum.GetValues<FaultKind>().Where(kind => (isDurable || kind < FaultKind.SwitchedDurability) && random.Below(3) == 0)
                 .SelectMany(kind => Enumerable.Repeat(kind, FaultTable.Weight(kind, plan)))];
         }
 
-        FaultKind[] DrawEpisode(int _) =>
-            [.. Enumerable.Range(0, random.Below(6) switch { 0 => 3, < 3 => 2, _ => 1 }).Select(_ => urn[random.Below(urn.Length)])];
-        return Of(plan, [.. Enumerable.Range(0, Episodes).Select(DrawEpisode)]) with { Seed = seed };
+        int FaultCount() => random.Below(6) switch { 0 => 3, < 3 => 2, _ => 1 } + (isDurable ? random.Below(2) : 0);
+        FaultKind[] DrawEpisode(int _) => [.. Enumerable.Range(0, FaultCount()).Select(_ => urn[random.Below(urn.Length)])];
+        return Of(plan, [.. Enumerable.Range(0, isDurable ? DurableEpisodes : Episodes).Select(DrawEpisode)]) with { Seed = seed };
     }
 
     /// <summary>A scenario with these episodes.</summary>

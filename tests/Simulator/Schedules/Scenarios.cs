@@ -20,6 +20,8 @@ public static class Scenarios
     private static readonly ClusterPlan Spread = Usual with { Machines = 6 };
     private static readonly ClusterPlan OneShard = Usual with { Primaries = 1, ReplicasEach = 2 };
     private static readonly ClusterPlan TwoShards = Usual with { Machines = 4, Primaries = 2 };
+    private static readonly ClusterPlan Durable = Usual with { NodeTimeoutMs = 3_000, DurableTimeoutMs = 600, Clients = 3 };
+    private static readonly ClusterPlan DurableShard = Durable with { Primaries = 1, ReplicasEach = 2 };
 
     /// <summary>For each bug, a scenario that is clean without it and fails with it.</summary>
     public static IReadOnlyDictionary<InjectedBug, Scenario> OfBugs { get; } = new Dictionary<InjectedBug, Scenario>
@@ -40,6 +42,9 @@ public static class Scenarios
         [InjectedBug.HalfTransaction] =
             Repeat(Tries, OneShard with { Log = AppendFsync.EverySecond, Favored = LoadFeatures.Transactions }, PowerFailureEverywhere),
         [InjectedBug.MigrationForgetsKey] = Repeat(Tries, TwoShards, MigratedSlots),
+        [InjectedBug.ReplyBeforeConfirmation] = Repeat(Tries, DurableShard, IsolatePrimary),
+        [InjectedBug.ReadWithoutLease] = Repeat(Tries, DurableShard, IsolatePrimary),
+        [InjectedBug.NotificationBeforeCommit] = Repeat(Tries, DurableShard, IsolatePrimary),
     };
 
     /// <summary>Combinations of faults for which the nodes have rules of their own.</summary>
@@ -66,6 +71,7 @@ public static class Scenarios
             Repeat(4, Usual with { ScriptSteps = 2_000_000, Favored = LoadFeatures.Scripts }, KillPrimary),
         ["addresses-and-secret-change"] =
             Repeat(5, TwoShards with { HasEqualPorts = true, HasHostNames = true }, NewAddresses, ChangedSecret),
+        ["durable-replica-cannot-save"] = Repeat(4, DurableShard with { Log = AppendFsync.Always, SaveSeconds = 1 }, FullDisk),
     };
 
     /// <summary>The scenario of a regression or of a bug, without the bug; null if there is none of this name.</summary>

@@ -58,7 +58,7 @@ public sealed class Schedule
 
     private bool IsClean => Cluster.Verdict.IsClean;
 
-    private long NodeTimeoutUs => 1000L * Cluster.Plan.NodeTimeoutMs;
+    private long NodeTimeoutUs => 1000L * Cluster.Plan.SilenceMs;
 
     public ScheduleResult Run()
     {
@@ -114,7 +114,9 @@ public sealed class Schedule
 
             _coverage.Add(fault.Kind);
             mends.Add((fault, mend, pace));
-            if (wasWell && fault.Kind is FaultKind.KillPrimary or FaultKind.PowerFailure && pace.Below(3) != 0) await CheckFailover();
+            bool isChecked = Cluster.Plan.IsDurable ? pace.Below(3) == 0
+                : wasWell && fault.Kind is FaultKind.KillPrimary or FaultKind.PowerFailure && pace.Below(3) != 0;
+            if (isChecked) await (Cluster.Plan.IsDurable ? new Availability(Cluster).Check() : CheckFailover());
             else await Timeline.Delay(pace.Below(pace.Below(4) == 0 ? Second / 4 : 3 * NodeTimeoutUs));
         }
 
@@ -124,7 +126,8 @@ public sealed class Schedule
             Tell($"mending {fault.Kind}");
             await mend();
             Cluster.ActiveFaults--;
-            if (Cluster.ActiveFaults > 0) await Timeline.Delay(pace.Below(Second));
+            if (Cluster.ActiveFaults == 0) break;
+            await (Cluster.Plan.IsDurable && pace.Below(3) == 0 ? new Availability(Cluster).Check() : Timeline.Delay(pace.Below(Second)));
         }
     }
 
@@ -164,6 +167,7 @@ public sealed class Schedule
         await CloseOpenSlots();
         Cluster.Inspector.Wire.Settled();
         Cluster.Inspector.Excuses.Settled();
+        Cluster.Durable?.Settled();
         if (await Cluster.JudgeAsync() is not { } judgment) return false;
         Cluster.JudgeReplicas();
         Tell($"at rest; {judgment.LostWrites} of {judgment.AcknowledgedWrites} acknowledged writes are lost so far");
@@ -173,7 +177,7 @@ public sealed class Schedule
     private async Task<bool> Converge()
     {
         long mendedAtUs = World.NowUs;
-        string? WhyNot() => Cluster.WhyNot() ?? Cluster.WhoIsBehind(mendedAtUs);
+        string? WhyNot() => Cluster.Durable?.Tend() ?? Cluster.WhyNot() ?? Cluster.WhoIsBehind(mendedAtUs);
         bool IsAtRest()
         {
             foreach (NodeSeat seat in Cluster.Seats)

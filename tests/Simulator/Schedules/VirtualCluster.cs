@@ -26,6 +26,7 @@ public sealed class VirtualCluster
     private const long FreshMs = 10_500;
     private readonly Checker _checker;
     private readonly Machine[] _clientMachines;
+    private Onlooker? _onlooker;
     private long _stalledUntilUs;
 
     public VirtualCluster(ulong seed, ClusterPlan plan)
@@ -40,6 +41,7 @@ public sealed class VirtualCluster
         Inspector.Owners.Elected = JudgeWinner;
         Inspector.Owners.HasLogs = plan.Log is not null;
         history.Completed += Inspector.Owners.CheckConfirmed;
+        if (Inspector.Durable is { } watch) history.Completed += watch.CheckTerm;
         for (int i = 0; i < plan.Machines; i++)
         {
             Disk disk = World.AddMachine($"10.0.0.{i + 1}").Disk;
@@ -59,10 +61,12 @@ public sealed class VirtualCluster
         Load = new VirtualLoad(World, new Workload(history, new LoadOptions
         {
             PauseUs = plan.ClientPauseUs,
+            TimeoutUs = plan.ClientTimeoutUs,
             ScriptSteps = plan.ScriptSteps,
             Favored = plan.Favored,
             LargeBytes = plan.LargeBytes,
         }));
+        if (plan.IsDurable) Durable = new DurableOperator(this);
     }
 
     public ClusterPlan Plan { get; }
@@ -77,6 +81,9 @@ public sealed class VirtualCluster
     public List<NodeSeat> Seats { get; } = [];
 
     public OperatorConsole Operator { get; }
+
+    /// <summary>Null unless the cluster is durable.</summary>
+    public DurableOperator? Durable { get; }
 
     public VirtualLoad Load { get; }
 
@@ -95,7 +102,7 @@ public sealed class VirtualCluster
     public long HealBoundUs => 45 * Second + 4_000L * Plan.NodeTimeoutMs;
 
     /// <summary>How long after the loss of one primary with a replica in sync its slots must be served again, in microseconds.</summary>
-    public long FailoverBoundUs => 3 * Second + 2_000L * Plan.NodeTimeoutMs;
+    public long FailoverBoundUs => 3 * Second + 2_000L * Plan.SilenceMs;
 
     /// <summary>Where the nodes that run have a key.</summary>
     public string Places(string key) => string.Join(", ", Seats.Where(static seat => seat.IsAlive)
@@ -176,8 +183,10 @@ public sealed class VirtualCluster
             if (!Tell(Seats[i], "CLUSTER", "REPLICATE", primary.ToString())) return false;
         }
 
-        return World.RunUntil(() => IsConverged() && AllInSync(), HealBoundUs)
-            || Failed($"the new cluster did not come to rest: {WhyNot()}");
+        if (!World.RunUntil(() => IsConverged() && AllInSync(), HealBoundUs))
+            return Failed($"the new cluster did not come to rest: {WhyNot()}");
+        return Durable is null || World.Timeline.Play(() => World.Timeline.Until(() => Durable.Tend() is null, HealBoundUs, LookEveryUs))
+            || Failed($"the new cluster did not become durable: {Durable.Tend()}");
     }
 
     /// <summary>Makes clients that write and read from now on.</summary>
@@ -185,6 +194,10 @@ public sealed class VirtualCluster
     {
         SeedsChanged();
         for (int i = 0; i < Plan.Clients; i++) Load.AddClient(_clientMachines[i % _clientMachines.Length]);
+        if (Durable is null) return;
+        Load.AddClient(_clientMachines[0], ClientRole.Reader);
+        Load.AddClient(_clientMachines[1], ClientRole.Cache);
+        _onlooker = new Onlooker(_clientMachines[0], Load, Seats);
     }
 
     /// <summary>Clients know where the nodes are when they start to look for a slot.</summary>
@@ -210,11 +223,12 @@ public sealed class VirtualCluster
 
         NoteClocks();
         World.Counters.Count(Counter.Verdicts);
-        Judgment = Inspector.Excuses.Judge(slot => Owner(slot) is { } owner ? Occupant(owner).State : default);
+        _onlooker?.Audit(Owner);
+        Judgment = Inspector.Rulings.Judge(slot => Owner(slot) is { } owner ? Occupant(owner).State : default);
         foreach (Violation violation in Judgment.Violations.Take(3))
         {
             Verdict.Violated($"{violation.Kind} in {violation.Key} (slot {violation.Operations[0].Slot}): {violation.Text}" + string.Concat(
-                violation.Operations.Select(each => $"\n    {each}\n        {Inspector.Excuses.Explain(each)}")), $"{violation.Kind}");
+                violation.Operations.Select(each => $"\n    {each}\n        {Inspector.Rulings.Explain(each)}")), $"{violation.Kind}");
         }
 
         return Judgment;
@@ -268,6 +282,9 @@ public sealed class VirtualCluster
     /// <summary>Whether there is one fault at most, and no earlier one has had an effect on the network since a time.</summary>
     public bool IsUndisturbed(long sinceUs) => ActiveFaults <= 1 && _stalledUntilUs < sinceUs;
 
+    /// <summary>Whether no connection has been stalled since a time.</summary>
+    public bool FlowsSince(long sinceUs) => _stalledUntilUs < sinceUs;
+
     /// <summary>The node with this id, if its process is alive.</summary>
     public NodeSeat? Find(NodeId id) => Seats.Find(seat => seat.View?.Myself.Id == id);
 
@@ -280,7 +297,7 @@ public sealed class VirtualCluster
         foreach (NodeSeat seat in Seats)
         {
             if (!seat.IsRunning || seat.View is not { IsHealthy: true } view || view.Slots.Owner(slot) != view.Myself
-                || !view.Myself.IsPrimary) continue;
+                || !view.Myself.IsPrimary || seat.Shards is { Shard.IsNone: false, Leading: null }) continue;
             if (best is null || view.Myself.ConfigEpoch > best.View!.Myself.ConfigEpoch) best = seat;
         }
 

@@ -57,6 +57,30 @@ public enum Counter
     WritesAcknowledged,
     ReadsAnswered,
     UnknownOutcomes,
+
+    /// <summary>From here on, only durable clusters count.</summary>
+    DurableClusters,
+    Terms,
+    TermsOfTheSameNode,
+    TermsBeforeThePromise,
+    TermsWithOpenMoves,
+    InSyncAdditions,
+    InSyncRemovals,
+    RecordsWithOneCopy,
+    ShardVoterChanges,
+    ResumedLives,
+    LostLives,
+    AcceptedLosses,
+    ShardTakeovers,
+    SlotsGiven,
+    SlotsReceived,
+    MovesUndone,
+    SwitchedOn,
+    SwitchedOff,
+    AvailableInFaults,
+    NotifiedWrites,
+    ListedWrites,
+    LostUnseenWrites,
 }
 
 /// <summary>The counts of one world.</summary>

@@ -1,0 +1,169 @@
+using System;
+using System.Collections.Generic;
+using System.Linq;
+using Hexad.Durability;
+using Hexad.Histories;
+using Hexad.Simulator.Virtual;
+
+namespace Hexad.Simulator.Checks;
+
+/// <summary>
+/// Follows the decided records and the lives of durable shards. No primary may answer for a term after a later one has begun, and an
+/// in-sync member may lose its life only by a fault for which the promise lets the shard stop.
+/// </summary>
+public sealed class DurableWatch(World world, Verdict verdict, Story story, Promise promise, DurableExcuses excuses)
+{
+    private readonly Dictionary<ShardId, Shard> _shards = [];
+    private readonly Dictionary<string, Notes> _notes = [];
+    private readonly HashSet<Member> _mayBeLost = [];
+    private int _takeoverOrders;
+
+    public DurableExcuses Excuses => excuses;
+
+    /// <summary>An operator sends CLUSTER FAILOVER TAKEOVER.</summary>
+    public void Overrules() => _takeoverOrders++;
+
+    /// <summary>An operator takes a node out of its shard, or destroys its files.</summary>
+    public void Withdraws(string name) => Of(name).IsWithdrawn = true;
+
+    /// <summary>Whether a fault may have ended this life.</summary>
+    public bool MayBeLost(Member member) =>
+        _mayBeLost.Contains(member) || _notes.Values.Any(notes => notes.Member == member && notes.IsWithdrawn);
+
+    /// <summary>The cluster is at rest, and all shards are on.</summary>
+    public void Settled()
+    {
+        _takeoverOrders = 0;
+        foreach (Notes notes in _notes.Values) notes.IsWithdrawn = false;
+        excuses.Settled();
+    }
+
+    /// <summary>
+    /// An operation has got its reply. One that blocks may have found nothing long before; a takeover does not fence the old primary.
+    /// </summary>
+    public void CheckTerm(Operation operation)
+    {
+        if (!excuses.IsPromised(operation) || operation.Commands.EndsWith("(Blocking)", StringComparison.Ordinal)) return;
+        var mark = (Position)operation.Mark!;
+        if (_takeoverOrders > 0 || !_shards.TryGetValue(mark.Record!.Shard, out Shard? shard)) return;
+        Term term = mark.Record.Term;
+        if (shard.Terms.Find(later => later.Record!.Term > term && later.Record.Term.Takeovers == term.Takeovers) is { } successor
+            && successor.AtUs < mark.AtUs)
+            verdict.Violated($"{mark} had been replaced by {successor}, and answered\n    {operation}");
+    }
+
+    public void Stepped(Process process)
+    {
+        if (process.Occupant is not ClusterOccupant { Shards: { } machine, Cluster: { } cluster } occupant) return;
+        Notes notes = Of(process.Name);
+        notes.IsDiskTroubled = !process.Machine.Disk.IsWell || (notes.IsDiskTroubled && occupant.Replication.DiskFails);
+        if (machine.Leading is { } record && !ReferenceEquals(record, notes.Record)) Decided(process, notes.Record = record);
+        if (!machine.Shard.IsNone && !occupant.Member.IsLoaded) return;
+        Member member = machine.Shard.IsNone ? default : new Member(cluster.Myself.Id, occupant.Member.Life);
+        if (member != notes.Member) LifeEnded(process, notes);
+        else if (notes.Process != process && !member.Life.IsNone) world.Counters.Count(Counter.ResumedLives);
+        (notes.Member, notes.Shard, notes.Process) = (member, machine.Shard, process);
+    }
+
+    public void Ending(Process process)
+    {
+        Notes notes = Of(process.Name);
+        bool hasSaved = process.ExitCode == 0 && !notes.IsDiskTroubled;
+        Fault cause = !process.Machine.IsOn ? Fault.PowerFailure : hasSaved ? Fault.CleanRestart : Fault.ProcessRestart;
+        if (promise.LossIn(cause) == Loss.Stop) _mayBeLost.Add(notes.Member);
+    }
+
+    private Notes Of(string name)
+    {
+        if (!_notes.TryGetValue(name, out Notes? notes)) _notes.Add(name, notes = new Notes());
+        return notes;
+    }
+
+    private void LifeEnded(Process process, Notes notes)
+    {
+        if (notes.IsWithdrawn) _mayBeLost.Add(notes.Member);
+        if (_shards.GetValueOrDefault(notes.Shard)?.Newest is not { Mode: ShardMode.On } record || !record.IsInSync(notes.Member)) return;
+        if (_mayBeLost.Contains(notes.Member)) world.Counters.Count(Counter.LostLives);
+        else if (!excuses.IsSwitching && _takeoverOrders == 0)
+            verdict.Violated($"{process.Name} is in sync, and has lost its life {notes.Member.Life}, which {promise.Name} keeps");
+    }
+
+    private void Decided(Process process, ShardRecord record)
+    {
+        if (!_shards.TryGetValue(record.Shard, out Shard? shard)) _shards.Add(record.Shard, shard = new Shard(record));
+        var position = (Position)process.Occupant.NewMark()!;
+        ShardRecord before = shard.Newest;
+        if (!shard.Terms.Exists(each => each.Record!.Term == record.Term)) TermBegan(shard, position);
+        if (record.Stamp <= before.Stamp) return;
+        shard.Newest = record;
+        if (record.Mode == ShardMode.On && !shard.WasOn)
+        {
+            shard.WasOn = true;
+            excuses.Begins(Fault.OptOut, position);
+        }
+
+        Count(before, record);
+        string moves = record.Moves.IsEmpty && before.Moves.IsEmpty ? "" : $", {record.Slots.ToSet().Count} slots, {record.Moves.Length} moves";
+        story.Add($"{process.Name} has decided: {record.ModeName}, in sync {Names(record.InSync.Select(static each => each.Node))}, " +
+            $"voters {Names(record.Voters)}{moves}");
+    }
+
+    private void TermBegan(Shard shard, Position primary)
+    {
+        ShardRecord record = primary.Record!, before = shard.Newest;
+        story.Add($"a term begins: {primary}");
+        shard.Terms.Add(primary);
+        if (shard.Terms.Count == 1) return;
+        Counters counters = world.Counters;
+        counters.Count(Counter.Terms);
+        if (record.Primary == before.Primary) counters.Count(Counter.TermsOfTheSameNode);
+        if (record.Mode == ShardMode.Starting) counters.Count(Counter.TermsBeforeThePromise);
+        if (!record.Moves.IsEmpty) counters.Count(Counter.TermsWithOpenMoves);
+        long takeovers = record.Term.Takeovers - before.Term.Takeovers;
+        if (takeovers > 0 && _takeoverOrders == 0) verdict.Violated($"{primary} has taken over without an operator");
+        if (takeovers < 0 || (takeovers == 0 && _takeoverOrders < 2)) return;
+        counters.Count(Counter.ShardTakeovers);
+        excuses.Begins(Fault.Operator, primary);
+    }
+
+    private void Count(ShardRecord before, ShardRecord record)
+    {
+        Counters counters = world.Counters;
+        counters.Count(Counter.InSyncAdditions, record.InSync.Except(before.InSync).Count());
+        counters.Count(Counter.InSyncRemovals, before.InSync.Except(record.InSync).Count());
+        if (record is { Mode: ShardMode.On, InSync.Length: 1 }) counters.Count(Counter.RecordsWithOneCopy);
+        if (record.Voters.Length != before.Voters.Length) counters.Count(Counter.ShardVoterChanges);
+        if (!before.Slots.Without(record.Slots).IsEmpty) counters.Count(Counter.SlotsGiven);
+        foreach (Move move in before.Moves.Where(move => move.Target == record.Shard && record.Find(move) is null))
+            counters.Count(record.Slots.Overlaps(move.Slots) ? Counter.SlotsReceived : Counter.MovesUndone);
+    }
+
+    private string Names(IEnumerable<Core.NodeId> nodes) =>
+        string.Join(' ', nodes.Select(node => _notes.FirstOrDefault(each => each.Value.Member.Node == node).Key ?? node.ToString()[..6]));
+
+    private sealed class Shard(ShardRecord first)
+    {
+        /// <summary>The primary of each term as it began.</summary>
+        public List<Position> Terms { get; } = [];
+
+        public ShardRecord Newest { get; set; } = first with { Stamp = new Stamp(first.Term, 0) };
+
+        public bool WasOn { get; set; }
+    }
+
+    /// <summary>What a node was after its last step. It outlives the node's processes.</summary>
+    private sealed class Notes
+    {
+        public Process? Process { get; set; }
+
+        public ShardId Shard { get; set; }
+
+        public Member Member { get; set; }
+
+        public ShardRecord? Record { get; set; }
+
+        public bool IsDiskTroubled { get; set; }
+
+        public bool IsWithdrawn { get; set; }
+    }
+}

@@ -1,0 +1,128 @@
+using System.Threading.Tasks;
+using Hexad.Core;
+using Hexad.Durability;
+using Hexad.Simulator.Schedules;
+using Hexad.Simulator.Virtual;
+
+namespace Hexad.Simulator.Faults;
+
+/// <summary>What the operator of durable shards does, and sequences of faults that aim at their records.</summary>
+public sealed class DurableFaults(VirtualCluster cluster, SeededRandom random) : FaultSource(cluster, random)
+{
+    // After this time a primary replaces a voter that it does not hear.
+    private const long VoterLostUs = 30 * Second;
+
+    private DurableOperator Operator => Cluster.Durable!;
+
+    /// <summary>A shard is switched off, and usually on again. Often a node has an accident in the middle of either.</summary>
+    public async Task<Mend?> Switch()
+    {
+        if (AnySeat(Leads) is not { } primary || !Operator.TryBegin(Procedure.Upkeep)) return null;
+        Cluster.Inspector.Durable!.Excuses.SwitchesOff(primary.Name);
+        Operator.Order(primary, Counter.SwitchedOff, "CLUSTER", "DURABILITY", "OFF");
+        if (!OneIn(3) && await Until(() => primary.Shards is { Shard.IsNone: true }, Second))
+        {
+            await Delay(Random.Below(OneIn(2) ? 20_000 : 2 * Second));
+            Cluster.Load.Hurry(Second / 4);
+            Operator.Order(primary, Counter.SwitchedOn, "CLUSTER", "DURABILITY", "ON");
+            if (OneIn(2)) await Until(() => primary.Shards?.Leading is not null, Second);
+        }
+
+        await Delay(Random.Below(OneIn(2) ? 5_000 : 60_000));
+        return await Accident(OneIn(3) ? AnySeat() : primary);
+    }
+
+    /// <summary>The operator stops a primary, and lets one of its replicas take over with what it has.</summary>
+    public Mend? Takeover()
+    {
+        if (AnySeat(IsReplica) is not { } replica || !Operator.TryBegin(Procedure.Takeover)) return null;
+        if (PrimaryOf(replica) is { } primary)
+        {
+            Tell($"{primary} is killed");
+            primary.Process!.Kill();
+        }
+
+        Operator.TakeOver(replica);
+        return MendBy(Cluster.StartMissing);
+    }
+
+    /// <summary>A replica loses all its files while all is well, and joins as a new node.</summary>
+    public async Task<Mend?> ReplaceMember()
+    {
+        if (AnySeat(IsReplica) is not { } seat || PrimaryOf(seat) is not { } primary || Cluster.ActiveFaults > 1
+            || Operator.Tend() is not null || !Operator.TryBegin(Procedure.Upkeep)) return null;
+        Tell($"{seat} is killed, and starts as a new node");
+        Cluster.Inspector.Durable!.Withdraws(seat.Name);
+        Operator.Replaces(seat, seat.View!.Myself.Id, primary);
+        seat.Process!.Kill();
+        seat.Folder += "-new";
+        await Delay(Random.Below(Second));
+        Cluster.StartMissing();
+        await World.Timeline.Until(() => seat.View is not null && Operator.Introduce() is null, 5 * Second, VirtualCluster.LookEveryUs);
+        return Nothing;
+    }
+
+    /// <summary>A replica goes to another shard.</summary>
+    public Mend? MoveMember()
+    {
+        NodeSeat? replica = AnySeat(IsReplica), primary = AnySeat(seat => Leads(seat) && replica is not null && seat != PrimaryOf(replica));
+        if (replica is null || primary is null || !Operator.TryBegin(Procedure.Upkeep)) return null;
+        Cluster.Inspector.Durable!.Withdraws(replica.Name);
+        Operator.Order(replica, null, "CLUSTER", "REPLICATE", primary.View!.Myself.Id.ToString());
+        return Nothing;
+    }
+
+    /// <summary>
+    /// A replica is lost until about when it leaves the in-sync set. It comes back, and about when it enters again its primary is lost.
+    /// </summary>
+    public async Task<Mend?> ShrinkSet()
+    {
+        if (AnySeat(IsReplica) is not { } replica || PrimaryOf(replica) is not { } primary) return null;
+        NodeId id = replica.View!.Myself.Id;
+        bool IsInSync() => primary.Shards?.Leading?.LifeOf(id).IsNone == false;
+        Mend back = await Accident(replica, mayPass: false);
+        await Until(() => !IsInSync(), OneIn(4) ? NodeTimeoutUs + Random.Below(100_000) : 3 * NodeTimeoutUs);
+        Cluster.Load.Hurry(Second / 2);
+        await Delay(Random.Below(OneIn(2) ? 5_000 : Second / 2));
+        if (OneIn(2))
+        {
+            Mend lost = await Accident(primary, mayPass: false);
+            Tell($"{replica.Name} is back");
+            await back();
+            return lost;
+        }
+
+        Tell($"{replica.Name} is back");
+        await back();
+        await Until(() => OneIn(2) && (IsInSync() || replica.Shards is not null && replica.Replication.PrimaryLinkUp), 5 * Second);
+        Cluster.Load.Hurry(Second / 2);
+        await Delay(Random.Below(OneIn(2) ? 5_000 : 200_000));
+        return await Accident(primary, mayPass: false);
+    }
+
+    /// <summary>A voter is lost until its primary replaces it, and the primary has an accident about then.</summary>
+    public async Task<Mend?> LoseVoter()
+    {
+        if (AnySeat(Leads) is not { Shards.Leading: { } record } primary) return null;
+        NodeSeat? voter = AnySeat(seat => seat != primary && seat.View is { } view && record.Voters.Contains(view.Myself.Id));
+        if (voter is null || Cluster.Seats.Count <= record.Voters.Length) return null;
+        Mend back = await Accident(voter, mayPass: false);
+        await Delay(VoterLostUs - Second);
+        await Until(() => primary.Shards?.Leading?.Voters.Length != record.Voters.Length, 5 * Second);
+        await Delay(Random.Below(20_000));
+        Mend lost = await Accident(primary);
+        Tell($"{voter.Name} is back");
+        await back();
+        return lost;
+    }
+
+    private static bool Leads(NodeSeat seat) => seat.Shards is { Leading.Mode: ShardMode.On };
+
+    private async Task<Mend> Accident(NodeSeat? victim, bool mayPass = true) => victim is null ? Nothing : Random.Below(mayPass ? 4 : 3) switch
+    {
+        0 => await new ProcessFaults(Cluster, Random).Kill(victim) is null ? null : MendBy(Cluster.StartMissing),
+        1 => new ProcessFaults(Cluster, Random).Pause(victim),
+        2 => new NetworkFaults(Cluster, Random).Isolate(victim.Machine, (CutDirection)Random.Below(3), sparesClients: true),
+        _ => null,
+    } ?? Nothing;
+}

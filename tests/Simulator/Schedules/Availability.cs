@@ -1,0 +1,56 @@
+using System.Collections.Generic;
+using System.Linq;
+using System.Threading.Tasks;
+using Hexad.Durability;
+using Hexad.Simulator.Virtual;
+
+namespace Hexad.Simulator.Schedules;
+
+/// <summary>
+/// Waits in the middle of faults: a durable shard must serve if one of its in-sync members works, and has working paths to a majority of
+/// the voters. Whatever has been troubled since the beginning of the wait does not count.
+/// </summary>
+public sealed class Availability(VirtualCluster cluster)
+{
+    // TCP retries after up to eight seconds, and a candidate that has failed waits longer each time.
+    private const long MarginUs = 12_000_000;
+    private readonly long _sinceUs = cluster.World.NowUs + 1;
+    private readonly long _timeoutUs = 1000L * cluster.Plan.SilenceMs;
+    private readonly HashSet<ShardId> _served = [];
+
+    public async Task Check()
+    {
+        Timeline timeline = cluster.World.Timeline;
+
+        // Until then, a primary that is cut off need not have noticed it.
+        await timeline.Delay(_timeoutUs * 5 / 4);
+        long boundUs = (8 * _timeoutUs) + MarginUs;
+        if (await timeline.Until(() => Waiting() is null, boundUs, VirtualCluster.LookEveryUs)) return;
+        NodeSeat seat = Waiting()!;
+        cluster.Verdict.Violated($"{seat.Name} is in sync and has reached a majority of the voters for {boundUs / 1000} ms, but its " +
+            $"shard does not serve: {seat.Shards!.WhyNotServing}", nameof(Availability));
+    }
+
+    private NodeSeat? Waiting()
+    {
+        if (!cluster.Verdict.IsClean || !cluster.FlowsSince(_sinceUs) || cluster.Inspector.Durable!.Excuses.IsSwitching) return null;
+        foreach (NodeSeat seat in cluster.Seats)
+        {
+            if (!seat.IsRunning || seat.Shards is not { Leading: not null } shards) continue;
+            if (shards.Status is { CommitOffset: > 0 } status && status.CommitLagMs * 2000 < _timeoutUs && _served.Add(shards.Shard))
+                cluster.World.Counters.Count(Counter.AvailableInFaults);
+        }
+
+        return cluster.Seats.Find(seat => Works(seat) && !_served.Contains(seat.Shards!.Shard) && CanLead(seat));
+    }
+
+    private bool Works(NodeSeat seat) =>
+        seat is { IsRunning: true, ShouldRun: true, Shards: not null, Machine.Disk.IsWell: true } && seat.Process!.StalledAtUs < _sinceUs;
+
+    private bool CanLead(NodeSeat seat) =>
+        seat.Shards!.Status.Record is { Mode: ShardMode.On } record && seat.Occupant.Member.IsLoaded
+        && record.IsInSync(new Member(seat.View!.Myself.Id, seat.Occupant.Member.Life))
+        && record.HasMajority(id => cluster.Find(id) is { } voter && Works(voter)
+            && cluster.World.Network.IsCalm(seat.Machine, voter.Machine, _sinceUs)
+            && !cluster.World.Network.Rejects.Any(rule => rule.From == seat.Machine || rule.To == seat.Machine));
+}

@@ -1,0 +1,165 @@
+using System.Collections.Generic;
+using System.Linq;
+using Hexad.Cluster;
+using Hexad.Core;
+using Hexad.Durability;
+using Hexad.Simulator.Checks;
+using Hexad.Simulator.Virtual;
+
+namespace Hexad.Simulator.Schedules;
+
+/// <summary>What the operator of a durable cluster is busy with, from one rest to the next.</summary>
+public enum Procedure
+{
+    None,
+
+    /// <summary>Moves of slots and members, and switching off and on. These may overlap.</summary>
+    Upkeep,
+
+    /// <summary>A takeover that no stop has called for. It knows nothing of changes that overlap with it.</summary>
+    Takeover,
+}
+
+/// <summary>
+/// The operator of a durable cluster: switches shards on, brings new nodes into them, and accepts a loss when all members of a shard have
+/// asked for that for a second.
+/// </summary>
+public sealed class DurableOperator(VirtualCluster cluster)
+{
+    private const long Second = 1_000_000;
+    private readonly Dictionary<NodeSeat, long> _nextOrderUs = [];
+    private readonly Dictionary<ShardId, long> _stoppedAtUs = [];
+    private readonly Dictionary<NodeSeat, NodeSeat> _newcomers = [];
+    private readonly HashSet<NodeId> _retired = [];
+    private Procedure _procedure;
+    private int _unanswered;
+
+    private World World => cluster.World;
+
+    private DurableWatch Watch => cluster.Inspector.Durable!;
+
+    public bool TryBegin(Procedure procedure)
+    {
+        if (_procedure != Procedure.None && (procedure, _procedure) != (Procedure.Upkeep, Procedure.Upkeep)) return false;
+        _procedure = procedure;
+        return true;
+    }
+
+    /// <summary>Sends a command without waiting for its reply. The cluster is not at rest before that has come.</summary>
+    public void Order(NodeSeat seat, Counter? success, params string[] words)
+    {
+        _unanswered++;
+        _nextOrderUs[seat] = long.MaxValue;
+        cluster.Inspector.Story.Add($"{string.Join(' ', words)} for {seat}");
+        cluster.Operator.Send(seat.Address, reply =>
+        {
+            _unanswered--;
+            _nextOrderUs[seat] = World.NowUs + (reply is { Sign: '+' } ? Second / 10 : Second);
+            if (reply is not { Sign: '+' }) cluster.Inspector.Story.Add($"{seat.Name} answers {reply?.Text ?? "nothing"}");
+            else if (success is { } counter) World.Counters.Count(counter);
+        }, words);
+    }
+
+    public void TakeOver(NodeSeat seat)
+    {
+        Watch.Overrules();
+        Order(seat, null, "CLUSTER", "FAILOVER", "TAKEOVER");
+    }
+
+    /// <summary>A node is gone for ever, and a new one in its seat is to join the shard of <paramref name="sibling"/>.</summary>
+    public void Replaces(NodeSeat seat, NodeId retired, NodeSeat sibling)
+    {
+        _retired.Add(retired);
+        _newcomers[seat] = sibling;
+    }
+
+    /// <summary>The cluster is at rest.</summary>
+    public void Settled()
+    {
+        _procedure = Procedure.None;
+        _newcomers.Clear();
+        Watch.Settled();
+    }
+
+    /// <summary>Does what is due. Returns what keeps a shard from being on with all its members and voters; null if nothing does.</summary>
+    public string? Tend()
+    {
+        if (cluster.Seats.Find(static seat => seat.Shards is null || !seat.Occupant.HasLoaded) is { } absent)
+            return $"{absent.Name} has not started";
+        string? obstacle = Introduce();
+        foreach (IGrouping<ShardId, NodeSeat> shard in cluster.Seats.GroupBy(static seat => seat.Shards!.Shard))
+            if (!shard.Key.IsNone) AcceptLoss(shard.Key, [.. shard]);
+        foreach (NodeSeat seat in cluster.Seats)
+        {
+            string? reason = TendNode(seat);
+            obstacle ??= reason;
+        }
+
+        return obstacle ?? (_unanswered > 0 ? "a command of the operator has no reply" : null);
+    }
+
+    /// <summary>Makes the others forget retired nodes, and the newcomers join. Returns what is left of that, or null.</summary>
+    public string? Introduce()
+    {
+        string? obstacle = null;
+        foreach (NodeSeat seat in cluster.Seats)
+        {
+            if (seat.View is not { } view || NextIntroduction(seat, view) is not { } command) continue;
+            obstacle = $"{seat.Name} needs {string.Join(' ', command)}";
+            if (IsFree(seat)) Order(seat, null, command);
+        }
+
+        return obstacle;
+    }
+
+    private string[]? NextIntroduction(NodeSeat seat, ClusterMachine view)
+    {
+        if (view.Nodes.All.FirstOrDefault(node => _retired.Contains(node.Id)) is { } retired)
+            return ["CLUSTER", "FORGET", retired.Id.ToString()];
+        if (!_newcomers.TryGetValue(seat, out NodeSeat? sibling) || view.Myself.IsReplica || seat.Shards is { Shard.IsNone: false }) return null;
+        NodeSeat? primary = sibling.View?.Myself is { } me ? cluster.Find((me.Primary ?? me).Id) : null;
+        if (primary is null) return null;
+        NodeId id = primary.View!.Myself.Id;
+        return view.Nodes.Find(id) is { InHandshake: false }
+            ? ["CLUSTER", "REPLICATE", id.ToString()] : ["CLUSTER", "MEET", primary.Machine.Address, $"{primary.Port}"];
+    }
+
+    private bool IsFree(NodeSeat seat) => World.NowUs >= _nextOrderUs.GetValueOrDefault(seat);
+
+    private string? TendNode(NodeSeat seat)
+    {
+        ClusterNode me = seat.View!.Myself;
+        ShardStatus status = seat.Shards!.Status;
+        bool awaitsShard = _newcomers.ContainsKey(seat) && !me.ServesSlots;
+        if (status.State == MemberState.Off && me.IsPrimary && !awaitsShard && IsFree(seat))
+            Order(seat, Counter.SwitchedOn, "CLUSTER", "DURABILITY", "ON");
+        if (status is not { State: MemberState.Primary or MemberState.InSync, Record: { Mode: ShardMode.On } record })
+            return $"{seat.Name} is {status.StateName}, and its record {status.Record?.ModeName ?? "missing"}. {status.StopReason}";
+        if (seat.Shards.HasOpenMoves) return $"{seat.Name} has an open move";
+        if (record.Voters.Length is not (3 or 5) || record.Voters.Any(_retired.Contains)) return $"{seat.Name} lacks a voter";
+        return status.State == MemberState.Primary && record.InSync.Length != me.Replicas.Count + 1
+            ? $"{seat.Name} has {me.Replicas.Count} replicas, and {record.InSync.Length} members in sync" : null;
+    }
+
+    private void AcceptLoss(ShardId shard, NodeSeat[] members)
+    {
+        bool IsHopeless(ShardStatus status) => status.State == MemberState.Stopped
+            && status.WaitsFor.All(node => _retired.Contains(node) || cluster.Find(node)?.Shards!.Shard != shard)
+            && status.WaitsFor.All(node => _retired.Contains(node) || !status.Record!.LifeOf(node).IsNone);
+        if (!members.All(seat => seat.Shards!.Leading is null && IsHopeless(seat.Shards.Status)))
+        {
+            _stoppedAtUs.Remove(shard);
+            return;
+        }
+
+        if (_stoppedAtUs.TryAdd(shard, World.NowUs) || World.NowUs - _stoppedAtUs[shard] < Second || _unanswered > 0) return;
+        _stoppedAtUs.Remove(shard);
+        NodeSeat best = members.MaxBy(static seat => seat.Occupant.Member.Position)!;
+        ShardStatus stop = best.Shards!.Status;
+        bool hasVoters = stop.Record!.HasMajority(voter => !_retired.Contains(voter));
+        if (hasVoters && !stop.Record.InSync.All(Watch.MayBeLost))
+            cluster.Verdict.Violated($"an in-sync member has kept its data, but {best.Name} says: {stop.StopReason}");
+        World.Counters.Count(Counter.AcceptedLosses);
+        TakeOver(best);
+    }
+}
