@@ -222,6 +222,47 @@ public sealed class DurableShardTests
     }
 
     [Fact]
+    public void A_forgotten_witness_is_replaced_at_once()
+    {
+        using var scene = new DurableScene(InMemory);
+        string witness = scene.Status(0, "voters").Split(',').Except([scene.Id(0), scene.Id(3)]).Single();
+        Assert.Equal("OK", scene.Ask(0, "CLUSTER", "FORGET", witness));
+        scene.Await(() => !scene.Status(0, "voters").Contains(witness), 200_000, "it is no voter");
+        Assert.Equal("3", scene.Status(0, "voter_machines"));
+    }
+
+    [Fact]
+    public void A_primary_that_has_lost_its_voters_warns_and_gets_new_ones_with_a_takeover()
+    {
+        using var scene = new DurableScene(InMemory with { ReplicasEach = 0, Primaries = 5, Machines = 5 });
+        string[] voters = scene.Status(0, "voters").Split(',');
+        Assert.Contains("to a replica", scene.Ask(0, "CLUSTER", "FAILOVER", "TAKEOVER"));
+        scene.Kill([.. Enumerable.Range(1, 4).Where(seat => voters.Contains(scene.Id(seat)))]);
+        scene.World.RunFor(5 * Second);
+        Assert.Contains("no-majority", scene.Status(0, "warnings"));
+        Assert.Equal("OK", scene.Ask(0, "SET", Key, "1"));
+        Assert.Equal("OK", scene.Ask(0, "CLUSTER", "FAILOVER", "TAKEOVER"));
+        scene.AwaitValue("1", Second, 0);
+        scene.Await(() => scene.Status(0, "voters").Split(',').Except(voters).Count() == 2, 5 * Second, "two new voters");
+    }
+
+    [Fact]
+    public void A_member_is_ready_while_it_is_in_the_decided_set()
+    {
+        using var scene = new DurableScene(InMemory);
+        bool IsReady(int seat) => !((Engine.Node)scene[seat].Process!.Occupant.Node).Web.Readiness.LacksData;
+        Assert.True(IsReady(0) && IsReady(3));
+        scene.Kill(0, 3);
+        scene.Start(3);
+        scene.World.RunFor(5 * Second);
+        Assert.False(IsReady(3));
+        Assert.Equal("OK", scene.Ask(3, "CLUSTER", "FAILOVER", "TAKEOVER"));
+        scene.Start(0);
+        scene.AwaitStatus(3, "copies", "2", 10 * Second);
+        scene.Await(() => IsReady(0) && IsReady(3), Second, "both are ready");
+    }
+
+    [Fact]
     public void Switching_off_restores_the_cluster_file_also_of_nodes_that_were_away()
     {
         using var scene = new DurableScene(InMemory);

@@ -50,8 +50,9 @@ public sealed class ExplorationTests(ITestOutputHelper output)
         Finding finding = rule switch
         {
             >= Rule.StagedFirst => Explorer.All(new MoveWorld(terms: 1, attempts: 1, writes: 1, rule)),
-            Rule.OwnTermFirst => Explorer.Walk(new ShardWorld(Three with { Members = 2, Terms = 20, Restarts = 20 }, rule), MaxWalks),
-            Rule.OneVoter or Rule.ClaimFirst => Explorer.Walk(new ShardWorld(Five, rule), MaxWalks),
+            Rule.OwnTermFirst => Explorer.Walk(new ShardWorld(Three with { Members = 2, Changes = 0, Writes = 0, Late = 0 }, rule),
+                MaxWalks),
+            Rule.OneVoter or Rule.ClaimFirst => Explorer.Walk(new ShardWorld(Five with { Nodes = 4, Restarts = 0 }, rule), MaxWalks),
             _ => Explorer.Walk(new ShardWorld(Three, rule), MaxWalks),
         };
         output.WriteLine(finding.ToString());

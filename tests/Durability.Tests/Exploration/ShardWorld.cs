@@ -132,12 +132,15 @@ internal sealed class ShardWorld : IWorld<ShardWorld>
 
     private void ListAsVoter(List<Step<ShardWorld>> steps, int n)
     {
+        // A node seldom hears of a term that it has given up.
+        double WeightOf(Term term) => term.Node != Ids.Node(n) || _nodes[n].Tenure?.Term == term ? 1 : 0.01;
         Voter voter = _nodes[n].Voter;
         if (!voter.IsSaved) steps.Add(new("saves", n + Explorer.Disks, 2, w => w.Save(n)));
         foreach (Term term in _asked)
-            if (term > voter.Memory.Promised) steps.Add(new("promises", n, 1, w => w._nodes[n].Voter.Promise(term)));
+            if (term > voter.Memory.Promised) steps.Add(new("promises", n, WeightOf(term), w => w._nodes[n].Voter.Promise(term)));
         foreach ((ShardRecord record, _) in _records)
-            if (record.Stamp > voter.Memory.Stamp) steps.Add(new("gets a record", n, 1, w => w._nodes[n].Voter.Store(record)));
+            if (record.Stamp > voter.Memory.Stamp)
+                steps.Add(new("gets a record", n, WeightOf(record.Term), w => w._nodes[n].Voter.Store(record)));
         for (int to = 0; to < _left.Members; to++)
         {
             (Election? election, Tenure? tenure) = (_nodes[to].Election, _nodes[to].Tenure);

@@ -25,7 +25,7 @@ internal sealed class Heartbeats(Tenure tenure, Voter own, Voice voice, IShardHo
     private const int ForgetMs = 60_000;
 
     private readonly Dictionary<NodeId, Contact> _contacts = [];
-    private (Stamp Stamp, bool IsSettled, bool IsServing) _sent;
+    private (Stamp Stamp, bool IsSettled, bool IsServing, int Guests) _sent;
 
     public MonotonicMs NextAt { get; private set; }
 
@@ -61,7 +61,7 @@ internal sealed class Heartbeats(Tenure tenure, Voter own, Voice voice, IShardHo
     /// <summary>Sends heartbeats if they are due, or if there is news.</summary>
     public void Step(bool isServing)
     {
-        (Stamp, bool, bool) news = (tenure.Proposed.Stamp, tenure.IsSettled, isServing);
+        (Stamp, bool, bool, int) news = (tenure.Proposed.Stamp, tenure.IsSettled, isServing, Guests.Count);
         if ((host.Now < NextAt && _sent == news) || !MayAnnounce()) return;
         (NextAt, _sent) = (host.Now + Math.Min(IntervalMs, host.TimeoutMs / 4), news);
         foreach (NodeId node in tenure.Proposed.Nodes.Union(Replicas.Select(static peer => peer.Id)).Union(Guests)) Send(node);

@@ -208,7 +208,8 @@ internal sealed class Membership(Seat seat, Witness witness, Voice voice, ShardP
             "in-sync copies.");
         if (leadership.IsFirst)
         {
-            Invariant.That(tenure.TryStart());
+            bool isProposed = tenure.TryStart();
+            Invariant.That(isProposed);
             seat.Voter.Store(tenure.Proposed);
             return;
         }
@@ -290,7 +291,7 @@ internal sealed class Membership(Seat seat, Witness witness, Voice voice, ShardP
         _takesOver = false;
         ShardRecord old = Leadership?.Tenure.Proposed ?? Record;
         Term known = Succession?.Latest ?? old.Term;
-        bool dropsMoves = Serving is not null;
+        bool dropsMoves = Serving?.IsCurrent == true;
         if (Leadership is not null) Resign(new Resignation("an operator has asked for a takeover"));
         Wait();
         long takeovers = Math.Max(known.Takeovers, seat.Voter.Memory.Promised.Takeovers) + 1;

@@ -44,7 +44,7 @@ public sealed class ShardMachine : IShardDecisions
 
     public ShardRecord? Leading => _member?.Serving?.Tenure.Decided;
 
-    public bool IsCurrent => _member?.Serving is { } serving && serving.Beats.HasMajority(serving.Tenure.Decided!, _host.TimeoutMs / 2);
+    public bool IsCurrent => _member?.Serving?.IsCurrent == true;
 
     public string WhyNotServing => _member?.Succession?.WhyStopped() is var (reason, _)
         ? $"The durable shard has stopped. {reason}" : "The durable shard is electing a primary";
@@ -66,7 +66,7 @@ public sealed class ShardMachine : IShardDecisions
         get
         {
             int witnessOf = _file.Seats.Count(seat =>
-                seat.Shard != Shard && seat.Last is null && seat.Record?.Voters.Contains(_file.Node) == true);
+                seat.Shard != Shard && _witness.IsAlive(seat) && seat.Record!.Voters.Contains(_file.Node));
             return _member is null ? new ShardStatus(MemberState.Off, witnessOf, null)
                 : ShardStatus.Of(_member, witnessOf, _ports, _counts);
         }
@@ -157,7 +157,7 @@ public sealed class ShardMachine : IShardDecisions
     public string? Failover(FailoverKind kind)
     {
         if (_member is not { } member) return "This node is no member of a durable shard";
-        if (member.Serving is not null && (kind != FailoverKind.Takeover || !HasOpenMoves))
+        if (member.Serving is not null && (kind != FailoverKind.Takeover || (IsCurrent && !HasOpenMoves)))
             return "You should send CLUSTER FAILOVER to a replica";
         if (!_ports.Data.IsLoaded) return "This node is loading its data";
         _tickAt = default;

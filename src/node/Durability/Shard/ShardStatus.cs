@@ -53,7 +53,7 @@ public sealed record ShardStatus(MemberState State, int WitnessOf, ShardRecord? 
     /// <summary>The replicas that it has removed from the in-sync set since its start.</summary>
     public long Removals { get; init; }
 
-    /// <summary>Any of <c>one-copy</c>, <c>few-machines</c> and <c>no-persistence</c>.</summary>
+    /// <summary>Any of <c>one-copy</c>, <c>no-majority</c>, <c>few-machines</c> and <c>no-persistence</c>.</summary>
     public ImmutableArray<string> Warnings { get; init; } = [];
 
     public ImmutableArray<NodeId> WaitsFor { get; init; } = [];
@@ -111,6 +111,7 @@ public sealed record ShardStatus(MemberState State, int WitnessOf, ShardRecord? 
             Warnings =
             [
                 .. record.InSync.Length == 1 ? ["one-copy"] : (string[])[],
+                .. serving is { IsCurrent: false } ? ["no-majority"] : (string[])[],
                 .. sharesMachine || votersByMachine.Max() * 2 >= record.Voters.Length ? ["few-machines"] : (string[])[],
                 .. ports.Host.HasPersistence ? (string[])[] : ["no-persistence"],
             ],

@@ -41,10 +41,12 @@ internal sealed class VoterPolicy(Tenure tenure, Heartbeats beats, Voice voice, 
     public void Step()
     {
         ShardRecord record = tenure.Proposed;
-        if (!tenure.CanChange || (host.Now < _lookAt && _looked == record.Stamp)) return;
+        // An operator who removes nodes does not wait: a forgotten voter must be replaced before the next one goes.
+        bool isUrgent = _looked != record.Stamp || beats.Guests.Count > 0 || record.Voters.Any(voter => routing.Find(voter) is null);
+        if (!tenure.CanChange || (host.Now < _lookAt && !isUrgent)) return;
         ImmutableArray<NodeId> wanted = Choose(record.Shard, voice.Myself, routing.Peers(), record.Voters, IsLost);
         beats.Guests = [.. wanted.Except(record.Voters)];
-        (_lookAt, _looked) = (host.Now + (beats.Guests.Count > 0 ? IntervalMs / 10 : IntervalMs), record.Stamp);
+        (_lookAt, _looked) = (host.Now + IntervalMs, record.Stamp);
         NodeId added = beats.Guests.FirstOrDefault(guest => beats.Recent(guest, host.TimeoutMs / 2)?.Stamp == record.Stamp);
         NodeId removed = record.Voters.Length <= wanted.Length ? default
             : record.Voters.Except(wanted).MinBy(voter => beats.Find(voter)?.HeardAt ?? default);

@@ -96,8 +96,8 @@ internal sealed class Witness(RecordFile file, Voice voice, IShardHost host, ISh
         });
     }
 
-    // The last member of a shard without slots leaves without a decided end, and the cluster forgets it.
-    private bool IsAlive(Seat seat) =>
+    /// <summary>The last member of a shard without slots leaves without a decided end, and the cluster forgets it.</summary>
+    public bool IsAlive(Seat seat) =>
         seat is { IsLastSaved: false, Record: { } record } && (seat.Shard == file.Membership
             || (record is not { Mode: ShardMode.Off, Slots.IsEmpty: true } && record.InSync.Any(m => routing.Find(m.Node) is not null)));
 
