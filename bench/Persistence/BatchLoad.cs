@@ -20,13 +20,15 @@ internal sealed class BatchLoad(int connections, int pipeline, bool writes, bool
 
     private const int Digits = 6, Stride = 618_033, SilenceUs = 20_000_000;
     private static readonly string Value = $"$32\r\n{new string('x', 32)}\r\n";
-    private readonly string _request = writes ? $"*3\r\n$3\r\nSET\r\n$10\r\nkey:000000\r\n{Value}" : "*2\r\n$3\r\nGET\r\n$10\r\nkey:000000\r\n";
+    private readonly string _request =
+        writes ? $"*3\r\n$3\r\nSET\r\n$10\r\nkey:000000\r\n{Value}" : "*2\r\n$3\r\nGET\r\n$10\r\nkey:000000\r\n";
     private int _key;
 
-    /// <summary>Sends for a duration and at least a number of requests. Returns their number, the time, and the median of a batch.</summary>
+    /// <summary>Sends for a duration, and at least a number of requests. Returns their number, the time, and a batch's median.</summary>
     public (long Requests, double Seconds, double MedianUs) Run(int port, TimeSpan duration, long leastRequests = 0)
     {
-        byte[] batch = Batch(_request, "*3\r\n$4\r\nWAIT\r\n$1\r\n1\r\n$1\r\n0\r\n"), expected = Batch(writes ? "+OK\r\n" : Value, ":1\r\n");
+        byte[] batch = Batch(_request, "*3\r\n$4\r\nWAIT\r\n$1\r\n1\r\n$1\r\n0\r\n");
+        byte[] expected = Batch(writes ? "+OK\r\n" : Value, ":1\r\n");
         byte[] buffer = new byte[expected.Length];
         Dictionary<Socket, Line> lines = Enumerable.Range(0, connections).ToDictionary(_ => Connect(port), static _ => new Line());
         List<long> ticks = [];

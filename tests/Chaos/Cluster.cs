@@ -110,7 +110,8 @@ internal sealed class Cluster(Network network, string[] command, Settings settin
             bool Knows(Server other) => lines.Any(line => line.Length > 2 && line[1].StartsWith(other.Address + "@")
                 && line[2].Replace("myself,", "") == (primaries.Contains(other) ? "master" : "slave"));
             if (!Servers.All(Knows)) return $"{server.Address} sees\n{nodes}";
-            if (IsDurable && server.Durability("state") is not ("primary" or "in-sync") and var state) return $"{server.Address} is {state}";
+            if (IsDurable && server.Durability("state") is not ("primary" or "in-sync") and var state)
+                return $"{server.Address} is {state}";
             if (IsDurable && server.Durability("voter_machines") != $"{Network.MachineCount}") return $"{server.Address} lacks voters";
             if (primaries.Contains(server)) continue;
             bool follows = server.Field("master_link_status", "INFO", "replication") == "up"

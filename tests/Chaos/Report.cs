@@ -22,7 +22,7 @@ internal sealed record Report(string Server, bool IsJudged, int Faults, int Fail
     /// <summary>The number of keys in which a write took effect twice.</summary>
     public int Doubled { get; init; }
 
-    /// <summary>The number of keys of which a read returned old data, or a write that was lost later, and that have no other fault.</summary>
+    /// <summary>The number of keys without a lost write, of which a read returned old data, or data that was lost later.</summary>
     public int Stale { get; init; }
 
     /// <summary>The first violations of each server, and a table with a column for each.</summary>

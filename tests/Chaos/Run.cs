@@ -89,7 +89,7 @@ internal sealed class Run
             // The most that another server offers: its client takes a write for done only when WAIT has counted a replica.
             bool waitsInstead = _settings.IsDurable && !_cluster.IsDurable;
             if (waitsInstead)
-                _checker.Add(new Excuse(Fault.OptOut, "WAIT counted no replica", static each => each.IsWrite && each.ConfirmedReplicas == 0));
+                _checker.Add(new Excuse(Fault.OptOut, "WAIT returned 0", static each => each is { IsWrite: true, ConfirmedReplicas: 0 }));
             bool hasFieldExpiry = server.Call("COMMAND", "INFO", "HPEXPIRE").Elements is [{ IsNull: false }];
             return ($"{product} {version}", product == "Hexad", new Workload(_history, new LoadOptions
             {

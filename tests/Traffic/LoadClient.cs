@@ -242,8 +242,8 @@ public sealed class LoadClient(Workload workload, ITransport transport, IReadOnl
 
     private void Confirm(Reply reply)
     {
-        bool isRefused = reply.IsError
-            && (Exchange.IsRefusal(reply) || Exchange.IsUncommitted(reply) || reply.Text.Contains("with replica", StringComparison.Ordinal));
+        bool isRefused = Exchange.IsUncommitted(reply)
+            || (reply.IsError && (Exchange.IsRefusal(reply) || reply.Text.Contains("with replica", StringComparison.Ordinal)));
         int replicaCount = isRefused ? 0 : (int)reply.Number;
         _awaitsReplicas = false;
         Operation[] writes = [.. _batch.Select(static exchange => exchange.Operation)

@@ -23,7 +23,7 @@ public sealed class DurableWatch(World world, Verdict verdict, Story story, Prom
     /// <summary>An operator sends CLUSTER FAILOVER TAKEOVER.</summary>
     public void Overrules() => _takeoverOrders++;
 
-    /// <summary>An operator takes a node out of its shard, or destroys its files.</summary>
+    /// <summary>An operator takes a node out of its shard, or does something to its data or its files.</summary>
     public void Withdraws(string name) => Of(name).IsWithdrawn = true;
 
     /// <summary>Whether a fault may have ended this life.</summary>
@@ -103,7 +103,8 @@ public sealed class DurableWatch(World world, Verdict verdict, Story story, Prom
         }
 
         Count(before, record);
-        string moves = record.Moves.IsEmpty && before.Moves.IsEmpty ? "" : $", {record.Slots.ToSet().Count} slots, {record.Moves.Length} moves";
+        string moves = record.Moves.IsEmpty && before.Moves.IsEmpty ? ""
+            : $", {record.Slots.ToSet().Count} slots, {record.Moves.Length} moves";
         story.Add($"{process.Name} has decided: {record.ModeName}, in sync {Names(record.InSync.Select(static each => each.Node))}, " +
             $"voters {Names(record.Voters)}{moves}");
     }

@@ -105,7 +105,8 @@ public sealed class ViewCheck(Verdict verdict)
         IReadOnlyList<ClusterNode> all = cluster.Nodes.All;
         int count = all.Count;
         // A node can take slots, or follow a record, in the step in which a stale message comes, but not because of it.
-        bool tookSlots = cluster.Myself.Slots.Count > observer.OwnSlots || ((ClusterOccupant)process.Occupant).Shards is { Shard.IsNone: false };
+        bool tookSlots = cluster.Myself.Slots.Count > observer.OwnSlots
+            || ((ClusterOccupant)process.Occupant).Shards is { Shard.IsNone: false };
         observer.OwnSlots = cluster.Myself.Slots.Count;
         for (int i = 0; i < count; i++)
         {

@@ -1,6 +1,8 @@
+using System.Linq;
 using System.Threading.Tasks;
 using Hexad.Core;
 using Hexad.Durability;
+using Hexad.Options;
 using Hexad.Simulator.Schedules;
 using Hexad.Simulator.Virtual;
 
@@ -116,13 +118,68 @@ public sealed class DurableFaults(VirtualCluster cluster, SeededRandom random) :
         return lost;
     }
 
+    /// <summary>
+    /// The operator changes the persistence of a member for a while, or reloads its data. Often its whole shard crashes meanwhile, and the
+    /// member starts with its usual options, and with files that are out of date.
+    /// </summary>
+    public async Task<Mend?> Meddle()
+    {
+        if (AnySeat() is not { } seat) return null;
+        string appendOnly = Cluster.Plan.Log is null ? "no" : "yes", fsync = Cluster.Plan.Log == AppendFsync.Always ? "always" : "everysec";
+        string[][] commands =
+        [
+            ["CONFIG", "SET", "appendonly", "no"], ["CONFIG", "SET", "appendfsync", "no"],
+            ["CONFIG", "SET", "appendonly", "yes", "appendfsync", "always"], ["DEBUG", "RELOAD"],
+        ];
+        Cluster.Inspector.Durable!.Withdraws(seat.Name);
+        Operator.Order(seat, null, commands[Random.Below(commands.Length)]);
+        Operator.AtRest(seat, "CONFIG", "SET", "appendonly", appendOnly, "appendfsync", fsync);
+        Cluster.Load.Hurry(Second / 2);
+        await Delay(Random.Below(OneIn(2) ? 20_000 : Second));
+        if (OneIn(3)) Operator.Order(seat, null, "CONFIG", "SET", "appendonly", appendOnly, "appendfsync", fsync);
+        await Delay(Random.Below(OneIn(2) ? 20_000 : Second / 2));
+        return await Crash(seat);
+    }
+
+    /// <summary>A member is killed, and its data files are deleted. Its nodes.conf, its records and its life file stay.</summary>
+    public async Task<Mend?> DeleteData()
+    {
+        if (AnySeat() is not { } seat) return null;
+        Cluster.Inspector.Durable!.Withdraws(seat.Name);
+        Mend others = await Crash(seat);
+        Tell($"{seat} is killed, and its data files are deleted");
+        seat.Process!.Kill();
+        Disk disk = seat.Machine.Disk;
+        foreach (string folder in (string[])[seat.Folder, seat.Folder + "/appendonlydir"])
+        {
+            foreach (string name in disk.List(folder))
+                if (name == "dump.rdb" || folder != seat.Folder) disk.Delete($"{folder}/{name}");
+            disk.SyncFolder(folder);
+        }
+
+        return () => Task.WhenAll(others(), MendBy(Cluster.StartMissing)());
+    }
+
+    private async Task<Mend> Crash(NodeSeat seat)
+    {
+        NodeSeat primary = PrimaryOf(seat) ?? seat;
+        var processes = new ProcessFaults(Cluster, Random);
+        return Random.Below(4) switch
+        {
+            0 => processes.CutPower(ShardOf(primary).Select(static each => each.Machine)),
+            1 => processes.KillShard(primary),
+            2 => await Accident(primary),
+            _ => Nothing,
+        };
+    }
+
     private static bool Leads(NodeSeat seat) => seat.Shards is { Leading.Mode: ShardMode.On };
 
-    private async Task<Mend> Accident(NodeSeat? victim, bool mayPass = true) => victim is null ? Nothing : Random.Below(mayPass ? 4 : 3) switch
+    private async Task<Mend> Accident(NodeSeat? victim, bool mayPass = true) => (victim is null ? -1 : Random.Below(mayPass ? 4 : 3)) switch
     {
         0 => await new ProcessFaults(Cluster, Random).Kill(victim) is null ? null : MendBy(Cluster.StartMissing),
         1 => new ProcessFaults(Cluster, Random).Pause(victim),
-        2 => new NetworkFaults(Cluster, Random).Isolate(victim.Machine, (CutDirection)Random.Below(3), sparesClients: true),
+        2 => new NetworkFaults(Cluster, Random).Isolate(victim!.Machine, (CutDirection)Random.Below(3), sparesClients: true),
         _ => null,
     } ?? Nothing;
 }

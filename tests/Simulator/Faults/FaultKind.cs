@@ -51,4 +51,6 @@ public enum FaultKind
     KillShard,
     ShrunkSet,
     LostVoter,
+    MeddledMember,
+    DeletedData,
 }

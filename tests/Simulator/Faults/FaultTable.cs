@@ -13,10 +13,10 @@ public static class FaultTable
     {
         >= FaultKind.SwitchedDurability when !plan.IsDurable => 0,
         FaultKind.MovedSlot or FaultKind.ContestedElection or FaultKind.ChangedVoters when plan.IsDurable => 0,
-        FaultKind.SwitchedDurability or FaultKind.ShrunkSet => 4,
+        FaultKind.SwitchedDurability or FaultKind.ShrunkSet or FaultKind.MeddledMember => 4,
         FaultKind.MovedMember => plan.Primaries > 1 ? 2 : 0,
         FaultKind.ReplacedMember or FaultKind.KillShard => 2,
-        FaultKind.MigratedSlots => plan.Primaries > 1 ? 5 : 0,
+        FaultKind.MigratedSlots => plan.Primaries == 1 ? 0 : plan.IsDurable ? 10 : 5,
         FaultKind.MovedSlot => plan.Primaries > 1 ? 1 : 0,
         FaultKind.ContestedElection => plan.Primaries > 2 ? 2 : 0,
         FaultKind.LaggingReplica => plan.ReplicasEach > 1 ? 3 : 0,
@@ -84,9 +84,11 @@ public static class FaultTable
             FaultKind.SwitchedDurability => await durable.Switch(),
             FaultKind.ReplacedMember => await durable.ReplaceMember(),
             FaultKind.MovedMember => durable.MoveMember(),
-            FaultKind.KillShard => processes.KillShard(),
+            FaultKind.KillShard => processes.KillAnyShard(),
             FaultKind.ShrunkSet => await durable.ShrinkSet(),
             FaultKind.LostVoter => await durable.LoseVoter(),
+            FaultKind.MeddledMember => await durable.Meddle(),
+            FaultKind.DeletedData => await durable.DeleteData(),
             _ => throw new ArgumentOutOfRangeException(nameof(fault)),
         };
     }

@@ -48,9 +48,10 @@ public sealed class ProcessFaults(VirtualCluster cluster, SeededRandom random) :
     public Mend? ShardPowerFailure() =>
         AnySeat(IsPrimary) is { } primary ? CutPower(ShardOf(primary).Select(static seat => seat.Machine)) : null;
 
-    public Mend? KillShard()
+    public Mend? KillAnyShard() => AnySeat(IsPrimary) is { } primary ? KillShard(primary) : null;
+
+    public Mend KillShard(NodeSeat primary)
     {
-        if (AnySeat(IsPrimary) is not { } primary) return null;
         List<NodeSeat> shard = ShardOf(primary);
         Tell($"{string.Join(" and ", shard)} are killed");
         shard.ForEach(static seat => seat.Process!.Kill());
@@ -142,7 +143,7 @@ public sealed class ProcessFaults(VirtualCluster cluster, SeededRandom random) :
         if (!seat.IsAlive && seat.ShouldRun) Cluster.Start(seat);
     }
 
-    private Mend CutPower(IEnumerable<Machine> machines)
+    public Mend CutPower(IEnumerable<Machine> machines)
     {
         Machine[] running = [.. machines.Distinct().Where(static machine => machine.IsOn)];
         foreach (Machine machine in running) Tell($"{NameOf(machine)} loses power");

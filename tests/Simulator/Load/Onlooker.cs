@@ -73,7 +73,8 @@ internal sealed class Onlooker : IStation, IScheduled
                 continue;
             Free(seat, Purpose.Listening);
             var key = new Key(name, KeyModel.Register);
-            History.Invoke(new Operation(Histories.Access.Write(key, id: 1)) { Slot = slot, Commands = "SET", OptsOut = true }, _world.NowUs);
+            var write = new Operation(Histories.Access.Write(key, id: 1)) { Slot = slot, Commands = "SET", OptsOut = true };
+            History.Invoke(write, _world.NowUs);
             Ask(line, _beacons[name] = new Beacon(key, slot, _world.NowUs), "SET", name, "1");
         }
     }
@@ -108,7 +109,8 @@ internal sealed class Onlooker : IStation, IScheduled
     /// <summary>A connection that is open and awaits no reply. If there is none, one is opened for the next time.</summary>
     private Line? Free(NodeSeat seat, Purpose purpose)
     {
-        if (_lines.TryGetValue((seat, purpose), out Line? line) && line.Process == seat.Process && (line.Socket.IsOpen || line.Socket.IsDialling))
+        if (_lines.TryGetValue((seat, purpose), out Line? line) && line.Process == seat.Process
+            && (line.Socket.IsOpen || line.Socket.IsDialling))
         {
             if (line is { IsReady: true, Awaited: null }) return line;
             if (_world.NowUs - line.UsedAtUs < TimeoutUs) return null;
@@ -144,7 +146,8 @@ internal sealed class Onlooker : IStation, IScheduled
         {
             beacon.Written = mark;
             string[][] listings = [["DBSIZE"], ["KEYS", beacon.Key.Name], ["SCAN", "0", "MATCH", beacon.Key.Name, "COUNT", "100000"]];
-            if (Free(line.Seat, Purpose.Listing) is { } listing) Ask(listing, beacon, listings[_world.ChanceOfClients.Below(listings.Length)]);
+            if (Free(line.Seat, Purpose.Listing) is { } listing)
+                Ask(listing, beacon, listings[_world.ChanceOfClients.Below(listings.Length)]);
         }
         else if (beacon?.Written?.Record is { } record && mark?.Record?.Term == record.Term && mark.Record.Shard == record.Shard
             && (line.Command == "DBSIZE" || reply.Text.Contains(beacon.Key.Name, StringComparison.Ordinal)))

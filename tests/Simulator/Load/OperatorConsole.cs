@@ -14,7 +14,7 @@ public sealed class OperatorConsole(World world, Machine machine) : IStation
     public void Send(Endpoint to, Action<Reply?>? heard, params string[] words)
     {
         var call = new Call { Request = Requests.Encode(words), Heard = heard };
-        var socket = new Socket(world, this) { Tag = call };
+        var socket = new Socket(world, this) { Tag = call, KeepAliveSeconds = 10 };
         socket.Dial(to, 3000);
     }
 

@@ -31,6 +31,7 @@ public sealed class DurableOperator(VirtualCluster cluster)
     private readonly Dictionary<ShardId, long> _stoppedAtUs = [];
     private readonly Dictionary<NodeSeat, NodeSeat> _newcomers = [];
     private readonly HashSet<NodeId> _retired = [];
+    private readonly Dictionary<NodeSeat, string[]> _atRest = [];
     private Procedure _procedure;
     private int _unanswered;
 
@@ -54,11 +55,15 @@ public sealed class DurableOperator(VirtualCluster cluster)
         cluster.Operator.Send(seat.Address, reply =>
         {
             _unanswered--;
+            if (reply is { Sign: '+' } && _atRest.GetValueOrDefault(seat) == words) _atRest.Remove(seat);
             _nextOrderUs[seat] = World.NowUs + (reply is { Sign: '+' } ? Second / 10 : Second);
             if (reply is not { Sign: '+' }) cluster.Inspector.Story.Add($"{seat.Name} answers {reply?.Text ?? "nothing"}");
             else if (success is { } counter) World.Counters.Count(counter);
         }, words);
     }
+
+    /// <summary>Notes a command that a node has to accept before the cluster is at rest.</summary>
+    public void AtRest(NodeSeat seat, params string[] words) => _atRest[seat] = words;
 
     public void TakeOver(NodeSeat seat)
     {
@@ -116,7 +121,8 @@ public sealed class DurableOperator(VirtualCluster cluster)
     {
         if (view.Nodes.All.FirstOrDefault(node => _retired.Contains(node.Id)) is { } retired)
             return ["CLUSTER", "FORGET", retired.Id.ToString()];
-        if (!_newcomers.TryGetValue(seat, out NodeSeat? sibling) || view.Myself.IsReplica || seat.Shards is { Shard.IsNone: false }) return null;
+        if (!_newcomers.TryGetValue(seat, out NodeSeat? sibling) || view.Myself.IsReplica || seat.Shards is { Shard.IsNone: false })
+            return null;
         NodeSeat? primary = sibling.View?.Myself is { } me ? cluster.Find((me.Primary ?? me).Id) : null;
         if (primary is null) return null;
         NodeId id = primary.View!.Myself.Id;
@@ -130,11 +136,18 @@ public sealed class DurableOperator(VirtualCluster cluster)
     {
         ClusterNode me = seat.View!.Myself;
         ShardStatus status = seat.Shards!.Status;
+        if (_atRest.TryGetValue(seat, out string[]? command))
+        {
+            if (IsFree(seat) && _unanswered == 0) Order(seat, null, command);
+            return $"{seat.Name} needs {string.Join(' ', command)}";
+        }
+
         bool awaitsShard = _newcomers.ContainsKey(seat) && !me.ServesSlots;
         if (status.State == MemberState.Off && me.IsPrimary && !awaitsShard && IsFree(seat))
             Order(seat, Counter.SwitchedOn, "CLUSTER", "DURABILITY", "ON");
         if (status is not { State: MemberState.Primary or MemberState.InSync, Record: { Mode: ShardMode.On } record })
             return $"{seat.Name} is {status.StateName}, and its record {status.Record?.ModeName ?? "missing"}. {status.StopReason}";
+        if (cluster.Plan.Log == Options.AppendFsync.Always && !status.IsLifeStored) return $"{seat.Name} has not stored its life";
         if (seat.Shards.HasOpenMoves) return $"{seat.Name} has an open move";
         if (record.Voters.Length is not (3 or 5) || record.Voters.Any(_retired.Contains)) return $"{seat.Name} lacks a voter";
         return status.State == MemberState.Primary && record.InSync.Length != me.Replicas.Count + 1

@@ -48,7 +48,7 @@ public sealed class HexadOccupant : ClusterOccupant, IDisposable
         };
         if (plan.DurableTimeoutMs is { } timeoutMs)
         {
-            options.ClusterDurableTimeoutMs = timeoutMs;
+            (options.ClusterDurableTimeoutMs, options.EnableDebugCommand) = (timeoutMs, ProtectedAction.Yes);
             Invariant.That(KeyspaceEvents.TryParse([Onlooker.Events], null, default, out KeyspaceEvents events) is null);
             options.NotifyKeyspaceEvents = events;
         }
