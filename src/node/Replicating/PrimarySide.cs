@@ -464,7 +464,7 @@ public sealed class PrimarySide : IReplicaSessions
     {
         Backlog backlog = _replication.Backlog!;
         OutputQueue output = session.Link!.Output;
-        Invariant.That(backlog.End == _replication.Offset && replica.Position <= backlog.End && replica.Position >= backlog.KeptFrom);
+        Invariant.That(backlog.End == _replication.Offset && backlog.Keeps(replica.Position));
         while (output.Length < MaxAheadBytes && replica.Position < backlog.End)
         {
             ReadOnlySpan<byte> part = backlog.From(replica.Position);

@@ -71,6 +71,7 @@ public static class Scenarios
             Repeat(4, Usual with { ScriptSteps = 2_000_000, Favored = LoadFeatures.Scripts }, KillPrimary),
         ["addresses-and-secret-change"] =
             Repeat(5, TwoShards with { HasEqualPorts = true, HasHostNames = true }, NewAddresses, ChangedSecret),
+        ["replica-continues-just-behind-the-backlog"] = Repeat(6, OneShard with { BacklogBytes = 16 * 1024 }, StopGracefully),
         ["durable-replica-cannot-save"] = Repeat(4, DurableShard with { Log = AppendFsync.Always, SaveSeconds = 1 }, FullDisk),
     };
 
