@@ -16,6 +16,7 @@ public static class SampleConfig
     [
         ("Network", "Network and access control"), ("Process", "Process, logging and monitoring"), ("Cluster", "Cluster"),
         ("Replication", "Replication"), ("Persistence", "Persistence"), ("Memory", "Memory and data types"), ("Tls", "TLS"),
+        ("Filters", "Bloom and cuckoo filters"),
     ];
 
     public static string Write()

@@ -107,6 +107,14 @@ public sealed unsafe class SlabAllocator : IDisposable
     /// <summary>As <see cref="Allocate"/>, but cleared.</summary>
     public nint AllocateZeroed(nuint bytes)
     {
+        if (bytes > MaxSlabBytes && IsMapped(bytes))
+        {
+            // The system clears the pages when they are first used.
+            _usedBytes += LargeCharge(bytes);
+            _mallocBytes += LargeCharge(bytes);
+            return (nint)NativeMemory.AllocZeroed(bytes);
+        }
+
         nint block = Allocate(bytes);
         NativeMemory.Clear((void*)block, bytes);
         return block;

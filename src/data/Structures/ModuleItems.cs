@@ -23,6 +23,9 @@ public enum ModuleTag : byte
 
     /// <summary>In loaded values only, as their first item: the version of the encoding.</summary>
     Version = 7,
+
+    /// <summary>In snapshots only: bytes that the row of the type needs to write commands. Files do not have them.</summary>
+    Note = 8,
 }
 
 /// <summary>An item. Only the property that its tag names has a meaning.</summary>
@@ -68,6 +71,13 @@ public readonly struct ModuleWriter(ElementBuffer into)
         into.Add(bytes);
     }
 
+    /// <summary>Adds a <see cref="ModuleTag.Note"/>.</summary>
+    public void Note(ReadOnlySpan<byte> bytes)
+    {
+        into.Add((byte)ModuleTag.Note);
+        into.Add(bytes);
+    }
+
     /// <summary>Adds a number of any kind by its bits.</summary>
     public void Number(ModuleTag tag, long bits)
     {
@@ -87,6 +97,8 @@ public ref struct ModuleReader(ReadOnlySpan<byte> part)
     public ModuleItem Next()
     {
         var tag = (ModuleTag)_reader.Byte();
-        return tag is ModuleTag.String or ModuleTag.Fragment ? new(tag, 0, _reader.Bytes()) : new(tag, _reader.Int64(), default);
+        return tag is ModuleTag.String or ModuleTag.Fragment or ModuleTag.Note
+            ? new(tag, 0, _reader.Bytes())
+            : new(tag, _reader.Int64(), default);
     }
 }

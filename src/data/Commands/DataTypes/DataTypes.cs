@@ -18,6 +18,11 @@ public static class DataTypes
         new HashType(),
         new StreamType(),
         new JsonType(),
+        new BloomType(),
+        new CuckooType(),
+        new CountMinType(),
+        new TopKType(),
+        new TDigestType(),
     ];
 
     private static readonly DataType?[] ByType = [.. Enumerable.Range(0, 256).Select(i => Array.Find(_rows, row => (int)row.Type == i))];

@@ -14,6 +14,7 @@
 using System;
 using System.Buffers.Binary;
 using System.Numerics;
+using Hexad.Core;
 
 namespace Hexad.Commands;
 
@@ -66,7 +67,7 @@ internal static class HyperLogLog
     public static (int Register, int Value) PositionOf(ReadOnlySpan<byte> element)
     {
         const uint Seed = 0xADC83B19;
-        ulong hash = Murmur(element, Seed);
+        ulong hash = Murmur.Hash64(element, Seed);
         return ((int)(hash & (Registers - 1)), BitOperations.TrailingZeroCount(hash >> IndexBits | 1UL << HashBits) + 1);
     }
 
@@ -178,30 +179,6 @@ internal static class HyperLogLog
         }
         while (before != z);
         return z / 3;
-    }
-
-    // MurmurHash64A by Austin Appleby, in the public domain.
-    private static ulong Murmur(ReadOnlySpan<byte> bytes, uint seed)
-    {
-        const ulong M = 0xC6A4A7935BD1E995;
-        const int R = 47;
-        ulong hash = seed ^ (ulong)bytes.Length * M;
-        for (; bytes.Length >= 8; bytes = bytes[8..])
-        {
-            ulong argument = BinaryPrimitives.ReadUInt64LittleEndian(bytes) * M;
-            argument = (argument ^ argument >> R) * M;
-            hash = (hash ^ argument) * M;
-        }
-
-        if (!bytes.IsEmpty)
-        {
-            ulong rest = 0;
-            for (int i = bytes.Length - 1; i >= 0; i--) rest = rest << 8 | bytes[i];
-            hash = (hash ^ rest) * M;
-        }
-
-        hash = (hash ^ hash >> R) * M;
-        return hash ^ hash >> R;
     }
 }
 

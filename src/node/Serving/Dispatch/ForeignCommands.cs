@@ -16,13 +16,8 @@ public static class ForeignCommands
     [
         ("", "increx xcfgset xidmprecord xnack"),
         ("ar", "count del delrange get getrange grep info insert lastitems len mget mset next op ring scan seek set"),
-        ("bf.", "add card debug exists info insert loadchunk madd mexists reserve scandump"),
-        ("cf.", "add addnx compact count debug del exists info insert insertnx loadchunk mexists reserve scandump"),
-        ("cms.", "incrby info initbydim initbyprob merge query"),
         ("ft.", "_list aggregate aliasadd aliasdel aliasupdate alter config create cursor dictadd dictdel dictdump drop dropindex explain "
             + "explaincli hybrid info profile search spellcheck sugadd sugdel sugget suglen syndump synupdate tagvals"),
-        ("tdigest.", "add byrank byrevrank cdf create info max merge min quantile rank reset revrank trimmed_mean"),
-        ("topk.", "add count incrby info list query reserve"),
         ("ts.", "add alter create createrule decrby del deleterule get incrby info madd mget mrange mrevrange queryindex range revrange"),
     ];
 
@@ -32,6 +27,12 @@ public static class ForeignCommands
 
     /// <summary>Whether this is the name of such a command.</summary>
     public static bool Has(string name) => Names.Contains(name);
+
+    /// <summary>The feature that a command belongs to, if Hexad lacks all of it; else null.</summary>
+    public static string? FeatureOf(string name) =>
+        name.TrimStart('_').StartsWith("ft.", StringComparison.OrdinalIgnoreCase) ? "search"
+        : name.StartsWith("ts.", StringComparison.OrdinalIgnoreCase) ? "time series"
+        : null;
 
     /// <summary>Whether this is the name of such a category, without '@'.</summary>
     public static bool HasCategory(string name) => Categories.Contains(name);

@@ -88,7 +88,9 @@ internal sealed class Gatekeeper(NodeState node, ServingModule serving, CommandN
         return text.Append(Lack(Latin(call[0], 128)).TrimStart()).ToString();
     }
 
-    private static string Lack(string name) => MissingCommands.Reason(name) is { } reason ? $" ({reason})" : "";
+    private static string Lack(string name) => MissingCommands.Reason(name) is { } reason ? $" ({reason})"
+        : ForeignCommands.FeatureOf(name) is { } feature ? $" (Hexad does not support {feature})"
+        : "";
 
     private string? NoPermission(Session session, CommandRow row, in Arguments call)
     {

@@ -35,6 +35,7 @@ internal sealed class RdbModuleCodec(ModuleType row) : RdbCodec
         for (var items = new ModuleReader(part); !items.IsAtEnd;)
         {
             ModuleItem item = items.Next();
+            if (item.Tag == ModuleTag.Note) continue;
             if (item.Tag == ModuleTag.Fragment)
             {
                 (_fragments ??= new ElementBuffer()).AddRaw(item.Bytes);
