@@ -71,6 +71,9 @@ public sealed record LoadOptions
 {
     public LoadFeatures Features { get; init; } = LoadFeatures.All;
 
+    /// <summary>Whether some keys are Bloom filters, which other servers have only with a module.</summary>
+    public bool HasFilters { get; init; }
+
     /// <summary>The features that are drawn five times as often as usual.</summary>
     public LoadFeatures Favored { get; init; }
 

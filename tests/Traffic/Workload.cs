@@ -111,6 +111,7 @@ public sealed class Workload(History history, LoadOptions options)
             (3 * draw.Weight(LoadFeatures.Transactions | LoadFeatures.Scripts), () => new Ledger(this, name, Any(), Any())),
             (draw.Weight(LoadFeatures.Blocking), () => new WorkQueue(this, name)),
             (3 * draw.Weight(LoadFeatures.KeyExpiry), () => new Expiring(this, name, hash: null)),
+            (Options.HasFilters ? 6 : 0, () => new Membership(this, name)),
             (3 * draw.Weight(LoadFeatures.FieldExpiry), () => new Expiring(this, name, tag + "fields")),
         ];
         long choice = draw.Below(kinds.Sum(static kind => kind.Weight));

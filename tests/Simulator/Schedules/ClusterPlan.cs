@@ -41,6 +41,9 @@ public sealed record ClusterPlan
     /// <summary>The features of the load that clients use more often than the others.</summary>
     public LoadFeatures Favored { get; init; }
 
+    /// <summary>Whether some keys of the load are Bloom filters.</summary>
+    public bool HasFilters { get; init; }
+
     /// <summary>Longest pause between two requests of a client, in microseconds.</summary>
     public long ClientPauseUs { get; init; } = 300_000;
 

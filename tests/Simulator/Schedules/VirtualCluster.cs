@@ -64,6 +64,7 @@ public sealed class VirtualCluster
             TimeoutUs = plan.ClientTimeoutUs,
             ScriptSteps = plan.ScriptSteps,
             Favored = plan.Favored,
+            HasFilters = plan.HasFilters,
             LargeBytes = plan.LargeBytes,
         }));
         if (plan.IsDurable) Durable = new DurableOperator(this);
