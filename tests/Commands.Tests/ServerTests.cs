@@ -104,7 +104,6 @@ public sealed class ServerTests
     }
 
     [Theory]
-    [InlineData("VADD s 0", "-ERR unknown command 'VADD', with args beginning with: 's' '0' (Hexad does not support vector sets yet)\r\n")]
     [InlineData("client import-source on",
         "-ERR unknown subcommand 'import-source'. Try CLIENT HELP. (Hexad does not support this command of Valkey)\r\n")]
     [InlineData("CLIENT NOSUCH", "-ERR unknown subcommand 'NOSUCH'. Try CLIENT HELP.\r\n")]

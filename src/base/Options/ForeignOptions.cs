@@ -19,7 +19,7 @@ public static class ForeignOptions
         "min-string-size-avoid-copy-reply", "min-string-size-avoid-copy-reply-threaded", "mptcp", "prefetch-batch-max-size",
         "rdb-version-check", "rdma-bind", "rdma-completion-vector", "rdma-port", "rdma-rx-size", "repl-mptcp", "repl-rdb-channel",
         "replica-full-sync-buffer-limit", "slot-migration-max-failover-repl-bytes", "slowlog-entry-max-argc",
-        "slowlog-entry-max-string-len", "stream-idmp-duration", "stream-idmp-maxsize", "vset-force-single-threaded-execution",
+        "slowlog-entry-max-string-len", "stream-idmp-duration", "stream-idmp-maxsize",
     ];
 
     // The modules that come with Redis 8 name their options without a dot.

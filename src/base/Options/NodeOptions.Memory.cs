@@ -129,6 +129,10 @@ public sealed partial class NodeOptions
             + "representation, which uses 12 KB.")]
     public partial long HllSparseMaxBytes { get; set; }
 
+    [Option("vset-force-single-threaded-execution", false, Live = true,
+        Help = "Whether every VSIM and VADD runs in one piece. Otherwise a long one runs in slices, between which others are served.")]
+    public partial bool VectorsAtOnce { get; set; }
+
     [Option("stream-node-max-bytes", 4096L, Live = true, Unit = OptionUnit.Memory,
         Help = "Maximum size of each node of a stream, in bytes. 0 means no limit.")]
     public partial long StreamNodeMaxBytes { get; set; }

@@ -10,10 +10,10 @@ namespace Hexad.Engine.Tests.Introspection;
 public sealed class NewerValueTests
 {
     [Fact]
-    public void There_are_no_modules_and_none_can_be_loaded()
+    public void Data_types_are_listed_as_modules_and_no_other_can_be_loaded()
     {
         Conversation talk = new(new NodeOptions { EnableModuleCommand = ProtectedAction.Yes });
-        Assert.Equal("*0\r\n", talk.Call("MODULE", "LIST"));
+        Assert.Contains("$4\r\nname\r\n$9\r\nvectorset\r\n", talk.Call("MODULE", "LIST"), StringComparison.Ordinal);
         Assert.Contains("does not support modules", talk.Call("MODULE", "LOAD", "a.so"), StringComparison.Ordinal);
         Assert.Contains("does not support modules", talk.Call("MODULE", "LOADEX", "a.so"), StringComparison.Ordinal);
         Assert.Contains("no such module", talk.Call("MODULE", "UNLOAD", "a"), StringComparison.Ordinal);

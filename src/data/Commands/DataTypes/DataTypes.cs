@@ -23,6 +23,7 @@ public static class DataTypes
         new CountMinType(),
         new TopKType(),
         new TDigestType(),
+        new VectorSetType(),
     ];
 
     private static readonly DataType?[] ByType = [.. Enumerable.Range(0, 256).Select(i => Array.Find(_rows, row => (int)row.Type == i))];

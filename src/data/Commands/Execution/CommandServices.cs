@@ -46,6 +46,9 @@ public abstract class CommandServices(Databases databases, NodeOptions options, 
     /// <summary>A buffer for pending entries that XREADGROUP can claim.</summary>
     internal List<StreamPending> Claimable { get; } = [];
 
+    /// <summary>The buffers for the next search in a vector set.</summary>
+    internal VectorWork? SpareVectorWork { get; set; }
+
     /// <summary>The number of changes to the data. It decides whether a command is propagated, and when to save.</summary>
     public long Changes { get; set; }
 

@@ -11,9 +11,6 @@ public static class MissingCommands
 {
     private static readonly (string Reason, string[] Names)[] Features =
     [
-        ("Hexad does not support vector sets yet",
-            ["vadd", "vcard", "vdim", "vemb", "vgetattr", "vinfo", "vismember", "vlinks", "vrandmember", "vrange", "vrem", "vsetattr",
-                "vsim"]),
         ("Hexad does not support this command of Valkey", ["client|import-source"]),
     ];
 
