@@ -90,10 +90,11 @@ internal sealed class Run
             bool waitsInstead = _settings.IsDurable && !_cluster.IsDurable;
             if (waitsInstead)
                 _checker.Add(new Excuse(Fault.OptOut, "WAIT returned 0", static each => each is { IsWrite: true, ConfirmedReplicas: 0 }));
-            bool hasFieldExpiry = server.Call("COMMAND", "INFO", "HPEXPIRE").Elements is [{ IsNull: false }];
+            LoadFeatures Lacked(string command, LoadFeatures feature) =>
+                server.Call("COMMAND", "INFO", command).Elements is [{ IsNull: false }] ? LoadFeatures.None : feature;
             return ($"{product} {version}", product == "Hexad", new Workload(_history, new LoadOptions
             {
-                Features = hasFieldExpiry ? LoadFeatures.All : LoadFeatures.All & ~LoadFeatures.FieldExpiry,
+                Features = LoadFeatures.All & ~Lacked("HPEXPIRE", LoadFeatures.FieldExpiry) & ~Lacked("VRANGE", LoadFeatures.VectorSets),
 
                 // The mean pause is half of this, and with pipelines a client does about two operations between pauses.
                 PauseUs = 4_000_000L * ClientCount / _settings.Rate,

@@ -22,7 +22,8 @@ public enum LoadFeatures
     /// <summary>Lists, sets, hashes, sorted sets and streams.</summary>
     Collections = 128,
     LargeValues = 256,
-    All = 511,
+    VectorSets = 512,
+    All = 1023,
 }
 
 /// <summary>What a client does.</summary>

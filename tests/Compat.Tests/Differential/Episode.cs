@@ -28,6 +28,7 @@ internal sealed class Episode
 {
     private const int Length = 300;
     private const int DamagePercent = 25;
+    private const int VectorEpisodeEvery = 20;
 
     private static readonly string[] Scripts =
     [
@@ -43,6 +44,7 @@ internal sealed class Episode
     private readonly SeededRandom _random;
     private readonly Reference _reference;
     private readonly CallGenerator _calls;
+    private readonly VectorCalls? _vectors;
     private readonly HashSet<string> _keys;
     private readonly Call[] _reset;
 
@@ -57,14 +59,16 @@ internal sealed class Episode
 
         // With extreme values, Hexad follows Redis where Valkey disagrees.
         _calls = new CallGenerator(_random, reference == Reference.Valkey ? settings with { ExtremePercent = 0 } : settings);
+        if (reference == Reference.Redis && seed % VectorEpisodeEvery == 0) _vectors = new VectorCalls(_random);
         _keys = [.. _calls.Keys];
         _reset = [new("RESET"), new("HELLO", _random.Pick("2", "3"))];
         Steps.Add(Start(_random.Pick("3", "8", "128"), _random.Pick("EAmn", "EAmn", "KA"), _reset));
         bool hasServerCalls = _random.Percent(reference == Reference.Redis ? 25 : 60);
         while (Steps.Count < Length) Steps.Add(hasServerCalls && _random.Percent(50) ? ServerStep() : DataStep());
 
-        // A digest contains the digits of scores, and in Valkey the expirations of fields in another way.
+        // A digest contains the digits of scores, vector sets, and in Valkey the expirations of fields in another way.
         bool hasDigest = reference != Reference.Valkey && !families.Contains(Group.Geo) && !families.Contains(Group.SortedSet);
+        hasDigest &= _vectors is null;
         foreach (string key in _keys) Steps.Add([.. Contents(key, hasDigest)]);
         if (hasDigest) Steps.Add([Call.Of("DEBUG DIGEST")]);
     }
@@ -101,7 +105,9 @@ internal sealed class Episode
 
     private Call[] Transaction(Call[] calls)
     {
-        Call[] watch = _random.Percent(20) ? [new("WATCH", calls[0].At(1)), DataCall(call => !MayBlock(call) && !call.Is("SPOP"))] : [];
+        Call[] watch = _random.Percent(20) && _vectors is null
+            ? [new("WATCH", calls[0].At(1)), DataCall(call => !MayBlock(call) && !call.Is("SPOP"))]
+            : [];
 
         // What follows a random pop would see which members are left.
         Call[] queued = [.. calls.SelectMany(call => call.Is("SPOP") ? [call, new Call("DEL", call.At(1))] : (Call[])[call])];
@@ -111,7 +117,7 @@ internal sealed class Episode
     private Call Scripted(Call call)
     {
         // A map of RESP3 becomes a Lua table, which has no order.
-        string script = _random.Pick(call.Is("XINFO", "XREAD", "XREADGROUP", "LCS") ? Scripts[..2] : Scripts);
+        string script = _random.Pick(call.Is("XINFO", "XREAD", "XREADGROUP", "LCS", "VSIM", "VINFO") ? Scripts[..2] : Scripts);
         return new([_random.Pick("EVAL", "EVAL", "EVAL", "EVAL_RO"), script, "0", .. call.Arguments]) { Inner = [call] };
     }
 
@@ -130,10 +136,10 @@ internal sealed class Episode
         while (true)
         {
             CommandRow command = _calls.NextCommand();
-            Call call = new(_calls.Next(command));
+            Call call = new(_vectors?.Next() ?? _calls.Next(command));
             if (_reference == Reference.Valkey && !ValkeyCalls.IsOnlyInValkey(call) && !ValkeyCalls.BuildsData(call)) continue;
             if (_reference != Reference.Valkey && _random.Percent(DamagePercent))
-                call = new Call(_random.Damage(call.Arguments, _calls.Next(command))) { IsDamaged = true };
+                call = new Call(_random.Damage(call.Arguments, _vectors?.Next() ?? _calls.Next(command))) { IsDamaged = true };
             if (IsComparable(call) && isWanted?.Invoke(call) != false) return call;
         }
     }

@@ -63,6 +63,10 @@ internal static class KnownDifferences
         new("XREADGROUP CLAIM with several streams",
             "XGROUP CREATE k g 0 MKSTREAM; XADD k 1 f v; XREADGROUP GROUP g c CLAIM 0 STREAMS k k 0 >",
             call => call.Is("XREADGROUP") && call.Has("CLAIM") && call.Arguments.SkipWhile(a => a != "STREAMS").Count() > 3),
+        new("Errors that name a command of vector sets", "VCARD", call => call.Arguments.Any(VectorReplies.IsCommand))
+        {
+            Rest = (real, ours) => (VectorReplies.WithLowerCaseCommand(real), ours),
+        },
         new("`string.dump` in scripts", "EVAL return(type(string.dump)) 0", call => call.Arguments.Any(a => a.Contains("string.dump"))),
         new("CLIENT REPLY in a transaction", "MULTI; CLIENT REPLY ON; EXEC",
             call => call.Is("EXEC") && call.Inner.Any(c => c.Is("CLIENT REPLY"))),

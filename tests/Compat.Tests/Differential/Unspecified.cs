@@ -22,6 +22,9 @@ internal static class Unspecified
         || (call.Is("MSETEX") && call.After("EXAT", "PXAT").Any(time => time.Length < 10))
         || (call.Has("BYPOLYGON") && call.Has("ANY"))
 
+        // A search with few candidates depends on the levels that the server has drawn.
+        || (call.Is("VADD", "VSIM") && call.After("EF", "FILTER-EF").Any(width => width is "1" or "2"))
+
         // Ranges of names are defined only while all scores are equal.
         || (call.IsDamaged && call.Is("ZADD", "ZRANGESTORE") && call.Has("lex"))
 
@@ -46,10 +49,11 @@ internal static class Unspecified
             return reply with { Items = isWhole ? [cursor, found.Sorted(group)] : [cursor.Shape(), found with { Items = [] }] };
         }
 
+        if (call.Is("VSIM", "VLINKS", "VINFO") && reply.Items.Length > 0) return VectorReplies.Defined(call, reply);
         if (call.Is("XREADGROUP") && call.Has("CLAIM")) return ByEntryId(reply);
         if (call.Is("CLIENT LIST", "CLIENT INFO") && !reply.IsError) return reply with { Text = $"{reply.Text.Count(c => c == '\n')}" };
         return call.Is("SPOP", "SRANDMEMBER", "HRANDFIELD", "ZRANDMEMBER", "RANDOMKEY", "CLIENT ID", "ACL GENPASS", "TIME", "LASTSAVE",
-            "CLUSTER MYID", "CLUSTER MYSHARDID", "CLUSTER NODES") ? reply.Shape() : reply;
+            "CLUSTER MYID", "CLUSTER MYSHARDID", "CLUSTER NODES", "VRANDMEMBER") ? reply.Shape() : reply;
     }
 
     /// <summary>The part of the notifications of a step that is defined. SORT looks up its patterns in the order of a set.</summary>

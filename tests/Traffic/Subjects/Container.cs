@@ -31,6 +31,10 @@ internal sealed record Container(string Name, KeyModel Model, Func<string, long,
         static key => ["XRANGE", key, "-", "+"],
         static reply => [.. reply.Elements.Select(static entry => Values.Decode(entry.Tuple(2)[1].Tuple(2)[1]))]);
 
+    public static Container VectorSet { get; } = new("vectorset", KeyModel.Set,
+        static (key, id, value) => ["VADD", key, "VALUES", "3", $"{id % 7}", $"{id % 11}", "1", value], AddedOnce,
+        static key => ["VRANGE", key, "-", "+"], PlainIds);
+
     public static Container[] All { get; } =
     [
         Text, List, Stream,

@@ -60,8 +60,14 @@ internal static partial class ObservedState
         "+hash" => "hash " + Hash(client, key),
         "+ReJSON-RL" => "json " + client.Call("JSON.GET", key),
         "+stream" => "stream " + NodeLocal().Replace(client.Call("XINFO", "STREAM", key, "FULL", "COUNT", "0"), "$1"),
+        "+vectorset" => "vectorset " + VectorSet(client, key),
         var other => throw new InvalidOperationException($"There is no way to read '{key}': {other}"),
     };
+
+    // With the links: every node builds the same graph.
+    private static string VectorSet(NetClient client, string key) => string.Concat(Sorted(client.Call("VRANGE", key, "-", "+"))
+        .Select(name => name + client.Call("VEMB", key, name, "RAW") + client.Call("VGETATTR", key, name)
+            + client.Call("VLINKS", key, name)));
 
     private static string Hash(NetClient client, string key)
     {
