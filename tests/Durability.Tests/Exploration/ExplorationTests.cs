@@ -50,8 +50,8 @@ public sealed class ExplorationTests(ITestOutputHelper output)
         Finding finding = rule switch
         {
             >= Rule.StagedFirst => Explorer.All(new MoveWorld(terms: 1, attempts: 1, writes: 1, rule)),
-            Rule.OwnTermFirst => Explorer.Walk(new ShardWorld(Three with { Members = 2, Changes = 0, Writes = 0, Late = 0 }, rule),
-                MaxWalks),
+            Rule.OwnTermFirst => Explorer.Walk(Explorer.After(new ShardWorld(Three, rule),
+                "1 stands, 0 promises, 10 saves, 0 answers, 2 promises, 12 saves, 2 answers, 1 claims, 1 restarts"), MaxWalks),
             Rule.OneVoter or Rule.ClaimFirst => Explorer.Walk(new ShardWorld(Five with { Nodes = 4, Restarts = 0 }, rule), MaxWalks),
             _ => Explorer.Walk(new ShardWorld(Three, rule), MaxWalks),
         };

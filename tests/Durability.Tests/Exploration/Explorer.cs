@@ -90,6 +90,21 @@ internal static class Explorer
         return new Finding(null, walks);
     }
 
+    /// <summary>Takes the steps of a trace, to search from a state that walks seldom reach.</summary>
+    public static TWorld After<TWorld>(TWorld world, string trace)
+        where TWorld : IWorld<TWorld>
+    {
+        foreach (string name in trace.Split(", "))
+        {
+            var steps = new List<Step<TWorld>>();
+            world.ListSteps(steps);
+            steps.First(step => $"{step.Node} {step.Name}" == name).Apply(world);
+            world.Check();
+        }
+
+        return world;
+    }
+
     private static Finding Found(string violation, long count, Path last)
     {
         var names = new Stack<string>();
