@@ -104,8 +104,6 @@ public sealed class ServerTests
     }
 
     [Theory]
-    [InlineData("client import-source on",
-        "-ERR unknown subcommand 'import-source'. Try CLIENT HELP. (Hexad does not support this command of Valkey)\r\n")]
     [InlineData("CLIENT NOSUCH", "-ERR unknown subcommand 'NOSUCH'. Try CLIENT HELP.\r\n")]
     public void A_command_that_only_other_servers_have_says_what_is_missing(string command, string error) =>
         Assert.Equal(error, _client.Run(command));

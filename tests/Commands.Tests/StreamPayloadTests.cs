@@ -30,7 +30,7 @@ public class StreamPayloadTests
             Assert.Contains(key.GetProperty("digest_value").GetString()!, client.Run("DEBUG DIGEST-VALUE s"));
             var told = new StringBuilder();
             Write(told, key.GetProperty("xinfo_full"));
-            string info = client.Run("XINFO STREAM s FULL COUNT 0");
+            string info = WithoutFieldsOfRedis88(client.Run("XINFO STREAM s FULL COUNT 0"));
             Assert.Equal(told.ToString(), isOurForm ? WithoutActiveTime(info) : info);
             client.Run("CONFIG SET rdbcompression no");
             string ours = Body(client.Run("DUMP s"));
@@ -126,6 +126,12 @@ public class StreamPayloadTests
     }
 
     // Redis 7.0 does not store when a consumer was active.
+    private static string WithoutFieldsOfRedis88(string info)
+    {
+        info = System.Text.RegularExpressions.Regex.Replace(info, @"\$\d+\r\n((idmp|pids|iids)-\w+|nacked-count)\r\n:\d+\r\n", "");
+        return "*18" + info["*30".Length..].Replace("*16\r\n$4\r\nname", "*14\r\n$4\r\nname", StringComparison.Ordinal);
+    }
+
     private static string WithoutActiveTime(string info) =>
         System.Text.RegularExpressions.Regex.Replace(info,
             @"\*10(\r\n\$4\r\nname\r\n\$\d+\r\n[^\r]*\r\n\$9\r\nseen-time\r\n:-?\d+\r\n)\$11\r\nactive-time\r\n:-?\d+\r\n", "*8$1");

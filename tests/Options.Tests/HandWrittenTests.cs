@@ -21,9 +21,9 @@ public sealed class HandWrittenTests
     [InlineData("repl-diskless-load", "flush-before-load", "flush-before-load", null)]
     [InlineData("cluster-slot-stats-enabled", "net CPU", "cpu net", null)]
     [InlineData("cluster-slot-stats-enabled", "net cpu mem", "yes", null)]
-    [InlineData("maxmemory-policy", "allkeys-lrm", "allkeys-lrm", "evicts like allkeys-lru")]
-    [InlineData("maxmemory-policy", "volatile-lrm", "volatile-lrm", "evicts like volatile-lru")]
-    [InlineData("notify-keyspace-events", "VocKEA", "AKEocV", "'ocV' have no effect")]
+    [InlineData("maxmemory-policy", "allkeys-lrm", "allkeys-lrm", null)]
+    [InlineData("maxmemory-policy", "volatile-lrm", "volatile-lrm", null)]
+    [InlineData("notify-keyspace-events", "VocKEA", "AocKEV", null)]
     [InlineData("io-threads", "256", "256", "has no effect")]
     [InlineData("locale-collate", "de_DE.UTF-8", "de_DE.UTF-8", "has no effect")]
     public void A_value_of_a_newer_server_works_or_causes_a_warning(string name, string value, string shown, string? warning)

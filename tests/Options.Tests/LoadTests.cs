@@ -64,7 +64,8 @@ public sealed class LoadTests
             if (lines.StartsWith("rename-command", StringComparison.Ordinal))
                 continue; // needs the table of commands, see below
             Assert.True(error is not null, lines);
-            Assert.Equal(expected, error.Replace("(in /etc/main.conf)\n", "", StringComparison.Ordinal).Trim('\n'));
+            Assert.Equal(expected.Replace("KEtmdn", "KEtmdnocaSTIV", StringComparison.Ordinal),
+                error.Replace("(in /etc/main.conf)\n", "", StringComparison.Ordinal).Trim('\n'));
             compared++;
         }
 
@@ -201,9 +202,9 @@ public sealed class LoadTests
     [Fact]
     public void Options_of_newer_servers_are_accepted()
     {
-        ConfigLoader loader = Load("server-cpulist 0\navailability-zone north");
+        ConfigLoader loader = Load("server-cpulist 0\nrepl-mptcp yes");
         Assert.Equal("0", loader.Options.ServerCpuList);
-        Assert.Equal("Option 'availability-zone' has no effect in Hexad.", Assert.Single(loader.Warnings));
+        Assert.Equal("Option 'repl-mptcp' has no effect in Hexad.", Assert.Single(loader.Warnings));
     }
 
     [Fact]

@@ -27,20 +27,12 @@ public sealed class NewerServersTests
     ];
 
     [Fact]
-    public void Streams_are_read_without_the_data_for_deduplication()
+    public void Streams_are_read_with_their_producers_and_released_entries()
     {
-        string expected = Parts(Stream3, [.. Stream, .. Group, .. Group], 12);
-        Assert.Equal(expected, Parts(Stream4, [.. Stream, .. Group, .. Group, .. Deduplication], 13));
-        Assert.Equal(expected, Parts(Stream4, [.. Stream, .. Group, .. Group, 50, 50, 0, 0, 0], 13));
-        Assert.Equal(expected, Parts(Stream5, [.. Stream, .. Group, 0, .. Group, 0, .. Deduplication], 14));
-    }
-
-    [Fact]
-    public void A_stream_with_pending_entries_that_no_consumer_owns_is_refused()
-    {
-        byte[] payload = Payload(Stream5, [.. Stream, .. Group, 0, .. Group, 1, .. new byte[16], .. Deduplication], 14);
-        Assert.Equal(PayloadFault.BadFormat, Payloads.Read(payload, true, new RdbBatch(), out string why));
-        Assert.Equal("Pending entries that no consumer owns (XNACK) are not supported.", why);
+        string withProducers = Parts(Stream4, [.. Stream, .. Group, .. Group, .. Deduplication], 13);
+        Assert.NotEqual(Parts(Stream3, [.. Stream, .. Group, .. Group], 12), withProducers);
+        Assert.Equal(withProducers, Parts(Stream5, [.. Stream, .. Group, 0, .. Group, 0, .. Deduplication], 14));
+        Assert.NotEqual(withProducers, Parts(Stream5, [.. Stream, .. Group, 0, .. Group, 1, .. new byte[16], .. Deduplication], 14));
     }
 
     [Fact]
@@ -83,7 +75,6 @@ public sealed class NewerServersTests
     }
 
     [Theory]
-    [InlineData("REDIS0015", 28, "Key 'k' in database 0 has a value of type array (RDB type 28, version 15), which Hexad does not support")]
     [InlineData("REDIS0017", 35, "Key 'k' in database 0 has a value of type set with expiring members (RDB type 35, version 17), which " +
         "Hexad does not support")]
     [InlineData("VALKEY081", 23, "Key 'k' in database 0 has a value of type path hash (RDB type 23, version 81 of Valkey), which Hexad " +

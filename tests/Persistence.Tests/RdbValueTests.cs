@@ -10,6 +10,7 @@ using Hexad.Memory;
 using Hexad.Persistence.Rdb;
 using Hexad.Structures;
 using Xunit;
+using JsonDocument = System.Text.Json.JsonDocument;
 
 namespace Hexad.Persistence.Tests;
 

@@ -24,6 +24,7 @@ internal sealed class ArgumentValues(SeededRandom random, CallSettings settings)
         [Group.Hash] = ["h1", "h2"],
         [Group.Geo] = ["m1", "m1", "m2"],
         [Group.Stream] = ["x1", "x2"],
+        [Group.Array] = ["a1", "a2"],
     };
 
     private static readonly string[] Members = ["a", "b", "c", "d", "e", "1", "2", "3", "-7", "300"];
@@ -34,6 +35,15 @@ internal sealed class ArgumentValues(SeededRandom random, CallSettings settings)
 
     private static readonly string[] OddIntegers =
         ["0", "-1", "2147483648", "4294967296", "9223372036854775807", "-9223372036854775807", "-9223372036854775808"];
+
+    private static readonly string[] Elements = ["Hello", "1.0", "2.675", "0.1", "-1e-7", "123456789012", "-0.0", "1e30"];
+    private static readonly string[] OddIndexes = ["-1", "+3", "4294967296", "18446744073709551614", "18446744073709551615"];
+
+    private static readonly string[] Expressions =
+    [
+        "^h", "l{2}o$", "^-?[0-9]+$", "(x|12)+", "\\d\\.\\d", "^$", "[^[:alpha:]]{2,}", "\\bw", "(?i)^HEL", "e.*?o,",
+        "(", "a{2,1}", "(l)\\1",
+    ];
 
     // Those of "x", "12" and "hello".
     private static readonly string[] Digests = ["eaf06c6480b2cd11", "7ecd2e572c949f74", "9555E8555C62DCFD"];
@@ -79,6 +89,10 @@ internal sealed class ArgumentValues(SeededRandom random, CallSettings settings)
     private string? OfFamily(CallOutline call, string name) => (call.Row.Group, name) switch
     {
         (Group.Stream, _) => OfStream(call, name),
+        (Group.Array, _) => OfArray(call, name),
+        (Group.String, "float") => IsExtreme ? random.Pick(OddFloats) : random.Pick("1", "0.1", "-3.5", "1e2"),
+        (Group.String, "lowerbound" or "upperbound") when call.Has("BYFLOAT") => Score(),
+        (Group.String, "integer" or "lowerbound" or "upperbound") => Number(name == "upperbound" ? 0 : -8, name == "lowerbound" ? 4 : 16),
         (Group.SortedSet, "min" or "max" or "start" or "stop") when IsByName(call) =>
             random.Pick("-", "+", "[a", "(a", "[c", "(d", "[2", "["),
         (Group.SortedSet, "min" or "max" or "start" or "stop") when call.Has("BYSCORE") || call.Row.Name.EndsWith("score")
@@ -100,10 +114,26 @@ internal sealed class ArgumentValues(SeededRandom random, CallSettings settings)
         _ => null,
     };
 
+    private string? OfArray(CallOutline call, string name) => name switch
+    {
+        "start" or "end" when call.Row.Name == "argrep" && random.Percent(60) => random.Percent(15) == (name == "end") ? "-" : "+",
+        "index" or "start" or "end" => IsExtreme ? random.Pick(OddIndexes) : random.Percent(10) ? Plain(250, 260) : Plain(0, 12),
+        "size" or "count" or "limit" => Number(0, 9),
+        "value" when random.Percent(40) => random.Pick(Elements),
+        "string" => random.Pick("x", "hello", "HELLO", "12", "l", "2", ""),
+        "pattern" when call.Has("RE") => random.Pick(Expressions),
+        _ => null,
+    };
+
     private string? OfStream(CallOutline call, string name) => name switch
     {
         "group" => random.Pick("g", "g", "g2"),
         "consumer" => random.Pick("c1", "c2", "c3"),
+        "pid" => random.Pick("p", "p", "q"),
+        "iid" => Plain(0, 6),
+        "idmp-duration" => IsExtreme ? random.Pick(OddIntegers) : random.Pick("5000", "86400"),
+        "idmp-maxsize" => Number(1, 4),
+        "id" when (call.Has("IDMP") || call.Has("IDMPAUTO")) && random.Percent(90) => "*",
         "id" when call.Row.Name == "xadd" => _ids.New(_keysOfCall[0]),
         "id" when call.Row.Name == "xreadgroup" => random.Percent(75) ? ">" : random.Pick("0", RecentId()),
         "id" when call.Row.Name == "xread" => random.Pick("0", "$", "+", RecentId(), RecentId()),
@@ -111,7 +141,7 @@ internal sealed class ArgumentValues(SeededRandom random, CallSettings settings)
         "last-id" => random.Percent(70) ? _ids.New(_keysOfCall[0]).Replace("*", "0") : RecentId(),
         "threshold" when call.Has("MAXLEN") => Number(2, 20),
         "threshold" => _ids.Old(_keysOfCall[0]),
-        "id" or "lastid" or "max-deleted-id" => RecentId(),
+        "id" or "stream-id" or "lastid" or "max-deleted-id" => RecentId(),
         "start" => random.Pick("-", "-", RecentId(), "(" + RecentId()),
         "end" => random.Pick("+", "+", RecentId(), "(" + RecentId()),
         "entriesread" or "entries-added" => Number(0, 40),
@@ -148,7 +178,7 @@ internal sealed class ArgumentValues(SeededRandom random, CallSettings settings)
         "db" or "destination-db" or "index1" or "index2" => IsExtreme ? random.Pick("16", "-1", "4294967296") : Plain(0, 1),
         "pattern" => random.Pick("*", "?", "[a-c]*", "*1", "[^a]", "a", "\\a", ""),
         "by-pattern" or "get-pattern" => random.Pick("#", "nosort", settings.KeyPrefix + "s*", settings.KeyPrefix + "h*->a"),
-        "type" => random.Pick("string", "list", "set", "zset", "hash", "stream", "STRING"),
+        "type" => random.Pick("string", "list", "set", "zset", "hash", "stream", "array", "STRING"),
         "serialized-value" => random.Pick(Payloads),
         _ => throw new InvalidOperationException($"There are no values for the argument '{name}' of {call.Row.FullName}."),
     };

@@ -15,7 +15,7 @@ internal sealed class CallOutline
     {
         _random = random;
         Row = row;
-        bool grows = row.FullName is "rpush" or "lpush" or "sadd" or "zadd" or "hset" or "pfadd" or "geoadd";
+        bool grows = row.FullName is "rpush" or "lpush" or "sadd" or "zadd" or "hset" or "pfadd" or "geoadd" or "arset" or "arring";
         Repeats = row.FullName.StartsWith("geosearch") ? 3 + random.Below(2)
             : grows && random.Percent(30) ? 4 + random.Below(9)
             : random.Pick(1, 1, 2, 3);

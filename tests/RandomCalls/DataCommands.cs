@@ -17,7 +17,10 @@ public static class DataCommands
 
     /// <summary>The groups of commands that have a type of value of their own.</summary>
     public static IReadOnlyList<Group> Families { get; } =
-        [Group.String, Group.Bitmap, Group.HyperLogLog, Group.List, Group.Set, Group.SortedSet, Group.Hash, Group.Geo, Group.Stream];
+    [
+        Group.String, Group.Bitmap, Group.HyperLogLog, Group.List, Group.Set, Group.SortedSet, Group.Hash, Group.Geo, Group.Stream,
+        Group.Array,
+    ];
 
     /// <summary>The commands of all <see cref="Families"/>, and those for keys of any type.</summary>
     public static IReadOnlyList<CommandRow> All { get; } = [.. CommandTable.AllRows().Where(IsDrawn)];

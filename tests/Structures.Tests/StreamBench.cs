@@ -34,7 +34,7 @@ internal sealed class StreamBench : IDisposable, INodeGuard
     {
         SeededRandom = new SeededRandom(seed);
         _memory = new CollectionMemory(Memory);
-        _streams = new StreamTree(_memory);
+        _streams = new StreamTree(_memory, new KeyHasher(1, 2));
         _root = _streams.Create();
         _limits = limits ?? new StreamNodeLimits(SeededRandom.Below(3) switch { 0 => 0, 1 => 200, _ => 4096 },
             SeededRandom.Below(3) switch { 0 => 0, 1 => 5, _ => 100 });

@@ -11,7 +11,7 @@ public sealed partial class NodeOptions
     [Option("maxmemory-policy", EvictionPolicy.NoEviction, Live = true,
         Help = "Which keys to evict when maxmemory is reached. volatile-lru, volatile-lfu, volatile-random and volatile-ttl choose among "
             + "the keys with an expiration time; allkeys-lru, allkeys-lfu and allkeys-random among all keys. noeviction evicts nothing "
-            + "and refuses writes. volatile-lrm and allkeys-lrm evict like the lru policies, and cause a warning.")]
+            + "and refuses writes. volatile-lrm and allkeys-lrm evict the keys that were changed longest ago.")]
     public partial EvictionPolicy MaxMemoryPolicy { get; set; }
 
     [Option("maxmemory-samples", 5, Live = true, Min = 1,
@@ -140,4 +140,12 @@ public sealed partial class NodeOptions
     [Option("stream-node-max-entries", 100L, Live = true,
         Help = "Maximum number of entries in each node of a stream. 0 means no limit.")]
     public partial long StreamNodeMaxEntries { get; set; }
+
+    [Option("stream-idmp-duration", 100, Live = true, Min = 1, Max = 86400,
+        Help = "Seconds for which a new stream remembers the idempotent IDs of XADD IDMP and IDMPAUTO. XCFGSET changes it for one stream.")]
+    public partial int StreamIdempotenceSeconds { get; set; }
+
+    [Option("stream-idmp-maxsize", 100, Live = true, Min = 1, Max = 10000,
+        Help = "Number of idempotent IDs that a new stream remembers for each producer. XCFGSET changes it for one stream.")]
+    public partial int StreamIdempotenceIds { get; set; }
 }

@@ -48,7 +48,7 @@ public sealed partial class NodeOptions
         Unit = OptionUnit.Memory)]
     public partial long LoadingEventsIntervalBytes { get; set; }
 
-    [Option("rdb-version", 0, Live = true, Max = 12,
+    [Option("rdb-version", 0, Live = true, Max = 14,
         Help = "Hexad only. Minimum version of the RDB format in files on disk. 0 means the oldest version that can store the dataset, "
             + "which is also what replicas receive.")]
     public partial int RdbVersion { get; set; }

@@ -176,6 +176,33 @@ public sealed partial class NodeOptions
         Help = "Maximum number of entries in the slow log.")]
     public partial long SlowlogMaxEntries { get; set; }
 
+    [Option("slowlog-entry-max-argc", 32, Live = true, Min = 2,
+        Help = "Number of arguments that an entry of the slow log or of COMMANDLOG keeps, including the name of the command.")]
+    public partial int SlowlogMaxArguments { get; set; }
+
+    [Option("slowlog-entry-max-string-len", 128, Live = true, Min = 1, Unit = OptionUnit.Memory,
+        Help = "Number of bytes that an entry of the slow log or of COMMANDLOG keeps of each argument.")]
+    public partial int SlowlogMaxArgumentBytes { get; set; }
+
+    [Option("availability-zone", "", Live = true, Check = OptionCheck.Zone,
+        Help = "Name of the zone in which the node runs. INFO and HELLO report it, so that clients can read from replicas near them.")]
+    public partial string AvailabilityZone { get; set; }
+
+    [Option("import-mode", false, Live = true, Updates = OptionUpdates.Importing,
+        Help = "Whether a tool copies data into this primary. Then nothing is evicted, and expired keys are hidden instead of deleted, "
+            + "except from connections that have sent CLIENT IMPORT-SOURCE ON.")]
+    public partial bool ImportMode { get; set; }
+
+    [Option("cluster-blacklist-ttl", 60, Live = true,
+        Help = "Seconds for which gossip does not bring back a node after CLUSTER FORGET. Other nodes that learn of it keep the node out "
+            + "for an hour at most.")]
+    public partial int ClusterForgetSeconds { get; set; }
+
+    [Option("hash-seed", "", Sensitive = true,
+        Help = "Secret from which the order of SCAN follows: nodes with the same one accept each other's cursors. A client that knows it "
+            + "can slow the node down with keys that collide. Empty chooses a random one at each start.")]
+    public partial string HashSeed { get; set; }
+
     [Option("commandlog-request-larger-than", 1024L * 1024, Live = true, Updates = OptionUpdates.Observation, Min = -1,
         Help = "Size in bytes from which a request is recorded for COMMANDLOG. 0 means every request, -1 means none.")]
     public partial long LargeRequestBytes { get; set; }
@@ -228,7 +255,8 @@ public sealed partial class NodeOptions
 
     [Option("notify-keyspace-events", "", Live = true,
         Help = "Keyspace events to publish, one letter each. Channels: K (keyspace), E (keyevent). Events: g (generic commands), $ "
-            + "(strings), l (lists), s (sets), h (hashes), z (sorted sets), t (streams), x (expired), e (evicted), n (new keys), m (key "
-            + "misses), A (all but n and m). Empty disables them.")]
+            + "(strings), l (lists), s (sets), h (hashes), z (sorted sets), t (streams), a (arrays), d (other types), x (expired), e "
+            + "(evicted), A (all of these), n (new keys), o (overwritten keys), c (changed types), m (key misses). With h, the channels S, "
+            + "T, I and V name the fields that have changed. Empty disables them.")]
     public partial KeyspaceEvents NotifyKeyspaceEvents { get; set; }
 }

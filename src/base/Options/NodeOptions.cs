@@ -89,14 +89,7 @@ public sealed partial class NodeOptions
     public bool IsDefault(OptionRow row) => GetText(row) == row.DefaultText;
 
     /// <summary>The warning for the log if the value of an option does not do what it does in Redis or Valkey; else null.</summary>
-    public string? WarningAbout(OptionRow row) => row.Id switch
-    {
-        _ when IsDefault(row) => null,
-        OptionId.MaxMemoryPolicy when GetText(row).EndsWith("-lrm", StringComparison.Ordinal) =>
-            $"maxmemory-policy {GetText(row)} evicts like {GetText(row)[..^1]}u in Hexad: reading a key counts as a use, too.",
-        OptionId.NotifyKeyspaceEvents => NotifyKeyspaceEvents.Warning,
-        _ => row.PendingWarning,
-    };
+    public string? WarningAbout(OptionRow row) => IsDefault(row) ? null : row.PendingWarning;
 
     private static Dictionary<string, OptionRow> IndexNames()
     {

@@ -110,7 +110,9 @@ public enum OptionUpdates : ushort
     Tls = 1 << 8,
     /// <summary>When the node looks for changed certificates.</summary>
     TlsInterval = 1 << 9,
-    All = 0x3FF,
+    /// <summary>Whether a tool is copying data into the node.</summary>
+    Importing = 1 << 10,
+    All = 0x7FF,
 }
 
 /// <summary>The notation of a number.</summary>
@@ -145,4 +147,5 @@ public enum OptionCheck : byte
     ProcessTitle,
     Locale,
     RedisVersion,
+    Zone,
 }

@@ -17,6 +17,8 @@ internal static class OptionChecks
             text.Length == 0 ? OptionErrors.AppendFileEmpty : IsBareName(text) ? null : OptionErrors.AppendFileIsPath,
         OptionCheck.AppendDirName =>
             text.Length == 0 ? OptionErrors.AppendDirEmpty : IsBareName(text) ? null : OptionErrors.AppendDirIsPath,
+        // It becomes a line of INFO.
+        OptionCheck.Zone => text.AsSpan().ContainsAnyInRange('\0', '\x1f') ? "must not contain control characters" : null,
         OptionCheck.HostName => HostName(text),
         OptionCheck.NodeName => AddressText.IsNodeName(text) ? null : OptionErrors.NodeNameCharacters,
         // It becomes a field of nodes.conf and CLUSTER NODES.

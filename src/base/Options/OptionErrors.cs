@@ -21,7 +21,7 @@ internal static class OptionErrors
     public const string BadLimitClass = "Invalid client class specified in buffer limit configuration.";
     public const string BadLimit = "Error in hard, soft or soft_seconds setting in buffer limit configuration.";
     public const string BadOomScore = "Invalid oom-score-adj-values, elements must be between -2000 and 2000.";
-    public const string BadEventClass = "Invalid event class character. Use 'Ag$lshzxeKEtmdn'.";
+    public const string BadEventClass = "Invalid event class character. Use 'Ag$lshzxeKEtmdnocaSTIV'.";
     public const string TooManyAddresses = "Too many bind addresses specified.";
     public const string BadMasterPort = "Invalid master port";
     public const string BadPercentiles = "Invalid latency-tracking-info-percentiles parameters";

@@ -9,6 +9,7 @@ namespace Hexad.Keyspace;
 ///
 /// <code>
 /// LRU   seconds of the wall clock, modulo 2^24 (194 days)
+/// LRM   the same, of the last change
 /// LFU   minutes of the wall clock, modulo 2^16, when the counter was decayed last | counter u8, which grows with the logarithm of the uses
 /// </code>
 /// </summary>
@@ -44,7 +45,7 @@ internal sealed class AccessClock(EvictionSettings settings, SeededRandom random
     public void Touch(Entry entry)
     {
         uint access = settings.IsLfu ? _minutes << 8 | Increase(Decayed(entry)) : _seconds;
-        if (entry.Access != access) entry.Access = access;
+        if (entry.Access != access && !settings.IsLrm) entry.Access = access;
     }
 
     /// <summary>Seconds since the last use.</summary>

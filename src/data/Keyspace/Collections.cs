@@ -19,7 +19,7 @@ public sealed class Collections
         Lists = new ListChain(Memory);
         Members = new MemberTables(Memory, hasher);
         SortedSets = new SortedTree(Memory, hasher);
-        Streams = new StreamTree(Memory);
+        Streams = new StreamTree(Memory, hasher);
         Hasher = hasher;
         Register(ObjectType.List, Lists);
         Register(ObjectType.Set, Members);
@@ -50,7 +50,7 @@ public sealed class Collections
     public ICollection Of(ObjectType type) => _byType[(int)type] ?? throw new InvalidOperationException($"No structure holds a {type}");
 
     /// <summary>
-    /// The encoding that a snapshot names: that of the value, but a hash table whose fields expire has one of its own.
+    /// The encoding that a snapshot names: that of the value, except for hash tables whose fields expire and extended streams.
     /// </summary>
     public ObjectEncoding CapturedEncodingOf(EntryRef entry) => CapturedEncodingOf(entry.Entry);
 
@@ -68,10 +68,13 @@ public sealed class Collections
     /// <summary>The bytes of a packed value, to be changed: its block, or a copy if they are stored in the entry.</summary>
     internal Blob OpenPack(Entry entry) => entry.IsOutside ? entry.Blob : _edited.Lend(entry.Value, entry.IsTight);
 
-    internal ObjectEncoding CapturedEncodingOf(Entry entry) =>
-        entry.Encoding == ObjectEncoding.HashTable && entry.Type == ObjectType.Hash && Members.ExpiringCountOf(entry.Root) > 0
-            ? ObjectEncoding.HashTableWithExpiry
-            : entry.Encoding;
+    internal ObjectEncoding CapturedEncodingOf(Entry entry) => entry.Encoding switch
+    {
+        ObjectEncoding.HashTable when entry.Type == ObjectType.Hash && Members.ExpiringCountOf(entry.Root) > 0 =>
+            ObjectEncoding.HashTableWithExpiry,
+        ObjectEncoding.Stream when StreamTree.IsExtended(entry.Root) => ObjectEncoding.ExtendedStream,
+        _ => entry.Encoding,
+    };
 
     /// <summary>Registers the structure that holds the collections of a type, unless it has one.</summary>
     public void Register(ObjectType type, ICollection structure) => _byType[(int)type] ??= structure;

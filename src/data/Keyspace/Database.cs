@@ -387,6 +387,12 @@ public sealed class Database
         return true;
     }
 
+    /// <summary>Notes that a key has changed, if the policy is LRM.</summary>
+    public void NoteModified(ReadOnlySpan<byte> key)
+    {
+        if (_all.Eviction.IsLrm && PeekRaw(key) is { Found: true } entry) SetIdleSeconds(entry, 0);
+    }
+
     /// <summary>Seconds since the key was used (OBJECT IDLETIME); meaningful when the policy is not LFU.</summary>
     public long IdleSeconds(EntryRef entry) => _all.Clock.IdleSeconds(entry.Entry);
 

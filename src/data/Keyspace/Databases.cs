@@ -42,7 +42,7 @@ public sealed class Databases : IDisposable
         SeededRandom = random;
         Events = events;
         Memory = new SlabAllocator(settings.HugePages);
-        var hasher = new KeyHasher(random);
+        var hasher = options.HashSeed.Length == 0 ? new KeyHasher(random) : KeyHasher.OfSeed(options.HashSeed);
         Tables = new BucketTables<Entry>(Memory, hasher);
         Clock = new AccessClock(Eviction, random);
         Collections = new Collections(Memory, hasher);
@@ -208,6 +208,9 @@ public sealed class Databases : IDisposable
     /// </summary>
     public bool Holds(ObjectType type) => Collections.NativeCountOf(type) > 0;
 
+    /// <summary>Whether any stream has what only Redis 8.8 reads.</summary>
+    public bool HasExtendedStreams => Collections.Streams.ExtendedCount > 0;
+
     /// <summary>Whether fields of any hash expire.</summary>
     public bool HasExpiringFields
     {
@@ -313,7 +316,7 @@ public sealed class Databases : IDisposable
     /// Removes the key that the eviction policy likes least among those sampled, and reports it; false when the policy
     /// allows no key to go. The caller compares <see cref="UsedBytes"/> with its limit and calls again.
     /// </summary>
-    public bool EvictOne() => _pool.EvictOne();
+    public bool EvictOne() => !Eviction.IsImporting && _pool.EvictOne();
 
     /// <summary>Begins a snapshot of all databases as they are now. None may be running over any of their tables.</summary>
     public SnapshotWalk StartWalk()
@@ -384,7 +387,7 @@ public sealed class Databases : IDisposable
     internal AccessClock Clock { get; }
 
     internal TableSet CreateSet(int database) =>
-        new(Tables, Memory, Collections.Members, Settings.ClusterMode ? SlotIndex.Count : 1, isIndexed: database < VisibleCount);
+        new(Tables, Memory, Collections, Settings.ClusterMode ? SlotIndex.Count : 1, isIndexed: database < VisibleCount);
 
     internal void BeginEdit()
     {

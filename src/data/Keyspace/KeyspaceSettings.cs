@@ -35,6 +35,12 @@ public sealed class EvictionSettings(NodeOptions options)
 
     /// <summary>Whether the policy counts how often keys are used (LFU) instead of when (LRU).</summary>
     public bool IsLfu => Policy is EvictionPolicy.AllKeysLfu or EvictionPolicy.VolatileLfu;
+
+    /// <summary>Whether a tool copies data into the node, so that nothing is evicted.</summary>
+    public bool IsImporting => options.ImportMode;
+
+    /// <summary>Whether only changes of a key count as its use.</summary>
+    public bool IsLrm => Policy is EvictionPolicy.AllKeysLrm or EvictionPolicy.VolatileLrm;
 }
 
 /// <summary>What happens when an expired key is looked up.</summary>

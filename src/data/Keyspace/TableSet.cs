@@ -27,6 +27,7 @@ internal sealed class TableSet
 
     private readonly long[] _groupKeys;
     private readonly bool _isIndexed;
+    private readonly StreamTree _streams;
     private readonly long[] _slotBytes;
     private readonly SortedSet<int> _slotsToIndex = [];
     private Dictionary<int, SnapshotWalk>? _slotWalks;
@@ -36,18 +37,19 @@ internal sealed class TableSet
 
     /// <param name="tables">Works with the tables.</param>
     /// <param name="memory">Where the headers and the index are.</param>
-    /// <param name="members">Works with the members of large collections.</param>
+    /// <param name="collections">The structures of the values.</param>
     /// <param name="tableCount">One, or the number of slots.</param>
     /// <param name="isIndexed">
     /// Whether keys and fields that expire are found without being asked for. If not, <see cref="TakeSlot"/> can take slots from here.
     /// </param>
-    public TableSet(BucketTables<Entry> tables, SlabAllocator memory, MemberTables members, int tableCount, bool isIndexed)
+    public TableSet(BucketTables<Entry> tables, SlabAllocator memory, Collections collections, int tableCount, bool isIndexed)
     {
         _isIndexed = isIndexed;
         _slotBytes = new long[tableCount];
         Tables = tables;
         Memory = memory;
-        Members = members;
+        Members = collections.Members;
+        _streams = collections.Streams;
         TableCount = tableCount;
         First = tables.CreateArray(tableCount, jitter: tableCount > 1);
         Expiries = new ExpiryIndex(memory);
@@ -63,6 +65,9 @@ internal sealed class TableSet
 
     /// <summary>The hashes of which fields expire, from the first one on.</summary>
     public FieldExpiries? Fields { get; private set; }
+
+    /// <summary>The streams that remember idempotent IDs, each with the time at which it forgets the next one.</summary>
+    public FieldExpiries? Producers { get; private set; }
 
     /// <summary>Whether fields of hashes expire, as far as is known: they may be gone by now.</summary>
     public bool HasExpiringFields => _hasFieldsToIndex || Fields is { Count: > 0 };
@@ -126,9 +131,10 @@ internal sealed class TableSet
         _groupKeys[slot / GroupSlots]--;
     }
 
-    /// <summary>Notes when the first field of an entry expires, if it is a hash; called when that may have changed.</summary>
+    /// <summary>Notes when the first field of an entry expires, or the first idempotent ID of a stream, after a change.</summary>
     public void TrackFields(Entry entry)
     {
+        if (entry.Type == ObjectType.Stream) TrackProducers(entry);
         if (entry.Type != ObjectType.Hash) return;
         long firstMs = FirstFieldExpiryOf(entry);
         if (!_isIndexed) _hasFieldsToIndex |= firstMs != 0;
@@ -136,17 +142,20 @@ internal sealed class TableSet
         (Fields ??= new FieldExpiries(Tables, Memory)).Set(entry.Key, firstMs);
     }
 
-    /// <summary>An entry is no hash any more, or goes.</summary>
+    /// <summary>An entry is no hash or stream any more, or goes.</summary>
     public void ForgetFields(Entry entry)
     {
         if (Fields is not null && entry.Type == ObjectType.Hash) Fields.Set(entry.Key, 0);
+        if (Producers is not null && entry.Type == ObjectType.Stream) Producers.Set(entry.Key, 0);
     }
 
     /// <summary>Frees what is noted of fields, of a set that was flushed away; true when it is done.</summary>
     public bool ReleaseFields(ref SliceBudget budget)
     {
-        if (!Fields!.FreeSlice(ref budget)) return false;
+        if (Fields?.FreeSlice(ref budget) == false) return false;
         Fields = null;
+        if (Producers?.FreeSlice(ref budget) == false) return false;
+        Producers = null;
         return true;
     }
 
@@ -308,6 +317,7 @@ internal sealed class TableSet
         long grouped = 0;
         foreach (long group in _groupKeys) grouped += group;
         Fields?.Validate();
+        Producers?.Validate();
         Invariant.That(keys == KeyCount);
         Invariant.That(grouped == KeyCount);
         Invariant.That(volatiles == VolatileCount);
@@ -317,6 +327,14 @@ internal sealed class TableSet
     }
 
     private bool HasUnindexed => !_isIndexed || _slotsToIndex.Count > 0;
+
+    private void TrackProducers(Entry stream)
+    {
+        _streams.Recount(stream.Root);
+        long nextMs = StreamProducers.NextExpiryOf(stream.Root) is var ms and < long.MaxValue ? ms : 0;
+        if (!_isIndexed) _hasFieldsToIndex |= nextMs != 0;
+        else if (nextMs != 0 || Producers is not null) (Producers ??= new FieldExpiries(Tables, Memory)).Set(stream.Key, nextMs);
+    }
 
     private long FirstFieldExpiryOf(Entry entry)
     {

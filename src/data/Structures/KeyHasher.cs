@@ -25,6 +25,14 @@ public readonly struct KeyHasher
     /// <summary>A hasher with this key.</summary>
     public KeyHasher(ulong k0, ulong k1) => (_k0, _k1) = (k0, k1);
 
+    /// <summary>A hasher whose key follows from a text.</summary>
+    public static KeyHasher OfSeed(string seed)
+    {
+        Span<byte> digest = stackalloc byte[Sha1.Length];
+        Sha1.Of(System.Text.Encoding.UTF8.GetBytes(seed), digest);
+        return new KeyHasher(BinaryPrimitives.ReadUInt64LittleEndian(digest), BinaryPrimitives.ReadUInt64LittleEndian(digest[8..]));
+    }
+
     /// <summary>The hash of these bytes; all 64 bits are equally good.</summary>
     public ulong Hash(ReadOnlySpan<byte> bytes)
     {

@@ -57,4 +57,7 @@ public enum ObjectEncoding : byte
 
     /// <summary>The only encoding of the types after streams: a collection. The row of the type has the name that clients see.</summary>
     Native = 11,
+
+    /// <summary>In snapshots only: a stream that only Redis 8.8 reads (<see cref="StreamTree.IsExtended"/>).</summary>
+    ExtendedStream = 12,
 }

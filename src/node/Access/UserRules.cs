@@ -156,6 +156,7 @@ internal static class UserRules
     // %R~pattern, %W~pattern, %RW~pattern: each letter once. Without a letter or "~" the rule would allow something that it does not say.
     private static string? AllowKeys(Selector selector, string rule)
     {
+        if (selector.AllowsAllKeys) return AfterAllKeys;
         KeyAccess access = KeyAccess.None;
         int at = 1;
         for (; at < rule.Length && rule[at] != '~'; at++)

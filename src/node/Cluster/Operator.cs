@@ -11,8 +11,6 @@ namespace Hexad.Cluster;
 /// </summary>
 public sealed class Operator
 {
-    private const int ForgetSeconds = 60;
-
     private readonly ClusterState _state;
     private readonly SlotClaims _claims;
     private readonly Election _election;
@@ -37,7 +35,7 @@ public sealed class Operator
                 : $"Unknown node {id}";
         if (node.IsMyself) return "I tried hard but I can't forget myself...";
         if (_state.Myself.Primary == node) return "Can't forget my master!";
-        _state.Nodes.Forget(node.Id, new UnixMs(_state.Time.Wall.Value + ForgetSeconds * 1000));
+        _state.Nodes.Forget(node.Id, new UnixMs(_state.Time.Wall.Value + _state.Options.ClusterForgetSeconds * 1000L));
         _state.RemoveNode(node);
         Changed();
         return null;
@@ -190,6 +188,21 @@ public sealed class Operator
         if (Find(id) is not { } primary) return $"Unknown node {id}";
         if (WhyNoReplica(primary) is { } refusal) return refusal;
         if (me.Primary != primary) _claims.SetMyPrimary(primary);
+        Changed();
+        return null;
+    }
+
+    /// <summary>CLUSTER REPLICATE NO ONE: a replica becomes the empty primary of a new shard.</summary>
+    public string? Detach()
+    {
+        ClusterNode me = _state.Myself;
+        if (me.IsPrimary) return null;
+        _state.Notice("Leaving the shard as an empty primary (user request).");
+        _state.ManualFailover.Reset();
+        _election.Stop();
+        _claims.MakePrimary(me);
+        _state.Effects.DropAllData();
+        me.ShardId = _state.SeededRandom.Id();
         Changed();
         return null;
     }

@@ -136,7 +136,8 @@ public static class ClusterCommands
         else call.Reply.Simple(text);
     }
 
-    [Command("CLUSTER|COUNT-FAILURE-REPORTS", arity: 3, Flags.Admin | Flags.Stale, Group.Cluster, since: "3.0.0", syntax: "node-id",
+    [Command("CLUSTER|COUNT-FAILURE-REPORTS", arity: 3, Flags.Admin | Flags.Loading | Flags.Stale, Group.Cluster, since: "3.0.0",
+        syntax: "node-id",
         Tips = "nondeterministic_output",
         Summary = "Returns the number of nodes that currently report a node as failing.",
         Complexity = "O(N) where N is the number of reports.")]
@@ -217,7 +218,7 @@ public static class ClusterCommands
         foreach (string line in ClusterHelp.Lines) call.Reply.Simple(Encoding.ASCII.GetBytes(line));
     }
 
-    [Command("CLUSTER|INFO", arity: 2, Flags.Stale, Group.Cluster, since: "3.0.0", Tips = "nondeterministic_output",
+    [Command("CLUSTER|INFO", arity: 2, Flags.Loading | Flags.Stale, Group.Cluster, since: "3.0.0", Tips = "nondeterministic_output",
         Summary = "Returns the state and the statistics of the cluster as this node sees them.", Complexity = "O(1)")]
     public static void Info(ref CommandContext call, Session session, ClusterModule? cluster)
     {
@@ -225,14 +226,14 @@ public static class ClusterCommands
             call.Reply.Verbatim(Encoding.Latin1.GetBytes(part.Machine.DescribeHealth()), "txt"u8);
     }
 
-    [Command("CLUSTER|KEYSLOT", arity: 3, Flags.Stale, Group.Cluster, since: "3.0.0", syntax: "key",
+    [Command("CLUSTER|KEYSLOT", arity: 3, Flags.Loading | Flags.Stale, Group.Cluster, since: "3.0.0", syntax: "key",
         Summary = "Returns the hash slot of a key.", Complexity = "O(N) where N is the number of bytes in the key.")]
     public static void KeySlot(ref CommandContext call, Session session, ClusterModule? cluster)
     {
         if (IsReady(ref call, cluster, out _)) call.Reply.Integer(SlotIndex.Of(call[2]).Value);
     }
 
-    [Command("CLUSTER|LINKS", arity: 2, Flags.Stale, Group.Cluster, since: "7.0.0", Tips = "nondeterministic_output",
+    [Command("CLUSTER|LINKS", arity: 2, Flags.Loading | Flags.Stale, Group.Cluster, since: "7.0.0", Tips = "nondeterministic_output",
         Summary = "Lists the cluster bus connections to and from other nodes.", Complexity = "O(N) where N is the number of nodes.")]
     public static void Links(ref CommandContext call, Session session, ClusterModule? cluster)
     {
@@ -260,21 +261,21 @@ public static class ClusterCommands
         }
     }
 
-    [Command("CLUSTER|MYID", arity: 2, Flags.Stale, Group.Cluster, since: "3.0.0",
+    [Command("CLUSTER|MYID", arity: 2, Flags.Loading | Flags.Stale, Group.Cluster, since: "3.0.0",
         Summary = "Returns the ID of this node.", Complexity = "O(1)")]
     public static void MyId(ref CommandContext call, Session session, ClusterModule? cluster)
     {
         if (IsReady(ref call, cluster, out ClusterModule part)) call.Reply.Bulk(part.Machine.Myself.Id.ToString());
     }
 
-    [Command("CLUSTER|MYSHARDID", arity: 2, Flags.Stale, Group.Cluster, since: "7.2.0", Tips = "nondeterministic_output",
+    [Command("CLUSTER|MYSHARDID", arity: 2, Flags.Loading | Flags.Stale, Group.Cluster, since: "7.2.0", Tips = "nondeterministic_output",
         Summary = "Returns the ID of the shard that this node belongs to.", Complexity = "O(1)")]
     public static void MyShardId(ref CommandContext call, Session session, ClusterModule? cluster)
     {
         if (IsReady(ref call, cluster, out ClusterModule part)) call.Reply.Bulk(part.Machine.Myself.ShardId.ToString());
     }
 
-    [Command("CLUSTER|NODES", arity: 2, Flags.Stale, Group.Cluster, since: "3.0.0", Tips = "nondeterministic_output",
+    [Command("CLUSTER|NODES", arity: 2, Flags.Loading | Flags.Stale, Group.Cluster, since: "3.0.0", Tips = "nondeterministic_output",
         Summary = "Lists all known nodes with their state and hash slots, one per line.",
         Complexity = "O(N) where N is the number of nodes.")]
     public static void Nodes(ref CommandContext call, Session session, NodeState node, ServingModule serving, ClusterModule? cluster)
@@ -283,7 +284,7 @@ public static class ClusterCommands
         call.Reply.Verbatim(Encoding.Latin1.GetBytes(part.Machine.DescribeNodes(SlotRouter.ViewOf(session, node, serving))), "txt"u8);
     }
 
-    [Command("CLUSTER|REPLICAS", arity: 3, Flags.Admin | Flags.Stale, Group.Cluster, since: "5.0.0", syntax: "node-id",
+    [Command("CLUSTER|REPLICAS", arity: 3, Flags.Admin | Flags.Loading | Flags.Stale, Group.Cluster, since: "5.0.0", syntax: "node-id",
         Tips = "nondeterministic_output",
         Summary = "Lists the replicas of a primary.", Complexity = "O(N) where N is the number of replicas.")]
     public static void Replicas(ref CommandContext call, Session session, NodeState node, ServingModule serving, ClusterModule? cluster)
@@ -301,19 +302,23 @@ public static class ClusterCommands
         }
     }
 
-    [Command("CLUSTER|SLAVES", arity: 3, Flags.Admin | Flags.Stale, Group.Cluster, since: "3.0.0", syntax: "node-id",
+    [Command("CLUSTER|SLAVES", arity: 3, Flags.Admin | Flags.Loading | Flags.Stale, Group.Cluster, since: "3.0.0", syntax: "node-id",
         Tips = "nondeterministic_output",
         Doc = DocFlags.Deprecated, DeprecatedSince = "5.0.0", ReplacedBy = "`CLUSTER REPLICAS`",
         Summary = "Lists the replicas of a primary.", Complexity = "O(N) where N is the number of replicas.")]
     public static void Slaves(ref CommandContext call, Session session, NodeState node, ServingModule serving, ClusterModule? cluster) =>
         Replicas(ref call, session, node, serving, cluster);
 
-    [Command("CLUSTER|REPLICATE", arity: 3, Flags.Admin | Flags.Stale | Flags.NoAsyncLoading, Group.Cluster, since: "3.0.0",
-        syntax: "node-id",
-        Summary = "Makes this node a replica of a primary.", Complexity = "O(1)")]
+    [Command("CLUSTER|REPLICATE", arity: -3, Flags.Admin | Flags.Stale | Flags.NoAsyncLoading, Group.Cluster, since: "3.0.0",
+        syntax: "args:(node-id | no-one:{no:NO one:ONE}^9.0.0)",
+        Summary = "Makes this node a replica of a primary, or with NO ONE a primary without slots and data.", Complexity = "O(1)")]
     public static void Replicate(ref CommandContext call, Session session, ClusterModule? cluster)
     {
-        if (IsReady(ref call, cluster, out ClusterModule part)) part.Members.Replicate(ref call, session, Text(call[2]));
+        bool detaches = call.Count == 4 && call.IsKeyword(2, "NO"u8) && call.IsKeyword(3, "ONE"u8);
+        if (call.Count > 3 && !detaches) call.Reply.Error(ErrorReplies.WrongArity(call.Row.FullName));
+        else if (!IsReady(ref call, cluster, out ClusterModule part)) return;
+        else if (detaches) part.Members.Detach(ref call, session);
+        else part.Members.Replicate(ref call, session, Text(call[2]));
     }
 
     [Command("CLUSTER|RESET", arity: -2, Flags.Admin | Flags.NoScript | Flags.Stale, Group.Cluster, since: "3.0.0",
@@ -346,7 +351,8 @@ public static class ClusterCommands
     }
 
     [Command("CLUSTER|SETSLOT", arity: -4, Flags.Admin | Flags.Stale | Flags.NoAsyncLoading, Group.Cluster, since: "3.0.0",
-        syntax: "slot:integer subcommand:(IMPORTING importing=node-id | MIGRATING migrating=node-id | NODE node=node-id | STABLE)",
+        syntax: "slot:integer subcommand:(IMPORTING importing=node-id | MIGRATING migrating=node-id | NODE node=node-id | STABLE) "
+            + "[TIMEOUT timeout:integer^8.0.0]",
         Summary = "Sets the owner of a hash slot, or its state during a migration.", Complexity = "O(1)")]
     public static void SetSlot(ref CommandContext call, Session session, ClusterModule? cluster)
     {

@@ -55,6 +55,12 @@ internal sealed class MemberCommands(NodeState node, ClusterModule cluster)
         if (!leaves || TryLeave(ref call)) cluster.Operate(ref call, session, op => op.Replicate(id));
     }
 
+    /// <summary>CLUSTER REPLICATE NO ONE.</summary>
+    public void Detach(ref CommandContext call, Session session)
+    {
+        if (Shard is null || cluster.Machine.Myself.IsPrimary || TryLeave(ref call)) cluster.Operate(ref call, session, op => op.Detach());
+    }
+
     public void Reset(ref CommandContext call, Session session, bool isHard)
     {
         bool leaves = Shard is not null && cluster.Machine.Operate(node.Now, static op => op.WhyNoReset is null);

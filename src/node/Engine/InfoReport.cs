@@ -98,6 +98,8 @@ public sealed class InfoReport(Node node) : IInfoSections
         text.Line("redis_git_dirty", facts.Build.IsModified ? 1 : 0);
         text.Line("redis_build_id", "0");
         text.Line("redis_mode", options.ClusterEnabled ? "cluster" : "standalone");
+        text.Line("server_mode", options.ClusterEnabled ? "cluster" : "standalone");
+        text.Line("availability_zone", options.AvailabilityZone);
         text.Line("os", facts.System);
         text.Line("arch_bits", 64);
         text.Line("monotonic_clock", "POSIX clock_gettime");

@@ -1,4 +1,5 @@
 using Hexad.Options;
+using Hexad.Serving;
 
 namespace Hexad.Engine;
 
@@ -11,6 +12,7 @@ internal static class OptionChanges
     public static void Apply(Node node, OptionUpdates updates)
     {
         if ((updates & OptionUpdates.MemoryLimit) != 0) node.Serving.Eviction.LimitChanged();
+        if ((updates & OptionUpdates.Importing) != 0) node.State.Set(NodeConditions.Importing, node.State.Options.ImportMode);
         if ((updates & OptionUpdates.OutputLimits) != 0) node.Serving.Sessions.ReadOutputLimits();
         if ((updates & OptionUpdates.Observation) != 0) node.Serving.Observer.Refresh();
         if ((updates & OptionUpdates.Replication) != 0) node.Replication.OptionsChanged();

@@ -98,8 +98,9 @@ public sealed class Cron(NodeState node, ServingModule serving) : IModule, ITick
 
     private void Expire()
     {
-        bool isPrimary = (node.Conditions & (uint)(NodeConditions.Replica | NodeConditions.Loading)) == 0;
+        bool isPrimary = (node.Conditions & (uint)(NodeConditions.Replica | NodeConditions.Loading | NodeConditions.Importing)) == 0;
         if (Expires) serving.ReplicaExpiry.Slice();
+        if (Expires && node.Databases.HasExtendedStreams && !node.IsLoading) ForgetProducers();
         if (!Expires || !isPrimary || serving.Pause.Scope != PauseScope.None) return;
         if (serving.Router is { HasYetToServe: true }) return;
         int percent = 25 + 2 * (node.Options.ActiveExpireEffort - 1);
@@ -110,6 +111,13 @@ public sealed class Cron(NodeState node, ServingModule serving) : IModule, ITick
         long tookUs = TicksUs() - startUs;
         node.Statistics.ExpireCycleUs += tookUs;
         serving.Latency.Add("expire-cycle", tookUs * 1000);
+    }
+
+    private void ForgetProducers()
+    {
+        const int Percent = 10;
+        var budget = new SliceBudget(int.MaxValue - 1, this, 10_000L * Percent / Hz);
+        ProducerExpiry.Slice(node.Databases, ref budget);
     }
 
     // As Redis: the more memory is wasted between the two thresholds, the greater the share of the CPU. It is given in slices.

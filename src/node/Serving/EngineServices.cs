@@ -19,11 +19,15 @@ public sealed class EngineServices(NodeState node, ServingModule serving, Databa
         text.Line("keyspace_hits", KeyspaceHits);
         text.Line("keyspace_misses", KeyspaceMisses);
         text.Line("expired_subkeys", ExpiredFields);
+        text.Line("expired_fields", ExpiredFields);
     }
 
     /// <inheritdoc/>
-    public override void KeyChanged(Database db, ReadOnlySpan<byte> key) =>
+    public override void KeyChanged(Database db, ReadOnlySpan<byte> key)
+    {
+        db.NoteModified(key);
         KeyChanged(db, key, serving.Dispatcher.Running is null ? null : serving.Dispatcher.Outermost);
+    }
 
     /// <summary>A key was changed by a client, or has expired or was evicted: then <paramref name="by"/> is null.</summary>
     internal void KeyChanged(Database db, ReadOnlySpan<byte> key, Session? by)
@@ -74,6 +78,9 @@ public sealed class EngineServices(NodeState node, ServingModule serving, Databa
     /// <inheritdoc/>
     public override bool MayReadAllKeys(in CommandContext call) =>
         serving.AccessControl.MayReadAllKeys(serving.Dispatcher.Running?.User, call.Row, call.Arguments);
+
+    /// <inheritdoc/>
+    public override void Publish(ReadOnlySpan<byte> channel, ReadOnlySpan<byte> message) => serving.Messages.Notify(channel, message);
 
     /// <inheritdoc/>
     public override void Notify(EventClass eventClass, string what, ReadOnlySpan<byte> key, Database db)

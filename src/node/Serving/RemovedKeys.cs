@@ -35,6 +35,7 @@ internal sealed class RemovedKeys(ServingModule serving) : IKeyspaceEvents
         Database db = serving.State.Databases[database];
         services.KeyChanged(db, key, by: null);
         if ((services.NotifiedClasses & EventClass.Hash) != 0) services.Notify(EventClass.Hash, "hexpired", key, db);
+        services.FieldEvents.Publish("hexpired", key, fields, db);
         if (keyRemoved && (services.NotifiedClasses & EventClass.Generic) != 0) services.Notify(EventClass.Generic, "del", key, db);
     }
 

@@ -124,6 +124,7 @@ public sealed class ArgumentParser
             case "--pipe": return TakeMode(CliMode.Pipe);
             case "--bigkeys": return TakeMode(CliMode.BigKeys);
             case "--memkeys": return TakeMode(CliMode.MemoryKeys);
+            case "--keystats": return TakeMode(CliMode.KeyStatistics);
             case "--hotkeys": return TakeMode(CliMode.HotKeys);
             case "-c": return _options.FollowRedirections = true;
             case "-e": return _options.FailOnError = true;
@@ -182,8 +183,10 @@ public sealed class ArgumentParser
             case "--rdb": TakeRdb(CliMode.Rdb, value); break;
             case "--functions-rdb": TakeRdb(CliMode.FunctionsRdb, value); break;
             case "--pipe-timeout": _options.PipeTimeoutSeconds = CNumber.Int32(value); break;
-            case "--memkeys-samples":
-                TakeMode(CliMode.MemoryKeys);
+            case "--top" when int.TryParse(value, out int top) && top >= 0: _options.TopKeys = top; break;
+            case "--cursor" when ulong.TryParse(value, out ulong cursor): _options.FirstCursor = cursor; break;
+            case "--memkeys-samples" or "--keystats-samples":
+                TakeMode(name == "--memkeys-samples" ? CliMode.MemoryKeys : CliMode.KeyStatistics);
                 _options.MemorySamples = CNumber.Int32(value);
                 break;
             case "--eval": _options.ScriptFile = value; break;

@@ -18,6 +18,7 @@ public enum CliMode
     Pipe,
     BigKeys,
     MemoryKeys,
+    KeyStatistics,
     HotKeys,
     Stat,
     Scan,
@@ -113,6 +114,12 @@ public sealed record CliOptions
 
     /// <summary>The SAMPLES option of MEMORY USAGE. 0 means the default of the server.</summary>
     public int MemorySamples { get; set; }
+
+    /// <summary>The number of largest keys that --keystats lists.</summary>
+    public int TopKeys { get; set; } = 10;
+
+    /// <summary>The SCAN cursor at which --keystats begins.</summary>
+    public ulong FirstCursor { get; set; }
 
     /// <summary>The file for the RDB file; "-" is standard output.</summary>
     public string RdbFile { get; set; } = "";

@@ -84,6 +84,7 @@ public static class CliProgram
                 CliMode.FunctionsRdb => RunRdb(connection, options, console, "1", "functions"),
                 CliMode.Pipe => new PipeMode(connection, options, console).Run(),
                 CliMode.BigKeys or CliMode.MemoryKeys => new LargeKeys(connection, options, console).Run(),
+                CliMode.KeyStatistics => new KeyStatistics(connection, options, console).Run(),
                 CliMode.HotKeys => new HotKeys(connection, options, console).Run(),
                 CliMode.Stat => new StatMode(connection, options, console).Run(),
                 CliMode.LruTest => new LruTest(connection, options, console).Run(),

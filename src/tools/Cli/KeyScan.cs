@@ -14,6 +14,9 @@ public sealed class KeyScan(Connection connection, CliOptions options)
     private ulong _cursor;
     private long _pages;
 
+    /// <summary>The cursor of the next SCAN; 0 at the start and at the end.</summary>
+    public ulong Cursor { get => _cursor; init => _cursor = value; }
+
     /// <summary>Returns the keys of the next SCAN, which may be none; null at the end.</summary>
     /// <exception cref="ConnectionException">The connection failed, or SCAN returned an error.</exception>
     public IReadOnlyList<Reply>? Next()

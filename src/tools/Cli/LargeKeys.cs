@@ -1,8 +1,5 @@
-using System;
 using System.Collections.Generic;
-using System.Linq;
 using System.Runtime.InteropServices;
-using System.Text;
 using Hexad.Client;
 
 namespace Hexad.Cli;
@@ -17,11 +14,7 @@ public sealed class LargeKeys(Connection connection, CliOptions options, ToolCon
     private readonly bool _byMemory = options.Mode == CliMode.MemoryKeys;
     private volatile bool _interrupted;
 
-    private readonly List<TypeStatistics> _types =
-    [
-        new("string", "STRLEN", "bytes"), new("list", "LLEN", "items"), new("set", "SCARD", "members"),
-        new("hash", "HLEN", "fields"), new("zset", "ZCARD", "members"), new("stream", "XLEN", "entries"),
-    ];
+    private readonly List<TypeStatistics> _types = [new("string"), new("list"), new("set"), new("hash"), new("zset"), new("stream")];
 
     /// <summary>Scans all keys; returns the exit code.</summary>
     /// <exception cref="ConnectionException">The connection failed, or a command returned an error.</exception>
@@ -30,6 +23,7 @@ public sealed class LargeKeys(Connection connection, CliOptions options, ToolCon
         using PosixSignalRegistration stop =
             PosixSignalRegistration.Create(PosixSignal.SIGINT, context => context.Cancel = _interrupted = true);
         var scan = new KeyScan(connection, options);
+        var measures = new KeyMeasures(connection, options, console);
         scan.AllowReplica();
         long total = scan.CountKeys();
         long sampled = 0;
@@ -39,11 +33,11 @@ public sealed class LargeKeys(Connection connection, CliOptions options, ToolCon
             + "# average sizes per key type.  You can use -i 0.1 to sleep 0.1 sec\n# per 100 SCAN commands (not usually needed).\n\n");
         while (!_interrupted && scan.Next() is { } keys)
         {
-            TypeStatistics?[] types = RequestTypes(keys);
-            long[] sizes = RequestSizes(keys, types);
+            string?[] types = measures.TypesOf(keys);
+            long[] sizes = _byMemory ? measures.SizesOf(keys, types) : measures.LengthsOf(keys, types);
             for (int i = 0; i < keys.Count; i++)
             {
-                if (types[i] is not { } type) continue;
+                if (StatisticsOf(types[i]) is not { } type) continue;
                 keyBytes += keys[i].Bytes.Length;
                 sampled++;
                 if (type.Add(keys[i].Bytes, sizes[i]))
@@ -61,55 +55,15 @@ public sealed class LargeKeys(Connection connection, CliOptions options, ToolCon
         return 0;
     }
 
-    private string Unit(TypeStatistics type) => _byMemory ? "bytes" : type.Unit;
+    private string Unit(TypeStatistics type) => _byMemory ? "bytes" : KeyMeasures.UnitOf(type.Name) ?? "?";
 
-    private TypeStatistics?[] RequestTypes(IReadOnlyList<Reply> keys)
+    /// <summary>The statistics of a type; null if the key no longer exists. Other types are added when they occur.</summary>
+    private TypeStatistics? StatisticsOf(string? name)
     {
-        foreach (Reply key in keys) connection.Write("TYPE"u8.ToArray(), key.Bytes);
-        return keys.Select(_ => StatisticsOf(Read("TYPE").Text)).ToArray();
-    }
-
-    /// <summary>Reads a reply. The only error that does not end the scan is that of a key whose type has changed meanwhile.</summary>
-    private Reply Read(string command)
-    {
-        Reply reply = connection.Read();
-        return reply.IsError && !reply.StartsWith("WRONGTYPE"u8)
-            ? throw new ConnectionException(ConnectionFault.Protocol, $"{command} error: {reply.Text}")
-            : reply;
-    }
-
-    /// <summary>The statistics of a type; null if the key no longer exists. Types of modules are added when they occur.</summary>
-    private TypeStatistics? StatisticsOf(string name)
-    {
-        if (name == "none") return null;
+        if (name is null) return null;
         TypeStatistics? statistics = _types.Find(t => t.Name == name);
-        if (statistics is null) _types.Add(statistics = new TypeStatistics(name, null, "?"));
+        if (statistics is null) _types.Add(statistics = new TypeStatistics(name));
         return statistics;
-    }
-
-    private long[] RequestSizes(IReadOnlyList<Reply> keys, TypeStatistics?[] types)
-    {
-        byte[] samples = Encoding.ASCII.GetBytes(options.MemorySamples.ToString());
-        bool HasSize(int i) => types[i] is { } type && (_byMemory || type.SizeCommand is not null);
-        for (int i = 0; i < keys.Count; i++)
-        {
-            if (!HasSize(i)) continue;
-            if (!_byMemory) connection.Write(Encoding.ASCII.GetBytes(types[i]!.SizeCommand!), keys[i].Bytes);
-            else if (options.MemorySamples == 0) connection.Write("MEMORY"u8.ToArray(), "USAGE"u8.ToArray(), keys[i].Bytes);
-            else connection.Write("MEMORY"u8.ToArray(), "USAGE"u8.ToArray(), keys[i].Bytes, "SAMPLES"u8.ToArray(), samples);
-        }
-
-        var sizes = new long[keys.Count];
-        for (int i = 0; i < keys.Count; i++)
-        {
-            if (!HasSize(i)) continue;
-            string command = _byMemory ? "MEMORY USAGE" : types[i]!.SizeCommand!;
-            Reply reply = Read(command);
-            if (reply.Kind == ReplyKind.Integer) sizes[i] = reply.Integer;
-            else console.WriteError($"Warning:  {command} on '{keys[i].Text}' failed (may have changed type)\n");
-        }
-
-        return sizes;
     }
 
     private void Summarize(long sampled, long keyBytes, double percent)
@@ -133,11 +87,9 @@ public sealed class LargeKeys(Connection connection, CliOptions options, ToolCon
         }
     }
 
-    private sealed class TypeStatistics(string name, string? sizeCommand, string unit)
+    private sealed class TypeStatistics(string name)
     {
         public string Name => name;
-        public string? SizeCommand => sizeCommand;
-        public string Unit => unit;
         public long Count { get; private set; }
         public long Total { get; private set; }
         public long Biggest { get; private set; }

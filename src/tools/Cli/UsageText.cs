@@ -34,7 +34,7 @@ internal static class UsageText
         Commands and input
           -r <count>             Run the command this many times (-1: until interrupted).
           -i <seconds>           Interval between repetitions, such as 0.1. --scan and --stat wait this long after each
-                                 step; --bigkeys, --memkeys and --hotkeys after every 100 SCAN commands.
+                                 step; --bigkeys, --memkeys, --keystats and --hotkeys after every 100 SCAN commands.
           -x                     Read the last argument of the command from standard input.
           -X <tag>               Replace the argument <tag> of the command with standard input.
           --quoted-input         Treat arguments as quoted strings: "a\x00b" is 3 bytes long.
@@ -69,6 +69,10 @@ internal static class UsageText
           --scan                 List all keys. Options: --pattern <glob>, --quoted-pattern <text>, --count <n>.
           --bigkeys, --memkeys   Find the largest key of each type, by number of elements or by memory usage.
           --memkeys-samples <n>  Like --memkeys, but sample this many elements of each key.
+          --keystats             Report the memory and length of all keys: the largest, their distribution, totals for each type.
+          --keystats-samples <n> Like --keystats, but sample this many elements of each key.
+          --top <n>              List this many of the largest keys with --keystats (default: 10).
+          --cursor <n>           Begin --keystats at this cursor, which an interrupted scan prints.
           --hotkeys              Find the most frequently accessed keys (needs an LFU maxmemory-policy).
           --replica              Connect as a replica and print the commands that the primary sends.
           --rdb <file>           Save an RDB file of the server's dataset locally ("-": standard output).

@@ -62,14 +62,16 @@ internal sealed class Episode
         if (reference == Reference.Redis && seed % VectorEpisodeEvery == 0) _vectors = new VectorCalls(_random);
         _keys = [.. _calls.Keys];
         _reset = [new("RESET"), new("HELLO", _random.Pick("2", "3"))];
-        Steps.Add(Start(_random.Pick("3", "8", "128"), _random.Pick("EAmn", "EAmn", "KA"), _reset));
+        string events = reference == Reference.Valkey ? _random.Pick("EAmn", "KA") : _random.Pick("EAmnoc", "EAmnocT", "KASIV");
+        Steps.Add(Start(_random.Pick("3", "8", "128"), events, _reset));
         bool hasServerCalls = _random.Percent(reference == Reference.Redis ? 25 : 60);
         while (Steps.Count < Length) Steps.Add(hasServerCalls && _random.Percent(50) ? ServerStep() : DataStep());
 
         // A digest contains the digits of scores, vector sets, and in Valkey the expirations of fields in another way.
-        bool hasDigest = reference != Reference.Valkey && !families.Contains(Group.Geo) && !families.Contains(Group.SortedSet);
+        // That of an array takes Redis as long as its greatest index is high.
+        bool hasDigest = reference != Reference.Valkey && !families.Any(family => family is Group.Geo or Group.SortedSet or Group.Array);
         hasDigest &= _vectors is null;
-        foreach (string key in _keys) Steps.Add([.. Contents(key, hasDigest)]);
+        foreach (string key in _keys) Steps.Add([.. Contents(key, hasDigest), .. reference == Reference.Valkey ? [] : Elements(key)]);
         if (hasDigest) Steps.Add([Call.Of("DEBUG DIGEST")]);
     }
 
@@ -88,6 +90,8 @@ internal sealed class Episode
         .. hasDigest ? (Call[])[new("DEBUG", "DIGEST-VALUE", key)]
             : [new("GET", key), new("HGETALL", key), new("ZRANGE", key, "0", "-1", "WITHSCORES"), new("LRANGE", key, "0", "-1")],
     ];
+
+    private static Call[] Elements(string key) => [new("ARSCAN", key, "0", "18446744073709551614"), new("ARNEXT", key)];
 
     private Call[] DataStep()
     {
@@ -117,7 +121,7 @@ internal sealed class Episode
     private Call Scripted(Call call)
     {
         // A map of RESP3 becomes a Lua table, which has no order.
-        string script = _random.Pick(call.Is("XINFO", "XREAD", "XREADGROUP", "LCS", "VSIM", "VINFO") ? Scripts[..2] : Scripts);
+        string script = _random.Pick(call.Is("XINFO", "XREAD", "XREADGROUP", "LCS", "VSIM", "VINFO", "ARINFO") ? Scripts[..2] : Scripts);
         return new([_random.Pick("EVAL", "EVAL", "EVAL", "EVAL_RO"), script, "0", .. call.Arguments]) { Inner = [call] };
     }
 

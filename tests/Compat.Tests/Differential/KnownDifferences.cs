@@ -56,7 +56,10 @@ internal static class KnownDifferences
             && call.Arguments.Any(a => a.StartsWith("IF"))),
         new("LSET with an index beyond 32 bits", "RPUSH k a; LSET k 4294967296 b",
             call => call.Is("LSET") && long.TryParse(call.At(2), out long index) && index is > int.MaxValue or < int.MinValue),
-        new("XINFO STREAM", "XADD k 1 f v; XINFO STREAM k", call => call.Is("XINFO STREAM")) { Rest = Both(WithoutNewStreamFields) },
+        new("ARINFO", "ARSET k 0 v; ARINFO k", call => call.Is("ARINFO"))
+        {
+            Rest = Both(reply => reply.Map((item, i) => i < 6 || i % 2 == 0 ? item : item with { Text = "" })),
+        },
         new("`entries-read` after too high an ENTRIESREAD",
             "XADD k 1 f v; XADD k 2 f v; XGROUP CREATE k g 1 ENTRIESREAD 2; XREADGROUP GROUP g c STREAMS k >; XINFO GROUPS k",
             call => call.Is("XINFO STREAM")) { Shows = HasReadMoreThanAdded },
@@ -70,6 +73,8 @@ internal static class KnownDifferences
         new("`string.dump` in scripts", "EVAL return(type(string.dump)) 0", call => call.Arguments.Any(a => a.Contains("string.dump"))),
         new("CLIENT REPLY in a transaction", "MULTI; CLIENT REPLY ON; EXEC",
             call => call.Is("EXEC") && call.Inner.Any(c => c.Is("CLIENT REPLY"))),
+        new("The empty key, with the key permission `%R~*` or `%W~*`", "ACL SETUSER u reset +@all %R~*; ACL DRYRUN u GET ",
+            call => call.Is("ACL DRYRUN") && call.Arguments.Contains("")),
         new("Writes that reveal a value, with the key permission `%W`", "ACL SETUSER u +@all %W~*; ACL DRYRUN u ZADD k INCR 0 a",
             call => call.Is("ACL DRYRUN", "COMMAND GETKEYSANDFLAGS")
                 && call.Arguments.Any(a => a is "XCLAIM" or "XAUTOCLAIM" or "INCR" or "IFEQ" or "IFNE" or "IFDEQ" or "IFDNE")),
@@ -109,10 +114,6 @@ internal static class KnownDifferences
             && double.TryParse(real.Text, out double theirs) && double.TryParse(ours.Text, out double number) && theirs == number;
         return isSame ? real with { Text = ours.Text } : real;
     }
-
-    private static Value WithoutNewStreamFields(Value reply) => reply
-        .Without("idmp-duration", "idmp-maxsize", "pids-tracked", "iids-tracked", "iids-added", "iids-duplicates")
-        .Map((field, _) => field.Items is [{ Items: [{ Text: "name" }, ..] }, ..] ? field.Map((g, _) => g.Without("nacked-count")) : field);
 
     private static bool HasReadMoreThanAdded(Value stream) => stream.Field("groups") is { } groups && groups.Items.Any(group =>
         group.Field("entries-read") is { Kind: ':' } read && long.Parse(read.Text) > long.Parse(stream.Field("entries-added")!.Text));

@@ -16,6 +16,7 @@ internal static class NotDrawn
             + "CLUSTER CANCELSLOTMIGRATIONS, TRIMSLOTS"),
         ("Changes the cluster for the episodes that follow",
             "CLUSTER BUMPEPOCH, CLUSTER FLUSHSLOT, CLUSTER FLUSHSLOTS, CLUSTER RESET HARD, CLUSTER RESET SOFT"),
+        ("Needs Valkey in cluster mode", "CLUSTER REPLICATE NO, CLUSTER REPLICATE ONE, CLUSTER SETSLOT TIMEOUT"),
         ("Ends the server", "SHUTDOWN SAFE, SHUTDOWN FAILOVER"),
         ("The servers at hand lack the module; JsonCommandTests has its recorded replies",
             "JSON.ARRAPPEND, JSON.ARRINDEX, JSON.ARRINSERT, JSON.ARRLEN, JSON.ARRPOP, JSON.ARRTRIM, JSON.CLEAR, JSON.DEBUG, JSON.DEL, "

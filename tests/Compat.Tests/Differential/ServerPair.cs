@@ -104,7 +104,7 @@ internal sealed class ServerPair : IDisposable
             Server.Until(() => !isCluster || server.Call("CLUSTER", "INFO").Contains("cluster_state:ok"), "the cluster is up");
             Client = new RawClient(server.Port);
             _subscriber = new RawClient(server.Port);
-            _subscriber.Call("PSUBSCRIBE", "__key*");
+            _subscriber.Call("PSUBSCRIBE", "__*");
         }
 
         public (List<string> Replies, string Events)[] Receive(IReadOnlyList<Call[]> steps)

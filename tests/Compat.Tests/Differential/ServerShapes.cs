@@ -11,7 +11,7 @@ internal static class ServerShapes
         + "(~a|clearselectors|sanitize-payload|skip-sanitize-payload";
 
     private const string Filter = "NAME|NOT-NAME|LIB-NAME|NOT-LIB-NAME|LIB-VER|NOT-LIB-VER|FLAGS|NOT-FLAGS|DB|NOT-DB|IP|NOT-IP|NOT-ID|"
-        + "NOT-TYPE|NOT-USER|NOT-ADDR|NOT-LADDR|USER|ADDR|LADDR";
+        + "CAPA|NOT-CAPA|NOT-TYPE|NOT-USER|NOT-ADDR|NOT-LADDR|USER|ADDR|LADDR";
 
     private static readonly string[] OfRedis =
     [
@@ -50,6 +50,8 @@ internal static class ServerShapes
         "!REPLICAOF|SLAVEOF NO ONE",
         "!ACL|CLIENT|COMMAND|CONFIG|FUNCTION|LATENCY|MEMORY|OBJECT|PUBSUB|SCRIPT|SLOWLOG|XGROUP|XINFO|HOTKEYS HELP",
         "!XADD auto 9000000000000 f v; !XADD auto * f v", "!CLIENT KILL TYPE NORMAL|PUBSUB ID 999999", "ROLE",
+        "!XADD auto 9000000000000 f v; XADD auto IDMP p|q a|b|c * f v; XADD auto IDMPAUTO p * f|g 1 g|f 1; !XINFO STREAM auto",
+        "!XADD auto 9000000000000 f v; XIDMPRECORD auto p|q a|b 9000000000000|9000000000000-1|1; XCFGSET auto IDMP-MAXSIZE 2|2|2|3",
         "!BGSAVE x", "READONLY|READWRITE|ASKING", "CLUSTER KEYSLOT V",
     ];
 
@@ -69,6 +71,9 @@ internal static class ServerShapes
     private static readonly string[] OfValkey =
     [
         "SCRIPT LOAD return(1); SCRIPT SHOW 930269f31393d0be681588b6ab08dccee7d6bb67|x", "CLIENT CAPA redirect|x",
+        "!CLIENT IMPORT-SOURCE ON|OFF|x", "!BGSAVE CANCEL", "!CLIENT KILL ID 999999 TYPE|NOT-TYPE PRIMARY",
+        "!CONFIG SET import-mode yes; !CLIENT IMPORT-SOURCE ON; !SET old v PXAT 1; !GET old; !CLIENT IMPORT-SOURCE OFF; !GET old; "
+            + "!CLIENT IMPORT-SOURCE ON; !DEL old; !CLIENT IMPORT-SOURCE OFF; !CONFIG SET import-mode no",
         "!COMMANDLOG HELP", "COMMANDLOG RESET SLOW|LARGE-REQUEST|LARGE-REPLY|x", "COMMANDLOG LEN LARGE-REQUEST|LARGE-REPLY|x",
         "COMMANDLOG GET 1|-1|-2 LARGE-REQUEST|LARGE-REPLY|x",
         $"!CLIENT LIST {Filter} 0|1|N|normal|default|127.0.0.1", "!CLIENT LIST SKIPME YES|NO", "!CLIENT LIST MAXAGE|IDLE 999999|0|x",

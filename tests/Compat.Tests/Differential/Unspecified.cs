@@ -18,6 +18,9 @@ internal static class Unspecified
         || (call.Is("XCLAIM", "XAUTOCLAIM") && IsShort(call.At(4)))
         || (call.Is("XADD") && call.Has("*"))
 
+        // The ID of an old entry is forgotten at the next tick.
+        || call.Is("XIDMPRECORD")
+
         // MSETEX stores keys that have expired already, and the server removes them when it comes across them.
         || (call.Is("MSETEX") && call.After("EXAT", "PXAT").Any(time => time.Length < 10))
         || (call.Has("BYPOLYGON") && call.Has("ANY"))

@@ -8,9 +8,7 @@ using Xunit;
 namespace Hexad.Engine.Tests.Introspection;
 
 /// <summary>
-/// What a running node says of its commands against recorded tables: of Redis 7.2.6 and Valkey 9.1.2 as those servers told
-/// them, of Redis 8.4 as 8.0.6 told them, with what 8.2 and 8.4 are documented to have changed. The table of Redis 8.8 has only
-/// those of its new commands that Hexad has.
+/// What a running node says of its commands against the recorded replies of Redis 7.2.6, Redis 8.8 and Valkey 9.1.2.
 /// </summary>
 public sealed partial class CommandFactsTests
 {
@@ -35,10 +33,9 @@ public sealed partial class CommandFactsTests
     [Fact]
     public void A_running_node_says_of_its_commands_what_the_newest_redis_says_or_else_the_newest_valkey()
     {
-        Dictionary<string, CommandFact> redis = CommandFact.Recorded("8.4"), valkey = CommandFact.Recorded("valkey-9.1.2");
+        Dictionary<string, CommandFact> redis = CommandFact.Recorded("8.8"), valkey = CommandFact.Recorded("valkey-9.1.2");
         List<string> wrong = [];
         HashSet<(string, string)> used = [];
-        foreach ((string name, CommandFact fact) in CommandFact.Recorded("8.8")) redis.Add(name, fact);
         foreach (CommandFact ours in CommandFact.Told(new Conversation()).Values)
         {
             // The recorded servers run without the modules for JSON, filters and sketches.
@@ -64,7 +61,7 @@ public sealed partial class CommandFactsTests
     [Fact]
     public void What_was_in_7_2_is_as_it_was_there_unless_a_newer_server_says_otherwise()
     {
-        Dictionary<string, CommandFact> old = CommandFact.Recorded("7.2.6"), redis = CommandFact.Recorded("8.4");
+        Dictionary<string, CommandFact> old = CommandFact.Recorded("7.2.6"), redis = CommandFact.Recorded("8.8");
         List<string> wrong = [];
         foreach (CommandFact ours in CommandFact.Told(new Conversation()).Values.Where(f => old.ContainsKey(f.Name)))
         {

@@ -25,6 +25,9 @@ internal sealed class CompatibilityNotes
     /// <summary>Where COMMAND says something else than the recorded table on purpose: command, column, reason.</summary>
     public IEnumerable<string[]> Excuses => Of("excuse");
 
+    /// <summary>Options of other servers that have no effect: names, reason.</summary>
+    public IEnumerable<string[]> Options => Of("option");
+
     /// <summary>What Redis and Valkey define differently: what, in Redis, in Valkey, here.</summary>
     public IEnumerable<string[]> Doubles => Of("double");
 

@@ -10,13 +10,14 @@ namespace Hexad.Engine.Tests.Introspection;
 internal sealed class CompatibilityPage
 {
     private static readonly (string Table, string Name)[] servers =
-        [("7.2.6", "Redis 7.2"), ("8.4", "Redis 8.4"), ("valkey-9.1.2", "Valkey 9")];
+        [("7.2.6", "Redis 7.2"), ("8.8", "Redis 8.8"), ("valkey-9.1.2", "Valkey 9.1")];
 
     private static readonly (string Group, string Title)[] groups =
     [
         ("string", "Strings"), ("bitmap", "Bitmaps"), ("hyperloglog", "HyperLogLog"), ("list", "Lists"), ("set", "Sets"),
             ("sorted-set", "Sorted sets"),
-        ("hash", "Hashes"), ("geo", "Geospatial indexes"), ("stream", "Streams"), ("generic", "Keys"), ("transactions", "Transactions"),
+        ("hash", "Hashes"), ("geo", "Geospatial indexes"), ("stream", "Streams"), ("array", "Arrays"),
+        ("generic", "Keys"), ("transactions", "Transactions"),
             ("pubsub", "Pub/sub"),
         ("connection", "Connections"), ("cluster", "Cluster"), ("server", "Server"), ("scripting", "Scripts and functions"),
             ("module", "Vector sets"),
@@ -34,6 +35,7 @@ internal sealed class CompatibilityPage
         var page = new CompatibilityPage(ours);
         page.Overview();
         page.MissingFeatures();
+        page.ForeignOptions();
         page.Doubles();
         page.Replies();
         page.Differences();
@@ -63,10 +65,8 @@ internal sealed class CompatibilityPage
         Line("This page is generated from the commands of a running node and from the recorded command tables of other servers");
         Line("(`tests/Engine.Tests/data`). A test fails when the page is outdated, and explains how to regenerate it.");
         Line();
-        Line("Hexad has all data commands of Redis 7.2, and what Redis 8.0 to 8.4 and Valkey 8 and 9 added to its data types:");
-        Line("hash field expiration, conditions for SET, DELEX and DELIFEQ, MSETEX, DIGEST, XDELEX, XACKDEL and XREADGROUP CLAIM,");
-        Line("BITOP DIFF, DIFF1, ANDOR and ONE, ZSCAN NOSCORES, HSCAN NOVALUES, CLUSTER SLOT-STATS. Replies, errors, keyspace");
-        Line("notifications and COMMAND output match the newest Redis, or Valkey where only Valkey has a feature.");
+        Line("Hexad has the commands of Redis 8.8 and Valkey 9.1, with all their arguments. Replies, errors, keyspace notifications and");
+        Line("COMMAND output match Redis, or Valkey where only Valkey has a feature. The exceptions follow.");
         Line();
         Head("Server", "Commands", "With subcommands", "Supported by Hexad", "Missing");
         for (int i = 0; i < servers.Length; i++)
@@ -93,6 +93,19 @@ internal sealed class CompatibilityPage
             if (commands.Any())
                 Row(feature[0], string.Join(", ", short_.Select(Shown)), feature[1]);
         }
+        Line();
+    }
+
+    private void ForeignOptions()
+    {
+        Line("## Options without an effect");
+        Line();
+        Line("A configuration file may have these options, and the log has a warning for each. [configuration.md](configuration.md) marks");
+        Line("the older options that have no effect.");
+        Line();
+        Head("Options", "Reason");
+        foreach (string[] note in _notes.Options)
+            Row(string.Join(", ", note[0].Split(' ').Select(name => $"`{name}`")), note[1]);
         Line();
     }
 

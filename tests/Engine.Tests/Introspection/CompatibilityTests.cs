@@ -24,11 +24,15 @@ public sealed class CompatibilityTests
     }
 
     [Fact]
+    public void Every_option_that_only_other_servers_have_has_a_reason() =>
+        Assert.Equal(Options.ForeignOptions.All.Order(), new CompatibilityNotes().Options.SelectMany(note => note[0].Split(' ')).Order());
+
+    [Fact]
     public void Every_command_of_another_server_is_here_or_has_a_reason_and_no_reason_is_left_over()
     {
         var notes = new CompatibilityNotes();
         Dictionary<string, CommandFact> ours = CommandFact.Told(new Conversation());
-        string[] absent = [.. ((string[])["7.2.6", "8.4", "valkey-9.1.2"]).SelectMany(s => CommandFact.Recorded(s).Keys).Distinct()
+        string[] absent = [.. ((string[])["7.2.6", "8.8", "valkey-9.1.2"]).SelectMany(s => CommandFact.Recorded(s).Keys).Distinct()
             .Where(n => !ours.ContainsKey(n))];
         Assert.Equal([], absent.Where(n => notes.FeatureOf(n) is null));
         Assert.Equal([], notes.Missing.Where(m => !absent.Any(n => CompatibilityNotes.Matches(m[0], n))).Select(m => m[0]));

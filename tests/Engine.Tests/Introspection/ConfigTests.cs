@@ -27,6 +27,7 @@ public sealed class ConfigTests
             // The errors of Redis 7.0 lack the keywords of newer servers.
             string expected = JsonSerializer.Deserialize<string>(halves[1])!
                 .Replace("nosave, now, force", "nosave, now, force, safe, failover", StringComparison.Ordinal)
+                .Replace("KEtmdn", "KEtmdnocaSTIV", StringComparison.Ordinal)
                 .Replace("ttl, allkeys-lru, allkeys-lfu, allkeys-random,",
                     "ttl, volatile-lrm, allkeys-lru, allkeys-lfu, allkeys-random, allkeys-lrm,", StringComparison.Ordinal);
             if (expected.Contains("\r\n~", StringComparison.Ordinal) || expected[0] == '%'

@@ -23,7 +23,7 @@ public sealed class NewerValueTests
 
     [Fact]
     public void Setting_an_option_that_only_other_servers_have_names_the_cause() =>
-        Assert.Contains("has no effect in Hexad", new Conversation().Call("CONFIG", "SET", "import-mode", "yes"), StringComparison.Ordinal);
+        Assert.Contains("has no effect in Hexad", new Conversation().Call("CONFIG", "SET", "mptcp", "yes"), StringComparison.Ordinal);
 
     [Fact]
     public void A_safe_shutdown_is_refused_while_the_node_has_slots_unless_it_is_forced()

@@ -29,8 +29,9 @@ public sealed class RandomCallTests
             results[command.FullName].Add(client.Call("EXEC") is ['*', '1', '\r', '\n', not '-', ..]);
         }
 
-        // OBJECT FREQ needs another eviction policy.
-        Assert.Equal(["object|freq"], results.Where(r => r.Value.Count(ok => ok) * 5 <= r.Value.Count).Select(r => r.Key));
+        // OBJECT FREQ needs another eviction policy, and XIDMPRECORD the ID of an entry that exists.
+        Assert.Equal(["object|freq", "xidmprecord"],
+            results.Where(r => r.Value.Count(ok => ok) * 5 <= r.Value.Count).Select(r => r.Key));
     }
 
     [Fact]

@@ -26,7 +26,7 @@ public sealed class FailedCommandTests
     [InlineData(UnknownType, "Bad data format")]
     [InlineData("FUNCTION LOAD #!js\tname=f\ncode", "Engine 'js' not found")]
     [InlineData("EVALSHA 0123456789012345678901234567890123456789 0", "NOSCRIPT")]
-    [InlineData("EVAL redis.call('xnack') 0", "Unknown")]
+    [InlineData("EVAL redis.call('xnews') 0", "Unknown")]
     [InlineData("MOVE text 20", "out of range")]
     [InlineData("SWAPDB 0 20", "out of range")]
     [InlineData("NEW\r\nCOMMAND", "'NEW??COMMAND'")]
@@ -116,7 +116,7 @@ public sealed class FailedCommandTests
     [Theory]
     [InlineData("replica-read-only no", "INCR text")]
     [InlineData("propagation-error-behavior ignore", "INCR text")]
-    [InlineData("propagation-error-behavior ignore", "XNACK s")]
+    [InlineData("propagation-error-behavior ignore", "XNEWS s")]
     [InlineData("propagation-error-behavior ignore", "SET a 1 NEW")]
     public void The_stream_continues_on_a_writable_replica_and_with_ignore(string setting, string command)
     {

@@ -95,11 +95,11 @@ public sealed class StreamErrorTests
     {
         NetHost replica = Replica(PropagationError.Resync);
         Send("*1\r\n$5\r\nMULTI\r\n",
-            "*3\r\n$3\r\nSET\r\n$1\r\nn\r\n$1\r\n2\r\n", "*2\r\n$5\r\nXNACK\r\n$1\r\ns\r\n", "*1\r\n$4\r\nEXEC\r\n");
+            "*3\r\n$3\r\nSET\r\n$1\r\nn\r\n$1\r\n2\r\n", "*2\r\n$5\r\nXNEWS\r\n$1\r\ns\r\n", "*1\r\n$4\r\nEXEC\r\n");
         _family.Net.Run(10);
         Assert.False(replica.Node.Replication.Replica.IsLinkUp);
         Assert.Equal("$1\r\n1\r\n", _family.Run(replica, "GET n"));
-        Assert.Contains(replica.Lines, static line => line.Contains("does not support the command 'XNACK'", StringComparison.Ordinal));
+        Assert.Contains(replica.Lines, static line => line.Contains("does not support the command 'XNEWS'", StringComparison.Ordinal));
         _family.Run(_primary, "SET n 3");
         _family.AwaitUp(replica);
         _family.AwaitSame(replica, _primary);
@@ -125,7 +125,7 @@ public sealed class StreamErrorTests
         NetHost replica = Replica(PropagationError.Resync);
         for (int i = 0; i < 3000; i++)
         {
-            Send("*2\r\n$5\r\nXNACK\r\n$1\r\ns\r\n");
+            Send("*2\r\n$5\r\nXNEWS\r\n$1\r\ns\r\n");
             _family.Net.Run(100);
         }
 

@@ -43,7 +43,7 @@ internal abstract class FuzzTarget
     [
         new RequestTarget(), new PacketTarget(), new SnapshotTarget(), new PayloadTarget(), new ConfigTarget(), new NodesFileTarget(),
         new ListpackTarget(), new IntegerSetTarget(), new QuicklistTarget(), new HyperLogLogTarget(), new StreamTarget(), new LuaTarget(),
-        new StartTarget(), new SketchTarget(),
+        new StartTarget(), new SketchTarget(), new ExpressionTarget(),
         new JsonTextTarget(), new JsonCborTarget(), new JsonPathTarget(), new JsonPatternTarget(),
         new VectorSetTarget(), new FilterTarget(),
     ];

@@ -52,6 +52,9 @@ internal sealed class PayloadTarget : NodeTarget
         yield return Dumped(node, "HSET k f 1 g " + new string('v', 100), "HEXPIRE k 1000 FIELDS 1 f");
         yield return Dumped(node, "XADD k 1-1 a b", "XADD k 2-1 a c", "XGROUP CREATE k g 0", "XREADGROUP GROUP g c STREAMS k >",
             "XDEL k 1-1");
+        yield return Dumped(node, "XADD k IDMP p i * a b", "XADD k IDMPAUTO q * a c", "XADD k 99999999999999 a d", "XGROUP CREATE k g 0",
+            "XREADGROUP GROUP g c COUNT 1 STREAMS k >", "XNACK k g FAIL IDS 1 99999999999999 FORCE");
+        yield return Dumped(node, "ARINSERT k a 12 1.5 " + new string('v', 100), "ARMSET k 300 b 18446744073709551614 c");
         node.Node.Dispose();
     }
 }

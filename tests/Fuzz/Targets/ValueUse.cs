@@ -18,7 +18,7 @@ internal sealed class ValueUse(QuietNode node, SeededRandom dice)
     private static readonly Dictionary<string, string> All = new()
     {
         ["string"] = "GET K", ["list"] = "LRANGE K 0 63", ["set"] = "SMEMBERS K", ["hash"] = "HGETALL K", ["zset"] = "ZRANGE K 0 63",
-            ["stream"] = "XRANGE K - + COUNT 32",
+            ["stream"] = "XRANGE K - + COUNT 32", ["array"] = "ARLASTITEMS K 32",
     };
 
     private static readonly string[] Common =
@@ -80,6 +80,14 @@ internal sealed class ValueUse(QuietNode node, SeededRandom dice)
             "XREADGROUP GROUP G C NOACK STREAMS K >", "XACK K G X X", "XPENDING K G", "XPENDING K G - + 10",
                 "XPENDING K G IDLE 0 - + 10 C", "XCLAIM K G C 0 X X", "XCLAIM K G C 0 X FORCE JUSTID", "XAUTOCLAIM K G C 0 0",
                     "XAUTOCLAIM K G C 0 X COUNT J JUSTID",
+            "XNACK K G SILENT|FAIL|FATAL IDS 2 X X FORCE", "XREADGROUP GROUP G C CLAIM 0 STREAMS K >", "XADD K IDMP p|q i|j * a b",
+            "XIDMPRECORD K p V X", "XCFGSET K IDMP-MAXSIZE J",
+        ],
+        ["array"] =
+        [
+            "ARGET K J", "ARGETRANGE K J J", "ARSCAN K 18446744073709551614 0", "ARLASTITEMS K J", "ARINFO K FULL", "ARNEXT K",
+            "AROP K 0 18446744073709551614 SUM|MIN|XOR", "ARGREP K - + MATCH E RE E", "ARSET K J V E", "ARINSERT K V", "ARRING K J V E",
+            "ARSEEK K J", "ARDEL K J J", "ARDELRANGE K J 18446744073709551614",
         ],
     };
 

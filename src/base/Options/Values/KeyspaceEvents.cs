@@ -1,6 +1,5 @@
 using System;
 using System.Collections.Generic;
-using System.Linq;
 using System.Text;
 
 namespace Hexad.Options;
@@ -53,32 +52,49 @@ public enum EventClass
     /// <summary>n: not part of A.</summary>
     New = 1 << 13,
 
+    /// <summary>a</summary>
+    Array = 1 << 14,
+
+    /// <summary>o: not part of A.</summary>
+    Overwritten = 1 << 15,
+
+    /// <summary>c: not part of A.</summary>
+    TypeChanged = 1 << 16,
+
+    /// <summary>S: the fields of hashes are published on __subkeyspace@db__ channels.</summary>
+    FieldsByKey = 1 << 17,
+
+    /// <summary>T: on __subkeyevent@db__ channels.</summary>
+    FieldsByEvent = 1 << 18,
+
+    /// <summary>I: on __subkeyspaceitem@db__ channels.</summary>
+    EachField = 1 << 19,
+
+    /// <summary>V: on __subkeyspaceevent@db__ channels.</summary>
+    FieldsByEventAndKey = 1 << 20,
+
+    /// <summary>S, T, I and V</summary>
+    AnyField = FieldsByKey | FieldsByEvent | EachField | FieldsByEventAndKey,
+
     /// <summary>A</summary>
-    All = Generic | String | List | Set | Hash | SortedSet | Expired | Evicted | Stream | Module,
+    All = Generic | String | List | Set | Hash | SortedSet | Expired | Evicted | Stream | Module | Array,
 }
 
 /// <summary>The option notify-keyspace-events: letters for classes, A for most of them.</summary>
 public sealed class KeyspaceEvents : IOptionValue<KeyspaceEvents>
 {
-    private const string Letters = "g$lshzxetdnKEm";
+    private const string Letters = "g$lshzxetdanocKEmSTIV";
     private static readonly EventClass[] ClassOfLetter =
     [
         EventClass.Generic, EventClass.String, EventClass.List, EventClass.Set, EventClass.Hash, EventClass.SortedSet,
-        EventClass.Expired, EventClass.Evicted, EventClass.Stream, EventClass.Module, EventClass.New, EventClass.Keyspace,
-        EventClass.Keyevent, EventClass.KeyMiss,
+        EventClass.Expired, EventClass.Evicted, EventClass.Stream, EventClass.Module, EventClass.Array, EventClass.New,
+        EventClass.Overwritten, EventClass.TypeChanged, EventClass.Keyspace, EventClass.Keyevent, EventClass.KeyMiss,
+        EventClass.FieldsByKey, EventClass.FieldsByEvent, EventClass.EachField, EventClass.FieldsByEventAndKey,
     ];
 
-    // Classes of Redis 8 whose events Hexad does not publish: of arrays, overwritten keys, changed types, and fields of hashes.
-    private const string UnpublishedLetters = "aocSTIV";
-    private readonly string _unpublished;
-
-    private KeyspaceEvents(EventClass classes, string unpublished = "") => (Classes, _unpublished) = (classes, unpublished);
+    private KeyspaceEvents(EventClass classes) => Classes = classes;
 
     public EventClass Classes { get; }
-
-    /// <summary>The warning for the log if some of the classes have no events in Hexad; else null.</summary>
-    public string? Warning => _unpublished.Length == 0 ? null
-        : $"notify-keyspace-events: the classes '{_unpublished}' have no effect. Hexad does not publish these events.";
 
     public static string? TryParse(ReadOnlySpan<string> words, KeyspaceEvents? old, OptionSource source, out KeyspaceEvents value)
     {
@@ -90,10 +106,10 @@ public sealed class KeyspaceEvents : IOptionValue<KeyspaceEvents>
             int index = Letters.IndexOf(letter, StringComparison.Ordinal);
             if (letter == 'A') classes |= EventClass.All;
             else if (index >= 0) classes |= ClassOfLetter[index];
-            else if (!UnpublishedLetters.Contains(letter, StringComparison.Ordinal)) return OptionErrors.BadEventClass;
+            else return OptionErrors.BadEventClass;
         }
 
-        value = new KeyspaceEvents(classes, string.Concat(UnpublishedLetters.Intersect(words[0])));
+        value = new KeyspaceEvents(classes);
         return null;
     }
 
@@ -108,7 +124,7 @@ public sealed class KeyspaceEvents : IOptionValue<KeyspaceEvents>
             if (!covered && (Classes & ClassOfLetter[i]) != 0) text.Append(Letters[i]);
         }
 
-        return text.Append(_unpublished).ToString();
+        return text.ToString();
     }
 
     public IEnumerable<string> FileLines() => [ConfigTokens.Quote(Format())];

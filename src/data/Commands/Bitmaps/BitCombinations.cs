@@ -86,8 +86,10 @@ internal static class BitCombinations
         if (longest > 0)
         {
             byte[] result = Combine(call, operation, longest);
-            if (!call.FindForWrite(call[2]).Found) call.Created(call[2], call.Db);
+            var replacement = new Replacement(call.FindForWrite(call[2]));
+            if (!replacement.Existed) call.Created(call[2], call.Db);
             call.Db.SetString(call[2], result, Lifetime.Forever, StringForm.Raw);
+            replacement.Notify(call, call[2], call.Db, ObjectType.String);
             call.Wrote(call[2], EventClass.String, "set");
             if (isNew) PropagateResult(call, result);
         }

@@ -24,6 +24,7 @@ public static class DataTypes
         new TopKType(),
         new TDigestType(),
         new VectorSetType(),
+        new ArrayType(),
     ];
 
     private static readonly DataType?[] ByType = [.. Enumerable.Range(0, 256).Select(i => Array.Find(_rows, row => (int)row.Type == i))];

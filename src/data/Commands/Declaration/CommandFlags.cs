@@ -65,7 +65,7 @@ public enum Flags : uint
 public enum Group : byte
 {
     Generic, String, List, Set, SortedSet, Hash, PubSub, Transactions, Connection, Server, Scripting, HyperLogLog,
-    Cluster, Sentinel, Geo, Stream, Bitmap, Module,
+    Cluster, Sentinel, Geo, Stream, Bitmap, Module, Array,
 }
 
 /// <summary>The ACL categories, in the order in which ACL CAT and COMMAND INFO list them.</summary>
@@ -160,7 +160,7 @@ public static class FlagNames
     public static readonly string[] Groups =
     [
         "generic", "string", "list", "set", "sorted-set", "hash", "pubsub", "transactions", "connection", "server", "scripting",
-        "hyperloglog", "cluster", "sentinel", "geo", "stream", "bitmap", "module",
+        "hyperloglog", "cluster", "sentinel", "geo", "stream", "bitmap", "module", "array",
     ];
 
     /// <summary>The names of the ACL categories.</summary>

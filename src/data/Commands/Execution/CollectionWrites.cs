@@ -68,15 +68,17 @@ internal static class CollectionWrites
         BuiltValue built = default;
         if (isEmpty) edit.Discard();
         else built = edit.End();
-        bool existed = call.Db.Delete(key, call.Services.Options.LazyServerDelete ? FreeMode.Later : FreeMode.Now);
+        EntryRef old = call.Db.Peek(key);
+        var replacement = new Replacement(old);
+        if (old.Found) call.Db.Delete(old, call.Services.Options.LazyServerDelete ? FreeMode.Later : FreeMode.Now);
         if (isEmpty)
         {
-            if (existed) call.Deleted(key);
+            if (replacement.Existed) call.Deleted(key);
             return;
         }
 
-        call.Db.Store(key, built);
-        if (!existed) call.Created(key, call.Db);
+        replacement.Notify(call, key, call.Db, call.Db.Store(key, built).Type);
+        if (!replacement.Existed) call.Created(key, call.Db);
         call.Wrote(key, eventClass, eventName, changes);
     }
 }

@@ -49,6 +49,12 @@ public abstract class CommandServices(Databases databases, NodeOptions options, 
     /// <summary>The buffers for the next search in a vector set.</summary>
     internal VectorWork? SpareVectorWork { get; set; }
 
+    /// <summary>Computes the idempotent IDs of XADD IDMPAUTO.</summary>
+    internal System.IO.Hashing.XxHash128 FieldHasher => field ??= new();
+
+    /// <summary>Publishes the notifications about fields of hashes.</summary>
+    public FieldEvents FieldEvents => field ??= new FieldEvents(this);
+
     /// <summary>The number of changes to the data. It decides whether a command is propagated, and when to save.</summary>
     public long Changes { get; set; }
 
@@ -92,6 +98,9 @@ public abstract class CommandServices(Databases databases, NodeOptions options, 
     /// Whether the caller may run this call and read any key in it: for keys whose names the command finds in values (SORT).
     /// </summary>
     public abstract bool MayReadAllKeys(in CommandContext call);
+
+    /// <summary>Publishes a message to the subscribers of this node.</summary>
+    public abstract void Publish(ReadOnlySpan<byte> channel, ReadOnlySpan<byte> message);
 
     /// <summary>Publishes a keyspace notification.</summary>
     public abstract void Notify(EventClass eventClass, string what, ReadOnlySpan<byte> key, Database db);

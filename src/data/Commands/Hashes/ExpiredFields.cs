@@ -30,6 +30,7 @@ internal static class ExpiredFields
         call.Services.ExpiredFields += removed;
         call.Services.KeyChanged(call.Db, call[1]);
         call.Notify(EventClass.Hash, "hexpired", call[1]);
+        hash.NotifyFields(call, "hexpired", call[1]);
         if (isDeleted) call.Notify(EventClass.Generic, "del", call[1]);
     }
 

@@ -104,6 +104,7 @@ internal static class FieldExchanges
         {
             if (!isPast) hash.Set(call[i], call[i + 1], options.HasTime ? options.WhenMs : options.KeepsExpiry ? HashEdit.KeepExpiry : 0);
             else if (hash.Remove(call[i])) ExpiredFields.PropagateRemoval(call, call[i]);
+            else hash.Mention(call[i]);
         }
 
         if (isPast) call.Propagation.Nothing();
@@ -114,7 +115,13 @@ internal static class FieldExchanges
         // As Redis, which creates the key before it finds that all fields have expired.
         if (isEmpty && !entry.Found) call.Created(call[1], call.Db);
         call.Wrote(call[1], EventClass.Hash, "hset", changes: options.Fields.Count);
-        if (options.HasTime) call.Notify(EventClass.Hash, isPast ? "hdel" : "hexpire", call[1]);
+        hash.NotifyFields(call, "hset", call[1]);
+        if (options.HasTime)
+        {
+            call.Notify(EventClass.Hash, isPast ? "hdel" : "hexpire", call[1]);
+            hash.NotifyFields(call, isPast ? "hdel" : "hexpire", call[1]);
+        }
+
         if (isEmpty) call.Notify(EventClass.Generic, "del", call[1]);
         call.Reply.Integer(1);
     }

@@ -14,11 +14,14 @@ internal ref struct HashEdit
     public const long KeepExpiry = -1;
 
     private readonly ValueServices _services;
+    private readonly KeyBuffer? _changed;
     private CollectionEdit _edit;
     private EntryRef _entry;
 
-    public HashEdit(ValueServices services, CollectionEdit edit, EntryRef entry = default)
+    public HashEdit(ValueServices services, CollectionEdit edit, EntryRef entry = default, KeyBuffer? changed = null)
     {
+        _changed = changed;
+        _changed?.Clear();
         _services = services;
         _edit = edit;
         _entry = entry;
@@ -27,7 +30,8 @@ internal ref struct HashEdit
 
     /// <summary>Begins to change the hash of an entry, or to build one if the key does not exist.</summary>
     public static HashEdit Begin(scoped in CommandContext call, EntryRef entry) =>
-        new(call.Services, CollectionWrites.Begin(call, ref entry, ObjectType.Hash), entry);
+        new(call.Services, CollectionWrites.Begin(call, ref entry, ObjectType.Hash), entry,
+            FieldEvents.AreWanted(call.Services.NotifiedClasses) ? call.Services.FieldEvents.Changed : null);
 
     public readonly ObjectEncoding Encoding => _edit.Encoding;
 
@@ -67,6 +71,7 @@ internal ref struct HashEdit
     /// </summary>
     public bool Set(scoped ReadOnlySpan<byte> field, scoped ReadOnlySpan<byte> value, long expiryMs = 0)
     {
+        _changed?.Add(field);
         if (Encoding != ObjectEncoding.HashTable && !FitsListpack(field.Length, value.Length)) BecomeTable(Count + 1);
         if (Encoding == ObjectEncoding.HashTable) return Members.Set(_edit.Root, field, value, expiryMs);
         if (expiryMs > 0) BecomeExpiring();
@@ -78,6 +83,7 @@ internal ref struct HashEdit
     /// <summary>Changes the expiration time of an existing field (0: it no longer expires).</summary>
     public void SetExpiry(scoped ReadOnlySpan<byte> field, long expiryMs)
     {
+        _changed?.Add(field);
         if (expiryMs != 0) BecomeExpiring();
         if (Encoding == ObjectEncoding.HashTable) Members.SetExpiry(_edit.Root, field, expiryMs);
         else if (Encoding == ObjectEncoding.ListpackWithExpiry)
@@ -87,7 +93,35 @@ internal ref struct HashEdit
     /// <summary>Removes a field. Returns false if there is none with this name.</summary>
     public bool Remove(scoped ReadOnlySpan<byte> field)
     {
-        if (Encoding == ObjectEncoding.HashTable) return Members.Remove(_edit.Root, field);
+        bool existed = Encoding == ObjectEncoding.HashTable ? Members.Remove(_edit.Root, field) : RemovePacked(field);
+        if (existed) _changed?.Add(field);
+        return existed;
+    }
+
+    /// <summary>Counts a field that does not exist among the changed ones.</summary>
+    public readonly void Mention(scoped ReadOnlySpan<byte> field) => _changed?.Add(field);
+
+    /// <summary>After the event about the key, publishes those about the fields that have changed.</summary>
+    public readonly void NotifyFields(scoped in CommandContext call, string eventName, scoped ReadOnlySpan<byte> key)
+    {
+        if (_changed is not null) call.Services.FieldEvents.Publish(eventName, key, _changed, call.Db);
+    }
+
+    /// <inheritdoc cref="CollectionWrites.Save"/>
+    public bool Save(scoped in CommandContext call, scoped ReadOnlySpan<byte> key) =>
+        CollectionWrites.Save(call, ref _edit, ref _entry, key, Count == 0);
+
+    /// <inheritdoc cref="CollectionWrites.Finish"/>
+    public void Finish(scoped in CommandContext call, scoped ReadOnlySpan<byte> key, string eventName, long changes)
+    {
+        bool isDeleted = Save(call, key);
+        if (changes > 0) call.Wrote(key, EventClass.Hash, eventName, changes);
+        NotifyFields(call, eventName, key);
+        if (isDeleted) call.Notify(EventClass.Generic, "del", key);
+    }
+
+    private bool RemovePacked(scoped ReadOnlySpan<byte> field)
+    {
         ReadOnlySpan<byte> pack = _edit.Packed.Bytes;
         bool expiring = Encoding == ObjectEncoding.ListpackWithExpiry;
         int at = expiring ? ExpiringPack.Find(pack, field) : Listpack.Find(pack, Listpack.First(pack), field, 1);
@@ -96,14 +130,6 @@ internal ref struct HashEdit
         else Listpack.DeleteRun(Memory, ref _edit.Packed, at, 2);
         return true;
     }
-
-    /// <inheritdoc cref="CollectionWrites.Save"/>
-    public bool Save(scoped in CommandContext call, scoped ReadOnlySpan<byte> key) =>
-        CollectionWrites.Save(call, ref _edit, ref _entry, key, Count == 0);
-
-    /// <inheritdoc cref="CollectionWrites.Finish"/>
-    public void Finish(scoped in CommandContext call, scoped ReadOnlySpan<byte> key, string eventName, long changes) =>
-        CollectionWrites.Finish(call, ref _edit, ref _entry, key, Count == 0, EventClass.Hash, eventName, changes);
 
     private bool FitsListpack(int fieldBytes, int valueBytes) =>
         fieldBytes <= Options.HashMaxListpackValueBytes && valueBytes <= Options.HashMaxListpackValueBytes

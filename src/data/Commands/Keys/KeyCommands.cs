@@ -100,10 +100,12 @@ internal static class KeyCommands
         }
 
         // Looking up the target may have removed an expired key, which invalidates the entry of the source.
-        call.Db.Copy(call.Db.Peek(call[1]), target, call[2]);
+        var replacement = new Replacement(target.Peek(call[2]));
+        ObjectType type = call.Db.Copy(call.Db.Peek(call[1]), target, call[2]).Type;
         call.Created(call[2], target);
         call.Changed(target, call[2]);
         call.Notify(EventClass.Generic, "copy_to", call[2], target);
+        replacement.Notify(call, call[2], target, type);
         call.Reply.Integer(1);
     }
 
@@ -187,8 +189,8 @@ internal static class KeyCommands
         }
 
         bool same = call[1].SequenceEqual(call[2]);
-        bool isFree = same || !call.FindForWrite(call[2]).Found;
-        if (same || (onlyIfFree && !isFree))
+        var replacement = new Replacement(call.FindForWrite(call[2]));
+        if (same || (onlyIfFree && replacement.Existed))
         {
             if (onlyIfFree) call.Reply.Integer(0);
             else call.Reply.Ok();
@@ -197,12 +199,14 @@ internal static class KeyCommands
 
         // Looking up the new name may have removed an expired key, which invalidates the entry of the old one.
         entry = call.FindForWrite(call[1]);
+        ObjectType type = entry.Type;
         call.Db.Move(entry, call.Db, call[2], call.Services.Options.LazyServerDelete ? FreeMode.Later : FreeMode.Now);
         call.Created(call[2], call.Db);
         call.Changed(call[1]);
         call.Services.KeyChanged(call.Db, call[2]);
         call.Notify(EventClass.Generic, "rename_from", call[1]);
         call.Notify(EventClass.Generic, "rename_to", call[2]);
+        replacement.Notify(call, call[2], call.Db, type);
         if (onlyIfFree) call.Reply.Integer(1);
         else call.Reply.Ok();
     }

@@ -26,7 +26,7 @@ internal ref struct StreamEdit
     {
         var stream =
             new StreamEdit(call.Services.Databases.Collections.Streams, CollectionWrites.Begin(call, ref entry, ObjectType.Stream), entry);
-        if (!entry.Found) stream._edit.Become(ObjectEncoding.Stream, stream.Tree.Create());
+        if (!entry.Found) stream._edit.Become(ObjectEncoding.Stream, stream.Tree.Create(StreamIdempotence.DefaultLimits(call.Services)));
         return stream;
     }
 
@@ -35,6 +35,9 @@ internal ref struct StreamEdit
 
     /// <summary>The structure that changes consumer groups.</summary>
     public readonly StreamGroups Groups => Tree.Groups;
+
+    /// <summary>The structure that changes the idempotent IDs of producers.</summary>
+    public readonly StreamProducers Producers => Tree.Producers;
 
     /// <summary>The root of the stream.</summary>
     public readonly nint Root => _edit.Root;
@@ -47,8 +50,11 @@ internal ref struct StreamEdit
         Groups.TryAddConsumer(Root, group, name, call.Now.Value, StreamConsumer.NeverActive, out consumer);
 
     /// <inheritdoc cref="CollectionWrites.Save"/>
-    public void Save(scoped in CommandContext call, scoped ReadOnlySpan<byte> key) =>
+    public void Save(scoped in CommandContext call, scoped ReadOnlySpan<byte> key)
+    {
         CollectionWrites.Save(call, ref _edit, ref _entry, key, isEmpty: false);
+        call.Db.NoteModified(key);
+    }
 
     /// <inheritdoc cref="CollectionWrites.Finish"/>
     public void Finish(scoped in CommandContext call, scoped ReadOnlySpan<byte> key, string eventName, long changes) =>

@@ -22,6 +22,8 @@ internal static class StreamInfo
             "6.0.0|Added the `FULL` option.",
             "7.0.0|Added the fields `max-deleted-entry-id`, `entries-added`, `recorded-first-entry-id`, `entries-read` and `lag`.",
             "7.2.0|Added the field `active-time`; `seen-time` is now the time of the last attempt to read.",
+            "8.6.0|Added the fields about idempotent producers.",
+            "8.8.0|Added the field `nacked-count`.",
         ])]
     [Key(2, KeyFlags.ReadOnly | KeyFlags.Access)]
     internal static void Stream(ref CommandContext call)
@@ -38,7 +40,8 @@ internal static class StreamInfo
         if (call.Count == 6 && !call.TryLong(5, out most)) return;
         if (most < 0) most = DefaultEntries;
         if (most == 0) most = long.MaxValue;
-        Facts(call.Reply, entry.Root, isFull ? 9 : 10);
+        Facts(call.Reply, entry.Root, isFull ? 15 : 16);
+        Producers(call.Reply, entry.Root);
         if (isFull) Contents(call.Reply, entry.Root, most);
         else Ends(call.Reply, entry.Root);
     }
@@ -143,6 +146,24 @@ internal static class StreamInfo
         StreamReplies.Id(reply, facts.FirstId);
     }
 
+    private static void Producers(ReplyWriter reply, nint root)
+    {
+        ProducerLimits limits = StreamProducers.LimitsOf(root);
+        ProducerCounts counts = StreamProducers.CountsOf(root);
+        reply.Bulk("idmp-duration"u8);
+        reply.Integer(limits.Seconds);
+        reply.Bulk("idmp-maxsize"u8);
+        reply.Integer(limits.Ids);
+        reply.Bulk("pids-tracked"u8);
+        reply.Integer(counts.Producers);
+        reply.Bulk("iids-tracked"u8);
+        reply.Integer(counts.Ids);
+        reply.Bulk("iids-added"u8);
+        reply.Integer(counts.Added);
+        reply.Bulk("iids-duplicates"u8);
+        reply.Integer(counts.Duplicates);
+    }
+
     private static void Ends(ReplyWriter reply, nint root)
     {
         reply.Bulk("groups"u8);
@@ -169,12 +190,14 @@ internal static class StreamInfo
         for (int i = 0; i < StreamGroups.CountOf(root); i++)
         {
             StreamGroup group = StreamGroups.At(root, i);
-            reply.Map(7);
+            reply.Map(8);
             reply.Bulk("name"u8);
             reply.Bulk(group.Name);
             Position(reply, root, group);
             reply.Bulk("pel-count"u8);
             reply.Integer(group.PendingCount);
+            reply.Bulk("nacked-count"u8);
+            reply.Integer(group.ReleasedCount);
             reply.Bulk("pending"u8);
             Pending(reply, group, default, most);
             reply.Bulk("consumers"u8);
@@ -224,7 +247,7 @@ internal static class StreamInfo
             Invariant.That(found);
             reply.Array(consumer.Found ? 3 : 4);
             StreamReplies.Id(reply, pending.Id);
-            if (!consumer.Found) reply.Bulk(pending.Consumer.Name);
+            if (!consumer.Found) reply.Bulk(pending.ConsumerName);
             reply.Integer(pending.DeliveredMs);
             reply.Integer(pending.Deliveries);
             pending.Id.TryNext(out start);

@@ -218,7 +218,7 @@ internal static class StreamNewEntries
         {
             if (StreamReplies.TryEntry(call.Reply, root, pending.Id))
             {
-                groups.Deliver(root, group, consumer, pending.Id, call.Now.Value, pending.Deliveries + 1);
+                groups.Deliver(root, group, consumer, pending.Id, call.Now.Value, pending.NextDeliveries);
                 group.TryFindPending(pending.Id, out StreamPending given);
                 StreamPropagation.Claim(call, key, group, given);
             }
@@ -234,8 +234,8 @@ internal static class StreamNewEntries
     }
 
     /// <summary>
-    /// Selects entries that have been pending for the minimum time and still exist, the oldest delivery first, and computes when there may
-    /// be more.
+    /// Selects entries that have been pending for the minimum time and still exist, and computes when there may be more. Released
+    /// entries come first, in the order of their release, and then the oldest deliveries.
     /// </summary>
     private static void SelectClaimable(
         in CommandContext call, in Plan plan, nint root, StreamGroup group, List<StreamPending> claimable, ref long againInMs)
@@ -245,7 +245,8 @@ internal static class StreamNewEntries
         bool hasNext = next != long.MaxValue && plan.MinIdleMs <= long.MaxValue - Math.Max(0, next);
         if (hasNext) againInMs = Math.Min(againInMs, Math.Max(1, next + plan.MinIdleMs - now));
         claimable.RemoveAll(pending => !StreamTree.Contains(root, pending.Id));
-        claimable.Sort(static (a, b) => a.DeliveredMs != b.DeliveredMs ? a.DeliveredMs.CompareTo(b.DeliveredMs) : a.Id.CompareTo(b.Id));
+        claimable.Sort(static (a, b) => (!a.IsReleased, a.ReleaseOrder, a.DeliveredMs, a.Id)
+            .CompareTo((!b.IsReleased, b.ReleaseOrder, b.DeliveredMs, b.Id)));
         if (claimable.Count > plan.Most) claimable.RemoveRange((int)plan.Most, claimable.Count - (int)plan.Most);
     }
 
@@ -261,7 +262,7 @@ internal static class StreamNewEntries
             StreamReplies.TryEntry(call.Reply, root, pending.Id, more: 2);
             call.Reply.Integer(now - pending.DeliveredMs);
             call.Reply.Integer(pending.Deliveries);
-            groups.Deliver(root, group, consumer, pending.Id, now, pending.Deliveries + 1);
+            groups.Deliver(root, group, consumer, pending.Id, now, pending.NextDeliveries);
             group.TryFindPending(pending.Id, out StreamPending given);
             StreamPropagation.Claim(call, key, group, given);
         }

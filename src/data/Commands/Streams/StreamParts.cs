@@ -1,7 +1,7 @@
 // The parts in which snapshots and RDB files hold a stream: see StreamTree for the pieces.
 //
 // When a stream is loaded, the decoder has validated each listpack. This class checks what depends on the rest of the stream: listpacks are
-// in order, no name and no pending ID occurs twice, and each pending entry has one consumer.
+// in order, no name and no pending ID occurs twice, and each pending entry has one consumer or was released.
 using System;
 using Hexad.Keyspace;
 using Hexad.Structures;
@@ -27,7 +27,7 @@ internal ref struct StreamParts
     public static bool Load(ValueServices services, ref CollectionEdit edit, in ValuePart part)
     {
         StreamTree streams = services.Databases.Collections.Streams;
-        if (edit.Root == 0) edit.Become(ObjectEncoding.Stream, streams.Create());
+        if (edit.Root == 0) edit.Become(ObjectEncoding.Stream, streams.Create(StreamIdempotence.DefaultLimits(services)));
         var loading = new StreamParts(streams, edit.Root);
         for (var reader = new ElementReader(part.Bytes); !reader.IsAtEnd;)
             if (!loading.TryPiece(ref reader)) return false;
@@ -64,6 +64,13 @@ internal ref struct StreamParts
             case StreamPiece.Pending: return TryPending(ref reader);
             case StreamPiece.GroupEnd: return IsComplete();
             case StreamPiece.Consumer: return TryConsumer(ref reader);
+            case StreamPiece.Released: return _streams.Groups.TryLoadReleased(_root, _group, Id(ref reader));
+            case StreamPiece.Limits: return TryLimits(ref reader);
+            case StreamPiece.Producer: return _streams.Producers.TryLoadProducer(_root, reader.Bytes()) && reader.Int64() > 0;
+            case StreamPiece.Produced: return _streams.Producers.TryLoadId(_root, reader.Bytes(), Id(ref reader));
+            case StreamPiece.Totals:
+                _streams.Producers.LoadTotals(_root, reader.Int64(), reader.Int64());
+                return true;
             default: return TryIds(ref reader);
         }
     }
@@ -126,10 +133,21 @@ internal ref struct StreamParts
         return true;
     }
 
-    /// <summary>Whether each pending entry of the group has a consumer: then the numbers are equal.</summary>
+    // A stream with the limits of the options, and nothing else about producers, can be written in the older forms again.
+    private readonly bool TryLimits(ref ElementReader reader)
+    {
+        long seconds = reader.Int64(), ids = reader.Int64();
+        reader.Int64();
+        if (seconds is < 1 or > ProducerLimits.MaxSeconds || ids is < 1 or > ProducerLimits.MaxIds) return false;
+        var limits = new ProducerLimits((int)seconds, (int)ids);
+        if (limits != StreamProducers.LimitsOf(_root)) _streams.Producers.SetLimits(_root, limits);
+        return true;
+    }
+
+    /// <summary>Whether each pending entry of the group has a consumer or was released: then the numbers are equal.</summary>
     private readonly bool IsComplete()
     {
-        long assigned = 0;
+        long assigned = _group.ReleasedCount;
         for (int i = 0; i < _group.ConsumerCount; i++) assigned += _group.ConsumerAt(i).PendingCount;
         return assigned == _group.PendingCount;
     }

@@ -1,6 +1,7 @@
 // XPENDING, XCLAIM and XAUTOCLAIM: list entries that were delivered but not acknowledged, and assign them to other consumers.
 //
 // A claim of an entry that has been deleted from the stream does not return it, but removes it from the pending entries list.
+// An entry that was released (StreamReleases.cs) has been idle for long enough, whatever a call asks for.
 using System;
 using System.Collections.Generic;
 using Hexad.Keyspace;
@@ -97,10 +98,10 @@ internal static class StreamPendingCommands
                 Remove(call, root, group, pending);
                 propagatesPosition = false;
             }
-            else if (wasPending ? call.Now.Value - pending.DeliveredMs >= claim.MinIdleMs || claim.MinIdleMs == 0 : claim.Forces)
+            else if (wasPending ? IsIdle(call, pending, claim.MinIdleMs) : claim.Forces)
             {
-                long deliveries = wasPending ? pending.Deliveries : 1;
-                deliveries = claim.Deliveries >= 0 ? claim.Deliveries : claim.JustIds ? deliveries : deliveries + 1;
+                long deliveries = !wasPending ? (claim.JustIds ? 1 : 2) : claim.JustIds ? pending.Deliveries : pending.NextDeliveries;
+                if (claim.Deliveries >= 0) deliveries = claim.Deliveries;
                 Assign(call, root, group, consumer, id, claim.DeliveredMs, deliveries);
                 if (claim.JustIds) StreamReplies.Id(call.Reply, id);
                 else StreamReplies.TryEntry(call.Reply, root, id);
@@ -154,9 +155,9 @@ internal static class StreamPendingCommands
                 deleted.Add(pending.Id);
                 most--;
             }
-            else if (now - pending.DeliveredMs >= minIdleMs || minIdleMs <= 0)
+            else if (IsIdle(call, pending, minIdleMs))
             {
-                Assign(call, root, group, consumer, pending.Id, now, justIds ? pending.Deliveries : pending.Deliveries + 1);
+                Assign(call, root, group, consumer, pending.Id, now, justIds ? pending.Deliveries : pending.NextDeliveries);
                 claimed.Add(pending.Id);
                 most--;
             }
@@ -177,6 +178,9 @@ internal static class StreamPendingCommands
         stream.Save(call, call[1]);
         if (isNewConsumer) StreamEdit.CreatedConsumer(call, call[1]);
     }
+
+    private static bool IsIdle(in CommandContext call, in StreamPending pending, long minIdleMs) =>
+        minIdleMs <= 0 || pending.IsReleased || call.Now.Value - pending.DeliveredMs >= minIdleMs;
 
     private static void Summary(ReplyWriter reply, StreamGroup group)
     {
@@ -227,12 +231,12 @@ internal static class StreamPendingCommands
             if (!found || pending.Id > end) break;
             hasMore = pending.Id.TryNext(out start);
             long idleMs = call.Now.Value - pending.DeliveredMs;
-            if (minIdleMs != 0 && idleMs < minIdleMs) continue;
+            if (minIdleMs != 0 && idleMs < minIdleMs && !pending.IsReleased) continue;
             count++;
             call.Reply.Array(4);
             StreamReplies.Id(call.Reply, pending.Id);
-            call.Reply.Bulk(pending.Consumer.Name);
-            call.Reply.Integer(Math.Max(0, idleMs));
+            call.Reply.Bulk(pending.ConsumerName);
+            call.Reply.Integer(pending.IsReleased ? -1 : Math.Max(0, idleMs));
             call.Reply.Integer(pending.Deliveries);
         }
 
@@ -309,7 +313,8 @@ internal static class StreamPendingCommands
     /// <summary>Removes an entry that no longer exists from the pending entries list.</summary>
     private static void Remove(in CommandContext call, nint root, StreamGroup group, in StreamPending pending)
     {
-        StreamPropagation.Claim(call, call[1], group, pending);
+        if (pending.IsReleased) StreamPropagation.Acknowledgement(call, call[1], group, pending.Id);
+        else StreamPropagation.Claim(call, call[1], group, pending);
         call.Services.Databases.Collections.Streams.Groups.Acknowledge(root, group, pending.Id);
         call.Services.Changes++;
     }

@@ -34,6 +34,17 @@ internal static class StreamPropagation
         also.Add(group.LastId.Format(text));
     }
 
+    /// <summary>An entry is not pending any more.</summary>
+    public static void Acknowledgement(in CommandContext call, ReadOnlySpan<byte> key, StreamGroup group, StreamId id)
+    {
+        Propagation also = call.Propagation;
+        also.Also(call.Db.Index, 4);
+        also.Add("XACK"u8);
+        also.Add(key);
+        also.Add(group.Name);
+        also.Add(id.Format(stackalloc byte[StreamId.MaxBytes]));
+    }
+
     /// <summary>The position of a group has changed.</summary>
     public static void Position(in CommandContext call, ReadOnlySpan<byte> key, StreamGroup group)
     {

@@ -16,7 +16,6 @@ internal ref struct StreamTrimArguments
     private const long MaxDefaultLimit = 1_000_000;
 
     private bool _limitGiven;
-    private bool _isIdempotent;
 
     public StreamTrim Trim;
 
@@ -32,11 +31,11 @@ internal ref struct StreamTrimArguments
     /// <summary>XADD: whether not to create a stream that does not exist.</summary>
     public bool NeedsStream { get; private set; }
 
-    /// <summary>
-    /// XADD from Redis with IDMP or IDMPAUTO: whether Redis has added nothing, since the entry was a duplicate. It propagates such a call
-    /// as it came, and all others with their ID.
-    /// </summary>
-    public readonly bool IsDuplicate => _isIdempotent && !HasId;
+    /// <summary>XADD: the index of IDMP or IDMPAUTO, which the name of the producer follows; 0 without them.</summary>
+    public int IdempotenceAt { get; private set; }
+
+    /// <summary>XADD: the number of arguments of that option, with its keyword: 3 for IDMP, 2 for IDMPAUTO.</summary>
+    public int IdempotenceCount { get; private set; }
 
     /// <summary>XADD: the index of the ID.</summary>
     public int IdAt { get; private set; }
@@ -78,15 +77,17 @@ internal ref struct StreamTrimArguments
             {
                 arguments.NeedsStream = true;
             }
-            else if (adds && IdempotenceArguments(call, i) is var skipped and > 0 && more > skipped)
+            else if (adds && IdempotenceArguments(call, i) is var values and > 0 && more >= values)
             {
-                arguments._isIdempotent = true;
-                i += skipped;
+                if (!arguments.TryIdempotence(call, i, values)) return false;
+                i += values;
             }
             else if (adds)
             {
                 if (!StreamIdText.TryParse(call[i], 0, allowsNoSeq: true, out StreamId id, out bool hasSeq))
                     return Refuse(call, ErrorReplies.InvalidStreamId);
+                if (arguments.IdempotenceAt != 0 && call.Db.Expired != ExpiredKeys.Ignore)
+                    return Refuse(call, StreamCallErrors.IdempotenceWithId);
                 (arguments.Id, arguments.HasId, arguments.HasSeq) = (id, true, hasSeq);
                 break;
             }
@@ -97,9 +98,18 @@ internal ref struct StreamTrimArguments
         return arguments.TryLimit(call, adds);
     }
 
-    // Hexad does not remember the IDs of producers, so it accepts these options only from a primary or a file, which have checked them.
     private static int IdempotenceArguments(in CommandContext call, int at) =>
-        call.Db.Expired != ExpiredKeys.Ignore ? 0 : call.IsKeyword(at, "IDMP"u8) ? 2 : call.IsKeyword(at, "IDMPAUTO"u8) ? 1 : 0;
+        call.IsKeyword(at, "IDMP"u8) ? 2 : call.IsKeyword(at, "IDMPAUTO"u8) ? 1 : 0;
+
+    private bool TryIdempotence(in CommandContext call, int at, int values)
+    {
+        if (IdempotenceAt != 0) return Refuse(call, StreamCallErrors.IdempotenceTwice);
+        if (call[at + 1].IsEmpty)
+            return Refuse(call, values == 1 ? StreamCallErrors.EmptyProducerOfAuto : StreamCallErrors.EmptyProducerOfIdmp);
+        if (call[at + values].IsEmpty) return Refuse(call, StreamCallErrors.EmptyNameOfIdmp);
+        (IdempotenceAt, IdempotenceCount) = (at, 1 + values);
+        return true;
+    }
 
     private bool TryStrategy(in CommandContext call, ref int i)
     {

@@ -13,7 +13,8 @@ internal sealed class StreamType() : DataType(ObjectType.Stream, "stream")
     public override Acl Category => Acl.Stream;
 
     public override string Fault =>
-        "Stream integrity check failed: Duplicate stream consumer detected, or a group or pending entry twice, or one without a consumer.";
+        "Stream integrity check failed: Duplicate stream consumer detected, or a group, pending entry or idempotent ID twice, "
+        + "or an entry without a consumer, or limits out of range.";
 
     public override ICollection NewStructure(ValueServices services) => services.Databases.Collections.Streams;
 

@@ -25,7 +25,8 @@ internal static class StreamWrites
     }
 
     [Command("XADD", arity: -5, Flags.Write | Flags.DenyOom | Flags.Fast, Group.Stream, since: "5.0.0",
-        syntax: "key:key [NOMKSTREAM^6.2.0] [condition:(KEEPREF | DELREF | ACKED)] [trim:{strategy:(MAXLEN | MINID^6.2.0) "
+        syntax: "key:key [NOMKSTREAM^6.2.0] [condition:(KEEPREF | DELREF | ACKED)] [idmp:(IDMPAUTO pid | IDMP idmp:{pid iid})^8.6.0] "
+            + "[trim:{strategy:(MAXLEN | MINID^6.2.0) "
             + "[operator:(equal:'=' | approximately:'~')] threshold [LIMIT count:integer^6.2.0]}] id-selector:(auto-id:'*' | id) "
             + "data:{field value}+",
         Summary = "Appends an entry to a stream, creating the stream if it does not exist.",
@@ -35,6 +36,7 @@ internal static class StreamWrites
             "6.2.0|Added the `NOMKSTREAM`, `MINID` and `LIMIT` options.",
             "7.0.0|Accepts IDs with a generated sequence number, such as `5-*`.",
             "8.2.0|Added the `KEEPREF`, `DELREF` and `ACKED` options.",
+            "8.6.0|Added the `IDMP` and `IDMPAUTO` options.",
         ],
         Tips = "nondeterministic_output")]
     [Key(1, KeyFlags.ReadWrite | KeyFlags.Update)]
@@ -56,11 +58,13 @@ internal static class StreamWrites
 
         EntryRef entry = call.FindForWrite(call[1]);
         if (entry.Found && entry.Type != ObjectType.Stream) call.Reply.Error(ErrorReplies.WrongType);
-        else if ((!entry.Found && arguments.NeedsStream) || arguments.IsDuplicate) call.Reply.Null();
+        else if (!entry.Found && arguments.NeedsStream) call.Reply.Null();
         else
         {
+            ReadOnlySpan<byte> name = StreamIdempotence.NameOf(call, arguments, stackalloc byte[StreamIdempotence.HashBytes]);
+            if (!name.IsEmpty && StreamIdempotence.TryRepeat(call, entry, arguments, name)) return;
             StreamId last = entry.Found ? StreamTree.FactsOf(entry.Root).LastId : StreamId.Zero;
-            if (TryChooseId(call, last, arguments, out StreamId id)) Add(call, entry, arguments, id);
+            if (TryChooseId(call, last, arguments, out StreamId id)) Add(call, entry, arguments, id, name);
         }
     }
 
@@ -212,30 +216,35 @@ internal static class StreamWrites
         return bytes <= StreamTree.MaxEntryBytes || Refuse(call, ErrorReplies.StreamEntryTooLarge);
     }
 
-    private static void Add(in CommandContext call, EntryRef entry, in StreamTrimArguments arguments, StreamId id)
+    private static void Add(
+        in CommandContext call, EntryRef entry, in StreamTrimArguments arguments, StreamId id, scoped ReadOnlySpan<byte> idempotentId)
     {
         var limits = new StreamNodeLimits(call.Services.Options.StreamNodeMaxBytes, call.Services.Options.StreamNodeMaxEntries);
         var fields = new Fields(call.Arguments.From(arguments.IdAt + 1));
         StreamEdit stream = StreamEdit.Begin(call, entry);
         stream.Tree.Append(stream.Root, id, ref fields, limits);
+        if (!idempotentId.IsEmpty) stream.Producers.Remember(stream.Root, call[arguments.IdempotenceAt + 1], idempotentId, id);
         long removed = arguments.HasTrim ? StreamTrimming.Trim(call, stream.Root, arguments) : 0;
         stream.Finish(call, call[1], "xadd", changes: 1);
         if (removed > 0) call.Notify(EventClass.Stream, "xtrim", call[1]);
         bool isApproximate = arguments.HasTrim && arguments.Trim.IsApproximate;
         if (arguments.Policy != StreamReferencePolicy.NotGiven) StreamTrimming.Propagate(call, arguments, stream.Root, id);
-        else if (isApproximate || !arguments.HasId || !arguments.HasSeq) Propagate(call, arguments, stream.Root, id);
+        else if (isApproximate || !arguments.HasId || !arguments.HasSeq || !idempotentId.IsEmpty)
+            Propagate(call, arguments, stream.Root, id);
+        if (!idempotentId.IsEmpty) StreamIdempotence.Propagate(call, call[arguments.IdempotenceAt + 1], idempotentId, id);
         StreamReplies.Id(call.Reply, id);
     }
 
-    /// <summary>Propagates the call with the ID and the exact trim that it resulted in.</summary>
+    /// <summary>Propagates the call with the ID and the exact trim that it resulted in, and without IDMP.</summary>
     private static void Propagate(in CommandContext call, in StreamTrimArguments arguments, nint root, StreamId id)
     {
         Propagation instead = call.Propagation;
         Span<byte> text = stackalloc byte[StreamId.MaxBytes];
         bool isApproximate = arguments.HasTrim && arguments.Trim.IsApproximate;
-        instead.Instead(call.Db.Index, call.Count);
+        instead.Instead(call.Db.Index, call.Count - arguments.IdempotenceCount);
         for (int i = 0; i < call.Count; i++)
         {
+            if (i == arguments.IdempotenceAt) i += arguments.IdempotenceCount;
             if (isApproximate && i == arguments.ThresholdAt - 1) instead.Add("="u8);
             else if (isApproximate && i == arguments.ThresholdAt && arguments.Trim.ByMinId)
                 instead.Add(StreamTree.FirstIdOf(root, withDeleted: true).Format(text));

@@ -169,7 +169,12 @@ internal static class StringWrites
     {
         // The look-up removes an expired key first, so that its expiration is notified before the new value.
         EntryRef entry = call.FindForWrite(key);
-        if (entry.Found) call.Db.Overwrite(ref entry, value, lifetime);
+        if (entry.Found)
+        {
+            var replacement = new Replacement(entry);
+            call.Db.Overwrite(ref entry, value, lifetime);
+            replacement.Notify(call, key, call.Db, entry.Type);
+        }
         else
         {
             call.Db.SetString(key, value, lifetime);

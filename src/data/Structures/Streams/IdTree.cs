@@ -54,6 +54,9 @@ internal enum StreamNodeKind : byte
 
     /// <summary>Any other leaf or inner node.</summary>
     Plain = 3,
+
+    /// <summary>A producer with its idempotent IDs.</summary>
+    Producer = 4,
 }
 
 /// <summary>A position in an <see cref="IdTree"/>. Valid until the tree changes.</summary>

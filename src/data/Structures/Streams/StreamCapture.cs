@@ -16,6 +16,14 @@ public enum StreamPiece : byte
 
     /// <summary>Only from a decoder of RDB files: a group is complete.</summary>
     GroupEnd = 7,
+    ReleasedCount = 8,
+
+    /// <summary>Only from a decoder of RDB files: the ID of a released entry.</summary>
+    Released = 9,
+    Limits = 10,
+    Producer = 11,
+    Produced = 12,
+    Totals = 13,
 }
 
 /// <summary>
@@ -24,6 +32,7 @@ public enum StreamPiece : byte
 ///
 /// <code>
 /// 0 packs   1 facts   then a section for each group: part 0 is the group with what is pending, the others are its consumers
+///                     and last, in an extended stream, a section with the producers
 /// </code>
 /// </summary>
 internal static unsafe class StreamCapture
@@ -33,20 +42,24 @@ internal static unsafe class StreamCapture
     /// <summary>Copies the next pieces. Returns the next position, 0 at the end.</summary>
     public static UInt128 CopyPage(StreamRoot* stream, UInt128 cursor, ElementBuffer into, int targetBytes)
     {
-        int began = into.Length;
+        int began = into.Length, groupsEnd = FirstGroup + stream->Groups.Count;
+        bool isExtended = StreamTree.IsExtended((nint)stream);
         (int section, int part, ulong path) = ((int)(cursor >> 96), (int)(cursor >> 64), (ulong)cursor);
         do
         {
-            StreamGroup group = section < FirstGroup ? default : new StreamGroup(stream->Groups[section - FirstGroup]);
+            StreamGroup group =
+                section < FirstGroup || section == groupsEnd ? default : new StreamGroup(stream->Groups[section - FirstGroup]);
             bool isOver = section switch
             {
                 Packs => CopyNextPack(stream, ref path, into),
                 Facts => CopyFacts(stream, into),
+                _ when section == groupsEnd => ExtensionCapture.CopyNext(stream, ref path, into),
                 _ => CopyOfGroup(group, part, ref path, into),
             };
             if (!isOver) continue;
+            if (isExtended && group.Found && part == group.ConsumerCount) ExtensionCapture.CopyReleased(group, into);
             (section, part, path) = group.Found && part < group.ConsumerCount ? (section, part + 1, 0UL) : (section + 1, 0, 0UL);
-            if (section - FirstGroup == stream->Groups.Count) return 0;
+            if (section == groupsEnd + (isExtended ? 1 : 0)) return 0;
         }
         while (into.Length - began < targetBytes);
         return new UInt128((ulong)section << 32 | (uint)part, path);
@@ -152,7 +165,7 @@ internal static unsafe class StreamCapture
             Add(into, position.Id);
             into.Add(value->DeliveredMs);
             into.Add(value->Deliveries);
-            into.Add((long)((ConsumerBlock*)value->Consumer)->Named.Number);
+            into.Add(value->Consumer == PendingValue.Nobody ? 0L : ((ConsumerBlock*)value->Consumer)->Named.Number);
         }
     }
 
@@ -179,7 +192,7 @@ internal static unsafe class StreamCapture
         for (int i = 0; i < IdNode.Of(leaf)->Count; i++) Add(into, *IdNode.KeyAt(leaf, i));
     }
 
-    private static void Add(ElementBuffer into, StreamId id)
+    internal static void Add(ElementBuffer into, StreamId id)
     {
         into.Add((long)id.Ms);
         into.Add((long)id.Seq);

@@ -15,6 +15,7 @@ internal struct GroupBlock
     public IdTree Pending;
     public NameList Consumers;
     public uint NextConsumer;
+    public long Released;
 }
 
 /// <summary>The block of a consumer, followed by its name.</summary>
@@ -32,6 +33,9 @@ internal struct ConsumerBlock
 internal struct PendingValue
 {
     public const int Bytes = 24;
+
+    /// <summary>The consumer of an entry that was released. It has no delivery time: that field has the order of the releases.</summary>
+    public const nint Nobody = 1;
 
     public long DeliveredMs;
     public long Deliveries;
@@ -65,6 +69,9 @@ public readonly unsafe struct StreamGroup
 
     /// <summary>The number of entries that were delivered and not acknowledged.</summary>
     public long PendingCount => Block->Pending.Count;
+
+    /// <summary>The number of pending entries that were released (XNACK), and belong to no consumer.</summary>
+    public long ReleasedCount => Block->Released;
 
     public int ConsumerCount => Block->Consumers.Count;
 
@@ -113,7 +120,8 @@ public readonly unsafe struct StreamGroup
         long next = long.MaxValue;
         for (IdPosition position = IdTrees.First(Block->Pending); position.Found; position = position.Next)
         {
-            long deliveredMs = ((PendingValue*)position.Value)->DeliveredMs;
+            var value = (PendingValue*)position.Value;
+            long deliveredMs = value->Consumer == PendingValue.Nobody ? 0 : value->DeliveredMs;
             if (deliveredMs <= ms) selected.Add(new StreamPending(position));
             else next = Math.Min(next, deliveredMs);
         }
@@ -181,19 +189,32 @@ public readonly unsafe struct StreamPending
     {
         var value = (PendingValue*)position.Value;
         Id = position.Id;
-        (DeliveredMs, Deliveries) = (value->DeliveredMs, value->Deliveries);
-        Consumer = new StreamConsumer(value->Consumer);
+        Deliveries = value->Deliveries;
+        if (value->Consumer == PendingValue.Nobody) ReleaseOrder = value->DeliveredMs;
+        else (DeliveredMs, Consumer) = (value->DeliveredMs, new StreamConsumer(value->Consumer));
     }
 
     /// <summary>The ID of the entry, which may have been deleted from the stream.</summary>
     public StreamId Id { get; }
 
-    /// <summary>The time of the last delivery, in Unix milliseconds.</summary>
+    /// <summary>The time of the last delivery, in Unix milliseconds; 0 if the entry was released.</summary>
     public long DeliveredMs { get; }
 
     /// <summary>The number of deliveries.</summary>
     public long Deliveries { get; }
 
-    /// <summary>The consumer that it was delivered to.</summary>
+    /// <summary>The number of deliveries after one more. It stops at the greatest number, which marks a fatal failure.</summary>
+    public long NextDeliveries => Deliveries == long.MaxValue ? Deliveries : Deliveries + 1;
+
+    /// <summary>The consumer that it was delivered to; none if the entry was released.</summary>
     public StreamConsumer Consumer { get; }
+
+    /// <summary>The name of the consumer; empty if the entry was released.</summary>
+    public ReadOnlySpan<byte> ConsumerName => IsReleased ? default : Consumer.Name;
+
+    /// <summary>Whether the entry was released (XNACK), so that any consumer can claim it at once.</summary>
+    public bool IsReleased => ReleaseOrder != 0;
+
+    /// <summary>A positive number that grows from one release to the next; 0 if the entry has a consumer.</summary>
+    public long ReleaseOrder { get; }
 }

@@ -5,7 +5,7 @@ namespace Hexad.Structures;
 
 /// <summary>
 /// Changes the consumer groups of streams. A pending entry is in two trees: that of the group, with the time and number of deliveries and
-/// the consumer, and that of the consumer, which has only IDs.
+/// the consumer, and that of the consumer, which has only IDs. A released entry is only in the first.
 ///
 /// <code>
 /// root ─ groups by name ─▶ group ┬ pending: id → delivered, deliveries, consumer
@@ -60,6 +60,7 @@ public sealed unsafe class StreamGroups
         BeforeChange(root);
         ref NameList groups = ref StreamRoot.Of(root)->Groups;
         groups.RemoveAt(_memory.Slabs, groups.IndexOf(group.Name));
+        CountReleased(root, group, -group.ReleasedCount);
         _trees.Clear(ref group.Block->Pending);
         for (int i = 0; i < group.ConsumerCount; i++) FreeConsumer(group.ConsumerAt(i));
         group.Block->Consumers.Clear(_memory.Slabs);
@@ -122,9 +123,25 @@ public sealed unsafe class StreamGroups
         if (existed) _memory.BeforeChange(position.Leaf);
         *value = new PendingValue { DeliveredMs = deliveredMs, Deliveries = deliveries, Consumer = consumer.Address };
         if (before == consumer.Address) return;
-        if (before != 0) _trees.Remove(ref ((ConsumerBlock*)before)->Pending, id);
+        if (existed) Disown(root, group, before, id);
         _trees.Insert(ref consumer.Block->Pending, id, out bool had);
         Invariant.That(!had);
+    }
+
+    /// <summary>Makes an entry pending for no consumer, after all that were released before.</summary>
+    public void Release(nint root, StreamGroup group, StreamId id, long deliveries)
+    {
+        BeforeChange(root);
+        IdPosition position = _trees.Insert(ref group.Block->Pending, id, out bool existed);
+        var value = (PendingValue*)position.Value;
+        if (existed)
+        {
+            _memory.BeforeChange(position.Leaf);
+            Disown(root, group, value->Consumer, id);
+        }
+
+        *value = new PendingValue { Deliveries = deliveries };
+        MarkReleased(root, group, value);
     }
 
     /// <summary>Removes a pending entry. Returns false if it was not pending.</summary>
@@ -135,8 +152,7 @@ public sealed unsafe class StreamGroups
         BeforeChange(root);
         nint consumer = ((PendingValue*)position.Value)->Consumer;
         _trees.Remove(ref group.Block->Pending, id);
-        bool had = _trees.Remove(ref ((ConsumerBlock*)consumer)->Pending, id);
-        Invariant.That(had);
+        Disown(root, group, consumer, id);
         return true;
     }
 
@@ -233,6 +249,16 @@ public sealed unsafe class StreamGroups
         return true;
     }
 
+    /// <summary>For loading: releases a pending entry. Returns false if there is no such entry, or it has been assigned.</summary>
+    public bool TryLoadReleased(nint root, StreamGroup group, StreamId id)
+    {
+        IdPosition position = IdTrees.Find(group.Block->Pending, id);
+        if (!position.Found || ((PendingValue*)position.Value)->Consumer != 0) return false;
+        _memory.BeforeChange(position.Leaf);
+        MarkReleased(root, group, (PendingValue*)position.Value);
+        return true;
+    }
+
     /// <summary>Moves the block of a group to a fuller page if there is one.</summary>
     internal void Relocate(StreamRoot* root, int index)
     {
@@ -243,6 +269,7 @@ public sealed unsafe class StreamGroups
     /// <summary>Checks that both trees of pending entries agree, and that names are in order.</summary>
     internal static void Validate(StreamRoot* root)
     {
+        long released = 0;
         for (int i = 0; i < root->Groups.Count; i++)
         {
             var group = new StreamGroup(root->Groups[i]);
@@ -262,8 +289,37 @@ public sealed unsafe class StreamGroups
                 }
             }
 
-            Invariant.That(sum == group.PendingCount);
+            Invariant.That(sum + group.ReleasedCount == group.PendingCount);
+            released += group.ReleasedCount;
         }
+
+        Invariant.That(released == root->Released);
+    }
+
+    private static void CountReleased(nint root, StreamGroup group, long change)
+    {
+        group.Block->Released += change;
+        StreamRoot.Of(root)->Released += change;
+    }
+
+    private static void MarkReleased(nint root, StreamGroup group, PendingValue* value)
+    {
+        value->Consumer = PendingValue.Nobody;
+        value->DeliveredMs = ++StreamRoot.Of(root)->Releases;
+        CountReleased(root, group, 1);
+    }
+
+    /// <summary>An entry is not pending for its consumer any more, or not released any more.</summary>
+    private void Disown(nint root, StreamGroup group, nint consumer, StreamId id)
+    {
+        if (consumer == PendingValue.Nobody)
+        {
+            CountReleased(root, group, -1);
+            return;
+        }
+
+        bool had = _trees.Remove(ref ((ConsumerBlock*)consumer)->Pending, id);
+        Invariant.That(had);
     }
 
     private void BeforeChange(nint root) => _memory.BeforeChange(StreamRoot.HeadOf(root));

@@ -3,7 +3,7 @@ using System.Collections.Generic;
 namespace Hexad.Structures;
 
 /// <summary>
-/// A copy of everything in a stream except its entries and pending entries, as pieces of a snapshot (see <see cref="StreamTree"/>).
+/// A copy of everything in a stream except its entries, pending entries and producers, as pieces of a snapshot.
 /// </summary>
 internal sealed unsafe class StreamHead
 {
@@ -13,12 +13,26 @@ internal sealed unsafe class StreamHead
         StreamCapture.CopyFacts(stream, scratch);
         Facts = Taken(scratch);
         for (int i = 0; i < stream->Groups.Count; i++) Groups.Add(new Group(new StreamGroup(stream->Groups[i]), scratch));
+        IsExtended = StreamTree.IsExtended((nint)stream);
+        ExtensionCapture.CopyLimits(stream, scratch);
+        Limits = Taken(scratch);
+        ExtensionCapture.CopyTotals(stream, scratch);
+        Totals = Taken(scratch);
         Bytes = Facts.Length;
         foreach (Group group in Groups) Bytes += group.Bytes;
     }
 
     /// <summary>The piece with the facts.</summary>
     public byte[] Facts { get; }
+
+    /// <summary>Whether the stream has the pieces of <see cref="ExtensionCapture"/>.</summary>
+    public bool IsExtended { get; }
+
+    /// <summary>The piece that precedes the producers.</summary>
+    public byte[] Limits { get; }
+
+    /// <summary>The piece that follows the producers.</summary>
+    public byte[] Totals { get; }
 
     /// <summary>The groups in the order of their names.</summary>
     public List<Group> Groups { get; } = [];

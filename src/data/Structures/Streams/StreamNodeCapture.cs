@@ -8,7 +8,7 @@ namespace Hexad.Structures;
 /// nodes that were copied before a change, and between them those that are still in the tree with an old mark.
 ///
 /// <code>
-/// packs ─▶ facts ─▶ group ─▶ its pending leaves ─▶ its consumers, each with its ids ─▶ next group …
+/// packs ─▶ facts ─▶ group ─▶ its pending leaves ─▶ its consumers, each with its ids ─▶ next group … ─▶ producers
 ///                    └ from a copy of the head, made at its first change or after the last pack
 /// </code>
 ///
@@ -23,22 +23,26 @@ internal sealed unsafe class StreamNodeCapture : NodeCapture
     private readonly Dictionary<uint, TakenNodes> _pending = [];
     private readonly Queue<byte[]> _ready = new();
     private readonly ElementBuffer _scratch = new();
+    private readonly ProducerCapture _producers;
     private StreamHead? _head;
     private StreamId _from;
     private bool _packsAreCaptured;
     private int _group = -1;
     private ConsumerIds? _ids;
     private long _heldBytes;
+    private bool _hasLimits;
+    private bool _isOver;
 
     public StreamNodeCapture(nint root)
     {
         _root = root;
+        _producers = new ProducerCapture(root);
         IdPosition last = IdTrees.Last(Stream->Packs);
         if (last.Found) _lastPack = last.Id;
         else _packsAreCaptured = true;
     }
 
-    public override long HeldBytes => _heldBytes + (_ids?.Bytes ?? 0);
+    public override long HeldBytes => _heldBytes + (_ids?.Bytes ?? 0) + _producers.HeldBytes;
 
     private StreamRoot* Stream => StreamRoot.Of(_root);
 
@@ -46,19 +50,23 @@ internal sealed unsafe class StreamNodeCapture : NodeCapture
 
     public override bool Copy(ElementBuffer into, int targetBytes)
     {
-        for (int start = into.Length; into.Length - start < targetBytes;)
+        for (int start = into.Length; into.Length - start < targetBytes && !_isOver;)
         {
             if (!_packsAreCaptured) ReplyPack(into);
             else if (_ready.TryDequeue(out byte[]? piece)) Tell(piece, into);
             else if (_group < 0) ReplyFacts(into);
-            else if (_group == _head!.Groups.Count) return true;
+            else if (_group == _head!.Groups.Count) _isOver = !_head.IsExtended || CopyProducer(_head, into);
             else ReplyGroup(_head.Groups[_group], into);
         }
 
-        return _packsAreCaptured && _ready.Count == 0 && _head is not null && _group == _head.Groups.Count;
+        return _isOver || (_ready.Count == 0 && _head is { IsExtended: false } && _group == _head.Groups.Count);
     }
 
-    public override void Dispose() => _scratch.Dispose();
+    public override void Dispose()
+    {
+        _scratch.Dispose();
+        _producers.Dispose();
+    }
 
     public override void Take(nint node)
     {
@@ -77,6 +85,9 @@ internal sealed unsafe class StreamNodeCapture : NodeCapture
                 taken.Add(_scratch, *IdNode.KeyAt(node, 0));
                 _heldBytes += _scratch.Length;
                 break;
+            case StreamNodeKind.Producer:
+                _producers.Take(node);
+                break;
             default:
                 TakeHead();
                 return;
@@ -90,6 +101,15 @@ internal sealed unsafe class StreamNodeCapture : NodeCapture
         _head = new StreamHead(Stream);
         _heldBytes += _head.Bytes;
         SetMark(StreamRoot.HeadOf(_root), Mark);
+    }
+
+    private bool CopyProducer(StreamHead head, ElementBuffer into)
+    {
+        if (!_hasLimits) into.AddRaw(head.Limits);
+        _hasLimits = true;
+        if (!_producers.CopyNext(into)) return false;
+        into.AddRaw(head.Totals);
+        return true;
     }
 
     private void ReplyPack(ElementBuffer into)
@@ -144,6 +164,13 @@ internal sealed unsafe class StreamNodeCapture : NodeCapture
 
         // The rest of this group is complete now.
         _heldBytes += _ids.Put(group, _ready) - group.Bytes;
+        if (_head!.IsExtended)
+        {
+            ExtensionCapture.CopyReleased(_ids.Released, _scratch);
+            _ready.Enqueue(_scratch.Bytes.ToArray());
+            _heldBytes += _scratch.Length;
+        }
+
         _ids = null;
         _group++;
     }
@@ -208,6 +235,9 @@ internal sealed unsafe class StreamNodeCapture : NodeCapture
 
         public long Bytes { get; private set; }
 
+        /// <summary>The IDs that are pending for no consumer.</summary>
+        public List<(long Order, StreamId Id)> Released { get; } = [];
+
         /// <summary>Collects the IDs of a leaf.</summary>
         public void Gather(System.ReadOnlySpan<byte> leaf)
         {
@@ -217,9 +247,11 @@ internal sealed unsafe class StreamNodeCapture : NodeCapture
             for (long left = reader.Int64(); left > 0; left--)
             {
                 long ms = reader.Int64(), seq = reader.Int64();
+                long order = reader.Int64();
                 reader.Int64();
-                reader.Int64();
-                Add(reader.Int64(), ms, seq);
+                long consumer = reader.Int64();
+                if (consumer == 0) Released.Add((order, new StreamId((ulong)ms, (ulong)seq)));
+                else Add(consumer, ms, seq);
             }
         }
 

@@ -60,10 +60,15 @@ internal unsafe struct StreamRoot
     public CollectionHeader Header;
     public byte Mark;
     public StreamNodeKind Kind;
+    public bool IsCounted;
     public uint NextGroup;
     public StreamFacts Facts;
     public NameList Groups;
     public IdTree Packs;
+    public long Released;
+    public long Releases;
+    public ProducerLimits Limits;
+    public ProducerTable* Producers;
 
     public static StreamRoot* Of(nint root) => (StreamRoot*)root;
 
@@ -80,6 +85,7 @@ internal unsafe struct StreamRoot
 /// <code>
 /// root ┬ facts: length, last id, first id, greatest deleted id, entries added
 ///      ├ groups
+///      ├ producers
 ///      └ index: id → pack ─ pack ─ pack …      the last one takes what is added
 /// </code>
 ///
@@ -99,6 +105,9 @@ internal unsafe struct StreamRoot
 /// id           ms i64, seq i64
 /// </code>
 ///
+/// A released entry has the consumer number 0, and the order of its release in place of a time. <see cref="ExtensionCapture"/> has the
+/// further pieces of extended streams.
+///
 /// Only nodes of entries count as items. The guard captures nodes of entries and leaves of pending entries as they are, and the facts,
 /// groups and consumers as one. Checked against a simple model in StreamTreeTests.
 /// </summary>
@@ -107,21 +116,34 @@ public sealed unsafe class StreamTree : ICollection
     /// <summary>The maximum size of all fields and values of one entry.</summary>
     public const long MaxEntryBytes = Listpack.MaxBytes;
 
-    private const int PackPhase = 1, FirstGroupPhase = 2;
+    private const int PackPhase = 1, ProducerPhase = 2, FirstGroupPhase = 3;
     private const ulong PathMask = (1UL << IdTrees.PathBits) - 1;
 
     private readonly CollectionMemory _memory;
     private readonly IdTrees _trees;
 
-    public StreamTree(CollectionMemory memory)
+    public StreamTree(CollectionMemory memory, KeyHasher hasher)
     {
         _memory = memory;
         _trees = new IdTrees(memory);
         Groups = new StreamGroups(memory, _trees);
+        Producers = new StreamProducers(memory, _trees, hasher);
     }
 
     /// <summary>The structure that changes consumer groups.</summary>
     public StreamGroups Groups { get; }
+
+    /// <summary>The structure that changes the idempotent IDs of producers.</summary>
+    public StreamProducers Producers { get; }
+
+    /// <summary>Whether a stream has what only Redis 8.8 reads: released entries, or anything about idempotent producers.</summary>
+    public static bool IsExtended(nint root) => StreamRoot.Of(root)->Released > 0 || StreamRoot.Of(root)->Producers is not null;
+
+    /// <summary>The number of streams that were extended at their last <see cref="Recount"/>, and have not been freed.</summary>
+    public long ExtendedCount { get; private set; }
+
+    /// <summary>Updates <see cref="ExtendedCount"/> for a stream that has been stored or changed.</summary>
+    public void Recount(nint root) => Count(StreamRoot.Of(root), IsExtended(root));
 
     /// <summary>The properties of a stream.</summary>
     public static ref readonly StreamFacts FactsOf(nint root) => ref StreamRoot.Of(root)->Facts;
@@ -160,13 +182,14 @@ public sealed unsafe class StreamTree : ICollection
     }
 
     /// <summary>Creates an empty stream.</summary>
-    public nint Create()
+    public nint Create(ProducerLimits limits = default)
     {
         nint root = _memory.Slabs.AllocateZeroed((nuint)sizeof(StreamRoot));
         StreamRoot* made = StreamRoot.Of(root);
         made->Header.RootBytes = (uint)sizeof(StreamRoot);
         made->Mark = _memory.Mark;
         made->Kind = StreamNodeKind.Head;
+        made->Limits = limits;
         made->Packs.ValueBytes = sizeof(long);
         made->Packs.Kind = StreamNodeKind.Plain;
         return root;
@@ -351,6 +374,7 @@ public sealed unsafe class StreamTree : ICollection
         StreamRoot* to = StreamRoot.Of(made);
         to->Facts = from->Facts;
         to->NextGroup = from->NextGroup;
+        (to->Released, to->Releases) = (from->Released, from->Releases);
         to->Packs = _trees.Duplicate(from->Packs);
         for (IdPosition position = IdTrees.First(to->Packs); position.Found; position = position.Next)
         {
@@ -359,6 +383,7 @@ public sealed unsafe class StreamTree : ICollection
         }
 
         Groups.Duplicate(from, to);
+        Producers.Duplicate(from, to);
         return made;
     }
 
@@ -366,6 +391,7 @@ public sealed unsafe class StreamTree : ICollection
     public bool FreeSlice(nint root, ref SliceBudget budget)
     {
         StreamRoot* stream = StreamRoot.Of(root);
+        Count(stream, isExtended: false);
         while (!budget.IsSpent)
         {
             budget.Spend();
@@ -373,7 +399,7 @@ public sealed unsafe class StreamTree : ICollection
             {
                 FreePack(_trees.TakeLast(ref stream->Packs));
             }
-            else if (!Groups.FreeSome(stream))
+            else if (!Groups.FreeSome(stream) && !Producers.FreeSome(stream, ref budget))
             {
                 _memory.Slabs.Free(root, stream->Header.RootBytes);
                 return true;
@@ -407,6 +433,12 @@ public sealed unsafe class StreamTree : ICollection
                     continue;
                 }
 
+                (phase, path) = (ProducerPhase, 0);
+            }
+
+            if (phase == ProducerPhase)
+            {
+                if (Producers.Relocate(stream, ref path, ref budget)) continue;
                 (phase, path) = (FirstGroupPhase, 0);
             }
 
@@ -439,6 +471,7 @@ public sealed unsafe class StreamTree : ICollection
         Invariant.That(live == stream->Facts.Length);
         Invariant.That(live == 0 ? stream->Facts.FirstId.IsZero : stream->Facts.FirstId == FirstIdOf(root));
         StreamGroups.Validate(stream);
+        Producers.Validate(stream);
     }
 
     private static bool HasRoom(nint node, long bytes, StreamNodeLimits limits)
@@ -448,6 +481,12 @@ public sealed unsafe class StreamTree : ICollection
         if (limits.MaxEntries <= 0) return true;
         StreamPack.Read(node, out StreamPack.Master master);
         return master.Live + master.Deleted < limits.MaxEntries;
+    }
+
+    private void Count(StreamRoot* stream, bool isExtended)
+    {
+        if (stream->IsCounted != isExtended) ExtendedCount += isExtended ? 1 : -1;
+        stream->IsCounted = isExtended;
     }
 
     private void RemoveNode(nint root, IdPosition position)

@@ -26,13 +26,14 @@ internal static class ClientCommands
     internal static void Info(ref CommandContext call, Session session) => Reply(ref call, [session]);
 
     [Command("CLIENT|LIST", arity: -2, Flags.Admin | Flags.NoScript | Flags.Loading | Flags.Stale, Group.Connection, since: "2.4.0",
-        syntax: "[TYPE client-type:(NORMAL | MASTER | REPLICA | PUBSUB)^5.0.0] [ID client-id:integer^6.2.0+] [USER username^8.1.0] " +
-            "[ADDR addr=ip:port^8.1.0] [LADDR laddr=ip:port^8.1.0] [SKIPME skipme:(YES | NO)^8.1.0] [MAXAGE maxage:integer^8.1.0] [NAME " +
-                "name^9.0.0] [IDLE idle:integer^9.0.0] [FLAGS flags^9.0.0] [LIB-NAME lib-name^9.0.0] [LIB-VER lib-ver^9.0.0] [DB " +
-                    "db:integer^9.0.0] [IP ip^9.0.0] [NOT-TYPE not-client-type:(NORMAL | MASTER | REPLICA | PUBSUB)^9.0.0] [NOT-ID " +
-                        "not-client-id:integer^9.0.0+] [NOT-USER not-username^9.0.0] [NOT-ADDR not-addr=ip:port^9.0.0] [NOT-LADDR " +
-                            "not-laddr=ip:port^9.0.0] [NOT-NAME not-name^9.0.0] [NOT-FLAGS not-flags^9.0.0] [NOT-LIB-NAME " +
-                                "not-lib-name^9.0.0] [NOT-LIB-VER not-lib-ver^9.0.0] [NOT-DB not-db:integer^9.0.0] [NOT-IP not-ip^9.0.0]",
+        syntax: "[TYPE client-type:(NORMAL | MASTER | REPLICA | PUBSUB)^5.0.0] [ID client-id:integer^6.2.0+] [USER username^8.1.0] "
+            + "[ADDR addr=ip:port^8.1.0] [LADDR laddr=ip:port^8.1.0] [SKIPME skipme:(YES | NO)^8.1.0] [MAXAGE maxage:integer^8.1.0] "
+            + "[NAME name^9.0.0] [IDLE idle:integer^9.0.0] [FLAGS flags^9.0.0] [LIB-NAME lib-name^9.0.0] [LIB-VER lib-ver^9.0.0] [DB "
+            + "db:integer^9.0.0] [CAPA capa^9.0.0] [IP ip^9.0.0] [NOT-TYPE not-client-type:(NORMAL | MASTER | REPLICA | "
+            + "PUBSUB)^9.0.0] [NOT-ID not-client-id:integer^9.0.0+] [NOT-USER not-username^9.0.0] [NOT-ADDR not-addr=ip:port^9.0.0] "
+            + "[NOT-LADDR not-laddr=ip:port^9.0.0] [NOT-NAME not-name^9.0.0] [NOT-FLAGS not-flags^9.0.0] [NOT-LIB-NAME "
+            + "not-lib-name^9.0.0] [NOT-LIB-VER not-lib-ver^9.0.0] [NOT-DB not-db:integer^9.0.0] [NOT-CAPA not-capa^9.0.0] [NOT-IP "
+            + "not-ip^9.0.0]",
         Summary = "Lists the client connections, or those that match all given filters.",
         Complexity = "O(N) where N is the number of connections.",
         History =
@@ -166,6 +167,16 @@ internal static class ClientCommands
         call.Reply.Ok();
     }
 
+    [Command("CLIENT|IMPORT-SOURCE", arity: 3, Flags.NoScript | Flags.Loading | Flags.Stale, Group.Connection, since: "8.1.0",
+        syntax: "enabled:(ON | OFF)",
+        Summary = "Sets whether this connection copies data into a node in import mode, and so works on expired keys, too.",
+        Complexity = "O(1)")]
+    internal static void ImportSource(ref CommandContext call, Session session)
+    {
+        if (call.Services.Options.ImportMode || call.IsKeyword(2, "OFF"u8)) Switch(ref call, session, SessionFlags.ImportSource);
+        else call.Reply.Error("ERR Server is not in import mode"u8);
+    }
+
     [Command("CLIENT|CAPA", arity: -3, Flags.NoScript | Flags.Loading | Flags.Stale | Flags.AllowBusy, Group.Connection, since: "8.0.0",
         syntax: "capability+",
         Summary = "Declares what the client supports. With `redirect`, a replica redirects it to its primary.", Complexity = "O(1)")]
@@ -177,15 +188,15 @@ internal static class ClientCommands
     }
 
     [Command("CLIENT|KILL", arity: -3, Flags.Admin | Flags.NoScript | Flags.Loading | Flags.Stale, Group.Connection, since: "2.4.0",
-        syntax: "filter:(old-format=ip:port~2.8.12 | new-format:([ID client-id:integer^2.8.12] | [TYPE client-type:(NORMAL | " +
-            "MASTER^3.2.0 | SLAVE | REPLICA^5.0.0 | PUBSUB)^2.8.12] | [USER username] | [ADDR addr=ip:port] | [LADDR " +
-                "laddr=ip:port^6.2.0] | [SKIPME skipme:(YES | NO)] | [MAXAGE maxage:integer^7.4.0] | [NAME name^9.0.0] | [IDLE " +
-                    "idle:integer^9.0.0] | [FLAGS flags^9.0.0] | [LIB-NAME lib-name^9.0.0] | [LIB-VER lib-ver^9.0.0] | [DB " +
-                        "db:integer^9.0.0] | [IP ip^9.0.0] | [NOT-TYPE not-client-type:(NORMAL | MASTER | SLAVE | REPLICA | " +
-                            "PUBSUB)^9.0.0] | [NOT-ID not-client-id:integer^9.0.0+] | [NOT-USER not-username^9.0.0] | [NOT-ADDR " +
-                                "not-addr=ip:port^9.0.0] | [NOT-LADDR not-laddr=ip:port^9.0.0] | [NOT-NAME not-name^9.0.0] | [NOT-FLAGS " +
-                                    "not-flags^9.0.0] | [NOT-LIB-NAME not-lib-name^9.0.0] | [NOT-LIB-VER not-lib-ver^9.0.0] | [NOT-DB " +
-                                        "not-db:integer^9.0.0] | [NOT-IP not-ip^9.0.0])+)",
+        syntax: "filter:(old-format=ip:port~2.8.12 | new-format:([ID client-id:integer^2.8.12] | [TYPE client-type:(NORMAL | "
+            + "MASTER^3.2.0 | PRIMARY^8.0.0 | SLAVE | REPLICA^5.0.0 | PUBSUB)^2.8.12] | [USER username] | [ADDR addr=ip:port] | "
+            + "[LADDR laddr=ip:port^6.2.0] | [SKIPME skipme:(YES | NO)] | [MAXAGE maxage:integer^7.4.0] | [NAME name^9.0.0] | [IDLE "
+            + "idle:integer^9.0.0] | [FLAGS flags^9.0.0] | [LIB-NAME lib-name^9.0.0] | [LIB-VER lib-ver^9.0.0] | [DB "
+            + "db:integer^9.0.0] | [CAPA capa^9.0.0] | [IP ip^9.0.0] | [NOT-TYPE not-client-type:(NORMAL | MASTER | PRIMARY | SLAVE | "
+            + "REPLICA | PUBSUB)^9.0.0] | [NOT-ID not-client-id:integer^9.0.0+] | [NOT-USER not-username^9.0.0] | [NOT-ADDR "
+            + "not-addr=ip:port^9.0.0] | [NOT-LADDR not-laddr=ip:port^9.0.0] | [NOT-NAME not-name^9.0.0] | [NOT-FLAGS "
+            + "not-flags^9.0.0] | [NOT-LIB-NAME not-lib-name^9.0.0] | [NOT-LIB-VER not-lib-ver^9.0.0] | [NOT-DB not-db:integer^9.0.0] "
+            + "| [NOT-CAPA not-capa^9.0.0] | [NOT-IP not-ip^9.0.0])+)",
         Summary = "Closes the client connections that match all given filters.",
         Complexity = "O(N) where N is the number of connections.",
         History =
@@ -320,6 +331,7 @@ internal static class ClientCommands
         "NO-EVICT (ON|OFF)", "    Exempt this connection from client eviction, or end the exemption.",
         "CAPA <capability> [...]", "    Declare what the client supports: REDIRECT.",
         "DURABILITY (ON|OFF)", "    Set whether replies to this connection wait for the in-sync members of a durable shard.",
+        "IMPORT-SOURCE (ON|OFF)", "    Set whether this connection copies data into a node in import mode.",
         "NO-TOUCH (ON|OFF)", "    Set whether commands from this connection leave the last access time of keys unchanged.",
         "PAUSE <timeout> [WRITE|ALL]", "    Suspend all commands, or only writes, from all clients for <timeout> milliseconds.",
         "REPLY (ON|OFF|SKIP)", "    Turn replies to this connection on or off, or skip the next one.",

@@ -1,7 +1,7 @@
 // The filters of CLIENT LIST and CLIENT KILL.
 //
 //   filter := ID id… | TYPE class | USER name | ADDR ip:port | LADDR ip:port | NAME name | IP ip | DB index | FLAGS letters
-//           | LIB-NAME name | LIB-VER version | MAXAGE seconds | IDLE seconds | SKIPME yes|no
+//           | CAPA letters | LIB-NAME name | LIB-VER version | MAXAGE seconds | IDLE seconds | SKIPME yes|no
 //
 // A connection must match all filters. ID to LIB-VER also exist with the prefix NOT-.
 using System;
@@ -82,6 +82,7 @@ internal sealed class ClientFilter(UserTable users)
         else if (Ascii.EqualsIgnoreCase(argument, "USER"u8)) return TryUser(call, at);
         else if (Ascii.EqualsIgnoreCase(argument, "DB"u8)) return TryDatabase(call, at, negated ? "NOT-DB" : "DB");
         else if (Ascii.EqualsIgnoreCase(argument, "FLAGS"u8)) return TryFlags(call, value, negated ? "NOT-FLAGS" : "provided");
+        else if (Ascii.EqualsIgnoreCase(argument, "CAPA"u8)) return TryCapabilities(call, value, negated ? "NOT-CAPA" : "provided");
         else if (negated) return Refuse(call, ErrorReplies.Syntax);
         else if (Ascii.EqualsIgnoreCase(argument, "MAXAGE"u8))
             return TrySeconds(call, at, "maxage", session => node.Now.Monotonic - session.CreatedAt);
@@ -142,6 +143,15 @@ internal sealed class ClientFilter(UserTable users)
             return Refuse(call, Encoding.UTF8.GetBytes($"ERR Unknown flags found in the {name} filter: {letters}"));
         _tests.Add(session =>
             Array.TrueForAll(letters.ToCharArray(), letter => SessionText.Flags(session).Contains(letter, StringComparison.Ordinal)));
+        return true;
+    }
+
+    // The only capability is r, "redirect".
+    private bool TryCapabilities(in CommandContext call, string letters, string name)
+    {
+        if (letters.AsSpan().ContainsAnyExcept('r'))
+            return Refuse(call, Encoding.UTF8.GetBytes($"ERR Unknown capa found in the {name} filter: {letters}"));
+        _tests.Add(session => letters.Length == 0 || (session.Flags & SessionFlags.Redirects) != 0);
         return true;
     }
 

@@ -165,7 +165,7 @@ internal static class ConnectionCommands
             }
             else
             {
-                call.Reply.Error([.. "ERR Syntax error in HELLO option '"u8, .. call[i], (byte)'\'']);
+                call.Reply.Error([.. "ERR Syntax error in HELLO option '"u8, .. ErrorReplies.UpToZero(call[i]), (byte)'\'']);
                 return;
             }
         }
@@ -190,7 +190,8 @@ internal static class ConnectionCommands
 
     private static void Describe(ReplyWriter reply, Session session, NodeState node)
     {
-        reply.Map(7);
+        string zone = node.Options.AvailabilityZone;
+        reply.Map(zone.Length == 0 ? 7 : 8);
         reply.Bulk("server"u8);
         reply.Bulk("redis"u8);
         reply.Bulk("version"u8);
@@ -205,6 +206,9 @@ internal static class ConnectionCommands
         reply.Bulk((node.Conditions & (uint)NodeConditions.Replica) != 0 ? "replica"u8 : "master"u8);
         reply.Bulk("modules"u8);
         ModuleList.Write(reply);
+        if (zone.Length == 0) return;
+        reply.Bulk("availability_zone"u8);
+        reply.Bulk(zone);
     }
 
     private static ReadOnlySpan<byte> WrongPassword => "WRONGPASS invalid username-password pair or user is disabled."u8;

@@ -52,6 +52,9 @@ public sealed class PubSubModule : IModule, IMessages, IDisposable
     /// <inheritdoc/>
     public void Notify(string what, ReadOnlySpan<byte> key, int database) => _notifier.Notify(what, key, database);
 
+    /// <inheritdoc/>
+    public void Notify(ReadOnlySpan<byte> channel, ReadOnlySpan<byte> message) => Send(channel, message, sharded: false);
+
     /// <summary>Whether this queue holds messages to the client whose command is running, until its reply is complete.</summary>
     public bool SetsAside(OutputQueue queue) => ReferenceEquals(queue, _behind);
 

@@ -49,6 +49,7 @@ public sealed class DumpPayload : IDisposable
         bool expires = encoding == ObjectEncoding.HashTableWithExpiry
             || (encoding == ObjectEncoding.ListpackWithExpiry && ExpiringPack.FirstExpiryOf(firstPart) != 0);
         _written = (expires ? Form.WithExpiringFields : Form).With(DataTypes.Of(type));
+        if (encoding == ObjectEncoding.ExtendedStream) _written = _written.WithExtendedStreams;
         RdbCodec codec = _codecs[type];
         _buffer.Byte(codec.CodeOf(encoding, _written));
         codec.BeginWrite(_buffer, _written, encoding, items, firstPart);

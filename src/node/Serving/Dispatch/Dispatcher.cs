@@ -387,17 +387,19 @@ public sealed class Dispatcher
         use.Add(slot, Clock.LastReading - start, bytesIn, bytesOut);
     }
 
-    // Expired keys are removed by a primary, hidden by a replica and while writes are paused, and ignored by a replication stream.
+    // Expired keys are removed by a primary, hidden by a replica and while writes are paused or data is imported, and ignored by a
+    // replication stream and the source of an import.
     private Database DatabaseOf(Session session, CommandRow row)
     {
         const SessionFlags Special = SessionFlags.Primary | SessionFlags.NoTouch;
-        const uint Hiding = (uint)(NodeConditions.Replica | NodeConditions.Paused);
+        const uint Hiding = (uint)(NodeConditions.Replica | NodeConditions.Paused | NodeConditions.Importing);
         if (((uint)(session.Flags & Special) | (_node.Conditions & Hiding)) == 0) return session.Db;
         // A write that runs although writes are paused, in the transaction that has paused them, must propagate what it finds expired.
         // In a durable shard, so must a read: the next primary may have an earlier clock, and would show the key again.
         bool mayHide = (row.Flags & Flags.Write) == 0 && !_serving.Commit.Gate.IsOn;
         uint hides = _node.Conditions & (mayHide ? Hiding : (uint)NodeConditions.Replica);
-        ExpiredKeys expired = (session.Flags & SessionFlags.Primary) != 0 || session.Db.Expired == ExpiredKeys.Ignore
+        bool imports = (session.Flags & SessionFlags.ImportSource) != 0 && _node.Options.ImportMode;
+        ExpiredKeys expired = (session.Flags & SessionFlags.Primary) != 0 || imports || session.Db.Expired == ExpiredKeys.Ignore
             ? ExpiredKeys.Ignore
             : hides != 0 ? ExpiredKeys.Hide : ExpiredKeys.Remove;
         return session.Db.With(expired, touches: (session.Flags & SessionFlags.NoTouch) == 0 || (row.Flags & Flags.AlwaysTouches) != 0);

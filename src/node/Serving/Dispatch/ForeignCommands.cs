@@ -14,8 +14,6 @@ public static class ForeignCommands
 
     private static readonly (string Prefix, string Names)[] Families =
     [
-        ("", "increx xcfgset xidmprecord xnack"),
-        ("ar", "count del delrange get getrange grep info insert lastitems len mget mset next op ring scan seek set"),
         ("ft.", "_list aggregate aliasadd aliasdel aliasupdate alter config create cursor dictadd dictdel dictdump drop dropindex explain "
             + "explaincli hybrid info profile search spellcheck sugadd sugdel sugget suglen syndump synupdate tagvals"),
         ("ts.", "add alter create createrule decrby del deleterule get incrby info madd mget mrange mrevrange queryindex range revrange"),

@@ -11,7 +11,6 @@ public static class MissingCommands
 {
     private static readonly (string Reason, string[] Names)[] Features =
     [
-        ("Hexad does not support this command of Valkey", ["client|import-source"]),
     ];
 
     private static readonly Dictionary<string, string> Reasons = ByName();

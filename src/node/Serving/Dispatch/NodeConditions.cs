@@ -38,4 +38,6 @@ public enum NodeConditions : uint
     AofFailed = 1 << 12,
     /// <summary>The memory of all clients together has a limit.</summary>
     ClientsLimited = 1 << 13,
+    /// <summary>A tool copies data into the node (<c>import-mode</c>), and decides when keys go.</summary>
+    Importing = 1 << 14,
 }

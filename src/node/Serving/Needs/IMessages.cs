@@ -12,6 +12,9 @@ public interface IMessages
     /// <summary>Publishes a keyspace notification.</summary>
     void Notify(string what, ReadOnlySpan<byte> key, int database);
 
+    /// <summary>Publishes a message to the subscribers of this node.</summary>
+    void Notify(ReadOnlySpan<byte> channel, ReadOnlySpan<byte> message);
+
     /// <summary>A command has its reply: the messages that it has caused for its own client follow.</summary>
     void CommandEnded(Session session);
 

@@ -20,8 +20,6 @@ public readonly record struct LoggedCall(long Id, long UnixSeconds, long Amount,
 /// </summary>
 public sealed class CommandLog(NodeState node, ServingModule serving)
 {
-    private const int MaxArguments = 32;
-    private const int MaxArgumentLength = 128;
     private readonly ElementBuffer _arguments = new();
     private LoggedCall[] _ring = [];
     private int _oldest;
@@ -70,16 +68,16 @@ public sealed class CommandLog(NodeState node, ServingModule serving)
 
     private int AddTrimmed(in Arguments call, ulong hidden)
     {
-        int kept = Math.Min(call.Count, MaxArguments);
+        int kept = Math.Min(call.Count, node.Options.SlowlogMaxArguments), maxBytes = node.Options.SlowlogMaxArgumentBytes;
         for (int i = 0; i < kept; i++)
         {
             ReadOnlySpan<byte> argument = call[i];
             if (kept != call.Count && i == kept - 1)
                 _arguments.Add(Encoding.ASCII.GetBytes($"... ({call.Count - kept + 1} more arguments)"));
             else if (IsHidden(hidden, i)) _arguments.Add("(redacted)"u8);
-            else if (argument.Length > MaxArgumentLength)
-                _arguments.Add([.. argument[..MaxArgumentLength],
-                    .. Encoding.ASCII.GetBytes($"... ({argument.Length - MaxArgumentLength} more bytes)")]);
+            else if (argument.Length > maxBytes)
+                _arguments.Add([.. argument[..maxBytes],
+                    .. Encoding.ASCII.GetBytes($"... ({argument.Length - maxBytes} more bytes)")]);
             else _arguments.Add(argument);
         }
 

@@ -78,6 +78,8 @@ public enum SessionFlags : uint
     ChoseCaching = 1 << 23,
     /// <summary>CLIENT CAPA REDIRECT: it understands -REDIRECT, which a replica outside a cluster answers with.</summary>
     Redirects = 1 << 24,
+    /// <summary>CLIENT IMPORT-SOURCE ON: in import mode, its calls are run as those of a primary are.</summary>
+    ImportSource = 1 << 26,
     /// <summary>Its next request has run for a slice, and runs again: see <see cref="Session.Progress"/>.</summary>
     Unfinished = 1 << 25,
 

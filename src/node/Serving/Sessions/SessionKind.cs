@@ -33,6 +33,6 @@ public static class SessionKinds
         value = SessionKind.PubSub;
         if (Ascii.EqualsIgnoreCase(name, "pubsub"u8)) return true;
         value = SessionKind.Primary;
-        return Ascii.EqualsIgnoreCase(name, "master"u8);
+        return Ascii.EqualsIgnoreCase(name, "master"u8) || Ascii.EqualsIgnoreCase(name, "primary"u8);
     }
 }

@@ -116,6 +116,7 @@ public static class SessionText
         Letter(SessionFlags.ReadOnly, 'r');
         Letter(SessionFlags.NoEvict, 'e');
         Letter(SessionFlags.NoTouch, 'T');
+        Letter(SessionFlags.ImportSource, 'I');
         if (session.Tracking is { } tracking)
         {
             text.Append('t');

@@ -115,6 +115,7 @@ public static class DumpCommands
         var expiry = new UnixMs(ttl != 0 && !options.AbsoluteTtl ? ttl + call.Now.Value : ttl);
         bool isPast = ttl != 0 && call.IsPast(expiry);
         if (!TryBuild(ref call, node, ref payload, batch, isKept: !isPast, out BuiltValue? built)) return;
+        var replacement = new Replacement(options.Replace ? call.Db.Peek(key) : default);
         bool deleted = options.Replace && call.Db.Delete(key);
         if (isPast)
         {
@@ -136,8 +137,10 @@ public static class DumpCommands
         if (lfu && options.Frequency >= 0) call.Db.SetFrequency(entry, (int)options.Frequency);
         else if (!lfu && options.IdleSeconds >= 0) call.Db.SetIdleSeconds(entry, options.IdleSeconds);
         if (ttl != 0 && !options.AbsoluteTtl) PropagateAbsolute(ref call, expiry);
+        ObjectType type = entry.Type;
         call.Created(key, call.Db);
         call.Wrote(key, EventClass.Generic, "restore");
+        replacement.Notify(call, key, call.Db, type);
         call.Reply.Ok();
     }
 

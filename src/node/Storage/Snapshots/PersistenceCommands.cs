@@ -25,14 +25,18 @@ public static class PersistenceCommands
     }
 
     [Command("BGSAVE", arity: -1, Flags.Admin | Flags.NoScript | Flags.NoAsyncLoading, Group.Server, since: "1.0.0",
-        syntax: "[SCHEDULE^3.2.2]",
-        Summary = "Starts to save a snapshot of the dataset to disk in the background.", Complexity = "O(1)",
+        syntax: "[operation:(SCHEDULE^3.2.2 | CANCEL^8.1.0)]",
+        Summary = "Starts to save a snapshot of the dataset to disk in the background, or cancels that.", Complexity = "O(1)",
         History = ["3.2.2|Added the `SCHEDULE` option."])]
     public static void BackgroundSave(ref CommandContext call, Session session, StorageModule storage)
     {
         PersistenceModule persistence = storage.Persistence;
         bool schedule = call.Count == 2 && Ascii.EqualsIgnoreCase(call[1], "SCHEDULE");
-        if (call.Count > 2 || (call.Count == 2 && !schedule))
+        if (call.Count == 2 && call.IsKeyword(1, "CANCEL"u8))
+        {
+            Cancel(call, persistence);
+        }
+        else if (call.Count > 2 || (call.Count == 2 && !schedule))
         {
             call.Reply.Error(ErrorReplies.Syntax);
         }
@@ -84,6 +88,13 @@ public static class PersistenceCommands
         Summary = "Returns the time of the last successful save, as a Unix timestamp in seconds.", Complexity = "O(1)")]
     public static void LastSave(ref CommandContext call, Session session, StorageModule storage) =>
         call.Reply.Integer(storage.Persistence.LastSave.Value / 1000);
+
+    private static void Cancel(in CommandContext call, PersistenceModule persistence)
+    {
+        if (persistence.CancelSave(out bool wasScheduled)) call.Reply.Simple("Background saving cancelled"u8);
+        else if (wasScheduled) call.Reply.Simple("Scheduled background saving cancelled"u8);
+        else call.Reply.Error("ERR Background saving is currently not in progress or scheduled"u8);
+    }
 
     // A snapshot in the middle of a transaction would hold changes that are propagated only after it, so they would be applied twice.
     private static bool IsInTransaction(Session session) => (session.Flags & SessionFlags.Multi) != 0;

@@ -255,6 +255,16 @@ public sealed class PersistenceModule : IModule
     /// <summary>Saves as soon as what is on its way is done.</summary>
     internal void ScheduleSave() => _scheduled = true;
 
+    /// <summary>Drops a scheduled save, and gives up the running one unless somebody waits for it; false if it gives up none.</summary>
+    internal bool CancelSave(out bool wasScheduled)
+    {
+        (wasScheduled, _scheduled) = (_scheduled, false);
+        if (_file is null || _job is null || _exiting || _whenSaved.Count > 0) return false;
+        _givesUp = true;
+        _job.Cancel("BGSAVE CANCEL was called");
+        return true;
+    }
+
     /// <summary>
     /// All data went away (FLUSHALL): what is being saved is worth nothing, and the file is to be as empty as the
     /// databases if there are save points. Not so during a shutdown: who took over may send its data already, and what is saved is whole.

@@ -53,7 +53,10 @@ public static class RdbVersion
     /// <summary>The lowest version that is written: that of Redis 7.0, if no value needs a newer one.</summary>
     public const int Written = 10;
 
-    /// <summary>The newest version of Redis that is written.</summary>
+    /// <summary>The version of Redis 8.8: the lowest with arrays and extended streams.</summary>
+    public const int OfRedis88 = 14;
+
+    /// <summary>The newest version of Redis that is written, unless a value needs a newer one.</summary>
     public const int NewestWritten = 12;
 
     /// <summary>The newest known version of Redis. What Hexad does not support in it is refused value by value.</summary>

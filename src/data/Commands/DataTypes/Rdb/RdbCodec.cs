@@ -69,6 +69,9 @@ internal static class RdbType
     /// <summary>Redis only: also with pending entries that no consumer owns.</summary>
     public const byte StreamListpacks5 = 27;
 
+    /// <summary>Redis only.</summary>
+    public const byte Array = 28;
+
     /// <summary>The name of a known type that Hexad cannot read, for a message; null if there is no such type.</summary>
     public static string? NameOfUnsupported(byte type, RdbFlavour flavour, RdbCursor value) => (flavour, type) switch
     {
@@ -76,7 +79,6 @@ internal static class RdbType
         (_, Module2) => NameOfUnsupported(new ModuleId(value.Unsigned())),
         (RdbFlavour.Valkey, 23) => "path hash",
         (RdbFlavour.Valkey, 24) => "set with expiring members",
-        (RdbFlavour.Redis, 28) => "array",
         (RdbFlavour.Redis, >= 29 and <= 32) => "hash with a template",
         (RdbFlavour.Redis, 33) => "roaring bitmap",
         (RdbFlavour.Redis, 34 or 35) => "set with expiring members",

@@ -9,6 +9,7 @@ namespace Hexad.Commands;
 /// <code>
 ///   10, 11          read by Redis 7.0 and newer, and by every Valkey
 ///   12              Redis 7.4 and newer
+///   14              Redis 8.8 and newer
 ///   80              Valkey 9 and newer
 /// </code>
 /// </summary>
@@ -42,6 +43,10 @@ public readonly record struct RdbForm(RdbFlavour Flavour, int Version)
     public RdbForm WithExpiringFields =>
         HoldsExpiringFields ? this : Flavour == RdbFlavour.Valkey ? NewestOfValkey : new(RdbFlavour.Redis, OldestWithExpiringFields);
 
+    /// <summary>This form if it can hold streams with released entries or producers, else the lowest one that can.</summary>
+    public RdbForm WithExtendedStreams =>
+        !IsValkeys && Version >= RdbVersion.OfRedis88 ? this : new(RdbFlavour.Redis, RdbVersion.OfRedis88);
+
     /// <summary>This form if it can hold values of a type, else the lowest one that can.</summary>
     public RdbForm With(DataType type) =>
         type.OldestRdb <= (IsValkeys ? NewestCommon : Version) ? this : new(RdbFlavour.Redis, type.OldestRdb);
@@ -50,6 +55,7 @@ public readonly record struct RdbForm(RdbFlavour Flavour, int Version)
     public RdbForm For(Databases databases)
     {
         RdbForm form = databases.HasExpiringFields ? WithExpiringFields : this;
+        if (databases.HasExtendedStreams) form = form.WithExtendedStreams;
         foreach (DataType type in DataTypes.All)
         {
             if (databases.Holds(type.Type)) form = form.With(type);

@@ -24,10 +24,13 @@ internal sealed class RdbStreamCodec : RdbCodec
 
     public override RdbFormat[] Formats => KnownFormats;
 
-    public override byte CodeOf(ObjectEncoding encoding, RdbForm form) => form.IsOf72 ? RdbType.StreamListpacks3 : RdbType.StreamListpacks2;
+    public override byte CodeOf(ObjectEncoding encoding, RdbForm form) =>
+        encoding == ObjectEncoding.ExtendedStream ? RdbType.StreamListpacks5
+        : form.IsOf72 ? RdbType.StreamListpacks3
+        : RdbType.StreamListpacks2;
 
     public override void Write(RdbBuffer buffer, RdbForm form, ObjectEncoding encoding, ReadOnlySpan<byte> part) =>
-        RdbStreamWriter.Part(buffer, part, withActiveTimes: form.IsOf72);
+        RdbStreamWriter.Part(buffer, part, withActiveTimes: form.IsOf72 || encoding == ObjectEncoding.ExtendedStream);
 
     public override long BeginRead(RdbFormat format, ref RdbCursor cursor)
     {

@@ -14,8 +14,6 @@
 //               producers  (name  entries  (name  id) each) each
 //               entries added  duplicates
 //
-// Hexad does not deduplicate entries, so this part is skipped. A stream with pending entries that no consumer owns is refused.
-//
 // Each call of Read takes one element and returns its pieces as StreamTree describes them. If an element is not complete yet, nothing
 // changes.
 using System.Buffers.Binary;
@@ -29,7 +27,6 @@ internal sealed class RdbStreamReader
     private const int NothingLeft = -1;
     private const string PackFault = "Stream listpack integrity check failed.";
     private const string OrderFault = "Stream listpacks are not in the order of their ids.";
-    private const string ReleasedFault = "Pending entries that no consumer owns (XNACK) are not supported.";
     private const string LengthFault = "Stream length does not match the entries of its listpacks.";
 
     private byte _code;
@@ -38,7 +35,7 @@ internal sealed class RdbStreamReader
     private long _pendingLeft;
     private long _consumersLeft;
     private long _idsLeft;
-    private bool _releasedRead;
+    private long _releasedLeft;
     private bool _producersCounted;
     private long _producersLeft;
     private long _namesLeft;
@@ -48,7 +45,7 @@ internal sealed class RdbStreamReader
 
     private bool HasCounters => _code >= RdbType.StreamListpacks2;
 
-    private bool IsGroupRead => _consumersLeft == 0 && _idsLeft <= 0 && (_releasedRead || _code < RdbType.StreamListpacks5);
+    private bool IsGroupRead => _consumersLeft == 0 && _idsLeft <= 0 && (_releasedLeft == 0 || _code < RdbType.StreamListpacks5);
 
     private bool AreGroupsRead => _groupsLeft == 0 && _pendingLeft == NothingLeft && _consumersLeft == NothingLeft;
 
@@ -57,8 +54,8 @@ internal sealed class RdbStreamReader
     {
         _code = code;
         _packsLeft = cursor.Length();
-        _groupsLeft = _pendingLeft = _consumersLeft = _idsLeft = NothingLeft;
-        _releasedRead = _producersCounted = false;
+        _groupsLeft = _pendingLeft = _consumersLeft = _idsLeft = _releasedLeft = NothingLeft;
+        _producersCounted = false;
         _live = 0;
         _lastPack = _lastLive = StreamId.Zero;
     }
@@ -68,10 +65,10 @@ internal sealed class RdbStreamReader
     {
         if (_packsLeft > 0) Pack(ref cursor, scratch, items);
         else if (_groupsLeft == NothingLeft) Facts(ref cursor, items);
-        else if (AreGroupsRead) return ReadDeduplication(ref cursor, scratch);
+        else if (AreGroupsRead) return ReadDeduplication(ref cursor, scratch, items);
         else if (_idsLeft > 0) OwnId(ref cursor, items);
         else if (_consumersLeft > 0) Consumer(ref cursor, scratch, items);
-        else if (_consumersLeft == 0) Released(ref cursor);
+        else if (_consumersLeft == 0) Released(ref cursor, items);
         else if (_pendingLeft > 0) Pending(ref cursor, items);
         else if (_pendingLeft == 0) ConsumerCount(ref cursor);
         else Group(ref cursor, scratch, items);
@@ -79,8 +76,7 @@ internal sealed class RdbStreamReader
         if (IsGroupRead)
         {
             items.Add((byte)StreamPiece.GroupEnd);
-            _consumersLeft = _idsLeft = NothingLeft;
-            _releasedRead = false;
+            _consumersLeft = _idsLeft = _releasedLeft = NothingLeft;
         }
 
         return AreGroupsRead && _code < RdbType.StreamListpacks4;
@@ -202,41 +198,66 @@ internal sealed class RdbStreamReader
         Add(items, StreamId.ReadBigEndian(id));
     }
 
-    private void Released(ref RdbCursor cursor)
+    private void Released(ref RdbCursor cursor, ElementBuffer items)
     {
-        long entries = cursor.Length();
-        if (entries > 0) cursor.Refuse(ReleasedFault);
-        _releasedRead = cursor.IsGood;
+        if (_releasedLeft == NothingLeft)
+        {
+            long entries = cursor.Length();
+            if (cursor.IsGood) _releasedLeft = entries;
+            return;
+        }
+
+        System.ReadOnlySpan<byte> id = cursor.Take(StreamId.Bytes);
+        if (!cursor.IsGood) return;
+        _releasedLeft--;
+        items.Add((byte)StreamPiece.Released);
+        Add(items, StreamId.ReadBigEndian(id));
     }
 
     // Reads one element of this part. Returns true if it was the last one.
-    private bool ReadDeduplication(ref RdbCursor cursor, GrowableBuffer scratch)
+    private bool ReadDeduplication(ref RdbCursor cursor, GrowableBuffer scratch, ElementBuffer items)
     {
         if (!_producersCounted)
         {
-            cursor.Length();
-            cursor.Length();
-            long producers = cursor.Length();
+            long seconds = cursor.Length(), most = cursor.Length(), producers = cursor.Length();
             if (!cursor.IsGood) return false;
             (_producersCounted, _producersLeft, _namesLeft) = (true, producers, 0);
+            items.Add((byte)StreamPiece.Limits);
+            items.Add(seconds);
+            items.Add(most);
+            items.Add(producers);
         }
         else if (_namesLeft > 0)
         {
-            cursor.String(scratch);
-            Id(ref cursor);
-            if (cursor.IsGood) _namesLeft--;
+            System.ReadOnlySpan<byte> name = cursor.String(scratch);
+            StreamId entry = Id(ref cursor);
+            if (!cursor.IsGood) return false;
+            _namesLeft--;
+            items.Add((byte)StreamPiece.Produced);
+            items.Add(name);
+            Add(items, entry);
         }
         else if (_producersLeft > 0)
         {
-            cursor.String(scratch);
+            System.ReadOnlySpan<byte> name = cursor.String(scratch);
             long names = cursor.Length();
-            if (cursor.IsGood) (_producersLeft, _namesLeft) = (_producersLeft - 1, names);
+            if (!cursor.IsGood) return false;
+            (_producersLeft, _namesLeft) = (_producersLeft - 1, names);
+
+            // Redis leaves out the IDs whose time is over, and may write a producer without any.
+            if (names == 0) return false;
+            items.Add((byte)StreamPiece.Producer);
+            items.Add(name);
+            items.Add(names);
         }
         else
         {
-            cursor.Unsigned();
-            cursor.Unsigned();
-            return cursor.IsGood;
+            long added = (long)cursor.Unsigned(), duplicates = (long)cursor.Unsigned();
+            if (!cursor.IsGood) return false;
+            items.Add((byte)StreamPiece.Totals);
+            items.Add(added);
+            items.Add(duplicates);
+            return true;
         }
 
         return false;

@@ -1,0 +1,48 @@
+using System;
+
+namespace Hexad.Structures;
+
+/// <summary>Visits the elements of an array in a range of indexes, without the gaps. The array must not change meanwhile.</summary>
+public unsafe struct ArrayCursor
+{
+    private readonly ulong _to;
+    private readonly bool _isReverse;
+    private IdPosition _position;
+    private int _offset;
+
+    /// <summary>Both ends are included; if <paramref name="from"/> is the greater one, the order is descending.</summary>
+    public ArrayCursor(nint root, ulong from, ulong to)
+    {
+        (_to, _isReverse) = (to, from > to);
+        StreamId key = ArraySlice.KeyOf(from);
+        ref IdTree slices = ref ArrayRoot.Of(root)->Slices;
+        _position = _isReverse ? IdTrees.AtOrBefore(slices, key) : IdTrees.AtOrAfter(slices, key);
+        _offset = _position.Found && _position.Id == key ? ArraySlice.OffsetOf(from) : FirstOffset;
+    }
+
+    /// <summary>The index of the current element.</summary>
+    public ulong Index { get; private set; }
+
+    internal ulong Slot { get; private set; }
+
+    private readonly int FirstOffset => _isReverse ? ArraySlice.LastOffset : 0;
+
+    /// <summary>The current element. <paramref name="room"/> has <see cref="SparseArrays.RoomBytes"/> bytes.</summary>
+    public readonly ReadOnlySpan<byte> Value(Span<byte> room) => ArraySlot.Read(Slot, room);
+
+    public bool MoveNext()
+    {
+        for (; _position.Found; (_position, _offset) = (_isReverse ? _position.Previous : _position.Next, FirstOffset))
+        {
+            ArraySlice* slice = ArraySlice.At(_position);
+            int offset = _isReverse ? slice->AtOrBefore(_offset) : slice->AtOrAfter(_offset);
+            if (offset < 0) continue;
+            Index = ArraySlice.IndexOf(_position, offset);
+            Slot = ArraySlice.SlotsOf(slice)[slice->Rank(offset)];
+            _offset = _isReverse ? offset - 1 : offset + 1;
+            return _isReverse ? Index >= _to : Index <= _to;
+        }
+
+        return false;
+    }
+}
