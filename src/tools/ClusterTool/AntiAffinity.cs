@@ -44,7 +44,7 @@ public static class AntiAffinity
 
     /// <summary>Groups of nodes of the same shard on the same machine.</summary>
     private static IEnumerable<List<PlannedNode>> Neighbours(IReadOnlyList<PlannedNode> nodes) =>
-        nodes.GroupBy(n => (n.Host, Shard: (n.Master ?? n).Id)).Select(g => g.ToList()).Where(g => g.Count > 1);
+        nodes.GroupBy(n => (n.Machine, Shard: (n.Master ?? n).Id)).Select(g => g.ToList()).Where(g => g.Count > 1);
 
     private static int Score(List<PlannedNode> group) =>
         group.Any(n => n.Master is null) ? SameAsMaster * (group.Count - 1) : group.Count;

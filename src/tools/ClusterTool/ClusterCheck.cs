@@ -80,7 +80,7 @@ public sealed class ClusterCheck(ClusterMap map, ClusterLog log, ClusterRequest 
             isGood &= isUp && isInStep && unreached.Length == 0;
         }
 
-        return isGood;
+        return ShardHealth.Of(map, log.Commands)?.Show(log) == true && isGood;
     }
 
     private bool CheckAgreement()

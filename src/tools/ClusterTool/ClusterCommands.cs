@@ -38,7 +38,8 @@ public static class ClusterCommands
     private static readonly Row[] Rows =
     [
         new("create", -2, "host1:port1 ... hostN:portN", "Makes a cluster of empty nodes.",
-            ("replicas <arg>", "Number of replicas for each master (default: 0)")),
+            ("replicas <arg>", "Number of replicas for each master (default: 0)"),
+            ("durable", "Makes every shard durable: no acknowledged write is lost")),
         new("check", -1, AnyNode, "Checks that all slots are served, and that the nodes agree and are ready.", Owners),
         new("info", -1, AnyNode, "Lists the masters with their numbers of keys, slots and replicas."),
         new("fix", -1, AnyNode, "Finishes half-moved slots, and assigns slots that have no master.", Owners,
@@ -60,6 +61,7 @@ public static class ClusterCommands
         new("call", -2, "host:port command arg arg .. arg", "Sends a command to all nodes, and fails if one replies with an error.",
             ("only-masters", "Sends it only to masters"), ("only-replicas", "Sends it only to replicas")),
         new("set-timeout", 2, "host:port milliseconds", "Sets cluster-node-timeout on all nodes."),
+        new("durability", 2, "host:port on|off", "Makes all shards durable, so that no acknowledged write is lost, or ends that."),
         new("import", 1, "host:port", "Moves the keys in database 0 of a single server to the cluster.",
             ("from <arg>", "host:port of that server"), ("from-user <arg>", "Username for that server"),
             ("from-pass <arg>", "Password for that server"), ("from-askpass", "Asks for that password"),
@@ -119,8 +121,8 @@ public static class ClusterCommands
         }
 
         text.WriteLine(
-            "\nFor check, fix, reshard, del-node, set-timeout, info, rebalance, call, import, backup, restore, doctor you can specify the "
-            + "host and port of any working node in the cluster.");
+            "\nFor check, fix, reshard, del-node, set-timeout, info, rebalance, call, import, backup, restore, doctor, durability you can "
+            + "specify the host and port of any working node in the cluster.");
         text.WriteLine($"\nCluster Manager Options:\n  {prefix + "yes",-19}Automatic yes to cluster commands prompts\n"
             + $"  {prefix + "dry-run",-19}Shows the plan of a command, and changes nothing\n"
             + $"  {prefix + "json",-19}Writes plan and result as one JSON document; all other text goes to standard error\n");
@@ -140,7 +142,7 @@ public static class ClusterCommands
             case "add-node":
                 return TryEndpoint([arguments[0]], log, out Endpoint added) && TryEndpoint([arguments[1]], log, out Endpoint existing)
                     ? new NodeCommands(request, log).Add(added, existing) : 1;
-            case "del-node" or "call" or "set-timeout" or "backup" or "restore":
+            case "del-node" or "call" or "set-timeout" or "durability" or "backup" or "restore":
                 return TryEndpoint([arguments[0]], log, out Endpoint first) ? OnNode(request, log, first) : 1;
             default:
                 return TryEndpoint(arguments, log, out Endpoint any) ? OnCluster(request, log, any) : 1;
@@ -152,6 +154,7 @@ public static class ClusterCommands
         "del-node" => new NodeCommands(request, log).Remove(node, request.Arguments[1]),
         "call" => new NodeCommands(request, log).Call(node, request.Arguments.Skip(1).ToList()),
         "set-timeout" => new NodeCommands(request, log).SetTimeout(node, request.Arguments[1]),
+        "durability" => new DurabilityCommand(request, log).Run(node, request.Arguments[1]),
         "backup" => new TransferCommands(request, log).Backup(node, request.Arguments[1]),
         _ => new TransferCommands(request, log).Restore(node, request.Arguments[1]),
     };

@@ -252,6 +252,11 @@ public sealed class ClusterNode : IDisposable
         }
     }
 
+    /// <summary>The name of its machine: the option <c>cluster-machine</c>, or else its host.</summary>
+    public string Machine => field ??=
+        TryRequest(out Reply reply, out _, "CONFIG", "GET", "cluster-machine") && reply.Elements is [_, { Text.Length: > 0 } name]
+            ? name.Text : Endpoint.Host;
+
     /// <summary>Runs an action while a database is selected; returns what it returns, or false after an error.</summary>
     public bool InDatabase(int database, Func<bool> action)
     {

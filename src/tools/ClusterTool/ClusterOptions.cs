@@ -16,6 +16,7 @@ public static class ClusterOptions
         "dry-run" => request with { DryRun = true },
         "json" => request with { Json = true },
         "slave" => request with { Slave = true },
+        "durable" => request with { Durable = true },
         "copy" => request with { Copy = true },
         "replace" => request with { Replace = true },
         "simulate" => request with { Simulate = true },

@@ -11,7 +11,7 @@ public sealed record ClusterRequest
 {
     /// <summary>
     /// The command: create, check, info, fix, reshard, rebalance, add-node, del-node, call, set-timeout, import, backup, restore, doctor,
-    /// help.
+    /// durability, help.
     /// </summary>
     public required string Command { get; init; }
 
@@ -32,6 +32,9 @@ public sealed record ClusterRequest
 
     /// <summary>The number of replicas for each primary of a new cluster.</summary>
     public int Replicas { get; init; }
+
+    /// <summary>Whether the shards of a new cluster are durable.</summary>
+    public bool Durable { get; init; }
 
     /// <summary>Whether the added node becomes a replica.</summary>
     public bool Slave { get; init; }

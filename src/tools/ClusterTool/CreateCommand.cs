@@ -16,10 +16,13 @@ public sealed class CreateCommand(ClusterRequest request, ClusterLog log)
     private const int FewestMasters = 3;
     private const int VoterTries = 100;
     private const int VoterPauseMs = 200;
+    private const int ConnectReplicasMs = 30_000;
     private readonly List<ClusterNode> _nodes = [];
 
     /// <summary>Creates the plan; null: <see cref="CreationPlan.Make"/>.</summary>
     public Func<IReadOnlyList<PlannedNode>, CreationPlan>? Planner { get; init; }
+
+    private DurabilityCommand Durability => new(request, log) { PatienceMs = ConnectReplicasMs };
 
     /// <summary>Runs the command; returns the exit code.</summary>
     public int Run()
@@ -31,7 +34,7 @@ public sealed class CreateCommand(ClusterRequest request, ClusterLog log)
             if (IsCreated())
             {
                 log.Good("[OK] These nodes already form this cluster.");
-                return 0;
+                return request.Durable ? Durability.Run(_nodes[0].Endpoint, "on") : 0;
             }
 
             if (!_nodes.All(IsFree) || Plan() is not { } plan) return 1;
@@ -111,6 +114,12 @@ public sealed class CreateCommand(ClusterRequest request, ClusterLog log)
             return null;
         }
 
+        if (request.Durable && DurabilityCommand.Obstacle(_nodes) is { } obstacle)
+        {
+            log.Bad($"[ERR] {obstacle}");
+            return null;
+        }
+
         CreationPlan plan = MakePlan();
         foreach (string risk in Risks(plan)) log.Warn($"[WARNING] {risk}");
 
@@ -121,14 +130,15 @@ public sealed class CreateCommand(ClusterRequest request, ClusterLog log)
     /// <summary>The same nodes always result in the same plan, so that an interrupted run can be continued.</summary>
     private CreationPlan MakePlan()
     {
-        List<PlannedNode> planned = _nodes.Select(n => new PlannedNode(n.Id, n.Endpoint.Host, n.Endpoint.Port)).ToList();
+        List<PlannedNode> planned =
+            [.. _nodes.Select(n => new PlannedNode(n.Id, n.Endpoint.Host, n.Endpoint.Port) { Machine = n.Machine })];
         return Planner is not null ? Planner(planned) : CreationPlan.Make(planned, request.Replicas, new SeededRandom(1));
     }
 
     /// <summary>What the loss of one machine or node would do that people do not expect.</summary>
     private IEnumerable<string> Risks(CreationPlan plan)
     {
-        if (_nodes.Select(static node => node.Endpoint.Host).Distinct().Count() == 2)
+        if (_nodes.Select(static node => node.Machine).Distinct().Count() == 2)
         {
             yield return "All nodes are on two machines. If the one with half of the masters or more is lost, no replica can take over. "
                 + "Use a third machine.";
@@ -197,6 +207,8 @@ public sealed class CreateCommand(ClusterRequest request, ClusterLog log)
             });
         }
 
+        if (request.Durable)
+            steps.AddRange(_nodes.Where((_, i) => plan.Nodes[i].Master is null).Select(n => Durability.Step(n, isOn: true)));
         steps.Add(new PlanStep("check", "Check the cluster", () => Check(plan)));
         return steps;
     }
@@ -220,9 +232,11 @@ public sealed class CreateCommand(ClusterRequest request, ClusterLog log)
 
     private bool Check(CreationPlan plan)
     {
-        if (plan.Masters.Count < FewestMasters && plan.Nodes.Any(static node => node.Master is not null)) AwaitVoters();
+        bool needsVoters = !request.Durable && plan.Masters.Count < FewestMasters;
+        if (needsVoters && plan.Nodes.Any(static node => node.Master is not null)) AwaitVoters();
         using ClusterMap? map = ClusterMap.Load(_nodes[0].Endpoint, log, request.Credentials);
-        return map is not null && new ClusterCheck(map, log, request).Run(quiet: false);
+        return map is not null && new ClusterCheck(map, log, request).Run(quiet: false)
+            && (!request.Durable || ShardHealth.Of(map, log.Commands)?.Show(log) is not null);
     }
 
     /// <summary>Until the replicas of a small cluster vote, none of them can replace a master.</summary>

@@ -11,8 +11,11 @@ public sealed class PlannedNode(string id, string host, int port)
     /// <summary>Its id.</summary>
     public string Id => id;
 
-    /// <summary>The host, which identifies its machine.</summary>
+    /// <summary>Its host.</summary>
     public string Host => host;
+
+    /// <summary>The name of its machine; by default its host.</summary>
+    public string Machine { get => field ?? host; init; }
 
     /// <summary>Its port for clients.</summary>
     public int Port => port;
@@ -88,7 +91,7 @@ public sealed class CreationPlan
     /// <summary>Takes one node of each machine in turn.</summary>
     private static List<PlannedNode> Interleave(IReadOnlyList<PlannedNode> nodes)
     {
-        List<Queue<PlannedNode>> machines = nodes.GroupBy(n => n.Host).Select(g => new Queue<PlannedNode>(g)).ToList();
+        List<Queue<PlannedNode>> machines = nodes.GroupBy(n => n.Machine).Select(g => new Queue<PlannedNode>(g)).ToList();
         var interleaved = new List<PlannedNode>();
         while (interleaved.Count < nodes.Count)
         {
@@ -144,7 +147,7 @@ public sealed class CreationPlan
     /// <summary>Assigns the first free node on another machine to a primary; if there is none, the first free node.</summary>
     private static (PlannedNode Replica, PlannedNode Master) Assign(PlannedNode master, List<PlannedNode> free)
     {
-        int at = Math.Max(0, free.FindIndex(n => n.Host != master.Host));
+        int at = Math.Max(0, free.FindIndex(n => n.Machine != master.Machine));
         PlannedNode replica = free[at];
         free.RemoveAt(at);
         replica.Master = master;

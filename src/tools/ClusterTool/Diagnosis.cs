@@ -28,8 +28,14 @@ public sealed record Patient(
     /// <summary>Its own line in CLUSTER NODES.</summary>
     public NodeView Self { get; } = Views.First(static view => view.IsMyself);
 
-    /// <summary>The machine that it runs on.</summary>
+    /// <summary>Its host.</summary>
     public string Host => Address[..Address.LastIndexOf(':')];
+
+    /// <summary>The machine that it runs on.</summary>
+    public string Machine => Options.GetValueOrDefault("cluster-machine") is { Length: > 0 } name ? name : Host;
+
+    /// <summary>The durability of its shard; null if its server has no durable shards.</summary>
+    public DurabilityStatus? Durability { get; init; }
 
     /// <summary>The port on which it responds.</summary>
     public int Port => int.Parse(Address[(Host.Length + 1)..]);
@@ -66,7 +72,11 @@ public sealed record Patient(
 /// <param name="Problem">What is wrong.</param>
 /// <param name="Reason">Why it matters.</param>
 /// <param name="Remedy">The command or option that mends it.</param>
-public sealed record Finding(string Problem, string Reason, string Remedy);
+public sealed record Finding(string Problem, string Reason, string Remedy)
+{
+    /// <summary>All three in one line.</summary>
+    public string ToLine() => $"{Problem} {Reason} To mend it: {Remedy}";
+}
 
 /// <summary>Finds what is wrong with a cluster, or will be when a node or a machine is lost.</summary>
 /// <param name="nodes">The nodes that respond.</param>
@@ -87,7 +97,7 @@ public sealed class Diagnosis(IReadOnlyList<Patient> nodes, IReadOnlyList<NodeVi
     public List<Finding> Findings() =>
     [
         .. missing.Select(Missing), .. BusPorts(), .. Slots(), .. Down(), .. OldKeys(), .. Machines(), .. Replicas(), .. Load(),
-        .. Memory(), .. Clocks(), .. Logins(), .. Users(), .. OptionComparison.Findings(nodes, commands),
+        .. Durability(), .. Memory(), .. Clocks(), .. Logins(), .. Users(), .. OptionComparison.Findings(nodes, commands),
     ];
 
     /// <summary>The number of slots that somebody serves.</summary>
@@ -166,6 +176,12 @@ public sealed class Diagnosis(IReadOnlyList<Patient> nodes, IReadOnlyList<NodeVi
             + "have the same cluster-bus-secret.");
     }
 
+    private IEnumerable<Finding> Durability()
+    {
+        var shards = new ShardHealth([.. nodes.Select(static n => new ShardNode(n.Address, n.Self, n.Durability))], missing, commands);
+        return shards.Faults().Concat(shards.Risks());
+    }
+
     private IEnumerable<Finding> OldKeys() =>
         nodes.Where(static node => node.OldKeys.Count > 0).Select(node => new Finding(
             $"Master {node.Address} has keys of slots that others serve: {Layout.Text(node.OldKeys, brackets: false)}.",
@@ -176,6 +192,8 @@ public sealed class Diagnosis(IReadOnlyList<Patient> nodes, IReadOnlyList<NodeVi
     /// <summary>Whether the nodes that vote keep a majority when a machine is lost.</summary>
     private IEnumerable<Finding> Machines()
     {
+        // Each durable shard has other voters.
+        if (nodes.All(static node => node.Durability is { IsMember: true })) yield break;
         // Only Hexad nodes have the list.
         IReadOnlyList<string> listed = nodes.FirstOrDefault(static node => node.Voters.Count > 0)?.Voters ?? [];
         List<Patient> voters = [.. nodes.Where(static node => node.Serves)];
@@ -190,7 +208,7 @@ public sealed class Diagnosis(IReadOnlyList<Patient> nodes, IReadOnlyList<NodeVi
             yield break;
         }
 
-        List<IGrouping<string, Patient>> machines = [.. voters.GroupBy(static node => node.Host)];
+        List<IGrouping<string, Patient>> machines = [.. voters.GroupBy(static node => node.Machine)];
         foreach (IGrouping<string, Patient> machine in machines.Where(machine => machine.Count() * 2 >= voters.Count))
         {
             yield return new Finding(
@@ -215,7 +233,7 @@ public sealed class Diagnosis(IReadOnlyList<Patient> nodes, IReadOnlyList<NodeVi
                 yield return new Finding($"Master {master.Address} has no replica.",
                     "If it is lost, so are its keys, and nobody serves its slots.", add);
             }
-            else if (replicas.TrueForAll(replica => replica.Host == master.Host))
+            else if (replicas.TrueForAll(replica => replica.Machine == master.Machine))
             {
                 yield return new Finding($"All replicas of {master.Address} are on its own machine: {Addresses(replicas)}.",
                     "If this machine is lost, so are the keys of this shard.", $"Add a replica on another machine: {add}");

@@ -45,6 +45,7 @@ public sealed class Doctor(ClusterRequest request, ClusterLog log)
         if (keys < 0 || !node.Ask(out Reply config, "CONFIG", "GET", "*")) return null;
         if (node.IsInStep() is not { } isInStep || !node.Ask(out Reply report, "INFO")) return null;
         string info = report.Text;
+        if (!DurabilityStatus.TryAsk(node, out DurabilityStatus? durability)) return null;
         if ((keys == 0 || node.IsReplica ? new SlotSet() : node.SlotsWithOldKeys()) is not { } old) return null;
         var options = new Dictionary<string, string>();
         for (int i = 0; i + 1 < config.Elements.Count; i += 2) options[config.Elements[i].Text] = config.Elements[i + 1].Text;
@@ -53,6 +54,7 @@ public sealed class Doctor(ClusterRequest request, ClusterLog log)
             OldKeys = old,
             IsUp = InfoText.Field(state.Text, "cluster_state") != "fail",
             IsInStep = isInStep,
+            Durability = durability,
             Server = InfoText.Field(info, "hexad_version") is not null ? ServerKind.Hexad
                 : InfoText.Field(info, "valkey_version") is not null ? ServerKind.Valkey : ServerKind.Redis,
             Version = InfoText.Field(info, "hexad_version") ?? InfoText.Field(info, "valkey_version")

@@ -1,0 +1,103 @@
+using System;
+using System.Collections.Generic;
+using System.Diagnostics;
+using System.Linq;
+using System.Threading;
+using Hexad.Client;
+
+namespace Hexad.ClusterTool;
+
+/// <summary>
+/// durability host:port on|off — switches every shard of a running cluster. After an interruption or an error it can be repeated, and
+/// continues with the shards that are left.
+/// </summary>
+public sealed class DurabilityCommand(ClusterRequest request, ClusterLog log)
+{
+    private const int FewestNodes = 3;
+    private const int RetryPauseMs = 100;
+
+    // A primary replies when its replicas have caught up, or after five times its cluster-durable-timeout.
+    private const int ReplyTimeoutMs = 300_000;
+
+    /// <summary>How long a primary is asked again while it refuses: the replicas of a new cluster have yet to connect.</summary>
+    public int PatienceMs { get; init; }
+
+    /// <summary>Why these nodes cannot have durable shards, or null.</summary>
+    public static string? Obstacle(IReadOnlyList<ClusterNode> nodes)
+    {
+        string[] unable = [.. nodes.Where(static node => DurabilityStatus.TryAsk(node, out DurabilityStatus? status) && status is null)
+            .Select(static node => node.Address)];
+        if (unable.Length > 0)
+            return $"These nodes are other servers, or releases of Hexad without durable shards: {string.Join(", ", unable)}.";
+        return nodes.Count >= FewestNodes ? null
+            : $"Durable shards need {FewestNodes} nodes or more, best on three machines: of {nodes.Count}, no majority outlives a node.";
+    }
+
+    /// <summary>Runs the command; returns the exit code.</summary>
+    public int Run(Endpoint endpoint, string mode)
+    {
+        if (mode.ToLowerInvariant() is not ("on" or "off"))
+        {
+            log.Refuse($"[ERR] Durability is switched on or off, not '{mode}'.");
+            return 1;
+        }
+
+        using ClusterMap? map = ClusterMap.Load(endpoint, log, request.Credentials);
+        bool isOn = mode.Equals("on", StringComparison.OrdinalIgnoreCase);
+        if (map is null || Steps(map, isOn) is not { } steps) return 1;
+        int exitCode = new PlanRun(request, log).Run(new Plan(steps));
+        if (exitCode != 0 || request.DryRun) return exitCode;
+        if (isOn && ShardHealth.Of(map, log.Commands)?.Show(log) is null) return 1;
+        log.Good(isOn ? "[OK] Durability is on: no acknowledged write is lost while one in-sync member of its shard keeps its data."
+            : "[OK] Durability is off: a failover can lose acknowledged writes.");
+        return 0;
+    }
+
+    /// <summary>The step of a plan that switches the shard of one primary.</summary>
+    public PlanStep Step(ClusterNode primary, bool isOn) =>
+        new("durability", $"Switch durability {(isOn ? "on" : "off")} for the shard of {primary.Address}", () => Switch(primary, isOn))
+        {
+            Facts = [("node", primary.Address), ("id", primary.Id), ("mode", isOn ? "on" : "off")],
+        };
+
+    private bool Switch(ClusterNode primary, bool isOn)
+    {
+        log.Step($">>> Switching durability {(isOn ? "on" : "off")} for the shard of {primary.Address}");
+        primary.SetTimeout(ReplyTimeoutMs);
+        long start = Stopwatch.GetTimestamp();
+        while (!primary.TryRequest(out Reply reply, out string fault, "CLUSTER", "DURABILITY", isOn ? "ON" : "OFF"))
+        {
+            if (!reply.IsError || Stopwatch.GetElapsedTime(start).TotalMilliseconds >= PatienceMs)
+            {
+                log.Bad($"[ERR] Node {primary.Address}: {fault}\nShards that have been switched stay so. To go on, run the command again.");
+                return false;
+            }
+
+            Thread.Sleep(RetryPauseMs);
+        }
+
+        return true;
+    }
+
+    private List<PlanStep>? Steps(ClusterMap map, bool isOn)
+    {
+        string[] silent = [.. map.Missing.Where(view => isOn || !view.IsSlave).Select(static view => $"{view.Host}:{view.Port}")];
+        string? obstacle = silent.Length > 0 ? $"These nodes do not respond: {string.Join(", ", silent)}. Start them, or remove them."
+            : isOn ? Obstacle(map.Nodes) : null;
+        if (obstacle is not null)
+        {
+            log.Bad($"[ERR] {obstacle} Nothing was changed.");
+            return null;
+        }
+
+        var steps = new List<PlanStep>();
+        foreach (ClusterNode primary in map.Masters)
+        {
+            if (!DurabilityStatus.TryAsk(primary, out DurabilityStatus? status)) return null;
+            if (isOn ? status is { IsOn: true } : status is null or { IsMember: false }) continue;
+            steps.Add(Step(primary, isOn));
+        }
+
+        return steps;
+    }
+}

@@ -1,0 +1,69 @@
+using System;
+using System.Collections.Generic;
+using Hexad.Client;
+
+namespace Hexad.ClusterTool;
+
+/// <summary>What a node says about the durability of its shard, in <c>INFO durability</c>.</summary>
+public sealed class DurabilityStatus
+{
+    private readonly string _info;
+
+    private DurabilityStatus(string info) => _info = info;
+
+    /// <summary>Whether the node is a member of a durable shard, or of one that is being switched on.</summary>
+    public bool IsMember => Text("mode") != "off";
+
+    /// <summary>Whether the promise holds.</summary>
+    public bool IsOn => Text("mode") == "on";
+
+    /// <summary>off, primary, in-sync, syncing, electing or stopped.</summary>
+    public string State => Text("state");
+
+    /// <summary>The id of the shard's records.</summary>
+    public string Shard => Text("shard");
+
+    /// <summary>The latest term that the node knows, in an order that can be compared.</summary>
+    public (long Takeovers, long Number) Term => (Number("takeovers"), Number("term"));
+
+    /// <summary>The ids of the members that have every acknowledged write.</summary>
+    public IReadOnlyList<string> InSync => List("in_sync");
+
+    /// <summary>The ids of the nodes that store the record.</summary>
+    public IReadOnlyList<string> Voters => List("voters");
+
+    /// <summary>The length of the stream that is not committed yet.</summary>
+    public long CommitLagBytes => Number("commit_lag_bytes");
+
+    /// <summary>The age of the oldest write that is not committed yet.</summary>
+    public long CommitLagMs => Number("commit_lag_ms");
+
+    /// <summary>Whether the node could be elected after a crash, because all that it confirms is on disk.</summary>
+    public bool IsLifeStored => Number("life_stored") == 1;
+
+    /// <summary>one-copy, few-machines, no-persistence.</summary>
+    public IReadOnlyList<string> Warnings => List("warnings");
+
+    /// <summary>The ids of the nodes without which a stopped shard cannot go on.</summary>
+    public IReadOnlyList<string> WaitsFor => List("waits_for");
+
+    /// <summary>Why the shard has stopped.</summary>
+    public string StopReason => Text("stop_reason");
+
+    /// <summary>Reads a reply to INFO; null if the server has no durable shards.</summary>
+    public static DurabilityStatus? Of(string info) => InfoText.Field(info, "durability_mode") is null ? null : new DurabilityStatus(info);
+
+    /// <summary>Asks a node; false after an error, which is printed.</summary>
+    public static bool TryAsk(ClusterNode node, out DurabilityStatus? status)
+    {
+        bool hasReplied = node.Ask(out Reply info, "INFO", "durability");
+        status = hasReplied ? Of(info.Text) : null;
+        return hasReplied;
+    }
+
+    private string Text(string name) => InfoText.Field(_info, "durability_" + name) ?? "";
+
+    private long Number(string name) => InfoText.Number(_info, "durability_" + name);
+
+    private string[] List(string name) => Text(name).Split(',', StringSplitOptions.RemoveEmptyEntries);
+}

@@ -1,0 +1,145 @@
+using System;
+using System.Linq;
+using Hexad.ClusterTool;
+using Hexad.Core;
+using Xunit;
+using static Hexad.Tools.Tests.ScriptedCluster;
+
+namespace Hexad.Tools.Tests;
+
+/// <summary>The command <c>durability</c>, and what <c>check</c> and <c>doctor</c> say about durable shards.</summary>
+public sealed class DurabilityToolTests : IDisposable
+{
+    private const string On = "CLUSTER DURABILITY ON", Off = "CLUSTER DURABILITY OFF";
+    private readonly ScriptedNode _a = new('a', "0-8191"), _b = new('b', "8192-16383"), _replica;
+    private readonly ScriptedCluster _cluster;
+
+    public DurabilityToolTests()
+    {
+        _replica = new ScriptedNode('c', "") { Primary = _a };
+        _cluster = new ScriptedCluster(_a, _b, _replica);
+        foreach (ScriptedNode node in (ScriptedNode[])[_a, _b, _replica])
+        {
+            node.Replies["TIME"] = ArrayOf("1", "0");
+            Says(node, "mode:off");
+        }
+    }
+
+    public void Dispose() => _cluster.Dispose();
+
+    [Fact]
+    public void Only_the_primaries_that_are_left_are_switched()
+    {
+        Leads(_a);
+        Assert.Equal(0, Run("durability", _b.Address, "on").Code);
+        Assert.Equal(0, Run("durability", _b.Address, "OFF").Code);
+        Assert.Equal([Off], Switches(_a));
+        Assert.Equal([On], Switches(_b));
+        Assert.Empty(Switches(_replica));
+    }
+
+    [Fact]
+    public void A_dry_run_shows_the_shards_and_switches_none()
+    {
+        (int code, string output) = Run("durability", "--dry-run", _a.Address, "on");
+        Assert.Equal(0, code);
+        Assert.Contains($"2. Switch durability on for the shard of {_b.Address}", output, StringComparison.Ordinal);
+        Assert.Empty(Switches(_a));
+    }
+
+    [Fact]
+    public void A_node_without_durable_shards_is_named_before_anything_changes()
+    {
+        _replica.Replies["INFO durability"] = Bulk("");
+        (int code, string output) = Run("durability", _a.Address, "on");
+        Assert.Equal(1, code);
+        Assert.Contains($"without durable shards: {_replica.Address}. Nothing was changed.", output, StringComparison.Ordinal);
+        Assert.Empty(Switches(_a));
+    }
+
+    [Fact]
+    public void Two_nodes_are_too_few()
+    {
+        ScriptedNode first = new('d', "0-8191"), second = new('e', "8192-16383");
+        using var pair = new ScriptedCluster(first, second);
+        Says(first, "mode:off");
+        Says(second, "mode:off");
+        (int code, string output) = Run("durability", first.Address, "on");
+        Assert.Equal(1, code);
+        Assert.Contains("Durable shards need 3 nodes or more", output, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public void The_reason_of_a_primary_that_refuses_is_shown()
+    {
+        _a.Replies[On] = "-ERR A replica is not connected\r\n";
+        (int code, string output) = Run("durability", _a.Address, "on");
+        Assert.Equal(1, code);
+        Assert.Contains($"Node {_a.Address}: ERR A replica is not connected", output, StringComparison.Ordinal);
+        Assert.Empty(Switches(_b));
+    }
+
+    [Fact]
+    public void Another_word_than_on_or_off_is_refused() =>
+        Assert.Equal((1, "[ERR] Durability is switched on or off, not 'yes'.\n"), Run("durability", _a.Address, "yes"));
+
+    [Fact]
+    public void Check_shows_each_shard_and_passes_with_a_warning_about_a_single_copy()
+    {
+        Leads(_a, $"in_sync:{_a.Id},{_replica.Id}", "commit_lag_bytes:31", "commit_lag_ms:2");
+        Leads(_b, $"in_sync:{_b.Id}", "warnings:one-copy", "life_stored:1");
+        Says(_replica, "mode:on", "state:in-sync", $"shard:{_a.Id}", "term:4");
+        (int code, string output) = Run("check", _replica.Address);
+        Assert.Equal(0, code);
+        Assert.Contains($"{_a.Address} (primary) -> term 4 | in sync: {_a.Address}, {_replica.Address} | voters: {_a.Address}, "
+            + $"{_b.Address}, {_replica.Address} | commit lag: 31 bytes, 2 ms\n", output, StringComparison.Ordinal);
+        Assert.Contains($"[WARNING] Only one node has the data of these shards: {_b.Address}.", output, StringComparison.Ordinal);
+        Assert.Contains($"The shards of {_a.Address} do not sync every write", output, StringComparison.Ordinal);
+    }
+
+    [Theory]
+    [InlineData("check")]
+    [InlineData("doctor")]
+    public void A_stopped_shard_is_a_fault_with_the_awaited_node_and_the_command_that_accepts_the_loss(string command)
+    {
+        Leads(_a);
+        Leads(_b);
+        Says(_replica, "mode:on", "state:stopped", $"shard:{_a.Id}", "term:5", $"waits_for:{_a.Id}",
+            $"stop_reason:Only {_a.Id} is in sync");
+        (int code, string output) = Run(command, _b.Address);
+        Assert.Equal(1, code);
+        foreach (string part in (string[])[$"The shard of {_replica.Address} has stopped.", $"Only {_a.Address} is in sync.",
+            $"Start {_a.Address}. If that is impossible: CLUSTER FAILOVER TAKEOVER"])
+            Assert.Contains(part, output, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public void Doctor_names_few_machines_missing_persistence_and_shards_that_were_left_out()
+    {
+        Leads(_a, "warnings:few-machines,no-persistence");
+        Says(_replica, "mode:on", "state:syncing", $"shard:{_a.Id}", "term:4");
+        string output = Run("doctor", _a.Address).Output;
+        foreach (string part in (string[])[$"most voters, of the shards of {_a.Address}.", $"The shards of {_a.Address} save nothing",
+            $"not durable, unlike the others: {_b.Address}.", $"Replica {_replica.Address} is not in the in-sync set"])
+            Assert.Contains(part, output, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public void A_new_cluster_is_laid_out_by_the_names_of_machines()
+    {
+        PlannedNode[] nodes = [.. Enumerable.Range(0, 6).Select(static i => new PlannedNode($"{i}", "nat", i) { Machine = $"m{i / 2}" })];
+        CreationPlan plan = CreationPlan.Make(nodes, replicas: 1, new SeededRandom(1));
+        Assert.Equal(["m0", "m1", "m2"], plan.Masters.Select(static node => node.Machine));
+        Assert.DoesNotContain(nodes, static node => node.Machine == node.Master?.Machine);
+    }
+
+    private static string ArrayOf(params string[] items) => $"*{items.Length}\r\n{string.Concat(items.Select(Bulk))}";
+
+    private static string[] Switches(ScriptedNode node) => [.. node.Server.Asked.Where(static asked => asked is On or Off)];
+
+    private static void Says(ScriptedNode node, params string[] fields) =>
+        node.Replies["INFO durability"] = Bulk(string.Concat(fields.Select(static field => $"durability_{field}\r\n")));
+
+    private void Leads(ScriptedNode node, params string[] fields) =>
+        Says(node, ["mode:on", "state:primary", $"shard:{node.Id}", "term:4", $"voters:{_a.Id},{_b.Id},{_replica.Id}", .. fields]);
+}
