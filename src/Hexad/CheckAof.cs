@@ -1,6 +1,7 @@
 using System;
 using System.Globalization;
 using System.IO;
+using System.Linq;
 using System.Threading;
 
 using Hexad.Client;
@@ -118,7 +119,7 @@ internal static class CheckAof
         if (!IsManifest(path))
         {
             Console.WriteLine("Start checking Old-Style AOF");
-            if (!CheckFile(path, isLast: true, fixes, times) || !CanTellTime(times)) return false;
+            if (!CheckLast([path], fixes, times) || !CanTellTime(times)) return false;
             Console.WriteLine($"AOF {path} is valid");
             return true;
         }
@@ -134,21 +135,29 @@ internal static class CheckAof
 
         WarnOfUnlistedFiles(path, manifest);
         AofFile[] files = manifest.ToLoad;
+        string[] paths = Array.ConvertAll(files, file => Path.Combine(Path.GetDirectoryName(path) ?? "", file.Name));
         bool announced = false;
-        foreach (AofFile file in files)
+        foreach ((AofFile file, string name) in files.Zip(paths))
         {
-            string name = Path.Combine(Path.GetDirectoryName(path) ?? "", file.Name);
             string kind = file.Type == AofFileType.Base ? "BASE" : "INCR";
             if (kind == "BASE") Console.WriteLine($"Start to check BASE AOF ({(IsSnapshot(name) ? "RDB" : "RESP")} format).");
             else if (!announced) Console.WriteLine("Start to check INCR files.");
             announced |= kind == "INCR";
-            if (!CheckFile(name, file == files[^1], fixes, times)) return false;
+            if (!(file == files[^1] ? CheckLast(paths, fixes, times) : CheckFile(name, isLast: false, fixes, times))) return false;
             Console.WriteLine($"{kind} AOF {file.Name} is valid");
         }
 
         if (!CanTellTime(times)) return false;
         Console.WriteLine("All AOF files and manifest are valid");
         return true;
+    }
+
+    private static bool CheckLast(string[] paths, bool fixes, AofTimes? times)
+    {
+        long before = new FileInfo(paths[^1]).Length;
+        bool isValid = CheckFile(paths[^1], isLast: true, fixes, times);
+        if (new FileInfo(paths[^1]).Length < before) AofLife.End(paths);
+        return isValid;
     }
 
     private static void WarnOfUnlistedFiles(string path, AofManifest manifest)

@@ -35,6 +35,18 @@ public sealed class CheckAofTests : IDisposable
     }
 
     [Theory]
+    [InlineData("#MEMBER:x\r\n", "#CUT\r\n")]
+    [InlineData("#REPL:1:0\r\n", "")]
+    public void A_cut_ends_the_life_of_a_member_of_a_durable_shard(string note, string end)
+    {
+        File.WriteAllText(At("1.aof"), note);
+        File.WriteAllText(At("2.aof"), Set + "damage");
+        File.WriteAllText(At("manifest"), "file 1.aof seq 1 type i\nfile 2.aof seq 2 type i\n");
+        Assert.Equal(0, Shell.Run(SourceTree.Hexad, ["check-aof", "--fix", At("manifest")], input: "y\n").Code);
+        Assert.Equal(Set + end, File.ReadAllText(At("2.aof")));
+    }
+
+    [Theory]
     [InlineData("a.1.base.rdb", "", "a.manifest", 1, "a.1.base.rdb is empty")]
     [InlineData("a.1.base.rdb", "", "a.1.base.rdb", 1, "a.1.base.rdb is empty")]
     [InlineData("a.1.base.rdb", "RED", "a.manifest", 1, "does not begin with an RDB header")]

@@ -21,7 +21,8 @@ public readonly record struct MemberNote(TermMarker Marker, Life Life)
     /// <summary>The text for an aux field; empty without a life.</summary>
     public string Text => Life.IsNone ? "" : $"{Marker}:{Life}";
 
-    private static ReadOnlySpan<byte> Prefix => "#MEMBER:"u8;
+    /// <summary>The beginning of the annotation.</summary>
+    public static ReadOnlySpan<byte> Prefix => "#MEMBER:"u8;
 
     /// <summary>Reads <see cref="Text"/>. Any other text names no life.</summary>
     public static MemberNote Parse(string text) =>
