@@ -19,7 +19,8 @@ internal sealed class FiguresText : InfoText
     private long _keys;
 
     /// <summary>The sections that have these lines.</summary>
-    public static string[] Sections { get; } = ["server", "clients", "memory", "persistence", "stats", "replication", "cpu", "keyspace"];
+    public static string[] Sections { get; } =
+        ["server", "clients", "memory", "persistence", "stats", "replication", "cpu", "durability", "keyspace"];
 
     /// <summary>The names and values of the lines, and the number of keys in all databases as "keys".</summary>
     public IEnumerable<(string Name, string Value)> All
@@ -52,7 +53,7 @@ internal sealed class FiguresText : InfoText
     /// <inheritdoc/>
     public override void Line(string name, string value)
     {
-        if (Shown.Contains(name)) _lines[name] = value;
+        if (Shown.Contains(name) || name.StartsWith("durability_", StringComparison.Ordinal)) _lines[name] = value;
         else if (name.StartsWith("db", StringComparison.Ordinal) && value.StartsWith("keys=", StringComparison.Ordinal))
             _keys += long.TryParse(value.Split(',')[0].AsSpan(5), CultureInfo.InvariantCulture, out long keys) ? keys : 0;
     }

@@ -11,7 +11,7 @@ internal sealed class MetricsPage(NodeState node, ServingModule serving, Cluster
     private static readonly string[] Sections =
     [
         "server", "clients", "memory", "persistence", "stats", "replication", "cpu", "commandstats", "errorstats", "latencystats",
-        "cluster", "keyspace", "tls",
+        "cluster", "durability", "keyspace", "tls",
     ];
 
     /// <summary>The text of the page.</summary>

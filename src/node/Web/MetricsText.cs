@@ -34,6 +34,7 @@ internal sealed class MetricsText : InfoText
         if (After("cmdstat_", name) is { } command) Command(command, Fields(value));
         else if (After("errorstat_", name) is { } code) Add("redis_errors_total", Fields(value)["count"], ("err", code));
         else if (After("latency_percentiles_usec_", name) is { } timed) Latencies(timed, value);
+        else if (After("durability_", name) is { } field) DurabilityMetrics.Add(_page, field, value);
         // The value alone does not tell: master_host may be any text.
         else if (After("db", name) is not null && After("keys=", value) is not null) Database(name, Fields(value));
         else if (After("slave", name) is not null && After("ip=", value) is not null) Replica(Fields(value));

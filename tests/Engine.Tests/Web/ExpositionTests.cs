@@ -18,6 +18,21 @@ public sealed class ExpositionTests
     }
 
     [Fact]
+    public void The_state_of_a_durable_shard_is_numbers_without_ids()
+    {
+        (string, string)[] lines = [("mode", "on"), ("state", "in-sync"), ("shard", "123"), ("term", "4"), ("voters", "1,2,3"),
+            ("commit_lag_ms", "25"), ("removals", "2"), ("warnings", "few-machines,one-copy")];
+        foreach ((string field, string value) in lines) DurabilityMetrics.Add(_page, field, value);
+        string[] samples = _page.ToString().Replace("hexad_durability_", "", System.StringComparison.Ordinal).Split('\n');
+        Assert.Equal(
+            [
+                "on 1", "state{state=\"in-sync\"} 1", "term 4", "voters 3", "commit_lag_seconds 0.025", "removals_total 2",
+                "warning{kind=\"one-copy\"} 1", "warning{kind=\"few-machines\"} 1",
+            ],
+            System.Array.FindAll(samples, static sample => sample is not ([] or ['#', ..] or [.., ' ', '0'])));
+    }
+
+    [Fact]
     public void A_series_exists_once_however_it_is_written()
     {
         _page.Add("a_b", "1", ("x", "\ud800"), ("y", "2"), ("x", "3"));

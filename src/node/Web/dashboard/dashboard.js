@@ -5,7 +5,7 @@ const slotCount = 16384, mapWidth = 256, slotsPerGroup = 64, pollMs = 1000, pati
 const byId = id => document.getElementById(id);
 const isDark = matchMedia('(prefers-color-scheme: dark)');
 const numbers = new Intl.NumberFormat('en');
-let cluster = { nodes: [] };
+let cluster = { nodes: [], durable: [] };
 let owners = new Array(slotCount);
 let cursor = 0;
 let lastAnswer = null;
@@ -38,6 +38,7 @@ function take(status) {
   }
   cluster = status;
   cluster.shards = shardsOf(status.nodes);
+  cluster.durable = durableShardsOf(cluster.shards.flat());
   readOwners();
   showAll();
 }
@@ -66,6 +67,7 @@ function showAll() {
   showState();
   showTotals();
   showMap();
+  showDurableShards();
   showNodes();
   showEvents();
   showSlowCommands();
@@ -89,6 +91,19 @@ function shardsOf(nodes) {
   const placed = new Set(shards.flat());
   const others = nodes.filter(node => !placed.has(node)).map(node => [node]);
   return [...shards, ...others];
+}
+
+// Each durable shard as its best informed member sees it: a replaced primary may not have heard of its successor.
+function durableShardsOf(nodes) {
+  const rank = ({ figures }) => [figures.durability_takeovers, figures.durability_term,
+    ['stopped', 'primary'].indexOf(figures.durability_state)].map(Number);
+  const knowsMore = (a, b) => rank(a).map((value, index) => value - rank(b)[index]).find(Boolean) > 0;
+  const best = new Map();
+  for (const node of nodes.filter(node => node.figures.durability_shard && !node.fault)) {
+    const known = best.get(node.figures.durability_shard);
+    if (!known || knowsMore(node, known)) best.set(node.figures.durability_shard, node);
+  }
+  return [...best.values()];
 }
 
 const order = (a, b) => a.title.localeCompare(b.title, 'en', { numeric: true });
@@ -184,10 +199,14 @@ function time(ms) {
 
 function showState() {
   const silent = cluster.nodes.filter(node => node.health && node.health !== 'ok').length;
+  const stopped = cluster.durable.filter(node => node.figures.durability_state === 'stopped').length;
+  const single = cluster.durable.filter(node => node.figures.durability_copies === '1').length;
+  const copies = single > 0 ? `. Durable shards with one copy: ${single}` : '';
   if (cluster.isHealthy === undefined) show(byId('state'), 'A single server', 'good');
+  else if (stopped > 0) show(byId('state'), `Durable shards that have stopped: ${stopped} of ${cluster.durable.length}`, 'bad');
   else if (!cluster.isHealthy) show(byId('state'), 'The cluster is down: not every slot can be served', 'bad');
-  else if (silent > 0) show(byId('state'), `The cluster is up. Not answering: ${silent} of ${cluster.nodes.length} nodes`, 'warn');
-  else show(byId('state'), `The cluster is up: ${cluster.nodes.length} nodes`, 'good');
+  else if (silent > 0) show(byId('state'), `The cluster is up. Not answering: ${silent} of ${cluster.nodes.length} nodes${copies}`, 'warn');
+  else show(byId('state'), `The cluster is up: ${cluster.nodes.length} nodes${copies}`, copies ? 'warn' : 'good');
 }
 
 function showTotals() {
@@ -269,6 +288,36 @@ function pointAt(event) {
   point(row * mapWidth + Math.max(0, Math.min(mapWidth - 1, column)));
 }
 
+const withNames = text => text.replace(/\b[0-9a-f]{40}\b( \([^)]*\))?/g, match => nameOf(match.slice(0, 40)));
+
+function showDurableShards() {
+  const labels = ['', '', 'Term', 'In sync', 'Voters', 'Commit lag'];
+  const names = ids => withNames(ids ?? '').replaceAll(',', ', ');
+  byId('durable').hidden = cluster.durable.length === 0;
+  fill(byId('durable-rows'), cluster.durable, node => node.figures.durability_shard, (row, { figures, shard }) => {
+    row.style.setProperty('--shard', shardColor(shard));
+    const lag = `${bytes(figures.durability_commit_lag_bytes)}, ${count(figures.durability_commit_lag_ms)} ms`;
+    cells(row, [
+      names(figures.durability_primary), durability(figures), count(figures.durability_term), names(figures.durability_in_sync),
+      names(figures.durability_voters), figures.durability_state === 'primary' ? lag : '',
+    ], labels);
+  }, 'tr');
+}
+
+const warnings = new Map([
+  ['one-copy', 'one copy: a single node has the data'],
+  ['few-machines', 'one machine has all copies or most voters'],
+  ['no-persistence', 'nothing is saved to disk'],
+]);
+
+function durability(figures) {
+  if (figures.durability_state === 'stopped') return [`stopped: ${withNames(figures.durability_stop_reason ?? '')}`, 'bad'];
+  if (figures.durability_state !== 'primary') return ['no primary answers', 'bad'];
+  if (figures.durability_mode !== 'on') return ['being switched on', 'warn'];
+  const found = (figures.durability_warnings ?? '').split(',').filter(Boolean).map(name => warnings.get(name) ?? name);
+  return found.length > 0 ? [found.join('; '), 'warn'] : [`${figures.durability_copies} copies of every write`, 'good'];
+}
+
 function showNodes() {
   const wanted = byId('filter').value.toLowerCase();
   const labels = ['', '', 'Slots', 'Keys', 'Memory', 'Commands/s', 'CPU', 'Clients', ''];
@@ -317,6 +366,8 @@ function replication(node) {
   if (!node.report || node.role !== 'replica') return '';
   if (figures.master_sync_in_progress === '1') return ['first copy of the data', 'warn'];
   if (figures.master_link_status !== 'up') return ['no connection to its primary', 'bad'];
+  if (figures.durability_state === 'syncing') return ['catching up with the in-sync set', 'warn'];
+  if (figures.durability_state === 'in-sync') return 'in sync';
   const primary = cluster.nodes.find(other => other.id === node.primary)?.figures ?? {};
   const behind = Number(primary.master_repl_offset) - Number(figures.slave_repl_offset);
   return behind > 0 ? `${bytes(behind)} behind` : 'in sync';
@@ -325,8 +376,9 @@ function replication(node) {
 // ---- events
 
 const important = new RegExp('^(Failover completed|Marking node|Clear FAIL|Cluster state|No majority|Handing over|Migration of|Manual failover'
-  + '|Taking over|Currently unable|Address updated|Migrating to|My last slot|No replica|Voters|Failover auth denied)|slots are mine');
-const grave = /^(Marking node|Cluster state changed: fail|No majority|Currently unable|No replica|Migration of)/;
+  + '|Taking over|Currently unable|Address updated|Migrating to|My last slot|No replica|Voters|Failover auth denied'
+  + '|Durability is|The durable shard|No hand-over)|slots are mine|in-sync set|durable shard ends|primary of the durable shard');
+const grave = /^(Marking node|Cluster state changed: fail|No majority|Currently unable|No replica|Migration of|The durable shard has stopped)/;
 
 // Several nodes log the same: one line, with all of them.
 function showEvents() {
@@ -334,7 +386,7 @@ function showEvents() {
   for (const node of cluster.nodes) {
     for (const event of node.report?.events ?? []) {
       if (!byId('details').checked && !important.test(event.text)) continue;
-      const text = event.text.replace(/\b[0-9a-f]{40}\b( \([^)]*\))?/g, match => nameOf(match.slice(0, 40)));
+      const text = withNames(event.text);
       const key = `${Math.floor(event.at / pollMs)} ${text}`;
       const line = lines.get(key) ?? { key, text, at: event.at, nodes: [] };
       line.at = Math.min(line.at, event.at);

@@ -129,6 +129,32 @@ async function strangeReports(browser) {
   await page.close();
 }
 
+// Three durable shards: a sound one, one whose replaced primary still claims it, and one that has stopped.
+async function durableShards(browser) {
+  const page = await open(browser, { viewport: { width: 360, height: 740 } });
+  const idOf = n => String(n).repeat(40);
+  const node = (n, shard, state, term, more = {}) => {
+    const fields = { mode: 'on', state, shard, term, takeovers: '0', primary: idOf(n), in_sync: idOf(n), copies: '2',
+      voters: [1, 2, 3].map(idOf).join(), commit_lag_bytes: '31', commit_lag_ms: '2', warnings: '', ...more };
+    const figures = Object.fromEntries(Object.entries(fields).map(([name, value]) => [`durability_${name}`, value]));
+    return { id: idOf(n), address: `10.0.0.${n}:6379`, name: '', role: 'primary', slots: '', health: 'ok', report: { figures } };
+  };
+  const nodes = [node(1, 'a', 'primary', '1'), node(2, 'b', 'primary', '9'),
+    node(3, 'b', 'primary', '10', { copies: '1', warnings: 'one-copy' }),
+    node(4, 'c', 'stopped', '2', { stop_reason: `${hostile} waits for ${idOf(1)}` })];
+  await page.route('**/status.json', route => route.fulfill({ json: { at: Date.now(), isHealthy: true, nodes } }));
+  await page.goto(`http://127.0.0.1:${metricsPort}/`);
+  await page.getByText('Durable shards that have stopped: 1 of 3').waitFor(patience);
+  const rows = await page.locator('#durable-rows tr').allTextContents();
+  assert.equal(rows.length, 3);
+  assert.match(rows[0], /^10.0.0.1:63792 copies of every write1.*10.0.0.2:6379, 10.0.0.3:637931 B, 2 ms$/);
+  assert.match(rows[1], /^10.0.0.3:6379one copy/);
+  assert.ok(rows[2].includes(`stopped: ${hostile} waits for 10.0.0.1:6379`));
+  assert.ok(await page.evaluate(() => document.documentElement.scrollWidth <= innerWidth), 'The page is wider than a phone.');
+  await picture(page, 'durable-phone');
+  await page.close();
+}
+
 async function phone(browser) {
   const device = { viewport: { width: 360, height: 740 }, isMobile: true, hasTouch: true, colorScheme: 'dark' };
   const page = await load(await open(browser, device));
@@ -151,6 +177,7 @@ async function phone(browser) {
     await phone(browser);
     await hundredNodes(browser);
     await strangeReports(browser);
+    await durableShards(browser);
     await failover(page);
     assert.deepEqual(faults, []);
   } finally {

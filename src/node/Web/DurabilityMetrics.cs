@@ -1,0 +1,45 @@
+using System;
+using System.Globalization;
+
+namespace Hexad.Web;
+
+/// <summary>The lines of INFO durability as metrics. Ids of nodes and shards are left out, and lists become counts.</summary>
+internal static class DurabilityMetrics
+{
+    private const string Prefix = "hexad_durability_";
+    private static readonly string[] States = ["primary", "in-sync", "syncing", "electing", "stopped"];
+    private static readonly string[] Warnings = ["one-copy", "few-machines", "no-persistence"];
+
+    /// <summary>Adds a line, whose name is given without <c>durability_</c>.</summary>
+    public static void Add(Exposition page, string field, string value)
+    {
+        switch (field)
+        {
+            case "mode":
+                page.Add(Prefix + "on", Flag(value == "on"));
+                break;
+            case "state" when value != "off":
+                foreach (string state in States) page.Add(Prefix + "state", Flag(value == state), ("state", state));
+                break;
+            case "warnings":
+                foreach (string kind in Warnings)
+                    page.Add(Prefix + "warning", Flag(Array.IndexOf(value.Split(','), kind) >= 0), ("kind", kind));
+                break;
+            case "voters":
+                page.Add(Prefix + field, value.Split(',').Length.ToString(CultureInfo.InvariantCulture));
+                break;
+            case "commit_lag_ms":
+                page.Add(Prefix + "commit_lag_seconds",
+                    (long.Parse(value, CultureInfo.InvariantCulture) / 1000.0).ToString(CultureInfo.InvariantCulture));
+                break;
+            case "elections" or "removals":
+                page.Add(Prefix + field + "_total", value);
+                break;
+            case not ("shard" or "primary" or "in_sync" or "waits_for" or "stop_reason"):
+                page.Add(Prefix + field, value);
+                break;
+        }
+    }
+
+    private static string Flag(bool holds) => holds ? "1" : "0";
+}
