@@ -43,7 +43,7 @@ packages:
 demo:
 	@scripts/prepare build
 	@$(MAKE) --no-print-directory all
-	@out/hexad up
+	@out/hexad up --durable
 
 test:
 	@scripts/prepare build test

@@ -78,13 +78,14 @@ public sealed partial class ClusterFolder(string root)
     /// <summary>
     /// Writes the configuration of every instance that has none yet. The list is written last, so that a list means a complete directory.
     /// </summary>
-    public void Write(IReadOnlyList<LocalNode> nodes, int nodeTimeoutMs, bool pinSource)
+    public void Write(IReadOnlyList<LocalNode> nodes, int nodeTimeoutMs, bool pinSource, bool syncsWrites = false)
     {
         Directory.CreateDirectory(root);
         foreach (LocalNode node in nodes)
         {
             Directory.CreateDirectory(Folder(node));
-            if (!File.Exists(ConfigFile(node))) File.WriteAllText(ConfigFile(node), Config(node, nodeTimeoutMs, pinSource));
+            string config = Config(node, nodeTimeoutMs, pinSource) + (syncsWrites ? "appendonly yes\nappendfsync always\n" : "");
+            if (!File.Exists(ConfigFile(node))) File.WriteAllText(ConfigFile(node), config);
         }
 
         File.WriteAllLines(ListFile, nodes.Select(n => $"{n.Host} {n.Port} {n.Shard} {(n.IsMaster ? "master" : "replica")}"));

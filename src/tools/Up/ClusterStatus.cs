@@ -10,7 +10,7 @@ namespace Hexad.Up;
 /// <summary>One row of the table: the state of an instance. The texts are empty if it does not respond.</summary>
 /// <param name="Address">Its address.</param>
 /// <param name="Id">The first digits of its node id.</param>
-/// <param name="Role">primary, replica, or why it is down.</param>
+/// <param name="Role">primary, replica, or why it does not serve.</param>
 /// <param name="Detail">The slots of a primary, or the address of a replica's primary.</param>
 /// <param name="Keys">Its number of keys.</param>
 /// <param name="Lag">Bytes that a replica is behind its primary, and the seconds since it last received data, if they are unusually
@@ -32,6 +32,12 @@ public sealed record ClusterStatus(string Summary, bool IsHealthy, IReadOnlyList
 {
     /// <summary>How the last failover went that this program has seen; null if it has seen none.</summary>
     public string? LastFailover { get; init; }
+
+    /// <summary>Whether it has durable shards.</summary>
+    public bool IsDurable { get; init; }
+
+    /// <summary>Why durable shards have stopped, and what helps.</summary>
+    public IReadOnlyList<string> Stops { get; init; } = [];
 
     private const int IdLength = 8;
 
@@ -59,13 +65,21 @@ public sealed record ClusterStatus(string Summary, bool IsHealthy, IReadOnlyList
             if (Views(reply).Find(v => v.IsMyself) is { } me) selves[reply.Endpoint] = me;
         }
 
-        List<StatusRow> rows = shown.Select(a => Row(a, shown, selves, members)).ToList();
+        List<StatusRow> rows = shown.Select(a => WithDurability(Row(a, shown, selves, members), StatusOf(a))).ToList();
         int served = selves.Values.Where(v => !v.IsSlave).Sum(v => v.Slots.Count);
         int masters = selves.Values.Count(v => !v.IsSlave && v.Slots.Count > 0);
         bool isHealthy = served == Layout.SlotCount && rows.TrueForAll(r => r.IsHealthy);
         string summary = $"{rows.Count(r => r.IsHealthy)} of {rows.Count} nodes healthy, "
             + $"{masters} {(masters == 1 ? "primary serves" : "primaries serve")} {served} of {Layout.SlotCount} slots";
-        return new ClusterStatus(summary, isHealthy, rows);
+        var durable = new ShardHealth(
+            [.. selves.Select(self => new ShardNode($"{self.Key}", self.Value, StatusOf(shown.First(a => a.Endpoint == self.Key))))],
+            members, CommandText.Plain);
+        if (durable.Count > 0) summary += durable.WithOneCopy == 0 ? ", durable" : $", durable, {durable.WithOneCopy} with one copy";
+        return new ClusterStatus(summary, isHealthy, rows)
+        {
+            IsDurable = durable.Count > 0,
+            Stops = [.. durable.Stops().Select(static stop => stop.ToLine())],
+        };
     }
 
     /// <summary>Whether a line of CLUSTER NODES is about the node at this address.</summary>
@@ -100,6 +114,14 @@ public sealed record ClusterStatus(string Summary, bool IsHealthy, IReadOnlyList
         return new StatusRow(address, id, "replica", $"of {master?.ToString() ?? Name(me.MasterId, members)}", keys, lag, ops, memory,
             linked, pid, reply.IsInstance);
     }
+
+    private static DurabilityStatus? StatusOf(NodeAnswers reply) => reply.Info is { } info ? DurabilityStatus.Of(info) : null;
+
+    private static StatusRow WithDurability(StatusRow row, DurabilityStatus? status) => status?.State switch
+    {
+        "syncing" or "electing" or "stopped" => row with { Role = status.State, IsHealthy = false },
+        _ => row,
+    };
 
     private static string SlotsText(SlotSet slots)
     {

@@ -19,11 +19,13 @@ public sealed record Hints(string Program, string Folder)
     {
         var hints = new List<string>();
         if (status.LastFailover is { } failover) hints.Add($"Last failover:     {failover}");
+        hints.AddRange(status.Stops);
         StatusRow? alive = status.Rows.FirstOrDefault(r => r.IsHealthy);
         if (alive is not null)
         {
             int colon = alive.Address.LastIndexOf(':');
             hints.Add($"Connect:           {Program} cli -c -h {alive.Address[..colon]} -p {alive.Address[(colon + 1)..]}");
+            if (status.IsDurable) hints.Add($"Check durability:  {Program} cli --cluster check {alive.Address}");
         }
 
         if (status.Rows.Any(r => r is { IsInstance: true, Pid: null })) hints.Add($"Restart the node:  {Program} up --detach{Folder}");

@@ -99,11 +99,6 @@ public sealed class LocalCluster(IReadOnlyList<LocalNode> nodes, ClusterFolder f
         if (Exists()) return WaitForConnections(stop);
         console.WriteLine("Creating the cluster");
         console.Flush();
-
-        // The output of the cluster tool is shown only if it fails.
-        using var steps = new MemoryStream();
-        var quiet = new ToolConsole(Stream.Null, steps, steps);
-        var log = new ClusterLog(quiet, CommandText.Plain);
         var request = new ClusterRequest
         {
             Command = "create",
@@ -111,12 +106,32 @@ public sealed class LocalCluster(IReadOnlyList<LocalNode> nodes, ClusterFolder f
             Yes = true,
             Replicas = nodes.Count / nodes.Count(n => n.IsMaster) - 1,
         };
-        var create = new CreateCommand(request, log) { Planner = Plan };
+        return RunTool(log => new CreateCommand(request, log) { Planner = Plan }.Run(), stop);
+    }
+
+    /// <summary>Makes all shards durable. False after an error, which is printed, or when <paramref name="stop"/> is set.</summary>
+    public bool MakeDurable(ManualResetEventSlim stop)
+    {
+        LocalNode[] members = [.. nodes.Where(static n => State(n) is not null)];
+        LocalNode? plain = Array.Find(members,
+            static n => Ask(n, "INFO", "durability") is not { } info || DurabilityStatus.Of(info.Text) is not { IsOn: true });
+        if (plain is null) return true;
+        console.WriteLine("Switching durability on");
+        console.Flush();
+        var request = new ClusterRequest { Command = "durability" };
+        return RunTool(log => new DurabilityCommand(request, log) { PatienceMs = ConnectTimeoutMs }.Run(plain.Endpoint, "on"), stop);
+    }
+
+    // The output of the cluster tool is shown only if it fails.
+    private bool RunTool(Func<ClusterLog, int> tool, ManualResetEventSlim stop)
+    {
+        using var steps = new MemoryStream();
+        var quiet = new ToolConsole(Stream.Null, steps, steps);
         // It waits for the nodes in many places. If it is interrupted, it goes on until this process ends.
-        Task<int> creation = Task.Run(create.Run);
-        WaitHandle.WaitAny([stop.WaitHandle, ((IAsyncResult)creation).AsyncWaitHandle]);
+        Task<int> run = Task.Run(() => tool(new ClusterLog(quiet, CommandText.Plain)));
+        WaitHandle.WaitAny([stop.WaitHandle, ((IAsyncResult)run).AsyncWaitHandle]);
         if (stop.IsSet) return false;
-        if (creation.GetAwaiter().GetResult() == 0) return true;
+        if (run.GetAwaiter().GetResult() == 0) return true;
         quiet.Flush();
         console.WriteError(Encoding.UTF8.GetString(steps.ToArray()));
         return false;

@@ -18,13 +18,16 @@ public sealed record UpRequest(int? Nodes, int? Replicas, int? Port, string Fold
     private const int DefaultPort = 6379;
     private const int DefaultNodeTimeoutMs = 15_000;
 
+    /// <summary>Whether the shards are made durable, also those of an existing cluster.</summary>
+    public bool Durable { get; init; }
+
     /// <summary>Plans a new cluster; null if the numbers do not fit, with the reason in <paramref name="fault"/>.</summary>
     public IReadOnlyList<LocalNode>? Plan(out string fault) =>
         LocalPlan.Make(Nodes ?? DefaultNodes, Replicas ?? 1, Port ?? DefaultPort, out fault);
 
     /// <summary>Writes the files of a new cluster.</summary>
     public void Write(ClusterFolder folder, IReadOnlyList<LocalNode> nodes) =>
-        folder.Write(nodes, NodeTimeoutMs ?? DefaultNodeTimeoutMs, pinSource: Server is not null);
+        folder.Write(nodes, NodeTimeoutMs ?? DefaultNodeTimeoutMs, pinSource: Server is not null, syncsWrites: Durable);
 
     /// <summary>Why these options do not match the existing cluster, which has this node timeout; null if they do.</summary>
     public string? Contradiction(IReadOnlyList<LocalNode> existing, int? nodeTimeoutMs)
@@ -78,18 +81,22 @@ public static class UpProgram
         Option<string> folder = FolderOption("Directory for configuration, data and log files");
         Option<int?> timeout = NumberOption("--node-timeout", "cluster-node-timeout, in milliseconds [default: 15000]");
         var detach = new Option<bool>("--detach") { Description = "Return once all nodes are healthy, and leave the cluster running" };
+        var durable = new Option<bool>("--durable") { Description = "Make the shards durable: no acknowledged write is lost" };
         var server = new Option<string?>("--server") { Description = "Server program to run instead of Hexad" };
         const string Summary = "Starts a cluster on this machine. Its nodes use the addresses 127.0.0.1, 127.0.0.2 and so on.\n"
             + "The directory keeps the cluster: run the same command again to restart it.";
         var command = new Command("up", Summary)
         {
-            nodes, replicas, port, folder, timeout, detach, server,
+            nodes, replicas, port, folder, timeout, durable, detach, server,
         };
         command.SetAction(parsed => Up(
             new UpRequest(
                 parsed.GetValue(nodes), parsed.GetValue(replicas), parsed.GetValue(port),
                     FullPath(parsed.GetValue(folder) ?? DefaultFolder),
-                parsed.GetValue(timeout), parsed.GetValue(detach), parsed.GetValue(server)),
+                parsed.GetValue(timeout), parsed.GetValue(detach), parsed.GetValue(server))
+            {
+                Durable = parsed.GetValue(durable),
+            },
             console));
         return command;
     }
@@ -177,7 +184,7 @@ public static class UpProgram
         using (FileStream? access = folder.TryLock())
         {
             if (access is null) return Busy(folder, console);
-            if (!cluster.Start(program, leading, stop) || !cluster.Form(stop))
+            if (!cluster.Start(program, leading, stop) || !cluster.Form(stop) || (request.Durable && !cluster.MakeDurable(stop)))
             {
                 cluster.StopStarted();
                 return 1;
