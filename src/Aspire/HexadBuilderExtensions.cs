@@ -18,6 +18,7 @@ public static class HexadBuilderExtensions
 {
     private const string ClientEndpoint = "tcp", DashboardEndpoint = "dashboard";
     private const int MaxNodes = 100;
+    private const int MinDurableNodes = 3;
     private const int BusPortDistance = 10_000;
 
     /// <summary>Adds a server.</summary>
@@ -62,7 +63,7 @@ public static class HexadBuilderExtensions
             RandomNumberGenerator.GetHexString(HexId.TextLength, lowercase: true), HexadOptions.Host, node.Port, node.BusPort))], shards);
         for (int i = 0; i < nodes.Length; i++) nodes[i].NodeList = lists[i];
 
-        var cluster = new HexadClusterResource(name, nodes, options);
+        var cluster = new HexadClusterResource(name, nodes, options) { Shards = shards };
         IResourceBuilder<HexadClusterResource> added = builder.AddResource(cluster).ExcludeFromManifest();
         foreach (HexadResource node in nodes)
             Add(builder, node, folder is null ? null : Path.Combine(folder, node.Name)).WithParentRelationship(added);
@@ -74,6 +75,25 @@ public static class HexadBuilderExtensions
             await start.Notifications.PublishUpdateAsync(cluster, static state => state with { State = KnownResourceStates.Running })
                 .ConfigureAwait(false);
         });
+    }
+
+    /// <summary>
+    /// Makes the shards durable: no acknowledged write is lost when a node is stopped or killed. The cluster is healthy from then on. It
+    /// needs three nodes or more.
+    /// </summary>
+    public static IResourceBuilder<HexadClusterResource> WithDurability(this IResourceBuilder<HexadClusterResource> builder)
+    {
+        ArgumentNullException.ThrowIfNull(builder);
+        HexadClusterResource cluster = builder.Resource;
+        HexadOptions options = ((IHexadResource)cluster).Options;
+        if (cluster.Nodes.Count < MinDurableNodes)
+            throw new ArgumentException($"A durable cluster needs {MinDurableNodes} nodes or more, so that a majority outlives each one.");
+        if (options.Durability is not null) return builder;
+        DurableStart start = options.Durability = new DurableStart(cluster.Nodes, cluster.Shards, options);
+        string key = cluster.Name + "_durability";
+        builder.ApplicationBuilder.Services.AddHealthChecks().AddCheck(key, () => start.Obstacle is { } obstacle
+            ? HealthCheckResult.Unhealthy($"It is not durable yet. {obstacle}") : HealthCheckResult.Healthy());
+        return builder.WithHealthCheck(key).OnInitializeResource((_, _, cancellation) => start.RunAsync(cancellation));
     }
 
     /// <summary>Sets the password of the default user. It is a part of the connection string.</summary>

@@ -18,4 +18,6 @@ public sealed class HexadClusterResource : Resource, IHexadResource, IResourceWi
     public ReferenceExpression ConnectionStringExpression => _options.Connect(Nodes);
 
     HexadOptions IHexadResource.Options => _options;
+
+    internal int Shards { get; init; }
 }

@@ -20,6 +20,9 @@ internal sealed class HexadOptions
     /// <summary>Whether the data outlives the app host.</summary>
     public bool IsPersistent { get; init; }
 
+    /// <summary>Makes the shards of a cluster durable; null if they are not meant to be.</summary>
+    public DurableStart? Durability { get; set; }
+
     /// <summary>Sets an option of the configuration file.</summary>
     public void Set(string name, string value) => _values[name] = value;
 
@@ -28,6 +31,7 @@ internal sealed class HexadOptions
     {
         var lines = new List<(string, string)>();
         if (!IsPersistent) lines.Add(("save", ""));
+        else if (Durability is not null) lines.AddRange([("appendonly", "yes"), ("appendfsync", "always")]);
         if (Password is not null && await Password.GetValueAsync(cancellation).ConfigureAwait(false) is { Length: > 0 } password)
             lines.AddRange([("requirepass", password), ("masterauth", password)]);
         foreach ((string name, string value) in _values) lines.Add((name, value));

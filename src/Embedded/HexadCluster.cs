@@ -25,6 +25,7 @@ namespace Hexad.Embedded;
 public sealed class HexadCluster : IAsyncDisposable
 {
     private const int MaxNodes = 200;
+    private const int MinDurableNodes = 3;
     private const int LookEveryMs = 5;
 
     private readonly int _shards;
@@ -43,6 +44,8 @@ public sealed class HexadCluster : IAsyncDisposable
         ArgumentOutOfRangeException.ThrowIfGreaterThan((long)shards * (replicasPerShard + 1L), MaxNodes, nameof(shards));
         (_shards, _replicasPerShard) = (shards, replicasPerShard);
         configure?.Invoke(_options);
+        if (_options.Durable && shards * (replicasPerShard + 1) < MinDurableNodes)
+            throw new ArgumentException($"A durable cluster needs {MinDurableNodes} nodes or more, so that a majority outlives each one.");
         _group = new NodeGroup(_options);
     }
 
@@ -80,6 +83,10 @@ public sealed class HexadCluster : IAsyncDisposable
             string[] files = NewCluster.Files([.. _group.Nodes.Select(static node => node.Describe())], _shards);
             for (int i = 0; i < files.Length; i++) _group.Nodes[i].NodeList = files[i];
             await Task.WhenAll(_group.Nodes.Select(static node => node.StartAsync())).ConfigureAwait(false);
+            await WaitAsync(cancellationToken).ConfigureAwait(false);
+            if (!_options.Durable) return;
+            await Task.WhenAll(_group.Nodes.Take(_shards).Select(n => DurableStart.SwitchOnAsync(n, _options.Patience, cancellationToken)))
+                .ConfigureAwait(false);
             await WaitAsync(cancellationToken).ConfigureAwait(false);
         }
         catch

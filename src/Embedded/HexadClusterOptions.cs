@@ -12,6 +12,12 @@ public sealed class HexadClusterOptions : HexadServerOptions
     public TimeSpan NodeTimeout { get; set; } = TimeSpan.FromSeconds(2);
 
     /// <summary>
+    /// Whether the shards are durable: no acknowledged write is lost when a primary is killed, paused or isolated. It needs three nodes or
+    /// more.
+    /// </summary>
+    public bool Durable { get; set; }
+
+    /// <summary>
     /// How long <see cref="HexadCluster"/> waits at most for a healthy cluster: at the start, after a failover, and in
     /// <see cref="HexadCluster.WaitUntilHealthyAsync"/>.
     /// </summary>

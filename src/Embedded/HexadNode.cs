@@ -16,6 +16,7 @@ namespace Hexad.Embedded;
 /// <summary>A node of an embedded cluster, or an embedded server. It can be killed, stopped, paused and started again.</summary>
 public sealed class HexadNode
 {
+    private const string DurableTimeout = "cluster-durable-timeout";
     private readonly NodeGroup _group;
     private readonly string _folder;
     private readonly int _busPort;
@@ -170,6 +171,8 @@ public sealed class HexadNode
         string own = $"bind {Host}\nport {Port}\n";
         if (_group.Options is HexadClusterOptions cluster)
             own += $"cluster-enabled yes\ncluster-port {_busPort}\ncluster-node-timeout {(int)cluster.NodeTimeout.TotalMilliseconds}\n";
+        if (_group.Options is HexadClusterOptions { Durable: true } durable && !durable.Settings.ContainsKey(DurableTimeout))
+            own += $"{DurableTimeout} {(int)durable.NodeTimeout.TotalMilliseconds}\n";
         NodeOptions options = _group.Options.Build(own);
         options.Directory = _folder;
         return options;

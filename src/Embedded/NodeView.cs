@@ -5,6 +5,7 @@ using System.Linq;
 using Hexad.Cluster;
 using Hexad.Clustering;
 using Hexad.Core;
+using Hexad.Durability;
 using Hexad.Engine;
 
 namespace Hexad.Embedded;
@@ -33,6 +34,7 @@ internal sealed record NodeView(HexadNode Node, NodeId Id, bool ServesSlots, ulo
         ClusterMachine machine = cluster.Machine;
         ReplicationStatus replication = asked.Replication.Status;
         bool follows = machine.Myself.IsPrimary || (replication.PrimaryLinkUp && replication.HasData);
+        follows &= asked.Durable!.Status.State is MemberState.Off or MemberState.Primary or MemberState.InSync;
         NodeId[] lost = [.. machine.Nodes.All.Where(static other => !other.IsInTouch).Select(static other => other.Id)];
         return new NodeView(node, machine.Myself.Id, machine.Myself.ServesSlots, machine.Myself.ConfigEpoch, machine.IsHealthy && follows,
             lost, OwnersOf(machine.Slots))

@@ -26,6 +26,8 @@ public class AppHostTests
         IResourceBuilder<ParameterResource> password = builder.AddParameter("password", "a \"secret\" word", secret: true);
         IResourceBuilder<HexadClusterResource> shop = builder.AddHexadCluster("shop")
             .WithPassword(password).WithOption("maxmemory", "100mb");
+        IResourceBuilder<HexadClusterResource> orders =
+            builder.AddHexadCluster("orders", shards: 1, replicas: 2).WithPassword(password).WithDurability();
         builder.AddHexad("cache");
         await using DistributedApplication app = await builder.BuildAsync(Stop);
         await app.StartAsync(Stop).WaitAsync(patience, Stop);
@@ -47,6 +49,12 @@ public class AppHostTests
         await app.ResourceNotifications.WaitForResourceAsync(stopped, KnownResourceStates.TerminalStates, Stop).WaitAsync(patience, Stop);
         await app.ResourceNotifications.WaitForResourceHealthyAsync("shop", Stop).WaitAsync(patience, Stop);
         for (int i = 0; i < 100; i++) Assert.Equal(i, (int)await Retry(() => database.StringGetAsync($"key:{i}")));
+
+        await app.ResourceNotifications.WaitForResourceHealthyAsync("orders", Stop).WaitAsync(patience, Stop);
+        await using ConnectionMultiplexer durable =
+            await ConnectionMultiplexer.ConnectAsync(await app.GetConnectionStringAsync("orders", Stop) + ",allowAdmin=true");
+        string? status = await durable.GetServer("127.0.0.1", orders.Resource.Nodes[0].Port).InfoRawAsync("durability");
+        Assert.Contains("durability_mode:on", status);
 
         string address = (await app.GetConnectionStringAsync("cache", Stop))!;
         await using ConnectionMultiplexer single = await ConnectionMultiplexer.ConnectAsync(address);

@@ -1,0 +1,35 @@
+using System;
+using System.Threading.Tasks;
+
+using StackExchange.Redis;
+
+using Xunit;
+
+namespace Hexad.Embedded.Tests;
+
+/// <summary>Embedded clusters with durable shards.</summary>
+public sealed class DurabilityTests
+{
+    [Fact]
+    public async Task A_primary_that_is_cut_off_acknowledges_nothing_that_its_successor_lacks()
+    {
+        await using HexadCluster cluster = await HexadCluster.StartAsync(shards: 1, replicasPerShard: 2,
+            static options => (options.Durable, options.NodeTimeout) = (true, TimeSpan.FromMilliseconds(500)));
+        await using ConnectionMultiplexer redis = await Clients.ConnectAsync(cluster.Configuration);
+        HexadNode primary = await cluster.GetPrimaryAsync(shard: 0);
+        long acknowledged = await Clients.RetryAsync(() => redis.GetDatabase().StringIncrementAsync("orders"));
+
+        await cluster.IsolateAsync(primary);
+        await Assert.ThrowsAnyAsync<Exception>(() =>
+            redis.GetServer(primary.EndPoint).ExecuteAsync("INCR", ["orders"], CommandFlags.NoRedirect));
+        await cluster.WaitUntilHealthyAsync();
+        await cluster.ReconnectAsync();
+        await cluster.WaitUntilHealthyAsync();
+        Assert.NotSame(primary, await cluster.GetPrimaryAsync(shard: 0));
+        Assert.Equal(acknowledged, await Clients.RetryAsync(() => redis.GetDatabase().StringGetAsync("orders")));
+    }
+
+    [Fact]
+    public void Two_nodes_are_too_few() =>
+        Assert.Throws<ArgumentException>(static () => new HexadCluster(shards: 1, replicasPerShard: 1, static o => o.Durable = true));
+}
