@@ -1,7 +1,7 @@
 # make            builds out/hexad: NativeAOT, or the portable build when there is no C linker
 # make install    installs it into PREFIX (default /usr/local), with its other names and a sample configuration
 # make packages   builds NuGet packages, a Debian package, a container image and Kubernetes manifests in out/packages
-# make demo       builds it and starts a cluster of six nodes on 127.0.0.1, 127.0.0.2 and 127.0.0.3
+# make demo       builds it and starts a durable cluster of six nodes on 127.0.0.1, 127.0.0.2 and 127.0.0.3
 # make test       runs all tests
 # make format     formats new C# and JavaScript files, which CI checks
 # make bench      compares its performance with Redis and Valkey, as in docs/performance.md

@@ -102,14 +102,15 @@ public sealed class DurabilityToolTests : IDisposable
     [InlineData("doctor")]
     public void A_stopped_shard_is_a_fault_with_the_awaited_node_and_the_command_that_accepts_the_loss(string command)
     {
-        Leads(_a);
-        Leads(_b);
+        Leads(_a, "data_term:3", "data_offset:900");
+        Leads(_b, "data_term:9");
         Says(_replica, "mode:on", "state:stopped", $"shard:{_a.Id}", "term:5", $"waits_for:{_a.Id}",
-            $"stop_reason:Only {_a.Id} is in sync");
+            $"stop_reason:Only {_a.Id} is in sync", "data_term:4", "data_offset:10");
         (int code, string output) = Run(command, _b.Address);
         Assert.Equal(1, code);
         foreach (string part in (string[])[$"The shard of {_replica.Address} has stopped.", $"Only {_a.Address} is in sync.",
-            $"Start {_a.Address}. If that is impossible: CLUSTER FAILOVER TAKEOVER"])
+            $"Start {_a.Address}. If that is impossible, go on with {_replica.Address}",
+            $"-p {_replica.Server.Port} CLUSTER FAILOVER TAKEOVER"])
             Assert.Contains(part, output, StringComparison.Ordinal);
     }
 

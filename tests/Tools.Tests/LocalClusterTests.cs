@@ -58,6 +58,18 @@ public sealed class LocalClusterTests
         Assert.Equal(("replica", "of 127.0.0.1:6379", "14 B"), (status.Rows[1].Role, status.Rows[1].Detail, status.Rows[1].Lag));
     }
 
+    [Fact]
+    public void A_durable_cluster_is_not_healthy_while_a_replica_is_outside_the_in_sync_set()
+    {
+        static NodeAnswers Durable(NodeAnswers node, string state) => node with
+        {
+            Info = node.Info + $"\r\ndurability_mode:on\r\ndurability_state:{state}\r\ndurability_warnings:one-copy\r\n",
+        };
+        ClusterStatus status = ClusterStatus.Of([Durable(Master(), "primary"), Durable(Replica("up"), "syncing")]);
+        Assert.Equal("1 of 2 nodes healthy, 1 primary serves 16384 of 16384 slots, durable, 1 with one copy", status.Summary);
+        Assert.Equal(["primary", "syncing"], status.Rows.Select(r => r.Role));
+    }
+
     [Theory]
     [InlineData(70, "node role slots keys lag")]
     [InlineData(80, "node role slots keys lag ops/s")]

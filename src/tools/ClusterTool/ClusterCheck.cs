@@ -67,7 +67,9 @@ public sealed class ClusterCheck(ClusterMap map, ClusterLog log, ClusterRequest 
         {
             if (node.IsInStep() is not { } isInStep || node.IsUp() is not { } isUp) return false;
             if (!isUp) log.Bad($"[ERR] Node {node.Address} accepts no commands: its cluster_state is fail.");
-            if (!isInStep) log.Bad($"[ERR] Replica {node.Address} does not have all data of its master yet.");
+            // A primary of a durable shard that waits for its election is a replica in INFO.
+            if (!isInStep && (node.IsReplica || isUp))
+                log.Bad($"[ERR] Replica {node.Address} does not have all data of its master yet.");
             // Both directions count: to a node without the secret, its refused connections look established at times.
             string[] unreached = [.. node.Others.Where(static view => !view.Connected).Select(view => map.Find(view.Id)?.Address)
                 .OfType<string>()];

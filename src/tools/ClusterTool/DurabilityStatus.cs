@@ -26,6 +26,9 @@ public sealed class DurabilityStatus
     /// <summary>The latest term that the node knows, in an order that can be compared.</summary>
     public (long Takeovers, long Number) Term => (Number("takeovers"), Number("term"));
 
+    /// <summary>How far the node's data is, in an order that can be compared.</summary>
+    public (long Term, long Offset) Data => (Number("data_term"), Number("data_offset"));
+
     /// <summary>The ids of the members that have every acknowledged write.</summary>
     public IReadOnlyList<string> InSync => List("in_sync");
 

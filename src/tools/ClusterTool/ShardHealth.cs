@@ -61,7 +61,7 @@ public sealed class ShardHealth(IReadOnlyList<ShardNode> nodes, IReadOnlyList<No
                 + "accepts the loss. With appendonly yes and appendfsync always, it starts again by itself.");
         }
 
-        if (faults.Count == 0) log.Good(Count == 1 ? "[OK] The durable shard serves." : $"[OK] All {Count} durable shards serve.");
+        if (faults.Count == 0) log.Good(Count == 1 ? "[OK] 1 durable shard serves." : $"[OK] {Count} durable shards serve.");
         return faults.Count == 0;
     }
 
@@ -70,9 +70,13 @@ public sealed class ShardHealth(IReadOnlyList<ShardNode> nodes, IReadOnlyList<No
     {
         foreach ((ShardNode node, DurabilityStatus status) in _shards.Where(static shard => shard.Status.State == "stopped"))
         {
-            string awaited = status.WaitsFor.Count == 0 ? "" : $"Start {Names(status.WaitsFor)}. If that is impossible: ";
+            string awaited = status.WaitsFor.Count == 0 ? "Go on" : $"Start {Names(status.WaitsFor)}. If that is impossible, go on";
+            ShardNode best = nodes.Where(member => member.Status?.Shard == status.Shard).MaxBy(static member => member.Status!.Data)!;
+            int colon = best.Address.LastIndexOf(':');
+            string takeover = commands.Node(best.Address[..colon], int.Parse(best.Address[(colon + 1)..]), "CLUSTER FAILOVER TAKEOVER");
             yield return new Finding($"The shard of {node.Address} has stopped.", WithAddresses(status.StopReason).TrimEnd('.') + ".",
-                awaited + "CLUSTER FAILOVER TAKEOVER on the member with the most data accepts the loss. Stop the old primary first.");
+                $"{awaited} with {best.Address}, which has the most data of the members that respond. Make sure that no other node serves "
+                + $"the shard, then: {takeover}");
         }
     }
 

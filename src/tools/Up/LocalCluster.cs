@@ -112,9 +112,7 @@ public sealed class LocalCluster(IReadOnlyList<LocalNode> nodes, ClusterFolder f
     /// <summary>Makes all shards durable. False after an error, which is printed, or when <paramref name="stop"/> is set.</summary>
     public bool MakeDurable(ManualResetEventSlim stop)
     {
-        LocalNode[] members = [.. nodes.Where(static n => State(n) is not null)];
-        LocalNode? plain = Array.Find(members,
-            static n => Ask(n, "INFO", "durability") is not { } info || DurabilityStatus.Of(info.Text) is not { IsOn: true });
+        LocalNode? plain = nodes.FirstOrDefault(static n => State(n) is not null && Durability(n) is not { IsOn: true });
         if (plain is null) return true;
         console.WriteLine("Switching durability on");
         console.Flush();
@@ -222,7 +220,12 @@ public sealed class LocalCluster(IReadOnlyList<LocalNode> nodes, ClusterFolder f
         return false;
     }
 
-    private bool AreConnected() => nodes.Select(State).All(state => state is null || InfoText.Field(state, "cluster_state") == "ok");
+    // A durable shard that has stopped needs its nodes to stay: the table says what helps.
+    private bool AreConnected() => nodes.Select(State).All(state => state is null || InfoText.Field(state, "cluster_state") == "ok")
+        || nodes.Any(static node => Durability(node) is { State: "stopped" });
+
+    private static DurabilityStatus? Durability(LocalNode node) =>
+        Ask(node, "INFO", "durability") is { } info ? DurabilityStatus.Of(info.Text) : null;
 
     private CreationPlan Plan(IReadOnlyList<PlannedNode> planned)
     {

@@ -45,6 +45,9 @@ public sealed record ShardStatus(MemberState State, int WitnessOf, ShardRecord? 
 
     public long CommitLagMs { get; init; }
 
+    /// <summary>How far this node's data is. Of two members, the one with the later position has more.</summary>
+    public Position Data { get; init; }
+
     public bool IsLifeStored { get; init; }
 
     /// <summary>The elections that this node has won since its start.</summary>
@@ -78,6 +81,8 @@ public sealed record ShardStatus(MemberState State, int WitnessOf, ShardRecord? 
         yield return ("durability_commit_offset", Text(CommitOffset));
         yield return ("durability_commit_lag_bytes", Text(CommitLagBytes));
         yield return ("durability_commit_lag_ms", Text(CommitLagMs));
+        yield return ("durability_data_term", Text(Data.Term.Number));
+        yield return ("durability_data_offset", Text(Data.Offset.Value));
         yield return ("durability_life_stored", IsLifeStored ? "1" : "0");
         yield return ("durability_open_moves", Text(record.Moves.Length));
         yield return ("durability_elections", Text(Elections));
@@ -105,6 +110,7 @@ public sealed record ShardStatus(MemberState State, int WitnessOf, ShardRecord? 
             CommitOffset = committed,
             CommitLagBytes = committed == 0 ? 0 : serving!.StreamEnd.Value - committed,
             CommitLagMs = serving is null || serving.Committed == serving.StreamEnd ? 0 : serving.CommitLagMs,
+            Data = ports.Data.Position,
             IsLifeStored = ports.Data.IsLifeStored,
             Elections = counts.Elections,
             Removals = counts.Removals + (member.Leadership?.InSync.Removals ?? 0),

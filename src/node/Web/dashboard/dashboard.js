@@ -378,7 +378,7 @@ function replication(node) {
 const important = new RegExp('^(Failover completed|Marking node|Clear FAIL|Cluster state|No majority|Handing over|Migration of|Manual failover'
   + '|Taking over|Currently unable|Address updated|Migrating to|My last slot|No replica|Voters|Failover auth denied'
   + '|Durability is|The durable shard|No hand-over)|slots are mine|in-sync set|durable shard ends|primary of the durable shard');
-const grave = /^(Marking node|Cluster state changed: fail|No majority|Currently unable|No replica|Migration of|The durable shard has stopped)/;
+const grave = /^(Marking node|Cluster state changed: fail|No majority|Currently unable|No replica|Migration of|The durable shard)/;
 
 // Several nodes log the same: one line, with all of them.
 function showEvents() {
