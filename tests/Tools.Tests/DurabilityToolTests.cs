@@ -117,10 +117,11 @@ public sealed class DurabilityToolTests : IDisposable
     [Fact]
     public void Doctor_names_few_machines_missing_persistence_and_shards_that_were_left_out()
     {
-        Leads(_a, "warnings:few-machines,no-persistence");
+        Leads(_a, "warnings:few-machines,no-persistence,no-majority");
         Says(_replica, "mode:on", "state:syncing", $"shard:{_a.Id}", "term:4");
         string output = Run("doctor", _a.Address).Output;
         foreach (string part in (string[])[$"most voters, of the shards of {_a.Address}.", $"The shards of {_a.Address} save nothing",
+            $"Most voters of the shards of {_a.Address} do not answer.",
             $"not durable, unlike the others: {_b.Address}.", $"Replica {_replica.Address} is not in the in-sync set"])
             Assert.Contains(part, output, StringComparison.Ordinal);
     }

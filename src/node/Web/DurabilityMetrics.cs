@@ -8,7 +8,7 @@ internal static class DurabilityMetrics
 {
     private const string Prefix = "hexad_durability_";
     private static readonly string[] States = ["primary", "in-sync", "syncing", "electing", "stopped"];
-    private static readonly string[] Warnings = ["one-copy", "few-machines", "no-persistence"];
+    private static readonly string[] Warnings = ["one-copy", "no-majority", "few-machines", "no-persistence"];
 
     /// <summary>Adds a line, whose name is given without <c>durability_</c>.</summary>
     public static void Add(Exposition page, string field, string value)

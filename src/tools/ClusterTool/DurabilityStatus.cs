@@ -44,7 +44,7 @@ public sealed class DurabilityStatus
     /// <summary>Whether the node could be elected after a crash, because all that it confirms is on disk.</summary>
     public bool IsLifeStored => Number("life_stored") == 1;
 
-    /// <summary>one-copy, few-machines, no-persistence.</summary>
+    /// <summary>one-copy, no-majority, few-machines, no-persistence.</summary>
     public IReadOnlyList<string> Warnings => List("warnings");
 
     /// <summary>The ids of the nodes without which a stopped shard cannot go on.</summary>

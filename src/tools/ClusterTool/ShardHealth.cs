@@ -117,6 +117,13 @@ public sealed class ShardHealth(IReadOnlyList<ShardNode> nodes, IReadOnlyList<No
                 $"Start the other members, or add a replica: {commands.Tool($"add-node NEW-NODE {any} {commands.Option("slave")}")}");
         }
 
+        if (Warned("no-majority") is { Length: > 0 } alone)
+        {
+            yield return new Finding($"Most voters of the shards of {alone} do not answer.",
+                "These shards serve, but stop as soon as they lose a member.",
+                "Start the voters. If they are gone for good, send these primaries CLUSTER FAILOVER TAKEOVER, which loses nothing there.");
+        }
+
         if (Warned("few-machines") is { Length: > 0 } crowded)
         {
             yield return new Finding($"One machine has all copies, or most voters, of the shards of {crowded}.",

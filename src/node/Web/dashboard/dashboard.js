@@ -306,6 +306,7 @@ function showDurableShards() {
 
 const warnings = new Map([
   ['one-copy', 'one copy: a single node has the data'],
+  ['no-majority', 'most voters do not answer'],
   ['few-machines', 'one machine has all copies or most voters'],
   ['no-persistence', 'nothing is saved to disk'],
 ]);
