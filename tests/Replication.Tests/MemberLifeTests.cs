@@ -51,7 +51,7 @@ public sealed class MemberLifeTests
     public void A_life_from_a_shutdown_stays_stored_until_there_is_more_to_confirm()
     {
         var life = new MemberLife();
-        life.Found(new StoredLife(First, At(40), IsFinal: true));
+        life.Found(new StoredLife(First, At(45), IsFinal: true));
         Assert.True(life.TryResume(First, At(45), isFromLog: false));
         Assert.Null(life.NextToStore(At(45), default));
         Assert.Equal(default(StoredLife), life.NextToStore(At(46), default));
@@ -60,6 +60,18 @@ public sealed class MemberLifeTests
         life.Stored();
         life.Confirm(At(46), default);
         Assert.Equal((First, At(46), false), (life.Life, life.Confirmed, life.IsStored));
+    }
+
+    [Fact]
+    public void A_resumed_life_confirms_what_it_has_loaded_only_after_a_sync()
+    {
+        var life = new MemberLife();
+        life.Found(new StoredLife(First, At(40), IsFinal: false));
+        Assert.True(life.TryResume(First, At(90), isFromLog: true));
+        life.Confirm(At(90), Log(0) with { Life = default });
+        Assert.Equal(At(40), life.Confirmed);
+        life.Confirm(At(90), Log(90));
+        Assert.Equal(At(90), life.Confirmed);
     }
 
     [Theory]

@@ -53,7 +53,8 @@ public sealed class MemberLife
     public bool TryResume(Life life, ReplicationOffset offset, bool isFromLog)
     {
         if (!_stored.IsContinuedBy(life, offset, isFromLog)) return false;
-        (Life, HasConfirmed, Confirmed) = (life, true, offset);
+        // What was loaded beyond that may be only in the kernel's memory.
+        (Life, HasConfirmed, Confirmed) = (life, true, _stored.Offset);
         return true;
     }
 
