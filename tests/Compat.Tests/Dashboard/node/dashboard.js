@@ -158,7 +158,7 @@ async function durableShards(browser) {
 async function phone(browser) {
   const device = { viewport: { width: 360, height: 740 }, isMobile: true, hasTouch: true, colorScheme: 'dark' };
   const page = await load(await open(browser, device));
-  await page.getByText('in sync').first().waitFor(patience);
+  await page.locator('#node-rows').getByText('in sync').first().waitFor(patience);
   assert.ok(await page.evaluate(() => document.documentElement.scrollWidth <= innerWidth), 'The page is wider than a phone.');
   await page.locator('#map').tap();
   assert.match(await page.locator('#slot').textContent(), /^Slot \d+: /);
