@@ -117,7 +117,7 @@ internal sealed class Succession(Seat seat, Voice voice, IShardHost host, IShard
     /// <summary>Why no election can succeed now, and the nodes that could change that; null if one can.</summary>
     public (string Reason, NodeId[] WaitsFor)? WhyStopped()
     {
-        const string Remedy = "CLUSTER FAILOVER TAKEOVER on the member with the most data goes on without them";
+        const string Remedy = "If no primary runs, CLUSTER FAILOVER TAKEOVER on the member with the most data goes on without them";
         Member[] possible = [.. Record.InSync.Where(member => LifeOf(member.Node) is var life && (life.IsNone || life == member.Life))];
         if (possible.Length == 0 && Record.Mode >= ShardMode.On)
         {
@@ -126,6 +126,8 @@ internal sealed class Succession(Seat seat, Voice voice, IShardHost host, IShard
         }
 
         if (Election is not null || host.Now - _inquiringSince < host.TimeoutMs / 2) return null;
+        // A node that would not promise hears a primary or a candidate: only this node is cut off.
+        if (_reports.Keys.Any(node => Recent(node)?.Has(MessageTraits.Willing) == false)) return null;
         NodeId[] absent = [.. possible.Where(member => Recent(member.Node) is null).Select(static member => member.Node)];
         if (absent.Length == possible.Length && Record.Mode >= ShardMode.On)
             return ($"Only {voice.Names(absent)} may have all acknowledged writes. {Remedy}, and accepts the loss", absent);
