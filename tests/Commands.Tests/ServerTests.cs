@@ -103,10 +103,9 @@ public sealed class ServerTests
         Assert.StartsWith("*2\r\n+", _client.Run("DEBUG DIGEST-VALUE k none"), StringComparison.Ordinal);
     }
 
-    [Theory]
-    [InlineData("CLIENT NOSUCH", "-ERR unknown subcommand 'NOSUCH'. Try CLIENT HELP.\r\n")]
-    public void A_command_that_only_other_servers_have_says_what_is_missing(string command, string error) =>
-        Assert.Equal(error, _client.Run(command));
+    [Fact]
+    public void An_unknown_subcommand_refers_to_the_help() =>
+        Assert.Equal("-ERR unknown subcommand 'NOSUCH'. Try CLIENT HELP.\r\n", _client.Run("CLIENT NOSUCH"));
 
     [Fact]
     public void A_word_of_an_unknown_command_is_shown_up_to_its_first_zero_byte() =>

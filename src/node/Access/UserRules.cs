@@ -215,7 +215,6 @@ internal static class UserRules
             return null;
         }
 
-        if (IsMissing(name)) return Note(selector, name, allowed: true);
         int bar = name.LastIndexOf('|');
         if (bar < 0 || Find(selector, name[..bar]) is not { } command) return UnknownCommand;
         if (command.FullName.Contains('|', StringComparison.Ordinal)) return ArgumentOfSubcommand;
@@ -228,14 +227,12 @@ internal static class UserRules
     private static string? DenyCommand(Selector selector, string name)
     {
         if (Find(selector, name) is not { } row)
-            return IsMissing(name) || ForeignCommands.Has(name) ? Note(selector, name, allowed: false) : UnknownCommand;
+            return ForeignCommands.Has(name) ? Note(selector, name, allowed: false) : UnknownCommand;
         selector.SetCommand(row, allowed: false);
         return null;
     }
 
     // Users of Redis keep their rules, also those about commands that Hexad lacks.
-    private static bool IsMissing(string name) => (MissingCommands.Reason(name) ?? MissingCommands.Reason(name.Split('|')[0])) is not null;
-
     private static string? Note(Selector selector, string name, bool allowed)
     {
         if (HasSpaces(name)) return Syntax;

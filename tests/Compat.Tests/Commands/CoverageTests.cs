@@ -24,9 +24,7 @@ public sealed class CoverageTests
 
         // What the nodes of a slot migration say to each other is no interface for clients.
         Assert.Contains("- COMMAND DOCS of CLUSTER SYNCSLOTS, arguments:", page, StringComparison.Ordinal);
-        string[] missing =
-            ["CLUSTER|SYNCSLOTS", .. page.Split("\n## ").Single(part => part.StartsWith("Missing commands")).Split(' ', ',')];
-        Assert.Equal([], theirs.Except(Keywords(ours)).Where(line => !missing.Contains(line.Split(' ')[0])));
+        Assert.Equal([], theirs.Except(Keywords(ours)).Where(line => !line.StartsWith("CLUSTER|SYNCSLOTS ", StringComparison.Ordinal)));
         Assert.Equal([], Options(real).Except(Options(ours)).Where(name => !page.Contains($"`{name}`", StringComparison.Ordinal)));
     }
 

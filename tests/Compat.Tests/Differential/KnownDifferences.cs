@@ -63,6 +63,9 @@ internal static class KnownDifferences
         new("`entries-read` after too high an ENTRIESREAD",
             "XADD k 1 f v; XADD k 2 f v; XGROUP CREATE k g 1 ENTRIESREAD 2; XREADGROUP GROUP g c STREAMS k >; XINFO GROUPS k",
             call => call.Is("XINFO STREAM")) { Shows = HasReadMoreThanAdded },
+        new("`radix-tree-keys` after a trim with MINID and ACKED",
+            "XADD k 1 f v; XADD k 2 f v; XGROUP CREATE k g 9; XDEL k 2; XTRIM k MINID 2 ACKED; XINFO STREAM k",
+            call => call.Is("XINFO STREAM")) { Shows = HasEmptyNode },
         new("XREADGROUP CLAIM with several streams",
             "XGROUP CREATE k g 0 MKSTREAM; XADD k 1 f v; XREADGROUP GROUP g c CLAIM 0 STREAMS k k 0 >",
             call => call.Is("XREADGROUP") && call.Has("CLAIM") && call.Arguments.SkipWhile(a => a != "STREAMS").Count() > 3),
@@ -114,6 +117,9 @@ internal static class KnownDifferences
             && double.TryParse(real.Text, out double theirs) && double.TryParse(ours.Text, out double number) && theirs == number;
         return isSame ? real with { Text = ours.Text } : real;
     }
+
+    private static bool HasEmptyNode(Value stream) =>
+        stream.Field("radix-tree-keys") is { } nodes && long.Parse(nodes.Text) > long.Parse(stream.Field("length")!.Text);
 
     private static bool HasReadMoreThanAdded(Value stream) => stream.Field("groups") is { } groups && groups.Items.Any(group =>
         group.Field("entries-read") is { Kind: ':' } read && long.Parse(read.Text) > long.Parse(stream.Field("entries-added")!.Text));

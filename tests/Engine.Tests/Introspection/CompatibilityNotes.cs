@@ -5,7 +5,7 @@ using System.Linq;
 namespace Hexad.Engine.Tests.Introspection;
 
 /// <summary>
-/// What is known beside the tables: why commands are missing, why a column differs, what two servers define differently.
+/// What is known beside the tables: why a column differs, what two servers define differently.
 /// From data/compatibility.tsv and data/replies.tsv, whose lines begin with their kind.
 /// </summary>
 internal sealed class CompatibilityNotes
@@ -15,12 +15,6 @@ internal sealed class CompatibilityNotes
         .. (Conversation.Data("compatibility.tsv") + Conversation.Data("replies.tsv")).Split('\n', StringSplitOptions.RemoveEmptyEntries)
             .Select(l => l.Split('\t')),
     ];
-
-    /// <summary>Features that are not there, and why: name, text.</summary>
-    public IEnumerable<string[]> Features => Of("feature");
-
-    /// <summary>Which commands a missing feature takes with it: pattern (a star at its end stands for anything), feature.</summary>
-    public IEnumerable<string[]> Missing => Of("missing");
 
     /// <summary>Where COMMAND says something else than the recorded table on purpose: command, column, reason.</summary>
     public IEnumerable<string[]> Excuses => Of("excuse");
@@ -36,12 +30,6 @@ internal sealed class CompatibilityNotes
 
     /// <summary>Where a reply differs from that of Redis 8.8 on purpose: what, in Redis, here.</summary>
     public IEnumerable<string[]> Replies => Of("reply");
-
-    /// <summary>The feature without which a command is missing, or null.</summary>
-    public string? FeatureOf(string command) => Missing.FirstOrDefault(m => Matches(m[0], command))?[1];
-
-    public static bool Matches(string pattern, string command) =>
-        pattern.EndsWith('*') ? command.StartsWith(pattern[..^1], StringComparison.Ordinal) : command == pattern;
 
     private IEnumerable<string[]> Of(string kind) => _lines.Where(l => l[0] == kind).Select(l => l[1..]);
 }

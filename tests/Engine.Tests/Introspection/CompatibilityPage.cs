@@ -83,16 +83,8 @@ internal sealed class CompatibilityPage
     {
         Line("## Missing commands");
         Line();
-        Head("Feature", "Commands", "Reason");
-        foreach (string[] feature in _notes.Features)
-        {
-            IEnumerable<string> commands = Names.Where(n => !_ours.ContainsKey(n) && _notes.FeatureOf(n) == feature[0]);
-            // A container stands for its sub-commands, if all of them are missing.
-            IEnumerable<string> short_ =
-                commands.Where(n => !commands.Contains(n.Split('|')[0]) || !n.Contains('|', StringComparison.Ordinal));
-            if (commands.Any())
-                Row(feature[0], string.Join(", ", short_.Select(Shown)), feature[1]);
-        }
+        Line("Only those of two modules that come with Redis 8: search (`FT.*`) and time series (`TS.*`). They return an error that");
+        Line("says so. Hexad loads no modules.");
         Line();
     }
 
@@ -182,8 +174,7 @@ internal sealed class CompatibilityPage
 
     private string Here(string name)
     {
-        if (!_ours.TryGetValue(name, out CommandFact? ours))
-            return "no: " + _notes.FeatureOf(name);
+        CommandFact ours = _ours[name];
         IEnumerable<string> wanted = _theirs.Where(t => t.ContainsKey(name)).SelectMany(t => Added(t[name], name)).Distinct().ToList();
         HashSet<string> has = Tokens(ours);
         string text = Join("yes", wanted.Where(has.Contains));

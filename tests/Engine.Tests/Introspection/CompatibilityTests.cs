@@ -2,7 +2,6 @@ using System;
 using System.Collections.Generic;
 using System.IO;
 using System.Linq;
-using Hexad.Serving;
 using Xunit;
 
 namespace Hexad.Engine.Tests.Introspection;
@@ -28,18 +27,10 @@ public sealed class CompatibilityTests
         Assert.Equal(Options.ForeignOptions.All.Order(), new CompatibilityNotes().Options.SelectMany(note => note[0].Split(' ')).Order());
 
     [Fact]
-    public void Every_command_of_another_server_is_here_or_has_a_reason_and_no_reason_is_left_over()
+    public void Every_command_of_another_server_is_here_and_no_note_is_left_over()
     {
-        var notes = new CompatibilityNotes();
         Dictionary<string, CommandFact> ours = CommandFact.Told(new Conversation());
-        string[] absent = [.. ((string[])["7.2.6", "8.8", "valkey-9.1.2"]).SelectMany(s => CommandFact.Recorded(s).Keys).Distinct()
-            .Where(n => !ours.ContainsKey(n))];
-        Assert.Equal([], absent.Where(n => notes.FeatureOf(n) is null));
-        Assert.Equal([], notes.Missing.Where(m => !absent.Any(n => CompatibilityNotes.Matches(m[0], n))).Select(m => m[0]));
-        Assert.Equal([], notes.Missing.Select(m => m[1]).Except(notes.Features.Select(f => f[0])));
-        Assert.Equal([], absent.Select(n => n.Split('|')[0] is var top && ours.ContainsKey(top) ? n : top).Distinct()
-            .Except(MissingCommands.Names));
-        Assert.Equal([], MissingCommands.Names.Where(ours.ContainsKey));
-        Assert.Equal([], notes.Differences.Select(d => d[0]).Where(n => !ours.ContainsKey(n)));
+        Assert.Equal([], ((string[])["7.2.6", "8.8", "valkey-9.1.2"]).SelectMany(s => CommandFact.Recorded(s).Keys).Except(ours.Keys));
+        Assert.Equal([], new CompatibilityNotes().Differences.Select(d => d[0]).Except(ours.Keys));
     }
 }

@@ -20,7 +20,7 @@ public static class ForeignCommands
     ];
 
     private static readonly HashSet<string> Names = new(
-        Families.SelectMany(family => family.Names.Split(' ').Select(name => family.Prefix + name)).Concat(MissingCommands.Names),
+        Families.SelectMany(family => family.Names.Split(' ').Select(name => family.Prefix + name)),
         StringComparer.OrdinalIgnoreCase);
 
     /// <summary>Whether this is the name of such a command.</summary>

@@ -72,8 +72,7 @@ internal sealed class Gatekeeper(NodeState node, ServingModule serving, CommandN
     {
         CommandRow? container = names.Top(call[0]);
         if (container is not null)
-            return $"ERR unknown subcommand '{Latin(call[1], 128)}'. Try {container.Name.ToUpperInvariant()} " +
-                $"HELP.{Lack($"{container.Name}|{Latin(call[1], 128)}")}";
+            return $"ERR unknown subcommand '{Latin(call[1], 128)}'. Try {container.Name.ToUpperInvariant()} HELP.";
         var text = new StringBuilder($"ERR unknown command '{Latin(call[0], 128)}'");
         if (call.Count == 1) return text.Append(Lack(Latin(call[0], 128))).ToString();
         text.Append(", with args beginning with: ");
@@ -88,9 +87,7 @@ internal sealed class Gatekeeper(NodeState node, ServingModule serving, CommandN
         return text.Append(Lack(Latin(call[0], 128)).TrimStart()).ToString();
     }
 
-    private static string Lack(string name) => MissingCommands.Reason(name) is { } reason ? $" ({reason})"
-        : ForeignCommands.FeatureOf(name) is { } feature ? $" (Hexad does not support {feature})"
-        : "";
+    private static string Lack(string name) => ForeignCommands.FeatureOf(name) is { } feature ? $" (Hexad does not support {feature})" : "";
 
     private string? NoPermission(Session session, CommandRow row, in Arguments call)
     {
