@@ -68,6 +68,17 @@ public sealed class JsonLimitTests
         Assert.Contains(Nested(100), _client.Run("JSON.GET k"));
     }
 
+    [Theory]
+    [InlineData(1, "JSON.ARRINSERT", "0", "1")]
+    [InlineData(30_000, "JSON.ARRPOP", "0")]
+    [InlineData(30_000, "JSON.ARRTRIM", "1", "-1")]
+    public void An_array_is_not_moved_again_and_again_for_one_call(int count, string command, params string[] rest)
+    {
+        _client.Call("JSON.SET", "k", "$", $"[[{string.Join(',', Enumerable.Repeat(0, count))}]]");
+        Assert.StartsWith(TooMuchWork, _client.Call([command, "k", $"$[{string.Join(',', Enumerable.Repeat(0, 30_000))}]", .. rest]));
+        Assert.StartsWith("*2\r\n", _client.Call([command, "k", "$[0,0]", .. rest]));
+    }
+
     [Fact]
     public void A_search_of_a_large_document_is_within_the_budget()
     {

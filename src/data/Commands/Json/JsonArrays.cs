@@ -44,8 +44,8 @@ internal static class JsonArrays
 
         // As Redis: an index that is no integer stands for the last element.
         if (pathAt + 1 >= call.Count || !NumberText.TryInt64(call[pathAt + 1], out long index)) index = -1;
-        if (!JsonEdit.TryFind(call, path, out EntryRef entry)) return;
         JsonWorkspace json = call.Services.Json;
+        if (!JsonEdit.TryFind(call, path, out EntryRef entry) || !json.CanMoveElements(call, added: 0)) return;
         var edit = new JsonEdit(call, entry);
         Span<JsonItem> popped = Renew(json.Items, json.Matches.Length);
         popped.Clear();
@@ -82,8 +82,8 @@ internal static class JsonArrays
     internal static void Trim(ref CommandContext call)
     {
         if (!call.TryLong(3, out long start, JsonErrors.NotAnInteger) || !call.TryLong(4, out long stop, JsonErrors.NotAnInteger)) return;
-        if (!JsonEdit.TryFind(call, call[2], out EntryRef entry)) return;
         JsonWorkspace json = call.Services.Json;
+        if (!JsonEdit.TryFind(call, call[2], out EntryRef entry) || !json.CanMoveElements(call, added: 0)) return;
         var edit = new JsonEdit(call, entry);
         Span<JsonValue> results = json.NewResults();
         foreach (int match in json.DeepestFirst())
@@ -146,6 +146,7 @@ internal static class JsonArrays
             depth = Math.Max(depth, match.Depth + 1 + itemDepth);
         }
 
-        return JsonEdit.HasRoom(call, json.Tree.Open(entry.Root), arrays * Math.Min(size, JsonDocument.MaxSize + 1), depth);
+        return JsonEdit.HasRoom(call, json.Tree.Open(entry.Root), arrays * Math.Min(size, JsonDocument.MaxSize + 1), depth)
+            && (index is null || json.CanMoveElements(call, items.Length));
     }
 }

@@ -130,9 +130,27 @@ internal sealed class JsonWorkspace
             order[--kept] = order[i];
         }
 
-        _covered.Clear();
-        if (_covered.Capacity > KeptEntries) _covered.TrimExcess(KeptEntries / 4);
+        Uncover();
         return order[kept..];
+    }
+
+    /// <summary>
+    /// Whether the budget allows moving the elements of all matched arrays, each of which grows by up to <paramref name="added"/>. Only an
+    /// array that matches again and again makes this more than linear.
+    /// </summary>
+    public bool CanMoveElements(in CommandContext call, int added)
+    {
+        const int ElementsPerStep = 16;
+        if (Matches.Length < 2) return true;
+        long repeats = 0;
+        foreach (JsonPlace match in Matches)
+        {
+            if (!match.Value.IsArray || _covered.Add(match.Id)) continue;
+            if (!Search.Spend((match.Value.Count + ++repeats * added) / ElementsPerStep)) break;
+        }
+
+        Uncover();
+        return Search.Fault == SearchFault.None || FailSearch(call);
     }
 
     /// <summary>Gives a buffer a new length, and gives up memory that one large call has needed.</summary>
@@ -142,6 +160,12 @@ internal sealed class JsonWorkspace
         if (buffer.Capacity > Math.Max(KeptEntries, 4L * length)) buffer.Capacity = length;
         CollectionsMarshal.SetCount(buffer, length);
         return CollectionsMarshal.AsSpan(buffer);
+    }
+
+    private void Uncover()
+    {
+        _covered.Clear();
+        if (_covered.Capacity > KeptEntries) _covered.TrimExcess(KeptEntries / 4);
     }
 
     private void Cover(in JsonPlace place, int deepest)

@@ -66,6 +66,9 @@ internal sealed class PathSearch(JsonPath path, JsonIndex index)
     /// <summary>Finds the matches of the path without its last step.</summary>
     public bool FindParents() => Run(path.Steps.Last, keepsOrigins: false);
 
+    /// <summary>Takes other work of the command from the budget. Returns false after a <see cref="Fault"/>.</summary>
+    public bool Spend(long steps) => (_stepsLeft -= steps) >= 0;
+
     /// <summary>
     /// Whether two values have the same contents, whatever the order of members. With <paramref name="isStrict"/>, 1 differs from 1.0.
     /// </summary>
