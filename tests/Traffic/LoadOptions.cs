@@ -75,6 +75,9 @@ public sealed record LoadOptions
     /// <summary>Whether some keys are Bloom filters, which other servers have only with a module.</summary>
     public bool HasFilters { get; init; }
 
+    /// <summary>Whether some keys are JSON documents, which other servers have only with a module.</summary>
+    public bool HasDocuments { get; init; }
+
     /// <summary>The features that are drawn five times as often as usual.</summary>
     public LoadFeatures Favored { get; init; }
 

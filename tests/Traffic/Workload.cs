@@ -113,6 +113,7 @@ public sealed class Workload(History history, LoadOptions options)
             (draw.Weight(LoadFeatures.Blocking), () => new WorkQueue(this, name)),
             (3 * draw.Weight(LoadFeatures.KeyExpiry), () => new Expiring(this, name, hash: null)),
             (Options.HasFilters ? 6 : 0, () => new Membership(this, name)),
+            (Options.HasDocuments ? 6 : 0, () => new Ledger(this, name, Container.Document)),
             (3 * draw.Weight(LoadFeatures.FieldExpiry), () => new Expiring(this, name, tag + "fields")),
         ];
         long choice = draw.Below(kinds.Sum(static kind => kind.Weight));

@@ -44,6 +44,9 @@ public sealed record ClusterPlan
     /// <summary>Whether some keys of the load are Bloom filters.</summary>
     public bool HasFilters { get; init; }
 
+    /// <summary>Whether some keys of the load are JSON documents.</summary>
+    public bool HasDocuments { get; init; }
+
     /// <summary>Longest pause between two requests of a client, in microseconds.</summary>
     public long ClientPauseUs { get; init; } = 300_000;
 

@@ -65,6 +65,7 @@ public sealed class VirtualCluster
             ScriptSteps = plan.ScriptSteps,
             Favored = plan.Favored,
             HasFilters = plan.HasFilters,
+            HasDocuments = plan.HasDocuments,
             LargeBytes = plan.LargeBytes,
         }));
         if (plan.IsDurable) Durable = new DurableOperator(this);

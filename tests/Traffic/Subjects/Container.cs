@@ -45,6 +45,12 @@ internal sealed record Container(string Name, KeyModel Model, Func<string, long,
             static key => ["ZRANGE", key, "0", "-1", "WITHSCORES"], CountedIds),
     ];
 
+    /// <summary>A JSON object whose names are the values. A merge also creates the key.</summary>
+    public static Container Document { get; } = new("json", KeyModel.Set,
+        static (key, id, value) => ["JSON.MERGE", key, "$", $"{{\"{value}\":[{id}]}}"],
+        static reply => reply.Text == "OK" ? null : throw reply.Unexpected("OK"),
+        static key => ["JSON.OBJKEYS", key], static reply => reply.IsNull ? [] : PlainIds(reply));
+
     private static long? AddedOnce(Reply reply)
     {
         reply.Expect("1");
