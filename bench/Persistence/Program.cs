@@ -6,7 +6,7 @@
 //                                                                   BGSAVE, BGREWRITEAOF, full synchronization and restart of both servers
 //   persistence log      [--rounds 9] [--requests 2000000] [--peer redis-server]
 //                                                                   SET with and without the append-only file, on both servers
-//   persistence durable  [--rounds 15] [--ms 1000] [--peer redis-server]
+//   persistence durable  [--rounds 11] [--ms 1000] [--peer redis-server]
 //                                                                   a durable shard, against asynchronous replication and against WAIT
 //
 //   for all: [--server "out/hexad server"] [--first-port 21000] [--seed N]
@@ -38,7 +38,7 @@ switch (args.FirstOrDefault())
         return 0;
     case "durable":
         using (var durable = new DurableCost(TimeSpan.FromMilliseconds(given.Number("ms", 1000))))
-            durable.Measure(server, peer, port, given.Number("rounds", 15));
+            durable.Measure(server, peer, port, given.Number("rounds", 11));
         return 0;
     default:
         Console.Error.WriteLine("The first argument is kills, links, duration, log or durable.");
