@@ -531,7 +531,7 @@ public sealed class ReplicaSide : ILinkOwner, IStreamTarget
 
     private void Connect()
     {
-        if (_replication.Member.IsStopped)
+        if (_replication.Member.IsStopped || _storage.Persistence.IsReloading)
         {
             _retryAt = _node.Now.Monotonic + FastRetryMs;
             return;
@@ -598,6 +598,12 @@ public sealed class ReplicaSide : ILinkOwner, IStreamTarget
 
     private void BeginTransfer(Handshake handshake)
     {
+        if (_storage.Persistence.IsReloading)
+        {
+            Fail("The snapshot of the master is requested again when this node has reloaded its own data.");
+            return;
+        }
+
         _primaryIsOld = handshake.UsesSync;
         Log(handshake.UsesSync ? "Retrying with SYNC..." : $"Full resync from master: {handshake.History}:{handshake.Offset}");
         Stage = FollowStage.Transfer;

@@ -181,10 +181,11 @@ internal static class DebugCommands
         if (BeginReload(session, node)) node.Storage.Persistence.ReloadAof(() => session.EndWait(static reply => reply.Ok()));
     }
 
-    // One at a time: the first to finish would let writes in that the other one loses.
+    // One at a time: the first to finish would let writes in that the other one loses, and two loads would fill the same keys.
     private static bool BeginReload(Session session, Node node)
     {
-        bool isFree = !node.Storage.Persistence.IsReloading;
+        bool isFree = !node.Storage.Persistence.IsReloading && !node.State.IsLoading
+            && node.Replication.Replica.Stage is not (Replicating.FollowStage.Transfer or Replicating.FollowStage.Loading);
         if (isFree) session.Wait();
         else node.Serving.Dispatcher.ReplyTo(session).Error(ErrorReplies.Loading);
         return isFree;
