@@ -119,8 +119,8 @@ public sealed class DurableFaults(VirtualCluster cluster, SeededRandom random) :
     }
 
     /// <summary>
-    /// The operator changes the persistence of a member for a while, or reloads its data. Often its whole shard crashes meanwhile, and the
-    /// member starts with its usual options, and with files that are out of date.
+    /// The operator changes the persistence of a member for a while. Often its whole shard crashes meanwhile, and the member starts with
+    /// its usual options, and with files that are out of date.
     /// </summary>
     public async Task<Mend?> Meddle()
     {
@@ -129,7 +129,7 @@ public sealed class DurableFaults(VirtualCluster cluster, SeededRandom random) :
         string[][] commands =
         [
             ["CONFIG", "SET", "appendonly", "no"], ["CONFIG", "SET", "appendfsync", "no"],
-            ["CONFIG", "SET", "appendonly", "yes", "appendfsync", "always"], ["DEBUG", "RELOAD"],
+            ["CONFIG", "SET", "appendonly", "yes", "appendfsync", "always"],
         ];
         Cluster.Inspector.Durable!.Withdraws(seat.Name);
         Operator.Order(seat, null, commands[Random.Below(commands.Length)]);
@@ -138,6 +138,16 @@ public sealed class DurableFaults(VirtualCluster cluster, SeededRandom random) :
         await Delay(Random.Below(OneIn(2) ? 20_000 : Second));
         if (OneIn(3)) Operator.Order(seat, null, "CONFIG", "SET", "appendonly", appendOnly, "appendfsync", fsync);
         await Delay(Random.Below(OneIn(2) ? 20_000 : Second / 2));
+        return await Crash(seat);
+    }
+
+    /// <summary>A member loads its data again, which ends its life.</summary>
+    public async Task<Mend?> Reload()
+    {
+        if (AnySeat(OneIn(2) ? IsPrimary : null) is not { } seat) return null;
+        Cluster.Inspector.Durable!.Withdraws(seat.Name);
+        Operator.Order(seat, null, "DEBUG", "RELOAD");
+        await Delay(Random.Below(OneIn(2) ? 20_000 : Second));
         return await Crash(seat);
     }
 

@@ -52,5 +52,6 @@ public enum FaultKind
     ShrunkSet,
     LostVoter,
     MeddledMember,
+    ReloadedData,
     DeletedData,
 }

@@ -88,6 +88,7 @@ public static class FaultTable
             FaultKind.ShrunkSet => await durable.ShrinkSet(),
             FaultKind.LostVoter => await durable.LoseVoter(),
             FaultKind.MeddledMember => await durable.Meddle(),
+            FaultKind.ReloadedData => await durable.Reload(),
             FaultKind.DeletedData => await durable.DeleteData(),
             _ => throw new ArgumentOutOfRangeException(nameof(fault)),
         };

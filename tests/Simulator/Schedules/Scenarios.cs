@@ -72,6 +72,7 @@ public static class Scenarios
         ["addresses-and-secret-change"] =
             Repeat(5, TwoShards with { HasEqualPorts = true, HasHostNames = true }, NewAddresses, ChangedSecret),
         ["replica-continues-just-behind-the-backlog"] = Repeat(6, OneShard with { BacklogBytes = 16 * 1024 }, StopGracefully),
+        ["snapshot-arrives-during-a-reload"] = Repeat(8, DurableShard with { LoadsSlowly = true }, ReloadedData),
         ["durable-replica-cannot-save"] = Repeat(4, DurableShard with { Log = AppendFsync.Always, SaveSeconds = 1 }, FullDisk),
     };
 

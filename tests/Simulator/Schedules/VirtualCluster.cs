@@ -40,8 +40,9 @@ public sealed class VirtualCluster
         World.Watcher = Inspector;
         Inspector.Owners.Elected = JudgeWinner;
         Inspector.Owners.HasLogs = plan.Log is not null;
-        history.Completed += Inspector.Owners.CheckConfirmed;
-        if (Inspector.Durable is { } watch) history.Completed += watch.CheckTerm;
+
+        // The mark of a reply in a durable shard may include a probe for the lease, which WAIT does not wait for.
+        history.Completed += Inspector.Durable is { } watch ? watch.CheckTerm : Inspector.Owners.CheckConfirmed;
         for (int i = 0; i < plan.Machines; i++)
         {
             Disk disk = World.AddMachine($"10.0.0.{i + 1}").Disk;
