@@ -155,7 +155,8 @@ public sealed class RollingUpdateTests
         _primary.Node.Replication.ChangeHistory();
         Run(_primary, $"CONFIG SET rdb-key-save-delay {msPerKey * 1000}");
         _replica.Boot();
-        _net.Run(_replica.ReadMs + 500);
+        Assert.True(_net.RunUntil(() => _replica.Node.Cluster!.IsStarted, 10_000) >= 0);
+        _net.Run(500);
     }
 
     private void AwaitReady(NetHost host) => Assert.True(_net.RunUntil(() => Readiness(host) == "200 ready", 20_000) >= 0);
