@@ -10,7 +10,7 @@ namespace Hexad.Tools.Tests;
 /// <summary>What the cluster tool does differently, and what it refuses, where shards are durable.</summary>
 public sealed class DurableShardsTests : IDisposable
 {
-    private const string Status = "CLUSTER DURABILITY STATUS";
+    private const string Status = "INFO durability";
 
     private readonly ScriptedNode _a = new('a', "0-8191"), _b = new('b', "8192-16382"), _c = new('c', "16383");
     private readonly ScriptedNode _replica;

@@ -44,6 +44,9 @@ public sealed class DurabilityStatus
     /// <summary>Whether the node could be elected after a crash, because all that it confirms is on disk.</summary>
     public bool IsLifeStored => Number("life_stored") == 1;
 
+    /// <summary>The number of moves of slots to and from the shard whose outcome is not settled on both sides.</summary>
+    public long OpenMoves => Number("open_moves");
+
     /// <summary>one-copy, no-majority, few-machines, no-persistence.</summary>
     public IReadOnlyList<string> Warnings => List("warnings");
 

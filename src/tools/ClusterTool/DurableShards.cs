@@ -17,7 +17,7 @@ internal sealed class DurableShards(ClusterMap map, ClusterLog log)
     private const int LookEveryMs = 50;
 
     /// <summary>Whether a node is a member of a durable shard.</summary>
-    public static bool Has(ClusterNode node) => Status(node, "mode") is "on" or "starting";
+    public static bool Has(ClusterNode node) => Status(node) is { IsMember: true };
 
     /// <summary>Switches durability on for a primary that has just joined. It may not have heard from enough voters yet.</summary>
     public bool SwitchOn(ClusterNode node)
@@ -67,7 +67,7 @@ internal sealed class DurableShards(ClusterMap map, ClusterLog log)
         {
             string takeover = log.Commands.Node(node.Endpoint.Host, node.Endpoint.Port, "CLUSTER FAILOVER TAKEOVER");
             bool isOrphan = node.IsReplica && map.Find(node.View.MasterId ?? "") is null && Has(node);
-            if (!isOrphan && Status(node, "open_moves") is "" or "0") continue;
+            if (!isOrphan && Status(node) is not { OpenMoves: > 0 }) continue;
             log.Bad($"[ERR] No slots were assigned. {node.Address} " + (isOrphan
                 ? $"has data of a durable shard without a primary. Bring the other members back, or go on with its data: {takeover}"
                 : $"has an open move, which ends when the other shard is back. If that is lost for good, end the move: {takeover}"));
@@ -94,14 +94,13 @@ internal sealed class DurableShards(ClusterMap map, ClusterLog log)
     /// even if they have gone back since.
     /// </summary>
     public bool IsAtRestSince(ClusterMap earlier) => map.Masters.All(master => !Has(master)
-        || (Status(master, "open_moves") == "0" && earlier.Find(master.Id)?.View.Epoch == master.View.Epoch));
+        || (Status(master) is { OpenMoves: 0 } && earlier.Find(master.Id)?.View.Epoch == master.View.Epoch));
 
-    /// <summary>A field of CLUSTER DURABILITY STATUS; empty if the node does not have it.</summary>
-    private static string Status(ClusterNode node, string field) =>
-        (node.TryRequest(out Reply status, out _, "CLUSTER", "DURABILITY", "STATUS") ? InfoText.Field(status.Text, "durability_" + field)
-            : null) ?? "";
+    /// <summary>Null if the node has no durable shards, or does not answer: the next command reports that.</summary>
+    private static DurabilityStatus? Status(ClusterNode node) =>
+        node.TryRequest(out Reply info, out _, "INFO", "durability") ? DurabilityStatus.Of(info.Text) : null;
 
-    private static string[] Voters(ClusterNode node) => Status(node, "voters").Split(',', StringSplitOptions.RemoveEmptyEntries);
+    private static string[] Voters(ClusterNode node) => [.. Status(node)?.Voters ?? []];
 
     private static string KeyIn(SlotSet slots) => Enumerable.Range(0, int.MaxValue).Select(static number => $"{number}")
         .First(key => slots.Has(SlotIndex.Of(Encoding.ASCII.GetBytes(key)).Value));
