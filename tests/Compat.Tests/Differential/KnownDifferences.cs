@@ -44,7 +44,7 @@ internal static class KnownDifferences
         {
             Rest = OursMayBe("quicklist", "listpack"),
         },
-        new("Floating-point numbers", "ZADD k 37.918000228337426 a; ZSCORE k a", call => call.Name[0] is 'Z' or 'G' or 'B')
+        new("Floating-point numbers", "ZADD k 37.918000228337426 a; ZSCORE k a", call => call.Name[0] is 'Z' or 'G' or 'B' or 'V')
         {
             Rest = (real, ours) => (WithOurDigits(real, ours), ours),
         },

@@ -28,6 +28,9 @@ internal static class Unspecified
         // A search with few candidates depends on the levels that the server has drawn.
         || (call.Is("VADD", "VSIM") && call.After("EF", "FILTER-EF").Any(width => width is "1" or "2"))
 
+        // A vector whose length overflows is equally far from all others.
+        || (call.Is("VADD", "VSIM") && call.Has("99999999999999999999"))
+
         // Ranges of names are defined only while all scores are equal.
         || (call.IsDamaged && call.Is("ZADD", "ZRANGESTORE") && call.Has("lex"))
 
