@@ -22,6 +22,7 @@ public sealed partial class DocumentationTests : PageScene
     [InlineData("docs/persistence.md")]
     [InlineData("docs/caching.md", "invalidate")]
     [InlineData("docs/scripts.md")]
+    [InlineData("docs/vector-sets.md")]
     [InlineData("docs/security.md", "NOPERM No permissions to access a key", "User report has no permissions to run the 'set' command",
         "over TLS", "shop")]
     public void The_commands_of_the_page_work(string page, params string[] expected)
