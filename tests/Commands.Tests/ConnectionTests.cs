@@ -17,7 +17,7 @@ public sealed class ConnectionTests
     public void Hello_switches_the_protocol()
     {
         string reply = _client.Run("HELLO 3");
-        Assert.StartsWith("%7\r\n$6\r\nserver\r\n$5\r\nredis\r\n$7\r\nversion\r\n$5\r\n7.2.6\r\n$5\r\nproto\r\n:3\r\n", reply,
+        Assert.StartsWith("%7\r\n$6\r\nserver\r\n$5\r\nredis\r\n$7\r\nversion\r\n$5\r\n8.8.0\r\n$5\r\nproto\r\n:3\r\n", reply,
             StringComparison.Ordinal);
         Assert.EndsWith("$4\r\nmode\r\n$10\r\nstandalone\r\n$4\r\nrole\r\n$6\r\nmaster\r\n$7\r\nmodules\r\n" + _client.Run("MODULE LIST"),
             reply, StringComparison.Ordinal);

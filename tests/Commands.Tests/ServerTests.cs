@@ -20,7 +20,7 @@ public sealed class ServerTests
         foreach (string section in (ReadOnlySpan<string>)["Server", "Clients", "Memory", "Persistence", "Stats", "Replication", "CPU",
             "Modules", "Commandstats", "Errorstats", "Latencystats", "Cluster", "Keyspace"])
             Assert.Contains($"# {section}\r\n", all, StringComparison.Ordinal);
-        Assert.Contains("redis_version:7.2.6\r\nserver_name:hexad\r\nhexad_version:", all, StringComparison.Ordinal);
+        Assert.Contains("redis_version:8.8.0\r\nserver_name:hexad\r\nhexad_version:", all, StringComparison.Ordinal);
         string some = _client.Run("INFO cpu KEYSPACE");
         Assert.Contains("# CPU\r\n", some, StringComparison.Ordinal);
         Assert.Contains("# Keyspace\r\n", some, StringComparison.Ordinal);
@@ -183,7 +183,7 @@ public sealed class ServerTests
     }
 
     [Fact]
-    public void Art_comes_with_the_version() => Assert.Contains("Redis ver. 7.2.6", _client.Run("LOLWUT"), StringComparison.Ordinal);
+    public void Art_comes_with_the_version() => Assert.Contains("Redis ver. 8.8.0", _client.Run("LOLWUT"), StringComparison.Ordinal);
 
     [Fact]
     public void Shutdown_ends_the_node_without_an_answer()

@@ -3,12 +3,14 @@ using System.Buffers.Binary;
 using System.Collections.Generic;
 using System.Linq;
 using System.Text;
+using Hexad.Cluster;
 using Hexad.Commands;
 using Hexad.Core;
 using Hexad.Options;
 using Hexad.Simulator.Checks;
 using Hexad.Simulator.Load;
 using Hexad.Simulator.Schedules;
+using Hexad.Wire.Bus;
 using Xunit;
 
 namespace Hexad.Simulation.Tests;
@@ -84,6 +86,27 @@ public sealed class DataTypeTests
             cluster.Operator.Ask(seat.Address, "INFO", "commandstats")!.Value.Text.Contains("bf.insert"));
         cluster.End();
         Assert.Empty(cluster.Verdict.Violations);
+    }
+
+    [Fact]
+    public void A_member_with_an_older_Hexad_holds_up_its_new_types_also_while_it_is_down()
+    {
+        var cluster = new VirtualCluster(3, new ClusterPlan());
+        Assert.True(cluster.Create());
+        NodeSeat primary = cluster.Server(Slot)!;
+        ClusterNode member = primary.View!.Myself.Replicas[0];
+        cluster.Find(member.Id)!.Process!.Kill();
+        cluster.World.RunFor(Second);
+        member.Badge = member.Badge!.Value with { HexadFlags = HexadFlags.None };
+        cluster.World.RunFor(Second);
+        string Ask(params string[] call) => cluster.Operator.Ask(primary.Address, call)!.Value.Text;
+        Assert.Contains($"node {member.Id} at ", Ask("BF.ADD", Key, "a"), StringComparison.Ordinal);
+        Assert.Equal("0", Ask("DEL", Key));
+        cluster.StartMissing();
+        Assert.True(cluster.World.RunUntil(() => cluster.IsConverged() && cluster.AllInSync(), 60 * Second));
+        cluster.World.RunFor(Second);
+        Assert.Equal("1", Ask("BF.ADD", Key, "a"));
+        cluster.End();
     }
 
     private static ClusterOccupant Occupant(NodeSeat seat) => (ClusterOccupant)seat.Process!.Occupant;

@@ -7,5 +7,5 @@ public static class Versions
     public const string Hexad = "0.2.0";
 
     /// <summary>The version of Redis that Hexad reports to clients and tools, which decide by it which commands to use.</summary>
-    public const string Redis = "7.2.6";
+    public const string Redis = "8.8.0";
 }

@@ -22,7 +22,7 @@ public static class ForeignOptions
     ];
 
     // The modules that come with Redis 8 name their options without a dot.
-    private static readonly string[] BundledModules = ["search-", "ts-", "bf-", "cf-"];
+    private static readonly string[] BundledModules = ["search-", "ts-"];
 
     /// <summary>The options of newer servers.</summary>
     public static IReadOnlyList<string> All => Names;

@@ -102,8 +102,19 @@ public sealed partial class NodeOptions
 
     [Option("repl-assumed-version", "7.0", Live = true, Check = OptionCheck.RedisVersion,
         Help = "Hexad only. Version of the replicas that run Redis, which does not report it. Replicas only receive data and commands "
-            + "that their version supports: set 7.4 to replicate hash fields that expire. Redis 8 and Valkey are recognized.")]
+            + "that their version supports: set 7.4 to replicate hash fields that expire, and 8.8 for arrays. Redis 8.0, Valkey "
+            + "and a Redis that was the primary of this node are recognized.")]
     public partial string AssumedReplicaVersion { get; set; }
+
+    [Option("repl-assumed-features", "", Live = true,
+        Help = "Hexad only. Features that replicas with Redis or Valkey have through modules, with commas: json, sketches, vector-sets. "
+            + "Redis 8 is taken to have all three.")]
+    public partial string AssumedReplicaFeatures { get; set; }
+
+    [Option("redis-version", Core.Versions.Redis, Check = OptionCheck.RedisVersion,
+        Help = "Hexad only. Version of Redis that INFO, HELLO and scripts report. Clients choose their commands by it; it does not change "
+            + "which commands there are.")]
+    public partial string RedisVersion { get; set; }
 
     [Option("min-replicas-to-write", 0, Live = true, Updates = OptionUpdates.Replication, Alias = "min-slaves-to-write",
         Help = "Number of connected replicas that a primary needs to accept writes. Only replicas with a lag of up to "

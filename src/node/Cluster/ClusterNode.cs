@@ -80,6 +80,9 @@ public sealed class ClusterNode
     /// <summary>Whether it is a replica that has yet to store the keys that its primary imports.</summary>
     public bool IsStoringImport => Is(HexadFlags.StoringImport);
 
+    /// <summary>Whether its last packet came from a Hexad that cannot read all that this one may write.</summary>
+    public bool IsOlderHexad => !IsMyself && Badge is not null && !Is(HexadFlags.HasRedis88Features);
+
     /// <summary>The version of the list of voters that it has on disk, as far as known (<see cref="VoterList"/>).</summary>
     internal ulong VotersVersion { get; set; }
 

@@ -171,7 +171,7 @@ internal sealed class PacketBuilder(ClusterState state)
     /// <summary>How this node stands, for its badge.</summary>
     public HexadFlags MyStanding()
     {
-        HexadFlags standing = state.Stopping ? HexadFlags.Stopping : HexadFlags.None;
+        HexadFlags standing = HexadFlags.HasRedis88Features | (state.Stopping ? HexadFlags.Stopping : HexadFlags.None);
         if (state.Shards is not null) standing |= HexadFlags.KnowsRecords;
         if (state.Role.IsMember) standing |= HexadFlags.Member;
         if (state.Myself.IsPrimary)

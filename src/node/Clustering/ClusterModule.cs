@@ -29,6 +29,7 @@ public sealed class ClusterModule : IModule, IClusterNeighbours, IClusterChannel
     private const int StoppingTickMs = 20;
     private const int EarlyTickMs = 80;
 
+    private readonly OlderNodes _olderNodes = new();
     private readonly NodeState _node;
     private readonly ServingModule _serving;
     private readonly StorageModule _storage;
@@ -152,6 +153,7 @@ public sealed class ClusterModule : IModule, IClusterNeighbours, IClusterChannel
         _effects.Strangers.Tick();
         Machine.Tick(_node.Now);
         _replication.ExpectedReplicas = Machine.Myself.Replicas.Count;
+        _olderNodes.Look(Machine, _serving.Refusals.OlderMembers);
         LookAtHandOver();
     }
 

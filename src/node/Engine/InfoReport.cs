@@ -91,7 +91,7 @@ public sealed class InfoReport(Node node) : IInfoSections
         NodeOptions options = node.State.Options;
         long uptimeSeconds = (node.State.Now.Monotonic - node.State.StartedAt.Monotonic) / 1000;
         text.Section("Server");
-        text.Line("redis_version", Versions.Redis);
+        text.Line("redis_version", options.RedisVersion);
         text.Line("server_name", "hexad");
         text.Line("hexad_version", Versions.Hexad);
         text.Line("redis_git_sha1", facts.Build.GitSha1);

@@ -189,7 +189,7 @@ public sealed class SlotExport(
         var keys = new CallKeys(row, call);
         if (!keys.MoveNext()) return;
         int slot = SlotIndex.Of(call[keys.Position]).Value;
-        if (!_begun.Has(slot)) return;
+        if (!_begun.Has(slot) || !TargetReads(Features.Of(row, call))) return;
         bool waits = slot == _slot && _walk is not null;
         CommandEncoder to = waits ? _kept : _encoded;
         if (!waits) to.Clear();
@@ -236,6 +236,7 @@ public sealed class SlotExport(
         _encoded.Clear();
         foreach (SnapshotRecord record in _page)
         {
+            if (!TargetReads(Features.Of(record))) return;
             Select(record.Database, _encoded, ref _database);
             _snapshot.Add(record, _encoded);
         }
@@ -247,6 +248,15 @@ public sealed class SlotExport(
         Send(_kept);
         _kept.Clear();
         _database = _keptDatabase;
+    }
+
+    // Fails the migration if not.
+    private bool TargetReads(FeatureSet needed)
+    {
+        FeatureSet missing = needed.Without(Features.OfSecondBuild);
+        if (missing.IsEmpty || cluster.Machine.Nodes.Find(task.Target) is not { IsOlderHexad: true }) return true;
+        Fail($"the target {task.Target} runs an older Hexad without the feature '{missing.First.Name}'. Upgrade it first");
+        return false;
     }
 
     private static void Select(int database, CommandEncoder to, ref int selected)

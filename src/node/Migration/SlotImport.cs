@@ -121,6 +121,7 @@ internal sealed class SlotImport : ILinkOwner, IStreamTarget
         if (_isClaimed) return LookAtClaim();
         if (!Task.IsForced && TargetReplicas.WhyUnsafe(Machine, Machine.Myself) is { } missing) return missing;
         if (_fault is not null) return _fault;
+        if (_serving.Refusals.OlderMembers.Lack(Features.SlotMigration) is { } lack) return lack;
         if (_stage >= Stage.Storing && Storage.Fault is { } fault)
             return $"the target {(_replicas.Any ? "" : "has no replica, and ")}cannot save the keys: {fault}";
         if (IsOutOfMemory) return "the target has no memory left";
@@ -222,6 +223,8 @@ internal sealed class SlotImport : ILinkOwner, IStreamTarget
             return;
         }
 
+        _fault = row.Accepts(call.Count) ? _serving.Refusals.OlderMembers.Lack(Features.Of(row, call).With(Features.SlotMigration)) : null;
+        if (_fault is not null) return;
         ReplyWriter reply = _serving.Dispatcher.ReplyTo(_session);
         long errors = reply.Errors;
         reply.KeepsErrorTexts = true;

@@ -237,6 +237,7 @@ internal sealed class IncomingSnapshot : ISnapshotSink
         // The dump may be that of another shard. If all nodes of this one were killed now, it would be loaded, and seem newer than others.
         _storage.Persistence.DumpIsOld();
         _storage.Aof.DataReplaced();
+        _replication.Primary.Screen.NotePrimary(_side.PrimaryAddress, _load.Decoder.Facts.ServerVersion);
         _side.SnapshotLoaded(_history, _offset, database, MemberNote.Parse(_load.Decoder.Facts.Member).Marker);
     }
 

@@ -43,6 +43,7 @@ public sealed class PrimarySide : IReplicaSessions
         _serving = serving;
         _storage = storage;
         _replication = replication;
+        Screen = new ReplicaScreen(node, serving, this);
         serving.Sessions.Ended += SessionEnded;
     }
 
@@ -70,8 +71,8 @@ public sealed class PrimarySide : IReplicaSessions
     /// <summary>Whether the stream has new bytes for replicas.</summary>
     internal bool HasNews { get; set; }
 
-    /// <summary>Whether one of them may not support all commands that are propagated.</summary>
-    internal bool AnyForeign { get; private set; }
+    /// <summary>Keeps from them what they cannot read.</summary>
+    internal ReplicaScreen Screen { get; }
 
     /// <summary>Whether a snapshot for waiting replicas may be possible now.</summary>
     internal bool MayBegin { get; set; }
@@ -147,7 +148,7 @@ public sealed class PrimarySide : IReplicaSessions
 
     // What is kept for a slower replica is good for every other one.
     private bool CanFeed(Replica replica, ReplicationOffset from) => _replication.Backlog is { } backlog && backlog.Keeps(from)
-        && Reach(replica).KnowsAll(backlog, from) && _replication.Member.WillKnowTerm(replica, from);
+        && Screen.ReachOf(replica).KnowsAll(backlog, from) && _replication.Member.WillKnowTerm(replica, from);
 
     /// <summary>Queues a replica for a snapshot.</summary>
     internal void AwaitSnapshot(Session session, bool old)
@@ -334,7 +335,7 @@ public sealed class PrimarySide : IReplicaSessions
         // The first replica is about to be sent something.
         if (Table.Count == 0) _pingedAt = _node.Now.Monotonic;
         Table.Add(replica);
-        LookForForeign();
+        Screen.Update();
         if (before is { } old)
             Drop(old.Session, $"Replica {Name(replica)} has come back: its old connection, which has been silent, is closed");
     }
@@ -360,40 +361,8 @@ public sealed class PrimarySide : IReplicaSessions
     private static MonotonicMs HeardAt(Replica replica, Session session) =>
         session.LastActive > replica.AcknowledgedAt ? session.LastActive : replica.AcknowledgedAt;
 
-    /// <summary>New commands are about to be added to the stream: replicas that do not support them are disconnected first.</summary>
-    internal void DropWhoDoesNotKnow(ReadOnlySpan<byte> stream)
-    {
-        foreach ((Replica replica, Session session) in new List<(Replica, Session)>(_bySession.Values))
-        {
-            if (!replica.IsCounted || !Reach(replica).IsForeign || Reach(replica).FirstUnknown(stream) is not { } row)
-                continue;
-            Drop(session, $"Disconnecting replica {Name(replica)} ({Reach(replica).Software}): it does not support " +
-                $"{row.FullName.ToUpperInvariant()} (new in {row.Since}), which it would have to replicate");
-        }
-    }
-
-    private ReplicaReach Reach(Replica replica) => new(replica, _node.Commands, _node.Options.AssumedReplicaVersion);
-
-    private void LookForForeign()
-    {
-        AnyForeign = false;
-        foreach (Replica replica in Table.All) AnyForeign |= Reach(replica).IsForeign;
-    }
-
-    // These replicas cannot load hash fields with expiration times, and without them their data would differ.
-    private void RefuseWhoCannotHold()
-    {
-        if (!_node.Databases.HasExpiringFields) return;
-        foreach ((Replica replica, Session session) in new List<(Replica, Session)>(_bySession.Values))
-        {
-            if (replica.Stage != ReplicaStage.WaitingForSnapshot || replica.Has(ReplicaCapabilities.WithoutData)
-                || !Reach(replica).IsForeign)
-                continue;
-            if (Reach(replica).Form(RdbForm.Lowest).HoldsExpiringFields) continue;
-            Drop(session, $"Refusing replica {Name(replica)} ({Reach(replica).Software}): it does not support expiration times of " +
-                $"hash fields, which the dataset contains");
-        }
-    }
+    /// <summary>Disconnects a replica, and logs why.</summary>
+    internal void Drop(Replica replica, string why) => Drop(_bySession[replica.Number].Session, why);
 
     private void GoOnline(Replica replica, Session session)
     {
@@ -414,7 +383,7 @@ public sealed class PrimarySide : IReplicaSessions
         if (!Table.ShouldStartSnapshot(_node.Now.Monotonic, _replication.ExpectedReplicas, options.DisklessSyncDelaySeconds,
             options.DisklessSyncMaxReplicas))
             return;
-        RefuseWhoCannotHold();
+        Screen.RefuseWhoCannotLoad();
         var targets = new List<IReplicaTransfer>();
         var chosen = new List<(Replica, Session)>();
         bool? withData = null;
@@ -423,7 +392,7 @@ public sealed class PrimarySide : IReplicaSessions
         {
             if (replica.Stage != ReplicaStage.WaitingForSnapshot) continue;
             bool wantsData = !replica.Has(ReplicaCapabilities.WithoutData);
-            RdbForm reads = Reach(replica).Form(_storage.Persistence.WantedForm);
+            RdbForm reads = Screen.ReachOf(replica).Form(_storage.Persistence.WantedForm);
             if (wantsData != (withData ??= wantsData) || reads != (form ??= reads)) continue;
             chosen.Add((replica, _bySession[replica.Number].Session));
         }
@@ -580,7 +549,7 @@ public sealed class PrimarySide : IReplicaSessions
         NotifyTransfers(session);
         if (!Table.Remove(known.Replica)) return;
         Trim();
-        LookForForeign();
+        Screen.Update();
         Log($"Connection with replica {Name(known.Replica)} lost.");
         NoReplicasSince = _node.Now.Monotonic;
         CountGood();
@@ -591,7 +560,7 @@ public sealed class PrimarySide : IReplicaSessions
         foreach (IReplicaTransfer transfer in _transfers.ToArray()) transfer.Changed(session);
     }
 
-    private static string Name(Replica replica) => $"{replica.KnownAddress}:{replica.Port}";
+    internal static string Name(Replica replica) => $"{replica.KnownAddress}:{replica.Port}";
 
     private void Log(string text) => _node.Host.Log(LogLevel.Notice, text);
 }

@@ -135,6 +135,9 @@ public sealed class ReplicaSide : ILinkOwner, IStreamTarget
     /// <summary>The id of the primary in a cluster; otherwise empty.</summary>
     public string PrimaryId { get; private set; } = "";
 
+    /// <summary>The other end of the link to the primary, if there is one.</summary>
+    internal Endpoint? PrimaryAddress => _link?.Remote;
+
     /// <summary>Whether the node receives the replication stream.</summary>
     public bool IsLinkUp => Stage == FollowStage.Connected;
 
@@ -328,6 +331,7 @@ public sealed class ReplicaSide : ILinkOwner, IStreamTarget
             PrimaryId, _replication.Failover.Asks)
         {
             Claim = _replication.Member.Claim,
+            Features = Features.Own.ToString(),
         });
         _handshake.Begin();
         SendHandshake();

@@ -290,7 +290,7 @@ public sealed class ReplicationModule : IModule, IDataHistory, IMemoryUser
     internal void Append(ReadOnlySpan<byte> bytes)
     {
         Invariant.That(IsReplica || !_historyIsFromFile);
-        if (Primary.AnyForeign) Primary.DropWhoDoesNotKnow(bytes);
+        if (Primary.Screen.AnyLimited) Primary.Screen.DropWhoDoesNotKnow(bytes);
         Invariant.That(Backlog!.End == History.Offset);
         Backlog.Append(bytes);
         History.Advance(bytes.Length);

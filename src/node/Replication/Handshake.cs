@@ -40,6 +40,9 @@ public readonly record struct Introduction(
 {
     /// <summary>Who the replica is in a durable shard; null if it is no member of one.</summary>
     public MemberClaim? Claim { get; init; }
+
+    /// <summary>The names of the features that the replica can read, with commas.</summary>
+    public string? Features { get; init; }
 }
 
 /// <summary>The state of the handshake after a reply.</summary>
@@ -185,6 +188,7 @@ public sealed class Handshake(Introduction introduction)
         string[] capabilities = ["REPLCONF", "capa", "eof", "capa", "psync2", "capa", "hexad", "capa", $"spool={introduction.SpoolBytes}"];
         if (introduction.Node.Length > 0) capabilities = [.. capabilities, "capa", $"node={introduction.Node}"];
         if (introduction.Claim is { } claim) capabilities = [.. capabilities, "capa", $"member={claim}"];
+        if (introduction.Features is { } features) capabilities = [.. capabilities, "capa", $"features={features}"];
         Send(Step.Capabilities, capabilities);
         Send(Step.Version, "REPLCONF", "version", ReadsLike);
         return HandshakeOutcome.More;

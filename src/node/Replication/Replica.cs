@@ -37,7 +37,7 @@ public enum ReplicaCapabilities
     WithoutData = 8,
     /// <summary>Has sent SYNC instead of PSYNC: it does not acknowledge offsets.</summary>
     Sync = 16,
-    /// <summary>"hexad": a Hexad node, which understands every format and command of Hexad.</summary>
+    /// <summary>"hexad": a Hexad node. <see cref="Replica.Features"/> says what it can read.</summary>
     Hexad = 32,
     /// <summary>"rdb-channel-repl": would accept the snapshot on a second connection. Only Redis 8 and newer report this.</summary>
     RdbChannel = 64,
@@ -75,6 +75,9 @@ public sealed class Replica(long number)
 
     /// <summary>What the reply to its PSYNC ends with.</summary>
     public string Admission => IsAdmitted ? " " + MemberClaim.Admitted : "";
+
+    /// <summary>The names of the features that it has announced; null if it has announced none.</summary>
+    public string? Features { get; set; }
 
     /// <summary>Its version; empty if it has not announced one.</summary>
     public string Version { get; set; } = "";

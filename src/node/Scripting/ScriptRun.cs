@@ -184,6 +184,7 @@ public class ScriptRun(
         if (request.IsReadOnly && (row.Flags & (Flags.Write | Flags.MayReplicate)) != 0)
             return "ERR Write commands are not allowed from read-only scripts.";
         if (node.Conditions != 0 && !HasWritten && ByCondition(row) is { } refusal) return refusal;
+        if (!_isObeyed && serving.Refusals.OlderMembers.RefusalOf(row, call) is { } unreadable) return unreadable;
         if ((row.Flags & (Flags.Write | Flags.MayReplicate)) != 0 && PropagatedBytesWith(call) > MaxPropagatedBytes)
             return $"ERR The writes of one script may have at most {MaxPropagatedBytes} bytes";
         if (writes) HasWritten = true;

@@ -87,7 +87,7 @@ internal sealed class ServerLibrary
         Add(table, "LOG_NOTICE", (int)LogLevel.Notice);
         Add(table, "LOG_WARNING", (int)LogLevel.Warning);
         Add(table, "SERVER_NAME", _state.Constant("hexad"));
-        AddVersion(table, "REDIS_VERSION", Versions.Redis);
+        AddVersion(table, "REDIS_VERSION", _node.Options.RedisVersion);
         AddVersion(table, "VALKEY_VERSION", ValkeyVersion);
         return table;
     }

@@ -20,7 +20,7 @@ internal sealed class CompatibilityPage
         ("generic", "Keys"), ("transactions", "Transactions"),
             ("pubsub", "Pub/sub"),
         ("connection", "Connections"), ("cluster", "Cluster"), ("server", "Server"), ("scripting", "Scripts and functions"),
-            ("module", "Vector sets"),
+            ("module", "JSON, vector sets, filters and sketches"),
     ];
 
     private readonly Dictionary<string, CommandFact> _ours;

@@ -1,4 +1,6 @@
 using System;
+using System.Linq;
+using Hexad.Commands;
 using Hexad.Engine.Tests.Cluster;
 using Xunit;
 
@@ -7,6 +9,8 @@ namespace Hexad.Engine.Tests.Replication;
 /// <summary>What replicas can read and know decides what they are sent.</summary>
 public sealed class ReplicaReachTests
 {
+    private const string SecondBuild = " capa hexad version 9.0.0";
+
     private readonly Family _family = new();
     private readonly NetHost _primary;
     private int _lastPort = 7000;
@@ -146,6 +150,117 @@ public sealed class ReplicaReachTests
         _family.Follow(replica, _primary);
         Assert.Equal(_family.Run(_primary, "XINFO CONSUMERS s g"), _family.Run(replica, "XINFO CONSUMERS s g"));
         Assert.Equal(_family.Run(_primary, "XINFO STREAM s FULL"), _family.Run(replica, "XINFO STREAM s FULL"));
+    }
+
+    [Theory]
+    [InlineData("BF.ADD k a", "sketches")]
+    [InlineData("JSON.SET k $ 1", "json")]
+    [InlineData("VADD k VALUES 2 1 0 a", "vector-sets")]
+    [InlineData("ARSET k 0 a", "arrays")]
+    [InlineData("XADD k NOMKSTREAM MAXLEN ~ 5 LIMIT 1 IDMP p 1 * f v", "streams-8.8")]
+    [InlineData("XCFGSET k IDMP-MAXSIZE 5", "streams-8.8")]
+    [InlineData("FUNCTION LOAD source", "functions", " capa hexad version 7.2.0")]
+    [InlineData("BF.ADD k a", "sketches", " capa hexad capa features=json,future")]
+    public void A_write_that_an_older_Hexad_cannot_read_is_refused_with_its_name(string call, string feature, string says = SecondBuild)
+    {
+        NetClient replica = Online(says);
+        string refusal = $"replica 127.0.0.1:{_lastPort} runs an older Hexad without the feature '{feature}'";
+        Assert.Contains(refusal, _family.Run(_primary, call), StringComparison.Ordinal);
+        _family.Run(_primary, "MULTI");
+        Assert.Contains(refusal, _family.Run(_primary, call), StringComparison.Ordinal);
+        Assert.StartsWith("-EXECABORT", _family.Run(_primary, "EXEC"), StringComparison.Ordinal);
+        string[] script = ["EVAL", "redis.call('SET', 's', 1) return redis.call(unpack(ARGV))", "0", .. call.Split(' ')];
+        if (feature != "functions") Assert.Contains(refusal, _family.Client(_primary).Call(script), StringComparison.Ordinal);
+        Assert.Equal(":0\r\n", _family.Run(_primary, "EXISTS k"));
+        Assert.False(replica.IsClosed);
+        replica.Leave();
+        Assert.DoesNotContain("older Hexad", _family.Run(_primary, call), StringComparison.Ordinal);
+    }
+
+    [Theory]
+    [InlineData("XADD k MINID 0 * IDMP v")]
+    [InlineData("ZUNIONSTORE k 1 z AGGREGATE COUNT")]
+    [InlineData("HPEXPIRE h 100000 FIELDS 1 f")]
+    [InlineData("INCREX k")]
+    [InlineData("BF.EXISTS k a")]
+    public void What_an_older_Hexad_can_read_goes_on(string call)
+    {
+        NetClient replica = Online(" capa hexad version 7.2.0");
+        Assert.DoesNotMatch("^-", _family.Run(_primary, call));
+        _family.Net.Run(10);
+        Assert.False(replica.IsClosed);
+    }
+
+    [Fact]
+    public void Every_command_of_a_module_belongs_to_one_type() => Assert.All(
+        CommandTable.AllRows().Where(static row => row.Group == Group.Module && (row.Flags & Flags.Write) != 0),
+        static row => Assert.Single(DataTypes.All, type => type.Feature is not null && type.HasCommand(row)));
+
+    [Fact]
+    public void A_payload_needs_the_feature_of_its_type()
+    {
+        _family.Run(_primary, "BF.ADD b a");
+        string filter = _family.Run(_primary, "DUMP b").Split("\r\n", 2)[1][..^2];
+        string hash = _family.Run(_primary, "DUMP h").Split("\r\n", 2)[1][..^2];
+        _family.Run(_primary, "DEL b");
+        Online(SecondBuild);
+        Assert.Contains("'sketches'", _family.Client(_primary).Call("RESTORE", "k", "0", filter), StringComparison.Ordinal);
+        Assert.Equal("+OK\r\n", _family.Client(_primary).Call("RESTORE", "k", "0", hash));
+    }
+
+    [Theory]
+    [InlineData("BF.ADD k a", SecondBuild, "", false)]
+    [InlineData("BF.ADD k a", " version 9.1.0", "", false)]
+    [InlineData("BF.ADD k a", "", "repl-assumed-version 7.4", false)]
+    [InlineData("BF.ADD k a", "", "repl-assumed-features json,sketches", true)]
+    [InlineData("BF.ADD k a", " capa rdb-channel-repl", "", true)]
+    [InlineData("ARSET k 0 a", " capa rdb-channel-repl", "", false)]
+    [InlineData("ARSET k 0 a", " capa rdb-channel-repl", "repl-assumed-version 8.8", true)]
+    [InlineData("XADD k IDMP p 1 * f v", SecondBuild, "", false)]
+    public void A_full_copy_goes_only_to_a_replica_with_the_features_of_the_data(string call, string says, string option, bool gets)
+    {
+        if (option.Length > 0) _family.Run(_primary, $"CONFIG SET {option}");
+        _family.Run(_primary, call);
+        NetClient replica = Introduced(says);
+        replica.Run("PSYNC ? -1");
+        Assert.DoesNotMatch("^-", _family.Run(_primary, call));
+        _family.Net.Run(6000);
+        Assert.Equal(gets, !replica.IsClosed);
+        Assert.Equal(gets, !_primary.Lines.Exists(static line => line.Contains("not support the feature '", StringComparison.Ordinal)));
+    }
+
+    [Fact]
+    public void Another_server_is_disconnected_before_a_write_with_a_feature_that_it_lacks()
+    {
+        NetClient valkey = Online(" version 9.1.0"), redis = Online(" capa rdb-channel-repl");
+        Assert.Equal(":1\r\n", _family.Run(_primary, "BF.ADD k a"));
+        _family.Net.Run(10);
+        Assert.True(valkey.IsClosed && !redis.IsClosed);
+        Assert.DoesNotContain("BF.", valkey.Read(), StringComparison.Ordinal);
+        _family.Run(_primary, "XADD s IDMP p 1 * f v");
+        _family.Net.Run(10);
+        Assert.True(redis.IsClosed);
+    }
+
+    [Fact]
+    public void A_server_that_was_the_primary_is_known_by_the_version_in_its_snapshot()
+    {
+        NetHost former = _family.Add(_lastPort + 1);
+        _family.Follow(_primary, former);
+        _family.Run(_primary, "REPLICAOF NO ONE");
+        NetClient known = Online(""), other = Online("");
+        _family.Run(_primary, "ARSET k 0 a");
+        _family.Net.Run(10);
+        Assert.True(other.IsClosed && !known.IsClosed);
+    }
+
+    [Fact]
+    public void The_reported_version_is_an_option()
+    {
+        NetHost node = _family.Add(6380, static options => options.RedisVersion = "7.2.6");
+        Assert.Contains("redis_version:7.2.6\r\n", _family.Run(node, "INFO server"), StringComparison.Ordinal);
+        Assert.Contains("\r\n7.2.6\r\n", _family.Run(node, "HELLO"), StringComparison.Ordinal);
+        Assert.Equal($":{0x070206}\r\n", _family.Client(node).Call("EVAL", "return redis.REDIS_VERSION_NUM", "0"));
     }
 
     private NetClient Introduced(string says)

@@ -83,6 +83,9 @@ public abstract class DataType(ObjectType type, string name)
         _ => throw new ArgumentOutOfRangeException(nameof(entry)),
     };
 
+    /// <summary>Whether a command is one of the type's. By default, its ACL category decides.</summary>
+    public virtual bool HasCommand(CommandRow command) => (command.Categories & Category) != 0;
+
     /// <summary>The structure that holds the values of one node; null if there is none. It must not allocate native memory yet.</summary>
     public abstract ICollection? NewStructure(ValueServices services);
 

@@ -12,6 +12,9 @@ internal sealed class VectorSetType() : ModuleType(ObjectType.VectorSet, name: "
 
     public override string Feature => "vector-sets";
 
+    // As Redis: they have no ACL category.
+    public override bool HasCommand(CommandRow command) => command.Group == Group.Module && command.Name[0] == 'v';
+
     public override ICollection NewStructure(ValueServices services) => new VectorSets(services.Databases.Collections.Memory);
 
     public override ModuleLoader NewLoader(ValueServices services, int version) => new Loader(

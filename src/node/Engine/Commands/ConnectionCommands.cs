@@ -195,7 +195,7 @@ internal static class ConnectionCommands
         reply.Bulk("server"u8);
         reply.Bulk("redis"u8);
         reply.Bulk("version"u8);
-        reply.Bulk(Versions.Redis);
+        reply.Bulk(node.Options.RedisVersion);
         reply.Bulk("proto"u8);
         reply.Integer(session.Resp3 ? 3 : 2);
         reply.Bulk("id"u8);

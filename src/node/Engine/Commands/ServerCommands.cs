@@ -118,7 +118,7 @@ internal static class ServerCommands
             return;
         }
 
-        string versions = $"Redis ver. {Versions.Redis}, Hexad {Versions.Hexad}\n";
+        string versions = $"Redis ver. {node.Options.RedisVersion}, Hexad {Versions.Hexad}\n";
         call.Reply.Verbatim(Encoding.UTF8.GetBytes(LolwutDrawing.Draw(node.SeededRandom) + versions), "txt"u8);
     }
 }

@@ -42,7 +42,7 @@ internal sealed class Gatekeeper(NodeState node, ServingModule serving, CommandN
         isRedirection = (flags & SessionFlags.Redirects) != 0 && !obeyed && BelongsToPrimary(session, does);
         return isRedirection
             ? $"REDIRECT {node.Options.ReplicaOf.Host}:{node.Options.ReplicaOf.Port}"
-            : ByCondition(session, row, does, obeyed);
+            : ByCondition(session, row, does, obeyed) ?? (obeyed ? null : serving.Refusals.OlderMembers.RefusalOf(row, call));
     }
 
     // In a cluster, the slot decides.

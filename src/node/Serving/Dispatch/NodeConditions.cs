@@ -40,4 +40,6 @@ public enum NodeConditions : uint
     ClientsLimited = 1 << 13,
     /// <summary>A tool copies data into the node (<c>import-mode</c>), and decides when keys go.</summary>
     Importing = 1 << 14,
+    /// <summary>A member of the shard runs an older Hexad, and writes that it cannot read are refused.</summary>
+    OlderMember = 1 << 15,
 }

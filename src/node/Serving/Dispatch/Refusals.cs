@@ -48,6 +48,9 @@ public sealed class Refusals(NodeState node)
         (NodeConditions.Paused, Flags.Write | Flags.MayReplicate),
     ];
 
+    /// <summary>The refusals that depend on the arguments of a call.</summary>
+    public OlderMembers OlderMembers { get; } = new(node);
+
     /// <summary>Why the append-only file cannot be written.</summary>
     public string LogError { get; set; } = "";
 

@@ -125,21 +125,30 @@ internal sealed class RdbCodecs
     /// <summary>The codec of a data type.</summary>
     public RdbCodec this[ObjectType type] => _byType[(int)type] ??= DataTypes.Of(type).NewCodec();
 
+    /// <summary>The data type of a value with this type number; null if Hexad cannot read it.</summary>
+    public static ObjectType? TypeOf(byte code, RdbFlavour flavour, RdbCursor value) => Find(code, flavour, value, out _)?.Type;
+
     /// <summary>Finds the codec and the format for a type number and a value. Returns false if Hexad cannot read it.</summary>
     public bool TryFind(byte code, RdbFlavour flavour, RdbCursor value, out RdbCodec codec, out RdbFormat format)
+    {
+        RdbCodec? known = Find(code, flavour, value, out format);
+        codec = this[(known ?? Known[0]).Type];
+        return known is not null;
+    }
+
+    private static RdbCodec? Find(byte code, RdbFlavour flavour, RdbCursor value, out RdbFormat format)
     {
         foreach (RdbCodec candidate in Known)
         {
             foreach (RdbFormat form in candidate.Formats)
             {
-                if (form.Code != code || (form.Only ?? flavour) != flavour || !candidate.Claims(value)) continue;
-                (codec, format) = (this[candidate.Type], form);
-                return true;
+                format = form;
+                if (form.Code == code && (form.Only ?? flavour) == flavour && candidate.Claims(value)) return candidate;
             }
         }
 
-        (codec, format) = (Known[0], Known[0].Formats[0]);
-        return false;
+        format = Known[0].Formats[0];
+        return null;
     }
 }
 

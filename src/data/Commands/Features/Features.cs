@@ -1,0 +1,132 @@
+// What a node may store or propagate, and an older one cannot read. A replica announces the names of its features; the two first builds
+// announce none, and are known by what they have:
+//
+//   db820ee      none of them
+//   8b1ad4b1     functions, slot-migration, newer-payloads
+//
+// A new data type has its feature in its row. A new write command, or a new argument of one that is propagated, needs a line here.
+using System;
+using System.Buffers.Binary;
+using System.Collections.Generic;
+using System.Linq;
+using System.Text;
+using Hexad.Keyspace;
+using Hexad.Structures;
+using Hexad.Wire.Resp;
+
+namespace Hexad.Commands;
+
+/// <summary>Something that not every server can read.</summary>
+/// <param name="Name">The name that nodes announce, and that messages use.</param>
+/// <param name="OldestRedis">The oldest Redis that has it: 8_08_00 is 8.8.0. 0 if it does not set other servers apart.</param>
+public sealed record Feature(string Name, int OldestRedis);
+
+/// <summary>The features of this release, and which of them a call or a dataset needs.</summary>
+public static class Features
+{
+    private const int PayloadFooterBytes = 10, NewestOfFirstBuild = 12;
+
+    private delegate FeatureSet Need(in Arguments call);
+
+    /// <summary>All features.</summary>
+    public static IReadOnlyList<Feature> All { get; } =
+    [
+        new("functions", 0), new("slot-migration", 0), new("newer-payloads", 0), new("streams-8.8", 8_08_00),
+        .. DataTypes.All.Where(static type => type.Feature is not null)
+            .Select(static type => new Feature(type.Feature!, type.OldestRedis)).Distinct(),
+    ];
+
+    /// <summary>What this release has.</summary>
+    public static FeatureSet Own { get; } = FeatureSet.Where(static _ => true);
+
+    /// <summary>What 8b1ad4b1 has.</summary>
+    public static FeatureSet OfSecondBuild { get; } = FeatureSet.Parse("functions slot-migration newer-payloads");
+
+    /// <summary>The hidden databases of an atomic slot migration, and the commands that end it.</summary>
+    public static FeatureSet SlotMigration { get; } = FeatureSet.Parse("slot-migration");
+
+    private static FeatureSet Functions { get; } = FeatureSet.Parse("functions");
+
+    private static FeatureSet NewerPayloads { get; } = FeatureSet.Parse("newer-payloads");
+
+    private static FeatureSet NewerStreams { get; } = FeatureSet.Parse("streams-8.8");
+
+    private static (DataType Type, FeatureSet Needs)[] Types { get; } =
+        [.. DataTypes.All.Where(static type => type.Feature is not null).Select(static type => (type, FeatureSet.Parse(type.Feature!)))];
+
+    // The writes of the older types that not every release can repeat.
+    private static Dictionary<string, Need> Newer { get; } = new()
+    {
+        ["function|load"] = static (in _) => Functions,
+        ["function|restore"] = static (in _) => Functions,
+        ["restore"] = static (in call) => OfPayload(call[3]),
+        ["restore-asking"] = static (in call) => OfPayload(call[3]),
+        ["xnack"] = static (in _) => NewerStreams,
+        ["xcfgset"] = static (in _) => NewerStreams,
+        ["xidmprecord"] = static (in _) => NewerStreams,
+        ["xadd"] = static (in call) => HasProducer(call) ? NewerStreams : default,
+    };
+
+    /// <summary>What it takes to hold a key of a snapshot.</summary>
+    public static FeatureSet Of(SnapshotRecord record) =>
+        record.Encoding == ObjectEncoding.ExtendedStream ? NewerStreams : OfType(record.Type);
+
+    /// <summary>What it takes to hold all keys.</summary>
+    public static FeatureSet Of(Databases databases)
+    {
+        FeatureSet held = databases.HasExtendedStreams ? NewerStreams : default;
+        foreach ((DataType row, FeatureSet needs) in Types)
+        {
+            if (databases.Holds(row.Type)) held = held.With(needs);
+        }
+
+        return held;
+    }
+
+    /// <summary>What it takes to repeat a call, which has the arity of its command.</summary>
+    public static FeatureSet Of(CommandRow row, in Arguments call)
+    {
+        if ((row.Flags & Flags.Write) == 0) return default;
+        foreach ((DataType type, FeatureSet needs) in Types)
+        {
+            if (type.HasCommand(row)) return needs;
+        }
+
+        return Newer.TryGetValue(row.FullName, out Need? need) ? need(call) : default;
+    }
+
+    private static FeatureSet OfType(ObjectType type)
+    {
+        foreach ((DataType row, FeatureSet needs) in Types)
+        {
+            if (row.Type == type) return needs;
+        }
+
+        return default;
+    }
+
+    private static FeatureSet OfPayload(ReadOnlySpan<byte> payload)
+    {
+        if (payload.Length <= PayloadFooterBytes) return default;
+        int version = BinaryPrimitives.ReadUInt16LittleEndian(payload[^PayloadFooterBytes..]);
+        RdbFlavour flavour = version >= RdbVersion.OldestValkey ? RdbFlavour.Valkey : RdbFlavour.Redis;
+        FeatureSet needs = version > NewestOfFirstBuild && version != RdbVersion.OldestValkey ? NewerPayloads : default;
+        return RdbCodecs.TypeOf(payload[0], flavour, new RdbCursor(payload[1..])) is { } type ? needs.With(OfType(type)) : needs;
+    }
+
+    // The options of XADD end at the id, which is the first argument that does not begin with a letter and is no operand.
+    private static bool HasProducer(in Arguments call)
+    {
+        for (int i = 2; i < call.Count && call[i] is [var first, ..] && char.IsAsciiLetter((char)first); i++)
+        {
+            if (Is(call[i], "IDMP"u8) || Is(call[i], "IDMPAUTO"u8)) return true;
+            bool trims = Is(call[i], "MAXLEN"u8) || Is(call[i], "MINID"u8);
+            if (trims || Is(call[i], "LIMIT"u8)) i++;
+            if (trims && i < call.Count && call[i] is [(byte)'~' or (byte)'=']) i++;
+        }
+
+        return false;
+    }
+
+    private static bool Is(ReadOnlySpan<byte> argument, ReadOnlySpan<byte> keyword) => Ascii.EqualsIgnoreCase(argument, keyword);
+}
