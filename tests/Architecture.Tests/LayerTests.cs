@@ -19,7 +19,8 @@ public sealed class LayerTests
     private static readonly string[] PureLayers =
         ["Core", "Lua", "Wire", "Options", "Memory", "Structures", "Keyspace", "Commands", "Cluster", "Durability", "Replication",
             "Persistence", "Serving", "Messaging", "Access", "Scripting", "Storage", "Replicating", "Clustering", "DurableNode",
-            "Migration", "Web", "Engine"];
+            "Migration", "Web",
+            "SingleShard", "Engine"];
 
     public static TheoryData<string> Pure => [.. PureLayers];
 

@@ -284,7 +284,7 @@ public sealed class ConfigLoader
         Fault = Options.ClusterEnabled && Options.ReplicaOf.Host is not null ? OptionErrors.ReplicaOfInCluster : Options.Contradiction;
         if (Fault is not null) Error = Head() + Fault + "\n";
 
-        if (Options.ClusterEnabled && Options.Databases != Options.ClusterDatabases)
+        if (Options.IsSharded && Options.Databases != Options.ClusterDatabases)
         {
             if (Options.Databases != 16)
                 _warnings.Add("WARNING: Changing databases number from " + Options.Databases + " to " + Options.ClusterDatabases

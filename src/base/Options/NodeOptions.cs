@@ -43,7 +43,7 @@ public sealed partial class NodeOptions
     public string? ConfigFile { get; set; }
 
     /// <summary>What is wrong with values that are valid alone, but not together; null if nothing is.</summary>
-    public string? Contradiction => MaxClientsReserved < MaxClients ? null
+    public string? Contradiction => MaxClientsReserved < MaxClients ? SingleShardContradiction
         : $"maxclients-reserved ({MaxClientsReserved}) must be less than maxclients ({MaxClients}): it leaves no connection for clients "
             + "from other machines";
 

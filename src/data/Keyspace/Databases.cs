@@ -36,7 +36,7 @@ public sealed class Databases : IDisposable
     public Databases(KeyspaceSettings settings, NodeOptions options, SeededRandom random, IKeyspaceEvents events)
     {
         Invariant.That(settings.DatabaseCount >= 1 && (!settings.ClusterMode || settings.DatabaseCount <= FirstHidden));
-        VisibleCount = settings.DatabaseCount;
+        SelectableCount = VisibleCount = settings.DatabaseCount;
         Settings = settings;
         Eviction = new EvictionSettings(options);
         SeededRandom = random;
@@ -71,6 +71,9 @@ public sealed class Databases : IDisposable
 
     /// <summary>How many databases clients know.</summary>
     public int VisibleCount { get; }
+
+    /// <summary>How many of them clients may select or write to; fewer while a single shard becomes an ordinary cluster.</summary>
+    public int SelectableCount { get; set; }
 
     /// <summary>
     /// In cluster mode, each database has a hidden one beside it: slots that are on their way to this node, or to its primary. Snapshots

@@ -65,6 +65,9 @@ public sealed class ClusterMachine
 
     public ClusterNode Myself => _state.Myself;
     public NodeTable Nodes => _state.Nodes;
+
+    /// <summary>What the nodes of a single shard have in common; null in an ordinary cluster.</summary>
+    public ShardLayout? Layout => _state.SingleShard.Layout;
     public SlotMap Slots => _state.Slots;
     public ulong CurrentEpoch => _state.CurrentEpoch;
     public ulong LastVoteEpoch => _state.LastVoteEpoch;

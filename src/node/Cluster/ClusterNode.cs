@@ -29,6 +29,9 @@ public sealed class ClusterNode
     public string Hostname => Announced.Hostname;
     public string HumanName => Announced.HumanName;
 
+    /// <summary>What it offers as a node of a single shard; null until it has said so.</summary>
+    public ShardServices? Services { get; internal set; }
+
     /// <summary>Its <c>cluster-machine</c>, or its address.</summary>
     public string Machine => Announced.Machine.Length > 0 ? Announced.Machine : Address;
 

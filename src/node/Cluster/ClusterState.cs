@@ -33,6 +33,7 @@ internal sealed class ClusterState
         FormerSlots = new FormerSlots(this);
         Comeback = new Comeback(this);
         Records = new RecordBus(this);
+        SingleShard = new SingleShardRules(this);
         DurableSlots = new DurableSlots(this);
         Refusals = new DurableRefusals(this);
         Voters = new Electorate(this);
@@ -77,6 +78,7 @@ internal sealed class ClusterState
     /// <summary>The rules of durable shards; null on a node that has none.</summary>
     public IShardDecisions? Shards { get; set; }
     public RecordBus Records { get; }
+    public SingleShardRules SingleShard { get; }
     public DurableSlots DurableSlots { get; }
     public DurableRefusals Refusals { get; }
     public DurableRole Role { get; set; } = null!;

@@ -31,7 +31,7 @@ public enum ConfigFault
 ///
 ///     vars currentEpoch N [votedFor PRIMARY:REPLICA]... [pledged CLAIMANT:EPOCH:SLOTS]...
 ///          [giving TARGET:SLOTS] [taken SOURCE:EPOCH:SLOTS] [votersPromised EPOCH] [voters EPOCH:NODES[:NODES]]
-///          [formerSlots SLOTS] [history ID] [durableSlots SLOTS] [generations RANGES] lastVoteEpoch M
+///          [formerSlots SLOTS] [history ID] [durableSlots SLOTS] [generations RANGES] [singleShard LAYOUT] lastVoteEpoch M
 ///
 /// as the last line, with the votes whose result is not known (<see cref="Succession"/>,
 /// <see cref="Pledges"/>, <see cref="SlotTransfer"/>), the list of voters (<see cref="VoterChange"/>), and what the data files may be too
@@ -52,7 +52,7 @@ internal static class ConfigFile
         return (state.Records.HoldsRecords ? RecordsLine + "\n" : "") + NodeText.ForConfigFile(state) +
             $"vars currentEpoch {state.CurrentEpoch}{UnsettledVotes(state)}{state.Pledges.Describe()}{state.Transfer.Describe()}" +
             $"{state.VoterChange.Describe()}{state.FormerSlots.Describe()}{history}{state.DurableSlots.Describe()}" +
-            $" lastVoteEpoch {state.LastVoteEpoch}\n";
+            $"{state.SingleShard.Describe()} lastVoteEpoch {state.LastVoteEpoch}\n";
     }
 
     private static string UnsettledVotes(ClusterState state)
@@ -129,6 +129,7 @@ internal static class ConfigFile
                 if (arguments[i] == "formerSlots" && !state.FormerSlots.TryLoad(arguments[i + 1])) return false;
                 if (arguments[i] == "durableSlots" && !state.DurableSlots.TryLoad(arguments[i + 1])) return false;
                 if (arguments[i] == "generations" && !state.DurableSlots.TryLoadGenerations(arguments[i + 1])) return false;
+                if (arguments[i] == "singleShard" && !state.SingleShard.TryLoad(arguments[i + 1])) return false;
                 if (arguments[i] == "history" && !TakeHistory(arguments[i + 1])) return false;
                 if (arguments[i] is not ("currentEpoch" or "lastVoteEpoch")) continue;
                 if (!ulong.TryParse(arguments[i + 1], NumberStyles.None, CultureInfo.InvariantCulture, out ulong value)) return false;

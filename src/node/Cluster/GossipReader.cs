@@ -67,6 +67,9 @@ internal sealed class GossipReader(ClusterState state, FailureDetector failures,
                 case ExtensionType.Voters when VoterList.Parse(extension.Text) is { } voters:
                     state.VoterChange.Heard(sender, voters);
                     break;
+                case ExtensionType.SingleShard:
+                    state.SingleShard.Heard(sender, extension.Text);
+                    break;
                 case ExtensionType.SlotMoves:
                     moves = extension.Text;
                     break;

@@ -29,7 +29,7 @@ internal sealed class Handshake(ClusterState state, FailureDetector failures, Go
     public void Met(ClusterLink link, in BusPacket packet)
     {
         string address = packet.Address.Length > 0 ? packet.Address : link.PeerAddress;
-        if (address.Length == 0 || packet.BusPort == 0) return;
+        if (address.Length == 0 || packet.BusPort == 0 || IsForeign(packet, address, packet.Port)) return;
         if (state.Nodes.HandshakeWith(address, packet.Port, packet.BusPort, state.Options.TlsCluster) is null)
         {
             Add(address, packet.Port, packet.OtherPort, packet.BusPort, NodeFlags.Handshake);
@@ -74,6 +74,12 @@ internal sealed class Handshake(ClusterState state, FailureDetector failures, Go
         if (known is not null || packet.Sender.IsNone || state.Nodes.Find(packet.Sender) is not null)
         {
             if (known is not null) UpdateAddress(known, link, packet);
+            state.RemoveNode(node);
+            return false;
+        }
+
+        if (IsForeign(packet, node.Address, node.Port))
+        {
             state.RemoveNode(node);
             return false;
         }
@@ -188,4 +194,11 @@ internal sealed class Handshake(ClusterState state, FailureDetector failures, Go
 
     /// <summary>"127.1" and "1" parse as addresses too, but inet_pton takes only four parts, and so does Redis.</summary>
     private static bool IsFullAddress(string text) => text.Contains(':') || text.Split('.').Length == 4;
+
+    private bool IsForeign(in BusPacket packet, string address, int port)
+    {
+        if (state.SingleShard.WhyForeign(packet) is not { } reason) return false;
+        state.Log(ClusterLogLevel.Warning, $"Node {packet.Sender} at {address}:{port} may not join: {reason}.");
+        return true;
+    }
 }

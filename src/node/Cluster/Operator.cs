@@ -49,6 +49,7 @@ public sealed class Operator
     {
         if (!_state.Myself.IsPrimary) return "Only a primary can take slots over";
         if (_state.Refusals.WhyNotAdded(slots, takesOver: true) is { } refusal) return refusal;
+        if (_state.SingleShard.WhyNotAdded(slots.Count) is { } partial) return partial;
         _state.Myself.ConfigEpoch = ++_state.CurrentEpoch;
         _state.Slots.Take(slots, _state.Myself, _state.CurrentEpoch);
         _state.DurableSlots.Raise(_state.DurableSlots.WithNextGeneration(slots, takesOver: true));
@@ -257,6 +258,7 @@ public sealed class Operator
         _state.VoterChange.Reset();
         _state.FormerSlots.Clear();
         _state.DurableSlots.Clear();
+        _state.SingleShard.Reset();
         _election.Stop();
         _state.Slots.ReleaseAll(me);
         foreach (ClusterNode node in _state.Nodes.Snapshot())
@@ -335,6 +337,25 @@ public sealed class Operator
         return node.IsReplica ? "Target node is not a master" : null;
     }
 
+    /// <summary>Compares nodes.conf with the options of a single shard. Returns why the node must not start, or null.</summary>
+    public string? CheckLayout() => _state.SingleShard.Start();
+
+    /// <summary>CLUSTER SINGLE-SHARD END.</summary>
+    public string? EndSingleShard()
+    {
+        _state.SingleShard.End();
+        _state.Packets.BroadcastPong();
+        return null;
+    }
+
+    /// <summary>Announces what this node of a single shard offers.</summary>
+    public ShardServices Offer(ShardServices services)
+    {
+        _state.Myself.Services = services;
+        _state.Packets.BroadcastPong();
+        return services;
+    }
+
     private string? ChangeSlots(IReadOnlyList<(int First, int Last)> ranges, bool add)
     {
         if (_state.Refusals.WhyNoRemoval is { } bound) return bound;
@@ -353,6 +374,8 @@ public sealed class Operator
             }
         }
 
+        if (_state.SingleShard.WhyNotAdded(named.AsSpan().Count(true)) is { } partial) return partial;
+        _state.SingleShard.Founded();
         for (int slot = 0; slot < SlotIndex.Count; slot++)
         {
             if (!named[slot]) continue;

@@ -244,6 +244,7 @@ internal sealed class PacketBuilder(ClusterState state)
         _extensions.Clear();
         ClusterNode me = state.Myself;
         if (me.Hostname.Length > 0) _extensions.Add(ExtensionData.Hostname(me.Hostname));
+        if (state.SingleShard.ExtensionFor(to) is { } layout) _extensions.Add(layout);
         if (to is null || (to.Flags & NodeFlags.Extensions) == 0) return;
         if (to.Badge is not null && me.Announced.Machine.Length > 0) _extensions.Add(ExtensionData.Machine(me.Announced.Machine));
         if (me.HumanName.Length > 0) _extensions.Add(ExtensionData.HumanName(me.HumanName));

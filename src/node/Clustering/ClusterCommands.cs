@@ -47,7 +47,7 @@ public static class ClusterCommands
     [Command("CLUSTER|DELSLOTS", arity: -3, Flags.Admin | Flags.Stale | Flags.NoAsyncLoading, Group.Cluster, since: "3.0.0",
         syntax: "slot:integer+",
         Summary = "Marks hash slots as unassigned in this node's view of the cluster.",
-        Complexity = "O(N) where N is the number of slots.")]
+        Complexity = "O(N) where N is the number of slots.", Traits = Traits.NeedsSlots)]
     public static void DelSlots(ref CommandContext call, Session session, ClusterModule? cluster)
     {
         if (IsReady(ref call, cluster, out ClusterModule part) && TrySlots(ref call, out var slots))
@@ -57,7 +57,7 @@ public static class ClusterCommands
     [Command("CLUSTER|DELSLOTSRANGE", arity: -4, Flags.Admin | Flags.Stale | Flags.NoAsyncLoading, Group.Cluster, since: "7.0.0",
         syntax: "range:{start-slot:integer end-slot:integer}+",
         Summary = "Marks ranges of hash slots as unassigned in this node's view of the cluster.",
-        Complexity = "O(N) where N is the number of slots in the ranges.")]
+        Complexity = "O(N) where N is the number of slots in the ranges.", Traits = Traits.NeedsSlots)]
     public static void DelSlotsRange(ref CommandContext call, Session session, ClusterModule? cluster)
     {
         if (IsReady(ref call, cluster, out ClusterModule part) && TryRanges(ref call, call.Count, out var slots))
@@ -65,7 +65,7 @@ public static class ClusterCommands
     }
 
     [Command("CLUSTER|FLUSHSLOTS", arity: 2, Flags.Admin | Flags.Stale | Flags.NoAsyncLoading, Group.Cluster, since: "3.0.0",
-        Summary = "Removes all hash slots from this node. The node must be empty.", Complexity = "O(1)")]
+        Summary = "Removes all hash slots from this node. The node must be empty.", Complexity = "O(1)", Traits = Traits.NeedsSlots)]
     public static void FlushSlots(ref CommandContext call, Session session, ClusterModule? cluster)
     {
         if (IsReady(ref call, cluster, out ClusterModule part)) part.Operate(ref call, session, static op => op.FlushSlots());
@@ -151,7 +151,8 @@ public static class ClusterCommands
     }
 
     [Command("CLUSTER|COUNTKEYSINSLOT", arity: 3, Flags.Stale, Group.Cluster, since: "3.0.0", syntax: "slot:integer",
-        Summary = "Returns the number of keys that this node stores in a hash slot of the selected database.", Complexity = "O(1)")]
+        Summary = "Returns the number of keys that this node stores in a hash slot of the selected database.", Complexity = "O(1)",
+        Traits = Traits.NeedsSlots)]
     public static void CountKeysInSlot(ref CommandContext call, Session session, ServingModule serving, ClusterModule? cluster)
     {
         serving.Commit.Gate.ReadsEverything(session);
@@ -164,7 +165,7 @@ public static class ClusterCommands
     [Command("CLUSTER|GETKEYSINSLOT", arity: 4, Flags.Stale, Group.Cluster, since: "3.0.0", syntax: "slot:integer count:integer",
         Tips = "nondeterministic_output",
         Summary = "Returns the names of keys that this node stores in a hash slot of the selected database, up to a count.",
-        Complexity = "O(N) where N is the number of keys returned.")]
+        Complexity = "O(N) where N is the number of keys returned.", Traits = Traits.NeedsSlots)]
     public static void GetKeysInSlot(ref CommandContext call, Session session, ServingModule serving, ClusterModule? cluster)
     {
         serving.Commit.Gate.ReadsEverything(session);
@@ -353,7 +354,7 @@ public static class ClusterCommands
     [Command("CLUSTER|SETSLOT", arity: -4, Flags.Admin | Flags.Stale | Flags.NoAsyncLoading, Group.Cluster, since: "3.0.0",
         syntax: "slot:integer subcommand:(IMPORTING importing=node-id | MIGRATING migrating=node-id | NODE node=node-id | STABLE) "
             + "[TIMEOUT timeout:integer^8.0.0]",
-        Summary = "Sets the owner of a hash slot, or its state during a migration.", Complexity = "O(1)")]
+        Summary = "Sets the owner of a hash slot, or its state during a migration.", Complexity = "O(1)", Traits = Traits.NeedsSlots)]
     public static void SetSlot(ref CommandContext call, Session session, ClusterModule? cluster)
     {
         if (!IsReady(ref call, cluster, out ClusterModule part)) return;

@@ -23,6 +23,8 @@ internal static class ClusterHelp
         "    Mark hash slots as unassigned on this node.",
         "DELSLOTSRANGE <start slot> <end slot> [<start slot> <end slot> ...]",
         "    Mark ranges of hash slots as unassigned on this node. The end slots are included.",
+        "SINGLE-SHARD END",
+        "    Let the nodes of a single shard restart as an ordinary cluster.",
         "DURABILITY (ON|OFF|STATUS)",
         "    Switch the promise that this shard loses no acknowledged write, or return its state.",
         "FAILOVER [FORCE|TAKEOVER]",

@@ -102,6 +102,20 @@ public sealed class ClusterModule : IModule, IClusterNeighbours, IClusterChannel
     /// <summary>Whether nodes.conf has been read and the machine runs.</summary>
     public bool IsStarted { get; private set; }
 
+    /// <summary>Whether this node has slots, and may serve them now.</summary>
+    public bool IsServingPrimary => IsStarted && Machine is { IsHealthy: true, Myself.ServesSlots: true } && !_replication.IsReplica;
+
+    /// <summary>Whether this replica gets its primary's stream.</summary>
+    public bool IsInTouchWithPrimary => _replication.IsReplica && _replication.Replica.IsInTouch;
+
+    /// <summary>The replication offset of this node.</summary>
+    public ReplicationOffset Offset => _replication.Offset;
+
+    /// <summary>CLUSTER FAILOVER without a client; returns the error, or null.</summary>
+    public string? BeginFailover() => Shards is { Shard.IsNone: false } shard
+        ? shard.Failover(FailoverKind.Planned)
+        : Machine.Operate(_node.Now, static op => op.Failover(false, false));
+
     /// <summary>Sends clients where their keys are.</summary>
     public SlotRouter Router { get; }
 
@@ -238,7 +252,7 @@ public sealed class ClusterModule : IModule, IClusterNeighbours, IClusterChannel
     /// what was changed is on disk: what an operator was told holds after a crash. Only the states of slots that are being moved
     /// (SETSLOT MIGRATING, IMPORTING, STABLE) do not wait: tools set thousands of them, and can set them again.
     /// </summary>
-    internal void Operate(ref CommandContext call, Session session, Func<Operator, string?> command)
+    public void Operate(ref CommandContext call, Session session, Func<Operator, string?> command)
     {
         long before = Machine.SyncVersion;
         string? error = Machine.Operate(_node.Now, command);
@@ -350,6 +364,12 @@ public sealed class ClusterModule : IModule, IClusterNeighbours, IClusterChannel
             return;
         }
 
+        if (Machine.Operate(_node.Now, static op => op.CheckLayout()) is { } difference)
+        {
+            Stop($"{ConfigPath}: {difference}");
+            return;
+        }
+
         IsStarted = true;
         TickSoon();
         then();
@@ -365,6 +385,8 @@ public sealed class ClusterModule : IModule, IClusterNeighbours, IClusterChannel
         _effects.DataLoaded();
         Moves.Settle();
         if (_node.Databases.KeyCount == 0) return;
+        if (_node.Options.ClusterSingleShard && Machine.Slots.Owner(0) is null)
+            Machine.Operate(_node.Now, static op => op.AddSlots([(0, SlotIndex.Count - 1)]));
         var mine = new List<(int, int)>();
         var foreign = new List<int>();
         long foreignKeys = 0;

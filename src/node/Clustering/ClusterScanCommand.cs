@@ -28,7 +28,7 @@ public static class ClusterScanCommand
         syntax: "cursor [MATCH match-pattern:pattern] [COUNT count:integer] [TYPE type] [SLOT slot:integer]",
         Summary = "Iterates over the keys of all nodes of a cluster, returning a few per call.",
         Complexity = "O(1) per call, O(N) for a complete iteration over N keys.", Categories = Acl.Keyspace,
-        Tips = "nondeterministic_output request_policy:special response_policy:special")]
+        Tips = "nondeterministic_output request_policy:special response_policy:special", Traits = Traits.NeedsSlots)]
     [Key(1, KeyFlags.NotKey)]
     public static void ClusterScan(ref CommandContext call, Session session, NodeState node, ClusterModule? cluster)
     {

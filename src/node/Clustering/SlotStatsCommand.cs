@@ -34,7 +34,7 @@ public static class SlotStatsCommand
             "[order:(ASC | DESC)]})",
         Tips = "nondeterministic_output request_policy:all_shards",
         Summary = "Returns the key count and the resource usage of hash slots.",
-        Complexity = "O(N) where N is the number of slots, O(N*log(N)) with ORDERBY.")]
+        Complexity = "O(N) where N is the number of slots, O(N*log(N)) with ORDERBY.", Traits = Traits.NeedsSlots)]
     public static void SlotStats(ref CommandContext call, Session session, NodeState node, ClusterModule? cluster)
     {
         if (cluster is not { } part)

@@ -14,7 +14,7 @@ using Hexad.Web;
 namespace Hexad.Engine;
 
 /// <summary>Writes INFO.</summary>
-public sealed class InfoReport(Node node) : IInfoSections
+public sealed class InfoReport(Node node, Session? reader = null) : IInfoSections
 {
     private static readonly string[] All =
     [
@@ -34,6 +34,8 @@ public sealed class InfoReport(Node node) : IInfoSections
         "expired_stale_perc", "latest_fork_usec", "total_forks",
         "io_threaded_reads_processed", "io_threaded_writes_processed", "reply_buffer_shrinks", "reply_buffer_expands",
     ];
+
+    private bool ShowsCluster => reader?.SeesCluster ?? node.State.Options.ClusterEnabled;
 
     /// <summary>
     /// The text of the given sections; "default", "all" and "everything" name groups of them. Without names: the default ones.
@@ -97,7 +99,7 @@ public sealed class InfoReport(Node node) : IInfoSections
         text.Line("redis_git_sha1", facts.Build.GitSha1);
         text.Line("redis_git_dirty", facts.Build.IsModified ? 1 : 0);
         text.Line("redis_build_id", "0");
-        text.Line("redis_mode", options.ClusterEnabled ? "cluster" : "standalone");
+        text.Line("redis_mode", ShowsCluster ? "cluster" : "standalone");
         text.Line("server_mode", options.ClusterEnabled ? "cluster" : "standalone");
         text.Line("availability_zone", options.AvailabilityZone);
         text.Line("os", facts.System);
@@ -262,7 +264,8 @@ public sealed class InfoReport(Node node) : IInfoSections
     private void Cluster(InfoText text)
     {
         text.Section("Cluster");
-        text.Line("cluster_enabled", node.State.Options.ClusterEnabled);
+        text.Line("cluster_enabled", ShowsCluster);
+        if (node.SingleShard is not null) text.Line("cluster_single_shard", true);
     }
 
     private void Keyspace(InfoText text)

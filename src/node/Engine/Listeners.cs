@@ -155,11 +155,14 @@ internal sealed class Listeners(NodeState node) : IModule
             Add(LinkKind.Client, node.Options.Port, usesTls: false);
             Add(LinkKind.Client, node.Options.TlsPort, usesTls: true);
             Add(LinkKind.Web, node.Options.MetricsPort, usesTls: false);
+            bool isSecure = node.Options.TlsPort != 0 && (node.Options.TlsReplication || node.Options.Port == 0);
+            Add(LinkKind.Sentinel, node.Options.SentinelPort, isSecure);
+            Add(LinkKind.Client, node.Options.PrimaryPort, isSecure, leadsToPrimary: true);
             Add(LinkKind.BusInbound, node.Options.ClusterEnabled ? node.Options.BusPort : 0, node.Options.TlsCluster);
 
-            void Add(LinkKind kind, int port, bool usesTls)
+            void Add(LinkKind kind, int port, bool usesTls, bool leadsToPrimary = false)
             {
-                if (port != 0) places.Add(new Place(kind, new Endpoint(bare, port), isOptional, usesTls));
+                if (port != 0) places.Add(new Place(kind, new Endpoint(bare, port), isOptional, usesTls, leadsToPrimary));
             }
         }
 
@@ -174,12 +177,13 @@ internal sealed class Listeners(NodeState node) : IModule
             Kind = place.Kind,
             At = place.At,
             UsesTls = place.UsesTls,
+            LeadsToPrimary = place.LeadsToPrimary,
             Backlog = node.Options.TcpBacklog,
             Optional = place.IsOptional,
         });
     }
 
-    private readonly record struct Place(LinkKind Kind, Endpoint At, bool IsOptional, bool UsesTls)
+    private readonly record struct Place(LinkKind Kind, Endpoint At, bool IsOptional, bool UsesTls, bool LeadsToPrimary)
     {
         public bool IsAt(Listener listener) => listener.Kind == Kind && listener.At == At && listener.UsesTls == UsesTls;
     }

@@ -21,6 +21,7 @@ using Hexad.Replicating;
 using Hexad.Scripting;
 using Hexad.Serving;
 using Hexad.Serving.Seam;
+using Hexad.SingleShard;
 using Hexad.Storage;
 using Hexad.Web;
 using Hexad.Wire;
@@ -59,6 +60,7 @@ public sealed class Node : INode, IEngineCommands, IDisposable
             Cluster = new ClusterModule(State, Serving, PubSub, Storage, Replication);
             Durable = new DurableModule(State, Serving, Replication, Cluster);
             SlotMigrations = new SlotMigrations(State, Serving, Storage, Replication, Cluster, Migrations);
+            if (options.ClusterSingleShard) SingleShard = new SingleShardModule(State, Serving, Users, Permissions, Cluster);
             ConnectCluster(Cluster, SlotMigrations);
         }
 
@@ -67,6 +69,7 @@ public sealed class Node : INode, IEngineCommands, IDisposable
         Shutdown = new Shutdown(State, Serving, Storage, Replication, Cluster, Durable);
         Connect();
         IModule[] cluster = Cluster is null ? [] : [Cluster, Durable!, SlotMigrations!];
+        if (SingleShard is not null) cluster = [.. cluster, SingleShard];
         _modules =
         [
             Tls, Listeners, Web, Serving.Cron, Shutdown, .. cluster, Storage.Persistence, Storage.Aof, Replication, Serving.KeyWaits,
@@ -121,6 +124,9 @@ public sealed class Node : INode, IEngineCommands, IDisposable
 
     /// <summary>Atomic migrations of slots; null outside cluster mode.</summary>
     public SlotMigrations? SlotMigrations { get; }
+
+    /// <summary>What clients see of a cluster that stays one shard; null for others.</summary>
+    public SingleShardModule? SingleShard { get; }
 
     /// <summary>MIGRATE.</summary>
     public KeyMigrations Migrations { get; }
@@ -182,6 +188,8 @@ public sealed class Node : INode, IEngineCommands, IDisposable
     private void Opened(Link link)
     {
         if (link.Owner is { } owner) owner.Opened(link);
+        else if (link.Listener is { LeadsToPrimary: true }) SingleShard!.PrimaryPort.Accept(link);
+        else if (link.Kind == LinkKind.Sentinel) SingleShard!.Sentinel.Accept(link);
         else if (link.Kind == LinkKind.Client) Serving.Sessions.Accept(link);
         else if (link.Kind == LinkKind.BusInbound) Cluster!.Accepted(link);
         else if (link.Kind == LinkKind.Web) Web.Accept(link);
@@ -196,6 +204,7 @@ public sealed class Node : INode, IEngineCommands, IDisposable
         {
             State.Statistics.BytesIn += bytes.Length;
             State.Statistics.ReadsProcessed++;
+            if (!Serving.LongScripts.IsServing) SingleShard?.BeforeCalls();
         }
 
         if (Serving.LongScripts.IsActive && KeepsReceived(link, bytes)) return;
@@ -251,6 +260,7 @@ public sealed class Node : INode, IEngineCommands, IDisposable
     public void EndBatch(StepTime now)
     {
         if (Serving.LongScripts.AnyKept) Serving.LongScripts.TakeKept();
+        SingleShard?.EndBatch();
         Serving.KeyWaits.Serve();
         Serving.Sessions.RunQueued();
         Replication.EndBatch();
@@ -326,7 +336,11 @@ public sealed class Node : INode, IEngineCommands, IDisposable
         DisposeRest();
     }
 
-    void IEngineCommands.Run(CommandRow row, ref CommandContext call, Session session) => CommandTable.Invoke(row, ref call, session, this);
+    void IEngineCommands.Run(CommandRow row, ref CommandContext call, Session session)
+    {
+        if (SingleShard?.RefusalOf(row, session) is { } refusal) call.Reply.Error(refusal);
+        else CommandTable.Invoke(row, ref call, session, this);
+    }
 
     private void DisposeRest()
     {
@@ -354,13 +368,14 @@ public sealed class Node : INode, IEngineCommands, IDisposable
 
     private void ConnectCluster(ClusterModule cluster, SlotMigrations migrations)
     {
-        Serving.Router = cluster.Router;
         Serving.LongScripts.Ownership = cluster.Ownership;
         PubSub.Cluster = cluster;
         Replication.Shard = cluster;
         Storage.OpenMigrations = migrations;
         cluster.Moves = migrations;
         migrations.NodeReport = () => NodeReport.Of(State, Serving, cluster, migrations, Web, withSlowCalls: false);
+        if (SingleShard is not null) return;
+        Serving.Router = cluster.Router;
         State.Set(NodeConditions.Cluster, true);
     }
 

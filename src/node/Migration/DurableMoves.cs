@@ -27,6 +27,7 @@ internal sealed class DurableMoves(NodeState node, ClusterModule cluster, SlotMi
     /// </summary>
     public void Align(bool isImporting)
     {
+        if (!node.Options.IsSharded) return;
         if (cluster.Routing.Role != MemberRole.Leading || cluster.Shards!.Leading is not { } record) return;
         SlotSet owned = record.Slots.ToSet(), arrived = new(), departed = new();
         bool isOpen = isImporting;

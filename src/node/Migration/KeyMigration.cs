@@ -80,7 +80,7 @@ public sealed class KeyMigration(
             if (!entry.Found) continue;
             long ttl = entry.TryGetExpiry(out UnixMs expiry) ? Math.Max(1, expiry.Value - node.Databases.Now.Value) : 0;
             to.Command(request.Replaces ? 5 : 4);
-            to.Add(node.Options.ClusterEnabled ? "RESTORE-ASKING"u8 : "RESTORE"u8);
+            to.Add(node.Options.IsSharded ? "RESTORE-ASKING"u8 : "RESTORE"u8);
             to.Add(key);
             to.Add(ttl);
             to.Add(ValueCapture.Dump(node.Databases.Collections, entry, payload));

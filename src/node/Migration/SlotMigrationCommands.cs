@@ -29,7 +29,7 @@ public static class SlotMigrationCommands
         syntax: "subcommand:(IMPORT import:{start-slot:integer end-slot:integer}+ | CANCEL cancel:(ID task-id | ALL) | " +
             "STATUS status:([ID task-id] | [ALL]))",
         Summary = "Moves hash slots to this node in one step, and reports or cancels such migrations.",
-        Complexity = "O(N) where N is the number of slots in the ranges.")]
+        Complexity = "O(N) where N is the number of slots in the ranges.", Traits = Traits.NeedsSlots)]
     public static void Migration(ref CommandContext call, Session session, ClusterModule? cluster, SlotMigrations? slotMigrations)
     {
         if (!ClusterCommands.IsReady(ref call, cluster, out _)) return;
@@ -46,7 +46,7 @@ public static class SlotMigrationCommands
     [Command("CLUSTER|MIGRATESLOTS", arity: -4, Flags.Admin | Flags.Stale | Flags.NoAsyncLoading, Group.Cluster, since: "9.0.0",
         syntax: "migration-group:{slotsrange-token:SLOTSRANGE range:{start-slot:integer end-slot:integer}+ node-token:NODE node-id}+",
         Summary = "Moves hash slots of this node to other nodes in one step.",
-        Complexity = "O(N) where N is the number of slots in the ranges.")]
+        Complexity = "O(N) where N is the number of slots in the ranges.", Traits = Traits.NeedsSlots)]
     public static void MigrateSlots(ref CommandContext call, Session session, ClusterModule? cluster, SlotMigrations? slotMigrations)
     {
         if (!ClusterCommands.IsReady(ref call, cluster, out ClusterModule part)) return;
@@ -126,7 +126,7 @@ public static class SlotMigrationCommands
     [Command("CLUSTER|SYNCSLOTS", arity: -3, Flags.Admin | Flags.Stale | Flags.NoAsyncLoading, Group.Cluster,
         since: "8.4.0", Tips = "nondeterministic_output",
         Summary = "Contains what nodes say to each other during an atomic migration of hash slots.", Complexity = "O(1)",
-        Traits = Traits.ControlsMigration)]
+        Traits = Traits.ControlsMigration | Traits.NeedsSlots)]
     public static void SyncSlots(
         ref CommandContext call, Session session, StorageModule storage, ClusterModule? cluster, SlotMigrations? slotMigrations)
     {

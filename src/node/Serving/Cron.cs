@@ -102,7 +102,7 @@ public sealed class Cron(NodeState node, ServingModule serving) : IModule, ITick
         if (Expires) serving.ReplicaExpiry.Slice();
         if (Expires && node.Databases.HasExtendedStreams && !node.IsLoading) ForgetProducers();
         if (!Expires || !isPrimary || serving.Pause.Scope != PauseScope.None) return;
-        if (serving.Router is { HasYetToServe: true }) return;
+        if (serving.Router is { HasYetToServe: true } || (node.Conditions & (uint)NodeConditions.NotPrimary) != 0) return;
         int percent = 25 + 2 * (node.Options.ActiveExpireEffort - 1);
         long startUs = TicksUs();
         var budget = new SliceBudget(int.MaxValue - 1, this, 10_000L * percent / Hz);

@@ -19,7 +19,7 @@ public sealed class NodeState
         (Options, Host, Commands) = (options, host, commands);
         SeededRandom = new SeededRandom(seed);
         RunId = SeededRandom.Id();
-        var settings = new KeyspaceSettings(options.ClusterEnabled ? options.ClusterDatabases : options.Databases, options.ClusterEnabled);
+        var settings = new KeyspaceSettings(options.IsSharded ? options.ClusterDatabases : options.Databases, options.IsSharded);
         Databases = new Databases(settings, options, SeededRandom, events);
         StartupBytes = Databases.UsedBytes;
         Statistics = new Statistics(commands.Count);

@@ -36,6 +36,8 @@ public sealed class WebPages(
     private const string Policy = "Content-Security-Policy: default-src 'none'; script-src 'self'; style-src 'self'; connect-src 'self'; " +
         "img-src 'self'; base-uri 'none'; form-action 'none'; frame-ancestors 'none'\r\nReferrer-Policy: no-referrer\r\n";
 
+    private bool IsPrimary => cluster?.IsServingPrimary ?? !replication.IsReplica;
+
     /// <summary>The response to a request.</summary>
     public WebResponse Get(HttpRequest request, Link link)
     {
@@ -50,6 +52,9 @@ public sealed class WebPages(
             "/health/ready" => WhyNotReady() is { } reason
                 ? new WebResponse("503 Service Unavailable", reason + "\n")
                 : new WebResponse("200 OK", "ready\n"),
+            "/health/primary" => (WhyNotReady() ?? (IsPrimary ? null : "not the primary")) is { } why
+                ? new WebResponse("503 Service Unavailable", why + "\n")
+                : new WebResponse("200 OK", "primary\n"),
             "/metrics" => Refusal(request, link, Metrics)
                 ?? new WebResponse("200 OK", web.Metrics(), "text/plain; version=0.0.4; charset=utf-8"),
             "/" => Refusal(request, link, Dashboard) ?? Asset("dashboard.html", "text/html"),
@@ -57,7 +62,7 @@ public sealed class WebPages(
             "/dashboard.js" => Refusal(request, link, Dashboard) ?? Asset("dashboard.js", "text/javascript"),
             "/icon.svg" => Refusal(request, link, Dashboard) ?? Asset("icon.svg", "image/svg+xml"),
             "/status.json" => Refusal(request, link, Dashboard) ?? Status(),
-            _ => new WebResponse("404 Not Found", "There are /, /metrics, /health/live and /health/ready.\n"),
+            _ => new WebResponse("404 Not Found", "There are /, /metrics, /health/live, /health/ready and /health/primary.\n"),
         };
     }
 

@@ -184,12 +184,18 @@ public sealed class NetHost(NodeNet net, int port, Action<NodeOptions>? change) 
     /// <summary>What is in the file of the node's certificate.</summary>
     public TlsCertificate? TlsCertificate { get; set; }
 
-    private NetClient Connect(LinkKind kind, string from, bool tls = false, PeerNames? names = null)
+    /// <summary>A client of any port.</summary>
+    public NetClient ConnectTo(int at, string from, PeerNames? names = null) =>
+        Connect(_listeners.Find(l => l.At.Port == at)!, from, names);
+
+    private NetClient Connect(LinkKind kind, string from, bool tls = false, PeerNames? names = null) =>
+        Connect(_listeners.Find(l => l.Kind == kind && (kind != LinkKind.Client || l.UsesTls == tls))!, from, names);
+
+    private NetClient Connect(Listener listener, string from, PeerNames? names)
     {
-        Listener listener = _listeners.Find(l => l.Kind == kind && (kind != LinkKind.Client || l.UsesTls == tls))!;
-        var link = new Link(kind, Node.State.Segments)
+        var link = new Link(listener.Kind, Node.State.Segments)
         {
-            UsesTls = tls,
+            UsesTls = listener.UsesTls,
             PeerNames = names,
             Number = ++_numbers,
             Listener = listener,

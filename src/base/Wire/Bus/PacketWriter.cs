@@ -47,6 +47,9 @@ public readonly struct ExtensionData
     /// <summary>The claim of a durable shard's primary.</summary>
     public static ExtensionData DurableClaim(string claim) => new(ExtensionType.DurableClaim, Terminated(claim));
 
+    /// <summary>The layout of a single shard.</summary>
+    public static ExtensionData SingleShard(string text) => new(ExtensionType.SingleShard, Terminated(text));
+
     /// <summary>The machine that the sender runs on.</summary>
     public static ExtensionData Machine(string name) => new(ExtensionType.Machine, Terminated(name));
 

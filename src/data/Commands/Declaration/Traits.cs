@@ -51,4 +51,7 @@ public enum Traits : uint
 
     /// <summary>Marks the stages in the stream of a slot migration.</summary>
     ControlsMigration = 1 << 13,
+
+    /// <summary>Moves or removes hash slots, or looks at the keys of one: a single shard refuses it.</summary>
+    NeedsSlots = 1 << 14,
 }

@@ -156,7 +156,7 @@ internal static class KeyCommands
             return false;
         }
 
-        if (number < 0 || number >= call.Services.Databases.VisibleCount)
+        if (number < 0 || number >= call.Services.Databases.SelectableCount)
         {
             call.Reply.Error(ErrorReplies.DbIndexOutOfRange);
             return false;

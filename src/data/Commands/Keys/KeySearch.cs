@@ -103,7 +103,7 @@ internal static class KeySearch
         Categories = Acl.Keyspace | Acl.Dangerous)]
     internal static void SwapDb(ref CommandContext call)
     {
-        if (call.Services.Options.ClusterEnabled)
+        if (call.Services.Options.IsSharded)
         {
             call.Reply.Error(ErrorReplies.SwapInCluster);
             return;
@@ -113,7 +113,7 @@ internal static class KeySearch
             || !TryIndex(ref call, 2, ErrorReplies.InvalidSecondDb, out int second))
             return;
         Databases all = call.Services.Databases;
-        if (first < 0 || second < 0 || first >= all.VisibleCount || second >= all.VisibleCount)
+        if (first < 0 || second < 0 || first >= all.SelectableCount || second >= all.SelectableCount)
         {
             call.Reply.Error(ErrorReplies.DbIndexOutOfRange);
             return;

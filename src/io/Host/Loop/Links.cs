@@ -534,7 +534,7 @@ internal sealed class Links : IDisposable
     /// <summary>The peer sends no more. A client still gets the replies that are held back, and those that are being made.</summary>
     internal void EndInput(LinkState state, StepTime now)
     {
-        if (state.Link!.Kind is not (LinkKind.Client or LinkKind.Web) || !state.ExpectsOutput)
+        if (state.Link!.Kind is not (LinkKind.Client or LinkKind.Web or LinkKind.Sentinel) || !state.ExpectsOutput)
         {
             EndNow(state, now, LinkFault.ClosedByPeer);
             return;

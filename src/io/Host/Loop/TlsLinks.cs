@@ -125,7 +125,7 @@ internal sealed class TlsLinks(Links links, SocketLayer sockets, INode node, Seg
 
         if (state.Tls is null)
         {
-            PeerCheck check = state.Link!.Kind == LinkKind.Client ? _contexts!.ClientCheck : PeerCheck.Required;
+            PeerCheck check = state.Link!.Kind is LinkKind.Client or LinkKind.Sentinel ? _contexts!.ClientCheck : PeerCheck.Required;
             state.Tls = new TlsLink(TlsConnection.Accept(_contexts!.Server, check), _pool)
             {
                 WaitsSinceMs = state.DeadlineMs - HandshakeMs,
@@ -134,7 +134,7 @@ internal sealed class TlsLinks(Links links, SocketLayer sockets, INode node, Seg
 
         state.Tls.Connection.Feed(buffer.AsSpan(0, got));
         state.Tls.GivenToWorkerMs = now.Monotonic.Value;
-        _workers.Continue(state, state.Link!.Kind == LinkKind.Client);
+        _workers.Continue(state, state.Link!.Kind is LinkKind.Client or LinkKind.Sentinel);
     }
 
     /// <summary>Delivers the results of the workers.</summary>
@@ -295,7 +295,7 @@ internal sealed class TlsLinks(Links links, SocketLayer sockets, INode node, Seg
     {
         Link link = state.Link!;
         string what = link.Listener is null ? $"Error connecting to {link.Remote}"
-            : link.Kind == LinkKind.Client ? $"Error accepting a client connection from {link.Remote}"
+            : link.Kind is LinkKind.Client or LinkKind.Sentinel ? $"Error accepting a client connection from {link.Remote}"
             : $"Error accepting cluster node {link.Remote}";
         string text = $"{what}: TLS handshake failed: {reason}";
         if (_failures.Take(now.Monotonic, text) is { } warning) _host.Log(LogLevel.Warning, warning);

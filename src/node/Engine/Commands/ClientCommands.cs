@@ -183,7 +183,11 @@ internal static class ClientCommands
     internal static void Capabilities(ref CommandContext call, Session session)
     {
         for (int i = 2; i < call.Count; i++)
+        {
             if (Ascii.EqualsIgnoreCase(call[i], "redirect")) session.Flags |= SessionFlags.Redirects;
+            if (Ascii.EqualsIgnoreCase(call[i], "cluster")) session.Flags |= SessionFlags.SeesCluster;
+        }
+
         call.Reply.Ok();
     }
 
@@ -329,7 +333,7 @@ internal static class ClientCommands
         "    * ID <client-id> [<client-id> ...]", "      Connections with these IDs.",
         "    * All other options of CLIENT KILL.",
         "NO-EVICT (ON|OFF)", "    Exempt this connection from client eviction, or end the exemption.",
-        "CAPA <capability> [...]", "    Declare what the client supports: REDIRECT.",
+        "CAPA <capability> [...]", "    Declare what the client supports: REDIRECT, or CLUSTER to manage a single shard.",
         "DURABILITY (ON|OFF)", "    Set whether replies to this connection wait for the in-sync members of a durable shard.",
         "IMPORT-SOURCE (ON|OFF)", "    Set whether this connection copies data into a node in import mode.",
         "NO-TOUCH (ON|OFF)", "    Set whether commands from this connection leave the last access time of keys unchanged.",

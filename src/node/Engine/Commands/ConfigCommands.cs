@@ -35,7 +35,7 @@ internal static class ConfigCommands
         foreach ((string name, OptionRow row) in found)
         {
             call.Reply.Bulk(name);
-            string text = options.GetText(row);
+            string text = row.Id == OptionId.ClusterEnabled && !session.SeesCluster ? "no" : options.GetText(row);
             call.Reply.Bulk(options.HideSecretsFromConfigGet && row.Is(OptionTraits.Sensitive) && text.Length > 0 ? Redacted : text);
         }
     }

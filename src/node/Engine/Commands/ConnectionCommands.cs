@@ -81,7 +81,7 @@ internal static class ConnectionCommands
         // The append-only file has the hidden databases of a cluster node, too.
         bool isFromLog = (session.Flags & SessionFlags.Primary) != 0;
         Keyspace.Databases all = node.Databases;
-        bool exists = isFromLog ? all.Has(index) : index >= 0 && index < all.VisibleCount;
+        bool exists = isFromLog ? all.Has(index) : index >= 0 && index < all.SelectableCount;
         if (index is < int.MinValue or > int.MaxValue) call.Reply.Error(ErrorReplies.IntegerOutOfRange);
         else if (!exists && all is { Settings.ClusterMode: true, VisibleCount: 1 }) call.Reply.Error(ErrorReplies.SelectInCluster);
         else if (!exists) call.Reply.Error(ErrorReplies.DbIndexOutOfRange);
@@ -201,7 +201,7 @@ internal static class ConnectionCommands
         reply.Bulk("id"u8);
         reply.Integer(session.Id);
         reply.Bulk("mode"u8);
-        reply.Bulk(node.Options.ClusterEnabled ? "cluster"u8 : "standalone"u8);
+        reply.Bulk(session.SeesCluster ? "cluster"u8 : "standalone"u8);
         reply.Bulk("role"u8);
         reply.Bulk((node.Conditions & (uint)NodeConditions.Replica) != 0 ? "replica"u8 : "master"u8);
         reply.Bulk("modules"u8);

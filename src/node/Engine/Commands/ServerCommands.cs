@@ -24,7 +24,7 @@ internal static class ServerCommands
     {
         var sections = new List<string>();
         for (int i = 1; i < call.Count; i++) sections.Add(Encoding.UTF8.GetString(call[i]));
-        call.Reply.Verbatim(LosslessUtf8.GetBytes(new InfoReport(node).Text(sections)), "txt"u8);
+        call.Reply.Verbatim(LosslessUtf8.GetBytes(new InfoReport(node, session).Text(sections)), "txt"u8);
     }
 
     [Command("TIME", arity: 1, Flags.Loading | Flags.Stale | Flags.Fast, Group.Server, since: "2.6.0",

@@ -46,7 +46,7 @@ internal sealed class Gatekeeper(NodeState node, ServingModule serving, CommandN
     }
 
     // In a cluster, the slot decides.
-    private bool BelongsToPrimary(Session session, Flags does) => serving.Router is null && Holds(NodeConditions.Replica)
+    private bool BelongsToPrimary(Session session, Flags does) => !node.Options.ClusterEnabled && Holds(NodeConditions.Replica)
         && ((does & Flags.Write) != 0 || ((does & Flags.ReadOnly) != 0 && (session.Flags & SessionFlags.ReadOnly) == 0));
 
     /// <summary>

@@ -24,6 +24,9 @@ public enum RefusalCause
     /// <summary>The node is a read-only replica.</summary>
     Role,
 
+    /// <summary>The primary of a single shard may have been replaced, or the shard has not been created.</summary>
+    Lease,
+
     /// <summary>Writes are paused. The call waits instead of getting an error.</summary>
     Pause,
 }
@@ -37,6 +40,8 @@ public sealed class Refusals(NodeState node)
         "data set are disabled, because this instance is configured to report errors during writes if RDB snapshotting fails " +
         "(stop-writes-on-bgsave-error option). Please check the Redis logs for details about the RDB error.";
 
+    private const string NotPrimary = "This node is not the primary of its shard at the moment";
+
     // By cause: the condition of the node, and the commands that it concerns.
     private static readonly (NodeConditions Condition, Flags Concerns)[] Table =
     [
@@ -45,6 +50,7 @@ public sealed class Refusals(NodeState node)
         (NodeConditions.AofFailed, Flags.Write | Flags.HealthCheck),
         (NodeConditions.FewReplicas, Flags.Write),
         (NodeConditions.Replica, Flags.Write),
+        (NodeConditions.NotPrimary, Flags.Write | Flags.ReadOnly),
         (NodeConditions.Paused, Flags.Write | Flags.MayReplicate),
     ];
 
@@ -56,10 +62,10 @@ public sealed class Refusals(NodeState node)
 
     // As Redis: of several causes, clients and scripts are given different ones.
     private static ReadOnlySpan<RefusalCause> ForCalls =>
-        [RefusalCause.Memory, RefusalCause.Snapshot, RefusalCause.Log, RefusalCause.Replicas, RefusalCause.Role];
+        [RefusalCause.Memory, RefusalCause.Snapshot, RefusalCause.Log, RefusalCause.Replicas, RefusalCause.Role, RefusalCause.Lease];
 
     private static ReadOnlySpan<RefusalCause> ForScripts =>
-        [RefusalCause.Role, RefusalCause.Snapshot, RefusalCause.Log, RefusalCause.Replicas, RefusalCause.Memory];
+        [RefusalCause.Role, RefusalCause.Lease, RefusalCause.Snapshot, RefusalCause.Log, RefusalCause.Replicas, RefusalCause.Memory];
 
     /// <summary>The error for a client's call or transaction with these flags, or null.</summary>
     public string? OfCall(Flags does, bool isShortOfMemory) => First(ForCalls, does, isShortOfMemory);
@@ -76,20 +82,25 @@ public sealed class Refusals(NodeState node)
     private string? First(ReadOnlySpan<RefusalCause> order, Flags does, bool isShortOfMemory)
     {
         const NodeConditions Refusing =
-            NodeConditions.DiskFailed | NodeConditions.AofFailed | NodeConditions.FewReplicas | NodeConditions.Replica;
+            NodeConditions.DiskFailed | NodeConditions.AofFailed | NodeConditions.FewReplicas | NodeConditions.Replica
+            | NodeConditions.NotPrimary;
         if (!isShortOfMemory && (node.Conditions & (uint)Refusing) == 0) return null;
         foreach (RefusalCause cause in order)
-            if (Concerns(cause, does) && ErrorOf(cause, isShortOfMemory) is { } error) return error;
+            if (Concerns(cause, does) && ErrorOf(cause, does, isShortOfMemory) is { } error) return error;
         return null;
     }
 
-    private string? ErrorOf(RefusalCause cause, bool isShortOfMemory) => cause switch
+    private string? ErrorOf(RefusalCause cause, Flags does, bool isShortOfMemory) => cause switch
     {
         RefusalCause.Memory => isShortOfMemory ? Text(ErrorReplies.OutOfMemory) : null,
         RefusalCause.Snapshot => SnapshotFailed,
         RefusalCause.Log => $"MISCONF Errors writing to the AOF file: {LogError}",
         RefusalCause.Replicas => Text(ErrorReplies.NoReplicas),
         RefusalCause.Role => node.IsReadOnlyAsReplica ? Text(ErrorReplies.ReadOnlyReplica) : null,
+        // A replica answers reads, and a node that loads says so.
+        RefusalCause.Lease when (node.Conditions & (uint)(NodeConditions.Replica | NodeConditions.Loading)) != 0 => null,
+        RefusalCause.Lease when (does & Flags.Write) != 0 => "READONLY " + NotPrimary,
+        RefusalCause.Lease => node.Options.ClusterAllowReadsWhenDown ? null : "MASTERDOWN " + NotPrimary,
         _ => throw new ArgumentOutOfRangeException(nameof(cause)),
     };
 }

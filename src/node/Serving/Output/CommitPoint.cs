@@ -29,7 +29,7 @@ public sealed class CommitPoint(NodeState node, ServingModule serving)
     private long _duePosition = long.MaxValue, _dueOffset = long.MaxValue;
 
     /// <summary>The in-sync members of a durable shard.</summary>
-    public ReplyGate Gate { get; } = new(serving);
+    public ReplyGate Gate { get; } = new(node, serving);
 
     /// <summary>The append-only file.</summary>
     public ICommitSource Log { get; set; } = null!;

@@ -18,7 +18,7 @@ using Hexad.Wire.Resp;
 namespace Hexad.Serving;
 
 /// <summary>The second source of the commit point: the in-sync members of a durable shard.</summary>
-public sealed class ReplyGate(ServingModule serving) : IReplyGate
+public sealed class ReplyGate(NodeState node, ServingModule serving) : IReplyGate
 {
     /// <summary>An offset that is always committed.</summary>
     internal const long Nothing = long.MinValue;
@@ -86,7 +86,9 @@ public sealed class ReplyGate(ServingModule serving) : IReplyGate
     {
         if (!IsOnData(row)) return;
         bool writes = (row.Flags & Flags.Write) != 0;
-        long written = !key.IsNone && row.Keys.Length == 1 && row.LastKey == row.FirstKey && NamesKeys(row.Keys[0])
+        // The hash of a key has no slot in a single shard.
+        bool hasSlot = !key.IsNone && !node.Options.ClusterSingleShard;
+        long written = hasSlot && row.Keys.Length == 1 && row.LastKey == row.FirstKey && NamesKeys(row.Keys[0])
             ? Use(key.Slot, writes)
             : UseAll(row, call, writes);
         Need(client, Math.Max(written, _writtenAnywhere), writes ? _term!.StreamEnd.Value : Open);

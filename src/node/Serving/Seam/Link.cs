@@ -24,6 +24,9 @@ public enum LinkKind
 
     /// <summary>Accepted on the port for monitoring tools, with HTTP.</summary>
     Web,
+
+    /// <summary>Accepted on the sentinel port.</summary>
+    Sentinel,
 }
 
 /// <summary>One end of a connection: an IP address and a port, or the path of a Unix socket and port 0.</summary>
@@ -46,12 +49,14 @@ public readonly record struct Endpoint(string Address, int Port)
 public sealed class Link(LinkKind kind, SegmentPool pool)
 {
     /// <summary>Whether the client of an accepted link is on this machine.</summary>
-    public bool IsLocal => Listener!.IsUnix || Remote.Address.StartsWith("127.", StringComparison.Ordinal) || Remote.Address == "::1";
+    public bool IsLocal => !_isRelayedFromAfar
+        && (Listener!.IsUnix || Remote.Address.StartsWith("127.", StringComparison.Ordinal) || Remote.Address == "::1");
 
     /// <summary>What the output waits for.</summary>
     internal LinkCommit Commit;
 
     private ReadingStop _stops;
+    private bool _isRelayedFromAfar;
 
     /// <summary>The purpose of the connection.</summary>
     public LinkKind Kind { get; } = kind;
@@ -101,6 +106,15 @@ public sealed class Link(LinkKind kind, SegmentPool pool)
     /// <summary>The file descriptor of the socket, for CLIENT LIST; -1 if there is none.</summary>
     public int Descriptor { get; set; } = -1;
 
+    /// <summary>
+    /// The peer relays a client: the link has that one's address and names from now on, and is local only if both are.
+    /// </summary>
+    public void TakeOriginOf(Endpoint client, PeerNames? names)
+    {
+        _isRelayedFromAfar = !IsLocal;
+        (Remote, PeerNames) = (client, names);
+    }
+
     /// <summary>Stops reading for one reason, or ends that stop. The host reads while there is none.</summary>
     public void SetReading(IHost host, ReadingStop reason, bool reading)
     {
@@ -132,6 +146,9 @@ public sealed class Listener
     /// Address and port, or the path of a Unix socket and port 0. "*" means all IPv4 addresses, "::*" all IPv6 addresses.
     /// </summary>
     public required Endpoint At { get; init; }
+
+    /// <summary>Whether this is <c>primary-port</c>, whose clients may be relayed to another node.</summary>
+    public bool LeadsToPrimary { get; init; }
 
     /// <summary>Whether <see cref="At"/> is the path of a Unix socket.</summary>
     public bool IsUnix { get; init; }

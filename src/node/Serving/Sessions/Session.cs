@@ -85,6 +85,9 @@ public enum SessionFlags : uint
 
     /// <summary>CLIENT DURABILITY OFF: its replies do not wait for the in-sync members of a durable shard.</summary>
     SkipsCommit = 1 << 30,
+
+    /// <summary>CLIENT CAPA CLUSTER: a tool, to which a single shard shows that it is a cluster.</summary>
+    SeesCluster = 1 << 29,
 }
 
 /// <summary>What a blocked session waits for.</summary>
@@ -139,6 +142,9 @@ public sealed class Session : ILinkOwner
 
     /// <summary>Whether it belongs to a client, not to a primary, a replica or the node itself.</summary>
     public bool IsClient => (Flags & (SessionFlags.Primary | SessionFlags.Replica | SessionFlags.Internal)) == 0;
+
+    /// <summary>Whether the node is a cluster node for this client.</summary>
+    public bool SeesCluster => _node.Options.IsSharded || (_node.Options.ClusterEnabled && (Flags & SessionFlags.SeesCluster) != 0);
 
     /// <summary>Whether it may do what is off by default: never, always, or only from this machine.</summary>
     public bool MayDo(ProtectedAction action) =>

@@ -83,12 +83,18 @@ public sealed class SessionTable(NodeState node, ServingModule serving)
     /// <summary>Output longer than this is looked at after each command.</summary>
     private long WatchedOutputBytes { get; set; } = long.MaxValue;
 
+    /// <summary>Connections without a session that count for <c>maxclients</c>: those of the sentinel port and of relays.</summary>
+    public int OtherLinks { get; set; }
+
+    /// <summary>Whether <c>maxclients</c> allows so many more connections for the client of a link.</summary>
+    public bool HasRoomFor(Link link, int count) =>
+        _byId.Count + OtherLinks + count <= node.Options.MaxClients - (link.IsLocal ? 0 : node.Options.MaxClientsReserved);
+
     /// <summary>A client has connected.</summary>
     public void Accept(Link link)
     {
         node.Statistics.ConnectionsReceived++;
-        long reserved = link.IsLocal ? 0 : node.Options.MaxClientsReserved;
-        if (_byId.Count >= node.Options.MaxClients - reserved)
+        if (!HasRoomFor(link, 1))
         {
             node.Statistics.ConnectionsRejected++;
             link.Output.Write("-ERR max number of clients reached\r\n"u8);

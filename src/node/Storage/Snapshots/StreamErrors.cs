@@ -66,7 +66,7 @@ public sealed class StreamErrors(NodeState node, ServingModule serving, Scripts 
     /// <summary>A command needs a database that this node lacks. Returns why the stream cannot continue, or null.</summary>
     public string? LacksDatabase(int index, in Arguments call)
     {
-        string option = node.Options.ClusterEnabled ? "cluster-databases" : "databases";
+        string option = node.Options.IsSharded ? "cluster-databases" : "databases";
         return Failed($"ERR DB index is out of range: the master uses database {index}, and {option} is {node.Databases.VisibleCount} here",
             call, isHarmless: false);
     }

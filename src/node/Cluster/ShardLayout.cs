@@ -1,0 +1,130 @@
+using System.Globalization;
+using Hexad.Core;
+using Hexad.Wire.Bus;
+
+namespace Hexad.Cluster;
+
+/// <summary>What all nodes of a cluster that is declared to stay one shard have in common. nodes.conf has it, and every PING.</summary>
+/// <param name="Databases">The number of databases.</param>
+/// <param name="Id">Drawn by the node that takes the slots, so that two such clusters cannot be joined; none before that.</param>
+/// <param name="HasEnded">Whether an operator has allowed its nodes to restart as an ordinary cluster.</param>
+public sealed record ShardLayout(int Databases, HexId Id, bool HasEnded)
+{
+    /// <summary>Reads what <see cref="ToString"/> writes; null if it is damaged.</summary>
+    public static ShardLayout? Parse(string text)
+    {
+        HexId id = default;
+        return text.Split(',') is [string databases, string name, ("0" or "1") and string ended]
+            && int.TryParse(databases, NumberStyles.None, CultureInfo.InvariantCulture, out int count)
+            && (name == "-" || HexId.TryParse(name, out id))
+            ? new ShardLayout(count, id, ended == "1")
+            : null;
+    }
+
+    /// <inheritdoc/>
+    public override string ToString() => $"{Databases},{(Id.IsNone ? "-" : Id.ToString())},{(HasEnded ? 1 : 0)}";
+}
+
+/// <summary>What a node of a single shard offers besides its client port. Only members get this, and it is not stored.</summary>
+/// <param name="SentinelPort">The port at which clients reach it as a sentinel, or 0.</param>
+/// <param name="PrimaryPort">Its <c>primary-port</c>, or 0.</param>
+/// <param name="RelayToken">The secret with which it proves to the primary that it relays a client.</param>
+/// <param name="Successor">The replica that this primary asks to take over, or none.</param>
+public sealed record ShardServices(int SentinelPort, int PrimaryPort, string RelayToken, HexId Successor)
+{
+    /// <summary>Reads what <see cref="ToString"/> writes; null if it is damaged.</summary>
+    public static ShardServices? Parse(string text)
+    {
+        HexId successor = default;
+        return text.Split(',') is [string sentinel, string primary, { Length: >= 32 } token, string name, ..]
+            && ushort.TryParse(sentinel, NumberStyles.None, CultureInfo.InvariantCulture, out ushort sentinelPort)
+            && ushort.TryParse(primary, NumberStyles.None, CultureInfo.InvariantCulture, out ushort primaryPort)
+            && (name == "-" || HexId.TryParse(name, out successor))
+            ? new ShardServices(sentinelPort, primaryPort, token, successor)
+            : null;
+    }
+
+    /// <inheritdoc/>
+    public override string ToString() => $"{SentinelPort},{PrimaryPort},{RelayToken},{(Successor.IsNone ? "-" : Successor.ToString())}";
+}
+
+/// <summary>Keeps a single shard single: refuses nodes that differ, a second shard, and options that contradict nodes.conf.</summary>
+internal sealed class SingleShardRules(ClusterState state)
+{
+    /// <summary>Null in an ordinary cluster.</summary>
+    public ShardLayout? Layout { get; private set; }
+
+    /// <summary>The variable of nodes.conf.</summary>
+    public string Describe() => Layout is null ? "" : $" singleShard {Layout}";
+
+    public bool TryLoad(string text) => (Layout = ShardLayout.Parse(text)) is not null;
+
+    /// <summary>Takes the options, after nodes.conf has been read. Returns why the node must not start with them, or null.</summary>
+    public string? Start()
+    {
+        ShardLayout? wanted = state.Options.ClusterSingleShard ? new ShardLayout(state.Options.Databases, default, false) : null;
+        if (wanted?.Databases == Layout?.Databases) return null;
+        bool isNew = state.Nodes.All.Count == 1 && state.Myself.Slots.Count == 0;
+        if (!isNew && Layout is null) return "This node belongs to an ordinary cluster, and cannot start with cluster-single-shard yes.";
+        if (!isNew && wanted is not null)
+            return $"This node belongs to a single shard with {Layout!.Databases} databases, and cannot start with {wanted.Databases}.";
+        if (!isNew && !Layout!.HasEnded)
+        {
+            return "This node belongs to a single shard, and needs cluster-single-shard yes. To make it an ordinary cluster, run "
+                + "CLUSTER SINGLE-SHARD END on its primary first.";
+        }
+
+        Change(wanted);
+        return null;
+    }
+
+    /// <summary>Why the sender of a handshake may not join, or null.</summary>
+    public string? WhyForeign(in BusPacket packet)
+    {
+        ShardLayout? other = null;
+        foreach (Extension extension in packet.Extensions)
+            if (extension.Type == ExtensionType.SingleShard) other = ShardLayout.Parse(extension.Text.Split(' ')[0]);
+        if (Layout is null) return other is { HasEnded: false } ? "it has cluster-single-shard yes, and this cluster has not" : null;
+        if (other is null) return Layout.HasEnded ? null : "this cluster is a single shard, and it lacks cluster-single-shard yes";
+        if (other.Databases != Layout.Databases) return $"it has {other.Databases} databases, and this shard has {Layout.Databases}";
+        return other.Id.IsNone || Layout.Id.IsNone || other.Id == Layout.Id ? null : "it belongs to another single shard";
+    }
+
+    /// <summary>Why this node may not take so many slots, or null.</summary>
+    public string? WhyNotAdded(int count) => Layout is null || count == SlotIndex.Count
+        ? null
+        : "A single shard has all hash slots: use CLUSTER ADDSLOTSRANGE 0 16383 on its primary, and add other nodes as replicas";
+
+    /// <summary>This node has taken the slots.</summary>
+    public void Founded()
+    {
+        if (Layout is { Id.IsNone: true }) Change(Layout with { Id = state.SeededRandom.Id() });
+    }
+
+    public void End() => Change(Layout! with { HasEnded = true });
+
+    /// <summary>CLUSTER RESET.</summary>
+    public void Reset() => Change(Layout is null ? null : new ShardLayout(Layout.Databases, default, false));
+
+    /// <summary>The extension for a packet to a node; null in an ordinary cluster.</summary>
+    public ExtensionData? ExtensionFor(ClusterNode? to) => Layout is null
+        ? null
+        : ExtensionData.SingleShard(to is { InHandshake: false } && state.Myself.Services is { } mine ? $"{Layout} {mine}" : $"{Layout}");
+
+    /// <summary>A member has sent its extension.</summary>
+    public void Heard(ClusterNode sender, string text)
+    {
+        string[] parts = text.Split(' ');
+        if (Layout is null || ShardLayout.Parse(parts[0]) is not { } other) return;
+        if (parts.Length > 1) sender.Services = ShardServices.Parse(parts[1]);
+        if (Layout.Id.IsNone) Change(Layout with { Id = other.Id });
+        if (other.HasEnded && other.Id == Layout.Id) End();
+    }
+
+    private void Change(ShardLayout? layout)
+    {
+        if (layout == Layout) return;
+        Layout = layout;
+        state.Save(sync: true);
+    }
+}

@@ -1,0 +1,216 @@
+// One connection of primary-port.
+//
+//   first bytes ─┬─ a preamble ─▶ a member's token, and this node is the primary? ─▶ a session with the client's address and names
+//                └─ a request ─┬─ this node is the primary ─▶ a session
+//                              ├─ another node is ─▶ connect ─▶ preamble ─▶ accepted ─▶ bytes pass in both directions
+//                              └─ none is ─▶ wait, and try again
+//
+// No byte of the client is passed on before a primary has accepted it, so an attempt that fails is repeated without the client noticing.
+// Once bytes have passed, the end of either connection or a change of the primary ends the other.
+using System;
+using System.Text;
+using Hexad.Cluster;
+using Hexad.Core;
+using Hexad.Options;
+using Hexad.Serving;
+using Hexad.Serving.Seam;
+using Hexad.Wire;
+
+namespace Hexad.SingleShard;
+
+/// <summary>Owns the link of a client, and the one to the primary.</summary>
+internal sealed class Passage(NodeState node, ServingModule serving, PrimaryPort port, Link client, long id) : ILinkOwner
+{
+    // Above this, the other side is not read.
+    private const int MaxBufferedBytes = 256 * 1024;
+
+    // A relay sends its preamble at once. A client that is silent for longer goes on without.
+    private const int FirstBytesMs = 1000;
+
+    private const int AttemptMs = 2000;
+    private const int MinPatienceMs = 10_000;
+    private readonly InputBuffer _kept = new();
+    private readonly MonotonicMs _acceptedAt = node.Now.Monotonic;
+    private Stage _stage;
+    private Link? _upstream;
+    private ClusterNode? _primary;
+    private MonotonicMs _attemptEnds;
+
+    private enum Stage
+    {
+        Unknown,
+        Waiting,
+        Connecting,
+        Relaying,
+        Ended,
+    }
+
+    public long Id => id;
+
+    // An election after a silent failure takes the node timeout and a little.
+    private long PatienceMs => Math.Max(MinPatienceMs, 2 * node.Options.ClusterNodeTimeoutMs);
+
+    public void Opened(Link link)
+    {
+        if (link != _upstream) return;
+        Send(link, new Preamble(port.Token, client.Remote, client.PeerNames).ToBytes());
+    }
+
+    public void Received(Link link, ReadOnlySpan<byte> bytes)
+    {
+        if (_stage == Stage.Ended || (link != client && link != _upstream) || bytes.IsEmpty) return;
+        if (_stage == Stage.Relaying) Pass(link, bytes);
+        else if (link == _upstream) Answered(bytes);
+        else
+        {
+            _kept.Append(bytes);
+            if (_kept.Length >= MaxBufferedBytes) client.SetReading(node.Host, ReadingStop.Owner, false);
+            if (_stage == Stage.Unknown) Continue();
+        }
+    }
+
+    public void Drained(Link link)
+    {
+        if (_stage == Stage.Relaying) Other(link).SetReading(node.Host, ReadingStop.Owner, true);
+    }
+
+    public void Closed(Link link, LinkFault fault)
+    {
+        if (_stage == Stage.Ended || (link != client && link != _upstream)) return;
+        if (link == _upstream && _stage == Stage.Connecting)
+        {
+            (_stage, _upstream) = (Stage.Waiting, null);
+            return;
+        }
+
+        bool wasRelaying = _stage == Stage.Relaying;
+        End();
+        if (link != client) node.Host.Close(client, CloseMode.AfterFlush);
+        else if (_upstream is not null) node.Host.Close(_upstream, wasRelaying ? CloseMode.AfterFlush : CloseMode.Now);
+    }
+
+    /// <summary>Does the next step, if it is possible now.</summary>
+    public void Continue()
+    {
+        bool hasPreamble = _kept.Waiting is [Preamble.FirstByte, ..];
+        long ageMs = node.Now.Monotonic - _acceptedAt;
+        if (_stage == Stage.Unknown && !hasPreamble && (_kept.Length > 0 || ageMs >= FirstBytesMs)) _stage = Stage.Waiting;
+        if (_stage == Stage.Connecting && node.Now.Monotonic >= _attemptEnds) GiveUpAttempt();
+        if (ageMs >= PatienceMs) Refuse("MASTERDOWN The shard has no primary that this node can reach");
+        else if (_stage == Stage.Unknown && hasPreamble) ReadPreamble();
+        else if (_stage == Stage.Waiting && port.IsServing) BecomeSession();
+        else if (_stage == Stage.Waiting && port.Target is { } primary) Connect(primary);
+    }
+
+    public void PrimaryChanged()
+    {
+        if (_stage == Stage.Connecting && port.Target != _primary) GiveUpAttempt();
+        if (_stage == Stage.Waiting) Continue();
+        if (_stage != Stage.Relaying || port.Target == _primary) return;
+        End();
+        node.Host.Close(_upstream!, CloseMode.Now);
+        node.Host.Close(client, CloseMode.AfterFlush);
+    }
+
+    public void Refuse(string error)
+    {
+        if (_stage == Stage.Connecting) GiveUpAttempt();
+        End();
+        Send(client, Encoding.ASCII.GetBytes($"-{error}\r\n"));
+        node.Host.Close(client, CloseMode.AfterFlush);
+    }
+
+    private Link Other(Link link) => link == client ? _upstream! : client;
+
+    private void End()
+    {
+        _stage = Stage.Ended;
+        _kept.Release();
+        port.Forget(this);
+    }
+
+    private void ReadPreamble()
+    {
+        int end = _kept.Waiting.IndexOf((byte)'\n');
+        if (end < 0 && _kept.Length < Preamble.MaxBytes) return;
+        Preamble? preamble = end < 0 ? null : Preamble.Parse(_kept.Waiting[1..end]);
+        if (preamble is null || !port.IsOfMember(preamble.Token)) Refuse("NOPERM Only a node of this shard may relay a client");
+        else if (!port.IsServing) Refuse("TRYAGAIN This node is not the primary");
+        else
+        {
+            _kept.Consume(end + 1);
+            client.TakeOriginOf(preamble.Client, preamble.Names);
+            Send(client, [Preamble.Accepted]);
+            if (client.UsesTls && preamble.Names is null && node.Options.TlsAuthClients == TlsClientAuth.Yes)
+                Refuse("NOAUTH The primary of this shard requires a client certificate");
+            else BecomeSession();
+        }
+    }
+
+    private void BecomeSession()
+    {
+        byte[] bytes = _kept.Waiting.ToArray();
+        End();
+        client.SetReading(node.Host, ReadingStop.Owner, true);
+        serving.Sessions.Accept(client);
+        if (bytes.Length > 0) client.Owner!.Received(client, bytes);
+    }
+
+    private void Connect(ClusterNode primary)
+    {
+        if (primary.Services!.PrimaryPort == 0)
+        {
+            Refuse("ERR The primary of this shard has no primary-port");
+            return;
+        }
+
+        (_stage, _primary, _attemptEnds) = (Stage.Connecting, primary, node.Now.Monotonic + AttemptMs);
+        _upstream = new Link(LinkKind.AsClient, node.Segments)
+        {
+            Remote = new Endpoint(primary.Address, primary.Services.PrimaryPort),
+            Local = node.Source,
+            UsesTls = client.UsesTls,
+            KeepAliveSeconds = node.Options.TcpKeepaliveSeconds,
+            Owner = this,
+        };
+        node.Host.Connect(_upstream);
+    }
+
+    private void GiveUpAttempt()
+    {
+        node.Host.Close(_upstream!, CloseMode.Now);
+        (_stage, _upstream) = (Stage.Waiting, null);
+    }
+
+    private void Answered(ReadOnlySpan<byte> bytes)
+    {
+        if (bytes[0] != Preamble.Accepted)
+        {
+            GiveUpAttempt();
+            return;
+        }
+
+        _stage = Stage.Relaying;
+        port.EndWait(this);
+        client.SetReading(node.Host, ReadingStop.Owner, true);
+        Pass(_upstream!, bytes[1..]);
+        Pass(client, _kept.Waiting);
+        _kept.Release();
+    }
+
+    private void Pass(Link from, ReadOnlySpan<byte> bytes)
+    {
+        if (bytes.IsEmpty) return;
+        Link to = Other(from);
+        Send(to, bytes);
+        if (to.Output.Length < MaxBufferedBytes) return;
+        to.WantsDrained = true;
+        from.SetReading(node.Host, ReadingStop.Owner, false);
+    }
+
+    private void Send(Link link, ReadOnlySpan<byte> bytes)
+    {
+        link.Output.Write(bytes);
+        serving.Commit.SendIndependent(link);
+    }
+}

@@ -1,0 +1,83 @@
+using System.Collections.Generic;
+using System.Linq;
+using System.Security.Cryptography;
+using System.Text;
+using Hexad.Cluster;
+using Hexad.Clustering;
+using Hexad.Core;
+using Hexad.Serving;
+using Hexad.Serving.Seam;
+
+namespace Hexad.SingleShard;
+
+/// <summary>The connections of <c>primary-port</c> that have not become sessions of this node.</summary>
+public sealed class PrimaryPort(NodeState node, ServingModule serving, ClusterModule cluster, SingleShardModule shard)
+{
+    private const int LookEveryMs = 20;
+    private readonly SortedDictionary<long, Passage> _passages = [];
+    private readonly SortedSet<long> _waiting = [];
+    private (ClusterNode? Primary, bool IsServing) _seen;
+    private MonotonicMs _nextLook;
+    private long _lastId;
+
+    /// <summary>When a connection that waits has to be looked at.</summary>
+    public MonotonicMs NextWake => _waiting.Count == 0 ? new MonotonicMs(long.MaxValue) : _nextLook;
+
+    /// <summary>Whether this node takes the connections itself.</summary>
+    internal bool IsServing => shard.IsServing;
+
+    /// <summary>The other node that is the primary, while it is not thought to have failed.</summary>
+    internal ClusterNode? Target =>
+        cluster.IsStarted && cluster.Machine.Slots.Owner(0) is { IsMyself: false, IsFailed: false, Services: not null } primary
+            ? primary
+            : null;
+
+    internal string Token => cluster.Machine.Myself.Services!.RelayToken;
+
+    /// <summary>A client or a relay has connected.</summary>
+    public void Accept(Link link)
+    {
+        // A relayed client needs two connections.
+        bool hasRoom = serving.Sessions.HasRoomFor(link, IsServing ? 1 : 2);
+        var passage = new Passage(node, serving, this, link, ++_lastId);
+        link.Owner = passage;
+        link.KeepAliveSeconds = node.Options.TcpKeepaliveSeconds;
+        _passages.Add(passage.Id, passage);
+        serving.Sessions.OtherLinks += 2;
+        Wait(passage);
+        if (!hasRoom) passage.Refuse("ERR max number of clients reached");
+    }
+
+    internal void Tick()
+    {
+        if (_waiting.Count == 0 || node.Now.Monotonic < _nextLook) return;
+        _nextLook = node.Now.Monotonic + LookEveryMs;
+        foreach (long id in _waiting.ToList()) _passages.GetValueOrDefault(id)?.Continue();
+    }
+
+    /// <summary>If the primary has changed, ends the relayed connections and lets the waiting ones go on.</summary>
+    internal void Look()
+    {
+        if (_seen == (Target, IsServing)) return;
+        _seen = (Target, IsServing);
+        foreach (Passage passage in _passages.Values.ToList()) passage.PrimaryChanged();
+    }
+
+    /// <summary>Whether a member has announced this token. The time that it takes does not depend on the token.</summary>
+    internal bool IsOfMember(string token) => cluster.IsStarted && cluster.Machine.Nodes.All.Any(member => member.Services is { } services
+        && CryptographicOperations.FixedTimeEquals(Encoding.Latin1.GetBytes(services.RelayToken), Encoding.Latin1.GetBytes(token)));
+
+    internal void Wait(Passage passage)
+    {
+        if (_waiting.Count == 0) _nextLook = node.Now.Monotonic + LookEveryMs;
+        _waiting.Add(passage.Id);
+    }
+
+    internal void EndWait(Passage passage) => _waiting.Remove(passage.Id);
+
+    internal void Forget(Passage passage)
+    {
+        EndWait(passage);
+        if (_passages.Remove(passage.Id)) serving.Sessions.OtherLinks -= 2;
+    }
+}

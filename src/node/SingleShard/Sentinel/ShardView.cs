@@ -1,0 +1,98 @@
+using System;
+using System.Collections.Generic;
+using System.Linq;
+using Hexad.Cluster;
+using Hexad.Clustering;
+using Hexad.Options;
+using Hexad.Serving;
+using Hexad.Serving.Seam;
+
+namespace Hexad.SingleShard;
+
+/// <summary>The shard in the terms of Sentinel: one master, its replicas, and the other nodes as sentinels.</summary>
+internal sealed class ShardView(NodeState node, ClusterModule cluster)
+{
+    private const int DefaultPriority = 100, FailoverTimeoutMs = 180_000;
+
+    /// <summary>The name by which clients ask for the primary.</summary>
+    public string Name => node.Options.SentinelMasterName;
+
+    public ClusterNode Myself => cluster.Machine.Myself;
+
+    /// <summary>The primary as far as this node knows; null before the shard has been created.</summary>
+    public ClusterNode? Primary => cluster.IsStarted ? cluster.Machine.Slots.Owner(0) : null;
+
+    /// <summary>All known nodes. A primary that has been replaced counts as a replica before it knows that itself.</summary>
+    public IEnumerable<ClusterNode> Members => cluster.Machine.Nodes.All.Where(static member => !member.InHandshake);
+
+    public IEnumerable<ClusterNode> Replicas => Members.Where(member => member != Primary && (member.IsReplica || IsDown(member)));
+
+    public IEnumerable<ClusterNode> Sentinels => Members.Where(static member => member is { IsMyself: false, Services.SentinelPort: > 0 });
+
+    /// <summary>How many nodes have to agree that the primary has failed.</summary>
+    public int Quorum => (Voters.Count() / 2) + 1;
+
+    /// <summary>How many of those who vote are in touch with this node, itself included.</summary>
+    public int Usable => Voters.Count(static voter => !voter.IsMissing);
+
+    // Before the list of voters is agreed on, all members stand for it.
+    private IEnumerable<ClusterNode> Voters =>
+        cluster.Machine.Voters.Members is { Length: > 0 } ids ? Members.Where(member => ids.Contains(member.Id)) : Members;
+
+    /// <summary>Whether clients should not use a node. A primary that has lost its majority says so of itself.</summary>
+    public bool IsDown(ClusterNode member) =>
+        member.IsMyself ? member == Primary && !cluster.IsServingPrimary : member.IsSuspected || member.IsFailed;
+
+    /// <summary>Where the client of a link reaches a node.</summary>
+    public Endpoint AddressOf(ClusterNode member, Link link)
+    {
+        var view = new ClientView(link.UsesTls, link.Remote.Address.Contains(':', StringComparison.Ordinal));
+        bool usesName = node.Options.ClusterEndpointType == EndpointType.HostName && member.Hostname.Length > 0;
+        string host = usesName ? member.Hostname : view.AddressOf(member);
+        return new Endpoint(host.Length == 0 && member.IsMyself ? link.Local.Address : host, view.PortOf(member));
+    }
+
+    public List<(string Field, object Value)> DescribePrimary(ClusterNode primary, Link link) =>
+    [
+        .. Describe(Name, primary, AddressOf(primary, link), "master"), .. Role(primary, "master"),
+        ("config-epoch", primary.ConfigEpoch), ("num-slaves", Replicas.Count()), ("num-other-sentinels", Sentinels.Count()),
+        ("quorum", Quorum), ("failover-timeout", FailoverTimeoutMs), ("parallel-syncs", 1),
+    ];
+
+    public List<(string Field, object Value)> DescribeReplica(ClusterNode replica, Link link)
+    {
+        Endpoint at = AddressOf(replica, link), primary = AddressOf(Primary!, link);
+        bool isLinked = replica.IsMyself ? cluster.IsInTouchWithPrimary : replica.IsInTouch;
+        return
+        [
+            .. Describe(at.ToString(), replica, at, "slave"), .. Role(replica, "slave"), ("master-link-down-time", 0),
+            ("master-link-status", isLinked ? "ok" : "err"), ("master-host", primary.Address), ("master-port", primary.Port),
+            ("slave-priority", replica.MayBeElected ? DefaultPriority : 0),
+            ("slave-repl-offset", replica.IsMyself ? cluster.Offset.Value : replica.Offset.Value), ("replica-announced", 1),
+        ];
+    }
+
+    public List<(string Field, object Value)> DescribeSentinel(ClusterNode member, Link link) =>
+    [
+        .. Describe(member.Id.ToString(), member, AddressOf(member, link) with { Port = member.Services!.SentinelPort }, "sentinel"),
+        ("last-hello-message", SilentMs(member)), ("voted-leader", "?"), ("voted-leader-epoch", 0),
+    ];
+
+    private long SilentMs(ClusterNode member) => member.IsMyself ? 0 : node.Now.Monotonic - member.HeardAt;
+
+    private List<(string Field, object Value)> Role(ClusterNode member, string role) =>
+        [("info-refresh", SilentMs(member)), ("role-reported", role), ("role-reported-time", SilentMs(member))];
+
+    private List<(string Field, object Value)> Describe(string name, ClusterNode member, Endpoint at, string role)
+    {
+        string down = !IsDown(member) ? "" : role == "master" && member.IsFailed ? "s_down,o_down," : "s_down,";
+        string flags = down + role + (member.IsMyself || member.Link is { Up: true } ? "" : ",disconnected");
+        long waitingMs = member.PingSent.Value == 0 ? 0 : node.Now.Monotonic - member.PingSent;
+        return
+        [
+            ("name", name), ("ip", at.Address), ("port", at.Port), ("runid", member.Id), ("flags", flags), ("link-pending-commands", 0),
+            ("link-refcount", 1), ("last-ping-sent", waitingMs), ("last-ok-ping-reply", SilentMs(member)),
+            ("last-ping-reply", SilentMs(member)), ("down-after-milliseconds", node.Options.ClusterNodeTimeoutMs),
+        ];
+    }
+}

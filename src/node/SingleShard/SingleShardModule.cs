@@ -1,0 +1,136 @@
+// A cluster that stays one shard, and looks like a standalone server with replicas to its clients.
+//
+//   client port     no routing: the primary serves every key, and a node that may not be the primary refuses writes with READONLY
+//   sentinel-port   names the primary (Sentinel/)
+//   primary-port    leads to the primary (Relay/)
+//
+// The cluster elects as always. The keyspace has no slots, and a primary that serves has no condition set, so a call costs what it costs
+// on a standalone node.
+using System;
+using Hexad.Access;
+using Hexad.Cluster;
+using Hexad.Clustering;
+using Hexad.Commands;
+using Hexad.Core;
+using Hexad.Serving;
+using Hexad.Serving.Seam;
+using Hexad.Wire.Resp;
+
+namespace Hexad.SingleShard;
+
+/// <summary>The node's part in a single shard; there is one with <c>cluster-single-shard yes</c> only.</summary>
+public sealed class SingleShardModule : IModule
+{
+    private const int TokenBytes = 20;
+    private readonly NodeState _node;
+    private readonly ServingModule _serving;
+    private readonly ClusterModule _cluster;
+    private readonly RequestedFailover _failover;
+    private string _token = "";
+
+    /// <summary>Users log in to the sentinel port, too.</summary>
+    public SingleShardModule(NodeState node, ServingModule serving, UserTable users, Permissions permissions, ClusterModule cluster)
+    {
+        (_node, _serving, _cluster) = (node, serving, cluster);
+        _failover = new RequestedFailover(node, cluster);
+        Sentinel = new SentinelPort(node, serving, new SentinelAccess(node, users, permissions), new ShardView(node, cluster), _failover);
+        PrimaryPort = new PrimaryPort(node, serving, cluster, this);
+    }
+
+    /// <summary>Answers as a sentinel.</summary>
+    public SentinelPort Sentinel { get; }
+
+    /// <summary>Leads clients to the primary.</summary>
+    public PrimaryPort PrimaryPort { get; }
+
+    /// <summary>Whether this node is the primary and takes writes.</summary>
+    public bool IsServing { get; private set; }
+
+    /// <inheritdoc/>
+    public MonotonicMs NextWake => PrimaryPort.NextWake < _failover.NextWake ? PrimaryPort.NextWake : _failover.NextWake;
+
+    /// <inheritdoc/>
+    public void Start()
+    {
+        Span<byte> secret = stackalloc byte[TokenBytes];
+        _node.Host.FillSecret(secret);
+        _token = Convert.ToHexStringLower(secret);
+        _node.Set(NodeConditions.NotPrimary, true);
+    }
+
+    /// <inheritdoc/>
+    public void Tick() => PrimaryPort.Tick();
+
+    /// <summary>Calls follow: the lease may have ended, or another node may have taken over.</summary>
+    public void BeforeCalls()
+    {
+        if (IsServing && !_cluster.IsServingPrimary) LookAtRole();
+    }
+
+    /// <summary>All inputs of an iteration have been taken: follows what the cluster has decided in it.</summary>
+    public void EndBatch()
+    {
+        if (!_cluster.IsStarted) return;
+        LookAtRole();
+        _failover.Look();
+        Announce();
+        Sentinel.Look();
+        PrimaryPort.Look();
+    }
+
+    /// <summary>The error for a command that a single shard lacks, or hides from clients; null for others.</summary>
+    public string? RefusalOf(CommandRow row, Session session)
+    {
+        bool isAboutSlots = row.Has(Traits.NeedsSlots | Traits.EmptiesSlots);
+        if (row.Group != Group.Cluster && !isAboutSlots) return null;
+        bool isHidden = (row.Flags & Flags.Admin) == 0 && (session.Flags & SessionFlags.SeesCluster) == 0;
+        if (isHidden) return System.Text.Encoding.ASCII.GetString(ErrorReplies.ClusterDisabled);
+        return isAboutSlots ? "ERR This cluster is a single shard (cluster-single-shard): its keys are not divided into hash slots" : null;
+    }
+
+    /// <summary>Why the shard cannot become an ordinary cluster now, or null.</summary>
+    internal string? WhyNoEnd()
+    {
+        if (!IsServing) return "Only the primary of the shard accepts this command";
+        for (int i = 1; i < _node.Databases.VisibleCount; i++)
+            if (_node.Databases[i].KeyCount > 0) return $"Database {i} has keys. An ordinary cluster has only database 0";
+        return null;
+    }
+
+    private void LookAtRole()
+    {
+        bool wasServing = IsServing;
+        IsServing = _cluster.IsServingPrimary;
+        if (IsServing != wasServing) _node.Set(NodeConditions.NotPrimary, !IsServing);
+        if (wasServing && !IsServing) Disconnect(static _ => true);
+        // A replica takes whatever its primary writes.
+        if (!IsServing) _node.Databases.SelectableCount = _node.Databases.VisibleCount;
+        if (!_cluster.Machine.Layout!.HasEnded || _node.Databases.SelectableCount == 1 || WhyNoEnd() is not null) return;
+        Disconnect(static session => session.Db.Index != 0);
+        _node.Databases.SelectableCount = 1;
+    }
+
+    // As Sentinel does: clients then look for the primary again. An operator keeps the connection, and sees what the command has done.
+    private void Disconnect(Func<Session, bool> isConcerned)
+    {
+        foreach (Session session in _serving.Sessions.ToArray())
+        {
+            bool isOperator = (session.Flags & SessionFlags.SeesCluster) != 0 || (session.LastCommand?.Flags & Flags.Admin) > 0;
+            if (!session.IsClient || !isConcerned(session) || (isOperator && session.Db.Index == 0)) continue;
+            _serving.Sessions.Close(session, CloseMode.AfterFlush);
+        }
+    }
+
+    private void Announce()
+    {
+        int sentinelPort = _node.Options is { SentinelPort: > 0, SentinelAnnouncePort: > 0 and var announced }
+            ? announced
+            : _node.Options.SentinelPort;
+        if (_cluster.Machine.Myself.Services is { } before && before.Successor == _failover.Successor
+            && (before.SentinelPort, before.PrimaryPort) == (sentinelPort, _node.Options.PrimaryPort))
+            return;
+        Announce(new ShardServices(sentinelPort, _node.Options.PrimaryPort, _token, _failover.Successor));
+    }
+
+    private void Announce(ShardServices services) => _cluster.Machine.Operate(_node.Now, op => op.Offer(services));
+}
