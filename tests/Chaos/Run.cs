@@ -94,7 +94,8 @@ internal sealed class Run
                 server.Call("COMMAND", "INFO", command).Elements is [{ IsNull: false }] ? LoadFeatures.None : feature;
             return ($"{product} {version}", product == "Hexad", new Workload(_history, new LoadOptions
             {
-                Features = LoadFeatures.All & ~Lacked("HPEXPIRE", LoadFeatures.FieldExpiry) & ~Lacked("VRANGE", LoadFeatures.VectorSets),
+                Features = LoadFeatures.All & ~Lacked("HPEXPIRE", LoadFeatures.FieldExpiry) & ~Lacked("VRANGE", LoadFeatures.VectorSets)
+                    & ~Lacked("ARINSERT", LoadFeatures.Arrays),
 
                 // The mean pause is half of this, and with pipelines a client does about two operations between pauses.
                 PauseUs = 4_000_000L * ClientCount / _settings.Rate,

@@ -23,7 +23,8 @@ public enum LoadFeatures
     Collections = 128,
     LargeValues = 256,
     VectorSets = 512,
-    All = 1023,
+    Arrays = 1024,
+    All = 2047,
 }
 
 /// <summary>What a client does.</summary>

@@ -110,6 +110,7 @@ public sealed class Workload(History history, LoadOptions options)
             (3 * draw.Weight(LoadFeatures.Collections), () => new Ledger(this, name, Any())),
             (3 * draw.Weight(LoadFeatures.Transactions | LoadFeatures.Scripts), () => new Ledger(this, name, Any(), Any())),
             (draw.Weight(LoadFeatures.VectorSets), () => new Ledger(this, name, Container.VectorSet)),
+            (draw.Weight(LoadFeatures.Arrays), () => new Ledger(this, name, Container.SparseArray)),
             (draw.Weight(LoadFeatures.Blocking), () => new WorkQueue(this, name)),
             (3 * draw.Weight(LoadFeatures.KeyExpiry), () => new Expiring(this, name, hash: null)),
             (Options.HasFilters ? 6 : 0, () => new Membership(this, name)),

@@ -68,7 +68,7 @@ internal sealed class Sabotage
         return reply
         """;
 
-    private static readonly string[] Writes = ["SET", "APPEND", "INCR", "RPUSH", "SADD", "HINCRBY", "ZINCRBY", "XADD", "VADD"];
+    private static readonly string[] Writes = ["SET", "APPEND", "INCR", "RPUSH", "SADD", "HINCRBY", "ZINCRBY", "XADD", "VADD", "ARINSERT"];
     private readonly InjectedBug _bug;
     private readonly Node _node;
     private readonly Process _process;

@@ -31,6 +31,9 @@ internal sealed record Container(string Name, KeyModel Model, Func<string, long,
         static key => ["XRANGE", key, "-", "+"],
         static reply => [.. reply.Elements.Select(static entry => Values.Decode(entry.Tuple(2)[1].Tuple(2)[1]))]);
 
+    public static Container SparseArray { get; } = new("array", KeyModel.List, static (key, _, value) => ["ARINSERT", key, value],
+        static reply => reply.Number + 1, static key => ["ARLASTITEMS", key, "1000000"], PlainIds);
+
     public static Container VectorSet { get; } = new("vectorset", KeyModel.Set,
         static (key, id, value) => ["VADD", key, "VALUES", "3", $"{id % 7}", $"{id % 11}", "1", value], AddedOnce,
         static key => ["VRANGE", key, "-", "+"], PlainIds);
