@@ -80,7 +80,7 @@ internal static partial class ObservedState
     private static string[] Sorted(string reply) => [.. ((object?[])ReplyTree.Parse(reply)!).Cast<string>().Order(StringComparer.Ordinal)];
 
     // The layout in memory, and the times at which a node has seen a consumer, which no command can set. That it has never been active
-    // (-1) is compared.
-    [GeneratedRegex(@"(radix-tree-keys|radix-tree-nodes|seen-time|active-time)\r\n:\d+")]
+    // (-1) is compared. Each node forgets idempotent IDs by its own clock.
+    [GeneratedRegex(@"(radix-tree-keys|radix-tree-nodes|seen-time|active-time|pids-tracked|iids-tracked)\r\n:\d+")]
     private static partial Regex NodeLocal();
 }
