@@ -37,7 +37,7 @@ internal static class ArrayArguments
     /// <summary>An index that has been checked.</summary>
     public static ulong IndexAt(in CommandContext call, int at)
     {
-        TryParse(call[at], out ulong index);
+        _ = TryParse(call[at], out ulong index);
         return index;
     }
 
