@@ -37,7 +37,7 @@ public sealed class SparseArrayTests : IDisposable, INodeGuard
 
     public void Dispose() => _slabs.Dispose();
 
-    public void BeforeChange(nint node) => _capture!.Take(node);
+    void INodeGuard.BeforeChange(nint node) => _capture!.Take(node);
 
     [Theory]
     [MemberData(nameof(Seeds))]

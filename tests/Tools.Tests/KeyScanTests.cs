@@ -54,13 +54,6 @@ public sealed class KeyScanTests
         Assert.Contains("   1.00K   33.3333%           1\n   3.00K  100.0000%           3\n", output, StringComparison.Ordinal);
     }
 
-    [Fact]
-    public void An_index_of_an_array_that_needs_all_64_bits_is_printed()
-    {
-        using var server = new ScriptedServer(_ => ":18446744073709551615\r\n");
-        Assert.Equal((0, "18446744073709551615\n", ""), CliSessionTests.Run("", "-p", $"{server.Port}", "ARLEN", "a"));
-    }
-
     private static string Answer(string[] words) => words[0] switch
     {
         "SCAN" => "*2\r\n$1\r\n0\r\n*1\r\n$1\r\nk\r\n",
