@@ -34,7 +34,7 @@ public sealed class ReplyGateTests : ITermCommit
 
     public ReplicationOffset Committed { get; private set; }
 
-    public void Refresh()
+    void ITermCommit.Refresh()
     {
     }
 

@@ -42,8 +42,6 @@ public enum NodeConditions : uint
     Importing = 1 << 14,
     /// <summary>A member of the shard runs an older Hexad, and writes that it cannot read are refused.</summary>
     OlderMember = 1 << 15,
-
-
     /// <summary>A node of a single shard is not its primary, or cannot be sure that it still is.</summary>
-    NotPrimary = 1 << 20,
+    NotPrimary = 1 << 16,
 }
