@@ -139,6 +139,17 @@ public sealed class ReplicaReachTests
     }
 
     [Fact]
+    public void The_counters_of_a_stream_stop_at_the_largest_integer_that_a_replica_accepts()
+    {
+        _family.Run(_primary, "XADD s 1-1 a b");
+        _family.Run(_primary, $"XSETID s 1-1 ENTRIESADDED {long.MaxValue}");
+        _family.Run(_primary, $"XGROUP CREATE s g $ ENTRIESREAD {long.MaxValue}");
+        _family.Run(_primary, "XADD s 1-2 a b");
+        _family.Run(_primary, "XREADGROUP GROUP g c STREAMS s >");
+        Assert.Contains($"entries-read\r\n:{long.MaxValue}\r\n", _family.Run(_primary, "XINFO GROUPS s"), StringComparison.Ordinal);
+    }
+
+    [Fact]
     public void Our_replica_knows_when_a_consumer_was_last_active()
     {
         _family.Run(_primary, "XADD s 1-1 a b");

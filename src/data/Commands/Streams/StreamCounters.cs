@@ -36,7 +36,7 @@ internal static class StreamCounters
         // One more is right only if no entry is missing between the position of the group and this one.
         long entriesRead = group.EntriesRead;
         if (entriesRead != StreamGroup.UnknownEntriesRead && group.LastId >= facts.FirstId && !HasDeletedAfter(facts, group.LastId))
-            return Capped(entriesRead + 1, facts.EntriesAdded);
+            return entriesRead < facts.EntriesAdded ? entriesRead + 1 : facts.EntriesAdded;
         return facts.EntriesAdded != 0 ? EntriesUpTo(facts, id) : entriesRead;
     }
 

@@ -226,7 +226,7 @@ public sealed unsafe class StreamTree : ICollection
         }
 
         facts.Length++;
-        facts.EntriesAdded++;
+        if (facts.EntriesAdded < long.MaxValue) facts.EntriesAdded++;
         facts.LastId = id;
         if (facts.Length == 1) facts.FirstId = id;
     }
