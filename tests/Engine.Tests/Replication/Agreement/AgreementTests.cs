@@ -13,7 +13,7 @@ namespace Hexad.Engine.Tests.Replication.Agreement;
 /// </summary>
 public sealed class AgreementTests
 {
-    private const int FixedRuns = 36;
+    private const int FixedRuns = 43;
 
     [Fact]
     public void Replicas_and_files_agree_with_the_primary_after_every_write_command()

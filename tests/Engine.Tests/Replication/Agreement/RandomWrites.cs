@@ -31,6 +31,7 @@ internal sealed class RandomWrites
     private readonly CallGenerator _calls;
     private readonly JsonCalls _json;
     private readonly VectorCalls _vectors;
+    private readonly SketchWrites _sketches;
     private readonly NetClient _client, _waiter;
     private readonly string _clientId;
     private bool _waiterIsBlocked;
@@ -44,6 +45,7 @@ internal sealed class RandomWrites
         _clientId = _client.Run("CLIENT ID")[1..^2];
         _json = new JsonCalls(random, Tag);
         _vectors = new VectorCalls(random, Tag);
+        _sketches = new SketchWrites(random, Tag);
         _calls = new CallGenerator(random, new CallSettings
         {
             // One or two families give long histories of single keys; hashes and streams have the most state.
@@ -105,12 +107,13 @@ internal sealed class RandomWrites
     {
         if (_random.Percent(6)) return _json.NextWrite();
         if (_random.Percent(4)) return _vectors.NextWrite();
+        if (_random.Percent(8)) return _sketches.NextWrite();
         CommandRow command = _calls.NextCommand();
         string[] call = _calls.Next(command);
         return _random.Percent(5) ? _random.Damage(call, _calls.Next(command)) : call;
     }
 
-    private string AnyKey() => _random.Pick([.. _calls.Keys, .. _json.Keys, .. _vectors.Keys]);
+    private string AnyKey() => _random.Pick([.. _calls.Keys, .. _json.Keys, .. _vectors.Keys, .. _sketches.Keys]);
 
     private void Select() => Send("SELECT", $"{_random.Below(ObservedState.DatabaseCount)}");
 
