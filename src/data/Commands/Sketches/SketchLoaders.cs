@@ -66,7 +66,7 @@ internal sealed class BloomLoader(BloomFilters filters) : SketchLoader(filters)
     private bool Head(nint root, ReadOnlySpan<byte> _)
     {
         (_count, _layerCount) = (Whole(0), Whole(1));
-        if (_layerCount is < 1 or > BloomFilters.MaxLayers || (ulong)(Whole(2) | Whole(3)) > int.MaxValue) return false;
+        if (_layerCount is < 1 or > BloomFilters.MaxLayers || (ulong)(Whole(2) | Whole(3)) > uint.MaxValue) return false;
         BloomFilters.Start(root, (BloomOptions)Whole(2), (uint)Whole(3));
         return BloomFilters.HeadOf(root).IsValid && Expect(LayerPattern, Layer);
     }
