@@ -113,6 +113,8 @@ public sealed class ArrayTests
     [Theory]
     [InlineData("((a{255}){255}){255}", "Repetitions expand to more than 100000 steps")]
     [InlineData("(a{255}){255} RE (a{255}){255}", "Repetitions expand to more than 100000 steps")]
+    [InlineData("a{255}{255}{0}a{255}{255}{0}", "Repetitions expand to more than 100000 steps")]
+    [InlineData("a{255}{255}{0} RE a{255}{255}{0}", "Repetitions expand to more than 100000 steps")]
     [InlineData("(a", "Missing ')'")]
     [InlineData("[b-a]", "Invalid character range")]
     [InlineData("a{256}", "Maximum repetition in {} larger than 255")]

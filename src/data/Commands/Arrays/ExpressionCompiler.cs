@@ -27,6 +27,7 @@ public sealed class ExpressionCompiler
     private readonly List<ByteSet> _sets = [];
     private int _at;
     private int _groups;
+    private int _droppedSteps;
     private int _greatestReference = -1;
     private bool _isQuoted;
     private string? _fault;
@@ -47,7 +48,7 @@ public sealed class ExpressionCompiler
         string? fault = compiler._fault is not null ? Invalid + compiler._fault
             : compiler._greatestReference >= 0 ? "regular expression backreferences are not supported"
             : null;
-        matcher = fault is null ? new ExpressionMatcher([.. steps], [.. compiler._sets]) : null;
+        matcher = fault is null ? new ExpressionMatcher([.. steps], [.. compiler._sets], compiler._droppedSteps) : null;
         return fault;
     }
 
@@ -90,6 +91,8 @@ public sealed class ExpressionCompiler
             _ => Bound(),
         };
         if (!Take('?') && Next is '*' or '+') return Fail("Invalid use of repetition operators");
+        // What {0} drops has been written out, and counts: otherwise the limit would not bound the work.
+        if (most == 0) _droppedSteps += atom.Count;
         List<ExpressionStep> steps = [];
         for (int i = 0; i < least; i++) Append(steps, atom);
         if (most == Unlimited && least > 0) steps.Add(new ExpressionStep(StepKind.Fork, -atom.Count));
@@ -231,7 +234,7 @@ public sealed class ExpressionCompiler
 
     private void Append(List<ExpressionStep> steps, List<ExpressionStep> more)
     {
-        if (steps.Count + more.Count > _maxSteps) Fail("Repetitions expand to more than 100000 steps");
+        if (_droppedSteps + steps.Count + more.Count > _maxSteps) Fail("Repetitions expand to more than 100000 steps");
         if (_fault is null) steps.AddRange(more);
     }
 

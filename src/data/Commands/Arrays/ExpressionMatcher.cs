@@ -50,13 +50,15 @@ public sealed class ExpressionMatcher
     private int _rememberedWords;
     private long _round;
 
-    internal ExpressionMatcher(ExpressionStep[] steps, ByteSet[] sets)
+    internal ExpressionMatcher(ExpressionStep[] steps, ByteSet[] sets, int droppedSteps)
     {
         (_steps, _sets, _visited) = (steps, sets, new long[steps.Length]);
+        StepCount = steps.Length + droppedSteps;
         Forget();
     }
 
-    public int StepCount => _steps.Length;
+    /// <summary>The steps that compiling it has taken from <see cref="ExpressionCompiler.MaxSteps"/>.</summary>
+    public int StepCount { get; }
 
     /// <summary>Whether any part of a text matches.</summary>
     public bool Finds(ReadOnlySpan<byte> text)
