@@ -38,6 +38,11 @@ public sealed class ForbiddenKeyTests
     private readonly TestNode _node = new(options => options.EnableDebugCommand = ProtectedAction.Yes);
     private string _type = "";
 
+    // The permission check reads such a key without looking at the number of arguments.
+    [Fact]
+    public void The_one_key_of_a_command_is_among_the_arguments_that_it_requires() => Assert.DoesNotContain(
+        CommandTable.Set.All, static row => row.Keys is [{ Begin: KeyBegin.Index, Last: 0 }] && row.FirstKey >= Math.Abs(row.Arity));
+
     [Theory]
     [InlineData("~a*", false, false)]
     [InlineData("~a* %R~b*", true, false)]
