@@ -104,5 +104,15 @@ public sealed class ExtendedStreamTests
         Assert.Equal($"3; {Future}-7", Replies.Of(_client, "XLEN p; XADD p IDMP a 1 * f v"));
     }
 
+    [Fact]
+    public void The_source_of_an_import_adds_each_entry_once()
+    {
+        Replies.Of(_client, "CONFIG SET import-mode yes; CLIENT IMPORT-SOURCE ON");
+        Assert.Equal($"{Future}-1; {Future}-1; {Future}-2; {Future}-7", Replies.Of(
+            _client, $"XADD p IDMP a 1 * f v; XADD p IDMP a 1 * f v; XADD p IDMPAUTO a * f v; XADD p IDMP a 2 {Future}-7 f v"));
+        _client.Call("EVAL", "return redis.call('XADD', KEYS[1], 'IDMP', 'a', '3', '*', 'f', 'v')", "1", "p");
+        Assert.Equal("5", Replies.Of(_client, "XLEN p"));
+    }
+
     private string Payload(string key) => Replies.Body(_client.Run($"DUMP {key}"));
 }

@@ -308,6 +308,50 @@ public sealed class SketchTests
     public void A_command_of_a_module_that_is_not_built_in_names_the_feature(string call, string feature) =>
         Assert.Matches($@"^-ERR unknown command .*\(Hexad does not support {feature}\)", _client.Run(call));
 
+    [Theory]
+    [InlineData("BF")]
+    [InlineData("CF")]
+    public void A_filter_from_any_accepted_header_can_be_saved_and_loaded(string family)
+    {
+        _client.Run($"{family}.INSERT model CAPACITY 4 ITEMS a");
+        string header = _client.Run($"{family}.SCANDUMP model 0").Split("\r\n", 4)[3][..^2];
+        _client.Run("CONFIG SET maxmemory 50mb");
+        int accepted = 0;
+        IEnumerable<(int, char)> changes = Enumerable.Range(0, header.Length).SelectMany(static i => "\0\x7F\x80\xFF".Select(b => (i, b)));
+        foreach ((int at, char changed) in changes)
+        {
+            _client.Run("DEL k");
+            if (_client.Call($"{family}.LOADCHUNK", "k", "1", header[..at] + changed + header[(at + 1)..]) != Ok) continue;
+            accepted++;
+            Assert.Equal((at, Ok), (at, _client.Call("RESTORE", "k", "0", Dump("k"), "REPLACE")));
+        }
+
+        Assert.NotEqual(0, accepted);
+    }
+
+    [Theory]
+    [InlineData("BF.RESERVE k 0.01 2000 EXPANSION 32768", "BF")]
+    [InlineData("CF.RESERVE k 2048 EXPANSION 32768", "CF")]
+    public void A_filter_does_not_grow_beyond_maxmemory_and_the_refused_items_are_not_propagated(string creation, string family)
+    {
+        Replies.Of(_client, $"CONFIG SET maxmemory 50mb maxmemory-policy allkeys-lru; SET other 1; {creation}; COPY k copy");
+        _node.Sink.Take();
+        _client.Call([$"{family}.INSERT", "k", "ITEMS", .. Names("in", 3_000)]);
+        string[] propagated = _node.Sink.Take().Split(' ');
+        Assert.Equal("OK; 3", Replies.Of(_client, "SET other 2; DBSIZE"));
+        _client.Run("CONFIG SET maxmemory 0");
+        _client.Call([propagated[0], "copy", .. propagated[2..]]);
+        Assert.InRange(propagated.Length, 1_000, 2_500);
+        Assert.True(Dump("k") == Dump("copy"));
+    }
+
+    [Fact]
+    public void The_source_of_an_import_cannot_make_a_value_beyond_maxmemory()
+    {
+        Replies.Of(_client, "CONFIG SET maxmemory 50mb import-mode yes; CLIENT IMPORT-SOURCE ON");
+        Assert.Contains("Insufficient memory", _client.Run("CMS.INITBYDIM k 20000000 1"), StringComparison.Ordinal);
+    }
+
     private static string[] Names(string prefix, int count) => [.. Enumerable.Range(0, count).Select(i => $"{prefix}{i}")];
 
     private static string[] Texts(string reply) =>

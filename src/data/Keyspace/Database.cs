@@ -30,14 +30,15 @@ public sealed class Database
     private readonly Databases _all;
     private readonly Contents _contents;
 
-    internal Database(Databases all, int index) : this(all, index, new Contents(all.CreateSet(index)), ExpiredKeys.Remove, touches: true)
+    internal Database(Databases all, int index)
+        : this(all, index, new Contents(all.CreateSet(index)), ExpiredKeys.Remove, touches: true, isImport: false)
     {
     }
 
-    private Database(Databases all, int index, Contents contents, ExpiredKeys expired, bool touches)
+    private Database(Databases all, int index, Contents contents, ExpiredKeys expired, bool touches, bool isImport)
     {
-        (_all, Index, _contents, Expired, Touches) = (all, index, contents, expired, touches);
-        contents.Views[ViewOf(expired, touches)] = this;
+        (_all, Index, _contents, Expired, Touches, IsImport) = (all, index, contents, expired, touches, isImport);
+        contents.Views[ViewOf(expired, touches, isImport)] = this;
     }
 
     /// <summary>The number that SELECT uses. SWAPDB exchanges contents, not numbers.</summary>
@@ -49,13 +50,16 @@ public sealed class Database
     /// <summary>Whether <see cref="Find"/> counts as a use of the key (not after CLIENT NO-TOUCH).</summary>
     public bool Touches { get; }
 
+    /// <summary>Whether the caller imports data. It ignores expiry as a primary does, but no node has checked its calls.</summary>
+    public bool IsImport { get; }
+
     /// <summary>The same database for a caller with other rights. Costs nothing: there is one object for each combination.</summary>
-    public Database With(ExpiredKeys expired, bool touches = true) =>
-        _contents.Views[ViewOf(expired, touches)] ?? new Database(_all, Index, _contents, expired, touches);
+    public Database With(ExpiredKeys expired, bool touches = true, bool isImport = false) =>
+        _contents.Views[ViewOf(expired, touches, isImport)] ?? new Database(_all, Index, _contents, expired, touches, isImport);
 
     /// <summary>Another database for the same caller (COPY, MOVE): a hidden one beside a hidden one.</summary>
     public Database Select(int index) =>
-        _all[Index < _all.VisibleCount ? index : Databases.FirstHidden + index].With(Expired, touches: Touches);
+        _all[Index < _all.VisibleCount ? index : Databases.FirstHidden + index].With(Expired, Touches, IsImport);
 
     /// <summary>Number of keys (DBSIZE), expired ones that have not been removed included.</summary>
     public long KeyCount => Set.KeyCount;
@@ -686,12 +690,13 @@ public sealed class Database
         return _all.Tables.Scan(Set.Table(slot), cursor, ref collector);
     }
 
-    private static int ViewOf(ExpiredKeys expired, bool touches) => (int)expired * 2 + (touches ? 0 : 1);
+    private static int ViewOf(ExpiredKeys expired, bool touches, bool isImport) =>
+        (int)expired * 4 + (isImport ? 2 : 0) + (touches ? 0 : 1);
 
     /// <summary>What all views of a database share: the tables, which FLUSHDB and SWAPDB replace.</summary>
     private sealed class Contents(TableSet set)
     {
-        public readonly Database?[] Views = new Database?[6];
+        public readonly Database?[] Views = new Database?[12];
         public TableSet Set = set;
     }
 }

@@ -212,11 +212,12 @@ internal static class BloomCommands
         if (!TryBegin(call, ref entry, shape, out CollectionEdit edit)) return;
         BloomFilters filters = Structure<BloomFilters>(call, Bloom);
         if (isArray) call.Reply.BeginCounted();
-        int next = first, added = 0;
+        int next = first, added = 0, refusedFrom = call.Count;
         // As Redis: the reply ends with the first item that a full filter refuses.
         for (FilterInsertion result = default; next < call.Count && result != FilterInsertion.Full; next++)
         {
-            result = filters.Add(edit.Root, call[next]);
+            result = filters.Add(edit.Root, call[next], MaxBytesOf(call));
+            if (result == FilterInsertion.TooLarge) refusedFrom = Math.Min(refusedFrom, next);
             if (result == FilterInsertion.Added) added++;
             if (result == FilterInsertion.Full) call.Reply.Error("ERR non scaling filter is full"u8);
             else if (result == FilterInsertion.TooLarge) call.Reply.Error("ERR problem inserting into filter: it cannot grow"u8);
@@ -224,6 +225,7 @@ internal static class BloomCommands
         }
 
         if (isArray) call.Reply.EndCountedArray(next - first);
+        if (added > 0 && refusedFrom < call.Count) PropagateBefore(call, refusedFrom);
         Finish(call, ref edit, ref entry, added);
     }
 

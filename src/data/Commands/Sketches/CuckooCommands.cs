@@ -221,21 +221,26 @@ internal static class CuckooCommands
         if (!(mustExist ? Exists(call, entry, Cuckoo, NotFound) : call.Holds(entry, Cuckoo))) return;
         if (!TryBegin(call, ref entry, capacity, out CollectionEdit edit)) return;
         call.Reply.Array(call.Count - first);
-        int added = 0;
+        int added = 0, refusedFrom = call.Count;
         for (int i = first; i < call.Count; i++)
         {
-            FilterInsertion result = Put(call, edit.Root, call[i], onlyIfNew);
+            // A filter that cannot grow takes no further item of the call, so that a replica can be given the ones before.
+            FilterInsertion result = i > refusedFrom ? FilterInsertion.TooLarge : Put(call, edit.Root, call[i], onlyIfNew);
+            if (result == FilterInsertion.TooLarge) refusedFrom = Math.Min(refusedFrom, i);
             if (result == FilterInsertion.Added) added++;
             // As Redis: RESP3 has booleans where two results are possible, and RESP2 has -1 for a full filter in any case.
             if (call.Reply.Resp3 && !onlyIfNew) call.Reply.Boolean(result == FilterInsertion.Added);
             else call.Reply.Integer(result == FilterInsertion.Added ? 1 : result == FilterInsertion.Present ? 0 : -1);
         }
 
+        if (added > 0 && refusedFrom < call.Count) PropagateBefore(call, refusedFrom);
         Finish(call, ref edit, ref entry, added);
     }
 
     private static FilterInsertion Put(in CommandContext call, nint root, ReadOnlySpan<byte> item, bool onlyIfNew) =>
-        onlyIfNew && CuckooFilters.Contains(root, item) ? FilterInsertion.Present : Structure<CuckooFilters>(call, Cuckoo).Add(root, item);
+        onlyIfNew && CuckooFilters.Contains(root, item)
+            ? FilterInsertion.Present
+            : Structure<CuckooFilters>(call, Cuckoo).Add(root, item, MaxBytesOf(call));
 
     private static bool TryBegin(scoped in CommandContext call, scoped ref EntryRef entry, long capacity, out CollectionEdit edit)
     {

@@ -22,9 +22,21 @@ internal static class SketchCalls
     /// <summary>Whether the call comes from a primary or the log, so that this node's options must not refuse it.</summary>
     public static bool IsRepeated(in CommandContext call) => call.Db.Expired == ExpiredKeys.Ignore;
 
-    /// <summary>Whether a new value of this size, which is 0 beyond the limit of the type, could ever be within maxmemory.</summary>
-    public static bool HasRoomFor(in CommandContext call, long bytes) =>
-        bytes > 0 && call.Services.Options.MaxMemoryBytes is var limit && (limit == 0 || (ulong)bytes <= limit || IsRepeated(call));
+    /// <summary>The size up to which a call may make or grow a value: a larger one could never be within maxmemory.</summary>
+    public static long MaxBytesOf(in CommandContext call) =>
+        call.Services.Options.MaxMemoryBytes is var limit and > 0 && (!IsRepeated(call) || call.Db.IsImport)
+            ? (long)Math.Min(limit, (ulong)SketchTables.MaxBytes)
+            : SketchTables.MaxBytes;
+
+    /// <summary>Whether a call may make a value of this size, which is 0 beyond the limit of the type.</summary>
+    public static bool HasRoomFor(in CommandContext call, long bytes) => bytes > 0 && bytes <= MaxBytesOf(call);
+
+    /// <summary>Propagates a call without the items from <paramref name="end"/> on, for which a replica might have room.</summary>
+    public static void PropagateBefore(in CommandContext call, int end)
+    {
+        call.Propagation.Instead(call.Db.Index, end);
+        for (int i = 0; i < end; i++) call.Propagation.Add(call[i]);
+    }
 
     /// <summary>Checks that a key exists and has a type. Replies with an error and returns false if not.</summary>
     public static bool Exists(in CommandContext call, EntryRef entry, ObjectType type, ReadOnlySpan<byte> missing) =>

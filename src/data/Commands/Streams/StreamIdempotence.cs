@@ -134,7 +134,8 @@ internal static class StreamIdempotence
         if (!entry.Found) return false;
         ReadOnlySpan<byte> producer = call[arguments.IdempotenceAt + 1];
         bool isKnown = call.Db.Collections.Streams.Producers.TryFind(entry.Root, producer, name, out StreamId id);
-        bool isDuplicate = call.Db.Expired == ExpiredKeys.Ignore ? !arguments.HasId || arguments.Id == NoNewEntry : isKnown;
+        bool isDecided = call.Db.Expired == ExpiredKeys.Ignore && (arguments.HasId || !call.Db.IsImport);
+        bool isDuplicate = isDecided ? !arguments.HasId || arguments.Id == NoNewEntry : isKnown;
         if (!isDuplicate) return false;
         StreamEdit stream = StreamEdit.Begin(call, entry);
         stream.Producers.CountDuplicate(stream.Root);

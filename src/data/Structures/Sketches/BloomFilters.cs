@@ -72,13 +72,13 @@ public sealed class BloomFilters(CollectionMemory memory) : ChunkedFilters(memor
         return table;
     }
 
-    /// <summary>Adds an item.</summary>
-    public FilterInsertion Add(nint root, ReadOnlySpan<byte> item)
+    /// <summary>Adds an item. The filter does not grow beyond <paramref name="maxBytes"/>.</summary>
+    public FilterInsertion Add(nint root, ReadOnlySpan<byte> item, long maxBytes = MaxBytes)
     {
         (ulong First, ulong Step) hashes = HashesOf(root, item);
         if (Contains(root, hashes)) return FilterInsertion.Present;
         BloomLayer layer = LayerOf(root, TableCountOf(root) - 1);
-        if (layer.Count >= layer.Capacity && Expand(root, layer) is not FilterInsertion.Added and var refusal) return refusal;
+        if (layer.Count >= layer.Capacity && Expand(root, layer, maxBytes) is not FilterInsertion.Added and var refusal) return refusal;
         int last = TableCountOf(root) - 1;
         ChangeHead<BloomHead>(root).Count++;
         // The count of a layer is saved after its last byte.
@@ -198,13 +198,13 @@ public sealed class BloomFilters(CollectionMemory memory) : ChunkedFilters(memor
     private static ReadOnlySpan<ChunkLayer> LayersIn(ReadOnlySpan<byte> header) =>
         MemoryMarshal.Cast<byte, ChunkLayer>(header[Unsafe.SizeOf<ChunkHead>()..]);
 
-    private FilterInsertion Expand(nint root, BloomLayer full)
+    private FilterInsertion Expand(nint root, BloomLayer full, long maxBytes)
     {
         BloomHead head = HeadOf(root);
         if ((head.Options & BloomOptions.NonScaling) != 0) return FilterInsertion.Full;
         double capacity = (double)full.Capacity * head.Expansion;
         if (!BloomLayer.TryPlan(capacity, full.ErrorRate / 2, head.Options, out BloomLayer next, out long bytes)
-            || bytes > MaxBytes - BytesOf(root) || TableCountOf(root) == MaxLayers)
+            || bytes > maxBytes - BytesOf(root) || TableCountOf(root) == MaxLayers)
         {
             return FilterInsertion.TooLarge;
         }

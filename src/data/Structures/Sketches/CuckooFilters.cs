@@ -99,8 +99,8 @@ public sealed class CuckooFilters(CollectionMemory memory) : ChunkedFilters(memo
         return table;
     }
 
-    /// <summary>Adds an item, also if the filter has it already.</summary>
-    public FilterInsertion Add(nint root, ReadOnlySpan<byte> item)
+    /// <summary>Adds an item, also if the filter has it already. It does not grow beyond <paramref name="maxBytes"/>.</summary>
+    public FilterInsertion Add(nint root, ReadOnlySpan<byte> item, long maxBytes = MaxBytes)
     {
         (ulong hash, byte print) = HashOf(item);
         bool isPlaced = false;
@@ -110,7 +110,7 @@ public sealed class CuckooFilters(CollectionMemory memory) : ChunkedFilters(memo
             CuckooHead head = HeadOf(root);
             if (head.Expansion == 0) return FilterInsertion.Full;
             long bytes = head.BytesOf(TableCountOf(root));
-            if (bytes == 0 || bytes > MaxBytes - BytesOf(root) || TableCountOf(root) == CuckooHead.MaxTables)
+            if (bytes == 0 || bytes > maxBytes - BytesOf(root) || TableCountOf(root) == CuckooHead.MaxTables)
                 return FilterInsertion.TooLarge;
             Expand(root);
             TryPlace(root, TableCountOf(root) - 1, hash, print);

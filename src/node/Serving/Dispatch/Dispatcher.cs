@@ -398,11 +398,12 @@ public sealed class Dispatcher
         // In a durable shard, so must a read: the next primary may have an earlier clock, and would show the key again.
         bool mayHide = (row.Flags & Flags.Write) == 0 && !_serving.Commit.Gate.IsOn;
         uint hides = _node.Conditions & (mayHide ? Hiding : (uint)NodeConditions.Replica);
-        bool imports = (session.Flags & SessionFlags.ImportSource) != 0 && _node.Options.ImportMode;
+        bool imports = ((session.Flags & SessionFlags.ImportSource) != 0 && _node.Options.ImportMode) || session.Db.IsImport;
         ExpiredKeys expired = (session.Flags & SessionFlags.Primary) != 0 || imports || session.Db.Expired == ExpiredKeys.Ignore
             ? ExpiredKeys.Ignore
             : hides != 0 ? ExpiredKeys.Hide : ExpiredKeys.Remove;
-        return session.Db.With(expired, touches: (session.Flags & SessionFlags.NoTouch) == 0 || (row.Flags & Flags.AlwaysTouches) != 0);
+        bool touches = (session.Flags & SessionFlags.NoTouch) == 0 || (row.Flags & Flags.AlwaysTouches) != 0;
+        return session.Db.With(expired, touches, imports);
     }
 
     private void Send(Session session)
