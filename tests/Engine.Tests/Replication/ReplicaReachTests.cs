@@ -203,6 +203,21 @@ public sealed class ReplicaReachTests
     }
 
     [Fact]
+    public void A_payload_with_released_entries_is_refused_while_a_replica_cannot_read_them()
+    {
+        string id = _family.Run(_primary, "XADD s IDMP p 1 * f v").Split("\r\n")[1];
+        _family.Run(_primary, "XGROUP CREATE s g 0");
+        _family.Run(_primary, "XREADGROUP GROUP g c STREAMS s >");
+        string owned = _family.Run(_primary, "DUMP s").Split("\r\n", 2)[1][..^2];
+        _family.Run(_primary, $"XNACK s g FAIL IDS 1 {id}");
+        string released = _family.Run(_primary, "DUMP s").Split("\r\n", 2)[1][..^2];
+        _family.Run(_primary, "FLUSHALL");
+        Online(SecondBuild);
+        Assert.Contains("'streams-8.8'", _family.Client(_primary).Call("RESTORE", "k", "0", released), StringComparison.Ordinal);
+        Assert.Equal("+OK\r\n", _family.Client(_primary).Call("RESTORE", "k", "0", owned));
+    }
+
+    [Fact]
     public void Every_command_of_a_module_belongs_to_one_type() => Assert.All(
         CommandTable.AllRows().Where(static row => row.Group == Group.Module && (row.Flags & Flags.Write) != 0),
         static row => Assert.Single(DataTypes.All, type => type.Feature is not null && type.HasCommand(row)));

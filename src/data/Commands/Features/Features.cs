@@ -111,6 +111,9 @@ public static class Features
         int version = BinaryPrimitives.ReadUInt16LittleEndian(payload[^PayloadFooterBytes..]);
         RdbFlavour flavour = version >= RdbVersion.OldestValkey ? RdbFlavour.Valkey : RdbFlavour.Redis;
         FeatureSet needs = version > NewestOfFirstBuild && version != RdbVersion.OldestValkey ? NewerPayloads : default;
+        // 8b1ad4b1 reads the newest form of streams, except for what XNACK leaves.
+        if (flavour == RdbFlavour.Redis && payload[0] == RdbType.StreamListpacks5 && RdbStreamReader.HasReleased(new(payload[1..])))
+            needs = needs.With(NewerStreams);
         return RdbCodecs.TypeOf(payload[0], flavour, new RdbCursor(payload[1..])) is { } type ? needs.With(OfType(type)) : needs;
     }
 

@@ -49,6 +49,17 @@ internal sealed class RdbStreamReader
 
     private bool AreGroupsRead => _groupsLeft == 0 && _pendingLeft == NothingLeft && _consumersLeft == NothingLeft;
 
+    /// <summary>Whether a value in the fifth form has pending entries that no consumer owns (XNACK).</summary>
+    public static bool HasReleased(RdbCursor cursor)
+    {
+        using var scratch = new GrowableBuffer();
+        using var items = new ElementBuffer();
+        var reader = new RdbStreamReader();
+        reader.Begin(RdbType.StreamListpacks5, ref cursor);
+        while (cursor.IsGood && reader._releasedLeft <= 0 && !reader.Read(ref cursor, scratch, items)) items.Clear();
+        return reader._releasedLeft > 0;
+    }
+
     /// <summary>Begins a stream: reads the number of nodes.</summary>
     public void Begin(byte code, ref RdbCursor cursor)
     {
