@@ -49,6 +49,21 @@ public sealed class FailedCommandTests
         Assert.Equal(("1", "0"), (Info(replica, "replica_apply_failures"), Info(replica, "replica_resync_pending")));
     }
 
+    [Theory]
+    [InlineData("BF.RESERVE k 0.001 2 NONSCALING", "BF.MADD k a b c d")]
+    [InlineData("CMS.INITBYDIM k 9 2", "CMS.INCRBY k a 1 b 4294967295")]
+    [InlineData("TOPK.RESERVE k 2", "TOPK.INCRBY k a 1 b -1")]
+    [InlineData("JSON.SET k $ [1]", "JSON.MSET k $ [] k $[0] 2")]
+    public void A_write_that_is_refused_in_part_is_no_failure_of_a_replica(string before, string write)
+    {
+        NetHost replica = Replica();
+        _family.Run(_primary, before);
+        Assert.Matches("(^|\n)-", _family.Run(_primary, write));
+        _family.Net.Run(100);
+        Assert.Equal(("up", 0), (Info(replica, "master_link_status"), replica.Node.State.Statistics.UnexpectedErrorReplies));
+        Assert.Equal(_family.Run(_primary, "DUMP k"), _family.Run(replica, "DUMP k"));
+    }
+
     [Fact]
     public void A_transaction_ends_at_the_command_and_its_half_is_never_continued()
     {

@@ -226,6 +226,13 @@ public ref struct CommandContext
     /// <summary>The commands to propagate, if not the call itself.</summary>
     public readonly Propagation Propagation => Services.Propagation;
 
+    /// <summary>Propagates only the arguments before <paramref name="end"/>, because the others were refused.</summary>
+    public readonly void PropagateBefore(int end)
+    {
+        Propagation.Instead(Db.Index, end);
+        for (int i = 0; i < end; i++) Propagation.Add(Arguments[i]);
+    }
+
     private readonly bool IsTimeout(long timeoutMs)
     {
         bool negative = timeoutMs < 0;

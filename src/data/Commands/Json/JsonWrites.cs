@@ -57,8 +57,14 @@ internal static class JsonWrites
             if (!CanWrite(call, at, ref addedSize)) return;
 
         // If a key is named twice, its second path may have become wrong. That is then the reply, and the writes before it stay.
+        long changesBefore = call.Services.Changes;
         for (int at = 1; at < call.Count; at += 3)
-            if (Write(call, at, Mode.Always, JsonPrecision.None, "json.mset") == Target.Refused) return;
+        {
+            if (Write(call, at, Mode.Always, JsonPrecision.None, "json.mset") != Target.Refused) continue;
+            if (call.Services.Changes != changesBefore) call.PropagateBefore(at);
+            return;
+        }
+
         call.Reply.Ok();
     }
 

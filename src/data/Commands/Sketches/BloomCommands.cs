@@ -219,13 +219,13 @@ internal static class BloomCommands
             result = filters.Add(edit.Root, call[next], MaxBytesOf(call));
             if (result == FilterInsertion.TooLarge) refusedFrom = Math.Min(refusedFrom, next);
             if (result == FilterInsertion.Added) added++;
-            if (result == FilterInsertion.Full) call.Reply.Error("ERR non scaling filter is full"u8);
+            if (result == FilterInsertion.Full) RefuseItem(call, "ERR non scaling filter is full"u8);
             else if (result == FilterInsertion.TooLarge) call.Reply.Error("ERR problem inserting into filter: it cannot grow"u8);
             else call.Reply.Boolean(result == FilterInsertion.Added);
         }
 
         if (isArray) call.Reply.EndCountedArray(next - first);
-        if (added > 0 && refusedFrom < call.Count) PropagateBefore(call, refusedFrom);
+        if (added > 0 && refusedFrom < call.Count) call.PropagateBefore(refusedFrom);
         Finish(call, ref edit, ref entry, added);
     }
 

@@ -71,7 +71,7 @@ internal static class CountMinCommands
         {
             NumberText.TryInt64(call[i + 1], out long increment);
             uint count = sketches.Add(edit.Root, call[i], increment);
-            if (count == uint.MaxValue) call.Reply.Error("CMS: INCRBY overflow"u8);
+            if (count == uint.MaxValue) RefuseItem(call, "CMS: INCRBY overflow"u8);
             else call.Reply.Integer(count);
         }
 

@@ -233,7 +233,7 @@ internal static class CuckooCommands
             else call.Reply.Integer(result == FilterInsertion.Added ? 1 : result == FilterInsertion.Present ? 0 : -1);
         }
 
-        if (added > 0 && refusedFrom < call.Count) PropagateBefore(call, refusedFrom);
+        if (added > 0 && refusedFrom < call.Count) call.PropagateBefore(refusedFrom);
         Finish(call, ref edit, ref entry, added);
     }
 

@@ -31,13 +31,6 @@ internal static class SketchCalls
     /// <summary>Whether a call may make a value of this size, which is 0 beyond the limit of the type.</summary>
     public static bool HasRoomFor(in CommandContext call, long bytes) => bytes > 0 && bytes <= MaxBytesOf(call);
 
-    /// <summary>Propagates a call without the items from <paramref name="end"/> on, for which a replica might have room.</summary>
-    public static void PropagateBefore(in CommandContext call, int end)
-    {
-        call.Propagation.Instead(call.Db.Index, end);
-        for (int i = 0; i < end; i++) call.Propagation.Add(call[i]);
-    }
-
     /// <summary>Checks that a key exists and has a type. Replies with an error and returns false if not.</summary>
     public static bool Exists(in CommandContext call, EntryRef entry, ObjectType type, ReadOnlySpan<byte> missing) =>
         entry.Found ? call.Holds(entry, type) : Refuse(call, missing);
@@ -47,6 +40,16 @@ internal static class SketchCalls
     {
         call.Reply.Error(error);
         return false;
+    }
+
+    /// <summary>
+    /// Replies with the error for an item of a write that is propagated all the same. A replica comes to the same result, and has not
+    /// failed: an error would make it copy all data.
+    /// </summary>
+    public static void RefuseItem(in CommandContext call, ReadOnlySpan<byte> error)
+    {
+        if (IsRepeated(call) && !call.Db.IsImport) call.Reply.Null();
+        else call.Reply.Error(error);
     }
 
     /// <summary>Replies that the number of arguments is wrong and returns false.</summary>

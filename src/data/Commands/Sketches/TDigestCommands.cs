@@ -75,7 +75,7 @@ internal static class TDigestCommands
         while (next < call.Count && TryObservation(call, next, out double value) && digests.TryAdd(edit.Root, new Centroid(value, 1)))
             next++;
         Finish(call, ref edit, ref entry);
-        if (next < call.Count) call.Reply.Error(Overflow);
+        if (next < call.Count) RefuseItem(call, Overflow);
         else call.Reply.Ok();
     }
 

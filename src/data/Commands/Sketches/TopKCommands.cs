@@ -167,7 +167,7 @@ internal static class TopKCommands
         {
             long increment = 1;
             isValid &= !hasIncrements || (NumberText.TryInt64(call[i + 1], out increment) && increment is >= 0 and <= MaxIncrement);
-            if (!isValid) call.Reply.Error("TopK: increment must be an integer greater or equal to 0 and smaller or equal to 100,000"u8);
+            if (!isValid) RefuseItem(call, "TopK: increment must be an integer greater or equal to 0 and smaller or equal to 100,000"u8);
             else if (!sketches.Add(edit.Root, call[i], (uint)increment, new Expulsion(call.Reply))) call.Reply.Null();
             if (isValid) counted++;
         }
