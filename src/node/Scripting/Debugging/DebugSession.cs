@@ -166,6 +166,8 @@ internal sealed class DebugSession : ILinkOwner, ISessionProxy
         _scripts.TryRun(run, function!, [], out ReadOnlySpan<Value> results, out LuaException? failure);
         _running = null;
         if (_client.IsClosing) return;
+        // The script's calls have run outside any call of the client, or on a copy of the data.
+        _serving.Commit.Gate.ReadsEverything(_client);
         ReplyWriter reply = _serving.Dispatcher.ReplyTo(_client);
         run.WriteLog(reply);
         if (!run.IsWaiting)
