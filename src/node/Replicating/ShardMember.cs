@@ -13,6 +13,7 @@ using System;
 using System.Text;
 using Hexad.Core;
 using Hexad.Durability;
+using Hexad.Options;
 using Hexad.Replication;
 using Hexad.Serving;
 using Hexad.Serving.Seam;
@@ -83,6 +84,9 @@ public sealed class ShardMember(NodeState node, StorageModule storage, Replicati
     /// <summary>The number of replicas in the in-sync set; null if the node is no member.</summary>
     internal int? InSyncReplicas => _rules?.InSyncReplicas;
 
+    private bool MayDiffer => node.Options
+        is { ReplicaReadOnly: false } or { ReplicaIgnoreMaxMemory: false } or { PropagationErrorBehavior: PropagationError.Ignore };
+
     private bool IsLeading => !_marker.Term.IsNone && !replication.IsReplica;
 
     /// <inheritdoc/>
@@ -92,7 +96,10 @@ public sealed class ShardMember(NodeState node, StorageModule storage, Replicati
         (_shard, _myself, _rules, node.IsDurableMember) = (shard, myself, rules, true);
         if (storage.Persistence.IsReady && _life.Life.IsNone) _life.Begin(Life.Next(node.SeededRandom));
         replication.Replica.MembershipChanged();
-        if (replication.IsReplica) replication.Primary.DropAll();
+        if (!replication.IsReplica) return;
+        replication.Primary.DropAll();
+        // An offset says nothing about data that has changed outside the stream, so such a replica begins with a snapshot.
+        if (storage.Persistence.IsReady && MayDiffer) replication.History.Renew(node.SeededRandom);
     }
 
     /// <inheritdoc/>
