@@ -33,7 +33,7 @@ public sealed class SlotRouter(NodeState node, ServingModule serving, ClusterMod
     public string? Redirection(Session session, CommandRow row, in Arguments call, KeyHash firstKey)
     {
         int first = row.FirstKey;
-        if (first == 0 && row.Keys.Length == 0) return WaitsForMoves(row) ? MoveIsOpen : null;
+        if (first == 0 && row.Keys.Length == 0) return WaitsForMoves(row) ? MoveIsOpen : ListsOldKeys(session, row) ? NoPrimary : null;
         if (!part.IsStarted) return Down;
         ClusterMachine machine = part.Machine;
         bool single = row.Keys.Length <= 1 && first > 0 && row.LastKey == first && first < call.Count;
@@ -62,6 +62,7 @@ public sealed class SlotRouter(NodeState node, ServingModule serving, ClusterMod
                 + "of the slot",
             MoveIsOpen => "ERR Script attempted to delete all keys while hash slots are being handed over",
             NotServed => "ERR Script attempted to access a slot not served",
+            _ when slot < 0 => "ERR Script attempted to execute a command while the cluster is down",
             _ => "ERR Script attempted to access a non local key in a cluster node",
         };
     }
@@ -86,6 +87,7 @@ public sealed class SlotRouter(NodeState node, ServingModule serving, ClusterMod
         foreach ((CommandRow row, SavedCall call) in transaction.Calls)
         {
             if (WaitsForMoves(row)) return MoveIsOpen;
+            if (row.FirstKey == 0 && row.Keys.Length == 0 && ListsOldKeys(session, row)) return NoPrimary;
             if (row.FirstKey == 0 && row.Keys.Length == 0) continue;
             if (!part.IsStarted) return Down;
             if (Gather(row, call.Words, ref found) is { } error) return error;
@@ -102,6 +104,11 @@ public sealed class SlotRouter(NodeState node, ServingModule serving, ClusterMod
     /// </summary>
     public bool WaitsForMoves(CommandRow row) => (row.Flags & Flags.Write) != 0 && part.Shards is { HasOpenMoves: true }
         && row.Has(Traits.EmptiesDatabase | Traits.EmptiesAllDatabases | Traits.EmptiesSlots);
+
+    // Clients still take a member whose term has ended for the primary. Its keys may be outdated, or never have been committed.
+    private bool ListsOldKeys(Session session, CommandRow row) =>
+        (row.Flags & Flags.ReadOnly) != 0 && (session.Flags & SessionFlags.ReadOnly) == 0 && node.IsDurableMember
+        && part is { IsStarted: true, Routing.Role: MemberRole.Waiting, Machine.Myself.IsPrimary: true };
 
     /// <summary>The whole look: all keys, and everything that may be the matter with their slot.</summary>
     private string? Look(Session session, CommandRow row, in Arguments call)

@@ -86,7 +86,7 @@ public sealed class ClusterNode : IDisposable
     {
         if (!TryRequest(out reply, out string fault, command))
         {
-            _log.Bad(reply.IsError ? $"Node {Address} replied with error:\n{fault}" : Lost(fault));
+            Complain(reply, fault);
             return false;
         }
 
@@ -297,12 +297,22 @@ public sealed class ClusterNode : IDisposable
     /// <summary>The number of all keys; -1 after an error.</summary>
     public long CountKeys() => Count("DBSIZE");
 
+    private void Complain(Reply reply, string fault) =>
+        _log.Bad(reply.IsError ? $"Node {Address} replied with error:\n{fault}" : Lost(fault));
+
     private long Count(params string[] command)
     {
         long count = 0;
         return InEachDatabase(_ =>
         {
-            if (!Ask(out Reply reply, command)) return false;
+            if (!TryRequest(out Reply reply, out string fault, command))
+            {
+                // The primary of a durable shard that has stopped counts its keys only for those who accept old data.
+                bool isStopped = fault.StartsWith("CLUSTERDOWN ", StringComparison.Ordinal);
+                if (!isStopped) Complain(reply, fault);
+                if (!isStopped || !Ask(out reply, "READONLY") || !Ask(out reply, command)) return false;
+            }
+
             count += reply.Integer;
             return true;
         }) ? count : -1;

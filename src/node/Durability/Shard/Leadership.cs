@@ -97,15 +97,17 @@ internal sealed class Leadership : ITermCommit
 
     public ReplicationOffset RoundTrip()
     {
+        // The term is about to end, and nothing more is appended.
+        if (HasLostData) return StreamEnd + 1;
         Refresh();
         _data.Probe();
         return StreamEnd;
     }
 
     /// <summary>Whether the marker may be appended now.</summary>
-    public bool MayBegin() => IsFirst
+    public bool MayBegin() => !HasLostData && (IsFirst
         ? !HasBegun && Tenure.IsSettled && !IsWithdrawn && !Unprepared.Any() && IsOfferValid()
-        : Tenure.Proposed.Mode != ShardMode.Offered && Tenure.MayBegin(_host.Now, _data.GrantedUntil);
+        : Tenure.Proposed.Mode != ShardMode.Offered && Tenure.MayBegin(_host.Now, _data.GrantedUntil));
 
     /// <summary>The record with which this term ends the shard; null if it does not, or not yet.</summary>
     public ShardRecord? LastRecord()

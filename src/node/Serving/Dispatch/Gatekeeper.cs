@@ -25,7 +25,8 @@ internal sealed class Gatekeeper(NodeState node, ServingModule serving, CommandN
         if ((flags & SessionFlags.Restricted) != 0 && NoPermission(session, row, call) is { } denial) return denial;
         bool obeyed = (flags & (SessionFlags.Primary | SessionFlags.Internal)) != 0;
         Transaction? transaction = serving.Transactions.IsExec(row) ? session.Transaction : null;
-        bool isRouted = row.Keys.Length > 0 || row.FirstKey > 0 || transaction is not null || (row.Flags & Flags.Write) != 0;
+        bool isRouted = row.Keys.Length > 0 || row.FirstKey > 0 || transaction is not null || (row.Flags & Flags.Write) != 0
+            || (node.IsDurableMember && (row.Flags & Flags.ReadOnly) != 0);
         if (serving.Router is { } router && !obeyed && isRouted)
         {
             string? redirection = transaction is null

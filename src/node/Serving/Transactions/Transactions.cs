@@ -142,8 +142,10 @@ public sealed class Transactions
         else Discard(session);
     }
 
+    // A durable shard promises current reads, too.
     private string? Refusal(Session session, CommandRow row, in Arguments call) =>
-        (row.Flags & (Flags.Write | Flags.RunsScript)) != 0 ? _serving.Dispatcher.RefusalOfQueued(session, row, call) : null;
+        (row.Flags & (Flags.Write | Flags.RunsScript | (_node.IsDurableMember ? Flags.ReadOnly : 0))) != 0
+            ? _serving.Dispatcher.RefusalOfQueued(session, row, call) : null;
 
     // The rights of the user may have changed since the call was queued.
     private string? NoPermission(Session session, CommandRow row, in Arguments call)
