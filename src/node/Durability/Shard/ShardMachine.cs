@@ -81,7 +81,13 @@ public sealed class ShardMachine : IShardDecisions
         RecordFile? file = text is not null ? RecordFile.Parse(text)
             : ports.Routing.HoldsRecords ? null : new RecordFile(ports.Routing.Myself);
         if (file is null) return null;
-        if (file.Node != ports.Routing.Myself) file.Reset(ports.Routing.Myself);
+        if (file.Node != ports.Routing.Myself)
+        {
+            // A node that has just got a new id knows no other. For all others, this is not the file that nodes.conf needs.
+            if (ports.Routing.HoldsRecords && ports.Routing.Peers().Count > 1) return null;
+            file.Reset(ports.Routing.Myself);
+        }
+
         var machine = new ShardMachine(ports, random, file);
         foreach (Seat seat in file.Seats) seat.SilentAt = ports.Host.Now + ports.Host.TimeoutMs;
         if (file.Find(file.Membership) is not { } own) return machine;
