@@ -31,6 +31,14 @@ public sealed class OperatorConsole(World world, Machine machine) : IStation
         return answer;
     }
 
+    /// <summary>Opens a connection that <paramref name="owner"/> reads and writes.</summary>
+    public Socket Dial(Endpoint to, IStation owner)
+    {
+        var socket = new Socket(world, owner);
+        socket.Dial(to, 3000);
+        return socket;
+    }
+
     void IStation.Opened(Socket socket) => socket.Send(((Call)socket.Tag!).Request);
 
     void IStation.Readable(Socket socket)

@@ -1,0 +1,171 @@
+using System;
+using System.Collections.Generic;
+using System.Linq;
+using System.Text;
+using Hexad.Serving.Seam;
+using Hexad.Simulator.Load;
+using Hexad.Simulator.Schedules;
+using Hexad.Simulator.Virtual;
+using Xunit;
+using static Hexad.Simulation.Tests.DurableScene;
+
+namespace Hexad.Simulation.Tests;
+
+/// <summary>The promise of a durable shard holds also for commands, options and files that leave the usual path.</summary>
+public sealed class DurableSidePathTests
+{
+    private static readonly ClusterPlan InMemory = new() { SaveSeconds = 0 };
+
+    [Theory]
+    [InlineData("SYNC", "return redis.call('set', KEYS[1], 'pending')", "OK")]
+    [InlineData("SYNC", "return redis.call('get', KEYS[1])", "pending")]
+    [InlineData("YES", "return redis.call('get', KEYS[1])", "pending")]
+    public void The_result_of_a_debugged_script_waits_for_the_replica(string mode, string script, string result)
+    {
+        using var scene = new DurableScene(InMemory);
+        var client = new Client(scene, 0);
+        client.Send(["SCRIPT", "DEBUG", mode], ["EVAL", script, "1", Key]);
+        scene[3].Process!.Pause();
+        scene.Send(0, "SET", Key, "pending");
+        scene.World.RunFor(Second / 10);
+        client.Send(["continue"]);
+        Assert.Equal(2, client.Replies.Count);
+        scene[3].Process!.Resume();
+        scene.Await(() => client.Replies.Count == 4, Second, "the script's result");
+        Assert.Equal(result, client.Replies[^1]);
+    }
+
+    [Fact]
+    public void A_primary_whose_life_has_ended_answers_no_read()
+    {
+        using var scene = new DurableScene(InMemory with { DurableTimeoutMs = 2000 });
+        Assert.Equal("OK", scene.Ask(0, "SET", Key, "old"));
+        var client = new Client(scene, 0);
+        // After a wait, commands run at the end of an iteration, and their replies are sealed before the term ends.
+        client.Send(["WAIT", "2", "50"], ["DEBUG", "CHANGE-REPL-ID"], ["GET", Key]);
+        Assert.StartsWith("UNCOMMITTED", client.Replies[^1]);
+    }
+
+    [Fact]
+    public void A_primary_that_has_lost_its_term_lists_its_keys_only_after_READONLY()
+    {
+        using var scene = new DurableScene(InMemory);
+        scene.Isolate(0);
+        List<string> write = scene.Send(0, "SET", Key, "lost");
+        scene.Await(() => write.Count > 0, 10 * Second, "the primary gives up");
+        foreach (string[] listing in (string[][])[["KEYS", "*"], ["SCAN", "0"], ["DBSIZE"], ["RANDOMKEY"]])
+            Assert.StartsWith("CLUSTERDOWN", scene.Ask(0, listing));
+        Assert.Contains("cluster is down", scene.Ask(0, "EVAL", "return redis.call('keys', '*')", "0"));
+        var client = new Client(scene, 0);
+        client.Send(["READONLY"], ["KEYS", "*"]);
+        Assert.Contains(Key, client.Replies[^1]);
+    }
+
+    [Fact]
+    public void A_transaction_that_was_queued_in_a_term_lists_no_keys_after_it()
+    {
+        using var scene = new DurableScene(InMemory);
+        var client = new Client(scene, 0);
+        client.Send(["MULTI"], ["KEYS", "*"]);
+        scene.Isolate(0);
+        List<string> write = scene.Send(0, "SET", Key, "lost");
+        scene.Await(() => write.Count > 0, 10 * Second, "the primary gives up");
+        client.Send(["EXEC"]);
+        Assert.StartsWith("CLUSTERDOWN", client.Replies[^1]);
+    }
+
+    [Fact]
+    public void A_transaction_that_waits_beyond_the_end_of_the_term_reads_no_old_value()
+    {
+        using var scene = new DurableScene(InMemory);
+        Assert.Equal("OK", scene.Ask(0, "SET", Key, "old"));
+        var client = new Client(scene, 0);
+        NodeSeat target = scene[scene.Status(0, "voters").Contains(scene.Id(4), StringComparison.Ordinal) ? 5 : 4];
+        target.Process!.Pause();
+        Endpoint silent = target.Address;
+        client.Send(["MULTI"], ["MIGRATE", silent.Address, $"{silent.Port}", Key, "0", "9000", "COPY"], ["GET", Key], ["EXEC"]);
+        scene.Isolate(0);
+        scene.AwaitValue("old", 5 * Second, 3);
+        Assert.Equal("OK", scene.Ask(3, "SET", Key, "new"));
+        scene.Await(() => client.Replies.Count == 4, 20 * Second, "the transaction ends");
+        Assert.Contains("CLUSTERDOWN", client.Replies[^1]);
+    }
+
+    [Theory]
+    [InlineData("replica-read-only", "no")]
+    [InlineData("replica-ignore-maxmemory", "no")]
+    public void A_replica_that_may_have_changed_its_data_copies_all_of_it_before_it_counts(string option, string value)
+    {
+        using var scene = new DurableScene(InMemory, switchesOn: false);
+        Assert.Equal("OK", scene.Ask(0, "SET", Key, "41"));
+        scene.World.RunFor(Second / 10);
+        Assert.Equal("OK", scene.Ask(3, "CONFIG", "SET", option, value, "maxmemory-policy", "allkeys-random", "maxmemory", "1"));
+        scene.Ask(3, "FLUSHALL");
+        Assert.Equal("OK", scene.Ask(3, "CONFIG", "SET", "maxmemory", "0"));
+        Assert.Equal("0", scene.Ask(3, "DBSIZE"));
+        Assert.Equal("OK", scene.Ask(0, "CLUSTER", "DURABILITY", "ON"));
+        Assert.Equal("42", scene.Ask(0, "INCR", Key));
+        scene.Kill(0);
+        scene.AwaitValue("42", Second, 3);
+    }
+
+    [Fact]
+    public void A_node_does_not_start_with_the_records_of_another_node()
+    {
+        using var scene = new DurableScene(InMemory);
+        scene.Kill(3);
+        byte[] foreign = Encoding.Latin1.GetBytes(scene.File(4, "nodes.conf.records")!);
+        scene[3].Machine.Disk.Place($"{scene[3].Folder}/nodes.conf.records", foreign);
+        scene.Start(3);
+        scene.Await(() => !scene[3].IsAlive, Second, "it ends");
+        Assert.Contains(scene[3].Process!.LastLog, static line => line.Contains("nodes.conf.records is damaged"));
+    }
+
+    /// <summary>A connection that stays open.</summary>
+    private sealed class Client : IStation
+    {
+        private readonly DurableScene _scene;
+        private readonly Socket _socket;
+        private readonly ReplyReader _reader = new();
+
+        public Client(DurableScene scene, int seat)
+        {
+            _scene = scene;
+            _socket = scene.Cluster.Operator.Dial(scene[seat].Address, this);
+            scene.Await(() => _socket.IsOpen, Second, "the connection opens");
+        }
+
+        public Machine Machine => _scene.Cluster.Operator.Machine;
+
+        public List<string> Replies { get; } = [];
+
+        /// <summary>Sends commands in one piece, and gives the node time to answer.</summary>
+        public void Send(params string[][] commands)
+        {
+            _socket.Send([.. commands.SelectMany(Requests.Encode)]);
+            _scene.World.RunFor(Second / 5);
+        }
+
+        public void Readable(Socket socket)
+        {
+            while (socket.TryPeek(out ReadOnlySpan<byte> bytes, out _))
+            {
+                _reader.Add(bytes);
+                socket.Consume(bytes.Length);
+            }
+
+            while (_reader.TryTake(out Reply reply)) Replies.Add(reply.Text);
+            if (socket.IsAtEnd) socket.Close();
+        }
+
+        public void Opened(Socket socket)
+        {
+        }
+
+        public void Writable(Socket socket)
+        {
+        }
+
+        public void Failed(Socket socket, LinkFault fault) => Replies.Add($"{fault}");
+    }
+}
