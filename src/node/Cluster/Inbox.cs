@@ -37,6 +37,7 @@ internal sealed class Inbox(
             return;
         }
 
+        if (sender is { InHandshake: false } && state.SingleShard.IsOfAnotherShard(packet)) return;
         if (sender is not null) failures.Heard(sender);
         if (sender is { InHandshake: false } && !packet.IsLight)
         {

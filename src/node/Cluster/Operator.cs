@@ -50,6 +50,7 @@ public sealed class Operator
         if (!_state.Myself.IsPrimary) return "Only a primary can take slots over";
         if (_state.Refusals.WhyNotAdded(slots, takesOver: true) is { } refusal) return refusal;
         if (_state.SingleShard.WhyNotAdded(slots.Count) is { } partial) return partial;
+        _state.SingleShard.Founded();
         _state.Myself.ConfigEpoch = ++_state.CurrentEpoch;
         _state.Slots.Take(slots, _state.Myself, _state.CurrentEpoch);
         _state.DurableSlots.Raise(_state.DurableSlots.WithNextGeneration(slots, takesOver: true));

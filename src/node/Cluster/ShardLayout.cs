@@ -81,14 +81,17 @@ internal sealed class SingleShardRules(ClusterState state)
     /// <summary>Why the sender of a handshake may not join, or null.</summary>
     public string? WhyForeign(in BusPacket packet)
     {
-        ShardLayout? other = null;
-        foreach (Extension extension in packet.Extensions)
-            if (extension.Type == ExtensionType.SingleShard) other = ShardLayout.Parse(extension.Text.Split(' ')[0]);
+        ShardLayout? other = LayoutIn(packet);
         if (Layout is null) return other is { HasEnded: false } ? "it has cluster-single-shard yes, and this cluster has not" : null;
         if (other is null) return Layout.HasEnded ? null : "this cluster is a single shard, and it lacks cluster-single-shard yes";
         if (other.Databases != Layout.Databases) return $"it has {other.Databases} databases, and this shard has {Layout.Databases}";
         return other.Id.IsNone || Layout.Id.IsNone || other.Id == Layout.Id ? null : "it belongs to another single shard";
     }
+
+    /// <summary>Whether a known node has been reset, and has founded another shard. Its claim to the slots must not be heard.</summary>
+    public bool IsOfAnotherShard(in BusPacket packet) => Layout is { Id.IsNone: false }
+        && packet.Type is PacketType.Ping or PacketType.Pong or PacketType.Meet
+        && LayoutIn(packet) is { Id.IsNone: false } other && other.Id != Layout.Id;
 
     /// <summary>Why this node may not take so many slots, or null.</summary>
     public string? WhyNotAdded(int count) => Layout is null || count == SlotIndex.Count
@@ -119,6 +122,13 @@ internal sealed class SingleShardRules(ClusterState state)
         if (parts.Length > 1) sender.Services = ShardServices.Parse(parts[1]);
         if (Layout.Id.IsNone) Change(Layout with { Id = other.Id });
         if (other.HasEnded && other.Id == Layout.Id) End();
+    }
+
+    private static ShardLayout? LayoutIn(in BusPacket packet)
+    {
+        foreach (Extension extension in packet.Extensions)
+            if (extension.Type == ExtensionType.SingleShard) return ShardLayout.Parse(extension.Text.Split(' ')[0]);
+        return null;
     }
 
     private void Change(ShardLayout? layout)

@@ -100,7 +100,7 @@ public sealed class InfoReport(Node node, Session? reader = null) : IInfoSection
         text.Line("redis_git_dirty", facts.Build.IsModified ? 1 : 0);
         text.Line("redis_build_id", "0");
         text.Line("redis_mode", ShowsCluster ? "cluster" : "standalone");
-        text.Line("server_mode", options.ClusterEnabled ? "cluster" : "standalone");
+        text.Line("server_mode", ShowsCluster ? "cluster" : "standalone");
         text.Line("availability_zone", options.AvailabilityZone);
         text.Line("os", facts.System);
         text.Line("arch_bits", 64);

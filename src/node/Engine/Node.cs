@@ -60,7 +60,8 @@ public sealed class Node : INode, IEngineCommands, IDisposable
             Cluster = new ClusterModule(State, Serving, PubSub, Storage, Replication);
             Durable = new DurableModule(State, Serving, Replication, Cluster);
             SlotMigrations = new SlotMigrations(State, Serving, Storage, Replication, Cluster, Migrations);
-            if (options.ClusterSingleShard) SingleShard = new SingleShardModule(State, Serving, Users, Permissions, Cluster);
+            if (options.ClusterSingleShard)
+                SingleShard = new SingleShardModule(State, Serving, Users, Permissions, Cluster) { TryRewriteLog = TryRewriteLog };
             ConnectCluster(Cluster, SlotMigrations);
         }
 
@@ -400,5 +401,12 @@ public sealed class Node : INode, IEngineCommands, IDisposable
     {
         Invariant.That(link.Owner is not null);
         return link.Owner;
+    }
+
+    private bool TryRewriteLog()
+    {
+        if (Storage.Aof.IsRewriting) return false;
+        if (State.Options.AppendOnly) _ = Storage.Aof.Rewrite(atOnce: false);
+        return true;
     }
 }

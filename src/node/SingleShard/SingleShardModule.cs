@@ -27,6 +27,7 @@ public sealed class SingleShardModule : IModule
     private readonly ClusterModule _cluster;
     private readonly RequestedFailover _failover;
     private string _token = "";
+    private bool _isLogRewritten;
 
     /// <summary>Users log in to the sentinel port, too.</summary>
     public SingleShardModule(NodeState node, ServingModule serving, UserTable users, Permissions permissions, ClusterModule cluster)
@@ -35,7 +36,11 @@ public sealed class SingleShardModule : IModule
         _failover = new RequestedFailover(node, cluster);
         Sentinel = new SentinelPort(node, serving, new SentinelAccess(node, users, permissions), new ShardView(node, cluster), _failover);
         PrimaryPort = new PrimaryPort(node, serving, cluster, this);
+        serving.LongScripts.Ended += AfterScript;
     }
+
+    /// <summary>Schedules a rewrite of the append-only file, if there is one. False while another rewrite runs.</summary>
+    public required Func<bool> TryRewriteLog { get; init; }
 
     /// <summary>Answers as a sentinel.</summary>
     public SentinelPort Sentinel { get; }
@@ -72,6 +77,7 @@ public sealed class SingleShardModule : IModule
     {
         if (!_cluster.IsStarted) return;
         LookAtRole();
+        CleanLog();
         _failover.Look();
         Announce();
         Sentinel.Look();
@@ -92,16 +98,34 @@ public sealed class SingleShardModule : IModule
     internal string? WhyNoEnd()
     {
         if (!IsServing) return "Only the primary of the shard accepts this command";
+        return OtherDatabaseWithKeys() is { } index ? $"Database {index} has keys. An ordinary cluster has only database 0" : null;
+    }
+
+    private int? OtherDatabaseWithKeys()
+    {
         for (int i = 1; i < _node.Databases.VisibleCount; i++)
-            if (_node.Databases[i].KeyCount > 0) return $"Database {i} has keys. An ordinary cluster has only database 0";
+            if (_node.Databases[i].KeyCount > 0) return i;
         return null;
+    }
+
+    // An ordinary cluster cannot load a log that selects another database, even one that is empty by now.
+    private void CleanLog()
+    {
+        if (!_cluster.Machine.Layout!.HasEnded) return;
+        _isLogRewritten = OtherDatabaseWithKeys() is null && (_isLogRewritten || TryRewriteLog());
+    }
+
+    // The calls that have waited behind it run before the end of the batch, which disconnects their clients.
+    private void AfterScript()
+    {
+        if (IsServing && !_cluster.IsServingPrimary) _node.Set(NodeConditions.NotPrimary, true);
     }
 
     private void LookAtRole()
     {
         bool wasServing = IsServing;
         IsServing = _cluster.IsServingPrimary;
-        if (IsServing != wasServing) _node.Set(NodeConditions.NotPrimary, !IsServing);
+        _node.Set(NodeConditions.NotPrimary, !IsServing);
         if (wasServing && !IsServing) Disconnect(static _ => true);
         // A replica takes whatever its primary writes.
         if (!IsServing) _node.Databases.SelectableCount = _node.Databases.VisibleCount;
@@ -115,7 +139,8 @@ public sealed class SingleShardModule : IModule
     {
         foreach (Session session in _serving.Sessions.ToArray())
         {
-            bool isOperator = (session.Flags & SessionFlags.SeesCluster) != 0 || (session.LastCommand?.Flags & Flags.Admin) > 0;
+            bool isOperator = session.Link?.Listener is not { LeadsToPrimary: true }
+                && ((session.Flags & SessionFlags.SeesCluster) != 0 || (session.LastCommand?.Flags & Flags.Admin) > 0);
             if (!session.IsClient || !isConcerned(session) || (isOperator && session.Db.Index == 0)) continue;
             _serving.Sessions.Close(session, CloseMode.AfterFlush);
         }
@@ -123,8 +148,8 @@ public sealed class SingleShardModule : IModule
 
     private void Announce()
     {
-        int sentinelPort = _node.Options is { SentinelPort: > 0, SentinelAnnouncePort: > 0 and var announced }
-            ? announced
+        int sentinelPort = _node.Options.SentinelPort > 0 && _node.Options.SentinelAnnouncePort > 0
+            ? _node.Options.SentinelAnnouncePort
             : _node.Options.SentinelPort;
         if (_cluster.Machine.Myself.Services is { } before && before.Successor == _failover.Successor
             && (before.SentinelPort, before.PrimaryPort) == (sentinelPort, _node.Options.PrimaryPort))

@@ -122,6 +122,40 @@ public sealed class SingleShardTests
     }
 
     [Fact]
+    public void A_replica_that_is_reset_and_takes_the_slots_does_not_take_the_shard()
+    {
+        var scene = new ShardScene();
+        Assert.Equal(Ok, scene.Ask(scene[0], "SET a 1"));
+        foreach (string call in (string[])["CLUSTER RESET", "CLUSTER ADDSLOTSRANGE 0 16383 TAKEOVER"])
+            Assert.Equal(Ok, scene.Ask(scene[2], call));
+        scene.Net.Run(20_000);
+        Assert.Equal(":2\r\n", scene.Ask(scene[0], "INCR a"));
+    }
+
+    [Fact]
+    public void A_primary_that_is_replaced_during_a_script_acknowledges_no_write_that_waited_behind_it()
+    {
+        var scene = new ShardScene();
+        NetClient client = scene[0].Connect();
+        scene[0].Node.State.Options.BusyReplyThresholdMs = 0;
+        (scene[0].TickNs, scene[0].PumpMs) = (4_000_000, 20);
+        scene.Net.At(100, () => scene[1].Connect().Run("CLUSTER FAILOVER TAKEOVER"));
+        client.Send("EVAL \"for i = 1, 5e6 do end\" 0\r\nSET a 1\r\n"u8.ToArray());
+        Assert.True(scene[1].Node.SingleShard!.IsServing);
+        Assert.DoesNotContain(Ok, client.ReadAll(), StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public void A_demoted_primary_disconnects_an_operator_who_came_through_the_primary_port()
+    {
+        var scene = new ShardScene();
+        NetClient client = ShardScene.Relayed(scene[0]);
+        scene.Ask(client, "CONFIG GET port");
+        Assert.Equal(Ok, scene.Ask(scene[1], "CLUSTER FAILOVER"));
+        scene.Until(() => client.IsClosed);
+    }
+
+    [Fact]
     public void It_becomes_an_ordinary_cluster_node_by_node_when_all_keys_are_in_the_first_database()
     {
         var scene = new ShardScene();

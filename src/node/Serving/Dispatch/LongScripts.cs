@@ -33,6 +33,9 @@ public sealed class LongScripts(NodeState node, ServingModule serving)
     /// <summary>Raised before inputs are delivered: the writes so far have to go to the replicas and to the append-only file.</summary>
     public event Action? Interrupting;
 
+    /// <summary>A script has ended. The node may have lost its role meanwhile.</summary>
+    public event Action? Ended;
+
     /// <summary>Notices if the node is replaced in the middle of a script; null outside cluster mode.</summary>
     public IOwnershipWatch? Ownership { get; set; }
 
@@ -76,6 +79,7 @@ public sealed class LongScripts(NodeState node, ServingModule serving)
         if (IsBusy) node.Host.Log(LogLevel.Notice, $"Slow script has ended after {DurationMs} milliseconds.");
         IsBusy = false;
         _run = null;
+        Ended?.Invoke();
         return isReplaced;
     }
 

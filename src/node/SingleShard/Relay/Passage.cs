@@ -47,6 +47,9 @@ internal sealed class Passage(NodeState node, ServingModule serving, PrimaryPort
 
     public long Id => id;
 
+    // Requests that are followed by the end of the input still reach the primary.
+    public bool IsAnswering => _stage is Stage.Waiting or Stage.Connecting && _kept.Length > 0;
+
     // An election after a silent failure takes the node timeout and a little.
     private long PatienceMs => Math.Max(MinPatienceMs, 2 * node.Options.ClusterNodeTimeoutMs);
 
@@ -196,6 +199,8 @@ internal sealed class Passage(NodeState node, ServingModule serving, PrimaryPort
         Pass(_upstream!, bytes[1..]);
         Pass(client, _kept.Waiting);
         _kept.Release();
+        // The host closes a client whose input has ended at this flush.
+        serving.Commit.SendIndependent(client);
     }
 
     private void Pass(Link from, ReadOnlySpan<byte> bytes)
