@@ -250,7 +250,7 @@ public sealed class ServerTests : IDisposable
         server.Expect("Sentinel mode is not available");
         Assert.Equal(1, server.ExitCode());
         using var program = new ServerUnderTest(null, "sentinel", At("sentinel.conf"));
-        program.Expect("Sentinel mode is not available");
+        program.Expect("answer as sentinels on their sentinel-port");
         Assert.Equal(1, program.ExitCode());
     }
 

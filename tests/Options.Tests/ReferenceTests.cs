@@ -14,6 +14,8 @@ public sealed class ReferenceTests
     public void The_configuration_reference_is_up_to_date()
     {
         string page = Write();
+        foreach (OptionRow row in NodeOptions.Rows)
+            if (!row.Is(OptionTraits.Hidden)) Assert.Contains($"`{row.Name}`", page, StringComparison.Ordinal);
         if (Environment.GetEnvironmentVariable("HEXAD_WRITE_REFERENCE") is { Length: > 0 } path) File.WriteAllText(path, page);
         else Assert.True(page == LoadTests.Data("configuration.md"),
             "docs/configuration.md is outdated. Run this test with HEXAD_WRITE_REFERENCE=FILE to write it anew.");
