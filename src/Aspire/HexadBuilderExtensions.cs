@@ -96,6 +96,30 @@ public static class HexadBuilderExtensions
         return builder.WithHealthCheck(key).OnInitializeResource((_, _, cancellation) => start.RunAsync(cancellation));
     }
 
+    /// <summary>
+    /// Makes a cluster of one shard a standalone server to clients: any keys may meet in a command, and there are several databases. The
+    /// connection string names the primary ports, on which every node leads to the current primary.
+    /// </summary>
+    /// <param name="builder">The cluster.</param>
+    /// <param name="primaryPort">The primary port of the first node; the others have the next ones. Null: any free ports.</param>
+    /// <param name="sentinelPort">The same for the ports at which the nodes answer as sentinels.</param>
+    public static IResourceBuilder<HexadClusterResource> AsSingleShard(this IResourceBuilder<HexadClusterResource> builder,
+        int? primaryPort = null, int? sentinelPort = null)
+    {
+        ArgumentNullException.ThrowIfNull(builder);
+        if (builder.Resource.Shards != 1) throw new ArgumentException("A single shard needs a cluster with shards: 1.");
+        for (int i = 0; i < builder.Resource.Nodes.Count; i++)
+        {
+            HexadResource node = builder.Resource.Nodes[i];
+            (node.PrimaryPort, node.SentinelPort) = (primaryPort + i ?? FreePorts.Take(), sentinelPort + i ?? FreePorts.Take());
+            builder.ApplicationBuilder.CreateResourceBuilder(node)
+                .WithEndpoint(port: node.PrimaryPort, targetPort: node.PrimaryPort, scheme: "tcp", name: "primary", isProxied: false)
+                .WithEndpoint(port: node.SentinelPort, targetPort: node.SentinelPort, scheme: "tcp", name: "sentinel", isProxied: false);
+        }
+
+        return builder;
+    }
+
     /// <summary>Sets the password of the default user. It is a part of the connection string.</summary>
     public static IResourceBuilder<T> WithPassword<T>(this IResourceBuilder<T> builder, IResourceBuilder<ParameterResource> password)
         where T : IHexadResource

@@ -1,8 +1,10 @@
 using System;
 using System.Collections.Generic;
+using System.Globalization;
 using System.Threading;
 using System.Threading.Tasks;
 using Aspire.Hosting.ApplicationModel;
+using Hexad.Options;
 
 namespace Hexad.Hosting.Aspire;
 
@@ -23,6 +25,10 @@ internal sealed class HexadOptions
     /// <summary>Makes the shards of a cluster durable; null if they are not meant to be.</summary>
     public DurableStart? Durability { get; set; }
 
+    /// <summary>The option <c>databases</c>. The server itself refuses a value that is no number.</summary>
+    public int Databases => int.TryParse(_values.GetValueOrDefault("databases"), CultureInfo.InvariantCulture, out int count)
+        ? count : new NodeOptions().Databases;
+
     /// <summary>Sets an option of the configuration file.</summary>
     public void Set(string name, string value) => _values[name] = value;
 
@@ -42,7 +48,7 @@ internal sealed class HexadOptions
     public ReferenceExpression Connect(IReadOnlyList<HexadResource> nodes)
     {
         var text = new ReferenceExpressionBuilder();
-        for (int i = 0; i < nodes.Count; i++) text.AppendLiteral($"{(i == 0 ? "" : ",")}{Host}:{nodes[i].Port}");
+        for (int i = 0; i < nodes.Count; i++) text.AppendLiteral($"{(i == 0 ? "" : ",")}{Host}:{nodes[i].PrimaryPort ?? nodes[i].Port}");
         if (Password is not null)
         {
             text.AppendLiteral(",password=");

@@ -5,6 +5,7 @@ using System.Text;
 using System.Threading;
 using System.Threading.Tasks;
 using Aspire.Hosting.ApplicationModel;
+using Hexad.Cluster;
 using Hexad.Options;
 
 namespace Hexad.Hosting.Aspire;
@@ -29,6 +30,12 @@ public sealed class HexadResource : ExecutableResource, IHexadResource
     /// <summary>The port at which clients connect.</summary>
     public int Port { get; internal init; }
 
+    /// <summary>In a single shard, the port at which this node leads to the current primary; else null.</summary>
+    public int? PrimaryPort { get; internal set; }
+
+    /// <summary>In a single shard, the port at which this node answers as a sentinel for <c>mymaster</c>; else null.</summary>
+    public int? SentinelPort { get; internal set; }
+
     /// <summary>The address and the password, for <c>AddRedisClient</c> and StackExchange.Redis.</summary>
     public ReferenceExpression ConnectionStringExpression => _options.Connect([this]);
 
@@ -51,7 +58,8 @@ public sealed class HexadResource : ExecutableResource, IHexadResource
         await WriteConfig(config, folder, cancellation).ConfigureAwait(false);
         // A node that starts again has its own list.
         string nodes = Path.Combine(folder, "nodes.conf");
-        if (NodeList is not null && !File.Exists(nodes)) await File.WriteAllTextAsync(nodes, NodeList, cancellation).ConfigureAwait(false);
+        string? list = PrimaryPort is null ? NodeList : NewCluster.AsSingleShard(NodeList!, _options.Databases);
+        if (list is not null && !File.Exists(nodes)) await File.WriteAllTextAsync(nodes, list, cancellation).ConfigureAwait(false);
         return ["exec", "--runtimeconfig", runtime, typeof(HexadResource).Assembly.Location, config];
     }
 
@@ -63,7 +71,9 @@ public sealed class HexadResource : ExecutableResource, IHexadResource
         ];
         (string, string)[] cluster = BusPort == 0 ? []
             : [("cluster-enabled", "yes"), ("cluster-port", $"{BusPort}"), ("cluster-node-timeout", "5000")];
-        (string, string)[] all = [.. own, .. cluster, .. await _options.Lines(cancellation).ConfigureAwait(false)];
+        (string, string)[] shard = PrimaryPort is null ? []
+            : [("cluster-single-shard", "yes"), ("primary-port", $"{PrimaryPort}"), ("sentinel-port", $"{SentinelPort}")];
+        (string, string)[] all = [.. own, .. cluster, .. shard, .. await _options.Lines(cancellation).ConfigureAwait(false)];
         string text = string.Concat(all.Select(static line => $"{line.Item1} {ConfigTokens.Quote(line.Item2)}\n"));
         var options = new FileStreamOptions { Mode = FileMode.Create, Access = FileAccess.Write };
         // It has the password.

@@ -10,6 +10,8 @@ internal static class ConnectionText
     internal static string Of(IReadOnlyList<HexadNode> nodes, string? password)
     {
         HexadNode[] serving = [.. nodes.Where(static node => node.IsRunning && !node.IsPaused)];
-        return string.Join(',', serving.Length > 0 ? serving : nodes) + (password is null ? "" : ",password=" + password);
+        IEnumerable<string> addresses = (serving.Length > 0 ? serving : nodes)
+            .Select(static node => $"{node.Host}:{node.PrimaryPort ?? node.Port}");
+        return string.Join(',', addresses) + (password is null ? "" : ",password=" + password);
     }
 }

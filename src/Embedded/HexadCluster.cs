@@ -46,12 +46,13 @@ public sealed class HexadCluster : IAsyncDisposable
         configure?.Invoke(_options);
         if (_options.Durable && shards * (replicasPerShard + 1) < MinDurableNodes)
             throw new ArgumentException($"A durable cluster needs {MinDurableNodes} nodes or more, so that a majority outlives each one.");
+        if (_options.SingleShard && shards != 1) throw new ArgumentException("The option SingleShard needs shards: 1.", nameof(shards));
         _group = new NodeGroup(_options);
     }
 
     /// <summary>
     /// The addresses of the nodes, for clients such as StackExchange.Redis: <c>127.0.0.2:41001,127.0.0.3:41003</c>. Nodes that have ended
-    /// or are paused are left out, because a client may wait for them.
+    /// or are paused are left out, because a client may wait for them. In a single shard, these are the primary ports.
     /// </summary>
     public string Configuration => ConnectionText.Of(Group.Nodes, _options.Password);
 

@@ -18,6 +18,12 @@ public sealed class HexadClusterOptions : HexadServerOptions
     public bool Durable { get; set; }
 
     /// <summary>
+    /// Whether the cluster, which must have one shard, is a standalone server to clients: any keys may meet in a command, and there are
+    /// several databases. Each node has a <see cref="HexadNode.PrimaryPort"/> and a <see cref="HexadNode.SentinelPort"/>.
+    /// </summary>
+    public bool SingleShard { get; set; }
+
+    /// <summary>
     /// How long <see cref="HexadCluster"/> waits at most for a healthy cluster: at the start, after a failover, and in
     /// <see cref="HexadCluster.WaitUntilHealthyAsync"/>.
     /// </summary>

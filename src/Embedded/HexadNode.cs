@@ -32,6 +32,8 @@ public sealed class HexadNode
         _sockets = new NodeSockets(new EpollSockets());
         Port = _sockets.Reserve(address);
         if (group.Options is HexadClusterOptions) _busPort = _sockets.Reserve(address);
+        if (group.Options is HexadClusterOptions { SingleShard: true })
+            (PrimaryPort, SentinelPort) = (_sockets.Reserve(address), _sockets.Reserve(address));
     }
 
     /// <summary>The IP address at which clients connect.</summary>
@@ -39,6 +41,12 @@ public sealed class HexadNode
 
     /// <summary>The port at which clients connect.</summary>
     public int Port { get; }
+
+    /// <summary>In a single shard, the port at which this node leads to the current primary; else null.</summary>
+    public int? PrimaryPort { get; }
+
+    /// <summary>In a single shard, the port at which this node answers as a sentinel for <c>mymaster</c>; else null.</summary>
+    public int? SentinelPort { get; }
 
     /// <summary>Address and port.</summary>
     public IPEndPoint EndPoint => new(Address, Port);
@@ -69,7 +77,8 @@ public sealed class HexadNode
             _group.Check();
             if (IsRunning) throw new InvalidOperationException($"The node {this} is running already.");
             NodeOptions options = Configure();
-            if (NodeList is not null) File.WriteAllText(ConfigFile, NodeList);
+            if (NodeList is not null)
+                File.WriteAllText(ConfigFile, PrimaryPort is null ? NodeList : NewCluster.AsSingleShard(NodeList, options.Databases));
             NodeList = null;
             // A pause may have come too late for the last run.
             _resumed = null;
@@ -173,6 +182,7 @@ public sealed class HexadNode
             own += $"cluster-enabled yes\ncluster-port {_busPort}\ncluster-node-timeout {(int)cluster.NodeTimeout.TotalMilliseconds}\n";
         if (_group.Options is HexadClusterOptions { Durable: true } durable && !durable.Settings.ContainsKey(DurableTimeout))
             own += $"{DurableTimeout} {(int)durable.NodeTimeout.TotalMilliseconds}\n";
+        if (PrimaryPort is not null) own += $"cluster-single-shard yes\nprimary-port {PrimaryPort}\nsentinel-port {SentinelPort}\n";
         NodeOptions options = _group.Options.Build(own);
         options.Directory = _folder;
         return options;

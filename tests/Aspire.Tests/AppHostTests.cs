@@ -27,7 +27,7 @@ public class AppHostTests
         IResourceBuilder<HexadClusterResource> shop = builder.AddHexadCluster("shop")
             .WithPassword(password).WithOption("maxmemory", "100mb");
         IResourceBuilder<HexadClusterResource> orders =
-            builder.AddHexadCluster("orders", shards: 1, replicas: 2).WithPassword(password).WithDurability();
+            builder.AddHexadCluster("orders", shards: 1, replicas: 2).WithPassword(password).WithDurability().AsSingleShard();
         builder.AddHexad("cache");
         await using DistributedApplication app = await builder.BuildAsync(Stop);
         await app.StartAsync(Stop).WaitAsync(patience, Stop);
@@ -53,8 +53,9 @@ public class AppHostTests
         await app.ResourceNotifications.WaitForResourceHealthyAsync("orders", Stop).WaitAsync(patience, Stop);
         await using ConnectionMultiplexer durable =
             await ConnectionMultiplexer.ConnectAsync(await app.GetConnectionStringAsync("orders", Stop) + ",allowAdmin=true");
-        string? status = await durable.GetServer("127.0.0.1", orders.Resource.Nodes[0].Port).InfoRawAsync("durability");
+        string? status = await durable.GetServer("127.0.0.1", orders.Resource.Nodes[0].PrimaryPort!.Value).InfoRawAsync();
         Assert.Contains("durability_mode:on", status);
+        Assert.True(await durable.GetDatabase(3).StringSetAsync([new("a", 1), new("b", 2)]));
 
         string address = (await app.GetConnectionStringAsync("cache", Stop))!;
         await using ConnectionMultiplexer single = await ConnectionMultiplexer.ConnectAsync(address);

@@ -42,6 +42,10 @@ public static class NewCluster
         return files;
     }
 
+    /// <summary>Declares the cluster in one of these files, which has one primary, to be a single shard. It takes that one's id.</summary>
+    public static string AsSingleShard(string file, int databases) =>
+        file.Replace(" lastVoteEpoch ", $" singleShard {databases},{file[..HexId.TextLength]},0 lastVoteEpoch ", StringComparison.Ordinal);
+
     private static int FirstSlot(int shard, int shards) => shard * SlotIndex.Count / shards;
 
     private static string Voters(IReadOnlyList<NewNode> nodes, int shards)

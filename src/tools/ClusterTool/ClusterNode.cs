@@ -56,6 +56,9 @@ public sealed class ClusterNode : IDisposable
     /// <summary>The slots that it serves, updated when the tool moves slots.</summary>
     public SlotSet Slots => View.Slots;
 
+    /// <summary>Whether it has <c>cluster-single-shard yes</c>. Set by <see cref="LoadView"/>.</summary>
+    public bool IsSingleShard { get; private set; }
+
     /// <summary>The number of its replicas.</summary>
     public int ReplicaCount { get; set; }
 
@@ -114,7 +117,8 @@ public sealed class ClusterNode : IDisposable
         {
             try
             {
-                reply = Connection.Call(command);
+                reply = Connection.CallAsOperator(command, out bool wasHidden);
+                IsSingleShard |= wasHidden;
             }
             catch (ConnectionException e)
             {
@@ -247,7 +251,8 @@ public sealed class ClusterNode : IDisposable
         get
         {
             if (_databases > 0) return _databases;
-            bool isTold = TryRequest(out Reply reply, out _, "CONFIG", "GET", "cluster-databases") && reply.Elements.Count == 2;
+            string option = IsSingleShard ? "databases" : "cluster-databases";
+            bool isTold = TryRequest(out Reply reply, out _, "CONFIG", "GET", option) && reply.Elements.Count == 2;
             return _databases = isTold ? Math.Max(1, (int)CNumber.Integer(reply.Elements[1].Text)) : 1;
         }
     }
@@ -295,7 +300,14 @@ public sealed class ClusterNode : IDisposable
     }
 
     /// <summary>The number of all keys; -1 after an error.</summary>
-    public long CountKeys() => Count("DBSIZE");
+    public long CountKeys()
+    {
+        // A node of a single shard refuses DBSIZE until it has a role.
+        if (!IsSingleShard) return Count("DBSIZE");
+        return Ask(out Reply info, "INFO", "keyspace")
+            ? InfoText.Databases(info.Text).Sum(database => InfoText.KeyCount(info.Text, database, "keys"))
+            : -1;
+    }
 
     private void Complain(Reply reply, string fault) =>
         _log.Bad(reply.IsError ? $"Node {Address} replied with error:\n{fault}" : Lost(fault));
@@ -409,7 +421,7 @@ public sealed class ClusterNode : IDisposable
             return false;
         }
 
-        if (InfoText.Number(info.Text, "cluster_enabled") == 1) return true;
+        if (InfoText.Number(info.Text, "cluster_enabled") == 1 || InfoText.Number(info.Text, "cluster_single_shard") == 1) return true;
         _log.Bad($"[ERR] Node {Address} is not configured as a cluster node.");
         return false;
     }

@@ -24,13 +24,16 @@ public sealed class CreateCommand(ClusterRequest request, ClusterLog log)
 
     private DurabilityCommand Durability => new(request, log) { PatienceMs = ConnectReplicasMs };
 
+    // Without a number, all nodes of a single shard but one are replicas.
+    private int Replicas => request.Replicas == 0 && _nodes[0].IsSingleShard ? _nodes.Count - 1 : request.Replicas;
+
     /// <summary>Runs the command; returns the exit code.</summary>
     public int Run()
     {
         try
         {
             if (log.Form == CommandLineForm.RedisTrib) log.Step(">>> Creating cluster");
-            if (!TryConnectAll()) return 1;
+            if (!TryConnectAll() || !FitTogether()) return 1;
             if (IsCreated())
             {
                 log.Good("[OK] These nodes already form this cluster.");
@@ -72,10 +75,21 @@ public sealed class CreateCommand(ClusterRequest request, ClusterLog log)
         return true;
     }
 
+    private bool FitTogether()
+    {
+        string? refusal = SingleShard.Difference(_nodes);
+        if (refusal is null && _nodes[0].IsSingleShard && CreationPlan.MasterCount(_nodes.Count, Replicas) != 1)
+            refusal = $"{SingleShard.StaysOne} Leave out {log.Option("replicas")}: all other nodes become its replicas.";
+        if (refusal is null && _nodes[0].IsSingleShard && _nodes.Count < FewestMasters)
+            refusal = $"A single shard needs {FewestMasters} nodes or more, so that a majority outlives each one.";
+        if (refusal is not null) log.Bad($"[ERR] {refusal}");
+        return refusal is null;
+    }
+
     /// <summary>Whether an earlier run has done everything: the nodes know exactly each other, and have their planned roles.</summary>
     private bool IsCreated()
     {
-        if (CreationPlan.MasterCount(_nodes.Count, request.Replicas) < 1) return false;
+        if (CreationPlan.MasterCount(_nodes.Count, Replicas) < 1) return false;
         HashSet<string> ids = [.. _nodes.Select(static node => node.Id)];
         return _nodes.TrueForAll(node => node.Others.Count == ids.Count - 1 && node.Others.All(other => ids.Contains(other.Id)))
             && _nodes.Zip(MakePlan().Nodes).All(static pair => HasRole(pair.First, pair.Second));
@@ -104,13 +118,13 @@ public sealed class CreateCommand(ClusterRequest request, ClusterLog log)
 
     private CreationPlan? Plan()
     {
-        int masters = CreationPlan.MasterCount(_nodes.Count, request.Replicas);
+        int masters = CreationPlan.MasterCount(_nodes.Count, Replicas);
         bool isSmall = masters < FewestMasters;
         if (isSmall && (masters < 1 || _nodes.Count < FewestMasters || !_nodes.TrueForAll(static node => node.IsHexad())))
         {
             log.Bad("*** ERROR: Invalid configuration for cluster creation.\n*** Redis Cluster requires at least 3 master nodes.\n"
-                + $"*** This is not possible with {_nodes.Count} nodes and {request.Replicas} replicas per node.\n"
-                + $"*** At least {FewestMasters * (request.Replicas + 1)} nodes are required.");
+                + $"*** This is not possible with {_nodes.Count} nodes and {Replicas} replicas per node.\n"
+                + $"*** At least {FewestMasters * (Replicas + 1)} nodes are required.");
             return null;
         }
 
@@ -132,7 +146,7 @@ public sealed class CreateCommand(ClusterRequest request, ClusterLog log)
     {
         List<PlannedNode> planned =
             [.. _nodes.Select(n => new PlannedNode(n.Id, n.Endpoint.Host, n.Endpoint.Port) { Machine = n.Machine })];
-        return Planner is not null ? Planner(planned) : CreationPlan.Make(planned, request.Replicas, new SeededRandom(1));
+        return Planner is not null ? Planner(planned) : CreationPlan.Make(planned, Replicas, new SeededRandom(1));
     }
 
     /// <summary>What the loss of one machine or node would do that people do not expect.</summary>

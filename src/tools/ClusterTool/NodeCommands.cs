@@ -42,6 +42,15 @@ public sealed class NodeCommands(ClusterRequest request, ClusterLog log)
             return 1;
         }
 
+        string? misfit = SingleShard.Difference([map.Nodes[0], node]);
+        if (misfit is null && node.IsSingleShard && !request.Slave)
+            misfit = $"{SingleShard.StaysOne} To add the node as a replica, use {log.Option("slave")}.";
+        if (misfit is not null)
+        {
+            log.Bad($"[ERR] {misfit}");
+            return 1;
+        }
+
         bool isMember = map.Find(node.Id) is not null;
         if (isMember && IsAddedReplica(map, node))
         {
@@ -111,6 +120,12 @@ public sealed class NodeCommands(ClusterRequest request, ClusterLog log)
         if (map is null) return 1;
         var state = new StateFile(request, log, id);
         if (map.Find(id) is not { } leaving) return Forget(map, id, state);
+
+        if (leaving is { IsSingleShard: true, Slots.Count: > 0 })
+        {
+            log.Bad($"[ERR] Node {leaving.Address} is the master of this single shard. Run CLUSTER FAILOVER on a replica, and try again.");
+            return 1;
+        }
 
         if (leaving.Slots.Count > 0)
         {

@@ -18,6 +18,7 @@ internal static class OptionComparison
         "cluster-config-file", "cluster-machine", "cluster-announce-", "cluster-replica-no-failover", "replicaof", "replica-priority",
         "replica-announce", "proc-title-template", "tls-cert", "tls-key", "tls-client-", "server_cpulist", "server-cpulist", "bio_cpulist",
         "bio-cpulist", "aof_rewrite_cpulist", "aof-rewrite-cpulist", "bgsave_cpulist", "bgsave-cpulist", "availability-zone",
+        "primary-port", "sentinel-port", "sentinel-announce-port",
     ];
 
     /// <summary>Parts of second names of other options.</summary>
@@ -28,7 +29,7 @@ internal static class OptionComparison
     private static readonly string[] FixedAtStart =
     [
         "cluster-enabled", "cluster-databases", "enable-debug-command", "enable-module-command", "enable-protected-configs", "hash-seed",
-        "mptcp", "repl-mptcp", "rdbchecksum", "tcp-backlog",
+        "mptcp", "repl-mptcp", "rdbchecksum", "tcp-backlog", "cluster-single-shard",
     ];
 
     /// <summary>A finding for each option that differs, unless every node has the default of its server.</summary>

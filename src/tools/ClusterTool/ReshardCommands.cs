@@ -106,6 +106,13 @@ public sealed class ReshardCommands(ClusterRequest request, ClusterLog log)
     private ClusterMap? Load(Endpoint endpoint)
     {
         ClusterMap? map = ClusterMap.Load(endpoint, log, request.Credentials);
+        if (map is not null && map.Nodes.Any(static node => node.IsSingleShard))
+        {
+            log.Bad($"[ERR] {SingleShard.StaysOne} To move slots, make it an ordinary cluster first: see docs/single-shard.md.");
+            map.Dispose();
+            return null;
+        }
+
         if (map is null || !new SlotImport(map, log, request).AwaitOthers()) return map;
         map.Dispose();
         return ClusterMap.Load(endpoint, log, request.Credentials);

@@ -85,6 +85,12 @@ public sealed partial class ClusterFolder(string root)
         {
             Directory.CreateDirectory(Folder(node));
             string config = Config(node, nodeTimeoutMs, pinSource) + (syncsWrites ? "appendonly yes\nappendfsync always\n" : "");
+            if (LocalPlan.IsSingleShard(nodes))
+            {
+                config += $"cluster-single-shard yes\nprimary-port {LocalPlan.PrimaryPort(node.Port)}\n"
+                    + $"sentinel-port {LocalPlan.SentinelPort(node.Port)}\n";
+            }
+
             if (!File.Exists(ConfigFile(node))) File.WriteAllText(ConfigFile(node), config);
         }
 

@@ -36,6 +36,9 @@ public sealed record ClusterStatus(string Summary, bool IsHealthy, IReadOnlyList
     /// <summary>Whether it has durable shards.</summary>
     public bool IsDurable { get; init; }
 
+    /// <summary>Whether its nodes have <c>cluster-single-shard yes</c>.</summary>
+    public bool IsSingleShard { get; init; }
+
     /// <summary>Why durable shards have stopped, and what helps.</summary>
     public IReadOnlyList<string> Stops { get; init; } = [];
 
@@ -77,6 +80,7 @@ public sealed record ClusterStatus(string Summary, bool IsHealthy, IReadOnlyList
         if (durable.Count > 0) summary += durable.WithOneCopy == 0 ? ", durable" : $", durable, {durable.WithOneCopy} with one copy";
         return new ClusterStatus(summary, isHealthy, rows)
         {
+            IsSingleShard = shown.Exists(static a => a.Info is { } info && InfoText.Number(info, "cluster_single_shard") == 1),
             IsDurable = durable.Count > 0,
             Stops = [.. durable.Stops().Select(static stop => stop.ToLine())],
         };
@@ -142,10 +146,5 @@ public sealed record ClusterStatus(string Summary, bool IsHealthy, IReadOnlyList
         return silence <= UsualSilenceSeconds ? $"{behind} B" : $"{behind} B, {silence} s";
     }
 
-    private static long Keys(string info)
-    {
-        // db0:keys=1,expires=0,avg_ttl=0
-        string? field = InfoText.Field(info, "db0");
-        return field is null || !field.StartsWith("keys=", StringComparison.Ordinal) ? 0 : CNumber.Integer(field["keys=".Length..]);
-    }
+    private static long Keys(string info) => InfoText.Databases(info).Sum(database => InfoText.KeyCount(info, database, "keys"));
 }

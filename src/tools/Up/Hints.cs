@@ -24,7 +24,8 @@ public sealed record Hints(string Program, string Folder)
         if (alive is not null)
         {
             int colon = alive.Address.LastIndexOf(':');
-            hints.Add($"Connect:           {Program} cli -c -h {alive.Address[..colon]} -p {alive.Address[(colon + 1)..]}");
+            if (status.IsSingleShard) hints.AddRange(Entrances(status));
+            else hints.Add($"Connect:           {Program} cli -c -h {alive.Address[..colon]} -p {alive.Address[(colon + 1)..]}");
             if (status.IsDurable) hints.Add($"Check durability:  {Program} cli --cluster check {alive.Address}");
         }
 
@@ -44,6 +45,19 @@ public sealed record Hints(string Program, string Folder)
         bool isRelative = program.Contains('/') && !Path.IsPathRooted(program) && folder.StartsWith(here, StringComparison.Ordinal);
         if (!isRelative) return new Hints(program, $" --dir {Invocation.Word(folder)}");
         return new Hints(program, folder == Path.GetFullPath(defaultFolder) ? "" : $" --dir {Invocation.Word(folder[here.Length..])}");
+    }
+
+    /// <summary>The ways to the primary of a single shard. The first hint names a replica, which outlives the proposed kill.</summary>
+    private IEnumerable<string> Entrances(ClusterStatus status)
+    {
+        StatusRow[] rows = [.. status.Rows.Where(static r => r.IsInstance)];
+        static Endpoint At(StatusRow row, Func<int, int> port) =>
+            Endpoint.TryParse(row.Address, out Endpoint at) ? new Endpoint(at.Host, port(at.Port)) : throw new FormatException(row.Address);
+        if (rows.Where(static r => r.IsHealthy).MinBy(static r => r.Role == "primary") is not { } alive) yield break;
+        Endpoint entrance = At(alive, LocalPlan.PrimaryPort);
+        yield return $"Connect:           {Program} cli -h {entrance.Host} -p {entrance.Port}";
+        yield return $"Primary port:      {string.Join(' ', rows.Select(static r => At(r, LocalPlan.PrimaryPort)))}";
+        yield return $"Sentinel port:     {string.Join(' ', rows.Select(static r => At(r, LocalPlan.SentinelPort)))}   (mymaster)";
     }
 
     /// <summary>An instance that is a primary with a replica, and not the node of the first hint, if there is another.</summary>

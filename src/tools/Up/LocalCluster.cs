@@ -45,7 +45,7 @@ public sealed class LocalCluster(IReadOnlyList<LocalNode> nodes, ClusterFolder f
             if (found.Kind is OccupantKind.None or OccupantKind.Instance) continue;
             isFree = false;
             console.WriteError(found.Kind == OccupantKind.Stranger
-                ? $"{node}: port {node.Port} or {node.Port + Layout.BusPortOffset} is taken by another program{PidText(found)}.\n"
+                ? $"{node}: port {string.Join(" or ", PortsOf(node))} is taken by another program{PidText(found)}.\n"
                 : Unidentified(node, found));
         }
 
@@ -272,14 +272,17 @@ public sealed class LocalCluster(IReadOnlyList<LocalNode> nodes, ClusterFolder f
         return true;
     }
 
+    private int[] PortsOf(LocalNode node) => LocalPlan.IsSingleShard(nodes)
+        ? [node.Port, LocalPlan.PrimaryPort(node.Port), node.Port + Layout.BusPortOffset, LocalPlan.SentinelPort(node.Port)]
+        : [node.Port, node.Port + Layout.BusPortOffset];
+
     private Occupant Look(LocalNode node)
     {
         if (_started.TryGetValue(node, out int started) && ServerProcess.IsAlive(started))
             return new Occupant(OccupantKind.Instance, started);
         int? pid = folder.ReadPid(node) is { } written && ServerProcess.IsAlive(written) ? written : null;
         string? info = Ask(node, "INFO", "server") is { IsError: false } reply ? reply.Text : null;
-        bool isTaken = !ServerProcess.IsPortFree(node.Host, node.Port)
-            || !ServerProcess.IsPortFree(node.Host, node.Port + Layout.BusPortOffset);
+        bool isTaken = PortsOf(node).Any(port => !ServerProcess.IsPortFree(node.Host, port));
         return Occupant.Of(info, pid, folder.ConfigFile(node), isTaken);
     }
 
@@ -305,7 +308,7 @@ public sealed class LocalCluster(IReadOnlyList<LocalNode> nodes, ClusterFolder f
         {
             using Connection connection =
                 Connection.Open(node.Endpoint, new ConnectOptions { ConnectTimeoutMs = 500, ReplyTimeoutMs = ReplyTimeoutMs });
-            return connection.Call(command);
+            return connection.CallAsOperator(command, out _);
         }
         catch (ConnectionException)
         {

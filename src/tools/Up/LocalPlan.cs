@@ -1,5 +1,6 @@
 using System;
 using System.Collections.Generic;
+using System.Linq;
 using Hexad.Client;
 
 namespace Hexad.Up;
@@ -32,6 +33,31 @@ public static class LocalPlan
 {
     private const int MinPrimaries = 3;
     private const int MinMachines = 3;
+    private const int MaxMachines = 254;
+    private const int SentinelPortOffset = 20_000;
+
+    /// <summary>Whether these instances are a single shard. Any other local cluster has three primaries or more.</summary>
+    public static bool IsSingleShard(IReadOnlyList<LocalNode> nodes) => nodes.Count(static node => node.IsMaster) == 1;
+
+    /// <summary>The <c>primary-port</c> of an instance of a single shard with this port for clients.</summary>
+    public static int PrimaryPort(int port) => port + 1;
+
+    /// <summary>Its <c>sentinel-port</c>: 26379 for 6379, as is usual.</summary>
+    public static int SentinelPort(int port) => port + SentinelPortOffset;
+
+    /// <summary>The instances of a single shard, one on each machine; null if the numbers do not fit, with the reason.</summary>
+    public static IReadOnlyList<LocalNode>? MakeSingleShard(int? nodes, int? replicas, int port, out string fault)
+    {
+        long count = nodes ?? (replicas + 1L) ?? MinMachines;
+        fault = replicas is not null && replicas != count - 1
+            ? "A single shard has one primary, and all other nodes are its replicas. Use either --nodes or --replicas."
+            : count is < MinMachines or > MaxMachines ? $"A single shard needs between {MinMachines} and {MaxMachines} nodes."
+            : port is < 1 or > ushort.MaxValue - SentinelPortOffset
+                ? $"--port must be between 1 and {ushort.MaxValue - SentinelPortOffset}: the sentinel port is {SentinelPortOffset} above."
+                : "";
+        return fault.Length > 0 ? null
+            : [.. Enumerable.Range(0, (int)count).Select(i => new LocalNode($"127.0.0.{i + 1}", port, 0, i == 0))];
+    }
 
     /// <summary>The instances, primaries first; null if the numbers do not fit, with the reason in <paramref name="fault"/>.</summary>
     public static IReadOnlyList<LocalNode>? Make(int nodes, int replicas, int firstPort, out string fault)

@@ -141,7 +141,7 @@ public sealed class StatusWatch(LocalCluster cluster, Hints hints, ToolConsole c
                 _connections[node] = connection;
             }
 
-            Reply reply = connection.Call(command);
+            Reply reply = connection.CallAsOperator(command, out _);
             return reply.IsError ? null : reply.Text;
         }
         catch (ConnectionException)

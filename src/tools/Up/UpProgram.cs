@@ -21,9 +21,13 @@ public sealed record UpRequest(int? Nodes, int? Replicas, int? Port, string Fold
     /// <summary>Whether the shards are made durable, also those of an existing cluster.</summary>
     public bool Durable { get; init; }
 
+    /// <summary>Whether the cluster is one shard that looks like a standalone server.</summary>
+    public bool SingleShard { get; init; }
+
     /// <summary>Plans a new cluster; null if the numbers do not fit, with the reason in <paramref name="fault"/>.</summary>
-    public IReadOnlyList<LocalNode>? Plan(out string fault) =>
-        LocalPlan.Make(Nodes ?? DefaultNodes, Replicas ?? 1, Port ?? DefaultPort, out fault);
+    public IReadOnlyList<LocalNode>? Plan(out string fault) => SingleShard
+        ? LocalPlan.MakeSingleShard(Nodes, Replicas, Port ?? DefaultPort, out fault)
+        : LocalPlan.Make(Nodes ?? DefaultNodes, Replicas ?? 1, Port ?? DefaultPort, out fault);
 
     /// <summary>Writes the files of a new cluster.</summary>
     public void Write(ClusterFolder folder, IReadOnlyList<LocalNode> nodes) =>
@@ -35,6 +39,7 @@ public sealed record UpRequest(int? Nodes, int? Replicas, int? Port, string Fold
         int masters = existing.Count(n => n.IsMaster), port = existing.Min(n => n.Port), replicas = (existing.Count / masters) - 1;
         string? option = Nodes is { } count && count != existing.Count
             ? "--nodes"
+            : SingleShard && !LocalPlan.IsSingleShard(existing) ? "--single-shard"
             : Port is { } first && first != port ? "--port"
             : Replicas is { } copies && copies != replicas ? "--replicas"
             : NodeTimeoutMs is { } timeout && timeout != nodeTimeoutMs ? "--node-timeout" : null;
@@ -82,12 +87,16 @@ public static class UpProgram
         Option<int?> timeout = NumberOption("--node-timeout", "cluster-node-timeout, in milliseconds [default: 15000]");
         var detach = new Option<bool>("--detach") { Description = "Return once all nodes are healthy, and leave the cluster running" };
         var durable = new Option<bool>("--durable") { Description = "Make the shards durable: no acknowledged write is lost" };
+        var single = new Option<bool>("--single-shard")
+        {
+            Description = "One shard of three nodes that looks like a standalone server, for clients without cluster support",
+        };
         var server = new Option<string?>("--server") { Description = "Server program to run instead of Hexad" };
         const string Summary = "Starts a cluster on this machine. Its nodes use the addresses 127.0.0.1, 127.0.0.2 and so on.\n"
             + "The directory keeps the cluster: run the same command again to restart it.";
         var command = new Command("up", Summary)
         {
-            nodes, replicas, port, folder, timeout, durable, detach, server,
+            nodes, replicas, port, folder, timeout, durable, single, detach, server,
         };
         command.SetAction(parsed => Up(
             new UpRequest(
@@ -96,6 +105,7 @@ public static class UpProgram
                 parsed.GetValue(timeout), parsed.GetValue(detach), parsed.GetValue(server))
             {
                 Durable = parsed.GetValue(durable),
+                SingleShard = parsed.GetValue(single),
             },
             console));
         return command;
