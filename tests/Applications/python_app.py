@@ -1,0 +1,64 @@
+"""Celery, RQ and redis-py as run.py uses them: python_app.py NAME enqueue|work."""
+from __future__ import annotations
+
+import json
+import os
+import sys
+from typing import Any, Callable
+
+import redis
+
+SETTINGS: dict[str, Any] = json.loads(os.environ["SETTINGS"])
+Enqueue = Callable[[int], object]
+
+
+def note(number: int) -> None:
+    with open(SETTINGS["done"], "a", encoding="ascii") as done:
+        done.write(f"{number}\n")
+
+
+def connect() -> redis.Redis:
+    if not SETTINGS["sentinels"]:
+        return redis.Redis("127.0.0.1", SETTINGS["port"], SETTINGS["db"])
+    return redis.Sentinel([("127.0.0.1", port) for port in SETTINGS["sentinels"]]).master_for("mymaster", db=SETTINGS["db"])
+
+
+def use_celery(works: bool) -> Enqueue:
+    from celery import Celery
+
+    sentinels = ";".join(f"sentinel://127.0.0.1:{port}/{SETTINGS['db']}" for port in SETTINGS["sentinels"])
+    app = Celery("notes", broker=sentinels or f"redis://127.0.0.1:{SETTINGS['port']}/{SETTINGS['db']}")
+    if sentinels:
+        app.conf.broker_transport_options = {"master_name": "mymaster"}
+    task = app.task(name="note")(note)
+    if works:
+        app.worker_main(["worker", "--hostname", f"db{SETTINGS['db']}@localhost"])
+    return task.delay
+
+
+def use_rq(works: bool) -> Enqueue:
+    from rq import Queue, SimpleWorker, Worker
+
+    queue = Queue(connection=connect())
+    if works:
+        (Worker if SETTINGS["forks"] else SimpleWorker)([queue], connection=queue.connection).work()
+    return lambda number: queue.enqueue("python_app.note", number)
+
+
+def use_list(_: bool) -> Enqueue:
+    client = connect()
+    return lambda number: client.rpush("redis-py", number)
+
+
+def main(name: str, role: str) -> None:
+    enqueue = {"celery": use_celery, "rq": use_rq, "redis-py": use_list}[name](role == "work")
+    for line in sys.stdin:
+        try:
+            enqueue(int(line))
+            print("ok", flush=True)
+        except Exception as fault:  # Each library has other classes. run.py counts the answer as a failure.
+            print(repr(fault), flush=True)
+
+
+if __name__ == "__main__":
+    main(*sys.argv[1:])

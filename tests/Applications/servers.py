@@ -1,0 +1,126 @@
+"""The servers that run.py disturbs: a durable single shard, or a Redis with two replicas and three Sentinels."""
+from __future__ import annotations
+
+import os
+import random
+import signal
+import socket
+import subprocess
+import time
+from pathlib import Path
+from typing import Any, Callable
+
+import redis
+
+HOST = "127.0.0.1"
+PATIENCE_SECONDS = 180
+# The default of cluster-durable-timeout; Sentinel gets the same.
+DOWN_AFTER_MS = 2000
+_unused_ports = random.sample(range(12000, 32000), 1000)
+
+
+def free_port() -> int:
+    """A port below those that the system gives to outgoing connections."""
+    while True:
+        port = _unused_ports.pop()
+        with socket.socket() as probe:
+            try:
+                probe.bind((HOST, port))
+                return port
+            except OSError:
+                continue
+
+
+def until(is_so: Callable[[], object], what: str) -> None:
+    end, last = time.monotonic() + PATIENCE_SECONDS, ""
+    while time.monotonic() < end:
+        try:
+            if is_so():
+                return
+        except redis.RedisError as fault:
+            last = f" ({fault})"
+        time.sleep(0.05)
+    raise TimeoutError(f"not after {PATIENCE_SECONDS} s: {what}{last}")
+
+
+class Process:
+    """A program in a process group, with its output in a file. It ends with this one."""
+
+    def __init__(self, command: list[str], log: Path, **options: Any) -> None:
+        self.command, self.log, self.options = ["setpriv", "--pdeathsig", "KILL", *command], log, options
+        self.start()
+
+    def start(self) -> None:
+        with self.log.open("a") as log:
+            options = {"stdin": subprocess.DEVNULL, "stdout": log, "stderr": log, **self.options}
+            self.running = subprocess.Popen(self.command, process_group=0, **options)
+
+    def kill(self) -> None:
+        if self.running.poll() is None:
+            os.killpg(self.running.pid, signal.SIGKILL)
+        self.running.wait()
+
+
+class Server(Process):
+    def __init__(self, program: list[str], folder: Path, lines: list[str], *flags: str) -> None:
+        self.port = free_port()
+        folder = folder / str(self.port)
+        folder.mkdir()
+        (folder / "conf").write_text("\n".join([f"port {self.port}", f"bind {HOST}", f"dir {folder}", *lines, ""]))
+        self.client = redis.Redis(HOST, self.port, socket_timeout=10, decode_responses=True)
+        super().__init__([*program, str(folder / "conf"), *flags], folder / "log")
+
+
+class Group:
+    nodes: list[Server]
+    sentinel_ports: list[int]
+    primary_port: int | None = None
+
+    def primary(self) -> Server:
+        return next(node for node in self.nodes if node.client.info("replication")["role"] == "master")
+
+    def is_whole(self) -> bool:
+        links = [node.client.info("replication").get("master_link_status", "primary") for node in self.nodes]
+        return sorted(links) == ["primary", "up", "up"]
+
+
+class SingleShard(Group):
+    """Clients of primary-port use the last node, which is never elected: so they are relayed, and their address outlives each kill."""
+
+    def __init__(self, hexad: str, folder: Path, started: list[Process], is_durable: bool = True) -> None:
+        self.nodes, self.sentinel_ports = [], [free_port() for _ in range(3)]
+        for index, sentinel_port in enumerate(self.sentinel_ports):
+            self.primary_port = free_port()
+            self.nodes.append(Server([hexad, "server"], folder, [
+                "cluster-enabled yes", "cluster-single-shard yes", f"cluster-port {free_port()}", f"sentinel-port {sentinel_port}",
+                f"primary-port {self.primary_port}", "appendonly yes", f"cluster-replica-no-failover {'yes' if index == 2 else 'no'}"]))
+            started.append(self.nodes[-1])
+        until(lambda: all(node.client.ping() for node in self.nodes), "the nodes answer")
+        arguments = [f"{HOST}:{node.port}" for node in self.nodes] + (["--cluster-durable"] if is_durable else [])
+        with (folder / "create.log").open("w") as log:
+            subprocess.run([hexad, "cli", "--cluster", "create", *arguments, "--cluster-yes"], check=True, stdout=log)
+
+    def is_whole(self) -> bool:
+        states = [node.client.info("durability")["durability_state"] for node in self.nodes]
+        return super().is_whole() and sorted(states) == ["in-sync", "in-sync", "primary"]
+
+
+class WithSentinels(Group):
+    def __init__(self, server: str, folder: Path, started: list[Process]) -> None:
+        lines = ["appendonly yes", "repl-diskless-sync-delay 0"]
+        first = Server([server], folder, lines)
+        self.nodes = [first, *(Server([server], folder, [*lines, f"replicaof {HOST} {first.port}"]) for _ in range(2))]
+        started.extend(self.nodes)
+        until(super().is_whole, "the replicas have the data")
+        watch = [f"sentinel monitor mymaster {HOST} {first.port} 2", f"sentinel down-after-milliseconds mymaster {DOWN_AFTER_MS}",
+                 "sentinel failover-timeout mymaster 5000"]
+        self.sentinels = [Server([server], folder, watch, "--sentinel") for _ in range(3)]
+        self.sentinel_ports = [sentinel.port for sentinel in self.sentinels]
+        started.extend(self.sentinels)
+
+    def is_whole(self) -> bool:
+        def is_ready(sentinel: redis.Redis) -> bool:
+            master, replicas = sentinel.sentinel_master("mymaster"), sentinel.sentinel_slaves("mymaster")
+            return (master["flags"], master["num-other-sentinels"], [r["flags"] for r in replicas]) == ("master", 2, ["slave"] * 2)
+
+        return super().is_whole() and all(is_ready(sentinel.client) for sentinel in self.sentinels)
