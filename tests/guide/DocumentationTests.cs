@@ -17,6 +17,7 @@ public sealed partial class DocumentationTests : PageScene
     [InlineData("README.md")]
     [InlineData("docs/cluster.md")]
     [InlineData("docs/modes.md")]
+    [InlineData("docs/single-shard.md")]
     [InlineData("docs/migrate.md")]
     [InlineData("docs/monitoring.md")]
     [InlineData("docs/persistence.md")]
