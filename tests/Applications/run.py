@@ -47,7 +47,9 @@ class Application:
         self.done_file.touch()
         settings = {"sentinels": group.sentinel_ports if way == "sentinel" else [], "port": group.primary_port, "db": db,
                     "done": str(self.done_file), "forks": forks}
-        self.options = {"cwd": HERE, "env": {**os.environ, "SETTINGS": json.dumps(settings), "PYTHONDONTWRITEBYTECODE": "1"}}
+        # Celery does not start unless NO_COLOR, which the test runner sets, is a boolean.
+        variables = {"SETTINGS": json.dumps(settings), "PYTHONDONTWRITEBYTECODE": "1", "NO_COLOR": "1"}
+        self.options = {"cwd": HERE, "env": {**os.environ, **variables}}
         self.acknowledged: dict[int, float] = {}
         self.quota = self.errors = self.restarts = 0
         self.stops = self.probes = False
