@@ -3,6 +3,7 @@ using System.Collections.Generic;
 using System.Linq;
 using System.Text;
 using Hexad.Cluster;
+using Hexad.Commands;
 using Hexad.Core;
 using Hexad.Keyspace;
 using Hexad.Messaging;
@@ -202,6 +203,9 @@ internal sealed class BusEffects(
         if (IsLater(DropAllData)) return;
         node.Databases.FlushVisible(FreeMode.Later);
         serving.Services.DatabaseChanged(null);
+        // The append-only file has the keys, and so has a replica that continues this node's history.
+        serving.Services.Propagation.Also(0, 1, PropagationTarget.Always);
+        serving.Services.Propagation.Add("FLUSHALL"u8);
     }
 
     public void Log(ClusterLogLevel level, string line)
