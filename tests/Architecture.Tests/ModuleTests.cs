@@ -37,9 +37,9 @@ public sealed partial class ModuleTests
 
     [Fact]
     public void A_module_uses_few_things() =>
-        Assert.Empty(Modules.Where(static module => module
+        Assert.DoesNotContain(Modules, static module => module
             .GetConstructors(BindingFlags.Instance | BindingFlags.Public | BindingFlags.NonPublic)
-            .Any(static constructor => constructor.GetParameters().Length > MaxParameters)));
+            .Any(static constructor => constructor.GetParameters().Length > MaxParameters));
 
     [Fact]
     public void The_state_that_all_modules_share_leads_to_none_of_them()
