@@ -293,7 +293,7 @@ public sealed class ServerTests : IDisposable
     }
 
     [Theory]
-    [InlineData("--version", "Redis server v=7.2", 0)]
+    [InlineData("--version", "Redis server v=8.8", 0)]
     [InlineData("--help", "Usage:", 1)]
     [InlineData("--test-memory", "Hexad has no ", 1)]
     public void What_needs_no_node_is_answered_at_once(string argument, string text, int code)
