@@ -37,6 +37,9 @@ public sealed class Availability(VirtualCluster cluster)
         foreach (NodeSeat seat in cluster.Seats)
         {
             if (!seat.IsRunning || seat.Shards is not { Leading: not null } shards) continue;
+
+            // A primary reads no confirmations during a script, and clients can keep it busy with one after the other.
+            if (seat.Process!.IsInScript) _served.Add(shards.Shard);
             if (shards.Status is { CommitOffset: > 0 } status && status.CommitLagMs * 2000 < _timeoutUs && _served.Add(shards.Shard))
                 cluster.World.Counters.Count(Counter.AvailableInFaults);
         }
