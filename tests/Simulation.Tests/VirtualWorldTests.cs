@@ -132,6 +132,18 @@ public sealed class VirtualWorldTests
     }
 
     [Fact]
+    public void A_kill_resets_the_connections_that_a_paused_process_has_not_accepted()
+    {
+        (World world, Process server, Process first, _) = Pair();
+        server.Pause();
+        Process caller = Start(world, first.Machine, "late", p => new EchoNode(p) { OnStart = (node, _) => node.Call("10.0.0.1", 7000) });
+        world.RunFor(Second);
+        server.Kill();
+        world.RunFor(Second);
+        Assert.Equal("closed Reset", NodeOf(caller).Events[^1]);
+    }
+
+    [Fact]
     public void A_full_window_stops_the_sender_until_the_receiver_reads()
     {
         (World world, Process server, Process caller, Link link) = Pair();

@@ -52,7 +52,7 @@ internal sealed class BusTap(World world, Process process, Link link, bool outgo
         {
             int length = (int)BinaryPrimitives.ReadUInt32BigEndian(bytes[LengthAt..]);
             if (length < Prefix || length + _signatureBytes > bytes.Length) break;
-            if (outgoing) process.Remember(socket, bytes[..length]);
+            if (outgoing) process.OldMessages.Remember(socket, bytes[..length]);
             if (BusPacket.TryRead(bytes[..length], out BusPacket packet) != PacketFault.None)
                 watcher.BusMessageUnreadable(process, outgoing);
             else if (outgoing) watcher.BusMessageSent(process, socket, packet, packet.IsLight ? default : packet.Sender);

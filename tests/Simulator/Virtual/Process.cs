@@ -37,7 +37,6 @@ public sealed class Process : IHost, IStation, IScheduled
     private readonly List<LinkTag> _clients = [];
     private readonly Occupant _occupant;
     private readonly DiskQueue _disk;
-    private readonly Dictionary<Endpoint, (string? To, byte[] Message)> _sentBefore = [];
     private long _ticksNs;
     private long _busyUntilUs;
     private long _runAtUs = long.MaxValue;
@@ -58,7 +57,7 @@ public sealed class Process : IHost, IStation, IScheduled
         (_world, Machine, Name, Folder) = (world, machine, name, folder);
         machine.Processes.Add(this);
         machine.Disk.MakeFolder(folder);
-        _disk = new DiskQueue(world, this);
+        (_disk, OldMessages) = (new DiskQueue(world, this), new OldMessages(world));
         _ticksNs = world.NowUs * 1000;
         StalledAtUs = StartedAtUs = world.NowUs;
         _occupant = make(this, world.ChanceOfProcesses.Next());
@@ -108,6 +107,8 @@ public sealed class Process : IHost, IStation, IScheduled
 
     /// <summary>The last lines of its log.</summary>
     public Queue<string> LastLog { get; } = new();
+
+    internal OldMessages OldMessages { get; }
 
     // ---- what happens to the process
 
@@ -165,6 +166,8 @@ public sealed class Process : IHost, IStation, IScheduled
     private void End(bool killed)
     {
         foreach (Link link in _order) (link.HostState as Socket)?.Close();
+        foreach (Input input in _inputs.ToArray())
+            if (input.Kind == InputKind.Accept) ((Socket)input.What!).Abort();
         Forget();
         if (killed) _disk.ProcessKilled();
         Machine.CloseAllOf(this);
@@ -567,7 +570,7 @@ public sealed class Process : IHost, IStation, IScheduled
             while (tag.Marks.TryPeek(out (long End, object? Mark) next) && next.End <= link.Output.Sent) tag.Marks.Dequeue();
             if (tag.Marks.TryPeek(out (long End, object? Mark) first)) size = (int)Math.Min(size, first.End - link.Output.Sent);
             socket.Mark = first.Mark;
-            if (tag.BusOut is null && link.Kind == LinkKind.BusOutbound && !BusTap.IsGreeting(part)) RepeatOldMessage(socket);
+            if (tag.BusOut is null && link.Kind == LinkKind.BusOutbound && !BusTap.IsGreeting(part)) OldMessages.Repeat(socket);
             if (IsBus(link)) (tag.BusOut ??= new BusTap(_world, this, link, outgoing: true, tag.BusIn)).Passing(socket, part[..size]);
             socket.Send(part[..size]);
             link.Output.Consume(size);
@@ -577,27 +580,6 @@ public sealed class Process : IHost, IStation, IScheduled
         if (tag.Closing) Finish(link, socket);
         else if (link.WantsDrained) Give(new Input(InputKind.Drained, link, null, default));
     }
-
-    /// <summary>Keeps one message in eight of those for each peer, for <see cref="RepeatOldMessage"/>.</summary>
-    internal void Remember(Socket socket, ReadOnlySpan<byte> message)
-    {
-        if (_world.Network.DuplicatePermille > 0 && (_world.ChanceOfNetwork.Next() & 7) == 0)
-            _sentBefore[socket.Remote] = (NameOfPeer(socket), message.ToArray());
-    }
-
-    /// <summary>
-    /// On a new link, sometimes, first comes again what the peer had on an older one: whole, as nodes cannot know what arrived.
-    /// </summary>
-    private void RepeatOldMessage(Socket socket)
-    {
-        if (!_sentBefore.TryGetValue(socket.Remote, out (string? To, byte[] Message) old) || old.To != NameOfPeer(socket)
-            || _world.ChanceOfNetwork.Below(1000) >= _world.Network.DuplicatePermille) return;
-        if (socket.Room < old.Message.Length) return;
-        socket.Send(old.Message);
-        _world.Counters.Count(Counter.DuplicatedMessages);
-    }
-
-    private static string? NameOfPeer(Socket socket) => (socket.Peer?.Owner as Process)?.Name;
 
     private static bool IsBus(Link link) => link.Kind is LinkKind.BusInbound or LinkKind.BusOutbound;
 
