@@ -72,6 +72,8 @@ public static class Scenarios
         ["addresses-and-secret-change"] =
             Repeat(5, TwoShards with { HasEqualPorts = true, HasHostNames = true }, NewAddresses, ChangedSecret),
         ["replica-continues-just-behind-the-backlog"] = Repeat(6, OneShard with { BacklogBytes = 16 * 1024 }, StopGracefully),
+        ["sync-fails-as-a-rewrite-begins"] = Repeat(8,
+            Durable with { ReplicasEach = 0, Log = AppendFsync.EverySecond, RewriteMinBytes = 2_048 }, SyncErrors, PowerFailureEverywhere),
         ["snapshot-arrives-during-a-reload"] = Repeat(8, DurableShard with { LoadsSlowly = true }, ReloadedData),
         ["durable-replica-cannot-save"] = Repeat(4, DurableShard with { Log = AppendFsync.Always, SaveSeconds = 1 }, FullDisk),
     };

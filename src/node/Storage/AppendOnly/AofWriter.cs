@@ -32,6 +32,7 @@ public sealed class AofWriter(NodeState node, ServingModule serving, StorageModu
     private CommandEncoder _filling = new();
     private CommandEncoder _appending = new();
     private long _submitted;
+    private long _switchedAt;
     private int _selected = -1;
     private int _depth;
     private bool _transactionBegun;
@@ -151,6 +152,7 @@ public sealed class AofWriter(NodeState node, ServingModule serving, StorageModu
     {
         NotePlace();
         Flush();
+        _switchedAt = _submitted;
         Continue(path, 0);
     }
 
@@ -165,6 +167,8 @@ public sealed class AofWriter(NodeState node, ServingModule serving, StorageModu
     public void EndBatch()
     {
         if (!IsOpen || (_filling.Length == 0 && !(node.IsDurableMember && LacksNote)) || _appends > 0 || HasFailed || IsDelayed()) return;
+        // A sync that fails drops the end of the previous file. Commands in this one would then follow a gap.
+        if (Synced < _switchedAt && PendingSyncs > 0) return;
         // In the middle of a script of the primary, the replication offset is not that of the commands so far.
         if (_depth > 0 || serving.Dispatcher is { Depth: > 0, Outermost.IsClient: false }) return;
         Invariant.That(Synced <= Written && Written <= _submitted && !_transactionBegun);
