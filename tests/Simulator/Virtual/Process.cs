@@ -27,7 +27,7 @@ public enum ProcessState
 public sealed class Process : IHost, IStation, IScheduled
 {
     private const int RunEvent = 0, WakeEvent = 1;
-    private const int ReadingNs = 250, ScriptReadingNs = 25_000_000, ShortScriptReadings = 10;
+    private const int ReadingNs = 250, ScriptReadingNs = 25_000_000, ShortScriptReadings = 10, OuterScriptLimitUs = 6_000_000;
     private readonly World _world;
     private readonly Queue<Input> _inputs = new();
     private readonly List<Effect> _effects = [];
@@ -419,7 +419,9 @@ public sealed class Process : IHost, IStation, IScheduled
     public long Ticks()
     {
         object? script = _isPumping ? null : _occupant?.RunningScript;
-        if (script is null) return _ticksNs += ReadingNs;
+
+        // The outer script cannot go on before this one ends, so a series of them could hold it up for ever.
+        if (script is null || _world.NowUs - _world.OuterScriptAtUs > OuterScriptLimitUs) return _ticksNs += ReadingNs;
         if (script != _script) (_script, _scriptReadings) = (script, 0);
         return _ticksNs += ++_scriptReadings > ShortScriptReadings ? ScriptReadingNs : ReadingNs;
     }
@@ -433,8 +435,11 @@ public sealed class Process : IHost, IStation, IScheduled
         Serve();
         // What the script has taken so far passes for the others, too. They may run long scripts themselves, so this process is served
         // meanwhile.
+        long? outerAtUs = _world.OuterScriptAtUs;
+        _world.OuterScriptAtUs ??= _batchAtUs;
         _world.RunFor(Math.Max(20, ((_ticksNs - _batchTicksNs) / 1000) - (_world.NowUs - _batchAtUs)));
         while (State == ProcessState.Paused && _world.Timeline.IsWaiting) _world.StepUntil(long.MaxValue);
+        _world.OuterScriptAtUs = outerAtUs;
         _ticksNs = Math.Max(_ticksNs, _world.NowUs * 1000);
         if (State == ProcessState.Running) Serve();
         _isPumping = false;

@@ -87,6 +87,9 @@ public sealed class World
     /// <summary>Spare arrays for bytes on the network.</summary>
     public ByteArrays Arrays { get; } = new();
 
+    /// <summary>When the long script began that is running the world from within, the outermost of several; null if none is.</summary>
+    internal long? OuterScriptAtUs { get; set; }
+
     /// <summary>Who looks on, or null.</summary>
     public IWatcher? Watcher { get; set; }
 
