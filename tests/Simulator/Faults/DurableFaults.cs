@@ -164,7 +164,7 @@ public sealed class DurableFaults(VirtualCluster cluster, SeededRandom random) :
         {
             foreach (string name in disk.List(folder))
                 if (name == "dump.rdb" || folder != seat.Folder) disk.Delete($"{folder}/{name}");
-            disk.SyncFolder(folder);
+            disk.SyncFolder(folder + "/");
         }
 
         return () => Task.WhenAll(others(), MendBy(Cluster.StartMissing)());
