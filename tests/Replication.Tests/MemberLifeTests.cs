@@ -153,7 +153,7 @@ public sealed class MemberLifeTests
                 default: _life.Confirm(At(_applied), Log); break;
             }
 
-            _writing ??= _life.NextToStore(At(_applied), Log);
+            _writing ??= _life.NextToStore(At(_applied), Log, raises: _random.Below(2) == 0);
         }
 
         private void FinishWrite()

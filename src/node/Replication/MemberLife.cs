@@ -79,12 +79,12 @@ public sealed class MemberLife
 
     /// <summary>
     /// What to write to the life file now, or null; <see cref="Stored"/> reports that it is on disk. After a failure the disk has either
-    /// version, so the same is returned until it succeeds.
+    /// version, so the same is returned until it succeeds. With <paramref name="raises"/>, the offset of a synced life follows the log.
     /// </summary>
-    public StoredLife? NextToStore(ReplicationOffset applied, in LogState log)
+    public StoredLife? NextToStore(ReplicationOffset applied, in LogState log, bool raises = false)
     {
         if (_storing is not null || IsStopped) return _storing;
-        StoredLife wanted = Wanted(applied, log);
+        StoredLife wanted = Wanted(applied, log, raises);
         return wanted == _stored ? null : _storing = wanted;
     }
 
@@ -103,10 +103,11 @@ public sealed class MemberLife
     }
 
     // A final life is kept as long as possible: a shard may be restarted again before it has had a primary.
-    private StoredLife Wanted(ReplicationOffset applied, in LogState log)
+    private StoredLife Wanted(ReplicationOffset applied, in LogState log, bool raises)
     {
         if (!log.SyncsAlways) return IsStored && _stored.IsFinal && applied <= Confirmed ? _stored : default;
-        if (IsStored && !_stored.IsFinal) return _stored;
+        if (IsStored && !_stored.IsFinal)
+            return raises && IsInLog(log) && log.Noted > _stored.Offset ? _stored with { Offset = log.Noted } : _stored;
         if (IsInLog(log) && log.Synced >= Confirmed) return new StoredLife(Life, log.Noted, IsFinal: false);
         return IsStored ? _stored : default;
     }

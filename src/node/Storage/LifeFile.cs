@@ -4,7 +4,8 @@
 //   running:   MemberLife says what the file has to be, and what may be confirmed meanwhile
 //   shutdown:  stop confirming ─▶ save ─▶ life file
 //
-// A node that has never stored a life has no such file.
+// The offset in the file follows the log once a second. So a log that has been cut, or replaced by an older copy, ends the life, unless it
+// lacks no more than the last second. A node that has never stored a life has no such file.
 using System;
 using Hexad.Core;
 using Hexad.Options;
@@ -18,9 +19,11 @@ namespace Hexad.Storage;
 public sealed class LifeFile(NodeState node, StorageModule storage)
 {
     private const int RetryMs = 200;
+    private const int RaiseMs = 1000;
     private readonly RareWarnings _warnings = new();
     private bool _isWriting;
     private MonotonicMs _retryAt;
+    private MonotonicMs _raiseAt;
 
     /// <summary>The life, and what it has confirmed.</summary>
     public MemberLife Life { get; } = new();
@@ -62,11 +65,12 @@ public sealed class LifeFile(NodeState node, StorageModule storage)
         }
     }
 
-    /// <summary>Replaces the file if the life or the options have changed.</summary>
+    /// <summary>Replaces the file if the life or the options have changed, or the log has grown.</summary>
     public void Update()
     {
-        if (_isWriting || node.Now.Monotonic < _retryAt || Life.NextToStore(storage.DataHistory.Offset, Log) is not { } next) return;
-        _isWriting = true;
+        MonotonicMs now = node.Now.Monotonic;
+        if (_isWriting || now < _retryAt || Life.NextToStore(storage.DataHistory.Offset, Log, now >= _raiseAt) is not { } next) return;
+        (_isWriting, _raiseAt) = (true, now + RaiseMs);
         Write(next, isWritten =>
         {
             _isWriting = false;

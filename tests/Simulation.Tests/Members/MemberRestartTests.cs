@@ -82,6 +82,21 @@ public sealed class MemberRestartTests : IDisposable
     }
 
     [Fact]
+    public void A_log_that_has_lost_synced_writes_ends_the_life()
+    {
+        (MemberSeat primary, MemberSeat replica) = _scene.Pair(Always);
+        Write(primary, replica);
+        (Life life, string path) = (replica.Member.Life, replica.Rules.Engine.Storage.Aof.Writer.Path);
+        byte[] older = replica.Machine.Disk.Peek(path)!;
+        Write(primary, replica);
+        _scene.World.RunFor(3 * Second);
+        replica.Process.Kill();
+        replica.Machine.Disk.Place(path, older);
+        _scene.Start(replica);
+        Assert.NotEqual(life, replica.Member.Life);
+    }
+
+    [Fact]
     public void Nothing_is_confirmed_during_the_save_of_a_shutdown_and_all_after_it_is_aborted()
     {
         (MemberSeat primary, MemberSeat replica) = _scene.Pair(Snapshots);
