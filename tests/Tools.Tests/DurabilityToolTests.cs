@@ -58,6 +58,31 @@ public sealed class DurabilityToolTests : IDisposable
     }
 
     [Fact]
+    public void No_shard_is_switched_off_while_one_has_stopped()
+    {
+        Leads(_a);
+        Says(_b, "mode:on", "state:stopped");
+        (int code, string output) = Run("durability", _a.Address, "off");
+        Assert.Equal(1, code);
+        Assert.Contains($"The shard of {_b.Address} does not serve (stopped)", output, StringComparison.Ordinal);
+        Assert.Empty(Switches(_a));
+    }
+
+    [Fact]
+    public void Another_server_is_not_added_to_a_durable_shard_and_is_named_if_it_is_there()
+    {
+        Leads(_a);
+        var added = new ScriptedNode('d', "");
+        using var alone = new ScriptedCluster(added);
+        (int code, string output) = Run("add-node", "--slave", "--master-id", _a.Id, added.Address, _a.Address);
+        Assert.Equal(1, code);
+        Assert.Contains($"{added.Address} is another server, or an older release", output, StringComparison.Ordinal);
+        Assert.Empty(added.Changes);
+        _replica.Replies["INFO durability"] = Bulk("");
+        Assert.Contains($"Replica {_replica.Address} cannot be a member", Run("doctor", _a.Address).Output, StringComparison.Ordinal);
+    }
+
+    [Fact]
     public void Two_nodes_are_too_few()
     {
         ScriptedNode first = new('d', "0-8191"), second = new('e', "8192-16383");
@@ -100,6 +125,7 @@ public sealed class DurabilityToolTests : IDisposable
     [Theory]
     [InlineData("check")]
     [InlineData("doctor")]
+    [InlineData("fix")]
     public void A_stopped_shard_is_a_fault_with_the_awaited_node_and_the_command_that_accepts_the_loss(string command)
     {
         Leads(_a, "data_term:3", "data_offset:900");

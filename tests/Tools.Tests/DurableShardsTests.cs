@@ -66,7 +66,7 @@ public sealed class DurableShardsTests : IDisposable
         _a.Replies["CLUSTER DELSLOTS 16383"] = "-ERR A durable shard does not drop slots\r\n";
         (int code, string output) = ScriptedCluster.Run("fix", _a.Address, "--cluster-fix-with-unreachable-masters", "--cluster-yes");
         Assert.True(code == 0, output);
-        Assert.Equal("CLUSTER ADDSLOTSRANGE 16383 16383 TAKEOVER", _a.Server.Asked.Last());
+        Assert.Equal("CLUSTER ADDSLOTSRANGE 16383 16383 TAKEOVER", _a.Server.Asked.Last(static asked => asked != Status));
     }
 
     [Fact]

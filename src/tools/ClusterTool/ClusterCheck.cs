@@ -53,6 +53,7 @@ public sealed class ClusterCheck(ClusterMap map, ClusterLog log, ClusterRequest 
         isHealthy &= CheckOpenSlots();
         isHealthy &= CheckCoverage();
         if (request.SearchMultipleOwners) isHealthy &= CheckOwners();
+        if (request.Command == "fix") return HasNoStoppedShard() && isHealthy;
         return request.Command == "check" ? CheckService() && isHealthy : isHealthy;
     }
 
@@ -83,6 +84,15 @@ public sealed class ClusterCheck(ClusterMap map, ClusterLog log, ClusterRequest 
         }
 
         return ShardHealth.Of(map, log.Commands)?.Show(log) == true && isGood;
+    }
+
+    // Only an operator may accept the loss that a stopped shard needs.
+    private bool HasNoStoppedShard()
+    {
+        if (ShardHealth.Of(map, log.Commands) is not { } shards) return false;
+        List<Finding> stops = [.. shards.Stops()];
+        foreach (Finding stop in stops) log.Bad($"[ERR] {stop.ToLine()}");
+        return stops.Count == 0;
     }
 
     private bool CheckAgreement()

@@ -37,6 +37,9 @@ public sealed record Patient(
     /// <summary>The durability of its shard; null if its server has no durable shards.</summary>
     public DurabilityStatus? Durability { get; init; }
 
+    /// <summary>Whether its durable shard has stopped, which explains that it neither serves nor replicates.</summary>
+    public bool HasStopped => Durability is { State: "stopped" };
+
     /// <summary>The port on which it responds.</summary>
     public int Port => int.Parse(Address[(Host.Length + 1)..]);
 
@@ -96,8 +99,8 @@ public sealed class Diagnosis(IReadOnlyList<Patient> nodes, IReadOnlyList<NodeVi
     /// <summary>The problems.</summary>
     public List<Finding> Findings() =>
     [
-        .. missing.Select(Missing), .. BusPorts(), .. Slots(), .. Down(), .. OldKeys(), .. Machines(), .. Replicas(), .. Load(),
-        .. Durability(), .. Memory(), .. Clocks(), .. Logins(), .. Users(), .. OptionComparison.Findings(nodes, commands),
+        .. Durability(), .. missing.Select(Missing), .. BusPorts(), .. Slots(), .. Down(), .. OldKeys(), .. Machines(), .. Replicas(),
+        .. Load(), .. Memory(), .. Clocks(), .. Logins(), .. Users(), .. OptionComparison.Findings(nodes, commands),
     ];
 
     /// <summary>The number of slots that somebody serves.</summary>
@@ -168,7 +171,7 @@ public sealed class Diagnosis(IReadOnlyList<Patient> nodes, IReadOnlyList<NodeVi
 
     private IEnumerable<Finding> Down()
     {
-        List<Patient> down = [.. nodes.Where(static node => !node.IsUp)];
+        List<Patient> down = [.. nodes.Where(static node => !node.IsUp && !node.HasStopped)];
         if (down.Count == 0 || Covered < Layout.SlotCount) yield break;
         yield return new Finding($"Nodes accept no commands: {Addresses(down)}.",
             "They have just started, or reach no majority of the masters.",
@@ -239,7 +242,7 @@ public sealed class Diagnosis(IReadOnlyList<Patient> nodes, IReadOnlyList<NodeVi
                     "If this machine is lost, so are the keys of this shard.", $"Add a replica on another machine: {add}");
             }
 
-            foreach (Patient replica in replicas.Where(static replica => !replica.IsInStep))
+            foreach (Patient replica in replicas.Where(static replica => !replica.IsInStep && !replica.HasStopped))
             {
                 yield return new Finding($"Replica {replica.Address} does not follow its master {master.Address}.",
                     "If the master is lost, so are keys that this replica does not have.",

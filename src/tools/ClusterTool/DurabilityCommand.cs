@@ -95,6 +95,13 @@ public sealed class DurabilityCommand(ClusterRequest request, ClusterLog log)
         {
             if (!DurabilityStatus.TryAsk(primary, out DurabilityStatus? status)) return null;
             if (isOn ? status is { IsOn: true } : status is null or { IsMember: false }) continue;
+            if (status is { IsMember: true, State: not "primary" })
+            {
+                log.Bad($"[ERR] The shard of {primary.Address} does not serve ({status.State}), so it cannot be switched. Nothing was "
+                    + $"changed. To see what helps: {log.Commands.Tool($"check {primary.Address}")}");
+                return null;
+            }
+
             steps.Add(Step(primary, isOn));
         }
 

@@ -59,6 +59,14 @@ public sealed class NodeCommands(ClusterRequest request, ClusterLog log)
         }
 
         if (!MayJoin(node, isMember) || !TryChooseMaster(map, node, out ClusterNode? master)) return 1;
+        bool isDurable = master is null ? map.Masters.Any(DurableShards.Has) : DurableShards.Has(master);
+        if (isDurable && DurabilityStatus.TryAsk(node, out DurabilityStatus? own) && own is null)
+        {
+            log.Bad("[ERR] Durable shards give their data only to Hexad nodes that have durable shards. "
+                + $"{node.Address} is another server, or an older release. Nothing was changed.");
+            return 1;
+        }
+
         int exitCode = _run.Run(new Plan(AddingSteps(map, node, isMember, master)));
         if (exitCode == 0 && !request.DryRun) log.Good("[OK] New node added correctly.");
         return exitCode;

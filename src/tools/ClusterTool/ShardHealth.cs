@@ -99,6 +99,14 @@ public sealed class ShardHealth(IReadOnlyList<ShardNode> nodes, IReadOnlyList<No
             }
         }
 
+        foreach (ShardNode node in nodes.Where(node => node.Status is null
+            && nodes.Any(primary => primary.View.Id == node.View.MasterId && primary.Status is { IsMember: true })))
+        {
+            yield return new Finding($"Replica {node.Address} cannot be a member of a durable shard, and gets no data.",
+                "It is another server, or a release of Hexad without durable shards.",
+                $"Upgrade it, or remove it: {commands.Tool($"del-node {nodes[0].Address} {node.View.Id}")}");
+        }
+
         foreach (ShardNode node in nodes.Where(static node => node.Status is { IsOn: true, State: "syncing" }))
         {
             yield return new Finding($"Replica {node.Address} is not in the in-sync set of its shard.", "It cannot take over.",
