@@ -267,6 +267,8 @@ public sealed class ReplicaSide : ILinkOwner, IStreamTarget
         // It is not the primary that is silent.
         if (_readingStopped) _lastInteraction = _node.Now.Monotonic;
         long timeoutMs = Options.ReplTimeoutSeconds * 1000L;
+        // Nothing is sent while a reply is due, so a machine that has restarted goes unnoticed. The shard has a copy less meanwhile.
+        if (Stage == FollowStage.Handshake && _replication.Member.IsJoined) timeoutMs = Math.Min(timeoutMs, AckTimeoutMs);
         bool silent = _node.Now.Monotonic - _lastInteraction > timeoutMs;
         switch (Stage)
         {

@@ -82,6 +82,20 @@ public sealed class MemberStreamTests : IDisposable
     }
 
     [Fact]
+    public void A_member_soon_connects_again_if_its_primary_loses_power_in_the_handshake()
+    {
+        (MemberSeat primary, MemberSeat replica) = _scene.Pair(Always);
+        replica.Member.Detach();
+        primary.Process.Pause();
+        Follow(replica, primary);
+        _scene.World.RunFor(Second / 2);
+        primary.Machine.PowerFailure();
+        _scene.Start(primary);
+        _scene.Lead(primary);
+        _scene.Await(() => ConfirmedBy(replica, primary) == primary.Member.Position, withinUs: 10 * Second);
+    }
+
+    [Fact]
     public void Members_and_other_nodes_do_not_replicate_each_other()
     {
         (MemberSeat primary, MemberSeat replica) = _scene.Pair(Snapshots);
