@@ -67,7 +67,9 @@ public sealed class OwnerWatch(World world, Verdict verdict, Story story, Excuse
         if (IsDurable) return;
         bool isDiskWell = process.Machine.Disk.IsWell && !status.DiskFails;
         notes.TroubledAtUs = isDiskWell ? Math.Max(notes.TroubledAtUs, process.StalledAtUs) : world.NowUs;
-        occupant.Log.Stepped(world.NowUs, notes.TroubledAtUs);
+
+        // A node that is loading syncs nothing of what its predecessor has written.
+        if (notes.Restart is not null) occupant.Log.Stepped(world.NowUs, notes.TroubledAtUs);
         ClusterNode me = cluster.Myself;
         if (me.IsPrimary && notes.Primary is { } replaced && me.Slots.Count > 0) Promoted(process, notes, cluster, replaced);
         else if (occupant.HasLoaded) CheckStart(process, notes, cluster, occupant);
