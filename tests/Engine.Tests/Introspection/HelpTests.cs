@@ -18,7 +18,7 @@ public sealed class HelpTests
             where container.Subcommands?.Find("help"u8) is not null && container.Group != Group.Cluster
             let help = talk.Call(container.Name, "HELP")
             from subcommand in container.Subcommands!.Rows.ToArray()
-            // The commands that would load a module only refuse to.
+                // The commands that would load a module only refuse to.
             where (subcommand.Flags & Flags.Protected) == 0
             where !help.Contains("\n+" + subcommand.Name.ToUpperInvariant(), StringComparison.Ordinal)
             select subcommand.FullName);
