@@ -45,7 +45,7 @@ public sealed class LocalClusterSafetyTests : IDisposable
     {
         using ScriptedServer stranger = Stranger();
         var folder = new ClusterFolder(_root);
-        var cluster = new LocalCluster([new LocalNode("127.0.0.7", FreePort(), 0, true), Node(stranger)], folder, _console);
+        var cluster = new LocalCluster([new LocalNode("127.0.0.7", FreePort("127.0.0.7"), 0, true), Node(stranger)], folder, _console);
         Assert.False(cluster.HasRoom());
 
         // The program would create a file. It is not started, although the ports of the first instance are free.
@@ -122,8 +122,8 @@ public sealed class LocalClusterSafetyTests : IDisposable
     private static LocalNode Node(ScriptedServer server) => new("127.0.0.1", server.Port, 0, true);
 
     // A free port whose bus port is free, too.
-    internal static int FreePort() => Enumerable.Range(20_000, 10_000)
-        .First(p => ServerProcess.IsPortFree("127.0.0.7", p) && ServerProcess.IsPortFree("127.0.0.7", p + 10_000));
+    internal static int FreePort(string address) => Enumerable.Range(20_000, 10_000)
+        .First(p => ServerProcess.IsPortFree(address, p) && ServerProcess.IsPortFree(address, p + 10_000));
 
     private string Output()
     {

@@ -10,7 +10,7 @@ namespace Hexad.Tools.Tests;
 /// <summary>Directories of "hexad up" that have been moved, copied or damaged.</summary>
 public sealed class MovedFolderTests : IDisposable
 {
-    private static readonly LocalNode Node = new("127.0.0.1", LocalClusterSafetyTests.FreePort(), 0, true);
+    private static readonly LocalNode Node = new("127.0.0.8", LocalClusterSafetyTests.FreePort("127.0.0.8"), 0, true);
     private readonly string _root = Directory.CreateTempSubdirectory("hexad-moved-").FullName;
 
     public void Dispose() => Directory.Delete(_root, recursive: true);
@@ -40,8 +40,8 @@ public sealed class MovedFolderTests : IDisposable
     public void Paths_below_the_old_directory_are_changed_and_others_stay(string old, string quote)
     {
         string Config(string root, string q) => $"""
-            dir {q}{root}/127.0.0.1-{Node.Port}{q}
-            pidfile {q}{root}/127.0.0.1-{Node.Port}/redis-{Node.Port}.pid{q}
+            dir {q}{root}/{Node.Host}-{Node.Port}{q}
+            pidfile {q}{root}/{Node.Host}-{Node.Port}/redis-{Node.Port}.pid{q}
             aclfile {q}{root}/users.acl{q}
             logfile "{old}er/log"
             requirepass "{old}/x"

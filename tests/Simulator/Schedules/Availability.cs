@@ -53,7 +53,25 @@ public sealed class Availability(VirtualCluster cluster)
     private bool CanLead(NodeSeat seat) =>
         seat.Shards!.Status.Record is { Mode: ShardMode.On } record && seat.Occupant.Member.IsLoaded
         && record.IsInSync(new Member(seat.View!.Myself.Id, seat.Occupant.Member.Life))
-        && record.HasMajority(id => cluster.Find(id) is { } voter && Works(voter)
+        && record.HasMajority(id => cluster.Find(id) is { } voter && Works(voter) && (voter == seat || CanFind(seat, voter))
             && cluster.World.Network.IsCalm(seat.Machine, voter.Machine, _sinceUs)
             && !cluster.World.Network.Rejects.Any(rule => rule.From == seat.Machine || rule.To == seat.Machine));
+
+    // Nodes that have all changed their addresses find each other only through one that has kept its own.
+    private bool CanFind(NodeSeat from, NodeSeat to)
+    {
+        List<NodeSeat> found = [from];
+        for (int i = 0; i < found.Count; i++)
+        {
+            NodeSeat one = found[i];
+            found.AddRange(cluster.Seats.FindAll(
+                other => Works(other) && !found.Contains(other) && (Knows(one, other) || Knows(other, one))));
+        }
+
+        return found.Contains(to);
+    }
+
+    private static bool Knows(NodeSeat one, NodeSeat other) =>
+        other.View is { } view && one.View?.Nodes.Find(view.Myself.Id) is { } known
+        && (known.Address, known.Port) == (other.Address.Address, other.Address.Port);
 }
