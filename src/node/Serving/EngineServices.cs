@@ -36,7 +36,7 @@ public sealed class EngineServices(NodeState node, ServingModule serving, Databa
         if (by is null && serving.Commit.Gate.IsOn) serving.Commit.Gate.KeyChanged(key);
         if (serving.KeyWaits.Any) serving.KeyWaits.KeyChanged(db, key);
         if (serving.Watches.Count > 0) serving.Watches.KeyChanged(db, key);
-        if (serving.Tracker.IsUsed) serving.Tracker.KeyChanged(db, key, by);
+        if (serving.IsTracking) serving.Tracker.KeyChanged(db, key, by);
     }
 
     /// <inheritdoc/>
@@ -58,7 +58,7 @@ public sealed class EngineServices(NodeState node, ServingModule serving, Databa
         serving.Commit.Gate.EverythingChanged();
         if (serving.KeyWaits.Any) serving.KeyWaits.DatabaseChanged(db);
         if (serving.Watches.Count > 0) serving.Watches.DatabaseChanged(db);
-        if (serving.Tracker.IsUsed) serving.Tracker.DatabaseChanged();
+        if (serving.IsTracking) serving.Tracker.DatabaseChanged();
     }
 
     /// <inheritdoc/>

@@ -3,6 +3,7 @@ using System.Collections.Generic;
 using Hexad.Core;
 using Hexad.Options;
 using Hexad.Serving.Seam;
+using Hexad.Wire;
 
 namespace Hexad.Serving;
 
@@ -22,6 +23,7 @@ public sealed class ServingModule : IDisposable
         NodeOptions options, IHost host, CommandSet commands, IEngineCommands engineCommands, ulong seed, SeededRandom nameRandom)
     {
         State = new NodeState(options, host, commands, seed, new RemovedKeys(this));
+        BehindReply = new OutputQueue(State.Segments);
         Services = new EngineServices(State, this, State.Databases, State.SeededRandom);
         Dispatcher = new Dispatcher(State, this, engineCommands);
         Sessions = new SessionTable(State, this);
@@ -129,6 +131,12 @@ public sealed class ServingModule : IDisposable
 
     /// <summary>Keys and slots that are on their way to another node.</summary>
     public IMigrationHolds MigrationHolds { get; set; } = null!;
+
+    /// <summary>Whether any client tracks keys. Every call asks this, and <see cref="Tracker"/> only then.</summary>
+    public bool IsTracking { get; set; }
+
+    /// <summary>Messages that the running call has caused for its own client, which follow its reply.</summary>
+    public OutputQueue BehindReply { get; }
 
     /// <summary>CONFIG RESETSTAT.</summary>
     public void ResetStatistics()

@@ -40,7 +40,7 @@ public sealed class PubSubModule : IModule, IMessages, IDisposable
         _node = node;
         _serving = serving;
         _channels = new NameQueues(random);
-        _behind = new OutputQueue(node.Segments);
+        _behind = serving.BehindReply;
         _writer = new ReplyWriter(_behind, node.Segments);
         serving.Sessions.Ended += Forget;
         _notifier = new KeyspaceNotifier(serving.Services, this);
@@ -54,9 +54,6 @@ public sealed class PubSubModule : IModule, IMessages, IDisposable
 
     /// <inheritdoc/>
     public void Notify(ReadOnlySpan<byte> channel, ReadOnlySpan<byte> message) => Send(channel, message, sharded: false);
-
-    /// <summary>Whether this queue holds messages to the client whose command is running, until its reply is complete.</summary>
-    public bool SetsAside(OutputQueue queue) => ReferenceEquals(queue, _behind);
 
     /// <summary>How many channels or patterns of a kind somebody has subscribed to.</summary>
     public int Count(ChannelKind kind)

@@ -54,9 +54,6 @@ public sealed class KeyTracking : IModule, IKeyTracker, IDisposable
     /// <summary>How many clients track keys.</summary>
     public int Count => _clients.Count - _gone.Count;
 
-    /// <summary>Whether changes of keys matter to a client.</summary>
-    public bool IsUsed => _clients.Count > 0;
-
     /// <summary>Memory of what is tracked.</summary>
     public long MemoryBytes => _keys.MemoryBytes + _prefixes.MemoryBytes + _changes.MemoryBytes;
 
@@ -100,6 +97,7 @@ public sealed class KeyTracking : IModule, IKeyTracker, IDisposable
         if (session.Tracking is { } client) return client;
         client = new TrackedClient(session, ++_lastNumber);
         _clients.Add(client.Number, client);
+        _serving.IsTracking = _clients.Count > 0;
         return session.Tracking = client;
     }
 
@@ -260,6 +258,7 @@ public sealed class KeyTracking : IModule, IKeyTracker, IDisposable
             for (; client.Keys.Count > 0 && steps > 0; steps--) _keys.Leave(NameQueues.FirstOf(client.Keys), ref client.Keys);
             if (client.Prefixes.Count + client.Keys.Count > 0) return;
             _clients.Remove(client.Number);
+            _serving.IsTracking = _clients.Count > 0;
             _gone.Dequeue();
         }
     }

@@ -198,7 +198,7 @@ public sealed class Dispatcher
         var context = new CommandContext(services, row, call, reply, DatabaseOf(session, row), mayBlock, key);
         if (row.IsDataCommand) row.Run(ref context);
         else _engineCommands.Run(row, ref context, session);
-        if ((row.Flags & Flags.ReadOnly) != 0 && _serving.Tracker.IsUsed) _serving.Tracker.Read(ClientOf(session), row, call);
+        if ((row.Flags & Flags.ReadOnly) != 0 && _serving.IsTracking) _serving.Tracker.Read(ClientOf(session), row, call);
         if (_serving.Commit.Gate.IsOn) _serving.Commit.Gate.Ran(ClientOf(session), row, call, key);
         Depth--;
         if (outer is not null) _running = outer;
@@ -219,7 +219,7 @@ public sealed class Dispatcher
         if (Depth == 0)
         {
             _propagation.AfterCall(session, row, call, changed);
-            _serving.Messages.CommandEnded(session);
+            if (!_serving.BehindReply.IsEmpty) _serving.Messages.CommandEnded(session);
         }
         else _propagation.AfterInnerCall(session, call, changed);
         if (!_discarded.IsEmpty) Discard(session, row);
@@ -296,7 +296,7 @@ public sealed class Dispatcher
         Depth--;
         if (outer is not null) _running = outer;
         _propagation.AfterPending();
-        _serving.Messages.CommandEnded(session);
+        if (!_serving.BehindReply.IsEmpty) _serving.Messages.CommandEnded(session);
         Send(session);
         _serving.KeyWaits.Serve();
     }

@@ -8,9 +8,6 @@ namespace Hexad.Serving;
 /// <summary>Invalidates the keys that clients have cached.</summary>
 public interface IKeyTracker
 {
-    /// <summary>Whether any client tracks keys; otherwise the methods need not be called.</summary>
-    bool IsUsed { get; }
-
     /// <summary>Memory of the tracked keys.</summary>
     long MemoryBytes { get; }
 

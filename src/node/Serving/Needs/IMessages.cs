@@ -1,5 +1,4 @@
 using System;
-using Hexad.Wire;
 
 namespace Hexad.Serving;
 
@@ -17,7 +16,4 @@ public interface IMessages
 
     /// <summary>A command has its reply: the messages that it has caused for its own client follow.</summary>
     void CommandEnded(Session session);
-
-    /// <summary>Whether such messages wait in this queue.</summary>
-    bool SetsAside(OutputQueue queue);
 }

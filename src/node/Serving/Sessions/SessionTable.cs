@@ -226,7 +226,7 @@ public sealed class SessionTable(NodeState node, ServingModule serving)
     {
         if (serving.Dispatcher.IsDiscarded(queue)) return false;
         if (serving.Dispatcher.Running is not { Link: { } link } session) return true;
-        bool isAside = serving.Dispatcher.SetsAside(queue) || serving.Messages.SetsAside(queue);
+        bool isAside = serving.Dispatcher.SetsAside(queue) || ReferenceEquals(queue, serving.BehindReply);
         if (!isAside && !ReferenceEquals(queue, link.Output)) return true;
         long aside = isAside ? queue.Length : 0;
         long length = link.Output.Length + aside;
