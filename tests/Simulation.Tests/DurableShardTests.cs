@@ -31,6 +31,25 @@ public sealed class DurableShardTests
     }
 
     [Fact]
+    public void A_primary_that_was_paused_does_not_take_the_answers_in_its_sockets_for_recent_ones()
+    {
+        using var scene = new DurableScene(InMemory with { Primaries = 1, ReplicasEach = 2 });
+        int[] replicas = [1, 2];
+        foreach (int replica in replicas) scene[replica].Process!.Pause();
+        scene.World.RunFor(Second / 2);
+        scene[0].Process!.Pause();
+        foreach (int replica in replicas) scene[replica].Process!.Resume();
+        scene.World.RunFor(Second / 10);
+        foreach (int replica in replicas) scene[replica].Process!.Pause();
+        scene.World.RunFor(2 * Second);
+        scene[0].Process!.Resume();
+        scene.World.RunFor(Second / 10);
+        Assert.Contains("no-majority", scene.Status(0, "warnings"));
+        foreach (int replica in replicas) scene[replica].Process!.Resume();
+        scene.Await(() => scene.Cluster.Seats.Any(static seat => seat.Shards!.IsCurrent), 10 * Second, "a primary with a majority");
+    }
+
+    [Fact]
     public void Switching_on_needs_three_nodes_and_every_replica()
     {
         using (var pair = new DurableScene(InMemory with { Primaries = 1 }, switchesOn: false))

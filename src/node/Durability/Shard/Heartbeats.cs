@@ -26,6 +26,7 @@ internal sealed class Heartbeats(Tenure tenure, Voter own, Voice voice, IShardHo
 
     private readonly Dictionary<NodeId, Contact> _contacts = [];
     private (Stamp Stamp, bool IsSettled, bool IsServing, int Guests) _sent;
+    private MonotonicMs _stalledUntil;
 
     public MonotonicMs NextAt { get; private set; }
 
@@ -40,6 +41,11 @@ internal sealed class Heartbeats(Tenure tenure, Voter own, Voice voice, IShardHo
 
     /// <summary>The nodes that replicate this one, as far as gossip knows.</summary>
     public IEnumerable<Peer> Replicas => routing.Peers().Where(peer => peer.Primary == voice.Myself);
+
+    /// <summary>Whether this node has been paused lately: answers that look recent may have waited in its sockets since before.</summary>
+    public bool WasStalled => IsOverdue || host.Now < _stalledUntil;
+
+    private bool IsOverdue => NextAt.Value != 0 && host.Now - NextAt > host.TimeoutMs / 2;
 
     public Contact? Find(NodeId node) => _contacts.GetValueOrDefault(node);
 
@@ -63,6 +69,7 @@ internal sealed class Heartbeats(Tenure tenure, Voter own, Voice voice, IShardHo
     {
         (Stamp, bool, bool, int) news = (tenure.Proposed.Stamp, tenure.IsSettled, isServing, Guests.Count);
         if ((host.Now < NextAt && _sent == news) || !MayAnnounce()) return;
+        if (IsOverdue) _stalledUntil = host.Now + (host.TimeoutMs * 3L / 4);
         (NextAt, _sent) = (host.Now + Math.Min(IntervalMs, host.TimeoutMs / 4), news);
         foreach (NodeId node in tenure.Proposed.Nodes.Union(Replicas.Select(static peer => peer.Id)).Union(Guests)) Send(node);
         foreach (NodeId node in _contacts.Where(entry => host.Now - entry.Value.SentAt > ForgetMs).Select(static e => e.Key).ToArray())
