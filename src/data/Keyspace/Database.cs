@@ -1,4 +1,3 @@
-// Long file: one class with one job, all that callers can do to a database.
 // Long file: one class with one job, all operations on a database.
 using System;
 using System.Runtime.CompilerServices;
