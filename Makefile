@@ -1,4 +1,5 @@
 # make            builds out/hexad: NativeAOT, or the portable build when there is no C linker
+#                 on x86-64 it uses AVX2 if this machine has it; INSTRUCTION_SET=x86-64-v2 builds for processors without
 # make install    installs it into PREFIX (default /usr/local), with its other names and a sample configuration
 # make packages   builds NuGet packages, a Debian package, a container image and Kubernetes manifests in out/packages
 # make demo       builds it and starts a durable cluster of six nodes on 127.0.0.1, 127.0.0.2 and 127.0.0.3
@@ -10,6 +11,7 @@
 # make chaos      counts the writes that real clusters of Hexad and Redis lose in faults; CHAOS="--help" lists the options
 
 PREFIX ?= /usr/local
+INSTRUCTION_SET ?=
 SEED ?=
 SCHEDULES ?=
 TARGET ?=
@@ -20,6 +22,7 @@ SOURCES := $(shell find src gen \( -name bin -o -name obj \) -prune -o -type f -
 export DOTNET_SYSTEM_GLOBALIZATION_INVARIANT = 1
 export DOTNET_CLI_TELEMETRY_OPTOUT = 1
 export DOTNET_NOLOGO = 1
+export INSTRUCTION_SET
 
 .PHONY: all install packages demo test format bench sim chaos fuzz clean
 
@@ -28,7 +31,12 @@ all: out/.built
 
 out/.built: $(SOURCES) scripts/build
 	@scripts/build
-	@touch $@
+	@echo "$(INSTRUCTION_SET)" >$@
+
+# The stamp names the instruction set that was asked for.
+ifneq ($(shell cat out/.built 2>/dev/null),$(INSTRUCTION_SET))
+.PHONY: out/.built
+endif
 
 install:
 	@scripts/prepare build
@@ -37,7 +45,7 @@ install:
 
 packages:
 	@scripts/prepare build packages
-	@$(MAKE) --no-print-directory all
+	@$(MAKE) --no-print-directory all INSTRUCTION_SET=x86-64-v2
 	@scripts/packages
 
 demo:
