@@ -16,6 +16,7 @@ internal static unsafe partial class LibC
     internal const int OptionReuseAddress = 2, OptionError = 4, OptionSendBuffer = 7, OptionKeepAlive = 9;
     internal const int TcpNoDelay = 1, TcpKeepIdle = 4, TcpKeepInterval = 5, TcpKeepCount = 6, TcpUserTimeout = 18;
     internal const int IPv6Only = 26;
+    internal const int LevelIP = 0, IPBindAddressNoPort = 24;
     internal const int MessageNoSignal = 0x4000;
 
     internal const uint EpollIn = 0x1, EpollUrgent = 0x2, EpollOut = 0x4, EpollError = 0x8, EpollHangUp = 0x10, EpollPeerEnded = 0x2000;

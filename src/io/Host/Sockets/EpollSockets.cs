@@ -91,6 +91,8 @@ public sealed unsafe class EpollSockets : SocketLayer
         {
             int yes = 1;
             LibC.SetOption(fd, LibC.LevelSocket, LibC.OptionReuseAddress, &yes, sizeof(int));
+            // connect chooses the port, and can use one for many targets. bind would take a port for each connection of the machine.
+            LibC.SetOption(fd, LibC.LevelIP, LibC.IPBindAddressNoPort, &yes, sizeof(int));
             int unbound = BindTo(fd, source);
             if (unbound < 0) return Abandon(fd, unbound);
         }

@@ -78,7 +78,7 @@ public sealed class PortableSockets : SocketLayer
         Socket socket = Open(target);
         try
         {
-            if (!source.IsNone) socket.Bind(EndPointOf(source));
+            if (!source.IsNone) BindAddress(socket, source);
             socket.Connect(EndPointOf(target));
         }
         catch (SocketException e) when (e.SocketErrorCode is SocketError.WouldBlock or SocketError.InProgress)
@@ -280,6 +280,13 @@ public sealed class PortableSockets : SocketLayer
             : new Socket(address.Ip.AddressFamily, SocketType.Stream, ProtocolType.Tcp);
         socket.Blocking = false;
         return socket;
+    }
+
+    // The port is left to Connect, which can use one for many targets.
+    private static void BindAddress(Socket socket, in SocketAddress source)
+    {
+        if (OperatingSystem.IsLinux()) socket.SetRawSocketOption(LibC.LevelIP, LibC.IPBindAddressNoPort, BitConverter.GetBytes(1));
+        socket.Bind(EndPointOf(source));
     }
 
     private static EndPoint EndPointOf(in SocketAddress address) => address.Ip is null
