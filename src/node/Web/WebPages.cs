@@ -2,10 +2,11 @@
 //
 //   /health/live     200 as long as the node works, also while it loads its data or runs a long script
 //   /health/ready    200 while it serves clients and has the data of its shard, else 503 with the reason
+//   /health/member   the same, and in cluster mode only while it is in a cluster that has slots
 //   /metrics         its counters, for Prometheus
 //   /                the dashboard of the cluster, which reads /status.json once a second
 //
-// The first two need no login and reveal nothing else. The rest is for users who may run INFO, and for the dashboard CLUSTER REPORT, by
+// The probes need no login and reveal nothing else. The rest is for users who may run INFO, and for the dashboard CLUSTER REPORT, by
 // HTTP Basic authentication. If the default user has no password, nobody has to log in, but then only clients on this machine are served in
 // protected mode, and the request has to name the node by an address: a web page whose author makes its name point to this machine cannot
 // read the answer.
@@ -38,6 +39,8 @@ public sealed class WebPages(
 
     private bool IsPrimary => cluster?.IsServingPrimary ?? !replication.IsReplica;
 
+    private bool IsMember => cluster is null or { IsStarted: true, Machine.Slots.Assigned: > 0 };
+
     /// <summary>The response to a request.</summary>
     public WebResponse Get(HttpRequest request, Link link)
     {
@@ -52,6 +55,9 @@ public sealed class WebPages(
             "/health/ready" => WhyNotReady() is { } reason
                 ? new WebResponse("503 Service Unavailable", reason + "\n")
                 : new WebResponse("200 OK", "ready\n"),
+            "/health/member" => (WhyNotReady() ?? (IsMember ? null : "not in a cluster")) is { } lack
+                ? new WebResponse("503 Service Unavailable", lack + "\n")
+                : new WebResponse("200 OK", "member\n"),
             "/health/primary" => (WhyNotReady() ?? (IsPrimary ? null : "not the primary")) is { } why
                 ? new WebResponse("503 Service Unavailable", why + "\n")
                 : new WebResponse("200 OK", "primary\n"),
@@ -62,7 +68,7 @@ public sealed class WebPages(
             "/dashboard.js" => Refusal(request, link, Dashboard) ?? Asset("dashboard.js", "text/javascript"),
             "/icon.svg" => Refusal(request, link, Dashboard) ?? Asset("icon.svg", "image/svg+xml"),
             "/status.json" => Refusal(request, link, Dashboard) ?? Status(),
-            _ => new WebResponse("404 Not Found", "There are /, /metrics, /health/live, /health/ready and /health/primary.\n"),
+            _ => new WebResponse("404 Not Found", "There are /, /metrics, /health/live, /health/ready, /health/member and /health/primary.\n"),
         };
     }
 

@@ -34,6 +34,18 @@ public sealed class RollingUpdateTests
     }
 
     [Fact]
+    public void A_node_is_a_member_while_it_is_ready_and_in_a_cluster()
+    {
+        RestartReplica(msPerKey: 200);
+        Assert.Equal("503 synchronizing", Readiness(_replica, "member"));
+        AwaitReady(_replica);
+        Assert.Equal("200 member", Readiness(_replica, "member"));
+        Run(_replica, "CLUSTER RESET");
+        Assert.Equal("200 ready", Readiness(_replica));
+        Assert.Equal("503 not in a cluster", Readiness(_replica, "member"));
+    }
+
+    [Fact]
     public void A_replica_that_has_synchronized_stays_ready_when_its_link_breaks()
     {
         Run(_replica, "CONFIG SET masteruser nobody masterauth wrong");
@@ -138,10 +150,10 @@ public sealed class RollingUpdateTests
 
     private static void Monitored(NodeOptions options) => options.MetricsPort = 9121;
 
-    private static string Readiness(NetHost host)
+    private static string Readiness(NetHost host, string probe = "ready")
     {
         NetClient client = host.ConnectToWeb();
-        client.Send(Encoding.ASCII.GetBytes("GET /health/ready HTTP/1.1\r\nHost: a\r\nConnection: close\r\n\r\n"));
+        client.Send(Encoding.ASCII.GetBytes($"GET /health/{probe} HTTP/1.1\r\nHost: a\r\nConnection: close\r\n\r\n"));
         string response = client.Read();
         return $"{response.Split(' ')[1]} {response.Split("\r\n\r\n")[1].TrimEnd()}";
     }
