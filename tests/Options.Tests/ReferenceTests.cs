@@ -40,6 +40,7 @@ public sealed class ReferenceTests
             |---|---|
             | comments | `#` starts a comment only at the beginning of a line |
             | encoding | Values are bytes, and need not be UTF-8. A byte order mark, UTF-16, and CR LF or CR as line ends are accepted |
+            | memory sizes | `"75% of 2gb"` is a share of a size, such as the memory limit of a container. `CONFIG SET` takes it, too |
             | `include` | It takes the patterns of glob(3), such as `conf.d/[0-9]*.conf`. A pattern without a match causes a warning |
             | relative `include` | After a line with `dir`, it is looked for in that directory first, then in the working directory |
             | `CONFIG REWRITE` | It changes only the main file. Included options and users that have changed get a line there, which wins |

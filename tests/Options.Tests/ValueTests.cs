@@ -77,6 +77,23 @@ public sealed class ValueTests
         Assert.Equal(shown, again.GetText(row));
     }
 
+    [Theory]
+    [InlineData("75% of 2gb", "1610612736")]
+    [InlineData("1% of 199", "1")]
+    [InlineData("100% of 18446744073709551615", "18446744073709551615")]
+    [InlineData("101% of 2gb", null)]
+    [InlineData("-5% of 2gb", null)]
+    [InlineData("75% of ", null)]
+    [InlineData("75% of $(MEMORY_LIMIT)", null)]
+    [InlineData("75% of 50% of 2gb", null)]
+    public void A_memory_size_may_be_a_share_of_another(string set, string? shown)
+    {
+        NodeOptions options = new();
+        OptionRow row = NodeOptions.Find("maxmemory")!;
+        Assert.Equal(shown is null, options.Set(row, set) is not null);
+        Assert.Equal(shown ?? "0", options.GetText(row));
+    }
+
     [Fact]
     public void A_limit_for_one_class_leaves_the_others()
     {

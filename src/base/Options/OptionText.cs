@@ -168,7 +168,7 @@ internal static class OptionText
                 return TryOctal(text, out value) ? null : OptionErrors.NotOctal;
         }
 
-        if (TryMemory(text, out ulong bytes))
+        if (TryMemory(text, out ulong bytes) || TryShare(text, out bytes))
         {
             value = (long)bytes;
             return null;
@@ -179,6 +179,16 @@ internal static class OptionText
         if (text.Length < 2 || text[^1] != '%' || !TryInteger(text[..^1], out value) || value < 0) return OptionErrors.NotMemoryOrPercent;
         value = -value;
         return null;
+    }
+
+    // "75% of 2gb", for a size that something else fills in, such as the memory limit of a container.
+    private static bool TryShare(string text, out ulong bytes)
+    {
+        bytes = 0;
+        if (text.Split("% of ") is not [var share, [>= '0' and <= '9', ..] size] || !TryInteger(share, out long percent)
+            || percent is < 0 or > 100 || !TryMemory(size, out ulong whole)) return false;
+        bytes = (ulong)((UInt128)whole * (ulong)percent / 100);
+        return true;
     }
 
     private static string? OutOfRange(OptionRow row, long value)
