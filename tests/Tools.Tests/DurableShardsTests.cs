@@ -51,6 +51,41 @@ public sealed class DurableShardsTests : IDisposable
         AssertRefused("Bring its other voters back", "del-node", _a.Address, _replica.Id);
     }
 
+    /// <summary>The primary gives some replies that prove nothing, and then has another voter.</summary>
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public void The_removal_of_a_voter_ends_when_the_primary_has_replaced_it(bool isSilent)
+    {
+        Report(_c, openMoves: 0, _c, _replica, _a);
+        int looks = 0;
+        _c.OnCommand = command =>
+        {
+            if (command != Status || _c.Changes.Count == 0) return;
+            if (++looks >= 3) Report(_c, openMoves: 0, _c, _b, _a);
+            else if (isSilent) _c.Replies[Status] = "-BUSY Redis is busy running a script\r\n";
+        };
+        (int code, string output) = ScriptedCluster.Run("del-node", _a.Address, _replica.Id);
+        Assert.True(code == 0, output);
+        Assert.Equal(3, looks);
+    }
+
+    [Fact]
+    public void A_voter_of_a_small_asynchronous_cluster_stays_until_a_removed_one_has_been_replaced()
+    {
+        foreach (ScriptedNode node in (ScriptedNode[])[_a, _b, _c, _replica]) node.Replies.Remove(Status);
+        int looks = 0;
+        _a.OnCommand = command =>
+        {
+            if (command != "CLUSTER INFO" || _replica.Changes.Count > 0) return;
+            string third = ++looks < 3 ? new string('e', 40) : _b.Id;
+            _a.Replies[command] = ScriptedCluster.Bulk($"cluster_voters:{_a.Id},{_replica.Id},{third}\r\n");
+        };
+        (int code, string output) = ScriptedCluster.Run("del-node", _a.Address, _replica.Id);
+        Assert.True(code == 0, output);
+        Assert.Equal(3, looks);
+    }
+
     [Fact]
     public void The_slots_of_a_shard_are_not_given_away_while_a_member_is_left()
     {

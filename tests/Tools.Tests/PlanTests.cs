@@ -106,6 +106,13 @@ public sealed class PlanTests
     }
 
     [Fact]
+    public void An_empty_master_without_weight_gets_no_slot_of_the_remainder()
+    {
+        List<SlotHolder> masters = [Holder("a", 1, 0) with { Weight = 0 }, Holder("b", 0, 16_383), Holder("c", 1, 0), Holder("d", 1, 0)];
+        Assert.Equal(["c", "d"], RebalancePlan.Make(masters, 2).Moves.Select(static move => move.TargetId));
+    }
+
+    [Fact]
     public void Within_the_threshold_nothing_is_moved()
     {
         Assert.True(RebalancePlan.Make([Holder("a", 0, 8200), Holder("b", 8201, 16_383)], 2).NeedsNothing);

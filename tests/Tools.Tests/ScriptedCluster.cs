@@ -52,6 +52,9 @@ internal sealed class ScriptedNode(char id, string slots)
     /// <summary>Replies that replace the usual ones, by the whole text of their commands.</summary>
     public Dictionary<string, string> Replies { get; } = [];
 
+    /// <summary>Called before each command is answered, with its whole text.</summary>
+    public Action<string>? OnCommand { get; set; }
+
     public ScriptedServer Server { get; set; } = null!;
 
     public string Address => $"127.0.0.1:{Server.Port}";
@@ -98,6 +101,7 @@ internal sealed class ScriptedCluster : IDisposable
 
     private string Answer(ScriptedNode me, string[] words)
     {
+        me.OnCommand?.Invoke(string.Join(' ', words));
         if (me.Unknown.Contains(words[0])) return $"-ERR unknown command '{words[0]}'\r\n";
         if (me.Replies.TryGetValue(string.Join(' ', words), out string? reply)) return reply;
         if (words is ["CLUSTER", "SETSLOT", ..]) me.OnChange?.Invoke();

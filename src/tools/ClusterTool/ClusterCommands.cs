@@ -33,12 +33,13 @@ public static class ClusterCommands
         Timeout = ("timeout <arg>", "Timeout of MIGRATE, in milliseconds (default: 60000)"),
         Pipeline = ("pipeline <arg>", "Number of keys in each MIGRATE (default: 10)"),
         Replace = ("replace", "Overwrites keys that the target has already"),
+        ShardReplicas = ("replicas <arg>", "Number of replicas for each master (default: 0)"),
+        Patience = ("patience <arg>", "Seconds to wait without progress (default: 60)"),
         MissingReplicas = ("allow-missing-replicas", "Moves slots although a replica of the target could be elected without them");
 
     private static readonly Row[] Rows =
     [
-        new("create", -2, "host1:port1 ... hostN:portN", "Makes a cluster of empty nodes.",
-            ("replicas <arg>", "Number of replicas for each master (default: 0)"),
+        new("create", -2, "host1:port1 ... hostN:portN", "Makes a cluster of empty nodes.", ShardReplicas,
             ("durable", "Makes every shard durable: no acknowledged write is lost")),
         new("check", -1, AnyNode, "Checks that all slots are served, and that the nodes agree and are ready.", Owners),
         new("info", -1, AnyNode, "Lists the masters with their numbers of keys, slots and replicas."),
@@ -58,6 +59,11 @@ public static class ClusterCommands
             ("slave", "Adds it as a replica"),
             ("master-id <arg>", "ID or address of its master (default: the one with the fewest replicas)")),
         new("del-node", 2, "host:port node_id", "Removes a node that has no slots."),
+        new("scale", -1, "host1:port1 ... hostN:portN", "Creates, grows or regroups a cluster until these nodes are equal shards.",
+            ShardReplicas, ("durable", "Makes every shard durable"), Patience,
+            ("when <option=value>", "Moves no data until all nodes have this value, as after a rolling update")),
+        new("shrink", -1, "host1:port1 ... hostN:portN", "Moves slots, replicas and votes to these nodes, and removes all others.",
+            ShardReplicas, Patience),
         new("call", -2, "host:port command arg arg .. arg", "Sends a command to all nodes, and fails if one replies with an error.",
             ("only-masters", "Sends it only to masters"), ("only-replicas", "Sends it only to replicas")),
         new("set-timeout", 2, "host:port milliseconds", "Sets cluster-node-timeout on all nodes."),
@@ -136,6 +142,8 @@ public static class ClusterCommands
         {
             case "create":
                 return new CreateCommand(request, log).Run();
+            case "scale" or "shrink":
+                return new ScaleCommand(request, log).Run();
             case "help":
                 log.Console.Write(Help(log.Form));
                 return 0;

@@ -1,3 +1,4 @@
+using System.IO;
 using Hexad.Client;
 
 namespace Hexad.ClusterTool;
@@ -22,6 +23,9 @@ public sealed class ClusterLog(ToolConsole console, CommandText commands)
 
     /// <summary>What the command planned, did and found.</summary>
     public ClusterReport Report { get; } = new();
+
+    /// <summary>A log that only keeps its report.</summary>
+    public static ClusterLog Quiet() => new(new ToolConsole(Stream.Null, Stream.Null, Stream.Null), CommandText.Plain);
 
     /// <summary>An option of the tool, as the user writes it.</summary>
     public string Option(string name) => commands.Option(name);

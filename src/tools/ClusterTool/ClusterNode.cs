@@ -23,8 +23,8 @@ public sealed class ClusterNode : IDisposable
     private const int BatchSize = 500;
     private const int ReplicateTries = 50;
     private const int ReplicatePauseMs = 200;
-    private readonly ClusterLog _log;
     private readonly Credentials _credentials;
+    private ClusterLog _log;
     private Connection? _connection;
     private int _databases;
 
@@ -83,6 +83,9 @@ public sealed class ClusterNode : IDisposable
         node.Dispose();
         return null;
     }
+
+    /// <summary>Prints later errors to another log.</summary>
+    public void ReportTo(ClusterLog log) => _log = log;
 
     /// <summary>Sends a command and returns the reply; false after an error.</summary>
     public bool Ask(out Reply reply, params string[] command)

@@ -33,6 +33,8 @@ public static class ClusterOptions
     public static ClusterRequest? Valued(ClusterRequest request, string name, string value) => name switch
     {
         "replicas" => request with { Replicas = CNumber.Int32(value) },
+        "patience" => request with { PatienceSeconds = int.TryParse(value, out int seconds) ? seconds : -1 },
+        "when" => request with { When = value },
         "master-id" => request with { MasterId = value },
         "from" => request with { From = value },
         "to" => request with { To = value },

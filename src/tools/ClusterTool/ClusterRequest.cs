@@ -11,7 +11,7 @@ public sealed record ClusterRequest
 {
     /// <summary>
     /// The command: create, check, info, fix, reshard, rebalance, add-node, del-node, call, set-timeout, import, backup, restore, doctor,
-    /// durability, help.
+    /// durability, scale, shrink, help.
     /// </summary>
     public required string Command { get; init; }
 
@@ -35,6 +35,12 @@ public sealed record ClusterRequest
 
     /// <summary>Whether the shards of a new cluster are durable.</summary>
     public bool Durable { get; init; }
+
+    /// <summary>How long scale and shrink wait without progress.</summary>
+    public int PatienceSeconds { get; init; } = 60;
+
+    /// <summary><c>option=value</c>, which all nodes must have before scale moves data; null for no condition.</summary>
+    public string? When { get; init; }
 
     /// <summary>Whether the added node becomes a replica.</summary>
     public bool Slave { get; init; }

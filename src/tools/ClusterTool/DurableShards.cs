@@ -1,8 +1,6 @@
-using System;
-using System.Diagnostics;
+using System.Collections.Generic;
 using System.Linq;
 using System.Text;
-using System.Threading;
 using Hexad.Client;
 using Hexad.Core;
 using Hexad.Wire.Bus;
@@ -14,17 +12,19 @@ internal sealed class DurableShards(ClusterMap map, ClusterLog log)
 {
     private const int MinVoters = 3;
     private const int PatienceMs = 20_000;
-    private const int LookEveryMs = 50;
 
     /// <summary>Whether a node is a member of a durable shard.</summary>
     public static bool Has(ClusterNode node) => Status(node) is { IsMember: true };
+
+    /// <summary>Whether a node is a member of a shard whose promise holds.</summary>
+    public static bool IsOn(ClusterNode node) => Status(node) is { IsOn: true };
 
     /// <summary>Switches durability on for a primary that has just joined. It may not have heard from enough voters yet.</summary>
     public bool SwitchOn(ClusterNode node)
     {
         log.Step($">>> Switching durability on for {node.Address}, so that it can get slots of the durable shards.");
         string fault = "";
-        if (Await(() => node.TryRequest(out _, out fault, "CLUSTER", "DURABILITY", "ON"))) return true;
+        if (Polling.Until(() => node.TryRequest(out _, out fault, "CLUSTER", "DURABILITY", "ON"), PatienceMs)) return true;
         log.Bad($"[ERR] {node.Address} has joined, but is not durable, so it cannot get slots: {fault}");
         return false;
     }
@@ -51,10 +51,9 @@ internal sealed class DurableShards(ClusterMap map, ClusterLog log)
     /// <summary>Waits until no shard has a removed node as a voter. Removing the next one before that could stop a shard.</summary>
     public bool AwaitVoters(string removedId)
     {
-        ClusterNode? Pending() => map.Masters.FirstOrDefault(master => master.Id != removedId && Voters(master).Contains(removedId));
-        if (Pending() is null) return true;
+        if (!MayBeVoter(removedId)) return true;
         log.Step(">>> Waiting until the durable shards have replaced the node as a voter...");
-        if (Await(() => Pending() is null)) return true;
+        if (Polling.Until(() => !MayBeVoter(removedId), PatienceMs)) return true;
         log.Bad("[ERR] The node is removed, but a durable shard still counts it as a voter. Remove no other node before "
             + $"{log.Commands.Tool($"check {map.Nodes[0].Address}")} reports no problem.");
         return false;
@@ -96,6 +95,28 @@ internal sealed class DurableShards(ClusterMap map, ClusterLog log)
     public bool IsAtRestSince(ClusterMap earlier) => map.Masters.All(master => !Has(master)
         || (Status(master) is { OpenMoves: 0 } && earlier.Find(master.Id)?.View.Epoch == master.View.Epoch));
 
+    /// <summary>Only the primary of a shard knows that a voter has been replaced, so one that does not answer proves nothing.</summary>
+    private bool MayBeVoter(string id)
+    {
+        var members = new List<DurabilityStatus>();
+        foreach (ClusterNode node in map.Nodes.Where(node => node.Id != id))
+        {
+            if (node.TryRequest(out Reply info, out _, "INFO", "durability"))
+            {
+                if (DurabilityStatus.Of(info.Text) is { IsMember: true } status) members.Add(status);
+            }
+            else if (!node.IsReplica)
+            {
+                // This connects again.
+                node.RequestViews();
+                return true;
+            }
+        }
+
+        return members.GroupBy(static member => member.Shard).Any(shard => shard.Any(member => member.Voters.Contains(id))
+            && !shard.Any(member => member.State == "primary" && !member.Voters.Contains(id)));
+    }
+
     /// <summary>Null if the node has no durable shards, or does not answer: the next command reports that.</summary>
     private static DurabilityStatus? Status(ClusterNode node) =>
         node.TryRequest(out Reply info, out _, "INFO", "durability") ? DurabilityStatus.Of(info.Text) : null;
@@ -104,16 +125,4 @@ internal sealed class DurableShards(ClusterMap map, ClusterLog log)
 
     private static string KeyIn(SlotSet slots) => Enumerable.Range(0, int.MaxValue).Select(static number => $"{number}")
         .First(key => slots.Has(SlotIndex.Of(Encoding.ASCII.GetBytes(key)).Value));
-
-    private static bool Await(Func<bool> isDone)
-    {
-        long start = Stopwatch.GetTimestamp();
-        while (!isDone())
-        {
-            if (Stopwatch.GetElapsedTime(start).TotalMilliseconds > PatienceMs) return false;
-            Thread.Sleep(LookEveryMs);
-        }
-
-        return true;
-    }
 }

@@ -172,13 +172,15 @@ public sealed class NodeCommands(ClusterRequest request, ClusterLog log)
     /// </summary>
     private bool Expel(ClusterMap map, ClusterNode leaving, StateFile state)
     {
-        state.Write([]);
+        if (!SmallCluster.AwaitSpareVote(map, leaving, log)) return false;
+        state.Write([leaving.Id]);
         log.Step(">>> Sending CLUSTER RESET SOFT to the deleted node.");
         if (!leaving.Do("CLUSTER", "RESET", "SOFT")) return false;
         log.Step(">>> Sending CLUSTER FORGET messages to the cluster...");
         if (!map.Nodes.All(node => node == leaving || node.Forget(leaving.Id))) return false;
+        if (!new DurableShards(map, log).AwaitVoters(leaving.Id)) return false;
         state.Delete();
-        return new DurableShards(map, log).AwaitVoters(leaving.Id);
+        return true;
     }
 
     /// <summary>Removes a node that is gone: the others forget it.</summary>
@@ -188,6 +190,7 @@ public sealed class NodeCommands(ClusterRequest request, ClusterLog log)
             .FirstOrDefault(other => other.Id == id || $"{other.Host}:{other.Port}" == id);
         if (gone is null && state.Exists)
         {
+            if (!state.Read().All(new DurableShards(map, log).AwaitVoters)) return 1;
             log.Good("[OK] An earlier run of this command was interrupted, but had removed the node.");
             state.Delete();
             return 0;

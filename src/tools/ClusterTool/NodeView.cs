@@ -32,6 +32,12 @@ public sealed record NodeView(
     IReadOnlyList<(int Slot, string Id)> Migrating,
     IReadOnlyList<(int Slot, string Id)> Importing)
 {
+    /// <summary>The host name that it announces; empty if there is none.</summary>
+    public string Hostname { get; init; } = "";
+
+    /// <summary>Its host name or address, with its port.</summary>
+    public string Name => $"{(Hostname.Length > 0 ? Hostname : Host)}:{Port}";
+
     /// <summary>Whether this is the line of the node that sent the reply.</summary>
     public bool IsMyself => Has("myself");
 
@@ -43,6 +49,10 @@ public sealed record NodeView(
 
     /// <summary>Whether the node has failed, or has no address.</summary>
     public bool IsGone => Has("fail") || Has("noaddr");
+
+    /// <summary>Whether an endpoint has its port, and its address or host name. The name may lack the last parts.</summary>
+    public bool IsAt(Endpoint endpoint) => Port == endpoint.Port
+        && (Host == endpoint.Host || (Hostname + ".").StartsWith(endpoint.Host + ".", StringComparison.OrdinalIgnoreCase));
 
     /// <summary>Whether a flag is set.</summary>
     public bool Has(string flag) => Flags.Contains(flag);
@@ -80,7 +90,7 @@ public sealed record NodeView(
 
         node = new NodeView(
             fields[0], host, port, busPort, fields[2].Split(','), fields[3] == "-" ? null : fields[3], epoch, fields[7] == "connected",
-                slots, migrating, importing);
+                slots, migrating, importing) { Hostname = fields[1].Split(',') is [_, var name, ..] ? name : "" };
         return true;
     }
 

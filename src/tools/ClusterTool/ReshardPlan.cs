@@ -73,7 +73,7 @@ public sealed record RebalancePlan(
         {
             for (int i = 0; i < balances.Length && surplus > 0; i++)
             {
-                if (balances[i] > 0) continue;
+                if (balances[i] > 0 || masters[i].Weight == 0) continue;
                 balances[i]--;
                 surplus--;
             }

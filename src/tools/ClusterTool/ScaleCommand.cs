@@ -1,0 +1,175 @@
+using System;
+using System.Collections.Generic;
+using System.Diagnostics;
+using System.Linq;
+using System.Threading;
+using Hexad.Client;
+
+namespace Hexad.ClusterTool;
+
+/// <summary>
+/// The commands scale and shrink, for programs that manage a cluster: they name the nodes that it is to have. Each round looks at the
+/// cluster anew and takes one step, so nodes may restart and fail over meanwhile, and a run can be repeated at any time. Only shrink
+/// removes nodes that may still be running.
+/// </summary>
+public sealed class ScaleCommand(ClusterRequest request, ClusterLog log)
+{
+    private const int FewestNodes = 3;
+    private const int ShortestPauseMs = 20, LongestPauseMs = 1000;
+
+    private readonly List<Endpoint> _endpoints = [];
+
+    /// <summary>What a round has found: a step, a reason to wait, or the end.</summary>
+    private sealed record Verdict(PlanStep? Step = null, string? Wait = null, int ExitCode = 0)
+    {
+        /// <summary>Whether the wait is for something outside the cluster, which another run may be there to mend.</summary>
+        public bool IsIdle { get; init; }
+    }
+
+    private bool Shrinks => request.Command == "shrink";
+
+    /// <summary>Runs the command; returns the exit code.</summary>
+    public int Run()
+    {
+        if (ArgumentFault() is { } fault) return Refuse(fault).ExitCode;
+        using var turn = new ScaleLock(_endpoints[0], request.Credentials);
+        var seen = new HashSet<string>();
+        long progressAt = Stopwatch.GetTimestamp();
+        while (true)
+        {
+            bool isHeld = turn.TryHold();
+            using var survey = new ScaleSurvey(_endpoints, request.Credentials, log);
+            Verdict verdict = isHeld ? Judge(survey) : new Verdict(Wait: "another run of scale or shrink is changing the cluster");
+            string? wait = verdict.Wait;
+            if (verdict.Step is { } step)
+            {
+                if (!request.DryRun) log.Step($">>> {step.Text}");
+                if (!new PlanRun(request, log).Do(step)) wait = $"this step has failed: {step.Text}";
+                else if (request.DryRun) return 0;
+                else progressAt = Stopwatch.GetTimestamp();
+                if (wait is null) continue;
+            }
+
+            if (wait is null) return verdict.ExitCode;
+            if (verdict.IsIdle) turn.Dispose();
+            // A reason that comes back is no progress: a node that crashes again and again must not keep the command waiting.
+            if (seen.Add(wait))
+            {
+                log.Note($"*** Waiting: {wait}");
+                progressAt = Stopwatch.GetTimestamp();
+            }
+
+            TimeSpan waited = Stopwatch.GetElapsedTime(progressAt);
+            if (waited.TotalSeconds >= request.PatienceSeconds)
+                return Refuse($"No progress for {request.PatienceSeconds} s: {wait}\nTo go on, run the command again.").ExitCode;
+            int pauseMs = (int)Math.Clamp(waited.TotalMilliseconds / 4, ShortestPauseMs, LongestPauseMs);
+            Thread.Sleep(verdict.Step is null ? pauseMs : LongestPauseMs);
+        }
+    }
+
+    private string? ArgumentFault()
+    {
+        foreach (string text in request.Arguments)
+        {
+            if (!Endpoint.TryParse(text, out Endpoint endpoint)) return $"Invalid address format: {text}";
+            _endpoints.Add(endpoint);
+        }
+
+        if (_endpoints.Count < FewestNodes) return $"A cluster needs {FewestNodes} nodes or more, so that a majority outlives each one.";
+        if (request.Replicas < 0 || _endpoints.Count % (request.Replicas + 1L) != 0)
+            return $"{_endpoints.Count} nodes do not make whole shards with {request.Replicas} replicas each.";
+        if (request.PatienceSeconds < 0) return $"{log.Option("patience")} needs a number of seconds.";
+        return request.When is { } when && when.IndexOf('=') < 1 ? $"{log.Option("when")} needs OPTION=VALUE." : null;
+    }
+
+    private Verdict Judge(ScaleSurvey survey)
+    {
+        // Before a cluster grows, some of the listed nodes do not exist.
+        if (Shrinks && survey.Unlisted.Count == 0 && (survey.Reference is not null || survey.Listed.Count > _endpoints.Count / 2))
+            return Done("No node has to leave the cluster.");
+        if (survey.Silence is { } silence) return new Verdict(Wait: silence) { IsIdle = true };
+        int replicas = request.Replicas == 0 && survey.Listed[0].IsSingleShard ? _endpoints.Count - 1 : request.Replicas;
+        int shards = CreationPlan.MasterCount(_endpoints.Count, replicas);
+        if (Misfit(survey, shards) is { } misfit) return Refuse(misfit);
+        var steps = new ScaleSteps(survey, request, log);
+        if (survey.IsUnformed) return new Verdict(steps.Create(replicas));
+        return Membership(survey, steps) ?? Shape(survey, steps, shards);
+    }
+
+    private string? Misfit(ScaleSurvey survey, int shards)
+    {
+        if (survey.Listed.GroupBy(static node => node.Id).FirstOrDefault(static same => same.Count() > 1) is { } twice)
+            return $"Node {twice.Last().Address} is specified twice.";
+        if (SingleShard.Difference(survey.Listed) is { } difference) return difference;
+        if (survey.Listed[0].IsSingleShard && shards > 1) return SingleShard.StaysOne;
+        return Shrinks || survey.Unlisted.Count == 0 ? null
+            : $"The cluster has members that are not listed: {string.Join(", ", survey.Unlisted.Select(static view => view.Name))}. "
+                + "List them, or take them out with the command shrink.";
+    }
+
+    /// <summary>Makes all listed nodes members, and has the cluster forget those that they replace; null when that is done.</summary>
+    private Verdict? Membership(ScaleSurvey survey, ScaleSteps steps)
+    {
+        if (survey.ReachUnlisted() is { } silent)
+        {
+            return new Verdict(Wait: $"{silent.Name} is to leave, but does not respond. If it is lost for good: "
+                + log.Commands.Tool($"del-node {survey.Reference!.Address} {silent.Id}"));
+        }
+
+        ClusterNode[] outsiders = [.. survey.Outsiders];
+        foreach (ClusterNode node in outsiders)
+        {
+            bool isAlone = ScaleSurvey.IsAlone(node);
+            if (!isAlone && survey.Members.Exists(member => ScaleSurvey.Knows(member, node)))
+                return new Verdict(Wait: $"{node.Address} is joining");
+            if (isAlone ? node.Slots.Count > 0 || node.CountKeys() > 0 : !survey.Members.Exists(member => ScaleSurvey.Knows(node, member)))
+                return Refuse($"Node {node.Address} has keys or slots, or is in another cluster. Start it with an empty directory.");
+        }
+
+        if (outsiders.Length > 0) return new Verdict(steps.Join(outsiders));
+        if (survey.Replaced.Find(static view => view.Slots.Count > 0) is { } owner)
+        {
+            return new Verdict(Wait: $"{owner.Name} has lost its data, and no replica has taken over. To see what helps: "
+                + log.Commands.Tool($"check {survey.Reference!.Address}"));
+        }
+
+        if (survey.Disagreement() is { } disagreement) return new Verdict(Wait: disagreement);
+        return survey.Replaced.Find(view => survey.Members.TrueForAll(node => node.View.MasterId != view.Id)) is { } replaced
+            ? new Verdict(steps.Remove(replaced.Id, $"the former node at {replaced.Name}")) : null;
+    }
+
+    private Verdict Shape(ScaleSurvey survey, ScaleSteps steps, int shards)
+    {
+        var plan = new ScalePlan([.. survey.Members.Select(node =>
+            new ScaleNode(node.Id, node.Machine, node.View.MasterId, node.Slots.Count, survey.Listed.Contains(node)))], shards);
+        ScaleStep? step = plan.Next();
+        // This does not wait for a rolling update, which may be waiting for this node.
+        if (step?.Action == ScaleAction.Assign) return new Verdict(steps.Of(step, plan));
+        if (Outdated(survey) is { } old) return new Verdict(Wait: $"{old.Address} does not have {request.When}") { IsIdle = true };
+        if (survey.Lag() is { } lag) return new Verdict(Wait: lag);
+
+        // Slots move only between shards of the same mode.
+        ClusterNode[] primaries = [.. survey.Members.Where(node => node.Slots.Count > 0 || plan.Primaries.Any(kept => kept.Id == node.Id))];
+        if (step is null or { Action: ScaleAction.Balance }
+            && (request.Durable || primaries.Any(static node => node.Slots.Count > 0 && DurableShards.Has(node)))
+            && primaries.FirstOrDefault(static node => !DurableShards.IsOn(node)) is { } plain) return new Verdict(steps.SwitchOn(plain));
+        return step is not null ? new Verdict(steps.Of(step, plan))
+            : Done($"The cluster has {_endpoints.Count} nodes in {shards} {(shards == 1 ? "shard" : "shards")}, and all are in sync.");
+    }
+
+    private ClusterNode? Outdated(ScaleSurvey survey) => request.When?.Split('=', 2) is not [var name, var value] ? null
+        : survey.Listed.Find(node =>
+            !node.TryRequest(out Reply reply, out _, "CONFIG", "GET", name) || reply.Elements is not [_, var has] || has.Text != value);
+
+    private Verdict Done(string text)
+    {
+        log.Good($"[OK] {text}");
+        return new Verdict();
+    }
+
+    private Verdict Refuse(string text)
+    {
+        log.Bad($"[ERR] {text}");
+        return new Verdict(ExitCode: 1);
+    }
+}

@@ -1,0 +1,85 @@
+using System.Collections.Generic;
+using System.Linq;
+using Hexad.Client;
+
+namespace Hexad.ClusterTool;
+
+/// <summary>The changes that <see cref="ScaleCommand"/> makes, each as a step of a plan.</summary>
+internal sealed class ScaleSteps(ScaleSurvey survey, ClusterRequest request, ClusterLog log)
+{
+    private const int PatienceMs = 10_000;
+
+    // The cluster itself shows what is left to do, so the other commands keep no plans.
+    private ClusterRequest For(string command) => request with { Command = command, Yes = true, StateFolder = null };
+
+    public PlanStep Create(int replicas) => new("create", $"Create a cluster of {survey.Listed.Count} nodes",
+        () => new CreateCommand(For("create") with { Replicas = replicas }, log).Run() == 0);
+
+    /// <summary>A node gets a new id: the cluster ignores the id of a node that it has removed, and may hold records about it.</summary>
+    public PlanStep Join(IReadOnlyList<ClusterNode> nodes) =>
+        new("join", $"Join {string.Join(", ", nodes.Select(static node => node.Address))} to the cluster", () =>
+        {
+            ClusterNode member = survey.Reference!;
+            return member.ResolveHost() is { } host
+                && nodes.All(node => node.Do("CLUSTER", "RESET", "HARD") && node.LoadView() && node.Meet(member, host))
+                && (Polling.Until(() => member.RequestViews() is { } views && nodes.All(node => views.Any(view => view.Id == node.Id)),
+                    PatienceMs) || Fail($"The new nodes do not reach {member.Address} on the cluster bus, or have another secret."));
+        });
+
+    public PlanStep Remove(string id, string name) =>
+        new("forget", $"Remove {name} from the cluster",
+            () => new NodeCommands(For("del-node"), log).Remove(survey.Reference!.Endpoint, id) == 0)
+        {
+            Facts = [("id", id)],
+        };
+
+    public PlanStep SwitchOn(ClusterNode primary) => new DurabilityCommand(request, log).Step(primary, isOn: true);
+
+    public PlanStep Of(ScaleStep step, ScalePlan plan)
+    {
+        if (step.Node is null)
+        {
+            return new PlanStep("move-slots", $"Spread the slots over {plan.Primaries.Count} shards",
+                () => Balance([.. plan.Primaries.Select(primary => survey.Member(primary.Id))]));
+        }
+
+        ClusterNode node = survey.Member(step.Node.Id);
+        PlanStep change = step.Action switch
+        {
+            ScaleAction.Remove => Remove(node.Id, node.Address),
+            ScaleAction.Detach => new("detach", $"Begin a shard with {node.Address}", () => node.Do("CLUSTER", "REPLICATE", "NO", "ONE")),
+            ScaleAction.Promote => new("failover", $"Make {node.Address} the primary of its shard", () => Promote(node)),
+            _ => new("replicate", $"Make {node.Address} a replica of {survey.Member(step.Primary!.Id).Address}",
+                () => node.Replicate(step.Primary.Id)),
+        };
+        return change with { Facts = [("node", node.Address), ("id", node.Id)] };
+    }
+
+    private bool Promote(ClusterNode node) => node.Do("CLUSTER", "FAILOVER")
+        && (Polling.Until(() => node.RequestViews()?.Any(static view => view is { IsMyself: true, IsSlave: false }) == true, PatienceMs)
+            || Fail($"{node.Address} has not taken over. Its log names the reason."));
+
+    private bool Balance(ClusterNode[] kept)
+    {
+        ClusterNode source = survey.Members.First(static node => node.Slots.Count > 0);
+        ClusterRequest rebalance = For("rebalance") with
+        {
+            UseEmptyMasters = true,
+            ThresholdPercent = 1,
+            By = "slots",
+            Weights = [.. survey.Members.Where(static node => !node.IsReplica).Except(kept).Select(static node => $"{node.Id}=0")],
+        };
+        return kept.Where(static node => node.Slots.Count == 0).All(node => CopyFunctions(source, node))
+            && new ReshardCommands(rebalance, log).Rebalance(source.Endpoint) == 0;
+    }
+
+    private static bool CopyFunctions(ClusterNode from, ClusterNode to) => !from.Knows("function")
+        || (from.Ask(out Reply dump, "FUNCTION", "DUMP")
+            && to.CallAll([["FUNCTION"u8.ToArray(), "RESTORE"u8.ToArray(), dump.Bytes, "FLUSH"u8.ToArray()]]) is not null);
+
+    private bool Fail(string reason)
+    {
+        log.Bad($"[ERR] {reason}");
+        return false;
+    }
+}

@@ -1,0 +1,145 @@
+using System;
+using System.Collections.Generic;
+using System.Linq;
+using Hexad.Client;
+
+namespace Hexad.ClusterTool;
+
+/// <summary>One look at the nodes that a cluster is to have, and at the members that it has. It changes nothing.</summary>
+internal sealed class ScaleSurvey : IDisposable
+{
+    private readonly ClusterLog _quiet = ClusterLog.Quiet(), _log;
+    private readonly Credentials _credentials;
+
+    public ScaleSurvey(IReadOnlyList<Endpoint> endpoints, Credentials credentials, ClusterLog log)
+    {
+        (_credentials, _log) = (credentials, log);
+        foreach (Endpoint endpoint in endpoints)
+        {
+            if (Load(endpoint) is { } node) Listed.Add(node);
+            else Silence ??= _quiet.Report.Errors[^1];
+        }
+
+        // A node that was removed while it was down still knows the cluster, but the cluster does not know it.
+        Reference = Listed.Where(static node => !IsAlone(node) || node.Slots.Count > 0)
+            .OrderByDescending(node => Listed.Count(other => Knows(node, other) && Knows(other, node)))
+            .ThenByDescending(Coverage).FirstOrDefault();
+        if (Reference is null) return;
+        Members.AddRange(Listed.Where(node => node == Reference || (Knows(Reference, node) && !IsAlone(node))));
+        foreach (NodeView view in Members.SelectMany(Known).DistinctBy(static view => view.Id))
+        {
+            if (Listed.Exists(node => node.Id == view.Id)) continue;
+            if (endpoints.FirstOrDefault(view.IsAt) is not { } endpoint) Unlisted.Add(view);
+            else if (Listed.Exists(node => node.Endpoint == endpoint)) Replaced.Add(view);
+        }
+    }
+
+    /// <summary>The listed nodes that respond.</summary>
+    public List<ClusterNode> Listed { get; } = [];
+
+    /// <summary>Why the first listed node that cannot be used cannot; null if all can.</summary>
+    public string? Silence { get; }
+
+    /// <summary>A member of the cluster; null if there is no cluster.</summary>
+    public ClusterNode? Reference { get; }
+
+    /// <summary>The listed members, and after <see cref="ReachUnlisted"/> all.</summary>
+    public List<ClusterNode> Members { get; } = [];
+
+    /// <summary>Members that are not listed.</summary>
+    public List<NodeView> Unlisted { get; } = [];
+
+    /// <summary>Members that exist only in the lists of the others: the node at their address has lost its files, or was reset.</summary>
+    public List<NodeView> Replaced { get; } = [];
+
+    /// <summary>The listed nodes that are no members.</summary>
+    public IEnumerable<ClusterNode> Outsiders => Listed.Except(Members);
+
+    /// <summary>Whether no cluster has been created of these nodes, or only in part.</summary>
+    public bool IsUnformed => Listed.TrueForAll(static node => !node.IsReplica && Coverage(node) < Layout.SlotCount);
+
+    public static bool IsAlone(ClusterNode node) => !Known(node).Any();
+
+    public static bool Knows(ClusterNode node, ClusterNode other) => Known(node).Any(view => view.Id == other.Id);
+
+    public ClusterNode Member(string id) => Members.First(node => node.Id == id);
+
+    /// <summary>Connects to the members that are not listed; returns the first one that does not respond, or null.</summary>
+    public NodeView? ReachUnlisted()
+    {
+        foreach (NodeView view in Unlisted)
+        {
+            ClusterNode? node = view.Port == 0 ? null : Load(new Endpoint(view.Host, view.Port));
+            if (node?.Id == view.Id && !IsAlone(node))
+            {
+                Members.Add(node);
+                continue;
+            }
+
+            node?.Dispose();
+            if (node?.Id != view.Id) return view;
+            Replaced.Add(view);
+        }
+
+        return null;
+    }
+
+    /// <summary>In what the members do not agree yet about each other's roles and slots; null if they do.</summary>
+    public string? Disagreement()
+    {
+        string slots = Layout.Signature(Members.Select(static node => node.View));
+        foreach (ClusterNode node in Members)
+        {
+            ClusterNode? other = Members.Find(other => other != node && !Known(node).Any(view =>
+                view.Id == other.Id && view.MasterId == other.View.MasterId && view.Connected && !view.IsGone && !view.Has("fail?")));
+            if (other is not null) return $"{node.Address} has yet to hear from {other.Address}";
+            if (Layout.Signature([node.View, .. node.Others]) != slots) return $"{node.Address} disagrees about the owners of slots";
+        }
+
+        return Members.Sum(static node => node.Slots.Count) == Layout.SlotCount ? null : "not all slots have a primary";
+    }
+
+    /// <summary>Why a member could not take its part in a failover now; null if all could.</summary>
+    public string? Lag() => Members.Select(node => Lag(node) is { } lag ? $"{node.Address} {lag}" : null).OfType<string>().FirstOrDefault();
+
+    public void Dispose()
+    {
+        foreach (ClusterNode node in Listed.Union(Members)) node.Dispose();
+    }
+
+    // A node that cannot be loaded is a reason to wait, and no error yet.
+    private ClusterNode? Load(Endpoint endpoint)
+    {
+        ClusterNode? node = ClusterNode.Load(endpoint, _quiet, _credentials);
+        node?.ReportTo(_log);
+        return node;
+    }
+
+    private string? Lag(ClusterNode node)
+    {
+        if (!node.Ask(out Reply info, "CLUSTER", "INFO") || !DurabilityStatus.TryAsk(node, out DurabilityStatus? status))
+            return "does not respond";
+        if (InfoText.Field(info.Text, "cluster_state") != "ok") return "serves no clients";
+        ClusterNode? primary = node.IsReplica ? Members.Find(member => member.Id == node.View.MasterId) : node;
+        if (primary is null) return null;
+        if (primary != node && node.IsInStep() != true) return "does not have all data of its primary";
+        if (DurableShards.Has(primary))
+        {
+            if (status?.State != (primary == node ? "primary" : "in-sync")) return "is not in sync with its durable shard";
+            return status.OpenMoves > 0 ? "has an open move of slots" : LacksVoter(status.Voters);
+        }
+
+        if (Members.Exists(static member => member.Slots.Count > 0 && DurableShards.Has(member))) return null;
+        string[] voters = SmallCluster.Voters(info);
+        bool needsList = Members.Count(static member => member.Slots.Count > 0) < SmallCluster.FewestPrimaries
+            && Members.TrueForAll(static member => member.IsHexad());
+        return needsList && voters.Length == 0 ? "has no list of voters yet" : LacksVoter(voters);
+    }
+
+    private string? LacksVoter(IEnumerable<string> voters) =>
+        voters.All(id => Members.Exists(member => member.Id == id)) ? null : "still counts a removed node as a voter";
+
+    private static IEnumerable<NodeView> Known(ClusterNode node) => node.Others.Where(static view => !view.InHandshake);
+
+    private static int Coverage(ClusterNode node) => node.Slots.Count + node.Others.Sum(static view => view.Slots.Count);
+}
