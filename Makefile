@@ -5,7 +5,7 @@
 # make demo       builds it and starts a durable cluster of six nodes on 127.0.0.1, 127.0.0.2 and 127.0.0.3
 # make test       runs all tests
 # make format     formats new C# and JavaScript files, which CI checks
-# make bench      compares its performance with Redis and Valkey, as in docs/performance.md
+# make bench      compares its performance with Redis and Valkey, as in docs/performance.md; CASE=name runs some of its cases
 # make fuzz       fuzzes the parsers; TARGET=name SECONDS=n selects one and sets the duration
 # make sim        runs random schedules of the simulator; SCHEDULES=n sets their number, SEED=n repeats one
 # make chaos      counts the writes that real clusters of Hexad and Redis lose in faults; CHAOS="--help" lists the options
@@ -16,6 +16,7 @@ SEED ?=
 SCHEDULES ?=
 TARGET ?=
 CHAOS ?=
+CASE ?=
 SECONDS ?= 60
 SOURCES := $(shell find src gen \( -name bin -o -name obj \) -prune -o -type f -print) Directory.Build.props Directory.Packages.props global.json
 
@@ -65,7 +66,7 @@ format:
 bench:
 	@scripts/prepare build bench
 	@$(MAKE) --no-print-directory all
-	@scripts/bench
+	@scripts/bench $(if $(CASE),--cases "$(CASE)")
 
 sim:
 	@scripts/prepare build

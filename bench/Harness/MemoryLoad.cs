@@ -1,78 +1,57 @@
-using System;
-using System.Collections.Generic;
-using System.Globalization;
+using System.Threading;
 
 namespace Hexad.Harness;
 
-/// <summary>A case: the number of elements, and the request that adds one.</summary>
-public sealed record MemoryCase(string Name, long Elements, Func<long, string[]> Request);
+/// <summary>A case: the size of the data, and the call that adds an element. It counts keys if there are several, else elements.</summary>
+public sealed record MemoryCase(string Name, int Keys, int Elements, string Call, string Scope = "each-key");
 
-/// <summary>The memory per element.</summary>
+/// <summary>The memory per key or element.</summary>
 public sealed record MemorySample(string Case, string Server, double BytesEach);
 
 /// <summary>Fills new servers and measures their memory.</summary>
 public static class MemoryRun
 {
-    private const long Elements = 1_000_000;
-    private const int WarmUp = 20_000;
+    private const int Million = 1_000_000, Many = 200_000;
+    private const string Each = "each-element";
 
     /// <summary>The cases.</summary>
     public static MemoryCase[] Cases { get; } =
     [
-        new("hash of 8 short fields", Elements,
-            static i => Hash($"hash:{Digits(i, 6)}", static (_, f) => $"f{f}", static (i, f) => $"value:{Digits(i + f, 6)}", i)),
-        new("hash of 8 fields", Elements,
-            static i => Hash($"key:{Digits(i, 12)}", static (_, f) => $"field:{f}", static (i, f) => $"value-{Digits(i * 8 + f, 8)}", i)),
-        new("hash of 8 integers", Elements,
-            static i =>
-            Hash($"hash:{Digits(i, 6)}", static (_, f) => $"counter:{f}",
-            static (i, f) => (i * 31 + f).ToString(CultureInfo.InvariantCulture), i)),
-        new("sorted-set member", Elements,
-            static i => ["ZADD", "zset", (i * 7919 % Elements).ToString(CultureInfo.InvariantCulture), $"element:{Digits(i, 12)}"]),
-        new("set member", Elements, static i => ["SADD", "set", $"element:{Digits(i, 12)}"]),
-        new("short set member", Elements, static i => ["SADD", "set", $"member:{i}"]),
-        new("list element", Elements, static i => ["RPUSH", "list", $"element:{Digits(i, 6)}"]),
-        new("list element of 32", Elements, static i => ["LPUSH", "list", $"element:{Digits(i, 24)}"]),
-        new("integer list element", Elements, static i => ["RPUSH", "list", i.ToString(CultureInfo.InvariantCulture)]),
-        new("stream entry", Elements, static i => ["XADD", "stream", $"{i + 1}-0", "field", $"value-{i % 10_000:D4}"]),
-        new("stream entry of 3 fields", Elements,
-            static i =>
-            ["XADD", "stream", $"{1_700_000_000_000 + i * 13}-0", "name", $"n{i % 77}", "level",
-            (i % 5).ToString(CultureInfo.InvariantCulture), "text", $"a line of text {i}"]),
+        new("key of 16 bytes with a value of 32", 3 * Million, 32, "SET $k $v"),
+        new("key of 16 bytes with a value of 32 that expires", Million, 32, "SET $k $v EX 100000"),
+        new("key of 16 bytes with a counter", Million, 1, "INCRBY $k $n"),
+        new("key of 16 bytes with a value of 1000", Many, 1000, "SET $k $v"),
+        new("hash of 8 fields", Many, 8, "HSET $k (8x field:$E value-$D )"),
+        new("list of 8 elements", Many, 8, "RPUSH $k (8x $M )"),
+        new("set of 8 members", Many, 8, "SADD $k (8x $M )"),
+        new("set of 8 integers", Many, 8, "SADD $k (8x 1$D )"),
+        new("sorted set of 8 members", Many, 8, "ZADD $k (8x 1$D $M )"),
+        new("stream of 8 entries", Many / 4, 8, "XADD $k $e-1 field value-$d", Each),
+        new("field of a large hash", 1, Million, "HSET $k $m value-$d", Each),
+        new("field of a large hash that expires", 1, Million, "HSETEX $k EX 100000 FIELDS 1 $m value-$d", Each),
+        new("element of a large list", 1, Million, "RPUSH $k $m", Each),
+        new("member of a large set", 1, Million, "SADD $k $m", Each),
+        new("integer of a large set", 1, Million, "SADD $k $e", Each),
+        new("member of a large sorted set", 1, Million, "ZADD $k $f $m", Each),
+        new("entry of a large stream", 1, Million, "XADD $k $e-1 field value-$d", Each),
+        new("element of a large array", 1, Million, "ARSET $k $e $m", Each),
     ];
 
-    /// <summary>Fills a new server.</summary>
-    public static MemorySample Run(MemoryCase memory, ServerUnderTest fresh)
+    /// <summary>Fills a new server; null if it lacks the command.</summary>
+    public static MemorySample? Run(MemoryCase memory, ServerUnderTest fresh)
     {
-        // First add and remove some elements, so that the memory of connections and buffers is not counted.
-        Fill(fresh, WarmUp, memory.Request);
-        using (Client.Connection connection = fresh.Connect()) connection.Call("FLUSHALL");
+        var step = new FillStep(memory.Scope, new CallTemplate(memory.Call));
+        if (!fresh.Knows(step.Calls)) return null;
+
+        // First add and remove a little, so that the memory of code and buffers is not counted.
+        Stage.Fill([fresh], step, new DataSize("", int.Min(memory.Keys, 1000), int.Min(memory.Elements, 1000)), new Requests());
+        fresh.Call("FLUSHALL", "SYNC");
         long before = fresh.ResidentBytes();
-        Fill(fresh, memory.Elements, memory.Request);
-        return new MemorySample(memory.Name, fresh.Command.Name, (fresh.ResidentBytes() - before) / (double)memory.Elements);
-    }
+        Stage.Fill([fresh], step, new DataSize("", memory.Keys, memory.Elements), new Requests());
 
-    /// <summary>Sends a request for each element.</summary>
-    public static void Fill(ServerUnderTest server, long count, Func<long, string[]> request)
-    {
-        const int Batch = 5000;
-        using Client.Connection connection = server.Connect();
-        for (long i = 0; i < count;)
-        {
-            int sent = 0;
-            for (; sent < Batch && i < count; sent++, i++) connection.Write(request(i));
-            connection.Flush();
-            for (; sent > 0; sent--)
-                if (connection.Read().IsError) throw new InvalidOperationException("an element could not be stored");
-        }
+        // Servers finish resizing their tables and return memory when they are idle.
+        Thread.Sleep(250);
+        long count = memory.Keys > 1 ? memory.Keys : memory.Elements;
+        return new MemorySample(memory.Name, fresh.Command.Name, (fresh.ResidentBytes() - before) / (double)count);
     }
-
-    private static string[] Hash(string key, Func<long, int, string> field, Func<long, int, string> value, long i)
-    {
-        var words = new List<string> { "HSET", key };
-        for (int f = 0; f < 8; f++) words.AddRange([field(i, f), value(i, f)]);
-        return [.. words];
-    }
-
-    private static string Digits(long number, int count) => number.ToString(CultureInfo.InvariantCulture).PadLeft(count, '0');
 }

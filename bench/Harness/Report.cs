@@ -9,87 +9,122 @@ namespace Hexad.Harness;
 /// <summary>Measurements of a server without load.</summary>
 public sealed record StillSample(string Server, double StartMs, double IdleMegabytes);
 
-/// <summary>
-/// Writes the results: all samples, and a page of tables that compare the first server with the best of the others. Each table stands
-/// between the markers that it has in docs/performance.md.
-/// </summary>
-public sealed class Report(string folder, string machine, IReadOnlyList<ServerFacts> servers, IReadOnlyList<LoadSample> load,
-    IReadOnlyList<StillSample> still, IReadOnlyList<MemorySample> memory)
+/// <summary>All that a run has measured. The first server is ours.</summary>
+public sealed record Results(string Machine, IReadOnlyList<ServerFacts> Servers)
 {
-    private readonly string[] _names = [.. servers.Select(static s => s.Command.Name)];
+    /// <summary>The cases, beside the peers.</summary>
+    public List<CaseResult> Cases { get; init; } = [];
+
+    /// <summary>Garnet, if it took part.</summary>
+    public ServerFacts? Garnet { get; set; }
+
+    /// <summary>The cases beside Garnet.</summary>
+    public List<CaseResult> GarnetCases { get; set; } = [];
+
+    /// <summary>The starts.</summary>
+    public List<StillSample> Still { get; } = [];
+
+    /// <summary>The memory of each type.</summary>
+    public List<MemorySample> Memory { get; } = [];
+}
+
+/// <summary>
+/// Writes the results: the samples, a page with all cases, a chart, and the tables of docs/performance.md, each between the markers that
+/// it has there. Every ratio is the figure of the best other server divided by ours.
+/// </summary>
+public sealed class Report(Results results)
+{
+    private const int WorstCount = 40;
+    private const string CommonSection = "get-and-set";
+    private readonly string[] _names = [.. results.Servers.Select(static s => s.Command.Name)];
+    private readonly CaseResult[] _worstFirst = [.. results.Cases.OrderBy(static c => c.Lead?.Middle ?? double.MaxValue)];
     private readonly StringBuilder _page = new();
 
-    private string Share => $"{_names[0]} / {(_names.Length > 2 ? "best other" : _names[1])}";
+    private CaseResult[] Compared => [.. _worstFirst.Where(static c => c.Lead is not null)];
 
-    /// <summary>Writes the files; returns the page.</summary>
-    public string Write()
+    /// <summary>Writes the files; returns the tables.</summary>
+    public string Write(string folder)
     {
+        IEnumerable<ServerFacts> servers = results.Garnet is null ? results.Servers : results.Servers.Append(results.Garnet);
         Table("setup", ["server", "version", "allocator"], servers.Select(static s => (string[])[s.Command.Name, s.Version, s.Allocator]),
-            $"Measured on {machine}.");
-        Load("strings", [.. Cases().Where(static name => TypeLoad.Of(name[..name.LastIndexOf('-')]) is null)]);
-        Load("types", [.. Cases().Where(static name => TypeLoad.Of(name[..name.LastIndexOf('-')]) is not null)]);
-        Table("memory", ["bytes for each", .. _names, Share], memory.GroupBy(static s => s.Case)
-            .Select(group => Row(group.Key, name => group.Single(s => s.Server == name).BytesEach)));
-        Table("process", ["", .. _names, Share], still.Count == 0 ? [] :
+            $"Measured on {results.Machine}.");
+        if (Compared.Length > 0) CpuTables();
+        string[] withGarnet = [_names[0], results.Garnet?.Command.Name ?? ""];
+        Table("garnet", Header(withGarnet), results.GarnetCases.Select(c => Row(c, withGarnet)));
+        Table("memory", ["bytes for each", .. _names, "lead"], results.Memory.GroupBy(static s => s.Case)
+            .Select(group => Row(group.Key, name => group.SingleOrDefault(s => s.Server == name)?.BytesEach)));
+        Table("process", ["", .. _names, "lead"], results.Still.Count == 0 ? [] :
         [
             Row("from the start to the first reply, ms", name => Still(name, static s => s.StartMs)),
             Row("memory when idle, MB", name => Still(name, static s => s.IdleMegabytes)),
-            ["size of the executable, MB", .. servers.Select(static s => $"{s.ProgramMegabytes:F1}"), ""],
+            ["size of the executable, MB", .. results.Servers.Select(static s => $"{s.ProgramMegabytes:F1}"), ""],
         ]);
 
         Directory.CreateDirectory(folder);
         File.WriteAllText(Path.Combine(folder, "report.md"), _page.ToString());
-        Samples("load.csv", "case,server,round,cpu_us_per_request,requests_per_second,p50_ms,generator_use", load.Select(static s =>
-            $"{s.Case},{s.Server},{s.Pair},{s.CpuUsPerRequest:F4},{s.PerSecond:F1},{s.P50Ms:F3},{s.GeneratorUse:F3}"));
-        Samples("process.csv", "server,start_ms,idle_mb", still.Select(static s => $"{s.Server},{s.StartMs:F2},{s.IdleMegabytes:F2}"));
-        Samples("memory.csv", "case,server,bytes_each", memory.Select(static s => $"{s.Case},{s.Server},{s.BytesEach:F2}"));
+        File.WriteAllText(Path.Combine(folder, "cases.md"), $"# All cases, worst first\n\nMeasured on {results.Machine}. "
+            + "[Performance](../../docs/performance.md) explains the figures.\n\n"
+            + Markdown(Header(_names), _worstFirst.Select(c => Row(c, _names))));
+        if (Compared.Length > 0) File.WriteAllText(Path.Combine(folder, "cases.svg"), Chart.Of(Compared, WorstCount));
+        Samples("load.csv", "case,server,cpu_us_per_call_in_each_round", Rounds(results.Cases));
+        Samples("garnet.csv", "case,server,cpu_us_per_call_in_each_round", Rounds(results.GarnetCases));
+        Samples("process.csv", "server,start_ms,idle_mb",
+            results.Still.Select(static s => $"{s.Server},{s.StartMs:F2},{s.IdleMegabytes:F2}"));
+        Samples("memory.csv", "case,server,bytes_each", results.Memory.Select(static s => $"{s.Case},{s.Server},{s.BytesEach:F2}"));
         return _page.ToString();
+
+        void Samples(string file, string header, IEnumerable<string> lines) =>
+            File.WriteAllLines(Path.Combine(folder, file), lines.Prepend(header));
     }
 
-    private void Load(string marker, string[] cases)
+    private void CpuTables()
     {
-        Interval[] shares = Array.ConvertAll(cases, CpuShare);
-        string[] header = ["µs of CPU for a request", .. _names, Share, "95% interval", "rounds"];
-        IEnumerable<string[]> rows = cases.Zip(shares, (name, share) => (string[])
-        [
-            name, .. _names.Select(server => $"{Statistics.Median(Cpu(name, server)):F2}"), Marked(share.Middle),
-            $"{share.Low:F2}–{share.High:F2}", $"{Cpu(name, _names[0]).Length}",
-        ]);
-        int lost = shares.Count(static share => IsLoss(share.Middle));
-        Table(marker, header, rows, $"{_names[0]} takes more CPU time than another server in {lost} of these {cases.Length} cases.");
+        CaseResult[] compared = Compared;
+        int behind = compared.Count(static c => c.Lead?.High < 1), ahead = compared.Count(static c => c.Lead?.Low > 1);
+        IEnumerable<string[]> sections = compared.GroupBy(static c => c.Case.Section.Name).OrderBy(Mean).Select(static group => (string[])
+            [group.Key, $"{group.Count()}", Marked(Mean(group)), $"{group.First().Case.Name}: {Marked(group.First().Lead!.Value.Middle)}"]);
+        CaseResult[] inProgram = [.. compared.Where(static c => !c.IsSystemBound)];
+        Table("summary", ["section", "cases", "geometric mean of the lead", "worst case"], sections,
+            $"Of {compared.Length} cases, {_names[0]} is ahead in {ahead} and behind in {behind}; in {compared.Length - ahead - behind}, "
+            + $"the interval includes 1. The geometric mean of the lead is {Mean(compared):F2}"
+            + (inProgram.Length == 0 ? "." : $",\nand {Mean(inProgram):F2} in the {inProgram.Length} that system calls do not dominate.")
+            + $" No other server has the commands of {results.Cases.Count - compared.Length} more cases.");
+        Table("strings", Header(_names), results.Cases.Where(static c => c.Case.Section.Name == CommonSection).Select(c => Row(c, _names)));
+        Table("worst", [.. Header(_names), "cause"], compared.Take(Math.Max(WorstCount, compared.Count(static c => c.Lead?.Middle < 1)))
+            .Select(c => (string[])[.. Row(c, _names), c.Lead?.Low > 1 ? "" : c.Case.Cause]));
     }
 
-    private Interval CpuShare(string name)
-    {
-        string best = _names.Skip(1).MinBy(server => Statistics.Median(Cpu(name, server)))!;
-        return Statistics.PairedRatio(Cpu(name, _names[0]), Cpu(name, best));
-    }
+    private static double Mean(IEnumerable<CaseResult> cases) => Statistics.GeometricMean(cases.Select(static c => c.Lead!.Value.Middle));
 
-    private string[] Row(string title, Func<string, double> of) =>
-        [title, .. _names.Select(name => $"{of(name):F1}"), Marked(of(_names[0]) / _names.Skip(1).Min(of))];
+    private static string[] Header(string[] names) => ["µs of CPU for a call", .. names, "lead", "95% interval"];
+
+    private static string[] Row(CaseResult result, string[] names) =>
+    [
+        result.Case.Name + (result.IsSystemBound ? " †" : ""), .. names.Select(name => $"{result.MedianUs(name):F2}"),
+        .. result.Lead is { } lead ? (string[])[Marked(lead.Middle), $"{lead.Low:F2}–{lead.High:F2}"] : ["", ""],
+    ];
+
+    private string[] Row(string title, Func<string, double?> of) =>
+        [title, .. _names.Select(name => $"{of(name):F1}"), _names.Skip(1).Min(of) / of(_names[0]) is { } lead ? Marked(lead) : ""];
 
     private void Table(string marker, string[] header, IEnumerable<string[]> rows, string sentence = "")
     {
         if (!rows.Any()) return;
         _page.Append($"<!-- table: {marker} -->\n");
         if (sentence.Length > 0) _page.Append(sentence).Append("\n\n");
-        foreach (string[] row in rows.Prepend(Array.ConvertAll(header, static _ => "---")).Prepend(header))
-            _page.Append($"| {string.Join(" | ", row)} |\n");
-        _page.Append("<!-- end -->\n\n");
+        _page.Append(Markdown(header, rows)).Append("<!-- end -->\n\n");
     }
 
-    private void Samples(string file, string header, IEnumerable<string> lines) =>
-        File.WriteAllLines(Path.Combine(folder, file), lines.Prepend(header));
+    private static string Markdown(string[] header, IEnumerable<string[]> rows) => string.Concat(
+        rows.Prepend(Array.ConvertAll(header, static _ => "---")).Prepend(header).Select(static row => $"| {string.Join(" | ", row)} |\n"));
 
-    private IEnumerable<string> Cases() => load.Select(static s => s.Case).Distinct();
-
-    private double[] Cpu(string name, string server) =>
-        [.. load.Where(s => s.Case == name && s.Server == server).OrderBy(static s => s.Pair).Select(static s => s.CpuUsPerRequest)];
+    private static IEnumerable<string> Rounds(List<CaseResult> cases) =>
+        from result in cases
+        from sample in result.Samples
+        select $"{result.Case.Name},{sample.Server},{string.Join(' ', sample.Us.Select(static us => $"{us:F3}"))}";
 
     private double Still(string server, Func<StillSample, double> of) =>
-        Statistics.Median([.. still.Where(s => s.Server == server).Select(of)]);
+        Statistics.Median(results.Still.Where(s => s.Server == server).Select(of));
 
-    private static bool IsLoss(double share) => Math.Round(share, 2) > 1;
-
-    private static string Marked(double share) => IsLoss(share) ? $"**{share:F2}**" : $"{share:F2}";
+    private static string Marked(double lead) => Math.Round(lead, 2) < 1 ? $"**{lead:F2}**" : $"{lead:F2}";
 }

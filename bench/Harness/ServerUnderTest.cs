@@ -3,20 +3,30 @@ using System.Collections.Generic;
 using System.Diagnostics;
 using System.Globalization;
 using System.IO;
+using System.Linq;
+using System.Runtime.InteropServices;
 using System.Threading;
 
 using Hexad.Client;
+using Hexad.Processes;
+using Hexad.Tls;
 
 namespace Hexad.Harness;
 
 /// <summary>A server: its name in the report, and the command to which options are added.</summary>
-public sealed record ServerCommand(string Name, string[] Words);
+public sealed record ServerCommand(string Name, string[] Words)
+{
+    /// <summary>Whether it is Garnet, whose options are not those of Redis.</summary>
+    public bool IsGarnet => Words[0].Contains("garnet", StringComparison.OrdinalIgnoreCase);
+}
 
 /// <summary>A running server, pinned to a core, with a directory of its own. It is stopped when this object is disposed.</summary>
 public sealed class ServerUnderTest : IDisposable
 {
+    private static readonly ClientTls UncheckedTls = new(new TlsContextOptions { VerifiesServer = false }, null);
     private readonly Process _process;
     private readonly string _folder;
+    private readonly Dictionary<string, bool> _known = [];
 
     private ServerUnderTest(ServerCommand command, Process process, int port, string folder)
     {
@@ -39,8 +49,9 @@ public sealed class ServerUnderTest : IDisposable
     public double StartMs { get; private set; }
 
     /// <summary>Starts a server on a core and waits for its first PONG.</summary>
-    public static ServerUnderTest Start(ServerCommand command, int port, int core, params string[] options)
+    public static ServerUnderTest Start(ServerCommand command, int core, params string[] options)
     {
+        int port = FreePorts.Take();
         string folder = Directory.CreateTempSubdirectory("hexad-bench-").FullName;
         var start = new ProcessStartInfo("taskset")
         {
@@ -50,8 +61,8 @@ public sealed class ServerUnderTest : IDisposable
         };
         string[] words =
         [
-            "-c", core.ToString(), .. command.Words, "--port", port.ToString(), "--bind", "127.0.0.1", "--save", "",
-            "--appendonly", "no", "--dir", folder, .. options,
+            "-c", core.ToString(), .. command.Words, "--port", port.ToString(), "--bind", "127.0.0.1",
+            .. command.IsGarnet ? (string[])[] : ["--save", "", "--dir", folder], .. options,
         ];
         foreach (string word in words) start.ArgumentList.Add(word);
         long began = Stopwatch.GetTimestamp();
@@ -76,31 +87,25 @@ public sealed class ServerUnderTest : IDisposable
     /// <summary>Opens a connection.</summary>
     public Connection Connect() => Connection.Open(new Endpoint("127.0.0.1", Port));
 
-    /// <summary>Waits until deleted data has been freed, so that this does not affect the next measurement.</summary>
-    public void AwaitFreed()
+    /// <summary>Opens a connection for calls that are measured: over TLS, if the server has a port for that.</summary>
+    public Connection ConnectForLoad() => Connection.Open(new Endpoint("127.0.0.1", TlsPort == 0 ? Port : TlsPort),
+        new ConnectOptions { ReplyTimeoutMs = 60_000, Tls = TlsPort == 0 ? null : UncheckedTls });
+
+    /// <summary>Runs a command that must not fail.</summary>
+    public Reply Call(params string[] arguments)
     {
         using Connection connection = Connect();
-        while (!connection.Call("INFO", "memory").Text.Contains("lazyfree_pending_objects:0", StringComparison.Ordinal)) Thread.Sleep(5);
+        Reply reply = connection.Call(arguments);
+        return reply.IsError ? throw new CaseException($"{Command.Name} replies to {arguments[0]}: {reply.Text}") : reply;
     }
 
-    /// <summary>The CPU time of all threads, in seconds, from the scheduler.</summary>
-    public double CpuSeconds()
-    {
-        double nanoseconds = 0;
-        foreach (string thread in Directory.GetDirectories($"/proc/{_process.Id}/task"))
-        {
-            try
-            {
-                nanoseconds += double.Parse(File.ReadAllText(thread + "/schedstat").Split(' ')[0], CultureInfo.InvariantCulture);
-            }
-            catch (IOException)
-            {
-                // The thread has ended. It has used almost no CPU time since the last call.
-            }
-        }
+    /// <summary>Whether it has all of these commands.</summary>
+    public bool Knows(CallTemplate calls) => calls.Names.All(name => _known.TryGetValue(name.Command, out bool isKnown) ? isKnown
+        : _known[name.Command] = !Call("COMMAND", "INFO", name.Command).Elements[0].IsNull);
 
-        return nanoseconds / 1e9;
-    }
+    /// <summary>The CPU time of all its threads, in the program and in the kernel, in microseconds.</summary>
+    public double CpuUs() => GetProcessClock(_process.Id, out int clock) == 0 && ReadClock(clock, out Timespec time) == 0
+        ? (time.Seconds * 1e6) + (time.Nanoseconds / 1e3) : throw new InvalidOperationException($"{Command.Name} has ended");
 
     /// <summary>The size of the file that it runs, in bytes.</summary>
     public long ExecutableBytes() => new FileInfo(File.ResolveLinkTarget($"/proc/{_process.Id}/exe", true)!.FullName).Length;
@@ -147,4 +152,12 @@ public sealed class ServerUnderTest : IDisposable
             Thread.SpinWait(2000);
         }
     }
+
+    [DllImport("libc", EntryPoint = "clock_getcpuclockid")]
+    private static extern int GetProcessClock(int process, out int clock);
+
+    [DllImport("libc", EntryPoint = "clock_gettime")]
+    private static extern int ReadClock(int clock, out Timespec time);
+
+    private readonly record struct Timespec(long Seconds, long Nanoseconds);
 }
