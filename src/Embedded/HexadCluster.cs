@@ -199,7 +199,7 @@ public sealed class HexadCluster : IAsyncDisposable
 
     private async Task<NodeView[]> LookAsync()
     {
-        IEnumerable<HexadNode> counted = Group.Nodes.Where(node => !Group.Isolated.Contains(node.Address));
+        IEnumerable<HexadNode> counted = Group.Nodes.Where(node => !Group.Isolated.Contains(node.Number));
         NodeView?[] views = await Task.WhenAll(counted.Select(static node => node.AskAsync(asked => NodeView.Of(node, asked))))
             .WaitAsync(_options.Patience).ConfigureAwait(false);
         return [.. views.OfType<NodeView>()];

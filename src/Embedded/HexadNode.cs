@@ -25,11 +25,11 @@ public sealed class HexadNode
     private NodeRun? _run;
     private TaskCompletionSource? _resumed;
 
-    internal HexadNode(NodeGroup group, IPAddress address, int shard)
+    internal HexadNode(NodeGroup group, int number, IPAddress address, int shard)
     {
-        (_group, Address, Shard) = (group, address, shard);
-        _folder = Directory.CreateDirectory(Path.Combine(group.Folder, address.ToString())).FullName;
-        _sockets = new NodeSockets(new EpollSockets());
+        (_group, Number, Address, Shard) = (group, number, address, shard);
+        _folder = Directory.CreateDirectory(Path.Combine(group.Folder, $"node-{number}")).FullName;
+        _sockets = NewSockets();
         Port = _sockets.Reserve(address);
         if (group.Options is HexadClusterOptions) _busPort = _sockets.Reserve(address);
         if (group.Options is HexadClusterOptions { SingleShard: true })
@@ -60,6 +60,9 @@ public sealed class HexadNode
     /// <summary>Whether <see cref="PauseAsync"/> has stopped the node.</summary>
     public bool IsPaused => _resumed is not null;
 
+    /// <summary>Its index in its group.</summary>
+    internal int Number { get; }
+
     internal IPAddress Address { get; }
 
     internal string ConfigFile => Path.Combine(_folder, "nodes.conf");
@@ -82,7 +85,7 @@ public sealed class HexadNode
             NodeList = null;
             // A pause may have come too late for the last run.
             _resumed = null;
-            NodeSockets sockets = _sockets ?? new NodeSockets(new EpollSockets());
+            NodeSockets sockets = _sockets ?? NewSockets();
             _sockets = null;
             sockets.Cut(_group.UnreachableFrom(this));
             _run = new NodeRun(ToString(), options, sockets, _group.Clock, _group.Logger, _group.Fail);
@@ -175,6 +178,8 @@ public sealed class HexadNode
         }
     }
 
+    private NodeSockets NewSockets() => new(SocketLayer.Create(), _group.Switchboard, Number);
+
     private NodeOptions Configure()
     {
         string own = $"bind {Host}\nport {Port}\n";
@@ -184,6 +189,8 @@ public sealed class HexadNode
             own += $"{DurableTimeout} {(int)durable.NodeTimeout.TotalMilliseconds}\n";
         if (PrimaryPort is not null) own += $"cluster-single-shard yes\nprimary-port {PrimaryPort}\nsentinel-port {SentinelPort}\n";
         NodeOptions options = _group.Options.Build(own);
+        if (!Platform.IsNative && _group.Options is HexadClusterOptions && string.IsNullOrEmpty(options.ClusterMachine))
+            options.ClusterMachine = $"machine-{Number}";
         options.Directory = _folder;
         return options;
     }

@@ -6,6 +6,9 @@ using System.Net;
 using System.Threading;
 using System.Threading.Tasks;
 
+using Hexad.Core;
+using Hexad.Host.Process;
+
 using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Logging.Abstractions;
 
@@ -27,39 +30,40 @@ internal sealed class NodeGroup(HexadServerOptions options) : IAsyncDisposable
     internal HexadServerOptions Options { get; } = options;
 
     // A single server has nobody to take for dead, and reads the clock only when it has something to do.
-    internal TimeProvider Clock { get; } = options is HexadClusterOptions ? new ProcessClock() : TimeProvider.System;
+    internal TimeProvider Clock { get; } = options is HexadClusterOptions ? new ProcessClock() : HostClock.Monotonic;
 
     internal ILogger Logger { get; } = options.Logger ?? NullLogger.Instance;
 
+    internal Switchboard Switchboard { get; } = new();
+
     internal List<HexadNode> Nodes { get; } = [];
 
-    /// <summary>The addresses of the nodes that the others cannot reach.</summary>
-    internal IReadOnlySet<IPAddress> Isolated { get; private set; } = new HashSet<IPAddress>();
+    /// <summary>The numbers of the nodes that the others cannot reach.</summary>
+    internal IReadOnlySet<int> Isolated { get; private set; } = new HashSet<int>();
 
     /// <summary>Creates the nodes. They are not started yet, but have their ports.</summary>
     internal void Create(int count, int shards, byte firstAddress)
     {
-        if (!OperatingSystem.IsLinux())
-            throw new PlatformNotSupportedException("Hexad.Embedded runs on Linux only, which includes WSL and containers.");
         lock (_gate)
         {
             Check();
             Folder = Directory.CreateTempSubdirectory("hexad-").FullName;
-            for (int i = 0; i < count; i++)
-                Nodes.Add(new HexadNode(this, new IPAddress([127, 0, 0, (byte)(firstAddress + i)]), i % shards));
+            // macOS has only one loopback address.
+            IPAddress AddressOf(int i) => Platform.IsNative ? new IPAddress([127, 0, 0, (byte)(firstAddress + i)]) : IPAddress.Loopback;
+            for (int i = 0; i < count; i++) Nodes.Add(new HexadNode(this, i, AddressOf(i), i % shards));
         }
     }
 
     /// <summary>Separates these nodes from all others, and joins those that were separated before.</summary>
     internal async Task IsolateAsync(IReadOnlyCollection<HexadNode> nodes)
     {
-        Isolated = nodes.Select(static node => node.Address).ToHashSet();
+        Isolated = nodes.Select(static node => node.Number).ToHashSet();
         await Task.WhenAll(Nodes.ConvertAll(static node => node.FollowPartitionAsync())).ConfigureAwait(false);
     }
 
-    /// <summary>The addresses that a node cannot reach.</summary>
-    internal IReadOnlySet<IPAddress> UnreachableFrom(HexadNode node) => Isolated.Contains(node.Address)
-        ? Nodes.Select(static other => other.Address).Where(address => !Isolated.Contains(address)).ToHashSet()
+    /// <summary>The numbers of the nodes that a node cannot reach.</summary>
+    internal IReadOnlySet<int> UnreachableFrom(HexadNode node) => Isolated.Contains(node.Number)
+        ? Nodes.Select(static other => other.Number).Where(number => !Isolated.Contains(number)).ToHashSet()
         : Isolated;
 
     /// <summary>Throws if a node has failed, or everything has been disposed.</summary>

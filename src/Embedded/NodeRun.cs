@@ -1,6 +1,5 @@
 using System;
 using System.Collections.Generic;
-using System.Net;
 using System.Threading;
 using System.Threading.Tasks;
 
@@ -9,6 +8,7 @@ using Hexad.Engine;
 using Hexad.Host.Log;
 using Hexad.Host.Loop;
 using Hexad.Host.Process;
+using Hexad.Host.Sockets;
 using Hexad.Options;
 using Hexad.Serving.Seam;
 
@@ -48,7 +48,7 @@ internal sealed class NodeRun : ILogSink
         Action<string, Exception> failed)
     {
         (_name, _options, _sockets, _logger, _failed) = (name, options, sockets, logger, failed);
-        var facts = new HostFacts("epoll", "", HostFacts.RaiseFileLimit(0), build: Build.Of(typeof(NodeRun).Assembly));
+        var facts = new HostFacts(SocketLayer.DefaultName, "", HostFacts.RaiseFileLimit(0), build: Build.Of(typeof(NodeRun).Assembly));
         _loop = new NodeLoop(sockets, this, () => _options.Directory, facts, WorkerFailed)
         {
             Clock = clock,
@@ -104,8 +104,8 @@ internal sealed class NodeRun : ILogSink
         await Task.WhenAny(paused.Task, Ended).ConfigureAwait(false);
     }
 
-    /// <summary>Sets which addresses the node cannot reach; a paused node does that when it continues.</summary>
-    internal Task Cut(IReadOnlySet<IPAddress> unreachable, bool wait)
+    /// <summary>Sets which other nodes the node cannot reach; a paused node does that when it continues.</summary>
+    internal Task Cut(IReadOnlySet<int> unreachable, bool wait)
     {
         var done = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
         _loop.Post((_, _) =>

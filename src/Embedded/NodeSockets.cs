@@ -14,23 +14,23 @@ namespace Hexad.Embedded;
 /// <list type="bullet">
 /// <item>Ports that the system chooses before the node starts. Their listeners stay open until the node takes them, so nobody else can get
 /// the ports, and the other nodes can connect at once.</item>
-/// <item>Partitions of the network. Each node has its own loopback address, and clients have another one. While a node is unreachable,
-/// nothing that its connections bring is reported, and nothing is sent on them: not even that they were closed. Afterwards they continue
-/// with what the kernel has kept, as TCP does.</item>
+/// <item>Partitions of the network. While a node is unreachable, nothing that its connections bring is reported, and nothing is sent on
+/// them: not even that they were closed. Afterwards they continue with what the kernel has kept, as TCP does.</item>
 /// </list>
 /// </summary>
-internal sealed class NodeSockets(SocketLayer system) : SocketLayer
+internal sealed class NodeSockets(SocketLayer system, Switchboard switchboard, int node) : SocketLayer
 {
     private const int Backlog = 511;
 
     private readonly Dictionary<int, int> _reserved = [];
     private readonly Dictionary<int, Peer> _peers = [];
-    private IReadOnlySet<IPAddress> _unreachable = new HashSet<IPAddress>();
+    private IReadOnlySet<int> _unreachable = new HashSet<int>();
 
-    /// <summary>The other end of a connection, and what the loop watches the connection for.</summary>
-    private sealed class Peer(IPAddress address)
+    /// <summary>The node at the other end of a connection, and what the loop watches the connection for.</summary>
+    private sealed class Peer(int node)
     {
-        internal IPAddress Address { get; } = address;
+        internal int Node { get; } = node;
+        internal (SocketAddress From, SocketAddress To)? Call { get; init; }
         internal bool IsCut { get; set; }
         internal bool Input { get; set; }
         internal bool Output { get; set; }
@@ -49,16 +49,17 @@ internal sealed class NodeSockets(SocketLayer system) : SocketLayer
         system.Watch(socket, input: false, output: false);
         int port = system.Local(socket).Port;
         _reserved.Add(port, socket);
+        switchboard.Add(SocketAddress.Tcp(address, port), node);
         return port;
     }
 
-    /// <summary>Sets which addresses cannot be reached from now on. Called on the thread of the node.</summary>
-    internal void Cut(IReadOnlySet<IPAddress> unreachable)
+    /// <summary>Sets which nodes cannot be reached from now on. Called on the thread of the node.</summary>
+    internal void Cut(IReadOnlySet<int> unreachable)
     {
         _unreachable = unreachable;
         foreach ((int socket, Peer peer) in _peers)
         {
-            bool isCut = unreachable.Contains(peer.Address);
+            bool isCut = unreachable.Contains(peer.Node);
             if (isCut == peer.IsCut) continue;
             peer.IsCut = isCut;
             Watch(socket, peer);
@@ -78,10 +79,10 @@ internal sealed class NodeSockets(SocketLayer system) : SocketLayer
         while (true)
         {
             int socket = system.Accept(listener, out peer);
-            if (socket < 0 || peer.Ip is null) return socket;
-            if (!_unreachable.Contains(peer.Ip))
+            if (socket < 0 || switchboard.CallerOf(peer, system.Local(socket)) is not { } caller) return socket;
+            if (!_unreachable.Contains(caller))
             {
-                _peers[socket] = new Peer(peer.Ip) { Input = true };
+                _peers[socket] = new Peer(caller) { Input = true };
                 return socket;
             }
 
@@ -91,9 +92,10 @@ internal sealed class NodeSockets(SocketLayer system) : SocketLayer
 
     public override int Connect(in SocketAddress target, in SocketAddress source)
     {
-        int socket = system.Connect(target, source);
-        if (socket < 0 || target.Ip is null) return socket;
-        var peer = new Peer(target.Ip) { Output = true, IsCut = _unreachable.Contains(target.Ip) };
+        if (switchboard.ListenerAt(target) is not { } called) return system.Connect(target, source);
+        int socket = switchboard.Connect(node, system, target, source, out SocketAddress from);
+        if (socket < 0) return socket;
+        var peer = new Peer(called) { Call = (from, target), Output = true, IsCut = _unreachable.Contains(called) };
         _peers[socket] = peer;
         if (peer.IsCut) Watch(socket, peer);
         return socket;
@@ -127,7 +129,7 @@ internal sealed class NodeSockets(SocketLayer system) : SocketLayer
 
     public override void Close(int socket)
     {
-        _peers.Remove(socket);
+        if (_peers.Remove(socket, out Peer? peer) && peer.Call is var (from, to)) switchboard.Remove(from, to);
         system.Close(socket);
     }
 
@@ -152,6 +154,7 @@ internal sealed class NodeSockets(SocketLayer system) : SocketLayer
 
     private bool IsCut(int socket) => _unreachable.Count > 0 && _peers.TryGetValue(socket, out Peer? peer) && peer.IsCut;
 
-    // Input is reported once for each arrival. Anything else would be reported again and again while nobody deals with it.
-    private void Watch(int socket, Peer peer) => system.Watch(socket, peer.IsCut || peer.Input, !peer.IsCut && peer.Output);
+    // With epoll, input is reported once for each arrival. Anything else would be reported again and again while nobody deals with it.
+    private void Watch(int socket, Peer peer) =>
+        system.Watch(socket, peer.IsCut ? system.ReportsInputOnce : peer.Input, !peer.IsCut && peer.Output);
 }

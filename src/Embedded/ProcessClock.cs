@@ -1,6 +1,7 @@
 using System;
-using System.Diagnostics;
 using System.Threading;
+
+using Hexad.Host.Process;
 
 namespace Hexad.Embedded;
 
@@ -13,17 +14,19 @@ namespace Hexad.Embedded;
 internal sealed class ProcessClock : TimeProvider
 {
     private const long LongestStepMs = 200;
-    private static readonly long LongestStep = LongestStepMs * Stopwatch.Frequency / 1000;
+    private const long LongestStep = LongestStepMs * HostClock.Frequency / 1000;
 
     private readonly Lock _gate = new();
-    private long _lastReading = Stopwatch.GetTimestamp();
-    private long _now = Stopwatch.GetTimestamp();
+    private long _lastReading = HostClock.Monotonic.GetTimestamp();
+    private long _now = HostClock.Monotonic.GetTimestamp();
+
+    public override long TimestampFrequency => HostClock.Frequency;
 
     public override long GetTimestamp()
     {
         lock (_gate)
         {
-            long reading = Stopwatch.GetTimestamp();
+            long reading = HostClock.Monotonic.GetTimestamp();
             _now += Math.Min(reading - _lastReading, LongestStep);
             _lastReading = reading;
             return _now;

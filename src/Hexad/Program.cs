@@ -40,6 +40,7 @@ internal static class Program
 
     private static int Main(string[] arguments)
     {
+        ProgramChoice.TakeFastest();
         arguments = ProcessArguments.Recover(arguments);
         string name = Path.GetFileName(Invocation.Typed);
         if (Find(name) is { } byName) return byName.Run(Invocation.Typed, arguments);

@@ -3,6 +3,7 @@ using System.IO;
 using System.Runtime.Versioning;
 using System.Text;
 
+using Hexad.Core;
 using Hexad.Serving.Seam;
 
 using Xunit;
@@ -59,6 +60,7 @@ public sealed class FileTests : IDisposable
     [Fact]
     public void With_a_spare_file_the_space_of_the_old_version_is_used_for_the_next()
     {
+        Assert.SkipUnless(Platform.IsNative, "The portable host cannot exchange names");
         using ScriptedNode node = new ScriptedNode("epoll").Start();
         void Replace(string text)
         {
@@ -135,7 +137,8 @@ public sealed class FileTests : IDisposable
             Assert.Equal(FileFault.None, Submit(first, Lock("first")).Fault);
             Assert.Equal(FileFault.None, Submit(first, Lock("first")).Fault);
             FileWork refused = Submit(second, Lock("second"));
-            Assert.Equal((FileFault.Locked, "first"), (refused.Fault, Encoding.ASCII.GetString(refused.Result)));
+            Assert.Equal((FileFault.Locked, Platform.IsNative ? "first" : ""),
+                (refused.Fault, Encoding.ASCII.GetString(refused.Result)));
         }
 
         Assert.Equal(FileFault.None, Submit(second, Lock("second")).Fault);

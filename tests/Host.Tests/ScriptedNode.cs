@@ -39,13 +39,13 @@ internal sealed class ScriptedNode : INode, IDisposable
 
     internal ScriptedNode(string ground, int maxClients, params Listener[] listeners)
     {
-        SocketLayer sockets = ground == "epoll" ? new EpollSockets() : new PortableSockets();
+        SocketLayer sockets = ground == "epoll" ? SocketLayer.Create() : new PortableSockets();
         _loop = new NodeLoop(sockets, new NoLog(), () => "/tmp", new HostFacts(ground, "", maxClients), e => _crash = e);
         _listeners = [.. listeners];
         _thread = new Thread(Run) { IsBackground = true };
     }
 
-    internal static TheoryData<string> Grounds => ["epoll", "portable"];
+    internal static TheoryData<string> Grounds => Platform.IsNative ? ["epoll", "portable"] : ["portable"];
 
     internal SegmentPool Pool { get; } = new();
     internal IHost Host => _loop;

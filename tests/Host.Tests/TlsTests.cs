@@ -152,7 +152,7 @@ public sealed class TlsTests : TlsScene
             Read(client, 1);
         }
 
-        Assert.Contains(true, found);
+        Assert.Equal(!PortableHost.IsUsed, found.Contains(true));
     }
 
     // Redis cut the name at the zero byte, and took the client for the user "admin".
@@ -209,6 +209,7 @@ public sealed class TlsTests : TlsScene
     [Fact]
     public void A_reload_ends_the_sessions_of_earlierCertificates()
     {
+        Assert.SkipWhen(PortableHost.IsUsed, "The portable host resumes no sessions");
         var resumed = new List<bool>();
         using ScriptedNode node = Start("epoll", n => n.OnOpened = (self, link) =>
         {
@@ -308,7 +309,7 @@ public sealed class TlsTests : TlsScene
         };
         node.Do(n => n.Host.Submit(work));
         Assert.Equal("done", node.Next());
-        Assert.StartsWith(error, work.Error);
+        Assert.StartsWith(PortableHost.IsUsed && ciphers is not null ? "The option tls-ciphers needs Linux" : error, work.Error);
         using SslStream client = Connect();
         Assert.Equal("opened", node.Next());
     }

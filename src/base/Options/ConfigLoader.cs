@@ -218,7 +218,7 @@ public sealed class ConfigLoader
     // As Redis, which changes its working directory at once: after a line with dir, a relative path starts there. Null if nothing is there.
     private IReadOnlyList<ConfigFileText>? InFolder(string name)
     {
-        if (string.IsNullOrEmpty(_folder) || name.StartsWith('/')) return null;
+        if (string.IsNullOrEmpty(_folder) || System.IO.Path.IsPathRooted(name)) return null;
         IReadOnlyList<ConfigFileText> files = _sources.Read(_folder + "/" + name);
         return files is [] or [{ IsMissing: true }] ? null : files;
     }

@@ -33,7 +33,7 @@ internal static class OptionChecks
         _ => null,
     };
 
-    private static bool IsBareName(string text) => !text.Contains('/', StringComparison.Ordinal);
+    private static bool IsBareName(string text) => System.IO.Path.GetFileName(text) == text;
 
     // language_TERRITORY[.codeset][@modifier]
     private static bool IsLocale(string text) => text.Split('.', '@')[0] switch

@@ -104,6 +104,8 @@ public sealed class InfoReport(Node node, Session? reader = null) : IInfoSection
         text.Line("availability_zone", options.AvailabilityZone);
         text.Line("os", facts.System);
         text.Line("arch_bits", 64);
+        text.Line("instruction_set", Platform.InstructionSet);
+        text.Line("hexad_host", Platform.HostName);
         text.Line("monotonic_clock", "POSIX clock_gettime");
         text.Line("multiplexing_api", facts.Multiplexing);
         text.Line("atomicvar_api", "none");

@@ -39,7 +39,7 @@ public sealed class LoadThread
     private readonly LoadPreamble _preamble;
     private readonly ClusterSlots? _cluster;
     private readonly SeededRandom _random;
-    private readonly SocketLayer _sockets = OperatingSystem.IsLinux() ? new EpollSockets() : new PortableSockets();
+    private readonly SocketLayer _sockets = SocketLayer.Create();
     private readonly byte[] _buffer = GC.AllocateUninitializedArray<byte>(BufferBytes, pinned: true);
     private readonly ReadySocket[] _ready = new ReadySocket[1024];
     private readonly LoadShare _share;

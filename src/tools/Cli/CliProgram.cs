@@ -247,8 +247,7 @@ public static class CliProgram
     private static string AskPassword(ToolConsole console, string prompt)
     {
         if (!console.InputIsTerminal) return console.ReadLine() ?? "";
-        using Terminal terminal = Terminal.Take(console);
-        return new LineEditor(terminal, History.InMemory(), null) { Masked = true }.Read(prompt) ?? "";
+        return Prompt.ReadSecret(console, prompt);
     }
 
     private static bool Is(byte[] word, string name) => Encoding.Latin1.GetString(word).Equals(name, StringComparison.OrdinalIgnoreCase);

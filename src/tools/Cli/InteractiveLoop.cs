@@ -59,7 +59,7 @@ public sealed class InteractiveLoop(
     private void WaitForMessages()
     {
         bool announces = options.Output != OutputMode.Raw && console.OutputIsTerminal;
-        using Terminal? keys = console.InputIsTerminal ? Terminal.TakeKeys(console) : null;
+        using IDisposable? keys = console.InputIsTerminal ? Prompt.TakeKeys(console) : null;
         try
         {
             while (session.IsSubscribed)
@@ -77,8 +77,7 @@ public sealed class InteractiveLoop(
     private string? ReadLine(string prompt)
     {
         if (!console.InputIsTerminal) return _input.ReadLine();
-        using Terminal terminal = Terminal.Take(console);
-        return new LineEditor(terminal, _history, _help ?? CommandHelp.Empty).Read(prompt);
+        return Prompt.ReadLine(console, prompt, _history, _help ?? CommandHelp.Empty);
     }
 
     /// <summary>Runs a line; false to quit.</summary>

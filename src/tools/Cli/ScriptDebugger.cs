@@ -109,8 +109,7 @@ internal sealed class ScriptDebugger(CliSession session, ToolConsole console, st
     {
         console.Flush();
         if (!console.InputIsTerminal) return console.ReadLine();
-        using Terminal terminal = Terminal.Take(console);
-        return new LineEditor(terminal, _history, null).Read(prompt);
+        return Prompt.ReadLine(console, prompt, _history, null);
     }
 
     // The code of "eval" is one argument, with its quotes.

@@ -23,7 +23,7 @@ public static class Invocation
 
     /// <summary>A word of a command as a shell takes it: in quotes if it has to be.</summary>
     public static string Word(string text) => text.Length > 0 && text.AsSpan().IndexOfAnyExcept(PlainCharacters) < 0
-        ? text : $"'{text.Replace("'", "'\\''", StringComparison.Ordinal)}'";
+        ? text : OperatingSystem.IsWindows() ? $"\"{text}\"" : $"'{text.Replace("'", "'\\''", StringComparison.Ordinal)}'";
 
     /// <summary>The command that runs this program as a server: the program and its first arguments.</summary>
     public static (string Program, string[] Leading) Server
@@ -39,15 +39,11 @@ public static class Invocation
 
     private static string Read()
     {
-        try
-        {
-            string[] words = File.ReadAllText("/proc/self/cmdline").Split('\0');
-            return Path.GetFileName(words[0]) == Launcher && words.Length > 1 ? $"{Launcher} {words[1]}" : words[0];
-        }
-        catch (IOException)
-        {
-            // This system has no such file.
-            return Environment.GetCommandLineArgs()[0];
-        }
+        // Only Linux shows the name under which a program was started.
+        const string Arguments = "/proc/self/cmdline";
+        string[] words = OperatingSystem.IsLinux() && File.Exists(Arguments)
+            ? File.ReadAllText(Arguments).Split('\0')
+            : [Environment.ProcessPath ?? "hexad", Environment.GetCommandLineArgs()[0]];
+        return Path.GetFileNameWithoutExtension(words[0]) == Launcher && words.Length > 1 ? $"{Launcher} {words[1]}" : words[0];
     }
 }

@@ -49,5 +49,5 @@ public static class ProcessArguments
 
     // Each entry ends with a zero byte. Only Linux has these files.
     private static string[] Entries(string file) =>
-        File.Exists(file) ? LosslessUtf8.GetString(File.ReadAllBytes(file)).Split('\0')[..^1] : [];
+        OperatingSystem.IsLinux() && File.Exists(file) ? LosslessUtf8.GetString(File.ReadAllBytes(file)).Split('\0')[..^1] : [];
 }

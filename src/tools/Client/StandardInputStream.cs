@@ -1,22 +1,18 @@
 using System;
 using System.IO;
-using System.Runtime.InteropServices;
+using Hexad.Core;
 
 namespace Hexad.Client;
 
-/// <summary>
-/// The standard input, unbuffered. The stream of .NET edits lines itself if the input is a terminal, which a line editor cannot use.
-/// </summary>
-public sealed class StandardInputStream : Stream
+/// <summary>The standard input, which can be waited for together with a connection.</summary>
+public abstract class StandardInputStream : Stream
 {
-    private const int InterruptedCall = 4;
-
-    // struct pollfd as a number: the descriptor, the events to wait for, and above them those that have occurred.
-    private const ulong ForInput = 1UL << 32;
-    private const int EventsShift = 48;
     private readonly byte[] _buffer = new byte[4096];
     private int _next;
     private int _end;
+
+    /// <summary>Whether bytes have been read ahead.</summary>
+    private protected bool HasBuffered => _next < _end;
 
     public override bool CanRead => true;
     public override bool CanSeek => false;
@@ -30,15 +26,9 @@ public sealed class StandardInputStream : Stream
     {
         if (_next == _end)
         {
-            nint got;
-            do
-            {
-                got = ReadFile(0, _buffer, _buffer.Length);
-            }
-            while (got < 0 && Marshal.GetLastPInvokeError() == InterruptedCall);
-
+            int got = Fill(_buffer);
             if (got <= 0) return 0;
-            (_next, _end) = (0, (int)got);
+            (_next, _end) = (0, got);
         }
 
         int count = Math.Min(buffer.Length, _end - _next);
@@ -48,26 +38,7 @@ public sealed class StandardInputStream : Stream
     }
 
     /// <summary>Waits for input or for data on a connection; returns whether there is only input.</summary>
-    public bool WaitBefore(Connection connection)
-    {
-        while (!connection.IsAborted && !connection.WaitReadable(0))
-        {
-            ulong[] polled = [ForInput | (uint)connection.Descriptor, ForInput];
-            if (Poll(polled, 2, _next < _end ? 0 : -1) < 0)
-            {
-                int error = Marshal.GetLastPInvokeError();
-                if (error != InterruptedCall) throw new IOException(new System.ComponentModel.Win32Exception(error).Message);
-            }
-            else if (polled[0] >> EventsShift == 0)
-            {
-                return true;
-            }
-
-            // With TLS, the server may have sent no data but a message of the protocol.
-        }
-
-        return false;
-    }
+    public abstract bool WaitBefore(Connection connection);
 
     public override void Flush()
     {
@@ -77,9 +48,9 @@ public sealed class StandardInputStream : Stream
     public override void SetLength(long value) => throw new NotSupportedException();
     public override void Write(byte[] buffer, int offset, int count) => throw new NotSupportedException();
 
-    [DllImport("libc", EntryPoint = "poll", SetLastError = true)]
-    private static extern int Poll([In, Out] ulong[] descriptors, nuint count, int timeoutMs);
+    /// <summary>That of this process.</summary>
+    public static StandardInputStream Open() => Platform.IsNative ? new LinuxInput() : new PortableInput();
 
-    [DllImport("libc", EntryPoint = "read", SetLastError = true)]
-    private static extern nint ReadFile(int descriptor, [Out] byte[] buffer, nint count);
+    /// <summary>Waits for bytes; returns their number, or none at the end.</summary>
+    private protected abstract int Fill(byte[] buffer);
 }

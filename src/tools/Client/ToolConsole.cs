@@ -26,7 +26,7 @@ public sealed class ToolConsole(Stream input, Stream output, Stream error)
     /// <summary>The console of this process.</summary>
     /// <param name="fakesTerminal">Whether to write as if the output were a terminal.</param>
     public static ToolConsole OfProcess(bool fakesTerminal = false) =>
-        new(new StandardInputStream(), Console.OpenStandardOutput(), Console.OpenStandardError())
+        new(StandardInputStream.Open(), Console.OpenStandardOutput(), Console.OpenStandardError())
     {
         InputIsTerminal = !Console.IsInputRedirected,
         OutputIsTerminal = fakesTerminal || !Console.IsOutputRedirected,

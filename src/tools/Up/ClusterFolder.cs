@@ -59,7 +59,7 @@ public sealed partial class ClusterFolder(string root)
     {
         if (!File.Exists(ConfigFile(node))) return null;
         string? written = InstanceConfig.RootOf(ReadConfig(node), Path.GetFileName(Folder(node)), Path.GetFileName(PidFile(node)));
-        return written == root.TrimEnd('/') ? null : written;
+        return written == root.TrimEnd(Path.DirectorySeparatorChar) ? null : written;
     }
 
     /// <summary>Makes the configuration of an instance refer to this directory, before the instance is started.</summary>
@@ -71,7 +71,8 @@ public sealed partial class ClusterFolder(string root)
         if (FormerRoot(node) is not { } former) return;
         // A new file, because a copy may share the old one with the original through a link. It gets the same permissions.
         File.Copy(file, file + ".new", overwrite: true);
-        File.WriteAllBytes(file + ".new", LosslessUtf8.GetBytes(InstanceConfig.Move(ReadConfig(node), former, root.TrimEnd('/'))));
+        string moved = InstanceConfig.Move(ReadConfig(node), former, root.TrimEnd(Path.DirectorySeparatorChar));
+        File.WriteAllBytes(file + ".new", LosslessUtf8.GetBytes(moved));
         File.Move(file + ".new", file, overwrite: true);
     }
 
@@ -85,6 +86,7 @@ public sealed partial class ClusterFolder(string root)
         {
             Directory.CreateDirectory(Folder(node));
             string config = Config(node, nodeTimeoutMs, pinSource) + (syncsWrites ? "appendonly yes\nappendfsync always\n" : "");
+            if (node.Machine is { } machine && !pinSource) config += $"cluster-machine {machine}\n";
             if (LocalPlan.IsSingleShard(nodes))
             {
                 config += $"cluster-single-shard yes\nprimary-port {LocalPlan.PrimaryPort(node.Port)}\n"
@@ -116,7 +118,7 @@ public sealed partial class ClusterFolder(string root)
     public int? ReadPid(LocalNode node)
     {
         if (!File.Exists(PidFile(node))) return null;
-        return int.TryParse(File.ReadAllText(PidFile(node)).Trim(), NumberStyles.None, CultureInfo.InvariantCulture, out int pid)
+        return int.TryParse(Lines(PidFile(node)).FirstOrDefault()?.Trim(), NumberStyles.None, CultureInfo.InvariantCulture, out int pid)
             ? pid
             : null;
     }
@@ -135,7 +137,7 @@ public sealed partial class ClusterFolder(string root)
         foreach (string file in (string[])[OutputFile(node), LogFile(node)])
         {
             if (!File.Exists(file)) continue;
-            foreach (string line in File.ReadLines(file).TakeLast(lines)) yield return line;
+            foreach (string line in Lines(file).TakeLast(lines)) yield return line;
         }
     }
 
@@ -146,13 +148,20 @@ public sealed partial class ClusterFolder(string root)
     public string? LastFailover(LocalNode node)
     {
         if (!File.Exists(LogFile(node))) return null;
-        Match match = File.ReadLines(LogFile(node)).Select(line => FailoverLine().Match(line)).LastOrDefault(m => m.Success) ?? Match.Empty;
+        Match match = Lines(LogFile(node)).Select(line => FailoverLine().Match(line)).LastOrDefault(m => m.Success) ?? Match.Empty;
         return match.Success ? $"{node} replaced {match.Groups[1].Value} after {match.Groups[2].Value} s" : null;
     }
 
     // See Election.ReplacePrimary.
     [GeneratedRegex(@"Failover completed: .* \((\S+)\), (\S+) seconds after it stopped answering")]
     private static partial Regex FailoverLine();
+
+    // On Windows, a reader must allow that the server has the file open for writing.
+    private static IEnumerable<string> Lines(string file)
+    {
+        using var reader = new StreamReader(new FileStream(file, FileMode.Open, FileAccess.Read, FileShare.ReadWrite | FileShare.Delete));
+        while (reader.ReadLine() is { } line) yield return line;
+    }
 
     private string ReadConfig(LocalNode node) => TextFile.Read(File.ReadAllBytes(ConfigFile(node)));
 

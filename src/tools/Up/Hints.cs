@@ -30,7 +30,8 @@ public sealed record Hints(string Program, string Folder)
         }
 
         if (status.Rows.Any(r => r is { IsInstance: true, Pid: null })) hints.Add($"Restart the node:  {Program} up --detach{Folder}");
-        else if (Victim(status) is { } victim) hints.Add($"Watch a failover:  kill -9 {victim.Pid}   (the primary {victim.Address})");
+        else if (Victim(status) is { } victim)
+            hints.Add($"Watch a failover:  {ServerProcess.KillCommand(victim.Pid)}   (the primary {victim.Address})");
         hints.Add($"Stop the cluster:  {(isAttached ? "Ctrl-C" : $"{Program} down{Folder}")}");
         return hints;
     }

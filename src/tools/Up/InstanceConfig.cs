@@ -11,6 +11,8 @@ namespace Hexad.Up;
 /// <summary>Reads and changes the paths in the text of a configuration file.</summary>
 internal static class InstanceConfig
 {
+    private static readonly char Slash = System.IO.Path.DirectorySeparatorChar;
+
     private static readonly string[] PathOptions =
     [
         "dir", "pidfile", "logfile", "include", "aclfile", "unixsocket", "cluster-config-file", "tls-cert-file", "tls-key-file",
@@ -31,14 +33,14 @@ internal static class InstanceConfig
     {
         (string Option, string Path)[] paths = [.. text.Split('\n').Select(PathOf).OfType<(string, string)>()];
         string? Before(string option, string end) =>
-            paths.LastOrDefault(line => line.Option == option).Path?.TrimEnd('/') is ['/', ..] path
+            paths.LastOrDefault(line => line.Option == option).Path?.TrimEnd(Slash) is { } path && System.IO.Path.IsPathRooted(path)
             && path.EndsWith(end, StringComparison.Ordinal) ? path[..^end.Length] : null;
-        return Before("pidfile", $"/{folderName}/{pidFileName}") ?? Before("dir", $"/{folderName}");
+        return Before("pidfile", $"{Slash}{folderName}{Slash}{pidFileName}") ?? Before("dir", $"{Slash}{folderName}");
     }
 
     /// <summary>The text with the paths below one directory changed to another. Neither ends with a slash.</summary>
     public static string Move(string text, string from, string to) => string.Join('\n', text.Split('\n').Select(line =>
-        PathOf(line) is var (option, path) && (path + "/").StartsWith(from + "/", StringComparison.Ordinal)
+        PathOf(line) is var (option, path) && (path + Slash).StartsWith(from + Slash, StringComparison.Ordinal)
             ? $"{option} {Quote(to + path[from.Length..])}"
             : line.StartsWith('#') && line.Contains("this instance alone:", StringComparison.Ordinal)
                 ? MoveComment(line, from, to) : line));
@@ -46,9 +48,10 @@ internal static class InstanceConfig
     // The command in the comment ends with the path of the file.
     private static string MoveComment(string line, string from, string to)
     {
-        int at = line.LastIndexOf(from + "/", StringComparison.Ordinal);
+        int at = line.LastIndexOf(from + Slash, StringComparison.Ordinal);
         if (at < 0) return line;
-        return line[..at].TrimEnd('\'') + Invocation.Word(to.ReplaceLineEndings(" ") + line[(at + from.Length)..].TrimEnd('\''));
+        char quote = OperatingSystem.IsWindows() ? '"' : '\'';
+        return line[..at].TrimEnd(quote) + Invocation.Word(to.ReplaceLineEndings(" ") + line[(at + from.Length)..].TrimEnd(quote));
     }
 
     private static (string Option, string Path)? PathOf(string line)

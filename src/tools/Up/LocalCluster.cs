@@ -244,17 +244,17 @@ public sealed class LocalCluster(IReadOnlyList<LocalNode> nodes, ClusterFolder f
     }
 
     /// <summary>
-    /// Stops one process with SIGTERM. SHUTDOWN could reach another server that uses the port by now. A process that does not end is not
-    /// killed, because it may be saving its data, or be unable to.
+    /// Stops one process. If it does not end, it is not killed, because it may be saving its data, or be unable to.
     /// </summary>
     private bool Stop(LocalNode node, int pid)
     {
         console.WriteLine($"Stopping {node} (pid {pid})");
         console.Flush();
-        ServerProcess.Terminate(pid);
+        bool isAsked = false;
         long start = Stopwatch.GetTimestamp();
         while (ServerProcess.IsAlive(pid))
         {
+            isAsked = isAsked || ServerProcess.TryTerminate(pid, node.Endpoint);
             if (Stopwatch.GetElapsedTime(start).TotalMilliseconds > StopTimeoutMs)
             {
                 console.WriteError(
@@ -262,7 +262,8 @@ public sealed class LocalCluster(IReadOnlyList<LocalNode> nodes, ClusterFolder f
                     + "Its log ends with:\n");
                 WriteLogTail(node);
                 console.WriteError(
-                    $"Try again later with {Invocation.Of("down")}, or end it and lose what it has not saved: kill -9 {pid}\n");
+                    $"Try again later with {Invocation.Of("down")}, or end it and lose what it has not saved: "
+                    + $"{ServerProcess.KillCommand(pid.ToString())}\n");
                 return false;
             }
 

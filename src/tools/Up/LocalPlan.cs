@@ -2,6 +2,7 @@ using System;
 using System.Collections.Generic;
 using System.Linq;
 using Hexad.Client;
+using Hexad.Core;
 
 namespace Hexad.Up;
 
@@ -12,6 +13,9 @@ namespace Hexad.Up;
 /// <param name="IsMaster">Whether it is the first primary of its shard.</param>
 public sealed record LocalNode(string Host, int Port, int Shard, bool IsMaster)
 {
+    /// <summary>The name of its simulated machine, where its address does not show that.</summary>
+    public string? Machine { get; init; }
+
     /// <summary>Its address.</summary>
     public Endpoint Endpoint => new(Host, Port);
 
@@ -28,6 +32,9 @@ public sealed record LocalNode(string Host, int Port, int Shard, bool IsMaster)
 ///   shard b                  master :6380  replica :6380
 ///   shard c    replica :6381               master :6381
 /// </code>
+///
+/// macOS has only one loopback address. So on the portable host, all instances have 127.0.0.1 and different ports, and the machines have
+/// names.
 /// </summary>
 public static class LocalPlan
 {
@@ -49,14 +56,17 @@ public static class LocalPlan
     public static IReadOnlyList<LocalNode>? MakeSingleShard(int? nodes, int? replicas, int port, out string fault)
     {
         long count = nodes ?? (replicas + 1L) ?? MinMachines;
+        // Each instance needs two ports in a row.
+        int step = Platform.IsNative ? 0 : 2;
+        long lastPort = ushort.MaxValue - SentinelPortOffset - (step * (count - 1));
         fault = replicas is not null && replicas != count - 1
             ? "A single shard has one primary, and all other nodes are its replicas. Use either --nodes or --replicas."
             : count is < MinMachines or > MaxMachines ? $"A single shard needs between {MinMachines} and {MaxMachines} nodes."
-            : port is < 1 or > ushort.MaxValue - SentinelPortOffset
-                ? $"--port must be between 1 and {ushort.MaxValue - SentinelPortOffset}: the sentinel port is {SentinelPortOffset} above."
+            : port < 1 || port > lastPort
+                ? $"--port must be between 1 and {lastPort}: the sentinel port is {SentinelPortOffset} above."
                 : "";
         return fault.Length > 0 ? null
-            : [.. Enumerable.Range(0, (int)count).Select(i => new LocalNode($"127.0.0.{i + 1}", port, 0, i == 0))];
+            : [.. Enumerable.Range(0, (int)count).Select(i => OnMachine(i + 1, port + (step * i), 0, i == 0))];
     }
 
     /// <summary>The instances, primaries first; null if the numbers do not fit, with the reason in <paramref name="fault"/>.</summary>
@@ -72,10 +82,11 @@ public static class LocalPlan
                 + $"{shards}. Use --nodes {MinPrimaries * (replicas + 1)} or more.";
         }
 
-        int lastPort = 65_536 - 10_000 - shards;
+        (int ports, string users) = Platform.IsNative ? (shards, "shards") : (nodes, "nodes");
+        int lastPort = 65_536 - 10_000 - ports;
         if (fault.Length == 0 && (firstPort < 1 || firstPort > lastPort))
         {
-            fault = $"--port must be between 1 and {lastPort}: each of the {shards} shards uses the next port, and each node also the port "
+            fault = $"--port must be between 1 and {lastPort}: each of the {ports} {users} uses the next port, and each node also the port "
                 + "10000 above its own, for the cluster bus.";
         }
 
@@ -88,9 +99,13 @@ public static class LocalPlan
         {
             int shard = i % shards;
             int copy = i / shards;
-            plan.Add(new LocalNode($"127.0.0.{1 + ((shard + copy) % machines)}", firstPort + shard, shard, copy == 0));
+            plan.Add(OnMachine(1 + ((shard + copy) % machines), firstPort + (i % ports), shard, copy == 0));
         }
 
         return plan;
     }
+
+    private static LocalNode OnMachine(int machine, int port, int shard, bool isMaster) => Platform.IsNative
+        ? new LocalNode($"127.0.0.{machine}", port, shard, isMaster)
+        : new LocalNode("127.0.0.1", port, shard, isMaster) { Machine = $"machine-{machine}" };
 }

@@ -1,9 +1,11 @@
 using System;
+using System.ComponentModel;
 using System.Diagnostics;
 using System.IO;
 using System.Net;
 using System.Net.Sockets;
-using System.Runtime.InteropServices;
+using Hexad.Client;
+using Hexad.Core;
 
 namespace Hexad.Up;
 
@@ -12,9 +14,6 @@ namespace Hexad.Up;
 /// </summary>
 public static class ServerProcess
 {
-    private const int SigKill = 9;
-    private const int SigTerm = 15;
-
     // $0 is the program, $1 the file for its output, and the rest are its arguments.
     private const string Launch = """
         out=$1; shift
@@ -30,13 +29,14 @@ public static class ServerProcess
         foreach (string argument in (string[])["-c", Launch, program, outputFile, .. arguments]) start.ArgumentList.Add(argument);
         try
         {
+            if (OperatingSystem.IsWindows()) return StartOnWindows(program, arguments, outputFile);
             using Process shell = Process.Start(start)!;
             string answer = shell.StandardOutput.ReadToEnd();
             shell.WaitForExit();
             if (int.TryParse(answer.Trim(), out int pid)) return pid;
             fault = "the shell did not start it";
         }
-        catch (Exception e) when (e is InvalidOperationException or System.ComponentModel.Win32Exception)
+        catch (Exception e) when (e is InvalidOperationException or Win32Exception)
         {
             fault = e.Message;
         }
@@ -47,6 +47,7 @@ public static class ServerProcess
     /// <summary>Whether a process is running.</summary>
     public static bool IsAlive(int pid)
     {
+        if (!OperatingSystem.IsLinux()) return Use(pid, static process => !process.HasExited);
         string status = $"/proc/{pid}/stat";
         try
         {
@@ -81,12 +82,60 @@ public static class ServerProcess
         }
     }
 
-    /// <summary>Sends SIGTERM.</summary>
-    public static void Terminate(int pid) => _ = SendSignal(pid, SigTerm);
+    /// <summary>
+    /// Asks a server to end in order; false if it cannot be asked yet. .NET cannot send SIGTERM, so the portable host sends SHUTDOWN, on a
+    /// connection over which the server has just named its process id.
+    /// </summary>
+    public static bool TryTerminate(int pid, Endpoint endpoint)
+    {
+        if (Platform.IsNative) return LinuxSignals.Terminate(pid);
+        bool isIdentified = false;
+        try
+        {
+            using Connection connection = Connection.Open(endpoint, new ConnectOptions { ConnectTimeoutMs = 500, ReplyTimeoutMs = 1000 });
+            Reply info = connection.CallAsOperator(["INFO", "server"], out _);
+            isIdentified = !info.IsError && InfoText.Field(info.Text, "process_id") == $"{pid}";
+            if (isIdentified) connection.CallAsOperator(["SHUTDOWN"], out _);
+        }
+        catch (ConnectionException)
+        {
+            // It does not listen yet, or has ended, or is saving its data.
+        }
 
-    /// <summary>Sends SIGKILL.</summary>
-    public static void Kill(int pid) => _ = SendSignal(pid, SigKill);
+        return isIdentified;
+    }
 
-    [DllImport("libc", EntryPoint = "kill")]
-    private static extern int SendSignal(int pid, int signal);
+    /// <summary>Kills a process.</summary>
+    public static void Kill(int pid) => Use(pid, static process =>
+    {
+        process.Kill();
+        return true;
+    });
+
+    /// <summary>The command with which a user kills a process.</summary>
+    public static string KillCommand(string? pid) => OperatingSystem.IsWindows() ? $"taskkill /f /pid {pid}" : $"kill -9 {pid}";
+
+    // Through the shell, the server gets a hidden console and inherits no handle. So its output cannot go to the file.
+    private static int StartOnWindows(string program, string[] arguments, string outputFile)
+    {
+        string command = string.Join(' ', Array.ConvertAll([program, .. arguments], Invocation.Word));
+        File.WriteAllText(outputFile, $"If there is no log, this command shows why: {command}\n");
+        var start = new ProcessStartInfo(program, arguments) { UseShellExecute = true, WindowStyle = ProcessWindowStyle.Hidden };
+        using Process server = Process.Start(start) ?? throw new InvalidOperationException("the shell did not start it");
+        return server.Id;
+    }
+
+    // False if there is no such process, or it is another user's.
+    private static bool Use(int pid, Func<Process, bool> action)
+    {
+        try
+        {
+            using Process process = Process.GetProcessById(pid);
+            return action(process);
+        }
+        catch (Exception e) when (e is ArgumentException or InvalidOperationException or Win32Exception)
+        {
+            return false;
+        }
+    }
 }

@@ -3,6 +3,7 @@ using System.Collections.Generic;
 using System.IO;
 
 using Hexad.Core;
+using Hexad.Host.Files;
 using Hexad.Host.Native;
 using Hexad.Options;
 using Hexad.Serving.Seam;
@@ -13,6 +14,8 @@ namespace Hexad.Host.Encryption;
 /// <summary>The certificates, keys and rules for new connections: of those that the node accepts, and of those that it opens.</summary>
 internal sealed class TlsContexts(TlsContext server, TlsContext client, PeerCheck clientCheck, byte[] digest) : IDisposable
 {
+    private static FileSystem Files => FileSystem.Shared;
+
     internal TlsContext Server { get; } = server;
 
     internal TlsContext Client { get; } = client;
@@ -121,16 +124,16 @@ internal sealed class TlsContexts(TlsContext server, TlsContext client, PeerChec
         all.Append(LosslessUtf8.GetBytes(settings.ToString()));
         foreach (string? file in (string?[])[settings.CertificateFile, settings.KeyFile, settings.ClientCertificateFile,
             settings.ClientKeyFile, settings.DhParametersFile, settings.AuthorityFile])
-            if (at(file) is { } path && FileSystem.Read(path, out byte[] bytes) == SystemError.None) all.Append(Sha256.Of(bytes));
+            if (at(file) is { } path && Files.Read(path, out byte[] bytes) == SystemError.None) all.Append(Sha256.Of(bytes));
         if (at(settings.AuthorityFolder) is { } folder)
             foreach (string found in FilesIn(folder))
-                if (FileSystem.Read(found, out byte[] bytes) == SystemError.None) all.Append(Sha256.Of(bytes));
+                if (Files.Read(found, out byte[] bytes) == SystemError.None) all.Append(Sha256.Of(bytes));
         return Sha256.Of(all.Written);
     }
 
     private static string[] FilesIn(string folder)
     {
-        FileSystem.List(folder, out string[] names);
-        return Array.FindAll(Array.ConvertAll(names, name => Path.Combine(folder, name)), static path => !FileSystem.IsFolder(path));
+        Files.List(folder, out string[] names);
+        return Array.FindAll(Array.ConvertAll(names, name => Path.Combine(folder, name)), static path => !Files.IsFolder(path));
     }
 }

@@ -17,20 +17,18 @@ namespace Hexad.Host.Files;
 /// <para>After a failed sync, nothing is appended to a file until it is emptied: the kernel may have dropped what was not on disk yet, and
 /// would report success the next time. So such a gap is always at the end of the file.</para>
 /// </summary>
-internal sealed unsafe class FileOperations(Func<string> folder, Action<string> warn) : IDisposable
+internal sealed class FileOperations(Func<string> folder, Action<string> warn) : IDisposable
 {
-    private const int LockRetryMs = 10;
-    private const uint FileMode = 0x1A4; // rw-r--r--
-    private const uint FolderMode = 0x1ED; // rwxr-xr-x
     private const int MaxHolderLength = 256;
     private const int HolderWaits = 20;
     private const int HolderWaitMs = 5;
     private const int MinReservedBytes = 4096;
 
     private readonly Func<string> _folder = folder;
+    private readonly FileSystem _files = FileSystem.Create();
     private readonly FolderSync _folders = new(warn);
-    private readonly Dictionary<string, int> _open = [];
-    private readonly Dictionary<string, int> _locked = [];
+    private readonly Dictionary<string, OpenFile> _open = [];
+    private readonly Dictionary<string, OpenFile> _locked = [];
     private readonly HashSet<string> _settled = [];
     private readonly HashSet<string> _spoiled = [];
     private readonly object _gate = new();
@@ -44,8 +42,8 @@ internal sealed unsafe class FileOperations(Func<string> folder, Action<string> 
             FileVerb.Replace => Replace(path, work),
             FileVerb.Append => Append(path, work),
             FileVerb.Reserve => Reserve(path, work),
-            FileVerb.Truncate => Cut(path, 0, LibC.OpenCreate, work),
-            FileVerb.CutTo => Cut(path, work.Offset, 0, work),
+            FileVerb.Truncate => Cut(path, 0, OpenMode.Create, work),
+            FileVerb.CutTo => Cut(path, work.Offset, OpenMode.Write, work),
             FileVerb.Sync => Sync(path),
             FileVerb.Rename => Rename(path, Absolute(work.OtherPath)),
             FileVerb.Delete => Delete(path),
@@ -64,8 +62,8 @@ internal sealed unsafe class FileOperations(Func<string> folder, Action<string> 
     {
         lock (_gate)
         {
-            foreach (int fd in _open.Values) LibC.Close(fd);
-            foreach (int fd in _locked.Values) LibC.Close(fd);
+            foreach (OpenFile file in _open.Values) file.Dispose();
+            foreach (OpenFile file in _locked.Values) file.Dispose();
             _open.Clear();
             _locked.Clear();
         }
@@ -75,23 +73,22 @@ internal sealed unsafe class FileOperations(Func<string> folder, Action<string> 
     {
         bool hasSpare = work.OtherPath.Length > 0;
         if (hasSpare && !WasSettled(path) && SyncFolder(path) is var unsettled and not SystemError.None) return unsettled;
-        string temporary = hasSpare ? Absolute(work.OtherPath) : $"{path}.tmp-{LibC.ProcessId()}-{Environment.CurrentManagedThreadId}";
-        int fd = LibC.Open(temporary, LibC.OpenWriteOnly | LibC.OpenCreate | LibC.OpenCloseOnExec, FileMode);
-        if (fd < 0) return LibC.Error;
+        string temporary = hasSpare ? Absolute(work.OtherPath) : $"{path}.tmp-{Environment.ProcessId}-{Environment.CurrentManagedThreadId}";
+        if (_files.Open(temporary, OpenMode.Create, out SystemError error) is not { } file) return error;
         // Whoever could not read the old version cannot read the new one: it may contain passwords.
-        if (FileSystem.ModeOf(path) is { } mode) LibC.ChangeMode(temporary, FileMode & mode);
-        SystemError error = FileSystem.Write(fd, work.Bytes.Span);
+        _files.RestrictLike(temporary, path);
+        error = file.Write(work.Bytes.Span);
         // Only now: emptied first, the file would give up the space that it keeps.
-        if (error == SystemError.None && LibC.Truncate(fd, work.Bytes.Length) < 0) error = LibC.Error;
-        if (error == SystemError.None && LibC.Sync(fd) < 0) error = LibC.Error;
-        LibC.Close(fd);
+        if (error == SystemError.None) error = file.Truncate(work.Bytes.Length);
+        if (error == SystemError.None) error = file.Sync(onlyData: false);
+        file.Dispose();
         Forget(path);
         // Nothing to exchange with at first, and not every file system can: then the old version goes, as it does without a spare.
-        bool exchanged = error == SystemError.None && hasSpare && LibC.Exchange(temporary, path) == 0;
-        if (error == SystemError.None && !exchanged && LibC.Rename(temporary, path) < 0) error = LibC.Error;
+        bool exchanged = error == SystemError.None && hasSpare && _files.TryExchange(temporary, path);
+        if (error == SystemError.None && !exchanged) error = _files.Rename(temporary, path);
         if (error != SystemError.None)
         {
-            if (!hasSpare) LibC.Unlink(temporary);
+            if (!hasSpare) _files.Delete(temporary);
             return error;
         }
 
@@ -116,30 +113,33 @@ internal sealed unsafe class FileOperations(Func<string> folder, Action<string> 
 
     private SystemError Append(string path, FileWork work)
     {
-        int fd = OpenToWrite(path, out SystemError error);
-        if (fd < 0) return error;
+        if (OpenToWrite(path, out SystemError error) is not { } file) return error;
         lock (_gate)
         {
             if (_spoiled.Contains(path)) return SystemError.InputOutput;
         }
 
-        long before = LibC.Seek(fd, 0, 2);
-        error = FileSystem.Write(fd, work.Bytes.Span);
-        // A part that was written before the disk filled up would end the file in the middle of something.
-        if (error != SystemError.None && LibC.Truncate(fd, before) == 0) LibC.Seek(fd, before, 0);
-        work.Size = LibC.Seek(fd, 0, 2);
+        if ((error = file.GetLength(out long before)) != SystemError.None) return error;
+        error = file.Write(work.Bytes.Span);
+        long length = before + work.Bytes.Length;
+        if (error != SystemError.None)
+        {
+            // A part that was written before the disk filled up would end the file in the middle of something.
+            file.Truncate(before);
+            file.GetLength(out length);
+        }
+
+        work.Size = length;
         return error;
     }
 
     private SystemError Reserve(string path, FileWork work)
     {
-        int fd = OpenToWrite(path, out SystemError error);
-        if (fd < 0) return error;
-        long length = LibC.Seek(fd, 0, 2);
+        if (OpenToWrite(path, out SystemError error) is not { } file) return error;
+        if ((error = file.GetLength(out long length)) != SystemError.None) return error;
         for (long room = work.MaxBytes; room >= MinReservedBytes;)
         {
-            SystemError problem = !OperatingSystem.IsLinux() ? SystemError.Invalid
-                : LibC.Allocate(fd, LibC.AllocateKeepsSize, length, room) == 0 ? SystemError.None : LibC.Error;
+            SystemError problem = file.Reserve(length, room);
             if (problem == SystemError.Interrupted) continue;
             if (problem is SystemError.NoSpace or SystemError.QuotaExceeded)
             {
@@ -156,35 +156,33 @@ internal sealed unsafe class FileOperations(Func<string> folder, Action<string> 
         return error;
     }
 
-    private SystemError Cut(string path, long size, int create, FileWork work)
+    private SystemError Cut(string path, long size, OpenMode mode, FileWork work)
     {
-        int fd = LibC.Open(path, LibC.OpenWriteOnly | create | LibC.OpenCloseOnExec, FileMode);
-        if (fd < 0) return LibC.Error;
-        SystemError error = LibC.Truncate(fd, size) < 0 ? LibC.Error : SystemError.None;
+        if (_files.Open(path, mode, out SystemError error) is not { } file) return error;
+        error = file.Truncate(size);
         if (error == SystemError.None && size == 0)
         {
             lock (_gate) _spoiled.Remove(path);
         }
 
-        LibC.Close(fd);
+        file.Dispose();
         work.Size = size;
         return error == SystemError.None && work.SyncsName ? SyncFolder(path) : error;
     }
 
     private SystemError Sync(string path)
     {
-        int fd;
+        OpenFile? file;
+        SystemError error;
         lock (_gate)
         {
             // Another thread may delete the file, which closes its descriptor.
-            fd = _open.TryGetValue(path, out int known)
-                ? LibC.Duplicate(known)
-                : LibC.Open(path, LibC.OpenWriteOnly | LibC.OpenCloseOnExec, FileMode);
+            file = _open.TryGetValue(path, out OpenFile? known) ? known.Duplicate(out error) : _files.Open(path, OpenMode.Write, out error);
         }
 
-        if (fd < 0) return LibC.Error;
-        SystemError error = LibC.SyncData(fd) == 0 ? SystemError.None : LibC.Error;
-        LibC.Close(fd);
+        if (file is null) return error;
+        error = file.Sync(onlyData: true);
+        file.Dispose();
         if (error == SystemError.None) return error;
         lock (_gate) _spoiled.Add(path);
         return error;
@@ -194,7 +192,7 @@ internal sealed unsafe class FileOperations(Func<string> folder, Action<string> 
     {
         Forget(path);
         Forget(target);
-        if (LibC.Rename(path, target) < 0) return LibC.Error;
+        if (_files.Rename(path, target) is var error and not SystemError.None) return error;
         Unlock(path);
         return SyncFolder(target);
     }
@@ -202,46 +200,23 @@ internal sealed unsafe class FileOperations(Func<string> folder, Action<string> 
     private SystemError Delete(string path)
     {
         Forget(path);
-        SystemError error = LibC.Unlink(path) == 0 ? SystemError.None : LibC.Error;
+        SystemError error = _files.Delete(path);
         Unlock(path);
         return error == SystemError.NotFound ? SystemError.None : error;
     }
 
-    private static SystemError Read(string path, FileWork work)
+    private SystemError Read(string path, FileWork work)
     {
-        int fd = LibC.Open(path, LibC.OpenReadOnly | LibC.OpenCloseOnExec, 0);
-        if (fd < 0) return LibC.Error;
-        try
-        {
-            work.Size = LibC.Seek(fd, 0, 2);
-            if (work.Size < 0) return LibC.Error;
-            long wanted = Math.Clamp(work.Size - work.Offset, 0, work.MaxBytes);
-            var bytes = new byte[Math.Min(wanted, Array.MaxLength)];
-            LibC.Seek(fd, work.Offset, 0);
-            int filled = 0;
-            fixed (byte* start = bytes)
-            {
-                while (filled < bytes.Length)
-                {
-                    nint got = LibC.Read(fd, start + filled, (nuint)(bytes.Length - filled));
-                    if (got == 0) break;
-                    if (got > 0) filled += (int)got;
-                    else if (LibC.Error != SystemError.Interrupted) return LibC.Error;
-                }
-            }
-
-            work.Result = filled == bytes.Length ? bytes : bytes[..filled];
-            return SystemError.None;
-        }
-        finally
-        {
-            LibC.Close(fd);
-        }
+        using OpenFile? file = _files.Open(path, OpenMode.Read, out SystemError error);
+        if (file is null || (error = file.GetLength(out long length)) != SystemError.None) return error;
+        work.Size = length;
+        long wanted = Math.Clamp(length - work.Offset, 0, work.MaxBytes);
+        var bytes = new byte[Math.Min(wanted, Array.MaxLength)];
+        error = file.Read(work.Offset, bytes, out int filled);
+        if (error == SystemError.None) work.Result = filled == bytes.Length ? bytes : bytes[..filled];
+        return error;
     }
 
-    /// <summary>
-    /// The lock belongs to the open file (flock) and not to the process (fcntl), so that it also keeps the nodes of one process apart.
-    /// </summary>
     private SystemError Lock(string path, FileWork work)
     {
         lock (_gate)
@@ -249,26 +224,16 @@ internal sealed unsafe class FileOperations(Func<string> folder, Action<string> 
             if (_locked.ContainsKey(path)) return SystemError.None;
         }
 
-        int fd = LibC.Open(path, LibC.OpenReadWrite | LibC.OpenCreate | LibC.OpenCloseOnExec, FileMode);
-        if (fd < 0) return LibC.Error;
-        for (int waited = 0; LibC.FileLock(fd, LibC.LockExclusive | LibC.LockNonBlocking) < 0; waited += LockRetryMs)
+        if (_files.Lock(path, work.PatienceMs, out SystemError error) is not { } file)
         {
-            SystemError error = LibC.Error;
-            if (error == SystemError.WouldBlock && waited < work.PatienceMs)
-            {
-                Thread.Sleep(LockRetryMs);
-                continue;
-            }
-
-            if (error == SystemError.WouldBlock) work.Result = HolderOf(fd);
-            LibC.Close(fd);
+            if (error == SystemError.WouldBlock) work.Result = HolderOf(path);
             return error;
         }
 
         // The lock counts even if the disk has no room for the name of its holder: then that is empty.
-        if (work.Bytes.Length > 0 && LibC.Truncate(fd, 0) == 0 && FileSystem.Write(fd, work.Bytes.Span) != SystemError.None)
-            LibC.Truncate(fd, 0);
-        lock (_gate) _locked[path] = fd;
+        if (work.Bytes.Length > 0 && file.Truncate(0) == SystemError.None && file.Write(work.Bytes.Span) != SystemError.None)
+            file.Truncate(0);
+        lock (_gate) _locked[path] = file;
         return SystemError.None;
     }
 
@@ -276,7 +241,7 @@ internal sealed unsafe class FileOperations(Func<string> folder, Action<string> 
     {
         lock (_gate)
         {
-            if (_locked.Remove(path, out int fd)) LibC.Close(fd);
+            if (_locked.Remove(path, out OpenFile? file)) file.Dispose();
         }
 
         return SystemError.None;
@@ -285,55 +250,42 @@ internal sealed unsafe class FileOperations(Func<string> folder, Action<string> 
     /// <summary>
     /// The name that the holder of a lock wrote into the file. It does so right after it has locked it, which may be just now.
     /// </summary>
-    private static byte[] HolderOf(int fd)
+    private byte[] HolderOf(string path)
     {
-        byte[] holder = ReadStart(fd, MaxHolderLength);
-        for (int waits = 0; holder.Length == 0 && waits < HolderWaits; waits++)
-        {
+        using OpenFile? file = _files.Open(path, OpenMode.Read, out _);
+        byte[] holder = new byte[MaxHolderLength];
+        int length = 0;
+        for (int waits = 0; file?.Read(0, holder, out length) == SystemError.None && length == 0 && waits < HolderWaits; waits++)
             Thread.Sleep(HolderWaitMs);
-            holder = ReadStart(fd, MaxHolderLength);
-        }
-
-        return holder;
+        return holder[..length];
     }
 
-    private static byte[] ReadStart(int fd, int length)
+    private SystemError List(string path, FileWork work)
     {
-        byte[] bytes = new byte[length];
-        fixed (byte* start = bytes)
-        {
-            nint got = LibC.Read(fd, start, (nuint)length);
-            return got > 0 ? bytes[..(int)got] : [];
-        }
-    }
-
-    private static SystemError List(string path, FileWork work)
-    {
-        SystemError error = FileSystem.List(path, out string[] names);
+        SystemError error = _files.List(path, out string[] names);
         work.Names = names;
         return error;
     }
 
     private SystemError MakeFolder(string path)
     {
-        if (LibC.MakeFolder(path, FolderMode) == 0) return SyncFolder(path);
-        SystemError error = LibC.Error;
+        SystemError error = _files.MakeFolder(path);
+        if (error == SystemError.None) return SyncFolder(path);
         if (error != SystemError.Exists) return error;
-        return FileSystem.IsFolder(path) ? SystemError.None : SystemError.NotDirectory;
+        return _files.IsFolder(path) ? SystemError.None : SystemError.NotDirectory;
     }
 
     private SystemError SyncFolder(string path) => _folders.Sync(Path.GetDirectoryName(path) is { Length: > 0 } parent ? parent : "/");
 
-    private int OpenToWrite(string path, out SystemError error)
+    private OpenFile? OpenToWrite(string path, out SystemError error)
     {
         error = SystemError.None;
         lock (_gate)
         {
-            if (_open.TryGetValue(path, out int known)) return known;
-            int fd = LibC.Open(path, LibC.OpenWriteOnly | LibC.OpenCreate | LibC.OpenAppend | LibC.OpenCloseOnExec, FileMode);
-            if (fd < 0) error = LibC.Error;
-            else _open[path] = fd;
-            return fd;
+            if (_open.TryGetValue(path, out OpenFile? known)) return known;
+            OpenFile? file = _files.Open(path, OpenMode.Append, out error);
+            if (file is not null) _open[path] = file;
+            return file;
         }
     }
 
@@ -341,7 +293,7 @@ internal sealed unsafe class FileOperations(Func<string> folder, Action<string> 
     {
         lock (_gate)
         {
-            if (_open.Remove(path, out int fd)) LibC.Close(fd);
+            if (_open.Remove(path, out OpenFile? file)) file.Dispose();
         }
     }
 
@@ -354,7 +306,7 @@ internal sealed unsafe class FileOperations(Func<string> folder, Action<string> 
         SystemError.NotFound => FileFault.NotFound,
         SystemError.WouldBlock when verb == FileVerb.Lock => FileFault.Locked,
         SystemError.NoSpace or SystemError.QuotaExceeded => FileFault.NoSpace,
-        SystemError.AccessDenied or (SystemError)1 or (SystemError)30 => FileFault.Denied,
+        SystemError.AccessDenied or SystemError.NotPermitted or SystemError.ReadOnly => FileFault.Denied,
         SystemError.ProcessFileLimit or SystemError.SystemFileLimit => FileFault.NoDescriptor,
         _ => FileFault.Other,
     };

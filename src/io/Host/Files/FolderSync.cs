@@ -15,10 +15,7 @@ internal sealed class FolderSync(Action<string> warn)
     /// <summary>Syncs a directory; from any thread.</summary>
     internal SystemError Sync(string folder)
     {
-        int fd = LibC.Open(folder, LibC.OpenReadOnly | LibC.OpenDirectory | LibC.OpenCloseOnExec, 0);
-        if (fd < 0) return LibC.Error;
-        SystemError error = LibC.Sync(fd) < 0 ? LibC.Error : SystemError.None;
-        LibC.Close(fd);
+        SystemError error = FileSystem.Shared.SyncFolder(folder);
         if (error is not (SystemError.Invalid or SystemError.NotSupported or SystemError.BadDescriptor)) return error;
         if (Interlocked.Exchange(ref _hasWarned, 1) == 0)
         {

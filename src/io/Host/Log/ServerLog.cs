@@ -3,6 +3,8 @@ using System.Runtime.InteropServices;
 using System.Text;
 using System.Threading;
 
+using Hexad.Core;
+using Hexad.Host.Files;
 using Hexad.Host.Native;
 using Hexad.Options;
 using Hexad.Serving.Seam;
@@ -45,7 +47,7 @@ public sealed unsafe class ServerLog : ILogSink, IDisposable
     private const int LogWithProcessId = 1, LogWithoutDelay = 8, LogWithoutWaiting = 16;
     private readonly Lock _gate = new();
     private bool _usesSystemLog;
-    private int _lastDescriptor = -1;
+    private OpenFile? _lastFile;
 
     /// <summary>Lines below this level are left out.</summary>
     public LogLevel Level { get; set; } = LogLevel.Notice;
@@ -64,6 +66,7 @@ public sealed unsafe class ServerLog : ILogSink, IDisposable
     /// </summary>
     public void UseSystemLog(string identity, SyslogFacility facility)
     {
+        if (!Platform.IsNative) throw new PlatformNotSupportedException("The portable host has no system log.");
         // openlog keeps the pointer: the text stays for as long as the process lives.
         byte[] text = Encoding.UTF8.GetBytes(identity);
         var kept = (byte*)NativeMemory.AllocZeroed((nuint)text.Length + 1);
@@ -77,8 +80,8 @@ public sealed unsafe class ServerLog : ILogSink, IDisposable
     public void Write(LogLevel level, LogRole role, string text)
     {
         if (level < Level) return;
-        Put(Encoding.UTF8.GetBytes(Style().Line(LibC.ProcessId(), role, DateTimeOffset.Now, level, text)));
-        if (_usesSystemLog) LibC.SystemLog(PriorityOf(level), "%s", text);
+        Put(Encoding.UTF8.GetBytes(Style().Line(Environment.ProcessId, role, DateTimeOffset.Now, level, text)));
+        if (_usesSystemLog && Platform.IsNative) LibC.SystemLog(PriorityOf(level), "%s", text);
     }
 
     /// <summary>
@@ -96,21 +99,15 @@ public sealed unsafe class ServerLog : ILogSink, IDisposable
     {
         error = "";
         if (File.Length == 0) return true;
-        int fd = LibC.Open(File, LibC.OpenWriteOnly | LibC.OpenCreate | LibC.OpenAppend | LibC.OpenCloseOnExec, 0x1A4);
-        if (fd < 0)
-        {
-            error = LibC.Error.Text();
-            return false;
-        }
-
-        LibC.Close(fd);
-        return true;
+        using OpenFile? file = FileSystem.Shared.Open(File, OpenMode.Append, out SystemError fault);
+        if (file is null) error = fault.Text();
+        return file is not null;
     }
 
     /// <inheritdoc/>
     public void Dispose()
     {
-        lock (_gate) Hold(-1);
+        lock (_gate) Hold(null);
     }
 
     private void Put(byte[] bytes)
@@ -119,35 +116,20 @@ public sealed unsafe class ServerLog : ILogSink, IDisposable
         {
             if (File.Length == 0)
             {
-                if (!IsSilent) WriteAll(1, bytes);
+                if (!IsSilent) LogOutput.Write(bytes);
                 return;
             }
 
-            int fd = LibC.Open(File, LibC.OpenWriteOnly | LibC.OpenCreate | LibC.OpenAppend | LibC.OpenCloseOnExec, 0x1A4);
-            if (fd >= 0) Hold(fd);
+            if (FileSystem.Shared.Open(File, OpenMode.Append, out _) is { } file) Hold(file);
             // A log that cannot be written must not stop the server, as in Redis.
-            if (_lastDescriptor >= 0) WriteAll(_lastDescriptor, bytes);
+            _lastFile?.Write(bytes);
         }
     }
 
-    private void Hold(int descriptor)
+    private void Hold(OpenFile? file)
     {
-        if (_lastDescriptor >= 0) LibC.Close(_lastDescriptor);
-        _lastDescriptor = descriptor;
-    }
-
-    private static void WriteAll(int fd, byte[] bytes)
-    {
-        fixed (byte* start = bytes)
-        {
-            int written = 0;
-            while (written < bytes.Length)
-            {
-                nint took = LibC.Write(fd, start + written, (nuint)(bytes.Length - written));
-                if (took > 0) written += (int)took;
-                else if (LibC.Error != SystemError.Interrupted) return;
-            }
-        }
+        _lastFile?.Dispose();
+        _lastFile = file;
     }
 
     private static int PriorityOf(LogLevel level) => level switch

@@ -1,7 +1,6 @@
 using System;
 using System.Text;
 
-using Hexad.Host.Native;
 using Hexad.Host.Sockets;
 using Hexad.Serving.Seam;
 
@@ -19,7 +18,7 @@ internal static class LinkAddresses
         address = SocketAddress.Unix(path);
         if (Encoding.UTF8.GetByteCount(path) > MaxUnixPathLength) return false;
         // As Redis: a socket that an earlier server left behind is taken over.
-        LibC.Unlink(path);
+        UnixSocketFile.Delete(path);
         return true;
     }
 

@@ -89,7 +89,7 @@ internal sealed class Links : IDisposable
         if (refused is not null)
         {
             _sockets.Close(socket);
-            LibC.Unlink(address.Path!);
+            UnixSocketFile.Delete(address.Path!);
             _reports.Enqueue(new Report(ReportKind.ListenerOpened, null, listener, null, default, refused));
             return;
         }
@@ -104,7 +104,7 @@ internal sealed class Links : IDisposable
     {
         if (listener.HostState is not LinkState { Phase: LinkPhase.Listening } state) return;
         Drop(state);
-        if (listener.IsUnix) LibC.Unlink(_absolutePath(listener.At.Address));
+        if (listener.IsUnix) UnixSocketFile.Delete(_absolutePath(listener.At.Address));
     }
 
     /// <summary>Opens a connection. Without an address, it fails.</summary>
@@ -312,7 +312,7 @@ internal sealed class Links : IDisposable
         foreach (LinkState? state in _bySocket)
         {
             if (state is null) continue;
-            if (state.Listener is { IsUnix: true } unix) LibC.Unlink(_absolutePath(unix.At.Address));
+            if (state.Listener is { IsUnix: true } unix) UnixSocketFile.Delete(_absolutePath(unix.At.Address));
             Drop(state);
         }
 

@@ -67,7 +67,7 @@ public sealed class NodeLoop : IHost, IDisposable
     }
 
     /// <summary>The monotonic clock of the node, which counts nanoseconds.</summary>
-    public TimeProvider Clock { private get; init; } = TimeProvider.System;
+    public TimeProvider Clock { private get; init; } = HostClock.Monotonic;
 
     /// <summary>Called when the phase of the node has changed.</summary>
     public Action<NodePhase>? WhenPhaseChanges { get; init; }

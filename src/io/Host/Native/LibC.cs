@@ -4,9 +4,9 @@ using Hexad.Core;
 namespace Hexad.Host.Native;
 
 /// <summary>
-/// The system calls that the host makes, as Linux on x86-64 has them. Contract: every pointer is valid for the length
-/// given beside it for the duration of the call, nothing here keeps one; a result below zero means that
-/// <see cref="Error"/> has the reason. Nobody but this project's sockets, files and process folders calls it.
+/// The system calls that the native host makes, as Linux has them; <see cref="LinuxAbi"/> has what differs between x86-64 and arm64.
+/// Contract: every pointer is valid for the length given beside it for the duration of the call, nothing here keeps one; a result below
+/// zero means that <see cref="Error"/> has the reason.
 /// </summary>
 internal static unsafe partial class LibC
 {
@@ -25,7 +25,8 @@ internal static unsafe partial class LibC
     internal const int EventCloseOnExec = 0x80000, EventNonBlocking = 0x800;
 
     internal const int OpenReadOnly = 0, OpenWriteOnly = 1, OpenReadWrite = 2, OpenCreate = 0x40, OpenTruncate = 0x200,
-        OpenAppend = 0x400, OpenDirectory = 0x10000, OpenCloseOnExec = 0x80000;
+        OpenAppend = 0x400, OpenCloseOnExec = 0x80000;
+    internal const int FromStart = 0, FromEnd = 2;
     internal const int CurrentFolder = -100, RenameExchange = 2;
     internal const int AllocateKeepsSize = 1;
     internal const int LockExclusive = 2, LockNonBlocking = 4, LockRelease = 8;
@@ -43,6 +44,9 @@ internal static unsafe partial class LibC
     /// nothing can come between them and this.
     /// </summary>
     internal static SystemError ErrorAtOnce => (SystemError)Marshal.GetLastSystemError();
+
+    /// <summary>The error of a call that has just returned this result.</summary>
+    internal static SystemError ErrorOf(int result) => result < 0 ? Error : SystemError.None;
 
     [LibraryImport("libc", EntryPoint = "socket", SetLastError = true)]
     internal static partial int Socket(int family, int type, int protocol);
@@ -87,10 +91,10 @@ internal static unsafe partial class LibC
     internal static partial int EpollCreate(int flags);
 
     [LibraryImport("libc", EntryPoint = "epoll_ctl", SetLastError = true)]
-    internal static partial int EpollControl(int epoll, int operation, int fd, EpollEvent* change);
+    internal static partial int EpollControl(int epoll, int operation, int fd, uint* change);
 
     [LibraryImport("libc", EntryPoint = "epoll_wait", SetLastError = true)]
-    internal static partial int EpollWait(int epoll, EpollEvent* events, int room, int timeoutMs);
+    internal static partial int EpollWait(int epoll, uint* events, int room, int timeoutMs);
 
     [LibraryImport("libc", EntryPoint = "eventfd", SetLastError = true)]
     internal static partial int EventFd(uint initial, int flags);
@@ -131,7 +135,8 @@ internal static unsafe partial class LibC
     private static partial nint RenameAt(nint number, nint fromFolder, string from, nint toFolder, string to, nint flags);
 
     /// <summary>Two files exchange their names in one step.</summary>
-    internal static int Exchange(string one, string other) => (int)RenameAt(316, CurrentFolder, one, CurrentFolder, other, RenameExchange);
+    internal static int Exchange(string one, string other) =>
+        (int)RenameAt(LinuxAbi.Current.RenameCall, CurrentFolder, one, CurrentFolder, other, RenameExchange);
 
     [LibraryImport("libc", EntryPoint = "unlink", SetLastError = true,
         StringMarshalling = StringMarshalling.Custom, StringMarshallingCustomType = typeof(LosslessUtf8Marshaller))]
@@ -181,9 +186,6 @@ internal static unsafe partial class LibC
     [LibraryImport("libc", EntryPoint = "signal", SetLastError = true)]
     private static partial nint SetSignalHandler(int signal, nint handler);
 
-    [LibraryImport("libc", EntryPoint = "getpid")]
-    internal static partial int ProcessId();
-
     [LibraryImport("libc", EntryPoint = "_exit")]
     internal static partial void ExitNow(int code);
 
@@ -227,14 +229,6 @@ internal static unsafe partial class LibC
     private struct SignalAction
     {
         internal nint Handler;
-    }
-
-    /// <summary>struct epoll_event, which x86-64 packs: 12 bytes.</summary>
-    [StructLayout(LayoutKind.Sequential, Pack = 1)]
-    internal struct EpollEvent
-    {
-        internal uint Events;
-        internal ulong Tag;
     }
 
     /// <summary>struct iovec.</summary>

@@ -1,5 +1,6 @@
 using System.Runtime.InteropServices;
 
+using Hexad.Core;
 using Hexad.Serving.Seam;
 
 namespace Hexad.Host.Native;
@@ -8,6 +9,7 @@ namespace Hexad.Host.Native;
 public enum SystemError
 {
     None = 0,
+    NotPermitted = 1,
     NotFound = 2,
     Interrupted = 4,
     InputOutput = 5,
@@ -21,6 +23,7 @@ public enum SystemError
     SystemFileLimit = 23,
     ProcessFileLimit = 24,
     NoSpace = 28,
+    ReadOnly = 30,
     BrokenPipe = 32,
     NameTooLong = 36,
     NotSupported = 95,
@@ -42,7 +45,8 @@ public enum SystemError
 public static class SystemErrorText
 {
     /// <summary>Like "Address already in use".</summary>
-    public static string Text(this SystemError error) => Marshal.GetPInvokeErrorMessage((int)error);
+    public static string Text(this SystemError error) =>
+        Platform.IsNative ? Marshal.GetPInvokeErrorMessage((int)error) : PortableErrors.Text(error);
 
     /// <summary>What the error means for a connection.</summary>
     internal static LinkFault Fault(this SystemError error) => error switch

@@ -21,11 +21,12 @@ internal sealed class ConfigInput(string? standardInput)
     /// <summary>The input of this process.</summary>
     internal static ConfigInput OfProcess(bool readsStandardInput)
     {
-        if (!readsStandardInput && !Daemon.IsDaemon) return new ConfigInput(null);
+        bool isDaemon = Platform.IsNative && Daemon.IsDaemon;
+        if (!readsStandardInput && !isDaemon) return new ConfigInput(null);
         using var bytes = new MemoryStream();
         using (Stream input = Console.OpenStandardInput()) input.CopyTo(bytes);
         bytes.Position = 0;
-        return Daemon.IsDaemon ? FromParent(bytes) : new ConfigInput(TextFile.Read(bytes.ToArray()));
+        return isDaemon ? FromParent(bytes) : new ConfigInput(TextFile.Read(bytes.ToArray()));
     }
 
     /// <summary>Reads files, each of them once; see <see cref="ReadConfigFiles"/>.</summary>

@@ -1,6 +1,7 @@
 using System;
 using System.Globalization;
 
+using Hexad.Core;
 using Hexad.Host.Native;
 
 namespace Hexad.Host.Process;
@@ -13,14 +14,15 @@ internal static unsafe class CpuList
 {
     private const int MaxCpus = 1024;
 
-    /// <summary>Binds the calling thread; nothing happens for an empty list. False: the list is none or the system refused.</summary>
-    internal static bool Apply(string? list)
+    /// <summary>Binds the calling thread; nothing happens for an empty list.</summary>
+    internal static SystemError Apply(string? list)
     {
-        if (string.IsNullOrEmpty(list)) return true;
+        if (string.IsNullOrEmpty(list)) return SystemError.None;
+        if (!Platform.IsNative) return SystemError.NotSupported;
         byte* mask = stackalloc byte[MaxCpus / 8];
         var bits = new Span<byte>(mask, MaxCpus / 8);
         bits.Clear();
-        return TryParse(list, bits) && LibC.SetAffinity(0, MaxCpus / 8, mask) == 0;
+        return TryParse(list, bits) ? LibC.ErrorOf(LibC.SetAffinity(0, MaxCpus / 8, mask)) : SystemError.Invalid;
     }
 
     /// <summary>Sets a bit for each CPU of the list.</summary>

@@ -15,7 +15,6 @@ namespace Hexad.Host.Process;
 internal static unsafe partial class Daemon
 {
     private const string Mark = "HEXAD_DAEMON";
-    private const int MemoryFileCall = 319; // memfd_create, for which the C library has a function only since glibc 2.27
     private const int CloseOnExec = 1;
     private const short NewSession = 0x80;
     private const int AttributeBytes = 512; // glibc: posix_spawnattr_t has 336, posix_spawn_file_actions_t 80
@@ -37,12 +36,12 @@ internal static unsafe partial class Daemon
             | AddDuplicate(actions, source, 0)
             | AddOpen(actions, 1, "/dev/null", LibC.OpenWriteOnly, 0)
             | AddOpen(actions, 2, "/dev/null", LibC.OpenWriteOnly, 0);
-        byte** argumentBlock = Block(arguments);
-        byte** environmentBlock = Block(environment);
+        byte** argumentBlock = CStrings.Block(arguments);
+        byte** environmentBlock = CStrings.Block(environment);
         int child;
         if (failure == 0) failure = Spawn(&child, Environment.ProcessPath!, actions, attributes, argumentBlock, environmentBlock);
-        Free(argumentBlock);
-        Free(environmentBlock);
+        CStrings.Free(argumentBlock);
+        CStrings.Free(environmentBlock);
         _ = DestroyActions(actions);
         _ = DestroyAttributes(attributes);
         LibC.Close(source);
@@ -57,35 +56,16 @@ internal static unsafe partial class Daemon
     private static int OpenInput(byte[] input)
     {
         int fd = CreateInMemory("configuration", CloseOnExec);
-        if (fd >= 0 && FileSystem.Write(fd, input) == SystemError.None && LibC.Seek(fd, 0, 0) == 0) return fd;
+        if (fd >= 0 && LinuxFiles.Write(fd, input) == SystemError.None && LibC.Seek(fd, 0, 0) == 0) return fd;
         LibC.Close(fd);
         return -1;
-    }
-
-    private static byte** Block(string[] texts)
-    {
-        var block = (byte**)NativeMemory.AllocZeroed((nuint)(texts.Length + 1), (nuint)sizeof(byte*));
-        for (int i = 0; i < texts.Length; i++)
-        {
-            byte[] bytes = LosslessUtf8.GetBytes(texts[i]);
-            block[i] = (byte*)NativeMemory.AllocZeroed((nuint)bytes.Length + 1);
-            bytes.CopyTo(new Span<byte>(block[i], bytes.Length));
-        }
-
-        return block;
-    }
-
-    private static void Free(byte** block)
-    {
-        for (byte** at = block; *at is not null; at++) NativeMemory.Free(*at);
-        NativeMemory.Free(block);
     }
 
     [LibraryImport("libc", EntryPoint = "posix_spawn",
         StringMarshalling = StringMarshalling.Custom, StringMarshallingCustomType = typeof(LosslessUtf8Marshaller))]
     private static partial int Spawn(int* child, string path, byte* actions, byte* attributes, byte** arguments, byte** environment);
 
-    private static int CreateInMemory(string name, nint flags) => (int)Call(MemoryFileCall, name, flags);
+    private static int CreateInMemory(string name, nint flags) => (int)Call(LinuxAbi.Current.MemoryFileCall, name, flags);
 
     [LibraryImport("libc", EntryPoint = "syscall", StringMarshalling = StringMarshalling.Utf8)]
     private static partial nint Call(nint number, string name, nint flags);

@@ -1,7 +1,6 @@
 using System;
-using System.Globalization;
-using System.IO;
 using System.Runtime.InteropServices;
+using System.Security.Cryptography;
 
 using Hexad.Core;
 using Hexad.Host.Native;
@@ -9,123 +8,58 @@ using Hexad.Serving.Seam;
 
 namespace Hexad.Host.Process;
 
+/// <summary>The memory of a process, and its CPU time and that of one thread, in seconds.</summary>
+internal readonly record struct ProcessUsage(
+    long ResidentBytes, long PeakBytes, double User, double System, double ThreadUser, double ThreadSystem);
+
 /// <summary>Reads what INFO says of the process and its machine. Called on the node's thread: its own CPU time is among it.</summary>
-public sealed unsafe class HostFacts(
+public sealed class HostFacts(
     string multiplexing, string configFile, long maxClients, string supervisor = "no", Build build = default)
 {
-    private readonly string _system = SystemName();
+    private readonly string _system = Platform.IsNative ? LinuxProcess.SystemName() : RuntimeInformation.OSDescription;
     private readonly string _executable = Environment.ProcessPath ?? "";
-    private readonly long _totalBytes = FieldKb("/proc/meminfo", "MemTotal:") * 1024;
+    private readonly long _totalBytes = Platform.IsNative ? LinuxProcess.TotalBytes : PortableProcess.TotalBytes;
 
     /// <summary>The facts as they are now.</summary>
     public ProcessFacts Read()
     {
-        LibC.ResourceUsage process, thread;
-        LibC.GetUsage(LibC.UsageOfProcess, &process);
-        LibC.GetUsage(LibC.UsageOfThread, &thread);
+        ProcessUsage usage = Platform.IsNative ? LinuxProcess.Usage() : PortableProcess.Usage();
         return new ProcessFacts(
-            LibC.ProcessId(),
+            Environment.ProcessId,
             _system,
             multiplexing,
             _executable,
             configFile,
-            FieldKb("/proc/self/status", "VmRSS:") * 1024,
-            FieldKb("/proc/self/status", "VmHWM:") * 1024,
+            usage.ResidentBytes,
+            usage.PeakBytes,
             _totalBytes,
-            process.UserSeconds + (process.UserMicroseconds / 1e6),
-            process.SystemSeconds + (process.SystemMicroseconds / 1e6),
-            thread.UserSeconds + (thread.UserMicroseconds / 1e6),
-            thread.SystemSeconds + (thread.SystemMicroseconds / 1e6),
+            usage.User,
+            usage.System,
+            usage.ThreadUser,
+            usage.ThreadSystem,
             (int)maxClients,
             supervisor,
             build);
     }
 
-    /// <summary>The CPU time that this thread has used, in nanoseconds.</summary>
-    public static long ThreadCpuNs()
-    {
-        LibC.TimeSpec time;
-        LibC.ClockTime(LibC.ClockThreadCpu, &time);
-        return (time.Seconds * 1_000_000_000) + time.Nanoseconds;
-    }
+    /// <summary>The CPU time that this thread has used, in nanoseconds. The portable host knows only the time that has passed.</summary>
+    public static long ThreadCpuNs() => Platform.IsNative ? LinuxProcess.ThreadCpuNs() : HostClock.Monotonic.GetTimestamp();
 
-    /// <summary>
-    /// Raises the limit of open files to the most that the system allows, so that CONFIG SET can raise maxclients, or to what is wanted if
-    /// that is more; the limit that holds after it.
-    /// </summary>
-    public static long RaiseFileLimit(long wanted)
-    {
-        LibC.ResourceLimit limit;
-        if (LibC.GetLimit(LibC.ResourceOpenFiles, &limit) < 0) return 1024;
-        // Only a privileged process may raise the hard limit.
-        foreach (ulong most in (ReadOnlySpan<ulong>)[Math.Max(limit.Hard, (ulong)wanted), limit.Hard])
-        {
-            var raised = new LibC.ResourceLimit { Soft = most, Hard = most };
-            if (LibC.SetLimit(LibC.ResourceOpenFiles, &raised) == 0) return (long)most;
-        }
-
-        return (long)limit.Soft;
-    }
+    /// <summary>Raises the limit of open files as far as the system allows; the limit that holds after it.</summary>
+    public static long RaiseFileLimit(long wanted) => Platform.IsNative ? LinuxProcess.RaiseFileLimit(wanted) : PortableProcess.FileLimit;
 
     /// <summary>A seed from the system's entropy.</summary>
     public static ulong Entropy()
     {
-        ulong seed;
-        FillSecret(new Span<byte>(&seed, sizeof(ulong)));
-        return seed;
+        Span<byte> seed = stackalloc byte[sizeof(ulong)];
+        FillSecret(seed);
+        return BitConverter.ToUInt64(seed);
     }
 
     /// <summary>Fills a buffer with random bytes of the system.</summary>
     public static void FillSecret(Span<byte> secret)
     {
-        // A signal can interrupt longer requests.
-        const int AtOnce = 256;
-        for (; !secret.IsEmpty; secret = secret[Math.Min(secret.Length, AtOnce)..])
-        {
-            int size = Math.Min(secret.Length, AtOnce);
-            fixed (byte* target = secret)
-            {
-                long filled = LibC.Random(target, (nuint)size, 0);
-                Invariant.That(filled == size);
-            }
-        }
-    }
-
-    private static string SystemName()
-    {
-        string name = TryRead("/proc/sys/kernel/ostype"), release = TryRead("/proc/sys/kernel/osrelease");
-        if (name.Length == 0) return RuntimeInformation.OSDescription;
-        string machine = RuntimeInformation.OSArchitecture switch
-        {
-            Architecture.X64 => "x86_64",
-            Architecture.Arm64 => "aarch64",
-            Architecture other => other.ToString().ToLowerInvariant(),
-        };
-        return $"{name} {release} {machine}";
-    }
-
-    private static long FieldKb(string file, string field)
-    {
-        foreach (string line in TryRead(file).Split('\n'))
-        {
-            if (!line.StartsWith(field, StringComparison.Ordinal)) continue;
-            ReadOnlySpan<char> digits = line.AsSpan(field.Length).Trim();
-            int end = digits.IndexOf(' ');
-            return long.TryParse(end < 0 ? digits : digits[..end], CultureInfo.InvariantCulture, out long kb) ? kb : 0;
-        }
-
-        return 0;
-    }
-
-    private static string TryRead(string file)
-    {
-        try
-        {
-            return File.ReadAllText(file).Trim();
-        }
-        catch (Exception e) when (e is IOException or UnauthorizedAccessException)
-        {
-            return "";
-        }
+        if (Platform.IsNative) LinuxProcess.FillSecret(secret);
+        else RandomNumberGenerator.Fill(secret);
     }
 }

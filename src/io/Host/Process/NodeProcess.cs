@@ -4,6 +4,7 @@ using System.IO;
 
 using Hexad.Core;
 using Hexad.Engine;
+using Hexad.Host.Files;
 using Hexad.Host.Log;
 using Hexad.Host.Loop;
 using Hexad.Host.Native;
@@ -36,7 +37,7 @@ internal sealed class NodeProcess : ILogSink, IDisposable
     {
         _options = options;
         _fileLimit = fileLimit;
-        _folder = options.Directory = FileSystem.FullPath(options.Directory);
+        _folder = options.Directory = FileSystem.Shared.FullPath(options.Directory);
         _log = new ServerLog
         {
             File = options.LogFile.Length == 0 ? "" : Absolute(options.LogFile),
@@ -45,7 +46,7 @@ internal sealed class NodeProcess : ILogSink, IDisposable
             Style = () => new LogStyle(options.LogFormat, options.LogTimestampFormat),
         };
         if (options.SyslogEnabled) _log.UseSystemLog(options.SyslogIdent, options.SyslogFacility);
-        SocketLayer sockets = portable || !OperatingSystem.IsLinux() ? new PortableSockets() : new EpollSockets();
+        SocketLayer sockets = portable ? new PortableSockets() : SocketLayer.Create();
         var facts = new HostFacts(portable ? "select" : "epoll", options.ConfigFile ?? "", RoomForClients, supervisor is null ? "no"
             : "systemd", Build.OfProgram);
         _loop = new NodeLoop(sockets, this, () => _options.Directory, facts, Crashed, () => Bind(options.BackgroundCpuList))
@@ -75,9 +76,9 @@ internal sealed class NodeProcess : ILogSink, IDisposable
     /// </summary>
     internal string? Check()
     {
-        if (!FileSystem.IsFolder(_folder))
+        if (!FileSystem.Shared.IsFolder(_folder))
         {
-            SystemError error = FileSystem.ModeOf(_folder) is not null ? SystemError.NotDirectory : SystemError.NotFound;
+            SystemError error = FileSystem.Shared.Exists(_folder) ? SystemError.NotDirectory : SystemError.NotFound;
             return $"Can't chdir to '{_options.Directory}': {error.Text()}";
         }
 
@@ -96,7 +97,7 @@ internal sealed class NodeProcess : ILogSink, IDisposable
             ShowTitle(_node);
             WarmCollector();
             int code = _loop.Run(_node, _node.State.Segments);
-            if (isDaemon || _options.PidFile is not null) LibC.Unlink(PidPath);
+            if (isDaemon || _options.PidFile is not null) FileSystem.Shared.Delete(PidPath);
             return code;
         }
         catch (Exception e)
@@ -144,7 +145,7 @@ internal sealed class NodeProcess : ILogSink, IDisposable
     internal void Insist()
     {
         Write(LogLevel.Warning, LogRole.Primary, "You insist... exiting now.");
-        if (_options.PidFile is not null) LibC.Unlink(PidPath);
+        if (_options.PidFile is not null) FileSystem.Shared.Delete(PidPath);
     }
 
     /// <summary>Logs before the node exists.</summary>
@@ -170,17 +171,18 @@ internal sealed class NodeProcess : ILogSink, IDisposable
 
     private void Greet()
     {
-        int pid = LibC.ProcessId();
+        int pid = Environment.ProcessId;
         Write(LogLevel.Notice, LogRole.Child, "Hexad is starting");
         Write(LogLevel.Notice, LogRole.Child,
             $"Hexad version={Versions.Hexad}, Redis version={Versions.Redis}, bits=64, {Build.OfProgram}, pid={pid}, just started");
         Write(LogLevel.Notice, LogRole.Child, _options.ConfigFile is null
             ? "No configuration file specified: using the default configuration and the options of the command line"
             : "Configuration loaded");
+        if (!Platform.IsNative) Write(LogLevel.Notice, LogRole.Child, "Using the portable host, which is meant for development and tests");
         WarnOfLimits();
 
         string mode = _options.ClusterEnabled ? "cluster" : "standalone";
-        bool shows = _options.AlwaysShowLogo || (!_options.SyslogEnabled && _options.LogFile.Length == 0 && LibC.IsTerminal(1) == 1);
+        bool shows = _options.AlwaysShowLogo || (!_options.SyslogEnabled && _options.LogFile.Length == 0 && LogOutput.IsTerminal);
         if (shows && _options.LogFormat == LogFormat.Legacy)
             _log.WriteText(Banner.Text(Versions.Hexad, Versions.Redis, mode, _options.Port, pid));
         else Write(LogLevel.Notice, LogRole.Primary, $"Running mode={mode}, port={_options.Port}.");
@@ -212,12 +214,13 @@ internal sealed class NodeProcess : ILogSink, IDisposable
 
     private void Bind(string? cpuList)
     {
-        if (!CpuList.Apply(cpuList)) Warn($"Can't set the CPU affinity to '{cpuList}': {LibC.Error.Text()}");
+        SystemError error = CpuList.Apply(cpuList);
+        if (error != SystemError.None) Warn($"Can't set the CPU affinity to '{cpuList}': {error.Text()}");
     }
 
     private void WritePidFile()
     {
-        SystemError error = FileSystem.Write(PidPath, LosslessUtf8.GetBytes(FormattableString.Invariant($"{LibC.ProcessId()}\n")));
+        SystemError error = FileSystem.Shared.Write(PidPath, LosslessUtf8.GetBytes($"{Environment.ProcessId}\n"));
         if (error != SystemError.None) Warn($"Failed to write PID file: {PidPath}: {error.Text()}");
     }
 
@@ -230,7 +233,7 @@ internal sealed class NodeProcess : ILogSink, IDisposable
     private void Crashed(Exception failure)
     {
         if (_options.CrashLogEnabled) CrashReport.Write(_log, failure, _node);
-        if (_options.PidFile is not null) LibC.Unlink(PidPath);
-        LibC.ExitNow(1);
+        if (_options.PidFile is not null) FileSystem.Shared.Delete(PidPath);
+        Signals.ExitNow(1);
     }
 }

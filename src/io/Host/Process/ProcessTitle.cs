@@ -16,11 +16,14 @@ internal sealed class ProcessTitle
     internal ProcessTitle(string startedAs)
     {
         _startedAs = startedAs;
-        _area = ArgumentArea.Find();
+        _area = Platform.IsNative ? ArgumentArea.Find() : null;
     }
 
     /// <summary>Shows the title that the options ask for.</summary>
-    internal void Show(NodeOptions options) => _area?.Write(LosslessUtf8.GetBytes(Text(options, _startedAs)));
+    internal void Show(NodeOptions options)
+    {
+        if (Platform.IsNative) _area?.Write(LosslessUtf8.GetBytes(Text(options, _startedAs)));
+    }
 
     /// <summary>The title: the template with its variables replaced, spaces at the end left out.</summary>
     internal static string Text(NodeOptions options, string startedAs)

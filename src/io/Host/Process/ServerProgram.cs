@@ -5,7 +5,6 @@ using System.Threading;
 
 using Hexad.Core;
 using Hexad.Host.Loop;
-using Hexad.Host.Native;
 using Hexad.Keyspace;
 using Hexad.Options;
 using Hexad.Serving.Seam;
@@ -36,7 +35,7 @@ public static class ServerProgram
         if (programName.EndsWith("-sentinel", StringComparison.Ordinal) || Array.IndexOf(arguments, "--sentinel") >= 0)
             return Refuse(NoSentinel);
         if (arguments.Length > 0 && Immediate(programName, arguments) is { } code) return code;
-        bool portable = TakeLoop(ref arguments);
+        bool portable = TakeLoop(ref arguments) || !Platform.IsNative;
         ServerArguments parsed = ServerArguments.Parse(arguments);
         ConfigInput input = ConfigInput.OfProcess(parsed.StandardInput);
 
@@ -56,13 +55,14 @@ public static class ServerProgram
                 UserFault = Engine.CommandTable.FaultOfUser,
             });
             if (one.Error is not null) return Refuse(one.Error);
+            if (!Platform.IsNative && PortableProcess.Refusal(one.Options) is { } lacking) return Refuse(lacking + "\n");
             loaded.Add(one);
         }
 
         // As Redis: a supervisor wants the process that it has started, so daemonize does not count.
         bool isSupervised = loaded.Any(one => Supervisor.IsWanted(one.Options.Supervised));
         bool background = !isSupervised && loaded.Any(one => one.Options.Daemonize);
-        if (background && !Daemon.IsDaemon)
+        if (background && Platform.IsNative && !Daemon.IsDaemon)
         {
             foreach (ConfigLoader one in loaded)
             {
@@ -103,7 +103,7 @@ public static class ServerProgram
         void Insist()
         {
             foreach (NodeProcess node in nodes) node.Insist();
-            LibC.ExitNow(1);
+            Signals.ExitNow(1);
         }
 
         void Reload()
@@ -114,7 +114,7 @@ public static class ServerProgram
         void Abort()
         {
             foreach (NodeProcess node in nodes) node.Aborted();
-            LibC.ExitNow(ExitAborted);
+            Signals.ExitNow(ExitAborted);
         }
 
         ManagedHeap.Watch();

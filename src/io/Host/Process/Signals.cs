@@ -2,6 +2,7 @@ using System;
 using System.Collections.Generic;
 using System.Runtime.InteropServices;
 
+using Hexad.Core;
 using Hexad.Host.Native;
 using Hexad.Serving.Seam;
 
@@ -28,8 +29,9 @@ internal sealed class Signals : IDisposable
     internal Signals(Action<StopReason> stop, Action insist, Action reload, Action abort)
     {
         // The runtime leaves a signal alone that is ignored when its first handler comes.
-        foreach (int signal in (ReadOnlySpan<int>)[LibC.HangUp, LibC.Interrupt, LibC.Terminate]) LibC.StopIgnoring(signal);
-        _registrations.Add(PosixSignalRegistration.Create(Abort, _ => abort()));
+        if (Platform.IsNative)
+            foreach (int signal in (ReadOnlySpan<int>)[LibC.HangUp, LibC.Interrupt, LibC.Terminate]) LibC.StopIgnoring(signal);
+        if (!OperatingSystem.IsWindows()) _registrations.Add(PosixSignalRegistration.Create(Abort, _ => abort()));
         _registrations.Add(PosixSignalRegistration.Create(PosixSignal.SIGTERM, context =>
         {
             context.Cancel = true;
@@ -47,6 +49,13 @@ internal sealed class Signals : IDisposable
             context.Cancel = true;
             reload();
         }));
+    }
+
+    /// <summary>Ends the process without waiting for its threads.</summary>
+    internal static void ExitNow(int code)
+    {
+        if (Platform.IsNative) LibC.ExitNow(code);
+        else Environment.Exit(code);
     }
 
     public void Dispose()

@@ -30,7 +30,11 @@ public sealed unsafe class EpollSockets : SocketLayer
     private const ulong KeptForFiles = 16;
     private const ulong KeptForOwnLinks = 16;
 
-    private readonly LibC.EpollEvent[] _events = GC.AllocateArray<LibC.EpollEvent>(MaxEvents, pinned: true);
+    // An event is some words: what has happened in the first, the socket in another.
+    private const int MaxEventWords = 4;
+    private readonly int _eventWords = LinuxAbi.Current.EpollEventBytes / sizeof(uint);
+    private readonly int _socketWord = LinuxAbi.Current.EpollDataOffset / sizeof(uint);
+    private readonly uint[] _events = GC.AllocateArray<uint>(MaxEvents * MaxEventWords, pinned: true);
     private readonly int _epoll;
     private readonly int _wake;
     private readonly Lock _wakeLock = new();
@@ -46,6 +50,9 @@ public sealed unsafe class EpollSockets : SocketLayer
         if (_wake < 0) throw new InvalidOperationException("eventfd: " + LibC.Error.Text());
         Control(LibC.EpollAdd, _wake, LibC.EpollIn);
     }
+
+    /// <inheritdoc/>
+    public override bool ReportsInputOnce => true;
 
     /// <inheritdoc/>
     public override int Listen(in SocketAddress address, int backlog, Action prepare)
@@ -191,9 +198,8 @@ public sealed unsafe class EpollSockets : SocketLayer
     {
         WasWoken = false;
         int room = Math.Min(MaxEvents, ready.Length);
-        LibC.EpollEvent[] events = _events;
-        int count;
-        fixed (LibC.EpollEvent* start = events) count = LibC.EpollWait(_epoll, start, room, timeoutMs);
+        uint* next = (uint*)Unsafe.AsPointer(ref MemoryMarshal.GetArrayDataReference(_events));
+        int count = LibC.EpollWait(_epoll, next, room, timeoutMs);
         if (count < 0)
         {
             Invariant.That(LibC.Error == SystemError.Interrupted);
@@ -201,10 +207,10 @@ public sealed unsafe class EpollSockets : SocketLayer
         }
 
         int filled = 0;
-        for (int i = 0; i < count; i++)
+        for (int i = 0; i < count; i++, next += _eventWords)
         {
-            uint what = events[i].Events;
-            int socket = (int)events[i].Tag;
+            uint what = next[0];
+            int socket = (int)next[_socketWord];
             if (socket == _wake)
             {
                 ulong rung;
@@ -289,8 +295,9 @@ public sealed unsafe class EpollSockets : SocketLayer
 
     private int Control(int operation, int fd, uint events)
     {
-        var change = new LibC.EpollEvent { Events = events, Tag = (uint)fd };
-        return LibC.EpollControl(_epoll, operation, fd, &change) < 0 ? -(int)LibC.Error : 0;
+        uint* change = stackalloc uint[MaxEventWords] { events, 0, 0, 0 };
+        change[_socketWord] = (uint)fd;
+        return LibC.EpollControl(_epoll, operation, fd, change) < 0 ? -(int)LibC.Error : 0;
     }
 
     private static int Abandon(int fd, int failure)

@@ -37,9 +37,10 @@ public sealed class PortableSockets : SocketLayer
     /// <inheritdoc/>
     public override int Listen(in SocketAddress address, int backlog, Action prepare)
     {
-        Socket socket = Open(address);
+        Socket? socket = null;
         try
         {
+            socket = Open(address);
             if (address.Ip?.AddressFamily == AddressFamily.InterNetworkV6) socket.DualMode = false;
             socket.Bind(EndPointOf(address));
             prepare();
@@ -48,8 +49,14 @@ public sealed class PortableSockets : SocketLayer
         }
         catch (SocketException e)
         {
-            socket.Dispose();
+            socket?.Dispose();
             return -(int)ErrorOf(e.SocketErrorCode);
+        }
+        catch (ArgumentOutOfRangeException)
+        {
+            // The path of a Unix socket is shorter on macOS than on Linux.
+            socket?.Dispose();
+            return -(int)SystemError.NameTooLong;
         }
     }
 
@@ -68,26 +75,29 @@ public sealed class PortableSockets : SocketLayer
         }
         catch (SocketException e)
         {
-            return e.SocketErrorCode == SocketError.ConnectionAborted ? WouldBlock : -(int)ErrorOf(e.SocketErrorCode);
+            bool isGone = e.SocketErrorCode is SocketError.ConnectionAborted or SocketError.ConnectionReset;
+            return isGone ? WouldBlock : -(int)ErrorOf(e.SocketErrorCode);
         }
     }
 
     /// <inheritdoc/>
     public override int Connect(in SocketAddress target, in SocketAddress source)
     {
-        Socket socket = Open(target);
+        Socket? socket = null;
         try
         {
+            socket = Open(target);
+            if (OperatingSystem.IsWindows() && target.Ip is { } ip && IPAddress.IsLoopback(ip)) BelieveRefusal(socket);
             if (!source.IsNone) BindAddress(socket, source);
             socket.Connect(EndPointOf(target));
         }
         catch (SocketException e) when (e.SocketErrorCode is SocketError.WouldBlock or SocketError.InProgress)
         {
-            return Add(socket, input: false, output: true);
+            return Add(socket!, input: false, output: true);
         }
         catch (SocketException e)
         {
-            socket.Dispose();
+            socket?.Dispose();
             return -(int)ErrorOf(e.SocketErrorCode);
         }
 
@@ -183,7 +193,18 @@ public sealed class PortableSockets : SocketLayer
     }
 
     /// <inheritdoc/>
-    public override SocketAddress Local(int socket) => AddressOf(SocketOf(socket).LocalEndPoint);
+    public override SocketAddress Local(int socket)
+    {
+        try
+        {
+            return AddressOf(SocketOf(socket).LocalEndPoint);
+        }
+        catch (SocketException)
+        {
+            // macOS forgets the address of a connection that has been reset. The next read reports that.
+            return default;
+        }
+    }
 
     /// <inheritdoc/>
     public override void Close(int socket)
@@ -201,9 +222,12 @@ public sealed class PortableSockets : SocketLayer
     {
         var readers = new List<Socket>(_readers) { _wakeEnd };
         var writers = new List<Socket>(_writers);
-        Socket.Select(readers, writers, null, timeoutMs < 0 ? -1 : (int)Math.Min(timeoutMs * 1000L, int.MaxValue));
+        // Windows reports a connect that has failed only as an error.
+        var failed = new List<Socket>(_writers);
+        Socket.Select(readers, writers, failed, timeoutMs < 0 ? -1 : (int)Math.Min(timeoutMs * 1000L, int.MaxValue));
         _ready.Clear();
         WasWoken = false;
+        writers.AddRange(failed);
         foreach (Socket writer in writers) _ready.Add(_numbers[writer]);
 
         int filled = 0;
@@ -289,6 +313,20 @@ public sealed class PortableSockets : SocketLayer
         socket.Bind(EndPointOf(source));
     }
 
+    // Windows asks a port that has refused again for two seconds, which would delay a failover.
+    private static void BelieveRefusal(Socket socket)
+    {
+        const int InitialTimeout = unchecked((int)0x98000011); // SIO_TCP_INITIAL_RTO: the usual timeout, no retransmission
+        try
+        {
+            socket.IOControl(InitialTimeout, [0xFF, 0xFF, 0xFE, 0], null);
+        }
+        catch (SocketException)
+        {
+            // Older versions lack the option, and report the refusal later.
+        }
+    }
+
     private static EndPoint EndPointOf(in SocketAddress address) => address.Ip is null
         ? new UnixDomainSocketEndPoint(address.Path!)
         : new IPEndPoint(address.Ip, address.Port);
@@ -309,7 +347,7 @@ public sealed class PortableSockets : SocketLayer
         SocketError.AccessDenied => SystemError.AccessDenied,
         SocketError.AddressAlreadyInUse => SystemError.AddressInUse,
         SocketError.AddressNotAvailable => SystemError.AddressNotAvailable,
-        SocketError.AddressFamilyNotSupported => SystemError.FamilyNotSupported,
+        SocketError.AddressFamilyNotSupported or SocketError.ProtocolNotSupported => SystemError.FamilyNotSupported,
         SocketError.ConnectionRefused => SystemError.ConnectionRefused,
         SocketError.ConnectionReset => SystemError.ConnectionReset,
         SocketError.ConnectionAborted => SystemError.ConnectionAborted,

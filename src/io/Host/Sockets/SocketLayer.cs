@@ -1,5 +1,6 @@
 using System;
 
+using Hexad.Core;
 using Hexad.Host.Native;
 using Hexad.Wire;
 
@@ -20,6 +21,15 @@ public abstract class SocketLayer : IDisposable
 
     /// <summary>What <see cref="Connect"/> answers through <see cref="Finish"/> while it is still under way.</summary>
     public const int InProgress = -(int)SystemError.InProgress;
+
+    /// <summary>Whether input is reported when it comes, and not for as long as it is unread.</summary>
+    public virtual bool ReportsInputOnce => false;
+
+    /// <summary>The name of the backend that <see cref="Create"/> returns, for INFO.</summary>
+    public static string DefaultName => Platform.IsNative ? "epoll" : "select";
+
+    /// <summary>The best backend of this host.</summary>
+    public static SocketLayer Create() => Platform.IsNative ? new EpollSockets() : new PortableSockets();
 
     /// <summary>
     /// Opens a listening socket; its number, or a negative error. Accepted sockets are watched for input at once.

@@ -63,7 +63,8 @@ internal sealed class ConfigChange(Node node, Session session, List<(string Name
     private void MoveFolder()
     {
         string from = _before[options.FindIndex(o => o.Row.Id == OptionId.Directory)];
-        string to = Path.GetFullPath(_node.State.Options.Directory, Path.GetFullPath(from, "/"));
+        string to = Path.GetFullPath(
+            _node.State.Options.Directory, Path.IsPathFullyQualified(from) ? from : Path.GetFullPath(from, "/"));
         Wait();
         _node.State.Host.Submit(new FileWork
         {

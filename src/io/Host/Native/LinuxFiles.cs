@@ -1,4 +1,4 @@
-// Whole files and directories, by names that may be any bytes (LosslessUtf8). The classes of System.IO would replace the bytes that are not
+// Files and directories, by names that may be any bytes (LosslessUtf8). The classes of System.IO would replace the bytes that are not
 // UTF-8, and so use another file.
 using System;
 using System.Collections.Generic;
@@ -6,25 +6,24 @@ using System.IO;
 using System.Runtime.InteropServices;
 using System.Runtime.InteropServices.Marshalling;
 using Hexad.Core;
+using Hexad.Host.Files;
 
 namespace Hexad.Host.Native;
 
-/// <summary>Reads files and directories. Unsafe contract: what the C library allocates is freed before a call returns.</summary>
-internal static unsafe partial class FileSystem
+/// <summary>The files of the native host. Unsafe contract: what the C library allocates is freed before a call returns.</summary>
+internal sealed unsafe partial class LinuxFiles : FileSystem
 {
     private const uint NewFileMode = 0x1B6; // rw-rw-rw-, less the umask
+    private const uint DataFileMode = 0x1A4; // rw-r--r--
+    private const uint FolderMode = 0x1ED; // rwxr-xr-x
     private const int PieceBytes = 1 << 14;
     private const int EntryNameOffset = 19; // d_name in struct dirent
-    private const int StatusBytes = 144; // struct stat
-    private const int StatusModeOffset = 24;
-    private const int StatusCall = 4; // By its number: the C library has a function for it only since glibc 2.33.
     private const int GlobStopsAtErrors = 1;
     private const int GlobMarksFolders = 2;
     private const int GlobAborted = 2;
     private const int GlobWords = 16; // glob_t: the count, the paths, and fields of the library
 
-    /// <summary>The absolute form of a path.</summary>
-    internal static string FullPath(string path)
+    internal override string FullPath(string path)
     {
         if (Path.IsPathRooted(path)) return Path.GetFullPath(path);
         byte* current = CurrentFolder(null, 0);
@@ -33,18 +32,46 @@ internal static unsafe partial class FileSystem
         return Path.GetFullPath(path, folder);
     }
 
-    /// <summary>The type and the permissions of a file (st_mode); null if it does not exist.</summary>
-    internal static uint? ModeOf(string path)
+    internal override bool Exists(string path) => ModeOf(path) is not null;
+
+    internal override bool IsFolder(string path) => Exists(path + "/");
+
+    internal override OpenFile? Open(string path, OpenMode mode, out SystemError error) => Open(path, mode switch
     {
-        byte* status = stackalloc byte[StatusBytes];
-        return Status(StatusCall, path, status) == 0 ? *(uint*)(status + StatusModeOffset) : null;
+        OpenMode.Read => LibC.OpenReadOnly,
+        OpenMode.Write => LibC.OpenWriteOnly,
+        OpenMode.Create => LibC.OpenWriteOnly | LibC.OpenCreate,
+        _ => LibC.OpenWriteOnly | LibC.OpenCreate | LibC.OpenAppend,
+    }, out error);
+
+    internal override OpenFile? Lock(string path, int patienceMs, out SystemError error)
+    {
+        LinuxFile? file = Open(path, LibC.OpenReadWrite | LibC.OpenCreate, out error);
+        if (file is null || (error = AwaitLock(patienceMs, file.Lock)) == SystemError.None) return file;
+        file.Dispose();
+        return null;
     }
 
-    /// <summary>Whether there is a directory of this name.</summary>
-    internal static bool IsFolder(string path) => ModeOf(path + "/") is not null;
+    internal override void RestrictLike(string path, string model)
+    {
+        if (ModeOf(model) is { } mode) LibC.ChangeMode(path, DataFileMode & mode);
+    }
 
-    /// <summary>Reads a file up to its end, which a pipe does not know in advance.</summary>
-    internal static SystemError Read(string path, out byte[] bytes)
+    internal override SystemError Rename(string path, string target) => LibC.ErrorOf(LibC.Rename(path, target));
+
+    internal override bool TryExchange(string one, string other) => LibC.Exchange(one, other) == 0;
+
+    internal override SystemError Delete(string path) => LibC.ErrorOf(LibC.Unlink(path));
+
+    internal override SystemError MakeFolder(string path) => LibC.ErrorOf(LibC.MakeFolder(path, FolderMode));
+
+    internal override SystemError SyncFolder(string path)
+    {
+        using LinuxFile? folder = Open(path, LibC.OpenReadOnly | LinuxAbi.Current.OpenDirectory, out SystemError error);
+        return folder?.Sync(onlyData: false) ?? error;
+    }
+
+    internal override SystemError Read(string path, out byte[] bytes)
     {
         bytes = [];
         int fd = LibC.Open(path, LibC.OpenReadOnly | LibC.OpenCloseOnExec, 0);
@@ -63,8 +90,7 @@ internal static unsafe partial class FileSystem
         return error;
     }
 
-    /// <summary>Creates or overwrites a file.</summary>
-    internal static SystemError Write(string path, ReadOnlySpan<byte> bytes)
+    internal override SystemError Write(string path, ReadOnlySpan<byte> bytes)
     {
         int fd = LibC.Open(path, LibC.OpenWriteOnly | LibC.OpenCreate | LibC.OpenTruncate | LibC.OpenCloseOnExec, NewFileMode);
         if (fd < 0) return LibC.Error;
@@ -90,8 +116,7 @@ internal static unsafe partial class FileSystem
         return SystemError.None;
     }
 
-    /// <summary>The names in a directory, sorted.</summary>
-    internal static SystemError List(string path, out string[] names)
+    internal override SystemError List(string path, out string[] names)
     {
         names = [];
         nint folder = OpenFolder(path);
@@ -106,15 +131,33 @@ internal static unsafe partial class FileSystem
         return error;
     }
 
-    /// <summary>
-    /// The files that match a pattern of glob(3), sorted, without directories. It is an error if a directory may not be read, because its
-    /// files could match.
-    /// </summary>
-    internal static SystemError Match(string pattern, out List<string> files)
+    // The pattern is one of glob(3).
+    internal override SystemError Match(string pattern, out List<string> files)
     {
+        pattern = WithLiteralFolder(pattern);
         if (Match(pattern, GlobStopsAtErrors, out files) is not { } error) return SystemError.None;
         if (error is not (SystemError.NotFound or SystemError.NotDirectory)) return error;
         return Match(pattern, 0, out files) ?? SystemError.None;
+    }
+
+    private static LinuxFile? Open(string path, int flags, out SystemError error) =>
+        LinuxFile.Of(LibC.Open(path, flags | LibC.OpenCloseOnExec, DataFileMode), out error);
+
+    // The type and the permissions of a file (st_mode); null if it does not exist.
+    private static uint? ModeOf(string path)
+    {
+        LinuxAbi abi = LinuxAbi.Current;
+        byte* status = stackalloc byte[abi.StatusBytes];
+        return Status(abi.StatusCall, LibC.CurrentFolder, path, status, 0) == 0 ? *(uint*)(status + abi.StatusModeOffset) : null;
+    }
+
+    private string WithLiteralFolder(string pattern)
+    {
+        int nameStart = pattern.LastIndexOf('/') + 1;
+        string folder = pattern[..nameStart];
+        if (nameStart == 0 || !IsFolder(folder)) return pattern;
+        foreach (char special in @"\*?[") folder = folder.Replace($"{special}", $@"\{special}", StringComparison.Ordinal);
+        return folder + pattern[nameStart..];
     }
 
     private static SystemError? Match(string pattern, int flags, out List<string> files)
@@ -136,7 +179,8 @@ internal static unsafe partial class FileSystem
     private static partial byte* CurrentFolder(byte* buffer, nuint length);
 
     [LibraryImport("libc", EntryPoint = "syscall")]
-    private static partial nint Status(nint number, [MarshalUsing(typeof(LosslessUtf8Marshaller))] string path, byte* status);
+    private static partial nint Status(
+        nint number, nint folder, [MarshalUsing(typeof(LosslessUtf8Marshaller))] string path, byte* status, nint flags);
 
     [LibraryImport("libc", EntryPoint = "opendir", SetLastError = true)]
     private static partial nint OpenFolder([MarshalUsing(typeof(LosslessUtf8Marshaller))] string path);

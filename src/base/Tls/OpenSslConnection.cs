@@ -1,0 +1,130 @@
+// Costs: five calls of OpenSSL for a request and its reply, and a copy of each record on both ways. The input buffer grows to the longest
+// part that is fed, the output buffer to what is written before it is taken: keep both at the length of a record.
+using System;
+using System.Runtime.InteropServices;
+using Hexad.Core;
+
+namespace Hexad.Tls;
+
+/// <summary>A connection of the native host: OpenSSL reads from and writes to two memory buffers.</summary>
+internal sealed unsafe class OpenSslConnection : TlsConnection
+{
+    private readonly bool _isServer;
+    private nint _ssl;
+    private nint _input;
+    private nint _output;
+
+    private OpenSslConnection(OpenSslContext context, bool isServer)
+    {
+        _isServer = isServer;
+        _ssl = OpenSsl.New(context.Handle);
+        Invariant.That(_ssl != 0);
+        _input = OpenSsl.NewBuffer(OpenSsl.MemoryBuffers());
+        _output = OpenSsl.NewBuffer(OpenSsl.MemoryBuffers());
+        Invariant.That(_input != 0 && _output != 0);
+        OpenSsl.SetBuffers(_ssl, _input, _output);
+    }
+
+    internal static TlsConnection OfServer(OpenSslContext context, PeerCheck check)
+    {
+        var connection = new OpenSslConnection(context, isServer: true);
+        int mode = check switch
+        {
+            PeerCheck.None => OpenSsl.VerifyNone,
+            PeerCheck.Optional => OpenSsl.VerifyPeer,
+            _ => OpenSsl.VerifyRequired,
+        };
+        OpenSsl.SetVerificationOf(connection._ssl, mode, 0);
+        OpenSsl.BeServer(connection._ssl);
+        return connection;
+    }
+
+    internal static TlsConnection OfClient(OpenSslContext context, string? serverName)
+    {
+        var connection = new OpenSslConnection(context, isServer: false);
+        if (serverName is not null) OpenSsl.Control(connection._ssl, OpenSsl.CtrlSetServerName, 0, serverName);
+        OpenSsl.BeClient(connection._ssl);
+        return connection;
+    }
+
+    public override bool IsResumed => OpenSsl.IsResumed(_ssl) == 1;
+
+    public override bool HasInput => OpenSsl.LengthOf(_input) > 0;
+
+    public override int OutputLength => (int)OpenSsl.LengthOf(_output);
+
+    public override void Feed(ReadOnlySpan<byte> received)
+    {
+        fixed (byte* start = received)
+        {
+            long taken = OpenSsl.Fill(_input, start, received.Length);
+            Invariant.That(taken == received.Length);
+        }
+    }
+
+    public override int Take(Span<byte> target)
+    {
+        fixed (byte* start = target) return Math.Max(0, OpenSsl.Take(_output, start, target.Length));
+    }
+
+    public override HandshakeState Handshake()
+    {
+        int result = OpenSsl.Handshake(_ssl);
+        if (result == 1) return CheckPeer() ? HandshakeState.Done : HandshakeState.Failed;
+        if (OpenSsl.ErrorOf(_ssl, result) == OpenSsl.ErrorWantRead) return HandshakeState.Waits;
+        Fault = ReasonOfFailure();
+        return HandshakeState.Failed;
+    }
+
+    public override int Read(Span<byte> plain)
+    {
+        Invariant.That(plain.Length >= RecordBytes);
+        int result;
+        fixed (byte* start = plain) result = OpenSsl.Read(_ssl, start, plain.Length);
+        if (result > 0) return result;
+        int error = OpenSsl.ErrorOf(_ssl, result);
+        if (error == OpenSsl.ErrorWantRead) return NeedsInput;
+        if (error == OpenSsl.ErrorClosed) return Closed;
+        Fault = OpenSslErrors.TakeReason();
+        return Failed;
+    }
+
+    public override bool Write(ReadOnlySpan<byte> plain)
+    {
+        int result;
+        fixed (byte* start = plain) result = OpenSsl.Write(_ssl, start, plain.Length);
+        if (result == plain.Length) return true;
+        Fault = OpenSslErrors.TakeReason();
+        return false;
+    }
+
+    public override void End()
+    {
+        if (OpenSsl.End(_ssl) < 0) OpenSsl.ClearErrors();
+    }
+
+    public override void Dispose()
+    {
+        if (_ssl != 0) OpenSsl.Free(_ssl);
+        _ssl = _input = _output = 0;
+    }
+
+    // A resumed session was verified when it began. Its certificate may have expired since.
+    private bool CheckPeer()
+    {
+        nint certificate = OpenSsl.PeerCertificate(_ssl);
+        if (certificate == 0) return true;
+        bool isValid = !IsResumed || OpenSsl.CompareToNow(OpenSsl.ExpiryOf(certificate)) > 0;
+        if (!isValid) Fault = "the certificate of the resumed session has expired";
+        else if (_isServer && OpenSsl.VerificationOf(_ssl) == 0) Peer = OpenSslCertificates.NamesOf(certificate);
+        OpenSsl.FreeCertificate(certificate);
+        return isValid;
+    }
+
+    private string ReasonOfFailure()
+    {
+        string reason = OpenSslErrors.TakeReason();
+        long verification = OpenSsl.VerificationOf(_ssl);
+        return verification == 0 ? reason : $"{reason} ({Marshal.PtrToStringUTF8((nint)OpenSsl.VerificationText(verification))})";
+    }
+}

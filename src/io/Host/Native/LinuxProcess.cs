@@ -1,0 +1,111 @@
+using System;
+using System.Globalization;
+using System.IO;
+using System.Runtime.InteropServices;
+using Hexad.Core;
+using Hexad.Host.Process;
+
+namespace Hexad.Host.Native;
+
+/// <summary>The process and its machine, as Linux knows them.</summary>
+internal static unsafe class LinuxProcess
+{
+    /// <summary>The memory of the machine.</summary>
+    internal static long TotalBytes => FieldKb("/proc/meminfo", "MemTotal:") * 1024;
+
+    /// <summary>What the process and the calling thread use.</summary>
+    internal static ProcessUsage Usage()
+    {
+        LibC.ResourceUsage process, thread;
+        LibC.GetUsage(LibC.UsageOfProcess, &process);
+        LibC.GetUsage(LibC.UsageOfThread, &thread);
+        return new ProcessUsage(
+            FieldKb("/proc/self/status", "VmRSS:") * 1024,
+            FieldKb("/proc/self/status", "VmHWM:") * 1024,
+            process.UserSeconds + (process.UserMicroseconds / 1e6),
+            process.SystemSeconds + (process.SystemMicroseconds / 1e6),
+            thread.UserSeconds + (thread.UserMicroseconds / 1e6),
+            thread.SystemSeconds + (thread.SystemMicroseconds / 1e6));
+    }
+
+    /// <summary>The CPU time that this thread has used, in nanoseconds.</summary>
+    internal static long ThreadCpuNs()
+    {
+        LibC.TimeSpec time;
+        LibC.ClockTime(LibC.ClockThreadCpu, &time);
+        return (time.Seconds * 1_000_000_000) + time.Nanoseconds;
+    }
+
+    /// <summary>
+    /// Raises the limit of open files to the most that the system allows, so that CONFIG SET can raise maxclients, or to what is wanted if
+    /// that is more; the limit that holds after it.
+    /// </summary>
+    internal static long RaiseFileLimit(long wanted)
+    {
+        LibC.ResourceLimit limit;
+        if (LibC.GetLimit(LibC.ResourceOpenFiles, &limit) < 0) return 1024;
+        // Only a privileged process may raise the hard limit.
+        foreach (ulong most in (ReadOnlySpan<ulong>)[Math.Max(limit.Hard, (ulong)wanted), limit.Hard])
+        {
+            var raised = new LibC.ResourceLimit { Soft = most, Hard = most };
+            if (LibC.SetLimit(LibC.ResourceOpenFiles, &raised) == 0) return (long)most;
+        }
+
+        return (long)limit.Soft;
+    }
+
+    /// <summary>Fills a buffer with random bytes of the system.</summary>
+    internal static void FillSecret(Span<byte> secret)
+    {
+        // A signal can interrupt longer requests.
+        const int AtOnce = 256;
+        for (; !secret.IsEmpty; secret = secret[Math.Min(secret.Length, AtOnce)..])
+        {
+            int size = Math.Min(secret.Length, AtOnce);
+            fixed (byte* target = secret)
+            {
+                long filled = LibC.Random(target, (nuint)size, 0);
+                Invariant.That(filled == size);
+            }
+        }
+    }
+
+    /// <summary>The system, as uname names it.</summary>
+    internal static string SystemName()
+    {
+        string name = TryRead("/proc/sys/kernel/ostype"), release = TryRead("/proc/sys/kernel/osrelease");
+        if (name.Length == 0) return RuntimeInformation.OSDescription;
+        string machine = RuntimeInformation.OSArchitecture switch
+        {
+            Architecture.X64 => "x86_64",
+            Architecture.Arm64 => "aarch64",
+            Architecture other => other.ToString().ToLowerInvariant(),
+        };
+        return $"{name} {release} {machine}";
+    }
+
+    private static long FieldKb(string file, string field)
+    {
+        foreach (string line in TryRead(file).Split('\n'))
+        {
+            if (!line.StartsWith(field, StringComparison.Ordinal)) continue;
+            ReadOnlySpan<char> digits = line.AsSpan(field.Length).Trim();
+            int end = digits.IndexOf(' ');
+            return long.TryParse(end < 0 ? digits : digits[..end], CultureInfo.InvariantCulture, out long kb) ? kb : 0;
+        }
+
+        return 0;
+    }
+
+    private static string TryRead(string file)
+    {
+        try
+        {
+            return File.ReadAllText(file).Trim();
+        }
+        catch (Exception e) when (e is IOException or UnauthorizedAccessException)
+        {
+            return "";
+        }
+    }
+}
