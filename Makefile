@@ -4,6 +4,8 @@
 # make packages   builds NuGet packages, a Debian package, a container image and Kubernetes manifests in out/packages
 # make demo       builds it and starts a durable cluster of six nodes on 127.0.0.1, 127.0.0.2 and 127.0.0.3
 # make test       runs all tests
+# make test-arm64     builds out/arm64/hexad with the cross compiler, and tests it under qemu-user
+# make test-packages  builds the packages, and runs a cluster from each of them
 # make format     formats new C# and JavaScript files, which CI checks
 # make bench      compares its performance with Redis and Valkey, as in docs/performance.md; CASE=name runs some of its cases
 # make fuzz       fuzzes the parsers; TARGET=name SECONDS=n selects one and sets the duration
@@ -25,7 +27,7 @@ export DOTNET_CLI_TELEMETRY_OPTOUT = 1
 export DOTNET_NOLOGO = 1
 export INSTRUCTION_SET
 
-.PHONY: all install packages demo test format bench sim chaos fuzz clean
+.PHONY: all install packages demo test test-arm64 test-packages format bench sim chaos fuzz clean
 
 all: out/.built
 	@:
@@ -46,7 +48,6 @@ install:
 
 packages:
 	@scripts/prepare build packages
-	@$(MAKE) --no-print-directory all INSTRUCTION_SET=x86-64-v2
 	@scripts/packages
 
 demo:
@@ -58,6 +59,16 @@ test:
 	@scripts/prepare build test
 	@$(MAKE) --no-print-directory all
 	@scripts/run-tests
+
+test-arm64:
+	@scripts/prepare build arm64
+	@scripts/build-arm64
+	@dotnet run --project tests/guide -c Release -- -noColor -class '*.Arm64Tests'
+
+test-packages:
+	@scripts/prepare build packages arm64
+	@scripts/packages
+	@dotnet run --project tests/guide -c Release -- -noColor -class '*.BuiltPackageTests'
 
 format:
 	@scripts/prepare format
