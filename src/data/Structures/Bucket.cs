@@ -113,7 +113,12 @@ internal unsafe struct Bucket
     public static void PrefetchBlocks(Bucket* bucket, byte tag)
     {
         for (uint match = Matches(bucket, tag); match != 0; match &= match - 1)
-            Prefetch(*AddressAt(bucket, BitOperations.TrailingZeroCount(match)));
+        {
+            // Most short entries lie in two cache lines.
+            nint block = *AddressAt(bucket, BitOperations.TrailingZeroCount(match));
+            Prefetch(block);
+            Prefetch(block + 48);
+        }
     }
 
     /// <summary>Prefetches all blocks.</summary>

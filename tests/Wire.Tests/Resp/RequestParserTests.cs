@@ -83,6 +83,27 @@ public sealed class RequestParserTests
         }
     }
 
+    [Fact]
+    public void A_pipeline_with_a_wrong_byte_is_read_at_once_as_it_is_byte_by_byte()
+    {
+        var random = new SeededRandom(4);
+        const string Letters = "*$\r\n01239-x/:";
+        for (int round = 0; round < 1000; round++)
+        {
+            var encoder = new CommandEncoder();
+            for (int requests = 1 + random.Below(round % 10 == 0 ? 40 : 3); requests > 0; requests--)
+            {
+                int count = 1 + random.Below(11);
+                encoder.Begin(count);
+                for (; count > 0; count--) encoder.Add(new byte[random.Below(random.Below(8) == 0 ? 110 : 12)]);
+            }
+
+            byte[] input = encoder.Bytes.ToArray();
+            input[random.Below(input.Length)] = (byte)Letters[random.Below(Letters.Length)];
+            Assert.Equal(Feed(Array.ConvertAll(input, static b => new[] { b })), Feed(input));
+        }
+    }
+
     /// <summary>Bytes that are taken for a line end here are none for whoever reads the append-only file.</summary>
     [Theory]
     [InlineData("*3\r\n$3\r\nSET\r\n$1\r\nk\r\n$0\r\n\r\n", true)]

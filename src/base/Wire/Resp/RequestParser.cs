@@ -118,6 +118,8 @@ public sealed class RequestParser(SpareBlocks? memory = null)
     private const int InlineMax = 64 * 1024;
     private const int CountMax = int.MaxValue;
     private const int FewRanges = 64;
+    private const int ShortCountMax = 9;
+    private const int ShortBulkMax = 99;
     private const int NoNumber = 0;
     private const int UnauthenticatedCountMax = 10;
     private const int UnauthenticatedBulkMax = 16384;
@@ -199,6 +201,7 @@ public sealed class RequestParser(SpareBlocks? memory = null)
         {
             if (_argumentsLeft == 0)
             {
+                if (limits.MaxBulkLength >= ShortBulkMax && ParseShort(bytes)) return ParseOutcome.Full;
                 if (_position >= bytes.Length) return ParseOutcome.NeedMore;
                 if (bytes[_position] != '*')
                 {
@@ -222,6 +225,51 @@ public sealed class RequestParser(SpareBlocks? memory = null)
         }
 
         return ParseOutcome.Full;
+    }
+
+    // Whole requests whose numbers have one digit, or two for a length, with one load for each line. Stops before any other request.
+    private bool ParseShort(ReadOnlySpan<byte> bytes)
+    {
+        const uint CountLine = '*' | '\r' << 16 | '\n' << 24;
+        ArgumentRange[] ranges = _ranges;
+        int position = _position, first = _rangeCount, count = Count;
+        while (count < Ahead && bytes.Length - position >= sizeof(uint) && first + ShortCountMax <= ranges.Length)
+        {
+            uint line = BinaryPrimitives.ReadUInt32LittleEndian(bytes[position..]);
+            int arguments = (byte)(line >> 8) - '0';
+            if ((line & 0xFFFF00FF) != CountLine || (uint)(arguments - 1) >= ShortCountMax) break;
+            int end = ShortArguments(bytes, position + sizeof(uint), ranges.AsSpan(first, arguments));
+            if ((uint)end > (uint)bytes.Length) break;
+            _requests[count++] = new RequestBounds(first, arguments, end, false);
+            (position, first) = (end, first + arguments);
+        }
+
+        (_position, _rangeCount, _firstRange, Count) = (position, first, first, count);
+        return count == Ahead;
+    }
+
+    // Returns the end of the last argument, which may lie beyond the data; or -1.
+    [MethodImpl(MethodImplOptions.AggressiveInlining)]
+    private static int ShortArguments(ReadOnlySpan<byte> bytes, int position, Span<ArgumentRange> ranges)
+    {
+        for (int i = 0; i < ranges.Length; i++)
+        {
+            if ((uint)position + sizeof(uint) > (uint)bytes.Length) return -1;
+            uint line = BinaryPrimitives.ReadUInt32LittleEndian(bytes[position..]);
+            uint length = (byte)(line >> 8) - (uint)'0', second = (byte)(line >> 16);
+            if ((byte)line != '$' || length > 9) return -1;
+            if (second != '\r')
+            {
+                if (line >> 24 != '\r' || length == 0 || second - '0' > 9) return -1;
+                length = length * 10 + second - '0';
+                position++;
+            }
+
+            ranges[i] = new ArgumentRange(position + sizeof(uint), (int)length);
+            position += sizeof(uint) + (int)length + 2;
+        }
+
+        return position;
     }
 
     // "*" count CRLF
