@@ -10,7 +10,7 @@ from pathlib import Path
 
 sys.dont_write_bytecode = True
 sys.path.append(str(Path(__file__).resolve().parents[2] / "tests" / "Applications"))
-from servers import HOST, Process, Server, SingleShard, until
+from servers import HOSTS, Process, Server, SingleShard, until
 
 ROUNDS, KEYS = 7, 100_000
 
@@ -20,26 +20,26 @@ def cpu_seconds(server: Server) -> float:
     return info["used_cpu_sys"] + info["used_cpu_user"]
 
 
-def load(port: int, command: str, count: int, pipeline: int) -> None:
-    arguments = ["-h", HOST, "-p", port, "-t", command, "-n", count, "-P", pipeline, "-r", KEYS, "-c", 16, "-q"]
+def load(host: str, port: int, command: str, count: int, pipeline: int) -> None:
+    arguments = ["-h", host, "-p", port, "-t", command, "-n", count, "-P", pipeline, "-r", KEYS, "-c", 16, "-q"]
     subprocess.run(["redis-benchmark", *map(str, arguments)], check=True, capture_output=True)
 
 
 def measure(hexad: str, gets: int, folder: Path, started: list[Process]) -> None:
-    alone = Server([hexad, "server"], folder, ["appendonly yes"])
+    alone = Server([hexad, "server"], HOSTS[0], folder, ["appendonly yes"])
     started.append(alone)
     shard = SingleShard(hexad, folder, started, is_durable=False)
     until(alone.client.ping, "the standalone node answers")
     primary, relay = shard.primary(), shard.nodes[-1]
     for server in (alone, primary):
-        load(server.port, "set", 5 * KEYS, 32)
+        load(server.host, server.port, "set", 5 * KEYS, 32)
     cases = {"standalone": (alone.port, alone), "single shard": (primary.port, primary), "relay alone": (shard.primary_port, relay)}
     for pipeline, count in ((32, gets), (1, gets // 20)):
         times: dict[str, list[float]] = {name: [] for name in cases}
         for _ in range(ROUNDS):
             for name, (port, server) in cases.items():
                 before = cpu_seconds(server)
-                load(port, "get", count, pipeline)
+                load(server.host, port, "get", count, pipeline)
                 times[name].append((cpu_seconds(server) - before) / count * 1e9)
         for name, each in times.items():
             median = statistics.median(each)

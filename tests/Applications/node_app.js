@@ -5,8 +5,8 @@ const readline = require('node:readline');
 
 const [name, role] = process.argv.slice(2);
 const settings = JSON.parse(process.env.SETTINGS);
-const sentinels = settings.sentinels.map(port => ({ host: '127.0.0.1', port }));
-const place = sentinels.length > 0 ? { sentinels, name: 'mymaster' } : { host: '127.0.0.1', port: settings.port };
+const sentinels = settings.sentinels.map(([host, port]) => ({ host, port }));
+const place = sentinels.length > 0 ? { sentinels, name: 'mymaster' } : { host: settings.host, port: settings.port };
 const connection = { db: settings.db, ...place };
 const report = fault => console.error(String(fault));
 

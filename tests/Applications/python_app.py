@@ -19,15 +19,15 @@ def note(number: int) -> None:
 
 def connect() -> redis.Redis:
     if not SETTINGS["sentinels"]:
-        return redis.Redis("127.0.0.1", SETTINGS["port"], SETTINGS["db"])
-    return redis.Sentinel([("127.0.0.1", port) for port in SETTINGS["sentinels"]]).master_for("mymaster", db=SETTINGS["db"])
+        return redis.Redis(SETTINGS["host"], SETTINGS["port"], SETTINGS["db"])
+    return redis.Sentinel([(host, port) for host, port in SETTINGS["sentinels"]]).master_for("mymaster", db=SETTINGS["db"])
 
 
 def use_celery(works: bool) -> Enqueue:
     from celery import Celery
 
-    sentinels = ";".join(f"sentinel://127.0.0.1:{port}/{SETTINGS['db']}" for port in SETTINGS["sentinels"])
-    app = Celery("notes", broker=sentinels or f"redis://127.0.0.1:{SETTINGS['port']}/{SETTINGS['db']}")
+    sentinels = ";".join(f"sentinel://{host}:{port}/{SETTINGS['db']}" for host, port in SETTINGS["sentinels"])
+    app = Celery("notes", broker=sentinels or f"redis://{SETTINGS['host']}:{SETTINGS['port']}/{SETTINGS['db']}")
     if sentinels:
         app.conf.broker_transport_options = {"master_name": "mymaster"}
     task = app.task(name="note")(note)

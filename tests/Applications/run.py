@@ -1,5 +1,5 @@
 #!/usr/bin/python3
-"""Real applications enqueue numbered jobs while the primary is killed and frozen. Prints their pauses, and the jobs that never ran.
+"""Real applications enqueue numbered jobs while the primary is killed, frozen and cut off. Prints their pauses, and the lost jobs.
 
 The exit code is 1 if a job whose enqueuing was acknowledged is missing, and 77 if a program is not installed.
 """
@@ -29,7 +29,7 @@ if MISSING:
 sys.dont_write_bytecode = True
 
 import redis
-from servers import HOST, Group, Process, SingleShard, WithSentinels, until
+from servers import HOSTS, Group, Process, SingleShard, WithSentinels, until
 
 # Between the jobs during a fault, and after an error.
 PACE_SECONDS = 0.02
@@ -45,8 +45,8 @@ class Application:
         self.stem = folder / f"{name}-{way}"
         self.done_file = self.stem.with_suffix(".done")
         self.done_file.touch()
-        settings = {"sentinels": group.sentinel_ports if way == "sentinel" else [], "port": group.primary_port, "db": db,
-                    "done": str(self.done_file), "forks": forks}
+        settings = {"sentinels": list(zip(HOSTS, group.sentinel_ports)) if way == "sentinel" else [],
+                    "host": HOSTS[-1], "port": group.primary_port, "db": db, "done": str(self.done_file), "forks": forks}
         # Celery does not start unless NO_COLOR, which the test runner sets, is a boolean.
         variables = {"SETTINGS": json.dumps(settings), "PYTHONDONTWRITEBYTECODE": "1", "NO_COLOR": "1"}
         self.options = {"cwd": HERE, "env": {**os.environ, **variables}}
@@ -93,12 +93,21 @@ class Application:
                 self.restarts += 1
                 worker.start()
 
+    def done(self) -> list[int]:
+        done = self.done_file.read_text().split() if self.name in QUEUES else self.database().lrange(self.name, 0, -1)
+        return list(map(int, done))
+
     def missing(self) -> set[int]:
-        if self.name in QUEUES:
-            done = self.done_file.read_text().split()
-        else:
-            done = redis.Redis(HOST, self.group.primary().port, self.db).lrange(self.name, 0, -1)
-        return set(self.acknowledged) - set(map(int, done))
+        return set(self.acknowledged) - set(self.done())
+
+    def held(self) -> set[int]:
+        """Jobs that have not run, and that Celery keeps in the hash "unacked": it delivers them again after an hour."""
+        messages = map(json.loads, self.database().hvals("unacked"))
+        return {int(message["headers"]["argsrepr"].strip("(,)")) for message, *_ in messages} & self.missing()
+
+    def database(self) -> redis.Redis:
+        primary = self.group.primary()
+        return redis.Redis(primary.host, primary.port, self.db)
 
     def pause(self, start: float, end: float) -> float:
         """The longest time without an acknowledgement."""
@@ -109,7 +118,8 @@ class Application:
 class Run:
     def __init__(self, options: argparse.Namespace, folder: Path, started: list[Process]) -> None:
         self.options, self.started = options, started
-        self.group = WithSentinels(options.redis, folder, started) if options.redis else SingleShard(options.hexad, folder, started)
+        self.group = WithSentinels(options.redis, folder, started) if options.redis \
+            else SingleShard(options.hexad, folder, started, window_ms=options.redelivery_window)
         until(self.group.is_whole, "the servers are ready")
         pairs = [(name, "sentinel") for name in options.only]
         pairs += [(name, "primary-port") for name in options.only if name in QUEUES and not options.redis]
@@ -139,7 +149,7 @@ class Run:
             application.probes = is_on
 
     def disturb(self) -> None:
-        faults = ["kill"] * self.options.kills + ["freeze"] * (self.options.freeze > 0)
+        faults = ["kill"] * self.options.kills + ["freeze"] * (self.options.freeze > 0) + ["partition"] * (self.options.partition > 0)
         share = -(-self.options.jobs // (len(faults) + 1))
         self.advance(1)
         for fault in faults:
@@ -150,12 +160,17 @@ class Run:
             others = [node for node in self.group.nodes if node is not primary]
             if fault == "kill":
                 primary.kill()
+            elif fault == "partition":
+                primary.cut_off(True)
+                time.sleep(self.options.partition)
             else:
                 primary.running.send_signal(signal.SIGSTOP)
                 time.sleep(self.options.freeze)
             until(lambda: any(node.client.info("replication")["role"] == "master" for node in others), "a replica takes over")
             if fault == "freeze":
                 primary.running.send_signal(signal.SIGCONT)
+            if fault == "partition":
+                primary.cut_off(False)
             self.advance(3)
             self.faults.append((start, time.monotonic()))
             self.probe(False)
@@ -174,16 +189,21 @@ class Run:
         while left != 0 and time.monotonic() - changed < IDLE_SECONDS:
             for application in self.applications:
                 application.keep_working(self.started, self.options.rq_workers)
-            time.sleep(0.2)
-            now = sum(len(application.missing()) for application in self.applications if application.name in QUEUES)
+            time.sleep(0.5)
+            now = sum(len(each.missing() - each.held()) for each in self.applications if each.name in QUEUES)
             left, changed = now, changed if now == left else time.monotonic()
 
     def report(self) -> bool:
-        print("application | way | acknowledged | missing | errors | worker restarts | pause in seconds at each fault")
+        print("application | way | acknowledged | lost | held | run twice | errors | worker restarts | pause in seconds at each fault")
+        is_good = True
         for each in self.applications:
             pauses = " ".join(f"{each.pause(start, end):.2f}" for start, end in self.faults)
-            print(each.name, each.way, len(each.acknowledged), len(each.missing()), each.errors, each.restarts, pauses, sep=" | ")
-        return not any(application.missing() for application in self.applications)
+            held = each.held()
+            lost, done = each.missing() - held, each.done()
+            counts = [len(each.acknowledged), len(lost), len(held), len(done) - len(set(done)), each.errors, each.restarts]
+            print(each.name, each.way, *counts, pauses, sep=" | ")
+            is_good &= not lost
+        return is_good
 
 
 def main() -> int:
@@ -194,12 +214,18 @@ def main() -> int:
     parser.add_argument("--only", nargs="+", choices=QUEUES + CLIENTS, default=QUEUES + CLIENTS)
     parser.add_argument("--jobs", type=int, default=10_000, help="at least so many for each application and way")
     parser.add_argument("--kills", type=int, default=5)
-    parser.add_argument("--freeze", type=float, default=8, help="seconds for which the primary is stopped at the end; 0: not at all")
+    parser.add_argument("--freeze", type=float, default=8, help="seconds for which the primary is stopped; 0: not at all")
+    parser.add_argument("--partition", type=float, default=8,
+                        help="seconds for which the primary is cut off from the other nodes; needs root and iptables; 0: not at all")
+    parser.add_argument("--redelivery-window", type=int, default=5000, help="the option of that name")
     parser.add_argument("--work-afterwards", action="store_true",
                         help="start the workers after the faults, so that no job is on its way to a worker when a connection breaks")
     parser.add_argument("--rq-workers", type=int, default=1, help="a worker of RQ runs one job at a time")
     parser.add_argument("--no-fork", action="store_true", help="use the SimpleWorker of RQ, which needs much less CPU")
     options = parser.parse_args()
+    if options.partition > 0 and "ISOLATED" not in os.environ:
+        isolated = ["unshare", "--net", "sh", "-c", 'ip link set lo up && exec "$@"', "sh", sys.executable, *sys.argv]
+        os.execvpe("unshare", isolated, {**os.environ, "ISOLATED": "1"})
     folder, started = Path(tempfile.mkdtemp(prefix="hexad-applications-")), []
     signal.signal(signal.SIGTERM, lambda *_: sys.exit(1))
     is_good = False

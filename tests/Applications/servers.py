@@ -12,7 +12,8 @@ from typing import Any, Callable
 
 import redis
 
-HOST = "127.0.0.1"
+# Three machines. Clients connect from 127.0.0.1.
+HOSTS = ["127.0.0.2", "127.0.0.3", "127.0.0.4"]
 PATIENCE_SECONDS = 180
 # The default of cluster-durable-timeout; Sentinel gets the same.
 DOWN_AFTER_MS = 2000
@@ -25,7 +26,7 @@ def free_port() -> int:
         port = _unused_ports.pop()
         with socket.socket() as probe:
             try:
-                probe.bind((HOST, port))
+                probe.bind(("0.0.0.0", port))
                 return port
             except OSError:
                 continue
@@ -62,13 +63,20 @@ class Process:
 
 
 class Server(Process):
-    def __init__(self, program: list[str], folder: Path, lines: list[str], *flags: str) -> None:
-        self.port = free_port()
+    def __init__(self, program: list[str], host: str, folder: Path, lines: list[str], *flags: str) -> None:
+        self.host, self.port = host, free_port()
         folder = folder / str(self.port)
         folder.mkdir()
-        (folder / "conf").write_text("\n".join([f"port {self.port}", f"bind {HOST}", f"dir {folder}", *lines, ""]))
-        self.client = redis.Redis(HOST, self.port, socket_timeout=10, decode_responses=True)
+        place = [f"port {self.port}", f"bind {host}", f"bind-source-addr {host}", "protected-mode no", f"dir {folder}"]
+        (folder / "conf").write_text("\n".join([*place, *lines, ""]))
+        self.client = redis.Redis(host, self.port, socket_timeout=10, decode_responses=True)
         super().__init__([*program, str(folder / "conf"), *flags], folder / "log")
+
+    def cut_off(self, is_cut: bool) -> None:
+        """Drops the packets between its machine and the other two. Clients still reach it."""
+        others = ",".join(host for host in HOSTS if host != self.host)
+        for source, target in ((self.host, others), (others, self.host)):
+            subprocess.run(["iptables", "-A" if is_cut else "-D", "INPUT", "-s", source, "-d", target, "-j", "DROP"], check=True)
 
 
 class Group:
@@ -87,16 +95,17 @@ class Group:
 class SingleShard(Group):
     """Clients of primary-port use the last node, which is never elected: so they are relayed, and their address outlives each kill."""
 
-    def __init__(self, hexad: str, folder: Path, started: list[Process], is_durable: bool = True) -> None:
+    def __init__(self, hexad: str, folder: Path, started: list[Process], is_durable: bool = True, window_ms: int = 0) -> None:
         self.nodes, self.sentinel_ports = [], [free_port() for _ in range(3)]
         for index, sentinel_port in enumerate(self.sentinel_ports):
             self.primary_port = free_port()
-            self.nodes.append(Server([hexad, "server"], folder, [
+            self.nodes.append(Server([hexad, "server"], HOSTS[index], folder, [
+                f"redelivery-window {window_ms}",
                 "cluster-enabled yes", "cluster-single-shard yes", f"cluster-port {free_port()}", f"sentinel-port {sentinel_port}",
                 f"primary-port {self.primary_port}", "appendonly yes", f"cluster-replica-no-failover {'yes' if index == 2 else 'no'}"]))
             started.append(self.nodes[-1])
         until(lambda: all(node.client.ping() for node in self.nodes), "the nodes answer")
-        arguments = [f"{HOST}:{node.port}" for node in self.nodes] + (["--cluster-durable"] if is_durable else [])
+        arguments = [f"{node.host}:{node.port}" for node in self.nodes] + (["--cluster-durable"] if is_durable else [])
         with (folder / "create.log").open("w") as log:
             subprocess.run([hexad, "cli", "--cluster", "create", *arguments, "--cluster-yes"], check=True, stdout=log)
 
@@ -108,13 +117,13 @@ class SingleShard(Group):
 class WithSentinels(Group):
     def __init__(self, server: str, folder: Path, started: list[Process]) -> None:
         lines = ["appendonly yes", "repl-diskless-sync-delay 0"]
-        first = Server([server], folder, lines)
-        self.nodes = [first, *(Server([server], folder, [*lines, f"replicaof {HOST} {first.port}"]) for _ in range(2))]
+        first = Server([server], HOSTS[0], folder, lines)
+        self.nodes = [first, *(Server([server], host, folder, [*lines, f"replicaof {first.host} {first.port}"]) for host in HOSTS[1:])]
         started.extend(self.nodes)
         until(super().is_whole, "the replicas have the data")
-        watch = [f"sentinel monitor mymaster {HOST} {first.port} 2", f"sentinel down-after-milliseconds mymaster {DOWN_AFTER_MS}",
+        watch = [f"sentinel monitor mymaster {first.host} {first.port} 2", f"sentinel down-after-milliseconds mymaster {DOWN_AFTER_MS}",
                  "sentinel failover-timeout mymaster 5000"]
-        self.sentinels = [Server([server], folder, watch, "--sentinel") for _ in range(3)]
+        self.sentinels = [Server([server], host, folder, watch, "--sentinel") for host in HOSTS]
         self.sentinel_ports = [sentinel.port for sentinel in self.sentinels]
         started.extend(self.sentinels)
 

@@ -3,9 +3,9 @@ require 'json'
 require 'sidekiq'
 
 SETTINGS = JSON.parse(ENV.fetch('SETTINGS'))
-sentinels = SETTINGS['sentinels'].map { |port| { host: '127.0.0.1', port: port } }
+sentinels = SETTINGS['sentinels'].map { |host, port| { host: host, port: port } }
 connection =
-  if sentinels.empty? then { url: "redis://127.0.0.1:#{SETTINGS['port']}/#{SETTINGS['db']}" }
+  if sentinels.empty? then { url: "redis://#{SETTINGS['host']}:#{SETTINGS['port']}/#{SETTINGS['db']}" }
   else { url: "redis://mymaster/#{SETTINGS['db']}", sentinels: sentinels }
   end
 Sidekiq.configure_client { |config| config.redis = connection }

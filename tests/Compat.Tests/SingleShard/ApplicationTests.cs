@@ -15,7 +15,7 @@ public sealed class ApplicationTests
     {
         Assert.SkipUnless(File.Exists(Python), "Python is not installed (run scripts/prepare test)");
         Outcome outcome = Shell.Run(Python, [SourceTree.PathTo("tests/Applications/run.py"), "--hexad", SourceTree.Hexad,
-            "--jobs", "40", "--kills", "1", "--freeze", "0", "--work-afterwards", "--no-fork"], limitMs: 300_000);
+            "--jobs", "40", "--kills", "1", "--freeze", "0", "--partition", "0", "--no-fork"], limitMs: 300_000);
         Assert.SkipWhen(outcome.Code == NotInstalled, outcome.Output);
         Assert.True(outcome.Code == 0, $"{outcome}");
     }
