@@ -13,6 +13,11 @@ public sealed partial class NodeOptions
             + "tls-replication yes, or if port is 0.")]
     public partial int PrimaryPort { get; set; }
 
+    [Option("redelivery-window", 0, Live = true, Max = 3_600_000, Sample = "# redelivery-window 5000",
+        Help = "Hexad only. Milliseconds for which a single shard remembers the last element that each client has taken with BLPOP or "
+            + "BRPOP, and puts it back at a failover. A job then runs twice rather than never. 0 means not at all.")]
+    public partial int RedeliveryWindowMs { get; set; }
+
     [Option("sentinel-port", 0, Max = 65535, Sample = "# sentinel-port 26379",
         Help = "Hexad only. TCP port on which every node of a single shard answers as a sentinel. 0 means none. It uses TLS with "
             + "tls-replication yes, or if port is 0.")]
@@ -37,5 +42,6 @@ public sealed partial class NodeOptions
     private string? SingleShardContradiction =>
         ClusterSingleShard && !ClusterEnabled ? "cluster-single-shard needs cluster-enabled yes"
         : !ClusterSingleShard && (PrimaryPort != 0 || SentinelPort != 0) ? "primary-port and sentinel-port need cluster-single-shard yes"
+        : !ClusterSingleShard && RedeliveryWindowMs != 0 ? "redelivery-window needs cluster-single-shard yes"
         : null;
 }

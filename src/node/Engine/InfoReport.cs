@@ -267,7 +267,9 @@ public sealed class InfoReport(Node node, Session? reader = null) : IInfoSection
     {
         text.Section("Cluster");
         text.Line("cluster_enabled", ShowsCluster);
-        if (node.SingleShard is not null) text.Line("cluster_single_shard", true);
+        if (node.SingleShard is null) return;
+        text.Line("cluster_single_shard", true);
+        text.Line("cluster_redelivered_elements", node.SingleShard.Redelivery.Count);
     }
 
     private void Keyspace(InfoText text)

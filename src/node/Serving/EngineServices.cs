@@ -80,6 +80,16 @@ public sealed class EngineServices(NodeState node, ServingModule serving, Databa
         serving.AccessControl.MayReadAllKeys(serving.Dispatcher.Running?.User, call.Row, call.Arguments);
 
     /// <inheritdoc/>
+    public override bool BeginsPop()
+    {
+        serving.Redelivery?.Asked(serving.Dispatcher.Running!);
+        return serving.Redelivery is not null;
+    }
+
+    /// <inheritdoc/>
+    public override void Popped(in PoppedElement popped) => serving.Redelivery!.Taken(serving.Dispatcher.Running!, popped);
+
+    /// <inheritdoc/>
     public override void Publish(ReadOnlySpan<byte> channel, ReadOnlySpan<byte> message) => serving.Messages.Notify(channel, message);
 
     /// <inheritdoc/>

@@ -114,6 +114,9 @@ public sealed class ServingModule : IDisposable
     /// <summary>Sends clients where their keys are; null outside cluster mode.</summary>
     public ISlotRouter? Router { get; set; }
 
+    /// <summary>Remembers what workers take from lists; null unless the node belongs to a single shard.</summary>
+    public IRedelivery? Redelivery { get; set; }
+
     /// <summary>Checks what users may do.</summary>
     public IAccessControl AccessControl { get; set; } = null!;
 

@@ -36,6 +36,7 @@ public sealed class SingleShardModule : IModule
         _failover = new RequestedFailover(node, cluster);
         Sentinel = new SentinelPort(node, serving, new SentinelAccess(node, users, permissions), new ShardView(node, cluster), _failover);
         PrimaryPort = new PrimaryPort(node, serving, cluster, this);
+        Redelivery = new Redelivery(node, serving);
         serving.LongScripts.Ended += AfterScript;
     }
 
@@ -47,6 +48,9 @@ public sealed class SingleShardModule : IModule
 
     /// <summary>Leads clients to the primary.</summary>
     public PrimaryPort PrimaryPort { get; }
+
+    /// <summary>Puts back the jobs that workers may have missed.</summary>
+    public Redelivery Redelivery { get; }
 
     /// <summary>Whether this node is the primary and takes writes.</summary>
     public bool IsServing { get; private set; }
@@ -64,7 +68,11 @@ public sealed class SingleShardModule : IModule
     }
 
     /// <inheritdoc/>
-    public void Tick() => PrimaryPort.Tick();
+    public void Tick()
+    {
+        PrimaryPort.Tick();
+        if (_cluster.IsServingPrimary) Redelivery.Tick();
+    }
 
     /// <summary>Calls follow: the lease may have ended, or another node may have taken over.</summary>
     public void BeforeCalls()
@@ -77,6 +85,7 @@ public sealed class SingleShardModule : IModule
     {
         if (!_cluster.IsStarted) return;
         LookAtRole();
+        Redelivery.PutBackDue();
         CleanLog();
         _failover.Look();
         Announce();
@@ -126,6 +135,7 @@ public sealed class SingleShardModule : IModule
         bool wasServing = IsServing;
         IsServing = _cluster.IsServingPrimary;
         _node.Set(NodeConditions.NotPrimary, !IsServing);
+        if (wasServing != IsServing) Redelivery.RoleChanged(IsServing);
         if (wasServing && !IsServing) Disconnect(static _ => true);
         // A replica takes whatever its primary writes.
         if (!IsServing) _node.Databases.SelectableCount = _node.Databases.VisibleCount;

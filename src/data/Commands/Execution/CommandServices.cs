@@ -99,6 +99,14 @@ public abstract class CommandServices(Databases databases, NodeOptions options, 
     /// </summary>
     public abstract bool MayReadAllKeys(in CommandContext call);
 
+    /// <summary>A client calls BLPOP or BRPOP. Returns whether <see cref="Popped"/> is to be called.</summary>
+    public virtual bool BeginsPop() => false;
+
+    /// <summary>That call has replied with an element, and is about to remove it.</summary>
+    public virtual void Popped(in PoppedElement popped)
+    {
+    }
+
     /// <summary>Publishes a message to the subscribers of this node.</summary>
     public abstract void Publish(ReadOnlySpan<byte> channel, ReadOnlySpan<byte> message);
 

@@ -154,6 +154,8 @@ internal static class ListPops
     {
         int keys = call.Count - 2;
         if (!call.TryTimeoutSeconds(call.Count - 1, out long timeoutMs)) return;
+        bool isWatched = call.MayBlock && call.Services.BeginsPop();
+        Span<byte> digits = stackalloc byte[20];
         for (int i = 1; i <= keys; i++)
         {
             EntryRef entry = call.FindForWrite(call[i]);
@@ -161,7 +163,9 @@ internal static class ListPops
             if (!entry.Found) continue;
             call.Reply.Array(2);
             call.Reply.Bulk(call[i]);
-            ListView.Of(call, entry).ReplyFromEnd(call.Reply, atHead, 1);
+            ListView list = ListView.Of(call, entry);
+            list.ReplyFromEnd(call.Reply, atHead, 1);
+            if (isWatched) call.Services.Popped(new PoppedElement(call[i], atHead, list.Read(list.End(atHead)).WriteText(digits)));
             Remove(call, call[i], entry, atHead, 1);
             Propagate(call, call[i], atHead, null);
             return;

@@ -1,0 +1,167 @@
+// redelivery-window: a job that a worker has just taken with BLPOP or BRPOP is put back when the worker loses its primary.
+//
+//   primary                                       stream                                    replicas
+//   a pop takes an element                        REPLCONF taken ID lpop KEY element TEXT   remember it
+//   that client pops again, or the window ends    REPLCONF settled ID                       forget it
+//   the node begins to serve                      MULTI  REPLCONF settled all  LPUSH …  EXEC
+//
+// ID is that of the client's session, so a connection has one element at most. Every failover disconnects all clients, which is why any
+// remembered element may have missed its worker. The notes are no data: they are in neither the snapshot nor the append-only file.
+using System;
+using System.Collections.Generic;
+using System.Linq;
+using Hexad.Commands;
+using Hexad.Core;
+using Hexad.Serving;
+using Hexad.Serving.Seam;
+using Hexad.Wire.Resp;
+
+namespace Hexad.SingleShard;
+
+/// <summary>The elements that workers have taken within the window.</summary>
+public sealed class Redelivery : IRedelivery
+{
+    private readonly NodeState _node;
+    private readonly ServingModule _serving;
+    private readonly Dictionary<long, Element> _taken = [];
+    private readonly List<long> _undelivered = [];
+    private long _lastOrder;
+    private bool _isServing;
+    private bool _isAllDue;
+
+    internal Redelivery(NodeState node, ServingModule serving)
+    {
+        (_node, _serving) = (node, serving);
+        serving.Redelivery = this;
+        serving.Services.Flushed += _taken.Clear;
+        serving.Sessions.Ended += session =>
+        {
+            if (_isServing && _taken.TryGetValue(session.Id, out Element? element) && session.Link?.Output.Sent < element.ReplyEnd)
+                _undelivered.Add(session.Id);
+        };
+    }
+
+    /// <summary>The number of elements that this node has put back.</summary>
+    public long Count { get; private set; }
+
+    private bool MayWrite => _isServing && _serving.Dispatcher.Depth == 0 && _serving.Pause.Scope == PauseScope.None;
+
+    /// <inheritdoc/>
+    public void Asked(Session session)
+    {
+        if (!_isAllDue && _taken.Remove(session.Id)) Settle(session.Db.Index, session.Id);
+    }
+
+    /// <inheritdoc/>
+    public void Taken(Session session, in PoppedElement popped)
+    {
+        if (_node.Options.RedeliveryWindowMs == 0 || _isAllDue || session.Link is not { } link) return;
+        Remember(session.Id, session.Db.Index, popped, link.Output.Written);
+        Propagation note = _serving.Services.Propagation;
+        note.Also(session.Db.Index, 7, PropagationTarget.Replicas);
+        note.Add("REPLCONF"u8);
+        note.Add("taken"u8);
+        note.Add(session.Id);
+        note.Add(popped.AtHead ? "lpop"u8 : "rpop"u8);
+        note.Add(popped.Key);
+        note.Add("element"u8);
+        note.Add(popped.Text);
+    }
+
+    /// <inheritdoc/>
+    public bool TryFollow(in CommandContext call)
+    {
+        if (call.Count < 3) return false;
+        bool hasId = NumberText.TryInt64(call[2], out long id);
+        if (call.Count == 7 && hasId && call.IsKeyword(1, "TAKEN"u8))
+            Remember(id, call.Db.Index, new PoppedElement(call[4], call.IsKeyword(3, "LPOP"u8), call[6]), replyEnd: 0);
+        else if (!call.IsKeyword(1, "SETTLED"u8)) return false;
+        else if (hasId) _taken.Remove(id);
+        else _taken.Clear();
+        return true;
+    }
+
+    /// <summary>Forgets the elements whose window has ended.</summary>
+    internal void Tick()
+    {
+        if (_taken.Count == 0 || _isAllDue || _undelivered.Count > 0 || !MayWrite) return;
+        foreach ((long id, Element element) in _taken)
+        {
+            if (_node.Now.Monotonic - element.TakenAt < _node.Options.RedeliveryWindowMs) continue;
+            _taken.Remove(id);
+            Settle(element.Database, id);
+        }
+
+        _serving.Dispatcher.PropagatePending();
+    }
+
+    /// <summary>The node begins or ceases to take writes.</summary>
+    internal void RoleChanged(bool isServing)
+    {
+        _isServing = isServing;
+        // A primary that has restarted remembers nothing, and its replicas must forget as well.
+        _isAllDue = isServing && (_taken.Count > 0 || _node.Options.RedeliveryWindowMs > 0);
+        _undelivered.Clear();
+    }
+
+    /// <summary>Puts back all elements when the node has begun to serve, and later those whose reply was never sent.</summary>
+    internal void PutBackDue()
+    {
+        if (!MayWrite) return;
+        if (_isAllDue)
+        {
+            Element[] all = [.. _taken.Values.OrderByDescending(static element => element.Order)];
+            _taken.Clear();
+            _isAllDue = false;
+            PutBack(all, id: null);
+        }
+
+        for (int i = 0; i < _undelivered.Count; i++)
+            if (_taken.Remove(_undelivered[i], out Element? element)) PutBack([element], _undelivered[i]);
+        _undelivered.Clear();
+    }
+
+    private void Remember(long id, int database, in PoppedElement popped, long replyEnd) => _taken[id] =
+        new Element(database, popped.Key.ToArray(), popped.AtHead, popped.Text.ToArray(), ++_lastOrder, _node.Now.Monotonic, replyEnd);
+
+    private void Settle(int database, long? id)
+    {
+        Propagation note = _serving.Services.Propagation;
+        note.Also(database, 3, PropagationTarget.Replicas);
+        note.Add("REPLCONF"u8);
+        note.Add("settled"u8);
+        if (id is null) note.Add("all"u8);
+        else note.Add(id.Value);
+    }
+
+    // One transaction with the note, so that a replica has each element either in its list or in mind.
+    private void PutBack(Element[] elements, long? id)
+    {
+        Session session = _serving.Sessions.AddInternal();
+        var calls = new CommandEncoder();
+        calls.AddEncoded("*1\r\n$5\r\nMULTI\r\n"u8);
+        foreach (Element element in elements.Where(element => element.Database < _node.Databases.SelectableCount))
+        {
+            calls.Begin(2);
+            calls.Add("SELECT"u8);
+            calls.Add(element.Database);
+            calls.Begin(3);
+            calls.Add(element.AtHead ? "LPUSH"u8 : "RPUSH"u8);
+            calls.Add(element.Key);
+            calls.Add(element.Text);
+        }
+
+        session.Receive(calls.Bytes);
+        Settle(0, id);
+        long errors = _serving.Dispatcher.Errors;
+        session.Receive("*1\r\n$4\r\nEXEC\r\n"u8);
+        long failed = Math.Min(elements.Length, _serving.Dispatcher.Errors - errors);
+        _serving.Sessions.Remove(session);
+        Count += elements.Length - failed;
+        if (failed > 0) _node.Host.Log(LogLevel.Warning, $"Could not redeliver {failed} list elements: their keys hold another type");
+        else if (id is null && elements.Length > 0) _node.Host.Log(LogLevel.Notice, $"Redelivering {elements.Length} list elements");
+    }
+
+    /// <summary><paramref name="ReplyEnd"/> is the position in the client's output after the reply that has the element.</summary>
+    private sealed record Element(int Database, byte[] Key, bool AtHead, byte[] Text, long Order, MonotonicMs TakenAt, long ReplyEnd);
+}

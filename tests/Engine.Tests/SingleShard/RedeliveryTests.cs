@@ -1,0 +1,121 @@
+using System;
+using System.Linq;
+using Hexad.Engine.Tests.Cluster;
+using Xunit;
+
+namespace Hexad.Engine.Tests.SingleShard;
+
+/// <summary><c>redelivery-window</c>.</summary>
+public sealed class RedeliveryTests
+{
+    private const int WindowMs = 5000;
+
+    [Theory]
+    [InlineData(false, "BLPOP")]
+    [InlineData(true, "BLPOP")]
+    [InlineData(true, "BRPOP")]
+    public void A_failover_puts_back_the_last_element_of_each_worker_in_its_place(bool isDurable, string pop)
+    {
+        ShardScene scene = Scene(isDurable);
+        NetClient[] workers = [In(scene, 3), In(scene, 3)];
+        scene.Ask(workers[0], (pop == "BLPOP" ? "RPUSH" : "LPUSH") + " jobs done 7 b c");
+        foreach (int worker in (int[])[0, 0, 1]) Assert.StartsWith("*2", scene.Ask(workers[worker], $"{pop} other jobs 0"));
+        FailOver(scene);
+        Assert.Equal(pop == "BLPOP" ? "7 b c" : "c b 7", Jobs(scene, 3));
+        Assert.Contains("cluster_redelivered_elements:2", scene.Ask(scene.Primary, "INFO cluster"), StringComparison.Ordinal);
+        Assert.Single(scene.Net.Hosts.Skip(1).Select(host => scene.Ask(host, "INFO keyspace")).Distinct());
+    }
+
+    [Fact]
+    public void An_element_comes_back_once()
+    {
+        ShardScene scene = Scene(isDurable: true);
+        NetClient worker = In(scene, 0);
+        worker.Run("BLPOP jobs 0");
+        scene.Ask(scene[0], "RPUSH jobs a");
+        FailOver(scene);
+        NetHost second = scene.Primary;
+        scene[0].Boot();
+        scene.Net.Run(5000);
+        second.Kill();
+        scene.Until(() => scene.Net.Hosts.Any(static host => host is { IsUp: true, Node.SingleShard.IsServing: true }));
+        Assert.Equal("a", Jobs(scene, 0));
+    }
+
+    [Theory]
+    [InlineData(WindowMs, "BLPOP empty 0", 100)]
+    [InlineData(WindowMs, "FLUSHALL", 100)]
+    [InlineData(WindowMs, "PING", WindowMs + 200)]
+    [InlineData(0, "PING", 100)]
+    public void An_element_is_forgotten(int windowMs, string next, int waitMs)
+    {
+        ShardScene scene = Scene(isDurable: true, windowMs);
+        NetClient worker = In(scene, 0);
+        scene.Ask(worker, "RPUSH jobs a");
+        scene.Ask(worker, "BLPOP jobs 0");
+        worker.Run(next);
+        scene.Net.Run(waitMs);
+        FailOver(scene);
+        Assert.Equal("", Jobs(scene, 0));
+    }
+
+    [Fact]
+    public void Pops_that_cannot_block_are_final()
+    {
+        ShardScene scene = Scene(isDurable: true);
+        NetClient client = In(scene, 0);
+        foreach (string call in (string[])["RPUSH jobs a b c", "LPOP jobs", "MULTI", "BLPOP jobs 0", "EXEC"]) scene.Ask(client, call);
+        FailOver(scene);
+        Assert.Equal("c", Jobs(scene, 0));
+    }
+
+    [Fact]
+    public void An_element_whose_reply_was_never_sent_comes_back_without_a_failover()
+    {
+        ShardScene scene = Scene(isDurable: true);
+        NetClient served = In(scene, 0), worker = In(scene, 0);
+        scene.Ask(served, "RPUSH jobs a b");
+        scene.Ask(served, "BLPOP jobs 0");
+        served.Leave();
+        scene[1].IsFrozen = true;
+        Assert.Equal("", worker.Run("BLPOP jobs 0"));
+        scene.Ask(scene[0], "CLIENT KILL TYPE normal");
+        scene[1].IsFrozen = false;
+        scene.Net.Run(100);
+        Assert.Equal("b", Jobs(scene, 0));
+        FailOver(scene);
+        Assert.Equal("a b", Jobs(scene, 0));
+    }
+
+    [Fact]
+    public void A_key_of_another_type_keeps_its_value()
+    {
+        ShardScene scene = Scene(isDurable: true);
+        NetClient worker = In(scene, 0);
+        foreach (string call in (string[])["RPUSH jobs a", "BLPOP jobs 0", "SET jobs text"]) scene.Ask(worker, call);
+        FailOver(scene);
+        Assert.Equal("$4\r\ntext\r\n", scene.Ask(scene.Primary, "GET jobs"));
+        Assert.Contains("cluster_redelivered_elements:0", scene.Ask(scene.Primary, "INFO cluster"), StringComparison.Ordinal);
+    }
+
+    private static ShardScene Scene(bool isDurable, int windowMs = WindowMs) =>
+        new(isDurable, options => options.RedeliveryWindowMs = windowMs);
+
+    private static NetClient In(ShardScene scene, int database)
+    {
+        NetClient client = scene.Primary.Connect();
+        Assert.Equal("+OK\r\n", scene.Ask(client, $"SELECT {database}"));
+        return client;
+    }
+
+    private static void FailOver(ShardScene scene)
+    {
+        scene.Net.Run(10);
+        scene[0].Kill();
+        scene.AwaitSuccessor();
+        scene.Net.Run(1000);
+    }
+
+    private static string Jobs(ShardScene scene, int database) => string.Join(' ',
+        scene.Ask(In(scene, database), "LRANGE jobs 0 -1").Split("\r\n").Where(static line => line is not ("" or ['*' or '$', ..])));
+}
