@@ -1,40 +1,47 @@
-# A cluster of three shards with one replica each.
-#
-#   kubectl apply -f hexad.yaml
-#   kubectl wait --for=condition=complete job/hexad-create
-#   kubectl exec hexad-0 -- hexad cli -c set hello world
-#
-# Nodes know each other by the names of their pods, so the cluster forms again when all pods have got new addresses. Before a pod stops, its
-# node hands over to a replica.
+# A cluster of three shards with one replica each. docs/kubernetes.md explains it.
+# Rendered by: helm template hexad packaging/kubernetes/chart --set plainManifests=true
+---
+apiVersion: policy/v1
+kind: PodDisruptionBudget
+metadata:
+  name: "hexad"
+spec:
+  maxUnavailable: 1
+  selector:
+    matchLabels:
+      app: "hexad"
+---
 apiVersion: v1
 kind: ConfigMap
 metadata:
-  name: hexad
+  name: "hexad"
 data:
   hexad.conf: |
-    bind *
-    # Without a password, everybody in the Kubernetes cluster can use the data: set requirepass and masterauth here, and the password as the
-    # environment variable REDISCLI_AUTH in the job below.
+    bind * -::*
+    # Without a password, every pod in Kubernetes can use the data.
     protected-mode no
     dir /data
     appendonly yes
+    shutdown-timeout 60
     cluster-enabled yes
     cluster-node-timeout 5000
     cluster-preferred-endpoint-type hostname
+    # The job decides which node replicates which.
+    cluster-allow-replica-migration no
     metrics-port 9121
 ---
+# Gives each pod its name. Nodes look for each other before they are ready.
 apiVersion: v1
 kind: Service
 metadata:
-  name: hexad
+  name: "hexad"
   labels:
-    app: hexad
+    app: "hexad"
 spec:
   clusterIP: None
-  # Nodes look for each other before they are ready.
   publishNotReadyAddresses: true
   selector:
-    app: hexad
+    app: "hexad"
   ports:
     - name: redis
       port: 6379
@@ -43,45 +50,50 @@ spec:
     - name: metrics
       port: 9121
 ---
-apiVersion: policy/v1
-kind: PodDisruptionBudget
+# For clients: it leads to the nodes that are ready.
+apiVersion: v1
+kind: Service
 metadata:
-  name: hexad
+  name: hexad-client
 spec:
-  maxUnavailable: 1
   selector:
-    matchLabels:
-      app: hexad
+    app: "hexad"
+  ports:
+    - name: redis
+      port: 6379
+      targetPort: redis
 ---
 apiVersion: apps/v1
 kind: StatefulSet
 metadata:
-  name: hexad
+  name: "hexad"
 spec:
-  serviceName: hexad
+  serviceName: "hexad"
   replicas: 6
   podManagementPolicy: Parallel
+  # Time for the DNS and for clients to learn the new address of a pod, before the next one stops.
+  minReadySeconds: 10
   selector:
     matchLabels:
-      app: hexad
+      app: "hexad"
   template:
     metadata:
       labels:
         app: hexad
       annotations:
-        prometheus.io/scrape: "true"
         prometheus.io/port: "9121"
+        prometheus.io/scrape: "true"
     spec:
       automountServiceAccountToken: false
-      # A node that stops hands over to a replica first, and saves its data.
-      terminationGracePeriodSeconds: 120
       securityContext:
+        fsGroup: 999
+        runAsGroup: 999
         runAsNonRoot: true
         runAsUser: 999
-        runAsGroup: 999
-        fsGroup: 999
         seccompProfile:
           type: RuntimeDefault
+      # On SIGTERM, a primary hands over to a replica, and saves its data.
+      terminationGracePeriodSeconds: 120
       affinity:
         podAntiAffinity:
           preferredDuringSchedulingIgnoredDuringExecution:
@@ -90,21 +102,46 @@ spec:
                 topologyKey: kubernetes.io/hostname
                 labelSelector:
                   matchLabels:
-                    app: hexad
+                    app: "hexad"
       containers:
         - name: hexad
-          image: hexad:latest
+          image: "hexad:latest"
           imagePullPolicy: IfNotPresent
+          securityContext:
+            allowPrivilegeEscalation: false
+            readOnlyRootFilesystem: true
+            capabilities:
+              drop: [ALL]
           args:
             - server
-            - /etc/hexad/hexad.conf
             - --cluster-announce-hostname
-            - $(POD_NAME).hexad
+            - $(POD_NAME).hexad.$(POD_NAMESPACE).svc
+            - --cluster-machine
+            - $(NODE_NAME)
+            - --maxmemory
+            - 75% of $(MEMORY_LIMIT)
+            - --proc-title-template
+            - "{title} {listen-addr} {server-mode} 1c1ae34ba4"
+            # The file comes last, so that its lines win.
+            - --include
+            - /etc/hexad/hexad.conf
           env:
+            - name: NODE_NAME
+              valueFrom:
+                fieldRef:
+                  fieldPath: spec.nodeName
             - name: POD_NAME
               valueFrom:
                 fieldRef:
                   fieldPath: metadata.name
+            - name: POD_NAMESPACE
+              valueFrom:
+                fieldRef:
+                  fieldPath: metadata.namespace
+            - name: MEMORY_LIMIT
+              valueFrom:
+                resourceFieldRef:
+                  resource: limits.memory
           ports:
             - name: redis
               containerPort: 6379
@@ -124,20 +161,17 @@ spec:
               port: metrics
             periodSeconds: 10
             failureThreshold: 6
+          # Ready: the node is in the cluster, and has the data of its shard.
           readinessProbe:
             httpGet:
-              path: /health/ready
+              path: /health/member
               port: metrics
-            periodSeconds: 5
+            periodSeconds: 2
+            failureThreshold: 2
           resources:
             requests:
               cpu: 250m
               memory: 256Mi
-          securityContext:
-            allowPrivilegeEscalation: false
-            readOnlyRootFilesystem: true
-            capabilities:
-              drop: [ALL]
           volumeMounts:
             - name: data
               mountPath: /data
@@ -146,7 +180,7 @@ spec:
       volumes:
         - name: config
           configMap:
-            name: hexad
+            name: "hexad"
   volumeClaimTemplates:
     - metadata:
         name: data
@@ -156,41 +190,59 @@ spec:
           requests:
             storage: 10Gi
 ---
-# Makes one cluster of the nodes, once all of them answer.
+# Creates the cluster, adds new pods to it, and spreads each shard over machines. It removes no node that may still be running.
 apiVersion: batch/v1
 kind: Job
 metadata:
-  name: hexad-create
+  name: hexad-scale
+  labels:
+    app: hexad-scale
 spec:
-  backoffLimit: 60
+  # A job cannot be changed, so it makes room for the next one.
+  ttlSecondsAfterFinished: 60
+  # The command itself waits and tries again. A second pod is for one that was evicted.
+  backoffLimit: 1
   template:
+    metadata:
+      labels:
+        app: hexad-job
     spec:
-      restartPolicy: OnFailure
       automountServiceAccountToken: false
       securityContext:
+        fsGroup: 999
+        runAsGroup: 999
         runAsNonRoot: true
         runAsUser: 999
-        runAsGroup: 999
         seccompProfile:
           type: RuntimeDefault
+      restartPolicy: Never
       containers:
-        - name: create
-          image: hexad:latest
+        - name: scale
+          image: "hexad:latest"
           imagePullPolicy: IfNotPresent
+          securityContext:
+            allowPrivilegeEscalation: false
+            readOnlyRootFilesystem: true
+            capabilities:
+              drop: [ALL]
           args:
             - trib
-            - create
+            - "scale"
+            - "--when"
+            - "proc-title-template={title} {listen-addr} {server-mode} 1c1ae34ba4"
             - --replicas
             - "1"
-            - --yes
+            - --patience
+            - "240"
             - hexad-0.hexad:6379
             - hexad-1.hexad:6379
             - hexad-2.hexad:6379
             - hexad-3.hexad:6379
             - hexad-4.hexad:6379
             - hexad-5.hexad:6379
-          securityContext:
-            allowPrivilegeEscalation: false
-            readOnlyRootFilesystem: true
-            capabilities:
-              drop: [ALL]
+          resources:
+            requests:
+              cpu: 50m
+              memory: 64Mi
+            limits:
+              memory: 512Mi

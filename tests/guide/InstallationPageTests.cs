@@ -1,11 +1,8 @@
 using System;
-using System.Collections.Generic;
 using System.IO;
 using System.Linq;
 using System.Text.RegularExpressions;
 using Hexad.Processes;
-using k8s;
-using k8s.Models;
 using Xunit;
 
 namespace Hexad.Guide;
@@ -19,7 +16,7 @@ public sealed partial class InstallationPageTests : PageScene
 
     [Fact]
     public void Every_section_with_commands_is_played() => Assert.Equal(
-        ["From source", "Debian", "Container", "Kubernetes", ".NET tool"],
+        ["From source", "Debian", "Container", ".NET tool"],
         Sections(Page).Where(section => Commands(section).Length > 0).Select(section => section[..section.IndexOf('\n')]));
 
     [Fact]
@@ -51,29 +48,6 @@ public sealed partial class InstallationPageTests : PageScene
         Assert.Contains($"`{string.Join(' ', arguments)}`", Read(Page), StringComparison.Ordinal);
         File.WriteAllLines(Path.Combine(Folder, "image-arguments"), arguments.Select(argument => argument == "/data" ? Folder : argument));
         Run([StandIns, .. Commands(Section(Page, "Container"))]);
-    }
-
-    [Fact]
-    public void The_pods_and_the_job_of_the_manifests_make_a_cluster_with_replicas()
-    {
-        List<object> objects = KubernetesYaml.LoadAllFromString(Read("packaging/kubernetes/hexad.yaml"));
-        V1StatefulSetSpec pods = objects.OfType<V1StatefulSet>().Single().Spec;
-        string config = objects.OfType<V1ConfigMap>().Single().Data["hexad.conf"];
-        for (int pod = 0; pod < pods.Replicas; pod++)
-        {
-            string root = Directory.CreateDirectory(Path.Combine(Folder, $"pod-{pod}")).FullName;
-            File.WriteAllText(Path.Combine(root, "hexad.conf"), config.Replace("dir /data", $"dir {root}", StringComparison.Ordinal));
-            File.WriteAllLines(Path.Combine(root, "arguments"), pods.Template.Spec.Containers[0].Args.Select(argument => argument
-                .Replace("/etc/hexad", root, StringComparison.Ordinal).Replace("$(POD_NAME)", $"hexad-{pod}", StringComparison.Ordinal)));
-        }
-
-        File.WriteAllLines(Path.Combine(Folder, "job-arguments"), objects.OfType<V1Job>().Single().Spec.Template.Spec.Containers[0].Args);
-        string output = Run(
-        [
-            StandIns, $"machines {pods.Replicas}", .. Commands(Section(Page, "Kubernetes")),
-            "kubectl exec hexad-0 -- hexad cli cluster nodes",
-        ]);
-        Assert.Equal(3, ReplicaLine().Count(output));
     }
 
     [GeneratedRegex(@"--config\.cmd +'?([^'\s]+)")]

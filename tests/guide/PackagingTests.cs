@@ -1,11 +1,7 @@
 using System;
-using System.Collections.Generic;
 using System.IO;
-using System.Linq;
 using System.Text.Json.Nodes;
 using Hexad.Processes;
-using k8s;
-using k8s.Models;
 using Xunit;
 
 namespace Hexad.Guide;
@@ -13,46 +9,6 @@ namespace Hexad.Guide;
 /// <summary>What is in the packages, as far as that can be checked without installing them.</summary>
 public sealed class PackagingTests
 {
-    /// <summary>A misspelt field is an error here; Kubernetes may ignore it.</summary>
-    [Fact]
-    public void The_manifests_for_Kubernetes_have_known_fields_only()
-    {
-        List<object> objects = KubernetesYaml.LoadAllFromString(Read("packaging/kubernetes/hexad.yaml"), strict: true);
-        V1StatefulSet nodes = Assert.Single(objects.OfType<V1StatefulSet>());
-        V1Job create = Assert.Single(objects.OfType<V1Job>());
-        V1Container creator = create.Spec.Template.Spec.Containers[0];
-        Assert.Equal(nodes.Spec.Replicas, creator.Args.Count(static name => name.StartsWith("hexad-", StringComparison.Ordinal)));
-        Assert.Equal(nodes.Spec.Template.Spec.Containers[0].Image, creator.Image);
-        Assert.Single(objects.OfType<V1Service>());
-        Assert.Single(objects.OfType<V1PodDisruptionBudget>());
-    }
-
-    /// <summary>The node of a pod starts with the configuration in the manifests.</summary>
-    [Fact]
-    public void The_configuration_in_the_manifests_works()
-    {
-        V1ConfigMap config = KubernetesYaml.LoadAllFromString(Read("packaging/kubernetes/hexad.yaml")).OfType<V1ConfigMap>().Single();
-        string folder = Directory.CreateTempSubdirectory("hexad-packaging-").FullName;
-        int port = FreePorts.Take(3);
-        string text = config.Data["hexad.conf"].Replace("dir /data", $"dir {folder}", StringComparison.Ordinal)
-            .Replace("metrics-port 9121", $"metrics-port {port + 1}", StringComparison.Ordinal)
-            .Replace("bind *", "bind 127.0.0.1", StringComparison.Ordinal);
-        File.WriteAllText(Path.Combine(folder, "hexad.conf"), text);
-        Outcome outcome = Shell.Run("/bin/sh", ["-c", $"""
-            hexad='{SourceTree.Hexad}'
-            $hexad server '{folder}/hexad.conf' --port {port} --cluster-port {port + 2} \
-                --cluster-announce-hostname hexad-0.hexad >'{folder}/log' &
-            until $hexad cli -p {port} ping; do sleep 0.1; done
-            curl -s http://127.0.0.1:{port + 1}/health/ready
-            $hexad cli -p {port} shutdown
-            wait
-            cat '{folder}/log'
-            """]);
-        Directory.Delete(folder, recursive: true);
-        Assert.Contains("PONG\nready\n", outcome.Output);
-        Assert.DoesNotContain("# Warning", outcome.Output);
-    }
-
     [Fact]
     public void The_service_is_a_valid_unit_of_systemd()
     {

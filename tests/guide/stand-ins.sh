@@ -1,12 +1,11 @@
 # Stand-ins for the machines and programs that docs/packages.md needs. They run Hexad as a plain process, with the configuration and the
 # arguments of the packages. SOURCE is the source tree, and ROOT the directory that stands for the root of a machine.
 
-# machines COUNT: network namespaces m1, m2, … with the addresses 10.0.0.1, 10.0.0.2, … and the names of the pods hexad-0, hexad-1, …
+# machines COUNT: network namespaces m1, m2, … with the addresses 10.0.0.1, 10.0.0.2, …
 machines() {
     mount -t tmpfs none /run
     ip link add name switch type bridge
     ip link set switch up
-    echo '127.0.0.1 localhost' >hosts
     for number in $(seq "$1"); do
         ip netns add "m$number"
         ip link add name "port$number" type veth peer name eth0 netns "m$number"
@@ -14,9 +13,7 @@ machines() {
         ip -n "m$number" address add "10.0.0.$number/24" dev eth0
         ip -n "m$number" link set eth0 up
         ip -n "m$number" link set lo up
-        echo "10.0.0.$number hexad-$((number - 1)).hexad" >>hosts
     done
-    mount --bind hosts /etc/hosts
 }
 
 apt() {
@@ -49,24 +46,6 @@ podman() {
     test "$1" = run || return 0
     until [ "$1" = hexad ]; do shift; done
     if [ $# -gt 1 ]; then "$@"; else xargs hexad <image-arguments & fi
-}
-
-# The files pod-N/arguments and job-arguments have the arguments of the containers.
-kubectl() {
-    case $1 in
-    apply)
-        for pod in pod-*; do ip netns exec "m$((${pod#pod-} + 1))" xargs hexad <"$pod/arguments" >"$pod/log" & done
-        ;;
-    wait)
-        until ip netns exec m1 xargs hexad <job-arguments; do sleep 0.1; done
-        ;;
-    exec)
-        number=${2#hexad-}
-        shift 3
-        ip netns exec "m$((number + 1))" "$@"
-        ;;
-    *) return 1 ;;
-    esac
 }
 
 # The tool is the program under test, which is in the PATH already.

@@ -1,0 +1,7 @@
+apiVersion: v2
+name: hexad
+description: A Redis Cluster, or a single shard that looks like one server, with durable shards as an option
+type: application
+version: 0.2.0
+appVersion: "0.2.0"
+keywords: [redis, cluster]

@@ -1,0 +1,29 @@
+{{/* What the schema of the values cannot express. */}}
+{{- define "hexad.check" -}}
+{{- if not (regexMatch "^[a-z]([-a-z0-9]{0,38}[a-z0-9])?$" .Release.Name) -}}
+  {{- fail "The release names a Service and its pods: use up to 40 lower-case letters, digits and hyphens, and begin with a letter" -}}
+{{- end -}}
+{{- if and .Values.singleShard (ne (int .Values.shards) 1) -}}
+  {{- fail "singleShard needs shards: 1, and replicas: 2 or more" -}}
+{{- end -}}
+{{- if lt (int (include "hexad.pods" .)) 3 -}}
+  {{- fail "A cluster needs three pods or more, so that a majority outlives each one: raise shards or replicas" -}}
+{{- end -}}
+{{- if and .Values.auth.users (not .Values.auth.secret) -}}
+  {{- fail "auth.users needs auth.secret, which has their passwords" -}}
+{{- end -}}
+{{- if hasKey .Values.auth.users "default" -}}
+  {{- fail "auth.users cannot change the user default: the nodes and the jobs log in with it" -}}
+{{- end -}}
+{{- if hasKey .Values.podLabels "app" -}}
+  {{- fail "podLabels cannot set the label app: it selects the pods" -}}
+{{- end -}}
+{{- $owned := list "port" "tls-port" "cluster-port" "metrics-port" "primary-port" "sentinel-port" "dir" "daemonize" "cluster-enabled"
+  "cluster-single-shard" "cluster-announce-hostname" "cluster-allow-replica-migration" "proc-title-template" "tls-cluster" "tls-replication"
+  "requirepass" "masterauth" "primaryauth" "masteruser" "primaryuser" "cluster-bus-secret" "aclfile" "replicaof" "slaveof" -}}
+{{- range $name, $_ := .Values.config -}}
+  {{- if has $name $owned -}}
+    {{- fail (printf "config cannot set %s: the chart depends on it. Passwords belong into auth.secret" $name) -}}
+  {{- end -}}
+{{- end -}}
+{{- end -}}

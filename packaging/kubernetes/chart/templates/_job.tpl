@@ -1,0 +1,59 @@
+{{/* The specification of a job that runs "hexad trib" with the names of all pods: (list $ COMMAND OPTION…). */}}
+{{- define "hexad.job" -}}
+{{- $options := rest . -}}
+{{- with first . -}}
+# The command itself waits and tries again. A second pod is for one that was evicted.
+backoffLimit: 1
+template:
+  metadata:
+    labels:
+      {{- merge (dict "app" (printf "%s-job" .Release.Name)) .Values.podLabels | toYaml | nindent 6 }}
+  spec:
+    {{- include "hexad.pod" . | nindent 4 }}
+    restartPolicy: Never
+    containers:
+      - name: {{ first $options }}
+        {{- include "hexad.container" . | nindent 8 }}
+        args:
+          - trib
+          {{- range $options }}
+          - {{ quote . }}
+          {{- end }}
+          - --replicas
+          - {{ int .Values.replicas | quote }}
+          - --patience
+          - {{ int .Values.patienceSeconds | quote }}
+          {{- if .Values.tls.secret }}
+          - --tls
+          - --cacert
+          - /etc/hexad-tls/ca.crt
+          - --cert
+          - /etc/hexad-tls/tls.crt
+          - --key
+          - /etc/hexad-tls/tls.key
+          {{- end }}
+          {{- $name := .Release.Name }}
+          {{- range until (int (include "hexad.pods" .)) }}
+          - {{ $name }}-{{ . }}.{{ $name }}:6379
+          {{- end }}
+        resources:
+          requests:
+            cpu: 50m
+            memory: 64Mi
+          limits:
+            memory: 512Mi
+        {{- if .Values.auth.secret }}
+        env:
+          {{- include "hexad.secret" (list . "REDISCLI_AUTH" "password") | nindent 10 }}
+        {{- end }}
+    {{- with .Values.tls.secret }}
+        volumeMounts:
+          - name: tls
+            mountPath: /etc/hexad-tls
+    volumes:
+      - name: tls
+        secret:
+          secretName: {{ quote . }}
+    {{- end }}
+{{- end -}}
+{{- end -}}

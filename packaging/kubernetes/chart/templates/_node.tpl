@@ -1,0 +1,238 @@
+{{/* The number of pods. */}}
+{{- define "hexad.pods" -}}
+{{ mul .Values.shards (add1 .Values.replicas) }}
+{{- end -}}
+
+{{/* A value of an option. YAML reads yes and no as booleans, and Helm would write a large number with an exponent. */}}
+{{- define "hexad.value" -}}
+{{- if kindIs "bool" . }}{{ ternary "yes" "no" . }}
+{{- else if kindIs "string" . }}{{ default "\"\"" . }}
+{{- else }}{{ toJson . }}
+{{- end -}}
+{{- end -}}
+
+{{- define "hexad.config" -}}
+bind * -::*
+{{- if not .Values.auth.secret }}
+# Without a password, every pod in Kubernetes can use the data.
+protected-mode no
+{{- end }}
+dir /data
+appendonly yes
+{{- if .Values.durable }}
+appendfsync always
+{{- end }}
+shutdown-timeout {{ div .Values.terminationGracePeriodSeconds 2 }}
+cluster-enabled yes
+cluster-node-timeout 5000
+cluster-preferred-endpoint-type hostname
+# The job decides which node replicates which.
+cluster-allow-replica-migration no
+metrics-port 9121
+{{- if .Values.singleShard }}
+cluster-single-shard yes
+primary-port 6380
+sentinel-port 26379
+{{- end }}
+{{- if .Values.tls.secret }}
+port 0
+tls-port 6379
+tls-cluster yes
+tls-replication yes
+tls-auth-clients {{ ternary "yes" "no" .Values.tls.clientCertificates }}
+tls-cert-file /etc/hexad-tls/tls.crt
+tls-key-file /etc/hexad-tls/tls.key
+tls-ca-cert-file /etc/hexad-tls/ca.crt
+tls-auto-reload-interval 60
+{{- end }}
+{{- range $name, $values := .Values.config }}
+{{- range ternary $values (list $values) (kindIs "slice" $values) }}
+{{ $name }} {{ include "hexad.value" . }}
+{{- end }}
+{{- end }}
+{{- end -}}
+
+{{/* The users besides default, with their rules. */}}
+{{- define "hexad.users" -}}
+{{- $users := deepCopy .Values.auth.users -}}
+{{- if and .Values.serviceMonitor.enabled .Values.auth.secret }}{{ $users = merge $users (dict "monitor" "+info") }}{{ end -}}
+{{ toJson $users }}
+{{- end -}}
+
+{{/* The variable NAME with KEY of the Secret: (list $ NAME KEY). */}}
+{{- define "hexad.secret" -}}
+- name: {{ index . 1 }}
+  valueFrom:
+    secretKeyRef:
+      name: {{ (first .).Values.auth.secret | quote }}
+      key: {{ index . 2 | quote }}
+{{- end -}}
+
+{{/* What the containers of nodes and jobs have in common. */}}
+{{- define "hexad.container" -}}
+image: {{ printf "%s:%s" .Values.image.repository .Values.image.tag | quote }}
+imagePullPolicy: {{ .Values.image.pullPolicy }}
+securityContext:
+  allowPrivilegeEscalation: false
+  readOnlyRootFilesystem: true
+  capabilities:
+    drop: [ALL]
+{{- end -}}
+
+{{/* What their pods have in common. */}}
+{{- define "hexad.pod" -}}
+automountServiceAccountToken: false
+securityContext:
+  {{- toYaml .Values.podSecurityContext | nindent 2 }}
+{{- with .Values.image.pullSecrets }}
+imagePullSecrets:
+  {{- range . }}
+  - name: {{ quote . }}
+  {{- end }}
+{{- end }}
+{{- range $field := list "nodeSelector" "tolerations" "priorityClassName" }}
+{{- with get $.Values $field }}
+{{ toYaml (dict $field .) }}
+{{- end }}
+{{- end }}
+{{- end -}}
+
+{{/*
+The title of a node's process ends with a hash of its pod and its configuration. So a change of the configuration restarts the pods, and the
+job can see when the rolling update has reached all of them.
+*/}}
+{{- define "hexad.title" -}}
+{{- $all := print (include "hexad.config" .) (include "hexad.template" (set (omit . "title") "title" "")) -}}
+{title} {listen-addr} {server-mode} {{ sha256sum $all | trunc 10 }}
+{{- end -}}
+
+{{/* The template of the pods. It must not depend on their number, or growing and shrinking would restart them. */}}
+{{- define "hexad.template" -}}
+{{- $users := include "hexad.users" . | fromJson -}}
+metadata:
+  labels:
+    {{- merge (dict "app" .Release.Name) .Values.podLabels | toYaml | nindent 4 }}
+  annotations:
+    {{- merge (dict) .Values.podAnnotations (dict "prometheus.io/scrape" "true" "prometheus.io/port" "9121") | toYaml | nindent 4 }}
+spec:
+  {{- include "hexad.pod" . | nindent 2 }}
+  # On SIGTERM, a primary hands over to a replica, and saves its data.
+  terminationGracePeriodSeconds: {{ int .Values.terminationGracePeriodSeconds }}
+  affinity:
+    {{- if .Values.affinity }}
+    {{- toYaml .Values.affinity | nindent 4 }}
+    {{- else }}
+    podAntiAffinity:
+      preferredDuringSchedulingIgnoredDuringExecution:
+        - weight: 100
+          podAffinityTerm:
+            topologyKey: kubernetes.io/hostname
+            labelSelector:
+              matchLabels:
+                app: {{ quote .Release.Name }}
+    {{- end }}
+  containers:
+    - name: hexad
+      {{- include "hexad.container" . | nindent 6 }}
+      args:
+        - server
+        - --cluster-announce-hostname
+        - $(POD_NAME).{{ .Release.Name }}.$(POD_NAMESPACE).svc{{ with .Values.clusterDomain }}.{{ . }}{{ end }}
+        - --cluster-machine
+        - $(NODE_NAME)
+        - --maxmemory
+        - {{ int .Values.maxmemoryPercent }}% of $(MEMORY_LIMIT)
+        - --proc-title-template
+        - {{ quote .title }}
+        {{- if .Values.auth.secret }}
+        - --requirepass
+        - $(REDISCLI_AUTH)
+        - --masterauth
+        - $(REDISCLI_AUTH)
+        - --cluster-bus-secret
+        - $(BUS_SECRET)
+        {{- if .Values.singleShard }}
+        - --sentinel-password
+        - $(REDISCLI_AUTH)
+        {{- end }}
+        {{- end }}
+        {{- range $number, $name := keys $users | sortAlpha }}
+        {{- range concat (list "--user" $name "on" (printf ">$(PASSWORD_%d)" $number))
+          (get $users $name | replace "$" "$$" | splitList " " | compact) }}
+        - {{ quote . }}
+        {{- end }}
+        {{- end }}
+        # The file comes last, so that its lines win.
+        - --include
+        - /etc/hexad/hexad.conf
+      env:
+        {{- range $name, $path := dict "POD_NAME" "metadata.name" "POD_NAMESPACE" "metadata.namespace" "NODE_NAME" "spec.nodeName" }}
+        - name: {{ $name }}
+          valueFrom:
+            fieldRef:
+              fieldPath: {{ $path }}
+        {{- end }}
+        - name: MEMORY_LIMIT
+          valueFrom:
+            resourceFieldRef:
+              resource: limits.memory
+        {{- if .Values.auth.secret }}
+        {{- include "hexad.secret" (list $ "REDISCLI_AUTH" "password") | nindent 8 }}
+        {{- include "hexad.secret" (list $ "BUS_SECRET" "bus-secret") | nindent 8 }}
+        {{- end }}
+        {{- range $number, $name := keys $users | sortAlpha }}
+        {{- include "hexad.secret" (list $ (printf "PASSWORD_%d" $number) (printf "%s-password" $name)) | nindent 8 }}
+        {{- end }}
+      ports:
+        - name: redis
+          containerPort: 6379
+        - name: bus
+          containerPort: 16379
+        - name: metrics
+          containerPort: 9121
+        {{- if .Values.singleShard }}
+        - name: primary
+          containerPort: 6380
+        - name: sentinel
+          containerPort: 26379
+        {{- end }}
+      startupProbe:
+        httpGet:
+          path: /health/live
+          port: metrics
+        periodSeconds: 1
+        failureThreshold: 60
+      livenessProbe:
+        httpGet:
+          path: /health/live
+          port: metrics
+        periodSeconds: 10
+        failureThreshold: 6
+      # Ready: the node is in the cluster, and has the data of its shard.
+      readinessProbe:
+        httpGet:
+          path: /health/member
+          port: metrics
+        periodSeconds: 2
+        failureThreshold: 2
+      resources:
+        {{- toYaml .Values.resources | nindent 8 }}
+      volumeMounts:
+        - name: data
+          mountPath: /data
+        - name: config
+          mountPath: /etc/hexad
+        {{- if .Values.tls.secret }}
+        - name: tls
+          mountPath: /etc/hexad-tls
+        {{- end }}
+  volumes:
+    - name: config
+      configMap:
+        name: {{ quote .Release.Name }}
+    {{- with .Values.tls.secret }}
+    - name: tls
+      secret:
+        secretName: {{ quote . }}
+    {{- end }}
+{{- end -}}

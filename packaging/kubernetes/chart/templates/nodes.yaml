@@ -1,0 +1,45 @@
+{{- include "hexad.check" . -}}
+apiVersion: v1
+kind: ConfigMap
+metadata:
+  name: {{ quote .Release.Name }}
+data:
+  hexad.conf: |
+    {{- include "hexad.config" . | nindent 4 }}
+---
+apiVersion: apps/v1
+kind: StatefulSet
+metadata:
+  name: {{ quote .Release.Name }}
+spec:
+  serviceName: {{ quote .Release.Name }}
+  replicas: {{ include "hexad.pods" . }}
+  podManagementPolicy: Parallel
+  # Time for the DNS and for clients to learn the new address of a pod, before the next one stops.
+  minReadySeconds: 10
+  selector:
+    matchLabels:
+      app: {{ quote .Release.Name }}
+  template:
+    {{- include "hexad.template" (set (omit . "title") "title" (include "hexad.title" .)) | nindent 4 }}
+  volumeClaimTemplates:
+    - metadata:
+        name: data
+      spec:
+        accessModes: [ReadWriteOnce]
+        {{- with .Values.storage.className }}
+        storageClassName: {{ quote . }}
+        {{- end }}
+        resources:
+          requests:
+            storage: {{ .Values.storage.size }}
+---
+apiVersion: policy/v1
+kind: PodDisruptionBudget
+metadata:
+  name: {{ quote .Release.Name }}
+spec:
+  maxUnavailable: 1
+  selector:
+    matchLabels:
+      app: {{ quote .Release.Name }}

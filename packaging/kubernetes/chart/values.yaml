@@ -1,0 +1,77 @@
+# docs/kubernetes.md explains these values.
+
+# There are shards × (replicas + 1) pods, three at least. A change of either grows or shrinks the cluster.
+shards: 3
+# Replicas of each shard.
+replicas: 1
+# One shard that looks like a standalone server. It needs shards: 1, and two replicas or more. Choose it at the installation.
+singleShard: false
+# Durable shards lose no acknowledged write. Every write is synced to disk.
+durable: false
+
+image:
+  repository: hexad
+  tag: latest
+  pullPolicy: IfNotPresent
+  # Names of Secrets.
+  pullSecrets: []
+
+auth:
+  # A Secret with the keys "password" (of the user default) and "bus-secret". Without it, every pod in Kubernetes can use the data.
+  # Choose it at the installation.
+  secret: ""
+  # More users with their ACL rules, such as shop: "~shop:* +@all -@admin". The password is the key "shop-password" of the Secret.
+  users: {}
+
+tls:
+  # A Secret with the keys tls.crt, tls.key and ca.crt. Clients, replication and the cluster bus then use TLS. Choose it at the installation.
+  secret: ""
+  # Whether clients need a certificate of the same authority.
+  clientCertificates: true
+
+serviceMonitor:
+  # For the Prometheus Operator. With auth.secret, it logs in as the user "monitor", with the key "monitor-password".
+  enabled: false
+  interval: 30s
+  labels: {}
+
+resources:
+  requests:
+    cpu: 250m
+    memory: 256Mi
+# maxmemory, as a share of resources.limits.memory; without that limit, of what the machine offers to pods. 0 means no maxmemory.
+maxmemoryPercent: 75
+
+# Kubernetes does not let an upgrade change these.
+storage:
+  size: 10Gi
+  # Empty means the default class.
+  className: ""
+
+# More lines for hexad.conf, such as maxmemory-policy: allkeys-lru. A list makes several lines.
+config: {}
+
+# Nodes announce POD.RELEASE.NAMESPACE.svc, which pods in all namespaces resolve. Name the domain (cluster.local) for other clients.
+clusterDomain: ""
+# Seconds for a node to stop. It waits for a successor for half of them at most, and then saves its data.
+terminationGracePeriodSeconds: 120
+# Seconds after which growing or shrinking fails if it has made no progress.
+patienceSeconds: 240
+
+podAnnotations: {}
+podLabels: {}
+nodeSelector: {}
+tolerations: []
+# Replaces the default, which prefers machines without another node of this cluster.
+affinity: {}
+priorityClassName: ""
+podSecurityContext:
+  runAsNonRoot: true
+  runAsUser: 999
+  runAsGroup: 999
+  fsGroup: 999
+  seccompProfile:
+    type: RuntimeDefault
+
+# Renders for "kubectl apply" instead of Helm: no hook, and a job that has a fixed name and removes itself.
+plainManifests: false

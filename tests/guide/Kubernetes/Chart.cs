@@ -1,0 +1,83 @@
+using System;
+using System.Collections.Generic;
+using System.IO;
+using System.Linq;
+using Hexad.Processes;
+using k8s;
+using k8s.Models;
+using Xunit;
+
+namespace Hexad.Guide.Kubernetes;
+
+/// <summary>The Helm chart, as the real helm renders it. Without a configuration, it knows no cluster and no repository.</summary>
+internal static class Chart
+{
+    public static string Folder { get; } = SourceTree.PathTo("packaging/kubernetes/chart");
+
+    public static string Manifests { get; } = SourceTree.PathTo("packaging/kubernetes/hexad.yaml");
+
+    /// <summary>The manifests of the last release without the chart.</summary>
+    public static string OldManifests { get; } = SourceTree.PathTo("tests/guide/Kubernetes/hexad-0.2.0.yaml");
+
+    public static void Require() => Assert.SkipUnless(File.Exists(Program), "There is no helm in .servers (scripts/prepare test)");
+
+    public static Outcome Helm(params string[] arguments)
+    {
+        Require();
+        return Shell.Run("env", ["-i", "HOME=/nonexistent", "KUBECONFIG=/dev/null", Program, .. arguments]);
+    }
+
+    /// <summary>Runs <c>helm template</c>, with values as <c>--set</c> takes them.</summary>
+    public static Outcome Template(params string[] values) =>
+        Helm(["template", "hexad", Folder, .. values.SelectMany(static value => (string[])["--set", value])]);
+
+    public static List<object> Render(params string[] values)
+    {
+        Outcome outcome = Template(values);
+        Assert.True(outcome.Code == 0, outcome.ToString());
+        return Parse(outcome.Output);
+    }
+
+    /// <summary>A misspelt field is an error here; Kubernetes may ignore it.</summary>
+    public static List<object> Parse(string yaml) => KubernetesYaml.LoadAllFromString(yaml,
+        new Dictionary<string, Type> { ["monitoring.coreos.com/v1/ServiceMonitor"] = typeof(ServiceMonitor) }, strict: true);
+
+    private static string Program => SourceTree.PathTo(".servers/helm/bin/helm");
+}
+
+/// <summary>The fields of the Prometheus Operator's resource that the chart uses.</summary>
+public sealed class ServiceMonitor
+{
+    public string ApiVersion { get; set; } = "";
+
+    public string Kind { get; set; } = "";
+
+    public V1ObjectMeta Metadata { get; set; } = new();
+
+    public MonitorSpec Spec { get; set; } = new();
+
+    public sealed class MonitorSpec
+    {
+        public V1LabelSelector Selector { get; set; } = new();
+
+        public IList<MonitorEndpoint> Endpoints { get; set; } = [];
+    }
+
+    public sealed class MonitorEndpoint
+    {
+        public string Port { get; set; } = "";
+
+        public string Path { get; set; } = "";
+
+        public string Interval { get; set; } = "";
+
+        public Login? BasicAuth { get; set; }
+    }
+
+    public sealed class Login
+    {
+        public V1SecretKeySelector Username { get; set; } = new();
+
+        public V1SecretKeySelector Password { get; set; } = new();
+    }
+}

@@ -1,0 +1,134 @@
+using System;
+using System.Collections.Generic;
+using System.IO;
+using System.Linq;
+using System.Text.RegularExpressions;
+using Hexad.Processes;
+using k8s;
+using k8s.Models;
+using Xunit;
+
+namespace Hexad.Guide.Kubernetes;
+
+/// <summary>What the real helm makes of the chart.</summary>
+public sealed partial class ChartTests
+{
+    private const string WriteVariable = "HEXAD_WRITE_MANIFESTS";
+
+    private const string Header = """
+        # A cluster of three shards with one replica each. docs/kubernetes.md explains it.
+        # Rendered by: helm template hexad packaging/kubernetes/chart --set plainManifests=true
+
+        """;
+
+    private static readonly string[] Everything =
+    [
+        "singleShard=true", "shards=1", "replicas=2", "durable=true", "auth.secret=a", "auth.users.shop=~shop:$* (+get ~a)", "tls.secret=t",
+        "serviceMonitor.enabled=true", "serviceMonitor.labels.release=p", "image.pullSecrets={r}", "storage.className=fast",
+        "podLabels.team=x", "podAnnotations.a=b", "nodeSelector.disk=ssd", "tolerations[0].operator=Exists", "priorityClassName=high",
+        "affinity.nodeAffinity.requiredDuringSchedulingIgnoredDuringExecution.nodeSelectorTerms[0].matchFields[0].key=metadata.name",
+        "clusterDomain=cluster.local", "config.save={900 1,60 100}", "config.lazyfree-lazy-expire=true",
+    ];
+
+    [Fact]
+    public void The_chart_passes_the_lint_and_has_the_version_of_the_program()
+    {
+        Outcome outcome = Chart.Helm(["lint", "--strict", Chart.Folder, .. Everything.Select(static value => $"--set={value}")]);
+        Assert.True(outcome.Code == 0, outcome.ToString());
+        string version = typeof(ChartTests).Assembly.GetName().Version!.ToString(3);
+        Assert.Contains($"\nversion: {version}\nappVersion: \"{version}\"\n", File.ReadAllText(Path.Combine(Chart.Folder, "Chart.yaml")));
+    }
+
+    [Fact]
+    public void All_values_arrive_in_fields_that_Kubernetes_knows()
+    {
+        List<object> objects = Chart.Render(Everything);
+        V1StatefulSetSpec set = objects.OfType<V1StatefulSet>().Single().Spec;
+        Assert.Equal("fast", set.VolumeClaimTemplates[0].Spec.StorageClassName);
+        Assert.NotNull(set.Template.Spec.Affinity.NodeAffinity);
+        Assert.Contains("$(POD_NAME).hexad.$(POD_NAMESPACE).svc.cluster.local", set.Template.Spec.Containers[0].Args);
+        Assert.Contains("~shop:$$*", set.Template.Spec.Containers[0].Args);
+        Assert.EndsWith("\nlazyfree-lazy-expire yes\nsave 900 1\nsave 60 100\n", objects.OfType<V1ConfigMap>().Single().Data["hexad.conf"]);
+        V1PodTemplateSpec[] jobs = [.. objects.OfType<V1Job>().Select(static job => job.Spec.Template)];
+        Assert.All(jobs.Append(set.Template), static pod => Assert.Equal(("x", "ssd", "Exists", "high", "r"), (pod.Metadata.Labels["team"],
+            pod.Spec.NodeSelector["disk"], pod.Spec.Tolerations[0].OperatorProperty, pod.Spec.PriorityClassName,
+            pod.Spec.ImagePullSecrets[0].Name)));
+        Assert.All(jobs, job => Assert.NotEmpty(set.Selector.MatchLabels.Except(job.Metadata.Labels)));
+
+        ServiceMonitor.MonitorSpec monitor = objects.OfType<ServiceMonitor>().Single().Spec;
+        V1Service scraped = objects.OfType<V1Service>().Single(service =>
+            monitor.Selector.MatchLabels.All(label => service.GetLabel(label.Key) == label.Value));
+        Assert.Contains(scraped.Spec.Ports, port => port.Name == monitor.Endpoints[0].Port);
+    }
+
+    [Theory]
+    [InlineData("shard=4", "'shard' not allowed")]
+    [InlineData("shards=0", "/shards")]
+    [InlineData("durable=maybe", "/durable")]
+    [InlineData("resources.limits.memory=1GB", "/resources/limits/memory")]
+    [InlineData("config.save=a\nport 1", "/config/save")]
+    [InlineData("shards=1", "three pods or more")]
+    [InlineData("singleShard=true", "singleShard needs shards: 1")]
+    [InlineData("auth.users.shop=+get", "auth.users needs auth.secret")]
+    [InlineData("auth.secret=a,auth.users.default=off", "cannot change the user default")]
+    [InlineData("podLabels.app=x", "cannot set the label app")]
+    [InlineData("config.requirepass=x", "config cannot set requirepass")]
+    public void A_bad_value_is_refused_with_the_reason(string value, string reason)
+    {
+        Outcome outcome = Chart.Template(value);
+        Assert.Equal(1, outcome.Code);
+        Assert.Contains(reason, outcome.Error, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public void Another_image_makes_another_job()
+    {
+        static string Job(string tag) =>
+            Chart.Render($"image.tag={tag}").OfType<V1Job>().Single(static job => job.Metadata.Annotations is null).Name();
+        Assert.NotEqual(Job("one"), Job("two"));
+    }
+
+    /// <summary>To write them, set HEXAD_WRITE_MANIFESTS.</summary>
+    [Fact]
+    public void The_plain_manifests_are_rendered_from_the_chart()
+    {
+        Outcome outcome = Chart.Template("plainManifests=true");
+        Assert.True(outcome.Code == 0, outcome.ToString());
+        string rendered = Header + Filler().Replace(outcome.Output, "");
+        if (Environment.GetEnvironmentVariable(WriteVariable) is not null) File.WriteAllText(Chart.Manifests, rendered);
+        Assert.Equal(rendered, File.ReadAllText(Chart.Manifests));
+    }
+
+    /// <summary>Kubernetes refuses other changes of a StatefulSet, and all changes of a job's pod.</summary>
+    [Fact]
+    public void The_plain_manifests_change_nothing_that_is_immutable()
+    {
+        List<object> old = Chart.Parse(File.ReadAllText(Chart.OldManifests)), now = Chart.Parse(File.ReadAllText(Chart.Manifests));
+        static string Immutable(List<object> objects)
+        {
+            V1StatefulSet set = objects.OfType<V1StatefulSet>().Single();
+            (set.Spec.Template, set.Spec.MinReadySeconds) = (null, null);
+            return KubernetesJson.Serialize(set) + KubernetesJson.Serialize(objects.OfType<V1Service>().First());
+        }
+
+        Assert.Equal(Immutable(old), Immutable(now));
+        V1Job job = now.OfType<V1Job>().Single();
+        Assert.NotEqual(old.OfType<V1Job>().Single().Name(), job.Name());
+        Assert.NotNull(job.Spec.TtlSecondsAfterFinished);
+    }
+
+    [Fact]
+    public void The_values_on_the_page_are_accepted()
+    {
+        string page = File.ReadAllText(SourceTree.PathTo("docs/kubernetes.md"));
+        string[] values = [.. PageValue().Matches(page).Select(static match => match.Groups[1].Value.Trim('\''))];
+        Assert.NotEmpty(values);
+        Assert.Single(Chart.Render(values).OfType<V1StatefulSet>());
+    }
+
+    [GeneratedRegex(@"^(# Source: .*)?\n", RegexOptions.Multiline)]
+    private static partial Regex Filler();
+
+    [GeneratedRegex(@"--set ('[^']*'|[^\s`]+)")]
+    private static partial Regex PageValue();
+}
