@@ -42,6 +42,5 @@ public sealed partial class NodeOptions
     private string? SingleShardContradiction =>
         ClusterSingleShard && !ClusterEnabled ? "cluster-single-shard needs cluster-enabled yes"
         : !ClusterSingleShard && (PrimaryPort != 0 || SentinelPort != 0) ? "primary-port and sentinel-port need cluster-single-shard yes"
-        : !ClusterSingleShard && RedeliveryWindowMs != 0 ? "redelivery-window needs cluster-single-shard yes"
         : null;
 }

@@ -95,6 +95,14 @@ public sealed class OutputQueue(SegmentPool pool, bool isHeld = false)
         }
     }
 
+    /// <summary>Counts bytes that were sent while the queue was empty, without passing through it.</summary>
+    public void CountSent(int size)
+    {
+        Invariant.That(IsEmpty);
+        Sent += size;
+        SendCount++;
+    }
+
     /// <summary>Cuts the queue, because a reply would be too long. After that, the queue is not empty, so that it is noticed.</summary>
     public void Cut()
     {

@@ -9,6 +9,7 @@
 // A reader is just an offset. Blocks before Start are kept while a connected replica still needs them. The output limit of replicas bounds
 // their number, because it disconnects a replica that is too slow. The blocks are native memory, and are freed as soon as possible.
 using System;
+using System.Collections.Generic;
 using Hexad.Core;
 
 namespace Hexad.Replication;
@@ -17,11 +18,14 @@ namespace Hexad.Replication;
 public sealed class Backlog : IDisposable
 {
     private const int BlockBytes = 64 * 1024;
+
+    // A fresh block costs 16 page faults, so those of one iteration are used again.
+    private const int MaxSpares = 16;
+    private readonly Stack<NativeBlock> _spares = [];
     private NativeBlock?[] _blocks = new NativeBlock?[16];
     private int _first;
     private int _count;
     private long _firstOffset;
-    private NativeBlock? _spare;
 
     /// <summary>Creates an empty backlog.</summary>
     /// <param name="at">The current offset of the stream.</param>
@@ -116,7 +120,7 @@ public sealed class Backlog : IDisposable
             _first = (_first + 1) & (_blocks.Length - 1);
             _count--;
             _firstOffset += BlockBytes;
-            if (_spare is null) _spare = freed;
+            if (_spares.Count < MaxSpares) _spares.Push(freed);
             else freed.Dispose();
         }
     }
@@ -125,7 +129,7 @@ public sealed class Backlog : IDisposable
     public void Dispose()
     {
         for (int i = 0; i < _count; i++) Block(i).Dispose();
-        _spare?.Dispose();
+        while (_spares.TryPop(out NativeBlock? spare)) spare.Dispose();
         _count = 0;
     }
 
@@ -141,8 +145,7 @@ public sealed class Backlog : IDisposable
             _first = 0;
         }
 
-        _blocks[(_first + _count) & (_blocks.Length - 1)] = _spare ?? new NativeBlock(BlockBytes);
-        _spare = null;
+        _blocks[(_first + _count) & (_blocks.Length - 1)] = _spares.TryPop(out NativeBlock? spare) ? spare : new NativeBlock(BlockBytes);
         _count++;
     }
 }

@@ -67,6 +67,15 @@ public sealed class StreamApplier(IStreamTarget target, bool isFile = false)
     /// <summary>Processes the next bytes of the stream.</summary>
     public void Receive(ReadOnlySpan<byte> bytes)
     {
+        // An argument that was cut off gets just its rest, so that the commands behind it need not be copied.
+        long missing = _busy ? 0 : _parser.MissingBytes(_kept.Length);
+        if (missing > 0 && missing < bytes.Length)
+        {
+            _kept.Append(bytes[..(int)missing]);
+            bytes = bytes[(int)missing..];
+            Resume();
+        }
+
         if (_busy || _kept.Length > 0 || !target.MayApply)
         {
             _kept.Append(bytes, isRead: _busy);

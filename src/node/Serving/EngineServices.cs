@@ -10,6 +10,8 @@ namespace Hexad.Serving;
 public sealed class EngineServices(NodeState node, ServingModule serving, Databases databases, SeededRandom random)
     : CommandServices(databases, node.Options, random)
 {
+    private const int MaxInPlaceBytes = 1024 * 1024;
+
     /// <summary>Raised when all keys have been removed or replaced.</summary>
     public event Action? Flushed;
 
@@ -78,6 +80,14 @@ public sealed class EngineServices(NodeState node, ServingModule serving, Databa
     /// <inheritdoc/>
     public override bool MayReadAllKeys(in CommandContext call) =>
         serving.AccessControl.MayReadAllKeys(serving.Dispatcher.Running?.User, call.Row, call.Arguments);
+
+    /// <inheritdoc/>
+    /// <remarks>A reply that exceeds a limit of output must not be sent in part, and a longer one would delay the other clients.</remarks>
+    public override bool TryReplyInPlace(in CommandContext call, ReadOnlySpan<byte> value) =>
+        call.MayBlock && (call.Row.Flags & Flags.ReadOnly) != 0 && value.Length <= MaxInPlaceBytes
+        && node.Options is { ClientOutputBufferLimits.Normal: { HardBytes: 0, SoftBytes: 0 }, MaxMemoryClientsBytes: 0 }
+        && serving.Dispatcher.Running is { Subscriptions: null, Link: { } link } && call.Reply.Target == link.Output
+        && serving.Commit.TrySendNow(link, value);
 
     /// <inheritdoc/>
     public override bool BeginsPop()

@@ -127,6 +127,15 @@ public sealed class NetHost(NodeNet net, int port, Action<NodeOptions>? change) 
     /// <summary>Milliseconds that pass for everybody while the node serves others in the middle of a script.</summary>
     public long PumpMs { get; set; }
 
+    /// <summary>How often the node has offered a reply before the end of its batch.</summary>
+    public int Offers { get; private set; }
+
+    public int SendNow(Link link, ReadOnlySpan<byte> head, ReadOnlySpan<byte> body, ReadOnlySpan<byte> tail)
+    {
+        Offers++;
+        return 0;
+    }
+
     public void Boot()
     {
         int life = ++_life;

@@ -143,6 +143,9 @@ public sealed class RequestParser(SpareBlocks? memory = null)
     /// <summary>The length of the current incomplete argument; -1 if it is unknown.</summary>
     public long AwaitedLength => _bulkLength;
 
+    /// <summary>How many bytes that argument lacks, with its line end, if the parsed span had this length; 0 if that is unknown.</summary>
+    public long MissingBytes(int parsedLength) => _bulkLength < 0 ? 0 : _position + _bulkLength + 2 - parsedLength;
+
     /// <summary>Memory for the positions of the arguments, beyond what every parser has.</summary>
     public long ExtraBytes => (_ranges.Length - FewRanges) * (long)Unsafe.SizeOf<ArgumentRange>();
 

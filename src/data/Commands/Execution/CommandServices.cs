@@ -99,6 +99,9 @@ public abstract class CommandServices(Databases databases, NodeOptions options, 
     /// </summary>
     public abstract bool MayReadAllKeys(in CommandContext call);
 
+    /// <summary>Replies with a long string without copying it; false if that is not possible now.</summary>
+    public virtual bool TryReplyInPlace(in CommandContext call, ReadOnlySpan<byte> value) => false;
+
     /// <summary>A client calls BLPOP or BRPOP. Returns whether <see cref="Popped"/> is to be called.</summary>
     public virtual bool BeginsPop() => false;
 

@@ -7,6 +7,9 @@ namespace Hexad.Commands;
 
 internal static class StringReads
 {
+    // From this length on, copying a value costs more than a system call.
+    private const int InPlaceBytes = 48 * 1024;
+
     [Command("GET", arity: 2, Flags.ReadOnly | Flags.Fast, Group.String, since: "1.0.0",
         syntax: "key:key",
         Summary = "Returns the string value of a key.", Complexity = "O(1)")]
@@ -95,7 +98,8 @@ internal static class StringReads
         }
 
         Span<byte> scratch = stackalloc byte[Database.ScratchBytes];
-        call.Reply.Bulk(entry.GetString(scratch));
+        ReadOnlySpan<byte> value = entry.GetString(scratch);
+        if (value.Length < InPlaceBytes || !call.Services.TryReplyInPlace(call, value)) call.Reply.Bulk(value);
         return true;
     }
 }

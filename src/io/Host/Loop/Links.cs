@@ -19,8 +19,7 @@ namespace Hexad.Host.Loop;
 /// </summary>
 internal sealed class Links : IDisposable
 {
-    private const int ReceiveBytes = 64 * 1024;
-    private const int ReceivesAtOnce = 4;
+    private const int ReceiveBytes = 256 * 1024;
     private const int AcceptsAtOnce = 1000;
     private const int PartsAtOnce = 64;
     internal const int SendBytesAtOnce = 1024 * 1024;
@@ -141,6 +140,12 @@ internal sealed class Links : IDisposable
         state.IsFlushQueued = true;
         (link.SendsFirst ? _toFlushFirst : _toFlush).Add(state);
     }
+
+    // The next flush finds a failure again.
+    internal int SendNow(Link link, ReadOnlySpan<byte> head, ReadOnlySpan<byte> body, ReadOnlySpan<byte> tail) =>
+        link.HostState is LinkState { Phase: LinkPhase.Open, Tls: null, AwaitsRoom: false } state
+            ? Math.Max(0, _sockets.Send(state.Socket, head, body, tail))
+            : 0;
 
     internal void Close(Link link, CloseMode mode, long nowMs)
     {
@@ -422,24 +427,17 @@ internal sealed class Links : IDisposable
         }
 
         byte[] buffer = BufferOf(depth);
-        for (int i = 0; i < ReceivesAtOnce && state is { Phase: LinkPhase.Open, Reading: true }; i++)
+        int got = _sockets.Receive(state.Socket, buffer);
+        if (got <= 0)
         {
-            int got = _sockets.Receive(state.Socket, buffer);
-            if (got > 0)
-            {
-                if (state.Tls is null) _node.Received(now, link, buffer.AsSpan(0, got));
-                else Tls.Receive(state, buffer.AsSpan(0, got), now, depth);
-                if (got == buffer.Length) continue;
-                if ((what & Readiness.More) == 0) return;
-                break;
-            }
-
-            if (got == SocketLayer.WouldBlock) return;
-            if (i > 0) break;
             if (got == 0) EndInput(state, now);
-            else EndNow(state, now, ((SystemError)(-got)).Fault());
+            else if (got != SocketLayer.WouldBlock) EndNow(state, now, ((SystemError)(-got)).Fault());
             return;
         }
+
+        if (state.Tls is null) _node.Received(now, link, buffer.AsSpan(0, got));
+        else Tls.Receive(state, buffer.AsSpan(0, got), now, depth);
+        if (got < buffer.Length && (what & Readiness.More) == 0) return;
 
         // There is more to read. The next wait reports it, after the replies to these requests have been sent.
         if (state is { Phase: LinkPhase.Open, Reading: true }) _sockets.Watch(state.Socket, input: true, state.AwaitsRoom);

@@ -143,6 +143,10 @@ public sealed class NodeLoop : IHost, IDisposable
     public void Flush(Link link) => _links!.QueueFlush(link);
 
     /// <inheritdoc/>
+    public int SendNow(Link link, ReadOnlySpan<byte> head, ReadOnlySpan<byte> body, ReadOnlySpan<byte> tail) =>
+        _links!.SendNow(link, head, body, tail);
+
+    /// <inheritdoc/>
     public void Close(Link link, CloseMode mode) => _links!.Close(link, mode, _now.Monotonic.Value);
 
     /// <inheritdoc/>

@@ -157,6 +157,24 @@ public sealed unsafe class EpollSockets : SocketLayer
             segments[i].Length = (nuint)bytes.Length;
         }
 
+        return Send(socket, segments, count);
+    }
+
+    /// <inheritdoc/>
+    public override int Send(int socket, ReadOnlySpan<byte> head, ReadOnlySpan<byte> body, ReadOnlySpan<byte> tail)
+    {
+        fixed (byte* first = head, second = body, third = tail)
+        {
+            LibC.Segment* segments = stackalloc LibC.Segment[3];
+            segments[0] = new LibC.Segment { Start = first, Length = (nuint)head.Length };
+            segments[1] = new LibC.Segment { Start = second, Length = (nuint)body.Length };
+            segments[2] = new LibC.Segment { Start = third, Length = (nuint)tail.Length };
+            return Send(socket, segments, 3);
+        }
+    }
+
+    private static int Send(int socket, LibC.Segment* segments, int count)
+    {
         var message = new LibC.MessageHeader { Segments = segments, SegmentCount = (nuint)count };
         nint sent = LibC.SendMessage(socket, &message, LibC.MessageNoSignal);
         return sent >= 0 ? (int)sent : Failure();

@@ -58,6 +58,9 @@ public abstract class SocketLayer : IDisposable
     /// <summary>Bytes taken of several parts in one call, at least one, or a negative error.</summary>
     public abstract int Send(int socket, ReadOnlySpan<OutputPart> parts);
 
+    /// <summary>The same for three parts. A layer that would have to copy them takes none.</summary>
+    public virtual int Send(int socket, ReadOnlySpan<byte> head, ReadOnlySpan<byte> body, ReadOnlySpan<byte> tail) => WouldBlock;
+
     /// <summary>
     /// Says what the socket is watched for from now on, and has it reported again if it is ready for that. Input of a
     /// connection is reported once, when it comes: who then reads neither until <see cref="WouldBlock"/> nor until a read

@@ -194,7 +194,7 @@ public sealed class Dispatcher
         Depth++;
         long changes = services.Changes;
         long errors = reply.Errors;
-        long written = reply.Target.Length;
+        long written = reply.Target.Written;
         var context = new CommandContext(services, row, call, reply, DatabaseOf(session, row), mayBlock, key);
         if (row.IsDataCommand) row.Run(ref context);
         else _engineCommands.Run(row, ref context, session);
@@ -202,7 +202,7 @@ public sealed class Dispatcher
         if (_serving.Commit.Gate.IsOn) _serving.Commit.Gate.Ran(ClientOf(session), row, call, key);
         Depth--;
         if (outer is not null) _running = outer;
-        long replyBytes = reply.Target.Length - written;
+        long replyBytes = reply.Target.Written - written;
         if (sharesTime && CallClock.IsShort(replyBytes))
         {
             Clock.Defer(row);

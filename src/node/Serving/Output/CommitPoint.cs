@@ -11,9 +11,11 @@
 // The cluster bus, the web port and this node's own requests to other servers depend on nothing, so that a slow disk does not make the
 // node look dead. Neither do replies in the middle of a script, which cannot read data; but the bytes of a link keep their order.
 using System;
+using System.Buffers.Text;
 using System.Collections.Generic;
 using Hexad.Core;
 using Hexad.Serving.Seam;
+using Hexad.Wire;
 using Hexad.Wire.Resp;
 
 namespace Hexad.Serving;
@@ -27,6 +29,7 @@ public sealed class CommitPoint(NodeState node, ServingModule serving)
 
     // The least position and the least offset that the first hold of a link still waits for.
     private long _duePosition = long.MaxValue, _dueOffset = long.MaxValue;
+    private long _changesAtRelease;
 
     /// <summary>The in-sync members of a durable shard.</summary>
     public ReplyGate Gate { get; } = new(node, serving);
@@ -85,6 +88,34 @@ public sealed class CommitPoint(NodeState node, ServingModule serving)
     }
 
     /// <summary>
+    /// Sends a string that is the whole reply of a read from where it is stored, and copies only what the socket does not take. False,
+    /// and nothing is done, if the reply has to follow other output, or may depend on a write that is not safe and sent to the replicas.
+    /// </summary>
+    internal bool TrySendNow(Link link, ReadOnlySpan<byte> value)
+    {
+        OutputQueue output = link.Output;
+        bool mayDepend = node.IsDurableMember || Gate.IsOn || Log.IsBehind || serving.Services.Changes != _changesAtRelease;
+        if (mayDepend || !output.IsEmpty || link.Commit.IsHeld || serving.Services.Propagation.Count > 0) return false;
+        Span<byte> head = stackalloc byte[16];
+        head[0] = (byte)'$';
+        Utf8Formatter.TryFormat(value.Length, head[1..], out int digits);
+        head = head[..(digits + 3)];
+        ReadOnlySpan<byte> tail = "\r\n"u8;
+        tail.CopyTo(head[^2..]);
+#pragma warning disable RS0030 // This is the commit point.
+        int sent = node.Host.SendNow(link, head, value, tail);
+#pragma warning restore RS0030
+        if (sent == 0) return false;
+        output.CountSent(sent);
+        output.Write(head[Math.Min(sent, head.Length)..]);
+        output.Write(value[Math.Clamp(sent - head.Length, 0, value.Length)..]);
+        output.Write(tail[Math.Max(sent - head.Length - value.Length, 0)..]);
+        link.Commit.SealedTo = output.Written;
+        MarkClear(link);
+        return true;
+    }
+
+    /// <summary>
     /// All writes so far have been propagated, so it is known what the output so far waits for. A call that may run for long does this
     /// before it begins; otherwise the replies to earlier calls wait for its end.
     /// </summary>
@@ -108,6 +139,7 @@ public sealed class CommitPoint(NodeState node, ServingModule serving)
     public void Release()
     {
         Gate.Refresh();
+        _changesAtRelease = serving.Services.Changes;
         if (HasDue) EndHolds();
         for (int i = 0; i < _clear.Count; i++)
         {

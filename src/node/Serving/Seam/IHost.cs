@@ -55,6 +55,11 @@ public interface IHost
     void Flush(Link link);
 
     /// <summary>
+    /// Offers a connection whose output is empty three parts, now. Returns how many bytes it has taken, which may always be none.
+    /// </summary>
+    int SendNow(Link link, ReadOnlySpan<byte> head, ReadOnlySpan<byte> body, ReadOnlySpan<byte> tail) => 0;
+
+    /// <summary>
     /// Closes a connection, at once or after its output has been sent. Nothing about it is reported any more.
     /// </summary>
     void Close(Link link, CloseMode mode);

@@ -11,7 +11,7 @@ namespace Hexad.Serving;
 internal sealed class JoinBuffer
 {
     // A read of the host, and the beginning of a request before it.
-    private const int Bytes = 80 * 1024;
+    private const int Bytes = 272 * 1024;
 
     private byte[] _room = [];
     private bool _taken;

@@ -105,6 +105,7 @@ public sealed class Session : ILinkOwner
     // A session's share of an iteration. One call may exceed it: a call ends, or yields, by itself.
     private const long ShareNs = 2_000_000;
     private const long ShareBytes = 1024 * 1024;
+    private const int LongArgumentBytes = 4096;
 
     private readonly RequestParser _parser;
     private readonly InputBuffer _input;
@@ -306,6 +307,19 @@ public sealed class Session : ILinkOwner
         LastActive = _node.Now.Monotonic;
         BytesIn += bytes.Length;
         ReadCount++;
+        // A long argument gets just its rest, so that the requests behind it need not be copied.
+        long missing = _parser.AwaitedLength >= LongArgumentBytes && !_consuming ? _parser.MissingBytes(PendingBytes) : 0;
+        if (missing > 0 && missing < bytes.Length)
+        {
+            Take(bytes[..(int)missing]);
+            bytes = bytes[(int)missing..];
+        }
+
+        if (!IsClosing) Take(bytes);
+    }
+
+    private void Take(ReadOnlySpan<byte> bytes)
+    {
         if (PendingBytes == 0 && !_consuming && MayGoOn && Stopped is null)
         {
             KeepRest(bytes, Consume(bytes));
