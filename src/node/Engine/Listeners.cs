@@ -17,6 +17,7 @@ internal sealed class Listeners(NodeState node) : IModule
     private readonly List<Listener> _open = [];
     private int _waiting;
     private bool _failed;
+    private bool _hasData;
     private Action<bool>? _moved;
     private Action? _whenBusIsOpen;
 
@@ -127,14 +128,27 @@ internal sealed class Listeners(NodeState node) : IModule
             // The node is about to exit, although some of its addresses are free.
             if (_failed) return;
             node.IsListening = true;
-            // Scripts and test suites wait for this line, and connect at once.
             node.Host.Log(LogLevel.Notice, "Server initialized");
-            string bus = node.Options.ClusterEnabled ? $", cluster bus on port {node.Options.BusPort}" : "";
-            IEnumerable<string> places = _open.Where(static l => l.Kind == LinkKind.Client)
-                .Select(static l => l.IsUnix ? l.At.Address : l.At.ToString());
-            node.Host.Log(LogLevel.Notice, $"Ready to accept connections tcp on {string.Join(", ", places)}{bus}");
+            SayIfReady();
         }
         else RefuseToBeDeaf();
+    }
+
+    /// <summary>The data has been loaded, before or after the ports were opened.</summary>
+    internal void DataIsReady()
+    {
+        _hasData = true;
+        SayIfReady();
+    }
+
+    // Scripts and test suites wait for this line, and then expect no LOADING.
+    private void SayIfReady()
+    {
+        if (!_hasData || !node.IsListening) return;
+        string bus = node.Options.ClusterEnabled ? $", cluster bus on port {node.Options.BusPort}" : "";
+        IEnumerable<string> places = _open.Where(static l => l.Kind == LinkKind.Client)
+            .Select(static l => l.IsUnix ? l.At.Address : l.At.ToString());
+        node.Host.Log(LogLevel.Notice, $"Ready to accept connections tcp on {string.Join(", ", places)}{bus}");
     }
 
     /// <summary>No client could connect: the node exits with an error.</summary>

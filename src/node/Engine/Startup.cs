@@ -105,5 +105,6 @@ internal sealed class Startup(
         if (node.Options.AppendOnly) storage.Aof.Begin();
         // After that: what it changes has to be in the append-only file.
         cluster?.DataLoaded();
+        listeners.DataIsReady();
     }
 }

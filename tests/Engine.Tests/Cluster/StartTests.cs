@@ -6,6 +6,21 @@ namespace Hexad.Engine.Tests.Cluster;
 
 public sealed class StartTests
 {
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public void A_node_says_that_it_is_ready_when_its_data_is_loaded(bool hasLog)
+    {
+        (NodeNet net, NetHost host, NetClient client) = NetScene.Fresh(options => options.AppendOnly = hasLog);
+        Assert.Equal("+OK\r\n", NetScene.Await(net, client, "SAVE"));
+        host.Kill();
+        host.Lines.Clear();
+        host.ReadMs = 300;
+        host.Boot();
+        Assert.True(net.RunUntil(() => host.Lines.Exists(static line => line.Contains("Ready to accept")), 20_000) >= 0);
+        Assert.Contains("\nloading:0", host.Connect().Run("INFO persistence"));
+    }
+
     [Fact]
     public void A_node_that_restarts_knows_who_it_is_and_whom_it_knew()
     {
