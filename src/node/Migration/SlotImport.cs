@@ -226,9 +226,10 @@ internal sealed class SlotImport : ILinkOwner, IStreamTarget
         _fault = row.Accepts(call.Count) ? _serving.Refusals.OlderMembers.Lack(Features.Of(row, call).With(Features.SlotMigration)) : null;
         if (_fault is not null) return;
         ReplyWriter reply = _serving.Dispatcher.ReplyTo(_session);
-        long errors = reply.Errors;
+        long errors = reply.Errors, ofClients = _node.Statistics.ClientCommands;
         reply.KeepsErrorTexts = true;
         _serving.Dispatcher.Call(_session, row, call, reply);
+        _node.Statistics.CountAsNodeCommands(ofClients);
         reply.KeepsErrorTexts = false;
         if (reply.Errors != errors) _fault = $"{row.FullName} has failed here: {reply.LastErrorText}";
     }

@@ -407,8 +407,9 @@ public sealed class ReplicaSide : ILinkOwner, IStreamTarget
             return _errors.LacksDatabase(missing, call);
         Session session = CommandSession;
         session.LastActive = _node.Now.Monotonic;
-        long changes = _serving.Services.Changes;
+        long changes = _serving.Services.Changes, ofClients = _node.Statistics.ClientCommands;
         string? fault = _errors.Watch(session, call, size);
+        _node.Statistics.CountAsNodeCommands(ofClients);
         if (fault is not null) LeaveHistoryIfChanged(changes);
         return fault;
     }

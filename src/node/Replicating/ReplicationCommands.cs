@@ -114,8 +114,10 @@ public static class ReplicationCommands
         since: "3.0.0",
         Doc = DocFlags.SysCmd,
         Summary = "Exchanges settings and replication offsets between a replica and its primary.", Complexity = "O(1)")]
-    public static void Configure(ref CommandContext call, Session session, ServingModule serving, ReplicationModule replication)
+    public static void Configure(
+        ref CommandContext call, Session session, NodeState node, ServingModule serving, ReplicationModule replication)
     {
+        node.Statistics.CountNodeCommand();
         if ((session.Flags & SessionFlags.Primary) != 0 && serving.Redelivery?.TryFollow(call) == true) return;
         if ((call.Count & 1) == 0)
         {

@@ -16,7 +16,10 @@ public sealed class Statistics(int commandCount)
     private const int MaxErrorCodeLength = 128;
 
     private readonly Sampler _commands = new(), _input = new(), _output = new(), _replicationInput = new(), _replicationOutput = new();
-    private readonly Sampler _cycles = new(), _cycleTime = new();
+    private readonly Sampler _cycles = new(), _cycleTime = new(), _clientCommands = new();
+
+    // Those of CommandsProcessed that other nodes have sent: streams, acknowledgements and reports.
+    private long _nodeCommands;
 
     public long ConnectionsReceived;
     public long ConnectionsRejected;
@@ -75,10 +78,23 @@ public sealed class Statistics(int commandCount)
     /// <summary>Number of error replies, by code.</summary>
     public Dictionary<string, long> ErrorsByCode { get; } = [];
 
+    /// <summary>The commands of clients. Summed over a cluster, it counts each write once.</summary>
+    public long ClientCommands => CommandsProcessed - _nodeCommands;
+
+    /// <summary>Their rate.</summary>
+    public long ClientCommandsPerSecond => _clientCommands.PerSecond;
+
+    /// <summary>The running command came from another node.</summary>
+    public void CountNodeCommand() => _nodeCommands++;
+
+    /// <summary>All commands since <see cref="ClientCommands"/> had this value came from another node.</summary>
+    public void CountAsNodeCommands(long clientCommandsBefore) => _nodeCommands = CommandsProcessed - clientCommandsBefore;
+
     /// <summary>Samples what INFO shows per second. Called ten times a second.</summary>
     internal void Sample(MonotonicMs now)
     {
         _commands.Take(now, CommandsProcessed);
+        _clientCommands.Take(now, ClientCommands);
         _input.Take(now, BytesIn);
         _output.Take(now, BytesOut);
         _replicationInput.Take(now, ReplicationBytesIn);

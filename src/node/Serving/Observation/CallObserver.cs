@@ -68,7 +68,8 @@ public sealed class CallObserver(NodeState node, ServingModule serving)
         if (serving.Monitors.Any && isMonitored && !serving.Dispatcher.IsRunningAgain) serving.Monitors.Feed(session, call, hidden);
         if (HotKeys.IsOn) HotKeys.Add(session, row, call, cost);
         if (serving.Latency.IsOn) serving.Latency.Add((row.Flags & Flags.Fast) != 0 ? "fast-command" : "command", cost.Nanoseconds);
-        if ((row.Flags & Flags.SkipSlowlog) != 0) return;
+        // Slots arrive in a hidden database, by commands that no client has sent.
+        if ((row.Flags & Flags.SkipSlowlog) != 0 || session.Db.Index >= node.Databases.VisibleCount) return;
         NodeOptions options = node.Options;
         long us = cost.Nanoseconds / 1000;
         if (us >= Threshold(options.SlowlogLogSlowerThanUs))

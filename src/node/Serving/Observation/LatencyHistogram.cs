@@ -29,6 +29,13 @@ public sealed class LatencyHistogram
         _counts[IndexOf(nanoseconds)] += (uint)calls;
     }
 
+    /// <summary>Adds the durations of another histogram; with <paramref name="times"/> -1, takes them away.</summary>
+    public void Add(LatencyHistogram other, int times)
+    {
+        Count += times * other.Count;
+        for (int i = 0; i < _counts.Length; i++) _counts[i] = unchecked((uint)(_counts[i] + (times * other._counts[i])));
+    }
+
     /// <summary>The given percentile of the recorded durations, in nanoseconds; 0 without any.</summary>
     public long Percentile(double percent)
     {
