@@ -28,6 +28,10 @@ public sealed partial class NodeOptions
             + "run INFO, with their name and password.")]
     public partial int MetricsPort { get; set; }
 
+    [Option("dashboard-key-browser", false, Live = true,
+        Help = "Whether the dashboard at metrics-port shows keys and their values. Viewers see only what their user may read.")]
+    public partial bool DashboardKeyBrowser { get; set; }
+
     [Option("tcp-backlog", 511,
         Help = "Maximum number of connections that wait to be accepted. The kernel limits it to net.core.somaxconn.")]
     public partial int TcpBacklog { get; set; }

@@ -59,7 +59,7 @@ internal static class ClusterHelp
         "NODES",
         "    List all known nodes, one per line, in this format:",
         "    <id> <ip:port@bus-port[,hostname]> <flags> <primary> <ping-sent> <pong-received> <epoch> <link> <slot> ...",
-        "REPORT",
+        "REPORT [HISTORY | KEYS <query> | VALUE <query>] [REMOTE]",
         "    Return what the dashboard shows about this node, in JSON.",
         "REPLICAS <node-id>",
         "    List the replicas of <node-id>.",

@@ -16,19 +16,21 @@ internal sealed class FiguresText : InfoText
     ];
 
     private readonly Dictionary<string, string> _lines = [];
+    private readonly List<string> _databases = [];
     private long _keys;
 
     /// <summary>The sections that have these lines.</summary>
     public static string[] Sections { get; } =
         ["server", "clients", "memory", "persistence", "stats", "replication", "cpu", "durability", "keyspace"];
 
-    /// <summary>The names and values of the lines, and the number of keys in all databases as "keys".</summary>
+    /// <summary>The names and values of the lines, "keys" of all databases, and the "databases" that have some.</summary>
     public IEnumerable<(string Name, string Value)> All
     {
         get
         {
             foreach ((string name, string value) in _lines) yield return (name, value);
             yield return ("keys", _keys.ToString(CultureInfo.InvariantCulture));
+            yield return ("databases", string.Join(' ', _databases));
         }
     }
 
@@ -55,6 +57,9 @@ internal sealed class FiguresText : InfoText
     {
         if (Shown.Contains(name) || name.StartsWith("durability_", StringComparison.Ordinal)) _lines[name] = value;
         else if (name.StartsWith("db", StringComparison.Ordinal) && value.StartsWith("keys=", StringComparison.Ordinal))
+        {
             _keys += long.TryParse(value.Split(',')[0].AsSpan(5), CultureInfo.InvariantCulture, out long keys) ? keys : 0;
+            _databases.Add(name[2..]);
+        }
     }
 }

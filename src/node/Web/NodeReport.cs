@@ -25,7 +25,12 @@ public static class NodeReport
     private const int SlotGroups = 256;
 
     private const int MaxSlowCalls = 10;
+    private const int MaxSearchedSlowCalls = 128;
+    private const int RecentSamples = 2;
     private const int MaxTextLength = 200;
+
+    // Nodes send these to each other. An operator finds them with SLOWLOG GET.
+    private static readonly string[] NodeCommands = ["RESTORE-ASKING ", "CLUSTER SYNCSLOTS ", "CLUSTER REPORT ", "PSYNC ", "REPLCONF "];
     private static readonly UTF8Encoding utf8 = new(encoderShouldEmitUTF8Identifier: false);
 
     /// <summary>The report of this node. Slow calls show what other clients have sent, which needs the right to CLUSTER REPORT.</summary>
@@ -37,12 +42,17 @@ public static class NodeReport
         IInfoSections info = web.Info();
         foreach (string section in FiguresText.Sections) info.Write(figures, section);
         Write(json, figures);
+        json.WriteNumber("at", node.Now.Wall.Value);
+        json.WriteNumber("webPort", node.Options.MetricsPort);
+        json.WriteNumber("clientCommandsPerSecond", node.Statistics.ClientCommandsPerSecond);
+        web.History.Write(json, RecentSamples);
         Write(json, "slow", withSlowCalls ? SlowCalls(serving) : []);
         Write(json, "hot", HotKeys(serving));
         json.WriteBoolean("countsHotKeys", serving.Observer.HotKeys.Rates is not null);
         if (cluster is not { IsStarted: true }) return;
         Write(json, "events", Events(cluster));
-        Write(json, "moves", Moves(slotMigrations, cluster.Machine));
+        Write(json, "moves", MoveReport.Running(node, slotMigrations!, cluster.Machine));
+        Write(json, "endedMoves", MoveReport.Ended(node, slotMigrations!));
         if (cluster.Machine.Myself.ServesSlots) Load(json, node, cluster.Machine.Myself.Slots);
     });
 
@@ -91,10 +101,13 @@ public static class NodeReport
     private static IEnumerable<(string, object)[]> SlowCalls(ServingModule serving)
     {
         CommandLog log = serving.Observer.SlowLog;
-        for (int i = 0; i < Math.Min(log.Count, MaxSlowCalls); i++)
+        for (int i = 0, shown = 0; i < Math.Min(log.Count, MaxSearchedSlowCalls) && shown < MaxSlowCalls; i++)
         {
             LoggedCall call = log.Latest(i);
-            yield return [("id", call.Id), ("at", call.UnixSeconds * 1000), ("us", call.Amount), ("call", Text(call))];
+            string text = Text(call);
+            if (Array.Exists(NodeCommands, command => (text + " ").StartsWith(command, StringComparison.OrdinalIgnoreCase))) continue;
+            shown++;
+            yield return [("id", call.Id), ("at", call.UnixSeconds * 1000), ("us", call.Amount), ("call", text)];
         }
     }
 
@@ -127,21 +140,6 @@ public static class NodeReport
         foreach ((UnixMs at, string text) in cluster.Events.All) yield return [("at", at.Value), ("text", text)];
     }
 
-    private static IEnumerable<(string, object)[]> Moves(SlotMigrations? slotMigrations, ClusterMachine machine)
-    {
-        foreach (SlotTask task in slotMigrations!.Tasks)
-        {
-            if (task.IsOver) continue;
-            yield return [("slots", task.Slots.Describe(' ')), ("from", task.Source), ("to", task.Target), ("state", task.State)];
-        }
-
-        for (int slot = 0; machine.Slots.IsMoving && slot < SlotIndex.Count; slot++)
-        {
-            if (machine.Slots.MigratingTo(slot) is { } target)
-                yield return [("slots", (long)slot), ("from", machine.Myself.Id), ("to", target.Id), ("state", "KeyByKey")];
-        }
-    }
-
     private static void Load(Utf8JsonWriter json, NodeState node, SlotSet slots)
     {
         const int size = SlotIndex.Count / SlotGroups;
@@ -153,16 +151,15 @@ public static class NodeReport
         json.WriteEndArray();
     }
 
-    // Quotes only what would be unclear without them.
     private static void Append(StringBuilder text, ReadOnlySpan<byte> argument)
     {
-        if (argument.Length > MaxTextLength) argument = argument[..MaxTextLength];
-        bool isPlain = argument.Length > 0 && argument.IndexOfAnyExceptInRange((byte)'!', (byte)'~') < 0
-            && argument.IndexOfAny((byte)'"', (byte)'\\') < 0;
-        if (isPlain) text.Append(Encoding.ASCII.GetString(argument));
-        else QuotedText.Append(text, argument);
+        // The slow log cuts a long argument at any byte, and appends how many are left.
+        int cut = argument.EndsWith(" more bytes)"u8) ? argument.LastIndexOf("... ("u8) : -1;
+        int length = Math.Min(cut < 0 ? argument.Length : cut, MaxTextLength);
+        if (length == argument.Length) text.Append(ShownText.OfArgument(argument));
+        else text.Append(ShownText.OfArgument(ShownText.WholeCharacters(argument[..length]))).Append('…');
     }
 
-    private static string Shorten(StringBuilder text) =>
-        text.Length <= MaxTextLength ? text.ToString() : text.ToString(0, MaxTextLength) + "…";
+    private static string Shorten(StringBuilder text) => text.Length <= MaxTextLength ? text.ToString()
+        : text.ToString(0, char.IsLowSurrogate(text[MaxTextLength]) ? MaxTextLength - 1 : MaxTextLength) + "…";
 }

@@ -1,5 +1,4 @@
 using System;
-using System.Text;
 using System.Text.Json;
 using Hexad.Cluster;
 using Hexad.Clustering;
@@ -15,6 +14,7 @@ public sealed class PeerReport : ILinkOwner
 {
     private const int MaxBytes = 256 * 1024;
     private const int PatienceMs = 5_000;
+    private const int RetryMs = 5_000;
 
     // What it asks for, until one is not refused: another server has only INFO, and masteruser may have no more than a node needs.
     private static readonly string[][] Requests = [["CLUSTER", "REPORT"], ["INFO"], ["CLUSTER", "SYNCSLOTS", "REPORT"]];
@@ -27,6 +27,7 @@ public sealed class PeerReport : ILinkOwner
     private int _request;
     private string _refusal = "";
     private MonotonicMs _askedAt;
+    private MonotonicMs _retryAt = new(long.MaxValue);
 
     /// <summary>Connects. What an earlier connection has brought is shown until there is something newer.</summary>
     public PeerReport(NodeState node, ServingModule serving, ClusterNode peer, PeerReport? before)
@@ -34,7 +35,7 @@ public sealed class PeerReport : ILinkOwner
         _node = node;
         _serving = serving;
         _askedAt = node.Now.Monotonic;
-        if (before is not null) (Json, Fault, _request, _refusal) = (before.Json, before.Fault, before._request, before._refusal);
+        if (before is not null) (Json, ReceivedAt, Fault) = (before.Json, before.ReceivedAt, before.Fault);
         At = AddressOf(node, peer);
         _link = new Link(LinkKind.AsClient, node.Segments)
         {
@@ -52,6 +53,9 @@ public sealed class PeerReport : ILinkOwner
 
     /// <summary>The latest report; null if there is none yet.</summary>
     public string? Json { get; private set; }
+
+    /// <summary>When the latest report has come.</summary>
+    public MonotonicMs ReceivedAt { get; private set; }
 
     /// <summary>Why there is no newer report; empty if there is one.</summary>
     public string Fault { get; private set; } = "";
@@ -71,6 +75,7 @@ public sealed class PeerReport : ILinkOwner
             return;
         }
 
+        if (_node.Now.Monotonic >= _retryAt) (_request, _retryAt) = (0, new MonotonicMs(long.MaxValue));
         _isWaiting = true;
         _askedAt = _node.Now.Monotonic;
         PeerCommand.Send(_serving, _link, Requests[_request]);
@@ -113,38 +118,27 @@ public sealed class PeerReport : ILinkOwner
         _input.Release();
     }
 
-    // A reply: +OK, -ERR …, or $length and the text.
     private bool Read(ReadOnlySpan<byte> waiting, out int length)
     {
-        int end = waiting.IndexOf((byte)'\n');
-        length = end + 1;
-        if (end < 1) return false;
-        string line = Encoding.UTF8.GetString(waiting[..(end - 1)]);
-        if (line.StartsWith('-')) Refused(line[1..]);
-        else if (_isLoggingIn && line.StartsWith('+')) _isLoggingIn = false;
-        else if (!line.StartsWith('$') || !int.TryParse(line.AsSpan(1), out int size) || size is < 0 or > MaxBytes)
-            Fail("It is not a Redis server.");
-        else
-        {
-            length += size + 2;
-            if (waiting.Length < length) return false;
-            Take(Encoding.UTF8.GetString(waiting.Slice(end + 1, size)));
-        }
-
-        return true;
+        PeerReply reply = PeerReply.Read(waiting, MaxBytes);
+        length = reply.Length;
+        if (reply.Kind == PeerReplyKind.Incomplete) return false;
+        if (reply.Kind == PeerReplyKind.Error) Refused(reply.Text);
+        else if (_isLoggingIn && reply.Kind == PeerReplyKind.Status) _isLoggingIn = false;
+        else if (reply.Kind == PeerReplyKind.Text) Take(reply.Text);
+        else Fail("It is not a Redis server.");
+        return !IsClosed;
     }
 
     private void Refused(string error)
     {
         if (_isLoggingIn) Fail("It refuses masteruser and masterauth: " + error);
-        else if (_request == Requests.Length - 1)
-        {
-            // The next connection begins again: the cause may be gone then.
-            _request = 0;
-            Fail("It refuses CLUSTER REPORT and INFO: " + _refusal);
-        }
+        else if (_request == Requests.Length - 1) Fail("It refuses CLUSTER REPORT and INFO: " + _refusal);
         else
         {
+            // A right may be granted, and a script ends. Only a server that lacks the command stays as it is until it restarts.
+            if (_request == 0 && !error.StartsWith("ERR unknown", StringComparison.OrdinalIgnoreCase))
+                _retryAt = _node.Now.Monotonic + RetryMs;
             (_request, _refusal) = (_request + 1, error);
             _isWaiting = false;
             Ask();
@@ -159,7 +153,7 @@ public sealed class PeerReport : ILinkOwner
             bool isInfo = Requests[_request] is ["INFO"];
             if (!isInfo) JsonDocument.Parse(text).Dispose();
             Json = isInfo ? NodeReport.Of(text) : text;
-            Fault = "";
+            (ReceivedAt, Fault) = (_node.Now.Monotonic, "");
         }
         catch (JsonException)
         {

@@ -18,6 +18,7 @@ internal static class StatusPage
         WebModule web) => NodeReport.Write(json =>
     {
         json.WriteNumber("at", node.Now.Wall.Value);
+        json.WriteBoolean("hasKeyBrowser", node.Options.DashboardKeyBrowser);
         json.WriteStartArray("nodes");
         if (cluster is not { IsStarted: true }) Write(json, node, serving, replication, cluster, slotMigrations, web);
         else foreach (ClusterNode member in cluster.Machine.Nodes.All) Write(json, node, serving, cluster, slotMigrations, web, member);
@@ -54,6 +55,7 @@ internal static class StatusPage
         json.WriteBoolean("isMyself", member.IsMyself);
         PeerReport? peer = web.Peers.Of(member);
         if (peer is not null) json.WriteString("fault", peer.Fault);
+        if (peer?.Json is not null) json.WriteNumber("ageMs", node.Now.Monotonic - peer.ReceivedAt);
         if ((member.IsMyself ? NodeReport.Of(node, serving, cluster, slotMigrations, web) : peer?.Json) is { } report)
         {
             json.WritePropertyName("report");

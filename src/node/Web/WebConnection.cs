@@ -23,7 +23,7 @@ public readonly record struct WebResponse(string Status, string Body, string Typ
 public sealed class WebConnection(NodeState node, ServingModule serving, WebModule web, Link link) : ILinkOwner
 {
     private readonly InputBuffer _input = new();
-    private bool _isClosed;
+    private bool _isClosed, _awaitsAnswer;
 
     /// <summary>When it was opened, or sent its last request.</summary>
     public MonotonicMs UsedAt { get; set; }
@@ -64,11 +64,15 @@ public sealed class WebConnection(NodeState node, ServingModule serving, WebModu
     private void Continue()
     {
         if (_isClosed) return;
-        if (link.Output.IsEmpty) AnswerFirst();
+        if (link.Output.IsEmpty && !_awaitsAnswer) AnswerFirst();
+        HoldInput();
+    }
+
+    private void HoldInput()
+    {
         if (_isClosed) return;
-        bool mustWait = _input.Length > 0 && !link.Output.IsEmpty;
-        link.WantsDrained = mustWait;
-        node.Host.SetReading(link, !mustWait);
+        link.WantsDrained = _input.Length > 0 && !link.Output.IsEmpty;
+        node.Host.SetReading(link, _input.Length == 0 || (link.Output.IsEmpty && !_awaitsAnswer));
     }
 
     private void AnswerFirst()
@@ -79,7 +83,13 @@ public sealed class WebConnection(NodeState node, ServingModule serving, WebModu
         {
             _input.Consume(length);
             web.Used(this);
-            Answer(web.Pages.Get(request!, link), request!.Method == "HEAD", request.KeepsAlive);
+            _awaitsAnswer = true;
+            web.Pages.Get(request!, link, response =>
+            {
+                _awaitsAnswer = false;
+                if (!_isClosed) Answer(response, request!.Method == "HEAD", request.KeepsAlive);
+                HoldInput();
+            });
             return;
         }
 

@@ -34,12 +34,22 @@ public sealed class WebModule(
         get
         {
             MonotonicMs idleUntil = _connections.Count == 0 ? new MonotonicMs(long.MaxValue) : _connections[0].UsedAt + MaxIdleMs;
-            return idleUntil < Peers.NextWake ? idleUntil : Peers.NextWake;
+            return new MonotonicMs(
+                Math.Min(Math.Min(idleUntil.Value, Peers.NextWake.Value), Math.Min(Calls.NextWake.Value, History.NextWake.Value)));
         }
     }
 
     /// <summary>What the other nodes report to the dashboard.</summary>
     public PeerReports Peers { get; } = new(node, serving, cluster);
+
+    /// <summary>The figures of the last hour.</summary>
+    internal NodeHistory History { get; } = new(node, serving, info);
+
+    /// <summary>The keys of this node, for the key browser.</summary>
+    internal KeyBrowser Keys { get; } = new(node, serving, users, permissions);
+
+    /// <summary>The questions of the page to other nodes.</summary>
+    internal PeerCalls Calls { get; } = new(node, serving);
 
     /// <summary>Whether the node has the data of its shard.</summary>
     public Readiness Readiness { get; } = new(node, replication, cluster);
@@ -57,6 +67,8 @@ public sealed class WebModule(
     {
         Readiness.Tick();
         Peers.Tick();
+        Calls.Tick();
+        if (node.Phase == NodePhase.Ready || History.IsKept) History.Tick();
         while (_connections.Count > 0 && node.Now.Monotonic - _connections[0].UsedAt >= MaxIdleMs) _connections[0].Close(CloseMode.Now);
     }
 

@@ -51,6 +51,9 @@ public sealed class HttpRequest
     /// <summary>The path in its normal form, without the query; empty for CONNECT and for OPTIONS *.</summary>
     public string Path { get; private set; } = "";
 
+    /// <summary>What follows the question mark in the target, with its escapes.</summary>
+    public string Query { get; private set; } = "";
+
     /// <summary>The name or address that the client has used, in lower case and without brackets; empty if it names none.</summary>
     public string Host { get; private set; } = "";
 
@@ -142,6 +145,7 @@ public sealed class HttpRequest
         }
 
         int query = target.IndexOf('?');
+        Query = query < 0 ? "" : target[(query + 1)..];
         Path = HttpSyntax.NormalPath(query < 0 ? target : target[..query]);
         return true;
     }

@@ -1,0 +1,33 @@
+using Hexad.Commands;
+using Hexad.Core;
+using Hexad.Serving;
+
+namespace Hexad.Web;
+
+/// <summary>The counters of a node at one time. A sample of the history is the difference between two of these.</summary>
+internal sealed class CallTotals
+{
+    public CallTotals(NodeState node, ServingModule serving)
+    {
+        (At, Source) = (node.Now.Monotonic, node.Statistics);
+        (Commands, Hits, Misses) = (Source.ClientCommands, serving.Services.KeyspaceHits, serving.Services.KeyspaceMisses);
+        // Nodes acknowledge, report and move slots with administrative commands.
+        foreach (CommandRow row in node.Commands.All)
+        {
+            if ((row.Flags & Flags.Admin) == 0 && Source.Latencies[row.Id] is { } latencies) Latencies.Add(latencies, times: 1);
+        }
+    }
+
+    public MonotonicMs At { get; }
+
+    /// <summary>CONFIG RESETSTAT replaces it, and all counters begin at 0 again.</summary>
+    public Statistics Source { get; }
+
+    public long Commands { get; }
+
+    public long Hits { get; }
+
+    public long Misses { get; }
+
+    public LatencyHistogram Latencies { get; } = new();
+}

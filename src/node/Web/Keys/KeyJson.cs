@@ -1,0 +1,68 @@
+using System;
+using System.Buffers.Text;
+using System.Text;
+using System.Text.Json;
+using Hexad.Commands;
+using Hexad.Core;
+using Hexad.Keyspace;
+using Hexad.Serving;
+
+namespace Hexad.Web;
+
+/// <summary>Keys and pages of values as the page reads them.</summary>
+internal static class KeyJson
+{
+    /// <summary>A longer name is cut, and has no <c>id</c>: it would not fit into the request for its value.</summary>
+    public const int MaxNameBytes = 4096;
+
+    public static void WriteKey(Utf8JsonWriter json, NodeState node, Database db, EntryRef entry, ValuePreview preview)
+    {
+        ReadOnlySpan<byte> name = entry.Key;
+        json.WritePropertyName("name");
+        WriteCell(json, name[..Math.Min(name.Length, MaxNameBytes)], name.Length);
+        if (name.Length <= MaxNameBytes) json.WriteString("id", Base64Url.EncodeToString(name));
+        if (name.Length <= MaxNameBytes && node.Options.IsSharded) json.WriteNumber("slot", SlotIndex.Of(name).Value);
+        json.WriteString("type", preview.Title);
+        json.WriteString("encoding", DataType.EncodingNameOf(entry));
+        json.WriteNumber("memory", db.MemoryUsage(entry));
+        if (entry.TryGetExpiry(out UnixMs expiry)) json.WriteNumber("ttlMs", expiry.Value - node.Now.Wall.Value);
+        if (preview.Unit is null) return;
+        json.WriteString("unit", preview.Unit);
+        json.WriteNumber("size", DataType.Of(entry.Type).SizeOf(db, entry));
+    }
+
+    public static void WritePage(Utf8JsonWriter json, ValuePage page)
+    {
+        json.WriteStartObject("facts");
+        foreach ((string name, string value) in page.Facts) json.WriteString(name, value);
+        json.WriteEndObject();
+        json.WriteStartArray("columns");
+        foreach (string column in page.Columns) json.WriteStringValue(column);
+        json.WriteEndArray();
+        json.WriteStartArray("cells");
+        foreach (PreviewCell cell in page.Cells) WriteCell(json, cell.Head, cell.Length);
+        json.WriteEndArray();
+        if (page.Next is { } next) json.WriteString("next", string.Join('.', next));
+        if (page.Text is not { } text) return;
+        // A text has room for its lines, and a flag says whether it is in quotes.
+        bool isReadable = text.Length > 0 && ShownText.IsReadable(text, allowed: "\n\r\t"u8);
+        json.WriteString("text", isReadable ? Encoding.UTF8.GetString(text) : ShownText.Quoted(text));
+        json.WriteBoolean("isQuoted", !isReadable);
+        json.WriteBase64String("bytes", text);
+    }
+
+    // A text; for one that is cut, an object with its whole length.
+    private static void WriteCell(Utf8JsonWriter json, ReadOnlySpan<byte> head, long length)
+    {
+        if (head.Length == length)
+        {
+            json.WriteStringValue(ShownText.Of(head));
+            return;
+        }
+
+        json.WriteStartObject();
+        json.WriteString("head", ShownText.Of(ShownText.WholeCharacters(head)));
+        json.WriteNumber("length", length);
+        json.WriteEndObject();
+    }
+}

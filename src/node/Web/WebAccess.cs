@@ -1,0 +1,87 @@
+// Who may see a page. A viewer logs in by HTTP Basic authentication, or is the default user if that has no password.
+//
+// A password is the only proof that a request comes from the viewer, and not from a web page that the viewer has opened. Without one, the
+// request has to name the node by an address: a page whose author makes its name point to this machine cannot read the answer. A login as
+// a user who accepts every password proves nothing, since that page can send it too.
+using System;
+using System.Net;
+using System.Text;
+using Hexad.Access;
+using Hexad.Serving;
+using Hexad.Serving.Seam;
+using Hexad.Wire.Http;
+using Hexad.Wire.Resp;
+
+namespace Hexad.Web;
+
+/// <summary>The user of a request, with the password that it has sent.</summary>
+internal sealed record Viewer(User User, byte[] Password, bool IsLocal);
+
+/// <summary>The checks of requests to <c>metrics-port</c>.</summary>
+internal sealed class WebAccess(NodeState node, UserTable users, Permissions permissions)
+{
+    /// <summary>The commands that a viewer needs for the metrics and for the dashboard.</summary>
+    public const string Metrics = "INFO", Dashboard = "CLUSTER REPORT";
+
+    private const string Scheme = "Basic ";
+
+    /// <summary>Why the request is refused; null if its viewer may run the command.</summary>
+    public WebResponse? Refusal(HttpRequest request, Link link, string command, out Viewer? viewer)
+    {
+        viewer = null;
+        if (request.IsCrossOrigin) return Forbidden("Requests of other web sites are refused.");
+        string credentials = request["Authorization"];
+        viewer = credentials.Length > 0 ? Authenticate(credentials, link)
+            : users.RequiresLogin ? null : new Viewer(users.Default, [], link.IsLocal);
+        if (viewer is null) return Unauthorized(command);
+        // The metrics have no keys and values: any login will do for them.
+        if (viewer.User.Rights.HasNoPassword && (command == Dashboard || credentials.Length == 0))
+        {
+            if (node.Options.ProtectedMode && !link.IsLocal && !users.RequiresLogin)
+                return Forbidden("In protected mode, other machines need a password: set requirepass, or protected-mode no.");
+            if (!IsAddress(request.Host)) return Forbidden("Without a password, use the IP address of the node instead of its name.");
+        }
+
+        return MayRun(viewer.User, command, link) ? null : Unauthorized(command);
+    }
+
+    public static WebResponse Forbidden(string reason) => new("403 Forbidden", reason + "\n");
+
+    private Viewer? Authenticate(string credentials, Link link)
+    {
+        if (!credentials.StartsWith(Scheme, StringComparison.OrdinalIgnoreCase)) return null;
+        byte[] decoded = new byte[credentials.Length];
+        if (!Convert.TryFromBase64String(credentials[Scheme.Length..], decoded, out int length)) return null;
+        ReadOnlySpan<byte> text = decoded.AsSpan(0, length);
+        int colon = text.IndexOf((byte)':');
+        if (colon < 0) return null;
+        // As with AUTH: without a name, the password is that of the default user.
+        ReadOnlySpan<byte> name = colon == 0 ? "default"u8 : text[..colon], password = text[(colon + 1)..];
+        if (users.Authenticate(name, password) is { } user) return new Viewer(user, password.ToArray(), link.IsLocal);
+        permissions.Log.Add(TextOf(link), Denial.Auth, CallOrigin.TopLevel, "HTTP"u8, name);
+        return null;
+    }
+
+    private bool MayRun(User user, string command, Link link)
+    {
+        byte[] text = Encoding.ASCII.GetBytes(command);
+        int space = command.IndexOf(' ', StringComparison.Ordinal);
+        ReadOnlySpan<ArgumentRange> words = space < 0
+            ? [new ArgumentRange(0, text.Length)]
+            : [new ArgumentRange(0, space), new ArgumentRange(space + 1, text.Length - space - 1)];
+        var call = new Arguments(text, words);
+        Denial denial = permissions.Check(user, node.Commands.Find(call)!, call, 0, out _);
+        if (denial == Denial.None) return true;
+        permissions.Log.Add(TextOf(link), denial, CallOrigin.TopLevel, text, Encoding.Latin1.GetBytes(user.Name));
+        return false;
+    }
+
+    private static string TextOf(Link link) => $"addr={link.Remote} laddr={link.Local}";
+
+    // A browser always names a host. An IPv6 address may have a zone.
+    private static bool IsAddress(string host) =>
+        host is "" or "localhost" or "localhost." || IPAddress.TryParse(host.Contains(':') ? host.Split('%')[0] : host, out _);
+
+    private static WebResponse Unauthorized(string command) => new("401 Unauthorized", $"Log in as a user who may run {command}.\n",
+        Headers: "WWW-Authenticate: Basic realm=\"hexad\", charset=\"UTF-8\"\r\n");
+}

@@ -1,0 +1,68 @@
+// The table of the nodes.
+import { cluster, commandsOf, isAlive, lacksReplica, slotsIn } from './cluster.js';
+import { byId, cells, fill, make, show } from './dom.js';
+import { bytes, count } from './format.js';
+import { shardColor } from './slots.js';
+
+export function showNodes() {
+  const wanted = byId('filter').value.toLowerCase();
+  const labels = ['', '', 'Slots', 'Keys', 'Memory', 'Commands/s', 'CPU', 'Clients', ''];
+  const nodes = cluster.shards.flat().filter(node => textOf(node).includes(wanted));
+  fill(byId('node-rows'), nodes, node => node.id, (row, node) => {
+    const figures = node.figures;
+    row.className = node.role;
+    if (cluster.isCluster) row.style.setProperty('--shard', shardColor(node.shard));
+    cells(row, [
+      null, health(node), node.role === 'primary' && node.slots !== undefined ? count([...slotsIn(node.slots)].length) : '',
+      count(figures.keys),
+      bytes(figures.used_memory) + (Number(figures.maxmemory) > 0 ? ` of ${bytes(figures.maxmemory)}` : ''),
+      count(commandsOf(node) ?? figures.instantaneous_ops_per_sec), node.cpu === null ? '' : `${Math.round(node.cpu)} %`,
+      count(figures.connected_clients), replication(node),
+    ], labels);
+    const name = [node.name, node.isMyself ? 'this node' : '', version(figures)].filter(Boolean).join(', ');
+    const cell = row.firstElementChild;
+    if (!cell.firstChild) cell.append(make('strong'), make('span'));
+    show(cell.firstChild, node.title);
+    show(cell.lastChild, name, 'name');
+  }, 'tr');
+  byId('no-nodes').hidden = nodes.length > 0;
+}
+
+const textOf = node => [node.title, node.name, node.id, node.role, node.health, version(node.figures)].join(' ').toLowerCase();
+
+// A build that does not know its commit reports zeros.
+function commit(figures) {
+  if (!/[^0]/.test(figures.redis_git_sha1 ?? '')) return '';
+  return ` (${figures.redis_git_sha1}${figures.redis_git_dirty === '1' ? '-modified' : ''})`;
+}
+
+function version(figures) {
+  if (figures.hexad_version) return `Hexad ${figures.hexad_version}${commit(figures)}`;
+  if (figures.valkey_version) return `Valkey ${figures.valkey_version}`;
+  return figures.redis_version ? `Redis ${figures.redis_version}` : '';
+}
+
+function health(node) {
+  if (node.health === 'failed') return [`${node.role}, failed`, 'bad'];
+  if (node.health === 'suspected') return [`${node.role}, does not answer`, node.isMyself ? 'bad' : 'warn'];
+  if (node.health === 'unknown') return [`${node.role}, state unknown`, 'quiet'];
+  if (node.health === 'joining') return ['joining', 'warn'];
+  return node.figures.loading === '1' ? [`${node.role}, loading its data`, 'warn'] : node.role;
+}
+
+function replication(node) {
+  const figures = node.figures;
+  if (node.fault && isAlive(node)) return [`No figures. ${node.fault}`, 'warn'];
+  if (node.role === 'primary' && lacksReplica(cluster.shards[node.shard])) return ['no replica', 'warn'];
+  if (!node.hasFigures || node.role !== 'replica') return '';
+  if (figures.master_sync_in_progress === '1') return ['first copy of the data', 'warn'];
+  if (figures.master_link_status !== 'up') return ['no connection to its primary', 'bad'];
+  if (figures.durability_state === 'syncing') return ['catching up with the in-sync set', 'warn'];
+  if (figures.durability_state === 'in-sync') return 'in sync';
+  const primary = cluster.nodes.find(other => other.id === node.primary)?.figures ?? {};
+  if (primary.master_repl_offset === undefined) return 'connected';
+  const behind = Number(primary.master_repl_offset) - Number(figures.slave_repl_offset);
+  return behind > 0 ? `${bytes(behind)} behind` : 'in sync';
+}
+
+byId('filter').addEventListener('input', showNodes);

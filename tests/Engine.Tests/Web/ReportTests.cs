@@ -1,0 +1,144 @@
+using System;
+using System.Linq;
+using System.Text;
+using System.Text.Json;
+using Hexad.Engine.Tests.Cluster;
+using Xunit;
+
+namespace Hexad.Engine.Tests.Web;
+
+/// <summary>What nodes report to the dashboard: their figures, their history, and the slots that move.</summary>
+public sealed class ReportTests
+{
+    private const int EndsAt = 0, Commands = 2, Median = 3, Hits = 5, Misses = 6, MaxBytes = 8, Lag = 9;
+
+    [Fact]
+    public void A_page_that_is_opened_now_gets_the_last_hour_and_no_more()
+    {
+        (WebScene page, NetClient client) = WebScene.Standalone(static options => options.Hz = 1);
+        client.Run("GET early");
+        page.Net.Run(30 * 60_000);
+        page.Host.TickNs = 1000;
+        foreach (string command in (string[])["CONFIG SET maxmemory 100mb", "SET k v", "GET k", "GET k", "GET none"]) client.Run(command);
+        page.Host.TickNs = 0;
+        page.Net.Run(40 * 60_000);
+        long[][] samples = History(page);
+        Assert.InRange(samples.Length, 719, 721);
+        Assert.All(samples, static sample => Assert.Equal(0, sample[EndsAt] % 5000));
+        long[] busy = Assert.Single(samples, static sample => sample[Commands] > 0);
+        Assert.Equal((5, 2, 1, 100 << 20), (busy[Commands], busy[Hits], busy[Misses], busy[MaxBytes]));
+        Assert.InRange(busy[Median], 1000, 10_000);
+        Assert.Equal(-1, samples[^1][Median]);
+    }
+
+    [Fact]
+    public void The_history_exists_only_while_the_port_is_on_and_survives_a_reset_of_the_counters()
+    {
+        (WebScene page, NetClient client) = WebScene.Standalone();
+        for (int i = 0; i < 10; i++) client.Run("GET k");
+        page.Net.Run(10_000);
+        client.Run("CONFIG RESETSTAT");
+        client.Run("GET k");
+        page.Net.Run(10_000);
+        Assert.Equal([10, 1], History(page).Select(static sample => sample[Misses]).Where(static misses => misses != 0));
+        client.Run("CONFIG SET metrics-port 0");
+        page.Net.Run(10_000);
+        Assert.Equal("$2\r\n{}\r\n", client.Run("CLUSTER REPORT HISTORY"));
+    }
+
+    [Fact]
+    public void A_replicated_write_counts_once()
+    {
+        WebScene page = WebScene.Three();
+        NetHost replica = NetScene.AddReplica(page.Net, page.Host, 7004, WebScene.Monitored);
+        NetClient client = page.Host.Connect();
+        page.Net.Run(10_000);
+        long before = Sum(page.Host), replicaBefore = Sum(replica);
+        for (int i = 0; i < 300; i++)
+        {
+            client.Run($"INCR {NetScene.KeyOf(page.Host)}");
+            page.Net.Run(10);
+        }
+
+        Assert.InRange(Report(page.Host).GetProperty("clientCommandsPerSecond").GetInt32(), 90, 110);
+        Assert.Equal(0, Report(replica).GetProperty("clientCommandsPerSecond").GetInt32());
+        page.Net.Run(10_000);
+        Assert.Equal((300, 0), (Sum(page.Host) - before, Sum(replica) - replicaBefore));
+
+        page.Net.Run(1000);
+        Assert.All(Report(replica).GetProperty("history").EnumerateArray(), static sample => Assert.Equal(0, sample[Commands].GetInt64()));
+
+        replica.IsFrozen = true;
+        client.Run($"SET {NetScene.KeyOf(page.Host)} {new string('x', 5000)}");
+        page.Net.Run(2000);
+        Assert.InRange(History(page)[^1][Lag], 5000, 6000);
+
+        long Sum(NetHost host) => History(page, $"?node={NetScene.Id(host)}").Sum(static sample => sample[Commands]);
+    }
+
+    [Fact]
+    public void A_node_gives_its_whole_report_again_when_it_may()
+    {
+        WebScene page = WebScene.Three();
+        NetHost other = page.Net.Hosts[1];
+        NetClient client = other.Connect();
+        client.Run("ACL SETUSER default -cluster|report");
+        page.Watch(2);
+        Assert.False(page.StatusOf(other).GetProperty("report").TryGetProperty("slow", out _));
+        client.Run("ACL SETUSER default +cluster|report");
+        page.Watch(7);
+        Assert.True(page.StatusOf(other).GetProperty("report").TryGetProperty("slow", out _));
+    }
+
+    [Fact]
+    public void The_report_of_a_silent_node_shows_its_age()
+    {
+        WebScene page = WebScene.Three();
+        NetHost other = page.Net.Hosts[1];
+        page.Watch(2);
+        other.IsFrozen = true;
+        page.Watch(4);
+        Assert.True(page.StatusOf(other).GetProperty("ageMs").GetInt32() >= 4000);
+    }
+
+    [Fact]
+    public void Slow_commands_are_shown_in_UTF_8()
+    {
+        (_, NetHost host, NetClient client) = NetScene.Fresh(static options => options.ClusterEnabled = false);
+        client.Run("CONFIG SET slowlog-log-slower-than 0");
+        client.Call("MSET", KeyBrowserTests.Bytes("größe"), "\xff a", "k", KeyBrowserTests.Bytes(new string('語', 100)));
+        Assert.Equal($"MSET größe \"\\xff a\" k {new string('語', 42)}…",
+            Report(host).GetProperty("slow")[0].GetProperty("call").GetString());
+    }
+
+    [Fact]
+    public void A_reshard_reports_its_progress_and_no_slow_commands()
+    {
+        WebScene page = WebScene.Three();
+        NetHost source = page.Host, target = page.Net.Hosts[1];
+        NetHost replica = NetScene.AddReplica(page.Net, target, 7004, WebScene.Monitored);
+        NetClient client = source.Connect();
+        for (int i = 0; i < 100; i++) client.Run($"SET {{{NetScene.KeyOf(source)}}}{i} v");
+        foreach (NetHost host in page.Net.Hosts) host.Connect().Run("CONFIG SET slowlog-log-slower-than 0");
+        target.Connect().Run("CLUSTER MIGRATION IMPORT 0 5000");
+        Assert.True(page.Net.RunUntil(() => target.Node.State.Databases.IncomingCount == 100, 5000) >= 0);
+        Assert.Equal(100, Report(source).GetProperty("moves")[0].GetProperty("keys").GetInt32());
+        Assert.Equal(100, Report(target).GetProperty("moves")[0].GetProperty("received").GetInt32());
+        page.Net.Run(5000);
+        Assert.Equal("Completed", Report(target).GetProperty("endedMoves")[0].GetProperty("state").GetString());
+        foreach (NetHost host in (NetHost[])[source, target, replica])
+        {
+            Assert.DoesNotMatch("RESTORE|SYNCSLOTS|REPORT|REPLCONF", Report(host).GetProperty("slow").ToString());
+            Assert.DoesNotContain("RESTORE", host.Connect().Run("SLOWLOG GET -1"), StringComparison.Ordinal);
+        }
+    }
+
+    private static JsonElement Report(NetHost host) =>
+        JsonElement.Parse(Encoding.Latin1.GetBytes(host.Connect().Run("CLUSTER REPORT").Split("\r\n")[1]));
+
+    private static long[][] History(WebScene page, string query = "") =>
+    [
+        .. page.Json("/history.json" + query).GetProperty("history").EnumerateArray()
+            .Select(static sample => sample.EnumerateArray().Select(static number => number.GetInt64()).ToArray()),
+    ];
+}
