@@ -154,6 +154,18 @@ public sealed class LocalClusterTests
     }
 
     [Fact]
+    public void Hints_name_a_dashboard_that_outlives_the_proposed_kill()
+    {
+        var hints = new Hints("hexad", "")
+        {
+            DashboardUrls = new Dictionary<string, string> { ["127.0.0.1:6379"] = "first", ["127.0.0.2:6379"] = "second" },
+        };
+        Assert.Contains("Dashboard:         second", hints.For(ClusterStatus.Of([Master(), Replica("up")]), isAttached: true));
+        Assert.Contains("Dashboard:         first",
+            hints.For(ClusterStatus.Of([Master(), Replica("up") with { ClusterNodes = null, Info = null }]), isAttached: true));
+    }
+
+    [Fact]
     public void Hints_name_nodes_that_are_alive()
     {
         var hints = new Hints("out/hexad", " --dir x");

@@ -14,6 +14,9 @@ namespace Hexad.Up;
 /// <param name="Folder">The option that names the directory of the cluster; empty if it is the default.</param>
 public sealed record Hints(string Program, string Folder)
 {
+    /// <summary>The URL of the dashboard, by the address of each instance that has one.</summary>
+    public IReadOnlyDictionary<string, string> DashboardUrls { get; init; } = new Dictionary<string, string>();
+
     /// <summary>The hints for a cluster in this state. <paramref name="isAttached"/>: the program that shows them keeps running.</summary>
     public IReadOnlyList<string> For(ClusterStatus status, bool isAttached)
     {
@@ -29,6 +32,9 @@ public sealed record Hints(string Program, string Folder)
             if (status.IsDurable) hints.Add($"Check durability:  {Program} cli --cluster check {alive.Address}");
         }
 
+        // If possible, a node that outlives the proposed kill.
+        if (status.Rows.Where(r => r.Pid is not null && DashboardUrls.ContainsKey(r.Address)).MinBy(r => r == Victim(status)) is { } shown)
+            hints.Add($"Dashboard:         {DashboardUrls[shown.Address]}");
         if (status.Rows.Any(r => r is { IsInstance: true, Pid: null })) hints.Add($"Restart the node:  {Program} up --detach{Folder}");
         else if (Victim(status) is { } victim)
             hints.Add($"Watch a failover:  {ServerProcess.KillCommand(victim.Pid)}   (the primary {victim.Address})");

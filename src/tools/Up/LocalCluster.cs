@@ -303,7 +303,8 @@ public sealed class LocalCluster(IReadOnlyList<LocalNode> nodes, ClusterFolder f
 
     private static bool Responds(LocalNode node) => Ask(node, "PING") is not null;
 
-    private static Reply? Ask(LocalNode node, params string[] command)
+    /// <summary>The reply of an instance; null if it does not respond.</summary>
+    internal static Reply? Ask(LocalNode node, params string[] command)
     {
         try
         {

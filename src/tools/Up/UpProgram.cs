@@ -206,7 +206,11 @@ public static class UpProgram
 
     private static int Serve(UpRequest request, LocalCluster cluster, ToolConsole console, ManualResetEventSlim stop)
     {
-        using var watch = new StatusWatch(cluster, Hints.Of(Invocation.Typed, request.Folder, DefaultFolder), console);
+        Hints hints = Hints.Of(Invocation.Typed, request.Folder, DefaultFolder) with
+        {
+            DashboardUrls = Dashboards.Open(cluster.Nodes, new ClusterFolder(request.Folder)),
+        };
+        using var watch = new StatusWatch(cluster, hints, console);
         if (request.Detach)
         {
             bool isHealthy = watch.AwaitHealth(stop);

@@ -1,5 +1,6 @@
 using System.Globalization;
 using System.IO;
+using System.Text.RegularExpressions;
 using Hexad.Processes;
 using Xunit;
 
@@ -18,14 +19,15 @@ public class DashboardTests
         Assert.SkipUnless(Directory.Exists(Path.Combine(scripts, "node_modules", "playwright-core")),
             "playwright-core is not installed (npm install in tests/Compat.Tests/Dashboard/node)");
         string folder = Directory.CreateTempSubdirectory("hexad-dashboard-").FullName;
-        int port = FreePorts.Take(4), metricsPort = port + 3;
+        int port = FreePorts.Take(3);
         try
         {
-            Run(SourceTree.Hexad, "up", "--detach", "--dir", folder, "--port", Text(port));
+            Outcome up = Shell.Run(SourceTree.Hexad, ["up", "--detach", "--dir", folder, "--port", Text(port)]);
+            Match dashboard = Regex.Match(up.ToString(), @"Dashboard: +http://127\.0\.0\.1:(\d+)/");
+            Assert.True(up.Code == 0 && dashboard.Success, up.ToString());
             for (int shard = 0; shard < 3; shard++)
                 Run(SourceTree.Hexad, "cli", "-h", $"127.0.0.{1 + shard}", "-p", Text(port + shard), "CONFIG", "SET", "hotkey-top-k", "10");
-            Run(SourceTree.Hexad, "cli", "-p", Text(port), "CONFIG", "SET", "metrics-port", Text(metricsPort));
-            Run("node", Path.Combine(scripts, "dashboard.js"), SourceTree.Hexad, Text(port), Text(metricsPort));
+            Run("node", Path.Combine(scripts, "dashboard.js"), SourceTree.Hexad, Text(port), dashboard.Groups[1].Value);
         }
         finally
         {

@@ -6,6 +6,8 @@
 const assert = require('node:assert');
 const { execFileSync } = require('node:child_process');
 const { chromium } = require('playwright-core');
+const { browse, browseAfterFailover } = require('./keys.js');
+const { states } = require('./states.js');
 
 const [hexad, port, metricsPort, folder] = process.argv.slice(2);
 const browserPath = process.env.BROWSER || '/usr/bin/chromium-headless-shell';
@@ -14,6 +16,7 @@ const patience = { timeout: 20_000 };
 const faults = [];
 
 const call = (...command) => execFileSync(hexad, ['cli', '-c', '-p', port, ...command], { encoding: 'utf8' });
+const pipe = lines => execFileSync(hexad, ['cli', '-c', '-p', port], { input: `${lines.join('\n')}\n` });
 
 async function open(browser, options = {}) {
   const page = await browser.newPage({ viewport: { width: 1280, height: 900 }, ...options });
@@ -87,7 +90,20 @@ async function failover(page) {
   await page.getByText(/Failover completed: took over \d+ slots from /).waitFor(patience);
   await page.getByText('Not answering: 1 of 6 nodes').waitFor(patience);
   assert.equal(await nodesWith(page, `${address}`), 1, id);
+  await page.getByText('Shards without a replica: 1').waitFor(patience);
   await picture(page, 'failover');
+}
+
+// Nothing is known about any node when the one that serves the page is gone.
+async function ownNodeDies(page) {
+  process.kill(Number(call('INFO', 'server').match(/process_id:(\d+)/)[1]), 'SIGKILL');
+  await page.locator('#state.bad', { hasText: 'This node has not answered since' }).waitFor(patience);
+  assert.match(await page.locator('#node-rows tr', { hasText: 'this node' }).textContent(), /does not answer/);
+  assert.equal(await nodesWith(page, 'state unknown'), 5);
+  assert.equal(await page.locator('#totals dd').first().textContent(), '–');
+  await picture(page, 'lost');
+  await page.locator('#other-links a').first().click();
+  await page.locator('#node-rows tr', { hasText: 'this node, Hexad' }).waitFor(patience);
 }
 
 // A hundred nodes that exist only here.
@@ -159,7 +175,7 @@ async function phone(browser) {
   const device = { viewport: { width: 360, height: 740 }, isMobile: true, hasTouch: true, colorScheme: 'dark' };
   const page = await load(await open(browser, device));
   await page.locator('#node-rows').getByText('in sync').first().waitFor(patience);
-  assert.ok(await page.evaluate(() => document.documentElement.scrollWidth <= innerWidth), 'The page is wider than a phone.');
+  assert.ok(await page.evaluate(() => document.documentElement.scrollWidth <= 360), 'The page is wider than a phone.');
   await page.locator('#map').tap();
   assert.match(await page.locator('#slot').textContent(), /^Slot \d+: /);
   await picture(page, 'phone-dark');
@@ -174,12 +190,19 @@ async function phone(browser) {
     await strangeNames(page);
     await keyboard(page);
     await reshard(page);
+    const scene = { open, pipe, picture, hostile, address: `http://127.0.0.1:${metricsPort}/` };
+    await browse(page, scene);
+    await states(browser, scene);
     await phone(browser);
     await hundredNodes(browser);
     await strangeReports(browser);
     await durableShards(browser);
     await failover(page);
+    await browseAfterFailover(page);
+    await page.locator('#chart-memory dd', { hasText: 'B' }).waitFor(patience);
     assert.deepEqual(faults, []);
+    await ownNodeDies(page);
+    assert.deepEqual(faults.filter(fault => !fault.includes('net::ERR_')), []);
   } finally {
     await browser.close();
   }

@@ -1,0 +1,75 @@
+// What the page makes of states that are hard to hold still in a real cluster. They exist only here. `scene` has the functions of
+// dashboard.js.
+'use strict';
+
+const assert = require('node:assert');
+
+const now = Math.floor(Date.now() / 5000) * 5000;
+
+// Two shards, each a primary and a replica, with 100 commands a second at each primary.
+function healthyNodes() {
+  return [0, 1, 2, 3].map(n => ({
+    id: String(n), address: `10.0.0.${n}:6379`, name: '', role: n < 2 ? 'primary' : 'replica', primary: n < 2 ? undefined : String(n - 2),
+    slots: ['0-8191', '8192-16383'][n] ?? '', health: 'ok', isMyself: n === 0, fault: '', ageMs: 0,
+    report: {
+      figures: { keys: '10', used_memory: '1024', connected_clients: '1', instantaneous_ops_per_sec: '100', master_link_status: 'up' },
+      clientCommandsPerSecond: n < 2 ? 100 : 0, history: [], webPort: 9121,
+    },
+  }));
+}
+
+const hourOf = n => Array.from({ length: 720 }, (_, i) =>
+  [now - (719 - i) * 5000, 5000, n < 2 ? 500 : 0, 2000, 9000 + n * 1000, 3, 1, (n + 1) << 20, 8 << 20, n < 2 ? 2048 : -1, -1]);
+
+async function charts(page) {
+  await page.locator('#chart-commands dd', { hasText: '200' }).waitFor();
+  await page.locator('#chart-memory dd', { hasText: '4.0 MB' }).waitFor();
+  const legends = await page.locator('.chart:visible dl').allTextContents();
+  assert.deepEqual(legends,
+    ['per second200', 'median2 µs99 %12 µs', 'keys found75 %', 'used4.0 MBmaxmemory8.0 MB', 'not acknowledged2.0 KB']);
+  assert.equal((await page.locator('#chart-commands path.first').getAttribute('d')).split('L').length, 720);
+  await page.locator('#chart-commands .plot').press('Home');
+  const oldest = await page.evaluate(at => new Date(at).toLocaleTimeString(), now - 719 * 5000);
+  assert.equal(await page.locator('#chart-time').textContent(), oldest);
+  await page.locator('#chart-node').selectOption('1');
+  assert.equal(await page.locator('#chart-commands dd').textContent(), '100');
+}
+
+exports.states = async (browser, { open, address, picture }) => {
+  const page = await open(browser);
+  let nodes = healthyNodes();
+  await page.clock.install();
+  await page.route('**/status.json', route => route.fulfill({ json: { at: now, isHealthy: true, hasKeyBrowser: false, nodes } }));
+  await page.route('**/history.json*', route => route.fulfill({ json: { history: hourOf(Number(route.request().url().at(-1))) } }));
+  await page.goto(address);
+  const totals = () => page.locator('#totals div').allTextContents();
+  const reach = async (change, text, style) => {
+    const changed = healthyNodes();
+    change(changed);
+    nodes = changed;
+    await page.clock.fastForward(1000);
+    await page.locator(`#state.${style}`).getByText(text, { exact: true }).waitFor();
+  };
+
+  await page.locator('#state.good').waitFor();
+  assert.deepEqual(await totals(), ['Keys20', 'Memory4.0 KB', 'Commands/s200', 'Clients4']);
+  await charts(page);
+  await reach(all => { all[1].fault = 'It refuses.'; all[3].ageMs = 4000; }, 'The cluster is up. No figures: 2 of 4 nodes', 'warn');
+  assert.deepEqual(await totals(),
+    ['Keys≥ 101 of 2 shards', 'Memory≥ 2.0 KB2 of 4 nodes', 'Commands/s≥ 1002 of 4 nodes', 'Clients≥ 22 of 4 nodes']);
+  await reach(all => { all[1].report = undefined; }, 'The cluster is up. Asking its nodes …', 'quiet');
+  await reach(all => all.pop(), 'The cluster is up. Shards without a replica: 1', 'warn');
+  assert.match(await page.locator('#node-rows tr').last().textContent(), /no replica$/);
+  await reach(all => {
+    const move = { slots: '0-99', from: '0', to: '1', state: 'Copying' };
+    all[0].report.moves = [{ ...move, keys: 2000 }];
+    all[1].report.moves = [{ ...move, received: 500 }];
+  }, 'The cluster is up: 4 nodes', 'good');
+  assert.equal(await page.locator('#moves').textContent(),
+    'Slots 0-99 move from 10.0.0.0:6379 to 10.0.0.1:6379copying the keys, 500 of 2,000 (25 %)');
+  assert.doesNotMatch(await page.locator('#node-rows').textContent(), /No figures|no replica/);
+  await picture(page, 'states');
+  await page.locator('#to-keys').click();
+  await page.getByText('The key browser is off').waitFor();
+  await page.close();
+};
