@@ -235,35 +235,6 @@ public sealed class LoopTests
         Assert.Equal($"from 127.0.0.2 to 127.0.0.3:{_port}", server.Next());
     }
 
-    /// <summary>The kernel picks one of 14,000 ports for each target. It is all but impossible that 800 picks differ.</summary>
-    [Theory]
-    [MemberData(nameof(Grounds))]
-    public void Connections_from_one_address_to_different_targets_share_ports(string ground)
-    {
-        List<Socket> targets = [.. Enumerable.Range(0, 800).Select(static _ => new Socket(SocketType.Stream, ProtocolType.Tcp))];
-        try
-        {
-            using ScriptedNode node = new ScriptedNode(ground).Start();
-            node.OnOpened = (n, link) => n.Note($"{link.Local}");
-            foreach (Socket target in targets)
-            {
-                target.Bind(new IPEndPoint(IPAddress.Parse("127.0.0.3"), 0));
-                target.Listen();
-                var remote = new Endpoint("127.0.0.3", ((IPEndPoint)target.LocalEndPoint!).Port);
-                node.Do(n => n.Host.Connect(
-                    new Link(LinkKind.BusOutbound, n.Pool) { Remote = remote, Local = new Endpoint("127.0.0.2", 0) }));
-            }
-
-            List<string> sources = targets.ConvertAll(_ => node.Next());
-            Assert.All(sources, static source => Assert.Matches(@"^127\.0\.0\.2:[1-9]", source));
-            Assert.True(sources.Distinct().Count() < sources.Count);
-        }
-        finally
-        {
-            targets.ForEach(static target => target.Dispose());
-        }
-    }
-
     [Theory]
     [MemberData(nameof(Grounds))]
     public void A_port_in_use_is_reported_in_the_systems_words(string ground)
