@@ -23,7 +23,7 @@ public class DashboardTests
         try
         {
             Outcome up = Shell.Run(SourceTree.Hexad, ["up", "--detach", "--dir", folder, "--port", Text(port)]);
-            Match dashboard = Regex.Match(up.ToString(), @"Dashboard: +http://127\.0\.0\.1:(\d+)/");
+            Match dashboard = Regex.Match(up.Output, @"Dashboard: +http://127\.0\.0\.1:(\d+)/");
             Assert.True(up.Code == 0 && dashboard.Success, up.ToString());
             for (int shard = 0; shard < 3; shard++)
                 Run(SourceTree.Hexad, "cli", "-h", $"127.0.0.{1 + shard}", "-p", Text(port + shard), "CONFIG", "SET", "hotkey-top-k", "10");

@@ -11,9 +11,10 @@ const states = new Map([
 ]);
 
 export function showMoves() {
-  const running = cluster.moves;
-  // A failure is of no interest once its slots move again, or have arrived.
   const isSettled = move => [...slotsIn(move.slots)].every(slot => cluster.owners[slot]?.id === move.to);
+  // The report of one side may be a second older than that of the other, which knows that the move is done.
+  const running = cluster.moves.filter(move => !(isSettled(move) && cluster.endedMoves.some(other => other.key === move.key)));
+  // A failure is of no interest once its slots move again, or have arrived.
   const ended = cluster.endedMoves.filter(move => !running.some(other => other.key === move.key)
     && (move.state === 'Completed' || !isSettled(move))).sort((a, b) => b.at - a.at);
   const sizeOf = moves => moves.reduce((sum, move) => sum + [...slotsIn(move.slots)].length, 0);

@@ -69,6 +69,12 @@ exports.states = async (browser, { open, address, picture }) => {
     'Slots 0-99 move from 10.0.0.0:6379 to 10.0.0.1:6379copying the keys, 500 of 2,000 (25 %)');
   assert.doesNotMatch(await page.locator('#node-rows').textContent(), /No figures|no replica/);
   await picture(page, 'states');
+  await reach(all => {
+    const move = { slots: '8192-8291', from: '0', to: '1' };
+    all[0].report.moves = [{ ...move, state: 'Copying', keys: 2000 }];
+    all[1].report.endedMoves = [{ ...move, state: 'Completed', at: now }];
+  }, 'The cluster is up: 4 nodes', 'good');
+  await page.locator('#moves .good', { hasText: 'done' }).waitFor();
   await page.locator('#to-keys').click();
   await page.getByText('The key browser is off').waitFor();
   await page.close();
