@@ -1,4 +1,4 @@
-// Periodic work: hz times a second, more often with many clients (dynamic-hz), and every millisecond while a slice of work is left.
+// Periodic work: hz times a second, more often with many active clients (dynamic-hz), and every millisecond while a slice of work is left.
 //
 //   expiration  expired keys are removed, for at most a quarter of the period's CPU time
 //   rehashing   less than half a millisecond at a time, unless activerehashing is off
@@ -82,14 +82,14 @@ public sealed class Cron(NodeState node, ServingModule serving) : IModule, ITick
     {
         if (HasSlice) Slice();
         if (node.Now.Monotonic < _next) return;
-        Hz = Math.Clamp(node.Options.Hz, 1, MaxHz);
+        int configuredHz = Hz = Math.Clamp(node.Options.Hz, 1, MaxHz);
         if (node.Options.DynamicHz)
-            while (serving.Sessions.Count / Hz > ClientsPerHz && Hz < MaxHz) Hz = Math.Min(Hz * 2, MaxHz);
+            while (serving.Sessions.Sweep.LastPass.Active / Hz > ClientsPerHz && Hz < MaxHz) Hz = Math.Min(Hz * 2, MaxHz);
         _next = node.Now.Monotonic + Math.Max(1, 1000 / Hz);
         Expire();
         JudgeFragmentation();
         Slice();
-        serving.Sessions.CheckAll();
+        serving.Sessions.Sweep.Slice(parts: Hz / configuredHz);
         serving.Observer.HotKeys.StopDue();
         serving.ClientMemory.Trim();
         serving.Transactions.FreeEnded();
@@ -192,9 +192,8 @@ public sealed class Cron(NodeState node, ServingModule serving) : IModule, ITick
     private void Sample()
     {
         _nextSample = node.Now.Monotonic + SampleEveryMs;
-        serving.ClientMemory.Measure();
         serving.Eviction.Measure();
         node.Statistics.Sample(node.Now.Monotonic);
-        serving.ClientMemory.Evict();
+        serving.ClientMemory.Enforce();
     }
 }

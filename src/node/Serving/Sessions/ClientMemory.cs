@@ -10,8 +10,6 @@ namespace Hexad.Serving;
 /// </summary>
 public sealed class ClientMemory(NodeState node, ServingModule serving)
 {
-    private long _longestInputBytes;
-    private long _longestOutputBytes;
     private long _limitedBytes;
     private bool _mayExceedLimit;
 
@@ -62,16 +60,10 @@ public sealed class ClientMemory(NodeState node, ServingModule serving)
     /// <summary>The same without replicas.</summary>
     public long NormalBytes => Bytes - serving.ReplicaSessions.SessionBytes;
 
-    /// <summary>Notes the longest buffers, and how much was sent.</summary>
+    /// <summary>Adds what all sessions have sent to the statistics.</summary>
     public void Measure()
     {
-        (_longestInputBytes, _longestOutputBytes) = (0, 0);
-        foreach (Session session in serving.Sessions.All)
-        {
-            session.CountOutput();
-            _longestInputBytes = Math.Max(_longestInputBytes, session.PendingCapacity);
-            _longestOutputBytes = Math.Max(_longestOutputBytes, session.Link?.Output.Length ?? 0);
-        }
+        foreach (Session session in serving.Sessions.All) session.CountOutput();
     }
 
     /// <summary><c>maxmemory-clients</c>; 0 if there is no limit.</summary>
@@ -148,7 +140,7 @@ public sealed class ClientMemory(NodeState node, ServingModule serving)
     /// <summary>Lines of INFO clients.</summary>
     public void AddInfo(InfoText text)
     {
-        text.Line("client_recent_max_input_buffer", _longestInputBytes);
-        text.Line("client_recent_max_output_buffer", _longestOutputBytes);
+        text.Line("client_recent_max_input_buffer", serving.Sessions.Sweep.LastPass.LongestInputBytes);
+        text.Line("client_recent_max_output_buffer", serving.Sessions.Sweep.LastPass.LongestOutputBytes);
     }
 }

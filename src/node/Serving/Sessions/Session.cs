@@ -252,13 +252,18 @@ public sealed class Session : ILinkOwner
     public string LocalText => TextOf(Link?.Local);
 
     /// <summary>Adds what has been sent since the last time to the node's count of bytes.</summary>
-    internal void CountOutput()
+    /// <returns>Whether it has sent anything since the last call.</returns>
+    internal bool CountOutput()
     {
-        if (Link is null) return;
+        if (Link is null || Link.Output.SendCount == _countedSends) return false;
         _node.Statistics.BytesOut += Link.Output.Sent - _countedOutput;
         _node.Statistics.WritesProcessed += Link.Output.SendCount - _countedSends;
         (_countedOutput, _countedSends) = (Link.Output.Sent, Link.Output.SendCount);
+        return true;
     }
+
+    /// <summary>Its position in the <see cref="SessionSweep"/>.</summary>
+    internal int SweepIndex { get; set; }
 
     /// <summary>Room in its input buffer that is not used.</summary>
     public int RoomLeft => _input.Capacity - _input.Length;

@@ -20,8 +20,6 @@ public sealed class SessionTable(NodeState node, ServingModule serving)
 
     // As Redis, which closes such a client when its static buffer of 16 KB is full and 1 KB more waits.
     private const long StrangerOutputBytes = 17 * 1024;
-    private const long StrangersInputBytes = 32 * 1024 * 1024;
-    private const int QuietMs = 2000;
 
     // A reply that is longer than this, and than several times all data, has the same again and again (MGET of one key).
     private const long LongReplyBytes = 512 * 1024 * 1024;
@@ -74,6 +72,9 @@ public sealed class SessionTable(NodeState node, ServingModule serving)
         text.Line("watching_clients", watching);
     }
 
+    /// <summary>Their periodic check.</summary>
+    internal SessionSweep Sweep { get; } = new(node, serving);
+
     /// <summary>Where requests that came in two reads are put together.</summary>
     internal JoinBuffer JoinBuffer { get; } = new();
 
@@ -117,6 +118,7 @@ public sealed class SessionTable(NodeState node, ServingModule serving)
         var session = new Session(node, serving, ++_lastId, link);
         link.Owner = session;
         _byId.Add(session.Id, session);
+        Sweep.Add(session);
         return session;
     }
 
@@ -264,29 +266,6 @@ public sealed class SessionTable(NodeState node, ServingModule serving)
         Close(session, CloseMode.Now);
     }
 
-    /// <summary>
-    /// Ends sessions that have been idle for too long, or over their soft output limit for too long, and takes the input buffers of
-    /// quiet ones. Clients that have not authenticated share a fixed amount of memory for requests that they have not finished.
-    /// </summary>
-    public void CheckAll()
-    {
-        long idleMs = node.Options.ClientTimeoutSeconds * 1000L;
-        long strangersBytes = 0;
-        foreach (Session session in ToArray())
-        {
-            CheckOutput(session);
-            if (node.Now.Monotonic - session.LastActive > QuietMs) session.ReleaseInput();
-            if ((session.Flags & SessionFlags.Unauthenticated) != 0) strangersBytes += session.PendingBytes;
-            if ((session.Flags & SessionFlags.Unauthenticated) != 0 && strangersBytes > StrangersInputBytes) QueryBufferExceeded(session);
-            const SessionFlags Patient =
-                SessionFlags.Replica | SessionFlags.Primary | SessionFlags.Blocked | SessionFlags.Monitor | SessionFlags.PubSub;
-            if (idleMs == 0 || session.IsClosing || (session.Flags & Patient) != 0) continue;
-            if (node.Now.Monotonic - session.LastActive <= idleMs) continue;
-            node.Host.Log(LogLevel.Verbose, "Closing idle client");
-            Close(session, CloseMode.Now);
-        }
-    }
-
     private OutputBufferLimit OutputLimitOf(Session session)
     {
         if ((session.Flags & SessionFlags.Unauthenticated) != 0) return new OutputBufferLimit(StrangerOutputBytes, 0, 0);
@@ -310,7 +289,7 @@ public sealed class SessionTable(NodeState node, ServingModule serving)
         session.CountOutput();
         session.ReleaseInput();
         serving.ClientMemory.Changed(session);
-        _byId.Remove(session.Id);
+        if (_byId.Remove(session.Id)) Sweep.Remove(session);
         Ended?.Invoke(session);
         if (session.Link is not null) session.Link.Owner = Gone.Instance;
     }
