@@ -1,5 +1,6 @@
 using System;
 using System.Runtime.CompilerServices;
+using System.Runtime.InteropServices;
 
 namespace Hexad.Core;
 
@@ -12,14 +13,20 @@ namespace Hexad.Core;
 /// </summary>
 public unsafe class NativeBlock : IDisposable
 {
+    private readonly bool _sharesPages;
     private byte* _start;
 
     /// <summary>A block of <paramref name="length"/> zeros; pages that are never written to take no memory.</summary>
-    public NativeBlock(int length)
+    public NativeBlock(int length) : this(length, sharesPages: false)
+    {
+    }
+
+    /// <summary>A block of zeros. One that shares its pages with others costs no system call, and cannot be resized.</summary>
+    protected NativeBlock(int length, bool sharesPages)
     {
         Invariant.That(length > 0);
-        _start = AddressSpace.Map((nuint)length);
-        Length = length;
+        _start = sharesPages ? (byte*)NativeMemory.AllocZeroed((nuint)length) : AddressSpace.Map((nuint)length);
+        (Length, _sharesPages) = (length, sharesPages);
     }
 
     ~NativeBlock() => Free();
@@ -41,7 +48,7 @@ public unsafe class NativeBlock : IDisposable
     /// <summary>Makes the block longer or shorter. What it has is kept, and what is new holds anything.</summary>
     public void Resize(int length)
     {
-        Invariant.That(length > 0 && Length > 0);
+        Invariant.That(length > 0 && Length > 0 && !_sharesPages);
         _start = AddressSpace.Resize(_start, (nuint)Length, (nuint)length);
         Length = length;
     }
@@ -56,7 +63,8 @@ public unsafe class NativeBlock : IDisposable
     private void Free()
     {
         if (Length == 0) return;
-        AddressSpace.Unmap(_start, (nuint)Length);
+        if (_sharesPages) NativeMemory.Free(_start);
+        else AddressSpace.Unmap(_start, (nuint)Length);
         _start = null;
         Length = 0;
     }

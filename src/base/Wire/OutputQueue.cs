@@ -280,7 +280,7 @@ public readonly struct OutputPart(Segment segment, int length)
 }
 
 /// <summary>A block of memory of an output queue.</summary>
-public sealed class Segment(int length) : NativeBlock(length)
+public sealed class Segment(int length) : NativeBlock(length, sharesPages: length <= SegmentPool.TinySize)
 {
     internal Segment? Next;
     internal int Start;

@@ -5,20 +5,23 @@ namespace Hexad.Wire;
 
 /// <summary>
 /// The segments for all output queues of a node. The first segment of a queue is small, and each further one is as large as all before it,
-/// up to 1 MB, so that short replies need little memory and long ones few segments.
+/// up to 1 MB, so that short replies need little memory and long ones few segments. When hundreds of queues begin at once, as when a write
+/// wakes many clients, the rest of them begin with a tiny one: a new page for each would cost more than sending its reply.
 ///
 /// Free segments are kept for other queues. <see cref="Trim"/> returns those that were not needed since its last call to the system, up to
 /// a limit, because unmapping a gigabyte at once would take 100 ms.
 /// </summary>
 public sealed class SegmentPool : IDisposable
 {
+    internal const int TinySize = 512;
     internal const int SmallSize = 16 * 1024;
     internal const int MaxSize = 1024 * 1024;
-    private const int SizeStep = 1;
+    private const int Tiny = 0, Small = 1;
+    private const int CrowdBytes = 256 * SmallSize;
     private const int AlwaysKeptBytes = 256 * 1024;
 
-    // 16 KB, 32 KB, 64 KB … 1 MB.
-    private readonly FreeSegments[] _free = new FreeSegments[7];
+    // 512 bytes, 16 KB, 32 KB, 64 KB … 1 MB.
+    private readonly FreeSegments[] _free = new FreeSegments[8];
 
     /// <summary>
     /// Decides whether a queue may have another segment after its first one; if not, the queue is cut. Null: every queue may grow.
@@ -63,7 +66,7 @@ public sealed class SegmentPool : IDisposable
     internal Segment Rent(int size, long has)
     {
         long wanted = Math.Clamp(has, size, Math.Max(size, MaxSize));
-        int index = 0;
+        int index = _free[Small].Count == 0 && RentedBytes >= CrowdBytes && has == 0 ? Tiny : Small;
         while (index < _free.Length && SizeOf(index) < wanted) index++;
         if (index == _free.Length)
         {
@@ -101,7 +104,7 @@ public sealed class SegmentPool : IDisposable
         return freed;
     }
 
-    private static int SizeOf(int index) => SmallSize << (SizeStep * index);
+    private static int SizeOf(int index) => index == Tiny ? TinySize : SmallSize << (index - Small);
 
     // A linked list of free segments of one size, because every reply takes and returns one.
     private struct FreeSegments

@@ -299,11 +299,21 @@ internal static class StreamNewEntries
         if (!plan.NoAcknowledgement) groups.Touch(root, consumer, now, now);
     }
 
+    private static bool IsRelative(ReadOnlySpan<byte> id) => id.SequenceEqual("$"u8) || id.SequenceEqual("+"u8);
+
     /// <summary>
     /// Blocks until one of the streams has entries, with <c>$</c> and <c>+</c> replaced by the IDs that they stand for now.
     /// </summary>
     private static void Block(in CommandContext call, in Plan plan, long againInMs)
     {
+        bool isRelative = false;
+        for (int i = plan.KeysAt + plan.Streams; i < call.Count; i++) isRelative |= IsRelative(call[i]);
+        if (!isRelative)
+        {
+            call.Block(ObjectType.Stream, plan.KeysAt, plan.Streams, plan.TimeoutMs, alsoWithoutKey: plan.IsGroup, againInMs);
+            return;
+        }
+
         var ranges = new ArgumentRange[call.Count];
         int length = 0;
         for (int i = 0; i < call.Count; i++) length += Math.Max(call[i].Length, StreamId.MaxBytes);
@@ -313,7 +323,7 @@ internal static class StreamNewEntries
         {
             ReadOnlySpan<byte> argument = call[i];
             int stream = i - plan.KeysAt - plan.Streams;
-            if (stream >= 0 && (argument.SequenceEqual("$"u8) || argument.SequenceEqual("+"u8)))
+            if (stream >= 0 && IsRelative(argument))
             {
                 EntryRef entry = call.Db.Peek(call[plan.KeysAt + stream]);
                 argument = After(call, plan, stream, entry.Found ? entry.Root : 0).Format(bytes.AsSpan(at));

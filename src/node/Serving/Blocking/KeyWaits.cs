@@ -25,7 +25,7 @@ namespace Hexad.Serving;
 /// <summary>The sessions that are blocked on keys.</summary>
 public sealed class KeyWaits : IModule, ISessionWait, IDisposable
 {
-    private const int ClusterCheckMs = 100;
+    private const int ClusterCheckMs = 100, LongestClusterCheckMs = 1_000, WaitersCheckedPerMs = 5;
     private readonly NodeState _node;
     private readonly ServingModule _serving;
     // The tag of a queue: whether the queue is ready, and the number of clients that also wait for the key to be deleted.
@@ -116,14 +116,16 @@ public sealed class KeyWaits : IModule, ISessionWait, IDisposable
 
         RunDue(now);
         if (_serving.Router is null || _waiters.Count == 0 || now < _nextClusterCheck) return;
-        _nextClusterCheck = now + ClusterCheckMs;
+        _nextClusterCheck = now + Math.Clamp(_waiters.Count / WaitersCheckedPerMs, ClusterCheckMs, LongestClusterCheckMs);
+        bool isAnyRedirected = false;
+        foreach (Waiter waiter in _waiters.Values) isAnyRedirected = isAnyRedirected || RedirectionOf(waiter) is not null;
+        if (!isAnyRedirected) return;
         foreach (Waiter waiter in Snapshot())
-        {
-            ReadOnlySpan<byte> key = NameQueues.TextOf(NameQueues.NameOf(NameQueues.FirstOf(waiter.Places)));
-            string? redirection = _serving.Router.BlockedRedirection(waiter.Session, waiter.Row, key);
-            if (redirection is not null) Refuse(waiter, redirection);
-        }
+            if (RedirectionOf(waiter) is { } redirection) Refuse(waiter, redirection);
     }
+
+    private string? RedirectionOf(Waiter waiter) => _serving.Router!.BlockedRedirection(
+        waiter.Session, waiter.Row, NameQueues.TextOf(NameQueues.NameOf(NameQueues.FirstOf(waiter.Places))));
 
     // Each runs once: a call that blocks again has a later time.
     private void RunDue(MonotonicMs now)
@@ -139,15 +141,8 @@ public sealed class KeyWaits : IModule, ISessionWait, IDisposable
     public void Block(Session session, in CommandContext call, in KeyWait wait)
     {
         Invariant.That(wait.KeyCount > 0 && !_waiters.ContainsKey(session.Id));
-        Waiter? before = _runsAgain is { } again && ReferenceEquals(again.Session, session) ? again : null;
-        SavedCall saved = before?.Call ?? new SavedCall(call.Arguments, _serving.Dispatcher.RunningBytes);
-        // A part of the present millisecond has passed, and a timeout must not end early.
-        MonotonicMs until = wait.TimeoutMs == 0
-            ? new MonotonicMs(long.MaxValue)
-            : _node.Now.Monotonic + Math.Min(wait.TimeoutMs, long.MaxValue / 2) + 1;
-        var waiter = new Waiter(session, call.Row, saved, wait.Type, wait.AlsoWithoutKey) { Until = before?.Until ?? until };
+        Waiter waiter = _runsAgain is { } again && ReferenceEquals(again.Session, session) ? again : Begin(session, call, wait);
         for (int i = 0; i < wait.KeyCount; i++) Join(waiter, call.Db.Index, call.Arguments[wait.FirstKey + i]);
-        if (waiter.Until.Value != long.MaxValue) _deadlines.Add((waiter.Until, session.Id));
         if (wait.AgainInMs <= long.MaxValue / 2)
         {
             waiter.AgainAt = _node.Now.Monotonic + wait.AgainInMs;
@@ -157,6 +152,17 @@ public sealed class KeyWaits : IModule, ISessionWait, IDisposable
         _waiters.Add(session.Id, waiter);
         _callBytes += waiter.Call.MemoryBytes;
         session.Wait(this);
+    }
+
+    private Waiter Begin(Session session, in CommandContext call, in KeyWait wait)
+    {
+        var saved = new SavedCall(call.Arguments, _serving.Dispatcher.RunningBytes);
+        // A part of the present millisecond has passed, and a timeout must not end early.
+        MonotonicMs until = wait.TimeoutMs == 0
+            ? new MonotonicMs(long.MaxValue)
+            : _node.Now.Monotonic + Math.Min(wait.TimeoutMs, long.MaxValue / 2) + 1;
+        if (until.Value != long.MaxValue) _deadlines.Add((until, session.Id));
+        return new Waiter(session, call.Row, saved, wait.Type, wait.AlsoWithoutKey) { Until = until };
     }
 
     /// <summary>A key has changed, or has been created or deleted: clients that wait for it are served after the running command.</summary>
@@ -252,15 +258,17 @@ public sealed class KeyWaits : IModule, ISessionWait, IDisposable
         _servedNext = default;
     }
 
+    // A call that blocks again keeps its waiter and its deadline: one entry in a stream runs the calls of all consumers of a group.
     private void RunAgain(Waiter waiter)
     {
-        Leave(waiter);
+        LeaveQueues(waiter);
         Session session = waiter.Session;
         session.EndWait();
         _runsAgain = waiter;
         int readyBefore = _ready.Count;
         _serving.Dispatcher.RunAgain(session, waiter.Row, waiter.Call);
         _runsAgain = null;
+        if (!ReferenceEquals(session.WaitsFor, this)) DropDeadline(waiter);
         if ((session.Flags & SessionFlags.Blocked) != 0) ForgetReady(readyBefore);
     }
 
@@ -287,10 +295,21 @@ public sealed class KeyWaits : IModule, ISessionWait, IDisposable
 
     private void Leave(Waiter waiter)
     {
+        DropDeadline(waiter);
+        LeaveQueues(waiter);
+    }
+
+    private void DropDeadline(Waiter waiter)
+    {
+        if (waiter.Until.Value != long.MaxValue) _deadlines.Remove((waiter.Until, waiter.Session.Id));
+    }
+
+    private void LeaveQueues(Waiter waiter)
+    {
         _waiters.Remove(waiter.Session.Id);
         _callBytes -= waiter.Call.MemoryBytes;
-        _deadlines.Remove((waiter.Until, waiter.Session.Id));
-        _again.Remove((waiter.AgainAt, waiter.Session.Id));
+        if (waiter.AgainAt.Value != 0) _again.Remove((waiter.AgainAt, waiter.Session.Id));
+        waiter.AgainAt = default;
         for (QueuePosition place = NameQueues.FirstOf(waiter.Places); place.Exists; place = NameQueues.FirstOf(waiter.Places))
         {
             if (place == _servedNext) _servedNext = NameQueues.NextIn(place);
