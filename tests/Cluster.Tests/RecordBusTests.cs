@@ -52,6 +52,7 @@ public sealed class RecordBusTests
     [Fact]
     public void A_message_from_or_for_another_node_than_those_of_its_link_is_dropped()
     {
+        Assert.True(_network.RunUntil(() => Scene.View(Other, One).InboundLink is not null, 20_000) >= 0);
         long link = Scene.View(Other, One).InboundLink!.Id;
         TestNode third = _network.Nodes[2];
         Other.Machine.Receive(_network.Time, link, PacketWriter.Record(One.Id, third.Id, "a"u8));

@@ -2,6 +2,8 @@ using System;
 using System.Collections.Generic;
 using Hexad.Core;
 using Hexad.Options;
+using Hexad.Wire.Bus;
+using Xunit;
 
 namespace Hexad.Cluster.Tests;
 
@@ -16,6 +18,7 @@ internal sealed class TestNetwork
     private readonly PriorityQueue<Action, (long At, long Order)> _events = new();
     private readonly HashSet<(int, int)> _cut = [];
     private readonly Dictionary<(TestNode Node, long Link), (TestNode Node, long Link)> _ends = [];
+    private readonly Dictionary<(TestNode Node, long Link), SelfDescription> _descriptions = [];
     private long _order;
 
     public const int DelayMs = 1;
@@ -30,7 +33,7 @@ internal sealed class TestNetwork
     /// <summary>Connections to this port are answered with a refusal when they come from that node.</summary>
     public HashSet<(int From, int To)> Rejects { get; } = [];
 
-    /// <summary>Is shown every packet that leaves: from whom, to whom.</summary>
+    /// <summary>Is shown every packet that leaves, in its full form: from whom, to whom.</summary>
     public Action<TestNode, TestNode, byte[]>? Passing { get; set; }
 
     public TestNode Add(Action<NodeOptions>? change = null)
@@ -132,7 +135,9 @@ internal sealed class TestNetwork
     internal void Send(TestNode from, long link, byte[] packet)
     {
         if (!_ends.TryGetValue((from, link), out (TestNode Node, long Link) end)) return;
-        Passing?.Invoke(from, end.Node, packet);
+        (from.SentPackets, from.SentBytes) = (from.SentPackets + 1, from.SentBytes + packet.Length);
+        byte[] full = Expand(from, link, packet);
+        Passing?.Invoke(from, end.Node, full);
         At(DelayMs, () =>
         {
             if (_cut.Contains((from.Index, end.Node.Index))) return;
@@ -141,6 +146,16 @@ internal sealed class TestNetwork
                 if (_ends.ContainsKey((end.Node, end.Link))) end.Node.Machine.Receive(Time, end.Link, packet);
             });
         });
+    }
+
+    private byte[] Expand(TestNode from, long link, byte[] bytes)
+    {
+        Assert.Equal(PacketFault.None, BusPacket.TryRead(bytes, out BusPacket packet));
+        if (!packet.IsShort && PacketTypes.IsGossip(packet.Type)) _descriptions[(from, link)] = SelfDescription.Of(packet)!;
+        if (!packet.IsShort || Passing is null) return bytes;
+        byte[] full = [];
+        Assert.True(_descriptions[(from, link)].TryExpand(packet, ref full, out _));
+        return full;
     }
 
     internal void Close(TestNode from, long link)

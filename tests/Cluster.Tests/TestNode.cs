@@ -41,6 +41,8 @@ internal sealed class TestNode(TestNetwork network, int index) : IClusterEffects
     public long Offset { get; set; }
     public bool HasData { get; set; }
     public bool DiskFails { get; set; }
+    public long SentPackets { get; set; }
+    public long SentBytes { get; set; }
 
     /// <summary>How long it loads its data after a start.</summary>
     public int LoadsMs { get; set; }

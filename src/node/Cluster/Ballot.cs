@@ -29,6 +29,8 @@ internal sealed class Ballot(ClusterState state)
         if (refusal is not null)
         {
             state.Log(ClusterLogLevel.Warning, $"Failover auth denied to {ClusterState.Name(candidate)}: {refusal}");
+            if (candidate.Link is { ReadsShortPackets: true } && WhyNotNow(request) is not null && WhyNotThisOne(candidate, force) is null)
+                state.Packets.SendGossip(candidate.Link, PacketType.Pong, HexadFlags.EpochTaken);
             return;
         }
 
@@ -147,9 +149,10 @@ internal sealed class Ballot(ClusterState state)
 
     private string? WhyNotTheseSlots(in BusPacket request)
     {
-        for (int slot = 0; slot < SlotIndex.Count; slot++)
+        ReadOnlySpan<byte> slots = request.Slots;
+        for (int slot = SlotSet.Next(slots, 0, present: true); slot < SlotIndex.Count; slot = SlotSet.Next(slots, slot + 1, present: true))
         {
-            if (!SlotSet.Has(request.Slots, slot) || state.Slots.IsUnclaimed(slot)) continue;
+            if (state.Slots.IsUnclaimed(slot)) continue;
             ulong epoch = state.Slots.Owner(slot)!.ConfigEpoch;
             if (epoch > request.ConfigEpoch) return $"slot {slot} epoch ({epoch}) > reqEpoch ({request.ConfigEpoch})";
         }

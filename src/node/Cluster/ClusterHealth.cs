@@ -13,14 +13,22 @@ internal sealed class ClusterHealth(ClusterState state, Lease lease)
     private const int WritableDelayMs = 2_000;
     private const int MinRejoinMs = 500;
     private const int MaxRejoinMs = 5_000;
+    private const int NodesPerMs = 50;
+    private const int WithoutLeaseMs = 1_000;
 
     private MonotonicMs _firstCall;
+    private MonotonicMs _lastCall;
     private MonotonicMs _minoritySince;
+
+    /// <summary>Whether to work it out now. That looks at every node, so a large cluster collects answers for a moment.</summary>
+    public bool IsDue => state.HealthDue || (state.HasNewAnswer && state.Now - _lastCall >= CollectsMs);
+
+    private int CollectsMs => state.Healthy && !state.Myself.ServesSlots ? WithoutLeaseMs : state.Nodes.Count / NodesPerMs;
 
     /// <summary>Works it out anew.</summary>
     public void Update()
     {
-        state.HealthDue = false;
+        (state.HealthDue, state.HasNewAnswer, _lastCall) = (false, false, state.Now);
         if (_firstCall.Value == 0) _firstCall = state.Now;
         int size = state.Size = CountPrimaries();
         lease.Renew();

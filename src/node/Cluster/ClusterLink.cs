@@ -1,5 +1,6 @@
 using System.Collections.Generic;
 using Hexad.Core;
+using Hexad.Wire.Bus;
 
 namespace Hexad.Cluster;
 
@@ -40,6 +41,19 @@ public sealed class ClusterLink
     /// <summary>Whether a PING, PONG or MEET has been sent on it. Before that, the other end accepts only short packets.</summary>
     internal bool HasIntroduced { get; set; }
 
+    /// <summary>The description in the last full packet that has come on it; null if the other end has no short packets.</summary>
+    internal SelfDescription? HeardDescription { get; set; }
+
+    /// <summary>Whether the other end reads short packets. Each connection has to say so: the node may have been downgraded.</summary>
+    internal bool ReadsShortPackets => HeardDescription is not null;
+
+    /// <summary>The description in the last full packet that has left on it, and its sequence number; null before the first.</summary>
+    internal byte[]? SentDescription { get; set; }
+    internal ulong SentDescriptionIn { get; set; }
+
+    /// <summary>The <see cref="PacketBuilder.NewsVersion"/> of the last PING on it.</summary>
+    internal long PingedVersion { get; set; }
+
     internal MonotonicMs CreatedAt { get; }
     internal string PeerAddress { get; init; } = "";
     internal string LocalAddress { get; init; } = "";
@@ -51,6 +65,9 @@ internal sealed class LinkTable
 {
     private readonly Dictionary<long, ClusterLink> _links = [];
     private long _last;
+
+    /// <summary>Changes whenever a link is added or removed.</summary>
+    public long Version => (_last * 2) - _links.Count;
 
     public ClusterLink? Find(long id) => _links.GetValueOrDefault(id);
 

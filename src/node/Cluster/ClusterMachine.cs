@@ -34,6 +34,7 @@ public sealed class ClusterMachine
     private readonly HandOver _handOver;
     private readonly Operator _operator;
     private readonly long[] _received = new long[PacketTypes.Count];
+    private byte[] _expanded = [];
     private bool _started;
     private HexadFlags _sentFlags;
     private MonotonicMs _nextStatusAt;
@@ -108,6 +109,9 @@ public sealed class ClusterMachine
     /// <summary>Whether one of this node's replicas is no Hexad node, as far as known.</summary>
     public bool HasForeignReplicas => Myself.ReplicaList.Exists(static replica => replica.Badge is null);
 
+    /// <summary>Whether any node has been <see cref="ClusterNode.IsOlderHexad"/> since the start.</summary>
+    public bool HasHeardOlderHexad => _state.HasHeardOlderHexad;
+
     /// <summary>Whether this node has started, and does not know yet whether slots that it had taken before are still its own.</summary>
     public bool DoubtsSlots => _state.Transfer.IsInDoubt;
 
@@ -163,6 +167,8 @@ public sealed class ClusterMachine
         {
             ConfigFault fault = ConfigFile.Load(config, _state, out badLine);
             if (fault != ConfigFault.None) return fault;
+            foreach (ClusterNode node in _state.Nodes.Each)
+                if (node.IsSuspected) _state.Gossip.Note(node);
             if (Myself.Address.Length > 0) _failures.FormerEndpoint = (Myself.Address, Myself.BusPort);
             _state.Notice($"Node configuration loaded, I'm {_state.Myself.Id}");
         }
@@ -185,6 +191,7 @@ public sealed class ClusterMachine
     public void Tick(StepTime time)
     {
         _state.Begin(time);
+        if (_lease.IsRunningOut) _state.Pace.Hurry();
         _failures.Tick();
         ScheduleTick();
         _state.ManualFailover.Tick();
@@ -266,7 +273,13 @@ public sealed class ClusterMachine
         PacketFault fault = BusPacket.TryRead(bytes, out BusPacket packet);
         bool hopeless = fault is PacketFault.BadSignature or PacketFault.BadLength;
         ClusterNode? recordSender = null;
-        if (hopeless)
+        if (fault == PacketFault.None && !TryExpand(found, ref packet))
+        {
+            // A full packet was dropped. The next link begins with one.
+            _failures.LinkLost(found, null);
+            _state.Effects.Close(link);
+        }
+        else if (hopeless)
         {
             _state.LogFault($"Bad message length or signature received on the Cluster bus from {found.PeerAddress}");
             _failures.LinkLost(found, null);
@@ -283,6 +296,22 @@ public sealed class ClusterMachine
         ReportPeers();
         if (recordSender is not null) _state.Shards?.Receive(recordSender.Id, packet.RecordMessage);
         return !hopeless && _state.Links.Find(link) is not null;
+    }
+
+    /// <summary>Expands a short packet, and keeps the description of a full one. False if the basis is missing.</summary>
+    private bool TryExpand(ClusterLink link, ref BusPacket packet)
+    {
+        if (packet.IsShort)
+        {
+            if (link.HeardDescription is not { } basis || !basis.TryExpand(packet, ref _expanded, out BusPacket full)) return false;
+            packet = full;
+        }
+        else if (PacketTypes.IsGossip(packet.Type))
+        {
+            link.HeardDescription = SelfDescription.Of(packet);
+        }
+
+        return true;
     }
 
     /// <summary>Counts a packet that the host has dropped on purpose.</summary>
@@ -395,7 +424,7 @@ public sealed class ClusterMachine
         _state.Comeback.Look();
         _state.Transfer.Look();
         _state.VoterChange.Look();
-        if (_state.HealthDue) _health.Update();
+        if (_health.IsDue) _health.Update();
         FollowPrimary();
         SendStatus();
         _state.Outbox.SaveIfDue();

@@ -130,6 +130,12 @@ public sealed class ClusterNode
     internal MonotonicMs DetourFailedAt { get; set; }
     internal ulong GossipedIn { get; set; }
 
+    /// <summary>When it became news for <see cref="GossipChoice"/>; zero while it is none.</summary>
+    internal MonotonicMs NewsSince { get; set; }
+
+    /// <summary>The last request for votes of one of this primary's replicas: its epoch, and when it came.</summary>
+    internal (ulong Epoch, MonotonicMs At) LastRequest { get; set; }
+
     /// <summary>When this node last voted for a replica of that one, and for which; none once it is known who has won.</summary>
     internal MonotonicMs VotedAt { get; set; }
     internal NodeId VotedFor { get; set; }

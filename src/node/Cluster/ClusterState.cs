@@ -28,6 +28,8 @@ internal sealed class ClusterState
         Incarnation = (uint)dice.Next();
         Outbox = new Outbox(this);
         Packets = new PacketBuilder(this);
+        Gossip = new GossipChoice(this);
+        Pace = new PingPace(this);
         ManualFailover = new ManualFailover(this);
         Pledges = new Pledges(this);
         FormerSlots = new FormerSlots(this);
@@ -54,6 +56,8 @@ internal sealed class ClusterState
     public LinkTable Links { get; } = new();
     public Outbox Outbox { get; }
     public PacketBuilder Packets { get; }
+    public GossipChoice Gossip { get; }
+    public PingPace Pace { get; }
     public ManualFailover ManualFailover { get; }
     public Comeback Comeback { get; }
 
@@ -132,6 +136,12 @@ internal sealed class ClusterState
     public bool HealthDue { get; set; }
     public bool ElectionDue { get; set; }
 
+    /// <summary>Whether any node has been <see cref="ClusterNode.IsOlderHexad"/> since the start.</summary>
+    public bool HasHeardOlderHexad { get; set; }
+
+    /// <summary>A voter has answered since the health was last worked out.</summary>
+    public bool HasNewAnswer { get; set; }
+
     /// <summary>Until when votes count for the last request of this replica; zero if it has no election.</summary>
     public MonotonicMs CountsVotesUntil { get; set; }
 
@@ -199,6 +209,7 @@ internal sealed class ClusterState
         Close(node.InboundLink);
         bool wasMyPrimary = Myself.Primary == node;
         Nodes.Remove(node);
+        Gossip.Forget(node);
         if (wasMyPrimary) Slots.Reroute();
         ManualFailover.NodeRemoved(node);
         Pledges.Release(node);

@@ -15,7 +15,8 @@ namespace Hexad.Cluster;
 ///                            │  ▲
 ///                            └──┘ 500 ms without a majority: a new epoch
 ///
-/// The rank is how many siblings have more of the data. A manual failover goes straight to asking. Safety does not rest
+/// The rank is how many siblings have more of the data. Shards that have failed together take turns (<see cref="ElectionQueue"/>), and a
+/// request that has met another is repeated sooner. A manual failover goes straight to asking. Safety does not rest
 /// on any of the delays: a voter votes once an epoch, and its vote leaves only when that is on disk.
 /// </summary>
 internal sealed class Election(ClusterState state, SlotClaims claims, Ballot ballot)
@@ -26,6 +27,8 @@ internal sealed class Election(ClusterState state, SlotClaims claims, Ballot bal
     private const int RetryJitterMs = 100;
     private const int RelogMs = 10_000;
     private const int DeferMs = 3_000;
+    private const int LateVotesMs = 20;
+    private const int MostEarlyRetries = 8;
 
     private enum Phase
     {
@@ -36,6 +39,7 @@ internal sealed class Election(ClusterState state, SlotClaims claims, Ballot bal
     }
 
     private readonly HashSet<NodeId> _votes = [];
+    private readonly ElectionQueue _queue = new(state);
     private Phase _phase;
     private MonotonicMs _since;
     private MonotonicMs _eligibleAt;
@@ -99,10 +103,28 @@ internal sealed class Election(ClusterState state, SlotClaims claims, Ballot bal
     }
 
     /// <summary>
+    /// A voter cannot vote in the epoch of the request. The answers of the others have had as long to come: when that time has passed once
+    /// more without a majority, a new epoch is tried.
+    /// </summary>
+    public void CameTooLate(ClusterNode voter, ulong epoch)
+    {
+        if (_phase != Phase.Asking || epoch < _epoch || _attempts > MostEarlyRetries || _votes.Contains(voter.Id)) return;
+        _retryAfterMs = Math.Min(_retryAfterMs, (state.Now - _since) * 2 + LateVotesMs);
+    }
+
+    /// <summary>Another replica asks for votes.</summary>
+    public void Requested(ClusterNode candidate, ulong epoch)
+    {
+        if (candidate.Primary is { } primary && epoch > primary.LastRequest.Epoch) primary.LastRequest = (epoch, state.Now);
+        Defer(candidate);
+        state.ElectionDue |= _phase == Phase.Waiting;
+    }
+
+    /// <summary>
     /// A replica asks for votes. If it is a sibling that comes before this node, it gets the time to win: requests of this node would only
     /// take votes from it. But not for ever, since it may not reach enough voters.
     /// </summary>
-    public void Defer(ClusterNode candidate)
+    private void Defer(ClusterNode candidate)
     {
         if (_phase is not (Phase.Waiting or Phase.Asking) || state.ManualFailover.IsRunning) return;
         if (state.Myself.Primary is not { IsFailed: true } primary || candidate.Primary != primary) return;
@@ -246,6 +268,7 @@ internal sealed class Election(ClusterState state, SlotClaims claims, Ballot bal
         _rank = manual ? 0 : MyRank();
         _eligibleAt = state.Now + _rank * RankDelayMs;
         _phase = Phase.Waiting;
+        _queue.Join(_attempts, lostEpoch: _attempts > 0 ? _epoch : 0);
         state.Notice($"Start of election delayed for {_rank * RankDelayMs} milliseconds (rank #{_rank}, offset " +
             $"{state.Replication.Offset}).");
         Wait(manual);
@@ -261,7 +284,7 @@ internal sealed class Election(ClusterState state, SlotClaims claims, Ballot bal
             _rank = rank;
         }
 
-        if (manual || state.Now >= _eligibleAt) Ask(force: manual);
+        if (manual || (state.Now >= _eligibleAt && _queue.IsMyTurn())) Ask(force: manual);
         else Explain("Waiting the delay before I can start a new failover.");
     }
 

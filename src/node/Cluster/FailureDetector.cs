@@ -1,4 +1,5 @@
 using System;
+using System.Collections.Generic;
 using Hexad.Core;
 using Hexad.Wire.Bus;
 
@@ -11,17 +12,13 @@ namespace Hexad.Cluster;
 /// healthy process listened, and the replicas have lost it too (<see cref="Refused"/>); then the timeout need not be waited for.
 /// Failed: a majority of the primaries with slots suspects. Only then does anything happen.
 ///
-/// Primaries with slots ping each other four times a second, since the moment of the last ping is the moment from which
-/// a silent machine's timeout runs: with the interval p it is suspected between timeout and timeout + p after its last
-/// word. The interval grows with the number of primaries beyond 25 (10 ms each), so that a node never sends more than a
-/// hundred of these pings a second: up to 46 primaries it stays within 450 ms. Below a node timeout of a second it shrinks
-/// to a quarter of the timeout, since a primary serves only while it is answered (<see cref="Lease"/>). All other pairs ping
-/// as Redis does.
+/// Each voter pings a node only now and then (<see cref="PingPace"/>), but one of them soon does. So the first that has waited for a node
+/// timeout notifies the others, and they join it if they have heard nothing for as long, and have waited for half of it themselves.
 /// </summary>
 internal sealed class FailureDetector(ClusterState state)
 {
-    private const int FastPingMs = 250;
-    private const int FastPingPerVoterMs = 10;
+    private const int Collectors = 8;
+    private const int LongestCalmMs = 1_000;
     private const int RandomPingMs = 1_000;
     private const int RandomPingTries = 5;
     private const int ReconnectMs = 100;
@@ -30,7 +27,12 @@ internal sealed class FailureDetector(ClusterState state)
     private const int RefusalsApartMs = 100;
     private const int MinConnectMs = 500;
 
+    private readonly List<ClusterNode> _collectors = [];
     private MonotonicMs _nextRandomPing;
+    private MonotonicMs _nodesDue;
+    private MonotonicMs _calmUntil;
+    private (long Links, long News) _seen;
+    private int _turns;
 
     /// <summary>How many links were closed because too much waited in them.</summary>
     public long BufferLimitExceeded { get; private set; }
@@ -45,16 +47,32 @@ internal sealed class FailureDetector(ClusterState state)
     /// <summary>The bus address that this node had before it started, until another node answers.</summary>
     public (string Host, int Port)? FormerEndpoint { get; set; }
 
-    /// <summary>Looks after every node.</summary>
+    /// <summary>Sends the pings that are due, and looks after every node unless all is calm.</summary>
     public void Tick()
     {
-        NextDue = new MonotonicMs(long.MaxValue);
+        state.Gossip.Tick();
+        LookForNews();
+        (long Links, long News) seen = (state.Links.Version, state.Packets.NewsVersion);
+        bool limitsBuffers = state.Options.ClusterLinkSendBufferLimitBytes != 0;
+        if (state.Now >= _calmUntil || seen != _seen || state.Pace.IsHurried || limitsBuffers) LookAtAll(limitsBuffers);
+        _seen = seen;
+        state.Pace.Beat(_turns);
+        NextDue = state.Pace.NextDue < _nodesDue ? state.Pace.NextDue : _nodesDue;
+        PingOneAtRandom();
+    }
+
+    /// <summary>While all peers read short packets and answer, nothing is urgent for a sixteenth of the node timeout.</summary>
+    private void LookAtAll(bool limitsBuffers)
+    {
+        long timeoutMs = state.NodeTimeoutMs;
+        (_nodesDue, _calmUntil, _turns) = (new MonotonicMs(long.MaxValue), state.Now + Math.Min(timeoutMs / 16, LongestCalmMs), 0);
+        bool isUneasy = false;
         foreach (ClusterNode node in state.Nodes.Snapshot())
         {
             if (node.IsMyself) continue;
-            LimitBuffer(node.Link);
-            LimitBuffer(node.InboundLink);
-            if (node.InHandshake && state.Now - node.CreatedAt > Math.Max(1_000, state.NodeTimeoutMs))
+            if (limitsBuffers) LimitBuffer(node.Link);
+            if (limitsBuffers) LimitBuffer(node.InboundLink);
+            if (node.InHandshake && state.Now - node.CreatedAt > Math.Max(1_000, timeoutMs))
             {
                 state.RemoveNode(node);
                 continue;
@@ -64,10 +82,27 @@ internal sealed class FailureDetector(ClusterState state)
             Connect(node);
             if (!node.InHandshake) Watch(node);
             MonotonicMs due = DueOf(node);
-            if (due < NextDue) NextDue = due;
+            if (due < _nodesDue) _nodesDue = due;
+            _turns += state.Pace.HasTurns(node) ? 1 : 0;
+            isUneasy |= !node.IsFailed && IsLate(node);
+            if (!state.Pace.IsQuiet(node) || (node.PingSent.Value != 0 && node.PingSent < state.Now)) _calmUntil = state.Now;
+            else if (due < _calmUntil && state.Records.IsPartner(node)) _calmUntil = due;
         }
 
-        PingOneAtRandom();
+        state.Pace.IsUneasy = isUneasy;
+        if (_nodesDue < _calmUntil) _nodesDue = _calmUntil;
+    }
+
+    private bool IsLate(ClusterNode node) => node.PingSent.Value != 0 && state.Now - node.PingSent > state.NodeTimeoutMs / 4;
+
+    private void LookForNews()
+    {
+        foreach (ClusterNode node in state.Nodes.Each)
+        {
+            if (node is not { InHandshake: false, Link.ReadsShortPackets: true }) continue;
+            state.Packets.LookForNews(node.Link);
+            return;
+        }
     }
 
     /// <summary>Opens a link to a node that has none, if it is time.</summary>
@@ -141,7 +176,7 @@ internal sealed class FailureDetector(ClusterState state)
         bool givesLease = pong.Badge is not { } badge || (badge.HexadFlags & HexadFlags.NoLease) == 0;
         if (givesLease && link.PingSent > node.AnsweredPingSent) node.AnsweredPingSent = link.PingSent;
         link.PingSent = default;
-        if (state.Voters.Has(node)) state.HealthDue = true;
+        state.HasNewAnswer |= state.Voters.Has(node);
         node.PongReceived = state.Now;
         node.PingSent = default;
         state.Records.HavePeersChanged |= !node.HadHealthyLink || node.IsSuspected || node.IsFailed;
@@ -151,6 +186,7 @@ internal sealed class FailureDetector(ClusterState state)
         {
             node.Clear(NodeFlags.Suspected);
             node.FailedFast = false;
+            state.Gossip.Note(node);
             state.HealthDue = true;
             state.Save();
         }
@@ -160,8 +196,16 @@ internal sealed class FailureDetector(ClusterState state)
         }
     }
 
+    /// <summary>A voter has reported a node.</summary>
+    public void Reported(ClusterNode node)
+    {
+        _calmUntil = default;
+        if (node is { PingSent.Value: not 0, IsSuspected: false, IsFailed: false }) SuspectIfSilent(node);
+        else FailIfMajority(node);
+    }
+
     /// <summary>Marks a node as failed if this node suspects it and enough others do.</summary>
-    public void FailIfMajority(ClusterNode node)
+    private void FailIfMajority(ClusterNode node)
     {
         if (!node.IsSuspected || node.IsFailed) return;
         Electorate.Tally suspecting = node.Reports.Count(state);
@@ -186,6 +230,7 @@ internal sealed class FailureDetector(ClusterState state)
         node.Clear(NodeFlags.Suspected);
         node.Set(NodeFlags.Failed);
         node.FailedAt = state.Now;
+        state.Gossip.Note(node);
         state.HealthDue = true;
         state.ElectionDue = true;
         state.Save();
@@ -203,6 +248,7 @@ internal sealed class FailureDetector(ClusterState state)
         state.Notice($"Clear FAIL state for node {ClusterState.Name(node)}: it is reachable again.");
         node.Clear(NodeFlags.Failed);
         node.FailedFast = false;
+        state.Gossip.Note(node);
         state.HealthDue = true;
         state.Save();
     }
@@ -210,7 +256,7 @@ internal sealed class FailureDetector(ClusterState state)
     private void LimitBuffer(ClusterLink? link)
     {
         ulong limitBytes = state.Options.ClusterLinkSendBufferLimitBytes;
-        if (link is null || limitBytes == 0 || (ulong)link.QueuedBytes <= limitBytes) return;
+        if (link is null || (ulong)link.QueuedBytes <= limitBytes) return;
         state.Log(ClusterLogLevel.Warning,
             $"Freeing cluster link({(link.Inbound ? "from" : "to")} node {link.Node?.Id}, used memory: {link.QueuedBytes}) " +
             "due to exceeding send buffer memory limit.");
@@ -259,7 +305,7 @@ internal sealed class FailureDetector(ClusterState state)
             Connect(node);
         }
 
-        if (node.PingSent.Value == 0 && node.Link is not null && state.Now - node.PongReceived >= PingIntervalMs(node))
+        if (node.PingSent.Value == 0 && node.Link is not null && state.Now - node.PongReceived >= state.Pace.IntervalMs(node))
         {
             if (node.Link.Up) state.Packets.SendGossip(node.Link, PacketType.Ping);
             else node.PingSent = state.Now;
@@ -267,11 +313,16 @@ internal sealed class FailureDetector(ClusterState state)
 
         if (node == state.Myself.Primary) ReplicaReported(state.Myself);
         if (node.PingSent.Value == 0 || node.IsSuspected || node.IsFailed) return;
-        if (Math.Min(state.Now - node.PingSent, state.SilenceMs(node)) > state.NodeTimeoutMs)
-        {
-            SlowSuspicions++;
-            Suspect(node, fast: false);
-        }
+        SuspectIfSilent(node);
+    }
+
+    private void SuspectIfSilent(ClusterNode node)
+    {
+        long timeoutMs = state.NodeTimeoutMs, unansweredMs = state.Now - node.PingSent;
+        if (state.SilenceMs(node) <= timeoutMs || unansweredMs <= timeoutMs / 2) return;
+        if (unansweredMs <= timeoutMs && !node.Reports.HasVoter(state)) return;
+        SlowSuspicions++;
+        Suspect(node, fast: false);
     }
 
     /// <summary>When there is something to do about a node next; connections that hang are looked at now and then only.</summary>
@@ -279,19 +330,12 @@ internal sealed class FailureDetector(ClusterState state)
     {
         if (node.Link is null && node.HasAddress) return node.NextConnectAt;
         if (node.InHandshake || !node.HasAddress) return new MonotonicMs(long.MaxValue);
-        if (node.PingSent.Value == 0) return node.PongReceived + PingIntervalMs(node);
+        if (node.PingSent.Value == 0) return node.PongReceived + state.Pace.IntervalMs(node);
         long timeoutMs = state.NodeTimeoutMs;
         MonotonicMs anew = node.PingSent + (timeoutMs / 2 + 1);
         MonotonicMs suspect = (node.PingSent > node.DataReceived ? node.PingSent : node.DataReceived) + (timeoutMs + 1);
         if (state.Now < anew) return anew;
         return state.Now < suspect ? suspect : new MonotonicMs(long.MaxValue);
-    }
-
-    private long PingIntervalMs(ClusterNode node)
-    {
-        long timeoutMs = state.NodeTimeoutMs, longestMs = state.Records.PingMsOf(node);
-        if (!state.Voters.PingsOften(node)) return longestMs;
-        return Math.Min(longestMs, Math.Max(Math.Min(FastPingMs, timeoutMs / 4), (state.Size - 1) * FastPingPerVoterMs));
     }
 
     /// <summary>
@@ -359,18 +403,40 @@ internal sealed class FailureDetector(ClusterState state)
         return lost;
     }
 
-    /// <summary>This node suspects; its word, and everyone else's need to know it, leave at once.</summary>
+    /// <summary>
+    /// This node suspects. The first voter to notice a silence notifies all others, so that they can join it. Any other suspicion goes at
+    /// once to a few voters, which count them and send FAIL, and to the rest with the next PING.
+    /// </summary>
     private void Suspect(ClusterNode node, bool fast)
     {
         node.Set(NodeFlags.Suspected);
         node.FailedFast = fast;
+        state.Gossip.Note(node);
         state.HealthDue = true;
         state.Log(ClusterLogLevel.Debug, $"*** NODE {node.Id} possibly failing");
         FailIfMajority(node);
         if (!node.IsSuspected || !state.Voters.Has(state.Myself)) return;
+        bool isFirst = !fast && !node.Reports.HasVoter(state);
+        FindCollectors();
         foreach (ClusterNode voter in state.Nodes.Each)
         {
-            if (state.Voters.Has(voter) && !voter.IsMyself && voter != node) state.Packets.SendGossip(voter.Link, PacketType.Pong);
+            if (!state.Voters.Has(voter) || voter.IsMyself || voter == node) continue;
+            if (isFirst || voter.Link is not { ReadsShortPackets: true } || _collectors.Contains(voter))
+                state.Packets.SendSuspicion(voter.Link, node);
+        }
+    }
+
+    /// <summary>The voters with the smallest ids among those that answer, so that all nodes choose much the same.</summary>
+    private void FindCollectors()
+    {
+        _collectors.Clear();
+        foreach (ClusterNode node in state.Nodes.Each)
+        {
+            if (IsLate(node) || node is not { Link.Up: true, IsSuspected: false, IsFailed: false } || !state.Voters.Has(node)) continue;
+            int at = _collectors.Count;
+            while (at > 0 && _collectors[at - 1].Id.CompareTo(node.Id) > 0) at--;
+            if (at < Collectors) _collectors.Insert(at, node);
+            if (_collectors.Count > Collectors) _collectors.RemoveAt(Collectors);
         }
     }
 
@@ -387,6 +453,6 @@ internal sealed class FailureDetector(ClusterState state)
             if (oldest is null || node.PongReceived < oldest.PongReceived) oldest = node;
         }
 
-        state.Packets.SendGossip(oldest?.Link, PacketType.Ping);
+        if (oldest is not null) state.Packets.SendBroadPing(oldest.Link!);
     }
 }

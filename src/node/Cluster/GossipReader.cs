@@ -102,7 +102,7 @@ internal sealed class GossipReader(ClusterState state, FailureDetector failures,
         if (sender is not null && sender != node && (sender.IsPrimary || state.Voters.Has(sender))) Report(sender, node, bad);
         if (bad) return;
 
-        if (node.PingSent.Value == 0 && node.Reports.Count(state).Voters == 0)
+        if (node.PingSent.Value == 0 && node.Link is not { ReadsShortPackets: true } && !node.Reports.HasVoter(state))
         {
             long pongMs = entry.PongReceivedSeconds * 1000L;
             MonotonicMs pong = state.FromWallMs(pongMs);
@@ -128,7 +128,7 @@ internal sealed class GossipReader(ClusterState state, FailureDetector failures,
         if (node.Reports.Add(sender, state.Now))
             state.Log(ClusterLogLevel.Verbose,
                 $"Node {ClusterState.Name(sender)} reported node {ClusterState.Name(node)} as not reachable.");
-        failures.FailIfMajority(node);
+        failures.Reported(node);
     }
 
     /// <summary>A node that we cannot reach, or whose address we do not know, lives elsewhere, says one that can reach it.</summary>
@@ -144,6 +144,7 @@ internal sealed class GossipReader(ClusterState state, FailureDetector failures,
         (node.Address, node.Port, node.TlsPort, node.BusPort) = (entry.Address, port, tlsPort, entry.BusPort);
         node.HadHealthyLink = false;
         node.Clear(NodeFlags.NoAddress);
+        state.Gossip.Note(node);
         state.Save();
     }
 
@@ -163,6 +164,7 @@ internal sealed class GossipReader(ClusterState state, FailureDetector failures,
         };
         if (node.IsFailed) node.FailedAt = state.Now;
         state.Nodes.Add(node);
+        state.Gossip.Note(node);
         failures.Connect(node);
         state.Save();
     }

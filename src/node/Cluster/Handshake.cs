@@ -99,6 +99,7 @@ internal sealed class Handshake(ClusterState state, FailureDetector failures, Go
         node.Clear(NodeFlags.Handshake | NodeFlags.Meet);
         node.Set(GossipReader.OneRole(packet.Flags & (NodeFlags.Primary | NodeFlags.Replica)));
         node.DataReceived = state.Now;
+        state.Gossip.Note(node);
         state.Log(ClusterLogLevel.Debug, $"Handshake with node {node.Id} completed.");
         state.Save();
         return true;
@@ -143,6 +144,7 @@ internal sealed class Handshake(ClusterState state, FailureDetector failures, Go
         state.Close(node.Link);
         node.Clear(NodeFlags.NoAddress);
         node.NextConnectAt = default;
+        state.Gossip.Note(node);
         state.Notice($"Address updated for node {before}, now {address}:{node.ClusterPort(state.Options.TlsCluster)}");
         state.HealthDue = true;
         state.Save();

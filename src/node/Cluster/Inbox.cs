@@ -52,6 +52,8 @@ internal sealed class Inbox(
                 break;
             case PacketType.Pong:
                 HandleGossip(link, sender, packet);
+                if (sender is not null && ((packet.Badge?.HexadFlags ?? 0) & HexadFlags.EpochTaken) != 0)
+                    election.CameTooLate(sender, packet.CurrentEpoch);
                 break;
             case PacketType.Fail when sender is not null:
                 if (state.Nodes.Find(packet.FailedNode) is { } failed)
@@ -61,7 +63,7 @@ internal sealed class Inbox(
                 state.Effects.Publish(packet.Channel, packet.Message, packet.Type == PacketType.PublishShard);
                 break;
             case PacketType.VoteRequest when sender is not null:
-                election.Defer(sender);
+                election.Requested(sender, packet.CurrentEpoch);
                 ballot.Asked(sender, packet);
                 break;
             case PacketType.Vote when sender is not null:
@@ -124,6 +126,7 @@ internal sealed class Inbox(
         sender.Offset = packet.Offset;
         sender.OffsetReceived = state.Now;
         if (packet.Badge is { } badge) sender.TakeBadge(badge, state.Now);
+        state.HasHeardOlderHexad |= sender.IsOlderHexad;
         if ((packet.MessageFlags & MessageFlags.ExtensionData) != 0) sender.Set(NodeFlags.Extensions);
     }
 

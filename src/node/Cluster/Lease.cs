@@ -31,6 +31,9 @@ internal sealed class Lease(ClusterState state)
     /// <summary>Whether it had a lease and it has ended; none has been granted yet to a primary that has just started.</summary>
     public bool HasLapsed => End.Value != 0 && !Holds;
 
+    /// <summary>Whether less than half of it is left.</summary>
+    public bool IsRunningOut => End != Never && End - state.Now < state.NodeTimeoutMs / 2;
+
     /// <summary>This node gets its first slots, from voters that heard it at this time or later.</summary>
     public void Begin(MonotonicMs heardAt)
     {
@@ -52,16 +55,21 @@ internal sealed class Lease(ClusterState state)
         if (answered.Value != 0 && answered + state.NodeTimeoutMs > End) End = answered + state.NodeTimeoutMs;
     }
 
-    /// <summary>When the newest PINGs were sent that a majority has answered, this node included.</summary>
+    /// <summary>When the newest PINGs were sent that a majority has answered, this node included; zero if they extend nothing.</summary>
     private MonotonicMs NewestOfMajority()
     {
         _answered.Clear();
+        Electorate.Tally later = state.Voters.Count();
         foreach (ClusterNode node in state.Nodes.Each)
         {
             if (!state.Voters.Has(node) || state.Voters.IsInDoubt(node)) continue;
-            _answered.Add((node.IsMyself ? state.Now : node.AnsweredPingSent, node));
+            MonotonicMs at = node.IsMyself ? state.Now : node.AnsweredPingSent;
+            if (at + state.NodeTimeoutMs <= End) continue;
+            _answered.Add((at, node));
+            later.Add(node);
         }
 
+        if (!later.IsMajority) return default;
         _answered.Sort(static (one, other) => other.At.CompareTo(one.At));
         Electorate.Tally tally = state.Voters.Count();
         foreach ((MonotonicMs at, ClusterNode voter) in _answered)

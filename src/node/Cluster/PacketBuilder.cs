@@ -7,31 +7,81 @@ using Hexad.Wire.Bus;
 namespace Hexad.Cluster;
 
 /// <summary>
-/// Makes and sends this node's packets: the header that says how it stands, and the gossip about others.
-/// As Redis: a PING carries a tenth of the nodes, at least three, picked at random, and every suspected one.
+/// Makes and sends this node's packets: the header that says how it stands, and the gossip about others (<see cref="GossipChoice"/>).
+/// A PING or PONG is short if the last one on its link has the same <see cref="SelfDescription"/>, and the other end reads that form.
 /// </summary>
 internal sealed class PacketBuilder(ClusterState state)
 {
-    private const int MinimumGossip = 3;
     private const int MaxFirstClaimBytes = 4_096;
 
-    private readonly List<GossipEntry> _gossip = [];
     private readonly List<ExtensionData> _extensions = [];
+    private byte[] _buffer = [];
+    private byte[] _description = [];
+    private (byte[]? Description, HexadFlags Standing) _news;
     private ulong _sequence;
-    private ulong _gossipRound;
+
+    /// <summary>Grows when the description or the status of this node has changed.</summary>
+    public long NewsVersion { get; private set; }
 
     /// <summary>Sends PING, PONG or MEET.</summary>
     public void SendGossip(ClusterLink? link, PacketType type, HexadFlags add = HexadFlags.None)
     {
         if (link is not { Up: true }) return;
+        bool isBrief = link is { ReadsShortPackets: true, HasIntroduced: true, Node: not null };
+        Send(link, type, add, isBrief ? state.Gossip.Brief() : state.Gossip.Broad());
+    }
+
+    /// <summary>Sends a PING with broad gossip, whatever the other end reads: nodes that have missed news catch up by these.</summary>
+    public void SendBroadPing(ClusterLink link) => Send(link, PacketType.Ping, HexadFlags.None, state.Gossip.Broad());
+
+    /// <summary>Notifies a voter that this node has begun to suspect another.</summary>
+    public void SendSuspicion(ClusterLink? link, ClusterNode suspect)
+    {
+        if (link is { ReadsShortPackets: true }) Send(link, PacketType.Pong, HexadFlags.None, state.Gossip.Only(suspect));
+        else SendGossip(link, PacketType.Pong);
+    }
+
+    /// <summary>Updates <see cref="NewsVersion"/> by what the next packet on a link would say.</summary>
+    public void LookForNews(ClusterLink link)
+    {
+        FillExtensions(link);
+        PacketHeader header = Header();
+        byte[] description = Describe(header);
+        HexadFlags standing = header.Badge!.Value.HexadFlags;
+        if (standing != _news.Standing || !AreSame(description, _news.Description)) NewsVersion++;
+        _news = (description, standing);
+    }
+
+    private void Send(ClusterLink link, PacketType type, HexadFlags add, List<GossipEntry> gossip)
+    {
         if (!link.Inbound && type == PacketType.Ping && link.Node is { PingSent.Value: 0 } node) node.PingSent = state.Now;
         if (type != PacketType.Pong && link.PingSent.Value == 0) link.PingSent = state.Now;
+        // The first PING on a link lacks the extensions that only Hexad nodes get, and its receiver may not know this node yet.
+        if (type == PacketType.Ping && link.ReadsShortPackets) link.PingedVersion = NewsVersion;
         if (type == PacketType.Pong && GivesNoLease(link.Node)) add |= HexadFlags.NoLease;
-        FillGossip();
-        FillExtensions(link.Node);
-        AddClaim(link);
-        state.Outbox.Send(link, type, PacketWriter.Gossip(type, Header(add: add), _gossip, _extensions));
+        FillExtensions(link);
+        link.HasIntroduced = true;
+        PacketHeader header = Header(add: add);
+        byte[]? description = link.ReadsShortPackets ? Describe(header) : null;
+        if (description is not null && type != PacketType.Meet && AreSame(description, link.SentDescription))
+        {
+            state.Outbox.Send(link, type, PacketWriter.ShortGossip(type, header, link.SentDescriptionIn, gossip));
+            return;
+        }
+
+        (link.SentDescription, link.SentDescriptionIn) = (description, _sequence);
+        state.Outbox.Send(link, type, PacketWriter.Gossip(type, header, gossip, _extensions));
     }
+
+    // Links share the array while the description stays the same.
+    private byte[] Describe(in PacketHeader header)
+    {
+        ReadOnlySpan<byte> description = PacketWriter.Describe(header, _extensions, ref _buffer);
+        if (!description.SequenceEqual(_description)) _description = description.ToArray();
+        return _description;
+    }
+
+    private static bool AreSame(byte[] one, byte[]? other) => one == other || one.AsSpan().SequenceEqual(other);
 
     private bool GivesNoLease(ClusterNode? to) =>
         state.Voters.IsInDoubt(state.Myself)
@@ -171,7 +221,8 @@ internal sealed class PacketBuilder(ClusterState state)
     /// <summary>How this node stands, for its badge.</summary>
     public HexadFlags MyStanding()
     {
-        HexadFlags standing = HexadFlags.HasRedis88Features | (state.Stopping ? HexadFlags.Stopping : HexadFlags.None);
+        HexadFlags standing = HexadFlags.HasRedis88Features | HexadFlags.ReadsShortPackets;
+        if (state.Stopping) standing |= HexadFlags.Stopping;
         if (state.Shards is not null) standing |= HexadFlags.KnowsRecords;
         if (state.Role.IsMember) standing |= HexadFlags.Member;
         if (state.Myself.IsPrimary)
@@ -195,43 +246,10 @@ internal sealed class PacketBuilder(ClusterState state)
     // A primary that is still loading its file does not know yet.
     private bool HasNothing() => state.Neighbours.HasNoKeys && !state.Replication.IsLoading;
 
-    private void FillGossip()
+    private void FillExtensions(ClusterLink link)
     {
-        _gossip.Clear();
-        _gossipRound++;
-        NodeTable nodes = state.Nodes;
-        int fresh = nodes.Count - 2;
-        int wanted = Math.Min(Math.Max(MinimumGossip, nodes.Count / 10), fresh);
-        for (int tries = wanted * 3; tries > 0 && fresh > 0 && _gossip.Count < wanted; tries--)
-        {
-            ClusterNode node = nodes.Random(state.SeededRandom);
-            if (node.IsMyself || node.IsSuspected) continue;
-            bool useless = node.InHandshake || !node.HasAddress || (node.Link is null && node.Slots.Count == 0);
-            if (useless) fresh--;
-            if (useless || node.GossipedIn == _gossipRound) continue;
-            node.GossipedIn = _gossipRound;
-            fresh--;
-            _gossip.Add(EntryOf(node));
-        }
-
-        foreach (ClusterNode node in nodes.Each)
-        {
-            if (node is { IsSuspected: true, InHandshake: false }) _gossip.Add(EntryOf(node));
-        }
-    }
-
-    private GossipEntry EntryOf(ClusterNode node)
-    {
-        bool tls = state.Options.TlsCluster;
-        return new GossipEntry(
-            node.Id,
-            (uint)(state.WallMs(node.PingSent) / 1000),
-            (uint)(state.WallMs(node.PongReceived) / 1000),
-            node.Address,
-            (ushort)(tls ? node.TlsPort : node.Port),
-            (ushort)(tls ? node.Port : node.TlsPort),
-            (ushort)node.BusPort,
-            node.Flags);
+        FillExtensions(link.Node);
+        AddClaim(link);
     }
 
     /// <summary>
@@ -259,10 +277,8 @@ internal sealed class PacketBuilder(ClusterState state)
 
     private void AddClaim(ClusterLink link)
     {
-        bool isFirst = !link.HasIntroduced;
-        link.HasIntroduced = true;
         if (link.Node is not { KnowsRecords: true }) return;
-        if (state.Myself.Claim is { } claim && (!isFirst || claim.Text.Length <= MaxFirstClaimBytes))
+        if (state.Myself.Claim is { } claim && (link.HasIntroduced || claim.Text.Length <= MaxFirstClaimBytes))
             _extensions.Add(ExtensionData.DurableClaim(claim.Text));
     }
 

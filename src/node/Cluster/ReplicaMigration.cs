@@ -10,10 +10,15 @@ namespace Hexad.Cluster;
 internal sealed class ReplicaMigration(ClusterState state, SlotClaims claims)
 {
     private const int DelayMs = 5_000;
+    private const int LookMs = 500;
+
+    private MonotonicMs _lookAt;
 
     /// <summary>Moves this replica if it is the one.</summary>
     public void Tick()
     {
+        if (state.Now < _lookAt) return;
+        _lookAt = state.Now + LookMs;
         if (!state.Options.ClusterAllowReplicaMigration || !state.Healthy || state.Role.IsBound) return;
         if (state.Myself is not { IsReplica: true, Primary: { } mine } || state.DurableSlots.IsDurable(mine)) return;
         int most = 0;

@@ -11,7 +11,7 @@ namespace Hexad.Cluster;
 /// </summary>
 internal sealed class SlotClaims(ClusterState state)
 {
-    /// <summary>Four pings between primaries, each of which is answered with an UPDATE if what we claim is another's.</summary>
+    /// <summary>Four pings between primaries at the full pace, each answered with an UPDATE if what we claim is another's.</summary>
     private const int ConfirmMs = 1_000;
 
     // A ping between primaries.
@@ -409,9 +409,8 @@ internal sealed class SlotClaims(ClusterState state)
     private void CorrectOldView(ClusterNode sender, in BusPacket packet)
     {
         ReadOnlySpan<byte> slots = packet.Slots;
-        for (int slot = 0; slot < SlotIndex.Count; slot++)
+        for (int slot = SlotSet.Next(slots, 0, present: true); slot < SlotIndex.Count; slot = SlotSet.Next(slots, slot + 1, present: true))
         {
-            if (!SlotSet.Has(slots, slot)) continue;
             ClusterNode? owner = state.Slots.Owner(slot);
             if (owner == sender || state.Slots.IsUnclaimed(slot) || owner!.ConfigEpoch <= packet.ConfigEpoch) continue;
             state.Log(ClusterLogLevel.Verbose, $"Node {sender.Id} has old slots configuration, sending an UPDATE message about {owner.Id}");
@@ -461,16 +460,13 @@ internal sealed class SlotClaims(ClusterState state)
     private bool IsConfirmed(ulong epoch)
     {
         if (_collisionEpoch != epoch)
-        {
             (_collisionEpoch, _collisionSince) = (epoch, state.Now);
-            return false;
-        }
-
         return IsConfirmedSince(_collisionSince);
     }
 
     private bool IsConfirmedSince(MonotonicMs since)
     {
+        state.Pace.Hurry();
         if (state.Now - since < ConfirmMs) return false;
         Electorate.Tally heard = state.Voters.Count();
         foreach (ClusterNode node in state.Nodes.Each)

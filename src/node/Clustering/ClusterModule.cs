@@ -162,14 +162,17 @@ public sealed class ClusterModule : IModule, IClusterNeighbours, IClusterChannel
         if (!IsStarted || (now < NextWake && now - _lastTick < EarlyTickMs)) return;
         _lastTick = now;
         _nextLook = _isStopping ? now + StoppingTickMs : new MonotonicMs(long.MaxValue);
-        _effects.ReportQueues();
+        if (_node.Options.ClusterLinkSendBufferLimitBytes != 0) _effects.ReportQueues();
         _effects.Tick();
         _effects.Strangers.Tick();
         Machine.Tick(_node.Now);
         _replication.ExpectedReplicas = Machine.Myself.Replicas.Count;
-        _olderNodes.Look(Machine, _serving.Refusals.OlderMembers);
+        if (Machine.HasHeardOlderHexad) _olderNodes.Look(Machine, _serving.Refusals.OlderMembers);
         LookAtHandOver();
     }
+
+    /// <summary>Brings <see cref="ClusterLink.QueuedBytes"/> up to date.</summary>
+    internal void ReportQueues() => _effects.ReportQueues();
 
     /// <summary>Something that the machine asks about has changed: it ticks in this iteration.</summary>
     public void TickSoon() => _nextLook = _node.Now.Monotonic;

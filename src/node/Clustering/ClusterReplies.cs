@@ -59,6 +59,7 @@ internal static class ClusterReplies
     /// <summary>CLUSTER LINKS: every link to or from a known node.</summary>
     public static void Links(ClusterModule cluster, ReplyWriter reply)
     {
+        cluster.ReportQueues();
         reply.BeginCounted();
         long links = 0;
         foreach (ClusterNode known in cluster.Machine.Nodes.All)

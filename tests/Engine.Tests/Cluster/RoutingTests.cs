@@ -188,8 +188,9 @@ public sealed class RoutingTests
         NetHost loser = net.Hosts[2], winner = net.Hosts[0];
         loser.Connect().Run("SET foo bar");
         NetClient client = winner.Connect();
-        Assert.Equal("+OK\r\n", client.Run($"CLUSTER SETSLOT 12182 NODE {NetScene.Id(winner)}"));
+        // The epoch comes first: until it is the greatest, any packet of the owner takes the slot back.
         client.Run("CLUSTER BUMPEPOCH");
+        Assert.Equal("+OK\r\n", client.Run($"CLUSTER SETSLOT 12182 NODE {NetScene.Id(winner)}"));
         net.Run(2_000);
         Assert.Equal(0, loser.Node.State.Databases[0].CountInSlot(new SlotIndex(12182)));
         Assert.Equal("-MOVED 12182 127.0.0.1:7001\r\n", loser.Connect().Run("GET foo"));

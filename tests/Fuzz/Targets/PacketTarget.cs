@@ -31,6 +31,7 @@ internal sealed class PacketTarget : FuzzTarget
 
     private static void Look(BusPacket packet)
     {
+        if (packet.IsShort) return;
         if (packet.IsLight)
         {
             Must(packet.Channel.Length + packet.Message.Length <= packet.Bytes.Length, "a message is longer than its packet");

@@ -17,6 +17,8 @@ internal sealed class BusTap(World world, Process process, Link link, bool outgo
     private const int Prefix = 8;
     private const int BytesOfWhoConnects = 64, BytesOfWhoAccepts = 48, SignatureBytes = 16;
     private byte[] _rest = [];
+    private byte[] _expanded = [];
+    private SelfDescription? _description;
     private bool _isOpen;
     private int _signatureBytes;
     private int _greetingBytes;
@@ -52,8 +54,9 @@ internal sealed class BusTap(World world, Process process, Link link, bool outgo
         {
             int length = (int)BinaryPrimitives.ReadUInt32BigEndian(bytes[LengthAt..]);
             if (length < Prefix || length + _signatureBytes > bytes.Length) break;
-            if (outgoing) process.OldMessages.Remember(socket, bytes[..length]);
-            if (BusPacket.TryRead(bytes[..length], out BusPacket packet) != PacketFault.None)
+            bool isRead = TryRead(bytes[..length], out BusPacket packet);
+            if (outgoing && isRead) process.OldMessages.Remember(socket, packet.Bytes);
+            if (!isRead)
                 watcher.BusMessageUnreadable(process, outgoing);
             else if (outgoing) watcher.BusMessageSent(process, socket, packet, packet.IsLight ? default : packet.Sender);
             else watcher.BusMessageCame(process, link, packet, packet.IsLight ? default : packet.Sender);
@@ -61,6 +64,17 @@ internal sealed class BusTap(World world, Process process, Link link, bool outgo
         }
 
         if (bytes.Length > 0) _rest = bytes.ToArray();
+    }
+
+    /// <summary>Watchers see a short packet as the full one that it stands for.</summary>
+    private bool TryRead(ReadOnlySpan<byte> bytes, out BusPacket packet)
+    {
+        packet = default;
+        if (BusPacket.TryRead(bytes, out BusPacket read) != PacketFault.None) return false;
+        if (read.IsShort) return _description is not null && _description.TryExpand(read, ref _expanded, out packet);
+        if (PacketTypes.IsGossip(read.Type)) _description = SelfDescription.Of(read);
+        packet = read;
+        return true;
     }
 
     /// <summary>The side that connects speaks first, and decides for both directions.</summary>

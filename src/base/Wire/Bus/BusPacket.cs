@@ -31,6 +31,9 @@ public readonly ref struct BusPacket
     /// <summary>Whether this is a light packet of Valkey, which has only type, channel and message.</summary>
     public bool IsLight => (U16(Type16) & LightBit) != 0;
 
+    /// <summary>Whether this is a short PING or PONG. <see cref="SelfDescription.TryExpand"/> makes its fields readable.</summary>
+    public bool IsShort => IsLight && PacketTypes.IsGossip(Type);
+
     private const int Type16 = PacketLayout.Type;
 
     public PacketType Type => (PacketType)(U16(Type16) & ~LightBit);
@@ -156,8 +159,7 @@ public readonly ref struct BusPacket
         bool light = (type & LightBit) != 0;
         type &= ~LightBit;
         if (type >= PacketTypes.Count) return PacketFault.UnknownType;
-        if (light && (PacketType)type is not (PacketType.Publish or PacketType.PublishShard or PacketType.Module))
-            return PacketFault.UnknownType;
+        if (light && !PacketTypes.MayBeLight((PacketType)type)) return PacketFault.UnknownType;
         if (!light && length < HeaderLength) return PacketFault.BadLength;
 
         fault = CheckBody(bytes, (PacketType)type, light ? LightHeader : HeaderLength);
@@ -170,6 +172,8 @@ public readonly ref struct BusPacket
         ReadOnlySpan<byte> body = bytes[header..];
         switch (type)
         {
+            case PacketType.Ping or PacketType.Pong when header == LightHeader:
+                return Exactly(bytes, ShortHeader + BinaryPrimitives.ReadUInt16BigEndian(bytes[PacketLayout.GossipCount..]) * GossipLength);
             case PacketType.Ping or PacketType.Pong or PacketType.Meet:
                 return CheckGossip(bytes);
             case PacketType.Fail:

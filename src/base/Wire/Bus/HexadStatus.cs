@@ -82,6 +82,12 @@ public enum HexadFlags : uint
 
     /// <summary>It reads the data and the writes of Redis 8.8. Without this, a node has the features of 8b1ad4b1 at most.</summary>
     HasRedis88Features = 1 << 22,
+
+    /// <summary>It reads short PINGs and PONGs (<see cref="SelfDescription"/>), and needs them only as often as its peers do.</summary>
+    ReadsShortPackets = 1 << 24,
+
+    /// <summary>In PONG: the receiver has asked for a vote in an epoch that another request has taken or overtaken.</summary>
+    EpochTaken = 1 << 25,
 }
 
 /// <summary>

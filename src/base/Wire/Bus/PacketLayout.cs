@@ -34,6 +34,9 @@ internal static class PacketLayout
     /// <summary>A message about a record has the light header, the ids of its sender and its receiver, and the message.</summary>
     public const int RecordReceiver = LightHeader + 40, RecordHeader = RecordReceiver + 40;
 
+    /// <summary>The fields of a short PING or PONG (<see cref="SelfDescription"/>). Its gossip entries follow the header.</summary>
+    public const int ShortBasis = 24, ShortStatus = 40, ShortState = 70, ShortHeader = 72;
+
     public const ushort LightBit = 0x8000;
     public const int ExtensionHeader = 8;
 }

@@ -46,6 +46,10 @@ public static class PacketTypes
     public static PacketType Of(ReadOnlySpan<byte> packet) =>
         (PacketType)(BinaryPrimitives.ReadUInt16BigEndian(packet[PacketLayout.Type..]) & ~PacketLayout.LightBit);
 
+    /// <summary>Whether packets of this type exist with the light header.</summary>
+    internal static bool MayBeLight(PacketType type) =>
+        type is PacketType.Ping or PacketType.Pong or PacketType.Publish or PacketType.PublishShard or PacketType.Module;
+
     /// <summary>Whether packets of this type have gossip entries and extensions.</summary>
     public static bool IsGossip(PacketType type) => type <= PacketType.Meet;
 }

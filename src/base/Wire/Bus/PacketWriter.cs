@@ -100,6 +100,35 @@ public static class PacketWriter
         return bytes;
     }
 
+    /// <summary>A short PING or PONG. <paramref name="basis"/> is the sequence number of the packet whose description holds.</summary>
+    public static byte[] ShortGossip(PacketType type, in PacketHeader header, ulong basis, IReadOnlyList<GossipEntry> gossip)
+    {
+        Invariant.That(type is PacketType.Ping or PacketType.Pong);
+        byte[] bytes = StartLight(type, ShortHeader + gossip.Count * BusPacket.GossipLength);
+        BinaryPrimitives.WriteUInt16BigEndian(bytes.AsSpan(GossipCount), (ushort)gossip.Count);
+        BinaryPrimitives.WriteUInt64BigEndian(bytes.AsSpan(CurrentEpoch), header.CurrentEpoch);
+        BinaryPrimitives.WriteUInt64BigEndian(bytes.AsSpan(ShortBasis), basis);
+        BinaryPrimitives.WriteInt64BigEndian(bytes.AsSpan(Offset), header.Offset.Value);
+        header.Badge!.Value.Write(bytes.AsSpan(ShortStatus, ReservedLength));
+        bytes[ShortState] = header.ClusterDown ? (byte)1 : (byte)0;
+        for (int i = 0; i < gossip.Count; i++) PutGossip(bytes.AsSpan(ShortHeader + i * BusPacket.GossipLength), gossip[i]);
+        return bytes;
+    }
+
+    /// <summary>Writes all that a short packet leaves out into <paramref name="buffer"/>, which grows if necessary.</summary>
+    public static ReadOnlySpan<byte> Describe(in PacketHeader header, IReadOnlyList<ExtensionData> extensions, ref byte[] buffer)
+    {
+        int length = BusPacket.HeaderLength;
+        for (int i = 0; i < extensions.Count; i++) length += extensions[i].Length;
+        if (buffer.Length < length) buffer = new byte[length];
+        Span<byte> bytes = buffer.AsSpan(0, length);
+        bytes.Clear();
+        (header with { CurrentEpoch = 0, Offset = default, ClusterDown = false, Badge = null }).Write(bytes, PacketType.Ping);
+        Span<byte> rest = bytes[BusPacket.HeaderLength..];
+        for (int i = 0; i < extensions.Count; i++, rest = rest[extensions[i - 1].Length..]) PutExtension(rest, extensions[i]);
+        return bytes;
+    }
+
     /// <summary>FAIL: according to a majority, a node has failed.</summary>
     public static byte[] Fail(in PacketHeader header, NodeId failed)
     {

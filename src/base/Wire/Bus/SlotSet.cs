@@ -32,11 +32,14 @@ public sealed class SlotSet
     /// <summary>
     /// The first slot from <paramref name="from"/> on that is in the set (or is not, if <paramref name="present"/> is false); else 16384.
     /// </summary>
-    public int Next(int from, bool present)
+    public int Next(int from, bool present) => Next(_bits, from, present);
+
+    /// <summary>The same for a set in the wire format.</summary>
+    public static int Next(ReadOnlySpan<byte> bits, int from, bool present)
     {
         while (from < SlotIndex.Count)
         {
-            ulong word = BinaryPrimitives.ReadUInt64LittleEndian(_bits.AsSpan(from >> 6 << 3));
+            ulong word = BinaryPrimitives.ReadUInt64LittleEndian(bits[(from >> 6 << 3)..]);
             word = (present ? word : ~word) >> (from & 63);
             if (word != 0) return from + BitOperations.TrailingZeroCount(word);
             from = (from | 63) + 1;
