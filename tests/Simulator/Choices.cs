@@ -1,6 +1,7 @@
 using System;
 using System.Linq;
 using System.Text.Json;
+using Hexad.Simulator.Scale;
 using Hexad.Simulator.Schedules;
 
 namespace Hexad.Simulator;
@@ -19,6 +20,7 @@ public sealed class Choices
                 case "run": break;
                 case "scenario": ScenarioName = Next(arguments, ref i); break;
                 case "find-bug": (Bug, SeeksBug, Schedules) = (BugNamed(Next(arguments, ref i)), true, SchedulesToFindBug); break;
+                case "scale": ScaleNodes = Number<int>(Next(arguments, ref i)); break;
                 case "--bug": Bug = BugNamed(Next(arguments, ref i)); break;
                 case "--seed": Seed = Number<ulong>(Next(arguments, ref i)); break;
                 case "--schedules": Schedules = Number<int>(Next(arguments, ref i)); break;
@@ -36,6 +38,8 @@ public sealed class Choices
             }
         }
 
+        if (ScaleNodes is < LargeCluster.FewestNodes or > LargeCluster.MostNodes)
+            throw new FormatException($"scale takes {LargeCluster.FewestNodes} to {LargeCluster.MostNodes} nodes");
         if (ScenarioName is not null && Scenarios.Find(ScenarioName) is null)
             throw new FormatException($"there is no scenario \"{ScenarioName}\"; there are: " +
                 string.Join(", ", Scenarios.Regressions.Keys.Concat(Scenarios.OfBugs.Keys.Select(NameOf))));
@@ -52,6 +56,9 @@ public sealed class Choices
 
     /// <summary>The named scenario to play; null to draw them.</summary>
     public string? ScenarioName { get; }
+
+    /// <summary>The size of the <see cref="LargeCluster"/> to show; null to play scenarios.</summary>
+    public int? ScaleNodes { get; }
 
     /// <summary>The numbers of the faults to keep; null for all.</summary>
     public int[]? Faults { get; }

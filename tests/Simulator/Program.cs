@@ -1,4 +1,5 @@
 using System;
+using Hexad.Simulator.Scale;
 
 namespace Hexad.Simulator;
 
@@ -9,6 +10,7 @@ namespace Hexad.Simulator;
 ///     scenario NAME [--seed N] [--schedules M] [--bug NAME]
 ///     find-bug NAME [--seed N] [--schedules M] [--jobs J]
 ///     with any:     [--faults 1,4] [--variant V] [--verbose] [--log] [--key NAME] [--twice]
+///     scale NODES   [--seed N] [--log]
 ///
 /// <c>run</c> plays the scenarios of consecutive seeds, and <c>scenario</c> a named one. They end with 0 when nothing was found, and when
 /// 1,000 or more drawn scenarios have reached everything that is counted. A failing one is shrunk and printed with the arguments that play
@@ -16,6 +18,7 @@ namespace Hexad.Simulator;
 /// counts after every R schedules. <c>--log</c> shows what the nodes log, and with <c>--key</c> also which nodes have a key.
 /// <c>--durable</c> draws only durable clusters.
 /// <c>--twice</c> plays each schedule twice and compares. A node that never ends a step is found too, and ends the program with 1.
+/// <c>scale</c> prints the traffic of a large cluster, and how long it takes to form and to replace a third of its primaries.
 /// </summary>
 public static class Program
 {
@@ -34,6 +37,8 @@ public static class Program
             return Usage;
         }
 
+        if (choices.ScaleNodes is { } nodes)
+            return new LargeCluster(nodes, choices.Seed, Console.Out) { Log = choices.Log ? Console.Out : null }.Play();
         return new Campaign(choices, Console.Out).Play();
     }
 }
