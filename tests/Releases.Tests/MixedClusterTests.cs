@@ -1,0 +1,62 @@
+using System;
+using System.Collections.Generic;
+using System.Linq;
+using Hexad.Processes;
+using Xunit;
+
+namespace Hexad.Releases.Tests;
+
+/// <summary>A cluster in which every other node runs the program of a release, as in the middle of a rolling upgrade.</summary>
+public sealed class MixedClusterTests
+{
+    private const string Variable = "HEXAD_RELEASE_BINARY";
+    private const int Shards = 5;
+    private const int NodeTimeoutMs = 3_000;
+
+    [Fact]
+    public void It_stays_healthy_and_both_versions_replace_primaries_of_both()
+    {
+        string? release = Environment.GetEnvironmentVariable(Variable);
+        Assert.SkipWhen(release is null, $"{Variable} names no program of a release (run scripts/test-release COMMIT)");
+        using var cluster = new ProcessCluster();
+        int port = FreePorts.Take(2 * Shards);
+        for (int i = 0; i < 2 * Shards; i++)
+            cluster.Add([i % 2 == 0 ? release! : SourceTree.Hexad, "server"], "127.0.0.1", port + i, NodeTimeoutMs);
+        cluster.Start();
+        cluster.Create([SourceTree.Hexad, "cli"], 2 * Shards, replicas: 1);
+        cluster.AwaitHealth();
+        Dictionary<ServerProcess, string> keys = cluster.Nodes.Where(IsPrimary).ToDictionary(static node => node, WrittenKey);
+
+        // Leases and node timeouts pass, while some peers are pinged rarely and others often.
+        Patience.Throughout(2 * NodeTimeoutMs, () => cluster.Nodes.All(IsUp), "all nodes serve", cluster.Views);
+
+        // The first round loses one primary of each version at once, the second their successors.
+        List<ServerProcess> lost = [keys.Keys.First(node => node.Port % 2 == 0), keys.Keys.First(node => node.Port % 2 == 1)];
+        List<string> written = lost.ConvertAll(node => keys[node]);
+        lost = Replace(cluster, lost, written, static node => node.Kill(), static node => node.Start());
+        Replace(cluster, lost, written, static node => node.Freeze(), static node => node.Thaw());
+        Assert.All(cluster.Nodes, static node => Assert.DoesNotContain("Bad message", node.Log, StringComparison.Ordinal));
+    }
+
+    private static List<ServerProcess> Replace(
+        ProcessCluster cluster, List<ServerProcess> primaries, List<string> keys, Action<ServerProcess> lose, Action<ServerProcess> revive)
+    {
+        List<ServerProcess> successors = primaries.ConvertAll(
+            primary => cluster.Nodes.First(node => node.Field("master_port", "INFO", "replication") == $"{primary.Port}"));
+        Patience.Until(() => successors.TrueForAll(static node => node.Call("DBSIZE").Integer == 1), "the replicas have the keys");
+        primaries.ForEach(lose);
+        Patience.Until(() => successors.Zip(keys).All(static shard => shard.First.Ask("GET", shard.Second) == "kept"),
+            "the replicas serve the keys", explanation: cluster.Views);
+        primaries.ForEach(revive);
+        cluster.AwaitHealth();
+        Assert.DoesNotContain(primaries, IsPrimary);
+        return successors;
+    }
+
+    private static bool IsPrimary(ServerProcess node) => node.Field("role", "INFO", "replication") == "master";
+
+    private static bool IsUp(ServerProcess node) => node.Field("cluster_state", "CLUSTER", "INFO") != "fail";
+
+    private static string WrittenKey(ServerProcess primary) =>
+        Enumerable.Range(0, 1_000).Select(static i => $"key{i}").First(key => primary.Ask("SET", key, "kept") == "OK");
+}
