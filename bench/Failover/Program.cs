@@ -9,6 +9,11 @@
 // Every sample is appended to the samples file at once, and not measured again, so that an interrupted run continues where it
 // stopped. The page is created from all samples of the file. The logs of runs that take too long are kept in the
 // directory.
+//
+//   failover scale --ours "out/hexad server" [--peer PATH] [--cases idle,kills,connections] [--nodes 100] [--seconds 30] [--runs 5]
+//            [--clients 10000]
+//
+// measures instead what many nodes and many connections cost, in about three minutes.
 using System;
 using System.Collections.Generic;
 using System.Globalization;
@@ -18,6 +23,7 @@ using System.Linq;
 using Hexad.Failover;
 using Hexad.Processes;
 
+if (args is ["scale", .. string[] rest]) return Scale.Run(new GivenOptions(rest));
 var given = new GivenOptions(args);
 string[] ours = given.Server("ours");
 int runs = given.Number("runs", 20);

@@ -1,0 +1,137 @@
+using System;
+using System.Collections.Generic;
+using System.IO;
+using System.Linq;
+using System.Net;
+using System.Net.Sockets;
+using System.Text;
+using System.Threading;
+using Hexad.Client;
+using Hexad.Processes;
+
+namespace Hexad.Failover;
+
+/// <summary>The CPU time of one server with many connections: while they are idle, and when XADD wakes them in XREADGROUP.</summary>
+internal sealed class ManyConnections : IDisposable
+{
+    private const int IdleSeconds = 5;
+    private const int Rounds = 7;
+    private const int PauseMs = 250;
+
+    private readonly string _folder = Directory.CreateTempSubdirectory("hexad-connections-").FullName;
+    private readonly List<Socket> _clients = [];
+    private readonly byte[] _reply = new byte[1024];
+    private readonly ServerProcess _server;
+    private readonly Connection _control;
+    private readonly int _process;
+
+    private ManyConnections(string[] server, int clients)
+    {
+        _server = ServerProcess.At(server, _folder, "127.0.0.1", FreePorts.Take(), "--save", "", "--maxclients", $"{clients + 100}");
+        _server.Start();
+        _process = Scale.ProcessIdOf(_server);
+        _control = Connection.Open(_server.Endpoint);
+    }
+
+    public static List<Figure> Compare(string[] ours, string[] peer, int clients)
+    {
+        string[] names =
+        [
+            $"{clients} idle connections: ms of CPU a second",
+            $"XADD for {clients} blocked consumers of one group: ms of CPU",
+            $"XADD that wakes {clients} consumers, each in its group: ms of CPU",
+        ];
+        return [.. names.Zip(Measure(ours, clients), Measure(peer, clients))
+            .Select(static row => new Figure(row.First, row.Second, row.Third))];
+    }
+
+    public void Dispose()
+    {
+        _control.Dispose();
+        _server.Dispose();
+        foreach (Socket client in _clients) client.Dispose();
+        Directory.Delete(_folder, recursive: true);
+    }
+
+    private static double[] Measure(string[] server, int clients)
+    {
+        using var scene = new ManyConnections(server, clients);
+        for (int i = 0; i < clients; i++) scene.Connect();
+        return [scene.Idle(), scene.OneGroup(), scene.ManyGroups()];
+    }
+
+    private void Connect()
+    {
+        var client = new Socket(AddressFamily.InterNetwork, SocketType.Stream, ProtocolType.Tcp) { ReceiveTimeout = Patience.UsualMs };
+        _clients.Add(client);
+        client.Connect(IPAddress.Loopback, _server.Port);
+        client.Send("PING\r\n"u8);
+        client.Receive(_reply);
+    }
+
+    private double Idle()
+    {
+        Thread.Sleep(4_000);
+        return CpuMsOf(static () => Thread.Sleep((IdleSeconds * 1000) - PauseMs)) / IdleSeconds;
+    }
+
+    // Each entry serves one consumer; the calls of all others find nothing.
+    private double OneGroup()
+    {
+        Require("XGROUP", "CREATE", "one", "group", "$", "MKSTREAM");
+        Block(static i => $"group consumer{i}", "one");
+        double ms = Scale.Median(Enumerable.Range(0, Rounds).Select(_ => CpuMsOf(() =>
+        {
+            Require("XADD", "one", "*", "field", "value");
+            Require("PING");
+        })));
+        Require("EVAL", $"for i = 1, {_clients.Count} do redis.call('XADD', KEYS[1], '*', 'field', 'value') end", "1", "one");
+        ReadEntries();
+        return ms;
+    }
+
+    private double ManyGroups()
+    {
+        Require("EVAL", $"for i = 0, {_clients.Count} do redis.call('XGROUP', 'CREATE', KEYS[1], 'group' .. i, '$', 'MKSTREAM') end", "1",
+            "many");
+        return Scale.Median(Enumerable.Range(0, Rounds).Select(_ =>
+        {
+            Block(static i => $"group{i} consumer", "many");
+            return CpuMsOf(() =>
+            {
+                Require("XADD", "many", "*", "field", "value");
+                ReadEntries();
+            });
+        }));
+    }
+
+    private void Block(Func<int, string> groupAndConsumer, string key)
+    {
+        for (int i = 0; i < _clients.Count; i++)
+            _clients[i].Send(Encoding.ASCII.GetBytes($"XREADGROUP GROUP {groupAndConsumer(i)} COUNT 1 BLOCK 600000 STREAMS {key} >\r\n"));
+        Patience.Until(() => _server.Field("blocked_clients", "INFO", "clients") == $"{_clients.Count}", "all clients are blocked");
+    }
+
+    private void ReadEntries()
+    {
+        foreach (Socket client in _clients)
+        {
+            ReadOnlySpan<byte> reply = _reply.AsSpan(0, client.Receive(_reply));
+            if (!reply.EndsWith("value\r\n"u8)) throw new InvalidOperationException($"No entry: {Encoding.ASCII.GetString(reply)}");
+        }
+    }
+
+    private void Require(params string[] call)
+    {
+        if (_control.Call(call) is { IsError: true } error) throw new InvalidOperationException($"{call[0]}: {error.Text}");
+    }
+
+    // The kernel adds the time of a running thread late, and freeing buffers belongs to the work: both need a pause.
+    private double CpuMsOf(Action work)
+    {
+        double before = Scale.CpuMs(_process);
+        work();
+        Thread.Sleep(PauseMs);
+        return Scale.CpuMs(_process) - before;
+    }
+}

@@ -1,0 +1,121 @@
+using System;
+using System.Collections.Generic;
+using System.Diagnostics;
+using System.Globalization;
+using System.Linq;
+using System.Text.RegularExpressions;
+using System.Threading;
+using Hexad.Client;
+using Hexad.Processes;
+
+namespace Hexad.Failover;
+
+/// <summary>Clusters on one address with the default node timeout, in which each primary has one replica.</summary>
+internal sealed class ManyNodes(string[] ours, string[] peer)
+{
+    private const int NodeTimeoutMs = 15_000;
+    private const int BusOffset = 10_000;
+    private const int Primaries = 15, Killed = 5;
+
+    /// <summary>Both clusters run at the same time, and have been idle for a node timeout. Bytes are those of TCP's payload.</summary>
+    public List<Figure> Idle(int nodes, int seconds)
+    {
+        using ProcessCluster theirs = Create(peer, nodes), mine = Create(ours, nodes);
+        ProcessCluster[] both = [mine, theirs];
+        foreach (ProcessCluster cluster in both) cluster.AwaitHealth();
+        int[][] processes = [.. both.Select(static cluster => cluster.Nodes.Select(Scale.ProcessIdOf).ToArray())];
+        Thread.Sleep(NodeTimeoutMs);
+        Usage[] before = [.. both.Zip(processes, UsageOf)];
+        Thread.Sleep(seconds * 1000);
+        Usage[] after = [.. both.Zip(processes, UsageOf)];
+        return
+        [
+            Rate("KB sent a second", static usage => usage.Bytes / 1000.0),
+            Rate("TCP segments with data a second", static usage => usage.Segments),
+            Rate("ms of CPU a second", static usage => usage.CpuMs),
+        ];
+
+        Figure Rate(string unit, Func<Usage, double> of) => new($"an idle node of {nodes}: {unit}", Of(0, of), Of(1, of));
+
+        double Of(int side, Func<Usage, double> of) =>
+            (of(after[side]) - of(before[side])) / nodes / Stopwatch.GetElapsedTime(before[side].At, after[side].At).TotalSeconds;
+    }
+
+    /// <summary>The peer runs once, since it waits for the node timeout.</summary>
+    public List<Figure> Kills(int runs)
+    {
+        double[] mine = [.. Enumerable.Range(0, runs).Select(_ => MsToWriteAgain(ours))];
+        double theirs = MsToWriteAgain(peer);
+        string name = $"{Killed} of {Primaries} primaries killed: ms until all shards take writes";
+        return [new($"{name}, median of {runs}", Scale.Median(mine), theirs), new($"{name}, slowest", mine.Max(), theirs)];
+    }
+
+    private ProcessCluster Create(string[] server, int nodes)
+    {
+        var cluster = new ProcessCluster();
+        try
+        {
+            int firstPort = FreePorts.Take(nodes);
+            for (int i = 0; i < nodes; i++) cluster.Add(server, "127.0.0.1", firstPort + i, NodeTimeoutMs);
+            cluster.Start();
+            cluster.Create([ours[0], "cli"], nodes, replicas: 1);
+            return cluster;
+        }
+        catch
+        {
+            cluster.Dispose();
+            throw;
+        }
+    }
+
+    private static Usage UsageOf(ProcessCluster cluster, int[] processes)
+    {
+        int first = cluster.Nodes[0].Port + BusOffset, last = cluster.Nodes[^1].Port + BusOffset;
+        Outcome sockets = Shell.Run("ss", ["-tinH", "state", "established",
+            $"( sport >= :{first} and sport <= :{last} ) or ( dport >= :{first} and dport <= :{last} )"]);
+        if (sockets.Code != 0) throw new InvalidOperationException($"ss has failed: {sockets}");
+        return new Usage(Stopwatch.GetTimestamp(), Sum("bytes_sent"), Sum("data_segs_out"), processes.Sum(Scale.CpuMs));
+
+        long Sum(string field) => Regex.Matches(sockets.Output, $@" {field}:(\d+)")
+            .Sum(static match => long.Parse(match.Groups[1].ValueSpan, CultureInfo.InvariantCulture));
+    }
+
+    private double MsToWriteAgain(string[] server)
+    {
+        using ProcessCluster cluster = Create(server, 2 * Primaries);
+        cluster.AwaitHealth();
+        List<ServerProcess> primaries = [.. cluster.Nodes.Where(static node => node.Field("role", "INFO", "replication") == "master")];
+        List<(Connection Next, string Key)> shards = [.. primaries.Select((primary, i) =>
+            (Connection.Open((i < Killed ? ReplicaOf(primary, cluster) : primary).Endpoint), WrittenKey(primary)))];
+        List<Process> victims = primaries[..Killed].ConvertAll(static primary => Process.GetProcessById(Scale.ProcessIdOf(primary)));
+        Thread.Sleep(1_000);
+        long start = Stopwatch.GetTimestamp();
+        foreach (Process victim in victims) victim.Kill();
+
+        // The surviving primaries come last: they refuse writes while any slot is not served.
+        foreach ((Connection next, string key) in shards)
+        {
+            while (next.Call("SET", key, "after").IsError)
+            {
+                if (Stopwatch.GetElapsedTime(start).TotalMilliseconds > 8 * NodeTimeoutMs) throw new TimeoutException(cluster.Views());
+                Thread.Sleep(2);
+            }
+        }
+
+        double ms = Stopwatch.GetElapsedTime(start).TotalMilliseconds;
+        shards.ForEach(static shard => shard.Next.Dispose());
+        victims.ForEach(static victim => victim.Dispose());
+        return ms;
+    }
+
+    private static ServerProcess ReplicaOf(ServerProcess primary, ProcessCluster cluster) =>
+        cluster.Nodes.First(node => node.Field("master_port", "INFO", "replication") == $"{primary.Port}");
+
+    private static string WrittenKey(ServerProcess primary)
+    {
+        using Connection connection = Connection.Open(primary.Endpoint);
+        return Enumerable.Range(0, 10_000).Select(static i => $"key{i}").First(key => !connection.Call("SET", key, "before").IsError);
+    }
+
+    private sealed record Usage(long At, long Bytes, long Segments, double CpuMs);
+}

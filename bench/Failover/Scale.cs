@@ -1,0 +1,56 @@
+using System;
+using System.Collections.Generic;
+using System.Globalization;
+using System.IO;
+using System.Linq;
+using Hexad.Processes;
+
+namespace Hexad.Failover;
+
+/// <summary>One figure of both servers; less is better.</summary>
+internal sealed record Figure(string Name, double Ours, double Peer);
+
+/// <summary>What many nodes and many connections cost, beside a real server.</summary>
+internal static class Scale
+{
+    public static int Run(GivenOptions given)
+    {
+        string[] ours = given.Server("ours"), peer = given.Text("peer", ".servers/redis-8.8/bin/redis-server").Split(' ');
+        var clusters = new ManyNodes(ours, peer);
+        Console.WriteLine("| case | Hexad | peer | peer / Hexad |\n|---|---|---|---|");
+        foreach (string name in given.Text("cases", "idle,kills,connections").Split(','))
+        {
+            IEnumerable<Figure> figures = name switch
+            {
+                "idle" => clusters.Idle(given.Number("nodes", 100), given.Number("seconds", 30)),
+                "kills" => clusters.Kills(given.Number("runs", 5)),
+                "connections" => ManyConnections.Compare(ours, peer, given.Number("clients", 10_000)),
+                _ => throw new ArgumentException($"There is no case \"{name}\"; there are: idle, kills, connections"),
+            };
+            foreach (Figure figure in figures)
+            {
+                Console.WriteLine(string.Create(CultureInfo.InvariantCulture,
+                    $"| {figure.Name} | {figure.Ours:F2} | {figure.Peer:F2} | {figure.Peer / figure.Ours:F2} |"));
+            }
+        }
+
+        return 0;
+    }
+
+    public static int ProcessIdOf(ServerProcess server)
+    {
+        string id = "";
+        Patience.Until(() => (id = server.Field("process_id", "INFO", "server")).Length > 0, $"{server.Address} answers");
+        return int.Parse(id, CultureInfo.InvariantCulture);
+    }
+
+    /// <summary>The time for which the threads of a process have run.</summary>
+    public static double CpuMs(int process) => Directory.GetDirectories($"/proc/{process}/task").Sum(static thread =>
+        long.Parse(File.ReadAllText(Path.Combine(thread, "schedstat")).Split(' ')[0], CultureInfo.InvariantCulture)) / 1e6;
+
+    public static double Median(IEnumerable<double> samples)
+    {
+        double[] sorted = [.. samples.Order()];
+        return (sorted[(sorted.Length - 1) / 2] + sorted[sorted.Length / 2]) / 2;
+    }
+}
