@@ -98,7 +98,7 @@ public sealed partial class NodeOptions
     public partial int Hz { get; set; }
 
     [Option("dynamic-hz", true, Live = true,
-        Help = "Whether background tasks run more often than hz while many clients are connected.")]
+        Help = "Whether background tasks run more often than hz while many clients are active.")]
     public partial bool DynamicHz { get; set; }
 
     [Option("shutdown-timeout", 10, Live = true,
