@@ -77,14 +77,19 @@ internal sealed class IncomingSnapshot : ISnapshotSink
         _serves = _usesStaging && replication.HasPast && replication.History.Id == history;
     }
 
-    /// <summary>Length of the snapshot; 0 if the primary did not send it.</summary>
-    public long TotalBytes => _receiver.Total;
-
     /// <summary>Whether storing or loading is so far behind that no more should be received.</summary>
     public bool IsBehind { get; private set; }
 
-    /// <summary>Bytes received so far.</summary>
-    public long ReceivedBytes => _receiver.Received;
+    /// <summary>Lines of INFO replication about the transfer. Its length is 0 if the primary has not sent it.</summary>
+    public void AddInfo(InfoText text, long silentMs)
+    {
+        (long total, long received) = (_receiver.Total, _receiver.Received);
+        text.Line("master_sync_total_bytes", total);
+        text.Line("master_sync_read_bytes", received);
+        text.Line("master_sync_left_bytes", total - received);
+        text.Fraction("master_sync_perc", total == 0 ? 0 : received * 100.0 / total);
+        text.Line("master_sync_last_io_seconds_ago", silentMs / 1000);
+    }
 
     /// <summary>Takes bytes from the link.</summary>
     public void Receive(ReadOnlySpan<byte> bytes, out int used)

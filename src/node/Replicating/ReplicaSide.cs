@@ -1,13 +1,8 @@
-// Long file: the states of one link and the steps between them.
 // This node as a replica: its link to the primary.
 //
 //   Waits ─▶ Connecting ─▶ Handshake ─┬─ +CONTINUE ───────────────────────▶ Connected
 //     ▲                               └─ +FULLRESYNC ─▶ Transfer ─▶ Loading ─▶ Connected
 //     └── link lost, timeout, error ◀───────────────────────────────────────────┘
-//
-// A Hexad primary also sends the stream while the snapshot is transferred and loaded. It is spooled, and applied in small parts afterwards.
-// If the link is lost when the snapshot has arrived, loading and applying continue, and the replica connects again from the offset it has
-// then.
 //
 // After a network partition an old connection resumes late: TCP doubles the pause between two retransmissions, so half a minute without a
 // network can cost another half afterwards. The acknowledgements that a replica sends once a second detect this: if the primary's machine
@@ -16,11 +11,9 @@
 //
 // The old data is kept until the new has arrived completely, unless there is none, or the options ask for loading it directly from the
 // link.
-// Commands of the stream are counted and passed on to other replicas after they have been applied. One that fails is not: StreamErrors.
 using System;
 using System.Collections.Generic;
 using Hexad.Access;
-using Hexad.Commands;
 using Hexad.Core;
 using Hexad.Options;
 using Hexad.Replication;
@@ -28,37 +21,11 @@ using Hexad.Scripting;
 using Hexad.Serving;
 using Hexad.Serving.Seam;
 using Hexad.Storage;
-using Hexad.Wire.Resp;
 
 namespace Hexad.Replicating;
 
-/// <summary>The state of the link to the primary.</summary>
-public enum FollowStage
-{
-    /// <summary>The node is not a replica.</summary>
-    None,
-
-    /// <summary>Waiting for the next attempt.</summary>
-    Waits,
-
-    /// <summary>Connecting.</summary>
-    Connecting,
-
-    /// <summary>Exchanging REPLCONF and PSYNC.</summary>
-    Handshake,
-
-    /// <summary>Receiving a snapshot.</summary>
-    Transfer,
-
-    /// <summary>Loading the received snapshot.</summary>
-    Loading,
-
-    /// <summary>Receiving the replication stream.</summary>
-    Connected,
-}
-
 /// <summary>The link of this node to its primary.</summary>
-public sealed class ReplicaSide : ILinkOwner, IStreamTarget
+public sealed class ReplicaSide : ILinkOwner
 {
     // A process that is being killed still accepts connections for a moment, and resets them.
     private const int FirstRetryMs = 20;
@@ -77,37 +44,25 @@ public sealed class ReplicaSide : ILinkOwner, IStreamTarget
 
     // A primary checks once a second whether its next ping is due.
     private const int PingSlackMs = 2000;
-
-    // How much of the spooled stream is applied before clients are served again.
-    private const int SpoolPartBytes = 256 * 1024;
     private readonly NodeState _node;
     private readonly ServingModule _serving;
     private readonly TlsModule _tls;
     private readonly Functions _functions;
     private readonly StorageModule _storage;
     private readonly ReplicationModule _replication;
-    private readonly CommandEncoder _acknowledgement = new();
-    private Session? _ownSession;
+    private readonly PrimaryDialog _dialog;
+    private readonly StreamSession _commands;
+    private readonly IncomingStream _stream;
     private Link? _link;
-    private Handshake? _handshake;
     private IncomingSnapshot? _intake;
-    private StreamApplier? _applier;
-    private SpooledStream? _spool;
     private readonly List<Session> _promoters = [];
-    private byte[] _spoolPart = [];
     private bool _readingStopped;
     private MonotonicMs _retryAt = new(long.MaxValue);
     private MonotonicMs _lastInteraction;
     private MonotonicMs _downSince;
     private int _attempts;
     private long _lastLinkNumber;
-    private readonly StreamErrors _errors;
-    private bool _primaryIsOld;
-    private bool _isAdmitted;
     private readonly FullCopies _copies = new();
-    private int? _missingDatabase;
-    private long _changesBeforeTransaction;
-    private int _databaseBeforeTransaction;
 
     internal ReplicaSide(
         NodeState node, ServingModule serving, TlsModule tls, Functions functions, Scripts scripts, StorageModule storage,
@@ -119,7 +74,9 @@ public sealed class ReplicaSide : ILinkOwner, IStreamTarget
         _functions = functions;
         _storage = storage;
         _replication = replication;
-        _errors = new StreamErrors(node, serving, scripts);
+        _dialog = new PrimaryDialog(node, serving, storage, replication);
+        _commands = new StreamSession(node, serving, scripts, storage, replication);
+        _stream = new IncomingStream(node, storage, _commands, Spooled, StreamFailed);
         serving.Sessions.Ended += SessionEnded;
     }
 
@@ -142,7 +99,7 @@ public sealed class ReplicaSide : ILinkOwner, IStreamTarget
     public bool IsLinkUp => Stage == FollowStage.Connected;
 
     /// <summary>Whether it receives the stream as a member of a durable shard, whose confirmations count.</summary>
-    internal bool IsAdmitted => _isAdmitted && IsLinkUp;
+    internal bool IsAdmitted => _dialog.IsAdmitted && IsLinkUp;
 
     /// <summary>Whether the node receives the stream and the last ping is not overdue.</summary>
     public bool IsInTouch => IsLinkUp && _node.Now.Monotonic - _lastInteraction <= Options.ReplPingPeriodSeconds * 1000L + PingSlackMs;
@@ -156,12 +113,8 @@ public sealed class ReplicaSide : ILinkOwner, IStreamTarget
     /// <summary>The database that the stream has selected. This node may lack it.</summary>
     public int StreamDatabase
     {
-        get => _missingDatabase ?? CommandSession.Db.Index;
-        internal set
-        {
-            _missingDatabase = _node.Databases.Has(value) ? null : value;
-            CommandSession.Db = _node.Databases[_missingDatabase is null ? value : 0];
-        }
+        get => _commands.Database;
+        internal set => _commands.Database = value;
     }
 
     /// <summary>Whether this node could not use what the primary has sent, and has not loaded a snapshot since.</summary>
@@ -173,22 +126,13 @@ public sealed class ReplicaSide : ILinkOwner, IStreamTarget
     internal MonotonicMs NextWake =>
         IsCatchingUp ? _node.Now.Monotonic + 1 : Stage == FollowStage.Waits ? _retryAt : new MonotonicMs(long.MaxValue);
 
-    /// <inheritdoc/>
-    public bool MayApply =>
-        !_errors.HasPanicked && (CommandSession.Flags & SessionFlags.Blocked) == 0 && !_storage.Persistence.IsReloading
-            && !_serving.Pause.HoldsStream;
-
     private NodeOptions Options => _node.Options;
 
     /// <summary>Whether the snapshot has been loaded, and the stream that arrived meanwhile has not been applied yet.</summary>
-    public bool IsCatchingUp => _spool is not null && _applier is not null;
-
+    public bool IsCatchingUp => _stream.IsCatchingUp;
 
     /// <summary>Whether the primary refused the last connection: no process listens there.</summary>
     public bool IsRefused { get; private set; }
-
-    // Runs the commands of the stream. Created when first needed, and again for each link, since CLIENT LIST shows it with its address.
-    private Session CommandSession => _ownSession ??= AsPrimary(_serving.Sessions.AddInternal());
 
     /// <summary>Changes the primary or its address.</summary>
     internal void Follow(string host, int port, string id)
@@ -208,9 +152,9 @@ public sealed class ReplicaSide : ILinkOwner, IStreamTarget
     /// <summary>Ends replication.</summary>
     internal void Stop()
     {
-        if (_spool is not null)
+        if (_stream.HasSpool)
             _node.Host.Log(LogLevel.Warning,
-                $"{_spool.Length} bytes that the master has sent are discarded, since this node was told to lead");
+                $"{_stream.SpooledBytes} bytes that the master has sent are discarded, since this node was told to lead");
         Disconnect();
         _copies.Completed();
         Stage = FollowStage.None;
@@ -221,7 +165,7 @@ public sealed class ReplicaSide : ILinkOwner, IStreamTarget
     /// <summary>The node has joined or left a durable shard: what it has said in a handshake no longer holds.</summary>
     internal void MembershipChanged()
     {
-        _isAdmitted = false;
+        _dialog.IsAdmitted = false;
         if (Stage == FollowStage.Handshake) Reconnect();
     }
 
@@ -250,12 +194,12 @@ public sealed class ReplicaSide : ILinkOwner, IStreamTarget
     {
         if (IsCatchingUp) ApplySpooled();
         if (Stage == FollowStage.Waits && _node.Now.Monotonic >= _retryAt) Connect();
-        ResumeStream();
+        _stream.Resume();
     }
 
     internal void EndBatch()
     {
-        if (_applier is { Pending: > 0 }) ResumeStream();
+        if (_stream.PendingBytes > 0) _stream.Resume();
         // A new primary is contacted at once, not at the next tick.
         if (Stage == FollowStage.Waits && _attempts == 0) Connect();
     }
@@ -266,10 +210,7 @@ public sealed class ReplicaSide : ILinkOwner, IStreamTarget
         SetStale();
         // It is not the primary that is silent.
         if (_readingStopped) _lastInteraction = _node.Now.Monotonic;
-        long timeoutMs = Options.ReplTimeoutSeconds * 1000L;
-        // Nothing is sent while a reply is due, so a machine that has restarted goes unnoticed. The shard has a copy less meanwhile.
-        if (Stage == FollowStage.Handshake && _replication.Member.IsJoined) timeoutMs = Math.Min(timeoutMs, AckTimeoutMs);
-        bool silent = _node.Now.Monotonic - _lastInteraction > timeoutMs;
+        bool silent = _node.Now.Monotonic - _lastInteraction > Options.ReplTimeoutSeconds * 1000L;
         switch (Stage)
         {
             case FollowStage.Connecting or FollowStage.Handshake when silent:
@@ -285,10 +226,10 @@ public sealed class ReplicaSide : ILinkOwner, IStreamTarget
             case FollowStage.Connected:
                 Acknowledge();
                 break;
+            // Without it, a machine that has restarted would go unnoticed, and the shard would have a copy less until the timeout.
+            case FollowStage.Handshake when _replication.Member.IsJoined:
             case FollowStage.Transfer or FollowStage.Loading when _link is not null:
-                // Keeps the link alive while there is nothing to acknowledge.
-                _link.Output.Write("\n"u8);
-                _serving.Commit.Send(_link);
+                _dialog.KeepAlive(_link!);
                 break;
         }
     }
@@ -296,22 +237,7 @@ public sealed class ReplicaSide : ILinkOwner, IStreamTarget
     /// <summary>Sends the replication offset to the primary.</summary>
     internal void Acknowledge()
     {
-        if (_link is null || !IsLinkUp || _primaryIsOld) return;
-        _acknowledgement.Clear();
-        bool confirms = _replication.Member.TryConfirm();
-        _acknowledgement.Begin((_storage.Aof.IsComplete ? 5 : 3) + (confirms ? 4 : 0));
-        _acknowledgement.Add("REPLCONF"u8);
-        _acknowledgement.Add("ACK"u8);
-        _acknowledgement.Add(_replication.Offset.Value);
-        if (_storage.Aof.IsComplete)
-        {
-            _acknowledgement.Add("FACK"u8);
-            _acknowledgement.Add(_storage.Aof.Writer.SyncedOffset.Value);
-        }
-
-        if (confirms) _replication.Member.AddConfirmation(_acknowledgement);
-        _link.Output.Write(_acknowledgement.Bytes);
-        _serving.Commit.Send(_link);
+        if (_link is not null && IsLinkUp) _dialog.Acknowledge(_link);
     }
 
     /// <inheritdoc/>
@@ -323,20 +249,7 @@ public sealed class ReplicaSide : ILinkOwner, IStreamTarget
         _lastInteraction = _node.Now.Monotonic;
         link.KeepAliveSeconds = Options.TcpKeepaliveSeconds;
         _node.Host.SetAckTimeout(link, AckTimeoutMs);
-        ReplicationHistory history = _replication.History;
-        bool canContinue = _replication.HasPast && !_copies.IsNeeded;
-        int port = Options.ReplicaAnnouncePort != 0 ? Options.ReplicaAnnouncePort
-            : Options.TlsReplication && Options.TlsPort != 0 ? Options.TlsPort : Options.Port;
-        _handshake = new Handshake(new Introduction(
-            Options.MasterUser ?? "", Options.MasterAuth ?? "", port, Options.ReplicaAnnounceIp ?? "",
-            canContinue ? history.Id : default, history.Offset + 1, long.MaxValue,
-            PrimaryId, _replication.Failover.Asks)
-        {
-            Claim = _replication.Member.Claim,
-            Features = Features.Own.ToString(),
-        });
-        _handshake.Begin();
-        SendHandshake();
+        _dialog.Begin(link, PrimaryId, canContinue: _replication.HasPast && !_copies.IsNeeded);
     }
 
     /// <inheritdoc/>
@@ -355,15 +268,13 @@ public sealed class ReplicaSide : ILinkOwner, IStreamTarget
                 case FollowStage.Transfer:
                     _intake!.Receive(bytes, out used);
                     break;
+                // Behind what has not been applied yet.
                 case FollowStage.Loading:
-                    Spool(bytes);
-                    break;
-                case FollowStage.Connected when _spool is not null:
-                    // Behind what has not been applied yet.
+                case FollowStage.Connected when _stream.HasSpool:
                     Spool(bytes);
                     break;
                 case FollowStage.Connected:
-                    Stream(bytes);
+                    _stream.Apply(bytes);
                     break;
             }
 
@@ -391,69 +302,6 @@ public sealed class ReplicaSide : ILinkOwner, IStreamTarget
         });
     }
 
-    /// <inheritdoc/>
-    public string? WhyNot(in Arguments call) => _errors.WhyNot(call);
-
-    /// <inheritdoc/>
-    public string? Apply(in Arguments call, int size)
-    {
-        if (SelectedDatabase.IsSelect(call, out int database))
-        {
-            StreamDatabase = database;
-            return null;
-        }
-
-        if (_missingDatabase is { } missing && SelectedDatabase.IsUsedBy(_node.Commands.Find(call)))
-            return _errors.LacksDatabase(missing, call);
-        Session session = CommandSession;
-        session.LastActive = _node.Now.Monotonic;
-        long changes = _serving.Services.Changes, ofClients = _node.Statistics.ClientCommands;
-        string? fault = _errors.Watch(session, call, size);
-        _node.Statistics.CountAsNodeCommands(ofClients);
-        if (fault is not null) LeaveHistoryIfChanged(changes);
-        return fault;
-    }
-
-    /// <inheritdoc/>
-    public void BeginTransaction()
-    {
-        (_changesBeforeTransaction, _databaseBeforeTransaction) = (_serving.Services.Changes, StreamDatabase);
-        _serving.KeyWaits.IsHeld = true;
-        _storage.Aof.Writer.BeginTransaction();
-        _serving.Monitors.Feed(CommandSession, "MULTI"u8);
-    }
-
-    /// <inheritdoc/>
-    public void AbandonTransaction()
-    {
-        StreamDatabase = _databaseBeforeTransaction;
-        LeaveHistoryIfChanged(_changesBeforeTransaction);
-        EndTransaction();
-    }
-
-    /// <inheritdoc/>
-    public void Applied(ReadOnlySpan<byte> unit)
-    {
-        _replication.Append(unit);
-        if (TermMarker.TryRead(unit, out TermMarker marker)) _replication.History.Marker = marker;
-        if (_serving.KeyWaits.IsHeld) EndTransaction();
-    }
-
-    private void EndTransaction()
-    {
-        _serving.Monitors.Feed(CommandSession, "EXEC"u8);
-        _serving.KeyWaits.IsHeld = false;
-        _storage.Aof.Writer.EndTransaction();
-        _serving.KeyWaits.Serve();
-    }
-
-    // Data with half of a transaction or a script belongs to no offset of the primary's history. Nobody may continue from it: neither this
-    // node after a restart, nor another replica after a failover.
-    private void LeaveHistoryIfChanged(long changesBefore)
-    {
-        if (_serving.Services.Changes != changesBefore) _replication.History.Renew(_node.SeededRandom);
-    }
-
     /// <summary>The state as ROLE shows it.</summary>
     internal string RoleName => Stage switch
     {
@@ -475,18 +323,9 @@ public sealed class ReplicaSide : ILinkOwner, IStreamTarget
         text.Line("master_link_status", IsInTouch ? "up" : "down");
         text.Line("master_last_io_seconds_ago", IsLinkUp ? (now - _lastInteraction) / 1000 : -1);
         text.Line("master_sync_in_progress", transfers);
-        text.Line("slave_read_repl_offset", _replication.Offset.Value + (_applier?.Pending ?? 0) + (_spool?.Length ?? 0));
+        text.Line("slave_read_repl_offset", _replication.Offset.Value + _stream.PendingBytes + _stream.SpooledBytes);
         text.Line("slave_repl_offset", _replication.Offset.Value);
-        if (transfers && _intake is { } intake)
-        {
-            long total = intake.TotalBytes;
-            text.Line("master_sync_total_bytes", total);
-            text.Line("master_sync_read_bytes", intake.ReceivedBytes);
-            text.Line("master_sync_left_bytes", total - intake.ReceivedBytes);
-            text.Fraction("master_sync_perc", total == 0 ? 0 : intake.ReceivedBytes * 100.0 / total);
-            text.Line("master_sync_last_io_seconds_ago", (now - _lastInteraction) / 1000);
-        }
-
+        if (transfers) _intake?.AddInfo(text, silentMs: now - _lastInteraction);
         if (!IsInTouch) text.Line("master_link_down_since_seconds", !IsLinkUp && _downSince.Value == 0 ? -1 : AgeMs / 1000);
         _copies.AddInfo(text, now);
         text.Line("slave_priority", Options.ReplicaPriority);
@@ -509,8 +348,8 @@ public sealed class ReplicaSide : ILinkOwner, IStreamTarget
             return;
         }
 
-        if (_spool is null) HasSynchronised = true;
-        else _applier = new StreamApplier(this);
+        if (_stream.HasSpool) _stream.Begin();
+        else HasSynchronised = true;
         Stage = FollowStage.Waits;
         _retryAt = _node.Now.Monotonic;
         LinkChanged();
@@ -530,7 +369,7 @@ public sealed class ReplicaSide : ILinkOwner, IStreamTarget
     /// <summary>Back-pressure: pauses reading while the loader or the disk is behind.</summary>
     internal void SetReading()
     {
-        bool stops = _intake is { IsBehind: true } || _spool is { IsBehind: true };
+        bool stops = _intake is { IsBehind: true } || _stream.IsBehind;
         if (_link is null || stops == _readingStopped) return;
         _readingStopped = stops;
         _link.SetReading(_node.Host, ReadingStop.Owner, !stops);
@@ -565,21 +404,18 @@ public sealed class ReplicaSide : ILinkOwner, IStreamTarget
 
     private void Introduce(ReadOnlySpan<byte> bytes, out int used)
     {
-        HandshakeOutcome outcome = _handshake!.Receive(bytes, out used);
-        foreach (string remark in _handshake.Warnings) Log(remark);
-        _handshake.Warnings.Clear();
-        SendHandshake();
-        _isAdmitted = _handshake.IsOfMember;
+        Handshake handshake = _dialog.Handshake!;
+        HandshakeOutcome outcome = _dialog.Receive(_link!, bytes, out used);
         switch (outcome)
         {
             case HandshakeOutcome.Continues:
-                Continue(_handshake);
+                Continue(handshake);
                 break;
             case HandshakeOutcome.SendsSnapshot:
-                BeginTransfer(_handshake);
+                BeginTransfer(handshake);
                 break;
             case HandshakeOutcome.TryLater or HandshakeOutcome.Failed:
-                Fail(_handshake.Fault);
+                Fail(handshake.Fault);
                 _replication.Failover.Abort("Failover target rejected psync request");
                 break;
         }
@@ -599,7 +435,6 @@ public sealed class ReplicaSide : ILinkOwner, IStreamTarget
             _replication.Primary.DropAll();
         }
 
-        _primaryIsOld = false;
         Joined();
     }
 
@@ -611,7 +446,6 @@ public sealed class ReplicaSide : ILinkOwner, IStreamTarget
             return;
         }
 
-        _primaryIsOld = handshake.UsesSync;
         Log(handshake.UsesSync ? "Retrying with SYNC..." : $"Full resync from master: {handshake.History}:{handshake.Offset}");
         Stage = FollowStage.Transfer;
         _node.Host.SetAckTimeout(_link!, 0);
@@ -620,18 +454,16 @@ public sealed class ReplicaSide : ILinkOwner, IStreamTarget
 
     private void Joined()
     {
-        _handshake = null;
-        _applier = new StreamApplier(this);
-        if (_spool is { Length: 0 }) _spool = null;
-        Keyspace.Database selected = CommandSession.Db;
-        _ownSession = AsPrimary(_serving.Sessions.Add(_link!));
-        _ownSession.Db = selected;
+        _dialog.End();
+        _stream.Begin();
+        _stream.DropEmptySpool();
+        _commands.Attach(_link!);
         // This class stays the owner of the link.
         _link!.Owner = this;
         Stage = FollowStage.Connected;
         _node.Host.SetAckTimeout(_link, AckTimeoutMs);
         // Until then, the node is not eligible.
-        HasSynchronised = _spool is null;
+        HasSynchronised = !_stream.HasSpool;
         _attempts = 0;
         _downSince = default;
         _lastInteraction = _node.Now.Monotonic;
@@ -643,9 +475,7 @@ public sealed class ReplicaSide : ILinkOwner, IStreamTarget
     /// <summary>Keeps bytes of the stream that cannot be applied yet.</summary>
     internal void Spool(ReadOnlySpan<byte> bytes)
     {
-        ulong limit = Options.ClientOutputBufferLimits.Replica.HardBytes;
-        _spool ??= new SpooledStream(_node, _storage, limit is 0 or > long.MaxValue ? long.MaxValue : (long)limit, Spooled);
-        _spool.Append(bytes);
+        _stream.Spool(bytes);
         SetReading();
     }
 
@@ -665,30 +495,14 @@ public sealed class ReplicaSide : ILinkOwner, IStreamTarget
     // Applies the next part of what has been spooled. Without a link, the replica connects again when all has been applied.
     private void ApplySpooled()
     {
-        SpooledStream? spool = _spool;
-        for (int done = 0; spool is { Next.Length: > 0 } && done < SpoolPartBytes && MayApply;)
-        {
-            // A copy, since a command may end replication and free the spool.
-            ReadOnlySpan<byte> next = spool.Next;
-            if (_spoolPart.Length < next.Length) _spoolPart = new byte[next.Length];
-            next.CopyTo(_spoolPart);
-            int length = next.Length;
-            spool.Consume(length);
-            done += length;
-            Stream(_spoolPart.AsSpan(0, length));
-            if (!ReferenceEquals(spool, _spool)) return;
-        }
-
-        if (spool is { Length: 0 }) CaughtUp();
+        if (_stream.ApplySpooled()) CaughtUp();
         SetReading();
     }
 
     private void CaughtUp()
     {
-        EndSpool();
-        _spoolPart = [];
         HasSynchronised = true;
-        if (_link is null) _applier = null;
+        if (_link is null) _stream.End();
         if (_promoters.Count == 0) return;
         Session[] promoters = [.. _promoters];
         _promoters.Clear();
@@ -696,58 +510,18 @@ public sealed class ReplicaSide : ILinkOwner, IStreamTarget
         foreach (Session session in promoters) session.EndWait(static reply => reply.Ok());
     }
 
-    private void EndSpool()
+    private void StreamFailed(string fault)
     {
-        _spool?.Dispose();
-        _spool = null;
-    }
-
-    private void Stream(ReadOnlySpan<byte> bytes)
-    {
-        // A primary that is a replica itself sends empty lines as keepalives between commands. They do not count as part of the stream.
-        StreamApplier applier = _applier!;
-        if (applier.Pending == 0)
-            while (bytes.Length > 0 && bytes[0] == '\n') bytes = bytes[1..];
-        applier.Receive(bytes);
-        EndIfFailed(applier);
-    }
-
-    private void ResumeStream()
-    {
-        if (_applier is not { } applier) return;
-        applier.Resume();
-        EndIfFailed(applier);
-    }
-
-    private void EndIfFailed(StreamApplier applier)
-    {
-        // What was applied may have given this node another primary: then there is no applier any more.
-        if (applier.Fault.Length == 0 || !ReferenceEquals(applier, _applier)) return;
-        EndSpool();
-        Refuse(applier.Fault, "== CRITICAL == This replica cannot continue the stream of its master, and will copy all data: ");
-        if (!_errors.HasDiskPanic) _replication.Member.DataDiffers("a command of its primary has failed");
-    }
-
-    private static Session AsPrimary(Session session)
-    {
-        session.Flags = SessionFlags.Primary;
-        return session;
+        Refuse(fault, "== CRITICAL == This replica cannot continue the stream of its master, and will copy all data: ");
+        if (!_commands.HasDiskPanic) _replication.Member.DataDiffers("a command of its primary has failed");
     }
 
     // CLIENT KILL closes the session and its link.
     private void SessionEnded(Session session)
     {
-        if (!ReferenceEquals(session, _ownSession) || !ReferenceEquals(session.Link, _link)) return;
+        if (!_commands.Is(session) || !ReferenceEquals(session.Link, _link)) return;
         _link = null;
         Fail("Connection with master lost.");
-    }
-
-    private void SendHandshake()
-    {
-        byte[] bytes = _handshake!.TakeOutput();
-        if (bytes.Length == 0 || _link is null) return;
-        _link.Output.Write(bytes);
-        _serving.Commit.Send(_link);
     }
 
     private void Fail(string why)
@@ -799,10 +573,8 @@ public sealed class ReplicaSide : ILinkOwner, IStreamTarget
         CloseLink();
         _intake?.Cancel();
         _intake = null;
-        _handshake = null;
-        // The part of an incomplete command that has arrived is requested again.
-        _applier = null;
-        EndSpool();
+        _dialog.End();
+        _stream.End();
         foreach (Session session in _promoters) session.EndWait(static reply => reply.Error("ERR Replication has changed meanwhile."u8));
         _promoters.Clear();
     }
@@ -812,18 +584,8 @@ public sealed class ReplicaSide : ILinkOwner, IStreamTarget
         if (IsLinkUp) _downSince = _node.Now.Monotonic;
         Link? link = _link;
         _link = null;
-        EndSession();
+        _commands.Detach();
         if (link is not null) _node.Host.Close(link, CloseMode.Now);
-    }
-
-    // The stream continues on the next link, with the selected database.
-    private void EndSession()
-    {
-        if (_ownSession?.Link is null) return;
-        Session listed = _ownSession;
-        _ownSession = AsPrimary(_serving.Sessions.AddInternal());
-        _ownSession.Db = listed.Db;
-        _serving.Sessions.Remove(listed);
     }
 
     internal void SetStale() => _node.Set(NodeConditions.Stale, Stage != FollowStage.None && !IsLinkUp && !Options.ReplicaServeStaleData);

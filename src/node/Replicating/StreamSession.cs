@@ -1,0 +1,126 @@
+using System;
+using Hexad.Replication;
+using Hexad.Scripting;
+using Hexad.Serving;
+using Hexad.Serving.Seam;
+using Hexad.Storage;
+using Hexad.Wire.Resp;
+
+namespace Hexad.Replicating;
+
+/// <summary>
+/// Runs the commands of the primary's stream. They are counted and passed on to other replicas after they have been applied. One that fails
+/// is not: <see cref="StreamErrors"/>.
+/// </summary>
+internal sealed class StreamSession(
+    NodeState node, ServingModule serving, Scripts scripts, StorageModule storage, ReplicationModule replication) : IStreamTarget
+{
+    private readonly StreamErrors _errors = new(node, serving, scripts);
+    private Session? _session;
+    private int? _missingDatabase;
+    private long _changesBeforeTransaction;
+    private int _databaseBeforeTransaction;
+
+    /// <summary>The database that the stream has selected. This node may lack it.</summary>
+    public int Database
+    {
+        get => _missingDatabase ?? Current.Db.Index;
+        set
+        {
+            _missingDatabase = node.Databases.Has(value) ? null : value;
+            Current.Db = node.Databases[_missingDatabase is null ? value : 0];
+        }
+    }
+
+    public bool MayApply =>
+        !_errors.HasPanicked && (Current.Flags & SessionFlags.Blocked) == 0 && !storage.Persistence.IsReloading
+            && !serving.Pause.HoldsStream;
+
+    public bool HasDiskPanic => _errors.HasDiskPanic;
+
+    // Created when first needed, and again for each link, since CLIENT LIST shows it with its address.
+    private Session Current => _session ??= AsPrimary(serving.Sessions.AddInternal());
+
+    public bool Is(Session session) => ReferenceEquals(session, _session);
+
+    /// <summary>The stream continues on this link, with the selected database.</summary>
+    public void Attach(Link link)
+    {
+        Keyspace.Database selected = Current.Db;
+        _session = AsPrimary(serving.Sessions.Add(link));
+        _session.Db = selected;
+    }
+
+    /// <summary>The link is gone; the selected database stays.</summary>
+    public void Detach()
+    {
+        if (_session is not { Link: not null } listed) return;
+        _session = AsPrimary(serving.Sessions.AddInternal());
+        _session.Db = listed.Db;
+        serving.Sessions.Remove(listed);
+    }
+
+    public string? WhyNot(in Arguments call) => _errors.WhyNot(call);
+
+    public string? Apply(in Arguments call, int size)
+    {
+        if (SelectedDatabase.IsSelect(call, out int database))
+        {
+            Database = database;
+            return null;
+        }
+
+        if (_missingDatabase is { } missing && SelectedDatabase.IsUsedBy(node.Commands.Find(call)))
+            return _errors.LacksDatabase(missing, call);
+        Session session = Current;
+        session.LastActive = node.Now.Monotonic;
+        long changes = serving.Services.Changes, ofClients = node.Statistics.ClientCommands;
+        string? fault = _errors.Watch(session, call, size);
+        node.Statistics.CountAsNodeCommands(ofClients);
+        if (fault is not null) LeaveHistoryIfChanged(changes);
+        return fault;
+    }
+
+    public void BeginTransaction()
+    {
+        (_changesBeforeTransaction, _databaseBeforeTransaction) = (serving.Services.Changes, Database);
+        serving.KeyWaits.IsHeld = true;
+        storage.Aof.Writer.BeginTransaction();
+        serving.Monitors.Feed(Current, "MULTI"u8);
+    }
+
+    public void AbandonTransaction()
+    {
+        Database = _databaseBeforeTransaction;
+        LeaveHistoryIfChanged(_changesBeforeTransaction);
+        EndTransaction();
+    }
+
+    public void Applied(ReadOnlySpan<byte> unit)
+    {
+        replication.Append(unit);
+        if (TermMarker.TryRead(unit, out TermMarker marker)) replication.History.Marker = marker;
+        if (serving.KeyWaits.IsHeld) EndTransaction();
+    }
+
+    private static Session AsPrimary(Session session)
+    {
+        session.Flags = SessionFlags.Primary;
+        return session;
+    }
+
+    private void EndTransaction()
+    {
+        serving.Monitors.Feed(Current, "EXEC"u8);
+        serving.KeyWaits.IsHeld = false;
+        storage.Aof.Writer.EndTransaction();
+        serving.KeyWaits.Serve();
+    }
+
+    // Data with half of a transaction or a script belongs to no offset of the primary's history. Nobody may continue from it: neither this
+    // node after a restart, nor another replica after a failover.
+    private void LeaveHistoryIfChanged(long changesBefore)
+    {
+        if (serving.Services.Changes != changesBefore) replication.History.Renew(node.SeededRandom);
+    }
+}
