@@ -1,5 +1,6 @@
 using System.Collections.Generic;
 using System.Linq;
+using Hexad.Durability;
 using Hexad.Options;
 using Hexad.Simulator.Schedules;
 using Xunit;
@@ -24,6 +25,71 @@ public sealed class DurableMemberTests
         Assert.True(tookMs > 1000);
         scene.World.RunFor(Second);
         Assert.Equal(["1", "0", "2"], [scene.Status(0, "term"), scene.Status(0, "removals"), scene.Status(0, "copies")]);
+    }
+
+    [Fact]
+    public void A_primary_that_runs_one_long_script_after_the_other_switches_durability_on()
+    {
+        using var scene = new DurableScene(InMemory, switchesOn: false);
+        RunScripts(scene, steps: 1_000_000);
+        scene.Send(0, "CLUSTER", "DURABILITY", "ON");
+        scene.Await(() => scene[0].Shards!.Leading is { Mode: ShardMode.On, InSync.Length: 2 }, 60 * Second, "the shard is on");
+        Assert.Equal(1, scene[0].Shards!.Leading!.Term.Number);
+    }
+
+    [Fact]
+    public void A_primary_that_runs_one_long_script_after_the_other_takes_a_replica_back()
+    {
+        using var scene = new DurableScene(InMemory);
+        scene.Kill(3);
+        scene.AwaitStatus(0, "copies", "1");
+        RunScripts(scene, steps: 1_500_000);
+        scene.Start(3);
+        scene.Await(() => scene[0].Shards!.Leading is { InSync.Length: 2 }, 90 * Second, "the replica is in sync");
+        Assert.Equal(1, scene[0].Shards!.Leading!.Term.Number);
+    }
+
+    [Fact]
+    public void Frequent_scripts_do_not_keep_a_silent_replica_in_the_set()
+    {
+        using var scene = new DurableScene(InMemory);
+        scene[3].Process!.Pause();
+        for (int i = 0; i < 10; i++)
+        {
+            scene.Send(0, "EVAL", "for i = 1, 200000 do end return redis.call('incr', KEYS[1])", "1", Key);
+            scene.World.RunFor(Second / 2);
+        }
+
+        Assert.Equal("1", scene.Status(0, "copies"));
+    }
+
+    [Fact]
+    public void A_shard_stops_and_says_why_if_its_last_copy_has_moved_to_another_shard()
+    {
+        using var scene = new DurableScene(InMemory with { Machines = 6 });
+        scene[0].Process!.Pause();
+        Assert.Equal("OK", scene.Ask(3, "CLUSTER", "REPLICATE", scene.Id(1)));
+        scene.Kill(0);
+        scene.Start(0);
+        scene.AwaitStatus(0, "state", "stopped");
+        Assert.Contains("has left the shard", scene.Status(0, "stop_reason"));
+        Assert.Equal("OK", scene.Ask(0, "CLUSTER", "FAILOVER", "TAKEOVER"));
+        scene.AwaitStatus(0, "state", "primary");
+    }
+
+    [Fact]
+    public void A_shard_has_two_voters_only_while_the_cluster_has_two_nodes()
+    {
+        using var scene = new DurableScene(InMemory with { Primaries = 1, ReplicasEach = 2 });
+        Assert.Equal("OK", scene.Ask(1, "CLUSTER", "REPLICATE", "NO", "ONE"));
+        string forgotten = scene.Id(2);
+        Assert.Equal("OK", scene.Ask(2, "CLUSTER", "RESET", "HARD"));
+        foreach (int seat in (int[])[0, 1]) scene.Ask(seat, "CLUSTER", "FORGET", forgotten);
+        scene.AwaitStatus(0, "voter_machines", "2");
+        Assert.Contains("few-machines", scene.Status(0, "warnings"));
+        Assert.Equal("OK", scene.Ask(0, "SET", Key, "1"));
+        Assert.Equal("OK", scene.Ask(2, "CLUSTER", "MEET", scene[0].Machine.Address, $"{scene[0].Port}"));
+        scene.Await(() => scene.Status(0, "voters").Split(',').Length == 3, 5 * Second, "the new node is a voter");
     }
 
     [Fact]
@@ -125,5 +191,14 @@ public sealed class DurableMemberTests
         scene.Kill(1);
         scene.Start(1);
         scene.AwaitStatus(1, "witness_of", "0");
+    }
+
+    /// <summary>Three clients send node 0 a script that writes, and the next one with each reply.</summary>
+    private static void RunScripts(DurableScene scene, int steps)
+    {
+        void Next() => scene.Cluster.Operator.Send(
+            scene[0].Address, _ => Next(), "EVAL", $"for i = 1, {steps} do end return redis.call('incr', KEYS[1])", "1", Key);
+        for (int i = 0; i < 3; i++) Next();
+        scene.World.RunFor(Second);
     }
 }

@@ -156,9 +156,7 @@ public sealed class DurableOperator(VirtualCluster cluster)
 
     private void AcceptLoss(ShardId shard, NodeSeat[] members)
     {
-        bool IsHopeless(ShardStatus status) => status.State == MemberState.Stopped
-            && status.WaitsFor.All(node => _retired.Contains(node) || cluster.Find(node)?.Shards!.Shard != shard)
-            && status.WaitsFor.All(node => _retired.Contains(node) || !status.Record!.LifeOf(node).IsNone);
+        bool IsHopeless(ShardStatus status) => status.State == MemberState.Stopped && status.WaitsFor.All(_retired.Contains);
         if (!members.All(seat => seat.Shards!.Leading is null && IsHopeless(seat.Shards.Status)))
         {
             _stoppedAtUs.Remove(shard);

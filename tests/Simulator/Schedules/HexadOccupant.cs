@@ -49,6 +49,7 @@ public sealed class HexadOccupant : ClusterOccupant, IDisposable
         if (plan.DurableTimeoutMs is { } timeoutMs)
         {
             (options.ClusterDurableTimeoutMs, options.EnableDebugCommand) = (timeoutMs, ProtectedAction.Yes);
+            options.EnableProtectedConfigs = ProtectedAction.Yes;
             Invariant.That(KeyspaceEvents.TryParse([Onlooker.Events], null, default, out KeyspaceEvents events) is null);
             options.NotifyKeyspaceEvents = events;
         }

@@ -78,7 +78,7 @@ public sealed class Disk
         file.Sync();
     }
 
-    internal void MakeFolder(string path) => _folders.Add(path);
+    public void MakeFolder(string path) => _folders.Add(path);
 
     internal bool HasFolder(string path) => _folders.Contains(path);
 

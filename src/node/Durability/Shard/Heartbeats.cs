@@ -21,7 +21,7 @@ internal sealed class Contact(MonotonicMs since)
 /// <summary>A primary's heartbeats to voters and members. They carry the newest record to each node until it has stored it.</summary>
 internal sealed class Heartbeats(Tenure tenure, Voter own, Voice voice, IShardHost host, IShardRouting routing)
 {
-    private const int IntervalMs = 250;
+    private const int IntervalMs = 500;
     private const int ForgetMs = 60_000;
 
     private readonly Dictionary<NodeId, Contact> _contacts = [];

@@ -33,6 +33,11 @@ internal sealed class InSyncPolicy(Tenure tenure, Heartbeats beats, Voice voice,
 
     private readonly Dictionary<NodeId, Replica> _replicas = [];
 
+    // The clock of the lags. No confirmation is read during a script, so the time of one counts for little.
+    private MonotonicMs _lagNow;
+    private MonotonicMs _steppedAt = host.Now;
+    private bool _hasRunScript;
+
     public long Removals { get; private set; }
 
     /// <summary>Whether a replica is about to enter or to leave the set.</summary>
@@ -47,8 +52,12 @@ internal sealed class InSyncPolicy(Tenure tenure, Heartbeats beats, Voice voice,
         foreach (Replica replica in _replicas.Values) replica.Lag = default;
     }
 
+    public void ScriptRuns() => _hasRunScript = true;
+
     public void Step()
     {
+        _lagNow += Math.Min(host.Now - _steppedAt, _hasRunScript ? host.TimeoutMs / 16 : long.MaxValue);
+        (_steppedAt, _hasRunScript) = (host.Now, false);
         IsUrgent = false;
         foreach (Member member in tenure.Proposed.InSync)
             if (member.Node != voice.Myself) Watch(member);
@@ -69,10 +78,10 @@ internal sealed class InSyncPolicy(Tenure tenure, Heartbeats beats, Voice voice,
             data.Probe();
         }
 
-        replica.Lag.Update(confirmed, data.Position.Offset, host.Now);
+        replica.Lag.Update(confirmed, data.Position.Offset, _lagNow);
         IsUrgent |= isGone;
-        bool isSlow = replica.Lag.PendingMs(host.Now) >= host.TimeoutMs;
-        string? why = isGone && replica.Lag.PendingMs(host.Now) >= GoneMs ? "its process is gone"
+        bool isSlow = replica.Lag.PendingMs(_lagNow) >= host.TimeoutMs;
+        string? why = isGone && replica.Lag.PendingMs(_lagNow) >= GoneMs ? "its process is gone"
             : isSlow ? $"it has not confirmed a write for {host.TimeoutMs} ms"
             : WhyItCannotConfirm(member, replica);
         if (why is null || !tenure.TryRemove(member)) return;
@@ -94,8 +103,8 @@ internal sealed class InSyncPolicy(Tenure tenure, Heartbeats beats, Voice voice,
     {
         NodeId node = progress.Member.Node;
         Replica replica = Of(node);
-        replica.Lag.Update(progress.Offset, data.Position.Offset, host.Now);
-        long pendingMs = replica.Lag.PendingMs(host.Now);
+        replica.Lag.Update(progress.Offset, data.Position.Offset, _lagNow);
+        long pendingMs = replica.Lag.PendingMs(_lagNow);
         bool isLeaving = routing.Find(node) is not { IsGone: false } || beats.Find(node)?.Answer?.Has(MessageTraits.Stopping) == true;
         if (isLeaving || (progress.IsAwaited && pendingMs >= host.TimeoutMs / 2))
         {

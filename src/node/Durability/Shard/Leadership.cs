@@ -142,6 +142,7 @@ internal sealed class Leadership : ITermCommit
     public void Govern()
     {
         Refresh();
+        if (Tenure.IsSettled) _settledAt = _host.Now;
         _ownLag.Update(_data.Confirmable, StreamEnd, _host.Now);
         _commitLag.Update(Committed, StreamEnd, _host.Now);
         if (_ownLag.PendingMs(_host.Now) > _host.TimeoutMs / 2) InSync.ResetLags();

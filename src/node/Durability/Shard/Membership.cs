@@ -154,11 +154,13 @@ internal sealed class Membership(Seat seat, Witness witness, Voice voice, ShardP
         if (_isPaused != IsHandingOver) ports.Gate.Pause(_isPaused = IsHandingOver);
     }
 
-    /// <summary>A script runs: the primary must not look dead, and its replicas cannot confirm what it does not read.</summary>
+    /// <summary>A script runs: the primary must not look dead. The step is due at its end, before the next script.</summary>
     public void StepInScript()
     {
-        Serving?.Beats.Step(isServing: true);
-        Serving?.InSync.ResetLags();
+        IsDue = true;
+        if (Leadership is not { } leadership) return;
+        leadership.Beats.Step(leadership.HasBegun);
+        leadership.InSync.ScriptRuns();
     }
 
     /// <summary>Ends the membership; <paramref name="last"/> is the decided end of the shard, if that is the reason.</summary>

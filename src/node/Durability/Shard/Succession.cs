@@ -118,11 +118,11 @@ internal sealed class Succession(Seat seat, Voice voice, IShardHost host, IShard
     public (string Reason, NodeId[] WaitsFor)? WhyStopped()
     {
         const string Remedy = "If no primary runs, CLUSTER FAILOVER TAKEOVER on the member with the most data goes on without them";
-        Member[] possible = [.. Record.InSync.Where(member => LifeOf(member.Node) is var life && (life.IsNone || life == member.Life))];
+        Member[] possible = [.. Record.InSync.Where(MayHaveData)];
         if (possible.Length == 0 && Record.Mode >= ShardMode.On)
         {
-            return ("Every in-sync member has restarted without data that it had confirmed. CLUSTER FAILOVER TAKEOVER on the member " +
-                "with the most data accepts the loss", []);
+            return ("Every in-sync member has restarted without data that it had confirmed, or has left the shard. CLUSTER FAILOVER " +
+                "TAKEOVER on the member with the most data accepts the loss", []);
         }
 
         if (Election is not null || host.Now - _inquiringSince < host.TimeoutMs / 2) return null;
@@ -135,6 +135,10 @@ internal sealed class Succession(Seat seat, Voice voice, IShardHost host, IShard
         NodeId[] silent = [.. Record.Voters.Where(voter => Recent(voter) is null)];
         return ($"Too few voters answer: waiting for {voice.Names(silent)}. {Remedy}, and may lose acknowledged writes", silent);
     }
+
+    // A member that is loading does not know its life yet.
+    private bool MayHaveData(Member member) =>
+        Recent(member.Node) is not { } report || (report.Has(MessageTraits.Member) && (report.Life.IsNone || report.Life == member.Life));
 
     private bool IsHopeless(Election election) =>
         _latest > election.Term || seat.Voter.Memory.Promised != election.Term || host.Now >= _giveUpAt || voice.IsStopping

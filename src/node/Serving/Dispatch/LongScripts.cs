@@ -21,6 +21,9 @@ public sealed class LongScripts(NodeState node, ServingModule serving)
 {
     private const long ServeEveryNs = 4_000_000;
 
+    // A link is read on while little of it is kept. Otherwise a keepalive would delay the request behind it until after the next script.
+    private const int SmallInputBytes = 1024, SmallInputs = 32;
+
     private static readonly object signalKey = new();
 
     private readonly Queue<KeptInput> _kept = new();
@@ -95,12 +98,13 @@ public sealed class LongScripts(NodeState node, ServingModule serving)
         return _run.StopReason;
     }
 
-    /// <summary>Keeps an input of a link if it may not be taken now.</summary>
-    public bool Keeps(Link link, Action input, bool stopsReading = false)
+    /// <summary>Keeps an input of a link if it may not be taken now. <paramref name="receivedBytes"/> is the length of its data.</summary>
+    public bool Keeps(Link link, Action input, int receivedBytes = 0)
     {
         bool mayTake = !IsServing || link.Kind is LinkKind.BusInbound or LinkKind.BusOutbound or LinkKind.Web
             || (IsBusy && GetsBusy(link));
         if (mayTake && !_keptByKey.ContainsKey(link)) return false;
+        bool stopsReading = receivedBytes > SmallInputBytes || (receivedBytes > 0 && _keptByKey.GetValueOrDefault(link) >= SmallInputs);
         if (stopsReading) link.SetReading(node.Host, ReadingStop.Script, false);
         Keep(link, input, stopsReading);
         return true;
