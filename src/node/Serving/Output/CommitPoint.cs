@@ -157,7 +157,7 @@ public sealed class CommitPoint(NodeState node, ServingModule serving)
     {
         foreach (Link link in (Link[])[.. _held, .. _open])
             if (link.Commit.IsOpen ? Log.End > Log.Safe : link.Commit.IsHeld && link.Commit.LastPosition > Log.Safe)
-                Fail(link);
+                Fail(link, Gate.IsOn);
     }
 
     /// <summary>This node may have been replaced: clients must not take a write for done whose reply waits for the file.</summary>
@@ -174,7 +174,7 @@ public sealed class CommitPoint(NodeState node, ServingModule serving)
         foreach (Link link in (Link[])[.. _held, .. _open])
         {
             bool waits = link.Commit.IsHeld && link.Commit.LastOffset > Gate.Committed;
-            if ((waits || link.Commit.HasNeeds) && link.Owner is not Session { IsClient: false }) Fail(link);
+            if ((waits || link.Commit.HasNeeds) && link.Owner is not Session { IsClient: false }) Fail(link, mayReply: true);
         }
     }
 
@@ -231,45 +231,35 @@ public sealed class CommitPoint(NodeState node, ServingModule serving)
     private void DropReplies(Link[] links)
     {
         foreach (Link link in links)
-            if (link.Owner is not Session { IsClient: false }) Drop(link);
+            if (link.Owner is not Session { IsClient: false }) Fail(link, mayReply: false);
     }
 
-    // In a durable shard, a client gets an error for each reply whose outcome is unknown, and no message.
-    private void Fail(Link link)
+    // Withdraws output whose outcome is unknown, and closes the connection. A client that has sent QUIT has no session, and the host closes
+    // its link when the output is empty.
+    private void Fail(Link link, bool mayReply)
     {
         Session? session = SessionTable.Of(link);
-        if (!Gate.IsOn || link.Output.IsCut || session is { IsClient: false } || (session?.Flags & SessionFlags.Monitor) > 0)
-        {
-            Drop(link);
-            return;
-        }
+        bool replies = mayReply && !link.Output.IsCut && session is not { IsClient: false }
+            && ((session?.Flags ?? 0) & SessionFlags.Monitor) == 0;
+        if (replies) ReplyUncommitted(link);
+        else if (link.Output.IsEmpty) return;
+        else link.Output.Clear();
+        link.Commit.HasNeeds = false;
+        link.Commit.SealedTo = link.Output.Written;
+        link.Commit.EndHolds(long.MaxValue, long.MaxValue);
+        MarkClear(link);
+        if (session is not null) serving.Sessions.Close(session, replies ? CloseMode.AfterFlush : CloseMode.Now);
+    }
 
+    // In a durable shard, a client gets an error for each reply that has waited, and no message.
+    private void ReplyUncommitted(Link link)
+    {
         // Output has been cleared if the connection is closed.
         long from = Math.Clamp(link.Commit.ClearTo, link.Output.Sent, link.Output.Written);
         var replies = new ReplyCounter(hasMessages: link.Commit.HasPushes);
         link.Output.TakeBack(from, replies.Add);
         for (long i = 0; i < replies.Count; i++) link.Output.Write(Uncommitted);
         node.Statistics.UncommittedReplies += replies.Count;
-        Forget(link);
-        if (session is not null) serving.Sessions.Close(session, CloseMode.AfterFlush);
-    }
-
-    // What is in the output of a link now waits for nothing.
-    private void Forget(Link link)
-    {
-        link.Commit.HasNeeds = false;
-        link.Commit.SealedTo = link.Output.Written;
-        link.Commit.EndHolds(long.MaxValue, long.MaxValue);
-        MarkClear(link);
-    }
-
-    // A client that has sent QUIT has no session, and the host closes its link when the output is empty.
-    private void Drop(Link link)
-    {
-        if (link.Output.IsEmpty) return;
-        link.Output.Clear();
-        Forget(link);
-        if (SessionTable.Of(link) is { } session) serving.Sessions.Close(session, CloseMode.Now);
     }
 
     private void Release(Link link, long position)
