@@ -2,6 +2,7 @@ using System;
 using System.Collections.Generic;
 using System.Linq;
 using System.Text;
+using System.Text.RegularExpressions;
 using Hexad.Serving.Seam;
 using Hexad.Simulator.Load;
 using Hexad.Simulator.Schedules;
@@ -107,6 +108,73 @@ public sealed class DurableSidePathTests
         Assert.Equal("42", scene.Ask(0, "INCR", Key));
         scene.Kill(0);
         scene.AwaitValue("42", Second, 3);
+    }
+
+    [Fact]
+    public void A_write_that_a_script_has_kept_from_the_replica_is_copied_when_the_shard_is_switched_on()
+    {
+        using var scene = new DurableScene(InMemory, switchesOn: false);
+        Assert.Equal("OK", scene.Ask(0, "EVAL", "redis.set_repl(redis.REPL_NONE) return redis.call('set', KEYS[1], 41)", "1", Key));
+        Assert.Equal("OK", scene.Ask(0, "CLUSTER", "DURABILITY", "ON"));
+        Assert.Equal("42", scene.Ask(0, "INCR", Key));
+        scene.Kill(0);
+        scene.AwaitValue("42", Second, 3);
+    }
+
+    [Fact]
+    public void MIGRATE_sends_a_value_only_when_it_is_committed()
+    {
+        using var scene = new DurableScene(InMemory with { Machines = 6 });
+        scene[3].Process!.Pause();
+        scene.Send(0, "SET", Key, "pending");
+        scene.World.RunFor(Second / 10);
+        List<string> replies = scene.Send(0, "MIGRATE", scene[1].Machine.Address, $"{scene[1].Port}", Key, "0", "100", "COPY");
+        scene.World.RunFor(Second / 2);
+        Assert.DoesNotContain("restore", scene.Ask(1, "INFO", "commandstats"));
+        scene[3].Process!.Resume();
+        scene.Await(() => replies.Count > 0, Second, "the target answers");
+        Assert.Contains("Target instance replied with error: MOVED", replies[0]);
+    }
+
+    [Fact]
+    public void MIGRATE_sends_nothing_from_a_primary_that_is_being_replaced()
+    {
+        using var scene = new DurableScene(InMemory with { Machines = 6 });
+        Assert.Equal("OK", scene.Ask(0, "SET", Key, "old"));
+        scene.World.Network.Cut(scene[0].Machine, scene[3].Machine, 1);
+        List<string> replies = scene.Send(0, "MIGRATE", scene[1].Machine.Address, $"{scene[1].Port}", Key, "0", "9000");
+        scene.World.RunFor(Second / 10);
+        Assert.Equal("OK", scene.Ask(3, "CLUSTER", "FAILOVER", "FORCE"));
+        scene.Await(() => replies.Count > 0, 5 * Second, "the term ends");
+        Assert.Matches("^(CLUSTERDOWN|UNCOMMITTED|no answer)", replies[0]);
+        Assert.DoesNotContain("restore", scene.Ask(1, "INFO", "commandstats"));
+    }
+
+    [Fact]
+    public void The_rest_of_a_transaction_that_has_waited_is_propagated_as_a_transaction()
+    {
+        using var scene = new DurableScene(new ClusterPlan { Log = Options.AppendFsync.Always });
+        Assert.Equal("OK", scene.Ask(0, "SET", Key, "1"));
+        new Client(scene, 0).Send(["MULTI"], ["MIGRATE", scene[1].Machine.Address, $"{scene[1].Port}", Key, "0", "100", "COPY"],
+            ["APPEND", Key, "2"], ["APPEND", Key, "3"], ["EXEC"]);
+        foreach (int seat in (int[])[0, 3])
+        {
+            string log = Regex.Match(scene.File(seat, "appendonlydir/appendonly.aof.manifest")!, @"\S+\.incr\.aof").Value;
+            Assert.Matches("(?s)MULTI.*APPEND.*APPEND.*EXEC", scene.File(seat, $"appendonlydir/{log}"));
+        }
+    }
+
+    [Fact]
+    public void A_witness_keeps_its_directory_until_durability_is_off()
+    {
+        using var scene = new DurableScene(InMemory with { ReplicasEach = 0 }, switchesOn: false);
+        string other = scene[1].Folder + "-other";
+        scene[1].Machine.Disk.MakeFolder(other);
+        Assert.Equal("OK", scene.Ask(0, "CLUSTER", "DURABILITY", "ON"));
+        Assert.Contains("must find its records", scene.Ask(1, "CONFIG", "SET", "dir", other));
+        Assert.Equal("OK", scene.Ask(0, "CLUSTER", "DURABILITY", "OFF"));
+        scene.Await(() => !scene.HoldsRecords(1), 2 * Second, "nodes.conf has the old form");
+        Assert.Equal("OK", scene.Ask(1, "CONFIG", "SET", "dir", other));
     }
 
     [Fact]

@@ -394,7 +394,13 @@ public sealed class Node : INode, IEngineCommands, IDisposable
     private bool KeepsReceived(Link link, ReadOnlySpan<byte> bytes)
     {
         byte[] copy = bytes.ToArray();
-        return Serving.LongScripts.Keeps(link, () => Owner(link).Received(link, copy), stopsReading: true);
+        return Serving.LongScripts.Keeps(link, Take, copy.Length);
+
+        void Take()
+        {
+            if (link.Kind == LinkKind.Client && !Serving.LongScripts.IsServing) SingleShard?.BeforeCalls();
+            Owner(link).Received(link, copy);
+        }
     }
 
     private static ILinkOwner Owner(Link link)

@@ -13,7 +13,8 @@ namespace Hexad.Migration;
 
 /// <summary>
 /// A running MIGRATE. The target replies to AUTH and SELECT, if they were sent, and then to the RESTORE of each key. The keys that it has
-/// confirmed are deleted together, after the last reply or when the connection is lost.
+/// confirmed are deleted together, after the last reply or when the connection is lost. In a durable shard, the values leave
+/// only when they are committed, like the reply to a read.
 /// </summary>
 public sealed class KeyMigration(
     NodeState node, ServingModule serving, StorageModule storage, KeyMigrations keyMigrations, Session session,
@@ -31,26 +32,56 @@ public sealed class KeyMigration(
     private bool _isDone;
     private MonotonicMs _deadline;
     private long _sentBefore;
+    private bool _awaitsCommit;
+    private CommitBarrier? _barrier;
 
     /// <summary>The keys, which no other command may change until the end.</summary>
     public List<byte[]> Keys => keys;
 
     /// <summary>When <see cref="Tick"/> has something to do at the latest.</summary>
-    public MonotonicMs NextWake => _isDone ? serving.Pause.NextWake : _deadline;
+    public MonotonicMs NextWake => _isDone ? serving.Pause.NextWake
+        : !_awaitsCommit ? _deadline
+        : _barrier is { IsPassed: false } barrier && serving.Commit.Gate.IsRunning(barrier) ? new(long.MaxValue) : node.Now.Monotonic;
 
     /// <summary>Sends the keys, at once or as soon as the connection is open.</summary>
     public void Start(MigrationConnection connection)
     {
         _connection = connection;
         _isReused = connection.IsOpen;
-        _hasReply = false;
+        (_hasReply, _awaitsCommit, _barrier) = (false, false, null);
         _deadline = node.Now.Monotonic + request.TimeoutMs;
         connection.Serve(this);
         if (connection.IsOpen) Send();
     }
 
-    /// <summary>The connection is open: log in, select the database, and send the keys.</summary>
+    /// <summary>The connection is open.</summary>
     public void Send()
+    {
+        _awaitsCommit = node.IsDurableMember && (session.Flags & SessionFlags.SkipsCommit) == 0;
+        if (!_awaitsCommit) SendKeys();
+    }
+
+    // Not within the command: the earlier writes of its transaction are not in the stream yet. The keys are held, so they cannot change.
+    private void AwaitCommit()
+    {
+        ReplyGate gate = serving.Commit.Gate;
+        _barrier ??= gate.SetBarrier();
+        bool isRunning = _barrier is { } barrier && gate.IsRunning(barrier);
+        if (isRunning && !_barrier!.Value.IsPassed) return;
+        _awaitsCommit = false;
+        // A primary without a term is switching durability on, or has switched it off.
+        if (isRunning || (!gate.IsOn && (node.Conditions & (uint)NodeConditions.Replica) == 0))
+        {
+            SendKeys();
+            return;
+        }
+
+        _error = "CLUSTERDOWN The durable shard has changed its primary. No key has been sent";
+        Finish();
+    }
+
+    // Logs in, selects the database, and sends the keys.
+    private void SendKeys()
     {
         MigrationConnection to = _connection!;
         _greetingsAwaited = 0;
@@ -137,6 +168,12 @@ public sealed class KeyMigration(
         if (_isDone)
         {
             Finish();
+            return;
+        }
+
+        if (_awaitsCommit)
+        {
+            AwaitCommit();
             return;
         }
 

@@ -96,10 +96,11 @@ public sealed class ShardMember(NodeState node, StorageModule storage, Replicati
         (_shard, _myself, _rules, node.IsDurableMember) = (shard, myself, rules, true);
         if (storage.Persistence.IsReady && _life.Life.IsNone) _life.Begin(Life.Next(node.SeededRandom));
         replication.Replica.MembershipChanged();
-        if (!replication.IsReplica) return;
-        replication.Primary.DropAll();
-        // An offset says nothing about data that has changed outside the stream, so such a replica begins with a snapshot.
-        if (storage.Persistence.IsReady && MayDiffer) replication.History.Renew(node.SeededRandom);
+        // An offset says nothing about data that has changed outside the stream, so replication begins with a snapshot.
+        bool differs = storage.Persistence.IsReady && (node.HasLocalWrites || (replication.IsReplica && MayDiffer));
+        node.HasLocalWrites = false;
+        if (differs || replication.IsReplica) replication.Primary.DropAll();
+        if (differs) replication.History.Renew(node.SeededRandom);
     }
 
     /// <inheritdoc/>
@@ -168,7 +169,7 @@ public sealed class ShardMember(NodeState node, StorageModule storage, Replicati
     /// <summary>The data has made way for a snapshot, or with <paramref name="isLoaded"/> is that of the snapshot.</summary>
     internal void DataReplaced(bool isLoaded)
     {
-        _lacksLoggedData = !isLoaded;
+        (_lacksLoggedData, node.HasLocalWrites) = (!isLoaded, false);
         if (IsJoined) BeginLife();
     }
 

@@ -104,6 +104,7 @@ public class ScriptRun(
         Propagation propagation = Data.Serving.Services.Propagation;
         int before = propagation.Count;
         Data.Serving.Dispatcher.CallForScript(session, row!, arguments, output);
+        if ((Target & PropagationTarget.Replicas) == 0 && propagation.Count > before) Data.Serving.State.HasLocalWrites = true;
         if (Target != PropagationTarget.Both) propagation.Restrict(before, Target);
         if (output.IsCut) return "-ERR the reply is too long for a script\r\n"u8;
         ReadOnlySpan<byte> reply = output.FirstPart;

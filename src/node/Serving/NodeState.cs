@@ -76,6 +76,12 @@ public sealed class NodeState
     /// <summary>Whether the node is a member of a durable shard: then nothing but the stream may change its data.</summary>
     public bool IsDurableMember { get; set; }
 
+    /// <summary>Whether a script has kept a write from the replicas (<c>redis.set_repl</c>).</summary>
+    public bool HasLocalWrites { get; set; }
+
+    /// <summary>Whether it was the primary of a durable single shard, and knows no successor: a replica that answers no reads.</summary>
+    public bool HasLostTerm { get; set; }
+
     /// <summary>Whether clients cannot write to it while it is a replica.</summary>
     public bool IsReadOnlyAsReplica => Options.ReplicaReadOnly || IsDurableMember;
 

@@ -136,6 +136,7 @@ public sealed class SingleShardModule : IModule
         IsServing = _cluster.IsServingPrimary;
         _node.Set(NodeConditions.NotPrimary, !IsServing);
         if (wasServing != IsServing) Redelivery.RoleChanged(IsServing);
+        _node.HasLostTerm = _cluster is { Routing.Role: MemberRole.Waiting, Machine.Myself.IsPrimary: true };
         if (wasServing && !IsServing) Disconnect(static _ => true);
         // A replica takes whatever its primary writes.
         if (!IsServing) _node.Databases.SelectableCount = _node.Databases.VisibleCount;

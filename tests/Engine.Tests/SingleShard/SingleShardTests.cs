@@ -74,6 +74,20 @@ public sealed class SingleShardTests
     }
 
     [Fact]
+    public void A_durable_primary_that_has_lost_its_term_answers_no_read_until_the_shard_has_a_primary()
+    {
+        var scene = new ShardScene(isDurable: true);
+        (scene[1].IsFrozen, scene[2].IsFrozen) = (true, true);
+        scene[0].Connect().Run("SET a uncommitted");
+        scene.Until(() => !scene[0].Node.SingleShard!.IsServing);
+        foreach (string read in (string[])["GET a", "KEYS *", "EVAL return(redis.call('get','a')) 0"])
+            Assert.StartsWith("-MASTERDOWN ", scene.Ask(scene[0], read), StringComparison.Ordinal);
+        (scene[1].IsFrozen, scene[2].IsFrozen) = (false, false);
+        scene.Until(() => scene[0].Node.Durable!.Machine!.IsReady);
+        Assert.StartsWith("$", scene.Ask(scene[0], "GET a"), StringComparison.Ordinal);
+    }
+
+    [Fact]
     public void A_read_of_a_durable_shard_waits_for_a_pending_write_of_several_keys()
     {
         var scene = new ShardScene(isDurable: true);

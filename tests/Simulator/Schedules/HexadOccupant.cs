@@ -32,6 +32,7 @@ public sealed class HexadOccupant : ClusterOccupant, IDisposable
             Port = seat.Port,
             Directory = seat.Folder,
             ProtectedMode = false,
+            EnableProtectedConfigs = ProtectedAction.Yes,
             ClusterEnabled = true,
             ClusterConfigFile = "nodes.conf",
             ClusterNodeTimeoutMs = plan.NodeTimeoutMs,
@@ -49,7 +50,6 @@ public sealed class HexadOccupant : ClusterOccupant, IDisposable
         if (plan.DurableTimeoutMs is { } timeoutMs)
         {
             (options.ClusterDurableTimeoutMs, options.EnableDebugCommand) = (timeoutMs, ProtectedAction.Yes);
-            options.EnableProtectedConfigs = ProtectedAction.Yes;
             Invariant.That(KeyspaceEvents.TryParse([Onlooker.Events], null, default, out KeyspaceEvents events) is null);
             options.NotifyKeyspaceEvents = events;
         }

@@ -46,6 +46,8 @@ internal sealed class ConfigChange(Node node, Session session, List<(string Name
         if (Contradiction() is { } contradiction) Refuse(contradiction);
         else if (!Changed(OptionId.Directory)) TakeDump();
         else if (_node.State.IsDurableMember) Refuse(Failed("dir", "A member of a durable shard must find its files after a restart."));
+        else if (_node.Cluster is { IsStarted: true, Routing.HoldsRecords: true })
+            Refuse(Failed("dir", "A voter of a durable shard must find its records after a restart."));
         else if (_node.State.Options.AppendOnly && !Changed(OptionId.AppendOnly)) Refuse(Failed("dir", AofStays));
         else MoveFolder();
     }

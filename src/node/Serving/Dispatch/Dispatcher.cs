@@ -295,7 +295,7 @@ public sealed class Dispatcher
         _serving.Transactions.GoOn(session, transaction);
         Depth--;
         if (outer is not null) _running = outer;
-        _propagation.AfterPending();
+        _propagation.AfterCall(session, _serving.Transactions.Exec, default, changed: false);
         if (!_serving.BehindReply.IsEmpty) _serving.Messages.CommandEnded(session);
         Send(session);
         _serving.KeyWaits.Serve();

@@ -97,6 +97,7 @@ public sealed class Refusals(NodeState node)
         RefusalCause.Log => $"MISCONF Errors writing to the AOF file: {LogError}",
         RefusalCause.Replicas => Text(ErrorReplies.NoReplicas),
         RefusalCause.Role => node.IsReadOnlyAsReplica ? Text(ErrorReplies.ReadOnlyReplica) : null,
+        RefusalCause.Lease when node is { HasLostTerm: true, IsLoading: false } => "MASTERDOWN " + NotPrimary,
         // A replica answers reads, and a node that loads says so.
         RefusalCause.Lease when (node.Conditions & (uint)(NodeConditions.Replica | NodeConditions.Loading)) != 0 => null,
         RefusalCause.Lease when (does & Flags.Write) != 0 => "READONLY " + NotPrimary,

@@ -17,6 +17,13 @@ using Hexad.Wire.Resp;
 
 namespace Hexad.Serving;
 
+/// <summary>A place in the stream of a term, for data that leaves the node in another way than as a reply.</summary>
+public readonly record struct CommitBarrier(ITermCommit Term, ReplicationOffset Offset)
+{
+    /// <summary>Whether the writes before it are committed, and the node was the only primary when the barrier was set.</summary>
+    public bool IsPassed => Term.Committed >= Offset;
+}
+
 /// <summary>The second source of the commit point: the in-sync members of a durable shard.</summary>
 public sealed class ReplyGate(NodeState node, ServingModule serving) : IReplyGate
 {
@@ -77,6 +84,12 @@ public sealed class ReplyGate(NodeState node, ServingModule serving) : IReplyGat
     {
         if (IsOn) Need(serving.Dispatcher.ClientOf(session), Open, readAt: Open);
     }
+
+    /// <summary>Sets a barrier behind all writes, which must have been propagated. Null if no term is running.</summary>
+    public CommitBarrier? SetBarrier() => _term is null ? null : new CommitBarrier(_term, _term.RoundTrip());
+
+    /// <summary>Whether the term of a barrier is still running.</summary>
+    public bool IsRunning(CommitBarrier barrier) => ReferenceEquals(barrier.Term, _term);
 
     /// <summary>
     /// A call of <paramref name="client"/>, or of its script, has run and is not propagated yet. <paramref name="key"/> is the hash of its

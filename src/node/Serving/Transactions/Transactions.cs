@@ -4,7 +4,7 @@
 //   EXEC  ─▶ checked as the union of its calls ─▶ a watched key has changed? null ─▶ there was an error? EXECABORT ─▶ all calls in order
 //
 // The changes of all calls are propagated as one transaction. Clients that are blocked on keys are served after EXEC. If a call has to wait
-// for its reply (for a file), EXEC is interrupted and continues there when the reply has been written.
+// for its reply (for a file), EXEC is interrupted and continues there when the reply has been written. The rest is a second transaction.
 using System;
 using System.Collections.Generic;
 using System.Text;
@@ -34,6 +34,9 @@ public sealed class Transactions
 
     /// <summary>Memory of all queued calls. Exact at any time: a client can queue gigabytes between two measurements.</summary>
     public long MemoryBytes { get; private set; }
+
+    /// <summary>The row of EXEC.</summary>
+    internal CommandRow Exec => _exec;
 
     /// <summary>Frees the calls of transactions that have ended. One of them may have ended its own: not while a command runs.</summary>
     public void FreeEnded()
