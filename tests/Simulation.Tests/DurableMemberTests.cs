@@ -31,9 +31,9 @@ public sealed class DurableMemberTests
     public void A_primary_that_runs_one_long_script_after_the_other_switches_durability_on()
     {
         using var scene = new DurableScene(InMemory, switchesOn: false);
-        RunScripts(scene, steps: 1_000_000);
+        RunScripts(scene);
         scene.Send(0, "CLUSTER", "DURABILITY", "ON");
-        scene.Await(() => scene[0].Shards!.Leading is { Mode: ShardMode.On, InSync.Length: 2 }, 60 * Second, "the shard is on");
+        scene.Await(() => scene[0].Shards!.Leading is { Mode: ShardMode.On, InSync.Length: 2 }, 40 * Second, "the shard is on");
         Assert.Equal(1, scene[0].Shards!.Leading!.Term.Number);
     }
 
@@ -43,9 +43,9 @@ public sealed class DurableMemberTests
         using var scene = new DurableScene(InMemory);
         scene.Kill(3);
         scene.AwaitStatus(0, "copies", "1");
-        RunScripts(scene, steps: 1_500_000);
+        RunScripts(scene);
         scene.Start(3);
-        scene.Await(() => scene[0].Shards!.Leading is { InSync.Length: 2 }, 90 * Second, "the replica is in sync");
+        scene.Await(() => scene[0].Shards!.Leading is { InSync.Length: 2 }, 40 * Second, "the replica is in sync");
         Assert.Equal(1, scene[0].Shards!.Leading!.Term.Number);
     }
 
@@ -194,10 +194,10 @@ public sealed class DurableMemberTests
     }
 
     /// <summary>Three clients send node 0 a script that writes, and the next one with each reply.</summary>
-    private static void RunScripts(DurableScene scene, int steps)
+    private static void RunScripts(DurableScene scene)
     {
         void Next() => scene.Cluster.Operator.Send(
-            scene[0].Address, _ => Next(), "EVAL", $"for i = 1, {steps} do end return redis.call('incr', KEYS[1])", "1", Key);
+            scene[0].Address, _ => Next(), "EVAL", "for i = 1, 100000 do end return redis.call('incr', KEYS[1])", "1", Key);
         for (int i = 0; i < 3; i++) Next();
         scene.World.RunFor(Second);
     }

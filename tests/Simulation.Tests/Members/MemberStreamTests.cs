@@ -96,6 +96,19 @@ public sealed class MemberStreamTests : IDisposable
     }
 
     [Fact]
+    public void A_member_does_not_start_its_handshake_again_while_its_primary_is_only_slow()
+    {
+        (MemberSeat primary, MemberSeat replica) = _scene.Pair(Always);
+        replica.Member.Detach();
+        primary.Process.Pause();
+        Follow(replica, primary);
+        _scene.World.RunFor(6 * Second);
+        primary.Process.Resume();
+        _scene.Await(() => _scene.Ask(replica, "INFO", "replication").Contains("link_status:up", StringComparison.Ordinal));
+        Assert.DoesNotContain(replica.Process.LastLog, static line => line.Contains("Timeout connecting"));
+    }
+
+    [Fact]
     public void Members_and_other_nodes_do_not_replicate_each_other()
     {
         (MemberSeat primary, MemberSeat replica) = _scene.Pair(Snapshots);

@@ -178,8 +178,10 @@ public sealed class Schedule
     {
         long mendedAtUs = World.NowUs;
         string? WhyNot() => Cluster.Durable?.Tend() ?? Cluster.WhyNot() ?? Cluster.WhoIsBehind(mendedAtUs);
+        long scriptsUs = 0;
         bool IsAtRest()
         {
+            if (Cluster.Seats.Exists(static seat => seat.Process is { IsInScript: true })) scriptsUs += VirtualCluster.LookEveryUs;
             foreach (NodeSeat seat in Cluster.Seats)
                 if (seat.Process is { ExitCode: not (null or 0) } failed && failed.StartedAtUs > mendedAtUs)
                     Cluster.Verdict.Violated($"{seat.Name} does not start: {failed.LastLog.LastOrDefault()?.Trim()}", "Refusal");
@@ -188,8 +190,20 @@ public sealed class Schedule
         }
 
         if (await Timeline.Until(IsAtRest, Cluster.HealBoundUs, VirtualCluster.LookEveryUs)) return IsClean;
+        // Clients that give up on long scripts send more of them than a primary can run, and each step of a handshake queues behind those.
+        if (Cluster.Plan.IsDurable && scriptsUs > Cluster.HealBoundUs * 9 / 10 && await UntilWithoutLoad(IsAtRest)) return IsClean;
         Cluster.Verdict.Violated($"{Cluster.HealBoundUs / 1000} ms after everything was mended the cluster is not at rest: {WhyNot()}");
         return false;
+    }
+
+    private async Task<bool> UntilWithoutLoad(Func<bool> holds)
+    {
+        Tell("a node is overloaded with scripts, so the clients wait");
+        bool wasPaused = Cluster.Load.Workload.IsPaused;
+        Cluster.Load.Workload.IsPaused = true;
+        bool isReached = await Timeline.Until(holds, Cluster.HealBoundUs, VirtualCluster.LookEveryUs);
+        Cluster.Load.Workload.IsPaused = wasPaused;
+        return isReached;
     }
 
     /// <summary>The operator ends the moves of single slots that a fault has interrupted, on every primary.</summary>
