@@ -83,7 +83,8 @@ public sealed class SingleShardTests
         foreach (string read in (string[])["GET a", "KEYS *", "EVAL return(redis.call('get','a')) 0"])
             Assert.StartsWith("-MASTERDOWN ", scene.Ask(scene[0], read), StringComparison.Ordinal);
         (scene[1].IsFrozen, scene[2].IsFrozen) = (false, false);
-        scene.Until(() => scene[0].Node.Durable!.Machine!.IsReady);
+        scene.Until(() => scene.Net.Hosts.Exists(static host => host.Node.SingleShard!.IsServing));
+        scene.Net.Run(1000);
         Assert.StartsWith("$", scene.Ask(scene[0], "GET a"), StringComparison.Ordinal);
     }
 

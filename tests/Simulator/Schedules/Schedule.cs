@@ -58,6 +58,8 @@ public sealed class Schedule
 
     private bool IsClean => Cluster.Verdict.IsClean;
 
+    private bool IsAnyInScript => Cluster.Seats.Exists(static seat => seat.Process is { IsInScript: true });
+
     private long NodeTimeoutUs => 1000L * Cluster.Plan.SilenceMs;
 
     public ScheduleResult Run()
@@ -181,7 +183,7 @@ public sealed class Schedule
         long scriptsUs = 0;
         bool IsAtRest()
         {
-            if (Cluster.Seats.Exists(static seat => seat.Process is { IsInScript: true })) scriptsUs += VirtualCluster.LookEveryUs;
+            if (IsAnyInScript) scriptsUs += VirtualCluster.LookEveryUs;
             foreach (NodeSeat seat in Cluster.Seats)
                 if (seat.Process is { ExitCode: not (null or 0) } failed && failed.StartedAtUs > mendedAtUs)
                     Cluster.Verdict.Violated($"{seat.Name} does not start: {failed.LastLog.LastOrDefault()?.Trim()}", "Refusal");
@@ -201,7 +203,15 @@ public sealed class Schedule
         Tell("a node is overloaded with scripts, so the clients wait");
         bool wasPaused = Cluster.Load.Workload.IsPaused;
         Cluster.Load.Workload.IsPaused = true;
-        bool isReached = await Timeline.Until(holds, Cluster.HealBoundUs, VirtualCluster.LookEveryUs);
+        long scriptAtUs = World.NowUs;
+        bool HasWorkedOff()
+        {
+            if (IsAnyInScript) scriptAtUs = World.NowUs;
+            return World.NowUs - scriptAtUs >= Second;
+        }
+
+        bool isReached = await Timeline.Until(HasWorkedOff, 10 * Cluster.HealBoundUs, VirtualCluster.LookEveryUs)
+            && await Timeline.Until(holds, Cluster.HealBoundUs, VirtualCluster.LookEveryUs);
         Cluster.Load.Workload.IsPaused = wasPaused;
         return isReached;
     }
