@@ -121,6 +121,17 @@ public sealed class DiagnosisTests
     }
 
     [Fact]
+    public void For_the_slots_of_a_shard_that_is_gone_the_command_that_gives_them_up_is_named()
+    {
+        List<Patient> nodes = [.. Patients(Sound)];
+        string lost = nodes[1].Self.Id;
+        NodeView[] shard = [.. nodes[0].Views.Where(view => view.Id == lost || view.MasterId == lost)];
+        nodes.RemoveAll(node => node.Self.Id == lost || node.Self.MasterId == lost);
+        Finding finding = Find(nodes, [.. shard]).Single(static each => each.Problem.StartsWith("No node that", StringComparison.Ordinal));
+        Assert.Matches(@"fix \S+ --(cluster-)?fix-with-unreachable-masters$", finding.Remedy);
+    }
+
+    [Fact]
     public void While_a_master_is_lost_nobody_is_told_to_add_masters()
     {
         List<Patient> nodes = [.. Patients(Sound).Select(static node => node with { Voters = [] })];

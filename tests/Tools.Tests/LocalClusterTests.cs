@@ -49,6 +49,14 @@ public sealed class LocalClusterTests
     }
 
     [Fact]
+    public void For_one_shard_of_three_the_option_that_makes_it_is_named()
+    {
+        Assert.Null(LocalPlan.Make(3, 2, 6379, out string fault));
+        Assert.EndsWith("add --single-shard.", fault, StringComparison.Ordinal);
+        Assert.Equal(3, LocalPlan.MakeSingleShard(3, 2, 6379, out _)!.Count);
+    }
+
+    [Fact]
     public void The_table_says_who_serves_what_and_how_far_behind_a_replica_is()
     {
         ClusterStatus status = ClusterStatus.Of([Master(), Replica("up")]);

@@ -79,7 +79,8 @@ public static class LocalPlan
         {
             fault = $"A cluster needs at least {MinPrimaries} primaries, but {nodes} nodes with {replicas} replica(s) "
                 + "per primary have only "
-                + $"{shards}. Use --nodes {MinPrimaries * (replicas + 1)} or more.";
+                + $"{shards}. Use --nodes {MinPrimaries * (replicas + 1)} or more."
+                + (shards == 1 && nodes >= MinMachines ? " For one shard, add --single-shard." : "");
         }
 
         (int ports, string users) = Platform.IsNative ? (shards, "shards") : (nodes, "nodes");
