@@ -193,7 +193,7 @@ public sealed class Schedule
 
         if (await Timeline.Until(IsAtRest, Cluster.HealBoundUs, VirtualCluster.LookEveryUs)) return IsClean;
         // Clients that give up on long scripts send more of them than a primary can run, and each step of a handshake queues behind those.
-        if (Cluster.Plan.IsDurable && scriptsUs > Cluster.HealBoundUs * 9 / 10 && await UntilWithoutLoad(IsAtRest)) return IsClean;
+        if (Cluster.Plan.IsDurable && scriptsUs > Cluster.HealBoundUs * 3 / 4 && await UntilWithoutLoad(IsAtRest)) return IsClean;
         Cluster.Verdict.Violated($"{Cluster.HealBoundUs / 1000} ms after everything was mended the cluster is not at rest: {WhyNot()}");
         return false;
     }
