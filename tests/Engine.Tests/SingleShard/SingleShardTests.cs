@@ -82,9 +82,8 @@ public sealed class SingleShardTests
         scene.Until(() => !scene[0].Node.SingleShard!.IsServing);
         foreach (string read in (string[])["GET a", "KEYS *", "EVAL return(redis.call('get','a')) 0"])
             Assert.StartsWith("-MASTERDOWN ", scene.Ask(scene[0], read), StringComparison.Ordinal);
-        (scene[1].IsFrozen, scene[2].IsFrozen) = (false, false);
-        scene.Until(() => scene.Net.Hosts.Exists(static host => host.Node.SingleShard!.IsServing));
-        scene.Net.Run(1000);
+        Assert.Equal(Ok, scene.Ask(scene[0], "CLUSTER FAILOVER TAKEOVER"));
+        scene.Until(() => scene[0].Node.SingleShard!.IsServing);
         Assert.StartsWith("$", scene.Ask(scene[0], "GET a"), StringComparison.Ordinal);
     }
 
