@@ -162,14 +162,17 @@ public sealed class Diagnosis(IReadOnlyList<Patient> nodes, IReadOnlyList<NodeVi
             bool areLost = missing.Any(static node => node.Slots.Count > 0);
             yield return new Finding($"No node that responds serves {Layout.SlotCount - Covered} of {Layout.SlotCount} slots.",
                 "By default, the whole cluster accepts no commands then (cluster-require-full-coverage).",
-                areLost ? "Bring back the nodes that are named above: they have the keys of these slots. If their whole shard is gone "
-                    + "for good, this gives the slots to other shards, without their keys: "
-                    + commands.Tool($"fix {nodes[0].Address} {Option("fix-with-unreachable-masters")}")
+                areLost ? "Bring back the nodes that are named above: they have the keys of these slots." + GivingUp()
                     : nodes.Count == 1 && Covered == 0 ?
                         $"{commands.Tool("create HOST:PORT HOST:PORT HOST:PORT")}. To use this node alone: {fix}"
                     : fix);
         }
     }
+
+    // A replica that responds still has the keys.
+    private string GivingUp() => missing.Any(lost => lost.Slots.Count > 0 && nodes.Any(node => node.Self.MasterId == lost.Id)) ? ""
+        : " If their whole shard is gone for good, this gives the slots to other shards, without their keys: "
+            + commands.Tool($"fix {nodes[0].Address} {Option("fix-with-unreachable-masters")}");
 
     private IEnumerable<Finding> Down()
     {
