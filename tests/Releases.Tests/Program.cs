@@ -4,11 +4,20 @@ using Xunit.Runner.InProc.SystemConsole;
 
 namespace Hexad.Releases.Tests;
 
-/// <summary>Runs the tests. With <c>record NAME PROGRAM SOURCES</c>, it records a release instead (scripts/record-release).</summary>
+/// <summary>
+/// Runs the tests. With <c>record NAME PROGRAM SOURCES</c>, it records a release instead (scripts/record-release), and with
+/// <c>record-downgrade NAME PROGRAM</c> only what that makes of today's nodes.conf.
+/// </summary>
 internal static class Program
 {
     private static async Task<int> Main(string[] arguments)
     {
+        if (arguments is ["record-downgrade", string older, string olderProgram])
+        {
+            Downgrade.Record(new Release(older), olderProgram);
+            return 0;
+        }
+
         if (arguments is not ["record", string name, string program, string sources]) return await ConsoleRunner.Run(arguments);
         var release = new Release(name);
         if (Directory.Exists(release.Folder)) Directory.Delete(release.Folder, recursive: true);
