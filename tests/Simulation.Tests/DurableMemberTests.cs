@@ -197,7 +197,7 @@ public sealed class DurableMemberTests
     private static void RunScripts(DurableScene scene)
     {
         void Next() => scene.Cluster.Operator.Send(
-            scene[0].Address, _ => Next(), "EVAL", "for i = 1, 100000 do end return redis.call('incr', KEYS[1])", "1", Key);
+            scene[0].Address, _ => Next(), "EVAL", "for i = 1, 300000 do end return redis.call('incr', KEYS[1])", "1", Key);
         for (int i = 0; i < 3; i++) Next();
         scene.World.RunFor(Second);
     }
