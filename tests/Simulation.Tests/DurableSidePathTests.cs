@@ -165,6 +165,23 @@ public sealed class DurableSidePathTests
     }
 
     [Fact]
+    public void A_client_that_a_move_has_held_stays_blocked_in_its_next_command()
+    {
+        using var scene = new DurableScene(InMemory with { Machines = 6 });
+        int slot = Core.SlotIndex.Of(Encoding.ASCII.GetBytes(Key)).Value;
+        var client = new Client(scene, 0);
+        scene.Send(1, "CLUSTER", "MIGRATION", "IMPORT", $"{slot}", $"{slot}");
+        Assert.True(scene.World.RunUntil(() => scene[0].View!.Slots.IsWithheld(slot), 5 * Second));
+        client.Post(["GET", Key], ["BLPOP", "b", "0"], ["PING"]);
+        Assert.True(scene.World.RunUntil(() => scene[1].View!.Myself.Slots.Has(slot), Second));
+        // The source sees the target's claim, but cannot end the move.
+        scene.World.Network.Cut(scene[0].Machine, scene[1].Machine, 1);
+        scene.World.RunFor(2 * Second);
+        Assert.Equal("1", scene.Status(0, "open_moves"));
+        Assert.StartsWith("MOVED", Assert.Single(client.Replies));
+    }
+
+    [Fact]
     public void A_witness_keeps_its_directory_until_durability_is_off()
     {
         using var scene = new DurableScene(InMemory with { ReplicasEach = 0 }, switchesOn: false);
@@ -210,9 +227,11 @@ public sealed class DurableSidePathTests
         /// <summary>Sends commands in one piece, and gives the node time to answer.</summary>
         public void Send(params string[][] commands)
         {
-            _socket.Send([.. commands.SelectMany(Requests.Encode)]);
+            Post(commands);
             _scene.World.RunFor(Second / 5);
         }
+
+        public void Post(params string[][] commands) => _socket.Send([.. commands.SelectMany(Requests.Encode)]);
 
         public void Readable(Socket socket)
         {

@@ -37,6 +37,9 @@ public sealed class SlotMigrations : IModule, ISlotMoves, IOpenMigrations
     private readonly KeyMigrations _keyMigrations;
     private readonly List<SlotTask> _tasks = [];
     private readonly Dictionary<Session, MonotonicMs> _held = [];
+
+    // Sessions whose wait has timed out. They are not held again for that call, and may be waiting for something else by now.
+    private readonly HashSet<Session> _timedOut = [];
     private readonly DurableMoves _durable;
     private SlotImport? _import;
     private MonotonicMs _nextImportAt;
@@ -364,15 +367,8 @@ public sealed class SlotMigrations : IModule, ISlotMoves, IOpenMigrations
         isBehind = isBehind && slot >= 0 && Export!.Task.Slots.Has(slot);
         isUnsaved = isUnsaved && slot >= 0 && (Machine.Slots.ImportingFrom(slot) ?? Machine.Slots.MigratingTo(slot)) is not null;
         if (!isUndecided && !isBehind && !isUnsaved) return false;
-        if (!_held.TryGetValue(session, out MonotonicMs until))
-            _held.Add(session, until = _node.Now.Monotonic + (isUndecided || isUnsaved ? UndecidedMs : BehindMs));
-
-        if (_node.Now.Monotonic >= until)
-        {
-            _held.Remove(session);
-            return false;
-        }
-
+        if (_timedOut.Remove(session)) return false;
+        _held.TryAdd(session, _node.Now.Monotonic + (isUndecided || isUnsaved ? UndecidedMs : BehindMs));
         session.Wait();
         return true;
     }
@@ -395,14 +391,16 @@ public sealed class SlotMigrations : IModule, ISlotMoves, IOpenMigrations
     // Each looks again whether it still has to wait.
     private void ReleaseHeld()
     {
-        if (_held.Count == 0) return;
+        if (_held.Count == 0 && _timedOut.Count == 0) return;
         MonotonicMs now = _node.Now.Monotonic;
         bool all = !Machine.Slots.WithholdsAny && !Machine.HasUnsavedMoves && Export is not { IsBehind: true }
             && _cluster!.Shards is not { HasOpenMoves: true };
+        if (all) _timedOut.Clear();
         foreach ((Session session, MonotonicMs until) in new List<KeyValuePair<Session, MonotonicMs>>(_held))
         {
             if (!all && now < until) continue;
-            if (all) _held.Remove(session);
+            _held.Remove(session);
+            if (!all) _timedOut.Add(session);
             session.EndWait();
         }
     }
@@ -547,6 +545,7 @@ public sealed class SlotMigrations : IModule, ISlotMoves, IOpenMigrations
     private void SessionEnded(Session session)
     {
         _held.Remove(session);
+        _timedOut.Remove(session);
         if (Export?.Session != session) return;
         SlotTask task = Export.Task;
         if (task.State == SlotTaskState.HandingOver)
