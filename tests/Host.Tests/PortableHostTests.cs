@@ -40,7 +40,8 @@ public sealed class PortableHostTests : IDisposable
         (string certificate, string key) = certificates.Issue("server");
         Outcome outcome = Shell.Run("env",
         [
-            PortableHost.Setting, SourceTree.Hexad, "server", "--port", "0", "--bind", "127.0.0.1", "--dir", _folder,
+            PortableHost.Setting, SourceTree.PathTo("src/Hexad/bin/Release/net10.0/hexad"),
+            "server", "--port", "0", "--bind", "127.0.0.1", "--dir", _folder,
             "--unixsocket", "socket", "--tls-port", $"{FreePorts.Take()}", "--tls-cert-file", certificate, "--tls-key-file", key,
             "--tls-auth-clients", "no", "--" + option, value,
         ]);

@@ -1,5 +1,6 @@
 using System;
 using System.Collections.Generic;
+using System.Diagnostics.CodeAnalysis;
 
 using Hexad.Core;
 
@@ -58,13 +59,21 @@ public abstract class TlsContext : IDisposable
 {
     private static readonly string[] Versions = ["TLSv1", "TLSv1.1", "TLSv1.2", "TLSv1.3"];
 
+    /// <summary>False in the native program for Linux, which SslStream would make 3 MB larger (<c>src/Hexad/Native.targets</c>).</summary>
+    [FeatureSwitchDefinition("Hexad.Tls.HasSslStream")]
+    internal static bool HasSslStream => !AppContext.TryGetSwitch("Hexad.Tls.HasSslStream", out bool has) || has;
+
     /// <summary>Its own certificate, or null.</summary>
     public abstract CertificateInfo? Certificate { get; }
 
     /// <summary>Reads the files of <paramref name="options"/>.</summary>
     /// <exception cref="TlsException">That failed, an option is invalid, or OpenSSL is missing.</exception>
-    public static TlsContext Create(TlsContextOptions options) =>
-        Platform.IsNative ? OpenSslContext.Load(options) : PortableContext.Load(options);
+    public static TlsContext Create(TlsContextOptions options)
+    {
+        if (Platform.IsNative) return OpenSslContext.Load(options);
+        if (HasSslStream) return PortableContext.Load(options);
+        throw new TlsException($"This program has TLS only on the native host. Unset {Platform.Variable}, or use a build for .NET.");
+    }
 
     /// <inheritdoc/>
     public abstract void Dispose();
@@ -84,8 +93,12 @@ public abstract class TlsContext : IDisposable
 public sealed record CertificateInfo(string Serial, long ExpiresAtSeconds)
 {
     /// <summary>The certificates in a PEM file.</summary>
-    public static List<CertificateInfo> Read(string file) =>
-        Platform.IsNative ? OpenSslCertificates.Read(file) : PortableCertificates.Read(file);
+    public static List<CertificateInfo> Read(string file)
+    {
+        if (Platform.IsNative) return OpenSslCertificates.Read(file);
+        if (TlsContext.HasSslStream) return PortableCertificates.Read(file);
+        throw new TlsException("This program has TLS only on the native host.");
+    }
 }
 
 /// <summary>The names in the verified certificate of a peer.</summary>
