@@ -86,8 +86,8 @@ public sealed class HexadCluster : IAsyncDisposable
             await Task.WhenAll(_group.Nodes.Select(static node => node.StartAsync())).ConfigureAwait(false);
             await WaitAsync(cancellationToken).ConfigureAwait(false);
             if (!_options.Durable) return;
-            await Task.WhenAll(_group.Nodes.Take(_shards).Select(n => DurableStart.SwitchOnAsync(n, _options.Patience, cancellationToken)))
-                .ConfigureAwait(false);
+            await Task.WhenAll(_group.Nodes.GroupBy(static node => node.Shard)
+                .Select(members => DurableStart.SwitchOnAsync(members, _options.Patience, cancellationToken))).ConfigureAwait(false);
             await WaitAsync(cancellationToken).ConfigureAwait(false);
         }
         catch

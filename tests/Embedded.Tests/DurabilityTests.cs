@@ -30,6 +30,18 @@ public sealed class DurabilityTests
     }
 
     [Fact]
+    public async Task Durability_is_switched_on_also_if_the_first_primary_has_been_replaced()
+    {
+        await using HexadCluster cluster = await HexadCluster.StartAsync(shards: 1, replicasPerShard: 2);
+        await (await cluster.KillPrimaryAsync(shard: 0)).StartAsync();
+        await cluster.WaitUntilHealthyAsync();
+        await DurableStart.SwitchOnAsync(cluster.Nodes, TimeSpan.FromSeconds(30), TestContext.Current.CancellationToken);
+        await using ConnectionMultiplexer redis = await Clients.ConnectAsync(cluster.Configuration);
+        HexadNode primary = await cluster.GetPrimaryAsync(shard: 0);
+        Assert.Contains("durability_mode:on", await redis.GetServer(primary.EndPoint).InfoRawAsync("durability"));
+    }
+
+    [Fact]
     public void Two_nodes_are_too_few() =>
         Assert.Throws<ArgumentException>(static () => new HexadCluster(shards: 1, replicasPerShard: 1, static o => o.Durable = true));
 }
