@@ -61,6 +61,7 @@ public sealed class GuideTests : IDisposable
     public void One_command_builds_the_guides_cluster_and_another_takes_it_down()
     {
         Assert.SkipUnless(_otherServer is null, "hexad up starts our own server");
+        Assert.SkipWhen(PortableHost.IsUsed, "On the portable host, hexad up uses one address");
         Installation installed = Installation.Make(Path.Combine(_folder, "installed"));
         var person = new Operator(installed.Program("redis-cli"), installed.Program("redis-trib"));
         int first = FreePorts.Take(3);

@@ -183,7 +183,7 @@ public sealed class InteractiveLoop(
     private string? DotFile(string variable, string name)
     {
         if (environment(variable) is { Length: > 0 } given) return given == "/dev/null" ? null : given;
-        return environment("HOME") is { Length: > 0 } home ? Path.Combine(home, name) : null;
+        return (environment("HOME") ?? environment("USERPROFILE")) is { Length: > 0 } home ? Path.Combine(home, name) : null;
     }
 
     private static bool IsNumber(string word) => word.TrimStart('-', '+') is { Length: > 0 } digits && digits.All(char.IsAsciiDigit);

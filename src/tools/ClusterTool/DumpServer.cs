@@ -50,6 +50,12 @@ internal sealed class DumpServer : IDisposable
     public static DumpServer? Load(string file, int databases, ClusterLog log, out ClusterNode? node)
     {
         node = null;
+        if (OperatingSystem.IsWindows())
+        {
+            log.Bad($"[ERR] {file} cannot be loaded on Windows: the temporary server needs /bin/sh. Run this command in WSL.");
+            return null;
+        }
+
         var server = new DumpServer(file, databases);
         while (!server.IsLoaded())
         {

@@ -38,7 +38,8 @@ public sealed class StateFile
     public static string? FolderOf(Func<string, string?> environment)
     {
         if (environment("XDG_STATE_HOME") is { Length: > 0 } state) return Path.Combine(state, "hexad");
-        return environment("HOME") is { Length: > 0 } home ? Path.Combine(home, ".local", "state", "hexad") : null;
+        string? home = environment("HOME") ?? environment("USERPROFILE");
+        return string.IsNullOrEmpty(home) ? null : Path.Combine(home, ".local", "state", "hexad");
     }
 
     /// <summary>What the earlier run has written.</summary>
