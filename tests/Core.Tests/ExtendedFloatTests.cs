@@ -24,7 +24,7 @@ public sealed class ExtendedFloatTests
     {
         Assert.True(ExtendedFloat.TryParse(Encoding.ASCII.GetBytes(a), out ExtendedFloat first));
         Assert.True(ExtendedFloat.TryParse(Encoding.ASCII.GetBytes(b), out ExtendedFloat second));
-        string text = Encoding.ASCII.GetString(first.Plus(second).ToText());
+        string text = Encoding.ASCII.GetString(first.Plus(second).ToText(new byte[ExtendedFloat.RoomBytes]));
         if (sum is null) Assert.Equal(4931, text.Length);
         else Assert.Equal(sum, text);
     }

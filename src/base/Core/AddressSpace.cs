@@ -46,6 +46,12 @@ public static unsafe class AddressSpace
         if (Platform.IsNative) LinuxMemory.PreferHugePages(start, bytes);
     }
 
+    /// <summary>Moves memory that is in use to pages of 2 MB, if the system has them. Takes about 0.2 ms for each megabyte.</summary>
+    public static void UseHugePages(byte* start, nuint bytes)
+    {
+        if (Platform.IsNative) LinuxMemory.UseHugePages(start, bytes);
+    }
+
     /// <summary>
     /// Makes malloc map every block from this size on individually, so that freeing it returns its memory. By default, glibc raises the
     /// threshold whenever such a block is freed, up to 32 MB, and then takes such blocks from heaps that hardly ever shrink. A C library

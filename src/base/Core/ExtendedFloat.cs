@@ -3,7 +3,7 @@
 //
 //   value = mantissa · 2^exponent      |mantissa| < 2^64, rounded half to even
 //
-// Short decimals are parsed, and numbers of similar size added, in 128 bits. The rest and formatting use BigInteger, which allocates.
+// Short decimals are parsed and formatted, and numbers of similar size added, in 128 bits. The rest uses BigInteger, which allocates.
 using System;
 using System.Globalization;
 using System.Numerics;
@@ -14,6 +14,9 @@ namespace Hexad.Core;
 /// <summary>A number in 80-bit extended precision, or infinity.</summary>
 public readonly struct ExtendedFloat
 {
+    /// <summary>The size of the buffer for <see cref="ToText"/>.</summary>
+    public const int RoomBytes = 40;
+
     private const int Precision = 64;
     private const int MinExponent = -16445;
     private const int MaxBits = 16384;
@@ -46,6 +49,9 @@ public readonly struct ExtendedFloat
     public int Sign => Int128.Sign(_mantissa);
 
     public ExtendedFloat Negated => new(-_mantissa, _exponent, _infinite);
+
+    /// <summary>An integer, exactly.</summary>
+    public static ExtendedFloat OfInteger(long number) => new(number, 0, false);
 
     /// <summary>A finite double, exactly.</summary>
     public static ExtendedFloat Of(double number)
@@ -109,6 +115,15 @@ public readonly struct ExtendedFloat
     {
         value = 0;
         if (_infinite) return false;
+        if (_exponent is > -RoomBits and <= 0)
+        {
+            ExtendedFloat rounded = RoundShort(_mantissa * 1000, _exponent, false);
+            Int128 ms = rounded._exponent >= 0 ? rounded._mantissa << rounded._exponent : -(-rounded._mantissa >> -rounded._exponent);
+            if (ms > long.MaxValue) return false;
+            value = long.CreateSaturating(ms);
+            return true;
+        }
+
         ExtendedFloat product = Round((BigInteger)_mantissa * 1000, _exponent, false);
         if (product._infinite || product._exponent > 64) return false;
         BigInteger mantissa = product._mantissa;
@@ -118,10 +133,37 @@ public readonly struct ExtendedFloat
         return true;
     }
 
-    /// <summary>The number with 17 decimal places (<c>%.17Lf</c> in C), without trailing zeros, in ASCII.</summary>
-    public byte[] ToText()
+    /// <summary>
+    /// The number with 17 decimal places (<c>%.17Lf</c> in C), without trailing zeros, in ASCII: in <paramref name="room"/>, which has
+    /// <see cref="RoomBytes"/>, unless it is very large or very small.
+    /// </summary>
+    public ReadOnlySpan<byte> ToText(Span<byte> room)
     {
+        const ulong One = 100_000_000_000_000_000;
         Invariant.That(IsFinite);
+        if (_exponent is > 0 or <= -RoomBits || BitsOf(_mantissa) > Precision) return ToLongText();
+        int shift = -_exponent;
+        var magnitude = (UInt128)Int128.Abs(_mantissa);
+        ulong whole = (ulong)(magnitude >> shift);
+        UInt128 scaled = (magnitude - ((UInt128)whole << shift)) * One, twiceRest = (scaled - (scaled >> shift << shift)) << 1;
+        ulong decimals = (ulong)(scaled >> shift);
+        if (twiceRest > UInt128.One << shift || (twiceRest == UInt128.One << shift && (decimals & 1) != 0)) decimals++;
+        if (decimals == One) (whole, decimals) = (whole + 1, 0);
+        int at = 0;
+        if (Sign < 0 && (whole | decimals) != 0) room[at++] = (byte)'-';
+        whole.TryFormat(room[at..], out int length, default, CultureInfo.InvariantCulture);
+        at += length;
+        if (decimals == 0) return room[..at];
+
+        // The 1 keeps the zeros at the start, and the point replaces it.
+        (One + decimals).TryFormat(room[at..], out length, default, CultureInfo.InvariantCulture);
+        room[at] = (byte)'.';
+        return room[..(at + length)].TrimEnd((byte)'0');
+    }
+
+    /// <summary>As <see cref="ToText"/>, for any finite number.</summary>
+    public byte[] ToLongText()
+    {
         BigInteger scaled = BigInteger.Abs(_mantissa) * BigInteger.Pow(10, WrittenDecimals);
         scaled = _exponent >= 0 ? scaled << _exponent : ShiftHalfEven(scaled, -_exponent, false);
         string digits = scaled.ToString(CultureInfo.InvariantCulture).PadLeft(WrittenDecimals + 1, '0');
@@ -135,6 +177,7 @@ public readonly struct ExtendedFloat
     public byte[] ToSignificantText()
     {
         if (_infinite || Sign == 0) return Encoding.ASCII.GetBytes(Sign == 0 ? "0" : Sign < 0 ? "-inf" : "inf");
+        if (_exponent == 0 && Int128.Abs(_mantissa) < 100_000_000_000_000_000) return ToText(stackalloc byte[RoomBytes]).ToArray();
 
         // All digits of the exact value, which are rounded half to even.
         BigInteger exact = BigInteger.Abs(_mantissa) * BigInteger.Pow(_exponent >= 0 ? 2 : 5, Math.Abs(_exponent));

@@ -18,13 +18,7 @@ public static class FloatText
     /// </summary>
     public static bool TryParse(ReadOnlySpan<byte> text, out double value)
     {
-        if (text.Length < 16 && NumberText.TryInt64(text, out long whole))
-        {
-            value = whole;
-            return true;
-        }
-
-        value = 0;
+        if (TryPlain(text, out value)) return true;
         if (text.IsEmpty || IsSpace(text[0])) return false;
         int length = Read(text, out value, out bool outOfRange);
         return length == text.Length && !outOfRange && !double.IsNaN(value);
@@ -37,11 +31,35 @@ public static class FloatText
     // As Redis, which passes a C string to strtod.
     public static bool TryParseBound(ReadOnlySpan<byte> text, out double value)
     {
+        if (TryPlain(text, out value)) return true;
         int end = text.IndexOf((byte)0);
         if (end >= 0) text = text[..end];
         int length = Read(text, out value, out _);
         if (length == 0) value = 0;
         return length == text.Length && !double.IsNaN(value);
+    }
+
+    // Nearly all numbers: ["-"] d {d} ["." {d}], with up to 19 digits.
+    private static bool TryPlain(ReadOnlySpan<byte> text, out double value)
+    {
+        const int MaxDigits = 19;
+        value = 0;
+        bool negative = !text.IsEmpty && text[0] == '-';
+        if (negative) text = text[1..];
+        ulong digits = 0;
+        int point = -1;
+        for (int i = 0; i < text.Length; i++)
+        {
+            uint digit = (uint)(text[i] - '0');
+            if (digit <= 9) digits = digits * 10 + digit;
+            else if (text[i] == '.' && point < 0 && i > 0) point = i;
+            else return false;
+        }
+
+        if (text.IsEmpty || text.Length > MaxDigits + (point < 0 ? 0 : 1)) return false;
+        if (!ExactDecimal.TryQuotient(digits, point < 0 ? 0 : text.Length - 1 - point, out value)) return false;
+        if (negative) value = -value;
+        return true;
     }
 
     // Returns the length of the number; 0 if there is none.

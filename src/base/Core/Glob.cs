@@ -7,6 +7,7 @@
 // A class without ']' ends with the pattern. Backtracking only goes back to the last star, which is sufficient, because the last star can
 // match everything that an earlier one could match in addition. Therefore, the cost is at most |pattern| · |text| steps.
 using System;
+using System.Runtime.CompilerServices;
 
 namespace Hexad.Core;
 
@@ -23,13 +24,15 @@ public static class Glob
     public static bool Matches(ReadOnlySpan<byte> pattern, ReadOnlySpan<byte> text, bool ignoreCase = false)
     {
         int p = 0;
-        int t = 0;
+        while (p < pattern.Length && p < text.Length && pattern[p] == text[p] && IsLiteral(pattern[p])) p++;
+        int t = p;
         int afterStar = -1;
         int starText = 0;
         int stars = 0;
         while (t < text.Length)
         {
-            if (p < pattern.Length && pattern[p] == '*')
+            if (p < pattern.Length && pattern[p] == text[t] && IsLiteral(pattern[p])) (p, t) = (p + 1, t + 1);
+            else if (p < pattern.Length && pattern[p] == '*')
             {
                 p++;
                 starText = t;
@@ -51,7 +54,11 @@ public static class Glob
         return p == pattern.Length;
     }
 
+    [MethodImpl(MethodImplOptions.AggressiveInlining)]
+    private static bool IsLiteral(byte b) => b is not ((byte)'*' or (byte)'?' or (byte)'[' or (byte)'\\');
+
     // Moves p to the next element of the pattern. If the byte does not match, p is undefined.
+    [MethodImpl(MethodImplOptions.AggressiveInlining)]
     private static bool MatchesOne(ReadOnlySpan<byte> pattern, ref int p, byte b, bool ignoreCase)
     {
         switch (pattern[p])

@@ -13,6 +13,7 @@ internal static unsafe partial class LinuxMemory
     private const int MapPrivateAnonymousNoReserve = 0x02 | 0x20 | 0x4000;
     private const int AdviseDontNeed = 4;
     private const int AdviseHugePage = 14;
+    private const int AdviseCollapse = 25;
     private const int MayMove = 1;
     private const int MallocMapThreshold = -3;
 
@@ -47,6 +48,12 @@ internal static unsafe partial class LinuxMemory
     internal static void PreferHugePages(byte* start, nuint bytes)
     {
         if (PageBytes == 4096) _ = madvise(start, bytes, AdviseHugePage);
+    }
+
+    // Kernels before 6.1 refuse, and get there in the background.
+    internal static void UseHugePages(byte* start, nuint bytes)
+    {
+        if (PageBytes == 4096 && madvise(start, bytes, AdviseHugePage) == 0) _ = madvise(start, bytes, AdviseCollapse);
     }
 
     internal static void MapLargeMallocs(int fromBytes)

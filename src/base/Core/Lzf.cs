@@ -4,8 +4,11 @@
 //   short reference LLLOOOOO oooooooo        copy L + 2 bytes (L = 1..6) from O·256 + o + 1 bytes back
 //   long reference  111OOOOO llllllll oooooooo   copy l + 9 bytes
 //
-// The compressor is greedy, with one candidate per hash of three bytes. More candidates would cost more time than they are worth.
+// The compressor is greedy, with one candidate per hash of three bytes, and notes only the last two positions of a copied run. More
+// candidates would cost more time than they are worth.
 using System;
+using System.Buffers.Binary;
+using System.Runtime.CompilerServices;
 
 namespace Hexad.Core;
 
@@ -28,13 +31,15 @@ public sealed class LzfCompressor
         int written = 0;
         int literal = 0;
         int at = 0;
-        while (at + 2 < from.Length)
+        Span<int> last = _last.AsSpan(0, 1 << HashBits);
+        while (at + 3 < from.Length)
         {
-            int hash = HashOf(from, at);
-            int candidate = _last[hash] - origin;
-            _last[hash] = at + origin;
+            uint three = ThreeAt(from, at);
+            int hash = HashOf(three);
+            int candidate = last[hash] - origin;
+            last[hash] = at + origin;
             int distance = at - candidate;
-            if (candidate < 0 || distance > MaxReach || !SameThree(from, candidate, at))
+            if (candidate < 0 || distance > MaxReach || ThreeAt(from, candidate) != three)
             {
                 at++;
                 continue;
@@ -43,7 +48,7 @@ public sealed class LzfCompressor
             int length = CopyLength(from, candidate, at);
             if (!PutLiterals(from[literal..at], to, ref written) || !PutCopy(distance - 1, length, to, ref written)) return 0;
             int end = at + length;
-            for (at++; at < end && at + 2 < from.Length; at++) _last[HashOf(from, at)] = at + origin;
+            for (at = end - 2; at < end && at + 3 < from.Length; at++) last[HashOf(ThreeAt(from, at))] = at + origin;
             at = literal = end;
         }
 
@@ -64,14 +69,10 @@ public sealed class LzfCompressor
         return origin;
     }
 
-    private static int HashOf(ReadOnlySpan<byte> from, int at)
-    {
-        uint three = (uint)(from[at] << 16 | from[at + 1] << 8 | from[at + 2]);
-        return (int)(three * 2654435761u >> (32 - HashBits));
-    }
+    private static int HashOf(uint three) => (int)(three * 2654435761u >> (32 - HashBits));
 
-    private static bool SameThree(ReadOnlySpan<byte> from, int a, int b) =>
-        from[a] == from[b] && from[a + 1] == from[b + 1] && from[a + 2] == from[b + 2];
+    [MethodImpl(MethodImplOptions.AggressiveInlining)]
+    private static uint ThreeAt(ReadOnlySpan<byte> from, int at) => BinaryPrimitives.ReadUInt32LittleEndian(from.Slice(at, 4)) & 0xFFFFFF;
 
     private static int CopyLength(ReadOnlySpan<byte> from, int candidate, int at)
     {
@@ -79,6 +80,7 @@ public sealed class LzfCompressor
         return from.Slice(at, most).CommonPrefixLength(from.Slice(candidate, most));
     }
 
+    [MethodImpl(MethodImplOptions.AggressiveInlining)]
     private static bool PutLiterals(ReadOnlySpan<byte> run, Span<byte> to, ref int written)
     {
         while (run.Length > 0)
@@ -86,7 +88,7 @@ public sealed class LzfCompressor
             int part = Math.Min(run.Length, MaxLiteralLength);
             if (to.Length - written < part + 1) return false;
             to[written++] = (byte)(part - 1);
-            run[..part].CopyTo(to[written..]);
+            ShortBytes.Copy(run[..part], to[written..]);
             written += part;
             run = run[part..];
         }
@@ -94,6 +96,7 @@ public sealed class LzfCompressor
         return true;
     }
 
+    [MethodImpl(MethodImplOptions.AggressiveInlining)]
     private static bool PutCopy(int offset, int length, Span<byte> to, ref int written)
     {
         if (to.Length - written < 3) return false;
@@ -122,7 +125,7 @@ public static class Lzf
             {
                 int run = control + 1;
                 if (from.Length - read < run || to.Length - written < run) return false;
-                from.Slice(read, run).CopyTo(to[written..]);
+                ShortBytes.Copy(from.Slice(read, run), to[written..]);
                 read += run;
                 written += run;
                 continue;
@@ -141,7 +144,7 @@ public static class Lzf
             if (source < 0 || to.Length - written < length) return false;
             int distance = written - source;
             Span<byte> copy = to.Slice(written, length);
-            if (distance >= length) to.Slice(source, length).CopyTo(copy);
+            if (distance >= length) ShortBytes.Copy(to.Slice(source, length), copy);
             else if (distance == 1) copy.Fill(to[source]);
             else CopyForward(to[source..], copy);
             written += length;

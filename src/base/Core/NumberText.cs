@@ -19,12 +19,12 @@ public static class NumberText
         ReadOnlySpan<byte> digits = negative ? text[1..] : text;
         if (digits.Length == 0) return false;
         if (digits[0] == '0') return text.Length == 1;
+        if (digits.Length > 19) return false;
         ulong sum = 0;
         foreach (byte d in digits)
         {
             uint digit = (uint)(d - '0');
             if (digit > 9) return false;
-            if (sum > (ulong.MaxValue - digit) / 10) return false;
             sum = sum * 10 + digit;
         }
 
@@ -69,13 +69,30 @@ public static class NumberText
     public static int DoubleOf17Digits(double value, Span<byte> to)
     {
         if (!double.IsFinite(value) || value == 0) return Double(value, to);
-        Span<byte> text = stackalloc byte[40], digits = stackalloc byte[32];
-        value.TryFormat(text, out int length, "E16", CultureInfo.InvariantCulture);
-        int count = Digits(text[..length], digits, out int scale);
+        Span<byte> digits = stackalloc byte[32];
+        int count = ExactDecimal.TrySeventeen(value, out ulong exact, out int scale)
+            ? Digits(exact, digits)
+            : Digits(value, "E16", digits, out scale);
         int exponent = scale + count - 1, at = 0;
         if (value < 0) to[at++] = (byte)'-';
         if (exponent is >= -4 and < 17) return at + Plain(digits[..count], scale, to[at..]);
         return at + Scientific(digits[..count], exponent, 2, to[at..]);
+    }
+
+    /// <summary>Formats a double with 1 to 9 decimal places. Returns the length; 0 if it does not fit.</summary>
+    public static int Fixed(double value, int places, Span<char> to)
+    {
+        int length;
+        if (!ExactDecimal.TryRounded(value, places, out ulong scaled) || to.Length < 22)
+            return value.TryFormat(to, out length, ['F', (char)('0' + places)], CultureInfo.InvariantCulture) ? length : 0;
+        scaled.TryFormat(to, out length, default, CultureInfo.InvariantCulture);
+        int zeros = Math.Max(0, places + 1 - length);
+        to[..length].CopyTo(to[zeros..]);
+        to[..zeros].Fill('0');
+        int point = length + zeros - places;
+        to.Slice(point, places).CopyTo(to[(point + 1)..]);
+        to[point] = '.';
+        return point + 1 + places;
     }
 
     /// <summary>As <see cref="Double"/>, but a large round integer gets an exponent, too.</summary>
@@ -84,18 +101,27 @@ public static class NumberText
 
     private static int Shortest(double value, Span<byte> to)
     {
-        Span<byte> text = stackalloc byte[40];
-        value.TryFormat(text, out int length, "R", CultureInfo.InvariantCulture);
         Span<byte> digits = stackalloc byte[32];
-        int count = Digits(text[..length], digits, out int scale);
+        int count = ExactDecimal.TryShortest(value, out ulong exact, out int scale)
+            ? Digits(exact, digits)
+            : Digits(value, "R", digits, out scale);
         int at = 0;
         if (value < 0) to[at++] = (byte)'-';
         return at + Format(digits[..count], scale, value < 0, to[at..]);
     }
 
-    /// <summary>The digits without leading and trailing zeros, and the power of ten with which they are multiplied.</summary>
-    private static int Digits(ReadOnlySpan<byte> text, Span<byte> digits, out int scale)
+    private static int Digits(ulong number, Span<byte> digits)
     {
+        Utf8Formatter.TryFormat(number, digits, out int count);
+        return count;
+    }
+
+    /// <summary>The digits without leading and trailing zeros, and the power of ten with which they are multiplied.</summary>
+    private static int Digits(double value, string format, Span<byte> digits, out int scale)
+    {
+        Span<byte> text = stackalloc byte[40];
+        value.TryFormat(text, out int length, format, CultureInfo.InvariantCulture);
+        text = text[..length];
         int count = 0, fraction = 0;
         bool afterPoint = false;
         scale = 0;

@@ -23,23 +23,18 @@ public static class Sha1
         for (int i = 0; i < 16; i++) w[i] = BinaryPrimitives.ReadUInt32BigEndian(block[(i * 4)..]);
         for (int i = 16; i < 80; i++) w[i] = BitOperations.RotateLeft(w[i - 3] ^ w[i - 8] ^ w[i - 14] ^ w[i - 16], 1);
         (uint a, uint b, uint c, uint d, uint e) = (state[0], state[1], state[2], state[3], state[4]);
-        for (int i = 0; i < 80; i++)
-        {
-            (uint f, uint k) = i switch
-            {
-                < 20 => ((b & c) | (~b & d), 0x5A827999u),
-                < 40 => (b ^ c ^ d, 0x6ED9EBA1u),
-                < 60 => ((b & c) | (b & d) | (c & d), 0x8F1BBCDCu),
-                _ => (b ^ c ^ d, 0xCA62C1D6u),
-            };
-            uint next = BitOperations.RotateLeft(a, 5) + f + e + k + w[i];
-            (e, d, c, b, a) = (d, c, BitOperations.RotateLeft(b, 30), a, next);
-        }
-
+        foreach (uint word in w[..20]) (a, b, c, d, e) = (Next(a, d ^ (b & (c ^ d)), e + word + 0x5A827999), a, Turned(b), c, d);
+        foreach (uint word in w[20..40]) (a, b, c, d, e) = (Next(a, b ^ c ^ d, e + word + 0x6ED9EBA1), a, Turned(b), c, d);
+        foreach (uint word in w[40..60]) (a, b, c, d, e) = (Next(a, (b & c) | (d & (b | c)), e + word + 0x8F1BBCDC), a, Turned(b), c, d);
+        foreach (uint word in w[60..]) (a, b, c, d, e) = (Next(a, b ^ c ^ d, e + word + 0xCA62C1D6), a, Turned(b), c, d);
         state[0] += a;
         state[1] += b;
         state[2] += c;
         state[3] += d;
         state[4] += e;
     }
+
+    private static uint Next(uint a, uint mixed, uint rest) => rest + mixed + BitOperations.RotateLeft(a, 5);
+
+    private static uint Turned(uint b) => BitOperations.RotateLeft(b, 30);
 }

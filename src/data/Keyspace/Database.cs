@@ -99,6 +99,13 @@ public sealed class Database
     /// <summary>Second step of <see cref="Prefetch"/>, to be called when a few other keys have been prefetched in between.</summary>
     public void PrefetchEntry(KeyHash hash) => _all.Tables.PrefetchBlock(Set.Table(hash.Slot), hash.Hash);
 
+    /// <summary>Third step of <see cref="Prefetch"/>, for a command that reads the whole of a small value, or a collection.</summary>
+    public void PrefetchValue(KeyHash hash)
+    {
+        nint block = _all.Tables.Guess(Set.Table(hash.Slot), hash.Hash);
+        if (block != 0) new Entry(block).PrefetchValue();
+    }
+
     /// <summary>
     /// Finds a key to read or change its value, and updates its access time. <see cref="Expired"/> decides about expired keys.
     /// <paramref name="known"/> is the hash of the key, if it has been computed.
@@ -147,6 +154,13 @@ public sealed class Database
     /// </summary>
     public EntryRef SetCompressed(ReadOnlySpan<byte> key, ReadOnlySpan<byte> compressed, int length, Lifetime lifetime) =>
         Store(key, StringPlan.OfCompressed(compressed, length), lifetime);
+
+    /// <summary>
+    /// Stores a raw string without expiry under a key, and returns its bytes, all of which the caller must write before anything else
+    /// changes the keyspace.
+    /// </summary>
+    public Span<byte> SetUnwritten(ReadOnlySpan<byte> key, int length) =>
+        Store(key, StringPlan.Unwritten(length), Lifetime.Forever).Entry.Value;
 
     /// <summary>Stores an integer as a string under a key and replaces an existing value of any type.</summary>
     public EntryRef SetLong(ReadOnlySpan<byte> key, long value, Lifetime lifetime = default) => Store(key, StringPlan.Of(value), lifetime);
@@ -313,17 +327,18 @@ public sealed class Database
     // ---- Removing, moving ----
 
     /// <summary>Removes a key; false when there is none, or it was expired (it is then removed as expired).</summary>
-    public bool Delete(ReadOnlySpan<byte> key, FreeMode mode = FreeMode.Now)
+    public bool Delete(ReadOnlySpan<byte> key, FreeMode mode = FreeMode.Now, KeyHash known = default)
     {
-        EntryRef found = Peek(key);
-        if (found.Found) Delete(found, mode);
+        if (known.IsNone) known = HashOf(key);
+        EntryRef found = Peek(key, known);
+        if (found.Found) Delete(found, mode, known);
         return found.Found;
     }
 
     /// <summary>Removes a key that was found. The handle is dead afterwards.</summary>
-    public void Delete(EntryRef entry, FreeMode mode = FreeMode.Now)
+    public void Delete(EntryRef entry, FreeMode mode = FreeMode.Now, KeyHash known = default)
     {
-        Set.Unlink(entry.Slot, _all.Tables.HashOf(entry.Key), entry.Place, entry.Entry);
+        Set.Unlink(entry.Slot, known.IsNone ? _all.Tables.HashOf(entry.Key) : known.Hash, entry.Place, entry.Entry);
         _all.Free(entry.Entry, mode);
     }
 

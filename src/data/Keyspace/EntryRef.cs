@@ -65,6 +65,9 @@ public readonly struct EntryRef
         }
     }
 
+    /// <summary>The bytes of a hash that is stored as a <see cref="TightPack"/>; empty for all other values.</summary>
+    public ReadOnlySpan<byte> Tight => Entry.IsTight ? Entry.Value : default;
+
     /// <summary>The root of a collection: what its structure knows it by.</summary>
     public nint Root
     {

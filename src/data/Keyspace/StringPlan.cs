@@ -53,12 +53,15 @@ internal readonly ref struct StringPlan
         return new StringPlan(ObjectEncoding.Raw, 0, compressed, length);
     }
 
+    /// <summary>Raw text that the caller writes afterwards.</summary>
+    public static StringPlan Unwritten(int length) => new(ObjectEncoding.Raw, 0, default, length);
+
     /// <summary>Writes the value into an entry that has been shaped for it.</summary>
     public void Fill(Entry entry)
     {
         entry.SetKind(ObjectType.String, Encoding);
         if (Encoding == ObjectEncoding.Int) entry.Integer = _integer;
-        else if (!IsOutside || _text.Length == OutsideLength) _text.CopyTo(entry.Value);
+        else if (!IsOutside || _text.Length == OutsideLength || _text.IsEmpty) _text.CopyTo(entry.Value);
         else if (!Lzf.TryExpand(_text, entry.Value)) Invariant.Unreachable("a text that was checked does not expand");
     }
 }

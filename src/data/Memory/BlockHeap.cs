@@ -18,10 +18,10 @@ namespace Hexad.Memory;
 /// and freeing take constant time. Free fragments under 4 KB are in no list: no request needs them, and they are merged when a neighbour is
 /// freed.
 ///
-/// An empty arena is unmapped. Of the memory behind other free blocks, up to 1/32 of the memory in use is kept for the next blocks. The
-/// rest is returned to the system, arena by arena, when the owner calls <see cref="TrimNext"/>: returning each block when it is freed would
-/// make FLUSHALL five times slower. (malloc keeps it all: threads other than the first get their blocks from heaps of 64 MB, of which only
-/// the last one ever shrinks.)
+/// Of the memory behind free blocks, up to 1/32 of the memory in use is kept for the next blocks. The rest is returned to the system, arena
+/// by arena, when the owner calls <see cref="TrimNext"/>: returning each block when it is freed would make FLUSHALL five times slower, and
+/// a value that replaces another would fault in all its pages. Only when 64 MB wait for that is an empty arena unmapped at once. (malloc
+/// keeps it all: threads other than the first get their blocks from heaps of 64 MB, of which only the last one ever shrinks.)
 ///
 /// Contract: that of <see cref="SlabAllocator"/>. The size passed to <see cref="Free"/> is the one passed to <see cref="Allocate"/>. One
 /// thread only.
@@ -39,6 +39,7 @@ internal sealed unsafe class BlockHeap : IDisposable
     private const int MaxBits = 22;
     private const int StepBits = 3;
     private const int MinKeptBytes = 1 << 20;
+    private const int MaxWaitingBytes = 64 << 20;
     private const int KeptShare = 32;
 
     private readonly List<nint> _arenas = [];
@@ -129,7 +130,7 @@ internal sealed unsafe class BlockHeap : IDisposable
     /// <summary>Returns all memory behind free blocks to the system.</summary>
     public void Trim()
     {
-        foreach (nint arena in _arenas) Trim(arena);
+        for (int i = _arenas.Count - 1; i >= 0; i--) Trim(_arenas[i]);
     }
 
     /// <summary>Unmaps all arenas, including blocks in use.</summary>
@@ -227,7 +228,7 @@ internal sealed unsafe class BlockHeap : IDisposable
         Release(tail, Math.Min(keptBytes, rest));
     }
 
-    /// <summary>Frees a block, merges it with free neighbours, and unmaps the arena if it is empty.</summary>
+    /// <summary>Frees a block, merges it with free neighbours, and may unmap the arena if it is empty.</summary>
     private void Release(Header* block, int keptBytes)
     {
         block->IsFree = 1;
@@ -247,7 +248,7 @@ internal sealed unsafe class BlockHeap : IDisposable
             block = previous;
         }
 
-        if (block->Bytes == WholeBytes && _arenas.Count > 1)
+        if (_keptBytes > MaxWaitingBytes && IsSpareArena(block))
         {
             RemoveArena(block);
             return;
@@ -290,8 +291,17 @@ internal sealed unsafe class BlockHeap : IDisposable
         if (block->Next == null) _filledLists &= ~(UInt128.One << list);
     }
 
+    private bool IsSpareArena(Header* block) => block->IsFree != 0 && block->Bytes == WholeBytes && _arenas.Count > 1;
+
     private void Trim(nint arena)
     {
+        if (IsSpareArena(First(arena)))
+        {
+            Unlist(First(arena));
+            RemoveArena(First(arena));
+            return;
+        }
+
         for (Header* block = First(arena); block->Bytes > 0; block = After(block))
         {
             if (block->IsFree == 0 || block->KeptBytes == 0) continue;

@@ -17,8 +17,8 @@ namespace Hexad.Memory;
 /// pages are kept. Beyond that, its memory is returned to the system at once, 64 KB at a time, so that this never takes long. An arena with
 /// only free pages is unmapped.
 ///
-/// From the sixteenth arena on, pages of 2 MB can be requested: random reads in a large keyspace are mostly TLB misses. Since there is no
-/// fork, they are never copied.
+/// Pages of 2 MB can be requested, since random reads in a large keyspace are mostly TLB misses: for a new arena from the sixteenth on, and
+/// for earlier ones once they are full, when that costs next to no memory. Since there is no fork, they are never copied.
 /// </summary>
 internal sealed unsafe class PagePool(bool hugePages) : IDisposable
 {
@@ -43,6 +43,7 @@ internal sealed unsafe class PagePool(bool hugePages) : IDisposable
         public byte* Memory;
         public ulong Free;
         public ulong Kept;
+        public bool IsHuge;
     }
 
     /// <summary>Memory behind pages, in use or kept.</summary>
@@ -120,9 +121,23 @@ internal sealed unsafe class PagePool(bool hugePages) : IDisposable
         }
 
         byte* memory = AddressSpace.Map(ArenaBytes, ArenaBytes);
-        if (++_liveArenas >= FirstHugeArena && hugePages) AddressSpace.PreferHugePages(memory, ArenaBytes);
-        _arenas[_firstWithRoom] = new Arena { Memory = memory, Free = ulong.MaxValue };
+        bool isHuge = ++_liveArenas >= FirstHugeArena && hugePages;
+        if (isHuge) AddressSpace.PreferHugePages(memory, ArenaBytes);
+        if (hugePages) EnlargeOne();
+        _arenas[_firstWithRoom] = new Arena { Memory = memory, Free = ulong.MaxValue, IsHuge = isHuge };
         _indexOf.Add((nint)memory, _firstWithRoom);
+    }
+
+    // All arenas before the new one are full. The first is left as it is: it has the first page of each size class, which is mostly unused.
+    private void EnlargeOne()
+    {
+        for (int i = 1; i < Math.Min(_firstWithRoom, FirstHugeArena); i++)
+        {
+            if (_arenas[i].IsHuge) continue;
+            _arenas[i].IsHuge = true;
+            AddressSpace.UseHugePages(_arenas[i].Memory, ArenaBytes);
+            return;
+        }
     }
 
     private void RemoveArena(int index)

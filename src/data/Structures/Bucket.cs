@@ -64,6 +64,14 @@ internal unsafe struct Bucket
 
     public static byte TagAt(Bucket* bucket, int index) => ((byte*)bucket)[index];
 
+    /// <summary>The position with this index in a chain; null if the chain is shorter.</summary>
+    public static nint* PlaceInChain(Bucket* bucket, int index)
+    {
+        for (; index >= bucket->Count; index -= ChainedCount, bucket = NextOf(bucket))
+            if (!bucket->IsChained) return null;
+        return AddressAt(bucket, index);
+    }
+
     /// <summary>Adds a block to a bucket or to the end of its chain. Returns its position.</summary>
     public static nint* Add(Bucket* bucket, byte tag, nint block, SlabAllocator memory)
     {
@@ -109,15 +117,20 @@ internal unsafe struct Bucket
         memory.FreeLines((nint)last, Bytes);
     }
 
-    /// <summary>Prefetches the blocks with this hash byte.</summary>
+    /// <summary>
+    /// Prefetches the first 64 bytes of the blocks with this hash byte, which are mostly in two cache lines; if there are none, the next
+    /// bucket of the chain.
+    /// </summary>
+    [MethodImpl(MethodImplOptions.AggressiveInlining)]
     public static void PrefetchBlocks(Bucket* bucket, byte tag)
     {
-        for (uint match = Matches(bucket, tag); match != 0; match &= match - 1)
+        uint match = Matches(bucket, tag);
+        if (match == 0 && bucket->IsChained) Prefetch((nint)NextOf(bucket));
+        for (; match != 0; match &= match - 1)
         {
-            // Most short entries lie in two cache lines.
             nint block = *AddressAt(bucket, BitOperations.TrailingZeroCount(match));
             Prefetch(block);
-            Prefetch(block + 48);
+            Prefetch(block + Bytes - sizeof(long));
         }
     }
 

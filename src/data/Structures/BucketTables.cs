@@ -103,6 +103,16 @@ public sealed unsafe class BucketTables<TKeys> where TKeys : IBlockKeys
         if (table.Header->Count != 0) Bucket.PrefetchBlocks(Locate(table.Header, hash), Bucket.TagOf(hash));
     }
 
+    /// <summary>A block that probably has this hash, or 0; for prefetching. Only the first bucket of a chain is read.</summary>
+    public nint Guess(NativeTable table, ulong hash)
+    {
+        if (table.Header->Count == 0) return 0;
+        Bucket* bucket = Locate(table.Header, hash);
+        uint match = Bucket.Matches(bucket, Bucket.TagOf(hash));
+        if (match == 0 && bucket->IsChained) Bucket.PrefetchBlocks(Bucket.NextOf(bucket), Bucket.TagOf(hash));
+        return match == 0 ? 0 : *Bucket.AddressAt(bucket, BitOperations.TrailingZeroCount(match));
+    }
+
     /// <summary>The place of the block with this key, or 0.</summary>
     public nint Find(NativeTable table, ulong hash, ReadOnlySpan<byte> key)
     {
@@ -114,7 +124,7 @@ public sealed unsafe class BucketTables<TKeys> where TKeys : IBlockKeys
             for (uint match = Bucket.Matches(bucket, tag); match != 0; match &= match - 1)
             {
                 nint* address = Bucket.AddressAt(bucket, BitOperations.TrailingZeroCount(match));
-                if (TKeys.KeyOf(*address).SequenceEqual(key)) return (nint)address;
+                if (ShortBytes.Equal(TKeys.KeyOf(*address), key)) return (nint)address;
             }
 
             if (!bucket->IsChained) return 0;
@@ -182,9 +192,11 @@ public sealed unsafe class BucketTables<TKeys> where TKeys : IBlockKeys
         RehashState* state = header->Rehash;
         if (state == null)
         {
-            ulong mask = MaskOf(header->Bits);
+            ulong mask = MaskOf(header->Bits), next = NextCursor(cursor, mask);
+            Bucket.Prefetch((nint)BucketAt(header->Buckets, header->Bits, NextCursor(next, mask) & mask));
+            Bucket.PrefetchBlocks(BucketAt(header->Buckets, header->Bits, next & mask));
             VisitChain(BucketAt(header->Buckets, header->Bits, cursor & mask), ref visitor);
-            return NextCursor(cursor, mask);
+            return next;
         }
 
         ulong small = MaskOf(Math.Min(header->Bits, state->OldBits));
@@ -218,18 +230,23 @@ public sealed unsafe class BucketTables<TKeys> where TKeys : IBlockKeys
     /// <summary>A place chosen with equal chance for each, or 0 if the table is empty.</summary>
     public nint Random(NativeTable table, SeededRandom random)
     {
-        const int FullChance = 16, Tries = 256;
+        const int ChanceBits = 4, Tries = 256;
         TableHeader* header = table.Header;
         if (header->Count == 0) return 0;
         RehashState* state = header->Rehash;
         int most = state == null ? header->Bits : Math.Max(header->Bits, state->OldBits);
+        ulong ahead = random.Next(), further = random.Next();
         for (int i = 0; i < Tries; i++)
         {
+            // Most choices are refused, so the next buckets are fetched meanwhile. The low bits choose a bucket, the high ones a place.
+            (ulong choice, ahead, further) = (ahead, further, random.Next());
+            Bucket.Prefetch((nint)Locate(header, ahead));
+            Bucket.Prefetch((nint)Locate(header, further));
+
             // A bucket of the smaller array stands for two of the larger: it is chosen twice as often, so half of the choices are refused.
-            ulong choice = random.Next() & MaskOf(most);
             Bucket* bucket = Locate(header, choice, out int bits);
-            int chosen = random.Below(FullChance << (most - bits));
-            if (chosen < ChainCount(bucket)) return (nint)PlaceInChain(bucket, chosen);
+            nint* place = Bucket.PlaceInChain(bucket, (int)(choice >> (64 - ChanceBits - (most - bits))));
+            if (place != null) return (nint)place;
         }
 
         ulong cursor = random.Next();
@@ -517,29 +534,6 @@ public sealed unsafe class BucketTables<TKeys> where TKeys : IBlockKeys
         }
     }
 
-    private static int ChainCount(Bucket* bucket)
-    {
-        int count = bucket->Count;
-        while (bucket->IsChained)
-        {
-            bucket = Bucket.NextOf(bucket);
-            count += bucket->Count;
-        }
-
-        return count;
-    }
-
-    private static nint* PlaceInChain(Bucket* bucket, int index)
-    {
-        while (index >= bucket->Count)
-        {
-            index -= bucket->Count;
-            bucket = Bucket.NextOf(bucket);
-        }
-
-        return Bucket.AddressAt(bucket, index);
-    }
-
     private long ValidateArray(TableHeader* header, byte* buckets, int bits)
     {
         long count = 0;
@@ -551,9 +545,9 @@ public sealed unsafe class BucketTables<TKeys> where TKeys : IBlockKeys
             Invariant.That(((nint)bucket & (Bucket.Bytes - 1)) == 0);
             if (away) continue;
             count += Bucket.Validate(bucket);
-            for (int j = 0; j < ChainCount(bucket); j++)
+            for (int j = 0; Bucket.PlaceInChain(bucket, j) != null; j++)
             {
-                ulong hash = _hasher.Hash(TKeys.KeyOf(*PlaceInChain(bucket, j)));
+                ulong hash = _hasher.Hash(TKeys.KeyOf(*Bucket.PlaceInChain(bucket, j)));
                 Invariant.That((hash & MaskOf(bits)) == (ulong)i);
                 Invariant.That(Locate(header, hash) == bucket);
             }

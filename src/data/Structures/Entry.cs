@@ -57,6 +57,7 @@ public readonly unsafe struct Entry : IBlockKeys
     public nint Block => (nint)_block;
 
     /// <inheritdoc/>
+    [MethodImpl(MethodImplOptions.AggressiveInlining)]
     public static ReadOnlySpan<byte> KeyOf(nint block) => new Entry(block).Key;
 
     /// <summary>The key's bytes.</summary>
@@ -198,8 +199,17 @@ public readonly unsafe struct Entry : IBlockKeys
         block[InlineLengthAt] = (byte)inlineLength;
         int offset = KeyOffsetOf(flags);
         if (isLong) *(int*)(block + offset - LongKeyBytes) = key.Length;
-        key.CopyTo(new Span<byte>(block + offset, key.Length));
+        ShortBytes.Copy(key, new Span<byte>(block + offset, key.Length));
         return new Entry((nint)block);
+    }
+
+    /// <summary>Prefetches the start of the value, or the root of a collection.</summary>
+    public void PrefetchValue()
+    {
+        const int Line = 64, MaxBytes = 8 * Line, RootBytes = 96;
+        nint start = IsOutside ? LargeAddress : Block;
+        int bytes = !IsOutside ? (int)Bytes : IsCollection ? RootBytes : Math.Min(ValueLength, MaxBytes);
+        for (nint line = start & -Line; line < start + bytes; line += Line) Bucket.Prefetch(line);
     }
 
     /// <summary>Says what the value is; the caller puts it there.</summary>
@@ -334,6 +344,7 @@ public readonly unsafe struct Entry : IBlockKeys
         return memory.TryRelocate(Block, Bytes, out nint moved) ? new Entry(moved) : this;
     }
 
+    [MethodImpl(MethodImplOptions.AggressiveInlining)]
     private static int KeyOffsetOf(byte flags)
     {
         // Each flag is scaled to the size of its field, which avoids branches.

@@ -1,5 +1,8 @@
 using System;
 using System.Buffers.Binary;
+using System.Numerics;
+using System.Runtime.CompilerServices;
+using System.Runtime.InteropServices;
 using Hexad.Core;
 using Hexad.Memory;
 
@@ -97,21 +100,21 @@ public static class IntegerSet
     private static int WidthOf(ReadOnlySpan<byte> set) => set[0];
 
     /// <summary>The index of the integer, or the complement of the index where it would be inserted.</summary>
-    private static int Find(ReadOnlySpan<byte> set, long value)
+    private static int Find(ReadOnlySpan<byte> set, long value) => WidthOf(set) switch
     {
-        int width = WidthOf(set), low = 0, high = CountOf(set) - 1;
-        if (high < 0) return ~0;
-        if (value > Read(set, width, high)) return ~(high + 1);
-        while (low <= high)
-        {
-            int middle = (low + high) >>> 1;
-            long found = Read(set, width, middle);
-            if (found == value) return middle;
-            if (found < value) low = middle + 1;
-            else high = middle - 1;
-        }
+        NarrowBytes => Find(MemoryMarshal.Cast<byte, short>(set[HeaderBytes..]), value),
+        MiddleBytes => Find(MemoryMarshal.Cast<byte, int>(set[HeaderBytes..]), value),
+        _ => Find(MemoryMarshal.Cast<byte, long>(set[HeaderBytes..]), value),
+    };
 
-        return ~low;
+    // Which half has the integer cannot be predicted, so the search moves by arithmetic and not by a branch.
+    private static int Find<T>(ReadOnlySpan<T> integers, long value) where T : IBinaryInteger<T>
+    {
+        if (integers.IsEmpty || value > long.CreateTruncating(integers[^1])) return ~integers.Length;
+        int low = 0;
+        for (int count = integers.Length; count > 1; count -= count / 2)
+            low += count / 2 & -(long.CreateTruncating(integers[low + count / 2 - 1]) < value ? 1 : 0);
+        return long.CreateTruncating(integers[low]) == value ? low : ~low;
     }
 
     /// <summary>Widens all integers and makes room for one more at an end.</summary>
@@ -131,6 +134,7 @@ public static class IntegerSet
         BinaryPrimitives.WriteInt32LittleEndian(set[4..], count);
     }
 
+    [MethodImpl(MethodImplOptions.AggressiveInlining)]
     private static long Read(ReadOnlySpan<byte> set, int width, int index)
     {
         ReadOnlySpan<byte> from = set[(HeaderBytes + index * width)..];

@@ -49,7 +49,9 @@ public readonly struct KeyHasher
             state.V0 ^= argument;
         }
 
-        last |= Tail(bytes[whole..]);
+        // The last eight bytes end with those that are left.
+        if (whole == 0) last |= Tail(bytes);
+        else last |= BinaryPrimitives.ReadUInt64LittleEndian(bytes[^8..]) >> 1 >> (63 - 8 * (bytes.Length & 7));
         state.V3 ^= last;
         state.Round();
         state.V0 ^= last;

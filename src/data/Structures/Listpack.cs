@@ -98,9 +98,11 @@ public static unsafe class Listpack
     }
 
     /// <summary>Reads the element at <paramref name="at"/>.</summary>
+    [MethodImpl(MethodImplOptions.AggressiveInlining)]
     public static ListpackElement Read(ReadOnlySpan<byte> pack, int at) => ListpackEntry.Read(pack[at..], out _);
 
     /// <summary>Reads the element at <paramref name="at"/>, and returns the offset of the next one.</summary>
+    [MethodImpl(MethodImplOptions.AggressiveInlining)]
     public static ListpackElement Read(ReadOnlySpan<byte> pack, int at, out int next)
     {
         ListpackElement element = ListpackEntry.Read(pack[at..], out int bytes);
@@ -131,7 +133,7 @@ public static unsafe class Listpack
                 else if (head < 0xC0)
                 {
                     int length = head & 0x3F;
-                    if (length == text.Length && text.SequenceEqual(new ReadOnlySpan<byte>(entry + 1, length))) return (int)(entry - start);
+                    if (ShortBytes.Equal(text, new ReadOnlySpan<byte>(entry + 1, length))) return (int)(entry - start);
                     entry += 2 + length;
                 }
                 else

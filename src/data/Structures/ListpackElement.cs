@@ -1,4 +1,6 @@
 using System;
+using System.Runtime.CompilerServices;
+using Hexad.Core;
 
 namespace Hexad.Structures;
 
@@ -42,8 +44,9 @@ public readonly ref struct ListpackElement
     }
 
     /// <summary>Whether this is the text of the element.</summary>
+    [MethodImpl(MethodImplOptions.AggressiveInlining)]
     public bool Equals(ReadOnlySpan<byte> text) =>
-        _isInteger ? DecimalText.TryParse(text, out long integer) && integer == _integer : _bytes.SequenceEqual(text);
+        _isInteger ? DecimalText.TryParse(text, out long integer) && integer == _integer : ShortBytes.Equal(_bytes, text);
 
     /// <summary>Whether the element is an integer in canonical form, even if it is stored as bytes.</summary>
     public bool TryInteger(out long integer)

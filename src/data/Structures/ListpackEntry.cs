@@ -1,6 +1,7 @@
 using System;
 using System.Buffers.Binary;
 using System.Runtime.CompilerServices;
+using Hexad.Core;
 
 namespace Hexad.Structures;
 
@@ -74,7 +75,7 @@ internal static class ListpackEntry
                 break;
         }
 
-        text.CopyTo(to[head..]);
+        ShortBytes.Copy(text, to[head..]);
         WriteBackLength(size, to[size..]);
     }
 
@@ -135,6 +136,7 @@ internal static class ListpackEntry
     }
 
     /// <summary>Reads the element at the start of <paramref name="rest"/>, and returns the size of its entry.</summary>
+    [MethodImpl(MethodImplOptions.AggressiveInlining)]
     public static ListpackElement Read(ReadOnlySpan<byte> rest, out int bytes)
     {
         byte head = rest[0];
@@ -146,13 +148,16 @@ internal static class ListpackEntry
             return new ListpackElement(rest.Slice(1, head & 0x3F));
         }
 
-        if (head < 0xE0)
+        if (head is < 0xE0 or > Text32)
         {
-            bytes = 3;
-            return new ListpackElement((long)((head << 8 | rest[1]) << 19 >> 19));
+            bytes = 1 + SizeOfLongHead(ref System.Runtime.InteropServices.MemoryMarshal.GetReference(rest));
+            return new ListpackElement(ReadInteger(rest));
         }
 
-        return ReadLong(rest, out bytes);
+        ReadOnlySpan<byte> text = ReadLongText(rest);
+        bytes = text.Length + (head == Text32 ? 5 : 2);
+        bytes += BackLengthBytes(bytes);
+        return new ListpackElement(text);
     }
 
     /// <summary>
@@ -171,13 +176,17 @@ internal static class ListpackEntry
         if (size > rest.Length) return 0;
         int back = BackLengthBytes((int)size);
         if (size + back > rest.Length) return 0;
-        Span<byte> expected = stackalloc byte[5];
-        WriteBackLength((int)size, expected[..back]);
-        return rest.Slice((int)size, back).SequenceEqual(expected[..back]) ? (int)size + back : 0;
+        for (int i = back - 1, left = (int)size; i >= 0; i--, left >>= 7)
+            if (rest[(int)size + i] != BackLengthByte(left, i)) return 0;
+        return (int)size + back;
     }
 
     /// <summary>The size of the entry that ends just before <paramref name="end"/>.</summary>
-    public static int BytesBefore(ReadOnlySpan<byte> pack, int end)
+    [MethodImpl(MethodImplOptions.AggressiveInlining)]
+    public static int BytesBefore(ReadOnlySpan<byte> pack, int end) =>
+        pack[end - 1] < 0x80 ? pack[end - 1] + 1 : LongBytesBefore(pack, end);
+
+    private static int LongBytesBefore(ReadOnlySpan<byte> pack, int end)
     {
         int size = 0;
         for (int at = end - 1, shift = 0; ; at--, shift += 7)
@@ -187,55 +196,46 @@ internal static class ListpackEntry
         }
     }
 
+    [MethodImpl(MethodImplOptions.AggressiveInlining)]
     private static int SizeOfLongHead(ref byte entry)
     {
         byte head = entry;
+        if (head > Text32) return head < Integer64 ? head - Integer16 + 3 : 9;
         if (head < 0xE0) return 2;
-        if (head < 0xF0) return 2 + ((head & 0x0F) << 8 | Unsafe.Add(ref entry, 1));
-        return head switch
-        {
-            Text32 => 5 + Unsafe.ReadUnaligned<int>(ref Unsafe.Add(ref entry, 1)),
-            Integer16 => 3,
-            Integer24 => 4,
-            Integer32 => 5,
-            _ => 9,
-        };
+        if (head < Text32) return 2 + ((head & 0x0F) << 8 | Unsafe.Add(ref entry, 1));
+        return 5 + Unsafe.ReadUnaligned<int>(ref Unsafe.Add(ref entry, 1));
     }
 
-    private static ListpackElement ReadLong(ReadOnlySpan<byte> rest, out int bytes)
+    private static ReadOnlySpan<byte> ReadLongText(ReadOnlySpan<byte> rest) => rest[0] == Text32
+        ? rest.Slice(5, BinaryPrimitives.ReadInt32LittleEndian(rest[1..]))
+        : rest.Slice(2, (rest[0] & 0x0F) << 8 | rest[1]);
+
+    private static long ReadInteger(ReadOnlySpan<byte> rest) => rest[0] switch
     {
-        byte head = rest[0];
-        if (head < 0xF0)
-        {
-            int length = (head & 0x0F) << 8 | rest[1];
-            bytes = 2 + length + BackLengthBytes(2 + length);
-            return new ListpackElement(rest.Slice(2, length));
-        }
-
-        if (head == Text32)
-        {
-            int length = BinaryPrimitives.ReadInt32LittleEndian(rest[1..]);
-            bytes = 5 + length + BackLengthBytes(5 + length);
-            return new ListpackElement(rest.Slice(5, length));
-        }
-
-        (bytes, long value) = head switch
-        {
-            Integer16 => (4, BinaryPrimitives.ReadInt16LittleEndian(rest[1..])),
-            Integer24 => (5, BinaryPrimitives.ReadInt32LittleEndian(rest[1..]) << 8 >> 8),
-            Integer32 => (6, BinaryPrimitives.ReadInt32LittleEndian(rest[1..])),
-            _ => (10, BinaryPrimitives.ReadInt64LittleEndian(rest[1..])),
-        };
-        return new ListpackElement(value);
-    }
+        < 0xE0 => (rest[0] << 8 | rest[1]) << 19 >> 19,
+        Integer16 => BinaryPrimitives.ReadInt16LittleEndian(rest[1..]),
+        Integer24 => BinaryPrimitives.ReadInt32LittleEndian(rest) >> 8,
+        Integer32 => BinaryPrimitives.ReadInt32LittleEndian(rest[1..]),
+        _ => BinaryPrimitives.ReadInt64LittleEndian(rest[1..]),
+    };
 
     /// <summary>
     /// Writes the back length of an entry whose header and content have <paramref name="size"/> bytes. Returns its own size.
     /// </summary>
+    [MethodImpl(MethodImplOptions.AggressiveInlining)]
     public static int WriteBackLength(int size, Span<byte> to)
     {
+        if (size > 127) return WriteLongBackLength(size, to);
+        to[0] = (byte)size;
+        return 1;
+    }
+
+    private static int WriteLongBackLength(int size, Span<byte> to)
+    {
         int bytes = BackLengthBytes(size);
-        for (int i = bytes - 1; i >= 0; i--, size >>= 7) to[i] = (byte)(size & 0x7F | (i > 0 ? 0x80 : 0));
+        for (int i = bytes - 1; i >= 0; i--, size >>= 7) to[i] = BackLengthByte(size, i);
         return bytes;
     }
+
+    private static byte BackLengthByte(int bits, int index) => (byte)(bits & 0x7F | (index > 0 ? 0x80 : 0));
 }

@@ -18,8 +18,9 @@ namespace Hexad.Structures;
 ///     [value]
 /// </code>
 ///
-/// So a member of 16 bytes takes 19 bytes, and a field of 16 bytes with a value of 32 takes 52. The value is part of the block whatever its
-/// length: it is always replaced as a whole.
+/// A member of a set with up to 127 bytes has only its mark, 128 plus its length in place of the flags, and its name. So a member of 16
+/// bytes takes 18 bytes, and a field of 16 bytes with a value of 32 takes 52. The value is part of the block whatever its length: it is
+/// always replaced as a whole.
 ///
 /// Contract: a Member is an address (0: none). It neither owns the block nor checks it.
 /// </summary>
@@ -29,6 +30,7 @@ public readonly unsafe struct Member : IBlockKeys
     private const byte FlagExpiry = 2;
     private const byte FlagLongName = 4;
     private const byte FlagLongValue = 8;
+    private const byte Bare = 128;
 
     private const int LengthsAt = 2;
     private const int ExpiryBytes = 12;
@@ -51,21 +53,22 @@ public readonly unsafe struct Member : IBlockKeys
     public ReadOnlySpan<byte> Name
     {
         [MethodImpl(MethodImplOptions.AggressiveInlining)]
-        get => _block[1] <= FlagValue
-            ? new(_block + LengthsAt + 1 + _block[1], _block[LengthsAt])
+        get => IsBare ? new(_block + LengthsAt, _block[1] - Bare)
+            : _block[1] == FlagValue ? new(_block + LengthsAt + 2, _block[LengthsAt])
             : new(_block + NameOffset, NameLength);
     }
 
     /// <summary>The value of the field; empty for a member of a set.</summary>
-    public ReadOnlySpan<byte> Value => new(_block + NameOffset + NameLength, ValueLength);
+    public ReadOnlySpan<byte> Value => _block[1] == FlagValue ? new(_block + LengthsAt + 2 + _block[LengthsAt], _block[LengthsAt + 1])
+        : IsBare ? default : new(_block + NameOffset + NameLength, ValueLength);
 
-    public bool HasExpiry => (_block[1] & FlagExpiry) != 0;
+    public bool HasExpiry => (_block[1] & (Bare | FlagExpiry)) == FlagExpiry;
 
     /// <summary>The expiration time in Unix milliseconds; 0 if the field does not expire.</summary>
     public long ExpiryMs => HasExpiry ? Unsafe.ReadUnaligned<long>(ExpiryAt) : 0;
 
     /// <summary>The size of the block as it was requested.</summary>
-    internal nuint Bytes => SizeOf(_block[1], NameLength, ValueLength);
+    internal nuint Bytes => IsBare ? (nuint)(LengthsAt + _block[1] - Bare) : SizeOf(_block[1], NameLength, ValueLength);
 
     internal byte Mark
     {
@@ -73,7 +76,7 @@ public readonly unsafe struct Member : IBlockKeys
         set => _block[0] = value;
     }
 
-    internal bool HasValue => (_block[1] & FlagValue) != 0;
+    internal bool HasValue => (_block[1] & (Bare | FlagValue)) == FlagValue;
 
     /// <summary>The index of the field in the heap of the root.</summary>
     internal uint HeapPosition
@@ -81,6 +84,8 @@ public readonly unsafe struct Member : IBlockKeys
         get => Unsafe.ReadUnaligned<uint>(ExpiryAt + 8);
         set => Unsafe.WriteUnaligned(ExpiryAt + 8, value);
     }
+
+    private bool IsBare => _block[1] >= Bare;
 
     private int NameLength => (_block[1] & FlagLongName) == 0 ? _block[LengthsAt] : Unsafe.ReadUnaligned<int>(_block + LengthsAt);
 
@@ -93,7 +98,15 @@ public readonly unsafe struct Member : IBlockKeys
     private int NameOffset => OffsetOf(_block[1]);
 
     /// <summary>Creates a member of a set.</summary>
-    internal static Member Create(CollectionMemory memory, ReadOnlySpan<byte> name) => Create(memory, name, default, false, 0);
+    internal static Member Create(CollectionMemory memory, ReadOnlySpan<byte> name)
+    {
+        if (name.Length >= Bare) return Create(memory, name, default, false, 0);
+        var made = new Member(memory.Slabs.Allocate((nuint)(LengthsAt + name.Length)));
+        made._block[0] = memory.Mark;
+        made._block[1] = (byte)(Bare + name.Length);
+        ShortBytes.Copy(name, new Span<byte>(made._block + LengthsAt, name.Length));
+        return made;
+    }
 
     /// <summary>
     /// Creates a member, with a value for a field, and with room for an expiration time if that is not 0. The caller sets the index in the

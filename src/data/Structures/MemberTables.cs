@@ -27,7 +27,7 @@ public interface IMemberVisitor
 /// A table that is being resized moves one bucket with each change and none in between, so that the memory of a collection is charged to
 /// the commands that change it. For snapshots, each member is a node.
 ///
-/// Costs for a member of 16 bytes: a block of 24, and 11 to 22 bytes in the buckets (Redis: 45 in all). Adding, finding, removing and
+/// Costs for a member of 7 to 14 bytes: a block of 16, and 11 to 22 bytes in the buckets. Adding, finding, removing and
 /// choosing a random member take constant time.
 ///
 /// Contract: added names and values must not be part of these collections (a name to find or to remove may be). A <see cref="Member"/> is

@@ -1,11 +1,13 @@
 using System;
 using System.Buffers.Binary;
+using System.Runtime.CompilerServices;
+using Hexad.Core;
 
 namespace Hexad.Structures;
 
 /// <summary>
 /// A small listpack without the parts that can be reconstructed: the header, the back lengths and the end. This saves 23 bytes for a hash
-/// of eight short fields, an eighth of its size. It can only be read forwards, so it is expanded to a listpack for all other uses.
+/// of eight short fields, an eighth of its size. It can only be read forwards, so it is expanded for all but the search of a field.
 ///
 /// <code>
 /// pack:   bytes u32 | count u16 | head content back | head content back | … | 0xFF
@@ -21,6 +23,26 @@ public static class TightPack
     /// <summary>The largest size of the listpack that this many tight bytes expand to.</summary>
     public static int MaxExpandedBytes(int tightBytes) => Listpack.EmptyBytes + tightBytes * 2;
 
+    /// <summary>Finds the value of a field in a tight listpack of fields and values.</summary>
+    public static bool TryFindValue(ReadOnlySpan<byte> tight, scoped ReadOnlySpan<byte> field, out ListpackElement value)
+    {
+        while (!tight.IsEmpty)
+        {
+            bool isFound = ListpackEntry.Read(tight, out _).Equals(field);
+            tight = AfterFirst(tight);
+            if (isFound)
+            {
+                value = ListpackEntry.Read(tight, out _);
+                return true;
+            }
+
+            tight = AfterFirst(tight);
+        }
+
+        value = default;
+        return false;
+    }
+
     /// <summary>Writes a listpack in the tight form. Returns its size, or -1 if there is not enough room.</summary>
     public static int Tighten(ReadOnlySpan<byte> pack, Span<byte> into)
     {
@@ -30,7 +52,7 @@ public static class TightPack
         {
             int size = ListpackEntry.SizeAt(ref System.Runtime.InteropServices.MemoryMarshal.GetReference(pack[at..]));
             if (size > into.Length - length) return -1;
-            pack.Slice(at, size).CopyTo(into[length..]);
+            ShortBytes.Copy(pack.Slice(at, size), into[length..]);
             length += size;
             at += size + ListpackEntry.BackLengthBytes(size);
         }
@@ -45,7 +67,7 @@ public static class TightPack
         for (int at = 0; at < tight.Length; count++)
         {
             int size = ListpackEntry.SizeAt(ref System.Runtime.InteropServices.MemoryMarshal.GetReference(tight[at..]));
-            tight.Slice(at, size).CopyTo(into[to..]);
+            ShortBytes.Copy(tight.Slice(at, size), into[to..]);
             at += size;
             to += size;
             to += ListpackEntry.WriteBackLength(size, into[to..]);
@@ -56,4 +78,8 @@ public static class TightPack
         BinaryPrimitives.WriteUInt16LittleEndian(into[4..], (ushort)count);
         return to;
     }
+
+    [MethodImpl(MethodImplOptions.AggressiveInlining)]
+    private static ReadOnlySpan<byte> AfterFirst(ReadOnlySpan<byte> tight) =>
+        tight[ListpackEntry.SizeAt(ref System.Runtime.InteropServices.MemoryMarshal.GetReference(tight))..];
 }

@@ -1,4 +1,5 @@
 using System;
+using System.Buffers.Binary;
 using System.Buffers.Text;
 using System.Runtime.CompilerServices;
 using Hexad.Core;
@@ -124,6 +125,20 @@ public sealed class ReplyWriter
     /// <summary><c>$length\r\nbytes\r\n</c></summary>
     public void Bulk(ReadOnlySpan<byte> bytes)
     {
+        if (bytes.Length >= 100)
+        {
+            LongBulk(bytes);
+            return;
+        }
+
+        Span<byte> to = _out.Reserve(bytes.Length + 16);
+        int at = ShortHeader(to, bytes.Length);
+        ShortBytes.Copy(bytes, to[at..]);
+        EndLine(to, at + bytes.Length);
+    }
+
+    private void LongBulk(ReadOnlySpan<byte> bytes)
+    {
         if (bytes.Length <= 8192)
         {
             Span<byte> to = _out.Reserve(bytes.Length + 16);
@@ -151,9 +166,10 @@ public sealed class ReplyWriter
     /// <summary>A bulk string of the decimal form of <paramref name="value"/>.</summary>
     public void BulkInteger(long value)
     {
-        Span<byte> digits = stackalloc byte[20];
-        Utf8Formatter.TryFormat(value, digits, out int length);
-        Bulk(digits[..length]);
+        Span<byte> to = _out.Reserve(32);
+        int at = value is > -100_000_000 and < 1_000_000_000 ? 4 : 5;
+        int length = PutNumber(to[at..], value);
+        EndLine(to, ShortHeader(to, length) + length);
     }
 
     /// <summary>No value: <c>_\r\n</c>, in RESP2 <c>$-1\r\n</c>.</summary>
@@ -186,6 +202,12 @@ public sealed class ReplyWriter
 
     /// <summary><c>,number\r\n</c>, in RESP2 a bulk string of the same digits.</summary>
     public void Double(double value)
+    {
+        if (!_resp3 && value != 0 && NumberText.TryWhole(value, out long whole)) BulkInteger(whole);
+        else Fraction(value);
+    }
+
+    private void Fraction(double value)
     {
         Span<byte> digits = stackalloc byte[40];
         int length = NumberText.Double(value, digits);
@@ -330,10 +352,30 @@ public sealed class ReplyWriter
     {
         Span<byte> to = _out.Reserve(24);
         to[0] = type;
-        int at = 1 + PutNumber(to[1..], value);
-        to[at++] = (byte)'\r';
-        to[at++] = (byte)'\n';
-        _out.Advance(at);
+        EndLine(to, 1 + PutNumber(to[1..], value));
+    }
+
+    // The header of a bulk string of up to 99 bytes; returns its size.
+    [MethodImpl(MethodImplOptions.AggressiveInlining)]
+    private static int ShortHeader(Span<byte> to, int length)
+    {
+        const uint OneDigit = '$' | '0' << 8 | '\r' << 16 | '\n' << 24, TwoDigits = '$' | '0' << 8 | '0' << 16 | '\r' << 24;
+        if (length < 10)
+        {
+            BinaryPrimitives.WriteUInt32LittleEndian(to, OneDigit + ((uint)length << 8));
+            return 4;
+        }
+
+        to[4] = (byte)'\n';
+        BinaryPrimitives.WriteUInt32LittleEndian(to, TwoDigits + ((uint)length / 10 << 8) + ((uint)length % 10 << 16));
+        return 5;
+    }
+
+    [MethodImpl(MethodImplOptions.AggressiveInlining)]
+    private void EndLine(Span<byte> to, int at)
+    {
+        BinaryPrimitives.WriteUInt16LittleEndian(to.Slice(at, 2), '\r' | '\n' << 8);
+        _out.Advance(at + 2);
     }
 
     [MethodImpl(MethodImplOptions.AggressiveInlining)]

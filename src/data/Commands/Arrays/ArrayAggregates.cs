@@ -60,7 +60,18 @@ internal static class ArrayAggregates
         Span<byte> room = stackalloc byte[SparseArrays.RoomBytes];
         ExtendedFloat result = ExtendedFloat.Zero;
         bool any = false, hasMinus = false, isUndefined = false;
-        while (cursor.MoveNext())
+        bool hasNext = cursor.MoveNext();
+
+        // Integers at the start need no rounding while their sum has 63 bits.
+        for (long whole = 0; hasNext && NumberText.TryInt64(cursor.Value(room), out long next); hasNext = cursor.MoveNext())
+        {
+            if (operation == Operation.Sum && (whole >> 62 != whole >> 63 || next >> 62 != next >> 63)) break;
+            if (operation == Operation.Sum || !any) whole += next;
+            else whole = operation == Operation.Min ? Math.Min(whole, next) : Math.Max(whole, next);
+            (result, any) = (ExtendedFloat.OfInteger(whole), true);
+        }
+
+        for (; hasNext; hasNext = cursor.MoveNext())
         {
             ReadOnlySpan<byte> text = cursor.Value(room);
             if (!TryNumber(text, out ExtendedFloat value)) continue;

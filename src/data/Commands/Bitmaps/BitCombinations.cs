@@ -28,36 +28,28 @@ internal static class BitCombinations
         One,
     }
 
-    /// <summary>How to combine two bytes, or as many as a register holds.</summary>
-    private interface IFold
-    {
-        static abstract byte Of(byte left, byte right);
-
-        static abstract Vector<byte> Of(Vector<byte> left, Vector<byte> right);
-    }
-
-    private readonly struct And : IFold
+    private readonly struct And : IBitFold
     {
         public static byte Of(byte left, byte right) => (byte)(left & right);
 
         public static Vector<byte> Of(Vector<byte> left, Vector<byte> right) => left & right;
     }
 
-    private readonly struct Or : IFold
+    private readonly struct Or : IBitFold
     {
         public static byte Of(byte left, byte right) => (byte)(left | right);
 
         public static Vector<byte> Of(Vector<byte> left, Vector<byte> right) => left | right;
     }
 
-    private readonly struct Xor : IFold
+    private readonly struct Xor : IBitFold
     {
         public static byte Of(byte left, byte right) => (byte)(left ^ right);
 
         public static Vector<byte> Of(Vector<byte> left, Vector<byte> right) => left ^ right;
     }
 
-    private readonly struct Without : IFold
+    private readonly struct Without : IBitFold
     {
         public static byte Of(byte left, byte right) => (byte)(left & ~right);
 
@@ -85,10 +77,9 @@ internal static class BitCombinations
         bool isNew = operation > Operation.Not;
         if (longest > 0)
         {
-            byte[] result = Combine(call, operation, longest);
             var replacement = new Replacement(call.FindForWrite(call[2]));
             if (!replacement.Existed) call.Created(call[2], call.Db);
-            call.Db.SetString(call[2], result, Lifetime.Forever, StringForm.Raw);
+            ReadOnlySpan<byte> result = Store(call, operation, longest);
             replacement.Notify(call, call[2], call.Db, ObjectType.String);
             call.Wrote(call[2], EventClass.String, "set");
             if (isNew) PropagateResult(call, result);
@@ -143,46 +134,48 @@ internal static class BitCombinations
         return false;
     }
 
-    private static byte[] Combine(in CommandContext call, Operation operation, int longest)
+    // The result is written where it is stored, unless that is one of the sources.
+    private static ReadOnlySpan<byte> Store(scoped in CommandContext call, Operation operation, int length)
     {
-        byte[] result = new byte[longest];
-        if (operation == Operation.One)
+        bool isSource = false;
+        for (int i = 3; i < call.Count; i++) isSource |= call[i].SequenceEqual(call[2]);
+        if (!isSource)
         {
-            KeepSingles(call, result);
+            Span<byte> result = call.Db.SetUnwritten(call[2], length);
+            Combine(call, operation, result);
             return result;
         }
 
-        bool firstIsApart = operation is Operation.Diff or Operation.Diff1 or Operation.AndOr;
-        Span<byte> scratch = stackalloc byte[Database.ScratchBytes];
-        for (int i = firstIsApart ? 4 : 3; i < call.Count; i++)
-        {
-            ReadOnlySpan<byte> source = Source(call, i, scratch);
-            if (operation == Operation.And && i > 3)
-            {
-                Fold<And>(result, source);
-                result.AsSpan(source.Length).Clear();
-            }
-            else if (operation == Operation.Xor) Fold<Xor>(result, source);
-            else Fold<Or>(result, source);
-        }
-
-        if (operation == Operation.Not) Invert(result);
-        if (firstIsApart) JoinFirst(result, Source(call, 3, scratch), operation);
-        return result;
+        byte[] apart = GC.AllocateUninitializedArray<byte>(length);
+        Combine(call, operation, apart);
+        call.Db.SetString(call[2], apart, Lifetime.Forever, StringForm.Raw);
+        return apart;
     }
 
-    /// <summary>Combines the first source with the union of the others.</summary>
-    private static void JoinFirst(Span<byte> others, ReadOnlySpan<byte> first, Operation operation)
+    private static void Combine(in CommandContext call, Operation operation, Span<byte> result)
     {
-        if (operation == Operation.Diff1)
+        if (operation == Operation.One)
         {
-            Fold<Without>(others, first);
+            KeepSingles(call, result);
             return;
         }
 
-        if (operation == Operation.Diff) Invert(others);
-        Fold<And>(others, first);
-        others[first.Length..].Clear();
+        int start = operation is Operation.Diff or Operation.Diff1 or Operation.AndOr ? 4 : 3;
+        Span<byte> scratch = stackalloc byte[Database.ScratchBytes];
+        ReadOnlySpan<byte> all = Source(call, start, stackalloc byte[Database.ScratchBytes]);
+        for (int i = start + 1; i < call.Count; i++)
+        {
+            if (operation == Operation.And) BitKernels.Combine<And>(result, all, Source(call, i, scratch));
+            else if (operation == Operation.Xor) BitKernels.Combine<Xor>(result, all, Source(call, i, scratch));
+            else BitKernels.Combine<Or>(result, all, Source(call, i, scratch));
+            all = result;
+        }
+
+        if (operation == Operation.Not) BitKernels.Invert(result, all);
+        else if (operation == Operation.Diff) BitKernels.Combine<Without>(result, Source(call, 3, scratch), all);
+        else if (operation == Operation.Diff1) BitKernels.Combine<Without>(result, all, Source(call, 3, scratch));
+        else if (operation == Operation.AndOr) BitKernels.Combine<And>(result, all, Source(call, 3, scratch));
+        else if (call.Count == 4) all.CopyTo(result);
     }
 
     // A bit that occurs a second time is excluded for good.
@@ -190,39 +183,22 @@ internal static class BitCombinations
     {
         byte[] repeated = new byte[result.Length], both = new byte[result.Length];
         Span<byte> scratch = stackalloc byte[Database.ScratchBytes];
+        result.Clear();
         for (int i = 3; i < call.Count; i++)
         {
             ReadOnlySpan<byte> source = Source(call, i, scratch);
-            source.CopyTo(both);
-            Fold<And>(both.AsSpan(0, source.Length), result[..source.Length]);
-            Fold<Or>(repeated, both.AsSpan(0, source.Length));
-            Fold<Or>(result, source);
+            int length = source.Length;
+            BitKernels.Combine<And>(both.AsSpan(0, length), result[..length], source);
+            BitKernels.Combine<Or>(repeated.AsSpan(0, length), repeated.AsSpan(0, length), both.AsSpan(0, length));
+            BitKernels.Combine<Or>(result[..length], result[..length], source);
         }
 
-        Fold<Without>(result, repeated);
+        BitKernels.Combine<Without>(result, result, repeated);
     }
 
     private static ReadOnlySpan<byte> Source(in CommandContext call, int index, Span<byte> scratch)
     {
         EntryRef entry = call.Db.Peek(call[index]);
         return entry.Found ? entry.GetString(scratch) : default;
-    }
-
-    /// <summary>Combines the source with the start of the target, which is at least as long.</summary>
-    private static void Fold<TFold>(Span<byte> target, ReadOnlySpan<byte> source)
-        where TFold : struct, IFold
-    {
-        int i = 0;
-        for (; i <= source.Length - Vector<byte>.Count; i += Vector<byte>.Count)
-            TFold.Of(new Vector<byte>(target[i..]), new Vector<byte>(source[i..])).CopyTo(target[i..]);
-        for (; i < source.Length; i++) target[i] = TFold.Of(target[i], source[i]);
-    }
-
-    private static void Invert(Span<byte> bytes)
-    {
-        int i = 0;
-        for (; i <= bytes.Length - Vector<byte>.Count; i += Vector<byte>.Count)
-            Vector.OnesComplement(new Vector<byte>(bytes[i..])).CopyTo(bytes[i..]);
-        for (; i < bytes.Length; i++) bytes[i] = (byte)~bytes[i];
     }
 }

@@ -1,6 +1,5 @@
 // Strings as arrays of bits; bit 0 is the highest bit of the first byte.
 using System;
-using System.Buffers.Binary;
 using System.Numerics;
 using Hexad.Core;
 using Hexad.Keyspace;
@@ -194,10 +193,7 @@ internal static class Bits
         int tailMask = (0xFF00 >> (int)((range.Last & 7) + 1)) & 0xFF;
         if (first == last) return BitOperations.PopCount((uint)(bytes[first] & headMask & tailMask));
         long count = BitOperations.PopCount((uint)(bytes[first] & headMask)) + BitOperations.PopCount((uint)(bytes[last] & tailMask));
-        ReadOnlySpan<byte> middle = bytes[(first + 1)..last];
-        for (; middle.Length >= 8; middle = middle[8..]) count += BitOperations.PopCount(BinaryPrimitives.ReadUInt64LittleEndian(middle));
-        foreach (byte b in middle) count += BitOperations.PopCount(b);
-        return count;
+        return count + BitKernels.Count(bytes[(first + 1)..last]);
     }
 
     private static long First(ReadOnlySpan<byte> bytes, BitRange range, bool set)

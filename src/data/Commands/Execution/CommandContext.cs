@@ -74,18 +74,25 @@ public ref struct CommandContext
 
     /// <summary>Finds a key to read. Counts a hit or a miss, and notifies a miss.</summary>
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
-    public readonly EntryRef Find(ReadOnlySpan<byte> key)
+    public readonly EntryRef Find(ReadOnlySpan<byte> key) => Find(key, HashOf(key));
+
+    /// <summary>The same, with the hash of the key from <see cref="KeysAhead"/>.</summary>
+    [MethodImpl(MethodImplOptions.AggressiveInlining)]
+    public readonly EntryRef Find(ReadOnlySpan<byte> key, KeyHash hash)
     {
-        EntryRef entry = Db.Find(key, HashOf(key));
+        EntryRef entry = Db.Find(key, hash);
         if (entry.Found) Services.KeyspaceHits++;
         else Missed(key);
         return entry;
     }
 
-    /// <summary>As <see cref="Find"/>, without updating the key's access time.</summary>
-    public readonly EntryRef Peek(ReadOnlySpan<byte> key)
+    /// <summary>As <see cref="Find(ReadOnlySpan{byte})"/>, without updating the key's access time.</summary>
+    public readonly EntryRef Peek(ReadOnlySpan<byte> key) => Peek(key, HashOf(key));
+
+    /// <summary>The same, with the hash of the key from <see cref="KeysAhead"/>.</summary>
+    public readonly EntryRef Peek(ReadOnlySpan<byte> key, KeyHash hash)
     {
-        EntryRef entry = Db.Peek(key, HashOf(key));
+        EntryRef entry = Db.Peek(key, hash);
         if (entry.Found) Services.KeyspaceHits++;
         else Missed(key);
         return entry;

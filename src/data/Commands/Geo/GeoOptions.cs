@@ -91,9 +91,14 @@ internal static class GeoOptions
     {
         const double Scale = 10_000;
         Span<byte> text = stackalloc byte[40];
-        decimal whole = (decimal)Math.Round(Math.Min(distance * Scale, long.MaxValue / 2), MidpointRounding.ToEven);
-        (whole / 10_000m).TryFormat(text, out int length, "F4", CultureInfo.InvariantCulture);
-        call.Reply.Bulk(text[..length]);
+        double rounded = Math.Round(Math.Min(distance * Scale, long.MaxValue / 2), MidpointRounding.ToEven);
+
+        // A conversion to decimal keeps 15 digits.
+        (long whole, long fraction) = Math.DivRem(rounded is >= 0 and < 1e15 ? (long)rounded : (long)(decimal)rounded, (long)Scale);
+        whole.TryFormat(text, out int length, default, CultureInfo.InvariantCulture);
+        (fraction + (long)Scale).TryFormat(text[length..], out int more, default, CultureInfo.InvariantCulture);
+        text[length] = (byte)'.';
+        call.Reply.Bulk(text[..(length + more)]);
     }
 
     /// <summary>Writes longitude and latitude.</summary>

@@ -223,7 +223,7 @@ internal static class FieldExpirations
         call.Reply.Array(call.Count - FirstField);
         for (int i = FirstField; i < call.Count; i++)
         {
-            HashField field = entry.Found ? HashView.Of(call, entry).Find(call[i]) : default;
+            HashField field = HashView.Find(call, entry, call[i]);
             if (!field.Found) call.Reply.Integer(NoSuchField);
             else if (field.ExpiryMs == 0) call.Reply.Integer(NoExpiry);
             else call.Reply.Integer(seconds ? CeilingSeconds(field.ExpiryMs - fromMs) : field.ExpiryMs - fromMs);

@@ -55,7 +55,7 @@ internal static class HashReads
     {
         EntryRef entry = call.Find(call[1]);
         if (!call.Holds(entry, ObjectType.Hash)) return;
-        HashField field = entry.Found ? HashView.Of(call, entry).Find(call[2]) : default;
+        HashField field = HashView.Find(call, entry, call[2]);
         call.Reply.Integer(field.Found ? field.Value.Length : 0);
     }
 
@@ -66,7 +66,7 @@ internal static class HashReads
     internal static void HExists(ref CommandContext call)
     {
         EntryRef entry = call.Find(call[1]);
-        if (call.Holds(entry, ObjectType.Hash)) call.Reply.Integer(entry.Found && HashView.Of(call, entry).Find(call[2]).Found ? 1 : 0);
+        if (call.Holds(entry, ObjectType.Hash)) call.Reply.Integer(HashView.Find(call, entry, call[2]).Found ? 1 : 0);
     }
 
     [Command("HKEYS", arity: 2, Flags.ReadOnly, Group.Hash, since: "2.0.0",
@@ -112,7 +112,7 @@ internal static class HashReads
 
     private static void ReplyValue(ref CommandContext call, EntryRef entry, scoped ReadOnlySpan<byte> name)
     {
-        HashField field = entry.Found ? HashView.Of(call, entry).Find(name) : default;
+        HashField field = HashView.Find(call, entry, name);
         if (field.Found) call.Reply.Bulk(field.Value);
         else call.Reply.Null();
     }

@@ -66,6 +66,14 @@ internal readonly ref struct HashView
             : new HashView(entry.Encoding, db.Collections.PackOf(entry), 0, db);
     }
 
+    /// <summary>The field with this name of an entry, unless the key or the field does not exist.</summary>
+    public static HashField Find(scoped in CommandContext call, EntryRef entry, ReadOnlySpan<byte> field)
+    {
+        if (!entry.Found) return default;
+        if (entry.Tight.IsEmpty) return Of(call, entry).Find(field);
+        return TightPack.TryFindValue(entry.Tight, field, out ListpackElement value) ? new(new ListpackElement(field), value, 0) : default;
+    }
+
     /// <summary>The number of fields, including expired ones.</summary>
     public long Count => Encoding switch
     {

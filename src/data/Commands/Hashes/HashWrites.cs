@@ -39,7 +39,7 @@ internal static class HashWrites
     {
         EntryRef entry = call.FindForWrite(call[1]);
         if (!call.Holds(entry, ObjectType.Hash)) return;
-        if (entry.Found && HashView.Of(call, entry).Find(call[2]).Found)
+        if (HashView.Find(call, entry, call[2]).Found)
         {
             call.Reply.Integer(0);
             return;
@@ -87,7 +87,7 @@ internal static class HashWrites
         if (!call.TryLong(3, out long amount)) return;
         EntryRef entry = call.FindForWrite(call[1]);
         if (!call.Holds(entry, ObjectType.Hash)) return;
-        HashField field = entry.Found ? HashView.Of(call, entry).Find(call[2]) : default;
+        HashField field = HashView.Find(call, entry, call[2]);
         long value = 0;
         if (field.Found && !field.Value.TryInteger(out value))
         {
@@ -116,7 +116,7 @@ internal static class HashWrites
         if (!TryAmount(ref call, out ExtendedFloat amount)) return;
         EntryRef entry = call.FindForWrite(call[1]);
         if (!call.Holds(entry, ObjectType.Hash)) return;
-        HashField field = entry.Found ? HashView.Of(call, entry).Find(call[2]) : default;
+        HashField field = HashView.Find(call, entry, call[2]);
         ExtendedFloat value = ExtendedFloat.Zero;
         Span<byte> scratch = stackalloc byte[DecimalText.MaxBytes];
         if (field.Found && !ExtendedFloat.TryParse(field.Value.WriteText(scratch), out value))
@@ -133,7 +133,7 @@ internal static class HashWrites
         }
 
         long expiryMs = field.ExpiryMs;
-        byte[] text = sum.ToText();
+        ReadOnlySpan<byte> text = sum.ToText(stackalloc byte[ExtendedFloat.RoomBytes]);
         Replace(call, entry, text, "hincrbyfloat");
         call.Reply.Bulk(text);
         PropagateSum(call, text, expiryMs);
@@ -177,7 +177,7 @@ internal static class HashWrites
     }
 
     // Replicas get the sum, since floating-point arithmetic could give another result there.
-    private static void PropagateSum(in CommandContext call, byte[] text, long expiryMs)
+    private static void PropagateSum(in CommandContext call, ReadOnlySpan<byte> text, long expiryMs)
     {
         Propagation instead = call.Propagation;
         instead.Instead(call.Db.Index, 4);

@@ -14,7 +14,9 @@
 using System;
 using System.Buffers.Binary;
 using System.Numerics;
+using System.Runtime.CompilerServices;
 using Hexad.Core;
+using Hexad.Structures;
 
 namespace Hexad.Commands;
 
@@ -90,20 +92,29 @@ internal static class HyperLogLog
     /// <summary>Estimates the number of distinct elements. Returns false if the sketch is corrupt.</summary>
     public static bool TryCount(ReadOnlySpan<byte> sketch, out ulong count)
     {
+        if (!IsDense(sketch)) return TryCountSparse(sketch, out count);
+        Span<byte> registers = stackalloc byte[Registers];
+        RegisterKernels.Raise(registers, sketch[HeaderBytes..]);
+        count = Count(registers);
+        return true;
+    }
+
+    private static bool TryCountSparse(ReadOnlySpan<byte> sketch, out ulong count)
+    {
         Span<int> histogram = stackalloc int[MaxRegister + 1];
         histogram.Clear();
         count = 0;
-        if (IsDense(sketch))
+        var runs = new SparseRuns(sketch[HeaderBytes..]);
+        int used = 0;
+        while (runs.MoveNext())
         {
-            for (int i = 0; i < Registers; i++) histogram[RegisterAt(sketch, i)]++;
-        }
-        else
-        {
-            var runs = new SparseRuns(sketch[HeaderBytes..]);
-            while (runs.MoveNext()) histogram[runs.Value] += runs.Length;
-            if (!runs.IsWhole) return false;
+            if (runs.Value == 0) continue;
+            histogram[runs.Value] += runs.Length;
+            used += runs.Length;
         }
 
+        if (!runs.IsWhole) return false;
+        histogram[0] = Registers - used;
         count = Estimate(histogram);
         return true;
     }
@@ -113,7 +124,7 @@ internal static class HyperLogLog
     {
         Span<int> histogram = stackalloc int[MaxRegister + 1];
         histogram.Clear();
-        foreach (byte value in registers) histogram[value]++;
+        RegisterKernels.Count(registers, histogram);
         return Estimate(histogram);
     }
 
@@ -122,7 +133,7 @@ internal static class HyperLogLog
     {
         if (IsDense(sketch))
         {
-            for (int i = 0; i < Registers; i++) registers[i] = (byte)Math.Max(registers[i], RegisterAt(sketch, i));
+            RegisterKernels.Raise(registers, sketch[HeaderBytes..]);
             return true;
         }
 
@@ -210,17 +221,27 @@ internal ref struct SparseRuns(ReadOnlySpan<byte> bytes, bool goesBeyond = false
     public readonly bool IsWhole => _next == _bytes.Length && First + Length == HyperLogLog.Registers;
 
     /// <summary>Moves to the next run. Returns false at the end, at a truncated run, and beyond the last register.</summary>
+    [MethodImpl(MethodImplOptions.AggressiveInlining)]
     public bool MoveNext()
     {
         if (_next == _bytes.Length || (!goesBeyond && First + Length >= HyperLogLog.Registers)) return false;
         byte head = _bytes[_next];
-        bool isLong = (head & 0xC0) == 0x40;
-        if (isLong && _next + 1 == _bytes.Length) return false;
+        if (head >= 0x80) return Step(1, (head & 3) + 1, (head >> 2 & 0x1F) + 1);
+        if (head < 0x40) return Step(1, head + 1, 0);
+        return _next + 1 < _bytes.Length && Step(2, ((head & 0x3F) << 8 | _bytes[_next + 1]) + 1, 0);
+    }
+
+    /// <summary>Continues with the run at this offset, which begins with this register.</summary>
+    public void JumpTo(int at, int first) => (_next, First, Length) = (at, first, 0);
+
+    [MethodImpl(MethodImplOptions.AggressiveInlining)]
+    private bool Step(int size, int length, int value)
+    {
         At = _next;
+        _next += size;
         First += Length;
-        Value = (head & 0x80) != 0 ? (head >> 2 & 0x1F) + 1 : 0;
-        Length = Value > 0 ? (head & 3) + 1 : isLong ? ((head & 0x3F) << 8 | _bytes[_next + 1]) + 1 : (head & 0x3F) + 1;
-        _next += isLong ? 2 : 1;
+        Length = length;
+        Value = value;
         return true;
     }
 }

@@ -115,8 +115,7 @@ internal static class HyperLogLogCommands
             return;
         }
 
-        for (int i = 0; i < registers.Length; i++)
-            if (registers[i] > 0) bench.Raise(i, registers[i], call.Services.Options.HllSparseMaxBytes);
+        bench.RaiseAll(call.Services.Options.HllSparseMaxBytes);
         Keep(ref call, ref entry, bench);
         Changed(ref call, created, 1);
         call.Reply.Ok();

@@ -1,4 +1,5 @@
 using System;
+using Hexad.Structures;
 
 namespace Hexad.Commands;
 
@@ -57,10 +58,30 @@ internal sealed class SketchBench
     /// <summary>Raises a register to a value. A sparse sketch that would exceed <paramref name="maxSparseBytes"/> becomes dense.</summary>
     public SketchChange Raise(int register, int value, long maxSparseBytes)
     {
-        if (!HyperLogLog.IsDense(Sketch)) return RaiseSparse(register, value, maxSparseBytes);
+        if (!HyperLogLog.IsDense(Sketch))
+        {
+            (int At, int First) start = default;
+            return RaiseSparse(register, value, maxSparseBytes, ref start);
+        }
+
         if (HyperLogLog.RegisterAt(Sketch, register) >= value) return SketchChange.None;
         HyperLogLog.SetRegister(Sketch, register, value);
         return SketchChange.Raised;
+    }
+
+    /// <summary>Raises all registers, in order, to <see cref="Registers"/>, into which this sketch has been merged.</summary>
+    public void RaiseAll(long maxSparseBytes)
+    {
+        (int At, int First) start = default;
+        for (int i = 0; !HyperLogLog.IsDense(Sketch); i++)
+        {
+            int zeros = Registers.AsSpan(i).IndexOfAnyExcept((byte)0);
+            if (zeros < 0) return;
+            i += zeros;
+            RaiseSparse(i, Registers[i], maxSparseBytes, ref start);
+        }
+
+        RegisterKernels.Pack(Registers, Sketch[HyperLogLog.HeaderBytes..]);
     }
 
     /// <summary>Converts the sketch to the dense form. Returns false if it is corrupt.</summary>
@@ -84,18 +105,22 @@ internal sealed class SketchBench
         return true;
     }
 
-    private SketchChange RaiseSparse(int register, int value, long maxSparseBytes)
+    // The search begins at "start", which then is the run before that of the register: no change moves its beginning.
+    private SketchChange RaiseSparse(int register, int value, long maxSparseBytes, ref (int At, int First) start)
     {
         if (value > MaxSparseValue) return RaiseDense(register, value);
-        int before = -1;
+        int before = -1, firstBefore = 0;
         var run = new SparseRuns(Sketch[HyperLogLog.HeaderBytes..]);
+        run.JumpTo(start.At, start.First);
         while (true)
         {
             if (!run.MoveNext()) return SketchChange.Damaged;
-            if (register < run.First + run.Length) break;
-            before = run.At;
+            if (register >= run.First + run.Length) (before, firstBefore) = (run.At, run.First);
+            else if (before < 0 && run.At > 0) run.JumpTo(0, 0);
+            else break;
         }
 
+        start = (Math.Max(0, before), firstBefore);
         if (run.Value >= value) return SketchChange.None;
         Span<byte> parts = stackalloc byte[5];
         int length = WriteRun(parts, register - run.First, run.Value);

@@ -34,8 +34,9 @@ internal static class KeyCommands
     internal static void Exists(ref CommandContext call)
     {
         int count = 0;
+        var keys = new KeysAhead(call.Count);
         for (int i = 1; i < call.Count; i++)
-            if (call.Peek(call[i]).Found) count++;
+            if (call.Peek(call[i], keys.Next(call, i)).Found) count++;
         call.Reply.Integer(count);
     }
 
@@ -47,8 +48,9 @@ internal static class KeyCommands
     internal static void Touch(ref CommandContext call)
     {
         int count = 0;
+        var keys = new KeysAhead(call.Count);
         for (int i = 1; i < call.Count; i++)
-            if (call.Find(call[i]).Found) count++;
+            if (call.Find(call[i], keys.Next(call, i)).Found) count++;
         call.Reply.Integer(count);
     }
 
@@ -169,9 +171,10 @@ internal static class KeyCommands
     private static void Remove(ref CommandContext call, FreeMode mode)
     {
         int count = 0;
+        var keys = new KeysAhead(call.Count);
         for (int i = 1; i < call.Count; i++)
         {
-            if (!call.Db.Delete(call[i], mode)) continue;
+            if (!call.Db.Delete(call[i], mode, keys.Next(call, i))) continue;
             call.Deleted(call[i]);
             count++;
         }

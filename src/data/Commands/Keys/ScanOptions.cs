@@ -50,7 +50,7 @@ public ref struct ScanOptions()
     /// </summary>
     public readonly void Reply(ref CommandContext call, scoped ReadOnlySpan<byte> cursor, KeyBuffer keys)
     {
-        bool all = Glob.IsAll(_pattern);
+        bool all = Glob.IsAll(_pattern), looksUp = !_type.IsEmpty || call.Db.VolatileCount > 0;
         call.Reply.Array(2);
         call.Reply.Bulk(cursor);
         call.Reply.BeginCounted();
@@ -59,12 +59,14 @@ public ref struct ScanOptions()
         {
             ReadOnlySpan<byte> key = keys[i];
             if (!all && !Glob.Matches(_pattern, key)) continue;
-            EntryRef entry = call.Db.Peek(key);
-            if (!entry.Found || (!_type.IsEmpty && !System.Text.Ascii.EqualsIgnoreCase(_type, DataType.Of(entry.Type).Name))) continue;
+            if (looksUp && !IsWanted(call.Db.Peek(key))) continue;
             call.Reply.Bulk(key);
             count++;
         }
 
         call.Reply.EndCountedArray(count);
     }
+
+    private readonly bool IsWanted(EntryRef entry) =>
+        entry.Found && (_type.IsEmpty || System.Text.Ascii.EqualsIgnoreCase(_type, DataType.Of(entry.Type).Name));
 }

@@ -1,5 +1,6 @@
 using System;
 using System.Runtime.CompilerServices;
+using Hexad.Core;
 using Hexad.Keyspace;
 using Hexad.Structures;
 using Hexad.Wire.Resp;
@@ -28,8 +29,9 @@ internal readonly ref struct ListNeedle
         _isInteger = DecimalText.TryParse(text, out _integer);
     }
 
+    [MethodImpl(MethodImplOptions.AggressiveInlining)]
     public bool Is(in ListpackElement element) =>
-        element.IsInteger ? _isInteger && element.Integer == _integer : element.Bytes.SequenceEqual(_text);
+        element.IsInteger ? _isInteger && element.Integer == _integer : ShortBytes.Equal(element.Bytes, _text);
 }
 
 /// <summary>A list to read: one listpack, or a chain of them. Valid until the keyspace changes.</summary>

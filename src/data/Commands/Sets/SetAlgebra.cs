@@ -202,6 +202,9 @@ internal static class SetAlgebra
         SetEdit result = SetEdit.Build(call, ObjectEncoding.IntegerSet);
         if (operation == Operation.Union)
         {
+            long largest = 0;
+            foreach (EntryRef set in sets) largest = Math.Max(largest, SizeOf(ref call, set));
+            if (largest > call.Services.Options.SetMaxListpackEntries) result.Expect(largest);
             foreach (EntryRef set in sets) AddAll(ref call, set, ref result);
             return result;
         }
@@ -223,7 +226,7 @@ internal static class SetAlgebra
         {
             if (!IsInAll(ref call, sets[1..], member)) continue;
             onlyIntegers = onlyIntegers && member.TryInteger(out _);
-            result.Add(member);
+            result.AddNew(member);
         }
 
         if (onlyIntegers && result.Count > 0) result.BecomeIntegersIfFew();
@@ -245,7 +248,7 @@ internal static class SetAlgebra
         {
             SortBySize(ref call, sets[1..], descending: true);
             foreach (ListpackElement member in SetView.Of(call, sets[0]))
-                if (!IsInAny(ref call, sets[1..], member)) result.Add(member);
+                if (!IsInAny(ref call, sets[1..], member)) result.AddNew(member);
             return;
         }
 
@@ -261,6 +264,11 @@ internal static class SetAlgebra
     private static void AddAll(ref CommandContext call, EntryRef set, ref SetEdit result)
     {
         if (!set.Found) return;
-        foreach (ListpackElement member in SetView.Of(call, set)) result.Add(member);
+        bool isFirst = result.Count == 0;
+        foreach (ListpackElement member in SetView.Of(call, set))
+        {
+            if (isFirst) result.AddNew(member);
+            else result.Add(member);
+        }
     }
 }

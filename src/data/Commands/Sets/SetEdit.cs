@@ -101,16 +101,14 @@ internal ref struct SetEdit
         }
 
         ReadOnlySpan<byte> pack = _edit.Packed.Bytes;
-        if (Listpack.Find(pack, Listpack.First(pack), member, 0) != Listpack.None) return false;
-        if (Count < Options.SetMaxListpackEntries && member.Length <= Options.SetMaxListpackValueBytes
-            && Listpack.CanAdd(pack.Length, member.Length))
-        {
-            Listpack.Append(Memory, ref _edit.Packed, member);
-            return true;
-        }
+        return Listpack.Find(pack, Listpack.First(pack), member, 0) == Listpack.None && Append(member);
+    }
 
-        BecomeTable(Count + 1);
-        return Members.Add(_edit.Root, member);
+    /// <summary>Adds a member that the set does not have, which saves the search in a listpack.</summary>
+    public void AddNew(scoped ListpackElement member)
+    {
+        if (Encoding == ObjectEncoding.Listpack && !member.IsInteger) Append(member.Bytes);
+        else Add(member);
     }
 
     /// <summary>Removes a member. Returns false if the set does not have it.</summary>
@@ -179,6 +177,19 @@ internal ref struct SetEdit
 
     /// <summary>Frees a set that was built and is not stored.</summary>
     public void Discard() => _edit.Discard();
+
+    private bool Append(scoped ReadOnlySpan<byte> member)
+    {
+        if (Count < Options.SetMaxListpackEntries && member.Length <= Options.SetMaxListpackValueBytes
+            && Listpack.CanAdd(_edit.Packed.Length, member.Length))
+        {
+            Listpack.Append(Memory, ref _edit.Packed, member);
+            return true;
+        }
+
+        BecomeTable(Count + 1);
+        return Members.Add(_edit.Root, member);
+    }
 
     private bool AddInteger(long integer)
     {

@@ -6,6 +6,7 @@
 //
 // Members are returned as ListpackElements: an integer, or a span of the set's own memory.
 using System;
+using System.Runtime.CompilerServices;
 using Hexad.Core;
 using Hexad.Keyspace;
 using Hexad.Structures;
@@ -133,6 +134,7 @@ internal ref struct SetWalk
 internal static class ElementReplies
 {
     /// <summary>Replies the text of an element as a bulk string.</summary>
+    [MethodImpl(MethodImplOptions.AggressiveInlining)]
     public static void Bulk(this ReplyWriter reply, in ListpackElement element)
     {
         if (element.IsInteger) reply.BulkInteger(element.Integer);

@@ -6,6 +6,7 @@
 //   buckets  hash → first item; only in a list that is searched for members
 using System;
 using System.Collections.Generic;
+using System.Numerics;
 using Hexad.Core;
 using Hexad.Keyspace;
 using Hexad.Structures;
@@ -20,8 +21,10 @@ internal sealed class ScoredList
 
     private readonly KeyHasher _hasher;
     private readonly List<byte[]> _chunks = [];
-    private Item[] _items = new Item[16];
+    private readonly RowOrder _order = new();
+    private Item[] _items = new Item[16], _sorted = [];
     private int[] _buckets = [];
+    private int _bucketCount;
     private int _chunkUsed;
 
     /// <summary>An empty list. The hash function has a random key, so that clients cannot choose members that collide.</summary>
@@ -29,11 +32,11 @@ internal sealed class ScoredList
 
     private struct Item
     {
-        public byte[] Chunk;
+        public double Score;
+        public int Chunk;
         public int Offset;
         public int Length;
-        public double Score;
-        public ulong Hash;
+        public uint Hash;
         public int Next;
         public bool Gone;
     }
@@ -45,7 +48,11 @@ internal sealed class ScoredList
     public int MaxMemberBytes { get; private set; }
 
     /// <summary>The bytes of the member at an index.</summary>
-    public ReadOnlySpan<byte> MemberAt(int index) => new(_items[index].Chunk, _items[index].Offset, _items[index].Length);
+    public ReadOnlySpan<byte> MemberAt(int index)
+    {
+        ref Item item = ref _items[index];
+        return new(_chunks[item.Chunk], item.Offset, item.Length);
+    }
 
     /// <summary>The score of the member at an index.</summary>
     public ref double ScoreAt(int index) => ref _items[index].Score;
@@ -53,10 +60,9 @@ internal sealed class ScoredList
     /// <summary>Removes all members.</summary>
     public void Clear()
     {
-        if (_items.Length > KeptItems) _items = new Item[16];
-        else Array.Clear(_items, 0, Count);
+        if (Math.Max(_items.Length, _sorted.Length) > KeptItems) (_items, _sorted) = (new Item[16], []);
         if (_buckets.Length > KeptItems) _buckets = [];
-        else Array.Clear(_buckets);
+        _bucketCount = 0;
         if (_chunks.Count > 1 || (_chunks.Count == 1 && _chunks[0].Length > ChunkBytes)) _chunks.Clear();
         _chunkUsed = 0;
         Count = MaxMemberBytes = 0;
@@ -66,26 +72,25 @@ internal sealed class ScoredList
     public void Add(ReadOnlySpan<byte> member, double score)
     {
         if (Count == _items.Length) Array.Resize(ref _items, Count * 2);
-        ref Item item = ref _items[Count++];
-        item.Chunk = Room(member.Length);
-        item.Offset = _chunkUsed;
-        item.Length = member.Length;
-        item.Score = score;
-        member.CopyTo(item.Chunk.AsSpan(_chunkUsed));
+        ShortBytes.Copy(member, Room(member.Length).AsSpan(_chunkUsed));
+        _items[Count++] = new Item { Score = score, Chunk = _chunks.Count - 1, Offset = _chunkUsed, Length = member.Length };
         _chunkUsed += member.Length;
         MaxMemberBytes = Math.Max(MaxMemberBytes, member.Length);
     }
+
+    /// <summary>Makes room in an empty list for <see cref="FindOrAdd"/> of at least this many members.</summary>
+    public void Expect(long count) => Rehash((int)BitOperations.RoundUpToPowerOf2((uint)Math.Clamp(2 * count, 16, 1 << 24)));
 
     /// <summary>
     /// Finds a member, or adds it with <paramref name="score"/>. Returns its index. Must not be mixed with <see cref="Add"/>.
     /// </summary>
     public int FindOrAdd(ReadOnlySpan<byte> member, double score, out bool added)
     {
-        ulong hash = _hasher.Hash(member);
+        uint hash = (uint)_hasher.Hash(member);
         int found = Find(member, hash);
         added = found < 0;
         if (!added) return found;
-        if (Count >= _buckets.Length) Rehash();
+        if (Count >= _bucketCount) Rehash(Math.Max(64, _bucketCount * 2));
         Add(member, score);
         Link(Count - 1, hash);
         return Count - 1;
@@ -96,7 +101,7 @@ internal sealed class ScoredList
     /// </summary>
     public bool Remove(ReadOnlySpan<byte> member)
     {
-        int found = Find(member, _hasher.Hash(member));
+        int found = Find(member, (uint)_hasher.Hash(member));
         if (found < 0 || _items[found].Gone) return false;
         _items[found].Gone = true;
         return true;
@@ -109,20 +114,21 @@ internal sealed class ScoredList
     public void Sort()
     {
         int kept = 0;
-        bool ordered = true;
         MaxMemberBytes = 0;
+        _order.Reset(Count);
         for (int i = 0; i < Count; i++)
         {
             if (_items[i].Gone) continue;
-            _items[kept] = _items[i];
-            MaxMemberBytes = Math.Max(MaxMemberBytes, _items[kept].Length);
-            if (kept > 0 && ordered) ordered = Compare(_items[kept - 1], _items[kept]) < 0;
+            _order.Add(RowOrder.KeyOf(_items[i].Score), i);
+            MaxMemberBytes = Math.Max(MaxMemberBytes, _items[i].Length);
             kept++;
         }
 
-        Array.Clear(_items, kept, Count - kept);
-        Count = kept;
-        if (!ordered) _items.AsSpan(0, Count).Sort(Compare);
+        _order.Sort(new ByMember(this));
+        if (_sorted.Length < _items.Length) _sorted = new Item[_items.Length];
+        for (int i = 0; i < kept; i++) _sorted[i] = _items[_order[i]];
+        (_items, _sorted, Count) = (_sorted, _items, kept);
+        _order.Reset(0);
     }
 
     /// <summary>
@@ -168,13 +174,6 @@ internal sealed class ScoredList
         return Count;
     }
 
-    private static int Compare(Item a, Item b)
-    {
-        if (a.Score < b.Score) return -1;
-        if (a.Score > b.Score) return 1;
-        return new ReadOnlySpan<byte>(a.Chunk, a.Offset, a.Length).SequenceCompareTo(new ReadOnlySpan<byte>(b.Chunk, b.Offset, b.Length));
-    }
-
     private byte[] Room(int bytes)
     {
         if (_chunks.Count > 0 && _chunks[^1].Length - _chunkUsed >= bytes) return _chunks[^1];
@@ -183,25 +182,32 @@ internal sealed class ScoredList
         return _chunks[^1];
     }
 
-    private int Find(ReadOnlySpan<byte> member, ulong hash)
+    private int Find(ReadOnlySpan<byte> member, uint hash)
     {
-        if (_buckets.Length == 0) return -1;
-        for (int i = _buckets[hash & (ulong)(_buckets.Length - 1)] - 1; i >= 0; i = _items[i].Next - 1)
-            if (_items[i].Hash == hash && MemberAt(i).SequenceEqual(member)) return i;
+        if (_bucketCount == 0) return -1;
+        for (int i = _buckets[hash & (_bucketCount - 1)] - 1; i >= 0; i = _items[i].Next - 1)
+            if (_items[i].Hash == hash && ShortBytes.Equal(MemberAt(i), member)) return i;
         return -1;
     }
 
-    private void Link(int index, ulong hash)
+    private void Link(int index, uint hash)
     {
-        ref int bucket = ref _buckets[hash & (ulong)(_buckets.Length - 1)];
+        ref int bucket = ref _buckets[hash & (_bucketCount - 1)];
         _items[index].Hash = hash;
         _items[index].Next = bucket;
         bucket = index + 1;
     }
 
-    private void Rehash()
+    private void Rehash(int bucketCount)
     {
-        _buckets = new int[Math.Max(64, _buckets.Length * 2)];
+        _bucketCount = bucketCount;
+        if (_buckets.Length < bucketCount) _buckets = new int[bucketCount];
+        else Array.Clear(_buckets, 0, bucketCount);
         for (int i = 0; i < Count; i++) Link(i, _items[i].Hash);
+    }
+
+    private readonly struct ByMember(ScoredList list) : IRowTies
+    {
+        public bool IsBefore(int row, int other) => list.MemberAt(row).SequenceCompareTo(list.MemberAt(other)) < 0;
     }
 }

@@ -276,6 +276,7 @@ internal static class SortedSetAlgebra
     private static void Unite(in CommandContext call, Source[] sources, Aggregate aggregate, ScoredList found)
     {
         Span<byte> scratch = stackalloc byte[DecimalText.MaxBytes];
+        found.Expect(sources[^1].Count);
         foreach (Source source in sources)
         {
             if (source.Count == 0) continue;

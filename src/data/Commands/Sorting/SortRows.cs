@@ -1,5 +1,5 @@
 using System;
-using System.Collections.Generic;
+using Hexad.Core;
 using Hexad.Structures;
 
 namespace Hexad.Commands;
@@ -13,6 +13,8 @@ internal sealed class SortRows
     private const int ChunkBytes = 64 * 1024;
     private const int MaxKeptRows = 16 * 1024;
 
+    private readonly RowOrder _order = new();
+    private int _sortedCount;
     private byte[] _chunk = new byte[ChunkBytes];
     private int _used;
     private Row[] _rows = new Row[64];
@@ -28,7 +30,6 @@ internal sealed class SortRows
         public Text Element;
         public Text By;
         public double Score;
-        public int Order;
     }
 
     /// <summary>The number of elements.</summary>
@@ -40,7 +41,8 @@ internal sealed class SortRows
         if (_rows.Length > MaxKeptRows) _rows = new Row[64];
         else Array.Clear(_rows, 0, Count);
         if (_chunk.Length > ChunkBytes) _chunk = new byte[ChunkBytes];
-        Count = _used = 0;
+        Count = _used = _sortedCount = 0;
+        _order.Reset(0);
     }
 
     public void Add(ListpackElement element)
@@ -52,12 +54,12 @@ internal sealed class SortRows
     public void Add(ReadOnlySpan<byte> element)
     {
         if (Count == _rows.Length) Array.Resize(ref _rows, Count * 2);
-        _rows[Count] = new Row { Element = Keep(element), Order = Count };
+        _rows[Count].Element = Keep(element);
         Count++;
     }
 
-    /// <summary>The bytes of an element.</summary>
-    public ReadOnlySpan<byte> ElementAt(int index) => _rows[index].Element.Bytes;
+    /// <summary>The bytes of an element. After sorting, the index is its rank; elements that are added later follow.</summary>
+    public ReadOnlySpan<byte> ElementAt(int index) => _rows[index < _sortedCount ? _order[index] : index].Element.Bytes;
 
     /// <summary>Sets the number by which to sort an element; the default is 0.</summary>
     public void SetScore(int index, double score) => _rows[index].Score = score;
@@ -66,14 +68,24 @@ internal sealed class SortRows
     public void SetBy(int index, ReadOnlySpan<byte> text) => _rows[index].By = Keep(text);
 
     /// <summary>Sorts by numbers, and by the elements if these are equal.</summary>
-    public void SortByScore(bool descending) => _rows.AsSpan(0, Count).Sort(new ScoreOrder(descending));
+    public void SortByScore(bool descending)
+    {
+        _order.Reset(_sortedCount = Count);
+        for (int i = 0; i < Count; i++) _order.Add(Directed(RowOrder.KeyOf(_rows[i].Score), descending), i);
+        _order.Sort(new TextOrder(_rows, descending, bySet: false, wholly: true));
+    }
 
     /// <summary>Sorts by the texts that were set, or by the elements themselves.</summary>
     /// <param name="descending">Whether to sort in descending order.</param>
     /// <param name="bySet">Whether texts were set.</param>
     /// <param name="wholly">Whether to compare texts to their end instead of up to a zero byte.</param>
-    public void SortByText(bool descending, bool bySet, bool wholly) =>
-        _rows.AsSpan(0, Count).Sort(new TextOrder(descending, bySet, wholly));
+    public void SortByText(bool descending, bool bySet, bool wholly)
+    {
+        var texts = new TextOrder(_rows, descending, bySet, wholly);
+        _order.Reset(_sortedCount = Count);
+        for (int i = 0; i < Count; i++) _order.Add(Directed(RowOrder.KeyOf(texts.BytesOf(i)), descending), i);
+        _order.Sort(texts);
+    }
 
     private Text Keep(ReadOnlySpan<byte> bytes)
     {
@@ -83,45 +95,31 @@ internal sealed class SortRows
             _used = 0;
         }
 
-        bytes.CopyTo(_chunk.AsSpan(_used));
+        ShortBytes.Copy(bytes, _chunk.AsSpan(_used));
         var kept = new Text(_chunk, _used, bytes.Length);
         _used += bytes.Length;
         return kept;
     }
 
+    private static ulong Directed(ulong key, bool descending) => descending ? ~key : key;
+
     // As Redis, which uses a merge sort: equal elements keep their order, also in descending order.
-    private static int Directed(int order, bool descending, in Row x, in Row y) =>
-        order == 0 ? x.Order.CompareTo(y.Order) : descending ? -order : order;
-
-    private readonly struct ScoreOrder(bool descending) : IComparer<Row>
+    private readonly struct TextOrder(Row[] rows, bool descending, bool bySet, bool wholly) : IRowTies
     {
-        public int Compare(Row x, Row y)
-        {
-            int order = x.Score.CompareTo(y.Score);
-            if (order == 0) order = x.Element.Bytes.SequenceCompareTo(y.Element.Bytes);
-            return Directed(order, descending, x, y);
-        }
-    }
-
-    private readonly struct TextOrder(bool descending, bool bySet, bool wholly) : IComparer<Row>
-    {
-        public int Compare(Row x, Row y)
-        {
-            int order = bySet ? Compare(x.By, y.By) : Compare(x.Element, y.Element);
-            return Directed(order, descending, x, y);
-        }
-
-        private int Compare(Text x, Text y)
-        {
-            if (x.Chunk is null || y.Chunk is null) return (x.Chunk is null ? 0 : 1) - (y.Chunk is null ? 0 : 1);
-            return wholly ? x.Bytes.SequenceCompareTo(y.Bytes) : BeforeZero(x.Bytes).SequenceCompareTo(BeforeZero(y.Bytes));
-        }
+        public bool IsBefore(int row, int other) => (descending ? Compare(other, row) : Compare(row, other)) < 0;
 
         // As Redis, which compares C strings in the C locale.
-        private static ReadOnlySpan<byte> BeforeZero(ReadOnlySpan<byte> text)
+        public ReadOnlySpan<byte> BytesOf(int row)
         {
-            int end = text.IndexOf((byte)0);
+            ReadOnlySpan<byte> text = TextOf(row).Bytes;
+            int end = wholly ? -1 : text.IndexOf((byte)0);
             return end < 0 ? text : text[..end];
         }
+
+        private Text TextOf(int row) => bySet ? rows[row].By : rows[row].Element;
+
+        private int Compare(int x, int y) => TextOf(x).Chunk is null || TextOf(y).Chunk is null
+            ? (TextOf(x).Chunk is null ? 0 : 1) - (TextOf(y).Chunk is null ? 0 : 1)
+            : BytesOf(x).SequenceCompareTo(BytesOf(y));
     }
 }

@@ -75,11 +75,11 @@ internal static class BoundedCounters
         ExtendedFloat result = !stores ? value : sum.IsBelow(lower) ? lower : upper.IsBelow(sum) ? upper : sum;
         ExtendedFloat applied = result.Plus(value.Negated);
         if (!Check(call, applied.IsFinite, "ERR applied increment would be Infinity"u8)) return;
-        byte[] text = result.ToText();
+        ReadOnlySpan<byte> text = result.ToText(stackalloc byte[ExtendedFloat.RoomBytes]);
         if (stores) Store(ref call, plan, entry, text);
         call.Reply.Array(2);
         call.Reply.DoubleText(text);
-        call.Reply.DoubleText(applied.ToText());
+        call.Reply.DoubleText(applied.ToText(stackalloc byte[ExtendedFloat.RoomBytes]));
     }
 
     /// <summary>Checks the options about expiration, and finds the key.</summary>

@@ -4,13 +4,12 @@
 //                = length[i-1, j-1] + 1                     when a[i-1] = b[j-1]
 //                = max(length[i-1, j], length[i, j-1])      otherwise
 //
-// Walking back from the last corner along equal bytes gives the subsequence itself, and the matching ranges. The table takes
-// 4·(|a|+1)·(|b|+1) bytes, which proto-max-bulk-len limits.
+// Along a row, the length grows by 0 or 1, so the table has one bit for each pair, and one addition computes 64 of them (Heikki Hyyrö,
+// "Bit-parallel LCS-length computation revisited"). Walking back from the last corner along equal bytes gives the subsequence itself, and
+// the matching ranges. As Redis: the strings are refused if a table of 4·(|a|+1)·(|b|+1) bytes would exceed proto-max-bulk-len.
 using System;
-using System.Runtime.InteropServices;
-using Hexad.Core;
+using System.Numerics;
 using Hexad.Keyspace;
-using Hexad.Wire;
 using Hexad.Wire.Resp;
 
 namespace Hexad.Commands;
@@ -49,11 +48,8 @@ internal static class CommonSubsequence
         }
 
         byte[] a = Text(call.Db, call[1], lengthA), b = Text(call.Db, call[2], lengthB);
-        using var memory = new NativeBlock((int)tableBytes);
-        Span<int> table = MemoryMarshal.Cast<byte, int>(memory.From(0));
-        Fill(table, a, b);
-        int length = table[^1];
-        if (options.Length && !options.Indexes) call.Reply.Integer(length);
+        var table = new Table(a, b);
+        if (options.Length && !options.Indexes) call.Reply.Integer(table.Length);
         else if (!options.Indexes) call.Reply.Bulk(WalkBack(a, b, table, options, null, out _));
         else ReplyMatches(call.Reply, a, b, table, options);
     }
@@ -99,20 +95,7 @@ internal static class CommonSubsequence
         return false;
     }
 
-    private static void Fill(Span<int> table, ReadOnlySpan<byte> a, ReadOnlySpan<byte> b)
-    {
-        int width = b.Length + 1;
-        for (int i = 1; i <= a.Length; i++)
-        {
-            Span<int> above = table.Slice((i - 1) * width, width);
-            Span<int> row = table.Slice(i * width, width);
-            byte byteA = a[i - 1];
-            for (int j = 1; j < width; j++)
-                row[j] = byteA == b[j - 1] ? above[j - 1] + 1 : Math.Max(above[j], row[j - 1]);
-        }
-    }
-
-    private static void ReplyMatches(ReplyWriter reply, byte[] a, byte[] b, scoped ReadOnlySpan<int> table, Options options)
+    private static void ReplyMatches(ReplyWriter reply, byte[] a, byte[] b, Table table, Options options)
     {
         reply.Map(2);
         reply.Bulk("matches"u8);
@@ -120,17 +103,16 @@ internal static class CommonSubsequence
         WalkBack(a, b, table, options, reply, out int matches);
         reply.EndCountedArray(matches);
         reply.Bulk("len"u8);
-        reply.Integer(table[^1]);
+        reply.Integer(table.Length);
     }
 
     // Follows the table from its last corner to the start. Matching bytes lead diagonally to i - 1 and j - 1; a matching range ends where
     // the next step is not diagonal, or at the start of a string. Ranges are therefore returned from the last to the first.
-    private static byte[] WalkBack(byte[] a, byte[] b, scoped ReadOnlySpan<int> table, Options options, ReplyWriter? reply, out int matches)
+    private static byte[] WalkBack(byte[] a, byte[] b, Table table, Options options, ReplyWriter? reply, out int matches)
     {
-        int width = b.Length + 1;
         int i = a.Length;
         int j = b.Length;
-        int left = table[^1];
+        int left = table.Length;
         byte[] common = new byte[left];
         int length = 0;
         matches = 0;
@@ -146,7 +128,8 @@ internal static class CommonSubsequence
             }
             else if (length == 0)
             {
-                Step(table, width, ref i, ref j);
+                if (table.GrowsAt(i, j)) i--;
+                else j--;
                 continue;
             }
 
@@ -162,12 +145,6 @@ internal static class CommonSubsequence
         return common;
     }
 
-    private static void Step(scoped ReadOnlySpan<int> table, int width, ref int i, ref int j)
-    {
-        if (table[(i - 1) * width + j] > table[i * width + j - 1]) i--;
-        else j--;
-    }
-
     private static void ReplyMatch(ReplyWriter reply, int startA, int startB, int length, bool withLength)
     {
         reply.Array(withLength ? 3 : 2);
@@ -178,5 +155,45 @@ internal static class CommonSubsequence
         reply.Integer(startB);
         reply.Integer(startB + length - 1);
         if (withLength) reply.Integer(length);
+    }
+
+    /// <summary>Bit j - 1 of row i is 0 if length[i, j] exceeds length[i, j - 1].</summary>
+    private readonly struct Table
+    {
+        private readonly ulong[] _rows;
+        private readonly int _words;
+
+        public Table(ReadOnlySpan<byte> a, ReadOnlySpan<byte> b)
+        {
+            int words = _words = (b.Length + 63) / 64, masks = 1;
+
+            // For each byte of a, a mask of where b has it. Mask 0 collects the other bytes.
+            Span<short> maskOf = stackalloc short[256];
+            foreach (byte each in a)
+                if (maskOf[each] == 0) maskOf[each] = (short)masks++;
+            var matches = new ulong[masks * words];
+            for (int j = 0; j < b.Length; j++) matches[maskOf[b[j]] * words + j / 64] |= 1UL << j;
+            _rows = GC.AllocateUninitializedArray<ulong>((a.Length + 1) * words);
+            _rows.AsSpan(0, words).Fill(ulong.MaxValue);
+            for (int i = 0; i < a.Length; i++)
+                Advance(_rows.AsSpan(i * words, words), matches.AsSpan(maskOf[a[i]] * words, words), _rows.AsSpan((i + 1) * words, words));
+            foreach (ulong word in _rows.AsSpan(a.Length * words)) Length += BitOperations.PopCount(~word);
+        }
+
+        /// <summary>The length of the longest common subsequence.</summary>
+        public int Length { get; }
+
+        public bool GrowsAt(int i, int j) => (_rows[i * _words + (j - 1) / 64] >> (j - 1) & 1) == 0;
+
+        private static void Advance(ReadOnlySpan<ulong> above, ReadOnlySpan<ulong> matches, Span<ulong> row)
+        {
+            ulong carry = 0;
+            for (int w = 0; w < above.Length; w++)
+            {
+                ulong bits = above[w], matched = bits & matches[w], sum = bits + matched + carry;
+                carry = (matched | (bits & ~sum)) >> 63;
+                row[w] = sum | (bits - matched);
+            }
+        }
     }
 }

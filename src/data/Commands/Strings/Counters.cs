@@ -65,7 +65,7 @@ internal static class Counters
             return;
         }
 
-        byte[] text = sum.ToText();
+        ReadOnlySpan<byte> text = sum.ToText(stackalloc byte[ExtendedFloat.RoomBytes]);
         if (entry.Found) call.Db.Overwrite(ref entry, text, Lifetime.Keep, StringForm.Text);
         else
         {

@@ -25,9 +25,10 @@ internal static class StringReads
     {
         Span<byte> scratch = stackalloc byte[Database.ScratchBytes];
         call.Reply.Array(call.Count - 1);
+        var keys = new KeysAhead(call.Count);
         for (int i = 1; i < call.Count; i++)
         {
-            EntryRef entry = call.Find(call[i]);
+            EntryRef entry = call.Find(call[i], keys.Next(call, i));
             if (entry.Found && entry.IsString) call.Reply.Bulk(entry.GetString(scratch));
             else call.Reply.Null();
         }

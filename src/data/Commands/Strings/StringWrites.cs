@@ -111,9 +111,10 @@ internal static class StringWrites
     internal static void MSetNx(ref CommandContext call)
     {
         if (!IsInPairs(ref call)) return;
+        var keys = new KeysAhead(call.Count, step: 2);
         for (int i = 1; i < call.Count; i += 2)
         {
-            if (!call.FindForWrite(call[i]).Found) continue;
+            if (!call.Db.Find(call[i], keys.Next(call, i)).Found) continue;
             call.Reply.Integer(0);
             return;
         }
@@ -148,7 +149,13 @@ internal static class StringWrites
             return;
         }
 
-        for (int i = 2; i < end; i += 2) StoreOne(ref call, i, expiration, when);
+        var keys = new KeysAhead(end, step: 2);
+        for (int i = 2; i < end; i += 2)
+        {
+            keys.Next(call, i);
+            StoreOne(ref call, i, expiration, when);
+        }
+
         call.Reply.Integer(1);
     }
 
@@ -292,9 +299,12 @@ internal static class StringWrites
 
     private static void StoreAll(ref CommandContext call)
     {
+        var keys = new KeysAhead(call.Count, step: 2);
         for (int i = 1; i < call.Count; i += 2)
         {
-            Store(ref call, call[i], call[i + 1], Lifetime.Forever);
+            KeyHash hash = keys.Next(call, i);
+            if (call.Services.NotifiedClasses == EventClass.None) call.Db.SetString(call[i], call[i + 1], Lifetime.Forever, known: hash);
+            else Store(ref call, call[i], call[i + 1], Lifetime.Forever);
             call.Changed(call[i]);
         }
     }

@@ -9,6 +9,7 @@ public unsafe struct ArrayCursor
     private readonly bool _isReverse;
     private IdPosition _position;
     private int _offset;
+    private int _rank = -1;
 
     /// <summary>Both ends are included; if <paramref name="from"/> is the greater one, the order is descending.</summary>
     public ArrayCursor(nint root, ulong from, ulong to)
@@ -32,13 +33,14 @@ public unsafe struct ArrayCursor
 
     public bool MoveNext()
     {
-        for (; _position.Found; (_position, _offset) = (_isReverse ? _position.Previous : _position.Next, FirstOffset))
+        for (; _position.Found; (_position, _offset, _rank) = (_isReverse ? _position.Previous : _position.Next, FirstOffset, -1))
         {
             ArraySlice* slice = ArraySlice.At(_position);
             int offset = _isReverse ? slice->AtOrBefore(_offset) : slice->AtOrAfter(_offset);
             if (offset < 0) continue;
             Index = ArraySlice.IndexOf(_position, offset);
-            Slot = ArraySlice.SlotsOf(slice)[slice->Rank(offset)];
+            _rank = _rank < 0 ? slice->Rank(offset) : _isReverse ? _rank - 1 : _rank + 1;
+            Slot = ArraySlice.SlotsOf(slice)[_rank];
             _offset = _isReverse ? offset - 1 : offset + 1;
             return _isReverse ? Index >= _to : Index <= _to;
         }

@@ -1,5 +1,6 @@
 using System;
 using System.Buffers.Binary;
+using System.Runtime.CompilerServices;
 using Hexad.Memory;
 
 namespace Hexad.Structures;
@@ -8,7 +9,7 @@ namespace Hexad.Structures;
 /// An element of an array in 64 bits. Short strings and most numbers need nothing else. The lowest two bits say which form it has:
 ///
 /// <code>
-/// 0   the address of a block: length u32, bytes
+/// 0   the address of a block: length u8, or 255 and length u32; bytes
 /// 1   up to 7 bytes in the upper 56 bits, their number in bits 2 to 4
 /// 2   an integer of 62 bits
 /// 3   up to 15 characters of a decimal number, four bits each from bit 4 on; 0 ends it
@@ -19,7 +20,7 @@ namespace Hexad.Structures;
 internal static unsafe class ArraySlot
 {
     private const ulong FormMask = 3, Block = 0, Short = 1, Integer = 2, Numeral = 3;
-    private const int MaxShortBytes = 7, MaxNumeralBytes = 15;
+    private const int MaxShortBytes = 7, MaxNumeralBytes = 15, LongMark = 255;
 
     private static ReadOnlySpan<byte> NumeralCharacters => "0123456789.-+e"u8;
 
@@ -34,9 +35,11 @@ internal static unsafe class ArraySlot
 
         if (DecimalText.TryParse(value, out long number) && number << 2 >> 2 == number) return (ulong)number << 2 | Integer;
         if (value.Length <= MaxNumeralBytes && TryNumeral(value, out ulong numeral)) return numeral;
-        nint block = slabs.Allocate((nuint)value.Length + sizeof(int));
-        *(int*)block = value.Length;
-        value.CopyTo(new Span<byte>((int*)block + 1, value.Length));
+        int header = HeaderOf(value.Length);
+        var block = (byte*)slabs.Allocate((nuint)value.Length + (nuint)header);
+        *block = (byte)Math.Min(value.Length, LongMark);
+        if (header > 1) Unsafe.WriteUnaligned(block + 1, value.Length);
+        value.CopyTo(new Span<byte>(block + header, value.Length));
         return (ulong)block;
     }
 
@@ -46,7 +49,7 @@ internal static unsafe class ArraySlot
         switch (slot & FormMask)
         {
             case Block:
-                return new ReadOnlySpan<byte>((int*)slot + 1, *(int*)slot);
+                return new ReadOnlySpan<byte>((byte*)slot + HeaderOf(LengthOf(slot)), LengthOf(slot));
             case Short:
                 BinaryPrimitives.WriteUInt64LittleEndian(room, slot >> 8);
                 return room[..((int)slot >> 2 & MaxShortBytes)];
@@ -74,7 +77,11 @@ internal static unsafe class ArraySlot
 
     private static bool HasBlock(ulong slot) => (slot & FormMask) == Block;
 
-    private static nuint BytesOf(ulong slot) => (nuint)(*(int*)slot) + sizeof(int);
+    private static nuint BytesOf(ulong slot) => (nuint)LengthOf(slot) + (nuint)HeaderOf(LengthOf(slot));
+
+    private static int LengthOf(ulong slot) => *(byte*)slot < LongMark ? *(byte*)slot : Unsafe.ReadUnaligned<int>((byte*)slot + 1);
+
+    private static int HeaderOf(int length) => length < LongMark ? 1 : 1 + sizeof(int);
 
     private static bool TryNumeral(ReadOnlySpan<byte> value, out ulong slot)
     {

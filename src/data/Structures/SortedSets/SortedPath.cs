@@ -86,6 +86,21 @@ internal unsafe struct SortedPath
         path->Position = node == 0 ? 0 : bound.CountBefore(path->Leaf->Scores, path->Leaf->Members, path->Leaf->Count);
     }
 
+    /// <summary>The path to the position after the last member.</summary>
+    public static void DescendToEnd(SortedRoot* root, SortedPath* path)
+    {
+        nint node = root->Top;
+        for (int level = (int)root->Height; level > 0; level--)
+        {
+            path->Nodes[level] = node;
+            path->Indexes[level] = (int)((SortedInner*)node)->Count - 1;
+            node = (nint)((SortedInner*)node)->Children[path->Indexes[level]];
+        }
+
+        path->Leaf = (SortedLeaf*)node;
+        path->Position = node == 0 ? 0 : path->Leaf->Count;
+    }
+
     /// <summary>The path to an existing member.</summary>
     public static void DescendTo(SortedRoot* root, SortedMember member, SortedPath* path)
     {

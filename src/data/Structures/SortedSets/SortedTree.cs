@@ -104,7 +104,8 @@ public sealed unsafe class SortedTree : ICollection, IUnorderedNodes
         var own = (SortedRoot*)root;
         SortedMember made = SortedMember.Create(_slabs, member, score);
         SortedPath path;
-        SortedPath.Descend(own, score, member, &path);
+        SortedPath.DescendToEnd(own, &path);
+        if (path.Leaf != null && score <= path.Leaf->Scores[path.Position - 1]) SortedPath.Descend(own, score, member, &path);
         InsertAt(own, &path, score, made.Block);
         _tables.Insert(TableOf(root), position.Hash, made.Block);
     }

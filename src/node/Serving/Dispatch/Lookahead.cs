@@ -1,13 +1,14 @@
 using System;
 using Hexad.Commands;
+using Hexad.Core;
 using Hexad.Keyspace;
 using Hexad.Wire.Resp;
 
 namespace Hexad.Serving;
 
 /// <summary>
-/// Looks at a whole batch of requests before the first of them runs: finds their commands, and prefetches their first keys, so that the
-/// cache misses overlap. The results are used when the requests run.
+/// Looks at a whole batch of requests before the first of them runs: finds their commands, and prefetches their first keys and
+/// values, so that the cache misses overlap. The results are used when the requests run.
 ///
 /// Each batch has a number. If a call ends the wait of another client, that client's batch replaces this one; the remaining requests are
 /// then looked up one by one.
@@ -29,19 +30,32 @@ internal sealed class Lookahead(CommandNames names)
         bool fetches = db.KeyCount >= FewKeys;
         ReadOnlySpan<byte> before = default;
         CommandRow? row = null;
+        int keyAt = 0, values = 0;
         for (int i = 0; i < batch.Count; i++)
         {
             Arguments call = batch.Request(i, bytes);
             ReadOnlySpan<byte> name = call[0];
-            if (!name.SequenceEqual(before)) row = names.Top(name);
+            if (!ShortBytes.Equal(name, before))
+            {
+                row = names.Top(name);
+                keyAt = fetches && row is not null ? LikelyKey(row) : 0;
+            }
+
             before = name;
             if (!ReferenceEquals(_rows[i], row)) _rows[i] = row;
-            bool hasKey = fetches && row is { FirstKey: > 0, Subcommands: null } && row.FirstKey < call.Count;
-            _keys[i] = hasKey ? db.Prefetch(call[row!.FirstKey]) : default;
+            _keys[i] = keyAt > 0 && keyAt < call.Count ? db.Prefetch(call[keyAt]) : default;
+            if (keyAt > 0 && !IsForStrings(row!)) values++;
         }
 
         for (int i = 0; fetches && i < batch.Count; i++)
             if (!_keys[i].IsNone) db.PrefetchEntry(_keys[i]);
+        for (int i = 0; values > 0 && i < batch.Count; i++)
+        {
+            if (_keys[i].IsNone || IsForStrings(_rows[i]!)) continue;
+            if (batch.Count > 1) db.PrefetchValue(_keys[i]);
+            if (!HasFirstKey(_rows[i]!)) _keys[i] = default;
+        }
+
         _count = batch.Count;
         return ++_batch;
     }
@@ -60,4 +74,15 @@ internal sealed class Lookahead(CommandNames names)
         key = _keys[index];
         return _rows[index];
     }
+
+    private static bool HasFirstKey(CommandRow row) => row is { FirstKey: > 0, Subcommands: null };
+
+    // For these, the start of an entry is enough, and the key is the first one of the command.
+    private static bool IsForStrings(CommandRow row) => row.Group is Group.String or Group.Generic && HasFirstKey(row);
+
+    // Where the first key is in most calls, also if their arguments say how many keys there are; 0 if that is not known.
+    private static int LikelyKey(CommandRow row) =>
+        HasFirstKey(row) ? row.FirstKey
+        : row.Keys is [{ Begin: KeyBegin.Index, Find: KeyFind.KeyNum } spec, ..] ? spec.Index + spec.FirstKey
+        : row.Subcommands is not null && row.Group is Group.Stream or Group.Generic ? 2 : 0;
 }

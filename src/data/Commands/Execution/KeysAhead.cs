@@ -1,0 +1,37 @@
+using System.Runtime.CompilerServices;
+using Hexad.Keyspace;
+
+namespace Hexad.Commands;
+
+/// <summary>
+/// Hashes and prefetches the keys of one call, a window at a time, so that their cache misses overlap. The keys are the arguments before
+/// <paramref name="end"/> at a distance of <paramref name="step"/>; the caller asks for them in order.
+/// </summary>
+internal struct KeysAhead(int end, int step = 1)
+{
+    private const int WindowKeys = 16;
+    private Window _hashes;
+    private int _next, _count;
+
+    /// <summary>The hash of the next key, which is the argument at <paramref name="index"/>; none if it is the only one.</summary>
+    [MethodImpl(MethodImplOptions.AggressiveInlining)]
+    public KeyHash Next(scoped in CommandContext call, int index)
+    {
+        if (_next < _count) return _hashes[_next++];
+        return index + step >= end ? call.HashOf(call[index]) : Fetch(call, index);
+    }
+
+    private KeyHash Fetch(scoped in CommandContext call, int index)
+    {
+        for (_count = 0; _count < WindowKeys && index < end; index += step) _hashes[_count++] = call.Db.Prefetch(call[index]);
+        for (int i = 0; i < _count; i++) call.Db.PrefetchEntry(_hashes[i]);
+        _next = 1;
+        return _hashes[0];
+    }
+
+    [InlineArray(WindowKeys)]
+    private struct Window
+    {
+        private KeyHash _first;
+    }
+}
