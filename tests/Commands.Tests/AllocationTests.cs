@@ -25,6 +25,10 @@ public sealed class AllocationTests
     [InlineData("RPOPLPUSH", "list", "list")]
     [InlineData("SADD", "set", "member")]
     [InlineData("HSET", "hash", "field", "value")]
+    [InlineData("INCRBYFLOAT", "float", "1.25")]
+    [InlineData("BITOP", "XOR", "bits", "key:1", "key:2")]
+    [InlineData("BRPOPLPUSH", "list", "list", "1.5")]
+    [InlineData("INFO", "memory")]
     [InlineData("PING")]
     public void A_pipelined_command_allocates_nothing(params string[] words)
     {

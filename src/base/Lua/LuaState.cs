@@ -376,6 +376,9 @@ public sealed class LuaState
     /// <summary>Visits everything that scripts can reach, and returns how many bytes are in use.</summary>
     public long Measure() => Memory.Measure();
 
+    /// <summary>As <see cref="Measure"/>, but returns the last result if nothing has been allocated since.</summary>
+    public long MeasureIfGrown() => Memory.MeasureIfGrown();
+
     private sealed class ContentComparer : IEqualityComparer<LuaString>
     {
         public bool Equals(LuaString? left, LuaString? right) => left is not null && right is not null && left.ContentEquals(right);

@@ -2,6 +2,8 @@
 using System;
 using System.Collections.Generic;
 using System.Globalization;
+using System.Linq;
+using System.Text;
 using Hexad.Commands;
 using Hexad.Core;
 using Hexad.Keyspace;
@@ -13,8 +15,8 @@ using Hexad.Web;
 
 namespace Hexad.Engine;
 
-/// <summary>Writes INFO.</summary>
-public sealed class InfoReport(Node node, Session? reader = null) : IInfoSections
+/// <summary>Writes INFO. The facts of the process are read once for each reply, or else once for each object.</summary>
+public sealed class InfoReport(Node node) : IInfoSections
 {
     private static readonly string[] All =
     [
@@ -35,28 +37,39 @@ public sealed class InfoReport(Node node, Session? reader = null) : IInfoSection
         "io_threaded_reads_processed", "io_threaded_writes_processed", "reply_buffer_shrinks", "reply_buffer_expands",
     ];
 
-    private bool ShowsCluster => reader?.SeesCluster ?? node.State.Options.ClusterEnabled;
+    private static readonly string[] ModuleLines = [.. ModuleList.InfoLines];
+    private static readonly uint DebugSection = 1u << All.Length;
+    private static readonly uint DefaultSections = (uint)Default.Sum(static name => 1 << Array.IndexOf(All, name));
+
+    private InfoBytes? _reply;
+    private Session? _reader;
+    private ProcessFacts? _facts;
+    private (EvictionPolicy Value, string? Name) _policy;
+
+    private bool ShowsCluster => _reader?.SeesCluster ?? node.State.Options.ClusterEnabled;
+
+    private ProcessFacts Facts => _facts ??= node.State.Host.Facts();
 
     /// <summary>
-    /// The text of the given sections; "default", "all" and "everything" name groups of them. Without names: the default ones.
+    /// The text of the sections that the arguments name; "default", "all" and "everything" name groups of them. Without names: the default
+    /// ones. Valid until the next call.
     /// </summary>
-    public string Text(IReadOnlyList<string> asked)
+    public ReadOnlySpan<byte> Reply(scoped in CommandContext call, Session reader)
     {
-        var wanted = new HashSet<string>(StringComparer.OrdinalIgnoreCase);
-        if (asked.Count == 0) wanted.UnionWith(Default);
-        foreach (string name in asked)
-        {
-            if (name.Equals("default", StringComparison.OrdinalIgnoreCase)) wanted.UnionWith(Default);
-            else if (name.Equals("all", StringComparison.OrdinalIgnoreCase)
-                || name.Equals("everything", StringComparison.OrdinalIgnoreCase))
-                wanted.UnionWith(All);
-            else wanted.Add(name);
-        }
+        uint wanted = call.Count == 1 ? DefaultSections : 0;
+        for (int i = 1; i < call.Count; i++) wanted |= SectionsNamed(call[i]);
+        (_reply ??= new InfoBytes()).Clear();
+        (_reader, _facts) = (reader, null);
+        Write(_reply, wanted);
+        _reader = null;
+        return _reply.Written;
+    }
 
+    /// <summary>The text of the default sections.</summary>
+    public string Text()
+    {
         var text = new InfoText();
-        foreach (string section in All)
-            if (wanted.Contains(section)) Write(text, section);
-        if (wanted.Contains("debug")) Debug(text);
+        Write(text, DefaultSections);
         return text.ToString();
     }
 
@@ -65,17 +78,17 @@ public sealed class InfoReport(Node node, Session? reader = null) : IInfoSection
     {
         switch (section)
         {
-            case "server": Server(text, node.State.Host.Facts()); break;
+            case "server": Server(text, Facts); break;
             case "clients": Clients(text); break;
-            case "memory": Memory(text, node.State.Host.Facts()); break;
+            case "memory": Memory(text, Facts); break;
             case "persistence": text.Section("Persistence"); node.Storage.Persistence.AddInfo(text); break;
             case "stats": Stats(text); break;
             case "replication": text.Section("Replication"); node.Replication.AddInfo(text); break;
-            case "cpu": Cpu(text, node.State.Host.Facts()); break;
+            case "cpu": Cpu(text, Facts); break;
             case "hotkeys": text.Section("Hotkeys"); node.Serving.Observer.HotKeys.AddInfo(text); break;
             case "modules":
                 text.Section("Modules");
-                foreach (string module in ModuleList.InfoLines) text.Line("module", module);
+                foreach (string module in ModuleLines) text.Line("module", module);
                 break;
             case "commandstats": CommandStats(text); break;
             case "errorstats": ErrorStats(text); break;
@@ -86,6 +99,22 @@ public sealed class InfoReport(Node node, Session? reader = null) : IInfoSection
             case "tls": text.Section("TLS"); node.Tls.AddInfo(text); break;
             default: Keyspace(text); break;
         }
+    }
+
+    // One bit for each section of All, and one for the section "debug".
+    private static uint SectionsNamed(ReadOnlySpan<byte> name)
+    {
+        for (int i = 0; i < All.Length; i++)
+            if (Ascii.EqualsIgnoreCase(name, All[i])) return 1u << i;
+        if (Ascii.EqualsIgnoreCase(name, "all"u8) || Ascii.EqualsIgnoreCase(name, "everything"u8)) return DebugSection - 1;
+        return Ascii.EqualsIgnoreCase(name, "default"u8) ? DefaultSections : Ascii.EqualsIgnoreCase(name, "debug"u8) ? DebugSection : 0;
+    }
+
+    private void Write(InfoText text, uint sections)
+    {
+        for (int i = 0; i < All.Length; i++)
+            if ((sections >> i & 1) != 0) Write(text, All[i]);
+        if ((sections & DebugSection) != 0) Debug(text);
     }
 
     private void Server(InfoText text, ProcessFacts facts)
@@ -112,7 +141,7 @@ public sealed class InfoReport(Node node, Session? reader = null) : IInfoSection
         text.Line("gcc_version", "0.0.0");
         text.Line("process_id", facts.ProcessId);
         text.Line("process_supervised", facts.Supervisor);
-        text.Line("run_id", node.State.RunId.ToString());
+        text.Id("run_id", node.State.RunId);
         text.Line("tcp_port", options.Port != 0 ? options.Port : options.TlsPort);
         text.Line("server_time_usec", node.State.Now.WallUs);
         text.Line("uptime_in_seconds", uptimeSeconds);
@@ -218,12 +247,12 @@ public sealed class InfoReport(Node node, Session? reader = null) : IInfoSection
     private static void Cpu(InfoText text, ProcessFacts facts)
     {
         text.Section("CPU");
-        text.Line("used_cpu_sys", Seconds(facts.SystemCpuSeconds));
-        text.Line("used_cpu_user", Seconds(facts.UserCpuSeconds));
-        text.Line("used_cpu_sys_children", Seconds(0));
-        text.Line("used_cpu_user_children", Seconds(0));
-        text.Line("used_cpu_sys_main_thread", Seconds(facts.LoopSystemCpuSeconds));
-        text.Line("used_cpu_user_main_thread", Seconds(facts.LoopUserCpuSeconds));
+        text.Seconds("used_cpu_sys", facts.SystemCpuSeconds);
+        text.Seconds("used_cpu_user", facts.UserCpuSeconds);
+        text.Seconds("used_cpu_sys_children", 0);
+        text.Seconds("used_cpu_user_children", 0);
+        text.Seconds("used_cpu_sys_main_thread", facts.LoopSystemCpuSeconds);
+        text.Seconds("used_cpu_user_main_thread", facts.LoopUserCpuSeconds);
     }
 
     private void CommandStats(InfoText text)
@@ -244,6 +273,7 @@ public sealed class InfoReport(Node node, Session? reader = null) : IInfoSection
     private void ErrorStats(InfoText text)
     {
         text.Section("Errorstats");
+        if (node.State.Statistics.ErrorsByCode.Count == 0) return;
         var errors = new SortedDictionary<string, long>(node.State.Statistics.ErrorsByCode, StringComparer.Ordinal);
         foreach ((string code, long count) in errors)
             text.Line("errorstat_" + code, string.Create(CultureInfo.InvariantCulture, $"count={count}"));
@@ -279,8 +309,7 @@ public sealed class InfoReport(Node node, Session? reader = null) : IInfoSection
         {
             Database db = node.State.Databases[i];
             if (db.KeyCount == 0) continue;
-            text.Line($"db{i}",
-                string.Create(CultureInfo.InvariantCulture, $"keys={db.KeyCount},expires={db.VolatileCount},avg_ttl={db.AverageTtlMs}"));
+            text.Line(i == 0 ? "db0" : $"db{i}", $"keys={db.KeyCount},expires={db.VolatileCount},avg_ttl={db.AverageTtlMs}");
         }
     }
 
@@ -297,9 +326,13 @@ public sealed class InfoReport(Node node, Session? reader = null) : IInfoSection
         node.State.Statistics.AddDebugInfo(text);
     }
 
-    private string PolicyName() => node.State.Options.GetText(NodeOptions.Find("maxmemory-policy")!);
-
-    private static string Seconds(double seconds) => seconds.ToString("F6", CultureInfo.InvariantCulture);
+    private string PolicyName()
+    {
+        NodeOptions options = node.State.Options;
+        if (_policy.Name is null || _policy.Value != options.MaxMemoryPolicy)
+            _policy = (options.MaxMemoryPolicy, options.GetText(NodeOptions.Find("maxmemory-policy")!));
+        return _policy.Name;
+    }
 
     private static double Percent(long part, long whole) => whole == 0 ? 0 : 100.0 * part / whole;
 

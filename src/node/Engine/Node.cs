@@ -135,6 +135,9 @@ public sealed class Node : INode, IEngineCommands, IDisposable
     /// <summary>The port for monitoring tools.</summary>
     public WebModule Web { get; }
 
+    /// <summary>Writes the replies of INFO.</summary>
+    public InfoReport Info => field ??= new InfoReport(this);
+
     /// <summary>The listening sockets.</summary>
     internal Listeners Listeners { get; }
 
@@ -319,7 +322,7 @@ public sealed class Node : INode, IEngineCommands, IDisposable
         string running = Serving.Dispatcher.Running is { } session
             ? $"Running command: {session.LastCommand?.Name}, client id={session.Id} addr={session.PeerText}"
             : "Running command: none";
-        return running + "\n\nLast commands, newest first:\n" + Serving.Recent.Text(State.Commands) + "\n" + new InfoReport(this).Text([]);
+        return running + "\n\nLast commands, newest first:\n" + Serving.Recent.Text(State.Commands) + "\n" + new InfoReport(this).Text();
     }
 
     /// <summary>Frees all memory; the node may not be used afterwards.</summary>

@@ -343,8 +343,8 @@ public sealed class ReplicationModule : IModule, IDataHistory, IMemoryUser
         if (IsReplica) Replica.AddInfo(text);
         Primary.AddInfo(text);
         text.Line("master_failover_state", Failover.StateName);
-        text.Line("master_replid", History.Id.ToString());
-        text.Line("master_replid2", History.Id2.ToString());
+        text.Id("master_replid", History.Id.Value);
+        text.Id("master_replid2", History.Id2.Value);
         text.Line("master_repl_offset", History.Offset.Value);
         text.Line("second_repl_offset", History.SecondOffset.Value);
         text.Line("repl_backlog_active", Backlog is not null);

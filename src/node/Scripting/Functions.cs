@@ -31,7 +31,7 @@ public sealed class Functions(NodeState node, ServingModule serving, Scripts scr
     public FunctionLibraries Libraries { get; private set; } = new();
 
     /// <summary>Bytes that the state of the functions takes up.</summary>
-    public long StateBytes => _sandbox?.State.Measure() ?? 0;
+    public long StateBytes => _sandbox?.State.MeasureIfGrown() ?? 0;
 
     /// <summary>What functions run in.</summary>
     public Sandbox Sandbox => _sandbox ??= Open();

@@ -62,7 +62,7 @@ public sealed class Scripts : IScriptFlags, IMemoryUser
     public OutputQueue Output { get; }
 
     /// <summary>Bytes that the state of EVAL scripts takes up.</summary>
-    public long StateBytes => _sandbox?.State.Measure() ?? 0;
+    public long StateBytes => _sandbox?.State.MeasureIfGrown() ?? 0;
 
     /// <summary>Libraries of functions.</summary>
     public Functions Functions { get; }

@@ -1,12 +1,15 @@
 using System;
 using System.Globalization;
+using System.Runtime.CompilerServices;
 using System.Text;
+using Hexad.Core;
 
 namespace Hexad.Serving;
 
 /// <summary>Builds the text of INFO: sections of lines "name:value".</summary>
 public class InfoText
 {
+    private const int NumberChars = 48;
     private readonly StringBuilder _text = new();
 
     /// <summary>Whether the lines become metrics, in which a figure that does not exist is left out.</summary>
@@ -22,27 +25,63 @@ public class InfoText
     /// <summary>A line.</summary>
     public virtual void Line(string name, string value) => _text.Append(name).Append(':').Append(value).Append("\r\n");
 
+    /// <summary>A line whose value is in a buffer.</summary>
+    public virtual void Line(string name, ReadOnlySpan<char> value) => Line(name, value.ToString());
+
+    /// <summary>A line with an interpolated value, which need not become a string.</summary>
+    public void Line(string name, ref DefaultInterpolatedStringHandler value)
+    {
+        Line(name, value.Text);
+        value.Clear();
+    }
+
     /// <summary>A line with a whole number.</summary>
-    public void Line(string name, long value) => Line(name, value.ToString(CultureInfo.InvariantCulture));
+    public virtual void Line(string name, long value) => Line(name, value.ToString(CultureInfo.InvariantCulture));
+
+    /// <summary>A line with an ID.</summary>
+    public void Id(string name, HexId id)
+    {
+        Span<byte> bytes = stackalloc byte[HexId.TextLength];
+        Span<char> text = stackalloc char[HexId.TextLength];
+        id.Write(bytes);
+        Ascii.ToUtf16(bytes, text, out _);
+        Line(name, text);
+    }
 
     /// <summary>A line with 1 or 0.</summary>
     public void Line(string name, bool value) => Line(name, value ? "1" : "0");
 
     /// <summary>A line with a number of two decimals.</summary>
-    public void Fraction(string name, double value, string unit = "") =>
-        Line(name, value.ToString("F2", CultureInfo.InvariantCulture) + unit);
+    public void Fraction(string name, double value, string unit = "") => Line(name, Fixed(value, 2, unit, stackalloc char[NumberChars]));
+
+    /// <summary>A line with a number of seconds, to the microsecond.</summary>
+    public void Seconds(string name, double value) => Line(name, Fixed(value, 6, "", stackalloc char[NumberChars]));
 
     /// <summary>Two lines: a number of bytes, and the same in readable form as "name_human".</summary>
     public void Bytes(string name, long value)
     {
         Line(name, value);
-        Line(name + "_human", Human(value));
+        Line(HumanName(name), Human(value, stackalloc char[NumberChars]));
     }
 
     /// <summary>A number of bytes in readable form: "1.50M".</summary>
-    public static string Human(long bytes)
+    public static string Human(long bytes) => Human(bytes, stackalloc char[NumberChars]).ToString();
+
+    /// <summary>All lines so far.</summary>
+    public override string ToString() => _text.ToString();
+
+    /// <summary>The name of the line that repeats a number of bytes in readable form.</summary>
+    protected virtual string HumanName(string name) => name + "_human";
+
+    private static ReadOnlySpan<char> Human(long bytes, Span<char> room)
     {
-        if (bytes < 1024) return string.Create(CultureInfo.InvariantCulture, $"{bytes}B");
+        if (bytes < 1024)
+        {
+            bytes.TryFormat(room, out int length, default, CultureInfo.InvariantCulture);
+            room[length] = 'B';
+            return room[..(length + 1)];
+        }
+
         ReadOnlySpan<char> units = "KMGTP";
         double value = bytes / 1024.0;
         int unit = 0;
@@ -52,9 +91,13 @@ public class InfoText
             unit++;
         }
 
-        return string.Create(CultureInfo.InvariantCulture, $"{value:F2}{units[unit]}");
+        return Fixed(value, 2, units.Slice(unit, 1), room);
     }
 
-    /// <summary>All lines so far.</summary>
-    public override string ToString() => _text.ToString();
+    private static ReadOnlySpan<char> Fixed(double value, int places, ReadOnlySpan<char> unit, Span<char> room)
+    {
+        int length = NumberText.Fixed(value, places, room[..^unit.Length]);
+        unit.CopyTo(room[length..]);
+        return room[..(length + unit.Length)];
+    }
 }

@@ -19,6 +19,7 @@ internal sealed class Memory
     private readonly Stack<object> _pending = [];
     private long _limit;
     private long _used;
+    private long _measured = -1;
     private long _nextMeasure;
     private ushort _mark;
 
@@ -69,8 +70,10 @@ internal sealed class Memory
             foreach (Closure function in kept()) Visit(function);
         while (_pending.TryPop(out object? next)) VisitContent(next);
         _state.ChargeWork((int)Math.Min(_used / BytesPerStep, int.MaxValue / 2));
-        return _used;
+        return _measured = _used;
     }
+
+    public long MeasureIfGrown() => _used == _measured ? _used : Measure();
 
     public void Hold(long bytes)
     {

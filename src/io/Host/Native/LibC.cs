@@ -278,6 +278,7 @@ internal static unsafe partial class LibC
         internal long UserMicroseconds;
         internal long SystemSeconds;
         internal long SystemMicroseconds;
+        internal long PeakResidentKb;
     }
 
     /// <summary>struct timespec.</summary>

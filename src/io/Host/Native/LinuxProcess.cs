@@ -1,15 +1,20 @@
 using System;
+using System.Buffers.Text;
 using System.Globalization;
 using System.IO;
 using System.Runtime.InteropServices;
 using Hexad.Core;
 using Hexad.Host.Process;
+using Microsoft.Win32.SafeHandles;
 
 namespace Hexad.Host.Native;
 
 /// <summary>The process and its machine, as Linux knows them.</summary>
 internal static unsafe class LinuxProcess
 {
+    // Stays open: INFO reads it each time, and opening costs more than reading.
+    private static readonly SafeFileHandle? MemoryPages = TryOpen("/proc/self/statm");
+
     /// <summary>The memory of the machine.</summary>
     internal static long TotalBytes => FieldKb("/proc/meminfo", "MemTotal:") * 1024;
 
@@ -20,8 +25,8 @@ internal static unsafe class LinuxProcess
         LibC.GetUsage(LibC.UsageOfProcess, &process);
         LibC.GetUsage(LibC.UsageOfThread, &thread);
         return new ProcessUsage(
-            FieldKb("/proc/self/status", "VmRSS:") * 1024,
-            FieldKb("/proc/self/status", "VmHWM:") * 1024,
+            ResidentBytes(),
+            process.PeakResidentKb * 1024,
             process.UserSeconds + (process.UserMicroseconds / 1e6),
             process.SystemSeconds + (process.SystemMicroseconds / 1e6),
             thread.UserSeconds + (thread.UserMicroseconds / 1e6),
@@ -82,6 +87,21 @@ internal static unsafe class LinuxProcess
             Architecture other => other.ToString().ToLowerInvariant(),
         };
         return $"{name} {release} {machine}";
+    }
+
+    // The second number of "size resident shared …", in pages.
+    private static long ResidentBytes()
+    {
+        if (MemoryPages is null) return 0;
+        Span<byte> line = stackalloc byte[128];
+        line = line[..RandomAccess.Read(MemoryPages, line, 0)];
+        return Utf8Parser.TryParse(line[(line.IndexOf((byte)' ') + 1)..], out long pages, out _) ? pages * Environment.SystemPageSize : 0;
+    }
+
+    private static SafeFileHandle? TryOpen(string file)
+    {
+        int descriptor = LibC.Open(file, LibC.OpenReadOnly | LibC.OpenCloseOnExec, 0);
+        return descriptor < 0 ? null : new SafeFileHandle(descriptor, ownsHandle: true);
     }
 
     private static long FieldKb(string file, string field)

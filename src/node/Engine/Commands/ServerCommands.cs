@@ -20,12 +20,8 @@ internal static class ServerCommands
         Complexity = "O(1)", Categories = Acl.Dangerous,
         Tips = "nondeterministic_output request_policy:all_shards response_policy:special",
         History = ["7.0.0|Accepts several `section` arguments."])]
-    internal static void Info(ref CommandContext call, Session session, Node node)
-    {
-        var sections = new List<string>();
-        for (int i = 1; i < call.Count; i++) sections.Add(Encoding.UTF8.GetString(call[i]));
-        call.Reply.Verbatim(LosslessUtf8.GetBytes(new InfoReport(node, session).Text(sections)), "txt"u8);
-    }
+    internal static void Info(ref CommandContext call, Session session, Node node) =>
+        call.Reply.Verbatim(node.Info.Reply(call, session), "txt"u8);
 
     [Command("TIME", arity: 1, Flags.Loading | Flags.Stale | Flags.Fast, Group.Server, since: "2.6.0",
         Summary = "Returns the time of the server, as a Unix timestamp and microseconds.",
