@@ -97,7 +97,7 @@ public sealed class DataTypeTests
         ClusterNode member = primary.View!.Myself.Replicas[0];
         cluster.Find(member.Id)!.Process!.Kill();
         cluster.World.RunFor(Second);
-        member.Badge = member.Badge!.Value with { HexadFlags = HexadFlags.None };
+        primary.View.State.TakeStatus(member, member.Badge!.Value with { HexadFlags = HexadFlags.None });
         cluster.World.RunFor(Second);
         string Ask(params string[] call) => cluster.Operator.Ask(primary.Address, call)!.Value.Text;
         Assert.Contains($"node {member.Id} at ", Ask("BF.ADD", Key, "a"), StringComparison.Ordinal);

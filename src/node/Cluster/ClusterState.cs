@@ -137,7 +137,7 @@ internal sealed class ClusterState
     public bool ElectionDue { get; set; }
 
     /// <summary>Whether any node has been <see cref="ClusterNode.IsOlderHexad"/> since the start.</summary>
-    public bool HasHeardOlderHexad { get; set; }
+    public bool HasHeardOlderHexad { get; private set; }
 
     /// <summary>A voter has answered since the health was last worked out.</summary>
     public bool HasNewAnswer { get; set; }
@@ -190,6 +190,13 @@ internal sealed class ClusterState
 
     /// <summary>A wall-clock time of another node on this node's monotonic clock; never in the future, at least 1.</summary>
     public MonotonicMs FromWallMs(long wallMs) => new(Math.Clamp(Now.Value - (Time.Wall.Value - wallMs), 1, Math.Max(1, Now.Value)));
+
+    /// <summary>Notes the status in the newest packet of a node.</summary>
+    public void TakeStatus(ClusterNode node, in HexadStatus status)
+    {
+        node.TakeBadge(status, Now);
+        HasHeardOlderHexad |= node.IsOlderHexad;
+    }
 
     /// <summary>Closes a link and forgets it.</summary>
     public void Close(ClusterLink? link)

@@ -125,8 +125,7 @@ internal sealed class Inbox(
         if (IsOvertaken(sender, packet)) return;
         sender.Offset = packet.Offset;
         sender.OffsetReceived = state.Now;
-        if (packet.Badge is { } badge) sender.TakeBadge(badge, state.Now);
-        state.HasHeardOlderHexad |= sender.IsOlderHexad;
+        if (packet.Badge is { } badge) state.TakeStatus(sender, badge);
         if ((packet.MessageFlags & MessageFlags.ExtensionData) != 0) sender.Set(NodeFlags.Extensions);
     }
 
