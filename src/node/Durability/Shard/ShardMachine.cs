@@ -105,7 +105,7 @@ public sealed class ShardMachine : IShardDecisions
     public void Receive(NodeId sender, ReadOnlySpan<byte> message)
     {
         if (!ShardMessage.TryParse(message, out ShardMessage? parsed)) return;
-        if (_file.Node != _routing.Myself) _file.Reset(_routing.Myself);
+        FollowId();
         Handle(sender, parsed);
         Step();
     }
@@ -123,6 +123,7 @@ public sealed class ShardMachine : IShardDecisions
     /// <summary>CLUSTER DURABILITY ON. Returns an error, or later calls <paramref name="done"/> with null or an error.</summary>
     public string? SwitchOn(Action<string?> done)
     {
+        FollowId();
         if (_member is { Leadership: null } || _routing.Find(_file.Node) is not { Primary.IsNone: true })
             return "Durability is switched at the primary of a shard";
         if (_member is { Seat.Last: not null } or { Leadership.Tenure.Proposed.Mode: ShardMode.Off }
@@ -137,6 +138,7 @@ public sealed class ShardMachine : IShardDecisions
     /// <summary>CLUSTER DURABILITY OFF. Returns an error, or later calls <paramref name="done"/> with null or an error.</summary>
     public string? SwitchOff(Action<string?> done)
     {
+        FollowId();
         if (_member is { Leadership: null } || _routing.Find(_file.Node) is not { Primary.IsNone: true })
             return "Durability is switched at the primary of a shard";
         if (HasOpenMoves) return "Slots of this shard are moving. Try again when that has ended";
@@ -290,6 +292,12 @@ public sealed class ShardMachine : IShardDecisions
         return null;
     }
 
+    // CLUSTER RESET HARD gives the node another id. One without records takes no steps, so its commands have to look, too.
+    private void FollowId()
+    {
+        if (_file.Node != _routing.Myself) _file.Reset(_routing.Myself);
+    }
+
     private Membership Admit(Seat seat) => _member = new Membership(seat, _witness, _voice, _ports, _counts);
 
     private void Leave(Membership member, ShardRecord? last)
@@ -303,7 +311,7 @@ public sealed class ShardMachine : IShardDecisions
     {
         if (_isStepping) return;
         _isStepping = true;
-        if (_file.Node != _routing.Myself) _file.Reset(_routing.Myself);
+        FollowId();
         _witness.Tick();
         do
         {
