@@ -74,6 +74,20 @@ public sealed class ScaleTests : IDisposable
         Assert.Empty(stranger.Changes);
     }
 
+    [Fact]
+    public void A_replaced_node_is_recognized_if_one_member_knows_its_address()
+    {
+        string former = new('e', 40);
+        foreach (ScriptedNode me in _nodes)
+        {
+            me.Replies["CLUSTER NODES"] = ScriptedCluster.Bulk(string.Concat(_nodes.Select(node =>
+                $"{node.Id} {node.Address}@1 {(node == me ? "myself," : "")}master - 0 0 1 connected {node.Slots}\n"))
+                + $"{former} {(me == _nodes[3] ? _nodes[0].Address : ":0")}@1 master,fail - 0 0 1 disconnected\n");
+        }
+
+        AssertUnchanged(0, $"Would be done: Remove the former node at {_nodes[0].Address}", "scale", 4, "--dry-run");
+    }
+
     [Theory]
     [InlineData("db-1.db", true)]
     [InlineData("db-1.db.shop.svc", true)]

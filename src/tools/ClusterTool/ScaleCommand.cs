@@ -18,6 +18,7 @@ public sealed class ScaleCommand(ClusterRequest request, ClusterLog log)
     private const int ShortestPauseMs = 20, LongestPauseMs = 1000;
 
     private readonly List<Endpoint> _endpoints = [];
+    private bool _hasBegun;
 
     /// <summary>What a round has found: a step, a reason to wait, or the end.</summary>
     private sealed record Verdict(PlanStep? Step = null, string? Wait = null, int ExitCode = 0)
@@ -84,8 +85,9 @@ public sealed class ScaleCommand(ClusterRequest request, ClusterLog log)
 
     private Verdict Judge(ScaleSurvey survey)
     {
-        // Before a cluster grows, some of the listed nodes do not exist.
-        if (Shrinks && survey.Unlisted.Count == 0 && (survey.Reference is not null || survey.Listed.Count > _endpoints.Count / 2))
+        // Before a cluster grows, some of the listed nodes do not exist. After a removal, the run goes on until all votes have moved.
+        _hasBegun |= survey.Unlisted.Count > 0;
+        if (Shrinks && !_hasBegun && (survey.Reference is not null || survey.Listed.Count > _endpoints.Count / 2))
             return Done("No node has to leave the cluster.");
         if (survey.Silence is { } silence) return new Verdict(Wait: silence) { IsIdle = true };
         int replicas = request.Replicas == 0 && survey.Listed[0].IsSingleShard ? _endpoints.Count - 1 : request.Replicas;

@@ -26,7 +26,8 @@ internal sealed class ScaleSurvey : IDisposable
             .ThenByDescending(Coverage).FirstOrDefault();
         if (Reference is null) return;
         Members.AddRange(Listed.Where(node => node == Reference || (Knows(Reference, node) && !IsAlone(node))));
-        foreach (NodeView view in Members.SelectMany(Known).DistinctBy(static view => view.Id))
+        // A member that has only heard of a node from others does not know its name.
+        foreach (NodeView view in Members.SelectMany(Known).OrderBy(view => !endpoints.Any(view.IsAt)).DistinctBy(static view => view.Id))
         {
             if (Listed.Exists(node => node.Id == view.Id)) continue;
             if (endpoints.FirstOrDefault(view.IsAt) is not { } endpoint) Unlisted.Add(view);
