@@ -16,7 +16,7 @@ namespace Aspire.Hosting;
 /// <summary>Adds Hexad to an app host.</summary>
 public static class HexadBuilderExtensions
 {
-    private const string ClientEndpoint = "tcp", DashboardEndpoint = "dashboard";
+    private const string DashboardEndpoint = "dashboard";
     private const int MaxNodes = 100;
     private const int MinDurableNodes = 3;
     private const int BusPortDistance = 10_000;
@@ -113,7 +113,8 @@ public static class HexadBuilderExtensions
             HexadResource node = builder.Resource.Nodes[i];
             (node.PrimaryPort, node.SentinelPort) = (primaryPort + i ?? FreePorts.Take(), sentinelPort + i ?? FreePorts.Take());
             builder.ApplicationBuilder.CreateResourceBuilder(node)
-                .WithEndpoint(port: node.PrimaryPort, targetPort: node.PrimaryPort, scheme: "tcp", name: "primary", isProxied: false)
+                .WithEndpoint(port: node.PrimaryPort, targetPort: node.PrimaryPort, scheme: "tcp", name: HexadResource.RelayEndpoint,
+                    isProxied: false)
                 .WithEndpoint(port: node.SentinelPort, targetPort: node.SentinelPort, scheme: "tcp", name: "sentinel", isProxied: false);
         }
 
@@ -151,7 +152,7 @@ public static class HexadBuilderExtensions
     {
         builder.Services.TryAddSingleton<TemporaryFolder>();
         return builder.AddResource(server).ExcludeFromManifest()
-            .WithEndpoint(port: server.Port, targetPort: server.Port, scheme: "tcp", name: ClientEndpoint, isProxied: false)
+            .WithEndpoint(port: server.Port, targetPort: server.Port, scheme: "tcp", name: HexadResource.ClientEndpoint, isProxied: false)
             .WithHttpEndpoint(port: server.DashboardPort, targetPort: server.DashboardPort, name: DashboardEndpoint, isProxied: false)
             .WithUrlForEndpoint(DashboardEndpoint, static url => url.DisplayText = "Dashboard")
             .WithHealthCheck(AddHealthCheck(builder, server.Name, [server]))

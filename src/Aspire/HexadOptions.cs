@@ -48,7 +48,12 @@ internal sealed class HexadOptions
     public ReferenceExpression Connect(IReadOnlyList<HexadResource> nodes)
     {
         var text = new ReferenceExpressionBuilder();
-        for (int i = 0; i < nodes.Count; i++) text.AppendLiteral($"{(i == 0 ? "" : ",")}{Host}:{nodes[i].PrimaryPort ?? nodes[i].Port}");
+        for (int i = 0; i < nodes.Count; i++)
+        {
+            if (i > 0) text.AppendLiteral(",");
+            text.Append($"{nodes[i].HostExpression}:{nodes[i].PortExpression}");
+        }
+
         if (Password is not null)
         {
             text.AppendLiteral(",password=");
@@ -56,5 +61,19 @@ internal sealed class HexadOptions
         }
 
         return text.Build();
+    }
+
+    /// <summary>The URI of a node.</summary>
+    public ReferenceExpression Uri(HexadResource node) => Password is null
+        ? ReferenceExpression.Create($"redis://{node.HostExpression}:{node.PortExpression}")
+        : ReferenceExpression.Create($"redis://:{Password:uri}@{node.HostExpression}:{node.PortExpression}");
+
+    /// <summary>The connection properties of a node, under the names that Aspire's Redis resource uses.</summary>
+    public IEnumerable<KeyValuePair<string, ReferenceExpression>> Properties(HexadResource node)
+    {
+        yield return new("Host", ReferenceExpression.Create($"{node.HostExpression}"));
+        yield return new("Port", ReferenceExpression.Create($"{node.PortExpression}"));
+        if (Password is not null) yield return new("Password", ReferenceExpression.Create($"{Password}"));
+        yield return new("Uri", Uri(node));
     }
 }

@@ -1,4 +1,5 @@
 using System;
+using System.Collections.Generic;
 using System.IO;
 using System.Linq;
 using System.Text;
@@ -13,6 +14,8 @@ namespace Hexad.Hosting.Aspire;
 /// <summary>A Hexad server. It runs in its own process, without a container.</summary>
 public sealed class HexadResource : ExecutableResource, IHexadResource
 {
+    internal const string ClientEndpoint = "tcp", RelayEndpoint = "primary";
+
     // The app host has the settings of another program, and perhaps needs another framework.
     private const string RuntimeConfig = """
         {
@@ -38,6 +41,24 @@ public sealed class HexadResource : ExecutableResource, IHexadResource
 
     /// <summary>The address and the password, for <c>AddRedisClient</c> and StackExchange.Redis.</summary>
     public ReferenceExpression ConnectionStringExpression => _options.Connect([this]);
+
+    /// <summary>The endpoint for clients. In a single shard, it leads to the current primary.</summary>
+    public EndpointReference PrimaryEndpoint => new(this, PrimaryPort is null ? ClientEndpoint : RelayEndpoint);
+
+    /// <summary>The host of <see cref="PrimaryEndpoint"/>: the IPv4 address, by which nodes name each other, too.</summary>
+    public EndpointReferenceExpression HostExpression => PrimaryEndpoint.Property(EndpointProperty.IPV4Host);
+
+    /// <summary>The port of <see cref="PrimaryEndpoint"/>.</summary>
+    public EndpointReferenceExpression PortExpression => PrimaryEndpoint.Property(EndpointProperty.Port);
+
+    /// <summary>The password of the default user; null if there is none.</summary>
+    public ParameterResource? PasswordParameter => _options.Password;
+
+    /// <summary><c>redis://:password@host:port</c>, for clients in other languages.</summary>
+    public ReferenceExpression UriExpression => _options.Uri(this);
+
+    IEnumerable<KeyValuePair<string, ReferenceExpression>> IResourceWithConnectionString.GetConnectionProperties() =>
+        _options.Properties(this);
 
     HexadOptions IHexadResource.Options => _options;
 

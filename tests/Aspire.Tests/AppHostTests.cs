@@ -1,4 +1,6 @@
 using System;
+using System.Collections.Generic;
+using System.IO;
 using System.Net.Http;
 using System.Threading;
 using System.Threading.Tasks;
@@ -28,7 +30,9 @@ public class AppHostTests
             .WithPassword(password).WithOption("maxmemory", "100mb");
         IResourceBuilder<HexadClusterResource> orders =
             builder.AddHexadCluster("orders", shards: 1, replicas: 2).WithPassword(password).WithDurability().AsSingleShard();
-        builder.AddHexad("cache");
+        IResourceBuilder<HexadResource> cache = builder.AddHexad("cache");
+        string variables = Path.GetTempFileName();
+        builder.AddExecutable("service", "sh", ".", "-c", "env >\"$0\"", variables).WithReference(orders).WithReference(cache);
         await using DistributedApplication app = await builder.BuildAsync(Stop);
         await app.StartAsync(Stop).WaitAsync(patience, Stop);
         await app.ResourceNotifications.WaitForResourceHealthyAsync("shop", Stop).WaitAsync(patience, Stop);
@@ -50,18 +54,45 @@ public class AppHostTests
         await app.ResourceNotifications.WaitForResourceHealthyAsync("shop", Stop).WaitAsync(patience, Stop);
         for (int i = 0; i < 100; i++) Assert.Equal(i, (int)await Retry(() => database.StringGetAsync($"key:{i}")));
 
-        await app.ResourceNotifications.WaitForResourceHealthyAsync("orders", Stop).WaitAsync(patience, Stop);
-        await using ConnectionMultiplexer durable =
-            await ConnectionMultiplexer.ConnectAsync(await app.GetConnectionStringAsync("orders", Stop) + ",allowAdmin=true");
-        string? status = await durable.GetServer("127.0.0.1", orders.Resource.Nodes[0].PrimaryPort!.Value).InfoRawAsync();
-        Assert.Contains("durability_mode:on", status);
-        Assert.True(await durable.GetDatabase(3).StringSetAsync([new("a", 1), new("b", 2)]));
+        await AssertSingleShard(app, orders.Resource);
+        await AssertVariables(app, variables, orders.Resource.Nodes[0].PrimaryPort!.Value, cache.Resource.Port);
 
         string address = (await app.GetConnectionStringAsync("cache", Stop))!;
         await using ConnectionMultiplexer single = await ConnectionMultiplexer.ConnectAsync(address);
         Assert.Equal("PONG", (string?)await single.GetDatabase().ExecuteAsync("PING"));
         using HttpClient dashboard = app.CreateHttpClient("cache", "dashboard");
         Assert.Contains("<title>Hexad</title>", await dashboard.GetStringAsync(new Uri("/", UriKind.Relative), Stop));
+    }
+
+    /// <summary>It is durable, has several databases, and keeps its data and its connection string when its primary is stopped.</summary>
+    private static async Task AssertSingleShard(DistributedApplication app, HexadClusterResource orders)
+    {
+        await app.ResourceNotifications.WaitForResourceHealthyAsync(orders.Name, Stop).WaitAsync(patience, Stop);
+        await using ConnectionMultiplexer durable =
+            await ConnectionMultiplexer.ConnectAsync(await app.GetConnectionStringAsync(orders.Name, Stop) + ",allowAdmin=true");
+        string? status = await durable.GetServer("127.0.0.1", orders.Nodes[0].PrimaryPort!.Value).InfoRawAsync();
+        Assert.Contains("durability_mode:on", status);
+        Assert.True(await durable.GetDatabase(3).StringSetAsync([new("a", 1), new("b", 2)]));
+
+        string stopped = orders.Nodes[0].Name;
+        await app.Services.GetRequiredService<ResourceCommandService>().ExecuteCommandAsync(stopped,
+            KnownResourceCommands.StopCommand, Stop);
+        await app.ResourceNotifications.WaitForResourceAsync(stopped, KnownResourceStates.TerminalStates, Stop).WaitAsync(patience, Stop);
+        Assert.Equal(2, (int)await Retry(() => durable.GetDatabase(3).StringGetSetAsync("b", 2)));
+    }
+
+    /// <summary>What a service in another language gets.</summary>
+    private static async Task AssertVariables(DistributedApplication app, string file, int ordersPort, int cachePort)
+    {
+        await app.ResourceNotifications.WaitForResourceAsync("service", KnownResourceStates.TerminalStates, Stop).WaitAsync(patience, Stop);
+        HashSet<string> variables = [.. await File.ReadAllLinesAsync(file, Stop)];
+        File.Delete(file);
+        Assert.Superset(new HashSet<string>
+        {
+            "ORDERS_HOST=127.0.0.1", $"ORDERS_PORT={ordersPort}", "ORDERS_PASSWORD=a \"secret\" word",
+            $"ORDERS_URI=redis://:a%20%22secret%22%20word@127.0.0.1:{ordersPort}", $"CACHE_URI=redis://127.0.0.1:{cachePort}",
+            $"ConnectionStrings__cache=127.0.0.1:{cachePort}",
+        }, variables);
     }
 
     // A client notices a failover by errors.
