@@ -88,8 +88,10 @@ internal sealed class PortableContext : TlsContext
     }
 
     // SslProtocols has two bits for each version, from 0xC0 on.
+#pragma warning disable CA5397 // The versions are those that tls-protocols names.
     private static SslProtocols ProtocolsOf(string? protocols) => protocols is null ? SslProtocols.None
         : (SslProtocols)VersionsIn(protocols).Aggregate(0, static (all, version) => all | (0xC0 << (2 * version)));
+#pragma warning restore CA5397
 
     // OpenSSL uses only the files with names such as 1a2b3c4d.0.
     private static string[] HashedFiles(string folder) =>
@@ -104,7 +106,9 @@ internal sealed class PortableContext : TlsContext
         chain.RemoveAt(0);
         try
         {
+#pragma warning disable RS0030 // Only the host and the tools call this, and the library reads these files, too.
             bool isEncrypted = File.ReadAllText(key).Contains("BEGIN ENCRYPTED PRIVATE KEY", StringComparison.Ordinal);
+#pragma warning restore RS0030
             X509Certificate2 own = isEncrypted
                 ? X509Certificate2.CreateFromEncryptedPemFile(certificate, password, key)
                 : X509Certificate2.CreateFromPemFile(certificate, key);
