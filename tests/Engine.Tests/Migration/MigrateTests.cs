@@ -94,6 +94,19 @@ public sealed class MigrateTests
     }
 
     [Fact]
+    public void A_blocked_call_that_is_woken_while_its_other_key_moves_gets_its_reply()
+    {
+        _from.Run("RPUSH done a");
+        NetClient mover = _source.Connect();
+        Assert.Equal("", mover.Run("BLMOVE jobs done LEFT LEFT 0"));
+        Assert.Equal("", mover.Run("LLEN done"));
+        Assert.Equal("", _from.Run("MIGRATE 127.0.0.1 7002 done 0 1000"));
+        Assert.Equal(":1\r\n", _source.Connect().Run("RPUSH jobs b"));
+        _net.Run(10);
+        Assert.Equal("$1\r\nb\r\n:1\r\n", mover.Read());
+    }
+
+    [Fact]
     public void A_target_that_falls_silent_keeps_only_the_keys_waiting_and_only_for_the_timeout()
     {
         _from.Run("SET k 1");

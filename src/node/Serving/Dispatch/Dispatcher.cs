@@ -137,7 +137,7 @@ public sealed class Dispatcher
         RunningBytes = kept.Size;
         IsRunningAgain = true;
         session.BeginShare();
-        ExecuteGuarded(session, row, kept.Words, reply);
+        if (!ExecuteGuarded(session, row, kept.Words, reply)) session.HoldBack(kept.Words);
         GC.KeepAlive(kept);
         IsRunningAgain = false;
     }

@@ -381,6 +381,21 @@ public sealed class Session : ILinkOwner
         if (!IsClosing && (Flags & SessionFlags.Yielded) == 0) Link!.SetReading(_node.Host, ReadingStop.Owner, true);
     }
 
+    /// <summary>A call that was woken has to wait for a migration: it becomes the next request again.</summary>
+    internal void HoldBack(in Arguments call)
+    {
+        // The input cannot change under its reader, and the client must not wait for a reply that never comes.
+        if (_consuming) _serving.Sessions.Close(this, CloseMode.AfterFlush);
+        if (IsClosing) return;
+        var requests = new CommandEncoder();
+        requests.Add(call);
+        requests.AddEncoded(_input.Waiting);
+        _input.Clear();
+        _parser.Reset();
+        _isHeldBack = true;
+        Keep(requests.Bytes);
+    }
+
     /// <summary>Calls follow: from here on, their time and their replies count.</summary>
     internal void BeginShare()
     {
