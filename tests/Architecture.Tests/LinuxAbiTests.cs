@@ -17,8 +17,8 @@ public sealed class LinuxAbiTests
 {
     internal const BindingFlags Any = BindingFlags.Public | BindingFlags.NonPublic | BindingFlags.Static | BindingFlags.Instance;
 
-    private const string Headers = "dirent errno fcntl glob grp malloc netinet/in netinet/tcp poll signal spawn stddef stdio sys/epoll "
-        + "sys/eventfd sys/file sys/ioctl sys/mman sys/resource sys/socket sys/stat sys/syscall termios time unistd";
+    private const string Headers = "dirent errno fcntl glob grp linux/mman malloc netinet/in netinet/tcp poll signal spawn stddef "
+        + "stdio sys/epoll sys/eventfd sys/file sys/ioctl sys/mman sys/resource sys/socket sys/stat sys/syscall termios time unistd";
 
     // For each type, all its constants and what they are in C.
     private static readonly Dictionary<string, string> Constants = new()
@@ -58,6 +58,7 @@ public sealed class LinuxAbiTests
         ["Core.LinuxMemory"] = """
             ProtectReadWrite=PROT_READ|PROT_WRITE MapPrivateAnonymousNoReserve=MAP_PRIVATE|MAP_ANONYMOUS|MAP_NORESERVE
             AdviseDontNeed=MADV_DONTNEED AdviseHugePage=MADV_HUGEPAGE MayMove=MREMAP_MAYMOVE MallocMapThreshold=M_MMAP_THRESHOLD
+            AdviseCollapse=MADV_COLLAPSE
             """,
         ["Client.LinuxInput"] = "InterruptedCall=EINTR ForInput=(long)POLLIN<<8*AT(pollfd,events) EventsShift=8*AT(pollfd,revents)",
         ["Up.LinuxSignals"] = "SigTerm=SIGTERM",
