@@ -397,7 +397,9 @@ public sealed class Node : INode, IEngineCommands, IDisposable
     private bool KeepsReceived(Link link, ReadOnlySpan<byte> bytes)
     {
         byte[] copy = bytes.ToArray();
-        return Serving.LongScripts.Keeps(link, Take, copy.Length);
+        // If the host read on, it could find the end of a client's input, and close the link before the kept request has its reply.
+        bool mayReadOn = !bytes.ContainsAnyExcept((byte)'\n') || link.Owner is Session { IsClient: false };
+        return Serving.LongScripts.Keeps(link, Take, mayReadOn ? copy.Length : int.MaxValue);
 
         void Take()
         {

@@ -55,6 +55,19 @@ public sealed class LongScriptTests
         Assert.Equal("-NOTBUSY No scripts in execution right now.\r\n", _other.Run("SCRIPT KILL"));
     }
 
+    [Fact]
+    public void The_requests_of_a_busy_script_s_own_client_keep_their_order()
+    {
+        _family.Net.At(2_000, () =>
+        {
+            _client.Deliver("ond\r\nECHO third\r\n"u8.ToArray());
+            Assert.Equal("+OK\r\n", _other.Run("SCRIPT KILL"));
+        });
+        _client.Send(Encoding.ASCII.GetBytes($"EVAL '{Forever}' 0\r\nECHO first\r\nECHO sec"));
+        _family.Net.Run(2_000);
+        Assert.EndsWith("$5\r\nfirst\r\n$6\r\nsecond\r\n$5\r\nthird\r\n", _client.Read());
+    }
+
     [Theory]
     [InlineData("redis.sha1hex(s)")]
     [InlineData("s:reverse()")]

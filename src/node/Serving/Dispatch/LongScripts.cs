@@ -175,8 +175,8 @@ public sealed class LongScripts(NodeState node, ServingModule serving)
         _dueNs = node.Host.Ticks() + ServeEveryNs;
     }
 
-    // A command of a debugger runs its script, and scripts do not nest.
-    private static bool GetsBusy(Link link) => link is { Kind: LinkKind.Client, Owner: not ISessionProxy };
+    // A command of a debugger runs its script, and scripts do not nest. The script's own client is in the middle of an earlier input.
+    private bool GetsBusy(Link link) => link is { Kind: LinkKind.Client, Owner: not ISessionProxy } && link != _run!.Caller.Link;
 
     private void TakeKeptOfClients()
     {
