@@ -44,8 +44,8 @@ internal sealed class ClusterState
 
     public NodeOptions Options { get; }
 
-    /// <summary>How long a node may be silent before it is suspected.</summary>
-    public long NodeTimeoutMs => Math.Max(MinNodeTimeoutMs, Options.ClusterNodeTimeoutMs);
+    /// <summary>How long a node may be silent before it is suspected. At most 24 days, so that multiples fit.</summary>
+    public long NodeTimeoutMs => Math.Clamp(Options.ClusterNodeTimeoutMs, MinNodeTimeoutMs, int.MaxValue);
 
     public SeededRandom SeededRandom { get; }
     public IClusterEffects Effects { get; }

@@ -130,6 +130,13 @@ public sealed class KeyMigration(
     {
         // Whatever another service says must not confirm a key, which would be deleted here.
         if (line != "+OK" && !line.StartsWith('-')) return false;
+        if (_awaitsCommit)
+        {
+            // Nothing has been asked yet.
+            if (line.StartsWith('-')) _error ??= $"ERR Target instance replied with error: {line[1..]}";
+            return false;
+        }
+
         _hasReply = true;
         _deadline = node.Now.Monotonic + request.TimeoutMs;
         bool isError = line.StartsWith('-');

@@ -139,7 +139,7 @@ public sealed class CommitPoint(NodeState node, ServingModule serving)
     public void Release()
     {
         Gate.Refresh();
-        _changesAtRelease = serving.Services.Changes;
+        if (serving.Services.Propagation.Count == 0) _changesAtRelease = serving.Services.Changes;
         if (HasDue) EndHolds();
         for (int i = 0; i < _clear.Count; i++)
         {
