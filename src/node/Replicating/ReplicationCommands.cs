@@ -118,7 +118,14 @@ public static class ReplicationCommands
         ref CommandContext call, Session session, NodeState node, ServingModule serving, ReplicationModule replication)
     {
         node.Statistics.CountNodeCommand();
-        if ((session.Flags & SessionFlags.Primary) != 0 && serving.Redelivery?.TryFollow(call) == true) return;
+        // A replica outside the single shard cannot succeed its primary, and needs no notes about redelivery.
+        bool isNote = call.Count > 2 && (call.IsKeyword(1, "TAKEN"u8) || call.IsKeyword(1, "SETTLED"u8));
+        if (isNote && (session.Flags & SessionFlags.Primary) != 0)
+        {
+            serving.Redelivery?.Follow(call);
+            return;
+        }
+
         if ((call.Count & 1) == 0)
         {
             call.Reply.Error(ErrorReplies.Syntax);

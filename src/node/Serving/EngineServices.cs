@@ -51,6 +51,7 @@ public sealed class EngineServices(NodeState node, ServingModule serving, Databa
     public override void DatabaseChanged(Database? db)
     {
         if (db is null) Flushed?.Invoke();
+        serving.Redelivery?.DatabaseChanged(db);
         KeysReplaced(db);
     }
 

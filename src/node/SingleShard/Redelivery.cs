@@ -12,8 +12,10 @@ using System.Collections.Generic;
 using System.Linq;
 using Hexad.Commands;
 using Hexad.Core;
+using Hexad.Keyspace;
 using Hexad.Serving;
 using Hexad.Serving.Seam;
+using Hexad.Wire;
 using Hexad.Wire.Resp;
 
 namespace Hexad.SingleShard;
@@ -33,11 +35,10 @@ public sealed class Redelivery : IRedelivery
     {
         (_node, _serving) = (node, serving);
         serving.Redelivery = this;
-        serving.Services.Flushed += _taken.Clear;
         serving.Sessions.Ended += session =>
         {
-            if (_isServing && _taken.TryGetValue(session.Id, out Element? element) && session.Link?.Output.Sent < element.ReplyEnd)
-                _undelivered.Add(session.Id);
+            if (!_isServing || !_taken.TryGetValue(session.Id, out Element? element)) return;
+            if (session.MayHaveMissedOutput || element.IsReplyDropped) _undelivered.Add(session.Id);
         };
     }
 
@@ -56,7 +57,7 @@ public sealed class Redelivery : IRedelivery
     public void Taken(Session session, in PoppedElement popped)
     {
         if (_node.Options.RedeliveryWindowMs == 0 || _isAllDue || session.Link is not { } link) return;
-        Remember(session.Id, session.Db.Index, popped, link.Output.Written);
+        Remember(session.Id, session.Db.Index, popped, link.Output);
         Propagation note = _serving.Services.Propagation;
         note.Also(session.Db.Index, 7, PropagationTarget.Replicas);
         note.Add("REPLCONF"u8);
@@ -69,16 +70,18 @@ public sealed class Redelivery : IRedelivery
     }
 
     /// <inheritdoc/>
-    public bool TryFollow(in CommandContext call)
+    public void Follow(in CommandContext call)
     {
-        if (call.Count < 3) return false;
-        bool hasId = NumberText.TryInt64(call[2], out long id);
-        if (call.Count == 7 && hasId && call.IsKeyword(1, "TAKEN"u8))
-            Remember(id, call.Db.Index, new PoppedElement(call[4], call.IsKeyword(3, "LPOP"u8), call[6]), replyEnd: 0);
-        else if (!call.IsKeyword(1, "SETTLED"u8)) return false;
-        else if (hasId) _taken.Remove(id);
-        else _taken.Clear();
-        return true;
+        if (!NumberText.TryInt64(call[2], out long id)) _taken.Clear();
+        else if (call.Count != 7) _taken.Remove(id);
+        else Remember(id, call.Db.Index, new PoppedElement(call[4], call.IsKeyword(3, "LPOP"u8), call[6]), output: null);
+    }
+
+    /// <inheritdoc/>
+    public void DatabaseChanged(Database? db)
+    {
+        foreach ((long id, Element element) in _taken)
+            if (db is null || db.Index == element.Database) _taken.Remove(id);
     }
 
     /// <summary>Forgets the elements whose window has ended.</summary>
@@ -87,7 +90,8 @@ public sealed class Redelivery : IRedelivery
         if (_taken.Count == 0 || _isAllDue || _undelivered.Count > 0 || !MayWrite) return;
         foreach ((long id, Element element) in _taken)
         {
-            if (_node.Now.Monotonic - element.TakenAt < _node.Options.RedeliveryWindowMs) continue;
+            if (element.IsReplyWaiting) element.SentAt = _node.Now.Monotonic;
+            if (_node.Now.Monotonic - element.SentAt < _node.Options.RedeliveryWindowMs) continue;
             _taken.Remove(id);
             Settle(element.Database, id);
         }
@@ -104,7 +108,7 @@ public sealed class Redelivery : IRedelivery
         _undelivered.Clear();
     }
 
-    /// <summary>Puts back all elements when the node has begun to serve, and later those whose reply was never sent.</summary>
+    /// <summary>Puts back all elements when the node has begun to serve, and later those of connections that have broken.</summary>
     internal void PutBackDue()
     {
         if (!MayWrite) return;
@@ -121,8 +125,11 @@ public sealed class Redelivery : IRedelivery
         _undelivered.Clear();
     }
 
-    private void Remember(long id, int database, in PoppedElement popped, long replyEnd) => _taken[id] =
-        new Element(database, popped.Key.ToArray(), popped.AtHead, popped.Text.ToArray(), ++_lastOrder, _node.Now.Monotonic, replyEnd);
+    private void Remember(long id, int database, in PoppedElement popped, OutputQueue? output) => _taken[id] =
+        new Element(database, popped.Key.ToArray(), popped.AtHead, popped.Text.ToArray(), ++_lastOrder, output)
+        {
+            SentAt = _node.Now.Monotonic,
+        };
 
     private void Settle(int database, long? id)
     {
@@ -162,6 +169,16 @@ public sealed class Redelivery : IRedelivery
         else if (id is null && elements.Length > 0) _node.Host.Log(LogLevel.Notice, $"Redelivering {elements.Length} list elements");
     }
 
-    /// <summary><paramref name="ReplyEnd"/> is the position in the client's output after the reply that has the element.</summary>
-    private sealed record Element(int Database, byte[] Key, bool AtHead, byte[] Text, long Order, MonotonicMs TakenAt, long ReplyEnd);
+    /// <summary>On the primary, <paramref name="Output"/> is that of the client, and ends with the reply that has the element.</summary>
+    private sealed record Element(int Database, byte[] Key, bool AtHead, byte[] Text, long Order, OutputQueue? Output)
+    {
+        private readonly long _replyEnd = Output?.Written ?? 0;
+
+        /// <summary>When its window began.</summary>
+        public MonotonicMs SentAt { get; set; }
+
+        public bool IsReplyDropped => Output?.Written < _replyEnd;
+
+        public bool IsReplyWaiting => Output?.Sent < _replyEnd && !IsReplyDropped;
+    }
 }

@@ -496,7 +496,7 @@ public sealed class NetClient(NodeNet net, NetHost host, Link link)
     }
 
     /// <summary>Closes the connection.</summary>
-    public void Leave() => host.Step(() => host.Node.LinkClosed(net.Time, link, LinkFault.ClosedByPeer));
+    public void Leave(LinkFault fault = LinkFault.ClosedByPeer) => host.Step(() => host.Node.LinkClosed(net.Time, link, fault));
 
     public void SpeakResp3() => ((Session)link.Owner!).Resp3 = true;
 }

@@ -1,6 +1,7 @@
 using System;
 using System.Linq;
 using Hexad.Engine.Tests.Cluster;
+using Hexad.Serving.Seam;
 using Xunit;
 
 namespace Hexad.Engine.Tests.SingleShard;
@@ -45,6 +46,8 @@ public sealed class RedeliveryTests
     [Theory]
     [InlineData(WindowMs, "BLPOP empty 0", 100)]
     [InlineData(WindowMs, "FLUSHALL", 100)]
+    [InlineData(WindowMs, "FLUSHDB", 100)]
+    [InlineData(WindowMs, "SWAPDB 0 1", 100)]
     [InlineData(WindowMs, "PING", WindowMs + 200)]
     [InlineData(0, "PING", 100)]
     public void An_element_is_forgotten(int windowMs, string next, int waitMs)
@@ -85,6 +88,56 @@ public sealed class RedeliveryTests
         Assert.Equal("b", Jobs(scene, 0));
         FailOver(scene);
         Assert.Equal("a b", Jobs(scene, 0));
+    }
+
+    [Fact]
+    public void An_element_comes_back_when_its_connection_is_reset()
+    {
+        ShardScene scene = Scene(isDurable: true);
+        NetClient worker = In(scene, 0);
+        foreach (string call in (string[])["RPUSH jobs a", "BLPOP jobs 0"]) scene.Ask(worker, call);
+        worker.Leave(LinkFault.Reset);
+        Assert.Equal("a", Jobs(scene, 0));
+    }
+
+    [Fact]
+    public void A_client_that_quits_behind_its_pop_has_got_the_element()
+    {
+        ShardScene scene = Scene(isDurable: true);
+        scene.Ask(scene[0], "RPUSH jobs a");
+        NetClient worker = In(scene, 0);
+        worker.Send("BLPOP jobs 0\r\nQUIT\r\n"u8.ToArray());
+        scene.Net.Run(100);
+        Assert.Equal("", Jobs(scene, 0));
+    }
+
+    [Fact]
+    public void The_window_begins_when_the_reply_is_sent()
+    {
+        ShardScene scene = Scene(isDurable: true, windowMs: 300);
+        NetClient worker = In(scene, 0);
+        scene.Ask(worker, "RPUSH jobs a");
+        scene[2].IsFrozen = true;
+        Assert.Equal("", worker.Run("BLPOP jobs 0"));
+        scene.Net.Run(1000);
+        scene[0].Kill();
+        scene[2].IsFrozen = false;
+        scene.AwaitSuccessor();
+        Assert.Equal("a", Jobs(scene, 0));
+    }
+
+    [Fact]
+    public void A_standalone_replica_passes_over_the_notes()
+    {
+        ShardScene scene = Scene(isDurable: false);
+        NetHost replica = scene.Net.Add(7009, static options => options.ClusterEnabled = false);
+        scene.Net.Run(100);
+        Assert.Equal("+OK\r\n", scene.Ask(replica, "REPLICAOF 127.0.0.1 7001"));
+        scene.Net.Run(6000);
+        foreach (string call in (string[])["RPUSH jobs a b", "BLPOP jobs 0"]) scene.Ask(scene[0], call);
+        scene.Net.Run(100);
+        Assert.Equal(":1\r\n", scene.Ask(replica, "LLEN jobs"));
+        Assert.DoesNotContain(replica.Lines, static line => line.Contains("cannot continue", StringComparison.OrdinalIgnoreCase));
     }
 
     [Fact]

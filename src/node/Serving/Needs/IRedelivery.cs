@@ -1,4 +1,5 @@
 using Hexad.Commands;
+using Hexad.Keyspace;
 
 namespace Hexad.Serving;
 
@@ -11,6 +12,9 @@ public interface IRedelivery
     /// <summary>A client's call has taken an element, and written its reply.</summary>
     void Taken(Session session, in PoppedElement popped);
 
-    /// <summary>Reads a REPLCONF of this node's primary. False if it is about something else.</summary>
-    bool TryFollow(in CommandContext call);
+    /// <summary>Reads a REPLCONF TAKEN or SETTLED of this node's primary.</summary>
+    void Follow(in CommandContext call);
+
+    /// <summary>The keys of a database, or of all if it is null, have been removed or replaced.</summary>
+    void DatabaseChanged(Database? db);
 }

@@ -303,7 +303,14 @@ public sealed class Session : ILinkOwner
     public void Drained(Link link) => _serving.ReplicaSessions.Drained(this);
 
     /// <inheritdoc/>
-    public void Closed(Link link, LinkFault fault) => _serving.Sessions.Remove(this);
+    public void Closed(Link link, LinkFault fault)
+    {
+        MayHaveMissedOutput = fault != LinkFault.ClosedByPeer || !link.Output.IsEmpty;
+        _serving.Sessions.Remove(this);
+    }
+
+    /// <summary>Whether its connection has broken, or has ended with output that was not sent.</summary>
+    public bool MayHaveMissedOutput { get; internal set; }
 
     /// <summary>Takes bytes that the client sent and executes every request that is complete.</summary>
     public void Receive(ReadOnlySpan<byte> bytes)

@@ -129,6 +129,7 @@ public sealed class SessionTable(NodeState node, ServingModule serving)
     public void Close(Session session, CloseMode mode)
     {
         if (session.IsClosing) return;
+        session.MayHaveMissedOutput = mode == CloseMode.Now && session.Link is { Output.IsEmpty: false };
         Forget(session);
         if (session.Link is null) return;
         if (session.Link.Output.IsCut)
