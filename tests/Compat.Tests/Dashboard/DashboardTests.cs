@@ -38,7 +38,7 @@ public class DashboardTests
 
     private static void Run(string program, params string[] arguments)
     {
-        Outcome outcome = Shell.Run(program, arguments);
+        Outcome outcome = Shell.Run(program, arguments, limitMs: 240_000);
         Assert.True(outcome.Code == 0, outcome.ToString());
     }
 
