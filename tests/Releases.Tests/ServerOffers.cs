@@ -107,7 +107,10 @@ internal static class ServerOffers
         server.Require("CONFIG", "SET", "metrics-port", $"{port}");
         using var client = new HttpClient(new SocketsHttpHandler { UseProxy = false });
         string web = Directory.GetDirectories(Path.Combine(sources, "src/node"), "Web", SearchOption.AllDirectories)[0];
-        foreach (string route in InSources(web, @"""(/[\w./-]*)"""))
+        IEnumerable<string> assets = Directory.GetFiles(web, "*", SearchOption.AllDirectories)
+            .Where(static file => Path.GetFileName(Path.GetDirectoryName(file)) == "dashboard" && Path.GetExtension(file) != ".html")
+            .Select(static file => "/" + Path.GetFileName(file));
+        foreach (string route in InSources(web, @"""(/[\w./-]*)""").Union(assets))
         {
             using var request = new HttpRequestMessage(HttpMethod.Get, $"http://{server.Host}:{port}{route}");
             using HttpResponseMessage response = client.Send(request);
