@@ -47,6 +47,11 @@ public sealed class ScheduleTests
             .Distinct().Count());
     }
 
+    /// <summary>A takeover leaves two voters, and the durable timeout is shorter than the time between looks for a third.</summary>
+    [Fact]
+    public void A_node_that_was_not_asked_is_not_taken_for_silent() =>
+        Assert.Empty(new Schedule(Scenario.Draw(700841, isDurable: true)).Run().Violations);
+
     [Fact]
     public void A_scenario_replays_byte_by_byte_and_its_variants_differ()
     {

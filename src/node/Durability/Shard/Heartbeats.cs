@@ -16,6 +16,12 @@ internal sealed class Contact(MonotonicMs since)
 
     /// <summary>When it last got a heartbeat.</summary>
     public MonotonicMs SentAt { get; set; } = since;
+
+    /// <summary>When it got the first heartbeat after an answer. The time before, in which it was not asked, is no silence.</summary>
+    public MonotonicMs AskedAt { get; set; } = since;
+
+    /// <summary>For how long it has left heartbeats unanswered.</summary>
+    public long SilentMs => SentAt - (HeardAt > AskedAt ? HeardAt : AskedAt);
 }
 
 /// <summary>A primary's heartbeats to voters and members. They carry the newest record to each node until it has stored it.</summary>
@@ -80,6 +86,7 @@ internal sealed class Heartbeats(Tenure tenure, Voter own, Voice voice, IShardHo
     {
         if (!MayAnnounce()) return;
         if (Find(node) is not { } contact) _contacts.Add(node, contact = new Contact(host.Now));
+        if (contact.HeardAt >= contact.SentAt) contact.AskedAt = host.Now;
         contact.SentAt = host.Now;
         voice.Send(node, new ShardMessage(MessageKind.Heartbeat, tenure.Proposed.Shard)
         {

@@ -62,7 +62,7 @@ internal sealed class VoterPolicy(Tenure tenure, Heartbeats beats, Voice voice, 
     {
         if (peer.Id == voice.Myself) return false;
         Contact? contact = beats.Find(peer.Id);
-        long silentMs = contact is null ? 0 : contact.SentAt - contact.HeardAt;
+        long silentMs = contact?.SilentMs ?? 0;
         return tenure.Proposed.Voters.Contains(peer.Id) ? silentMs > LostMs
             : peer.IsGone || !peer.IsReachable || (silentMs > host.TimeoutMs && host.Now - contact!.SentAt < LostMs);
     }
