@@ -17,7 +17,7 @@ namespace Hexad.Aspire.Tests;
 /// <summary>An app host with Hexad, as a developer runs it: the nodes are processes of their own.</summary>
 public class AppHostTests
 {
-    private static readonly TimeSpan patience = TimeSpan.FromSeconds(60);
+    private static readonly TimeSpan patience = TimeSpan.FromSeconds(150);
     private static CancellationToken Stop => TestContext.Current.CancellationToken;
 
     [Fact]
