@@ -83,7 +83,7 @@ public sealed class LinuxAbiTests
         ["MessageHeader"] = "msghdr msg_name msg_namelen msg_iov msg_iovlen msg_control msg_controllen msg_flags",
         ["GroupEntry"] = "group gr_name gr_passwd gr_gid gr_mem",
         ["ResourceLimit"] = "rlimit rlim_cur rlim_max",
-        ["ResourceUsage"] = "rusage ru_utime.tv_sec ru_utime.tv_usec ru_stime.tv_sec ru_stime.tv_usec",
+        ["ResourceUsage"] = "rusage ru_utime.tv_sec ru_utime.tv_usec ru_stime.tv_sec ru_stime.tv_usec ru_maxrss",
         ["TimeSpec"] = "timespec tv_sec tv_nsec",
     };
 
