@@ -1,4 +1,5 @@
 using System.Collections.Generic;
+using System.Linq;
 using Hexad.Cluster;
 using Hexad.Core;
 using Hexad.Serving.Seam;
@@ -9,7 +10,8 @@ namespace Hexad.Simulator.Checks;
 
 /// <summary>
 /// Judges every node's view of the cluster after each of its steps: epochs never fall, neither its own nor those it knows
-/// of others, and a message that is older than the last one from the same sender changes nothing about that sender.
+/// of others, and a message that is older than the last one from the same sender changes nothing about that sender. Messages count
+/// while the receiver has an entry for their sender: it keeps nothing of a node that it does not know yet, or has forgotten.
 /// </summary>
 public sealed class ViewCheck(Verdict verdict)
 {
@@ -32,10 +34,11 @@ public sealed class ViewCheck(Verdict verdict)
         observer.Messages++;
         if (!PacketTypes.IsGossip(packet.Type)) return;
         if (!_incarnations.TryGetValue(sender, out Dictionary<uint, int>? known) || !known.TryGetValue(incarnation, out int order)) return;
+        if (EntryOf(process, link, sender) is not { } entry) return;
         (int, ulong) stamp = (order, sequence);
 
         // Between two starts of one node nothing on the wire tells which was first; within one, the sequence does.
-        bool stale = observer.Newest.TryGetValue(sender, out (int Order, ulong Sequence) newest) && newest.Order == order
+        bool stale = observer.Newest.TryGetValue(entry, out (int Order, ulong Sequence) newest) && newest.Order == order
             && sequence < newest.Sequence;
         if (stale)
         {
@@ -45,7 +48,7 @@ public sealed class ViewCheck(Verdict verdict)
         }
         else
         {
-            observer.Newest[sender] = stamp;
+            observer.Newest[entry] = stamp;
         }
     }
 
@@ -59,12 +62,21 @@ public sealed class ViewCheck(Verdict verdict)
         for (int i = 0; i < all.Count; i++)
         {
             ClusterNode node = all[i];
-            if (node.Id != sender && !node.InHandshake && node.Address == link.Remote.Address && node.BusPort == link.Remote.Port)
-                return true;
+            if (node.Id != sender && !node.InHandshake && LeadsTo(link, node)) return true;
         }
 
         return false;
     }
+
+    /// <summary>The receiver's entry for a sender. In a handshake, the entry gets the sender's id from its first answer.</summary>
+    private static ClusterNode? EntryOf(Process process, Link link, NodeId sender)
+    {
+        if (process.Occupant is not ClusterOccupant { Cluster: { } cluster }) return null;
+        return cluster.Nodes.Find(sender) ?? cluster.Nodes.All.FirstOrDefault(node => node.InHandshake && LeadsTo(link, node));
+    }
+
+    private static bool LeadsTo(Link link, ClusterNode node) =>
+        link.Kind == LinkKind.BusOutbound && node.Address == link.Remote.Address && node.BusPort == link.Remote.Port;
 
     /// <summary>A node has done a step.</summary>
     public void Stepped(Process process)
@@ -123,7 +135,7 @@ public sealed class ViewCheck(Verdict verdict)
                 && observer.StaleFrom == node.Id)
                 verdict.Violated($"a stale {observer.StaleType} changed the view that {process.Name} has of {node.Id}: from {view} to " +
                     $"{(node.IsPrimary ? "primary" : "replica of " + node.Primary?.Id)}, epoch {node.ConfigEpoch}, {node.Slots.Count} " +
-                        $"slots; it is {observer.StaleStamp}, the newest was {observer.Newest[node.Id]}");
+                        $"slots; it is {observer.StaleStamp}, the newest was {observer.Newest[node]}");
             (view.IsKnown, view.IsPrimary, view.Primary, view.Epoch, view.Slots) =
                 (true, node.IsPrimary, node.Primary, node.ConfigEpoch, node.Slots.Count);
         }
@@ -133,7 +145,7 @@ public sealed class ViewCheck(Verdict verdict)
 
     private sealed class Observer
     {
-        public readonly Dictionary<NodeId, (int, ulong)> Newest = [];
+        public readonly Dictionary<ClusterNode, (int, ulong)> Newest = [];
         private readonly Dictionary<ClusterNode, View> _seen = [];
         private readonly List<(ClusterNode Node, View View)> _byPlace = [];
         public ulong CurrentEpoch;
