@@ -34,6 +34,27 @@ public sealed class SlotImportTests : IDisposable
         Assert.Contains($"CLUSTER SETSLOT 0 NODE {_b.Id}", _b.Changes);
     }
 
+    [Fact]
+    public void A_move_ends_when_the_source_has_dropped_its_keys()
+    {
+        int looks = 0;
+        bool isMoved = false;
+        _a.Keys[0] = ["old"];
+        _a.OnMigration = words => Reply(words, Task("completed", ""));
+        _a.OnCommand = command =>
+        {
+            if (isMoved && command == "CLUSTER COUNTKEYSINSLOT 0" && ++looks == 3) _a.Keys.Clear();
+        };
+        _b.OnMigration = words =>
+        {
+            if (words[2] == "IMPORT") (isMoved, _a.Slots, _b.Slots) = (true, "1-8191", "0-0");
+            return Reply(words, Task("completed", ""));
+        };
+        (int code, string output) = Reshard();
+        Assert.True(code == 0, output);
+        Assert.Empty(_a.Keys);
+    }
+
     /// <summary>Moved one by one, the slots would stay open halfway, or their keys would be less safe than before.</summary>
     [Theory]
     [InlineData("canceled", "", "[ERR] The move from {0} to {1} was cancelled.")]

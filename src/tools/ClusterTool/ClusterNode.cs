@@ -286,11 +286,13 @@ public sealed class ClusterNode : IDisposable
     public long CountKeys(int slot) => Count("CLUSTER", "COUNTKEYSINSLOT", slot.ToString());
 
     /// <summary>The slots of which this node has keys, although another one serves them; null after an error.</summary>
-    public SlotSet? SlotsWithOldKeys()
+    public SlotSet? SlotsWithOldKeys() => SlotsWithKeys(
+        [.. Enumerable.Range(0, Layout.SlotCount).Where(slot => !Slots.Has(slot) && !View.Importing.Any(open => open.Slot == slot))]);
+
+    /// <summary>Those of these slots of which this node has keys; null after an error.</summary>
+    public SlotSet? SlotsWithKeys(int[] slots)
     {
         var found = new SlotSet();
-        int[] slots = [.. Enumerable.Range(0, Layout.SlotCount)
-            .Where(slot => !Slots.Has(slot) && !View.Importing.Any(open => open.Slot == slot))];
         byte[][][] commands = Array.ConvertAll(slots, static slot =>
             (byte[][])["CLUSTER"u8.ToArray(), "COUNTKEYSINSLOT"u8.ToArray(), Encoding.ASCII.GetBytes(slot.ToString())]);
         return InEachDatabase(_ =>

@@ -117,7 +117,7 @@ internal sealed class SlotImport(ClusterMap map, ClusterLog log, ClusterRequest 
             target.Slots.Add(slot);
         }
 
-        AwaitAgreement(target, slots[0]);
+        AwaitAgreement(source, target, slots);
         return true;
     }
 
@@ -167,12 +167,18 @@ internal sealed class SlotImport(ClusterMap map, ClusterLog log, ClusterRequest 
 
     private static bool IsOver(string state) => state is "completed" or "failed" or "canceled";
 
-    /// <summary>The other nodes hear of the new owner over the bus. The next command should find them in agreement.</summary>
-    private void AwaitAgreement(ClusterNode target, int slot)
+    /// <summary>
+    /// The other nodes hear of the new owner over the bus, and the source drops its keys when that is on its disk. The next command should
+    /// find them in agreement, and no keys outside the owner: "fix" would take their holder for a second owner. A source without slots may
+    /// be a replica of the target by now.
+    /// </summary>
+    private void AwaitAgreement(ClusterNode source, ClusterNode target, int[] slots)
     {
         long start = Stopwatch.GetTimestamp();
-        while (Stopwatch.GetElapsedTime(start).TotalMilliseconds < AgreementMs && !map.Nodes.All(node =>
-            node.RequestViews() is { } views && views.Any(view => view.Id == target.Id && view.Slots.Has(slot))))
+        while (Stopwatch.GetElapsedTime(start).TotalMilliseconds < AgreementMs && !(map.Nodes.All(Agrees) && HasDropped()))
             Thread.Sleep(LookEveryMs);
+
+        bool Agrees(ClusterNode node) => node.RequestViews() is { } views && views.Any(v => v.Id == target.Id && v.Slots.Has(slots[0]));
+        bool HasDropped() => source.Slots.Count == 0 || source.SlotsWithKeys(slots) is not { Count: > 0 };
     }
 }
