@@ -13,21 +13,28 @@ namespace Hexad.Processes;
 /// </summary>
 public static class FreePorts
 {
+    private const int FirstWithSentinel = 11_000;
     private const int First = 12_000;
-    private const int End = 22_700;
+    private const int End = 21_000;
     private const int BusOffset = 10_000;
+    private const int SentinelOffset = 20_000;
     private const int MaxCount = 100;
     private static int _taken = Environment.ProcessId * 97;
 
     /// <summary>The first of <paramref name="count"/> free ports in a row.</summary>
-    public static int Take(int count = 1)
+    public static int Take(int count = 1) => Take(count, First, End, [0, BusOffset]);
+
+    /// <summary>The same for "hexad up --single-shard", whose nodes also have sentinel ports.</summary>
+    public static int TakeWithSentinel(int count) => Take(count, FirstWithSentinel, First, [0, BusOffset, SentinelOffset]);
+
+    private static int Take(int count, int lowest, int end, int[] offsets)
     {
-        for (int tries = 0; tries < End - First; tries++)
+        for (int tries = 0; tries < end - lowest; tries++)
         {
             // The same remainder for all, whatever their count: so nobody gets a port that another one has just been given.
             int before = (Interlocked.Add(ref _taken, count) - count) & int.MaxValue;
-            int first = First + (before % (End - First - MaxCount));
-            if (Enumerable.Range(first, count).All(static port => IsFree(port) && IsFree(port + BusOffset))) return first;
+            int first = lowest + (before % (end - lowest - MaxCount));
+            if (Enumerable.Range(first, count).All(port => offsets.All(offset => IsFree(port + offset)))) return first;
         }
 
         throw new InvalidOperationException($"There are no {count} free ports in a row");

@@ -22,21 +22,15 @@ public sealed partial class PortableHostTests : IDisposable
     [InlineData("--single-shard", 3)]
     public void A_local_cluster_needs_one_address_and_is_stopped_without_a_signal(string kind, int nodes)
     {
-        int port = FreePorts.Take(2 * nodes);
+        int port = FreePorts.TakeWithSentinel(2 * nodes);
         Outcome up = Run("up", "--detach", kind, "--dir", _folder, "--port", $"{port}");
-        try
-        {
-            Assert.True(up.Code == 0, up.ToString());
-            Assert.Contains($"{nodes} of {nodes} nodes healthy", up.Output);
-            Assert.DoesNotMatch(OtherAddress(), up.Output);
-            Assert.Equal("OK\n", Run("cli", "-c", "-p", $"{(nodes == 3 ? port + 1 : port)}", "set", "hello", "world").Output);
-        }
-        finally
-        {
-            Outcome down = Run("down", "--dir", _folder);
-            Assert.True(down.Code == 0, down.ToString());
-        }
-
+        Outcome write = Run("cli", "-c", "-p", $"{(nodes == 3 ? port + 1 : port)}", "set", "hello", "world");
+        Outcome down = Run("down", "--dir", _folder);
+        Assert.True(up.Code == 0, up.ToString());
+        Assert.Contains($"{nodes} of {nodes} nodes healthy", up.Output);
+        Assert.DoesNotMatch(OtherAddress(), up.Output);
+        Assert.Equal("OK\n", write.Output);
+        Assert.True(down.Code == 0, down.ToString());
         Assert.Empty(Directory.GetFiles(_folder, "*.pid", SearchOption.AllDirectories));
     }
 
