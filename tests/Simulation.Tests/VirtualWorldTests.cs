@@ -100,6 +100,22 @@ public sealed class VirtualWorldTests
     }
 
     [Fact]
+    public void A_reset_that_a_partition_swallows_comes_again_after_it()
+    {
+        (World world, Process server, Process caller, Link link) = Pair();
+        server.Machine.PowerFailure();
+        server.Machine.SwitchOn();
+        world.Network.Cut(server.Machine, caller.Machine, 1);
+        NodeOf(caller).Say(link, "anybody there?");
+        Wake(caller, world);
+        world.RunFor(Second);
+        Assert.DoesNotContain("closed Reset", NodeOf(caller).Events);
+        world.Network.Cut(server.Machine, caller.Machine, -1);
+        world.RunFor(10 * Second);
+        Assert.Contains("closed Reset", NodeOf(caller).Events);
+    }
+
+    [Fact]
     public void What_a_partition_holds_back_arrives_after_it_even_from_a_closed_link()
     {
         (World world, Process server, Process caller, Link link) = Pair();

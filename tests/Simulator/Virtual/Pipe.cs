@@ -180,7 +180,8 @@ internal sealed class Pipe(World world, Socket from, Socket to) : IScheduled
         Network network = world.Network;
         return !network.Passes(here, there)
             || StalledUntilUs > world.NowUs
-            || (_unacknowledged > WithoutAcknowledgementBytes && !network.Passes(there, here))
+            // Nor does a reset come back: the sender tries again.
+            || ((_unacknowledged > WithoutAcknowledgementBytes || !(to.IsKnown || to.IsDialling)) && !network.Passes(there, here))
             || (network.Rejects.Count > 0
                 && (network.IsRejected(here, there, to.Local.Port) || network.IsRejected(there, here, from.Local.Port)));
     }
