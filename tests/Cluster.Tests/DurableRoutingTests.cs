@@ -213,10 +213,33 @@ public sealed class DurableRoutingTests
         Assert.Equal(2, B.Routing.OwnSlots().GenerationOf(7));
     }
 
-    private static void Lead(TestNode node, ShardId shard, long term, SlotRanges slots)
+    [Fact]
+    public void An_offer_claims_nothing_and_its_founder_follows_the_replica_that_was_elected_meanwhile()
+    {
+        TestNode founder = Plain, heir = Nodes[5];
+        SlotRanges slots = founder.Routing.OwnSlots();
+        ulong epoch = founder.Machine.Myself.ConfigEpoch;
+        _network.Isolate(founder);
+        // The greatest id, with which a claim would beat the heir's.
+        ShardId[] shards = [new(new SeededRandom(3).Id()), new(new SeededRandom(4).Id())];
+        Array.Sort(shards, static (one, other) => other.Value.CompareTo(one.Value));
+        Lead(founder, shards[0], 1, slots, ShardMode.Offered);
+        Assert.Equal(epoch, founder.Machine.Myself.ConfigEpoch);
+        Assert.True(_network.RunUntil(() => Scene.Serves(heir), 60_000) >= 0);
+        Lead(heir, shards[1], 1, heir.Routing.OwnSlots());
+        _network.Heal();
+        _network.Run(5_000);
+        AssertOwner(heir, 16_000);
+        founder.Shards.Shard = default;
+        founder.Routing.Leave();
+        _network.Run(1_000);
+        Assert.Equal(heir.Id, founder.ReplicatesFrom);
+    }
+
+    private static void Lead(TestNode node, ShardId shard, long term, SlotRanges slots, ShardMode mode = ShardMode.On)
     {
         var record = new ShardRecord(
-            shard, new Stamp(new Term(0, term, node.Id), 1), ShardMode.On, [new Member(node.Id, new Life(1))], [node.Id], slots, []);
+            shard, new Stamp(new Term(0, term, node.Id), 1), mode, [new Member(node.Id, new Life(1))], [node.Id], slots, []);
         (node.Shards.Shard, node.Shards.Leading, node.Shards.IsCurrent) = (shard, record, true);
         node.Routing.Lead(record);
     }

@@ -389,6 +389,12 @@ internal sealed class SlotClaims(ClusterState state)
         }
     }
 
+    /// <summary>Gossip decides again. While the record did, this node or its primary may have been replaced without any effect.</summary>
+    public void FollowSuccessor()
+    {
+        if (state.Myself.Root.Slots.Count == 0 && Successor() is { } successor) LostLastSlot(successor, follows: true);
+    }
+
     private ClusterNode? Successor()
     {
         ClusterNode me = state.Myself;

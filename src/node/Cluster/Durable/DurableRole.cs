@@ -76,6 +76,8 @@ internal sealed class DurableRole(ClusterState state, SlotClaims claims)
         if (isNewTerm) ServeWithheld();
         Become(MemberRole.Leading);
         state.ReplicationTarget = default;
+        // An offer can still be ended, and a replica be elected by epochs. A claim or an epoch from it would compete with that one's.
+        if (record.Mode == ShardMode.Offered) return;
         var claim = new DurableClaim(record.Shard, record.Term, record.Slots);
         if (claim.Text == me.Claim?.Text) return;
         me.Claim = claim;
@@ -93,6 +95,7 @@ internal sealed class DurableRole(ClusterState state, SlotClaims claims)
     {
         if (!IsMember) return;
         Become(MemberRole.None);
+        claims.FollowSuccessor();
         HasLeft = true;
         state.DurableSlots.Mark(state.Myself.Root, isDurable: false);
         state.Packets.BroadcastPong();
