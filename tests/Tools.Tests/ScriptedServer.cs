@@ -53,6 +53,7 @@ internal sealed class ScriptedServer : IDisposable
         // A request is an array of bulk strings, so ReplyReader can parse it.
         var reader = new ReplyReader();
         var buffer = new byte[4096];
+        bool isAtLineStart = true;
         using (client)
         {
             while (true)
@@ -70,7 +71,8 @@ internal sealed class ScriptedServer : IDisposable
                 if (count == 0) return;
                 // An empty line between two requests is ignored.
                 string text = Encoding.Latin1.GetString(buffer, 0, count).Replace("\r\n\r\n*", "\r\n*", StringComparison.Ordinal);
-                if (text.StartsWith("\r\n*", StringComparison.Ordinal)) text = text[2..];
+                if (isAtLineStart && text.StartsWith("\r\n*", StringComparison.Ordinal)) text = text[2..];
+                isAtLineStart = text.EndsWith('\n');
                 // The only request that the tools send inline.
                 if (text == "SYNC\r\n") text = "*1\r\n$4\r\nSYNC\r\n";
                 reader.Append(Encoding.Latin1.GetBytes(text));
