@@ -53,7 +53,14 @@ internal static class ShownText
     // Characters that are invisible, look like a blank or turn the direction of the text would make different keys look alike.
     private static bool BeginsReadable(ReadOnlySpan<byte> bytes, out Rune character, out int length) =>
         Rune.DecodeFromUtf8(bytes, out character, out length) == OperationStatus.Done
-        && (character.Value == ' ' || Rune.GetUnicodeCategory(character) is not (UnicodeCategory.Control or UnicodeCategory.Format
+        && (character.Value == ' ' || IsVisible(character) || (character.Value is 0x200C or 0x200D && Joins(bytes[length..])));
+
+    // Persian, Indic scripts and emoji need these two joiners, which change the look of the character after them.
+    private static bool Joins(ReadOnlySpan<byte> rest) =>
+        Rune.DecodeFromUtf8(rest, out Rune next, out _) == OperationStatus.Done && next.Value >= 0x600 && IsVisible(next);
+
+    private static bool IsVisible(Rune character) =>
+        Rune.GetUnicodeCategory(character) is not (UnicodeCategory.Control or UnicodeCategory.Format
             or UnicodeCategory.SpaceSeparator or UnicodeCategory.LineSeparator or UnicodeCategory.ParagraphSeparator
-            or UnicodeCategory.PrivateUse or UnicodeCategory.OtherNotAssigned));
+            or UnicodeCategory.PrivateUse or UnicodeCategory.OtherNotAssigned);
 }

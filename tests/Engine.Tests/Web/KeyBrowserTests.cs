@@ -19,7 +19,7 @@ public sealed class KeyBrowserTests
         ("string", "SET k 12", "\"text\":\"12\""),
         ("list", "RPUSH k a 7", """["0","a","1","7"]"""),
         ("set", "SADD k 5", """["5"]"""),
-        ("sorted set", "ZADD k 1.5 a", """["0","a","1.5"]"""),
+        ("sorted set", "ZADD k -inf a", """["0","a","-inf"]"""),
         ("hash", "HSET k f v;HEXPIRE k 100 FIELDS 1 f", """["f","v","100 s"]"""),
         ("stream", "XADD k 1-1 f a;XADD k 2-1 f b", """["2-1","f","b","1-1","f","a"]"""),
         ("array", "ARSET k 9000000000 a", """["9000000000","a"]"""),
@@ -158,6 +158,8 @@ public sealed class KeyBrowserTests
     [InlineData("\"a\\n\"", "\"\\\"a\\\\n\\\"\"")]
     [InlineData("ä ", "\"ä \"")]
     [InlineData("a\u202Eb", "\"a\\xe2\\x80\\xaeb\"")]
+    [InlineData("می\u200Cخواهم", "می\u200Cخواهم")]
+    [InlineData("a\u200Cb", "\"a\\xe2\\x80\\x8cb\"")]
     [InlineData("", "\"\"")]
     public void Different_names_look_different_and_are_found_as_they_look(string name, string shown)
     {

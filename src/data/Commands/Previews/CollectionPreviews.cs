@@ -94,7 +94,7 @@ internal static class CollectionPreviews
         {
             page.AddNumber(rank++);
             page.Add(walk.Member);
-            page.AddNumber(walk.Score);
+            page.AddScore(walk.Score);
         }
     }
 

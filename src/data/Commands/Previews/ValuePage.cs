@@ -2,6 +2,7 @@ using System;
 using System.Collections.Generic;
 using System.Globalization;
 using System.Text;
+using Hexad.Core;
 using Hexad.Structures;
 
 namespace Hexad.Commands;
@@ -60,6 +61,13 @@ public sealed class ValuePage
     internal void Add(string text) => Add(Encoding.UTF8.GetBytes(text));
 
     internal void AddNumber<T>(T number) where T : IFormattable => Add(number.ToString(null, CultureInfo.InvariantCulture));
+
+    /// <summary>Adds a score as the commands reply it.</summary>
+    internal void AddScore(double score)
+    {
+        Span<byte> text = stackalloc byte[32];
+        Add(text[..NumberText.Double(score, text)]);
+    }
 
     /// <summary>Counts work that adds no cell, in bytes that were read.</summary>
     internal void Spend(long bytes = SkippedBytes) => _spentBytes += bytes;
