@@ -48,8 +48,9 @@ function loadMissing(whenLoaded) {
   }
 }
 
-// The nodes whose past is not known.
-export const nodesWithoutHistory = () => cluster.nodes.filter(node => !histories.has(node.id));
+// The nodes whose past is not known, or that run on without keeping it.
+export const nodesWithoutHistory = () =>
+  cluster.nodes.filter(node => !histories.has(node.id) || (node.hasFigures && !node.report.history));
 
 // The samples of one node or of all, as [time, samples] in the order of time.
 export function samplesOf(id) {

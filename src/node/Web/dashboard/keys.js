@@ -1,5 +1,5 @@
 // The key browser: the form of a search, and the list of its keys.
-import { cluster, servingShards } from './cluster.js';
+import { cluster } from './cluster.js';
 import { byId, fill, make, options, show } from './dom.js';
 import { count, counted } from './format.js';
 import { Search } from './search.js';
@@ -8,7 +8,7 @@ import { closeValue, openValue, textOf } from './value.js';
 const typingMs = 250, maxKeys = 5000;
 const collator = new Intl.Collator('en', { numeric: true });
 const list = byId('key-list');
-let search = null, selected = null, typing = 0, frame = 0, primaries = '';
+let search = null, selected = null, typing = 0, frame = 0;
 
 // Called for each status while the browser is in view.
 export function showKeyBrowser() {
@@ -19,11 +19,9 @@ export function showKeyBrowser() {
   const databases = [...new Set(['0', byId('db').value || '0', ...used])].sort(collator.compare);
   options(byId('db'), databases.map(index => [index, `Database ${index}`]));
   byId('db').hidden = databases.length === 1;
-  // A shard that could not be searched may have another primary now, or one that answers again.
-  const before = primaries;
-  primaries = servingShards().map(([node]) => `${node.id} ${node.health} ${node.hasFigures}`).join();
   if (!cluster.hasKeyBrowser) search = null;
-  else if (!search || (primaries !== before && search.shards.some(shard => shard.fault))) startSearch();
+  else if (!search) startSearch();
+  else if (search.keys.length < maxKeys) search.mend(showSoon);
 }
 
 function startSearch() {
@@ -36,13 +34,15 @@ function startSearch() {
 
 function searchOn() {
   if (search.isRunning) return;
-  search.run(() => {
-    frame ||= requestAnimationFrame(() => {
-      frame = 0;
-      if (search) showSearch();
-    });
-  });
+  search.run(showSoon);
   showSearch();
+}
+
+function showSoon() {
+  frame ||= requestAnimationFrame(() => {
+    frame = 0;
+    if (search) showSearch();
+  });
 }
 
 function showSearch() {

@@ -7,7 +7,7 @@ const assert = require('node:assert');
 const { execFileSync } = require('node:child_process');
 const { chromium } = require('playwright-core');
 const { browse, browseAfterFailover } = require('./keys.js');
-const { states } = require('./states.js');
+const { searchStates, states } = require('./states.js');
 
 const [hexad, port, metricsPort, folder] = process.argv.slice(2);
 const browserPath = process.env.BROWSER || '/usr/bin/chromium-headless-shell';
@@ -193,6 +193,7 @@ async function phone(browser) {
     const scene = { open, pipe, picture, hostile, address: `http://127.0.0.1:${metricsPort}/` };
     await browse(page, scene);
     await states(browser, scene);
+    await searchStates(browser, scene);
     await phone(browser);
     await hundredNodes(browser);
     await strangeReports(browser);

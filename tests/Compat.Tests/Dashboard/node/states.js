@@ -35,6 +35,32 @@ async function charts(page) {
   assert.equal(await page.locator('#chart-commands dd').textContent(), '100');
 }
 
+// The second shard refuses at first. Then it gets a slot with a key that the search has not seen.
+exports.searchStates = async (browser, { open, address }) => {
+  const page = await open(browser);
+  const nodes = healthyNodes(), keys = [['a'], null];
+  await page.clock.install();
+  await page.route('**/status.json', route => route.fulfill({ json: { at: now, isHealthy: true, hasKeyBrowser: true, nodes } }));
+  await page.route('**/history.json*', route => route.fulfill({ json: { history: [] } }));
+  await page.route('**/keys.json*', route => {
+    const names = keys[Number(new URL(route.request().url()).searchParams.get('node'))];
+    const found = names?.map(name => ({ id: name, name, type: 'string' }));
+    return route.fulfill(found ? { json: { cursor: '0', total: 2, scanned: 2, keys: found } } : { body: 'No JSON' });
+  });
+  await page.goto(address);
+  await page.locator('#to-keys').click();
+  await page.getByText('1 key, without 1 shard.').waitFor();
+  keys[1] = ['b'];
+  await page.clock.fastForward(3000);
+  await page.getByText('2 keys found.').waitFor();
+  assert.equal(await page.locator('#search-faults li').count(), 0);
+  keys[1] = ['c', 'b'];
+  [nodes[0].slots, nodes[1].slots] = ['1-8191', '0 8192-16383'];
+  await page.clock.fastForward(1000);
+  await page.getByText('3 keys found.').waitFor();
+  await page.close();
+};
+
 exports.states = async (browser, { open, address, picture }) => {
   const page = await open(browser);
   let nodes = healthyNodes();
@@ -58,6 +84,8 @@ exports.states = async (browser, { open, address, picture }) => {
   assert.deepEqual(await totals(),
     ['Keys≥ 101 of 2 shards', 'Memory≥ 2.0 KB2 of 4 nodes', 'Commands/s≥ 1002 of 4 nodes', 'Clients≥ 22 of 4 nodes']);
   await reach(all => { all[1].report = undefined; }, 'The cluster is up. Asking its nodes …', 'quiet');
+  await reach(all => delete all[1].report.history, 'The cluster is up: 4 nodes', 'good');
+  await page.locator('#chart-note', { hasText: 'Not in the charts: 10.0.0.1:6379.' }).waitFor();
   await reach(all => all.pop(), 'The cluster is up. Shards without a replica: 1', 'warn');
   assert.match(await page.locator('#node-rows tr').last().textContent(), /no replica$/);
   await reach(all => {
