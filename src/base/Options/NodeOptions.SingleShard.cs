@@ -27,7 +27,7 @@ public sealed partial class NodeOptions
         Help = "Hexad only. The port at which clients reach this node's sentinel-port, behind NAT. 0 means sentinel-port itself.")]
     public partial int SentinelAnnouncePort { get; set; }
 
-    [Option("sentinel-master-name", "mymaster", Live = true, Check = OptionCheck.NodeName,
+    [Option("sentinel-master-name", "mymaster", Live = true, Check = OptionCheck.Name,
         Help = "Hexad only. The name by which clients ask the sentinel port for the primary.")]
     public partial string SentinelMasterName { get; set; }
 

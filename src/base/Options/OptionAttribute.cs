@@ -141,6 +141,7 @@ public enum OptionCheck : byte
     AppendDirName,
     HostName,
     NodeName,
+    Name,
     Address,
     IpV4,
     IpV6,

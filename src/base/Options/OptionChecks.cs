@@ -21,6 +21,7 @@ internal static class OptionChecks
         OptionCheck.Zone => text.AsSpan().ContainsAnyInRange('\0', '\x1f') ? "must not contain control characters" : null,
         OptionCheck.HostName => HostName(text),
         OptionCheck.NodeName => AddressText.IsNodeName(text) ? null : OptionErrors.NodeNameCharacters,
+        OptionCheck.Name => AddressText.IsNodeName(text) ? null : OptionErrors.NameCharacters,
         // It becomes a field of nodes.conf and CLUSTER NODES.
         OptionCheck.Address => AddressText.IsNodeName(text) && !text.Contains('@', StringComparison.Ordinal)
             ? null : OptionErrors.AnnouncedAddress,

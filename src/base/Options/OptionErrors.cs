@@ -36,6 +36,7 @@ internal static class OptionErrors
     public const string HostNameTooLong = "Hostnames must be less than 256 characters";
     public const string HostNameCharacters = "Hostnames may only contain alphanumeric characters, hyphens or dots";
     public const string NodeNameCharacters = "Announced human node name contained invalid character";
+    public const string NameCharacters = "The name must be printable ASCII without blanks, commas, quotes, backslashes or '='";
     public const string NotIpV4 = "Invalid IPv4 address";
     public const string NotIpV6 = "Invalid IPv6 address";
     public const string TitleTemplate = "template format is invalid or contains unknown variables";

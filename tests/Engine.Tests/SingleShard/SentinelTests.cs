@@ -43,6 +43,12 @@ public sealed class SentinelTests
         Assert.NotSame(scene[0], scene.Primary);
     }
 
+    [Theory]
+    [InlineData("sentinel-master-name")]
+    [InlineData("cluster-machine")]
+    public void A_name_that_is_refused_is_not_called_a_node_name(string option) =>
+        Assert.Contains("must be printable ASCII", NetScene.Fresh().Client.Run($"CONFIG SET {option} a,b"), StringComparison.Ordinal);
+
     [Fact]
     public void A_primary_without_a_majority_does_not_name_itself()
     {
