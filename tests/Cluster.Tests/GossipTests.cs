@@ -9,6 +9,16 @@ namespace Hexad.Cluster.Tests;
 public sealed class GossipTests
 {
     [Fact]
+    public void The_longest_node_timeout_leaves_the_cluster_healthy()
+    {
+        TestNetwork network = Scene.Cluster();
+        foreach (TestNode node in network.Nodes) node.Options.ClusterNodeTimeoutMs = long.MaxValue;
+        network.Run(5_000);
+        Assert.True(Scene.Agrees(network, 3));
+        Assert.All(network.Nodes.GetRange(0, 3), static node => Assert.True(Scene.Serves(node)));
+    }
+
+    [Fact]
     public void A_majority_of_reports_makes_a_failure_and_one_report_does_not()
     {
         TestNetwork network = Scene.Cluster(5, 0);

@@ -137,6 +137,22 @@ public sealed class DurableSidePathTests
     }
 
     [Fact]
+    public void MIGRATE_reports_what_a_target_says_before_it_is_asked()
+    {
+        using var scene = new DurableScene(InMemory with { Machines = 6 });
+        Assert.Equal("OK", scene.Ask(1, "CONFIG", "SET", "maxclients", "1"));
+        scene[3].Process!.Pause();
+        scene.Send(0, "SET", Key, "pending");
+        scene.World.RunFor(Second / 10);
+        List<string> replies = scene.Send(0, "MIGRATE", scene[1].Machine.Address, $"{scene[1].Port}", Key, "0", "100");
+        scene.World.RunFor(Second / 2);
+        scene[3].Process!.Resume();
+        scene.Await(() => replies.Count > 0, Second, "MIGRATE ends");
+        Assert.Contains("max number of clients", replies[0]);
+        Assert.Equal("pending", scene.Ask(0, "GET", Key));
+    }
+
+    [Fact]
     public void MIGRATE_sends_nothing_from_a_primary_that_is_being_replaced()
     {
         using var scene = new DurableScene(InMemory with { Machines = 6 });
