@@ -85,7 +85,7 @@ internal sealed class AofLoad : IStreamTarget
     {
         if (!_files.TryDequeue(out AofFile? next))
         {
-            SyncLastFile();
+            _whenOver(null);
             return;
         }
 
@@ -142,12 +142,13 @@ internal sealed class AofLoad : IStreamTarget
     private bool MayResumeLife => _file!.Type == AofFileType.Increment && !_storage.Persistence.IsReady && !Place.IsPassed
         && !Place.Member.Life.IsNone && Place.Member.Life == _storage.LifeFile.Life.LifeInFile;
 
-    // A process that was killed leaves its last appends in the kernel's memory. Clients must not read what a power failure would take back.
-    private void SyncLastFile()
+    // A process that was killed leaves its last appends in the kernel's memory. Clients must not read what a power failure would take back,
+    // and no later append may be on disk before them.
+    private void SyncAndGoOn()
     {
         if (_file is not { Type: AofFileType.Increment })
         {
-            _whenOver(null);
+            Next();
             return;
         }
 
@@ -160,7 +161,7 @@ internal sealed class AofLoad : IStreamTarget
             {
                 if (work is FileWork { Fault: not FileFault.None } failed)
                     _node.Host.Log(LogLevel.Warning, $"Cannot sync the append only file {_file.Name}: {failed.Error}");
-                _whenOver(null);
+                Next();
             },
         });
     }
@@ -274,7 +275,7 @@ internal sealed class AofLoad : IStreamTarget
         if (Position == _offset)
         {
             LastFileBytes = _offset;
-            Next();
+            SyncAndGoOn();
             return;
         }
 
@@ -323,7 +324,7 @@ internal sealed class AofLoad : IStreamTarget
             Offset = LastFileBytes,
             WhenDone = work =>
             {
-                if (((FileWork)work).Fault == FileFault.None) Next();
+                if (((FileWork)work).Fault == FileFault.None) SyncAndGoOn();
                 else _whenOver($"Error truncating the AOF file {_file.Name}: {((FileWork)work).Error}");
             },
         });

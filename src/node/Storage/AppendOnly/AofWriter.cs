@@ -152,6 +152,8 @@ public sealed class AofWriter(NodeState node, ServingModule serving, StorageModu
     {
         NotePlace();
         Flush();
+        // With any policy: a power failure must not keep commands of the next file, and lose earlier ones.
+        if (IsOpen && !HasFailed && node.Options.AppendFsync == AppendFsync.No) SyncAppended();
         _switchedAt = _submitted;
         Continue(path, 0);
     }
