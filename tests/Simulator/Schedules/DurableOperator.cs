@@ -121,8 +121,8 @@ public sealed class DurableOperator(VirtualCluster cluster)
     {
         if (view.Nodes.All.FirstOrDefault(node => _retired.Contains(node.Id)) is { } retired)
             return ["CLUSTER", "FORGET", retired.Id.ToString()];
-        if (!_newcomers.TryGetValue(seat, out NodeSeat? sibling) || view.Myself.IsReplica || seat.Shards is { Shard.IsNone: false })
-            return null;
+        if (!_newcomers.TryGetValue(seat, out NodeSeat? sibling) || view.Myself.IsReplica || view.Myself.ServesSlots
+            || seat.Shards is { Shard.IsNone: false }) return null;
         NodeSeat? primary = sibling.View?.Myself is { } me ? cluster.Find((me.Primary ?? me).Id) : null;
         if (primary is null) return null;
         NodeId id = primary.View!.Myself.Id;
