@@ -206,6 +206,7 @@ public sealed class DurableRoutingTests
     {
         A.Crash();
         B.Shards.Shard = default;
+        B.Routing.Ended(_slots);
         B.Routing.Leave();
         Assert.True(_network.RunUntil(() => Scene.Serves(B), 10_000) >= 0);
         _network.Run(2_000);

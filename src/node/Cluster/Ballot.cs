@@ -150,6 +150,8 @@ internal sealed class Ballot(ClusterState state)
     private string? WhyNotTheseSlots(in BusPacket request)
     {
         ReadOnlySpan<byte> slots = request.Slots;
+        // The candidate may have been away since before its shard was switched on.
+        if (state.DurableSlots.HasAny(slots)) return "its slots belong to a durable shard";
         for (int slot = SlotSet.Next(slots, 0, present: true); slot < SlotIndex.Count; slot = SlotSet.Next(slots, slot + 1, present: true))
         {
             if (state.Slots.IsUnclaimed(slot)) continue;

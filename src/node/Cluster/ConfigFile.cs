@@ -31,7 +31,8 @@ public enum ConfigFault
 ///
 ///     vars currentEpoch N [votedFor PRIMARY:REPLICA]... [pledged CLAIMANT:EPOCH:SLOTS]...
 ///          [giving TARGET:SLOTS] [taken SOURCE:EPOCH:SLOTS] [votersPromised EPOCH] [voters EPOCH:NODES[:NODES]]
-///          [formerSlots SLOTS] [history ID] [durableSlots SLOTS] [generations RANGES] [singleShard LAYOUT] lastVoteEpoch M
+///          [formerSlots SLOTS] [history ID] [durableSlots SLOTS] [generations RANGES] [endedGenerations RANGES]
+///          [singleShard LAYOUT] lastVoteEpoch M
 ///
 /// as the last line, with the votes whose result is not known (<see cref="Succession"/>,
 /// <see cref="Pledges"/>, <see cref="SlotTransfer"/>), the list of voters (<see cref="VoterChange"/>), and what the data files may be too
@@ -129,6 +130,7 @@ internal static class ConfigFile
                 if (arguments[i] == "formerSlots" && !state.FormerSlots.TryLoad(arguments[i + 1])) return false;
                 if (arguments[i] == "durableSlots" && !state.DurableSlots.TryLoad(arguments[i + 1])) return false;
                 if (arguments[i] == "generations" && !state.DurableSlots.TryLoadGenerations(arguments[i + 1])) return false;
+                if (arguments[i] == "endedGenerations" && !state.DurableSlots.TryLoadEnded(arguments[i + 1])) return false;
                 if (arguments[i] == "singleShard" && !state.SingleShard.TryLoad(arguments[i + 1])) return false;
                 if (arguments[i] == "history" && !TakeHistory(arguments[i + 1])) return false;
                 if (arguments[i] is not ("currentEpoch" or "lastVoteEpoch")) continue;

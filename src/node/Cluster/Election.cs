@@ -60,8 +60,11 @@ internal sealed class Election(ClusterState state, SlotClaims claims, Ballot bal
     public static bool IsEligible(ClusterState state)
     {
         if (state.Options.ClusterReplicaNoFailover || state.Stopping || !state.Myself.IsReplica || state.Role.IsBound) return false;
-        return DataIsFresh(state) && !IsTooEmpty(state);
+        return HasFitData(state);
     }
+
+    /// <summary>Whether this replica has its primary's data, and that is recent enough.</summary>
+    public static bool HasFitData(ClusterState state) => DataIsFresh(state) && !IsTooEmpty(state);
 
     /// <summary>Looks where the election stands and goes on if it can.</summary>
     public void Step()

@@ -1,6 +1,7 @@
 using System;
 using System.Collections.Generic;
 using Hexad.Core;
+using Hexad.Durability;
 using Hexad.Wire.Bus;
 
 namespace Hexad.Cluster;
@@ -53,8 +54,9 @@ public sealed class Operator
         _state.SingleShard.Founded();
         _state.Myself.ConfigEpoch = ++_state.CurrentEpoch;
         _state.Slots.Take(slots, _state.Myself, _state.CurrentEpoch);
-        _state.DurableSlots.Raise(_state.DurableSlots.WithNextGeneration(slots, takesOver: true));
-        _state.DurableSlots.Mark(_state.Myself, isDurable: false);
+        SlotRanges taken = _state.DurableSlots.WithNextGeneration(slots, takesOver: true);
+        _state.DurableSlots.Raise(taken);
+        _state.DurableSlots.End(taken);
         Changed();
         _state.Packets.BroadcastPong();
         return null;

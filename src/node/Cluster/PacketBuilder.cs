@@ -249,7 +249,7 @@ internal sealed class PacketBuilder(ClusterState state)
     private void FillExtensions(ClusterLink link)
     {
         FillExtensions(link.Node);
-        AddClaim(link);
+        AddGenerations(link);
     }
 
     /// <summary>
@@ -275,11 +275,13 @@ internal sealed class PacketBuilder(ClusterState state)
         _extensions.Add(ExtensionData.Shard(me.ShardId));
     }
 
-    private void AddClaim(ClusterLink link)
+    private void AddGenerations(ClusterLink link)
     {
         if (link.Node is not { KnowsRecords: true }) return;
         if (state.Myself.Claim is { } claim && (link.HasIntroduced || claim.Text.Length <= MaxFirstClaimBytes))
             _extensions.Add(ExtensionData.DurableClaim(claim.Text));
+        if (state.DurableSlots.EndedText is { Length: > 0 } ended && (link.HasIntroduced || ended.Length <= MaxFirstClaimBytes))
+            _extensions.Add(ExtensionData.EndedGenerations(ended));
     }
 
     private void AddClientAddresses(Announcement mine)

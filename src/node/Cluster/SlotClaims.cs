@@ -56,7 +56,7 @@ internal sealed class SlotClaims(ClusterState state)
             Learn(claimant, packet.ConfigEpoch, packet.Slots);
         bool differs = claimant is not null && !state.Slots.HasClaimed(claimant, packet.Slots);
         if (sender.IsPrimary && differs) Claim(sender, packet.ConfigEpoch, packet.Slots, sender.Is(HexadFlags.InDoubt));
-        if (sender.IsPrimary) state.DurableSlots.Mark(sender, isDurable: sender.Is(HexadFlags.Member));
+        if (sender.IsPrimary) state.DurableSlots.Mark(sender, isMember: sender.Is(HexadFlags.Member));
         if (differs) CorrectOldView(sender, packet);
         LeaveReplica();
         ResolveCollision(sender, packet);

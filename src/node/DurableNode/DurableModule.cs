@@ -42,6 +42,8 @@ public sealed class DurableModule(NodeState node, ServingModule serving, Replica
 
     MonotonicMs IShardHost.Now => node.Now.Monotonic;
 
+    UnixMs IShardHost.WallTime => node.Now.Wall;
+
     int IShardHost.TimeoutMs => node.Options.ClusterDurableTimeoutMs;
 
     bool IShardHost.MayFailOver => !node.Options.ClusterReplicaNoFailover;

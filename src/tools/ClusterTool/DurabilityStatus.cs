@@ -24,7 +24,7 @@ public sealed class DurabilityStatus
     public string Shard => Text("shard");
 
     /// <summary>The latest term that the node knows, in an order that can be compared.</summary>
-    public (long Takeovers, long Number) Term => (Number("takeovers"), Number("term"));
+    public (long TakeoverTime, long Number) Term => (Number("takeover_time"), Number("term"));
 
     /// <summary>How far the node's data is, in an order that can be compared.</summary>
     public (long Term, long Offset) Data => (Number("data_term"), Number("data_offset"));

@@ -47,7 +47,7 @@ public sealed class DurableWatch(World world, Verdict verdict, Story story, Prom
         var mark = (Position)operation.Mark!;
         if (_takeoverOrders > 0 || !_shards.TryGetValue(mark.Record!.Shard, out Shard? shard)) return;
         Term term = mark.Record.Term;
-        if (shard.Terms.Find(later => later.Record!.Term > term && later.Record.Term.Takeovers == term.Takeovers) is { } successor
+        if (shard.Terms.Find(later => later.Record!.Term > term && later.Record.Term.TakeoverTime == term.TakeoverTime) is { } successor
             && successor.AtUs < mark.AtUs)
             verdict.Violated($"{mark} had been replaced by {successor}, and answered\n    {operation}");
     }
@@ -120,9 +120,9 @@ public sealed class DurableWatch(World world, Verdict verdict, Story story, Prom
         if (record.Primary == before.Primary) counters.Count(Counter.TermsOfTheSameNode);
         if (record.Mode == ShardMode.Starting) counters.Count(Counter.TermsBeforeThePromise);
         if (!record.Moves.IsEmpty) counters.Count(Counter.TermsWithOpenMoves);
-        long takeovers = record.Term.Takeovers - before.Term.Takeovers;
-        if (takeovers > 0 && _takeoverOrders == 0) verdict.Violated($"{primary} has taken over without an operator");
-        if (takeovers < 0 || (takeovers == 0 && _takeoverOrders < 2)) return;
+        long takeoverGap = record.Term.TakeoverTime - before.Term.TakeoverTime;
+        if (takeoverGap > 0 && _takeoverOrders == 0) verdict.Violated($"{primary} has taken over without an operator");
+        if (takeoverGap < 0 || (takeoverGap == 0 && _takeoverOrders < 2)) return;
         counters.Count(Counter.ShardTakeovers);
         excuses.Begins(Fault.Operator, primary);
     }

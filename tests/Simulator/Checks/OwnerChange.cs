@@ -18,7 +18,8 @@ public sealed record Position(string Name, HexId Shard, ulong Epoch, DataState S
     public Durability.ShardRecord? Record { get; init; }
 
     public override string ToString() => $"{Name} at {AtUs / 1000.0:F3} ms in " +
-        (Record is null ? $"epoch {Epoch}" : $"term {Record.Term.Takeovers}.{Record.Term.Number} ({Record.ModeName})") + $" with {State}";
+        (Record is null ? $"epoch {Epoch}" : $"term {Record.Term.TakeoverTime}.{Record.Term.Number} ({Record.ModeName})")
+        + $" with {State}";
 }
 
 /// <summary>From this time on, other data may serve some slots: a promotion, the restart of a primary, or the end of a migration.</summary>

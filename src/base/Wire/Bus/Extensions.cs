@@ -34,6 +34,9 @@ public enum ExtensionType
 
     /// <summary>Only from a node of a single shard: what its nodes have in common, and what the sender offers, as text.</summary>
     SingleShard = 0x485C,
+
+    /// <summary>Only to nodes that know records: the generations of slots whose durable shards have ended, as text.</summary>
+    EndedGenerations = 0x485D,
     InternalSecret = 0x1_0004,
     Unknown = 0x1_FFFF,
 }
@@ -100,7 +103,7 @@ public ref struct ExtensionReader(ReadOnlySpan<byte> rest, int count)
         2 => dataLength == 48 ? ExtensionType.ForgottenNode : ExtensionType.Unknown,
         3 => dataLength == 40 ? ExtensionType.ShardId : ExtensionType.Unknown,
         4 => dataLength == 40 ? ExtensionType.InternalSecret : dataLength <= 16 ? ExtensionType.ClientAddressV4 : ExtensionType.Unknown,
-        >= (int)ExtensionType.Voters and <= (int)ExtensionType.SingleShard => (ExtensionType)type,
+        >= (int)ExtensionType.Voters and <= (int)ExtensionType.EndedGenerations => (ExtensionType)type,
         _ => ExtensionType.Unknown,
     };
 }

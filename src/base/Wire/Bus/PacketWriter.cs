@@ -47,6 +47,9 @@ public readonly struct ExtensionData
     /// <summary>The claim of a durable shard's primary.</summary>
     public static ExtensionData DurableClaim(string claim) => new(ExtensionType.DurableClaim, Terminated(claim));
 
+    /// <summary>The generations of slots whose durable shards have ended.</summary>
+    public static ExtensionData EndedGenerations(string slots) => new(ExtensionType.EndedGenerations, Terminated(slots));
+
     /// <summary>The layout of a single shard.</summary>
     public static ExtensionData SingleShard(string text) => new(ExtensionType.SingleShard, Terminated(text));
 

@@ -28,7 +28,8 @@ internal sealed class DurableRefusals(ClusterState state)
         : $"Slot {slot} belongs to a durable shard. {Migrate}";
 
     /// <summary>For CLUSTER FAILOVER on a replica that is no member.</summary>
-    public string? WhyNoElection(ClusterNode primary) => !state.Role.HasLeft && state.DurableSlots.IsDurable(primary)
+    public string? WhyNoElection(ClusterNode primary) =>
+        state.DurableSlots.HasAny(primary.Slots.Bits) || (primary.Is(HexadFlags.Member) && !state.Role.HasLeft)
         ? "This replica has not joined its durable shard yet. Send CLUSTER FAILOVER to a member. If none is left, hexad cli --cluster " +
             "fix accepts the loss"
         : null;

@@ -34,6 +34,7 @@ internal sealed class DurableRole(ClusterState state, SlotClaims claims)
     private NodeId _followed;
     private ulong? _contestedEpoch;
     private MonotonicMs _nextEpochAt;
+    private MonotonicMs _claimedAt;
 
     public MemberRole Kind { get; private set; }
 
@@ -81,10 +82,11 @@ internal sealed class DurableRole(ClusterState state, SlotClaims claims)
         var claim = new DurableClaim(record.Shard, record.Term, record.Slots);
         if (claim.Text == me.Claim?.Text) return;
         me.Claim = claim;
+        if (isNewTerm) _claimedAt = state.Now;
         claims.MakePrimary(me);
         state.DurableSlots.Raise(record.Slots);
         bool hasGained = TakeSlots(record, claim);
-        state.DurableSlots.Mark(me, isDurable: true);
+        state.DurableSlots.Mark(me, isMember: true);
         state.MarkMigrationTarget(me);
         if (isNewTerm || hasGained) TakeNewEpoch();
         state.Save(sync: true);
@@ -94,11 +96,28 @@ internal sealed class DurableRole(ClusterState state, SlotClaims claims)
     public void Leave()
     {
         if (!IsMember) return;
+        if (state.Myself.Claim is { } claim) state.DurableSlots.End(claim.Slots);
         Become(MemberRole.None);
-        claims.FollowSuccessor();
         HasLeft = true;
-        state.DurableSlots.Mark(state.Myself.Root, isDurable: false);
+        claims.FollowSuccessor();
         state.Packets.BroadcastPong();
+    }
+
+    /// <summary>
+    /// Whether a majority of the cluster's voters has heard this primary's claim, and so elects nobody by epochs for its slots. Asks those
+    /// who have not.
+    /// </summary>
+    public bool IsClaimKnown()
+    {
+        if (state.Myself.Claim is null) return false;
+        Electorate.Tally heard = state.Voters.Count();
+        foreach (ClusterNode node in state.Nodes.Each)
+        {
+            if (node.IsMyself || node.AnsweredPingSent > _claimedAt) heard.Add(node);
+            else if (state.Voters.Has(node) && node.PingSent.Value == 0) state.Packets.SendGossip(node.Link, PacketType.Ping);
+        }
+
+        return heard.IsMajority;
     }
 
     /// <summary>Stops serving slots that are about to move, or serves them again.</summary>

@@ -70,6 +70,15 @@ public sealed class ShardRouting(ClusterMachine machine, Func<StepTime> clock) :
     public string? WhyNotDurable() => machine.Operate(clock(), static op => op.WhyNotDurable()) ?? Obstacle?.Invoke();
 
     /// <inheritdoc/>
+    public bool IsClaimKnown() => machine.Operate(clock(), _ => _state.Role.IsClaimKnown());
+
+    /// <inheritdoc/>
+    public bool HasFitData() => machine.Operate(clock(), _ => Election.HasFitData(_state));
+
+    /// <inheritdoc/>
+    public void Ended(SlotRanges slots) => Step(() => _state.DurableSlots.End(slots));
+
+    /// <inheritdoc/>
     public void Wait(ShardId shard) => StepDown(_state.Role.Wait);
 
     /// <inheritdoc/>

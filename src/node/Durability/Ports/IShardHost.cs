@@ -8,6 +8,9 @@ public interface IShardHost
     /// <summary>The time of the present iteration.</summary>
     MonotonicMs Now { get; }
 
+    /// <summary>The same by the wall clock.</summary>
+    UnixMs WallTime { get; }
+
     /// <summary><c>cluster-durable-timeout</c>.</summary>
     int TimeoutMs { get; }
 

@@ -41,6 +41,15 @@ public interface IShardRouting
     /// <summary>Why gossip cannot hand this primary over to a record now, as while slots are moving; null if it can.</summary>
     string? WhyNotDurable();
 
+    /// <summary>Whether so many nodes know this primary's claim that nobody can be elected by epochs. Asks them if not.</summary>
+    bool IsClaimKnown();
+
+    /// <summary>Whether this replica's data would let it stand in a shard without a record.</summary>
+    bool HasFitData();
+
+    /// <summary>The last record of a shard, which had these slots, is decided. It may be reported again.</summary>
+    void Ended(SlotRanges slots);
+
     /// <summary>
     /// This node is a member, and knows no primary that serves. It serves no slot, claims none, and does not direct replication. From the
     /// first call of this or the next two methods until <see cref="Leave"/>, gossip changes neither its role nor its data.

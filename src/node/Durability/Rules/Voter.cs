@@ -46,7 +46,7 @@ internal sealed class Voter(Register disk, Rule without = Rule.None)
     public Term NextTerm(NodeId myself, Term known)
     {
         Term latest = known > Memory.Promised ? known : Memory.Promised;
-        Promise(new Term(latest.Takeovers, latest.Number + 1, myself));
+        Promise(new Term(latest.TakeoverTime, latest.Number + 1, myself));
         return Memory.Promised;
     }
 

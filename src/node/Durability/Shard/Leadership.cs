@@ -149,7 +149,7 @@ internal sealed class Leadership : ITermCommit
         if (Tenure.Decided!.Mode == ShardMode.Offered) return;
         InSync.Step();
         if (IsHandingOver) return;
-        if (Tenure.Proposed.Mode == ShardMode.Starting && !Lagging.Any()) Tenure.TrySwitchOn();
+        if (Tenure.Proposed.Mode == ShardMode.Starting && MaySwitchOn()) Tenure.TrySwitchOn();
         Exchange.Step();
         _voters.Step();
     }
@@ -176,6 +176,10 @@ internal sealed class Leadership : ITermCommit
             return new Resignation("its append-only file has stalled", fitter, IsUnfit: true);
         return _handOver is var (then, deadline) ? FinishHandOver(then, deadline) : null;
     }
+
+    // A predecessor that did not wait for this node serves until it misses its voters: see WhyToEnd.
+    private bool MaySwitchOn() =>
+        _routing.IsClaimKnown() && !Lagging.Any() && (IsFirst || _host.Now - _proposedAt > 2L * _host.TimeoutMs);
 
     private bool IsOfferValid() => _routing.Find(_voice.Myself) is { Primary.IsNone: true } && _routing.WhyNotDurable() is null
         && _routing.OwnSlots().Ranges.SequenceEqual(Tenure.Proposed.Slots.Ranges);

@@ -296,9 +296,12 @@ internal sealed class Membership(Seat seat, Witness witness, Voice voice, ShardP
         bool dropsMoves = Serving?.IsCurrent == true;
         if (Leadership is not null) Resign(new Resignation("an operator has asked for a takeover"));
         Wait();
-        long takeovers = Math.Max(known.Takeovers, seat.Voter.Memory.Promised.Takeovers) + 1;
-        Term term = seat.Voter.NextTerm(voice.Myself, known with { Takeovers = takeovers });
-        var first = new ShardRecord(seat.Shard, new Stamp(term, 1), old.Mode, [Me], [voice.Myself], _routing.WithoutOutdated(old.Slots),
+        // The time orders two takeovers that know nothing of each other.
+        long after = Math.Max(known.TakeoverTime, seat.Voter.Memory.Promised.TakeoverTime) + 1;
+        Term term = seat.Voter.NextTerm(voice.Myself, known with { TakeoverTime = Math.Max(after, _host.WallTime.Value / 1000) });
+        // A later term would only end an offer, also that of a shard which has gone on from it.
+        ShardMode mode = old.Mode == ShardMode.Offered ? ShardMode.Starting : old.Mode;
+        var first = new ShardRecord(seat.Shard, new Stamp(term, 1), mode, [Me], [voice.Myself], _routing.WithoutOutdated(old.Slots),
             dropsMoves ? [] : old.Moves);
         _host.Warn($"Taking over the durable shard at offset {_data.Position.Offset}, as an operator has asked: later writes are lost.");
         Propose(new Tenure(first), old);

@@ -50,7 +50,8 @@ internal sealed class Orders(Voice voice, IShardHost host)
         NodeId[] late = leadership is null ? [voice.Myself]
             : !leadership.Tenure.IsSettled ? [.. leadership.Tenure.Proposed.Voters.Except(leadership.Tenure.StoredBy)]
             : [.. leadership.Lagging];
-        return "The change has not taken effect yet, but may later: waiting for " + (late.Length > 0 ? voice.Names(late) : "the disk");
+        return "The change has not taken effect yet, but may later: waiting for " + (late.Length > 0 ? voice.Names(late)
+            : leadership!.Tenure.Proposed.Mode == ShardMode.Starting ? "the disk, or a majority of the cluster" : "the disk");
     }
 
     /// <param name="Done">Gets null, or an error.</param>

@@ -90,6 +90,7 @@ public sealed class ShardMachine : IShardDecisions
 
         var machine = new ShardMachine(ports, random, file);
         foreach (Seat seat in file.Seats) seat.SilentAt = ports.Host.Now + ports.Host.TimeoutMs;
+        machine.ReportEnds();
         if (file.Find(file.Membership) is not { } own) return machine;
         if (own is { Last: null, Record: { Mode: ShardMode.Offered } offer } && offer.Primary == file.Node && offer.Term.Number == 1)
             file.Finish(own, offer);
@@ -115,6 +116,7 @@ public sealed class ShardMachine : IShardDecisions
     {
         _file.EndWrite();
         UpdateHolding();
+        ReportEnds();
         if (!_host.IsInScript) EnterOrLeave();
         _witness.Saved();
         Step();
@@ -348,6 +350,15 @@ public sealed class ShardMachine : IShardDecisions
             if (seat.Last is null) Admit(seat).Enter(seat.Record!.Term);
             else _file.Membership = default;
         }
+    }
+
+    // An offer has claimed nothing, and its generations may be those of another shard.
+    private void ReportEnds()
+    {
+        SlotRanges ended = SlotRanges.Empty;
+        foreach (Seat seat in _file.Seats)
+            if (seat is { IsLastSaved: true, Last: { Mode: ShardMode.Off } last }) ended = ended.With(last.Slots);
+        if (!ended.IsEmpty) _routing.Ended(ended);
     }
 
     private void UpdateHolding()

@@ -72,7 +72,7 @@ public sealed record ShardStatus(MemberState State, int WitnessOf, ShardRecord? 
         if (Record is not { } record) yield break;
         yield return ("durability_shard", record.Shard.ToString());
         yield return ("durability_term", Text(record.Term.Number));
-        yield return ("durability_takeovers", Text(record.Term.Takeovers));
+        yield return ("durability_takeover_time", Text(record.Term.TakeoverTime));
         yield return ("durability_primary", record.Primary.ToString());
         yield return ("durability_in_sync", string.Join(',', record.InSync.Select(static member => member.Node)));
         yield return ("durability_copies", Text(record.InSync.Length));

@@ -131,6 +131,8 @@ internal sealed class Succession(Seat seat, Voice voice, IShardHost host, IShard
         NodeId[] absent = [.. possible.Where(member => Recent(member.Node) is null).Select(static member => member.Node)];
         if (absent.Length == possible.Length && Record.Mode >= ShardMode.On)
             return ($"Only {voice.Names(absent)} may have all acknowledged writes. {Remedy}, and accepts the loss", absent);
+        if (absent.Contains(Record.Primary) && LacksData())
+            return ($"This member has not copied the data of {voice.Name(Record.Primary)}. {Remedy}, and accepts the loss", absent);
         if (Record.HasMajority(voter => Recent(voter) is not null)) return null;
         NodeId[] silent = [.. Record.Voters.Where(voter => Recent(voter) is null)];
         return ($"Too few voters answer: waiting for {voice.Names(silent)}. {Remedy}, and may lose acknowledged writes", silent);
@@ -146,7 +148,11 @@ internal sealed class Succession(Seat seat, Voice voice, IShardHost host, IShard
 
     private bool IsEligible() =>
         data.IsLoaded && !voice.IsStopping && host.Now >= HoldsBackUntil && Election.IsEligible(Record, Me)
-        && (IsForced || host.MayFailOver || Record.Primary == voice.Myself);
+        && (IsForced || Record.Primary == voice.Myself || (host.MayFailOver && !LacksData()));
+
+    // Nothing is promised while the shard is starting, but switching on must cost no data that a shard without a record would keep.
+    private bool LacksData() =>
+        Record.Mode == ShardMode.Starting && Record.Primary != voice.Myself && !Record.IsInSync(Me) && !routing.HasFitData();
 
     // The member that is furthest stands first, so that the others can continue its stream. None waits for it longer than the timeout.
     private bool DefersTo(Member sibling, long waitedMs)

@@ -7,10 +7,10 @@ namespace Hexad.Durability;
 /// <summary>
 /// One attempt of one member to be the primary of its shard. The default value is before every term. As text: <c>0.7.node</c>.
 /// </summary>
-/// <param name="Takeovers">How often an operator has accepted a loss. Every term of a smaller count yields.</param>
+/// <param name="TakeoverTime">When an operator last accepted a loss, in Unix seconds, or 0. Every term of an earlier time yields.</param>
 /// <param name="Number">Greater than any number that the member knew.</param>
 /// <param name="Node">The member, so that no two attempts have the same term.</param>
-public readonly record struct Term(long Takeovers, long Number, NodeId Node) : IComparable<Term>
+public readonly record struct Term(long TakeoverTime, long Number, NodeId Node) : IComparable<Term>
 {
     public bool IsNone => Number == 0;
 
@@ -22,18 +22,18 @@ public readonly record struct Term(long Takeovers, long Number, NodeId Node) : I
     public static bool TryParse(string text, out Term term)
     {
         term = default;
-        if (text.Split('.') is not [var first, var second, var third] || !Fields.TryCount(first, out long takeovers)
+        if (text.Split('.') is not [var first, var second, var third] || !Fields.TryCount(first, out long time)
             || !Fields.TryCount(second, out long number) || !Fields.TryNode(third, out NodeId node)) return false;
-        term = new Term(takeovers, number, node);
+        term = new Term(time, number, node);
         return true;
     }
 
     public int CompareTo(Term other) =>
-        Takeovers != other.Takeovers ? Takeovers.CompareTo(other.Takeovers)
+        TakeoverTime != other.TakeoverTime ? TakeoverTime.CompareTo(other.TakeoverTime)
         : Number != other.Number ? Number.CompareTo(other.Number)
         : Node.CompareTo(other.Node);
 
-    public override string ToString() => string.Create(CultureInfo.InvariantCulture, $"{Takeovers}.{Number}.{Node}");
+    public override string ToString() => string.Create(CultureInfo.InvariantCulture, $"{TakeoverTime}.{Number}.{Node}");
 }
 
 /// <summary>The place of a record among those of its shard. As text: <c>term:version</c>.</summary>

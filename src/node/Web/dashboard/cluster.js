@@ -121,7 +121,7 @@ function shardsOf(nodes) {
 
 // Each durable shard as its best informed member sees it: a replaced primary may not have heard of its successor.
 function durableShardsOf(nodes) {
-  const rank = ({ figures }) => [figures.durability_takeovers, figures.durability_term,
+  const rank = ({ figures }) => [figures.durability_takeover_time, figures.durability_term,
     ['stopped', 'primary'].indexOf(figures.durability_state)].map(Number);
   const knowsMore = (a, b) => rank(a).map((value, index) => value - rank(b)[index]).find(Boolean) > 0;
   const best = new Map();

@@ -150,7 +150,7 @@ async function durableShards(browser) {
   const page = await open(browser, { viewport: { width: 360, height: 740 } });
   const idOf = n => String(n).repeat(40);
   const node = (n, shard, state, term, more = {}) => {
-    const fields = { mode: 'on', state, shard, term, takeovers: '0', primary: idOf(n), in_sync: idOf(n), copies: '2',
+    const fields = { mode: 'on', state, shard, term, takeover_time: '0', primary: idOf(n), in_sync: idOf(n), copies: '2',
       voters: [1, 2, 3].map(idOf).join(), commit_lag_bytes: '31', commit_lag_ms: '2', warnings: '', ...more };
     const figures = Object.fromEntries(Object.entries(fields).map(([name, value]) => [`durability_${name}`, value]));
     return { id: idOf(n), address: `10.0.0.${n}:6379`, name: '', role: 'primary', slots: '', health: 'ok', report: { figures } };
