@@ -303,6 +303,17 @@ public sealed class ServerTests : IDisposable
         Assert.Equal(code, server.ExitCode());
     }
 
+    [Theory]
+    [InlineData("maxmemory-policy allkeys-lru", "+get", "The configuration is valid.", 0)]
+    [InlineData("maxmemroy-policy allkeys-lru", "+get", "Did you mean 'maxmemory-policy'?", 1)]
+    [InlineData("maxmemory-policy allkeys-lru", "+@nothing", "+@nothing", 1)]
+    public void A_configuration_is_checked_without_a_node(string line, string rule, string text, int code)
+    {
+        using var server = new ServerUnderTest(null, "server", "--check-config", Config("a.conf", line), "--user", "shop", rule);
+        server.Expect(text);
+        Assert.Equal(code, server.ExitCode());
+    }
+
     [Fact]
     public void A_node_that_fails_leaves_a_report_of_what_it_did_and_ends_the_process()
     {

@@ -35,6 +35,8 @@ public static class ServerProgram
         if (programName.EndsWith("-sentinel", StringComparison.Ordinal) || Array.IndexOf(arguments, "--sentinel") >= 0)
             return Refuse(NoSentinel);
         if (arguments.Length > 0 && Immediate(programName, arguments) is { } code) return code;
+        bool onlyChecks = arguments is ["--check-config", ..];
+        if (onlyChecks) arguments = arguments[1..];
         bool portable = TakeLoop(ref arguments) || !Platform.IsNative;
         ServerArguments parsed = ServerArguments.Parse(arguments);
         ConfigInput input = ConfigInput.OfProcess(parsed.StandardInput);
@@ -58,6 +60,8 @@ public static class ServerProgram
             if (!Platform.IsNative && PortableProcess.Refusal(one.Options) is { } lacking) return Refuse(lacking + "\n");
             loaded.Add(one);
         }
+
+        if (onlyChecks) return Approve(loaded);
 
         // As Redis: a supervisor wants the process that it has started, so daemonize does not count.
         bool isSupervised = loaded.Any(one => Supervisor.IsWanted(one.Options.Supervised));
@@ -168,6 +172,13 @@ public static class ServerProgram
         return portable;
     }
 
+    private static int Approve(List<ConfigLoader> loaded)
+    {
+        foreach (string warning in loaded.SelectMany(static one => one.Warnings)) Console.Error.WriteLine(warning);
+        Console.WriteLine("The configuration is valid.");
+        return 0;
+    }
+
     private static int Refuse(string text)
     {
         Console.Error.Write(text);
@@ -179,6 +190,7 @@ public static class ServerProgram
                {name} -                       Read the configuration from standard input
                {name} --version               Print the version
                {name} --help                  Print this help
+               {name} --check-config ...      Check the files and options that follow, and start no node
                {name} --check-system          Check for system settings that reduce performance
 
         Each FILE configures one node. All nodes run in the same process, each in its own thread.
