@@ -21,6 +21,7 @@ public sealed partial class OptionTests
         "loading-process-events-interval-bytes", // a worker always reads small pieces
         "dual-channel-replication-enabled", // snapshot and stream share a connection
         "disable-thp", // huge pages cost a process that forks; this one does not
+        "cluster-scale-order", // the cluster tool reads it, with CONFIG GET
     ];
 
     [Fact]

@@ -7,16 +7,22 @@ using Xunit;
 
 namespace Hexad.Tools.Tests;
 
-/// <summary>When scale and shrink change nothing. The tests of the Helm chart run them on real clusters.</summary>
+/// <summary>What scale and shrink decide before a step. The tests of the Helm chart run them on real clusters.</summary>
 public sealed class ScaleTests : IDisposable
 {
+    private const string Order = "cluster-scale-order";
+
     private readonly ScriptedNode[] _nodes = [new('a', "0-4095"), new('b', "4096-8191"), new('c', "8192-12287"), new('d', "12288-16383")];
     private readonly ScriptedCluster _cluster;
 
     public ScaleTests()
     {
         _cluster = new ScriptedCluster(_nodes);
-        foreach (ScriptedNode node in _nodes) node.Replies["CLUSTER INFO"] = ScriptedCluster.Bulk("cluster_state:ok\r\n");
+        foreach (ScriptedNode node in _nodes)
+        {
+            node.Replies["CLUSTER INFO"] = ScriptedCluster.Bulk("cluster_state:ok\r\n");
+            SetOption(node, Order, "");
+        }
     }
 
     public void Dispose() => _cluster.Dispose();
@@ -31,6 +37,9 @@ public sealed class ScaleTests : IDisposable
     [InlineData(1, "do not make whole shards", "scale", 4, "--replicas", "-1")]
     [InlineData(1, "needs a number of seconds", "scale", 4, "--patience", "soon")]
     [InlineData(1, "needs OPTION=VALUE", "scale", 4, "--when", "ready")]
+    [InlineData(1, "needs OPTION=VALUE", "shrink", 4, "--require", "ready")]
+    [InlineData(1, "does not have cluster-databases=2, which is required", "shrink", 4, "--require", "cluster-databases=2")]
+    [InlineData(0, "No node has to leave", "shrink", 4, "--require", "cluster-databases=1")]
     [InlineData(1, "Invalid address format: nowhere", "scale", 4, "nowhere")]
     [InlineData(1, "does not have maxmemory=1", "scale", 4, "--replicas", "1", "--when", "maxmemory=1")]
     public void The_reason_is_named(int code, string reason, string command, int count, params string[] options) =>
@@ -66,6 +75,117 @@ public sealed class ScaleTests : IDisposable
     }
 
     [Fact]
+    public void A_run_leaves_its_order_also_if_no_node_has_to_leave_but_not_as_a_dry_run()
+    {
+        SetOption(_nodes[2], Order, "7,6,1");
+        AssertUnchanged(0, "No node has to leave", "shrink", 4, "--dry-run");
+        Assert.DoesNotContain(_nodes[0].Server.Asked, static command => command.StartsWith("CONFIG SET", StringComparison.Ordinal));
+        AssertUnchanged(0, "No node has to leave", "shrink", 4);
+        Assert.All(_nodes, static node => Assert.Contains($"CONFIG SET {Order} 8,4,0", node.Server.Asked));
+    }
+
+    [Fact]
+    public void No_step_is_taken_while_a_node_refuses_the_order()
+    {
+        _nodes[1].Replies[$"CONFIG SET {Order} 1,3,0"] = "-NOPERM no\r\n";
+        AssertUnchanged(1, "has not stored the order", "shrink", 3);
+    }
+
+    [Fact]
+    public void A_run_that_waits_ends_when_a_later_one_has_begun()
+    {
+        _nodes[0].OnCommand = command =>
+        {
+            if (command == "CONFIG GET maxmemory") SetOption(_nodes[0], Order, "2,3,0");
+        };
+        AssertUnchanged(1, "A later run of scale or shrink has asked for 3 nodes", "scale", 4, "--when", "maxmemory=1", "--patience", "60");
+    }
+
+    [Theory]
+    [InlineData("5,4,0", 1, "has asked for 4 nodes with 0 replicas")]
+    [InlineData("5,5,4", 1, "has asked for 5 nodes with 4 replicas")]
+    [InlineData("5,5,0", 0, "Would be done: Join")]
+    [InlineData("", 0, "Would be done: Join")]
+    public void A_run_that_follows_joins_a_node_only_if_the_latest_order_has_its_shape(string order, int code, string reason)
+    {
+        ScriptedNode removed = new('e', "");
+        using var alone = new ScriptedCluster(removed);
+        SetOption(removed, Order, "4,5,0");
+        SetOption(_nodes[1], Order, order);
+        AssertUnchanged(code, reason, "scale", 4, removed.Address, "--follow", "--dry-run");
+    }
+
+    [Theory]
+    [InlineData("allkeys-lru", 20, 1, "would need about 22.0 MB")]
+    [InlineData("noeviction", 23, 1, "would need about 22.0 MB")]
+    [InlineData("noeviction", 20, 1, "would need about 22.0 MB", "--allow-eviction")]
+    [InlineData("allkeys-lru", 20, 0, "Would be done: Spread", "--allow-eviction")]
+    [InlineData("noeviction", 24, 0, "Would be done: Spread")]
+    [InlineData("noeviction", 0, 0, "Would be done: Spread")]
+    public void Slots_move_only_if_their_keys_fit(string policy, int megabytes, int code, string reason, params string[] options)
+    {
+        SetMemory(policy, megabytes, 12288, 14000, 16383);
+        AssertUnchanged(code, reason, "shrink", 3, ["--dry-run", .. options]);
+    }
+
+    [Fact]
+    public void Keys_in_one_slot_have_to_fit_into_one_shard()
+    {
+        SetMemory("allkeys-lru", 30, 14000);
+        AssertUnchanged(1, "would need about 32.0 MB", "shrink", 3);
+    }
+
+    [Theory]
+    [InlineData("scale", 4)]
+    [InlineData("shrink", 3)]
+    public void An_open_slot_is_closed_first(string command, int count)
+    {
+        _nodes[0].Slots += $" [5->-{_nodes[1].Id}]";
+        _nodes[1].Slots += $" [5-<-{_nodes[0].Id}]";
+        AssertUnchanged(0, "Would be done: Close the open slots 5", command, count, "--dry-run");
+    }
+
+    [Fact]
+    public void Scale_goes_on_when_it_has_closed_a_slot()
+    {
+        _nodes[0].Slots += $" [5->-{_nodes[1].Id}]";
+        _nodes[0].OnChange = () => _nodes[0].Slots = "0-4095";
+        (int code, string output) = ScriptedCluster.Run(["scale", "--patience", "0", .. _nodes.Select(static node => node.Address)]);
+        Assert.True(code == 0, output);
+        Assert.Equal(["CLUSTER SETSLOT 5 STABLE"], _nodes.SelectMany(static node => node.Changes));
+    }
+
+    [Theory]
+    [InlineData('e', 1, "still counts a removed node as a voter")]
+    [InlineData('d', 0, "No node has to leave")]
+    public void Shrink_waits_for_the_vote_of_a_node_that_an_earlier_run_has_removed(char voter, int code, string reason)
+    {
+        _nodes[3].Server.Dispose();
+        _nodes[1].Replies["CLUSTER INFO"] =
+            ScriptedCluster.Bulk($"cluster_state:ok\r\ncluster_voters:{_nodes[0].Id},{new string(voter, 40)}\r\n");
+        AssertUnchanged(code, reason, "shrink", 4);
+    }
+
+    [Theory]
+    [InlineData("replication", "master_sync_read_bytes", 0, "all are in sync", 10, 20, 30)]
+    [InlineData("persistence", "loading_loaded_bytes", 0, "all are in sync", 10, 20, 30)]
+    [InlineData("replication", "master_sync_read_bytes", 1, "No progress", 10, 10, 30)]
+    [InlineData("replication", "master_sync_read_bytes", 1, "No progress", 20, 10, 30)]
+    public void Data_that_arrives_is_progress(string section, string field, int code, string reason, params int[] bytes)
+    {
+        ScriptedNode late = _nodes[2];
+        var readings = new Queue<int>(bytes);
+        late.Replies["CLUSTER INFO"] = ScriptedCluster.Bulk("cluster_state:fail\r\n");
+        late.OnCommand = command =>
+        {
+            if (command != $"INFO {section}" || !readings.TryDequeue(out int reading)) return;
+            late.Replies[command] = ScriptedCluster.Bulk($"{field}:{reading}\r\n");
+            if (readings.Count == 0) late.Replies["CLUSTER INFO"] = ScriptedCluster.Bulk("cluster_state:ok\r\n");
+        };
+        AssertUnchanged(code, reason, "scale", 4);
+    }
+
+    [Fact]
     public void A_node_of_another_cluster_is_not_reset()
     {
         ScriptedNode stranger = new('e', ""), other = new('f', "0-16383");
@@ -74,18 +194,21 @@ public sealed class ScaleTests : IDisposable
         Assert.Empty(stranger.Changes);
     }
 
-    [Fact]
-    public void A_replaced_node_is_recognized_if_one_member_knows_its_address()
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public void A_replaced_node_is_recognized_by_its_address_or_by_having_lost_it(bool isKnownToOne)
     {
         string former = new('e', 40);
         foreach (ScriptedNode me in _nodes)
         {
             me.Replies["CLUSTER NODES"] = ScriptedCluster.Bulk(string.Concat(_nodes.Select(node =>
                 $"{node.Id} {node.Address}@1 {(node == me ? "myself," : "")}master - 0 0 1 connected {node.Slots}\n"))
-                + $"{former} {(me == _nodes[3] ? _nodes[0].Address : ":0")}@1 master,fail - 0 0 1 disconnected\n");
+                + $"{former} {(isKnownToOne && me == _nodes[3] ? $"{_nodes[0].Address}@1 " : ":0@0 noaddr,")}"
+                + "master,fail - 0 0 1 disconnected\n");
         }
 
-        AssertUnchanged(0, $"Would be done: Remove the former node at {_nodes[0].Address}", "scale", 4, "--dry-run");
+        AssertUnchanged(0, $"Would be done: Remove the former node {(isKnownToOne ? _nodes[0].Address : former)}", "scale", 4, "--dry-run");
     }
 
     [Theory]
@@ -99,6 +222,22 @@ public sealed class ScaleTests : IDisposable
         Assert.True(NodeView.TryParse("a 10.0.0.1:6379@16379,db-1.db.shop.svc master - 0 0 1 connected", out List<NodeView> views));
         Assert.Equal(isIt, views[0].IsAt(new Endpoint(host, 6379)));
         Assert.False(views[0].IsAt(new Endpoint(host, 6380)));
+    }
+
+    private static void SetOption(ScriptedNode node, string name, string value) =>
+        node.Replies[$"CONFIG GET {name}"] = $"*2\r\n{ScriptedCluster.Bulk(name)}{ScriptedCluster.Bulk(value)}";
+
+    /// <summary>Each node uses 17 MB, of which its keys have 15. Those of the last node are in these slots, in equal parts.</summary>
+    private void SetMemory(string policy, int megabytes, params int[] slots)
+    {
+        foreach (ScriptedNode node in _nodes)
+        {
+            node.Replies["INFO memory"] = ScriptedCluster.Bulk($"used_memory:{17 << 20}\r\nused_memory_dataset:{15 << 20}\r\n"
+                + $"maxmemory:{megabytes << 20}\r\nmaxmemory_policy:{policy}\r\n");
+        }
+
+        foreach (int slot in slots) _nodes[3].Keys[slot] = ["key"];
+        _nodes[3].Replies["MEMORY USAGE key"] = ":1000\r\n";
     }
 
     private void AssertUnchanged(int expected, string reason, string command, int count, params string[] options)

@@ -96,6 +96,11 @@ public sealed partial class NodeOptions
             + "possible. Empty means the address of the node.")]
     public partial string? ClusterMachine { get; set; }
 
+    [Option("cluster-scale-order", null, Live = true,
+        Help = "Hexad only. The shape that the latest run of --cluster scale or shrink has asked for. These commands set and read it. "
+            + "It has no effect on the node.")]
+    public partial string? ClusterScaleOrder { get; set; }
+
     [Option("cluster-preferred-endpoint-type", EndpointType.Ip, Live = true,
         Help = "How redirections and CLUSTER SLOTS identify a node: ip, hostname, or unknown-endpoint (clients keep the address they are "
             + "connected to).")]

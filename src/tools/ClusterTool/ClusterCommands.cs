@@ -35,6 +35,8 @@ public static class ClusterCommands
         Replace = ("replace", "Overwrites keys that the target has already"),
         ShardReplicas = ("replicas <arg>", "Number of replicas for each master (default: 0)"),
         Patience = ("patience <arg>", "Seconds to wait without progress (default: 60)"),
+        Require = ("require <option=value>", "Fails at once if a node has another value"),
+        Eviction = ("allow-eviction", "Moves slots although their target has to evict keys"),
         MissingReplicas = ("allow-missing-replicas", "Moves slots although a replica of the target could be elected without them");
 
     private static readonly Row[] Rows =
@@ -60,10 +62,11 @@ public static class ClusterCommands
             ("master-id <arg>", "ID or address of its master (default: the one with the fewest replicas)")),
         new("del-node", 2, "host:port node_id", "Removes a node that has no slots."),
         new("scale", -1, "host1:port1 ... hostN:portN", "Creates, grows or regroups a cluster until these nodes are equal shards.",
-            ShardReplicas, ("durable", "Makes every shard durable"), Patience,
+            ShardReplicas, ("durable", "Makes every shard durable"), Patience, Require, Eviction,
+            ("follow", "Waits while the latest run of scale or shrink has asked for another shape"),
             ("when <option=value>", "Moves no data until all nodes have this value, as after a rolling update")),
         new("shrink", -1, "host1:port1 ... hostN:portN", "Moves slots, replicas and votes to these nodes, and removes all others.",
-            ShardReplicas, Patience),
+            ShardReplicas, Patience, Require, Eviction),
         new("call", -2, "host:port command arg arg .. arg", "Sends a command to all nodes, and fails if one replies with an error.",
             ("only-masters", "Sends it only to masters"), ("only-replicas", "Sends it only to replicas")),
         new("set-timeout", 2, "host:port milliseconds", "Sets cluster-node-timeout on all nodes."),

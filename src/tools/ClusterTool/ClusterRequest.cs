@@ -42,6 +42,15 @@ public sealed record ClusterRequest
     /// <summary><c>option=value</c>, which all nodes must have before scale moves data; null for no condition.</summary>
     public string? When { get; init; }
 
+    /// <summary><c>option=value</c>: scale and shrink refuse a cluster in which a node has another value; null for no condition.</summary>
+    public string? Require { get; init; }
+
+    /// <summary>Whether scale gives way to the latest run of scale or shrink, also if that has ended, instead of replacing it.</summary>
+    public bool Follow { get; init; }
+
+    /// <summary>Whether scale and shrink move slots to a node that has to evict keys for them.</summary>
+    public bool AllowEviction { get; init; }
+
     /// <summary>Whether the added node becomes a replica.</summary>
     public bool Slave { get; init; }
 

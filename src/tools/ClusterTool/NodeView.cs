@@ -35,8 +35,8 @@ public sealed record NodeView(
     /// <summary>The host name that it announces; empty if there is none.</summary>
     public string Hostname { get; init; } = "";
 
-    /// <summary>Its host name or address, with its port.</summary>
-    public string Name => $"{(Hostname.Length > 0 ? Hostname : Host)}:{Port}";
+    /// <summary>Its host name or address, with its port; its id if it has no address.</summary>
+    public string Name => Port == 0 ? Id : $"{(Hostname.Length > 0 ? Hostname : Host)}:{Port}";
 
     /// <summary>Whether this is the line of the node that sent the reply.</summary>
     public bool IsMyself => Has("myself");

@@ -1,6 +1,5 @@
 using System;
 using System.Collections.Generic;
-using System.Diagnostics;
 using System.Linq;
 using System.Threading;
 using Hexad.Client;
@@ -10,7 +9,7 @@ namespace Hexad.ClusterTool;
 /// <summary>
 /// The commands scale and shrink, for programs that manage a cluster: they name the nodes that it is to have. Each round looks at the
 /// cluster anew and takes one step, so nodes may restart and fail over meanwhile, and a run can be repeated at any time. Only shrink
-/// removes nodes that may still be running.
+/// removes nodes that may still be running. Of several runs, the latest one decides the shape (<see cref="ScaleOrder"/>).
 /// </summary>
 public sealed class ScaleCommand(ClusterRequest request, ClusterLog log)
 {
@@ -18,6 +17,7 @@ public sealed class ScaleCommand(ClusterRequest request, ClusterLog log)
     private const int ShortestPauseMs = 20, LongestPauseMs = 1000;
 
     private readonly List<Endpoint> _endpoints = [];
+    private ScaleOrder? _order;
     private bool _hasBegun;
 
     /// <summary>What a round has found: a step, a reason to wait, or the end.</summary>
@@ -34,34 +34,34 @@ public sealed class ScaleCommand(ClusterRequest request, ClusterLog log)
     {
         if (ArgumentFault() is { } fault) return Refuse(fault).ExitCode;
         using var turn = new ScaleLock(_endpoints[0], request.Credentials);
-        var seen = new HashSet<string>();
-        long progressAt = Stopwatch.GetTimestamp();
+        var progress = new ScaleProgress();
         while (true)
         {
             bool isHeld = turn.TryHold();
             using var survey = new ScaleSurvey(_endpoints, request.Credentials, log);
-            Verdict verdict = isHeld ? Judge(survey) : new Verdict(Wait: "another run of scale or shrink is changing the cluster");
+            Verdict verdict = Unfit(survey) ?? Precedence(survey)
+                ?? (isHeld ? Judge(survey) : new Verdict(Wait: "another run of scale or shrink is changing the cluster"));
             string? wait = verdict.Wait;
             if (verdict.Step is { } step)
             {
                 if (!request.DryRun) log.Step($">>> {step.Text}");
                 if (!new PlanRun(request, log).Do(step)) wait = $"this step has failed: {step.Text}";
                 else if (request.DryRun) return 0;
-                else progressAt = Stopwatch.GetTimestamp();
+                else progress.Restart();
                 if (wait is null) continue;
             }
 
             if (wait is null) return verdict.ExitCode;
             if (verdict.IsIdle) turn.Dispose();
-            // A reason that comes back is no progress: a node that crashes again and again must not keep the command waiting.
-            if (seen.Add(wait))
+            if (progress.IsNew(wait))
             {
                 log.Note($"*** Waiting: {wait}");
-                progressAt = Stopwatch.GetTimestamp();
+                progress.Restart();
             }
 
-            TimeSpan waited = Stopwatch.GetElapsedTime(progressAt);
-            if (waited.TotalSeconds >= request.PatienceSeconds)
+            TimeSpan waited = progress.Waited;
+            if (progress.HasMoreData(survey.Listed.Union(survey.Members))) progress.Restart();
+            else if (waited.TotalSeconds >= request.PatienceSeconds)
                 return Refuse($"No progress for {request.PatienceSeconds} s: {wait}\nTo go on, run the command again.").ExitCode;
             int pauseMs = (int)Math.Clamp(waited.TotalMilliseconds / 4, ShortestPauseMs, LongestPauseMs);
             Thread.Sleep(verdict.Step is null ? pauseMs : LongestPauseMs);
@@ -80,15 +80,37 @@ public sealed class ScaleCommand(ClusterRequest request, ClusterLog log)
         if (request.Replicas < 0 || _endpoints.Count % (request.Replicas + 1L) != 0)
             return $"{_endpoints.Count} nodes do not make whole shards with {request.Replicas} replicas each.";
         if (request.PatienceSeconds < 0) return $"{log.Option("patience")} needs a number of seconds.";
-        return request.When is { } when && when.IndexOf('=') < 1 ? $"{log.Option("when")} needs OPTION=VALUE." : null;
+        if (request.Require?.IndexOf('=') < 1) return $"{log.Option("require")} needs OPTION=VALUE.";
+        return request.When?.IndexOf('=') < 1 ? $"{log.Option("when")} needs OPTION=VALUE." : null;
+    }
+
+    private Verdict? Unfit(ScaleSurvey survey) => request.Require?.Split('=', 2) is [var name, var value]
+        && survey.Listed.Find(node => ScaleSurvey.Option(node, name) is { } has && has != value) is { } other
+            ? Refuse($"{other.Address} does not have {request.Require}, which is required.") : null;
+
+    /// <summary>Leaves the order of this run on the nodes, or gives way to another; null if this run may go on.</summary>
+    private Verdict? Precedence(ScaleSurvey survey)
+    {
+        if (survey.Listed.Count == 0) return null;
+        ScaleOrder? latest = ScaleOrder.Latest(survey.Listed);
+        if (request.Follow)
+        {
+            return latest is null || (latest.NodeCount, latest.Replicas) == (_endpoints.Count, request.Replicas) ? null
+                : new Verdict(Wait: $"the latest run of scale or shrink has asked for {latest.Shape}") { IsIdle = true };
+        }
+
+        ScaleOrder order = _order ??= new ScaleOrder((latest?.Number ?? 0) + 1, _endpoints.Count, request.Replicas);
+        if (latest?.IsLaterThan(order) == true) return Refuse($"A later run of scale or shrink has asked for {latest.Shape}.");
+        return !request.DryRun && survey.Listed.Find(node => !order.Leave(node)) is { } deaf
+            ? new Verdict(Wait: $"{deaf.Address} has not stored the order of this run") { IsIdle = true } : null;
     }
 
     private Verdict Judge(ScaleSurvey survey)
     {
-        // Before a cluster grows, some of the listed nodes do not exist. After a removal, the run goes on until all votes have moved.
+        // Before a cluster grows, some of the listed nodes do not exist. An earlier run may have ended before all votes had moved.
         _hasBegun |= survey.Unlisted.Count > 0;
         if (Shrinks && !_hasBegun && (survey.Reference is not null || survey.Listed.Count > _endpoints.Count / 2))
-            return Done("No node has to leave the cluster.");
+            return survey.FormerVoter() is { } vote ? new Verdict(Wait: vote) : Done("No node has to leave the cluster.");
         if (survey.Silence is { } silence) return new Verdict(Wait: silence) { IsIdle = true };
         int replicas = request.Replicas == 0 && survey.Listed[0].IsSingleShard ? _endpoints.Count - 1 : request.Replicas;
         int shards = CreationPlan.MasterCount(_endpoints.Count, replicas);
@@ -137,7 +159,7 @@ public sealed class ScaleCommand(ClusterRequest request, ClusterLog log)
 
         if (survey.Disagreement() is { } disagreement) return new Verdict(Wait: disagreement);
         return survey.Replaced.Find(view => survey.Members.TrueForAll(node => node.View.MasterId != view.Id)) is { } replaced
-            ? new Verdict(steps.Remove(replaced.Id, $"the former node at {replaced.Name}")) : null;
+            ? new Verdict(steps.Remove(replaced.Id, $"the former node {replaced.Name}")) : null;
     }
 
     private Verdict Shape(ScaleSurvey survey, ScaleSteps steps, int shards)
@@ -149,19 +171,29 @@ public sealed class ScaleCommand(ClusterRequest request, ClusterLog log)
         if (step?.Action == ScaleAction.Assign) return new Verdict(steps.Of(step, plan));
         if (Outdated(survey) is { } old) return new Verdict(Wait: $"{old.Address} does not have {request.When}") { IsIdle = true };
         if (survey.Lag() is { } lag) return new Verdict(Wait: lag);
+        if (survey.OpenSlots() is { Length: > 0 } open) return new Verdict(steps.Close(open));
 
         // Slots move only between shards of the same mode.
         ClusterNode[] primaries = [.. survey.Members.Where(node => node.Slots.Count > 0 || plan.Primaries.Any(kept => kept.Id == node.Id))];
         if (step is null or { Action: ScaleAction.Balance }
             && (request.Durable || primaries.Any(static node => node.Slots.Count > 0 && DurableShards.Has(node)))
             && primaries.FirstOrDefault(static node => !DurableShards.IsOn(node)) is { } plain) return new Verdict(steps.SwitchOn(plain));
+        if (step?.Action == ScaleAction.Balance && Crowding(survey, steps.Moves(plan)) is { } crowding) return crowding;
         return step is not null ? new Verdict(steps.Of(step, plan))
             : Done($"The cluster has {_endpoints.Count} nodes in {shards} {(shards == 1 ? "shard" : "shards")}, and all are in sync.");
     }
 
+    private Verdict? Crowding(ScaleSurvey survey, RebalancePlan moves)
+    {
+        if (!new ScaleRoom(survey, request.AllowEviction).TryCheck(moves, out string? lack))
+            return new Verdict(Wait: "not all nodes report their use of memory");
+        return lack is null ? null : Refuse($"The keys do not fit, so their slots are not moved: {lack}.\n"
+            + "Raise maxmemory first, delete keys, or use more shards."
+            + (request.AllowEviction ? "" : $" If the policy evicts, and the keys may be lost, add {log.Option("allow-eviction")}."));
+    }
+
     private ClusterNode? Outdated(ScaleSurvey survey) => request.When?.Split('=', 2) is not [var name, var value] ? null
-        : survey.Listed.Find(node =>
-            !node.TryRequest(out Reply reply, out _, "CONFIG", "GET", name) || reply.Elements is not [_, var has] || has.Text != value);
+        : survey.Listed.Find(node => ScaleSurvey.Option(node, name) != value);
 
     private Verdict Done(string text)
     {

@@ -8,6 +8,9 @@ namespace Hexad.ClusterTool;
 internal sealed class ScaleSteps(ScaleSurvey survey, ClusterRequest request, ClusterLog log)
 {
     private const int PatienceMs = 10_000;
+    private const int ThresholdPercent = 1;
+
+    private ClusterNode Source => survey.Members.First(static node => node.Slots.Count > 0);
 
     // The cluster itself shows what is left to do, so the other commands keep no plans.
     private ClusterRequest For(string command) => request with { Command = command, Yes = true, StateFolder = null };
@@ -35,6 +38,19 @@ internal sealed class ScaleSteps(ScaleSurvey survey, ClusterRequest request, Clu
 
     public PlanStep SwitchOn(ClusterNode primary) => new DurabilityCommand(request, log).Step(primary, isOn: true);
 
+    /// <summary>Ends moves of single slots that were interrupted, as <c>fix</c> does.</summary>
+    public PlanStep Close(int[] slots) => new("close-slots", $"Close the open slots {string.Join(',', slots)}", () =>
+    {
+        using ClusterMap? map = ClusterMap.Load(survey.Reference!.Endpoint, log, request.Credentials);
+        return map is not null && slots.All(new SlotFixer(map, log, For("fix")).CloseSlot);
+    });
+
+    /// <summary>The moves that <see cref="ScaleAction.Balance"/> makes. <c>rebalance</c> takes the primaries in the same order.</summary>
+    public RebalancePlan Moves(ScalePlan plan) => RebalancePlan.Make(
+        [.. Source.Others.Prepend(Source.View).Where(static view => !view.IsSlave && !view.InHandshake)
+            .Select(view => new SlotHolder(view.Id, view.Slots, plan.Primaries.Any(kept => kept.Id == view.Id) ? 1 : 0))],
+        ThresholdPercent);
+
     public PlanStep Of(ScaleStep step, ScalePlan plan)
     {
         if (step.Node is null)
@@ -61,16 +77,15 @@ internal sealed class ScaleSteps(ScaleSurvey survey, ClusterRequest request, Clu
 
     private bool Balance(ClusterNode[] kept)
     {
-        ClusterNode source = survey.Members.First(static node => node.Slots.Count > 0);
         ClusterRequest rebalance = For("rebalance") with
         {
             UseEmptyMasters = true,
-            ThresholdPercent = 1,
+            ThresholdPercent = ThresholdPercent,
             By = "slots",
             Weights = [.. survey.Members.Where(static node => !node.IsReplica).Except(kept).Select(static node => $"{node.Id}=0")],
         };
-        return kept.Where(static node => node.Slots.Count == 0).All(node => CopyFunctions(source, node))
-            && new ReshardCommands(rebalance, log).Rebalance(source.Endpoint) == 0;
+        return kept.Where(static node => node.Slots.Count == 0).All(node => CopyFunctions(Source, node))
+            && new ReshardCommands(rebalance, log).Rebalance(Source.Endpoint) == 0;
     }
 
     private static bool CopyFunctions(ClusterNode from, ClusterNode to) => !from.Knows("function")

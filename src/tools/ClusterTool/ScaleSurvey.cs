@@ -10,6 +10,7 @@ internal sealed class ScaleSurvey : IDisposable
 {
     private readonly ClusterLog _quiet = ClusterLog.Quiet(), _log;
     private readonly Credentials _credentials;
+    private bool? _hasDurableShard;
 
     public ScaleSurvey(IReadOnlyList<Endpoint> endpoints, Credentials credentials, ClusterLog log)
     {
@@ -26,11 +27,14 @@ internal sealed class ScaleSurvey : IDisposable
             .ThenByDescending(Coverage).FirstOrDefault();
         if (Reference is null) return;
         Members.AddRange(Listed.Where(node => node == Reference || (Knows(Reference, node) && !IsAlone(node))));
-        // A member that has only heard of a node from others does not know its name.
-        foreach (NodeView view in Members.SelectMany(Known).OrderBy(view => !endpoints.Any(view.IsAt)).DistinctBy(static view => view.Id))
+        // A member that has only heard of a node from others does not know its name. One that has found another node at its address
+        // forgets the address.
+        foreach (NodeView view in Members.SelectMany(Known).OrderBy(view => !endpoints.Any(view.IsAt))
+            .ThenBy(static view => view.Has("noaddr")).DistinctBy(static view => view.Id))
         {
             if (Listed.Exists(node => node.Id == view.Id)) continue;
-            if (endpoints.FirstOrDefault(view.IsAt) is not { } endpoint) Unlisted.Add(view);
+            if (view.Has("noaddr")) Replaced.Add(view);
+            else if (endpoints.FirstOrDefault(view.IsAt) is not { } endpoint) Unlisted.Add(view);
             else if (Listed.Exists(node => node.Endpoint == endpoint)) Replaced.Add(view);
         }
     }
@@ -59,9 +63,16 @@ internal sealed class ScaleSurvey : IDisposable
     /// <summary>Whether no cluster has been created of these nodes, or only in part.</summary>
     public bool IsUnformed => Listed.TrueForAll(static node => !node.IsReplica && Coverage(node) < Layout.SlotCount);
 
+    private bool HasDurableShard =>
+        _hasDurableShard ??= Members.Exists(static member => member.Slots.Count > 0 && DurableShards.Has(member));
+
     public static bool IsAlone(ClusterNode node) => !Known(node).Any();
 
     public static bool Knows(ClusterNode node, ClusterNode other) => Known(node).Any(view => view.Id == other.Id);
+
+    /// <summary>The value of an option; null if the node does not return one.</summary>
+    public static string? Option(ClusterNode node, string name) =>
+        node.TryRequest(out Reply reply, out _, "CONFIG", "GET", name) && reply.Elements is [_, var value] ? value.Text : null;
 
     public ClusterNode Member(string id) => Members.First(node => node.Id == id);
 
@@ -101,7 +112,16 @@ internal sealed class ScaleSurvey : IDisposable
     }
 
     /// <summary>Why a member could not take its part in a failover now; null if all could.</summary>
-    public string? Lag() => Members.Select(node => Lag(node) is { } lag ? $"{node.Address} {lag}" : null).OfType<string>().FirstOrDefault();
+    public string? Lag() => FirstOf(Lag) ?? FormerVoter();
+
+    /// <summary>Which member waits for the vote of a node that is not in the cluster; null if none does.</summary>
+    public string? FormerVoter() => FirstOf(node => Voters(node) is not { } voters ? "does not respond"
+        : voters.All(id => Members.Exists(member => member.Id == id || Known(member).Any(view => view.Id == id))) ? null
+        : "still counts a removed node as a voter");
+
+    /// <summary>The slots that a primary imports or migrates. Replicas have this from their primary, and may be late.</summary>
+    public int[] OpenSlots() => [.. Members.Where(static node => !node.IsReplica)
+        .SelectMany(static node => node.View.Migrating.Concat(node.View.Importing)).Select(static open => open.Slot).Distinct().Order()];
 
     public void Dispose()
     {
@@ -116,29 +136,37 @@ internal sealed class ScaleSurvey : IDisposable
         return node;
     }
 
+    private string? FirstOf(Func<ClusterNode, string?> fault) =>
+        Members.Select(node => fault(node) is { } text ? $"{node.Address} {text}" : null).OfType<string>().FirstOrDefault();
+
     private string? Lag(ClusterNode node)
     {
         if (!node.Ask(out Reply info, "CLUSTER", "INFO") || !DurabilityStatus.TryAsk(node, out DurabilityStatus? status))
             return "does not respond";
         if (InfoText.Field(info.Text, "cluster_state") != "ok") return "serves no clients";
-        ClusterNode? primary = node.IsReplica ? Members.Find(member => member.Id == node.View.MasterId) : node;
-        if (primary is null) return null;
+        if (PrimaryOf(node) is not { } primary) return null;
         if (primary != node && node.IsInStep() != true) return "does not have all data of its primary";
         if (DurableShards.Has(primary))
         {
             if (status?.State != (primary == node ? "primary" : "in-sync")) return "is not in sync with its durable shard";
-            return status.OpenMoves > 0 ? "has an open move of slots" : LacksVoter(status.Voters);
+            return status.OpenMoves > 0 ? "has an open move of slots" : null;
         }
 
-        if (Members.Exists(static member => member.Slots.Count > 0 && DurableShards.Has(member))) return null;
-        string[] voters = SmallCluster.Voters(info);
         bool needsList = Members.Count(static member => member.Slots.Count > 0) < SmallCluster.FewestPrimaries
-            && Members.TrueForAll(static member => member.IsHexad());
-        return needsList && voters.Length == 0 ? "has no list of voters yet" : LacksVoter(voters);
+            && !HasDurableShard && Members.TrueForAll(static member => member.IsHexad());
+        return needsList && SmallCluster.Voters(info).Length == 0 ? "has no list of voters yet" : null;
     }
 
-    private string? LacksVoter(IEnumerable<string> voters) =>
-        voters.All(id => Members.Exists(member => member.Id == id)) ? null : "still counts a removed node as a voter";
+    /// <summary>The list of voters that counts for a member; null after an error.</summary>
+    private IReadOnlyList<string>? Voters(ClusterNode node)
+    {
+        if (PrimaryOf(node) is not { } primary) return [];
+        if (DurableShards.Has(primary)) return DurabilityStatus.TryAsk(node, out DurabilityStatus? status) ? status?.Voters ?? [] : null;
+        if (HasDurableShard) return [];
+        return node.Ask(out Reply info, "CLUSTER", "INFO") ? SmallCluster.Voters(info) : null;
+    }
+
+    private ClusterNode? PrimaryOf(ClusterNode node) => node.IsReplica ? Members.Find(member => member.Id == node.View.MasterId) : node;
 
     private static IEnumerable<NodeView> Known(ClusterNode node) => node.Others.Where(static view => !view.InHandshake);
 

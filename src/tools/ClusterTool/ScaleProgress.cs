@@ -1,0 +1,44 @@
+using System;
+using System.Collections.Generic;
+using System.Diagnostics;
+using Hexad.Client;
+
+namespace Hexad.ClusterTool;
+
+/// <summary>
+/// The time since a run last made progress. Only what is new counts: a node that crashes again and again, or a copy of the data that
+/// begins again and again, must not keep the run waiting.
+/// </summary>
+internal sealed class ScaleProgress
+{
+    private static readonly (string Section, string Field)[] Counters =
+        [("replication", "master_sync_read_bytes"), ("persistence", "loading_loaded_bytes")];
+
+    private readonly HashSet<string> _reasons = [];
+    private readonly Dictionary<(string Id, string Field), long> _highest = [];
+    private long _timestamp = Stopwatch.GetTimestamp();
+
+    public TimeSpan Waited => Stopwatch.GetElapsedTime(_timestamp);
+
+    public void Restart() => _timestamp = Stopwatch.GetTimestamp();
+
+    public bool IsNew(string reason) => _reasons.Add(reason);
+
+    /// <summary>Whether a node has received or loaded more of its data than at any earlier call.</summary>
+    public bool HasMoreData(IEnumerable<ClusterNode> nodes)
+    {
+        bool hasMore = false;
+        foreach (ClusterNode node in nodes)
+        {
+            foreach ((string section, string field) in Counters)
+            {
+                long bytes = node.TryRequest(out Reply info, out _, "INFO", section) ? InfoText.Number(info.Text, field) : 0;
+                if (bytes <= _highest.GetValueOrDefault((node.Id, field))) continue;
+                _highest[(node.Id, field)] = bytes;
+                hasMore = true;
+            }
+        }
+
+        return hasMore;
+    }
+}
