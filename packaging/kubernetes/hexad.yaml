@@ -1,5 +1,8 @@
 # A cluster of three shards with one replica each. docs/kubernetes.md explains it.
 # Rendered by: helm template hexad packaging/kubernetes/chart --set plainManifests=true
+#
+# Before you apply it over a running cluster: if that has more than six pods, raise replicas of the StatefulSet, and add the pods to
+# the job's arguments. Otherwise they stop, and take their slots with them. If it has a password, give the job REDISCLI_AUTH.
 ---
 apiVersion: policy/v1
 kind: PodDisruptionBudget
@@ -14,7 +17,7 @@ spec:
 apiVersion: v1
 kind: ConfigMap
 metadata:
-  name: "hexad"
+  name: "hexad-config"
 data:
   hexad.conf: |
     bind * -::*
@@ -121,10 +124,10 @@ spec:
             - --maxmemory
             - 75% of $(MEMORY_LIMIT)
             - --proc-title-template
-            - "{title} {listen-addr} {server-mode} 1c1ae34ba4"
+            - "{title} {listen-addr} {server-mode} f7c5d2d8a5 hexad:latest"
             # The file comes last, so that its lines win.
             - --include
-            - /etc/hexad/hexad.conf
+            - /etc/hexad/*.conf
           env:
             - name: NODE_NAME
               valueFrom:
@@ -179,8 +182,17 @@ spec:
               mountPath: /etc/hexad
       volumes:
         - name: config
-          configMap:
-            name: "hexad"
+          projected:
+            sources:
+              # The ConfigMap of earlier manifests is read first, so that its passwords and other lines stay in force.
+              - configMap:
+                  name: "hexad"
+                  optional: true
+                  items:
+                    - key: hexad.conf
+                      path: earlier.conf
+              - configMap:
+                  name: hexad-config
   volumeClaimTemplates:
     - metadata:
         name: data
@@ -190,7 +202,8 @@ spec:
           requests:
             storage: 10Gi
 ---
-# Creates the cluster, adds new pods to it, and spreads each shard over machines. It removes no node that may still be running.
+# Creates the cluster, adds new pods to it, and spreads each shard over machines. It removes no node that may still be running, and
+# takes no step once "shrink" has asked for another shape.
 apiVersion: batch/v1
 kind: Job
 metadata:
@@ -228,8 +241,9 @@ spec:
           args:
             - trib
             - "scale"
+            - "--follow"
             - "--when"
-            - "proc-title-template={title} {listen-addr} {server-mode} 1c1ae34ba4"
+            - "proc-title-template={title} {listen-addr} {server-mode} f7c5d2d8a5 hexad:latest"
             - --replicas
             - "1"
             - --patience

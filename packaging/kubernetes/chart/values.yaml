@@ -41,6 +41,8 @@ resources:
     memory: 256Mi
 # maxmemory, as a share of resources.limits.memory; without that limit, of what the machine offers to pods. 0 means no maxmemory.
 maxmemoryPercent: 75
+# For caches: slots are moved also to a shard that has to evict keys for them. Otherwise a shrink fails if the keys do not fit.
+allowEviction: false
 
 # Kubernetes does not let an upgrade change these.
 storage:
@@ -55,7 +57,7 @@ config: {}
 clusterDomain: ""
 # Seconds for a node to stop. It waits for a successor for half of them at most, and then saves its data.
 terminationGracePeriodSeconds: 120
-# Seconds after which growing or shrinking fails if it has made no progress.
+# Seconds after which growing or shrinking fails if it has made no progress: 60 at least.
 patienceSeconds: 240
 
 podAnnotations: {}

@@ -18,6 +18,9 @@ public sealed partial class ChartTests
     private const string Header = """
         # A cluster of three shards with one replica each. docs/kubernetes.md explains it.
         # Rendered by: helm template hexad packaging/kubernetes/chart --set plainManifests=true
+        #
+        # Before you apply it over a running cluster: if that has more than six pods, raise replicas of the StatefulSet, and add the pods to
+        # the job's arguments. Otherwise they stop, and take their slots with them. If it has a password, give the job REDISCLI_AUTH.
 
         """;
 
@@ -28,6 +31,7 @@ public sealed partial class ChartTests
         "podLabels.team=x", "podAnnotations.a=b", "nodeSelector.disk=ssd", "tolerations[0].operator=Exists", "priorityClassName=high",
         "affinity.nodeAffinity.requiredDuringSchedulingIgnoredDuringExecution.nodeSelectorTerms[0].matchFields[0].key=metadata.name",
         "clusterDomain=cluster.local", "config.save={900 1,60 100}", "config.lazyfree-lazy-expire=true",
+        "allowEviction=true",
     ];
 
     [Fact]
@@ -50,9 +54,10 @@ public sealed partial class ChartTests
         Assert.Contains("~shop:$$*", set.Template.Spec.Containers[0].Args);
         Assert.EndsWith("\nlazyfree-lazy-expire yes\nsave 900 1\nsave 60 100\n", objects.OfType<V1ConfigMap>().Single().Data["hexad.conf"]);
         V1PodTemplateSpec[] jobs = [.. objects.OfType<V1Job>().Select(static job => job.Spec.Template)];
-        Assert.All(jobs.Append(set.Template), static pod => Assert.Equal(("x", "ssd", "Exists", "high", "r"), (pod.Metadata.Labels["team"],
-            pod.Spec.NodeSelector["disk"], pod.Spec.Tolerations[0].OperatorProperty, pod.Spec.PriorityClassName,
-            pod.Spec.ImagePullSecrets[0].Name)));
+        Assert.All(jobs.Append(set.Template), static pod => Assert.Equal(("x", "b", "ssd", "Exists", "high", "r"),
+            (pod.Metadata.Labels["team"], pod.Metadata.Annotations["a"], pod.Spec.NodeSelector["disk"],
+                pod.Spec.Tolerations[0].OperatorProperty, pod.Spec.PriorityClassName, pod.Spec.ImagePullSecrets[0].Name)));
+        Assert.All(jobs, static job => Assert.Contains("--allow-eviction", job.Spec.Containers[0].Args));
         Assert.All(jobs, job => Assert.NotEmpty(set.Selector.MatchLabels.Except(job.Metadata.Labels)));
 
         ServiceMonitor.MonitorSpec monitor = objects.OfType<ServiceMonitor>().Single().Spec;
@@ -73,11 +78,59 @@ public sealed partial class ChartTests
     [InlineData("auth.secret=a,auth.users.default=off", "cannot change the user default")]
     [InlineData("podLabels.app=x", "cannot set the label app")]
     [InlineData("config.requirepass=x", "config cannot set requirepass")]
+    [InlineData("auth.secret=a,config.protected-mode=no", "config cannot set protected-mode")]
+    [InlineData("durable=true,config.appendonly=false", "durable needs appendonly yes")]
+    [InlineData("durable=true,config.appendfsync=everysec", "durable needs appendfsync always")]
+    [InlineData("patienceSeconds=30", "/patienceSeconds")]
     public void A_bad_value_is_refused_with_the_reason(string value, string reason)
     {
         Outcome outcome = Chart.Template(value);
         Assert.Equal(1, outcome.Code);
         Assert.Contains(reason, outcome.Error, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public void Optional_values_can_be_removed_and_a_parent_chart_can_set_enabled()
+    {
+        string[] names =
+            ["affinity", "podSecurityContext", "podLabels", "podAnnotations", "nodeSelector", "tolerations", "resources", "config"];
+        List<object> objects = Chart.Render([.. names.Select(static name => $"{name}=null"), "enabled=true"]);
+        Assert.Null(objects.OfType<V1StatefulSet>().Single().Spec.Template.Spec.SecurityContext);
+    }
+
+    [Theory]
+    [InlineData("durable=true", "true")]
+    [InlineData("auth.secret=a", null)]
+    [InlineData("serviceMonitor.enabled=true", null)]
+    public void Pods_ask_for_a_scrape_only_without_a_password_and_a_monitor(string value, string? scrape) => Assert.Equal(scrape,
+        Chart.Render(value).OfType<V1StatefulSet>().Single().Spec.Template.GetAnnotation("prometheus.io/scrape"));
+
+    [Fact]
+    public void The_hooks_check_the_new_configuration_and_a_rollback_replaces_the_job()
+    {
+        List<object> objects = Chart.Render(Everything);
+        V1Job job = Player.Job(objects, null)!, upgrade = Player.Job(objects, "pre-upgrade")!;
+        V1Job rollback = Player.Job(objects, "pre-rollback")!;
+        Assert.Contains("--follow", job.Spec.Template.Spec.Containers[0].Args);
+        Assert.Equal(job.Name(), rollback.Name());
+        Assert.Equal(KubernetesJson.Serialize(upgrade.Spec), KubernetesJson.Serialize(rollback.Spec));
+        V1PodTemplateSpec hook = upgrade.Spec.Template;
+        Assert.Contains("cluster-single-shard=yes", hook.Spec.Containers[0].Args);
+        Assert.Equal(objects.OfType<V1ConfigMap>().Single().Data["hexad.conf"], hook.GetAnnotation("hexad.conf") + "\n");
+        Assert.Equal(["server", "--check-config"], hook.Spec.InitContainers[0].Args.Take(2));
+        Assert.Contains("~shop:$$*", hook.Spec.InitContainers[0].Args);
+    }
+
+    [Fact]
+    public void The_plain_manifests_keep_the_earlier_configuration_and_wait_for_a_replaced_image()
+    {
+        List<object> now = Chart.Parse(File.ReadAllText(Chart.Manifests).Replace("hexad:latest", "hexad:next", StringComparison.Ordinal));
+        string earlier = Chart.Parse(File.ReadAllText(Chart.OldManifests)).OfType<V1ConfigMap>().Single().Name();
+        Assert.NotEqual(earlier, now.OfType<V1ConfigMap>().Single().Name());
+        V1Volume volume = now.OfType<V1StatefulSet>().Single().Spec.Template.Spec.Volumes.Single();
+        Assert.Contains(volume.Projected.Sources, source => source.ConfigMap.Name == earlier && source.ConfigMap.Optional == true);
+        IList<string> arguments = Player.Job(now, null)!.Spec.Template.Spec.Containers[0].Args;
+        Assert.EndsWith("hexad:next", arguments[arguments.IndexOf("--when") + 1]);
     }
 
     [Fact]

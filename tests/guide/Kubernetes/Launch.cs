@@ -8,20 +8,24 @@ using Xunit;
 
 namespace Hexad.Guide.Kubernetes;
 
-/// <summary>The process that a kubelet makes of a pod: its user, variables, arguments and volumes.</summary>
+/// <summary>The process that a kubelet makes of a container: its user, variables, arguments and volumes.</summary>
 internal sealed partial class Launch
 {
     /// <summary>What a machine offers to pods.</summary>
     public const long MachineBytes = 4L << 30;
 
-    /// <param name="pod">Its specification.</param>
+    /// <param name="template">Its pod.</param>
+    /// <param name="container">Its specification.</param>
     /// <param name="fields">Its values for the downward API.</param>
     /// <param name="objects">The ConfigMaps and Secrets that exist.</param>
     /// <param name="claim">The folder of the volume with a name that is not among those of the pod.</param>
     /// <param name="scratch">An empty folder for the other volumes.</param>
-    public Launch(V1PodSpec pod, Dictionary<string, string> fields, List<object> objects, Func<string, string> claim, string scratch)
+    public Launch(V1PodTemplateSpec template, V1Container container, Dictionary<string, string> fields, List<object> objects,
+        Func<string, string> claim, string scratch)
     {
-        V1Container container = Assert.Single(pod.Containers);
+        V1PodSpec pod = template.Spec;
+        foreach (KeyValuePair<string, string> annotation in template.Metadata?.Annotations ?? new Dictionary<string, string>())
+            fields[$"metadata.annotations['{annotation.Key}']"] = annotation.Value;
         // The image has one program, and no shell.
         Assert.Null(container.Command);
         Assert.Null(container.Lifecycle);
@@ -30,6 +34,7 @@ internal sealed partial class Launch
         {
             Variables[variable.Name] = variable.ValueFrom switch
             {
+                null => variable.Value,
                 { FieldRef: { } field } => fields[field.FieldPath],
                 { SecretKeyRef: { } key } => Secret(objects, key.Name)[key.Key],
                 { ResourceFieldRef: { Resource: "limits.memory", Divisor: null } } =>
@@ -43,7 +48,8 @@ internal sealed partial class Launch
         foreach (V1VolumeMount mount in container.VolumeMounts ?? [])
         {
             V1Volume? volume = pod.Volumes.SingleOrDefault(volume => volume.Name == mount.Name);
-            Mounts.Add((volume is null ? claim(mount.Name) : Fill(Path.Combine(scratch, mount.Name), volume, objects), mount.MountPath));
+            string folder = volume is null ? claim(mount.Name) : Fill(Path.Combine(scratch, mount.Name), Files(volume, fields, objects));
+            Mounts.Add((folder, mount.MountPath));
         }
     }
 
@@ -58,11 +64,27 @@ internal sealed partial class Launch
     public static IDictionary<string, string> Secret(List<object> objects, string name) =>
         objects.OfType<V1Secret>().Single(secret => secret.Metadata.Name == name).StringData;
 
-    private static string Fill(string folder, V1Volume volume, List<object> objects)
+    private static IDictionary<string, string> Files(V1Volume volume, Dictionary<string, string> fields, List<object> objects) =>
+        volume switch
+        {
+            { Secret: { } secret } => Secret(objects, secret.SecretName),
+            { ConfigMap: { } map } => Files(new V1ConfigMapProjection { Name = map.Name }, objects),
+            { Projected.Sources: { } sources } => sources.SelectMany(source => Files(source.ConfigMap, objects)).ToDictionary(),
+            { DownwardAPI.Items: { } items } => items.ToDictionary(static item => item.Path, item => fields[item.FieldRef.FieldPath]),
+            _ => throw new NotSupportedException(volume.Name),
+        };
+
+    private static IDictionary<string, string> Files(V1ConfigMapProjection source, List<object> objects)
+    {
+        V1ConfigMap? map = objects.OfType<V1ConfigMap>().SingleOrDefault(map => map.Metadata.Name == source.Name);
+        Assert.True(map is not null || source.Optional == true, $"There is no ConfigMap {source.Name}");
+        return map is null ? new Dictionary<string, string>()
+            : source.Items?.ToDictionary(static item => item.Path, item => map.Data[item.Key]) ?? map.Data;
+    }
+
+    private static string Fill(string folder, IDictionary<string, string> files)
     {
         Directory.CreateDirectory(folder);
-        IDictionary<string, string> files = volume.Secret is { } secret ? Secret(objects, secret.SecretName)
-            : objects.OfType<V1ConfigMap>().Single(map => map.Metadata.Name == volume.ConfigMap.Name).Data;
         foreach ((string name, string text) in files) File.WriteAllText(Path.Combine(folder, name), text);
         return folder;
     }

@@ -24,10 +24,10 @@ internal sealed class Play
 
     public Player Player { get; }
 
-    public Credentials Admin { get; private set; } = Credentials.None;
+    public Credentials Admin { get; set; } = Credentials.None;
 
     /// <summary>How the clients that write log in.</summary>
-    public Credentials Client { get; private set; } = Credentials.None;
+    public Credentials Client { get; set; } = Credentials.None;
 
     /// <summary>Runs the calling test again as the first process of new namespaces, in which all pods end with it.</summary>
     public static void Run(Action<Play> story, bool usesIpv6 = false, [CallerMemberName] string test = "")

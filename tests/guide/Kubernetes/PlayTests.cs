@@ -1,8 +1,11 @@
 using System;
+using System.Collections.Generic;
 using System.IO;
 using System.Linq;
 using System.Text;
+using Hexad.Client;
 using Hexad.Processes;
+using k8s.Models;
 using Xunit;
 
 namespace Hexad.Guide.Kubernetes;
@@ -56,7 +59,10 @@ public sealed class PlayTests
         play.Step("a shrink fails while a pod that goes is down", () =>
         {
             player.Stop(7);
-            Assert.Contains("is to leave, but does not respond", player.TryApply(play.Render("shards=3", "patienceSeconds=10")));
+            List<object> smaller = play.Render("shards=3");
+            IList<string> arguments = Player.Job(smaller, "pre-upgrade")!.Spec.Template.Spec.Containers[0].Args;
+            arguments[arguments.IndexOf("--patience") + 1] = "10";
+            Assert.Contains("is to leave, but does not respond", player.TryHook(smaller, "pre-upgrade"));
             player.Start(7);
             player.AwaitReady(7);
         });
@@ -66,15 +72,61 @@ public sealed class PlayTests
             player.Stop(0);
             Directory.Delete(player.Volume(0), recursive: true);
             player.Start(0);
-            Patience.Until(() => player.Pods[0].Get("metrics", "/health/member")?.Text == "not in a cluster\n", "it is an outsider");
+            AwaitOutsider(player, 0);
         });
         play.Helm("an upgrade without changes takes it in", 3, 1);
         play.Step("all pods stop, and start with new addresses", () =>
         {
             player.Stop([.. player.Pods.Keys]);
-            player.Apply(play.Render().FindAll(static rendered => rendered is not k8s.Models.V1Job { Metadata.Name: "hexad-shrink" }));
+            player.Apply(play.Render().FindAll(static rendered => rendered is not V1Job { Metadata.Name: "hexad-shrink" }));
         });
         play.AssertShape(3, 1);
+    });
+
+    [Fact(Explicit = true)]
+    public void Upgrades_overlap_fail_and_are_rolled_back() => Play.Run(static play =>
+    {
+        Player player = play.Player;
+        play.Helm("install 3 × 2", 3, 1, "durable=true");
+        play.Step("upgrades with which the nodes could not start fail", () =>
+        {
+            Assert.Contains("Did you mean 'maxmemory-policy'", player.TryHook(play.Render("config.maxmemroy-policy=x"), "pre-upgrade"));
+            Assert.Contains("does not have cluster-single-shard=yes",
+                player.TryHook(play.Render("singleShard=true", "shards=1", "replicas=5"), "pre-upgrade"));
+        });
+        play.Step("an upgrade ends after its hook has removed a shard, and is rolled back", () =>
+        {
+            Assert.Null(player.TryHook(play.Render("shards=2"), "pre-upgrade"));
+            AwaitOutsider(player, 5);
+            player.RollBack(play.Render());
+        });
+        play.AssertShape(3, 1);
+        play.Step("a hook removes a shard while the last job waits for a rolling update", () =>
+        {
+            player.Submit(play.Render("image.tag=next"));
+            Patience.Until(() => player.JobLog.Contains("does not have proc-title-template", StringComparison.Ordinal), "the job waits");
+            Assert.Null(player.TryHook(play.Render("image.tag=next", "shards=2"), "pre-upgrade"));
+            Patience.Until(() => player.JobLog.Contains("has asked for 4 nodes", StringComparison.Ordinal), "the job gives way",
+                explanation: player.Logs);
+            AwaitOutsider(player, 4);
+            AwaitOutsider(player, 5);
+        });
+        play.Helm("that upgrade goes on", 2, 1, "image.tag=next");
+    });
+
+    [Fact(Explicit = true)]
+    public void A_shrink_evicts_no_keys() => Play.Run(static play =>
+    {
+        play.Helm("install 4 × 2", 4, 1, "durable=true", "config.maxmemory=20mb", "config.maxmemory-policy=allkeys-lru");
+        string value = new('v', 40_000);
+        int[] primaries = [.. play.Player.Pods.Keys.Where(pod => play.Ask(pod, "ROLE").Elements[0].Text == "master")];
+        for (int key = 0; key < 1500; key++) Assert.Contains(primaries, pod => !play.Ask(pod, "SET", $"big{key}", value).IsError);
+        play.Step("a shrink fails", () =>
+            Assert.Contains("The keys do not fit", play.Player.TryHook(play.Render("shards=3"), "pre-upgrade")));
+        play.AssertShape(4, 1);
+        play.Helm("rolling update to more memory", 4, 1, "config.maxmemory=30mb");
+        play.Helm("shrink to 3 × 2", 3, 1);
+        Assert.All(play.Player.Pods.Keys, pod => Assert.Equal(0, InfoText.Number(play.Ask(pod, "INFO", "stats").Text, "evicted_keys")));
     });
 
     [Fact(Explicit = true)]
@@ -109,18 +161,33 @@ public sealed class PlayTests
     [Fact(Explicit = true)]
     public void The_plain_manifests_apply_over_those_of_the_last_release() => Play.Run(static play =>
     {
+        play.Admin = play.Client = new Credentials(null, "secret");
         // The old nodes announce names that clients in other namespaces cannot resolve, so the clients start after the update.
         play.Step("apply the old manifests, and then the new ones", () =>
         {
-            play.Player.Apply(Chart.Parse(File.ReadAllText(Chart.OldManifests)));
+            List<object> old = WithLogin(File.ReadAllText(Chart.OldManifests));
+            old.OfType<V1ConfigMap>().Single().Data["hexad.conf"] += "requirepass secret\nmasterauth secret\n";
+            play.Player.Apply(old);
             Assert.Equal(1, play.Player.Pods.Keys.Count(pod => !play.Ask(pod, "SET", "old", "value").IsError));
-            play.Player.Apply(Chart.Parse(File.ReadAllText(Chart.Manifests)));
+            play.Player.Apply(WithLogin(File.ReadAllText(Chart.Manifests)));
         });
         play.AssertShape(3, 1);
         Assert.Equal(1, play.Player.Pods.Keys.Count(pod => play.Ask(pod, "GET", "old").Text == "value"));
         string edited = File.ReadAllText(Chart.Manifests).Replace("hexad:latest", "hexad:next", StringComparison.Ordinal);
-        play.Step("apply them with another image", () => play.Player.Apply(Chart.Parse(edited)));
+        play.Step("apply them with another image", () => play.Player.Apply(WithLogin(edited)));
+        Assert.Contains("hexad:next", play.Player.JobLog, StringComparison.Ordinal);
+        play.AssertShape(3, 1);
     });
+
+    private static List<object> WithLogin(string manifests)
+    {
+        List<object> objects = Chart.Parse(manifests);
+        Player.Job(objects, null)!.Spec.Template.Spec.Containers[0].Env = [new V1EnvVar { Name = "REDISCLI_AUTH", Value = "secret" }];
+        return objects;
+    }
+
+    private static void AwaitOutsider(Player player, int pod) =>
+        Patience.Until(() => player.Pods[pod].Get("metrics", "/health/member")?.Text == "not in a cluster\n", $"pod {pod} is an outsider");
 
     /// <summary>As Prometheus reads them, by the ServiceMonitor.</summary>
     private static void AssertMetrics(Play play)

@@ -22,6 +22,8 @@ internal sealed class Player(string folder, PodNetwork network)
 
     private readonly ConcurrentDictionary<int, Pod> _pods = [];
     private List<object> _applied = [];
+    private V1Job? _job;
+    private Process? _running;
     private int _launches;
 
     /// <summary>The Secrets that the user has made.</summary>
@@ -37,42 +39,48 @@ internal sealed class Player(string folder, PodNetwork network)
     /// <summary>All that exists in the namespace.</summary>
     public List<object> Objects => [.. _applied, .. Secrets];
 
+    /// <summary>What the job that is no hook has written so far.</summary>
+    public string JobLog => File.Exists(Log(_job!.Name())) ? File.ReadAllText(Log(_job.Name())) : "";
+
     private V1StatefulSet Set => _applied.OfType<V1StatefulSet>().Single();
 
-    /// <summary>Installs or upgrades, and waits for the rolling update and the job. Returns the output of a hook that has failed.</summary>
-    public string? TryApply(List<object> objects)
+    /// <summary>Installs or upgrades, and waits for the rolling update and the job.</summary>
+    public void Apply(List<object> objects)
     {
-        V1Job[] hooks = [.. objects.OfType<V1Job>().Where(static job => job.GetAnnotation("helm.sh/hook") is not null)];
-        foreach (V1Job hook in hooks)
-        {
-            Assert.Equal("pre-upgrade,pre-rollback", hook.GetAnnotation("helm.sh/hook"));
-            if (_applied.Count > 0 && !AwaitJob(StartJob(hook), hook, retries: 0)) return File.ReadAllText(Log(hook.Name()));
-        }
-
-        _applied = [.. objects.Except(hooks)];
-        int count = Set.Spec.Replicas!.Value;
-        Assert.Equal("Parallel", Set.Spec.PodManagementPolicy);
-        Stop([.. _pods.Keys.Where(ordinal => ordinal >= count)]);
-        foreach (int ordinal in Enumerable.Range(0, count).Where(ordinal => !_pods.ContainsKey(ordinal))) Start(ordinal);
-        V1Job job = _applied.OfType<V1Job>().Single();
-        Process running = StartJob(job);
-        for (int ordinal = count - 1; ordinal >= 0; ordinal--)
-        {
-            if (KubernetesJson.Serialize(_pods[ordinal].Template) != KubernetesJson.Serialize(Set.Spec.Template))
-            {
-                Stop(ordinal);
-                Start(ordinal);
-            }
-
-            AwaitReady(ordinal);
-        }
-
-        Assert.True(AwaitJob(running, job, job.Spec.BackoffLimit!.Value), Logs());
-        foreach (int ordinal in _pods.Keys) AwaitReady(ordinal);
-        return null;
+        Submit(objects);
+        Settle();
     }
 
-    public void Apply(List<object> objects) => Assert.True(TryApply(objects) is null, Logs());
+    /// <summary>Installs or upgrades, and waits only for the hook. Each revision has another job.</summary>
+    public void Submit(List<object> objects)
+    {
+        Assert.True(_applied.Count == 0 || TryHook(objects, "pre-upgrade") is null, Logs());
+        Update(objects);
+    }
+
+    /// <summary>Applies the stored manifests of a revision again. Their job runs only if it does not exist.</summary>
+    public void RollBack(List<object> objects)
+    {
+        Assert.True(TryHook(objects, "pre-rollback") is null, Logs());
+        if (_job?.Name() != Job(objects, null)!.Name()) Update(objects);
+        Settle();
+    }
+
+    /// <summary>Runs the hook of an event, if there is one. Returns its output if it has failed.</summary>
+    public string? TryHook(List<object> objects, string when)
+    {
+        if (Job(objects, when) is not { } hook) return null;
+        Assert.Equal("before-hook-creation,hook-succeeded", hook.GetAnnotation("helm.sh/hook-delete-policy"));
+        if (_job?.Name() == hook.Name()) DeleteJob();
+        File.Delete(Log(hook.Name()));
+        bool isDone = (hook.Spec.Template.Spec.InitContainers ?? []).Append(Assert.Single(hook.Spec.Template.Spec.Containers))
+            .All(container => Succeeds(StartJob(hook, container), hook));
+        return isDone ? null : File.ReadAllText(Log(hook.Name()));
+    }
+
+    /// <summary>The job that is the hook of an event; for null, the one that is no hook.</summary>
+    public static V1Job? Job(List<object> objects, string? when) =>
+        objects.OfType<V1Job>().SingleOrDefault(job => job.GetAnnotation("helm.sh/hook") == when);
 
     /// <summary>The addresses to which a port of a Service leads.</summary>
     public List<(string Address, int Port)> Endpoints(string portName)
@@ -87,14 +95,10 @@ internal sealed class Player(string folder, PodNetwork network)
     public void Start(int ordinal)
     {
         string name = $"{Set.Name()}-{ordinal}";
-        Dictionary<string, string> fields = new()
-        {
-            ["metadata.name"] = name,
-            ["metadata.namespace"] = Namespace,
-            ["spec.nodeName"] = $"machine-{Machines[ordinal]}.example",
-        };
-        (Process process, string address) = network.Start(Prepare(Set.Spec.Template.Spec, fields, _ => Volume(ordinal)), Log(name));
-        _pods[ordinal] = new Pod(Set.Spec.Template, process, address);
+        V1PodTemplateSpec pod = Set.Spec.Template;
+        Launch launch = Prepare(pod, Assert.Single(pod.Spec.Containers), name, Machines[ordinal], _ => Volume(ordinal));
+        (Process process, string address) = network.Start(launch, Log(name));
+        _pods[ordinal] = new Pod(pod, process, address);
         network.Name(Names(ordinal), address);
     }
 
@@ -128,17 +132,68 @@ internal sealed class Player(string folder, PodNetwork network)
         .Select(static file => $"--- {Path.GetFileName(file)}\n{string.Join('\n', File.ReadLines(file).TakeLast(25)
             .Select(static line => line[..Math.Min(line.Length, 250)]))}\n"));
 
-    private Launch Prepare(V1PodSpec pod, Dictionary<string, string> fields, Func<string, string> claim) =>
-        new(pod, fields, Objects, claim, Path.Combine(folder, $"volumes-{_launches++}"));
-
-    private Process StartJob(V1Job job) =>
-        network.Start(Prepare(job.Spec.Template.Spec, [], name => throw new KeyNotFoundException(name)), Log(job.Name())).Process;
-
-    private bool AwaitJob(Process first, V1Job job, int retries)
+    /// <summary>No step of a rolling update is taken yet. ConfigMaps that the manifests lack stay, as after <c>kubectl apply</c>.</summary>
+    private void Update(List<object> objects)
     {
-        using Process running = first;
+        V1ConfigMap[] maps = [.. objects.OfType<V1ConfigMap>().UnionBy(_applied.OfType<V1ConfigMap>(), static map => map.Name())];
+        _applied = [.. objects.Where(static rendered => rendered is not (V1Job or V1ConfigMap)), .. maps];
+        int count = Set.Spec.Replicas!.Value;
+        Assert.Equal("Parallel", Set.Spec.PodManagementPolicy);
+        Stop([.. _pods.Keys.Where(ordinal => ordinal >= count)]);
+        foreach (int ordinal in Enumerable.Range(0, count).Where(ordinal => !_pods.ContainsKey(ordinal))) Start(ordinal);
+        DeleteJob();
+        _job = Job(objects, null)!;
+        Assert.Null(_job.Spec.Template.Spec.InitContainers);
+        _running = StartJob(_job, Assert.Single(_job.Spec.Template.Spec.Containers));
+    }
+
+    private void Settle()
+    {
+        foreach (int ordinal in _pods.Keys.OrderDescending())
+        {
+            if (KubernetesJson.Serialize(_pods[ordinal].Template) != KubernetesJson.Serialize(Set.Spec.Template))
+            {
+                Stop(ordinal);
+                Start(ordinal);
+            }
+
+            AwaitReady(ordinal);
+        }
+
+        for (int retries = _job!.Spec.BackoffLimit!.Value; !Succeeds(_running!, _job); retries--)
+        {
+            Assert.True(retries > 0, Logs());
+            _running = StartJob(_job, _job.Spec.Template.Spec.Containers[0]);
+        }
+
+        foreach (int ordinal in _pods.Keys) AwaitReady(ordinal);
+    }
+
+    private void DeleteJob()
+    {
+        _running?.Kill();
+        _running?.WaitForExit();
+        (_job, _running) = (null, null);
+    }
+
+    private Launch Prepare(V1PodTemplateSpec pod, V1Container container, string name, int machine, Func<string, string> claim)
+    {
+        Dictionary<string, string> fields = new()
+        {
+            ["metadata.name"] = name,
+            ["metadata.namespace"] = Namespace,
+            ["spec.nodeName"] = $"machine-{machine}.example",
+        };
+        return new Launch(pod, container, fields, Objects, claim, Path.Combine(folder, $"volumes-{_launches++}"));
+    }
+
+    private Process StartJob(V1Job job, V1Container container) => network.Start(
+        Prepare(job.Spec.Template, container, job.Name(), 0, name => throw new KeyNotFoundException(name)), Log(job.Name())).Process;
+
+    private bool Succeeds(Process running, V1Job job)
+    {
         if (!running.WaitForExit(JobMs)) Assert.Fail($"The job {job.Name()} does not end.\n{Logs()}");
-        return running.ExitCode == 0 || (retries > 0 && AwaitJob(StartJob(job), job, retries - 1));
+        return running.ExitCode == 0;
     }
 
     private string[] Names(int ordinal) => [.. ((string[])["", $".{Namespace}.svc"]).Select(suffix =>

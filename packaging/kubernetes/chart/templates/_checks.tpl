@@ -15,15 +15,20 @@
 {{- if hasKey .Values.auth.users "default" -}}
   {{- fail "auth.users cannot change the user default: the nodes and the jobs log in with it" -}}
 {{- end -}}
-{{- if hasKey .Values.podLabels "app" -}}
+{{- if hasKey (default dict .Values.podLabels) "app" -}}
   {{- fail "podLabels cannot set the label app: it selects the pods" -}}
 {{- end -}}
 {{- $owned := list "port" "tls-port" "cluster-port" "metrics-port" "primary-port" "sentinel-port" "dir" "daemonize" "cluster-enabled"
   "cluster-single-shard" "cluster-announce-hostname" "cluster-allow-replica-migration" "proc-title-template" "tls-cluster" "tls-replication"
-  "requirepass" "masterauth" "primaryauth" "masteruser" "primaryuser" "cluster-bus-secret" "aclfile" "replicaof" "slaveof" -}}
-{{- range $name, $_ := .Values.config -}}
+  "protected-mode" "requirepass" "masterauth" "primaryauth" "masteruser" "primaryuser" "cluster-bus-secret"
+  "aclfile" "replicaof" "slaveof" -}}
+{{- range $name, $value := .Values.config -}}
   {{- if has $name $owned -}}
     {{- fail (printf "config cannot set %s: the chart depends on it. Passwords belong into auth.secret" $name) -}}
+  {{- end -}}
+  {{- $needed := get (dict "appendonly" "yes" "appendfsync" "always") $name -}}
+  {{- if and $.Values.durable $needed (ne (include "hexad.value" $value) $needed) -}}
+    {{- fail (printf "durable needs %s %s: config cannot change it" $name $needed) -}}
   {{- end -}}
 {{- end -}}
 {{- end -}}

@@ -68,9 +68,13 @@ tls-auto-reload-interval 60
       key: {{ index . 2 | quote }}
 {{- end -}}
 
+{{- define "hexad.image" -}}
+{{ .Values.image.repository }}:{{ .Values.image.tag }}
+{{- end -}}
+
 {{/* What the containers of nodes and jobs have in common. */}}
 {{- define "hexad.container" -}}
-image: {{ printf "%s:%s" .Values.image.repository .Values.image.tag | quote }}
+image: {{ include "hexad.image" . | quote }}
 imagePullPolicy: {{ .Values.image.pullPolicy }}
 securityContext:
   allowPrivilegeEscalation: false
@@ -82,8 +86,10 @@ securityContext:
 {{/* What their pods have in common. */}}
 {{- define "hexad.pod" -}}
 automountServiceAccountToken: false
+{{- with .Values.podSecurityContext }}
 securityContext:
-  {{- toYaml .Values.podSecurityContext | nindent 2 }}
+  {{- toYaml . | nindent 2 }}
+{{- end }}
 {{- with .Values.image.pullSecrets }}
 imagePullSecrets:
   {{- range . }}
@@ -99,21 +105,82 @@ imagePullSecrets:
 
 {{/*
 The title of a node's process ends with a hash of its pod and its configuration. So a change of the configuration restarts the pods, and the
-job can see when the rolling update has reached all of them.
+job can see when the rolling update has reached all of them. The image follows, for those who replace it in rendered manifests.
 */}}
 {{- define "hexad.title" -}}
 {{- $all := print (include "hexad.config" .) (include "hexad.template" (set (omit . "title") "title" "")) -}}
-{title} {listen-addr} {server-mode} {{ sha256sum $all | trunc 10 }}
+{title} {listen-addr} {server-mode} {{ sha256sum $all | trunc 10 }} {{ include "hexad.image" . }}
+{{- end -}}
+
+{{/* The arguments and variables of a node, after the first arguments: (list $ ARGUMENTS). */}}
+{{- define "hexad.server" -}}
+{{- $root := first . -}}
+args:
+  {{- toYaml (last .) | nindent 2 }}
+{{- with $root }}
+  {{- $users := include "hexad.users" . | fromJson }}
+  - --cluster-announce-hostname
+  - $(POD_NAME).{{ .Release.Name }}.$(POD_NAMESPACE).svc{{ with .Values.clusterDomain }}.{{ . }}{{ end }}
+  - --cluster-machine
+  - $(NODE_NAME)
+  - --maxmemory
+  - {{ int .Values.maxmemoryPercent }}% of $(MEMORY_LIMIT)
+  - --proc-title-template
+  - {{ quote .title }}
+  {{- if .Values.auth.secret }}
+  - --requirepass
+  - $(REDISCLI_AUTH)
+  - --masterauth
+  - $(REDISCLI_AUTH)
+  - --cluster-bus-secret
+  - $(BUS_SECRET)
+  {{- if .Values.singleShard }}
+  - --sentinel-password
+  - $(REDISCLI_AUTH)
+  {{- end }}
+  {{- end }}
+  {{- range $number, $name := keys $users | sortAlpha }}
+  {{- range concat (list "--user" $name "on" (printf ">$(PASSWORD_%d)" $number))
+    (get $users $name | replace "$" "$$" | splitList " " | compact) }}
+  - {{ quote . }}
+  {{- end }}
+  {{- end }}
+  # The file comes last, so that its lines win.
+  - --include
+  - /etc/hexad/{{ ternary "*" "hexad" .Values.plainManifests }}.conf
+env:
+  {{- range $name, $path := dict "POD_NAME" "metadata.name" "POD_NAMESPACE" "metadata.namespace" "NODE_NAME" "spec.nodeName" }}
+  - name: {{ $name }}
+    valueFrom:
+      fieldRef:
+        fieldPath: {{ $path }}
+  {{- end }}
+  - name: MEMORY_LIMIT
+    valueFrom:
+      resourceFieldRef:
+        resource: limits.memory
+  {{- if .Values.auth.secret }}
+  {{- include "hexad.secret" (list $root "REDISCLI_AUTH" "password") | nindent 2 }}
+  {{- include "hexad.secret" (list $root "BUS_SECRET" "bus-secret") | nindent 2 }}
+  {{- end }}
+  {{- range $number, $name := keys $users | sortAlpha }}
+  {{- include "hexad.secret" (list $root (printf "PASSWORD_%d" $number) (printf "%s-password" $name)) | nindent 2 }}
+  {{- end }}
+{{- end -}}
 {{- end -}}
 
 {{/* The template of the pods. It must not depend on their number, or growing and shrinking would restart them. */}}
 {{- define "hexad.template" -}}
-{{- $users := include "hexad.users" . | fromJson -}}
+{{- /* Such a scrape has no login, and would repeat that of a ServiceMonitor. */ -}}
+{{- $scrape := dict "prometheus.io/scrape" "true" "prometheus.io/port" "9121" -}}
+{{- if or .Values.auth.secret .Values.serviceMonitor.enabled }}{{ $scrape = dict }}{{ end -}}
 metadata:
   labels:
-    {{- merge (dict "app" .Release.Name) .Values.podLabels | toYaml | nindent 4 }}
+    {{- merge (dict "app" .Release.Name) (default dict .Values.podLabels) | toYaml | nindent 4 }}
+  {{- with merge (dict) (default dict .Values.podAnnotations) $scrape }}
   annotations:
-    {{- merge (dict) .Values.podAnnotations (dict "prometheus.io/scrape" "true" "prometheus.io/port" "9121") | toYaml | nindent 4 }}
+    {{- toYaml . | nindent 4 }}
+  {{- end }}
 spec:
   {{- include "hexad.pod" . | nindent 2 }}
   # On SIGTERM, a primary hands over to a replica, and saves its data.
@@ -134,55 +201,7 @@ spec:
   containers:
     - name: hexad
       {{- include "hexad.container" . | nindent 6 }}
-      args:
-        - server
-        - --cluster-announce-hostname
-        - $(POD_NAME).{{ .Release.Name }}.$(POD_NAMESPACE).svc{{ with .Values.clusterDomain }}.{{ . }}{{ end }}
-        - --cluster-machine
-        - $(NODE_NAME)
-        - --maxmemory
-        - {{ int .Values.maxmemoryPercent }}% of $(MEMORY_LIMIT)
-        - --proc-title-template
-        - {{ quote .title }}
-        {{- if .Values.auth.secret }}
-        - --requirepass
-        - $(REDISCLI_AUTH)
-        - --masterauth
-        - $(REDISCLI_AUTH)
-        - --cluster-bus-secret
-        - $(BUS_SECRET)
-        {{- if .Values.singleShard }}
-        - --sentinel-password
-        - $(REDISCLI_AUTH)
-        {{- end }}
-        {{- end }}
-        {{- range $number, $name := keys $users | sortAlpha }}
-        {{- range concat (list "--user" $name "on" (printf ">$(PASSWORD_%d)" $number))
-          (get $users $name | replace "$" "$$" | splitList " " | compact) }}
-        - {{ quote . }}
-        {{- end }}
-        {{- end }}
-        # The file comes last, so that its lines win.
-        - --include
-        - /etc/hexad/hexad.conf
-      env:
-        {{- range $name, $path := dict "POD_NAME" "metadata.name" "POD_NAMESPACE" "metadata.namespace" "NODE_NAME" "spec.nodeName" }}
-        - name: {{ $name }}
-          valueFrom:
-            fieldRef:
-              fieldPath: {{ $path }}
-        {{- end }}
-        - name: MEMORY_LIMIT
-          valueFrom:
-            resourceFieldRef:
-              resource: limits.memory
-        {{- if .Values.auth.secret }}
-        {{- include "hexad.secret" (list $ "REDISCLI_AUTH" "password") | nindent 8 }}
-        {{- include "hexad.secret" (list $ "BUS_SECRET" "bus-secret") | nindent 8 }}
-        {{- end }}
-        {{- range $number, $name := keys $users | sortAlpha }}
-        {{- include "hexad.secret" (list $ (printf "PASSWORD_%d" $number) (printf "%s-password" $name)) | nindent 8 }}
-        {{- end }}
+      {{- include "hexad.server" (list $ (list "server")) | nindent 6 }}
       ports:
         - name: redis
           containerPort: 6379
@@ -216,7 +235,7 @@ spec:
         periodSeconds: 2
         failureThreshold: 2
       resources:
-        {{- toYaml .Values.resources | nindent 8 }}
+        {{- default dict .Values.resources | toYaml | nindent 8 }}
       volumeMounts:
         - name: data
           mountPath: /data
@@ -228,8 +247,22 @@ spec:
         {{- end }}
   volumes:
     - name: config
+      {{- if .Values.plainManifests }}
+      projected:
+        sources:
+          # The ConfigMap of earlier manifests is read first, so that its passwords and other lines stay in force.
+          - configMap:
+              name: {{ quote .Release.Name }}
+              optional: true
+              items:
+                - key: hexad.conf
+                  path: earlier.conf
+          - configMap:
+              name: {{ .Release.Name }}-config
+      {{- else }}
       configMap:
         name: {{ quote .Release.Name }}
+      {{- end }}
     {{- with .Values.tls.secret }}
     - name: tls
       secret:

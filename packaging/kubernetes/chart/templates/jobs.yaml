@@ -1,16 +1,15 @@
-{{- $options := list $ "scale" "--when" (print "proc-title-template=" (include "hexad.title" .)) -}}
+{{- $options := list $ "scale" "--follow" "--when" (print "proc-title-template=" (include "hexad.title" .)) -}}
 {{- if .Values.durable }}{{ $options = append $options "--durable" }}{{ end -}}
 {{- $spec := include "hexad.job" $options -}}
+{{- $name := print .Release.Name "-scale" -}}
+{{- if not .Values.plainManifests }}{{ $name = print $name "-" (print .Release.Revision $spec | sha256sum | trunc 8) }}{{ end -}}
 {{- /* It is no hook: those after an installation may wait for ready pods, and a pod is ready when this job has made it a member. */ -}}
-# Creates the cluster, adds new pods to it, and spreads each shard over machines. It removes no node that may still be running.
+# Creates the cluster, adds new pods to it, and spreads each shard over machines. It removes no node that may still be running, and
+# takes no step once "shrink" has asked for another shape.
 apiVersion: batch/v1
 kind: Job
 metadata:
-  {{- if .Values.plainManifests }}
-  name: {{ .Release.Name }}-scale
-  {{- else }}
-  name: {{ .Release.Name }}-scale-{{ print .Release.Revision $spec | sha256sum | trunc 8 }}
-  {{- end }}
+  name: {{ $name }}
   labels:
     app: {{ .Release.Name }}-scale
 spec:
@@ -20,15 +19,23 @@ spec:
   {{- end }}
   {{- $spec | nindent 2 }}
 {{- if not .Values.plainManifests }}
+{{- /*
+After an upgrade whose hook has failed halfway, the job above still exists, and a rollback would not run it again. So the hook of a rollback
+takes its name: Helm deletes the job before the hook, and creates it anew after it. A hook after the rollback would not do, because Helm may
+first wait for the pods, and those that were removed from the cluster are not ready.
+*/}}
+{{- $hook := include "hexad.job" (list $ "shrink" "--require" (print "cluster-single-shard=" (ternary "yes" "no" .Values.singleShard))) }}
+{{- range $event, $hookName := dict "pre-upgrade" (print .Release.Name "-shrink") "pre-rollback" $name }}
 ---
-# Moves slots, replicas and votes off the pods that go. If that fails, the upgrade fails, and all pods stay.
+# Moves slots, replicas and votes off the pods that go. If that fails, Helm fails, and all pods stay.
 apiVersion: batch/v1
 kind: Job
 metadata:
-  name: {{ .Release.Name }}-shrink
+  name: {{ $hookName }}
   annotations:
-    helm.sh/hook: pre-upgrade,pre-rollback
+    helm.sh/hook: {{ $event }}
     helm.sh/hook-delete-policy: before-hook-creation,hook-succeeded
 spec:
-  {{- include "hexad.job" (list $ "shrink") | nindent 2 }}
+  {{- $hook | nindent 2 }}
+{{- end }}
 {{- end }}

@@ -2,7 +2,7 @@
 apiVersion: v1
 kind: ConfigMap
 metadata:
-  name: {{ quote .Release.Name }}
+  name: {{ print .Release.Name (ternary "-config" "" .Values.plainManifests) | quote }}
 data:
   hexad.conf: |
     {{- include "hexad.config" . | nindent 4 }}
