@@ -1,3 +1,4 @@
+using System.Collections.Generic;
 using System.Linq;
 using System.Threading.Tasks;
 using Hexad.Core;
@@ -25,6 +26,7 @@ public sealed class DurableFaults(VirtualCluster cluster, SeededRandom random) :
         if (!OneIn(3) && await Until(() => primary.Shards is { Shard.IsNone: true }, Second))
         {
             await Delay(Random.Below(OneIn(2) ? 20_000 : 2 * Second));
+            if (OneIn(2)) return await SwitchOnAfterFailover(primary);
             Cluster.Load.Hurry(Second / 4);
             Operator.Order(primary, Counter.SwitchedOn, "CLUSTER", "DURABILITY", "ON");
             if (OneIn(2)) await Until(() => primary.Shards?.Leading is not null, Second);
@@ -168,6 +170,28 @@ public sealed class DurableFaults(VirtualCluster cluster, SeededRandom random) :
         }
 
         return () => Task.WhenAll(others(), MendBy(Cluster.StartMissing)());
+    }
+
+    /// <summary>
+    /// A successor switches the shard on while its predecessor, and perhaps a sibling, is away. Then they come back, and it is lost.
+    /// </summary>
+    private async Task<Mend> SwitchOnAfterFailover(NodeSeat former)
+    {
+        List<NodeSeat> heirs = ShardOf(former).FindAll(seat => seat != former);
+        Mend siblingBack = await Accident(heirs.Count > 1 ? heirs[0] : null), formerBack = await Accident(former, mayPass: false);
+        Mend back = () => Task.WhenAll(siblingBack(), formerBack());
+        if (!await Until(() => heirs.Exists(IsPrimary), 2_000L * Cluster.Plan.NodeTimeoutMs)) return back;
+        NodeSeat heir = heirs.Find(IsPrimary) ?? heirs[0];
+        await Delay(Random.Below(OneIn(2) ? 20_000 : Second));
+        Operator.Order(heir, Counter.SwitchedOn, "CLUSTER", "DURABILITY", "ON");
+        await Until(() => Leads(heir), OneIn(4) ? Random.Below(30_000) : Second);
+        Cluster.Load.Hurry(Second / 2);
+        await Delay(Random.Below(OneIn(2) ? 5_000 : Second / 2));
+        Mend heirBack = await Accident(heir);
+        Tell($"{former.Name} is back");
+        await back();
+        await Delay(Random.Below(3_000 * Cluster.Plan.NodeTimeoutMs));
+        return heirBack;
     }
 
     private async Task<Mend> Crash(NodeSeat seat)

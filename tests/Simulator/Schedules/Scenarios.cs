@@ -75,6 +75,8 @@ public static class Scenarios
         ["sync-fails-as-a-rewrite-begins"] = Repeat(8,
             Durable with { ReplicasEach = 0, Log = AppendFsync.EverySecond, RewriteMinBytes = 2_048 }, SyncErrors, PowerFailureEverywhere),
         ["snapshot-arrives-during-a-reload"] = Repeat(8, DurableShard with { LoadsSlowly = true }, ReloadedData),
+        ["switched-on-while-members-are-away"] =
+            Repeat(8, Durable with { Machines = 9, ReplicasEach = 2, NodeTimeoutMs = 1_000, Log = AppendFsync.Always }, SwitchedDurability),
         ["durable-replica-cannot-save"] = Repeat(4, DurableShard with { Log = AppendFsync.Always, SaveSeconds = 1 }, FullDisk),
     };
 
