@@ -68,7 +68,7 @@ test-arm64:
 test-packages:
 	@scripts/prepare build packages arm64
 	@scripts/packages
-	@dotnet run --project tests/guide -c Release -- -noColor -class '*.BuiltPackageTests'
+	@dotnet run --project tests/guide -c Release -- -noColor -class '*.BuiltPackageTests' -class '*.BuiltLibraryTests'
 
 format:
 	@scripts/prepare format

@@ -1,5 +1,6 @@
 using System;
 using System.IO;
+using System.IO.Compression;
 using System.Runtime.Intrinsics.X86;
 using Hexad.Processes;
 using Xunit;
@@ -62,9 +63,21 @@ public sealed class BuiltPackageTests : IDisposable
     }
 
     [Fact]
+    public void The_packages_of_the_tool_have_no_symbols_of_native_programs()
+    {
+        string[] packages = Directory.GetFiles(Packages, "hexad.linux-*.nupkg");
+        Assert.NotEmpty(packages);
+        foreach (string package in packages)
+        {
+            using ZipArchive archive = ZipFile.OpenRead(package);
+            Assert.DoesNotContain(archive.Entries, static entry => Path.GetExtension(entry.Name) is ".dbg" or ".pdb");
+        }
+    }
+
+    [Fact]
     public void The_tool_for_other_systems_runs_on_the_portable_host()
     {
-        System.IO.Compression.ZipFile.ExtractToDirectory(Package("hexad.any.*.nupkg"), _folder);
+        ZipFile.ExtractToDirectory(Package("hexad.any.*.nupkg"), _folder);
         string program = Path.Combine(_folder, "tools/net10.0/any/hexad.dll");
         Assert.Contains("hexad_host:portable", FailoverTrial.Run("env", PortableHost.Setting, "dotnet", program));
     }
