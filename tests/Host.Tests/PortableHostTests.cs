@@ -1,8 +1,12 @@
 using System;
 using System.Collections.Generic;
 using System.IO;
+using System.Linq;
+using System.Net.Sockets;
 using System.Runtime.CompilerServices;
 using System.Runtime.InteropServices;
+using System.Text;
+using System.Threading;
 using Hexad.Host.Files;
 using Hexad.Host.Native;
 using Hexad.Host.Process;
@@ -47,6 +51,46 @@ public sealed class PortableHostTests : IDisposable
         ]);
         Assert.Equal(1, outcome.Code);
         Assert.Contains($"The option {option} needs Linux", outcome.Output + outcome.Error);
+    }
+
+    [Fact]
+    public void A_node_without_a_free_descriptor_answers_INFO()
+    {
+        const int Limit = 200;
+        string script = $"ulimit -n {Limit}; exec env {PortableHost.Setting} \"$0\" \"$@\"";
+        string[] program = ["/bin/sh", "-c", script, SourceTree.Hexad, "server"];
+        using var server = ServerProcess.At(program, _folder, "127.0.0.1", FreePorts.Take());
+        server.Start();
+        server.AwaitAnswer();
+        using var first = new TcpClient("127.0.0.1", server.Port) { ReceiveTimeout = Patience.UsualMs };
+        using var replies = new StreamReader(first.GetStream());
+        string Ask(string command, string field)
+        {
+            first.Client.Send(Encoding.ASCII.GetBytes(command + "\r\n"));
+            string? line;
+            while ((line = replies.ReadLine()) is not null && !line.StartsWith(field, StringComparison.Ordinal)) continue;
+            return line?[field.Length..] ?? server.Log;
+        }
+
+        string descriptors = $"/proc/{Ask("INFO", "process_id:")}/fd";
+        List<TcpClient> others = [.. Enumerable.Range(0, Limit).Select(_ => new TcpClient("127.0.0.1", server.Port))];
+        Patience.Until(() => Directory.GetFileSystemEntries(descriptors).Length >= Limit, "the node has no descriptor left");
+        Assert.Matches("^[1-9][0-9]+$", Ask("INFO", "used_memory_rss:"));
+        others.ForEach(static other => other.Dispose());
+        server.AwaitAnswer();
+    }
+
+    [Fact]
+    public void The_handler_of_a_closed_console_returns_only_when_the_nodes_have_ended()
+    {
+        using var isAsked = new ManualResetEventSlim();
+        using var events = new ConsoleEvents(isAsked.Set);
+        var handler = new Thread(() => events.Handle(new PosixSignalContext(PosixSignal.SIGHUP)));
+        handler.Start();
+        isAsked.Wait(TestContext.Current.CancellationToken);
+        Patience.Until(() => handler.ThreadState == ThreadState.WaitSleepJoin, "the handler waits");
+        events.Dispose();
+        Assert.True(handler.Join(Patience.UsualMs));
     }
 
     [Fact]
