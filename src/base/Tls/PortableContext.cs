@@ -36,6 +36,8 @@ internal sealed class PortableContext : TlsContext
 
     internal static TlsContext Load(TlsContextOptions options)
     {
+        if (OperatingSystem.IsMacOS() && ProtocolsOf(options.Protocols) == SslProtocols.Tls13)
+            throw new TlsException("On macOS, .NET has no TLS 1.3. Add TLSv1.2 to tls-protocols.");
         string? lacking = options switch
         {
             { Ciphers: not null } => "tls-ciphers",
@@ -112,13 +114,23 @@ internal sealed class PortableContext : TlsContext
             X509Certificate2 own = isEncrypted
                 ? X509Certificate2.CreateFromEncryptedPemFile(certificate, password, key)
                 : X509Certificate2.CreateFromPemFile(certificate, key);
-            // The TLS of Windows cannot use a key that is only in the memory of this process.
-            if (OperatingSystem.IsWindows()) own = X509CertificateLoader.LoadPkcs12(own.Export(X509ContentType.Pkcs12), null);
-            return SslStreamCertificateContext.Create(own, chain, offline: true);
+            return SslStreamCertificateContext.Create(OperatingSystem.IsWindows() ? WithStoredKey(own) : own, chain, offline: true);
         }
         catch (Exception e) when (PortableCertificates.IsBadFile(e))
         {
             throw new TlsException($"Failed to load private key: {key}: {e.Message}");
+        }
+    }
+
+    // The TLS of Windows cannot use a key that is only in the memory of this process. The copy has it in the user's profile until it is
+    // disposed, and no finalizer runs when the process ends.
+    private static X509Certificate2 WithStoredKey(X509Certificate2 inMemory)
+    {
+        using (inMemory)
+        {
+            X509Certificate2 stored = X509CertificateLoader.LoadPkcs12(inMemory.Export(X509ContentType.Pkcs12), null);
+            AppDomain.CurrentDomain.ProcessExit += (_, _) => stored.Dispose();
+            return stored;
         }
     }
 }
