@@ -66,7 +66,7 @@ internal static class Program
             default:
                 IEnumerable<string> names = Programs.SelectMany(p => (IEnumerable<string>)[p.Name, .. p.OtherNames]);
                 string? question = ClusterCommands.Has(arguments[0])
-                    ? $"Did you mean '{Invocation.Typed} trib {arguments[0]}'?"
+                    ? $"Did you mean '{Invocation.Command} trib {arguments[0]}'?"
                     : Misspelling.Question(arguments[0], names);
                 Console.Error.WriteLine($"hexad: unknown program '{arguments[0]}'. {question}\n");
                 return Explain(1);

@@ -12,14 +12,19 @@ public static class Invocation
     private static readonly SearchValues<char> PlainCharacters =
         SearchValues.Create("ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789-_./:,+=@%");
 
+    private static readonly string[] Words = Read();
+
     /// <summary>The program as the user typed it: <c>out/hexad</c>, <c>redis-cli</c>, or <c>dotnet hexad.dll</c>.</summary>
-    public static string Typed { get; } = Read();
+    public static string Typed => string.Join(' ', Words);
+
+    /// <summary><see cref="Typed"/> as a shell takes it.</summary>
+    public static string Command => string.Join(' ', Array.ConvertAll(Words, ProgramWord));
 
     /// <summary>
     /// The command for one of Hexad's programs: <c>out/hexad cli</c> after <c>out/hexad up</c>, <c>redis-cli</c> after <c>redis-trib</c>.
     /// </summary>
     public static string Of(string program) =>
-        Path.GetFileNameWithoutExtension(Typed) == "hexad" ? $"{Typed} {program}" : $"redis-{program}";
+        Path.GetFileNameWithoutExtension(Typed) == "hexad" ? $"{Command} {program}" : $"redis-{program}";
 
     /// <summary>A word of a command as a shell takes it: in quotes if it has to be.</summary>
     public static string Word(string text) => text.Length > 0 && text.AsSpan().IndexOfAnyExcept(PlainCharacters) < 0
@@ -37,13 +42,25 @@ public static class Invocation
         }
     }
 
-    private static string Read()
+    // PowerShell takes a word in quotes for a text, so a path on Windows gets them only if it has a space.
+    private static string ProgramWord(string path) => OperatingSystem.IsWindows() && !path.Contains(' ') ? path : Word(path);
+
+    private static string[] Read()
     {
         // Only Linux shows the name under which a program was started.
         const string Arguments = "/proc/self/cmdline";
         string[] words = OperatingSystem.IsLinux() && File.Exists(Arguments)
             ? File.ReadAllText(Arguments).Split('\0')
-            : [Environment.ProcessPath ?? "hexad", Environment.GetCommandLineArgs()[0]];
-        return Path.GetFileNameWithoutExtension(words[0]) == Launcher && words.Length > 1 ? $"{Launcher} {words[1]}" : words[0];
+            : [Shortened(Environment.ProcessPath ?? "hexad"), Environment.GetCommandLineArgs()[0]];
+        return Path.GetFileNameWithoutExtension(words[0]) == Launcher && words.Length > 1 ? [Launcher, words[1]] : [words[0]];
+    }
+
+    // The name alone, if the shell finds this file by it.
+    private static string Shortened(string path)
+    {
+        string name = Path.GetFileName(path);
+        string[] folders = (Environment.GetEnvironmentVariable("PATH") ?? "").Split(Path.PathSeparator);
+        string? found = Array.Find(Array.ConvertAll(folders, folder => Path.Join(folder, name)), File.Exists);
+        return path.Equals(found, StringComparison.OrdinalIgnoreCase) ? Path.GetFileNameWithoutExtension(name) : path;
     }
 }

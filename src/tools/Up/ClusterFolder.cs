@@ -36,6 +36,9 @@ public sealed partial class ClusterFolder(string root)
     /// <summary>The file with the process id of an instance.</summary>
     public string PidFile(LocalNode node) => Path.Combine(Folder(node), $"redis-{node.Port}.pid");
 
+    /// <summary>The file with the port that "hexad up" has last chosen for the dashboard of an instance.</summary>
+    public string DashboardFile(LocalNode node) => Path.Combine(Folder(node), "dashboard-port.txt");
+
     /// <summary>The instances of the cluster in this directory; null if there is none.</summary>
     public IReadOnlyList<LocalNode>? ReadList()
     {
@@ -69,10 +72,16 @@ public sealed partial class ClusterFolder(string root)
         string file = ConfigFile(node);
         if (new FileInfo(file) is { Exists: true, Length: 0 }) throw new InvalidDataException($"{file} is empty.");
         if (FormerRoot(node) is not { } former) return;
+        ChangeConfig(node, text => InstanceConfig.Move(text, former, root.TrimEnd(Path.DirectorySeparatorChar)));
+    }
+
+    /// <summary>Changes the text of the configuration of an instance that does not run.</summary>
+    public void ChangeConfig(LocalNode node, Func<string, string> change)
+    {
         // A new file, because a copy may share the old one with the original through a link. It gets the same permissions.
+        string file = ConfigFile(node);
         File.Copy(file, file + ".new", overwrite: true);
-        string moved = InstanceConfig.Move(ReadConfig(node), former, root.TrimEnd(Path.DirectorySeparatorChar));
-        File.WriteAllBytes(file + ".new", LosslessUtf8.GetBytes(moved));
+        File.WriteAllBytes(file + ".new", LosslessUtf8.GetBytes(change(ReadConfig(node))));
         File.Move(file + ".new", file, overwrite: true);
     }
 

@@ -42,6 +42,12 @@ public sealed class LocalCluster(IReadOnlyList<LocalNode> nodes, ClusterFolder f
         foreach (LocalNode node in nodes)
         {
             Occupant found = Look(node);
+            if (found.Kind == OccupantKind.None && Dashboards.Conflict(node, folder) is { } conflict)
+            {
+                isFree = false;
+                console.WriteError(conflict);
+            }
+
             if (found.Kind is OccupantKind.None or OccupantKind.Instance) continue;
             isFree = false;
             console.WriteError(found.Kind == OccupantKind.Stranger
@@ -69,6 +75,7 @@ public sealed class LocalCluster(IReadOnlyList<LocalNode> nodes, ClusterFolder f
             : $"Starting {missing.Count} {(missing.Count == 1 ? "node" : "nodes")}. The files are in {folder.Root}");
         console.Flush();
         foreach (LocalNode node in missing) folder.Adopt(node);
+        foreach (LocalNode node in missing) Dashboards.Forget(node, folder);
         foreach (LocalNode node in missing)
         {
             if (stop.IsSet) return false;
@@ -151,7 +158,8 @@ public sealed class LocalCluster(IReadOnlyList<LocalNode> nodes, ClusterFolder f
             isClean = false;
         }
 
-        ExplainMove();
+        // The nodes of a copy are not these. Those of a directory that has been moved are, and they keep running.
+        if (ExplainMove() is { } former && !Directory.Exists(former)) isClean = false;
         if (running.Count == 0 && isClean) console.WriteLine($"No node of the cluster in {folder.Root} is running");
         return Stop(running) && isClean;
     }
@@ -159,15 +167,16 @@ public sealed class LocalCluster(IReadOnlyList<LocalNode> nodes, ClusterFolder f
     /// <summary>Stops the instances that <see cref="Start"/> has started, and none that ran before.</summary>
     public bool StopStarted() => Stop(_started.Where(s => ServerProcess.IsAlive(s.Value)).Select(s => (s.Key, s.Value)).ToList());
 
-    // Nodes that were running when the directory was moved or copied go on using the old path.
-    private void ExplainMove()
+    // Nodes that were running when the directory was moved or copied go on using the old path, which is returned.
+    private string? ExplainMove()
     {
         string? former = nodes.Where(n => folder.FormerRoot(n) is not null)
             .Where(n => Look(n) is { Kind: OccupantKind.Stranger, Pid: { } pid } && pid == folder.ReadPid(n))
             .Select(folder.FormerRoot).FirstOrDefault();
-        if (former is null) return;
+        if (former is null) return null;
         console.WriteError($"The running nodes were started in {former}. If that directory has been moved, move it back, so that they can "
             + $"save their data. To stop them: {Invocation.Of("down")} --dir {Invocation.Word(former)}\n");
+        return former;
     }
 
     private bool WaitUntilReady(LocalNode node, int pid, ManualResetEventSlim stop)
@@ -254,8 +263,17 @@ public sealed class LocalCluster(IReadOnlyList<LocalNode> nodes, ClusterFolder f
         long start = Stopwatch.GetTimestamp();
         while (ServerProcess.IsAlive(pid))
         {
-            isAsked = isAsked || ServerProcess.TryTerminate(pid, node.Endpoint);
-            if (Stopwatch.GetElapsedTime(start).TotalMilliseconds > StopTimeoutMs)
+            string? refusal = null;
+            isAsked = isAsked || ServerProcess.TryTerminate(pid, node.Endpoint, out refusal);
+            bool isLate = Stopwatch.GetElapsedTime(start).TotalMilliseconds > StopTimeoutMs;
+            if (refusal is not null || (isLate && !isAsked))
+            {
+                console.WriteError($"{node} could not be asked to stop: {refusal ?? "it does not respond."}\n"
+                    + $"Stop it with: {ServerProcess.StopCommand(pid, node)}\n");
+                return false;
+            }
+
+            if (isLate)
             {
                 console.WriteError(
                     $"{node} is still running after {StopTimeoutMs / 1000} seconds: it is saving its data, or cannot save it. "
@@ -282,8 +300,9 @@ public sealed class LocalCluster(IReadOnlyList<LocalNode> nodes, ClusterFolder f
         if (_started.TryGetValue(node, out int started) && ServerProcess.IsAlive(started))
             return new Occupant(OccupantKind.Instance, started);
         int? pid = folder.ReadPid(node) is { } written && ServerProcess.IsAlive(written) ? written : null;
-        string? info = Ask(node, "INFO", "server") is { IsError: false } reply ? reply.Text : null;
-        bool isTaken = PortsOf(node).Any(port => !ServerProcess.IsPortFree(node.Host, port));
+        Reply? reply = Ask(node, "INFO", "server");
+        string? info = reply is { IsError: false } ? reply.Text : null;
+        bool isTaken = reply is not null || PortsOf(node).Any(port => !ServerProcess.IsPortFree(node.Host, port));
         return Occupant.Of(info, pid, folder.ConfigFile(node), isTaken);
     }
 
@@ -297,7 +316,7 @@ public sealed class LocalCluster(IReadOnlyList<LocalNode> nodes, ClusterFolder f
     private static string Unidentified(LocalNode node, Occupant occupant) =>
         $"{node} does not respond, or requires a password, so it cannot be identified. If process {occupant.Pid} is this "
         + "instance, stop it with: "
-        + $"kill {occupant.Pid}\n";
+        + $"{ServerProcess.StopCommand(occupant.Pid, node)}\n";
 
     private static bool IsMaster(LocalNode node) => Ask(node, "ROLE") is { Elements: [{ } role, ..] } && role.Text == "master";
 

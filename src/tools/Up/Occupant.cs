@@ -39,7 +39,8 @@ public sealed record Occupant(OccupantKind Kind, int? Pid)
         {
             int? pid = int.TryParse(id, NumberStyles.None, CultureInfo.InvariantCulture, out int number) ? number : null;
             // In two containers, two instances can have the same process id. Their configuration files differ.
-            bool isInstance = pid is not null && pid == writtenPid && InfoText.Field(info, "config_file") == configFile;
+            bool isInstance = pid is not null && pid == writtenPid
+                && InfoText.Field(info, "config_file") is { } reported && RealPath.AreSame(reported, configFile);
             return new Occupant(isInstance ? OccupantKind.Instance : OccupantKind.Stranger, pid);
         }
 

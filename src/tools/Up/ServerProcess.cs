@@ -14,12 +14,18 @@ namespace Hexad.Up;
 /// </summary>
 public static class ServerProcess
 {
-    // $0 is the program, $1 the file for its output, and the rest are its arguments.
-    private const string Launch = """
+    /// <summary>
+    /// The script that starts one: $0 is the program, $1 the file for its output, and the rest are its arguments. macOS has no setsid, but
+    /// its shell is bash, whose job control gives the server a new process group.
+    /// </summary>
+    public const string Launch = """
         out=$1; shift
-        if command -v setsid >/dev/null 2>&1; then setsid "$0" "$@" </dev/null >"$out" 2>&1 & else "$0" "$@" </dev/null >"$out" 2>&1 & fi
+        if command -v setsid >/dev/null 2>&1; then detach=setsid; else detach=; [ -z "$BASH_VERSION" ] || set -m; fi
+        $detach "$0" "$@" </dev/null >"$out" 2>&1 &
         echo $!
         """;
+
+    private static readonly TimeSpan LoopbackPatience = TimeSpan.FromMilliseconds(20);
 
     /// <summary>Starts a program and returns its process id; null if that fails, with the reason in <paramref name="fault"/>.</summary>
     public static int? Start(string program, string[] arguments, string outputFile, out string fault)
@@ -69,7 +75,9 @@ public static class ServerProcess
         try
         {
             socket.Bind(new IPEndPoint(IPAddress.Parse(host), port));
-            return true;
+            socket.Close();
+            // Windows and macOS let a server bind one address while another listens on all, and then give it the other's clients.
+            return Platform.IsNative || !IsListening(host, port);
         }
         catch (SocketException e) when (e.SocketErrorCode == SocketError.AddressAlreadyInUse)
         {
@@ -82,20 +90,42 @@ public static class ServerProcess
         }
     }
 
+    /// <summary>Whether a program accepts connections at an address of this machine.</summary>
+    public static bool IsListening(string host, int port)
+    {
+        // Windows repeats a refused attempt for seconds, so the wait is limited.
+        using var socket = new Socket(AddressFamily.InterNetwork, SocketType.Stream, ProtocolType.Tcp) { Blocking = false };
+        try
+        {
+            socket.Connect(new IPEndPoint(IPAddress.Parse(host), port));
+        }
+        catch (SocketException e)
+        {
+            if (e.SocketErrorCode is not (SocketError.WouldBlock or SocketError.InProgress)) return false;
+        }
+
+        // A socket may connect to itself if the system has chosen the same port for it.
+        return socket.Poll(LoopbackPatience, SelectMode.SelectWrite)
+            && socket.GetSocketOption(SocketOptionLevel.Socket, SocketOptionName.Error) is 0
+            && socket.LocalEndPoint is IPEndPoint own && own.Port != port;
+    }
+
     /// <summary>
     /// Asks a server to end in order; false if it cannot be asked yet. .NET cannot send SIGTERM, so the portable host sends SHUTDOWN, on a
-    /// connection over which the server has just named its process id.
+    /// connection over which the server has just named its process id. <paramref name="refusal"/> is its error if that needs a login.
     /// </summary>
-    public static bool TryTerminate(int pid, Endpoint endpoint)
+    public static bool TryTerminate(int pid, Endpoint endpoint, out string? refusal)
     {
+        refusal = null;
         if (Platform.IsNative) return LinuxSignals.Terminate(pid);
         bool isIdentified = false;
         try
         {
             using Connection connection = Connection.Open(endpoint, new ConnectOptions { ConnectTimeoutMs = 500, ReplyTimeoutMs = 1000 });
-            Reply info = connection.CallAsOperator(["INFO", "server"], out _);
-            isIdentified = !info.IsError && InfoText.Field(info.Text, "process_id") == $"{pid}";
-            if (isIdentified) connection.CallAsOperator(["SHUTDOWN"], out _);
+            Reply reply = connection.CallAsOperator(["INFO", "server"], out _);
+            isIdentified = !reply.IsError && InfoText.Field(reply.Text, "process_id") == $"{pid}";
+            if (isIdentified) reply = connection.CallAsOperator(["SHUTDOWN"], out _);
+            if (reply.IsError && (reply.StartsWith("NOAUTH "u8) || reply.StartsWith("NOPERM "u8))) refusal = reply.Text;
         }
         catch (ConnectionException)
         {
@@ -104,6 +134,10 @@ public static class ServerProcess
 
         return isIdentified;
     }
+
+    /// <summary>The command with which a user ends a server in order, also one that has a password. Windows has no signal for it.</summary>
+    public static string StopCommand(int? pid, LocalNode node) => OperatingSystem.IsWindows()
+        ? $"{Invocation.Of("cli")} -h {node.Host} -p {node.Port} --askpass shutdown" : $"kill {pid}";
 
     /// <summary>Kills a process.</summary>
     public static void Kill(int pid) => Use(pid, static process =>

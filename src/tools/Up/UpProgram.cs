@@ -8,6 +8,7 @@ using System.Linq;
 using System.Runtime.InteropServices;
 using System.Threading;
 using Hexad.Client;
+using Hexad.Core;
 
 namespace Hexad.Up;
 
@@ -82,7 +83,7 @@ public static class UpProgram
     {
         Option<int?> nodes = NumberOption("--nodes", "Number of nodes [default: 6]");
         Option<int?> replicas = NumberOption("--replicas", "Number of replicas per primary [default: 1]");
-        Option<int?> port = NumberOption("--port", "Lowest client port; each shard has its own port [default: 6379]");
+        Option<int?> port = NumberOption("--port", "Lowest client port [default: 6379]");
         Option<string> folder = FolderOption("Directory for configuration, data and log files");
         Option<int?> timeout = NumberOption("--node-timeout", "cluster-node-timeout, in milliseconds [default: 15000]");
         var detach = new Option<bool>("--detach") { Description = "Return once all nodes are healthy, and leave the cluster running" };
@@ -92,9 +93,10 @@ public static class UpProgram
             Description = "One shard of three nodes that looks like a standalone server, for clients without cluster support",
         };
         var server = new Option<string?>("--server") { Description = "Server program to run instead of Hexad" };
-        const string Summary = "Starts a cluster on this machine. Its nodes use the addresses 127.0.0.1, 127.0.0.2 and so on.\n"
+        string addresses = Platform.IsNative ? "addresses 127.0.0.1, 127.0.0.2 and so on" : "address 127.0.0.1, with different ports";
+        string summary = $"Starts a cluster on this machine. Its nodes use the {addresses}.\n"
             + "The directory keeps the cluster: run the same command again to restart it.";
-        var command = new Command("up", Summary)
+        var command = new Command("up", summary)
         {
             nodes, replicas, port, folder, timeout, durable, single, detach, server,
         };
@@ -208,6 +210,7 @@ public static class UpProgram
     {
         Hints hints = Hints.Of(Invocation.Typed, request.Folder, DefaultFolder) with
         {
+            Program = Invocation.Command,
             DashboardUrls = Dashboards.Open(cluster.Nodes, new ClusterFolder(request.Folder)),
         };
         using var watch = new StatusWatch(cluster, hints, console);

@@ -1,0 +1,88 @@
+using System;
+using System.IO;
+using System.Linq;
+using System.Net;
+using System.Net.Sockets;
+using Hexad.Client;
+using Hexad.Processes;
+using Xunit;
+
+namespace Hexad.Guide;
+
+/// <summary>"hexad up" and "hexad down" with nodes that their user has changed.</summary>
+public sealed class UpAndDownTests : IDisposable
+{
+    private readonly string _folder = Directory.CreateTempSubdirectory("hexad-up-").FullName;
+
+    public void Dispose() => Directory.Delete(_folder, recursive: true);
+
+    [Fact]
+    public void A_port_of_the_dashboard_that_was_rewritten_into_the_configuration_does_not_prevent_a_start()
+    {
+        int port = FreePorts.TakeWithSentinel(6);
+        string[] up = ["up", "--detach", "--single-shard", "--dir", _folder, "--port", $"{port}"];
+        try
+        {
+            Run(up);
+            // Other clusters take the ports from 8379 on at any time, so the choice is changed to one that this test owns.
+            string taken = $"{FreePorts.Take()}", chosen = Run("cli", "-p", $"{port}", "CONFIG", "GET", "metrics-port").Split('\n')[1];
+            string record = Path.Combine(_folder, $"127.0.0.1-{port}", "dashboard-port.txt");
+            Assert.Equal(chosen, File.ReadAllText(record));
+            File.WriteAllText(record, taken);
+            Assert.Equal("OK\n", Run("cli", "-p", $"{port}", "CONFIG", "SET", "metrics-port", taken));
+            Assert.Equal("OK\n", Run("cli", "-p", $"{port}", "CONFIG", "REWRITE"));
+            Run("down", "--dir", _folder);
+
+            using var stranger = new TcpListener(IPEndPoint.Parse($"127.0.0.1:{taken}"));
+            stranger.Start();
+            Assert.Contains("3 of 3 nodes healthy", Run(up));
+            Assert.DoesNotContain(Run("cli", "-p", $"{port}", "CONFIG", "GET", "metrics-port").Split('\n')[1], (string[])["0", taken]);
+        }
+        finally
+        {
+            Shell.Run(SourceTree.Hexad, ["down", "--dir", _folder]);
+        }
+    }
+
+    [Fact]
+    public void On_the_portable_host_a_node_that_refuses_SHUTDOWN_is_named_with_a_way_to_stop_it_in_order()
+    {
+        int port = FreePorts.Take();
+        string folder = Path.Combine(_folder, $"127.0.0.1-{port}"), config = Path.Combine(folder, $"redis-{port}.conf");
+        using var node = new ServerProcess([SourceTree.Hexad, "server", config], folder, new Endpoint("127.0.0.1", port));
+        File.WriteAllText(Path.Combine(_folder, "nodes.txt"), $"127.0.0.1 {port} 0 master\n");
+        File.WriteAllText(config,
+            $"bind 127.0.0.1\nport {port}\ndir {folder}\npidfile redis-{port}.pid\nuser default on nopass ~* &* +@all -shutdown\n");
+        node.Start();
+        node.AwaitAnswer();
+        Outcome down = Shell.Run("env", [PortableHost.Setting, SourceTree.Hexad, "down", "--dir", _folder]);
+        Assert.Equal(1, down.Code);
+        Assert.Matches(@"could not be asked to stop: NOPERM .*\nStop it with: kill \d+\n$", down.Error);
+    }
+
+    [Fact]
+    public void A_proposed_command_works_when_the_path_of_the_program_has_a_space()
+    {
+        string link = Path.Combine(Directory.CreateDirectory(Path.Combine(_folder, "my tools")).FullName, "hexad");
+        File.CreateSymbolicLink(link, SourceTree.Hexad);
+        int port = FreePorts.TakeWithSentinel(6);
+        Outcome up = Shell.Run(link, ["up", "--detach", "--single-shard", "--dir", _folder, "--port", $"{port}"]);
+        try
+        {
+            string hint = up.Output.Split('\n').Single(static line => line.StartsWith("Stop the cluster:", StringComparison.Ordinal));
+            Outcome down = Shell.Run("/bin/sh", ["-c", hint.Split(':', 2)[1]]);
+            Assert.True(down.Code == 0, down.ToString());
+        }
+        finally
+        {
+            Shell.Run(SourceTree.Hexad, ["down", "--dir", _folder]);
+        }
+    }
+
+    private static string Run(params string[] arguments)
+    {
+        Outcome outcome = Shell.Run(SourceTree.Hexad, arguments);
+        Assert.True(outcome.Code == 0, outcome.ToString());
+        return outcome.Output;
+    }
+}
