@@ -12,8 +12,8 @@ namespace Hexad.Hosting.Aspire;
 /// <summary>Servers are healthy if each of them that was not stopped serves clients.</summary>
 internal sealed class ServerHealth(IReadOnlyList<HexadResource> servers, ResourceNotificationService states) : IHealthCheck
 {
-    // The client of the app host may repeat requests for seconds, and logs each of them.
-    private static readonly HttpClient client = new() { Timeout = TimeSpan.FromSeconds(2) };
+    // The client of the app host may repeat requests for seconds, and logs each of them. A proxy cannot reach the servers.
+    private static readonly HttpClient client = new(new SocketsHttpHandler { UseProxy = false }) { Timeout = TimeSpan.FromSeconds(2) };
 
     /// <inheritdoc/>
     public async Task<HealthCheckResult> CheckHealthAsync(HealthCheckContext context, CancellationToken cancellationToken = default)

@@ -1,7 +1,9 @@
 using System;
 using System.Collections.Generic;
 using System.IO;
+using System.Net;
 using System.Net.Http;
+using System.Net.Sockets;
 using System.Threading;
 using System.Threading.Tasks;
 using Aspire.Hosting;
@@ -23,6 +25,8 @@ public class AppHostTests
     [Fact]
     public async Task A_cluster_is_healthy_and_survives_that_a_primary_is_stopped()
     {
+        using var proxy = new RefusingProxy();
+        HttpClient.DefaultProxy = proxy;
         IDistributedApplicationTestingBuilder builder = DistributedApplicationTestingBuilder.Create([],
             static (options, _) => options.DisableDashboard = true);
         IResourceBuilder<ParameterResource> password = builder.AddParameter("password", "a \"secret\" word", secret: true);
@@ -109,5 +113,21 @@ public class AppHostTests
                 await Task.Delay(50, Stop);
             }
         }
+    }
+
+    /// <summary>A proxy of the system that cannot reach this machine. Only health checks are sent to it.</summary>
+    private sealed class RefusingProxy : IWebProxy, IDisposable
+    {
+        private readonly Socket _socket = new(AddressFamily.InterNetwork, SocketType.Stream, ProtocolType.Tcp);
+
+        public RefusingProxy() => _socket.Bind(new IPEndPoint(IPAddress.Loopback, 0));
+
+        public ICredentials? Credentials { get; set; }
+
+        public Uri GetProxy(Uri destination) => new($"http://{_socket.LocalEndPoint}");
+
+        public bool IsBypassed(Uri host) => host.AbsolutePath != "/health/ready";
+
+        public void Dispose() => _socket.Dispose();
     }
 }

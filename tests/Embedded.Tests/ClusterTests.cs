@@ -174,6 +174,7 @@ public sealed class ClusterTests
             Assert.Contains(lines, line => line.StartsWith($"{node}: Ready to accept", StringComparison.Ordinal)));
         Assert.DoesNotContain(lines, line => second.Nodes.Any(node => line.StartsWith($"{node}:", StringComparison.Ordinal)));
 
+        Assert.Contains("comma", Assert.Throws<InvalidOperationException>(() => first.Configuration).Message, StringComparison.Ordinal);
         ConfigurationOptions options = ConfigurationOptions.Parse(first.Nodes[0].ToString());
         options.Password = "a b,\"c";
         await using ConnectionMultiplexer redis = await ConnectionMultiplexer.ConnectAsync(options);
