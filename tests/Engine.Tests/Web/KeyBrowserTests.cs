@@ -33,6 +33,16 @@ public sealed class KeyBrowserTests
     ];
 
     [Fact]
+    public void The_length_of_a_JSON_document_is_exact_or_named_as_a_bound()
+    {
+        (WebScene page, NetClient client) = WebScene.Standalone();
+        client.Run("JSON.SET k $ [1,2]");
+        Assert.Contains("\"Bytes as text\":\"5\"", page.Get(Value("k")), StringComparison.Ordinal);
+        client.Run($"JSON.SET k $ [{string.Join(',', Enumerable.Range(0, 2000))}]");
+        Assert.Contains("\"Bytes as text, at most\":", page.Get(Value("k")), StringComparison.Ordinal);
+    }
+
+    [Fact]
     public void Every_type_is_listed_and_shown()
     {
         (WebScene page, NetClient client) = WebScene.Standalone();

@@ -112,6 +112,19 @@ public sealed class ReportTests
     }
 
     [Fact]
+    public void A_slow_write_is_shown_for_the_primary_and_not_for_its_replica()
+    {
+        WebScene page = WebScene.Three();
+        NetHost primary = page.Host, replica = NetScene.AddReplica(page.Net, primary, 7004, WebScene.Monitored);
+        foreach (NetHost host in (NetHost[])[primary, replica]) host.Connect().Run("CONFIG SET slowlog-log-slower-than 0");
+        primary.Connect().Run($"SET {NetScene.KeyOf(primary)} written");
+        page.Net.Run(1000);
+        Assert.Contains("written", Report(primary).GetProperty("slow").ToString(), StringComparison.Ordinal);
+        Assert.DoesNotContain("written", Report(replica).GetProperty("slow").ToString(), StringComparison.Ordinal);
+        Assert.Contains("written", replica.Connect().Run("SLOWLOG GET -1"), StringComparison.Ordinal);
+    }
+
+    [Fact]
     public void A_reshard_reports_its_progress_and_no_slow_commands()
     {
         WebScene page = WebScene.Three();

@@ -26,13 +26,15 @@ internal sealed class JsonPreview(ValuePage page)
     public static void Fill(ValuePage page, Database db, EntryRef entry, ReadOnlySpan<ulong> from)
     {
         JsonDocument document = ((JsonTree)db.Collections.Of(ObjectType.Json)).Open(entry.Root);
-        page.Fact("Bytes as text", document.Size);
         if (document.Size <= ValuePage.MaxTextBytes)
         {
-            page.Text = TextOf(document.Top.Value);
+            byte[] text = TextOf(document.Top.Value);
+            page.Text = text;
+            page.Fact("Bytes as text", text.Length);
             return;
         }
 
+        page.Fact("Bytes as text, at most", document.Size);
         page.Columns = ["Path", "Type", "Value"];
         new JsonPreview(page).Add(document.Top.Value, from);
     }

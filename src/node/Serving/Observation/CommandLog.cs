@@ -12,7 +12,11 @@ namespace Hexad.Serving;
 /// bytes. Its arguments are in one array, each with its length before it, as <see cref="ElementReader"/> reads them.
 /// </summary>
 public readonly record struct LoggedCall(long Id, long UnixSeconds, long Amount, int ArgumentCount, byte[] Arguments, Endpoint Peer,
-    byte[] Name);
+    byte[] Name)
+{
+    /// <summary>Whether it came from the primary of this node.</summary>
+    public bool IsReplicated { get; init; }
+}
 
 /// <summary>
 /// The latest calls that were slow, or had a large request or reply, in a ring. There may be millions, so a call needs only one small
@@ -50,7 +54,10 @@ public sealed class CommandLog(NodeState node, ServingModule serving)
         Session client = serving.Dispatcher.ClientOf(session);
         _ring[PositionOf(Count++)] = new LoggedCall(
             _nextId++, node.Now.Wall.Value / 1000, amount, kept, _arguments.Bytes.ToArray(), client.Link?.Remote ?? default,
-                client.Name);
+                client.Name)
+        {
+            IsReplicated = (client.Flags & SessionFlags.Primary) != 0,
+        };
     }
 
     /// <summary>Keeps at most this many calls from now on.</summary>

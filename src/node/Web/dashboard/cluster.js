@@ -5,6 +5,9 @@ export const slotCount = 16384, slotsPerGroup = 64;
 // Nodes report once a second.
 const staleMs = 3500;
 
+// The second text is that of PeerReport.cs.
+const noAnswer = 'It does not answer.', noConnection = 'There is no connection to its client port.';
+
 export const cluster = { nodes: [], shards: [], durable: [], moves: [], endedMoves: [], owners: [] };
 
 export const nameOf = id => cluster.nodes.find(node => node.id === id)?.title ?? id;
@@ -12,6 +15,9 @@ export const nameOf = id => cluster.nodes.find(node => node.id === id)?.title ??
 export const withNames = text => text.replace(/\b[0-9a-f]{40}\b( \([^)]*\))?/g, match => nameOf(match.slice(0, 40)));
 
 export const isAlive = node => node.health === 'ok';
+
+// The cluster suspects a node only after the node timeout. The page knows sooner.
+export const isSilent = node => !isAlive(node) || node.fault === noAnswer || node.fault === noConnection;
 
 // The shards that have data: those with slots, or a single server.
 export const servingShards = () => cluster.shards.filter(([first]) => !cluster.isCluster || first.slots);
@@ -30,7 +36,7 @@ export function take(status) {
   for (const node of status.nodes) {
     Object.assign(node, { id: node.id ?? '', title: node.address, health: node.health ?? 'ok' });
     if (!isReadable(node.report)) Object.assign(node, { report: undefined, fault: 'Its report cannot be read.' });
-    if (node.ageMs > staleMs) node.fault ||= 'It does not answer.';
+    if (node.ageMs > staleMs) node.fault ||= noAnswer;
     setFigures(node, node.fault || node.health === 'failed' ? undefined : node.report?.figures);
     node.cpu = cpuOf(node, before.get(node.id));
   }

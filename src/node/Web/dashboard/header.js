@@ -1,5 +1,5 @@
 // The state of the whole cluster in a sentence, and its totals.
-import { cluster, commandsOf, isAlive, lacksReplica, servingShards } from './cluster.js';
+import { cluster, commandsOf, isAlive, isSilent, lacksReplica, servingShards } from './cluster.js';
 import { byId, facts, fill, show } from './dom.js';
 import { bytes, count } from './format.js';
 
@@ -17,6 +17,8 @@ function state() {
   if (stopped > 0) return [`Durable shards that have stopped: ${stopped} of ${cluster.durable.length}`, 'bad'];
   if (!cluster.isHealthy) return ['The cluster is down: not every slot can be served', 'bad'];
   const all = cluster.nodes.length, shards = servingShards();
+  const silent = shards.filter(shard => shard.every(isSilent)).length;
+  if (silent > 0) return [`Shards of which no node answers: ${silent} of ${shards.length}`, 'bad'];
   const withOneCopy = new Set(cluster.durable.filter(node => node.figures.durability_copies === '1').map(node => node.shard));
   const warnings = [
     ['Not answering', cluster.nodes.filter(node => !isAlive(node)).length, ` of ${all} nodes`],
@@ -50,7 +52,7 @@ function showTotals() {
     total('Keys', servingShards().map(shard => shard.find(node => node.hasFigures && follows(node))?.figures.keys), 'shards', count),
     total('Memory', nodes.map(node => node.figures.used_memory), 'nodes', bytes),
     total('Commands/s', nodes.map(commandsOf), 'nodes', count),
-    total('Clients', nodes.map(node => node.figures.connected_clients), 'nodes', count),
+    total('Connections', nodes.map(node => node.figures.connected_clients), 'nodes', count),
   ]);
 }
 

@@ -6,7 +6,7 @@ import { shardColor } from './slots.js';
 
 export function showNodes() {
   const wanted = byId('filter').value.toLowerCase();
-  const labels = ['', '', 'Slots', 'Keys', 'Memory', 'Commands/s', 'CPU', 'Clients', ''];
+  const labels = ['', '', 'Slots', 'Keys', 'Memory', 'Commands/s', 'CPU', 'Connections', ''];
   const nodes = cluster.shards.flat().filter(node => textOf(node).includes(wanted));
   fill(byId('node-rows'), nodes, node => node.id, (row, node) => {
     const figures = node.figures;

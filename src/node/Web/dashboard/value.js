@@ -4,6 +4,8 @@ import { byId, facts, make, options, show } from './dom.js';
 import { bytes, count, counted, duration, hexLines, indented } from './format.js';
 import { ask, reasonOf } from './requests.js';
 
+const numberColumns = ['Expires in', 'Score', 'Count'];
+
 // The key, the positions of the pages up to the shown one, and that page.
 let view = null;
 let latestRequest = 0;
@@ -77,7 +79,9 @@ function showTable(page) {
     rows.push(row);
   }
   byId('value-table').hidden = columns.length === 0;
-  byId('value-columns').replaceChildren(...columns.map(title => Object.assign(make('th', title), { scope: 'col' })));
+  const wide = columns.findLast(title => !numberColumns.includes(title));
+  const heads = columns.map(title => Object.assign(make('th', title, title === wide ? 'wide' : ''), { scope: 'col' }));
+  byId('value-columns').replaceChildren(...heads);
   byId('value-rows').replaceChildren(...rows);
 }
 
