@@ -44,6 +44,8 @@ public sealed class HexadCluster : IAsyncDisposable
         ArgumentOutOfRangeException.ThrowIfGreaterThan((long)shards * (replicasPerShard + 1L), MaxNodes, nameof(shards));
         (_shards, _replicasPerShard) = (shards, replicasPerShard);
         configure?.Invoke(_options);
+        if (_options.NodeTimeout.TotalMilliseconds is < 1 or > int.MaxValue)
+            throw new ArgumentException("The option NodeTimeout must be between a millisecond and 24 days.");
         if (_options.Durable && shards * (replicasPerShard + 1) < MinDurableNodes)
             throw new ArgumentException($"A durable cluster needs {MinDurableNodes} nodes or more, so that a majority outlives each one.");
         if (_options.SingleShard && shards != 1) throw new ArgumentException("The option SingleShard needs shards: 1.", nameof(shards));

@@ -41,6 +41,12 @@ internal static class Program
     private static int Main(string[] arguments)
     {
         ProgramChoice.TakeFastest();
+        if (Environment.GetEnvironmentVariable(Platform.Variable) is { } host and not ("" or "native" or "portable"))
+        {
+            Console.Error.WriteLine($"hexad: {Platform.Variable} must be native or portable, not '{host}'.");
+            return 1;
+        }
+
         arguments = ProcessArguments.Recover(arguments);
         string name = Path.GetFileName(Invocation.Typed);
         if (Find(name) is { } byName) return byName.Run(Invocation.Typed, arguments);

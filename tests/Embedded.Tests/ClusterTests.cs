@@ -185,6 +185,14 @@ public sealed class ClusterTests
     }
 
     [Theory]
+    [InlineData(0)]
+    [InlineData(-1)]
+    [InlineData(100)]
+    public void An_impossible_node_timeout_is_refused(int days) => Assert.Contains(
+        "NodeTimeout", Assert.Throws<ArgumentException>(() => new HexadCluster(3, 1, o => o.NodeTimeout = TimeSpan.FromDays(days))).Message,
+        StringComparison.Ordinal);
+
+    [Theory]
     [InlineData("maxmemory", "lots", "maxmemory lots")]
     [InlineData("no-such-option", "1", "no-such-option")]
     [InlineData("port", "6379", "The option port cannot be set for an embedded node")]

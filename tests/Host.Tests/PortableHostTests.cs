@@ -54,6 +54,13 @@ public sealed class PortableHostTests : IDisposable
     }
 
     [Fact]
+    public void A_misspelt_host_is_refused()
+    {
+        Outcome outcome = Shell.Run("env", ["HEXAD_HOST=Portable", SourceTree.Hexad, "--version"]);
+        Assert.Equal((1, "hexad: HEXAD_HOST must be native or portable, not 'Portable'.\n"), (outcome.Code, outcome.Error));
+    }
+
+    [Fact]
     public void A_node_without_a_free_descriptor_answers_INFO()
     {
         const int Limit = 200;

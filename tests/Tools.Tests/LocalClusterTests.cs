@@ -107,6 +107,7 @@ public sealed class LocalClusterTests
         ClusterStatus status = ClusterStatus.Of(answers);
         Assert.True(status.IsHealthy);
         Assert.Equal(["127.0.0.1:6379", "127.0.0.2:6379"], status.Rows.Select(r => r.Address));
+        Assert.EndsWith("; 1 more runs outside the cluster", status.Summary, StringComparison.Ordinal);
 
         // "hexad up" cannot start it again, so there is no such hint.
         ClusterStatus dead = ClusterStatus.Of([Master(), added with { ClusterNodes = null, Info = null }]);

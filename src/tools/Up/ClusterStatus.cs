@@ -78,6 +78,8 @@ public sealed record ClusterStatus(string Summary, bool IsHealthy, IReadOnlyList
             [.. selves.Select(self => new ShardNode($"{self.Key}", self.Value, StatusOf(shown.First(a => a.Endpoint == self.Key))))],
             members, CommandText.Plain);
         if (durable.Count > 0) summary += durable.WithOneCopy == 0 ? ", durable" : $", durable, {durable.WithOneCopy} with one copy";
+        int outside = answers.Except(shown).Count(static a => a.Info is not null);
+        if (outside > 0) summary += $"; {outside} more {(outside == 1 ? "runs" : "run")} outside the cluster";
         return new ClusterStatus(summary, isHealthy, rows)
         {
             IsSingleShard = shown.Exists(static a => a.Info is { } info && InfoText.Number(info, "cluster_single_shard") == 1),

@@ -77,7 +77,7 @@ public static class LocalPlan
         int shards = replicas < 0 ? 0 : nodes / (replicas + 1);
         if (fault.Length == 0 && shards < MinPrimaries)
         {
-            fault = $"A cluster needs at least {MinPrimaries} primaries, but {nodes} nodes with {replicas} replica(s) "
+            fault = $"This command creates at least {MinPrimaries} primaries, but {nodes} nodes with {replicas} replica(s) "
                 + "per primary have only "
                 + $"{shards}. Use --nodes {MinPrimaries * (replicas + 1)} or more."
                 + (shards == 1 && nodes >= MinMachines ? " For one shard, add --single-shard." : "");
