@@ -55,8 +55,10 @@ internal sealed class ManyConnections : IDisposable
 
     private static double[] Measure(string[] server, int clients)
     {
+        Scale.Progress($"opening {clients} connections to {server[0]}");
         using var scene = new ManyConnections(server, clients);
         for (int i = 0; i < clients; i++) scene.Connect();
+        Scale.Progress("measuring them idle, and then blocked");
         return [scene.Idle(), scene.OneGroup(), scene.ManyGroups()];
     }
 

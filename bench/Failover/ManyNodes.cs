@@ -14,32 +14,21 @@ namespace Hexad.Failover;
 internal sealed class ManyNodes(string[] ours, string[] peer)
 {
     private const int NodeTimeoutMs = 15_000;
+    private const int CreateMs = 300_000;
     private const int BusOffset = 10_000;
     private const int Primaries = 15, Killed = 5;
 
-    /// <summary>Both clusters run at the same time, and have been idle for a node timeout. Bytes are those of TCP's payload.</summary>
+    /// <summary>One cluster runs at a time, and has been idle for a node timeout. Bytes are those of TCP's payload.</summary>
     public List<Figure> Idle(int nodes, int seconds)
     {
-        using ProcessCluster theirs = Create(peer, nodes), mine = Create(ours, nodes);
-        ProcessCluster[] both = [mine, theirs];
-        foreach (ProcessCluster cluster in both) cluster.AwaitHealth();
-        int[][] processes = [.. both.Select(static cluster => cluster.Nodes.Select(Scale.ProcessIdOf).ToArray())];
-        Thread.Sleep(NodeTimeoutMs);
-        Usage[] before = [.. both.Zip(processes, UsageOf)];
-        Thread.Sleep(seconds * 1000);
-        Usage[] after = [.. both.Zip(processes, UsageOf)];
-        return
-        [
-            Rate("KB sent a second", static usage => usage.Bytes / 1000.0),
-            Rate("TCP segments with data a second", static usage => usage.Segments),
-            Rate("ms of CPU a second", static usage => usage.CpuMs),
-        ];
-
-        Figure Rate(string unit, Func<Usage, double> of) => new($"an idle node of {nodes}: {unit}", Of(0, of), Of(1, of));
-
-        double Of(int side, Func<Usage, double> of) =>
-            (of(after[side]) - of(before[side])) / nodes / Stopwatch.GetElapsedTime(before[side].At, after[side].At).TotalSeconds;
+        string[] units = ["KB sent a second", "TCP segments with data a second", "ms of CPU a second"];
+        return [.. units.Zip(IdleRates(ours, nodes, seconds), IdleRates(peer, nodes, seconds))
+            .Select(row => new Figure($"an idle node of {nodes}: {row.First}", row.Second, row.Third))];
     }
+
+    /// <summary>From the start of the first process until all nodes report a healthy cluster, and all replicas are in sync.</summary>
+    public List<Figure> Form(int nodes) =>
+        [new($"{nodes} nodes on one address: s to form", SecondsToForm(ours, nodes), SecondsToForm(peer, nodes))];
 
     /// <summary>The peer runs once, since it waits for the node timeout.</summary>
     public List<Figure> Kills(int runs)
@@ -50,6 +39,30 @@ internal sealed class ManyNodes(string[] ours, string[] peer)
         return [new($"{name}, median of {runs}", Scale.Median(mine), theirs), new($"{name}, slowest", mine.Max(), theirs)];
     }
 
+    private double[] IdleRates(string[] server, int nodes, int seconds)
+    {
+        using ProcessCluster cluster = Create(server, nodes);
+        int[] processes = [.. cluster.Nodes.Select(Scale.ProcessIdOf)];
+        Scale.Progress($"letting it settle for {NodeTimeoutMs / 1000} s");
+        Thread.Sleep(NodeTimeoutMs);
+        Scale.Progress($"measuring for {seconds} s");
+        Usage before = UsageOf(cluster, processes);
+        Thread.Sleep(seconds * 1000);
+        Usage after = UsageOf(cluster, processes);
+        double nodeSeconds = nodes * Stopwatch.GetElapsedTime(before.At, after.At).TotalSeconds;
+        double[] used = [(after.Bytes - before.Bytes) / 1000.0, after.Segments - before.Segments, after.CpuMs - before.CpuMs];
+        double[] rates = Array.ConvertAll(used, amount => amount / nodeSeconds);
+        Scale.Progress(string.Create(CultureInfo.InvariantCulture, $"for each node and second: {rates[0]:F1} KB, {rates[2]:F2} ms"));
+        return rates;
+    }
+
+    private double SecondsToForm(string[] server, int nodes)
+    {
+        long start = Stopwatch.GetTimestamp();
+        using ProcessCluster cluster = Create(server, nodes);
+        return Stopwatch.GetElapsedTime(start).TotalSeconds;
+    }
+
     private ProcessCluster Create(string[] server, int nodes)
     {
         var cluster = new ProcessCluster();
@@ -57,8 +70,12 @@ internal sealed class ManyNodes(string[] ours, string[] peer)
         {
             int firstPort = FreePorts.Take(nodes);
             for (int i = 0; i < nodes; i++) cluster.Add(server, "127.0.0.1", firstPort + i, NodeTimeoutMs);
+            Scale.Progress($"starting {nodes} nodes of {server[0]}");
             cluster.Start();
-            cluster.Create([ours[0], "cli"], nodes, replicas: 1);
+            Scale.Progress("creating their cluster");
+            cluster.Create([ours[0], "cli"], nodes, replicas: 1, CreateMs);
+            Scale.Progress("waiting until it is healthy");
+            cluster.AwaitHealth();
             return cluster;
         }
         catch
@@ -83,11 +100,11 @@ internal sealed class ManyNodes(string[] ours, string[] peer)
     private double MsToWriteAgain(string[] server)
     {
         using ProcessCluster cluster = Create(server, 2 * Primaries);
-        cluster.AwaitHealth();
         List<ServerProcess> primaries = [.. cluster.Nodes.Where(static node => node.Field("role", "INFO", "replication") == "master")];
         List<(Connection Next, string Key)> shards = [.. primaries.Select((primary, i) =>
             (Connection.Open((i < Killed ? ReplicaOf(primary, cluster) : primary).Endpoint), WrittenKey(primary)))];
         List<Process> victims = primaries[..Killed].ConvertAll(static primary => Process.GetProcessById(Scale.ProcessIdOf(primary)));
+        Scale.Progress($"killing {Killed} primaries");
         Thread.Sleep(1_000);
         long start = Stopwatch.GetTimestamp();
         foreach (Process victim in victims) victim.Kill();

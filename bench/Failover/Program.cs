@@ -13,7 +13,8 @@
 //   failover scale --ours "out/hexad server" [--peer PATH] [--cases idle,kills,connections] [--nodes 100] [--seconds 30] [--runs 5]
 //            [--clients 10000]
 //
-// measures instead what many nodes and many connections cost, in about three minutes.
+// measures instead what many nodes and many connections cost, in about three minutes. The case "form" times the start of a
+// cluster, by default of 200 nodes.
 using System;
 using System.Collections.Generic;
 using System.Globalization;
@@ -23,43 +24,47 @@ using System.Linq;
 using Hexad.Failover;
 using Hexad.Processes;
 
-if (args is ["scale", .. string[] rest]) return Scale.Run(new GivenOptions(rest));
-var given = new GivenOptions(args);
-string[] ours = given.Server("ours");
-int runs = given.Number("runs", 20);
-var servers = new List<ServerKind> { new("Hexad", ours, runs) };
-if (given.Text("peer", "redis-server") is { Length: > 0 } peer)
-    servers.Add(new(given.Text("peer-name", "Redis"), peer.Split(' '), given.Number("peer-runs", runs)));
-var samples = new SampleFile(given.Text("samples", "failover.csv"));
-int firstPort = given.Number("first-port", 20_000);
-int port = firstPort;
+return Supervisor.Run(() => args is ["scale", .. string[] rest] ? Scale.Run(new GivenOptions(rest)) : Failovers(new GivenOptions(args)));
 
-foreach (int timeoutMs in given.Text("timeouts", "2000,15000").Split(',').Select(static t => int.Parse(t, CultureInfo.InvariantCulture)))
+static int Failovers(GivenOptions given)
 {
-    foreach (Way way in given.Text("ways", "kill,stop,young").Split(',').Select(static w => Enum.Parse<Way>(w, ignoreCase: true)))
+    string[] ours = given.Server("ours");
+    int runs = given.Number("runs", 20);
+    var servers = new List<ServerKind> { new("Hexad", ours, runs) };
+    if (given.Text("peer", "redis-server") is { Length: > 0 } peer)
+        servers.Add(new(given.Text("peer-name", "Redis"), peer.Split(' '), given.Number("peer-runs", runs)));
+    var samples = new SampleFile(given.Text("samples", "failover.csv"));
+    int firstPort = given.Number("first-port", 20_000);
+    int port = firstPort;
+
+    string[] timeouts = given.Text("timeouts", "2000,15000").Split(',');
+    foreach (int timeoutMs in timeouts.Select(static t => int.Parse(t, CultureInfo.InvariantCulture)))
     {
-        for (int run = 0; run < servers.Max(static s => s.Runs); run++)
+        foreach (Way way in given.Text("ways", "kill,stop,young").Split(',').Select(static w => Enum.Parse<Way>(w, ignoreCase: true)))
         {
-            foreach (ServerKind server in servers)
+            for (int run = 0; run < servers.Max(static s => s.Runs); run++)
             {
-                var what = new Case(server.Name, timeoutMs, way);
-                if (run >= server.Runs || samples.Of(what).Count() > run) continue;
-                using var cluster = new MeasuredCluster(server.Words, [ours[0], "cli"], port, timeoutMs);
-                Sample sample = cluster.Measure(what);
-                samples.Append(sample);
-                Console.Error.WriteLine(sample.Line);
-                if (sample.IsLate && given.Find("keep") is { } folder)
-                    cluster.KeepLogs(Path.Combine(folder, $"{server.Name}-{timeoutMs}-{way}-{run}"));
-                port = port >= firstPort + 400 ? firstPort : port + 6;
+                foreach (ServerKind server in servers)
+                {
+                    var what = new Case(server.Name, timeoutMs, way);
+                    if (run >= server.Runs || samples.Of(what).Count() > run) continue;
+                    using var cluster = new MeasuredCluster(server.Words, [ours[0], "cli"], port, timeoutMs);
+                    Sample sample = cluster.Measure(what);
+                    samples.Append(sample);
+                    Console.Error.WriteLine(sample.Line);
+                    if (sample.IsLate && given.Find("keep") is { } folder)
+                        cluster.KeepLogs(Path.Combine(folder, $"{server.Name}-{timeoutMs}-{way}-{run}"));
+                    port = port >= firstPort + 400 ? firstPort : port + 6;
+                }
             }
         }
     }
-}
 
-string page = samples.Page();
-Console.Write(page);
-if (given.Find("page") is { } file) File.WriteAllText(file, page);
-return 0;
+    string page = samples.Page();
+    Console.Write(page);
+    if (given.Find("page") is { } file) File.WriteAllText(file, page);
+    return 0;
+}
 
 namespace Hexad.Failover
 {

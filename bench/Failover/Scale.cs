@@ -1,5 +1,6 @@
 using System;
 using System.Collections.Generic;
+using System.Diagnostics;
 using System.Globalization;
 using System.IO;
 using System.Linq;
@@ -13,29 +14,38 @@ internal sealed record Figure(string Name, double Ours, double Peer);
 /// <summary>What many nodes and many connections cost, beside a real server.</summary>
 internal static class Scale
 {
+    private static readonly Stopwatch SinceStart = Stopwatch.StartNew();
+
     public static int Run(GivenOptions given)
     {
         string[] ours = given.Server("ours"), peer = given.Text("peer", ".servers/redis-8.8/bin/redis-server").Split(' ');
         var clusters = new ManyNodes(ours, peer);
-        Console.WriteLine("| case | Hexad | peer | peer / Hexad |\n|---|---|---|---|");
+        var table = new List<Figure>();
         foreach (string name in given.Text("cases", "idle,kills,connections").Split(','))
         {
-            IEnumerable<Figure> figures = name switch
+            table.AddRange(name switch
             {
                 "idle" => clusters.Idle(given.Number("nodes", 100), given.Number("seconds", 30)),
+                "form" => clusters.Form(given.Number("nodes", 200)),
                 "kills" => clusters.Kills(given.Number("runs", 5)),
                 "connections" => ManyConnections.Compare(ours, peer, given.Number("clients", 10_000)),
-                _ => throw new ArgumentException($"There is no case \"{name}\"; there are: idle, kills, connections"),
-            };
-            foreach (Figure figure in figures)
-            {
-                Console.WriteLine(string.Create(CultureInfo.InvariantCulture,
-                    $"| {figure.Name} | {figure.Ours:F2} | {figure.Peer:F2} | {figure.Peer / figure.Ours:F2} |"));
-            }
+                _ => throw new ArgumentException($"There is no case \"{name}\"; there are: idle, form, kills, connections"),
+            });
+        }
+
+        Console.WriteLine("| case | Hexad | peer | peer / Hexad |\n|---|---|---|---|");
+        foreach (Figure figure in table)
+        {
+            Console.WriteLine(string.Create(CultureInfo.InvariantCulture,
+                $"| {figure.Name} | {figure.Ours:F2} | {figure.Peer:F2} | {figure.Peer / figure.Ours:F2} |"));
         }
 
         return 0;
     }
+
+    /// <summary>Prints what happens next, with the seconds since the start, to the standard error.</summary>
+    public static void Progress(string step) =>
+        Console.Error.WriteLine(string.Create(CultureInfo.InvariantCulture, $"{SinceStart.Elapsed.TotalSeconds,5:F0} s  {step}"));
 
     public static int ProcessIdOf(ServerProcess server)
     {

@@ -66,14 +66,14 @@ public sealed class ProcessCluster : IDisposable
 
     /// <summary>Makes a cluster of the first <paramref name="count"/> nodes with a cluster tool.</summary>
     /// <param name="client">The words that start the client that has the tool.</param>
-    public void Create(string[] client, int count, int replicas)
+    public void Create(string[] client, int count, int replicas, int limitMs = Patience.UsualMs)
     {
         string[] words =
         [
             .. client[1..], "--cluster", "create", .. _nodes.Take(count).Select(static n => n.Address),
             "--cluster-replicas", replicas.ToString(CultureInfo.InvariantCulture), "--cluster-yes",
         ];
-        Outcome created = Shell.Run(client[0], words);
+        Outcome created = Shell.Run(client[0], words, limitMs: limitMs);
         if (created.Code != 0) throw new InvalidOperationException($"The cluster could not be made: {created}");
     }
 
@@ -91,6 +91,8 @@ public sealed class ProcessCluster : IDisposable
 
     public void Dispose()
     {
+        // All at once: nodes that outlive others are busy with their failure.
+        foreach (ServerProcess node in _nodes) node.BeginKill();
         foreach (ServerProcess node in _nodes) node.Dispose();
         Directory.Delete(_folder, recursive: true);
     }

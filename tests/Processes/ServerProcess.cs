@@ -107,6 +107,12 @@ public sealed class ServerProcess : IDisposable
         _process.WaitForExit();
     }
 
+    /// <summary>Kills it if it runs, and does not wait for its end.</summary>
+    internal void BeginKill()
+    {
+        if (Runs) _process!.Kill();
+    }
+
     /// <summary>Stops it where it stands, as a machine that hangs.</summary>
     public void Freeze() => Signal("STOP");
 
