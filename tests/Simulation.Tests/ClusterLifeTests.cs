@@ -1,5 +1,6 @@
 using System;
 using System.Collections.Generic;
+using System.Linq;
 using Hexad.Options;
 using Hexad.Simulator.Faults;
 using Hexad.Simulator.Schedules;
@@ -49,6 +50,22 @@ public sealed class ClusterLifeTests
         Assert.True(cluster.IsServed());
         Assert.Contains("cluster_state:ok", Ask(cluster, 4, "CLUSTER", "INFO"));
         Assert.Contains("cluster_known_nodes:6", Ask(cluster, 5, "CLUSTER", "INFO"));
+        EndsClean(cluster);
+    }
+
+    [Fact]
+    public void An_idle_node_has_one_timer_for_the_bus_and_its_periodic_work()
+    {
+        VirtualCluster cluster = Made(1);
+        cluster.World.RunFor(10 * Second);
+        HashSet<(NodeSeat Seat, long At)> wakes = [];
+        for (int ms = 0; ms < 10_000; ms++)
+        {
+            cluster.World.RunFor(Millisecond);
+            foreach (NodeSeat seat in cluster.Seats) wakes.Add((seat, seat.Occupant.Node.NextWake.Value));
+        }
+
+        Assert.All(wakes.CountBy(static wake => wake.Seat), static each => Assert.InRange(each.Value, 100, 135));
         EndsClean(cluster);
     }
 

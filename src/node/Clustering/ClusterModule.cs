@@ -27,7 +27,6 @@ public sealed class ClusterModule : IModule, IClusterNeighbours, IClusterChannel
     public const string JustStarted = "This node has just started, and a replica may have newer data. Try again in a few seconds";
 
     private const int StoppingTickMs = 20;
-    private const int EarlyTickMs = 80;
 
     private readonly OlderNodes _olderNodes = new();
     private readonly NodeState _node;
@@ -37,7 +36,7 @@ public sealed class ClusterModule : IModule, IClusterNeighbours, IClusterChannel
     private readonly BusEffects _effects;
     private readonly List<(long Version, Action<Session> Then, Session Session)> _awaitingSave = [];
     private MonotonicMs _nextLook = new(long.MaxValue);
-    private MonotonicMs _lastTick;
+    private MonotonicMs _cronAt;
     private Action? _afterHandOver;
     private MonotonicMs _iterationBegan;
     private long _changesBefore;
@@ -157,10 +156,11 @@ public sealed class ClusterModule : IModule, IClusterNeighbours, IClusterChannel
     /// <inheritdoc/>
     public void Tick()
     {
-        // A wake that comes for something else a little before is used, so that an idle node wakes once and not twice.
-        MonotonicMs now = _node.Now.Monotonic;
-        if (!IsStarted || (now < NextWake && now - _lastTick < EarlyTickMs)) return;
-        _lastTick = now;
+        // The last run of the periodic work before this tick is due takes it along, so that an idle node wakes once and not twice.
+        MonotonicMs now = _node.Now.Monotonic, cronAt = _serving.Cron.NextWake;
+        bool isTakenAlong = cronAt != _cronAt && cronAt > NextWake;
+        _cronAt = cronAt;
+        if (!IsStarted || (now < NextWake && !isTakenAlong)) return;
         _nextLook = _isStopping ? now + StoppingTickMs : new MonotonicMs(long.MaxValue);
         if (_node.Options.ClusterLinkSendBufferLimitBytes != 0) _effects.ReportQueues();
         _effects.Tick();
