@@ -20,10 +20,14 @@ internal sealed class ClusterHealth(ClusterState state, Lease lease)
     private MonotonicMs _lastCall;
     private MonotonicMs _minoritySince;
 
-    /// <summary>Whether to work it out now. That looks at every node, so a large cluster collects answers for a moment.</summary>
+    /// <summary>
+    /// Whether to work it out now. That looks at every node, so a large cluster collects answers for a moment: a millisecond for each
+    /// node while they would only extend a lease of which much is left, and less otherwise.
+    /// </summary>
     public bool IsDue => state.HealthDue || (state.HasNewAnswer && state.Now - _lastCall >= CollectsMs);
 
-    private int CollectsMs => state.Healthy && !state.Myself.ServesSlots ? WithoutLeaseMs : state.Nodes.Count / NodesPerMs;
+    private long CollectsMs => !state.Healthy || lease.IsRunningOut ? state.Nodes.Count / NodesPerMs
+        : state.Myself.ServesSlots ? Math.Min(state.Nodes.Count, state.NodeTimeoutMs / 16) : WithoutLeaseMs;
 
     /// <summary>Works it out anew.</summary>
     public void Update()

@@ -61,7 +61,10 @@ internal sealed class FailureDetector(ClusterState state)
         PingOneAtRandom();
     }
 
-    /// <summary>While all peers read short packets and answer, nothing is urgent for a sixteenth of the node timeout.</summary>
+    /// <summary>
+    /// While all peers read short packets and answer, the next look is for a ping that must not wait, or after a sixteenth of the node
+    /// timeout.
+    /// </summary>
     private void LookAtAll(bool limitsBuffers)
     {
         long timeoutMs = state.NodeTimeoutMs;
@@ -85,8 +88,9 @@ internal sealed class FailureDetector(ClusterState state)
             if (due < _nodesDue) _nodesDue = due;
             _turns += state.Pace.HasTurns(node) ? 1 : 0;
             isUneasy |= !node.IsFailed && IsLate(node);
-            if (!state.Pace.IsQuiet(node) || (node.PingSent.Value != 0 && node.PingSent < state.Now)) _calmUntil = state.Now;
-            else if (due < _calmUntil && state.Records.IsPartner(node)) _calmUntil = due;
+            bool owesAnswer = node.PingSent.Value != 0 && node.PingSent < state.Now;
+            if (owesAnswer || node.Link is not { ReadsShortPackets: true }) _calmUntil = state.Now;
+            else if (due < _calmUntil && (!state.Pace.IsQuiet(node) || state.Records.IsPartner(node))) _calmUntil = due;
         }
 
         state.Pace.IsUneasy = isUneasy;

@@ -1,5 +1,6 @@
 using System;
 using System.Collections.Generic;
+using Hexad.Core;
 using Hexad.Wire.Bus;
 
 namespace Hexad.Cluster;
@@ -17,12 +18,14 @@ internal sealed class GossipChoice(ClusterState state)
     private const int FewestBroad = 3;
     private const int MostNews = 8;
     private const int ShortestNewsMs = 5_000;
+    private const int SiftMs = 1_000;
 
     private readonly List<GossipEntry> _entries = [];
     private readonly List<ClusterNode> _suspects = [];
     private readonly List<ClusterNode> _news = [];
     private ulong _round;
     private int _nextNews;
+    private MonotonicMs _siftAt;
 
     /// <summary>Something about a node has changed that all should hear.</summary>
     public void Note(ClusterNode node)
@@ -43,6 +46,8 @@ internal sealed class GossipChoice(ClusterState state)
     public void Tick()
     {
         _suspects.RemoveAll(static node => !node.IsSuspected);
+        if (state.Now < _siftAt) return;
+        _siftAt = state.Now + SiftMs;
         long lastsMs = Math.Max(ShortestNewsMs, state.NodeTimeoutMs / 2);
         int kept = 0;
         for (int i = 0; i < _news.Count; i++)

@@ -20,15 +20,17 @@ internal sealed class GossipReader(ClusterState state, FailureDetector failures,
     {
         for (int i = 0; i < packet.GossipCount; i++)
         {
-            GossipEntry entry = packet.Gossip(i);
+            GossipEntry entry = packet.Gossip(i, withAddress: false);
             if (entry.Node.IsNone) continue;
             if (state.Nodes.Find(entry.Node) is { } node)
             {
-                if (!node.IsMyself) ReadKnown(sender, node, entry);
+                if (node.IsMyself) continue;
+                ReadKnown(sender, node, entry);
+                if (MayHaveMoved(node, entry)) TakeAddress(node, packet.Gossip(i));
             }
             else if (sender is not null)
             {
-                Meet(entry);
+                Meet(packet.Gossip(i));
             }
         }
     }
@@ -111,9 +113,10 @@ internal sealed class GossipReader(ClusterState state, FailureDetector failures,
                 && !state.Records.IsPartner(node);
             if (usable && pong > node.PongReceived) node.PongReceived = pong;
         }
-
-        if ((node.IsFailed || node.IsSuspected || !node.HasAddress) && (entry.Flags & NodeFlags.NoAddress) == 0) TakeAddress(node, entry);
     }
+
+    private static bool MayHaveMoved(ClusterNode node, in GossipEntry entry) => (node.IsFailed || node.IsSuspected || !node.HasAddress)
+        && (entry.Flags & (NodeFlags.Suspected | NodeFlags.Failed | NodeFlags.NoAddress)) == 0;
 
     private void Report(ClusterNode sender, ClusterNode node, bool bad)
     {

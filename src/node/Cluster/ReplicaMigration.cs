@@ -13,6 +13,7 @@ internal sealed class ReplicaMigration(ClusterState state, SlotClaims claims)
     private const int LookMs = 500;
 
     private MonotonicMs _lookAt;
+    private bool _hadOrphans;
 
     /// <summary>Moves this replica if it is the one.</summary>
     public void Tick()
@@ -21,6 +22,8 @@ internal sealed class ReplicaMigration(ClusterState state, SlotClaims claims)
         _lookAt = state.Now + LookMs;
         if (!state.Options.ClusterAllowReplicaMigration || !state.Healthy || state.Role.IsBound) return;
         if (state.Myself is not { IsReplica: true, Primary: { } mine } || state.DurableSlots.IsDurable(mine)) return;
+        // An only replica never moves. It looks at all nodes only to forget since when they were orphans.
+        if (mine.LivingReplicas() < 2 && !_hadOrphans) return;
         int most = 0;
         bool orphans = false;
         foreach (ClusterNode node in state.Nodes.Each)
@@ -31,6 +34,7 @@ internal sealed class ReplicaMigration(ClusterState state, SlotClaims claims)
             if (!IsOrphan(node)) node.OrphanedAt = default;
         }
 
+        _hadOrphans = orphans;
         if (!orphans || most < 2 || mine.LivingReplicas() != most || GoodReplicas(mine) <= state.Options.ClusterMigrationBarrier) return;
         ClusterNode? target = OldestOrphan();
         if (target is null || state.Now - target.OrphanedAt <= DelayMs || !IsFirstCandidate(most)) return;

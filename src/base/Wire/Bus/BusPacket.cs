@@ -73,8 +73,8 @@ public readonly ref struct BusPacket
     /// <summary>The number of gossip entries of a PING, PONG or MEET.</summary>
     public int GossipCount => PacketTypes.IsGossip(Type) ? U16(PacketLayout.GossipCount) : 0;
 
-    /// <summary>The gossip entry at <paramref name="index"/>.</summary>
-    public GossipEntry Gossip(int index)
+    /// <summary>The gossip entry at <paramref name="index"/>. Without its address, nothing is allocated.</summary>
+    public GossipEntry Gossip(int index, bool withAddress = true)
     {
         ReadOnlySpan<byte> entry = _bytes.Slice(HeaderLength + index * GossipLength, GossipLength);
         bool named = NodeId.TryParse(entry.Slice(GossipNode, HexId.TextLength), out NodeId node);
@@ -82,7 +82,7 @@ public readonly ref struct BusPacket
             named ? node : default,
             BinaryPrimitives.ReadUInt32BigEndian(entry[GossipPingSent..]),
             BinaryPrimitives.ReadUInt32BigEndian(entry[GossipPongReceived..]),
-            Text(entry.Slice(GossipAddress, AddressLength)),
+            withAddress ? Text(entry.Slice(GossipAddress, AddressLength)) : "",
             BinaryPrimitives.ReadUInt16BigEndian(entry[GossipPort..]),
             BinaryPrimitives.ReadUInt16BigEndian(entry[GossipOtherPort..]),
             BinaryPrimitives.ReadUInt16BigEndian(entry[GossipBusPort..]),

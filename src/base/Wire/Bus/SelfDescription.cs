@@ -33,7 +33,11 @@ public sealed class SelfDescription
         _slotsFrom = Math.Max(0, full.Slots.IndexOfAnyExcept((byte)0));
         _slotBytes = full.Slots.LastIndexOfAnyExcept((byte)0) + 1 - _slotsFrom;
         ReadOnlySpan<byte> extensions = full.Bytes[(BusPacket.HeaderLength + full.GossipCount * BusPacket.GossipLength)..];
-        _bytes = [.. full.Bytes[..Slots], .. full.Bytes.Slice(Primary, Tail), .. full.Slots.Slice(_slotsFrom, _slotBytes), .. extensions];
+        _bytes = new byte[Slots + Tail + _slotBytes + extensions.Length];
+        full.Bytes[..Slots].CopyTo(_bytes);
+        full.Bytes.Slice(Primary, Tail).CopyTo(_bytes.AsSpan(Slots));
+        full.Slots.Slice(_slotsFrom, _slotBytes).CopyTo(_bytes.AsSpan(Slots + Tail));
+        extensions.CopyTo(_bytes.AsSpan(Slots + Tail + _slotBytes));
         (_incarnation, _sequence) = (status.Incarnation, status.Sequence);
     }
 

@@ -8,19 +8,23 @@ using Hexad.Core;
 namespace Hexad.Wire.Bus;
 
 /// <summary>
-/// A set of hash slots in its wire format: 2048 bytes, in which slot s is bit s mod 8 of byte s / 8.
+/// A set of hash slots in its wire format: 2048 bytes, in which slot s is bit s mod 8 of byte s / 8. They are allocated with the first
+/// slot, since every node has a set for each other node, and those of replicas stay empty.
 /// </summary>
 public sealed class SlotSet
 {
     /// <summary>The length of the wire format, in bytes.</summary>
     public const int Bytes = SlotIndex.Count / 8;
 
-    private readonly byte[] _bits = new byte[Bytes];
+    // Never written.
+    private static readonly byte[] NoBits = new byte[Bytes];
+
+    private byte[] _bits = NoBits;
 
     /// <summary>The number of slots in the set.</summary>
     public int Count { get; private set; }
 
-    /// <summary>The set in its wire format.</summary>
+    /// <summary>The set in its wire format, until it changes.</summary>
     public ReadOnlySpan<byte> Bits => _bits;
 
     /// <summary>Whether <paramref name="slot"/> is in the set.</summary>
@@ -60,7 +64,7 @@ public sealed class SlotSet
     public bool Add(int slot)
     {
         if (Has(slot)) return false;
-        _bits[slot >> 3] |= (byte)(1 << (slot & 7));
+        OwnBits()[slot >> 3] |= (byte)(1 << (slot & 7));
         Count++;
         return true;
     }
@@ -77,14 +81,14 @@ public sealed class SlotSet
     /// <summary>Removes all slots.</summary>
     public void Clear()
     {
-        Array.Clear(_bits);
+        if (Count > 0) Array.Clear(_bits);
         Count = 0;
     }
 
     /// <summary>Copies a set in the wire format.</summary>
     public void Set(ReadOnlySpan<byte> bits)
     {
-        bits[..Bytes].CopyTo(_bits);
+        bits[..Bytes].CopyTo(OwnBits());
         Count = CountOf(_bits);
     }
 
@@ -120,6 +124,8 @@ public sealed class SlotSet
 
     /// <summary>Whether both sets have the same slots.</summary>
     public bool Equals(ReadOnlySpan<byte> bits) => bits.SequenceEqual(_bits);
+
+    private byte[] OwnBits() => _bits == NoBits ? _bits = new byte[Bytes] : _bits;
 
     private static bool TrySlot(string text, out int slot) =>
         int.TryParse(text, NumberStyles.None, CultureInfo.InvariantCulture, out slot) && slot < SlotIndex.Count;
