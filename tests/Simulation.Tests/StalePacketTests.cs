@@ -1,3 +1,5 @@
+using System;
+using System.Linq;
 using Hexad.Cluster;
 using Hexad.Core;
 using Hexad.Serving.Seam;
@@ -39,8 +41,9 @@ public sealed class StalePacketTests
         Speak(cluster, sequence: 9, isReplica: false);
         Speak(cluster, sequence: 5, isReplica: true);
         cluster.End();
-        Assert.Equal(violations, cluster.Verdict.Violations.Count);
-        Assert.All(cluster.Verdict.Violations, static violation => Assert.Contains("a stale Pong changed the view", violation));
+        // The bug can also show among the real nodes.
+        string expected = $"a stale Pong changed the view that n0 has of {Peer}";
+        Assert.Equal(violations, cluster.Verdict.Violations.Count(violation => violation.Contains(expected, StringComparison.Ordinal)));
     }
 
     private static VirtualCluster Made(InjectedBug bug)
