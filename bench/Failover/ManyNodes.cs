@@ -27,8 +27,12 @@ internal sealed class ManyNodes(string[] ours, string[] peer)
     }
 
     /// <summary>From the start of the first process until all nodes report a healthy cluster, and all replicas are in sync.</summary>
-    public List<Figure> Form(int nodes) =>
-        [new($"{nodes} nodes on one address: s to form", SecondsToForm(ours, nodes), SecondsToForm(peer, nodes))];
+    public List<Figure> Form(int nodes)
+    {
+        long start = Stopwatch.GetTimestamp();
+        using ProcessCluster cluster = Create(ours, nodes);
+        return [new($"{nodes} nodes on one address: s to form", Stopwatch.GetElapsedTime(start).TotalSeconds, Peer: null)];
+    }
 
     /// <summary>The peer runs once, since it waits for the node timeout.</summary>
     public List<Figure> Kills(int runs)
@@ -54,13 +58,6 @@ internal sealed class ManyNodes(string[] ours, string[] peer)
         double[] rates = Array.ConvertAll(used, amount => amount / nodeSeconds);
         Scale.Progress(string.Create(CultureInfo.InvariantCulture, $"for each node and second: {rates[0]:F1} KB, {rates[2]:F2} ms"));
         return rates;
-    }
-
-    private double SecondsToForm(string[] server, int nodes)
-    {
-        long start = Stopwatch.GetTimestamp();
-        using ProcessCluster cluster = Create(server, nodes);
-        return Stopwatch.GetElapsedTime(start).TotalSeconds;
     }
 
     private ProcessCluster Create(string[] server, int nodes)

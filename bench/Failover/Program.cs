@@ -13,8 +13,8 @@
 //   failover scale --ours "out/hexad server" [--peer PATH] [--cases idle,kills,connections] [--nodes 100] [--seconds 30] [--runs 5]
 //            [--clients 10000]
 //
-// measures instead what many nodes and many connections cost, in about three minutes. The case "form" times the start of a
-// cluster, by default of 200 nodes.
+// measures instead what many nodes and many connections cost, in about five minutes. The case "form" times the start of a
+// cluster of Hexad, by default of 200 nodes.
 using System;
 using System.Collections.Generic;
 using System.Globalization;

@@ -8,8 +8,8 @@ using Hexad.Processes;
 
 namespace Hexad.Failover;
 
-/// <summary>One figure of both servers; less is better.</summary>
-internal sealed record Figure(string Name, double Ours, double Peer);
+/// <summary>One figure of Hexad and, if it was measured, of the peer; less is better.</summary>
+internal sealed record Figure(string Name, double Ours, double? Peer);
 
 /// <summary>What many nodes and many connections cost, beside a real server.</summary>
 internal static class Scale
