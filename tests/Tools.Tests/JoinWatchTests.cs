@@ -54,6 +54,21 @@ public sealed class JoinWatchTests
     }
 
     [Fact]
+    public void Learning_the_owners_of_slots_counts_as_progress()
+    {
+        var watch = new JoinWatch();
+        NodeReport other = Report("10.0.0.2:7000", B + "myself," + Master + "6-9", A + Master);
+        NodeReport[] before = [Report("10.0.0.1:7000", A + "myself," + Master + "0-5", B + Master), other];
+        NodeReport[] after = [Report("10.0.0.1:7000", A + "myself," + Master + "0-5", B + Master + "6-9"), other];
+        watch.Look(before);
+        watch.Look(after);
+        Assert.True(watch.MadeProgress);
+        watch.Look(before);
+        watch.Look(after);
+        Assert.False(watch.MadeProgress);
+    }
+
+    [Fact]
     public void A_node_that_does_not_answer_keeps_the_others_waiting()
     {
         var watch = new JoinWatch();

@@ -58,6 +58,7 @@ public sealed class JoinWait(IReadOnlyList<ClusterNode> nodes, ClusterLog log)
             log.Bad("[ERR] The nodes have not joined each other, although none of them reports an unreachable cluster bus port.");
             foreach ((string address, int missing) in watch.Incomplete)
                 log.Bad($" - {address} does not know {missing} of the other nodes yet");
+            if (watch.Incomplete.Count == 0) log.Bad(" - All nodes know each other, but they do not agree on the slots yet");
             log.Bad("   Check the log files of the nodes, then run this command again.");
             return;
         }

@@ -21,11 +21,12 @@ public sealed class JoinWatch
 {
     private readonly Dictionary<(string From, string Target), NodeView> _waiting = [];
     private int _bestLinks = -1;
+    private long _bestKnownSlots;
 
     /// <summary>Whether all nodes are connected to each other, and agree on the slots.</summary>
     public bool IsComplete { get; private set; }
 
-    /// <summary>Whether there are more connections than ever before.</summary>
+    /// <summary>Whether there are more connections than ever before, or the nodes know the owners of more slots.</summary>
     public bool MadeProgress { get; private set; }
 
     /// <summary>Nodes that do not know all others, with the number of missing ones.</summary>
@@ -50,8 +51,9 @@ public sealed class JoinWatch
             if (known < reports.Count) incomplete.Add((report.Address, reports.Count - known));
         }
 
-        MadeProgress = links > _bestLinks;
-        if (MadeProgress) _bestLinks = links;
+        long knownSlots = reports.Sum(static report => (long?)report.Views?.Sum(static view => view.Slots.Count) ?? 0);
+        MadeProgress = links > _bestLinks || knownSlots > _bestKnownSlots;
+        (_bestLinks, _bestKnownSlots) = (System.Math.Max(links, _bestLinks), System.Math.Max(knownSlots, _bestKnownSlots));
         Incomplete = incomplete;
         IsComplete = links == reports.Count * (reports.Count - 1) && AllAgree(reports);
     }
