@@ -1,3 +1,4 @@
+using System.Globalization;
 using Hexad.Options;
 using Hexad.Simulator.Schedules;
 using Xunit;
@@ -101,23 +102,67 @@ public sealed class DurableSwitchTests
 
         scene.Start(1, 2, 4, 5);
         scene.Await(() => scene.Ask(second, "SET", Key, "promised") == "OK", 5 * Second, "a write");
+        scene.World.RunFor(70 * Second);
         scene.Start(first);
         scene.AwaitStatus(first, "state", "in-sync", 20 * Second);
         Assert.Equal("promised", scene.Ask(second, "GET", Key));
+        Assert.InRange(int.Parse(scene.Status(first, "elections"), CultureInfo.InvariantCulture), 0, 2);
     }
 
-    [Fact]
-    public void A_takeover_by_a_member_that_has_only_the_offer_leaves_the_shard_durable()
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public void A_takeover_by_a_member_that_has_only_the_offer_leaves_the_shard_durable(bool founderRestarts)
     {
         using var scene = new DurableScene(Synced, switchesOn: false);
         scene.Send(0, "CLUSTER", "DURABILITY", "ON");
         for (int step = 0; scene[3].Shards!.Shard.IsNone; step++, scene.World.RunFor(50)) Assert.True(step < 20_000);
         scene.World.Network.Cut(scene[0].Machine, scene[3].Machine, 1);
+        if (founderRestarts) scene.Kill(0);
         Assert.Equal("OK", scene.Ask(3, "CLUSTER", "FAILOVER", "TAKEOVER"));
         scene.World.RunFor(Second);
         scene.World.Network.Cut(scene[0].Machine, scene[3].Machine, -1);
+        if (founderRestarts) scene.Start(0);
         scene.AwaitStatus(3, "mode", "on", 30 * Second);
         scene.AwaitStatus(0, "state", "in-sync", 10 * Second);
+    }
+
+    [Fact]
+    public void A_lost_shard_that_returns_leaves_its_slots_to_the_asynchronous_one_that_has_taken_them_over()
+    {
+        using var scene = new DurableScene(Synced, switchesOn: false);
+        Assert.Equal("OK", scene.Ask(0, "CLUSTER", "DURABILITY", "ON"));
+        Assert.Equal("OK", scene.Ask(0, "SET", Key, "old"));
+        scene.Kill(0, 3);
+        scene.Await(() => scene.Ask(1, "CLUSTER", "ADDSLOTSRANGE", "0", "5460", "TAKEOVER") == "OK", 90 * Second, "the slots are taken");
+        scene.Await(() => scene.Ask(1, "SET", Key, "new") == "OK", 5 * Second, "a write");
+        scene.Start(0, 3);
+        scene.World.RunFor(10 * Second);
+        Assert.Equal("new", scene.Ask(1, "GET", Key));
+        Assert.StartsWith("MOVED", scene.Ask(0, "GET", Key));
+    }
+
+    [Fact]
+    public void A_node_that_is_reset_forgets_which_generations_have_ended_also_after_a_restart()
+    {
+        using var scene = new DurableScene(Synced, switchesOn: false);
+        foreach (string mode in (string[])["ON", "OFF"]) Assert.Equal("OK", scene.Ask(0, "CLUSTER", "DURABILITY", mode));
+        scene.World.RunFor(Second);
+        Assert.Contains("endedGenerations", scene.File(3, "nodes.conf"));
+        scene.Isolate(3);
+        Assert.Equal("OK", scene.Ask(3, "CLUSTER", "RESET", "SOFT"));
+        scene.Kill(3);
+        scene.Start(3);
+        scene.World.RunFor(2 * Second);
+        Assert.DoesNotContain("endedGenerations", scene.File(3, "nodes.conf"));
+    }
+
+    [Fact]
+    public void A_shard_is_switched_on_in_a_cluster_without_slots()
+    {
+        using var scene = new DurableScene(Synced with { Primaries = 1, ReplicasEach = 2 }, switchesOn: false);
+        foreach (int seat in (int[])[0, 1, 2]) Assert.Equal("OK", scene.Ask(seat, "CLUSTER", "DELSLOTSRANGE", "0", "16383"));
+        Assert.Equal("OK", scene.Ask(0, "CLUSTER", "DURABILITY", "ON"));
     }
 
     /// <summary>The first shard waits in the mode "starting" for its replica, which cannot log in.</summary>

@@ -109,7 +109,7 @@ internal sealed class DurableRole(ClusterState state, SlotClaims claims)
     /// </summary>
     public bool IsClaimKnown()
     {
-        if (state.Myself.Claim is null) return false;
+        if (state.Myself.Claim is not { Slots.IsEmpty: false }) return state.Myself.Claim is not null;
         Electorate.Tally heard = state.Voters.Count();
         foreach (ClusterNode node in state.Nodes.Each)
         {
@@ -204,6 +204,7 @@ internal sealed class DurableRole(ClusterState state, SlotClaims claims)
 
             _given.Remove(slot);
             if (owner == me || (owner is not null && DurableSlots.ClaimOf(owner)?.Beats(claim, slot) == true)) continue;
+            if (owner is not null && state.DurableSlots.HasTakenOver(owner, me, claim, slot)) continue;
             Assign(slot, me);
             hasGained = true;
         }

@@ -99,6 +99,8 @@ internal sealed class DurableSlots(ClusterState state)
     {
         DurableClaim? claim = claimant.ClaimEpoch == epoch ? claimant.Claim : null;
         ClusterNode? owner = state.Slots.Owner(slot);
+        if (owner is not null && HasTakenOver(claimant, owner, owner.Claim, slot)) return true;
+        if (!state.Slots.IsUnclaimed(slot) && HasTakenOver(owner!, claimant, claim, slot)) return false;
         if (owner is { IsMyself: true, Claim: { } mine })
         {
             if (claim?.Beats(mine, slot) == true) return true;
@@ -108,6 +110,14 @@ internal sealed class DurableSlots(ClusterState state)
 
         return claim is null || state.Slots.IsUnclaimed(slot) || ClaimOf(owner!) is not { } held ? null : claim.Beats(held, slot);
     }
+
+    /// <summary>
+    /// Whether an asynchronous shard has a slot that an operator has taken from the shard of this claim. It has no claim to compare, but a
+    /// later generation has ended. That alone takes no slot: a node from another cluster could have brought the number.
+    /// </summary>
+    public bool HasTakenOver(ClusterNode node, ClusterNode from, DurableClaim? claim, int slot) =>
+        claim?.Slots.GenerationOf(slot) is > 0 and long generation && generation < _ended.GenerationOf(slot)
+        && node.ShardId != from.ShardId && !(node.IsMyself ? state.Role.IsMember : node.Is(HexadFlags.Member));
 
     /// <summary>The claim of another node, if it still makes it, as far as known.</summary>
     public static DurableClaim? ClaimOf(ClusterNode node) =>

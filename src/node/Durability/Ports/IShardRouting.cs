@@ -47,7 +47,7 @@ public interface IShardRouting
     /// <summary>Whether this replica's data would let it stand in a shard without a record.</summary>
     bool HasFitData();
 
-    /// <summary>The last record of a shard, which had these slots, is decided. It may be reported again.</summary>
+    /// <summary>The last record of a shard, which had these slots, is decided.</summary>
     void Ended(SlotRanges slots);
 
     /// <summary>

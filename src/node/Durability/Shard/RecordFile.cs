@@ -93,6 +93,8 @@ internal sealed class RecordFile(NodeId node)
 
     public void Finish(Seat seat, ShardRecord last) => (seat.Last, _hasChanged) = (last, true);
 
+    public void Reopen(Seat seat) => (seat.Last, seat.IsLastSaved, _hasChanged) = (null, false, true);
+
     /// <summary>The node has a new id: it is another node, which has promised nothing.</summary>
     public void Reset(NodeId renamed)
     {
@@ -119,17 +121,22 @@ internal sealed class RecordFile(NodeId node)
         return lines + Checksum(lines);
     }
 
-    public void EndWrite()
+    /// <summary>Returns the last records that this write has been the first to store.</summary>
+    public List<ShardRecord> EndWrite()
     {
         Invariant.That(IsWriting);
+        List<ShardRecord> ends = [];
         foreach ((Seat seat, Register written, bool isLast) in _writing)
         {
             seat.Voter.Saved(written);
-            seat.IsLastSaved = isLast;
+            if (!isLast || seat is not { IsLastSaved: false, Last: { } last }) continue;
+            seat.IsLastSaved = true;
+            ends.Add(last);
         }
 
         _writing.Clear();
         (IsWriting, SavedMembership) = (false, _writingMembership);
+        return ends;
     }
 
     private static string Checksum(string lines) =>

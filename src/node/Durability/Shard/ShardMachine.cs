@@ -90,7 +90,6 @@ public sealed class ShardMachine : IShardDecisions
 
         var machine = new ShardMachine(ports, random, file);
         foreach (Seat seat in file.Seats) seat.SilentAt = ports.Host.Now + ports.Host.TimeoutMs;
-        machine.ReportEnds();
         if (file.Find(file.Membership) is not { } own) return machine;
         if (own is { Last: null, Record: { Mode: ShardMode.Offered } offer } && offer.Primary == file.Node && offer.Term.Number == 1)
             file.Finish(own, offer);
@@ -114,9 +113,10 @@ public sealed class ShardMachine : IShardDecisions
     /// <summary>The text of the last <see cref="IShardHost.Save"/> is on disk.</summary>
     public void Saved()
     {
-        _file.EndWrite();
+        // An offer has claimed nothing, and its generations may be those of another shard.
+        foreach (ShardRecord last in _file.EndWrite())
+            if (last.Mode == ShardMode.Off) _routing.Ended(last.Slots);
         UpdateHolding();
-        ReportEnds();
         if (!_host.IsInScript) EnterOrLeave();
         _witness.Saved();
         Step();
@@ -232,6 +232,7 @@ public sealed class ShardMachine : IShardDecisions
     private void Handle(NodeId sender, ShardMessage message)
     {
         Seat? seat = _file.Find(message.Shard);
+        if (seat?.Last is { } withdrawn && Outlives(message.Record, withdrawn)) _file.Reopen(seat);
         if (seat?.Last is { } last)
         {
             if (message.Kind is MessageKind.Heartbeat or MessageKind.Inquiry or MessageKind.Candidacy && seat.IsLastSaved)
@@ -254,13 +255,17 @@ public sealed class ShardMachine : IShardDecisions
             case MessageKind.Report when message.Record is { } newer:
                 seat?.Voter.Store(newer);
                 break;
-            case MessageKind.Finished when seat is not null && message.Record is { Mode: ShardMode.Off or ShardMode.Offered } end:
+            case MessageKind.Finished when seat is not null && message.Record is { Mode: ShardMode.Off or ShardMode.Offered } end
+                && !Outlives(seat.Record, end):
                 _file.Finish(seat, end);
                 break;
         }
 
         if (message.Shard == Shard) _member!.Receive(sender, message);
     }
+
+    // An operator may have started the shard from an offer that its founder has withdrawn.
+    private static bool Outlives(ShardRecord? record, ShardRecord last) => last.Mode == ShardMode.Offered && record?.Term.TakeoverTime > 0;
 
     // A node becomes a member by replicating the primary, and joins when that is on disk.
     private void ConsiderJoining(NodeId sender, ShardMessage beat)
@@ -350,15 +355,6 @@ public sealed class ShardMachine : IShardDecisions
             if (seat.Last is null) Admit(seat).Enter(seat.Record!.Term);
             else _file.Membership = default;
         }
-    }
-
-    // An offer has claimed nothing, and its generations may be those of another shard.
-    private void ReportEnds()
-    {
-        SlotRanges ended = SlotRanges.Empty;
-        foreach (Seat seat in _file.Seats)
-            if (seat is { IsLastSaved: true, Last: { Mode: ShardMode.Off } last }) ended = ended.With(last.Slots);
-        if (!ended.IsEmpty) _routing.Ended(ended);
     }
 
     private void UpdateHolding()

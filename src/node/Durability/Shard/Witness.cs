@@ -28,6 +28,9 @@ internal sealed class Witness(RecordFile file, Voice voice, IShardHost host, ISh
 
         if (beat.Record is not null) seat.Voter.Store(beat.Record);
         if (beat.Term >= seat.Voter.Memory.Stamp.Term) (seat.Leader, seat.SilentAt) = (sender, host.Now + host.TimeoutMs);
+        // A primary that is its only voter would elect itself again and again, unless it learns what has replaced it.
+        if (seat.Voter.Answer is { Record: { } later } disk && later.Term > beat.Term)
+            voice.Send(sender, new(MessageKind.Report, beat.Shard) { Term = disk.Promised, Stamp = disk.Stamp, Record = later });
         AnswerWhenSaved(seat, sender, MessageKind.Stored);
     }
 
