@@ -1,7 +1,7 @@
 // Graceful shutdown, for SHUTDOWN, SIGTERM and SIGINT:
 //
 //   wait for a replica that synchronizes ─▶ hand over (cluster) ─▶ wait for replicas to catch up
-//       ─▶ save the data, and the backlog for replicas that are behind ─▶ exit 0
+//       ─▶ after a signal, wait for the first base of the log ─▶ save the data, and the backlog for replicas that are behind ─▶ exit 0
 //
 // The primary of a durable shard takes the first two steps as one: it waits until an in-sync replica has taken over.
 // All waits together end after shutdown-timeout. Writes go on while a replica synchronizes, and are paused while replicas catch up.
@@ -32,6 +32,7 @@ public sealed class Shutdown(
         WaitingForSync,
         HandingOver,
         WaitingForReplicas,
+        WaitingForBase,
         Saving,
         Ended,
     }
@@ -52,8 +53,7 @@ public sealed class Shutdown(
 
     /// <inheritdoc/>
     public MonotonicMs NextWake =>
-        _phase is Phase.WaitingForSuccessor or Phase.WaitingForSync or Phase.HandingOver or Phase.WaitingForReplicas
-            ? node.Now.Monotonic + LookEveryMs : new MonotonicMs(long.MaxValue);
+        _phase is Phase.None or Phase.Saving or Phase.Ended ? new MonotonicMs(long.MaxValue) : node.Now.Monotonic + LookEveryMs;
 
     /// <summary>Begins a shutdown, or joins the one in progress. The session gets a reply only if it fails.</summary>
     public void Begin(Session? session, ShutdownModes ways)
@@ -130,6 +130,7 @@ public sealed class Shutdown(
         else if (_phase == Phase.WaitingForSync && !SynchronizingReplicas.AreWorthWaitingFor(node, replication, cluster)) HandOver();
         else if (_phase == Phase.HandingOver && late) WaitForReplicas();
         else if (_phase == Phase.WaitingForReplicas && (late || !MustWait())) SaveAndEnd(hasWaited: true);
+        else if (_phase == Phase.WaitingForBase && (late || !storage.Aof.LacksBase)) WaitForReplicas();
     }
 
     private void WaitForReplicas()
@@ -151,6 +152,14 @@ public sealed class Shutdown(
 
     private void SaveAndEnd(bool hasWaited)
     {
+        // A client gets an error and can ask again. Whoever has sent a signal would only wait, and then kill the node.
+        if (storage.Aof.LacksBase && _waiting.Count == 0 && (_ways & (ShutdownModes.Now | ShutdownModes.Force)) == 0 && LeftMs > 0)
+        {
+            _phase = Phase.WaitingForBase;
+            node.Host.Log(LogLevel.Notice, "Waiting for the initial AOF before shutting down.");
+            return;
+        }
+
         _phase = Phase.Saving;
         replication.Primary.LogLags(hasWaited);
         if (!IsSafeToEnd())

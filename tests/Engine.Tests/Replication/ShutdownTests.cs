@@ -1,6 +1,7 @@
 using System;
 using System.Text;
 using Hexad.Engine.Tests.Cluster;
+using Hexad.Serving.Seam;
 using Xunit;
 
 namespace Hexad.Engine.Tests.Replication;
@@ -76,6 +77,23 @@ public sealed class ShutdownTests
         _family.Net.Run(2_000);
         _family.Client(node).Run("SHUTDOWN NOSAVE");
         Assert.NotEqual(-1, _family.Net.RunUntil(() => node.ExitCode is not null, 5_000));
+    }
+
+    [Theory]
+    [InlineData(10, true)]
+    [InlineData(1, false)]
+    public void A_signal_waits_for_the_append_only_file_within_the_timeout(int timeoutSeconds, bool ends)
+    {
+        NetHost node = _family.Add(25021, options => options.ShutdownTimeoutSeconds = timeoutSeconds);
+        NetClient client = _family.Client(node);
+        for (int i = 0; i < 30; i++) client.Run($"SET key:{i} 1");
+        client.Call("CONFIG", "SET", "rdb-key-save-delay", "100000", "save", "");
+        _family.Run(node, "CONFIG SET appendonly yes");
+        node.Step(() => node.Node.StopRequested(_family.Net.Time, StopReason.Interrupt));
+        Assert.Null(node.ExitCode);
+        _family.Net.Run(8_000);
+        Assert.Equal(ends, node.ExitCode is not null);
+        Assert.Equal(ends, !node.Lines.Exists(static line => line.Contains("can't exit", StringComparison.Ordinal)));
     }
 
     /// <summary>As when a replica has taken over before the end: the node follows it at once.</summary>
