@@ -38,10 +38,16 @@ public sealed class ScaleTests : IDisposable
     [InlineData(1, "needs a number of seconds", "scale", 4, "--patience", "soon")]
     [InlineData(1, "needs OPTION=VALUE", "scale", 4, "--when", "ready")]
     [InlineData(1, "needs OPTION=VALUE", "shrink", 4, "--require", "ready")]
-    [InlineData(1, "does not have cluster-databases=2, which is required", "shrink", 4, "--require", "cluster-databases=2")]
+    [InlineData(1, "A requirement is not met", "shrink", 4, "--require", "cluster-databases=2")]
+    [InlineData(1, "has no option cluster-databasse", "shrink", 4, "--require", "cluster-databasse=1")]
+    [InlineData(1, "needs a whole number, not 'one'", "scale", 4, "--replicas", "one")]
+    [InlineData(1, "needs a whole number, not '1.5'", "scale", 4, "--replicas", "1.5")]
+    [InlineData(1, "needs a whole number, not ''", "shrink", 3, "--replicas", "")]
+    [InlineData(0, "Goal: 2 shards with 1 replica each", "scale", 4, "--replicas", "1", "--dry-run")]
     [InlineData(0, "No node has to leave", "shrink", 4, "--require", "cluster-databases=1")]
     [InlineData(1, "Invalid address format: nowhere", "scale", 4, "nowhere")]
-    [InlineData(1, "does not have maxmemory=1", "scale", 4, "--replicas", "1", "--when", "maxmemory=1")]
+    [InlineData(1, "does not have cluster-databases=2", "scale", 4, "--replicas", "1", "--when", "cluster-databases=2")]
+    [InlineData(1, "has no option maxmemroy", "scale", 4, "--when", "maxmemroy=1")]
     public void The_reason_is_named(int code, string reason, string command, int count, params string[] options) =>
         AssertUnchanged(code, reason, command, count, options);
 
@@ -51,6 +57,29 @@ public sealed class ScaleTests : IDisposable
         _nodes[1].Server.Dispose();
         AssertUnchanged(0, "No node has to leave", "shrink", 4);
         AssertUnchanged(1, $"Could not connect to Redis at {_nodes[1].Address}", "scale", 4);
+    }
+
+    [Theory]
+    [InlineData("scale", 4)]
+    [InlineData("shrink", 3)]
+    public void The_number_of_replicas_is_required_if_the_cluster_has_one(string command, int count)
+    {
+        ScriptedNode[] nodes = [new('a', "0-99"), new('b', "100-199"), new('c', "200-16383")];
+        nodes = [.. nodes, new('d', "") { Primary = nodes[0] }];
+        using var cluster = new ScriptedCluster(nodes);
+        (int code, string output) =
+            ScriptedCluster.Run([command, "--patience", "0", .. nodes.Take(count).Select(static node => node.Address)]);
+        Assert.Equal(1, code);
+        Assert.Contains("The cluster has replicas. Name the number", output, StringComparison.Ordinal);
+        Assert.Empty(nodes.SelectMany(static node => node.Changes));
+    }
+
+    [Fact]
+    public void Shrink_warns_if_the_nodes_are_in_no_cluster()
+    {
+        foreach (ScriptedNode node in _nodes)
+            node.Replies["CLUSTER NODES"] = ScriptedCluster.Bulk($"{node.Id} {node.Address}@1 myself,master - 0 0 0 connected\n");
+        AssertUnchanged(0, "No cluster was found", "shrink", 4);
     }
 
     [Fact]

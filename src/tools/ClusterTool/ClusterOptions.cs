@@ -34,7 +34,7 @@ public static class ClusterOptions
     /// <summary>Applies an option with a value.</summary>
     public static ClusterRequest? Valued(ClusterRequest request, string name, string value) => name switch
     {
-        "replicas" => request with { Replicas = CNumber.Int32(value) },
+        "replicas" => request with { Replicas = CNumber.Int32(value), ReplicasText = value },
         "patience" => request with { PatienceSeconds = int.TryParse(value, out int seconds) ? seconds : -1 },
         "when" => request with { When = value },
         "require" => request with { Require = value },

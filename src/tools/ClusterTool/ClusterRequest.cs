@@ -33,6 +33,9 @@ public sealed record ClusterRequest
     /// <summary>The number of replicas for each primary of a new cluster.</summary>
     public int Replicas { get; init; }
 
+    /// <summary>That number as it was typed; null without the option. <c>create</c> reads any text as a number, as redis-cli.</summary>
+    public string? ReplicasText { get; init; }
+
     /// <summary>Whether the shards of a new cluster are durable.</summary>
     public bool Durable { get; init; }
 

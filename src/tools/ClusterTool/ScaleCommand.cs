@@ -18,7 +18,7 @@ public sealed class ScaleCommand(ClusterRequest request, ClusterLog log)
 
     private readonly List<Endpoint> _endpoints = [];
     private ScaleOrder? _order;
-    private bool _hasBegun;
+    private bool _hasBegun, _hasShownGoal;
 
     /// <summary>What a round has found: a step, a reason to wait, or the end.</summary>
     private sealed record Verdict(PlanStep? Step = null, string? Wait = null, int ExitCode = 0)
@@ -77,6 +77,8 @@ public sealed class ScaleCommand(ClusterRequest request, ClusterLog log)
         }
 
         if (_endpoints.Count < FewestNodes) return $"A cluster needs {FewestNodes} nodes or more, so that a majority outlives each one.";
+        if (request.ReplicasText is { } replicas && !int.TryParse(replicas, out _))
+            return $"{log.Option("replicas")} needs a whole number, not '{replicas}'.";
         if (request.Replicas < 0 || _endpoints.Count % (request.Replicas + 1L) != 0)
             return $"{_endpoints.Count} nodes do not make whole shards with {request.Replicas} replicas each.";
         if (request.PatienceSeconds < 0) return $"{log.Option("patience")} needs a number of seconds.";
@@ -84,9 +86,16 @@ public sealed class ScaleCommand(ClusterRequest request, ClusterLog log)
         return request.When?.IndexOf('=') < 1 ? $"{log.Option("when")} needs OPTION=VALUE." : null;
     }
 
-    private Verdict? Unfit(ScaleSurvey survey) => request.Require?.Split('=', 2) is [var name, var value]
-        && survey.Listed.Find(node => ScaleSurvey.Option(node, name) is { } has && has != value) is { } other
-            ? Refuse($"{other.Address} does not have {request.Require}, which is required.") : null;
+    /// <summary>Refuses a cluster that the arguments were not meant for; null if they fit.</summary>
+    private Verdict? Unfit(ScaleSurvey survey)
+    {
+        // Only before the first step: a primary that has given away its last slot may become a replica by itself.
+        if (request.ReplicasText is null && !_hasShownGoal && survey.Reference is { IsSingleShard: false } member
+            && member.Others.Append(member.View).Any(static view => view.IsSlave))
+            return Refuse($"The cluster has replicas. Name the number that each shard is to have with {log.Option("replicas")}.");
+        if (survey.Lack(request.Require) is not { } lack) return null;
+        return lack.IsCertain ? Refuse($"A requirement is not met: {lack.Text}.") : new Verdict(Wait: lack.Text) { IsIdle = true };
+    }
 
     /// <summary>Leaves the order of this run on the nodes, or gives way to another; null if this run may go on.</summary>
     private Verdict? Precedence(ScaleSurvey survey)
@@ -109,12 +118,20 @@ public sealed class ScaleCommand(ClusterRequest request, ClusterLog log)
     {
         // Before a cluster grows, some of the listed nodes do not exist. An earlier run may have ended before all votes had moved.
         _hasBegun |= survey.Unlisted.Count > 0;
-        if (Shrinks && !_hasBegun && (survey.Reference is not null || survey.Listed.Count > _endpoints.Count / 2))
+        if (Shrinks && !_hasBegun && survey.Reference is null && survey.Listed.Count > _endpoints.Count / 2)
+        {
+            log.Warn("[WARNING] No cluster was found: none of the listed nodes that respond is in one. Nothing was removed.");
+            return new Verdict();
+        }
+
+        if (Shrinks && !_hasBegun && survey.Reference is not null)
             return survey.FormerVoter() is { } vote ? new Verdict(Wait: vote) : Done("No node has to leave the cluster.");
         if (survey.Silence is { } silence) return new Verdict(Wait: silence) { IsIdle = true };
         int replicas = request.Replicas == 0 && survey.Listed[0].IsSingleShard ? _endpoints.Count - 1 : request.Replicas;
         int shards = CreationPlan.MasterCount(_endpoints.Count, replicas);
         if (Misfit(survey, shards) is { } misfit) return Refuse(misfit);
+        if (!_hasShownGoal) log.Note($"*** Goal: {Count(shards, "shard")} with {Count(replicas, "replica")} each");
+        _hasShownGoal = true;
         var steps = new ScaleSteps(survey, request, log);
         if (survey.IsUnformed) return new Verdict(steps.Create(replicas));
         return Membership(survey, steps) ?? Shape(survey, steps, shards);
@@ -169,7 +186,7 @@ public sealed class ScaleCommand(ClusterRequest request, ClusterLog log)
         ScaleStep? step = plan.Next();
         // This does not wait for a rolling update, which may be waiting for this node.
         if (step?.Action == ScaleAction.Assign) return new Verdict(steps.Of(step, plan));
-        if (Outdated(survey) is { } old) return new Verdict(Wait: $"{old.Address} does not have {request.When}") { IsIdle = true };
+        if (survey.Lack(request.When) is { } lack) return new Verdict(Wait: lack.Text) { IsIdle = true };
         if (survey.Lag() is { } lag) return new Verdict(Wait: lag);
         if (survey.OpenSlots() is { Length: > 0 } open) return new Verdict(steps.Close(open));
 
@@ -180,7 +197,7 @@ public sealed class ScaleCommand(ClusterRequest request, ClusterLog log)
             && primaries.FirstOrDefault(static node => !DurableShards.IsOn(node)) is { } plain) return new Verdict(steps.SwitchOn(plain));
         if (step?.Action == ScaleAction.Balance && Crowding(survey, steps.Moves(plan)) is { } crowding) return crowding;
         return step is not null ? new Verdict(steps.Of(step, plan))
-            : Done($"The cluster has {_endpoints.Count} nodes in {shards} {(shards == 1 ? "shard" : "shards")}, and all are in sync.");
+            : Done($"The cluster has {_endpoints.Count} nodes in {Count(shards, "shard")}, and all are in sync.");
     }
 
     private Verdict? Crowding(ScaleSurvey survey, RebalancePlan moves)
@@ -192,8 +209,7 @@ public sealed class ScaleCommand(ClusterRequest request, ClusterLog log)
             + (request.AllowEviction ? "" : $" If the policy evicts, and the keys may be lost, add {log.Option("allow-eviction")}."));
     }
 
-    private ClusterNode? Outdated(ScaleSurvey survey) => request.When?.Split('=', 2) is not [var name, var value] ? null
-        : survey.Listed.Find(node => ScaleSurvey.Option(node, name) != value);
+    private static string Count(int count, string noun) => $"{count} {noun}{(count == 1 ? "" : "s")}";
 
     private Verdict Done(string text)
     {

@@ -21,13 +21,16 @@ internal sealed record ScaleOrder(long Number, int NodeCount, int Replicas)
 
     /// <summary>The latest order that one of the nodes has; null if none has one.</summary>
     public static ScaleOrder? Latest(IEnumerable<ClusterNode> nodes) =>
-        nodes.Select(static node => Parse(ScaleSurvey.Option(node, Option))).OfType<ScaleOrder>().MaxBy(static order => order.Rank);
+        nodes.Select(static node => Parse(Read(node))).OfType<ScaleOrder>().MaxBy(static order => order.Rank);
 
     public bool IsLaterThan(ScaleOrder? other) => other is null || Rank.CompareTo(other.Rank) > 0;
 
     /// <summary>Gives the order to a node, unless that lacks the option or has a later one; false after an error.</summary>
-    public bool Leave(ClusterNode node) => ScaleSurvey.Option(node, Option) is not { } text || !IsLaterThan(Parse(text))
+    public bool Leave(ClusterNode node) => Read(node) is not { } text || !IsLaterThan(Parse(text))
         || node.Do("CONFIG", "SET", Option, $"{Number},{NodeCount},{Replicas}");
+
+    private static string? Read(ClusterNode node) =>
+        node.TryRequest(out Reply reply, out _, "CONFIG", "GET", Option) && reply.Elements is [_, var value] ? value.Text : null;
 
     private static ScaleOrder? Parse(string? text) => text?.Split(',') is [var number, var nodeCount, var replicas]
         ? new ScaleOrder(CNumber.Integer(number), CNumber.Int32(nodeCount), CNumber.Int32(replicas)) : null;

@@ -70,10 +70,6 @@ internal sealed class ScaleSurvey : IDisposable
 
     public static bool Knows(ClusterNode node, ClusterNode other) => Known(node).Any(view => view.Id == other.Id);
 
-    /// <summary>The value of an option; null if the node does not return one.</summary>
-    public static string? Option(ClusterNode node, string name) =>
-        node.TryRequest(out Reply reply, out _, "CONFIG", "GET", name) && reply.Elements is [_, var value] ? value.Text : null;
-
     public ClusterNode Member(string id) => Members.First(node => node.Id == id);
 
     /// <summary>Connects to the members that are not listed; returns the first one that does not respond, or null.</summary>
@@ -109,6 +105,21 @@ internal sealed class ScaleSurvey : IDisposable
         }
 
         return Members.Sum(static node => node.Slots.Count) == Layout.SlotCount ? null : "not all slots have a primary";
+    }
+
+    /// <summary>Why a listed node does not meet <c>option=value</c>, and whether it has replied; null if all meet it.</summary>
+    public (string Text, bool IsCertain)? Lack(string? condition)
+    {
+        if (condition?.Split('=', 2) is not [var name, var value]) return null;
+        foreach (ClusterNode node in Listed)
+        {
+            if (!node.TryRequest(out Reply reply, out string fault, "CONFIG", "GET", name))
+                return ($"{node.Address} does not return {name}: {fault}", false);
+            if (reply.Elements is not [_, var has]) return ($"{node.Address} has no option {name}", true);
+            if (has.Text != value) return ($"{node.Address} does not have {condition}", true);
+        }
+
+        return null;
     }
 
     /// <summary>Why a member could not take its part in a failover now; null if all could.</summary>
