@@ -31,7 +31,7 @@ public sealed partial class ChartTests
         "podLabels.team=x", "podAnnotations.a=b", "nodeSelector.disk=ssd", "tolerations[0].operator=Exists", "priorityClassName=high",
         "affinity.nodeAffinity.requiredDuringSchedulingIgnoredDuringExecution.nodeSelectorTerms[0].matchFields[0].key=metadata.name",
         "clusterDomain=cluster.local", "config.save={900 1,60 100}", "config.lazyfree-lazy-expire=true",
-        "allowEviction=true",
+        "allowEviction=true", "auth.users.monitor=+ping", "resources.limits.memory=0.25Gi", "resources.limits.cpu=1",
     ];
 
     [Fact]
@@ -57,7 +57,6 @@ public sealed partial class ChartTests
         Assert.All(jobs.Append(set.Template), static pod => Assert.Equal(("x", "b", "ssd", "Exists", "high", "r"),
             (pod.Metadata.Labels["team"], pod.Metadata.Annotations["a"], pod.Spec.NodeSelector["disk"],
                 pod.Spec.Tolerations[0].OperatorProperty, pod.Spec.PriorityClassName, pod.Spec.ImagePullSecrets[0].Name)));
-        Assert.All(jobs, static job => Assert.Contains("--allow-eviction", job.Spec.Containers[0].Args));
         Assert.All(jobs, job => Assert.NotEmpty(set.Selector.MatchLabels.Except(job.Metadata.Labels)));
 
         ServiceMonitor.MonitorSpec monitor = objects.OfType<ServiceMonitor>().Single().Spec;
@@ -77,7 +76,11 @@ public sealed partial class ChartTests
     [InlineData("auth.users.shop=+get", "auth.users needs auth.secret")]
     [InlineData("auth.secret=a,auth.users.default=off", "cannot change the user default")]
     [InlineData("podLabels.app=x", "cannot set the label app")]
-    [InlineData("config.requirepass=x", "config cannot set requirepass")]
+    [InlineData("config.requirepass=x", "config cannot set requirepass: passwords")]
+    [InlineData("config.bind=127.0.0.1", "config cannot set bind: the chart depends on it\n")]
+    [InlineData("resources.limits.memroy=1Gi", "memroy")]
+    [InlineData("resources.limits.memory=512m", "limits.memory is below resources.requests.memory, which is 256Mi")]
+    [InlineData("resources.limits.memory=268435455", "limits.memory is below")]
     [InlineData("auth.secret=a,config.protected-mode=no", "config cannot set protected-mode")]
     [InlineData("durable=true,config.appendonly=false", "durable needs appendonly yes")]
     [InlineData("durable=true,config.appendfsync=everysec", "durable needs appendfsync always")]
@@ -109,16 +112,17 @@ public sealed partial class ChartTests
     public void The_hooks_check_the_new_configuration_and_a_rollback_replaces_the_job()
     {
         List<object> objects = Chart.Render(Everything);
-        V1Job job = Player.Job(objects, null)!, upgrade = Player.Job(objects, "pre-upgrade")!;
-        V1Job rollback = Player.Job(objects, "pre-rollback")!;
-        Assert.Contains("--follow", job.Spec.Template.Spec.Containers[0].Args);
-        Assert.Equal(job.Name(), rollback.Name());
-        Assert.Equal(KubernetesJson.Serialize(upgrade.Spec), KubernetesJson.Serialize(rollback.Spec));
-        V1PodTemplateSpec hook = upgrade.Spec.Template;
-        Assert.Contains("cluster-single-shard=yes", hook.Spec.Containers[0].Args);
-        Assert.Equal(objects.OfType<V1ConfigMap>().Single().Data["hexad.conf"], hook.GetAnnotation("hexad.conf") + "\n");
-        Assert.Equal(["server", "--check-config"], hook.Spec.InitContainers[0].Args.Take(2));
-        Assert.Contains("~shop:$$*", hook.Spec.InitContainers[0].Args);
+        V1Job[] upgrade = Player.Jobs(objects, "pre-upgrade"), rollback = Player.Jobs(objects, "pre-rollback");
+        V1Job job = Player.Job(objects), check = Assert.Single(Player.Jobs(objects, "pre-install"));
+        Assert.Equal(["hexad-check", "hexad-shrink"], upgrade.Select(static hook => hook.Name()));
+        Assert.Equal(["hexad-check", job.Name()], rollback.Select(static hook => hook.Name()));
+        Assert.Equal(KubernetesJson.Serialize(upgrade[1].Spec), KubernetesJson.Serialize(rollback[1].Spec));
+        Assert.Contains("--follow", Arguments(job));
+        Assert.Contains("cluster-single-shard=yes", Arguments(upgrade[1]));
+        Assert.All([job, upgrade[1]], static mover => Assert.Contains("--allow-eviction", Arguments(mover)));
+        Assert.Equal(objects.OfType<V1ConfigMap>().Single().Data["hexad.conf"], check.Spec.Template.GetAnnotation("hexad.conf") + "\n");
+        Assert.Equal(["server", "--check-config"], Arguments(check).Take(2));
+        Assert.Contains("--user monitor on >$(PASSWORD_0) +ping +info --user shop", string.Join(' ', Arguments(check)));
     }
 
     [Fact]
@@ -129,7 +133,7 @@ public sealed partial class ChartTests
         Assert.NotEqual(earlier, now.OfType<V1ConfigMap>().Single().Name());
         V1Volume volume = now.OfType<V1StatefulSet>().Single().Spec.Template.Spec.Volumes.Single();
         Assert.Contains(volume.Projected.Sources, source => source.ConfigMap.Name == earlier && source.ConfigMap.Optional == true);
-        IList<string> arguments = Player.Job(now, null)!.Spec.Template.Spec.Containers[0].Args;
+        IList<string> arguments = Arguments(Player.Job(now));
         Assert.EndsWith("hexad:next", arguments[arguments.IndexOf("--when") + 1]);
     }
 
@@ -178,6 +182,8 @@ public sealed partial class ChartTests
         Assert.NotEmpty(values);
         Assert.Single(Chart.Render(values).OfType<V1StatefulSet>());
     }
+
+    private static IList<string> Arguments(V1Job job) => job.Spec.Template.Spec.Containers[0].Args;
 
     [GeneratedRegex(@"^(# Source: .*)?\n", RegexOptions.Multiline)]
     private static partial Regex Filler();

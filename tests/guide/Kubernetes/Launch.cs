@@ -8,22 +8,23 @@ using Xunit;
 
 namespace Hexad.Guide.Kubernetes;
 
-/// <summary>The process that a kubelet makes of a container: its user, variables, arguments and volumes.</summary>
+/// <summary>The process that a kubelet makes of a pod: its user, variables, arguments and volumes.</summary>
 internal sealed partial class Launch
 {
     /// <summary>What a machine offers to pods.</summary>
     public const long MachineBytes = 4L << 30;
 
-    /// <param name="template">Its pod.</param>
-    /// <param name="container">Its specification.</param>
+    /// <param name="template">Its specification.</param>
     /// <param name="fields">Its values for the downward API.</param>
     /// <param name="objects">The ConfigMaps and Secrets that exist.</param>
     /// <param name="claim">The folder of the volume with a name that is not among those of the pod.</param>
     /// <param name="scratch">An empty folder for the other volumes.</param>
-    public Launch(V1PodTemplateSpec template, V1Container container, Dictionary<string, string> fields, List<object> objects,
-        Func<string, string> claim, string scratch)
+    public Launch(V1PodTemplateSpec template, Dictionary<string, string> fields, List<object> objects, Func<string, string> claim,
+        string scratch)
     {
         V1PodSpec pod = template.Spec;
+        V1Container container = Assert.Single(pod.Containers);
+        Assert.Null(pod.InitContainers);
         foreach (KeyValuePair<string, string> annotation in template.Metadata?.Annotations ?? new Dictionary<string, string>())
             fields[$"metadata.annotations['{annotation.Key}']"] = annotation.Value;
         // The image has one program, and no shell.

@@ -60,9 +60,9 @@ public sealed class PlayTests
         {
             player.Stop(7);
             List<object> smaller = play.Render("shards=3");
-            IList<string> arguments = Player.Job(smaller, "pre-upgrade")!.Spec.Template.Spec.Containers[0].Args;
+            IList<string> arguments = Player.Jobs(smaller, "pre-upgrade")[^1].Spec.Template.Spec.Containers[0].Args;
             arguments[arguments.IndexOf("--patience") + 1] = "10";
-            Assert.Contains("is to leave, but does not respond", player.TryHook(smaller, "pre-upgrade"));
+            Assert.Contains("is to leave, but does not respond", player.TryHooks(smaller, "pre-upgrade"));
             player.Start(7);
             player.AwaitReady(7);
         });
@@ -90,13 +90,13 @@ public sealed class PlayTests
         play.Helm("install 3 × 2", 3, 1, "durable=true");
         play.Step("upgrades with which the nodes could not start fail", () =>
         {
-            Assert.Contains("Did you mean 'maxmemory-policy'", player.TryHook(play.Render("config.maxmemroy-policy=x"), "pre-upgrade"));
+            Assert.Contains("Did you mean 'maxmemory-policy'", player.TryHooks(play.Render("config.maxmemroy-policy=x"), "pre-upgrade"));
             Assert.Contains("does not have cluster-single-shard=yes",
-                player.TryHook(play.Render("singleShard=true", "shards=1", "replicas=5"), "pre-upgrade"));
+                player.TryHooks(play.Render("singleShard=true", "shards=1", "replicas=5"), "pre-upgrade"));
         });
         play.Step("an upgrade ends after its hook has removed a shard, and is rolled back", () =>
         {
-            Assert.Null(player.TryHook(play.Render("shards=2"), "pre-upgrade"));
+            Assert.Null(player.TryHooks(play.Render("shards=2"), "pre-upgrade"));
             AwaitOutsider(player, 5);
             player.RollBack(play.Render());
         });
@@ -105,7 +105,7 @@ public sealed class PlayTests
         {
             player.Submit(play.Render("image.tag=next"));
             Patience.Until(() => player.JobLog.Contains("does not have proc-title-template", StringComparison.Ordinal), "the job waits");
-            Assert.Null(player.TryHook(play.Render("image.tag=next", "shards=2"), "pre-upgrade"));
+            Assert.Null(player.TryHooks(play.Render("image.tag=next", "shards=2"), "pre-upgrade"));
             Patience.Until(() => player.JobLog.Contains("has asked for 4 nodes", StringComparison.Ordinal), "the job gives way",
                 explanation: player.Logs);
             AwaitOutsider(player, 4);
@@ -122,7 +122,7 @@ public sealed class PlayTests
         int[] primaries = [.. play.Player.Pods.Keys.Where(pod => play.Ask(pod, "ROLE").Elements[0].Text == "master")];
         for (int key = 0; key < 1500; key++) Assert.Contains(primaries, pod => !play.Ask(pod, "SET", $"big{key}", value).IsError);
         play.Step("a shrink fails", () =>
-            Assert.Contains("The keys do not fit", play.Player.TryHook(play.Render("shards=3"), "pre-upgrade")));
+            Assert.Contains("The keys do not fit", play.Player.TryHooks(play.Render("shards=3"), "pre-upgrade")));
         play.AssertShape(4, 1);
         play.Helm("rolling update to more memory", 4, 1, "config.maxmemory=30mb");
         play.Helm("shrink to 3 × 2", 3, 1);
@@ -182,7 +182,7 @@ public sealed class PlayTests
     private static List<object> WithLogin(string manifests)
     {
         List<object> objects = Chart.Parse(manifests);
-        Player.Job(objects, null)!.Spec.Template.Spec.Containers[0].Env = [new V1EnvVar { Name = "REDISCLI_AUTH", Value = "secret" }];
+        Player.Job(objects).Spec.Template.Spec.Containers[0].Env = [new V1EnvVar { Name = "REDISCLI_AUTH", Value = "secret" }];
         return objects;
     }
 

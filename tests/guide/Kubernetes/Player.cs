@@ -4,6 +4,7 @@ using System.Collections.Generic;
 using System.Diagnostics;
 using System.IO;
 using System.Linq;
+using Hexad.Client;
 using Hexad.Processes;
 using k8s;
 using k8s.Models;
@@ -51,36 +52,41 @@ internal sealed class Player(string folder, PodNetwork network)
         Settle();
     }
 
-    /// <summary>Installs or upgrades, and waits only for the hook. Each revision has another job.</summary>
+    /// <summary>Installs or upgrades, and waits only for the hooks. Each revision has another job.</summary>
     public void Submit(List<object> objects)
     {
-        Assert.True(_applied.Count == 0 || TryHook(objects, "pre-upgrade") is null, Logs());
+        Assert.True(TryHooks(objects, _applied.Count == 0 ? "pre-install" : "pre-upgrade") is null, Logs());
         Update(objects);
     }
 
     /// <summary>Applies the stored manifests of a revision again. Their job runs only if it does not exist.</summary>
     public void RollBack(List<object> objects)
     {
-        Assert.True(TryHook(objects, "pre-rollback") is null, Logs());
-        if (_job?.Name() != Job(objects, null)!.Name()) Update(objects);
+        Assert.True(TryHooks(objects, "pre-rollback") is null, Logs());
+        if (_job?.Name() != Job(objects).Name()) Update(objects);
         Settle();
     }
 
-    /// <summary>Runs the hook of an event, if there is one. Returns its output if it has failed.</summary>
-    public string? TryHook(List<object> objects, string when)
+    /// <summary>Runs the hooks of an event. Returns the output of one that has failed.</summary>
+    public string? TryHooks(List<object> objects, string when)
     {
-        if (Job(objects, when) is not { } hook) return null;
-        Assert.Equal("before-hook-creation,hook-succeeded", hook.GetAnnotation("helm.sh/hook-delete-policy"));
-        if (_job?.Name() == hook.Name()) DeleteJob();
-        File.Delete(Log(hook.Name()));
-        bool isDone = (hook.Spec.Template.Spec.InitContainers ?? []).Append(Assert.Single(hook.Spec.Template.Spec.Containers))
-            .All(container => Succeeds(StartJob(hook, container), hook));
-        return isDone ? null : File.ReadAllText(Log(hook.Name()));
+        foreach (V1Job hook in Jobs(objects, when))
+        {
+            Assert.Equal("before-hook-creation,hook-succeeded", hook.GetAnnotation("helm.sh/hook-delete-policy"));
+            if (_job?.Name() == hook.Name()) DeleteJob();
+            File.Delete(Log(hook.Name()));
+            if (!Succeeds(StartJob(hook), hook)) return File.ReadAllText(Log(hook.Name()));
+        }
+
+        return null;
     }
 
-    /// <summary>The job that is the hook of an event; for null, the one that is no hook.</summary>
-    public static V1Job? Job(List<object> objects, string? when) =>
-        objects.OfType<V1Job>().SingleOrDefault(job => job.GetAnnotation("helm.sh/hook") == when);
+    /// <summary>The hooks of an event, in their order; for an empty text, the job that is no hook.</summary>
+    public static V1Job[] Jobs(List<object> objects, string when) => [.. objects.OfType<V1Job>()
+        .Where(job => (job.GetAnnotation("helm.sh/hook") ?? "").Split(',').Contains(when))
+        .OrderBy(static job => CNumber.Int32(job.GetAnnotation("helm.sh/hook-weight") ?? "0"))];
+
+    public static V1Job Job(List<object> objects) => Assert.Single(Jobs(objects, ""));
 
     /// <summary>The addresses to which a port of a Service leads.</summary>
     public List<(string Address, int Port)> Endpoints(string portName)
@@ -96,7 +102,7 @@ internal sealed class Player(string folder, PodNetwork network)
     {
         string name = $"{Set.Name()}-{ordinal}";
         V1PodTemplateSpec pod = Set.Spec.Template;
-        Launch launch = Prepare(pod, Assert.Single(pod.Spec.Containers), name, Machines[ordinal], _ => Volume(ordinal));
+        Launch launch = Prepare(pod, name, Machines[ordinal], _ => Volume(ordinal));
         (Process process, string address) = network.Start(launch, Log(name));
         _pods[ordinal] = new Pod(pod, process, address);
         network.Name(Names(ordinal), address);
@@ -142,9 +148,8 @@ internal sealed class Player(string folder, PodNetwork network)
         Stop([.. _pods.Keys.Where(ordinal => ordinal >= count)]);
         foreach (int ordinal in Enumerable.Range(0, count).Where(ordinal => !_pods.ContainsKey(ordinal))) Start(ordinal);
         DeleteJob();
-        _job = Job(objects, null)!;
-        Assert.Null(_job.Spec.Template.Spec.InitContainers);
-        _running = StartJob(_job, Assert.Single(_job.Spec.Template.Spec.Containers));
+        _job = Job(objects);
+        _running = StartJob(_job);
     }
 
     private void Settle()
@@ -163,7 +168,7 @@ internal sealed class Player(string folder, PodNetwork network)
         for (int retries = _job!.Spec.BackoffLimit!.Value; !Succeeds(_running!, _job); retries--)
         {
             Assert.True(retries > 0, Logs());
-            _running = StartJob(_job, _job.Spec.Template.Spec.Containers[0]);
+            _running = StartJob(_job);
         }
 
         foreach (int ordinal in _pods.Keys) AwaitReady(ordinal);
@@ -176,7 +181,7 @@ internal sealed class Player(string folder, PodNetwork network)
         (_job, _running) = (null, null);
     }
 
-    private Launch Prepare(V1PodTemplateSpec pod, V1Container container, string name, int machine, Func<string, string> claim)
+    private Launch Prepare(V1PodTemplateSpec pod, string name, int machine, Func<string, string> claim)
     {
         Dictionary<string, string> fields = new()
         {
@@ -184,11 +189,11 @@ internal sealed class Player(string folder, PodNetwork network)
             ["metadata.namespace"] = Namespace,
             ["spec.nodeName"] = $"machine-{machine}.example",
         };
-        return new Launch(pod, container, fields, Objects, claim, Path.Combine(folder, $"volumes-{_launches++}"));
+        return new Launch(pod, fields, Objects, claim, Path.Combine(folder, $"volumes-{_launches++}"));
     }
 
-    private Process StartJob(V1Job job, V1Container container) => network.Start(
-        Prepare(job.Spec.Template, container, job.Name(), 0, name => throw new KeyNotFoundException(name)), Log(job.Name())).Process;
+    private Process StartJob(V1Job job) =>
+        network.Start(Prepare(job.Spec.Template, job.Name(), 0, name => throw new KeyNotFoundException(name)), Log(job.Name())).Process;
 
     private bool Succeeds(Process running, V1Job job)
     {

@@ -18,17 +18,33 @@
 {{- if hasKey (default dict .Values.podLabels) "app" -}}
   {{- fail "podLabels cannot set the label app: it selects the pods" -}}
 {{- end -}}
-{{- $owned := list "port" "tls-port" "cluster-port" "metrics-port" "primary-port" "sentinel-port" "dir" "daemonize" "cluster-enabled"
-  "cluster-single-shard" "cluster-announce-hostname" "cluster-allow-replica-migration" "proc-title-template" "tls-cluster" "tls-replication"
-  "protected-mode" "requirepass" "masterauth" "primaryauth" "masteruser" "primaryuser" "cluster-bus-secret"
-  "aclfile" "replicaof" "slaveof" -}}
+{{- $resources := default dict .Values.resources -}}
+{{- range $name, $limit := $resources.limits -}}
+  {{- $request := get (default dict $resources.requests) $name -}}
+  {{- if and $request (lt (float64 (include "hexad.quantity" $limit)) (float64 (include "hexad.quantity" $request))) -}}
+    {{- fail (printf "resources.limits.%s is below resources.requests.%s, which is %v" $name $name $request) -}}
+  {{- end -}}
+{{- end -}}
+{{- $logins := list "requirepass" "masterauth" "primaryauth" "masteruser" "primaryuser" "cluster-bus-secret" "aclfile" -}}
+{{- $owned := list "bind" "protected-mode" "port" "tls-port" "cluster-port" "metrics-port" "primary-port" "sentinel-port" "dir" "daemonize"
+  "cluster-enabled" "cluster-single-shard" "cluster-announce-hostname" "cluster-allow-replica-migration" "cluster-scale-order"
+  "proc-title-template" "tls-cluster" "tls-replication" "replicaof" "slaveof" -}}
 {{- range $name, $value := .Values.config -}}
-  {{- if has $name $owned -}}
-    {{- fail (printf "config cannot set %s: the chart depends on it. Passwords belong into auth.secret" $name) -}}
+  {{- if has $name $logins -}}
+    {{- fail (printf "config cannot set %s: passwords and users belong into auth.secret and auth.users" $name) -}}
+  {{- else if has $name $owned -}}
+    {{- fail (printf "config cannot set %s: the chart depends on it" $name) -}}
   {{- end -}}
   {{- $needed := get (dict "appendonly" "yes" "appendfsync" "always") $name -}}
   {{- if and $.Values.durable $needed (ne (include "hexad.value" $value) $needed) -}}
     {{- fail (printf "durable needs %s %s: config cannot change it" $name $needed) -}}
   {{- end -}}
 {{- end -}}
+{{- end -}}
+
+{{/* A quantity of Kubernetes, such as 1.5Gi, as a number. */}}
+{{- define "hexad.quantity" -}}
+{{- $units := dict "" 1 "m" 0.001 "k" 1e3 "M" 1e6 "G" 1e9 "T" 1e12 "Ki" 1024 "Mi" 1048576 "Gi" 1073741824 "Ti" 1099511627776 -}}
+{{- $unit := regexFind "[a-zA-Z]*$" (toString .) -}}
+{{ mulf (toString . | trimSuffix $unit | float64) (get $units $unit) }}
 {{- end -}}

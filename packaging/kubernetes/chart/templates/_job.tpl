@@ -1,36 +1,15 @@
-{{/*
-The specification of a job that runs "hexad trib" with the names of all pods: (list $ COMMAND OPTION…). Before "shrink", the new program checks
-the new configuration. That is in an annotation, because the ConfigMap changes only after the hook.
-*/}}
+{{/* The specification of a job that runs "hexad trib" with the names of all pods: (list $ COMMAND OPTION…). */}}
 {{- define "hexad.job" -}}
 {{- $options := rest . -}}
-{{- $isHook := eq (first $options) "shrink" -}}
 {{- with first . -}}
-{{- $annotations := merge (dict) (default dict .Values.podAnnotations) -}}
-{{- if $isHook }}{{ $annotations = set $annotations "hexad.conf" (include "hexad.config" .) }}{{ end -}}
 # The command itself waits and tries again. A second pod is for one that was evicted.
 backoffLimit: 1
 template:
   metadata:
-    labels:
-      {{- merge (dict "app" (printf "%s-job" .Release.Name)) (default dict .Values.podLabels) | toYaml | nindent 6 }}
-    {{- with $annotations }}
-    annotations:
-      {{- toYaml . | nindent 6 }}
-    {{- end }}
+    {{- include "hexad.jobMetadata" (list . dict) | nindent 4 }}
   spec:
     {{- include "hexad.pod" . | nindent 4 }}
     restartPolicy: Never
-    {{- if $isHook }}
-    initContainers:
-      - name: check-config
-        {{- include "hexad.container" . | nindent 8 }}
-        {{- include "hexad.server" (list (set (omit . "title") "title" "{title}") (list "server" "--check-config")) | nindent 8 }}
-        {{- include "hexad.jobResources" . | nindent 8 }}
-        volumeMounts:
-          - name: config
-            mountPath: /etc/hexad
-    {{- end }}
     containers:
       - name: {{ first $options }}
         {{- include "hexad.container" . | nindent 8 }}
@@ -64,28 +43,27 @@ template:
         env:
           {{- include "hexad.secret" (list . "REDISCLI_AUTH" "password") | nindent 10 }}
         {{- end }}
-        {{- if .Values.tls.secret }}
+    {{- with .Values.tls.secret }}
         volumeMounts:
           - name: tls
             mountPath: /etc/hexad-tls
-        {{- end }}
-    {{- if or $isHook .Values.tls.secret }}
     volumes:
-    {{- end }}
-      {{- if $isHook }}
-      - name: config
-        downwardAPI:
-          items:
-            - path: hexad.conf
-              fieldRef:
-                fieldPath: metadata.annotations['hexad.conf']
-      {{- end }}
-      {{- with .Values.tls.secret }}
       - name: tls
         secret:
           secretName: {{ quote . }}
-      {{- end }}
+    {{- end }}
 {{- end -}}
+{{- end -}}
+
+{{/* The labels and annotations of a job's pod: (list $ ANNOTATIONS). */}}
+{{- define "hexad.jobMetadata" -}}
+{{- $root := first . -}}
+labels:
+  {{- merge (dict "app" (printf "%s-job" $root.Release.Name)) (default dict $root.Values.podLabels) | toYaml | nindent 2 }}
+{{- with merge (last .) (default dict $root.Values.podAnnotations) }}
+annotations:
+  {{- toYaml . | nindent 2 }}
+{{- end }}
 {{- end -}}
 
 {{- define "hexad.jobResources" -}}

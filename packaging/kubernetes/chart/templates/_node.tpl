@@ -55,7 +55,9 @@ tls-auto-reload-interval 60
 {{/* The users besides default, with their rules. */}}
 {{- define "hexad.users" -}}
 {{- $users := deepCopy .Values.auth.users -}}
-{{- if and .Values.serviceMonitor.enabled .Values.auth.secret }}{{ $users = merge $users (dict "monitor" "+info") }}{{ end -}}
+{{- if and .Values.serviceMonitor.enabled .Values.auth.secret -}}
+  {{- $users = set $users "monitor" (print (get $users "monitor") " +info") -}}
+{{- end -}}
 {{ toJson $users }}
 {{- end -}}
 
