@@ -113,7 +113,7 @@ internal sealed class Player(string folder, PodNetwork network)
         foreach (int ordinal in ordinals) _pods[ordinal].Terminate();
         foreach (int ordinal in ordinals)
         {
-            _pods[ordinal].AwaitExit();
+            _pods[ordinal].AwaitExit(Logs);
             _pods.TryRemove(ordinal, out _);
             network.Name(Names(ordinal), null);
         }

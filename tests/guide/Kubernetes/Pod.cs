@@ -67,9 +67,10 @@ internal sealed class Pod
     }
 
     /// <summary>The node has to end by itself, within the grace period.</summary>
-    public void AwaitExit()
+    public void AwaitExit(Func<string> logs)
     {
-        Assert.True(_process.WaitForExit(TimeSpan.FromSeconds(Template.Spec.TerminationGracePeriodSeconds!.Value)), "A pod does not stop");
+        if (!_process.WaitForExit(TimeSpan.FromSeconds(Template.Spec.TerminationGracePeriodSeconds!.Value)))
+            Assert.Fail($"A pod does not stop.\n{logs()}");
         Assert.Equal(0, _process.ExitCode);
     }
 
