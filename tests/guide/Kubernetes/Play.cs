@@ -85,13 +85,7 @@ internal sealed class Play
         _values.AddRange([$"shards={shards}", $"replicas={replicas}", .. values]);
         Step(what, () => Player.Apply(Render()));
         AssertShape(shards, replicas);
-        AwaitFiles();
     }
-
-    /// <summary>Waits until all replicas have written their first append-only file. Before that, a node refuses to stop.</summary>
-    public void AwaitFiles() => Patience.Until(() => Player.Pods.Keys.Select(pod => Ask(pod, "INFO").Text).All(static info =>
-        InfoText.Field(info, "master_link_status") != "down" && InfoText.Number(info, "aof_rewrite_scheduled") == 0
-        && InfoText.Number(info, "aof_rewrite_in_progress") == 0), "all nodes have their files", explanation: Player.Logs);
 
     /// <summary>Does something, and reports the longest wait of a client meanwhile. The clients start after the first step.</summary>
     public void Step(string what, Action action)

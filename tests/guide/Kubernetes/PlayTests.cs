@@ -168,7 +168,6 @@ public sealed class PlayTests
             List<object> old = WithLogin(File.ReadAllText(Chart.OldManifests));
             old.OfType<V1ConfigMap>().Single().Data["hexad.conf"] += "requirepass secret\nmasterauth secret\n";
             play.Player.Apply(old);
-            play.AwaitFiles();
             Assert.Equal(1, play.Player.Pods.Keys.Count(pod => !play.Ask(pod, "SET", "old", "value").IsError));
             play.Player.Apply(WithLogin(File.ReadAllText(Chart.Manifests)));
         });
