@@ -17,13 +17,16 @@ public sealed class UpAndDownTests : IDisposable
     public void Dispose() => Directory.Delete(_folder, recursive: true);
 
     [Fact]
-    public void A_port_of_the_dashboard_that_was_rewritten_into_the_configuration_does_not_prevent_a_start()
+    public void The_proposed_command_stops_a_cluster_and_a_rewritten_port_of_its_dashboard_does_not_prevent_a_start()
     {
+        string link = Path.Combine(Directory.CreateDirectory(Path.Combine(_folder, "my tools")).FullName, "hexad");
+        File.CreateSymbolicLink(link, SourceTree.Hexad);
         int port = FreePorts.TakeWithSentinel(6);
         string[] up = ["up", "--detach", "--single-shard", "--dir", _folder, "--port", $"{port}"];
         try
         {
-            Run(up);
+            string[] lines = Shell.Run(link, up).Output.Split('\n');
+            string hint = lines.Single(static line => line.StartsWith("Stop the cluster:", StringComparison.Ordinal));
             // Other clusters take the ports from 8379 on at any time, so the choice is changed to one that this test owns.
             string taken = $"{FreePorts.Take()}", chosen = Run("cli", "-p", $"{port}", "CONFIG", "GET", "metrics-port").Split('\n')[1];
             string record = Path.Combine(_folder, $"127.0.0.1-{port}", "dashboard-port.txt");
@@ -31,7 +34,8 @@ public sealed class UpAndDownTests : IDisposable
             File.WriteAllText(record, taken);
             Assert.Equal("OK\n", Run("cli", "-p", $"{port}", "CONFIG", "SET", "metrics-port", taken));
             Assert.Equal("OK\n", Run("cli", "-p", $"{port}", "CONFIG", "REWRITE"));
-            Run("down", "--dir", _folder);
+            Outcome down = Shell.Run("/bin/sh", ["-c", hint.Split(':', 2)[1]]);
+            Assert.True(down.Code == 0, down.ToString());
 
             using var stranger = new TcpListener(IPEndPoint.Parse($"127.0.0.1:{taken}"));
             stranger.Start();
@@ -58,25 +62,6 @@ public sealed class UpAndDownTests : IDisposable
         Outcome down = Shell.Run("env", [PortableHost.Setting, SourceTree.Hexad, "down", "--dir", _folder]);
         Assert.Equal(1, down.Code);
         Assert.Matches(@"could not be asked to stop: NOPERM .*\nStop it with: kill \d+\n$", down.Error);
-    }
-
-    [Fact]
-    public void A_proposed_command_works_when_the_path_of_the_program_has_a_space()
-    {
-        string link = Path.Combine(Directory.CreateDirectory(Path.Combine(_folder, "my tools")).FullName, "hexad");
-        File.CreateSymbolicLink(link, SourceTree.Hexad);
-        int port = FreePorts.TakeWithSentinel(6);
-        Outcome up = Shell.Run(link, ["up", "--detach", "--single-shard", "--dir", _folder, "--port", $"{port}"]);
-        try
-        {
-            string hint = up.Output.Split('\n').Single(static line => line.StartsWith("Stop the cluster:", StringComparison.Ordinal));
-            Outcome down = Shell.Run("/bin/sh", ["-c", hint.Split(':', 2)[1]]);
-            Assert.True(down.Code == 0, down.ToString());
-        }
-        finally
-        {
-            Shell.Run(SourceTree.Hexad, ["down", "--dir", _folder]);
-        }
     }
 
     private static string Run(params string[] arguments)
