@@ -64,6 +64,25 @@ public sealed class DurableMoveTests : IDisposable
         AwaitRest();
     }
 
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public void A_shard_that_is_switched_off_still_ends_a_move_that_the_other_one_has_open(bool isSourceOff)
+    {
+        int off = isSourceOff ? 0 : 1, away = 1 - off;
+        MoveUntil(isSourceOff ? Step.Receiving : Step.Taken, 0, 1);
+        _scene.Kill(0, 3);
+        _scene.World.RunFor(Second / 2);
+        _scene.Kill(1, 4);
+        _scene.Start(off, off + 3);
+        _scene.Await(() => _scene.Ask(PrimaryOf(off), "CLUSTER", "DURABILITY", "OFF") == "OK", 10 * Second, "the shard is off");
+        _scene.Start(away, away + 3);
+        _scene.Await(() => _scene.Status(PrimaryOf(away), "state") == "primary" && _scene.Status(PrimaryOf(away), "open_moves") == "0",
+            10 * Second, "the move ends");
+        _scene.Await(() => Members.Count(Owns) == 1, 5 * Second, "one owner");
+        Assert.Equal(off, Members.Single(Owns) % 3);
+    }
+
     [Fact]
     public void A_slot_moves_there_and_back_at_once_and_clients_see_no_error_but_redirections()
     {

@@ -235,8 +235,7 @@ public sealed class ShardMachine : IShardDecisions
         if (seat?.Last is { } withdrawn && Outlives(message.Record, withdrawn)) _file.Reopen(seat);
         if (seat?.Last is { } last)
         {
-            if (message.Kind is MessageKind.Heartbeat or MessageKind.Inquiry or MessageKind.Candidacy && seat.IsLastSaved)
-                _voice.Send(sender, new ShardMessage(MessageKind.Finished, seat.Shard) { Record = last });
+            if (seat.IsLastSaved && AnswerAfterEnd(message, last) is { } answer) _voice.Send(sender, answer);
             return;
         }
 
@@ -263,6 +262,16 @@ public sealed class ShardMachine : IShardDecisions
 
         if (message.Shard == Shard) _member!.Receive(sender, message);
     }
+
+    // A shard is switched off only without open moves: it has settled what it was given, and gives nothing more.
+    private static ShardMessage? AnswerAfterEnd(ShardMessage message, ShardRecord last) => (message.Kind, message.Move, last.Mode) switch
+    {
+        (MessageKind.Heartbeat or MessageKind.Inquiry or MessageKind.Candidacy, _, _) =>
+            new(MessageKind.Finished, last.Shard) { Record = last },
+        (MessageKind.Gave, { } move, ShardMode.Off) => new(MessageKind.Settled, move.Source) { Move = move },
+        (MessageKind.Receiving, { } move, ShardMode.Off) => new(MessageKind.Never, move.Target) { Move = move },
+        _ => null,
+    };
 
     // An operator may have started the shard from an offer that its founder has withdrawn.
     private static bool Outlives(ShardRecord? record, ShardRecord last) => last.Mode == ShardMode.Offered && record?.Term.TakeoverTime > 0;
