@@ -1,13 +1,4 @@
 // Compares Hexad with other servers: the CPU time of the cases in cases.txt, memory and start time. Ends with 1 if a case fails.
-//
-//   harness --ours "PATH server" [--peer "PATH,PATH"] [--peer-name "NAME,NAME"] [--garnet PATH] [--out FOLDER] [--cores SERVER,LOAD]
-//           [--cases all | none | get-50x16,zrange,hash,…]    names of cases, their beginnings, or sections
-//           [--slice 15] [--rounds 6] [--suspect-rounds 21]   milliseconds of the slowest server in a round; rounds of a case
-//           [--memory all | none | "large set,list"]          parts of the names in MemoryLoad.cs
-//           [--starts 5]
-//           [--table FILE]                                    other cases than those of cases.txt
-//
-// With --cases, memory and starts are only measured if they are asked for. With --peer "", Hexad runs alone, as for a profile.
 using System;
 using System.Collections.Generic;
 using System.Diagnostics;
@@ -18,67 +9,81 @@ using System.Threading;
 using Hexad.Harness;
 using Hexad.Processes;
 
-var given = new GivenOptions(args);
-int[] cores = [.. given.Text("cores", "0,1").Split(',').Select(int.Parse)];
-string folder = Path.GetFullPath(given.Text("out", "out/bench"));
-string[] chosen = given.Text("cases", "all").Split(',');
-string[] wantedMemory = given.Text("memory", chosen is ["all"] ? "all" : "none").Split(',');
-int starts = given.Number("starts", chosen is ["all"] ? 5 : 0);
-var effort = new Effort(given.Number("slice", 15), given.Number("rounds", 6), given.Number("suspect-rounds", 21));
-var table = new CaseTable(File.ReadAllText(given.Text("table", SourceTree.PathTo("bench/Harness/cases.txt"))));
-if (chosen.Except(["all", "none"]).FirstOrDefault(word => !table.Cases.Exists(row => row.IsNamed(word))) is { } unknown)
-{
-    Console.Error.WriteLine($"bench/Harness/cases.txt has no case {unknown}");
-    return 2;
-}
-
-string machine = $"{DateTime.UtcNow:yyyy-MM-dd} on {Environment.ProcessorCount} cores ({ProcessorName()}), "
-    + $"Linux {Environment.OSVersion.Version.ToString(2)}";
-string[] names = ["", .. given.Text("peer-name", "").Split(',')];
-string[] peers = given.Text("peer", "redis-server").Split(',', StringSplitOptions.RemoveEmptyEntries);
-string[][] commands = [given.Server("ours"), .. peers.Select(static peer => peer.Split(' '))];
-var servers = new List<ServerFacts>();
-foreach ((int index, string[] words) in commands.Index())
-{
-    ServerFacts facts = ServerFacts.Of(words, cores[0]);
-    string name = names.ElementAtOrDefault(index) is { Length: > 0 } givenName ? givenName : facts.Command.Name;
-    if (servers.Exists(other => other.Command.Name == name)) name += $" ({index + 1})";
-    servers.Add(facts with { Command = facts.Command with { Name = name } });
-}
-
-// This process generates the load, on the other core.
-string[] pinning = ["-a", "-c", "-p", cores[1].ToString(), Environment.ProcessId.ToString()];
-Process.Start(new ProcessStartInfo("taskset", pinning) { RedirectStandardOutput = true })!.WaitForExit();
+const string Usage = """
+    usage: harness --ours "PATH server" [--peer "PATH,PATH"] [--peer-name "NAME,NAME"] [--garnet PATH] [--out FOLDER] [--cores SERVER,LOAD]
+        [--cases all | none | get-50x16,zrange,hash,…]    names of cases in lower case, their beginnings, or sections
+        [--slice 15] [--rounds 6] [--suspect-rounds 21]   milliseconds of the slowest server in a round; rounds of a case
+        [--memory all | none | "large set,list"]          parts of the names in the table of memory
+        [--starts 5]
+        [--table FILE]                                    other cases than those of cases.txt
+    With --cases, memory and starts are only measured if they are asked for. With --peer "", Hexad runs alone, as for a profile.
+    """;
 
 var failures = new List<string>();
-BenchCase[] cases = [.. table.Cases.Where(row => chosen is ["all"] || chosen.Any(row.IsNamed))];
-var results = new Results(machine, servers) { Cases = Screen(servers, cases, effort) };
-if (given.Find("garnet") is { } garnet && cases.Where(static row => row.Has("garnet")).ToArray() is { Length: > 0 } shared)
-{
-    results.Garnet = ServerFacts.Of(garnet.Split(' '), cores[0]);
-    results.GarnetCases = Screen([servers[0], results.Garnet], shared, effort with { SliceMs = 2 * effort.SliceMs, WarmUpMs = 1500 });
-}
+int[] cores = [];
+return Supervisor.Run(() => Compare(new GivenOptions(args, Usage)));
 
-for (int i = 0; i < starts * servers.Count; i++)
+int Compare(GivenOptions given)
 {
-    using ServerUnderTest fresh = ServerUnderTest.Start(servers[i % servers.Count].Command, cores[0]);
-    Thread.Sleep(300);
-    results.Still.Add(new StillSample(fresh.Command.Name, fresh.StartMs, fresh.ResidentBytes() / 1e6));
-}
+    cores = [.. given.Text("cores", "0,1").Split(',').Select(int.Parse)];
+    string folder = Directory.CreateDirectory(given.Text("out", "out/bench")).FullName;
+    string[] chosen = given.Text("cases", "all").Split(',');
+    string[] wantedMemory = given.Text("memory", chosen is ["all"] ? "all" : "none").Split(',');
+    int starts = given.Number("starts", chosen is ["all"] ? 5 : 0);
+    var effort = new Effort(given.Number("slice", 15, 1), given.Number("rounds", 6, 1), given.Number("suspect-rounds", 21, 1));
+    var table = new CaseTable(File.ReadAllText(given.Text("table", SourceTree.PathTo("bench/Harness/cases.txt"))));
+    if (chosen.Except(["all", "none"]).FirstOrDefault(word => !table.Cases.Exists(row => row.IsNamed(word))) is { } unknown)
+        throw new UsageException($"bench/Harness/cases.txt has no case {unknown}");
+    if (wantedMemory.Except(["all", "none"]).FirstOrDefault(word => !MemoryRun.Cases.Any(each => each.Name.Contains(word))) is { } other)
+        throw new UsageException($"--memory {other} is no part of: {string.Join("; ", MemoryRun.Cases.Select(static each => each.Name))}");
 
-foreach (MemoryCase each in MemoryRun.Cases.Where(each => wantedMemory is ["all"] || wantedMemory.Any(each.Name.Contains)))
-{
-    foreach (ServerFacts server in servers)
+    string machine = $"{DateTime.UtcNow:yyyy-MM-dd} on {Environment.ProcessorCount} cores ({ProcessorName()}), "
+        + $"Linux {Environment.OSVersion.Version.ToString(2)}";
+    string[] names = ["", .. given.Text("peer-name", "").Split(',')];
+    string[] peers = given.Text("peer", "redis-server").Split(',', StringSplitOptions.RemoveEmptyEntries);
+    string[][] commands = [given.Server("ours"), .. peers.Select(static peer => peer.Split(' '))];
+    var servers = new List<ServerFacts>();
+    foreach ((int index, string[] words) in commands.Index())
     {
-        using ServerUnderTest fresh = ServerUnderTest.Start(server.Command, cores[0]);
-        if (MemoryRun.Run(each, fresh) is { } sample) results.Memory.Add(sample);
+        ServerFacts facts = ServerFacts.Of(words, cores[0]);
+        string name = names.ElementAtOrDefault(index) is { Length: > 0 } givenName ? givenName : facts.Command.Name;
+        if (servers.Exists(known => known.Command.Name == name)) name += $" ({index + 1})";
+        servers.Add(facts with { Command = facts.Command with { Name = name } });
     }
-}
 
-Console.WriteLine(new Report(results).Write(folder));
-Console.WriteLine($"written to {folder}");
-foreach (string failure in failures) Console.Error.WriteLine(failure);
-return failures.Count == 0 ? 0 : 1;
+    // This process generates the load, on the other core.
+    string[] pinning = ["-a", "-c", "-p", cores[1].ToString(), Environment.ProcessId.ToString()];
+    Process.Start(new ProcessStartInfo("taskset", pinning) { RedirectStandardOutput = true })!.WaitForExit();
+
+    BenchCase[] cases = [.. table.Cases.Where(row => chosen is ["all"] || chosen.Any(row.IsNamed))];
+    var results = new Results(machine, servers) { Cases = Screen(servers, cases, effort) };
+    if (given.Find("garnet") is { } garnet && cases.Where(static row => row.Has("garnet")).ToArray() is { Length: > 0 } shared)
+    {
+        results.Garnet = ServerFacts.Of(garnet.Split(' '), cores[0]);
+        results.GarnetCases = Screen([servers[0], results.Garnet], shared, effort with { SliceMs = 2 * effort.SliceMs, WarmUpMs = 1500 });
+    }
+
+    for (int i = 0; i < starts * servers.Count; i++)
+    {
+        using ServerUnderTest fresh = ServerUnderTest.Start(servers[i % servers.Count].Command, cores[0]);
+        Thread.Sleep(300);
+        results.Still.Add(new StillSample(fresh.Command.Name, fresh.StartMs, fresh.ResidentBytes() / 1e6));
+    }
+
+    foreach (MemoryCase each in MemoryRun.Cases.Where(each => wantedMemory is ["all"] || wantedMemory.Any(each.Name.Contains)))
+    {
+        foreach (ServerFacts server in servers)
+        {
+            using ServerUnderTest fresh = ServerUnderTest.Start(server.Command, cores[0]);
+            if (MemoryRun.Run(each, fresh) is { } sample) results.Memory.Add(sample);
+        }
+    }
+
+    Console.WriteLine(new Report(results).Write(folder));
+    Console.WriteLine($"written to {folder}");
+    foreach (string failure in failures) Console.Error.WriteLine(failure);
+    return failures.Count == 0 ? 0 : 1;
+}
 
 List<CaseResult> Screen(List<ServerFacts> compared, BenchCase[] rows, Effort each)
 {

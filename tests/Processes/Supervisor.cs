@@ -8,17 +8,17 @@ using System.Runtime.InteropServices;
 using System.Threading;
 using System.Threading.Tasks;
 
-namespace Hexad.Failover;
+namespace Hexad.Processes;
 
 /// <summary>Runs a measurement so that no server and no temporary file outlasts it, also if it fails or a signal ends it.</summary>
-internal static class Supervisor
+public static class Supervisor
 {
-    private const int Failed = 1, Interrupted = 130;
+    private const int Failed = 1, Misused = 2, Interrupted = 130;
 
     /// <summary>Returns the exit code.</summary>
     public static int Run(Func<int> measurement)
     {
-        string folder = Directory.CreateTempSubdirectory("hexad-failover-").FullName;
+        string folder = Directory.CreateTempSubdirectory("hexad-bench-").FullName;
         Environment.SetEnvironmentVariable("TMPDIR", folder);
         var outcome = new TaskCompletionSource<(int Code, string? Why)>();
         PosixSignal[] signals = [PosixSignal.SIGINT, PosixSignal.SIGTERM, PosixSignal.SIGHUP, PosixSignal.SIGQUIT];
@@ -47,6 +47,10 @@ internal static class Supervisor
         try
         {
             return (measurement(), null);
+        }
+        catch (UsageException wrong)
+        {
+            return (Misused, wrong.Message);
         }
         catch (Exception failure)
         {
