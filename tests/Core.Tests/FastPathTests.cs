@@ -20,6 +20,32 @@ public sealed class FastPathTests
     public void Seventeen_digits_are_those_of_the_runtime() => AssertDigits(ExactDecimal.TrySeventeen, "E16");
 
     [Fact]
+    public void Fewer_digits_are_those_of_the_runtime()
+    {
+        int compared = 0;
+        foreach ((int index, double value) in Doubles().Index())
+        {
+            int count = 1 + (index % 16);
+            if (!ExactDecimal.TrySignificant(value, count, out ulong digits, out int scale)) continue;
+            string[] parts = value.ToString($"E{count - 1}", CultureInfo.InvariantCulture).Split('E');
+            string kept = parts[0].Replace(".", "").TrimEnd('0');
+            Assert.Equal((value, ulong.Parse(kept), int.Parse(parts[1]) + 1 - kept.Length), (value, digits, scale));
+            compared++;
+        }
+
+        Assert.InRange(compared, Count, int.MaxValue);
+    }
+
+    [Theory]
+    [InlineData("1e")]
+    [InlineData("1e+")]
+    [InlineData("1e-1x")]
+    [InlineData("1.5.e1")]
+    [InlineData("-e1")]
+    [InlineData("1e-99999999999")]
+    public void A_broken_exponent_is_no_number(string text) => Assert.False(FloatText.TryParse(Encoding.ASCII.GetBytes(text), out _));
+
+    [Fact]
     public void Fixed_places_are_those_of_the_runtime()
     {
         var text = new char[400];
@@ -35,7 +61,9 @@ public sealed class FastPathTests
     {
         string[] halfway = ["9007199254740993", "9007199254740995", "4503599627370496.5", "4503599627370497.5", "4503599627370496.501"];
         IEnumerable<string> shortest = Doubles().Select(static value => value.ToString("R", CultureInfo.InvariantCulture));
-        foreach (string text in Decimals().Concat(halfway).Concat(shortest).Concat(["-0", "0.000", "1.", "9999999999999999999"]))
+        IEnumerable<string> scientific = Decimals().Select(static (text, i) => $"{text}{"eE"[i % 2]}{(i % 53) - 30:+0;-0;0}");
+        string[] odd = ["-0", "0.000", "1.", "1.e1", "9999999999999999999"];
+        foreach (string text in Decimals().Concat(halfway).Concat(shortest).Concat(scientific).Concat(odd))
         {
             Assert.True(FloatText.TryParse(Encoding.ASCII.GetBytes(text), out double value), text);
             long expected = BitConverter.DoubleToInt64Bits(double.Parse(text, CultureInfo.InvariantCulture));

@@ -22,6 +22,9 @@ public static class ExactDecimal
         59_604_644_775_390_625, 298_023_223_876_953_125, 1_490_116_119_384_765_625,
     ];
 
+    private static readonly ulong[] Reciprocals =
+        Array.ConvertAll(PowersOfFive, static five => (ulong)((UInt128.One << (62 + BitOperations.Log2(five))) / five));
+
     /// <summary>
     /// The fewest digits that read back as this magnitude, which is then <c>digits · 10^scale</c>; of several, the nearest. They do not
     /// end with 0. For magnitudes from about 10^-10 up to 2^52.
@@ -47,16 +50,19 @@ public static class ExactDecimal
     }
 
     /// <summary>The magnitude rounded to 17 digits, as <c>digits · 10^scale</c>, without zeros at the end.</summary>
-    public static bool TrySeventeen(double value, out ulong digits, out int scale)
+    public static bool TrySeventeen(double value, out ulong digits, out int scale) => TrySignificant(value, 17, out digits, out scale);
+
+    /// <summary>The same for 1 to 17 digits. False also for a tie.</summary>
+    public static bool TrySignificant(double value, int count, out ulong digits, out int scale)
     {
-        const int Log10Of2 = 1_262_611, LogBits = 22, Count = 17;
-        const ulong Limit = 100_000_000_000_000_000;
+        const int Log10Of2 = 1_262_611, LogBits = 22;
+        ulong limit = PowersOfFive[count] << count;
         (ulong mantissa, int exponent) = Split(value);
-        (digits, scale) = (Limit + 1, (((exponent + FractionBits) * Log10Of2) >> LogBits) - Count);
+        (digits, scale) = (limit + 1, (((exponent + FractionBits) * Log10Of2) >> LogBits) - count);
         bool isTie = false;
 
         // The estimate of the first digit's place may be one too low.
-        while (digits > Limit)
+        while (digits > limit)
         {
             if (++scale < -MaxPlaces || scale > 0 || scale <= exponent) return false;
             digits = RoundedToEven(Math.BigMul(mantissa, PowersOfFive[-scale]), scale - exponent, out isTie);
@@ -88,6 +94,15 @@ public static class ExactDecimal
         {
             // Both are doubles exactly, and a division rounds once.
             value = (double)(long)digits / (long)five * PowerOfTwo(-places);
+            return true;
+        }
+
+        // The product with the reciprocal is up to 2 below the quotient, which has 61 or 62 bits. That rarely matters for the first 53.
+        int zeros = BitOperations.LeadingZeroCount(digits);
+        long estimate = (long)Math.BigMul(digits << zeros, Reciprocals[places], out _);
+        if ((double)estimate == (double)(estimate + 2))
+        {
+            value = estimate * PowerOfTwo(2 - BitOperations.Log2(five) - zeros - places);
             return true;
         }
 

@@ -39,25 +39,30 @@ public static class FloatText
         return length == text.Length && !double.IsNaN(value);
     }
 
-    // Nearly all numbers: ["-"] d {d} ["." {d}], with up to 19 digits.
-    private static bool TryPlain(ReadOnlySpan<byte> text, out double value)
+    /// <summary>
+    /// Parses nearly all numbers, quickly: <c>["-"] d {d} ["." {d}] ["e" [sign] d {d}]</c> with up to 19 digits, of which the last is worth
+    /// at most 1. False says nothing about other texts.
+    /// </summary>
+    public static bool TryPlain(ReadOnlySpan<byte> text, out double value)
     {
         const int MaxDigits = 19;
         value = 0;
         bool negative = !text.IsEmpty && text[0] == '-';
         if (negative) text = text[1..];
         ulong digits = 0;
-        int point = -1;
-        for (int i = 0; i < text.Length; i++)
+        int point = -1, end = 0, exponent = 0;
+        for (; end < text.Length; end++)
         {
-            uint digit = (uint)(text[i] - '0');
+            uint digit = (uint)(text[end] - '0');
             if (digit <= 9) digits = digits * 10 + digit;
-            else if (text[i] == '.' && point < 0 && i > 0) point = i;
-            else return false;
+            else if (text[end] == '.' && point < 0 && end > 0) point = end;
+            else break;
         }
 
-        if (text.IsEmpty || text.Length > MaxDigits + (point < 0 ? 0 : 1)) return false;
-        if (!ExactDecimal.TryQuotient(digits, point < 0 ? 0 : text.Length - 1 - point, out value)) return false;
+        if (end == 0 || end > MaxDigits + (point < 0 ? 0 : 1)) return false;
+        if (end < text.Length && end + ReadExponent(text[end..], (byte)'e', out exponent) < text.Length) return false;
+        int places = (point < 0 ? 0 : end - 1 - point) - exponent;
+        if (places < 0 || !ExactDecimal.TryQuotient(digits, places, out value)) return false;
         if (negative) value = -value;
         return true;
     }

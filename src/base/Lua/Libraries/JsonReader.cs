@@ -241,6 +241,7 @@ internal ref struct JsonReader
         _string.Clear();
         _kind = Kind.Text;
         int plain = ++_at;
+        ReadOnlySpan<byte> rest;
         while (true)
         {
             int length = _text[plain..].IndexOfAny((byte)'"', (byte)'\\', (byte)0);
@@ -252,16 +253,19 @@ internal ref struct JsonReader
                 return;
             }
 
-            _string.Append(_text.Slice(plain, length));
+            rest = _text.Slice(plain, length);
             _at = plain + length;
             if (_text[_at] == '"') break;
+            _string.Append(rest);
             _start = _at;
             if (!TryEscape()) return;
             plain = _at;
         }
 
         _at++;
-        _value = _call.State.NewString(_string.Written);
+        bool hasEscapes = !_string.Written.IsEmpty;
+        if (hasEscapes) _string.Append(rest);
+        _value = _call.State.NewString(hasEscapes ? _string.Written : rest);
     }
 
     private bool TryEscape()

@@ -13,7 +13,7 @@ internal static class FloatFormat
 {
     /// <summary>Room for any result: 309 digits before the point, 99 after it.</summary>
     public const int MaxBytes = 512;
-    private const int FewMore = 3, ManyMore = 40;
+    private const int FewMore = 3, ManyMore = 40, MaxExact = 17;
 
     /// <summary><c>%g</c>: up to so many significant digits, in the shorter of both forms.</summary>
     public static int General(double number, int digits, bool keepZeros, Span<byte> to)
@@ -94,6 +94,13 @@ internal static class FloatFormat
         {
             text[..digits].Fill((byte)'0');
             return 0;
+        }
+
+        if (digits <= MaxExact && ExactDecimal.TrySignificant(number, digits, out ulong exact, out int scale))
+        {
+            Utf8Formatter.TryFormat(exact, text, out int count);
+            text[count..digits].Fill((byte)'0');
+            return scale + count - 1;
         }
 
         foreach (int more in (ReadOnlySpan<int>)[FewMore, ManyMore])

@@ -2,6 +2,7 @@ using System;
 using System.Buffers.Text;
 using System.Globalization;
 using System.Text;
+using Hexad.Core;
 
 namespace Hexad.Lua;
 
@@ -92,8 +93,8 @@ internal static class NumberFormat
         if (text.IsEmpty) return false;
         if (text.Length > 1 && text[0] == '0' && (text[1] | 0x20) == 'x') return TryHexadecimal(text[2..], out number);
         if (text[0] is (>= (byte)'0' and <= (byte)'9') or (byte)'.')
-            return double.TryParse(text, NumberStyles.AllowDecimalPoint | NumberStyles.AllowExponent, CultureInfo.InvariantCulture,
-                out number);
+            return FloatText.TryPlain(text, out number) || double.TryParse(
+                text, NumberStyles.AllowDecimalPoint | NumberStyles.AllowExponent, CultureInfo.InvariantCulture, out number);
         // The runtime's own NaN has a sign, which would show.
         number = (text[0] | 0x20) == 'n' ? BitConverter.UInt64BitsToDouble(PositiveNaN) : double.PositiveInfinity;
         return Ascii.EqualsIgnoreCase(text, "inf"u8) || Ascii.EqualsIgnoreCase(text, "infinity"u8) || Ascii.EqualsIgnoreCase(text, "nan"u8);
