@@ -39,6 +39,7 @@ public static unsafe class BitKernels
 {
     // A byte of a sum gains up to 8 with each vector.
     private const int VectorsInSum = 31;
+    private const int WideBytes = 8 * 32;
 
     /// <summary>The number of bits that are 1.</summary>
     public static long Count(ReadOnlySpan<byte> bytes, KernelWidth width = KernelWidth.Widest)
@@ -47,10 +48,10 @@ public static unsafe class BitKernels
         fixed (byte* start = bytes)
         {
             byte* at = start, end = start + bytes.Length;
-            while (Avx2.IsSupported && width == KernelWidth.Widest && end - at >= 32 * VectorsInSum)
+            if (Avx2.IsSupported && width == KernelWidth.Widest && end - at >= WideBytes)
             {
-                count += CountWide(at);
-                at += 32 * VectorsInSum;
+                count = CountWide(at, bytes.Length & -WideBytes);
+                at += bytes.Length & -WideBytes;
             }
 
             while (Vector128.IsHardwareAccelerated && width != KernelWidth.Scalar && end - at >= 16 * VectorsInSum)
@@ -103,17 +104,44 @@ public static unsafe class BitKernels
     // A shuffle looks up the number of bits of each half of a byte.
     private static Vector128<byte> BitsOfHalves => Vector128.Create((byte)0, 1, 1, 2, 1, 2, 2, 3, 1, 2, 2, 3, 2, 3, 3, 4);
 
-    [MethodImpl(MethodImplOptions.AggressiveInlining)]
-    private static long CountWide(byte* at)
+    // Harley and Seal's method: eight vectors are added bit by bit, as by a circuit, and only the carry of the sum has to be counted.
+    private static long CountWide(byte* at, int bytes)
     {
-        Vector256<byte> table = Vector256.Create(BitsOfHalves), half = Vector256.Create((byte)15), sums = default;
-        for (byte* end = at + (32 * VectorsInSum); at < end; at += 32)
+        const int Ahead = 2048;
+        Vector256<byte> ones = default, twos = default, fours = default;
+        Vector256<long> eights = default;
+        for (byte* end = at + bytes; at < end; at += WideBytes)
         {
-            Vector256<byte> bits = Vector256.Load(at);
-            sums += Avx2.Shuffle(table, bits & half) + Avx2.Shuffle(table, (bits.AsUInt16() >> 4).AsByte() & half);
+            Sse.Prefetch0(at + Ahead);
+            Sse.Prefetch0(at + Ahead + 64);
+            Sse.Prefetch0(at + Ahead + 128);
+            Sse.Prefetch0(at + Ahead + 192);
+            Vector256<byte> low = Carry(ref twos, CarryOfTwo(ref ones, at), CarryOfTwo(ref ones, at + 64));
+            Vector256<byte> high = Carry(ref twos, CarryOfTwo(ref ones, at + 128), CarryOfTwo(ref ones, at + 192));
+            eights += CountsOf(Carry(ref fours, low, high));
         }
 
-        return Vector256.Sum(Avx2.SumAbsoluteDifferences(sums, default).AsInt64());
+        return Vector256.Sum((eights << 3) + (CountsOf(fours) << 2) + (CountsOf(twos) << 1) + CountsOf(ones));
+    }
+
+    [MethodImpl(MethodImplOptions.AggressiveInlining)]
+    private static Vector256<byte> CarryOfTwo(ref Vector256<byte> sum, byte* at) =>
+        Carry(ref sum, Vector256.Load(at), Vector256.Load(at + 32));
+
+    [MethodImpl(MethodImplOptions.AggressiveInlining)]
+    private static Vector256<byte> Carry(ref Vector256<byte> sum, Vector256<byte> first, Vector256<byte> second)
+    {
+        Vector256<byte> odd = first ^ second, carry = (first & second) | (odd & sum);
+        sum ^= odd;
+        return carry;
+    }
+
+    [MethodImpl(MethodImplOptions.AggressiveInlining)]
+    private static Vector256<long> CountsOf(Vector256<byte> bits)
+    {
+        Vector256<byte> table = Vector256.Create(BitsOfHalves), half = Vector256.Create((byte)15);
+        Vector256<byte> counts = Avx2.Shuffle(table, bits & half) + Avx2.Shuffle(table, (bits.AsUInt16() >> 4).AsByte() & half);
+        return Avx2.SumAbsoluteDifferences(counts, default).AsInt64();
     }
 
     [MethodImpl(MethodImplOptions.AggressiveInlining)]

@@ -24,13 +24,12 @@ public static unsafe class RegisterKernels
         fixed (byte* target = registers, source = packed)
         {
             byte* to = target, from = source, end = source + packed.Length;
-            for (; Avx2.IsSupported && width == KernelWidth.Widest && end - from >= 28; from += 24, to += 32)
+            if (Avx2.IsSupported && width == KernelWidth.Widest)
             {
-                Vector256<byte> bytes = Vector256.Create(Vector128.Load(from), Vector128.Load(from + 12));
-                Vector256<uint> x = Avx2.Shuffle(bytes, Vector256.Create(spread)).AsUInt32();
-                x = (x & Vector256.Create(First)) | ((x << 2) & Vector256.Create(Second)) | ((x << 4) & Vector256.Create(Third))
-                    | ((x << 6) & Vector256.Create(Fourth));
-                Vector256.Max(x.AsByte(), Vector256.Load(to)).Store(to);
+                nint steps = WideSteps(packed.Length);
+                RaiseWide(to, from, steps);
+                from += steps * 24;
+                to += steps * 32;
             }
 
             for (; Vector128.IsHardwareAccelerated && width != KernelWidth.Scalar && end - from >= 16; from += 12, to += 16)
@@ -74,6 +73,14 @@ public static unsafe class RegisterKernels
         fixed (byte* source = registers, target = packed)
         {
             byte* from = source, to = target, end = target + packed.Length;
+            if (Avx2.IsSupported && width == KernelWidth.Widest)
+            {
+                nint steps = WideSteps(packed.Length);
+                PackWide(from, to, steps, Vector256.Create(gather));
+                from += steps * 32;
+                to += steps * 24;
+            }
+
             for (; Vector128.IsHardwareAccelerated && width != KernelWidth.Scalar && end - to >= 16; from += 16, to += 12)
             {
                 Vector128<uint> x = Vector128.Load(from).AsUInt32();
@@ -87,6 +94,37 @@ public static unsafe class RegisterKernels
                 int x = from[0] | (from[1] << 6) | (from[2] << 12) | (from[3] << 18);
                 (to[0], to[1], to[2]) = ((byte)x, (byte)(x >> 8), (byte)(x >> 16));
             }
+        }
+    }
+
+    // A step takes 24 packed bytes, and touches the next four.
+    private static nint WideSteps(int packedBytes) => Math.Max(0, packedBytes - 4) / 24;
+
+    // The shuffle and the product put two registers into the upper 12 bits of each lane of 16.
+    private static void RaiseWide(byte* to, byte* from, nint steps)
+    {
+        Vector256<byte> spread = Vector256.Create(Vector128.Create((byte)0, 1, 1, 2, 3, 4, 4, 5, 6, 7, 7, 8, 9, 10, 10, 11));
+        Vector256<ushort> raise = Vector256.Create(16 | (1 << 16)).AsUInt16();
+        Vector256<ushort> first = Vector256.Create((ushort)First), second = Vector256.Create((ushort)Second);
+        for (; steps > 0; steps--, from += 24, to += 32)
+        {
+            Vector256<byte> bytes = Vector256.Create(Vector128.Load(from), Vector128.Load(from + 12));
+            Vector256<ushort> x = Avx2.Shuffle(bytes, spread).AsUInt16() * raise;
+            Vector256.Max((((x >> 4) & first) | ((x >> 2) & second)).AsByte(), Vector256.Load(to)).Store(to);
+        }
+    }
+
+    // Each product joins pairs of neighbours.
+    private static void PackWide(byte* from, byte* to, nint steps, Vector256<byte> gather)
+    {
+        Vector256<sbyte> pairs = Vector256.Create((short)(1 | (64 << 8))).AsSByte();
+        Vector256<short> fours = Vector256.Create(1 | (4096 << 16)).AsInt16();
+        for (; steps > 0; steps--, from += 32, to += 24)
+        {
+            Vector256<int> joined = Avx2.MultiplyAddAdjacent(Avx2.MultiplyAddAdjacent(Vector256.Load(from), pairs), fours);
+            Vector256<byte> packed = Avx2.Shuffle(joined.AsByte(), gather);
+            packed.GetLower().Store(to);
+            packed.GetUpper().Store(to + 12);
         }
     }
 

@@ -107,16 +107,26 @@ internal static class HyperLogLogCommands
 
         EntryRef entry = call.FindForWrite(call[1]);
         bool created = !entry.Found;
-        if (created) bench.LoadEmpty();
-        else bench.Load(entry.GetString(default));
-        if (dense && !bench.TryMakeDense())
+        if (!created && HyperLogLog.IsDense(entry.GetString(default)))
         {
-            call.Reply.Error(ErrorReplies.CorruptedHyperLogLog);
-            return;
+            Span<byte> sketch = call.Db.Writable(ref entry, 0);
+            RegisterKernels.Pack(registers, sketch[HyperLogLog.HeaderBytes..]);
+            HyperLogLog.ForgetCount(sketch);
+        }
+        else
+        {
+            if (created) bench.LoadEmpty();
+            else bench.Load(entry.GetString(default));
+            if (dense && !bench.TryMakeDense())
+            {
+                call.Reply.Error(ErrorReplies.CorruptedHyperLogLog);
+                return;
+            }
+
+            bench.RaiseAll(call.Services.Options.HllSparseMaxBytes);
+            Keep(ref call, ref entry, bench);
         }
 
-        bench.RaiseAll(call.Services.Options.HllSparseMaxBytes);
-        Keep(ref call, ref entry, bench);
         Changed(ref call, created, 1);
         call.Reply.Ok();
     }
