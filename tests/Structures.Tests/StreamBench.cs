@@ -72,6 +72,7 @@ internal sealed class StreamBench : IDisposable, INodeGuard
     {
         _streams.Validate(_root);
         Compare(_root);
+        CompareRadixNodes(_root);
     }
 
     public void CompareCopy()
@@ -79,6 +80,7 @@ internal sealed class StreamBench : IDisposable, INodeGuard
         nint copy = _streams.Duplicate(_root);
         _streams.Validate(copy);
         Compare(copy);
+        CompareRadixNodes(copy);
         SliceBudget all = SliceBudget.Unlimited;
         Assert.True(_streams.FreeSlice(copy, ref all));
         Compare();
@@ -145,6 +147,7 @@ internal sealed class StreamBench : IDisposable, INodeGuard
         {
             _root = StreamItems.Build(_streams, (i == 0 ? before : _walk).Bytes);
             _streams.Validate(_root);
+            CompareRadixNodes(_root);
             same[i] = WithoutNumbers(CopyAll());
             Assert.True(_streams.FreeSlice(_root, ref all));
         }
@@ -433,6 +436,22 @@ internal sealed class StreamBench : IDisposable, INodeGuard
         }
 
         return text.ToString();
+    }
+
+    private static void CompareRadixNodes(nint root)
+    {
+        var ids = new NodeIds([]);
+        StreamTree.VisitNodes(root, ref ids);
+        Assert.Equal(RadixShapeTests.NodesOf(ids.Keys, 0), StreamTree.RadixNodeCountOf(root));
+    }
+
+    private readonly record struct NodeIds(List<byte[]> Keys) : IStreamNodeVisitor
+    {
+        public void Visit(StreamId id, ReadOnlySpan<byte> listpack)
+        {
+            Keys.Add(new byte[StreamId.Bytes]);
+            id.WriteBigEndian(Keys[^1]);
+        }
     }
 
     private struct FirstVisitor : IStreamNodeVisitor

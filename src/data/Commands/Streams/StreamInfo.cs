@@ -133,9 +133,7 @@ internal static class StreamInfo
         reply.Bulk("radix-tree-keys"u8);
         reply.Integer(StreamTree.NodeCountOf(root));
         reply.Bulk("radix-tree-nodes"u8);
-        var shape = new RadixShape();
-        StreamTree.VisitNodes(root, ref shape);
-        reply.Integer(shape.NodeCount);
+        reply.Integer(StreamTree.RadixNodeCountOf(root));
         reply.Bulk("last-generated-id"u8);
         StreamReplies.Id(reply, facts.LastId);
         reply.Bulk("max-deleted-entry-id"u8);

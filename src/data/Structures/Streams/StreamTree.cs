@@ -65,6 +65,7 @@ internal unsafe struct StreamRoot
     public StreamFacts Facts;
     public NameList Groups;
     public IdTree Packs;
+    public long RadixNodes;
     public long Released;
     public long Releases;
     public ProducerLimits Limits;
@@ -151,6 +152,9 @@ public sealed unsafe class StreamTree : ICollection
     /// <summary>The number of nodes (radix-tree-keys of XINFO).</summary>
     public static long NodeCountOf(nint root) => StreamRoot.Of(root)->Packs.Count;
 
+    /// <summary>The number of nodes that the index would have as a radix tree (radix-tree-nodes of XINFO).</summary>
+    public static long RadixNodeCountOf(nint root) => StreamRoot.Of(root)->RadixNodes;
+
     /// <summary>Whether there is a live entry with this ID.</summary>
     public static bool Contains(nint root, StreamId id) => new StreamReader(root, id, id).MoveNext();
 
@@ -190,6 +194,7 @@ public sealed unsafe class StreamTree : ICollection
         made->Mark = _memory.Mark;
         made->Kind = StreamNodeKind.Head;
         made->Limits = limits;
+        made->RadixNodes = 1;
         made->Packs.ValueBytes = sizeof(long);
         made->Packs.Kind = StreamNodeKind.Plain;
         return root;
@@ -220,9 +225,7 @@ public sealed unsafe class StreamTree : ICollection
         else
         {
             if (last.Found) *(nint*)last.Value = StreamPack.Shrink(_memory, *(nint*)last.Value);
-            nint node = StreamPack.Create(_memory, id, ref arguments);
-            *(nint*)_trees.Insert(ref packs, id, out bool existed).Value = node;
-            Invariant.That(!existed);
+            AddNode(root, id, StreamPack.Create(_memory, id, ref arguments));
         }
 
         facts.Length++;
@@ -338,9 +341,9 @@ public sealed unsafe class StreamTree : ICollection
     /// </summary>
     public bool TryAddNode(nint root, StreamId id, ReadOnlySpan<byte> listpack)
     {
-        IdPosition position = _trees.Insert(ref StreamRoot.Of(root)->Packs, id, out bool existed);
-        if (!existed) *(nint*)position.Value = StreamPack.Create(_memory, id, listpack);
-        return !existed;
+        if (IdTrees.Find(StreamRoot.Of(root)->Packs, id).Found) return false;
+        AddNode(root, id, StreamPack.Create(_memory, id, listpack));
+        return true;
     }
 
     /// <summary>Calls <paramref name="visitor"/> with the ID of each node in order.</summary>
@@ -373,6 +376,7 @@ public sealed unsafe class StreamTree : ICollection
         StreamRoot* from = StreamRoot.Of(root);
         StreamRoot* to = StreamRoot.Of(made);
         to->Facts = from->Facts;
+        to->RadixNodes = from->RadixNodes;
         to->NextGroup = from->NextGroup;
         (to->Released, to->Releases) = (from->Released, from->Releases);
         to->Packs = _trees.Duplicate(from->Packs);
@@ -489,10 +493,20 @@ public sealed unsafe class StreamTree : ICollection
         stream->IsCounted = isExtended;
     }
 
+    private void AddNode(nint root, StreamId id, nint node)
+    {
+        StreamRoot* stream = StreamRoot.Of(root);
+        stream->RadixNodes += RadixShape.NodesOf(stream->Packs, id);
+        *(nint*)_trees.Insert(ref stream->Packs, id, out bool existed).Value = node;
+        Invariant.That(!existed);
+    }
+
     private void RemoveNode(nint root, IdPosition position)
     {
-        nint node = *(nint*)position.Value;
-        _trees.Remove(ref StreamRoot.Of(root)->Packs, position.Id);
+        StreamRoot* stream = StreamRoot.Of(root);
+        (StreamId id, nint node) = (position.Id, *(nint*)position.Value);
+        _trees.Remove(ref stream->Packs, id);
+        stream->RadixNodes -= RadixShape.NodesOf(stream->Packs, id);
         FreePack(node);
     }
 
