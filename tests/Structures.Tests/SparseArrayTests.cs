@@ -39,6 +39,52 @@ public sealed class SparseArrayTests : IDisposable, INodeGuard
 
     void INodeGuard.BeforeChange(nint node) => _capture!.Take(node);
 
+    [Fact]
+    public void An_element_is_an_integer_if_its_text_is_one()
+    {
+        const string Characters = "0001234567899--/:.\0\u00b0\u00ff";
+        IEnumerable<string> random = Enumerable.Range(0, 50_000).Select(i => string.Concat(
+            Enumerable.Range(0, _random.Below(10)).Select(_ => Characters[_random.Below(i % 2 == 0 ? 14 : Characters.Length)])));
+        foreach (byte[] text in random.Concat(Values).Select(Encoding.Latin1.GetBytes))
+        {
+            bool isInteger = DecimalText.TryParse(text, out long expected);
+            Assert.Equal(isInteger, ArraySlot.TryInteger(ArraySlot.Create(_slabs, text), out long number));
+            if (isInteger) Assert.Equal(expected, number);
+        }
+    }
+
+    [Fact]
+    public unsafe void Short_integers_are_added_up_as_one_by_one()
+    {
+        string[] odd = [.. Values, "0", "00", "07", "-5", "-0", "1/", ":1", "12 ", "1\u00b0", "9999999"];
+        for (int round = 0; round < 3000; round++)
+        {
+            byte[][] texts = [.. Enumerable.Range(0, _random.Below(64)).Select(_ => Encoding.Latin1.GetBytes(
+                _random.Below(25) == 0 ? odd[_random.Below(odd.Length)] : $"{_random.Below(10_000_000) >> _random.Below(24)}"))];
+            long[] plain = [.. texts.TakeWhile(static text => text.Length < 8 && DecimalText.TryParse(text, out _)).Select(
+                static text => long.Parse(text))];
+            fixed (ulong* slots = texts.Select(text => ArraySlot.Create(_slabs, text)).ToArray())
+            {
+                Assert.Equal(plain.Length, ArraySlot.AddShortIntegers(slots, texts.Length, out (long, long, long) totals));
+                Assert.Equal((plain.Sum(), plain.Append(long.MaxValue).Min(), plain.Append(long.MinValue).Max()), totals);
+            }
+        }
+    }
+
+    [Theory]
+    [InlineData(0, 0, 699)]
+    [InlineData(5, 63, 64)]
+    [InlineData(70, 100, 600)]
+    public void A_range_has_the_elements_between_the_gaps(int gapEvery, int from, int to)
+    {
+        int[] indexes = [.. Enumerable.Range(0, 700).Where(i => gapEvery == 0 || i % gapEvery != 0)];
+        foreach (int index in indexes) _arrays.Set(_root, (ulong)index, Encoding.ASCII.GetBytes($"{index}"));
+        var found = new List<(long, long)>();
+        for (var cursor = new ArrayCursor(_root, (ulong)from, (ulong)to); cursor.MoveNext() && cursor.TryInteger(out long number);)
+            found.Add(((long)cursor.Index, number));
+        Assert.Equal(indexes.Where(i => i >= from && i <= to).Select(static i => ((long)i, (long)i)), found);
+    }
+
     [Theory]
     [MemberData(nameof(Seeds))]
     public void Random_changes_keep_the_array_equal_to_its_model_and_freeing_returns_all_memory(ulong seed)

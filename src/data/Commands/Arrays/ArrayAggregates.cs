@@ -63,14 +63,19 @@ internal static class ArrayAggregates
         bool hasNext = cursor.MoveNext();
 
         // Integers at the start need no rounding while their sum has 63 bits.
-        for (long whole = 0; hasNext && NumberText.TryInt64(cursor.Value(room), out long next); hasNext = cursor.MoveNext())
+        long whole = 0;
+        for (; hasNext && cursor.TryInteger(out long next); hasNext = cursor.MoveNext())
         {
             if (operation == Operation.Sum && (whole >> 62 != whole >> 63 || next >> 62 != next >> 63)) break;
             if (operation == Operation.Sum || !any) whole += next;
             else whole = operation == Operation.Min ? Math.Min(whole, next) : Math.Max(whole, next);
-            (result, any) = (ExtendedFloat.OfInteger(whole), true);
+            any = true;
+            if (operation == Operation.Sum && whole >> 62 != whole >> 63) continue;
+            (long sum, long min, long max) = cursor.SkipShortIntegers();
+            whole = operation == Operation.Sum ? whole + sum : operation == Operation.Min ? Math.Min(whole, min) : Math.Max(whole, max);
         }
 
+        if (any) result = ExtendedFloat.OfInteger(whole);
         for (; hasNext; hasNext = cursor.MoveNext())
         {
             ReadOnlySpan<byte> text = cursor.Value(room);
@@ -96,7 +101,9 @@ internal static class ArrayAggregates
         bool any = false;
         while (cursor.MoveNext())
         {
-            if (!TryNumber(cursor.Value(room), out ExtendedFloat value) || !value.TryTruncate(out long bits)) continue;
+            bool hasBits = cursor.TryInteger(out long bits)
+                || (TryNumber(cursor.Value(room), out ExtendedFloat value) && value.TryTruncate(out bits));
+            if (!hasBits) continue;
             result = operation == Operation.And ? result & bits : operation == Operation.Or ? result | bits : result ^ bits;
             any = true;
         }

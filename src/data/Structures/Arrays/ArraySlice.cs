@@ -57,6 +57,9 @@ internal unsafe struct ArraySlice
         return -1;
     }
 
+    /// <summary>The number of elements that follow the one at an offset without a gap, within its 64 offsets.</summary>
+    public int AdjacentAfter(int offset) => BitOperations.TrailingZeroCount(~(_used[offset >> 6] >> offset >> 1));
+
     /// <summary>The last offset up to this one that has an element, or -1.</summary>
     public int AtOrBefore(int offset)
     {
