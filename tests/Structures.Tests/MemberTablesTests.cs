@@ -55,12 +55,12 @@ public class MemberTablesTests
                         case 0 or 1:
                             string value = new('v', t.SeededRandom.Below(t.SeededRandom.Below(20) == 0 ? 6000 : 60));
                             long expiryMs = t.SeededRandom.Below(3) - 1;
-                            if (expiryMs == 1) expiryMs = 1 + t.SeededRandom.Below(1000);
+                            if (expiryMs == 1) expiryMs = AnyTime(t.SeededRandom);
                             Assert.Equal(!model.ContainsKey(name), t.Tables.Set(t.Root, Bytes(name), Bytes(value), expiryMs));
                             model[name] = (value, expiryMs < 0 ? was.ExpiryMs : expiryMs);
                             break;
                         case 2 or 3:
-                            long changed = Math.Max(0, t.SeededRandom.Below(1500) - 500);
+                            long changed = t.SeededRandom.Below(3) == 0 ? 0 : AnyTime(t.SeededRandom);
                             Assert.Equal(model.ContainsKey(name), t.Tables.SetExpiry(t.Root, Bytes(name), changed));
                             if (model.ContainsKey(name)) model[name] = (was.Value, changed);
                             break;
@@ -89,6 +89,18 @@ public class MemberTablesTests
             },
             iter: 40,
             threads: 1);
+
+    // Times are stored in 48 bits if they fit.
+    private static long AnyTime(SeededRandom random) =>
+        ((long[])[1, 1_800_000_000_000, (1L << 48) - 500, long.MaxValue - 999])[random.Below(4)] + random.Below(1000);
+
+    [Fact]
+    public void An_expiration_time_takes_ten_bytes_of_a_field()
+    {
+        using var t = new TestMembers(1, isHash: true);
+        t.Tables.Set(t.Root, "field"u8, "value"u8, 1_800_000_000_000);
+        Assert.Equal(4u + 10 + 10, t.Tables.Find(t.Root, "field"u8).Bytes);
+    }
 
     [Theory]
     [InlineData(0)]

@@ -13,7 +13,7 @@ namespace Hexad.Structures;
 ///         3 4     5 6
 /// </code>
 ///
-/// Costs: 8 bytes here and 12 in the block of the field; a change moves a field by up to log2(n) levels.
+/// Costs: 8 bytes here and 10 in the block of the field; a change moves a field by up to log2(n) levels.
 ///
 /// Contract: the heap does not own the blocks. When one moves in memory, <see cref="Replace"/> must be called.
 /// </summary>

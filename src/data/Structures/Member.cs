@@ -10,10 +10,10 @@ namespace Hexad.Structures;
 ///
 /// <code>
 /// 0   mark u8                 see CollectionMemory
-/// 1   flags                   value 1, expiry 2, long name 4, long value 8
+/// 1   flags                   value 1, expiry 2, long name 4, long value 8, far expiry 16
 /// 2   name length u8          u32 if long
 ///     [value length u8]       u32 if long
-///     [expiry: time i64 ms, place in the root's heap u32]
+///     [expiry: place in the root's heap u32, time u48 ms]      i64 if far: after the year 10000
 ///     name
 ///     [value]
 /// </code>
@@ -30,10 +30,11 @@ public readonly unsafe struct Member : IBlockKeys
     private const byte FlagExpiry = 2;
     private const byte FlagLongName = 4;
     private const byte FlagLongValue = 8;
+    private const byte FlagFarExpiry = 16;
     private const byte Bare = 128;
 
     private const int LengthsAt = 2;
-    private const int ExpiryBytes = 12;
+    private const int ExpiryBytes = 10, FarExpiryBytes = 12, NearBits = 48;
     private const int MaxShortBytes = 255;
 
     private readonly byte* _block;
@@ -65,7 +66,8 @@ public readonly unsafe struct Member : IBlockKeys
     public bool HasExpiry => (_block[1] & (Bare | FlagExpiry)) == FlagExpiry;
 
     /// <summary>The expiration time in Unix milliseconds; 0 if the field does not expire.</summary>
-    public long ExpiryMs => HasExpiry ? Unsafe.ReadUnaligned<long>(ExpiryAt) : 0;
+    public long ExpiryMs => !HasExpiry ? 0
+        : IsFar ? Unsafe.ReadUnaligned<long>(ExpiryAt + 4) : Unsafe.ReadUnaligned<long>(ExpiryAt + 2) >>> (64 - NearBits);
 
     /// <summary>The size of the block as it was requested.</summary>
     internal nuint Bytes => IsBare ? (nuint)(LengthsAt + _block[1] - Bare) : SizeOf(_block[1], NameLength, ValueLength);
@@ -81,11 +83,13 @@ public readonly unsafe struct Member : IBlockKeys
     /// <summary>The index of the field in the heap of the root.</summary>
     internal uint HeapPosition
     {
-        get => Unsafe.ReadUnaligned<uint>(ExpiryAt + 8);
-        set => Unsafe.WriteUnaligned(ExpiryAt + 8, value);
+        get => Unsafe.ReadUnaligned<uint>(ExpiryAt);
+        set => Unsafe.WriteUnaligned(ExpiryAt, value);
     }
 
     private bool IsBare => _block[1] >= Bare;
+
+    private bool IsFar => (_block[1] & FlagFarExpiry) != 0;
 
     private int NameLength => (_block[1] & FlagLongName) == 0 ? _block[LengthsAt] : Unsafe.ReadUnaligned<int>(_block + LengthsAt);
 
@@ -114,7 +118,7 @@ public readonly unsafe struct Member : IBlockKeys
     /// </summary>
     internal static Member Create(CollectionMemory memory, ReadOnlySpan<byte> name, ReadOnlySpan<byte> value, bool isField, long expiryMs)
     {
-        byte flags = FlagsOf(name.Length, value.Length, isField, expiryMs != 0);
+        byte flags = FlagsOf(name.Length, value.Length, isField, expiryMs);
         var made = new Member(memory.Slabs.Allocate(SizeOf(flags, name.Length, value.Length)));
         made._block[0] = memory.Mark;
         made._block[1] = flags;
@@ -124,8 +128,8 @@ public readonly unsafe struct Member : IBlockKeys
         else if (isField) Unsafe.WriteUnaligned(made.ValueLengthAt, value.Length);
         if (expiryMs != 0) made.SetExpiry(expiryMs);
         byte* at = made._block + OffsetOf(flags);
-        name.CopyTo(new Span<byte>(at, name.Length));
-        value.CopyTo(new Span<byte>(at + name.Length, value.Length));
+        ShortBytes.Copy(name, new Span<byte>(at, name.Length));
+        ShortBytes.Copy(value, new Span<byte>(at + name.Length, value.Length));
         return made;
     }
 
@@ -145,7 +149,7 @@ public readonly unsafe struct Member : IBlockKeys
     internal bool TryReplaceValue(ReadOnlySpan<byte> value)
     {
         byte flags = _block[1];
-        if (FlagsOf(NameLength, value.Length, true, HasExpiry) != flags) return false;
+        if (FlagsOf(NameLength, value.Length, true, ExpiryMs) != flags) return false;
         if (!SlabAllocator.IsSameClass(Bytes, SizeOf(flags, NameLength, value.Length))) return false;
         if ((flags & FlagLongValue) == 0) *ValueLengthAt = (byte)value.Length;
         else Unsafe.WriteUnaligned(ValueLengthAt, value.Length);
@@ -153,24 +157,37 @@ public readonly unsafe struct Member : IBlockKeys
         return true;
     }
 
-    /// <summary>Changes the expiration time of a field that has one.</summary>
+    /// <summary>Whether the field expires, and its block has the form for this other expiration time, too.</summary>
+    internal bool CanExpireAt(long expiryMs) => (_block[1] & (Bare | FlagExpiry | FlagFarExpiry)) == ExpiryFlagsOf(expiryMs) && HasExpiry;
+
+    /// <summary>Changes the expiration time of a field that <see cref="CanExpireAt"/> that time.</summary>
     internal void SetExpiry(long expiryMs)
     {
-        Invariant.That(HasExpiry);
-        Unsafe.WriteUnaligned(ExpiryAt, expiryMs);
+        Invariant.That(CanExpireAt(expiryMs));
+        if (IsFar)
+        {
+            Unsafe.WriteUnaligned(ExpiryAt + 4, expiryMs);
+            return;
+        }
+
+        Unsafe.WriteUnaligned(ExpiryAt + 4, (uint)expiryMs);
+        Unsafe.WriteUnaligned(ExpiryAt + 8, (ushort)(expiryMs >> 32));
     }
 
     internal void Free(SlabAllocator memory) => memory.Free(Block, Bytes);
 
-    private static byte FlagsOf(int nameLength, int valueLength, bool isField, bool expires) =>
-        (byte)((isField ? FlagValue : 0) | (expires ? FlagExpiry : 0)
+    private static byte FlagsOf(int nameLength, int valueLength, bool isField, long expiryMs) =>
+        (byte)((isField ? FlagValue : 0) | ExpiryFlagsOf(expiryMs)
             | (nameLength > MaxShortBytes ? FlagLongName : 0) | (valueLength > MaxShortBytes ? FlagLongValue : 0));
+
+    private static int ExpiryFlagsOf(long expiryMs) =>
+        expiryMs == 0 ? 0 : expiryMs >> NearBits == 0 ? FlagExpiry : FlagExpiry | FlagFarExpiry;
 
     private static int LengthBytes(byte flags, byte longFlag) => (flags & longFlag) == 0 ? 1 : 4;
 
     private static int OffsetOf(byte flags) =>
         LengthsAt + LengthBytes(flags, FlagLongName) + ((flags & FlagValue) == 0 ? 0 : LengthBytes(flags, FlagLongValue))
-            + ((flags & FlagExpiry) == 0 ? 0 : ExpiryBytes);
+            + ((flags & FlagExpiry) == 0 ? 0 : (flags & FlagFarExpiry) == 0 ? ExpiryBytes : FarExpiryBytes);
 
     private static nuint SizeOf(byte flags, int nameLength, int valueLength) =>
         (nuint)OffsetOf(flags) + (nuint)nameLength + (nuint)valueLength;

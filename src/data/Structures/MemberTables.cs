@@ -118,7 +118,7 @@ public sealed unsafe class MemberTables : ICollection, IUnorderedNodes
         if (address == 0) return false;
         var member = new Member(NativeTable.BlockAt(address));
         _memory.BeforeChange(member.Block);
-        if (member.HasExpiry && expiryMs != 0)
+        if (member.CanExpireAt(expiryMs))
         {
             member.SetExpiry(expiryMs);
             At(root)->Heap.Changed(member);
