@@ -89,6 +89,19 @@ public sealed class FunctionTests
         Assert.Matches("used_memory_vm_functions:1\\d{7}\r\n", _client.Run("INFO memory"));
     }
 
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public void What_a_deleted_library_has_kept_is_not_counted(bool hasOther)
+    {
+        if (hasOther) _client.Call("FUNCTION", "LOAD", "#!lua name=other\nredis.register_function('f', function() end)");
+        _client.Call("FUNCTION", "LOAD", "#!lua name=l\nlocal s redis.register_function('keep', function() s = ('x'):rep(1e7) end)");
+        _client.Run("FCALL keep 0");
+        Assert.Matches("used_memory_vm_functions:1\\d{7}\r\n", _client.Run("INFO memory"));
+        _client.Run("FUNCTION DELETE l");
+        Assert.Matches("used_memory_vm_functions:\\d{1,6}\r\n", _client.Run("INFO memory"));
+    }
+
     [Fact]
     public void A_library_that_does_not_end_is_stopped()
     {

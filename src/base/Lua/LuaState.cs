@@ -379,6 +379,9 @@ public sealed class LuaState
     /// <summary>As <see cref="Measure"/>, but returns the last result if nothing has been allocated since.</summary>
     public long MeasureIfGrown() => Memory.MeasureIfGrown();
 
+    /// <summary>There are other <see cref="KeptFunctions"/>, so that the last result of <see cref="Measure"/> is outdated.</summary>
+    public void ForgetMeasure() => Memory.ForgetMeasure();
+
     private sealed class ContentComparer : IEqualityComparer<LuaString>
     {
         public bool Equals(LuaString? left, LuaString? right) => left is not null && right is not null && left.ContentEquals(right);

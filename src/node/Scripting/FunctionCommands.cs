@@ -69,14 +69,13 @@ public static class FunctionCommands
         Summary = "Deletes a library and its functions.", Complexity = "O(1)")]
     public static void Delete(ref CommandContext call, Session session, Functions functions)
     {
-        FunctionLibraries libraries = functions.Libraries;
-        if (libraries.Find(Encoding.Latin1.GetString(call[2])) is not { } library)
+        if (functions.Libraries.Find(Encoding.Latin1.GetString(call[2])) is not { } library)
         {
             call.Reply.Error("ERR Library not found"u8);
             return;
         }
 
-        libraries.Remove(library);
+        functions.Remove(library);
         call.Services.Changes++;
         call.Reply.Ok();
     }

@@ -41,6 +41,14 @@ public sealed class Functions(NodeState node, ServingModule serving, Scripts scr
     {
         Libraries = libraries;
         if (libraries.Count == 0) _sandbox = null;
+        _sandbox?.State.ForgetMeasure();
+    }
+
+    /// <summary>Removes a library.</summary>
+    public void Remove(FunctionLibrary library)
+    {
+        Libraries.Remove(library);
+        _sandbox?.State.ForgetMeasure();
     }
 
     /// <summary>

@@ -1,5 +1,6 @@
 using System;
 using System.Collections.Generic;
+using Hexad.Core;
 using Hexad.Lua;
 
 namespace Hexad.Scripting;
@@ -36,6 +37,7 @@ public sealed class ScriptCache
     private const long MostEvictableBytes = 32 << 20;
 
     private readonly Dictionary<ScriptId, Script> _scripts = [];
+    private readonly Dictionary<byte[], Script> _bySource = new(new SourceComparer());
     private readonly LinkedList<Script> _evictable = [];
     private long _evictableBytes;
 
@@ -45,6 +47,10 @@ public sealed class ScriptCache
     public long MemoryBytes { get; private set; }
 
     public Script? Find(ScriptId id) => _scripts.GetValueOrDefault(id);
+
+    /// <summary>Finds a script by its source, which is faster than computing its SHA-1.</summary>
+    public Script? Find(ReadOnlySpan<byte> source) =>
+        _bySource.GetAlternateLookup<ReadOnlySpan<byte>>().TryGetValue(source, out Script? script) ? script : null;
 
     /// <summary>Notes that a script runs.</summary>
     public void Use(Script script)
@@ -58,6 +64,7 @@ public sealed class ScriptCache
     public int Add(Script script, bool isLoaded)
     {
         _scripts.Add(script.Id, script);
+        _bySource.Add(script.Source, script);
         MemoryBytes += script.Bytes;
         if (isLoaded) return 0;
         script.Evictable = _evictable.AddLast(script);
@@ -68,6 +75,7 @@ public sealed class ScriptCache
             Script oldest = _evictable.First!.Value;
             Keep(oldest);
             _scripts.Remove(oldest.Id);
+            _bySource.Remove(oldest.Source);
             MemoryBytes -= oldest.Bytes;
         }
 
@@ -86,7 +94,22 @@ public sealed class ScriptCache
     public void Clear()
     {
         _scripts.Clear();
+        _bySource.Clear();
         _evictable.Clear();
         MemoryBytes = _evictableBytes = 0;
+    }
+
+    // The hash needs no secret: a client that may load scripts has easier ways to keep the node busy.
+    private sealed class SourceComparer : IEqualityComparer<byte[]>, IAlternateEqualityComparer<ReadOnlySpan<byte>, byte[]>
+    {
+        public bool Equals(byte[]? x, byte[]? y) => x.AsSpan().SequenceEqual(y);
+
+        public bool Equals(ReadOnlySpan<byte> alternate, byte[] other) => alternate.SequenceEqual(other);
+
+        public int GetHashCode(byte[] obj) => (int)Murmur.Hash64(obj, 0);
+
+        public int GetHashCode(ReadOnlySpan<byte> alternate) => (int)Murmur.Hash64(alternate, 0);
+
+        public byte[] Create(ReadOnlySpan<byte> alternate) => alternate.ToArray();
     }
 }

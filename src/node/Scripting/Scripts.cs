@@ -103,8 +103,8 @@ public sealed class Scripts : IScriptFlags, IMemoryUser
     /// <summary>Compiles a script, or finds it. Returns the error, or null.</summary>
     public string? Load(ReadOnlySpan<byte> source, bool isLoaded, out Script? script)
     {
-        var id = ScriptId.Of(source);
-        script = Cache.Find(id);
+        ScriptId id = default;
+        script = Cache.Find(source) ?? Cache.Find(id = ScriptId.Of(source));
         if (script is not null)
         {
             if (isLoaded) Cache.Keep(script);

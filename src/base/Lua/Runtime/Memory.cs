@@ -75,6 +75,8 @@ internal sealed class Memory
 
     public long MeasureIfGrown() => _used == _measured ? _used : Measure();
 
+    public void ForgetMeasure() => _measured = -1;
+
     public void Hold(long bytes)
     {
         Charge(bytes);
