@@ -44,6 +44,7 @@ public sealed class InfoReport(Node node) : IInfoSections
     private InfoBytes? _reply;
     private Session? _reader;
     private ProcessFacts? _facts;
+    private long? _systemBytes;
     private (EvictionPolicy Value, string? Name) _policy;
 
     private bool ShowsCluster => _reader?.SeesCluster ?? node.State.Options.ClusterEnabled;
@@ -80,7 +81,7 @@ public sealed class InfoReport(Node node) : IInfoSections
         {
             case "server": Server(text, Facts); break;
             case "clients": Clients(text); break;
-            case "memory": Memory(text, Facts); break;
+            case "memory": Memory(text); break;
             case "persistence": text.Section("Persistence"); node.Storage.Persistence.AddInfo(text); break;
             case "stats": Stats(text); break;
             case "replication": text.Section("Replication"); node.Replication.AddInfo(text); break;
@@ -171,11 +172,12 @@ public sealed class InfoReport(Node node) : IInfoSections
         text.Line("cluster_connections", node.Cluster?.LinkCount ?? 0);
     }
 
-    private void Memory(InfoText text, ProcessFacts facts)
+    private void Memory(InfoText text)
     {
+        long residentBytes = _facts?.ResidentBytes ?? node.State.Host.ResidentBytes();
         long used = node.Serving.Eviction.AllBytes;
         long reserved = Math.Max(node.State.Databases.ReservedBytes, used);
-        long resident = Math.Max(facts.ResidentBytes, reserved);
+        long resident = Math.Max(residentBytes, reserved);
 
         // Memory lost to fragmentation, without the program and its runtime, which are most of the resident memory of an empty node.
         long wasted = reserved - used;
@@ -183,7 +185,7 @@ public sealed class InfoReport(Node node) : IInfoSections
         long keys = node.State.Databases.UsedBytes - node.State.StartupBytes;
         text.Section("Memory");
         text.Bytes("used_memory", used);
-        text.Bytes("used_memory_rss", facts.ResidentBytes);
+        text.Bytes("used_memory_rss", residentBytes);
         text.Bytes("used_memory_peak", peak);
         text.Line("used_memory_peak_time", node.Serving.Eviction.PeakTime.Value / 1000);
         text.Fraction("used_memory_peak_perc", Percent(used, peak), "%");
@@ -194,7 +196,7 @@ public sealed class InfoReport(Node node) : IInfoSections
         text.Line("allocator_allocated", used);
         text.Line("allocator_active", reserved);
         text.Line("allocator_resident", reserved);
-        text.Bytes("total_system_memory", facts.TotalSystemBytes);
+        text.Bytes("total_system_memory", _systemBytes ??= Facts.TotalSystemBytes);
         Scripts scripts = node.Scripts;
         (long scriptBytes, long functionBytes) = (scripts.StateBytes, node.Functions.StateBytes);
         text.Bytes("used_memory_lua", scriptBytes);

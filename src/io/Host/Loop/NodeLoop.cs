@@ -171,6 +171,9 @@ public sealed class NodeLoop : IHost, IDisposable
     /// <inheritdoc/>
     public ProcessFacts Facts() => _facts.Read();
 
+    /// <inheritdoc/>
+    public long ResidentBytes() => HostFacts.ResidentBytes();
+
     /// <summary>Ends the background threads, and closes all sockets and files of the node.</summary>
     public void Dispose()
     {

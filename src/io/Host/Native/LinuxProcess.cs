@@ -90,7 +90,7 @@ internal static unsafe class LinuxProcess
     }
 
     // The second number of "size resident shared …", in pages.
-    private static long ResidentBytes()
+    internal static long ResidentBytes()
     {
         if (MemoryPages is null) return 0;
         Span<byte> line = stackalloc byte[128];

@@ -42,6 +42,9 @@ public sealed class HostFacts(
             build);
     }
 
+    /// <summary>The resident memory of the process.</summary>
+    public static long ResidentBytes() => Platform.IsNative ? LinuxProcess.ResidentBytes() : PortableProcess.Usage().ResidentBytes;
+
     /// <summary>The CPU time that this thread has used, in nanoseconds. The portable host knows only the time that has passed.</summary>
     public static long ThreadCpuNs() => Platform.IsNative ? LinuxProcess.ThreadCpuNs() : HostClock.Monotonic.GetTimestamp();
 

@@ -84,6 +84,9 @@ public interface IHost
 
     /// <summary>Reads facts about the process and its machine for INFO: process id, memory, CPU time.</summary>
     ProcessFacts Facts();
+
+    /// <summary>Reads only the resident memory among these facts, which may be cheaper.</summary>
+    long ResidentBytes() => Facts().ResidentBytes;
 }
 
 /// <summary>The inputs of a node. Each has the time of its step.</summary>
