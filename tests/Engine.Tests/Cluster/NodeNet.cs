@@ -99,6 +99,9 @@ public sealed class NetHost(NodeNet net, int port, Action<NodeOptions>? change) 
     /// <summary>A file operation that takes forever from now on, and with it all later work of the same worker.</summary>
     public FileVerb? Hanging { get; set; }
 
+    /// <summary>How long it takes to put a file on disk, in ms.</summary>
+    public int SyncMs { get; set; } = 1;
+
     /// <summary>How long it takes to replace a file, in ms.</summary>
     public int ReplaceMs { get; set; } = 1;
 
@@ -342,7 +345,14 @@ public sealed class NetHost(NodeNet net, int port, Action<NodeOptions>? change) 
         }
         else ((Computation)work).Run();
         Node.WorkDone(net.Time, work);
-    }, (work as FileWork)?.Verb switch { FileVerb.Replace => ReplaceMs, FileVerb.Delete => DeleteMs, FileVerb.Read => ReadMs, _ => 1 });
+    }, (work as FileWork)?.Verb switch
+    {
+        FileVerb.Replace => ReplaceMs,
+        FileVerb.Delete => DeleteMs,
+        FileVerb.Read => ReadMs,
+        FileVerb.Sync => SyncMs,
+        _ => 1,
+    });
 
     void IHost.Exit(int code)
     {

@@ -47,6 +47,22 @@ public sealed class CommitPointTests
     }
 
     [Fact]
+    public void Writes_that_arrive_during_a_sync_share_the_next_one()
+    {
+        int syncs = _host.Syncs;
+        _host.SyncMs = 20;
+        foreach (string key in (string[])["a", "b", "c"])
+        {
+            _client.Send(Encoding.ASCII.GetBytes($"SET {key} 1\r\n"));
+            _family.Net.Run(5);
+        }
+
+        _family.Net.Run(100);
+        Assert.Equal("+OK\r\n+OK\r\n+OK\r\n", _client.Read());
+        Assert.Equal(syncs + 2, _host.Syncs);
+    }
+
+    [Fact]
     public void Busy_and_the_reply_to_script_kill_do_not_wait_for_the_disk()
     {
         _host.Hanging = FileVerb.Sync;

@@ -171,6 +171,8 @@ public sealed class AofWriter(NodeState node, ServingModule serving, StorageModu
         if (!IsOpen || (_filling.Length == 0 && !(node.IsDurableMember && LacksNote)) || _appends > 0 || HasFailed || IsDelayed()) return;
         // A sync that fails drops the end of the previous file. Commands in this one would then follow a gap.
         if (Synced < _switchedAt && PendingSyncs > 0) return;
+        // Commands that wait for a sync anyway gather until it is done, and share the next one.
+        if (PendingSyncs > 0 && node.Options.AppendFsync == AppendFsync.Always) return;
         // In the middle of a script of the primary, the replication offset is not that of the commands so far.
         if (_depth > 0 || serving.Dispatcher is { Depth: > 0, Outermost.IsClient: false }) return;
         Invariant.That(Synced <= Written && Written <= _submitted && !_transactionBegun);
