@@ -9,6 +9,7 @@
 using System;
 using System.Buffers.Binary;
 using System.Runtime.CompilerServices;
+using System.Runtime.Intrinsics;
 
 namespace Hexad.Core;
 
@@ -111,6 +112,8 @@ public sealed class LzfCompressor
 /// <summary>Decompresses.</summary>
 public static class Lzf
 {
+    private const int Chunk = 16;
+
     /// <summary>
     /// Decompresses <paramref name="from"/>; false if it is invalid, or if the result does not have the length of <paramref name="to"/>.
     /// </summary>
@@ -125,7 +128,10 @@ public static class Lzf
             {
                 int run = control + 1;
                 if (from.Length - read < run || to.Length - written < run) return false;
-                ShortBytes.Copy(from.Slice(read, run), to[written..]);
+                // Copies of a fixed length need no branches. What they write too much is overwritten later.
+                bool hasSlack = from.Length - read >= Chunk && to.Length - written >= Chunk;
+                if (hasSlack && run <= Chunk) Vector128.Create(from[read..]).CopyTo(to[written..]);
+                else ShortBytes.Copy(from.Slice(read, run), to[written..]);
                 read += run;
                 written += run;
                 continue;
@@ -144,7 +150,9 @@ public static class Lzf
             if (source < 0 || to.Length - written < length) return false;
             int distance = written - source;
             Span<byte> copy = to.Slice(written, length);
-            if (distance >= length) ShortBytes.Copy(to.Slice(source, length), copy);
+            bool fitsChunk = length <= Math.Min(distance, Chunk) && to.Length - written >= Chunk;
+            if (fitsChunk) Vector128.Create<byte>(to[source..]).CopyTo(to[written..]);
+            else if (distance >= length) ShortBytes.Copy(to.Slice(source, length), copy);
             else if (distance == 1) copy.Fill(to[source]);
             else CopyForward(to[source..], copy);
             written += length;

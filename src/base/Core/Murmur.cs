@@ -41,6 +41,12 @@ public static class Murmur
 
     private static ulong Rest(ReadOnlySpan<byte> bytes)
     {
+        if (bytes.Length >= 4)
+        {
+            ulong last = BinaryPrimitives.ReadUInt32LittleEndian(bytes[^4..]);
+            return BinaryPrimitives.ReadUInt32LittleEndian(bytes) | last << 8 * (bytes.Length - 4);
+        }
+
         ulong rest = 0;
         for (int i = bytes.Length - 1; i >= 0; i--) rest = rest << 8 | bytes[i];
         return rest;

@@ -1,5 +1,6 @@
 using System;
 using System.Buffers.Binary;
+using System.Runtime.CompilerServices;
 using Hexad.Core;
 
 namespace Hexad.Structures;
@@ -47,7 +48,7 @@ public sealed class ElementBuffer : IDisposable
     {
         Span<byte> to = _bytes.Reserve(4 + bytes.Length);
         BinaryPrimitives.WriteInt32LittleEndian(to, bytes.Length);
-        bytes.CopyTo(to[4..]);
+        ShortBytes.Copy(bytes, to[4..]);
         _bytes.Advance(4 + bytes.Length);
     }
 
@@ -56,6 +57,7 @@ public sealed class ElementBuffer : IDisposable
 
     public void Add(byte value) => _bytes.Append(value);
 
+    [MethodImpl(MethodImplOptions.AggressiveInlining)]
     public void Add(long value)
     {
         BinaryPrimitives.WriteInt64LittleEndian(_bytes.Reserve(8), value);

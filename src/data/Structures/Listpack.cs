@@ -358,7 +358,10 @@ public static unsafe class Listpack
             return false;
         for (ReadOnlySpan<byte> rest = pack[HeaderBytes..^1]; !rest.IsEmpty; count++)
         {
-            int bytes = ListpackEntry.Check(rest);
+            // Most entries are text of up to 63 bytes, whose head and back length are a byte each.
+            int size = rest[0] - 0x80 + 1;
+            bool isShortText = (uint)(size - 1) < 0x40 && size < rest.Length && rest[size] == size;
+            int bytes = isShortText ? size + 1 : ListpackEntry.Check(rest);
             if (bytes == 0) return false;
             rest = rest[bytes..];
         }

@@ -66,6 +66,12 @@ internal ref struct HashEdit
         if (!fits || !Listpack.CanAdd(_edit.Packed.Length, bytes)) BecomeTable(fields);
     }
 
+    /// <summary>Prepares a new hash for a number of fields.</summary>
+    public void Expect(long fields)
+    {
+        if (fields > Options.HashMaxListpackEntries) BecomeTable(fields);
+    }
+
     /// <summary>
     /// Sets the value and the expiration time of a field (0: none; or <see cref="KeepExpiry"/>). Returns whether the field is new.
     /// </summary>

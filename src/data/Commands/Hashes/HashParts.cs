@@ -20,6 +20,8 @@ internal static class HashParts
         }
 
         var hash = new HashEdit(services, edit);
+        // The source gave the number of items. It may be wrong, so the room reserved for them is limited by what has arrived.
+        if (!isPacked && part.IsFirst) hash.Expect(Math.Min(part.ItemCount, part.Bytes.Length));
         bool isHash = isPacked ? AddPacked(edit.Db, ref hash, part) : AddItems(ref hash, part.Bytes);
         edit = hash.Inner;
         return isHash;

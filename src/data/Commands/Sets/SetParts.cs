@@ -71,7 +71,8 @@ internal static class PackLimits
     {
         for (int at = Listpack.First(pack); at != Listpack.None; at = Listpack.Next(pack, at))
         {
-            if (Listpack.Read(pack, at).Length > maxBytes) return false;
+            bool isSurelyShort = Math.Max(Listpack.EntryBytesAt(pack, at), DecimalText.MaxBytes) <= maxBytes;
+            if (!isSurelyShort && Listpack.Read(pack, at).Length > maxBytes) return false;
         }
 
         return true;

@@ -41,6 +41,9 @@ public sealed class DumpPayload : IDisposable
     /// <summary>The form of what is written, at least: a value that has none in it is written in the lowest that has one.</summary>
     public RdbForm Form { get; set; } = RdbForm.Lowest;
 
+    /// <summary>A buffer in which the caller can put the parts together.</summary>
+    public ElementBuffer Items { get; } = new();
+
     /// <summary>Begins the payload of a value whose parts follow by <see cref="Part"/>; the first is needed here already.</summary>
     public void Begin(ObjectType type, ObjectEncoding encoding, long items, ReadOnlySpan<byte> firstPart)
     {
@@ -84,6 +87,9 @@ public sealed class PayloadBuffers : IDisposable
 
     internal GrowableBuffer OtherScratch { get; } = new();
 
+    /// <summary>The reader of the last payload, if that was short and valid: no value is open in it.</summary>
+    internal RdbValueReader? SpareReader { get; set; }
+
     /// <summary>Forgets what has been decoded, and gives the memory of a large payload back. The next payload can follow.</summary>
     public void Dispose()
     {
@@ -100,6 +106,7 @@ public sealed class PayloadBuffers : IDisposable
 public ref struct PayloadReader
 {
     private const int FooterBytes = 10;
+    private const int ShortBytes = 16 * 1024;
     private readonly PayloadBuffers _buffers;
     private readonly RdbFlavour _flavour;
     private RdbCursor _cursor;
@@ -166,7 +173,8 @@ public ref struct PayloadReader
         if (isFirst)
         {
             if (!_cursor.IsGood) return false;
-            _value = new RdbValueReader(_buffers.Scratch, _buffers.OtherScratch);
+            _value = _buffers.SpareReader ?? new RdbValueReader(_buffers.Scratch, _buffers.OtherScratch);
+            _buffers.SpareReader = null;
             if (!_value.TryBegin(_type, _flavour, ref _cursor)) return Unsupported();
             if (!_cursor.IsGood || _value.WasEmpty) return false;
         }
@@ -176,6 +184,7 @@ public ref struct PayloadReader
         if (_cursor.IsGood && !_value.WasEmpty)
         {
             batch.Finish(hasMore: _value.IsOpen);
+            if (!_value.IsOpen && _cursor.Place <= ShortBytes) _buffers.SpareReader = _value;
             return true;
         }
 

@@ -17,8 +17,8 @@ public static class ValueCapture
 {
     private const int PartBytes = 64 * 1024;
 
-    /// <summary>Passes a value to a listener part by part.</summary>
-    public static void Capture<TListener>(Collections collections, EntryRef entry, ref TListener listener)
+    /// <summary>Passes a value to a listener part by part. A caller that does this often brings a buffer for the parts.</summary>
+    public static void Capture<TListener>(Collections collections, EntryRef entry, ref TListener listener, ElementBuffer? buffer = null)
         where TListener : IValueListener, allows ref struct
     {
         if (entry.IsString)
@@ -34,7 +34,7 @@ public static class ValueCapture
         }
 
         ICollection structure = collections.Of(entry.Type);
-        using var items = new ElementBuffer();
+        using ElementBuffer items = buffer ?? new ElementBuffer();
         UInt128 cursor = 0;
         do
         {
@@ -50,7 +50,7 @@ public static class ValueCapture
     {
         long items = entry.IsCollection ? collections.Of(entry.Type).ItemCountOf(entry.Root) : 1;
         var writer = new PayloadWriter(payload, entry, collections.CapturedEncodingOf(entry), items);
-        Capture(collections, entry, ref writer);
+        Capture(collections, entry, ref writer, payload.Items);
         return payload.End();
     }
 

@@ -35,28 +35,34 @@ internal static class PackedCheck
         return AreUnique(pack, stride: 2);
     }
 
-    private static bool AreUnique(ReadOnlySpan<byte> pack, int stride)
+    private static bool AreUnique(ReadOnlySpan<byte> pack, int stride) => HashesDiffer(pack, stride) || TextsDiffer(pack, stride);
+
+    // False also if there are too many members to compare each with each.
+    private static bool HashesDiffer(ReadOnlySpan<byte> pack, int stride)
     {
-        const int FewEntries = 16;
-        Span<byte> digits = stackalloc byte[24];
-        if (Listpack.Count(pack) <= FewEntries * stride) return AreUniqueFew(pack, stride, digits);
-        var seen = new HashSet<string>(StringComparer.Ordinal);
-        int index = 0;
-        for (int at = Listpack.First(pack); at != Listpack.None; at = Listpack.Next(pack, at), index++)
+        const int MaxMembers = 512;
+        int members = Listpack.Count(pack) / stride, count = 0;
+        if (members > MaxMembers) return false;
+        Span<uint> hashes = stackalloc uint[members];
+        for (int at = Listpack.First(pack); at != Listpack.None; at = After(pack, at, stride))
         {
-            if (index % stride == 0 && !seen.Add(Encoding.Latin1.GetString(Listpack.Read(pack, at).WriteText(digits)))) return false;
+            ListpackElement member = Listpack.Read(pack, at);
+            uint hash = member.TryInteger(out long integer) ? (uint)integer : (uint)Murmur.Hash64(member.Bytes, 0);
+            if (hashes[..count].Contains(hash)) return false;
+            hashes[count++] = hash;
         }
 
         return true;
     }
 
-    private static bool AreUniqueFew(ReadOnlySpan<byte> pack, int stride, Span<byte> digits)
+    private static bool TextsDiffer(ReadOnlySpan<byte> pack, int stride)
     {
-        for (int at = Listpack.First(pack); at != Listpack.None; at = After(pack, at, stride))
+        Span<byte> digits = stackalloc byte[24];
+        var seen = new HashSet<string>(StringComparer.Ordinal);
+        int index = 0;
+        for (int at = Listpack.First(pack); at != Listpack.None; at = Listpack.Next(pack, at), index++)
         {
-            int next = After(pack, at, stride);
-            if (next == Listpack.None) continue;
-            if (Listpack.Find(pack, next, Listpack.Read(pack, at).WriteText(digits), stride - 1) != Listpack.None) return false;
+            if (index % stride == 0 && !seen.Add(Encoding.Latin1.GetString(Listpack.Read(pack, at).WriteText(digits)))) return false;
         }
 
         return true;

@@ -101,8 +101,17 @@ public sealed class RdbBuffer : IDisposable
     {
         if (text.Length <= MaxDigits && NumberText.TryInt64(text, out long number) && TryInteger(number)) return;
         if (Compresses && text.Length >= MinCompressedLength && TryCompressed(text)) return;
-        LengthOf(text.Length);
-        Raw(text);
+        if (text.Length >= 1 << 6)
+        {
+            LengthOf(text.Length);
+            Raw(text);
+            return;
+        }
+
+        Span<byte> to = _bytes.Reserve(1 + text.Length);
+        to[0] = (byte)text.Length;
+        ShortBytes.Copy(text, to[1..]);
+        _bytes.Advance(1 + text.Length);
     }
 
     /// <summary>A string that is an integer's digits.</summary>

@@ -118,6 +118,9 @@ internal sealed class RdbCodecs
     // A codec is made when it is needed. These only answer which forms they read, which changes no state.
     private static readonly RdbCodec[] Known = [.. DataTypes.All.Select(row => row.NewCodec())];
 
+    private static readonly (RdbCodec, RdbFormat)[][] ByCode =
+        [.. Enumerable.Range(0, Known.Max(codec => codec.Formats.Max(form => form.Code)) + 1).Select(FormatsOf)];
+
     private readonly RdbCodec?[] _byType = new RdbCodec?[HighestType + 1];
 
     private static int HighestType { get; } = DataTypes.All.Max(row => (int)row.Type);
@@ -136,15 +139,15 @@ internal sealed class RdbCodecs
         return known is not null;
     }
 
+    private static (RdbCodec, RdbFormat)[] FormatsOf(int code) =>
+        [.. Known.SelectMany(codec => codec.Formats.Where(form => form.Code == code).Select(form => (codec, form)))];
+
     private static RdbCodec? Find(byte code, RdbFlavour flavour, RdbCursor value, out RdbFormat format)
     {
-        foreach (RdbCodec candidate in Known)
+        foreach ((RdbCodec candidate, RdbFormat form) in code < ByCode.Length ? ByCode[code] : [])
         {
-            foreach (RdbFormat form in candidate.Formats)
-            {
-                format = form;
-                if (form.Code == code && (form.Only ?? flavour) == flavour && candidate.Claims(value)) return candidate;
-            }
+            format = form;
+            if ((form.Only ?? flavour) == flavour && candidate.Claims(value)) return candidate;
         }
 
         format = Known[0].Formats[0];

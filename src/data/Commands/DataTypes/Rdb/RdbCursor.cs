@@ -129,6 +129,13 @@ internal ref struct RdbCursor(ReadOnlySpan<byte> bytes)
     /// </summary>
     public ReadOnlySpan<byte> String(GrowableBuffer scratch)
     {
+        ReadOnlySpan<byte> rest = _bytes[Place..];
+        if (IsGood && !rest.IsEmpty && rest[0] < Math.Min(1 << 6, rest.Length))
+        {
+            Place += 1 + rest[0];
+            return rest.Slice(1, rest[0]);
+        }
+
         ReadOnlySpan<byte> bytes = Stored(scratch, out int expandedBytes);
         return expandedBytes == 0 ? bytes : Expanded(bytes, expandedBytes, scratch);
     }
