@@ -157,10 +157,10 @@ internal static class Program
             {
                 Span<byte> key = keys.AsSpan(j * KeyBytes, KeyBytes);
                 WriteKey(key, dice.Below(count));
-                hashes[j] = db.Prefetch(key);
+                hashes[j] = db.HashOf(key);
             }
 
-            foreach (KeyHash hash in hashes) db.PrefetchEntry(hash);
+            db.Fetch(hashes);
             for (int j = 0; j < Batch; j++) sum += db.Find(keys.AsSpan(j * KeyBytes, KeyBytes)).GetString(scratch)[0];
         }
 

@@ -117,6 +117,22 @@ public sealed class MemoryLimitTests
         Assert.Equal("+OK\r\n", _client.Call("SET", "k0", new string('v', 100_000)));
     }
 
+    [Theory]
+    [InlineData(200, "0", 19_000_000, 22_000_000)]
+    [InlineData(600, "0", 25_000_000, 36_000_000)]
+    [InlineData(200, "10mb", 0, 3_000_000)]
+    public void Memory_of_deleted_values_is_kept_for_some_seconds_within_limits(int keys, string limit, long least, long most)
+    {
+        string value = new('v', 100_000);
+        for (int i = 0; i < keys; i++) _client.Call("SET", $"k{i}", value);
+        for (int i = 0; i < keys; i++) _client.Call("DEL", $"k{i}");
+        _client.Run($"CONFIG SET maxmemory {limit}");
+        _node.Pass(2_000);
+        Assert.InRange(_node.Node.State.Databases.ReservedBytes, least, most);
+        _node.Pass(9_000);
+        Assert.InRange(_node.Node.State.Databases.ReservedBytes, 0, 3_000_000);
+    }
+
     [Fact]
     public void Unused_places_in_pages_are_returned_when_they_exceed_the_limit()
     {

@@ -2,6 +2,7 @@ using System;
 using System.Linq;
 using System.Text;
 using Hexad.Core;
+using Hexad.Structures;
 using Xunit;
 
 namespace Hexad.Commands.Tests;
@@ -115,6 +116,102 @@ public sealed class ShortcutTests
     {
         _client.Run($"ARSET array 0 {elements}");
         Assert.Equal($"${expected.Length}\r\n{expected}\r\n", _client.Run($"AROP array 0 9 {operation}"));
+    }
+
+    [Fact]
+    public void AROP_finds_the_sum_and_the_extremes_of_integers_of_any_length()
+    {
+        var model = new long?[1000];
+        for (int i = 0; i < model.Length; i++)
+        {
+            long number = (_random.Below(2_000_000) - 900_000) * (_random.Below(30) == 0 ? 1_000_000L : 1);
+            if (_random.Below(100) > 0) _client.Run($"ARSET array {i} {model[i] = number}");
+        }
+
+        for (int round = 0; round < 200; round++)
+        {
+            int from = _random.Below(model.Length), to = _random.Below(model.Length);
+            long?[] range = model[Math.Min(from, to)..(Math.Max(from, to) + 1)];
+            foreach ((string name, long? expected) in ((string, long?)[])[("SUM", range.Sum()), ("MIN", range.Min()), ("MAX", range.Max())])
+                Assert.EndsWith($"\n{expected}\r\n", _client.Run($"AROP array {from} {to} {name}"));
+        }
+    }
+
+    [Fact]
+    public void KEYS_finds_what_the_whole_pattern_matches()
+    {
+        string[] keys = [.. Enumerable.Range(0, 500).Select(_ => Text(_random.Below(20), 2)).Distinct()];
+        foreach (string key in keys) _client.Call("SET", key, "");
+        for (int round = 0; round < 300; round++)
+        {
+            string key = keys[_random.Below(keys.Length)];
+            string pattern = key[.._random.Below(key.Length + 1)] + ((string[])["", "*", "?", "*a", "[b]*", "\\a*", "\\"])[round % 7];
+            string[] lines = _client.Call("KEYS", pattern).Split("\r\n");
+            Assert.Equal(
+                keys.Where(each => Glob.Matches(Encoding.ASCII.GetBytes(pattern), Encoding.ASCII.GetBytes(each))).Order(),
+                lines.Where((_, i) => i > 0 && i % 2 == 0).Order());
+        }
+    }
+
+    [Fact]
+    public void PFMERGE_into_a_dense_sketch_gives_the_registers_of_one_into_a_new_key()
+    {
+        foreach (string key in (string[])["a", "b"]) _client.Call(["PFADD", key, .. Enumerable.Range(0, 5000).Select(i => key + i)]);
+        _client.Run("PFCOUNT a");
+        _client.Run("EXPIRE a 100");
+        _client.Run("PFMERGE new a b");
+        _client.Run("PFMERGE a b");
+        Assert.Equal(_client.Run("GETRANGE new 16 -1"), _client.Run("GETRANGE a 16 -1"));
+        Assert.Equal(_client.Run("PFCOUNT new"), _client.Run("PFCOUNT a"));
+        Assert.Equal(":100\r\n", _client.Run("TTL a"));
+    }
+
+    [Theory]
+    [InlineData(512, "listpack")]
+    [InlineData(513, "hashtable")]
+    public void A_restored_hash_has_the_encoding_for_its_size(int fields, string encoding)
+    {
+        _client.Run("CONFIG SET hash-max-listpack-entries 0");
+        for (int i = 0; i < fields; i++) _client.Run($"HSET h f{i} {i}");
+        string dump = _client.Run("DUMP h"), digest = _client.Run("DEBUG DIGEST");
+        _client.Run("CONFIG SET hash-max-listpack-entries 512");
+        Assert.Equal("+OK\r\n", _client.Call("RESTORE", "h", "0", dump[(dump.IndexOf('\n') + 1)..^2], "REPLACE"));
+        Assert.Equal($"${encoding.Length}\r\n{encoding}\r\n", _client.Run("OBJECT ENCODING h"));
+        Assert.Equal(digest, _client.Run("DEBUG DIGEST"));
+    }
+
+    [Theory]
+    [InlineData(3, "7", "7", true)]
+    [InlineData(40, "member", "member", true)]
+    [InlineData(600, "member", "member", true)]
+    [InlineData(3, "7", "4294967303", false)]
+    [InlineData(600, "7", "07", false)]
+    public void A_packed_set_is_restored_unless_it_has_a_member_twice(int others, string first, string last, bool isRefused)
+    {
+        // The first member is stored as text even if it is an integer.
+        using var memory = new Memory.SlabAllocator();
+        Blob pack = Listpack.Create(memory);
+        foreach (string member in Enumerable.Range(0, others).Select(static i => $"m{i}").Prepend(new('x', first.Length)).Append(last))
+            Listpack.Append(memory, ref pack, Encoding.ASCII.GetBytes(member));
+        Encoding.ASCII.GetBytes(first, pack.Bytes[(Listpack.HeaderBytes + 1)..]);
+        byte[] payload = [20, (byte)(0x40 | (pack.Length >> 8)), (byte)pack.Length, .. pack.Bytes, 11, 0];
+        payload = [.. payload, .. BitConverter.GetBytes(Crc64.Of(payload))];
+        string reply = _client.Call("RESTORE", "set", "0", Encoding.Latin1.GetString(payload));
+        Assert.Equal(isRefused ? "-ERR Bad data format\r\n" : "+OK\r\n", reply);
+    }
+
+    [Fact]
+    public void A_script_that_was_evicted_or_flushed_is_loaded_again()
+    {
+        string id = _client.Call("SCRIPT", "LOAD", "return 0").Split("\r\n")[1];
+        foreach (bool flushes in (bool[])[true, false])
+        {
+            if (flushes) _client.Run("SCRIPT FLUSH");
+            else for (int i = 1; i <= 500; i++) _client.Call("EVAL", $"return {i}", "0");
+            Assert.StartsWith("-NOSCRIPT", _client.Run($"EVALSHA {id} 0"));
+            Assert.Equal(":0\r\n", _client.Call("EVAL", "return 0", "0"));
+            Assert.Equal(":0\r\n", _client.Run($"EVALSHA {id} 0"));
+        }
     }
 
     private string Text(int length, int letters) =>

@@ -31,8 +31,8 @@ public class AllocationTests
         for (int i = 0; i < rounds; i++)
         {
             BitConverter.TryWriteBytes(key, (long)i);
-            KeyHash hash = keys.Db.Prefetch(key);
-            keys.Db.PrefetchEntry(hash);
+            KeyHash hash = keys.Db.HashOf(key);
+            keys.Db.Fetch([hash]);
             EntryRef entry = keys.Db.SetString(key, value[..(i % 500)]);
             keys.Db.Append(ref entry, value[..(i % 50)]);
             keys.Db.SetExpiry(ref entry, keys.After(i));

@@ -40,6 +40,8 @@ public class ReturnedMemoryTests
             if (i % 100 != 99) memory.Free(blocks[i].Block, blocks[i].Bytes);
         memory.Validate();
         if (trims) memory.Trim();
+        memory.Age();
+        memory.Age();
         while (memory.KeepsTooMuch) memory.TrimNext();
         Assert.InRange(memory.ReservedBytes, memory.UsedBytes, FullBytes / 5);
         Assert.True(Environment.WorkingSet - before < FullBytes / 4);

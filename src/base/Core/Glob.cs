@@ -20,6 +20,14 @@ public static class Glob
     /// <summary>Whether the pattern is "*".</summary>
     public static bool IsAll(ReadOnlySpan<byte> pattern) => pattern.Length == 1 && pattern[0] == '*';
 
+    /// <summary>The number of bytes at the start of a pattern that match only themselves.</summary>
+    public static int LiteralLength(ReadOnlySpan<byte> pattern)
+    {
+        int length = 0;
+        while (length < pattern.Length && IsLiteral(pattern[length])) length++;
+        return length;
+    }
+
     /// <summary>Whether the whole of <paramref name="text"/> matches <paramref name="pattern"/>.</summary>
     public static bool Matches(ReadOnlySpan<byte> pattern, ReadOnlySpan<byte> text, bool ignoreCase = false)
     {

@@ -1,4 +1,5 @@
 using System;
+using System.Runtime.CompilerServices;
 using Hexad.Core;
 using Hexad.Structures;
 
@@ -42,6 +43,7 @@ internal sealed class AccessClock(EvictionSettings settings, SeededRandom random
     public uint Overwritten(Entry entry) => settings.IsLfu ? entry.Access : _seconds;
 
     /// <summary>Notes a use.</summary>
+    [MethodImpl(MethodImplOptions.AggressiveInlining)]
     public void Touch(Entry entry)
     {
         uint access = settings.IsLfu ? _minutes << 8 | Increase(Decayed(entry)) : _seconds;

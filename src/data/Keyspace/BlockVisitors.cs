@@ -26,17 +26,3 @@ internal struct Mover(Databases all, int database, ExpiryIndex index) : IBlockVi
         if (moved.IsIndexed) index.Replace(moved);
     }
 }
-
-/// <summary>Shows entries to a visitor until it has seen enough.</summary>
-internal ref struct VisitorAdapter<TVisitor>(ref TVisitor visitor) : IBlockVisitor where TVisitor : IEntryVisitor
-{
-    private readonly ref TVisitor _visitor = ref visitor;
-
-    public int Slot;
-    public bool IsOver;
-
-    public void Visit(nint address)
-    {
-        if (!IsOver) IsOver = !_visitor.Visit(new EntryRef(address, Slot));
-    }
-}

@@ -83,23 +83,23 @@ public sealed class Database
     // ---- Finding ----
 
     /// <summary>Where a key belongs in the tables, to be computed once for all look-ups of a command.</summary>
+    [MethodImpl(MethodImplOptions.AggressiveInlining)]
     public KeyHash HashOf(ReadOnlySpan<byte> key) => new(_all.Tables.HashOf(key), SlotOf(key));
 
-    /// <summary>
-    /// Prefetches the bucket that <see cref="Find"/> will read for this key. Pass the result to <see cref="PrefetchEntry"/>, and to
-    /// <see cref="Find"/> if you like.
-    /// </summary>
-    public KeyHash Prefetch(ReadOnlySpan<byte> key)
+    /// <summary>Starts fetching the bucket of a key that will be stored soon.</summary>
+    public void Prefetch(ReadOnlySpan<byte> key) => _all.Tables.PrefetchBucket(Set.Table(SlotOf(key)), _all.Tables.HashOf(key));
+
+    /// <summary>Brings what <see cref="Find"/> reads into the cache, for up to <see cref="BlockFetch.MaxCount"/> keys at once.</summary>
+    public void Fetch(ReadOnlySpan<KeyHash> keys)
     {
-        KeyHash hash = HashOf(key);
-        _all.Tables.PrefetchBucket(Set.Table(hash.Slot), hash.Hash);
-        return hash;
+        var fetch = default(BlockFetch);
+        (BucketTables<Entry> tables, TableSet set) = (_all.Tables, Set);
+        foreach (KeyHash key in keys)
+            if (!key.IsNone) tables.Include(ref fetch, set.Table(key.Slot), key.Hash);
+        fetch.Run();
     }
 
-    /// <summary>Second step of <see cref="Prefetch"/>, to be called when a few other keys have been prefetched in between.</summary>
-    public void PrefetchEntry(KeyHash hash) => _all.Tables.PrefetchBlock(Set.Table(hash.Slot), hash.Hash);
-
-    /// <summary>Third step of <see cref="Prefetch"/>, for a command that reads the whole of a small value, or a collection.</summary>
+    /// <summary>After <see cref="Fetch"/>, for a command that reads the whole of a small value, or a collection.</summary>
     public void PrefetchValue(KeyHash hash)
     {
         nint block = _all.Tables.Guess(Set.Table(hash.Slot), hash.Hash);
@@ -473,12 +473,10 @@ public sealed class Database
     /// <summary>Visits every entry once, expired ones included (KEYS, DEBUG DIGEST). The visitor must not change the keyspace.</summary>
     public void Visit<TVisitor>(ref TVisitor visitor) where TVisitor : IEntryVisitor
     {
-        var adapter = new VisitorAdapter<TVisitor>(ref visitor);
-        for (int slot = Set.NextSlot(0); slot >= 0 && !adapter.IsOver; slot = Set.NextSlot(slot + 1))
+        for (int slot = Set.NextSlot(0); slot >= 0; slot = Set.NextSlot(slot + 1))
         {
-            adapter.Slot = slot;
-            ulong cursor = 0;
-            do cursor = _all.Tables.Scan(Set.Table(slot), cursor, ref adapter); while (cursor != 0 && !adapter.IsOver);
+            for (BlockWalk walk = _all.Tables.Walk(Set.Table(slot)); walk.MoveNext();)
+                if (!visitor.Visit(new EntryRef(walk.Current, slot))) return;
         }
     }
 
@@ -574,6 +572,7 @@ public sealed class Database
     // As Redis: a key is there for the whole millisecond that its expiry names.
     private bool IsExpired(Entry entry) => entry.HasExpiry && entry.ExpiryMs < _all.Now.Value;
 
+    [MethodImpl(MethodImplOptions.AggressiveInlining)]
     private nint Look(ReadOnlySpan<byte> key, int slot, ulong hash)
     {
         nint address = _all.Tables.Find(Set.Table(slot), hash, key);
@@ -613,7 +612,7 @@ public sealed class Database
         Entry made = Entry.Create(_all.Memory, key, expires, plan.IsOutside, plan.InlineLength);
         made.Access = _all.Clock.Fresh;
         if (expires) made.ExpiryMs = lifetime.At.Value;
-        if (plan.IsOutside) made.AllocateOutside(_all.Memory, plan.OutsideLength, plan.OutsideLength);
+        if (plan.IsOutside) made.AllocateOutside(_all.Memory, plan.OutsideLength, plan.OutsideRoom);
         plan.Fill(made);
         return new EntryRef(Set.Insert(slot, hash, made), slot);
     }
@@ -652,7 +651,7 @@ public sealed class Database
         }
 
         Entry shaped = Reshape(ref entry, expires, plan.IsOutside, plan.InlineLength);
-        if (plan.IsOutside && !hadOutside) shaped.AllocateOutside(_all.Memory, plan.OutsideLength, plan.OutsideLength);
+        if (plan.IsOutside && !hadOutside) shaped.AllocateOutside(_all.Memory, plan.OutsideLength, plan.OutsideRoom);
         else if (plan.IsOutside) shaped.ResizeOutside(_all.Memory, plan.OutsideLength);
         plan.Fill(shaped);
         Set.Resized(entry.Slot, shaped.Charge - bytes);

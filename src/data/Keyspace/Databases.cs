@@ -245,6 +245,9 @@ public sealed class Databases : IDisposable
         return true;
     }
 
+    /// <summary>Lets <see cref="FreeSlice"/> return the memory of values that were freed before the last call.</summary>
+    public void AgeUnusedMemory() => Memory.Age();
+
     /// <summary>Returns memory that is kept for later allocations to the system (MEMORY PURGE).</summary>
     public void ReturnUnusedMemory() => Memory.Trim();
 

@@ -1,3 +1,4 @@
+using System.Runtime.CompilerServices;
 using Hexad.Core;
 using Hexad.Options;
 
@@ -34,7 +35,11 @@ public sealed class EvictionSettings(NodeOptions options)
     public int LfuDecayMinutes => options.LfuDecayMinutes;
 
     /// <summary>Whether the policy counts how often keys are used (LFU) instead of when (LRU).</summary>
-    public bool IsLfu => Policy is EvictionPolicy.AllKeysLfu or EvictionPolicy.VolatileLfu;
+    public bool IsLfu
+    {
+        [MethodImpl(MethodImplOptions.AggressiveInlining)]
+        get => Policy is EvictionPolicy.AllKeysLfu or EvictionPolicy.VolatileLfu;
+    }
 
     /// <summary>Whether a tool copies data into the node, so that nothing is evicted.</summary>
     public bool IsImporting => options.ImportMode;

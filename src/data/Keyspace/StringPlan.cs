@@ -1,5 +1,6 @@
 using System;
 using Hexad.Core;
+using Hexad.Memory;
 using Hexad.Structures;
 
 namespace Hexad.Keyspace;
@@ -32,6 +33,7 @@ internal readonly ref struct StringPlan
     public bool IsOutside { get; }
     public int InlineLength { get; }
     public int OutsideLength { get; }
+    public int OutsideRoom => SlabAllocator.RoomFor(OutsideLength);
 
     /// <summary>An integer.</summary>
     public static StringPlan Of(long value) => new(ObjectEncoding.Int, value, default, 0);
@@ -61,7 +63,8 @@ internal readonly ref struct StringPlan
     {
         entry.SetKind(ObjectType.String, Encoding);
         if (Encoding == ObjectEncoding.Int) entry.Integer = _integer;
-        else if (!IsOutside || _text.Length == OutsideLength || _text.IsEmpty) _text.CopyTo(entry.Value);
+        else if (!IsOutside) ShortBytes.Copy(_text, entry.Value);
+        else if (_text.Length == OutsideLength || _text.IsEmpty) _text.CopyTo(entry.Value);
         else if (!Lzf.TryExpand(_text, entry.Value)) Invariant.Unreachable("a text that was checked does not expand");
     }
 }

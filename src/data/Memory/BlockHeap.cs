@@ -18,10 +18,11 @@ namespace Hexad.Memory;
 /// and freeing take constant time. Free fragments under 4 KB are in no list: no request needs them, and they are merged when a neighbour is
 /// freed.
 ///
-/// Of the memory behind free blocks, up to 1/32 of the memory in use is kept for the next blocks. The rest is returned to the system, arena
-/// by arena, when the owner calls <see cref="TrimNext"/>: returning each block when it is freed would make FLUSHALL five times slower, and
-/// a value that replaces another would fault in all its pages. Only when 64 MB wait for that is an empty arena unmapped at once. (malloc
-/// keeps it all: threads other than the first get their blocks from heaps of 64 MB, of which only the last one ever shrinks.)
+/// Of the memory behind free blocks, up to 1/32 of the memory in use is kept for the next blocks, and up to 32 MB more that were in use
+/// since the last but one call of <see cref="Age"/>: a load that adds and deletes values would fault in all their pages. The rest is
+/// returned to the system, arena by arena, when the owner calls <see cref="TrimNext"/>: returning each block when it is freed would make
+/// FLUSHALL five times slower. Only when 64 MB wait for that is an empty arena unmapped at once. (malloc keeps it all: threads other than
+/// the first get their blocks from heaps of 64 MB, of which only the last one ever shrinks.)
 ///
 /// Contract: that of <see cref="SlabAllocator"/>. The size passed to <see cref="Free"/> is the one passed to <see cref="Allocate"/>. One
 /// thread only.
@@ -40,6 +41,7 @@ internal sealed unsafe class BlockHeap : IDisposable
     private const int StepBits = 3;
     private const int MinKeptBytes = 1 << 20;
     private const int MaxWaitingBytes = 64 << 20;
+    private const int MaxRecentBytes = 32 << 20;
     private const int KeptShare = 32;
 
     private readonly List<nint> _arenas = [];
@@ -48,6 +50,8 @@ internal sealed unsafe class BlockHeap : IDisposable
     private UInt128 _filledLists;
     private long _usedBytes;
     private long _keptBytes;
+    private long _peakBytes;
+    private long _earlierPeakBytes;
     private int _nextToTrim;
 
     [StructLayout(LayoutKind.Sequential)]
@@ -69,6 +73,13 @@ internal sealed unsafe class BlockHeap : IDisposable
     /// <summary>The size of a block for this request, including its header.</summary>
     public static int SizeOf(nuint bytes) => ((int)bytes + HeaderBytes + LineBytes - 1) & -LineBytes;
 
+    /// <summary>The largest request for a block of the next of 64 sizes for each power of two.</summary>
+    public static int RoomFor(int bytes)
+    {
+        int step = (1 << BitOperations.Log2((uint)bytes)) / 64;
+        return Math.Min(MaxBytes, ((bytes + HeaderBytes + step - 1) & -step) - HeaderBytes);
+    }
+
     /// <summary>
     /// Allocates a block of at least <paramref name="bytes"/> bytes (more than 4096, up to <see cref="MaxBytes"/>), aligned to 64 and
     /// not cleared.
@@ -89,6 +100,7 @@ internal sealed unsafe class BlockHeap : IDisposable
 
     public void Free(nint address, nuint bytes)
     {
+        _peakBytes = Math.Max(_peakBytes, _usedBytes);
         Header* block = HeaderOf(address, bytes);
         _usedBytes -= block->Bytes;
         Release(block, block->Bytes);
@@ -115,7 +127,12 @@ internal sealed unsafe class BlockHeap : IDisposable
     }
 
     /// <summary>Whether more memory is kept behind free blocks than is useful.</summary>
-    public bool KeepsTooMuch => _keptBytes > MinKeptBytes + _usedBytes / KeptShare;
+    public bool KeepsTooMuch => _keptBytes > MinKeptBytes + _usedBytes / KeptShare + RecentBytes;
+
+    private long RecentBytes => Math.Clamp(Math.Max(_peakBytes, _earlierPeakBytes) - _usedBytes, 0, MaxRecentBytes);
+
+    /// <summary>Forgets how much was in use before the last call.</summary>
+    public void Age() => (_earlierPeakBytes, _peakBytes) = (_peakBytes, 0);
 
     /// <summary>
     /// Returns the memory behind the free blocks of one arena to the system, with each call of another one. Takes up to a millisecond.

@@ -94,6 +94,13 @@ public sealed unsafe class SlabAllocator : IDisposable
         bytes <= MaxSlabBytes ? SizeClasses.BytesOf(SizeClasses.Of(bytes)) : LargeCharge(bytes);
 
     /// <summary>
+    /// The size to request for <paramref name="bytes"/> bytes that may grow: all of their size class. Medium blocks have no classes, and
+    /// get up to 1/64 more. Larger ones grow without being copied.
+    /// </summary>
+    public static int RoomFor(int bytes) =>
+        bytes <= MaxSlabBytes ? (int)ChargeOf((nuint)bytes) : bytes <= MaxOwnBytes ? BlockHeap.RoomFor(bytes) : bytes;
+
+    /// <summary>
     /// Allocates a block of at least <paramref name="bytes"/> bytes (1 or more), not cleared. It is aligned to 8, or to 64 if its size is a
     /// multiple of 64.
     /// </summary>
@@ -272,6 +279,9 @@ public sealed unsafe class SlabAllocator : IDisposable
 
     /// <summary>Whether <see cref="TrimNext"/> should be called.</summary>
     public bool KeepsTooMuch => _blocks.KeepsTooMuch;
+
+    /// <summary>To be called at intervals: memory of blocks that were freed before the last call is not kept any longer.</summary>
+    public void Age() => _blocks.Age();
 
     /// <summary>Returns some of the memory behind free blocks to the system.</summary>
     public void TrimNext() => _blocks.TrimNext();

@@ -96,12 +96,15 @@ public sealed unsafe class BucketTables<TKeys> where TKeys : IBlockKeys
         if (table.Header->Count != 0) Bucket.Prefetch((nint)Locate(table.Header, hash));
     }
 
-    /// <summary>Starts fetching the blocks that may have this hash; their bucket has been fetched by now.</summary>
+    /// <summary>Adds the look-up of a hash to those that are fetched together.</summary>
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
-    public void PrefetchBlock(NativeTable table, ulong hash)
+    public void Include(ref BlockFetch fetch, NativeTable table, ulong hash)
     {
-        if (table.Header->Count != 0) Bucket.PrefetchBlocks(Locate(table.Header, hash), Bucket.TagOf(hash));
+        if (table.Header->Count != 0) fetch.Add(Locate(table.Header, hash), Bucket.TagOf(hash));
     }
+
+    /// <summary>All places of a table, faster than a scan finds them. The table must not change meanwhile.</summary>
+    public BlockWalk Walk(NativeTable table) => new(table.Header);
 
     /// <summary>A block that probably has this hash, or 0; for prefetching. Only the first bucket of a chain is read.</summary>
     public nint Guess(NativeTable table, ulong hash)

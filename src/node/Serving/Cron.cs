@@ -19,6 +19,7 @@ namespace Hexad.Serving;
 public sealed class Cron(NodeState node, ServingModule serving) : IModule, ITickSource
 {
     private const int SampleEveryMs = 100;
+    private const int AgeEveryMs = 5000;
     private const int SliceUs = 400;
     private const int SliceEveryUs = 1000;
     private const int MaxGapUs = 250_000;
@@ -31,6 +32,7 @@ public sealed class Cron(NodeState node, ServingModule serving) : IModule, ITick
     private MonotonicMs _next;
     private MonotonicMs _nextSlice;
     private MonotonicMs _nextSample;
+    private MonotonicMs _nextAging;
     private bool _sliceLeft;
     private bool _freeingLeft;
     private long _freedAtUs;
@@ -87,6 +89,7 @@ public sealed class Cron(NodeState node, ServingModule serving) : IModule, ITick
             while (serving.Sessions.Sweep.LastPass.Active / Hz > ClientsPerHz && Hz < MaxHz) Hz = Math.Min(Hz * 2, MaxHz);
         _next = node.Now.Monotonic + Math.Max(1, 1000 / Hz);
         Expire();
+        AgeUnusedMemory();
         JudgeFragmentation();
         Slice();
         serving.Sessions.Sweep.Slice(parts: Hz / configuredHz);
@@ -118,6 +121,14 @@ public sealed class Cron(NodeState node, ServingModule serving) : IModule, ITick
         const int Percent = 10;
         var budget = new SliceBudget(int.MaxValue - 1, this, 10_000L * Percent / Hz);
         ProducerExpiry.Slice(node.Databases, ref budget);
+    }
+
+    // The memory of deleted values is kept for new ones, unless that would exceed maxmemory.
+    private void AgeUnusedMemory()
+    {
+        if (node.Now.Monotonic < _nextAging && !serving.Eviction.WouldExceedLimit(WastedBytes)) return;
+        _nextAging = node.Now.Monotonic + AgeEveryMs;
+        node.Databases.AgeUnusedMemory();
     }
 
     // As Redis: the more memory is wasted between the two thresholds, the greater the share of the CPU. It is given in slices.

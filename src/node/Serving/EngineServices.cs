@@ -1,4 +1,5 @@
 using System;
+using System.Runtime.InteropServices;
 using Hexad.Commands;
 using Hexad.Core;
 using Hexad.Keyspace;
@@ -85,10 +86,21 @@ public sealed class EngineServices(NodeState node, ServingModule serving, Databa
     /// <inheritdoc/>
     /// <remarks>A reply that exceeds a limit of output must not be sent in part, and a longer one would delay the other clients.</remarks>
     public override bool TryReplyInPlace(in CommandContext call, ReadOnlySpan<byte> value) =>
-        call.MayBlock && (call.Row.Flags & Flags.ReadOnly) != 0 && value.Length <= MaxInPlaceBytes
+        call.MayBlock && value.Length <= MaxInPlaceBytes
         && node.Options is { ClientOutputBufferLimits.Normal: { HardBytes: 0, SoftBytes: 0 }, MaxMemoryClientsBytes: 0 }
         && serving.Dispatcher.Running is { Subscriptions: null, Link: { } link } && call.Reply.Target == link.Output
-        && serving.Commit.TrySendNow(link, value);
+        && serving.Commit.TrySendNow(link, value, isWrite: (call.Row.Flags & Flags.ReadOnly) == 0);
+
+    /// <inheritdoc/>
+    public override bool IsPropagating
+    {
+        get
+        {
+            foreach (IPropagationSink sink in CollectionsMarshal.AsSpan(serving.Sinks))
+                if (sink.WantsOwn) return true;
+            return false;
+        }
+    }
 
     /// <inheritdoc/>
     public override bool BeginsPop()

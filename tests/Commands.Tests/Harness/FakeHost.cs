@@ -47,6 +47,19 @@ public sealed class FakeHost : IHost
 
     public void Connect(Link link) => Connecting.Add(link);
 
+    /// <summary>The number of bytes that a socket takes before the end of the batch.</summary>
+    public int SocketRoom { get; set; }
+
+    /// <summary>What it has taken last.</summary>
+    public byte[] SentNow { get; private set; } = [];
+
+    public int SendNow(Link link, ReadOnlySpan<byte> head, ReadOnlySpan<byte> body, ReadOnlySpan<byte> tail)
+    {
+        byte[] all = [.. head, .. body, .. tail];
+        SentNow = all[..Math.Min(SocketRoom, all.Length)];
+        return SentNow.Length;
+    }
+
     public void Flush(Link link)
     {
     }

@@ -12,6 +12,9 @@ namespace Hexad.Wire.Resp;
 /// </summary>
 public sealed class ReplyWriter
 {
+    /// <summary>The room that <see cref="BulkHeader"/> needs.</summary>
+    public const int MaxBulkHeaderBytes = 13;
+
     private OutputQueue _out;
     private bool _resp3;
     private readonly OutputQueue _aside;
@@ -85,7 +88,11 @@ public sealed class ReplyWriter
     }
 
     /// <summary><c>+OK\r\n</c></summary>
-    public void Ok() => Raw("+OK\r\n"u8);
+    public void Ok()
+    {
+        ShortBytes.Copy("+OK\r\n"u8, _out.Reserve(5));
+        _out.Advance(5);
+    }
 
     /// <summary><c>-text\r\n</c>; line breaks in the text become spaces, because they would end the reply.</summary>
     public void Error(ReadOnlySpan<byte> text)
@@ -137,24 +144,29 @@ public sealed class ReplyWriter
         EndLine(to, at + bytes.Length);
     }
 
+    /// <summary>
+    /// Writes <c>$length\r\n</c> to <paramref name="to"/>, which has <see cref="MaxBulkHeaderBytes"/> bytes. Returns the size.
+    /// </summary>
+    public static int BulkHeader(Span<byte> to, int length)
+    {
+        to[0] = (byte)'$';
+        int at = 1 + PutNumber(to[1..], length);
+        BinaryPrimitives.WriteUInt16LittleEndian(to[at..], CommandEncoder.LineEnd);
+        return at + 2;
+    }
+
     private void LongBulk(ReadOnlySpan<byte> bytes)
     {
         if (bytes.Length <= 8192)
         {
             Span<byte> to = _out.Reserve(bytes.Length + 16);
-            to[0] = (byte)'$';
-            int at = 1 + PutNumber(to[1..], bytes.Length);
-            to[at++] = (byte)'\r';
-            to[at++] = (byte)'\n';
+            int at = BulkHeader(to, bytes.Length);
             bytes.CopyTo(to[at..]);
-            at += bytes.Length;
-            to[at++] = (byte)'\r';
-            to[at++] = (byte)'\n';
-            _out.Advance(at);
+            EndLine(to, at + bytes.Length);
         }
         else
         {
-            Header((byte)'$', bytes.Length);
+            _out.Advance(BulkHeader(_out.Reserve(MaxBulkHeaderBytes), bytes.Length));
             _out.Write(bytes);
             Raw("\r\n"u8);
         }

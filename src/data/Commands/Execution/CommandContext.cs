@@ -105,6 +105,15 @@ public ref struct CommandContext
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
     public readonly KeyHash HashOf(ReadOnlySpan<byte> key) => _firstKey.IsNone || key != Arguments[Row.FirstKey] ? default : _firstKey;
 
+    /// <summary>Writes a bulk string that is the whole reply. A long one may be sent from where it is.</summary>
+    [MethodImpl(MethodImplOptions.AggressiveInlining)]
+    public readonly void ReplyWhole(scoped ReadOnlySpan<byte> value)
+    {
+        // From this length on, copying a value costs more than a system call.
+        const int InPlaceBytes = 48 * 1024;
+        if (value.Length < InPlaceBytes || !Services.TryReplyInPlace(this, value)) Reply.Bulk(value);
+    }
+
     /// <summary>Checks that an entry, if found, has this type. Replies WRONGTYPE and returns false if not.</summary>
     public readonly bool Holds(EntryRef entry, ObjectType type)
     {

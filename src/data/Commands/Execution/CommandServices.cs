@@ -16,6 +16,9 @@ public abstract class CommandServices(Databases databases, NodeOptions options, 
     /// <summary>What the running command propagates.</summary>
     public Propagation Propagation { get; } = new();
 
+    /// <summary>Whether anything receives propagated commands. If not, a call with long arguments need not rewrite itself.</summary>
+    public virtual bool IsPropagating => true;
+
     /// <summary>A buffer for the keys of one step of SCAN.</summary>
     public KeyBuffer Scanned { get; } = new();
 

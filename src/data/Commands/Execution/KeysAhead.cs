@@ -1,5 +1,6 @@
 using System.Runtime.CompilerServices;
 using Hexad.Keyspace;
+using Hexad.Structures;
 
 namespace Hexad.Commands;
 
@@ -9,7 +10,7 @@ namespace Hexad.Commands;
 /// </summary>
 internal struct KeysAhead(int end, int step = 1)
 {
-    private const int WindowKeys = 16;
+    private const int WindowKeys = BlockFetch.MaxCount;
     private Window _hashes;
     private int _next, _count;
 
@@ -23,8 +24,8 @@ internal struct KeysAhead(int end, int step = 1)
 
     private KeyHash Fetch(scoped in CommandContext call, int index)
     {
-        for (_count = 0; _count < WindowKeys && index < end; index += step) _hashes[_count++] = call.Db.Prefetch(call[index]);
-        for (int i = 0; i < _count; i++) call.Db.PrefetchEntry(_hashes[i]);
+        for (_count = 0; _count < WindowKeys && index < end; index += step) _hashes[_count++] = call.Db.HashOf(call[index]);
+        call.Db.Fetch(_hashes[.._count]);
         _next = 1;
         return _hashes[0];
     }

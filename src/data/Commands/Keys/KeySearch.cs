@@ -156,13 +156,15 @@ internal static class KeySearch
     private struct MatchingKeys(Database db, ReplyWriter reply, byte[] pattern) : IEntryVisitor
     {
         private readonly bool _all = Glob.IsAll(pattern);
+        private readonly int _prefix = Glob.LiteralLength(pattern);
 
         public int Count { get; private set; }
 
         public bool Visit(EntryRef entry)
         {
             ReadOnlySpan<byte> key = entry.Key;
-            if ((!_all && !Glob.Matches(pattern, key)) || db.IsExpired(entry)) return true;
+            if (key.Length < _prefix || !ShortBytes.Equal(key[.._prefix], pattern.AsSpan(0, _prefix))) return true;
+            if ((!_all && !Glob.Matches(pattern.AsSpan(_prefix), key[_prefix..])) || db.IsExpired(entry)) return true;
             reply.Bulk(key);
             Count++;
             return true;

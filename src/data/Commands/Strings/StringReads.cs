@@ -7,9 +7,6 @@ namespace Hexad.Commands;
 
 internal static class StringReads
 {
-    // From this length on, copying a value costs more than a system call.
-    private const int InPlaceBytes = 48 * 1024;
-
     [Command("GET", arity: 2, Flags.ReadOnly | Flags.Fast, Group.String, since: "1.0.0",
         syntax: "key:key",
         Summary = "Returns the string value of a key.", Complexity = "O(1)")]
@@ -69,7 +66,7 @@ internal static class StringReads
         if (end < 0) end = Math.Max(length + end, 0);
         end = Math.Min(end, length - 1);
         if (backwards || start > end) call.Reply.Bulk(default(ReadOnlySpan<byte>));
-        else call.Reply.Bulk(text[(int)start..((int)end + 1)]);
+        else call.ReplyWhole(text[(int)start..((int)end + 1)]);
     }
 
     [Command("SUBSTR", arity: 4, Flags.ReadOnly, Group.String, since: "1.0.0",
@@ -99,8 +96,7 @@ internal static class StringReads
         }
 
         Span<byte> scratch = stackalloc byte[Database.ScratchBytes];
-        ReadOnlySpan<byte> value = entry.GetString(scratch);
-        if (value.Length < InPlaceBytes || !call.Services.TryReplyInPlace(call, value)) call.Reply.Bulk(value);
+        call.ReplyWhole(entry.GetString(scratch));
         return true;
     }
 }

@@ -84,11 +84,7 @@ internal static class StringWrites
         if (!StringReads.ReplyValue(ref call, call.Find(call[1]))) return;
         Store(ref call, call[1], call[2], Lifetime.Forever);
         call.Changed(call[1]);
-        Propagation instead = call.Propagation;
-        instead.Instead(call.Db.Index, 3);
-        instead.Add("SET"u8);
-        instead.Add(call[1]);
-        instead.Add(call[2]);
+        PropagateSet(ref call, call[1], call[2], keepsTtl: false);
     }
 
     [Command("MSET", arity: -3, Flags.Write | Flags.DenyOom, Group.String, since: "1.0.1",
@@ -259,6 +255,7 @@ internal static class StringWrites
 
     private static void PropagateWithTimestamp(ref CommandContext call, ReadOnlySpan<byte> key, ReadOnlySpan<byte> value, UnixMs when)
     {
+        if (!call.Services.IsPropagating) return;
         Propagation instead = call.Propagation;
         instead.Instead(call.Db.Index, 5);
         instead.Add("SET"u8);
@@ -270,6 +267,7 @@ internal static class StringWrites
 
     private static void PropagateWithoutGet(ref CommandContext call)
     {
+        if (!call.Services.IsPropagating) return;
         int kept = 3;
         for (int i = 3; i < call.Count; i++)
             if (!call.IsKeyword(i, "GET"u8)) kept++;
@@ -282,6 +280,7 @@ internal static class StringWrites
     /// <summary>Propagates a SET without the condition, which a replica may not know.</summary>
     private static void PropagateSet(ref CommandContext call, ReadOnlySpan<byte> key, ReadOnlySpan<byte> value, bool keepsTtl)
     {
+        if (!call.Services.IsPropagating) return;
         Propagation instead = call.Propagation;
         instead.Instead(call.Db.Index, keepsTtl ? 4 : 3);
         instead.Add("SET"u8);

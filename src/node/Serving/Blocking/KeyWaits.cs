@@ -14,6 +14,7 @@
 // While no client is blocked this costs nothing: KeyChanged is not called then.
 using System;
 using System.Collections.Generic;
+using System.Runtime.CompilerServices;
 using Hexad.Commands;
 using Hexad.Core;
 using Hexad.Keyspace;
@@ -185,9 +186,15 @@ public sealed class KeyWaits : IModule, ISessionWait, IDisposable
     /// <summary>
     /// Serves the clients of ready keys. Does nothing while a command runs or clients are paused; it is called again afterwards.
     /// </summary>
+    [MethodImpl(MethodImplOptions.AggressiveInlining)]
     public void Serve()
     {
-        if (_ready.Count == 0 || _isServing || IsHeld || _serving.Dispatcher.Depth > 0 || _serving.Pause.Scope != PauseScope.None) return;
+        if (_ready.Count > 0) ServeReady();
+    }
+
+    private void ServeReady()
+    {
+        if (_isServing || IsHeld || _serving.Dispatcher.Depth > 0 || _serving.Pause.Scope != PauseScope.None) return;
         _isServing = true;
         if (_node.SleptMs > 0) _node.Databases.Now = new UnixMs(_node.Now.Wall.Value + _node.SleptMs);
         while (_readyServed < _ready.Count)

@@ -1,4 +1,5 @@
 using System;
+using System.Runtime.CompilerServices;
 using Hexad.Commands;
 using Hexad.Core;
 
@@ -34,6 +35,7 @@ public sealed class CallClock(NodeState node, ServingModule serving)
     /// Whether a call of this size may share a reading with the next call of the same command: it does little work on one key and never
     /// blocks.
     /// </summary>
+    [MethodImpl(MethodImplOptions.AggressiveInlining)]
     public bool MayShare(CommandRow row, int arguments, int bytes) =>
         serving.Observer.MayShareTime && arguments <= MaxArguments && bytes <= MaxShortBytes
         && (row.Flags & (Flags.Fast | Flags.Short)) != 0 && (row.Flags & (Flags.Blocking | Flags.PubSub)) == 0 && row.FirstKey > 0;

@@ -5,6 +5,7 @@
 // An ordinary session on a node in its normal state passes with two comparisons (session flags, node conditions). All else is decided in
 // Gatekeeper, which returns an error or null.
 using System;
+using System.Runtime.CompilerServices;
 using System.Text;
 using Hexad.Commands;
 using Hexad.Core;
@@ -18,6 +19,8 @@ namespace Hexad.Serving;
 /// <summary>Runs requests.</summary>
 public sealed class Dispatcher
 {
+    private const uint Hiding = (uint)(NodeConditions.Replica | NodeConditions.Paused | NodeConditions.Importing);
+
     private readonly NodeState _node;
     private readonly ServingModule _serving;
     private readonly IEngineCommands _engineCommands;
@@ -73,6 +76,7 @@ public sealed class Dispatcher
     internal bool IsDiscarded(OutputQueue queue) => ReferenceEquals(queue, _discarded);
 
     /// <summary>The reply writer, directed at a session.</summary>
+    [MethodImpl(MethodImplOptions.AggressiveInlining)]
     public ReplyWriter ReplyTo(Session session)
     {
         OutputQueue target = session.Link is null
@@ -389,11 +393,14 @@ public sealed class Dispatcher
 
     // Expired keys are removed by a primary, hidden by a replica and while writes are paused or data is imported, and ignored by a
     // replication stream and the source of an import.
-    private Database DatabaseOf(Session session, CommandRow row)
+    [MethodImpl(MethodImplOptions.AggressiveInlining)]
+    private Database DatabaseOf(Session session, CommandRow row) =>
+        ((uint)(session.Flags & (SessionFlags.Primary | SessionFlags.NoTouch)) | (_node.Conditions & Hiding)) == 0
+            ? session.Db
+            : SpecialDatabaseOf(session, row);
+
+    private Database SpecialDatabaseOf(Session session, CommandRow row)
     {
-        const SessionFlags Special = SessionFlags.Primary | SessionFlags.NoTouch;
-        const uint Hiding = (uint)(NodeConditions.Replica | NodeConditions.Paused | NodeConditions.Importing);
-        if (((uint)(session.Flags & Special) | (_node.Conditions & Hiding)) == 0) return session.Db;
         // A write that runs although writes are paused, in the transaction that has paused them, must propagate what it finds expired.
         // In a durable shard, so must a read: the next primary may have an earlier clock, and would show the key again.
         bool mayHide = (row.Flags & Flags.Write) == 0 && !_serving.Commit.Gate.IsOn;
@@ -406,6 +413,7 @@ public sealed class Dispatcher
         return session.Db.With(expired, touches, imports);
     }
 
+    [MethodImpl(MethodImplOptions.AggressiveInlining)]
     private void Send(Session session)
     {
         if (session.Link is not { } link || link.Output.IsEmpty || session.IsClosing) return;
@@ -437,6 +445,7 @@ public sealed class Dispatcher
     private bool WaitsForKeys(Session session) => (session.Flags & SessionFlags.Blocked) != 0
         && ReferenceEquals(session.WaitsFor, _serving.KeyWaits);
 
+    [MethodImpl(MethodImplOptions.AggressiveInlining)]
     private void Count(CommandRow row, ReplyWriter reply, long errorsBefore)
     {
         Statistics statistics = _node.Statistics;

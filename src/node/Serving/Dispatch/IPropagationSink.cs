@@ -9,7 +9,7 @@ public interface IPropagationSink
     /// <summary>Whether commands of a session are wanted now; if nobody wants them, none is encoded.</summary>
     bool Wants(Session session);
 
-    /// <summary>Whether commands are wanted that the node itself causes, such as the removal of expired keys.</summary>
+    /// <summary>Whether commands are wanted that the node itself causes, such as removals of expired keys. If not, none are.</summary>
     bool WantsOwn { get; }
 
     /// <summary>The following commands, up to <see cref="EndTransaction"/>, are one transaction.</summary>

@@ -43,12 +43,11 @@ internal sealed class Lookahead(CommandNames names)
 
             before = name;
             if (!ReferenceEquals(_rows[i], row)) _rows[i] = row;
-            _keys[i] = keyAt > 0 && keyAt < call.Count ? db.Prefetch(call[keyAt]) : default;
+            _keys[i] = keyAt > 0 && keyAt < call.Count ? db.HashOf(call[keyAt]) : default;
             if (keyAt > 0 && !IsForStrings(row!)) values++;
         }
 
-        for (int i = 0; fetches && i < batch.Count; i++)
-            if (!_keys[i].IsNone) db.PrefetchEntry(_keys[i]);
+        if (fetches) db.Fetch(_keys.AsSpan(0, batch.Count));
         for (int i = 0; values > 0 && i < batch.Count; i++)
         {
             if (_keys[i].IsNone || IsForStrings(_rows[i]!)) continue;

@@ -1,4 +1,6 @@
 using System;
+using System.Runtime.CompilerServices;
+using System.Runtime.InteropServices;
 using Hexad.Commands;
 using Hexad.Wire.Resp;
 
@@ -11,6 +13,7 @@ namespace Hexad.Serving;
 internal sealed class PropagationWriter(ServingModule serving)
 {
     /// <summary>After a call that is not within another one.</summary>
+    [MethodImpl(MethodImplOptions.AggressiveInlining)]
     public void AfterCall(Session session, CommandRow row, in Arguments call, bool changed)
     {
         Propagation said = serving.Services.Propagation;
@@ -51,9 +54,8 @@ internal sealed class PropagationWriter(ServingModule serving)
 
     private bool IsWanted(Session session)
     {
-        // No foreach: its enumerator would cost more than the rest of this method.
-        for (int i = 0; i < serving.Sinks.Count; i++)
-            if (serving.Sinks[i].Wants(session)) return true;
+        foreach (IPropagationSink sink in CollectionsMarshal.AsSpan(serving.Sinks))
+            if (sink.Wants(session)) return true;
         return false;
     }
 
@@ -66,7 +68,7 @@ internal sealed class PropagationWriter(ServingModule serving)
             else PassAll(session, row, call, itself, said);
         }
 
-        for (int i = 0; i < serving.Sinks.Count; i++) serving.Sinks[i].NotePosition(session);
+        foreach (IPropagationSink sink in CollectionsMarshal.AsSpan(serving.Sinks)) sink.NotePosition(session);
     }
 
     private void Pass(Session session, ReadOnlySpan<byte> call)

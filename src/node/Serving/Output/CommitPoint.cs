@@ -11,7 +11,6 @@
 // The cluster bus, the web port and this node's own requests to other servers depend on nothing, so that a slow disk does not make the
 // node look dead. Neither do replies in the middle of a script, which cannot read data; but the bytes of a link keep their order.
 using System;
-using System.Buffers.Text;
 using System.Collections.Generic;
 using Hexad.Core;
 using Hexad.Serving.Seam;
@@ -88,20 +87,20 @@ public sealed class CommitPoint(NodeState node, ServingModule serving)
     }
 
     /// <summary>
-    /// Sends a string that is the whole reply of a read from where it is stored, and copies only what the socket does not take. False,
-    /// and nothing is done, if the reply has to follow other output, or may depend on a write that is not safe and sent to the replicas.
+    /// Sends a string that is the whole reply of a call from where it is stored, and copies only what the socket does not take. False,
+    /// and nothing is done, if the reply has to follow other output, or may depend on a write that is not safe and sent to the replicas:
+    /// an earlier one, or that of the call. Outside a cluster, a write that is propagated nowhere is as safe as it will be.
     /// </summary>
-    internal bool TrySendNow(Link link, ReadOnlySpan<byte> value)
+    internal bool TrySendNow(Link link, ReadOnlySpan<byte> value, bool isWrite)
     {
         OutputQueue output = link.Output;
-        bool mayDepend = node.IsDurableMember || Gate.IsOn || Log.IsBehind || serving.Services.Changes != _changesAtRelease;
+        bool hasWrites = isWrite || serving.Services.Changes != _changesAtRelease;
+        bool mayDepend = node.IsDurableMember || Gate.IsOn || Log.IsBehind
+            || (hasWrites && (node.Options.ClusterEnabled || serving.Services.IsPropagating));
         if (mayDepend || !output.IsEmpty || link.Commit.IsHeld || serving.Services.Propagation.Count > 0) return false;
-        Span<byte> head = stackalloc byte[16];
-        head[0] = (byte)'$';
-        Utf8Formatter.TryFormat(value.Length, head[1..], out int digits);
-        head = head[..(digits + 3)];
+        Span<byte> head = stackalloc byte[ReplyWriter.MaxBulkHeaderBytes];
+        head = head[..ReplyWriter.BulkHeader(head, value.Length)];
         ReadOnlySpan<byte> tail = "\r\n"u8;
-        tail.CopyTo(head[^2..]);
 #pragma warning disable RS0030 // This is the commit point.
         int sent = node.Host.SendNow(link, head, value, tail);
 #pragma warning restore RS0030

@@ -29,7 +29,7 @@ public static class DumpCommands
         }
 
         using DumpPayload payload = storage.Persistence.PayloadWriter();
-        call.Reply.Bulk(ValueCapture.Dump(call.Services.Databases.Collections, entry, payload));
+        call.ReplyWhole(ValueCapture.Dump(call.Services.Databases.Collections, entry, payload));
     }
 
     [Command("RESTORE", arity: -4, Flags.Write | Flags.DenyOom, Group.Generic, since: "2.6.0",
