@@ -57,15 +57,15 @@ public sealed class Availability(VirtualCluster cluster)
             && cluster.World.Network.IsCalm(seat.Machine, voter.Machine, _sinceUs)
             && !cluster.World.Network.Rejects.Any(rule => rule.From == seat.Machine || rule.To == seat.Machine));
 
-    // Nodes that have all changed their addresses find each other only through one that has kept its own.
+    // Nodes that have all changed their addresses find each other only through one that has kept its own, and that they reach.
     private bool CanFind(NodeSeat from, NodeSeat to)
     {
         List<NodeSeat> found = [from];
         for (int i = 0; i < found.Count; i++)
         {
             NodeSeat one = found[i];
-            found.AddRange(cluster.Seats.FindAll(
-                other => Works(other) && !found.Contains(other) && (Knows(one, other) || Knows(other, one))));
+            found.AddRange(cluster.Seats.FindAll(other => Works(other) && !found.Contains(other)
+                && cluster.World.Network.IsCalm(one.Machine, other.Machine, _sinceUs) && (Knows(one, other) || Knows(other, one))));
         }
 
         return found.Contains(to);
