@@ -40,6 +40,10 @@ public sealed class ReplyGate(NodeState node, ServingModule serving) : IReplyGat
     private long _writtenAnywhere;
     private ITermCommit? _term;
 
+    // While the last write to any slot is committed, a read saves the look into the table, which misses the processor's cache.
+    private long _writtenToSlots;
+    private bool _areSlotsCommitted;
+
     // Of the seal in progress.
     private long _end;
     private long? _forReads;
@@ -57,7 +61,7 @@ public sealed class ReplyGate(NodeState node, ServingModule serving) : IReplyGat
         _term = term;
         if (_writtenBySlot.Length == 0) _writtenBySlot = new long[SlotIndex.Count];
         Array.Fill(_writtenBySlot, Nothing);
-        _writtenAnywhere = Nothing;
+        (_writtenAnywhere, _writtenToSlots, _areSlotsCommitted) = (Nothing, Nothing, true);
         _openSlots.Clear();
     }
 
@@ -133,8 +137,9 @@ public sealed class ReplyGate(NodeState node, ServingModule serving) : IReplyGat
         _end = _term!.StreamEnd.Value;
         _forReads = null;
         if (_writtenAnywhere == Open) _writtenAnywhere = _end;
-        for (int i = 0; i < _openSlots.Count; i++) _writtenBySlot[_openSlots[i]] = _end;
+        for (int i = 0; i < _openSlots.Count; i++) _writtenBySlot[_openSlots[i]] = _writtenToSlots = _end;
         _openSlots.Clear();
+        _areSlotsCommitted = _writtenToSlots <= Committed;
     }
 
     /// <summary>The offset that the open output of a link waits for.</summary>
@@ -164,10 +169,12 @@ public sealed class ReplyGate(NodeState node, ServingModule serving) : IReplyGat
         if (session.Link is { } link && (session.Flags & SessionFlags.SkipsCommit) == 0) link.Commit.Need(offset, readAt);
     }
 
-    // Returns the offset of the last write to a slot.
+    // Returns the offset of the last write to a slot, if that may not be committed.
     private long Use(int slot, bool writes)
     {
+        if (!writes && _areSlotsCommitted) return Nothing;
         if (!writes || _writtenBySlot[slot] == Open) return _writtenBySlot[slot];
+        _areSlotsCommitted = false;
         _openSlots.Add(slot);
         return _writtenBySlot[slot] = Open;
     }
