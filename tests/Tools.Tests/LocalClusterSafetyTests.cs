@@ -121,9 +121,12 @@ public sealed class LocalClusterSafetyTests : IDisposable
 
     private static LocalNode Node(ScriptedServer server) => new("127.0.0.1", server.Port, 0, true);
 
-    // A free port whose bus port is free, too.
-    internal static int FreePort(string address) => Enumerable.Range(20_000, 10_000)
-        .First(p => ServerProcess.IsPortFree(address, p) && ServerProcess.IsPortFree(address, p + 10_000));
+    private static int _portsTaken;
+
+    // A port for a node of a single shard. Each caller gets another, and all four are below those of outgoing connections.
+    internal static int FreePort(string address) => Enumerable.Range(0, 400)
+        .Select(static _ => 11_000 + (2 * Interlocked.Increment(ref _portsTaken)))
+        .First(p => new[] { p, p + 1, p + 10_000, p + 20_000 }.All(port => ServerProcess.IsPortFree(address, port)));
 
     private string Output()
     {
