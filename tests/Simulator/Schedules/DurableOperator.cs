@@ -29,7 +29,7 @@ public sealed class DurableOperator(VirtualCluster cluster)
     private const long Second = 1_000_000;
     private readonly Dictionary<NodeSeat, long> _nextOrderUs = [];
     private readonly Dictionary<ShardId, long> _stoppedAtUs = [];
-    private readonly Dictionary<NodeSeat, NodeSeat> _newcomers = [];
+    private readonly Dictionary<NodeSeat, NodeSeat> _joining = [];
     private readonly HashSet<NodeId> _retired = [];
     private readonly Dictionary<NodeSeat, string[]> _atRest = [];
     private Procedure _procedure;
@@ -75,14 +75,14 @@ public sealed class DurableOperator(VirtualCluster cluster)
     public void Replaces(NodeSeat seat, NodeId retired, NodeSeat sibling)
     {
         _retired.Add(retired);
-        _newcomers[seat] = sibling;
+        _joining[seat] = sibling;
     }
 
     /// <summary>The cluster is at rest.</summary>
     public void Settled()
     {
         _procedure = Procedure.None;
-        _newcomers.Clear();
+        _joining.Clear();
         Watch.Settled();
     }
 
@@ -103,7 +103,7 @@ public sealed class DurableOperator(VirtualCluster cluster)
         return obstacle ?? (_unanswered > 0 ? "a command of the operator has no reply" : null);
     }
 
-    /// <summary>Makes the others forget retired nodes, and the newcomers join. Returns what is left of that, or null.</summary>
+    /// <summary>Makes the others forget retired nodes, and the new ones join. Returns what is left of that, or null.</summary>
     public string? Introduce()
     {
         string? obstacle = null;
@@ -121,7 +121,7 @@ public sealed class DurableOperator(VirtualCluster cluster)
     {
         if (view.Nodes.All.FirstOrDefault(node => _retired.Contains(node.Id)) is { } retired)
             return ["CLUSTER", "FORGET", retired.Id.ToString()];
-        if (!_newcomers.TryGetValue(seat, out NodeSeat? sibling) || view.Myself.IsReplica || view.Myself.ServesSlots
+        if (!_joining.TryGetValue(seat, out NodeSeat? sibling) || view.Myself.IsReplica || view.Myself.ServesSlots
             || seat.Shards is { Shard.IsNone: false }) return null;
         NodeSeat? primary = sibling.View?.Myself is { } me ? cluster.Find((me.Primary ?? me).Id) : null;
         if (primary is null) return null;
@@ -142,7 +142,7 @@ public sealed class DurableOperator(VirtualCluster cluster)
             return $"{seat.Name} needs {string.Join(' ', command)}";
         }
 
-        bool awaitsShard = _newcomers.ContainsKey(seat) && !me.ServesSlots;
+        bool awaitsShard = _joining.ContainsKey(seat) && !me.ServesSlots;
         if (status.State == MemberState.Off && me.IsPrimary && !awaitsShard && IsFree(seat))
             Order(seat, Counter.SwitchedOn, "CLUSTER", "DURABILITY", "ON");
         if (status is not { State: MemberState.Primary or MemberState.InSync, Record: { Mode: ShardMode.On } record })
