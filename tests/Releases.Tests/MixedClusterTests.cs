@@ -1,6 +1,10 @@
 using System;
 using System.Collections.Generic;
+using System.IO;
 using System.Linq;
+using System.Threading.Tasks;
+using Hexad.Client;
+using Hexad.Core;
 using Hexad.Processes;
 using Xunit;
 
@@ -36,6 +40,57 @@ public sealed class MixedClusterTests
         lost = Replace(cluster, lost, written, static node => node.Kill(), static node => node.Start());
         Replace(cluster, lost, written, static node => node.Freeze(), static node => node.Thaw());
         Assert.All(cluster.Nodes, static node => Assert.DoesNotContain("Bad message", node.Log, StringComparison.Ordinal));
+    }
+
+    [Fact]
+    public async Task A_durable_cluster_is_upgraded_node_by_node_without_losing_a_write()
+    {
+        string? release = Environment.GetEnvironmentVariable(Variable);
+        Assert.SkipWhen(release is null, $"{Variable} names no program of a release (run scripts/test-release COMMIT)");
+        using var workspace = new Workspace(SourceTree.Hexad);
+        string link = workspace.PathTo("hexad");
+        File.CreateSymbolicLink(link, release!);
+        using var cluster = new ProcessCluster();
+        int port = FreePorts.Take(6);
+        for (int i = 0; i < 6; i++) cluster.Add([link, "server", "--appendonly", "yes"], "127.0.0.1", port + i, NodeTimeoutMs);
+        cluster.Start();
+        Endpoint first = cluster.Nodes[0].Endpoint;
+        Assert.SkipUnless(first.Has("CLUSTER|DURABILITY"), "the release has no durable shards");
+        cluster.Create([link, "cli"], 6, replicas: 1);
+        cluster.AwaitHealth();
+        Assert.Equal(0, Shell.Run(link, ["cli", "--cluster", "durability", $"{first}", "on", "--cluster-yes"]).Code);
+        File.Delete(link);
+        File.CreateSymbolicLink(link, SourceTree.Hexad);
+
+        Task upgrade = Task.Run(() => cluster.Nodes.ToList().ForEach(node => Restart(cluster, node)), TestContext.Current.CancellationToken);
+        var acknowledged = new List<string>();
+        for (int i = 0; !upgrade.IsCompleted; i++)
+            if (TryWrite(cluster.Nodes[i % 6].Endpoint, $"key{i}")) acknowledged.Add($"key{i}");
+        await upgrade;
+        Assert.NotEmpty(acknowledged);
+        Assert.All(acknowledged, key => Assert.Equal("kept", first.Require("GET", key).Text));
+        Assert.All(cluster.Nodes, static node => Assert.Equal(Versions.Hexad, node.Field("hexad_version", "INFO", "server")));
+    }
+
+    private static void Restart(ProcessCluster cluster, ServerProcess node)
+    {
+        Assert.Equal(0, node.Stop());
+        cluster.Start();
+        Patience.Until(() => Shell.Run(SourceTree.Hexad, ["cli", "--cluster", "check", node.Address]).Code == 0
+            && cluster.Nodes.All(static each => each.Field("durability_state", "CLUSTER", "DURABILITY", "STATUS") is "primary" or "in-sync"),
+            "all members are in sync", explanation: cluster.Views);
+    }
+
+    private static bool TryWrite(Endpoint node, string key)
+    {
+        try
+        {
+            return node.Call("SET", key, "kept").Text == "OK";
+        }
+        catch (ConnectionException)
+        {
+            return false;
+        }
     }
 
     private static List<ServerProcess> Replace(

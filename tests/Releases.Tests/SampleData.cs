@@ -12,6 +12,37 @@ internal static class SampleData
     private const string Deadline = "7258118400000";
     private static readonly string LongValue = new('x', 100);
 
+    private static readonly (string Name, string[] Writes, string[] Reads)[] OfRedis8 =
+    [
+        ("document",
+            [
+                """JSON.SET * $ {"a":[1,2.5,"é",null,true],"b":{"c":12345678901234567890},"d":1}""", "JSON.NUMINCRBY * $.a[0] 2",
+                "JSON.ARRAPPEND * $.a[?(@==0)] 1", "JSON.DEL * $.d", """JSON.MERGE * $ {"e":{}}""",
+            ],
+            ["JSON.GET *"]),
+        ("emptied-document", ["""JSON.SET * $ {"a":1}""", "JSON.DEL * $.a"], ["JSON.GET *"]),
+        ("bloom", ["BF.RESERVE * 0.001 2", "BF.MADD * a b c d e"], ["BF.MEXISTS * a e z", "BF.CARD *", "BF.INFO * FILTERS"]),
+        ("cuckoo", ["CF.RESERVE * 64", "CF.INSERT * ITEMS a a b c", "CF.DEL * c"], ["CF.COUNT * a", "CF.MEXISTS * b c"]),
+        ("count-min", ["CMS.INITBYDIM * 20 3", "CMS.INCRBY * a 5 b 7"], ["CMS.QUERY * a b z", "CMS.INFO *"]),
+        ("top-k", ["TOPK.RESERVE * 2", "TOPK.INCRBY * a 5 b 7 c 1"], ["TOPK.LIST * WITHCOUNT", "TOPK.INFO *"]),
+        ("t-digest", ["TDIGEST.CREATE *", "TDIGEST.ADD * 1 2 3 4.5"], ["TDIGEST.BYRANK * 0 1 2 3", "TDIGEST.MAX *"]),
+        ("vectors",
+            [
+                "VADD * VALUES 3 1 0 0 a", """VADD * VALUES 3 1 1 0 b SETATTR {"year":2000}""", "VADD * VALUES 3 0 0 1 c",
+                "VADD * VALUES 3 0 1 1 d", "VREM * d",
+            ],
+            ["VSIM * ELE a", "VEMB * b", "VGETATTR * b"]),
+        ("exact-vectors", ["VADD * VALUES 2 0.5 0.25 a NOQUANT"], ["VEMB * a"]),
+        ("binary-vectors", ["VADD * VALUES 2 1 -1 a BIN"], ["VEMB * a"]),
+        ("array", ["ARINSERT * a 1 2.5", $"ARSET * 1000000 {LongValue}", "ARDEL * 1"], ["ARSCAN * 0 2000000", "ARNEXT *"]),
+        ("retried-stream",
+            [
+                "XADD * 1-1 a 1", "XADD * 2-1 a 2", "XGROUP CREATE * group 0", "XREADGROUP GROUP group reader STREAMS * >",
+                "XNACK * group FAIL IDS 1 1-1", "XCFGSET * IDMP-DURATION 86400 IDMP-MAXSIZE 7",
+            ],
+            ["XRANGE * - +", "XPENDING * group - + 10"]),
+    ];
+
     /// <summary>Writes keys that have a hash tag; returns the commands that read them.</summary>
     public static IEnumerable<string> Write(Endpoint server, string tag)
     {
@@ -44,6 +75,7 @@ internal static class SampleData
             "XRANGE * - +", "XINFO GROUPS *", "XPENDING * group - + 10");
         if (server.Has("EVAL"))
             Add("scripted", ["EVAL redis.call('RPUSH',KEYS[1],'a');redis.call('RPUSH',KEYS[1],'b') 1 *"], "LRANGE * 0 -1");
+        if (server.Has("JSON.SET")) Array.ForEach(OfRedis8, sample => Add(sample.Name, sample.Writes, sample.Reads));
         return reads;
 
         // A star stands for the key.

@@ -59,6 +59,17 @@ public sealed class StoredFileTests
     }
 
     [Theory]
+    [MemberData(nameof(With), "durable")]
+    public void A_durable_cluster_goes_on_without_an_operator(string release)
+    {
+        using Workspace workspace = Open(release, "durable");
+        Endpoint node = workspace.Up();
+        AssertContents(workspace, node);
+        node.AwaitLine("durability_mode:on", "CLUSTER", "DURABILITY", "STATUS");
+        Assert.Equal("OK", node.Require("SET", "{a}after", "the upgrade").Text);
+    }
+
+    [Theory]
     [MemberData(nameof(With), "backup")]
     public void A_backup_is_restored(string release)
     {

@@ -14,6 +14,7 @@ namespace Hexad.Releases.Tests;
 /// up            the folder of "hexad up", with the dumps and nodes.conf of six nodes
 /// nodes-conf    the nodes.conf of one of them
 /// backup        what "--cluster backup" has saved of that cluster
+/// durable       the folder of "hexad up --durable" after a slot has moved, with the logs, records and lives of six nodes
 /// </code>
 /// </summary>
 internal sealed class StoredFiles(Release release, string program)
@@ -41,17 +42,18 @@ internal sealed class StoredFiles(Release release, string program)
 
     public void Record()
     {
-        (bool hasUsers, bool hasLog) = Features();
+        (bool hasUsers, bool hasLog, bool hasDurability) = Features();
         Snapshot(hasUsers);
         if (hasLog) AppendOnly();
         Cluster();
+        if (hasDurability) DurableCluster();
     }
 
-    private (bool HasUsers, bool HasLog) Features()
+    private (bool HasUsers, bool HasLog, bool HasDurability) Features()
     {
         using var workspace = new Workspace(program);
         Endpoint server = workspace.Start("server", workspace.Port);
-        return (server.Has("ACL"), server.Has("BGREWRITEAOF"));
+        return (server.Has("ACL"), server.Has("BGREWRITEAOF"), server.Has("CLUSTER|DURABILITY"));
     }
 
     private void Snapshot(bool hasUsers)
@@ -104,6 +106,20 @@ internal sealed class StoredFiles(Release release, string program)
         Transcript.Record(alone, ["CLUSTER MYID", "CLUSTER MYSHARDID", "CLUSTER NODES"],
             workspace.PathTo($"nodes-conf/{Transcript.FileName}"));
         workspace.CopyOut("nodes-conf", release.PathTo("nodes-conf"));
+    }
+
+    private void DurableCluster()
+    {
+        using var workspace = new Workspace(program);
+        Endpoint node = workspace.Up("--port", $"{workspace.Port}", "--durable");
+        string[] reads = [.. Tags.SelectMany(tag => SampleData.Write(node, tag))];
+        string slot = node.Require("CLUSTER", "KEYSLOT", "a").Text;
+        node.Require("CLUSTER", "MIGRATION", "IMPORT", slot, slot);
+        Patience.Until(() => node.Call("CLUSTER", "COUNTKEYSINSLOT", slot).Integer > 0, "the slot has moved");
+        Patience.Until(() => Shell.Run(program, ["cli", "--cluster", "check", $"{node}"]).Code == 0, "the cluster is in order");
+        Transcript.Record(node, reads, workspace.PathTo(Transcript.FileName));
+        workspace.Down();
+        workspace.CopyOut("", release.PathTo("durable"));
     }
 
     private static Endpoint StartConfigured(Workspace workspace, string line)
