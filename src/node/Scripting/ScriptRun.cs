@@ -69,6 +69,7 @@ public class ScriptRun(
     /// <summary><c>redis.call</c> and <c>redis.pcall</c>.</summary>
     public int Call(Call call, bool raisesErrors)
     {
+        if (serving.LongScripts.IsDue) call.State.RunInterrupt();
         CommandBuffer buffer = scripts.Buffer;
         if (FaultOf(call, buffer) is { } fault) return Fail(call, fault, raisesErrors, isCounted: false);
         ReadOnlySpan<byte> reply = Execute(buffer.Arguments);

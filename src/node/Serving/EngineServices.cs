@@ -72,6 +72,9 @@ public sealed class EngineServices(NodeState node, ServingModule serving, Databa
     public override object? Progress => serving.Dispatcher.Running!.Progress;
 
     /// <inheritdoc/>
+    public override bool YieldsAtEachChance => node.Host.InterruptsAtEachChance;
+
+    /// <inheritdoc/>
     public override void Yield(object progress)
     {
         Session session = serving.Dispatcher.Running!;

@@ -130,6 +130,12 @@ public sealed class NetHost(NodeNet net, int port, Action<NodeOptions>? change) 
     /// <summary>Milliseconds that pass for everybody while the node serves others in the middle of a script.</summary>
     public long PumpMs { get; set; }
 
+    /// <inheritdoc/>
+    public bool InterruptsAtEachChance { get; set; }
+
+    /// <summary>Runs whenever the node lets inputs in, in the middle of a script.</summary>
+    public Action? OnPump { get; set; }
+
     /// <summary>How often the node has offered a reply before the end of its batch.</summary>
     public int Offers { get; private set; }
 
@@ -247,6 +253,7 @@ public sealed class NetHost(NodeNet net, int port, Action<NodeOptions>? change) 
         // What the readings of the clock have taken so far passes for the others, too.
         long passedMs = Math.Max(PumpMs, TickNs * _readings / 1_000_000 + 1);
         _readings = 0;
+        OnPump?.Invoke();
         net.Run(passedMs);
         Node.Tick(net.Time);
         _isPumping = false;

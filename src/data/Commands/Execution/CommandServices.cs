@@ -76,6 +76,9 @@ public abstract class CommandServices(Databases databases, NodeOptions options, 
     /// <summary>What the running call has passed to <see cref="Yield"/> in its last slice; null in its first.</summary>
     public abstract object? Progress { get; }
 
+    /// <summary>Whether a call that can yield is to do so after its smallest step, as in a simulation.</summary>
+    public abstract bool YieldsAtEachChance { get; }
+
     /// <summary>Lets the running call run again; commands call <see cref="CommandContext.Yield"/>.</summary>
     public abstract void Yield(object progress);
 

@@ -38,7 +38,8 @@ internal sealed class VectorWork
 
     /// <summary>The work that a call may do before it yields.</summary>
     public static long SliceOf(scoped in CommandContext call) =>
-        call.MayBlock && !call.Services.Options.VectorsAtOnce ? VectorSearch.WorkPerSlice : long.MaxValue;
+        !call.MayBlock || call.Services.Options.VectorsAtOnce ? long.MaxValue
+        : call.Services.YieldsAtEachChance ? 1 : VectorSearch.WorkPerSlice;
 
     /// <summary>Ends a slice; the call runs again.</summary>
     public void Yield(scoped in CommandContext call)

@@ -70,7 +70,7 @@ public sealed class LongScripts(NodeState node, ServingModule serving)
         if (serving.Dispatcher.Depth <= 1) serving.Commit.Seal();
         _run = run;
         _beganNs = serving.Dispatcher.Clock.LastReading;
-        _dueNs = _beganNs + ServeEveryNs;
+        _dueNs = DueAfter(_beganNs);
         Ownership?.Begin();
     }
 
@@ -86,7 +86,7 @@ public sealed class LongScripts(NodeState node, ServingModule serving)
         return isReplaced;
     }
 
-    /// <summary>Whether it is time to serve others; asked after each command of a script.</summary>
+    /// <summary>Whether it is time to serve others; asked before and after each command of a script.</summary>
     public bool IsDue => serving.Dispatcher.Clock.LastReading >= _dueNs;
 
     /// <summary>Called by the interpreter every few thousand instructions. A text ends the script.</summary>
@@ -172,8 +172,10 @@ public sealed class LongScripts(NodeState node, ServingModule serving)
         _latest = node.Now;
         Ownership?.AfterInputs();
         node.SetClock(scriptTime);
-        _dueNs = node.Host.Ticks() + ServeEveryNs;
+        _dueNs = DueAfter(node.Host.Ticks());
     }
+
+    private long DueAfter(long nowNs) => node.Host.InterruptsAtEachChance ? long.MinValue : nowNs + ServeEveryNs;
 
     // A command of a debugger runs its script, and scripts do not nest. The script's own client is in the middle of an earlier input.
     private bool GetsBusy(Link link) => link is { Kind: LinkKind.Client, Owner: not ISessionProxy } && link != _run!.Caller.Link;

@@ -37,6 +37,12 @@ public interface IHost
     /// </summary>
     void Pump();
 
+    /// <summary>
+    /// Whether inputs are let in wherever they can be, however little time has passed: a script calls <see cref="Pump"/> before and after
+    /// each of its commands, and a command that yields takes its smallest slices. A simulator finds rare orders of events with this.
+    /// </summary>
+    bool InterruptsAtEachChance => false;
+
     /// <summary>Writes a line to the node's log.</summary>
     void Log(LogLevel level, string text);
 
