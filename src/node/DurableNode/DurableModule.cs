@@ -110,6 +110,8 @@ public sealed class DurableModule(NodeState node, ServingModule serving, Replica
     public void AddInfo(InfoText text)
     {
         foreach ((string name, string value) in Status.Fields()) text.Line(name, value);
+        foreach ((string name, string value) in Machine?.RecoveryFields ?? []) text.Line(name, value);
+        if (!IsMember && cluster.Routing.FollowsDurableShard) text.Line("durability_follows_durable", 1);
     }
 
     /// <inheritdoc/>

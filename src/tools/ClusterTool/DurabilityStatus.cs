@@ -1,8 +1,20 @@
 using System;
 using System.Collections.Generic;
 using Hexad.Client;
+using Hexad.Wire.Bus;
 
 namespace Hexad.ClusterTool;
+
+/// <summary>How well a member can place its data in the history of its shard.</summary>
+public enum DataPlace
+{
+    Known,
+
+    /// <summary>It has data, which may be the most recent.</summary>
+    Unknown,
+    Empty,
+    Loading,
+}
 
 /// <summary>What a node says about the durability of its shard, in <c>INFO durability</c>.</summary>
 public sealed class DurabilityStatus
@@ -26,8 +38,35 @@ public sealed class DurabilityStatus
     /// <summary>The latest term that the node knows, in an order that can be compared.</summary>
     public (long TakeoverTime, long Number) Term => (Number("takeover_time"), Number("term"));
 
-    /// <summary>How far the node's data is, in an order that can be compared.</summary>
-    public (long Term, long Offset) Data => (Number("data_term"), Number("data_offset"));
+    /// <summary>How far the node's data is. It can be compared only if <see cref="Place"/> is known.</summary>
+    public (long TakeoverTime, long Term, long Offset) Data => (DataTakeoverTime, Number("data_term"), Number("data_offset"));
+
+    /// <summary>The primary of the term of its data, which orders two terms with the same number; empty if it does not say.</summary>
+    public string DataPrimary => Text("data_primary");
+
+    /// <summary>Whether <see cref="Data"/> is known; null if the node's release does not say.</summary>
+    public DataPlace? Place => Enum.TryParse(Text("data_state"), ignoreCase: true, out DataPlace place) ? place : null;
+
+    /// <summary>Whether the node's record has it in sync, and it has lost nothing since.</summary>
+    public bool IsLifeInSync => Number("life_in_sync") == 1;
+
+    /// <summary>Whether it is no member, although its primary has slots of a durable shard.</summary>
+    public bool FollowsDurable => Number("follows_durable") == 1;
+
+    /// <summary>Whether its release saves the data that it gives up after a takeover.</summary>
+    public bool KeepsData => Has("kept_file");
+
+    /// <summary>The slots of its record; null if it does not say.</summary>
+    public SlotSet? Slots => Has("slots") ? field ??= SlotSet.Parse(Text("slots"), ',') : null;
+
+    /// <summary>The slots of its record that an operator has given to other shards, as ranges with commas.</summary>
+    public string TakenSlots => Text("slots_taken");
+
+    /// <summary>The ids of the primaries, of any shard, whose heartbeats it gets.</summary>
+    public IReadOnlyList<string> Hears => List("hears");
+
+    /// <summary>The ids of the other shards of its open moves; null if it does not say.</summary>
+    public IReadOnlyList<string>? MoveShards => Has("move_shards") ? List("move_shards") : null;
 
     /// <summary>The ids of the members that have every acknowledged write.</summary>
     public IReadOnlyList<string> InSync => List("in_sync");
@@ -66,6 +105,11 @@ public sealed class DurabilityStatus
         status = hasReplied ? Of(info.Text) : null;
         return hasReplied;
     }
+
+    // A release that does not report it has data of the takeover that it knows, or of an earlier one.
+    private long DataTakeoverTime => Number(Has("data_takeover_time") ? "data_takeover_time" : "takeover_time");
+
+    private bool Has(string name) => InfoText.Field(_info, "durability_" + name) is not null;
 
     private string Text(string name) => InfoText.Field(_info, "durability_" + name) ?? "";
 

@@ -35,6 +35,9 @@ public sealed record NodeView(
     /// <summary>The host name that it announces; empty if there is none.</summary>
     public string Hostname { get; init; } = "";
 
+    /// <summary>When the ping that it has not answered yet was sent, in Unix milliseconds; 0 if there is none.</summary>
+    public long PingSentMs { get; init; }
+
     /// <summary>Its host name or address, with its port; its id if it has no address.</summary>
     public string Name => Port == 0 ? Id : $"{(Hostname.Length > 0 ? Hostname : Host)}:{Port}";
 
@@ -90,7 +93,11 @@ public sealed record NodeView(
 
         node = new NodeView(
             fields[0], host, port, busPort, fields[2].Split(','), fields[3] == "-" ? null : fields[3], epoch, fields[7] == "connected",
-                slots, migrating, importing) { Hostname = fields[1].Split(',') is [_, var name, ..] ? name : "" };
+                slots, migrating, importing)
+        {
+            Hostname = fields[1].Split(',') is [_, var name, ..] ? name : "",
+            PingSentMs = CNumber.Integer(fields[4]),
+        };
         return true;
     }
 

@@ -39,6 +39,9 @@ public sealed class ShardRouting(ClusterMachine machine, Func<StepTime> clock) :
         set => Step(() => _state.Records.SetHoldsRecords(value));
     }
 
+    /// <summary>Whether this node replicates a primary that only a member of its durable shard can replace.</summary>
+    public bool FollowsDurableShard => _state.Myself.Primary is { } primary && _state.Refusals.WhyNoElection(primary) is not null;
+
     /// <summary>Why CLUSTER BUMPEPOCH is refused, or null.</summary>
     public string? WhyNoEpoch => _state.Refusals.WhyNoEpoch;
 

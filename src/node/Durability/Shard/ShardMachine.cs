@@ -72,6 +72,9 @@ public sealed class ShardMachine : IShardDecisions
         }
     }
 
+    /// <summary>More lines of INFO durability.</summary>
+    public IEnumerable<(string Name, string Value)> RecoveryFields => RecoveryFacts.Of(_file, _witness, _member, _ports);
+
     /// <summary>
     /// Starts with the text of the file, or null if there is none, before the node loads its data. Returns null if the file is damaged, or
     /// is missing although nodes.conf says that it is needed: a voter that has forgotten a promise could let two primaries decide.

@@ -1,0 +1,30 @@
+using System.Collections.Generic;
+using System.Globalization;
+using System.Linq;
+using Hexad.Core;
+
+namespace Hexad.Durability;
+
+/// <summary>The lines of INFO durability from which a tool decides how a shard in trouble goes on.</summary>
+internal static class RecoveryFacts
+{
+    public static IEnumerable<(string Name, string Value)> Of(RecordFile file, Witness witness, Membership? member, ShardPorts ports)
+    {
+        NodeId[] heard = [.. file.Seats
+            .Where(seat => witness.IsAlive(seat) && seat.Leader != file.Node && !witness.IsLeaderLost(seat))
+            .Select(static seat => seat.Leader).Distinct()];
+        if (heard.Length > 0 || member is not null) yield return ("durability_hears", string.Join(',', heard));
+        if (member is null) yield break;
+        ShardRecord record = member.Record;
+        Term data = ports.Data.Position.Term;
+        SlotRanges slots = ports.Routing.WithoutOutdated(record.Slots);
+        yield return ("durability_slots", slots.ToSet().Describe(','));
+        yield return ("durability_slots_taken", record.Slots.Without(slots).ToSet().Describe(','));
+        yield return ("durability_data_takeover_time", data.TakeoverTime.ToString(CultureInfo.InvariantCulture));
+        yield return ("durability_data_primary", data.IsNone ? "" : data.Node.ToString());
+        bool isInSync = ports.Data.IsLoaded && record.IsInSync(new Member(file.Node, ports.Data.Life));
+        yield return ("durability_life_in_sync", isInSync ? "1" : "0");
+        yield return ("durability_move_shards",
+            string.Join(',', record.Moves.Select(move => move.Source == record.Shard ? move.Target : move.Source).Distinct()));
+    }
+}

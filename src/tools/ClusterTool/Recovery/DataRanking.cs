@@ -1,0 +1,50 @@
+using System;
+using System.Collections.Generic;
+using System.Linq;
+
+namespace Hexad.ClusterTool;
+
+/// <summary>
+/// Which member of a durable shard has the most data. Known positions compare exactly. An unknown one can be anywhere in the history, so
+/// it is compared by other evidence: whether the record had the member in sync, and then its number of keys.
+/// </summary>
+/// <param name="members">The members that respond; none is loading.</param>
+/// <param name="newest">The status with the newest record.</param>
+internal sealed class DataRanking(IReadOnlyList<Respondent> members, DurabilityStatus newest)
+{
+    /// <summary>The member to go on with.</summary>
+    public Respondent Best => field ??= Finalists().MaxBy(member => (WasInSync(member), member.Keys, member.Place == DataPlace.Unknown))!;
+
+    /// <summary>Whether another member may have more than <see cref="Best"/>.</summary>
+    public bool IsGuess => Finalists().Count > 1;
+
+    /// <summary>Whether a member has every write that was acknowledged under the newest record that is known.</summary>
+    public bool IsComplete(Respondent member) => member.Status!.IsLifeInSync && member.Status.Term == newest.Term;
+
+    /// <summary>What a member has, for people.</summary>
+    public string Describe(Respondent member)
+    {
+        string place = member.Place switch
+        {
+            DataPlace.Known => $"{member.Keys} keys, up to offset {member.Status!.Data.Offset} of term {member.Status.Data.Term}",
+            DataPlace.Unknown => $"{member.Keys} keys, and does not know how recent they are",
+            _ => "no data",
+        };
+        return $"{member.Address} has {place}" + (IsComplete(member) ? "; it is in sync" : WasInSync(member) ? "; it was in sync" : "")
+            + (member.Storage.HasFailedReplay ? "; commands of its append-only file have failed" : "") + ".";
+    }
+
+    private bool WasInSync(Respondent member) => newest.InSync.Contains(member.Id);
+
+    private List<Respondent> Finalists()
+    {
+        List<Respondent> unknown = [.. members.Where(static member => member.Place == DataPlace.Unknown)];
+        Respondent? furthest = members.Where(static member => member.Place == DataPlace.Known)
+            .OrderBy(static member => (member.Status!.Data.TakeoverTime, member.Status.Data.Term))
+            .ThenBy(static member => member.Status!.DataPrimary, StringComparer.Ordinal)
+            .ThenBy(member => (member.Status!.Data.Offset, !member.Storage.HasFailedReplay, !member.Storage.CannotStore, WasInSync(member)))
+            .LastOrDefault();
+        if (furthest is null) return unknown.Count > 0 ? unknown : [members.MinBy(static member => member.Storage.CannotStore)!];
+        return IsComplete(furthest) ? [furthest] : [furthest, .. unknown];
+    }
+}

@@ -1,0 +1,172 @@
+using System.Collections.Generic;
+using System.Linq;
+
+namespace Hexad.ClusterTool;
+
+/// <summary>Finds what has happened to a durable shard of which members respond.</summary>
+internal sealed class DurableIncident
+{
+    private readonly Survey _survey;
+    private readonly IReadOnlyList<Respondent> _members;
+    private readonly Respondent _newest;
+    private readonly DurabilityStatus _status;
+    private readonly string[] _absent;
+
+    public DurableIncident(Survey survey, IReadOnlyList<Respondent> members)
+    {
+        (_survey, _members) = (survey, members);
+        _newest = members.MaxBy(static member =>
+            (member.Status!.Term, member.Status.State == "primary", member.Status.State == "stopped"))!;
+        _status = _newest.Status!;
+        _absent = survey.AbsentOfShard(
+            members.SelectMany(static member => member.Status!.InSync.Append(member.Id).Append(member.Self.MasterId ?? member.Id)),
+            _newest.ShardSlots);
+    }
+
+    private string Shard => $"The shard of {_newest.Address} "
+        + (_newest.ShardSlots.Count == 0 ? "(no slots)" : $"(slots {Layout.Text(_newest.ShardSlots, brackets: false)})");
+
+    private bool DoesMajorityRespond => _status.Voters.Count(_survey.Responds) * 2 > _status.Voters.Count;
+
+    /// <summary>The order that makes a member the only in-sync member and voter.</summary>
+    public static Order Takeover(Respondent member) => new(member.Address, ["CLUSTER", "FAILOVER", "TAKEOVER"]);
+
+    /// <summary>Null if the shard serves with a majority. <paramref name="chosen"/>: the address of the operator's choice.</summary>
+    public Incident? Find(string? chosen)
+    {
+        if (_status.TakenSlots.Length > 0 && _newest.ShardSlots.Count == 0) return Returned();
+        if (_status.State == "primary") return _status.Warnings.Contains("no-majority") ? LostVoters() : null;
+        return _members.All(static member => member.Status!.State == "stopped" && !member.IsLoading) ? Stopped(chosen) : NoPrimary();
+    }
+
+    // A takeover would delete the keys of slots that the shard has lost.
+    private Incident Returned()
+    {
+        var ranking = new DataRanking(_members, _status);
+        CommandText commands = _survey.Commands;
+        string other = _survey.Nodes.Except(_members).FirstOrDefault()?.Address ?? "HOST:PORT";
+        return new Incident(IncidentKind.ReturnedShard, string.Join('\n', [
+            $"The shard of {_newest.Address} is back, but its slots {_status.TakenSlots} have been given to others. It serves no keys.",
+            .. _members.Select(ranking.Describe)]),
+        [
+            new WayOut($"Send {ranking.Best.Address} SHUTDOWN SAVE, and copy the keys from its dump: "
+                + $"{SlotIncidents.Restore(commands, other, "DUMP", _status.TakenSlots)}. Then stop its other members, and remove each: "
+                + commands.Tool($"del-node {other} NODE"),
+                "Keys that were written since stay as they are. Keys that were deleted since come back."),
+        ]);
+    }
+
+    private Incident LostVoters()
+    {
+        string silent = _survey.Names(_status.Voters.Where(voter => !_survey.Responds(voter)));
+        string story = $"{Shard} serves, but most of its voters do not answer. It can neither elect a primary nor go on without a replica.";
+        if (DoesMajorityRespond)
+            return new Incident(IncidentKind.LostVoters, story, []) { Refusal = CutOff(_status.Voters.Where(id => id != _newest.Id)) };
+        string risk = _absent.Length == 0 ? "" : $", unless {_survey.Names(_absent)} had replaced it while it was cut off";
+        return new Incident(IncidentKind.LostVoters, story,
+        [
+            new WayOut($"Start {silent}.", "Nothing is lost."),
+            new WayOut($"Let {_newest.Address} choose new voters.", $"It keeps all its data. Nothing is lost{risk}.")
+            {
+                Orders = [Takeover(_newest)],
+            },
+        ])
+        {
+            Refusal = _survey.WhoHears(_absent),
+            MustBeStopped = [.. _absent.Select(_survey.Name)],
+        };
+    }
+
+    private Incident NoPrimary()
+    {
+        string story = $"{Shard} has no primary that responds.";
+        string? refusal = _members.FirstOrDefault(static member => member.IsLoading) is { } loading
+            ? $"{loading.Address} is loading its data, which may be the most recent."
+            : _members.FirstOrDefault(static member => member.Status!.State == "primary") is { } replaced
+                ? $"{replaced.Address} has been replaced, but still acts as the primary. Let it reach the others, or stop it."
+                : _survey.WhoHears(_absent);
+        Respondent? barred = _members.FirstOrDefault(static member => member.Self.Has("nofailover") && member.Status!.IsLifeInSync);
+        if (refusal is not null || barred is null)
+        {
+            return new Incident(IncidentKind.NoPrimary, story, [])
+            {
+                Refusal = refusal ?? "It is electing one. If that takes more than some seconds, the logs of its members name the reason.",
+            };
+        }
+
+        return new Incident(IncidentKind.NoPrimary, $"{story} {barred.Address} is in sync, but has cluster-replica-no-failover yes.",
+        [
+            new WayOut($"Let {barred.Address} stand for election.", "Nothing is lost.")
+            {
+                Orders = [new Order(barred.Address, ["CLUSTER", "FAILOVER", "FORCE"])],
+            },
+        ]);
+    }
+
+    private Incident Stopped(string? chosen)
+    {
+        var ranking = new DataRanking(_members, _status);
+        Respondent heir = _members.FirstOrDefault(member => member.Address == chosen) ?? ranking.Best;
+        string[] awaited = [.. _members.SelectMany(static member => member.Status!.WaitsFor).Distinct()];
+        string[] away = [.. awaited.Where(id => !_survey.Responds(id))];
+        List<WayOut> ways = [];
+        if (away.Length > 0)
+        {
+            ways.Add(new WayOut($"Start {_survey.Names(away)}.",
+                "Nothing is lost if an in-sync member has kept its data: the shard then goes on by itself."));
+        }
+
+        ways.Add(new WayOut($"Go on with the data of {heir.Address}.", Effect(heir, ranking)) { Orders = [Takeover(heir)] });
+        string[] unheard = [.. awaited.Where(id => _survey.Responds(id) && (DoesMajorityRespond || _members.Any(m => m.Id == id)))];
+        return new Incident(IncidentKind.StoppedShard, string.Join('\n', [$"{Shard} has stopped. {Cause(ranking)}",
+            .. _members.Select(ranking.Describe)]), ways)
+        {
+            Refusal = _survey.WhoHears(_absent) ?? (unheard.Length > 0 ? CutOff(unheard) : null),
+            MustBeStopped = [.. _absent.Select(_survey.Name)],
+            Warnings = [.. Warnings(heir, ranking)],
+        };
+    }
+
+    private string Cause(DataRanking ranking)
+    {
+        if (_members.Any(ranking.IsComplete) || _status.WaitsFor.Any(id => !_status.InSync.Contains(id)))
+            return $"Too few of its voters answer: {_survey.Names(_status.Voters)}.";
+        return _status.WaitsFor.Count > 0 ? $"Only {_survey.Names(_status.WaitsFor)} may have all acknowledged writes."
+            : "Every in-sync member has restarted, and cannot prove that it has all acknowledged writes.";
+    }
+
+    private string Effect(Respondent heir, DataRanking ranking)
+    {
+        string loss = heir != ranking.Best ? $"Writes that it lacks are lost, and {ranking.Best.Address} seems to have more."
+            : ranking.IsComplete(heir) ? "No acknowledged write is lost, unless the absent nodes went on without it."
+            : ranking.IsGuess ? "Writes that it lacks are lost."
+            : "No member that responds has more. Acknowledged writes that it lacks are lost.";
+        return $"This keeps its {heir.Keys} keys. {loss} The other members copy its data, also those that return later. Each first saves "
+            + "what it had, as kept-….rdb in its directory.";
+    }
+
+    private IEnumerable<string> Warnings(Respondent heir, DataRanking ranking)
+    {
+        if (ranking.IsGuess && heir == ranking.Best)
+        {
+            yield return $"The data of the members cannot be compared exactly. {heir.Address} is chosen by the in-sync set, and then by "
+                + $"the number of keys. To choose another, add {_survey.Commands.Option("from")} HOST:PORT.";
+        }
+
+        if (heir.Status!.TakenSlots is { Length: > 0 } taken)
+            yield return $"{heir.Address} deletes its keys of slots {taken}, which others have got. Send it SAVE, and copy its dump first.";
+        if (heir.Storage.HasFailedReplay)
+        {
+            yield return $"{heir.Address} lacks the commands that have failed at its start; its log names them. Its append-only file has "
+                + "them: to keep them, remove the cause and restart it first.";
+        }
+
+        foreach (Respondent other in _members.Where(member => member != heir && member.Storage.HasFailedReplay))
+            yield return $"The append-only file of {other.Address} has commands that it has not loaded. Copy its directory first.";
+        foreach (Respondent older in _members.Where(member => member != heir && member.Keys > 0 && !member.Status!.KeepsData))
+            yield return $"{older.Address} runs a release that does not save the data which it gives up. Copy its directory first.";
+    }
+
+    private string CutOff(IEnumerable<string> ids) => $"{_survey.Names(ids.Where(_survey.Responds))} respond to this command, but the "
+        + "shard does not hear them. Unless they have just started, check the bus ports and cluster-bus-secret. Nothing is lost then.";
+}

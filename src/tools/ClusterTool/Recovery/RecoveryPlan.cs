@@ -1,0 +1,46 @@
+using System.Collections.Generic;
+using System.Linq;
+
+namespace Hexad.ClusterTool;
+
+/// <summary>
+/// The decision of <c>recover</c>: what has happened to a cluster, and the commands that take the best way out. It depends on nothing but
+/// the replies of the nodes. The caller sends the orders and asks again, until there are none; so an interruption leaves no state behind.
+/// </summary>
+public sealed class RecoveryPlan
+{
+    private RecoveryPlan(IReadOnlyList<Incident> incidents) => Incidents = incidents;
+
+    /// <summary>What has happened, the worst first.</summary>
+    public IReadOnlyList<Incident> Incidents { get; }
+
+    /// <summary>The commands to send now.</summary>
+    public IReadOnlyList<Order> Orders => [.. Incidents.SelectMany(static incident => incident.Orders)];
+
+    /// <summary>The nodes of which the operator has to confirm that they do not run, before the orders are sent.</summary>
+    public IReadOnlyList<string> MustBeStopped =>
+        [.. Incidents.Where(static incident => incident.Orders.Count > 0).SelectMany(static incident => incident.MustBeStopped).Distinct()];
+
+    /// <summary>Decides.</summary>
+    /// <param name="replies">The replies of every node that responds.</param>
+    /// <param name="commands">Writes the commands that the operator is to type; null for the plain form.</param>
+    /// <param name="chosen">The address of the member that the operator wants to go on with; null for the best.</param>
+    public static RecoveryPlan Of(IEnumerable<NodeReplies> replies, CommandText? commands = null, string? chosen = null)
+    {
+        var survey = new Survey(replies, commands ?? CommandText.Plain);
+        if (survey.Nodes.Count == 0) return new RecoveryPlan([]);
+        var slots = new SlotIncidents(survey);
+        var nodes = new NodeIncidents(survey);
+        List<Incident> found =
+        [
+            .. survey.Nodes.Where(static node => node.IsMember).GroupBy(static node => node.Status!.Shard)
+                .Select(shard => new DurableIncident(survey, [.. shard]).Find(chosen)).OfType<Incident>(),
+            .. slots.Orphans(chosen),
+        ];
+        bool AllServe() => found.TrueForAll(static incident => incident.Kind == IncidentKind.ReturnedShard);
+        if (AllServe()) found.AddRange(slots.OpenMoves());
+        if (slots.LostShard(isLast: AllServe()) is { } lost) found.Add(lost);
+        return new RecoveryPlan(
+            [.. found, .. nodes.Disks(), .. nodes.Replays(), .. nodes.Absences(found.SelectMany(static other => other.MustBeStopped))]);
+    }
+}

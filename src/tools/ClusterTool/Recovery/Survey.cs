@@ -1,0 +1,59 @@
+using System;
+using System.Collections.Generic;
+using System.Linq;
+using Hexad.Wire.Bus;
+
+namespace Hexad.ClusterTool;
+
+/// <summary>The replies of all nodes that respond, and what they say about those that do not.</summary>
+internal sealed class Survey
+{
+    private readonly Dictionary<string, Respondent> _byId;
+    private readonly ILookup<string, NodeView> _absent;
+
+    public Survey(IEnumerable<NodeReplies> replies, CommandText commands)
+    {
+        Commands = commands;
+        Nodes = [.. replies.Select(Respondent.Of).OfType<Respondent>().DistinctBy(static node => node.Id)];
+        _byId = Nodes.ToDictionary(static node => node.Id);
+        _absent = Nodes.SelectMany(static node => node.Views).Where(view => !Responds(view.Id)).ToLookup(static view => view.Id);
+    }
+
+    public CommandText Commands { get; }
+
+    public IReadOnlyList<Respondent> Nodes { get; }
+
+    /// <summary>The ids of the nodes that somebody knows, and that do not respond.</summary>
+    public IEnumerable<string> Absent => _absent.Select(static views => views.Key);
+
+    /// <summary>The address that commands for the whole cluster name.</summary>
+    public string Any => Nodes[0].Address;
+
+    public bool Responds(string id) => _byId.ContainsKey(id);
+
+    public string Name(string id) => _byId.GetValueOrDefault(id)?.Address
+        ?? _absent[id].Where(static view => view.Port > 0).Select(static view => $"{view.Host}:{view.Port}").FirstOrDefault() ?? id;
+
+    public string Names(IEnumerable<string> ids) => string.Join(", ", ids.Select(Name));
+
+    /// <summary>The absent nodes among these, those that anybody takes for an owner of these slots, and the replicas of all.</summary>
+    public string[] AbsentOfShard(IEnumerable<string> members, SlotSet slots)
+    {
+        HashSet<string> ids = [.. members, .. Absent.Where(id => _absent[id].Any(view => view.Slots.Overlaps(slots.Bits)))];
+        return [.. ids.Union(Absent.Where(id => _absent[id].Any(view => view.MasterId is { } primary && ids.Contains(primary))))
+            .Where(id => !Responds(id)).OrderBy(Name, StringComparer.Ordinal)];
+    }
+
+    /// <summary>The refusal if a node hears one of these absent nodes; null if none does.</summary>
+    public string? WhoHears(IEnumerable<string> absent)
+    {
+        foreach (string id in absent)
+        {
+            if (Nodes.FirstOrDefault(node => node.Hears(id)) is not { } listener) continue;
+            return $"{listener.Address} still hears {Name(id)}, which may serve these slots or have more data. Make it reachable for "
+                + "this command, or stop it. A node that has just ended counts as heard for some seconds.";
+        }
+
+        return null;
+    }
+}

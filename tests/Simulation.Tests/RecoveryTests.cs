@@ -1,0 +1,139 @@
+using System;
+using System.Collections.Generic;
+using System.Linq;
+using Hexad.ClusterTool;
+using Hexad.Options;
+using Hexad.Simulator.Schedules;
+using Xunit;
+using static Hexad.Simulation.Tests.DurableScene;
+
+namespace Hexad.Simulation.Tests;
+
+/// <summary>The decision of <c>recover</c>, played on whole nodes. Each test takes the way out, and counts the data.</summary>
+public sealed class RecoveryTests
+{
+    private static readonly ClusterPlan OneShard = new() { Primaries = 1, ReplicasEach = 2, Log = AppendFsync.EverySecond };
+
+    [Fact]
+    public void A_healthy_cluster_needs_nothing()
+    {
+        using var scene = new DurableScene(new ClusterPlan());
+        Assert.Empty(Look(scene).Incidents);
+    }
+
+    [Fact]
+    public void A_stopped_shard_goes_on_with_the_member_that_has_most()
+    {
+        using var scene = new DurableScene(OneShard);
+        Write(scene, 0, 0, 10);
+        scene.World.RunFor(2 * Second);
+        scene.Kill(2);
+        Write(scene, 0, 10, 30);
+        scene.Kill(0, 1);
+        scene.Start(1, 2);
+        RecoveryPlan plan = AwaitOrders(scene);
+        Assert.Equal([Address(scene, 0)], plan.MustBeStopped);
+        Assert.Contains($"Start {Address(scene, 0)}", plan.Incidents[0].Ways[0].Action, StringComparison.Ordinal);
+        Recover(scene);
+        Assert.Equal(30, Count(scene, 1, 30));
+    }
+
+    [Fact]
+    public void Nothing_is_taken_over_while_a_node_hears_the_primary_that_the_operator_cannot_reach()
+    {
+        using var scene = new DurableScene(new ClusterPlan());
+        foreach (int[] unreachable in (int[][])[[0], [0, 3]])
+        {
+            RecoveryPlan plan = Look(scene, unreachable);
+            Assert.Empty(plan.Orders);
+            Assert.Contains("still hears", plan.Incidents[0].Refusal, StringComparison.Ordinal);
+        }
+    }
+
+    [Fact]
+    public void A_primary_without_voters_chooses_new_ones_and_loses_nothing()
+    {
+        using var scene = new DurableScene(new ClusterPlan { Primaries = 1, ReplicasEach = 2 });
+        scene.Kill(1);
+        Write(scene, 0, 0, 10);
+        scene.Kill(2);
+        Assert.Equal(IncidentKind.LostVoters, AwaitOrders(scene).Incidents[0].Kind);
+        Recover(scene);
+        Write(scene, 0, 10, 20);
+        Assert.Equal(20, Count(scene, 0, 20));
+    }
+
+    [Fact]
+    public void The_slots_of_a_lost_shard_go_to_the_others_also_after_an_interruption()
+    {
+        using var scene = new DurableScene(new ClusterPlan());
+        Assert.Equal("OK", scene.Ask(2, "SET", "foo", "kept"));
+        scene.Kill(0, 3);
+        RecoveryPlan plan = AwaitOrders(scene);
+        Assert.Equal((IncidentKind.LostShard, 2, 2), (plan.Incidents[0].Kind, plan.Orders.Count, plan.MustBeStopped.Count));
+        Assert.Equal("OK", Send(scene, plan.Orders[0]));
+        Recover(scene);
+        scene.Await(() => scene.Ask(1, "SET", Key, "new") == "OK" || scene.Ask(2, "SET", Key, "new") == "OK", 5 * Second, "a write");
+        Assert.Equal("kept", scene.Ask(2, "GET", "foo"));
+    }
+
+    [Fact]
+    public void A_replica_that_may_not_fail_over_is_elected_without_a_takeover()
+    {
+        using var scene = new DurableScene(new ClusterPlan());
+        Assert.Equal("OK", scene.Ask(3, "CONFIG", "SET", "cluster-replica-no-failover", "yes"));
+        Write(scene, 0, 0, 10);
+        scene.Kill(0);
+        Recover(scene);
+        Assert.Equal((10, "0"), (Count(scene, 3, 10), scene.Status(3, "takeover_time")));
+    }
+
+    [Fact]
+    public void An_asynchronous_shard_goes_on_with_its_replica()
+    {
+        using var scene = new DurableScene(new ClusterPlan(), switchesOn: false);
+        Assert.Equal("OK", scene.Ask(3, "CONFIG", "SET", "cluster-replica-no-failover", "yes"));
+        Write(scene, 0, 0, 10);
+        scene.Await(() => scene.Ask(3, "INFO", "keyspace").Contains("keys=10", StringComparison.Ordinal), 10 * Second, "the copy");
+        scene.Kill(0);
+        Recover(scene);
+        scene.Await(() => Count(scene, 3, 10) == 10, 10 * Second, "the replica serves all keys");
+    }
+
+    private static string Address(DurableScene scene, int seat) => $"{scene[seat].Machine.Address}:{scene[seat].Port}";
+
+    private static RecoveryPlan Look(DurableScene scene, params int[] unreachable) => RecoveryPlan.Of(
+    [
+        .. Enumerable.Range(0, scene.Cluster.Seats.Count).Except(unreachable).Select(seat =>
+            new NodeReplies(Address(scene, seat), scene.Ask(seat, "INFO", "everything"), scene.Ask(seat, "CLUSTER", "NODES"))),
+    ]);
+
+    private static RecoveryPlan AwaitOrders(DurableScene scene)
+    {
+        RecoveryPlan plan = null!;
+        scene.Await(() => (plan = Look(scene)).Orders.Count > 0, 20 * Second, "recover has orders");
+        return plan;
+    }
+
+    private static string Send(DurableScene scene, Order order) =>
+        scene.Ask(Enumerable.Range(0, scene.Cluster.Seats.Count).First(seat => Address(scene, seat) == order.Address),
+            [.. order.Arguments]);
+
+    private static void Recover(DurableScene scene) => scene.Await(() =>
+    {
+        RecoveryPlan plan = Look(scene);
+        foreach (Order order in plan.Orders) Assert.Equal("OK", Send(scene, order));
+        if (plan.Orders.Count > 0) scene.World.RunFor(Second);
+        return !plan.Incidents.Any(static incident => incident.IsFault);
+    }, 20 * Second, "nothing is left to recover");
+
+    private static IEnumerable<string> Keys(int from, int to) => Enumerable.Range(from, to - from).Select(static i => $"{{{Key}}}{i}");
+
+    private static void Write(DurableScene scene, int seat, int from, int to)
+    {
+        foreach (string key in Keys(from, to)) Assert.Equal("OK", scene.Ask(seat, "SET", key, key));
+    }
+
+    private static int Count(DurableScene scene, int seat, int written) =>
+        Keys(0, written).Count(key => scene.Ask(seat, "GET", key) == key);
+}
