@@ -15,6 +15,7 @@ internal sealed class ScriptedShards : IShardDecisions
     public bool IsReady => true;
 
     public string WhyNotServing => "The test has not named a primary";
+    public bool HasStopped => false;
     public bool HasOpenMoves => false;
     public List<(NodeId Sender, string Text)> Messages { get; } = [];
     public int PeerChanges { get; private set; }

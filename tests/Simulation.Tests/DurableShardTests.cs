@@ -143,7 +143,7 @@ public sealed class DurableShardTests
         scene.Start(3);
         scene.AwaitStatus(3, "state", "stopped");
         Assert.Equal(primary, scene.Status(3, "waits_for"));
-        Assert.Contains("CLUSTER FAILOVER TAKEOVER", scene.Status(3, "stop_reason"));
+        Assert.Contains("hexad cli --cluster recover", scene.Status(3, "stop_reason"));
         Assert.Contains("not in sync", scene.Ask(3, "CLUSTER", "FAILOVER", "FORCE"));
         scene.Start(0);
         scene.AwaitValue("alone", 2 * Second, 0);

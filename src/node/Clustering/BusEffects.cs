@@ -5,6 +5,7 @@ using System.Text;
 using Hexad.Cluster;
 using Hexad.Commands;
 using Hexad.Core;
+using Hexad.Durability;
 using Hexad.Keyspace;
 using Hexad.Messaging;
 using Hexad.Replicating;
@@ -37,6 +38,9 @@ internal sealed class BusEffects(
 
     /// <summary>Connections to the bus port that may be anybody's.</summary>
     public BusStrangers Strangers { get; } = new(node, part);
+
+    /// <summary>The attempts to write nodes.conf.</summary>
+    public FileState ConfigFile { get; private set; } = new(0, 0);
 
     /// <summary>Number of connections.</summary>
     public int LinkCount => _links.Count;
@@ -255,6 +259,7 @@ internal sealed class BusEffects(
         if (_nextSave is not { } version) return;
         _nextSave = null;
         _saving = true;
+        ConfigFile = ConfigFile with { Asked = ConfigFile.Asked + 1 };
         node.Host.Submit(new FileWork
         {
             Worker = Worker.State,
@@ -269,9 +274,10 @@ internal sealed class BusEffects(
     private void Saved(FileWork work, long version)
     {
         _saving = false;
-        if (work.Fault is FileFault.NoDescriptor or FileFault.NoSpace)
+        ConfigFile = StateFiles.AfterWrite(ConfigFile, work);
+        if (StateFiles.IsTriedAgain(work, node))
         {
-            // Descriptors and disk space become free again. Until then nothing leaves that rests on what could not be saved.
+            // Meanwhile nothing leaves that rests on what could not be saved.
             if (node.Now.Monotonic >= _logRetryAt)
             {
                 node.Host.Log(LogLevel.Warning, $"Can't update cluster config file {work.Path} now, trying again: {work.Error}");

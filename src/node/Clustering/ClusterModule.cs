@@ -90,6 +90,9 @@ public sealed class ClusterModule : IModule, IClusterNeighbours, IClusterChannel
     /// <summary>Bytes in the buffers of these connections.</summary>
     public long LinkBytes => _effects.LinkBytes;
 
+    /// <summary>The attempts to write nodes.conf.</summary>
+    public FileState ConfigFile => _effects.ConfigFile;
+
     /// <summary>The machine; of use once <see cref="IsStarted"/>.</summary>
     public ClusterMachine Machine { get; }
 

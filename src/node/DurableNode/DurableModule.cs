@@ -26,6 +26,7 @@ public sealed class DurableModule(NodeState node, ServingModule serving, Replica
     private string? _loaded;
     private (string Text, MonotonicMs At)? _retry;
     private MonotonicMs _logRetryAt;
+    private FileState _records = new(0, 0);
 
     /// <summary>The rules and their state; null until the file has been read.</summary>
     public ShardMachine? Machine { get; private set; }
@@ -51,6 +52,10 @@ public sealed class DurableModule(NodeState node, ServingModule serving, Replica
     bool IShardHost.HasPersistence => node.Options.AppendOnly || node.Options.Save.Rules.Length > 0;
 
     bool IShardHost.IsInScript => serving.LongScripts.Running is not null;
+
+    FileState IShardHost.RecordsFile => _records;
+
+    FileState IShardHost.ConfigFile => cluster.ConfigFile;
 
     private string Path => cluster.ConfigPath + ".records";
 
@@ -117,7 +122,7 @@ public sealed class DurableModule(NodeState node, ServingModule serving, Replica
     /// <inheritdoc/>
     public void Save(string text)
     {
-        _retry = null;
+        (_retry, _records) = (null, _records with { Asked = _records.Asked + 1 });
         node.Host.Submit(new FileWork
         {
             Worker = Worker.Records,
@@ -158,8 +163,9 @@ public sealed class DurableModule(NodeState node, ServingModule serving, Replica
     private void Saved(FileWork work, string text)
     {
         MonotonicMs now = node.Now.Monotonic;
+        _records = StateFiles.AfterWrite(_records, work);
         if (work.Fault == FileFault.None) Machine!.Saved();
-        else if (work.Fault is not (FileFault.NoDescriptor or FileFault.NoSpace)) Stop($"Fatal: can't update {work.Path}: {work.Error}");
+        else if (!StateFiles.IsTriedAgain(work, node)) Stop($"Fatal: can't update {work.Path}: {work.Error}");
         else
         {
             _retry = (text, now + RetryMs);

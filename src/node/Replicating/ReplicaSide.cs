@@ -513,7 +513,7 @@ public sealed class ReplicaSide : ILinkOwner
     private void StreamFailed(string fault)
     {
         Refuse(fault, "== CRITICAL == This replica cannot continue the stream of its master, and will copy all data: ");
-        if (!_commands.HasDiskPanic) _replication.Member.DataDiffers("a command of its primary has failed");
+        _replication.Member.DataDiffers("a command of its primary has failed");
     }
 
     // CLIENT KILL closes the session and its link.

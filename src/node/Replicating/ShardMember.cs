@@ -69,6 +69,18 @@ public sealed class ShardMember(NodeState node, StorageModule storage, Replicati
         (_isGranting ? node.Now.Monotonic + 1 : _grantedAt > node.StartedAt.Monotonic ? _grantedAt : node.StartedAt.Monotonic)
         + ReadLease.GrantedMs;
 
+    /// <inheritdoc/>
+    public FileState Log => storage.Aof.Writer.Appends;
+
+    /// <inheritdoc/>
+    public FileState LogSync => storage.Aof.Writer.Syncs;
+
+    /// <inheritdoc/>
+    public bool CanConfirm => !_life.IsStored || Log.Error.Length == 0 || (storage.Aof.IsComplete && !storage.Aof.Writer.HasFailed);
+
+    /// <inheritdoc/>
+    public bool HasSnapshotFailed => (node.Conditions & (uint)NodeConditions.DiskFailed) != 0;
+
     /// <summary>Whether the node is a member of a durable shard.</summary>
     public bool IsJoined => _rules is not null;
 

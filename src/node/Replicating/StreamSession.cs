@@ -36,8 +36,6 @@ internal sealed class StreamSession(
         !_errors.HasPanicked && (Current.Flags & SessionFlags.Blocked) == 0 && !storage.Persistence.IsReloading
             && !serving.Pause.HoldsStream;
 
-    public bool HasDiskPanic => _errors.HasDiskPanic;
-
     // Created when first needed, and again for each link, since CLIENT LIST shows it with its address.
     private Session Current => _session ??= AsPrimary(serving.Sessions.AddInternal());
 

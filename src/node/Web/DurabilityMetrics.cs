@@ -8,7 +8,10 @@ internal static class DurabilityMetrics
 {
     private const string Prefix = "hexad_durability_";
     private static readonly string[] States = ["primary", "in-sync", "syncing", "electing", "stopped"];
-    private static readonly string[] Warnings = ["one-copy", "no-majority", "few-machines", "no-persistence"];
+    private static readonly string[] Warnings =
+        ["one-copy", "no-majority", "few-machines", "no-persistence", "cannot-store", "replica-cannot-store"];
+
+    private static readonly string[] StorageStates = ["ok", "recovering", "full", "failing", "stalled", "snapshot-failed"];
 
     /// <summary>Adds a line, whose name is given without <c>durability_</c>.</summary>
     public static void Add(Exposition page, string field, string value)
@@ -24,6 +27,11 @@ internal static class DurabilityMetrics
             case "warnings":
                 foreach (string kind in Warnings)
                     page.Add(Prefix + "warning", Flag(Array.IndexOf(value.Split(','), kind) >= 0), ("kind", kind));
+                break;
+            case "storage":
+                foreach (string state in StorageStates) page.Add(Prefix + field, Flag(value == state), ("state", state));
+                break;
+            case "storage_error" or "cannot_store":
                 break;
             case "voters":
                 page.Add(Prefix + field, value.Split(',').Length.ToString(CultureInfo.InvariantCulture));

@@ -23,6 +23,18 @@ public interface IMemberData
     /// <summary>The time of the last confirmation, or of the node's start, plus <see cref="ReadLease.GrantedMs"/>.</summary>
     MonotonicMs GrantedUntil { get; }
 
+    /// <summary>The bytes of the append-only file that output waits for, with any <c>appendfsync</c>.</summary>
+    FileState Log { get; }
+
+    /// <summary>The bytes of the append-only file that are being synced.</summary>
+    FileState LogSync { get; }
+
+    /// <summary>False while <see cref="Confirmable"/> cannot rise, because the life depends on a log that has failed.</summary>
+    bool CanConfirm { get; }
+
+    /// <summary>Whether the node would refuse writes because its last snapshot has failed.</summary>
+    bool HasSnapshotFailed { get; }
+
     /// <summary>
     /// The node is a member of this shard: at its start, before the files are loaded, or later, with a new life. Role, data, history and
     /// open links stay. From now on it synchronizes only with nodes that have joined the same shard, and as the rules admit.

@@ -23,6 +23,12 @@ public interface IShardHost
     /// <summary>Whether a script is running: neither role nor data may change.</summary>
     bool IsInScript { get; }
 
+    /// <summary>The attempts to write the file of the records.</summary>
+    FileState RecordsFile { get; }
+
+    /// <summary>The attempts to write nodes.conf.</summary>
+    FileState ConfigFile { get; }
+
     /// <summary>
     /// Replaces the file of the records, whole or not at all, and calls <see cref="ShardMachine.Saved"/> when it is on disk. It is not
     /// called again before that.

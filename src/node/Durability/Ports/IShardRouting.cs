@@ -97,6 +97,9 @@ public interface IShardDecisions
     /// <summary>Whether the node is no member, or is in the decided set of a shard that serves.</summary>
     bool IsReady { get; }
 
+    /// <summary>Whether this member knows no primary, and no election can succeed now.</summary>
+    bool HasStopped { get; }
+
     /// <summary>Why the shard does not serve, as far as this member knows: for CLUSTERDOWN.</summary>
     string WhyNotServing { get; }
 

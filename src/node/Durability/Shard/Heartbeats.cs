@@ -31,13 +31,16 @@ internal sealed class Heartbeats(Tenure tenure, Voter own, Voice voice, IShardHo
     private const int ForgetMs = 60_000;
 
     private readonly Dictionary<NodeId, Contact> _contacts = [];
-    private (Stamp Stamp, bool IsSettled, bool IsServing, int Guests) _sent;
+    private (Stamp Stamp, bool IsSettled, bool IsServing, int Guests, bool AsksForTest) _sent;
     private MonotonicMs _stalledUntil;
 
     public MonotonicMs NextAt { get; private set; }
 
     /// <summary>Nodes that get heartbeats although they are neither voters nor replicas: those that are to become voters.</summary>
     public IReadOnlyList<NodeId> Guests { get; set; } = [];
+
+    /// <summary>Whether no more are sent, so that the voters regard the primary as lost.</summary>
+    public bool HasEnded { get; set; }
 
     /// <summary>The latest term that a node has promised.</summary>
     public Term LatestPromise { get; private set; }
@@ -73,7 +76,7 @@ internal sealed class Heartbeats(Tenure tenure, Voter own, Voice voice, IShardHo
     /// <summary>Sends heartbeats if they are due, or if there is news.</summary>
     public void Step(bool isServing)
     {
-        (Stamp, bool, bool, int) news = (tenure.Proposed.Stamp, tenure.IsSettled, isServing, Guests.Count);
+        (Stamp, bool, bool, int, bool) news = (tenure.Proposed.Stamp, tenure.IsSettled, isServing, Guests.Count, voice.Health.IsSuspect);
         if ((host.Now < NextAt && _sent == news) || !MayAnnounce()) return;
         if (IsOverdue) _stalledUntil = host.Now + (host.TimeoutMs * 3L / 4);
         (NextAt, _sent) = (host.Now + Math.Min(IntervalMs, host.TimeoutMs / 4), news);
@@ -90,7 +93,7 @@ internal sealed class Heartbeats(Tenure tenure, Voter own, Voice voice, IShardHo
         contact.SentAt = host.Now;
         voice.Send(node, new ShardMessage(MessageKind.Heartbeat, tenure.Proposed.Shard)
         {
-            Traits = (_sent.IsServing ? MessageTraits.Serving : 0)
+            Traits = (_sent.IsServing ? MessageTraits.Serving : 0) | (_sent.AsksForTest ? MessageTraits.AsksForTest : 0)
                 | (tenure.Decided?.LifeOf(node).IsNone == false ? MessageTraits.InSync : 0),
             Term = tenure.Term,
             Stamp = tenure.Proposed.Stamp,
@@ -100,5 +103,6 @@ internal sealed class Heartbeats(Tenure tenure, Voter own, Voice voice, IShardHo
 
     // A founder that restarts with the offer on its disk must be sure that nobody has seen a later record.
     private bool MayAnnounce() =>
-        own.MayAnnounce(tenure.Term) && (tenure.Decided?.Mode != ShardMode.Offered || own.Disk.Stamp >= tenure.Proposed.Stamp);
+        !HasEnded && own.MayAnnounce(tenure.Term)
+        && (tenure.Decided?.Mode != ShardMode.Offered || own.Disk.Stamp >= tenure.Proposed.Stamp);
 }

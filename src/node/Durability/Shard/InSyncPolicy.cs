@@ -80,9 +80,12 @@ internal sealed class InSyncPolicy(Tenure tenure, Heartbeats beats, Voice voice,
 
         replica.Lag.Update(confirmed, data.Position.Offset, _lagNow);
         IsUrgent |= isGone;
-        bool isSlow = replica.Lag.PendingMs(_lagNow) >= host.TimeoutMs;
+        // One that cannot store stays while it keeps up from memory: it is still a copy.
+        bool isSick = beats.Find(member.Node)?.Answer?.Has(MessageTraits.CannotStore) == true;
+        int patienceMs = isSick ? host.TimeoutMs / 4 : host.TimeoutMs;
+        bool isSlow = replica.Lag.PendingMs(_lagNow) >= patienceMs;
         string? why = isGone && replica.Lag.PendingMs(_lagNow) >= GoneMs ? "its process is gone"
-            : isSlow ? $"it has not confirmed a write for {host.TimeoutMs} ms"
+            : isSlow ? $"it {(isSick ? "cannot store, and " : "")}has not confirmed a write for {patienceMs} ms"
             : WhyItCannotConfirm(member, replica);
         if (why is null || !tenure.TryRemove(member)) return;
         Removals++;

@@ -1,3 +1,4 @@
+using System;
 using System.Collections.Generic;
 using System.Linq;
 using Hexad.Core;
@@ -58,6 +59,9 @@ internal sealed class Leadership : ITermCommit
     /// <summary>Whether a first term will never begin.</summary>
     public bool IsWithdrawn { get; set; }
 
+    /// <summary>The hand-over that has begun in the middle of a script. The term ends with the script.</summary>
+    public Resignation? GivenUp { get; private set; }
+
     public bool HasBegun => Tenure.Commit.HasBegun;
 
     public bool IsHandingOver => _handOver is not null;
@@ -82,6 +86,11 @@ internal sealed class Leadership : ITermCommit
     public IEnumerable<NodeId> Lagging => Beats.Replicas
         .Where(replica => replica.IsReachable && !replica.IsGone && Tenure.Decided?.LifeOf(replica.Id).IsNone != false)
         .Select(static replica => replica.Id);
+
+    /// <summary>The living members that have reported that they cannot store. Such a node's gossip may be outdated.</summary>
+    public IEnumerable<NodeId> SickReplicas => _routing.Peers()
+        .Where(peer => peer.Id != _voice.Myself && !peer.IsGone && Beats.Find(peer.Id)?.Answer?.Has(MessageTraits.CannotStore) == true)
+        .Select(static peer => peer.Id);
 
     public void Refresh()
     {
@@ -121,14 +130,29 @@ internal sealed class Leadership : ITermCommit
     }
 
     /// <summary>The in-sync replica that is best suited to take over; none if no such replica answers.</summary>
-    public NodeId BestSuccessor() => Tenure.Proposed.InSync
-        .Where(member => member.Node != _voice.Myself && Tenure.Decided?.IsInSync(member) == true
-            && _routing.Find(member.Node) is { IsGone: false }
-            && Beats.Recent(member.Node, _host.TimeoutMs / 2) is { } answer && answer.Has(MessageTraits.Eligible))
-        .OrderByDescending(Tenure.Commit.OffsetOf).FirstOrDefault().Node;
+    public NodeId BestSuccessor() => Furthest(static answer => answer.Has(MessageTraits.Eligible)) is { IsNone: false } best ? best
+        : Furthest(static answer => answer.IsAble);
 
     /// <summary>The term ends when all is committed. The caller pauses the clients.</summary>
-    public void HandOver(Resignation then) => _handOver ??= (then, _host.Now + (_host.TimeoutMs / 2));
+    public void HandOver(Resignation then) =>
+        _handOver ??= (then, _host.Now + (!then.IsUnfit ? _host.TimeoutMs / 2 : _voice.Health.IsBlocked ? 0 : _host.TimeoutMs / 8));
+
+    /// <summary>Hands over if this node cannot store, and an in-sync replica has just shown that it can.</summary>
+    public void HandOverIfSick()
+    {
+        StorageHealth health = _voice.Health;
+        if (!health.CannotStore || !CanElect(withMyVote: health.IsTested)) return;
+        NodeId successor = Furthest(static answer => answer.Has(MessageTraits.Eligible) && !answer.Has(MessageTraits.Untested));
+        if (!successor.IsNone) HandOver(new Resignation(health.Error, successor, IsUnfit: true));
+    }
+
+    /// <summary>In the middle of a script: falls silent if a replica can take over. Returns whether that has happened now.</summary>
+    public bool TryGiveUp(string why)
+    {
+        if (GivenUp is not null || BestSuccessor() is not { IsNone: false } successor || !CanElect(withMyVote: true)) return false;
+        (GivenUp, Beats.HasEnded) = (new Resignation(why, successor, IsUnfit: true), true);
+        return true;
+    }
 
     /// <summary>Whether a promise to a later term keeps a node from storing records, and no claim has followed it.</summary>
     public bool IsOutbid()
@@ -172,10 +196,18 @@ internal sealed class Leadership : ITermCommit
         // Without a promise, any member may be elected, and need not be one that this node waits for.
         if (Tenure.Decided!.Mode < ShardMode.On && _host.Now - _proposedAt > timeoutMs
             && !Beats.HasMajority(Tenure.Decided, timeoutMs)) return new Resignation("too few voters answer");
-        if (_ownLag.PendingMs(_host.Now) >= timeoutMs && BestSuccessor() is { IsNone: false } fitter)
-            return new Resignation("its append-only file has stalled", fitter, IsUnfit: true);
         return _handOver is var (then, deadline) ? FinishHandOver(then, deadline) : null;
     }
+
+    private NodeId Furthest(Func<ShardMessage, bool> suits) => Tenure.Proposed.InSync
+        .Where(member => member.Node != _voice.Myself && Tenure.Decided?.IsInSync(member) == true
+            && _routing.Find(member.Node) is { IsGone: false }
+            && Beats.Recent(member.Node, _host.TimeoutMs / 2) is { } answer && suits(answer))
+        .OrderByDescending(Tenure.Commit.OffsetOf).FirstOrDefault().Node;
+
+    // Without an election to follow, the end of the term would also end the reads that this node still serves.
+    private bool CanElect(bool withMyVote) => Tenure.Proposed.HasMajority(voter => voter == _voice.Myself ? withMyVote
+        : Beats.Recent(voter, _host.TimeoutMs / 2) is not null);
 
     // A predecessor that did not wait for this node serves until it misses its voters: see WhyToEnd.
     private bool MaySwitchOn() =>
@@ -187,7 +219,7 @@ internal sealed class Leadership : ITermCommit
     private Resignation? FinishHandOver(Resignation then, MonotonicMs deadline)
     {
         bool isPossible = then.Successor.IsNone || !Tenure.Proposed.LifeOf(then.Successor).IsNone;
-        if (isPossible && Committed == StreamEnd) return then;
+        if (isPossible && (Committed == StreamEnd || (then.IsUnfit && _host.Now >= deadline))) return then;
         if (isPossible && _host.Now < deadline) return null;
         if (then.Successor.IsNone || then.Successor == _voice.Myself) return then;
         _host.Warn($"No hand-over to {_voice.Name(then.Successor)}: it has not confirmed all writes in time.");

@@ -24,6 +24,7 @@ internal sealed class Membership(Seat seat, Witness witness, Voice voice, ShardP
     private bool _takesOver;
     private MonotonicMs _lostAt = ports.Host.Now;
     private string? _stopReason;
+    private MessageTraits _reported;
 
     public Seat Seat => seat;
 
@@ -111,6 +112,7 @@ internal sealed class Membership(Seat seat, Witness witness, Voice voice, ShardP
             case MessageKind.Heartbeat when sender != voice.Myself && message.Has(MessageTraits.Serving)
                 && message.Term >= seat.Record!.Term && message.Term >= (_heartbeat?.Term ?? _followed):
                 _heartbeat = message;
+                if (message.Has(MessageTraits.AsksForTest) && voice.Health.State == StorageState.Ok) voice.Health.Test();
                 break;
             case MessageKind.Stored:
                 Leadership?.Beats.Answered(sender, message);
@@ -145,11 +147,14 @@ internal sealed class Membership(Seat seat, Witness witness, Voice voice, ShardP
 
     public void Step()
     {
-        IsDue = false;
+        (IsDue, voice.WhyStuck) = (false, null);
+        voice.Health.Look(Serving is { HasLostData: false });
+        if (Leadership?.GivenUp is { } givenUp) Resign(givenUp);
         if (_takesOver) BeginTakeover();
         if (Leadership is { } leadership) Lead(leadership);
         if (Leadership is null && seat.Last is null) Seek();
         RepeatHandOver();
+        ReportChange();
         witness.HasTerm = Leadership is not null || Succession?.Election is not null;
         if (_isPaused != IsHandingOver) ports.Gate.Pause(_isPaused = IsHandingOver);
     }
@@ -159,6 +164,13 @@ internal sealed class Membership(Seat seat, Witness witness, Voice voice, ShardP
     {
         IsDue = true;
         if (Leadership is not { } leadership) return;
+        if (voice.WhyStuck is { } why && leadership.TryGiveUp(why))
+        {
+            _host.Warn($"Leaving the durable shard to {voice.Name(leadership.GivenUp!.Successor)}: {why}.");
+            (_handedOver, witness.HasTerm) = ((leadership.GivenUp, leadership.Tenure.Term, _host.Now + _host.TimeoutMs, _host.Now), false);
+        }
+
+        if (leadership.GivenUp is not null) RepeatHandOver();
         leadership.Beats.Step(leadership.HasBegun);
         leadership.InSync.ScriptRuns();
     }
@@ -190,6 +202,8 @@ internal sealed class Membership(Seat seat, Witness witness, Voice voice, ShardP
             if (leadership.IsOutbid()) leadership.HandOver(new Resignation("a voter has promised a later term", voice.Myself));
             else if (voice.IsStopping && leadership.BestSuccessor() is { IsNone: false } successor)
                 leadership.HandOver(new Resignation("this node is shutting down", successor));
+            if (voice.Health.IsSuspect) voice.Health.Test();
+            leadership.HandOverIfSick();
             leadership.Govern();
         }
 
@@ -247,12 +261,21 @@ internal sealed class Membership(Seat seat, Witness witness, Voice voice, ShardP
     {
         if (_handedOver is not var (resignation, term, until, repeatAt) || _host.Now < repeatAt) return;
         _handedOver = _host.Now < until ? (resignation, term, until, _host.Now + 100) : null;
-        if (resignation.Successor == voice.Myself || Succession is null || _host.Now >= Succession.HoldsBackUntil) return;
+        bool holdsBack = Leadership?.GivenUp is not null || _host.Now < Succession?.HoldsBackUntil;
+        if (resignation.Successor == voice.Myself || !holdsBack) return;
         voice.Send(resignation.Successor, new ShardMessage(MessageKind.HandOver, seat.Shard)
         {
             Term = term,
             Traits = resignation.IsUnfit ? MessageTraits.Unfit : 0,
         });
+    }
+
+    // The primary may be looking for a successor, or waiting for this node, and its next heartbeat is far off.
+    private void ReportChange()
+    {
+        if (voice.Traits == _reported || !IsFollowing) return;
+        _reported = voice.Traits;
+        witness.Answer(seat, seat.Leader, MessageKind.Stored);
     }
 
     private void Seek()

@@ -35,7 +35,7 @@ public sealed class ShardMachine : IShardDecisions
     private ShardMachine(ShardPorts ports, SeededRandom random, RecordFile file)
     {
         (_ports, _host, _routing, _random, _file) = (ports, ports.Host, ports.Routing, random, file);
-        _voice = new Voice(_host, _routing, ports.Data);
+        _voice = new Voice(_host, _routing, ports.Data, new StorageHealth(file, _host, ports.Data));
         _witness = new Witness(file, _voice, _host, _routing);
         _orders = new Orders(_voice, _host);
     }
@@ -49,6 +49,8 @@ public sealed class ShardMachine : IShardDecisions
     public string WhyNotServing => _member?.Succession?.WhyStopped() is var (reason, _)
         ? $"The durable shard has stopped. {reason}" : "The durable shard is electing a primary";
 
+    public bool HasStopped => _member is { IsFollowing: false, Succession: { } succession } && succession.WhyStopped() is not null;
+
     public bool HasOpenMoves => _member?.Serving?.Moves.HasOpen == true;
 
     /// <summary>Whether the node is no member, or one of the decided set.</summary>
@@ -61,6 +63,9 @@ public sealed class ShardMachine : IShardDecisions
     public bool MayStop => _member is not { } member || (!member.IsHandingOver && (member.Serving is not { } serving
         || !serving.Beats.Replicas.Any(replica => MaySucceed(serving, replica))));
 
+    /// <summary>After <see cref="GiveWay"/>: whether a replica has been asked to take over, and the term ends with the script.</summary>
+    public bool HasGivenWay => _member?.Leadership?.GivenUp is not null;
+
     public ShardStatus Status
     {
         get
@@ -68,7 +73,7 @@ public sealed class ShardMachine : IShardDecisions
             int witnessOf = _file.Seats.Count(seat =>
                 seat.Shard != Shard && _witness.IsAlive(seat) && seat.Record!.Voters.Contains(_file.Node));
             return _member is null ? new ShardStatus(MemberState.Off, witnessOf, null)
-                : ShardStatus.Of(_member, witnessOf, _ports, _counts);
+                : ShardStatus.Of(_member, witnessOf, _ports, _counts, _voice.Health);
         }
     }
 
@@ -160,6 +165,15 @@ public sealed class ShardMachine : IShardDecisions
         if (_member is { IsFollowing: true, Seat: var seat }) _witness.Answer(seat, seat.Leader, MessageKind.Stored);
     }
 
+    /// <summary>
+    /// The script that is running keeps this node from serving. Until it ends, the node is not eligible, and as a primary it leaves the
+    /// shard to an in-sync replica as soon as one can be elected. Neither its role nor its data changes before the script has ended.
+    /// </summary>
+    public void GiveWay(string why)
+    {
+        if (_member is not null && _host.IsInScript && _voice.WhyStuck is null) (_voice.WhyStuck, _tickAt) = (why, default);
+    }
+
     /// <summary>The file belongs into another folder now.</summary>
     public void SaveAgain()
     {
@@ -182,6 +196,7 @@ public sealed class ShardMachine : IShardDecisions
 
         if (!Election.IsEligible(member.Record, new Member(_file.Node, _ports.Data.Life)))
             return "This node is not in sync, and may lack acknowledged writes. CLUSTER FAILOVER TAKEOVER accepts their loss";
+        if (_voice.Health.CannotStore && member.IsFollowing) return $"This node cannot store: {_voice.Health.Error}";
         if (kind == FailoverKind.Planned && !member.IsFollowing) return "Master is down or failed, please use CLUSTER FAILOVER FORCE";
         if (kind == FailoverKind.Planned) _voice.Send(member.Seat.Leader, new ShardMessage(MessageKind.StepAside, Shard));
         else if (member.Leadership is null) member.Force(member.Record.Term);
@@ -387,7 +402,7 @@ public sealed class ShardMachine : IShardDecisions
 
     // A replica that is away may come back in time. That is worth waiting for only if the data would otherwise be lost.
     private bool MaySucceed(Leadership serving, Peer replica) =>
-        (serving.Beats.Recent(replica.Id, StoppedTogetherMs) is not { } answer || answer.Has(MessageTraits.Eligible)
+        (serving.Beats.Recent(replica.Id, StoppedTogetherMs) is not { } answer || answer.IsAble
             || (answer.Life.IsNone && !answer.Has(MessageTraits.Stopping)))
         && (replica.IsReachable && !replica.IsGone ? replica.KnowsRecords : !_host.HasPersistence);
 }

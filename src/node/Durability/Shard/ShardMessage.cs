@@ -57,7 +57,7 @@ internal enum MessageTraits
     /// <summary>The sender is a member of the shard.</summary>
     Member = 1,
 
-    /// <summary>It would stand if the record allowed it.</summary>
+    /// <summary>It would stand if the record allowed it, and its disk has had no trouble lately.</summary>
     Eligible = 2,
 
     /// <summary>It is shutting down.</summary>
@@ -75,8 +75,20 @@ internal enum MessageTraits
     /// <summary>In a heartbeat: the receiver is in the decided set.</summary>
     InSync = 64,
 
-    /// <summary>In a hand-over: the sender cannot confirm writes.</summary>
+    /// <summary>The sender cannot confirm writes, so a new term does not wait for it.</summary>
     Unfit = 128,
+
+    /// <summary>It would be eligible but for its disk, and stands if no better member does.</summary>
+    LastResort = 256,
+
+    /// <summary>Its disk is full, fails or has stalled.</summary>
+    CannotStore = 512,
+
+    /// <summary>It has written nothing lately that would have shown trouble of its disk.</summary>
+    Untested = 1024,
+
+    /// <summary>In a heartbeat: the sender looks for a successor, so members are to test their disks.</summary>
+    AsksForTest = 2048,
 }
 
 /// <summary>
@@ -103,6 +115,9 @@ internal sealed record ShardMessage(MessageKind Kind, ShardId Shard)
     public ShardRecord? Record { get; init; }
 
     public Move? Move { get; init; }
+
+    /// <summary>Whether the sender would stand, and can store.</summary>
+    public bool IsAble => Has(MessageTraits.Eligible | MessageTraits.LastResort) && !Has(MessageTraits.CannotStore);
 
     public static bool TryParse(ReadOnlySpan<byte> bytes, [NotNullWhen(true)] out ShardMessage? message)
     {

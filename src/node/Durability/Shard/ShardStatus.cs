@@ -33,6 +33,7 @@ public enum MemberState
 public sealed record ShardStatus(MemberState State, int WitnessOf, ShardRecord? Record)
 {
     private static readonly string[] StateNames = ["off", "primary", "in-sync", "syncing", "electing", "stopped"];
+    private static readonly string[] StorageNames = ["ok", "recovering", "full", "failing", "stalled", "snapshot-failed"];
 
     public string StateName => StateNames[(int)State];
 
@@ -56,7 +57,18 @@ public sealed record ShardStatus(MemberState State, int WitnessOf, ShardRecord? 
     /// <summary>The replicas that it has removed from the in-sync set since its start.</summary>
     public long Removals { get; init; }
 
-    /// <summary>Any of <c>one-copy</c>, <c>no-majority</c>, <c>few-machines</c> and <c>no-persistence</c>.</summary>
+    /// <summary>Whether this node can store.</summary>
+    public StorageState Storage { get; init; }
+
+    public string StorageError { get; init; } = "";
+
+    /// <summary>The members that cannot store. Only the primary knows of others than itself.</summary>
+    public ImmutableArray<NodeId> CannotStore { get; init; } = [];
+
+    /// <summary>
+    /// Any of <c>one-copy</c>, <c>no-majority</c>, <c>few-machines</c>, <c>no-persistence</c>, <c>cannot-store</c> and
+    /// <c>replica-cannot-store</c>.
+    /// </summary>
     public ImmutableArray<string> Warnings { get; init; } = [];
 
     public ImmutableArray<NodeId> WaitsFor { get; init; } = [];
@@ -87,12 +99,15 @@ public sealed record ShardStatus(MemberState State, int WitnessOf, ShardRecord? 
         yield return ("durability_open_moves", Text(record.Moves.Length));
         yield return ("durability_elections", Text(Elections));
         yield return ("durability_removals", Text(Removals));
+        yield return ("durability_storage", StorageNames[(int)Storage]);
+        yield return ("durability_storage_error", StorageError);
+        yield return ("durability_cannot_store", string.Join(',', CannotStore));
         yield return ("durability_warnings", string.Join(',', Warnings));
         yield return ("durability_waits_for", string.Join(',', WaitsFor));
         yield return ("durability_stop_reason", StopReason);
     }
 
-    internal static ShardStatus Of(Membership member, int witnessOf, ShardPorts ports, ShardCounts counts)
+    internal static ShardStatus Of(Membership member, int witnessOf, ShardPorts ports, ShardCounts counts, StorageHealth health)
     {
         ShardRecord record = member.Record;
         Leadership? serving = member.Serving;
@@ -104,6 +119,7 @@ public sealed record ShardStatus(MemberState State, int WitnessOf, ShardRecord? 
         int[] votersByMachine = [.. record.Voters.CountBy(MachineOf).Select(static machine => machine.Value)];
         bool sharesMachine = record.InSync.Length > 1 && record.InSync.DistinctBy(copy => MachineOf(copy.Node)).Count() == 1;
         long committed = serving is null || serving.Committed == CommitRule.None ? 0 : serving.Committed.Value;
+        NodeId[] sickReplicas = [.. serving?.SickReplicas ?? []];
         return new ShardStatus(state, witnessOf, record)
         {
             VoterMachines = votersByMachine.Length,
@@ -114,12 +130,17 @@ public sealed record ShardStatus(MemberState State, int WitnessOf, ShardRecord? 
             IsLifeStored = ports.Data.IsLifeStored,
             Elections = counts.Elections,
             Removals = counts.Removals + (member.Leadership?.InSync.Removals ?? 0),
+            Storage = health.State,
+            StorageError = health.Error,
+            CannotStore = health.CannotStore ? [ports.Routing.Myself, .. sickReplicas] : [.. sickReplicas],
             Warnings =
             [
                 .. record.InSync.Length == 1 ? ["one-copy"] : (string[])[],
                 .. serving is { IsCurrent: false } ? ["no-majority"] : (string[])[],
                 .. sharesMachine || votersByMachine.Max() * 2 >= record.Voters.Length ? ["few-machines"] : (string[])[],
                 .. ports.Host.HasPersistence ? (string[])[] : ["no-persistence"],
+                .. health.CannotStore ? ["cannot-store"] : (string[])[],
+                .. sickReplicas.Length > 0 ? ["replica-cannot-store"] : (string[])[],
             ],
             WaitsFor = [.. stop?.WaitsFor ?? []],
             StopReason = stop?.Reason ?? "",

@@ -17,6 +17,7 @@ internal sealed class Succession(Seat seat, Voice voice, IShardHost host, IShard
     private const int EagerMs = 40;
     private const int PatientMs = 250;
     private const int SiblingsMs = 100;
+    private const int HealthierTimeouts = 4;
 
     private readonly Dictionary<NodeId, (ShardMessage Report, MonotonicMs At)> _reports = [];
     private readonly MonotonicMs _began = host.Now;
@@ -52,6 +53,14 @@ internal sealed class Succession(Seat seat, Voice voice, IShardHost host, IShard
     public ShardRecord Record => _newest is { } newest && newest.Stamp > seat.Record!.Stamp ? newest : seat.Record!;
 
     private Member Me => new(voice.Myself, data.Life);
+
+    // A member that is asked to stand yields only if it cannot store.
+    private Fitness OwnFitness => voice.Health.CannotStore ? Fitness.CannotStore
+        : voice.Health.State == StorageState.Ok || IsForced ? Fitness.Healthy : Fitness.Recovering;
+
+    // Its term would serve nothing, and its claim would drop the members that can help when they return.
+    private bool IsUseless => voice.Health.IsBlocked && Record.Mode >= ShardMode.On && !IsForced
+        && Record.InSync.Any(member => member.Node != voice.Myself && MayHaveData(member));
 
     private MessageTraits Traits => IsForced ? MessageTraits.Forced : 0;
 
@@ -109,33 +118,32 @@ internal sealed class Succession(Seat seat, Voice voice, IShardHost host, IShard
         _reports.Clear();
     }
 
-    /// <summary>Whether a member has answered in this election, with the life that the record names.</summary>
+    /// <summary>Whether a member has answered in this election, with the life that the record names, and would not delay writes.</summary>
     public bool IsPresent(Member member) =>
         _reports.TryGetValue(member.Node, out (ShardMessage Report, MonotonicMs At) known) && known.Report.Life == member.Life
-        && !known.Report.Has(MessageTraits.Stopping) && member.Node != Unfit;
+        && !known.Report.Has(MessageTraits.Stopping | MessageTraits.Unfit) && member.Node != Unfit
+        && (!known.Report.Has(MessageTraits.CannotStore) || voice.Health.CannotStore);
 
     /// <summary>Why no election can succeed now, and the nodes that could change that; null if one can.</summary>
     public (string Reason, NodeId[] WaitsFor)? WhyStopped()
     {
-        const string Remedy = "If no primary runs, CLUSTER FAILOVER TAKEOVER on the member with the most data goes on without them";
+        const string Remedy = "hexad cli --cluster recover HOST:PORT shows the ways out, such as a TAKEOVER, and what each one loses";
         Member[] possible = [.. Record.InSync.Where(MayHaveData)];
         if (possible.Length == 0 && Record.Mode >= ShardMode.On)
-        {
-            return ("Every in-sync member has restarted without data that it had confirmed, or has left the shard. CLUSTER FAILOVER " +
-                "TAKEOVER on the member with the most data accepts the loss", []);
-        }
-
+            return ("Every in-sync member has restarted without data that it had confirmed, or has left the shard. " + Remedy, []);
         if (Election is not null || host.Now - _inquiringSince < host.TimeoutMs / 2) return null;
         // A node that would not promise hears a primary or a candidate: only this node is cut off.
         if (_reports.Keys.Any(node => Recent(node)?.Has(MessageTraits.Willing) == false)) return null;
         NodeId[] absent = [.. possible.Where(member => Recent(member.Node) is null).Select(static member => member.Node)];
         if (absent.Length == possible.Length && Record.Mode >= ShardMode.On)
-            return ($"Only {voice.Names(absent)} may have all acknowledged writes. {Remedy}, and accepts the loss", absent);
+            return ($"Only {voice.Names(absent)} may have all acknowledged writes. {Remedy}", absent);
+        if (IsUseless && !possible.Any(member => Recent(member.Node)?.IsAble == true))
+            return ($"No in-sync member that answers can store. On this one, {voice.Health.Error}", absent);
         if (absent.Contains(Record.Primary) && LacksData())
-            return ($"This member has not copied the data of {voice.Name(Record.Primary)}. {Remedy}, and accepts the loss", absent);
+            return ($"This member has not copied the data of {voice.Name(Record.Primary)}. {Remedy}", absent);
         if (Record.HasMajority(voter => Recent(voter) is not null)) return null;
         NodeId[] silent = [.. Record.Voters.Where(voter => Recent(voter) is null)];
-        return ($"Too few voters answer: waiting for {voice.Names(silent)}. {Remedy}, and may lose acknowledged writes", silent);
+        return ($"Too few voters answer: waiting for {voice.Names(silent)}. {Remedy}", silent);
     }
 
     // A member that is loading does not know its life yet.
@@ -147,26 +155,34 @@ internal sealed class Succession(Seat seat, Voice voice, IShardHost host, IShard
         || (election.HasMajority && !election.IsWon);
 
     private bool IsEligible() =>
-        data.IsLoaded && !voice.IsStopping && host.Now >= HoldsBackUntil && Election.IsEligible(Record, Me)
+        data.IsLoaded && !voice.IsStopping && host.Now >= HoldsBackUntil && Election.IsEligible(Record, Me) && !IsUseless
         && (IsForced || Record.Primary == voice.Myself || (host.MayFailOver && !LacksData()));
 
     // Nothing is promised while the shard is starting, but switching on must cost no data that a shard without a record would keep.
     private bool LacksData() =>
         Record.Mode == ShardMode.Starting && Record.Primary != voice.Myself && !Record.IsInSync(Me) && !routing.HasFitData();
 
-    // The member that is furthest stands first, so that the others can continue its stream. None waits for it longer than the timeout.
+    // The member with the healthiest disk stands first. Among equals it is the furthest, so that the others can continue its stream.
+    // Every wait ends, since that member may be unable to win.
     private bool DefersTo(Member sibling, long waitedMs)
     {
         if (Recent(sibling.Node) is not { } report)
         {
             bool isLost = (sibling.Node == Record.Primary && !IsForced) || routing.Find(sibling.Node) is not { IsGone: false };
-            return !isLost && waitedMs < SiblingsMs;
+            return !isLost && waitedMs < (voice.Health.CannotStore ? Math.Max(SiblingsMs, host.TimeoutMs / 2) : SiblingsMs);
         }
 
-        if (IsForced || report.Life != sibling.Life || !report.Has(MessageTraits.Eligible) || waitedMs >= host.TimeoutMs) return false;
+        if (report.Life != sibling.Life || !report.Has(MessageTraits.Eligible | MessageTraits.LastResort)) return false;
+        // While the shard is starting, only the furthest member is sure to have all data.
+        if (FitnessOf(report) != OwnFitness && Record.Mode >= ShardMode.On)
+            return FitnessOf(report) < OwnFitness && waitedMs < (long)HealthierTimeouts * host.TimeoutMs;
+        if (IsForced || waitedMs >= host.TimeoutMs) return false;
         if (report.Position != data.Position) return report.Position > data.Position;
         return Record.Primary != voice.Myself && (sibling.Node == Record.Primary || sibling.Node.CompareTo(voice.Myself) < 0);
     }
+
+    private static Fitness FitnessOf(ShardMessage report) =>
+        report.Has(MessageTraits.Eligible) ? Fitness.Healthy : report.IsAble ? Fitness.Recovering : Fitness.CannotStore;
 
     private void Inquire()
     {
@@ -191,4 +207,11 @@ internal sealed class Succession(Seat seat, Voice voice, IShardHost host, IShard
     private ShardMessage? Recent(NodeId node) =>
         _reports.TryGetValue(node, out (ShardMessage Report, MonotonicMs At) known) && host.Now - known.At <= 3 * PatientMs
             ? known.Report : null;
+
+    private enum Fitness
+    {
+        Healthy,
+        Recovering,
+        CannotStore,
+    }
 }

@@ -5,12 +5,29 @@ using Hexad.Core;
 namespace Hexad.Durability;
 
 /// <summary>Sends this node's messages, each with what the node says about itself. Those to the node itself wait in a queue.</summary>
-internal sealed class Voice(IShardHost host, IShardRouting routing, IMemberData data)
+internal sealed class Voice(IShardHost host, IShardRouting routing, IMemberData data, StorageHealth health)
 {
     /// <summary>The shard that the node's data has joined.</summary>
     public ShardId Joined { get; set; }
 
     public bool IsStopping { get; set; }
+
+    /// <summary>Why the node cannot go on until its script has ended; null if it can.</summary>
+    public string? WhyStuck { get; set; }
+
+    public StorageHealth Health => health;
+
+    /// <summary>What a member says about itself.</summary>
+    public MessageTraits Traits
+    {
+        get
+        {
+            bool mayStand = data.IsLoaded && !IsStopping && WhyStuck is null && host.MayFailOver;
+            return MessageTraits.Member | (IsStopping ? MessageTraits.Stopping : 0) | (WhyStuck is null ? 0 : MessageTraits.Unfit)
+                | (!mayStand ? 0 : health.State == StorageState.Ok ? MessageTraits.Eligible : MessageTraits.LastResort)
+                | (health.CannotStore ? MessageTraits.CannotStore : 0) | (health.IsTested ? 0 : MessageTraits.Untested);
+        }
+    }
 
     public Queue<ShardMessage> ToMyself { get; } = new();
 
@@ -20,11 +37,9 @@ internal sealed class Voice(IShardHost host, IShardRouting routing, IMemberData 
     {
         if (message.Shard == Joined)
         {
-            bool isEligible = data.IsLoaded && !IsStopping && host.MayFailOver;
             message = message with
             {
-                Traits = message.Traits | MessageTraits.Member | (isEligible ? MessageTraits.Eligible : 0)
-                    | (IsStopping ? MessageTraits.Stopping : 0),
+                Traits = message.Traits | Traits,
                 Life = data.IsLoaded ? data.Life : default,
                 Position = data.IsLoaded ? data.Position : default,
             };

@@ -13,6 +13,7 @@
 using System;
 using Hexad.Commands;
 using Hexad.Core;
+using Hexad.Durability;
 using Hexad.Options;
 using Hexad.Replication;
 using Hexad.Serving;
@@ -50,6 +51,7 @@ public sealed class AofWriter(NodeState node, ServingModule serving, StorageModu
     private MonotonicMs _flushAt;
     private long _reservedTo;
     private int _largestAppend;
+    private bool _wasFull;
 
     /// <summary>The file that is written to; empty if there is none.</summary>
     public string Path { get; private set; } = "";
@@ -76,9 +78,17 @@ public sealed class AofWriter(NodeState node, ServingModule serving, StorageModu
     public long Safe => node.Options.AppendFsync == AppendFsync.Always ? Synced : Written;
 
     /// <summary>
-    /// Whether commands are on their way to <see cref="Safe"/>. Not so after a failure: writes are refused then, and reads are served.
+    /// Whether output waits for commands on their way to <see cref="Safe"/>. Not so after a failure: writes are refused then, and reads are
+    /// served. Nor on a replica of a durable shard: it acknowledges no write, and must redirect clients also if its disk has stalled.
     /// </summary>
-    public bool IsBehind => End > Safe && !HasFailed && (IsOpen || _appends + PendingSyncs > 0);
+    public bool IsBehind => IsWaiting && !(node.IsDurableMember && (node.Conditions & (uint)NodeConditions.Replica) != 0);
+
+    /// <summary>The commands on their way to <see cref="Safe"/>, and why writes are refused.</summary>
+    public FileState Appends => new(
+        End, IsWaiting ? Safe : End, (node.Conditions & (uint)NodeConditions.AofFailed) != 0 ? serving.Refusals.LogError : "", _wasFull);
+
+    /// <summary>The commands on their way to <see cref="Synced"/>, while a sync is under way.</summary>
+    public FileState Syncs => new(Written, PendingSyncs > 0 ? Synced : Written);
 
     /// <summary>The replication offset up to which the data is on disk.</summary>
     public ReplicationOffset SyncedOffset => End == Synced ? storage.DataHistory.Offset : SyncedPlace.Offset;
@@ -116,6 +126,8 @@ public sealed class AofWriter(NodeState node, ServingModule serving, StorageModu
 
     /// <inheritdoc/>
     public bool WantsOwn => IsOpen && !storage.Aof.IsLoading;
+
+    private bool IsWaiting => End > Safe && !HasFailed && (IsOpen || _appends + PendingSyncs > 0);
 
     // Space that must be reserved beyond the last append. An iteration is rarely twice as large as all before it.
     private int SpareBytes => Math.Clamp(_largestAppend, MinSpareBytes / 2, int.MaxValue / 8) * 2;
@@ -248,7 +260,7 @@ public sealed class AofWriter(NodeState node, ServingModule serving, StorageModu
                 if (path != Path) return;
                 _reservedTo = ((FileWork)work).Size;
                 IsShortOfSpace = ((FileWork)work).Fault == FileFault.NoSpace && _reservedTo < needed;
-                if (IsShortOfSpace) whenFailed((FileWork)work);
+                if (IsShortOfSpace) Report((FileWork)work);
                 else whenSafer();
             },
         });
@@ -422,6 +434,12 @@ public sealed class AofWriter(NodeState node, ServingModule serving, StorageModu
     {
         HasFailed = true;
         _isRetrying = false;
-        whenFailed(work);
+        Report(work);
+    }
+
+    private void Report(FileWork failed)
+    {
+        _wasFull = failed.Fault == FileFault.NoSpace;
+        whenFailed(failed);
     }
 }

@@ -35,9 +35,6 @@ public sealed class StreamErrors(NodeState node, ServingModule serving, Scripts 
     /// <summary>Whether the node is shutting down because of an error: no more commands are applied.</summary>
     public bool HasPanicked { get; private set; }
 
-    /// <summary>Whether that error is the disk's: the data is as the stream has left it.</summary>
-    public bool HasDiskPanic { get; private set; }
-
     // A member of a durable shard must not confirm a command that it has passed over.
     private PropagationError Behavior => node is { IsDurableMember: true, Options.PropagationErrorBehavior: PropagationError.Ignore }
         ? PropagationError.Resync : node.Options.PropagationErrorBehavior;
@@ -104,9 +101,9 @@ public sealed class StreamErrors(NodeState node, ServingModule serving, Scripts 
     {
         if ((node.Conditions & (uint)NodeConditions.DiskFailed) == 0) return true;
         if (node.Commands.Find(call) is not { } row || (row.Flags & Flags.Write) == 0) return true;
-        if (!node.Options.ReplicaIgnoreDiskErrors)
+        // A member of a durable shard is a copy also from memory, and its shard knows that it cannot store.
+        if (!node.Options.ReplicaIgnoreDiskErrors && !node.IsDurableMember)
         {
-            HasDiskPanic = true;
             Panic("Replica was unable to write command to disk.");
             return false;
         }
