@@ -96,6 +96,11 @@ public sealed partial class NodeOptions
             + "possible. Empty means the address of the node.")]
     public partial string? ClusterMachine { get; set; }
 
+    [Option("cluster-adopt-shard", null, Check = OptionCheck.Name,
+        Help = "Hexad only. ID of a durable shard with whose files this node may take hash slots at its start, although it is no member. "
+            + "Make sure that no member of that shard runs. Empty means that such a node does not start.")]
+    public partial string? ClusterAdoptShard { get; set; }
+
     [Option("cluster-scale-order", null, Live = true,
         Help = "Hexad only. The shape that the latest run of --cluster scale or shrink has asked for. These commands set and read it. "
             + "It has no effect on the node.")]

@@ -81,7 +81,8 @@ public sealed class DurableModule(NodeState node, ServingModule serving, Replica
         if (Machine is null)
         {
             Stop($"Unrecoverable error: {Path} is {(_loaded is null ? "missing" : "damaged")}. It has this node's promises to durable " +
-                $"shards, which would not be safe without them. To join the cluster as a new node, remove it and {cluster.ConfigPath}.");
+                "shards, which would not be safe without them. Keep all files: they may have the only copy of some writes. " +
+                StrayData.JoinAdvice);
             return;
         }
 

@@ -99,6 +99,13 @@ internal sealed class Startup(
 
     private void Serve()
     {
+        // Before anything is written: new files would not name the shard.
+        if (cluster is not null && _place.Member != default && !StrayData.Admits(node, cluster, _place.Member.Marker.Shard))
+        {
+            _backlog?.Dispose();
+            return;
+        }
+
         storage.Persistence.EndStart();
         replication.DataIsReady(_place, _backlog);
         _backlog = null;

@@ -367,10 +367,12 @@ public sealed class ReplicationModule : IModule, IDataHistory, IMemoryUser
     {
         if (!place.Id.IsNone && Backlog is null or { Length: 0 } && !Replica.HasSynchronised)
         {
-            // Data beyond the place is in no history that others know. The offset still shows that a stale replica has less.
-            Adopt(place.IsPassed ? History.Id : place.Id, place.Offset, place.IsPassed ? default : place.Member.Marker);
-            if (saved is not null) (Backlog, saved) = (saved, Backlog);
-            (_historyIsFromFile, _loaded) = (!place.IsPassed, place);
+            // Data beyond the place is in no history that others know, and a replica that lacks a write has to copy everything. The
+            // term and the offset still show that a stale replica has less.
+            bool differs = place.IsPassed || (place.IsIncomplete && IsReplica);
+            Adopt(differs ? History.Id : place.Id, place.Offset, place.Member.Marker);
+            if (saved is not null && !differs) (Backlog, saved) = (saved, Backlog);
+            (_historyIsFromFile, _loaded) = (!differs, place);
             Replica.StreamDatabase = place.Database;
             Primary.NoReplicasSince = _node.Now.Monotonic;
         }

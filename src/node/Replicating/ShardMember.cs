@@ -34,6 +34,7 @@ public sealed class ShardMember(NodeState node, StorageModule storage, Replicati
     private MonotonicMs _grantedAt;
     private bool _isGranting;
     private bool _lacksLoggedData;
+    private bool _filesNameShard;
 
     /// <inheritdoc/>
     public bool IsLoaded => storage.Persistence.IsReady && !node.IsLoading;
@@ -53,6 +54,13 @@ public sealed class ShardMember(NodeState node, StorageModule storage, Replicati
 
     /// <inheritdoc/>
     public Position Position => new(replication.History.Marker.TermOf(_shard), replication.Offset);
+
+    /// <inheritdoc/>
+    public DataState State => !IsLoaded ? DataState.Loading : !Position.Term.IsNone ? DataState.Known
+        : node.Databases.KeyCount == 0 ? DataState.Empty : DataState.Unknown;
+
+    /// <inheritdoc/>
+    public bool IsIncomplete { get; private set; }
 
     /// <inheritdoc/>
     public ReplicationOffset Confirmable
@@ -119,6 +127,7 @@ public sealed class ShardMember(NodeState node, StorageModule storage, Replicati
     public void Leave()
     {
         (_shard, _rules, _marker, node.IsDurableMember) = (default, null, default, false);
+        (IsIncomplete, _filesNameShard) = (false, false);
         _life.Begin(default);
         replication.Replica.MembershipChanged();
         replication.Primary.CountGood();
@@ -137,7 +146,9 @@ public sealed class ShardMember(NodeState node, StorageModule storage, Replicati
         Invariant.That(IsJoined && IsLoaded && !term.IsNone);
         replication.BeginHistory();
         if (_lacksLoggedData) storage.Aof.DataReplaced();
-        _lacksLoggedData = false;
+        // An operator has accepted this data. The command that has failed must not end the life again at the next start.
+        else if (IsIncomplete && node.Options.AppendOnly) storage.Aof.Rewrite(atOnce: false);
+        (_lacksLoggedData, IsIncomplete) = (false, false);
         replication.History.Marker = new TermMarker(_shard, term);
         replication.Append(replication.History.Marker.Encode());
         _marker = new Position(term, replication.Offset);
@@ -172,7 +183,8 @@ public sealed class ShardMember(NodeState node, StorageModule storage, Replicati
     internal void DataIsReady(in ReplicationPlace place)
     {
         if (!IsJoined) return;
-        bool resumes = !place.IsPassed && _life.TryResume(place.Member.Life, place.Offset, place.IsFromLog);
+        (IsIncomplete, _filesNameShard) = (place.IsIncomplete, State == DataState.Known);
+        bool resumes = !place.IsPassed && !IsIncomplete && _life.TryResume(place.Member.Life, place.Offset, place.IsFromLog);
         if (!resumes) _life.Begin(Life.Next(node.SeededRandom));
         node.Host.Log(LogLevel.Notice, resumes ? "The files have every write that this member of a durable shard has confirmed."
             : "The files may lack writes that this member of a durable shard has confirmed. It cannot be elected before it has caught up.");
@@ -181,8 +193,16 @@ public sealed class ShardMember(NodeState node, StorageModule storage, Replicati
     /// <summary>The data has made way for a snapshot, or with <paramref name="isLoaded"/> is that of the snapshot.</summary>
     internal void DataReplaced(bool isLoaded)
     {
-        (_lacksLoggedData, node.HasLocalWrites) = (!isLoaded, false);
+        (_lacksLoggedData, node.HasLocalWrites, IsIncomplete) = (!isLoaded, false, false);
         if (IsJoined) BeginLife();
+    }
+
+    /// <summary>A transaction or script of the stream has failed after its first write. No election may choose such data.</summary>
+    internal void AppliedInPart()
+    {
+        if (!IsJoined) return;
+        IsIncomplete = true;
+        BeginLife();
     }
 
     /// <summary>Stores the life, and confirms what has become confirmable.</summary>
@@ -192,6 +212,7 @@ public sealed class ShardMember(NodeState node, StorageModule storage, Replicati
         if (_isGranting && node.Now.Monotonic > _grantedAt) (_grantedAt, _isGranting) = (node.Now.Monotonic, false);
         if (storage.Persistence.IsReady && (IsJoined || !_life.LifeInFile.IsNone)) storage.LifeFile.Update();
         if (!IsJoined) return;
+        if (!_filesNameShard) NameShardInDump();
         replication.Primary.CountGood();
         if ((Life, Confirmable) != _sent && _life.HasConfirmed && replication.Replica.IsAdmitted) replication.Replica.Acknowledge();
     }
@@ -245,6 +266,13 @@ public sealed class ShardMember(NodeState node, StorageModule storage, Replicati
     /// <summary>Whether a replica that continues at this offset will know the term: it has seen the marker, or will get it.</summary>
     internal bool WillKnowTerm(Replica replica, ReplicationOffset from) =>
         !IsJoined || (replica.Claim is { } claim && (from < _marker.Offset || claim.Position.Term == _marker.Term));
+
+    // A dump from before the shard has no term. After a crash nobody could rank its data, or tell that it belongs to this shard.
+    private void NameShardInDump()
+    {
+        _filesNameShard = State == DataState.Known;
+        if (_filesNameShard && !node.Options.AppendOnly && node.Databases.KeyCount > 0) storage.Persistence.DumpIsOld();
+    }
 
     private void BeginLife()
     {

@@ -119,6 +119,10 @@ internal sealed class StreamSession(
     // node after a restart, nor another replica after a failover.
     private void LeaveHistoryIfChanged(long changesBefore)
     {
-        if (serving.Services.Changes != changesBefore) replication.History.Renew(node.SeededRandom);
+        if (serving.Services.Changes == changesBefore) return;
+        TermMarker marker = replication.History.Marker;
+        replication.History.Renew(node.SeededRandom);
+        replication.History.Marker = marker;
+        replication.Member.AppliedInPart();
     }
 }

@@ -53,8 +53,7 @@ public static class FunctionCommands
             replaces = true;
         }
 
-        bool isTrusted = (session.Flags & (SessionFlags.Primary | SessionFlags.Internal)) != 0;
-        string? error = functions.Load(call[call.Count - 1], functions.Libraries, replaces, isTrusted, out string name);
+        string? error = functions.Load(call[call.Count - 1], functions.Libraries, replaces, IsReplayed(session), out string name);
         if (error is not null)
         {
             call.Reply.Error(Encoding.Latin1.GetBytes(error));
@@ -131,7 +130,7 @@ public static class FunctionCommands
 
         string? error = FunctionPayload.Read(call[2], node.ChecksPayloads, out List<byte[]> sources);
         var restored = new FunctionLibraries();
-        foreach (byte[] source in sources) error ??= functions.Load(source, restored, replaces: false, isTrusted: false, out _);
+        foreach (byte[] source in sources) error ??= functions.Load(source, restored, replaces: false, IsReplayed(session), out _);
         // They are added to a copy, so that an error changes nothing.
         FunctionLibraries libraries = flushes ? new FunctionLibraries() : functions.Libraries.Copy();
         foreach (FunctionLibrary library in restored.All)
@@ -270,4 +269,6 @@ public static class FunctionCommands
         reply.Bulk("library_code"u8);
         reply.Bulk(library.Source);
     }
+
+    private static bool IsReplayed(Session session) => (session.Flags & (SessionFlags.Primary | SessionFlags.Internal)) != 0;
 }

@@ -62,12 +62,12 @@ public sealed class Sandbox
 
     /// <summary>
     /// Applies <c>script-memory-limit</c> to what runs next. Code from a file or from the primary is trusted: it has run before, and this
-    /// node would lose data if it failed now.
+    /// node would lose data if it failed now. So it has no limit.
     /// </summary>
     public void LimitMemory(bool isTrusted)
     {
         long limit = (long)Math.Min(_options.ScriptMemoryLimitBytes, long.MaxValue / 2);
-        if (isTrusted) limit = Math.Max(limit, _machineShareBytes);
+        if (isTrusted) limit = long.MaxValue / 2;
         else if (limit == 0 && _options.MaxMemoryBytes == 0) limit = _machineShareBytes;
         else if (limit == 0) limit = (long)Math.Min((ulong)_machineShareBytes, Math.Max(_options.MaxMemoryBytes, DefaultLimitFloorBytes));
         if (limit == State.MemoryLimit) return;

@@ -61,6 +61,8 @@ public sealed class AofStartTests
         Assert.Equal(1, node.ExitCode);
         Assert.Contains(node.Lines, line => line.Contains(message, StringComparison.Ordinal)
             && line.Contains($", at byte {whole.Length}: ", StringComparison.Ordinal));
+        Assert.Equal(message.StartsWith("Bad file", StringComparison.Ordinal),
+            node.Lines.Exists(static line => line.Contains("check-aof --fix", StringComparison.Ordinal)));
     }
 
     [Theory]

@@ -2,6 +2,20 @@ using Hexad.Core;
 
 namespace Hexad.Durability;
 
+/// <summary>What the position of a member says about its data.</summary>
+public enum DataState
+{
+    /// <summary>The data reaches the position.</summary>
+    Known,
+
+    /// <summary>It has keys, and no term. They may be older or newer than those of any other member.</summary>
+    Unknown,
+
+    /// <summary>It has neither keys nor a term.</summary>
+    Empty,
+    Loading,
+}
+
 /// <summary>The data of a member and its replication stream, as the shard's rules use them.</summary>
 public interface IMemberData
 {
@@ -16,6 +30,12 @@ public interface IMemberData
 
     /// <summary>The end of the stream. Its term is none until the data has a marker of the joined shard.</summary>
     Position Position { get; }
+
+    /// <summary>Whether <see cref="Position"/> can be compared with that of another member.</summary>
+    DataState State { get; }
+
+    /// <summary>Whether a command of the log or the stream has failed, so that the data is not what its position says.</summary>
+    bool IsIncomplete { get; }
 
     /// <summary>The offset that this node may confirm in its life, also as a primary: with a stored life, what is on disk.</summary>
     ReplicationOffset Confirmable { get; }

@@ -34,6 +34,7 @@ public sealed record ShardStatus(MemberState State, int WitnessOf, ShardRecord? 
 {
     private static readonly string[] StateNames = ["off", "primary", "in-sync", "syncing", "electing", "stopped"];
     private static readonly string[] StorageNames = ["ok", "recovering", "full", "failing", "stalled", "snapshot-failed"];
+    private static readonly string[] DataStateNames = ["known", "unknown", "empty", "loading"];
 
     public string StateName => StateNames[(int)State];
 
@@ -48,6 +49,10 @@ public sealed record ShardStatus(MemberState State, int WitnessOf, ShardRecord? 
 
     /// <summary>How far this node's data is. Of two members, the one with the later position has more.</summary>
     public Position Data { get; init; }
+
+    public DataState DataState { get; init; }
+
+    public bool IsDataIncomplete { get; init; }
 
     public bool IsLifeStored { get; init; }
 
@@ -96,6 +101,8 @@ public sealed record ShardStatus(MemberState State, int WitnessOf, ShardRecord? 
         yield return ("durability_data_term", Text(Data.Term.Number));
         yield return ("durability_data_offset", Text(Data.Offset.Value));
         yield return ("durability_life_stored", IsLifeStored ? "1" : "0");
+        yield return ("durability_data_state", DataStateNames[(int)DataState]);
+        yield return ("durability_data_incomplete", IsDataIncomplete ? "1" : "0");
         yield return ("durability_open_moves", Text(record.Moves.Length));
         yield return ("durability_elections", Text(Elections));
         yield return ("durability_removals", Text(Removals));
@@ -128,6 +135,8 @@ public sealed record ShardStatus(MemberState State, int WitnessOf, ShardRecord? 
             CommitLagMs = serving is null || serving.Committed == serving.StreamEnd ? 0 : serving.CommitLagMs,
             Data = ports.Data.Position,
             IsLifeStored = ports.Data.IsLifeStored,
+            DataState = ports.Data.State,
+            IsDataIncomplete = ports.Data.IsIncomplete,
             Elections = counts.Elections,
             Removals = counts.Removals + (member.Leadership?.InSync.Removals ?? 0),
             Storage = health.State,

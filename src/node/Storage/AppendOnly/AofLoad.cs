@@ -5,8 +5,8 @@
 //
 // Transactions are applied when they are complete. What is incomplete at the end of the last file can be cut off. Zeros at the end are cut
 // off as well: the power failed, and the length of the file had reached the disk before its last bytes. So is everything from
-// a hole on, if that had not been synced (AofHole). A member of a durable shard whose life is stored also cuts off an append that lacks
-// its end (WholeAppends).
+// a hole on, if that had not been synced (AofHole). A member of a durable shard also cuts off an append that lacks its end
+// (WholeAppends), so that its data is exactly that of a term and an offset.
 using System;
 using System.Collections.Generic;
 using System.Text;
@@ -77,6 +77,9 @@ internal sealed class AofLoad : IStreamTarget
     /// <summary>The last place in the replication history that the files name.</summary>
     public ReplicationPlace Place { get; private set; }
 
+    /// <summary>Number of commands that have failed, and whose writes the data lacks.</summary>
+    public long FailedCommands { get; private set; }
+
     /// <inheritdoc/>
     public bool MayApply => true;
 
@@ -112,6 +115,7 @@ internal sealed class AofLoad : IStreamTarget
         string text = $"The command '{name}' in the append only file {_file!.Name} has failed: {error}";
         if (_node.Options.PropagationErrorBehavior == PropagationError.Panic) return text + ". propagation-error-behavior is panic";
         _node.Statistics.UnexpectedErrorReplies++;
+        FailedCommands++;
         if (_warnings.Take(_node.Now.Monotonic, "== CRITICAL == " + text) is { } warning) _node.Host.Log(LogLevel.Warning, warning);
         return null;
     }
@@ -127,7 +131,7 @@ internal sealed class AofLoad : IStreamTarget
         if (unit[0] != '#') Place = Place with { IsPassed = true };
         else if (ReplicationPlace.TryRead(unit, _history, out ReplicationPlace place)) Reached(place, namesId: unit.Count((byte)':') > 2);
         else if (MemberNote.TryRead(unit, out MemberNote note)) _announced = note;
-        else if (unit.SequenceEqual(MemberNote.Cut)) Reached(Place, namesId: true);
+        else if (unit.SequenceEqual(MemberNote.Cut)) EndLife();
         else _notesSyncs |= AofNotes.GreatestSynced(unit) >= 0;
     }
 
@@ -136,11 +140,18 @@ internal sealed class AofLoad : IStreamTarget
     {
         if (namesId) _member = _announced;
         (Place, _history, _announced) = (place with { Member = _member }, place.Id, default);
-        _commands!.Holds = MayResumeLife;
+        _commands!.Holds = NeedsWholeAppends;
     }
 
-    private bool MayResumeLife => _file!.Type == AofFileType.Increment && !_storage.Persistence.IsReady && !Place.IsPassed
-        && !Place.Member.Life.IsNone && Place.Member.Life == _storage.LifeFile.Life.LifeInFile;
+    // What a tool has left of the file still belongs to its term.
+    private void EndLife()
+    {
+        _announced = Place.Member with { Life = default };
+        Reached(Place, namesId: true);
+    }
+
+    private bool NeedsWholeAppends => _file!.Type == AofFileType.Increment && !_storage.Persistence.IsReady && !Place.IsPassed
+        && !Place.Member.Life.IsNone && _node.IsDurableMember;
 
     // A process that was killed leaves its last appends in the kernel's memory. Clients must not read what a power failure would take back,
     // and no later append may be on disk before them.
@@ -222,7 +233,7 @@ internal sealed class AofLoad : IStreamTarget
 
     private void Apply(ReadOnlySpan<byte> bytes)
     {
-        _commands ??= new WholeAppends(this) { Holds = MayResumeLife };
+        _commands ??= new WholeAppends(this) { Holds = NeedsWholeAppends };
         // Until something follows them, these may be zeros at the end of the file.
         ReadOnlySpan<byte> text = bytes.TrimEnd((byte)0);
         int zeros = bytes.Length - text.Length;
@@ -250,10 +261,14 @@ internal sealed class AofLoad : IStreamTarget
         else RefuseDamage();
     }
 
-    private void RefuseDamage() =>
-        _whenOver($"Bad file format reading the append only file {_file!.Name}, at byte {Position}: {_commands!.Fault}. " +
-            "If a newer server has written the file, run BGREWRITEAOF there, without further writes of that kind. If it is damaged: " +
-            $"Make a backup of your AOF file, then cut off all from there with: {RepairCommand}");
+    // A command that is well-formed, and that this node cannot run, is no reason to give up the writes after it.
+    private void RefuseDamage() => _whenOver(_commands!.IsDamaged
+        ? $"Bad file format reading the append only file {_file!.Name}, at byte {Position}: {_commands.Fault}. If another node has the " +
+            "data, move the directory of the file aside and let this node copy from there as a replica. Otherwise make a backup of it, " +
+            $"and cut the file, which loses all writes after that byte: {RepairCommand}"
+        : $"Cannot load the append only file {_file!.Name}, at byte {Position}: {_commands.Fault}. The command is well-formed, so keep " +
+            "the file as it is. Start this node with the options of the server that has written it. If that is a newer server, run " +
+            "BGREWRITEAOF there, without further writes of that kind.");
 
     private string RepairCommand => $"hexad check-aof --fix {_storage.Aof.ManifestPath}";
 

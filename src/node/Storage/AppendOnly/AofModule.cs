@@ -42,6 +42,7 @@ public sealed class AofModule : IModule
     private long _bytesAfterRewrite;
     private long _lastRewriteSeconds = -1;
     private long _rewrites;
+    private long _failedCommands;
     private int _failures;
 
     public AofModule(NodeState node, ServingModule serving, Functions functions, StorageModule storage)
@@ -65,7 +66,7 @@ public sealed class AofModule : IModule
     public bool IsLoading => _load is not null;
 
     /// <summary>Where the loaded files end in the replication history.</summary>
-    public ReplicationPlace LoadedPlace => (_load?.Place ?? default) with { IsFromLog = true };
+    public ReplicationPlace LoadedPlace => (_load?.Place ?? default) with { IsFromLog = true, IsIncomplete = _failedCommands > 0 };
 
     /// <summary>Whether the folder is this node's.</summary>
     public bool UsesFolder => _files.IsTaken;
@@ -187,6 +188,7 @@ public sealed class AofModule : IModule
     /// </summary>
     public void DataReplaced()
     {
+        _failedCommands = 0;
         if (!_isOn) return;
         if (Options.AppendFsync == AppendFsync.Always) PauseWrites(new MonotonicMs(long.MaxValue));
         CancelRewrite("the data has been replaced");
@@ -259,6 +261,7 @@ public sealed class AofModule : IModule
         text.Line("aof_rewrites_consecutive_failures", _failures);
         text.Line("aof_last_write_status", _error.Length > 0 ? "err" : "ok");
         text.Line("aof_last_cow_size", 0);
+        text.Line("aof_load_failed_commands", _failedCommands);
         text.Line("module_fork_in_progress", 0);
         text.Line("module_fork_last_cow_size", 0);
         if (!_isOn) return;
@@ -283,7 +286,11 @@ public sealed class AofModule : IModule
 
     private void LoadFiles(Action<string?> then)
     {
-        _load = new AofLoad(_node, _serving, _functions, _storage, _files.Folder, _files.Manifest.ToLoad, then);
+        _load = new AofLoad(_node, _serving, _functions, _storage, _files.Folder, _files.Manifest.ToLoad, fault =>
+        {
+            _failedCommands = _load!.FailedCommands;
+            then(fault);
+        });
         _load.Next();
     }
 

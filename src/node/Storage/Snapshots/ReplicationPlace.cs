@@ -26,6 +26,9 @@ public readonly record struct ReplicationPlace(ReplicationId Id, ReplicationOffs
     /// <summary>Whether the file has commands after this place.</summary>
     public bool IsPassed { get; init; }
 
+    /// <summary>Whether a command before this place has failed, so that the data lacks a write.</summary>
+    public bool IsIncomplete { get; init; }
+
     /// <summary>Whether it has been read from an append-only file.</summary>
     public bool IsFromLog { get; init; }
 
