@@ -30,33 +30,23 @@ internal enum Envelope
 /// <param name="Decode">Stores the results in the accesses, given one reply for each command.</param>
 internal sealed record Call(Envelope Envelope, Access[] Accesses, string[][] Commands, Action<Reply[]> Decode)
 {
-    // ARGV is the length of the loop, and for each key the length of its command, the name and the other arguments.
-    private const string Script = "local replies, at = {}, 2 " +
-        "for i = 1, #KEYS do local count = tonumber(ARGV[at]) " +
-        "replies[i] = redis.call(ARGV[at + 1], KEYS[i], unpack(ARGV, at + 2, at + count)) at = at + count + 1 " +
-        "if i == 1 then for step = 1, tonumber(ARGV[1]) do end end end return replies";
-
-    /// <summary>The length of the loop in a script.</summary>
-    public int Steps { get; init; }
+    /// <summary>The commands that run in a script: all in the envelope of that name, and perhaps some in a transaction.</summary>
+    public Script? Script { get; init; }
 
     /// <summary>Makes the transaction that follows a watch.</summary>
     public Func<Call>? Then { get; init; }
 
-    public string Summary =>
-        string.Join('+', Commands.Select(static command => command[0])) + (Envelope == Envelope.Plain ? "" : $" ({Envelope})");
+    public string Summary => string.Join('+', Commands.Select(static command => command[0]))
+        + (Envelope == Envelope.Plain ? "" : $" ({Envelope}{(Script is null ? "" : $", {Script}")})");
 
     /// <summary>The requests on the wire.</summary>
     public IEnumerable<string[]> Requests => Envelope switch
     {
-        Envelope.Transaction or Envelope.WatchedTransaction => [["MULTI"], .. Commands, ["EXEC"]],
+        Envelope.Transaction or Envelope.WatchedTransaction => [["MULTI"], .. Script?.Around(Commands) ?? Commands, ["EXEC"]],
         Envelope.Watch => [["WATCH", Commands[0][1]], Commands[0]],
-        Envelope.Script =>
-        [
-            [
-                "EVAL", Script, $"{Commands.Length}", .. Commands.Select(static command => command[1]), $"{Steps}",
-                .. Commands.SelectMany(static command => (string[])[$"{command.Length - 1}", command[0], .. command[2..]]),
-            ],
-        ],
-        _ => Commands,
+        _ => Script?.Around(Commands) ?? Commands,
     };
+
+    /// <summary>The same call, for an audit: it takes no time, and is redirected to the owner of its keys.</summary>
+    public Call Direct() => Script is null ? this : this with { Script = Script with { Steps = 0, HidesKeys = false } };
 }

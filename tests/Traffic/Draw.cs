@@ -41,9 +41,24 @@ internal sealed class Draw(Workload workload, ulong seed)
     {
         int transactions = Weight(LoadFeatures.Transactions), scripts = Weight(LoadFeatures.Scripts);
         long choice = Below(scripts + transactions + (commands.Length == 1 ? 6 : 0));
-        int steps = OneIn(4) ? (int)Below(workload.Options.ScriptSteps) : 0;
-        if (choice < scripts) return new Call(Envelope.Script, accesses, commands, decode) { Steps = steps };
-        bool isPlain = commands.Length == 1 && choice >= scripts + transactions;
-        return new Call(isPlain ? Envelope.Plain : Envelope.Transaction, accesses, commands, decode);
+        var call = new Call(Envelope.Transaction, accesses, commands, decode);
+        if (workload.EndlessSteps > 0 && commands.Length > 1 && accesses[0].IsWrite)
+        {
+            (int steps, workload.EndlessSteps) = (workload.EndlessSteps, 0);
+            return call with { Script = ScriptAmong(commands.Length) with { Steps = steps } };
+        }
+
+        if (choice < scripts) return call with { Envelope = Envelope.Script, Script = ScriptOf(0, commands.Length) };
+        if (commands.Length == 1 && choice >= scripts + transactions) return call with { Envelope = Envelope.Plain };
+        return Uses(LoadFeatures.Scripts, odds: 3) ? call with { Script = ScriptAmong(commands.Length) } : call;
     }
+
+    private Script ScriptAmong(int commandCount) => ScriptOf((int)Below(commandCount), 1);
+
+    private Script ScriptOf(int first, int count) => new(first, count)
+    {
+        Steps = OneIn(4) ? (int)Below(workload.Options.ScriptSteps) : 0,
+        LoopAt = (int)Below(count + 1),
+        HidesKeys = OneIn(3),
+    };
 }

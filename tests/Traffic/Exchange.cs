@@ -1,5 +1,6 @@
 using System;
 using System.Collections.Generic;
+using System.Linq;
 using Hexad.Histories;
 
 namespace Hexad.Traffic;
@@ -71,7 +72,12 @@ internal sealed class Exchange
 
         if (isTransaction) replies[1..^1].ForEach(static reply => reply.Expect("QUEUED"));
         if (last.IsNull && Operation.IsWrite && Call.Envelope is Envelope.WatchedTransaction or Envelope.Blocking) return Outcome.Refused;
-        Call.Decode(isTransaction || Call.Envelope == Envelope.Script ? last.Tuple(Call.Commands.Length) : [last]);
+        Reply[] results = isTransaction ? last.Tuple(Call.Requests.Count() - 2) : [last];
+
+        // Nobody knows beforehand that a script writes, or which keys it hides. The history shows if other commands have run without it.
+        if (Call.Script is { } script && results[script.First] is { IsError: true } failure)
+            return OutcomeOf(Error = failure) == Outcome.Refused && results.Length == 1 ? Outcome.Refused : Outcome.Unknown;
+        Call.Decode(Call.Script?.Unwrap(results) ?? results);
         return Outcome.Acknowledged;
     }
 

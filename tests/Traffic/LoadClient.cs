@@ -128,7 +128,7 @@ public sealed class LoadClient(Workload workload, ITransport transport, IReadOnl
     private Call MakeCall(Job job, bool isAlone) =>
         job.IsWrite ? job.Subject.Write(_draw, isAlone && job.AskAt is null)
         : job.Audit == 0 ? job.Subject.Look(_draw)
-        : job.Subject.Read(_draw) with { Steps = 0 };
+        : job.Subject.Read(_draw).Direct();
 
     private void Send(List<Job> jobs, Func<Job, bool, Call> makeCall, long nowUs)
     {
@@ -231,8 +231,9 @@ public sealed class LoadClient(Workload workload, ITransport transport, IReadOnl
         if (!exchange.Operation.IsWrite) return;
         LoadEvent? kind = exchange.Call.Envelope switch
         {
-            Envelope.Transaction => LoadEvent.Transaction,
-            Envelope.Script => exchange.Call.Steps > workload.Options.ScriptSteps / 2 ? LoadEvent.LongScript : LoadEvent.Script,
+            Envelope.Transaction => exchange.Call.Script is null ? LoadEvent.Transaction : LoadEvent.ScriptInTransaction,
+            Envelope.Script when exchange.Call.Script!.HidesKeys => LoadEvent.ScriptWithoutKeys,
+            Envelope.Script => exchange.Call.Script!.Steps > workload.Options.ScriptSteps / 2 ? LoadEvent.LongScript : LoadEvent.Script,
             Envelope.WatchedTransaction => isAcknowledged ? LoadEvent.WatchCommitted : LoadEvent.WatchAborted,
             Envelope.Blocking => isAcknowledged ? LoadEvent.BlockingServed : LoadEvent.BlockingTimedOut,
             _ => null,

@@ -59,6 +59,8 @@ public enum LoadEvent
     WatchAborted,
     Script,
     LongScript,
+    ScriptWithoutKeys,
+    ScriptInTransaction,
     BlockingServed,
     BlockingTimedOut,
     WaitConfirmed,
@@ -73,7 +75,7 @@ public sealed record LoadOptions
 {
     public LoadFeatures Features { get; init; } = LoadFeatures.All;
 
-    /// <summary>Whether some keys are Bloom filters, which other servers have only with a module.</summary>
+    /// <summary>Whether some keys are filters and sketches, which other servers have only with a module.</summary>
     public bool HasFilters { get; init; }
 
     /// <summary>Whether some keys are JSON documents, which other servers have only with a module.</summary>
@@ -97,7 +99,7 @@ public sealed record LoadOptions
     /// <summary>How long a client waits for the next reply. Blocking commands and WAIT block for up to a third of it.</summary>
     public long TimeoutUs { get; init; } = 1_500_000;
 
-    /// <summary>The longest loop in a script. One script in four has a loop, between its first and its second command.</summary>
+    /// <summary>The longest loop in a script. One script in four has a loop, before, between or after its commands.</summary>
     public int ScriptSteps { get; init; }
 
     /// <summary>The size of the largest value.</summary>

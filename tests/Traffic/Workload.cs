@@ -43,6 +43,12 @@ public sealed class Workload(History history, LoadOptions options)
     /// <summary>Whether clients begin nothing but the reads of an audit.</summary>
     public bool IsPaused { get; set; }
 
+    /// <summary>Unless 0, the next write to several keys is a transaction with a script that loops this often.</summary>
+    public int EndlessSteps { get; set; }
+
+    /// <summary>The slots that get half of all requests, as far as they have active keys.</summary>
+    public (int First, int Last)? HotSlots { get; set; }
+
     public bool IsAuditing => _unread.Count > 0;
 
     /// <summary>The keys that the audit has yet to read.</summary>
@@ -73,7 +79,7 @@ public sealed class Workload(History history, LoadOptions options)
         if (IsPaused) return null;
         int awaited = Array.FindIndex(_active, static subject => subject is { IsAwaited: true });
         bool answers = awaited >= 0 && draw.OneIn(2);
-        int index = answers ? awaited : (int)draw.Below(_active.Length);
+        int index = answers ? awaited : ChooseKey(draw);
         Subject subject = _active[index] ??= NewSubject(draw);
         bool isWrite = role != ClientRole.Reader && (answers || !draw.OneIn(4));
         if (isWrite && --subject.WritesLeft <= 0) _active[index] = null;
@@ -96,6 +102,13 @@ public sealed class Workload(History history, LoadOptions options)
 
     private static string Tag(long number) => $"{{t{number}}}";
 
+    private int ChooseKey(Draw draw)
+    {
+        if (HotSlots is not var (first, last) || draw.OneIn(2)) return (int)draw.Below(_active.Length);
+        int[] hot = [.. Enumerable.Range(0, _active.Length).Where(i => _active[i]?.Slot >= first && _active[i]?.Slot <= last)];
+        return hot.Length == 0 ? (int)draw.Below(_active.Length) : hot[draw.Below(hot.Length)];
+    }
+
     private Subject NewSubject(Draw draw)
     {
         string tag = Tag(draw.Below(Options.HashTags)), name = $"{tag}k{_all.Count}";
@@ -114,6 +127,7 @@ public sealed class Workload(History history, LoadOptions options)
             (draw.Weight(LoadFeatures.Blocking), () => new WorkQueue(this, name)),
             (3 * draw.Weight(LoadFeatures.KeyExpiry), () => new Expiring(this, name, hash: null)),
             (Options.HasFilters ? 6 : 0, () => new Membership(this, name)),
+            (Options.HasFilters ? 6 : 0, () => new Tally(this, name, draw)),
             (Options.HasDocuments ? 6 : 0, () => new Ledger(this, name, Container.Document)),
             (3 * draw.Weight(LoadFeatures.FieldExpiry), () => new Expiring(this, name, tag + "fields")),
         ];

@@ -56,7 +56,7 @@ public sealed class DurableWatch(World world, Verdict verdict, Story story, Prom
     {
         if (process.Occupant is not ClusterOccupant { Shards: { } machine, Cluster: { } cluster } occupant) return;
         Notes notes = Of(process.Name);
-        notes.IsDiskTroubled = !process.Machine.Disk.IsWell || (notes.IsDiskTroubled && occupant.Replication.DiskFails);
+        notes.IsDiskTroubled = !process.IsDiskWell || (notes.IsDiskTroubled && occupant.Replication.DiskFails);
         if (machine.Leading is { } record && !ReferenceEquals(record, notes.Record)) Decided(process, notes.Record = record);
         if (!machine.Shard.IsNone && !occupant.Member.IsLoaded) return;
         Member member = machine.Shard.IsNone ? default : new Member(cluster.Myself.Id, occupant.Member.Life);
@@ -68,7 +68,7 @@ public sealed class DurableWatch(World world, Verdict verdict, Story story, Prom
     public void Ending(Process process)
     {
         Notes notes = Of(process.Name);
-        bool hasSaved = process.ExitCode == 0 && !notes.IsDiskTroubled;
+        bool hasSaved = process.HasShutDown && !notes.IsDiskTroubled;
         Fault cause = !process.Machine.IsOn ? Fault.PowerFailure : hasSaved ? Fault.CleanRestart : Fault.ProcessRestart;
         if (promise.LossIn(cause) == Loss.Stop) _mayBeLost.Add(notes.Member);
     }

@@ -65,7 +65,7 @@ public sealed class OwnerWatch(World world, Verdict verdict, Story story, Excuse
         var state = new DataState(status.History, status.Offset);
         if (state != notes.State) NoteState(process, notes, state, occupant);
         if (IsDurable) return;
-        bool isDiskWell = process.Machine.Disk.IsWell && !status.DiskFails;
+        bool isDiskWell = process.IsDiskWell && !status.DiskFails;
         notes.TroubledAtUs = isDiskWell ? Math.Max(notes.TroubledAtUs, process.StalledAtUs) : world.NowUs;
 
         // A node that is loading syncs nothing of what its predecessor has written.
@@ -172,13 +172,14 @@ public sealed class OwnerWatch(World world, Verdict verdict, Story story, Excuse
     private bool AllOthersAreCalm(Process process, ClusterMachine cluster, long sinceUs) =>
         world.Machines.SelectMany(static machine => machine.Processes).Count(other =>
             other != process && Math.Max(Of(other).TroubledAtUs, other.StalledAtUs) < sinceUs) == cluster.Nodes.Count - 1
-        && process.Machine.Disk.IsWell && process.StalledAtUs <= sinceUs;
+        && process.IsDiskWell && process.StalledAtUs <= sinceUs;
 
     private OwnerChange Restart(Process process, ClusterMachine cluster, ClusterOccupant occupant)
     {
         (Process? before, int boot) = _lastLoaded.GetValueOrDefault(process.Name);
         _lastLoaded[process.Name] = (process, process.Machine.Boot);
-        Fault cause = boot != process.Machine.Boot ? Fault.PowerFailure : before?.ExitCode == 0 ? Fault.CleanRestart : Fault.ProcessRestart;
+        Fault cause = boot != process.Machine.Boot ? Fault.PowerFailure
+            : before is { HasShutDown: true } ? Fault.CleanRestart : Fault.ProcessRestart;
         LogWatch log = occupant.Log;
         DataState[] stored = !HasLogs ? [CheckSnapshot(process, occupant.State)]
             : cause == Fault.PowerFailure ? [log.Synced, log.Due] : [log.Written];

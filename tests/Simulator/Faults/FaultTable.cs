@@ -2,6 +2,7 @@ using System;
 using System.Threading.Tasks;
 using Hexad.Core;
 using Hexad.Simulator.Schedules;
+using Hexad.Simulator.Virtual;
 
 namespace Hexad.Simulator.Faults;
 
@@ -23,7 +24,8 @@ public static class FaultTable
         FaultKind.ChangedVoters => plan.IsSmall ? 1 : 0,
         FaultKind.CrashInScript => plan.ScriptSteps > 0 ? 6 : 0,
         FaultKind.ShardPowerFailure => plan.Log is null ? 1 : 4,
-        FaultKind.KillPrimary or FaultKind.QuickRestart => 3,
+        FaultKind.FullMember or FaultKind.StalledMember or FaultKind.FailingMember => plan.IsDurable ? 3 : 1,
+        FaultKind.KillPrimary or FaultKind.QuickRestart or FaultKind.EndlessScript => 3,
         FaultKind.KillProcess or FaultKind.PowerFailure or FaultKind.PauseProcess or FaultKind.Split or FaultKind.IsolateMachine
             or FaultKind.IsolatePrimary or FaultKind.OneWayCut or FaultKind.StalledFlows or FaultKind.ResetConnections
             or FaultKind.ManualFailover => 2,
@@ -39,6 +41,7 @@ public static class FaultTable
         var elections = new ElectionFaults(cluster, random);
         var commands = new OperatorFaults(cluster, random);
         var durable = new DurableFaults(cluster, random);
+        var members = new MemberFaults(cluster, random);
         return fault.Kind switch
         {
             FaultKind.KillProcess => await processes.KillAny(),
@@ -67,6 +70,10 @@ public static class FaultTable
             FaultKind.SlowDisk => machines.SlowDisk(),
             FaultKind.FullDisk => machines.FullDisk(),
             FaultKind.SyncErrors => machines.SyncErrors(),
+            FaultKind.FullMember => await members.Sicken(Ailment.Full),
+            FaultKind.StalledMember => await members.Sicken(Ailment.Stalled),
+            FaultKind.FailingMember => await members.Sicken(Ailment.Failing),
+            FaultKind.EndlessScript => await members.EndlessScript(),
             FaultKind.TornConfig => machines.TornConfig(),
             FaultKind.ClockStep => machines.ClockStep(),
             FaultKind.ClockDrift => machines.ClockDrift(),

@@ -57,6 +57,7 @@ public sealed class OperatorFaults(VirtualCluster cluster, SeededRandom random) 
         int last = Math.Min(owned.Next(first, present: false) - 1, first + Random.Below(SlotIndex.Count / (OneIn(8) ? 1 : 4)));
         Tell($"{target} is to import the slots {first}-{last} of {source}");
         Cluster.Inspector.Durable?.Excuses.Migrates(first, last);
+        Cluster.Load.Workload.HotSlots = (first, last);
         Cluster.Operator.Send(target.Address, null, "CLUSTER", "MIGRATION", "IMPORT", $"{first}", $"{last}");
         if (Cluster.Plan.IsDurable && !OneIn(4)) await UntilMoveIsRecorded(OneIn(2) ? source : target);
         else await Delay(Random.Below(200_000));

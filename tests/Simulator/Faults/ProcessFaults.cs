@@ -151,7 +151,7 @@ public sealed class ProcessFaults(VirtualCluster cluster, SeededRandom random) :
         return MendBy(Cluster.SwitchOnAll);
     }
 
-    private Mend Stop(List<NodeSeat> seats)
+    public Mend Stop(List<NodeSeat> seats)
     {
         Tell($"SIGTERM for {string.Join(", ", seats)}");
         List<Process> stopping = seats.ConvertAll(static seat => seat.Process!);

@@ -7,23 +7,29 @@ using Hexad.Simulator.Virtual;
 namespace Hexad.Simulator.Schedules;
 
 /// <summary>
-/// Waits in the middle of faults: a durable shard must serve if one of its in-sync members works, and has working paths to a majority of
-/// the voters. Whatever has been troubled since the beginning of the wait does not count.
+/// Waits in the middle of faults: a durable shard must acknowledge writes if one of its in-sync members works, and has working paths to a
+/// majority of the voters. Whatever has been troubled since the beginning of the wait does not count.
 /// </summary>
 public sealed class Availability(VirtualCluster cluster)
 {
     // TCP retries after up to eight seconds, and a candidate that has failed waits longer each time.
     private const long MarginUs = 12_000_000;
+    private const long ScriptLimitUs = 10_000_000;
     private readonly long _sinceUs = cluster.World.NowUs + 1;
     private readonly long _timeoutUs = 1000L * cluster.Plan.SilenceMs;
     private readonly HashSet<ShardId> _served = [];
+    private readonly HashSet<NodeSeat> _probed = [];
 
-    public async Task Check()
+    // Until then, a primary that is cut off need not have noticed it.
+    public Task Check() => Check(_timeoutUs * 5 / 4);
+
+    /// <summary>The same after the time for which a primary may run one script.</summary>
+    public Task CheckAfterScript() => Check(ScriptLimitUs);
+
+    private async Task Check(long delayUs)
     {
         Timeline timeline = cluster.World.Timeline;
-
-        // Until then, a primary that is cut off need not have noticed it.
-        await timeline.Delay(_timeoutUs * 5 / 4);
+        await timeline.Delay(delayUs);
         long boundUs = (8 * _timeoutUs) + MarginUs;
         if (await timeline.Until(() => Waiting() is null, boundUs, VirtualCluster.LookEveryUs)) return;
         NodeSeat seat = Waiting()!;
@@ -39,16 +45,27 @@ public sealed class Availability(VirtualCluster cluster)
             if (!seat.IsRunning || seat.Shards is not { Leading: not null } shards) continue;
 
             // A primary reads no confirmations during a script, and clients can keep it busy with one after the other.
-            if (seat.Process!.IsInScript) _served.Add(shards.Shard);
-            if (shards.Status is { CommitOffset: > 0 } status && status.CommitLagMs * 2000 < _timeoutUs && _served.Add(shards.Shard))
-                cluster.World.Counters.Count(Counter.AvailableInFaults);
+            if (seat.Process is { IsInLongScript: true, IsInEndlessScript: false }) _served.Add(shards.Shard);
+            if (shards.Status is { CommitOffset: > 0 } status && status.CommitLagMs * 2000 < _timeoutUs) Probe(seat, shards.Shard);
         }
 
         return cluster.Seats.Find(seat => Works(seat) && !_served.Contains(seat.Shards!.Shard) && CanLead(seat));
     }
 
+    // FUNCTION FLUSH is a write that needs no slot. If the operator does not reach the primary, its committed stream has to do.
+    private void Probe(NodeSeat primary, ShardId shard)
+    {
+        if (_served.Contains(shard) || !_probed.Add(primary)) return;
+        cluster.Operator.Send(primary.Address, reply =>
+        {
+            _probed.Remove(primary);
+            bool isCutOff = !cluster.World.Network.IsCalm(cluster.Operator.Machine, primary.Machine, _sinceUs);
+            if ((isCutOff || reply is { Sign: '+' }) && _served.Add(shard)) cluster.World.Counters.Count(Counter.AvailableInFaults);
+        }, "FUNCTION", "FLUSH");
+    }
+
     private bool Works(NodeSeat seat) =>
-        seat is { IsRunning: true, ShouldRun: true, Shards: not null, Machine.Disk.IsWell: true } && seat.Process!.StalledAtUs < _sinceUs;
+        seat is { IsRunning: true, ShouldRun: true, Shards: not null, Process.IsDiskWell: true } && seat.Process!.StalledAtUs < _sinceUs;
 
     private bool CanLead(NodeSeat seat) =>
         seat.Shards!.Status.Record is { Mode: ShardMode.On } record && seat.Occupant.Member.IsLoaded

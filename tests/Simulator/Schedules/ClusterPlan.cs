@@ -41,7 +41,7 @@ public sealed record ClusterPlan
     /// <summary>The features of the load that clients use more often than the others.</summary>
     public LoadFeatures Favored { get; init; }
 
-    /// <summary>Whether some keys of the load are Bloom filters.</summary>
+    /// <summary>Whether some keys of the load are filters and sketches.</summary>
     public bool HasFilters { get; init; }
 
     /// <summary>Whether some keys of the load are JSON documents.</summary>
@@ -52,6 +52,9 @@ public sealed record ClusterPlan
 
     /// <summary>The longest loop in the scripts of clients. A million take about a second.</summary>
     public int ScriptSteps { get; init; }
+
+    /// <summary>Whether every script and every yielding command lets inputs in at each chance, however short it is.</summary>
+    public bool InterruptsAtEachChance { get; init; }
 
     /// <summary>The size of the largest value.</summary>
     public int LargeBytes { get; init; } = 5_000;
@@ -114,6 +117,7 @@ public sealed record ClusterPlan
         {
             (IsDurable, $"durable timeout {DurableTimeoutMs} ms"),
             (!FastSuspicion, "no fast suspicion"), (!FullCoverage, "no full coverage"), (ScriptSteps > 0, "long scripts"),
+            (InterruptsAtEachChance, "calls are interrupted at each chance"),
             (DisksReorder, "disks reorder"), (LoadsSlowly, "slow loading"), (Bug != InjectedBug.None, $"bug {Bug}"),
         }.Where(static each => each.Holds).Select(static each => $", {each.Text}"));
 
@@ -150,6 +154,9 @@ public sealed record ClusterPlan
             HasEqualPorts = OneIn(2),
             HasHostNames = OneIn(2),
             BusSecret = OneIn(8) ? "first secret" : null,
+            HasFilters = OneIn(3),
+            HasDocuments = OneIn(3),
+            InterruptsAtEachChance = OneIn(3),
         };
     }
 

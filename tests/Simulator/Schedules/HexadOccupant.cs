@@ -84,6 +84,8 @@ public sealed class HexadOccupant : ClusterOccupant, IDisposable
 
     public override object? RunningScript => _node.Scripts.Running;
 
+    public override bool IsScriptAborted => _node.Scripts.Running?.StopReason is not null;
+
     public override ReplicationStatus Replication => _node.Cluster is null ? default : _node.Replication.Status;
 
     public override bool HasLoaded => _node.Storage.Persistence.IsReady;

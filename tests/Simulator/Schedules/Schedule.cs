@@ -58,7 +58,7 @@ public sealed class Schedule
 
     private bool IsClean => Cluster.Verdict.IsClean;
 
-    private bool IsAnyInScript => Cluster.Seats.Exists(static seat => seat.Process is { IsInScript: true });
+    private bool IsAnyInScript => Cluster.Seats.Exists(static seat => seat.Process is { IsInLongScript: true });
 
     private long NodeTimeoutUs => 1000L * Cluster.Plan.SilenceMs;
 
@@ -116,7 +116,7 @@ public sealed class Schedule
 
             _coverage.Add(fault.Kind);
             mends.Add((fault, mend, pace));
-            bool isChecked = Cluster.Plan.IsDurable ? pace.Below(3) == 0
+            bool isChecked = Cluster.Plan.IsDurable ? pace.Below(3) == 0 || fault.Kind is >= FaultKind.FullMember and <= FaultKind.FailingMember
                 : wasWell && fault.Kind is FaultKind.KillPrimary or FaultKind.PowerFailure && pace.Below(3) != 0;
             if (isChecked) await (Cluster.Plan.IsDurable ? new Availability(Cluster).Check() : CheckFailover());
             else await Timeline.Delay(pace.Below(pace.Below(4) == 0 ? Second / 4 : 3 * NodeTimeoutUs));
@@ -165,6 +165,7 @@ public sealed class Schedule
     private async Task<bool> Rest()
     {
         Cluster.SwitchOnAll();
+        Cluster.Load.Workload.HotSlots = null;
         if (!await Converge()) return false;
         await CloseOpenSlots();
         Cluster.Inspector.Wire.Settled();

@@ -32,7 +32,7 @@ public sealed class VirtualCluster
     public VirtualCluster(ulong seed, ClusterPlan plan)
     {
         Plan = plan;
-        World = new World(seed);
+        World = new World(seed) { InterruptsAtEachChance = plan.InterruptsAtEachChance };
         World.Network.BaseLatencyUs = plan.LatencyUs;
         var history = new History();
         _checker = new Checker(history, plan.Promise);

@@ -18,6 +18,7 @@ public enum Counter
     GracefulStops,
     Pauses,
     ScriptPumps,
+    EndlessScripts,
     ConnectionResets,
     HalfOpenLinks,
     RejectedConnects,

@@ -1,5 +1,6 @@
 using System;
 using System.Collections.Generic;
+using System.Linq;
 using Hexad.Core;
 
 namespace Hexad.Simulator.Virtual;
@@ -55,8 +56,16 @@ public sealed class Disk
     /// </summary>
     public bool Reorders { get; set; }
 
-    /// <summary>Whether no fault affects it now.</summary>
-    public bool IsWell => Slowness == 1 && SyncErrorPermille == 0 && CapacityBytes == long.MaxValue;
+    /// <summary>What is wrong with single directories, whose paths end with a slash.</summary>
+    public SortedDictionary<string, Ailment> Ailments { get; } = new(StringComparer.Ordinal);
+
+    /// <summary>Whether no fault affects the files below a directory now.</summary>
+    public bool IsWell(string folder) => Slowness == 1 && SyncErrorPermille == 0 && CapacityBytes == long.MaxValue
+        && (Ailments.Count == 0 || !Ailments.Keys.Any(sick => sick.StartsWith(folder + "/", StringComparison.Ordinal)));
+
+    /// <summary>Whether a file is in a directory with this ailment.</summary>
+    internal bool Has(Ailment ailment, string path) =>
+        Ailments.Count > 0 && Ailments.Any(sick => sick.Value == ailment && path.StartsWith(sick.Key, StringComparison.Ordinal));
 
     /// <summary>How many bytes of a file survive a power failure.</summary>
     public int SyncedLength(string path) => Find(path)?.SyncedLength ?? 0;
@@ -94,20 +103,20 @@ public sealed class Disk
     }
 
     /// <summary>Appends as much as fits; false when not all did.</summary>
-    internal bool Append(DiskFile file, ReadOnlySpan<byte> bytes)
+    internal bool Append(string path, DiskFile file, ReadOnlySpan<byte> bytes)
     {
         long taken = file.TakenBytes;
-        int fits = (int)Math.Clamp(CapacityBytes - UsedBytes + taken - file.Length, 0, bytes.Length);
+        int fits = (int)Math.Clamp(FreeBytes(path) + taken - file.Length, 0, bytes.Length);
         file.Append(bytes[..fits]);
         UsedBytes += file.TakenBytes - taken;
         return fits == bytes.Length;
     }
 
     /// <summary>Reserves space after the end of a file, as much as there is; the length up to which it is reserved.</summary>
-    internal long Reserve(DiskFile file, int bytes)
+    internal long Reserve(string path, DiskFile file, int bytes)
     {
         long taken = file.TakenBytes;
-        long free = Math.Max(0, CapacityBytes - UsedBytes);
+        long free = Math.Max(0, FreeBytes(path));
         file.ReservedTo = (int)Math.Max(taken, Math.Min(file.Length + (long)bytes, taken + free));
         UsedBytes += file.TakenBytes - taken;
         return file.ReservedTo;
@@ -116,15 +125,17 @@ public sealed class Disk
     /// <summary>
     /// Writes a file anew in place: the blocks that it has are there for it, however full the disk is. False when not all fits.
     /// </summary>
-    internal bool Overwrite(DiskFile file, ReadOnlySpan<byte> bytes)
+    internal bool Overwrite(string path, DiskFile file, ReadOnlySpan<byte> bytes)
     {
         long blocks = (file.Length + BlockBytes - 1) / BlockBytes * BlockBytes;
-        int fits = (int)Math.Min(blocks + Math.Clamp(CapacityBytes - UsedBytes, 0, bytes.Length), bytes.Length);
+        int fits = (int)Math.Min(blocks + Math.Clamp(FreeBytes(path), 0, bytes.Length), bytes.Length);
         Cut(file, 0);
         file.Append(bytes[..fits]);
         UsedBytes += fits;
         return fits == bytes.Length;
     }
+
+    private long FreeBytes(string path) => Has(Ailment.Full, path) ? 0 : CapacityBytes - UsedBytes;
 
     internal void Cut(DiskFile file, int length)
     {

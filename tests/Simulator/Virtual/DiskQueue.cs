@@ -56,13 +56,13 @@ internal sealed class DiskQueue(World world, Process process) : IScheduled
     public void Fire(int kind, long argument)
     {
         if (_dead || argument != _generation[kind]) return;
-        if (process.State == ProcessState.Paused)
+        Work work = _current[kind]!;
+        if (process.State == ProcessState.Paused || (work is FileWork stalled && Disk.Has(Ailment.Stalled, process.Absolute(stalled.Path))))
         {
             world.At(world.NowUs + PausedRetryUs, this, kind, argument);
             return;
         }
 
-        Work work = _current[kind]!;
         bool done = work is not FileWork file || Step(file, _step[kind]++);
         if (!done)
         {
@@ -154,15 +154,15 @@ internal sealed class DiskQueue(World world, Process process) : IScheduled
                 // The spare may still be the target on the platter: see the real host.
                 if (hasSpare && !_settled.Remove(path))
                 {
-                    if (SyncFails()) return Fail(work, FileFault.Other);
+                    if (SyncFails(path)) return Fail(work, FileFault.Other);
                     Disk.SyncFolder(path);
                 }
 
-                if (Disk.Overwrite(Disk.Find(beside) ?? Disk.Make(beside), work.Bytes.Span)) return false;
+                if (Disk.Overwrite(beside, Disk.Find(beside) ?? Disk.Make(beside), work.Bytes.Span)) return false;
                 if (!hasSpare) Disk.Delete(beside);
                 return Fail(work, FileFault.NoSpace);
             case 1:
-                if (!SyncFails())
+                if (!SyncFails(path))
                 {
                     Disk.Find(beside)!.Sync();
                     return false;
@@ -176,7 +176,7 @@ internal sealed class DiskQueue(World world, Process process) : IScheduled
                 else Disk.Rename(beside, path);
                 return false;
             default:
-                if (SyncFails()) return Fail(work, FileFault.Other);
+                if (SyncFails(path)) return Fail(work, FileFault.Other);
                 Disk.SyncFolder(path);
                 if (path.EndsWith("/nodes.conf", StringComparison.Ordinal)) Disk.Replaced(path);
                 if (hasSpare) _settled.Add(path);
@@ -198,7 +198,7 @@ internal sealed class DiskQueue(World world, Process process) : IScheduled
         DiskFile file = Disk.Find(path) ?? Disk.Make(path);
         if (file.IsSpoiled) return Fail(work, FileFault.Other);
         int before = file.Length;
-        bool fits = Disk.Append(file, work.Bytes.Span);
+        bool fits = Disk.Append(path, file, work.Bytes.Span);
         // As the real host does it: a part of a command would be in the middle of the file.
         if (!fits) Disk.Cut(file, before);
         work.Size = file.Length;
@@ -208,7 +208,7 @@ internal sealed class DiskQueue(World world, Process process) : IScheduled
     private bool Reserve(FileWork work, string path)
     {
         DiskFile file = Disk.Find(path) ?? Disk.Make(path);
-        work.Size = Disk.Reserve(file, work.MaxBytes);
+        work.Size = Disk.Reserve(path, file, work.MaxBytes);
         return work.Size >= file.Length + (long)work.MaxBytes || Fail(work, FileFault.NoSpace);
     }
 
@@ -222,7 +222,7 @@ internal sealed class DiskQueue(World world, Process process) : IScheduled
     private bool Sync(FileWork work, string path)
     {
         if (Disk.Find(path) is not { } file) return Fail(work, FileFault.NotFound);
-        if (SyncFails())
+        if (SyncFails(path))
         {
             file.DropUnsynced();
             return Fail(work, FileFault.Other);
@@ -244,7 +244,7 @@ internal sealed class DiskQueue(World world, Process process) : IScheduled
             return false;
         }
 
-        if (SyncFails()) return Fail(work, FileFault.Other);
+        if (SyncFails(path)) return Fail(work, FileFault.Other);
         Disk.SyncFolder(process.Absolute(work.OtherPath));
         Disk.Kept(process.Absolute(work.OtherPath));
         if (work.OtherPath.Contains(".base.", StringComparison.Ordinal)) world.Counters.Count(Counter.LogRewrites);
@@ -268,7 +268,7 @@ internal sealed class DiskQueue(World world, Process process) : IScheduled
             DiskFile file = Disk.Find(path) ?? Disk.Make(path);
             if (work.Bytes.Length == 0) return true;
             Disk.Cut(file, 0);
-            Disk.Append(file, work.Bytes.Span);
+            Disk.Append(path, file, work.Bytes.Span);
             return true;
         }
 
@@ -276,9 +276,10 @@ internal sealed class DiskQueue(World world, Process process) : IScheduled
         return Fail(work, FileFault.Locked);
     }
 
-    private bool SyncFails()
+    private bool SyncFails(string path)
     {
-        if (Disk.SyncErrorPermille == 0 || world.ChanceOfDisks.Below(1000) >= Disk.SyncErrorPermille) return false;
+        bool isUnlucky = Disk.SyncErrorPermille > 0 && world.ChanceOfDisks.Below(1000) < Disk.SyncErrorPermille;
+        if (!isUnlucky && !Disk.Has(Ailment.Failing, path)) return false;
         world.Counters.Count(Counter.SyncErrors);
         return true;
     }
@@ -308,8 +309,8 @@ internal sealed class DiskQueue(World world, Process process) : IScheduled
         ReadOnlySpan<byte> part = work.Bytes.Span[..world.ChanceOfDisks.Below(work.Bytes.Length + 1)];
         if (work.Verb == FileVerb.Replace) path = Beside(work);
         DiskFile file = Disk.Find(path) ?? Disk.Make(path);
-        if (work.Verb == FileVerb.Replace) Disk.Overwrite(file, part);
-        else Disk.Append(file, part);
+        if (work.Verb == FileVerb.Replace) Disk.Overwrite(path, file, part);
+        else Disk.Append(path, file, part);
         world.Counters.Count(Counter.TornWrites);
     }
 }

@@ -22,6 +22,9 @@ public abstract class Occupant
     /// <summary>The script that the node is executing, or null. Only scripts take virtual time.</summary>
     public virtual object? RunningScript => null;
 
+    /// <summary>Whether the node is ending its script before its time.</summary>
+    public virtual bool IsScriptAborted => false;
+
     /// <summary>Gives received bytes to the node.</summary>
     public virtual void Receive(StepTime now, Link link, ReadOnlySpan<byte> bytes) => Node.Received(now, link, bytes);
 

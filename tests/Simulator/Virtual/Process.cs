@@ -26,8 +26,14 @@ public enum ProcessState
 /// </summary>
 public sealed class Process : IHost, IStation, IScheduled
 {
-    private const int RunEvent = 0, WakeEvent = 1;
+    /// <summary>The length of a loop that takes about a minute.</summary>
+    public const int EndlessSteps = 8_000_000;
+
+    private const int RunEvent = 0, WakeEvent = 1, LongScriptUs = 4_000;
     private const int ReadingNs = 250, ScriptReadingNs = 25_000_000, ShortScriptReadings = 10, OuterScriptLimitUs = 6_000_000;
+
+    // No script of the usual load reads the clock this often. From here on time passes faster, so that a minute costs little.
+    private const int EndlessScriptReadings = 100, EndlessReadingNs = 250_000_000;
     private readonly World _world;
     private readonly Queue<Input> _inputs = new();
     private readonly List<Effect> _effects = [];
@@ -49,6 +55,7 @@ public sealed class Process : IHost, IStation, IScheduled
     private bool _isPumping;
     private object? _script;
     private int _scriptReadings;
+    private bool _exitsInScript;
 
     /// <summary>Starts a node in a process of its own.</summary>
     public Process(World world, Machine machine, string name, string folder, OccupantMaker make)
@@ -86,13 +93,25 @@ public sealed class Process : IHost, IStation, IScheduled
     /// <summary>Whether work that it submitted is being done.</summary>
     public bool IsWriting => State != ProcessState.Ended && !_disk.IsIdle;
 
-    /// <summary>Whether it is in the middle of a long script.</summary>
+    /// <summary>Whether it is in the middle of a script.</summary>
     public bool IsInScript => _isPumping && State != ProcessState.Ended;
+
+    /// <summary>Whether that has kept it from its other work for long enough to matter.</summary>
+    public bool IsInLongScript => IsInScript && _world.NowUs - _batchAtUs >= LongScriptUs;
+
+    /// <summary>Whether it is in the middle of a script of <see cref="EndlessSteps"/>.</summary>
+    public bool IsInEndlessScript => IsInScript && _scriptReadings > EndlessScriptReadings;
+
+    /// <summary>Whether it has shut down as it should: with success, and not in the middle of a script, where it cannot save.</summary>
+    public bool HasShutDown => ExitCode == 0 && !_exitsInScript;
+
+    /// <summary>Whether no fault affects its files now.</summary>
+    public bool IsDiskWell => Machine.Disk.IsWell(Folder);
 
     /// <summary>The last time at which it had not started, was paused or ran a long script.</summary>
     public long StalledAtUs
     {
-        get => _isPumping || State != ProcessState.Running ? _world.NowUs : field;
+        get => IsInLongScript || State != ProcessState.Running ? _world.NowUs : field;
         private set;
     }
 
@@ -423,8 +442,15 @@ public sealed class Process : IHost, IStation, IScheduled
         // The outer script cannot go on before this one ends, so a series of them could hold it up for ever.
         if (script is null || _world.NowUs - _world.OuterScriptAtUs > OuterScriptLimitUs) return _ticksNs += ReadingNs;
         if (script != _script) (_script, _scriptReadings) = (script, 0);
-        return _ticksNs += ++_scriptReadings > ShortScriptReadings ? ScriptReadingNs : ReadingNs;
+        return _ticksNs += ++_scriptReadings switch
+        {
+            > EndlessScriptReadings => EndlessReadingNs,
+            > ShortScriptReadings => ScriptReadingNs,
+            _ => ReadingNs,
+        };
     }
+
+    public bool InterruptsAtEachChance => _world.InterruptsAtEachChance;
 
     public void Pump()
     {
@@ -442,14 +468,15 @@ public sealed class Process : IHost, IStation, IScheduled
         _world.OuterScriptAtUs = outerAtUs;
         _ticksNs = Math.Max(_ticksNs, _world.NowUs * 1000);
         if (State == ProcessState.Running) Serve();
+        if (IsInLongScript) StalledAtUs = _world.NowUs;
         _isPumping = false;
-        StalledAtUs = _world.NowUs;
     }
 
     private void Serve()
     {
         DeliverInputs();
         _occupant.Node.Tick(Machine.Clock);
+        _exitsInScript |= _occupant.IsScriptAborted;
         NoteReplies();
         _occupant.Pumping();
         CarryOut();

@@ -90,6 +90,9 @@ public sealed class World
     /// <summary>When the long script began that is running the world from within, the outermost of several; null if none is.</summary>
     internal long? OuterScriptAtUs { get; set; }
 
+    /// <summary>See <see cref="Hexad.Serving.Seam.IHost.InterruptsAtEachChance"/>.</summary>
+    public bool InterruptsAtEachChance { get; init; }
+
     /// <summary>Who looks on, or null.</summary>
     public IWatcher? Watcher { get; set; }
 
