@@ -1,6 +1,7 @@
 // What a durable cluster may lose. No election, restart or move excuses anything. Only these do:
 //
-//   a takeover               what its node did not hold, and what earlier terms of the shard served afterwards
+//   a takeover               what its node did not hold, and what earlier terms of the shard served afterwards. If "recover"
+//                            has chosen the node, no write that another member in reach held
 //   switching on             what the primary did not hold then: the shard was not durable before
 //   outside the promise      reads, and the writes that the present owner does not hold
 //
@@ -42,12 +43,16 @@ public sealed class DurableExcuses : IExcuses
     public void Migrates(int first, int last) => _migrations.Add((first, last, new Period(_world.NowUs)));
 
     /// <summary>The promise of a shard begins, or begins anew, with the data of this primary.</summary>
-    public void Begins(Fault cause, Position primary)
+    /// <param name="cause">Why.</param>
+    /// <param name="primary">The primary.</param>
+    /// <param name="reachable">Other data that could have been chosen. Its writes are not excused.</param>
+    public void Begins(Fault cause, Position primary, DataState[] reachable)
     {
         ShardRecord record = primary.Record!;
         bool Has(int slot) => record.Slots.Has(slot) || record.IsReceiving(slot);
         Add(cause, $"the promise began with {primary}", (operation, mark) => mark.AtUs <= primary.AtUs
             ? Has(operation.Slot) && !Holds(primary.State, primary.AtUs, operation, mark)
+                && !(operation.IsWrite && Array.Exists(reachable, state => Holds(state, primary.AtUs, operation, mark)))
             : mark.Record?.Shard == record.Shard && mark.Record.Term < record.Term && cause == Fault.Operator);
     }
 

@@ -11,17 +11,29 @@ namespace Hexad.Simulator.Checks;
 /// Follows the decided records and the lives of durable shards. No primary may answer for a term after a later one has begun, and an
 /// in-sync member may lose its life only by a fault for which the promise lets the shard stop.
 /// </summary>
-public sealed class DurableWatch(World world, Verdict verdict, Story story, Promise promise, DurableExcuses excuses)
+public sealed class DurableWatch(World world, Verdict verdict, Story story, Promise promise, Lineage lineage, DurableExcuses excuses)
 {
     private readonly Dictionary<ShardId, Shard> _shards = [];
     private readonly Dictionary<string, Notes> _notes = [];
     private readonly HashSet<Member> _mayBeLost = [];
+    private readonly Dictionary<ShardId, Takeovers> _takeovers = [];
     private int _takeoverOrders;
 
     public DurableExcuses Excuses => excuses;
 
     /// <summary>An operator sends CLUSTER FAILOVER TAKEOVER.</summary>
-    public void Overrules() => _takeoverOrders++;
+    public void Overrules(ShardId shard)
+    {
+        _takeoverOrders++;
+        Of(shard).HasTakeover = true;
+    }
+
+    /// <summary>An operator takes the way out that <c>recover</c> has chosen, with these members in reach.</summary>
+    public void Recovers(ShardId shard, IEnumerable<Process> members)
+    {
+        Of(shard).Reachable = Of(shard).HasTakeover ? [] : [.. members.SelectMany(StatesOf)];
+        Overrules(shard);
+    }
 
     /// <summary>An operator takes a node out of its shard, or does something to its data or its files.</summary>
     public void Withdraws(string name) => Of(name).IsWithdrawn = true;
@@ -34,7 +46,8 @@ public sealed class DurableWatch(World world, Verdict verdict, Story story, Prom
     public void Settled()
     {
         _takeoverOrders = 0;
-        foreach (Notes notes in _notes.Values) notes.IsWithdrawn = false;
+        _takeovers.Clear();
+        foreach (Notes notes in _notes.Values) (notes.IsWithdrawn, notes.Synced) = (false, default);
         excuses.Settled();
     }
 
@@ -71,6 +84,23 @@ public sealed class DurableWatch(World world, Verdict verdict, Story story, Prom
         bool hasSaved = process.HasShutDown && !notes.IsDiskTroubled;
         Fault cause = !process.Machine.IsOn ? Fault.PowerFailure : hasSaved ? Fault.CleanRestart : Fault.ProcessRestart;
         if (promise.LossIn(cause) == Loss.Stop) _mayBeLost.Add(notes.Member);
+        if (process.Occupant is not ClusterOccupant { HasLoaded: true } occupant) return;
+        bool isLogged = occupant.NewMark() is Position { IsLogged: true } && lineage.Holds(occupant.State, occupant.Log.Synced);
+        notes.Synced = isLogged ? occupant.Log.Synced : default;
+    }
+
+    // A member may not know what it has loaded, so what it had synced counts as well.
+    private IEnumerable<DataState> StatesOf(Process member)
+    {
+        var occupant = (ClusterOccupant)member.Occupant;
+        if (occupant.KeyCount == 0) return [];
+        return Of(member.Name).IsWithdrawn ? [occupant.State] : [occupant.State, Of(member.Name).Synced];
+    }
+
+    private Takeovers Of(ShardId shard)
+    {
+        if (!_takeovers.TryGetValue(shard, out Takeovers? takeovers)) _takeovers.Add(shard, takeovers = new Takeovers());
+        return takeovers;
     }
 
     private Notes Of(string name)
@@ -99,7 +129,7 @@ public sealed class DurableWatch(World world, Verdict verdict, Story story, Prom
         if (record.Mode == ShardMode.On && !shard.WasOn)
         {
             shard.WasOn = true;
-            excuses.Begins(Fault.OptOut, position);
+            excuses.Begins(Fault.OptOut, position, []);
         }
 
         Count(before, record);
@@ -124,7 +154,7 @@ public sealed class DurableWatch(World world, Verdict verdict, Story story, Prom
         if (takeoverGap > 0 && _takeoverOrders == 0) verdict.Violated($"{primary} has taken over without an operator");
         if (takeoverGap < 0 || (takeoverGap == 0 && _takeoverOrders < 2)) return;
         counters.Count(Counter.ShardTakeovers);
-        excuses.Begins(Fault.Operator, primary);
+        excuses.Begins(Fault.Operator, primary, Of(record.Shard).Reachable);
     }
 
     private void Count(ShardRecord before, ShardRecord record)
@@ -152,6 +182,15 @@ public sealed class DurableWatch(World world, Verdict verdict, Story story, Prom
         public bool WasOn { get; set; }
     }
 
+    /// <summary>What operators have done to a shard since the cluster was last at rest.</summary>
+    private sealed class Takeovers
+    {
+        public bool HasTakeover { get; set; }
+
+        /// <summary>The data that the members had when <c>recover</c> chose one of them; nothing after an earlier takeover.</summary>
+        public DataState[] Reachable { get; set; } = [];
+    }
+
     /// <summary>What a node was after its last step. It outlives the node's processes.</summary>
     private sealed class Notes
     {
@@ -162,6 +201,9 @@ public sealed class DurableWatch(World world, Verdict verdict, Story story, Prom
         public Member Member { get; set; }
 
         public ShardRecord? Record { get; set; }
+
+        /// <summary>What its append-only file surely had when its last process ended.</summary>
+        public DataState Synced { get; set; }
 
         public bool IsDiskTroubled { get; set; }
 

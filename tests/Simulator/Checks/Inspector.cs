@@ -22,7 +22,8 @@ public sealed class Inspector : IWatcher
         Story = new Story(world);
         Excuses = new Excuses(world, checker, promise, Lineage) { LeaseUs = 1_001L * nodeTimeoutMs };
         Owners = new OwnerWatch(world, Verdict, Story, Excuses, Lineage) { IsDurable = promise.IsDurable };
-        if (promise.IsDurable) Durable = new DurableWatch(world, Verdict, Story, promise, new DurableExcuses(world, checker, Lineage));
+        if (promise.IsDurable)
+            Durable = new DurableWatch(world, Verdict, Story, promise, Lineage, new DurableExcuses(world, checker, Lineage));
         Views = new ViewCheck(Verdict);
     }
 

@@ -50,6 +50,35 @@ public sealed class DurableFaults(VirtualCluster cluster, SeededRandom random) :
         return MendBy(Cluster.StartMissing);
     }
 
+    /// <summary>
+    /// One member dies early, and the others lose power after more writes. Sometimes a member stays away until the shard is recovered.
+    /// </summary>
+    public async Task<Mend?> StopShard()
+    {
+        if (AnySeat(Leads) is not { } primary || !Operator.TryBegin(Procedure.Takeover)) return null;
+        List<NodeSeat> shard = ShardOf(primary);
+        var processes = new ProcessFaults(Cluster, Random);
+        if (shard.Count > 1) await processes.Kill(shard[Random.Below(shard.Count)]);
+        Cluster.Load.Hurry(Second);
+        await Delay(Random.Below(2 * Second));
+        Mend back = processes.CutPower(shard.Where(static seat => seat.IsAlive).Select(static seat => seat.Machine));
+        NodeSeat absent = shard[Random.Below(shard.Count)];
+        if (shard.Count == 1 || !absent.ShouldRun || OneIn(2)) return back;
+        Tell($"{absent.Name} stays away");
+        absent.ShouldRun = false;
+        await back();
+        await World.Timeline.Until(() =>
+        {
+            Operator.Recovery.Step();
+            return shard.Exists(Leads);
+        }, 10 * Second, VirtualCluster.LookEveryUs);
+        return MendBy(() =>
+        {
+            absent.ShouldRun = true;
+            Cluster.StartMissing();
+        });
+    }
+
     /// <summary>A replica loses all its files while all is well, and joins as a new node.</summary>
     public async Task<Mend?> ReplaceMember()
     {

@@ -58,4 +58,5 @@ public enum FaultKind
     MeddledMember,
     ReloadedData,
     DeletedData,
+    StoppedShard,
 }

@@ -14,7 +14,7 @@ public static class FaultTable
     {
         >= FaultKind.SwitchedDurability when !plan.IsDurable => 0,
         FaultKind.MovedSlot or FaultKind.ContestedElection or FaultKind.ChangedVoters when plan.IsDurable => 0,
-        FaultKind.SwitchedDurability or FaultKind.ShrunkSet or FaultKind.MeddledMember => 4,
+        FaultKind.SwitchedDurability or FaultKind.ShrunkSet or FaultKind.MeddledMember or FaultKind.StoppedShard => 4,
         FaultKind.MovedMember => plan.Primaries > 1 ? 2 : 0,
         FaultKind.ReplacedMember or FaultKind.KillShard => 2,
         FaultKind.MigratedSlots => plan.Primaries == 1 ? 0 : plan.IsDurable ? 10 : 5,
@@ -97,6 +97,7 @@ public static class FaultTable
             FaultKind.MeddledMember => await durable.Meddle(),
             FaultKind.ReloadedData => await durable.Reload(),
             FaultKind.DeletedData => await durable.DeleteData(),
+            FaultKind.StoppedShard => await durable.StopShard(),
             _ => throw new ArgumentOutOfRangeException(nameof(fault)),
         };
     }

@@ -21,19 +21,21 @@ public enum Procedure
 }
 
 /// <summary>
-/// The operator of a durable cluster: switches shards on, brings new nodes into them, and accepts a loss when all members of a shard have
-/// asked for that for a second.
+/// The operator of a durable cluster: switches shards on, brings new nodes into them, and recovers those that have stopped.
 /// </summary>
 public sealed class DurableOperator(VirtualCluster cluster)
 {
     private const long Second = 1_000_000;
     private readonly Dictionary<NodeSeat, long> _nextOrderUs = [];
-    private readonly Dictionary<ShardId, long> _stoppedAtUs = [];
     private readonly Dictionary<NodeSeat, NodeSeat> _joining = [];
     private readonly HashSet<NodeId> _retired = [];
     private readonly Dictionary<NodeSeat, string[]> _atRest = [];
     private Procedure _procedure;
     private int _unanswered;
+
+    public Recovery Recovery => field ??= new Recovery(cluster, this);
+
+    public bool HasAllReplies => _unanswered == 0;
 
     private World World => cluster.World;
 
@@ -67,9 +69,15 @@ public sealed class DurableOperator(VirtualCluster cluster)
 
     public void TakeOver(NodeSeat seat)
     {
-        Watch.Overrules();
+        Watch.Overrules(seat.Shards?.Shard ?? default);
         Order(seat, null, "CLUSTER", "FAILOVER", "TAKEOVER");
     }
+
+    /// <summary>Whether a member says that its shard has stopped, and waits for no node that could return.</summary>
+    public bool IsHopeless(NodeSeat seat) =>
+        seat.Shards is { Leading: null, Status: { State: MemberState.Stopped } status } && status.WaitsFor.All(_retired.Contains);
+
+    public bool HasVoters(ShardRecord record) => record.HasMajority(voter => !_retired.Contains(voter));
 
     /// <summary>A node is gone for ever, and a new one in its seat is to join the shard of <paramref name="sibling"/>.</summary>
     public void Replaces(NodeSeat seat, NodeId retired, NodeSeat sibling)
@@ -92,8 +100,7 @@ public sealed class DurableOperator(VirtualCluster cluster)
         if (cluster.Seats.Find(static seat => seat.Shards is null || !seat.Occupant.HasLoaded) is { } absent)
             return $"{absent.Name} has not started";
         string? obstacle = Introduce();
-        foreach (IGrouping<ShardId, NodeSeat> shard in cluster.Seats.GroupBy(static seat => seat.Shards!.Shard))
-            if (!shard.Key.IsNone) AcceptLoss(shard.Key, [.. shard]);
+        Recovery.Step();
         foreach (NodeSeat seat in cluster.Seats)
         {
             string? reason = TendNode(seat);
@@ -146,31 +153,12 @@ public sealed class DurableOperator(VirtualCluster cluster)
         if (status.State == MemberState.Off && me.IsPrimary && !awaitsShard && IsFree(seat))
             Order(seat, Counter.SwitchedOn, "CLUSTER", "DURABILITY", "ON");
         if (status is not { State: MemberState.Primary or MemberState.InSync, Record: { Mode: ShardMode.On } record })
-            return $"{seat.Name} is {status.StateName}, and its record {status.Record?.ModeName ?? "missing"}. {status.StopReason}";
+            return $"{seat.Name} is {status.StateName}, and its record {status.Record?.ModeName ?? "missing"}. {status.StopReason} "
+                + Recovery.Refusal;
         if (cluster.Plan.Log == Options.AppendFsync.Always && !status.IsLifeStored) return $"{seat.Name} has not stored its life";
         if (seat.Shards.HasOpenMoves) return $"{seat.Name} has an open move";
         if (record.Voters.Length is not (3 or 5) || record.Voters.Any(_retired.Contains)) return $"{seat.Name} lacks a voter";
         return status.State == MemberState.Primary && record.InSync.Length != me.Replicas.Count + 1
             ? $"{seat.Name} has {me.Replicas.Count} replicas, and {record.InSync.Length} members in sync" : null;
-    }
-
-    private void AcceptLoss(ShardId shard, NodeSeat[] members)
-    {
-        bool IsHopeless(ShardStatus status) => status.State == MemberState.Stopped && status.WaitsFor.All(_retired.Contains);
-        if (!members.All(seat => seat.Shards!.Leading is null && IsHopeless(seat.Shards.Status)))
-        {
-            _stoppedAtUs.Remove(shard);
-            return;
-        }
-
-        if (_stoppedAtUs.TryAdd(shard, World.NowUs) || World.NowUs - _stoppedAtUs[shard] < Second || _unanswered > 0) return;
-        _stoppedAtUs.Remove(shard);
-        NodeSeat best = members.MaxBy(static seat => seat.Occupant.Member.Position)!;
-        ShardStatus stop = best.Shards!.Status;
-        bool hasVoters = stop.Record!.HasMajority(voter => !_retired.Contains(voter));
-        if (hasVoters && !stop.Record.InSync.All(Watch.MayBeLost))
-            cluster.Verdict.Violated($"an in-sync member has kept its data, but {best.Name} says: {stop.StopReason}");
-        World.Counters.Count(Counter.AcceptedLosses);
-        TakeOver(best);
     }
 }

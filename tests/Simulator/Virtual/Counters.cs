@@ -72,6 +72,7 @@ public enum Counter
     ResumedLives,
     LostLives,
     AcceptedLosses,
+    RecoveriesWithoutNodes,
     ShardTakeovers,
     SlotsGiven,
     SlotsReceived,

@@ -225,6 +225,8 @@ internal sealed class DiskQueue(World world, Process process) : IScheduled
         if (SyncFails(path))
         {
             file.DropUnsynced();
+            string mark = process.Absolute(work.OtherPath);
+            if (work.OtherPath.Length > 0 && Disk.Find(mark) is null) Disk.Make(mark);
             return Fail(work, FileFault.Other);
         }
 
