@@ -128,7 +128,7 @@ public sealed class DiagnosisTests
         NodeView[] shard = [.. nodes[0].Views.Where(view => view.Id == lost || view.MasterId == lost)];
         nodes.RemoveAll(node => node.Self.Id == lost || node.Self.MasterId == lost);
         Finding finding = Find(nodes, [.. shard]).Single(static each => each.Problem.StartsWith("No node that", StringComparison.Ordinal));
-        Assert.Matches(@"fix \S+ --(cluster-)?fix-with-unreachable-masters$", finding.Remedy);
+        Assert.Matches(@"recover \S+$", finding.Remedy);
     }
 
     [Fact]

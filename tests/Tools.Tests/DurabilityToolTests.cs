@@ -126,7 +126,7 @@ public sealed class DurabilityToolTests : IDisposable
     [InlineData("check")]
     [InlineData("doctor")]
     [InlineData("fix")]
-    public void A_stopped_shard_is_a_fault_with_the_awaited_node_and_the_command_that_accepts_the_loss(string command)
+    public void A_stopped_shard_is_a_fault_with_the_awaited_node_and_the_command_that_finds_a_way_out(string command)
     {
         Leads(_a, "data_term:3", "data_offset:900");
         Leads(_b, "data_term:9");
@@ -135,9 +135,35 @@ public sealed class DurabilityToolTests : IDisposable
         (int code, string output) = Run(command, _b.Address);
         Assert.Equal(1, code);
         foreach (string part in (string[])[$"The shard of {_replica.Address} has stopped.", $"Only {_a.Address} is in sync.",
-            $"Start {_a.Address}. If that is impossible, go on with {_replica.Address}",
-            $"-p {_replica.Server.Port} CLUSTER FAILOVER TAKEOVER"])
+            $"Start {_a.Address}. If that is impossible: ", $"--cluster recover {_b.Address}"])
             Assert.Contains(part, output, StringComparison.Ordinal);
+        Assert.DoesNotContain("TAKEOVER", output, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public void Check_ends_with_a_shard_of_which_no_member_responds()
+    {
+        Leads(_a);
+        _b.Server.Dispose();
+        (int code, string output) = Run("check", _a.Address);
+        Assert.Equal(1, code);
+        Assert.Matches($@"\[ERR\] No member of the shard of {_b.Address} responds.*8192-16383.*--cluster recover {_a.Address}\n$", output);
+    }
+
+    [Theory]
+    [InlineData("check", "storage_error:the disk is full", "cannot store: the disk is full.")]
+    [InlineData("doctor", "storage_error:the disk is full", "cannot store: the disk is full.")]
+    [InlineData("check", "data_incomplete:1", "lacks commands of its append-only file")]
+    [InlineData("doctor", "data_incomplete:1", "lacks commands of its append-only file")]
+    public void A_member_that_cannot_store_or_whose_replay_has_failed_is_a_fault(string command, string field, string expected)
+    {
+        Leads(_a);
+        Leads(_b);
+        Says(_replica, "mode:on", "state:in-sync", $"shard:{_a.Id}", "term:4", field);
+        (int code, string output) = Run(command, _a.Address);
+        Assert.Equal(1, code);
+        Assert.Contains($"Node {_replica.Address} {expected}", output, StringComparison.Ordinal);
+        Assert.Contains($"--cluster recover {_a.Address}", output, StringComparison.Ordinal);
     }
 
     [Fact]

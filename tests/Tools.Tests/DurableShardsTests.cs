@@ -90,7 +90,7 @@ public sealed class DurableShardsTests : IDisposable
     public void The_slots_of_a_shard_are_not_given_away_while_a_member_is_left()
     {
         _c.Server.Dispose();
-        AssertRefused("CLUSTER FAILOVER TAKEOVER", "fix", _a.Address, "--cluster-fix-with-unreachable-masters", "--cluster-yes");
+        AssertRefused("--cluster recover", "fix", _a.Address, "--cluster-fix-with-unreachable-masters", "--cluster-yes");
     }
 
     [Fact]
@@ -101,7 +101,7 @@ public sealed class DurableShardsTests : IDisposable
         _a.Replies["CLUSTER DELSLOTS 16383"] = "-ERR A durable shard does not drop slots\r\n";
         (int code, string output) = ScriptedCluster.Run("fix", _a.Address, "--cluster-fix-with-unreachable-masters", "--cluster-yes");
         Assert.True(code == 0, output);
-        Assert.Equal("CLUSTER ADDSLOTSRANGE 16383 16383 TAKEOVER", _a.Server.Asked.Last(static asked => asked != Status));
+        Assert.Equal("CLUSTER ADDSLOTSRANGE 16383 16383 TAKEOVER", _a.Server.Asked.Last(static asked => asked[..4] != "INFO"));
     }
 
     [Fact]

@@ -51,17 +51,18 @@ public sealed class ClusterCheck(ClusterMap map, ClusterLog log, ClusterRequest 
 
         bool isHealthy = CheckAgreement();
         isHealthy &= CheckOpenSlots();
-        isHealthy &= CheckCoverage();
+        bool isCovered = CheckCoverage();
+        isHealthy &= isCovered;
         if (request.SearchMultipleOwners) isHealthy &= CheckOwners();
         if (request.Command == "fix") return HasNoStoppedShard() && isHealthy;
-        return request.Command == "check" ? CheckService() && isHealthy : isHealthy;
+        return request.Command == "check" ? CheckService(isCovered) && isHealthy : isHealthy;
     }
 
     /// <summary>
     /// What redis-cli does not look at: whether nodes that were started have everything again, reach the others, and accept commands.
     /// This keeps nobody from moving slots.
     /// </summary>
-    private bool CheckService()
+    private bool CheckService(bool isCovered)
     {
         bool isGood = true;
         foreach (ClusterNode node in map.Nodes)
@@ -83,7 +84,7 @@ public sealed class ClusterCheck(ClusterMap map, ClusterLog log, ClusterRequest 
             isGood &= isUp && isInStep && unreached.Length == 0;
         }
 
-        return ShardHealth.Of(map, log.Commands)?.Show(log) == true && isGood;
+        return ShardHealth.Of(map, log.Commands)?.Show(log, isCovered) == true && isGood;
     }
 
     // Only an operator may accept the loss that a stopped shard needs.

@@ -79,6 +79,8 @@ public static class ClusterCommands
         new("backup", 2, "host:port backup_directory", "Saves an RDB file of each master, and the list of nodes."),
         new("restore", 2, "host:port backup_directory", "Copies the keys of a backup to a cluster.", Replace),
         new("doctor", -1, AnyNode, "Reports what is wrong with a cluster, and how to mend it."),
+        new("recover", -1, AnyNode, "Explains why a shard does not serve and what each way out loses, and takes the best one.",
+            ("from <arg>", "host:port of the member to go on with (default: the one with the most data)"), Patience),
         new("help", 0, "", "Prints this help."),
     ];
 
@@ -131,8 +133,8 @@ public static class ClusterCommands
         }
 
         text.WriteLine(
-            "\nFor check, fix, reshard, del-node, set-timeout, info, rebalance, call, import, backup, restore, doctor, durability you can "
-            + "specify the host and port of any working node in the cluster.");
+            "\nFor check, fix, reshard, del-node, set-timeout, info, rebalance, call, import, backup, restore, doctor, durability, "
+            + "recover you can specify the host and port of any working node in the cluster.");
         text.WriteLine($"\nCluster Manager Options:\n  {prefix + "yes",-19}Automatic yes to cluster commands prompts\n"
             + $"  {prefix + "dry-run",-19}Shows the plan of a command, and changes nothing\n"
             + $"  {prefix + "json",-19}Writes plan and result as one JSON document; all other text goes to standard error\n");
@@ -177,6 +179,7 @@ public static class ClusterCommands
         "rebalance" => new ReshardCommands(request, log).Rebalance(node),
         "import" => new TransferCommands(request, log).Import(node),
         "doctor" => new Doctor(request, log).Run(node),
+        "recover" => new RecoverCommand(request, log, node).Run(),
         "info" => Check(request, log, node, summaryOnly: true),
         _ => Check(request, log, node, summaryOnly: false),
     };

@@ -11,7 +11,7 @@ public sealed record ClusterRequest
 {
     /// <summary>
     /// The command: create, check, info, fix, reshard, rebalance, add-node, del-node, call, set-timeout, import, backup, restore, doctor,
-    /// durability, scale, shrink, help.
+    /// durability, recover, scale, shrink, help.
     /// </summary>
     public required string Command { get; init; }
 
@@ -39,7 +39,7 @@ public sealed record ClusterRequest
     /// <summary>Whether the shards of a new cluster are durable.</summary>
     public bool Durable { get; init; }
 
-    /// <summary>How long scale and shrink wait without progress.</summary>
+    /// <summary>How long scale, shrink and recover wait without progress.</summary>
     public int PatienceSeconds { get; init; } = 60;
 
     /// <summary><c>option=value</c>, which all nodes must have before scale moves data; null for no condition.</summary>
@@ -60,7 +60,7 @@ public sealed record ClusterRequest
     /// <summary>The id of the primary of an added replica; null lets the tool choose.</summary>
     public string? MasterId { get; init; }
 
-    /// <summary>The source of slots (reshard) or keys (import).</summary>
+    /// <summary>The source of slots (reshard) or keys (import), or the member to go on with (recover).</summary>
     public string? From { get; init; }
 
     /// <summary>The node that receives slots.</summary>

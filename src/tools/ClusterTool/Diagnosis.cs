@@ -37,6 +37,12 @@ public sealed record Patient(
     /// <summary>The durability of its shard; null if its server has no durable shards.</summary>
     public DurabilityStatus? Durability { get; init; }
 
+    /// <summary>The state of its disk and its files; null if it is unknown.</summary>
+    public StorageHealth? Storage { get; init; }
+
+    /// <summary>Whether it is back after its slots were given to others. Its keys may be the only copy.</summary>
+    public bool HasLostSlots => Durability is { TakenSlots.Length: > 0 };
+
     /// <summary>Whether its durable shard has stopped, which explains that it neither serves nor replicates.</summary>
     public bool HasStopped => Durability is { State: "stopped" };
 
@@ -106,6 +112,9 @@ public sealed class Diagnosis(IReadOnlyList<Patient> nodes, IReadOnlyList<NodeVi
     /// <summary>The number of slots that somebody serves.</summary>
     private int Covered => nodes.Where(static node => node.Serves).Sum(static node => node.Self.Slots.Count);
 
+    /// <summary>Whether every slot is served. If not, a missing node may have the only copy of some keys.</summary>
+    private bool IsServing => Covered == Layout.SlotCount && !nodes.Any(static node => node.HasStopped);
+
     private Finding Missing(NodeView node)
     {
         if (LeftOut.Contains(node.Id))
@@ -128,7 +137,8 @@ public sealed class Diagnosis(IReadOnlyList<Patient> nodes, IReadOnlyList<NodeVi
             node.IsSlave || node.Slots.Count == 0 ? "Its shard has a replica less."
                 : "Until a replica has taken its place, nobody serves its slots.",
             (hasAddress ? "Start it again. If it runs, but has a new address: " : "If it runs, tell the others where: ") + meet
-            + $". If it is gone for good: {commands.Tool($"del-node {nodes[0].Address} {node.Id}")}");
+            + ". If it is gone for good: "
+            + (IsServing ? commands.Tool($"del-node {nodes[0].Address} {node.Id}") : Recover()));
     }
 
     private IEnumerable<Finding> BusPorts()
@@ -162,17 +172,13 @@ public sealed class Diagnosis(IReadOnlyList<Patient> nodes, IReadOnlyList<NodeVi
             bool areLost = missing.Any(static node => node.Slots.Count > 0);
             yield return new Finding($"No node that responds serves {Layout.SlotCount - Covered} of {Layout.SlotCount} slots.",
                 "By default, the whole cluster accepts no commands then (cluster-require-full-coverage).",
-                areLost ? "Bring back the nodes that are named above: they have the keys of these slots." + GivingUp()
+                areLost ? "Bring back the nodes that are named above: they have the keys of these slots. If that is impossible: "
+                        + Recover()
                     : nodes.Count == 1 && Covered == 0 ?
                         $"{commands.Tool("create HOST:PORT HOST:PORT HOST:PORT")}. To use this node alone: {fix}"
                     : fix);
         }
     }
-
-    // A replica that responds still has the keys.
-    private string GivingUp() => missing.Any(lost => lost.Slots.Count > 0 && nodes.Any(node => node.Self.MasterId == lost.Id)) ? ""
-        : " If their whole shard is gone for good, this gives the slots to other shards, without their keys: "
-            + commands.Tool($"fix {nodes[0].Address} {Option("fix-with-unreachable-masters")}");
 
     private IEnumerable<Finding> Down()
     {
@@ -186,12 +192,13 @@ public sealed class Diagnosis(IReadOnlyList<Patient> nodes, IReadOnlyList<NodeVi
 
     private IEnumerable<Finding> Durability()
     {
-        var shards = new ShardHealth([.. nodes.Select(static n => new ShardNode(n.Address, n.Self, n.Durability))], missing, commands);
+        var shards = new ShardHealth(
+            [.. nodes.Select(static n => new ShardNode(n.Address, n.Self, n.Durability) { Storage = n.Storage })], missing, commands);
         return shards.Faults().Concat(shards.Risks());
     }
 
     private IEnumerable<Finding> OldKeys() =>
-        nodes.Where(static node => node.OldKeys.Count > 0).Select(node => new Finding(
+        nodes.Where(static node => node.OldKeys.Count > 0 && !node.HasLostSlots).Select(node => new Finding(
             $"Master {node.Address} has keys of slots that others serve: {Layout.Text(node.OldKeys, brackets: false)}.",
             "They are from an older dump or an interrupted move. No client can read them, and these slots cannot be moved to this node.",
             $"CLUSTER GETKEYSINSLOT lists them. If nobody needs them, for each slot: "
@@ -260,7 +267,7 @@ public sealed class Diagnosis(IReadOnlyList<Patient> nodes, IReadOnlyList<NodeVi
     private IEnumerable<Finding> Load()
     {
         List<Patient> masters = [.. nodes.Where(static node => !node.Self.IsSlave)];
-        foreach (Patient empty in masters.Where(static node => node.Self.Slots.Count == 0))
+        foreach (Patient empty in masters.Where(static node => node.Self.Slots.Count == 0 && !node.HasLostSlots))
         {
             yield return new Finding($"Master {empty.Address} has no slots.", "It does no work.",
                 $"{commands.Tool($"rebalance {nodes[0].Address} {Option("use-empty-masters")}")}");
@@ -338,6 +345,8 @@ public sealed class Diagnosis(IReadOnlyList<Patient> nodes, IReadOnlyList<NodeVi
     private static string Addresses(IEnumerable<Patient> some) => string.Join(", ", some.Select(static node => node.Address));
 
     private string AddReplica() => commands.Tool($"add-node NEW-NODE {nodes[0].Address} {Option("slave")}");
+
+    private string Recover() => commands.Tool($"recover {nodes[0].Address}");
 
     private string Option(string name) => commands.Option(name);
 }

@@ -23,6 +23,9 @@ public sealed class DurabilityStatus
 
     private DurabilityStatus(string info) => _info = info;
 
+    /// <summary>The reply.</summary>
+    public string Info => _info;
+
     /// <summary>Whether the node is a member of a durable shard, or of one that is being switched on.</summary>
     public bool IsMember => Text("mode") != "off";
 
@@ -61,6 +64,9 @@ public sealed class DurabilityStatus
 
     /// <summary>The slots of its record that an operator has given to other shards, as ranges with commas.</summary>
     public string TakenSlots => Text("slots_taken");
+
+    /// <summary>Whether all slots of its record are among those.</summary>
+    public bool HasLostAllSlots => TakenSlots.Length > 0 && Slots is { Count: 0 };
 
     /// <summary>The ids of the primaries, of any shard, whose heartbeats it gets.</summary>
     public IReadOnlyList<string> Hears => List("hears");

@@ -64,12 +64,12 @@ internal sealed class DurableShards(ClusterMap map, ClusterLog log)
     {
         foreach (ClusterNode node in map.Nodes)
         {
-            string takeover = log.Commands.Node(node.Endpoint.Host, node.Endpoint.Port, "CLUSTER FAILOVER TAKEOVER");
+            string recover = log.Commands.Tool($"recover {node.Address}");
             bool isOrphan = node.IsReplica && map.Find(node.View.MasterId ?? "") is null && Has(node);
             if (!isOrphan && Status(node) is not { OpenMoves: > 0 }) continue;
             log.Bad($"[ERR] No slots were assigned. {node.Address} " + (isOrphan
-                ? $"has data of a durable shard without a primary. Bring the other members back, or go on with its data: {takeover}"
-                : $"has an open move, which ends when the other shard is back. If that is lost for good, end the move: {takeover}"));
+                ? $"has data of a durable shard without a primary. Bring the other members back, or go on with its data: {recover}"
+                : $"has an open move, which ends when the other shard is back. If that is lost for good, end the move: {recover}"));
             return false;
         }
 

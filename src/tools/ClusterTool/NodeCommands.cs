@@ -205,8 +205,7 @@ public sealed class NodeCommands(ClusterRequest request, ClusterLog log)
         if (gone.Slots.Count > 0)
         {
             log.Bad($"[ERR] Node {id} cannot be reached, and still owns {gone.Slots.Count} slots. Start it again.\n"
-                + $"If it is lost for good, with all keys in these slots, give them to other nodes first: "
-                + log.Commands.Tool($"fix {map.Nodes[0].Address} {log.Option("fix-with-unreachable-masters")}"));
+                + $"If it is lost for good, give its slots to another node first: {log.Commands.Tool($"recover {map.Nodes[0].Address}")}");
             return 1;
         }
 

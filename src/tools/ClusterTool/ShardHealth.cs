@@ -1,11 +1,16 @@
 using System;
 using System.Collections.Generic;
 using System.Linq;
+using Hexad.Client;
 
 namespace Hexad.ClusterTool;
 
 /// <summary>A node that responds, with its line of CLUSTER NODES. The status is null if its server has no durable shards.</summary>
-public sealed record ShardNode(string Address, NodeView View, DurabilityStatus? Status);
+public sealed record ShardNode(string Address, NodeView View, DurabilityStatus? Status)
+{
+    /// <summary>The state of its disk and its files; null if it has not been asked.</summary>
+    public StorageHealth? Storage { get; init; }
+}
 
 /// <summary>The durable shards of a cluster, each as its best informed member sees it.</summary>
 /// <param name="nodes">The nodes that respond.</param>
@@ -34,16 +39,31 @@ public sealed class ShardHealth(IReadOnlyList<ShardNode> nodes, IReadOnlyList<No
         foreach (ClusterNode node in map.Nodes)
         {
             if (!DurabilityStatus.TryAsk(node, out DurabilityStatus? status)) return null;
-            nodes.Add(new ShardNode(node.Address, node.View, status));
+            StorageHealth? storage = null;
+            if (status is { IsMember: true })
+            {
+                if (!node.Ask(out Reply info, "INFO", "persistence")) return null;
+                storage = new StorageHealth($"{info.Text}\n{status.Info}");
+            }
+
+            nodes.Add(new ShardNode(node.Address, node.View, status) { Storage = storage });
         }
 
         return new ShardHealth(nodes, [.. map.Missing], commands);
     }
 
     /// <summary>Prints the shards, with their faults and risks; returns whether there are no faults.</summary>
-    public bool Show(ClusterLog log)
+    /// <param name="log">The output.</param>
+    /// <param name="isCovered">Whether every slot has an owner that responds.</param>
+    public bool Show(ClusterLog log, bool isCovered = true)
     {
-        if (Count == 0) return true;
+        List<Finding> losses = isCovered ? [] : [.. Losses()];
+        if (Count == 0)
+        {
+            foreach (Finding loss in losses) log.Bad($"[ERR] {loss.ToLine()}");
+            return losses.Count == 0;
+        }
+
         log.Step(">>> Check durability...");
         foreach ((ShardNode node, DurabilityStatus status) in _shards)
         {
@@ -51,8 +71,7 @@ public sealed class ShardHealth(IReadOnlyList<ShardNode> nodes, IReadOnlyList<No
                 + $"{Names(status.Voters)} | commit lag: {status.CommitLagBytes} bytes, {status.CommitLagMs} ms");
         }
 
-        List<Finding> faults = [.. Faults()];
-        foreach (Finding fault in faults) log.Bad($"[ERR] {fault.ToLine()}");
+        List<Finding> faults = [.. Faults(), .. losses];
         foreach (Finding risk in Risks()) log.Warn($"[WARNING] {risk.ToLine()}");
         if (Addresses(static status => status is { State: "primary", IsLifeStored: false } && !status.Warnings.Contains("no-persistence"))
             is { Length: > 0 } unsynced)
@@ -61,8 +80,10 @@ public sealed class ShardHealth(IReadOnlyList<ShardNode> nodes, IReadOnlyList<No
                 + "accepts the loss. With appendonly yes and appendfsync always, it starts again by itself.");
         }
 
-        if (faults.Count == 0) log.Good(Count == 1 ? "[OK] 1 durable shard serves." : $"[OK] {Count} durable shards serve.");
-        return faults.Count == 0;
+        foreach (Finding fault in faults) log.Bad($"[ERR] {fault.ToLine()}");
+        if (faults.Count == 0 && !isCovered) log.Bad($"[ERR] Some slots are in no shard. To mend it: {Recover}");
+        else if (faults.Count == 0) log.Good(Count == 1 ? "[OK] 1 durable shard serves." : $"[OK] {Count} durable shards serve.");
+        return faults.Count == 0 && isCovered;
     }
 
     /// <summary>Shards in which no election can succeed.</summary>
@@ -70,27 +91,24 @@ public sealed class ShardHealth(IReadOnlyList<ShardNode> nodes, IReadOnlyList<No
     {
         foreach ((ShardNode node, DurabilityStatus status) in _shards.Where(static shard => shard.Status.State == "stopped"))
         {
-            string awaited = status.WaitsFor.Count == 0 ? "Go on" : $"Start {Names(status.WaitsFor)}. If that is impossible, go on";
-            ShardNode best = nodes.Where(member => member.Status?.Shard == status.Shard).MaxBy(static member => member.Status!.Data)!;
-            int colon = best.Address.LastIndexOf(':');
-            string takeover = commands.Node(best.Address[..colon], int.Parse(best.Address[(colon + 1)..]), "CLUSTER FAILOVER TAKEOVER");
-            yield return new Finding($"The shard of {node.Address} has stopped.", WithAddresses(status.StopReason).TrimEnd('.') + ".",
-                $"{awaited} with {best.Address}, which has the most data of the members that respond. Make sure that no other node serves "
-                + $"the shard, then: {takeover}");
+            // The first sentence is the cause. The advice that follows it lacks the address, or is that of an older release.
+            string reason = WithAddresses(status.StopReason).Split(". ")[0].TrimEnd('.');
+            string awaited = status.WaitsFor.Count == 0 ? "" : $"Start {Names(status.WaitsFor)}. If that is impossible: ";
+            yield return new Finding($"The shard of {node.Address} has stopped.", reason + ".", awaited + Recover);
         }
     }
 
     /// <summary>Shards that do not serve, or do not keep the promise yet, and replicas that cannot take over.</summary>
     public IEnumerable<Finding> Faults()
     {
-        foreach (Finding stop in Stops()) yield return stop;
+        foreach (Finding stop in Stops().Concat(Damages())) yield return stop;
         foreach ((ShardNode node, DurabilityStatus status) in _shards.Where(static shard => shard.Status.State != "stopped"))
         {
             if (status.State != "primary")
             {
                 yield return new Finding($"The shard of {node.Address} has no primary that responds.", "It serves no clients.",
                     "Wait some seconds for the election. If it stays so, look whether a majority of its voters reach each other: "
-                    + $"{Names(status.Voters)}.");
+                    + $"{Names(status.Voters)}. Then: {Recover}");
             }
             else if (!status.IsOn)
             {
@@ -129,7 +147,7 @@ public sealed class ShardHealth(IReadOnlyList<ShardNode> nodes, IReadOnlyList<No
         {
             yield return new Finding($"Most voters of the shards of {alone} do not answer.",
                 "These shards serve, but stop as soon as they lose a member.",
-                "Start the voters. If they are gone for good, send these primaries CLUSTER FAILOVER TAKEOVER, which loses nothing there.");
+                $"Start the voters. If they are gone for good: {Recover}");
         }
 
         if (Warned("few-machines") is { Length: > 0 } crowded)
@@ -152,6 +170,42 @@ public sealed class ShardHealth(IReadOnlyList<ShardNode> nodes, IReadOnlyList<No
         yield return new Finding($"These masters are not durable, unlike the others: {string.Join(", ", plain)}.",
             "They can lose acknowledged writes, and no slots move between them and durable shards.", SwitchOn);
     }
+
+    /// <summary>Primaries that do not respond, and for whose slots no member of a durable shard does.</summary>
+    private IEnumerable<Finding> Losses() => missing
+        .Where(lost => lost.Slots.Count > 0 && !nodes.Any(node => node.Status is { IsMember: true } status
+            && (node.View.MasterId == lost.Id || status.InSync.Contains(lost.Id) || status.Slots?.Overlaps(lost.Slots.Bits) == true)))
+        .Select(lost => new Finding(
+            nodes.Any(node => node.View.MasterId == lost.Id) ? $"No replica has replaced {lost.Name}."
+                : $"No member of the shard of {lost.Name} responds.",
+            $"Nobody serves slots {Layout.Text(lost.Slots, brackets: false)}.", $"Start its nodes. If that is impossible: {Recover}"));
+
+    /// <summary>Nodes whose disks fail, or whose data is not what it should be.</summary>
+    private IEnumerable<Finding> Damages()
+    {
+        foreach (ShardNode node in nodes)
+        {
+            if (node.Storage?.Fault is { } fault)
+            {
+                yield return new Finding($"Node {node.Address} cannot store: {fault}.", "As a primary, it refuses writes.",
+                    $"Free space on its disk, or repair it. For the other ways: {Recover}");
+            }
+
+            if (node.Storage is { HasFailedReplay: true })
+            {
+                yield return new Finding($"Node {node.Address} lacks commands of its append-only file, which have failed at its start.",
+                    "Its data is incomplete. Its log names the commands.", Recover);
+            }
+        }
+
+        foreach ((ShardNode node, DurabilityStatus status) in _shards.Where(static shard => shard.Status.HasLostAllSlots))
+        {
+            yield return new Finding($"The shard of {node.Address} is back, but its slots {status.TakenSlots} have been given to others.",
+                "It may have keys that the cluster lacks.", Recover);
+        }
+    }
+
+    private string Recover => commands.Tool($"recover {nodes[0].Address}");
 
     private string SwitchOn => commands.Tool($"durability {nodes[0].Address} on");
 

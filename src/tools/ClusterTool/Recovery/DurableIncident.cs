@@ -34,7 +34,7 @@ internal sealed class DurableIncident
     /// <summary>Null if the shard serves with a majority. <paramref name="chosen"/>: the address of the operator's choice.</summary>
     public Incident? Find(string? chosen)
     {
-        if (_status.TakenSlots.Length > 0 && _newest.ShardSlots.Count == 0) return Returned();
+        if (_status.HasLostAllSlots) return Returned();
         if (_status.State == "primary") return _status.Warnings.Contains("no-majority") ? LostVoters() : null;
         return _members.All(static member => member.Status!.State == "stopped" && !member.IsLoading) ? Stopped(chosen) : NoPrimary();
     }
@@ -121,14 +121,21 @@ internal sealed class DurableIncident
         return new Incident(IncidentKind.StoppedShard, string.Join('\n', [$"{Shard} has stopped. {Cause(ranking)}",
             .. _members.Select(ranking.Describe)]), ways)
         {
-            Refusal = _survey.WhoHears(_absent) ?? (unheard.Length > 0 ? CutOff(unheard) : null),
+            Refusal = _survey.WhoHears(_absent) ?? (unheard.Length > 0 ? CutOff(unheard) : null)
+                ?? (heir.Address == chosen ? null : WhyUseless(heir)),
             MustBeStopped = [.. _absent.Select(_survey.Name)],
             Warnings = [.. Warnings(heir, ranking)],
         };
     }
 
+    private string? WhyUseless(Respondent heir) => heir.Storage.Fault is not { } fault ? null
+        : $"{heir.Address} has the most data, but cannot store: {fault}. Free its disk first, which loses nothing. To go on with another "
+        + $"member, add {_survey.Commands.Option("from")} HOST:PORT.";
+
     private string Cause(DataRanking ranking)
     {
+        if (_members.Any(ranking.IsComplete) && _members.Where(ranking.IsComplete).All(static member => member.Storage.CannotStore))
+            return "No in-sync member that responds can store.";
         if (_members.Any(ranking.IsComplete) || _status.WaitsFor.Any(id => !_status.InSync.Contains(id)))
             return $"Too few of its voters answer: {_survey.Names(_status.Voters)}.";
         return _status.WaitsFor.Count > 0 ? $"Only {_survey.Names(_status.WaitsFor)} may have all acknowledged writes."

@@ -41,7 +41,7 @@ internal sealed class NodeIncidents(Survey survey)
         return survey.Absent.Where(id => !skipped.Contains(survey.Name(id))).Select(id =>
             new Incident(IncidentKind.AbsentNode, $"{survey.Name(id)} does not respond.",
             [
-                new WayOut("Start it.", "It catches up by itself."),
+                new WayOut("Start it.", "A member of a shard that serves catches up by itself."),
                 new WayOut("If it is gone, or does not start because its records are damaged, move its directory aside and start an empty "
                     + $"node. Then: {commands.Tool($"add-node NEW-NODE {survey.Any} {commands.Option("slave")}")}, and "
                     + commands.Tool($"del-node {survey.Any} {id}"), "Nothing is lost while its shard serves."),

@@ -14,7 +14,9 @@ internal sealed class Survey
     public Survey(IEnumerable<NodeReplies> replies, CommandText commands)
     {
         Commands = commands;
-        Nodes = [.. replies.Select(Respondent.Of).OfType<Respondent>().DistinctBy(static node => node.Id)];
+        Respondent[] all = [.. replies.Select(Respondent.Of).OfType<Respondent>().DistinctBy(static node => node.Id)];
+        // A new node that has met nobody is no part of the cluster.
+        Nodes = Array.Exists(all, static node => node.Views.Count > 1) ? Array.FindAll(all, static node => node.Views.Count > 1) : all;
         _byId = Nodes.ToDictionary(static node => node.Id);
         _absent = Nodes.SelectMany(static node => node.Views).Where(view => !Responds(view.Id)).ToLookup(static view => view.Id);
     }

@@ -1,0 +1,105 @@
+using System.Collections.Generic;
+using System.Linq;
+using System.Threading.Tasks;
+using Hexad.Client;
+
+namespace Hexad.ClusterTool;
+
+/// <summary>
+/// The replies of all nodes of a cluster at one time. Unlike <see cref="ClusterMap"/>, it has the nodes that count as failed, and those
+/// that only other nodes know: in a bad state, they may have the most recent data.
+/// </summary>
+internal sealed class ClusterPoll
+{
+    private const int TimeoutMs = 3000;
+
+    private readonly Dictionary<string, Answer> _answers = [];
+
+    private ClusterPoll()
+    {
+    }
+
+    /// <summary>The replies of the nodes that respond, those of the first node first.</summary>
+    public List<NodeReplies> Replies { get; } = [];
+
+    /// <summary>The addresses of the nodes whose cluster_state is fail.</summary>
+    public List<string> Down { get; } = [];
+
+    /// <summary>Why the first node has given no replies; null if it has.</summary>
+    public string? Fault { get; private set; }
+
+    /// <summary>Asks a node, then all that it knows, and so on.</summary>
+    public static ClusterPoll Take(Endpoint first, Credentials credentials)
+    {
+        var poll = new ClusterPoll();
+        HashSet<string> known = [];
+        List<Endpoint> next = [first];
+        while (next.Count > 0)
+        {
+            // Each dead machine costs a timeout, so all are asked at once.
+            Task<Answer>[] asked = [.. next.Select(endpoint =>
+                Task.Factory.StartNew(() => Ask(endpoint, credentials), default, TaskCreationOptions.LongRunning, TaskScheduler.Default))];
+            List<NodeView> heardOf = [];
+            foreach (Answer answer in asked.Select(static task => task.Result))
+            {
+                poll._answers[AddressOf(answer.Endpoint)] = answer;
+                // A new node, or one of another cluster, may have the address of a lost one.
+                bool isKnown = answer.Endpoint == first || answer.Views.Any(view => view.IsMyself && known.Contains(view.Id));
+                if (answer.Replies is null || !isKnown) continue;
+                poll.Replies.Add(answer.Replies);
+                if (answer.IsDown) poll.Down.Add(answer.Replies.Address);
+                heardOf.AddRange(answer.Views.Where(static view => !view.InHandshake && !view.IsMyself));
+            }
+
+            known.UnionWith(heardOf.Select(static view => view.Id));
+            next = [.. heardOf.Where(static view => view.Host.Length > 0 && view.Port > 0)
+                .Select(static view => new Endpoint(view.Host, view.Port)).Distinct().Where(e => !poll._answers.ContainsKey(AddressOf(e)))];
+        }
+
+        poll.Fault = poll._answers[AddressOf(first)].Fault;
+        return poll;
+    }
+
+    public Endpoint EndpointOf(string address) => _answers[address].Endpoint;
+
+    /// <summary>The error with which a node has replied, which proves that it runs; null if it has not.</summary>
+    public string? ErrorOf(string address) => _answers.GetValueOrDefault(address) is { IsRunning: true } answer ? answer.Fault : null;
+
+    private static string AddressOf(Endpoint endpoint) => endpoint.SocketPath ?? $"{endpoint.Host}:{endpoint.Port}";
+
+    private static Answer Ask(Endpoint endpoint, Credentials credentials)
+    {
+        try
+        {
+            using Connection connection = Connection.Open(
+                endpoint, new ConnectOptions { ConnectTimeoutMs = TimeoutMs, ReplyTimeoutMs = TimeoutMs, Tls = credentials.Tls });
+            if (credentials.Authenticate(connection) is { } refusal) return new Answer(endpoint, refusal) { IsRunning = true };
+            Reply nodes = connection.CallAsOperator(["CLUSTER", "NODES"], out _), state = connection.Call("CLUSTER", "INFO");
+            Reply info = connection.Call("INFO", "everything");
+            if (nodes.IsError || info.IsError) return new Answer(endpoint, (nodes.IsError ? nodes : info).Text) { IsRunning = true };
+            if (!NodeView.TryParse(nodes.Text, out List<NodeView> views) || !views.Exists(static view => view.IsMyself))
+                return new Answer(endpoint, "Invalid reply to CLUSTER NODES") { IsRunning = true };
+            return new Answer(endpoint, null)
+            {
+                Replies = new NodeReplies(AddressOf(endpoint), info.Text, nodes.Text),
+                Views = views,
+                IsDown = InfoText.Field(state.Text, "cluster_state") == "fail",
+            };
+        }
+        catch (ConnectionException e)
+        {
+            return new Answer(endpoint, e.Message);
+        }
+    }
+
+    private sealed record Answer(Endpoint Endpoint, string? Fault)
+    {
+        public NodeReplies? Replies { get; init; }
+
+        public IReadOnlyList<NodeView> Views { get; init; } = [];
+
+        public bool IsRunning { get; init; }
+
+        public bool IsDown { get; init; }
+    }
+}

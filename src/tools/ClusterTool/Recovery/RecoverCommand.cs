@@ -1,0 +1,176 @@
+using System;
+using System.Collections.Generic;
+using System.Linq;
+using System.Text;
+using Hexad.Client;
+
+namespace Hexad.ClusterTool;
+
+/// <summary>
+/// recover host:port — says what has happened to a cluster and what each way out keeps and loses, and takes the best one after a
+/// confirmation. <see cref="RecoveryPlan"/> decides; this class asks the nodes and the operator, and sends the orders.
+/// </summary>
+public sealed class RecoverCommand(ClusterRequest request, ClusterLog log, Endpoint endpoint)
+{
+    // An election, or the news that a node has ended, takes some seconds.
+    private const int SettleMs = 10_000;
+    private const int MaxRounds = 10;
+
+    private readonly HashSet<string> _shown = [];
+    private readonly HashSet<string> _sent = [];
+    private readonly List<string> _afterwards = [];
+    private ClusterPoll _poll = null!;
+    private RecoveryPlan _plan = null!;
+
+    private int PatienceMs => (int)Math.Min(request.PatienceSeconds * 1000L, int.MaxValue);
+
+    private bool IsUnsettled => _plan.Incidents.Any(static incident => incident.Refusal is not null);
+
+    /// <summary>Runs the command; returns the exit code, which is 1 while something needs the operator.</summary>
+    public int Run()
+    {
+        if (request.PatienceSeconds < 0) return Fail($"{log.Option("patience")} needs a number of seconds.");
+        if (!Look()) return Unreachable();
+        if (request.From is { } chosen && !_poll.Replies.Exists(node => node.Address == chosen))
+            return Fail($"{chosen} is none of the nodes that respond: {string.Join(", ", _poll.Replies.Select(static n => n.Address))}.");
+        if (_plan.Orders.Count == 0 && IsUnsettled)
+        {
+            log.Step(">>> Waiting some seconds for what the nodes do by themselves...");
+            Polling.Until(() => !Look() || _plan.Orders.Count > 0 || !IsUnsettled, Math.Min(SettleMs, PatienceMs));
+        }
+
+        for (int round = 0; round < MaxRounds; round++)
+        {
+            if (_poll.Fault is not null) return Unreachable();
+            Show();
+            if (_plan.Orders.Count == 0) return End();
+            if (Obstacle() is { } obstacle) return Fail(obstacle);
+            if (TakeWay() is { } exitCode) return exitCode;
+        }
+
+        return Fail("The cluster keeps changing. Run the command again when it is at rest.");
+    }
+
+    private bool Look()
+    {
+        _poll = ClusterPoll.Take(endpoint, request.Credentials);
+        _plan = RecoveryPlan.Of(_poll.Replies, log.Commands, request.From);
+        return _poll.Fault is null;
+    }
+
+    private void Show()
+    {
+        foreach (Incident incident in _plan.Incidents)
+        {
+            string ways = Describe(incident);
+            if (!_shown.Add(incident.Story + ways)) continue;
+            log.Note(incident.Story.Replace("\n", "\n   ", StringComparison.Ordinal));
+            log.Line(ways);
+            log.Report.Results.Add([("incident", incident.Kind.ToString()), ("story", incident.Story), ("refusal", incident.Refusal),
+                ("ways", string.Join('\n', incident.Ways.Select(static way => $"{way.Action} {way.Effect}")))]);
+        }
+    }
+
+    private static string Describe(Incident incident)
+    {
+        var text = new StringBuilder();
+        foreach ((int index, WayOut way) in incident.Ways.Index())
+        {
+            string mark = way.Orders.Count > 0 && incident.Refusal is null ? " (this command)" : "";
+            text.Append($"   Way {index + 1}{mark}: {way.Action}\n      {way.Effect}\n");
+        }
+
+        if (incident.Refusal is { } refusal) return text.Append($"   This command does nothing about it now: {refusal}\n").ToString();
+        foreach (string warning in incident.Warnings) text.Append($"   Note: {warning}\n");
+        return text.ToString();
+    }
+
+    private string? Obstacle()
+    {
+        foreach (string address in _plan.MustBeStopped)
+            if (_poll.ErrorOf(address) is { } error) return $"{address} runs, and may serve its slots. It replies: {error}";
+        return _plan.Orders.FirstOrDefault(order => _sent.Contains(order.ToString())) is { } repeated
+            ? $"{repeated.Address} has accepted {string.Join(' ', repeated.Arguments)}, but that has not helped. Its log names the reason."
+            : null;
+    }
+
+    /// <summary>Asks, and sends the orders. Returns the exit code, or null if the cluster is to be looked at again.</summary>
+    private int? TakeWay()
+    {
+        RecoveryPlan confirmed = _plan;
+        var plan = new Plan([.. confirmed.Orders.Select(order => new PlanStep("send", order.ToString(), () => Send(order))
+        {
+            Facts = [("node", order.Address), ("command", string.Join(' ', order.Arguments))],
+        })]);
+        if (request.DryRun) return new PlanRun(request, log).Run(plan);
+        string stopped = confirmed.MustBeStopped.Count == 0 ? ""
+            : $"Make sure that these nodes do not run, or a shard gets two primaries: {string.Join(", ", confirmed.MustBeStopped)}.\n";
+        if (request.Yes) log.Part(stopped);
+        else if (!Question.IsAccepted(log, $"{stopped}{(stopped.Length > 0 ? "Are they stopped, and shall" : "Shall")} this command go on? "
+            + "(type 'yes' to accept): ")) return Fail("Nothing was changed.");
+
+        // A node may have come back, with more data, while the operator was thinking.
+        if (!Look() || Signature(_plan) != Signature(confirmed) || Obstacle() is not null)
+        {
+            log.Step(">>> The cluster has changed meanwhile, so nothing was sent.");
+            return null;
+        }
+
+        if (new PlanRun(request, log).Run(plan with { IsShown = true }) != 0) return 1;
+        _afterwards.AddRange(confirmed.Incidents.Where(static incident => incident.Orders.Count > 0).SelectMany(static i => i.Afterwards));
+        log.Step(">>> Waiting for the nodes...");
+        int refused = confirmed.Incidents.Count(static incident => incident is { Refusal: not null, Kind: not IncidentKind.LostShard });
+        Polling.Until(() => !Look() || HasTakenEffect(refused), PatienceMs);
+        return null;
+    }
+
+    private static string Signature(RecoveryPlan plan) => $"{string.Join('\n', plan.Orders)}\n{string.Join(' ', plan.MustBeStopped)}";
+
+    private bool HasTakenEffect(int refusedBefore)
+    {
+        if (_plan.Orders.Any(order => _sent.Contains(order.ToString()))) return false;
+        if (refusedBefore > 0)
+            return _plan.Incidents.Count(static i => i is { Refusal: not null, Kind: not IncidentKind.LostShard }) <= refusedBefore;
+        return !IsUnsettled && (_poll.Down.Count == 0 || _plan.Incidents.Any(static incident => incident.IsFault));
+    }
+
+    private bool Send(Order order)
+    {
+        log.Step($">>> {order}");
+        using ClusterNode? node = ClusterNode.Connect(_poll.EndpointOf(order.Address), log, request.Credentials);
+        if (node is null) return false;
+        node.SetTimeout(Math.Max(SettleMs, PatienceMs));
+        string fault = "";
+        // A node takes the slots of another only when it suspects that one itself, which can take the node timeout.
+        Polling.Until(() => node.TryRequest(out _, out fault, [.. order.Arguments])
+            || !fault.EndsWith("is already busy", StringComparison.Ordinal), PatienceMs);
+        _sent.Add(order.ToString());
+        if (fault.Length == 0) return true;
+        log.Bad($"[ERR] Node {order.Address}: {fault}\nWhat has been done stays so. To go on, run the command again.");
+        return false;
+    }
+
+    private int End()
+    {
+        foreach (string line in _afterwards) log.Line(line);
+        if (_plan.Incidents.Any(static incident => incident.IsFault))
+            return Fail("The cluster needs what is described above. Run this command again afterwards.");
+        if (_poll.Down.Count > 0)
+        {
+            return Fail($"Every slot has a primary, but these nodes accept no commands: {string.Join(", ", _poll.Down)}. To see why: "
+                + log.Commands.Tool($"doctor {_poll.Replies[0].Address}"));
+        }
+
+        log.Good(_sent.Count > 0 ? "[OK] All shards serve again." : "[OK] All shards serve. There is nothing to recover.");
+        return 0;
+    }
+
+    private int Unreachable() => Fail($"Node {endpoint}: {_poll.Fault}\nName a node that runs. If none is left, create a new cluster "
+        + "and restore a backup into it.");
+
+    private int Fail(string text)
+    {
+        log.Bad($"[ERR] {text}");
+        return 1;
+    }
+}

@@ -1,0 +1,124 @@
+using System;
+using System.Linq;
+using Xunit;
+using static Hexad.Tools.Tests.ScriptedCluster;
+
+namespace Hexad.Tools.Tests;
+
+/// <summary>Which member <c>recover</c> goes on with, and when it sends nothing. The primary is dead; two members have stopped.</summary>
+public sealed class RecoverTests : IDisposable
+{
+    private const string Takeover = "CLUSTER FAILOVER TAKEOVER";
+    private readonly ScriptedNode _dead = new('a', "0-16383") { IsCutOff = true }, _b, _c;
+    private readonly ScriptedCluster _cluster;
+
+    public RecoverTests()
+    {
+        (_b, _c) = (new ScriptedNode('b', "") { Primary = _dead }, new ScriptedNode('c', "") { Primary = _dead });
+        _cluster = new ScriptedCluster(_dead, _b, _c);
+        Says(_b, 10, "data_term:1 data_offset:500");
+        Says(_c, 5, "data_term:1 data_offset:200");
+        foreach (ScriptedNode node in (ScriptedNode[])[_b, _c])
+            node.OnCommand = command => Says(command == Takeover ? node : null, 0, "state:primary term:9");
+    }
+
+    public void Dispose() => _cluster.Dispose();
+
+    /// <summary>The record has only the first member in sync. The second one is to be chosen if <paramref name="isSecond"/>.</summary>
+    [Theory]
+    [InlineData(1011, "data_term:0 data_offset:90000", 1, "data_term:1 data_offset:70", false)]
+    [InlineData(1, "data_term:0 data_offset:0", 50, "data_term:1 data_offset:70", false)]
+    [InlineData(1011, "data_state:unknown data_term:1", 1, "data_state:known data_term:2 data_offset:70", false)]
+    [InlineData(0, "data_term:0 data_offset:0", 7, "data_term:0 data_offset:0", true)]
+    [InlineData(0, "data_state:empty", 0, "data_state:known data_term:1 data_offset:70", true)]
+    [InlineData(9, "data_term:1 data_offset:900", 1, "data_term:2 data_offset:70", true)]
+    [InlineData(9, "data_takeover_time:0 data_term:7 data_offset:900", 1, "data_takeover_time:5 data_term:2 data_offset:70", true)]
+    [InlineData(9, "data_term:2 data_primary:a data_offset:900", 1, "data_term:2 data_primary:b data_offset:70", true)]
+    [InlineData(9, "data_term:1 data_offset:70 data_incomplete:1", 9, "data_term:1 data_offset:70", true)]
+    public void The_member_with_most_data_is_chosen_and_unknown_is_not_least(
+        int keys, string first, int otherKeys, string second, bool isSecond)
+    {
+        Says(_b, keys, first);
+        Says(_c, otherKeys, second);
+        string output = Recover("yes").Output;
+        Assert.True((isSecond ? _c : _b) == Assert.Single(TakenOver()), output);
+    }
+
+    [Fact]
+    public void The_operator_reads_what_is_lost_and_confirms_that_the_primary_is_stopped()
+    {
+        (int code, string output) = Recover("yes");
+        Assert.True(code == 0, output);
+        foreach (string part in (string[])["(slots 0-16383) has stopped", $"{_c.Address} has 5 keys", $"Way 1: Start {_dead.Address}.",
+            $"Way 2 (this command): Go on with the data of {_b.Address}.", "This keeps its 10 keys", $"two primaries: {_dead.Address}.",
+            $"{_c.Address} runs a release that does not save", "[OK] All shards serve again."])
+            Assert.Contains(part, output, StringComparison.Ordinal);
+        Assert.Contains("nothing to recover", Recover("yes").Output, StringComparison.Ordinal);
+        Assert.Single(_b.Server.Asked, Takeover);
+    }
+
+    [Theory]
+    [InlineData("no", 1)]
+    [InlineData(null, 1)]
+    [InlineData("yes", 0, "--dry-run")]
+    [InlineData("yes", 1, "--from", "127.0.0.1:1")]
+    public void Nothing_is_sent_without_a_confirmation(string? answer, int code, params string[] options)
+    {
+        Assert.Equal(code, Recover(answer, options).Code);
+        Assert.Empty(TakenOver());
+    }
+
+    [Fact]
+    public void The_operator_can_choose_another_member_and_is_told_that_it_has_less()
+    {
+        Assert.Contains($"{_b.Address} seems to have more", Recover("yes", "--from", _c.Address).Output, StringComparison.Ordinal);
+        Assert.Equal([_c], TakenOver());
+    }
+
+    [Theory]
+    [InlineData("hears:aaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaa", "still hears")]
+    [InlineData("data_state:loading", "is loading its data")]
+    [InlineData("state:electing", "It is electing one")]
+    [InlineData("state:primary term:1", "still acts as the primary")]
+    [InlineData("waits_for:bbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbb", "does not hear them")]
+    [InlineData("data_term:2 storage_error:full", "cannot store: full")]
+    public void Nothing_is_sent_while_a_better_way_may_be_open(string fields, string reason)
+    {
+        Says(_c, 5, fields);
+        AssertRefused(reason, Recover("yes"));
+    }
+
+    [Fact]
+    public void Nothing_is_sent_while_the_old_primary_replies_with_an_error()
+    {
+        _dead.Replies["INFO everything"] = "-BUSY A script runs\r\n";
+        AssertRefused($"{_dead.Address} runs", RunWithAnswer("yes", "recover", "--patience", "0", _b.Address));
+    }
+
+    [Fact]
+    public void A_confirmation_does_not_count_for_a_cluster_that_has_changed_since()
+    {
+        int looks = 0;
+        _c.OnCommand = command => Says(command == "INFO everything" && ++looks == 2 ? _c : null, 20, "data_term:1 data_offset:900");
+        AssertRefused("has changed meanwhile", Recover("yes"));
+    }
+
+    private void AssertRefused(string reason, (int Code, string Output) run)
+    {
+        Assert.True(run.Code == 1 && run.Output.Contains(reason, StringComparison.Ordinal), run.Output);
+        Assert.Empty(TakenOver());
+    }
+
+    private ScriptedNode[] TakenOver() => [.. ((ScriptedNode[])[_b, _c]).Where(static node => node.Server.Asked.Contains(Takeover))];
+
+    private (int Code, string Output) Recover(string? answer, params string[] options)
+    {
+        _dead.Server.Dispose();
+        return RunWithAnswer(answer, ["recover", "--patience", "0", .. options, _b.Address]);
+    }
+
+    // Of two lines with one name, the first counts.
+    private void Says(ScriptedNode? node, int keys, string fields) => node?.Replies["INFO everything"] = Bulk($"db0:keys={keys}\r\n"
+        + string.Concat($"{fields} mode:on state:stopped shard:s term:2 in_sync:{_dead.Id},{_b.Id} waits_for:{_dead.Id}".Split(' ')
+            .Append($"voters:{_dead.Id},{_b.Id},{_c.Id}").Select(static field => $"durability_{field}\r\n")));
+}
