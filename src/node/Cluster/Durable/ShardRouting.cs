@@ -45,6 +45,9 @@ public sealed class ShardRouting(ClusterMachine machine, Func<StepTime> clock) :
     /// <summary>Why CLUSTER BUMPEPOCH is refused, or null.</summary>
     public string? WhyNoEpoch => _state.Refusals.WhyNoEpoch;
 
+    /// <summary>Whether a node is a member of a durable shard, or has slots of one, as far as gossip knows.</summary>
+    public bool IsDurable(ClusterNode node) => _state.DurableSlots.IsDurable(node);
+
     /// <inheritdoc/>
     public Peer? Find(NodeId node) => _state.Nodes.Find(node) is { InHandshake: false } found ? PeerOf(found) : null;
 

@@ -135,7 +135,10 @@ function durableShardsOf(nodes) {
     const known = best.get(node.figures.durability_shard);
     if (!known || knowsMore(node, known)) best.set(node.figures.durability_shard, node);
   }
-  return [...best.values()];
+  // Nobody reports a shard without a living member, so its primary stands for it.
+  const isGone = node => !node.hasFigures && isSilent(node);
+  const lost = cluster.shards.filter(shard => shard[0].isDurable && shard[0].slots && shard.every(isGone)).map(([primary]) => primary);
+  return [...best.values(), ...lost];
 }
 
 // Both sides of a move report it, each with what it knows. Of two tries with the same slots, the later one counts.
@@ -153,6 +156,12 @@ export function commandsOf(node) {
   if (!node.hasFigures) return undefined;
   const all = Number(node.figures.instantaneous_ops_per_sec);
   return node.report.clientCommandsPerSecond ?? (Number.isNaN(all) || (cluster.isCluster && node.role === 'replica') ? undefined : all);
+}
+
+// What is wrong with a node's disk or with the data that it has loaded; '' if nothing is.
+export function damageOf({ figures }) {
+  if (figures.durability_storage_error) return `cannot store: ${figures.durability_storage_error}`;
+  return figures.durability_data_incomplete === '1' ? 'lacks commands of its append-only file' : '';
 }
 
 // Whether a shard would lose its data with its primary. A replica without figures is believed to follow while the cluster hears it.

@@ -1,6 +1,6 @@
 // The table of the durable shards.
-import { cluster, withNames } from './cluster.js';
-import { byId, cells, fill } from './dom.js';
+import { cluster, damageOf, withNames } from './cluster.js';
+import { byId, cells, fill, show } from './dom.js';
 import { bytes, count } from './format.js';
 import { shardColor } from './slots.js';
 
@@ -8,14 +8,18 @@ export function showDurableShards() {
   const labels = ['', '', 'Term', 'In sync', 'Voters', 'Commit lag'];
   const names = ids => withNames(ids ?? '').replaceAll(',', ', ');
   byId('durable').hidden = cluster.durable.length === 0;
-  fill(byId('durable-rows'), cluster.durable, node => node.figures.durability_shard, (row, { figures, shard }) => {
-    row.style.setProperty('--shard', shardColor(shard));
+  fill(byId('durable-rows'), cluster.durable, node => node.figures.durability_shard ?? node.id, (row, node) => {
+    const figures = node.figures;
+    row.style.setProperty('--shard', shardColor(node.shard));
     const lag = `${bytes(figures.durability_commit_lag_bytes)}, ${count(figures.durability_commit_lag_ms)} ms`;
     cells(row, [
-      names(figures.durability_primary), durability(figures), count(figures.durability_term), names(figures.durability_in_sync),
-      names(figures.durability_voters), figures.durability_state === 'primary' ? lag : '',
+      names(figures.durability_primary) || node.title, durability(node), node.hasFigures ? count(figures.durability_term) : '',
+      names(figures.durability_in_sync), names(figures.durability_voters), figures.durability_state === 'primary' ? lag : '',
     ], labels);
   }, 'tr');
+  const isInTrouble = node => durability(node)[1] === 'bad' || node.figures.durability_warnings?.includes('no-majority');
+  byId('recover').hidden = !cluster.durable.some(isInTrouble);
+  show(byId('recover-command'), `hexad cli --cluster recover ${cluster.nodes.find(node => node.isMyself)?.title ?? 'HOST:PORT'}`);
 }
 
 const warnings = new Map([
@@ -23,11 +27,17 @@ const warnings = new Map([
   ['no-majority', 'most voters do not answer'],
   ['few-machines', 'one machine has all copies or most voters'],
   ['no-persistence', 'nothing is saved to disk'],
+  ['cannot-store', 'the primary cannot store'],
+  ['replica-cannot-store', 'a replica cannot store'],
 ]);
 
-function durability(figures) {
+function durability({ figures, hasFigures, slots }) {
+  if (!hasFigures) return [`no member answers: nobody serves slots ${slots}`, 'bad'];
   if (figures.durability_state === 'stopped') return [`stopped: ${withNames(figures.durability_stop_reason ?? '')}`, 'bad'];
   if (figures.durability_state !== 'primary') return ['no primary answers', 'bad'];
+  const damaged = cluster.nodes.filter(node => node.figures.durability_shard === figures.durability_shard && damageOf(node));
+  if (damaged.length > 0) return [damaged.map(node => `${node.title} ${damageOf(node)}`).join('; '), 'bad'];
+  if (figures.durability_slots_taken) return [`its slots ${figures.durability_slots_taken} have been given to others`, 'bad'];
   if (figures.durability_mode !== 'on') return ['being switched on', 'warn'];
   const found = (figures.durability_warnings ?? '').split(',').filter(Boolean).map(name => warnings.get(name) ?? name);
   return found.length > 0 ? [found.join('; '), 'warn'] : [`${figures.durability_copies} copies of every write`, 'good'];

@@ -1,5 +1,5 @@
 // The table of the nodes.
-import { cluster, commandsOf, isAlive, lacksReplica, slotsIn } from './cluster.js';
+import { cluster, commandsOf, damageOf, isAlive, lacksReplica, slotsIn } from './cluster.js';
 import { byId, cells, fill, make, show } from './dom.js';
 import { bytes, count } from './format.js';
 import { shardColor } from './slots.js';
@@ -47,6 +47,7 @@ function health(node) {
   if (node.health === 'suspected') return [`${node.role}, does not answer`, node.isMyself ? 'bad' : 'warn'];
   if (node.health === 'unknown') return [`${node.role}, state unknown`, 'quiet'];
   if (node.health === 'joining') return ['joining', 'warn'];
+  if (damageOf(node)) return [`${node.role}, ${damageOf(node)}`, 'bad'];
   return node.figures.loading === '1' ? [`${node.role}, loading its data`, 'warn'] : node.role;
 }
 

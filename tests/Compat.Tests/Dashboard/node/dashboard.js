@@ -168,6 +168,12 @@ async function durableShards(browser) {
   assert.ok(rows[2].includes(`stopped: ${hostile} waits for 10.0.0.1:6379`));
   assert.ok(await page.evaluate(() => document.documentElement.scrollWidth <= innerWidth), 'The page is wider than a phone.');
   await picture(page, 'durable-phone');
+  nodes[3] = { id: idOf(4), address: '10.0.0.4:6379', name: '', role: 'primary', slots: '0-99', health: 'failed', isDurable: true };
+  nodes.push(node(5, 'a', 'in-sync', '1', { storage_error: 'the disk is full' }), node(6, 'b', 'syncing', '10', { data_incomplete: '1' }));
+  for (const text of ['no member answers: nobody serves slots 0-99', '10.0.0.5:6379 cannot store: the disk is full',
+    '10.0.0.6:6379 lacks commands of its append-only file']) await page.locator('#durable-rows').getByText(text).waitFor(patience);
+  assert.equal(await page.locator('#durable-rows tr').count(), 3);
+  await page.getByText('hexad cli --cluster recover HOST:PORT').waitFor(patience);
   await page.close();
 }
 
