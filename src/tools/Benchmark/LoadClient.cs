@@ -83,7 +83,12 @@ internal sealed class LoadClient
         // Another thread may replace the slots.
         ushort[] slots = Target.Slots;
         if (tags is null || slots.Length == 0) return;
-        foreach (int position in _tagPositions) tags[slots[random.Below(slots.Length)]].CopyTo(_bytes.AsSpan(position));
+        // The keys of one request have to be in one slot.
+        for (int first = 0, count = _tagPositions.Length / _pipeline; first < _tagPositions.Length; first += count)
+        {
+            byte[] tag = tags[slots[random.Below(slots.Length)]];
+            foreach (int position in _tagPositions.AsSpan(first, count)) tag.CopyTo(_bytes.AsSpan(position));
+        }
     }
 
     internal void Consume(int bytes) => _sent += bytes;
