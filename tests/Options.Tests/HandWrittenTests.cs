@@ -41,6 +41,9 @@ public sealed class HandWrittenTests
     [InlineData("bind 127.0.0.1 # local", "Comments need a line of their own")]
     [InlineData("save 60 1 # often", "Comments need a line of their own")]
     [InlineData("port\u00A07000", "invisible character U+00A0")]
+    [InlineData("maxmemory 1Gi", "write 1gb")]
+    [InlineData("repl-backlog-size 64MiB", "write 64mb")]
+    [InlineData("cluster-durable yes", "--cluster durability HOST:PORT on")]
     [InlineData("save \u201C\u201D", "typographic quotes")]
     [InlineData("cluster-announce-ip \"10.0.0.1 \"", "must be an IP address or a hostname")]
     public void An_error_names_its_cause(string line, string cause) => Assert.Contains(cause, Load(line).Error, StringComparison.Ordinal);

@@ -9,6 +9,9 @@ public static class LineHints
     /// <summary>The hint for a comment after a directive.</summary>
     public const string Comment = "Comments need a line of their own: '#' starts a comment only at the beginning of a line";
 
+    private const string Durability = "Durability is the state of a shard, and no option of a node. Remove this, and run "
+        + "'hexad cli --cluster durability HOST:PORT on', or add --cluster-durable to 'hexad cli --cluster create'";
+
     // '#' and the SHA-256 digest of a password, in an ACL rule.
     private const int DigestRuleLength = 65;
 
@@ -23,7 +26,20 @@ public static class LineHints
             if (c is >= '\u2018' and <= '\u201F') return "The line contains typographic quotes: use \" or '";
         }
 
-        return null;
+        return line.Split([' ', '\t', '"'], 3, StringSplitOptions.RemoveEmptyEntries) switch
+        {
+            ["cluster-durable" or "durable" or "cluster-durability", ..] => Durability,
+            [_, var size, ..] when BinaryUnit(size) is { } unit => $"Sizes have the units k, kb, m, mb, g and gb: write {unit}",
+            _ => null,
+        };
+    }
+
+    // Kubernetes writes 1Gi, and others 1GiB, for what is 1gb here.
+    private static string? BinaryUnit(string size)
+    {
+        string unit = size.TrimStart("0123456789".ToCharArray()).ToLowerInvariant();
+        return unit.Length < size.Length && unit is ['k' or 'm' or 'g', 'i'] or ['k' or 'm' or 'g', 'i', 'b']
+            ? $"{size[..^unit.Length]}{unit[0]}b" : null;
     }
 
     // Only the first '#' that begins a word is looked at, so that the cost is linear.

@@ -77,6 +77,14 @@ public sealed class WebConnection(NodeState node, ServingModule serving, WebModu
 
     private void AnswerFirst()
     {
+        if (_input.Waiting is [(byte)'*', ..])
+        {
+            link.Output.Write("-ERR This is the metrics-port, which speaks HTTP. Send commands to the node's port or tls-port\r\n"u8);
+            serving.Commit.Send(link);
+            Close(CloseMode.AfterFlush);
+            return;
+        }
+
         HttpOutcome outcome = HttpRequest.Read(_input.Waiting, out HttpRequest? request, out int length);
         if (outcome == HttpOutcome.NeedMore) return;
         if (outcome == HttpOutcome.Complete)

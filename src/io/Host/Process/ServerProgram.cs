@@ -35,8 +35,8 @@ public static class ServerProgram
         if (programName.EndsWith("-sentinel", StringComparison.Ordinal) || Array.IndexOf(arguments, "--sentinel") >= 0)
             return Refuse(NoSentinel);
         if (arguments.Length > 0 && Immediate(programName, arguments) is { } code) return code;
-        bool onlyChecks = arguments is ["--check-config", ..];
-        if (onlyChecks) arguments = arguments[1..];
+        bool onlyChecks = Array.IndexOf(arguments, "--check-config") >= 0;
+        arguments = Array.FindAll(arguments, static argument => argument != "--check-config");
         bool portable = TakeLoop(ref arguments) || !Platform.IsNative;
         ServerArguments parsed = ServerArguments.Parse(arguments);
         ConfigInput input = ConfigInput.OfProcess(parsed.StandardInput);
@@ -190,7 +190,7 @@ public static class ServerProgram
                {name} -                       Read the configuration from standard input
                {name} --version               Print the version
                {name} --help                  Print this help
-               {name} --check-config ...      Check the files and options that follow, and start no node
+               {name} --check-config ...      Check the files and options, and start no node
                {name} --check-system          Check for system settings that reduce performance
 
         Each FILE configures one node. All nodes run in the same process, each in its own thread.
