@@ -82,11 +82,12 @@ internal static class Program
     private static readonly IReadOnlyList<SubProgram> Programs =
     [
         new("server", ["redis-server"], ServerProgram.Run),
-        new("cli", ["redis-cli"], (name, arguments) => CliProgram.Run(name, arguments, new HelpSource(BuiltInDocs.Write))),
-        new("trib", ["redis-trib", "redis-trib.rb"], TribProgram.Run),
-        new("benchmark", ["redis-benchmark"], BenchmarkProgram.Run),
-        new("check-rdb", ["redis-check-rdb"], CheckRdb.Run),
-        new("check-aof", ["redis-check-aof"], CheckAof.Run),
+        new("cli", ["redis-cli"],
+            FirstProcess.EndsOnSigterm((name, arguments) => CliProgram.Run(name, arguments, new HelpSource(BuiltInDocs.Write)))),
+        new("trib", ["redis-trib", "redis-trib.rb"], FirstProcess.EndsOnSigterm(TribProgram.Run)),
+        new("benchmark", ["redis-benchmark"], FirstProcess.EndsOnSigterm(BenchmarkProgram.Run)),
+        new("check-rdb", ["redis-check-rdb"], FirstProcess.EndsOnSigterm(CheckRdb.Run)),
+        new("check-aof", ["redis-check-aof"], FirstProcess.EndsOnSigterm(CheckAof.Run)),
         new("up", [], RunLocalCluster),
         new("down", [], RunLocalCluster),
     ];
