@@ -68,7 +68,7 @@ public static class BenchmarkProgram
                 if (!RunOne(arguments, workload, survey, console)) return 1;
             if (!arguments.Csv && arguments.Command.Count == 0) console.WriteLine("");
         }
-        while (arguments.Loop);
+        while (arguments.Loop && !console.IsReaderGone);
         return 0;
     }
 

@@ -157,6 +157,7 @@ public sealed class ArgumentParser
             case "-s": _options.SocketPath = value; break;
             case "-a" or "--pass": _options.Password = value; break;
             case "--user": _options.User = value; break;
+            case "--name": _options.ClientName = LosslessUtf8.GetBytes(value); break;
             case "-u":
                 TakeUri(value);
                 break;

@@ -63,6 +63,9 @@ public sealed record CliOptions
     public bool AskPassword { get; set; }
     public bool NoPasswordWarning { get; set; }
 
+    /// <summary>The name that CLIENT LIST shows for the connection; null for none.</summary>
+    public byte[]? ClientName { get; set; }
+
     /// <summary>The database to select.</summary>
     public int Database { get; set; }
 

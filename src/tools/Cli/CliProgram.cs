@@ -29,8 +29,8 @@ public static class CliProgram
         }
         catch (IOException)
         {
-            // The reader of our output has gone, as in "redis-cli … | head".
-            return 1;
+            // If the reader has gone, as in "redis-cli monitor | head", it has got all that it wanted.
+            return console.IsReaderGone ? 0 : 1;
         }
     }
 
@@ -73,6 +73,8 @@ public static class CliProgram
         using var session = new CliSession(options, console);
         if (!session.Connect(quiet: false)) return 1;
         Connection connection = session.Connection!;
+        console.NeedsReader = options.Mode is CliMode.Latency or CliMode.LatencyHistory or CliMode.LatencyDistribution or CliMode.Replica
+            or CliMode.Stat or CliMode.LruTest or CliMode.Scan;
         try
         {
             return options.Mode switch

@@ -1,4 +1,5 @@
 using System;
+using System.Linq;
 using System.Text;
 using System.Threading;
 using Hexad.Client;
@@ -20,7 +21,8 @@ public enum SendResult
 
 /// <summary>
 /// A session with a server: connects, authenticates, sends commands, prints replies, follows redirections, and keeps the state that the
-/// prompt shows (address, database, transaction). After a connection has failed, the next command reconnects.
+/// prompt shows (address, database, transaction). After a connection has failed, the next command reconnects, and sets up
+/// login, database and protocol as they were. No command runs in another database than the one that was selected.
 /// </summary>
 public sealed class CliSession : IDisposable
 {
@@ -29,13 +31,14 @@ public sealed class CliSession : IDisposable
     private readonly ReplyFormatter _formatter;
     private readonly ByteText _text;
     private readonly bool _showPushes;
+    private readonly SessionSettings _settings;
+    private readonly TransactionState _transaction = new();
     private Connection? _connection;
     private string _host;
     private int _port;
     private int _database;
     private int _wantedDatabase;
     private int _databaseBeforeMulti;
-    private bool _inTransaction;
     private bool _redirected;
     private bool _asking;
     private bool _stopping;
@@ -53,6 +56,7 @@ public sealed class CliSession : IDisposable
         _text = new ByteText(console.Write);
         _showPushes = options.ShowPushes ?? console.OutputIsTerminal;
         _output = options.Output;
+        _settings = new SessionSettings(options.ClientName);
         _host = options.Host;
         _port = options.Port;
         _wantedDatabase = options.Database;
@@ -77,7 +81,7 @@ public sealed class CliSession : IDisposable
         {
             if (_connection is null) return "not connected> ";
             string place = _options.SocketPath is not null ? "redis " + _options.SocketPath : new Endpoint(_host, _port).ToString();
-            return place + (_database != 0 ? $"[{_database}]" : "") + (_inTransaction ? "(TX)" : "")
+            return place + (_database != 0 ? $"[{_database}]" : "") + (_transaction.IsOpen ? "(TX)" : "")
                 + (IsSubscribed ? "(subscribed mode)" : "") + "> ";
         }
     }
@@ -87,18 +91,14 @@ public sealed class CliSession : IDisposable
     {
         _host = host;
         _port = port;
+        _settings.Login = null;
         return Connect(quiet: false);
     }
 
     /// <summary>Closes the current connection, connects and authenticates. False after an error, which is printed unless quiet.</summary>
     public bool Connect(bool quiet)
     {
-        if (_connection is not null)
-        {
-            Drop();
-            _database = 0;
-            _inTransaction = false;
-        }
+        Drop();
 
         // As Redis: a Unix socket is not used after a redirection.
         Endpoint endpoint = _options.SocketPath is not null && !_redirected ? _options.Endpoint : new Endpoint(_host, _port);
@@ -122,6 +122,7 @@ public sealed class CliSession : IDisposable
     /// <summary>Sends a command as many times as requested, follows redirections, and prints the replies.</summary>
     public SendResult Issue(byte[][] arguments, long repeat)
     {
+        string name = Encoding.Latin1.GetString(arguments[0]).ToLowerInvariant();
         while (true)
         {
             if ((_redirected || _connection is null) && !Connect(quiet: false))
@@ -133,15 +134,25 @@ public sealed class CliSession : IDisposable
             }
 
             _redirected = false;
+            if (_transaction.Refusal(name) is { } refusal)
+            {
+                _asking = false;
+                _console.WriteError(refusal + "\n");
+                return SendResult.Failed;
+            }
+
             if (_asking && !SendAsking()) return SendResult.Failed;
             SendResult result;
             try
             {
+                bool needsDatabase = name is not ("auth" or "hello" or "select" or "reset");
+                if (needsDatabase && !SelectWanted(_connection!)) return SendResult.Failed;
                 result = Send(arguments, repeat);
             }
             catch (ConnectionException e)
             {
                 _console.WriteError($"Error: {e.Message}\n");
+                if (_transaction.IsOpen) _transaction.Note(name, isError: true);
                 Drop();
                 return SendResult.Failed;
             }
@@ -160,6 +171,7 @@ public sealed class CliSession : IDisposable
     {
         Connection connection = _connection!;
         _isWaiting = Interactive;
+        _console.NeedsReader = true;
         try
         {
             bool hasInput = _console.HasInputBefore(connection);
@@ -188,6 +200,7 @@ public sealed class CliSession : IDisposable
     /// <summary>Prints messages until the connection fails.</summary>
     public void FollowMessages()
     {
+        _console.NeedsReader = true;
         try
         {
             while (IsSubscribed) ReadReply(verbatim: false);
@@ -214,7 +227,7 @@ public sealed class CliSession : IDisposable
         _text.Spill();
     }
 
-    public void Dispose() => Drop();
+    public void Dispose() => _connection?.Dispose();
 
     private Action<Reply> PushHandler => _showPushes ? PrintPush : static _ => { };
 
@@ -223,26 +236,32 @@ public sealed class CliSession : IDisposable
         _connection?.Dispose();
         _connection = null;
         IsSubscribed = false;
+        if (_transaction.IsOpen) _wantedDatabase = _databaseBeforeMulti;
+        _database = 0;
+        if (_transaction.Disconnected() is { } warning) _console.WriteError(warning + "\n");
     }
 
     private bool Authenticate(Connection connection)
     {
         try
         {
-            if (_options.Credentials.Authenticate(connection) is { } refusal)
+            if ((_settings.Login is { } login ? Repeat(connection, login) : _options.Credentials.Authenticate(connection)) is { } refusal)
             {
                 _console.WriteError($"AUTH failed: {refusal}\n");
                 // As Redis: the connection stays open, and every command returns NOAUTH.
                 return false;
             }
 
-            if (!SelectWanted(connection)) return false;
-            if (!_resp3 || _options.Protocol == ProtocolChoice.Resp2) return true;
-            Reply hello = connection.Call("HELLO", "3");
-            _isResp3 = !hello.IsError;
-            if (_isResp3) return true;
-            _console.WriteError($"HELLO 3 failed: {hello.Text}\n");
-            return _options.Protocol != ProtocolChoice.Resp3;
+            bool isReady = SelectWanted(connection) & ChooseProtocol(connection);
+            foreach (byte[][] setting in _settings.Commands)
+            {
+                if (Repeat(connection, setting) is { } error)
+                    _console.WriteError($"{string.Join(' ', setting.Take(2).Select(Encoding.Latin1.GetString))} failed: {error}\n");
+            }
+
+            if (!_transaction.CanReopen || (isReady && !connection.Call("MULTI").IsError)) return isReady;
+            Drop();
+            return false;
         }
         catch (ConnectionException e)
         {
@@ -250,6 +269,23 @@ public sealed class CliSession : IDisposable
             Drop();
             return false;
         }
+    }
+
+    // Returns the error, or null.
+    private static string? Repeat(Connection connection, byte[][] command)
+    {
+        connection.Write(command);
+        return connection.Read() is { IsError: true } reply ? reply.Text : null;
+    }
+
+    private bool ChooseProtocol(Connection connection)
+    {
+        if (!_resp3) return true;
+        Reply hello = connection.Call("HELLO", "3");
+        _isResp3 = !hello.IsError;
+        if (_isResp3) return true;
+        _console.WriteError($"HELLO 3 failed: {hello.Text}\n");
+        return _options.Protocol != ProtocolChoice.Resp3;
     }
 
     private bool SelectWanted(Connection connection)
@@ -289,6 +325,7 @@ public sealed class CliSession : IDisposable
         string[] words = Array.ConvertAll(arguments, a => Encoding.Latin1.GetString(a).ToLowerInvariant());
         bool verbatim = IsReport(words);
         if (words[0] == "shutdown") _stopping = true;
+        if (repeat < 0 || words[0] is "sync" or "psync") _console.NeedsReader = true;
         while (repeat != 0)
         {
             if (repeat > 0) repeat--;
@@ -304,6 +341,8 @@ public sealed class CliSession : IDisposable
             if (reply.IsError && !Interactive && _options.FailOnError && !_redirected) return SendResult.ErrorReply;
             if (!reply.IsError || words[0] is "exec" or "auth") Note(words, reply);
             if (_redirected) break;
+            if (!reply.IsError && (!_transaction.IsOpen || words[0] == "reset")) _settings.Note(words, arguments);
+            _transaction.Note(words[0], reply.IsError);
             Pause();
         }
 
@@ -395,24 +434,21 @@ public sealed class CliSession : IDisposable
                 SelectWanted(_connection!);
                 break;
             case ["multi"]:
-                _inTransaction = true;
                 _databaseBeforeMulti = _database;
                 break;
-            case ["exec"] when _inTransaction:
-                _inTransaction = false;
+            case ["exec"] when _transaction.IsOpen:
                 if (reply.IsError || reply.IsNull) _wantedDatabase = _database = _databaseBeforeMulti;
                 break;
             case ["discard"]:
-                _inTransaction = false;
                 _wantedDatabase = _database = _databaseBeforeMulti;
                 break;
             case ["reset"]:
-                _inTransaction = IsSubscribed = _resp3 = _isResp3 = false;
+                IsSubscribed = _resp3 = _isResp3 = false;
                 _wantedDatabase = _database = 0;
                 _connection!.OnPush = PushHandler;
                 break;
             case ["hello", ..]:
-                _isResp3 = reply.Kind == ReplyKind.Map;
+                _resp3 = _isResp3 = reply.Kind == ReplyKind.Map;
                 break;
         }
     }
@@ -424,6 +460,7 @@ public sealed class CliSession : IDisposable
     {
         Connection connection = _connection!;
         _isWaiting = Interactive;
+        _console.NeedsReader = true;
         try
         {
             while (true)

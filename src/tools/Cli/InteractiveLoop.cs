@@ -87,7 +87,7 @@ public sealed class InteractiveLoop(
         if (arguments is null)
         {
             console.WriteLine("Invalid argument(s)");
-            _history.Add(line);
+            if (!SecretCommand.Is(line.Split(' ', StringSplitOptions.RemoveEmptyEntries))) _history.Add(line);
             return true;
         }
 

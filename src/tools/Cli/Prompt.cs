@@ -6,14 +6,14 @@ using Hexad.Core;
 namespace Hexad.Cli;
 
 /// <summary>
-/// Reads a line from the terminal. The portable host leaves the editing to the terminal, so it has no history, completion or hints.
+/// Reads a line from the terminal. On the portable host and on a dumb terminal, the terminal edits it: without history or hints.
 /// </summary>
 internal static class Prompt
 {
     /// <summary>A line; null at the end of the input.</summary>
     internal static string? ReadLine(ToolConsole console, string prompt, History history, CommandHelp? help)
     {
-        if (Platform.IsNative)
+        if (Platform.IsNative && !console.IsDumb)
         {
             using Terminal terminal = Terminal.Take(console);
             return new LineEditor(terminal, history, help).Read(prompt);
@@ -21,7 +21,7 @@ internal static class Prompt
 
         console.Write(prompt);
         console.Flush();
-        return Console.ReadLine();
+        return Platform.IsNative ? console.ReadLine() : Console.ReadLine();
     }
 
     /// <summary>A line that is not shown.</summary>

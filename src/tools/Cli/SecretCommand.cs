@@ -1,5 +1,6 @@
 using System;
 using System.Linq;
+using Hexad.Options;
 
 namespace Hexad.Cli;
 
@@ -14,17 +15,25 @@ public static class SecretCommand
         {
             ["auth", ..] => true,
             ["acl", "setuser", ..] => true,
-            ["config", "set", .. var options] => options.Where((_, i) => i % 2 == 0).Any(IsSecretOption),
+            ["acl", "dryrun", _, .. var inner] => Is(inner),
+            ["command", "getkeys" or "getkeysandflags", .. var inner] => Is(inner),
+            ["config", "set", .. var options] => HasSecretOption(options),
+            ["sentinel", "config", "set", .. var options] => HasSecretOption(options),
+            ["sentinel", "set", _, .. var options] => options.Any(IsSecretOption),
             ["hello", _, .. var rest] => HelloLogsIn(rest),
             ["migrate", _, _, _, _, _, .. var rest] => MigrateLogsIn(rest),
             _ => false,
         };
     }
 
-    private static readonly string[] SecretEndings = ["auth", "pass", "secret"];
+    // The options of other servers are known only by their names.
+    private static readonly string[] SecretEndings = ["auth", "pass", "password", "secret", "user"];
 
-    private static bool IsSecretOption(string name) =>
-        name is "masteruser" or "primaryuser" || SecretEndings.Any(ending => name.EndsWith(ending, StringComparison.Ordinal));
+    private static bool HasSecretOption(string[] options) => options.Where((_, i) => i % 2 == 0).Any(IsSecretOption);
+
+    private static bool IsSecretOption(string name) => NodeOptions.Find(name) is { } row
+        ? row.Is(OptionTraits.Sensitive) || row.Id == OptionId.MasterUser
+        : SecretEndings.Any(ending => name.EndsWith(ending, StringComparison.Ordinal));
 
     // HELLO [protover [AUTH username password] [SETNAME clientname]]
     private static bool HelloLogsIn(string[] options) => options switch

@@ -28,6 +28,7 @@ internal static class UsageText
           --askpass              Ask for the password instead of reading it from the command line.
           --no-auth-warning      Do not warn about a password on the command line.
           -n <db>                Number of the database to select.
+          --name <name>          Name of the connection, as CLIENT LIST shows it.
           -2, -3                 Use the RESP2 or the RESP3 protocol.
           -c                     Cluster mode: follow MOVED and ASK redirections.
         {TlsArguments.Help(indent: 2, width: 27)}

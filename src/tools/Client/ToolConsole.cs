@@ -1,5 +1,7 @@
 using System;
 using System.IO;
+using System.IO.Pipes;
+using System.Text;
 using Hexad.Core;
 
 namespace Hexad.Client;
@@ -23,22 +25,35 @@ public sealed class ToolConsole(Stream input, Stream output, Stream error)
     /// <summary>Whether the output is a terminal.</summary>
     public bool OutputIsTerminal { get; init; }
 
+    /// <summary>Whether the terminal knows no escape sequences, so that they are left out of text.</summary>
+    public bool IsDumb { get; init; }
+
+    /// <summary>
+    /// Whether the tool only prints, and so ends with an <see cref="IOException"/> when the reader of its output has gone. Other tools
+    /// finish their work.
+    /// </summary>
+    public bool NeedsReader { get; set; }
+
+    /// <summary>Whether the output is a pipe that nobody reads any more.</summary>
+    public bool IsReaderGone { get; private set; }
+
     /// <summary>The console of this process.</summary>
     /// <param name="fakesTerminal">Whether to write as if the output were a terminal.</param>
     public static ToolConsole OfProcess(bool fakesTerminal = false) =>
-        new(StandardInputStream.Open(), Console.OpenStandardOutput(), Console.OpenStandardError())
+        new(StandardInputStream.Open(), PipeOutput.Open(), Console.OpenStandardError())
     {
         InputIsTerminal = !Console.IsInputRedirected,
         OutputIsTerminal = fakesTerminal || !Console.IsOutputRedirected,
+        IsDumb = Environment.GetEnvironmentVariable("TERM") is "dumb" or "cons25" or "emacs",
     };
 
     /// <summary>A console with the same input whose output goes to standard error.</summary>
-    public ToolConsole OnStandardError() => new(Input, error, error) { InputIsTerminal = InputIsTerminal };
+    public ToolConsole OnStandardError() => new(Input, error, error) { InputIsTerminal = InputIsTerminal, IsDumb = IsDumb };
 
     /// <summary>Writes to the output.</summary>
     public void Write(string text)
     {
-        _pending.Add(text);
+        _pending.Add(IsDumb ? WithoutEscapes(text) : text);
         if (_pending.Length > PendingLimitBytes) Flush();
     }
 
@@ -64,9 +79,18 @@ public sealed class ToolConsole(Stream input, Stream output, Stream error)
     public void Flush()
     {
         if (_pending.Length == 0) return;
-        output.Write(_pending.Bytes);
-        output.Flush();
+        try
+        {
+            if (!IsReaderGone) output.Write(_pending.Bytes);
+            if (!IsReaderGone) output.Flush();
+        }
+        catch (IOException) when (output is PipeStream)
+        {
+            IsReaderGone = true;
+        }
+
         _pending.Clear();
+        if (IsReaderGone && NeedsReader) throw new IOException("Broken pipe");
     }
 
     /// <summary>Reads the next line, without its line end; null at the end of the input.</summary>
@@ -98,5 +122,21 @@ public sealed class ToolConsole(Stream input, Stream output, Stream error)
         var all = new MemoryStream();
         Input.CopyTo(all);
         return all.Length == all.Capacity ? all.GetBuffer() : all.ToArray();
+    }
+
+    // ESC [ parameters letter. The letter G moves to a column, which the tools use for the first one.
+    private static string WithoutEscapes(string text)
+    {
+        var plain = new StringBuilder();
+        ReadOnlySpan<char> rest = text;
+        for (int at; (at = rest.IndexOf("\x1b[")) >= 0;)
+        {
+            plain.Append(rest[..at]);
+            rest = rest[(at + 2)..].TrimStart("0123456789;");
+            if (rest is ['G', ..]) plain.Append('\r');
+            rest = rest[Math.Min(1, rest.Length)..];
+        }
+
+        return plain.Append(rest).ToString();
     }
 }
