@@ -119,15 +119,25 @@ public static class Lzf
     /// </summary>
     public static bool TryExpand(ReadOnlySpan<byte> from, Span<byte> to)
     {
-        int read = 0;
-        int written = 0;
-        while (read < from.Length)
+        int end = 0;
+        return ExpandSome(from, to, ref end) == from.Length && end == to.Length;
+    }
+
+    /// <summary>
+    /// Decompresses up to the first run or reference that is incomplete, invalid or too long. <paramref name="to"/> has the earlier output
+    /// before <paramref name="end"/>, which advances. Returns the number of bytes read.
+    /// </summary>
+    public static int ExpandSome(ReadOnlySpan<byte> from, Span<byte> to, ref int end)
+    {
+        int done = 0;
+        int written = end;
+        for (int read = 0; read < from.Length; done = read)
         {
             int control = from[read++];
             if (control < 32)
             {
                 int run = control + 1;
-                if (from.Length - read < run || to.Length - written < run) return false;
+                if (from.Length - read < run || to.Length - written < run) break;
                 // Copies of a fixed length need no branches. What they write too much is overwritten later.
                 bool hasSlack = from.Length - read >= Chunk && to.Length - written >= Chunk;
                 if (hasSlack && run <= Chunk) Vector128.Create(from[read..]).CopyTo(to[written..]);
@@ -140,14 +150,14 @@ public static class Lzf
             int length = control >> 5;
             if (length == 7)
             {
-                if (read >= from.Length) return false;
+                if (read >= from.Length) break;
                 length += from[read++];
             }
 
-            if (read >= from.Length) return false;
+            if (read >= from.Length) break;
             int source = written - ((control & 31) << 8) - from[read++] - 1;
             length += 2;
-            if (source < 0 || to.Length - written < length) return false;
+            if (source < 0 || to.Length - written < length) break;
             int distance = written - source;
             Span<byte> copy = to.Slice(written, length);
             bool fitsChunk = length <= Math.Min(distance, Chunk) && to.Length - written >= Chunk;
@@ -158,7 +168,8 @@ public static class Lzf
             written += length;
         }
 
-        return written == to.Length;
+        end = written;
+        return done;
     }
 
     // Source and target overlap: bytes that were just written are repeated.

@@ -45,6 +45,12 @@ public ref struct CollectionEdit
         }
     }
 
+    internal CollectionEdit(Databases all, Database database, BuiltValue begun) : this(all, database, begun.Type)
+    {
+        (Encoding, Root, _packed) = (begun.Encoding, begun.Root, begun.Packed);
+        _chargeBefore = Root != 0 ? HeaderOfRoot.ChargeBytes : _packed.Charge;
+    }
+
     /// <summary>The database that has the value, as the caller sees it.</summary>
     public readonly Database Db => _database;
 

@@ -63,6 +63,10 @@ public sealed class Collections
         return PackOf(entry.Entry);
     }
 
+    /// <summary>For a collection of more than 1 MB: see <see cref="ICollection.BeginReading"/>. Otherwise null.</summary>
+    public NodeCapture? BeginReading(EntryRef entry) =>
+        HeaderOf(entry.Root).ChargeBytes > StringCapture.LongBytes ? Of(entry.Type).BeginReading(entry.Root) : null;
+
     internal ReadOnlySpan<byte> PackOf(Entry entry) => entry.IsTight ? _read.Expand(entry.Value) : entry.Value;
 
     /// <summary>The bytes of a packed value, to be changed: its block, or a copy if they are stored in the entry.</summary>

@@ -11,14 +11,21 @@ namespace Hexad.Keyspace;
 /// </summary>
 internal abstract class LargeCapture(SnapshotFacts facts, byte[] key, nint address)
 {
+    private const int PartBytes = 64 * 1024;
+
+    private bool _hasParts;
+
     public SnapshotFacts Facts { get; } = facts;
     public byte[] Key { get; } = key;
 
     /// <summary>Identifies the value: the root of a collection, the block of a string.</summary>
     public nint Address { get; protected set; } = address;
 
-    /// <summary>Whether its first part has been captured.</summary>
-    public bool HasBegun { get; set; }
+    /// <summary>Whether its first part, or its rehearsal, has been captured.</summary>
+    public bool HasBegun { get; private set; }
+
+    /// <summary>Whether the next part belongs to a rehearsal.</summary>
+    public bool IsRehearsing { get; set; }
 
     /// <summary>Whether all of it has been captured.</summary>
     public bool IsOver { get; set; }
@@ -31,6 +38,27 @@ internal abstract class LargeCapture(SnapshotFacts facts, byte[] key, nint addre
 
     /// <summary>Bytes that were copied because they were about to change, and have not been handed out yet.</summary>
     public abstract long HeldBytes { get; }
+
+    /// <summary>Adds the next record to a page, by way of a buffer. Returns true if it was the last.</summary>
+    public bool AddNext(SnapshotPage page, ElementBuffer items)
+    {
+        items.Clear();
+        HasBegun = true;
+        if (IsRehearsing)
+        {
+            IsRehearsing = !Rehearse(items, PartBytes);
+            if (items.Length > 0) page.Add(Facts, Key, items.Bytes, SnapshotPage.Rehearsal | SnapshotPage.Continues | SnapshotPage.HasMore);
+            return false;
+        }
+
+        bool isLast = Copy(items, PartBytes);
+        page.Add(Facts, Key, items.Bytes, (byte)((_hasParts ? SnapshotPage.Continues : 0) | (isLast ? 0 : SnapshotPage.HasMore)));
+        _hasParts = true;
+        return isLast;
+    }
+
+    /// <summary>See <see cref="NodeCapture.Rehearse"/>.</summary>
+    public abstract bool Rehearse(ElementBuffer into, int targetBytes);
 
     /// <summary>Adds the next part; true when there is no more.</summary>
     public abstract bool Copy(ElementBuffer into, int targetBytes);
@@ -61,17 +89,19 @@ internal sealed class CollectionCapture : LargeCapture, INodeGuard
         _collections = collections;
         _structure = collections.Of(facts.Type);
         ref CollectionHeader header = ref collections.HeaderOf(root);
-        if (header.AbandonedWalks >= MaxAbandonedWalks) return;
-        header.Mark++;
-        _nodes = _structure.BeginCapture(root);
+        IsByNode = header.AbandonedWalks < MaxAbandonedWalks;
+        if (IsByNode) header.Mark++;
+        _nodes = IsByNode ? _structure.BeginCapture(root) : _structure.BeginReading(root);
     }
 
     /// <summary>Whether commands may change it during the capture.</summary>
-    public bool IsByNode => _nodes is not null;
+    public bool IsByNode { get; }
 
     public override long ValueBytes => _collections.HeaderOf(Address).ChargeBytes;
 
     public override long HeldBytes => _nodes?.HeldBytes ?? 0;
+
+    public override bool Rehearse(ElementBuffer into, int targetBytes) => _nodes?.Rehearse(into, targetBytes) ?? true;
 
     public override bool Copy(ElementBuffer into, int targetBytes)
     {
@@ -83,9 +113,8 @@ internal sealed class CollectionCapture : LargeCapture, INodeGuard
     public override void End(bool abandoned)
     {
         ref CollectionHeader header = ref _collections.HeaderOf(Address);
-        if (_nodes is null) return;
-        header.AbandonedWalks = abandoned ? (byte)(header.AbandonedWalks + 1) : (byte)0;
-        _nodes.Dispose();
+        if (IsByNode) header.AbandonedWalks = abandoned ? (byte)(header.AbandonedWalks + 1) : (byte)0;
+        _nodes?.Dispose();
     }
 
     public override void Free(FreeQueue queue) => queue.FreeCollection(Facts.Type, Address);
@@ -108,6 +137,7 @@ internal sealed unsafe class StringCapture : LargeCapture
     private readonly int _length;
     private uint _room;
     private int _next;
+    private int _nextRehearsed;
 
     public StringCapture(SnapshotFacts facts, byte[] key, Blob block) : base(facts, key, block.Address)
     {
@@ -118,6 +148,13 @@ internal sealed unsafe class StringCapture : LargeCapture
     public override long ValueBytes => Memory.SlabAllocator.ChargeOf(_room);
 
     public override long HeldBytes => _taken.Count * (long)PieceBytes;
+
+    public override bool Rehearse(ElementBuffer into, int targetBytes)
+    {
+        for (int start = into.Length; into.Length - start < targetBytes && _nextRehearsed < PieceCount; _nextRehearsed++)
+            into.AddRaw(_taken.TryGetValue(_nextRehearsed, out byte[]? taken) ? taken : Piece(_nextRehearsed));
+        return _nextRehearsed == PieceCount;
+    }
 
     public override bool Copy(ElementBuffer into, int targetBytes)
     {

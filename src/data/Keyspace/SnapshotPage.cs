@@ -12,7 +12,7 @@ namespace Hexad.Keyspace;
 /// <code>
 /// record:  total u32 | database u16 | slot u16 | type u8 | encoding u8 | has expiry u8 | parts u8 | access u32 |
 ///          expiry i64 | key length u32 | items i64 | key | value
-/// parts:   1 follows a part of the same value, 2 another part follows
+/// parts:   1 follows a part of the same value, 2 another part follows, 4 rehearsal
 /// </code>
 ///
 /// A large collection comes in several records, one right after the other (in this page or the next ones).
@@ -20,7 +20,7 @@ namespace Hexad.Keyspace;
 public sealed class SnapshotPage
 {
     internal const int HeaderBytes = 36;
-    internal const byte Continues = 1, HasMore = 2;
+    internal const byte Continues = 1, HasMore = 2, Rehearsal = 4;
 
     private byte[] _bytes = new byte[64 * 1024];
 
@@ -29,6 +29,9 @@ public sealed class SnapshotPage
 
     /// <summary>How many records there are.</summary>
     public int Count { get; private set; }
+
+    /// <summary>The memory that the page takes.</summary>
+    public int Capacity => _bytes.Length;
 
     /// <summary>Forgets all records.</summary>
     public void Clear() => (Length, Count) = (0, 0);
@@ -118,6 +121,11 @@ public readonly ref struct SnapshotRecord
 
     /// <summary>Whether the value ends here; else the next record is a further part of it.</summary>
     public bool IsLast => (_bytes[11] & SnapshotPage.HasMore) == 0;
+
+    /// <summary>
+    /// Whether this is no part of the value, but a copy of one that comes before the first (see <see cref="SnapshotWalk.Rehearses"/>).
+    /// </summary>
+    public bool IsRehearsal => (_bytes[11] & SnapshotPage.Rehearsal) != 0;
 
     /// <summary>Of a collection: how many items all parts have together (see <see cref="ElementBuffer"/>).</summary>
     public long ItemCount => BinaryPrimitives.ReadInt64LittleEndian(_bytes[28..]);

@@ -54,6 +54,12 @@ public sealed class SnapshotWalk
     /// <summary>Whether all has been handed out, or the walk was cancelled.</summary>
     public bool IsFinished { get; private set; }
 
+    /// <summary>
+    /// Whether the long strings of a value of more than 1 MB are handed out twice, first as a rehearsal. RDB has the size of a string
+    /// before its bytes, and a writer that has measured it need not keep them.
+    /// </summary>
+    public bool Rehearses { get; set; }
+
     /// <summary>Bytes of old values that wait to be fetched, because keys were changed before the walk reached them.</summary>
     public long HeldBytes
     {
@@ -389,6 +395,7 @@ public sealed class SnapshotWalk
             LargeCapture capture = entry.IsCollection
                 ? new CollectionCapture(_all.Collections, facts, key, entry.Root)
                 : new StringCapture(facts, key, entry.Blob);
+            capture.IsRehearsing = Rehearses && capture.ValueBytes > StringCapture.LongBytes;
             _large.Enqueue(capture);
             _largeByAddress.Add(capture.Address, capture);
         }
@@ -428,15 +435,7 @@ public sealed class SnapshotWalk
     }
 
     /// <summary>Captures the next part of a large collection; true if it was the last.</summary>
-    private bool CapturePart(LargeCapture capture, SnapshotPage page)
-    {
-        _items.Clear();
-        bool isLast = capture.Copy(_items, PartBytes);
-        byte parts = (byte)((capture.HasBegun ? SnapshotPage.Continues : 0) | (isLast ? 0 : SnapshotPage.HasMore));
-        page.Add(capture.Facts, capture.Key, _items.Bytes, parts);
-        capture.HasBegun = true;
-        return isLast;
-    }
+    private bool CapturePart(LargeCapture capture, SnapshotPage page) => capture.AddNext(page, _items);
 
     private static bool IsLarge(Entry entry) =>
         entry.IsCollection ? entry.Header.ChargeBytes > LargeCollectionBytes : entry.IsLongString(StringCapture.LongBytes);

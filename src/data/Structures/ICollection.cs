@@ -29,6 +29,12 @@ public interface ICollection
     /// </summary>
     NodeCapture BeginCapture(nint root);
 
+    /// <summary>
+    /// Begins to read a collection that does not change meanwhile, without touching its marks. Null if it has no long strings and
+    /// <see cref="CopyPage"/> returns it in small parts.
+    /// </summary>
+    NodeCapture? BeginReading(nint root) => null;
+
     /// <summary>Makes a deep copy. The keyspace fills in the header, except for the size of the root.</summary>
     nint Duplicate(nint root);
 

@@ -18,7 +18,7 @@ public enum ModuleTag : byte
     Double = 4,
     String = 5,
 
-    /// <summary>In snapshots only: the beginning of a string, which the next item continues.</summary>
+    /// <summary>Not in files: the beginning of a string, which the next item continues.</summary>
     Fragment = 6,
 
     /// <summary>In loaded values only, as their first item: the version of the encoding.</summary>
@@ -26,6 +26,9 @@ public enum ModuleTag : byte
 
     /// <summary>In snapshots only: bytes that the row of the type needs to write commands. Files do not have them.</summary>
     Note = 8,
+
+    /// <summary>In loaded values only: the length of the string whose fragments follow.</summary>
+    Length = 9,
 }
 
 /// <summary>An item. Only the property that its tag names has a meaning.</summary>

@@ -15,6 +15,12 @@ public abstract class NodeCapture : IDisposable
     /// <summary>Adds the next items: about this many bytes, but at least one node. Returns true when there are no more.</summary>
     public abstract bool Copy(ElementBuffer into, int targetBytes);
 
+    /// <summary>
+    /// Before the first <see cref="Copy"/>: adds the next items as that will, from the first one to the end of the last long string, so
+    /// that a writer of RDB can measure these strings. Returns true when there are no more.
+    /// </summary>
+    public virtual bool Rehearse(ElementBuffer into, int targetBytes) => true;
+
     /// <summary>Copies the items of a node that has not been captured and is about to change or to be removed, and marks it.</summary>
     public abstract void Take(nint node);
 
@@ -52,22 +58,17 @@ public sealed class CaptureCursor
 public sealed unsafe class UnorderedCapture(IUnorderedNodes structure, nint root) : NodeCapture
 {
     private readonly CaptureCursor _cursor = new();
-    private readonly ElementBuffer _taken = new();
+    private readonly HeldItems _taken = new();
     private bool _isScanned;
 
     /// <inheritdoc/>
-    public override long HeldBytes => _taken.Length;
+    public override long HeldBytes => _taken.Bytes;
 
     /// <inheritdoc/>
     public override bool Copy(ElementBuffer into, int targetBytes)
     {
         int start = into.Length;
-        if (_taken.Length > 0)
-        {
-            into.AddRaw(_taken.Bytes);
-            _taken.Clear();
-        }
-
+        if (!_taken.MovePart(into)) return false;
         while (!_isScanned && into.Length - start < targetBytes) _isScanned = structure.CopyUncaptured(root, _cursor, into, targetBytes);
         return _isScanned;
     }
@@ -76,7 +77,7 @@ public sealed unsafe class UnorderedCapture(IUnorderedNodes structure, nint root
     public override void Take(nint node)
     {
         SetMark(node, ((CollectionHeader*)root)->Mark);
-        structure.CopyNode(root, node, _taken);
+        structure.CopyNode(root, node, _taken.Next());
     }
 
     /// <inheritdoc/>

@@ -40,7 +40,10 @@ public abstract class PiecewiseStructure(CollectionMemory memory) : ICollection
     }
 
     /// <inheritdoc/>
-    public NodeCapture BeginCapture(nint root) => new Capture(this, root);
+    public virtual NodeCapture BeginCapture(nint root) => new Capture(this, root);
+
+    /// <inheritdoc/>
+    public NodeCapture? BeginReading(nint root) => BeginCapture(root);
 
     /// <inheritdoc/>
     public abstract nint Duplicate(nint root);
@@ -54,6 +57,9 @@ public abstract class PiecewiseStructure(CollectionMemory memory) : ICollection
     /// <inheritdoc/>
     public abstract void Validate(nint root);
 
+    /// <summary>The number of pieces up to the end of the last long string (see <see cref="NodeCapture.Rehearse"/>).</summary>
+    protected virtual long RehearsedPiecesOf(nint root) => PieceCountOf(root);
+
     /// <summary>Must be called before the saved form of a piece changes.</summary>
     protected void BeforeChange(long piece) => memory.Guard?.BeforeChange((nint)piece);
 
@@ -62,18 +68,36 @@ public abstract class PiecewiseStructure(CollectionMemory memory) : ICollection
 
     private sealed class Capture(PiecewiseStructure structure, nint root) : NodeCapture
     {
+        // Pieces may be empty, so their bytes alone do not bound the work.
+        private const int MaxPiecesAtOnce = 16 * 1024;
+
         private readonly long _count = structure.PieceCountOf(root);
+        private readonly long _rehearsedCount = structure.RehearsedPiecesOf(root);
         private readonly Dictionary<long, byte[]> _taken = [];
         private readonly ElementBuffer _scratch = new();
         private long _heldBytes;
         private long _next;
+        private long _nextRehearsed;
         private bool _hasAll;
 
         public override long HeldBytes => _heldBytes;
 
+        public override bool Rehearse(ElementBuffer into, int targetBytes)
+        {
+            long end = Math.Min(_rehearsedCount, _nextRehearsed + MaxPiecesAtOnce);
+            for (int start = into.Length; _nextRehearsed < end && into.Length - start < targetBytes; _nextRehearsed++)
+            {
+                if (_taken.TryGetValue(_nextRehearsed, out byte[]? taken)) into.AddRaw(taken);
+                else structure.CopyPiece(root, _nextRehearsed, into);
+            }
+
+            return _nextRehearsed == _rehearsedCount;
+        }
+
         public override bool Copy(ElementBuffer into, int targetBytes)
         {
-            for (int start = into.Length; _next < _count && into.Length - start < targetBytes; _next++)
+            long end = Math.Min(_count, _next + MaxPiecesAtOnce);
+            for (int start = into.Length; _next < end && into.Length - start < targetBytes; _next++)
             {
                 if (_taken.Remove(_next, out byte[]? taken))
                 {

@@ -25,13 +25,11 @@ internal sealed class DataCopy : IHost, IDataCopy
 {
     private readonly Node _source, _node;
     private readonly HashSet<(int Database, string Key)> _known = [];
-    private readonly Session _restoring;
 
     public DataCopy(Node source)
     {
         _source = source;
         _node = new Node(new NodeOptions { Databases = source.State.Options.Databases }, this, source.State.SeededRandom.Next());
-        _restoring = _node.Serving.Sessions.AddInternal();
         Session = _node.Serving.Sessions.AddInternal();
     }
 
@@ -59,28 +57,26 @@ internal sealed class DataCopy : IHost, IDataCopy
         EntryRef entry = _source.State.Databases[database].Peek(key);
         if (!entry.Found) return;
         using DumpPayload payload = _source.Storage.Persistence.PayloadWriter();
-        ReadOnlySpan<byte> value = ValueCapture.Dump(_source.State.Databases.Collections, entry, payload);
-        byte[] expiry = Encoding.ASCII.GetBytes(entry.TryGetExpiry(out UnixMs time) ? $"{time.Value}" : "0");
-        _restoring.Db = _node.State.Databases[database];
-        Run("RESTORE"u8.ToArray(), key.ToArray(), expiry, value.ToArray(), "ABSTTL"u8.ToArray());
+        Database db = _node.State.Databases[database].With(ExpiredKeys.Ignore);
+        var copier = new Copier(_node.Serving.Services, db);
+        ValueCapture.Write(_source.State.Databases.Collections, entry, payload, rehearses: true, ref copier);
+        using IncomingValue value = copier.Value!;
+        Invariant.That(value.IsComplete);
+        // A script can have written the key without naming it, as with COPY to another database.
+        if (db.PeekRaw(key).Found) return;
+        value.Store(db, key, entry.TryGetExpiry(out UnixMs time) ? Lifetime.Until(time) : Lifetime.Forever);
     }
 
-    private void Run(params ReadOnlySpan<byte[]> words)
+    private sealed class Copier(ValueServices services, Database db) : IPayloadListener
     {
-        var ranges = new ArgumentRange[words.Length];
-        int length = 0;
-        for (int i = 0; i < words.Length; i++)
-        {
-            ranges[i] = new ArgumentRange(length, words[i].Length);
-            length += words[i].Length;
-        }
+        public IncomingValue? Value { get; private set; }
 
-        byte[] bytes = new byte[length];
-        for (int i = 0; i < words.Length; i++) words[i].CopyTo(bytes, ranges[i].Start);
-        var call = new Arguments(bytes, ranges);
-        OutputQueue output = _node.Scripts.Output;
-        _node.Serving.Dispatcher.CallForScript(_restoring, _node.State.Commands.Find(call)!, call, output);
-        output.Clear();
+        public bool Wrote(DumpPayload payload)
+        {
+            bool isGood = (Value ??= new IncomingValue(services, payload.Version)).Feed(db, payload.Written);
+            payload.Forget();
+            return isGood;
+        }
     }
 
     // The copy has no outside: nothing connects to it, and nothing leaves it.

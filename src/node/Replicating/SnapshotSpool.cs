@@ -43,6 +43,9 @@ internal sealed class SnapshotSpool : IReplicaTransfer
     }
 
     /// <inheritdoc/>
+    public long WaitingBytes => _file.WaitingBytes;
+
+    /// <inheritdoc/>
     public bool IsFull => _file.WaitingBytes >= MaxWaitingBytes;
 
     /// <inheritdoc/>

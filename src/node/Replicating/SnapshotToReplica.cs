@@ -41,6 +41,9 @@ internal sealed class SnapshotToReplica : IReplicaTransfer
     }
 
     /// <inheritdoc/>
+    public long WaitingBytes => _waitingBytes;
+
+    /// <inheritdoc/>
     public bool IsFull => _waitingBytes >= MaxWaitingBytes;
 
     /// <inheritdoc/>

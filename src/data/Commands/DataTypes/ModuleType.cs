@@ -4,6 +4,7 @@
 //   load    file ─▶ RdbModuleCodec ─▶ tagged items ─▶ ModuleLoader.Take ─▶ structure
 using System;
 using System.Buffers.Binary;
+using Hexad.Core;
 using Hexad.Keyspace;
 using Hexad.Options;
 using Hexad.Structures;
@@ -13,17 +14,43 @@ namespace Hexad.Commands;
 /// <summary>Builds one value from its items, which nobody has checked. It runs within edits: one for each part of the value.</summary>
 public abstract class ModuleLoader
 {
+    private GrowableBuffer? _gathered;
+    private bool _isInString;
+
     /// <summary>Creates the root. It must be possible to free and to defragment the value at every stage.</summary>
     public abstract nint Create();
 
     /// <summary>
-    /// Takes the next item; a string comes whole. Returns false if the value is damaged. Blocks may move between two calls.
+    /// Takes the next number or whole string. Returns false if the value is damaged. Blocks may move between two calls.
     /// </summary>
     public abstract bool Take(nint root, in ModuleItem item);
+
+    /// <summary>A long string of this length follows in pieces. Returns false if the value is damaged.</summary>
+    public virtual bool BeginString(nint root, int length) => true;
+
+    /// <summary>
+    /// Takes the next piece of a long string. By default the string is put together and goes to <see cref="Take"/>, which is right for a
+    /// single element. A string that grows with the value must be stored piece by piece.
+    /// </summary>
+    public virtual bool TakePiece(nint root, ReadOnlySpan<byte> piece, bool isLast)
+    {
+        (_gathered ??= new GrowableBuffer()).Append(piece);
+        if (!isLast) return true;
+        using GrowableBuffer whole = _gathered;
+        return Take(root, new ModuleItem(ModuleTag.String, 0, whole.Written));
+    }
 
     /// <summary>There are no more items. Returns false if the value is incomplete or inconsistent.</summary>
     [System.Diagnostics.CodeAnalysis.SuppressMessage("Naming", "CA1716", Justification = "No other language implements it.")]
     public abstract bool End(nint root);
+
+    internal bool TakeAny(nint root, in ModuleItem item)
+    {
+        bool isPiece = _isInString;
+        _isInString = item.Tag is ModuleTag.Length or ModuleTag.Fragment;
+        if (isPiece) return TakePiece(root, item.Bytes, isLast: !_isInString);
+        return _isInString ? BeginString(root, (int)item.Signed) : Take(root, item);
+    }
 }
 
 /// <summary>A data type whose values are saved as those of a module.</summary>
@@ -69,7 +96,7 @@ public abstract class ModuleType(ObjectType type, string name, int version) : Da
         var loader = (ModuleLoader)part.State.Loader!;
         if (part.IsFirst) edit.Become(ObjectEncoding.Native, loader.Create());
         bool isGood = true;
-        while (isGood && !items.IsAtEnd) isGood = loader.Take(edit.Root, items.Next());
+        while (isGood && !items.IsAtEnd) isGood = loader.TakeAny(edit.Root, items.Next());
         if (!isGood || part.IsLast) part.State.Loader = null;
         return isGood && (!part.IsLast || loader.End(edit.Root));
     }

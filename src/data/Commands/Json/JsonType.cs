@@ -38,6 +38,7 @@ internal sealed class JsonType() : ModuleType(ObjectType.Json, name: "ReJSON-RL"
         // Other servers may have larger documents than commands make here. They load as long as their text fits into a string of a file.
         private const long MaxSize = 2 * JsonDocument.MaxSize;
 
+        private JsonPieceReader? _pieces;
         private bool _isLoaded;
 
         public override nint Create() => tree.Create(new JsonItem(JsonValue.Null));
@@ -51,6 +52,19 @@ internal sealed class JsonType() : ModuleType(ObjectType.Json, name: "ReJSON-RL"
             JsonDocument document = tree.Open(root);
             if (_isLoaded) document.Replace(document.Top, top);
             return _isLoaded;
+        }
+
+        public override bool BeginString(nint root, int length)
+        {
+            if (!isCbor) _pieces = new JsonPieceReader(tree, MaxSize);
+            return !_isLoaded;
+        }
+
+        public override bool TakePiece(nint root, ReadOnlySpan<byte> piece, bool isLast)
+        {
+            if (_pieces is null) return base.TakePiece(root, piece, isLast);
+            _isLoaded = isLast;
+            return _pieces.Take(root, piece, isLast);
         }
 
         public override bool End(nint root) => _isLoaded;

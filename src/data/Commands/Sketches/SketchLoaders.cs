@@ -1,7 +1,6 @@
 // Builds filters and sketches from the items of a file or a payload; the structures describe the formats. A table is allocated when its
-// bytes have arrived, never for a size that is only claimed.
+// string begins, and filled as its bytes arrive. The system gives it memory only for the bytes that are written.
 using System;
-using System.Collections.Generic;
 using Hexad.Structures;
 
 namespace Hexad.Commands;
@@ -9,14 +8,15 @@ namespace Hexad.Commands;
 /// <summary>Reads groups of items. Each group has a pattern of tags, and a step that checks it and says which group follows.</summary>
 internal abstract class SketchLoader(SketchTables tables) : ModuleLoader
 {
-    private const int LongestPattern = 9;
+    private const int LongestPattern = 9, NoTable = -1;
 
     private readonly long[] _numbers = new long[LongestPattern];
     private string _pattern = "";
     private Step? _step;
     private int _read;
+    private long _tableOffset = NoTable;
 
-    /// <summary>Takes a complete group. <paramref name="bytes"/> are those of its last item.</summary>
+    /// <summary>Takes a complete group. <paramref name="bytes"/> are those of its last item, unless that is a table.</summary>
     protected delegate bool Step(nint root, ReadOnlySpan<byte> bytes);
 
     public override nint Create()
@@ -27,12 +27,24 @@ internal abstract class SketchLoader(SketchTables tables) : ModuleLoader
 
     public override bool Take(nint root, in ModuleItem item)
     {
+        if (item.Tag == ModuleTag.String && Expects('t')) return BeginString(root, item.Bytes.Length) && TakePiece(root, item.Bytes, true);
         char tag = item.Tag switch { ModuleTag.Unsigned => 'u', ModuleTag.Double => 'd', ModuleTag.String => 's', _ => '?' };
-        if (_step is not { } step || tag != _pattern[_read]) return false;
-        _numbers[_read++] = item.Signed;
-        if (_read < _pattern.Length) return true;
-        _step = null;
-        return step(root, item.Bytes);
+        return Expects(tag) && Advance(root, item.Signed, item.Bytes);
+    }
+
+    public override bool BeginString(nint root, int length)
+    {
+        if (!Expects('t')) return Expects('s');
+        _tableOffset = SketchTables.BytesOf(root);
+        return Advance(root, length, default);
+    }
+
+    public override bool TakePiece(nint root, ReadOnlySpan<byte> piece, bool isLast)
+    {
+        if (_tableOffset == NoTable) return base.TakePiece(root, piece, isLast);
+        if (piece.ContainsAnyExcept((byte)0)) tables.Overwrite(root, _tableOffset, piece);
+        _tableOffset = isLast ? NoTable : _tableOffset + piece.Length;
+        return true;
     }
 
     public override bool End(nint root) => _step is null;
@@ -40,7 +52,10 @@ internal abstract class SketchLoader(SketchTables tables) : ModuleLoader
     /// <summary>Says which group comes first.</summary>
     protected abstract void Begin();
 
-    /// <summary>Says which group follows: u is an integer, d a double, s a string. Returns true.</summary>
+    /// <summary>
+    /// Says which group follows: u is an integer, d a double, s a string. A group may end with t, the string of a table: the step gets its
+    /// length as an integer, and must add a table of that length, which is then filled. Returns true.
+    /// </summary>
     protected bool Expect(string pattern, Step step)
     {
         (_pattern, _step, _read) = (pattern, step, 0);
@@ -52,11 +67,22 @@ internal abstract class SketchLoader(SketchTables tables) : ModuleLoader
 
     /// <summary>A double of the group.</summary>
     protected double Real(int index) => BitConverter.Int64BitsToDouble(_numbers[index]);
+
+    private bool Expects(char tag) => _step is not null && _pattern[_read] == tag;
+
+    private bool Advance(nint root, long number, ReadOnlySpan<byte> bytes)
+    {
+        _numbers[_read++] = number;
+        if (_read < _pattern.Length) return true;
+        Step step = _step!;
+        _step = null;
+        return step(root, bytes);
+    }
 }
 
 internal sealed class BloomLoader(BloomFilters filters) : SketchLoader(filters)
 {
-    private const string LayerPattern = "ududuus";
+    private const string LayerPattern = "ududuut";
 
     private long _count;
     private long _layerCount;
@@ -71,12 +97,13 @@ internal sealed class BloomLoader(BloomFilters filters) : SketchLoader(filters)
         return BloomFilters.HeadOf(root).IsValid && Expect(LayerPattern, Layer);
     }
 
-    private bool Layer(nint root, ReadOnlySpan<byte> bits)
+    private bool Layer(nint root, ReadOnlySpan<byte> _)
     {
+        int bytes = (int)Whole(6);
         var layer = new BloomLayer(Whole(0), 0, Real(1), Real(3), (int)Whole(2), (byte)Whole(5));
-        if (layer.HashCount != Whole(2) || layer.Power != Whole(5) || Whole(4) != 8L * bits.Length) return false;
-        if (!layer.Fits(bits.Length) || bits.Length > SketchTables.MaxBytes - SketchTables.BytesOf(root)) return false;
-        bits.CopyTo(filters.AddLayer(root, layer, bits.Length));
+        if (layer.HashCount != Whole(2) || layer.Power != Whole(5) || Whole(4) != 8L * bytes) return false;
+        if (!layer.Fits(bytes) || bytes > SketchTables.MaxBytes - SketchTables.BytesOf(root)) return false;
+        filters.AddLayer(root, layer, bytes);
         return Expect("u", Count);
     }
 
@@ -100,27 +127,27 @@ internal sealed class CuckooLoader(CuckooFilters filters) : SketchLoader(filters
         _tableCount = Whole(0);
         var head = new CuckooHead(Count: Whole(2), BucketCount: Whole(1), Whole(3), Whole(4), Whole(5), Whole(6));
         CuckooFilters.Start(root, head);
-        return head.BytesOfAll(_tableCount) > 0 && Expect("us", Table);
+        return head.BytesOfAll(_tableCount) > 0 && Expect("ut", Table);
     }
 
-    private bool Table(nint root, ReadOnlySpan<byte> prints)
+    private bool Table(nint root, ReadOnlySpan<byte> _)
     {
         CuckooHead head = CuckooFilters.HeadOf(root);
-        if (prints.Length != head.BytesOf(SketchTables.TableCountOf(root)) || Whole(0) != prints.Length / head.BucketSize) return false;
-        prints.CopyTo(filters.Expand(root));
-        return SketchTables.TableCountOf(root) == _tableCount || Expect("us", Table);
+        if (Whole(1) != head.BytesOf(SketchTables.TableCountOf(root)) || Whole(0) != Whole(1) / head.BucketSize) return false;
+        filters.Expand(root);
+        return SketchTables.TableCountOf(root) == _tableCount || Expect("ut", Table);
     }
 }
 
 internal sealed class CountMinLoader(CountMinSketches sketches) : SketchLoader(sketches)
 {
-    protected override void Begin() => Expect("uuus", All);
+    protected override void Begin() => Expect("uuut", All);
 
-    private bool All(nint root, ReadOnlySpan<byte> counters)
+    private bool All(nint root, ReadOnlySpan<byte> _)
     {
         var head = new CountMinHead(Whole(0), Whole(1), Whole(2));
-        if (head.Bytes == 0 || head.Bytes != counters.Length) return false;
-        counters.CopyTo(sketches.Start(root, head));
+        if (head.Bytes == 0 || head.Bytes != Whole(3)) return false;
+        sketches.Start(root, head);
         return true;
     }
 }
@@ -129,36 +156,36 @@ internal sealed class TopKLoader(TopKSketches sketches) : SketchLoader(sketches)
 {
     private int _named;
 
-    protected override void Begin() => Expect("uuuds", Counters);
+    protected override void Begin() => Expect("uuudt", Counters);
 
-    private bool Counters(nint root, ReadOnlySpan<byte> counters)
+    private bool Counters(nint root, ReadOnlySpan<byte> _)
     {
         var head = new TopKHead(Whole(0), Whole(1), Whole(2), Real(3));
-        if (head.Bytes == 0 || head.CountersBytes != counters.Length) return false;
-        counters.CopyTo(sketches.Start(root, head));
-        return Expect("s", Heap);
+        if (head.Bytes == 0 || head.CountersBytes != Whole(4)) return false;
+        sketches.Start(root, head);
+        return Expect("t", Heap);
     }
 
-    private bool Heap(nint root, ReadOnlySpan<byte> heap)
+    private bool Heap(nint root, ReadOnlySpan<byte> _)
     {
-        if (heap.Length != TopKSketches.HeadOf(root).HeapBytes) return false;
-        sketches.AddHeap(root, heap);
+        if (Whole(0) != TopKSketches.HeadOf(root).HeapBytes) return false;
+        sketches.AddHeap(root);
         return Expect("s", Name);
     }
 
     private bool Name(nint root, ReadOnlySpan<byte> name)
     {
         if (name is not [.., 0]) return false;
-        sketches.SetName(root, _named++, name[..^1]);
+        sketches.LoadName(root, _named++, name[..^1]);
         return _named == TopKSketches.HeadOf(root).K || Expect("s", Name);
     }
 }
 
 internal sealed class TDigestLoader(TDigests digests) : SketchLoader(digests)
 {
-    private readonly List<double> _means = [];
     private long _count;
     private int _weighed;
+    private int _kept;
 
     protected override void Begin() => Expect("ddduuuudd", Head);
 
@@ -176,8 +203,8 @@ internal sealed class TDigestLoader(TDigests digests) : SketchLoader(digests)
 
     private bool Mean(nint root, ReadOnlySpan<byte> _)
     {
-        _means.Add(Real(0));
-        return double.IsFinite(Real(0)) && Expect("d", _means.Count < _count ? Mean : Weight);
+        digests.Append(root, new Centroid(Real(0), 0));
+        return double.IsFinite(Real(0)) && Expect("d", TDigests.HeadOf(root).Count < _count ? Mean : Weight);
     }
 
     // A centroid of weight 0 is what RedisBloom makes of a single observation that it has loaded.
@@ -185,7 +212,9 @@ internal sealed class TDigestLoader(TDigests digests) : SketchLoader(digests)
     {
         double weight = Real(0);
         if (!double.IsInteger(weight) || weight < 0 || weight > TDigestHead.MaxWeight - TDigests.HeadOf(root).Weight) return false;
-        if (weight > 0) digests.Append(root, new Centroid(_means[_weighed], (long)weight));
-        return ++_weighed == _count || Expect("d", Weight);
+        if (weight > 0) TDigests.Weigh(root, _weighed, _kept++, (long)weight);
+        if (++_weighed < _count) return Expect("d", Weight);
+        TDigests.Truncate(root, _kept);
+        return true;
     }
 }

@@ -35,7 +35,7 @@ internal static class TopKCommands
         CollectionEdit edit = call.Db.Build(TopK);
         edit.Become(ObjectEncoding.Native, sketches.NewRoot());
         sketches.Start(edit.Root, head);
-        sketches.AddHeap(edit.Root, default);
+        sketches.AddHeap(edit.Root);
         Finish(call, ref edit, ref entry);
         call.Reply.Ok();
     }

@@ -69,6 +69,15 @@ internal sealed class VectorSetType() : ModuleType(ObjectType.VectorSet, name: "
             _ => false,
         };
 
+        public override bool BeginString(nint root, int length) => !reader.ExpectsMatrix || reader.BeginMatrix(new VectorSet(root), length);
+
+        public override bool TakePiece(nint root, ReadOnlySpan<byte> piece, bool isLast)
+        {
+            if (!reader.ExpectsMatrix) return base.TakePiece(root, piece, isLast);
+            reader.TakeMatrix(new VectorSet(root), piece);
+            return true;
+        }
+
         public override bool End(nint root) => reader.IsComplete(new VectorSet(root));
     }
 }

@@ -48,12 +48,12 @@ internal sealed class ArrayCapture(nint root) : NodeCapture
 
     private readonly ulong _cursor = SparseArrays.CursorOf(root);
     private readonly ulong _end = SparseArrays.LengthOf(root);
-    private readonly ElementBuffer _taken = new();
+    private readonly HeldItems _taken = new();
     private readonly Dictionary<ulong, ulong> _changed = [];
     private ulong _from;
     private bool _hasBegun;
 
-    public override long HeldBytes => _taken.Length + (long)_changed.Count * BytesPerWord;
+    public override long HeldBytes => _taken.Bytes + (long)_changed.Count * BytesPerWord;
 
     public static void Add(ElementBuffer into, ArrayPiece piece, ulong number)
     {
@@ -73,8 +73,7 @@ internal sealed class ArrayCapture(nint root) : NodeCapture
         if (!_hasBegun) Add(into, ArrayPiece.Cursor, _cursor);
         _hasBegun = true;
         int start = into.Length;
-        into.AddRaw(_taken.Bytes);
-        _taken.Clear();
+        if (!_taken.MovePart(into)) return false;
         if (_from == _end) return true;
         for (var cursor = new ArrayCursor(root, _from, _end - 1); cursor.MoveNext();)
         {
@@ -94,7 +93,7 @@ internal sealed class ArrayCapture(nint root) : NodeCapture
         ulong index = (ulong)node, bit = 1UL << (int)index;
         if (index < _from || index >= _end) return;
         ref ulong word = ref CollectionsMarshal.GetValueRefOrAddDefault(_changed, index >> 6, out _);
-        if ((word & bit) == 0 && SparseArrays.TryFind(root, index, out ulong slot)) AddElement(_taken, index, slot);
+        if ((word & bit) == 0 && SparseArrays.TryFind(root, index, out ulong slot)) AddElement(_taken.Next(), index, slot);
         word |= bit;
     }
 

@@ -12,7 +12,9 @@ namespace Hexad.Structures;
 /// the first copy for an address is kept, since it is the only one that can be from the start. The capture follows the old addresses, and
 /// reads each word from the saved words, else from the saved block, else from the document. So changing one field costs one saved word.
 /// </summary>
-internal sealed unsafe class JsonCapture(JsonTree tree, nint root) : NodeCapture
+/// <param name="tree">The documents that report changes to it; null if the document does not change.</param>
+/// <param name="root">The document.</param>
+internal sealed unsafe class JsonCapture(JsonTree? tree, nint root) : NodeCapture
 {
     private const int ChunkBytes = 64 * 1024;
     private const int EntryBytes = 32;
@@ -48,6 +50,15 @@ internal sealed unsafe class JsonCapture(JsonTree tree, nint root) : NodeCapture
     }
 
     /// <inheritdoc/>
+    public override bool Rehearse(ElementBuffer into, int targetBytes)
+    {
+        if (!Copy(into, targetBytes)) return false;
+        _text.Clear();
+        _hasBegun = false;
+        return true;
+    }
+
+    /// <inheritdoc/>
     public override bool Copy(ElementBuffer into, int targetBytes)
     {
         var writer = new JsonWriter(_text);
@@ -79,7 +90,7 @@ internal sealed unsafe class JsonCapture(JsonTree tree, nint root) : NodeCapture
     /// <inheritdoc/>
     public override void Dispose()
     {
-        tree.EndCapture(root);
+        tree?.EndCapture(root);
         foreach (nint chunk in _chunks) NativeMemory.Free((void*)chunk);
         _chunks.Clear();
         _text.Dispose();

@@ -96,8 +96,13 @@ public sealed unsafe class JsonHeap(SlabAllocator slabs, KeyHasher hasher)
     internal JsonValue NewMap(ReadOnlySpan<JsonValue> items, ref long size)
     {
         if (items.IsEmpty) return JsonValue.EmptyMap;
+        return FillMap(NewContainer(JsonValue.MapTag, 0, items.Length / 2), items, ref size);
+    }
+
+    /// <summary>As <see cref="NewMap"/>, in an empty block with room for all items. They may be in their places already.</summary>
+    internal JsonValue FillMap(JsonValue map, ReadOnlySpan<JsonValue> items, ref long size)
+    {
         int capacity = items.Length / 2, count = 0;
-        JsonValue map = NewContainer(JsonValue.MapTag, 0, capacity);
         Index.Rebuild(map, JsonValue.EmptyMap);
         ulong seen = 0;
         for (int i = 0; i < items.Length; i += 2)

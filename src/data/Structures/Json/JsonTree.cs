@@ -67,6 +67,9 @@ public unsafe class JsonTree(CollectionMemory memory, KeyHasher hasher) : IColle
     }
 
     /// <inheritdoc/>
+    public NodeCapture? BeginReading(nint root) => new JsonCapture(null, root);
+
+    /// <inheritdoc/>
     public nint Duplicate(nint root) => Create(new JsonItem(Heap.Copy(((JsonRoot*)root)->Top), ((JsonRoot*)root)->Size, 0));
 
     /// <inheritdoc/>

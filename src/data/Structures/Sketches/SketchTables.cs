@@ -168,6 +168,9 @@ public abstract unsafe class SketchTables(CollectionMemory memory) : PiecewiseSt
     /// <summary>A table, for changes that do not alter what is saved, or that have been announced.</summary>
     protected static Span<byte> Raw(nint root, int table) => new((void*)At(root, table)->Bytes, At(root, table)->Length);
 
+    /// <summary>The number of the first piece of a table.</summary>
+    protected static int FirstPieceOf(nint root, int table) => At(root, table)->FirstPiece;
+
     /// <summary>Adds a piece of a table as a part of the one string that files have for the table.</summary>
     protected static void SaveBytes(nint root, int table, int offset, int length, ModuleWriter to)
     {

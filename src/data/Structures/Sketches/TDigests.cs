@@ -6,7 +6,6 @@
 // RedisBloom also compresses a digest whenever it is read or saved. Here a read compresses a copy, and a file has all centroids, sorted.
 // So a digest depends on its writes alone, and is the same on a replica and after a restart.
 using System;
-using System.Buffers;
 using System.Runtime.CompilerServices;
 using System.Runtime.InteropServices;
 
@@ -57,6 +56,7 @@ public sealed class TDigests(CollectionMemory memory) : SketchTables(memory)
     /// <summary>Sets the head of a value that is being built, or empties a digest.</summary>
     public void Start(nint root, TDigestHead head)
     {
+        BeforeChange(TDigestCapture.AllCentroids);
         ChangeHead<TDigestHead>(root) = head;
         if (TableCountOf(root) == 0) AddTable(root, FirstRoom * Unsafe.SizeOf<Centroid>());
     }
@@ -100,35 +100,34 @@ public sealed class TDigests(CollectionMemory memory) : SketchTables(memory)
         CentroidsOf(root)[^1] = centroid;
     }
 
-    /// <summary>A digest is saved in one piece, because it is sorted for that.</summary>
+    /// <summary>While a digest is loaded: sets the weight of a centroid that was appended without one, and moves it to a place.</summary>
+    public static void Weigh(nint root, int appended, int place, long weight)
+    {
+        CentroidsOf(root)[place] = CentroidsOf(root)[appended] with { Weight = weight };
+        Head<TDigestHead>(root).Weight += weight;
+    }
+
+    /// <summary>While a digest is loaded: drops the centroids from a place on.</summary>
+    public static void Truncate(nint root, int count) => Head<TDigestHead>(root).Count = count;
+
+    /// <summary>A small digest is saved in one piece, because it is sorted for that. A large one has its own capture.</summary>
     public override long PieceCountOf(nint root) => 1;
+
+    /// <inheritdoc/>
+    public override NodeCapture BeginCapture(nint root) => new TDigestCapture(root);
 
     /// <inheritdoc/>
     protected override void SaveHead(nint root, ModuleWriter to)
     {
-        TDigestHead head = HeadOf(root);
-        to.Double(head.Compression);
-        to.Double(head.Min);
-        to.Double(head.Max);
-        to.Unsigned((ulong)head.Capacity);
-        to.Unsigned((ulong)head.Count);
-        to.Unsigned(0);
-        to.Unsigned((ulong)head.Compressions);
-        to.Double(head.Weight);
-        to.Double(0);
-        Centroid[] rented = ArrayPool<Centroid>.Shared.Rent(head.Count);
-        Span<Centroid> sorted = rented.AsSpan(0, head.Count);
-        CentroidsOf(root).CopyTo(sorted);
-        Centroids.Sort(sorted);
-        foreach (Centroid centroid in sorted) to.Double(centroid.Mean);
-        foreach (Centroid centroid in sorted) to.Double(centroid.Weight);
-        ArrayPool<Centroid>.Shared.Return(rented);
+        using var capture = new TDigestCapture(root);
+        capture.Copy(to, int.MaxValue);
     }
 
-    private static Span<Centroid> CentroidsOf(nint root) => MemoryMarshal.Cast<byte, Centroid>(Raw(root, 0))[..HeadOf(root).Count];
+    internal static Span<Centroid> CentroidsOf(nint root) => MemoryMarshal.Cast<byte, Centroid>(Raw(root, 0))[..HeadOf(root).Count];
 
     private void Compress(nint root)
     {
+        BeforeChange(TDigestCapture.AllCentroids);
         ref TDigestHead head = ref ChangeHead<TDigestHead>(root);
         head.Count = Centroids.Compress(CentroidsOf(root), head.Weight, head.Compression);
         (head.NewCount, head.NewWeight) = (0, 0);

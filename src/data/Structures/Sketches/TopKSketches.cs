@@ -88,16 +88,22 @@ public sealed unsafe class TopKSketches(CollectionMemory memory) : SketchTables(
         return AddTable(root, head.CountersBytes);
     }
 
-    /// <summary>Adds the heap to a value that is being built: empty, or with the counts that a file has. Its names are empty.</summary>
-    public void AddHeap(nint root, ReadOnlySpan<byte> saved)
+    /// <summary>Adds an empty heap to a value that is being built.</summary>
+    public void AddHeap(nint root)
     {
         TopKHead head = HeadOf(root);
         AddTable(root, head.HeapBytes);
         AddTable(root, head.K * sizeof(nint));
-        ReadOnlySpan<Leader> read = MemoryMarshal.Cast<byte, Leader>(saved);
-        Span<Leader> leaders = LeadersOf(root);
-        for (int i = 0; i < read.Length; i++) leaders[i] = new Leader { Print = read[i].Print, Count = read[i].Count };
-        if (!read.IsEmpty) leaders[0].Draws = read[0].Draws;
+    }
+
+    /// <summary>Names a place of a heap that has the bytes of a file, and clears those that mean nothing here.</summary>
+    public void LoadName(nint root, int place, ReadOnlySpan<byte> item)
+    {
+        Leader saved = LeadersOf(root)[place];
+        Raw(root, Heap).Slice(place * sizeof(Leader), sizeof(Leader)).Clear();
+        ref Leader leader = ref LeadersOf(root)[place];
+        (leader.Print, leader.Count, leader.Draws) = (saved.Print, saved.Count, place == 0 ? saved.Draws : 0);
+        SetName(root, place, item);
     }
 
     /// <summary>Sets the item at a place of the heap.</summary>
@@ -169,6 +175,9 @@ public sealed unsafe class TopKSketches(CollectionMemory memory) : SketchTables(
 
         return cursor < (ulong)names.Length ? cursor : 0;
     }
+
+    /// <inheritdoc/>
+    protected override long RehearsedPiecesOf(nint root) => FirstPieceOf(root, Names);
 
     /// <inheritdoc/>
     protected override void SaveHead(nint root, ModuleWriter to)

@@ -88,20 +88,19 @@ internal static unsafe class ExtensionCapture
 /// <summary>Copies the producers of a stream while commands change them: first those that were copied before a change.</summary>
 internal sealed unsafe class ProducerCapture(nint root) : IDisposable
 {
-    private readonly ElementBuffer _taken = new();
+    private readonly HeldItems _taken = new();
     private StreamId _from;
     private bool _isScanned;
 
-    public long HeldBytes => _taken.Length;
+    public long HeldBytes => _taken.Bytes;
 
     /// <summary>Copies a producer that is about to change. The caller marks it.</summary>
-    public void Take(nint node) => ExtensionCapture.CopyProducer(node, _taken);
+    public void Take(nint node) => ExtensionCapture.CopyProducer(node, _taken.Next());
 
     /// <summary>Adds what has been taken, and the next producer unless it has been. Returns true when there are no more.</summary>
     public bool CopyNext(ElementBuffer into)
     {
-        into.AddRaw(_taken.Bytes);
-        _taken.Clear();
+        if (!_taken.MovePart(into)) return false;
         StreamRoot* stream = StreamRoot.Of(root);
         IdPosition position = _isScanned || stream->Producers is null ? default : IdTrees.AtOrAfter(stream->Producers->ByName, _from);
         if (!position.Found) return true;

@@ -1,5 +1,4 @@
 using System.Collections.Generic;
-using Hexad.Core;
 
 namespace Hexad.Structures;
 
@@ -13,7 +12,7 @@ namespace Hexad.Structures;
 /// </code>
 ///
 /// The IDs that are pending for each consumer are collected from the leaves of the group as they are returned, since the trees of the
-/// consumers are not guarded. During that time, this takes 16 bytes for each pending entry of one group, which count as held memory.
+/// consumers are not guarded. During that time, this takes a few bytes for each pending entry of one group, which count as held memory.
 /// </summary>
 internal sealed unsafe class StreamNodeCapture : NodeCapture
 {
@@ -21,14 +20,13 @@ internal sealed unsafe class StreamNodeCapture : NodeCapture
     private readonly StreamId _lastPack;
     private readonly TakenNodes _packs = new();
     private readonly Dictionary<uint, TakenNodes> _pending = [];
-    private readonly Queue<byte[]> _ready = new();
     private readonly ElementBuffer _scratch = new();
     private readonly ProducerCapture _producers;
     private StreamHead? _head;
     private StreamId _from;
     private bool _packsAreCaptured;
     private int _group = -1;
-    private ConsumerIds? _ids;
+    private PendingOwners? _ids;
     private long _heldBytes;
     private bool _hasLimits;
     private bool _isOver;
@@ -53,13 +51,12 @@ internal sealed unsafe class StreamNodeCapture : NodeCapture
         for (int start = into.Length; into.Length - start < targetBytes && !_isOver;)
         {
             if (!_packsAreCaptured) ReplyPack(into);
-            else if (_ready.TryDequeue(out byte[]? piece)) Tell(piece, into);
             else if (_group < 0) ReplyFacts(into);
             else if (_group == _head!.Groups.Count) _isOver = !_head.IsExtended || CopyProducer(_head, into);
             else ReplyGroup(_head.Groups[_group], into);
         }
 
-        return _isOver || (_ready.Count == 0 && _head is { IsExtended: false } && _group == _head.Groups.Count);
+        return _isOver || (_head is { IsExtended: false } && _group == _head.Groups.Count);
     }
 
     public override void Dispose()
@@ -149,36 +146,23 @@ internal sealed unsafe class StreamNodeCapture : NodeCapture
         if (_ids is null)
         {
             into.AddRaw(group.Told);
-            _ids = new ConsumerIds();
+            _ids = new PendingOwners(group, _head!.IsExtended);
             _from = StreamId.Zero;
             return;
         }
 
         _scratch.Clear();
-        if (NextPending(group.Name, group.Number))
+        if (!_ids.IsCopying && NextPending(group.Name, group.Number))
         {
             _ids.Gather(_scratch.Bytes);
             into.AddRaw(_scratch.Bytes);
             return;
         }
 
-        // The rest of this group is complete now.
-        _heldBytes += _ids.Put(group, _ready) - group.Bytes;
-        if (_head!.IsExtended)
-        {
-            ExtensionCapture.CopyReleased(_ids.Released, _scratch);
-            _ready.Enqueue(_scratch.Bytes.ToArray());
-            _heldBytes += _scratch.Length;
-        }
-
+        if (!_ids.CopyNext(into)) return;
+        _heldBytes -= group.Bytes;
         _ids = null;
         _group++;
-    }
-
-    private void Tell(byte[] piece, ElementBuffer into)
-    {
-        _heldBytes -= piece.Length;
-        into.AddRaw(piece);
     }
 
     /// <summary>Copies the next leaf of the group. Returns false if there is none.</summary>
@@ -223,90 +207,6 @@ internal sealed unsafe class StreamNodeCapture : NodeCapture
             into.AddRaw(items);
             bytes = items.Length;
             return true;
-        }
-    }
-
-    /// <summary>The IDs that are pending for each consumer of one group, as pieces of a snapshot.</summary>
-    private sealed class ConsumerIds
-    {
-        private const int IdsInPiece = 256;
-
-        private readonly Dictionary<long, (List<byte[]> Full, ElementBuffer Last, int LastCount)> _of = [];
-
-        public long Bytes { get; private set; }
-
-        /// <summary>The IDs that are pending for no consumer.</summary>
-        public List<(long Order, StreamId Id)> Released { get; } = [];
-
-        /// <summary>Collects the IDs of a leaf.</summary>
-        public void Gather(System.ReadOnlySpan<byte> leaf)
-        {
-            var reader = new ElementReader(leaf);
-            reader.Byte();
-            reader.Int64();
-            for (long left = reader.Int64(); left > 0; left--)
-            {
-                long ms = reader.Int64(), seq = reader.Int64();
-                long order = reader.Int64();
-                reader.Int64();
-                long consumer = reader.Int64();
-                if (consumer == 0) Released.Add((order, new StreamId((ulong)ms, (ulong)seq)));
-                else Add(consumer, ms, seq);
-            }
-        }
-
-        /// <summary>Adds the consumers of a group and their IDs to a queue of pieces. Returns the size of the pieces.</summary>
-        public long Put(StreamHead.Group group, Queue<byte[]> ready)
-        {
-            long bytes = 0;
-            Put(group.ConsumerCount);
-            foreach ((uint number, byte[] piece, long pending) in group.Consumers)
-            {
-                Put(piece);
-                if (!_of.TryGetValue(number, out (List<byte[]> Full, ElementBuffer Last, int LastCount) ids))
-                {
-                    Invariant.That(pending == 0);
-                    continue;
-                }
-
-                Invariant.That(pending == ids.Full.Count * (long)IdsInPiece + ids.LastCount);
-                foreach (byte[] full in ids.Full) Put(full);
-                if (ids.LastCount > 0) Put(Piece(ids.Last, ids.LastCount));
-            }
-
-            return bytes;
-
-            void Put(byte[] piece)
-            {
-                ready.Enqueue(piece);
-                bytes += piece.Length;
-            }
-        }
-
-        private void Add(long consumer, long ms, long seq)
-        {
-            if (!_of.TryGetValue(consumer, out (List<byte[]> Full, ElementBuffer Last, int LastCount) ids))
-                ids = ([], new ElementBuffer(), 0);
-            ids.Last.Add(ms);
-            ids.Last.Add(seq);
-            Bytes += StreamId.Bytes;
-            if (++ids.LastCount == IdsInPiece)
-            {
-                ids.Full.Add(Piece(ids.Last, IdsInPiece));
-                ids.Last.Clear();
-                ids.LastCount = 0;
-            }
-
-            _of[consumer] = ids;
-        }
-
-        private static byte[] Piece(ElementBuffer ids, int count)
-        {
-            var piece = new ElementBuffer();
-            piece.Add((byte)StreamPiece.Ids);
-            piece.Add((long)count);
-            piece.AddRaw(ids.Bytes);
-            return piece.Bytes.ToArray();
         }
     }
 }

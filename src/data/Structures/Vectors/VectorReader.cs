@@ -16,7 +16,7 @@ public sealed unsafe class VectorReader(VectorSets sets, KeyHasher hasher)
     private const int MaxNumbers = 3 + (VectorNode.MaxLevel + 1) * (3 + VectorNode.MaxRoom);
     private const int NewestForm = 1;
 
-    private readonly Dictionary<ulong, int> _slots = new(new IdComparer(hasher));
+    private readonly VectorIds _slots = new(hasher);
     private readonly List<ulong> _numbers = [];
     private readonly List<int> _sorted = [];
     private readonly List<byte> _texts = [];
@@ -28,6 +28,7 @@ public sealed unsafe class VectorReader(VectorSets sets, KeyHasher hasher)
     private long _unreturnedLinks;
     private int _numberCount;
     private int _nameLength;
+    private int _matrixBytes;
 
     private enum Expected : byte
     {
@@ -40,6 +41,9 @@ public sealed unsafe class VectorReader(VectorSets sets, KeyHasher hasher)
         NumberCount,
         Numbers,
     }
+
+    /// <summary>Whether the next string is the projection matrix, which may come in pieces.</summary>
+    public bool ExpectsMatrix => _expected == Expected.Matrix;
 
     /// <summary>Creates the set.</summary>
     public nint Create() => sets.CreateShapeless();
@@ -74,9 +78,8 @@ public sealed unsafe class VectorReader(VectorSets sets, KeyHasher hasher)
     {
         switch (_expected)
         {
-            case Expected.Matrix when bytes.Length == _shape.ProjectionCells * sizeof(float):
-                bytes.CopyTo(MemoryMarshal.AsBytes(sets.SetShape(set, _shape)));
-                _expected = Expected.Name;
+            case Expected.Matrix when BeginMatrix(set, bytes.Length):
+                TakeMatrix(set, bytes);
                 return true;
             case Expected.Name when (ulong)set.Count < _count && set.Find(bytes) == 0:
                 _texts.Clear();
@@ -96,9 +99,26 @@ public sealed unsafe class VectorReader(VectorSets sets, KeyHasher hasher)
         }
     }
 
+    /// <summary>Begins the matrix with its length.</summary>
+    public bool BeginMatrix(VectorSet set, int length)
+    {
+        if (length != _shape.ProjectionCells * sizeof(float)) return false;
+        sets.SetShape(set, _shape);
+        return true;
+    }
+
+    /// <summary>Takes the next bytes of the matrix.</summary>
+    public void TakeMatrix(VectorSet set, ReadOnlySpan<byte> bytes)
+    {
+        var matrix = new Span<byte>(set.Root->Projection, (int)_shape.ProjectionCells * sizeof(float));
+        bytes.CopyTo(matrix[_matrixBytes..]);
+        _matrixBytes += bytes.Length;
+        if (_matrixBytes == matrix.Length) _expected = Expected.Name;
+    }
+
     /// <summary>Whether the set is complete.</summary>
     public bool IsComplete(VectorSet set) =>
-        _expected == Expected.Name && (ulong)set.Count == _count && _slots.Count == set.Count && _unreturnedLinks == 0;
+        _expected == Expected.Name && (ulong)set.Count == _count && set.Root->LastSlot == set.Count && _unreturnedLinks == 0;
 
     private bool TakeHead(VectorSet set)
     {
@@ -133,7 +153,7 @@ public sealed unsafe class VectorReader(VectorSets sets, KeyHasher hasher)
         for (int layer = 0; layer <= level; layer++, layers = layers[(2 + (int)layers[0] + form)..])
             if (!TakeLinks(set, slot, layer, layers.Slice(2, (int)layers[0]))) return false;
         _expected = Expected.Name;
-        return (ulong)_slots.Count <= _count;
+        return (ulong)set.Root->LastSlot <= _count;
     }
 
     // Checks that the layers fill the numbers exactly, and returns the room for their links.
@@ -175,18 +195,8 @@ public sealed unsafe class VectorReader(VectorSets sets, KeyHasher hasher)
 
     private int SlotOf(VectorSet set, ulong id)
     {
-        ref int slot = ref CollectionsMarshal.GetValueRefOrAddDefault(_slots, id, out bool isKnown);
-        if (!isKnown) slot = sets.TakeSlot(set);
+        ref int slot = ref _slots.SlotOf(id);
+        if (slot == 0) slot = sets.TakeSlot(set);
         return slot;
-    }
-
-    // The ids come from outside, so their hash must not be predictable.
-    private sealed class IdComparer(KeyHasher hasher) : IEqualityComparer<ulong>
-    {
-        private readonly ulong _factor = hasher.Hash("vector ids"u8) | 1;
-
-        public bool Equals(ulong x, ulong y) => x == y;
-
-        public int GetHashCode(ulong obj) => (int)(obj * _factor >> 32);
     }
 }

@@ -109,6 +109,9 @@ public sealed unsafe class VectorSets(CollectionMemory memory) : PiecewiseStruct
     public override long PieceCountOf(nint root) => VectorPieces.OfSlot(new VectorSet(root), ((VectorRoot*)root)->LastSlot) + 1;
 
     /// <inheritdoc/>
+    protected override long RehearsedPiecesOf(nint root) => VectorPieces.OfSlot(new VectorSet(root), 1);
+
+    /// <inheritdoc/>
     public override void CopyPiece(nint root, long piece, ElementBuffer into) => VectorPieces.Copy(new VectorSet(root), piece, into);
 
     /// <inheritdoc/>

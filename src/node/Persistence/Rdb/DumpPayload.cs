@@ -5,6 +5,7 @@ using System;
 using System.Buffers.Binary;
 using Hexad.Commands;
 using Hexad.Core;
+using Hexad.Keyspace;
 using Hexad.Structures;
 
 namespace Hexad.Persistence.Rdb;
@@ -22,7 +23,7 @@ public enum PayloadFault
     BadFormat,
 }
 
-/// <summary>Writes payloads.</summary>
+/// <summary>Writes payloads: whole, or in pieces if the caller takes <see cref="Written"/> and calls <see cref="Forget"/>.</summary>
 public sealed class DumpPayload : IDisposable
 {
     private readonly RdbBuffer _buffer = new();
@@ -30,6 +31,7 @@ public sealed class DumpPayload : IDisposable
     private ObjectType _type;
     private ObjectEncoding _encoding;
     private RdbForm _written;
+    private ulong _crc;
 
     /// <summary>Whether long strings are compressed, as in files.</summary>
     public bool Compresses
@@ -44,11 +46,41 @@ public sealed class DumpPayload : IDisposable
     /// <summary>A buffer in which the caller can put the parts together.</summary>
     public ElementBuffer Items { get; } = new();
 
+    /// <summary>The bytes of the payload since it began, or since <see cref="Forget"/>.</summary>
+    public ReadOnlySpan<byte> Written => _buffer.Written;
+
+    /// <summary>The size of <see cref="Written"/>, and of a string without a rehearsal that waits for its last piece.</summary>
+    public long HeldBytes => _buffer.HeldBytes;
+
+    /// <summary>The version in the footer of the payload that has begun.</summary>
+    public int Version => _written.Version;
+
+    /// <summary>Drops <see cref="Written"/>. The checksum still covers it.</summary>
+    public void Forget()
+    {
+        _crc = Crc64.Continue(_crc, _buffer.Written);
+        _buffer.Clear();
+    }
+
+    /// <summary>Adds the next record of a snapshot. The first part of a value begins its payload, and the last one ends it.</summary>
+    public void Add(SnapshotRecord record)
+    {
+        if (record.IsFirst) Begin(record.Type, record.Encoding, record.ItemCount, record.Value);
+        _codecs[record.Type].Write(_buffer, _written, record);
+        if (record.IsLast) End();
+    }
+
+    /// <summary>Measures a part before its payload begins (see <see cref="SnapshotWalk.Rehearses"/>).</summary>
+    public void Rehearse(ObjectType type, ReadOnlySpan<byte> part) => _codecs[type].Rehearse(_buffer, part);
+
+    /// <summary>Adds a piece of a value that is a string.</summary>
+    public void TextPiece(ReadOnlySpan<byte> piece, bool isLast) => _buffer.Pieces.Write(piece, isLast);
+
     /// <summary>Begins the payload of a value whose parts follow by <see cref="Part"/>; the first is needed here already.</summary>
     public void Begin(ObjectType type, ObjectEncoding encoding, long items, ReadOnlySpan<byte> firstPart)
     {
         _buffer.Clear();
-        (_type, _encoding) = (type, encoding);
+        (_type, _encoding, _crc) = (type, encoding, 0);
         bool expires = encoding == ObjectEncoding.HashTableWithExpiry
             || (encoding == ObjectEncoding.ListpackWithExpiry && ExpiringPack.FirstExpiryOf(firstPart) != 0);
         _written = (expires ? Form.WithExpiringFields : Form).With(DataTypes.Of(type));
@@ -66,14 +98,14 @@ public sealed class DumpPayload : IDisposable
     {
         _codecs[_type].EndWrite(_buffer);
         _buffer.Int16((ushort)_written.Version);
-        _buffer.Int64(Crc64.Of(_buffer.Written));
+        _buffer.Int64(Crc64.Continue(_crc, _buffer.Written));
         return _buffer.Written;
     }
 
     /// <summary>Writes the checksum of a payload's other bytes into its last eight.</summary>
     public static void Seal(Span<byte> payload) => BinaryPrimitives.WriteUInt64LittleEndian(payload[^8..], Crc64.Of(payload[..^8]));
 
-    /// <summary>Gives the memory of a large payload back. The next payload can follow.</summary>
+    /// <summary>Gives up a payload that has begun, and gives its memory back. The next payload can follow.</summary>
     public void Dispose() => _buffer.Dispose();
 }
 
@@ -126,7 +158,7 @@ public ref struct PayloadReader
         if (checksChecksum && stored != Crc64.Of(payload[..^8])) return;
         Fault = PayloadFault.None;
         _flavour = version >= RdbVersion.OldestValkey ? RdbFlavour.Valkey : RdbFlavour.Redis;
-        _cursor = new RdbCursor(payload[..^FooterBytes]);
+        _cursor = new RdbCursor(payload[..^FooterBytes]) { HasAll = true };
     }
 
     /// <summary>What is wrong with the payload, as far as it has been read.</summary>

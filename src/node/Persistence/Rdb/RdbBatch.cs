@@ -16,7 +16,7 @@ namespace Hexad.Persistence.Rdb;
 ///          | expiry i64 | idle i64 | items i64 | key | value
 /// </code>
 ///
-/// A value of many elements comes in several records, one right after the other, in this batch or the next ones.
+/// A value of many elements, or a long string, comes in several records, one right after the other, in this batch or the next ones.
 /// </summary>
 public sealed class RdbBatch : IDisposable
 {
@@ -30,6 +30,9 @@ public sealed class RdbBatch : IDisposable
 
     /// <summary>Number of records.</summary>
     public int Count { get; private set; }
+
+    /// <summary>The size of the records.</summary>
+    public int Length => _bytes.Length;
 
     /// <summary>The sources of libraries of functions that were found.</summary>
     public List<byte[]> Libraries { get; } = [];

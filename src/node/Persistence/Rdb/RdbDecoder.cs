@@ -3,9 +3,8 @@
 //   file = magic version  item*  END checksum
 //   item = opcode operands | [expiry] [idle | frequency] type key value
 //
-// An item is decoded when all of it is there; until then its bytes are kept. A long string says how long it is, so
-// waiting for it costs no second attempt. Nothing in a file is trusted: invalid data ends in a fault with a message,
-// never in an exception.
+// An item is decoded when all of it is there; until then its bytes are kept. The elements of a value, and the pieces of a long string,
+// are items of their own. Nothing in a file is trusted: invalid data ends in a fault with a message, never in an exception.
 using System;
 using System.Collections.Generic;
 using System.Text;
@@ -51,6 +50,12 @@ public sealed class RdbDecoder : IDisposable
 
     /// <summary>Whether a wrong checksum is a fault (option <c>rdbchecksum</c>).</summary>
     public bool ChecksChecksum { get; init; } = true;
+
+    /// <summary>The size of a batch at which decoding pauses. Compressed bytes can expand to 88 times their size.</summary>
+    public int MaxBatchBytes { get; init; } = int.MaxValue;
+
+    /// <summary>Whether the last batch was full: the next call goes on, also with an empty piece.</summary>
+    public bool IsPaused { get; private set; }
 
     /// <summary>Who wrote the file.</summary>
     public RdbFlavour Flavour { get; private set; }
@@ -104,6 +109,13 @@ public sealed class RdbDecoder : IDisposable
         done = 0;
         while (true)
         {
+            IsPaused = batch.Length >= MaxBatchBytes;
+            if (IsPaused)
+            {
+                _wanted = 0;
+                return RdbOutcome.NeedMore;
+            }
+
             var cursor = new RdbCursor(bytes[done..]);
             bool ended = false;
             if (_value.IsOpen) Part(ref cursor, batch);
@@ -239,10 +251,11 @@ public sealed class RdbDecoder : IDisposable
     {
         ReadOnlySpan<byte> key = cursor.String(_scratch);
         if (!cursor.IsGood) return;
-        if (type == RdbType.String)
+        RdbCursor ahead = cursor;
+        if (type == RdbType.String && ahead.LongString(RdbPieceReader.ShortBytes, out _) == 0)
         {
-            ReadOnlySpan<byte> value = cursor.Value(_otherScratch, out int expandedBytes);
-            if (cursor.IsGood) batch.AddString(_database, TakeFacts(), key, value, expandedBytes);
+            ReadOnlySpan<byte> value = cursor.String(_otherScratch);
+            if (cursor.IsGood) batch.AddString(_database, TakeFacts(), key, value, expandedBytes: 0);
             return;
         }
 

@@ -31,7 +31,6 @@ public sealed class RdbEncoder
 {
     private readonly RdbBuffer _buffer = new();
     private readonly RdbCodecs _codecs = new();
-    private readonly ElementBuffer _text = new();
     private readonly Func<int, (long Keys, long Volatile)> _sizeOf;
     private readonly System.Collections.Generic.HashSet<int> _announced = [];
     private ulong _crc;
@@ -59,6 +58,9 @@ public sealed class RdbEncoder
 
     /// <summary>What has been encoded since <see cref="Take"/>.</summary>
     public ReadOnlySpan<byte> Written => _buffer.Written;
+
+    /// <summary>The size of what has been encoded, or waits for the rest of its string.</summary>
+    public long HeldBytes => _buffer.HeldBytes;
 
     /// <summary>How many keys have been encoded.</summary>
     public long KeyCount { get; private set; }
@@ -124,26 +126,10 @@ public sealed class RdbEncoder
     private void Key(SnapshotRecord record)
     {
         if (record.IsFirst) Begin(record);
-        if (record.Type == ObjectType.String && !(record.IsFirst && record.IsLast))
-        {
-            Gather(record);
-            return;
-        }
-
         RdbCodec codec = _codecs[record.Type];
-        codec.Write(_buffer, Form, record.Encoding, record.Value);
+        codec.Write(_buffer, Form, record);
         if (!record.IsLast) return;
         codec.EndWrite(_buffer);
-        KeyCount++;
-    }
-
-    // A long string comes in parts and is one string in the file, compressed as a whole.
-    private void Gather(SnapshotRecord part)
-    {
-        _text.AddRaw(part.Value);
-        if (!part.IsLast) return;
-        _buffer.String(_text.Bytes);
-        _text.Clear();
         KeyCount++;
     }
 

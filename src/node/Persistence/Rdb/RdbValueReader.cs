@@ -39,7 +39,7 @@ internal sealed class RdbValueReader
     /// <summary>Whether the value turned out to have no elements. No current server writes such a value.</summary>
     public bool WasEmpty { get; private set; }
 
-    /// <summary>The number of elements that the file announces; 1 for a value in one block.</summary>
+    /// <summary>The number of elements that the file announces; 1 for a value in one block; the length of a long string.</summary>
     public long ItemCount { get; private set; }
 
     /// <summary>Begins a value. Returns false if Hexad cannot read this type number.</summary>
@@ -56,7 +56,8 @@ internal sealed class RdbValueReader
 
         if (!_codecs.TryFind(code, flavour, cursor, out _codec, out _format)) return false;
         WasEmpty = _hasItems = IsOpen = false;
-        _left = ItemCount = _codec.BeginRead(_format, ref cursor);
+        _left = _codec.BeginRead(_format, ref cursor);
+        ItemCount = _codec.ItemCountOf(_left);
         if (!cursor.IsGood) return true;
         WasEmpty = _left == 0;
         IsOpen = _left > 0;
@@ -87,7 +88,7 @@ internal sealed class RdbValueReader
         _hasItems |= any;
         if (_left > 0 || !cursor.IsGood) return any;
         IsOpen = false;
-        WasEmpty = !_hasItems;
+        WasEmpty = !_hasItems && Type != ObjectType.String;
         return any;
     }
 }

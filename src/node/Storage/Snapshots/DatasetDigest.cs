@@ -65,6 +65,10 @@ public static class DatasetDigest
     {
         private readonly Span<byte> _digest = digest;
 
-        public void Part(scoped ReadOnlySpan<byte> part) => ValueDigest.Add(_digest, type, encoding, part);
+        public bool Part(scoped ReadOnlySpan<byte> part)
+        {
+            ValueDigest.Add(_digest, type, encoding, part);
+            return true;
+        }
     }
 }

@@ -29,7 +29,7 @@ public static class DumpCommands
         }
 
         using DumpPayload payload = storage.Persistence.PayloadWriter();
-        call.ReplyWhole(ValueCapture.Dump(call.Services.Databases.Collections, entry, payload));
+        DumpReply.Write(ref call, entry, payload);
     }
 
     [Command("RESTORE", arity: -4, Flags.Write | Flags.DenyOom, Group.Generic, since: "2.6.0",
@@ -64,10 +64,16 @@ public static class DumpCommands
     public static void RestoreAsking(ref CommandContext call, Session session, NodeState node, StorageModule storage) =>
         RestoreKey(ref call, session, node, storage);
 
-    private struct Options
+    /// <summary>The options of RESTORE. A number that was not given is -1.</summary>
+    public struct Options
     {
-        public bool Replace, AbsoluteTtl;
-        public long IdleSeconds, Frequency;
+        public bool Replace { get; set; }
+
+        public bool AbsoluteTtl { get; set; }
+
+        public long IdleSeconds { get; set; }
+
+        public long Frequency { get; set; }
     }
 
     private static void RestoreKey(ref CommandContext call, Session session, NodeState node, StorageModule storage)
@@ -193,10 +199,11 @@ public static class DumpCommands
         said.Add("ABSTTL"u8);
     }
 
-    private static bool TryOptions(ref CommandContext call, out Options options)
+    /// <summary>Reads the options from argument <paramref name="first"/> on. Replies with an error and returns false if it cannot.</summary>
+    public static bool TryOptions(ref CommandContext call, out Options options, int first = 4)
     {
         options = new Options { IdleSeconds = -1, Frequency = -1 };
-        for (int i = 4; i < call.Count; i++)
+        for (int i = first; i < call.Count; i++)
         {
             ReadOnlySpan<byte> argument = call[i];
             bool hasMore = i + 1 < call.Count;
@@ -205,12 +212,14 @@ public static class DumpCommands
             else if (Ascii.EqualsIgnoreCase(argument, "IDLETIME") && hasMore && options.Frequency == -1)
             {
                 ReadOnlySpan<byte> error = "ERR Invalid IDLETIME value, must be >= 0"u8;
-                if (!TryNumber(ref call, ++i, long.MaxValue, error, out options.IdleSeconds)) return false;
+                if (!TryNumber(ref call, ++i, long.MaxValue, error, out long seconds)) return false;
+                options.IdleSeconds = seconds;
             }
             else if (Ascii.EqualsIgnoreCase(argument, "FREQ") && hasMore && options.IdleSeconds == -1)
             {
                 ReadOnlySpan<byte> error = "ERR Invalid FREQ value, must be >= 0 and <= 255"u8;
-                if (!TryNumber(ref call, ++i, 255, error, out options.Frequency)) return false;
+                if (!TryNumber(ref call, ++i, 255, error, out long frequency)) return false;
+                options.Frequency = frequency;
             }
             else
             {

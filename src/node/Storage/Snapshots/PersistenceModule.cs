@@ -59,7 +59,6 @@ public sealed class PersistenceModule : IModule
     private bool _givesUp;
     private bool _exiting;
     private long _saves;
-    private long _snapshotPeakBytes;
     private long _lastSnapshotPeakBytes;
     private (long Loaded, long Expired) _lastLoad;
 
@@ -180,7 +179,6 @@ public sealed class PersistenceModule : IModule
         if (_node.Options.RdbKeySaveDelayUs > 0) _job?.Advance();
         if (_node.Now.Monotonic < _nextTick) return;
         _nextTick = _node.Now.Monotonic + TickMs;
-        if (_job is not null) _snapshotPeakBytes = Math.Max(_snapshotPeakBytes, _node.Databases.SnapshotHeldBytes);
         _job?.Advance();
         if (IsLoading || _exiting || IsSnapshotting || IsSaving) return;
         if (_reload is { } reload)
@@ -219,7 +217,6 @@ public sealed class PersistenceModule : IModule
 
     private void BeginSnapshot(SnapshotWalk? walk, ISnapshotEncoder encoder, IReadOnlyList<ISnapshotTarget> targets)
     {
-        _snapshotPeakBytes = 0;
         _job = new SnapshotJob(_node, _serving, walk, encoder, targets, Over);
         _job.Advance();
     }
@@ -445,8 +442,8 @@ public sealed class PersistenceModule : IModule
         bool isStaging = (_node.Conditions & (uint)NodeConditions.LoadingStaging) != 0;
         text.Line("loading", IsLoading && !isStaging);
         text.Line("async_loading", isStaging);
-        text.Line("current_cow_peak", _job is null ? 0 : Math.Max(_snapshotPeakBytes, _node.Databases.SnapshotHeldBytes));
-        text.Line("current_cow_size", _job is null ? 0 : _node.Databases.SnapshotHeldBytes);
+        text.Line("current_cow_peak", _job is null ? 0 : Math.Max(_job.PeakBytes, _job.UsedBytes));
+        text.Line("current_cow_size", _job?.UsedBytes ?? 0);
         text.Line("current_cow_size_age", 0);
         text.Fraction("current_fork_perc", all == 0 ? 0 : done * 100.0 / all);
         text.Line("current_save_keys_processed", done);
@@ -512,7 +509,7 @@ public sealed class PersistenceModule : IModule
     private void Over(SnapshotJob job)
     {
         if (ReferenceEquals(_job, job)) _job = null;
-        _lastSnapshotPeakBytes = Math.Max(_snapshotPeakBytes, _node.Databases.SnapshotHeldBytes);
+        _lastSnapshotPeakBytes = job.PeakBytes;
         _storage.DataHistory.SnapshotOver();
     }
 

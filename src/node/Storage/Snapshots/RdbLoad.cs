@@ -20,16 +20,19 @@ namespace Hexad.Storage;
 public sealed class RdbLoad
 {
     private const int FetchedAhead = 8;
+    private const int MaxBatchBytes = 512 * 1024;
     private readonly NodeState _node;
     private readonly ServingModule _serving;
     private readonly Functions _functions;
     private readonly StorageModule _storage;
     private readonly Action<string?> _whenOver;
     private readonly Queue<byte[]> _pieces = new();
+    private readonly ValueBuilder _large;
     private RdbBatch _next = new();
     private RdbBatch _other = new();
     private bool _decoding;
     private bool _ended;
+    private bool _hasExpired;
     private FunctionLibraries? _libraries;
     private DecodeWork? _delayed;
     private long _delayUs;
@@ -43,7 +46,8 @@ public sealed class RdbLoad
         _functions = functions;
         _storage = storage;
         _whenOver = whenOver;
-        Decoder = new RdbDecoder { ChecksChecksum = node.Options.RdbChecksum };
+        Decoder = new RdbDecoder { ChecksChecksum = node.Options.RdbChecksum, MaxBatchBytes = MaxBatchBytes };
+        _large = new ValueBuilder(serving.Services);
     }
 
     /// <summary>The aux fields of the file.</summary>
@@ -103,6 +107,7 @@ public sealed class RdbLoad
     {
         IsOver = true;
         _pieces.Clear();
+        _large.Dispose();
         Release();
     }
 
@@ -114,7 +119,8 @@ public sealed class RdbLoad
 
     private bool TryDecode()
     {
-        if (!_pieces.TryDequeue(out byte[]? piece)) return false;
+        byte[]? piece = [];
+        if (!Decoder.IsPaused && !_pieces.TryDequeue(out piece)) return false;
         _decoding = true;
         _node.Host.Submit(new DecodeWork(Decoder, piece, _next)
         {
@@ -165,13 +171,14 @@ public sealed class RdbLoad
 
         WaitingBytes -= work.PieceLength;
         LoadedBytes += work.PieceLength;
+        bool isPieceDone = !Decoder.IsPaused;
         if (work.Outcome == RdbOutcome.NeedMore) TryDecode();
         string? fault = Store(work.Batch);
         if (fault is not null || work.Outcome == RdbOutcome.Faulty) Over(fault ?? Decoder.Fault);
         else if (work.Outcome == RdbOutcome.Finished) Over(null);
         else
         {
-            WhenHungry?.Invoke();
+            if (isPieceDone) WhenHungry?.Invoke();
             Advance();
         }
     }
@@ -238,25 +245,27 @@ public sealed class RdbLoad
     private string? Store(RdbRecord record)
     {
         bool expires = record.TryGetExpiry(out UnixMs expiry);
-        bool hasExpired = expires && DropsExpired && expiry <= _node.Now.Wall;
-        KeysExpired += hasExpired && record.IsFirst ? 1 : 0;
+        if (record.IsFirst) _hasExpired = expires && DropsExpired && expiry <= _node.Now.Wall;
+        KeysExpired += _hasExpired && record.IsFirst ? 1 : 0;
         // The file says this before its first key.
-        if (hasExpired && !Decoder.Facts.HasReplication) return null;
+        if (_hasExpired && !Decoder.Facts.HasReplication) return null;
 
         Database db = Target(record).With(ExpiredKeys.Ignore);
+        bool isWhole = record.IsFirst && record.IsLast;
+        if (!isWhole && !_large.TryAdd(db, PartOf(record))) return Inconsistent(record);
+        if (!record.IsLast) return null;
         Lifetime lifetime = expires ? Lifetime.Until(expiry) : Lifetime.Forever;
         // Storing a string replaces what is there: the number of keys tells, without a look-up.
         long keyCount = db.KeyCount;
-        bool mayExist = record.IsFirst && (record.Type != ObjectType.String || !IsFirstData);
+        bool mayExist = !isWhole || record.Type != ObjectType.String || !IsFirstData;
         if (mayExist && db.PeekRaw(record.Key).Found && !(Merges && db.Delete(record.Key))) return Duplicated(record);
-        if (!ValueLoading.TryLoad(_serving.Services, db, record.Key, lifetime, PartOf(record)))
-            return Inconsistent(record);
-        if (record.IsFirst && !mayExist && db.KeyCount == keyCount) return Duplicated(record);
-        if (!record.IsLast) return null;
+        if (!isWhole) _large.Store(db, record.Key, lifetime);
+        else if (!ValueLoading.TryLoad(_serving.Services, db, record.Key, lifetime, PartOf(record))) return Inconsistent(record);
+        if (!mayExist && db.KeyCount == keyCount) return Duplicated(record);
         bool lfu = _node.Databases.Eviction.IsLfu;
         if (lfu && record.TryGetFrequency(out int frequency)) db.SetFrequency(db.PeekRaw(record.Key), frequency);
         else if (!lfu && record.TryGetIdle(out long idle)) db.SetIdleSeconds(db.PeekRaw(record.Key), idle);
-        KeysLoaded += hasExpired ? 0 : 1;
+        KeysLoaded += _hasExpired ? 0 : 1;
         return null;
     }
 

@@ -16,6 +16,7 @@ internal sealed class RdbOfNode : ISnapshotEncoder
     /// <summary>Begins a file with the functions of the node; the keys come from <paramref name="walk"/>, if there is one.</summary>
     public RdbOfNode(NodeState node, Functions functions, SnapshotWalk? walk, RdbFacts facts, RdbForm form)
     {
+        walk?.Rehearses = true;
         IReadOnlyDictionary<int, (long Keys, long Volatile)>? sizes = walk?.Sizes;
         _encoder = new RdbEncoder(database => sizes![database])
         {

@@ -31,7 +31,10 @@ internal sealed class SnapshotFile : ISnapshotTarget
     public long Length => _file.Length;
 
     /// <inheritdoc/>
-    public bool IsFull => _file.WaitingBytes >= MaxWaitingBytes;
+    public long WaitingBytes => _file.WaitingBytes;
+
+    /// <inheritdoc/>
+    public bool IsFull => WaitingBytes >= MaxWaitingBytes;
 
     /// <inheritdoc/>
     public bool IsGone { get; private set; }

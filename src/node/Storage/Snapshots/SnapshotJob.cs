@@ -22,6 +22,9 @@ public interface ISnapshotTarget
     /// <summary>Whether the walk should pause, because the target is slower.</summary>
     bool IsFull { get; }
 
+    /// <summary>The bytes that it has taken and not passed on yet.</summary>
+    long WaitingBytes => 0;
+
     /// <summary>Whether it does not want the rest any more.</summary>
     bool IsGone { get; }
 
@@ -38,6 +41,9 @@ public interface ISnapshotTarget
 /// <summary>Encodes the pages of a snapshot: one call at a time, on any thread.</summary>
 internal interface ISnapshotEncoder
 {
+    /// <summary>Why it cannot encode the pages that it has got; null if it can.</summary>
+    string? Fault => null;
+
     /// <summary>Encodes the keys of a page.</summary>
     void Page(SnapshotPage page);
 
@@ -61,13 +67,15 @@ internal sealed class SnapshotJob
     private const int MaxInFlight = 4;
     private const int UnitsPerPage = 1024;
     private const long MaxPageUs = 600;
+    private const string NoMemory = "there is not enough memory";
     private readonly NodeState _node;
     private readonly ServingModule _serving;
     private readonly SnapshotWalk? _walk;
-    private readonly ISnapshotEncoder _encoder;
+    private readonly Encoding _encoding;
     private readonly List<ISnapshotTarget> _targets = [];
     private readonly Action<SnapshotJob> _whenOver;
     private readonly Stack<SnapshotPage> _free = new();
+    private readonly List<SnapshotPage> _pages = [];
     private int _onTheWay;
     private bool _ending;
     private bool _hasMadePage;
@@ -86,7 +94,7 @@ internal sealed class SnapshotJob
         _whenOver = whenOver;
         _targets.AddRange(targets);
         StartedAt = node.Now.Monotonic;
-        (_walk, _encoder) = (walk, encoder);
+        (_walk, _encoding) = (walk, new Encoding(encoder));
     }
 
     /// <summary>When it began.</summary>
@@ -106,6 +114,21 @@ internal sealed class SnapshotJob
 
     /// <summary>How many keys it has, and how many of them are done.</summary>
     public (long Done, long All) Progress => (_walk?.KeysDone ?? 0, _walk?.KeyCount ?? 0);
+
+    /// <summary>The memory that it takes: its pages, what its slowest target has not passed on, and the old values of all walks.</summary>
+    public long UsedBytes
+    {
+        get
+        {
+            long bytes = 0;
+            foreach (ISnapshotTarget target in _targets) bytes = Math.Max(bytes, target.WaitingBytes);
+            foreach (SnapshotPage page in _pages) bytes += page.Capacity;
+            return bytes + _node.Databases.SnapshotHeldBytes;
+        }
+    }
+
+    /// <summary>The most that <see cref="UsedBytes"/> has been.</summary>
+    public long PeakBytes { get; private set; }
 
     /// <summary>A tick: goes on if it was held back.</summary>
     public void Resume()
@@ -132,22 +155,20 @@ internal sealed class SnapshotJob
             IsHeldBack = _hasMadePage;
             if (IsHeldBack) break;
             _hasMadePage = true;
-            SnapshotPage? page = null;
             long began = _node.Host.CpuTicks();
-            if (_walk is not null)
+            if (!TryNextPage(out SnapshotPage? page))
             {
-                page = _free.TryPop(out SnapshotPage? used) ? used : new SnapshotPage();
-                var budget = new SliceBudget(UnitsPerPage, _serving.Cron, MaxPageUs);
-                if (!_walk.NextPage(page, ref budget)) page = null;
-                else DelayedUntil = _node.Now.Monotonic + (long)page.Count * _node.Options.RdbKeySaveDelayUs / 1000;
+                Cancel(NoMemory);
+                return;
             }
 
             _ending = page is null;
             _onTheWay++;
-            _node.Host.Submit(new EncodeWork(_encoder, page) { Worker = Worker.Compute, WhenDone = work => Encoded((EncodeWork)work) });
+            _node.Host.Submit(new EncodeWork(_encoding, page) { Worker = Worker.Compute, WhenDone = work => Encoded((EncodeWork)work) });
             _node.Statistics.SnapshotNs += _node.Host.CpuTicks() - began;
         }
 
+        PeakBytes = Math.Max(PeakBytes, UsedBytes);
         if (_walk is not null && !IsOver && _walk.HeldBytes > MaxHeldBytes) DropSlowest();
     }
 
@@ -165,10 +186,30 @@ internal sealed class SnapshotJob
         Math.Max(64L << 20, _node.Databases.UsedBytes / 2),
         (long)Math.Min(_node.Options.ClientOutputBufferLimits.Replica.HardBytes, long.MaxValue));
 
+    // The page is null at the end. Returns false if there is no memory for it.
+    private bool TryNextPage(out SnapshotPage? page)
+    {
+        page = null;
+        if (_walk is null) return true;
+        try
+        {
+            if (!_free.TryPop(out page)) _pages.Add(page = new SnapshotPage());
+            var budget = new SliceBudget(UnitsPerPage, _serving.Cron, MaxPageUs);
+            if (!_walk.NextPage(page, ref budget)) page = null;
+            else DelayedUntil = _node.Now.Monotonic + (long)page.Count * _node.Options.RdbKeySaveDelayUs / 1000;
+            return true;
+        }
+        catch (OutOfMemoryException)
+        {
+            return false;
+        }
+    }
+
     private void Encoded(EncodeWork work)
     {
         _onTheWay--;
         if (work.Page is { } page) _free.Push(page);
+        if (work.Fault is { } fault) Cancel(fault);
         if (IsOver) return;
         DropGone();
         if (work.Result.Length > 0)
@@ -216,18 +257,38 @@ internal sealed class SnapshotJob
         _whenOver(this);
     }
 
+    /// <summary>The encoder, for the worker. After a fault it is in no state to take the pages that are on their way.</summary>
+    private sealed class Encoding(ISnapshotEncoder encoder)
+    {
+        public string? Fault { get; private set; }
+
+        public byte[] Encode(SnapshotPage? page)
+        {
+            if (Fault is not null) return [];
+            try
+            {
+                if (page is null) encoder.End();
+                else encoder.Page(page);
+                Fault = encoder.Fault;
+                return encoder.Take();
+            }
+            catch (OutOfMemoryException)
+            {
+                Fault = NoMemory;
+                return [];
+            }
+        }
+    }
+
     /// <summary>Encodes a page, or without one the end of the file.</summary>
-    private sealed class EncodeWork(ISnapshotEncoder encoder, SnapshotPage? page) : Computation
+    private sealed class EncodeWork(Encoding encoding, SnapshotPage? page) : Computation
     {
         public SnapshotPage? Page => page;
 
         public byte[] Result { get; private set; } = [];
 
-        public override void Run()
-        {
-            if (page is null) encoder.End();
-            else encoder.Page(page);
-            Result = encoder.Take();
-        }
+        public string? Fault { get; private set; }
+
+        public override void Run() => (Result, Fault) = (encoding.Encode(page), encoding.Fault);
     }
 }

@@ -11,11 +11,13 @@ namespace Hexad.Commands;
 /// </summary>
 public sealed class RdbBuffer : IDisposable
 {
+    /// <summary>How much shorter a compressed string must be.</summary>
+    internal const int MinGain = 4;
+
     private const int MaxDigits = 11;
     private const int MinCompressedLength = 21;
-    private const int MinGain = 4;
     private readonly GrowableBuffer _bytes = new();
-    private LzfCompressor? _compressor;
+    private RdbPieceWriter? _pieces;
 
     /// <summary>How many bytes have been written since the last <see cref="Clear"/>.</summary>
     public int Length => _bytes.Length;
@@ -26,11 +28,23 @@ public sealed class RdbBuffer : IDisposable
     /// <summary>What has been written.</summary>
     public ReadOnlySpan<byte> Written => _bytes.Written;
 
+    /// <summary>The size of what has been written, and of a string that waits for its last piece.</summary>
+    public long HeldBytes => (long)_bytes.Length + (_pieces?.GatheredBytes ?? 0);
+
+    /// <summary>Writes strings that come in pieces.</summary>
+    internal RdbPieceWriter Pieces => _pieces ??= new RdbPieceWriter(this);
+
+    internal LzfCompressor Compressor => field ??= new LzfCompressor();
+
     /// <summary>Forgets what has been written.</summary>
     public void Clear() => _bytes.Clear();
 
-    /// <summary>Forgets what has been written and gives the memory back.</summary>
-    public void Dispose() => _bytes.Dispose();
+    /// <summary>Forgets what has been written or begun, and gives the memory back.</summary>
+    public void Dispose()
+    {
+        _bytes.Dispose();
+        _pieces?.Dispose();
+    }
 
     internal void Byte(byte value) => _bytes.Append(value);
 
@@ -124,6 +138,14 @@ public sealed class RdbBuffer : IDisposable
         Raw(digits[..length]);
     }
 
+    /// <summary>What precedes the bytes of a compressed string.</summary>
+    internal void BeginCompressed(long compressedBytes, long expandedBytes)
+    {
+        _bytes.Append(0xC3);
+        LengthOf(compressedBytes);
+        LengthOf(expandedBytes);
+    }
+
     private bool TryInteger(long number)
     {
         Span<byte> to = _bytes.Reserve(5);
@@ -159,11 +181,9 @@ public sealed class RdbBuffer : IDisposable
         const int Head = 1 + 9 + 9;
         int most = text.Length - MinGain;
         Span<byte> room = _bytes.Reserve(Head + most);
-        int length = (_compressor ??= new LzfCompressor()).Compress(text, room.Slice(Head, most));
+        int length = Compressor.Compress(text, room.Slice(Head, most));
         if (length == 0) return false;
-        _bytes.Append(0xC3);
-        LengthOf(length);
-        LengthOf(text.Length);
+        BeginCompressed(length, text.Length);
         room.Slice(Head, length).CopyTo(_bytes.Reserve(length));
         _bytes.Advance(length);
         return true;

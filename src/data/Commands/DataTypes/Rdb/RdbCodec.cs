@@ -7,6 +7,7 @@ using System;
 using System.Buffers.Binary;
 using System.Linq;
 using Hexad.Core;
+using Hexad.Keyspace;
 using Hexad.Structures;
 
 namespace Hexad.Commands;
@@ -178,8 +179,21 @@ internal abstract class RdbCodec
         if (encoding >= ObjectEncoding.HashTable) buffer.LengthOf(items);
     }
 
+    /// <summary>Measures the long strings in a part of a rehearsal (see <see cref="RdbPieceWriter"/>).</summary>
+    public virtual void Rehearse(RdbBuffer buffer, ReadOnlySpan<byte> part)
+    {
+    }
+
     /// <summary>Writes one part of a value. By default it is a block that RDB stores as it is.</summary>
     public virtual void Write(RdbBuffer buffer, RdbForm form, ObjectEncoding encoding, ReadOnlySpan<byte> part) => buffer.String(part);
+
+    /// <summary>Writes or measures a record of a snapshot.</summary>
+    public void Write(RdbBuffer buffer, RdbForm form, SnapshotRecord record)
+    {
+        if (record.IsRehearsal) Rehearse(buffer, record.Value);
+        else if (record.Type == ObjectType.String && !(record.IsFirst && record.IsLast)) buffer.Pieces.Write(record.Value, record.IsLast);
+        else Write(buffer, form, record.Encoding, record.Value);
+    }
 
     /// <summary>Writes what follows the last part.</summary>
     public virtual void EndWrite(RdbBuffer buffer)
@@ -188,6 +202,9 @@ internal abstract class RdbCodec
 
     /// <summary>Reads what precedes the elements, and returns their number.</summary>
     public virtual long BeginRead(RdbFormat format, ref RdbCursor cursor) => format.IsCounted ? cursor.Length() : 1;
+
+    /// <summary>The size that the parts announce, for a value with this number of elements.</summary>
+    public virtual long ItemCountOf(long elements) => elements;
 
     /// <summary>
     /// Reads one element and adds it to <paramref name="items"/>, or nothing if it is empty. If it is not complete yet, nothing may have
@@ -229,10 +246,12 @@ internal abstract class RdbCodec
     protected virtual bool TryZiplistElement(ReadOnlySpan<byte> element, bool isValue, ElementBuffer items) => false;
 }
 
-/// <summary>String: the bytes, possibly compressed, or the digits of an integer. RdbDecoder reads strings itself.</summary>
+/// <summary>String: the bytes, possibly compressed, or the digits of an integer. A long one announces its length.</summary>
 internal sealed class RdbStringCodec : RdbCodec
 {
     private static readonly RdbFormat[] KnownFormats = [new(RdbType.String, ObjectEncoding.Raw)];
+
+    private readonly RdbPieceReader _long = new();
 
     public override ObjectType Type => ObjectType.String;
 
@@ -248,5 +267,22 @@ internal sealed class RdbStringCodec : RdbCodec
     {
         if (encoding == ObjectEncoding.Int) buffer.String(BinaryPrimitives.ReadInt64LittleEndian(part));
         else buffer.String(part);
+    }
+
+    public override void Rehearse(RdbBuffer buffer, ReadOnlySpan<byte> part) => buffer.Pieces.Rehearse(part, isLast: false);
+
+    public override long BeginRead(RdbFormat format, ref RdbCursor cursor)
+    {
+        _long.TryBegin(ref cursor);
+        return 1;
+    }
+
+    public override long ItemCountOf(long elements) => _long.Length;
+
+    public override bool Read(RdbFormat format, ref RdbCursor cursor, RdbScratch scratch, ElementBuffer items)
+    {
+        ReadOnlySpan<byte> text = _long.IsOpen ? _long.Next(ref cursor) : cursor.String(scratch.First);
+        if (cursor.IsGood) items.AddRaw(text);
+        return _long.IsOpen;
     }
 }

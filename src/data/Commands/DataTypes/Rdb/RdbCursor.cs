@@ -56,6 +56,9 @@ internal ref struct RdbCursor(ReadOnlySpan<byte> bytes)
     /// <summary>Whether every byte has been read.</summary>
     public readonly bool IsAtEnd => Place == _bytes.Length;
 
+    /// <summary>Whether no more bytes can come, as in a payload: a long string is then not begun unless all of it is there.</summary>
+    public bool HasAll { get; init; }
+
     /// <summary>Whether all went well.</summary>
     public readonly bool IsGood => State == CursorState.Good;
 
@@ -158,6 +161,27 @@ internal ref struct RdbCursor(ReadOnlySpan<byte> bytes)
         }
 
         return IsGood ? bytes : default;
+    }
+
+    /// <summary>
+    /// Reads what precedes the bytes of a string that is longer than <paramref name="shortBytes"/>, and returns its length. If there is
+    /// anything else, returns 0 and reads nothing.
+    /// </summary>
+    /// <param name="shortBytes">The length of the longest string that is left to <see cref="String"/>.</param>
+    /// <param name="compressedBytes">The number of bytes that follow if the string is compressed; otherwise 0.</param>
+    public int LongString(int shortBytes, out int compressedBytes)
+    {
+        compressedBytes = 0;
+        if (!IsGood || (!IsAtEnd && _bytes[Place] is not (0x80 or 0x81 or 0xC3))) return 0;
+        RdbCursor ahead = this;
+        long stored = ahead.LengthOrEncoding(out bool isCompressed), length = stored;
+        if (isCompressed) (stored, length) = (ahead.Length(), ahead.Length());
+        if (ahead.State == CursorState.Short) this = ahead;
+        if (!ahead.IsGood || length <= shortBytes || Math.Max(length, stored) > MaxStringBytes || length > stored * MaxExpansion) return 0;
+        if (HasAll && stored > _bytes.Length - ahead.Place) return 0;
+        this = ahead;
+        compressedBytes = isCompressed ? (int)stored : 0;
+        return (int)length;
     }
 
     /// <summary>

@@ -15,7 +15,7 @@ internal sealed class RdbModuleCodec(ModuleType row) : RdbCodec
 {
     private static readonly RdbFormat[] KnownFormats = [new(RdbType.Module2, ObjectEncoding.Native)];
 
-    private ElementBuffer? _fragments;
+    private readonly RdbPieceReader _long = new();
     private int? _versionToAdd;
 
     public override ObjectType Type => row.Type;
@@ -30,21 +30,30 @@ internal sealed class RdbModuleCodec(ModuleType row) : RdbCodec
     public override void BeginWrite(RdbBuffer buffer, RdbForm form, ObjectEncoding encoding, long items, ReadOnlySpan<byte> firstPart) =>
         buffer.Unsigned(row.Id.Bits);
 
+    public override void Rehearse(RdbBuffer buffer, ReadOnlySpan<byte> part)
+    {
+        for (var items = new ModuleReader(part); !items.IsAtEnd;)
+        {
+            ModuleItem item = items.Next();
+            if (item.Tag is ModuleTag.String or ModuleTag.Fragment) buffer.Pieces.Rehearse(item.Bytes, item.Tag == ModuleTag.String);
+        }
+    }
+
     public override void Write(RdbBuffer buffer, RdbForm form, ObjectEncoding encoding, ReadOnlySpan<byte> part)
     {
         for (var items = new ModuleReader(part); !items.IsAtEnd;)
         {
             ModuleItem item = items.Next();
             if (item.Tag == ModuleTag.Note) continue;
-            if (item.Tag == ModuleTag.Fragment)
+            if (item.Tag is ModuleTag.String or ModuleTag.Fragment)
             {
-                (_fragments ??= new ElementBuffer()).AddRaw(item.Bytes);
+                if (!buffer.Pieces.IsOpen) buffer.LengthOf((long)ModuleTag.String);
+                buffer.Pieces.Write(item.Bytes, isLast: item.Tag == ModuleTag.String);
                 continue;
             }
 
             buffer.LengthOf((long)item.Tag);
-            if (item.Tag == ModuleTag.String) WriteString(buffer, item.Bytes);
-            else if (item.Tag == ModuleTag.Double) buffer.Int64(item.Unsigned);
+            if (item.Tag == ModuleTag.Double) buffer.Int64(item.Unsigned);
             else if (item.Tag == ModuleTag.Float) buffer.Int32((uint)item.Unsigned);
             else buffer.Unsigned(item.Unsigned);
         }
@@ -55,6 +64,7 @@ internal sealed class RdbModuleCodec(ModuleType row) : RdbCodec
     public override long BeginRead(RdbFormat format, ref RdbCursor cursor)
     {
         _versionToAdd = new ModuleId(cursor.Unsigned()).Version;
+        _long.Reset();
         return 1;
     }
 
@@ -68,14 +78,19 @@ internal sealed class RdbModuleCodec(ModuleType row) : RdbCodec
             return true;
         }
 
+        if (_long.IsOpen)
+        {
+            ReadPiece(ref cursor, to);
+            return true;
+        }
+
         long code = cursor.Length();
         if (code > (long)ModuleTag.String) cursor.Refuse($"A value of type {row.Id.Name} has an item with the unknown tag {code}.");
         var tag = (ModuleTag)code;
         if (!cursor.IsGood || tag == ModuleTag.End) return false;
         if (tag == ModuleTag.String)
         {
-            ReadOnlySpan<byte> bytes = cursor.String(scratch.First);
-            if (cursor.IsGood) to.String(bytes);
+            ReadString(ref cursor, scratch, to);
             return true;
         }
 
@@ -84,18 +99,23 @@ internal sealed class RdbModuleCodec(ModuleType row) : RdbCodec
         return true;
     }
 
-    // A string is compressed as a whole.
-    private void WriteString(RdbBuffer buffer, ReadOnlySpan<byte> last)
+    private void ReadString(ref RdbCursor cursor, RdbScratch scratch, ModuleWriter to)
     {
-        if (_fragments is null)
+        if (_long.TryBegin(ref cursor))
         {
-            buffer.String(last);
+            to.Number(ModuleTag.Length, _long.Length);
             return;
         }
 
-        _fragments.AddRaw(last);
-        buffer.String(_fragments.Bytes);
-        _fragments.Dispose();
-        _fragments = null;
+        ReadOnlySpan<byte> bytes = cursor.String(scratch.First);
+        if (cursor.IsGood) to.String(bytes);
+    }
+
+    private void ReadPiece(ref RdbCursor cursor, ModuleWriter to)
+    {
+        ReadOnlySpan<byte> piece = _long.Next(ref cursor);
+        if (!cursor.IsGood) return;
+        if (_long.IsOpen) to.Fragment(piece);
+        else to.String(piece);
     }
 }

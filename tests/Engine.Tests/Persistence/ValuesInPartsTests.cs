@@ -1,0 +1,157 @@
+using System;
+using System.Collections.Generic;
+using System.Linq;
+using System.Text;
+using Hexad.Commands;
+using Hexad.Engine.Tests.Cluster;
+using Hexad.Engine.Tests.Replication;
+using Hexad.Keyspace;
+using Hexad.Options;
+using Hexad.Persistence.Rdb;
+using Hexad.Storage;
+using Hexad.Structures;
+using Xunit;
+
+namespace Hexad.Engine.Tests.Persistence;
+
+/// <summary>The contract of every row of <see cref="DataTypes"/>: a large value is written and read in small parts.</summary>
+public sealed class ValuesInPartsTests
+{
+    private const int MaxPartBytes = 256 * 1024;
+
+    private readonly Family _family = new();
+    private readonly NetHost _node;
+    private readonly NetClient _client;
+
+    public ValuesInPartsTests()
+    {
+        _node = _family.Add(6379, static options => options.EnableDebugCommand = ProtectedAction.Yes);
+        _client = _node.Connect();
+    }
+
+    private Databases Databases => _node.Node.State.Databases;
+
+    [Theory]
+    [MemberData(nameof(LargeValues.Types), MemberType = typeof(LargeValues))]
+    public void A_value_that_changes_is_written_and_read_in_small_parts_as_it_was(string name)
+    {
+        ObjectType type = Enum.Parse<ObjectType>(name);
+        var values = new LargeValues(_client);
+        values.Create(type);
+        string before = Describe("k");
+        List<byte[]> pieces = Save(compresses: true, () => values.Change(type), out int version);
+        _client.Run("DEL k");
+        Load(pieces, version, type);
+        Assert.True(before == Describe("k"));
+
+        pieces = Save(compresses: false, static () => { }, out version);
+        Assert.InRange(pieces.Sum(static piece => piece.Length), 8 * MaxPartBytes, int.MaxValue);
+        _client.Run("DEL k");
+        Load(pieces, version, type);
+        Assert.True(before == Describe("k"));
+
+        // Half of a value is freed.
+        Settle();
+        long usedBytes = Databases.UsedBytes;
+        using (var half = new IncomingValue(_node.Node.Serving.Services, version))
+        {
+            Assert.All(pieces[..(pieces.Count * 3 / 4)], piece => Assert.True(half.Feed(Databases[0], piece)));
+        }
+
+        Settle();
+        Assert.Equal(usedBytes, Databases.UsedBytes);
+
+        Assert.Equal("+OK\r\n", _family.Run(_node, "DEBUG RELOAD"));
+        Assert.True(before == Describe("k"));
+        Databases.Validate();
+    }
+
+    [Fact]
+    public void A_long_string_that_comes_in_pieces_is_still_compressed()
+    {
+        _client.Run("SETRANGE k 20000000 x");
+        List<byte[]> pieces = Save(compresses: true, static () => { }, out _);
+        byte[] payload = [.. pieces.SelectMany(static piece => piece)];
+        Assert.InRange(payload.Length, 1, 300_000);
+        Assert.Equal("+OK\r\n", _client.Call("RESTORE", "copy", "0", Encoding.Latin1.GetString(payload)));
+        Assert.Equal(_client.Run("DEBUG DIGEST-VALUE k"), _client.Run("DEBUG DIGEST-VALUE copy"));
+    }
+
+    [Theory]
+    [InlineData("SETRANGE k 17000000 x")]
+    [InlineData("CMS.INITBYDIM k 2200000 2")]
+    public void DUMP_of_a_large_value_is_written_straight_to_the_client(string create)
+    {
+        _client.Run(create);
+        _client.Run("CONFIG SET rdbcompression no");
+        using var payload = new DumpPayload { Compresses = false, Form = _node.Node.Storage.Persistence.WantedForm };
+        string whole = Encoding.Latin1.GetString(ValueCapture.Dump(Databases.Collections, Databases[0].Peek("k"u8), payload));
+        Assert.True($"${whole.Length}\r\n{whole}\r\n" == _client.Run("DUMP k") + _client.ReadAll());
+    }
+
+    [Fact]
+    public void A_payload_in_pieces_is_refused_if_it_is_damaged_or_goes_on()
+    {
+        _client.Run("SETRANGE k 2000000 x");
+        byte[] payload = [.. Save(compresses: true, static () => { }, out int version).SelectMany(static piece => piece)];
+        foreach (int at in new[] { 3, 8, 12, 13, 5000, payload.Length - 10, payload.Length - 1, payload.Length })
+        {
+            byte[] damaged = at < payload.Length ? [.. payload] : [.. payload, 0];
+            damaged[at] ^= 0x21;
+            using var value = new IncomingValue(_node.Node.Serving.Services, version);
+            value.Feed(Databases[0], damaged);
+            Assert.False(value.IsComplete, $"byte {at}");
+        }
+    }
+
+    private void Settle() => _family.Net.Run(1000);
+
+    // The payloads of hash tables depend on their history, and digests leave out the groups of streams.
+    private string Describe(string key) =>
+        _client.Run($"DEBUG DIGEST-VALUE {key}") + (_client.Run($"TYPE {key}") == "+stream\r\n" ? _client.Run($"DUMP {key}") : "")
+        + _client.ReadAll();
+
+    private List<byte[]> Save(bool compresses, Action meanwhile, out int version)
+    {
+        SnapshotWalk walk = Databases.StartWalk();
+        walk.Rehearses = true;
+        using var payload = new DumpPayload { Compresses = compresses, Form = RdbForm.Newest };
+        List<byte[]> pieces = [];
+        var page = new SnapshotPage();
+        for (var budget = new SliceBudget(1); walk.NextPage(page, ref budget); budget = new SliceBudget(1))
+        {
+            foreach (SnapshotRecord record in page)
+            {
+                payload.Add(record);
+                Assert.InRange(record.Value.Length, 0, MaxPartBytes);
+                Assert.InRange(payload.HeldBytes, 0, MaxPartBytes);
+                if (!payload.Written.IsEmpty) pieces.Add(payload.Written.ToArray());
+                payload.Forget();
+            }
+
+            if (!compresses) Assert.InRange(walk.HeldBytes, 0, 2 * MaxPartBytes);
+            meanwhile();
+        }
+
+        version = payload.Version;
+        return pieces;
+    }
+
+    // A type that gathers its value outside takes most of its memory with the last pieces.
+    private void Load(List<byte[]> pieces, int version, ObjectType type)
+    {
+        using var value = new IncomingValue(_node.Node.Serving.Services, version);
+        long startBytes = Databases.UsedBytes, almostBytes = 0;
+        for (int i = 0; i < pieces.Count; i++)
+        {
+            if (i == pieces.Count * 7 / 8) almostBytes = Databases.UsedBytes;
+            Assert.True(value.Feed(Databases[0], pieces[i].AsSpan(0, 1)) && value.Feed(Databases[0], pieces[i].AsSpan(1)), value.Fault);
+        }
+
+        Assert.True(value.IsComplete);
+        Assert.Equal(type, value.Type);
+        Assert.InRange(Databases.UsedBytes - startBytes, 1, 2 * (almostBytes - startBytes));
+        value.Store(Databases[0], "k"u8, Lifetime.Forever);
+        Databases.Validate();
+    }
+}
