@@ -104,6 +104,20 @@ public sealed class ExtendedStreamTests
         Assert.Equal($"3; {Future}-7", Replies.Of(_client, "XLEN p; XADD p IDMP a 1 * f v"));
     }
 
+    [Theory]
+    [InlineData("MAXLEN 0", "XTRIM p MAXLEN = 0")]
+    [InlineData("MAXLEN ~ 0", "XTRIM p MAXLEN = 0")]
+    [InlineData("MINID 900000000000000", "XTRIM p MINID = 900000000000000")]
+    [InlineData("DELREF MAXLEN 0", "XTRIM p MAXLEN = 0")]
+    [InlineData("ACKED MAXLEN 0", "XTRIM p MAXLEN 0")]
+    public void An_idempotent_id_is_propagated_before_the_trim_that_removes_its_entry(string trim, string propagated)
+    {
+        _client.Run("XGROUP CREATE p g 900000000000000");
+        _node.Sink.Take();
+        _client.Run($"XADD p {trim} IDMP a 1 * f v");
+        Assert.Equal($"MULTI | XADD p {Future}-1 f v | XIDMPRECORD p a 1 {Future}-1 | {propagated} | EXEC", _node.Sink.Take());
+    }
+
     [Fact]
     public void The_source_of_an_import_adds_each_entry_once()
     {

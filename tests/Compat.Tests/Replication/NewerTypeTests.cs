@@ -47,6 +47,9 @@ public sealed class NewerTypeTests
             "XADD K:s IDMPAUTO q * a 1 b 2", "XADD K:s IDMP p 1 * f v", "XIDMPRECORD K:s p 2 9000000000000-1", "XGROUP CREATE K:s g 0",
             "XREADGROUP GROUP g c COUNT 3 STREAMS K:s >", "XNACK K:s g FAIL IDS 2 9000000000000-2 9000000000000-1",
             "XNACK K:s g FATAL IDS 1 9000000000000-4 FORCE",
+            "XADD K:t 9000000000000-1 f v", "XADD K:t MAXLEN 0 IDMP p 1 * f v", "XADD K:t MAXLEN 0 IDMP p 1 * f v",
+            "XADD K:t MINID 9100000000000 IDMPAUTO p * f v", "XADD K:t MAXLEN ~ 0 IDMP p 2 * f v", "XGROUP CREATE K:t g 9100000000000",
+            "XADD K:t DELREF MAXLEN 0 IDMP p 3 * f v", "XADD K:t ACKED MAXLEN 0 IDMP p 4 * f v", "XADD K:t IDMP p 4 * f v",
         ];
         foreach (string call in calls)
             Assert.DoesNotContain("ERR", server.Call(call.Replace("K:", name + ":").Split(' ')), StringComparison.Ordinal);
@@ -58,7 +61,7 @@ public sealed class NewerTypeTests
         [
             .. ((string[])["a", "far", "r", "large"]).SelectMany(key => (string[])[$"ARSCAN K:{key} 0 70000", $"ARNEXT K:{key}"]),
             "ARGET K:far 18446744073709551614", "DEBUG DIGEST-VALUE K:a K:r K:large K:s K:n", "XINFO STREAM K:s", "XINFO GROUPS K:s",
-            "XPENDING K:s g", "XPENDING K:s g IDLE 1000000 - + 10",
+            "XINFO STREAM K:t", "XPENDING K:s g", "XPENDING K:s g IDLE 1000000 - + 10",
         ];
         foreach (string[] read in reads.Select(line => line.Replace("K:", name + ":").Split(' ')))
             Assert.Equal(primary.Call(read), replica.Call(read));

@@ -3,9 +3,10 @@
 //
 // Each node forgets IDs by its own clock, so a replica must never decide whether a call is a duplicate. It is given the result:
 //
-//   a new entry    XADD key id field value …   XIDMPRECORD key producer name id
+//   a new entry    XADD key id field value …   XIDMPRECORD key producer name id   XTRIM …
 //   a duplicate    XADD key NOMKSTREAM IDMP producer name 0-1 - -              which only counts, since no entry can get this ID
 //
+// The trim comes last: it may remove the new entry, and Redis records no ID for an entry that does not exist.
 // Redis propagates the call itself instead: with the ID if it has added an entry, and with * if not.
 using System;
 using System.Buffers.Binary;
@@ -79,7 +80,7 @@ internal static class StreamIdempotence
 
         if (!TryFind(call, out EntryRef entry)) return;
 
-        // The XADD of a primary may have trimmed its own entry, and the primary may have forgotten an ID earlier than this node.
+        // Release 0.3.0 records an ID after the trim of its XADD, and a primary may have forgotten an ID earlier than this node.
         bool isReplayed = call.Db.Expired == ExpiredKeys.Ignore;
         bool isKnown = call.Db.Collections.Streams.Producers.TryFind(entry.Root, call[2], call[3], out StreamId known);
         if (!isReplayed && !StreamTree.Contains(entry.Root, id)) call.Reply.Error(StreamCallErrors.NoSuchEntry);
@@ -157,16 +158,22 @@ internal static class StreamIdempotence
         return true;
     }
 
-    /// <summary>Propagates the idempotent ID of a new entry, after the entry.</summary>
-    public static void Propagate(in CommandContext call, ReadOnlySpan<byte> producer, scoped ReadOnlySpan<byte> name, StreamId id)
+    /// <summary>Propagates a new entry and its idempotent ID, without the trim of the call.</summary>
+    public static void Propagate(in CommandContext call, in StreamTrimArguments arguments, scoped ReadOnlySpan<byte> name, StreamId id)
     {
         Propagation also = call.Propagation;
+        Span<byte> text = stackalloc byte[StreamId.MaxBytes];
+        also.Instead(call.Db.Index, 2 + call.Count - arguments.IdAt);
+        also.Add("XADD"u8);
+        also.Add(call[1]);
+        also.Add(id.Format(text));
+        for (int i = arguments.IdAt + 1; i < call.Count; i++) also.Add(call[i]);
         also.Also(call.Db.Index, 5);
         also.Add("XIDMPRECORD"u8);
         also.Add(call[1]);
-        also.Add(producer);
+        also.Add(call[arguments.IdempotenceAt + 1]);
         also.Add(name);
-        also.Add(id.Format(stackalloc byte[StreamId.MaxBytes]));
+        also.Add(id.Format(text));
     }
 
     private static bool TryFind(in CommandContext call, out EntryRef entry)

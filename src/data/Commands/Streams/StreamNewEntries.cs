@@ -44,8 +44,7 @@ internal static class StreamNewEntries
             + "[NOACK] STREAMS streams:{key:key+ id+}",
         Summary = "Delivers new stream entries to a consumer of a group, or returns entries that are pending for it. Optionally blocks "
             + "until there are some.",
-        Complexity = "O(M*log(N)) for each stream, where M is the number of entries returned and N the number of pending entries; O(N) "
-            + "more with CLAIM.",
+        Complexity = "O(M*log(N)) for each stream, where M is the number of entries returned and N the number of pending entries.",
         History = ["8.4.0|Added the `CLAIM` option."])]
     [Key("STREAMS", KeyFlags.ReadOnly | KeyFlags.Access, StartFrom = 4, Last = -1, Limit = 2)]
     internal static void ReadGroup(ref CommandContext call)
@@ -241,13 +240,10 @@ internal static class StreamNewEntries
         in CommandContext call, in Plan plan, nint root, StreamGroup group, List<StreamPending> claimable, ref long againInMs)
     {
         long now = call.Now.Value;
-        long next = group.SelectDeliveredBy(now - plan.MinIdleMs, claimable);
+        PendingSearch search = call.Services.Databases.Collections.Streams.Groups.SearchIn(root, group);
+        long next = search.SelectClaimable(now - plan.MinIdleMs, plan.Most, claimable);
         bool hasNext = next != long.MaxValue && plan.MinIdleMs <= long.MaxValue - Math.Max(0, next);
         if (hasNext) againInMs = Math.Min(againInMs, Math.Max(1, next + plan.MinIdleMs - now));
-        claimable.RemoveAll(pending => !StreamTree.Contains(root, pending.Id));
-        claimable.Sort(static (a, b) => (!a.IsReleased, a.ReleaseOrder, a.DeliveredMs, a.Id)
-            .CompareTo((!b.IsReleased, b.ReleaseOrder, b.DeliveredMs, b.Id)));
-        if (claimable.Count > plan.Most) claimable.RemoveRange((int)plan.Most, claimable.Count - (int)plan.Most);
     }
 
     private static void DeliverClaimable(

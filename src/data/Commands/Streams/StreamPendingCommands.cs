@@ -64,9 +64,9 @@ internal static class StreamPendingCommands
                 return;
         }
 
-        if (!StreamEdit.TryFindGroup(call, out _, out StreamGroup group)) return;
+        if (!StreamEdit.TryFindGroup(call, out EntryRef entry, out StreamGroup group)) return;
         if (call.Count == 3) Summary(call.Reply, group);
-        else ReplyPending(call, group, at + 3 < call.Count ? at + 3 : 0, start, end, most, minIdleMs);
+        else ReplyPending(call, entry.Root, group, at + 3 < call.Count ? at + 3 : 0, start, end, most, minIdleMs);
     }
 
     [Command("XCLAIM", arity: -6, Flags.Write | Flags.Fast, Group.Stream, since: "5.0.0",
@@ -211,7 +211,7 @@ internal static class StreamPendingCommands
     }
 
     private static void ReplyPending(
-        in CommandContext call, StreamGroup group, int consumerAt, StreamId start, StreamId end, long most, long minIdleMs)
+        in CommandContext call, nint root, StreamGroup group, int consumerAt, StreamId start, StreamId end, long most, long minIdleMs)
     {
         StreamConsumer consumer = consumerAt == 0 ? default : group.FindConsumer(call[consumerAt]);
         if (consumerAt != 0 && !consumer.Found)
@@ -222,9 +222,16 @@ internal static class StreamPendingCommands
 
         long count = 0;
         bool hasMore = true;
+        PendingSearch search = call.Services.Databases.Collections.Streams.Groups.SearchIn(root, group);
         call.Reply.BeginCounted();
         while (count < most && hasMore)
         {
+            if (minIdleMs > 0)
+            {
+                if (!search.TryIdleFrom(start, call.Now.Value - minIdleMs, out StreamPending idle)) break;
+                start = idle.Id;
+            }
+
             bool found = consumer.Found
                 ? group.TryPendingFrom(consumer, start, out StreamPending pending)
                 : group.TryPendingFrom(start, out pending);

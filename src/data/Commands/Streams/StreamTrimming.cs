@@ -10,11 +10,17 @@ namespace Hexad.Commands;
 
 internal static class StreamTrimming
 {
-    private readonly ref struct NeededByGroups(nint root) : IStreamEntryFilter
+    private readonly ref struct NeededByGroups(CollectionMemory memory, nint root) : IStreamEntryFilter
     {
         private readonly nint _root = root;
 
-        public bool Passes(StreamId id) => StreamReferences.IsNeeded(_root, id);
+        public StreamId PassesAllAfter { get; } = DeliveredToAll(root);
+
+        public bool Passes(StreamId id)
+        {
+            memory.Steps++;
+            return StreamReferences.IsNeeded(_root, id);
+        }
     }
 
     /// <summary>
@@ -30,7 +36,7 @@ internal static class StreamTrimming
         if (arguments.Policy is StreamReferencePolicy.Delete or StreamReferencePolicy.Acknowledged) trim.IsApproximate = false;
         if (policy == StreamReferencePolicy.Acknowledged)
         {
-            var needed = new NeededByGroups(root);
+            var needed = new NeededByGroups(call.Db.Collections.Memory, root);
             List<StreamId> selected = call.Services.ClaimedIds;
             selected.Clear();
             StreamTree.SelectTrimmed(root, trim, ref needed, selected);
@@ -80,6 +86,14 @@ internal static class StreamTrimming
         if (arguments.HasTrim && namesIds) StreamDeletion.PropagateTrim(call, StreamTree.FactsOf(root));
     }
 
+    private static StreamId DeliveredToAll(nint root)
+    {
+        StreamId lowest = StreamId.Max;
+        for (int i = 0; i < StreamGroups.CountOf(root); i++)
+            if (StreamGroups.At(root, i).LastId < lowest) lowest = StreamGroups.At(root, i).LastId;
+        return lowest;
+    }
+
     // Without groups, no policy makes a difference.
     private static StreamReferencePolicy PolicyFor(nint root, in StreamTrimArguments arguments) =>
         arguments.Policy == StreamReferencePolicy.NotGiven || StreamGroups.CountOf(root) == 0
@@ -91,13 +105,14 @@ internal static class StreamTrimming
     {
         List<StreamId> referenced = call.Services.ClaimedIds;
         referenced.Clear();
-        StreamId end = trim.ByMinId ? trim.MinId : LastReached(root, trim);
+        StreamId end = LastReached(root, trim);
         for (int i = 0; i < StreamGroups.CountOf(root); i++)
         {
             StreamGroup group = StreamGroups.At(root, i);
-            StreamId start = StreamId.Zero;
+            StreamId start = StreamTree.FactsOf(root).FirstId;
             while (group.TryPendingFrom(start, out StreamPending pending) && pending.Id <= end)
             {
+                call.Db.Collections.Memory.Steps++;
                 if (StreamTree.Contains(root, pending.Id)) referenced.Add(pending.Id);
                 if (!pending.Id.TryNext(out start)) break;
             }
@@ -108,11 +123,11 @@ internal static class StreamTrimming
 
     private static StreamId LastReached(nint root, in StreamTrim trim)
     {
-        long left = StreamTree.FactsOf(root).Length - trim.MaxLength;
+        long left = StreamTree.FactsOf(root).Length - (trim.ByMinId ? 0 : trim.MaxLength);
         if (trim.Limit > 0) left = Math.Min(left, trim.Limit);
         var reader = new StreamReader(root, StreamId.Zero, StreamId.Max);
         StreamId last = StreamId.Zero;
-        for (; left > 0 && reader.MoveNext(); left--) last = reader.Id;
+        for (; left > 0 && reader.MoveNext() && (!trim.ByMinId || reader.Id < trim.MinId); left--) last = reader.Id;
         return last;
     }
 }

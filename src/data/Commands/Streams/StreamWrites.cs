@@ -151,6 +151,8 @@ internal static class StreamWrites
         {
             StreamEdit stream = StreamEdit.Begin(call, entry);
             ref StreamFacts changed = ref stream.Tree.ChangeFacts(stream.Root);
+            for (int i = 0; id < changed.LastId && i < StreamGroups.CountOf(stream.Root); i++)
+                stream.Groups.SearchIn(stream.Root, StreamGroups.At(stream.Root, i)).ForgetDeletions();
             changed.LastId = id;
             if (added != -1) changed.EntriesAdded = added;
             if (!deleted.IsZero || StreamDeletion.RestoresMaxDeleted(call)) changed.MaxDeletedId = deleted;
@@ -223,28 +225,34 @@ internal static class StreamWrites
         var fields = new Fields(call.Arguments.From(arguments.IdAt + 1));
         StreamEdit stream = StreamEdit.Begin(call, entry);
         stream.Tree.Append(stream.Root, id, ref fields, limits);
-        if (!idempotentId.IsEmpty) stream.Producers.Remember(stream.Root, call[arguments.IdempotenceAt + 1], idempotentId, id);
+        if (!idempotentId.IsEmpty)
+        {
+            stream.Producers.Remember(stream.Root, call[arguments.IdempotenceAt + 1], idempotentId, id);
+            StreamIdempotence.Propagate(call, arguments, idempotentId, id);
+        }
+
         long removed = arguments.HasTrim ? StreamTrimming.Trim(call, stream.Root, arguments) : 0;
         stream.Finish(call, call[1], "xadd", changes: 1);
         if (removed > 0) call.Notify(EventClass.Stream, "xtrim", call[1]);
         bool isApproximate = arguments.HasTrim && arguments.Trim.IsApproximate;
-        if (arguments.Policy != StreamReferencePolicy.NotGiven) StreamTrimming.Propagate(call, arguments, stream.Root, id);
-        else if (isApproximate || !arguments.HasId || !arguments.HasSeq || !idempotentId.IsEmpty)
-            Propagate(call, arguments, stream.Root, id);
-        if (!idempotentId.IsEmpty) StreamIdempotence.Propagate(call, call[arguments.IdempotenceAt + 1], idempotentId, id);
+        if (!idempotentId.IsEmpty)
+        {
+            if (removed > 0) StreamTrimming.Propagate(call, arguments, stream.Root, default);
+        }
+        else if (arguments.Policy != StreamReferencePolicy.NotGiven) StreamTrimming.Propagate(call, arguments, stream.Root, id);
+        else if (isApproximate || !arguments.HasId || !arguments.HasSeq) Propagate(call, arguments, stream.Root, id);
         StreamReplies.Id(call.Reply, id);
     }
 
-    /// <summary>Propagates the call with the ID and the exact trim that it resulted in, and without IDMP.</summary>
+    /// <summary>Propagates the call with the ID and the exact trim that it resulted in.</summary>
     private static void Propagate(in CommandContext call, in StreamTrimArguments arguments, nint root, StreamId id)
     {
         Propagation instead = call.Propagation;
         Span<byte> text = stackalloc byte[StreamId.MaxBytes];
         bool isApproximate = arguments.HasTrim && arguments.Trim.IsApproximate;
-        instead.Instead(call.Db.Index, call.Count - arguments.IdempotenceCount);
+        instead.Instead(call.Db.Index, call.Count);
         for (int i = 0; i < call.Count; i++)
         {
-            if (i == arguments.IdempotenceAt) i += arguments.IdempotenceCount;
             if (isApproximate && i == arguments.ThresholdAt - 1) instead.Add("="u8);
             else if (isApproximate && i == arguments.ThresholdAt && arguments.Trim.ByMinId)
                 instead.Add(StreamTree.FirstIdOf(root, withDeleted: true).Format(text));

@@ -106,7 +106,7 @@ internal readonly unsafe struct IdPosition(nint leaf, int index)
 [StructLayout(LayoutKind.Sequential)]
 internal unsafe struct IdNode
 {
-    public const int HeaderBytes = 32;
+    public const int HeaderBytes = 48;
 
     public byte Mark;
     public StreamNodeKind Kind;
@@ -116,6 +116,18 @@ internal unsafe struct IdNode
     public uint Tag;
     public nint Next;
     public nint Previous;
+
+    /// <summary>For pending entries, the bounds of <see cref="PendingSearch"/>: for all entries, and for those that exist.</summary>
+    public long LowestRank, LowestLiveRank;
+
+    public void LowerRanks(long rank, long liveRank)
+    {
+        if (rank < LowestRank) LowestRank = rank;
+        if (liveRank < LowestLiveRank) LowestLiveRank = liveRank;
+    }
+
+    /// <summary>Lowers the bounds to those of a node whose entries come here.</summary>
+    public void TakeRanksOf(nint node) => LowerRanks(Of(node)->LowestRank, Of(node)->LowestLiveRank);
 
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
     public static IdNode* Of(nint address) => (IdNode*)address;

@@ -314,12 +314,14 @@ internal sealed unsafe class IdTrees(CollectionMemory memory)
         IdNode.Of(node)->Count = (ushort)stay;
         IdNode.Of(right)->Count = (ushort)moving;
         if (level == 0) LinkAfter(ref tree, node, right);
+        if (level > 0 || !isAtEnd) IdNode.Of(right)->TakeRanksOf(node);
         StreamId bound = isAtEnd ? id : *IdNode.KeyAt(right, 0);
         if (level == tree.Height)
         {
             Invariant.That(level + 1 < MaxLevels);
             nint top = Create(tree, level + 1, 2);
             IdNode.Of(top)->Count = 1;
+            IdNode.Of(top)->TakeRanksOf(node);
             *IdNode.KeyAt(top, 0) = StreamId.Zero;
             *IdNode.ChildAt(top, 0) = node;
             tree.Top = top;
@@ -386,6 +388,7 @@ internal sealed unsafe class IdTrees(CollectionMemory memory)
         long bytes = (long)rightCount * IdNode.Of(right)->Stride;
         Buffer.MemoryCopy(IdNode.KeyAt(right, 0), IdNode.KeyAt(left, leftCount), bytes, bytes);
         IdNode.Of(left)->Count = (ushort)(leftCount + rightCount);
+        IdNode.Of(left)->TakeRanksOf(right);
         if (level == 0) Unlink(ref tree, right);
         Free(right);
         RemoveAt(ref tree, ref way, level + 1, rightIndex);
@@ -403,6 +406,8 @@ internal sealed unsafe class IdTrees(CollectionMemory memory)
             Room = (ushort)room,
             Stride = (ushort)stride,
             Tag = tree.Tag,
+            LowestRank = long.MaxValue,
+            LowestLiveRank = long.MaxValue,
         };
         return node;
     }
@@ -465,6 +470,7 @@ internal sealed unsafe class IdTrees(CollectionMemory memory)
         IdNode* header = IdNode.Of(node);
         nint made = Create(copy, level, header->Room);
         IdNode.Of(made)->Count = header->Count;
+        IdNode.Of(made)->TakeRanksOf(node);
         long bytes = (long)header->Count * header->Stride;
         Buffer.MemoryCopy(IdNode.KeyAt(node, 0), IdNode.KeyAt(made, 0), bytes, bytes);
         if (level > 0)

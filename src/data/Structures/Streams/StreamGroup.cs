@@ -1,5 +1,4 @@
 using System;
-using System.Collections.Generic;
 using System.Runtime.InteropServices;
 using Hexad.Core;
 
@@ -109,24 +108,6 @@ public readonly unsafe struct StreamGroup
         IdPosition position = IdTrees.AtOrAfter(Block->Pending, id);
         pending = position.Found ? new StreamPending(position) : default;
         return position.Found;
-    }
-
-    /// <summary>
-    /// Adds the pending entries that were delivered at this time or before, and returns the earliest delivery time of the others, or <see
-    /// cref="long.MaxValue"/>. Visits all pending entries.
-    /// </summary>
-    public long SelectDeliveredBy(long ms, List<StreamPending> selected)
-    {
-        long next = long.MaxValue;
-        for (IdPosition position = IdTrees.First(Block->Pending); position.Found; position = position.Next)
-        {
-            var value = (PendingValue*)position.Value;
-            long deliveredMs = value->Consumer == PendingValue.Nobody ? 0 : value->DeliveredMs;
-            if (deliveredMs <= ms) selected.Add(new StreamPending(position));
-            else next = Math.Min(next, deliveredMs);
-        }
-
-        return next;
     }
 
     /// <summary>Finds the first entry from this ID on that is pending for a consumer.</summary>

@@ -35,6 +35,9 @@ public sealed unsafe class StreamGroups
         return index < 0 ? default : new StreamGroup(StreamRoot.Of(root)->Groups[index]);
     }
 
+    /// <summary>The search among the pending entries of a group by their times of delivery.</summary>
+    public PendingSearch SearchIn(nint root, StreamGroup group) => new(_memory, root, group);
+
     /// <summary>Creates a group. Returns false if the name is taken.</summary>
     public bool TryAdd(nint root, ReadOnlySpan<byte> name, StreamId lastId, long entriesRead, out StreamGroup group)
     {
@@ -122,6 +125,7 @@ public sealed unsafe class StreamGroups
         nint before = existed ? value->Consumer : 0;
         if (existed) _memory.BeforeChange(position.Leaf);
         *value = new PendingValue { DeliveredMs = deliveredMs, Deliveries = deliveries, Consumer = consumer.Address };
+        PendingSearch.Ranked(group.Block->Pending, position);
         if (before == consumer.Address) return;
         if (existed) Disown(root, group, before, id);
         _trees.Insert(ref consumer.Block->Pending, id, out bool had);
@@ -141,7 +145,7 @@ public sealed unsafe class StreamGroups
         }
 
         *value = new PendingValue { Deliveries = deliveries };
-        MarkReleased(root, group, value);
+        MarkReleased(root, group, position);
     }
 
     /// <summary>Removes a pending entry. Returns false if it was not pending.</summary>
@@ -234,8 +238,10 @@ public sealed unsafe class StreamGroups
     public bool TryLoadPending(StreamGroup group, StreamId id, long deliveredMs, long deliveries)
     {
         IdPosition position = _trees.Insert(ref group.Block->Pending, id, out bool existed);
-        if (!existed) *(PendingValue*)position.Value = new PendingValue { DeliveredMs = deliveredMs, Deliveries = deliveries };
-        return !existed;
+        if (existed) return false;
+        *(PendingValue*)position.Value = new PendingValue { DeliveredMs = deliveredMs, Deliveries = deliveries };
+        PendingSearch.Ranked(group.Block->Pending, position);
+        return true;
     }
 
     /// <summary>For loading: sets the consumer of a pending entry. Returns false if there is no such entry, or it has a consumer.</summary>
@@ -255,7 +261,7 @@ public sealed unsafe class StreamGroups
         IdPosition position = IdTrees.Find(group.Block->Pending, id);
         if (!position.Found || ((PendingValue*)position.Value)->Consumer != 0) return false;
         _memory.BeforeChange(position.Leaf);
-        MarkReleased(root, group, (PendingValue*)position.Value);
+        MarkReleased(root, group, position);
         return true;
     }
 
@@ -302,10 +308,12 @@ public sealed unsafe class StreamGroups
         StreamRoot.Of(root)->Released += change;
     }
 
-    private static void MarkReleased(nint root, StreamGroup group, PendingValue* value)
+    private static void MarkReleased(nint root, StreamGroup group, IdPosition position)
     {
+        var value = (PendingValue*)position.Value;
         value->Consumer = PendingValue.Nobody;
         value->DeliveredMs = ++StreamRoot.Of(root)->Releases;
+        PendingSearch.Ranked(group.Block->Pending, position);
         CountReleased(root, group, 1);
     }
 

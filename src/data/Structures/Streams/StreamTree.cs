@@ -50,6 +50,9 @@ public struct StreamTrim
 /// <summary>Selects entries.</summary>
 public interface IStreamEntryFilter
 {
+    /// <summary>Every entry with a greater ID passes.</summary>
+    StreamId PassesAllAfter { get; }
+
     bool Passes(StreamId id);
 }
 
@@ -319,6 +322,7 @@ public sealed unsafe class StreamTree : ICollection
             for (; live > 0 && reader.MoveNext(); live--)
             {
                 if (trim.ByMinId ? reader.Id >= trim.MinId : length <= trim.MaxLength) return;
+                if (reader.Id > wanted.PassesAllAfter) return;
                 if (wanted.Passes(reader.Id)) continue;
                 selected.Add(reader.Id);
                 length--;
