@@ -29,6 +29,15 @@ public sealed class KeyBuffer
     /// <summary>Forgets all keys.</summary>
     public void Clear() => Count = 0;
 
+    /// <summary>Forgets all keys, and gives back the room that very many or very long ones have taken.</summary>
+    public void Shrink()
+    {
+        const int KeptBytes = 64 * 1024, KeptKeys = 4096;
+        Clear();
+        if (_bytes.Length > KeptBytes) _bytes = new byte[KeptBytes];
+        if (_ends.Length > KeptKeys) _ends = new int[KeptKeys];
+    }
+
     /// <summary>Forgets the keys from <paramref name="count"/> on.</summary>
     public void Truncate(int count)
     {

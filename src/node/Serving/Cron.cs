@@ -129,6 +129,7 @@ public sealed class Cron(NodeState node, ServingModule serving) : IModule, ITick
         if (node.Now.Monotonic < _nextAging && !serving.Eviction.WouldExceedLimit(WastedBytes)) return;
         _nextAging = node.Now.Monotonic + AgeEveryMs;
         node.Databases.AgeUnusedMemory();
+        serving.Services.ShrinkBuffers();
     }
 
     // As Redis: the more memory is wasted between the two thresholds, the greater the share of the CPU. It is given in slices.

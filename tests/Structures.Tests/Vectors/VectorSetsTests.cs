@@ -40,6 +40,21 @@ public sealed class VectorSetsTests
     }
 
     [Fact]
+    public void A_scan_of_a_set_that_has_shrunk_costs_by_its_elements_and_finds_all_that_stay()
+    {
+        using var bench = new VectorBench(new VectorShape(2, Quantization.None, Links: 4, InputDimensions: 0));
+        for (int i = 0; i < 4000; i++) bench.Add($"e{i:D4}", [i, 7], width: 1);
+        for (int i = 0; i < 3990; i++) bench.Remove($"e{i:D4}");
+        int slices = 0;
+        Neighbour[] found = bench.Nearest([1, 1], count: 10, width: 0, between: () =>
+        {
+            if (++slices == 3) bench.Remove("e3990");
+        });
+        Assert.Equal(Enumerable.Range(3991, 9).Select(static i => $"e{i}"), found.Select(one => bench.NameOf(one.Slot)).Order());
+        Assert.InRange(slices, 10, 25);
+    }
+
+    [Fact]
     public void Searches_and_insertions_in_slices_survive_any_change_in_between()
     {
         using var bench = new VectorBench(new VectorShape(Dimensions, Quantization.Int8, 4, 0));

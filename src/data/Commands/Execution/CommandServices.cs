@@ -28,8 +28,8 @@ public abstract class CommandServices(Databases databases, NodeOptions options, 
     /// <summary>A buffer for the members of one step of SSCAN or HSCAN.</summary>
     internal ScannedMembers ScannedMembers { get; } = new();
 
-    /// <summary>A buffer for the blocks of random members.</summary>
-    internal System.Collections.Generic.HashSet<nint> Chosen { get; } = [];
+    /// <summary>The buffer of <see cref="ChosenNumbers"/>.</summary>
+    internal long[] Chosen => field ??= new long[ChosenNumbers.KeptPlaces];
 
     /// <summary>A buffer for the positions of hash fields that have not expired.</summary>
     internal List<nint> LiveFields { get; } = [];
@@ -78,6 +78,26 @@ public abstract class CommandServices(Databases databases, NodeOptions options, 
 
     /// <summary>Whether a call that can yield is to do so after its smallest step, as in a simulation.</summary>
     public abstract bool YieldsAtEachChance { get; }
+
+    /// <summary>Gives back the buffers that large calls have made grow. Must be called between calls.</summary>
+    public void ShrinkBuffers()
+    {
+        Shrink(ClaimedIds);
+        Shrink(DeletedIds);
+        Shrink(Claimable);
+        Scanned.Shrink();
+        ScannedMembers.Shrink();
+        Scored.Clear();
+        Propagation.Shrink();
+    }
+
+    /// <summary>Empties a buffer, and gives its memory back if it is large.</summary>
+    internal static void Shrink<T>(List<T> buffer)
+    {
+        const int KeptItems = 1024;
+        buffer.Clear();
+        if (buffer.Capacity > KeptItems) buffer.Capacity = 0;
+    }
 
     /// <summary>Lets the running call run again; commands call <see cref="CommandContext.Yield"/>.</summary>
     public abstract void Yield(object progress);

@@ -61,6 +61,13 @@ public sealed class Propagation
         InsteadOfCall = Forced = false;
     }
 
+    /// <summary>Gives back the room that very many commands have taken, unless there are commands now.</summary>
+    public void Shrink()
+    {
+        const int KeptItems = 1024;
+        if (Count == 0 && _items.Length > KeptItems) _items = new PropagatedCommand[KeptItems];
+    }
+
     /// <summary>Ends a call within another one: its commands remain, but what it set for itself does not apply to the outer call.</summary>
     public void EndInnerCall() => InsteadOfCall = Forced = false;
 

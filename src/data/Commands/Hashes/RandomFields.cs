@@ -89,8 +89,8 @@ internal static class RandomFields
 
         if (hash.Encoding == ObjectEncoding.HashTable && !RandomMembers.IsManyOf(wanted, left))
         {
-            foreach (nint block in RandomMembers.Draw(call.Services, hash.Root, wanted))
-                Reply(ref call, HashView.Of(new Member(block)), withValues);
+            var chosen = new ChosenNumbers(call.Services, wanted);
+            for (; wanted > 0; wanted--) Reply(ref call, HashView.Of(RandomMembers.Draw(call.Services, hash.Root, chosen)), withValues);
             return;
         }
 
@@ -127,12 +127,12 @@ internal static class RandomFields
     {
         long wanted = Math.Abs(count);
         if (hash.Encoding != ObjectEncoding.HashTable || wanted > hash.Count / DrawsPerField) return false;
-        services.Chosen.Clear();
+        var chosen = new ChosenNumbers(services, Math.Max(count, 0));
         live.Clear();
         for (long draws = wanted * DrawsPerField + SpareDraws; draws > 0 && live.Count < wanted; draws--)
         {
             Member member = services.Databases.Collections.Members.Random(hash.Root, services.SeededRandom);
-            if (!hash.IsExpired(member.ExpiryMs) && (count < 0 || services.Chosen.Add(member.Block))) live.Add(member.Block);
+            if (!hash.IsExpired(member.ExpiryMs) && (count < 0 || chosen.Add(member.Block))) live.Add(member.Block);
         }
 
         return live.Count == wanted;

@@ -4,7 +4,6 @@
 // takes each member with probability wanted/left (selection sampling: Knuth, volume 2, 3.4.2, algorithm S). Otherwise by drawing random
 // members until there are enough distinct ones.
 using System;
-using System.Collections.Generic;
 using Hexad.Core;
 using Hexad.Keyspace;
 using Hexad.Options;
@@ -109,13 +108,14 @@ internal static class RandomMembers
     /// <summary>Whether to choose by one pass over all members of a hash table rather than by drawing.</summary>
     internal static bool IsManyOf(long wanted, long all) => wanted * PassShare > all;
 
-    /// <summary>Draws random members of a hash table until there are enough distinct ones. Returns their blocks.</summary>
-    internal static HashSet<nint> Draw(CommandServices services, nint root, long wanted)
+    /// <summary>Draws random members of a hash table until it finds one that was not chosen before.</summary>
+    internal static Member Draw(CommandServices services, nint root, scoped ChosenNumbers chosen)
     {
-        HashSet<nint> chosen = services.Chosen;
-        chosen.Clear();
-        while (chosen.Count < wanted) chosen.Add(services.Databases.Collections.Members.Random(root, services.SeededRandom).Block);
-        return chosen;
+        while (true)
+        {
+            Member member = services.Databases.Collections.Members.Random(root, services.SeededRandom);
+            if (chosen.Add(member.Block)) return member;
+        }
     }
 
     private static void ReplyAny(ref CommandContext call, scoped SetView set, long count)
@@ -137,7 +137,8 @@ internal static class RandomMembers
 
         if (set.Encoding == ObjectEncoding.HashTable && !IsManyOf(wanted, left))
         {
-            foreach (nint block in Draw(call.Services, set.Root, wanted)) call.Reply.Bulk(new Member(block).Name);
+            var chosen = new ChosenNumbers(call.Services, wanted);
+            for (; wanted > 0; wanted--) call.Reply.Bulk(Draw(call.Services, set.Root, chosen).Name);
             return;
         }
 

@@ -22,6 +22,8 @@ internal sealed class ScannedMembers
 
     public void Clear() => _members.Clear();
 
+    public void Shrink() => CommandServices.Shrink(_members);
+
     /// <summary>Collects the members that a scan visits.</summary>
     public readonly struct Collector(List<Member> into) : IMemberVisitor
     {

@@ -166,11 +166,12 @@ internal static class SortedSetSamples
             return;
         }
 
-        var chosen = new System.Collections.Generic.HashSet<long>();
-        while (chosen.Count < count)
+        var chosen = new ChosenNumbers(call.Services, count);
+        while (count > 0)
         {
             RankRange rank = RandomRank(ref call, set);
             if (!chosen.Add(rank.Start)) continue;
+            count--;
             SortedSetWalk one = set.Walk(rank, reverse: false, scratch);
             one.MoveNext();
             SortedSetRanges.ReplyMember(ref call, one.Member, one.Score, withScores);

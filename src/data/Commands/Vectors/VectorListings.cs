@@ -1,6 +1,5 @@
 // VRANGE and VRANDMEMBER: the names of elements, found by their ranks.
 using System;
-using System.Collections.Generic;
 using Hexad.Core;
 using Hexad.Keyspace;
 using Hexad.Structures;
@@ -87,8 +86,7 @@ internal static class VectorListings
     // Floyd's sampling: one random number for each rank that is chosen.
     private static void ReplyDifferent(ref CommandContext call, VectorSet set, int count)
     {
-        HashSet<nint> chosen = call.Services.Chosen;
-        chosen.Clear();
+        var chosen = new ChosenNumbers(call.Services, count);
         call.Reply.Array(count);
         for (int last = set.Count - count; last < set.Count; last++)
         {

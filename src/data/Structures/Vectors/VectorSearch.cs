@@ -27,6 +27,7 @@ public sealed unsafe class VectorSearch
 
     private const int SortCost = 512;
     private const int ScanLookahead = 4;
+    private const int MaxSlotsPerScanned = 16;
     private const int MaxSeeds = 32;
     private const int LargeItems = 1 << 16;
 
@@ -49,6 +50,7 @@ public sealed unsafe class VectorSearch
     private int _kept;
     private int _foundCount;
     private int _scanned;
+    private byte[]? _scannedName;
 
     public VectorSearch() => _byDistanceAndName = CompareDistanceAndName;
 
@@ -56,6 +58,7 @@ public sealed unsafe class VectorSearch
     {
         Walking,
         Scanning,
+        ScanningNames,
         Sorting,
     }
 
@@ -83,7 +86,8 @@ public sealed unsafe class VectorSearch
     public void BeginScan(VectorSet set, int width, IAttributeFilter? filter)
     {
         Reset(set, width, filter);
-        (_stage, Layer, _kept, _scanned) = (Stage.Scanning, 0, width, 0);
+        bool hasShrunk = set.Root->LastSlot / MaxSlotsPerScanned > set.Count;
+        (_stage, Layer, _kept, _scanned, _scannedName) = (hasShrunk ? Stage.ScanningNames : Stage.Scanning, 0, width, 0, null);
     }
 
     /// <summary>Whether the search began in this set. It cannot go on in another.</summary>
@@ -93,6 +97,7 @@ public sealed unsafe class VectorSearch
     public bool Run(VectorSet set, ref long work)
     {
         if (_stage == Stage.Scanning && !Scan(set, ref work)) return false;
+        if (_stage == Stage.ScanningNames && !ScanNames(set, ref work)) return false;
         while (_stage == Stage.Walking)
         {
             if (!Walk(set, ref work)) return false;
@@ -232,14 +237,38 @@ public sealed unsafe class VectorSearch
             int slot = ++_scanned;
             work -= sizeof(long);
             if (set.Has(slot + ScanLookahead)) set.Prefetch(slot + ScanLookahead);
-            if (!set.Has(slot)) continue;
-            work -= set.DistanceCost;
-            float distance = set.Distance(Query, slot);
-            if (distance < Bound) Offer(set, new Neighbour(distance, slot), ref work);
+            if (set.Has(slot)) Compare(set, slot, ref work);
         }
 
         (_stage, _foundCount) = (Stage.Sorting, _nearest.Count);
         return true;
+    }
+
+    // For a set in which most slots are free. Ranks change between slices, so a slice goes on at a name.
+    private bool ScanNames(VectorSet set, ref long work)
+    {
+        for (int rank = _scannedName is null ? 0 : set.CountBefore(_scannedName, isIncluded: false); rank < set.Count; rank++)
+        {
+            int slot = set.AtRank(rank);
+            if (work <= 0)
+            {
+                _scannedName = set.NameOf(slot).ToArray();
+                return false;
+            }
+
+            work -= SortCost;
+            Compare(set, slot, ref work);
+        }
+
+        (_stage, _foundCount, _scannedName) = (Stage.Sorting, _nearest.Count, null);
+        return true;
+    }
+
+    private void Compare(VectorSet set, int slot, ref long work)
+    {
+        work -= set.DistanceCost;
+        float distance = set.Distance(Query, slot);
+        if (distance < Bound) Offer(set, new Neighbour(distance, slot), ref work);
     }
 
     private void Offer(VectorSet set, Neighbour element, ref long work)
