@@ -30,6 +30,21 @@ public sealed class SketchTests
         "TDIGEST.CREATE k COMPRESSION 2;TDIGEST.ADD k 3 1 2",
     ];
 
+    [Theory]
+    [InlineData("CF.INSERT")]
+    [InlineData("CF.INSERTNX")]
+    public void One_call_does_not_pass_the_limit_of_tables_and_propagates_only_what_it_has_added(string command)
+    {
+        _client.Run("CONFIG SET cf-max-expansions 3");
+        _client.Run("CF.RESERVE k 4");
+        _node.Sink.Take();
+        string[] call = [command, "k", "ITEMS", .. Enumerable.Range(0, 100).Select(static i => $"i{i}")];
+        int taken = Array.IndexOf(Numbers(_client.Call(call)), -1);
+        Assert.InRange(taken, 3, 20);
+        Assert.Equal(3, Numbers(_client.Run("CF.INFO k"))[2]);
+        Assert.Equal(string.Join(' ', call[..(3 + taken)]), _node.Sink.Take());
+    }
+
     [Fact]
     public void Replies_chunks_and_payloads_are_those_of_RedisBloom() =>
         Assert.Equal("", RecordedReplies.Compare(_client, "sketches-redisbloom-8.8.0.tsv"));

@@ -225,7 +225,8 @@ internal static class CuckooCommands
         for (int i = first; i < call.Count; i++)
         {
             // A filter that cannot grow takes no further item of the call, so that a replica can be given the ones before.
-            FilterInsertion result = i > refusedFrom ? FilterInsertion.TooLarge : Put(call, edit.Root, call[i], onlyIfNew);
+            bool isRefused = i > refusedFrom || IsAtLimit(call, SketchTables.TableCountOf(edit.Root));
+            FilterInsertion result = isRefused ? FilterInsertion.TooLarge : Put(call, edit.Root, call[i], onlyIfNew);
             if (result == FilterInsertion.TooLarge) refusedFrom = Math.Min(refusedFrom, i);
             if (result == FilterInsertion.Added) added++;
             // As Redis: RESP3 has booleans where two results are possible, and RESP2 has -1 for a full filter in any case.
@@ -242,12 +243,14 @@ internal static class CuckooCommands
             ? FilterInsertion.Present
             : Structure<CuckooFilters>(call, Cuckoo).Add(root, item, MaxBytesOf(call));
 
+    private static bool IsAtLimit(in CommandContext call, int tableCount) =>
+        tableCount >= call.Services.Options.CuckooMaxTables && !IsRepeated(call);
+
     private static bool TryBegin(scoped in CommandContext call, scoped ref EntryRef entry, long capacity, out CollectionEdit edit)
     {
         edit = default;
         NodeOptions options = call.Services.Options;
-        int tableCount = entry.Found ? SketchTables.TableCountOf(entry.Root) : 1;
-        if (tableCount >= options.CuckooMaxTables && !IsRepeated(call)) return Refuse(call, "Maximum expansions reached"u8);
+        if (IsAtLimit(call, entry.Found ? SketchTables.TableCountOf(entry.Root) : 1)) return Refuse(call, "Maximum expansions reached"u8);
         if (entry.Found)
         {
             edit = call.Db.Edit(ref entry);
