@@ -138,13 +138,14 @@ public sealed class ConfigLoader
         {
             string line = lines[i].Trim(' ', '\t', '\r', '\n');
             if (line.Length == 0 || line[0] == '#') continue;
-            string? fault = Line(line, depth);
+            bool isOnCommandLine = depth == 0 && i >= _fileLines;
+            string? fault = Line(line, depth, isOnCommandLine);
             if (Error is not null) return false;
             if (fault is null) continue;
             Fault = "'" + WithoutSecrets(line) + "'\n" + fault + (LineHints.For(line) is { } hint ? "\n" + hint : "");
             Error = Head() + "Reading the configuration file, at line " + (i + 1).ToString(CultureInfo.InvariantCulture)
                 + "\n>>> " + Fault + "\n"
-                + (depth == 0 && i >= _fileLines ? "(on the command line)\n" : path is null ? "" : "(in " + path + ")\n");
+                + (isOnCommandLine ? "(on the command line)\n" : path is null ? "" : "(in " + path + ")\n");
             return false;
         }
 
@@ -165,7 +166,7 @@ public sealed class ConfigLoader
     private static string Head() => "\n*** FATAL CONFIG FILE ERROR (Redis " + Versions.Redis + ") ***\n";
 
     /// <returns>What is wrong with the line, or null. An error in an included file is already in <see cref="Error"/>.</returns>
-    private string? Line(string line, int depth)
+    private string? Line(string line, int depth, bool isOnCommandLine)
     {
         string[]? words = ConfigTokens.Split(line);
         if (words is null) return OptionErrors.UnbalancedQuotes;
@@ -186,9 +187,9 @@ public sealed class ConfigLoader
             "include" when values.Length == 1 => Include(values[0], depth),
             "rename-command" when values.Length == 2 => Rename(values[0], values[1]),
             "user" when values.Length >= 1 => User(values.ToArray(), isIncluded: depth > 0),
-            "loadmodule" when values.Length >= 1 => Module(values[0]),
+            "loadmodule" when values.Length >= 1 => Module(values[0], values[1..], isOnCommandLine),
             "sentinel" => values.Length == 0 ? null : OptionErrors.SentinelDirective,
-            _ when ForeignOptions.IsOfModule(directive) => ModuleOption(directive, values.Length),
+            _ when ForeignOptions.IsOfModule(directive) => ModuleOption(directive, values, isOnCommandLine),
             _ => NodeOptions.Suggest(directive) is { } question ? OptionErrors.BadDirective + "\n" + question : OptionErrors.BadDirective,
         };
     }
@@ -261,17 +262,40 @@ public sealed class ConfigLoader
         return null;
     }
 
-    private string? Module(string path)
+    private string? Module(string path, ReadOnlySpan<string> arguments, bool isOnCommandLine)
     {
-        Warn(path, "Module '" + path + "' is not loaded: Hexad does not support modules.");
+        if (!BuiltInModules.Has(path))
+        {
+            Warn(path, "Module '" + path + "' is not loaded: Hexad does not support modules.");
+            return null;
+        }
+
+        Warn(path, "Module '" + path + "' is not loaded: Hexad has its commands built in.");
+        for (int i = 0; i < arguments.Length; i += 2)
+        {
+            string setting = "Argument '" + arguments[i] + "' of module '" + path + "'";
+            ReadOnlySpan<string> value = arguments[(i + 1)..Math.Min(i + 2, arguments.Length)];
+            if (BuiltInModules.OptionOfArgument(arguments[i]) is { } row) ModuleSetting(setting, row, value, isOnCommandLine);
+            else Warn(setting, setting + " has no effect: Hexad has no such option.");
+        }
+
         return null;
     }
 
-    private string? ModuleOption(string name, int values)
+    private string? ModuleOption(string name, ReadOnlySpan<string> values, bool isOnCommandLine)
     {
-        if (values == 0) return OptionErrors.NoModuleValue;
-        Warn(name, "Module option '" + name + "' has no effect: Hexad does not support modules.");
+        if (values.IsEmpty) return OptionErrors.NoModuleValue;
+        if (BuiltInModules.OptionOfDirective(name) is { } row) ModuleSetting("Module option '" + name + "'", row, values, isOnCommandLine);
+        else Warn(name, "Module option '" + name + "' has no effect: Hexad does not support modules.");
         return null;
+    }
+
+    // A module may accept a value that the option does not, so that is no error. CONFIG REWRITE leaves these lines as they are, like those
+    // of included files.
+    private void ModuleSetting(string setting, OptionRow row, ReadOnlySpan<string> value, bool isOnCommandLine)
+    {
+        if (Option(row, value, isIncluded: !isOnCommandLine) is { } fault)
+            Warn(setting, setting + " has no effect, since it is no value for " + row.Name + ": " + fault);
     }
 
     private void Warn(string about, string warning)

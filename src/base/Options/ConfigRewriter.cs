@@ -4,7 +4,7 @@
 // option that has its default value and is not in the file is not written. Rewriting twice gives the same text.
 //
 // Included files are not changed. An option that they set is left to them while it has their value. Otherwise it is written after the last
-// include directive, where it overrides theirs.
+// include directive, where it overrides theirs. The same holds for options that the settings of a module set.
 using System;
 using System.Collections.Generic;
 using System.Linq;
@@ -61,6 +61,9 @@ public static class ConfigRewriter
         private readonly Dictionary<string, Queue<int>> _positions = new(StringComparer.Ordinal);
         private bool _hasMarker;
 
+        // The last line that can set options without naming them.
+        private int _lastIndirect = -1;
+
         public Page(string text)
         {
             string[] read = text.Split('\n');
@@ -92,12 +95,11 @@ public static class ConfigRewriter
 
         public bool Has(string name) => _positions.ContainsKey(name);
 
-        /// <summary>As <see cref="Replace"/>, but only after the last include directive: earlier lines of the option are removed.</summary>
+        /// <summary>As <see cref="Replace"/>, but only after includes and modules: earlier lines of the option are removed.</summary>
         public void Override(string name, IEnumerable<string> values, bool writeAnyway)
         {
-            int lastInclude = _positions.TryGetValue("include", out Queue<int>? includes) ? includes.Max() : -1;
             bool isInFile = _positions.TryGetValue(name, out Queue<int>? old);
-            while (old is { Count: > 0 } && old.Peek() < lastInclude) _lines[old.Dequeue()] = null;
+            while (old is { Count: > 0 } && old.Peek() < _lastIndirect) _lines[old.Dequeue()] = null;
             Replace(name, null, values, writeAnyway || isInFile);
         }
 
@@ -130,6 +132,7 @@ public static class ConfigRewriter
             if (words is null || words.Length == 0) return;
             OptionRow? row = NodeOptions.Find(words[0]);
             string name = row?.Name ?? words[0].ToLowerInvariant();
+            if (name is "include" or "loadmodule" || BuiltInModules.OptionOfDirective(name) is not null) _lastIndirect = _lines.Count;
             if (!_positions.TryGetValue(name, out Queue<int>? queue)) _positions[name] = queue = new Queue<int>();
             queue.Enqueue(_lines.Count);
         }

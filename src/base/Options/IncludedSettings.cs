@@ -8,7 +8,7 @@ namespace Hexad.Options;
 /// </summary>
 public sealed class IncludedSettings
 {
-    /// <summary>The value of each option after the last included line that sets it, as CONFIG GET returns it.</summary>
+    /// <summary>The value of each option after the last included line or module setting that sets it, as CONFIG GET has it.</summary>
     public Dictionary<OptionId, string> Values { get; } = [];
 
     /// <summary>The arguments of each included "user" line, by the name of the user.</summary>

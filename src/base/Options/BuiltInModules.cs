@@ -1,0 +1,43 @@
+using System;
+using System.Collections.Generic;
+
+namespace Hexad.Options;
+
+/// <summary>The modules of Redis and Valkey whose commands Hexad has itself, and the options that correspond to their settings.</summary>
+internal static class BuiltInModules
+{
+    // What the names of their files contain: redisbloom.so, rebloom.so, libvalkey_bloom.so, rejson.so, libjson.so, vset.so.
+    private static readonly string[] FileNames = ["bloom", "json", "vset", "vectorset", "vector-set"];
+
+    // Valkey names a setting of its module with this prefix on a line of its own, and without it after loadmodule.
+    private const string ValkeyPrefix = "bf.";
+
+    private static readonly Dictionary<string, string> Settings = new(StringComparer.OrdinalIgnoreCase)
+    {
+        ["INITIAL_SIZE"] = "bf-initial-size",
+        ["ERROR_RATE"] = "bf-error-rate",
+        ["CF_MAX_EXPANSIONS"] = "cf-max-expansions",
+        ["bloom-capacity"] = "bf-initial-size",
+        ["bloom-fp-rate"] = "bf-error-rate",
+        ["bloom-expansion"] = "bf-expansion-factor",
+    };
+
+    private static readonly string[] OwnPrefixes = ["bf-", "cf-", "vset-"];
+
+    /// <summary>Whether a path is that of such a module.</summary>
+    public static bool Has(string path)
+    {
+        string file = path[(path.AsSpan().LastIndexOfAny('/', '\\') + 1)..];
+        return Array.Exists(FileNames, name => file.Contains(name, StringComparison.OrdinalIgnoreCase));
+    }
+
+    /// <summary>The option that an argument of such a module sets, or null.</summary>
+    public static OptionRow? OptionOfArgument(string name) =>
+        Settings.TryGetValue(name, out string? option) ? NodeOptions.Find(option)
+        : Array.Exists(OwnPrefixes, prefix => name.StartsWith(prefix, StringComparison.OrdinalIgnoreCase)) ? NodeOptions.Find(name)
+        : null;
+
+    /// <summary>The option that a directive such as <c>bf.bloom-capacity</c> sets, or null.</summary>
+    public static OptionRow? OptionOfDirective(string name) =>
+        name.StartsWith(ValkeyPrefix, StringComparison.OrdinalIgnoreCase) ? OptionOfArgument(name[ValkeyPrefix.Length..]) : null;
+}
