@@ -202,7 +202,7 @@ internal static class UserRules
     private static string? SetCategory(Selector selector, string name, bool allowed)
     {
         if (!CommandReplies.TryCategory(name, out Commands.Acl category))
-            return !allowed && ForeignCommands.HasCategory(name) ? Note(selector, "@" + name, allowed: false) : UnknownCommand;
+            return ForeignCommands.HasCategory(name) ? Note(selector, "@" + name, allowed) : UnknownCommand;
         selector.SetCategory(category, name, allowed);
         return null;
     }
@@ -215,6 +215,7 @@ internal static class UserRules
             return null;
         }
 
+        if (IsForeign(name)) return Note(selector, name, allowed: true);
         int bar = name.LastIndexOf('|');
         if (bar < 0 || Find(selector, name[..bar]) is not { } command) return UnknownCommand;
         if (command.FullName.Contains('|', StringComparison.Ordinal)) return ArgumentOfSubcommand;
@@ -227,10 +228,14 @@ internal static class UserRules
     private static string? DenyCommand(Selector selector, string name)
     {
         if (Find(selector, name) is not { } row)
-            return ForeignCommands.Has(name) ? Note(selector, name, allowed: false) : UnknownCommand;
+            return IsForeign(name) ? Note(selector, name, allowed: false) : UnknownCommand;
         selector.SetCommand(row, allowed: false);
         return null;
     }
+
+    // With any subcommand or first argument.
+    private static bool IsForeign(string name) => name.Split('|') is [var command, .. var rest] && rest is [] or [{ Length: > 0 }]
+        && ForeignCommands.Has(command);
 
     // Users of Redis keep their rules, also those about commands that Hexad lacks.
     private static string? Note(Selector selector, string name, bool allowed)

@@ -47,8 +47,25 @@ public sealed class UserFileTests
         Assert.Contains(Rules, _family.Run(node, "ACL LIST"), StringComparison.Ordinal);
         Assert.Equal("+OK\r\n", _family.Run(node, "ACL SAVE"));
         Assert.Contains(Rules, Encoding.ASCII.GetString(node.Disk[File]), StringComparison.Ordinal);
-        foreach (string rule in (string[])["+ft.search", "+@search", "-flushal", "-@dangerus", "-json.nosuch"])
+        foreach (string rule in (string[])["+ft.serch", "+@serch", "+ft.config|", "-flushal", "-@dangerus", "-json.nosuch"])
             Assert.Contains("Unknown command or category", _family.Run(node, "ACL SETUSER a " + rule), StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public void Rules_that_grant_what_only_modules_have_are_kept_and_allow_nothing_else()
+    {
+        const string Rules = "-@all +@search +@timeseries -ts.del +ft.config|get -_ft.debug +get (~a resetchannels -@all +@search)";
+        NetHost node = WithFile(Encoding.ASCII.GetBytes($"user a on nopass ~* {Rules}\n"));
+        Assert.Equal("+OK\r\n", _family.Run(node, "ACL SAVE"));
+        Assert.Equal("+OK\r\n", _family.Run(node, "ACL LOAD"));
+        Assert.Contains(Rules, _family.Run(node, "ACL LIST"), StringComparison.Ordinal);
+        Assert.Equal("+OK\r\n", _family.Run(node, "ACL DRYRUN a GET a"));
+        Assert.Contains("no permissions", _family.Run(node, "ACL DRYRUN a SET a b"), StringComparison.Ordinal);
+
+        Conversation talk = new(new NodeOptions { ProtectedMode = false, ConfigFile = "node.conf", Users = { $"a {Rules}".Split(' ') } });
+        Assert.Equal("+OK\r\n", talk.Call(["ACL", "SETUSER", "b", .. Rules.Split(' ')]));
+        Assert.Equal("+OK\r\n", talk.Call("CONFIG", "REWRITE"));
+        Assert.Equal(2, talk.Files["node.conf"].AsSpan().Count(Rules));
     }
 
     [Fact]

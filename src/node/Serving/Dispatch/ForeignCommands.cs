@@ -6,7 +6,7 @@ namespace Hexad.Serving;
 
 /// <summary>
 /// Commands and ACL categories that Redis 8.8, with the modules that come with it, or Valkey 9.1 have, and Hexad lacks. A configuration
-/// that takes them away, with an ACL rule or with rename-command, is valid here: it has what it asks for.
+/// that names them, in an ACL rule or in rename-command, is valid here: the rule is kept, and allows or denies nothing.
 /// </summary>
 public static class ForeignCommands
 {
@@ -14,8 +14,10 @@ public static class ForeignCommands
 
     private static readonly (string Prefix, string Names)[] Families =
     [
-        ("ft.", "_list aggregate aliasadd aliasdel aliasupdate alter config create cursor dictadd dictdel dictdump drop dropindex explain "
-            + "explaincli hybrid info profile search spellcheck sugadd sugdel sugget suglen syndump synupdate tagvals"),
+        ("ft.", "_list add aggregate aliasadd aliasdel aliasupdate alter config create cursor del dictadd dictdel dictdump drop dropindex "
+            + "explain explaincli get hybrid info mget profile search spellcheck sugadd sugdel sugget suglen synadd syndump synupdate "
+            + "tagvals"),
+        ("_ft.", "config debug"),
         ("ts.", "add alter create createrule decrby del deleterule get incrby info madd mget mrange mrevrange queryindex range revrange"),
     ];
 
