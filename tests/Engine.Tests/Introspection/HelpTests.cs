@@ -33,6 +33,20 @@ public sealed class HelpTests
     }
 
     [Fact]
+    public void Every_command_of_a_module_is_listed_under_exactly_one_module()
+    {
+        var talk = new Conversation();
+        string[] Listed(string module) =>
+            [.. ((object?[])ReplyTree.Parse(talk.Call("COMMAND", "LIST", "FILTERBY", "MODULE", module))!).Cast<string>()];
+        Assert.Equal(CommandTable.AllRows().Where(static row => row.Group == Group.Module).Select(static row => row.FullName).Order(),
+            DataTypes.Modules.SelectMany(module => Listed(module.Name)).Order());
+        Assert.Equal(13, Listed("VectorSet").Length);
+        Assert.Contains("json.debug|memory", Listed("ReJSON"));
+        Assert.Contains("tdigest.add", Listed("bf"));
+        Assert.Empty(Listed("search"));
+    }
+
+    [Fact]
     public void Slaveof_is_replicaof()
     {
         var talk = new Conversation();

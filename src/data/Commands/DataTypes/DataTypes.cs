@@ -35,6 +35,10 @@ public static class DataTypes
     /// <summary>The modules in which Redis has some of the types.</summary>
     public static IEnumerable<ServerModule> Modules => _rows.Select(row => row.Module).OfType<ServerModule>().Distinct();
 
+    /// <summary>The module in which Redis has a command or subcommand; null for one of its core.</summary>
+    public static ServerModule? ModuleOf(CommandRow command) =>
+        Array.Find(_rows, row => row.Module is not null && row.HasCommand(command))?.Module;
+
     /// <summary>The row of a type.</summary>
     public static DataType Of(ObjectType type) => ByType[(int)type] ?? throw new ArgumentOutOfRangeException(nameof(type));
 

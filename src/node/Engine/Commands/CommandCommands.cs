@@ -213,11 +213,13 @@ internal static class CommandCommands
             _pattern = pattern;
         }
 
+        private string? Module { get; init; }
+
         public static bool TryRead(ReadOnlySpan<byte> kind, ReadOnlySpan<byte> value, out NameFilter filter)
         {
             filter = default;
             if (Is(kind, "module"))
-                filter = new NameFilter(true, Acl.None, null); // no modules, no commands of theirs
+                filter = new NameFilter(false, Acl.None, null) { Module = Encoding.Latin1.GetString(value) };
             else if (Is(kind, "pattern")) filter = new NameFilter(false, Acl.None, value.ToArray());
             else if (Is(kind, "aclcat"))
                 filter = CommandReplies.TryCategory(Encoding.Latin1.GetString(value), out Acl category)
@@ -230,6 +232,7 @@ internal static class CommandCommands
         public bool Passes(CommandRow row)
         {
             if (_nothing) return false;
+            if (Module is not null) return Module.Equals(DataTypes.ModuleOf(row)?.Name, StringComparison.OrdinalIgnoreCase);
             if (_pattern is not null)
                 return Glob.Matches(_pattern, Encoding.ASCII.GetBytes(row.FullName), ignoreCase: true);
             return _category == Acl.None || (row.Categories & _category) != 0;
