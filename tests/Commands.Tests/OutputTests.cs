@@ -200,11 +200,13 @@ public sealed class OutputTests
         Assert.True(subscriber.IsClosed);
     }
 
-    [Fact]
-    public void Without_a_limit_replies_leave_half_of_the_machines_memory()
+    [Theory]
+    [InlineData(64, 0)]
+    [InlineData(8192, 64)]
+    public void Without_a_limit_replies_leave_half_of_the_machines_memory(long machineMb, long capMb)
     {
         var node = new TestNode();
-        node.Host.MachineBytes = 64 * Megabyte;
+        (node.Host.MachineBytes, node.Host.CapBytes) = (machineMb * Megabyte, capMb * Megabyte);
         TestClient client = Filled(node), reader = node.Connect();
         client.Call("CONFIG", "SET", "client-output-buffer-limit", "normal 0 0 0"); // The node reads the size of the memory again.
         client.Send(TestClient.Encode(Repeated("MGET {k}")));

@@ -31,7 +31,7 @@ public sealed class Sandbox
     /// <summary>A new state whose <c>redis</c> and <c>server</c> are the table that <paramref name="library"/> makes.</summary>
     public Sandbox(NodeState node, SeededRandom random, Func<LuaState, ReplyFields, Table> library, Func<string?> interrupt)
     {
-        long machineBytes = node.Host.Facts().TotalSystemBytes;
+        long machineBytes = node.Host.Facts().UsableBytes;
         (_options, _machineShareBytes) = (node.Options, machineBytes > 0 ? machineBytes / 4 : 1L << 30);
         State = new LuaState((uint)random.Next())
         {

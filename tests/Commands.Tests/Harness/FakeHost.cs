@@ -25,6 +25,9 @@ public sealed class FakeHost : IHost
     /// <summary>The memory of the machine.</summary>
     public long MachineBytes { get; set; } = 8L << 30;
 
+    /// <summary>The memory that a container allows; 0 without one.</summary>
+    public long CapBytes { get; set; }
+
     public int? ExitCode { get; private set; }
 
     /// <summary>The nanoseconds between two readings of the clock.</summary>
@@ -95,5 +98,5 @@ public sealed class FakeHost : IHost
     public ProcessFacts Facts() => new(
         ProcessId: 4242, System: "Linux 6.1 x86_64", Multiplexing: "epoll", Executable: "/bin/hexad", ConfigFile: "",
         ResidentBytes: 4 << 20, PeakResidentBytes: 5 << 20, TotalSystemBytes: MachineBytes, UserCpuSeconds: 0.5, SystemCpuSeconds: 0.25,
-        LoopUserCpuSeconds: 0.5, LoopSystemCpuSeconds: 0.25, MaxClients: 10_000);
+        LoopUserCpuSeconds: 0.5, LoopSystemCpuSeconds: 0.25, MaxClients: 10_000) { CapBytes = CapBytes };
 }

@@ -18,6 +18,9 @@ internal static unsafe class LinuxProcess
     /// <summary>The memory of the machine.</summary>
     internal static long TotalBytes => FieldKb("/proc/meminfo", "MemTotal:") * 1024;
 
+    /// <summary>The memory that the process may use, or <see cref="long.MaxValue"/>.</summary>
+    internal static long CapBytes => MemoryCap.Read(TryRead);
+
     /// <summary>What the process and the calling thread use.</summary>
     internal static ProcessUsage Usage()
     {

@@ -19,6 +19,7 @@ public sealed class HostFacts(
     private readonly string _system = Platform.IsNative ? LinuxProcess.SystemName() : RuntimeInformation.OSDescription;
     private readonly string _executable = Environment.ProcessPath ?? "";
     private readonly long _totalBytes = Platform.IsNative ? LinuxProcess.TotalBytes : PortableProcess.TotalBytes;
+    private readonly long _capBytes = Platform.IsNative ? LinuxProcess.CapBytes : 0;
 
     /// <summary>The facts as they are now.</summary>
     public ProcessFacts Read()
@@ -39,7 +40,7 @@ public sealed class HostFacts(
             usage.ThreadSystem,
             (int)maxClients,
             supervisor,
-            build);
+            build) { CapBytes = _capBytes };
     }
 
     /// <summary>The resident memory of the process.</summary>

@@ -258,4 +258,11 @@ public readonly record struct ProcessFacts(
     double LoopSystemCpuSeconds,
     int MaxClients,
     string Supervisor = "no",
-    Build Build = default);
+    Build Build = default)
+{
+    /// <summary>The memory that a container or a resource limit allows the process; 0 if none is known.</summary>
+    public long CapBytes { get; init; }
+
+    /// <summary>The memory of the machine, or the cap if that is lower; 0 if it is not known.</summary>
+    public long UsableBytes => CapBytes > 0 ? Math.Min(CapBytes, TotalSystemBytes) : TotalSystemBytes;
+}

@@ -214,7 +214,7 @@ public sealed class SessionTable(NodeState node, ServingModule serving)
         if (node.Options.MaxMemoryClientsBytes != 0) least = Math.Min(least, ShortOutputBytes);
         WatchedOutputBytes = (long)least;
         serving.ClientMemory.LimitChanged();
-        long machineBytes = node.Host.Facts().TotalSystemBytes;
+        long machineBytes = node.Host.Facts().UsableBytes;
         _outputBudgetBytes = machineBytes > 0 ? machineBytes / 2 : long.MaxValue;
     }
 

@@ -1,0 +1,38 @@
+using System;
+using System.Collections.Generic;
+using System.Globalization;
+using System.Linq;
+
+namespace Hexad.Host.Process;
+
+/// <summary>The memory that Linux allows a process: the lowest limit of its control group, the groups above it, and its data.</summary>
+public static class MemoryCap
+{
+    /// <summary>The cap in bytes, or <see cref="long.MaxValue"/>.</summary>
+    /// <param name="read">Returns the text of a file; an empty one if there is no such file.</param>
+    public static long Read(Func<string, string> read)
+    {
+        const string DataLimit = "Max data size";
+        IEnumerable<string> ofGroups = read("/proc/self/cgroup").Split('\n').SelectMany(LimitFiles).Select(read);
+        IEnumerable<string> ofData = read("/proc/self/limits").Split('\n')
+            .Where(static line => line.StartsWith(DataLimit, StringComparison.Ordinal))
+            .Select(static line => line[DataLimit.Length..].TrimStart().Split(' ')[0]);
+        return ofGroups.Concat(ofData)
+            .Select(static text => long.TryParse(text, CultureInfo.InvariantCulture, out long bytes) && bytes > 0 ? bytes : long.MaxValue)
+            .Append(long.MaxValue).Min();
+    }
+
+    // A line is "number:controllers:path", without controllers in version 2. A container may see its own group as the root.
+    private static IEnumerable<string> LimitFiles(string line)
+    {
+        if (line.Split(':', 3) is not [_, string controllers, string path]) yield break;
+        if (controllers.Length > 0 && !controllers.Split(',').Contains("memory")) yield break;
+        for (path = path.TrimEnd('/'); ; path = path[..Math.Max(0, path.LastIndexOf('/'))])
+        {
+            yield return controllers.Length == 0
+                ? $"/sys/fs/cgroup{path}/memory.max"
+                : $"/sys/fs/cgroup/memory{path}/memory.limit_in_bytes";
+            if (path.Length == 0) yield break;
+        }
+    }
+}
