@@ -1,6 +1,8 @@
 // DEBUG: internals of the server, for tests. Disabled unless enable-debug-command allows it.
 using System;
+using System.Collections.Generic;
 using System.Globalization;
+using System.Linq;
 using System.Text;
 using Hexad.Commands;
 using Hexad.Core;
@@ -23,7 +25,7 @@ internal static class DebugCommands
     internal static void Debug(ref CommandContext call, Session session, Node node)
     {
         string name = Encoding.Latin1.GetString(call[1]).ToLowerInvariant();
-        bool done = call.Count switch
+        bool done = Subcommands.Contains(name) && call.Count switch
         {
             2 => Alone(ref call, session, node, name),
             _ => WithArguments(ref call, session, node, name),
@@ -50,7 +52,7 @@ internal static class DebugCommands
             case "assert" or "panic" or "segfault":
                 Invariant.Unreachable("crash requested by DEBUG");
                 break;
-            case "help": Help(ref call); break;
+            case "help": HelpText.Write(call.Reply, "DEBUG", HelpLines); break;
             default: return false;
         }
 
@@ -216,7 +218,7 @@ internal static class DebugCommands
     {
         EntryRef entry = call.Db.PeekRaw(call[2]);
         if (!entry.Found) call.Reply.Error(ErrorReplies.NoSuchKey);
-        else if (entry.Encoding == ObjectEncoding.Int) call.Reply.Error("ERR Not an sds encoded string."u8);
+        else if (!entry.IsString || entry.Encoding == ObjectEncoding.Int) call.Reply.Error("ERR Not an sds encoded string."u8);
         else
         {
             int key = entry.Key.Length;
@@ -368,13 +370,14 @@ internal static class DebugCommands
         call.Reply.Ok();
     }
 
-    private static void Help(ref CommandContext call) => HelpText.Write(call.Reply, "DEBUG",
+    private static readonly string[] HelpLines =
     [
         "AOF-FLUSH-SLEEP <microseconds>", "    Delay each write to the append-only file.",
         "ASSERT | PANIC | SEGFAULT", "    Crash the server.",
         "CHANGE-REPL-ID", "    Change the replication ID, so that replicas need a full synchronization.",
         "CLOSE-CLUSTER-LINK-ON-PACKET-DROP (0|1)", "    Set whether a packet that DROP-CLUSTER-PACKET-FILTER drops closes its link.",
         "CLUSTERLINK KILL (TO|FROM|ALL) <node-id>", "    Break the connection that this node has opened to a node, that node's, or both.",
+        "CONFIG-REWRITE-FORCE-ALL", "    Rewrite the configuration file, also with the options that have their default values.",
         "DICT-RESIZING (0|1)", "    Set whether hash tables shrink after keys are deleted.",
         "DIGEST", "    Return a digest of the whole dataset.",
         "DIGEST-VALUE <key> [<key> ...]", "    Return a digest of the value of each key.",
@@ -394,9 +397,16 @@ internal static class DebugCommands
         "REPLICATE <command> [<argument> ...]", "    Send a command to the replicas without executing it.",
         "SDSLEN <key>", "    Return the lengths of <key> and of its string value.",
         "SET-ACTIVE-EXPIRE (0|1)", "    Set whether expired keys are deleted in the background.",
+        "SET-DISABLE-DENY-SCRIPTS (0|1)", "    Set whether scripts may call every command.",
         "SET-SKIP-CHECKSUM-VALIDATION (0|1)", "    Set whether RESTORE accepts a payload with a wrong checksum.",
         "SLEEP <seconds>", "    Block the server for <seconds>.",
         "STRINGMATCH-LEN <pattern> <text>", "    Return whether <text> matches <pattern>.",
-    ]);
+        "STRINGMATCH-TEST", "    Do nothing. The test suite of Redis calls it.",
+    ];
 
+    // Only what the help names can be called: tests take the subcommands from it.
+    private static readonly HashSet<string> Subcommands = new(
+        HelpLines.Where(static line => line[0] != ' ').SelectMany(static line => line.Split(" | "))
+            .Select(static usage => usage.Split(' ')[0]).Append("help"),
+        StringComparer.OrdinalIgnoreCase);
 }
