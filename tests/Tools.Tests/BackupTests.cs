@@ -46,6 +46,28 @@ public sealed class BackupTests : IDisposable
         Assert.Empty(_other.Server.Asked);
     }
 
+    [Theory]
+    [InlineData("takes slots and ranges", "--only-slots", "5-1")]
+    [InlineData("takes slots and ranges", "--only-slots", "16384")]
+    [InlineData("takes slots and ranges", "--only-slots", "")]
+    [InlineData("Choose one", "--only-missing", "--replace")]
+    public void A_restore_refuses_options_that_make_no_sense(string fault, params string[] options)
+    {
+        (int code, string output) = ScriptedCluster.Run(["restore", .. options, _other.Address, _folder]);
+        Assert.Equal(1, code);
+        Assert.Contains(fault, output, StringComparison.Ordinal);
+        Assert.Empty(_other.Server.Asked);
+    }
+
+    [Fact]
+    public void A_restore_of_chosen_slots_needs_only_their_files()
+    {
+        File.Delete(DumpOf(_b));
+        (int code, string output) = ScriptedCluster.Run("restore", "--dry-run", "--only-slots", "7,100-200", _other.Address, _folder);
+        Assert.Equal(0, code);
+        Assert.Contains($"1. Copy the keys of {DumpOf(_a)} in slots 7,100-200 to 1 masters\nNothing", output, StringComparison.Ordinal);
+    }
+
     [Fact]
     public void A_restore_into_a_node_without_a_cluster_suggests_create()
     {

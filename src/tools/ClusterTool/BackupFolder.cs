@@ -5,11 +5,12 @@ using System.IO;
 using System.Linq;
 using System.Text.Json;
 using Hexad.Core;
+using Hexad.Wire.Bus;
 
 namespace Hexad.ClusterTool;
 
-/// <summary>The RDB file of a primary in a backup, with its numbers of keys and slots.</summary>
-internal sealed record BackupDump(string File, long Keys, int Slots);
+/// <summary>The RDB file of a primary in a backup, with its number of keys and its slots.</summary>
+internal sealed record BackupDump(string File, long Keys, SlotSet Slots);
 
 /// <summary>
 /// The files of a backup, which are those of redis-cli: an RDB file for each primary, and a manifest that lists the nodes. The manifest is
@@ -38,7 +39,7 @@ internal sealed class BackupFolder(string folder)
                 .Select(node => new BackupDump(
                     DumpOf(node.GetProperty("host").GetString()!, node.GetProperty("port").GetInt32(),
                         node.GetProperty("name").GetString()!),
-                    node.TryGetProperty("keys", out JsonElement keys) ? keys.GetInt64() : 0, node.GetProperty("slots_count").GetInt32()))];
+                    node.TryGetProperty("keys", out JsonElement keys) ? keys.GetInt64() : 0, SlotsOf(node)))];
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException)
         {
@@ -66,6 +67,12 @@ internal sealed class BackupFolder(string folder)
             return $"{dump.File} cannot be read: {e.Message}";
         }
     }
+
+    // "slots": [[0,5460],[7000]]
+    private static SlotSet SlotsOf(JsonElement node) =>
+        SlotSet.Parse(string.Join(',', node.GetProperty("slots").EnumerateArray()
+            .Select(static range => string.Join('-', range.EnumerateArray().Select(static end => end.GetRawText())))), ',')
+        ?? throw new FormatException("A node has a slot that does not exist.");
 
     /// <summary>An RDB file ends with the CRC-64 of the rest, or with 0 if <c>rdbchecksum</c> was off.</summary>
     private static bool IsIntact(FileStream file)

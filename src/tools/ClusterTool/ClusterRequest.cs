@@ -87,6 +87,12 @@ public sealed record ClusterRequest
     /// <summary>Whether to replace existing keys at the target.</summary>
     public bool Replace { get; init; }
 
+    /// <summary>Whether restore leaves the keys that the cluster has as they are.</summary>
+    public bool OnlyMissing { get; init; }
+
+    /// <summary>The slots whose keys restore copies, as <c>0-5460,7000</c>; null for all.</summary>
+    public string? OnlySlots { get; init; }
+
     /// <summary>Whether to keep imported keys at the source.</summary>
     public bool Copy { get; init; }
 

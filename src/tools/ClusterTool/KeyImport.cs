@@ -4,6 +4,7 @@ using System.Linq;
 using System.Text;
 using Hexad.Client;
 using Hexad.Core;
+using Hexad.Wire.Bus;
 
 namespace Hexad.ClusterTool;
 
@@ -20,8 +21,11 @@ public sealed class KeyImport(ClusterRequest request, ClusterMap map, ClusterLog
     /// <summary>Whether keys are moved instead of copied.</summary>
     public bool Moves { get; init; }
 
-    /// <summary>Whether existing keys are no error, because an interrupted run has copied them.</summary>
-    public bool IsContinued { get; init; }
+    /// <summary>Whether existing keys are no error and keep their values, as those that an interrupted run has copied.</summary>
+    public bool KeepsExisting { get; init; }
+
+    /// <summary>The slots whose keys are transferred; null for all.</summary>
+    public SlotSet? Slots { get; init; }
 
     /// <summary>Whether the import failed because the cluster has a key already.</summary>
     public bool FoundExisting { get; private set; }
@@ -29,11 +33,20 @@ public sealed class KeyImport(ClusterRequest request, ClusterMap map, ClusterLog
     /// <summary>The number of keys that have been transferred.</summary>
     public long KeyCount { get; private set; }
 
-    /// <summary>The number of those that the cluster had already when an interrupted run was continued.</summary>
+    /// <summary>The number of those that the cluster had already, and has kept.</summary>
     public long KeptCount { get; private set; }
 
-    /// <summary>Transfers all keys of a database to the same one of the cluster; false after an error, which is printed.</summary>
-    public bool Run(ClusterNode source, int database) => source.InDatabase(database, () => RunSelected(source, database));
+    /// <summary>
+    /// Transfers the keys of databases to the same ones of the cluster; false after an error, which is printed. The state file stays for
+    /// the next run, unless the error is an existing key.
+    /// </summary>
+    public bool Run(ClusterNode source, List<int> databases, StateFile state)
+    {
+        state.Write([]);
+        if (databases.TrueForAll(database => source.InDatabase(database, () => RunSelected(source, database)))) return true;
+        if (FoundExisting) state.Delete();
+        return false;
+    }
 
     private bool RunSelected(ClusterNode source, int database)
     {
@@ -43,7 +56,7 @@ public sealed class KeyImport(ClusterRequest request, ClusterMap map, ClusterLog
             if (!source.Ask(out Reply page, "SCAN", cursor, "COUNT", ScanPage) || page.Elements.Count != 2) return false;
             cursor = page.Elements[0].Text;
             foreach (IGrouping<ClusterNode, byte[]> keys in page.Elements[1].Elements.Select(static key => key.Bytes)
-                .GroupBy(key => _owners[SlotIndex.Of(key).Value]!))
+                .Where(key => Slots?.Has(SlotIndex.Of(key).Value) ?? true).GroupBy(key => _owners[SlotIndex.Of(key).Value]!))
             {
                 foreach (byte[][] batch in keys.Chunk(Math.Max(1, request.Pipeline)))
                 {
@@ -112,8 +125,8 @@ public sealed class KeyImport(ClusterRequest request, ClusterMap map, ClusterLog
     private bool IsAccepted(Reply error)
     {
         bool exists = error.StartsWith("BUSYKEY"u8);
-        FoundExisting |= exists && !IsContinued;
-        return exists && IsContinued;
+        FoundExisting |= exists && !KeepsExisting;
+        return exists && KeepsExisting;
     }
 
     /// <summary>As redis-cli: a line for each key. A terminal shows the progress instead.</summary>

@@ -236,7 +236,7 @@ public sealed class SlotMover(ClusterMap map, ClusterLog log, ClusterRequest req
                     + $"    Source node: {source.Address}\n    Target node: {target.Address}\n    Keys(s):");
                 foreach (string key in different) log.Bad($"    - {key}");
                 log.Bad("Please fix the above key(s) manually and try again or relaunch the command \n"
-                    + "with --cluster-replace option to force key overriding.");
+                    + "with --cluster-replace option to force key overriding. That discards the values on the target.");
                 return false;
             }
         }

@@ -9,7 +9,6 @@ namespace Hexad.ClusterTool;
 /// <summary>The commands import, backup and restore.</summary>
 public sealed class TransferCommands(ClusterRequest request, ClusterLog log)
 {
-    private const int DefaultDatabases = 16;
     private readonly PlanRun _run = new(request, log);
 
     /// <summary>
@@ -23,6 +22,12 @@ public sealed class TransferCommands(ClusterRequest request, ClusterLog log)
             return 1;
         }
 
+        if (request is { OnlySlots: not null } or { OnlyMissing: true })
+        {
+            log.Refuse($"[ERR] {log.Option("only-slots")} and {log.Option("only-missing")} are options of restore.");
+            return 1;
+        }
+
         if (!Endpoint.TryParse(request.From, out Endpoint from))
         {
             log.Refuse("[ERR] Invalid --cluster-from host. You need to pass a valid address (ie. 120.0.0.1:7000).");
@@ -31,7 +36,7 @@ public sealed class TransferCommands(ClusterRequest request, ClusterLog log)
 
         log.Step($">>> Importing data from {from.Host}:{from.Port} to cluster {endpoint.Host}:{endpoint.Port}");
         using ClusterMap? map = ClusterMap.Load(endpoint, log, request.Credentials);
-        if (map is null || !CanTakeKeys(map, quiet: false)) return 1;
+        if (map is null || !CanTakeKeys(map, log, request, quiet: false)) return 1;
         using ClusterNode? source = ClusterNode.Connect(from, log, request.FromCredentials);
         if (source is null || !source.Ask(out Reply info, "INFO")) return 1;
         if (InfoText.Number(info.Text, "cluster_enabled") == 1)
@@ -52,10 +57,10 @@ public sealed class TransferCommands(ClusterRequest request, ClusterLog log)
         if (!request.Copy) log.Note($"*** The keys are deleted from {source.Address}. To keep them there, add {log.Option("copy")}.");
         source.SetTimeout(2 * request.TimeoutMs);
         var state = new StateFile(request, log, map.Identity, request.From, request.Copy.ToString());
-        var import = new KeyImport(request, map, log, _run) { Moves = !request.Copy, IsContinued = state.Exists };
+        var import = new KeyImport(request, map, log, _run) { Moves = !request.Copy, KeepsExisting = state.Exists };
         string route = $"keys from {source.Address} to {map.Masters.Count()} masters";
         string text = request.Copy ? $"Copy {size.Integer} {route}" : $"Move {size.Integer} {route}, and delete them from the source";
-        var step = new PlanStep("import", text, () => Transfer(source, [0], import, state))
+        var step = new PlanStep("import", text, () => Transfer(source, import, state))
         {
             Facts = [("from", source.Address), ("keys", size.Integer)],
             Size = size.Integer,
@@ -65,7 +70,7 @@ public sealed class TransferCommands(ClusterRequest request, ClusterLog log)
         WarnOfTheRest(info.Text);
         if (request.DryRun) return 0;
         state.Delete();
-        WarnOfKeptKeys(import);
+        WarnOfKeptKeys(import, log);
         log.Good($"[OK] {(request.Copy ? "Copied" : "Moved")} {import.KeyCount} {route}.");
         log.Report.Results.Add([("keys", import.KeyCount)]);
         if (!request.Copy && source.Ask(out Reply rest, "DBSIZE") && rest.Integer > 0)
@@ -77,11 +82,11 @@ public sealed class TransferCommands(ClusterRequest request, ClusterLog log)
         return 0;
     }
 
-    private void WarnOfKeptKeys(KeyImport import)
+    internal static void WarnOfKeptKeys(KeyImport import, ClusterLog log)
     {
         if (import.KeptCount == 0) return;
         log.Warn($"*** {import.KeptCount} keys were in the cluster already, as after an interrupted run, and keep their values. "
-            + $"To overwrite them, run this command again with {log.Option("replace")}.");
+            + $"With {log.Option("replace")}, this command overwrites them, and so undoes what clients have written to them since.");
     }
 
     /// <summary>Names what an import leaves behind, as INFO of the source shows it.</summary>
@@ -183,50 +188,10 @@ public sealed class TransferCommands(ClusterRequest request, ClusterLog log)
         }
     }
 
-    /// <summary>
-    /// restore host:port folder — copies the keys of a backup to a cluster, which may have another number of primaries; returns the exit
-    /// code.
-    /// </summary>
-    public int Restore(Endpoint endpoint, string folder)
-    {
-        if (!IsUsable(folder)) return 1;
-        log.Step($">>> Restoring {folder} to cluster {endpoint.Host}:{endpoint.Port}");
-        if (CheckBackup(folder) is not { } dumps) return 1;
-        using ClusterMap? map = ClusterMap.Load(endpoint, log, request.Credentials);
-        if (map is null || !CanTakeKeys(map, quiet: true)) return 1;
-        foreach (ClusterNode node in map.Nodes) node.SetTimeout(2 * request.TimeoutMs);
-        var state = new StateFile(request, log, map.Identity, Path.GetFullPath(folder));
-        var import = new KeyImport(request, map, log, _run) { IsContinued = state.Exists };
-        int exitCode = _run.Run(new Plan([.. dumps.Select(dump =>
-            new PlanStep("restore", $"Copy the keys of {dump.File} to {map.Masters.Count()} masters",
-                () => Restore(map, dump.File, import, state))
-            {
-                Facts = [("file", dump.File), ("keys", dump.Keys)],
-                Size = dump.Keys,
-            })]) { Unit = "keys" });
-        if (exitCode != 0 || request.DryRun) return exitCode;
-        state.Delete();
-        WarnOfKeptKeys(import);
-        log.Report.Results.Add([("keys", import.KeyCount)]);
-        bool isComplete = dumps.Sum(static dump => dump.Slots) == Layout.SlotCount;
-        if (isComplete) log.Good($"[OK] Restored {import.KeyCount} keys from {folder}.");
-        else log.Bad($"[ERR] Restored {import.KeyCount} keys from {folder}, but this backup lacks the keys of some slots.");
-        return isComplete ? 0 : 1;
-    }
+    /// <summary>restore host:port path — see <see cref="RestoreCommand"/>; returns the exit code.</summary>
+    public int Restore(Endpoint endpoint, string folder) => IsUsable(folder) ? new RestoreCommand(request, log).Run(endpoint, folder) : 1;
 
-    /// <summary>The dumps of a backup; null if one of its files is missing or damaged, which is printed.</summary>
-    private List<BackupDump>? CheckBackup(string folder)
-    {
-        List<BackupDump>? dumps = new BackupFolder(folder).Read(out string unreadable);
-        List<string> faults = dumps is null ? [unreadable] : [.. dumps.Select(BackupFolder.FaultOf).OfType<string>()];
-        foreach (string fault in faults) log.Bad($"[ERR] {fault}");
-        if (dumps is null || faults.Count > 0) return null;
-        int slots = dumps.Sum(static dump => dump.Slots);
-        if (slots < Layout.SlotCount) log.Warn($"*** This backup has the keys of only {slots} of {Layout.SlotCount} slots.");
-        return dumps;
-    }
-
-    private bool CanTakeKeys(ClusterMap map, bool quiet)
+    internal static bool CanTakeKeys(ClusterMap map, ClusterLog log, ClusterRequest request, bool quiet)
     {
         if (!map.IsUnformed) return new ClusterCheck(map, log, request).Run(quiet);
         log.Bad($"[ERR] Node {map.Nodes[0].Address} is not in a cluster. Create one first: "
@@ -234,45 +199,12 @@ public sealed class TransferCommands(ClusterRequest request, ClusterLog log)
         return false;
     }
 
-    private bool Restore(ClusterMap map, string file, KeyImport import, StateFile state)
+    private bool Transfer(ClusterNode source, KeyImport import, StateFile state)
     {
-        log.Step($">>> Loading {file}");
-        using DumpServer? server = DumpServer.Load(file, Math.Max(DefaultDatabases, map.Nodes[0].Databases), log, out ClusterNode? source);
-        if (server is null) return false;
-        using (source)
-        {
-            source!.SetTimeout(2 * request.TimeoutMs);
-            if (!source.Ask(out Reply info, "INFO", "keyspace")) return false;
-            List<int> databases = InfoText.Databases(info.Text);
-            int most = map.Masters.Min(static master => master.Databases);
-            if (databases.Exists(database => database >= most))
-            {
-                log.Bad($"[ERR] {file} has keys in database {databases.Max()}, and the cluster has {most}. Start its nodes with a greater "
-                    + "cluster-databases.");
-                return false;
-            }
-
-            return CopyFunctions(source, map) && Transfer(source, databases, import, state);
-        }
-    }
-
-    private static bool CopyFunctions(ClusterNode source, ClusterMap map)
-    {
-        if (!source.Ask(out Reply functions, "FUNCTION", "DUMP")) return false;
-        byte[][] restore = ["FUNCTION"u8.ToArray(), "RESTORE"u8.ToArray(), functions.Bytes, "REPLACE"u8.ToArray()];
-        return map.Masters.All(master => master.CallAll([restore]) is not null);
-    }
-
-    /// <summary>
-    /// Transfers all keys. Existing keys are an error, unless they come from an interrupted run, or are replaced.
-    /// </summary>
-    private bool Transfer(ClusterNode source, List<int> databases, KeyImport import, StateFile state)
-    {
-        state.Write([]);
-        if (databases.TrueForAll(database => import.Run(source, database))) return true;
+        if (import.Run(source, [0], state)) return true;
         if (!import.FoundExisting) return false;
-        state.Delete();
-        log.Bad($"The cluster has this key already. To overwrite existing keys, add {log.Option("replace")}.");
+        log.Bad($"The cluster has this key already. With {log.Option("replace")}, the values of {source.Address} overwrite those of the "
+            + "cluster, also newer ones.");
         return false;
     }
 

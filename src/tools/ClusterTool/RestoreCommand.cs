@@ -1,0 +1,139 @@
+using System;
+using System.Collections.Generic;
+using System.IO;
+using System.Linq;
+using Hexad.Client;
+using Hexad.Wire.Bus;
+
+namespace Hexad.ClusterTool;
+
+/// <summary>
+/// The command restore: copies the keys of a backup, or of one RDB file, to a cluster, which may have another number of primaries. What
+/// the cluster has already may be newer, so it is overwritten only with <c>replace</c>.
+/// </summary>
+internal sealed class RestoreCommand(ClusterRequest request, ClusterLog log)
+{
+    private const int DefaultDatabases = 16;
+    private readonly PlanRun _run = new(request, log);
+
+    /// <summary>Returns the exit code.</summary>
+    public int Run(Endpoint endpoint, string path)
+    {
+        if (ChosenSlots() is not { } slots) return 1;
+        log.Step($">>> Restoring {path} to cluster {endpoint.Host}:{endpoint.Port}");
+        if (CheckedDumps(path, slots, out bool isComplete) is not { } dumps) return 1;
+        using ClusterMap? map = ClusterMap.Load(endpoint, log, request.Credentials);
+        if (map is null || !TransferCommands.CanTakeKeys(map, log, request, quiet: true)) return 1;
+        foreach (ClusterNode node in map.Nodes) node.SetTimeout(2 * request.TimeoutMs);
+        WarnOfWhatIsUndone();
+        string[] key = [map.Identity, Path.GetFullPath(path), .. request.OnlySlots is null ? (string[])[] : [request.OnlySlots]];
+        var state = new StateFile(request, log, key);
+        var import = new KeyImport(request, map, log, _run) { KeepsExisting = state.Exists || request.OnlyMissing, Slots = slots };
+        string which = request.OnlySlots is null ? "" : $" in slots {Layout.Text(slots, brackets: false)}";
+        IEnumerable<PlanStep> steps = dumps.Select(dump => new PlanStep("restore",
+            $"Copy the {(request.OnlyMissing ? "missing " : "")}keys of {dump.File}{which} to {map.Masters.Count()} masters",
+            () => Restore(map, dump.File, import, state))
+        {
+            Facts = [("file", dump.File), ("keys", dump.Keys)],
+            Size = dump.Keys,
+        });
+        int exitCode = _run.Run(new Plan([.. steps]) { Unit = "keys" });
+        if (exitCode != 0 || request.DryRun) return exitCode;
+        state.Delete();
+        Report(import, path, isComplete);
+        return isComplete ? 0 : 1;
+    }
+
+    private SlotSet? ChosenSlots()
+    {
+        SlotSet? slots = SlotSet.Parse(request.OnlySlots ?? $"0-{Layout.SlotCount - 1}", ',');
+        if (slots is not { Count: > 0 })
+            log.Refuse($"[ERR] {log.Option("only-slots")} takes slots and ranges of 0 to {Layout.SlotCount - 1}, such as 0-5460,7000.");
+        else if (request is { Replace: true, OnlyMissing: true })
+            log.Refuse($"[ERR] {log.Option("replace")} overwrites existing keys, and {log.Option("only-missing")} keeps them. Choose one.");
+        else return slots;
+        return null;
+    }
+
+    /// <summary>The dumps with keys of these slots; null if one is missing or damaged, which is printed.</summary>
+    private List<BackupDump>? CheckedDumps(string path, SlotSet slots, out bool isComplete)
+    {
+        (string unreadable, isComplete) = ("", false);
+        // A single file does not say which slots its node had.
+        List<BackupDump>? dumps = File.Exists(path) ? [new BackupDump(path, 0, slots)] : new BackupFolder(path).Read(out unreadable);
+        if (request.OnlySlots is not null) dumps?.RemoveAll(dump => !dump.Slots.Overlaps(slots.Bits));
+        List<string> faults = dumps is null ? [unreadable] : [.. dumps.Select(BackupFolder.FaultOf).OfType<string>()];
+        foreach (string fault in faults) log.Bad($"[ERR] {fault}");
+        if (dumps is null || faults.Count > 0) return null;
+        int covered = Enumerable.Range(0, Layout.SlotCount).Count(slot => slots.Has(slot) && dumps.Exists(dump => dump.Slots.Has(slot)));
+        isComplete = covered == slots.Count;
+        if (!isComplete) log.Warn($"*** This backup has the keys of only {covered} of {slots.Count} slots.");
+        return dumps;
+    }
+
+    private void WarnOfWhatIsUndone()
+    {
+        string where = request.OnlySlots is null ? "in all slots" : "in the chosen slots";
+        if (request.Replace)
+            log.Warn($"*** {log.Option("replace")} undoes every write since the backup to its keys {where}, and to its functions.");
+        else if (request.OnlyMissing)
+            log.Warn($"*** Keys that have been deleted since the backup are missing, too, and come back {where}.");
+    }
+
+    private void Report(KeyImport import, string path, bool isComplete)
+    {
+        long count = import.KeyCount - (request.OnlyMissing ? import.KeptCount : 0);
+        if (!request.OnlyMissing) TransferCommands.WarnOfKeptKeys(import, log);
+        else log.Line($"{import.KeptCount} keys were in the cluster already, and keep their values.");
+        log.Report.Results.Add([("keys", count)]);
+        if (isComplete) log.Good($"[OK] Restored {count} keys from {path}.");
+        else log.Bad($"[ERR] Restored {count} keys from {path}, but this backup lacks the keys of some slots.");
+    }
+
+    private bool Restore(ClusterMap map, string file, KeyImport import, StateFile state)
+    {
+        log.Step($">>> Loading {file}");
+        using DumpServer? server = DumpServer.Load(file, Math.Max(DefaultDatabases, map.Nodes[0].Databases), log, out ClusterNode? source);
+        if (server is null) return false;
+        using (source)
+        {
+            source!.SetTimeout(2 * request.TimeoutMs);
+            if (!source.Ask(out Reply info, "INFO", "keyspace")) return false;
+            List<int> databases = InfoText.Databases(info.Text);
+            int most = map.Masters.Min(static master => master.Databases);
+            if (databases.Exists(database => database >= most))
+            {
+                log.Bad($"[ERR] {file} has keys in database {databases.Max()}, and the cluster has {most}. Start its nodes with a greater "
+                    + "cluster-databases.");
+                return false;
+            }
+
+            if (!CopyFunctions(source, map)) return false;
+            if (import.Run(source, databases, state)) return true;
+        }
+
+        if (!import.FoundExisting) return false;
+        log.Bad($"The cluster has this key already, and its value may be newer. To keep such keys, add {log.Option("only-missing")}. "
+            + $"After the loss of a shard, also name its slots with {log.Option("only-slots")}, so that other shards do not get deleted "
+            + $"keys back. {log.Option("replace")} overwrites such keys, and so undoes all writes to them since the backup.");
+        return false;
+    }
+
+    // One payload for each library, since a payload is refused whole if the cluster has one of its libraries.
+    private bool CopyFunctions(ClusterNode source, ClusterMap map)
+    {
+        if (!source.Ask(out Reply libraries, "FUNCTION", "LIST", "WITHCODE")) return false;
+        byte[] function = "FUNCTION"u8.ToArray(), policy = request.Replace ? "REPLACE"u8.ToArray() : "APPEND"u8.ToArray();
+        foreach (Reply library in libraries.Elements)
+        {
+            byte[][] load = [function, "LOAD"u8.ToArray(), library.Elements[^1].Bytes];
+            if (source.CallAll([[function, "FLUSH"u8.ToArray()], load, [function, "DUMP"u8.ToArray()]]) is not { } replies) return false;
+            byte[][] restore = [function, "RESTORE"u8.ToArray(), replies[^1].Bytes, policy];
+            if (!map.Masters.All(master => master.CallAll([restore], IsKept) is not null)) return false;
+        }
+
+        return true;
+    }
+
+    private bool IsKept(Reply error) => !request.Replace && error.Text.EndsWith("already exists", StringComparison.Ordinal);
+}

@@ -1,0 +1,84 @@
+using System;
+using System.IO;
+using System.Linq;
+using Hexad.Processes;
+using Xunit;
+
+namespace Hexad.Guide;
+
+/// <summary>Does what the messages of <c>--cluster restore</c> advise, on three shards of which one has lost its keys.</summary>
+public sealed class RestoreTests : IDisposable
+{
+    private const string Library = "#!lua name=l\nredis.register_function('version', function() return '%' end)";
+    private readonly string _folder = Directory.CreateTempSubdirectory("hexad-restore-test-").FullName;
+    private readonly int _port = FreePorts.Take(3);
+    private readonly ServerProcess[] _nodes;
+
+    public RestoreTests() => _nodes = [StartNode(_port), StartNode(_port + 1), StartNode(_port + 2)];
+
+    private string Address => $"127.0.0.1:{_port}";
+
+    public void Dispose()
+    {
+        foreach (ServerProcess node in _nodes) node.Dispose();
+        Directory.Delete(_folder, recursive: true);
+    }
+
+    // The first node has the slots of the keys with the tag b, the third those with the tag a.
+    [Fact]
+    public void The_missing_keys_of_a_lost_shard_come_back_and_no_newer_write_is_undone_unless_keys_are_replaced()
+    {
+        Assert.Equal(0, Tool("create", Address, $"127.0.0.1:{_port + 1}", $"127.0.0.1:{_port + 2}").Code);
+        Patience.Until(() => Ask(0, "MSET", "{b}lost", "old", "{b}new", "old") == "OK\n", "the first shard serves");
+        Patience.Until(() => Ask(2, "MSET", "{a}new", "old", "{a}gone", "old") == "OK\n", "the third shard serves");
+        LoadLibrary("old");
+        string backup = Path.Combine(_folder, "backup");
+        Assert.Equal(0, Tool("backup", Address, backup).Code);
+        Ask(0, "FLUSHALL");
+        Ask(0, "SET", "{b}new", "new");
+        Ask(2, "SET", "{a}new", "new");
+        LoadLibrary("new");
+
+        Outcome stopped = Tool("restore", Address, backup, "--cluster-only-slots", "10923-16383");
+        Assert.Equal(1, stopped.Code);
+        Assert.Matches("add --cluster-only-missing.* --cluster-only-slots.* --cluster-replace .*undoes all writes", stopped.Output);
+        Ask(2, "DEL", "{a}gone");
+        foreach (string source in (string[])[backup, Directory.GetFiles(backup, $"*-{_port}-*.rdb").Single()])
+        {
+            Ask(0, "DEL", "{b}lost");
+            Outcome restored = Tool("restore", Address, source, "--cluster-only-slots", "0-5460", "--cluster-only-missing");
+            Assert.Contains("[OK] Restored 1 keys", restored.Output, StringComparison.Ordinal);
+            Assert.Equal("old new new  new ", State());
+        }
+
+        Assert.Contains("undoes every write", Tool("restore", Address, backup, "--cluster-replace").Output, StringComparison.Ordinal);
+        Assert.Equal("old old old old old ", State());
+    }
+
+    private ServerProcess StartNode(int port)
+    {
+        string folder = Directory.CreateDirectory(Path.Combine(_folder, $"{port}")).FullName;
+        var node = new ServerProcess(
+            [SourceTree.Hexad, "server", "--port", $"{port}", "--bind", "127.0.0.1", "--cluster-enabled", "yes", "--dir", folder,
+                "--repl-diskless-sync-delay", "0"],
+            folder, new Client.Endpoint("127.0.0.1", port));
+        node.Start();
+        node.AwaitAnswer();
+        return node;
+    }
+
+    private void LoadLibrary(string version)
+    {
+        string source = Library.Replace("%", version, StringComparison.Ordinal);
+        for (int node = 0; node < _nodes.Length; node++) Assert.Equal("l\n", Ask(node, "FUNCTION", "LOAD", "REPLACE", source));
+    }
+
+    private string State() =>
+        (Ask(0, "MGET", "{b}lost", "{b}new") + Ask(2, "MGET", "{a}new", "{a}gone") + Ask(2, "FCALL", "version", "0")).Replace('\n', ' ');
+
+    private string Ask(int node, params string[] command) =>
+        Shell.Run(SourceTree.Hexad, ["cli", "-p", $"{_port + node}", .. command]).Output;
+
+    private Outcome Tool(params string[] arguments) =>
+        Shell.Run("/usr/bin/env", [$"XDG_STATE_HOME={_folder}", SourceTree.Hexad, "cli", "--cluster", .. arguments, "--cluster-yes"]);
+}
