@@ -64,6 +64,31 @@ public sealed class UpAndDownTests : IDisposable
         Assert.Matches(@"could not be asked to stop: NOPERM .*\nStop it with: kill \d+\n$", down.Error);
     }
 
+    [Fact]
+    public void Durable_switches_the_log_of_an_existing_cluster_on_or_says_that_it_stays_off()
+    {
+        int port = FreePorts.Take(3);
+        string[] up = ["up", "--detach", "--nodes", "3", "--replicas", "0", "--dir", _folder, "--port", $"{port}"];
+        try
+        {
+            Run(up);
+            Run("cli", "-p", $"{port}", "SET", "b", "kept");
+            string[] configs = [.. Directory.GetFiles(_folder, "redis-*.conf", SearchOption.AllDirectories).Order(StringComparer.Ordinal)];
+            File.AppendAllText(configs[2], "appendonly no\n");
+            Outcome durable = Shell.Run(SourceTree.Hexad, [.. up, "--durable"]);
+            Assert.True(durable.Code == 0, durable.ToString());
+            Assert.StartsWith($"Warning: {configs[2]} does not have 'appendonly yes'", durable.Error, StringComparison.Ordinal);
+            Assert.Equal([true, true, false],
+                configs.Select(static file => File.ReadAllText(file).EndsWith("appendfsync always\n", StringComparison.Ordinal)));
+            Assert.Contains("aof_enabled:1", Run("cli", "-p", $"{port}", "INFO", "persistence"), StringComparison.Ordinal);
+            Assert.Equal("kept\n", Run("cli", "-p", $"{port}", "GET", "b"));
+        }
+        finally
+        {
+            Shell.Run(SourceTree.Hexad, ["down", "--dir", _folder]);
+        }
+    }
+
     private static string Run(params string[] arguments)
     {
         Outcome outcome = Shell.Run(SourceTree.Hexad, arguments);

@@ -94,7 +94,7 @@ public sealed partial class ClusterFolder(string root)
         foreach (LocalNode node in nodes)
         {
             Directory.CreateDirectory(Folder(node));
-            string config = Config(node, nodeTimeoutMs, pinSource) + (syncsWrites ? "appendonly yes\nappendfsync always\n" : "");
+            string config = Config(node, nodeTimeoutMs, pinSource) + (syncsWrites ? SyncedWrites.Config : "");
             if (node.Machine is { } machine && !pinSource) config += $"cluster-machine {machine}\n";
             if (LocalPlan.IsSingleShard(nodes))
             {
@@ -139,6 +139,10 @@ public sealed partial class ClusterFolder(string root)
         string? line = File.ReadLines(ConfigFile(node)).LastOrDefault(static l => l.StartsWith(TimeoutOption, StringComparison.Ordinal));
         return int.TryParse(line?[TimeoutOption.Length..], CultureInfo.InvariantCulture, out int timeoutMs) ? timeoutMs : null;
     }
+
+    /// <summary>Whether the configuration of an instance has a line with this option.</summary>
+    public bool HasOption(LocalNode node, string option) => ReadConfig(node).Split('\n')
+        .Any(line => line.Trim().Split(' ', '\t')[0].Equals(option, StringComparison.OrdinalIgnoreCase));
 
     /// <summary>The last lines of an instance's output and log.</summary>
     public IEnumerable<string> LogTail(LocalNode node, int lines)

@@ -47,7 +47,7 @@ public sealed record UpRequest(int? Nodes, int? Replicas, int? Port, string Fold
         if (option is null) return null;
         return $"{Folder} already has a cluster of {existing.Count} nodes, with {replicas} replica(s) per primary, from port {port} "
             + $"on. {option} cannot change it.\n"
-            + $"To start that cluster, omit {option}. To create another one, add --dir with a new directory, or delete {Folder}.\n"
+            + $"To start that cluster, omit {option}. To create another one, add --dir with a new directory.\n"
             + (option == "--node-timeout"
                 ? $"To change the timeout of the running cluster: {Invocation.Of("cli")} --cluster "
                 + $"set-timeout {existing[0]} {NodeTimeoutMs}\n" : "");
@@ -196,7 +196,8 @@ public static class UpProgram
         using (FileStream? access = folder.TryLock())
         {
             if (access is null) return Busy(folder, console);
-            if (!cluster.Start(program, leading, stop) || !cluster.Form(stop) || (request.Durable && !cluster.MakeDurable(stop)))
+            if (!cluster.Start(program, leading, stop) || !cluster.Form(stop)
+                || (request.Durable && !(cluster.MakeDurable(stop) && new SyncedWrites(nodes, folder, console).SwitchOn(stop))))
             {
                 cluster.StopStarted();
                 return 1;
