@@ -26,6 +26,9 @@ internal sealed class AofScan(Stream file, long start, AofTimes? times)
     /// <summary>What is wrong after <see cref="ValidTo"/>; empty if nothing is.</summary>
     public string Fault { get; private set; } = "";
 
+    /// <summary>Whether the fault is a well-formed command that this release lacks, so that the file may be valid.</summary>
+    public bool HasUnknownCommand { get; private set; }
+
     /// <summary>The offset of the first timestamp after the requested time; null if there is none.</summary>
     public long? LaterFrom { get; private set; }
 
@@ -90,7 +93,7 @@ internal sealed class AofScan(Stream file, long start, AofTimes? times)
         }
 
         if (Fault.Length > 0) return;
-        if (!IsCommand(name, subcommand)) Fault = $"Unknown command '{name}'";
+        if (!IsCommand(name, subcommand)) (Fault, HasUnknownCommand) = ($"Unknown command '{name}'", true);
         else if (name.Equals("MULTI", StringComparison.OrdinalIgnoreCase))
         {
             if (_inTransaction) Fault = "Unexpected MULTI in AOF";

@@ -20,8 +20,8 @@ internal static class CheckAof
     private const int LookEveryMs = 50;
 
     private const string Advice =
-        "because it is not the last file. To do so nevertheless, first remove the files after it, and their lines "
-        + "in the manifest.";
+        "because it is not the last file. To do so nevertheless, which loses all writes in the later files, too, first move these files "
+        + "aside, and remove their lines in the manifest.";
 
     private const string TimeForm = "The timestamp is in seconds since 1970, not in milliseconds. For today at 14:30: $(date -d 14:30 +%s)";
 
@@ -216,7 +216,10 @@ internal static class CheckAof
             $"diff={damaged}");
         if (damaged == 0) return true;
         if (fixes) return Repair(file, name, isLast, scan.ValidTo);
-        Console.WriteLine($"AOF {name} is not valid. Use the --fix option to try fixing it.");
+        Console.WriteLine(scan.HasUnknownCommand
+            ? $"AOF {name} is not valid for this release. If a newer server or one with modules has written it, keep it as it is, and "
+                + "load it there."
+            : $"AOF {name} is not valid. Use the --fix option to try fixing it. That loses all writes in its last {damaged} bytes.");
         return false;
     }
 

@@ -65,5 +65,33 @@ public sealed class CheckAofTests : IDisposable
         Assert.Equal(code, outcome.Code);
     }
 
+    [Theory]
+    [InlineData("damage", true)]
+    [InlineData("*1\r\n$5\r\nNEWER\r\n", false)]
+    public void Cutting_is_advised_only_for_damage_and_costs_the_bytes_that_it_names(string fault, bool isAdvised)
+    {
+        File.WriteAllText(At("a.aof"), Set + fault + Set);
+        string output = Shell.Run(SourceTree.Hexad, ["check-aof", At("a.aof")]).Output;
+        Assert.Equal(isAdvised, output.Contains("--fix", StringComparison.Ordinal));
+        if (!isAdvised) return;
+        Assert.Contains($"loses all writes in its last {fault.Length + Set.Length} bytes", output, StringComparison.Ordinal);
+        Assert.Equal(0, Shell.Run(SourceTree.Hexad, ["check-aof", "--fix", At("a.aof")], input: "y\n").Code);
+        Assert.Equal(Set, File.ReadAllText(At("a.aof")));
+    }
+
+    [Fact]
+    public void An_earlier_file_is_cut_when_the_later_ones_are_moved_aside_as_advised()
+    {
+        File.WriteAllText(At("1.aof"), Set + "damage");
+        File.WriteAllText(At("2.aof"), Set);
+        File.WriteAllText(At("manifest"), "file 1.aof seq 1 type i\nfile 2.aof seq 2 type i\n");
+        string[] fix = ["check-aof", "--fix", At("manifest")];
+        Assert.Contains("loses all writes in the later files", Shell.Run(SourceTree.Hexad, fix, "y\n").Output, StringComparison.Ordinal);
+        File.Move(At("2.aof"), At("aside"));
+        File.WriteAllText(At("manifest"), "file 1.aof seq 1 type i\n");
+        Assert.Equal(0, Shell.Run(SourceTree.Hexad, fix, "y\n").Code);
+        Assert.Equal(Set, File.ReadAllText(At("1.aof")));
+    }
+
     private string At(string name) => Path.Combine(_folder, name);
 }

@@ -37,7 +37,8 @@ public sealed record AofFile(string Name, long Sequence, AofFileType Type)
         bool hasContent = start.StartsWith("REDIS"u8) || start.StartsWith("VALKEY"u8) || start is [(byte)'*' or (byte)'#', ..];
         if (hasContent || !name.EndsWith(".base.rdb", StringComparison.Ordinal)) return null;
         return $"The base file {name} {(start.IsEmpty ? "is empty" : "does not begin with an RDB header")}: the keys that it had are "
-            + "missing. Restore it from a backup. To start without these keys, remove its line from the manifest.";
+            + "missing. If another node has them, move this directory aside and let this node copy from there as a replica. Otherwise "
+            + "restore the file from a backup. To start without these keys, remove its line from the manifest.";
     }
 }
 
