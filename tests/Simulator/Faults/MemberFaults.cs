@@ -39,11 +39,17 @@ public sealed class MemberFaults(VirtualCluster cluster, SeededRandom random) : 
     public async Task<Mend?> EndlessScript()
     {
         Tell("a client sends a script that does not end");
+        World.EndlessScripts++;
         Cluster.Load.Workload.EndlessSteps = Process.EndlessSteps;
         NodeSeat? Victim() => Cluster.Seats.Find(static seat => seat.Process is { IsInEndlessScript: true });
         await Until(() => Victim() is not null, 5 * Second);
         Cluster.Load.Workload.EndlessSteps = 0;
-        if (Victim() is not { Process: { } process } seat) return null;
+        if (Victim() is not { Process: { } process } seat)
+        {
+            World.EndlessScripts--;
+            return null;
+        }
+
         Tell($"{seat} runs it");
         World.Counters.Count(Counter.EndlessScripts);
         switch (Random.Below(3))
@@ -65,7 +71,8 @@ public sealed class MemberFaults(VirtualCluster cluster, SeededRandom random) : 
 
         return () =>
         {
-            if (process.IsInEndlessScript) process.Kill();
+            if (process.IsInEndlessScript && OneIn(2)) process.Kill();
+            World.EndlessScripts--;
             return Cluster.StartWhenReplaced();
         };
     }

@@ -444,7 +444,7 @@ public sealed class Process : IHost, IStation, IScheduled
         if (script != _script) (_script, _scriptReadings) = (script, 0);
         return _ticksNs += ++_scriptReadings switch
         {
-            > EndlessScriptReadings => EndlessReadingNs,
+            > EndlessScriptReadings => _world.EndlessScripts > 0 ? EndlessReadingNs : ReadingNs,
             > ShortScriptReadings => ScriptReadingNs,
             _ => ReadingNs,
         };

@@ -93,6 +93,9 @@ public sealed class World
     /// <summary>See <see cref="Hexad.Serving.Seam.IHost.InterruptsAtEachChance"/>.</summary>
     public bool InterruptsAtEachChance { get; init; }
 
+    /// <summary>The number of faults that wait for an endless script. While there is none, it takes no further time.</summary>
+    public int EndlessScripts { get; set; }
+
     /// <summary>Who looks on, or null.</summary>
     public IWatcher? Watcher { get; set; }
 
