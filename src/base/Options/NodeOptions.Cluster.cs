@@ -86,6 +86,11 @@ public sealed partial class NodeOptions
         Help = "Readable name of this node, which log messages show next to the node ID. Empty means none.")]
     public partial string? ClusterAnnounceHumanName { get; set; }
 
+    [Option("cluster-durable-script-timeout", 30_000, Live = true, Min = 0,
+        Help = "Hexad only. Milliseconds after which the primary of a durable shard gives way to an in-sync replica if a script, or the "
+            + "transaction around it, has not ended. The script is ended, and none of its writes is kept. 0 means never.")]
+    public partial int ClusterDurableScriptTimeoutMs { get; set; }
+
     [Option("cluster-durable-timeout", 2000, Live = true, Min = 100, Max = 3_600_000,
         Help = "Hexad only. Milliseconds after which a durable shard replaces a silent primary, or goes on without a silent replica. "
             + "Writes wait for that long. No value can lose a write.")]

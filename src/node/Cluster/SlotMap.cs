@@ -69,6 +69,19 @@ public sealed class SlotMap
     /// <summary>How many slots have an owner.</summary>
     public int Assigned { get; private set; }
 
+    /// <summary>Makes another map answer as this one does now, whatever becomes of this one.</summary>
+    public void CopyTo(SlotMap copy)
+    {
+        _owners.CopyTo(copy._owners, 0);
+        _routes.CopyTo(copy._routes, 0);
+        copy._withheld.Set(_withheld.Bits);
+        copy.Assigned = Assigned;
+        copy._migrating.Clear();
+        copy._importing.Clear();
+        foreach ((int slot, ClusterNode target) in _migrating) copy._migrating.Add(slot, target);
+        foreach ((int slot, ClusterNode source) in _importing) copy._importing.Add(slot, source);
+    }
+
     /// <summary>Whether the slot is free for whoever claims it: it has no owner, or its owner stopped claiming it.</summary>
     internal bool IsUnclaimed(int slot) => _owners[slot] is null || _unclaimed.Has(slot);
 

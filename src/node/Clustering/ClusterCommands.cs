@@ -150,25 +150,23 @@ public static class ClusterCommands
         else call.Reply.Error("ERR " + error);
     }
 
-    [Command("CLUSTER|COUNTKEYSINSLOT", arity: 3, Flags.Stale, Group.Cluster, since: "3.0.0", syntax: "slot:integer",
+    [Command("CLUSTER|COUNTKEYSINSLOT", arity: 3, Flags.Stale | Flags.ShowsData, Group.Cluster, since: "3.0.0", syntax: "slot:integer",
         Summary = "Returns the number of keys that this node stores in a hash slot of the selected database.", Complexity = "O(1)",
         Traits = Traits.NeedsSlots)]
-    public static void CountKeysInSlot(ref CommandContext call, Session session, ServingModule serving, ClusterModule? cluster)
+    public static void CountKeysInSlot(ref CommandContext call, Session session, ClusterModule? cluster)
     {
-        serving.Commit.Gate.ReadsEverything(session);
         if (!IsReady(ref call, cluster, out ClusterModule part) || !TryInteger(ref call, 2, out long slot)) return;
         if (slot is < 0 or >= SlotIndex.Count) call.Reply.Error("ERR Invalid slot"u8);
         else if (part.Machine.IsComingBack) call.Reply.Error("TRYAGAIN " + ClusterModule.JustStarted);
         else call.Reply.Integer(session.Db.CountInSlot(new SlotIndex((ushort)slot)));
     }
 
-    [Command("CLUSTER|GETKEYSINSLOT", arity: 4, Flags.Stale, Group.Cluster, since: "3.0.0", syntax: "slot:integer count:integer",
-        Tips = "nondeterministic_output",
+    [Command("CLUSTER|GETKEYSINSLOT", arity: 4, Flags.Stale | Flags.ShowsData, Group.Cluster, since: "3.0.0",
+        syntax: "slot:integer count:integer", Tips = "nondeterministic_output",
         Summary = "Returns the names of keys that this node stores in a hash slot of the selected database, up to a count.",
         Complexity = "O(N) where N is the number of keys returned.", Traits = Traits.NeedsSlots)]
-    public static void GetKeysInSlot(ref CommandContext call, Session session, ServingModule serving, ClusterModule? cluster)
+    public static void GetKeysInSlot(ref CommandContext call, Session session, ClusterModule? cluster)
     {
-        serving.Commit.Gate.ReadsEverything(session);
         if (!IsReady(ref call, cluster, out ClusterModule part)) return;
         if (!TryInteger(ref call, 2, out long slot) || !TryInteger(ref call, 3, out long most)) return;
         if (slot is < 0 or >= SlotIndex.Count || most < 0)

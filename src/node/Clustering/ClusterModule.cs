@@ -52,8 +52,8 @@ public sealed class ClusterModule : IModule, IClusterNeighbours, IClusterChannel
         Machine = new ClusterMachine(node.Options, new SeededRandom(node.SeededRandom.Next()), _effects, this);
         Routing = new ShardRouting(Machine, () => node.Now);
         Members = new MemberCommands(node, this);
-        Router = new SlotRouter(node, serving, this);
-        Ownership = new ScriptOwnership(node, this);
+        View = new RoutingView(node, serving, this);
+        Router = new SlotRouter(node, serving, this, View);
         Machine.Slots.Released = pubSub.DropSlot;
     }
 
@@ -72,8 +72,8 @@ public sealed class ClusterModule : IModule, IClusterNeighbours, IClusterChannel
 
     internal MemberCommands Members { get; }
 
-    /// <summary>What this node owned when the running script began.</summary>
-    public ScriptOwnership Ownership { get; }
+    /// <summary>The cluster as the running call sees it.</summary>
+    public RoutingView View { get; }
 
     bool IShardMembership.IsComingBack => IsStarted && Machine.IsComingBack;
 

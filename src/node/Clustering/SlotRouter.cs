@@ -13,9 +13,9 @@ namespace Hexad.Clustering;
 
 /// <summary>
 /// Decides whether a call may be served here, and if not, where. On the common path, one key in a slot of this node
-/// that nothing is done with, it costs one look-up.
+/// that nothing is done with, it costs one look-up. It decides by a <see cref="RoutingView"/>, which stands still for a script.
 /// </summary>
-public sealed class SlotRouter(NodeState node, ServingModule serving, ClusterModule part) : ISlotRouter
+public sealed class SlotRouter(NodeState node, ServingModule serving, ClusterModule part, RoutingView view) : ISlotRouter
 {
     private const string CrossSlot = "CROSSSLOT Keys in request don't hash to the same slot";
     private const string TryAgain = "TRYAGAIN Multiple keys request during rehashing of slot";
@@ -33,12 +33,11 @@ public sealed class SlotRouter(NodeState node, ServingModule serving, ClusterMod
     public string? Redirection(Session session, CommandRow row, in Arguments call, KeyHash firstKey)
     {
         int first = row.FirstKey;
-        if (first == 0 && row.Keys.Length == 0) return WaitsForMoves(row) ? MoveIsOpen : ListsOldKeys(session, row) ? NoPrimary : null;
-        if (!part.IsStarted) return Down;
-        ClusterMachine machine = part.Machine;
+        if (first == 0 && row.Keys.Length == 0) return WaitsForMoves(row) ? MoveIsOpen : ShowsOldData(session, row.Flags) ? NoPrimary : null;
+        if (!view.IsStarted) return Down;
         bool single = row.Keys.Length <= 1 && first > 0 && row.LastKey == first && first < call.Count;
         if (!single) return Look(session, row, call);
-        bool isServed = !firstKey.IsNone && machine.Slots.IsMine(new SlotIndex((ushort)firstKey.Slot)) && machine.IsHealthy;
+        bool isServed = !firstKey.IsNone && view.Slots.IsMine(new SlotIndex((ushort)firstKey.Slot)) && view.IsHealthy;
         return isServed ? null : Look(session, row, call);
     }
 
@@ -50,19 +49,17 @@ public sealed class SlotRouter(NodeState node, ServingModule serving, ClusterMod
     {
         var keys = new CallKeys(row, call);
         slot = keys.MoveNext() ? SlotIndex.Of(call[keys.Position]).Value : -1;
-        // A slot that is lost in the middle of a script stays until it has ended: half a script would be worse.
-        if (slot >= 0 && part.Ownership.OwnedBefore(slot)) return null;
         return Redirection(session, row, call, default) switch
         {
             null => null,
             DownReadsOnly => "ERR Script attempted to execute a write command while the cluster is down and readonly",
-            Down => "ERR Script attempted to execute a command while the cluster is down",
             CrossSlot => $"ERR Command '{row.FullName}' in script attempted to access keys that don't hash to the same slot",
             TryAgain => $"ERR Unable to execute command '{row.FullName}' in script because undeclared keys were accessed during rehashing "
                 + "of the slot",
             MoveIsOpen => "ERR Script attempted to delete all keys while hash slots are being handed over",
             NotServed => "ERR Script attempted to access a slot not served",
-            _ when slot < 0 => "ERR Script attempted to execute a command while the cluster is down",
+            var error when error != AddressUnknown && error.StartsWith("CLUSTERDOWN", StringComparison.Ordinal) =>
+                "ERR Script attempted to execute a command while the cluster is down" + (error == Down ? "" : $". {WhyNotServing}"),
             _ => "ERR Script attempted to access a non local key in a cluster node",
         };
     }
@@ -87,28 +84,28 @@ public sealed class SlotRouter(NodeState node, ServingModule serving, ClusterMod
         foreach ((CommandRow row, SavedCall call) in transaction.Calls)
         {
             if (WaitsForMoves(row)) return MoveIsOpen;
-            if (row.FirstKey == 0 && row.Keys.Length == 0 && ListsOldKeys(session, row)) return NoPrimary;
+            if (row.FirstKey == 0 && row.Keys.Length == 0 && ShowsOldData(session, row.Flags)) return NoPrimary;
             if (row.FirstKey == 0 && row.Keys.Length == 0) continue;
-            if (!part.IsStarted) return Down;
+            if (!view.IsStarted) return Down;
             if (Gather(row, call.Words, ref found) is { } error) return error;
         }
 
         TransactionSlot = found.Slot;
-        if (found.Slot < 0) return null;
-        if (part.Machine.Slots.IsWithheld(found.Slot)) return Undecided;
+        if (found.Slot < 0) return ShowsOldData(session, found.Does) ? NoPrimary : null;
+        if (view.Slots.IsWithheld(found.Slot)) return Undecided;
         return Unhealthy(found) ?? (IsMoving(found) ? Moving(session, found, Count(session, transaction)) : Elsewhere(session, found));
     }
 
     /// <summary>
     /// Whether a command deletes keys that it does not name, while a move of a durable shard is open: the keys of that move would survive.
     /// </summary>
-    public bool WaitsForMoves(CommandRow row) => (row.Flags & Flags.Write) != 0 && part.Shards is { HasOpenMoves: true }
+    public bool WaitsForMoves(CommandRow row) => (row.Flags & Flags.Write) != 0 && view.HasOpenMoves
         && row.Has(Traits.EmptiesDatabase | Traits.EmptiesAllDatabases | Traits.EmptiesSlots);
 
-    // Clients still take a member whose term has ended for the primary. Its keys may be outdated, or never have been committed.
-    private bool ListsOldKeys(Session session, CommandRow row) =>
-        (row.Flags & Flags.ReadOnly) != 0 && (session.Flags & SessionFlags.ReadOnly) == 0 && node.IsDurableMember
-        && part is { IsStarted: true, Routing.Role: MemberRole.Waiting, Machine.Myself.IsPrimary: true };
+    // Clients still take a member whose term has ended for the primary. Its data may be outdated, or never have been committed.
+    private bool ShowsOldData(Session session, Flags does) =>
+        (does & DataFlags.Shows) != 0 && (session.Flags & SessionFlags.ReadOnly) == 0 && node.IsDurableMember
+        && view is { IsStarted: true, IsWaiting: true, IsPrimary: true };
 
     /// <summary>The whole look: all keys, and everything that may be the matter with their slot.</summary>
     private string? Look(Session session, CommandRow row, in Arguments call)
@@ -116,10 +113,10 @@ public sealed class SlotRouter(NodeState node, ServingModule serving, ClusterMod
         // A script that may write belongs to the primary, like a write.
         var found = new FoundKeys((row.Flags & Flags.RunsScript) != 0 ? serving.ScriptFlags.FlagsOf(row, call) : row.Flags);
         if (Gather(row, call, ref found) is { } error) return error;
-        if (found.Slot < 0) return null;
-        if (part.Machine.Slots.IsWithheld(found.Slot)) return Undecided;
+        if (found.Slot < 0) return ShowsOldData(session, found.Does) ? NoPrimary : null;
+        if (view.Slots.IsWithheld(found.Slot)) return Undecided;
         string? refusal = Unhealthy(found);
-        bool serves = refusal is null && part.Machine.Myself.IsPrimary && IsMoving(found) && row.Has(Traits.MigratesKeys);
+        bool serves = refusal is null && view.IsPrimary && IsMoving(found) && row.Has(Traits.MigratesKeys);
         if (refusal is not null || serves) return refusal;
         return IsMoving(found) ? Moving(session, found, Count(DatabaseOf(session), row, call)) : Elsewhere(session, found);
     }
@@ -128,15 +125,17 @@ public sealed class SlotRouter(NodeState node, ServingModule serving, ClusterMod
     private string? Gather(CommandRow row, Arguments call, ref FoundKeys found)
     {
         var keys = new CallKeys(row, call);
+        bool namesKeys = row.Keys.Length == 0 || (row.Keys[0].Flags & KeyFlags.NotKey) == 0;
         while (keys.MoveNext())
         {
+            found.HasKeys |= namesKeys;
             ReadOnlySpan<byte> key = call[keys.Position];
             int here = SlotIndex.Of(key).Value;
             if (found.Slot < 0)
             {
                 found.Slot = here;
                 found.First = key;
-                if (part.Machine.Slots.Owner(here) is null) return NotServed;
+                if (view.Slots.Owner(here) is null) return NotServed;
             }
             else if (here != found.Slot)
             {
@@ -148,37 +147,38 @@ public sealed class SlotRouter(NodeState node, ServingModule serving, ClusterMod
             }
         }
 
-        found.IsShardChannel |= row.Keys.Length > 0 && (row.Keys[0].Flags & KeyFlags.NotKey) != 0;
         return null;
     }
 
     private string? Unhealthy(in FoundKeys found)
     {
-        if (part.Machine.IsHealthy) return null;
-        if (found.IsShardChannel) return node.Options.ClusterAllowShardPubSubWhenDown ? null : Down;
-        if (part.Routing.Role == MemberRole.Waiting) return IsOfShard(found.Slot) ? NoPrimary : null;
+        if (view.IsHealthy) return null;
+        if (view.IsWaiting && (found.HasKeys || (found.Does & DataFlags.Uses) != 0)) return IsOfShard(found.Slot) ? NoPrimary : null;
+        if (!found.HasKeys) return node.Options.ClusterAllowShardPubSubWhenDown ? null : Down;
         if (!node.Options.ClusterAllowReadsWhenDown) return Down;
         return found.Writes ? DownReadsOnly : null;
     }
 
-    private string NoPrimary => "CLUSTERDOWN " + part.Shards!.WhyNotServing;
+    private string NoPrimary => "CLUSTERDOWN " + WhyNotServing;
+
+    private string WhyNotServing => part.Shards!.WhyNotServing;
 
     private bool IsMoving(in FoundKeys found)
     {
-        SlotMap slots = part.Machine.Slots;
-        if (found.IsShardChannel) return false;
+        SlotMap slots = view.Slots;
+        if (!found.HasKeys) return false;
         return slots.MigratingTo(found.Slot) is not null || slots.ImportingFrom(found.Slot) is not null;
     }
 
     // The slot is on its way from us or to us.
     private string? Moving(Session session, in FoundKeys found, in KeysHere keys)
     {
-        SlotMap slots = part.Machine.Slots;
+        SlotMap slots = view.Slots;
         bool isServed = Elsewhere(session, found) is null;
         if (isServed && slots.MigratingTo(found.Slot) is { } target && (keys.Missing > 0 || keys.InTwoDatabases))
             return keys.Existing > 0 || keys.InTwoDatabases ? TryAgain : Ask(session, found.Slot, target);
         // A replica answers what its primary would, if the client may read there.
-        bool mayServe = part.Machine.Myself.IsPrimary || ((session.Flags & SessionFlags.ReadOnly) != 0 && !found.Writes);
+        bool mayServe = view.IsPrimary || ((session.Flags & SessionFlags.ReadOnly) != 0 && !found.Writes);
         bool asking = (session.Flags & SessionFlags.Asking) != 0 || (found.Does & Flags.Asking) != 0;
         if (slots.ImportingFrom(found.Slot) is not null && asking && mayServe)
             return (found.Several && keys.Missing > 0) || keys.InTwoDatabases ? TryAgain : null;
@@ -188,36 +188,33 @@ public sealed class SlotRouter(NodeState node, ServingModule serving, ClusterMod
     // The slot may be another node's.
     private string? Elsewhere(Session session, in FoundKeys found)
     {
-        ClusterNode me = part.Machine.Myself, owner = part.Machine.Slots.Owner(found.Slot)!;
-        if (owner == me) return null;
-        bool mayRead = (session.Flags & SessionFlags.ReadOnly) != 0 || found.IsShardChannel;
-        if (mayRead && !found.Writes && me.IsReplica && me.Primary == owner) return null;
-        return Moved(session, found.Slot, owner);
+        ClusterNode owner = view.Slots.Owner(found.Slot)!;
+        if (owner.IsMyself) return null;
+        bool mayRead = (session.Flags & SessionFlags.ReadOnly) != 0 || !found.HasKeys;
+        return mayRead && !found.Writes && view.Primary == owner ? null : ToOwner(session, found.Slot, owner);
     }
 
     /// <summary>The error that ends the wait of a client for this key, or null while the key may still be served here.</summary>
     public string? BlockedRedirection(Session session, CommandRow row, ReadOnlySpan<byte> key)
     {
-        ClusterMachine machine = part.Machine;
         bool reads = (row.Flags & Flags.ReadOnly) != 0;
         // Even where reads are allowed meanwhile: what would end the wait is a write.
         int slot = SlotIndex.Of(key).Value;
-        if (!machine.IsHealthy && (part.Routing.Role != MemberRole.Waiting || IsOfShard(slot))) return Down;
-        ClusterNode me = machine.Myself;
-        ClusterNode? owner = machine.Slots.Owner(slot);
-        if (owner == me || machine.Slots.ImportingFrom(slot) is not null) return null;
+        if (!view.IsHealthy && !view.IsWaiting) return Down;
+        if (!view.IsHealthy && IsOfShard(slot)) return NoPrimary;
+        ClusterNode? owner = view.Slots.Owner(slot);
+        if (owner is { IsMyself: true } || view.Slots.ImportingFrom(slot) is not null) return null;
         if (owner is null) return NotServed;
-        bool mayRead = reads && (session.Flags & SessionFlags.ReadOnly) != 0 && me.IsReplica && me.Primary == owner;
-        return mayRead ? null : Moved(session, slot, owner);
+        bool mayRead = reads && (session.Flags & SessionFlags.ReadOnly) != 0 && view.Primary == owner;
+        return mayRead ? null : ToOwner(session, slot, owner);
     }
 
     /// <summary>Whether a slot is this node's or its primary's.</summary>
-    internal bool IsOfShard(int slot)
-    {
-        ClusterNode me = part.Machine.Myself;
-        ClusterNode? owner = part.Machine.Slots.Owner(slot);
-        return owner is not null && (owner == me || (me.IsReplica && me.Primary == owner));
-    }
+    internal bool IsOfShard(int slot) => view.Slots.Owner(slot) is { } owner && (owner.IsMyself || view.Primary == owner);
+
+    // A replica of a shard that has stopped knows that its primary does not serve, and why.
+    private string ToOwner(Session session, int slot, ClusterNode owner) =>
+        view.Primary == owner && part.Shards is { HasStopped: true } ? NoPrimary : Moved(session, slot, owner);
 
     /// <summary>MOVED slot endpoint:port; another error while it is not known where the owner is.</summary>
     public string Moved(Session session, int slot, ClusterNode owner) =>
@@ -308,8 +305,8 @@ public sealed class SlotRouter(NodeState node, ServingModule serving, ClusterMod
         /// <summary>Whether there are different ones.</summary>
         public bool Several;
 
-        /// <summary>Whether they are no keys but channels of a shard.</summary>
-        public bool IsShardChannel;
+        /// <summary>Whether any of them is a key, and not the channel of a shard or a cursor.</summary>
+        public bool HasKeys;
 
         public readonly bool Writes => (Does & Flags.Write) != 0;
     }

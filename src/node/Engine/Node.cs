@@ -33,6 +33,7 @@ namespace Hexad.Engine;
 public sealed class Node : INode, IEngineCommands, IDisposable
 {
     private readonly IModule[] _modules;
+    private readonly OverdueScripts? _overdueScripts;
     private bool _clockStarted;
 
     /// <summary>A node that has not started.</summary>
@@ -62,6 +63,7 @@ public sealed class Node : INode, IEngineCommands, IDisposable
             SlotMigrations = new SlotMigrations(State, Serving, Storage, Replication, Cluster, Migrations);
             if (options.ClusterSingleShard)
                 SingleShard = new SingleShardModule(State, Serving, Users, Permissions, Cluster) { TryRewriteLog = TryRewriteLog };
+            _overdueScripts = new OverdueScripts(State, Serving, Functions, Replication, Cluster, Durable);
             ConnectCluster(Cluster, SlotMigrations);
         }
 
@@ -149,6 +151,7 @@ public sealed class Node : INode, IEngineCommands, IDisposable
     {
         get
         {
+            if (Serving.Atomic.IsAbandoned) return Serving.LongScripts.AnyKept ? State.Now.Monotonic : new(long.MaxValue);
             if (Serving.LongScripts.IsServing)
                 return Cluster is null ? new(long.MaxValue) : Durable!.NextWake < Cluster.NextWake ? Durable.NextWake : Cluster.NextWake;
             if (Serving.Sessions.AnyWaiting || Serving.LongScripts.AnyKept) return State.Now.Monotonic;
@@ -243,11 +246,16 @@ public sealed class Node : INode, IEngineCommands, IDisposable
     public void Tick(StepTime now)
     {
         Begin(now);
+        // No module may act on a role or on slots that the data has yet to follow.
+        while (Serving.LongScripts is { HasEffects: true, IsServing: false }) Serving.LongScripts.TakeKept();
+        if (Serving.Atomic.IsAbandoned) return;
         if (Serving.LongScripts.IsServing)
         {
             Cluster?.TickInScript();
+            _overdueScripts?.Tick();
             Durable?.Tick();
             Serving.Commit.Release();
+            Shutdown.TickInScript();
             return;
         }
 
@@ -264,9 +272,11 @@ public sealed class Node : INode, IEngineCommands, IDisposable
     public void EndBatch(StepTime now)
     {
         if (Serving.LongScripts.AnyKept) Serving.LongScripts.TakeKept();
+        if (Serving.Atomic.IsAbandoned) return;
         SingleShard?.EndBatch();
         Serving.KeyWaits.Serve();
         Serving.Sessions.RunQueued();
+        if (Serving.Atomic.IsAbandoned) return;
         Replication.EndBatch();
         Serving.KeyWaits.Serve();
         Tracking.EndBatch();
@@ -282,6 +292,7 @@ public sealed class Node : INode, IEngineCommands, IDisposable
         // A read without a lease has asked for a round trip.
         if (Serving.Commit.Gate.IsOn) Replication.Primary.FeedAll();
         Serving.Commit.Release();
+        PubSub.EndBatch();
         _clockStarted = false;
     }
 
@@ -289,8 +300,14 @@ public sealed class Node : INode, IEngineCommands, IDisposable
     public void StopRequested(StepTime now, StopReason reason)
     {
         Begin(now);
-        if (Serving.LongScripts.IsServing) Serving.LongScripts.Later(() => Stop(reason));
-        else Stop(reason);
+        if (!Serving.LongScripts.IsServing)
+        {
+            Stop(reason);
+            return;
+        }
+
+        Shutdown.SignalledInScript();
+        Serving.LongScripts.Later(() => Stop(reason));
     }
 
     /// <inheritdoc/>
@@ -372,7 +389,8 @@ public sealed class Node : INode, IEngineCommands, IDisposable
 
     private void ConnectCluster(ClusterModule cluster, SlotMigrations migrations)
     {
-        Serving.LongScripts.Ownership = cluster.Ownership;
+        Serving.Atomic.Ownership = cluster.View;
+        Serving.Refusals.WhyStopped = () => cluster.Shards is { HasStopped: true } shard ? shard.WhyNotServing : null;
         PubSub.Cluster = cluster;
         Replication.Shard = cluster;
         Storage.OpenMigrations = migrations;

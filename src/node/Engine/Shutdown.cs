@@ -6,6 +6,9 @@
 // The primary of a durable shard takes the first two steps as one: it waits until an in-sync replica has taken over.
 // All waits together end after shutdown-timeout. Writes go on while a replica synchronizes, and are paused while replicas catch up.
 // A failure on the way cancels the shutdown, unless it is forced; with NOW nothing is waited for.
+//
+// A signal waits for a running script, also for shutdown-timeout. A script that has not written is then killed, and the shutdown begins.
+// One that has cannot be undone: the node exits without saving, as after SHUTDOWN NOSAVE.
 using System;
 using System.Collections.Generic;
 using Hexad.Clustering;
@@ -38,11 +41,15 @@ public sealed class Shutdown(
     }
 
     private const int LookEveryMs = 10;
+
+    // With a low shutdown-timeout, a script that is merely slow must not cost the final snapshot.
+    private const int LeastScriptMs = 5000;
     private readonly List<Session> _waiting = [];
     private readonly PauseSwitch _pause = new(serving.Pause, "shutdown_in_progress");
     private Phase _phase;
     private ShutdownModes _ways;
     private MonotonicMs _deadline;
+    private MonotonicMs? _signalDeadline;
     private int _attempt;
 
     /// <summary>Whether a shutdown is in progress.</summary>
@@ -64,6 +71,7 @@ public sealed class Shutdown(
             _waiting.Add(session);
         }
 
+        _signalDeadline = null;
         if (IsInProgress) return;
         _ways = ways;
         _attempt++;
@@ -82,6 +90,35 @@ public sealed class Shutdown(
             node.Host.Log(LogLevel.Notice, "Waiting for a replica to synchronize before shutting down.");
         }
         else HandOver();
+    }
+
+    /// <summary>A signal has come in the middle of a script. <see cref="Begin"/> follows when that has ended.</summary>
+    public void SignalledInScript() => _signalDeadline ??= node.Now.Monotonic + node.Options.ShutdownTimeoutSeconds * 1000L;
+
+    /// <summary>Time passes in the middle of a script: ends one that has held a signal up for too long.</summary>
+    public void TickInScript()
+    {
+        MonotonicMs now = node.Now.Monotonic;
+        bool isLate = (_signalDeadline is { } signalled && now >= signalled) || (IsInProgress && _waiting.Count == 0 && now >= _deadline);
+        if (!isLate || serving.Atomic.DurationMs < LeastScriptMs || serving.Atomic.StopReason is not null) return;
+        if (serving.Atomic.TryKill("Script killed because the server shuts down"))
+        {
+            node.Host.Log(LogLevel.Warning, "A script has not ended within shutdown-timeout. It has written nothing, and is killed.");
+            return;
+        }
+
+        node.Host.Log(LogLevel.Warning,
+            "A script has not ended within shutdown-timeout, and cannot be undone. Exiting without its writes, and without a snapshot.");
+        AbandonScript();
+    }
+
+    /// <summary>Ends the node in the middle of a script, whatever a shutdown in progress was to do: nothing can be saved now.</summary>
+    public void AbandonScript()
+    {
+        serving.Atomic.Abandon();
+        if (_phase == Phase.Ended) return;
+        _phase = Phase.None;
+        Begin(null, ShutdownModes.NoSave | ShutdownModes.Now | ShutdownModes.Force);
     }
 
     private void HandOver()

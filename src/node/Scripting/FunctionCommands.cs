@@ -12,7 +12,8 @@ namespace Hexad.Scripting;
 
 public static class FunctionCalls
 {
-    private const Flags Calls = Flags.NoScript | Flags.Stale | Flags.SkipMonitor | Flags.NoMandatoryKeys | Flags.RunsScript;
+    private const Flags Calls =
+        Flags.NoScript | Flags.Stale | Flags.SkipMonitor | Flags.NoMandatoryKeys | Flags.RunsScript | Flags.ShowsData;
 
     [Command("FCALL", arity: -3, Calls | Flags.MayReplicate, Group.Scripting, since: "7.0.0",
         syntax: "function numkeys:integer [key:key+] [arg+]",
@@ -100,7 +101,7 @@ public static class FunctionCommands
         call.Reply.Ok();
     }
 
-    [Command("FUNCTION|DUMP", arity: 2, Flags.NoScript, Group.Scripting, since: "7.0.0",
+    [Command("FUNCTION|DUMP", arity: 2, Flags.NoScript | Flags.ShowsData, Group.Scripting, since: "7.0.0",
         Summary = "Returns all libraries in a serialized form that FUNCTION RESTORE accepts.", Complexity =
             "O(N) where N is the number of functions.")]
     public static void Dump(ref CommandContext call, Session session, NodeState node, Functions functions)
@@ -147,7 +148,7 @@ public static class FunctionCommands
         call.Reply.Ok();
     }
 
-    [Command("FUNCTION|LIST", arity: -2, Flags.NoScript, Group.Scripting, since: "7.0.0",
+    [Command("FUNCTION|LIST", arity: -2, Flags.NoScript | Flags.ShowsData, Group.Scripting, since: "7.0.0",
         syntax: "[LIBRARYNAME library-name-pattern] [WITHCODE]",
         Tips = "nondeterministic_output_order",
         Summary = "Returns information about all libraries.", Complexity = "O(N) where N is the number of functions.")]

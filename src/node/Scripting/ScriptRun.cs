@@ -14,7 +14,7 @@ namespace Hexad.Scripting;
 /// One run of a script or function: who has called it, what it may do, and its calls of commands. What these want repeated elsewhere
 /// is collected and leaves as one unit when the script has ended, as after EXEC.
 ///
-/// A script that has written something is not stopped by a state of the node any more (memory, replicas, disk): half of it would be worse.
+/// The state of the node does not change for a script, and one that has written is not stopped by the memory limit: half would be worse.
 /// </summary>
 public class ScriptRun(
     NodeState node, ServingModule serving, Permissions permissions, Scripts scripts, Sandbox sandbox, Session caller, Session session,
@@ -43,10 +43,7 @@ public class ScriptRun(
     public Session Caller => caller;
 
     /// <summary>Why it must end at once; null while it may go on.</summary>
-    public string? StopReason { get; protected set; }
-
-    /// <summary>Whether the node ends: what the script has done so far is not repeated anywhere.</summary>
-    public bool IsAbandoned { get; private set; }
+    public string? StopReason { get => serving.Atomic.StopReason ?? field; protected set; }
 
     /// <summary>What its commands run in: the database and protocol that the script has chosen.</summary>
     public Session Session => session;
@@ -139,7 +136,8 @@ public class ScriptRun(
     {
         if (_isObeyed)
             return "UNKILLABLE The busy script was sent by a master instance in the context of replication and cannot be killed.";
-        if (HasWritten)
+        // The rest of a transaction is whole without a script that only reads.
+        if (HasWritten || (serving.Atomic.HasWritten && !request.IsReadOnly))
         {
             return "UNKILLABLE Sorry the script already executed write commands against the dataset. You can either wait the script " +
                 "termination " +
@@ -148,14 +146,8 @@ public class ScriptRun(
 
         if (isFunction != IsFunction) return serving.LongScripts.BusyError;
         StopReason = "Script killed by user with SCRIPT KILL...";
+        if (!request.IsReadOnly) serving.Atomic.TryKill(StopReason);
         return null;
-    }
-
-    /// <summary>SHUTDOWN NOSAVE: the node ends, and with it the script.</summary>
-    public void Abandon()
-    {
-        IsAbandoned = true;
-        StopReason = "The server shuts down";
     }
 
     // Fills the buffer with the arguments of a call; returns the error if they are no command.
@@ -185,12 +177,14 @@ public class ScriptRun(
         bool writes = (row.Flags & Flags.Write) != 0;
         if (request.IsReadOnly && (row.Flags & (Flags.Write | Flags.MayReplicate)) != 0)
             return "ERR Write commands are not allowed from read-only scripts.";
-        if (node.Conditions != 0 && !HasWritten && ByCondition(row) is { } refusal) return refusal;
-        if (!_isObeyed && serving.Refusals.OlderMembers.RefusalOf(row, call) is { } unreadable) return unreadable;
+        if (Holds(NodeConditions.Stale) && (row.Flags & Flags.Stale) == 0) return "ERR Can not execute the command on a stale replica";
+        if (!_isObeyed && (ByNode(row, call) ?? ByHolds(row)) is { } refusal) return refusal;
         if ((row.Flags & (Flags.Write | Flags.MayReplicate)) != 0 && PropagatedBytesWith(call) > MaxPropagatedBytes)
             return $"ERR The writes of one script may have at most {MaxPropagatedBytes} bytes";
-        if (writes) HasWritten = true;
-        return serving.Router is { } router && !_isObeyed ? OtherSlot(router, row, call) : null;
+        if (!writes) return null;
+        HasWritten = true;
+        if (Data.Serving == serving) serving.Atomic.Writes();
+        return null;
     }
 
     // The writes of a script are propagated together, from one buffer.
@@ -202,18 +196,17 @@ public class ScriptRun(
         return bytes;
     }
 
-    private string? ByCondition(CommandRow row)
-    {
-        if (Holds(NodeConditions.Stale) && (row.Flags & Flags.Stale) == 0) return "ERR Can not execute the command on a stale replica";
-        if (_isObeyed) return null;
-        Flags does = (request.Flags & ScriptFlags.AllowOom) != 0 ? row.Flags & ~Flags.DenyOom : row.Flags;
-        return serving.Refusals.OfScriptCall(does, _isShortOfMemory);
-    }
+    // The steps of a debugger run between other calls, and cannot wait like those.
+    private string? ByHolds(CommandRow row) =>
+        serving.Dispatcher.Depth == 0 && Data.Serving == serving && (row.Flags & Flags.Write) != 0
+        && Holds(NodeConditions.Paused | NodeConditions.MovingKeys)
+            ? "TRYAGAIN A debugged script cannot write while clients are paused or keys are migrated" : null;
 
     // Keys that the caller has not declared may be elsewhere, or in another slot than the others.
-    private string? OtherSlot(ISlotRouter router, CommandRow row, in Arguments call)
+    private string? ByNode(CommandRow row, in Arguments call)
     {
-        if (router.ScriptRefusal(session, row, call, out int slot) is { } refusal) return refusal;
+        bool isShortOfMemory = _isShortOfMemory && !HasWritten && (request.Flags & ScriptFlags.AllowOom) == 0;
+        if (serving.Dispatcher.RefusalInScript(session, row, call, isShortOfMemory, out int slot) is { } refusal) return refusal;
         if (slot >= 0) serving.SlotUse.Use(slot);
         if (slot < 0 || (request.Flags & (ScriptFlags.Undeclared | ScriptFlags.AllowCrossSlotKeys)) != 0) return null;
         if (_slot < 0) _slot = slot;

@@ -7,7 +7,6 @@ using Hexad.Core;
 using Hexad.Keyspace;
 using Hexad.Lua;
 using Hexad.Serving;
-using Hexad.Serving.Seam;
 using Hexad.Wire;
 using Hexad.Wire.Resp;
 
@@ -200,9 +199,8 @@ public sealed class Scripts : IScriptFlags, IMemoryUser
         if (isDone) ReturnedCount++;
         // Those that the script has caught, and those that other clients have got meanwhile.
         _serving.Dispatcher.ForgetErrorsSince(errors);
-        bool mayBeLost = _serving.LongScripts.End() && run.HasWritten;
         Running = null;
-        if (mayBeLost) _serving.Sessions.Close(run.Caller, CloseMode.Now);
+        _serving.LongScripts.End();
         return isDone;
     }
 
@@ -265,7 +263,6 @@ public sealed class Scripts : IScriptFlags, IMemoryUser
             Slot = SlotOf(call.Arguments, arguments.Keys.Length),
         };
         TryRun(run, function, values, out ReadOnlySpan<Value> results, out LuaException? error);
-        if (run.IsAbandoned) call.Propagation.Clear();
         call.Propagation.Nothing();
         Reply(_serving.Dispatcher.ReplyTo(session), run, results, error);
         sandbox.State.ForgetResults();

@@ -59,10 +59,18 @@ public sealed class EngineServices(NodeState node, ServingModule serving, Databa
     /// <summary>Many keys have come or gone in a database, or in any if it is null; the rest of the data is still there.</summary>
     public void KeysReplaced(Database? db)
     {
+        LookAtKeysAgain(db);
+        if (serving.IsTracking) serving.Tracker.DatabaseChanged();
+    }
+
+    /// <summary>A load has ended, from a file or from the primary. Nobody could read its keys before, so no cache has them.</summary>
+    internal void KeysLoaded() => LookAtKeysAgain(null);
+
+    private void LookAtKeysAgain(Database? db)
+    {
         serving.Commit.Gate.EverythingChanged();
         if (serving.KeyWaits.Any) serving.KeyWaits.DatabaseChanged(db);
         if (serving.Watches.Count > 0) serving.Watches.DatabaseChanged(db);
-        if (serving.IsTracking) serving.Tracker.DatabaseChanged();
     }
 
     /// <inheritdoc/>

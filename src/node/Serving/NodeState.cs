@@ -14,6 +14,9 @@ namespace Hexad.Serving;
 /// </summary>
 public sealed class NodeState
 {
+    // The conditions that differ from those which the running script sees.
+    private uint _postponed;
+
     internal NodeState(NodeOptions options, IHost host, CommandSet commands, ulong seed, IKeyspaceEvents events)
     {
         (Options, Host, Commands) = (options, host, commands);
@@ -27,6 +30,9 @@ public sealed class NodeState
 
     /// <summary>Raised when the condition <see cref="NodeConditions.Replica"/> is cleared.</summary>
     internal event Action? BecamePrimary;
+
+    /// <summary>Raised when the condition <see cref="NodeConditions.Loading"/> ends.</summary>
+    internal event Action? Loaded;
 
     /// <summary>The configuration, which CONFIG SET changes.</summary>
     public NodeOptions Options { get; }
@@ -103,10 +109,19 @@ public sealed class NodeState
     /// <summary>Sets or clears a condition.</summary>
     public void Set(NodeConditions condition, bool holds)
     {
+        bool endsLoad = condition == NodeConditions.Loading && !holds && (Conditions & (uint)condition) != 0;
+        _postponed &= ~(uint)condition;
         if (holds) Conditions |= (uint)condition;
         else Conditions &= ~(uint)condition;
         if (condition == NodeConditions.Replica && !holds) BecamePrimary?.Invoke();
+        if (endsLoad) Loaded?.Invoke();
     }
+
+    /// <summary>Goes back to earlier conditions, for a script that goes on.</summary>
+    internal void PostponeChangesSince(uint earlier) => (_postponed, Conditions) = (Conditions ^ earlier, earlier);
+
+    /// <summary>Returns to the present conditions.</summary>
+    internal void ApplyPostponed() => (_postponed, Conditions) = (0, Conditions ^ _postponed);
 
     /// <summary>A step begins; or the clock goes back for a script that goes on, and forward when it has ended.</summary>
     public void SetClock(StepTime time)

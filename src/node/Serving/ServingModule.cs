@@ -32,6 +32,7 @@ public sealed class ServingModule : IDisposable
         Transactions = new Transactions(State, this);
         LongScripts = new LongScripts(State, this);
         Pause = new ClientPause(State, this);
+        Atomic = new AtomicRun(State, this);
         Refusals = new Refusals(State);
         Commit = new CommitPoint(State, this);
         ClientMemory = new ClientMemory(State, this);
@@ -43,6 +44,7 @@ public sealed class ServingModule : IDisposable
         Cron = new Cron(State, this);
         State.Segments.MayGrow = Sessions.MayGrow;
         State.BecamePrimary += ReplicaExpiry.Clear;
+        State.Loaded += Services.KeysLoaded;
     }
 
     /// <summary>Options, time, keys and counters.</summary>
@@ -65,6 +67,9 @@ public sealed class ServingModule : IDisposable
 
     /// <summary>MULTI and EXEC.</summary>
     public Transactions Transactions { get; }
+
+    /// <summary>The script or transaction that runs.</summary>
+    public AtomicRun Atomic { get; }
 
     /// <summary>Serves other clients while a script runs for long.</summary>
     public LongScripts LongScripts { get; }

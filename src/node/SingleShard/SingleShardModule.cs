@@ -37,7 +37,7 @@ public sealed class SingleShardModule : IModule
         Sentinel = new SentinelPort(node, serving, new SentinelAccess(node, users, permissions), new ShardView(node, cluster), _failover);
         PrimaryPort = new PrimaryPort(node, serving, cluster, this);
         Redelivery = new Redelivery(node, serving);
-        serving.LongScripts.Ended += AfterScript;
+        serving.Atomic.Ended += AfterScript;
     }
 
     /// <summary>Schedules a rewrite of the append-only file, if there is one. False while another rewrite runs.</summary>

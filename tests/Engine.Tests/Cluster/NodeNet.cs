@@ -145,6 +145,9 @@ public sealed class NetHost(NodeNet net, int port, Action<NodeOptions>? change) 
         return 0;
     }
 
+    /// <summary>Lets only later readings of the clock take <see cref="TickNs"/>.</summary>
+    public void ForgetReadings() => _readings = 0;
+
     public void Boot()
     {
         int life = ++_life;

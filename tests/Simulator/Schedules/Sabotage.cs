@@ -182,6 +182,8 @@ internal sealed class Sabotage
 
         public ReplicationOffset Committed => bug == InjectedBug.ReplyBeforeConfirmation ? term.StreamEnd : term.Committed;
 
+        public int InSyncReplicas => term.InSyncReplicas;
+
         public void Refresh() => term.Refresh();
 
         public bool HasLease(MonotonicMs now) => term.HasLease(now) || bug == InjectedBug.ReadWithoutLease;

@@ -59,6 +59,18 @@ public enum Flags : uint
     HealthCheck = 1 << 26,
     /// <summary>Not shown to clients: counts as a use of its keys also after CLIENT NO-TOUCH (TOUCH).</summary>
     AlwaysTouches = 1 << 27,
+    /// <summary>Not shown to clients: shows keys or functions, although Redis does not call it a read (FUNCTION LIST).</summary>
+    ShowsData = 1 << 28,
+}
+
+/// <summary>The one definition of the commands on data: their replies wait for a durable shard, and a lost one refuses them.</summary>
+public static class DataFlags
+{
+    /// <summary>A command with one of these flags shows data, and changes none.</summary>
+    public const Flags Shows = Flags.ReadOnly | Flags.ShowsData;
+
+    /// <summary>A command with one of these flags shows or changes data. The calls of a script count one by one.</summary>
+    public const Flags Uses = Shows | Flags.Write;
 }
 
 /// <summary>The group of a command in COMMAND DOCS.</summary>

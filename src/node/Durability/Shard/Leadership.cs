@@ -75,6 +75,10 @@ internal sealed class Leadership : ITermCommit
 
     public ReplicationOffset StreamEnd => _data.Position.Offset;
 
+    // Switching on must not refuse writes for the moment in which the replicas enter the set.
+    public int InSyncReplicas =>
+        IsFirst && Tenure.Proposed.Mode < ShardMode.On ? int.MaxValue : HasBegun ? Tenure.Decided!.InSync.Length - 1 : 0;
+
     public ReplicationOffset Committed => Tenure.Commit.Committed;
 
     /// <summary>The voters and replicas that have yet to store the first record.</summary>

@@ -49,9 +49,7 @@ internal sealed class Membership(Seat seat, Witness witness, Voice voice, ShardP
     /// <summary>Whether <see cref="Step"/> has something to do at once.</summary>
     public bool IsDue { get; set; }
 
-    // Switching on must not refuse writes for the moment in which the replicas enter the set.
-    public int InSyncReplicas => Leadership is { IsFirst: true, Tenure.Proposed.Mode: < ShardMode.On } ? int.MaxValue
-        : Serving is { } serving ? serving.Tenure.Decided!.InSync.Length - 1 : 0;
+    public int InSyncReplicas => Leadership?.InSyncReplicas ?? 0;
 
     private Member Me => new(voice.Myself, _data.Life);
 

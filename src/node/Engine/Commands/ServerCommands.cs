@@ -77,16 +77,11 @@ internal static class ServerCommands
             }
         }
 
-        if (scripts.Running is { } script)
+        if (scripts.Running is not null)
         {
             // Nothing can be saved in the middle of a script, nor handed over.
             if ((ways & ShutdownModes.NoSave) == 0) call.Reply.Error(serving.LongScripts.BusyError);
-            else
-            {
-                script.Abandon();
-                shutdown.Begin(null, ShutdownModes.NoSave | ShutdownModes.Now | ShutdownModes.Force);
-            }
-
+            else shutdown.AbandonScript();
             return;
         }
 

@@ -93,7 +93,12 @@ public static class PubSubCommands
 
     private static void Publish(ref CommandContext call, Session session, PubSubModule pubSub, bool sharded)
     {
-        int receivers = pubSub.Publish(call[1], call[2], sharded);
+        if (pubSub.Publish(call[1], call[2], sharded) is not { } receivers)
+        {
+            call.Reply.Error($"ERR The messages that wait for a script or for a commit may have at most {OutgoingMessages.MaxBytes} bytes");
+            return;
+        }
+
         if (pubSub.Cluster is null)
         {
             call.Propagation.Instead(call.Db.Index, 3, PropagationTarget.Replicas);

@@ -33,6 +33,7 @@ public sealed class PubSubModule : IModule, IMessages, IDisposable
     private readonly OutputQueue _behind;
     private readonly List<Session> _watched = [];
     private readonly CommandEncoder _message = new();
+    private OutgoingMessages? _outgoing;
     private MonotonicMs _nextSlotCheck;
 
     public PubSubModule(NodeState node, ServingModule serving, SeededRandom random)
@@ -47,7 +48,11 @@ public sealed class PubSubModule : IModule, IMessages, IDisposable
     }
 
     /// <summary>The other nodes; null outside cluster mode.</summary>
-    public IClusterChannels? Cluster { get; set; }
+    public IClusterChannels? Cluster
+    {
+        get;
+        set => (field, _outgoing) = (value, value is null ? null : new OutgoingMessages(_serving, value));
+    }
 
     /// <inheritdoc/>
     public void Notify(string what, ReadOnlySpan<byte> key, int database) => _notifier.Notify(what, key, database);
@@ -81,8 +86,8 @@ public sealed class PubSubModule : IModule, IMessages, IDisposable
         return channel.Exists ? NameQueues.CountOf(channel) : 0;
     }
 
-    /// <summary>Memory of the channels and subscriptions.</summary>
-    public long MemoryBytes => _channels.MemoryBytes;
+    /// <summary>Memory of the channels, the subscriptions and the messages that wait.</summary>
+    public long MemoryBytes => _channels.MemoryBytes + (_outgoing?.Bytes ?? 0);
 
     /// <summary>Lines of INFO stats.</summary>
     public void AddInfo(InfoText text)
@@ -191,14 +196,14 @@ public sealed class PubSubModule : IModule, IMessages, IDisposable
     }
 
     /// <summary>
-    /// Publishes a message to the subscribers of this node and of other nodes; returns the number of receivers on this node.
+    /// Publishes a message to the subscribers of this node and of other nodes; returns the number of receivers on this node, or null if too
+    /// many messages wait for writes before them.
     /// </summary>
-    public int Publish(ReadOnlySpan<byte> name, ReadOnlySpan<byte> message, bool sharded)
-    {
-        int receivers = Send(name, message, sharded);
-        Cluster?.Publish(name, message, sharded);
-        return receivers;
-    }
+    public int? Publish(ReadOnlySpan<byte> name, ReadOnlySpan<byte> message, bool sharded) =>
+        _outgoing?.TryAdd(name, message, sharded) == false ? null : Send(name, message, sharded);
+
+    /// <summary>An iteration has ended: messages whose earlier writes are committed go to the other nodes.</summary>
+    public void EndBatch() => _outgoing?.EndBatch();
 
     /// <summary>Sends a message to the subscribers of this node; returns their number.</summary>
     public int Send(ReadOnlySpan<byte> name, ReadOnlySpan<byte> message, bool sharded)

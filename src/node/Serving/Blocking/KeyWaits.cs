@@ -111,8 +111,10 @@ public sealed class KeyWaits : IModule, ISessionWait, IDisposable
         MonotonicMs now = _node.Now.Monotonic;
         while (_deadlines.Count > 0 && _deadlines.Min.Until <= now)
         {
-            Session session = _serving.Sessions.Find(_deadlines.Min.Id)!;
-            Unblock(session, withError: false);
+            // That nothing has come is known only where the slot is served.
+            Waiter waiter = _waiters[_deadlines.Min.Id];
+            if (_serving.Router is not null && RedirectionOf(waiter) is { } elsewhere) Refuse(waiter, elsewhere);
+            else Unblock(waiter.Session, withError: false);
         }
 
         RunDue(now);

@@ -203,7 +203,7 @@ public sealed class Dispatcher
         if (row.IsDataCommand) row.Run(ref context);
         else _engineCommands.Run(row, ref context, session);
         if ((row.Flags & Flags.ReadOnly) != 0 && _serving.IsTracking) _serving.Tracker.Read(ClientOf(session), row, call);
-        if (_serving.Commit.Gate.IsOn) _serving.Commit.Gate.Ran(ClientOf(session), row, call, key);
+        if (_serving.Commit.Gate.IsOn) _serving.Commit.Gate.Ran(ClientOf(session), row, call, key, services.Changes != changes);
         Depth--;
         if (outer is not null) _running = outer;
         long replyBytes = reply.Target.Written - written;
@@ -273,8 +273,18 @@ public sealed class Dispatcher
         _node.Statistics.CountError(error[..error.IndexOf(' ', StringComparison.Ordinal)]);
     }
 
-    /// <summary>Propagates what was collected outside of commands (expiration, eviction), not as a transaction.</summary>
-    public void PropagatePending() => _propagation.AfterPending();
+    /// <summary>
+    /// Propagates what was collected outside of commands (expiration, eviction), not as a transaction. Within a script or a transaction,
+    /// it leaves with their writes.
+    /// </summary>
+    public void PropagatePending()
+    {
+        if (!_serving.Atomic.IsRunning) _propagation.AfterPending();
+    }
+
+    /// <summary>Why a call of a script may not run, or null: <see cref="Gatekeeper.RefusalInScript"/>.</summary>
+    public string? RefusalInScript(Session session, CommandRow row, in Arguments call, bool isShortOfMemory, out int slot) =>
+        _gatekeeper.RefusalInScript(session, row, call, isShortOfMemory, out slot);
 
     /// <summary>Why a call of an interrupted transaction may not run now, or null.</summary>
     internal string? RefusalOfQueued(Session session, CommandRow row, in Arguments call) =>
@@ -314,7 +324,7 @@ public sealed class Dispatcher
         IsRunningAgain = resumed != 0;
         bool hasRun = ExecuteGuarded(session, row, call, reply, key, sharesTime);
         IsRunningAgain = false;
-        if (!hasRun) session.Flags |= resumed;
+        if (!hasRun) session.Flags |= resumed | (once & SessionFlags.Asking);
         if ((session.Flags & SessionFlags.Unfinished) != 0) session.Flags |= once;
         else if (resumed != 0) (session.Progress, session.ProgressNs) = (null, 0);
         return hasRun && (session.Flags & SessionFlags.Unfinished) == 0;

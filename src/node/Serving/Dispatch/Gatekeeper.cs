@@ -25,9 +25,7 @@ internal sealed class Gatekeeper(NodeState node, ServingModule serving, CommandN
         if ((flags & SessionFlags.Restricted) != 0 && NoPermission(session, row, call) is { } denial) return denial;
         bool obeyed = (flags & (SessionFlags.Primary | SessionFlags.Internal)) != 0;
         Transaction? transaction = serving.Transactions.IsExec(row) ? session.Transaction : null;
-        bool isRouted = row.Keys.Length > 0 || row.FirstKey > 0 || transaction is not null || (row.Flags & Flags.Write) != 0
-            || (node.IsDurableMember && (row.Flags & Flags.ReadOnly) != 0);
-        if (serving.Router is { } router && !obeyed && isRouted)
+        if (serving.Router is { } router && !obeyed && (transaction is not null || IsRouted(row)))
         {
             string? redirection = transaction is null
                 ? router.Redirection(session, row, call, firstKey)
@@ -45,6 +43,22 @@ internal sealed class Gatekeeper(NodeState node, ServingModule serving, CommandN
             ? $"REDIRECT {node.Options.ReplicaOf.Host}:{node.Options.ReplicaOf.Port}"
             : ByCondition(session, row, does, obeyed) ?? (obeyed ? null : serving.Refusals.OlderMembers.RefusalOf(row, call));
     }
+
+    /// <summary>
+    /// The same for a call of a client's script. It asks the same table and the same router, which show the node as it was when the script
+    /// or its transaction began (<see cref="AtomicRun"/>). <paramref name="slot"/> is that of its keys, or -1.
+    /// </summary>
+    public string? RefusalInScript(Session session, CommandRow row, in Arguments call, bool isShortOfMemory, out int slot)
+    {
+        slot = -1;
+        if (node.Conditions == 0) return null;
+        if ((serving.Refusals.OfScriptCall(row.Flags, isShortOfMemory) ?? serving.Refusals.OlderMembers.RefusalOf(row, call)) is { } error)
+            return error;
+        return serving.Router is { } router && IsRouted(row) ? router.ScriptRefusal(session, row, call, out slot) : null;
+    }
+
+    private bool IsRouted(CommandRow row) => row.Keys.Length > 0 || row.FirstKey > 0
+        || (row.Flags & (node.IsDurableMember ? DataFlags.Uses : Flags.Write)) != 0;
 
     // In a cluster, the slot decides.
     private bool BelongsToPrimary(Session session, Flags does) => !node.Options.ClusterEnabled && Holds(NodeConditions.Replica)

@@ -1,6 +1,5 @@
 using System;
 using System.Collections.Generic;
-using Hexad.Core;
 using Hexad.Options;
 using Hexad.Serving.Seam;
 
@@ -14,8 +13,7 @@ namespace Hexad.Serving;
 ///   append-only file  written and synced: the replies to earlier calls wait for it. Output of the script itself waits for its end
 ///   everything else   kept until the script has ended: replication, other finished work, signals
 /// </code>
-/// For the script, and for the data, time stands still. What the cluster decides about this node's role and slots takes effect after the
-/// script; if the node may have been replaced by then, the client gets no reply, as after a partition.
+/// The script sees nothing of what these inputs change: <see cref="AtomicRun"/>.
 /// </summary>
 public sealed class LongScripts(NodeState node, ServingModule serving)
 {
@@ -29,18 +27,10 @@ public sealed class LongScripts(NodeState node, ServingModule serving)
     private readonly Queue<KeptInput> _kept = new();
     private readonly Dictionary<object, int> _keptByKey = [];
     private ILongCall? _run;
-    private StepTime _latest;
     private long _beganNs;
-    private long _dueNs;
 
     /// <summary>Raised before inputs are delivered: the writes so far have to go to the replicas and to the append-only file.</summary>
     public event Action? Interrupting;
-
-    /// <summary>A script has ended. The node may have lost its role meanwhile.</summary>
-    public event Action? Ended;
-
-    /// <summary>Notices if the node is replaced in the middle of a script; null outside cluster mode.</summary>
-    public IOwnershipWatch? Ownership { get; set; }
 
     /// <summary>The script that runs, or null.</summary>
     public ILongCall? Running => _run;
@@ -53,10 +43,13 @@ public sealed class LongScripts(NodeState node, ServingModule serving)
     public bool IsServing { get; private set; }
 
     /// <summary>Whether inputs must be offered to <see cref="Keeps"/> before they are taken.</summary>
-    public bool IsActive => IsServing || _kept.Count > 0;
+    public bool IsActive => IsServing || _kept.Count > 0 || serving.Atomic.IsAbandoned;
 
     /// <summary>Whether kept inputs wait.</summary>
     public bool AnyKept => _kept.Count > 0;
+
+    /// <summary>Whether something that was left for <see cref="Later"/> has yet to be done.</summary>
+    public bool HasEffects => _kept.Count > 0 && _keptByKey.ContainsKey(signalKey);
 
     /// <summary>Whether the running script has exceeded <c>busy-reply-threshold</c>.</summary>
     public bool IsBusy { get; private set; }
@@ -70,37 +63,36 @@ public sealed class LongScripts(NodeState node, ServingModule serving)
         if (serving.Dispatcher.Depth <= 1) serving.Commit.Seal();
         _run = run;
         _beganNs = serving.Dispatcher.Clock.LastReading;
-        _dueNs = DueAfter(_beganNs);
-        Ownership?.Begin();
+        serving.Atomic.Begin(run.Caller);
+        // A transaction of many short scripts must not make the node look dead either.
+        serving.Atomic.InputsDueNs ??= DueAfter(_beganNs);
     }
 
-    /// <summary>The script has ended. Returns whether the node may have been replaced meanwhile, so that its writes may be lost.</summary>
-    public bool End()
+    /// <summary>The script has ended.</summary>
+    public void End()
     {
-        bool isReplaced = Ownership?.MayBeReplaced == true;
-        if (_latest.MonotonicUs > node.Now.MonotonicUs) node.SetClock(_latest);
         if (IsBusy) node.Host.Log(LogLevel.Notice, $"Slow script has ended after {DurationMs} milliseconds.");
         IsBusy = false;
         _run = null;
-        Ended?.Invoke();
-        return isReplaced;
+        serving.Atomic.End();
     }
 
     /// <summary>Whether it is time to serve others; asked before and after each command of a script.</summary>
-    public bool IsDue => serving.Dispatcher.Clock.LastReading >= _dueNs;
+    public bool IsDue => serving.Dispatcher.Clock.LastReading >= serving.Atomic.InputsDueNs;
 
     /// <summary>Called by the interpreter every few thousand instructions. A text ends the script.</summary>
     public string? Interrupted()
     {
         if (_run is null) return null;
         long now = node.Host.Ticks();
-        if (now >= _dueNs) Serve(now);
+        if (now >= serving.Atomic.InputsDueNs) Serve(now);
         return _run.StopReason;
     }
 
     /// <summary>Keeps an input of a link if it may not be taken now. <paramref name="receivedBytes"/> is the length of its data.</summary>
     public bool Keeps(Link link, Action input, int receivedBytes = 0)
     {
+        if (serving.Atomic.IsAbandoned) return true;
         bool mayTake = !IsServing || link.Kind is LinkKind.BusInbound or LinkKind.BusOutbound or LinkKind.Web
             || (IsBusy && GetsBusy(link));
         if (mayTake && !_keptByKey.ContainsKey(link)) return false;
@@ -122,7 +114,7 @@ public sealed class LongScripts(NodeState node, ServingModule serving)
         return true;
     }
 
-    /// <summary>Does something when the script has ended.</summary>
+    /// <summary>Does something when the script, or its transaction, has ended, and before the next call of a client.</summary>
     public void Later(Action action) => Keep(signalKey, action);
 
     /// <summary>The script has ended: takes what was kept, in its order.</summary>
@@ -143,7 +135,9 @@ public sealed class LongScripts(NodeState node, ServingModule serving)
         KeptInput kept = _kept.Dequeue();
         if (--_keptByKey[kept.Key] == 0) _keptByKey.Remove(kept.Key);
         if (kept.ReadsAgain) ((Link)kept.Key).SetReading(node.Host, ReadingStop.Script, true);
-        kept.Take();
+        // A node that has abandoned a script only finishes its files.
+        if (!serving.Atomic.IsAbandoned || kept.Key is Worker) kept.Take();
+        if (kept.Key == signalKey && !HasEffects) serving.Atomic.Settled();
     }
 
     private void Serve(long nowNs)
@@ -158,8 +152,7 @@ public sealed class LongScripts(NodeState node, ServingModule serving)
                 $"{(_run!.IsFunction ? "FUNCTION KILL" : "SCRIPT KILL")} command. Script name is: {_run.Name}.");
         }
 
-        StepTime scriptTime = node.Now;
-        Ownership?.BeforeInputs(serving.Dispatcher.Clock.IterationNs);
+        serving.Atomic.BeforeInputs();
         // Replies of earlier calls leave now; replicas must have the writes before.
         Interrupting?.Invoke();
         serving.Commit.Release();
@@ -169,10 +162,8 @@ public sealed class LongScripts(NodeState node, ServingModule serving)
         serving.Dispatcher.Pump();
         node.Set(NodeConditions.Busy, false);
         IsServing = false;
-        _latest = node.Now;
-        Ownership?.AfterInputs();
-        node.SetClock(scriptTime);
-        _dueNs = DueAfter(node.Host.Ticks());
+        serving.Atomic.AfterInputs();
+        serving.Atomic.InputsDueNs = DueAfter(node.Host.Ticks());
     }
 
     private long DueAfter(long nowNs) => node.Host.InterruptsAtEachChance ? long.MinValue : nowNs + ServeEveryNs;

@@ -50,7 +50,7 @@ public sealed class Refusals(NodeState node)
         (NodeConditions.AofFailed, Flags.Write | Flags.HealthCheck),
         (NodeConditions.FewReplicas, Flags.Write),
         (NodeConditions.Replica, Flags.Write),
-        (NodeConditions.NotPrimary, Flags.Write | Flags.ReadOnly),
+        (NodeConditions.NotPrimary, DataFlags.Uses),
         (NodeConditions.Paused, Flags.Write | Flags.MayReplicate),
     ];
 
@@ -59,6 +59,9 @@ public sealed class Refusals(NodeState node)
 
     /// <summary>Why the append-only file cannot be written.</summary>
     public string LogError { get; set; } = "";
+
+    /// <summary>Why the durable shard of this node has stopped; returns null if it has not.</summary>
+    public Func<string?>? WhyStopped { get; set; }
 
     // As Redis: of several causes, clients and scripts are given different ones.
     private static ReadOnlySpan<RefusalCause> ForCalls =>
@@ -70,7 +73,7 @@ public sealed class Refusals(NodeState node)
     /// <summary>The error for a client's call or transaction with these flags, or null.</summary>
     public string? OfCall(Flags does, bool isShortOfMemory) => First(ForCalls, does, isShortOfMemory);
 
-    /// <summary>The error for a call of a script that has not written yet, or null.</summary>
+    /// <summary>The error for a call of a script, or null.</summary>
     public string? OfScriptCall(Flags does, bool isShortOfMemory) => First(ForScripts, does & ~Flags.HealthCheck, isShortOfMemory);
 
     /// <summary>Whether the condition of a cause is set, and concerns a call with these flags.</summary>
@@ -86,9 +89,13 @@ public sealed class Refusals(NodeState node)
             | NodeConditions.NotPrimary;
         if (!isShortOfMemory && (node.Conditions & (uint)Refusing) == 0) return null;
         foreach (RefusalCause cause in order)
-            if (Concerns(cause, does) && ErrorOf(cause, does, isShortOfMemory) is { } error) return error;
+            if (Concerns(cause, does) && ErrorOf(cause, does, isShortOfMemory) is { } error) return WithStop(cause, error);
         return null;
     }
+
+    // A single shard has no router, which would say so.
+    private string WithStop(RefusalCause cause, string error) =>
+        cause is RefusalCause.Role or RefusalCause.Lease && WhyStopped?.Invoke() is { } why ? $"{error.TrimEnd('.')}. {why}" : error;
 
     private string? ErrorOf(RefusalCause cause, Flags does, bool isShortOfMemory) => cause switch
     {

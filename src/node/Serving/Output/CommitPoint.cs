@@ -6,7 +6,7 @@
 // Output is open while it may depend on writes that have not been propagated yet: a script can publish a message long before it ends.
 // There are two sources. Of the append-only file, sealed output depends on everything that has been propagated, also if its client only
 // reads; the file is safe when the bytes are on disk with appendfsync always, else when the system has them. What it needs of the in-sync
-// members of a durable shard is decided by ReplyGate.
+// members of a durable shard is decided by ReplyGate. There, output that shows no data does not wait for the file either.
 //
 // The cluster bus, the web port and this node's own requests to other servers depend on nothing, so that a slow disk does not make the
 // node look dead. Neither do replies in the middle of a script, which cannot read data; but the bytes of a link keep their order.
@@ -29,6 +29,9 @@ public sealed class CommitPoint(NodeState node, ServingModule serving)
     // The least position and the least offset that the first hold of a link still waits for.
     private long _duePosition = long.MaxValue, _dueOffset = long.MaxValue;
     private long _changesAtRelease;
+
+    /// <summary>What a durable shard has not committed by now may be lost: nothing that waits for it may leave.</summary>
+    public event Action? UncommittedFailed;
 
     /// <summary>The in-sync members of a durable shard.</summary>
     public ReplyGate Gate { get; } = new(node, serving);
@@ -69,7 +72,7 @@ public sealed class CommitPoint(NodeState node, ServingModule serving)
     /// <summary>Sends the replication stream: it has only writes that have been propagated, so it does not wait for a script.</summary>
     public void SendStream(Link link)
     {
-        if (!link.Commit.IsOpen) Seal(link, ReplyGate.Nothing);
+        if (!link.Commit.IsOpen) Seal(link, ReplyGate.Nothing, Log.IsBehind);
     }
 
     /// <summary>Sends output that depends on no write beyond those that the earlier output of its link waits for.</summary>
@@ -120,15 +123,18 @@ public sealed class CommitPoint(NodeState node, ServingModule serving)
     /// </summary>
     public void Seal()
     {
-        if (serving.Services.Propagation.Count > 0) return;
+        if (serving.Services.Propagation.Count > 0 || serving.Atomic.IsAbandoned) return;
+        if (Gate.HasTooFewReplicas) FailWrites(_open);
         if (Gate.IsOn) Gate.BeginSeal();
         for (int i = 0; i < _open.Count; i++)
         {
             Link link = _open[i];
             Invariant.That(link.Commit.IsOpen && link.Kind == LinkKind.Client);
             long offset = Gate.IsOn ? Gate.OffsetOf(link) : ReplyGate.Nothing;
-            (link.Commit.IsOpen, link.Commit.HasNeeds) = (false, false);
-            Seal(link, offset);
+            bool waitsForLog = Log.IsBehind && (!Gate.IsOn || MayShowData(link));
+            if (link.Commit.HasWrites) link.Commit.WritesTo = link.Output.Written;
+            (link.Commit.IsOpen, link.Commit.HasNeeds, link.Commit.HasWrites) = (false, false, false);
+            Seal(link, offset, waitsForLog);
         }
 
         _open.Clear();
@@ -175,19 +181,38 @@ public sealed class CommitPoint(NodeState node, ServingModule serving)
             bool waits = link.Commit.IsHeld && link.Commit.LastOffset > Gate.Committed;
             if ((waits || link.Commit.HasNeeds) && link.Owner is not Session { IsClient: false }) Fail(link, mayReply: true);
         }
+
+        UncommittedFailed?.Invoke();
     }
 
-    private void Seal(Link link, long offset)
+    // The gate notes nothing for a client that does not wait for the shard, and one that has sent QUIT has no session to ask.
+    private static bool MayShowData(Link link) =>
+        link.Commit.HasNeeds || SessionTable.Of(link) is not { IsClient: true } session || (session.Flags & SessionFlags.SkipsCommit) != 0;
+
+    // These writes were admitted while there were enough replicas, and the shard commits them without.
+    private void FailWrites(List<Link> links)
+    {
+        // A link that fails may be added to the list.
+        for (int i = 0; i < links.Count; i++)
+        {
+            Link link = links[i];
+            // A script that lets inputs in may be in the middle of the reply to EXEC.
+            bool isWhole = link != serving.LongScripts.Running?.Caller.Link;
+            if ((link.Commit.HasWrites && link.Commit.IsOpen) || link.Commit.WritesTo > link.Commit.ClearTo) Fail(link, mayReply: isWhole);
+        }
+    }
+
+    private void Seal(Link link, long offset, bool waitsForLog)
     {
         ref LinkCommit commit = ref link.Commit;
         long from = commit.SealedTo;
         commit.SealedTo = link.Output.Written;
         bool waitsForTerm = offset != ReplyGate.Nothing && offset > Gate.Committed;
-        if ((waitsForTerm || Log.IsBehind) && commit.SealedTo > from)
+        if ((waitsForTerm || waitsForLog) && commit.SealedTo > from)
         {
             if (!commit.IsListed) _held.Add(link);
             commit.IsListed = true;
-            commit.Add(new Hold(from, Log.IsBehind ? Log.End : 0, waitsForTerm ? offset : ReplyGate.Nothing));
+            commit.Add(new Hold(from, waitsForLog ? Log.End : 0, waitsForTerm ? offset : ReplyGate.Nothing));
             NoteDue(commit.First, SafePosition);
         }
         else if (!commit.IsHeld)
@@ -211,6 +236,7 @@ public sealed class CommitPoint(NodeState node, ServingModule serving)
 
     private void EndHolds()
     {
+        if (Gate.HasTooFewReplicas) FailWrites(_held);
         (long safe, long committed) = (SafePosition, Gate.Committed);
         int kept = 0;
         _duePosition = _dueOffset = long.MaxValue;
@@ -243,7 +269,7 @@ public sealed class CommitPoint(NodeState node, ServingModule serving)
         if (replies) ReplyUncommitted(link);
         else if (link.Output.IsEmpty) return;
         else link.Output.Clear();
-        link.Commit.HasNeeds = false;
+        (link.Commit.HasNeeds, link.Commit.HasWrites, link.Commit.WritesTo) = (false, false, 0);
         link.Commit.SealedTo = link.Output.Written;
         link.Commit.EndHolds(long.MaxValue, long.MaxValue);
         MarkClear(link);

@@ -32,6 +32,12 @@ internal struct LinkCommit
     /// <summary>The end of the output whose dependencies are known.</summary>
     public long SealedTo;
 
+    /// <summary>Whether the open output acknowledges a write to a durable shard.</summary>
+    public bool HasWrites;
+
+    /// <summary>The end of the sealed output that does so.</summary>
+    public long WritesTo;
+
     private Queue<Hold>? _holds;
 
     /// <summary>Whether some of the output waits.</summary>

@@ -33,7 +33,6 @@ public sealed class ReplyGate(NodeState node, ServingModule serving) : IReplyGat
     /// <summary>The end of the stream at the next seal.</summary>
     private const long Open = long.MaxValue;
 
-    private const Flags OnData = Flags.Write | Flags.ReadOnly | Flags.RunsScript;
     private readonly PauseSwitch _pause = new(serving.Pause, "failover_in_progress");
     private readonly List<int> _openSlots = [];
     private long[] _writtenBySlot = [];
@@ -53,6 +52,16 @@ public sealed class ReplyGate(NodeState node, ServingModule serving) : IReplyGat
 
     /// <summary>The offset up to which output may leave.</summary>
     internal long Committed => _term is null ? long.MaxValue : _term.Committed.Value;
+
+    /// <summary>The offset that output waits for if it depends on all writes that have been propagated.</summary>
+    public long StreamEnd => _term is null ? Nothing : _term.StreamEnd.Value;
+
+    /// <summary>Whether a write is committed with fewer copies than <c>min-replicas-to-write</c> asks for.</summary>
+    internal bool HasTooFewReplicas => node.Options is { MinReplicasToWrite: > 0, MinReplicasMaxLagSeconds: > 0 }
+        && _term?.InSyncReplicas < node.Options.MinReplicasToWrite;
+
+    /// <summary>Whether output that waits for an offset may leave.</summary>
+    public bool IsCommitted(long offset) => offset <= Committed;
 
     /// <inheritdoc/>
     public void TermBegan(ITermCommit term)
@@ -99,10 +108,11 @@ public sealed class ReplyGate(NodeState node, ServingModule serving) : IReplyGat
     /// A call of <paramref name="client"/>, or of its script, has run and is not propagated yet. <paramref name="key"/> is the hash of its
     /// first key, if that is known.
     /// </summary>
-    internal void Ran(Session client, CommandRow row, in Arguments call, KeyHash key)
+    internal void Ran(Session client, CommandRow row, in Arguments call, KeyHash key, bool hasChanged)
     {
-        if (!IsOnData(row)) return;
+        if ((row.Flags & DataFlags.Uses) == 0) return;
         bool writes = (row.Flags & Flags.Write) != 0;
+        if (writes && hasChanged) Wrote(client);
         // The hash of a key has no slot in a single shard.
         bool hasSlot = !key.IsNone && !node.Options.ClusterSingleShard;
         long written = hasSlot && row.Keys.Length == 1 && row.LastKey == row.FirstKey && NamesKeys(row.Keys[0])
@@ -114,7 +124,9 @@ public sealed class ReplyGate(NodeState node, ServingModule serving) : IReplyGat
     /// <summary>A session gets the reply to a call that has waited.</summary>
     internal void WaitEnded(Session session)
     {
-        if (session.LastCommand is not { } row || IsOnData(row) || row.Group == Group.Transactions) ReadsEverything(session);
+        CommandRow? row = session.LastCommand;
+        if (row is null || (row.Flags & DataFlags.Uses) != 0 || row.Group == Group.Transactions) ReadsEverything(session);
+        if (IsOn && row?.Has(Traits.MigratesKeys) == true) Wrote(session);
     }
 
     /// <summary>A link gets output that no call of its client has asked for.</summary>
@@ -157,16 +169,17 @@ public sealed class ReplyGate(NodeState node, ServingModule serving) : IReplyGat
     /// <summary>Updates <see cref="Committed"/> with this node's own progress.</summary>
     internal void Refresh() => _term?.Refresh();
 
-    // The libraries of functions are data, too.
-    private static bool IsOnData(CommandRow row) =>
-        (row.Flags & OnData) != 0 || (row.Group == Group.Scripting && (row.Flags & Flags.AllowBusy) == 0);
-
     // SORT reads keys that follow from the data, and the cursor of CLUSTERSCAN only routes.
     private static bool NamesKeys(KeySpec spec) => spec.Begin != KeyBegin.Unknown && (spec.Flags & KeyFlags.NotKey) == 0;
 
     private static void Need(Session session, long offset, long readAt)
     {
         if (session.Link is { } link && (session.Flags & SessionFlags.SkipsCommit) == 0) link.Commit.Need(offset, readAt);
+    }
+
+    private static void Wrote(Session session)
+    {
+        if (session.Link is { } link && (session.Flags & SessionFlags.SkipsCommit) == 0) link.Commit.HasWrites = true;
     }
 
     // Returns the offset of the last write to a slot, if that may not be committed.

@@ -17,6 +17,8 @@ namespace Hexad.Serving;
 /// <summary>The transactions of a node's sessions.</summary>
 public sealed class Transactions
 {
+    private const string Skipped = "ERR Command not executed: an earlier script of this transaction was killed";
+
     private readonly NodeState _node;
     private readonly ServingModule _serving;
     private readonly List<Transaction> _ended = [];
@@ -109,7 +111,7 @@ public sealed class Transactions
         Transaction transaction = session.Transaction!;
         // Whether a watched key has changed is a read.
         if (session.Watched.Count > 0 || (session.Flags & SessionFlags.DirtyWatch) != 0) _serving.Commit.Gate.ReadsEverything(session);
-        if (_serving.Watches.AnyExpired(session)) session.Flags |= SessionFlags.DirtyWatch;
+        if (_serving.Watches.AnyDiffers(session)) session.Flags |= SessionFlags.DirtyWatch;
         if ((session.Flags & SessionFlags.DirtyExec) != 0) reply.Error("EXECABORT Transaction discarded because of previous errors."u8);
         else if ((session.Flags & SessionFlags.DirtyWatch) != 0) reply.NullArray();
         else
@@ -127,28 +129,51 @@ public sealed class Transactions
 
     /// <summary>
     /// Runs the remaining calls. Stops after one that has to wait for its reply; the session then continues here. Others have run
-    /// meanwhile, so each remaining write is checked again: the node may have lost its role, the slot or its disk.
+    /// meanwhile, so the rest is checked again: the node may have lost its role, the slot or its disk.
     /// </summary>
     public void GoOn(Session session, Transaction transaction)
     {
-        bool wasInterrupted = transaction.Next > 0;
+        string?[]? refusals = transaction.Next > 0 ? RefusalsOfRest(session, transaction) : null;
+        AtomicRun run = _serving.Atomic;
+        run.Begin(session);
         while (transaction.Next < transaction.Calls.Count && (session.Flags & SessionFlags.Blocked) == 0)
         {
+            string? refusal = run.StopReason is null ? refusals?[transaction.Next] : Skipped;
             (CommandRow row, SavedCall call) = transaction.Calls[transaction.Next++];
             ReplyWriter reply = _serving.Dispatcher.ReplyTo(session);
-            if ((session.Flags & SessionFlags.Restricted) != 0 && NoPermission(session, row, call.Words) is { } denial) reply.Error(denial);
-            else if (wasInterrupted && Refusal(session, row, call.Words) is { } refusal) reply.Error(refusal);
-            else _serving.Dispatcher.CallQueued(session, row, call, reply);
+            if ((session.Flags & SessionFlags.Restricted) != 0) refusal = NoPermission(session, row, call.Words) ?? refusal;
+            if (refusal is not null)
+            {
+                reply.Error(refusal);
+                continue;
+            }
+
+            if ((row.Flags & Flags.Write) != 0) run.Writes();
+            _serving.Dispatcher.CallQueued(session, row, call, reply);
         }
 
+        run.End();
         if ((session.Flags & SessionFlags.Blocked) != 0) session.Stopped = transaction;
         else Discard(session);
     }
 
-    // A durable shard promises current reads, too.
-    private string? Refusal(Session session, CommandRow row, in Arguments call) =>
-        (row.Flags & (Flags.Write | Flags.RunsScript | (_node.IsDurableMember ? Flags.ReadOnly : 0))) != 0
-            ? _serving.Dispatcher.RefusalOfQueued(session, row, call) : null;
+    // All calls are checked before the first runs. If one write is refused, all are: the rest is a transaction, too.
+    private string?[] RefusalsOfRest(Session session, Transaction transaction)
+    {
+        const Flags Writes = Flags.Write | Flags.RunsScript;
+        string?[] refusals = new string?[transaction.Calls.Count];
+        string? ofWrites = null;
+        for (int i = transaction.Next; i < refusals.Length; i++)
+        {
+            (CommandRow row, SavedCall call) = transaction.Calls[i];
+            if ((row.Flags & (Writes | DataFlags.Shows)) != 0) refusals[i] = _serving.Dispatcher.RefusalOfQueued(session, row, call.Words);
+            if ((row.Flags & Writes) != 0) ofWrites ??= refusals[i];
+        }
+
+        for (int i = transaction.Next; i < refusals.Length; i++)
+            if ((transaction.Calls[i].Row.Flags & Writes) != 0) refusals[i] ??= ofWrites;
+        return refusals;
+    }
 
     // The rights of the user may have changed since the call was queued.
     private string? NoPermission(Session session, CommandRow row, in Arguments call)

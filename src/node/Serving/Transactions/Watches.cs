@@ -96,11 +96,14 @@ public sealed class Watches : IDisposable
         }
     }
 
-    /// <summary>Whether a watched key has expired since and has not been removed yet.</summary>
-    public bool AnyExpired(Session session)
+    /// <summary>
+    /// Whether a watched key that counted as absent exists now, or the reverse: it has expired and has not been removed yet, or it has come
+    /// or gone together with others.
+    /// </summary>
+    public bool AnyDiffers(Session session)
     {
         for (QueuePosition place = NameQueues.FirstOf(session.Watched); place.Exists; place = NameQueues.NextOf(place))
-            if ((NameQueues.TagOf(place) & ExpiredFlag) == 0 && (Look(NameQueues.NameOf(place)) & ExpiredFlag) != 0) return true;
+            if (NameQueues.TagOf(place) == ExistsFlag != (Look(NameQueues.NameOf(place)) == ExistsFlag)) return true;
         return false;
     }
 

@@ -1,0 +1,19 @@
+using Hexad.Keyspace;
+using Hexad.Scripting;
+using Hexad.Serving;
+
+namespace Hexad.Replicating;
+
+/// <summary>Removes writes that are in no stream and cannot be undone, as those of a script that was ended in its middle.</summary>
+public static class UnpropagatedWrites
+{
+    /// <summary>Drops all data, so that no client and no snapshot gets them. The node then needs a full copy from its primary.</summary>
+    public static void Drop(NodeState node, ServingModule serving, Functions functions, ReplicationModule replication)
+    {
+        replication.Primary.DropAll();
+        replication.DataIsGone();
+        node.Databases.Flush(FreeMode.Later);
+        functions.Replace(new FunctionLibraries());
+        serving.Services.DatabaseChanged(null);
+    }
+}
