@@ -1,6 +1,7 @@
 using System;
 using System.IO;
 using System.Linq;
+using Hexad.Client;
 using Hexad.Replication;
 
 namespace Hexad;
@@ -20,7 +21,7 @@ internal static class AofLife
         if (!paths.Any(NamesMember)) return;
         using var last = new FileStream(paths[^1], FileMode.Append, FileAccess.Write);
         last.Write(MemberNote.Cut);
-        last.Flush(flushToDisk: true);
+        PosixSync.Flush(last);
         Console.WriteLine("The files are those of a member of a durable shard. It will copy the data of its primary. If the shard has no "
             + "other in-sync member, CLUSTER FAILOVER TAKEOVER makes it go on with these files.");
     }

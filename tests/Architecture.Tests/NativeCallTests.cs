@@ -10,7 +10,10 @@ using Xunit;
 
 namespace Hexad.Architecture.Tests;
 
-/// <summary>The portable host makes no native call. Such calls are in a few types, and whoever uses one asks for the host first.</summary>
+/// <summary>
+/// Native calls are in a few types, and whoever uses one asks for the host first. The portable host makes only those of POSIX for which
+/// .NET has no substitute.
+/// </summary>
 public sealed partial class NativeCallTests
 {
     // Each is the name of a type and of its file.
@@ -22,8 +25,11 @@ public sealed partial class NativeCallTests
         select (file, Repository.Read(file));
 
     [Fact]
-    public void Only_the_types_of_the_native_host_declare_native_calls() =>
-        Assert.Empty(OtherSources.Where(static source => NativeCall().IsMatch(source.Text)).Select(static source => source.File));
+    public void Only_the_types_of_the_native_host_and_of_POSIX_declare_native_calls() =>
+        Assert.Equal(
+            ["PosixCalls.cs", "PosixSync.cs"],
+            OtherSources.Where(static source => NativeCall().IsMatch(source.Text)).Select(static source => Path.GetFileName(source.File))
+                .Order(StringComparer.Ordinal));
 
     [Fact]
     public void A_member_that_uses_such_a_type_asks_for_the_host() =>

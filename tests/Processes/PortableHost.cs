@@ -24,7 +24,7 @@ public static class PortableHost
         ],
         limitMs: 240_000);
 
-    /// <summary>On the portable host, makes every native call of these assemblies throw.</summary>
+    /// <summary>On the portable host, makes every imported call of these assemblies throw. Those of POSIX are not imported.</summary>
     public static void ForbidNativeCalls()
     {
         if (!IsUsed) return;

@@ -123,7 +123,7 @@ public sealed class ReplicationStream(Connection connection, ToolConsole console
         using (FileStream target = new(written, FileMode.Create, FileAccess.Write))
         {
             transferred = Transfer(length, mark, target);
-            target.Flush(flushToDisk: true);
+            PosixSync.Flush(target);
         }
 
         if (!isDirect) File.Move(written, file, overwrite: true);

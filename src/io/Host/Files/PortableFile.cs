@@ -53,7 +53,8 @@ internal sealed class PortableFile(SharedHandle shared, bool appends) : OpenFile
 
     internal override SystemError Reserve(long offset, long bytes) => SystemError.NotSupported;
 
-    internal override SystemError Sync(bool onlyData) => Try(() => RandomAccess.FlushToDisk(shared.Handle));
+    internal override SystemError Sync(bool onlyData) =>
+        PosixCalls.IsAvailable ? PosixCalls.Sync(shared.Handle) : Try(() => RandomAccess.FlushToDisk(shared.Handle));
 
     internal override OpenFile? Duplicate(out SystemError error)
     {

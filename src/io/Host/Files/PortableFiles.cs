@@ -1,8 +1,8 @@
-// Files through System.IO. Compared with Linux:
+// Files through System.IO, and syncs on Unix through PosixCalls. Compared with Linux:
 //
 //   - A lock is a share mode, which also keeps others from opening the file. So a node that opens a file which it has locked gets the
 //     handle of the lock. On Windows, others can still read the name of the holder.
-//   - Directories are not synced, no disk space is reserved, and names are not exchanged.
+//   - No disk space is reserved, and names are not exchanged. On Windows, directories are not synced.
 //   - Names must be UTF-8, and a pattern has wildcards only in its last part.
 using System;
 using System.Collections.Generic;
@@ -120,7 +120,8 @@ internal sealed class PortableFiles : FileSystem
         : !IsFolder(Path.GetDirectoryName(Path.TrimEndingDirectorySeparator(path)) ?? path) ? SystemError.NotFound
         : Try(path, () => Directory.CreateDirectory(path));
 
-    internal override SystemError SyncFolder(string path) => IsFolder(path) ? SystemError.None : SystemError.NotFound;
+    internal override SystemError SyncFolder(string path) =>
+        !IsFolder(path) ? SystemError.NotFound : PosixCalls.IsAvailable ? PosixCalls.SyncFolder(path) : SystemError.None;
 
     internal override SystemError List(string path, out string[] names)
     {
