@@ -84,7 +84,7 @@ internal enum MessageTraits
     /// <summary>Its disk is full, fails or has stalled.</summary>
     CannotStore = 512,
 
-    /// <summary>It has written nothing lately that would have shown trouble of its disk.</summary>
+    /// <summary>Its disk has not shown lately that it works: it was idle, or a write is taking long.</summary>
     Untested = 1024,
 
     /// <summary>In a heartbeat: the sender looks for a successor, so members are to test their disks.</summary>

@@ -25,7 +25,8 @@ internal sealed class Voice(IShardHost host, IShardRouting routing, IMemberData 
             bool mayStand = data.IsLoaded && !IsStopping && WhyStuck is null && host.MayFailOver;
             return MessageTraits.Member | (IsStopping ? MessageTraits.Stopping : 0) | (WhyStuck is null ? 0 : MessageTraits.Unfit)
                 | (!mayStand ? 0 : health.State == StorageState.Ok ? MessageTraits.Eligible : MessageTraits.LastResort)
-                | (health.CannotStore ? MessageTraits.CannotStore : 0) | (health.IsTested ? 0 : MessageTraits.Untested);
+                | (health.CannotStore ? MessageTraits.CannotStore : 0)
+                | (health.IsTested && !health.IsSuspect ? 0 : MessageTraits.Untested);
         }
     }
 
