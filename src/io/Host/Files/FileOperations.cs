@@ -44,7 +44,7 @@ internal sealed class FileOperations(Func<string> folder, Action<string> warn) :
             FileVerb.Reserve => Reserve(path, work),
             FileVerb.Truncate => Cut(path, 0, OpenMode.Create, work),
             FileVerb.CutTo => Cut(path, work.Offset, OpenMode.Write, work),
-            FileVerb.Sync => Sync(path),
+            FileVerb.Sync => Sync(path, work),
             FileVerb.Rename => Rename(path, Absolute(work.OtherPath)),
             FileVerb.Delete => Delete(path),
             FileVerb.Read => Read(path, work),
@@ -170,7 +170,7 @@ internal sealed class FileOperations(Func<string> folder, Action<string> warn) :
         return error == SystemError.None && work.SyncsName ? SyncFolder(path) : error;
     }
 
-    private SystemError Sync(string path)
+    private SystemError Sync(string path, FileWork work)
     {
         OpenFile? file;
         SystemError error;
@@ -185,6 +185,7 @@ internal sealed class FileOperations(Func<string> folder, Action<string> warn) :
         file.Dispose();
         if (error == SystemError.None) return error;
         lock (_gate) _spoiled.Add(path);
+        if (work.OtherPath.Length > 0) _files.Open(Absolute(work.OtherPath), OpenMode.Create, out _)?.Dispose();
         return error;
     }
 

@@ -77,7 +77,10 @@ public enum FileVerb
     /// <summary>Shortens the file to <see cref="FileWork.Offset"/> bytes.</summary>
     CutTo,
 
-    /// <summary>Waits until the written data is on disk.</summary>
+    /// <summary>
+    /// Waits until the written data is on disk. If the disk refuses it, the empty file <see cref="FileWork.OtherPath"/> is created at once,
+    /// if one is named: the kernel reports the error only once, so a later process could not know of it otherwise.
+    /// </summary>
     Sync,
 
     /// <summary>Renames the file to <see cref="FileWork.OtherPath"/>, which is replaced if it exists, and syncs the directory.</summary>
@@ -142,7 +145,7 @@ public sealed class FileWork : Work
     /// <summary>The file.</summary>
     public required string Path { get; init; }
 
-    /// <summary>The new name, for <see cref="FileVerb.Rename"/>; the spare file, if any, for <see cref="FileVerb.Replace"/>.</summary>
+    /// <summary>The new name, for a rename; the spare file, if any, for a replacement; the mark of a failure, if any, for a sync.</summary>
     public string OtherPath { get; init; } = "";
 
     /// <summary>For <see cref="FileVerb.Truncate"/>: whether the directory is synced, too, so that the name survives a crash.</summary>

@@ -4,6 +4,9 @@
 //
 // A change of the manifest replaces the whole file, after what it names is on disk. A file is deleted only when the manifest on disk calls
 // it history. So a node that is killed at any moment finds a complete set of files, and deletes the rest after its next start.
+//
+// After a failed sync, the kernel may keep bytes in its memory that it will never write. A later process reads them and gets no error. So
+// the host marks the increment with an empty file, which needs no sync: it has to last only as long as that memory.
 using System;
 using System.Linq;
 using Hexad.Core;
@@ -19,6 +22,9 @@ namespace Hexad.Storage;
 /// <param name="whenFailed">Called when the manifest could not be written.</param>
 internal sealed class AofFiles(NodeState node, StorageModule storage, Action whenChanged, Action<FileWork> whenFailed)
 {
+    /// <summary>What the name of the mark of a failed sync adds to that of its increment.</summary>
+    public const string UnsyncedSuffix = ".unsynced";
+
     private int _manifestsInProgress;
     private bool _hasFailed;
     private bool _isDeleting;
@@ -29,6 +35,9 @@ internal sealed class AofFiles(NodeState node, StorageModule storage, Action whe
 
     /// <summary>Whether the manifest is on disk.</summary>
     public bool IsSaved => _manifestsInProgress == 0 && !_hasFailed;
+
+    /// <summary>After <see cref="Open"/>: whether a sync of a file that is loaded has failed in an earlier process.</summary>
+    public bool HasUnsynced { get; private set; }
 
     /// <summary>Whether the folder is this node's.</summary>
     public bool IsTaken { get; private set; }
@@ -170,6 +179,7 @@ internal sealed class AofFiles(NodeState node, StorageModule storage, Action whe
         // Deleting a large file can take long, and writes wait for the other worker.
         foreach (AofFile file in old)
         {
+            node.Host.Submit(new FileWork { Worker = Worker.Snapshot, Verb = FileVerb.Delete, Path = PathOf(file.Name) + UnsyncedSuffix });
             node.Host.Submit(new FileWork
             {
                 Worker = Worker.Snapshot,
@@ -217,6 +227,7 @@ internal sealed class AofFiles(NodeState node, StorageModule storage, Action whe
         }
 
         Manifest = read;
+        HasUnsynced = read.ToLoad.Any(file => names.Contains(file.Name + UnsyncedSuffix));
         if (read.Base?.Name == node.Options.AppendFileName) MoveOldFile(then);
         else SetUnlistedAside(read.LaterIncrements(node.Options.AppendFileName, names), then);
     }

@@ -80,6 +80,9 @@ internal sealed class AofLoad : IStreamTarget
     /// <summary>Number of commands that have failed, and whose writes the data lacks.</summary>
     public long FailedCommands { get; private set; }
 
+    /// <summary>Whether the disk has refused bytes of a file that has been loaded.</summary>
+    public bool HasUnsynced { get; private set; }
+
     /// <inheritdoc/>
     public bool MayApply => true;
 
@@ -168,10 +171,12 @@ internal sealed class AofLoad : IStreamTarget
             Worker = Worker.Log,
             Verb = FileVerb.Sync,
             Path = FilePath,
+            OtherPath = FilePath + AofFiles.UnsyncedSuffix,
             WhenDone = work =>
             {
                 if (work is FileWork { Fault: not FileFault.None } failed)
                     _node.Host.Log(LogLevel.Warning, $"Cannot sync the append only file {_file.Name}: {failed.Error}");
+                HasUnsynced |= work is FileWork { Fault: FileFault.Other or FileFault.NoSpace };
                 Next();
             },
         });

@@ -146,6 +146,15 @@ public sealed class AofModule : IModule
             return;
         }
 
+        // What has been loaded may be only in the kernel's memory, so neither this increment nor a new one may follow it.
+        if (_files.HasUnsynced || _load!.HasUnsynced)
+        {
+            RefuseWrites("a sync has failed before this start, so the file is being rewritten");
+            (_load, _isScheduled) = (null, true);
+            TryRewrite();
+            return;
+        }
+
         if (manifest.LastIncrement is { } last)
         {
             Writer.Open(_files.PathOf(last.Name), _load!.LastFileBytes);
@@ -226,7 +235,14 @@ public sealed class AofModule : IModule
         string path = Writer.Path;
         Writer.NotePlace();
         Writer.Close();
-        _node.Host.Submit(new FileWork { Worker = Worker.Log, Verb = FileVerb.Sync, Path = path, WhenDone = Synced });
+        _node.Host.Submit(new FileWork
+        {
+            Worker = Worker.Log,
+            Verb = FileVerb.Sync,
+            Path = path,
+            OtherPath = path + AofFiles.UnsyncedSuffix,
+            WhenDone = Synced,
+        });
 
         void Synced(Work work)
         {

@@ -408,6 +408,7 @@ public sealed class AofWriter(NodeState node, ServingModule serving, StorageModu
             Verb = FileVerb.Sync,
             PassesScripts = true,
             Path = path,
+            OtherPath = path + AofFiles.UnsyncedSuffix,
             WhenDone = work =>
             {
                 PendingSyncs--;
