@@ -1,51 +1,118 @@
-// Whether the cost of a call grows in proportion to what it is given.
+// Whether cost follows the call, and not the size that a value has or had. Ends with 1 if it does not.
 //
-//   growth [--size 20000] [--case NAME] [--server "out/hexad server"]
+//   growth [--size 20000] [--case NAME]
+//     Each case runs on a new server at this size and at four times the size. The server's CPU time may grow eightfold: linear cost gives
+//     four, quadratic cost sixteen.
 //
-// Each case runs on a new server at this size and at four times the size. Ends with 1 if the server's CPU time grows more than eightfold:
-// linear cost gives four, quadratic cost sixteen.
+//   growth --large all|TYPE,… [--megabytes 100,1000] [--element 1000]
+//     One value of each type (as TYPE names it) and size is saved, moved with its slot and copied to a replica. No node may need more than
+//     64 MB beyond the value, or keep a client waiting for more than 50 ms of its CPU time; a figure above that has an asterisk.
+//
+//   growth --shrunk all|TYPE,… [--megabytes 20]
+//     No command may cost more than four times as much on a value that had this size as on one that has always been small.
+//
+// All take [--server "out/hexad server"] and [--port FIRST].
 using System;
 using System.Collections.Generic;
 using System.Globalization;
 using System.IO;
+using System.Linq;
 
 using Hexad.Client;
+using Hexad.Engine.Tests.Growth;
 using Hexad.GrowthBench;
 using Hexad.Processes;
 
 const double AllowedGrowth = 8, LeastSeconds = 0.2;
 var given = new GivenOptions(args);
-int size = given.Number("size", 20_000);
-bool isLinear = true;
-Console.WriteLine($"{"case",-22} {size,9} {4 * size,9}  growth");
-foreach ((string name, Func<int, IEnumerable<string[]>> calls) in Cases.All)
+bool isGood = given.Find("large") is { } large ? MeasureLarge(large)
+    : given.Find("shrunk") is { } shrunk ? MeasureShrunk(shrunk)
+    : MeasureCases(given.Number("size", 20_000));
+return isGood ? 0 : 1;
+
+bool MeasureCases(int size)
 {
-    if (given.Text("case", name) != name) continue;
-    double small = CpuSeconds(calls(size)), large = CpuSeconds(calls(4 * size));
-    bool isSteep = large > LeastSeconds && large > AllowedGrowth * small;
-    isLinear &= !isSteep;
-    Console.WriteLine($"{name,-22} {small,7:F3} s {large,7:F3} s  {large / small,6:F1}{(isSteep ? "  not linear" : "")}");
+    bool isLinear = true;
+    Console.WriteLine($"{"case",-22} {size,9} {4 * size,9}  growth");
+    foreach ((string name, Func<int, IEnumerable<string[]>> calls) in Cases.All)
+    {
+        if (given.Text("case", name) != name) continue;
+        double first = CpuSeconds(calls(size)), second = CpuSeconds(calls(4 * size));
+        bool isSteep = second > LeastSeconds && second > AllowedGrowth * first;
+        isLinear &= !isSteep;
+        Console.WriteLine($"{name,-22} {first,7:F3} s {second,7:F3} s  {second / first,6:F1}{(isSteep ? "  not linear" : "")}");
+    }
+
+    return isLinear;
 }
 
-return isLinear ? 0 : 1;
+bool MeasureLarge(string types)
+{
+    bool isBounded = true;
+    Console.WriteLine(LargeValueRun.Head);
+    foreach ((string type, long bytes) in Chosen(types, LargeValues.Types.Select(static row => row.Type), "100,1000"))
+    {
+        using var run = new LargeValueRun(given.Server("server"), Ports(3));
+        try
+        {
+            run.Measure(type, bytes, given.Number("element", 1000, least: 8));
+            isBounded &= run.IsBounded;
+        }
+        catch (Exception e) when (e is ConnectionException or InvalidOperationException or TimeoutException or IOException)
+        {
+            // The other types are still measured.
+            Console.WriteLine($" {type} has failed: {e.Message}");
+            isBounded = false;
+        }
+    }
 
-double CpuSeconds(IEnumerable<string[]> calls)
+    return isBounded;
+}
+
+bool MeasureShrunk(string types) => OnNewServer((_, connection) =>
+{
+    (string Type, long Bytes)[] values = [.. Chosen(types, ShrunkCalls.All.Select(static row => row.Type), "20").DistinctBy(v => v.Type)];
+    ShrunkValueRun[] runs = [.. values.Select((value, database) => new ShrunkValueRun(connection, value.Type, database))];
+    foreach (ShrunkValueRun run in runs) run.MeasureSmall();
+    for (int i = 0; i < runs.Length; i++) runs[i].GrowAndShrink(values[i].Bytes);
+    return Array.ConvertAll(runs, static run => run.Compare()).All(static isSame => isSame);
+});
+
+// A size above the limit of a type becomes that limit.
+IEnumerable<(string Type, long Bytes)> Chosen(string types, IEnumerable<string> known, string usualMegabytes)
+{
+    string[] names = types == "all" ? [.. known] : types.Split(',');
+    if (names.Except(known).FirstOrDefault() is { } unknown)
+        throw new UsageException($"{unknown} is not one of these types: {string.Join(' ', known)}");
+    long[] sizes = Array.ConvertAll(given.Text("megabytes", usualMegabytes).Split(','), mb => long.Parse(mb, CultureInfo.InvariantCulture));
+    return names.SelectMany(type =>
+        sizes.Select(size => (type, Math.Min(size << 20, LargeValues.Types.Single(row => row.Type == type).MaxBytes))).Distinct());
+}
+
+int Ports(int count) => given.Find("port") is null ? FreePorts.Take(count) : given.Number("port", 0, least: 1);
+
+double CpuSeconds(IEnumerable<string[]> calls) => OnNewServer((server, connection) =>
+{
+    double before = Used(server);
+    foreach (string[] call in calls)
+    {
+        if (connection.Call(call) is { IsError: true } error) throw new InvalidOperationException($"{call[0]}: {error.Text}");
+    }
+
+    return Used(server) - before;
+});
+
+T OnNewServer<T>(Func<ServerProcess, Connection, T> measure)
 {
     DirectoryInfo folder = Directory.CreateTempSubdirectory("hexad-growth");
     try
     {
         using ServerProcess server = ServerProcess.At(
-            given.Server("server"), folder.FullName, "127.0.0.1", FreePorts.Take(), "--save", "", "--enable-debug-command", "yes");
+            given.Server("server"), folder.FullName, "127.0.0.1", Ports(1), "--save", "", "--enable-debug-command", "yes");
         server.Start();
         server.AwaitAnswer();
-        double before = Used(server);
         using Connection connection = Connection.Open(server.Endpoint);
-        foreach (string[] call in calls)
-        {
-            if (connection.Call(call) is { IsError: true } error) throw new InvalidOperationException($"{call[0]}: {error.Text}");
-        }
-
-        return Used(server) - before;
+        return measure(server, connection);
     }
     finally
     {
