@@ -50,6 +50,7 @@ public sealed class Databases : IDisposable
         _pool = new EvictionPool(this);
         _fieldRemoval = new FieldRemoval(this);
         _moves = new LargeMoves(this);
+        ValueWalks = new ValueWalks(this);
         _databases = MakeEmpty();
     }
 
@@ -155,7 +156,7 @@ public sealed class Databases : IDisposable
 
     /// <summary>
     /// Bytes that snapshot walks hold: old values that were handed over and not fetched yet, and the entries of
-    /// databases and slots that were flushed away and are kept for a walk alone (of a slot the estimate by its keys).
+    /// databases and slots that were flushed away and are kept for a walk alone.
     /// </summary>
     public long SnapshotHeldBytes
     {
@@ -215,18 +216,7 @@ public sealed class Databases : IDisposable
     public bool HasExtendedStreams => Collections.Streams.ExtendedCount > 0;
 
     /// <summary>Whether fields of any hash expire.</summary>
-    public bool HasExpiringFields
-    {
-        get
-        {
-            foreach (Database database in _databases)
-            {
-                if (database.Set.HasExpiringFields) return true;
-            }
-
-            return false;
-        }
-    }
+    public bool HasExpiringFields => Array.Exists(_databases, static database => database.Set.HasExpiringFields);
 
     /// <summary>
     /// Frees some of what waits to be freed, and then returns memory to the system if much is unused; true when nothing is left to do.
@@ -328,8 +318,7 @@ public sealed class Databases : IDisposable
     public SnapshotWalk StartWalk()
     {
         Invariant.That(CanStartWalk);
-        var walk = new SnapshotWalk(this);
-        _walks.Add(walk);
+        SnapshotWalk walk = NewWalk();
         walk.BeginAll();
         return walk;
     }
@@ -341,25 +330,24 @@ public sealed class Databases : IDisposable
     public SnapshotWalk StartWalk(SlotIndex slot)
     {
         Invariant.That(Settings.ClusterMode);
-        var walk = new SnapshotWalk(this);
-        _walks.Add(walk);
+        SnapshotWalk walk = NewWalk();
         walk.BeginSlot(slot.Value);
         return walk;
     }
 
     /// <summary>Whether a walk over all databases can be started.</summary>
-    public bool CanStartWalk
-    {
-        get
-        {
-            foreach (Database database in _databases)
-            {
-                if (database.Set.IsWalked) return false;
-            }
+    public bool CanStartWalk => !ValueWalks.Any && Array.TrueForAll(_databases, static database => !database.Set.IsWalked);
 
-            return true;
-        }
+    /// <summary>Whether a walk over a slot has to wait: for a single value, or for a snapshot that would hand over more bytes.</summary>
+    public bool WouldDelayWalk(SlotIndex slot, long handOverBytes)
+    {
+        foreach (Database database in Visible)
+            if (database.Set.Table(slot.Value).IsWalked) handOverBytes -= database.BytesInSlot(slot);
+        return handOverBytes < 0 || ValueWalks.Any;
     }
+
+    /// <summary>The walks over single values.</summary>
+    public ValueWalks ValueWalks { get; }
 
     /// <summary>Gives all memory back; the keyspace may not be used afterwards.</summary>
     public void Dispose()
@@ -554,7 +542,7 @@ public sealed class Databases : IDisposable
     internal void DiscardSlot(TableSet set, int slot, FreeMode mode)
     {
         SnapshotWalk? walk = set.Table(slot).IsWalked ? set.WalkAt(slot) : null;
-        long entryBytes = set.EntryBytes * set.Table(slot).Count / set.KeyCount;
+        long entryBytes = set.BytesOf(slot);
         NativeTable table = set.DetachSlot(slot);
         if (walk is not null) walk.Adopt(set, slot, table, entryBytes);
         else _freeQueue.Add(table, set);
@@ -572,6 +560,14 @@ public sealed class Databases : IDisposable
 
     /// <summary>A walk has no use any more for a table that it adopted.</summary>
     internal void Release(NativeTable table, TableSet set) => _freeQueue.Add(table, set);
+
+    internal SnapshotWalk NewWalk()
+    {
+        _walks.Add(new SnapshotWalk(this));
+        return _walks[^1];
+    }
+
+    internal bool IsBeingCaptured(Entry entry) => entry.IsCollection ? !MayMove(entry.Root) : CaptureOf(entry) is not null;
 
     internal void Forget(SnapshotWalk walk) => _walks.Remove(walk);
 

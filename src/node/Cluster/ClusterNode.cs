@@ -84,7 +84,10 @@ public sealed class ClusterNode
     public bool IsStoringImport => Is(HexadFlags.StoringImport);
 
     /// <summary>Whether its last packet came from a Hexad that cannot read all that this one may write.</summary>
-    public bool IsOlderHexad => !IsMyself && Badge is not null && !Is(HexadFlags.HasRedis88Features);
+    public bool IsOlderHexad => !IsMyself && Badge is not null && !Is(HexadFlags.ReadsValueParts);
+
+    /// <summary>Whether it reads what version 0.3.0 may write.</summary>
+    public bool HasRedis88Features => Is(HexadFlags.HasRedis88Features);
 
     /// <summary>The version of the list of voters that it has on disk, as far as known (<see cref="VoterList"/>).</summary>
     internal ulong VotersVersion { get; set; }

@@ -221,7 +221,7 @@ internal sealed class PacketBuilder(ClusterState state)
     /// <summary>How this node stands, for its badge.</summary>
     public HexadFlags MyStanding()
     {
-        HexadFlags standing = HexadFlags.HasRedis88Features | HexadFlags.ReadsShortPackets;
+        HexadFlags standing = HexadFlags.HasRedis88Features | HexadFlags.ReadsShortPackets | HexadFlags.ReadsValueParts;
         if (state.Stopping) standing |= HexadFlags.Stopping;
         if (state.Shards is not null) standing |= HexadFlags.KnowsRecords;
         if (state.Role.IsMember) standing |= HexadFlags.Member;

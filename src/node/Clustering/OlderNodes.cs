@@ -10,12 +10,15 @@ namespace Hexad.Clustering;
 /// Finds the members of this primary's shard that run an older Hexad: its replicas, also while they are down, and a predecessor that has
 /// not returned yet. Each counts until it is heard in a newer version, or is forgotten.
 /// </summary>
-internal sealed class OlderNodes
+public sealed class OlderNodes
 {
-    private readonly List<ClusterNode> _found = [];
-    private ClusterNode[] _reported = [];
+    private readonly List<(ClusterNode Node, FeatureSet Features)> _found = [];
+    private (ClusterNode Node, FeatureSet Features)[] _reported = [];
 
-    public void Look(ClusterMachine machine, OlderMembers members)
+    /// <summary>What an older Hexad can read, by its flags on the bus.</summary>
+    public static FeatureSet FeaturesOf(ClusterNode older) => older.HasRedis88Features ? Features.OfThirdBuild : Features.OfSecondBuild;
+
+    internal void Look(ClusterMachine machine, OlderMembers members)
     {
         _found.Clear();
         ClusterNode myself = machine.Myself;
@@ -24,12 +27,13 @@ internal sealed class OlderNodes
         {
             ClusterNode node = all[i];
             if (!node.IsOlderHexad) continue;
-            if (node.Primary == myself || (node.IsPrimary && !node.ServesSlots && node.ShardId == myself.ShardId)) _found.Add(node);
+            if (node.Primary == myself || (node.IsPrimary && !node.ServesSlots && node.ShardId == myself.ShardId))
+                _found.Add((node, FeaturesOf(node)));
         }
 
         if ((_found.Count == 0 && _reported.Length == 0) || _found.SequenceEqual(_reported)) return;
         _reported = [.. _found];
-        members.SetInCluster(_found.Select(static node =>
-            new OlderMember($"node {node.Id} at {node.Address}:{node.Port}", Features.OfSecondBuild)));
+        members.SetInCluster(_found.Select(static older =>
+            new OlderMember($"node {older.Node.Id} at {older.Node.Address}:{older.Node.Port}", older.Features)));
     }
 }

@@ -346,6 +346,7 @@ public sealed class Node : INode, IEngineCommands, IDisposable
     public void Dispose()
     {
         SlotMigrations?.Export?.Dispose();
+        Storage.ArrivingValues.DropAll();
         State.Databases.Dispose();
         DisposeRest();
     }
@@ -385,6 +386,7 @@ public sealed class Node : INode, IEngineCommands, IDisposable
         Serving.LongScripts.Interrupting += Replication.Primary.FeedAll;
         Serving.LongScripts.Interrupting += Storage.Aof.Writer.EndBatch;
         Storage.DataHistory = Replication;
+        Storage.OpenMigrations = new OpenMigrations(Migrations, SlotMigrations);
     }
 
     private void ConnectCluster(ClusterModule cluster, SlotMigrations migrations)
@@ -393,7 +395,6 @@ public sealed class Node : INode, IEngineCommands, IDisposable
         Serving.Refusals.WhyStopped = () => cluster.Shards is { HasStopped: true } shard ? shard.WhyNotServing : null;
         PubSub.Cluster = cluster;
         Replication.Shard = cluster;
-        Storage.OpenMigrations = migrations;
         cluster.Moves = migrations;
         migrations.NodeReport = () => NodeReport.Of(State, Serving, cluster, migrations, Web, withSlowCalls: false);
         if (SingleShard is not null) return;

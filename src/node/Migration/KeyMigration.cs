@@ -21,13 +21,22 @@ public sealed class KeyMigration(
     MigrateRequest request, Database database, List<byte[]> keys)
     : IMigrationCaller
 {
+    private const int StepBytes = 1024 * 1024, BytesPerLargeStep = 64 * 1024;
+    private const int WindowBytes = 2 * 1024 * 1024, WindowParts = 32;
+    private const int SnapshotWaitMs = 60_000;
+
     private readonly List<byte[]> _confirmed = [];
-    private List<byte[]> _sent = [];
+    private readonly Queue<(Awaited What, byte[] Key)> _awaited = new();
+    private int _next;
+    private LeavingValue? _large;
+    private int _awaitedParts;
+    private bool _awaitsAnswer;
+    private bool _waitsForSnapshot;
+    private MonotonicMs _progressAt;
     private MigrationConnection? _connection;
     private bool _isReused;
     private bool _hasReply;
     private int _greetingsAwaited;
-    private int _replies;
     private string? _error;
     private bool _isDone;
     private MonotonicMs _deadline;
@@ -35,13 +44,25 @@ public sealed class KeyMigration(
     private bool _awaitsCommit;
     private CommitBarrier? _barrier;
 
+    private enum Awaited
+    {
+        Key,
+        Part,
+        Answer,
+    }
+
     /// <summary>The keys, which no other command may change until the end.</summary>
     public List<byte[]> Keys => keys;
 
     /// <summary>When <see cref="Tick"/> has something to do at the latest.</summary>
     public MonotonicMs NextWake => _isDone ? serving.Pause.NextWake
-        : !_awaitsCommit ? _deadline
+        : !_awaitsCommit ? (CanSend ? node.Now.Monotonic + (_waitsForSnapshot ? 1 : 0) : _deadline)
         : _barrier is { IsPassed: false } barrier && serving.Commit.Gate.IsRunning(barrier) ? new(long.MaxValue) : node.Now.Monotonic;
+
+    private bool HasUnsent => _large is not null || _next < keys.Count;
+
+    private bool CanSend => HasUnsent && _connection is { IsOpen: true, WaitingBytes: < WindowBytes } && !_awaitsCommit && !_awaitsAnswer
+        && _awaitedParts < WindowParts;
 
     /// <summary>Sends the keys, at once or as soon as the connection is open.</summary>
     public void Start(MigrationConnection connection)
@@ -49,6 +70,8 @@ public sealed class KeyMigration(
         _connection = connection;
         _isReused = connection.IsOpen;
         (_hasReply, _awaitsCommit, _barrier) = (false, false, null);
+        (_next, _awaitedParts, _awaitsAnswer) = (0, 0, false);
+        _awaited.Clear();
         _deadline = node.Now.Monotonic + request.TimeoutMs;
         connection.Serve(this);
         if (connection.IsOpen) Send();
@@ -103,26 +126,93 @@ public sealed class KeyMigration(
             _greetingsAwaited++;
         }
 
-        _sent = new List<byte[]>(keys.Count);
-        using DumpPayload payload = storage.Persistence.PayloadWriter();
-        foreach (byte[] key in keys)
+        _deadline = node.Now.Monotonic + request.TimeoutMs;
+        Advance();
+    }
+
+    // Sends some of what the target can take now.
+    private void Advance()
+    {
+        MigrationConnection to = _connection!;
+        if (node.IsDurableMember && (node.Conditions & (uint)NodeConditions.Replica) != 0)
         {
-            EntryRef entry = database.Peek(key);
-            if (!entry.Found) continue;
-            long ttl = entry.TryGetExpiry(out UnixMs expiry) ? Math.Max(1, expiry.Value - node.Databases.Now.Value) : 0;
-            to.Command(request.Replaces ? 5 : 4);
-            to.Add(node.Options.IsSharded ? "RESTORE-ASKING"u8 : "RESTORE"u8);
-            to.Add(key);
-            to.Add(ttl);
-            to.Add(ValueCapture.Dump(node.Databases.Collections, entry, payload));
-            if (request.Replaces) to.Add("REPLACE"u8);
-            _sent.Add(key);
+            // The values are no longer those that were committed.
+            Abort("CLUSTERDOWN The durable shard has changed its primary");
+            return;
         }
 
-        _replies = 0;
-        _deadline = node.Now.Monotonic + request.TimeoutMs;
+        _waitsForSnapshot = false;
+        using (DumpPayload payload = storage.Persistence.PayloadWriter())
+        {
+            for (long done = 0; done < StepBytes && CanSend && !_waitsForSnapshot;)
+            {
+                done += _large is null ? SendNextKey(payload) : StepLargeValue(_large);
+                if (!_waitsForSnapshot) (_progressAt, _deadline) = (node.Now.Monotonic, node.Now.Monotonic + request.TimeoutMs);
+            }
+        }
+
+        if (_isDone) return;
+        if (HasUnsent) to.WakeWhenDrained();
         to.Flush();
-        if (_greetingsAwaited + _sent.Count == 0) Finish();
+        if (!HasUnsent && _greetingsAwaited + _awaited.Count == 0) Finish();
+    }
+
+    // Returns the bytes that it has read.
+    private long SendNextKey(DumpPayload payload)
+    {
+        MigrationConnection to = _connection!;
+        byte[] key = keys[_next++];
+        EntryRef entry = database.Peek(key);
+        if (!entry.Found) return 0;
+        long bytes = database.MemoryUsage(entry);
+        if (bytes > keyMigrations.PartSizes.WholeBytes)
+        {
+            _large = new LeavingValue(node, keyMigrations.PartSizes, request, to, database, key, storage.Persistence.WantedForm);
+            return 0;
+        }
+
+        to.Command(request.Replaces ? 5 : 4);
+        to.Add(node.Options.IsSharded ? "RESTORE-ASKING"u8 : "RESTORE"u8);
+        to.Add(key);
+        to.Add(entry.TryGetExpiry(out UnixMs expiry) ? Math.Max(1, expiry.Value - node.Databases.Now.Value) : 0);
+        to.Add(ValueCapture.Dump(node.Databases.Collections, entry, payload));
+        if (request.Replaces) to.Add("REPLACE"u8);
+        _awaited.Enqueue((Awaited.Key, key));
+        return bytes;
+    }
+
+    private long StepLargeValue(LeavingValue value)
+    {
+        LeavingStep step = value.Step(out int parts);
+        for (int i = 0; i < parts; i++) _awaited.Enqueue((Awaited.Part, value.Key));
+        _awaitedParts += parts;
+        _waitsForSnapshot = step == LeavingStep.Waits;
+        _awaitsAnswer = step == LeavingStep.Asked;
+        if (step is LeavingStep.Asked or LeavingStep.Sent) _awaited.Enqueue((_awaitsAnswer ? Awaited.Answer : Awaited.Key, value.Key));
+        if (step is LeavingStep.Sent or LeavingStep.Gone) EndLargeValue();
+        if (step == LeavingStep.Failed) Abort(value.Fault);
+        return BytesPerLargeStep;
+    }
+
+    private void EndLargeValue()
+    {
+        _large?.Dispose();
+        _large = null;
+    }
+
+    /// <summary>Ends the migration if it is in the middle of a large value.</summary>
+    public void FailLargeValue(string error)
+    {
+        if (_large is not null) Abort(error);
+    }
+
+    // Closing the connection makes the target drop what it has of a value.
+    private void Abort(string error)
+    {
+        _error ??= error;
+        _connection!.Close();
+        _connection = null;
+        Finish();
     }
 
     /// <summary>The next reply of the target.</summary>
@@ -139,15 +229,46 @@ public sealed class KeyMigration(
 
         _hasReply = true;
         _deadline = node.Now.Monotonic + request.TimeoutMs;
-        bool isError = line.StartsWith('-');
-        if (isError) _error ??= $"ERR Target instance replied with error: {line[1..]}";
-        // As Redis: after a failed login or selection nobody knows where the keys went, so all stay here.
-        if (isError && _greetingsAwaited > 0) _connection!.Database = null;
-        else if (!isError && _greetingsAwaited == 0 && _connection!.Database is not null) _confirmed.Add(_sent[_replies]);
-        if (_greetingsAwaited > 0) _greetingsAwaited--;
-        else _replies++;
-        if (_greetingsAwaited == 0 && _replies == _sent.Count) Finish();
+        string? error = line.StartsWith('-') ? $"ERR Target instance replied with error: {line[1..]}" : null;
+        if (_greetingsAwaited > 0)
+        {
+            _greetingsAwaited--;
+            _error ??= error;
+            // As Redis: after a failed login or selection nobody knows where the keys went, so all stay here.
+            if (error is not null) _connection!.Database = null;
+        }
+        else if (_awaited.TryDequeue(out (Awaited What, byte[] Key) awaited))
+        {
+            if (awaited.What == Awaited.Answer) Answered(line, error);
+            else if (awaited.What == Awaited.Part) _awaitedParts--;
+            else if (error is null && _connection!.Database is not null) _confirmed.Add(awaited.Key);
+            if (awaited.What == Awaited.Key) _error ??= error;
+            if (awaited.What == Awaited.Part && error is not null) Abort(error);
+        }
+        else
+        {
+            // The target refuses a RESTORE that has not ended, such as one above its proto-max-bulk-len.
+            if (error is not null) Abort(error);
+            return error is not null;
+        }
+
+        if (!_isDone && !HasUnsent && _greetingsAwaited + _awaited.Count == 0) Finish();
         return true;
+    }
+
+    // Errors about the key or the node, such as BUSYKEY and OOM, would be the same for a whole value.
+    private void Answered(string line, string? error)
+    {
+        _awaitsAnswer = false;
+        if (line.StartsWith("-ERR unknown command", StringComparison.Ordinal)) _connection!.LacksParts = true;
+        if (error is null || line.StartsWith("-ERR", StringComparison.Ordinal) || line.StartsWith("-NOPERM", StringComparison.Ordinal))
+        {
+            _large!.Answered(takesParts: error is null);
+            return;
+        }
+
+        _error ??= error;
+        EndLargeValue();
     }
 
     /// <summary>
@@ -157,6 +278,7 @@ public sealed class KeyMigration(
     {
         MigrationConnection lost = _connection!;
         _connection = null;
+        EndLargeValue();
         if (_isReused && !_hasReply && fault != LinkFault.TimedOut)
         {
             Start(keyMigrations.Connect(request, mayReuse: false));
@@ -184,6 +306,14 @@ public sealed class KeyMigration(
             return;
         }
 
+        if (CanSend)
+        {
+            Advance();
+            if (_waitsForSnapshot && node.Now.Monotonic - _progressAt > Math.Max(request.TimeoutMs, SnapshotWaitMs))
+                FailLargeValue("TRYAGAIN A snapshot has not written the value in time");
+            return;
+        }
+
         if (_connection!.Sent != _sentBefore)
         {
             // A large value is on its way.
@@ -200,6 +330,7 @@ public sealed class KeyMigration(
     private void Finish()
     {
         _isDone = true;
+        EndLargeValue();
         if (_connection is { } connection) keyMigrations.Release(connection);
         _connection = null;
         // While writes are paused the replication offset must stand still: a replica may be taking over.

@@ -4,6 +4,7 @@
 //
 // Redis serves nobody while it waits for the target. Here only those wait who would change a key that is on its way: its value must
 // stay as it was sent until the target has confirmed it. Reads are served. A held request stays the next one of its session.
+// Keys leave as fast as the target takes them, and a large value step by step (LeavingValue).
 using System;
 using System.Collections.Generic;
 using System.Diagnostics.CodeAnalysis;
@@ -28,6 +29,9 @@ public sealed class KeyMigrations(NodeState node, ServingModule serving, Storage
     private readonly HashSet<byte[]> _held = new(KeyComparer.Instance);
     private List<Session> _waiting = [];
 
+    /// <summary>Which values MIGRATE and slot migrations send in parts. Tests make these small.</summary>
+    public PartSizes PartSizes { get; set; } = new();
+
     /// <summary>Lines of INFO stats.</summary>
     public void AddInfo(InfoText text) => text.Line("migrate_cached_sockets", _idle.Count + _running.Count);
 
@@ -36,7 +40,7 @@ public sealed class KeyMigrations(NodeState node, ServingModule serving, Storage
     {
         get
         {
-            var next = new MonotonicMs(long.MaxValue);
+            MonotonicMs next = storage.ArrivingValues.NextWake;
             foreach (MigrationConnection connection in _idle)
                 if (connection.IdleSince + IdleMs < next) next = connection.IdleSince + IdleMs;
             foreach (KeyMigration migration in _running)
@@ -53,6 +57,7 @@ public sealed class KeyMigrations(NodeState node, ServingModule serving, Storage
     /// <inheritdoc/>
     public void Tick()
     {
+        storage.ArrivingValues.Tick();
         for (int i = _running.Count - 1; i >= 0; i--) _running[i].Tick();
         for (int i = _idle.Count - 1; i >= 0; i--)
             if (_idle[i].IdleSince + IdleMs <= node.Now.Monotonic) _idle[i].Close();
@@ -67,6 +72,12 @@ public sealed class KeyMigrations(NodeState node, ServingModule serving, Storage
         var migration = new KeyMigration(node, serving, storage, this, session, request, database, keys);
         _running.Add(migration);
         migration.Start(Connect(request, mayReuse: true));
+    }
+
+    /// <summary>Ends the migrations that are in the middle of a large value.</summary>
+    public void FailLargeValues(string reason)
+    {
+        for (int i = _running.Count - 1; i >= 0; i--) _running[i].FailLargeValue($"ERR The migration has ended: {reason}");
     }
 
     /// <summary>A connection to the target: an idle one, or a new one.</summary>

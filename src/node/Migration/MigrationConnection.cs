@@ -31,6 +31,7 @@ public sealed class MigrationConnection : ILinkOwner
     private readonly Link _link;
     private readonly byte[] _line = new byte[MaxReplyLength];
     private int _lineLength;
+    private bool _isClosed;
     private IMigrationCaller? _migration;
 
     public MigrationConnection(NodeState node, ServingModule serving, KeyMigrations keyMigrations, MigrateRequest target)
@@ -64,6 +65,12 @@ public sealed class MigrationConnection : ILinkOwner
     /// <summary>All bytes that the target's machine has taken so far.</summary>
     public long Sent => _link.Output.Sent;
 
+    /// <summary>The bytes that wait to be sent.</summary>
+    public long WaitingBytes => _link.Output.Length;
+
+    /// <summary>Whether the target does not know RESTORE-PART.</summary>
+    public bool LacksParts { get; set; }
+
     /// <summary>Lets a migration use the connection.</summary>
     public void Serve(IMigrationCaller migration) => _migration = migration;
 
@@ -91,10 +98,20 @@ public sealed class MigrationConnection : ILinkOwner
         Add(digits[..length]);
     }
 
+    /// <summary>Begins an argument whose bytes and line end follow by <see cref="Write"/>.</summary>
+    public void BeginArgument(long length) => Header((byte)'$', length);
+
+    /// <summary>Adds bytes that are already encoded.</summary>
+    public void Write(ReadOnlySpan<byte> bytes) => _link.Output.Write(bytes);
+
+    /// <summary>Makes the node run again when the waiting bytes have been sent.</summary>
+    public void WakeWhenDrained() => _link.WantsDrained = true;
+
     public void Flush() => _serving.Commit.Send(_link);
 
     public void Close()
     {
+        _isClosed = true;
         _migration = null;
         _keyMigrations.Forget(this);
         _node.Host.Close(_link, CloseMode.Now);
@@ -125,7 +142,12 @@ public sealed class MigrationConnection : ILinkOwner
             string reply = Encoding.Latin1.GetString(_line, 0, _lineLength).TrimEnd('\r');
             _lineLength = 0;
             bytes = bytes[(end + 1)..];
-            if (_migration.Replied(reply)) continue;
+            if (_migration.Replied(reply))
+            {
+                if (_isClosed) return;
+                continue;
+            }
+
             // Another service listens there.
             Fail(LinkFault.Other);
             return;
@@ -152,9 +174,9 @@ public sealed class MigrationConnection : ILinkOwner
         migration?.ConnectionLost(fault);
     }
 
-    private void Header(byte type, int value)
+    private void Header(byte type, long value)
     {
-        Span<byte> header = stackalloc byte[16];
+        Span<byte> header = stackalloc byte[24];
         header[0] = type;
         Utf8Formatter.TryFormat(value, header[1..], out int digits);
         header[digits + 1] = (byte)'\r';

@@ -1,11 +1,13 @@
 using System;
 using System.Globalization;
 using System.Text;
+using Hexad.Cluster;
 using Hexad.Clustering;
 using Hexad.Commands;
 using Hexad.Core;
 using Hexad.Durability;
 using Hexad.Keyspace;
+using Hexad.Persistence.Rdb;
 using Hexad.Serving;
 using Hexad.Serving.Seam;
 using Hexad.Storage;
@@ -25,7 +27,7 @@ namespace Hexad.Migration;
 /// So what waits is what is written to one slot while it is being copied, however long the whole takes.
 /// </summary>
 public sealed class SlotExport(
-    NodeState node, ServingModule serving, StorageModule storage, ClusterModule cluster, Session session, SlotTask task)
+    NodeState node, ServingModule serving, StorageModule storage, ClusterModule cluster, Session session, SlotTask task, PartSizes sizes)
     : IDisposable
 {
     /// <summary>A target that has all copied keys in a safe place, and all changes but this much, is level.</summary>
@@ -35,8 +37,12 @@ public sealed class SlotExport(
     private const long StepBytes = 512 * 1024;
     private const long BehindBytes = 8L << 20;
     private const long MinLimitBytes = 64L << 20;
+    private const long MaxWholeBytes = 1L << 30;
+    private const int KeepAliveMs = 1_000;
 
-    private readonly SnapshotCommands _snapshot = new(storage.Persistence.WantedForm, node.Databases.Eviction.IsLfu);
+    private readonly ExportedValues _values =
+        new(storage.Persistence.WantedForm, node.Databases.Eviction.IsLfu, sizes, () => ShardReadsParts(cluster.Machine, task.Target));
+
     private readonly CommandEncoder _encoded = new();
     private readonly CommandEncoder _kept = new();
     private readonly RequestParser _parser = new();
@@ -47,6 +53,7 @@ public sealed class SlotExport(
     private SnapshotWalk? _walk;
     private int _slot = -1;
     private long _sent;
+    private MonotonicMs _sentAt = node.Now.Monotonic;
     private bool _isTargetReady;
     private ShardId _targetShard;
     private DurableGiving? _giving;
@@ -63,12 +70,21 @@ public sealed class SlotExport(
     public bool Follows { get; private set; } = true;
 
     /// <summary>Whether there is something to send now.</summary>
-    public bool HasMore => task.State == SlotTaskState.Copying && Unconfirmed < WindowBytes;
+    public bool HasMore => task.State == SlotTaskState.Copying && Unconfirmed < WindowBytes && !WaitsForSnapshot;
+
+    /// <summary>
+    /// Whether the next slot is left to another walk for now. Taking a slot over from a snapshot copies the rest of it in one step.
+    /// </summary>
+    public bool WaitsForSnapshot =>
+        task.State == SlotTaskState.Copying && _walk is null && task.Slots.Next(_slot + 1, present: true) is < SlotIndex.Count and var next
+        && node.Databases.WouldDelayWalk(new SlotIndex((ushort)next), sizes.WholeBytes);
 
     /// <summary>Whether the target is so far behind that those who write to the slots have to wait a little.</summary>
     public bool IsBehind => Follows && Backlog > BehindBytes;
 
     private long Unconfirmed => _sent - _confirmed;
+
+    private long LimitBytes => Math.Max(MinLimitBytes, (long)node.Options.ClientOutputBufferLimits.Replica.HardBytes);
 
     // What is kept is sent after the last key of its slot, so it must not close the window.
     private long Backlog => Unconfirmed + _kept.Length;
@@ -92,12 +108,11 @@ public sealed class SlotExport(
     public void Advance()
     {
         // A slot that has begun is finished if it is not large: while one is being copied, no snapshot of all data can begin.
-        long end = _sent + StepBytes;
-        while (HasMore && _sent < (_walk is null ? end : end + StepBytes)) Copy();
+        for (long done = 0; HasMore && done < (_walk is null ? StepBytes : 2 * StepBytes);) done += Copy();
+        if (task.State == SlotTaskState.Copying && Unconfirmed == 0 && node.Now.Monotonic - _sentAt > KeepAliveMs) KeepAlive();
         if (task.State == SlotTaskState.Following && _isTargetReady && Unconfirmed <= LevelBytes) Give();
         if (!Follows) return;
-        if (Backlog > Math.Max(MinLimitBytes, (long)node.Options.ClientOutputBufferLimits.Replica.HardBytes))
-            Fail("the slots are written to faster than the target can follow");
+        if (Backlog > LimitBytes) Fail("the slots are written to faster than the target can follow");
         else if (IsSilent()) Fail("the target does not answer");
     }
 
@@ -203,11 +218,11 @@ public sealed class SlotExport(
     {
         Follows = false;
         _walk?.Cancel();
-        _snapshot.Dispose();
+        _values.Dispose();
     }
 
-    // The next page of a slot, or the next slot.
-    private void Copy()
+    // The next page of a slot, or the next slot. Returns its work in bytes: a walk that sorts or measures a value may send none.
+    private long Copy()
     {
         if (_walk is null)
         {
@@ -221,13 +236,14 @@ public sealed class SlotExport(
                 _encoded.Add("SYNCSLOTS"u8);
                 _encoded.Add("COPIED"u8);
                 Send(_encoded);
-                return;
+                return 0;
             }
 
             _begun.Add(_slot);
             var slot = new SlotIndex((ushort)_slot);
-            if (node.Databases.CountInSlot(slot) == 0) return;
+            if (node.Databases.CountInSlot(slot) == 0) return 0;
             _walk = node.Databases.StartWalk(slot);
+            _walk.Rehearses = true;
             _keptDatabase = -1;
         }
 
@@ -236,25 +252,56 @@ public sealed class SlotExport(
         _encoded.Clear();
         foreach (SnapshotRecord record in _page)
         {
-            if (!TargetReads(Features.Of(record))) return;
-            Select(record.Database, _encoded, ref _database);
-            _snapshot.Add(record, _encoded);
+            if (!TryAdd(record)) return 0;
         }
 
         Send(_encoded);
-        if (more) return;
+        long work = Math.Max(_page.Length, budget.IsSpent ? StepBytes : 0);
+        if (more) return work;
         _walk = null;
-        if (_kept.Length == 0) return;
+        if (_kept.Length == 0) return work;
         Send(_kept);
         _kept.Clear();
         _database = _keptDatabase;
+        return work;
+    }
+
+    private bool TryAdd(SnapshotRecord record)
+    {
+        if (!TargetReads(Features.Of(record))) return false;
+        Select(record.Database, _encoded, ref _database);
+        _values.Add(record, _encoded);
+        long limit = Math.Min(MaxWholeBytes, LimitBytes - 2 * WindowBytes);
+        if (_values.CollectedBytes <= limit) return true;
+        Fail($"the value of '{RdbDecoder.Printable(record.Key)}' has more than {limit >> 20} MB, and the shard of the target " +
+            $"{task.Target} has an older Hexad without the feature '{Features.ValueParts}'. Upgrade it first");
+        return false;
+    }
+
+    // The target gives up when it hears nothing, as while a slot waits for a snapshot or a long string is measured.
+    private void KeepAlive()
+    {
+        _encoded.Clear();
+        _database = -1;
+        Select(0, _encoded, ref _database);
+        Send(_encoded);
+    }
+
+    // Also a replica that is down, and a predecessor that has not returned yet: the target would refuse what they cannot read.
+    private static bool ShardReadsParts(ClusterMachine machine, NodeId targetId)
+    {
+        if (machine.Nodes.Find(targetId) is not { } target) return false;
+        foreach (ClusterNode member in machine.Nodes.All)
+            if (member.IsOlderHexad && (member.Root == target || member.ShardId == target.ShardId)) return false;
+        return true;
     }
 
     // Fails the migration if not.
     private bool TargetReads(FeatureSet needed)
     {
-        FeatureSet missing = needed.Without(Features.OfSecondBuild);
-        if (missing.IsEmpty || cluster.Machine.Nodes.Find(task.Target) is not { IsOlderHexad: true }) return true;
+        if (needed.IsEmpty || cluster.Machine.Nodes.Find(task.Target) is not { IsOlderHexad: true } target) return true;
+        FeatureSet missing = needed.Without(OlderNodes.FeaturesOf(target));
+        if (missing.IsEmpty) return true;
         Fail($"the target {task.Target} runs an older Hexad without the feature '{missing.First.Name}'. Upgrade it first");
         return false;
     }
@@ -314,6 +361,7 @@ public sealed class SlotExport(
         if (commands.Length == 0 || session.IsClosing) return;
         session.Link!.Output.Write(commands.Bytes);
         _sent += commands.Length;
+        _sentAt = node.Now.Monotonic;
         serving.Commit.Send(session.Link);
     }
 }

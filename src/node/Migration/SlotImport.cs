@@ -132,10 +132,11 @@ internal sealed class SlotImport : ILinkOwner, IStreamTarget
         return _givenAt.Value == 0 ? WhyStalled() : Claim();
     }
 
-    /// <summary>Closes the link.</summary>
+    /// <summary>Closes the link, and drops a value of which only some parts have come.</summary>
     public void Close()
     {
         _fault ??= "";
+        _slotMigrations.ArrivingValues.DropAll(_session);
         _node.Host.Close(_link, CloseMode.Now);
     }
 

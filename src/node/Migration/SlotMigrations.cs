@@ -21,7 +21,7 @@ using Hexad.Wire.Resp;
 namespace Hexad.Migration;
 
 /// <summary>The atomic migrations of this node.</summary>
-public sealed class SlotMigrations : IModule, ISlotMoves, IOpenMigrations
+public sealed class SlotMigrations : IModule, ISlotMoves
 {
     private const int MaxTasks = 32;
     private const int IdleTickMs = 100;
@@ -73,6 +73,8 @@ public sealed class SlotMigrations : IModule, ISlotMoves, IOpenMigrations
     /// <summary>Stores the keys that this node or its primary imports.</summary>
     public ImportedKeyStorage Storage { get; }
 
+    internal ArrivingValues ArrivingValues => _storage.ArrivingValues;
+
     /// <summary>All that run or wait, and the last that have ended.</summary>
     public IReadOnlyList<SlotTask> Tasks => _tasks;
 
@@ -85,7 +87,7 @@ public sealed class SlotMigrations : IModule, ISlotMoves, IOpenMigrations
         {
             MonotonicMs now = _node.Now.Monotonic;
             if (Export is { HasMore: true }) return now;
-            if (_import is { IsUrgent: true } || _held.Count > 0) return now + 1;
+            if (_import is { IsUrgent: true } || _held.Count > 0 || Export is { WaitsForSnapshot: true }) return now + 1;
             bool isIdle = _import is null && Export is null && !Storage.IsPending && !_tasks.Exists(static task => !task.IsOver);
             return isIdle ? new MonotonicMs(long.MaxValue) : now + IdleTickMs;
         }
@@ -228,7 +230,7 @@ public sealed class SlotMigrations : IModule, ISlotMoves, IOpenMigrations
             Add(task = new SlotTask(id, isImport: false, slots, Machine.Myself.Id, target, _node.Now.Wall));
         task.Become(SlotTaskState.Copying, _node.Now.Wall);
         session.Flags |= SessionFlags.NoEvict;
-        Export = new SlotExport(_node, _serving, _storage, _cluster!, session, task);
+        Export = new SlotExport(_node, _serving, _storage, _cluster!, session, task, _keyMigrations.PartSizes);
         return null;
     }
 
@@ -262,12 +264,6 @@ public sealed class SlotMigrations : IModule, ISlotMoves, IOpenMigrations
 
     /// <summary>This node's figures, for the dashboards of released nodes, which ask with CLUSTER SYNCSLOTS REPORT.</summary>
     public Func<string> NodeReport { get; set; } = null!;
-
-    /// <inheritdoc/>
-    public bool IsStoringImport => Storage.IsPending;
-
-    /// <inheritdoc/>
-    public void FailExport(string reason) => Export?.Fail(reason);
 
     /// <summary>This node has been elected the owner of slots whose keys are here.</summary>
     public void Taken(SlotSet slots, ulong epoch)

@@ -74,6 +74,9 @@ public sealed class PrimarySide : IReplicaSessions
     /// <summary>Keeps from them what they cannot read.</summary>
     internal ReplicaScreen Screen { get; }
 
+    /// <summary>Whether every connected replica has these features.</summary>
+    public bool AllRead(Commands.FeatureSet features) => Screen.AllRead(features);
+
     /// <summary>Whether a snapshot for waiting replicas may be possible now.</summary>
     internal bool MayBegin { get; set; }
 
@@ -380,6 +383,7 @@ public sealed class PrimarySide : IReplicaSessions
         MayBegin = false;
         NodeOptions options = _node.Options;
         if (_storage.Persistence.IsSnapshotting || _storage.Persistence.IsLoading || !_node.Databases.CanStartWalk) return;
+        if (_storage.ArrivingValues.Count > 0) return;
         if (!Table.ShouldStartSnapshot(_node.Now.Monotonic, _replication.ExpectedReplicas, options.DisklessSyncDelaySeconds,
             options.DisklessSyncMaxReplicas))
             return;

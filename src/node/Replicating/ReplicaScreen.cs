@@ -19,6 +19,9 @@ internal sealed class ReplicaScreen(NodeState node, ServingModule serving, Prima
     /// <summary>Whether a replica may not support all commands that are propagated.</summary>
     public bool AnyLimited => _limited.Length > 0;
 
+    /// <summary>Whether every replica has these features.</summary>
+    public bool AllRead(FeatureSet features) => Array.TrueForAll(_limited, replica => features.Without(ReachOf(replica).Features).IsEmpty);
+
     /// <summary>A snapshot has come from this server. If it becomes a replica after a failover, its version is known.</summary>
     public void NotePrimary(Endpoint? address, string version) => _formerPrimary = address is { } known ? (known, version) : null;
 

@@ -448,6 +448,7 @@ public sealed class ReplicaSide : ILinkOwner
 
         Log(handshake.UsesSync ? "Retrying with SYNC..." : $"Full resync from master: {handshake.History}:{handshake.Offset}");
         Stage = FollowStage.Transfer;
+        _storage.ArrivingValues.DropAll();
         _node.Host.SetAckTimeout(_link!, 0);
         _intake = new IncomingSnapshot(_node, _serving, _functions, _storage, _replication, this, handshake.History, handshake.Offset);
     }

@@ -14,6 +14,7 @@ public sealed class StorageModule
         Persistence = new PersistenceModule(node, serving, functions, this);
         Aof = new AofModule(node, serving, functions, this);
         LifeFile = new LifeFile(node, this);
+        ArrivingValues = new ArrivingValues(node, serving);
     }
 
     /// <summary>Files that are locked for this node.</summary>
@@ -31,9 +32,12 @@ public sealed class StorageModule
     /// <summary>The life of a member of a durable shard.</summary>
     public LifeFile LifeFile { get; }
 
+    /// <summary>Values of which only some parts have come.</summary>
+    public ArrivingValues ArrivingValues { get; }
+
     /// <summary>The replication history of the data.</summary>
     public IDataHistory DataHistory { get; set; } = null!;
 
-    /// <summary>Migrations of slots; null outside cluster mode.</summary>
+    /// <summary>Migrations of keys and slots.</summary>
     public IOpenMigrations? OpenMigrations { get; set; }
 }

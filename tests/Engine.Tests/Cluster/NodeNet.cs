@@ -81,6 +81,9 @@ public sealed class NetHost(NodeNet net, int port, Action<NodeOptions>? change) 
     /// <summary>What is sent to this node does not arrive before.</summary>
     public long ReceivesAtMs { get; set; }
 
+    /// <summary>Changes the bytes that this node sends, as another release would send them.</summary>
+    public Action<byte[]>? ChangesOutput { get; set; }
+
     /// <summary>Whether it has stopped for good without closing its connections, as when its machine is cut off.</summary>
     public bool IsFrozen { get; set; }
 
@@ -310,6 +313,7 @@ public sealed class NetHost(NodeNet net, int port, Action<NodeOptions>? change) 
         if (!_ends.TryGetValue(link, out (NetHost Host, Link Link) end) || link.Output.Sendable == 0) return;
         byte[] bytes = link.Output.ToArray()[..(int)link.Output.Sendable];
         link.Output.Consume(bytes.Length);
+        ChangesOutput?.Invoke(bytes);
         net.At(Math.Max(1, end.Host.ReceivesAtMs - net.NowMs), () => end.Host.Step(() =>
         {
             if (end.Host._ends.ContainsKey(end.Link)) end.Host.Node.Received(net.Time, end.Link, bytes);

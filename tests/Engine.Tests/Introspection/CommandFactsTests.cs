@@ -12,8 +12,9 @@ namespace Hexad.Engine.Tests.Introspection;
 /// </summary>
 public sealed partial class CommandFactsTests
 {
-    // What nodes tell each other for the dashboard. No other server has it.
-    private static readonly string[] Own = ["cluster|report", "client|durability", "cluster|durability", "cluster|single-shard"];
+    // No other server has these.
+    private static readonly string[] Own =
+        ["cluster|report", "client|durability", "cluster|durability", "cluster|single-shard", "restore-part"];
 
     /// <summary>Where a running node says something else than the recorded table, by command and column, with the reason.</summary>
     private static readonly (string Command, string Column)[] reasoned = [.. new CompatibilityNotes().Excuses.Select(e => (e[0], e[1]))];

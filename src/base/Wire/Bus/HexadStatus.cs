@@ -88,6 +88,9 @@ public enum HexadFlags : uint
 
     /// <summary>In PONG: the receiver has asked for a vote in an epoch that another request has taken or overtaken.</summary>
     EpochTaken = 1 << 25,
+
+    /// <summary>It reads values in parts. Without this, a node has the features of version 0.3.0 at most.</summary>
+    ReadsValueParts = 1 << 26,
 }
 
 /// <summary>

@@ -18,7 +18,8 @@ namespace Hexad.Commands;
 
 /// <summary>Something that not every server can read.</summary>
 /// <param name="Name">The name that nodes announce, and that messages use.</param>
-/// <param name="OldestRedis">The oldest Redis that has it: 8_08_00 is 8.8.0. 0 if it does not set other servers apart.</param>
+/// <param name="OldestRedis">The oldest Redis that has it: 8_08_00 is 8.8.0. 0 if it does not set other servers apart,
+/// <see cref="int.MaxValue"/> if none has it.</param>
 public sealed record Feature(string Name, int OldestRedis);
 
 /// <summary>The features of this release, and which of them a call or a dataset needs.</summary>
@@ -32,6 +33,7 @@ public static class Features
     public static IReadOnlyList<Feature> All { get; } =
     [
         new("functions", 0), new("slot-migration", 0), new("newer-payloads", 0), new("streams-8.8", 8_08_00),
+        new("value-parts", int.MaxValue),
         .. DataTypes.All.Where(static type => type.Feature is not null)
             .Select(static type => new Feature(type.Feature!, type.OldestRedis)).Distinct(),
     ];
@@ -41,6 +43,12 @@ public static class Features
 
     /// <summary>What 8b1ad4b1 has.</summary>
     public static FeatureSet OfSecondBuild { get; } = FeatureSet.Parse("functions slot-migration newer-payloads");
+
+    /// <summary>What version 0.3.0 has.</summary>
+    public static FeatureSet OfThirdBuild { get; } = OfSecondBuild.With(FeatureSet.Parse("streams-8.8 json sketches vector-sets arrays"));
+
+    /// <summary>RESTORE-PART.</summary>
+    public static FeatureSet ValueParts { get; } = FeatureSet.Parse("value-parts");
 
     /// <summary>The hidden databases of an atomic slot migration, and the commands that end it.</summary>
     public static FeatureSet SlotMigration { get; } = FeatureSet.Parse("slot-migration");
@@ -61,6 +69,7 @@ public static class Features
         ["function|restore"] = static (in _) => Functions,
         ["restore"] = static (in call) => OfPayload(call[3]),
         ["restore-asking"] = static (in call) => OfPayload(call[3]),
+        ["restore-part"] = static (in _) => ValueParts,
         ["xnack"] = static (in _) => NewerStreams,
         ["xcfgset"] = static (in _) => NewerStreams,
         ["xidmprecord"] = static (in _) => NewerStreams,

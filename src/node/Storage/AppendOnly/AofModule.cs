@@ -298,7 +298,7 @@ public sealed class AofModule : IModule
 
     // Another snapshot is on its way, or the data is not complete.
     private bool HasToWait => _storage.Persistence.IsLoading || _storage.Persistence.IsSnapshotting || _storage.Persistence.IsSaving
-        || !_node.Databases.CanStartWalk;
+        || !_node.Databases.CanStartWalk || _storage.ArrivingValues.Count > 0;
 
     private void LoadFiles(Action<string?> then)
     {

@@ -8,21 +8,14 @@ using Hexad.Wire.Resp;
 namespace Hexad.Storage;
 
 /// <summary>
-/// Writes the records of a snapshot as commands that create the same keys: one RESTORE for each, and for the parts of a large value the
-/// commands that add them (RPUSH, HSET, …), so that neither side is busy with it for long. Some types are sent whole.
+/// Writes the records of a snapshot as commands that create the same keys: those that add the parts of a value (RPUSH, HSET, …), or one
+/// RESTORE if its type has none.
 /// </summary>
 /// <param name="form">The form of the payloads.</param>
 /// <param name="isLfu">Whether keys have a counter of use instead of an idle time.</param>
 public sealed class SnapshotCommands(RdbForm form, bool isLfu) : IDisposable
 {
     private readonly DumpPayload _payload = new() { Form = form };
-
-    /// <summary>Adds a key, or a part of one.</summary>
-    public void Add(SnapshotRecord record, CommandEncoder to)
-    {
-        if (record.IsFirst && record.IsLast) Gather(record, to);
-        else AddReadable(record, to);
-    }
 
     /// <summary>Adds a key, or a part of one, in commands that a person can read if its type has them.</summary>
     public void AddReadable(SnapshotRecord record, CommandEncoder to)

@@ -116,6 +116,8 @@ public sealed class StreamErrors(NodeState node, ServingModule serving, Scripts 
 
     private string? Failed(string error, in Arguments call, bool isHarmless)
     {
+        // This node has started from a dump that was written in the middle of the value. Nobody has made an error.
+        if (error == ArrivingValues.NotOpen && !isHarmless) return "the first parts of a value are missing";
         node.Statistics.UnexpectedErrorReplies++;
         string command = node.Commands.Find(call)?.FullName ?? "<unknown>";
         Log($"== CRITICAL == This replica is sending an error to its master: '-{OneLine(error)}' after processing the command '{command}'");
