@@ -556,7 +556,8 @@ public sealed class Database
     {
         Set.Unlink(entry.Slot, _all.Tables.HashOf(entry.Key), entry.Place, entry.Entry);
         _all.Events.Expired(Index, entry.Key);
-        _all.Free(entry.Entry, FreeMode.Now);
+        // Large collections are freed in slices in either mode.
+        _all.Free(entry.Entry, entry.IsString ? FreeMode.Later : FreeMode.Now);
     }
 
     /// <summary>Removes a key to make room and reports it.</summary>

@@ -545,7 +545,7 @@ public sealed class Databases : IDisposable
         long entryBytes = set.BytesOf(slot);
         NativeTable table = set.DetachSlot(slot);
         if (walk is not null) walk.Adopt(set, slot, table, entryBytes);
-        else _freeQueue.Add(table, set);
+        else _freeQueue.Add(table, set, entryBytes);
         if (mode == FreeMode.Now) FreeAll();
     }
 
@@ -559,7 +559,7 @@ public sealed class Databases : IDisposable
     }
 
     /// <summary>A walk has no use any more for a table that it adopted.</summary>
-    internal void Release(NativeTable table, TableSet set) => _freeQueue.Add(table, set);
+    internal void Release(NativeTable table, TableSet set, long entryBytes) => _freeQueue.Add(table, set, entryBytes);
 
     internal SnapshotWalk NewWalk()
     {

@@ -1,3 +1,4 @@
+using System;
 using System.Collections.Generic;
 using Hexad.Memory;
 using Hexad.Structures;
@@ -7,6 +8,10 @@ namespace Hexad.Keyspace;
 /// <summary>
 /// What is freed in the background: the tables of a database after FLUSHDB, single tables of dropped slots, large collections, and long
 /// strings, a megabyte at a time, since freeing 512 MB in one call takes some 15 ms.
+///
+/// Commands can replace values faster than slices free them, and no slice runs within a script. So while more than a few megabytes wait,
+/// a caller that adds something first frees as much, if memory has grown by that since the backlog began. Removing many values costs no
+/// more for it; replacing them costs about twice what it took to build them.
 /// </summary>
 internal sealed class FreeQueue(BucketTables<Entry> tables, Databases all)
 {
@@ -24,12 +29,20 @@ internal sealed class FreeQueue(BucketTables<Entry> tables, Databases all)
 
     private const int PieceBytes = 1024 * 1024;
     private const int UnitsPerPiece = 100;
+    private const long MaxBacklogBytes = 4L << 20;
+    private const int UnitsPerLook = 64;
+
+    // Upper estimates of what a table takes besides its entries.
+    private const int BytesPerTable = 64, BytesPerKey = 64;
 
     private readonly Queue<Waiting> _queue = new();
     private readonly Stack<(nint Block, nuint Bytes)> _long = new();
     private readonly Stack<(ICollection Structure, nint Root)> _collections = new();
     private long _position;
     private int _slot;
+    private long _waitingBytes;
+    private long _usedBeforeBacklog;
+    private bool _isFreeing;
 
     private readonly record struct Waiting(TableSet Set, NativeTable Single, bool IsSingle);
 
@@ -41,8 +54,10 @@ internal sealed class FreeQueue(BucketTables<Entry> tables, Databases all)
     {
         ICollection structure = all.Collections.Of(type);
         if (type > ObjectType.Stream) all.Collections.NativeCountOf(type)--;
-        if (all.Collections.HeaderOf(root).ChargeBytes > (mode == FreeMode.Later ? LaterCollectionBytes : LargeCollectionBytes))
+        long bytes = all.Collections.HeaderOf(root).ChargeBytes;
+        if (bytes > (mode == FreeMode.Later ? LaterCollectionBytes : LargeCollectionBytes))
         {
+            Admit(bytes);
             PendingCount++;
             _collections.Push((structure, root));
             return;
@@ -55,6 +70,7 @@ internal sealed class FreeQueue(BucketTables<Entry> tables, Databases all)
     /// <summary>Takes over the block of a long string.</summary>
     public void Add((nint Block, nuint Bytes) longBlock)
     {
+        Admit((long)longBlock.Bytes);
         PendingCount++;
         _long.Push(longBlock);
     }
@@ -62,6 +78,7 @@ internal sealed class FreeQueue(BucketTables<Entry> tables, Databases all)
     /// <summary>Takes over a set that was flushed away.</summary>
     public void Add(TableSet set)
     {
+        Admit(set.EntryBytes + set.KeyCount * BytesPerKey + set.TableCount * BytesPerTable);
         PendingCount += set.KeyCount;
         set.Expiries.Clear();
         _queue.Enqueue(new Waiting(set, default, false));
@@ -70,14 +87,52 @@ internal sealed class FreeQueue(BucketTables<Entry> tables, Databases all)
     /// <summary>
     /// Adds a table that was detached from a set. If the set is still in use, freed entries are removed from its expiry index.
     /// </summary>
-    public void Add(NativeTable single, TableSet set)
+    public void Add(NativeTable single, TableSet set, long entryBytes)
     {
+        Admit(entryBytes + single.Count * BytesPerKey + BytesPerTable);
         PendingCount += single.Count;
         _queue.Enqueue(new Waiting(set, single, true));
     }
 
     /// <summary>Frees some; true when nothing is left.</summary>
     public bool FreeSlice(ref SliceBudget budget)
+    {
+        long usedBefore = all.Memory.UsedBytes;
+        _isFreeing = true;
+        bool isEmpty = FreeSome(ref budget);
+        _isFreeing = false;
+        _waitingBytes = isEmpty ? 0 : Math.Max(0, _waitingBytes - (usedBefore - all.Memory.UsedBytes));
+        return isEmpty;
+    }
+
+    private void Admit(long bytes)
+    {
+        // The values in a table were counted with it.
+        if (_isFreeing) return;
+        if (_waitingBytes <= MaxBacklogBytes) _usedBeforeBacklog = all.Memory.UsedBytes;
+        long target = Math.Max(_usedBeforeBacklog, all.Memory.UsedBytes - bytes);
+        while (_waitingBytes > MaxBacklogBytes && all.Memory.UsedBytes > target)
+        {
+            var budget = new SliceBudget(UnitsPerLook);
+            FreeSlice(ref budget);
+        }
+
+        _waitingBytes += bytes;
+    }
+
+    private bool FreeSome(ref SliceBudget budget)
+    {
+        if (!FreeValues(ref budget)) return false;
+        while (_queue.TryPeek(out Waiting waiting))
+        {
+            if (!(waiting.IsSingle ? FreeSingle(waiting, ref budget) : FreeSet(waiting.Set, ref budget))) return false;
+            _queue.Dequeue();
+        }
+
+        return FreeValues(ref budget);
+    }
+
+    private bool FreeValues(ref SliceBudget budget)
     {
         while (_long.Count > 0)
         {
@@ -86,18 +141,6 @@ internal sealed class FreeQueue(BucketTables<Entry> tables, Databases all)
             ShortenLong();
         }
 
-        if (!FreeCollections(ref budget)) return false;
-        while (_queue.TryPeek(out Waiting waiting))
-        {
-            if (!(waiting.IsSingle ? FreeSingle(waiting, ref budget) : FreeSet(waiting.Set, ref budget))) return false;
-            _queue.Dequeue();
-        }
-
-        return FreeCollections(ref budget);
-    }
-
-    private bool FreeCollections(ref SliceBudget budget)
-    {
         while (_collections.TryPeek(out (ICollection Structure, nint Root) first))
         {
             if (budget.IsSpent) return false;
@@ -160,7 +203,7 @@ internal sealed class FreeQueue(BucketTables<Entry> tables, Databases all)
         {
             var entry = new Entry(NativeTable.BlockAt(address));
             owner?.Forget(entry);
-            all.Free(entry, FreeMode.Now);
+            all.Free(entry, entry.IsCollection ? FreeMode.Now : FreeMode.Later);
         }
     }
 }

@@ -478,7 +478,7 @@ public sealed class SnapshotWalk
     {
         DetachedBytes -= adopted.Bytes;
         adopted.Table.EndWalk(abandoned);
-        _all.Release(adopted.Table, adopted.Set);
+        _all.Release(adopted.Table, adopted.Set, adopted.Bytes);
     }
 
     private void End()
