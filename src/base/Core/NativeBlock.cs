@@ -13,6 +13,9 @@ namespace Hexad.Core;
 /// </summary>
 public unsafe class NativeBlock : IDisposable
 {
+    [ThreadStatic]
+    private static (long Taken, long Returned) _bytesOfThread;
+
     private readonly bool _sharesPages;
     private byte* _start;
 
@@ -27,9 +30,16 @@ public unsafe class NativeBlock : IDisposable
         Invariant.That(length > 0);
         _start = sharesPages ? (byte*)NativeMemory.AllocZeroed((nuint)length) : AddressSpace.Map((nuint)length);
         (Length, _sharesPages) = (length, sharesPages);
+        _bytesOfThread.Taken += length;
     }
 
     ~NativeBlock() => Free();
+
+    /// <summary>
+    /// The bytes that this thread has taken and returned so far. For measurements, beside
+    /// <see cref="GC.GetAllocatedBytesForCurrentThread"/>: nothing that a node does may depend on it.
+    /// </summary>
+    public static (long Taken, long Returned) BytesOfThread => _bytesOfThread;
 
     /// <summary>Number of bytes; 0 after <see cref="Dispose"/>.</summary>
     public int Length { get; private set; }
@@ -50,6 +60,8 @@ public unsafe class NativeBlock : IDisposable
     {
         Invariant.That(length > 0 && Length > 0 && !_sharesPages);
         _start = AddressSpace.Resize(_start, (nuint)Length, (nuint)length);
+        if (length > Length) _bytesOfThread.Taken += length - Length;
+        else _bytesOfThread.Returned += Length - length;
         Length = length;
     }
 
@@ -65,6 +77,7 @@ public unsafe class NativeBlock : IDisposable
         if (Length == 0) return;
         if (_sharesPages) NativeMemory.Free(_start);
         else AddressSpace.Unmap(_start, (nuint)Length);
+        _bytesOfThread.Returned += Length;
         _start = null;
         Length = 0;
     }
