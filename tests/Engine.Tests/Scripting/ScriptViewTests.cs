@@ -1,4 +1,5 @@
 using Hexad.Engine.Tests.Cluster;
+using Hexad.Engine.Tests.Replication;
 using Xunit;
 using static Hexad.Engine.Tests.Scripting.ScriptScene;
 
@@ -121,6 +122,22 @@ public sealed class ScriptViewTests
         }));
         Assert.Contains(NotLocal, scene.Reply(runner));
         Assert.Equal("$5\r\nmoved\r\n", scene.Reply(reader));
+    }
+
+    [Fact]
+    public void Users_that_are_loaded_during_a_script_count_after_it()
+    {
+        var family = new Family();
+        NetHost owner = family.Add(25023);
+        owner.Disk["users.acl"] = "user default on nopass ~* &* +@all\n"u8.ToArray();
+        owner.Kill();
+        NetHost host = family.Add(25021, static options => options.AclFile = "users.acl", sharesDiskWith: owner);
+        host.Disk["users.acl"] = "user default on nopass ~* &* +@all -incr\n"u8.ToArray();
+        NetClient client = host.Connect();
+        Assert.Equal("", host.Connect().Run("ACL LOAD"));
+        SendSlowly(host, client, $"EVAL \"redis.call('incr', 'a') {Slow} return redis.call('incr', 'a')\" 0");
+        Assert.Equal(":2\r\n", client.Read());
+        Assert.StartsWith("-NOPERM", client.Run("INCR a"));
     }
 
     [Fact]

@@ -104,11 +104,12 @@ public sealed class LongScripts(NodeState node, ServingModule serving)
 
     /// <summary>
     /// Keeps finished work if it may not be taken now; the results of a worker keep their order. What the cluster saves decides whether it
-    /// may speak, so that is not kept.
+    /// may speak, so that is never kept. What its worker reads is: users or options would change in the middle of the script.
     /// </summary>
     public bool Keeps(Work work)
     {
-        bool mayTake = !IsServing || work.Worker == Worker.State || work is FileWork { PassesScripts: true, Fault: FileFault.None };
+        if (work is FileWork { Worker: Worker.State, Verb: FileVerb.Replace }) return false;
+        bool mayTake = !IsServing || work is FileWork { PassesScripts: true, Fault: FileFault.None };
         if (mayTake && !_keptByKey.ContainsKey(work.Worker)) return false;
         Keep(work.Worker, () => work.WhenDone?.Invoke(work));
         return true;
