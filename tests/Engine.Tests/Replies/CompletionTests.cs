@@ -73,6 +73,19 @@ public sealed class CompletionTests
     }
 
     [Fact]
+    public void MIGRATE_keeps_its_keys_if_writes_are_refused_when_the_target_has_them()
+    {
+        var scene = new ScriptScene(isDurable: false);
+        scene.Ask(scene.Primary, $"SET {Key} 1");
+        scene.Ask(scene.Other, $"CLUSTER SETSLOT {Slot} IMPORTING {NetScene.Id(scene.Primary)}");
+        NetClient client = scene.Primary.Connect();
+        Assert.Equal("", client.Run($"MIGRATE 127.0.0.1 7002 {Key} 0 5000"));
+        Assert.Equal(Ok, scene.Primary.Connect().Run("CONFIG SET min-replicas-to-write 2"));
+        Assert.Matches("^-NOREPLICAS .* The keys exist here and at the target", scene.Reply(client));
+        Assert.Equal("$1\r\n1\r\n", scene.Ask(scene.Primary, $"GET {Key}"));
+    }
+
+    [Fact]
     public void ASKING_holds_for_a_call_that_was_paused()
     {
         var scene = new ScriptScene(isDurable: false);
