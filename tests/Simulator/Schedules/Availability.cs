@@ -14,7 +14,6 @@ public sealed class Availability(VirtualCluster cluster)
 {
     // TCP retries after up to eight seconds, and a candidate that has failed waits longer each time.
     private const long MarginUs = 12_000_000;
-    private const long ScriptLimitUs = 10_000_000;
     private readonly long _sinceUs = cluster.World.NowUs + 1;
     private readonly long _timeoutUs = 1000L * cluster.Plan.SilenceMs;
     private readonly HashSet<ShardId> _served = [];
@@ -24,7 +23,7 @@ public sealed class Availability(VirtualCluster cluster)
     public Task Check() => Check(_timeoutUs * 5 / 4);
 
     /// <summary>The same after the time for which a primary may run one script.</summary>
-    public Task CheckAfterScript() => Check(ScriptLimitUs);
+    public Task CheckAfterScript() => Check(1000L * ClusterPlan.ScriptTimeoutMs);
 
     private async Task Check(long delayUs)
     {

@@ -9,6 +9,9 @@ namespace Hexad.Simulator.Schedules;
 /// <summary>What a cluster looks like: how many machines and nodes, who replicates whom, and how it is configured.</summary>
 public sealed record ClusterPlan
 {
+    /// <summary>cluster-durable-script-timeout.</summary>
+    public const int ScriptTimeoutMs = 10_000;
+
     public int Machines { get; init; } = 3;
 
     public int Primaries { get; init; } = 3;
@@ -53,7 +56,7 @@ public sealed record ClusterPlan
     /// <summary>The longest loop in the scripts of clients. A million take about a second.</summary>
     public int ScriptSteps { get; init; }
 
-    /// <summary>Whether every script and every yielding command lets inputs in at each chance, however short it is.</summary>
+    /// <summary>Whether every script and every yielding command lets inputs in at each chance, and values move in small parts.</summary>
     public bool InterruptsAtEachChance { get; init; }
 
     /// <summary>The size of the largest value.</summary>

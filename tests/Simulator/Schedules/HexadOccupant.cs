@@ -50,6 +50,7 @@ public sealed class HexadOccupant : ClusterOccupant, IDisposable
         if (plan.DurableTimeoutMs is { } timeoutMs)
         {
             (options.ClusterDurableTimeoutMs, options.EnableDebugCommand) = (timeoutMs, ProtectedAction.Yes);
+            options.ClusterDurableScriptTimeoutMs = ClusterPlan.ScriptTimeoutMs;
             Invariant.That(KeyspaceEvents.TryParse([Onlooker.Events], null, default, out KeyspaceEvents events) is null);
             options.NotifyKeyspaceEvents = events;
         }
@@ -61,6 +62,7 @@ public sealed class HexadOccupant : ClusterOccupant, IDisposable
         }
 
         _node = new Node(options, process, chance);
+        if (plan.InterruptsAtEachChance) _node.Migrations.PartSizes = new PartSizes(WholeBytes: 64, PartBytes: 200);
         ExecutedCommands.Watch(_node);
         (_process, Log) = (process, seat.Log);
         if (plan.Bug != InjectedBug.None) _sabotage = new Sabotage(plan.Bug, _node, process);
@@ -104,7 +106,7 @@ public sealed class HexadOccupant : ClusterOccupant, IDisposable
 
     public override long KeyCount => _node.State.Databases[0].KeyCount;
 
-    public override long IncomingKeyCount => _node.State.Databases.IncomingCount;
+    public override long IncomingKeyCount => _node.State.Databases.IncomingCount + _node.Storage.ArrivingValues.Count;
 
     public override bool HasCopiedSlots => _node.SlotMigrations?.Export?.Task.State >= SlotTaskState.Following;
 
