@@ -100,6 +100,23 @@ public sealed class FaultySystemTests : IDisposable
     }
 
     [Fact]
+    public void A_sync_that_fails_at_the_start_refuses_writes_until_there_are_new_files()
+    {
+        ServerProcess server = Start("native", "--appendonly", "yes", "--appendfsync", "always");
+        Assert.Equal("OK", server.Ask("SET", "a", "1"));
+        string spoiled = Assert.Single(Directory.GetFiles(LogFolder, "*.incr.aof"));
+        server.Kill();
+        SetFault("files", true);
+        server.Start();
+        Patience.Until(() => server.Ask("GET", "a") == "1", "the node has loaded its data", explanation: () => server.Log);
+        Assert.StartsWith("MISCONF", server.Ask("SET", "b", "1"), StringComparison.Ordinal);
+        SetFault("files", false);
+        server.Ask("BGREWRITEAOF");
+        Patience.Until(() => !File.Exists(spoiled), "the increment is deleted", explanation: () => server.Log);
+        Assert.Equal("OK", server.Ask("SET", "b", "1"));
+    }
+
+    [Fact]
     public void A_snapshot_that_cannot_be_synced_replaces_no_backup()
     {
         ServerProcess server = Start("native", "--repl-diskless-sync-delay", "0");

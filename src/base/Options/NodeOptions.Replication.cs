@@ -34,7 +34,8 @@ public sealed partial class NodeOptions
     public partial bool ReplicaLazyFlush { get; set; }
 
     [Option("replica-ignore-disk-write-errors", false, Live = true,
-        Help = "Whether a replica continues to apply writes while it cannot save to disk. If not, its process exits.")]
+        Help = "Whether a replica continues to apply writes while it cannot save to disk. If not, its process exits, unless it "
+            + "is a member of a durable shard.")]
     public partial bool ReplicaIgnoreDiskErrors { get; set; }
 
     [Option("replica-priority", 100, Live = true, Alias = "slave-priority",
