@@ -43,6 +43,16 @@ public sealed class FormerSizeTests
         Assert.Equal(first, StepsOf($"{draw} k 3"));
     }
 
+    [Fact]
+    public void A_digest_that_is_reset_has_the_size_of_a_new_one()
+    {
+        _client.Run("TDIGEST.CREATE d COMPRESSION 100000");
+        string empty = _client.Run("MEMORY USAGE d");
+        _client.Run("TDIGEST.ADD d " + Numbers("{0}"));
+        _client.Run("TDIGEST.RESET d");
+        Assert.Equal(empty, _client.Run("MEMORY USAGE d"));
+    }
+
     [Theory]
     [InlineData("SADD k m*", "SRANDMEMBER k 6000; SSCAN k 0 COUNT 100000; SORT k ALPHA; SUNION k k; SINTERSTORE d k k; SPOP k 15000")]
     [InlineData("HSET k f* v", "HRANDFIELD k 6000; HSCAN k 0 COUNT 100000; HEXPIRE k 100 FIELDS 20000 f*; HGETDEL k FIELDS 20000 f*")]

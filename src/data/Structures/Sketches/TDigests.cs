@@ -59,6 +59,7 @@ public sealed class TDigests(CollectionMemory memory) : SketchTables(memory)
         BeforeChange(TDigestCapture.AllCentroids);
         ChangeHead<TDigestHead>(root) = head;
         if (TableCountOf(root) == 0) AddTable(root, FirstRoom * Unsafe.SizeOf<Centroid>());
+        else ResizeTable(root, FirstRoom * Unsafe.SizeOf<Centroid>());
     }
 
     /// <summary>Adds observations. Returns false if the digest cannot count that many.</summary>
