@@ -80,6 +80,23 @@ public sealed class BacklogCostTests
         Assert.StartsWith($"*4\r\n:{Backlog - Calls * removed}\r\n", _client.Run("XPENDING s g"), StringComparison.Ordinal);
     }
 
+    [Theory]
+    [InlineData("XREADGROUP GROUP g NAME STREAMS s s > >")]
+    [InlineData("XREADGROUP GROUP g NAME CLAIM 0 STREAMS s >")]
+    [InlineData("XAUTOCLAIM s g NAME 0 0")]
+    [InlineData("XCLAIM s g NAME 0 1 2 3 4 5 6 7 8 9")]
+    public void A_call_delivers_no_more_entries_than_the_memory_lets_it_propagate(string call)
+    {
+        ForEach("'XADD', 's', i, 'f', 'v'", 100);
+        _client.Run("XREADGROUP GROUP g a COUNT 50 STREAMS s >");
+        _node.Host.CapBytes = 8 * 550_000;
+        _client.Call("CONFIG", "SET", "client-output-buffer-limit", "normal 0 0 0"); // The node reads the size of the memory again.
+        _node.Sink.IsWanted = true;
+        string reply = _client.Run(call.Replace("NAME", new string('c', 100_000)));
+        Assert.Equal(5, reply.AsSpan().Count("\r\nf\r\n"));
+        Assert.Equal(5, _node.Sink.Lines.Count(static line => line.StartsWith("XCLAIM", StringComparison.Ordinal)));
+    }
+
     [Fact]
     public void A_pending_entry_that_was_trimmed_and_is_added_again_can_be_claimed()
     {

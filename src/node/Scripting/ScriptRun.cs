@@ -25,7 +25,6 @@ public class ScriptRun(
     public readonly record struct Request(string Name, ScriptFlags Flags, bool IsFunction, bool IsReadOnly);
 
     private const long MaxCommandBytes = 1L << 30;
-    private const long MaxPropagatedBytes = 1536L << 20;
 
     private readonly bool _isObeyed = (caller.Flags & (SessionFlags.Primary | SessionFlags.Internal)) != 0;
     private readonly bool _isShortOfMemory = (node.Conditions & (uint)NodeConditions.MemoryLimited) != 0 && serving.Eviction.HasFailed;
@@ -179,8 +178,9 @@ public class ScriptRun(
             return "ERR Write commands are not allowed from read-only scripts.";
         if (Holds(NodeConditions.Stale) && (row.Flags & Flags.Stale) == 0) return "ERR Can not execute the command on a stale replica";
         if (!_isObeyed && (ByNode(row, call) ?? ByHolds(row)) is { } refusal) return refusal;
-        if ((row.Flags & (Flags.Write | Flags.MayReplicate)) != 0 && PropagatedBytesWith(call) > MaxPropagatedBytes)
-            return $"ERR The writes of one script may have at most {MaxPropagatedBytes} bytes";
+        long limitBytes = _isObeyed ? Propagation.HighestLimitBytes : serving.Services.Propagation.LimitBytes;
+        if ((row.Flags & (Flags.Write | Flags.MayReplicate)) != 0 && PropagatedBytesWith(call) > limitBytes)
+            return $"ERR The writes of one script may have at most {limitBytes} bytes";
         if (!writes) return null;
         HasWritten = true;
         if (Data.Serving == serving) serving.Atomic.Writes();

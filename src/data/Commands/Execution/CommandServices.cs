@@ -19,6 +19,9 @@ public abstract class CommandServices(Databases databases, NodeOptions options, 
     /// <summary>Whether anything receives propagated commands. If not, a call with long arguments need not rewrite itself.</summary>
     public virtual bool IsPropagating => true;
 
+    /// <summary>The bytes that the running call may still propagate.</summary>
+    public long PropagationRoom => IsPropagating ? Propagation.LimitBytes - Propagation.Bytes.Length : long.MaxValue;
+
     /// <summary>A buffer for the keys of one step of SCAN.</summary>
     public KeyBuffer Scanned { get; } = new();
 

@@ -31,6 +31,9 @@ public readonly record struct PropagatedCommand(int Start, int Length, int Datab
 /// <summary>The commands that the running command propagates.</summary>
 public sealed class Propagation
 {
+    /// <summary>The commands of a call or a script are in one buffer, which cannot be much larger than this.</summary>
+    public const long HighestLimitBytes = 1536L << 20;
+
     private readonly CommandEncoder _encoder = new();
     private int _begun;
     private int _argumentsLeft;
@@ -51,6 +54,9 @@ public sealed class Propagation
 
     /// <summary>The commands' encoded bytes.</summary>
     public ReadOnlySpan<byte> Bytes => _encoder.Bytes;
+
+    /// <summary>The size up to which a call that propagates more than its arguments may go on.</summary>
+    public long LimitBytes { get; set; } = HighestLimitBytes;
 
     /// <summary>Removes everything, before a new command.</summary>
     public void Clear()

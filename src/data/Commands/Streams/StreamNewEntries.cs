@@ -59,12 +59,19 @@ internal static class StreamNewEntries
         if (!TryOptions(call, ref plan)) return;
         for (int i = 0; i < plan.Streams; i++)
             if (!TryStream(call, plan, i)) return;
-        long served = 0, againInMs = long.MaxValue;
+        long served = 0, againInMs = long.MaxValue, wanted = plan.Most;
         for (int i = 0; i < plan.Streams; i++)
         {
             EntryRef entry = call.Find(call[plan.KeysAt + i]);
             if (!entry.Found) continue;
             bool isFirst = served == 0;
+            if (isGroup)
+            {
+                long names = (long)call[plan.KeysAt + i].Length + call[plan.GroupAt].Length + call[plan.GroupAt + 1].Length;
+                plan.Most = Math.Min(wanted, Math.Max(isFirst ? 1 : 0, StreamPropagation.RoomForClaims(call, names)));
+                if (plan.Most == 0) break;
+            }
+
             if (isGroup ? ReadGroup(call, plan, i, entry, isFirst, ref againInMs) : ReplyNew(call, plan, i, entry.Root, isFirst)) served++;
         }
 

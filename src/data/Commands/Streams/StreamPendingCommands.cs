@@ -88,7 +88,7 @@ internal static class StreamPendingCommands
         groups.Touch(root, consumer, call.Now.Value, consumer.ActiveMs);
         long count = 0;
         call.Reply.BeginCounted();
-        for (int i = 5; i < claim.IdsEnd; i++)
+        for (int i = 5; i < claim.IdsEnd && (i == 5 || HasRoom(call)); i++)
         {
             StreamIdText.TryParse(call[i], 0, out StreamId id);
             bool wasPending = group.TryFindPending(id, out StreamPending pending);
@@ -148,6 +148,7 @@ internal static class StreamPendingCommands
         for (long looks = most * LooksPerClaim; looks > 0 && most > 0 && hasMore
             && group.TryPendingFrom(start, out StreamPending pending); looks--)
         {
+            if (claimed.Count + deleted.Count > 0 && !HasRoom(call)) break;
             hasMore = pending.Id.TryNext(out start);
             if (!StreamTree.Contains(root, pending.Id))
             {
@@ -178,6 +179,9 @@ internal static class StreamPendingCommands
         stream.Save(call, call[1]);
         if (isNewConsumer) StreamEdit.CreatedConsumer(call, call[1]);
     }
+
+    private static bool HasRoom(in CommandContext call) =>
+        StreamPropagation.RoomForClaims(call, (long)call[1].Length + call[2].Length + call[3].Length) > 0;
 
     private static bool IsIdle(in CommandContext call, in StreamPending pending, long minIdleMs) =>
         minIdleMs <= 0 || pending.IsReleased || call.Now.Value - pending.DeliveredMs >= minIdleMs;

@@ -5,6 +5,7 @@
 //   read           XGROUP SETID key group id ENTRIESREAD n
 //   consumer made  XGROUP CREATECONSUMER key group consumer                       (unless XCLAIM follows, which makes it by itself)
 using System;
+using Hexad.Keyspace;
 using Hexad.Structures;
 
 namespace Hexad.Commands;
@@ -12,9 +13,20 @@ namespace Hexad.Commands;
 /// <summary>Propagates changes to consumer groups.</summary>
 internal static class StreamPropagation
 {
+    // An XCLAIM without its three names.
+    private const int ClaimBytes = 300;
+
+    /// <summary>
+    /// The number of entries that a call may still deliver, since each is propagated with these names. A call that is repeated from a
+    /// primary or from the log has no limit.
+    /// </summary>
+    public static long RoomForClaims(in CommandContext call, long nameBytes) =>
+        call.Db.Expired == ExpiredKeys.Ignore ? long.MaxValue : Math.Max(0, call.Services.PropagationRoom / (ClaimBytes + nameBytes));
+
     /// <summary>An entry is pending for a consumer.</summary>
     public static void Claim(in CommandContext call, ReadOnlySpan<byte> key, StreamGroup group, in StreamPending pending)
     {
+        if (!call.Services.IsPropagating) return;
         Propagation also = call.Propagation;
         Span<byte> text = stackalloc byte[StreamId.MaxBytes];
         also.Also(call.Db.Index, 14);
