@@ -121,10 +121,14 @@ public sealed class AnyCommandOnAnyTypeTests
     {
         string reply = "";
         Scene current = scene;
+        long changes = scene.Host.Node.Serving.Services.Changes;
         Exception? fault = Record.Exception(() => reply = current.Run(call, command, sample, other));
         if (fault is not null)
             _faults.TryAdd(command.FullName + (call[0] == "DEBUG" ? call[1] : ""), $"{string.Join(' ', call)} -> {reply}: {fault}");
-        if (fault is not null || !scene.TryRestore(sample, other)) scene = new Scene(scene.Host.Node.State.Options.ClusterEnabled);
+        bool isUntouched = scene.Host.IsUp && scene.Host.Node.Serving.Services.Changes == changes
+            && (command.IsDataCommand || reply is ['-', ..]);
+        if (fault is not null || !(isUntouched || scene.TryRestore(sample, other)))
+            scene = new Scene(scene.Host.Node.State.Options.ClusterEnabled);
         return reply;
     }
 
