@@ -135,8 +135,8 @@ public class ScriptRun(
     {
         if (_isObeyed)
             return "UNKILLABLE The busy script was sent by a master instance in the context of replication and cannot be killed.";
-        // The rest of a transaction is whole without a script that only reads.
-        if (HasWritten || (serving.Atomic.HasWritten && !request.IsReadOnly))
+        // As Redis: for its transaction, a killed script is a command that has failed without an effect. All others run.
+        if (HasWritten)
         {
             return "UNKILLABLE Sorry the script already executed write commands against the dataset. You can either wait the script " +
                 "termination " +
@@ -145,7 +145,6 @@ public class ScriptRun(
 
         if (isFunction != IsFunction) return serving.LongScripts.BusyError;
         StopReason = "Script killed by user with SCRIPT KILL...";
-        if (!request.IsReadOnly) serving.Atomic.TryKill(StopReason);
         return null;
     }
 

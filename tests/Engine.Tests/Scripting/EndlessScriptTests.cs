@@ -79,20 +79,33 @@ public sealed class EndlessScriptTests
     }
 
     [Theory]
-    [InlineData("SET a 1", "EVAL", "-UNKILLABLE", "OK\r\n.-1\r\n.OK\r\n$")]
-    [InlineData("SET a 1", "EVAL_RO", Ok, "OK\r\n-ERR Script killed.*\n.OK\r\n$")]
-    [InlineData("GET a", "EVAL", Ok, "\n-ERR Script killed.*\n-ERR Command not executed.*\n$")]
-    public void SCRIPT_KILL_leaves_all_writes_of_a_transaction_or_none(string first, string eval, string killed, string pattern)
+    [InlineData("redis.call('set', 'c', 1)", "-UNKILLABLE", "[$]-1", 3)]
+    [InlineData("", Ok, "-ERR Script killed.*", 2)]
+    public void SCRIPT_KILL_leaves_all_writes_of_a_script_or_none_and_its_transaction_goes_on(
+        string first, string killed, string reply, int keys)
     {
         var family = new Family();
         NetHost host = family.Add(25021, static options => options.BusyReplyThresholdMs = 100);
         NetClient client = host.Connect(), other = host.Connect();
         string answer = "";
         family.Net.At(300, () => answer = other.Run("SCRIPT KILL"));
-        SendSlowly(host, client, "MULTI", first, $"{eval} \"{Slow}\" 0", "SET b 1", "EXEC");
+        SendSlowly(host, client, "MULTI", "SET a 1", $"EVAL \"{first} {Slow}\" 0", "SET b 1", "EXEC");
         Assert.StartsWith(killed, answer);
-        Assert.Matches(pattern, client.Read());
-        Assert.Equal(first == "SET a 1" ? ":2\r\n" : ":0\r\n", other.Run("DBSIZE"));
+        Assert.Matches($"OK\r\n{reply}\r\n.OK\r\n$", client.Read());
+        Assert.Equal($":{keys}\r\n", other.Run("DBSIZE"));
+    }
+
+    [Fact]
+    public void A_signal_that_kills_a_script_skips_the_rest_of_its_transaction()
+    {
+        var family = new Family();
+        NetHost host = family.Add(25021, static options => options.ShutdownTimeoutSeconds = 0);
+        NetClient client = host.Connect();
+        family.Net.At(100, () => Terminate(family.Net, host));
+        SendSlowly(host, client, "MULTI", Idle, "SET b half", "EXEC");
+        Assert.NotEqual(-1, family.Net.RunUntil(() => host.ExitCode == 0, 1_000));
+        Assert.Matches("-ERR Script killed.*\n-ERR Command not executed.*\n$", client.Read());
+        Assert.DoesNotContain("half", Files(host));
     }
 
     [Theory]
