@@ -18,12 +18,12 @@ public sealed class Databases : IDisposable
     /// <summary>The largest block that is not allocated with malloc.</summary>
     public const int MaxOwnBlockBytes = SlabAllocator.MaxOwnBytes;
 
-    private readonly Database[] _databases;
     private readonly FreeQueue _freeQueue;
     private readonly EvictionPool _pool;
     private readonly List<SnapshotWalk> _walks = [];
     private readonly FieldRemoval _fieldRemoval;
     private readonly LargeMoves _moves;
+    private Database[] _databases;
     private int _expireNext;
     private long _detachedSetBytes;
     private bool _isEditing;
@@ -82,20 +82,22 @@ public sealed class Databases : IDisposable
     /// </summary>
     public Database Incoming(int index)
     {
-        Invariant.That(Settings.ClusterMode);
+        Invariant.That(_databases.Length > VisibleCount);
         return _databases[VisibleCount + index].With(ExpiredKeys.Ignore);
     }
 
-    /// <summary>How many keys have come for slots that are on their way.</summary>
-    public long IncomingCount
+    /// <summary>Outside cluster mode: adds the hidden databases for the log of a cluster node, or removes them with their keys.</summary>
+    public void SetIncoming(bool exists)
     {
-        get
-        {
-            long count = 0;
-            for (int i = VisibleCount; i < _databases.Length; i++) count += _databases[i].KeyCount;
-            return count;
-        }
+        if (Settings.ClusterMode || VisibleCount > FirstHidden) return;
+        foreach (Database database in _databases.AsSpan(VisibleCount)) Discard(database.Set, FreeMode.Now);
+        Array.Resize(ref _databases, exists ? 2 * VisibleCount : VisibleCount);
+        for (int i = VisibleCount; i < _databases.Length; i++) _databases[i] = new Database(this, FirstHidden + i - VisibleCount);
+        (_expireNext, _defragDatabase, _defragCursor) = (0, 0, 0);
     }
+
+    /// <summary>How many keys have come for slots that are on their way.</summary>
+    public long IncomingCount => KeyCountOf(_databases.AsSpan(VisibleCount));
 
     /// <summary>All databases, the hidden ones last.</summary>
     public ReadOnlySpan<Database> All => _databases;
@@ -133,15 +135,7 @@ public sealed class Databases : IDisposable
     }
 
     /// <summary>The keys of all databases, the hidden ones included.</summary>
-    public long KeyCount
-    {
-        get
-        {
-            long count = 0;
-            foreach (Database database in _databases) count += database.KeyCount;
-            return count;
-        }
-    }
+    public long KeyCount => KeyCountOf(_databases);
 
     /// <summary>
     /// Bytes allocated for keys, values, tables and indexes, exactly. Removed data counts until it is freed, except data that is kept for
@@ -441,6 +435,13 @@ public sealed class Databases : IDisposable
 
     /// <summary>The unfinished capture of a long string, if there is one.</summary>
     internal StringCapture? CaptureOf(Entry entry) => entry.IsOutside ? CaptureOf(entry.LargeAddress, out _) as StringCapture : null;
+
+    private static long KeyCountOf(ReadOnlySpan<Database> databases)
+    {
+        long count = 0;
+        foreach (Database database in databases) count += database.KeyCount;
+        return count;
+    }
 
     private Database[] MakeEmpty()
     {

@@ -66,7 +66,15 @@ public sealed class AofModule : IModule
     public bool IsLoading => _load is not null;
 
     /// <summary>Where the loaded files end in the replication history.</summary>
-    public ReplicationPlace LoadedPlace => (_load?.Place ?? default) with { IsFromLog = true, IsIncomplete = _failedCommands > 0 };
+    public ReplicationPlace LoadedPlace
+    {
+        get
+        {
+            ReplicationPlace place = (_load?.Place ?? default) with { IsFromLog = true, IsIncomplete = _failedCommands > 0 };
+            // A node that notes places has written a base. If that has been removed, any number of keys are missing.
+            return _files.Manifest.Base is null && !place.Id.IsNone ? place with { Id = default, IsIncomplete = true } : place;
+        }
+    }
 
     /// <summary>Whether the folder is this node's.</summary>
     public bool UsesFolder => _files.IsTaken;
@@ -302,9 +310,17 @@ public sealed class AofModule : IModule
 
     private void LoadFiles(Action<string?> then)
     {
+        _node.Databases.SetIncoming(exists: true);
         _load = new AofLoad(_node, _serving, _functions, _storage, _files.Folder, _files.Manifest.ToLoad, fault =>
         {
             _failedCommands = _load!.FailedCommands;
+            if (fault is null && _node.Databases is { Settings.ClusterMode: false, IncomingCount: > 0 and var count })
+            {
+                _node.Host.Log(LogLevel.Warning,
+                    $"{count} keys are not loaded: the files are those of a cluster node, and end before the move of their slots to it.");
+            }
+
+            _node.Databases.SetIncoming(exists: false);
             then(fault);
         });
         _load.Next();
