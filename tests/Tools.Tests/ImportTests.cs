@@ -70,8 +70,18 @@ public sealed class ImportTests : IDisposable
         Assert.Contains("*** 1 keys were in the cluster already", Import("--copy").Output, StringComparison.Ordinal);
     }
 
-    private (int Code, string Output) Import(string option) =>
-        ScriptedCluster.Run(TribArguments.Parse(["import", option, _node.Address, "--from", $"127.0.0.1:{_source.Port}"],
+    [Fact]
+    public void An_import_overwrites_a_key_of_the_cluster_only_with_the_option_that_says_so()
+    {
+        _node.Replies["RESTORE a 0 OK"] = "-BUSYKEY Target key name already exists.\r\n";
+        Assert.Matches("With --cluster-replace, .* overwrite those of the cluster, also newer ones", Import("--copy").Output);
+        Assert.DoesNotContain("RESTORE a 0 OK REPLACE", _node.Server.Asked);
+        Assert.Contains("[OK] Copied 2 keys", Import("--copy", "--replace").Output, StringComparison.Ordinal);
+        Assert.Contains("RESTORE a 0 OK REPLACE", _node.Server.Asked);
+    }
+
+    private (int Code, string Output) Import(params string[] options) =>
+        ScriptedCluster.Run(TribArguments.Parse(["import", .. options, _node.Address, "--from", $"127.0.0.1:{_source.Port}"],
             name => name == "XDG_STATE_HOME" ? _state : null, out _)!);
 
     private string Answer(string[] words)

@@ -1,6 +1,7 @@
 using System;
 using System.IO;
 using System.Linq;
+using Hexad.Client;
 using Hexad.Processes;
 using Xunit;
 
@@ -9,7 +10,7 @@ namespace Hexad.Guide;
 /// <summary>Does what the messages of <c>--cluster restore</c> advise, on three shards of which one has lost its keys.</summary>
 public sealed class RestoreTests : IDisposable
 {
-    private const string Library = "#!lua name=l\nredis.register_function('version', function() return '%' end)";
+    private const string Library = "#!lua name=l\nredis.register_function('v', function() return '%' end)";
     private readonly string _folder = Directory.CreateTempSubdirectory("hexad-restore-test-").FullName;
     private readonly int _port = FreePorts.Take(3);
     private readonly ServerProcess[] _nodes;
@@ -29,8 +30,8 @@ public sealed class RestoreTests : IDisposable
     public void The_missing_keys_of_a_lost_shard_come_back_and_no_newer_write_is_undone_unless_keys_are_replaced()
     {
         Assert.Equal(0, Tool("create", Address, $"127.0.0.1:{_port + 1}", $"127.0.0.1:{_port + 2}").Code);
-        Patience.Until(() => Ask(0, "MSET", "{b}lost", "old", "{b}new", "old") == "OK\n", "the first shard serves");
-        Patience.Until(() => Ask(2, "MSET", "{a}new", "old", "{a}gone", "old") == "OK\n", "the third shard serves");
+        Patience.Until(() => Ask(0, "MSET", "{b}lost", "old", "{b}new", "old") == "OK", "the first shard serves");
+        Patience.Until(() => Ask(2, "MSET", "{a}new", "old", "{a}gone", "old") == "OK", "the third shard serves");
         LoadLibrary("old");
         string backup = Path.Combine(_folder, "backup");
         Assert.Equal(0, Tool("backup", Address, backup).Code);
@@ -48,11 +49,32 @@ public sealed class RestoreTests : IDisposable
             Ask(0, "DEL", "{b}lost");
             Outcome restored = Tool("restore", Address, source, "--cluster-only-slots", "0-5460", "--cluster-only-missing");
             Assert.Contains("[OK] Restored 1 keys", restored.Output, StringComparison.Ordinal);
-            Assert.Equal("old new new  new ", State());
+            Assert.Equal(["old", "new", "new", "", "new"], State());
         }
 
         Assert.Contains("undoes every write", Tool("restore", Address, backup, "--cluster-replace").Output, StringComparison.Ordinal);
-        Assert.Equal("old old old old old ", State());
+        Assert.Equal(["old", "old", "old", "old", "old"], State());
+    }
+
+    [Fact]
+    public void Keys_that_are_in_the_way_of_a_move_survive_it_in_a_file()
+    {
+        Assert.Equal(0, Tool("create", Address, $"127.0.0.1:{_port + 1}", $"127.0.0.1:{_port + 2}").Code);
+        Patience.Until(() => Ask(0, "SET", "{b}1", "at the owner") == "OK", "the first shard serves");
+        Ask(2, "CLUSTER", "SETSLOT", "3300", "IMPORTING", Ask(0, "CLUSTER", "MYID"));
+        using (var target = Connection.Open(new Endpoint("127.0.0.1", _port + 2)))
+            Patience.Until(() => !target.Call("ASKING").IsError && !target.Call("SET", "{b}2", "only here").IsError, "the key is set");
+        Ask(2, "CLUSTER", "SETSLOT", "3300", "STABLE");
+        string[] import = ["CLUSTER", "MIGRATION", "IMPORT", "3300", "3300"];
+        Assert.Contains("CLUSTER FLUSHSLOT removes them", Ask(2, import), StringComparison.Ordinal);
+
+        string file = Path.Combine(_folder, "saved.rdb");
+        Assert.Equal(0, Shell.Run(SourceTree.Hexad, ["cli", "-p", $"{_port + 2}", "--rdb", file]).Code);
+        Ask(2, "CLUSTER", "FLUSHSLOT", "3300");
+        Ask(2, import);
+        Patience.Until(() => Ask(2, "GET", "{b}1") == "at the owner", "the slot has moved");
+        Assert.Equal(0, Tool("restore", Address, file, "--cluster-only-missing").Code);
+        Assert.Equal("only here", Ask(2, "GET", "{b}2"));
     }
 
     private ServerProcess StartNode(int port)
@@ -61,7 +83,7 @@ public sealed class RestoreTests : IDisposable
         var node = new ServerProcess(
             [SourceTree.Hexad, "server", "--port", $"{port}", "--bind", "127.0.0.1", "--cluster-enabled", "yes", "--dir", folder,
                 "--repl-diskless-sync-delay", "0"],
-            folder, new Client.Endpoint("127.0.0.1", port));
+            folder, new Endpoint("127.0.0.1", port));
         node.Start();
         node.AwaitAnswer();
         return node;
@@ -70,14 +92,17 @@ public sealed class RestoreTests : IDisposable
     private void LoadLibrary(string version)
     {
         string source = Library.Replace("%", version, StringComparison.Ordinal);
-        for (int node = 0; node < _nodes.Length; node++) Assert.Equal("l\n", Ask(node, "FUNCTION", "LOAD", "REPLACE", source));
+        for (int node = 0; node < _nodes.Length; node++) Assert.Equal("l", Ask(node, "FUNCTION", "LOAD", "REPLACE", source));
     }
 
-    private string State() =>
-        (Ask(0, "MGET", "{b}lost", "{b}new") + Ask(2, "MGET", "{a}new", "{a}gone") + Ask(2, "FCALL", "version", "0")).Replace('\n', ' ');
+    private string[] State() =>
+        [Ask(0, "GET", "{b}lost"), Ask(0, "GET", "{b}new"), Ask(2, "GET", "{a}new"), Ask(2, "GET", "{a}gone"), Ask(2, "FCALL", "v", "0")];
 
-    private string Ask(int node, params string[] command) =>
-        Shell.Run(SourceTree.Hexad, ["cli", "-p", $"{_port + node}", .. command]).Output;
+    private string Ask(int node, params string[] command)
+    {
+        using var connection = Connection.Open(new Endpoint("127.0.0.1", _port + node));
+        return connection.Call(command).Text;
+    }
 
     private Outcome Tool(params string[] arguments) =>
         Shell.Run("/usr/bin/env", [$"XDG_STATE_HOME={_folder}", SourceTree.Hexad, "cli", "--cluster", .. arguments, "--cluster-yes"]);

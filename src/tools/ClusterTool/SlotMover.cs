@@ -69,7 +69,9 @@ public sealed class SlotMover(ClusterMap map, ClusterLog log, ClusterRequest req
         if (keys == 0) return false;
         if (!target.SetStable(slot) || keys < 0) return true;
         log.Bad($"\n[ERR] Slot {slot} was not moved, because {target.Address} has {keys} old keys of it, for example from an older dump. "
-            + $"CLUSTER GETKEYSINSLOT {slot} lists them, CLUSTER FLUSHSLOT {slot} removes them. Then run this command again.");
+            + $"CLUSTER GETKEYSINSLOT {slot} lists them, CLUSTER FLUSHSLOT {slot} on that node removes them. They may be the only "
+            + "copies: save them first with --rdb FILE. Then run this command again, and copy those back that you need with restore and "
+            + $"{log.Option("only-missing")}.");
         return true;
     }
 
