@@ -66,6 +66,16 @@ public sealed class JsonCommandTests
         Databases.Validate();
     }
 
+    [Fact]
+    public void The_format_of_a_reply_is_not_propagated()
+    {
+        _client.Run("JSON.SET k $ [1,2]");
+        _client.Run("HELLO 3");
+        _node.Sink.Take();
+        Assert.Equal("*1\r\n:2\r\n", _client.Run("JSON.ARRPOP k FORMAT EXPAND $"));
+        Assert.Equal("JSON.ARRPOP k $ -1", _node.Sink.Take());
+    }
+
     [Theory]
     [InlineData("JSON.NUMMULTBY k $..n 4611686018427387904", "-ERR numeric overflow")]
     [InlineData("JSON.NUMINCRBY k $['n','n'] 9223372036854775000", "-ERR numeric overflow")]

@@ -59,7 +59,7 @@ public sealed class JsonLimitTests
 
     [Theory]
     [InlineData("$..*..*..*..*..*..*..*..*")]
-    [InlineData("$..[?($..[?($..[?($..x)])])]")]
+    [InlineData("$..[?(@..[?(@..[?(@..x)])])]")]
     [InlineData("$[0,0,0,0][0,0,0,0][0,0,0,0][0,0,0,0][0,0,0,0][0,0,0,0][0,0,0,0][0,0,0,0][0,0,0,0][0,0,0,0][0,0,0,0]")]
     public void A_path_whose_work_is_not_linear_is_refused(string path)
     {
@@ -103,7 +103,8 @@ public sealed class JsonLimitTests
     [InlineData("^(a+)+$", ":0")]
     [InlineData("(a|aa)*(a|aa)*c", ":0")]
     [InlineData("(a*)*b$", ":1")]
-    [InlineData("(a?){3000}c", TooMuchWork)]
+    [InlineData("(a?){3000}c", ":0")]
+    [InlineData("a{3000}c", TooMuchWork)]
     [InlineData("(a{1000}){1000}", "-ERR the regular expression is too large")]
     [InlineData("((((){9999}){9999}){9999})b", ":1")]
     [InlineData("(?x)a b", "-ERR the regular expression is too large or has unsupported syntax")]

@@ -37,7 +37,7 @@ internal static class JsonArrays
         int pathAt = call.Count > 3 && call.IsKeyword(2, "FORMAT"u8) ? 4 : 2;
         JsonReplyFormat format = JsonReplyFormat.Texts;
         if (pathAt == 4 && !JsonReplies.TryFormat(call, call[3], JsonReplyFormat.Texts, out format)) return;
-        if (pathAt == 4 && !(call.Reply.Resp3 || Fail(call, JsonErrors.FormatNeedsResp3))) return;
+        if (pathAt == 4 && !(call.Reply.Resp3 || IsRepeated(call) || Fail(call, JsonErrors.FormatNeedsResp3))) return;
         ReadOnlySpan<byte> path = PathAt(call, pathAt);
         bool isLegacy = JsonPath.IsLegacy(path);
         if (isLegacy && !(format == JsonReplyFormat.Texts || Fail(call, JsonErrors.FormatNeedsJsonPath))) return;
@@ -73,6 +73,14 @@ internal static class JsonArrays
         }
 
         edit.Finish(call, call[1], "json.arrpop", hasChanged);
+        if (!hasChanged || pathAt == 2 || call.Propagation.InsteadOfCall) return;
+
+        // The replication stream speaks RESP2, where other servers refuse FORMAT.
+        call.Propagation.Instead(call.Db.Index, 4);
+        call.Propagation.Add(call[0]);
+        call.Propagation.Add(call[1]);
+        call.Propagation.Add(path);
+        call.Propagation.Add(index);
     }
 
     [Command("JSON.ARRTRIM", arity: 5, Changing, Group.Module, since: "8.0.0", syntax: "key:key path start:integer stop:integer",
@@ -90,8 +98,8 @@ internal static class JsonArrays
         {
             JsonPlace array = json.Matches[match];
             if (!array.Value.IsArray) continue;
-            int count = array.Value.Count, first = Clamp(start, count), end = Clamp(stop, count) + 1;
-            if (start >= count || first >= end || count == 0) first = end = 0;
+            int count = array.Value.Count;
+            (int first, int end) = KeptRange(start, stop, count);
             edit.Document.RemoveElements(array, end, count - end);
             edit.Document.RemoveElements(array, 0, first);
             results[match] = JsonValue.Of(end - first);
@@ -99,6 +107,13 @@ internal static class JsonArrays
 
         edit.Finish(call, call[1], "json.arrtrim", hasChanged: JsonReplies.LastOf(results) >= 0);
         JsonReplies.Counts(call, results, call[2], JsonErrors.NoArray);
+    }
+
+    /// <summary>The elements that JSON.ARRTRIM keeps.</summary>
+    public static (int First, int End) KeptRange(long start, long stop, int count)
+    {
+        int first = Clamp(start, count), end = Clamp(stop, count) + 1;
+        return start >= count || first >= end || count == 0 ? default : (first, end);
     }
 
     // The element that is nearest to an index, which counts from the end if it is negative.

@@ -24,11 +24,11 @@ internal ref struct JsonEdit
     public JsonDocument Document { get; }
 
     /// <summary>Finds the document of the call's key, which must exist, and the matches of a path in it.</summary>
-    public static bool TryFind(scoped in CommandContext call, scoped ReadOnlySpan<byte> path, out EntryRef entry)
+    public static bool TryFind(scoped in CommandContext call, scoped ReadOnlySpan<byte> path, out EntryRef entry, bool withOrigins = false)
     {
         entry = call.FindForWrite(call[1]);
         return JsonWorkspace.Holds(call, entry) && (entry.Found || JsonWorkspace.Fail(call, JsonErrors.NoKey))
-            && call.Services.Json.TryFind(call, path, entry.Root);
+            && call.Services.Json.TryFind(call, path, entry.Root, withOrigins);
     }
 
     /// <summary>Whether a document can grow by a size, and a value have this depth.</summary>
@@ -43,7 +43,9 @@ internal ref struct JsonEdit
     {
         EntryRef entry = _entry;
         _edit.Commit(ref entry);
-        if (hasChanged) call.Wrote(key, EventClass.Module, eventName);
+        if (!hasChanged) return entry;
+        if (call.Services.Json.Search.Budget.DiffersInOlder) JsonEffects.PropagateKey(call, key);
+        call.Wrote(key, EventClass.Module, eventName);
         return entry;
     }
 }

@@ -168,9 +168,10 @@ internal static class JsonReads
     {
         // As Redis: a start behind the end is the last element, and a stop of 0 is the end.
         int count = array.Count;
+        var other = new Operand(in wanted);
         long end = stop == 0 ? count : stop < 0 ? count + stop : Math.Min(stop, count);
         for (long i = Math.Max(0, start < 0 ? count + start : Math.Min(start, count - 1)); i < end && search.Fault == SearchFault.None; i++)
-            if (search.AreEqual(array.Items[(int)i], wanted, isStrict: true)) return (int)i;
+            if (search.Comparer.AreEqual(new Operand(in array.Items[(int)i]), other, isStrict: true, search.ReachOfMatches)) return (int)i;
         return -1;
     }
 

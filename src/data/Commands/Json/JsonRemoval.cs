@@ -30,7 +30,7 @@ internal sealed class JsonRemoval
         bool isKeyGone = entry.Found;
         if (entry.Found && !JsonPath.IsRoot(path))
         {
-            if (!json.TryBegin(call, path, entry.Root) || !(json.Search.FindWithOrigins() || json.FailSearch(call))) return;
+            if (!json.TryFind(call, path, entry.Root, withOrigins: true)) return;
             var edit = new JsonEdit(call, entry);
             count = json.Removal.Remove(json, edit.Document);
             // As Redis: the key goes with the last member or element of the document.
@@ -41,6 +41,7 @@ internal sealed class JsonRemoval
         if (isKeyGone)
         {
             call.Db.Delete(entry);
+            if (!JsonPath.IsRoot(path) && json.Search.Budget.DiffersInOlder) JsonEffects.PropagateKey(call, key);
             call.Wrote(key, EventClass.Module, "json.del");
         }
 

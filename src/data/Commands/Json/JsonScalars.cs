@@ -11,22 +11,20 @@ internal static class JsonScalars
     private const Flags Changing = Flags.Write | Flags.Module;
     private const string PerMatch = "O(1) for each match.";
 
-    private enum Operation : byte { Add, Multiply, Power }
-
     [Command("JSON.NUMINCRBY", arity: 4, Changing, Group.Module, since: "8.0.0", syntax: "key:key path value:double", Categories = Acl.Json,
         Summary = "Adds to the numbers at a path of a JSON document.", Complexity = PerMatch)]
     [Key(1, KeyFlags.ReadWrite | KeyFlags.Access | KeyFlags.Update)]
-    internal static void Increment(ref CommandContext call) => Calculate(call, Operation.Add, "json.numincrby");
+    internal static void Increment(ref CommandContext call) => Calculate(call, JsonOperation.Add, "json.numincrby");
 
     [Command("JSON.NUMMULTBY", arity: 4, Changing, Group.Module, since: "8.0.0", syntax: "key:key path value:double", Categories = Acl.Json,
         Summary = "Multiplies the numbers at a path of a JSON document.", Complexity = PerMatch)]
     [Key(1, KeyFlags.ReadWrite | KeyFlags.Access | KeyFlags.Update)]
-    internal static void Multiply(ref CommandContext call) => Calculate(call, Operation.Multiply, "json.nummultby");
+    internal static void Multiply(ref CommandContext call) => Calculate(call, JsonOperation.Multiply, "json.nummultby");
 
     [Command("JSON.NUMPOWBY", arity: 4, Changing, Group.Module, since: "8.0.0", syntax: "key:key path value:double", Categories = Acl.Json,
         Summary = "Raises the numbers at a path of a JSON document to a power.", Complexity = PerMatch)]
     [Key(1, KeyFlags.ReadWrite | KeyFlags.Access | KeyFlags.Update)]
-    internal static void Power(ref CommandContext call) => Calculate(call, Operation.Power, "json.numpowby");
+    internal static void Power(ref CommandContext call) => Calculate(call, JsonOperation.Power, "json.numpowby");
 
     [Command("JSON.TOGGLE", arity: 3, Changing, Group.Module, since: "8.0.0", syntax: "key:key path", Categories = Acl.Json,
         Summary = "Negates the booleans at a path of a JSON document.", Complexity = PerMatch)]
@@ -91,10 +89,10 @@ internal static class JsonScalars
         edit.Finish(call, call[1], "json.strappend", hasChanged: true);
     }
 
-    private static void Calculate(in CommandContext call, Operation operation, string eventName)
+    private static void Calculate(in CommandContext call, JsonOperation operation, string eventName)
     {
         JsonWorkspace json = call.Services.Json;
-        if (!JsonEdit.TryFind(call, call[2], out EntryRef entry)) return;
+        if (!JsonEdit.TryFind(call, call[2], out EntryRef entry, withOrigins: true)) return;
         ReadOnlySpan<JsonPlace> matches = json.Matches;
         int last = matches.Length - 1;
         while (last >= 0 && !matches[last].Value.IsNumber) last--;
@@ -116,51 +114,47 @@ internal static class JsonScalars
 
     // A place that matches twice is changed twice, so a fault shows only on the way. The changes before it are then undone.
     private static bool TryChange(
-        in CommandContext call, EntryRef entry, Operation operation, JsonNumber operand, Span<JsonNumber> results, string eventName)
+        in CommandContext call, EntryRef entry, JsonOperation operation, JsonNumber operand, Span<JsonNumber> results, string eventName)
     {
         JsonWorkspace json = call.Services.Json;
         var edit = new JsonEdit(call, entry);
         Span<JsonNumber> before = Renew(json.OldNumbers, results.Length);
+        (nint Id, bool HasIntegers) parent = default;
         int done = 0;
+        bool isUnsigned = false;
         for (; done < results.Length; done++)
         {
             JsonPlace match = json.Matches[done];
             if (!match.Value.IsNumber) continue;
-            before[done] = JsonNumber.Of(match.Value);
-            if (!TryCalculate(call, operation, before[done], operand, out results[done])) break;
-            edit.Document.Replace(match, results[done].ToItem(json.Tree.Heap));
+            JsonNumber left = before[done] = JsonNumber.Of(match.Value), result = JsonArithmetic.Signed(operation, left, operand);
+            bool isExact = JsonArithmetic.DependsOnArray(left, operand, result) && IsInArrayOfIntegers(call, done, ref parent);
+            if (isExact) (result, isUnsigned) = (JsonArithmetic.Unsigned(operation, left, operand), true);
+            bool hasOverflowed = isExact || (left.Kind == JsonKind.Whole && operand.Kind == JsonKind.Whole);
+            if (!(json.Search.Fault == SearchFault.None || json.FailSearch(call))) break;
+            if (!(result.Kind != JsonKind.Null || Fail(call, hasOverflowed ? JsonErrors.Overflow : JsonErrors.NotFinite))) break;
+            edit.Document.Replace(match, (results[done] = result).ToItem(json.Tree.Heap));
         }
 
-        for (int i = done - 1; done < results.Length && i >= 0; i--)
+        bool isDone = done == results.Length;
+        for (int i = done - 1; !isDone && i >= 0; i--)
             if (results[i].Kind != JsonKind.Null) edit.Document.Replace(json.Matches[i], before[i].ToItem(json.Tree.Heap));
-        edit.Finish(call, call[1], eventName, hasChanged: done == results.Length);
-        return done == results.Length;
+        if (isDone && isUnsigned && json.Path.IsDefinite) JsonEffects.PropagateValue(call, call[1], call[2], json.Matches[0].Value);
+        else if (isUnsigned) json.Search.Budget.NoteDifferenceInOlder();
+        edit.Finish(call, call[1], eventName, hasChanged: isDone);
+        return isDone;
     }
 
-    private static bool TryCalculate(in CommandContext call, Operation operation, JsonNumber left, JsonNumber right, out JsonNumber result)
+    // 0.3.0 has no unsigned arithmetic, and only its writes are repeated where that matters: others propagate the result.
+    private static bool IsInArrayOfIntegers(in CommandContext call, int match, ref (nint Id, bool HasIntegers) last)
     {
-        if (left.Kind == JsonKind.Whole && right.Kind == JsonKind.Whole)
-        {
-            Int128 whole = operation == Operation.Add ? (Int128)left.Whole + right.Whole
-                : operation == Operation.Multiply ? Math.BigMul(left.Whole, right.Whole) : PowerOf(left.Whole, right.Whole);
-            result = new(JsonKind.Whole, (long)whole, 0);
-            return whole == result.Whole || Fail(call, JsonErrors.Overflow);
-        }
-
-        double real = operation == Operation.Add ? left.Real + right.Real
-            : operation == Operation.Multiply ? left.Real * right.Real : Math.Pow(left.Real, right.Real);
-        result = new(JsonKind.Real, 0, real);
-        return double.IsFinite(real) || Fail(call, JsonErrors.NotFinite);
-    }
-
-    // Beyond 64 bits if there is no such integer. As Redis: an exponent has at most 32 bits, and no sign.
-    private static Int128 PowerOf(long number, long exponent)
-    {
-        if (exponent is < 0 or > uint.MaxValue) return Int128.MaxValue;
-        if (number is >= -1 and <= 1 && exponent > 2) exponent = 2 - exponent % 2;
-        Int128 power = 1;
-        for (; exponent > 0 && power == (long)power; exponent--) power *= number;
-        return power;
+        const int ElementsPerStep = 4;
+        PathSearch search = call.Services.Json.Search;
+        if (search.Origins.IsEmpty || IsRepeated(call)) return false;
+        JsonPlace parent = search.Origins[match].Parent;
+        if (parent.Id == last.Id) return last.HasIntegers;
+        if (last.Id != 0 && parent.Value.IsArray) search.Spend(parent.Value.Count / ElementsPerStep);
+        last = (parent.Id, JsonArithmetic.IsArrayOfIntegers(parent.Value));
+        return last.HasIntegers;
     }
 
     private static void ReplyNumbers(in CommandContext call, ReadOnlySpan<JsonNumber> results, int last)
@@ -186,21 +180,10 @@ internal static class JsonScalars
         for (int i = 0; i < results.Length; i++)
         {
             writer.Next(i);
-            if (results[i].Kind == JsonKind.Null) writer.Write(JsonValue.Null);
-            else if (results[i].Kind == JsonKind.Whole) writer.Whole(results[i].Whole);
-            else writer.Real(results[i].Real);
+            results[i].WriteTo(ref writer);
         }
 
         if (!isLegacy) writer.Close(']', results.IsEmpty);
         JsonReplies.Send(call, ref writer);
     }
-}
-
-/// <summary>A number outside of a document, or none.</summary>
-internal readonly record struct JsonNumber(JsonKind Kind, long Whole, double Real)
-{
-    public static JsonNumber Of(JsonValue value) => new(value.Kind, value.Kind == JsonKind.Real ? 0 : value.Whole, value.Real);
-
-    public JsonItem ToItem(JsonHeap heap) =>
-        new(Kind == JsonKind.Real ? JsonValue.Of(Real) : Kind == JsonKind.Whole ? heap.NewWhole(Whole) : heap.NewWhole((ulong)Whole));
 }

@@ -67,6 +67,9 @@ internal sealed class JsonWorkspace
         return false;
     }
 
+    /// <summary>Whether a call repeats a write that another node has accepted, or this one before a restart.</summary>
+    public static bool IsRepeated(in CommandContext call) => call.Db.Expired == ExpiredKeys.Ignore && (call.Row.Flags & Flags.Write) != 0;
+
     /// <summary>The path at an argument, or the legacy path of the whole document if the call ends before it.</summary>
     public static ReadOnlySpan<byte> PathAt(in CommandContext call, int index) => index < call.Count ? call[index] : "."u8;
 
@@ -84,15 +87,15 @@ internal sealed class JsonWorkspace
     public bool TryBegin(in CommandContext call, ReadOnlySpan<byte> path, nint root)
     {
         var parser = new PathParser(Path, path);
-        Search.Begin(Tree.Open(root));
+        Search.Begin(Tree.Open(root), IsRepeated(call));
         if (parser.TryParse()) return true;
         call.Reply.Error(JsonErrors.Of(parser));
         return false;
     }
 
     /// <summary>Finds the <see cref="Matches"/> of a path in a document.</summary>
-    public bool TryFind(in CommandContext call, ReadOnlySpan<byte> path, nint root) =>
-        TryBegin(call, path, root) && (Search.Find() || FailSearch(call));
+    public bool TryFind(in CommandContext call, ReadOnlySpan<byte> path, nint root, bool withOrigins = false) =>
+        TryBegin(call, path, root) && ((withOrigins ? Search.FindWithOrigins() : Search.Find()) || FailSearch(call));
 
     public bool FailSearch(in CommandContext call) => Fail(call, JsonErrors.Of(Search.Fault));
 
@@ -162,10 +165,13 @@ internal sealed class JsonWorkspace
         return CollectionsMarshal.AsSpan(buffer);
     }
 
+    // Clearing a set takes time by its capacity.
     private void Uncover()
     {
+        const int SmallCapacity = 64;
+        int count = _covered.Count;
         _covered.Clear();
-        if (_covered.Capacity > KeptEntries) _covered.TrimExcess(KeptEntries / 4);
+        if (_covered.Capacity > Math.Min(KeptEntries, SmallCapacity + 16L * count)) _covered.TrimExcess(SmallCapacity / 2);
     }
 
     private void Cover(in JsonPlace place, int deepest)

@@ -53,19 +53,27 @@ internal static class JsonWrites
         }
 
         long addedSize = 0;
+        bool differsInOlder = false;
         for (int at = 1; at < call.Count; at += 3)
+        {
             if (!CanWrite(call, at, ref addedSize)) return;
+            differsInOlder |= !JsonPath.IsRoot(call[at + 1]) && call.Services.Json.Search.Budget.DiffersInOlder;
+        }
 
         // If a key is named twice, its second path may have become wrong. That is then the reply, and the writes before it stay.
         long changesBefore = call.Services.Changes;
-        for (int at = 1; at < call.Count; at += 3)
+        int end = 1;
+        while (end < call.Count && Write(call, end, Mode.Always, JsonPrecision.None, "json.mset") != Target.Refused) end += 3;
+        if (end == call.Count) call.Reply.Ok();
+        if (call.Services.Changes == changesBefore) return;
+        if (differsInOlder || call.Propagation.InsteadOfCall)
         {
-            if (Write(call, at, Mode.Always, JsonPrecision.None, "json.mset") != Target.Refused) continue;
-            if (call.Services.Changes != changesBefore) call.PropagateBefore(at);
-            return;
+            for (int at = 1; at < end; at += 3) JsonEffects.PropagateKey(call, call[at]);
         }
-
-        call.Reply.Ok();
+        else if (end < call.Count)
+        {
+            call.PropagateBefore(end);
+        }
     }
 
     private static void Reply(in CommandContext call, Target target)

@@ -17,6 +17,9 @@ public sealed class JsonBuilder(JsonHeap heap)
     private int _depth;
     private int _deepest;
 
+    /// <summary>How many integers beyond 64 bits have become doubles. Only valkey-json keeps their digits.</summary>
+    public long RoundedIntegers { get; internal set; }
+
     internal JsonHeap Heap => heap;
 
     /// <summary>Room for a string whose escapes are replaced.</summary>

@@ -125,7 +125,14 @@ public sealed unsafe class JsonHeap(SlabAllocator slabs, KeyHasher hasher)
             *map.Container = new(++count, capacity);
         }
 
-        return map;
+        if (count > capacity / 2) return map;
+
+        // Each copy of the object would take the room of the names that were dropped.
+        JsonValue smaller = NewContainer(JsonValue.MapTag, count, count);
+        map.Items.CopyTo(new Span<JsonValue>(smaller.First, 2 * count));
+        Index.Rebuild(smaller, map);
+        FreeBlock(map, null);
+        return smaller;
     }
 
     /// <summary>A block whose items and index the caller fills.</summary>

@@ -17,6 +17,9 @@ public readonly unsafe struct JsonIndex(KeyHasher hasher)
 {
     private const int MaxUnindexed = 32;
 
+    /// <summary>Hashes with the node's secret key.</summary>
+    public KeyHasher Hasher => hasher;
+
     /// <summary>The position of a member of an object; -1 if there is none with this name.</summary>
     public int Find(JsonValue map, ReadOnlySpan<byte> name)
     {

@@ -243,8 +243,10 @@ public ref struct JsonParser(JsonBuilder builder, ReadOnlySpan<byte> text, long 
             return true;
         }
 
-        if (!isExact && !ulong.TryParse(_text[(_at - whole).._at], CultureInfo.InvariantCulture, out digits)) return PushReal(start);
-        if (isNegative && (digits == 0 || digits > 1UL << 63)) return PushReal(start);
+        bool fits = (isExact || ulong.TryParse(_text[(_at - whole).._at], CultureInfo.InvariantCulture, out digits))
+            && !(isNegative && digits > 1UL << 63);
+        if (!fits) builder.RoundedIntegers++;
+        if (!fits || (isNegative && digits == 0)) return PushReal(start);
         builder.Push(isNegative ? builder.Heap.NewWhole(-(long)digits) : builder.Heap.NewWhole(digits));
         return true;
     }

@@ -70,16 +70,19 @@ public ref struct JsonWriter(GrowableBuffer into, JsonLayout layout = default)
             case JsonKind.Array or JsonKind.Map: WriteContainer(value); break;
             case JsonKind.Whole: Whole(value.Whole); break;
             case JsonKind.Real: Real(value.Real); break;
-            case JsonKind.LargeWhole:
-                Utf8Formatter.TryFormat((ulong)value.Whole, Room(JsonNumbers.MaxBytes), out int length);
-                _at += length;
-                break;
+            case JsonKind.LargeWhole: LargeWhole((ulong)value.Whole); break;
             case JsonKind.Bool: Raw(value.IsTrue ? "true"u8 : "false"u8); break;
             default: Raw("null"u8); break;
         }
     }
 
     public void Whole(long value)
+    {
+        Utf8Formatter.TryFormat(value, Room(JsonNumbers.MaxBytes), out int length);
+        _at += length;
+    }
+
+    public void LargeWhole(ulong value)
     {
         Utf8Formatter.TryFormat(value, Room(JsonNumbers.MaxBytes), out int length);
         _at += length;

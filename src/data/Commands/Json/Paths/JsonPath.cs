@@ -21,7 +21,7 @@ internal enum PathPart : byte
 /// Names, Indexes   Second literals from First on       Filter           the condition First
 /// Slice            three literals from First on        Or, And          the conditions from First on
 /// Current, Root    the steps from First on             other conditions the operands First and Second
-/// Literal          the literal First
+/// Literal          the literal First                    Root             a search notes in Second where it keeps the matches
 /// </code>
 /// </summary>
 internal record struct PathNode(PathPart Part, int First = JsonPath.None, int Second = JsonPath.None, int Next = JsonPath.None);
@@ -67,6 +67,17 @@ internal sealed class JsonPath
 
     /// <summary>Whether a path is that of the whole document.</summary>
     public static bool IsRoot(ReadOnlySpan<byte> path) => path is [(byte)'$' or (byte)'.'];
+
+    /// <summary>Becomes the path of the whole document, and gives up the memory of a long one.</summary>
+    public void Clear()
+    {
+        const int KeptParts = 4096;
+        Nodes.Clear();
+        Literals.Clear();
+        Bytes.Clear();
+        Steps = (None, None);
+        if (Nodes.Capacity + Literals.Capacity > KeptParts) Nodes.Capacity = Literals.Capacity = 0;
+    }
 
     public ReadOnlySpan<byte> TextOf(scoped in PathLiteral literal) => Bytes.Written.Slice(literal.Start, literal.Length);
 }

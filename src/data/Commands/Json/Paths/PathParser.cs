@@ -36,10 +36,7 @@ internal ref struct PathParser(JsonPath into, ReadOnlySpan<byte> text)
 
     public bool TryParse()
     {
-        into.Nodes.Clear();
-        into.Literals.Clear();
-        into.Bytes.Clear();
-        into.Steps = (None, None);
+        into.Clear();
         if (JsonPath.IsRoot(_text)) return true;
         if (_text.Length > JsonPath.MaxBytes) return Fail("the path is longer than 1 MB");
         if (!JsonPath.IsLegacy(_text)) _at++;

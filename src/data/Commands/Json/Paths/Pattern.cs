@@ -52,6 +52,7 @@ internal readonly record struct PatternRange(int Low, int High, uint Categories 
 /// <summary>
 /// A regular expression of a filter, as a Thompson automaton. All of its states advance together, so a search reads each character once
 /// and takes at most the length of the text times the length of the program: there is no backtracking.
+/// <see cref="PatternStates"/> remembers each advance, so that most characters take one look-up.
 /// </summary>
 internal sealed class Pattern
 {
@@ -60,11 +61,18 @@ internal sealed class Pattern
 
     private const int Outside = -1;
 
+    // Compiling is linear as long as no repetition is written out.
+    private const int FreeStepsPerByte = 16;
+    private const int KnownBytesPerStep = 8;
+
     private readonly List<byte> _source = [];
     private readonly Stack<int> _pending = new();
     private readonly List<int> _reading = [];
+    private readonly PatternStates _states = new();
     private long[] _visitedAt = [];
     private long _position;
+    private long _steps;
+    private long _mostSteps;
 
     public PatternState State { get; private set; }
 
@@ -76,45 +84,87 @@ internal sealed class Pattern
     public List<PatternRange> Ranges { get; } = [];
 
     /// <summary>Becomes the pattern with this source, which is valid UTF-8.</summary>
-    public void Compile(ReadOnlySpan<byte> source, ref long stepsLeft)
+    public void Compile(ReadOnlySpan<byte> source, PathBudget budget, bool isCharged)
     {
+        Forget();
         _source.Clear();
         Program.Clear();
         Ranges.Clear();
         _source.AddRange(source[..Math.Min(source.Length, MaxLength + 1)]);
         var parser = new PatternParser(this, source);
         State = source.Length > MaxLength ? PatternState.Unsupported : parser.Parse();
-        stepsLeft -= _source.Count + parser.Work;
+        long steps = _source.Count + parser.Work, linear = Math.Min(steps, FreeStepsPerByte * _source.Count);
+        budget.Take(linear, isCharged);
+        budget.Take(steps - linear, isCharged: true);
         if (_visitedAt.Length < Program.Count) _visitedAt = new long[2 * Program.Count];
     }
 
-    /// <summary>Whether a part of the text, which is valid UTF-8, matches. Stops when no steps are left.</summary>
-    public bool IsMatch(ReadOnlySpan<byte> text, ref long stepsLeft)
+    /// <summary>Gives up the memory that matching has needed.</summary>
+    public void Forget()
     {
-        ReadOnlySpan<PatternInstruction> program = CollectionsMarshal.AsSpan(Program);
-        bool isAnchored = program is [{ Code: PatternCode.TextStart }, ..];
-        _pending.Clear();
-        for (int before = Outside; stepsLeft >= 0;)
+        _states.Reset();
+        _mostSteps = 0;
+    }
+
+    /// <summary>Whether a part of the text, which is valid UTF-8, matches. Stops when the budget has a fault.</summary>
+    public bool IsMatch(ReadOnlySpan<byte> text, PathBudget budget, bool isCharged)
+    {
+        bool isLarge = Program.Count + Ranges.Count > PathBudget.MaxFreeParts;
+        int state = _states.StateOf([], Outside), at = 0;
+        while (state >= 0)
         {
-            Rune.DecodeFromUtf8(text, out Rune rune, out int length);
-            if (before == Outside || !isAnchored) _pending.Push(0);
-            if (Close(program, before, text.IsEmpty ? Outside : rune.Value, ref stepsLeft)) return true;
-            if (text.IsEmpty || (isAnchored && _reading.Count == 0)) break;
-            foreach (int at in _reading)
+            at += _states.Skip(ref state, text[at..]);
+            Rune.DecodeFromUtf8(text[at..], out Rune rune, out int length);
+            int column = length == 0 ? PatternStates.EndOfText : rune.IsAscii ? rune.Value : rune.Value + 1;
+            int next = _states.After(state, column);
+            if (next == PatternStates.Unknown)
             {
-                stepsLeft -= program[at].B;
-                if (Reads(program[at], rune)) _pending.Push(at + 1);
+                next = Advance(state, column, length == 0 ? Outside : rune.Value);
+                if (!budget.Take(_steps, isCharged || isLarge)) return false;
             }
 
-            text = text[length..];
-            before = rune.Value;
+            (state, at) = (next, at + length);
         }
 
-        return false;
+        budget.Spare((at + 1.0) * _mostSteps);
+        return budget.Take(at / KnownBytesPerStep, isCharged) && state == PatternStates.Matched;
+    }
+
+    // Finds the state after a character, or after the end of the text.
+    private int Advance(int state, int column, int character)
+    {
+        ReadOnlySpan<PatternInstruction> program = CollectionsMarshal.AsSpan(Program);
+        bool isAnchored = program is [{ Code: PatternCode.TextStart }, ..], isFull = _states.IsFull;
+        int before = _states.BeforeOf(state);
+        _pending.Clear();
+        foreach (int at in _states.InstructionsOf(state)) _pending.Push(at);
+        if (before == Outside || !isAnchored) _pending.Push(0);
+        if (isFull) _states.Clear();
+        _steps = 1;
+        int next = Close(program, before, character) ? PatternStates.Matched
+            : character == Outside || (isAnchored && _reading.Count == 0) ? PatternStates.Failed : Read(program, character);
+        if (!isFull) _states.Connect(state, column, next);
+        _mostSteps = Math.Max(_mostSteps, _steps);
+        return next;
+    }
+
+    private int Read(ReadOnlySpan<PatternInstruction> program, int character)
+    {
+        Span<int> next = CollectionsMarshal.AsSpan(_reading);
+        int count = 0;
+        for (int i = 0; i < next.Length; i++)
+        {
+            int at = next[i];
+            _steps += program[at].B;
+            if (Reads(program[at], new Rune(character))) next[count++] = at + 1;
+        }
+
+        next[..count].Sort();
+        return _states.StateOf(next[..count], before: character == '\n' ? '\n' : IsWord(character) ? 'a' : ' ');
     }
 
     // Follows the pending states up to the instructions that read a character. Returns whether one has reached the end.
-    private bool Close(ReadOnlySpan<PatternInstruction> program, int before, int after, ref long stepsLeft)
+    private bool Close(ReadOnlySpan<PatternInstruction> program, int before, int after)
     {
         _position++;
         _reading.Clear();
@@ -123,7 +173,7 @@ internal sealed class Pattern
             if (at == program.Length) return true;
             if (_visitedAt[at] == _position) continue;
             _visitedAt[at] = _position;
-            stepsLeft--;
+            _steps++;
             PatternInstruction instruction = program[at];
             if (instruction.Code is PatternCode.In or PatternCode.NotIn)
             {
@@ -180,16 +230,19 @@ internal sealed class PatternCache
     private readonly List<Pattern> _patterns = [];
     private int _count;
 
-    public void Clear() => _count = 0;
-
-    public Pattern Get(ReadOnlySpan<byte> source, ref long stepsLeft)
+    public void Clear()
     {
-        stepsLeft -= source.Length / 16;
+        while (_count > 0) _patterns[--_count].Forget();
+    }
+
+    public Pattern Get(ReadOnlySpan<byte> source, PathBudget budget, bool isCharged)
+    {
+        budget.Take(source.Length / PathBudget.BytesPerStep, isCharged);
         for (int i = 0; i < _count; i++)
             if (_patterns[i].Source.SequenceEqual(source)) return _patterns[i];
         _count = Math.Min(_count + 1, MaxPatterns);
         if (_patterns.Count < _count) _patterns.Add(new Pattern());
-        _patterns[_count - 1].Compile(source, ref stepsLeft);
+        _patterns[_count - 1].Compile(source, budget, isCharged);
         return _patterns[_count - 1];
     }
 }
