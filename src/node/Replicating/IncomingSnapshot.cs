@@ -243,6 +243,7 @@ internal sealed class IncomingSnapshot : ISnapshotSink
         _storage.Persistence.DumpIsOld();
         _storage.Aof.DataReplaced();
         _replication.Primary.Screen.NotePrimary(_side.PrimaryAddress, _load.Decoder.Facts.ServerVersion);
+        _replication.Software.SnapshotLoaded(_load.Decoder.Facts);
         _side.SnapshotLoaded(_history, _offset, database, MemberNote.Parse(_load.Decoder.Facts.Member).Marker);
     }
 

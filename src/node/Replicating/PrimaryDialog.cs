@@ -34,6 +34,7 @@ internal sealed class PrimaryDialog(NodeState node, ServingModule serving, Stora
         {
             Claim = replication.Member.Claim,
             Features = Features.Own.ToString(),
+            AsksIdentity = replication.Member.Claim is null,
         });
         Handshake.Begin();
         Send(link, Handshake.TakeOutput());
@@ -48,6 +49,9 @@ internal sealed class PrimaryDialog(NodeState node, ServingModule serving, Stora
         handshake.Warnings.Clear();
         Send(link, handshake.TakeOutput());
         (IsAdmitted, _primaryIsOld) = (handshake.IsOfMember, handshake.UsesSync);
+        if (outcome is HandshakeOutcome.Continues or HandshakeOutcome.SendsSnapshot
+            && replication.Software.Introduced(handshake, hasSnapshot: outcome == HandshakeOutcome.SendsSnapshot) is { } warning)
+            node.Host.Log(LogLevel.Warning, warning);
         return outcome;
     }
 

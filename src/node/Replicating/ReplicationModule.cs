@@ -5,6 +5,7 @@
 //
 // Both sides always exist: a replica may have replicas itself, and a primary may become a replica.
 using System;
+using System.Collections.Generic;
 using Hexad.Access;
 using Hexad.Cluster;
 using Hexad.Core;
@@ -67,6 +68,9 @@ public sealed class ReplicationModule : IModule, IDataHistory, IMemoryUser
 
     /// <summary>The primary of this node.</summary>
     public ReplicaSide Replica { get; }
+
+    /// <summary>What kind of server that primary is.</summary>
+    internal PrimarySoftware Software { get; } = new();
 
     /// <summary>This node as a member of a durable shard.</summary>
     public ShardMember Member { get; }
@@ -295,6 +299,23 @@ public sealed class ReplicationModule : IModule, IDataHistory, IMemoryUser
         Backlog.Append(bytes);
         History.Advance(bytes.Length);
         Primary.HasNews = true;
+    }
+
+    /// <summary>
+    /// Counts bytes of the primary's stream that mean something else to Hexad. No replica may get them from this node, now or after a
+    /// takeover: the backlog begins behind them, so one that lacks them takes a full copy.
+    /// </summary>
+    internal void Withhold(int length)
+    {
+        foreach (Replica replica in new List<Replica>(Primary.Table.All))
+        {
+            Primary.Drop(replica, $"Disconnecting replica {PrimarySide.Name(replica)}: it needs a full copy, since a JSON write of "
+                + $"{Software.Json.Name} has another result on Hexad");
+        }
+
+        History.Advance(length);
+        Backlog!.Dispose();
+        Backlog = new Backlog(History.Offset, _node.Options.BacklogSizeBytes);
     }
 
     /// <summary>Adds a command to the stream that has not been executed here (DEBUG REPLICATE).</summary>

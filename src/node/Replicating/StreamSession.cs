@@ -1,4 +1,7 @@
 using System;
+using Hexad.Commands;
+using Hexad.Core;
+using Hexad.Options;
 using Hexad.Replication;
 using Hexad.Scripting;
 using Hexad.Serving;
@@ -16,7 +19,9 @@ internal sealed class StreamSession(
     NodeState node, ServingModule serving, Scripts scripts, StorageModule storage, ReplicationModule replication) : IStreamTarget
 {
     private readonly StreamErrors _errors = new(node, serving, scripts);
+    private readonly RareWarnings _warnings = new();
     private Session? _session;
+    private bool _hasReplacedWrite;
     private int? _missingDatabase;
     private long _changesBeforeTransaction;
     private int _databaseBeforeTransaction;
@@ -38,6 +43,8 @@ internal sealed class StreamSession(
 
     // Created when first needed, and again for each link, since CLIENT LIST shows it with its address.
     private Session Current => _session ??= AsPrimary(serving.Sessions.AddInternal());
+
+    private ForeignWrites Foreign => field ??= new(serving, storage, (in call, size) => _errors.Watch(Current, call, size));
 
     public bool Is(Session session) => ReferenceEquals(session, _session);
 
@@ -73,7 +80,8 @@ internal sealed class StreamSession(
         Session session = Current;
         session.LastActive = node.Now.Monotonic;
         long changes = serving.Services.Changes, ofClients = node.Statistics.ClientCommands;
-        string? fault = _errors.Watch(session, call, size);
+        string? fault = replication.Software.Json.IsForeign && node.Commands.Find(call) is { } row && JsonPlan.IsJsonWrite(row)
+            ? ApplyForeign(row, call, size) : _errors.Watch(session, call, size);
         node.Statistics.CountAsNodeCommands(ofClients);
         if (fault is not null) LeaveHistoryIfChanged(changes);
         return fault;
@@ -89,14 +97,16 @@ internal sealed class StreamSession(
 
     public void AbandonTransaction()
     {
-        Database = _databaseBeforeTransaction;
+        (Database, _hasReplacedWrite) = (_databaseBeforeTransaction, false);
         LeaveHistoryIfChanged(_changesBeforeTransaction);
         EndTransaction();
     }
 
     public void Applied(ReadOnlySpan<byte> unit)
     {
-        replication.Append(unit);
+        if (_hasReplacedWrite) replication.Withhold(unit.Length);
+        else replication.Append(unit);
+        _hasReplacedWrite = false;
         if (TermMarker.TryRead(unit, out TermMarker marker)) replication.History.Marker = marker;
         if (serving.KeyWaits.IsHeld) EndTransaction();
     }
@@ -105,6 +115,18 @@ internal sealed class StreamSession(
     {
         session.Flags = SessionFlags.Primary;
         return session;
+    }
+
+    private string? ApplyForeign(CommandRow row, in Arguments call, int size)
+    {
+        bool goesOn = node.Options.PropagationErrorBehavior == PropagationError.Ignore && !node.IsDurableMember;
+        string? fault = Foreign.Apply(replication.Software.Json, Current.Db, row, call, size, goesOn);
+        _hasReplacedWrite |= Foreign.IsReplaced && fault is null;
+        if (Foreign.Refusal is not { } refusal) return fault;
+        node.Statistics.UnexpectedErrorReplies++;
+        if (goesOn && _warnings.Take(node.Now.Monotonic, $"== CRITICAL == {StreamErrors.OneLine(refusal)}") is { } warning)
+            node.Host.Log(LogLevel.Warning, warning);
+        return fault;
     }
 
     private void EndTransaction()

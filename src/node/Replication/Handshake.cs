@@ -2,7 +2,7 @@
 //
 //   replica ──▶ PING                                           ◀── +PONG, or an error that requests AUTH
 //   replica ──▶ [AUTH …]  REPLCONF listening-port …  [REPLCONF ip-address …]
-//               REPLCONF capa eof capa psync2 capa hexad capa spool=… [capa node=…] [capa member=…]  REPLCONF version …
+//               REPLCONF capa eof capa psync2 capa hexad capa spool=… [capa node=…] [capa member=…]  [HELLO 2]  REPLCONF version …
 //                                                              ◀── one reply for each; only errors of AUTH and WRONGNODE are fatal
 //   replica ──▶ PSYNC id offset                                ◀── +CONTINUE [id] | +FULLRESYNC id offset | error
 //
@@ -43,6 +43,9 @@ public readonly record struct Introduction(
 
     /// <summary>The names of the features that the replica can read, with commas.</summary>
     public string? Features { get; init; }
+
+    /// <summary>Whether the replica asks for the <see cref="ServerIdentity"/> of the primary.</summary>
+    public bool AsksIdentity { get; init; }
 }
 
 /// <summary>The state of the handshake after a reply.</summary>
@@ -83,7 +86,7 @@ public sealed class Handshake(Introduction introduction)
 
     private enum Step
     {
-        Ping, Auth, Port, Address, Capabilities, Version, Psync,
+        Ping, Auth, Port, Address, Capabilities, Hello, Version, Psync,
     }
 
     /// <summary>The history of the primary; none if it has not sent its id, as old servers do.</summary>
@@ -97,6 +100,12 @@ public sealed class Handshake(Introduction introduction)
 
     /// <summary>Whether the replica has asked as a member of a durable shard.</summary>
     public bool IsOfMember => introduction.Claim is not null;
+
+    /// <summary>What the primary has said about itself.</summary>
+    public ServerIdentity Identity { get; } = new();
+
+    /// <summary>Whether the primary has accepted REPLCONF version, as Valkey and Hexad do.</summary>
+    public bool TakesVersion { get; private set; }
 
     /// <summary>Why it failed, or must be tried later; for the log.</summary>
     public string Fault { get; private set; } = "";
@@ -121,6 +130,14 @@ public sealed class Handshake(Introduction introduction)
         for (used = 0; used < bytes.Length;)
         {
             byte b = bytes[used++];
+            if (_awaited.TryPeek(out Step next) && next == Step.Hello)
+            {
+                Identity.Take(b);
+                if (Identity.IsMalformed) return Fail("MASTER sent an invalid reply to HELLO");
+                if (Identity.IsComplete) _awaited.Dequeue();
+                continue;
+            }
+
             if (b != '\n')
             {
                 if (_lineLength == MaxLineLength) return Fail("MASTER sent a reply that is too long");
@@ -155,6 +172,7 @@ public sealed class Handshake(Introduction introduction)
                 return WarnOnError(isError, "ip-address", line);
             case Step.Version:
                 // Servers before 7.2 return an error, which does no harm.
+                TakesVersion = !isError;
                 RequestStream();
                 return HandshakeOutcome.More;
             case Step.Capabilities:
@@ -190,6 +208,7 @@ public sealed class Handshake(Introduction introduction)
         if (introduction.Claim is { } claim) capabilities = [.. capabilities, "capa", $"member={claim}"];
         if (introduction.Features is { } features) capabilities = [.. capabilities, "capa", $"features={features}"];
         Send(Step.Capabilities, capabilities);
+        if (introduction.AsksIdentity) Send(Step.Hello, "HELLO", "2");
         Send(Step.Version, "REPLCONF", "version", ReadsLike);
         return HandshakeOutcome.More;
     }

@@ -23,7 +23,8 @@ public sealed class SnapshotDatabaseTests
         const string Snapshot = "$18\r\nREDIS0010\u00ff\0\0\0\0\0\0\0\0";
         _primary.IsFrozen = true;
         _family.Run(_replica, "REPLICAOF 127.0.0.1 6379");
-        foreach (string text in (string[])["+PONG\r\n", "+OK\r\n+OK\r\n+OK\r\n", $"+FULLRESYNC {new string('a', 40)} 0\r\n", Snapshot])
+        const string Introduced = "+OK\r\n+OK\r\n-ERR unknown command\r\n+OK\r\n";
+        foreach (string text in (string[])["+PONG\r\n", Introduced, $"+FULLRESYNC {new string('a', 40)} 0\r\n", Snapshot])
         {
             _family.Net.Run(200);
             _primary.Say(text);

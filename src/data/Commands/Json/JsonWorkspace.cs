@@ -83,6 +83,15 @@ internal sealed class JsonWorkspace
         return false;
     }
 
+    /// <summary>The number that a text is; none if it is anything else.</summary>
+    public JsonNumber NumberOf(ReadOnlySpan<byte> text)
+    {
+        if (!new JsonParser(Tree.Builder, text, JsonDocument.MaxSize).TryParse(out JsonItem item)) return default;
+        JsonNumber number = item.Value.IsNumber ? JsonNumber.Of(item.Value) : default;
+        Tree.Heap.Free(item.Value);
+        return number;
+    }
+
     /// <summary>Parses a path, and begins the work on a document.</summary>
     public bool TryBegin(in CommandContext call, ReadOnlySpan<byte> path, nint root)
     {

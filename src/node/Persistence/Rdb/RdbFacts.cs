@@ -10,6 +10,9 @@ public sealed class RdbFacts
     /// <summary>The version of the server that wrote it (<c>redis-ver</c>, <c>valkey-ver</c>).</summary>
     public string ServerVersion { get; set; } = "";
 
+    /// <summary>Whether that server is Valkey (<c>valkey-ver</c>).</summary>
+    public bool IsOfValkey { get; private set; }
+
     /// <summary>When it was written, in seconds since 1970 (<c>ctime</c>).</summary>
     public long CreatedAtSeconds { get; set; }
 
@@ -37,6 +40,7 @@ public sealed class RdbFacts
     internal void Note(ReadOnlySpan<byte> name, ReadOnlySpan<byte> value)
     {
         bool isNumber = NumberText.TryInt64(value, out long number);
+        IsOfValkey |= name.SequenceEqual("valkey-ver"u8);
         if (name.SequenceEqual("redis-ver"u8) || name.SequenceEqual("valkey-ver"u8)) ServerVersion = Encoding.Latin1.GetString(value);
         else if (name.SequenceEqual("repl-id"u8) && HexId.TryParse(value, out HexId id)) ReplicationId = new ReplicationId(id);
         else if (name.SequenceEqual("hexad-member"u8)) Member = Encoding.Latin1.GetString(value);

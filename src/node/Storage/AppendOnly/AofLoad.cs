@@ -12,6 +12,7 @@ using System.Collections.Generic;
 using System.Text;
 using Hexad.Commands;
 using Hexad.Core;
+using Hexad.Keyspace;
 using Hexad.Options;
 using Hexad.Persistence.Aof;
 using Hexad.Replication;
@@ -35,6 +36,8 @@ internal sealed class AofLoad : IStreamTarget
     private readonly Action<string?> _whenOver;
     private readonly Session _session;
     private readonly RareWarnings _warnings = new();
+    private readonly AofFile[] _allFiles;
+    private readonly ForeignWrites _foreign;
     private AofFile? _file;
     private RdbLoad? _snapshot;
     private WholeAppends? _commands;
@@ -58,7 +61,9 @@ internal sealed class AofLoad : IStreamTarget
         _functions = functions;
         _storage = storage;
         _folder = folder;
-        _files = new Queue<AofFile>(files);
+        _files = new Queue<AofFile>(_allFiles = [.. files]);
+        _foreign = new ForeignWrites(serving, storage, Run);
+        Authors = new LogAuthors(node, _foreign);
         _whenOver = whenOver;
         _session = serving.Sessions.AddInternal();
         // As the commands of a primary: expired keys are there until a command removes them, and nothing blocks.
@@ -83,15 +88,20 @@ internal sealed class AofLoad : IStreamTarget
     /// <summary>Whether the disk has refused bytes of a file that has been loaded.</summary>
     public bool HasUnsynced { get; private set; }
 
+    /// <summary>Which server has written which commands.</summary>
+    public LogAuthors Authors { get; private set; }
+
     /// <inheritdoc/>
     public bool MayApply => true;
 
     /// <summary>Begins with the first file, or the next one.</summary>
     public void Next()
     {
+        Authors.FileEnded();
         if (!_files.TryDequeue(out AofFile? next))
         {
-            _whenOver(null);
+            if (Authors.Judge() is var fault && (fault is not null || !Authors.NeedsSecondPass)) _whenOver(fault);
+            else LoadAgain();
             return;
         }
 
@@ -109,7 +119,20 @@ internal sealed class AofLoad : IStreamTarget
         ? $"Unknown command '{Encoding.Latin1.GetString(call[0])}' reading the append only file" : null;
 
     /// <inheritdoc/>
-    public string? Apply(in Arguments call, int size)
+    public string? Apply(in Arguments call, int size) =>
+        Authors.TryApply(_session, call, size, out string? fault) ? fault : Run(call, size);
+
+    private void LoadAgain()
+    {
+        _node.Databases.Flush(FreeMode.Later);
+        _serving.Services.DatabaseChanged(null);
+        Authors = new LogAuthors(_node, _foreign, Authors.OwnFrom);
+        (_session.Db, LoadedBytes, FailedCommands) = (_node.Databases[0], 0, 0);
+        foreach (AofFile file in _allFiles) _files.Enqueue(file);
+        Next();
+    }
+
+    private string? Run(in Arguments call, int size)
     {
         if (StreamErrors.Execute(_serving, _session, call, size) is not { } error) return null;
         string name = _node.Commands.Find(call)!.FullName;
@@ -119,6 +142,7 @@ internal sealed class AofLoad : IStreamTarget
         if (_node.Options.PropagationErrorBehavior == PropagationError.Panic) return text + ". propagation-error-behavior is panic";
         _node.Statistics.UnexpectedErrorReplies++;
         FailedCommands++;
+        Authors.Failed(call, error);
         if (_warnings.Take(_node.Now.Monotonic, "== CRITICAL == " + text) is { } warning) _node.Host.Log(LogLevel.Warning, warning);
         return null;
     }
@@ -131,6 +155,7 @@ internal sealed class AofLoad : IStreamTarget
     /// <inheritdoc/>
     public void Applied(ReadOnlySpan<byte> unit)
     {
+        Authors.Read(unit);
         if (unit[0] != '#') Place = Place with { IsPassed = true };
         else if (ReplicationPlace.TryRead(unit, _history, out ReplicationPlace place)) Reached(place, namesId: unit.Count((byte)':') > 2);
         else if (MemberNote.TryRead(unit, out MemberNote note)) _announced = note;
@@ -232,6 +257,7 @@ internal sealed class AofLoad : IStreamTarget
         else
         {
             Place = ReplicationPlace.Of(_snapshot!.Decoder.Facts);
+            Authors.BaseLoaded(_snapshot.Decoder, _storage.Persistence.WantedForm.For(_node.Databases));
             Apply(_snapshot.Decoder.Rest);
         }
     }

@@ -35,6 +35,7 @@ public sealed class AofModule : IModule
     private MonotonicMs _rewriteStartedAt;
     private bool _isOn;
     private bool _isScheduled;
+    private bool _hasForeignBase;
     private bool _isPreparing;
     private bool _lastRewriteFailed;
     private string _error = "";
@@ -177,6 +178,8 @@ public sealed class AofModule : IModule
             _otherBytes = _load!.LoadedBytes;
         }
 
+        _hasForeignBase = _load.Authors.NeedsNotes;
+        if (_hasForeignBase) Writer.Note(LogAuthors.BeginNote);
         _load = null;
         _bytesAfterRewrite = CurrentBytes;
     }
@@ -241,6 +244,7 @@ public sealed class AofModule : IModule
 
         _node.Host.Log(LogLevel.Notice, "Calling fsync() on the AOF file.");
         string path = Writer.Path;
+        if (_hasForeignBase) Writer.Note(LogAuthors.EndNote);
         Writer.NotePlace();
         Writer.Close();
         _node.Host.Submit(new FileWork
@@ -413,6 +417,7 @@ public sealed class AofModule : IModule
             _lastRewriteFailed = false;
             _failures = 0;
             _rewrites++;
+            _hasForeignBase = false;
             _node.Host.Log(LogLevel.Notice, "Background AOF rewrite finished successfully");
             if (!Writer.HasFailed && !Writer.IsShortOfSpace) Recover();
             _pause.End();

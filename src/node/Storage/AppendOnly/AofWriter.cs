@@ -229,6 +229,9 @@ public sealed class AofWriter(NodeState node, ServingModule serving, StorageModu
         _noted = place;
     }
 
+    /// <summary>Appends an annotation.</summary>
+    public void Note(ReadOnlySpan<byte> line) => _filling.AddEncoded(line);
+
     /// <summary>Tries again to append what could not be written, for example because the disk was full.</summary>
     public void Retry()
     {

@@ -28,6 +28,7 @@ public sealed class RdbLoad
     private readonly Action<string?> _whenOver;
     private readonly Queue<byte[]> _pieces = new();
     private readonly ValueBuilder _large;
+    private readonly RareWarnings _warnings = new();
     private RdbBatch _next = new();
     private RdbBatch _other = new();
     private bool _decoding;
@@ -205,7 +206,7 @@ public sealed class RdbLoad
                 break;
             }
 
-            if (!OnlyChecks) fault = Store(record);
+            if (!OnlyChecks) fault = record.Type == ObjectType.Json ? StoreJson(record) : Store(record);
             if (fault is not null) break;
         }
 
@@ -266,6 +267,20 @@ public sealed class RdbLoad
         if (lfu && record.TryGetFrequency(out int frequency)) db.SetFrequency(db.PeekRaw(record.Key), frequency);
         else if (!lfu && record.TryGetIdle(out long idle)) db.SetIdleSeconds(db.PeekRaw(record.Key), idle);
         KeysLoaded += _hasExpired ? 0 : 1;
+        return null;
+    }
+
+    // A replica must not confirm other numbers than its primary has. A file has to open, since it may be all that there is.
+    private string? StoreJson(RdbRecord record)
+    {
+        long rounded = JsonPlan.RoundedIntegersOf(_node.Databases);
+        if (Store(record) is { } fault) return fault;
+        if (JsonPlan.RoundedIntegersOf(_node.Databases) == rounded) return null;
+        string text = $"The JSON document '{RdbDecoder.Printable(record.Key)}' in database {record.Database} has an integer beyond 64 " +
+            "bits, which Hexad rounds to a double. To keep its digits, store it as a string on the old server";
+        bool isFromPrimary = _storage.Persistence.IsReady && _storage.DataHistory.IsReplica;
+        if (isFromPrimary && _node.Options.PropagationErrorBehavior != Options.PropagationError.Ignore) return text;
+        if (_warnings.Take(_node.Now.Monotonic, text) is { } warning) _node.Host.Log(LogLevel.Warning, warning);
         return null;
     }
 

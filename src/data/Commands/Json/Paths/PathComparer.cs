@@ -36,7 +36,7 @@ internal sealed class PathComparer(JsonIndex index, PathBudget budget)
 
     private readonly PatternCache _patterns = new();
 
-    /// <summary>Whether an integer was equal to another kind of number only after it was rounded.</summary>
+    /// <summary>Whether a comparison has depended on rounding an integer to a double.</summary>
     public bool HasRounded { get; private set; }
 
     public void Begin()
@@ -88,7 +88,8 @@ internal sealed class PathComparer(JsonIndex index, PathBudget budget)
         return index.Find(map, name);
     }
 
-    private static PathPart Mirrored(PathPart part) => part switch
+    /// <summary>The comparison that holds with the sides exchanged.</summary>
+    public static PathPart Mirrored(PathPart part) => part switch
     {
         PathPart.Less => PathPart.Greater,
         PathPart.LessOrEqual => PathPart.GreaterOrEqual,
@@ -148,6 +149,7 @@ internal sealed class PathComparer(JsonIndex index, PathBudget budget)
     // repeated with such a comparison.
     private int CompareNeighbors(in Operand left, in Operand right)
     {
+        HasRounded = true;
         budget.NoteDifferenceInOlder();
         return budget.IsRepeated ? left.Whole.CompareTo(right.Whole) : 0;
     }

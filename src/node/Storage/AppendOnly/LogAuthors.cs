@@ -1,0 +1,169 @@
+// Which server has written which commands of an append-only file. It matters for JSON writes (ForeignWrites).
+//
+//   base: names its server │ commands of that server │ #HEXAD:begin  commands of Hexad  #HEXAD:end │ commands of that server …
+//
+// 0.3.0 writes neither annotation. It has loaded the whole file by its own rules, and its writes build on that result. So a file that it
+// has continued is loaded by those rules, a second time if the first has followed others. Its other annotations show that, once a file has
+// AofNotes.SyncedEveryBytes. In a shorter file there are only signs: a command that fails or that the server lacks, and the SELECT with
+// which each process begins.
+using System;
+using Hexad.Commands;
+using Hexad.Core;
+using Hexad.Options;
+using Hexad.Persistence.Rdb;
+using Hexad.Replication;
+using Hexad.Serving;
+using Hexad.Serving.Seam;
+using Hexad.Wire.Resp;
+
+namespace Hexad.Storage;
+
+/// <summary>Follows one pass over an append-only file, and chooses the rules for its JSON writes.</summary>
+/// <param name="node">The node.</param>
+/// <param name="foreign">Repeats the writes of another server.</param>
+/// <param name="ownFrom">The number of the first command that an earlier pass has found to be of 0.3.0.</param>
+internal sealed class LogAuthors(NodeState node, ForeignWrites foreign, long ownFrom = long.MaxValue)
+{
+    private const long Never = long.MaxValue;
+
+    // What the releases before 0.3.0 call themselves, and the formats of the two real servers.
+    private const string OlderVersion = "7.2.6";
+    private const int FormatOfOlder = 11, FormatOfNewest = 14;
+
+    private JsonSource _source;
+    private bool _mayBeOwn;
+    private bool _isInOwnPart;
+    private bool _hasOlderNote;
+    private long _commands;
+    private long _lastReplaced = -1;
+    private long _lastDifferent = -1;
+    private (long Command, string Text, bool IsAccepted)? _refusal;
+
+    // Of the commands since the start of the file, or since an annotation of this release.
+    private long _fileBytes;
+    private long _partStart;
+    private long _secondSelect = Never;
+    private int _selected = -1;
+    private bool _hasSignOfOlder;
+
+    public static ReadOnlySpan<byte> BeginNote => "#HEXAD:begin\r\n"u8;
+
+    public static ReadOnlySpan<byte> EndNote => "#HEXAD:end\r\n"u8;
+
+    /// <summary>The number of the first command that 0.3.0 has written, or loaded by its rules.</summary>
+    public long OwnFrom { get; private set; } = ownFrom;
+
+    /// <summary>Whether this node has to mark its own commands in these files.</summary>
+    public bool NeedsNotes => _source.IsForeign && OwnFrom > 0;
+
+    /// <summary>Whether the data has followed the other server's rules where it must not.</summary>
+    public bool NeedsSecondPass => _lastReplaced >= OwnFrom;
+
+    private bool IsForeign => _source.IsForeign && !_isInOwnPart && _commands < OwnFrom;
+
+    /// <summary>A snapshot has been loaded, which this node would write in <paramref name="ownForm"/>.</summary>
+    public void BaseLoaded(RdbDecoder snapshot, RdbForm ownForm)
+    {
+        RdbFacts facts = snapshot.Facts;
+        int realFormat = facts.IsOfValkey ? 0 : facts.ServerVersion switch
+        {
+            Versions.Redis => FormatOfNewest,
+            OlderVersion => FormatOfOlder,
+            _ => 0,
+        };
+        _source = realFormat != 0 && (snapshot.Version != realFormat || facts.HasReplication) ? default : ForeignWrites.SourceOf(facts);
+        _mayBeOwn = realFormat == FormatOfNewest && ownForm.Version == realFormat;
+    }
+
+    /// <summary>Runs a command by the rules of its author. False if those are Hexad's, or the command is no JSON write.</summary>
+    public bool TryApply(Session session, in Arguments call, int size, out string? fault)
+    {
+        fault = null;
+        if (IsForeign && _hasOlderNote) OwnFrom = 0;
+        bool isForeign = IsForeign;
+        _commands++;
+        if (!isForeign || node.Commands.Find(call) is not { } row) return false;
+        if (row.FullName == "select" && call.Count == 2 && NumberText.TryInt64(call[1], out long database))
+        {
+            if (database == _selected) _secondSelect = Math.Min(_secondSelect, _commands);
+            _selected = (int)database;
+        }
+
+        if (!JsonPlan.IsJsonWrite(row)) return false;
+        fault = foreign.Apply(_source, session.Db, row, call, size, goesOn: true);
+        if (foreign.IsReplaced) _lastDifferent = _lastReplaced = _commands - 1;
+        if (foreign.Refusal is { } refusal) Refuse(refusal);
+        _hasSignOfOlder |= foreign.IsUnknownToSource;
+        return true;
+    }
+
+    /// <summary>The running command has failed, which it did not for its author.</summary>
+    public void Failed(in Arguments call, string error)
+    {
+        if (!_source.IsForeign || _isInOwnPart || _commands > OwnFrom) return;
+        bool followsReplaced = _lastReplaced >= 0 && _lastReplaced < _commands - 1;
+        _hasSignOfOlder |= followsReplaced && _refusal is null;
+        if (node.Commands.Find(call) is { } row && JsonPlan.IsJsonWrite(row)) Refuse(ForeignWrites.Describe(_source, row, call, error));
+    }
+
+    /// <summary>A command, a transaction or an annotation has been read.</summary>
+    public void Read(ReadOnlySpan<byte> unit)
+    {
+        if (!_source.IsForeign) return;
+        if (unit.SequenceEqual(BeginNote) || unit.SequenceEqual(EndNote))
+        {
+            EndPart();
+            _isInOwnPart = unit.SequenceEqual(BeginNote);
+            if (_refusal is { } refusal) _refusal = refusal with { IsAccepted = true };
+        }
+        else if (unit[0] == '#' && !_isInOwnPart)
+        {
+            // These two come before the commands of an append, and the place after them.
+            _hasOlderNote |= unit.StartsWith("#SYNCED:"u8) || unit.StartsWith("#ZEROS:"u8);
+            if (unit.StartsWith("#REPL:"u8) && _commands > _partStart) OwnFrom = 0;
+        }
+
+        if (unit[0] != '#') _fileBytes += unit.Length;
+    }
+
+    public void FileEnded()
+    {
+        EndPart();
+        _fileBytes = 0;
+    }
+
+    /// <summary>After the last file: logs where the data may differ from the other server's. Returns why the node must not start.</summary>
+    public string? Judge()
+    {
+        bool goesOn = node.Options.PropagationErrorBehavior == PropagationError.Ignore;
+        if (_lastDifferent >= OwnFrom && !_mayBeOwn)
+        {
+            node.Host.Log(LogLevel.Warning, $"The append only file has JSON writes that {_source.Name} and Hexad execute differently. It " +
+                "looks continued by Hexad 0.3.0, so they get the results of that release. If only the other server has written it, run " +
+                "BGREWRITEAOF there, and start Hexad on the new files.");
+        }
+
+        if (_refusal is not var (command, text, isAccepted) || (command >= OwnFrom && !_mayBeOwn)) return null;
+        if (!isAccepted && !goesOn && command < OwnFrom)
+        {
+            return $"{StreamErrors.OneLine(text)}. Run BGREWRITEAOF on the server that has written the append only file. To load it by " +
+                "Hexad's rules instead, start with propagation-error-behavior ignore.";
+        }
+
+        if (OwnFrom > 0) node.Host.Log(LogLevel.Warning, $"{StreamErrors.OneLine(text)}. It has been loaded by Hexad's rules.");
+        return null;
+    }
+
+    private void Refuse(string text)
+    {
+        _lastDifferent = _commands - 1;
+        if (_refusal is null or { IsAccepted: true }) _refusal = (_commands - 1, text, false);
+    }
+
+    private void EndPart()
+    {
+        long suspected = _hasSignOfOlder ? 0 : _mayBeOwn ? _partStart : _secondSelect;
+        if (_fileBytes < AofNotes.SyncedEveryBytes && _lastDifferent >= suspected) OwnFrom = Math.Min(OwnFrom, suspected);
+        (_partStart, _secondSelect, _selected, _hasSignOfOlder, _hasOlderNote) = (_commands, Never, -1, false, false);
+    }
+}
