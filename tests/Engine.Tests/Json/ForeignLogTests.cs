@@ -14,8 +14,8 @@ public sealed class ForeignLogTests
 {
     private const string Long = "JSON.SET long $ 12345678901234567890123";
 
-    private static readonly string Emptied = Commands("SELECT 0", "JSON.SET cart $ {\"tea\":1}", "JSON.DEL cart $.tea");
-    private static readonly string Padding = Commands($"SET padding {new string('x', 5000)}");
+    private static readonly string Emptied = Encoded("SELECT 0", "JSON.SET cart $ {\"tea\":1}", "JSON.DEL cart $.tea");
+    private static readonly string Padding = Encoded($"SET padding {new string('x', 5000)}");
 
     private readonly Family _family = new();
     private readonly NetHost _node;
@@ -38,14 +38,14 @@ public sealed class ForeignLogTests
     [InlineData(true)]
     public void Each_writer_keeps_its_rules_when_the_file_is_continued(bool isLong)
     {
-        Start(Valkey, Emptied + Commands("JSON.SET cart $.pot 2"));
+        Start(Valkey, Emptied + Encoded("JSON.SET cart $.pot 2"));
         if (isLong) _family.Run(_node, $"SET padding {new string('x', 5000)}");
         _family.Run(_node, "JSON.SET own $ [1]");
         _family.Run(_node, "JSON.DEL own $[0]");
         Restart(orderly: false);
         _family.Run(_node, "SHUTDOWN");
         Assert.NotEqual(-1, _family.Net.RunUntil(() => !_node.IsUp, 1000));
-        Append(Commands("SELECT 0", "JSON.SET back $ [1]", "JSON.DEL back $[0]"));
+        Append(Encoded("SELECT 0", "JSON.SET back $ [1]", "JSON.DEL back $[0]"));
         Restart(orderly: false);
         AssertDocument("{\"pot\":2}", _family, _node, "cart");
         AssertDocument(null, _family, _node, "own");
@@ -55,7 +55,7 @@ public sealed class ForeignLogTests
     [Fact]
     public void A_server_that_has_restarted_keeps_its_rules_in_a_long_file()
     {
-        Start(Valkey, Commands("SELECT 0", "SET a 1") + Emptied + Padding);
+        Start(Valkey, Encoded("SELECT 0", "SET a 1") + Emptied + Padding);
         AssertDocument("{}", _family, _node, "cart");
     }
 
@@ -64,7 +64,7 @@ public sealed class ForeignLogTests
     [InlineData("JSON.SET missing $.a 1", "created at the root")]
     public void A_write_whose_result_is_not_known_stops_the_start_unless_that_is_ignored(string call, string why)
     {
-        Start(Valkey, Commands("SELECT 0", call, "SET after 1"));
+        Start(Valkey, Encoded("SELECT 0", call, "SET after 1"));
         Assert.Equal(1, _node.ExitCode);
         Assert.Contains(_node.Lines, line => line.Contains(why, StringComparison.Ordinal)
             && line.Contains("propagation-error-behavior ignore", StringComparison.Ordinal));
@@ -81,7 +81,7 @@ public sealed class ForeignLogTests
     [InlineData("", "#REPL:1:0:aaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaa\r\n")]
     public void A_file_that_the_last_release_has_continued_has_the_data_that_it_had_there(string before, string after)
     {
-        Start(Valkey, Emptied + Commands(Long) + Padding + before + Commands("SELECT 0", "JSON.SET cart $ [1] NX") + after);
+        Start(Valkey, Emptied + Encoded(Long) + Padding + before + Encoded("SELECT 0", "JSON.SET cart $ [1] NX") + after);
         AssertDocument("[1]", _family, _node, "cart");
         Assert.Contains(_node.Lines, static line => line.Contains("continued by Hexad 0.3.0", StringComparison.Ordinal));
         _family.Run(_node, "JSON.ARRAPPEND cart $ 2");
@@ -95,7 +95,7 @@ public sealed class ForeignLogTests
     [InlineData(null, "1", "RPUSH cart 1", "DEL cart", "JSON.SET own $ 1")]
     public void A_short_file_opens_if_the_last_release_may_have_continued_it(string? cart, string? own, params string[] appended)
     {
-        Start(Valkey, Emptied + Commands(appended));
+        Start(Valkey, Emptied + Encoded(appended));
         for (int starts = 0; starts < 2; starts++, Restart(orderly: true))
         {
             AssertDocument(cart, _family, _node, "cart");

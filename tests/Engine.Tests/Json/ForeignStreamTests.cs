@@ -65,7 +65,7 @@ public sealed class ForeignStreamTests
     public void A_write_has_the_result_of_the_module_that_the_primary_names(int module, string document, string call, string? result)
     {
         Follow(module);
-        string stream = Commands($"JSON.SET k $ {document}", "MULTI", call, "EXEC");
+        string stream = Encoded($"JSON.SET k $ {document}", "MULTI", call, "EXEC");
         _primary.Say(stream);
         AssertDocument(result, _family, _replica, "k");
         Assert.Equal(stream.Length, _replica.Node.Replication.Offset.Value);
@@ -76,6 +76,7 @@ public sealed class ForeignStreamTests
     [InlineData(OfValkey, "{}", "JSON.SET k $[\"a/b\"] 1", "has a '/'")]
     [InlineData(OfValkey, "{\"a\\\\b\":1}", "JSON.DEL k $[\"a\\\\b\"]", "an escape")]
     [InlineData(OfValkey, "[\"a\"]", "JSON.STRAPPEND k $[0] \"\\u0000\"", "U+0000")]
+    [InlineData(OfValkey, "[{},{\"a\":1}]", "JSON.SET k $[*].a 2", "the old value")]
     [InlineData(OfValkey, "[[[1]]]", "JSON.ARRPOP k $..*", "contain each other")]
     [InlineData(OfValkey, "{}", "JSON.MERGE k $ {\"a\":1}", "no such command")]
     [InlineData(OfStack, "[0,1,2,3,4,5,6,7,8,9,10]", "JSON.SET k $[*] 0", "begins with that of another")]
@@ -87,8 +88,8 @@ public sealed class ForeignStreamTests
     public void A_write_whose_result_is_not_known_is_neither_applied_nor_confirmed(int module, string document, string call, string why)
     {
         Follow(module);
-        string before = Commands($"JSON.SET k $ {document}");
-        _primary.Say(before + Commands(call, "SET after 1"));
+        string before = Encoded($"JSON.SET k $ {document}");
+        _primary.Say(before + Encoded(call, "SET after 1"));
         AssertDocument(document, _family, _replica, "k");
         Assert.Equal(before.Length, _replica.Node.Replication.Offset.Value);
         Assert.False(_replica.Node.Replication.Replica.IsLinkUp);
@@ -100,7 +101,7 @@ public sealed class ForeignStreamTests
     public void A_new_document_of_Valkey_does_not_expire()
     {
         Follow(OfValkey);
-        _primary.Say(Commands("JSON.SET k $ 1", "PEXPIREAT k 9000000000000", "JSON.SET k $ 2"));
+        _primary.Say(Encoded("JSON.SET k $ 1", "PEXPIREAT k 9000000000000", "JSON.SET k $ 2"));
         Assert.Equal(":-1\r\n", _family.Run(_replica, "TTL k"));
     }
 
@@ -110,7 +111,7 @@ public sealed class ForeignStreamTests
         Introduce("-ERR unknown command 'HELLO'\r\n+OK\r\n");
         Copy(Snapshot(Valkey));
         _family.AwaitUp(_replica);
-        _primary.Say(Commands("JSON.SET k $ [1]", "JSON.DEL k $[0]"));
+        _primary.Say(Encoded("JSON.SET k $ [1]", "JSON.DEL k $[0]"));
         AssertDocument("[]", _family, _replica, "k");
     }
 
@@ -118,11 +119,11 @@ public sealed class ForeignStreamTests
     public void A_partial_resynchronization_after_a_restart_has_the_rules_of_the_primary()
     {
         Follow(OfValkey);
-        _primary.Say(Commands("JSON.SET k $ [1]"));
+        _primary.Say(Encoded("JSON.SET k $ [1]"));
         _family.Net.Run(100);
         _family.Reboot(_replica, orderly: true);
         Introduce(Hello(OfValkey));
-        _primary.Say($"+CONTINUE {History}\r\n{Commands("JSON.DEL k $[0]")}");
+        _primary.Say($"+CONTINUE {History}\r\n{Encoded("JSON.DEL k $[0]")}");
         AssertDocument("[]", _family, _replica, "k");
     }
 
@@ -132,10 +133,10 @@ public sealed class ForeignStreamTests
         Follow(OfValkey);
         NetHost behind = _family.Add(6381);
         _family.Follow(behind, _replica);
-        _primary.Say(Commands("JSON.SET k $ [1]"));
+        _primary.Say(Encoded("JSON.SET k $ [1]"));
         _family.Net.Run(10);
         behind.IsFrozen = true;
-        _primary.Say(Commands("JSON.DEL k $[0]"));
+        _primary.Say(Encoded("JSON.DEL k $[0]"));
         _family.Run(_replica, "REPLICAOF NO ONE");
         _family.Run(_replica, "JSON.SET own $ [1]");
         behind.IsFrozen = false;
@@ -161,9 +162,9 @@ public sealed class ForeignStreamTests
     {
         string call = "JSON.DEL k $[?(@=~'a{2000}b')]", text = new('a', 3000);
         Follow(OfRedis);
-        _primary.Say(Commands($"JSON.SET k $ [0,\"{text}b\"]"));
+        _primary.Say(Encoded($"JSON.SET k $ [0,\"{text}b\"]"));
         Assert.StartsWith("-ERR the path takes", _family.Run(_replica, call.Replace("DEL", "GET")), StringComparison.Ordinal);
-        _primary.Say(Commands(call));
+        _primary.Say(Encoded(call));
         AssertDocument("[0]", _family, _replica, "k");
     }
 

@@ -13,7 +13,7 @@ internal static class OtherServers
     public const string Valkey = "valkey-ver 9.1.0", Stack = "redis-ver 7.4.2", Redis = "redis-ver 8.8.0";
 
     /// <summary>Commands, each as arguments between spaces.</summary>
-    public static string Commands(params string[] lines) => string.Concat(lines.Select(static line => Command(line.Split(' '))));
+    public static string Encoded(params string[] lines) => string.Concat(lines.Select(static line => Command(line.Split(' '))));
 
     public static string Command(params string[] arguments) =>
         $"*{arguments.Length}\r\n{string.Concat(arguments.Select(static argument => $"${argument.Length}\r\n{argument}\r\n"))}";

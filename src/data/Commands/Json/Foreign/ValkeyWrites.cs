@@ -141,6 +141,7 @@ internal sealed class ValkeyWrites(JsonWorkspace json, Database db, JsonPlan pla
 
         if (!Find(key, path, ValkeyPurpose.Set)) return;
         if (_lastName.AsSpan().ContainsAny("/~"u8)) plan.Refuse("it adds a member whose name has a '/' or a '~'");
+        if (_matches.Count == 1 && _growing.Count > 0) plan.Refuse("it replaces one value and adds others, which may get the old value");
         bool isScalar = value.TrimStart(" \t\r\n"u8) is not [(byte)'[' or (byte)'{', ..];
         if (!(isScalar && _growing.Count == 0) && _matches.Count > 0 && AreNested([.. _matches, .. _growing])) plan.Refuse(Nested);
         if (!Replaces(_isAlike && (_growing.Count == 0 ? _matches.Count > 0 : _matches.Count == 0 && IsOwnNewMember()))) return;
