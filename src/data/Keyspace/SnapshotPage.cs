@@ -49,7 +49,8 @@ public sealed class SnapshotPage
 
     internal void Add(in SnapshotFacts facts, ReadOnlySpan<byte> key, ReadOnlySpan<byte> value, byte parts = 0)
     {
-        int total = checked(HeaderBytes + key.Length + value.Length);
+        if ((long)Length + HeaderBytes + key.Length + value.Length > Array.MaxLength) throw new InsufficientMemoryException();
+        int total = HeaderBytes + key.Length + value.Length;
         if (_bytes.Length - Length < total)
             Array.Resize(ref _bytes, (int)Math.Min(Array.MaxLength, Math.Max((long)_bytes.Length * 2, (long)Length + total)));
         Span<byte> to = _bytes.AsSpan(Length, total);

@@ -3,8 +3,8 @@ using System.Collections.Generic;
 
 namespace Hexad.Structures;
 
-/// <summary>Items that were copied for a snapshot before a change. They wait in parts of about 64 KB, however many they are.</summary>
-internal sealed class HeldItems : IDisposable
+/// <summary>Items that were copied for a snapshot ahead of time. They wait in parts of about 64 KB, however many they are.</summary>
+public sealed class HeldItems : IDisposable
 {
     private const int PartBytes = 64 * 1024;
 
@@ -14,9 +14,10 @@ internal sealed class HeldItems : IDisposable
 
     public long Bytes => _fullBytes + _last.Length;
 
-    /// <summary>The buffer to which the next items are added.</summary>
-    public ElementBuffer Next()
+    /// <summary>The buffer for the next item: a part that is being filled, unless that has become large; otherwise it waits here.</summary>
+    public ElementBuffer Next(ElementBuffer? part = null)
     {
+        if (part is { Length: < 2 * PartBytes }) return part;
         if (_last.Length < PartBytes) return _last;
         _full.Enqueue(_last.Bytes.ToArray());
         _fullBytes += _last.Length;

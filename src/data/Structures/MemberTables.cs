@@ -172,16 +172,17 @@ public sealed unsafe class MemberTables : ICollection, IUnorderedNodes
     }
 
     /// <inheritdoc/>
-    public UInt128 CopyPage(nint root, UInt128 cursor, ElementBuffer into, int targetBytes) =>
-        CopyFrom(root, (ulong)cursor, into, targetBytes);
-
-    private ulong CopyFrom(nint root, ulong cursor, ElementBuffer into, int targetBytes)
+    public UInt128 CopyPage(nint root, UInt128 cursor, ElementBuffer into, int targetBytes)
     {
-        var copier = new Copier(into, At(root)->IsHash != 0);
-        int before = into.Length;
-        do cursor = _tables.Scan(TableOf(root), cursor, ref copier);
-        while (cursor != 0 && into.Length - before < targetBytes);
-        return cursor;
+        // The cursor is that of the table, and above it the number of members of that step of the scan that have been copied.
+        long end = (long)into.Length + targetBytes;
+        var copier = new Copier(into, At(root)->IsHash != 0, end) { Skipped = (ulong)(cursor >> 64) };
+        for (ulong step = (ulong)cursor; ; copier.Skipped = copier.Passed = 0)
+        {
+            ulong next = _tables.Scan(TableOf(root), step, ref copier);
+            if (copier.IsCut) return new UInt128(copier.Passed, step);
+            if ((step = next) == 0 || into.Length >= end) return step;
+        }
     }
 
     /// <inheritdoc/>
@@ -190,7 +191,7 @@ public sealed unsafe class MemberTables : ICollection, IUnorderedNodes
     /// <inheritdoc/>
     public bool CopyUncaptured(nint root, CaptureCursor cursor, ElementBuffer into, int targetBytes)
     {
-        var copier = new UncapturedCopier(into, At(root)->IsHash != 0, At(root)->Header.Mark);
+        var copier = new UncapturedCopier(into, cursor.Held, At(root)->IsHash != 0, At(root)->Header.Mark);
         int before = into.Length;
         do cursor.Cursor = _tables.Scan(TableOf(root), cursor.Cursor, ref copier);
         while (cursor.Cursor != 0 && into.Length - before < targetBytes);
@@ -297,19 +298,27 @@ public sealed unsafe class MemberTables : ICollection, IUnorderedNodes
         into.EndItem();
     }
 
-    private readonly struct Copier(ElementBuffer into, bool isHash) : IBlockVisitor
+    private struct Copier(ElementBuffer into, bool isHash, long end) : IBlockVisitor
     {
-        public void Visit(nint address) => Copy(new Member(NativeTable.BlockAt(address)), isHash, into);
+        public ulong Skipped;
+        public ulong Passed;
+        public bool IsCut;
+
+        public void Visit(nint address)
+        {
+            IsCut |= Passed > Skipped && into.Length >= end;
+            if (!IsCut && Passed++ >= Skipped) Copy(new Member(NativeTable.BlockAt(address)), isHash, into);
+        }
     }
 
-    private readonly struct UncapturedCopier(ElementBuffer into, bool isHash, byte mark) : IBlockVisitor
+    private readonly struct UncapturedCopier(ElementBuffer into, HeldItems held, bool isHash, byte mark) : IBlockVisitor
     {
         public void Visit(nint address)
         {
             byte* block = (byte*)NativeTable.BlockAt(address);
             if (*block == mark) return;
             *block = mark;
-            Copy(new Member((nint)block), isHash, into);
+            Copy(new Member((nint)block), isHash, held.Next(into));
         }
     }
 

@@ -42,6 +42,9 @@ public interface IUnorderedNodes
 
     /// <summary>Adds the items of one node.</summary>
     void CopyNode(nint root, nint node, ElementBuffer into);
+
+    /// <summary>Copies the items of one node ahead of time. A node with several adds them one by one.</summary>
+    void HoldNode(nint root, nint node, HeldItems held) => CopyNode(root, node, held.Next());
 }
 
 /// <summary>The progress of <see cref="IUnorderedNodes.CopyUncaptured"/>. Each structure uses it in its own way.</summary>
@@ -52,34 +55,36 @@ public sealed class CaptureCursor
     public double Score { get; set; }
 
     public byte[]? Member { get; set; }
+
+    /// <summary>Items that have been copied and not returned yet, such as the rest of a node with very long ones.</summary>
+    public HeldItems Held { get; } = new();
 }
 
 /// <summary>Returns the items that were copied before a change first, and then those of the remaining nodes.</summary>
 public sealed unsafe class UnorderedCapture(IUnorderedNodes structure, nint root) : NodeCapture
 {
     private readonly CaptureCursor _cursor = new();
-    private readonly HeldItems _taken = new();
     private bool _isScanned;
 
     /// <inheritdoc/>
-    public override long HeldBytes => _taken.Bytes;
+    public override long HeldBytes => _cursor.Held.Bytes;
 
     /// <inheritdoc/>
     public override bool Copy(ElementBuffer into, int targetBytes)
     {
         int start = into.Length;
-        if (!_taken.MovePart(into)) return false;
+        if (!_cursor.Held.MovePart(into)) return false;
         while (!_isScanned && into.Length - start < targetBytes) _isScanned = structure.CopyUncaptured(root, _cursor, into, targetBytes);
-        return _isScanned;
+        return _isScanned && HeldBytes == 0;
     }
 
     /// <inheritdoc/>
     public override void Take(nint node)
     {
         SetMark(node, ((CollectionHeader*)root)->Mark);
-        structure.CopyNode(root, node, _taken.Next());
+        structure.HoldNode(root, node, _cursor.Held);
     }
 
     /// <inheritdoc/>
-    public override void Dispose() => _taken.Dispose();
+    public override void Dispose() => _cursor.Held.Dispose();
 }

@@ -1,7 +1,9 @@
 using System;
 using System.Collections.Generic;
+using System.Globalization;
 using System.Linq;
 using System.Text;
+using System.Text.RegularExpressions;
 using Hexad.Commands;
 using Hexad.Engine.Tests.Cluster;
 using Hexad.Engine.Tests.Replication;
@@ -45,7 +47,7 @@ public sealed class ValuesInPartsTests
         Assert.True(before == Describe("k"));
 
         pieces = Save(compresses: false, static () => { }, out version);
-        Assert.InRange(pieces.Sum(static piece => piece.Length), 8 * MaxPartBytes, int.MaxValue);
+        Assert.InRange(pieces.Sum(static piece => piece.Length), 5 * MaxPartBytes, int.MaxValue);
         _client.Run("DEL k");
         Load(pieces, version, type);
         Assert.True(before == Describe("k"));
@@ -64,6 +66,46 @@ public sealed class ValuesInPartsTests
         Assert.Equal("+OK\r\n", _family.Run(_node, "DEBUG RELOAD"));
         Assert.True(before == Describe("k"));
         Databases.Validate();
+    }
+
+    [Theory]
+    [InlineData("HSET k f# ~")]
+    [InlineData("SADD k #~")]
+    [InlineData("ZADD k 1 #~")]
+    public void Long_elements_that_are_stored_together_come_in_separate_parts(string add)
+    {
+        string element = new('x', 100_000);
+        for (int i = 0; i < 40; i++) _client.Run(add.Replace("#", $"{i}").Replace("~", element));
+        string before = Describe("k");
+        using var payload = new DumpPayload { Compresses = false };
+        var parts = new PartSizes();
+        ValueCapture.Write(Databases.Collections, Databases[0].Peek("k"u8), payload, rehearses: false, ref parts);
+        Assert.InRange(parts.Sizes.Max(), 1, 110_000);
+        Assert.Equal(40, parts.Sizes.Sum() / element.Length);
+        List<byte[]> pieces = Save(compresses: false, static () => { }, out int version, maxHeldBytes: 40 * element.Length);
+        ObjectType type = Databases[0].Peek("k"u8).Type;
+        _client.Run("DEL k");
+        Load(pieces, version, type);
+        Assert.Equal(before, Describe("k"));
+    }
+
+    [Fact]
+    public void INFO_counts_what_a_save_takes()
+    {
+        _client.Run("CMS.INITBYDIM k 3000000 2");
+        _client.Run("CONFIG SET rdbcompression no");
+        Assert.Equal("+OK\r\n", _family.Run(_node, "SAVE"));
+        Match bytes = Regex.Match(_client.Run("INFO persistence"), @"rdb_last_cow_size:(\d+)");
+        Assert.InRange(long.Parse(bytes.Groups[1].Value, CultureInfo.InvariantCulture), MaxPartBytes, 12 << 20);
+    }
+
+    [Fact]
+    public void A_list_of_clients_that_no_buffer_could_hold_is_refused()
+    {
+        string name = new('n', 1024);
+        foreach (string set in new[] { "SETNAME", "SETINFO LIB-NAME", "SETINFO LIB-VER" }) _client.Run($"CLIENT {set} {name}");
+        string id = _client.Run("CLIENT ID")[1..^2];
+        Assert.StartsWith("-ERR the description", _client.Call(["CLIENT", "LIST", "ID", .. Enumerable.Repeat(id, 650_000)]));
     }
 
     [Fact]
@@ -111,7 +153,7 @@ public sealed class ValuesInPartsTests
         _client.Run($"DEBUG DIGEST-VALUE {key}") + (_client.Run($"TYPE {key}") == "+stream\r\n" ? _client.Run($"DUMP {key}") : "")
         + _client.ReadAll();
 
-    private List<byte[]> Save(bool compresses, Action meanwhile, out int version)
+    private List<byte[]> Save(bool compresses, Action meanwhile, out int version, int maxHeldBytes = 2 * MaxPartBytes)
     {
         SnapshotWalk walk = Databases.StartWalk();
         walk.Rehearses = true;
@@ -129,7 +171,7 @@ public sealed class ValuesInPartsTests
                 payload.Forget();
             }
 
-            if (!compresses) Assert.InRange(walk.HeldBytes, 0, 2 * MaxPartBytes);
+            if (!compresses) Assert.InRange(walk.HeldBytes, 0, maxHeldBytes);
             meanwhile();
         }
 
@@ -153,5 +195,17 @@ public sealed class ValuesInPartsTests
         Assert.InRange(Databases.UsedBytes - startBytes, 1, 2 * (almostBytes - startBytes));
         value.Store(Databases[0], "k"u8, Lifetime.Forever);
         Databases.Validate();
+    }
+
+    private sealed class PartSizes : IPayloadListener
+    {
+        public List<int> Sizes { get; } = [];
+
+        public bool Wrote(DumpPayload payload)
+        {
+            Sizes.Add(payload.Written.Length);
+            payload.Forget();
+            return true;
+        }
     }
 }

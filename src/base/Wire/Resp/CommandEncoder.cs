@@ -122,6 +122,12 @@ public sealed class CommandEncoder
     private void Reserve(long bytes)
     {
         long needed = Length + bytes;
-        if (needed > _bytes.Length) Array.Resize(ref _bytes, (int)Math.Min(Array.MaxLength, Math.Max(_bytes.Length * 2L, needed)));
+        if (needed > _bytes.Length) Grow(needed);
+    }
+
+    private void Grow(long needed)
+    {
+        if (needed > Array.MaxLength) throw new InsufficientMemoryException();
+        Array.Resize(ref _bytes, (int)Math.Min(Array.MaxLength, Math.Max(_bytes.Length * 2L, needed)));
     }
 }

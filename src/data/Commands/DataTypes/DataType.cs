@@ -7,6 +7,10 @@
 //   compare                               Digest
 //   migrate, or rewrite as commands       WriteCommands, or RESTORE
 //   judge another server                  Feature, OldestRedis, OldestRdb
+//
+// A value of any size is captured, encoded, decoded and loaded in parts of about 64 KB, and only single elements are longer. A string
+// that grows with the value is captured in fragments, which NodeCapture.Rehearse repeats, and loaded by ModuleLoader.TakePiece.
+// ValuesInPartsTests checks this for every row.
 using System;
 using System.Text;
 using Hexad.Keyspace;

@@ -50,6 +50,14 @@ internal unsafe struct SortedLeaf
         target->Count += (byte)moved;
         Count = (byte)at;
     }
+
+    /// <summary>Adds a member and its score as an item.</summary>
+    public void Copy(int at, ElementBuffer into)
+    {
+        into.Add(SortedMember.KeyOf((nint)Members[at]));
+        into.Add(Scores[at]);
+        into.EndItem();
+    }
 }
 
 /// <summary>

@@ -172,22 +172,21 @@ public sealed unsafe class SortedTree : ICollection, IUnorderedNodes
     public long ItemCountOf(nint root) => CountOf(root);
 
     /// <inheritdoc/>
-    public UInt128 CopyPage(nint root, UInt128 cursor, ElementBuffer into, int targetBytes) =>
-        CopyFrom(root, (ulong)cursor, into, targetBytes);
-
-    private ulong CopyFrom(nint root, ulong cursor, ElementBuffer into, int targetBytes)
+    public UInt128 CopyPage(nint root, UInt128 cursor, ElementBuffer into, int targetBytes)
     {
-        // The cursor is the rank of the first member of the next leaf.
+        // The cursor is the rank of the next member.
         var own = (SortedRoot*)root;
         if (own->Table.Count <= (long)cursor) return 0;
         SortedPath path;
         SortedPath.Descend(own, (long)cursor, &path);
-        int start = into.Length;
-        for (SortedLeaf* leaf = path.Leaf; leaf != null; leaf = leaf->Next)
+        int start = into.Length, at = path.Position;
+        for (SortedLeaf* leaf = path.Leaf; leaf != null; leaf = leaf->Next, at = 0)
         {
-            CopyNode(root, (nint)leaf, into);
-            cursor += leaf->Count;
-            if (leaf->Next != null && into.Length - start >= targetBytes) return cursor;
+            for (; at < leaf->Count; at++, cursor++)
+            {
+                if (into.Length > start && into.Length - start >= targetBytes) return cursor;
+                leaf->Copy(at, into);
+            }
         }
 
         return 0;
@@ -218,7 +217,7 @@ public sealed unsafe class SortedTree : ICollection, IUnorderedNodes
 
             if (leaf->Mark == own->Header.Mark) continue;
             leaf->Mark = own->Header.Mark;
-            CopyNode(root, (nint)leaf, into);
+            for (int i = 0; i < leaf->Count; i++) leaf->Copy(i, cursor.Held.Next(into));
         }
 
         return true;
@@ -227,13 +226,13 @@ public sealed unsafe class SortedTree : ICollection, IUnorderedNodes
     /// <inheritdoc/>
     public void CopyNode(nint root, nint node, ElementBuffer into)
     {
-        var leaf = (SortedLeaf*)node;
-        for (int i = 0; i < leaf->Count; i++)
-        {
-            into.Add(SortedMember.KeyOf((nint)leaf->Members[i]));
-            into.Add(leaf->Scores[i]);
-            into.EndItem();
-        }
+        for (int i = 0; i < ((SortedLeaf*)node)->Count; i++) ((SortedLeaf*)node)->Copy(i, into);
+    }
+
+    /// <inheritdoc/>
+    public void HoldNode(nint root, nint node, HeldItems held)
+    {
+        for (int i = 0; i < ((SortedLeaf*)node)->Count; i++) ((SortedLeaf*)node)->Copy(i, held.Next());
     }
 
     /// <inheritdoc/>

@@ -74,6 +74,15 @@ internal static class ClientCommands
 
     private static void Reply(ref CommandContext call, List<Session> sessions)
     {
+        const long MaxBytes = 1L << 30;
+        long bytes = 0;
+        foreach (Session session in sessions) bytes += SessionText.EstimateOf(session);
+        if (bytes > MaxBytes)
+        {
+            call.Reply.Error("ERR the description of these clients would be larger than 1 GB"u8);
+            return;
+        }
+
         using var text = new GrowableBuffer();
         foreach (Session session in sessions)
         {

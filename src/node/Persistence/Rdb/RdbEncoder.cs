@@ -59,9 +59,6 @@ public sealed class RdbEncoder
     /// <summary>What has been encoded since <see cref="Take"/>.</summary>
     public ReadOnlySpan<byte> Written => _buffer.Written;
 
-    /// <summary>The size of what has been encoded, or waits for the rest of its string.</summary>
-    public long HeldBytes => _buffer.HeldBytes;
-
     /// <summary>How many keys have been encoded.</summary>
     public long KeyCount { get; private set; }
 

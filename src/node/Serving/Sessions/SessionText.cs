@@ -33,6 +33,14 @@ public static class SessionText
         return (session.Transaction?.MemoryBytes ?? 0) + (positions * PositionBytes) + names + call;
     }
 
+    /// <summary>About the length of the line of a session.</summary>
+    public static long EstimateOf(Session session)
+    {
+        const long BytesWithoutNames = 400;
+        long nameBytes = (long)session.Name.Length + session.LibraryName.Length + session.LibraryVersion.Length;
+        return BytesWithoutNames + nameBytes + (session.User?.Name.Length ?? 0);
+    }
+
     /// <summary>The line of a session, without a line break.</summary>
     public static string Of(Session session)
     {

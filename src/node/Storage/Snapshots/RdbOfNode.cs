@@ -12,6 +12,7 @@ namespace Hexad.Storage;
 internal sealed class RdbOfNode : ISnapshotEncoder
 {
     private readonly RdbEncoder _encoder;
+    private readonly Queue<byte[]> _libraries = new();
 
     /// <summary>Begins a file with the functions of the node; the keys come from <paramref name="walk"/>, if there is one.</summary>
     public RdbOfNode(NodeState node, Functions functions, SnapshotWalk? walk, RdbFacts facts, RdbForm form)
@@ -32,15 +33,22 @@ internal sealed class RdbOfNode : ISnapshotEncoder
             },
         };
         _encoder.Begin(facts);
-        foreach (FunctionLibrary library in functions.Libraries.All) _encoder.Function(library.Source);
+        foreach (FunctionLibrary library in functions.Libraries.All) _libraries.Enqueue(library.Source);
     }
 
     /// <inheritdoc/>
-    public void Page(SnapshotPage page) => _encoder.Page(page);
+    public void Page(SnapshotPage page) => WithLibraries().Page(page);
 
     /// <inheritdoc/>
-    public void End() => _encoder.End();
+    public void End() => WithLibraries().End();
 
     /// <inheritdoc/>
     public byte[] Take() => _encoder.Take();
+
+    // On the worker, where a lack of memory fails only the snapshot.
+    private RdbEncoder WithLibraries()
+    {
+        while (_libraries.TryDequeue(out byte[]? source)) _encoder.Function(source);
+        return _encoder;
+    }
 }
