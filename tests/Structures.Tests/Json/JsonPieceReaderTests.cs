@@ -78,12 +78,27 @@ public sealed class JsonPieceReaderTests : IDisposable
         }
     }
 
+    [Fact]
+    public void A_large_object_gets_its_final_block_early()
+    {
+        string members = string.Join(',', Enumerable.Range(100_000, 100_000).Select(static i => $"\"{i}\":1"));
+        byte[] text = Encoding.UTF8.GetBytes($"{{{members}}}");
+        nint root = _scene.Tree.Create(new JsonItem(JsonValue.Null));
+        var reader = new JsonPieceReader(_scene.Tree, text.Length, JsonDocument.MaxSize);
+        Assert.True(reader.Take(root, text.AsSpan(0, text.Length / 5), isLast: false));
+        long earlyBytes = _scene.Tree.Open(root).Top.Value.MeasureMemory();
+        Assert.True(reader.Take(root, text.AsSpan(text.Length / 5), isLast: true));
+        Assert.Equal(earlyBytes, _scene.Tree.Open(root).Top.Value.MeasureMemory());
+        _scene.Tree.Validate(root);
+        _scene.Free(root);
+    }
+
     private bool Compare(byte[] text, int pieceBytes)
     {
         JsonTree tree = _scene.Tree;
         bool isValid = new JsonParser(tree.Builder, text, JsonDocument.MaxSize).TryParse(out JsonItem item);
         nint whole = tree.Create(item), pieced = tree.Create(new JsonItem(JsonValue.Null));
-        var reader = new JsonPieceReader(tree, JsonDocument.MaxSize);
+        var reader = new JsonPieceReader(tree, text.Length, JsonDocument.MaxSize);
         bool isTaken = true;
         for (int at = 0; isTaken && at < text.Length; at += pieceBytes)
             isTaken = reader.Take(pieced, text.AsSpan(at, Math.Min(pieceBytes, text.Length - at)), at + pieceBytes >= text.Length);

@@ -56,7 +56,7 @@ internal sealed class JsonType() : ModuleType(ObjectType.Json, name: "ReJSON-RL"
 
         public override bool BeginString(nint root, int length)
         {
-            if (!isCbor) _pieces = new JsonPieceReader(tree, MaxSize);
+            if (!isCbor) _pieces = new JsonPieceReader(tree, length, MaxSize);
             return !_isLoaded;
         }
 

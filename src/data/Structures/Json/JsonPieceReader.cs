@@ -5,22 +5,26 @@ namespace Hexad.Structures;
 
 /// <summary>
 /// Builds a document from JSON text that comes in pieces, and keeps only a few of them. A value that ends within the next 32 KB goes to
-/// <see cref="JsonParser"/>. A longer array, object or string is opened: it grows in its place, as the last item of the one around it.
-/// An open object is stored as an array of names and values. So the document can be freed and defragmented after each piece.
+/// <see cref="JsonParser"/>. A longer array, object or string is opened: it grows in its place, and the document can be freed and
+/// defragmented after each piece. The index of an object is rebuilt in one step when its capacity changes, so the capacity of a large one
+/// is estimated from the length of the text that is left.
 /// </summary>
 /// <param name="tree">The documents of the node.</param>
+/// <param name="textBytes">The length of the whole text.</param>
 /// <param name="maxSize">The limit of <see cref="JsonDocument.Size"/>.</param>
-public sealed unsafe class JsonPieceReader(JsonTree tree, long maxSize)
+public sealed unsafe class JsonPieceReader(JsonTree tree, int textBytes, long maxSize)
 {
     private const int WindowBytes = 32 * 1024;
     private const int Refused = -1;
+    private const int EstimatedFromMembers = 8 * 1024, MaxGrowthFactor = 128;
 
     private readonly GrowableBuffer _waiting = new();
     private readonly GrowableBuffer _quoted = new();
-    private readonly bool[] _isMap = new bool[JsonValue.MaxDepth];
+    private readonly (int Item, int StartByte)[] _levels = new (int, int)[JsonValue.MaxDepth];
     private JsonRoot* _root;
     private JsonValue* _open;
     private int _depth;
+    private int _readBytes;
     private Expected _expected = Expected.Item;
 
     private enum Expected : byte
@@ -33,9 +37,14 @@ public sealed unsafe class JsonPieceReader(JsonTree tree, long maxSize)
 
     private JsonHeap Heap => tree.Heap;
 
-    private bool IsInMap => _depth > 0 && _isMap[_depth - 1];
+    private bool IsInMap => _depth > 0 && _open->IsMap;
 
-    private bool FollowsName => IsInMap && _open->Count % 2 == 1;
+    // The position of the latest item in the innermost open value; -1 before the first.
+    private ref int Item => ref _levels[_depth - 1].Item;
+
+    private JsonValue* Latest => _depth == 0 ? &_root->Top : _open->First + Item;
+
+    private bool FollowsName => IsInMap && Item % 2 == 0;
 
     /// <summary>Adds the next piece to a document that was created as null. Returns false if the text is not accepted.</summary>
     public bool Take(nint root, ReadOnlySpan<byte> piece, bool isLast)
@@ -50,6 +59,7 @@ public sealed unsafe class JsonPieceReader(JsonTree tree, long maxSize)
             int read = Step(rest[..Math.Min(rest.Length, WindowBytes)]);
             if (read == Refused || _root->Size > maxSize) return false;
             rest = rest[read..];
+            _readBytes += read;
         }
 
         rest.CopyTo(_waiting.Written);
@@ -80,7 +90,7 @@ public sealed unsafe class JsonPieceReader(JsonTree tree, long maxSize)
         if (length == Refused) return Open(text[0]) ? 1 : Refused;
         if (!new JsonParser(tree.Builder, text[..length], maxSize).TryParse(out JsonItem item)) return Refused;
         Add(item);
-        _expected = Expected.Separator;
+        EndItem();
         return _depth + item.Depth <= JsonValue.MaxDepth ? length : Refused;
     }
 
@@ -94,8 +104,8 @@ public sealed unsafe class JsonPieceReader(JsonTree tree, long maxSize)
         }
 
         if (first is not ((byte)'[' or (byte)'{') || _depth == JsonValue.MaxDepth) return false;
-        Add(new JsonItem(JsonValue.EmptyArray));
-        _isMap[_depth++] = first == '{';
+        Add(new JsonItem(first == '{' ? JsonValue.EmptyMap : JsonValue.EmptyArray));
+        _levels[_depth++] = (-1, _readBytes);
         _expected = Expected.ItemOrEnd;
         FindOpen();
         return true;
@@ -103,48 +113,73 @@ public sealed unsafe class JsonPieceReader(JsonTree tree, long maxSize)
 
     private void Add(in JsonItem item)
     {
-        if (_depth == 0)
+        if (FollowsName) Item++;
+        else if (_depth > 0) AddPlace();
+        _root->Size += item.Size - Heap.Free(*Latest);
+        *Latest = item.Value;
+    }
+
+    // Appends an element, or a name and a value, as null.
+    private void AddPlace()
+    {
+        int count = _open->Count;
+        if (count == 0 || count == _open->Container->Capacity) Resize(IsInMap ? EstimateMembers(count) : Grown(count));
+        Item = count * _open->Stride;
+        new Span<JsonValue>(Latest, _open->Stride).Fill(JsonValue.Null);
+        _root->Size += _open->Stride * JsonValue.Null.OwnSize;
+        *_open->Container = new(count + 1, _open->Container->Capacity);
+    }
+
+    // A name that occurs again keeps its first position and gets the new value.
+    private void EndItem()
+    {
+        _expected = Expected.Separator;
+        if (!FollowsName) return;
+        JsonContainer withName = *_open->Container;
+        *_open->Container = withName with { Count = withName.Count - 1 };
+        int earlier = Heap.Index.Find(*_open, Latest->Text);
+        if (earlier >= 0)
         {
-            _root->Top = item.Value;
-            _root->Size = item.Size;
+            _root->Size -= Heap.Free(*Latest) + JsonValue.Null.OwnSize;
+            Item = 2 * earlier;
             return;
         }
 
-        int count = _open->Count;
-        if (count == 0) *_open = Heap.NewContainer(JsonValue.ArrayTag, 0, Grown(0));
-        else if (count == _open->Container->Capacity) Reshape(JsonValue.ArrayTag, count, Grown(count));
-        _open->First[count] = item.Value;
-        *_open->Container = new(count + 1, _open->Container->Capacity);
-        _root->Size += item.Size;
+        Heap.Index.Add(*_open, withName.Count - 1);
+        *_open->Container = withName;
     }
 
     private void Close()
     {
         int count = _open->Count;
-        if (count == 0)
-        {
-            *_open = IsInMap ? JsonValue.EmptyMap : JsonValue.EmptyArray;
-        }
-        else if (IsInMap)
-        {
-            Reshape(JsonValue.MapTag, 0, count / 2);
-            Heap.FillMap(*_open, new ReadOnlySpan<JsonValue>(_open->First, count), ref _root->Size);
-        }
-        else
-        {
-            Reshape(JsonValue.ArrayTag, count, count);
-        }
-
+        if (count > 0 && _open->Container->Capacity > (IsInMap ? count + count / 2 : count)) Resize(count);
         _depth--;
         _expected = Expected.Separator;
         FindOpen();
     }
 
-    private void Reshape(uint tag, int count, int capacity)
+    private int EstimateMembers(int count)
     {
-        nuint bytes = JsonContainer.BytesOf(tag == JsonValue.MapTag, capacity);
-        *_open = new JsonValue(tag, Heap.Slabs.Reallocate(_open->Block, _open->BlockBytes, bytes));
-        *_open->Container = new(count, capacity);
+        if (count < EstimatedFromMembers) return Math.Max(2 * count, 16);
+        long further = (long)count * (textBytes - _readBytes) / (_readBytes - _levels[_depth - 1].StartByte);
+        return count + (int)Math.Clamp(further + further / 8, count / 4, (long)count * MaxGrowthFactor);
+    }
+
+    private void Resize(int capacity)
+    {
+        JsonValue old = *_open;
+        int count = old.Count;
+        if (old.IsArray && count > 0)
+        {
+            *_open = old.At(Heap.Slabs.Reallocate(old.Block, old.BlockBytes, JsonContainer.BytesOf(isMap: false, capacity)));
+            *_open->Container = new(count, capacity);
+            return;
+        }
+
+        *_open = Heap.NewContainer(old.Tag, count, capacity);
+        old.Items.CopyTo(new Span<JsonValue>(_open->First, count * old.Stride));
+        if (old.IsMap) Heap.Index.Rebuild(*_open, old);
+        if (count > 0) Heap.FreeBlock(old, null);
     }
 
     private int ContinueText(ReadOnlySpan<byte> text)
@@ -157,10 +192,10 @@ public sealed unsafe class JsonPieceReader(JsonTree tree, long maxSize)
         _quoted.Append((byte)'"');
         if ((length == 0 && !isOver) || !new JsonParser(tree.Builder, _quoted.Written, maxSize).TryParse(out JsonItem item)) return Refused;
         JsonValue characters = item.Value;
-        Append(_depth == 0 ? &_root->Top : LastOf(_open), characters.Text, isOver);
+        Append(Latest, characters.Text, isOver);
         Heap.Free(characters);
         if (!isOver) return length;
-        _expected = Expected.Separator;
+        EndItem();
         return length + 1;
     }
 
@@ -178,10 +213,8 @@ public sealed unsafe class JsonPieceReader(JsonTree tree, long maxSize)
     private void FindOpen()
     {
         _open = &_root->Top;
-        for (int depth = 1; depth < _depth; depth++) _open = LastOf(_open);
+        for (int depth = 1; depth < _depth; depth++) _open = _open->First + _levels[depth - 1].Item;
     }
-
-    private static JsonValue* LastOf(JsonValue* array) => array->First + array->Count - 1;
 
     private static int Grown(int size) => size + size / 16 + 1024;
 
