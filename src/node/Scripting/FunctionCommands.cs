@@ -108,7 +108,8 @@ public static class FunctionCommands
     {
         var sources = new List<byte[]>();
         foreach (FunctionLibrary library in functions.Libraries.All) sources.Add(library.Source);
-        call.Reply.Bulk(FunctionPayload.Write(sources, node.Options.RdbCompression));
+        if (FunctionPayload.Fits(sources)) call.Reply.Bulk(FunctionPayload.Write(sources, node.Options.RdbCompression));
+        else call.Reply.Error("ERR the libraries are larger than 2000 MB, the limit of FUNCTION DUMP"u8);
     }
 
     [Command("FUNCTION|RESTORE", arity: -3, Changes | Flags.DenyOom, Group.Scripting, since: "7.0.0",

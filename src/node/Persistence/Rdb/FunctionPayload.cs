@@ -4,6 +4,7 @@
 using System;
 using System.Buffers.Binary;
 using System.Collections.Generic;
+using System.Linq;
 using Hexad.Commands;
 using Hexad.Core;
 
@@ -13,6 +14,9 @@ namespace Hexad.Persistence.Rdb;
 public static class FunctionPayload
 {
     private const int FooterBytes = 10;
+
+    /// <summary>Whether these libraries have at most 2,000 MB, so that one buffer holds their payload.</summary>
+    public static bool Fits(IEnumerable<byte[]> sources) => sources.Sum(static source => (long)source.Length + FooterBytes) <= 2000L << 20;
 
     /// <summary>The payload of these libraries.</summary>
     public static byte[] Write(IEnumerable<byte[]> sources, bool compresses)
