@@ -89,6 +89,40 @@ public sealed class ValuesInPartsTests
         Assert.Equal(before, Describe("k"));
     }
 
+    [Theory]
+    [InlineData("BGREWRITEAOF", "no")]
+    [InlineData("BGREWRITEAOF", "yes")]
+    [InlineData("CONFIG SET appendonly yes", "no")]
+    public void A_base_of_commands_is_written_as_RDB_while_a_value_is_too_large_for_RESTORE(string rewrite, string isLogging)
+    {
+        _family.Run(_node, $"CONFIG SET aof-use-rdb-preamble no appendonly {isLogging}");
+        _family.Net.Run(500);
+        _family.Run(_node, "CMS.INITBYDIM k 600000 2");
+        _family.Run(_node, rewrite);
+        for (int i = 0; i < 100; i++, _family.Net.Run(5)) _family.Run(_node, "CMS.INCRBY k a 1");
+        Assert.Contains(".base.rdb", AofTests.Text(_node, AofTests.Manifest), StringComparison.Ordinal);
+        Assert.Contains("aof_last_bgrewrite_status:ok", _client.Run("INFO persistence"), StringComparison.Ordinal);
+        Assert.Single(_node.Lines, static line => line.Contains("as RDB instead of commands", StringComparison.Ordinal));
+        if (rewrite != "BGREWRITEAOF" || isLogging == "yes")
+        {
+            Assert.Equal("+OK\r\n", _family.Run(_node, "DEBUG LOADAOF"));
+            Assert.Equal("*1\r\n:100\r\n", _family.Run(_node, "CMS.QUERY k a"));
+        }
+
+        _family.Run(_node, "DEL k");
+        _family.Run(_node, "BGREWRITEAOF");
+        _family.Net.Run(500);
+        Assert.Contains(".base.aof", AofTests.Text(_node, AofTests.Manifest), StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public void Libraries_that_no_buffer_could_hold_have_no_payload()
+    {
+        byte[] source = new byte[1 << 20];
+        Assert.True(FunctionPayload.Fits(Enumerable.Repeat(source, 1999)));
+        Assert.False(FunctionPayload.Fits(Enumerable.Repeat(source, 2001)));
+    }
+
     [Fact]
     public void INFO_counts_what_a_save_takes()
     {

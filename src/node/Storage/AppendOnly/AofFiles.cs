@@ -70,14 +70,10 @@ internal sealed class AofFiles(NodeState node, StorageModule storage, Action whe
     }
 
     /// <summary>The next base.</summary>
-    public AofFile NextBase
+    public AofFile NextBase(bool isRdb)
     {
-        get
-        {
-            long sequence = (Manifest.Base?.Sequence ?? 0) + 1;
-            string extension = node.Options.AppendRdbPreamble ? "rdb" : "aof";
-            return new AofFile($"{node.Options.AppendFileName}.{sequence}.base.{extension}", sequence, AofFileType.Base);
-        }
+        long sequence = (Manifest.Base?.Sequence ?? 0) + 1;
+        return new AofFile($"{node.Options.AppendFileName}.{sequence}.base.{(isRdb ? "rdb" : "aof")}", sequence, AofFileType.Base);
     }
 
     /// <summary>The path of a file in the directory.</summary>

@@ -36,6 +36,7 @@ public sealed class AofModule : IModule
     private bool _isOn;
     private bool _isScheduled;
     private bool _hasForeignBase;
+    private bool _needsRdb;
     private bool _isPreparing;
     private bool _lastRewriteFailed;
     private string _error = "";
@@ -383,11 +384,13 @@ public sealed class AofModule : IModule
             Writer.Open(_files.PathOf(next.Name), 0);
         }
 
-        AofFile fresh = _files.NextBase;
+        bool isRdb = Options.AppendRdbPreamble || _needsRdb;
+        _needsRdb = false;
+        AofFile fresh = _files.NextBase(isRdb);
         _rewrite = new SnapshotFile(
             _node, _storage, _files.PathOf(fresh.Name), "base", Options.AppendIncrementalFsync, fault => Rewritten(fault, fresh, next));
         _node.Host.Log(LogLevel.Notice, "Background append only file rewriting started");
-        if (Options.AppendRdbPreamble)
+        if (isRdb)
         {
             RdbFacts facts = _storage.DataHistory.DescribeData();
             facts.IsAofBase = true;
@@ -400,6 +403,13 @@ public sealed class AofModule : IModule
     {
         if (_rewrite is not { } rewrite) return;
         _lastRewriteSeconds = (_node.Now.Monotonic - _rewriteStartedAt) / 1000;
+        if (fault == BaseCommands.NeedsRdb)
+        {
+            _node.Host.Log(LogLevel.Notice, $"The base of the append only file is written as RDB instead of commands: {fault}");
+            (_rewrite, _needsRdb, _isScheduled) = (null, true, true);
+            return;
+        }
+
         if (fault is not null)
         {
             RewriteFailed(fault);

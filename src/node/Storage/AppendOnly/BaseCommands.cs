@@ -1,6 +1,7 @@
 using System;
 using System.Globalization;
 using System.Text;
+using Hexad.Commands;
 using Hexad.Core;
 using Hexad.Keyspace;
 using Hexad.Scripting;
@@ -14,14 +15,21 @@ namespace Hexad.Storage;
 ///
 ///     #TS:…    FUNCTION LOAD …    SELECT 0    SET k v    PEXPIREAT k …    RPUSH l a b …    #REPL:…
 ///
-/// Values of a type without such commands, as streams, are RESTORE commands.
+/// Values of a type without such commands, as streams, are RESTORE commands. Such a command exists in one buffer, when it is written and
+/// when it is loaded, so a large value of these types ends the attempt with <see cref="NeedsRdb"/>.
 /// </summary>
 internal sealed class BaseCommands : ISnapshotEncoder
 {
+    /// <summary>The fault of a base that has to be written as RDB.</summary>
+    public const string NeedsRdb = "a value of more than 4 MB would have to be one RESTORE command";
+
+    private const long MaxRestoredBytes = 4 << 20;
+
     private readonly CommandEncoder _commands = new();
     private readonly SnapshotCommands _values;
     private readonly ReplicationPlace _place;
     private int _database = -1;
+    private long _valueBytes;
 
     /// <summary>Begins a base of the current data.</summary>
     public BaseCommands(NodeState node, Functions functions, StorageModule storage)
@@ -42,6 +50,9 @@ internal sealed class BaseCommands : ISnapshotEncoder
             _commands.Add(library.Source);
         }
     }
+
+    /// <inheritdoc/>
+    public string? Fault { get; private set; }
 
     /// <inheritdoc/>
     public void Page(SnapshotPage page)
@@ -66,6 +77,14 @@ internal sealed class BaseCommands : ISnapshotEncoder
 
     private void Add(SnapshotRecord record)
     {
+        _valueBytes = (record.IsFirst ? 0 : _valueBytes) + record.Value.Length;
+        if (_valueBytes > MaxRestoredBytes && !DataTypes.Of(record.Type).HasCommands) Fault = NeedsRdb;
+        if (Fault is not null)
+        {
+            _values.Dispose();
+            return;
+        }
+
         if (record.Database != _database)
         {
             _database = record.Database;
