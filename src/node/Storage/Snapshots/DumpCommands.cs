@@ -199,7 +199,7 @@ public static class DumpCommands
         said.Add("ABSTTL"u8);
     }
 
-    /// <summary>Reads the options from argument <paramref name="first"/> on. Replies with an error and returns false if it cannot.</summary>
+    /// <summary>Reads the options from argument <paramref name="first"/> on. Returns false after an error reply.</summary>
     public static bool TryOptions(ref CommandContext call, out Options options, int first = 4)
     {
         options = new Options { IdleSeconds = -1, Frequency = -1 };
