@@ -7,6 +7,7 @@
 // AofNotes.SyncedEveryBytes. In a shorter file there are only signs: a command that fails or that the server lacks, and the SELECT with
 // which each process begins.
 using System;
+using System.Text;
 using Hexad.Commands;
 using Hexad.Core;
 using Hexad.Options;
@@ -83,7 +84,7 @@ internal sealed class LogAuthors(NodeState node, ForeignWrites foreign, long own
         bool isForeign = IsForeign;
         _commands++;
         if (!isForeign || node.Commands.Find(call) is not { } row) return false;
-        if (row.FullName == "select" && call.Count == 2 && NumberText.TryInt64(call[1], out long database))
+        if (call.Count == 2 && Ascii.EqualsIgnoreCase(call[0], "SELECT"u8) && NumberText.TryInt64(call[1], out long database))
         {
             if (database == _selected) _secondSelect = Math.Min(_secondSelect, _commands);
             _selected = (int)database;

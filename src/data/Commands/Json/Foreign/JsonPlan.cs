@@ -53,10 +53,9 @@ public sealed class JsonPlan(CommandServices services)
     {
         _commands.Clear();
         (Verdict, Reason, IsUnknownToSource) = (JsonVerdict.Same, "", false);
-        string command = row.FullName == "json.forget" ? "json.del" : row.FullName;
         if (call.Count < 2) return;
-        if (source.Module == JsonModule.ValkeyJson) new ValkeyWrites(services.Json, db, this).Plan(command, call);
-        else if (row.Accepts(call.Count)) new RedisWrites(services.Json, db, this, source.Version).Plan(command, call);
+        if (source.Module == JsonModule.ValkeyJson) new ValkeyWrites(services.Json, db, this).Plan(row.FullName, call);
+        else if (row.Accepts(call.Count)) new RedisWrites(services.Json, db, this, source.Version).Plan(row.FullName, call);
     }
 
     /// <summary>The first reason stays.</summary>

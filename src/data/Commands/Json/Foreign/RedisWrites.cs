@@ -71,7 +71,7 @@ internal sealed class RedisWrites(JsonWorkspace json, Database db, JsonPlan plan
         if (!new PathParser(json.Path, path).TryParse() || !json.Search.FindWithOrigins()) return;
         if (!json.Path.IsDefinite) CheckSearch();
         if (json.Matches.Length > 1) CheckMatches(command, value);
-        if (command == "json.del" && version < WithoutEmptyDocuments) KeepEmptied(key, document);
+        if (command is "json.del" or "json.forget" && version < WithoutEmptyDocuments) KeepEmptied(key, document);
         if (version < WithTypedArrays) return;
         if (command == "json.numincrby") Calculate(key, path, JsonOperation.Add, value);
         else if (command == "json.nummultby") Calculate(key, path, JsonOperation.Multiply, value);
@@ -97,7 +97,7 @@ internal sealed class RedisWrites(JsonWorkspace json, Database db, JsonPlan plan
     // RedisJSON changes the matches in their order, and finds each again by its names and indexes.
     private void CheckMatches(string command, ReadOnlySpan<byte> value)
     {
-        bool isSet = command == "json.set", isDelete = command == "json.del";
+        bool isSet = command == "json.set", isDelete = command is "json.del" or "json.forget";
         bool dependsOnOrder = command is "json.merge" or "json.clear" or "json.arrinsert" or "json.arrpop" or "json.arrtrim"
             || (isSet && value.TrimStart(" \t\r\n"u8) is [(byte)'[' or (byte)'{', ..]);
         HashSet<nint> places = [];

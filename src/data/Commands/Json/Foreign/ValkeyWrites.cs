@@ -33,7 +33,7 @@ internal sealed class ValkeyWrites(JsonWorkspace json, Database db, JsonPlan pla
         {
             case ("json.set", 4 or 5): Set(call[1], path, call[3]); break;
             case ("json.mset", >= 4) when call.Count % 3 == 1: SetMany(call); break;
-            case ("json.del", <= 3): Delete(call[1], path); break;
+            case ("json.del" or "json.forget", <= 3): Delete(call[1], path); break;
             case ("json.clear", <= 3): Clear(call[1], path); break;
             case ("json.numincrby", 4): Calculate(call, JsonOperation.Add); break;
             case ("json.nummultby", 4): Calculate(call, JsonOperation.Multiply); break;
