@@ -169,6 +169,21 @@ public sealed class SickDiskTests
         Assert.Equal(["1", "1"], [scene.Status(0, "term"), scene.Status(0, "removals")]);
     }
 
+    [Fact]
+    public void A_replica_whose_manifest_and_log_have_both_found_no_space_returns()
+    {
+        using var scene = new DurableScene(Three with { Log = AppendFsync.Always });
+        DiskOf(scene, 1).Ailments[$"{scene[1].Folder}/appendonlydir/"] = Ailment.Full;
+        scene.Ask(1, "BGREWRITEAOF");
+        Assert.Equal("OK", scene.Ask(0, "SET", Key, "1"));
+        scene.AwaitStatus(1, "storage", "full");
+        scene.World.RunFor(Second / 4);
+        DiskOf(scene, 1).Ailments.Clear();
+        AssertReturns(scene, 1);
+        Assert.Equal("OK", scene.Ask(0, "SET", Key, "2"));
+        Assert.Equal("3", scene.Status(0, "copies"));
+    }
+
     [Theory]
     [InlineData(true)]
     [InlineData(false)]

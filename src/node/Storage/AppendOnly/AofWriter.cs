@@ -52,6 +52,7 @@ public sealed class AofWriter(NodeState node, ServingModule serving, StorageModu
     private long _reservedTo;
     private int _largestAppend;
     private bool _wasFull;
+    private bool _needsNewFile;
 
     /// <summary>The file that is written to; empty if there is none.</summary>
     public string Path { get; private set; } = "";
@@ -155,7 +156,7 @@ public sealed class AofWriter(NodeState node, ServingModule serving, StorageModu
     {
         _filling.Clear();
         Written = Synced = _submitted;
-        HasFailed = CanRetry = _isRetrying = false;
+        HasFailed = CanRetry = _isRetrying = _needsNewFile = false;
         Continue(path, fileBytes);
     }
 
@@ -384,8 +385,9 @@ public sealed class AofWriter(NodeState node, ServingModule serving, StorageModu
         _appends--;
         if (work.Fault != FileFault.None)
         {
-            CanRetry = work.Fault == FileFault.NoSpace && _appends == 0 && path == Path && work.Bytes.Equals(_appending.Memory);
-            Fail(work);
+            CanRetry = work.Fault == FileFault.NoSpace && !_needsNewFile && _appends == 0 && path == Path
+                && work.Bytes.Equals(_appending.Memory);
+            Stop(work);
             return;
         }
 
@@ -433,8 +435,14 @@ public sealed class AofWriter(NodeState node, ServingModule serving, StorageModu
         });
     }
 
-    /// <summary>Something that the file depends on could not be written.</summary>
+    /// <summary>A sync or the manifest has failed. Repeating an append would not mend that, also if one has failed too.</summary>
     public void Fail(FileWork work)
+    {
+        (_needsNewFile, CanRetry) = (true, false);
+        Stop(work);
+    }
+
+    private void Stop(FileWork work)
     {
         HasFailed = true;
         _isRetrying = false;
