@@ -104,16 +104,17 @@ public sealed class SketchCopyTests
     }
 
     [Fact]
-    public void A_slot_migration_moves_the_same_values_and_filters_in_chunks()
+    public void A_slot_migration_moves_the_same_values_and_a_large_filter_in_parts()
     {
         NodeNet net = NetScene.Three();
+        net.Hosts[2].Node.Migrations.PartSizes = new Hexad.Migration.PartSizes(WholeBytes: 100_000);
         NetClient from = Filled(net.Hosts[2]), to = net.Hosts[0].Connect();
         string[] before = [.. Keys.Select(key => Dump(from, key))];
         int slot = SlotIndex.Of("a"u8).Value;
         to.Run($"CLUSTER MIGRATION IMPORT {slot} {slot}");
         Assert.NotEqual(-1, net.RunUntil(() => to.Run("EXISTS {a}bloom") == ":1\r\n", 20_000));
         Assert.True(before.SequenceEqual(Keys.Select(key => Dump(to, key))));
-        Assert.Matches(@"cmdstat_bf\.loadchunk:calls=\d\d,", to.Run("INFO commandstats"));
+        Assert.Matches(@"cmdstat_restore-part:calls=\d+,", to.Run("INFO commandstats"));
     }
 
     private static string Dump(NetClient client, string key) => (string)ReplyTree.Parse(client.Run($"DUMP {key}") + client.ReadAll())!;

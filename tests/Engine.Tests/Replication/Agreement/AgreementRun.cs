@@ -74,6 +74,7 @@ internal sealed class AgreementRun
                 _writes.Step();
             }
 
+            _writes.RestoreInParts();
             Settle();
             Dictionary<string, string> expected = ObservedState.Of(_primary);
             Compare(expected, _replica, "the replica");

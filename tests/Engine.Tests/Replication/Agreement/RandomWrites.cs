@@ -100,6 +100,18 @@ internal sealed class RandomWrites
         Send("CONFIG", "SET", "maxmemory", "0");
     }
 
+    /// <summary>Restores the newest payload in two parts, as MIGRATE sends a large value.</summary>
+    public void RestoreInParts()
+    {
+        const string Key = Tag + "parts";
+        if (_calls.Payloads is not [.., { Length: > 10 } payload]) return;
+        string version = $"{(int)payload[^10]}";
+        Send("RESTORE-PART", Key, "BEGIN", "REPLACE");
+        Send("RESTORE-PART", Key, "ADD", version, payload[..(payload.Length / 2)]);
+        Send("RESTORE-PART", Key, "ADD", version, payload[(payload.Length / 2)..]);
+        Send("RESTORE-PART", Key, "END", "100000", "REPLACE");
+    }
+
     /// <summary>Waits until the client that blocks has its reply.</summary>
     public void Finish() => _net.RunUntil(() => !IsWaiterBlocked(), 1_000);
 
