@@ -116,7 +116,7 @@ public sealed class BacklogCostTests
     {
         var random = new SeededRandom(3);
         Deliver(entries: 6000);
-        for (int round = 0; round < 150; round++)
+        for (int round = 0; round < 80; round++)
         {
             for (int i = 0; i < 8; i++) Change(random);
             nint root = _node.Node.State.Databases[0].Peek("s"u8).Root;

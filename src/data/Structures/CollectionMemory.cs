@@ -50,7 +50,7 @@ public sealed unsafe class CollectionMemory(SlabAllocator slabs)
 {
     public SlabAllocator Slabs => slabs;
 
-    /// <summary>Counts work that the size of a reply does not show, such as entries that a search passes. Tests judge costs by it.</summary>
+    /// <summary>Counts work that a reply does not show, such as entries that a search passes. Tests judge costs by it.</summary>
     public long Steps { get; set; }
 
     /// <summary>The mark of new nodes.</summary>

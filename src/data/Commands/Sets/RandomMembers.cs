@@ -49,6 +49,7 @@ internal static class RandomMembers
         }
         else if (!entry.Found || count == 0) call.Reply.Set(0);
         else if (count >= SetView.Of(call, entry).Count) PopAll(ref call, entry);
+        else if (MayExceedRoom(call, entry, count)) PopSingly(ref call, entry, count);
         else PopSome(ref call, entry, (int)Math.Min(count, int.MaxValue));
     }
 
@@ -171,6 +172,34 @@ internal static class RandomMembers
         call.Wrote(call[1], EventClass.Set, "spop", count);
         call.Notify(EventClass.Generic, "del", call[1]);
         call.Propagation.InsteadRemoval(call.Db.Index, call[1], unlink: later);
+    }
+
+    // In an SREM, a member takes at most twice what it takes in a table.
+    private static bool MayExceedRoom(in CommandContext call, EntryRef entry, long count) => entry.Encoding == ObjectEncoding.HashTable
+        && 2 * call.Db.MemoryUsage(entry) + count / BatchMembers * call[1].Length
+            > call.Propagation.LimitBytes - call.Propagation.Bytes.Length;
+
+    /// <summary>Pops members for as long as there is room to propagate them.</summary>
+    private static void PopSingly(ref CommandContext call, EntryRef entry, long count)
+    {
+        SetEdit set = SetEdit.Begin(call, entry);
+        long popped = 0;
+        call.Reply.BeginCounted();
+        do
+        {
+            ReadOnlySpan<byte> member = call.Db.Collections.Members.Random(set.View.Root, call.Services.SeededRandom).Name;
+            call.Reply.Bulk(member);
+            if (call.Services.IsPropagating)
+            {
+                BeginBatch(ref call, 0, 1);
+                call.Propagation.Add(member);
+            }
+
+            set.Remove(member);
+        }
+        while (++popped < count && call.Services.PropagationRoom > 0);
+        call.Reply.EndCountedSet(popped);
+        set.Finish(call, call[1], "spop", popped);
     }
 
     private static void PopSome(ref CommandContext call, EntryRef entry, int count)

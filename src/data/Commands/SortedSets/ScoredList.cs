@@ -148,6 +148,12 @@ internal sealed class ScoredList
     /// <summary>Propagates the members as the new value of a key, instead of a call that not every replica supports.</summary>
     public void PropagateAs(in CommandContext call, ReadOnlySpan<byte> key)
     {
+        const int BytesPerMember = 64;
+        long bytes = 2L * key.Length;
+        for (int i = 0; i < Count; i++) bytes += MemberAt(i).Length + BytesPerMember;
+
+        // Then the call itself is propagated, which replicas with Hexad can repeat.
+        if (!call.Services.IsPropagating || bytes > call.Services.PropagationRoom) return;
         Propagation instead = call.Propagation;
         instead.InsteadRemoval(call.Db.Index, key);
         if (Count == 0) return;

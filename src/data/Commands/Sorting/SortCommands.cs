@@ -162,11 +162,26 @@ internal static class SortCommands
         ReadOnlySpan<byte> target = call[options.Store];
         long count = (long)(end - start) * Math.Max(options.Gets, 1);
         if (options.Gets > 0) Replace(call, rows, ref start, ref end);
+        bool propagatesList = count > 0 && (options.Gets > 0 || (options.Sorts && options.By > 0)) && call.Services.IsPropagating;
+        if (propagatesList && call.Db.Expired != ExpiredKeys.Ignore && BytesOf(target, rows, start, end) > call.Services.PropagationRoom)
+        {
+            call.Reply.Error($"ERR The result is too long to be propagated: the limit is {call.Propagation.LimitBytes} bytes");
+            return;
+        }
+
         ListEdit list = ListEdit.BuildChain(call);
         for (int i = start; i < end; i++) list.Push(atHead: false, rows.ElementAt(i));
         list.Replace(call, target, "sortstore", count);
-        if (count > 0 && (options.Gets > 0 || (options.Sorts && options.By > 0))) PropagateList(call, target, rows, start, end);
+        if (propagatesList) PropagateList(call, target, rows, start, end);
         call.Reply.Integer(count);
+    }
+
+    private static long BytesOf(ReadOnlySpan<byte> target, SortRows rows, int start, int end)
+    {
+        const int HeaderBytes = 16;
+        long bytes = ((end - start) / BatchElements + 1L) * (target.Length + 3 * HeaderBytes);
+        for (int i = start; i < end; i++) bytes += rows.ElementAt(i).Length + HeaderBytes;
+        return bytes;
     }
 
     // With patterns, the same call may give another list elsewhere: equal weights leave the order to the hash table of a set, and a replica

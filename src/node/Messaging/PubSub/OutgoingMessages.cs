@@ -5,6 +5,7 @@
 // Outside a durable shard there is no offset to wait for. A message that has nothing to wait for is not copied.
 using System;
 using System.Collections.Generic;
+using Hexad.Commands;
 using Hexad.Serving;
 
 namespace Hexad.Messaging;
@@ -12,8 +13,7 @@ namespace Hexad.Messaging;
 /// <summary>Holds messages back from the cluster bus while the writes before them may still be lost.</summary>
 internal sealed class OutgoingMessages
 {
-    /// <summary>The most bytes that may wait.</summary>
-    public const int MaxBytes = 1 << 30;
+    private const int HighestLimitBytes = 1 << 30;
 
     // Counts for each message, so that empty ones have a limit, too.
     private const int OverheadBytes = 16;
@@ -37,6 +37,9 @@ internal sealed class OutgoingMessages
     /// <summary>The bytes that wait.</summary>
     public long Bytes => _end - _start + ((long)_messages.Count * OverheadBytes);
 
+    /// <summary>The most bytes that may wait: no more than the node's memory allows for the writes of a script.</summary>
+    public static long LimitBytes(Propagation propagation) => Math.Min(HighestLimitBytes, propagation.LimitBytes);
+
     /// <summary>Sends a message now or later. False if it has to wait, and there is no room for it.</summary>
     public bool TryAdd(ReadOnlySpan<byte> name, ReadOnlySpan<byte> message, bool isSharded)
     {
@@ -47,7 +50,7 @@ internal sealed class OutgoingMessages
             return true;
         }
 
-        if (Bytes + name.Length + message.Length + OverheadBytes > MaxBytes) return false;
+        if (Bytes + name.Length + message.Length + OverheadBytes > LimitBytes(_serving.Services.Propagation)) return false;
         Span<byte> room = Append(name.Length + message.Length);
         name.CopyTo(room);
         message.CopyTo(room[name.Length..]);

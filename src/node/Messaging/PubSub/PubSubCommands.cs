@@ -95,7 +95,8 @@ public static class PubSubCommands
     {
         if (pubSub.Publish(call[1], call[2], sharded) is not { } receivers)
         {
-            call.Reply.Error($"ERR The messages that wait for a script or for a commit may have at most {OutgoingMessages.MaxBytes} bytes");
+            long limitBytes = OutgoingMessages.LimitBytes(call.Propagation);
+            call.Reply.Error($"ERR The messages that wait for a script or for a commit may have at most {limitBytes} bytes");
             return;
         }
 
