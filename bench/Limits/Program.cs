@@ -5,6 +5,8 @@
 //
 // Each policy gets this number of seconds, and a tenth of the clients is hostile. Ends with 1 if a client has read another value,
 // or if the resident memory was more than 1.15 times the limit (in MB). With --attack, all hostile clients do the same.
+//
+// "limits rows" passes each limit of docs/limits.md instead: see RowRun.cs.
 using System;
 using System.Collections.Generic;
 using System.Globalization;
@@ -14,6 +16,8 @@ using System.Threading;
 using Hexad.Core;
 using Hexad.LimitsBench;
 using Hexad.Processes;
+
+if (args is ["rows", ..]) return RowRun.Run(new GivenOptions(args[1..]));
 
 const double AllowedRatio = 1.15;
 string[] all =

@@ -1,0 +1,89 @@
+// Passes each limit of docs/limits.md on the real program.
+//
+//   limits rows [--server "out/hexad server"] [--rows TEXT,TEXT] [--first-port 21500] [--page docs/limits.md]
+//
+// Each probe has a node of its own, whose memory is capped as in a container: by prlimit, and for the managed heap at three
+// quarters. --rows chooses the rows that contain one of the texts. Ends with 1 if a row has no probe, a refusal is missing or comes more
+// than a second late, or the node does not go on.
+using System;
+using System.Collections.Generic;
+using System.Globalization;
+using System.IO;
+using System.Linq;
+using Hexad.Client;
+using Hexad.Processes;
+
+namespace Hexad.LimitsBench;
+
+/// <summary>Runs the probes for the rows of the page.</summary>
+internal static class RowRun
+{
+    private const int AllowedMs = 1000;
+
+    public static int Run(GivenOptions given)
+    {
+        Probe[] probes = [.. ClientProbes.All, .. ValueProbes.All, .. ScriptProbes.All];
+        string[] rows = [.. RowsOf(File.ReadLines(given.Text("page", "docs/limits.md")))];
+        string[] chosen = given.Text("rows", "").Split(',');
+        bool isGood = true;
+        foreach (Probe probe in probes.Where(probe => !rows.Any(row => row.StartsWith(probe.Row, StringComparison.Ordinal))))
+        {
+            Console.WriteLine($"FAULT: the page has no row '{probe.Row}'");
+            isGood = false;
+        }
+
+        Console.WriteLine("late ms  peak MB  row");
+        foreach (string row in rows.Where(row => chosen.Any(text => row.Contains(text, StringComparison.OrdinalIgnoreCase))))
+        {
+            Probe[] own = Array.FindAll(probes, probe => row.StartsWith(probe.Row, StringComparison.Ordinal));
+            if (own.Length == 0) Console.WriteLine($"FAULT: no probe for '{row}'");
+            isGood &= own.Length > 0;
+            foreach (Probe probe in own) isGood &= Passes(given, row, probe);
+        }
+
+        return isGood ? 0 : 1;
+    }
+
+    // The first cells of the tables whose second column is "limit".
+    private static IEnumerable<string> RowsOf(IEnumerable<string> page)
+    {
+        bool isInTable = false;
+        foreach (string line in page)
+        {
+            if (isInTable && line.StartsWith("| ", StringComparison.Ordinal)) yield return line.Split('|')[1].Trim();
+            isInTable = line == "| what | limit |" || (isInTable && line.StartsWith('|'));
+        }
+    }
+
+    private static bool Passes(GivenOptions given, string row, Probe probe)
+    {
+        long capBytes = (long)probe.CapMb << 20;
+        string[] capped = ["env", $"DOTNET_GCHeapHardLimit={capBytes / 4 * 3:x}", "prlimit", $"--data={capBytes}"];
+        string folder = Directory.CreateTempSubdirectory("hexad-limits").FullName;
+        using ServerProcess server = ServerProcess.At([.. capped, .. given.Server("server")], folder, "127.0.0.1",
+            given.Number("first-port", 21_500), ["--save", "", .. probe.Options.Split(' ', StringSplitOptions.RemoveEmptyEntries)]);
+        var trial = new Trial(server);
+        long peakMb = 0;
+        try
+        {
+            server.Start();
+            server.AwaitAnswer();
+            string status = $"/proc/{server.Field("process_id", "INFO", "server")}/status";
+            probe.Run(trial);
+            trial.Prepare("SET", "afterwards", "1");
+            string peak = File.ReadLines(status).First(static line => line.StartsWith("VmHWM:", StringComparison.Ordinal));
+            peakMb = long.Parse(peak.Split(' ', StringSplitOptions.RemoveEmptyEntries)[1], CultureInfo.InvariantCulture) / 1024;
+        }
+        catch (Exception e) when (e is ConnectionException or TimeoutException)
+        {
+            trial.Faults.Add($"{e.Message}\n{string.Join('\n', server.Log.Split('\n').TakeLast(20))}");
+        }
+
+        if (trial.LatestMs > AllowedMs) trial.Faults.Add($"a refusal came more than {AllowedMs} ms after its limit");
+        Console.WriteLine(string.Create(CultureInfo.InvariantCulture, $"{trial.LatestMs,7:F0} {peakMb,8}  {row}"));
+        foreach (string fault in trial.Faults) Console.WriteLine($"FAULT: {fault}");
+        if (server.Runs) server.Kill();
+        Directory.Delete(folder, recursive: true);
+        return trial.Faults.Count == 0;
+    }
+}
