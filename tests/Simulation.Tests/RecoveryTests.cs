@@ -36,6 +36,71 @@ public sealed class RecoveryTests
         Assert.Contains($"Start {Address(scene, 0)}", plan.Incidents[0].Ways[0].Action, StringComparison.Ordinal);
         Recover(scene);
         Assert.Equal(30, Count(scene, 1, 30));
+        Assert.Equal("", scene.Status(1, "kept_file"));
+    }
+
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public void A_member_that_returns_after_a_takeover_saves_its_data_before_it_copies(bool isDiskFull)
+    {
+        using var scene = new DurableScene(OneShard with { Log = AppendFsync.Always });
+        Write(scene, 0, 0, 10);
+        scene.Kill(2);
+        Write(scene, 0, 10, 30);
+        scene.Kill(0, 1);
+        scene.Start(2);
+        Recover(scene);
+        Assert.Equal(10, Count(scene, 2, 30));
+        scene.Start(0);
+        if (isDiskFull)
+        {
+            scene[0].Machine.Disk.CapacityBytes = scene[0].Machine.Disk.UsedBytes + 500;
+            scene.World.RunFor(8 * Second);
+            Assert.Contains("keys=30", scene.Ask(0, "INFO", "keyspace"), StringComparison.Ordinal);
+            scene[0].Machine.Disk.CapacityBytes = long.MaxValue;
+        }
+
+        scene.AwaitStatus(0, "state", "in-sync", 40 * Second);
+        Assert.Contains("keys=10", scene.Ask(0, "INFO", "keyspace"), StringComparison.Ordinal);
+        string kept = scene.File(0, scene.Status(0, "kept_file"))!;
+        Assert.Equal(30, Keys(0, 30).Count(key => kept.Contains(key, StringComparison.Ordinal)));
+    }
+
+    [Fact]
+    public void A_shard_that_returns_after_its_slots_were_given_away_is_not_taken_over_and_keeps_its_keys()
+    {
+        using var scene = new DurableScene(new ClusterPlan { Log = AppendFsync.EverySecond });
+        Write(scene, 0, 0, 10);
+        scene.World.RunFor(2 * Second);
+        scene.Kill(0, 3);
+        Recover(scene);
+        scene.Start(0, 3);
+        scene.AwaitStatus(0, "state", "stopped");
+        scene.World.RunFor(2 * Second);
+        RecoveryPlan plan = Look(scene);
+        Assert.Equal(IncidentKind.ReturnedShard, Assert.Single(plan.Incidents).Kind);
+        Assert.Empty(plan.Orders);
+        Assert.Contains("keys=10", scene.Ask(0, "INFO", "keyspace"), StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public void A_move_to_a_shard_that_is_lost_is_abandoned_and_the_other_keys_stay()
+    {
+        using var scene = new DurableScene(new ClusterPlan());
+        Write(scene, 0, 0, 10);
+        Assert.Equal("OK", scene.Ask(0, "CLUSTER", "MIGRATESLOTS", "SLOTSRANGE", "0", "0", "NODE", scene.Id(1)));
+        for (int steps = 0; scene[0].Shards!.Leading!.Moves.IsEmpty; steps++)
+        {
+            Assert.True(steps < 100_000, "The move was never open.");
+            scene.World.RunFor(50);
+        }
+
+        scene.Kill(1, 4);
+        Assert.Equal(IncidentKind.OpenMove, AwaitOrders(scene).Incidents[0].Kind);
+        Recover(scene);
+        Assert.Equal((10, "0"), (Count(scene, 0, 10), scene.Status(0, "open_moves")));
+        Assert.Contains("cluster_slots_ok:16384", scene.Ask(0, "CLUSTER", "INFO"), StringComparison.Ordinal);
     }
 
     [Fact]

@@ -33,6 +33,7 @@ public sealed class RecoverTests : IDisposable
     [InlineData(0, "data_state:empty", 0, "data_state:known data_term:1 data_offset:70", true)]
     [InlineData(9, "data_term:1 data_offset:900", 1, "data_term:2 data_offset:70", true)]
     [InlineData(9, "data_takeover_time:0 data_term:7 data_offset:900", 1, "data_takeover_time:5 data_term:2 data_offset:70", true)]
+    [InlineData(1, "takeover_time:5 data_term:2 data_offset:70", 9, "takeover_time:5 data_term:7 data_offset:900", false)]
     [InlineData(9, "data_term:2 data_primary:a data_offset:900", 1, "data_term:2 data_primary:b data_offset:70", true)]
     [InlineData(9, "data_term:1 data_offset:70 data_incomplete:1", 9, "data_term:1 data_offset:70", true)]
     public void The_member_with_most_data_is_chosen_and_unknown_is_not_least(

@@ -122,6 +122,7 @@ public sealed partial class DocumentationTests : PageScene
     [InlineData("docs/embedding.md")]
     [InlineData("docs/monitoring.md")]
     [InlineData("docs/packages.md")]
+    [InlineData("docs/recovery.md")]
     public void What_a_sentence_names_exists(string page)
     {
         string text = Read(page);

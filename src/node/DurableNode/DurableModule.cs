@@ -60,9 +60,7 @@ public sealed class DurableModule(NodeState node, ServingModule serving, Replica
     private string Path => cluster.ConfigPath + ".records";
 
     /// <inheritdoc/>
-    public void Start()
-    {
-    }
+    public void Start() => replication.Kept.TakeoverTime = () => Status.Record?.Term.TakeoverTime ?? 0;
 
     /// <summary>Reads the file, before nodes.conf: gossip must not take a step without knowing whether this node is a member.</summary>
     public void Load(Action then) => node.Host.Submit(new FileWork
@@ -117,7 +115,8 @@ public sealed class DurableModule(NodeState node, ServingModule serving, Replica
     {
         foreach ((string name, string value) in Status.Fields()) text.Line(name, value);
         foreach ((string name, string value) in Machine?.RecoveryFields ?? []) text.Line(name, value);
-        if (!IsMember && cluster.Routing.FollowsDurableShard) text.Line("durability_follows_durable", 1);
+        if (IsMember) text.Line("durability_kept_file", replication.Kept.LastFile);
+        else if (cluster.Routing.FollowsDurableShard) text.Line("durability_follows_durable", 1);
     }
 
     /// <inheritdoc/>

@@ -377,7 +377,7 @@ public sealed class ReplicaSide : ILinkOwner
 
     private void Connect()
     {
-        if (_replication.Member.IsStopped || _storage.Persistence.IsReloading)
+        if (_replication.Member.IsStopped || _storage.Persistence.IsReloading || _replication.Kept.IsBusy)
         {
             _retryAt = _node.Now.Monotonic + FastRetryMs;
             return;
@@ -440,9 +440,9 @@ public sealed class ReplicaSide : ILinkOwner
 
     private void BeginTransfer(Handshake handshake)
     {
-        if (_storage.Persistence.IsReloading)
+        if (_storage.Persistence.IsReloading || !_replication.Kept.TryGiveUp())
         {
-            Fail("The snapshot of the master is requested again when this node has reloaded its own data.");
+            Fail("The snapshot of the master is requested again when this node has reloaded or saved its own data.");
             return;
         }
 

@@ -41,6 +41,7 @@ public sealed class ReplicationModule : IModule, IDataHistory, IMemoryUser
         Primary = new PrimarySide(node, serving, storage, this);
         Replica = new ReplicaSide(node, serving, tls, functions, scripts, storage, this);
         Member = new ShardMember(node, storage, this);
+        Kept = new KeptData(node, functions, storage, this);
         Waits = new WaitTable(node, serving, storage, this);
         Failover = new PlannedFailover(node, serving, this);
         serving.Sinks.Add(new BacklogSink(this));
@@ -74,6 +75,9 @@ public sealed class ReplicationModule : IModule, IDataHistory, IMemoryUser
 
     /// <summary>This node as a member of a durable shard.</summary>
     public ShardMember Member { get; }
+
+    /// <summary>The data that this member gives up after a takeover.</summary>
+    public KeptData Kept { get; }
 
     /// <summary>Clients in WAIT.</summary>
     public WaitTable Waits { get; }

@@ -31,7 +31,7 @@ internal static class DurabilityMetrics
             case "storage":
                 foreach (string state in StorageStates) page.Add(Prefix + field, Flag(value == state), ("state", state));
                 break;
-            case "storage_error" or "cannot_store":
+            case "storage_error" or "cannot_store" or "hears" or "slots" or "slots_taken" or "data_primary" or "move_shards" or "kept_file":
                 break;
             case "voters":
                 page.Add(Prefix + field, value.Split(',').Length.ToString(CultureInfo.InvariantCulture));

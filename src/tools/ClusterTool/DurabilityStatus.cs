@@ -44,6 +44,9 @@ public sealed class DurabilityStatus
     /// <summary>How far the node's data is. It can be compared only if <see cref="Place"/> is known.</summary>
     public (long TakeoverTime, long Term, long Offset) Data => (DataTakeoverTime, Number("data_term"), Number("data_offset"));
 
+    /// <summary>Whether it says which takeover its data follows. If not, <see cref="Data"/> has the last one that it knows.</summary>
+    public bool NamesDataTakeover => Has("data_takeover_time");
+
     /// <summary>The primary of the term of its data, which orders two terms with the same number; empty if it does not say.</summary>
     public string DataPrimary => Text("data_primary");
 
@@ -112,8 +115,7 @@ public sealed class DurabilityStatus
         return hasReplied;
     }
 
-    // A release that does not report it has data of the takeover that it knows, or of an earlier one.
-    private long DataTakeoverTime => Number(Has("data_takeover_time") ? "data_takeover_time" : "takeover_time");
+    private long DataTakeoverTime => Number(NamesDataTakeover ? "data_takeover_time" : "takeover_time");
 
     private bool Has(string name) => InfoText.Field(_info, "durability_" + name) is not null;
 

@@ -218,5 +218,7 @@ public sealed class ShardHealth(IReadOnlyList<ShardNode> nodes, IReadOnlyList<No
 
     private string WithAddresses(string text) => nodes.Select(static node => (node.View.Id, node.Address))
         .Concat(missing.Where(static view => view.Port > 0).Select(static view => (view.Id, Address: $"{view.Host}:{view.Port}")))
-        .Aggregate(text, static (done, node) => done.Replace(node.Id, node.Address, StringComparison.Ordinal));
+        .Aggregate(text, static (done, node) => done
+            .Replace($"{node.Id} ({node.Address})", node.Id, StringComparison.Ordinal)
+            .Replace(node.Id, node.Address, StringComparison.Ordinal));
 }

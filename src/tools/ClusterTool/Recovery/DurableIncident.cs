@@ -49,9 +49,9 @@ internal sealed class DurableIncident
             $"The shard of {_newest.Address} is back, but its slots {_status.TakenSlots} have been given to others. It serves no keys.",
             .. _members.Select(ranking.Describe)]),
         [
-            new WayOut($"Send {ranking.Best.Address} SHUTDOWN SAVE, and copy the keys from its dump: "
-                + $"{SlotIncidents.Restore(commands, other, "DUMP", _status.TakenSlots)}. Then stop its other members, and remove each: "
-                + commands.Tool($"del-node {other} NODE"),
+            new WayOut($"Send {ranking.Best.Address} SHUTDOWN SAVE, and copy the keys from its dump:\n"
+                + $"{SlotIncidents.Restore(commands, other, "DUMP", _status.TakenSlots)}\n"
+                + $"Then stop the other members, and remove each member:\n{commands.Tool($"del-node {other} NODE")}",
                 "Keys that were written since stay as they are. Keys that were deleted since come back."),
         ]);
     }
@@ -148,8 +148,8 @@ internal sealed class DurableIncident
             : ranking.IsComplete(heir) ? "No acknowledged write is lost, unless the absent nodes went on without it."
             : ranking.IsGuess ? "Writes that it lacks are lost."
             : "No member that responds has more. Acknowledged writes that it lacks are lost.";
-        return $"This keeps its {heir.Keys} keys. {loss} The other members copy its data, also those that return later. Each first saves "
-            + "what it had, as kept-….rdb in its directory.";
+        return $"This keeps its {heir.Keys} keys. {loss}\nThe other members copy its data, also those that return later. Each first "
+            + "saves what it gives up, as kept-*.rdb in its directory.";
     }
 
     private IEnumerable<string> Warnings(Respondent heir, DataRanking ranking)

@@ -1,3 +1,4 @@
+using System;
 using System.Collections.Generic;
 using System.Linq;
 
@@ -37,15 +38,15 @@ internal sealed class NodeIncidents(Survey survey)
     public IEnumerable<Incident> Absences(IEnumerable<string> named)
     {
         CommandText commands = survey.Commands;
-        HashSet<string> skipped = [.. named];
-        return survey.Absent.Where(id => !skipped.Contains(survey.Name(id))).Select(id =>
-            new Incident(IncidentKind.AbsentNode, $"{survey.Name(id)} does not respond.",
-            [
-                new WayOut("Start it.", "A member of a shard that serves catches up by itself."),
-                new WayOut("If it is gone, or does not start because its records are damaged, move its directory aside and start an empty "
-                    + $"node. Then: {commands.Tool($"add-node NEW-NODE {survey.Any} {commands.Option("slave")}")}, and "
-                    + commands.Tool($"del-node {survey.Any} {id}"), "Nothing is lost while its shard serves."),
-            ]));
+        string[] names = [.. survey.Absent.Select(survey.Name).Except(named).Order(StringComparer.Ordinal)];
+        if (names.Length == 0) yield break;
+        yield return new Incident(IncidentKind.AbsentNode, $"These nodes do not respond: {string.Join(", ", names)}.",
+        [
+            new WayOut("Start them, one at a time.", "A member of a shard that serves catches up by itself."),
+            new WayOut("Replace each that is gone, or whose records are damaged: move its directory aside, start an empty node, and run\n"
+                + $"{commands.Tool($"add-node NEW-NODE {survey.Any} {commands.Option("slave")}")}\n"
+                + commands.Tool($"del-node {survey.Any} OLD-NODE"), "The cluster loses nothing while all its shards serve."),
+        ]);
     }
 
     private Respondent? Successor(Respondent primary) => primary.Status is not { State: "primary" } status ? null

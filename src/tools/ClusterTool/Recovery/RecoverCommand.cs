@@ -33,14 +33,15 @@ public sealed class RecoverCommand(ClusterRequest request, ClusterLog log, Endpo
         if (!Look()) return Unreachable();
         if (request.From is { } chosen && !_poll.Replies.Exists(node => node.Address == chosen))
             return Fail($"{chosen} is none of the nodes that respond: {string.Join(", ", _poll.Replies.Select(static n => n.Address))}.");
-        if (_plan.Orders.Count == 0 && IsUnsettled)
-        {
-            log.Step(">>> Waiting some seconds for what the nodes do by themselves...");
-            Polling.Until(() => !Look() || _plan.Orders.Count > 0 || !IsUnsettled, Math.Min(SettleMs, PatienceMs));
-        }
-
         for (int round = 0; round < MaxRounds; round++)
         {
+            if (_sent.Count == 0 && _plan.Orders.Count == 0 && IsUnsettled)
+            {
+                log.Step(">>> Waiting some seconds for what the nodes do by themselves...");
+                Polling.Until(() => !Look() || _plan.Orders.Count > 0 || (!IsUnsettled && _poll.Down.Count == 0),
+                    Math.Min(SettleMs, PatienceMs));
+            }
+
             if (_poll.Fault is not null) return Unreachable();
             Show();
             if (_plan.Orders.Count == 0) return End();
@@ -77,7 +78,8 @@ public sealed class RecoverCommand(ClusterRequest request, ClusterLog log, Endpo
         foreach ((int index, WayOut way) in incident.Ways.Index())
         {
             string mark = way.Orders.Count > 0 && incident.Refusal is null ? " (this command)" : "";
-            text.Append($"   Way {index + 1}{mark}: {way.Action}\n      {way.Effect}\n");
+            string lines = $"{way.Action}\n{way.Effect}".Replace("\n", "\n      ", StringComparison.Ordinal);
+            text.Append($"   Way {index + 1}{mark}: {lines}\n");
         }
 
         if (incident.Refusal is { } refusal) return text.Append($"   This command does nothing about it now: {refusal}\n").ToString();
@@ -89,6 +91,8 @@ public sealed class RecoverCommand(ClusterRequest request, ClusterLog log, Endpo
     {
         foreach (string address in _plan.MustBeStopped)
             if (_poll.ErrorOf(address) is { } error) return $"{address} runs, and may serve its slots. It replies: {error}";
+        if (request.From is { } chosen && _sent.Count == 0 && !_plan.Orders.Any(order => order.Address == chosen))
+            return $"No way out goes on with {chosen}. Nothing was changed.";
         return _plan.Orders.FirstOrDefault(order => _sent.Contains(order.ToString())) is { } repeated
             ? $"{repeated.Address} has accepted {string.Join(' ', repeated.Arguments)}, but that has not helped. Its log names the reason."
             : null;

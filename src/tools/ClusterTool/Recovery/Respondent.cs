@@ -44,9 +44,18 @@ internal sealed class Respondent
 
     public long ReplicationOffset => InfoText.Number(_info, "master_repl_offset");
 
-    /// <summary>How well its data is known. A release that does not say so reports term 0 for data that it cannot place.</summary>
-    public DataPlace Place => Status!.Place
-        ?? (Status.Data.Term > 0 ? DataPlace.Known : Keys > 0 || Status.Data.Offset > 0 ? DataPlace.Unknown : DataPlace.Empty);
+    /// <summary>
+    /// How well its data is known. A release that does not say so reports term 0 for data that it cannot place, and outside the in-sync
+    /// set, its term may be one from before the last takeover.
+    /// </summary>
+    public DataPlace Place => Status! switch
+    {
+        { Place: { } place } => place,
+        { Data: { Term: 0, Offset: 0 } } when Keys == 0 => DataPlace.Empty,
+        { Data.Term: 0 } => DataPlace.Unknown,
+        { NamesDataTakeover: false, Term.TakeoverTime: > 0 } status when !status.InSync.Contains(Id) => DataPlace.Unknown,
+        _ => DataPlace.Known,
+    };
 
     /// <summary>The slots of its shard, as it knows them.</summary>
     public SlotSet ShardSlots => Status?.Slots ?? (Self.MasterId is { } primary ? ViewOf(primary)?.Slots : null) ?? Self.Slots;

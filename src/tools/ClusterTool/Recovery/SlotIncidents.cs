@@ -87,7 +87,7 @@ internal sealed class SlotIncidents(Survey survey)
         ways.Add(heirs.Count == 0
             ? new WayOut("Create a new cluster, and restore a backup into it.", "Writes since the backup are lost.")
             : new WayOut($"Give the slots to {string.Join(", ", heirs.Select(static heir => heir.Address))}, without their keys.",
-                $"The other shards keep all their data. The keys of these slots are lost, unless a backup has them: {restore}")
+                $"The other shards keep all their data. The keys of these slots are lost, unless a backup has them:\n{restore}")
             {
                 Orders = [.. Assignments(lost, heirs)],
             });
@@ -98,7 +98,7 @@ internal sealed class SlotIncidents(Survey survey)
             MustBeStopped = [.. absent.Select(survey.Name)],
             Warnings = [.. survey.Nodes.Where(node => node.Keys > 0 && node.Self.MasterId is { } id && absent.Contains(id)).Select(
                 static node => $"{node.Address} never joined the shard, but has {node.Keys} older keys. Send it SAVE, and copy its dump.")],
-            Afterwards = [$"To get the keys back from a backup, or from one RDB file: {restore}"],
+            Afterwards = [$"To get the keys back from a backup, or from one RDB file:\n{restore}"],
         };
     }
 
