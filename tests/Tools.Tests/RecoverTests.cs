@@ -70,6 +70,15 @@ public sealed class RecoverTests : IDisposable
     }
 
     [Fact]
+    public void A_shard_that_has_stopped_while_it_was_switched_off_is_recovered_too()
+    {
+        Says(_b, 10, "mode:off data_term:1 data_offset:500 kept_file:");
+        Says(_c, 5, "mode:off data_term:1 data_offset:200 kept_file:");
+        Assert.Contains("has stopped", Recover("yes").Output, StringComparison.Ordinal);
+        Assert.Equal([_b], TakenOver());
+    }
+
+    [Fact]
     public void The_operator_can_choose_another_member_and_is_told_that_it_has_less()
     {
         Assert.Contains($"{_b.Address} seems to have more", Recover("yes", "--from", _c.Address).Output, StringComparison.Ordinal);

@@ -26,8 +26,8 @@ public sealed class DurabilityStatus
     /// <summary>The reply.</summary>
     public string Info => _info;
 
-    /// <summary>Whether the node is a member of a durable shard, or of one that is being switched on.</summary>
-    public bool IsMember => Text("mode") != "off";
+    /// <summary>Whether the node is a member of a durable shard, or of one that is being switched on or off.</summary>
+    public bool IsMember => Text("mode") != "off" || State is not ("off" or "");
 
     /// <summary>Whether the promise holds.</summary>
     public bool IsOn => Text("mode") == "on";
