@@ -1,0 +1,94 @@
+using System;
+using System.Collections.Generic;
+using System.Linq;
+using System.Text.RegularExpressions;
+using Xunit;
+
+namespace Hexad.Architecture.Tests;
+
+/// <summary>
+/// A message that advises deleting, cutting, replacing or taking over needs a test that does what it says, and then looks at the data.
+/// The table has each file with such words in a message, their number of lines, and that test. A name stands for all tests that begin
+/// with it.
+/// </summary>
+public sealed partial class AdviceTests
+{
+    // The words only describe or refuse, or what they advise concerns no keys.
+    private const string Harmless = "";
+
+    private static readonly Dictionary<string, (int Lines, string Test)> Played = new()
+    {
+        ["Hexad/CheckAof.cs"] = (2, "Cutting_is_advised_only_for_damage"),
+        ["node/Cluster/Ballot.cs"] = (1, Harmless),
+        ["node/Cluster/Durable/DurableRefusals.cs"] = (1, "The_slots_of_a_lost_shard_go_to_the_others"),
+        ["node/Cluster/Handshake.cs"] = (1, "A_node_that_claims_foreign_slots_is_reset"),
+        ["node/Cluster/Operator.cs"] = (2, Harmless),
+        ["node/Clustering/ClusterModule.cs"] = (1, "Keys_that_are_in_the_way_of_a_move_survive"),
+        ["node/Clustering/StrayData.cs"] = (3, "An_operator_founds_a_new_shard"),
+        ["node/Durability/Shard/ShardMachine.cs"] = (1, "After_a_takeover_the_command_that_has_failed"),
+        ["node/Durability/Shard/Succession.cs"] = (1, "A_stopped_shard_goes_on_with_the_member_that_has_most"),
+        ["node/Engine/Commands/DebugCommands.cs"] = (1, Harmless),
+        ["node/Engine/Commands/MemoryCommands.cs"] = (1, Harmless),
+        ["node/Migration/SlotMigrations.cs"] = (1, "Keys_that_are_in_the_way_of_a_move_survive"),
+        ["node/Migration/TargetReplicas.cs"] = (1, "After_CLUSTER_FORGET_the_slots_move"),
+        ["node/Persistence/Aof/AofManifest.cs"] = (2, "A_primary_whose_base_is_removed_from_the_manifest"),
+        ["node/Persistence/Rdb/ModuleAux.cs"] = (2, Harmless),
+        ["node/Scripting/ScriptRun.cs"] = (1, "A_script_that_has_written_can_only_be_ended"),
+        ["node/Serving/Dispatch/LongScripts.cs"] = (1, "A_script_that_has_written_can_only_be_ended"),
+        ["node/Serving/Dispatch/OlderMembers.cs"] = (1, Harmless),
+        ["node/Storage/AppendOnly/AofLoad.cs"] = (2, "A_primary_with_a_damaged_file_gets_all_keys_back"),
+        ["node/Storage/AppendOnly/AofModule.cs"] = (1, "A_log_that_a_start_has_ignored_is_loaded"),
+        ["node/Storage/Snapshots/OwnedFiles.cs"] = (1, Harmless),
+        ["tools/ClusterTool/Admission.cs"] = (1, "A_node_that_claims_foreign_slots_is_reset"),
+        ["tools/ClusterTool/Diagnosis.cs"] = (2, Harmless),
+        ["tools/ClusterTool/DurabilityCommand.cs"] = (1, Harmless),
+        ["tools/ClusterTool/DurableShards.cs"] = (1, Harmless),
+        ["tools/ClusterTool/NodeCommands.cs"] = (1, Harmless),
+        ["tools/ClusterTool/Recovery/NodeIncidents.cs"] = (2, "A_member_with_unusable_records_returns"),
+        ["tools/ClusterTool/ReshardCommands.cs"] = (1, Harmless),
+        ["tools/ClusterTool/RestoreCommand.cs"] = (3, "The_missing_keys_of_a_lost_shard_come_back"),
+        ["tools/ClusterTool/ScaleCommand.cs"] = (1, Harmless),
+        ["tools/ClusterTool/ScaleSteps.cs"] = (1, Harmless),
+        ["tools/ClusterTool/ShardHealth.cs"] = (1, Harmless),
+        ["tools/ClusterTool/SlotImport.cs"] = (2, "After_CLUSTER_FORGET_the_slots_move"),
+        ["tools/ClusterTool/SlotMover.cs"] = (2, "Keys_that_are_in_the_way_of_a_move_survive"),
+        ["tools/ClusterTool/TransferCommands.cs"] = (3, "An_import_overwrites_a_key_of_the_cluster_only"),
+    };
+
+    [Fact]
+    public void A_message_that_advises_giving_something_up_is_in_the_table()
+    {
+        Dictionary<string, string[]> found = Repository.Files("*.cs", "src/node", "src/io", "src/tools", "src/Hexad")
+            .ToDictionary(static file => file["src/".Length..], static file => Repository.Read(file).Split('\n').Where(IsAdvice).ToArray());
+        string[] unplayed = [.. found.Where(static file => file.Value.Length > Played.GetValueOrDefault(file.Key).Lines)
+            .Select(static file => $"{file.Key} has {file.Value.Length}:\n{string.Join('\n', file.Value)}")];
+        Assert.True(unplayed.Length == 0, $"Play the new advice in a test, and add it to the table.\n{string.Join('\n', unplayed)}");
+        Assert.All(Played.Keys, file => Assert.NotEmpty(found.GetValueOrDefault(file, [])));
+    }
+
+    [Fact]
+    public void The_tests_of_the_table_exist()
+    {
+        string[] tests = [.. Repository.Files("*Tests.cs", "tests").Select(Repository.Read)];
+        Assert.All(Played.Values.Select(static row => row.Test).Where(static name => name != Harmless),
+            name => Assert.Contains(tests, text => text.Contains("void " + name, StringComparison.Ordinal)));
+    }
+
+    private static bool IsAdvice(string line) =>
+        !NoMessage().IsMatch(line) && Text().Match(line).Value is var text && Sentence().IsMatch(text) && Advice().IsMatch(text);
+
+    [GeneratedRegex("""^\s*(//|\[Command)|Summary =|syntax:|History =|"    |log\.Step\(|new (PlanStep)?\("[a-z]+", """)]
+    private static partial Regex NoMessage();
+
+    [GeneratedRegex("\".*\"")]
+    private static partial Regex Text();
+
+    [GeneratedRegex("[a-z]+ [a-z]+ [a-z]+")]
+    private static partial Regex Sentence();
+
+    [GeneratedRegex("""
+        TAKEOVER|CLUSTER\ (RESET|FORGET)|FLUSH(SLOT|ALL|DB)\b|NOSAVE|--fix\b|cluster-replace|Option\("replace"\)|adopt-shard|\ aside\b
+        |\b(?i:remove|delete|cut|replace|overwrite)\ (it|its|them|their|that|this|these|the\ (files?|directory)|keys|\{)
+        """, RegexOptions.IgnorePatternWhitespace)]
+    private static partial Regex Advice();
+}
