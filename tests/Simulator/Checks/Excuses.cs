@@ -113,7 +113,11 @@ public sealed class Excuses(World world, Checker checker, Promise promise, Linea
             // What a read has seen may be lost later, like any other data. If it was stale, the present owner holds it: no excuse.
             bool isHandedOver = successor.Cause == Fault.PlannedFailover && !operation.IsWrite
                 && lineage.Holds(successor.Owner.State, mark.State);
-            if (!isHandedOver) return new Ruling(null, $"it had been replaced ({successor})");
+
+            // A script that only reads takes effect at its start.
+            bool hasBegun = !operation.IsWrite && operation.Commands.Contains("Script", StringComparison.Ordinal)
+                && operation.InvokedUs < successor.Owner.AtUs;
+            if (!isHandedOver && !hasBegun) return new Ruling(null, $"it had been replaced ({successor})");
         }
 
         Ruling ruling = Follow(operation, mark);
