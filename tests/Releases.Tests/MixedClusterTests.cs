@@ -62,7 +62,8 @@ public sealed class MixedClusterTests
         File.Delete(link);
         File.CreateSymbolicLink(link, SourceTree.Hexad);
 
-        Task upgrade = Task.Run(() => cluster.Nodes.ToList().ForEach(node => Restart(cluster, node)), TestContext.Current.CancellationToken);
+        Task upgrade = Task.Run(
+            () => cluster.Nodes.ToList().ForEach(node => Restart(cluster, node)), TestContext.Current.CancellationToken);
         var acknowledged = new List<string>();
         for (int i = 0; !upgrade.IsCompleted; i++)
             if (TryWrite(cluster.Nodes[i % 6].Endpoint, $"key{i}")) acknowledged.Add($"key{i}");
@@ -77,7 +78,7 @@ public sealed class MixedClusterTests
         Assert.Equal(0, node.Stop());
         cluster.Start();
         Patience.Until(() => Shell.Run(SourceTree.Hexad, ["cli", "--cluster", "check", node.Address]).Code == 0
-            && cluster.Nodes.All(static each => each.Field("durability_state", "CLUSTER", "DURABILITY", "STATUS") is "primary" or "in-sync"),
+            && cluster.Nodes.All(static each => each.Field("durability_state", "INFO", "durability") is "primary" or "in-sync"),
             "all members are in sync", explanation: cluster.Views);
     }
 

@@ -4,7 +4,7 @@ using Xunit;
 
 namespace Hexad.Tools.Tests;
 
-/// <summary>What the client restores on a new connection, and what it refuses to send there. The command "break" ends a connection.</summary>
+/// <summary>What the client restores on a new connection, and what it refuses to send there. "break" ends a connection.</summary>
 public sealed class ReconnectionTests
 {
     [Theory]

@@ -33,7 +33,8 @@ public sealed class SlotRouter(NodeState node, ServingModule serving, ClusterMod
     public string? Redirection(Session session, CommandRow row, in Arguments call, KeyHash firstKey)
     {
         int first = row.FirstKey;
-        if (first == 0 && row.Keys.Length == 0) return WaitsForMoves(row) ? MoveIsOpen : ShowsOldData(session, row.Flags) ? NoPrimary : null;
+        if (first == 0 && row.Keys.Length == 0)
+            return WaitsForMoves(row) ? MoveIsOpen : ShowsOldData(session, row.Flags) ? NoPrimary : null;
         if (!view.IsStarted) return Down;
         bool single = row.Keys.Length <= 1 && first > 0 && row.LastKey == first && first < call.Count;
         if (!single) return Look(session, row, call);

@@ -116,7 +116,8 @@ public sealed class Schedule
 
             _coverage.Add(fault.Kind);
             mends.Add((fault, mend, pace));
-            bool isChecked = Cluster.Plan.IsDurable ? pace.Below(3) == 0 || fault.Kind is >= FaultKind.FullMember and <= FaultKind.FailingMember
+            bool isChecked = Cluster.Plan.IsDurable
+                ? pace.Below(3) == 0 || fault.Kind is >= FaultKind.FullMember and <= FaultKind.FailingMember
                 : wasWell && fault.Kind is FaultKind.KillPrimary or FaultKind.PowerFailure && pace.Below(3) != 0;
             if (isChecked) await (Cluster.Plan.IsDurable ? new Availability(Cluster).Check() : CheckFailover());
             else await Timeline.Delay(pace.Below(pace.Below(4) == 0 ? Second / 4 : 3 * NodeTimeoutUs));
