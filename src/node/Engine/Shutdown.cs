@@ -50,6 +50,7 @@ public sealed class Shutdown(
     private ShutdownModes _ways;
     private MonotonicMs _deadline;
     private MonotonicMs? _signalDeadline;
+    private bool _hasWarnedOfScript;
     private int _attempt;
 
     /// <summary>Whether a shutdown is in progress.</summary>
@@ -107,6 +108,14 @@ public sealed class Shutdown(
             return;
         }
 
+        if (NeedsSnapshot)
+        {
+            if (!_hasWarnedOfScript)
+                node.Host.Log(LogLevel.Warning, "A script has not ended within shutdown-timeout. Waiting for it, to save the snapshot.");
+            _hasWarnedOfScript = true;
+            return;
+        }
+
         node.Host.Log(LogLevel.Warning,
             "A script has not ended within shutdown-timeout, and cannot be undone. Exiting without its writes, and without a snapshot.");
         AbandonScript();
@@ -120,6 +129,10 @@ public sealed class Shutdown(
         _phase = Phase.None;
         Begin(null, ShutdownModes.NoSave | ShutdownModes.Now | ShutdownModes.Force);
     }
+
+    // Whether acknowledged writes are kept only by the snapshot of the shutdown, which cannot be saved in the middle of a script.
+    private bool NeedsSnapshot => node.Options.Save.Rules.Length > 0 && (!node.Options.AppendOnly || storage.Aof.LacksBase)
+        && durable?.Machine?.Leading is not { InSync.Length: > 1 };
 
     private void HandOver()
     {

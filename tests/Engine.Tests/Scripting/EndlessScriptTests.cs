@@ -78,6 +78,20 @@ public sealed class EndlessScriptTests
         Assert.Contains("before", Files(host));
     }
 
+    [Fact]
+    public void A_signal_waits_for_a_script_that_has_written_while_only_the_snapshot_can_keep_the_data()
+    {
+        var family = new Family();
+        NetHost host = family.Add(25021, static options =>
+            (options.ShutdownTimeoutSeconds, options.BusyReplyThresholdMs) = (0, 100));
+        NetClient other = host.Connect();
+        family.Net.At(100, () => Terminate(family.Net, host));
+        family.Net.At(8_000, () => other.Run("SHUTDOWN NOSAVE"));
+        SendSlowly(host, family.Client(host), Writing);
+        Assert.Single(host.Lines, static line => line.Contains("Waiting for it, to save the snapshot", StringComparison.Ordinal));
+        Assert.DoesNotContain(host.Lines, static line => line.Contains("without a snapshot", StringComparison.Ordinal));
+    }
+
     [Theory]
     [InlineData("redis.call('set', 'c', 1)", "-UNKILLABLE", "[$]-1", 3)]
     [InlineData("", Ok, "-ERR Script killed.*", 2)]

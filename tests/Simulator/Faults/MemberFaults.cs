@@ -1,6 +1,7 @@
 using System.Collections.Generic;
 using System.Threading.Tasks;
 using Hexad.Core;
+using Hexad.Histories;
 using Hexad.Simulator.Schedules;
 using Hexad.Simulator.Virtual;
 
@@ -62,7 +63,9 @@ public sealed class MemberFaults(VirtualCluster cluster, SeededRandom random) : 
             case 1:
                 Tell($"SIGTERM for {seat}");
                 process.Terminate();
-                await AwaitEnd(seat, process, "SIGTERM");
+
+                // With snapshots alone, a node waits for the script, to save its data.
+                if (Cluster.Plan.Persistence != Promise.Snapshots) await AwaitEnd(seat, process, "SIGTERM");
                 break;
             default:
                 if (Cluster.Plan.IsDurable) await new Availability(Cluster).CheckAfterScript();
