@@ -53,6 +53,13 @@ public sealed class ForeignLogTests
     }
 
     [Fact]
+    public void A_short_file_that_Hexad_may_have_written_keeps_its_rules()
+    {
+        Start(Redis, Encoded("SELECT 0", "JSON.SET f $ [0.1,0.7]", "JSON.NUMINCRBY f $[0] 0.2"));
+        AssertDocument("[0.30000000000000004,0.7]", _family, _node, "f");
+    }
+
+    [Fact]
     public void A_server_that_has_restarted_keeps_its_rules_in_a_long_file()
     {
         Start(Valkey, Encoded("SELECT 0", "SET a 1") + Emptied + Padding);

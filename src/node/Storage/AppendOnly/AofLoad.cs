@@ -257,7 +257,7 @@ internal sealed class AofLoad : IStreamTarget
         else
         {
             Place = ReplicationPlace.Of(_snapshot!.Decoder.Facts);
-            Authors.BaseLoaded(_snapshot.Decoder, _storage.Persistence.WantedForm.For(_node.Databases));
+            Authors.BaseLoaded(_snapshot.Decoder);
             Apply(_snapshot.Decoder.Rest);
         }
     }

@@ -62,8 +62,8 @@ internal sealed class LogAuthors(NodeState node, ForeignWrites foreign, long own
 
     private bool IsForeign => _source.IsForeign && !_isInOwnPart && _commands < OwnFrom;
 
-    /// <summary>A snapshot has been loaded, which this node would write in <paramref name="ownForm"/>.</summary>
-    public void BaseLoaded(RdbDecoder snapshot, RdbForm ownForm)
+    /// <summary>The snapshot at the start of the file has been loaded.</summary>
+    public void BaseLoaded(RdbDecoder snapshot)
     {
         RdbFacts facts = snapshot.Facts;
         int realFormat = facts.IsOfValkey ? 0 : facts.ServerVersion switch
@@ -73,7 +73,9 @@ internal sealed class LogAuthors(NodeState node, ForeignWrites foreign, long own
             _ => 0,
         };
         _source = realFormat != 0 && (snapshot.Version != realFormat || facts.HasReplication) ? default : ForeignWrites.SourceOf(facts);
-        _mayBeOwn = realFormat == FormatOfNewest && ownForm.Version == realFormat;
+
+        // Hexad writes this format, too, for data or options that it need not have any more.
+        _mayBeOwn = realFormat == FormatOfNewest;
     }
 
     /// <summary>Runs a command by the rules of its author. False if those are Hexad's, or the command is no JSON write.</summary>
