@@ -86,6 +86,9 @@ public sealed class ClusterNode
     /// <summary>Whether its last packet came from a Hexad that cannot read all that this one may write.</summary>
     public bool IsOlderHexad => !IsMyself && Badge is not null && !Is(HexadFlags.ReadsValueParts);
 
+    /// <summary>Whether it is known to load values in parts. Redis and Valkey do not.</summary>
+    public bool ReadsValueParts => IsMyself || Is(HexadFlags.ReadsValueParts);
+
     /// <summary>Whether it reads what version 0.3.0 may write.</summary>
     public bool HasRedis88Features => Is(HexadFlags.HasRedis88Features);
 

@@ -292,7 +292,7 @@ public sealed class SlotExport(
     {
         if (machine.Nodes.Find(targetId) is not { } target) return false;
         foreach (ClusterNode member in machine.Nodes.All)
-            if (member.IsOlderHexad && (member.Root == target || member.ShardId == target.ShardId)) return false;
+            if (!member.ReadsValueParts && (member.Root == target || member.ShardId == target.ShardId)) return false;
         return true;
     }
 
