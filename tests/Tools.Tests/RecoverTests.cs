@@ -99,6 +99,15 @@ public sealed class RecoverTests : IDisposable
     }
 
     [Fact]
+    public void A_member_whose_log_has_failed_commands_is_taken_only_by_name()
+    {
+        Says(_b, 10, "data_term:1 data_offset:500 data_incomplete:1");
+        AssertRefused("Copy its directory first", Recover("yes"));
+        Recover("yes", "--from", _b.Address);
+        Assert.Equal([_b], TakenOver());
+    }
+
+    [Fact]
     public void Nothing_is_sent_while_the_old_primary_replies_with_an_error()
     {
         _dead.Replies["INFO everything"] = "-BUSY A script runs\r\n";

@@ -122,7 +122,7 @@ internal sealed class DurableIncident
             .. _members.Select(ranking.Describe)]), ways)
         {
             Refusal = _survey.WhoHears(_absent) ?? (unheard.Length > 0 ? CutOff(unheard) : null)
-                ?? (heir.Address == chosen ? null : WhyUseless(heir)),
+                ?? (heir.Address == chosen ? null : WhyUseless(heir) ?? WhyIncomplete(heir)),
             MustBeStopped = [.. _absent.Select(_survey.Name)],
             Warnings = [.. Warnings(heir, ranking)],
         };
@@ -131,6 +131,11 @@ internal sealed class DurableIncident
     private string? WhyUseless(Respondent heir) => heir.Storage.Fault is not { } fault ? null
         : $"{heir.Address} has the most data, but cannot store: {fault}. Free its disk first, which loses nothing. To go on with another "
         + $"member, add {_survey.Commands.Option("from")} HOST:PORT.";
+
+    // A takeover rewrites the logs, and what the members keep is only what they have loaded.
+    private string? WhyIncomplete(Respondent heir) => !heir.Storage.HasFailedReplay ? null
+        : $"Commands of the append-only file of {heir.Address} have failed, and a takeover rewrites that file. Copy its directory first. "
+        + $"To go on without them, add {_survey.Commands.Option("from")} {heir.Address}.";
 
     private string Cause(DataRanking ranking)
     {
