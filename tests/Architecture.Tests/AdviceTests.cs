@@ -33,6 +33,7 @@ public sealed partial class AdviceTests
         ["node/Migration/TargetReplicas.cs"] = (1, "After_CLUSTER_FORGET_the_slots_move"),
         ["node/Persistence/Aof/AofManifest.cs"] = (2, "A_primary_whose_base_is_removed_from_the_manifest"),
         ["node/Persistence/Rdb/ModuleAux.cs"] = (2, Harmless),
+        ["node/Replicating/KeptData.cs"] = (1, "A_stopped_shard_serves_again_and_a_node_with_damaged_records"),
         ["node/Scripting/ScriptRun.cs"] = (1, "A_script_that_has_written_can_only_be_ended"),
         ["node/Serving/Dispatch/LongScripts.cs"] = (1, "A_script_that_has_written_can_only_be_ended"),
         ["node/Serving/Dispatch/OlderMembers.cs"] = (1, Harmless),

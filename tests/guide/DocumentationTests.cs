@@ -44,8 +44,9 @@ public sealed partial class DocumentationTests : PageScene
         string[][] sections = [.. Sections("docs/operations.md").Select(Commands)];
         Run(
         [
-            .. sections[0], Writer, .. sections[1..^2].SelectMany(section => section),
-            "cp acknowledged before", .. sections[^2], "verify before 31", "verify acknowledged 22", .. sections[^1],
+            .. sections[0], Writer, .. sections[1..^3].SelectMany(section => section),
+            "cp acknowledged before", .. sections[^3], "verify before 31", .. sections[^2], "verify before 31", "verify acknowledged 22",
+            .. sections[^1],
         ]);
     }
 

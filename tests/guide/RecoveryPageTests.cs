@@ -32,7 +32,7 @@ public sealed class RecoveryPageTests : PageScene
         test $(count 100) = 100 -a $(count 300) -lt 300
         begin 127.0.0.3-6381
         third 3 in-sync
-        cp c/127.0.0.3-6381/kept-*.rdb .
+        mv c/127.0.0.3-6381/kept-*.rdb .
         """, Step("A shard has stopped", 1), """
         test $(count 300) = 300
         old=$(hexad cli -h 127.0.0.2 cluster myid)

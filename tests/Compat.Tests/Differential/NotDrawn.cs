@@ -13,7 +13,7 @@ internal static class NotDrawn
         ("Ends the connection, or changes its protocol", "QUIT, MONITOR, PSYNC, SYNC, REPLCONF, SCRIPT DEBUG"),
         ("Needs another server",
             "MIGRATE, CLUSTER MEET, CLUSTER MIGRATESLOTS, CLUSTER MIGRATION, CLUSTER SYNCSLOTS, CLUSTER GETSLOTMIGRATIONS, "
-            + "CLUSTER CANCELSLOTMIGRATIONS, TRIMSLOTS"),
+            + "CLUSTER CANCELSLOTMIGRATIONS, TRIMSLOTS, RESTORE-PART"),
         ("Changes the cluster for the episodes that follow",
             "CLUSTER BUMPEPOCH, CLUSTER FLUSHSLOT, CLUSTER FLUSHSLOTS, CLUSTER RESET HARD, CLUSTER RESET SOFT"),
         ("Needs Valkey in cluster mode", "CLUSTER REPLICATE NO, CLUSTER REPLICATE ONE, CLUSTER SETSLOT TIMEOUT"),

@@ -211,8 +211,15 @@ public sealed partial class WebTests
         Assert.Equal(299, Count(client.ReadAll(), "live\n"));
     }
 
+    [Fact]
+    public void A_command_gets_an_error_that_its_client_can_read()
+    {
+        NetClient client = NetScene.Fresh(Monitored).Item2.ConnectToWeb();
+        client.Send("*1\r\n$4\r\nPING\r\n"u8.ToArray());
+        Assert.StartsWith("-ERR This is the metrics-port", client.Read());
+    }
+
     [Theory]
-    [InlineData("*1\r\n$4\r\nPING\r\n\r\n", "400")]
     [InlineData("GET other/ HTTP/1.1\r\n\r\n", "400")]
     [InlineData("GET /metrics HTTP/1.1\r\nHost: a\r\nHost: b\r\n\r\n", "400")]
     [InlineData("GET /metrics HTTP/1.1\r\nContent-Length: 5\r\n\r\nhello", "400")]
