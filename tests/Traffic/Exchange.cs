@@ -89,6 +89,9 @@ internal sealed class Exchange
 
     private static Outcome OutcomeOf(Reply error)
     {
+        // Only a script that has not written can be killed.
+        if (error.Text.Contains("Script killed", StringComparison.Ordinal)) return Outcome.Refused;
+
         // A command that is refused inside a script says nothing about the commands before it.
         bool isInScript = error.Text.Contains("user_script", StringComparison.Ordinal);
         if (IsRefusal(error)) return isInScript ? Outcome.Unknown : Outcome.Refused;
