@@ -1,5 +1,6 @@
 using System;
 using System.Collections.Generic;
+using System.Diagnostics;
 using Hexad.Core;
 using Hexad.Memory;
 using Xunit;
@@ -11,7 +12,18 @@ namespace Hexad.Structures.Tests;
 [Collection(nameof(ReturnedMemoryTests))]
 public class ReturnedMemoryTests
 {
-    [Theory]
+    // Earlier tests leave free space in the heaps of malloc, which it uses for large blocks and does not return.
+    [Fact]
+    public void Memory_is_measured_in_a_new_process()
+    {
+        string[] arguments = ["-noColor", "-explicit", "only", "-class", typeof(ReturnedMemoryTests).FullName!];
+        using Process child = Process.Start(new ProcessStartInfo(Environment.ProcessPath!, arguments) { RedirectStandardOutput = true })!;
+        string output = child.StandardOutput.ReadToEnd();
+        child.WaitForExit();
+        Assert.True(child.ExitCode == 0 && output.Contains("Total: 4, Errors: 0, Failed: 0, Skipped: 0, Not Run: 1"), output);
+    }
+
+    [Theory(Explicit = true)]
     [InlineData(5_000, 60_000, false)]
     [InlineData(20_000, 20_000, true)]
     [InlineData(300_000, 1_500_000, false)]
