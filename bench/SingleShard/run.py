@@ -9,7 +9,7 @@ import tempfile
 from pathlib import Path
 
 sys.dont_write_bytecode = True
-sys.path.append(str(Path(__file__).resolve().parents[2] / "tests" / "Applications"))
+sys.path.append(str(Path(__file__).resolve().parents[2] / "tests" / "tools" / "Applications"))
 from servers import HOSTS, Process, Server, SingleShard, until
 
 ROUNDS, KEYS = 7, 100_000

@@ -19,20 +19,20 @@ public sealed partial class AdviceTests
     private static readonly Dictionary<string, (int Lines, string Test)> Played = new()
     {
         ["Hexad/CheckAof.cs"] = (2, "Cutting_is_advised_only_for_damage"),
-        ["node/Cluster/Ballot.cs"] = (1, Harmless),
-        ["node/Cluster/Durable/DurableRefusals.cs"] = (1, "The_slots_of_a_lost_shard_go_to_the_others"),
-        ["node/Cluster/Handshake.cs"] = (1, "A_node_that_claims_foreign_slots_is_reset"),
-        ["node/Cluster/Operator.cs"] = (2, Harmless),
+        ["protocols/Cluster/Ballot.cs"] = (1, Harmless),
+        ["protocols/Cluster/Durable/DurableRefusals.cs"] = (1, "The_slots_of_a_lost_shard_go_to_the_others"),
+        ["protocols/Cluster/Handshake.cs"] = (1, "A_node_that_claims_foreign_slots_is_reset"),
+        ["protocols/Cluster/Operator.cs"] = (2, Harmless),
         ["node/Clustering/ClusterModule.cs"] = (1, "Keys_that_are_in_the_way_of_a_move_survive"),
         ["node/Clustering/StrayData.cs"] = (3, "An_operator_founds_a_new_shard"),
-        ["node/Durability/Shard/ShardMachine.cs"] = (1, "After_a_takeover_the_command_that_has_failed"),
-        ["node/Durability/Shard/Succession.cs"] = (1, "A_stopped_shard_goes_on_with_the_member_that_has_most"),
+        ["protocols/Durability/Shard/ShardMachine.cs"] = (1, "After_a_takeover_the_command_that_has_failed"),
+        ["protocols/Durability/Shard/Succession.cs"] = (1, "A_stopped_shard_goes_on_with_the_member_that_has_most"),
         ["node/Engine/Commands/DebugCommands.cs"] = (1, Harmless),
         ["node/Engine/Commands/MemoryCommands.cs"] = (1, Harmless),
         ["node/Migration/SlotMigrations.cs"] = (1, "Keys_that_are_in_the_way_of_a_move_survive"),
         ["node/Migration/TargetReplicas.cs"] = (1, "After_CLUSTER_FORGET_the_slots_move"),
-        ["node/Persistence/Aof/AofManifest.cs"] = (2, "A_primary_whose_base_is_removed_from_the_manifest"),
-        ["node/Persistence/Rdb/ModuleAux.cs"] = (2, Harmless),
+        ["protocols/Persistence/Aof/AofManifest.cs"] = (2, "A_primary_whose_base_is_removed_from_the_manifest"),
+        ["protocols/Persistence/Rdb/ModuleAux.cs"] = (2, Harmless),
         ["node/Replicating/KeptData.cs"] = (1, "A_stopped_shard_serves_again_and_a_node_with_damaged_records"),
         ["node/Scripting/ScriptRun.cs"] = (1, "A_script_that_has_written_can_only_be_ended"),
         ["node/Serving/Dispatch/LongScripts.cs"] = (1, "A_script_that_has_written_can_only_be_ended"),
@@ -59,7 +59,7 @@ public sealed partial class AdviceTests
     [Fact]
     public void A_message_that_advises_giving_something_up_is_in_the_table()
     {
-        Dictionary<string, string[]> found = Repository.Files("*.cs", "src/node", "src/io", "src/tools", "src/Hexad")
+        Dictionary<string, string[]> found = Repository.Files("*.cs", "src/protocols", "src/node", "src/io", "src/tools", "src/Hexad")
             .ToDictionary(static file => file["src/".Length..], static file => Repository.Read(file).Split('\n').Where(IsAdvice).ToArray());
         string[] unplayed = [.. found.Where(static file => file.Value.Length > Played.GetValueOrDefault(file.Key).Lines)
             .Select(static file => $"{file.Key} has {file.Value.Length}:\n{string.Join('\n', file.Value)}")];

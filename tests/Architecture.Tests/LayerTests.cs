@@ -14,7 +14,7 @@ namespace Hexad.Architecture.Tests;
 /// <summary>The layers: which references are allowed, and what the layers below the host must not use.</summary>
 public sealed class LayerTests
 {
-    private static readonly string[] Layers = ["base", "data", "node", "io", "tools"];
+    private static readonly string[] Layers = ["base", "data", "protocols", "node", "io", "tools"];
 
     private static readonly string[] PureLayers =
         ["Core", "Lua", "Wire", "Options", "Memory", "Structures", "Keyspace", "Commands", "Cluster", "Durability", "Replication",

@@ -24,15 +24,16 @@ public sealed partial class ModuleTests
     [Fact]
     public void No_project_of_the_node_refers_to_the_one_on_top() =>
         Assert.DoesNotContain(
-            Repository.Files("*.csproj", "src/node"),
+            Repository.Files("*.csproj", "src/protocols", "src/node"),
             static project => Repository.Read(project).Contains("Engine.csproj", StringComparison.Ordinal));
 
     [Fact]
     public void The_internals_of_a_module_are_visible_to_tests_only() =>
         Assert.Empty(
-            from project in Repository.Files("*.csproj", "src/node")
+            from project in Repository.Files("*.csproj", "src/protocols", "src/node")
             from friend in Friend().Matches(Repository.Read(project)).Select(static match => match.Groups[1].Value)
             where !Directory.Exists(Path.Combine(Repository.Root, "tests", friend))
+                && !Directory.Exists(Path.Combine(Repository.Root, "tests", "tools", friend))
             select $"{project}: {friend}");
 
     [Fact]

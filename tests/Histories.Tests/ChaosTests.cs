@@ -13,7 +13,7 @@ namespace Hexad.Histories.Tests;
 public sealed class ChaosTests : IDisposable
 {
     private const int LimitMs = 300_000;
-    private static readonly string Chaos = SourceTree.PathTo("tests/Chaos/bin/Release/net10.0/Hexad.Chaos");
+    private static readonly string Chaos = SourceTree.PathTo("tests/tools/Chaos/bin/Release/net10.0/Hexad.Chaos");
     private readonly DirectoryInfo _logs = Directory.CreateTempSubdirectory("hexad-chaos-");
 
     public void Dispose() => _logs.Delete(recursive: true);

@@ -12,7 +12,7 @@ public static class OtherVersions
 
     /// <summary>All that tests use.</summary>
     public static IEnumerable<string> All =>
-        File.ReadLines(SourceTree.PathTo("tests/Processes/versions.txt")).Where(line => !line.StartsWith('#'));
+        File.ReadLines(SourceTree.PathTo("tests/libraries/Processes/versions.txt")).Where(line => !line.StartsWith('#'));
 
     /// <summary>The folder with its redis-server and redis-cli. Valkey has these names, too.</summary>
     public static string Programs(string version) => SourceTree.PathTo($".servers/{version}/bin");

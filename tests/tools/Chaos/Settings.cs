@@ -19,7 +19,7 @@ internal sealed record Settings
     public const string Usage = """
         usage: Hexad.Chaos [OPTION...] [SERVER...]
         Runs a load with faults against a cluster of each server, and prints what each has lost.
-          SERVER             hexad, a name in tests/Processes/versions.txt, or the path of a program (default: hexad redis-8.8)
+          SERVER             hexad, a name in tests/libraries/Processes/versions.txt, or the path of a program (default: hexad redis-8.8)
           --faults N         the number of faults for each server (10)
           --minutes N        causes faults for this long instead
           --kinds A,B        the faults that take turns: kill, isolate, pause, one-way, kill-shard (all)
