@@ -218,16 +218,26 @@ public sealed class NodeLoop : IHost, IDisposable
         _mayHaveFinishedWork = true;
         _links!.Tls.TakeResults(_now);
         while (_posted.TryDequeue(out Action<INode, StepTime>? input)) input(_node!, _now);
+        DeliverComputed();
+    }
+
+    // A node that gets a result starts the next computation, which may be finished before the node returns. That one wakes the loop again
+    // and waits for the next iteration, so that a load or a snapshot lets the clients in.
+    private void DeliverComputed()
+    {
+        for (int left = _workers.ComputedCount; left > 0 && _workers.TryTakeComputed(out Work? work); left--) Deliver(work!);
     }
 
     private void DeliverFinishedWork()
     {
         _mayHaveFinishedWork = false;
-        while (_workers.TryTake(out Work? work))
-        {
-            if (work is TlsWork { HostState: TlsContexts contexts }) _links!.Tls.Contexts = contexts;
-            _node!.WorkDone(_now, work!);
-        }
+        while (_workers.TryTake(out Work? work)) Deliver(work!);
+    }
+
+    private void Deliver(Work work)
+    {
+        if (work is TlsWork { HostState: TlsContexts contexts }) _links!.Tls.Contexts = contexts;
+        _node!.WorkDone(_now, work);
     }
 
     private int TimeoutMs()

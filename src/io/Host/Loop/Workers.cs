@@ -25,9 +25,13 @@ internal sealed class Workers(FileOperations files, Action<TlsWork> loadTls, Act
     private readonly WorkerThread<Work>?[] _threads = new WorkerThread<Work>?[WorkerCount];
     private readonly int[] _outstanding = new int[WorkerCount];
     private readonly ConcurrentQueue<Work> _done = [];
+    private readonly ConcurrentQueue<Work> _computed = [];
 
-    /// <summary>The number of submitted works that <see cref="TryTake"/> has not returned yet. Only for the thread of the loop.</summary>
+    /// <summary>The number of submitted works that have not been taken yet. Only for the thread of the loop.</summary>
     internal int Outstanding { get; private set; }
+
+    /// <summary>The number of results that <see cref="TryTakeComputed"/> can return now.</summary>
+    internal int ComputedCount => _computed.Count;
 
     /// <summary>Passes work to its thread, or does it. Returns whether it is done.</summary>
     internal bool Submit(Work work)
@@ -46,14 +50,11 @@ internal sealed class Workers(FileOperations files, Action<TlsWork> loadTls, Act
         return false;
     }
 
-    /// <summary>Returns the next finished work; false if there is none.</summary>
-    internal bool TryTake(out Work? work)
-    {
-        if (!_done.TryDequeue(out work)) return false;
-        Outstanding--;
-        _outstanding[(int)work.Worker]--;
-        return true;
-    }
+    /// <summary>Returns the next finished work of any worker but <see cref="Worker.Compute"/>; false if there is none.</summary>
+    internal bool TryTake(out Work? work) => TryTake(_done, out work);
+
+    /// <summary>Returns the next finished work of <see cref="Worker.Compute"/>; false if there is none.</summary>
+    internal bool TryTakeComputed(out Work? work) => TryTake(_computed, out work);
 
     /// <summary>Ends the threads after their remaining work.</summary>
     public void Dispose()
@@ -62,12 +63,20 @@ internal sealed class Workers(FileOperations files, Action<TlsWork> loadTls, Act
         foreach (WorkerThread<Work>? thread in _threads) thread?.Join();
     }
 
+    private bool TryTake(ConcurrentQueue<Work> finished, out Work? work)
+    {
+        if (!finished.TryDequeue(out work)) return false;
+        Outstanding--;
+        _outstanding[(int)work.Worker]--;
+        return true;
+    }
+
     private void Do(Work work)
     {
         if (work is FileWork file) _files.Do(file);
         else if (work is TlsWork tls) _loadTls(tls);
         else ((Computation)work).Run();
-        _done.Enqueue(work);
+        (work.Worker == Worker.Compute ? _computed : _done).Enqueue(work);
         _wake();
     }
 }
