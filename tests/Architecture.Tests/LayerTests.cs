@@ -73,7 +73,7 @@ public sealed class LayerTests
                 int below = LayerOf(target);
                 // Tools are independent of the server. Only the load generator uses the sockets of the host.
                 bool mayReachIn = project == "src/tools/Benchmark/Benchmark.csproj" && target == "src/io/Host/Host.csproj";
-                bool reachesIn = layer == 4 && below is 1 or 2 or 3 && !mayReachIn;
+                bool reachesIn = Layers.ElementAtOrDefault(layer) == "tools" && below > 0 && below < layer && !mayReachIn;
                 if (below > layer || reachesIn) wrong.Add($"{project} -> {target}");
             }
         }

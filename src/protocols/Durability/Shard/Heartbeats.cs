@@ -25,7 +25,7 @@ internal sealed class Contact(MonotonicMs since)
 }
 
 /// <summary>A primary's heartbeats to voters and members. They carry the newest record to each node until it has stored it.</summary>
-internal sealed class Heartbeats(Tenure tenure, Voter own, Voice voice, IShardHost host, IShardRouting routing)
+internal sealed class Heartbeats(Tenure tenure, Voter own, LocalNode local, IShardHost host, IShardRouting routing)
 {
     private const int IntervalMs = 500;
     private const int ForgetMs = 60_000;
@@ -49,7 +49,7 @@ internal sealed class Heartbeats(Tenure tenure, Voter own, Voice voice, IShardHo
     public bool IsReplaced { get; private set; }
 
     /// <summary>The nodes that replicate this one, as far as gossip knows.</summary>
-    public IEnumerable<Peer> Replicas => routing.Peers().Where(peer => peer.Primary == voice.Myself);
+    public IEnumerable<Peer> Replicas => routing.Peers().Where(peer => peer.Primary == local.Myself);
 
     /// <summary>Whether this node has been paused lately: answers that look recent may have waited in its sockets since before.</summary>
     public bool WasStalled => IsOverdue || host.Now < _stalledUntil;
@@ -76,7 +76,7 @@ internal sealed class Heartbeats(Tenure tenure, Voter own, Voice voice, IShardHo
     /// <summary>Sends heartbeats if they are due, or if there is news.</summary>
     public void Step(bool isServing)
     {
-        (Stamp, bool, bool, int, bool) news = (tenure.Proposed.Stamp, tenure.IsSettled, isServing, Guests.Count, voice.Health.IsSuspect);
+        (Stamp, bool, bool, int, bool) news = (tenure.Proposed.Stamp, tenure.IsSettled, isServing, Guests.Count, local.Health.IsSuspect);
         if ((host.Now < NextAt && _sent == news) || !MayAnnounce()) return;
         if (IsOverdue) _stalledUntil = host.Now + (host.TimeoutMs * 3L / 4);
         (NextAt, _sent) = (host.Now + Math.Min(IntervalMs, host.TimeoutMs / 4), news);
@@ -91,7 +91,7 @@ internal sealed class Heartbeats(Tenure tenure, Voter own, Voice voice, IShardHo
         if (Find(node) is not { } contact) _contacts.Add(node, contact = new Contact(host.Now));
         if (contact.HeardAt >= contact.SentAt) contact.AskedAt = host.Now;
         contact.SentAt = host.Now;
-        voice.Send(node, new ShardMessage(MessageKind.Heartbeat, tenure.Proposed.Shard)
+        local.Send(node, new ShardMessage(MessageKind.Heartbeat, tenure.Proposed.Shard)
         {
             Traits = (_sent.IsServing ? MessageTraits.Serving : 0) | (_sent.AsksForTest ? MessageTraits.AsksForTest : 0)
                 | (tenure.Decided?.LifeOf(node).IsNone == false ? MessageTraits.InSync : 0),

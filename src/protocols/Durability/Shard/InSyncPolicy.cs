@@ -25,7 +25,8 @@ internal struct Lag
 }
 
 /// <summary>When a primary proposes to remove a replica from the in-sync set, and to add one.</summary>
-internal sealed class InSyncPolicy(Tenure tenure, Heartbeats beats, Voice voice, IShardHost host, IShardRouting routing, IMemberData data)
+internal sealed class InSyncPolicy(
+    Tenure tenure, Heartbeats beats, LocalNode local, IShardHost host, IShardRouting routing, IMemberData data)
 {
     private const int GoneMs = 20;
     private const int FirstBackOffMs = 500;
@@ -44,7 +45,7 @@ internal sealed class InSyncPolicy(Tenure tenure, Heartbeats beats, Voice voice,
     public bool IsUrgent { get; private set; }
 
     /// <summary>A replica wants to synchronize, and the set is in the way.</summary>
-    public void NeedsSnapshot(Member replica) => Of(replica.Node).Doomed = replica.Life;
+    public void NeedsSnapshot(Member replica) => Of(replica.Node).LifeToRemove = replica.Life;
 
     /// <summary>The primary itself was slow, so that the lags say nothing about the replicas.</summary>
     public void ResetLags()
@@ -60,7 +61,7 @@ internal sealed class InSyncPolicy(Tenure tenure, Heartbeats beats, Voice voice,
         (_steppedAt, _hasRunScript) = (host.Now, false);
         IsUrgent = false;
         foreach (Member member in tenure.Proposed.InSync)
-            if (member.Node != voice.Myself) Watch(member);
+            if (member.Node != local.Myself) Watch(member);
         foreach (CommitRule.Progress progress in tenure.Commit.Replicas.ToArray())
             if (tenure.Proposed.LifeOf(progress.Member.Node).IsNone) Consider(progress);
     }
@@ -90,15 +91,15 @@ internal sealed class InSyncPolicy(Tenure tenure, Heartbeats beats, Voice voice,
         if (why is null || !tenure.TryRemove(member)) return;
         Removals++;
         Dismiss(member.Node, replica, isSlow);
-        host.Warn($"Removing {voice.Name(member.Node)} from the in-sync set: {why}.");
+        host.Warn($"Removing {local.Name(member.Node)} from the in-sync set: {why}.");
     }
 
     private string? WhyItCannotConfirm(Member member, Replica replica)
     {
-        if (replica.Doomed == member.Life) return "it needs a snapshot";
+        if (replica.LifeToRemove == member.Life) return "it needs a snapshot";
         if (tenure.Commit.OffsetOf(member) == CommitRule.None && HasConfirmed(member.Node)) return "it has lost data";
         if (beats.Find(member.Node) is not { Answer: { } answer } contact || contact.HeardAt < replica.TrustedFrom) return null;
-        if (answer.Has(MessageTraits.Stopping)) return voice.IsStopping ? null : "it is shutting down";
+        if (answer.Has(MessageTraits.Stopping)) return local.IsStopping ? null : "it is shutting down";
         return answer.Life == member.Life ? null : "it has restarted or left the shard";
     }
 
@@ -121,8 +122,8 @@ internal sealed class InSyncPolicy(Tenure tenure, Heartbeats beats, Voice voice,
         tenure.Commit.Await(node, !tenure.TryAdd(progress.Member));
         if (!tenure.Proposed.IsInSync(progress.Member)) return;
         // An answer that is on its way may be from before the snapshot with which this life began.
-        (replica.Doomed, replica.TrustedFrom) = (default, host.Now + (answer.Life == progress.Member.Life ? 0 : host.TimeoutMs / 2));
-        host.Notice($"Adding {voice.Name(node)} to the in-sync set.");
+        (replica.LifeToRemove, replica.TrustedFrom) = (default, host.Now + (answer.Life == progress.Member.Life ? 0 : host.TimeoutMs / 2));
+        host.Notice($"Adding {local.Name(node)} to the in-sync set.");
     }
 
     // A replica that is too slow again and again would stall the writes each time.
@@ -152,7 +153,7 @@ internal sealed class InSyncPolicy(Tenure tenure, Heartbeats beats, Voice voice,
     private sealed class Replica
     {
         public Lag Lag;
-        public Life Doomed;
+        public Life LifeToRemove;
         public MonotonicMs ProbeAt;
         public MonotonicMs TrustedFrom;
         public MonotonicMs BackAt;

@@ -7,14 +7,14 @@ namespace Hexad.Durability;
 
 /// <summary>Why a term ends, and who is to follow.</summary>
 /// <param name="Why">For the log.</param>
-/// <param name="Successor">The member that is asked to stand, which may be this node; none to leave it to an election.</param>
+/// <param name="Successor">The member that is asked to start an election, which may be this node; none to leave it to an election.</param>
 /// <param name="IsUnfit">Whether this node cannot confirm writes.</param>
 internal sealed record Resignation(string Why, NodeId Successor = default, bool IsUnfit = false);
 
 /// <summary>A primary's term from its first proposal on: when it begins, which changes it proposes, and when it ends.</summary>
 internal sealed class Leadership : ITermCommit
 {
-    private readonly Voice _voice;
+    private readonly LocalNode _local;
     private readonly IShardHost _host;
     private readonly IShardRouting _routing;
     private readonly IMemberData _data;
@@ -26,14 +26,15 @@ internal sealed class Leadership : ITermCommit
     private Lag _ownLag;
     private Lag _commitLag;
 
-    public Leadership(Tenure tenure, Voter own, Voice voice, IShardHost host, IShardRouting routing, IMemberData data)
+    public Leadership(Tenure tenure, Voter own, LocalNode local, IShardHost host, IShardRouting routing, IMemberData data)
     {
-        (Tenure, _voice, _host, _routing, _data) = (tenure, voice, host, routing, data);
-        Beats = new Heartbeats(tenure, own, voice, host, routing);
-        InSync = new InSyncPolicy(tenure, Beats, voice, host, routing, data);
-        _voters = new VoterPolicy(tenure, Beats, voice, host, routing);
+        Invariant.That(tenure.Term.Node == local.Myself);
+        (Tenure, _local, _host, _routing, _data) = (tenure, local, host, routing, data);
+        Beats = new Heartbeats(tenure, own, local, host, routing);
+        InSync = new InSyncPolicy(tenure, Beats, local, host, routing, data);
+        _voters = new VoterPolicy(tenure, Beats, local, host, routing);
         Moves = new MoveRule(tenure);
-        Exchange = new MoveExchange(tenure, Moves, voice, host);
+        Exchange = new MoveExchange(tenure, Moves, local, host);
         _proposedAt = _settledAt = host.Now;
     }
 
@@ -93,7 +94,7 @@ internal sealed class Leadership : ITermCommit
 
     /// <summary>The living members that have reported that they cannot store. Such a node's gossip may be outdated.</summary>
     public IEnumerable<NodeId> SickReplicas => _routing.Peers()
-        .Where(peer => peer.Id != _voice.Myself && !peer.IsGone && Beats.Find(peer.Id)?.Answer?.Has(MessageTraits.CannotStore) == true)
+        .Where(peer => peer.Id != _local.Myself && !peer.IsGone && Beats.Find(peer.Id)?.Answer?.Has(MessageTraits.CannotStore) == true)
         .Select(static peer => peer.Id);
 
     public void Refresh()
@@ -139,12 +140,12 @@ internal sealed class Leadership : ITermCommit
 
     /// <summary>The term ends when all is committed. The caller pauses the clients.</summary>
     public void HandOver(Resignation then) =>
-        _handOver ??= (then, _host.Now + (!then.IsUnfit ? _host.TimeoutMs / 2 : _voice.Health.IsBlocked ? 0 : _host.TimeoutMs / 8));
+        _handOver ??= (then, _host.Now + (!then.IsUnfit ? _host.TimeoutMs / 2 : _local.Health.IsBlocked ? 0 : _host.TimeoutMs / 8));
 
     /// <summary>Hands over if this node cannot store, and an in-sync replica has just shown that it can.</summary>
     public void HandOverIfSick()
     {
-        StorageHealth health = _voice.Health;
+        StorageHealth health = _local.Health;
         if (!health.CannotStore || !CanElect(withMyVote: health.IsTested)) return;
         NodeId successor = Furthest(static answer => answer.Has(MessageTraits.Eligible) && !answer.Has(MessageTraits.Untested));
         if (!successor.IsNone) HandOver(new Resignation(health.Error, successor, IsUnfit: true));
@@ -170,6 +171,7 @@ internal sealed class Leadership : ITermCommit
     public void Govern()
     {
         Refresh();
+        Invariant.That(HasBegun && (HasLostData || Committed <= StreamEnd));
         if (Tenure.IsSettled) _settledAt = _host.Now;
         _ownLag.Update(_data.Confirmable, StreamEnd, _host.Now);
         _commitLag.Update(Committed, StreamEnd, _host.Now);
@@ -197,27 +199,27 @@ internal sealed class Leadership : ITermCommit
         }
 
         if (isUndecided && CommitLagMs > 2 * timeoutMs) return new Resignation("neither its replicas nor enough voters answer");
-        // Without a promise, any member may be elected, and need not be one that this node waits for.
+        // Until the shard is on, a member outside the in-sync set may be elected, without this node noticing at its next commit.
         if (Tenure.Decided!.Mode < ShardMode.On && _host.Now - _proposedAt > timeoutMs
             && !Beats.HasMajority(Tenure.Decided, timeoutMs)) return new Resignation("too few voters answer");
         return _handOver is var (then, deadline) ? FinishHandOver(then, deadline) : null;
     }
 
     private NodeId Furthest(Func<ShardMessage, bool> suits) => Tenure.Proposed.InSync
-        .Where(member => member.Node != _voice.Myself && Tenure.Decided?.IsInSync(member) == true
+        .Where(member => member.Node != _local.Myself && Tenure.Decided?.IsInSync(member) == true
             && _routing.Find(member.Node) is { IsGone: false }
             && Beats.Recent(member.Node, _host.TimeoutMs / 2) is { } answer && suits(answer))
         .OrderByDescending(Tenure.Commit.OffsetOf).FirstOrDefault().Node;
 
     // Without an election to follow, the end of the term would also end the reads that this node still serves.
-    private bool CanElect(bool withMyVote) => Tenure.Proposed.HasMajority(voter => voter == _voice.Myself ? withMyVote
+    private bool CanElect(bool withMyVote) => Tenure.Proposed.HasMajority(voter => voter == _local.Myself ? withMyVote
         : Beats.Recent(voter, _host.TimeoutMs / 2) is not null);
 
     // A predecessor that did not wait for this node serves until it misses its voters: see WhyToEnd.
     private bool MaySwitchOn() =>
         _routing.IsClaimKnown() && !Lagging.Any() && (IsFirst || _host.Now - _proposedAt > 2L * _host.TimeoutMs);
 
-    private bool IsOfferValid() => _routing.Find(_voice.Myself) is { Primary.IsNone: true } && _routing.WhyNotDurable() is null
+    private bool IsOfferValid() => _routing.Find(_local.Myself) is { Primary.IsNone: true } && _routing.WhyNotDurable() is null
         && _routing.OwnSlots().Ranges.SequenceEqual(Tenure.Proposed.Slots.Ranges);
 
     private Resignation? FinishHandOver(Resignation then, MonotonicMs deadline)
@@ -225,8 +227,8 @@ internal sealed class Leadership : ITermCommit
         bool isPossible = then.Successor.IsNone || !Tenure.Proposed.LifeOf(then.Successor).IsNone;
         if (isPossible && (Committed == StreamEnd || (then.IsUnfit && _host.Now >= deadline))) return then;
         if (isPossible && _host.Now < deadline) return null;
-        if (then.Successor.IsNone || then.Successor == _voice.Myself) return then;
-        _host.Warn($"No hand-over to {_voice.Name(then.Successor)}: it has not confirmed all writes in time.");
+        if (then.Successor.IsNone || then.Successor == _local.Myself) return then;
+        _host.Warn($"No hand-over to {_local.Name(then.Successor)}: it has not confirmed all writes in time.");
         _handOver = null;
         return null;
     }

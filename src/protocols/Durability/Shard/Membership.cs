@@ -6,10 +6,10 @@ namespace Hexad.Durability;
 /// <summary>
 /// This node as a member of one shard. Messages only leave facts here; every change of the role happens in <see cref="Step"/>.
 ///
-///   waiting ── a primary's heartbeat ──▶ following ── no heartbeats, and this node stands ──▶ waiting
+///   waiting ── a primary's heartbeat ──▶ following ── no heartbeats: this node becomes a candidate ──▶ waiting
 ///      └── its claim is decided ──▶ leading ── the term ends ──▶ waiting
 /// </summary>
-internal sealed class Membership(Seat seat, Witness witness, Voice voice, ShardPorts ports, ShardCounts counts) : IStreamRules
+internal sealed class Membership(ShardState state, Witness witness, LocalNode local, ShardPorts ports, ShardCounts counts) : IStreamRules
 {
     private readonly IShardHost _host = ports.Host;
     private readonly IShardRouting _routing = ports.Routing;
@@ -26,7 +26,7 @@ internal sealed class Membership(Seat seat, Witness witness, Voice voice, ShardP
     private string? _stopReason;
     private MessageTraits _reported;
 
-    public Seat Seat => seat;
+    public ShardState State => state;
 
     public Leadership? Leadership { get; private set; }
 
@@ -36,10 +36,10 @@ internal sealed class Membership(Seat seat, Witness witness, Voice voice, ShardP
     public Leadership? Serving => Leadership is { HasBegun: true } serving ? serving : null;
 
     /// <summary>The newest record that this node knows.</summary>
-    public ShardRecord Record => Leadership?.Tenure.Decided ?? Succession?.Record ?? seat.Record!;
+    public ShardRecord Record => Leadership?.Tenure.Decided ?? Succession?.Record ?? state.Record!;
 
     /// <summary>Whether the node replicates a primary that it hears.</summary>
-    public bool IsFollowing => !_followed.IsNone && seat.Leader == _followed.Node && !witness.IsLeaderLost(seat);
+    public bool IsFollowing => !_followed.IsNone && state.Leader == _followed.Node && !witness.IsLeaderLost(state);
 
     public bool IsInSync => Serving is not null || (IsFollowing && _isInDecidedSet && _data.IsLoaded && Record.IsInSync(Me));
 
@@ -51,7 +51,7 @@ internal sealed class Membership(Seat seat, Witness witness, Voice voice, ShardP
 
     public int InSyncReplicas => Leadership?.InSyncReplicas ?? 0;
 
-    private Member Me => new(voice.Myself, _data.Life);
+    private Member Me => new(local.Myself, _data.Life);
 
     public bool Admit(Member replica, Position position, bool canContinue)
     {
@@ -107,10 +107,10 @@ internal sealed class Membership(Seat seat, Witness witness, Voice voice, ShardP
     {
         switch (message.Kind)
         {
-            case MessageKind.Heartbeat when sender != voice.Myself && message.Has(MessageTraits.Serving)
-                && message.Term >= seat.Record!.Term && message.Term >= (_heartbeat?.Term ?? _followed):
+            case MessageKind.Heartbeat when sender != local.Myself && message.Has(MessageTraits.Serving)
+                && message.Term >= state.Record!.Term && message.Term >= (_heartbeat?.Term ?? _followed):
                 _heartbeat = message;
-                if (message.Has(MessageTraits.AsksForTest) && voice.Health.State == StorageState.Ok) voice.Health.Test();
+                if (message.Has(MessageTraits.AsksForTest) && local.Health.State == StorageState.Ok) local.Health.Test();
                 break;
             case MessageKind.Stored:
                 Leadership?.Beats.Answered(sender, message);
@@ -118,13 +118,13 @@ internal sealed class Membership(Seat seat, Witness witness, Voice voice, ShardP
             case MessageKind.Report or MessageKind.Promise:
                 Succession?.Answered(sender, message);
                 break;
-            case MessageKind.Inquiry when message.Has(MessageTraits.Member) && sender != voice.Myself:
+            case MessageKind.Inquiry when message.Has(MessageTraits.Member) && sender != local.Myself:
                 Serving?.Beats.Send(sender);
                 break;
             case MessageKind.StepAside when Serving is { } serving && !serving.Tenure.Proposed.LifeOf(sender).IsNone:
-                serving.HandOver(new Resignation($"{voice.Name(sender)} has asked for a failover", sender));
+                serving.HandOver(new Resignation($"{local.Name(sender)} has asked for a failover", sender));
                 break;
-            case MessageKind.HandOver when Leadership is null && message.Term >= seat.Record!.Term:
+            case MessageKind.HandOver when Leadership is null && message.Term >= state.Record!.Term:
                 Force(message.Term).Unfit = message.Has(MessageTraits.Unfit) ? sender : default;
                 break;
             case >= MessageKind.Receiving when message.Move is { } move:
@@ -133,10 +133,10 @@ internal sealed class Membership(Seat seat, Witness witness, Voice voice, ShardP
         }
     }
 
-    /// <summary>Lets this node stand although the primary of a term may be alive.</summary>
+    /// <summary>Lets this node start an election although the primary of a term may be alive.</summary>
     public Succession Force(Term against)
     {
-        Succession ??= new Succession(seat, voice, _host, _routing, _data);
+        Succession ??= new Succession(state, local, _host, _routing, _data);
         (Succession.ForcedUntil, Succession.HoldsBackUntil, _forcedAgainst) = (_host.Now + _host.TimeoutMs, default, against);
         return Succession;
     }
@@ -145,14 +145,15 @@ internal sealed class Membership(Seat seat, Witness witness, Voice voice, ShardP
 
     public void Step()
     {
-        (IsDue, voice.WhyStuck) = (false, null);
-        voice.Health.Look(Serving is { HasLostData: false });
+        (IsDue, local.WhyStuck) = (false, null);
+        local.Health.Update(Serving is { HasLostData: false });
         if (Leadership?.GivenUp is { } givenUp) Resign(givenUp);
         if (_takesOver) BeginTakeover();
         if (Leadership is { } leadership) Lead(leadership);
-        if (Leadership is null && seat.Last is null) Seek();
+        if (Leadership is null && state.Last is null) Seek();
         RepeatHandOver();
         ReportChange();
+        Invariant.That(Leadership is null || Succession is null);
         witness.HasTerm = Leadership is not null || Succession?.Election is not null;
         if (_isPaused != IsHandingOver) ports.Gate.Pause(_isPaused = IsHandingOver);
     }
@@ -162,9 +163,9 @@ internal sealed class Membership(Seat seat, Witness witness, Voice voice, ShardP
     {
         IsDue = true;
         if (Leadership is not { } leadership) return;
-        if (voice.WhyStuck is { } why && leadership.TryGiveUp(why))
+        if (local.WhyStuck is { } why && leadership.TryGiveUp(why))
         {
-            _host.Warn($"Leaving the durable shard to {voice.Name(leadership.GivenUp!.Successor)}: {why}.");
+            _host.Warn($"Leaving the durable shard to {local.Name(leadership.GivenUp!.Successor)}: {why}.");
             (_handedOver, witness.HasTerm) = ((leadership.GivenUp, leadership.Tenure.Term, _host.Now + _host.TimeoutMs, _host.Now), false);
         }
 
@@ -176,14 +177,14 @@ internal sealed class Membership(Seat seat, Witness witness, Voice voice, ShardP
     /// <summary>Ends the membership; <paramref name="last"/> is the decided end of the shard, if that is the reason.</summary>
     public void Leave(ShardRecord? last)
     {
-        // No promise has been made if the shard ends with its offer.
+        // A shard that ends with its offer has never held a reply back.
         if (Serving is { } serving && (last is not { Mode: ShardMode.Off } || last.Term <= serving.Tenure.Term)) ports.Gate.SwitchedOff();
         else if (Serving is not null) Resign(new Resignation("a later term has switched durability off"));
         bool servesOn = Leadership is { HasBegun: true } or { IsFirst: true };
-        if (last is { Mode: ShardMode.Off } && !servesOn && last.Primary != voice.Myself && last.Term > _followed) Follow(last.Term);
+        if (last is { Mode: ShardMode.Off } && !servesOn && last.Primary != local.Myself && last.Term > _followed) Follow(last.Term);
         bool isGoverned = Leadership is not { IsFirst: true, HasBegun: false };
         counts.Removals += Leadership?.InSync.Removals ?? 0;
-        (Leadership, Succession, witness.HasTerm, voice.Joined) = (null, null, false, default);
+        (Leadership, Succession, witness.HasTerm, local.Joined) = (null, null, false, default);
         if (_isPaused) ports.Gate.Pause(false);
         _data.Leave();
         if (isGoverned) _routing.Leave();
@@ -192,22 +193,22 @@ internal sealed class Membership(Seat seat, Witness witness, Voice voice, ShardP
     private void Lead(Leadership leadership)
     {
         Tenure tenure = leadership.Tenure;
-        if (seat.Last is null && leadership.MayBegin()) Begin(leadership);
+        if (state.Last is null && leadership.MayBegin()) Begin(leadership);
         if (leadership.HasBegun)
         {
             Route(tenure.Decided!);
             leadership.Beats.Step(isServing: true);
-            if (leadership.IsOutbid()) leadership.HandOver(new Resignation("a voter has promised a later term", voice.Myself));
-            else if (voice.IsStopping && leadership.BestSuccessor() is { IsNone: false } successor)
+            if (leadership.IsOutbid()) leadership.HandOver(new Resignation("a voter has promised a later term", local.Myself));
+            else if (local.IsStopping && leadership.BestSuccessor() is { IsNone: false } successor)
                 leadership.HandOver(new Resignation("this node is shutting down", successor));
-            if (voice.Health.IsSuspect) voice.Health.Test();
+            if (local.Health.IsSuspect) local.Health.Test();
             leadership.HandOverIfSick();
             leadership.Govern();
         }
 
         bool isOffer = leadership is { IsFirst: true, HasBegun: false };
         Resignation? resignation = isOffer ? null
-            : seat.Record!.Term > tenure.Term ? new Resignation("a later term has claimed the record") : leadership.WhyToEnd();
+            : state.Record!.Term > tenure.Term ? new Resignation("a later term has claimed the record") : leadership.WhyToEnd();
         if (resignation is not null) Resign(resignation);
         else leadership.Beats.Step(leadership.HasBegun);
     }
@@ -215,6 +216,7 @@ internal sealed class Membership(Seat seat, Witness witness, Voice voice, ShardP
     private void Begin(Leadership leadership)
     {
         Tenure tenure = leadership.Tenure;
+        Invariant.That(!leadership.HasBegun && !IsFollowing && tenure.Proposed.IsInSync(Me));
         tenure.Commit.Begin(_data.BeginTerm(tenure.Term));
         ports.Gate.TermBegan(leadership);
         (_handedOver, _stopReason) = (null, null);
@@ -224,12 +226,12 @@ internal sealed class Membership(Seat seat, Witness witness, Voice voice, ShardP
         {
             bool isProposed = tenure.TryStart();
             Invariant.That(isProposed);
-            seat.Voter.Store(tenure.Proposed);
+            state.Voter.Store(tenure.Proposed);
             return;
         }
 
         counts.Elections++;
-        if (leadership.Predecessor == voice.Myself) return;
+        if (leadership.Predecessor == local.Myself) return;
         _host.Replaced(leadership.Predecessor, _forcedAgainst.Node == leadership.Predecessor ? -1 : _host.Now - _lostAt);
     }
 
@@ -248,10 +250,10 @@ internal sealed class Membership(Seat seat, Witness witness, Voice voice, ShardP
         (Leadership, _routed, witness.HasTerm, _lostAt) = (null, null, false, _host.Now);
         if (ended.HasBegun) ports.Gate.TermEnded();
         Wait();
-        Succession = new Succession(seat, voice, _host, _routing, _data);
+        Succession = new Succession(state, local, _host, _routing, _data);
         if (resignation.Successor.IsNone) return;
         _handedOver = (resignation, ended.Tenure.Term, _host.Now + _host.TimeoutMs, _host.Now);
-        if (resignation.Successor == voice.Myself) Force(ended.Tenure.Term);
+        if (resignation.Successor == local.Myself) Force(ended.Tenure.Term);
         else Succession.HoldsBackUntil = _host.Now + (resignation.IsUnfit ? _host.TimeoutMs : _host.TimeoutMs / 2);
     }
 
@@ -260,8 +262,8 @@ internal sealed class Membership(Seat seat, Witness witness, Voice voice, ShardP
         if (_handedOver is not var (resignation, term, until, repeatAt) || _host.Now < repeatAt) return;
         _handedOver = _host.Now < until ? (resignation, term, until, _host.Now + 100) : null;
         bool holdsBack = Leadership?.GivenUp is not null || _host.Now < Succession?.HoldsBackUntil;
-        if (resignation.Successor == voice.Myself || !holdsBack) return;
-        voice.Send(resignation.Successor, new ShardMessage(MessageKind.HandOver, seat.Shard)
+        if (resignation.Successor == local.Myself || !holdsBack) return;
+        local.Send(resignation.Successor, new ShardMessage(MessageKind.HandOver, state.Shard)
         {
             Term = term,
             Traits = resignation.IsUnfit ? MessageTraits.Unfit : 0,
@@ -271,24 +273,24 @@ internal sealed class Membership(Seat seat, Witness witness, Voice voice, ShardP
     // The primary may be looking for a successor, or waiting for this node, and its next heartbeat is far off.
     private void ReportChange()
     {
-        if (voice.Traits == _reported || !IsFollowing) return;
-        _reported = voice.Traits;
-        witness.Answer(seat, seat.Leader, MessageKind.Stored);
+        if (local.Traits == _reported || !IsFollowing) return;
+        _reported = local.Traits;
+        witness.Answer(state, state.Leader, MessageKind.Stored);
     }
 
     private void Seek()
     {
-        if (_heartbeat is { } beat && beat.Term >= seat.Record!.Term && (Succession?.IsForced != true || beat.Term > _forcedAgainst))
+        if (_heartbeat is { } beat && beat.Term >= state.Record!.Term && (Succession?.IsForced != true || beat.Term > _forcedAgainst))
         {
             Follow(beat.Term);
             _isInDecidedSet = beat.Has(MessageTraits.InSync);
         }
 
         _heartbeat = null;
-        bool isLost = witness.IsLeaderLost(seat);
+        bool isLost = witness.IsLeaderLost(state);
         // A process that is gone has stopped just now, not at its last heartbeat.
-        if (isLost && Succession is null && _host.Now < seat.SilentAt) _lostAt = _host.Now;
-        if (isLost) Succession ??= new Succession(seat, voice, _host, _routing, _data);
+        if (isLost && Succession is null && _host.Now < state.SilentAt) _lostAt = _host.Now;
+        if (isLost) Succession ??= new Succession(state, local, _host, _routing, _data);
         else if (Succession is { Election: null, IsForced: false } && _handedOver is null) Succession = null;
         if (Succession is not { } succession) return;
         if (succession.Election is { IsWon: true } election)
@@ -300,7 +302,7 @@ internal sealed class Membership(Seat seat, Witness witness, Voice voice, ShardP
         if (succession.Step())
         {
             Wait();
-            succession.Stand();
+            succession.StartElection();
         }
 
         if (succession.WhyStopped() is not var (reason, _) || reason == _stopReason) return;
@@ -318,11 +320,11 @@ internal sealed class Membership(Seat seat, Witness witness, Voice voice, ShardP
         if (Leadership is not null) Resign(new Resignation("an operator has asked for a takeover"));
         Wait();
         // The time orders two takeovers that know nothing of each other.
-        long after = Math.Max(known.TakeoverTime, seat.Voter.Memory.Promised.TakeoverTime) + 1;
-        Term term = seat.Voter.NextTerm(voice.Myself, known with { TakeoverTime = Math.Max(after, _host.WallTime.Value / 1000) });
-        // A later term would only end an offer, also that of a shard which has gone on from it.
+        long after = Math.Max(known.TakeoverTime, state.Voter.Memory.Promised.TakeoverTime) + 1;
+        Term term = state.Voter.NextTerm(local.Myself, known with { TakeoverTime = Math.Max(after, _host.WallTime.Value / 1000) });
+        // A claim of an offered record ends the shard, and this node may have missed that it has started. A takeover must keep it.
         ShardMode mode = old.Mode == ShardMode.Offered ? ShardMode.Starting : old.Mode;
-        var first = new ShardRecord(seat.Shard, new Stamp(term, 1), mode, [Me], [voice.Myself], _routing.WithoutOutdated(old.Slots),
+        var first = new ShardRecord(state.Shard, new Stamp(term, 1), mode, [Me], [local.Myself], _routing.WithoutOutdated(old.Slots),
             dropsMoves ? [] : old.Moves);
         _host.Warn($"Taking over the durable shard at offset {_data.Position.Offset}, as an operator has asked: later writes are lost.");
         Propose(new Tenure(first), old);
@@ -331,29 +333,30 @@ internal sealed class Membership(Seat seat, Witness witness, Voice voice, ShardP
     /// <summary>Proposes the first record of a term. All nodes of the record that it replaces, if there is one, hear of it.</summary>
     private void Propose(Tenure tenure, ShardRecord? replaced)
     {
-        Leadership = new Leadership(tenure, seat.Voter, voice, _host, _routing, _data) { Predecessor = replaced?.Primary ?? default };
+        Invariant.That(Leadership is null && _data.IsLoaded);
+        Leadership = new Leadership(tenure, state.Voter, local, _host, _routing, _data) { Predecessor = replaced?.Primary ?? default };
         Leadership.Beats.Guests = [.. replaced?.Nodes ?? []];
-        (Succession, _heartbeat, IsDue, seat.Leader) = (null, null, true, voice.Myself);
-        seat.Voter.Store(tenure.Proposed);
+        (Succession, _heartbeat, IsDue, state.Leader) = (null, null, true, local.Myself);
+        state.Voter.Store(tenure.Proposed);
     }
 
     private void Join()
     {
-        voice.Joined = seat.Shard;
-        _data.Join(seat.Shard, voice.Myself, this);
+        local.Joined = state.Shard;
+        _data.Join(state.Shard, local.Myself, this);
     }
 
     private void Wait()
     {
         (_followed, _isInDecidedSet) = (default, false);
         _data.Detach();
-        _routing.Wait(seat.Shard);
+        _routing.Wait(state.Shard);
     }
 
     private void Follow(Term term)
     {
         (Succession, _handedOver, _stopReason, _forcedAgainst, _lostAt) = (null, null, null, default, _host.Now);
-        if (_followed.Node != term.Node) _routing.Follow(seat.Shard, term.Node);
+        if (_followed.Node != term.Node) _routing.Follow(state.Shard, term.Node);
         _followed = term;
     }
 }

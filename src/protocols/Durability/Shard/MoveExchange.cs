@@ -7,7 +7,7 @@ namespace Hexad.Durability;
 /// Carries the questions and answers of <see cref="MoveRule"/> between the primaries of two shards, and repeats them until a record makes
 /// them needless. They go to the primary that the move names, and to all nodes if that one does not end the matter.
 /// </summary>
-internal sealed class MoveExchange(Tenure tenure, MoveRule moves, Voice voice, IShardHost host)
+internal sealed class MoveExchange(Tenure tenure, MoveRule moves, LocalNode local, IShardHost host)
 {
     private const int RepeatMs = 20;
     private const int BroadcastMs = 250;
@@ -38,7 +38,7 @@ internal sealed class MoveExchange(Tenure tenure, MoveRule moves, Voice voice, I
     {
         ShardId shard = move.Source == tenure.Proposed.Shard ? move.Target : move.Source;
         var message = new ShardMessage(kind, shard) { Move = move };
-        if (node.IsNone) voice.Broadcast(message);
-        else voice.Send(node, message);
+        if (node.IsNone) local.Broadcast(message);
+        else local.Send(node, message);
     }
 }

@@ -7,7 +7,7 @@ using Hexad.Core;
 namespace Hexad.Durability;
 
 /// <summary>This node's part in one shard, as a voter or a member.</summary>
-internal sealed class Seat(ShardId shard, Register disk)
+internal sealed class ShardState(ShardId shard, Register disk)
 {
     public ShardId Shard => shard;
 
@@ -42,15 +42,15 @@ internal sealed class Seat(ShardId shard, Register disk)
 /// </summary>
 internal sealed class RecordFile(NodeId node)
 {
-    private readonly Dictionary<ShardId, Seat> _byShard = [];
-    private readonly List<Seat> _seats = [];
-    private readonly List<(Seat Seat, Register Written, bool IsLast)> _writing = [];
+    private readonly Dictionary<ShardId, ShardState> _byShard = [];
+    private readonly List<ShardState> _shards = [];
+    private readonly List<(ShardState State, Register Written, bool IsLast)> _writing = [];
     private ShardId _writingMembership;
     private bool _hasChanged;
 
     public NodeId Node { get; private set; } = node;
 
-    public IReadOnlyList<Seat> Seats => _seats;
+    public IReadOnlyList<ShardState> Shards => _shards;
 
     public ShardId Membership
     {
@@ -75,46 +75,46 @@ internal sealed class RecordFile(NodeId node)
         foreach (string line in lines.AsSpan(1))
         {
             ShardRecord? record = null;
-            if (line.Split(' ', 4) is not [("open" or "last") and var state, var name, var term, var rest]
+            if (line.Split(' ', 4) is not [("open" or "last") and var kind, var name, var term, var rest]
                 || !ShardId.TryParse(name, out ShardId shard) || !Term.TryParse(term, out Term promised) || file.Find(shard) is not null
                 || (rest.Length > 0 && !ShardRecord.TryParse(rest, out record))) return null;
-            Seat seat = file.Add(new Seat(shard, new Register(promised, record)));
-            if (state == "last") (seat.Last, seat.IsLastSaved) = (record, true);
+            ShardState state = file.Add(new ShardState(shard, new Register(promised, record)));
+            if (kind == "last") (state.Last, state.IsLastSaved) = (record, true);
         }
 
         return membership.IsNone || file.Find(membership)?.Record is not null ? file : null;
     }
 
-    public Seat? Find(ShardId shard) => _byShard.GetValueOrDefault(shard);
+    public ShardState? Find(ShardId shard) => _byShard.GetValueOrDefault(shard);
 
-    public Seat FindOrAdd(ShardId shard) => Find(shard) ?? Add(new Seat(shard, default));
+    public ShardState FindOrAdd(ShardId shard) => Find(shard) ?? Add(new ShardState(shard, default));
 
-    public void Touch() => _hasChanged |= _seats.Count > 0;
+    public void Touch() => _hasChanged |= _shards.Count > 0;
 
-    public void Finish(Seat seat, ShardRecord last) => (seat.Last, _hasChanged) = (last, true);
+    public void Finish(ShardState state, ShardRecord last) => (state.Last, _hasChanged) = (last, true);
 
-    public void Reopen(Seat seat) => (seat.Last, seat.IsLastSaved, _hasChanged) = (null, false, true);
+    public void Reopen(ShardState state) => (state.Last, state.IsLastSaved, _hasChanged) = (null, false, true);
 
     /// <summary>The node has a new id: it is another node, which has promised nothing.</summary>
     public void Reset(NodeId renamed)
     {
-        if (_seats.Count > 0) Membership = default;
+        if (_shards.Count > 0) Membership = default;
         Node = renamed;
-        _seats.Clear();
+        _shards.Clear();
         _byShard.Clear();
     }
 
     /// <summary>The text to write now; null if nothing has changed, or a write is under way.</summary>
     public string? BeginWrite()
     {
-        if (IsWriting || (!_hasChanged && _seats.TrueForAll(static seat => seat.Voter.IsSaved))) return null;
+        if (IsWriting || (!_hasChanged && _shards.TrueForAll(static state => state.Voter.IsSaved))) return null;
         (IsWriting, _hasChanged, _writingMembership) = (true, false, Membership);
         var text = new StringBuilder($"node {Node} member {Membership}\n");
-        foreach (Seat seat in _seats)
+        foreach (ShardState state in _shards)
         {
-            _writing.Add((seat, seat.Voter.Memory, seat.Last is not null));
+            _writing.Add((state, state.Voter.Memory, state.Last is not null));
             text.Append(CultureInfo.InvariantCulture,
-                $"{(seat.Last is null ? "open" : "last")} {seat.Shard} {seat.Voter.Memory.Promised} {seat.Last ?? seat.Record}\n");
+                $"{(state.Last is null ? "open" : "last")} {state.Shard} {state.Voter.Memory.Promised} {state.Last ?? state.Record}\n");
         }
 
         string lines = text.ToString();
@@ -126,11 +126,11 @@ internal sealed class RecordFile(NodeId node)
     {
         Invariant.That(IsWriting);
         List<ShardRecord> ends = [];
-        foreach ((Seat seat, Register written, bool isLast) in _writing)
+        foreach ((ShardState state, Register written, bool isLast) in _writing)
         {
-            seat.Voter.Saved(written);
-            if (!isLast || seat is not { IsLastSaved: false, Last: { } last }) continue;
-            seat.IsLastSaved = true;
+            state.Voter.Saved(written);
+            if (!isLast || state is not { IsLastSaved: false, Last: { } last }) continue;
+            state.IsLastSaved = true;
             ends.Add(last);
         }
 
@@ -142,10 +142,10 @@ internal sealed class RecordFile(NodeId node)
     private static string Checksum(string lines) =>
         string.Create(CultureInfo.InvariantCulture, $"crc {Crc64.Of(Encoding.Latin1.GetBytes(lines)):x16}\n");
 
-    private Seat Add(Seat seat)
+    private ShardState Add(ShardState state)
     {
-        _byShard.Add(seat.Shard, seat);
-        _seats.Add(seat);
-        return seat;
+        _byShard.Add(state.Shard, state);
+        _shards.Add(state);
+        return state;
     }
 }

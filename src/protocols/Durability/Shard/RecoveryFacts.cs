@@ -10,9 +10,9 @@ internal static class RecoveryFacts
 {
     public static IEnumerable<(string Name, string Value)> Of(RecordFile file, Witness witness, Membership? member, ShardPorts ports)
     {
-        NodeId[] heard = [.. file.Seats
-            .Where(seat => witness.IsAlive(seat) && seat.Leader != file.Node && !witness.IsLeaderLost(seat))
-            .Select(static seat => seat.Leader).Distinct()];
+        NodeId[] heard = [.. file.Shards
+            .Where(state => witness.IsAlive(state) && state.Leader != file.Node && !witness.IsLeaderLost(state))
+            .Select(static state => state.Leader).Distinct()];
         if (heard.Length > 0 || member is not null) yield return ("durability_hears", string.Join(',', heard));
         if (member is null) yield break;
         ShardRecord record = member.Record;

@@ -9,7 +9,7 @@ namespace Hexad.Durability;
 /// <summary>
 /// One node's part in all durable shards: a witness of any number, and a member of at most one. Deterministic and pure: messages, finished
 /// writes and time come in, calls of <see cref="ShardPorts"/> go out. This folder decides when things happen; whether they may happen is
-/// decided in Rules. Commands only leave wishes, which the next step carries out, so that no role changes within a transaction.
+/// decided in Rules. Commands only leave requests, which the next step carries out, so that no role changes within a transaction.
 /// </summary>
 public sealed class ShardMachine : IShardDecisions
 {
@@ -24,9 +24,9 @@ public sealed class ShardMachine : IShardDecisions
     private readonly IShardRouting _routing;
     private readonly SeededRandom _random;
     private readonly RecordFile _file;
-    private readonly Voice _voice;
+    private readonly LocalNode _local;
     private readonly Witness _witness;
-    private readonly Orders _orders;
+    private readonly OperatorRequests _requests;
     private readonly ShardCounts _counts = new();
     private Membership? _member;
     private MonotonicMs _tickAt;
@@ -35,12 +35,12 @@ public sealed class ShardMachine : IShardDecisions
     private ShardMachine(ShardPorts ports, SeededRandom random, RecordFile file)
     {
         (_ports, _host, _routing, _random, _file) = (ports, ports.Host, ports.Routing, random, file);
-        _voice = new Voice(_host, _routing, ports.Data, new StorageHealth(file, _host, ports.Data));
-        _witness = new Witness(file, _voice, _host, _routing);
-        _orders = new Orders(_voice, _host);
+        _local = new LocalNode(_host, _routing, ports.Data, new StorageHealth(file, _host, ports.Data));
+        _witness = new Witness(file, _local, _host, _routing);
+        _requests = new OperatorRequests(_local, _host);
     }
 
-    public ShardId Shard => _member?.Seat.Shard ?? default;
+    public ShardId Shard => _member?.State.Shard ?? default;
 
     public ShardRecord? Leading => _member?.Serving?.Tenure.Decided;
 
@@ -70,10 +70,10 @@ public sealed class ShardMachine : IShardDecisions
     {
         get
         {
-            int witnessOf = _file.Seats.Count(seat =>
-                seat.Shard != Shard && _witness.IsAlive(seat) && seat.Record!.Voters.Contains(_file.Node));
+            int witnessOf = _file.Shards.Count(state =>
+                state.Shard != Shard && _witness.IsAlive(state) && state.Record!.Voters.Contains(_file.Node));
             return _member is null ? new ShardStatus(MemberState.Off, witnessOf, null)
-                : ShardStatus.Of(_member, witnessOf, _ports, _counts, _voice.Health);
+                : ShardStatus.Of(_member, witnessOf, _ports, _counts, _local.Health);
         }
     }
 
@@ -97,7 +97,7 @@ public sealed class ShardMachine : IShardDecisions
         }
 
         var machine = new ShardMachine(ports, random, file);
-        foreach (Seat seat in file.Seats) seat.SilentAt = ports.Host.Now + ports.Host.TimeoutMs;
+        foreach (ShardState state in file.Shards) state.SilentAt = ports.Host.Now + ports.Host.TimeoutMs;
         if (file.Find(file.Membership) is not { } own) return machine;
         if (own is { Last: null, Record: { Mode: ShardMode.Offered } offer } && offer.Primary == file.Node && offer.Term.Number == 1)
             file.Finish(own, offer);
@@ -108,7 +108,7 @@ public sealed class ShardMachine : IShardDecisions
 
     public void Tick() => Step();
 
-    public void PeersChanged() => _tickAt = _file.Seats.Count > 0 ? default : _tickAt;
+    public void PeersChanged() => _tickAt = _file.Shards.Count > 0 ? default : _tickAt;
 
     public void Receive(NodeId sender, ReadOnlySpan<byte> message)
     {
@@ -136,11 +136,11 @@ public sealed class ShardMachine : IShardDecisions
         FollowId();
         if (_member is { Leadership: null } || _routing.Find(_file.Node) is not { Primary.IsNone: true })
             return "Durability is switched at the primary of a shard";
-        if (_member is { Seat.Last: not null } or { Leadership.Tenure.Proposed.Mode: ShardMode.Off }
+        if (_member is { State.Last: not null } or { Leadership.Tenure.Proposed.Mode: ShardMode.Off }
             || (_member is null && !_file.Membership.IsNone))
             return "Durability is being switched. Try again in a moment";
         if (_member is null && Found() is { } error) return error;
-        _orders.SwitchOn(done);
+        _requests.SwitchOn(done);
         _tickAt = default;
         return null;
     }
@@ -153,16 +153,16 @@ public sealed class ShardMachine : IShardDecisions
             return "Durability is switched at the primary of a shard";
         if (HasOpenMoves) return "Slots of this shard are moving. Try again when that has ended";
         if (_member?.Leadership is { IsFirst: true, HasBegun: false } offer) offer.IsWithdrawn = true;
-        _orders.SwitchOff(done);
+        _requests.SwitchOff(done);
         _tickAt = default;
         return null;
     }
 
-    /// <summary>The node is to shut down, or not after all: it does not stand, and a primary hands over.</summary>
+    /// <summary>The node is to shut down, or not after all: it is not eligible, and a primary hands over.</summary>
     public void SetStopping(bool isStopping)
     {
-        (_voice.IsStopping, _tickAt) = (isStopping, default);
-        if (_member is { IsFollowing: true, Seat: var seat }) _witness.Answer(seat, seat.Leader, MessageKind.Stored);
+        (_local.IsStopping, _tickAt) = (isStopping, default);
+        if (_member is { IsFollowing: true, State: var state }) _witness.Answer(state, state.Leader, MessageKind.Stored);
     }
 
     /// <summary>
@@ -171,7 +171,7 @@ public sealed class ShardMachine : IShardDecisions
     /// </summary>
     public void GiveWay(string why)
     {
-        if (_member is not null && _host.IsInScript && _voice.WhyStuck is null) (_voice.WhyStuck, _tickAt) = (why, default);
+        if (_member is not null && _host.IsInScript && _local.WhyStuck is null) (_local.WhyStuck, _tickAt) = (why, default);
     }
 
     /// <summary>The file belongs into another folder now.</summary>
@@ -196,9 +196,9 @@ public sealed class ShardMachine : IShardDecisions
 
         if (!Election.IsEligible(member.Record, new Member(_file.Node, _ports.Data.Life)))
             return "This node is not in sync, and may lack acknowledged writes. CLUSTER FAILOVER TAKEOVER accepts their loss";
-        if (_voice.Health.CannotStore && member.IsFollowing) return $"This node cannot store: {_voice.Health.Error}";
+        if (_local.Health.CannotStore && member.IsFollowing) return $"This node cannot store: {_local.Health.Error}";
         if (kind == FailoverKind.Planned && !member.IsFollowing) return "Master is down or failed, please use CLUSTER FAILOVER FORCE";
-        if (kind == FailoverKind.Planned) _voice.Send(member.Seat.Leader, new ShardMessage(MessageKind.StepAside, Shard));
+        if (kind == FailoverKind.Planned) _local.Send(member.State.Leader, new ShardMessage(MessageKind.StepAside, Shard));
         else if (member.Leadership is null) member.Force(member.Record.Term);
         return null;
     }
@@ -213,9 +213,9 @@ public sealed class ShardMachine : IShardDecisions
             if (mayBeNeeded && (!_routing.WithoutOutdated(record.Slots).IsEmpty || !record.Moves.IsEmpty || HasOpenMoves))
                 return "This node may have the only copy of a durable shard. Move its slots away, or let another member become the primary";
             if (member.Serving is { } serving && serving.Tenure.TrySwitchOff()) serving.Beats.Step(isServing: true);
-            NodeId primary = member.IsFollowing ? member.Seat.Leader : default;
+            NodeId primary = member.IsFollowing ? member.State.Leader : default;
             Leave(member, last: null);
-            if (!primary.IsNone) _witness.Answer(member.Seat, primary, MessageKind.Stored);
+            if (!primary.IsNone) _witness.Answer(member.State, primary, MessageKind.Stored);
         }
         else if (!_file.Membership.IsNone)
         {
@@ -230,7 +230,7 @@ public sealed class ShardMachine : IShardDecisions
     {
         if (_member?.Serving is not { } serving) done(NoPrimary);
         else if (serving.Moves.Open.Any(move => move.Slots.Overlaps(slots))) done("One of these slots is moving");
-        else _orders.AddSlots(slots, done);
+        else _requests.AddSlots(slots, done);
         _tickAt = default;
     }
 
@@ -249,11 +249,11 @@ public sealed class ShardMachine : IShardDecisions
 
     private void Handle(NodeId sender, ShardMessage message)
     {
-        Seat? seat = _file.Find(message.Shard);
-        if (seat?.Last is { } withdrawn && Outlives(message.Record, withdrawn)) _file.Reopen(seat);
-        if (seat?.Last is { } last)
+        ShardState? state = _file.Find(message.Shard);
+        if (state?.Last is { } withdrawn && Outlives(message.Record, withdrawn)) _file.Reopen(state);
+        if (state?.Last is { } last)
         {
-            if (seat.IsLastSaved && AnswerAfterEnd(message, last) is { } answer) _voice.Send(sender, answer);
+            if (state.IsLastSaved && AnswerAfterEnd(message, last) is { } answer) _local.Send(sender, answer);
             return;
         }
 
@@ -270,11 +270,11 @@ public sealed class ShardMachine : IShardDecisions
                 _witness.Candidacy(sender, message);
                 break;
             case MessageKind.Report when message.Record is { } newer:
-                seat?.Voter.Store(newer);
+                state?.Voter.Store(newer);
                 break;
-            case MessageKind.Finished when seat is not null && message.Record is { Mode: ShardMode.Off or ShardMode.Offered } end
-                && !Outlives(seat.Record, end):
-                _file.Finish(seat, end);
+            case MessageKind.Finished when state is not null && message.Record is { Mode: ShardMode.Off or ShardMode.Offered } end
+                && !Outlives(state.Record, end):
+                _file.Finish(state, end);
                 break;
         }
 
@@ -298,9 +298,9 @@ public sealed class ShardMachine : IShardDecisions
     private void ConsiderJoining(NodeId sender, ShardMessage beat)
     {
         if (!_file.Membership.IsNone || _member is not null || _routing.Find(_file.Node)?.Primary != sender) return;
-        Seat? seat = beat.Record is null ? _file.Find(beat.Shard) : _file.FindOrAdd(beat.Shard);
-        if (beat.Record is not null) seat!.Voter.Store(beat.Record);
-        if (seat?.Record is { Mode: not ShardMode.Off } record && record.Term == beat.Term) _file.Membership = beat.Shard;
+        ShardState? state = beat.Record is null ? _file.Find(beat.Shard) : _file.FindOrAdd(beat.Shard);
+        if (beat.Record is not null) state!.Voter.Store(beat.Record);
+        if (state?.Record is { Mode: not ShardMode.Off } record && record.Term == beat.Term) _file.Membership = beat.Shard;
     }
 
     private string? Found()
@@ -311,17 +311,17 @@ public sealed class ShardMachine : IShardDecisions
         IReadOnlyList<Peer> peers = _routing.Peers();
         foreach (Peer replica in peers.Where(peer => peer.Primary == myself))
         {
-            if (!replica.IsReachable || replica.IsGone) return $"The replica {_voice.Name(replica.Id)} is not connected";
-            if (!replica.KnowsRecords) return $"The replica {_voice.Name(replica.Id)} is no Hexad node that knows durable shards";
+            if (!replica.IsReachable || replica.IsGone) return $"The replica {_local.Name(replica.Id)} is not connected";
+            if (!replica.KnowsRecords) return $"The replica {_local.Name(replica.Id)} is no Hexad node that knows durable shards";
         }
 
         var shard = new ShardId(_random.Id());
         ImmutableArray<NodeId> voters = VoterPolicy.Choose(shard, myself, peers, [],
             peer => peer.Id != myself && (!peer.IsReachable || peer.IsGone));
         if (voters.Length < 3) return $"A durable shard needs three connected Hexad nodes as voters, and this cluster has {voters.Length}";
-        Seat seat = _file.FindOrAdd(shard);
+        ShardState state = _file.FindOrAdd(shard);
         _file.Membership = shard;
-        Admit(seat).Found(new ShardRecord(shard, new Stamp(seat.Voter.NextTerm(myself, default), 1), ShardMode.Offered, [], voters,
+        Admit(state).Found(new ShardRecord(shard, new Stamp(state.Voter.NextTerm(myself, default), 1), ShardMode.Offered, [], voters,
             _routing.OwnSlots(), []));
         return null;
     }
@@ -332,7 +332,7 @@ public sealed class ShardMachine : IShardDecisions
         if (_file.Node != _routing.Myself) _file.Reset(_routing.Myself);
     }
 
-    private Membership Admit(Seat seat) => _member = new Membership(seat, _witness, _voice, _ports, _counts);
+    private Membership Admit(ShardState state) => _member = new Membership(state, _witness, _local, _ports, _counts);
 
     private void Leave(Membership member, ShardRecord? last)
     {
@@ -349,11 +349,12 @@ public sealed class ShardMachine : IShardDecisions
         _witness.Tick();
         do
         {
-            while (_voice.ToMyself.TryDequeue(out ShardMessage? own)) Handle(_file.Node, own);
+            while (_local.ToMyself.TryDequeue(out ShardMessage? own)) Handle(_file.Node, own);
             if (_host.IsInScript) _member?.StepInScript();
             else StepMember();
         }
-        while (_voice.ToMyself.Count > 0);
+        while (_local.ToMyself.Count > 0);
+        Invariant.That(_local.Joined == Shard);
         if (_file.BeginWrite() is { } text) _host.Save(text);
         if (_member is null && !_file.IsWriting) UpdateHolding();
         _tickAt = NextStep();
@@ -364,22 +365,22 @@ public sealed class ShardMachine : IShardDecisions
     {
         EnterOrLeave();
         _member?.Step();
-        if (_member is { Seat.Last: null } member && member.Leadership?.LastRecord() is { } last) _file.Finish(member.Seat, last);
-        if (_orders.IsEmpty) return;
-        _orders.Step(_member);
+        if (_member is { State.Last: null } member && member.Leadership?.LastRecord() is { } last) _file.Finish(member.State, last);
+        if (_requests.IsEmpty) return;
+        _requests.Step(_member);
         _member?.Step();
     }
 
     private void EnterOrLeave()
     {
-        if (_member is { Seat: { IsLastSaved: true, Last: { } last } } finished)
+        if (_member is { State: { IsLastSaved: true, Last: { } last } } finished)
         {
-            if (finished.Leadership is not null) _voice.Broadcast(new ShardMessage(MessageKind.Finished, last.Shard) { Record = last });
+            if (finished.Leadership is not null) _local.Broadcast(new ShardMessage(MessageKind.Finished, last.Shard) { Record = last });
             Leave(finished, last);
         }
-        else if (_member is null && _file.Membership == _file.SavedMembership && _file.Find(_file.Membership) is { } seat)
+        else if (_member is null && _file.Membership == _file.SavedMembership && _file.Find(_file.Membership) is { } state)
         {
-            if (seat.Last is null) Admit(seat).Enter(seat.Record!.Term);
+            if (state.Last is null) Admit(state).Enter(state.Record!.Term);
             else _file.Membership = default;
         }
     }
@@ -394,7 +395,7 @@ public sealed class ShardMachine : IShardDecisions
     {
         if (_member is not { } member)
             return _routing.HoldsRecords || !_file.Membership.IsNone ? _host.Now + WitnessTickMs : new(long.MaxValue);
-        bool isUrgent = member.IsHandingOver || !_orders.IsEmpty || member.Leadership?.IsUrgent == true
+        bool isUrgent = member.IsHandingOver || !_requests.IsEmpty || member.Leadership?.IsUrgent == true
             || member.Succession?.IsUrgent == true;
         MonotonicMs next = _host.Now + (isUrgent ? UrgentTickMs : MemberTickMs), leaseEnd = _ports.Data.GrantedUntil;
         return member.Leadership is { HasBegun: false } && leaseEnd > _host.Now && leaseEnd < next ? leaseEnd : next;

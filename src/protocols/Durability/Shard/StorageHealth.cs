@@ -39,7 +39,7 @@ internal sealed class StorageHealth(RecordFile file, IShardHost host, IMemberDat
 
     // The clock of the waits. While the node itself stands still it takes no results, so such a time counts for little.
     private MonotonicMs _waitNow;
-    private MonotonicMs _lookedAt = host.Now;
+    private MonotonicMs _updatedAt = host.Now;
     private Wait _log, _confirmation, _sync, _records, _config;
     private MonotonicMs _troubleAt;
     private int _probationTimeouts;
@@ -70,10 +70,10 @@ internal sealed class StorageHealth(RecordFile file, IShardHost host, IMemberDat
     }
 
     /// <summary>Updates the state. Only a primary must be able to confirm its whole stream.</summary>
-    public void Look(bool isServing)
+    public void Update(bool isServing)
     {
-        _waitNow += Math.Min(host.Now - _lookedAt, Math.Max(100, host.TimeoutMs / 8));
-        _lookedAt = host.Now;
+        _waitNow += Math.Min(host.Now - _updatedAt, Math.Max(100, host.TimeoutMs / 8));
+        _updatedAt = host.Now;
         FileState records = host.RecordsFile;
         if (records.Done != _recordWrites && records.Error.Length == 0) _storedAt = host.Now;
         _recordWrites = records.Done;

@@ -8,11 +8,11 @@ namespace Hexad.Durability;
 /// <summary>
 /// A member that knows no working primary, until it hears one or claims the record.
 ///
-///   inquiring ── a majority is willing, and no sibling is further ──▶ standing ── a majority has promised ──▶ claim
+///   inquiring ── a majority is willing, and no sibling is further ──▶ candidate ── a majority has promised ──▶ claim
 ///       ▲                                                                │
 ///       └───────────── a later term, or no majority in time ─────────────┘
 /// </summary>
-internal sealed class Succession(Seat seat, Voice voice, IShardHost host, IShardRouting routing, IMemberData data)
+internal sealed class Succession(ShardState state, LocalNode local, IShardHost host, IShardRouting routing, IMemberData data)
 {
     private const int EagerMs = 40;
     private const int PatientMs = 250;
@@ -50,17 +50,17 @@ internal sealed class Succession(Seat seat, Voice voice, IShardHost host, IShard
     public bool IsUrgent => Election is not null || host.Now - _began < host.TimeoutMs;
 
     /// <summary>The newest record that this node has seen. Its own promise may keep it from storing that one.</summary>
-    public ShardRecord Record => _newest is { } newest && newest.Stamp > seat.Record!.Stamp ? newest : seat.Record!;
+    public ShardRecord Record => _newest is { } newest && newest.Stamp > state.Record!.Stamp ? newest : state.Record!;
 
-    private Member Me => new(voice.Myself, data.Life);
+    private Member Me => new(local.Myself, data.Life);
 
-    // A member that is asked to stand yields only if it cannot store.
-    private Fitness OwnFitness => voice.Health.CannotStore ? Fitness.CannotStore
-        : voice.Health.State == StorageState.Ok || IsForced ? Fitness.Healthy : Fitness.Recovering;
+    // A member that is asked to take over yields only if it cannot store.
+    private Fitness OwnFitness => local.Health.CannotStore ? Fitness.CannotStore
+        : local.Health.State == StorageState.Ok || IsForced ? Fitness.Healthy : Fitness.Recovering;
 
     // Its term would serve nothing, and its claim would drop the members that can help when they return.
-    private bool IsUseless => voice.Health.IsBlocked && Record.Mode >= ShardMode.On && !IsForced
-        && Record.InSync.Any(member => member.Node != voice.Myself && MayHaveData(member));
+    private bool IsUseless => local.Health.IsBlocked && Record.Mode >= ShardMode.On && !IsForced
+        && Record.InSync.Any(member => member.Node != local.Myself && MayHaveData(member));
 
     private MessageTraits Traits => IsForced ? MessageTraits.Forced : 0;
 
@@ -72,15 +72,15 @@ internal sealed class Succession(Seat seat, Voice voice, IShardHost host, IShard
         else if (answer.Stamp == (answer.Record?.Stamp ?? default)) Election?.Answered(sender, new Register(answer.Term, answer.Record));
     }
 
-    /// <summary>Asks what is due. True if the node is to stand now.</summary>
+    /// <summary>Asks what is due. True if the node is to start an election now.</summary>
     public bool Step()
     {
         if (Election is { } election)
         {
             if (!IsHopeless(election))
             {
-                if (seat.Voter.MayAnnounce(election.Term))
-                    Ask(new ShardMessage(MessageKind.Candidacy, seat.Shard) { Term = election.Term, Traits = Traits });
+                if (state.Voter.MayAnnounce(election.Term))
+                    Ask(new ShardMessage(MessageKind.Candidacy, state.Shard) { Term = election.Term, Traits = Traits });
                 return false;
             }
 
@@ -101,14 +101,15 @@ internal sealed class Succession(Seat seat, Voice voice, IShardHost host, IShard
         if (Record.Mode == ShardMode.Starting && waitedMs < SiblingsMs) return false;
         IEnumerable<Member> siblings = Record.Mode != ShardMode.Starting ? Record.InSync
             : _reports.Keys.Where(node => Recent(node) is not null).Select(node => new Member(node, LifeOf(node)));
-        return !siblings.Any(sibling => sibling.Node != voice.Myself && DefersTo(sibling, waitedMs));
+        return !siblings.Any(sibling => sibling.Node != local.Myself && DefersTo(sibling, waitedMs));
     }
 
     /// <summary>The node has stopped confirming.</summary>
-    public void Stand()
+    public void StartElection()
     {
-        Election = new Election(seat.Voter.NextTerm(voice.Myself, Latest), data.Life);
-        (seat.Leader, _askAt, _giveUpAt) = (voice.Myself, default, host.Now + ((long)host.TimeoutMs << _failures));
+        Invariant.That(Election is null && data.IsLoaded);
+        Election = new Election(state.Voter.NextTerm(local.Myself, Latest), data.Life);
+        (state.Leader, _askAt, _giveUpAt) = (local.Myself, default, host.Now + ((long)host.TimeoutMs << _failures));
         host.Notice($"Standing for term {Election.Term.Number} of the durable shard, at offset {data.Position.Offset}.");
     }
 
@@ -122,7 +123,7 @@ internal sealed class Succession(Seat seat, Voice voice, IShardHost host, IShard
     public bool IsPresent(Member member) =>
         _reports.TryGetValue(member.Node, out (ShardMessage Report, MonotonicMs At) known) && known.Report.Life == member.Life
         && !known.Report.Has(MessageTraits.Stopping | MessageTraits.Unfit) && member.Node != Unfit
-        && (!known.Report.Has(MessageTraits.CannotStore) || voice.Health.CannotStore);
+        && (!known.Report.Has(MessageTraits.CannotStore) || local.Health.CannotStore);
 
     /// <summary>Why no election can succeed now, and the nodes that could change that; null if one can.</summary>
     public (string Reason, NodeId[] WaitsFor)? WhyStopped()
@@ -136,14 +137,14 @@ internal sealed class Succession(Seat seat, Voice voice, IShardHost host, IShard
         if (_reports.Keys.Any(node => Recent(node)?.Has(MessageTraits.Willing) == false)) return null;
         NodeId[] absent = [.. possible.Where(member => Recent(member.Node) is null).Select(static member => member.Node)];
         if (absent.Length == possible.Length && Record.Mode >= ShardMode.On)
-            return ($"Only {voice.Names(absent)} may have all acknowledged writes. {Remedy}", absent);
+            return ($"Only {local.Names(absent)} may have all acknowledged writes. {Remedy}", absent);
         if (IsUseless && !possible.Any(member => Recent(member.Node)?.IsAble == true))
-            return ($"No in-sync member that answers can store. On this one, {voice.Health.Error}", absent);
+            return ($"No in-sync member that answers can store. On this one, {local.Health.Error}", absent);
         if (absent.Contains(Record.Primary) && LacksData())
-            return ($"This member has not copied the data of {voice.Name(Record.Primary)}. {Remedy}", absent);
+            return ($"This member has not copied the data of {local.Name(Record.Primary)}. {Remedy}", absent);
         if (Record.HasMajority(voter => Recent(voter) is not null)) return null;
         NodeId[] silent = [.. Record.Voters.Where(voter => Recent(voter) is null)];
-        return ($"Too few voters answer: waiting for {voice.Names(silent)}. {Remedy}", silent);
+        return ($"Too few voters answer: waiting for {local.Names(silent)}. {Remedy}", silent);
     }
 
     // A member that is loading does not know its life yet.
@@ -151,25 +152,25 @@ internal sealed class Succession(Seat seat, Voice voice, IShardHost host, IShard
         Recent(member.Node) is not { } report || (report.Has(MessageTraits.Member) && (report.Life.IsNone || report.Life == member.Life));
 
     private bool IsHopeless(Election election) =>
-        _latest > election.Term || seat.Voter.Memory.Promised != election.Term || host.Now >= _giveUpAt || voice.IsStopping
+        _latest > election.Term || state.Voter.Memory.Promised != election.Term || host.Now >= _giveUpAt || local.IsStopping
         || (election.HasMajority && !election.IsWon);
 
     private bool IsEligible() =>
-        data.IsLoaded && !voice.IsStopping && host.Now >= HoldsBackUntil && Election.IsEligible(Record, Me) && !IsUseless
-        && (IsForced || Record.Primary == voice.Myself || (host.MayFailOver && !LacksData()));
+        data.IsLoaded && !local.IsStopping && host.Now >= HoldsBackUntil && Election.IsEligible(Record, Me) && !IsUseless
+        && (IsForced || Record.Primary == local.Myself || (host.MayFailOver && !LacksData()));
 
-    // Nothing is promised while the shard is starting, but switching on must cost no data that a shard without a record would keep.
+    // A starting shard guarantees nothing yet, but switching on must cost no data that an asynchronous shard would keep.
     private bool LacksData() =>
-        Record.Mode == ShardMode.Starting && Record.Primary != voice.Myself && !Record.IsInSync(Me) && !routing.HasFitData();
+        Record.Mode == ShardMode.Starting && Record.Primary != local.Myself && !Record.IsInSync(Me) && !routing.HasFitData();
 
-    // The member with the healthiest disk stands first. Among equals it is the furthest, so that the others can continue its stream.
-    // Every wait ends, since that member may be unable to win.
+    // The member with the healthiest disk is the first candidate. Among equals it is the furthest, so that the others can continue
+    // its stream. Every wait ends, since that member may be unable to win.
     private bool DefersTo(Member sibling, long waitedMs)
     {
         if (Recent(sibling.Node) is not { } report)
         {
             bool isLost = (sibling.Node == Record.Primary && !IsForced) || routing.Find(sibling.Node) is not { IsGone: false };
-            return !isLost && waitedMs < (voice.Health.CannotStore ? Math.Max(SiblingsMs, host.TimeoutMs / 2) : SiblingsMs);
+            return !isLost && waitedMs < (local.Health.CannotStore ? Math.Max(SiblingsMs, host.TimeoutMs / 2) : SiblingsMs);
         }
 
         if (report.Life != sibling.Life || !report.Has(MessageTraits.Eligible | MessageTraits.LastResort)) return false;
@@ -178,7 +179,7 @@ internal sealed class Succession(Seat seat, Voice voice, IShardHost host, IShard
             return FitnessOf(report) < OwnFitness && waitedMs < (long)HealthierTimeouts * host.TimeoutMs;
         if (IsForced || waitedMs >= host.TimeoutMs) return false;
         if (report.Position != data.Position) return report.Position > data.Position;
-        return Record.Primary != voice.Myself && (sibling.Node == Record.Primary || sibling.Node.CompareTo(voice.Myself) < 0);
+        return Record.Primary != local.Myself && (sibling.Node == Record.Primary || sibling.Node.CompareTo(local.Myself) < 0);
     }
 
     private static Fitness FitnessOf(ShardMessage report) =>
@@ -186,20 +187,20 @@ internal sealed class Succession(Seat seat, Voice voice, IShardHost host, IShard
 
     private void Inquire()
     {
-        var inquiry = new ShardMessage(MessageKind.Inquiry, seat.Shard) { Stamp = Record.Stamp, Traits = Traits };
+        var inquiry = new ShardMessage(MessageKind.Inquiry, state.Shard) { Stamp = Record.Stamp, Traits = Traits };
         Ask(inquiry);
         // All voters that this node knows may have been replaced while it was away.
         if (host.Now < _broadcastAt) return;
         _broadcastAt = host.Now + host.TimeoutMs;
-        voice.Broadcast(inquiry);
+        local.Broadcast(inquiry);
     }
 
     private void Ask(ShardMessage request)
     {
         if (host.Now < _askAt && _asked == Record.Stamp) return;
         (_askAt, _asked) = (host.Now + (IsUrgent ? EagerMs : PatientMs), Record.Stamp);
-        voice.SendToShard(Record, request);
-        if (!Record.Voters.Contains(voice.Myself) && Record.LifeOf(voice.Myself).IsNone) voice.Send(voice.Myself, request);
+        local.SendToShard(Record, request);
+        if (!Record.Voters.Contains(local.Myself) && Record.LifeOf(local.Myself).IsNone) local.Send(local.Myself, request);
     }
 
     private Life LifeOf(NodeId node) => Recent(node)?.Life ?? default;

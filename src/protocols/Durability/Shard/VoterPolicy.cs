@@ -10,7 +10,7 @@ namespace Hexad.Durability;
 /// Which nodes a primary wants as voters, and how it gets there: it adds one that has answered, and then removes one. The spread over
 /// machines counts most. A lost voter stays while it is the only one on its machine and no other machine has a node to offer.
 /// </summary>
-internal sealed class VoterPolicy(Tenure tenure, Heartbeats beats, Voice voice, IShardHost host, IShardRouting routing)
+internal sealed class VoterPolicy(Tenure tenure, Heartbeats beats, LocalNode local, IShardHost host, IShardRouting routing)
 {
     private const int LostMs = 30_000;
     private const int IntervalMs = 1000;
@@ -44,14 +44,14 @@ internal sealed class VoterPolicy(Tenure tenure, Heartbeats beats, Voice voice, 
         // An operator who removes nodes does not wait: a forgotten voter must be replaced before the next one goes.
         bool isUrgent = _looked != record.Stamp || beats.Guests.Count > 0 || record.Voters.Any(voter => routing.Find(voter) is null);
         if (!tenure.CanChange || (host.Now < _lookAt && !isUrgent)) return;
-        ImmutableArray<NodeId> wanted = Choose(record.Shard, voice.Myself, routing.Peers(), record.Voters, IsLost);
+        ImmutableArray<NodeId> wanted = Choose(record.Shard, local.Myself, routing.Peers(), record.Voters, IsLost);
         beats.Guests = [.. wanted.Except(record.Voters)];
         (_lookAt, _looked) = (host.Now + IntervalMs, record.Stamp);
         NodeId added = beats.Guests.FirstOrDefault(guest => beats.Recent(guest, host.TimeoutMs / 2)?.Stamp == record.Stamp);
         NodeId removed = record.Voters.Length <= wanted.Length ? default
             : record.Voters.Except(wanted).MinBy(voter => beats.Find(voter)?.HeardAt ?? default);
-        if (!removed.IsNone && Propose(record.Voters.Remove(removed))) host.Notice($"{voice.Name(removed)} is no voter any more.");
-        else if (!added.IsNone && Propose(record.Voters.Add(added))) host.Notice($"{voice.Name(added)} becomes a voter.");
+        if (!removed.IsNone && Propose(record.Voters.Remove(removed))) host.Notice($"{local.Name(removed)} is no voter any more.");
+        else if (!added.IsNone && Propose(record.Voters.Add(added))) host.Notice($"{local.Name(added)} becomes a voter.");
     }
 
     // A proposal cannot be taken back, and no other change is possible until it is decided.
@@ -60,7 +60,7 @@ internal sealed class VoterPolicy(Tenure tenure, Heartbeats beats, Voice voice, 
 
     private bool IsLost(Peer peer)
     {
-        if (peer.Id == voice.Myself) return false;
+        if (peer.Id == local.Myself) return false;
         Contact? contact = beats.Find(peer.Id);
         long silentMs = contact?.SilentMs ?? 0;
         return tenure.Proposed.Voters.Contains(peer.Id) ? silentMs > LostMs

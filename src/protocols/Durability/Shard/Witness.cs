@@ -7,7 +7,7 @@ namespace Hexad.Durability;
 /// What every node does for the shards that it knows, members too: it stores records, answers when they are on disk, and promises only when
 /// the primary seems lost. A promise is always safe; refusing one keeps a member with a bad connection from ending a working term.
 /// </summary>
-internal sealed class Witness(RecordFile file, Voice voice, IShardHost host, IShardRouting routing)
+internal sealed class Witness(RecordFile file, LocalNode local, IShardHost host, IShardRouting routing)
 {
     private const int InquiryMs = 5000;
 
@@ -15,34 +15,34 @@ internal sealed class Witness(RecordFile file, Voice voice, IShardHost host, ISh
     public bool HasTerm { get; set; }
 
     /// <summary>Whether the node has a record that may still matter.</summary>
-    public bool HoldsRecords => file.Seats.Any(seat => seat.Voter.Disk.Record is not null && IsAlive(seat));
+    public bool HoldsRecords => file.Shards.Any(state => state.Voter.Disk.Record is not null && IsAlive(state));
 
     public void Heartbeat(NodeId sender, ShardMessage beat)
     {
-        Seat? seat = beat.Record is null ? file.Find(beat.Shard) : file.FindOrAdd(beat.Shard);
-        if (seat is null)
+        ShardState? state = beat.Record is null ? file.Find(beat.Shard) : file.FindOrAdd(beat.Shard);
+        if (state is null)
         {
-            voice.Send(sender, new ShardMessage(MessageKind.Stored, beat.Shard));
+            local.Send(sender, new ShardMessage(MessageKind.Stored, beat.Shard));
             return;
         }
 
-        if (beat.Record is not null) seat.Voter.Store(beat.Record);
-        if (beat.Term >= seat.Voter.Memory.Stamp.Term) (seat.Leader, seat.SilentAt) = (sender, host.Now + host.TimeoutMs);
+        if (beat.Record is not null) state.Voter.Store(beat.Record);
+        if (beat.Term >= state.Voter.Memory.Stamp.Term) (state.Leader, state.SilentAt) = (sender, host.Now + host.TimeoutMs);
         // A primary that is its only voter would elect itself again and again, unless it learns what has replaced it.
-        if (seat.Voter.Answer is { Record: { } later } disk && later.Term > beat.Term)
-            voice.Send(sender, new(MessageKind.Report, beat.Shard) { Term = disk.Promised, Stamp = disk.Stamp, Record = later });
-        AnswerWhenSaved(seat, sender, MessageKind.Stored);
+        if (state.Voter.Answer is { Record: { } later } disk && later.Term > beat.Term)
+            local.Send(sender, new(MessageKind.Report, beat.Shard) { Term = disk.Promised, Stamp = disk.Stamp, Record = later });
+        AnswerWhenSaved(state, sender, MessageKind.Stored);
     }
 
     public void Inquiry(NodeId sender, ShardMessage inquiry)
     {
-        Seat? seat = file.Find(inquiry.Shard);
+        ShardState? state = file.Find(inquiry.Shard);
         // A node that asks has no term.
-        if (seat is not null && seat.Leader == sender) seat.SilentAt = host.Now;
-        Register disk = seat?.Voter.Answer ?? default;
-        voice.Send(sender, new ShardMessage(MessageKind.Report, inquiry.Shard)
+        if (state is not null && state.Leader == sender) state.SilentAt = host.Now;
+        Register disk = state?.Voter.Answer ?? default;
+        local.Send(sender, new ShardMessage(MessageKind.Report, inquiry.Shard)
         {
-            Traits = seat is null || IsWilling(seat, sender, inquiry) ? MessageTraits.Willing : 0,
+            Traits = state is null || IsWilling(state, sender, inquiry) ? MessageTraits.Willing : 0,
             Term = disk.Promised,
             Stamp = disk.Stamp,
             Record = disk.Stamp > inquiry.Stamp ? disk.Record : null,
@@ -52,46 +52,47 @@ internal sealed class Witness(RecordFile file, Voice voice, IShardHost host, ISh
     public void Candidacy(NodeId sender, ShardMessage request)
     {
         if (request.Term.Node != sender) return;
-        Seat seat = file.FindOrAdd(request.Shard);
-        if (request.Term >= seat.Voter.Memory.Promised && request.Term > seat.Voter.Memory.Stamp.Term && IsWilling(seat, sender, request))
+        ShardState state = file.FindOrAdd(request.Shard);
+        if (request.Term >= state.Voter.Memory.Promised && request.Term > state.Voter.Memory.Stamp.Term
+            && IsWilling(state, sender, request))
         {
-            seat.Voter.Promise(request.Term);
-            (seat.Leader, seat.SilentAt) = (sender, host.Now + (host.TimeoutMs / 2));
+            state.Voter.Promise(request.Term);
+            (state.Leader, state.SilentAt) = (sender, host.Now + (host.TimeoutMs / 2));
         }
 
-        AnswerWhenSaved(seat, sender, MessageKind.Promise);
+        AnswerWhenSaved(state, sender, MessageKind.Promise);
     }
 
     /// <summary>Whether the primary or candidate of a shard has not been heard for too long, or its process is gone.</summary>
-    public bool IsLeaderLost(Seat seat) =>
-        seat.Leader == voice.Myself ? !HasTerm || seat.Shard != file.Membership
-        : host.Now >= seat.SilentAt || routing.Find(seat.Leader) is not { IsGone: false };
+    public bool IsLeaderLost(ShardState state) =>
+        state.Leader == local.Myself ? !HasTerm || state.Shard != file.Membership
+        : host.Now >= state.SilentAt || routing.Find(state.Leader) is not { IsGone: false };
 
     /// <summary>A write has ended. Answers that wait for a later one leave too, so that a busy shard cannot delay them for ever.</summary>
     public void Saved()
     {
-        foreach (Seat seat in file.Seats)
+        foreach (ShardState state in file.Shards)
         {
-            foreach ((NodeId node, MessageKind kind) in seat.Unanswered) Answer(seat, node, kind);
-            if (IsSaved(seat)) seat.Unanswered.Clear();
+            foreach ((NodeId node, MessageKind kind) in state.Unanswered) Answer(state, node, kind);
+            if (IsSaved(state)) state.Unanswered.Clear();
         }
     }
 
     /// <summary>A witness that was away, or is no voter any more, must learn when its shard ends.</summary>
     public void Tick()
     {
-        foreach (Seat seat in file.Seats)
+        foreach (ShardState state in file.Shards)
         {
-            if (seat.Shard == file.Membership || host.Now < seat.SilentAt || host.Now < seat.InquireAt || !IsAlive(seat)) continue;
-            seat.InquireAt = host.Now + InquiryMs;
-            voice.SendToShard(seat.Record!, new ShardMessage(MessageKind.Inquiry, seat.Shard) { Stamp = seat.Record!.Stamp });
+            if (state.Shard == file.Membership || host.Now < state.SilentAt || host.Now < state.InquireAt || !IsAlive(state)) continue;
+            state.InquireAt = host.Now + InquiryMs;
+            local.SendToShard(state.Record!, new ShardMessage(MessageKind.Inquiry, state.Shard) { Stamp = state.Record!.Stamp });
         }
     }
 
-    public void Answer(Seat seat, NodeId node, MessageKind kind)
+    public void Answer(ShardState state, NodeId node, MessageKind kind)
     {
-        Register disk = seat.Voter.Answer;
-        voice.Send(node, new ShardMessage(kind, seat.Shard)
+        Register disk = state.Voter.Answer;
+        local.Send(node, new ShardMessage(kind, state.Shard)
         {
             Term = disk.Promised,
             Stamp = disk.Stamp,
@@ -100,18 +101,19 @@ internal sealed class Witness(RecordFile file, Voice voice, IShardHost host, ISh
     }
 
     /// <summary>The last member of a shard without slots leaves without a decided end, and the cluster forgets it.</summary>
-    public bool IsAlive(Seat seat) =>
-        seat is { IsLastSaved: false, Record: { } record } && (seat.Shard == file.Membership
+    public bool IsAlive(ShardState state) =>
+        state is { IsLastSaved: false, Record: { } record } && (state.Shard == file.Membership
             || (record is not { Mode: ShardMode.Off, Slots.IsEmpty: true } && record.InSync.Any(m => routing.Find(m.Node) is not null)));
 
-    private bool IsWilling(Seat seat, NodeId candidate, ShardMessage request) =>
-        request.Has(MessageTraits.Forced) || seat.Leader == candidate || IsLeaderLost(seat);
+    private bool IsWilling(ShardState state, NodeId candidate, ShardMessage request) =>
+        request.Has(MessageTraits.Forced) || state.Leader == candidate || IsLeaderLost(state);
 
-    private bool IsSaved(Seat seat) => seat.Voter.IsSaved && (seat.Shard != file.Membership || seat.Shard == file.SavedMembership);
+    private bool IsSaved(ShardState state) =>
+        state.Voter.IsSaved && (state.Shard != file.Membership || state.Shard == file.SavedMembership);
 
-    private void AnswerWhenSaved(Seat seat, NodeId node, MessageKind kind)
+    private void AnswerWhenSaved(ShardState state, NodeId node, MessageKind kind)
     {
-        if (IsSaved(seat)) Answer(seat, node, kind);
-        else if (!seat.Unanswered.Contains((node, kind))) seat.Unanswered.Add((node, kind));
+        if (IsSaved(state)) Answer(state, node, kind);
+        else if (!state.Unanswered.Contains((node, kind))) state.Unanswered.Add((node, kind));
     }
 }

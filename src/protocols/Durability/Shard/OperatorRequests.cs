@@ -6,11 +6,11 @@ using Hexad.Core;
 namespace Hexad.Durability;
 
 /// <summary>An operator's changes of the record. Each is tried until it is decided, the term ends, or its time is up.</summary>
-internal sealed class Orders(Voice voice, IShardHost host)
+internal sealed class OperatorRequests(LocalNode local, IShardHost host)
 {
     private const int Timeouts = 5;
 
-    private readonly List<Order> _open = [];
+    private readonly List<Request> _open = [];
 
     public bool IsEmpty => _open.Count == 0;
 
@@ -24,33 +24,33 @@ internal sealed class Orders(Voice voice, IShardHost host)
 
     public void Step(Membership? member)
     {
-        foreach (Order order in _open.ToArray())
+        foreach (Request request in _open.ToArray())
         {
             Leadership? leadership = member?.Leadership;
             string? error = null;
-            if (member is { Leadership.Tenure.Decided: null } or { Leadership: null } || !order.IsDone(leadership?.Tenure.Decided))
+            if (member is { Leadership.Tenure.Decided: null } or { Leadership: null } || !request.IsDone(leadership?.Tenure.Decided))
             {
                 error = member is null ? "Durability is off again: a node has not answered in time, or slots have changed"
-                    : leadership is null && member.Seat.Last is null ? "This node is not the primary any more, and the outcome is unknown"
-                    : host.Now >= order.Deadline ? WhyLate(leadership) : null;
-                if (error is null && leadership is not null) order.Propose(leadership.Tenure);
+                    : leadership is null && member.State.Last is null ? "This node is not the primary any more, and the outcome is unknown"
+                    : host.Now >= request.Deadline ? WhyLate(leadership) : null;
+                if (error is null && leadership is not null) request.Propose(leadership.Tenure);
                 if (error is null) continue;
             }
 
-            _open.Remove(order);
-            order.Done(error);
+            _open.Remove(request);
+            request.Done(error);
         }
     }
 
     private void Add(Action<string?> done, Func<ShardRecord?, bool> isDone, Action<Tenure> propose) =>
-        _open.Add(new Order(done, isDone, propose, host.Now + ((long)Timeouts * host.TimeoutMs)));
+        _open.Add(new Request(done, isDone, propose, host.Now + ((long)Timeouts * host.TimeoutMs)));
 
     private string WhyLate(Leadership? leadership)
     {
-        NodeId[] late = leadership is null ? [voice.Myself]
+        NodeId[] late = leadership is null ? [local.Myself]
             : !leadership.Tenure.IsSettled ? [.. leadership.Tenure.Proposed.Voters.Except(leadership.Tenure.StoredBy)]
             : [.. leadership.Lagging];
-        return "The change has not taken effect yet, but may later: waiting for " + (late.Length > 0 ? voice.Names(late)
+        return "The change has not taken effect yet, but may later: waiting for " + (late.Length > 0 ? local.Names(late)
             : leadership!.Tenure.Proposed.Mode == ShardMode.Starting ? "the disk, or a majority of the cluster" : "the disk");
     }
 
@@ -58,5 +58,5 @@ internal sealed class Orders(Voice voice, IShardHost host)
     /// <param name="IsDone">Gets the decided record, or null if the node is no member.</param>
     /// <param name="Propose">Tries the change.</param>
     /// <param name="Deadline">When the operator gets an error.</param>
-    private sealed record Order(Action<string?> Done, Func<ShardRecord?, bool> IsDone, Action<Tenure> Propose, MonotonicMs Deadline);
+    private sealed record Request(Action<string?> Done, Func<ShardRecord?, bool> IsDone, Action<Tenure> Propose, MonotonicMs Deadline);
 }

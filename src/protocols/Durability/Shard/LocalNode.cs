@@ -4,8 +4,8 @@ using Hexad.Core;
 
 namespace Hexad.Durability;
 
-/// <summary>Sends this node's messages, each with what the node says about itself. Those to the node itself wait in a queue.</summary>
-internal sealed class Voice(IShardHost host, IShardRouting routing, IMemberData data, StorageHealth health)
+/// <summary>This node as the sender of messages, which carry its state. Those to the node itself wait in a queue.</summary>
+internal sealed class LocalNode(IShardHost host, IShardRouting routing, IMemberData data, StorageHealth health)
 {
     /// <summary>The shard that the node's data has joined.</summary>
     public ShardId Joined { get; set; }
@@ -17,14 +17,14 @@ internal sealed class Voice(IShardHost host, IShardRouting routing, IMemberData 
 
     public StorageHealth Health => health;
 
-    /// <summary>What a member says about itself.</summary>
+    /// <summary>What a member reports about itself.</summary>
     public MessageTraits Traits
     {
         get
         {
-            bool mayStand = data.IsLoaded && !IsStopping && WhyStuck is null && host.MayFailOver;
+            bool isEligible = data.IsLoaded && !IsStopping && WhyStuck is null && host.MayFailOver;
             return MessageTraits.Member | (IsStopping ? MessageTraits.Stopping : 0) | (WhyStuck is null ? 0 : MessageTraits.Unfit)
-                | (!mayStand ? 0 : health.State == StorageState.Ok ? MessageTraits.Eligible : MessageTraits.LastResort)
+                | (!isEligible ? 0 : health.State == StorageState.Ok ? MessageTraits.Eligible : MessageTraits.LastResort)
                 | (health.CannotStore ? MessageTraits.CannotStore : 0)
                 | (health.IsTested && !health.IsSuspect ? 0 : MessageTraits.Untested);
         }
