@@ -58,8 +58,6 @@ public sealed class SickDiskTests
         Assert.Contains("replica-cannot-store", scene.Status(successor, "warnings").Split(','));
         Assert.Equal(scene.Id(0), scene.Status(successor, "cannot_store"));
         Assert.Contains(log, line => line.Contains("cannot store: ", StringComparison.Ordinal));
-        Heal(scene, 0);
-        if (policy is null) scene.Ask(0, "BGSAVE");
         AssertReturns(scene, 0);
         Assert.Equal("OK", scene.Ask(0, "CLUSTER", "FAILOVER"));
         scene.AwaitValue("new", Second, 0);

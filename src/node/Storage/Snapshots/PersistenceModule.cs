@@ -186,7 +186,7 @@ public sealed class PersistenceModule : IModule
             _reload = null;
             reload();
         }
-        else if (_scheduled) BeginSave();
+        else if (_scheduled || MustRetry) BeginSave();
         else if (IsDue(out SaveRule rule))
         {
             _node.Host.Log(LogLevel.Notice, $"{rule.Changes} changes in {rule.Seconds} seconds. Saving...");
@@ -492,14 +492,18 @@ public sealed class PersistenceModule : IModule
         return _payloadWriter;
     }
 
+    private bool MayTry => !_lastSaveFailed || _node.Now.Monotonic - _lastTryAt > RetryAfterFailureSeconds * 1000;
+
+    // A member of a durable shard counts as unable to store until a snapshot succeeds, and its next save point may be an hour away.
+    private bool MustRetry => _node.IsDurableMember && (_node.Conditions & (uint)NodeConditions.DiskFailed) != 0 && MayTry;
+
     private bool IsDue(out SaveRule due)
     {
         long sinceMs = _node.Now.Wall.Value - LastSave.Value;
-        bool mayTry = !_lastSaveFailed || _node.Now.Monotonic - _lastTryAt > RetryAfterFailureSeconds * 1000;
         foreach (SaveRule rule in _node.Options.Save.Rules)
         {
             due = rule;
-            if (mayTry && Unsaved >= rule.Changes && sinceMs > rule.Seconds * 1000) return true;
+            if (MayTry && Unsaved >= rule.Changes && sinceMs > rule.Seconds * 1000) return true;
         }
 
         due = default;
