@@ -60,14 +60,14 @@ internal sealed class Cluster(Network network, string[] command, Settings settin
         AwaitRest();
     }
 
-    /// <summary>Waits until all members of a durable shard say that it has lost data, and lets the one with the most go on.</summary>
+    /// <summary>Waits until all members of a durable shard say that it has lost data, and lets the cluster tool recover it.</summary>
     public void AcceptLoss(int shard)
     {
         Server[] members = MembersOf(shard);
         Await(() => Array.Find(members, static member => member.Durability("state") != "stopped" || member.Durability("waits_for") != ""
             || member.Field("loading", "INFO", "persistence") != "0") is { } other ? $"{other.Address} has not stopped" : null);
-        members.MaxBy(static member => long.Parse(member.Field("master_repl_offset", "INFO", "replication")))!
-            .Order("CLUSTER", "FAILOVER", "TAKEOVER");
+        Processes.Outcome recovered = Processes.Shell.Run(command[0], ["cli", "--cluster", "recover", members[0].Address, "--cluster-yes"]);
+        if (recovered.Code != 0) throw new StuckException($"recover has failed:\n{recovered.Output}{recovered.Error}");
     }
 
     /// <summary>Gives the role of the primary back to a head, so that each fault meets the same layout with every server.</summary>
