@@ -48,6 +48,12 @@ internal sealed class Draw(Workload workload, ulong seed)
             return call with { Script = ScriptAmong(commands.Length) with { Steps = steps } };
         }
 
+        if (workload.UncheckedSteps > 0 && OneIn(2))
+        {
+            var script = new Script(0, commands.Length) { Steps = workload.UncheckedSteps, HidesKeys = true };
+            return call with { Envelope = Envelope.Script, Script = script };
+        }
+
         if (choice < scripts) return call with { Envelope = Envelope.Script, Script = ScriptOf(0, commands.Length) };
         if (commands.Length == 1 && choice >= scripts + transactions) return call with { Envelope = Envelope.Plain };
         return Uses(LoadFeatures.Scripts, odds: 3) ? call with { Script = ScriptAmong(commands.Length) } : call;

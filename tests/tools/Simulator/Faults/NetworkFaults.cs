@@ -42,7 +42,19 @@ public sealed class NetworkFaults(VirtualCluster cluster, SeededRandom random) :
         await Delay(NodeTimeoutUs);
         Cluster.Load.Hurry(Second);
         await Delay(Second);
+        if (Cluster.Plan.IsDurable && OneIn(2)) await SendScriptsAfterTerm(primary);
         return mend;
+    }
+
+    // Once the term has ended, no reply waits for a lease, and only the check of each command keeps a script from the old data.
+    private async Task SendScriptsAfterTerm(NodeSeat primary)
+    {
+        if (!await Until(() => primary.Shards?.Leading is null, 4 * NodeTimeoutUs)) return;
+        Tell($"the term of {primary} has ended, and clients send long scripts");
+        Cluster.Load.Workload.UncheckedSteps = 150_000;
+        Cluster.Load.Hurry(2 * Second);
+        await Delay(2 * Second);
+        Cluster.Load.Workload.UncheckedSteps = 0;
     }
 
     public Mend Isolate(Machine machine, CutDirection direction, bool sparesClients = false)
