@@ -2,6 +2,7 @@ using System;
 using System.Collections.Generic;
 
 using Hexad.Core;
+using Hexad.Wire.Resp;
 
 namespace Hexad.Benchmark;
 

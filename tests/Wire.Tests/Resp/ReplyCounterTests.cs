@@ -1,11 +1,11 @@
 using System;
 using System.Text;
 
-using Hexad.Benchmark;
+using Hexad.Wire.Resp;
 
 using Xunit;
 
-namespace Hexad.Tools.Tests.Load;
+namespace Hexad.Wire.Tests.Resp;
 
 public class ReplyCounterTests
 {
@@ -51,6 +51,18 @@ public class ReplyCounterTests
     {
         var counter = new ReplyCounter();
         Assert.Equal(2, counter.Feed("+OK\r\n>2\r\n+invalidate\r\n*1\r\n$1\r\na\r\n+OK\r\n"u8));
+    }
+
+    [Theory]
+    [InlineData("*2\r\n:1\r\n", 2)]
+    [InlineData("$9\r\nhalf", 2)]
+    [InlineData(">2\r\n:1\r\n", 1)]
+    [InlineData("*3\r\n$7\r\nmessage\r\n$1", 1)]
+    public void An_incomplete_reply_has_begun_and_an_incomplete_message_has_not(string tail, long begun)
+    {
+        var counter = new ReplyCounter(hasMessages: true);
+        Assert.Equal(1, counter.Feed(Encoding.Latin1.GetBytes("+OK\r\n" + tail)));
+        Assert.Equal(begun, counter.Count);
     }
 
     [Fact]
