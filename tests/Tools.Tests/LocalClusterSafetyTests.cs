@@ -7,6 +7,7 @@ using System.Threading;
 using Hexad.Client;
 using Hexad.Up;
 using Xunit;
+using FreePorts = Hexad.Processes.FreePorts;
 
 namespace Hexad.Tools.Tests;
 
@@ -45,7 +46,8 @@ public sealed class LocalClusterSafetyTests : IDisposable
     {
         using ScriptedServer stranger = Stranger();
         var folder = new ClusterFolder(_root);
-        var cluster = new LocalCluster([new LocalNode("127.0.0.7", FreePort("127.0.0.7"), 0, true), Node(stranger)], folder, _console);
+        var stopped = new LocalNode("127.0.0.7", FreePorts.TakeWithSentinel(2), 0, true);
+        var cluster = new LocalCluster([stopped, Node(stranger)], folder, _console);
         Assert.False(cluster.HasRoom());
 
         // The program would create a file. It is not started, although the ports of the first instance are free.
@@ -120,13 +122,6 @@ public sealed class LocalClusterSafetyTests : IDisposable
     }
 
     private static LocalNode Node(ScriptedServer server) => new("127.0.0.1", server.Port, 0, true);
-
-    private static int _portsTaken;
-
-    // A port for a node of a single shard. Each caller gets another, and all four are below those of outgoing connections.
-    internal static int FreePort(string address) => Enumerable.Range(0, 400)
-        .Select(static _ => 11_000 + (2 * Interlocked.Increment(ref _portsTaken)))
-        .First(p => new[] { p, p + 1, p + 10_000, p + 20_000 }.All(port => ServerProcess.IsPortFree(address, port)));
 
     private string Output()
     {

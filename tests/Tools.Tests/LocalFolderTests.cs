@@ -6,6 +6,7 @@ using System.Threading;
 using Hexad.Client;
 using Hexad.Up;
 using Xunit;
+using FreePorts = Hexad.Processes.FreePorts;
 
 namespace Hexad.Tools.Tests;
 
@@ -61,7 +62,7 @@ public sealed class LocalFolderTests : IDisposable
     public void A_taken_port_of_the_dashboard_is_named_if_the_user_has_chosen_it()
     {
         using var stranger = new ScriptedServer(static _ => null);
-        var node = new LocalNode("127.0.0.1", LocalClusterSafetyTests.FreePort("127.0.0.1"), 0, true);
+        var node = new LocalNode("127.0.0.1", FreePorts.TakeWithSentinel(2), 0, true);
         var folder = new ClusterFolder(_root);
         folder.Write([node], 1000, pinSource: false);
         File.AppendAllText(folder.ConfigFile(node), $"metrics-port {stranger.Port}\n");
@@ -76,7 +77,7 @@ public sealed class LocalFolderTests : IDisposable
     {
         using var server = new ScriptedServer(static _ => null);
         Assert.True(ServerProcess.IsListening("127.0.0.1", server.Port));
-        Assert.False(ServerProcess.IsListening("127.0.0.9", LocalClusterSafetyTests.FreePort("127.0.0.9")));
+        Assert.False(ServerProcess.IsListening("127.0.0.9", FreePorts.TakeWithSentinel(2)));
     }
 
     [Fact]

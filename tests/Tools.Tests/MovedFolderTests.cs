@@ -4,13 +4,14 @@ using System.Threading;
 using Hexad.Client;
 using Hexad.Up;
 using Xunit;
+using FreePorts = Hexad.Processes.FreePorts;
 
 namespace Hexad.Tools.Tests;
 
 /// <summary>Directories of "hexad up" that have been moved, copied or damaged.</summary>
 public sealed class MovedFolderTests : IDisposable
 {
-    private static readonly LocalNode Node = new("127.0.0.8", LocalClusterSafetyTests.FreePort("127.0.0.8"), 0, true);
+    private static readonly LocalNode Node = new("127.0.0.8", FreePorts.TakeWithSentinel(2), 0, true);
     private readonly string _root = Directory.CreateTempSubdirectory("hexad-moved-").FullName;
 
     public void Dispose() => Directory.Delete(_root, recursive: true);
