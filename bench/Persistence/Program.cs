@@ -1,7 +1,5 @@
-// What happens to data when servers are killed, when links break, and while it is written to disk.
+// What it costs to write data to disk and to replicas.
 //
-//   persistence kills    [--rounds 30] [--clients 20]               SIGKILL under "appendfsync always": what was acknowledged is there
-//   persistence links    [--seconds 600] [--peer redis-server]      replication with real servers in both roles, whose links are cut
 //   persistence duration [--keys 5000000] [--writes 20000] [--peer redis-server]
 //                                                                   BGSAVE, BGREWRITEAOF, full synchronization and restart of both servers
 //   persistence log      [--rounds 9] [--requests 2000000] [--peer redis-server]
@@ -9,22 +7,17 @@
 //   persistence durable  [--rounds 11] [--ms 1000] [--peer redis-server]
 //                                                                   a durable shard, against asynchronous replication and against WAIT
 //
-//   for all: [--server "out/hexad server"] [--first-port 21000] [--seed N]
-//
-// The first two end with 1 if anything is lost or differs.
+//   for all: [--server "out/hexad server"] [--first-port 21000]
 using System;
 using System.Linq;
 using Hexad.PersistenceBench;
 using Hexad.Processes;
 
 var given = new GivenOptions([.. args.Skip(1)]);
-int seed = given.Number("seed", Environment.ProcessId), port = given.Number("first-port", 21_000);
+int port = given.Number("first-port", 21_000);
 string[] server = given.Server("server"), peer = given.Text("peer", "redis-server").Split(' ');
-Console.WriteLine($"seed {seed}");
 switch (args.FirstOrDefault())
 {
-    case "kills": return new Kills(server, port, given.Number("clients", 20), (ulong)seed).Run(given.Number("rounds", 30));
-    case "links": return new CutLinks(server, peer, port, (ulong)seed).Run(given.Number("seconds", 600));
     case "duration":
         var durations = new Durations(given.Number("keys", 5_000_000), given.Number("writes", 20_000), port);
         durations.Measure("peer", peer);
@@ -41,6 +34,6 @@ switch (args.FirstOrDefault())
             durable.Measure(server, peer, port, given.Number("rounds", 11));
         return 0;
     default:
-        Console.Error.WriteLine("The first argument is kills, links, duration, log or durable.");
+        Console.Error.WriteLine("The first argument is duration, log or durable.");
         return 2;
 }

@@ -13,6 +13,7 @@ using System.Linq;
 using System.Text.Json;
 using System.Threading;
 using System.Threading.Tasks;
+using Hexad.Chaos.Cases;
 
 namespace Hexad.Chaos;
 
@@ -26,9 +27,10 @@ internal static class Program
         try
         {
             if (arguments is [Inside, string server, .. string[] rest]) return RunInside(server, Settings.Parse(rest));
+            if (arguments.Contains("--case")) return Case.Run(arguments);
             if (arguments is ["--help"])
             {
-                Console.WriteLine(Settings.Usage);
+                Console.WriteLine($"{Settings.Usage}\n\n{Case.Usage}");
                 return 0;
             }
 

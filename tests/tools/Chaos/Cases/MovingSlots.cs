@@ -2,7 +2,6 @@ using System;
 using System.Collections.Generic;
 using System.Diagnostics;
 using System.Globalization;
-using System.IO;
 using System.Linq;
 using System.Text;
 using System.Threading;
@@ -10,12 +9,14 @@ using Hexad.Client;
 using Hexad.Core;
 using Hexad.Processes;
 
-namespace Hexad.Migration;
+namespace Hexad.Chaos.Cases;
 
 /// <summary>
-/// Three primaries and three replicas. Slots 0 to 2999, with all keys, go from one primary to the next; a client counts in them.
+/// Three primaries and three replicas. Slots 0 to 2999, with all keys, go from one primary to the next; a client counts in them. The
+/// source and the target are killed in turn: twice while keys are copied, and twice when the slots are handed over. No two nodes may take
+/// writes to one slot, each slot must get one owner, and no write may be gone that a replica had, or that a surviving node acknowledged.
 /// </summary>
-internal sealed class MovingSlots : IDisposable
+internal sealed class MovingSlots : ICase
 {
     private const int LastSlot = 2_999;
     private const int Counters = 200;
@@ -28,10 +29,10 @@ internal sealed class MovingSlots : IDisposable
     private readonly int _keys;
     private double _usualMs;
 
-    public MovingSlots(string[] server, int firstPort, int nodeTimeoutMs, int keys, ulong seed)
+    public MovingSlots(string[] server, int nodeTimeoutMs, int keys, ulong seed)
     {
         (_keys, _random) = (keys, new SeededRandom(seed));
-        _cluster = ProcessCluster.OfSix(server, [server[0], "cli"], firstPort, nodeTimeoutMs);
+        _cluster = ProcessCluster.OfSix(server, [server[0], "cli"], FreePorts.Take(6), nodeTimeoutMs);
         _cluster.AwaitHealth();
         using Connection connection = Connection.Open(_cluster.Nodes[0].Endpoint);
         string value = new('v', ValueBytes);
@@ -45,11 +46,19 @@ internal sealed class MovingSlots : IDisposable
         Patience.Until(() => _client.Acknowledged > Counters, "every counter has begun");
     }
 
-    /// <summary>What has happened that must not.</summary>
+    public IEnumerable<ServerProcess> Servers => _cluster.Nodes;
+
     public List<string> Violations => _client.Violations;
 
+    public void Play(int faults)
+    {
+        for (int i = 0; i < 2; i++) Console.WriteLine($"undisturbed: {Undisturbed()}");
+        for (int round = 0; round < faults && Violations.Count == 0; round++)
+            Console.WriteLine($"{round + 1,3}  {Round(ofSource: round % 2 == 0, whenHandedOver: round % 4 >= 2)}");
+    }
+
     /// <summary>Moves the slots without an accident, and notes how long that takes.</summary>
-    public string Undisturbed()
+    private string Undisturbed()
     {
         (ServerProcess source, ServerProcess target, _) = Begin();
         _usualMs = Patience.Until(() => Owner() == target, "the slots have moved", explanation: _cluster.Views);
@@ -57,7 +66,7 @@ internal sealed class MovingSlots : IDisposable
     }
 
     /// <summary>Moves the slots, kills one of the two nodes meanwhile, starts it again, and looks at what came of it.</summary>
-    public string Round(bool ofSource, bool whenHandedOver)
+    private string Round(bool ofSource, bool whenHandedOver)
     {
         _cluster.AwaitHealth();
         ServerProcess owner = Owner();
@@ -84,14 +93,6 @@ internal sealed class MovingSlots : IDisposable
             $"{source.Port} -> {target.Port}, {(ofSource ? "source" : "target")} killed in state {state,-20} now at {Owner().Port}; " +
             $"well after {Stopwatch.GetElapsedTime(killedAt).TotalMilliseconds,6:F0} ms; {_client.Acknowledged - acknowledged,6} counts, " +
             $"{_client.Lost - lost} lost with the node, longest pause {_client.LongestPauseMs} ms");
-    }
-
-    /// <summary>Saves the logs, and what the nodes say about each other.</summary>
-    public void KeepLogs(string folder)
-    {
-        Directory.CreateDirectory(folder);
-        foreach (ServerProcess node in _cluster.Nodes) File.WriteAllText(Path.Combine(folder, $"{node.Port}.log"), node.Log);
-        File.WriteAllText(Path.Combine(folder, "views"), _cluster.Views());
     }
 
     public void Dispose()

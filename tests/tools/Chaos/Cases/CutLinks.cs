@@ -1,15 +1,15 @@
 using System;
 using System.Collections.Generic;
-using System.Diagnostics;
 using System.Globalization;
 using System.IO;
 using System.Linq;
 using System.Threading;
+using System.Threading.Tasks;
 using Hexad.Client;
 using Hexad.Core;
 using Hexad.Processes;
 
-namespace Hexad.PersistenceBench;
+namespace Hexad.Chaos.Cases;
 
 /// <summary>
 /// Two chains of replication, in which each server has both roles towards a real one:
@@ -19,12 +19,16 @@ namespace Hexad.PersistenceBench;
 /// The first server of each is written to with commands of all types. At random times a link is cut, sometimes for so long that the
 /// backlog does not suffice. In the end all servers of a chain must have the same digest.
 /// </summary>
-internal sealed class CutLinks(string[] program, string[] peer, int port, ulong seed)
+internal sealed class CutLinks(string[] program, string[] peer, ulong seed) : ICase
 {
     private static readonly string[] DebugOptions =
         ["--save", "", "--enable-debug-command", "yes", "--repl-backlog-size", "1mb", "--repl-diskless-sync-delay", "0"];
 
     private readonly SeededRandom _random = new(seed);
+    private readonly CancellationTokenSource _stop = new();
+    private readonly int _deadPort = FreePorts.Take();
+    private readonly Chain[] _chains =
+        [NewChain("peer > hexad > peer", peer, program, peer), NewChain("hexad > peer > hexad", program, peer, program)];
 
     private sealed record Chain(string Name, ServerProcess[] Servers)
     {
@@ -33,42 +37,48 @@ internal sealed class CutLinks(string[] program, string[] peer, int port, ulong 
         public int LongCuts { get; set; }
     }
 
-    public int Run(int seconds)
+    public IEnumerable<ServerProcess> Servers => _chains.SelectMany(static chain => chain.Servers);
+
+    public List<string> Violations { get; } = [];
+
+    public void Play(int faults)
     {
-        string folder = Directory.CreateTempSubdirectory("hexad-links").FullName;
-        Chain[] chains =
-        [
-            Start("peer > hexad > peer", folder, port, peer, program, peer),
-            Start("hexad > peer > hexad", folder, port + 3, program, peer, program),
-        ];
-        using var stop = new CancellationTokenSource(TimeSpan.FromSeconds(seconds));
-        Thread[] writers = [.. chains.Select((chain, i) => new Thread(() => Write(chain, seed + (ulong)i, stop.Token)))];
-        foreach (Thread writer in writers) writer.Start();
-        while (!stop.IsCancellationRequested)
+        foreach (ServerProcess server in Servers)
         {
-            Thread.Sleep(_random.Below(4_000));
-            Cut(chains[_random.Below(chains.Length)]);
+            server.Start();
+            server.AwaitAnswer();
         }
 
-        foreach (Thread writer in writers) writer.Join();
-        bool isSame = true;
-        foreach (Chain chain in chains) isSame &= Compare(chain);
-        foreach (ServerProcess server in chains.SelectMany(static chain => chain.Servers)) server.Dispose();
-        if (isSame) Directory.Delete(folder, recursive: true);
-        else Console.WriteLine($"The logs are in {folder}");
-        return isSame ? 0 : 1;
+        Task[] writers = [.. _chains.Select((chain, i) => Task.Run(() => Write(chain, seed + (ulong)i, _stop.Token)))];
+        for (int cut = 0; cut < faults; cut++)
+        {
+            Thread.Sleep(_random.Below(4_000));
+            Cut(_chains[cut % _chains.Length]);
+        }
+
+        _stop.Cancel();
+        Task.WaitAll(writers);
+        // What is about to expire does so before the comparison.
+        Thread.Sleep(MixedCommands.LongestLifeMs + 1_000);
+        foreach (Chain chain in _chains) Compare(chain);
     }
 
-    private static Chain Start(string name, string folder, int firstPort, params string[][] programs)
+    public void Dispose()
     {
+        _stop.Cancel();
+        foreach (ServerProcess server in Servers) server.Dispose();
+    }
+
+    private static Chain NewChain(string name, params string[][] programs)
+    {
+        string folder = Directory.CreateTempSubdirectory("hexad-links").FullName;
+        int firstPort = FreePorts.Take(programs.Length);
         var servers = new ServerProcess[programs.Length];
         for (int i = 0; i < servers.Length; i++)
         {
             string[] follows = i == 0 ? [] : ["--replicaof", $"127.0.0.1 {firstPort + i - 1}"];
             servers[i] = ServerProcess.At(programs[i], Path.Combine(folder, $"{firstPort + i}"), "127.0.0.1", firstPort + i,
                 [.. DebugOptions, .. follows]);
-            servers[i].Start();
-            servers[i].AwaitAnswer();
         }
 
         return new Chain(name, servers);
@@ -87,7 +97,7 @@ internal sealed class CutLinks(string[] program, string[] peer, int port, ulong 
 
         // Nobody listens there: the replica tries in vain, and more is written than the backlog has.
         chain.LongCuts++;
-        replica.Ask("REPLICAOF", "127.0.0.1", "1");
+        replica.Ask("REPLICAOF", "127.0.0.1", $"{_deadPort}");
         Thread.Sleep(500 + _random.Below(3_000));
         replica.Ask("REPLICAOF", "127.0.0.1", primary.Port.ToString(CultureInfo.InvariantCulture));
     }
@@ -114,10 +124,8 @@ internal sealed class CutLinks(string[] program, string[] peer, int port, ulong 
         return connection.Call("DEBUG", "DIGEST").Text;
     }
 
-    private static bool Compare(Chain chain)
+    private void Compare(Chain chain)
     {
-        // What is about to expire does so before the comparison.
-        Thread.Sleep(MixedCommands.LongestLifeMs + 1_000);
         string[] digests = [];
         try
         {
@@ -131,7 +139,7 @@ internal sealed class CutLinks(string[] program, string[] peer, int port, ulong 
         }
         catch (TimeoutException)
         {
-            Console.WriteLine($"VIOLATION {chain.Name}: the digests differ: {string.Join(' ', digests)}");
+            Violations.Add($"{chain.Name}: the digests differ: {string.Join(' ', digests)}");
         }
 
         Console.WriteLine(string.Create(CultureInfo.InvariantCulture,
@@ -141,6 +149,5 @@ internal sealed class CutLinks(string[] program, string[] peer, int port, ulong 
             Console.WriteLine($"  {server.Port}: {server.Field("sync_full", "INFO", "stats")} full, " +
                 $"{server.Field("sync_partial_ok", "INFO", "stats")} partial synchronizations");
         Console.WriteLine($"  digest {string.Join(' ', digests.Distinct())}");
-        return digests.Distinct().Count() == 1 && digests[0].Length == 40;
     }
 }

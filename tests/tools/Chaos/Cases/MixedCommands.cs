@@ -2,7 +2,7 @@ using System;
 using System.Globalization;
 using Hexad.Core;
 
-namespace Hexad.PersistenceBench;
+namespace Hexad.Chaos.Cases;
 
 /// <summary>Random writes of all types, on few enough keys that they meet.</summary>
 internal sealed class MixedCommands(SeededRandom random)

@@ -6,7 +6,7 @@ using System.Threading;
 using Hexad.Client;
 using Hexad.Core;
 
-namespace Hexad.Migration;
+namespace Hexad.Chaos.Cases;
 
 /// <summary>
 /// Counts up in many keys, one after the other, again and again, wherever a node lets it: mostly at the owner, but one time in four it asks
