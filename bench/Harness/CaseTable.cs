@@ -20,6 +20,9 @@ public sealed record Section(string Name, DataSize[] Sizes)
     /// <summary>How the servers are started; empty for the default.</summary>
     public List<string> Server { get; } = [];
 
+    /// <summary>Whether each server is a cluster of six nodes.</summary>
+    public bool HasSixNodes => Server.Contains("six-nodes");
+
     /// <summary>What creates the data.</summary>
     public List<FillStep> Fill { get; } = [];
 }
@@ -48,15 +51,25 @@ public sealed record BenchCase(string Name, Section Section, DataSize Size, Call
     /// <summary>The value of a numeric option.</summary>
     public int Number(string option, int otherwise) => Options.TryGetValue(option, out string? text) ? int.Parse(text) : otherwise;
 
-    /// <summary>Whether a word selects this case: its name, the start of its name up to a hyphen, or its section.</summary>
-    public bool IsNamed(string word) => Name == word || Name.StartsWith(word + "-", StringComparison.Ordinal) || Section.Name == word;
+    /// <summary>The same calls from other connections and with another depth; null if the row states its own.</summary>
+    public BenchCase? With(int connections, int depth) => Has("connections") || Has("depth") ? null : this with
+    {
+        Options = new Dictionary<string, string>(Options) { ["connections"] = $"{connections}", ["depth"] = $"{depth}" },
+    };
+
+    /// <summary>Whether a word selects this case: its name, the start of its name up to a hyphen, its section, or its size.</summary>
+    public bool IsNamed(string word) => Name == word || Name.StartsWith(word + "-", StringComparison.Ordinal) || Section.Name == word
+        || word == (Size.Name == "" ? "small" : Size.Name);
 }
 
 /// <summary>Reads cases.txt, whose head describes the format.</summary>
 public sealed class CaseTable
 {
     private static readonly string[] KnownOptions =
-        ["as", "size", "only", "connections", "depth", "listeners", "waiters", "zero", "differs", "spoils", "per-key", "replica", "garnet"];
+    [
+        "as", "size", "only", "connections", "depth", "listeners", "waiters", "zero", "differs", "spoils", "per-key", "replica", "garnet",
+        "slice",
+    ];
 
     private readonly Dictionary<string, string> _scripts = [];
     private Section? _section;

@@ -15,8 +15,8 @@ public sealed class Requests
 {
     private readonly ArrayBufferWriter<byte> _bytes = new();
 
-    /// <summary>Where each pipeline starts and ends, and how many replies it gets.</summary>
-    public List<(Range Bytes, int Replies)> Pipelines { get; } = [];
+    /// <summary>Where each pipeline starts and ends, how many replies it gets, and the number of its first key.</summary>
+    public List<(Range Bytes, int Replies, long Key)> Pipelines { get; } = [];
 
     /// <summary>All pipelines.</summary>
     public ReadOnlySpan<byte> Bytes => _bytes.WrittenSpan;
@@ -30,7 +30,7 @@ public sealed class Requests
         {
             int start = _bytes.WrittenCount;
             foreach (Draw draw in pipeline) calls.Write(_bytes, draw, payload);
-            Pipelines.Add((start.._bytes.WrittenCount, pipeline.Length * calls.Count));
+            Pipelines.Add((start.._bytes.WrittenCount, pipeline.Length * calls.Count, pipeline[0].Key));
         }
 
         return this;
@@ -83,12 +83,17 @@ public sealed class Load : IDisposable
     private readonly Requests _ofOthers = new();
     private readonly bool _othersWait;
 
+    // For each primary, the caller that sends next. Caller i is connected to primary i modulo their number.
+    private readonly int[] _next;
+
     /// <summary>Connects; listeners subscribe.</summary>
     public Load(BenchCase row, ServerUnderTest server)
     {
         Server = server;
         Helper = new LoadConnection(server);
-        _callers = [.. Enumerable.Range(0, row.Number("connections", 4)).Select(_ => new LoadConnection(server))];
+        ServerUnderTest[] primaries = [.. server.Primaries];
+        _next = [.. Enumerable.Range(0, primaries.Length)];
+        _callers = [.. Enumerable.Range(0, row.Number("connections", 4)).Select(i => new LoadConnection(primaries[i % primaries.Length]))];
         _others = [.. Enumerable.Range(0, row.Number("listeners", row.Number("waiters", 0))).Select(_ => new LoadConnection(server))];
         _othersWait = row.Has("waiters");
         if (row.Others is not null) _ofOthers.Encode(row.Others, [Draw.Numbered(row.Size, 0)], 1);
@@ -117,7 +122,9 @@ public sealed class Load : IDisposable
     {
         for (int i = 0; i < requests.Pipelines.Count; i++)
         {
-            LoadConnection caller = _callers[i % _callers.Length];
+            int shard = _next.Length == 1 ? 0 : SixNodes.ShardOf(requests.Pipelines[i].Key);
+            LoadConnection caller = _callers[_next[shard]];
+            if ((_next[shard] += _next.Length) >= _callers.Length) _next[shard] = shard;
             int calls = requests.Pipelines[i].Replies;
             Span<LoadConnection> others = _othersWait ? _others.AsSpan(0, calls) : _others;
             caller.Receive();

@@ -11,12 +11,13 @@ using Hexad.Processes;
 
 const string Usage = """
     usage: harness --ours "PATH server" [--peer "PATH,PATH"] [--peer-name "NAME,NAME"] [--garnet PATH] [--out FOLDER] [--cores SERVER,LOAD]
-        [--cases all | none | get-50x16,zrange,hash,…]    names of cases in lower case, their beginnings, or sections
+        [--cases all | none | get-50x16,zrange,hash,…]    names of cases in lower case, their beginnings, sections, small or large
+        [--pipelines none | small | zrange,hash,…]        cases that run from 20 connections with pipelines of 16; chosen likewise
         [--slice 15] [--rounds 6] [--suspect-rounds 21]   milliseconds of the slowest server in a round; rounds of a case
         [--memory all | none | "large set,list"]          parts of the names in the table of memory
         [--starts 5]
         [--table FILE]                                    other cases than those of cases.txt
-    With --cases, memory and starts are only measured if they are asked for. With --peer "", Hexad runs alone, as for a profile.
+    With --cases or --pipelines, only what is asked for is measured. With --peer "", Hexad runs alone, as for a profile.
     """;
 
 var failures = new List<string>();
@@ -27,13 +28,14 @@ int Compare(GivenOptions given)
 {
     cores = [.. given.Text("cores", "0,1").Split(',').Select(int.Parse)];
     string folder = Directory.CreateDirectory(given.Text("out", "out/bench")).FullName;
-    string[] chosen = given.Text("cases", "all").Split(',');
+    string[] chosen = given.Text("cases", given.Find("pipelines") is null ? "all" : "none").Split(',');
+    string[] pipelined = given.Text("pipelines", chosen is ["all"] ? "small" : "none").Split(',');
     string[] wantedMemory = given.Text("memory", chosen is ["all"] ? "all" : "none").Split(',');
     int starts = given.Number("starts", chosen is ["all"] ? 5 : 0);
     var effort = new Effort(given.Number("slice", 15, 1), given.Number("rounds", 6, 1), given.Number("suspect-rounds", 21, 1));
     var table = new CaseTable(File.ReadAllText(given.Text("table", SourceTree.PathTo("bench/Harness/cases.txt"))));
-    if (chosen.Except(["all", "none"]).FirstOrDefault(word => !table.Cases.Exists(row => row.IsNamed(word))) is { } unknown)
-        throw new UsageException($"bench/Harness/cases.txt has no case {unknown}");
+    BenchCase[] cases = Choose(table, chosen);
+    BenchCase[] shallow = [.. Choose(table, pipelined).Select(static row => row.With(connections: 20, depth: 16)).OfType<BenchCase>()];
     if (wantedMemory.Except(["all", "none"]).FirstOrDefault(word => !MemoryRun.Cases.Any(each => each.Name.Contains(word))) is { } other)
         throw new UsageException($"--memory {other} is no part of: {string.Join("; ", MemoryRun.Cases.Select(static each => each.Name))}");
 
@@ -55,8 +57,7 @@ int Compare(GivenOptions given)
     string[] pinning = ["-a", "-c", "-p", cores[1].ToString(), Environment.ProcessId.ToString()];
     Process.Start(new ProcessStartInfo("taskset", pinning) { RedirectStandardOutput = true })!.WaitForExit();
 
-    BenchCase[] cases = [.. table.Cases.Where(row => chosen is ["all"] || chosen.Any(row.IsNamed))];
-    var results = new Results(machine, servers) { Cases = Screen(servers, cases, effort) };
+    var results = new Results(machine, servers) { Cases = Screen(servers, cases, effort), Pipelines = Screen(servers, shallow, effort) };
     if (given.Find("garnet") is { } garnet && cases.Where(static row => row.Has("garnet")).ToArray() is { Length: > 0 } shared)
     {
         results.Garnet = ServerFacts.Of(garnet.Split(' '), cores[0]);
@@ -84,6 +85,11 @@ int Compare(GivenOptions given)
     foreach (string failure in failures) Console.Error.WriteLine(failure);
     return failures.Count == 0 ? 0 : 1;
 }
+
+static BenchCase[] Choose(CaseTable table, string[] words) =>
+    words.Except(["all", "none"]).FirstOrDefault(word => !table.Cases.Exists(row => row.IsNamed(word))) is { } unknown
+        ? throw new UsageException($"bench/Harness/cases.txt has no case {unknown}")
+        : [.. table.Cases.Where(row => words is ["all"] || words.Any(row.IsNamed))];
 
 List<CaseResult> Screen(List<ServerFacts> compared, BenchCase[] rows, Effort each)
 {

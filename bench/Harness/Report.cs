@@ -15,6 +15,9 @@ public sealed record Results(string Machine, IReadOnlyList<ServerFacts> Servers)
     /// <summary>The cases, beside the peers.</summary>
     public List<CaseResult> Cases { get; init; } = [];
 
+    /// <summary>The cases that have run from 20 connections with pipelines of 16.</summary>
+    public List<CaseResult> Pipelines { get; init; } = [];
+
     /// <summary>Garnet, if it took part.</summary>
     public ServerFacts? Garnet { get; set; }
 
@@ -34,13 +37,13 @@ public sealed record Results(string Machine, IReadOnlyList<ServerFacts> Servers)
 /// </summary>
 public sealed class Report(Results results)
 {
-    private const int WorstCount = 40;
+    private const int WorstCount = 40, WorstPipelines = 10;
     private const string CommonSection = "get-and-set";
     private readonly string[] _names = [.. results.Servers.Select(static s => s.Command.Name)];
     private readonly CaseResult[] _worstFirst = [.. results.Cases.OrderBy(static c => c.Lead?.Middle ?? double.MaxValue)];
     private readonly StringBuilder _page = new();
 
-    private CaseResult[] Compared => [.. _worstFirst.Where(static c => c.Lead is not null)];
+    private CaseResult[] Compared => [.. _worstFirst.Where(static c => c.Lead is not null && !c.Case.Section.HasSixNodes)];
 
     /// <summary>Writes the files; returns the tables.</summary>
     public string Write(string folder)
@@ -49,6 +52,10 @@ public sealed class Report(Results results)
         Table("setup", ["server", "version", "allocator"], servers.Select(static s => (string[])[s.Command.Name, s.Version, s.Allocator]),
             $"Measured on {results.Machine}.");
         if (Compared.Length > 0) CpuTables();
+        CaseResult[] shallow = [.. results.Pipelines.Where(static c => c.Lead is not null).OrderBy(static c => c.Lead!.Value.Middle)];
+        if (shallow.Length > 0)
+            Table("pipelines", Header(_names), shallow.Take(WorstPipelines).Select(c => Row(c, _names)), $"{Verdict(shallow)}. The worst:");
+        Table("six-nodes", Header(_names), results.Cases.Where(static c => c.Case.Section.HasSixNodes).Select(c => Row(c, _names)));
         string[] withGarnet = [_names[0], results.Garnet?.Command.Name ?? ""];
         Table("garnet", Header(withGarnet), results.GarnetCases.Select(c => Row(c, withGarnet)));
         Table("memory", ["bytes for each", .. _names, "lead"], results.Memory.GroupBy(static s => s.Case)
@@ -67,6 +74,7 @@ public sealed class Report(Results results)
             + Markdown(Header(_names), _worstFirst.Select(c => Row(c, _names))));
         if (Compared.Length > 0) File.WriteAllText(Path.Combine(folder, "cases.svg"), Chart.Of(Compared, WorstCount));
         Samples("load.csv", "case,server,cpu_us_per_call_in_each_round", Rounds(results.Cases));
+        Samples("pipelines.csv", "case,server,cpu_us_per_call_in_each_round", Rounds(results.Pipelines));
         Samples("garnet.csv", "case,server,cpu_us_per_call_in_each_round", Rounds(results.GarnetCases));
         Samples("process.csv", "server,start_ms,idle_mb",
             results.Still.Select(static s => $"{s.Server},{s.StartMs:F2},{s.IdleMegabytes:F2}"));
@@ -80,18 +88,23 @@ public sealed class Report(Results results)
     private void CpuTables()
     {
         CaseResult[] compared = Compared;
-        int behind = compared.Count(static c => c.Lead?.High < 1), ahead = compared.Count(static c => c.Lead?.Low > 1);
         IEnumerable<string[]> sections = compared.GroupBy(static c => c.Case.Section.Name).OrderBy(Mean).Select(static group => (string[])
             [group.Key, $"{group.Count()}", Marked(Mean(group)), $"{group.First().Case.Name}: {Marked(group.First().Lead!.Value.Middle)}"]);
         CaseResult[] inProgram = [.. compared.Where(static c => !c.IsSystemBound)];
         Table("summary", ["section", "cases", "geometric mean of the lead", "worst case"], sections,
-            $"Of {compared.Length} cases, {_names[0]} is ahead in {ahead} and behind in {behind}; in {compared.Length - ahead - behind}, "
-            + $"the interval includes 1. The geometric mean of the lead is {Mean(compared):F2}"
+            Verdict(compared)
             + (inProgram.Length == 0 ? "." : $",\nand {Mean(inProgram):F2} in the {inProgram.Length} that system calls do not dominate.")
-            + $" No other server has the commands of {results.Cases.Count - compared.Length} more cases.");
+            + $" No other server has the commands of {results.Cases.Count(static c => c.Lead is null)} more cases.");
         Table("strings", Header(_names), results.Cases.Where(static c => c.Case.Section.Name == CommonSection).Select(c => Row(c, _names)));
         Table("worst", [.. Header(_names), "cause"], compared.Take(Math.Max(WorstCount, compared.Count(static c => c.Lead?.Middle < 1)))
             .Select(c => (string[])[.. Row(c, _names), c.Lead?.Low > 1 ? "" : c.Case.Cause]));
+    }
+
+    private string Verdict(CaseResult[] compared)
+    {
+        int behind = compared.Count(static c => c.Lead?.High < 1), ahead = compared.Count(static c => c.Lead?.Low > 1);
+        return $"Of {compared.Length} cases, {_names[0]} is ahead in {ahead} and behind in {behind}; "
+            + $"in {compared.Length - ahead - behind}, the interval includes 1. The geometric mean of the lead is {Mean(compared):F2}";
     }
 
     private static double Mean(IEnumerable<CaseResult> cases) => Statistics.GeometricMean(cases.Select(static c => c.Lead!.Value.Middle));

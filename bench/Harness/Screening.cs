@@ -84,7 +84,7 @@ public sealed class Screening(Stage stage, Effort effort)
         while (Stopwatch.GetElapsedTime(began).TotalMilliseconds < effort.WarmUpMs);
         return (Fitting(), depth, callBytes);
 
-        int Fitting() => (int)Math.Clamp(effort.SliceMs * 1000 / us, 1, most);
+        int Fitting() => (int)Math.Clamp(Math.Max(effort.SliceMs, row.Number("slice", 0)) * 1000 / us, 1, most);
     }
 
     private double[] Round(BenchCase row, Load[] loads, int calls, int depth, int round)

@@ -45,6 +45,12 @@ public sealed class ServerUnderTest : IDisposable
     /// <summary>Its port for a load over TLS, or 0.</summary>
     public int TlsPort { get; set; }
 
+    /// <summary>The other nodes of its cluster, primaries first. They are measured and stopped with it.</summary>
+    public List<ServerUnderTest> Others { get; } = [];
+
+    /// <summary>The nodes that get the load: itself, and the other primaries of its cluster.</summary>
+    public IEnumerable<ServerUnderTest> Primaries => Others.Take(SixNodes.Shards - 1).Prepend(this);
+
     /// <summary>The time from its start to its first PONG, in milliseconds.</summary>
     public double StartMs { get; private set; }
 
@@ -99,13 +105,25 @@ public sealed class ServerUnderTest : IDisposable
         return reply.IsError ? throw new CaseException($"{Command.Name} replies to {arguments[0]}: {reply.Text}") : reply;
     }
 
+    /// <summary>Repeats a command until its reply contains a text.</summary>
+    public void Await(string text, params string[] call)
+    {
+        long began = Stopwatch.GetTimestamp();
+        while (!Call(call).Text.Contains(text, StringComparison.Ordinal))
+        {
+            if (Stopwatch.GetElapsedTime(began).TotalSeconds > 30) throw new CaseException($"{Command.Name} does not report {text}");
+            Thread.Sleep(50);
+        }
+    }
+
     /// <summary>Whether it has all of these commands.</summary>
     public bool Knows(CallTemplate calls) => calls.Names.All(name => _known.TryGetValue(name.Command, out bool isKnown) ? isKnown
         : _known[name.Command] = !Call("COMMAND", "INFO", name.Command).Elements[0].IsNull);
 
-    /// <summary>The CPU time of all its threads, in the program and in the kernel, in microseconds.</summary>
+    /// <summary>The CPU time of all its threads and nodes, in the program and in the kernel, in microseconds.</summary>
     public double CpuUs() => GetProcessClock(_process.Id, out int clock) == 0 && ReadClock(clock, out Timespec time) == 0
-        ? (time.Seconds * 1e6) + (time.Nanoseconds / 1e3) : throw new InvalidOperationException($"{Command.Name} has ended");
+        ? (time.Seconds * 1e6) + (time.Nanoseconds / 1e3) + Others.Sum(static node => node.CpuUs())
+        : throw new InvalidOperationException($"{Command.Name} has ended");
 
     /// <summary>The size of the file that it runs, in bytes.</summary>
     public long ExecutableBytes() => new FileInfo(File.ResolveLinkTarget($"/proc/{_process.Id}/exe", true)!.FullName).Length;
@@ -122,6 +140,7 @@ public sealed class ServerUnderTest : IDisposable
     /// <summary>Stops the server and deletes its directory.</summary>
     public void Dispose()
     {
+        foreach (ServerUnderTest node in Others) node.Dispose();
         if (!_process.HasExited) _process.Kill();
         _process.WaitForExit();
         _process.Dispose();

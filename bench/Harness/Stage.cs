@@ -1,6 +1,5 @@
 using System;
 using System.Collections.Generic;
-using System.Diagnostics;
 using System.Linq;
 using System.Threading;
 
@@ -30,9 +29,15 @@ public sealed class Stage(IReadOnlyList<ServerCommand> commands, int serverCore,
         if (_options?.SequenceEqual(section.Server) != true) Start(section.Server);
         if (_data == (section, size)) return;
         _data = null;
-        foreach (ServerUnderTest server in Servers) server.Call("FLUSHALL", "SYNC");
+        foreach (ServerUnderTest server in Servers.SelectMany(static server => server.Primaries)) server.Call("FLUSHALL", "SYNC");
         foreach (FillStep step in section.Fill)
-            Fill([.. Servers.Where(server => server.Knows(step.Calls))], step, size, _requests);
+        {
+            ServerUnderTest[] able = [.. Servers.Where(server => server.Knows(step.Calls))];
+            if (!section.HasSixNodes) Fill(able, step, size, _requests);
+            for (int shard = 0; section.HasSixNodes && shard < SixNodes.Shards; shard++)
+                Fill([.. able.Select(server => server.Primaries.ElementAt(shard))], step, size, _requests, shard);
+        }
+
         _data = (section, size);
     }
 
@@ -55,15 +60,16 @@ public sealed class Stage(IReadOnlyList<ServerCommand> commands, int serverCore,
         throw new CaseException("the servers do not become idle");
     }
 
-    /// <summary>Runs a step that creates data.</summary>
-    public static void Fill(IReadOnlyList<ServerUnderTest> servers, FillStep step, DataSize size, Requests requests)
+    /// <summary>Runs a step that creates data; in a cluster, for the keys of one shard.</summary>
+    public static void Fill(IReadOnlyList<ServerUnderTest> servers, FillStep step, DataSize size, Requests requests, int? shard = null)
     {
         int keys = step.Scope == "once" ? 1 : size.Keys, elements = step.Scope == "each-element" ? size.Elements : 1;
         int callBytes = requests.Encode(step.Calls, [new Draw(size, 0, 0, 0)], 1).Bytes.Length;
         LoadConnection[] connections = [.. servers.Select(static server => new LoadConnection(server))];
         try
         {
-            IEnumerable<Draw> draws = Enumerable.Range(0, keys * elements).Select(i => new Draw(size, i, i / elements, i % elements));
+            IEnumerable<Draw> draws = Enumerable.Range(0, keys * elements).Select(i => new Draw(size, i, i / elements, i % elements))
+                .Where(draw => shard is null || SixNodes.ShardOf(draw.Key) == shard);
             foreach (Draw[] part in draws.Chunk(Math.Max(1, FillBytes / callBytes)))
             {
                 requests.Encode(step.Calls, part, Math.Clamp(FillBytes / 16 / callBytes, 1, 1000));
@@ -86,9 +92,15 @@ public sealed class Stage(IReadOnlyList<ServerCommand> commands, int serverCore,
     private void Start(List<string> options)
     {
         Stop();
-        string[] plain = [.. options.Except(["tls", "replica", "cluster"]).SelectMany(static option => ("--" + option).Split('='))];
+        string[] plain = [.. options.Where(static option => option.Contains('=')).SelectMany(static option => ("--" + option).Split('='))];
         foreach (ServerCommand command in commands)
         {
+            if (options.Contains("six-nodes"))
+            {
+                SixNodes.Start(command, serverCore, plain, Servers);
+                continue;
+            }
+
             int tlsPort = options.Contains("tls") ? FreePorts.Take() : 0;
             string[] tls = tlsPort == 0 ? [] :
                 ["--tls-port", $"{tlsPort}", "--tls-auth-clients", "no", .. (_certificates ??= new Certificates()).ServerOptions];
@@ -102,19 +114,11 @@ public sealed class Stage(IReadOnlyList<ServerCommand> commands, int serverCore,
         }
 
         foreach (ServerUnderTest server in options.Contains("cluster") ? Servers : [])
-            Await(server, "cluster_state:ok", "CLUSTER", "INFO");
-        foreach (ServerUnderTest replica in Replicas) Await(replica, "master_link_status:up", "INFO", "replication");
+            server.Await("cluster_state:ok", "CLUSTER", "INFO");
+        foreach (ServerUnderTest replica in Replicas) replica.Await("master_link_status:up", "INFO", "replication");
+        foreach (ServerUnderTest first in options.Contains("six-nodes") ? Servers : [])
+            SixNodes.Complete(first, isDurable: options.Contains("durable") && first == Servers[0]);
         _options = options;
-    }
-
-    private static void Await(ServerUnderTest server, string text, params string[] call)
-    {
-        long began = Stopwatch.GetTimestamp();
-        while (!server.Call(call).Text.Contains(text, StringComparison.Ordinal))
-        {
-            if (Stopwatch.GetElapsedTime(began).TotalSeconds > 30) throw new CaseException($"{server.Command.Name} does not report {text}");
-            Thread.Sleep(50);
-        }
     }
 
     private void Stop()
