@@ -179,11 +179,13 @@ public sealed class LocalClusterTests
     {
         var hints = new Hints("out/hexad", " --dir x");
         Assert.Equal(
-            ["Connect:           out/hexad cli -c -h 127.0.0.1 -p 6379", "Watch a failover:  kill -9 71   (the primary 127.0.0.1:6379)",
-                "Stop the cluster:  Ctrl-C"],
+            ["Connect:           out/hexad cli -c -h 127.0.0.2 -p 6379",
+                "Write a key:       out/hexad cli -c -h 127.0.0.2 -p 6379 set hello world", "Kill its primary:  kill -9 71",
+                "Read the key:      out/hexad cli -c -h 127.0.0.2 -p 6379 get hello", "Stop the cluster:  Ctrl-C"],
             hints.For(ClusterStatus.Of([Master(), Replica("up")]), isAttached: true));
         Assert.Equal(
-            ["Connect:           out/hexad cli -c -h 127.0.0.2 -p 6379", "Restart the node:  out/hexad up --detach --dir x",
+            ["Connect:           out/hexad cli -c -h 127.0.0.2 -p 6379",
+                "Read the key:      out/hexad cli -c -h 127.0.0.2 -p 6379 get hello", "Restart the node:  out/hexad up --detach --dir x",
                 "Stop the cluster:  out/hexad down --dir x"],
             hints.For(ClusterStatus.Of([Master() with { ClusterNodes = null, Info = null }, Replica("up")]), isAttached: false));
     }

@@ -1,8 +1,10 @@
 using System;
 using System.Collections.Generic;
 using System.Linq;
+using System.Text;
 using Hexad.Client;
 using Hexad.ClusterTool;
+using Hexad.Core;
 using Hexad.Wire.Bus;
 
 namespace Hexad.Up;
@@ -42,6 +44,9 @@ public sealed record ClusterStatus(string Summary, bool IsHealthy, IReadOnlyList
     /// <summary>Why durable shards have stopped, and what helps.</summary>
     public IReadOnlyList<string> Stops { get; init; } = [];
 
+    /// <summary>The address of the primary that serves <see cref="Hints.SampleKey"/>; null if none responds.</summary>
+    public string? SampleKeyPrimary { get; init; }
+
     private const int IdLength = 8;
 
     // After many moves, the slots of a node are scattered. Their list would leave no room for the other columns.
@@ -78,12 +83,15 @@ public sealed record ClusterStatus(string Summary, bool IsHealthy, IReadOnlyList
             [.. selves.Select(self => new ShardNode($"{self.Key}", self.Value, StatusOf(shown.First(a => a.Endpoint == self.Key))))],
             members, CommandText.Plain);
         if (durable.Count > 0) summary += durable.WithOneCopy == 0 ? ", durable" : $", durable, {durable.WithOneCopy} with one copy";
+        int sampleSlot = SlotIndex.Of(Encoding.ASCII.GetBytes(Hints.SampleKey)).Value;
         int outside = answers.Except(shown).Count(static a => a.Info is not null);
         if (outside > 0) summary += $"; {outside} more {(outside == 1 ? "runs" : "run")} outside the cluster";
         return new ClusterStatus(summary, isHealthy, rows)
         {
             IsSingleShard = shown.Exists(static a => a.Info is { } info && InfoText.Number(info, "cluster_single_shard") == 1),
             IsDurable = durable.Count > 0,
+            SampleKeyPrimary = selves.Where(self => !self.Value.IsSlave && self.Value.Slots.Has(sampleSlot))
+                .Select(static self => $"{self.Key}").FirstOrDefault(),
             Stops = [.. durable.Stops().Select(static stop => stop.ToLine())],
         };
     }

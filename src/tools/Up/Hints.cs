@@ -14,6 +14,9 @@ namespace Hexad.Up;
 /// <param name="Folder">The option that names the directory of the cluster; empty if it is the default.</param>
 public sealed record Hints(string Program, string Folder)
 {
+    /// <summary>The key that the hints write, and read again after they have killed its primary.</summary>
+    public const string SampleKey = "hello";
+
     /// <summary>The URL of the dashboard, by the address of each instance that has one.</summary>
     public IReadOnlyDictionary<string, string> DashboardUrls { get; init; } = new Dictionary<string, string>();
 
@@ -23,21 +26,29 @@ public sealed record Hints(string Program, string Folder)
         var hints = new List<string>();
         if (status.LastFailover is { } failover) hints.Add($"Last failover:     {failover}");
         hints.AddRange(status.Stops);
-        StatusRow? alive = status.Rows.FirstOrDefault(r => r.IsHealthy);
-        if (alive is not null)
+        // If possible, the hints name nodes that outlive the proposed kill.
+        StatusRow? victim = Victim(status);
+        string? client = null;
+        if (status.Rows.Where(r => r.IsHealthy && (r.IsInstance || !status.IsSingleShard)).MinBy(r => r == victim) is { } alive)
         {
-            int colon = alive.Address.LastIndexOf(':');
+            Endpoint at = status.IsSingleShard ? At(alive, LocalPlan.PrimaryPort) : At(alive, static port => port);
+            client = $"{Program} cli {(status.IsSingleShard ? "" : "-c ")}-h {at.Host} -p {at.Port}";
+            hints.Add($"Connect:           {client}");
             if (status.IsSingleShard) hints.AddRange(Entrances(status));
-            else hints.Add($"Connect:           {Program} cli -c -h {alive.Address[..colon]} -p {alive.Address[(colon + 1)..]}");
             if (status.IsDurable) hints.Add($"Check durability:  {Program} cli --cluster check {alive.Address}");
         }
 
-        // If possible, a node that outlives the proposed kill.
-        if (status.Rows.Where(r => r.Pid is not null && DashboardUrls.ContainsKey(r.Address)).MinBy(r => r == Victim(status)) is { } shown)
+        if (status.Rows.Where(r => r.Pid is not null && DashboardUrls.ContainsKey(r.Address)).MinBy(r => r == victim) is { } shown)
             hints.Add($"Dashboard:         {DashboardUrls[shown.Address]}");
-        if (status.Rows.Any(r => r is { IsInstance: true, Pid: null })) hints.Add($"Restart the node:  {Program} up --detach{Folder}");
-        else if (Victim(status) is { } victim)
-            hints.Add($"Watch a failover:  {ServerProcess.KillCommand(victim.Pid)}   (the primary {victim.Address})");
+        bool isNodeDown = status.Rows.Any(r => r is { IsInstance: true, Pid: null });
+        if (!isNodeDown && victim is not null)
+        {
+            hints.Add($"Write a key:       {client} set {SampleKey} world");
+            hints.Add($"Kill its primary:  {ServerProcess.KillCommand(victim.Pid)}");
+        }
+
+        if (client is not null && (isNodeDown || victim is not null)) hints.Add($"Read the key:      {client} get {SampleKey}");
+        if (isNodeDown) hints.Add($"Restart the node:  {Program} up --detach{Folder}");
         hints.Add($"Stop the cluster:  {(isAttached ? "Ctrl-C" : $"{Program} down{Folder}")}");
         return hints;
     }
@@ -54,20 +65,18 @@ public sealed record Hints(string Program, string Folder)
         return new Hints(program, folder == Path.GetFullPath(defaultFolder) ? "" : $" --dir {Invocation.Word(folder[here.Length..])}");
     }
 
-    /// <summary>The ways to the primary of a single shard. The first hint names a replica, which outlives the proposed kill.</summary>
-    private IEnumerable<string> Entrances(ClusterStatus status)
+    /// <summary>The ways to the primary of a single shard.</summary>
+    private static IEnumerable<string> Entrances(ClusterStatus status)
     {
         StatusRow[] rows = [.. status.Rows.Where(static r => r.IsInstance)];
-        static Endpoint At(StatusRow row, Func<int, int> port) =>
-            Endpoint.TryParse(row.Address, out Endpoint at) ? new Endpoint(at.Host, port(at.Port)) : throw new FormatException(row.Address);
-        if (rows.Where(static r => r.IsHealthy).MinBy(static r => r.Role == "primary") is not { } alive) yield break;
-        Endpoint entrance = At(alive, LocalPlan.PrimaryPort);
-        yield return $"Connect:           {Program} cli -h {entrance.Host} -p {entrance.Port}";
         yield return $"Primary port:      {string.Join(' ', rows.Select(static r => At(r, LocalPlan.PrimaryPort)))}";
         yield return $"Sentinel port:     {string.Join(' ', rows.Select(static r => At(r, LocalPlan.SentinelPort)))}   (mymaster)";
     }
 
-    /// <summary>An instance that is a primary with a replica, and not the node of the first hint, if there is another.</summary>
-    private static StatusRow? Victim(ClusterStatus status) => status.Rows.LastOrDefault(r => r is { IsInstance: true, Role: "primary" }
-        && status.Rows.Any(other => other.IsHealthy && other.Detail == $"of {r.Address}"));
+    private static Endpoint At(StatusRow row, Func<int, int> port) =>
+        Endpoint.TryParse(row.Address, out Endpoint at) ? new Endpoint(at.Host, port(at.Port)) : throw new FormatException(row.Address);
+
+    /// <summary>The primary of the sample key, if it is an instance and has a replica that can take over.</summary>
+    private static StatusRow? Victim(ClusterStatus status) => status.Rows.FirstOrDefault(r => r is { IsInstance: true, Role: "primary" }
+        && r.Address == status.SampleKeyPrimary && status.Rows.Any(other => other.IsHealthy && other.Detail == $"of {r.Address}"));
 }
