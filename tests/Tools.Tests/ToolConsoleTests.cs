@@ -19,7 +19,21 @@ public sealed class ToolConsoleTests
         var console = new ToolConsole(Stream.Null, output, Stream.Null) { OutputIsTerminal = true, IsDumb = true };
         console.Write("\x1b[32;1m[OK]\x1b[0m all\x1b[0G\x1b[2Kagain\x1b[");
         console.Flush();
-        Assert.Equal("[OK] all\ragain", Encoding.UTF8.GetString(output.ToArray()));
+        Assert.Equal("[OK] all\r        \ragain", Encoding.UTF8.GetString(output.ToArray()));
+    }
+
+    [Fact]
+    public void A_short_line_on_a_dumb_terminal_leaves_nothing_of_the_notice_that_it_replaces()
+    {
+        var output = new MemoryStream();
+        var console = new ToolConsole(Stream.Null, output, Stream.Null) { OutputIsTerminal = true, IsDumb = true };
+        console.Write("waiting\r");
+        console.Write("\x1b[K");
+        console.Write("1\r");
+        console.Write("OK\n"u8);
+        console.Write("\x1b[K");
+        console.Flush();
+        Assert.Equal("waiting\r       \r1\rOK\n", Encoding.UTF8.GetString(output.ToArray()));
     }
 
     [Theory]

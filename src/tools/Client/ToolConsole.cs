@@ -1,7 +1,6 @@
 using System;
 using System.IO;
 using System.IO.Pipes;
-using System.Text;
 using Hexad.Core;
 
 namespace Hexad.Client;
@@ -15,6 +14,7 @@ public sealed class ToolConsole(Stream input, Stream output, Stream error)
     private const int PendingLimitBytes = 32 * 1024;
     private readonly ByteText _line = new();
     private readonly ByteText _pending = new();
+    private readonly DumbTerminal _dumb = new();
 
     /// <summary>The standard input.</summary>
     public Stream Input { get; } = input;
@@ -53,13 +53,14 @@ public sealed class ToolConsole(Stream input, Stream output, Stream error)
     /// <summary>Writes to the output.</summary>
     public void Write(string text)
     {
-        _pending.Add(IsDumb ? WithoutEscapes(text) : text);
+        _pending.Add(IsDumb ? _dumb.Translate(text) : text);
         if (_pending.Length > PendingLimitBytes) Flush();
     }
 
     /// <summary>Writes to the output.</summary>
     public void Write(ReadOnlySpan<byte> bytes)
     {
+        if (IsDumb && bytes.Contains((byte)'\n')) _dumb.EndLine();
         _pending.Add(bytes);
         if (_pending.Length > PendingLimitBytes) Flush();
     }
@@ -122,21 +123,5 @@ public sealed class ToolConsole(Stream input, Stream output, Stream error)
         var all = new MemoryStream();
         Input.CopyTo(all);
         return all.Length == all.Capacity ? all.GetBuffer() : all.ToArray();
-    }
-
-    // ESC [ parameters letter. The letter G moves to a column, which the tools use for the first one.
-    private static string WithoutEscapes(string text)
-    {
-        var plain = new StringBuilder();
-        ReadOnlySpan<char> rest = text;
-        for (int at; (at = rest.IndexOf("\x1b[")) >= 0;)
-        {
-            plain.Append(rest[..at]);
-            rest = rest[(at + 2)..].TrimStart("0123456789;");
-            if (rest is ['G', ..]) plain.Append('\r');
-            rest = rest[Math.Min(1, rest.Length)..];
-        }
-
-        return plain.Append(rest).ToString();
     }
 }
