@@ -8,12 +8,12 @@ namespace Hexad.Histories.Tests;
 
 public sealed class DurabilityPageTests
 {
-    private static readonly Dictionary<Promise, string> Columns = new()
+    private static readonly Dictionary<Promise, string> Settings = new()
     {
-        [Promise.NoPersistence] = "no persistence: `save \"\"`",
-        [Promise.Snapshots] = "snapshots: the default",
-        [Promise.EverySecond] = "`appendonly yes`",
-        [Promise.Always] = "`appendonly yes`, `appendfsync always`",
+        [Promise.NoPersistence] = "without persistence",
+        [Promise.Snapshots] = "with snapshots alone",
+        [Promise.EverySecond] = "with `appendfsync everysec`",
+        [Promise.Always] = "with `appendfsync always`",
     };
 
     private static readonly Dictionary<Fault, string> Rows = new()
@@ -41,12 +41,12 @@ public sealed class DurabilityPageTests
 
     private static readonly Dictionary<Loss, string> Cells = new()
     {
-        [Loss.Nothing] = "nothing",
-        [Loss.Unreplicated] = "writes that the replica had not received",
-        [Loss.Unsynced] = "writes since the last sync",
-        [Loss.Unsaved] = "writes since the last snapshot",
-        [Loss.Overruled] = "writes that the chosen node does not have",
-        [Loss.Everything] = "everything",
+        [Loss.Nothing] = "none",
+        [Loss.Unreplicated] = "those that the replica had not received",
+        [Loss.Unsynced] = "those since the last sync",
+        [Loss.Unsaved] = "those since the last snapshot",
+        [Loss.Overruled] = "those that the chosen node does not have",
+        [Loss.Everything] = "all",
         [Loss.Stop] = "the shard stops",
         [Loss.Unpromised] = "as without durability",
     };
@@ -61,15 +61,23 @@ public sealed class DurabilityPageTests
 
     private static void AssertTable(string title, IEnumerable<Fault> faults, Dictionary<Fault, string> rows, Func<Promise, Promise> of)
     {
-        static string Line(string first, IEnumerable<string> rest) => $"| {first} | {string.Join(" | ", rest)} |";
         string[] expected =
         [
-            Line(title, Promise.Modes.Select(static mode => Columns[mode])),
-            string.Concat(Enumerable.Repeat("|---", Promise.Modes.Count + 1)) + "|",
-            .. faults.Select(fault => Line(rows[fault], Promise.Modes.Select(mode => Cells[of(mode).LossIn(fault)]))),
+            $"| {title} | acknowledged writes that are lost |", "|---|---|",
+            .. faults.Select(fault => $"| {rows[fault]} | {Describe(mode => of(mode).LossIn(fault))} |"),
         ];
         IEnumerable<string> table = File.ReadLines(Path.Combine(AppContext.BaseDirectory, "durability.md"))
             .SkipWhile(line => !line.StartsWith($"| {title} |", StringComparison.Ordinal)).TakeWhile(static line => line.StartsWith('|'));
         Assert.Equal(string.Join('\n', expected), string.Join('\n', table));
+    }
+
+    /// <summary>The loss with each setting. A loss that several settings share comes last, and is named once.</summary>
+    private static string Describe(Func<Promise, Loss> lossWith)
+    {
+        IGrouping<Loss, Promise> usual = Promise.Modes.GroupBy(lossWith).MaxBy(static group => group.Count())!;
+        if (usual.Count() == Promise.Modes.Count) return Cells[usual.Key];
+        IEnumerable<string> Each(IEnumerable<Promise> modes) => modes.Select(mode => $"{Settings[mode]}: {Cells[lossWith(mode)]}");
+        return string.Join("<br>",
+            usual.Count() == 1 ? Each(Promise.Modes) : Each(Promise.Modes.Except(usual)).Append($"otherwise: {Cells[usual.Key]}"));
     }
 }

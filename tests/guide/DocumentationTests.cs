@@ -14,8 +14,6 @@ namespace Hexad.Guide;
 public sealed partial class DocumentationTests : PageScene
 {
     [Theory]
-    [InlineData("README.md")]
-    [InlineData("docs/cluster.md")]
     [InlineData("docs/modes.md")]
     [InlineData("docs/single-shard.md")]
     [InlineData("docs/migrate.md")]
@@ -34,20 +32,48 @@ public sealed partial class DocumentationTests : PageScene
         Assert.All(expected, text => Assert.Contains($"\n{text}\n", output, StringComparison.Ordinal));
     }
 
+    /// <summary>It follows the demo's hints, too. The node that they kill must have the key, or reading it proves nothing.</summary>
+    [Fact]
+    public void The_demo_kills_the_primary_of_a_key_and_the_key_survives()
+    {
+        string[] blocks = Commands(Read("README.md"));
+        Run($"{{\n{blocks[0]}}} > printed", blocks[1], """
+            hint() { sed -n "s/^$1: *//p" printed; }
+            $(hint 'Write a key') # prints OK
+            out/hexad cli -h 127.0.0.1 -p 6379 get hello # prints world
+            $(hint 'Kill its primary')
+            while out/hexad cli -h 127.0.0.1 -p 6379 ping; do sleep 0.1; done
+            until $(hint 'Read the key') | grep world; do sleep 0.1; done
+            """, string.Join('\n', blocks[2..]));
+    }
+
+    [Fact]
+    public void A_cluster_by_hand_is_durable_without_a_warning()
+    {
+        string output = Run(Commands(Read("docs/cluster.md")));
+        Assert.Contains("3 durable shards serve", output, StringComparison.Ordinal);
+        Assert.DoesNotContain("[WARNING]", output, StringComparison.Ordinal);
+    }
+
     /// <summary>
     /// A client writes from the first section on. The backup must have every write that a replica has confirmed before it, and the cluster
     /// all of them in the end.
     /// </summary>
-    [Fact]
-    public void An_operator_loses_no_writes()
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public void An_operator_loses_no_writes(bool isDurable)
     {
-        string[][] sections = [.. Sections("docs/operations.md").Select(Commands)];
-        Run(
-        [
-            .. sections[0], Writer, .. sections[1..^3].SelectMany(section => section),
-            "cp acknowledged before", .. sections[^3], "verify before 31", .. sections[^2], "verify before 31", "verify acknowledged 22",
-            .. sections[^1],
-        ]);
+        IEnumerable<string> commands = Sections("docs/operations.md").SelectMany(static IEnumerable<string> (section) =>
+            Heading(section) switch
+            {
+                "The example cluster" => [.. Commands(section), Writer],
+                "Restore a backup into another number of shards" => ["cp acknowledged before", .. Commands(section), "verify before 11"],
+                "Stop all nodes" => ["touch stop; wait $writer || :", "verify acknowledged 2", .. Commands(section)],
+                _ => Commands(section),
+            });
+        string output = Run(commands.Select(block => isDurable ? block : block.Replace(" --cluster-durable", "", StringComparison.Ordinal)));
+        Assert.Equal(2, output.Split("\n+ diff read ").Length - 1);
     }
 
     // Writes until there is a file "stop". A write counts when a replica has it, too.
@@ -56,7 +82,7 @@ public sealed partial class DocumentationTests : PageScene
           i=0
           while [ ! -e stop ]; do
             i=$((i + 1))
-            until for machine in 2 3 4 5 6 7 22 23 24 25 26 27; do
+            until for machine in 2 3 4 5; do
               replies=$(printf 'set w:%s %s\nwait 1 1000\n' $i $i | redis-cli -c -h 127.0.0.$machine | grep -c -e '^OK$' -e '^[1-9]')
               [ "$replies" = 2 ] && break
               [ -e stop ] && return
@@ -66,8 +92,6 @@ public sealed partial class DocumentationTests : PageScene
         }
         verify() {  # verify FILE MACHINE: whether the writes in a file are in the cluster of a machine
           test -s $1
-          touch stop
-          wait $writer || :
           sed 's/.*/get w:&/' $1 | redis-cli -c -h 127.0.0.$2 | grep -v '^->' > read
           diff read $1 > lost || { head lost; return 1; }
         }
@@ -124,6 +148,7 @@ public sealed partial class DocumentationTests : PageScene
     [InlineData("docs/monitoring.md")]
     [InlineData("docs/packages.md")]
     [InlineData("docs/recovery.md")]
+    [InlineData("docs/testing.md")]
     public void What_a_sentence_names_exists(string page)
     {
         string text = Read(page);

@@ -17,19 +17,21 @@ public sealed partial class InstallationPageTests : PageScene
     [Fact]
     public void Every_section_with_commands_is_played() => Assert.Equal(
         ["From source", "Debian", "Container", ".NET tool"],
-        Sections(Page).Where(section => Commands(section).Length > 0).Select(section => section[..section.IndexOf('\n')]));
+        Sections(Page).Where(section => Commands(section).Length > 0).Select(Heading));
 
     [Fact]
     public void The_target_of_make_exists_and_the_tool_starts_a_cluster() =>
         Run([StandIns, .. Commands(Section(Page, "From source")), .. Commands(Section(Page, ".NET tool"))]);
 
     [Fact]
-    public void Three_machines_with_the_Debian_package_make_a_cluster_with_replicas()
+    public void Three_machines_with_the_Debian_package_make_a_durable_cluster()
     {
         string[] blocks = Commands(Section(Page, "Debian"));
         string output = Run(
             StandIns, "machines 3", On(3, blocks[..^1]), On(2, blocks[..^1]), On(1, [.. blocks, "hexad cli cluster nodes"]));
         Assert.Equal(2, ReplicaLine().Count(output));
+        Assert.Contains("1 durable shard serves", output, StringComparison.Ordinal);
+        Assert.DoesNotContain("[WARNING]", output, StringComparison.Ordinal);
 
         string On(int machine, string[] commands) => $"""
             ROOT='{Folder}/m{machine}' ip netns exec m{machine} sh -euxc "$(cat <<'MACHINE'

@@ -38,6 +38,12 @@ public sealed partial class LinkTests
         Directory.GetFiles(SourceTree.PathTo("docs"), "*.md"),
         page => Assert.Contains($"](docs/{Path.GetFileName(page)}", Prose(SourceTree.PathTo("README.md")), StringComparison.Ordinal));
 
+    [Fact]
+    public void The_index_of_the_decisions_links_to_each() => Assert.All(
+        Directory.GetFiles(SourceTree.PathTo("docs/decisions"), "???-*.md"),
+        page => Assert.Contains($"]({Path.GetFileName(page)})", Prose(SourceTree.PathTo("docs/decisions/README.md")),
+            StringComparison.Ordinal));
+
     /// <summary>The generated pages quote the names and help of Redis's options.</summary>
     [Fact]
     public void The_roles_are_called_primary_and_replica() => Assert.All(
@@ -46,8 +52,7 @@ public sealed partial class LinkTests
 
     [Theory]
     [InlineData("README.md")]
-    [InlineData("docs/clients.md")]
-    [InlineData("docs/modes.md")]
+    [InlineData("docs/testing.md")]
     public void Tests_that_a_page_names_exist(string page)
     {
         MatchCollection names = TestClass().Matches(File.ReadAllText(SourceTree.PathTo(page)));

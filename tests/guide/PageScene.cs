@@ -51,8 +51,9 @@ public abstract partial class PageScene : IDisposable
     /// <summary>The start of a page, and then each section from the text of its heading on.</summary>
     private protected static string[] Sections(string page) => Read(page).Split("\n## ");
 
-    private protected static string Section(string page, string heading) =>
-        Sections(page).Single(section => section.StartsWith(heading + "\n", StringComparison.Ordinal));
+    private protected static string Section(string page, string heading) => Sections(page).Single(section => Heading(section) == heading);
+
+    private protected static string Heading(string section) => section[..section.IndexOf('\n')];
 
     /// <summary>The <c>sh</c> blocks.</summary>
     private protected static string[] Commands(string text) => [.. Blocks(text).Where(b => b.Language == "sh").Select(b => b.Text)];
