@@ -3,6 +3,7 @@ using System.Collections.Generic;
 using System.Globalization;
 using System.Linq;
 using System.Text;
+using Xunit;
 
 namespace Hexad.Engine.Tests.Introspection;
 
@@ -23,12 +24,16 @@ internal sealed class CompatibilityPage
             ("module", "JSON, vector sets, filters and sketches"),
     ];
 
+    /// <summary>A node knows these only to return an error that says why they cannot work.</summary>
+    private static readonly string[] refused = ["module|load", "module|loadex", "module|unload"];
+
     private readonly Dictionary<string, CommandFact> _ours;
     private readonly Dictionary<string, CommandFact>[] _theirs = [.. servers.Select(s => CommandFact.Recorded(s.Table))];
     private readonly CompatibilityNotes _notes = new();
     private readonly StringBuilder _text = new();
 
-    private CompatibilityPage(Dictionary<string, CommandFact> ours) => _ours = ours;
+    private CompatibilityPage(Dictionary<string, CommandFact> ours) =>
+        _ours = ours.ExceptBy(refused, command => command.Key).ToDictionary();
 
     public static string Write(Dictionary<string, CommandFact> ours)
     {
@@ -40,10 +45,11 @@ internal sealed class CompatibilityPage
         page.Replies();
         page.Differences();
         page.AllCommands();
+        page.NewerArguments();
         return page._text.ToString();
     }
 
-    private IEnumerable<string> Names => _theirs.SelectMany(t => t.Keys).Concat(_ours.Keys).Distinct().Order(StringComparer.Ordinal);
+    private IEnumerable<string> Names => _ours.Keys.Order(StringComparer.Ordinal);
 
     private static string Shown(string command) => command.ToUpperInvariant().Replace('|', ' ');
 
@@ -62,11 +68,10 @@ internal sealed class CompatibilityPage
     {
         Line("# Command compatibility");
         Line();
-        Line("This page is generated from the commands of a running node and from the recorded command tables of other servers");
-        Line("(`tests/Engine.Tests/data`). A test fails when the page is outdated, and explains how to regenerate it.");
-        Line();
         Line("Hexad has the commands of Redis 8.8 and Valkey 9.1, with all their arguments. Replies, errors, keyspace notifications and");
-        Line("COMMAND output match Redis, or Valkey where only Valkey has a feature. The exceptions follow.");
+        Line("COMMAND output match Redis, or Valkey where only Valkey has a feature. The exceptions follow. This page is generated from the");
+        Line("command tables of a node and of the other servers. Those were built without the modules for JSON, filters and sketches, which");
+        Line("come with Redis 8.8, so the counts of the other servers leave these commands out.");
         Line();
         Head("Server", "Commands", "With subcommands", "Supported by Hexad", "Missing");
         for (int i = 0; i < servers.Length; i++)
@@ -83,8 +88,8 @@ internal sealed class CompatibilityPage
     {
         Line("## Missing commands");
         Line();
-        Line("Only those of two modules that come with Redis 8: search (`FT.*`) and time series (`TS.*`). They return an error that");
-        Line("says so. Hexad loads no modules.");
+        Line($"Hexad loads no modules: {string.Join(", ", refused.Select(Shown))} return an error that says so. So do the commands of two");
+        Line("modules that come with Redis 8: search (`FT.*`) and time series (`TS.*`).");
         Line();
     }
 
@@ -117,8 +122,7 @@ internal sealed class CompatibilityPage
     {
         Line("## Replies that differ from Redis 8.8");
         Line();
-        Line("A test sends the same random calls, valid and malformed, to Redis 8.8 and to Hexad, and compares the replies, the keyspace");
-        Line("notifications and the data (`tests/Compat.Tests/Differential`). It excuses exactly these differences:");
+        Line("Random calls, valid and malformed, differ in their replies, keyspace notifications and data only in this:");
         Line();
         Head("What", "Redis 8.8", "Hexad");
         foreach (string[] note in _notes.Replies)
@@ -132,8 +136,8 @@ internal sealed class CompatibilityPage
         Line();
         foreach (IGrouping<string, string[]> same in _notes.Differences.GroupBy(d => d[1]))
             Line($"- {string.Join(", ", same.Select(d => Shown(d[0])))}: {same.Key}.");
-        foreach (string[] excuse in _notes.Excuses)
-            Line($"- COMMAND DOCS of {Shown(excuse[0])}, {excuse[1]}: {excuse[2]}.");
+        foreach (IGrouping<string, string[]> same in _notes.Excuses.GroupBy(e => $"{e[1]}: {e[2]}"))
+            Line($"- COMMAND DOCS of {string.Join(", ", same.Select(e => Shown(e[0])))}, {same.Key}.");
         Line();
     }
 
@@ -141,54 +145,54 @@ internal sealed class CompatibilityPage
     {
         Line("## All commands");
         Line();
-        Line("After \"yes\", each column lists the options that the server has in addition to those of Redis 7.2. The Hexad column lists");
-        Line("the ones that Hexad supports and, after \"without\", the ones that it does not.");
+        Line("Hexad has all of these. Unless a label names other servers, Redis 7.2, Redis 8.8 and Valkey 9.1 have them, too.");
         Line();
+        Head("Group", "Commands");
         foreach ((string group, string title) in groups)
         {
-            List<string> names = Names.Where(n => GroupOf(n) == group).ToList();
-            if (names.Count == 0)
-                continue;
-            Line($"### {title}");
-            Line();
-            Head(["Command", .. servers.Select(s => s.Name), "Hexad"]);
-            foreach (string name in names)
-                Row([Shown(name), .. _theirs.Select(t => There(t, name)), Here(name)]);
-            Line();
+            IEnumerable<string> parts = Names.Where(n => GroupOf(n) == group && !Names.Any(other => IsSubcommand(other, n)))
+                .GroupBy(Label).OrderBy(same => same.Key, StringComparer.Ordinal)
+                .Select(same => same.Key + string.Join(", ", same.GroupBy(n => n.Split('|')[0]).Select(WithSubcommands)));
+            Row(title, string.Join("<br>", parts));
+        }
+        Line();
+    }
+
+    private void NewerArguments()
+    {
+        Line("## Arguments that Redis 7.2 lacks");
+        Line();
+        Line("Hexad has all of these.");
+        Line();
+        Head(["Command", .. servers[1..].Select(s => s.Name)]);
+        foreach (string name in Names)
+        {
+            string[][] added = [.. _theirs[1..].Select(t => t.TryGetValue(name, out CommandFact? fact) ? Added(fact, name).ToArray() : [])];
+            Assert.Empty(added.SelectMany(tokens => tokens).Except(Tokens(_ours[name])));
+            if (added.Any(tokens => tokens.Length > 0)) Row([Shown(name), .. added.Select(tokens => string.Join(", ", tokens))]);
         }
     }
 
-    private string GroupOf(string name)
-    {
-        CommandFact? fact = _ours.GetValueOrDefault(name) ?? _theirs.Select(t => t.GetValueOrDefault(name))
-            .FirstOrDefault(f => f is not null);
-        return groups.Any(g => g.Group == fact!.Group) ? fact!.Group : "server";
-    }
+    private static bool IsSubcommand(string name, string container) => name.StartsWith(container + "|", StringComparison.Ordinal);
 
-    private string There(Dictionary<string, CommandFact> table, string name)
-    {
-        if (!table.TryGetValue(name, out CommandFact? fact))
-            return "–";
-        return Join("yes", Added(fact, name));
-    }
+    private static string WithSubcommands(IGrouping<string, string> command) => command.First() == command.Key ? Shown(command.Key)
+        : $"{Shown(command.Key)} ({string.Join(", ", command.Select(n => Shown(n.Split('|')[1])))})";
 
-    private string Here(string name)
+    private string GroupOf(string name) => groups.Any(g => g.Group == _ours[name].Group) ? _ours[name].Group : "server";
+
+    private string Label(string name)
     {
-        CommandFact ours = _ours[name];
-        IEnumerable<string> wanted = _theirs.Where(t => t.ContainsKey(name)).SelectMany(t => Added(t[name], name)).Distinct().ToList();
-        HashSet<string> has = Tokens(ours);
-        string text = Join("yes", wanted.Where(has.Contains));
-        string without = string.Join(", ", wanted.Where(w => !has.Contains(w)));
-        return without.Length == 0 ? text : text + "; without " + without;
+        string[] others = [.. servers.Where((_, i) => _theirs[i].ContainsKey(name)).Select(s => s.Name)];
+        if (others.Length == servers.Length) return "";
+        if (others.Length > 0) return $"*{string.Join(" and ", others)}:* ";
+        return GroupOf(name) == "module" ? "*Modules that come with Redis 8.8:* " : "*None of them:* ";
     }
 
     private IEnumerable<string> Added(CommandFact fact, string name) =>
         _theirs[0].TryGetValue(name, out CommandFact? before) ? Tokens(fact).Except(Tokens(before)) : [];
 
     private static HashSet<string> Tokens(CommandFact fact) =>
-        [.. fact.Fields[^1].Split(' ', ',', '(', ')').Where(w => w.StartsWith("t=", StringComparison.Ordinal)).Select(w => w[2..])];
-
-    private static string Join(string word, IEnumerable<string> options) => options.Any() ? $"{word}, {string.Join(", ", options)}" : word;
+        [.. fact.Fields[^1].Split(' ', ',', '(', ')').Where(w => w is ['t', '=', _, ..]).Select(w => w[2..])];
 
     private static string Number(int number) => number.ToString(CultureInfo.InvariantCulture);
 }
