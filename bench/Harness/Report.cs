@@ -37,7 +37,7 @@ public sealed record Results(string Machine, IReadOnlyList<ServerFacts> Servers)
 /// </summary>
 public sealed class Report(Results results)
 {
-    private const int WorstCount = 40, WorstPipelines = 10;
+    private const int WorstInChart = 40, WorstRows = 10;
     private const string CommonSection = "get-and-set";
     private readonly string[] _names = [.. results.Servers.Select(static s => s.Command.Name)];
     private readonly CaseResult[] _worstFirst = [.. results.Cases.OrderBy(static c => c.Lead?.Middle ?? double.MaxValue)];
@@ -54,7 +54,7 @@ public sealed class Report(Results results)
         if (Compared.Length > 0) CpuTables();
         CaseResult[] shallow = [.. results.Pipelines.Where(static c => c.Lead is not null).OrderBy(static c => c.Lead!.Value.Middle)];
         if (shallow.Length > 0)
-            Table("pipelines", Header(_names), shallow.Take(WorstPipelines).Select(c => Row(c, _names)), $"{Verdict(shallow)}. The worst:");
+            Table("pipelines", Header(_names), shallow.Take(WorstRows).Select(c => Row(c, _names)), $"{Verdict(shallow)}. The worst:");
         Table("six-nodes", Header(_names), results.Cases.Where(static c => c.Case.Section.HasSixNodes).Select(c => Row(c, _names)));
         string[] withGarnet = [_names[0], results.Garnet?.Command.Name ?? ""];
         Table("garnet", Header(withGarnet), results.GarnetCases.Select(c => Row(c, withGarnet)));
@@ -72,7 +72,7 @@ public sealed class Report(Results results)
         File.WriteAllText(Path.Combine(folder, "cases.md"), $"# All cases, worst first\n\nMeasured on {results.Machine}. "
             + "[Performance](../../docs/performance.md) explains the figures.\n\n"
             + Markdown(Header(_names), _worstFirst.Select(c => Row(c, _names))));
-        if (Compared.Length > 0) File.WriteAllText(Path.Combine(folder, "cases.svg"), Chart.Of(Compared, WorstCount));
+        if (Compared.Length > 0) File.WriteAllText(Path.Combine(folder, "cases.svg"), Chart.Of(Compared, WorstInChart));
         Samples("load.csv", "case,server,cpu_us_per_call_in_each_round", Rounds(results.Cases));
         Samples("pipelines.csv", "case,server,cpu_us_per_call_in_each_round", Rounds(results.Pipelines));
         Samples("garnet.csv", "case,server,cpu_us_per_call_in_each_round", Rounds(results.GarnetCases));
@@ -96,7 +96,7 @@ public sealed class Report(Results results)
             + (inProgram.Length == 0 ? "." : $",\nand {Mean(inProgram):F2} in the {inProgram.Length} that system calls do not dominate.")
             + $" No other server has the commands of {results.Cases.Count(static c => c.Lead is null)} more cases.");
         Table("strings", Header(_names), results.Cases.Where(static c => c.Case.Section.Name == CommonSection).Select(c => Row(c, _names)));
-        Table("worst", [.. Header(_names), "cause"], compared.Take(Math.Max(WorstCount, compared.Count(static c => c.Lead?.Middle < 1)))
+        Table("worst", [.. Header(_names), "cause"], compared.Take(Math.Max(WorstRows, compared.Count(static c => c.Lead?.Middle < 1)))
             .Select(c => (string[])[.. Row(c, _names), c.Lead?.Low > 1 ? "" : c.Case.Cause]));
     }
 

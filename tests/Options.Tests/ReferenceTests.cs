@@ -2,6 +2,7 @@ using System;
 using System.Collections.Generic;
 using System.Globalization;
 using System.IO;
+using System.Linq;
 using System.Text;
 using Xunit;
 
@@ -30,7 +31,8 @@ public sealed class ReferenceTests
             These are the options of `hexad server`. Each can stand in a configuration file (`maxmemory 4gb`), on the command line
             (`--maxmemory 4gb`) and in `CONFIG GET`. `CONFIG SET` changes an option while the node runs, unless *restart* stands beside
             it, and `CONFIG REWRITE` saves the changes in the configuration file. For *protected* options, `enable-protected-configs` has
-            to allow that. [hexad.conf](../hexad.conf) is a sample file with the same options.
+            to allow that. [hexad.conf](../hexad.conf) is a sample file with the same options. An option whose default is `yes` or
+            `no` takes both, and a number is 0 or more, unless its text or the brackets after its default name other values.
 
             Memory sizes accept units: `1k` is 1000 bytes, `1kb` is 1024 bytes, and likewise `m`, `mb`, `g` and `gb`. In a configuration
             file, `include FILE` inserts another file, `user NAME RULE…` defines an [ACL user](security.md), and
@@ -49,9 +51,16 @@ public sealed class ReferenceTests
             """);
         foreach ((string section, string title) in SampleConfig.Sections)
         {
-            text.Append("\n## ").Append(title).Append("\n\n| Option | Default | Values | Purpose |\n|---|---|---|---|\n");
+            text.Append("\n## ").Append(title).Append("\n\n| Option | Default | Purpose |\n|---|---|---|\n");
             foreach (OptionRow row in NodeOptions.Rows)
-                if (row.Section == section && !row.Is(OptionTraits.Hidden)) Append(text, row);
+                if (row.Section == section && !row.Is(OptionTraits.Hidden) && row.Pending is null) Append(text, row);
+        }
+
+        text.Append("\n## Options that have no effect yet\n\n| Options | Hexad does not support |\n|---|---|\n");
+        foreach (IGrouping<string?, OptionRow> same in NodeOptions.Rows.Where(static row => row.Pending is not null
+            && !row.Is(OptionTraits.Hidden)).GroupBy(static row => row.Pending))
+        {
+            text.Append("| ").AppendJoin(", ", same.Select(static row => $"`{row.Name}`")).Append(" | ").Append(same.Key).Append(" |\n");
         }
 
         return text.ToString();
@@ -59,7 +68,7 @@ public sealed class ReferenceTests
 
     private static void Append(StringBuilder text, OptionRow row)
     {
-        string help = row.Pending is null ? row.Help ?? "" : $"{row.Help} Has no effect yet: Hexad does not support {row.Pending}.";
+        string help = row.Help ?? "";
         if (row.Alias is not null) help += $" Another name: {row.Alias}.";
         var lines = new List<string>();
         foreach (string line in new NodeOptions().FileLines(row))
@@ -67,28 +76,28 @@ public sealed class ReferenceTests
         text.Append("| `").Append(row.Name).Append('`').Append(row.Is(OptionTraits.Live) ? "" : " *restart*")
             .Append(row.Is(OptionTraits.Protected) ? " *protected*" : "")
             .Append(" | ").Append(lines.Count == 0 ? "none" : string.Join("<br>", lines))
-            .Append(" | ").Append(Cell(Values(row))).Append(" | ").Append(Cell(help)).Append(" |\n");
+            .Append(Values(row) is { } values ? $" ({Cell(values)})" : "").Append(" | ").Append(Cell(help)).Append(" |\n");
     }
 
-    private static string Values(OptionRow row) => row.Kind switch
+    /// <summary>The values of an option; null if its default and its help show them.</summary>
+    private static string? Values(OptionRow row) => row.Kind switch
     {
-        OptionKind.Bool => "yes, no",
-        OptionKind.Keyword => string.Join(", ", row.Keywords),
+        OptionKind.Keyword when !row.Keywords.All(HelpWords(row).Contains) => string.Join(", ", row.Keywords),
         OptionKind.Number => Numbers(row),
-        OptionKind.Arguments => "several words",
-        _ => "text",
+        _ => null,
     };
 
-    private static string Numbers(OptionRow row)
+    private static HashSet<string> HelpWords(OptionRow row) => [.. (row.Help ?? "").Split(' ', ',', '.', ':', ';')];
+
+    private static string? Numbers(OptionRow row)
     {
         if (row.Unit == OptionUnit.MemoryOrPercent) return "bytes, or a percentage";
-        if (row.Unit == OptionUnit.Octal) return "octal number";
-        string unit = row.Unit == OptionUnit.Memory ? "bytes" : "number";
+        if (row.Unit == OptionUnit.Octal) return "octal";
         // The limits of the type itself say nothing.
-        bool isLimited = row.Max is not (int.MaxValue or uint.MaxValue or long.MaxValue or ulong.MaxValue);
-        if (!isLimited && row.Min == int.MinValue) return unit;
-        return isLimited ? string.Create(CultureInfo.InvariantCulture, $"{unit}, {row.Min} to {row.Max}")
-            : string.Create(CultureInfo.InvariantCulture, $"{unit}, {row.Min} or more");
+        if (row.Max is not (int.MaxValue or uint.MaxValue or long.MaxValue or ulong.MaxValue))
+            return string.Create(CultureInfo.InvariantCulture, $"{row.Min} to {row.Max}");
+        if (row.Min == int.MinValue) return "any";
+        return row.Min == 0 ? null : string.Create(CultureInfo.InvariantCulture, $"from {row.Min}");
     }
 
     private static string Cell(string text) =>
