@@ -57,11 +57,9 @@ public sealed class ReferenceTests
         }
 
         text.Append("\n## Options that have no effect yet\n\n| Options | Hexad does not support |\n|---|---|\n");
-        foreach (IGrouping<string?, OptionRow> same in NodeOptions.Rows.Where(static row => row.Pending is not null
-            && !row.Is(OptionTraits.Hidden)).GroupBy(static row => row.Pending))
-        {
+        OptionRow[] pending = [.. NodeOptions.Rows.ToArray().Where(static row => row.Pending is not null && !row.Is(OptionTraits.Hidden))];
+        foreach (IGrouping<string?, OptionRow> same in pending.GroupBy(static row => row.Pending))
             text.Append("| ").AppendJoin(", ", same.Select(static row => $"`{row.Name}`")).Append(" | ").Append(same.Key).Append(" |\n");
-        }
 
         return text.ToString();
     }
