@@ -69,6 +69,7 @@ public sealed class DoctorTests : IDisposable
     [InlineData(1, "masteruser", "primaryuser")]
     [InlineData(1, "busy-reply-threshold", "lua-time-limit")]
     [InlineData(0, "metrics-port")]
+    [InlineData(0, "cluster-scale-order")]
     [InlineData(0, "daemonize", "supervised", "syslog-enabled")]
     public void An_option_that_differs_is_named_once_unless_it_belongs_to_its_node(int findings, params string[] names)
     {

@@ -18,7 +18,7 @@ internal static class OptionComparison
         "cluster-config-file", "cluster-machine", "cluster-announce-", "cluster-replica-no-failover", "replicaof", "replica-priority",
         "replica-announce", "proc-title-template", "tls-cert", "tls-key", "tls-client-", "server_cpulist", "server-cpulist", "bio_cpulist",
         "bio-cpulist", "aof_rewrite_cpulist", "aof-rewrite-cpulist", "bgsave_cpulist", "bgsave-cpulist", "availability-zone",
-        "primary-port", "sentinel-port", "sentinel-announce-port",
+        "primary-port", "sentinel-port", "sentinel-announce-port", "cluster-scale-order",
     ];
 
     /// <summary>Parts of second names of other options.</summary>
