@@ -33,6 +33,7 @@ internal static class Program
           check-aof [--fix] FILE.manifest    Checks an append-only file, and cuts off a damaged end (redis-check-aof)
           up [option]…                       Starts a local cluster on this machine
           down [option]…                     Stops the local cluster
+          kubernetes-zone SERVICE FILE       Writes the zone of this pod into a configuration file
 
         Run "hexad PROGRAM --help" for the options of a program. If hexad is started under a name in parentheses,
         for example through a symbolic link, it runs that program.
@@ -90,6 +91,7 @@ internal static class Program
         new("check-aof", ["redis-check-aof"], FirstProcess.EndsOnSigterm(CheckAof.Run)),
         new("up", [], RunLocalCluster),
         new("down", [], RunLocalCluster),
+        new("kubernetes-zone", [], FirstProcess.EndsOnSigterm(KubernetesZone.Run)),
     ];
 
     private static int RunLocalCluster(string name, string[] arguments) => UpProgram.Run(name, arguments, PrintVersion);
