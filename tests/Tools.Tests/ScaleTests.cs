@@ -36,6 +36,7 @@ public sealed class ScaleTests : IDisposable
     [InlineData(1, "do not make whole shards", "scale", 4, "--replicas", "2")]
     [InlineData(1, "do not make whole shards", "scale", 4, "--replicas", "-1")]
     [InlineData(1, "needs a number of seconds", "scale", 4, "--patience", "soon")]
+    [InlineData(1, "needs a number of seconds", "scale", 4, "--uptime", "long")]
     [InlineData(1, "needs OPTION=VALUE", "scale", 4, "--when", "ready")]
     [InlineData(1, "needs OPTION=VALUE", "shrink", 4, "--require", "ready")]
     [InlineData(1, "A requirement is not met", "shrink", 4, "--require", "cluster-databases=2")]
@@ -251,6 +252,90 @@ public sealed class ScaleTests : IDisposable
         Assert.True(NodeView.TryParse("a 10.0.0.1:6379@16379,db-1.db.shop.svc master - 0 0 1 connected", out List<NodeView> views));
         Assert.Equal(isIt, views[0].IsAt(new Endpoint(host, 6379)));
         Assert.False(views[0].IsAt(new Endpoint(host, 6380)));
+    }
+
+    [Theory]
+    [InlineData(null, null)]
+    [InlineData("-BUSY Redis is busy running a script.\r\n", null)]
+    [InlineData("-ERR unknown command 'CONFIG'\r\n", 1)]
+    [InlineData("*0\r\n", 1)]
+    public void A_missing_answer_is_not_taken_for_one_database(string? reply, int? count)
+    {
+        using var server = new ScriptedServer(_ => reply);
+        using ClusterNode node = ClusterNode.Connect(new Endpoint("127.0.0.1", server.Port), ClusterLog.Quiet(), Credentials.None)!;
+        Assert.Equal(count, node.Databases());
+        Assert.Equal(count is not null, node.InEachDatabase(static _ => true));
+    }
+
+    [Theory]
+    [InlineData("CONFIG GET cluster-machine")]
+    [InlineData("CONFIG GET cluster-scale-order")]
+    [InlineData("INFO durability")]
+    public void A_round_with_a_missing_answer_decides_nothing(string command)
+    {
+        _nodes[2].Replies[command] = "-BUSY Redis is busy running a script.\r\n";
+        AssertUnchanged(1, $"No progress for 0 s: {_nodes[2].Address}", "shrink", 3, "--dry-run");
+    }
+
+    [Theory]
+    [InlineData(0, 1, "does not respond, and an update could stop the rest of its shard")]
+    [InlineData(2, 1, "does not respond, and an update could stop the rest of its shard")]
+    [InlineData(3, 0, "No node has to leave")]
+    public void An_update_waits_for_all_members_but_the_one_that_it_replaces_first(int stopped, int code, string reason)
+    {
+        _nodes[stopped].Server.Dispose();
+        AssertUnchanged(code, reason, "shrink", 4, "--before-update");
+    }
+
+    [Fact]
+    public void An_update_waits_for_a_member_that_does_not_serve()
+    {
+        _nodes[1].Replies["CLUSTER INFO"] = ScriptedCluster.Bulk("cluster_state:fail\r\n");
+        AssertUnchanged(1, "serves no clients", "shrink", 4, "--before-update");
+    }
+
+    [Theory]
+    [InlineData(34, 1, "has not run for 35 s yet", "scale", 4)]
+    [InlineData(34, 1, "has not run for 35 s yet", "shrink", 3)]
+    [InlineData(34, 1, "has not run for 35 s yet", "shrink", 4, "--before-update")]
+    [InlineData(35, 0, "all are in sync", "scale", 4)]
+    [InlineData(35, 0, "No node has to leave", "shrink", 4, "--before-update")]
+    public void A_node_that_has_just_started_is_waited_for(int uptime, int code, string reason, string command, int count,
+        params string[] options)
+    {
+        foreach (ScriptedNode node in _nodes)
+            node.Replies["INFO server"] = ScriptedCluster.Bulk($"uptime_in_seconds:{(node == _nodes[1] ? uptime : 99)}\r\n");
+        AssertUnchanged(code, reason, command, count, ["--uptime", "35", .. options]);
+    }
+
+    [Theory]
+    [InlineData(null, 0, "No cluster was found")]
+    [InlineData("4", 0, "No cluster was found")]
+    [InlineData("6", 1, "Could not connect")]
+    public void Nodes_that_do_not_run_can_be_updated_but_not_taken_away(string? formerCount, int expected, string reason)
+    {
+        _cluster.Dispose();
+        string[] arguments = ["shrink", "--before-update", "--patience", "0", .. _nodes.Select(static node => node.Address)];
+        (int code, string output) =
+            ScriptedCluster.Run(TribArguments.Parse(arguments, name => name == "HEXAD_FORMER_NODES" ? formerCount : null, out _)!);
+        Assert.True(code == expected, output);
+        Assert.Contains(reason, output, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public void Nodes_that_refuse_the_login_are_not_taken_for_absent()
+    {
+        foreach (ScriptedNode node in _nodes) node.Replies["INFO cluster"] = "-NOAUTH Authentication required.\r\n";
+        AssertUnchanged(1, "NOAUTH", "shrink", 4, "--before-update");
+    }
+
+    [Fact]
+    public void Reshape_takes_back_a_node_that_an_earlier_run_has_removed()
+    {
+        ScriptedNode removed = new('e', "");
+        using var alone = new ScriptedCluster(removed);
+        AssertUnchanged(0, "No node has to leave", "shrink", 4, removed.Address, "--before-update", "--dry-run");
+        AssertUnchanged(0, "Would be done: Join", "shrink", 4, removed.Address, "--before-update", "--reshape", "--dry-run");
     }
 
     private static void SetOption(ScriptedNode node, string name, string value) =>

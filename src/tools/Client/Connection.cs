@@ -32,6 +32,9 @@ public sealed class ConnectionException(ConnectionFault fault, string message) :
 {
     /// <summary>How it failed.</summary>
     public ConnectionFault Fault { get; } = fault;
+
+    /// <summary>Whether it is known that no server runs there: the name does not exist, or nothing listens at the port.</summary>
+    public bool IsAbsent { get; init; }
 }
 
 /// <summary>Options for a new connection.</summary>
@@ -110,7 +113,10 @@ public sealed class Connection : IDisposable
         }
         catch (Exception e) when (e is SocketException or ArgumentException)
         {
-            throw new ConnectionException(ConnectionFault.Refused, e.Message);
+            throw new ConnectionException(ConnectionFault.Refused, e.Message)
+            {
+                IsAbsent = e is SocketException { SocketErrorCode: SocketError.HostNotFound or SocketError.NoData },
+            };
         }
 
         ConnectionException? last = null;
@@ -125,7 +131,10 @@ public sealed class Connection : IDisposable
             {
                 last = new ConnectionException(
                     e.SocketErrorCode == SocketError.TimedOut ? ConnectionFault.TimedOut : ConnectionFault.Refused,
-                    endpoint.SocketPath is { } path && !File.Exists(path) ? "No such file or directory" : Reason(e));
+                    endpoint.SocketPath is { } path && !File.Exists(path) ? "No such file or directory" : Reason(e))
+                {
+                    IsAbsent = e.SocketErrorCode == SocketError.ConnectionRefused && last?.IsAbsent != false,
+                };
             }
         }
 

@@ -37,6 +37,7 @@ public static class ClusterCommands
         KeptReplicas = ("replicas <arg>", "Number of replicas for each master; required if the cluster has replicas"),
         Patience = ("patience <arg>", "Seconds to wait without progress (default: 60)"),
         Require = ("require <option=value>", "Fails at once if a node has another value"),
+        Uptime = ("uptime <arg>", "Waits until all nodes have run for this many seconds, as for caches of the DNS"),
         Eviction = ("allow-eviction", "Moves slots although their target has to evict keys"),
         MissingReplicas = ("allow-missing-replicas", "Moves slots although a replica of the target could be elected without them");
 
@@ -63,11 +64,13 @@ public static class ClusterCommands
             ("master-id <arg>", "ID or address of its master (default: the one with the fewest replicas)")),
         new("del-node", 2, "host:port node_id", "Removes a node that has no slots."),
         new("scale", -1, "host1:port1 ... hostN:portN", "Creates, grows or regroups a cluster until these nodes are equal shards.",
-            KeptReplicas, ("durable", "Makes every shard durable"), Patience, Require, Eviction,
+            KeptReplicas, ("durable", "Makes every shard durable"), Patience, Require, Uptime, Eviction,
             ("follow", "Waits while the latest run of scale or shrink has asked for another shape"),
             ("when <option=value>", "Moves no data until all nodes have this value, as after a rolling update")),
         new("shrink", -1, "host1:port1 ... hostN:portN", "Moves slots, replicas and votes to these nodes, and removes all others.",
-            KeptReplicas, Patience, Require, Eviction),
+            KeptReplicas, Patience, Require, Uptime, Eviction,
+            ("before-update", "Also waits until the nodes can be restarted one by one, from the last to the first"),
+            ("reshape", "Does the work of scale if all these nodes respond, also if none has to leave")),
         new("call", -2, "host:port command arg arg .. arg", "Sends a command to all nodes, and fails if one replies with an error.",
             ("only-masters", "Sends it only to masters"), ("only-replicas", "Sends it only to replicas")),
         new("set-timeout", 2, "host:port milliseconds", "Sets cluster-node-timeout on all nodes."),

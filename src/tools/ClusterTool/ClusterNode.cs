@@ -62,6 +62,12 @@ public sealed class ClusterNode : IDisposable
     /// <summary>The number of its replicas.</summary>
     public int ReplicaCount { get; set; }
 
+    /// <summary>
+    /// Why a command has got no real answer: the connection has failed, or the node was busy or loading. Null if all have got one. What
+    /// has been concluded from a missing answer, such as the default of an option, must not decide anything.
+    /// </summary>
+    public string? MissingAnswer { get; private set; }
+
     /// <summary>The connection, for anything but commands and replies.</summary>
     public Connection Connection => _connection ?? throw new InvalidOperationException("The node is not connected");
 
@@ -69,17 +75,19 @@ public sealed class ClusterNode : IDisposable
     public static ClusterNode? Connect(Endpoint endpoint, ClusterLog log, Credentials credentials)
     {
         var node = new ClusterNode(endpoint, log, credentials);
-        if (node.Reconnect()) return node;
+        if (node.Reconnect(out _)) return node;
         node.Dispose();
         return null;
     }
 
     /// <summary>Connects, and loads what the node knows; null after an error, or if it is not in cluster mode.</summary>
-    public static ClusterNode? Load(Endpoint endpoint, ClusterLog log, Credentials credentials)
+    public static ClusterNode? Load(Endpoint endpoint, ClusterLog log, Credentials credentials) => Load(endpoint, log, credentials, out _);
+
+    /// <summary>The same; <paramref name="isAbsent"/> is <see cref="ConnectionException.IsAbsent"/>.</summary>
+    public static ClusterNode? Load(Endpoint endpoint, ClusterLog log, Credentials credentials, out bool isAbsent)
     {
-        ClusterNode? node = Connect(endpoint, log, credentials);
-        if (node is null) return null;
-        if (node.IsClusterNode() && node.LoadView()) return node;
+        var node = new ClusterNode(endpoint, log, credentials);
+        if (node.Reconnect(out isAbsent) && node.IsClusterNode() && node.LoadView()) return node;
         node.Dispose();
         return null;
     }
@@ -126,12 +134,18 @@ public sealed class ClusterNode : IDisposable
             catch (ConnectionException e)
             {
                 (reply, fault) = (Reply.Null(), e.Message);
+                MissingAnswer = fault;
                 return false;
             }
 
             fault = reply.IsError ? reply.Text : "";
             bool loading = reply.IsError && reply.StartsWith("LOADING "u8);
-            if (!loading || Stopwatch.GetElapsedTime(start).TotalMilliseconds > LoadingPatienceMs) return !reply.IsError;
+            if (!loading || Stopwatch.GetElapsedTime(start).TotalMilliseconds > LoadingPatienceMs)
+            {
+                if (loading || (reply.IsError && reply.StartsWith("BUSY "u8))) MissingAnswer = fault;
+                return !reply.IsError;
+            }
+
             Thread.Sleep(LoadingPauseMs);
         }
     }
@@ -248,16 +262,16 @@ public sealed class ClusterNode : IDisposable
     public bool Knows(string command) =>
         !TryRequest(out Reply reply, out _, "COMMAND", "INFO", command) || reply.Elements is not [{ IsNull: true }];
 
-    /// <summary>The number of databases in cluster mode. One if the server does not return the option.</summary>
-    public int Databases
+    /// <summary>The number of databases in cluster mode: one if the server does not have or show the option; null after an error.</summary>
+    public int? Databases()
     {
-        get
-        {
-            if (_databases > 0) return _databases;
-            string option = IsSingleShard ? "databases" : "cluster-databases";
-            bool isTold = TryRequest(out Reply reply, out _, "CONFIG", "GET", option) && reply.Elements.Count == 2;
-            return _databases = isTold ? Math.Max(1, (int)CNumber.Integer(reply.Elements[1].Text)) : 1;
-        }
+        if (_databases > 0) return _databases;
+        string option = IsSingleShard ? "databases" : "cluster-databases";
+        if (TryRequest(out Reply reply, out string fault, "CONFIG", "GET", option) && reply.Elements is [_, var count])
+            return _databases = Math.Max(1, (int)CNumber.Integer(count.Text));
+        if (MissingAnswer != fault) return _databases = 1;
+        Complain(reply, fault);
+        return null;
     }
 
     /// <summary>The name of its machine: the option <c>cluster-machine</c>, or else its host.</summary>
@@ -277,7 +291,8 @@ public sealed class ClusterNode : IDisposable
     /// <summary>Runs an action in each database until one returns false, which is returned.</summary>
     public bool InEachDatabase(Func<int, bool> action)
     {
-        for (int i = 0; i < Databases; i++)
+        if (Databases() is not { } count) return false;
+        for (int i = 0; i < count; i++)
             if (!InDatabase(i, () => action(i))) return false;
         return true;
     }
@@ -399,8 +414,9 @@ public sealed class ClusterNode : IDisposable
 
     private string Lost(string why) => $"Lost the connection to node {Address}: {why}";
 
-    private bool Reconnect()
+    private bool Reconnect(out bool isAbsent)
     {
+        isAbsent = false;
         try
         {
             _connection = Connection.Open(Endpoint, Options);
@@ -409,6 +425,7 @@ public sealed class ClusterNode : IDisposable
         }
         catch (ConnectionException e)
         {
+            isAbsent = e.IsAbsent;
             _log.Refuse($"Could not connect to Redis at {Address}: {e.Message}");
         }
 

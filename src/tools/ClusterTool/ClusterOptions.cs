@@ -17,6 +17,8 @@ public static class ClusterOptions
         "json" => request with { Json = true },
         "slave" => request with { Slave = true },
         "durable" => request with { Durable = true },
+        "before-update" => request with { BeforeUpdate = true },
+        "reshape" => request with { Reshape = true },
         "follow" => request with { Follow = true },
         "allow-eviction" => request with { AllowEviction = true },
         "copy" => request with { Copy = true },
@@ -37,6 +39,7 @@ public static class ClusterOptions
     {
         "replicas" => request with { Replicas = CNumber.Int32(value), ReplicasText = value },
         "patience" => request with { PatienceSeconds = int.TryParse(value, out int seconds) ? seconds : -1 },
+        "uptime" => request with { UptimeSeconds = int.TryParse(value, out int uptime) ? uptime : -1 },
         "when" => request with { When = value },
         "require" => request with { Require = value },
         "master-id" => request with { MasterId = value },

@@ -48,6 +48,18 @@ public sealed record ClusterRequest
     /// <summary><c>option=value</c>: scale and shrink refuse a cluster in which a node has another value; null for no condition.</summary>
     public string? Require { get; init; }
 
+    /// <summary>How long all nodes must have been running before scale and shrink move data, or end.</summary>
+    public int UptimeSeconds { get; init; }
+
+    /// <summary>Whether shrink also waits until the listed nodes can be restarted one by one, from the last to the first.</summary>
+    public bool BeforeUpdate { get; init; }
+
+    /// <summary>The number of nodes that were asked for before this update, if it is known: the variable HEXAD_FORMER_NODES.</summary>
+    public int FormerNodeCount { get; init; }
+
+    /// <summary>Whether shrink does the work of scale if all listed nodes respond, although no node has to leave.</summary>
+    public bool Reshape { get; init; }
+
     /// <summary>Whether scale gives way to the latest run of scale or shrink, also if that has ended, instead of replacing it.</summary>
     public bool Follow { get; init; }
 

@@ -93,14 +93,15 @@ internal sealed class RestoreCommand(ClusterRequest request, ClusterLog log)
     private bool Restore(ClusterMap map, string file, KeyImport import, StateFile state)
     {
         log.Step($">>> Loading {file}");
-        using DumpServer? server = DumpServer.Load(file, Math.Max(DefaultDatabases, map.Nodes[0].Databases), log, out ClusterNode? source);
+        int most = map.Masters.Min(static master => master.Databases() ?? 0);
+        if (most == 0) return false;
+        using DumpServer? server = DumpServer.Load(file, Math.Max(DefaultDatabases, most), log, out ClusterNode? source);
         if (server is null) return false;
         using (source)
         {
             source!.SetTimeout(2 * request.TimeoutMs);
             if (!source.Ask(out Reply info, "INFO", "keyspace")) return false;
             List<int> databases = InfoText.Databases(info.Text);
-            int most = map.Masters.Min(static master => master.Databases);
             if (databases.Exists(database => database >= most))
             {
                 log.Bad($"[ERR] {file} has keys in database {databases.Max()}, and the cluster has {most}. Start its nodes with a greater "

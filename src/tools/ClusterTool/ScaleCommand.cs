@@ -20,8 +20,8 @@ public sealed class ScaleCommand(ClusterRequest request, ClusterLog log)
     private ScaleOrder? _order;
     private bool _hasBegun, _hasShownGoal;
 
-    /// <summary>What a round has found: a step, a reason to wait, or the end.</summary>
-    private sealed record Verdict(PlanStep? Step = null, string? Wait = null, int ExitCode = 0)
+    /// <summary>What a round has found: a step, a reason to wait, or the end, which prints its message and returns the exit code.</summary>
+    private sealed record Verdict(PlanStep? Step = null, string? Wait = null, Func<int>? End = null)
     {
         /// <summary>Whether the wait is for something outside the cluster, which another run may be there to mend.</summary>
         public bool IsIdle { get; init; }
@@ -32,7 +32,7 @@ public sealed class ScaleCommand(ClusterRequest request, ClusterLog log)
     /// <summary>Runs the command; returns the exit code.</summary>
     public int Run()
     {
-        if (ArgumentFault() is { } fault) return Refuse(fault).ExitCode;
+        if (ArgumentFault() is { } fault) return Fail(fault);
         using var turn = new ScaleLock(_endpoints[0], request.Credentials);
         var progress = new ScaleProgress();
         while (true)
@@ -41,6 +41,8 @@ public sealed class ScaleCommand(ClusterRequest request, ClusterLog log)
             using var survey = new ScaleSurvey(_endpoints, request.Credentials, log);
             Verdict verdict = Unfit(survey) ?? Precedence(survey)
                 ?? (isHeld ? Judge(survey) : new Verdict(Wait: "another run of scale or shrink is changing the cluster"));
+            // A node that stops in the middle of a round seems to have the defaults of its options, no keys and no durable shard.
+            if (verdict.Wait is null && survey.MissingAnswer is { } missing) verdict = new Verdict(Wait: missing);
             string? wait = verdict.Wait;
             if (verdict.Step is { } step)
             {
@@ -51,7 +53,7 @@ public sealed class ScaleCommand(ClusterRequest request, ClusterLog log)
                 if (wait is null) continue;
             }
 
-            if (wait is null) return verdict.ExitCode;
+            if (wait is null) return verdict.End!();
             if (verdict.IsIdle) turn.Dispose();
             if (progress.IsNew(wait))
             {
@@ -62,7 +64,7 @@ public sealed class ScaleCommand(ClusterRequest request, ClusterLog log)
             TimeSpan waited = progress.Waited;
             if (progress.HasMoreData(survey.Listed.Union(survey.Members))) progress.Restart();
             else if (waited.TotalSeconds >= request.PatienceSeconds)
-                return Refuse($"No progress for {request.PatienceSeconds} s: {wait}\nTo go on, run the command again.").ExitCode;
+                return Fail($"No progress for {request.PatienceSeconds} s: {wait}\nTo go on, run the command again.");
             int pauseMs = (int)Math.Clamp(waited.TotalMilliseconds / 4, ShortestPauseMs, LongestPauseMs);
             Thread.Sleep(verdict.Step is null ? pauseMs : LongestPauseMs);
         }
@@ -82,6 +84,7 @@ public sealed class ScaleCommand(ClusterRequest request, ClusterLog log)
         if (request.Replicas < 0 || _endpoints.Count % (request.Replicas + 1L) != 0)
             return $"{_endpoints.Count} nodes do not make whole shards with {request.Replicas} replicas each.";
         if (request.PatienceSeconds < 0) return $"{log.Option("patience")} needs a number of seconds.";
+        if (request.UptimeSeconds < 0) return $"{log.Option("uptime")} needs a number of seconds.";
         if (request.Require?.IndexOf('=') < 1) return $"{log.Option("require")} needs OPTION=VALUE.";
         return request.When?.IndexOf('=') < 1 ? $"{log.Option("when")} needs OPTION=VALUE." : null;
     }
@@ -116,16 +119,9 @@ public sealed class ScaleCommand(ClusterRequest request, ClusterLog log)
 
     private Verdict Judge(ScaleSurvey survey)
     {
-        // Before a cluster grows, some of the listed nodes do not exist. An earlier run may have ended before all votes had moved.
-        _hasBegun |= survey.Unlisted.Count > 0;
-        if (Shrinks && !_hasBegun && survey.Reference is null && survey.Listed.Count > _endpoints.Count / 2)
-        {
-            log.Warn("[WARNING] No cluster was found: none of the listed nodes that respond is in one. Nothing was removed.");
-            return new Verdict();
-        }
-
-        if (Shrinks && !_hasBegun && survey.Reference is not null)
-            return survey.FormerVoter() is { } vote ? new Verdict(Wait: vote) : Done("No node has to leave the cluster.");
+        _hasBegun |= survey.Unlisted.Count > 0 || (survey is { Silence: null, Reference: not null }
+            && (request.Reshape || (request.BeforeUpdate && survey.Replaced.Count > 0)));
+        if (Shrinks && !_hasBegun && WithoutLeavers(survey) is { } verdict) return verdict;
         if (survey.Silence is { } silence) return new Verdict(Wait: silence) { IsIdle = true };
         int replicas = request.Replicas == 0 && survey.Listed[0].IsSingleShard ? _endpoints.Count - 1 : request.Replicas;
         int shards = CreationPlan.MasterCount(_endpoints.Count, replicas);
@@ -135,6 +131,23 @@ public sealed class ScaleCommand(ClusterRequest request, ClusterLog log)
         var steps = new ScaleSteps(survey, request, log);
         if (survey.IsUnformed) return new Verdict(steps.Create(replicas));
         return Membership(survey, steps) ?? Shape(survey, steps, shards);
+    }
+
+    /// <summary>What shrink does while it knows of no member that has to leave; null if too few nodes respond to know.</summary>
+    private Verdict? WithoutLeavers(ScaleSurvey survey)
+    {
+        // Before a cluster grows, some of the listed nodes do not exist. An earlier run may have ended before all votes had moved.
+        if (survey.Reference is not null)
+        {
+            return (survey.FormerVoter() ?? (request.BeforeUpdate ? survey.RestartRisk(request.UptimeSeconds) : null)) is { } wait
+                ? new Verdict(Wait: wait) { IsIdle = true } : Done("No node has to leave the cluster.");
+        }
+
+        // An update may be what lets the nodes start at all. But nodes that do not run may have slots, so none of them may go.
+        bool isBeforeStart = request.BeforeUpdate && request.FormerNodeCount <= _endpoints.Count
+            && survey.Listed.Count + survey.AbsentCount == _endpoints.Count;
+        return isBeforeStart || survey.Listed.Count > _endpoints.Count / 2 ? Success(() =>
+            log.Warn("[WARNING] No cluster was found: none of the listed nodes that respond is in one. Nothing was removed.")) : null;
     }
 
     private string? Misfit(ScaleSurvey survey, int shards)
@@ -188,6 +201,8 @@ public sealed class ScaleCommand(ClusterRequest request, ClusterLog log)
         if (step?.Action == ScaleAction.Assign) return new Verdict(steps.Of(step, plan));
         if (survey.Lack(request.When) is { } lack) return new Verdict(Wait: lack.Text) { IsIdle = true };
         if (survey.Lag() is { } lag) return new Verdict(Wait: lag);
+        // Clients that are sent to a node by its name may still have its former address.
+        if (survey.Newcomer(request.UptimeSeconds) is { } newcomer) return new Verdict(Wait: newcomer) { IsIdle = true };
         if (survey.OpenSlots() is { Length: > 0 } open) return new Verdict(steps.Close(open));
 
         // Slots move only between shards of the same mode.
@@ -211,15 +226,19 @@ public sealed class ScaleCommand(ClusterRequest request, ClusterLog log)
 
     private static string Count(int count, string noun) => $"{count} {noun}{(count == 1 ? "" : "s")}";
 
-    private Verdict Done(string text)
-    {
-        log.Good($"[OK] {text}");
-        return new Verdict();
-    }
+    private Verdict Done(string text) => Success(() => log.Good($"[OK] {text}"));
 
-    private Verdict Refuse(string text)
+    private static Verdict Success(Action report) => new(End: () =>
+    {
+        report();
+        return 0;
+    });
+
+    private Verdict Refuse(string text) => new(End: () => Fail(text));
+
+    private int Fail(string text)
     {
         log.Bad($"[ERR] {text}");
-        return new Verdict(ExitCode: 1);
+        return 1;
     }
 }

@@ -10,15 +10,17 @@ internal sealed class ScaleSurvey : IDisposable
 {
     private readonly ClusterLog _quiet = ClusterLog.Quiet(), _log;
     private readonly Credentials _credentials;
+    private readonly IReadOnlyList<Endpoint> _endpoints;
     private bool? _hasDurableShard;
 
     public ScaleSurvey(IReadOnlyList<Endpoint> endpoints, Credentials credentials, ClusterLog log)
     {
-        (_credentials, _log) = (credentials, log);
+        (_endpoints, _credentials, _log) = (endpoints, credentials, log);
         foreach (Endpoint endpoint in endpoints)
         {
-            if (Load(endpoint) is { } node) Listed.Add(node);
+            if (Load(endpoint, out bool isAbsent) is { } node) Listed.Add(node);
             else Silence ??= _quiet.Report.Errors[^1];
+            if (isAbsent) AbsentCount++;
         }
 
         // A node that was removed while it was down still knows the cluster, but the cluster does not know it.
@@ -44,6 +46,13 @@ internal sealed class ScaleSurvey : IDisposable
 
     /// <summary>Why the first listed node that cannot be used cannot; null if all can.</summary>
     public string? Silence { get; }
+
+    /// <summary>The number of listed nodes that are known not to run.</summary>
+    public int AbsentCount { get; }
+
+    /// <summary>Which node has left a question without an answer so far; null if none has.</summary>
+    public string? MissingAnswer => Listed.Union(Members).FirstOrDefault(static node => node.MissingAnswer is not null) is { } silent
+        ? $"{silent.Address} has not answered: {silent.MissingAnswer}" : null;
 
     /// <summary>A member of the cluster; null if there is no cluster.</summary>
     public ClusterNode? Reference { get; }
@@ -77,7 +86,7 @@ internal sealed class ScaleSurvey : IDisposable
     {
         foreach (NodeView view in Unlisted)
         {
-            ClusterNode? node = view.Port == 0 ? null : Load(new Endpoint(view.Host, view.Port));
+            ClusterNode? node = view.Port == 0 ? null : Load(new Endpoint(view.Host, view.Port), out _);
             if (node?.Id == view.Id && !IsAlone(node))
             {
                 Members.Add(node);
@@ -125,6 +134,29 @@ internal sealed class ScaleSurvey : IDisposable
     /// <summary>Why a member could not take its part in a failover now; null if all could.</summary>
     public string? Lag() => FirstOf(Lag) ?? FormerVoter();
 
+    /// <summary>Which listed node has run for less than a number of seconds; null if none has.</summary>
+    public string? Newcomer(int seconds) => seconds > 0 && Listed.Find(node => IsYounger(node, seconds)) is { } young
+        ? $"{young.Address} has not run for {seconds} s yet" : null;
+
+    /// <summary>
+    /// Why a rolling update that begins at the last of the listed nodes could stop a shard; null if it could not. The last node may be in
+    /// any state: the update replaces it first, and waits for it. That is how an update which has broken this node is corrected.
+    /// </summary>
+    public string? RestartRisk(int uptimeSeconds)
+    {
+        Endpoint last = _endpoints[^1];
+        if (Members.SelectMany(Known).FirstOrDefault(view => !view.IsAt(last) && !Members.Exists(member => member.Id == view.Id))
+            is { } absent)
+        {
+            return Replaced.Exists(view => view.Id == absent.Id)
+                ? $"the member {absent.Name} has lost its files. It is replaced when all listed nodes run, so add no nodes in this update"
+                : $"the member {absent.Name} does not respond, and an update could stop the rest of its shard";
+        }
+
+        return FirstOf(node => node.Endpoint == last ? null
+            : Lag(node) ?? (IsYounger(node, uptimeSeconds) ? $"has not run for {uptimeSeconds} s yet" : null));
+    }
+
     /// <summary>Which member waits for the vote of a node that is not in the cluster; null if none does.</summary>
     public string? FormerVoter() => FirstOf(node => Voters(node) is not { } voters ? "does not respond"
         : voters.All(id => Members.Exists(member => member.Id == id || Known(member).Any(view => view.Id == id))) ? null
@@ -140,12 +172,15 @@ internal sealed class ScaleSurvey : IDisposable
     }
 
     // A node that cannot be loaded is a reason to wait, and no error yet.
-    private ClusterNode? Load(Endpoint endpoint)
+    private ClusterNode? Load(Endpoint endpoint, out bool isAbsent)
     {
-        ClusterNode? node = ClusterNode.Load(endpoint, _quiet, _credentials);
+        ClusterNode? node = ClusterNode.Load(endpoint, _quiet, _credentials, out isAbsent);
         node?.ReportTo(_log);
         return node;
     }
+
+    private static bool IsYounger(ClusterNode node, int seconds) => seconds > 0
+        && (!node.TryRequest(out Reply info, out _, "INFO", "server") || InfoText.Number(info.Text, "uptime_in_seconds") < seconds);
 
     private string? FirstOf(Func<ClusterNode, string?> fault) =>
         Members.Select(node => fault(node) is { } text ? $"{node.Address} {text}" : null).OfType<string>().FirstOrDefault();

@@ -15,8 +15,10 @@ internal static class SingleShard
         if (nodes.FirstOrDefault(static node => node.IsSingleShard) is not { } first) return null;
         if (nodes.FirstOrDefault(static node => !node.IsSingleShard) is { } ordinary)
             return $"Node {first.Address} has cluster-single-shard yes, and {ordinary.Address} has not. All nodes must agree.";
-        return nodes.FirstOrDefault(node => node.Databases != first.Databases) is { } other
-            ? $"Node {first.Address} has {first.Databases} databases, and {other.Address} has {other.Databases}. "
+        if (nodes.FirstOrDefault(static node => node.Databases() is null) is { } silent)
+            return $"Node {silent.Address} does not report its number of databases.";
+        return nodes.FirstOrDefault(node => node.Databases() != first.Databases()) is { } other
+            ? $"Node {first.Address} has {first.Databases()} databases, and {other.Address} has {other.Databases()}. "
                 + "The nodes of a single shard must agree."
             : null;
     }

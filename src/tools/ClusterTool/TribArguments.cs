@@ -61,6 +61,7 @@ public static class TribArguments
         return request with
         {
             Arguments = plain,
+            FormerNodeCount = CNumber.Int32(environment("HEXAD_FORMER_NODES") ?? "0"),
             StateFolder = StateFile.FolderOf(environment),
             Credentials = new Credentials(password is null ? null : user, password) { Tls = tls.Result },
             FromCredentials = request.FromCredentials with { Tls = tls.Result },
