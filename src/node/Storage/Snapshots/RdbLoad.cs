@@ -21,6 +21,7 @@ public sealed class RdbLoad
 {
     private const int FetchedAhead = 8;
     private const int MaxBatchBytes = 512 * 1024;
+    private const int MaxBatchElements = 4096;
     private readonly NodeState _node;
     private readonly ServingModule _serving;
     private readonly Functions _functions;
@@ -47,7 +48,12 @@ public sealed class RdbLoad
         _functions = functions;
         _storage = storage;
         _whenOver = whenOver;
-        Decoder = new RdbDecoder { ChecksChecksum = node.Options.RdbChecksum, MaxBatchBytes = MaxBatchBytes };
+        Decoder = new RdbDecoder
+        {
+            ChecksChecksum = node.Options.RdbChecksum,
+            MaxBatchBytes = MaxBatchBytes,
+            MaxBatchElements = MaxBatchElements,
+        };
         _large = new ValueBuilder(serving.Services);
     }
 

@@ -54,6 +54,9 @@ public sealed class RdbDecoder : IDisposable
     /// <summary>The size of a batch at which decoding pauses. Compressed bytes can expand to 88 times their size.</summary>
     public int MaxBatchBytes { get; init; } = int.MaxValue;
 
+    /// <summary>The number of keys and elements in one call at which decoding pauses. Storing short ones costs by their number.</summary>
+    public int MaxBatchElements { get; init; } = int.MaxValue;
+
     /// <summary>Whether the last batch was full: the next call goes on, also with an empty piece.</summary>
     public bool IsPaused { get; private set; }
 
@@ -107,9 +110,10 @@ public sealed class RdbDecoder : IDisposable
     private RdbOutcome Run(ReadOnlySpan<byte> bytes, RdbBatch batch, out int done)
     {
         done = 0;
+        long elementsBefore = _value.ElementsRead + batch.Count;
         while (true)
         {
-            IsPaused = batch.Length >= MaxBatchBytes;
+            IsPaused = batch.Length >= MaxBatchBytes || _value.ElementsRead + batch.Count - elementsBefore >= MaxBatchElements;
             if (IsPaused)
             {
                 _wanted = 0;

@@ -42,6 +42,9 @@ internal sealed class RdbValueReader
     /// <summary>The number of elements that the file announces; 1 for a value in one block; the length of a long string.</summary>
     public long ItemCount { get; private set; }
 
+    /// <summary>The number of elements that have been read, of all values.</summary>
+    public long ElementsRead { get; private set; }
+
     /// <summary>Begins a value. Returns false if Hexad cannot read this type number.</summary>
     public bool TryBegin(byte code, RdbFlavour flavour, ref RdbCursor cursor)
     {
@@ -81,6 +84,7 @@ internal sealed class RdbValueReader
                 break;
             }
 
+            ElementsRead++;
             if (!hasMore) _left--;
         }
 
