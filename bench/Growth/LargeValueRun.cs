@@ -14,7 +14,7 @@ namespace Hexad.GrowthBench;
 internal sealed class LargeValueRun : IDisposable
 {
     private const double AllowedMegabytes = 64, AllowedWaitMs = 50, Megabyte = 1024 * 1024;
-    private const int LimitMs = 600_000;
+    private const int LimitMs = 600_000, SampleBytes = 4 << 20;
 
     private readonly ProcessCluster _cluster = new();
     private readonly ServerProcess[] _nodes;
@@ -23,6 +23,7 @@ internal sealed class LargeValueRun : IDisposable
 
     public LargeValueRun(string[] program, int firstPort)
     {
+        program = [.. program, "--enable-debug-command", "yes"];
         _nodes = [.. Enumerable.Range(0, 3).Select(i => _cluster.Add(program, "127.0.0.1", firstPort + i, nodeTimeoutMs: 60_000))];
         _cluster.Start();
         _to = Array.ConvertAll(_nodes, static node => Connection.Open(node.Endpoint));
@@ -30,22 +31,29 @@ internal sealed class LargeValueRun : IDisposable
 
     /// <summary>The head of the table.</summary>
     public static string Head =>
-        $"{"",-16} | {"snapshot",-13} | {"move: source",-13}   {"target",-13} | {"copy: primary",-13}   {"replica",-13} | seconds\n" +
-        "type          MB |   +MB wait ms |   +MB wait ms     +MB wait ms |   +MB wait ms     +MB wait ms |";
+        $"{"",-24} | {"snapshot",-13} | {"move: source",-13}   {"target",-13} | {"copy: primary",-13}   {"replica",-13} | seconds\n" +
+        "type       element    MB |   +MB wait ms |   +MB wait ms     +MB wait ms |   +MB wait ms     +MB wait ms |";
 
     /// <summary>Whether every figure so far was within its bound.</summary>
     public bool IsBounded { get; private set; } = true;
+
+    /// <summary>The directory in which the snapshot of a value stays, so that the next run loads it instead of building it; or null.</summary>
+    public string? KeptFolder { get; init; }
 
     /// <summary>Prints one row of the table.</summary>
     public void Measure(string type, long bytes, int elementBytes)
     {
         long start = Stopwatch.GetTimestamp();
         Join();
-        _to[0].Run(new LargeValues("k", elementBytes).Build(type, bytes));
+        string dump = Path.Combine(_nodes[0].Folder, "dump.rdb");
+        string? kept = KeptFolder is null ? null : Path.GetFullPath($"{KeptFolder}/{type}-{bytes >> 20}-{elementBytes}.rdb");
+        if (File.Exists(kept)) Load(kept, dump);
+        else Build(type, bytes, elementBytes);
         _valueBytes = _to[0].Run("MEMORY USAGE k").Integer;
-        Console.Write($"{type,-10} {_valueBytes / Megabyte,5:F0}");
+        Console.Write($"{type,-10} {(LargeValues.HasElements(type) ? elementBytes : ""),7} {_valueBytes / Megabyte,5:F0}");
         Watch(0, null, () => _to[0].Run("SAVE"));
-        File.Delete(Path.Combine(_nodes[0].Folder, "dump.rdb"));
+        if (kept is null || File.Exists(kept)) File.Delete(dump);
+        else File.Move(dump, kept);
         Watch(0, 1, Move);
         _nodes[0].Kill();
         Watch(1, 2, Copy);
@@ -65,6 +73,27 @@ internal sealed class LargeValueRun : IDisposable
         for (int i = 0; i < 3; i++) _to[i].Run($"CLUSTER SET-CONFIG-EPOCH {3 - i}");
         for (int i = 0; i < 3; i++) _to[i].Run($"CLUSTER MEET 127.0.0.1 {_nodes[(i + 1) % 3].Port}");
         _cluster.AwaitHealth();
+    }
+
+    // Short elements take much more memory than their bytes. A sample shows how many of them make a value of the wanted size.
+    private void Build(string type, long bytes, int elementBytes)
+    {
+        var values = new LargeValues("k", elementBytes);
+        if (LargeValues.HasElements(type))
+        {
+            _to[0].Run(values.Build(type, SampleBytes));
+            bytes = (long)((double)bytes * SampleBytes / _to[0].Run("MEMORY USAGE k").Integer);
+            _to[0].Run("DEL k");
+        }
+
+        _to[0].Run(values.Build(type, bytes));
+    }
+
+    private void Load(string kept, string dump)
+    {
+        File.CreateSymbolicLink(dump, kept);
+        _to[0].Run("DEBUG RELOAD NOSAVE");
+        File.Delete(dump);
     }
 
     private void Move()

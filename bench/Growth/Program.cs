@@ -4,9 +4,10 @@
 //     Each case runs on a new server at this size and at four times the size. The server's CPU time may grow eightfold: linear cost gives
 //     four, quadratic cost sixteen.
 //
-//   growth --large all|TYPE,… [--megabytes 100,1000] [--element 1000]
+//   growth --large all|TYPE,… [--megabytes 100,1000] [--element 1000,16] [--keep DIRECTORY]
 //     One value of each type (as TYPE names it) and size is saved, moved with its slot and copied to a replica. No node may need more than
 //     64 MB beyond the value, or keep a client waiting for more than 50 ms of its CPU time; a figure above that has an asterisk.
+//     A size is that of the value in memory. With --keep, each snapshot stays there, and later runs load it instead of building the value.
 //
 //   growth --shrunk all|TYPE,… [--megabytes 20]
 //     No command may cost more than four times as much on a value that had this size as on one that has always been small.
@@ -50,12 +51,18 @@ bool MeasureLarge(string types)
 {
     bool isBounded = true;
     Console.WriteLine(LargeValueRun.Head);
-    foreach ((string type, long bytes) in Chosen(types, LargeValues.Types.Select(static row => row.Type), "100,1000"))
+    int[] elements = Array.ConvertAll(given.Text("element", "1000").Split(','), text => int.Parse(text, CultureInfo.InvariantCulture));
+    if (elements.Min() < 8) throw new UsageException("An element has at least 8 bytes");
+    string? kept = given.Find("keep") is { } folder ? Directory.CreateDirectory(folder).FullName : null;
+    var runs = from value in Chosen(types, LargeValues.Types.Select(static row => row.Type), "100,1000")
+               from element in elements.Take(LargeValues.HasElements(value.Type) ? elements.Length : 1)
+               select (value.Type, value.Bytes, element);
+    foreach ((string type, long bytes, int element) in runs)
     {
-        using var run = new LargeValueRun(given.Server("server"), Ports(3));
+        using var run = new LargeValueRun(given.Server("server"), Ports(3)) { KeptFolder = kept };
         try
         {
-            run.Measure(type, bytes, given.Number("element", 1000, least: 8));
+            run.Measure(type, bytes, element);
             isBounded &= run.IsBounded;
         }
         catch (Exception e) when (e is ConnectionException or InvalidOperationException or TimeoutException or IOException)

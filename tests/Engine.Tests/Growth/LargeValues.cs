@@ -32,6 +32,10 @@ internal sealed class LargeValues(string key, int elementBytes)
     /// <summary>The size of a vector in <see cref="Build"/>.</summary>
     public int VectorBytes => Math.Min(16 * elementBytes, BytesPerCall);
 
+    /// <summary>Whether the size of an element matters for a value of this type.</summary>
+    public static bool HasElements(string type) =>
+        type is "list" or "set" or "zset" or "hash" or "array" or "stream" or "ReJSON-RL" or "vectorset";
+
     /// <summary>The commands for a value of about this many bytes.</summary>
     public IEnumerable<byte[][]> Build(string type, long bytes) => type switch
     {
