@@ -27,8 +27,8 @@ namespace Hexad.Migration;
 /// So what waits is what is written to one slot while it is being copied, however long the whole takes.
 /// </summary>
 public sealed class SlotExport(
-    NodeState node, ServingModule serving, StorageModule storage, ClusterModule cluster, Session session, SlotTask task, PartSizes sizes)
-    : IDisposable
+    NodeState node, ServingModule serving, StorageModule storage, ClusterModule cluster, Session session, SlotTask task, PartSizes sizes,
+    bool takesParts) : IDisposable
 {
     /// <summary>A target that has all copied keys in a safe place, and all changes but this much, is level.</summary>
     private const long LevelBytes = 64 * 1024;
@@ -40,8 +40,9 @@ public sealed class SlotExport(
     private const long MaxWholeBytes = 1L << 30;
     private const int KeepAliveMs = 1_000;
 
-    private readonly ExportedValues _values =
-        new(storage.Persistence.WantedForm, node.Databases.Eviction.IsLfu, sizes, () => ShardReadsParts(cluster.Machine, task.Target));
+    private readonly ExportedValues _values = new(
+        storage.Persistence.WantedForm, node.Databases.Eviction.IsLfu, sizes,
+        () => takesParts && ShardReadsParts(cluster.Machine, task.Target));
 
     private readonly CommandEncoder _encoded = new();
     private readonly CommandEncoder _kept = new();
@@ -274,7 +275,7 @@ public sealed class SlotExport(
         long limit = Math.Min(MaxWholeBytes, LimitBytes - 2 * WindowBytes);
         if (_values.CollectedBytes <= limit) return true;
         Fail($"the value of '{RdbDecoder.Printable(record.Key)}' has more than {limit >> 20} MB, and the shard of the target " +
-            $"{task.Target} has an older Hexad without the feature '{Features.ValueParts}'. Upgrade it first");
+            $"{task.Target} has another server or an older Hexad without the feature '{Features.ValueParts}'. Upgrade it first");
         return false;
     }
 

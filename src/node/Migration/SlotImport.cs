@@ -99,7 +99,7 @@ internal sealed class SlotImport : ILinkOwner, IStreamTarget
 
     public SlotTask Task { get; }
 
-    /// <summary>The source is busy with another migration: it is to be asked again at this time.</summary>
+    /// <summary>When the source is to be asked again: it is busy, or sends what a new replica of this node cannot read.</summary>
     public MonotonicMs AgainAt { get; private set; }
 
     /// <summary>Whether the next look is due at once.</summary>
@@ -108,6 +108,8 @@ internal sealed class SlotImport : ILinkOwner, IStreamTarget
 
     /// <inheritdoc/>
     public bool MayApply => _fault is null && !_replication.IsReplica && _serving.Pause.Scope == PauseScope.None;
+
+    private bool ReplicasReadParts => _replication.Primary.AllRead(Features.ValueParts);
 
     private ClusterMachine Machine => _cluster.Machine;
 
@@ -145,7 +147,11 @@ internal sealed class SlotImport : ILinkOwner, IStreamTarget
     {
         if (PeerCommand.LogIn(_node, _serving, _link)) _repliesAwaited++;
         string[] request = ["CLUSTER", "SYNCSLOTS", "EXPORT", Task.Id.ToString(), Task.Target.ToString(), Task.Slots.Describe(',')];
-        PeerCommand.Send(_serving, _link, Task.IsOffered ? [.. request, Task.IsForced ? "FORCED" : "OFFERED"] : request);
+        if (Task.IsOffered) request = [.. request, Task.IsForced ? "FORCED" : "OFFERED"];
+
+        // The source knows the replicas in the cluster, but no others. An older source sends no parts, and would refuse the argument.
+        Task.NeedsWholeValues |= !ReplicasReadParts && Machine.Nodes.Find(Task.Source) is { ReadsValueParts: true };
+        PeerCommand.Send(_serving, _link, Task.NeedsWholeValues ? [.. request, "WHOLE"] : request);
         _repliesAwaited++;
     }
 
@@ -224,7 +230,7 @@ internal sealed class SlotImport : ILinkOwner, IStreamTarget
             return;
         }
 
-        _fault = row.Accepts(call.Count) ? _serving.Refusals.OlderMembers.Lack(Features.Of(row, call).With(Features.SlotMigration)) : null;
+        _fault = row.Accepts(call.Count) ? WhyUnreadable(Features.Of(row, call)) : null;
         if (_fault is not null) return;
         ReplyWriter reply = _serving.Dispatcher.ReplyTo(_session);
         long errors = reply.Errors, ofClients = _node.Statistics.ClientCommands;
@@ -263,6 +269,14 @@ internal sealed class SlotImport : ILinkOwner, IStreamTarget
         _confirmed = _applied;
         PeerCommand.Send(_serving, _link, "CLUSTER", "SYNCSLOTS", "ACK",
             _applied.ToString(System.Globalization.CultureInfo.InvariantCulture));
+    }
+
+    private string? WhyUnreadable(FeatureSet needed)
+    {
+        if (needed != Features.ValueParts || Task.NeedsWholeValues || ReplicasReadParts)
+            return _serving.Refusals.OlderMembers.Lack(needed.With(Features.SlotMigration));
+        (Task.NeedsWholeValues, AgainAt) = (true, _node.Now.Monotonic + RefusedAgainMs);
+        return "a replica of the target cannot load values in parts";
     }
 
     private string? WhyStalled()

@@ -161,13 +161,10 @@ public static class SlotMigrationCommands
         {
             if (!storage.Aof.IsLoading) migrations.Storage.Begin(request, wantsSnapshot: false);
         }
-        else if (call.Count is 6 or 7 && call.IsKeyword(2, "EXPORT"u8) && HexId.TryParse(call[3], out HexId id) && !isFromPrimary
+        else if (call.Count is >= 6 and <= 8 && call.IsKeyword(2, "EXPORT"u8) && HexId.TryParse(call[3], out HexId id) && !isFromPrimary
             && HexId.TryParse(call[4], out HexId target) && TrySlots(call[5], out SlotSet slots) && call.MayBlock)
         {
-            if (call.Count == 7 && !migrations.HasOffered(id, new NodeId(target), slots, isForced: call.IsKeyword(6, "FORCED"u8)))
-                call.Reply.Error("ERR This node has not offered these slots"u8);
-            else if (migrations.TryExport(session, id, new NodeId(target), slots) is { } refusal) call.Reply.Error(refusal);
-            else call.Reply.Ok();
+            Export(ref call, session, migrations, id, new NodeId(target), slots);
         }
         else if (isFromPrimary)
         {
@@ -225,6 +222,17 @@ public static class SlotMigrationCommands
         else if (call.Count % 2 == 0 || count != (call.Count - 3) / 2) call.Reply.Error("ERR invalid number of ranges"u8);
         else return TryRanges(ref call, 3, call.Count, out slots);
         return false;
+    }
+
+    // CLUSTER SYNCSLOTS EXPORT id target slots [OFFERED | FORCED] [WHOLE]
+    private static void Export(ref CommandContext call, Session session, SlotMigrations migrations, HexId id, NodeId target, SlotSet slots)
+    {
+        bool takesParts = !call.IsKeyword(call.Count - 1, "WHOLE"u8), isOffered = call.Count > (takesParts ? 6 : 7);
+        if (takesParts && call.Count == 8) call.Reply.Error(ErrorReplies.Syntax);
+        else if (isOffered && !migrations.HasOffered(id, target, slots, isForced: call.IsKeyword(6, "FORCED"u8)))
+            call.Reply.Error("ERR This node has not offered these slots"u8);
+        else if (migrations.TryExport(session, id, target, slots, takesParts) is { } refusal) call.Reply.Error(refusal);
+        else call.Reply.Ok();
     }
 
     private static void Import(ref CommandContext call, SlotMigrations migrations)

@@ -211,7 +211,7 @@ public sealed class SlotMigrations : IModule, ISlotMoves
             : task.IsImport ? "Slot import in progress." : "Slot export in progress.";
 
     /// <summary>CLUSTER SYNCSLOTS EXPORT: the target of a migration asks for the slots. Why it does not get them, or null.</summary>
-    public string? TryExport(Session session, HexId id, NodeId target, SlotSet slots)
+    public string? TryExport(Session session, HexId id, NodeId target, SlotSet slots, bool takesParts)
     {
         SlotTask? task = _tasks.Find(task => task.Id == id);
         if (task is { State: SlotTaskState.Cancelled }) return $"ERR {task.Message}";
@@ -231,7 +231,7 @@ public sealed class SlotMigrations : IModule, ISlotMoves
             Add(task = new SlotTask(id, isImport: false, slots, Machine.Myself.Id, target, _node.Now.Wall));
         task.Become(SlotTaskState.Copying, _node.Now.Wall);
         session.Flags |= SessionFlags.NoEvict;
-        Export = new SlotExport(_node, _serving, _storage, _cluster!, session, task, _keyMigrations.PartSizes);
+        Export = new SlotExport(_node, _serving, _storage, _cluster!, session, task, _keyMigrations.PartSizes, takesParts);
         return null;
     }
 
@@ -456,6 +456,7 @@ public sealed class SlotMigrations : IModule, ISlotMoves
             }
 
             _nextImportAt = import.AgainAt;
+            import.Task.Become(SlotTaskState.Waiting, _node.Now.Wall);
             _import = null;
             import.Close();
         }

@@ -40,6 +40,9 @@ public sealed class SlotTask(HexId id, bool isImport, SlotSet slots, NodeId sour
     /// <summary>Whether it began at the source, with CLUSTER MIGRATESLOTS.</summary>
     public bool IsOffered { get; init; }
 
+    /// <summary>Whether the target has a replica that cannot load values in parts. It holds when that replica is disconnected.</summary>
+    public bool NeedsWholeValues { get; set; }
+
     public SlotSet Slots => slots;
     public NodeId Source => source;
     public NodeId Target => target;

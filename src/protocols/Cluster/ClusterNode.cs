@@ -84,7 +84,7 @@ public sealed class ClusterNode
     public bool IsStoringImport => Is(HexadFlags.StoringImport);
 
     /// <summary>Whether its last packet came from a Hexad that cannot read all that this one may write.</summary>
-    public bool IsOlderHexad => !IsMyself && Badge is not null && !Is(HexadFlags.ReadsValueParts);
+    public bool IsOlderHexad => Badge is not null && !ReadsValueParts;
 
     /// <summary>Whether it is known to load values in parts. Redis and Valkey do not.</summary>
     public bool ReadsValueParts => IsMyself || Is(HexadFlags.ReadsValueParts);

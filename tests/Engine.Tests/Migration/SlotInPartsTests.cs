@@ -15,6 +15,9 @@ public sealed class SlotInPartsTests
     // More than the source sends before it waits for the target.
     private const long LargeBytes = 6 << 20;
 
+    private const string ThirdBuild =
+        "capa hexad capa features=functions,slot-migration,newer-payloads,streams-8.8,json,sketches,vector-sets,arrays";
+
     private readonly NodeNet _net = NetScene.Three(Configure);
     private readonly NetHost _source;
     private readonly NetHost _target;
@@ -143,21 +146,89 @@ public sealed class SlotInPartsTests
     }
 
     [Theory]
-    [InlineData(true)]
-    [InlineData(false)]
-    public void A_shard_with_an_older_member_gets_the_commands_that_it_knows(bool isTargetOlder)
+    [InlineData("an older target")]
+    [InlineData("an older replica")]
+    [InlineData("Redis")]
+    public void A_shard_with_an_older_member_gets_the_commands_that_it_knows(string member)
     {
         NetHost replica = NetScene.AddReplica(_net, _target, 7004, Configure);
-        AnnounceThirdBuild(isTargetOlder ? _target : replica);
+        if (member == "Redis") AnnounceRedis(replica);
+        else AnnounceThirdBuild(member == "an older target" ? _target : replica);
         _source.Node.Migrations.PartSizes = new PartSizes(WholeBytes: 1000);
         string[] keys = [.. LargeValues.Types.Select(static row => $"{{{Key}}}{row.Type}")];
         foreach (string key in keys) Build(_source, key[3..], key[3..] is "string" or "MBbloom--" ? 1_200_000 : 140_000, key);
         string[] digests = [.. keys.Select(key => Digest(_source, key))];
-        Import();
+
+        // Redis does not report its offset on the bus.
+        _target.Connect().Run($"CLUSTER MIGRATION IMPORT {Slot} {Slot}{(member == "Redis" ? " FORCE" : "")}");
         Finish();
         Assert.Equal(0, CallsOf(_target, "restore-part"));
         Assert.NotEqual(0, CallsOf(_target, "sadd"));
         Assert.Equal(digests, keys.Select(key => Digest(replica, key)));
+    }
+
+    [Theory]
+    [InlineData("capa psync2", false)]
+    [InlineData(ThirdBuild, false)]
+    [InlineData(ThirdBuild, true)]
+    public void A_slot_moves_to_a_node_whose_replica_outside_the_cluster_reads_no_parts(string capabilities, bool joinsInTheMiddle)
+    {
+        string digest = joinsInTheMiddle ? StopInTheMiddle() : BuildStream(2 << 20);
+        NetClient replica = Follow();
+        if (joinsInTheMiddle)
+        {
+            // The end of the value that has begun costs it the connection.
+            _net.Await(() => replica.IsClosed);
+            replica = Follow();
+        }
+        else
+        {
+            _net.Run(1_500);
+            Import();
+        }
+
+        Finish();
+        Assert.Equal((digest, 1), (Digest(_target), CallsOf(_target, "restore")));
+
+        // Redis cannot follow an import, and takes a full copy after it.
+        Assert.Equal(capabilities != ThirdBuild, replica.IsClosed);
+        Assert.DoesNotContain("RESTORE-PART", replica.ReadAll(), StringComparison.Ordinal);
+
+        NetClient Follow()
+        {
+            NetClient client = _target.Connect();
+            client.Run("REPLCONF " + capabilities);
+            client.Run("PSYNC ? -1");
+            return client;
+        }
+    }
+
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public void A_durable_shard_that_fails_over_in_the_middle_of_a_value_keeps_all_of_it_or_nothing(bool isTarget)
+    {
+        NetHost failing = isTarget ? _target : _source, heir = NetScene.AddReplica(_net, failing, 7004, Configure);
+        _net.Await(() => _net.Hosts.TrueForAll(static host => NetScene.Machine(host).Nodes.Count == 4));
+        _net.Run(2_000);
+        string digest = StopInTheMiddle(afterBuild: () =>
+        {
+            foreach (NetHost host in _net.Hosts[..3]) Assert.Equal(Ok, NetScene.Await(_net, host.Connect(), "CLUSTER DURABILITY ON"));
+            _net.Run(2_000);
+        });
+        _net.Await(() => !isTarget || heir.Node.Storage.ArrivingValues.Count == 1);
+        failing.Kill();
+        _net.Await(() => !heir.Node.Replication.IsReplica);
+        failing.Boot();
+        _net.Run(5_000);
+        Assert.All(_net.Hosts, static host => Assert.Equal(0, host.Node.Storage.ArrivingValues.Count));
+        Assert.Equal(digest, Digest(isTarget ? _source : heir));
+        NetHost target = isTarget ? heir : _target;
+        Assert.Equal(0, target.Node.State.Databases.KeyCount);
+        Import(target);
+        Finish(target);
+        Assert.Equal([digest, digest], [Digest(target), Digest(_target)]);
+        Assert.True(target.Node.State.IsDurableMember);
     }
 
     [Fact]
@@ -191,6 +262,25 @@ public sealed class SlotInPartsTests
         _net.Await(() => NetScene.Machine(_source).Nodes.Find(NetScene.Machine(host).Myself.Id) is { IsOlderHexad: true });
     }
 
+    // Redis sends no status of Hexad.
+    private void AnnounceRedis(NetHost host)
+    {
+        host.ChangesOutput = static bytes =>
+        {
+            for (Span<byte> rest = bytes; rest.IndexOf("Hexad\x01"u8) is >= 0 and var at; rest = rest[(at + 1)..]) rest[at] = 0;
+        };
+        Restart(_source);
+        _net.Await(() => NetScene.Machine(_source).IsHealthy);
+        Assert.True(NetScene.Machine(_source).Nodes.Find(NetScene.Machine(host).Myself.Id)
+            is { IsOlderHexad: false, ReadsValueParts: false });
+    }
+
+    private string BuildStream(long bytes)
+    {
+        Build(_source, "stream", bytes);
+        return Digest(_source);
+    }
+
     private void KeepLog(NetHost host)
     {
         host.Change += static options => options.AppendOnly = true;
@@ -199,10 +289,10 @@ public sealed class SlotInPartsTests
     }
 
     // The source hears nothing for a second, so it stops when its window is full.
-    private string StopInTheMiddle()
+    private string StopInTheMiddle(Action? afterBuild = null)
     {
-        Build(_source, "stream", LargeBytes);
-        string digest = Digest(_source);
+        string digest = BuildStream(LargeBytes);
+        afterBuild?.Invoke();
         Import();
         _net.Await(() => _source.Node.SlotMigrations!.Export is not null);
         _source.ReceivesAtMs = _net.NowMs + 1_000;
