@@ -35,9 +35,14 @@ internal static class ScriptProbes
         new("the writes of a script", "", static trial =>
         {
             trial.Propagate();
-            Pass(trial, Writes, 500, 1e9, "writes");
+            Pass(trial, Writes, 1500, 1e9, "writes");
         }),
-        new("the writes of a script", "--appendonly yes", static trial => Pass(trial, Writes, 120, 1e9, "writes")) { CapMb = 1024 },
+        new("the writes of a script", "--appendonly yes", static trial => Pass(trial, Writes, 400, 1e9, "writes")) { CapMb = 1024 },
+        new("the writes of a script", "--appendonly yes", static trial =>
+        {
+            trial.Propagate();
+            trial.Refused("writes", "EVAL", Megabyte + "for i = 1, 1e9 do redis.call('RPUSH', 'k', s) end", "0");
+        }) { CapMb = 1024 },
         new("messages of PUBLISH", "--cluster-enabled yes", static trial =>
         {
             trial.Prepare("CLUSTER", "ADDSLOTSRANGE", "0", "16383");

@@ -89,6 +89,7 @@ public sealed class BacklogCostTests
     {
         ForEach("'XADD', 's', i, 'f', 'v'", 100);
         _client.Run("XREADGROUP GROUP g a COUNT 50 STREAMS s >");
+        _client.Run("SETRANGE filling 4400000 x");
         _node.Host.CapBytes = 8 * 550_000;
         _client.Call("CONFIG", "SET", "client-output-buffer-limit", "normal 0 0 0"); // The node reads the size of the memory again.
         _node.Sink.IsWanted = true;

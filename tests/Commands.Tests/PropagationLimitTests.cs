@@ -4,7 +4,7 @@ using Xunit;
 
 namespace Hexad.Commands.Tests;
 
-/// <summary>Calls that propagate more than their arguments stay within an eighth of the node's memory.</summary>
+/// <summary>Calls that propagate more than their arguments stay within the free memory, but always get an eighth of all.</summary>
 public sealed class PropagationLimitTests
 {
     private const int LimitBytes = 450_000;
@@ -19,9 +19,37 @@ public sealed class PropagationLimitTests
         _client = _node.Connect();
         for (int i = 0; i < 10; i++) _client.Run($"SADD s {i}{Long}");
         _client.Run($"SET long {Long}");
-        _node.Host.CapBytes = 8 * LimitBytes;
-        _client.Call("CONFIG", "SET", "client-output-buffer-limit", "normal 0 0 0"); // The node reads the size of the memory again.
+        _client.Run($"SETRANGE filling {8 * LimitBytes} x");
+        Cap(8 * LimitBytes);
         _node.Sink.Take();
+    }
+
+    [Fact]
+    public void A_script_may_use_the_free_memory_and_no_more()
+    {
+        const string Writes = "for i = 1, ARGV[2] do redis.call('SET', 'k', ARGV[1]) end";
+        Cap(64 << 20);
+        Assert.Equal("$-1\r\n", _client.Call("EVAL", Writes, "0", Long, "250"));
+        Assert.Equal(250, _node.Sink.Lines.Count(static line => line.Contains(Long, StringComparison.Ordinal)));
+        Assert.StartsWith("-ERR The writes of one script", _client.Call("EVAL", Writes, "0", Long, "300"), StringComparison.Ordinal);
+        _client.Run($"SETRANGE filling {30 << 20} x");
+        Assert.StartsWith("-ERR The writes of one script", _client.Call("EVAL", Writes, "0", Long, "250"), StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public void Results_may_use_the_free_memory()
+    {
+        _client.Run("DEL filling");
+        Cap(7 << 20);
+        Assert.Equal(":10\r\n", _client.Run("SORT s BY nosort GET # STORE d"));
+        Assert.StartsWith("*9\r\n", _client.Run("SPOP s 9"), StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public void A_write_of_a_script_that_nobody_receives_has_no_such_limit()
+    {
+        _node.Sink.IsWanted = false;
+        Assert.Equal("+OK\r\n", _client.Call("EVAL", "return redis.call('SET', 'k', ARGV[1]:rep(5))", "0", Long));
     }
 
     [Theory]
@@ -56,5 +84,11 @@ public sealed class PropagationLimitTests
         string reply = _client.Call("EVAL", "for i = 1, 9 do redis.call('RPUSH', 'l', ARGV[1]) end", "0", Long);
         Assert.StartsWith($"-ERR The writes of one script may have at most {LimitBytes} bytes", reply, StringComparison.Ordinal);
         Assert.Equal(":4\r\n", _client.Run("LLEN l"));
+    }
+
+    private void Cap(long bytes)
+    {
+        _node.Host.CapBytes = bytes;
+        _client.Call("CONFIG", "SET", "client-output-buffer-limit", "normal 0 0 0"); // The node reads the size of the memory again.
     }
 }

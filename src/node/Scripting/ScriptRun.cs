@@ -177,9 +177,7 @@ public class ScriptRun(
             return "ERR Write commands are not allowed from read-only scripts.";
         if (Holds(NodeConditions.Stale) && (row.Flags & Flags.Stale) == 0) return "ERR Can not execute the command on a stale replica";
         if (!_isObeyed && (ByNode(row, call) ?? ByHolds(row)) is { } refusal) return refusal;
-        long limitBytes = _isObeyed ? Propagation.HighestLimitBytes : serving.Services.Propagation.LimitBytes;
-        if ((row.Flags & (Flags.Write | Flags.MayReplicate)) != 0 && PropagatedBytesWith(call) > limitBytes)
-            return $"ERR The writes of one script may have at most {limitBytes} bytes";
+        if ((row.Flags & (Flags.Write | Flags.MayReplicate)) != 0 && BySize(call) is { } excess) return excess;
         if (!writes) return null;
         HasWritten = true;
         if (Data.Serving == serving) serving.Atomic.Writes();
@@ -187,12 +185,18 @@ public class ScriptRun(
     }
 
     // The writes of a script are propagated together, from one buffer.
-    private long PropagatedBytesWith(in Arguments call)
+    private string? BySize(in Arguments call)
     {
         const int HeaderBytes = 16;
-        long bytes = serving.Services.Propagation.Bytes.Length;
-        for (int i = 0; i < call.Count; i++) bytes += call[i].Length + HeaderBytes;
-        return bytes;
+        long callBytes = 0;
+        for (int i = 0; i < call.Count; i++) callBytes += call[i].Length + HeaderBytes;
+        long bytes = serving.Services.Propagation.Bytes.Length + callBytes;
+        if (bytes <= serving.Services.Propagation.AssuredBytes) return null;
+
+        // The call is in a buffer, and may become data. Without a sink, nothing is copied.
+        long limitBytes = _isObeyed || !serving.Services.IsPropagating ? Propagation.HighestLimitBytes
+            : serving.Services.PropagationLimit(heldBytes: sandbox.State.MemoryUsed + 2 * callBytes);
+        return bytes <= limitBytes ? null : $"ERR The writes of one script may have at most {limitBytes} bytes";
     }
 
     // The steps of a debugger run between other calls, and cannot wait like those.

@@ -13,8 +13,28 @@ public sealed class EngineServices(NodeState node, ServingModule serving, Databa
 {
     private const int MaxInPlaceBytes = 1024 * 1024;
 
+    private long _machineBytes;
+
     /// <summary>Raised when all keys have been removed or replaced.</summary>
     public event Action? Flushed;
+
+    /// <summary>The memory of the machine or the container has been read; 0 if it is not known.</summary>
+    public void MachineMeasured(long bytes)
+    {
+        _machineBytes = bytes;
+        if (bytes > 0) Propagation.AssuredBytes = Math.Min(Propagation.HighestLimitBytes, bytes / 8);
+    }
+
+    /// <inheritdoc/>
+    /// <remarks>Each sink takes a copy. An eighth of the memory is left for the program, and for buffers that are not full.</remarks>
+    public override long PropagationLimit(int ownCopies = 0, long heldBytes = 0)
+    {
+        if (Propagation.AssuredBytes == Propagation.HighestLimitBytes) return Propagation.HighestLimitBytes;
+        int copies = 1 + ownCopies;
+        foreach (IPropagationSink sink in CollectionsMarshal.AsSpan(serving.Sinks)) copies += sink.WantsOwn ? 1 : 0;
+        long freeBytes = _machineBytes / 8 * 7 - serving.Eviction.AllBytes - heldBytes;
+        return Math.Clamp(freeBytes / copies, Propagation.AssuredBytes, Propagation.HighestLimitBytes);
+    }
 
     /// <summary>Lines of INFO stats.</summary>
     public void AddInfo(InfoText text)

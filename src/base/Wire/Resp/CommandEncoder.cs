@@ -2,6 +2,7 @@ using System;
 using System.Buffers.Binary;
 using System.Buffers.Text;
 using System.Runtime.CompilerServices;
+using Hexad.Core;
 
 namespace Hexad.Wire.Resp;
 
@@ -16,22 +17,33 @@ public sealed class CommandEncoder
     private const int KeptBytes = 1 << 20;
     private const int MaxHeaderBytes = 16;
     internal const ushort LineEnd = '\r' | '\n' << 8;
+    private const int NativeFromBytes = 16 << 20;
     private byte[] _bytes = new byte[InitialBytes];
+    private BlockMemory? _native;
+    private int _capacity = InitialBytes;
+
+    /// <summary>
+    /// Whether a very long buffer is native memory, which grows in small steps without being copied, and so takes little more than its
+    /// length. Then <see cref="Bytes"/> and <see cref="Memory"/> must not be used after the next change.
+    /// </summary>
+    public bool GrowsInPlace { get; init; }
 
     /// <summary>Length of what has been encoded since <see cref="Clear"/>.</summary>
     public int Length { get; private set; }
 
     /// <summary>What has been encoded since <see cref="Clear"/>.</summary>
-    public Span<byte> Bytes => _bytes.AsSpan(0, Length);
+    public Span<byte> Bytes => Slice(0, Length);
 
     /// <summary>The same, for readers that outlive the call: it changes with <see cref="Clear"/>.</summary>
-    public ReadOnlyMemory<byte> Memory => _bytes.AsMemory(0, Length);
+    public ReadOnlyMemory<byte> Memory => _native is null ? _bytes.AsMemory(0, Length) : _native.Memory[..Length];
 
     /// <summary>Starts anew, and gives a large buffer back.</summary>
     public void Clear()
     {
         Length = 0;
-        if (_bytes.Length > KeptBytes) _bytes = new byte[InitialBytes];
+        if (_capacity <= KeptBytes) return;
+        _native?.Block.Dispose();
+        (_bytes, _native, _capacity) = (new byte[InitialBytes], null, InitialBytes);
     }
 
     /// <summary>Begins a command of this many arguments, its name included; they follow by <see cref="Add(ReadOnlySpan{byte})"/>.</summary>
@@ -70,7 +82,7 @@ public sealed class CommandEncoder
     public void AddEncoded(ReadOnlySpan<byte> commands)
     {
         Reserve(commands.Length);
-        commands.CopyTo(_bytes.AsSpan(Length));
+        commands.CopyTo(Slice(Length, commands.Length));
         Length += commands.Length;
     }
 
@@ -78,15 +90,15 @@ public sealed class CommandEncoder
     public void Insert(int position, ReadOnlySpan<byte> bytes)
     {
         Reserve(bytes.Length);
-        Bytes[position..].CopyTo(_bytes.AsSpan(position + bytes.Length));
-        bytes.CopyTo(_bytes.AsSpan(position));
+        Bytes[position..].CopyTo(Slice(position + bytes.Length, Length - position));
+        bytes.CopyTo(Slice(position, bytes.Length));
         Length += bytes.Length;
     }
 
     private void AddReserved(ReadOnlySpan<byte> argument)
     {
         Header((byte)'$', argument.Length);
-        Span<byte> to = _bytes.AsSpan(Length, argument.Length + 2);
+        Span<byte> to = Slice(Length, argument.Length + 2);
         argument.CopyTo(to);
         BinaryPrimitives.WriteUInt16LittleEndian(to[^2..], LineEnd);
         Length += to.Length;
@@ -94,7 +106,7 @@ public sealed class CommandEncoder
 
     private void Header(byte type, int value)
     {
-        Span<byte> to = _bytes.AsSpan(Length, MaxHeaderBytes);
+        Span<byte> to = Slice(Length, MaxHeaderBytes);
         // Most numbers have one or two digits: then the header is one store of 8 bytes.
         if ((uint)value < 100)
         {
@@ -119,15 +131,29 @@ public sealed class CommandEncoder
         return type | (ulong)('0' + tens) << 8 | (ulong)('0' + ones) << 16 | (ulong)LineEnd << 24;
     }
 
+    [MethodImpl(MethodImplOptions.AggressiveInlining)]
+    private Span<byte> Slice(int start, int length) => _native is null ? _bytes.AsSpan(start, length) : _native.Block.Slice(start, length);
+
     private void Reserve(long bytes)
     {
         long needed = Length + bytes;
-        if (needed > _bytes.Length) Grow(needed);
+        if (needed > _capacity) Grow(needed);
     }
 
     private void Grow(long needed)
     {
         if (needed > Array.MaxLength) throw new InsufficientMemoryException();
-        Array.Resize(ref _bytes, (int)Math.Min(Array.MaxLength, Math.Max(_bytes.Length * 2L, needed)));
+        bool isNative = GrowsInPlace && needed > NativeFromBytes;
+        int capacity = (int)Math.Min(Array.MaxLength, isNative ? needed + needed / 16 : Math.Max(_capacity * 2L, needed));
+        if (_native is not null) _native.Block.Resize(capacity);
+        else if (!isNative) Array.Resize(ref _bytes, capacity);
+        else
+        {
+            var block = new NativeBlock(capacity);
+            Bytes.CopyTo(block.From(0));
+            (_native, _bytes) = (new BlockMemory(block), []);
+        }
+
+        _capacity = capacity;
     }
 }

@@ -19,8 +19,18 @@ public abstract class CommandServices(Databases databases, NodeOptions options, 
     /// <summary>Whether anything receives propagated commands. If not, a call with long arguments need not rewrite itself.</summary>
     public virtual bool IsPropagating => true;
 
+    /// <summary>The size up to which a call that propagates more than its arguments may go on.</summary>
+    /// <param name="ownCopies">How often the call itself will have these bytes in memory, in buffers or as new data.</param>
+    /// <param name="heldBytes">Further memory of the call that the node does not count.</param>
+    public virtual long PropagationLimit(int ownCopies = 0, long heldBytes = 0) => Propagation.AssuredBytes;
+
     /// <summary>The bytes that the running call may still propagate.</summary>
-    public long PropagationRoom => IsPropagating ? Propagation.LimitBytes - Propagation.Bytes.Length : long.MaxValue;
+    public long PropagationRoom(int ownCopies = 0) =>
+        IsPropagating ? PropagationLimit(ownCopies) - Propagation.Bytes.Length : long.MaxValue;
+
+    /// <summary>Whether the running call may propagate this many more bytes.</summary>
+    public bool MayPropagate(long bytes, int ownCopies = 0) =>
+        bytes <= Propagation.AssuredBytes - Propagation.Bytes.Length || bytes <= PropagationRoom(ownCopies);
 
     /// <summary>A buffer for the keys of one step of SCAN.</summary>
     public KeyBuffer Scanned { get; } = new();

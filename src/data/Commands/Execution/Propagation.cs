@@ -34,7 +34,7 @@ public sealed class Propagation
     /// <summary>The commands of a call or a script are in one buffer, which cannot be much larger than this.</summary>
     public const long HighestLimitBytes = 1536L << 20;
 
-    private readonly CommandEncoder _encoder = new();
+    private readonly CommandEncoder _encoder = new() { GrowsInPlace = true };
     private int _begun;
     private int _argumentsLeft;
     private int _database;
@@ -55,8 +55,8 @@ public sealed class Propagation
     /// <summary>The commands' encoded bytes.</summary>
     public ReadOnlySpan<byte> Bytes => _encoder.Bytes;
 
-    /// <summary>The size up to which a call that propagates more than its arguments may go on.</summary>
-    public long LimitBytes { get; set; } = HighestLimitBytes;
+    /// <summary>What a call may propagate however little memory is free: see <see cref="CommandServices.PropagationLimit"/>.</summary>
+    public long AssuredBytes { get; set; } = HighestLimitBytes;
 
     /// <summary>Removes everything, before a new command.</summary>
     public void Clear()

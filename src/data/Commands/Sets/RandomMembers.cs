@@ -176,8 +176,7 @@ internal static class RandomMembers
 
     // In an SREM, a member takes at most twice what it takes in a table.
     private static bool MayExceedRoom(in CommandContext call, EntryRef entry, long count) => entry.Encoding == ObjectEncoding.HashTable
-        && 2 * call.Db.MemoryUsage(entry) + count / BatchMembers * call[1].Length
-            > call.Propagation.LimitBytes - call.Propagation.Bytes.Length;
+        && !call.Services.MayPropagate(2 * call.Db.MemoryUsage(entry) + count / BatchMembers * call[1].Length, ownCopies: 1);
 
     /// <summary>Pops members for as long as there is room to propagate them.</summary>
     private static void PopSingly(ref CommandContext call, EntryRef entry, long count)
@@ -197,7 +196,7 @@ internal static class RandomMembers
 
             set.Remove(member);
         }
-        while (++popped < count && call.Services.PropagationRoom > 0);
+        while (++popped < count && call.Services.MayPropagate(1, ownCopies: 1));
         call.Reply.EndCountedSet(popped);
         set.Finish(call, call[1], "spop", popped);
     }

@@ -153,7 +153,7 @@ internal sealed class ScoredList
         for (int i = 0; i < Count; i++) bytes += MemberAt(i).Length + BytesPerMember;
 
         // Then the call itself is propagated, which replicas with Hexad can repeat.
-        if (!call.Services.IsPropagating || bytes > call.Services.PropagationRoom) return;
+        if (!call.Services.IsPropagating || !call.Services.MayPropagate(bytes, ownCopies: 2)) return;
         Propagation instead = call.Propagation;
         instead.InsteadRemoval(call.Db.Index, key);
         if (Count == 0) return;

@@ -163,9 +163,11 @@ internal static class SortCommands
         long count = (long)(end - start) * Math.Max(options.Gets, 1);
         if (options.Gets > 0) Replace(call, rows, ref start, ref end);
         bool propagatesList = count > 0 && (options.Gets > 0 || (options.Sorts && options.By > 0)) && call.Services.IsPropagating;
-        if (propagatesList && call.Db.Expired != ExpiredKeys.Ignore && BytesOf(target, rows, start, end) > call.Services.PropagationRoom)
+        if (propagatesList && call.Db.Expired != ExpiredKeys.Ignore
+            && !call.Services.MayPropagate(BytesOf(target, rows, start, end), ownCopies: 2))
         {
-            call.Reply.Error($"ERR The result is too long to be propagated: the limit is {call.Propagation.LimitBytes} bytes");
+            long limitBytes = call.Services.PropagationLimit(ownCopies: 2);
+            call.Reply.Error($"ERR The result is too long to be propagated: the limit is {limitBytes} bytes");
             return;
         }
 

@@ -21,7 +21,7 @@ internal static class StreamPropagation
     /// primary or from the log has no limit.
     /// </summary>
     public static long RoomForClaims(in CommandContext call, long nameBytes) =>
-        call.Db.Expired == ExpiredKeys.Ignore ? long.MaxValue : Math.Max(0, call.Services.PropagationRoom / (ClaimBytes + nameBytes));
+        call.Db.Expired == ExpiredKeys.Ignore ? long.MaxValue : Math.Max(0, call.Services.PropagationRoom() / (ClaimBytes + nameBytes));
 
     /// <summary>An entry is pending for a consumer.</summary>
     public static void Claim(in CommandContext call, ReadOnlySpan<byte> key, StreamGroup group, in StreamPending pending)

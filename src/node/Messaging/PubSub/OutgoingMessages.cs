@@ -37,8 +37,8 @@ internal sealed class OutgoingMessages
     /// <summary>The bytes that wait.</summary>
     public long Bytes => _end - _start + ((long)_messages.Count * OverheadBytes);
 
-    /// <summary>The most bytes that may wait: no more than the node's memory allows for the writes of a script.</summary>
-    public static long LimitBytes(Propagation propagation) => Math.Min(HighestLimitBytes, propagation.LimitBytes);
+    /// <summary>The most bytes that may wait: each connection of the cluster bus takes a copy of them at once.</summary>
+    public static long LimitBytes(Propagation propagation) => Math.Min(HighestLimitBytes, propagation.AssuredBytes);
 
     /// <summary>Sends a message now or later. False if it has to wait, and there is no room for it.</summary>
     public bool TryAdd(ReadOnlySpan<byte> name, ReadOnlySpan<byte> message, bool isSharded)

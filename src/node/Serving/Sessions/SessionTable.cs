@@ -216,9 +216,7 @@ public sealed class SessionTable(NodeState node, ServingModule serving)
         serving.ClientMemory.LimitChanged();
         long machineBytes = node.Host.Facts().UsableBytes;
         _outputBudgetBytes = machineBytes > 0 ? machineBytes / 2 : long.MaxValue;
-
-        // What is propagated is copied to the log and to replicas, and these buffers double as they grow.
-        if (machineBytes > 0) serving.Services.Propagation.LimitBytes = Math.Min(Commands.Propagation.HighestLimitBytes, machineBytes / 8);
+        serving.Services.MachineMeasured(machineBytes);
     }
 
     /// <summary>

@@ -30,8 +30,8 @@ public sealed class AofWriter(NodeState node, ServingModule serving, StorageModu
     private const int MinReservedBytes = 1 << 20;
     private const int MaxReservedBytes = 16 << 20;
     private const int MinSpareBytes = 64 << 10;
-    private CommandEncoder _filling = new();
-    private CommandEncoder _appending = new();
+    private CommandEncoder _filling = new() { GrowsInPlace = true };
+    private CommandEncoder _appending = new() { GrowsInPlace = true };
     private long _submitted;
     private long _switchedAt;
     private int _selected = -1;
@@ -392,6 +392,7 @@ public sealed class AofWriter(NodeState node, ServingModule serving, StorageModu
         }
 
         if (_isRetrying) HasFailed = _isRetrying = false;
+        if (_appends == 0 && !HasFailed) _appending.Clear();
         Written = end;
         _writtenPlace = place;
         if (path == Path) FileBytes = work.Size;
