@@ -91,7 +91,8 @@ public sealed class ArrayTests
         {
             string pattern = Expression(random, depth: 3);
             bool ignoresCase = i % 4 == 0;
-            Assert.Null(ExpressionCompiler.Compile(Replies.Bytes(pattern), ignoresCase, int.MaxValue, out ExpressionMatcher? matcher));
+            int steps = int.MaxValue;
+            Assert.Null(ExpressionCompiler.Compile(Replies.Bytes(pattern), ignoresCase, ref steps, out Automaton? matcher));
             var model = new Regex(pattern, ignoresCase ? RegexOptions.IgnoreCase : RegexOptions.None);
             for (int j = 0; j < 30; j++)
             {

@@ -21,7 +21,7 @@ internal static class ArraySearch
     }
 
     /// <summary>A predicate, and the index of its pattern among the arguments.</summary>
-    private readonly record struct Predicate(Kind Kind, int At, ExpressionMatcher? Matcher = null);
+    private readonly record struct Predicate(Kind Kind, int At, Automaton? Matcher = null);
 
     private sealed class Plan
     {
@@ -116,13 +116,12 @@ internal static class ArraySearch
             Predicate predicate = plan.Predicates[i];
             if (predicate.Kind != Kind.Expression) continue;
             if (!ArrayArguments.Check(call, !call[predicate.At].IsEmpty, "ERR regular expression is empty"u8)) return false;
-            if (ExpressionCompiler.Compile(call[predicate.At], plan.IgnoresCase, stepsLeft, out ExpressionMatcher? matcher) is { } fault)
+            if (ExpressionCompiler.Compile(call[predicate.At], plan.IgnoresCase, ref stepsLeft, out Automaton? matcher) is { } fault)
             {
                 call.Reply.Error($"ERR {fault}");
                 return false;
             }
 
-            stepsLeft -= matcher!.StepCount;
             plan.Predicates[i] = predicate with { Matcher = matcher };
         }
 

@@ -13,13 +13,13 @@ using System.Text;
 
 namespace Hexad.Commands;
 
-/// <summary>Turns a pattern into an <see cref="ExpressionMatcher"/>.</summary>
+/// <summary>Turns a pattern into an <see cref="Automaton"/>.</summary>
 public sealed class ExpressionCompiler
 {
     /// <summary>The most steps that the expressions of one call may have together. A repetition counts as often as it repeats.</summary>
     public const int MaxSteps = 100_000;
 
-    private const int MaxDepth = 250, MaxRepeats = 255, Unlimited = -1, End = -1;
+    private const int MaxStates = 512, MaxDepth = 250, MaxRepeats = 255, Unlimited = -1, End = -1;
     private const string Invalid = "invalid regular expression: ", BadBound = "Invalid contents of {}", OpenBound = "Missing '}'";
 
     private readonly byte[] _pattern;
@@ -39,40 +39,43 @@ public sealed class ExpressionCompiler
     /// <summary>The next byte; after a fault, the pattern is at its end.</summary>
     private int Next => _fault is null && _at < _pattern.Length ? _pattern[_at] : End;
 
-    /// <summary>Compiles a pattern. Returns what is wrong with it, or null.</summary>
-    public static string? Compile(ReadOnlySpan<byte> pattern, bool ignoresCase, int maxSteps, out ExpressionMatcher? matcher)
+    /// <summary>Compiles a pattern, and subtracts its steps. Returns what is wrong with it, or null.</summary>
+    public static string? Compile(ReadOnlySpan<byte> pattern, bool ignoresCase, ref int stepsLeft, out Automaton? matcher)
     {
-        var compiler = new ExpressionCompiler(pattern, maxSteps);
-        List<ExpressionStep> steps = compiler.Choice(new Scope(0, IsInGroup: false, ignoresCase, SparesLineFeed: false));
+        var compiler = new ExpressionCompiler(pattern, stepsLeft);
+        List<PatternInstruction> steps = compiler.Choice(new Scope(0, IsInGroup: false, ignoresCase, SparesLineFeed: false));
         if (compiler._greatestReference > compiler._groups) compiler.Fail("Invalid back reference");
         string? fault = compiler._fault is not null ? Invalid + compiler._fault
             : compiler._greatestReference >= 0 ? "regular expression backreferences are not supported"
             : null;
-        matcher = fault is null ? new ExpressionMatcher([.. steps], [.. compiler._sets], compiler._droppedSteps) : null;
+        matcher = fault is null ? new Automaton(readsBytes: true, MaxStates) : null;
+        matcher?.Program.AddRange(steps);
+        matcher?.ByteSets.AddRange(compiler._sets);
+        stepsLeft -= steps.Count + compiler._droppedSteps;
         return fault;
     }
 
-    private List<ExpressionStep> Choice(Scope scope)
+    private List<PatternInstruction> Choice(Scope scope)
     {
         if (scope.Depth > MaxDepth) return Fail("Parentheses are nested more than 250 deep");
-        List<ExpressionStep> steps = Sequence(scope);
+        List<PatternInstruction> steps = Sequence(scope);
         while (Take('|'))
         {
-            List<ExpressionStep> other = Sequence(scope);
-            steps.Insert(0, new ExpressionStep(StepKind.Fork, steps.Count + 2));
-            steps.Add(new ExpressionStep(StepKind.Jump, other.Count + 1));
+            List<PatternInstruction> other = Sequence(scope);
+            steps.Insert(0, Fork(steps.Count + 2));
+            steps.Add(Jump(other.Count + 1));
             Append(steps, other);
         }
 
         return steps;
     }
 
-    private List<ExpressionStep> Sequence(Scope scope)
+    private List<PatternInstruction> Sequence(Scope scope)
     {
-        List<ExpressionStep> steps = [];
+        List<PatternInstruction> steps = [];
         while (Next != End && (_isQuoted || (Next != '|' && (Next != ')' || !scope.IsInGroup))))
         {
-            List<ExpressionStep> atom = _isQuoted || !IsRepetition(Next) ? Atom(scope) : [];
+            List<PatternInstruction> atom = _isQuoted || !IsRepetition(Next) ? Atom(scope) : [];
             if (_isQuoted && Take("\\E"u8)) _isQuoted = false;
             while (!_isQuoted && IsRepetition(Next)) atom = Repetition(atom);
             Append(steps, atom);
@@ -81,7 +84,7 @@ public sealed class ExpressionCompiler
         return steps;
     }
 
-    private List<ExpressionStep> Repetition(List<ExpressionStep> atom)
+    private List<PatternInstruction> Repetition(List<PatternInstruction> atom)
     {
         (int least, int most) = _pattern[_at++] switch
         {
@@ -93,11 +96,11 @@ public sealed class ExpressionCompiler
         if (!Take('?') && Next is '*' or '+') return Fail("Invalid use of repetition operators");
         // What {0} drops has been written out, and counts: otherwise the limit would not bound the work.
         if (most == 0) _droppedSteps += atom.Count;
-        List<ExpressionStep> steps = [];
+        List<PatternInstruction> steps = [];
         for (int i = 0; i < least; i++) Append(steps, atom);
-        if (most == Unlimited && least > 0) steps.Add(new ExpressionStep(StepKind.Fork, -atom.Count));
-        else if (most == Unlimited) Append(steps, [new(StepKind.Fork, atom.Count + 2), .. atom, new(StepKind.Jump, -atom.Count - 1)]);
-        for (int i = least; i < most && _fault is null; i++) Append(steps, [new(StepKind.Fork, (most - i) * (atom.Count + 1)), .. atom]);
+        if (most == Unlimited && least > 0) steps.Add(Fork(-atom.Count));
+        else if (most == Unlimited) Append(steps, [Fork(atom.Count + 2), .. atom, Jump(-atom.Count - 1)]);
+        for (int i = least; i < most && _fault is null; i++) Append(steps, [Fork((most - i) * (atom.Count + 1)), .. atom]);
         return steps;
     }
 
@@ -120,7 +123,7 @@ public sealed class ExpressionCompiler
         return number;
     }
 
-    private List<ExpressionStep> Atom(Scope scope)
+    private List<PatternInstruction> Atom(Scope scope)
     {
         if (_isQuoted) return _pattern.AsSpan(_at).StartsWith("\\E"u8) ? [] : One(ByteSet.Of(_pattern[_at++]), scope);
         return _pattern[_at++] switch
@@ -129,13 +132,13 @@ public sealed class ExpressionCompiler
             (byte)'[' => Bracket(scope),
             (byte)'\\' => Escape(scope),
             (byte)'.' => One(default, scope, isNegated: true),
-            (byte)'^' => [new(StepKind.AtStart)],
-            (byte)'$' => [new(StepKind.AtEnd)],
+            (byte)'^' => [new(PatternCode.TextStart)],
+            (byte)'$' => [new(PatternCode.TextEnd)],
             var other => One(ByteSet.Of(other), scope),
         };
     }
 
-    private List<ExpressionStep> Group(Scope scope)
+    private List<PatternInstruction> Group(Scope scope)
     {
         if (Take("?#"u8))
         {
@@ -156,11 +159,11 @@ public sealed class ExpressionCompiler
             }
         }
 
-        List<ExpressionStep> steps = Choice(scope with { IsInGroup = true });
+        List<PatternInstruction> steps = Choice(scope with { IsInGroup = true });
         return Take(')') ? steps : Fail("Missing ')'");
     }
 
-    private List<ExpressionStep> Escape(Scope scope)
+    private List<PatternInstruction> Escape(Scope scope)
     {
         if (Next == End) return Fail("Trailing backslash");
         char letter = (char)_pattern[_at++];
@@ -169,8 +172,9 @@ public sealed class ExpressionCompiler
             case 'd' or 'D': return One(ByteSet.Named("digit")!.Value, scope, letter == 'D');
             case 's' or 'S': return One(ByteSet.Named("space")!.Value, scope, letter == 'S');
             case 'w' or 'W': return One(ByteSet.Word, scope, letter == 'W');
-            case 'b' or 'B': return [new(letter == 'b' ? StepKind.AtBoundary : StepKind.AtNoBoundary)];
-            case '<' or '>': return [new(letter == '<' ? StepKind.AtWordStart : StepKind.AtWordEnd)];
+            // As Redis: both ends of a text are boundaries, whatever is next to them.
+            case 'b' or 'B': return [new(letter == 'b' ? PatternCode.WordOrTextEdge : PatternCode.NoWordOrTextEdge)];
+            case '<' or '>': return [new(letter == '<' ? PatternCode.WordStart : PatternCode.WordEnd)];
             case 'x': return Hexadecimal() is var code and <= byte.MaxValue ? One(ByteSet.Of(code), scope) : One(default, scope);
             case 'Q':
                 _isQuoted = true;
@@ -195,7 +199,7 @@ public sealed class ExpressionCompiler
     }
 
     // Within brackets, a backslash is a byte like any other; so are "]" at the start and "-" at either end.
-    private List<ExpressionStep> Bracket(Scope scope)
+    private List<PatternInstruction> Bracket(Scope scope)
     {
         const string BadRange = "Invalid character range";
         bool isNegated = Take('^');
@@ -225,18 +229,22 @@ public sealed class ExpressionCompiler
         return One(set, scope, isNegated);
     }
 
-    private List<ExpressionStep> One(ByteSet set, Scope scope, bool isNegated = false)
+    private List<PatternInstruction> One(ByteSet set, Scope scope, bool isNegated = false)
     {
         if (scope.IgnoresCase) set = set.InBothCases;
         _sets.Add(!isNegated ? set : (scope.SparesLineFeed ? set | ByteSet.Of('\n') : set).Complement);
-        return [new(StepKind.Byte, _sets.Count - 1)];
+        return [new(PatternCode.InByteSet, _sets.Count - 1)];
     }
 
-    private void Append(List<ExpressionStep> steps, List<ExpressionStep> more)
+    private void Append(List<PatternInstruction> steps, List<PatternInstruction> more)
     {
         if (_droppedSteps + steps.Count + more.Count > _maxSteps) Fail("Repetitions expand to more than 100000 steps");
         if (_fault is null) steps.AddRange(more);
     }
+
+    private static PatternInstruction Fork(int distance) => new(PatternCode.Split, 1, distance);
+
+    private static PatternInstruction Jump(int distance) => new(PatternCode.Split, distance, distance);
 
     private static bool IsRepetition(int b) => b is '*' or '+' or '?' or '{';
 
@@ -254,7 +262,7 @@ public sealed class ExpressionCompiler
         return true;
     }
 
-    private List<ExpressionStep> Fail(string fault)
+    private List<PatternInstruction> Fail(string fault)
     {
         _fault ??= fault;
         return [];

@@ -20,12 +20,14 @@ internal sealed class ExpressionTarget : FuzzTarget
         byte[][] lines = [.. Encoding.Latin1.GetString(bytes).Split('\n').Take(1 + MaxTexts).Select(Encoding.Latin1.GetBytes)];
         ReadOnlySpan<byte> pattern = lines[0].AsSpan(0, Math.Min(lines[0].Length, MaxPatternBytes));
         bool ignoresCase = bytes.Length % 2 == 0;
-        string? fault = ExpressionCompiler.Compile(pattern, ignoresCase, MaxSteps, out ExpressionMatcher? matcher);
+        int steps = MaxSteps;
+        string? fault = ExpressionCompiler.Compile(pattern, ignoresCase, ref steps, out Automaton? matcher);
         Must(fault is null != matcher is null, "a pattern has both a fault and a matcher, or neither");
         for (int i = 1; matcher is not null && i < lines.Length; i++)
         {
             ReadOnlySpan<byte> text = lines[i].AsSpan(0, Math.Min(lines[i].Length, MaxTextBytes));
-            ExpressionCompiler.Compile(pattern, ignoresCase, MaxSteps, out ExpressionMatcher? fresh);
+            steps = MaxSteps;
+            ExpressionCompiler.Compile(pattern, ignoresCase, ref steps, out Automaton? fresh);
             Must(matcher.Finds(text) == fresh!.Finds(text), "a result depends on earlier texts");
         }
     }

@@ -5,10 +5,10 @@ using System.Runtime.InteropServices;
 namespace Hexad.Commands;
 
 /// <summary>
-/// The sets of instructions at which a <see cref="Pattern"/> has been between two characters, and where each character has led from there:
-/// a deterministic automaton, built as far as the texts need it. A known transition takes one look-up, whatever the size of the pattern.
+/// The sets of instructions at which an <see cref="Automaton"/> has been between two characters, and where each character has led from
+/// there: a deterministic automaton, built as far as the texts need it. A known transition takes one look-up, whatever the pattern.
 /// </summary>
-internal sealed class PatternStates
+internal sealed class PatternStates(int maxStates)
 {
     /// <summary>In place of a state: the transition has not been taken yet, the pattern has matched, or it cannot match any more.</summary>
     public const int Unknown = -1, Matched = -2, Failed = -3;
@@ -17,7 +17,7 @@ internal sealed class PatternStates
     public const int EndOfText = 128;
 
     private const int Columns = EndOfText + 1;
-    private const int MaxStates = 2048, MaxEntries = 1 << 16, KeptStates = 64;
+    private const int EntriesPerState = 32, KeptStates = 64;
 
     private readonly List<(int Start, int Length, int Before)> _states = [];
     private readonly List<int> _instructions = [];
@@ -27,7 +27,7 @@ internal sealed class PatternStates
 
     public int Count => _states.Count;
 
-    public bool IsFull => _states.Count >= MaxStates || _instructions.Count + _afterOthers.Count >= MaxEntries;
+    public bool IsFull => _states.Count >= maxStates || _instructions.Count + _afterOthers.Count >= EntriesPerState * maxStates;
 
     /// <summary>Forgets all states, and gives up the memory of many.</summary>
     public void Reset()
@@ -88,5 +88,5 @@ internal sealed class PatternStates
         return Count - 1;
     }
 
-    private static long KeyOf(int state, int column) => (long)column * 2 * MaxStates + state;
+    private long KeyOf(int state, int column) => (long)column * 2 * maxStates + state;
 }
