@@ -1,6 +1,7 @@
 using System;
 using System.Text;
 using CsCheck;
+using Hexad.Core;
 using Xunit;
 
 namespace Hexad.Structures.Tests;
@@ -14,7 +15,7 @@ public class DecimalTextTests
             ReadOnlySpan<byte> text = DecimalText.Format(value, stackalloc byte[DecimalText.MaxBytes]);
             Assert.Equal(value.ToString(), Encoding.ASCII.GetString(text));
             Assert.Equal(text.Length, DecimalText.LengthOf(value));
-            Assert.True(DecimalText.TryParse(text, out long read));
+            Assert.True(NumberText.TryInt64(text, out long read));
             Assert.Equal(value, read);
         });
 
@@ -31,5 +32,5 @@ public class DecimalTextTests
     [InlineData("9223372036854775808")]
     [InlineData("-9223372036854775809")]
     [InlineData("18446744073709551617")]
-    public void Anything_else_is_refused(string text) => Assert.False(DecimalText.TryParse(Encoding.ASCII.GetBytes(text), out _));
+    public void Anything_else_is_refused(string text) => Assert.False(NumberText.TryInt64(Encoding.ASCII.GetBytes(text), out _));
 }

@@ -221,7 +221,7 @@ public class ListpackTests
             Assert.True(element.WriteText(text).SequenceEqual(expected));
             Assert.True(element.Equals(expected));
             Assert.Equal(expected.Length, element.Length);
-            Assert.Equal(DecimalText.TryParse(expected, out _), element.IsInteger);
+            Assert.Equal(NumberText.TryInt64(expected, out _), element.IsInteger);
             Assert.Equal(Listpack.EntryBytes(expected), Listpack.EntryBytesAt(pack, at));
             bytes += Listpack.EntryBytesAt(pack, at);
             Assert.Equal(next, Listpack.Next(pack, at));

@@ -47,7 +47,7 @@ public sealed class SparseArrayTests : IDisposable, INodeGuard
             Enumerable.Range(0, _random.Below(10)).Select(_ => Characters[_random.Below(i % 2 == 0 ? 14 : Characters.Length)])));
         foreach (byte[] text in random.Concat(Values).Select(Encoding.Latin1.GetBytes))
         {
-            bool isInteger = DecimalText.TryParse(text, out long expected);
+            bool isInteger = NumberText.TryInt64(text, out long expected);
             Assert.Equal(isInteger, ArraySlot.TryInteger(ArraySlot.Create(_slabs, text), out long number));
             if (isInteger) Assert.Equal(expected, number);
         }
@@ -61,7 +61,7 @@ public sealed class SparseArrayTests : IDisposable, INodeGuard
         {
             byte[][] texts = [.. Enumerable.Range(0, _random.Below(64)).Select(_ => Encoding.Latin1.GetBytes(
                 _random.Below(25) == 0 ? odd[_random.Below(odd.Length)] : $"{_random.Below(10_000_000) >> _random.Below(24)}"))];
-            long[] plain = [.. texts.TakeWhile(static text => text.Length < 8 && DecimalText.TryParse(text, out _)).Select(
+            long[] plain = [.. texts.TakeWhile(static text => text.Length < 8 && NumberText.TryInt64(text, out _)).Select(
                 static text => long.Parse(text))];
             fixed (ulong* slots = texts.Select(text => ArraySlot.Create(_slabs, text)).ToArray())
             {

@@ -115,7 +115,7 @@ public readonly struct EntryRef
     public bool TryGetLong(out long value)
     {
         Invariant.That(IsString);
-        if (Encoding != ObjectEncoding.Int) return DecimalText.TryParse(Entry.Value, out value);
+        if (Encoding != ObjectEncoding.Int) return NumberText.TryInt64(Entry.Value, out value);
         value = Entry.Integer;
         return true;
     }

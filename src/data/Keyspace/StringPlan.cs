@@ -41,7 +41,7 @@ internal readonly ref struct StringPlan
     /// <summary>Some bytes, in the form that is asked for.</summary>
     public static StringPlan Of(ReadOnlySpan<byte> value, StringForm form)
     {
-        if (form == StringForm.Shortest && DecimalText.TryParse(value, out long integer)) return Of(integer);
+        if (form == StringForm.Shortest && NumberText.TryInt64(value, out long integer)) return Of(integer);
         bool embedded = form != StringForm.Raw && value.Length <= MaxEmbeddedBytes;
         return new StringPlan(embedded ? ObjectEncoding.Embedded : ObjectEncoding.Raw, 0, value, value.Length);
     }

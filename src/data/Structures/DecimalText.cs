@@ -9,29 +9,6 @@ public static class DecimalText
     /// <summary>The longest text: 19 digits and a sign.</summary>
     public const int MaxBytes = 20;
 
-    /// <summary>Parses an integer of 64 bits. Returns false for anything but its canonical form.</summary>
-    public static bool TryParse(ReadOnlySpan<byte> text, out long value)
-    {
-        value = 0;
-        if (text.IsEmpty || text.Length > MaxBytes) return false;
-        bool negative = text[0] == '-';
-        ReadOnlySpan<byte> digits = negative ? text[1..] : text;
-        if (digits.IsEmpty) return false;
-        if (digits[0] == '0') return !negative && digits.Length == 1;
-        if (digits.Length > 19) return false;
-        ulong magnitude = 0;
-        foreach (byte digit in digits)
-        {
-            uint number = (uint)digit - '0';
-            if (number > 9) return false;
-            magnitude = magnitude * 10 + number;
-        }
-
-        if (magnitude > (ulong)long.MaxValue + (negative ? 1UL : 0)) return false;
-        value = negative ? (long)(0 - magnitude) : (long)magnitude;
-        return true;
-    }
-
     /// <summary>
     /// Writes an integer to <paramref name="text"/>, which has room for <see cref="MaxBytes"/>. Returns the bytes written.
     /// </summary>

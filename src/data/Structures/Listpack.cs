@@ -117,7 +117,7 @@ public static unsafe class Listpack
     public static int Find(ReadOnlySpan<byte> pack, int at, ReadOnlySpan<byte> text, int skip)
     {
         if (at == None) return None;
-        bool wantsInteger = DecimalText.TryParse(text, out long integer);
+        bool wantsInteger = NumberText.TryInt64(text, out long integer);
         fixed (byte* start = pack)
         {
             byte* end = start + pack.Length - 1;
@@ -172,7 +172,7 @@ public static unsafe class Listpack
     /// <summary>The size of an entry with this text.</summary>
     public static int EntryBytes(ReadOnlySpan<byte> text)
     {
-        int size = DecimalText.TryParse(text, out long integer)
+        int size = NumberText.TryInt64(text, out long integer)
             ? ListpackEntry.SizeOfInteger(integer)
             : ListpackEntry.SizeOfText(text.Length);
         return size + ListpackEntry.BackLengthBytes(size);
@@ -208,7 +208,7 @@ public static unsafe class Listpack
     /// </summary>
     internal static bool TryPrependInFront(ref Blob pack, int front, ReadOnlySpan<byte> text, out int bytes)
     {
-        bool isInteger = DecimalText.TryParse(text, out long integer);
+        bool isInteger = NumberText.TryInt64(text, out long integer);
         int size = isInteger ? ListpackEntry.SizeOfInteger(integer) : ListpackEntry.SizeOfText(text.Length);
         bytes = size + ListpackEntry.BackLengthBytes(size);
         if (bytes > front) return false;
@@ -379,7 +379,7 @@ public static unsafe class Listpack
 
     private static void Put(SlabAllocator memory, ref Blob pack, int at, int removed, ReadOnlySpan<byte> text)
     {
-        if (DecimalText.TryParse(text, out long integer))
+        if (NumberText.TryInt64(text, out long integer))
         {
             Put(memory, ref pack, at, removed, integer);
             return;

@@ -46,12 +46,12 @@ public readonly ref struct ListpackElement
     /// <summary>Whether this is the text of the element.</summary>
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
     public bool Equals(ReadOnlySpan<byte> text) =>
-        _isInteger ? DecimalText.TryParse(text, out long integer) && integer == _integer : ShortBytes.Equal(_bytes, text);
+        _isInteger ? NumberText.TryInt64(text, out long integer) && integer == _integer : ShortBytes.Equal(_bytes, text);
 
     /// <summary>Whether the element is an integer in canonical form, even if it is stored as bytes.</summary>
     public bool TryInteger(out long integer)
     {
         integer = _integer;
-        return _isInteger || DecimalText.TryParse(_bytes, out integer);
+        return _isInteger || NumberText.TryInt64(_bytes, out integer);
     }
 }

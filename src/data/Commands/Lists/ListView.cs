@@ -26,7 +26,7 @@ internal readonly ref struct ListNeedle
     public ListNeedle(ReadOnlySpan<byte> text)
     {
         _text = text;
-        _isInteger = DecimalText.TryParse(text, out _integer);
+        _isInteger = NumberText.TryInt64(text, out _integer);
     }
 
     [MethodImpl(MethodImplOptions.AggressiveInlining)]

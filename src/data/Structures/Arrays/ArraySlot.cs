@@ -3,6 +3,7 @@ using System.Buffers.Binary;
 using System.Runtime.CompilerServices;
 using System.Runtime.Intrinsics;
 using System.Runtime.Intrinsics.X86;
+using Hexad.Core;
 using Hexad.Memory;
 
 namespace Hexad.Structures;
@@ -36,7 +37,7 @@ internal static unsafe class ArraySlot
             return slot;
         }
 
-        if (DecimalText.TryParse(value, out long number) && number << 2 >> 2 == number) return (ulong)number << 2 | Integer;
+        if (NumberText.TryInt64(value, out long number) && number << 2 >> 2 == number) return (ulong)number << 2 | Integer;
         if (value.Length <= MaxNumeralBytes && TryNumeral(value, out ulong numeral)) return numeral;
         int header = HeaderOf(value.Length);
         var block = (byte*)slabs.Allocate((nuint)value.Length + (nuint)header);
@@ -74,7 +75,7 @@ internal static unsafe class ArraySlot
         {
             Short => TryShortInteger(slot, out number),
             Integer => true,
-            Block => DecimalText.TryParse(Read(slot, default), out number),
+            Block => NumberText.TryInt64(Read(slot, default), out number),
             _ => false,
         };
     }

@@ -343,7 +343,7 @@ internal static unsafe class StreamPack
 
     private static void Write(ReadOnlySpan<byte> text, Span<byte> bytes, ref int at)
     {
-        if (DecimalText.TryParse(text, out long value))
+        if (NumberText.TryInt64(text, out long value))
         {
             Write(value, bytes, ref at);
             return;
