@@ -113,6 +113,7 @@ internal sealed class CommandTableWriter
         Property("Summary", command.Summary);
         Property("Complexity", command.Complexity);
         Property("DeprecatedSince", command.DeprecatedSince);
+        Property("Feature", command.Feature);
         Property("ReplacedBy", command.ReplacedBy);
         Strings("Tips", command.Tips?.Split([' '], StringSplitOptions.RemoveEmptyEntries));
         Strings("History", command.History);

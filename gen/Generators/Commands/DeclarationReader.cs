@@ -83,6 +83,7 @@ internal sealed class DeclarationReader
                 case "Traits": command.Traits = named.Value.Value as uint? ?? 0; break;
                 case "Doc": command.Doc = named.Value.Value as byte? ?? 0; break;
                 case "DeprecatedSince": command.DeprecatedSince = named.Value.Value as string; break;
+                case "Feature": command.Feature = named.Value.Value as string; break;
                 case "ReplacedBy": command.ReplacedBy = named.Value.Value as string; break;
                 case "History": command.History = named.Value.Values.Select(v => v.Value as string ?? "").ToArray(); break;
             }

@@ -33,6 +33,7 @@ internal sealed class DeclaredCommand
     public uint Traits;
     public byte Doc;
     public string? DeprecatedSince;
+    public string? Feature;
     public string? ReplacedBy;
     public string[] History = Array.Empty<string>();
     public List<DeclaredKey> Keys = new List<DeclaredKey>();

@@ -14,14 +14,6 @@ namespace Hexad.Access;
 /// <summary>The permission checks of a node.</summary>
 public sealed class Permissions(NodeState node, ServingModule serving) : IAccessControl
 {
-    private readonly CommandRow _subscribe = node.Commands["subscribe"u8], _shardSubscribe = node.Commands["ssubscribe"u8];
-    private readonly CommandRow _patternSubscribe = node.Commands["psubscribe"u8], _publish = node.Commands["publish"u8];
-    private readonly CommandRow _shardPublish = node.Commands["spublish"u8], _select = node.Commands["select"u8];
-    private readonly CommandRow _swapDb = node.Commands["swapdb"u8], _move = node.Commands["move"u8];
-    private readonly CommandRow _copy = node.Commands["copy"u8], _flushAll = node.Commands["flushall"u8];
-    private readonly CommandRow _claim = node.Commands["xclaim"u8], _autoClaim = node.Commands["xautoclaim"u8];
-    private readonly CommandRow _deleteIfEqual = node.Commands["delifeq"u8], _addScores = node.Commands["zadd"u8];
-
     // For commands whose only key is always in the same place: what they do to it. Null for all others.
     private readonly KeyAccess?[] _simpleAccess = FindSimpleAccess(node.Commands);
 
@@ -121,16 +113,16 @@ public sealed class Permissions(NodeState node, ServingModule serving) : IAccess
     }
 
     // A call needs the selected database if it works on data, and each one that it names.
-    private Denial CheckDatabases(Selector selector, CommandRow row, in Arguments call, int selected, out int at)
+    private static Denial CheckDatabases(Selector selector, CommandRow row, in Arguments call, int selected, out int at)
     {
         at = 0;
         if (selector.AllowsAllDatabases) return Denial.None;
-        if (ReferenceEquals(row, _flushAll)) return Denial.Database;
-        bool swaps = ReferenceEquals(row, _swapDb);
+        if (row.Has(Traits.EmptiesAllDatabases)) return Denial.Database;
+        bool swaps = row.Has(Traits.SwapsDatabases);
         bool worksOnData = row.Keys.Length > 0 || (row.Flags & (Flags.Write | Flags.ReadOnly)) != 0;
         if (worksOnData && !swaps && !selector.AllowsDatabase(selected)) return Denial.Database;
-        bool copies = ReferenceEquals(row, _copy);
-        at = swaps || ReferenceEquals(row, _select) ? 1 : ReferenceEquals(row, _move) ? 2 : copies ? 3 : call.Count;
+        bool copies = row.Has(Traits.MayWriteOtherDatabase);
+        at = swaps || row.Has(Traits.SelectsDatabase) ? 1 : row.Has(Traits.WritesOtherDatabase) ? 2 : copies ? 3 : call.Count;
         for (; at < call.Count; at++)
         {
             if (copies && !Ascii.EqualsIgnoreCase(call[at - 1], "DB"u8)) continue;
@@ -161,10 +153,9 @@ public sealed class Permissions(NodeState node, ServingModule serving) : IAccess
     }
 
     // Whether a call replies with what a key holds, or whether it holds something, although its key specification has only writes.
-    private bool RevealsValue(CommandRow row, in Arguments call)
+    private static bool RevealsValue(CommandRow row, in Arguments call)
     {
-        if (!ReferenceEquals(row, _addScores))
-            return ReferenceEquals(row, _claim) || ReferenceEquals(row, _autoClaim) || ReferenceEquals(row, _deleteIfEqual);
+        if (!row.Has(Traits.RevealsByIncrement)) return row.Has(Traits.RevealsValue);
         // ZADD key … INCR score member
         for (int i = 2; i < call.Count - 2; i++)
             if (Ascii.EqualsIgnoreCase(call[i], "INCR"u8)) return true;
@@ -172,10 +163,10 @@ public sealed class Permissions(NodeState node, ServingModule serving) : IAccess
     }
 
     // How many arguments are channels, from the first one on. To unsubscribe needs no permission.
-    private (int Count, bool ArePatterns) ChannelsOf(CommandRow row, in Arguments call)
+    private static (int Count, bool ArePatterns) ChannelsOf(CommandRow row, in Arguments call)
     {
-        if (ReferenceEquals(row, _publish) || ReferenceEquals(row, _shardPublish)) return (1, false);
-        if (ReferenceEquals(row, _subscribe) || ReferenceEquals(row, _shardSubscribe)) return (call.Count - 1, false);
-        return ReferenceEquals(row, _patternSubscribe) ? (call.Count - 1, true) : (0, false);
+        if (row.Has(Traits.NamesChannel)) return (1, false);
+        if (row.Has(Traits.NamesChannels)) return (call.Count - 1, false);
+        return row.Has(Traits.NamesPatterns) ? (call.Count - 1, true) : (0, false);
     }
 }

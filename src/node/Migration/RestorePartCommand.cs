@@ -26,7 +26,7 @@ public static class RestorePartCommand
             "[IDLETIME seconds:integer] [FREQ frequency:integer]",
         Categories = Acl.Keyspace | Acl.Dangerous, Doc = DocFlags.SysCmd,
         Summary = "Creates a key from a serialized value that another node sends in parts.",
-        Complexity = "O(N) for a part of N bytes.")]
+        Complexity = "O(N) for a part of N bytes.", Feature = "value-parts")]
     [Key(1, KeyFlags.Overwrite | KeyFlags.Update)]
     public static void RestorePart(
         ref CommandContext call, Session session, NodeState node, StorageModule storage, ReplicationModule replication)

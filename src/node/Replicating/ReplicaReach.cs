@@ -42,7 +42,7 @@ internal readonly struct ReplicaReach(Replica replica, CommandSet commands, Node
         get
         {
             if (IsHexad && replica.Features is { } announced) return FeatureSet.Parse(announced);
-            if (IsHexad) return replica.Version == VersionOfFirstBuild ? default : Commands.Features.OfSecondBuild;
+            if (IsHexad) return replica.Version == VersionOfFirstBuild ? default : Commands.Features.OfVersion01;
             int version = IsValkey ? 0 : Version;
             return FeatureSet.Where(feature => feature.OldestRedis <= version).With(Assumed);
         }

@@ -39,7 +39,8 @@ public static class FunctionCommands
 
     [Command("FUNCTION|LOAD", arity: -3, Changes | Flags.DenyOom, Group.Scripting, since: "7.0.0",
         syntax: "[replace:REPLACE] function-code", Tips = ForAll,
-        Summary = "Creates a library of functions.", Complexity = "O(1), plus the time that the code of the library takes.")]
+        Summary = "Creates a library of functions.", Complexity = "O(1), plus the time that the code of the library takes.",
+        Feature = "functions")]
     public static void Load(ref CommandContext call, Session session, Functions functions)
     {
         bool replaces = false;
@@ -114,7 +115,8 @@ public static class FunctionCommands
 
     [Command("FUNCTION|RESTORE", arity: -3, Changes | Flags.DenyOom, Group.Scripting, since: "7.0.0",
         syntax: "serialized-value [policy:(FLUSH | APPEND | REPLACE)]", Tips = ForAll,
-        Summary = "Restores all libraries from a serialized form.", Complexity = "O(N) where N is the number of functions in the payload.")]
+        Summary = "Restores all libraries from a serialized form.", Complexity = "O(N) where N is the number of functions in the payload.",
+        Feature = "functions")]
     public static void Restore(ref CommandContext call, Session session, NodeState node, Functions functions)
     {
         if (call.Count > 4)

@@ -97,7 +97,10 @@ public sealed class WebPages(
         };
         using Stream stream = typeof(WebPages).Assembly.GetManifestResourceStream(name)!;
         using var text = new StreamReader(stream);
-        return new WebResponse("200 OK", text.ReadToEnd(), type + "; charset=utf-8", Policy);
+        string options = string.Concat(
+            from row in Commands.DataTypes.All where row.Preview is not null select $"<option>{row.Preview!.Title}</option>");
+        string content = text.ReadToEnd().Replace("<!-- types -->", options, StringComparison.Ordinal);
+        return new WebResponse("200 OK", content, type + "; charset=utf-8", Policy);
     }
 
     private string? WhyNotReady() => node.Phase switch

@@ -50,7 +50,7 @@ public sealed class KeyBrowserTests
         page = page with { Login = "reader:pw" };
         Assert.Equal(
             DataTypes.All.Where(static row => row.GetType().Assembly == typeof(DataType).Assembly)
-                .Select(static row => ValuePreview.Of(row.Type)?.Title).Order(),
+                .Select(static row => row.Preview?.Title).Order(),
             Examples.Select(static example => example.Type).Order());
         foreach ((string type, string commands, string shown) in Examples)
         {

@@ -16,6 +16,8 @@ internal sealed class ArrayType() : DataType(ObjectType.Array, "array")
     // As Redis, a digest has a mark for each index without an element. A longer gap counts by its length, or it could take forever.
     private const ulong MaxMarkedGap = 256;
 
+    public override ValuePreview Preview { get; } = new("array", "element", CollectionPreviews.OfArray, "arscan");
+
     public override EventClass Events => EventClass.Array;
 
     public override Acl Category => Acl.Array;

@@ -43,6 +43,9 @@ public abstract class DataType(ObjectType type, string name)
     /// <summary>The message when the parts of a value are valid but do not fit together.</summary>
     public abstract string Fault { get; }
 
+    /// <summary>How the dashboard shows its values; null if it does not.</summary>
+    public virtual ValuePreview? Preview => null;
+
     /// <summary>The name under which Hexad nodes announce that they have the type; null if every release has it.</summary>
     public virtual string? Feature => null;
 

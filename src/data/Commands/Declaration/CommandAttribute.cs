@@ -62,6 +62,9 @@ public sealed class CommandAttribute : Attribute
     /// <summary>What other modules have to know about it.</summary>
     public Traits Traits { get; set; }
 
+    /// <summary>For a write of an older type that not every release can repeat: its name in <see cref="Features.All"/>.</summary>
+    public string? Feature { get; set; }
+
     public DocFlags Doc { get; set; }
 
     public string? DeprecatedSince { get; set; }

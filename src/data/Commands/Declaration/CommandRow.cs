@@ -80,6 +80,8 @@ public sealed unsafe class CommandRow
 
     public Traits Traits { get; init; }
 
+    public string? Feature { get; init; }
+
     public DocFlags Doc { get; init; }
 
     public string? DeprecatedSince { get; init; }

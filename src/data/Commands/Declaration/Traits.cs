@@ -54,4 +54,28 @@ public enum Traits : uint
 
     /// <summary>Moves or removes hash slots, or looks at the keys of one: a single shard refuses it.</summary>
     NeedsSlots = 1 << 14,
+
+    /// <summary>Exchanges the two databases that it names (SWAPDB).</summary>
+    SwapsDatabases = 1 << 15,
+
+    /// <summary>Declares only writes to its key, but its reply shows what the key holds. A user needs the permission to read it.</summary>
+    RevealsValue = 1 << 16,
+
+    /// <summary>The same, only with the option INCR (ZADD).</summary>
+    RevealsByIncrement = 1 << 17,
+
+    /// <summary>Its first argument is a channel for which a user needs a permission.</summary>
+    NamesChannel = 1 << 18,
+
+    /// <summary>All its arguments are such channels.</summary>
+    NamesChannels = 1 << 19,
+
+    /// <summary>All its arguments are patterns of such channels.</summary>
+    NamesPatterns = 1 << 20,
+
+    /// <summary>Its third argument is a payload of DUMP, which an older server may be unable to read.</summary>
+    TakesPayload = 1 << 21,
+
+    /// <summary>Has the options IDMP and IDMPAUTO, which an older server lacks (XADD).</summary>
+    MayNameProducer = 1 << 22,
 }

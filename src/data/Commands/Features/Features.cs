@@ -2,9 +2,9 @@
 // announce none, and are known by what they have:
 //
 //   db820ee      none of them
-//   8b1ad4b1     functions, slot-migration, newer-payloads
+//   0.1.0        functions, slot-migration, newer-payloads
 //
-// A new data type has its feature in its row. A new write command, or a new argument of one that is propagated, needs a line here.
+// A new data type has its feature in its row. A new write command of an older type names one in its declaration.
 using System;
 using System.Buffers.Binary;
 using System.Collections.Generic;
@@ -27,8 +27,6 @@ public static class Features
 {
     private const int PayloadFooterBytes = 10, NewestOfFirstBuild = 12;
 
-    private delegate FeatureSet Need(in Arguments call);
-
     /// <summary>All features.</summary>
     public static IReadOnlyList<Feature> All { get; } =
     [
@@ -41,19 +39,17 @@ public static class Features
     /// <summary>What this release has.</summary>
     public static FeatureSet Own { get; } = FeatureSet.Where(static _ => true);
 
-    /// <summary>What 8b1ad4b1 has.</summary>
-    public static FeatureSet OfSecondBuild { get; } = FeatureSet.Parse("functions slot-migration newer-payloads");
+    /// <summary>What version 0.1.0 has.</summary>
+    public static FeatureSet OfVersion01 { get; } = FeatureSet.Parse("functions slot-migration newer-payloads");
 
     /// <summary>What version 0.3.0 has.</summary>
-    public static FeatureSet OfThirdBuild { get; } = OfSecondBuild.With(FeatureSet.Parse("streams-8.8 json sketches vector-sets arrays"));
+    public static FeatureSet OfVersion03 { get; } = OfVersion01.With(FeatureSet.Parse("streams-8.8 json sketches vector-sets arrays"));
 
     /// <summary>RESTORE-PART.</summary>
     public static FeatureSet ValueParts { get; } = FeatureSet.Parse("value-parts");
 
     /// <summary>The hidden databases of an atomic slot migration, and the commands that end it.</summary>
     public static FeatureSet SlotMigration { get; } = FeatureSet.Parse("slot-migration");
-
-    private static FeatureSet Functions { get; } = FeatureSet.Parse("functions");
 
     private static FeatureSet NewerPayloads { get; } = FeatureSet.Parse("newer-payloads");
 
@@ -62,19 +58,8 @@ public static class Features
     private static (DataType Type, FeatureSet Needs)[] Types { get; } =
         [.. DataTypes.All.Where(static type => type.Feature is not null).Select(static type => (type, FeatureSet.Parse(type.Feature!)))];
 
-    // The writes of the older types that not every release can repeat.
-    private static Dictionary<string, Need> Newer { get; } = new()
-    {
-        ["function|load"] = static (in _) => Functions,
-        ["function|restore"] = static (in _) => Functions,
-        ["restore"] = static (in call) => OfPayload(call[3]),
-        ["restore-asking"] = static (in call) => OfPayload(call[3]),
-        ["restore-part"] = static (in _) => ValueParts,
-        ["xnack"] = static (in _) => NewerStreams,
-        ["xcfgset"] = static (in _) => NewerStreams,
-        ["xidmprecord"] = static (in _) => NewerStreams,
-        ["xadd"] = static (in call) => HasProducer(call) ? NewerStreams : default,
-    };
+    private static Dictionary<string, FeatureSet> ByName { get; } =
+        All.ToDictionary(static feature => feature.Name, static feature => FeatureSet.Parse(feature.Name));
 
     /// <summary>What it takes to hold a key of a snapshot.</summary>
     public static FeatureSet Of(SnapshotRecord record) =>
@@ -101,7 +86,9 @@ public static class Features
             if (type.HasCommand(row)) return needs;
         }
 
-        return Newer.TryGetValue(row.FullName, out Need? need) ? need(call) : default;
+        if (row.Has(Traits.TakesPayload)) return OfPayload(call[3]);
+        if (row.Has(Traits.MayNameProducer) && HasProducer(call)) return NewerStreams;
+        return row.Feature is { } name ? ByName[name] : default;
     }
 
     private static FeatureSet OfType(ObjectType type)
@@ -120,7 +107,7 @@ public static class Features
         int version = BinaryPrimitives.ReadUInt16LittleEndian(payload[^PayloadFooterBytes..]);
         RdbFlavour flavour = version >= RdbVersion.OldestValkey ? RdbFlavour.Valkey : RdbFlavour.Redis;
         FeatureSet needs = version > NewestOfFirstBuild && version != RdbVersion.OldestValkey ? NewerPayloads : default;
-        // 8b1ad4b1 reads the newest form of streams, except for what XNACK leaves.
+        // 0.1.0 reads the newest form of streams, except for what XNACK leaves.
         if (flavour == RdbFlavour.Redis && payload[0] == RdbType.StreamListpacks5 && RdbStreamReader.HasReleased(new(payload[1..])))
             needs = needs.With(NewerStreams);
         return RdbCodecs.TypeOf(payload[0], flavour, new RdbCursor(payload[1..])) is { } type ? needs.With(OfType(type)) : needs;

@@ -9,6 +9,8 @@ namespace Hexad.Commands;
 /// <summary>The row of hashes.</summary>
 internal sealed class HashType() : DataType(ObjectType.Hash, "hash")
 {
+    public override ValuePreview Preview { get; } = new("hash", "field", CollectionPreviews.OfHash, "hgetall");
+
     public override EventClass Events => EventClass.Hash;
 
     public override Acl Category => Acl.Hash;

@@ -9,6 +9,8 @@ internal sealed class JsonType() : ModuleType(ObjectType.Json, name: "ReJSON-RL"
 {
     private const int TextVersion = 3, CborVersion = 4;
 
+    public override ValuePreview Preview { get; } = new("JSON", null, JsonPreview.Fill, "json.get");
+
     public override ServerModule Module { get; } = new("ReJSON", 8_08_00);
 
     public override string Feature => "json";

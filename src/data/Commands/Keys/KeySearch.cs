@@ -100,7 +100,7 @@ internal static class KeySearch
         syntax: "index1:integer index2:integer",
         Summary = "Swaps two databases, so that the clients of each see the keys of the other.",
         Complexity = "O(N) where N is the number of clients that watch, or block on, keys of either database.",
-        Categories = Acl.Keyspace | Acl.Dangerous)]
+        Categories = Acl.Keyspace | Acl.Dangerous, Traits = Traits.SwapsDatabases)]
     internal static void SwapDb(ref CommandContext call)
     {
         if (call.Services.Options.IsSharded)

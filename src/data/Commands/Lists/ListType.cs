@@ -9,6 +9,8 @@ namespace Hexad.Commands;
 /// <summary>The row of lists.</summary>
 internal sealed class ListType() : DataType(ObjectType.List, "list")
 {
+    public override ValuePreview Preview { get; } = new("list", "element", CollectionPreviews.OfList, "lrange");
+
     public override EventClass Events => EventClass.List;
 
     public override Acl Category => Acl.List;

@@ -14,27 +14,9 @@ internal delegate void PageFiller(ValuePage page, Database db, EntryRef entry, R
 /// </summary>
 public sealed class ValuePreview
 {
-    private static readonly Dictionary<ObjectType, ValuePreview> ByType = new()
-    {
-        [ObjectType.String] = new("string", "byte", CollectionPreviews.OfString, "get"),
-        [ObjectType.List] = new("list", "element", CollectionPreviews.OfList, "lrange"),
-        [ObjectType.Set] = new("set", "member", CollectionPreviews.OfSet, "smembers"),
-        [ObjectType.SortedSet] = new("sorted set", "member", CollectionPreviews.OfSortedSet, "zrange"),
-        [ObjectType.Hash] = new("hash", "field", CollectionPreviews.OfHash, "hgetall"),
-        [ObjectType.Stream] = new("stream", "entry", CollectionPreviews.OfStream, "xrange"),
-        [ObjectType.Array] = new("array", "element", CollectionPreviews.OfArray, "arscan"),
-        [ObjectType.VectorSet] = new("vector set", "element", CollectionPreviews.OfVectorSet, "vrange", "vemb", "vgetattr"),
-        [ObjectType.Json] = new("JSON", null, JsonPreview.Fill, "json.get"),
-        [ObjectType.Bloom] = new("Bloom filter", null, SketchPreviews.OfBloom, "bf.info"),
-        [ObjectType.Cuckoo] = new("cuckoo filter", null, SketchPreviews.OfCuckoo, "cf.info"),
-        [ObjectType.CountMin] = new("count-min sketch", null, SketchPreviews.OfCountMin, "cms.info"),
-        [ObjectType.TopK] = new("top-k", null, SketchPreviews.OfTopK, "topk.info", "topk.list"),
-        [ObjectType.TDigest] = new("t-digest", null, SketchPreviews.OfTDigest, "tdigest.info", "tdigest.quantile"),
-    };
-
     private readonly PageFiller _fill;
 
-    private ValuePreview(string title, string? unit, PageFiller fill, params string[] commands) =>
+    internal ValuePreview(string title, string? unit, PageFiller fill, params string[] commands) =>
         (Title, Unit, _fill, Commands) = (title, unit, fill, commands);
 
     /// <summary>The name of the type for people.</summary>
@@ -45,9 +27,6 @@ public sealed class ValuePreview
 
     /// <summary>The commands that reveal what the preview shows. A user needs all of them for the key.</summary>
     public IReadOnlyList<string> Commands { get; }
-
-    /// <summary>The preview of a type; null for one that was added from outside this assembly.</summary>
-    public static ValuePreview? Of(ObjectType type) => ByType.GetValueOrDefault(type);
 
     /// <summary>The page that begins at the <see cref="ValuePage.Next"/> of the one before.</summary>
     public ValuePage Read(Database db, EntryRef entry, ReadOnlySpan<ulong> from)

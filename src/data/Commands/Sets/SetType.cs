@@ -9,6 +9,8 @@ namespace Hexad.Commands;
 /// <summary>The row of sets.</summary>
 internal sealed class SetType() : DataType(ObjectType.Set, "set")
 {
+    public override ValuePreview Preview { get; } = new("set", "member", CollectionPreviews.OfSet, "smembers");
+
     public override EventClass Events => EventClass.Set;
 
     public override Acl Category => Acl.Set;

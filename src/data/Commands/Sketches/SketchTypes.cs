@@ -47,6 +47,8 @@ internal abstract class ChunkedType(ObjectType type, string name) : SketchType(t
 /// <summary>The row of Bloom filters.</summary>
 internal sealed class BloomType() : ChunkedType(ObjectType.Bloom, "MBbloom--")
 {
+    public override ValuePreview Preview { get; } = new("Bloom filter", null, SketchPreviews.OfBloom, "bf.info");
+
     public override Acl Category => Acl.Bloom;
 
     public override ReadOnlySpan<byte> LoadChunk => "BF.LOADCHUNK"u8;
@@ -60,6 +62,8 @@ internal sealed class BloomType() : ChunkedType(ObjectType.Bloom, "MBbloom--")
 /// <summary>The row of cuckoo filters.</summary>
 internal sealed class CuckooType() : ChunkedType(ObjectType.Cuckoo, "MBbloomCF")
 {
+    public override ValuePreview Preview { get; } = new("cuckoo filter", null, SketchPreviews.OfCuckoo, "cf.info");
+
     public override Acl Category => Acl.Cuckoo;
 
     public override ReadOnlySpan<byte> LoadChunk => "CF.LOADCHUNK"u8;
@@ -73,6 +77,8 @@ internal sealed class CuckooType() : ChunkedType(ObjectType.Cuckoo, "MBbloomCF")
 /// <summary>The row of count-min sketches.</summary>
 internal sealed class CountMinType() : SketchType(ObjectType.CountMin, "CMSk-TYPE", version: 0)
 {
+    public override ValuePreview Preview { get; } = new("count-min sketch", null, SketchPreviews.OfCountMin, "cms.info");
+
     public override Acl Category => Acl.Cms;
 
     public override ICollection NewStructure(ValueServices services) => new CountMinSketches(services.Databases.Collections.Memory);
@@ -84,6 +90,8 @@ internal sealed class CountMinType() : SketchType(ObjectType.CountMin, "CMSk-TYP
 /// <summary>The row of top-k sketches.</summary>
 internal sealed class TopKType() : SketchType(ObjectType.TopK, "TopK-TYPE", version: 0)
 {
+    public override ValuePreview Preview { get; } = new("top-k", null, SketchPreviews.OfTopK, "topk.info", "topk.list");
+
     public override Acl Category => Acl.TopK;
 
     public override ICollection NewStructure(ValueServices services) => new TopKSketches(services.Databases.Collections.Memory);
@@ -95,6 +103,8 @@ internal sealed class TopKType() : SketchType(ObjectType.TopK, "TopK-TYPE", vers
 /// <summary>The row of t-digests.</summary>
 internal sealed class TDigestType() : SketchType(ObjectType.TDigest, "TDIS-TYPE", version: 0)
 {
+    public override ValuePreview Preview { get; } = new("t-digest", null, SketchPreviews.OfTDigest, "tdigest.info", "tdigest.quantile");
+
     public override Acl Category => Acl.TDigest;
 
     public override ICollection NewStructure(ValueServices services) => new TDigests(services.Databases.Collections.Memory);

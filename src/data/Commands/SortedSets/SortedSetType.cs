@@ -9,6 +9,8 @@ namespace Hexad.Commands;
 /// <summary>The row of sorted sets.</summary>
 internal sealed class SortedSetType() : DataType(ObjectType.SortedSet, "zset")
 {
+    public override ValuePreview Preview { get; } = new("sorted set", "member", CollectionPreviews.OfSortedSet, "zrange");
+
     public override EventClass Events => EventClass.SortedSet;
 
     public override Acl Category => Acl.SortedSet;

@@ -18,7 +18,7 @@ internal static class SortedSetWrites
             "2.4.0|Accepts several members.",
             "3.0.2|Added the `XX`, `NX`, `CH` and `INCR` options.",
             "6.2.0|Added the `GT` and `LT` options.",
-        ])]
+        ], Traits = Traits.RevealsByIncrement)]
     [Key(1, KeyFlags.ReadWrite | KeyFlags.Update)]
     internal static void ZAdd(ref CommandContext call) => AddWithOptions(ref call, AddOptions.None);
 

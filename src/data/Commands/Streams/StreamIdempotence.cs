@@ -27,7 +27,7 @@ internal static class StreamIdempotence
     [Command("XCFGSET", arity: -2, Flags.Write | Flags.Fast, Group.Stream, since: "8.6.0",
         syntax: "key:key [IDMP-DURATION idmp-duration:integer] [IDMP-MAXSIZE idmp-maxsize:integer]",
         Summary = "Sets for how long a stream remembers the idempotent IDs of its producers, and how many of each.",
-        Complexity = "O(N) where N is the number of remembered IDs, which a change forgets.")]
+        Complexity = "O(N) where N is the number of remembered IDs, which a change forgets.", Feature = "streams-8.8")]
     [Key(1, KeyFlags.ReadWrite | KeyFlags.Update)]
     internal static void Configure(ref CommandContext call)
     {
@@ -67,7 +67,7 @@ internal static class StreamIdempotence
     [Command("XIDMPRECORD", arity: 5, Flags.Write | Flags.DenyOom | Flags.Fast, Group.Stream, since: "8.6.2",
         syntax: "key:key pid iid stream-id",
         Summary = "Remembers the idempotent ID with which a producer has added a stream entry. Used by replication.",
-        Complexity = "O(log(N)) where N is the number of remembered IDs.")]
+        Complexity = "O(log(N)) where N is the number of remembered IDs.", Feature = "streams-8.8")]
     [Key(1, KeyFlags.ReadWrite | KeyFlags.Update)]
     internal static void Record(ref CommandContext call)
     {

@@ -73,7 +73,8 @@ internal static class StreamPendingCommands
         syntax: "key:key group consumer min-idle-time id+ [IDLE ms:integer] [TIME unix-time-milliseconds:unix-time] [RETRYCOUNT "
             + "count:integer] [FORCE] [JUSTID] [LASTID lastid]",
         Summary = "Assigns pending entries of a consumer group to another consumer.",
-        Complexity = "O(log(N)) for each entry where N is the number of pending entries.", Tips = "nondeterministic_output")]
+        Complexity = "O(log(N)) for each entry where N is the number of pending entries.", Tips = "nondeterministic_output",
+        Traits = Traits.RevealsValue)]
     [Key(1, KeyFlags.ReadWrite | KeyFlags.Update)]
     internal static void ClaimIds(ref CommandContext call)
     {
@@ -127,7 +128,7 @@ internal static class StreamPendingCommands
         Summary = "Assigns entries that have been pending for a minimum time to another consumer, a few per call.",
         Complexity = "O(1) if COUNT is small, otherwise O(COUNT).",
         History = ["7.0.0|Removes deleted entries from the pending entries list and returns their IDs."],
-        Tips = "nondeterministic_output")]
+        Tips = "nondeterministic_output", Traits = Traits.RevealsValue)]
     [Key(1, KeyFlags.ReadWrite | KeyFlags.Delete)]
     internal static void ClaimIdle(ref CommandContext call)
     {

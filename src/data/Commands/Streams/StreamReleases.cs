@@ -30,7 +30,7 @@ internal static class StreamReleases
     [Command("XNACK", arity: -7, Flags.Write | Flags.Fast, Group.Stream, since: "8.8.0",
         syntax: "key:key group mode:(SILENT | FAIL | FATAL) IDS ids:{numids:integer id+} [RETRYCOUNT count:integer] [FORCE]",
         Summary = "Releases pending entries of a consumer group, so that any consumer can claim them at once.",
-        Complexity = "O(log(N)) for each entry where N is the number of pending entries.")]
+        Complexity = "O(log(N)) for each entry where N is the number of pending entries.", Feature = "streams-8.8")]
     [Key(1, KeyFlags.ReadWrite | KeyFlags.Update)]
     internal static void Release(ref CommandContext call)
     {

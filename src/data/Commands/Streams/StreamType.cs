@@ -8,6 +8,8 @@ namespace Hexad.Commands;
 /// <summary>The row of streams. They are written as RESTORE: no other command creates all parts of their consumer groups.</summary>
 internal sealed class StreamType() : DataType(ObjectType.Stream, "stream")
 {
+    public override ValuePreview Preview { get; } = new("stream", "entry", CollectionPreviews.OfStream, "xrange");
+
     public override EventClass Events => EventClass.Stream;
 
     public override Acl Category => Acl.Stream;

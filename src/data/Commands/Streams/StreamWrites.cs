@@ -38,7 +38,7 @@ internal static class StreamWrites
             "8.2.0|Added the `KEEPREF`, `DELREF` and `ACKED` options.",
             "8.6.0|Added the `IDMP` and `IDMPAUTO` options.",
         ],
-        Tips = "nondeterministic_output")]
+        Tips = "nondeterministic_output", Traits = Traits.MayNameProducer)]
     [Key(1, KeyFlags.ReadWrite | KeyFlags.Update)]
     internal static void Add(ref CommandContext call)
     {

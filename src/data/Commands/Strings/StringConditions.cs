@@ -83,7 +83,8 @@ internal static class StringConditions
 
     [Command("DELIFEQ", arity: 3, Flags.Write | Flags.Fast, Group.String, since: "9.0.0",
         syntax: "key:key value",
-        Summary = "Deletes a key only if its string value equals a given one.", Complexity = "O(N) where N is the length of the string.")]
+        Summary = "Deletes a key only if its string value equals a given one.", Complexity = "O(N) where N is the length of the string.",
+        Traits = Traits.RevealsValue)]
     [Key(1, KeyFlags.Remove | KeyFlags.Delete)]
     internal static void DelIfEqual(ref CommandContext call)
     {

@@ -9,6 +9,8 @@ namespace Hexad.Commands;
 /// <summary>The row of strings.</summary>
 internal sealed class StringType() : DataType(ObjectType.String, "string")
 {
+    public override ValuePreview Preview { get; } = new("string", "byte", CollectionPreviews.OfString, "get");
+
     public override EventClass Events => EventClass.String;
 
     public override Acl Category => Acl.String;

@@ -8,6 +8,9 @@ namespace Hexad.Commands;
 /// <summary>The row of vector sets.</summary>
 internal sealed class VectorSetType() : ModuleType(ObjectType.VectorSet, name: "vectorset", version: 0)
 {
+    public override ValuePreview Preview { get; } =
+        new("vector set", "element", CollectionPreviews.OfVectorSet, "vrange", "vemb", "vgetattr");
+
     public override ServerModule Module { get; } = new("vectorset", 1);
 
     public override string Feature => "vector-sets";

@@ -13,7 +13,8 @@ public static class PubSubCommands
     [Command("SUBSCRIBE", arity: -2, Flags.PubSub | Flags.NoScript | Flags.Loading | Flags.Stale | Flags.AllowSubscribed, Group.PubSub,
         since: "2.0.0",
         syntax: "channel+",
-        Summary = "Subscribes the connection to channels.", Complexity = "O(N) where N is the number of channels.")]
+        Summary = "Subscribes the connection to channels.", Complexity = "O(N) where N is the number of channels.",
+        Traits = Traits.NamesChannels)]
     public static void Subscribe(ref CommandContext call, Session session, ServingModule serving, PubSubModule pubSub) =>
         Subscribe(ref call, session, serving, pubSub, ChannelKind.Channel);
 
@@ -21,14 +22,15 @@ public static class PubSubCommands
         since: "2.0.0",
         syntax: "pattern:pattern+",
         Summary = "Subscribes the connection to all channels whose names match the given patterns.",
-        Complexity = "O(N) where N is the number of patterns.")]
+        Complexity = "O(N) where N is the number of patterns.", Traits = Traits.NamesPatterns)]
     public static void PatternSubscribe(ref CommandContext call, Session session, ServingModule serving, PubSubModule pubSub) =>
         Subscribe(ref call, session, serving, pubSub, ChannelKind.Pattern);
 
     [Command("SSUBSCRIBE", arity: -2, Flags.PubSub | Flags.NoScript | Flags.Loading | Flags.Stale | Flags.AllowSubscribed, Group.PubSub,
         since: "7.0.0",
         syntax: "shardchannel+",
-        Summary = "Subscribes the connection to shard channels.", Complexity = "O(N) where N is the number of channels.")]
+        Summary = "Subscribes the connection to shard channels.", Complexity = "O(N) where N is the number of channels.",
+        Traits = Traits.NamesChannels)]
     [Key(1, KeyFlags.NotKey, Last = -1)]
     public static void ShardSubscribe(ref CommandContext call, Session session, ServingModule serving, PubSubModule pubSub)
     {
@@ -65,7 +67,8 @@ public static class PubSubCommands
         since: "2.0.0",
         syntax: "channel message",
         Summary = "Sends a message to the subscribers of a channel.",
-        Complexity = "O(N+M) where N is the number of the channel's subscribers and M the number of patterns.")]
+        Complexity = "O(N+M) where N is the number of the channel's subscribers and M the number of patterns.",
+        Traits = Traits.NamesChannel)]
     public static void Publish(ref CommandContext call, Session session, PubSubModule pubSub) =>
         Publish(ref call, session, pubSub, sharded: false);
 
@@ -73,7 +76,7 @@ public static class PubSubCommands
         since: "7.0.0",
         syntax: "shardchannel message",
         Summary = "Sends a message to the subscribers of a shard channel.",
-        Complexity = "O(N) where N is the number of the channel's subscribers.")]
+        Complexity = "O(N) where N is the number of the channel's subscribers.", Traits = Traits.NamesChannel)]
     [Key(1, KeyFlags.NotKey)]
     public static void ShardPublish(ref CommandContext call, Session session, PubSubModule pubSub) =>
         Publish(ref call, session, pubSub, sharded: true);

@@ -43,7 +43,7 @@ public static class DumpCommands
             "3.0.0|Added the `REPLACE` option.",
             "5.0.0|Added the `ABSTTL` option.",
             "5.0.0|Added the `IDLETIME` and `FREQ` options.",
-        ])]
+        ], Traits = Traits.TakesPayload)]
     [Key(1, KeyFlags.Overwrite | KeyFlags.Update)]
     public static void Restore(ref CommandContext call, Session session, NodeState node, StorageModule storage) =>
         RestoreKey(ref call, session, node, storage);
@@ -59,7 +59,7 @@ public static class DumpCommands
             "3.0.0|Added the `REPLACE` option.",
             "5.0.0|Added the `ABSTTL` option.",
             "5.0.0|Added the `IDLETIME` and `FREQ` options.",
-        ])]
+        ], Traits = Traits.TakesPayload)]
     [Key(1, KeyFlags.Overwrite | KeyFlags.Update)]
     public static void RestoreAsking(ref CommandContext call, Session session, NodeState node, StorageModule storage) =>
         RestoreKey(ref call, session, node, storage);

@@ -23,7 +23,7 @@ internal sealed class KeySearch(NodeState node, Database db, KeyRights rights, K
 
     /// <summary>How a key is shown; null if it does not exist for this viewer.</summary>
     public static ValuePreview? PreviewOf(Database db, EntryRef entry, KeyRights rights) =>
-        entry.Found && !db.IsExpired(entry) && ValuePreview.Of(entry.Type) is { } preview && rights.MayRead(preview, entry.Key)
+        entry.Found && !db.IsExpired(entry) && DataType.Of(entry.Type).Preview is { } preview && rights.MayRead(preview, entry.Key)
             ? preview : null;
 
     public void Write(Utf8JsonWriter json, ulong cursor)
