@@ -21,7 +21,6 @@ internal sealed class BusEffects(
     NodeState node, ServingModule serving, PubSubModule pubSub, StorageModule storage, ReplicationModule replication, ClusterModule part)
     : IClusterEffects
 {
-    private const int KeysPerDelete = 128;
 
     private const int RetrySaveMs = 100;
     private const int CollectChangesMs = 100;
@@ -188,17 +187,10 @@ internal sealed class BusEffects(
 
     private void DropOneByOne(IReadOnlyList<SlotIndex> slots)
     {
-        var keys = new KeyBuffer();
-        foreach (Database database in node.Databases.Visible)
+        foreach (SlotIndex slot in slots)
         {
-            foreach (SlotIndex slot in slots)
-            {
-                keys.Clear();
-                database.KeysInSlot(slot, int.MaxValue, keys);
-                database.FlushSlot(slot, FreeMode.Later);
-                for (int i = 0; i < keys.Count; i += KeysPerDelete)
-                    PropagateDelete(database, keys, i, Math.Min(KeysPerDelete, keys.Count - i));
-            }
+            SlotRemoval.Remove(serving.Services, slot, RemovalReport.EachKey);
+            serving.Dispatcher.PropagatePending();
         }
     }
 
@@ -235,16 +227,6 @@ internal sealed class BusEffects(
     }
 
     private int KeepAliveSeconds => (int)Math.Max(1, node.Options.ClusterNodeTimeoutMs / 1000 * 2);
-
-    private void PropagateDelete(Database database, KeyBuffer keys, int first, int count)
-    {
-        serving.Services.Propagation.Also(database.Index, 1 + count);
-        serving.Services.Propagation.Add("DEL"u8);
-        for (int i = first; i < first + count; i++) serving.Services.Propagation.Add(keys[i]);
-        serving.Dispatcher.PropagatePending();
-        serving.Services.Changes += count;
-        for (int i = first; i < first + count; i++) serving.Services.KeyChanged(database, keys[i]);
-    }
 
     private BusLink Add(long id, Link link)
     {

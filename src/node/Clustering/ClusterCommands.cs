@@ -84,37 +84,9 @@ public static class ClusterCommands
         else if (call.Count == 4 && !hasMode) call.Reply.Error(ErrorReplies.Syntax);
         else
         {
-            DeleteAll(ref call, new SlotIndex((ushort)slot));
+            SlotRemoval.Remove(call.Services, new SlotIndex((ushort)slot), RemovalReport.AsCommand);
             call.Reply.Ok();
         }
-    }
-
-    /// <summary>Deletes the keys of a slot. Propagated as DEL, which every replica and every reader of the log understands.</summary>
-    public static void DeleteAll(ref CommandContext call, SlotIndex slot)
-    {
-        foreach (Database database in call.Services.Databases.Visible) DeleteAll(ref call, database, slot);
-    }
-
-    private static void DeleteAll(ref CommandContext call, Database database, SlotIndex slot)
-    {
-        const int AtOnce = 128;
-        var keys = new KeyBuffer();
-        database.KeysInSlot(slot, int.MaxValue, keys);
-        database.FlushSlot(slot, FreeMode.Later);
-        for (int i = 0; i < keys.Count; i++)
-        {
-            if (i % AtOnce == 0)
-            {
-                call.Propagation.Instead(database.Index, 1 + Math.Min(AtOnce, keys.Count - i));
-                call.Propagation.Add("DEL"u8);
-            }
-
-            call.Propagation.Add(keys[i]);
-            call.Services.KeyChanged(database, keys[i]);
-            call.Services.Notify(EventClass.Generic, "del", keys[i], database);
-        }
-
-        call.Services.Changes += keys.Count;
     }
 
     [Command("CLUSTER|BUMPEPOCH", arity: 2, Flags.Admin | Flags.Stale | Flags.NoAsyncLoading, Group.Cluster, since: "3.0.0",

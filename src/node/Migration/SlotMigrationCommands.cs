@@ -209,7 +209,7 @@ public static class SlotMigrationCommands
         }
 
         for (int slot = slots.Next(0, present: true); slot < SlotIndex.Count; slot = slots.Next(slot + 1, present: true))
-            ClusterCommands.DeleteAll(ref call, new SlotIndex((ushort)slot));
+            SlotRemoval.Remove(call.Services, new SlotIndex((ushort)slot), RemovalReport.AsCommand);
         call.Reply.Ok();
     }
 

@@ -300,15 +300,8 @@ public sealed class SlotMigrations : IModule, ISlotMoves
     /// <summary>Removes the keys of slots, in constant time for each slot.</summary>
     public void Drop(SlotSet slots)
     {
-        foreach (Database database in _node.Databases.Visible)
-        {
-            for (int slot = slots.Next(0, present: true); slot < SlotIndex.Count; slot = slots.Next(slot + 1, present: true))
-            {
-                _serving.Services.Changes += database.CountInSlot(new SlotIndex((ushort)slot));
-                database.FlushSlot(new SlotIndex((ushort)slot), FreeMode.Later);
-            }
-        }
-
+        for (int slot = slots.Next(0, present: true); slot < SlotIndex.Count; slot = slots.Next(slot + 1, present: true))
+            SlotRemoval.Remove(_serving.Services, new SlotIndex((ushort)slot), RemovalReport.ByCaller);
         KeysMoved();
     }
 
