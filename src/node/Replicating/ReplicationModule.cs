@@ -278,6 +278,7 @@ public sealed class ReplicationModule : IModule, IDataHistory, IMemoryUser
     internal void DataIsGone()
     {
         _historyIsFromFile = false;
+        Backlog?.Dispose();
         Backlog = null;
         History.Adopt(new ReplicationId(_node.SeededRandom.Id()), default);
         Replica.DataIsGone();

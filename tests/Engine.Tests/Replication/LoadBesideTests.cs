@@ -37,6 +37,20 @@ public sealed class LoadBesideTests
     }
 
     [Fact]
+    public void A_copy_without_staging_frees_the_old_backlog_at_once()
+    {
+        _family.Follow(_replica, _primary);
+        _family.Run(_primary, "SET was here");
+        _family.AwaitSame(_replica, _primary);
+        Hexad.Replication.Backlog old = _replica.Node.Replication.Backlog!;
+        Assert.NotEqual(0, old.Capacity);
+        _replica.Node.State.Options.DisklessLoad = DisklessLoad.Disabled;
+        LoseTrack();
+        Assert.NotEqual(-1, _family.Net.RunUntil(() => _replica.Node.Replication.Backlog != old, 60_000));
+        Assert.Equal(0, old.Capacity);
+    }
+
+    [Fact]
     public void Data_of_the_same_history_is_served_meanwhile()
     {
         _family.Follow(_replica, _primary);
