@@ -1,6 +1,6 @@
 // Finds the command of a request, checks whether it may run now, runs it, and propagates what it changed.
 //
-//   Execute ─▶ Find ─▶ Refusal? ─▶ Call ─▶ Propagate
+//   Execute ─▶ Find ─▶ Refusal? ─▶ Call (Enter, run, Leave, Propagate) ─▶ EndRequest
 //
 // An ordinary session on a node in its normal state passes with two comparisons (session flags, node conditions). All else is decided in
 // Gatekeeper, which returns an error or null.
@@ -123,14 +123,13 @@ public sealed class Dispatcher
             || (special == (uint)SessionFlags.Restricted && _serving.AccessControl.AllowsAtOnce(session.User!, row, call));
         if (!isAllowed || (row.Flags & Flags.Protected) != 0)
         {
-            bool hasRun = ExecuteSlice(session, row, call, reply, key, sharesTime);
+            bool hasRun = ExecuteChecked(session, row, call, reply, key, sharesTime);
             _serving.ClientMemory.Changed(session);
             return hasRun;
         }
 
         Call(session, row, call, reply, key, sharesTime);
-        Send(session);
-        _serving.KeyWaits.Serve();
+        EndRequest(session, row);
         return (session.Flags & SessionFlags.Unfinished) == 0;
     }
 
@@ -141,7 +140,7 @@ public sealed class Dispatcher
         RunningBytes = kept.Size;
         IsRunningAgain = true;
         session.BeginShare();
-        if (!ExecuteGuarded(session, row, kept.Words, reply)) session.HoldBack(kept.Words);
+        if (!CheckAndCall(session, row, kept.Words, reply)) session.HoldBack(kept.Words);
         GC.KeepAlive(kept);
         IsRunningAgain = false;
     }
@@ -183,19 +182,11 @@ public sealed class Dispatcher
     public void Call(Session session, CommandRow row, in Arguments call, ReplyWriter reply, KeyHash key = default, bool sharesTime = false)
     {
         EngineServices services = _serving.Services;
-        Session? outer = Running;
-        if (!ReferenceEquals(_running, session)) _running = session;
-        if (Depth == 0)
-        {
-            if (!ReferenceEquals(Outermost, session)) Outermost = session;
-            if (!ReferenceEquals(session.LastCommand, row)) session.LastCommand = row;
-        }
-
+        bool mayBlock = Depth == 0 && (session.Flags & (SessionFlags.Primary | SessionFlags.Internal)) == 0;
         _serving.Recent.Note(row, session.Id);
         Clock.Begin(row);
-        bool mayBlock = Depth == 0 && (session.Flags & (SessionFlags.Primary | SessionFlags.Internal)) == 0;
         long beganNs = Clock.LastReading;
-        Depth++;
+        Session? outer = Enter(session, row);
         long changes = services.Changes;
         long errors = reply.Errors;
         long written = reply.Target.Written;
@@ -204,8 +195,7 @@ public sealed class Dispatcher
         else _engineCommands.Run(row, ref context, session);
         if ((row.Flags & Flags.ReadOnly) != 0 && _serving.IsTracking) _serving.Tracker.Read(ClientOf(session), row, call);
         if (_serving.Commit.Gate.IsOn) _serving.Commit.Gate.Ran(ClientOf(session), row, call, key, services.Changes != changes);
-        Depth--;
-        if (outer is not null) _running = outer;
+        Leave(outer);
         long replyBytes = reply.Target.Written - written;
         if (sharesTime && CallClock.IsShort(replyBytes))
         {
@@ -220,11 +210,7 @@ public sealed class Dispatcher
         // A command that is no write can change data as a consequence: CLUSTER FAILOVER removes keys of slots that have gone. It is not
         // the call that replicas have to repeat.
         bool changed = services.Changes != changes && (row.Flags & Flags.Write) != 0;
-        if (Depth == 0)
-        {
-            _propagation.AfterCall(session, row, call, changed);
-            if (!_serving.BehindReply.IsEmpty) _serving.Messages.CommandEnded(session);
-        }
+        if (Depth == 0) Propagate(session, row, call, changed);
         else _propagation.AfterInnerCall(session, call, changed);
         if (!_discarded.IsEmpty) Discard(session, row);
     }
@@ -301,28 +287,23 @@ public sealed class Dispatcher
             return;
         }
 
-        Session? outer = Running;
-        _running = session;
-        if (Depth == 0) Outermost = session;
-        Depth++;
+        CommandRow exec = _serving.Transactions.Exec;
+        Session? outer = Enter(session, exec);
         session.BeginShare();
         _serving.Transactions.GoOn(session, transaction);
-        Depth--;
-        if (outer is not null) _running = outer;
-        _propagation.AfterCall(session, _serving.Transactions.Exec, default, changed: false);
-        if (!_serving.BehindReply.IsEmpty) _serving.Messages.CommandEnded(session);
-        Send(session);
-        _serving.KeyWaits.Serve();
+        Leave(outer);
+        Propagate(session, exec, default, changed: false);
+        EndRequest(session, exec);
     }
 
     // A call that yields stays the next request of its session, and passes all checks again. What holds for one request stays with it.
-    private bool ExecuteSlice(Session session, CommandRow row, in Arguments call, ReplyWriter reply, KeyHash key, bool sharesTime)
+    private bool ExecuteChecked(Session session, CommandRow row, in Arguments call, ReplyWriter reply, KeyHash key, bool sharesTime)
     {
         SessionFlags once = session.Flags & (SessionFlags.Asking | SessionFlags.ReplySkip | SessionFlags.ChoseCaching);
         SessionFlags resumed = session.Flags & SessionFlags.Unfinished;
         session.Flags &= ~resumed;
         IsRunningAgain = resumed != 0;
-        bool hasRun = ExecuteGuarded(session, row, call, reply, key, sharesTime);
+        bool hasRun = CheckAndCall(session, row, call, reply, key, sharesTime);
         IsRunningAgain = false;
         if (!hasRun) session.Flags |= resumed | (once & SessionFlags.Asking);
         if ((session.Flags & SessionFlags.Unfinished) != 0) session.Flags |= once;
@@ -331,7 +312,7 @@ public sealed class Dispatcher
     }
 
     // Runs a call if the session or the node is not in its normal state.
-    private bool ExecuteGuarded(
+    private bool CheckAndCall(
         Session session, CommandRow row, in Arguments call, ReplyWriter reply, KeyHash key = default, bool sharesTime = false)
     {
         // In cluster mode the router needs the slot of the key and the command needs its hash: they are computed together.
@@ -367,10 +348,44 @@ public sealed class Dispatcher
         if (_node.Options.ClusterSlotStats && _serving.Router is { } router)
             CallCounted(session, row, call, reply, key, sharesTime, router);
         else Call(session, row, call, reply, key, sharesTime);
+        EndRequest(session, row);
+        return true;
+    }
+
+    // A reference is compared before it is stored, since each store costs a write barrier of the garbage collector.
+    [MethodImpl(MethodImplOptions.AggressiveInlining)]
+    private Session? Enter(Session session, CommandRow row)
+    {
+        Session? outer = Running;
+        if (!ReferenceEquals(_running, session)) _running = session;
+        if (Depth++ > 0) return outer;
+        if (!ReferenceEquals(Outermost, session)) Outermost = session;
+        if (!ReferenceEquals(session.LastCommand, row)) session.LastCommand = row;
+        return outer;
+    }
+
+    [MethodImpl(MethodImplOptions.AggressiveInlining)]
+    private void Leave(Session? outer)
+    {
+        Depth--;
+        if (outer is not null) _running = outer;
+    }
+
+    // The outermost call has left: its writes and then its messages go out.
+    [MethodImpl(MethodImplOptions.AggressiveInlining)]
+    private void Propagate(Session session, CommandRow row, in Arguments call, bool changed)
+    {
+        _propagation.AfterCall(session, row, call, changed);
+        if (!_serving.BehindReply.IsEmpty) _serving.Messages.CommandEnded(session);
+    }
+
+    // The end of every request that has run. Clients that wait for its keys are served before the next request can take their elements.
+    [MethodImpl(MethodImplOptions.AggressiveInlining)]
+    private void EndRequest(Session session, CommandRow row)
+    {
         Finish(session, row);
         Send(session);
         _serving.KeyWaits.Serve();
-        return true;
     }
 
     private KeyHash HashForRouter(Session session, CommandRow row, in Arguments call) =>
@@ -471,6 +486,7 @@ public sealed class Dispatcher
     }
 
     // What held for this request alone ends; what CLIENT CACHING has chosen holds for a whole transaction.
+    [MethodImpl(MethodImplOptions.AggressiveInlining)]
     private static void Finish(Session session, CommandRow? row)
     {
         const SessionFlags Once = SessionFlags.ReplySkip | SessionFlags.ChoseCaching;
