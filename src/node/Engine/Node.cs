@@ -271,14 +271,23 @@ public sealed class Node : INode, IEngineCommands, IDisposable
     /// <inheritdoc/>
     public void EndBatch(StepTime now)
     {
+        // 1. Inputs that a script has kept waiting come first, since they may change the role or the slots for all that follows. After
+        //    an abandoned script the data has half of its writes, so nothing may run or leave.
         if (Serving.LongScripts.AnyKept) Serving.LongScripts.TakeKept();
         if (Serving.Atomic.IsAbandoned) return;
+
+        // 2. Commands run. A single shard first follows its role and puts jobs back. Clients that wait for keys are served before those
+        //    that are queued, which could take their elements. Serving a client queues it.
         SingleShard?.EndBatch();
         Serving.KeyWaits.Serve();
         Serving.Sessions.RunQueued();
         if (Serving.Atomic.IsAbandoned) return;
+
+        // 3. A replica applies and confirms its stream, and a primary feeds its replicas. What a replica has applied can make keys ready.
         Replication.EndBatch();
         Serving.KeyWaits.Serve();
+
+        // 4. No command runs from here on. Invalidations and expired keys join the output and the stream, and the log gets the stream.
         Tracking.EndBatch();
         Serving.Dispatcher.PropagatePending();
         Storage.Aof.Writer.EndBatch();
@@ -288,8 +297,9 @@ public sealed class Node : INode, IEngineCommands, IDisposable
             Cluster?.EndIteration(tookNs);
         }
 
+        // 5. The stream is complete, so the seal knows what each reply waits for. For a read without a lease it asks for a round trip,
+        //    which the replicas must get in this batch. What is safe leaves: replies, and then messages for other nodes.
         Serving.Commit.Seal();
-        // A read without a lease has asked for a round trip.
         if (Serving.Commit.Gate.IsOn) Replication.Primary.FeedAll();
         Serving.Commit.Release();
         PubSub.EndBatch();
