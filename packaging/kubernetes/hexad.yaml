@@ -15,6 +15,12 @@ spec:
       app: "hexad"
 ---
 apiVersion: v1
+kind: ServiceAccount
+metadata:
+  name: hexad-zone
+automountServiceAccountToken: false
+---
+apiVersion: v1
 kind: ConfigMap
 metadata:
   name: "hexad-config"
@@ -32,6 +38,28 @@ data:
     # The job decides which node replicates which.
     cluster-allow-replica-migration no
     metrics-port 9121
+---
+# The EndpointSlices of the Service have the zone of each pod. Their names are generated, so the rule cannot name them.
+apiVersion: rbac.authorization.k8s.io/v1
+kind: Role
+metadata:
+  name: hexad-zone
+rules:
+  - apiGroups: [discovery.k8s.io]
+    resources: [endpointslices]
+    verbs: [list]
+---
+apiVersion: rbac.authorization.k8s.io/v1
+kind: RoleBinding
+metadata:
+  name: hexad-zone
+roleRef:
+  apiGroup: rbac.authorization.k8s.io
+  kind: Role
+  name: hexad-zone
+subjects:
+  - kind: ServiceAccount
+    name: hexad-zone
 ---
 # Gives each pod its name. Nodes look for each other before they are ready.
 apiVersion: v1
@@ -74,8 +102,6 @@ spec:
   serviceName: "hexad"
   replicas: 6
   podManagementPolicy: Parallel
-  # Time for the DNS and for clients to learn the new address of a pod, before the next one stops.
-  minReadySeconds: 10
   selector:
     matchLabels:
       app: "hexad"
@@ -106,6 +132,39 @@ spec:
                 labelSelector:
                   matchLabels:
                     app: "hexad"
+      topologySpreadConstraints:
+        - topologyKey: topology.kubernetes.io/zone
+          maxSkew: 1
+          whenUnsatisfiable: ScheduleAnyway
+          labelSelector:
+            matchLabels:
+              app: "hexad"
+      serviceAccountName: hexad-zone
+      initContainers:
+        - name: zone
+          image: "hexad:latest"
+          imagePullPolicy: IfNotPresent
+          securityContext:
+            allowPrivilegeEscalation: false
+            readOnlyRootFilesystem: true
+            capabilities:
+              drop: [ALL]
+          args: [kubernetes-zone, "hexad", /data/zone.conf]
+          env:
+            - name: POD_UID
+              valueFrom:
+                fieldRef:
+                  fieldPath: metadata.uid
+          resources:
+            requests:
+              cpu: 250m
+              memory: 256Mi
+          volumeMounts:
+            - name: data
+              mountPath: /data
+            - name: account
+              mountPath: /var/run/secrets/kubernetes.io/serviceaccount
+              readOnly: true
       containers:
         - name: hexad
           image: "hexad:latest"
@@ -121,10 +180,15 @@ spec:
             - $(POD_NAME).hexad.$(POD_NAMESPACE).svc
             - --cluster-machine
             - $(NODE_NAME)
+            - --availability-zone
+            - $(ZONE)
+            # A pattern, because there is no such file if the zone was never found.
+            - --include
+            - /data/zone*.conf
             - --maxmemory
             - 75% of $(MEMORY_LIMIT)
             - --proc-title-template
-            - "{title} {listen-addr} {server-mode} f7c5d2d8a5 hexad:latest"
+            - "{title} {listen-addr} {server-mode} 695ef8346c hexad:latest"
             # The file comes last, so that its lines win.
             - --include
             - /etc/hexad/*.conf
@@ -141,6 +205,10 @@ spec:
               valueFrom:
                 fieldRef:
                   fieldPath: metadata.namespace
+            - name: ZONE
+              valueFrom:
+                fieldRef:
+                  fieldPath: metadata.labels['topology.kubernetes.io/zone']
             - name: MEMORY_LIMIT
               valueFrom:
                 resourceFieldRef:
@@ -164,11 +232,13 @@ spec:
               port: metrics
             periodSeconds: 10
             failureThreshold: 6
-          # Ready: the node is in the cluster, and has the data of its shard.
+          # Ready: the node is in the cluster, has the data of its shard, and clients find it by its name. Only then may the next pod stop.
+          # minReadySeconds would not do: drains ignore it, and so do the updates of Kubernetes 1.33.
           readinessProbe:
             httpGet:
               path: /health/member
               port: metrics
+            initialDelaySeconds: 32
             periodSeconds: 2
             failureThreshold: 2
           resources:
@@ -193,6 +263,19 @@ spec:
                       path: earlier.conf
               - configMap:
                   name: hexad-config
+        - name: account
+          projected:
+            sources:
+              - serviceAccountToken:
+                  path: token
+                  expirationSeconds: 600
+              - configMap:
+                  name: kube-root-ca.crt
+              - downwardAPI:
+                  items:
+                    - path: namespace
+                      fieldRef:
+                        fieldPath: metadata.namespace
   volumeClaimTemplates:
     - metadata:
         name: data
@@ -243,11 +326,13 @@ spec:
             - "scale"
             - "--follow"
             - "--when"
-            - "proc-title-template={title} {listen-addr} {server-mode} f7c5d2d8a5 hexad:latest"
+            - "proc-title-template={title} {listen-addr} {server-mode} 695ef8346c hexad:latest"
             - --replicas
             - "1"
             - --patience
             - "240"
+            - --uptime
+            - "35"
             - hexad-0.hexad:6379
             - hexad-1.hexad:6379
             - hexad-2.hexad:6379

@@ -6,10 +6,11 @@ shards: 3
 replicas: 1
 # One shard that looks like a standalone server. It needs shards: 1, and two replicas or more. Choose it at the installation.
 singleShard: false
-# Durable shards lose no acknowledged write. Every write is synced to disk.
+# Durable shards lose no acknowledged write: switch them on for data that matters. Every write is synced to disk.
 durable: false
 
 image:
+  # Without the tag.
   repository: hexad
   tag: latest
   pullPolicy: IfNotPresent
@@ -35,6 +36,7 @@ serviceMonitor:
   interval: 30s
   labels: {}
 
+# A limit of two CPUs or more sets io-threads, up to 8.
 resources:
   requests:
     cpu: 250m
@@ -50,11 +52,16 @@ storage:
   # Empty means the default class.
   className: ""
 
-# More lines for hexad.conf, such as maxmemory-policy: allkeys-lru. A list makes several lines.
+# More lines for hexad.conf, such as maxmemory-policy: allkeys-lru. A list makes several lines. Quote text that looks like a number.
 config: {}
 
 # Nodes announce POD.RELEASE.NAMESPACE.svc, which pods in all namespaces resolve. Name the domain (cluster.local) for other clients.
 clusterDomain: ""
+# Seconds for which the DNS, or a client, may remember the address of a pod. A pod is ready, and gets slots, only after this time.
+dnsCacheSeconds: 30
+# Whether a pod asks the API server for its zone before its node starts. For that, the chart makes a service account that may list the
+# EndpointSlices of the namespace. Without it, a node has a zone only if its pod has the label topology.kubernetes.io/zone.
+zoneLookup: true
 # Seconds for a node to stop. It waits for a successor for half of them at most, and then saves its data.
 terminationGracePeriodSeconds: 120
 # Seconds after which growing or shrinking fails if it has made no progress: 60 at least.
@@ -66,6 +73,8 @@ nodeSelector: {}
 tolerations: []
 # Replaces the default, which prefers machines without another node of this cluster.
 affinity: {}
+# Replaces the default, which prefers the zone with the fewest nodes of this cluster.
+topologySpreadConstraints: []
 priorityClassName: ""
 podSecurityContext:
   runAsNonRoot: true

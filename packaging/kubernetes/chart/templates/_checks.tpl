@@ -9,6 +9,12 @@
 {{- if lt (int (include "hexad.pods" .)) 3 -}}
   {{- fail "A cluster needs three pods or more, so that a majority outlives each one: raise shards or replicas" -}}
 {{- end -}}
+{{- if contains ":" (base .Values.image.repository) -}}
+  {{- fail "image.repository ends with a tag: put that into image.tag" -}}
+{{- end -}}
+{{- if le (int .Values.patienceSeconds) (int (include "hexad.uptime" .)) -}}
+  {{- fail (printf "The jobs wait for dnsCacheSeconds: raise patienceSeconds above %s" (include "hexad.uptime" .)) -}}
+{{- end -}}
 {{- if and .Values.auth.users (not .Values.auth.secret) -}}
   {{- fail "auth.users needs auth.secret, which has their passwords" -}}
 {{- end -}}
@@ -47,4 +53,12 @@
 {{- $units := dict "" 1 "m" 0.001 "k" 1e3 "M" 1e6 "G" 1e9 "T" 1e12 "Ki" 1024 "Mi" 1048576 "Gi" 1073741824 "Ti" 1099511627776 -}}
 {{- $unit := regexFind "[a-zA-Z]*$" (toString .) -}}
 {{ mulf (toString . | trimSuffix $unit | float64) (get $units $unit) }}
+{{- end -}}
+
+{{/* What is allowed, but seldom meant. */}}
+{{- define "hexad.warning" -}}
+{{- if eq (int .Values.replicas) 0 -}}
+WARNING: With replicas: 0, a shard stops whenever its pod does, and loses its data with its volume
+{{- if .Values.durable }}, although it is durable{{ end }}.
+{{- end -}}
 {{- end -}}

@@ -22,6 +22,8 @@ template:
           - {{ int .Values.replicas | quote }}
           - --patience
           - {{ int .Values.patienceSeconds | quote }}
+          - --uptime
+          - {{ include "hexad.uptime" . | quote }}
           {{- if .Values.allowEviction }}
           - --allow-eviction
           {{- end }}
@@ -39,9 +41,20 @@ template:
           - {{ $name }}-{{ . }}.{{ $name }}:6379
           {{- end }}
         {{- include "hexad.jobResources" . | nindent 8 }}
-        {{- if .Values.auth.secret }}
+        {{- $isHook := has "--before-update" $options }}
+        {{- if or .Values.auth.secret $isHook }}
         env:
+          {{- if .Values.auth.secret }}
           {{- include "hexad.secret" (list . "REDISCLI_AUTH" "password") | nindent 10 }}
+          {{- end }}
+          {{- if $isHook }}
+          - name: HEXAD_FORMER_NODES
+            valueFrom:
+              configMapKeyRef:
+                name: {{ quote .Release.Name }}
+                key: pods
+                optional: true
+          {{- end }}
         {{- end }}
     {{- with .Values.tls.secret }}
         volumeMounts:

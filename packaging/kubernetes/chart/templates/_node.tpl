@@ -3,6 +3,21 @@
 {{ mul .Values.shards (add1 .Values.replicas) }}
 {{- end -}}
 
+{{/* The values that earlier charts lack have their defaults here too, for "helm upgrade --reuse-values". */}}
+{{- define "hexad.zoneLookup" -}}
+{{ if or .Values.zoneLookup (not (hasKey .Values "zoneLookup")) }}yes{{ end }}
+{{- end -}}
+
+{{/* The seconds until a new pod is ready. Its address takes a moment to reach the DNS, whose caches may then have the former one. */}}
+{{- define "hexad.readyDelay" -}}
+{{ add 2 (ternary .Values.dnsCacheSeconds 30 (hasKey .Values "dnsCacheSeconds")) }}
+{{- end -}}
+
+{{/* The seconds for which the jobs let each node run before they count on it. By then, its pod has been probed. */}}
+{{- define "hexad.uptime" -}}
+{{ add 3 (include "hexad.readyDelay" .) }}
+{{- end -}}
+
 {{/* A value of an option. YAML reads yes and no as booleans, and Helm would write a large number with an exponent. */}}
 {{- define "hexad.value" -}}
 {{- if kindIs "bool" . }}{{ ternary "yes" "no" . }}
@@ -29,6 +44,10 @@ cluster-preferred-endpoint-type hostname
 # The job decides which node replicates which.
 cluster-allow-replica-migration no
 metrics-port 9121
+{{- $threads := include "hexad.quantity" (dig "limits" "cpu" 0 (default dict .Values.resources)) | float64 | int | min 8 }}
+{{- if gt $threads 1 }}
+io-threads {{ $threads }}
+{{- end }}
 {{- if .Values.singleShard }}
 cluster-single-shard yes
 primary-port 6380
@@ -47,7 +66,12 @@ tls-auto-reload-interval 60
 {{- end }}
 {{- range $name, $values := .Values.config }}
 {{- range ternary $values (list $values) (kindIs "slice" $values) }}
+{{- /* YAML reads 0770 as 504. With the digits of a mode, a number below 512 would not let the owner use the socket. */}}
+{{- if and (eq $name "unixsocketperm") (not (kindIs "string" .)) (lt (int .) 512) }}
+{{ $name }} {{ printf "%o" (int .) }}
+{{- else }}
 {{ $name }} {{ include "hexad.value" . }}
+{{- end }}
 {{- end }}
 {{- end }}
 {{- end -}}
@@ -125,6 +149,13 @@ args:
   - $(POD_NAME).{{ .Release.Name }}.$(POD_NAMESPACE).svc{{ with .Values.clusterDomain }}.{{ . }}{{ end }}
   - --cluster-machine
   - $(NODE_NAME)
+  - --availability-zone
+  - $(ZONE)
+  {{- if include "hexad.zoneLookup" . }}
+  # A pattern, because there is no such file if the zone was never found.
+  - --include
+  - /data/zone*.conf
+  {{- end }}
   - --maxmemory
   - {{ int .Values.maxmemoryPercent }}% of $(MEMORY_LIMIT)
   - --proc-title-template
@@ -157,6 +188,10 @@ env:
       fieldRef:
         fieldPath: {{ $path }}
   {{- end }}
+  - name: ZONE
+    valueFrom:
+      fieldRef:
+        fieldPath: metadata.labels['topology.kubernetes.io/zone']
   - name: MEMORY_LIMIT
     valueFrom:
       resourceFieldRef:
@@ -200,6 +235,22 @@ spec:
               matchLabels:
                 app: {{ quote .Release.Name }}
     {{- end }}
+  topologySpreadConstraints:
+    {{- if .Values.topologySpreadConstraints }}
+    {{- toYaml .Values.topologySpreadConstraints | nindent 4 }}
+    {{- else }}
+    - topologyKey: topology.kubernetes.io/zone
+      maxSkew: 1
+      whenUnsatisfiable: ScheduleAnyway
+      labelSelector:
+        matchLabels:
+          app: {{ quote .Release.Name }}
+    {{- end }}
+  {{- if include "hexad.zoneLookup" . }}
+  serviceAccountName: {{ .Release.Name }}-zone
+  initContainers:
+    {{- include "hexad.zoneContainer" . | nindent 4 }}
+  {{- end }}
   containers:
     - name: hexad
       {{- include "hexad.container" . | nindent 6 }}
@@ -229,11 +280,13 @@ spec:
           port: metrics
         periodSeconds: 10
         failureThreshold: 6
-      # Ready: the node is in the cluster, and has the data of its shard.
+      # Ready: the node is in the cluster, has the data of its shard, and clients find it by its name. Only then may the next pod stop.
+      # minReadySeconds would not do: drains ignore it, and so do the updates of Kubernetes 1.33.
       readinessProbe:
         httpGet:
           path: /health/member
           port: metrics
+        initialDelaySeconds: {{ include "hexad.readyDelay" . }}
         periodSeconds: 2
         failureThreshold: 2
       resources:
@@ -265,6 +318,9 @@ spec:
       configMap:
         name: {{ quote .Release.Name }}
       {{- end }}
+    {{- if include "hexad.zoneLookup" . }}
+    {{- include "hexad.zoneVolume" . | nindent 4 }}
+    {{- end }}
     {{- with .Values.tls.secret }}
     - name: tls
       secret:

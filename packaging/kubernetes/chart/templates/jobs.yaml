@@ -19,23 +19,24 @@ spec:
   {{- end }}
   {{- $spec | nindent 2 }}
 {{- if not .Values.plainManifests }}
+{{- $shrink := list $ "shrink" "--before-update" "--require" (print "cluster-single-shard=" (ternary "yes" "no" .Values.singleShard)) }}
 {{- /*
 After an upgrade whose hook has failed halfway, the job above still exists, and a rollback would not run it again. So the hook of a rollback
-takes its name: Helm deletes the job before the hook, and creates it anew after it. A hook after the rollback would not do, because Helm may
-first wait for the pods, and those that were removed from the cluster are not ready.
+restores the shape. A hook after the rollback would not do, because Helm may first wait for the pods, and those that were removed from the
+cluster are not ready.
 */}}
-{{- $hook := include "hexad.job" (list $ "shrink" "--require" (print "cluster-single-shard=" (ternary "yes" "no" .Values.singleShard))) }}
-{{- range $event, $hookName := dict "pre-upgrade" (print .Release.Name "-shrink") "pre-rollback" $name }}
+{{- range $hook := list (list "pre-upgrade" "shrink" $shrink) (list "pre-rollback" "rollback" (append $shrink "--reshape")) }}
 ---
-# Moves slots, replicas and votes off the pods that go. If that fails, Helm fails, and all pods stay.
+# Moves slots, replicas and votes off the pods that go, and waits for all members, because a pod that is not ready does not hold up a
+# rolling update. If that fails, Helm fails, and all pods stay.
 apiVersion: batch/v1
 kind: Job
 metadata:
-  name: {{ $hookName }}
+  name: {{ $.Release.Name }}-{{ index $hook 1 }}
   annotations:
-    helm.sh/hook: {{ $event }}
+    helm.sh/hook: {{ first $hook }}
     helm.sh/hook-delete-policy: before-hook-creation,hook-succeeded
 spec:
-  {{- $hook | nindent 2 }}
+  {{- include "hexad.job" (last $hook) | nindent 2 }}
 {{- end }}
 {{- end }}

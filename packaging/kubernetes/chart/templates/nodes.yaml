@@ -6,7 +6,14 @@ metadata:
 data:
   hexad.conf: |
     {{- include "hexad.config" . | nindent 4 }}
+  {{- if not .Values.plainManifests }}
+  # For the hooks of the next revision.
+  pods: {{ include "hexad.pods" . | quote }}
+  {{- end }}
 ---
+{{- with include "hexad.warning" . }}
+# {{ . }}
+{{- end }}
 apiVersion: apps/v1
 kind: StatefulSet
 metadata:
@@ -15,8 +22,6 @@ spec:
   serviceName: {{ quote .Release.Name }}
   replicas: {{ include "hexad.pods" . }}
   podManagementPolicy: Parallel
-  # Time for the DNS and for clients to learn the new address of a pod, before the next one stops.
-  minReadySeconds: 10
   selector:
     matchLabels:
       app: {{ quote .Release.Name }}
