@@ -2,6 +2,7 @@ using System;
 using System.Collections.Generic;
 using System.IO;
 using System.Linq;
+using Hexad.Client;
 using Hexad.Processes;
 using k8s;
 using k8s.Models;
@@ -12,6 +13,8 @@ namespace Hexad.Guide.Kubernetes;
 /// <summary>The Helm chart, as the real helm renders it. Without a configuration, it knows no cluster and no repository.</summary>
 internal static class Chart
 {
+    public static string Program { get; } = SourceTree.PathTo(".servers/helm/bin/helm");
+
     public static string Folder { get; } = SourceTree.PathTo("packaging/kubernetes/chart");
 
     public static string Manifests { get; } = SourceTree.PathTo("packaging/kubernetes/hexad.yaml");
@@ -42,7 +45,12 @@ internal static class Chart
     public static List<object> Parse(string yaml) => KubernetesYaml.LoadAllFromString(yaml,
         new Dictionary<string, Type> { ["monitoring.coreos.com/v1/ServiceMonitor"] = typeof(ServiceMonitor) }, strict: true);
 
-    private static string Program => SourceTree.PathTo(".servers/helm/bin/helm");
+    /// <summary>The hooks of an event, in their order; for an empty text, the job that is no hook.</summary>
+    public static V1Job[] Jobs(List<object> objects, string when) => [.. objects.OfType<V1Job>()
+        .Where(job => (job.GetAnnotation("helm.sh/hook") ?? "").Split(',').Contains(when))
+        .OrderBy(static job => CNumber.Int32(job.GetAnnotation("helm.sh/hook-weight") ?? "0"))];
+
+    public static V1Job Job(List<object> objects) => Assert.Single(Jobs(objects, ""));
 }
 
 /// <summary>The fields of the Prometheus Operator's resource that the chart uses.</summary>

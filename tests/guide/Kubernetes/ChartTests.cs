@@ -32,6 +32,7 @@ public sealed partial class ChartTests
         "affinity.nodeAffinity.requiredDuringSchedulingIgnoredDuringExecution.nodeSelectorTerms[0].matchFields[0].key=metadata.name",
         "clusterDomain=cluster.local", "config.save={900 1,60 100}", "config.lazyfree-lazy-expire=true",
         "allowEviction=true", "auth.users.monitor=+ping", "resources.limits.memory=0.25Gi", "resources.limits.cpu=1",
+        "image.repository=registry.example:5000/hexad", "topologySpreadConstraints[0].topologyKey=rack", "dnsCacheSeconds=5",
     ];
 
     [Fact]
@@ -50,6 +51,8 @@ public sealed partial class ChartTests
         V1StatefulSetSpec set = objects.OfType<V1StatefulSet>().Single().Spec;
         Assert.Equal("fast", set.VolumeClaimTemplates[0].Spec.StorageClassName);
         Assert.NotNull(set.Template.Spec.Affinity.NodeAffinity);
+        Assert.Equal("rack", Assert.Single(set.Template.Spec.TopologySpreadConstraints).TopologyKey);
+        Assert.Equal(7, set.Template.Spec.Containers[0].ReadinessProbe.InitialDelaySeconds);
         Assert.Contains("$(POD_NAME).hexad.$(POD_NAMESPACE).svc.cluster.local", set.Template.Spec.Containers[0].Args);
         Assert.Contains("~shop:$$*", set.Template.Spec.Containers[0].Args);
         Assert.EndsWith("\nlazyfree-lazy-expire yes\nsave 900 1\nsave 60 100\n", objects.OfType<V1ConfigMap>().Single().Data["hexad.conf"]);
@@ -85,11 +88,56 @@ public sealed partial class ChartTests
     [InlineData("durable=true,config.appendonly=false", "durable needs appendonly yes")]
     [InlineData("durable=true,config.appendfsync=everysec", "durable needs appendfsync always")]
     [InlineData("patienceSeconds=30", "/patienceSeconds")]
+    [InlineData("dnsCacheSeconds=300", "raise patienceSeconds above 305")]
+    [InlineData("image.repository=registry.example:5000/hexad:0.3.0", "put that into image.tag")]
     public void A_bad_value_is_refused_with_the_reason(string value, string reason)
     {
         Outcome outcome = Chart.Template(value);
         Assert.Equal(1, outcome.Code);
         Assert.Contains(reason, outcome.Error, StringComparison.Ordinal);
+    }
+
+    [Theory]
+    [InlineData("0770", "770")]
+    [InlineData("0600", "600")]
+    [InlineData("770", "770")]
+    [InlineData("'0770'", "0770")]
+    public void A_mode_in_a_file_of_values_keeps_its_digits(string typed, string rendered)
+    {
+        Chart.Require();
+        Outcome outcome = Shell.Run("env", ["-i", Chart.Program, "template", "hexad", Chart.Folder, "--values=-"],
+            $"config:\n  unixsocketperm: {typed}\n");
+        Assert.EndsWith($"\nunixsocketperm {rendered}\n", Chart.Parse(outcome.Output).OfType<V1ConfigMap>().Single().Data["hexad.conf"]);
+    }
+
+    [Theory]
+    [InlineData("1500m", "")]
+    [InlineData("2500m", "io-threads 2\n")]
+    [InlineData("32", "io-threads 8\n")]
+    public void The_limit_of_CPUs_sets_the_number_of_threads(string limit, string line) => Assert.EndsWith($"metrics-port 9121\n{line}",
+        Chart.Render($"resources.limits.cpu={limit}").OfType<V1ConfigMap>().Single().Data["hexad.conf"]);
+
+    [Fact]
+    public void Durable_shards_without_replicas_get_a_warning()
+    {
+        Outcome outcome = Chart.Helm("install", "hexad", Chart.Folder, "--dry-run=client", "--set=durable=true,replicas=0");
+        string notes = outcome.Output.Split("NOTES:")[^1];
+        Assert.Contains("loses its data with its volume, although it is durable", notes, StringComparison.Ordinal);
+    }
+
+    /// <summary>The values are removed, as they are missing in an upgrade from 0.3.0 with --reuse-values.</summary>
+    [Fact]
+    public void Only_the_container_that_looks_up_the_zone_has_a_right_and_only_in_its_namespace()
+    {
+        List<object> objects = Chart.Render("zoneLookup=null", "dnsCacheSeconds=null", "topologySpreadConstraints=null");
+        V1PolicyRule rule = Assert.Single(objects.OfType<V1Role>().Single().Rules);
+        Assert.Equal(["endpointslices", "list"], rule.Resources.Concat(rule.Verbs));
+        Assert.Empty(objects.OfType<V1ClusterRole>());
+        V1PodSpec pod = objects.OfType<V1StatefulSet>().Single().Spec.Template.Spec;
+        Assert.False(pod.AutomountServiceAccountToken);
+        Assert.Equal(["data", "config"], pod.Containers.Single().VolumeMounts.Select(static mount => mount.Name));
+        Assert.Equal(32, pod.Containers[0].ReadinessProbe.InitialDelaySeconds);
+        Assert.Equal(Tenant.ZoneLabel, pod.TopologySpreadConstraints.Single().TopologyKey);
     }
 
     [Fact]
@@ -109,14 +157,16 @@ public sealed partial class ChartTests
         Chart.Render(value).OfType<V1StatefulSet>().Single().Spec.Template.GetAnnotation("prometheus.io/scrape"));
 
     [Fact]
-    public void The_hooks_check_the_new_configuration_and_a_rollback_replaces_the_job()
+    public void The_hooks_check_the_new_configuration_and_no_two_jobs_have_one_name()
     {
         List<object> objects = Chart.Render(Everything);
-        V1Job[] upgrade = Player.Jobs(objects, "pre-upgrade"), rollback = Player.Jobs(objects, "pre-rollback");
-        V1Job job = Player.Job(objects), check = Assert.Single(Player.Jobs(objects, "pre-install"));
+        V1Job[] upgrade = Chart.Jobs(objects, "pre-upgrade"), rollback = Chart.Jobs(objects, "pre-rollback");
+        V1Job job = Chart.Job(objects), check = Assert.Single(Chart.Jobs(objects, "pre-install"));
         Assert.Equal(["hexad-check", "hexad-shrink"], upgrade.Select(static hook => hook.Name()));
-        Assert.Equal(["hexad-check", job.Name()], rollback.Select(static hook => hook.Name()));
-        Assert.Equal(KubernetesJson.Serialize(upgrade[1].Spec), KubernetesJson.Serialize(rollback[1].Spec));
+        Assert.Equal(["hexad-check", "hexad-rollback"], rollback.Select(static hook => hook.Name()));
+        Assert.Distinct(objects.OfType<V1Job>().Select(static any => any.Name()));
+        Assert.Equal(Arguments(upgrade[1]), Arguments(rollback[1]).Where(static argument => argument != "--reshape"));
+        Assert.Contains("--before-update", Arguments(upgrade[1]));
         Assert.Contains("--follow", Arguments(job));
         Assert.Contains("cluster-single-shard=yes", Arguments(upgrade[1]));
         Assert.All([job, upgrade[1]], static mover => Assert.Contains("--allow-eviction", Arguments(mover)));
@@ -131,9 +181,9 @@ public sealed partial class ChartTests
         List<object> now = Chart.Parse(File.ReadAllText(Chart.Manifests).Replace("hexad:latest", "hexad:next", StringComparison.Ordinal));
         string earlier = Chart.Parse(File.ReadAllText(Chart.OldManifests)).OfType<V1ConfigMap>().Single().Name();
         Assert.NotEqual(earlier, now.OfType<V1ConfigMap>().Single().Name());
-        V1Volume volume = now.OfType<V1StatefulSet>().Single().Spec.Template.Spec.Volumes.Single();
+        V1Volume volume = now.OfType<V1StatefulSet>().Single().Spec.Template.Spec.Volumes.Single(static any => any.Name == "config");
         Assert.Contains(volume.Projected.Sources, source => source.ConfigMap.Name == earlier && source.ConfigMap.Optional == true);
-        IList<string> arguments = Arguments(Player.Job(now));
+        IList<string> arguments = Arguments(Chart.Job(now));
         Assert.EndsWith("hexad:next", arguments[arguments.IndexOf("--when") + 1]);
     }
 
@@ -164,7 +214,7 @@ public sealed partial class ChartTests
         static string Immutable(List<object> objects)
         {
             V1StatefulSet set = objects.OfType<V1StatefulSet>().Single();
-            (set.Spec.Template, set.Spec.MinReadySeconds) = (null, null);
+            set.Spec.Template = null;
             return KubernetesJson.Serialize(set) + KubernetesJson.Serialize(objects.OfType<V1Service>().First());
         }
 
@@ -181,6 +231,8 @@ public sealed partial class ChartTests
         string[] values = [.. PageValue().Matches(page).Select(static match => match.Groups[1].Value.Trim('\''))];
         Assert.NotEmpty(values);
         Assert.Single(Chart.Render(values).OfType<V1StatefulSet>());
+        Assert.All(page.Split('\n').Where(static line => line.StartsWith("helm install", StringComparison.Ordinal)),
+            static line => Assert.Contains("--set durable=true", line, StringComparison.Ordinal));
     }
 
     private static IList<string> Arguments(V1Job job) => job.Spec.Template.Spec.Containers[0].Args;

@@ -2,57 +2,58 @@ using System;
 using System.Collections.Generic;
 using System.IO;
 using System.Linq;
+using System.Net;
+using System.Text;
 using System.Text.RegularExpressions;
+using Hexad.Processes;
+using k8s;
+using k8s.Autorest;
 using k8s.Models;
 using Xunit;
 
 namespace Hexad.Guide.Kubernetes;
 
-/// <summary>The process that a kubelet makes of a pod: its user, variables, arguments and volumes.</summary>
+/// <summary>The process that a kubelet makes of a container: its program, user, variables, arguments and volumes.</summary>
 internal sealed partial class Launch
 {
     /// <summary>What a machine offers to pods.</summary>
     public const long MachineBytes = 4L << 30;
 
-    /// <param name="template">Its specification.</param>
-    /// <param name="fields">Its values for the downward API.</param>
-    /// <param name="objects">The ConfigMaps and Secrets that exist.</param>
-    /// <param name="claim">The folder of the volume with a name that is not among those of the pod.</param>
-    /// <param name="scratch">An empty folder for the other volumes.</param>
-    public Launch(V1PodTemplateSpec template, Dictionary<string, string> fields, List<object> objects, Func<string, string> claim,
-        string scratch)
+    private readonly ICoreV1Operations _core;
+    private readonly V1Pod _pod;
+
+    /// <exception cref="HttpOperationException">Something that the pod needs does not exist.</exception>
+    public Launch(ICoreV1Operations core, V1Pod pod, V1Container container, string resolver)
     {
-        V1PodSpec pod = template.Spec;
-        V1Container container = Assert.Single(pod.Containers);
-        Assert.Null(pod.InitContainers);
-        foreach (KeyValuePair<string, string> annotation in template.Metadata?.Annotations ?? new Dictionary<string, string>())
-            fields[$"metadata.annotations['{annotation.Key}']"] = annotation.Value;
+        (_core, _pod) = (core, pod);
         // The image has one program, and no shell.
         Assert.Null(container.Command);
         Assert.Null(container.Lifecycle);
-        User = $"{pod.SecurityContext.RunAsUser}:{pod.SecurityContext.RunAsGroup}";
+        Program = Path.GetFullPath((container.Image == "hexad:0.3.0" ? Environment.GetEnvironmentVariable("HEXAD_OLD_BINARY") : null)
+            ?? SourceTree.Hexad);
+        User = $"{pod.Spec.SecurityContext.RunAsUser}:{pod.Spec.SecurityContext.RunAsGroup}";
+        V1ServiceSpec api = core.ReadNamespacedService("kubernetes", "default").Spec;
+        (Variables["KUBERNETES_SERVICE_HOST"], Variables["KUBERNETES_SERVICE_PORT"]) = (api.ClusterIP, $"{api.Ports[0].Port}");
         foreach (V1EnvVar variable in container.Env ?? [])
         {
-            Variables[variable.Name] = variable.ValueFrom switch
-            {
-                null => variable.Value,
-                { FieldRef: { } field } => fields[field.FieldPath],
-                { SecretKeyRef: { } key } => Secret(objects, key.Name)[key.Key],
-                { ResourceFieldRef: { Resource: "limits.memory", Divisor: null } } =>
-                    $"{container.Resources.Limits?["memory"].ToInt64() ?? MachineBytes}",
-                _ => throw new NotSupportedException(variable.Name),
-            };
+            if (ValueOf(variable, container) is { } value) Variables[variable.Name] = value;
         }
 
-        Arguments = [.. container.Args.Select(argument =>
-            Reference().Replace(argument, match => match.Value == "$$" ? "$" : Variables[match.Groups[1].Value]))];
+        Arguments = [.. container.Args.Select(argument => Reference().Replace(argument,
+            match => match.Value == "$$" ? "$" : Variables.GetValueOrDefault(match.Groups[1].Value, match.Value)))];
+        string scratch = Directory.CreateDirectory($"/run/pods/{pod.Uid()}/{container.Name}").FullName;
+        File.WriteAllText($"{scratch}/resolv.conf", PodNetwork.Resolver(resolver, pod.Namespace()));
+        Mounts.Add(($"{scratch}/resolv.conf", "/etc/resolv.conf"));
         foreach (V1VolumeMount mount in container.VolumeMounts ?? [])
         {
-            V1Volume? volume = pod.Volumes.SingleOrDefault(volume => volume.Name == mount.Name);
-            string folder = volume is null ? claim(mount.Name) : Fill(Path.Combine(scratch, mount.Name), Files(volume, fields, objects));
+            V1Volume volume = pod.Spec.Volumes.Single(volume => volume.Name == mount.Name);
+            string folder = volume.PersistentVolumeClaim is { } claim ? Claimed(claim.ClaimName) : Fill($"{scratch}/{mount.Name}", volume);
             Mounts.Add((folder, mount.MountPath));
         }
     }
+
+    /// <summary>The program under test; for the image of 0.3.0, the one that HEXAD_OLD_BINARY names, if it is set.</summary>
+    public string Program { get; }
 
     public string User { get; }
 
@@ -60,34 +61,86 @@ internal sealed partial class Launch
 
     public string[] Arguments { get; }
 
-    public List<(string Folder, string Path)> Mounts { get; } = [];
+    public List<(string Source, string Path)> Mounts { get; } = [];
 
-    public static IDictionary<string, string> Secret(List<object> objects, string name) =>
-        objects.OfType<V1Secret>().Single(secret => secret.Metadata.Name == name).StringData;
-
-    private static IDictionary<string, string> Files(V1Volume volume, Dictionary<string, string> fields, List<object> objects) =>
-        volume switch
-        {
-            { Secret: { } secret } => Secret(objects, secret.SecretName),
-            { ConfigMap: { } map } => Files(new V1ConfigMapProjection { Name = map.Name }, objects),
-            { Projected.Sources: { } sources } => sources.SelectMany(source => Files(source.ConfigMap, objects)).ToDictionary(),
-            { DownwardAPI.Items: { } items } => items.ToDictionary(static item => item.Path, item => fields[item.FieldRef.FieldPath]),
-            _ => throw new NotSupportedException(volume.Name),
-        };
-
-    private static IDictionary<string, string> Files(V1ConfigMapProjection source, List<object> objects)
+    private string? ValueOf(V1EnvVar variable, V1Container container) => variable.ValueFrom switch
     {
-        V1ConfigMap? map = objects.OfType<V1ConfigMap>().SingleOrDefault(map => map.Metadata.Name == source.Name);
-        Assert.True(map is not null || source.Optional == true, $"There is no ConfigMap {source.Name}");
-        return map is null ? new Dictionary<string, string>()
-            : source.Items?.ToDictionary(static item => item.Path, item => map.Data[item.Key]) ?? map.Data;
+        null => variable.Value,
+        { FieldRef: { } field } => Field(field.FieldPath),
+        { SecretKeyRef: { } key } => Secret(key.Name)[key.Key],
+        { ConfigMapKeyRef: { Optional: true } key } => Map(key.Name, isOptional: true).GetValueOrDefault(key.Key),
+        { ResourceFieldRef.Resource: "limits.memory" } =>
+            $"{(container.Resources.Limits?.TryGetValue("memory", out ResourceQuantity? limit) == true ? limit.ToInt64() : MachineBytes)}",
+        _ => throw new NotSupportedException(variable.Name),
+    };
+
+    private string Field(string path) => path.Split('\'') switch
+    {
+        ["metadata.name"] => _pod.Name(),
+        ["metadata.namespace"] => _pod.Namespace(),
+        ["metadata.uid"] => _pod.Uid(),
+        ["spec.nodeName"] => _pod.Spec.NodeName,
+        ["metadata.labels[", var name, "]"] => _pod.GetLabel(name) ?? "",
+        ["metadata.annotations[", var name, "]"] => _pod.GetAnnotation(name) ?? "",
+        _ => throw new NotSupportedException(path),
+    };
+
+    /// <summary>All users may write the folder, as <c>fsGroup</c> allows it to the pod.</summary>
+    private string Claimed(string claim)
+    {
+        string volume = _core.ReadNamespacedPersistentVolumeClaim(claim, _pod.Namespace()).Spec.VolumeName;
+        string folder = Directory.CreateDirectory(_core.ReadPersistentVolume(volume).Spec.HostPath.Path).FullName;
+        if (OperatingSystem.IsLinux()) File.SetUnixFileMode(folder, (UnixFileMode)0b111_111_111);
+        return folder;
     }
 
-    private static string Fill(string folder, IDictionary<string, string> files)
+    private string Fill(string folder, V1Volume volume)
     {
         Directory.CreateDirectory(folder);
+        IEnumerable<KeyValuePair<string, string>> files = volume switch
+        {
+            { Secret: { } secret } => Secret(secret.SecretName),
+            { ConfigMap: { } map } => Map(map.Name, isOptional: false),
+            { DownwardAPI.Items: { } items } => Fields(items),
+            { Projected.Sources: { } sources } => sources.SelectMany(Projected),
+            _ => throw new NotSupportedException(volume.Name),
+        };
         foreach ((string name, string text) in files) File.WriteAllText(Path.Combine(folder, name), text);
         return folder;
+    }
+
+    private Dictionary<string, string> Projected(V1VolumeProjection source)
+    {
+        if (source.DownwardAPI is { } downward) return Fields(downward.Items);
+        if (source.ServiceAccountToken is { } token)
+        {
+            var request = new Authenticationv1TokenRequest { Spec = new() { ExpirationSeconds = token.ExpirationSeconds } };
+            V1TokenRequestStatus issued =
+                _core.CreateNamespacedServiceAccountToken(request, _pod.Spec.ServiceAccountName, _pod.Namespace()).Status;
+            return new() { [token.Path] = issued.Token };
+        }
+
+        Dictionary<string, string> data = Map(source.ConfigMap.Name, source.ConfigMap.Optional == true);
+        return source.ConfigMap.Items?.Where(item => data.ContainsKey(item.Key))
+            .ToDictionary(static item => item.Path, item => data[item.Key]) ?? data;
+    }
+
+    private Dictionary<string, string> Fields(IList<V1DownwardAPIVolumeFile> items) =>
+        items.ToDictionary(static item => item.Path, item => Field(item.FieldRef.FieldPath));
+
+    private Dictionary<string, string> Secret(string name) => _core.ReadNamespacedSecret(name, _pod.Namespace()).Data
+        .ToDictionary(static entry => entry.Key, static entry => Encoding.UTF8.GetString(entry.Value));
+
+    private Dictionary<string, string> Map(string name, bool isOptional)
+    {
+        try
+        {
+            return new(_core.ReadNamespacedConfigMap(name, _pod.Namespace()).Data);
+        }
+        catch (HttpOperationException fault) when (isOptional && fault.Response.StatusCode == HttpStatusCode.NotFound)
+        {
+            return [];
+        }
     }
 
     [GeneratedRegex(@"\$\$|\$\((\w+)\)")]

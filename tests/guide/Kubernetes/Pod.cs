@@ -1,52 +1,62 @@
 using System;
 using System.Diagnostics;
+using System.IO;
 using System.Linq;
 using System.Net;
 using System.Net.Http;
+using System.Text.Json;
 using System.Threading;
+using System.Threading.Tasks;
 using Hexad.Processes;
+using k8s;
+using k8s.Autorest;
 using k8s.Models;
-using Xunit;
 
 namespace Hexad.Guide.Kubernetes;
 
-/// <summary>A running pod of the StatefulSet, with its probes. They run often, whatever their periods are.</summary>
+/// <summary>What a kubelet does for one pod: it runs, probes and stops the containers, and reports the status.</summary>
 internal sealed class Pod
 {
-    private const int UnreadyEveryMs = 50, ReadyEveryMs = 500;
+    private const int LookEveryMs = 100, RetryMs = 1000;
 
     private static readonly HttpClient Http = new(new SocketsHttpHandler { UseProxy = false }) { Timeout = TimeSpan.FromSeconds(1) };
 
-    private readonly Process _process;
-    private readonly Thread _prober;
-    private volatile bool _isReady, _isStopping;
+    private readonly ICoreV1Operations _core;
+    private readonly PodNetwork _network;
+    private readonly TaskCompletionSource _deleted = new();
+    private int _sandbox;
 
-    public Pod(V1PodTemplateSpec template, Process process, string address)
+    public Pod(ICoreV1Operations core, PodNetwork network, V1Pod definition, string logs)
     {
-        (Template, _process, Address) = (template, process, address);
-        _prober = new Thread(Probe) { IsBackground = true };
-        _prober.Start();
+        (_core, _network, Definition) = (core, network, definition);
+        Log = Path.Combine(Directory.CreateDirectory(logs).FullName, $"{definition.Name()}.log");
+        new Thread(Live) { IsBackground = true }.Start();
     }
 
-    public V1PodTemplateSpec Template { get; }
+    public V1Pod Definition { get; }
 
-    public string Address { get; }
+    public string Log { get; }
 
-    public int ProcessId => _process.Id;
+    /// <summary>Its address, once it has one.</summary>
+    public string Address => _network.AddressOf(_sandbox);
 
-    /// <summary>Whether Services lead to it.</summary>
-    public bool IsReady => _isReady && !_isStopping;
+    /// <summary>The process of its latest container.</summary>
+    public int ProcessId { get; private set; }
 
-    public bool HasCrashed => !_isStopping && _process.HasExited;
+    public bool IsDeleted => _deleted.Task.IsCompleted;
 
-    private V1Container Container => Template.Spec.Containers[0];
+    /// <summary>What has gone wrong with a container that is meant to keep running, or with this stand-in; null if nothing has.</summary>
+    public string? Fault { get; private set; }
 
-    public int Port(string name) => Container.Ports.Single(port => port.Name == name).ContainerPort;
+    private V1Container Main => Definition.Spec.Containers.Single();
+
+    public void Delete() => _deleted.TrySetResult();
 
     /// <summary>The status and the text of a page; null if there is no answer.</summary>
     public (HttpStatusCode Status, string Text)? Get(string port, string path, string? authorization = null)
     {
-        using var request = new HttpRequestMessage(HttpMethod.Get, new UriBuilder("http", Address, Port(port), path).Uri);
+        int number = Main.Ports.Single(named => named.Name == port).ContainerPort;
+        using var request = new HttpRequestMessage(HttpMethod.Get, new UriBuilder("http", Address, number, path).Uri);
         request.Headers.ConnectionClose = true;
         if (authorization is not null) request.Headers.Add("Authorization", authorization);
         try
@@ -60,28 +70,133 @@ internal sealed class Pod
         }
     }
 
-    public void Terminate()
+    private void Live()
     {
-        _isStopping = true;
-        Shell.Signal("TERM", _process.Id);
-    }
-
-    /// <summary>The node has to end by itself, within the grace period.</summary>
-    public void AwaitExit(Func<string> logs)
-    {
-        if (!_process.WaitForExit(TimeSpan.FromSeconds(Template.Spec.TerminationGracePeriodSeconds!.Value)))
-            Assert.Fail($"A pod does not stop.\n{logs()}");
-        Assert.Equal(0, _process.ExitCode);
-    }
-
-    private void Probe()
-    {
-        bool Passes(V1Probe probe) => Get(probe.HttpGet.Port.Value, probe.HttpGet.Path)?.Status == HttpStatusCode.OK;
-        bool hasStarted = false;
-        while (!_isStopping && !_process.WaitForExit(_isReady ? ReadyEveryMs : UnreadyEveryMs))
+        try
         {
-            hasStarted = hasStarted || (Passes(Container.StartupProbe) && Passes(Container.LivenessProbe));
-            _isReady = hasStarted && Passes(Container.ReadinessProbe);
+            _sandbox = _network.Add();
+            Report("Pending", isReady: false);
+            bool hasSucceeded = (Definition.Spec.InitContainers ?? []).All(RunWithRestarts) && RunWithRestarts(Main);
+            PodNetwork.Remove(_sandbox);
+            Report(hasSucceeded ? "Succeeded" : "Failed", isReady: false);
+            _deleted.Task.Wait();
+            var now = new V1DeleteOptions { GracePeriodSeconds = 0, Preconditions = new V1Preconditions { Uid = Definition.Uid() } };
+            UnlessGone(() => _core.DeleteNamespacedPod(Definition.Name(), Definition.Namespace(), now));
+        }
+        catch (Exception fault)
+        {
+            Fault = fault.ToString();
+        }
+    }
+
+    private bool RunWithRestarts(V1Container container)
+    {
+        string policy = Definition.Spec.RestartPolicy;
+        for (; !IsDeleted; _deleted.Task.Wait(RetryMs))
+        {
+            if (TryPrepare(container) is not { } launch) continue;
+            int code = Run(container, launch);
+            bool isServer = policy == "Always" && container == Main;
+            if (isServer ? code != 0 || !IsDeleted : policy == "Always" && code != 0 && !IsDeleted)
+                Fault = $"{container.Name} has ended with the code {code}";
+            if (IsDeleted || policy == "Never" || (code == 0 && !isServer)) return code == 0;
+            if (isServer) Report("Running", isReady: false);
+        }
+
+        return false;
+    }
+
+    private Launch? TryPrepare(V1Container container)
+    {
+        try
+        {
+            return new Launch(_core, Definition, container, _network.Hub);
+        }
+        catch (HttpOperationException fault) when (fault.Response.StatusCode == HttpStatusCode.NotFound)
+        {
+            File.AppendAllText(Log, $"kubelet: {fault.Response.Content}\n");
+            return null;
+        }
+    }
+
+    private int Run(V1Container container, Launch launch)
+    {
+        File.AppendAllText(Log, $"kubelet: {DateTime.UtcNow:T} {container.Name} starts at {Address} on {Definition.Spec.NodeName}\n");
+        using Process process = PodNetwork.Start(_sandbox, launch, Log);
+        ProcessId = process.Id;
+        if (container == Main) Report("Running", isReady: container.ReadinessProbe is null);
+        Watch(container, process);
+        // The process may have ended meanwhile, so the signal may fail.
+        if (!process.HasExited) Shell.Run("sh", ["-c", $"kill -TERM {process.Id}"]);
+        if (!process.WaitForExit(TimeSpan.FromSeconds(Definition.Spec.TerminationGracePeriodSeconds!.Value))) process.Kill();
+        process.WaitForExit();
+        return process.ExitCode;
+    }
+
+    /// <summary>Returns when the container has ended, or is to be stopped.</summary>
+    private void Watch(V1Container container, Process process)
+    {
+        var clock = Stopwatch.StartNew();
+        Prober? Of(V1Probe? probe) => probe is null ? null : new Prober(this, probe, clock);
+        Prober? startup = Of(container.StartupProbe), liveness = Of(container.LivenessProbe), readiness = Of(container.ReadinessProbe);
+        bool isReady = false;
+        while (!IsDeleted && !process.WaitForExit(LookEveryMs))
+        {
+            if (startup is { Verdict: not true })
+            {
+                if (startup.Look() == false) return;
+                continue;
+            }
+
+            if (liveness?.Look() == false) return;
+            if (readiness?.Look() is { } verdict && verdict != isReady) Report("Running", isReady = verdict);
+        }
+    }
+
+    private void Report(string phase, bool isReady)
+    {
+        string now = DateTime.UtcNow.ToString("yyyy-MM-ddTHH:mm:ssZ", null);
+        var status = new
+        {
+            phase,
+            podIP = Address,
+            podIPs = new[] { new { ip = Address } },
+            conditions = new[] { new { type = "Ready", status = isReady ? "True" : "False", lastTransitionTime = now } },
+        };
+        string patch = JsonSerializer.Serialize(new { metadata = new { uid = Definition.Uid() }, status });
+        UnlessGone(() =>
+            _core.PatchNamespacedPodStatus(new V1Patch(patch, V1Patch.PatchType.MergePatch), Definition.Name(), Definition.Namespace()));
+    }
+
+    /// <summary>The API server removes a pod that has ended without asking, and its name may then be that of another.</summary>
+    private static void UnlessGone(Action call)
+    {
+        try
+        {
+            call();
+        }
+        catch (HttpOperationException fault) when (fault.Response.StatusCode is HttpStatusCode.NotFound or HttpStatusCode.Conflict
+            || fault.Response.Content.Contains("metadata.uid", StringComparison.Ordinal))
+        {
+            // There is nothing left to report on.
+        }
+    }
+
+    private sealed class Prober(Pod pod, V1Probe probe, Stopwatch clock)
+    {
+        private double _nextSeconds = probe.InitialDelaySeconds ?? 0;
+        private int _failures;
+
+        /// <summary>Null until the probe has passed once, or has failed often enough.</summary>
+        public bool? Verdict { get; private set; }
+
+        public bool? Look()
+        {
+            if (clock.Elapsed.TotalSeconds < _nextSeconds) return Verdict;
+            _nextSeconds = clock.Elapsed.TotalSeconds + probe.PeriodSeconds!.Value;
+            _failures = pod.Get(probe.HttpGet.Port.Value, probe.HttpGet.Path)?.Status == HttpStatusCode.OK ? 0 : _failures + 1;
+            if (_failures == 0 || _failures >= probe.FailureThreshold) Verdict = _failures == 0;
+            return Verdict;
         }
     }
 }
