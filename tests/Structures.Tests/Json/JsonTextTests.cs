@@ -68,8 +68,7 @@ public sealed class JsonTextTests : IDisposable
         Assert.Equal(fault, parser.Fault);
         _scene.Tree.Heap.Free(item.Value);
         byte[] cbor = [.. Enumerable.Repeat((byte)0x81, depth - 1), 0x80];
-        Assert.Equal(fault == JsonFault.None, new JsonCbor(_scene.Tree.Builder, cbor, 1 << 20).TryRead(out item));
-        _scene.Tree.Heap.Free(item.Value);
+        Assert.Equal(fault == JsonFault.None, FromCbor(cbor) is not null);
     }
 
     [Theory]
@@ -88,13 +87,12 @@ public sealed class JsonTextTests : IDisposable
     [InlineData("831bfffffffffffffffff93e00fa3dcccccd", "[18446744073709551615,1.5,0.10000000149011612]")]
     [InlineData("82d8484280ffd84544ffff0100", "[[-128,-1],[65535,1]]")]
     [InlineData("83d85544cdcccc3dd85442425ada0001000042c03f", "[[0.1],[200.25],[1.5]]")]
+    [InlineData("86a06080d84040f980006422e282ac", "[{},\"\",[],[],-0.0,\"\\\"\u20ac\"]")]
     public void Cbor_is_read_with_its_typed_arrays(string hex, string text)
     {
         byte[] bytes = Convert.FromHexString(hex);
-        Assert.True(new JsonCbor(_scene.Tree.Builder, bytes, JsonDocument.MaxSize).TryRead(out JsonItem item));
-        Assert.Equal(text, _scene.TakeText(item));
-        for (int length = 0; length < bytes.Length; length++)
-            Assert.False(new JsonCbor(_scene.Tree.Builder, bytes.AsSpan(0, length), JsonDocument.MaxSize).TryRead(out _));
+        for (int length = 1; length <= bytes.Length; length++) Assert.Equal(text, FromCbor(bytes, pieceBytes: length));
+        for (int length = 0; length < bytes.Length; length++) Assert.Null(FromCbor(bytes[..length]));
     }
 
     [Theory]
@@ -110,5 +108,14 @@ public sealed class JsonTextTests : IDisposable
     [InlineData("c14100")]
     [InlineData("0101")]
     public void Cbor_with_false_counts_or_values_that_are_no_JSON_is_refused(string hex) =>
-        Assert.False(new JsonCbor(_scene.Tree.Builder, Convert.FromHexString(hex), JsonDocument.MaxSize).TryRead(out _));
+        Assert.Null(FromCbor(Convert.FromHexString(hex)));
+
+    private string? FromCbor(byte[] bytes, int pieceBytes = 1000)
+    {
+        var cbor = new JsonCbor();
+        using var text = new Hexad.Core.GrowableBuffer();
+        bool isRead = bytes.Chunk(pieceBytes).All(piece => cbor.TryTake(piece, text)) && cbor.IsComplete;
+        return isRead && new JsonParser(_scene.Tree.Builder, text.Written, JsonDocument.MaxSize).TryParse(out JsonItem item)
+            ? _scene.TakeText(item) : null;
+    }
 }

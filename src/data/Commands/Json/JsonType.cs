@@ -1,4 +1,5 @@
 using System;
+using Hexad.Core;
 using Hexad.Keyspace;
 using Hexad.Structures;
 
@@ -40,7 +41,15 @@ internal sealed class JsonType() : ModuleType(ObjectType.Json, name: "ReJSON-RL"
         // Other servers may have larger documents than commands make here. They load as long as their text fits into a string of a file.
         private const long MaxSize = 2 * JsonDocument.MaxSize;
 
+        // A byte of CBOR becomes up to six of text.
+        private const int CborPieceBytes = 16 * 1024;
+
+        private readonly JsonCbor? _cbor = isCbor ? new() : null;
+        private GrowableBuffer? _text;
         private JsonPieceReader? _pieces;
+        private long _length;
+        private long _cborBytes;
+        private long _textBytes;
         private bool _isLoaded;
 
         public override nint Create() => tree.Create(new JsonItem(JsonValue.Null));
@@ -48,9 +57,8 @@ internal sealed class JsonType() : ModuleType(ObjectType.Json, name: "ReJSON-RL"
         public override bool Take(nint root, in ModuleItem item)
         {
             if (_isLoaded || item.Tag != ModuleTag.String) return false;
-            _isLoaded = isCbor
-                ? new JsonCbor(tree.Builder, item.Bytes, MaxSize).TryRead(out JsonItem top)
-                : new JsonParser(tree.Builder, item.Bytes, MaxSize).TryParse(out top);
+            if (_cbor is not null) return BeginString(root, item.Bytes.Length) && TakePiece(root, item.Bytes, isLast: true);
+            _isLoaded = new JsonParser(tree.Builder, item.Bytes, MaxSize).TryParse(out JsonItem top);
             JsonDocument document = tree.Open(root);
             if (_isLoaded) document.Replace(document.Top, top);
             return _isLoaded;
@@ -58,25 +66,40 @@ internal sealed class JsonType() : ModuleType(ObjectType.Json, name: "ReJSON-RL"
 
         public override bool BeginString(nint root, int length)
         {
-            if (!isCbor) _pieces = new JsonPieceReader(tree, length, MaxSize);
+            (_pieces, _length) = (new JsonPieceReader(tree, length, MaxSize), length);
             return !_isLoaded;
         }
 
         public override bool TakePiece(nint root, ReadOnlySpan<byte> piece, bool isLast)
         {
-            if (_pieces is null) return base.TakePiece(root, piece, isLast);
             _isLoaded = isLast;
-            return _pieces.Take(root, piece, isLast);
+            if (_cbor is null) return _pieces!.Take(root, piece, isLast);
+            for (; piece.Length > CborPieceBytes; piece = piece[CborPieceBytes..])
+                if (!TakeCbor(root, piece[..CborPieceBytes], isLast: false)) return false;
+            return TakeCbor(root, piece, isLast) && (!isLast || _cbor.IsComplete);
         }
 
         public override bool End(nint root) => _isLoaded;
+
+        private bool TakeCbor(nint root, ReadOnlySpan<byte> piece, bool isLast)
+        {
+            (_text ??= new GrowableBuffer()).Clear();
+            if (!_cbor!.TryTake(piece, _text)) return false;
+            (_cborBytes, _textBytes) = (_cborBytes + piece.Length, _textBytes + _text.Length);
+            _pieces!.TextBytes = (long)((double)_length * _textBytes / Math.Max(1, _cborBytes));
+            return _pieces.Take(root, _text.Written, isLast);
+        }
     }
 }
 
 /// <summary>The documents of a node, and from the first command on what the commands work with.</summary>
 internal sealed class JsonStore(Collections collections) : JsonTree(collections.Memory, collections.Hasher)
 {
-    public JsonWorkspace Workspace => field ??= new JsonWorkspace(this);
+    private JsonWorkspace? _workspace;
+
+    public JsonWorkspace Workspace => _workspace ??= new JsonWorkspace(this);
+
+    public bool HasWorkspace => _workspace is not null;
 }
 
 /// <summary>How commands reach the workspace.</summary>

@@ -12,7 +12,7 @@ namespace Hexad.Structures;
 /// <param name="tree">The documents of the node.</param>
 /// <param name="textBytes">The length of the whole text.</param>
 /// <param name="maxSize">The limit of <see cref="JsonDocument.Size"/>.</param>
-public sealed unsafe class JsonPieceReader(JsonTree tree, int textBytes, long maxSize)
+public sealed unsafe class JsonPieceReader(JsonTree tree, long textBytes, long maxSize)
 {
     private const int WindowBytes = 32 * 1024;
     private const int Refused = -1;
@@ -20,11 +20,11 @@ public sealed unsafe class JsonPieceReader(JsonTree tree, int textBytes, long ma
 
     private readonly GrowableBuffer _waiting = new();
     private readonly GrowableBuffer _quoted = new();
-    private readonly (int Item, int StartByte)[] _levels = new (int, int)[JsonValue.MaxDepth];
+    private readonly (int Item, long StartByte)[] _levels = new (int, long)[JsonValue.MaxDepth];
     private JsonRoot* _root;
     private JsonValue* _open;
     private int _depth;
-    private int _readBytes;
+    private long _readBytes;
     private Expected _expected = Expected.Item;
 
     private enum Expected : byte
@@ -34,6 +34,9 @@ public sealed unsafe class JsonPieceReader(JsonTree tree, int textBytes, long ma
         Separator,
         RestOfText,
     }
+
+    /// <summary>The length of the whole text, or the latest estimate of it.</summary>
+    public long TextBytes { get; set; } = textBytes;
 
     private JsonHeap Heap => tree.Heap;
 
@@ -161,7 +164,7 @@ public sealed unsafe class JsonPieceReader(JsonTree tree, int textBytes, long ma
     private int EstimateMembers(int count)
     {
         if (count < EstimatedFromMembers) return Math.Max(2 * count, 16);
-        long further = (long)count * (textBytes - _readBytes) / (_readBytes - _levels[_depth - 1].StartByte);
+        long further = (long)count * (TextBytes - _readBytes) / (_readBytes - _levels[_depth - 1].StartByte);
         return count + (int)Math.Clamp(further + further / 8, count / 4, (long)count * MaxGrowthFactor);
     }
 
