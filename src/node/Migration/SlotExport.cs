@@ -240,6 +240,7 @@ public sealed class SlotExport(
                 return 0;
             }
 
+            Invariant.That(_kept.Length == 0);
             _begun.Add(_slot);
             var slot = new SlotIndex((ushort)_slot);
             if (node.Databases.CountInSlot(slot) == 0) return 0;
@@ -326,6 +327,8 @@ public sealed class SlotExport(
 
     private void Give()
     {
+        Invariant.That(_slot == SlotIndex.Count && _walk is null);
+        Invariant.That(_kept.Length == 0);
         if (!_targetShard.IsNone)
         {
             GiveByRecord();

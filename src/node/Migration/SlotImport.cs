@@ -312,6 +312,7 @@ internal sealed class SlotImport : ILinkOwner, IStreamTarget
 
     private string? LookAtClaim()
     {
+        Invariant.That(_givenAt.Value != 0);
         int slot = Task.Slots.Next(0, present: true);
         if (_move is null)
         {

@@ -487,6 +487,7 @@ public sealed class SlotMigrations : IModule, ISlotMoves
         {
             // After DEBUG RELOAD NOSAVE: what an older dump had of a migration.
             DropUnclaimed();
+            Invariant.That(_import is null);
             _import = new SlotImport(_node, _serving, _replication, _cluster!, this, next, source);
         }
     }
