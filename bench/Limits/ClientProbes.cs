@@ -43,10 +43,21 @@ internal static class ClientProbes
             trial.Prepare("SET", "k", Megabyte);
             trial.Prepare("ARSET", "a", "0", Megabyte);
             trial.Prepare("VADD", "v", "VALUES", "1", "1", Megabyte);
+            trial.BelowUntilReply(["MGET", .. Enumerable.Repeat("k", 512)]);
             trial.Closed("one reply is too long", ["MGET", .. Enumerable.Repeat("k", 100_000)]);
+            trial.BelowUntilReply(["ARMGET", "a", .. Enumerable.Repeat("0", 512)]);
             trial.Closed("one reply is too long", ["ARMGET", "a", .. Enumerable.Repeat("0", 100_000)]);
+            trial.BelowUntilReply("VRANDMEMBER", "v", "-512");
             trial.Closed("one reply is too long", "VRANDMEMBER", "v", "-10000000");
         }),
+        new("the reply of CLIENT LIST", "", static trial =>
+        {
+            using Connection named = trial.Connect();
+            named.Call("CLIENT", "SETNAME", Megabyte);
+            string id = $"{named.Call("CLIENT", "ID").Integer}";
+            trial.Prepare(["CLIENT", "LIST", "ID", .. Enumerable.Repeat(id, 20)]);
+            trial.Refused("larger than 1 GB", ["CLIENT", "LIST", "ID", .. Enumerable.Repeat(id, 1025)]);
+        }) { CapMb = 1024 },
         new("the memory of all clients", "--maxmemory-clients 32mb", static trial =>
             trial.Closed("Evicting client", ["RPUSH", "k", .. Enumerable.Repeat(Megabyte, 70)])),
         new("connections", "--maxclients 20", static trial =>

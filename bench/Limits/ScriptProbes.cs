@@ -72,6 +72,13 @@ internal static class ScriptProbes
             Pass(trial, "local t = {} for i = 2, n do t = {t} end cjson.encode(t)", 1000, 1001, "nesting");
             Pass(trial, "cmsgpack.unpack(string.rep('\\145', n) .. '\\1')", 999, 1e6, "nested");
         }),
+        new("the payload of FUNCTION DUMP", "", static trial =>
+        {
+            string comment = new('x', 10 << 20);
+            for (int i = 0; i < 201; i++)
+                trial.Prepare("FUNCTION", "LOAD", $"#!lua name=l{i}\nredis.register_function('f{i}', function() end) --{comment}");
+            trial.Refused("FUNCTION DUMP", "FUNCTION", "DUMP");
+        }),
         new("running the source of a library", "", static trial =>
             trial.Refused("timeout", "FUNCTION", "LOAD", "#!lua name=l\nwhile true do end")),
     ];

@@ -58,6 +58,19 @@ internal sealed class Trial(ServerProcess server)
         if (reply is not { IsError: false }) Faults.Add($"{Shown(call)} is refused: {Short(reply?.Text ?? "the connection is closed")}");
     }
 
+    /// <summary>The same for a call with a long reply, which the node has built when its first bytes arrive.</summary>
+    public void BelowUntilReply(params string[] call)
+    {
+        using Connection connection = Connect();
+        TrySend(connection, link => link.Write(call));
+        long start = Stopwatch.GetTimestamp();
+        Expect(connection.ReadRaw(1)[0] == '*', $"{Shown(call)} is answered");
+        _belowMs = Stopwatch.GetElapsedTime(start).TotalMilliseconds;
+    }
+
+    /// <summary>A field of INFO.</summary>
+    public string Info(string name) => server.Field(name, "INFO");
+
     /// <summary>Sends a call that must get an error with this text.</summary>
     public void Refused(string error, params string[] call) => Refused(error, Shown(call), connection => connection.Write(call));
 

@@ -1,6 +1,7 @@
 using System.Collections.Generic;
 using System.Linq;
 using Hexad.Client;
+using Hexad.Processes;
 
 namespace Hexad.LimitsBench;
 
@@ -9,7 +10,7 @@ internal static class ValueProbes
 {
     private const string NoRoom = "Insufficient memory";
 
-    public static IEnumerable<Probe> All => [.. Documents, .. Sketches, .. Streams, .. Arrays, .. Vectors];
+    public static IEnumerable<Probe> All => [.. Documents, .. Sketches, .. Streams, .. Arrays, .. Vectors, .. Snapshots];
 
     private static IEnumerable<Probe> Documents =>
     [
@@ -171,6 +172,28 @@ internal static class ValueProbes
             trial.Refused("FILTER", "VSIM", "k", "ELE", "a", "FILTER", new string('(', 10_000_000));
         }),
     ];
+
+    private static IEnumerable<Probe> Snapshots =>
+    [
+        new("the buffers of a snapshot", "--rdbcompression no", static trial =>
+        {
+            trial.Prepare("HSET", "h", "f", new string('x', 200 << 20));
+            trial.Prepare("BF.RESERVE", "filter", "0.01", "350000000");
+            foreach (string status in (string[])["err", "ok"])
+            {
+                Save(trial, "BGSAVE", "rdb_bgsave_in_progress", "rdb_last_bgsave_status", status);
+                Save(trial, "BGREWRITEAOF", "aof_rewrite_in_progress", "aof_last_bgrewrite_status", status);
+                trial.Prepare("DEL", "h");
+            }
+        }) { CapMb = 1024 },
+    ];
+
+    private static void Save(Trial trial, string command, string progressField, string statusField, string status)
+    {
+        trial.Prepare(command);
+        Patience.Until(() => trial.Info(progressField) == "0", $"{command} has ended");
+        trial.Expect(trial.Info(statusField) == status, $"{statusField} is {status}");
+    }
 
     private static string Joined(string text, string between, int count) => string.Join(between, Enumerable.Repeat(text, count));
 
