@@ -91,6 +91,11 @@ public sealed partial class NodeOptions
         Help = "Whether to load an append-only file whose last command is incomplete. If not, the node does not start with such a file.")]
     public partial bool AppendLoadTruncated { get; set; }
 
+    [Option("aof-json-source", "auto", Check = OptionCheck.JsonSource,
+        Help = "Hexad only. The server whose rules the JSON writes of a loaded append-only file get: valkey, redis-VERSION (also for "
+            + "Redis Stack), hexad, or auto for the one that the file names. Writes of Hexad 0.4.0 or later keep its rules.")]
+    public partial string AppendJsonSource { get; set; }
+
     [Option("aof-use-rdb-preamble", true, Live = true,
         Help = "Whether a rewritten append-only file starts with a snapshot in RDB format, which loads faster.")]
     public partial bool AppendRdbPreamble { get; set; }

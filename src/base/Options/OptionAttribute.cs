@@ -148,5 +148,6 @@ public enum OptionCheck : byte
     ProcessTitle,
     Locale,
     RedisVersion,
+    JsonSource,
     Zone,
 }

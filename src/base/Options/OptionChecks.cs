@@ -31,7 +31,16 @@ internal static class OptionChecks
         OptionCheck.Locale => IsLocale(text) ? null : OptionErrors.BadLocale,
         OptionCheck.RedisVersion =>
             Version.TryParse(text, out Version? version) && version >= new Version(6, 2) ? null : OptionErrors.NotRedisVersion,
+        OptionCheck.JsonSource => IsJsonSource(text) ? null : OptionErrors.NotJsonSource,
         _ => null,
+    };
+
+    // It becomes an annotation of the append-only file.
+    private static bool IsJsonSource(string text) => text.ToLowerInvariant().Split('-') switch
+    {
+        ["auto" or "hexad" or "valkey"] => true,
+        ["redis", { Length: <= 12 } version] => !version.AsSpan().ContainsAnyExcept(".0123456789") && Version.TryParse(version, out _),
+        _ => false,
     };
 
     private static bool IsBareName(string text) => System.IO.Path.GetFileName(text) == text;

@@ -44,6 +44,7 @@ internal static class OptionErrors
     public const string PathHasZero = "A path can't contain a zero byte";
     public const string NotAnAddress = "arguments must be IP addresses or hostnames";
     public const string AnnouncedAddress = "argument must be an IP address or a hostname";
+    public const string NotJsonSource = "argument must be auto, hexad, valkey, or Redis with its version, such as redis-7.4";
     public const string NotRedisVersion = "argument must be a version of Redis from 6.2 on, such as 7.4";
 
     public static string DuplicateUser(string name) =>

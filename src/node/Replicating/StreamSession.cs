@@ -80,7 +80,7 @@ internal sealed class StreamSession(
         Session session = Current;
         session.LastActive = node.Now.Monotonic;
         long changes = serving.Services.Changes, ofClients = node.Statistics.ClientCommands;
-        string? fault = replication.Software.Json.IsForeign && node.Commands.Find(call) is { } row && JsonPlan.IsJsonWrite(row)
+        string? fault = replication.Software.Json.IsForeign && node.Commands.Find(call) is { } row && ForeignWrites.Concerns(row)
             ? ApplyForeign(row, call, size) : _errors.Watch(session, call, size);
         node.Statistics.CountAsNodeCommands(ofClients);
         if (fault is not null) LeaveHistoryIfChanged(changes);

@@ -179,6 +179,7 @@ public class ScriptRun(
         if (!_isObeyed && (ByNode(row, call) ?? ByHolds(row)) is { } refusal) return refusal;
         if ((row.Flags & (Flags.Write | Flags.MayReplicate)) != 0 && BySize(call) is { } excess) return excess;
         if (!writes) return null;
+        if (_isObeyed && serving.ScriptScreen?.Refuse(session.Db, row, call) is { } difference) return difference;
         HasWritten = true;
         if (Data.Serving == serving) serving.Atomic.Writes();
         return null;

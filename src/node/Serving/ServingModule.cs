@@ -122,6 +122,9 @@ public sealed class ServingModule : IDisposable
     /// <summary>Remembers what workers take from lists; null unless the node belongs to a single shard.</summary>
     public IRedelivery? Redelivery { get; set; }
 
+    /// <summary>Checks the writes of the running script; null unless that comes from the log or the stream of another server.</summary>
+    public IScriptScreen? ScriptScreen { get; set; }
+
     /// <summary>Checks what users may do.</summary>
     public IAccessControl AccessControl { get; set; } = null!;
 

@@ -57,6 +57,88 @@ public sealed class ForeignLogTests
     {
         Start(Redis, Encoded("SELECT 0", "JSON.SET f $ [0.1,0.7]", "JSON.NUMINCRBY f $[0] 0.2"));
         AssertDocument("[0.30000000000000004,0.7]", _family, _node, "f");
+        AssertGuessed(true);
+    }
+
+    [Theory]
+    [InlineData("", null, false)]
+    [InlineData("", null, true)]
+    [InlineData("valkey", "{}", true)]
+    [InlineData("redis-7.4.2", "{}", false)]
+    [InlineData("redis-8.8", null, false)]
+    [InlineData("hexad", null, false)]
+    public void A_file_that_names_no_server_is_reported_until_the_operator_names_one(string source, string? cart, bool isLong)
+    {
+        Start(server: null, Emptied + (isLong ? Padding : ""));
+        AssertGuessed(true);
+        _family.Run(_node, "JSON.SET own $ [1]");
+        _family.Run(_node, "JSON.DEL own $[0]");
+        _family.Run(_node, $"SET padding {new string('x', 5000)}");
+
+        // The file remembers the name.
+        foreach (string option in (string[])[source.Length > 0 ? source : "auto", "auto"])
+        {
+            _node.Change = options => (options.AppendOnly, options.AppendJsonSource) = (true, option);
+            Restart(orderly: isLong);
+            AssertDocument(cart, _family, _node, "cart");
+            AssertDocument(null, _family, _node, "own");
+            AssertGuessed(source.Length == 0);
+        }
+    }
+
+    [Theory]
+    [InlineData("JSON.SET k $ [1,2]", "JSON.DEL k $[0]", false)]
+    [InlineData("JSON.SET k $ {}", "JSON.MERGE k $ {\"a\":1}", false)]
+    [InlineData("JSON.SET k $ [\"a\"]", "JSON.CLEAR k $[0]", true)]
+    [InlineData("JSON.SET k $ [0.1,0.7]", "JSON.NUMINCRBY k $[0] 0.2", true)]
+    [InlineData("JSON.SET k $ [1]", "EVAL redis.call('JSON.DEL','k','$[0]') 0", true)]
+    public void Only_a_write_whose_result_depends_on_the_server_is_reported(string first, string second, bool depends)
+    {
+        Start(server: null, Encoded(first, second));
+        AssertGuessed(depends);
+    }
+
+    [Fact]
+    public void The_writes_of_Hexad_are_not_reported_but_those_of_a_server_that_continues_its_file()
+    {
+        Start(server: null, "#SYNCED:0\r\n" + Emptied + Padding);
+        AssertGuessed(false);
+        Start(server: null, "");
+        _family.Run(_node, "JSON.SET own $ [1]");
+        _family.Run(_node, "JSON.DEL own $[0]");
+        Restart(orderly: false);
+        AssertGuessed(false);
+        _family.Run(_node, "SHUTDOWN");
+        Assert.NotEqual(-1, _family.Net.RunUntil(() => !_node.IsUp, 1000));
+        Append(Emptied);
+        Restart(orderly: false);
+        AssertGuessed(true);
+    }
+
+    [Theory]
+    [InlineData(Redis, "redis-8.8.0", "JSON.SET f $ [0.1,0.7]", "JSON.NUMINCRBY f $[0] 0.2", "array of numbers")]
+    [InlineData(Stack, "auto", "JSON.SET k $ [1]", "EVAL redis.call('JSON.DEL','k','$[0]') 0", "a script calls it")]
+    public void A_write_of_a_known_server_is_not_guessed_at(string server, string source, string first, string second, string why)
+    {
+        Start(server, Encoded("SELECT 0", first, second), source: source);
+        Assert.Equal(1, _node.ExitCode);
+        Assert.Contains(_node.Lines, line => line.Contains(why, StringComparison.Ordinal));
+    }
+
+    [Fact]
+    public void RESTORE_rounds_an_integer_only_if_the_operator_accepts_that()
+    {
+        Start(server: null, "");
+        string[] call = ["RESTORE", "k", "0", Payload("[12345678901234567890123]"), "REPLACE"];
+        _family.Run(_node, "JSON.SET k $ 1");
+        Assert.Matches("^-ERR .*beyond 64 bits.*propagation-error-behavior ignore", _node.Connect().Call(call));
+        AssertDocument("1", _family, _node, "k");
+        _family.Run(_node, "CONFIG SET propagation-error-behavior ignore");
+        _node.Connect().Call(call);
+        _family.Net.Run(100);
+        Restart(orderly: true);
+        AssertDocument("[1.2345678901234568e22]", _family, _node, "k");
+        Assert.Contains(_node.Lines, static line => line.Contains("'k' in database 0 has an integer", StringComparison.Ordinal));
     }
 
     [Fact]
@@ -119,13 +201,20 @@ public sealed class ForeignLogTests
         Assert.Contains(_node.Lines, static line => line.Contains("'saved' in database 0 has an integer", StringComparison.Ordinal));
     }
 
-    private void Start(string server, string commands, string? document = null)
+    private void AssertGuessed(bool isGuessed)
     {
-        _node.Disk[AofTests.Manifest] =
-            "file appendonly.aof.1.base.rdb seq 1 type b\nfile appendonly.aof.1.incr.aof seq 1 type i\n"u8.ToArray();
-        _node.Disk[AofTests.Folder + "appendonly.aof.1.base.rdb"] = Encoding.Latin1.GetBytes(Snapshot(server, document));
+        Assert.Contains($"json_source_guessed:{(isGuessed ? 1 : 0)}", _family.Run(_node, "INFO persistence"), StringComparison.Ordinal);
+        Assert.Equal(isGuessed, _node.Lines.Exists(static line => line.Contains("with aof-json-source", StringComparison.Ordinal)));
+    }
+
+    // Without a server, the base is an empty list of commands.
+    private void Start(string? server, string commands, string? document = null, string source = "auto")
+    {
+        string name = "appendonly.aof.1.base." + (server is null ? "aof" : "rdb");
+        _node.Disk[AofTests.Manifest] = Encoding.ASCII.GetBytes($"file {name} seq 1 type b\nfile appendonly.aof.1.incr.aof seq 1 type i\n");
+        _node.Disk[AofTests.Folder + name] = server is null ? [] : Encoding.Latin1.GetBytes(Snapshot(server, document));
         _node.Disk[AofTests.Increment] = Encoding.Latin1.GetBytes(commands);
-        _node.Change = static options => options.AppendOnly = true;
+        _node.Change = options => (options.AppendOnly, options.AppendJsonSource) = (true, source);
         Restart(orderly: false);
     }
 
@@ -134,6 +223,7 @@ public sealed class ForeignLogTests
 
     private void Restart(bool orderly)
     {
+        _node.Lines.Clear();
         _family.Reboot(_node, orderly);
         _family.Net.Run(100);
     }

@@ -97,6 +97,30 @@ public sealed class ForeignStreamTests
             && line.Contains(why, StringComparison.Ordinal));
     }
 
+    [Theory]
+    [InlineData("call", "$.tea", true)]
+    [InlineData("call", "$", false)]
+    [InlineData("pcall", "$.tea", true)]
+    public void A_script_is_not_confirmed_if_a_write_of_it_has_another_result_here(string function, string path, bool differs)
+    {
+        Follow(OfStack);
+        string before = Encoded("JSON.SET k $ {\"tea\":1}");
+        string script = Command("EVAL", $"redis.{function}('JSON.DEL', 'k', '{path}')", "0");
+        _primary.Say(before + script);
+        AssertDocument(differs ? "{\"tea\":1}" : null, _family, _replica, "k");
+        Assert.Equal(before.Length + (differs ? 0 : script.Length), _replica.Node.Replication.Offset.Value);
+        Assert.Equal(differs, _replica.Lines.Exists(static line => line.Contains("a script calls it", StringComparison.Ordinal)));
+    }
+
+    [Fact]
+    public void A_payload_with_an_integer_that_is_rounded_is_not_confirmed()
+    {
+        Follow(OfValkey);
+        _primary.Say(Command("RESTORE", "k", "0", Payload("[12345678901234567890123]")));
+        Assert.Equal(0, _replica.Node.Replication.Offset.Value);
+        Assert.False(_replica.Node.Replication.Replica.IsLinkUp);
+    }
+
     [Fact]
     public void A_new_document_of_Valkey_does_not_expire()
     {

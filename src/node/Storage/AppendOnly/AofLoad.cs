@@ -126,7 +126,7 @@ internal sealed class AofLoad : IStreamTarget
     {
         _node.Databases.Flush(FreeMode.Later);
         _serving.Services.DatabaseChanged(null);
-        Authors = new LogAuthors(_node, _foreign, Authors.OwnFrom);
+        Authors = new LogAuthors(_node, _foreign, Authors);
         (_session.Db, LoadedBytes, FailedCommands) = (_node.Databases[0], 0, 0);
         foreach (AofFile file in _allFiles) _files.Enqueue(file);
         Next();

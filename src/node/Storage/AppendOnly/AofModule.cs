@@ -7,6 +7,7 @@
 using System;
 using System.Collections.Generic;
 using System.Text;
+using Hexad.Commands;
 using Hexad.Core;
 using Hexad.Options;
 using Hexad.Persistence.Aof;
@@ -45,6 +46,7 @@ public sealed class AofModule : IModule
     private long _lastRewriteSeconds = -1;
     private long _rewrites;
     private long _failedCommands;
+    private bool _isJsonSourceGuessed;
     private int _failures;
 
     public AofModule(NodeState node, ServingModule serving, Functions functions, StorageModule storage)
@@ -180,7 +182,9 @@ public sealed class AofModule : IModule
         }
 
         _hasForeignBase = _load.Authors.NeedsNotes;
-        if (_hasForeignBase) Writer.Note(LogAuthors.BeginNote);
+        byte[] source = _load.Authors.SourceNote;
+        if (_hasForeignBase || source.Length > 0) Writer.MarkAsOwn();
+        Writer.Note(source);
         _load = null;
         _bytesAfterRewrite = CurrentBytes;
     }
@@ -210,6 +214,7 @@ public sealed class AofModule : IModule
     public void DataReplaced()
     {
         _failedCommands = 0;
+        _isJsonSourceGuessed = false;
         if (!_isOn) return;
         if (Options.AppendFsync == AppendFsync.Always) PauseWrites(new MonotonicMs(long.MaxValue));
         CancelRewrite("the data has been replaced");
@@ -245,7 +250,8 @@ public sealed class AofModule : IModule
 
         _node.Host.Log(LogLevel.Notice, "Calling fsync() on the AOF file.");
         string path = Writer.Path;
-        if (_hasForeignBase) Writer.Note(LogAuthors.EndNote);
+        if (_hasForeignBase || JsonPlan.HasRunCommands(_node.Databases)) Writer.MarkAsOwn();
+        if (Writer.IsMarked) Writer.Note(LogAuthors.EndNote);
         Writer.NotePlace();
         Writer.Close();
         _node.Host.Submit(new FileWork
@@ -291,6 +297,7 @@ public sealed class AofModule : IModule
         text.Line("aof_last_write_status", _error.Length > 0 ? "err" : "ok");
         text.Line("aof_last_cow_size", 0);
         text.Line("aof_load_failed_commands", _failedCommands);
+        text.Line("aof_load_json_source_guessed", _isJsonSourceGuessed ? 1 : 0);
         text.Line("module_fork_in_progress", 0);
         text.Line("module_fork_last_cow_size", 0);
         if (!_isOn) return;
@@ -319,6 +326,7 @@ public sealed class AofModule : IModule
         _load = new AofLoad(_node, _serving, _functions, _storage, _files.Folder, _files.Manifest.ToLoad, fault =>
         {
             _failedCommands = _load!.FailedCommands;
+            _isJsonSourceGuessed = _load.Authors.IsGuessed;
             if (fault is null && _node.Databases is { Settings.ClusterMode: false, IncomingCount: > 0 and var count })
             {
                 _node.Host.Log(LogLevel.Warning,

@@ -60,6 +60,9 @@ public sealed class AofWriter(NodeState node, ServingModule serving, StorageModu
     /// <summary>Whether commands are written.</summary>
     public bool IsOpen => Path.Length > 0;
 
+    /// <summary>Whether the file says that the next commands are of this release: see <see cref="LogAuthors"/>.</summary>
+    public bool IsMarked { get; private set; }
+
     /// <summary>The position after the last command.</summary>
     public long End => _submitted + _filling.Length;
 
@@ -190,6 +193,7 @@ public sealed class AofWriter(NodeState node, ServingModule serving, StorageModu
         if (_depth > 0 || serving.Dispatcher is { Depth: > 0, Outermost.IsClient: false }) return;
         Invariant.That(Synced <= Written && Written <= _submitted && !_transactionBegun);
         long began = node.Host.CpuTicks();
+        if (JsonPlan.HasRunCommands(node.Databases)) MarkAsOwn();
         NotePlace();
         NoteSynced();
         _notedEnd = End;
@@ -228,6 +232,13 @@ public sealed class AofWriter(NodeState node, ServingModule serving, StorageModu
         if (place.Id.IsNone || (place == _noted && !node.IsDurableMember)) return;
         place.Write(_filling, withId: !place.IsNamedLike(_noted));
         _noted = place;
+    }
+
+    /// <summary>Marks the commands that wait, and all later ones of this file, as those of this release.</summary>
+    public void MarkAsOwn()
+    {
+        if (!IsMarked) _filling.Insert(0, LogAuthors.BeginNote);
+        IsMarked = true;
     }
 
     /// <summary>Appends an annotation.</summary>
@@ -309,6 +320,7 @@ public sealed class AofWriter(NodeState node, ServingModule serving, StorageModu
         Invariant.That(_depth == 0);
         Path = path;
         FileBytes = fileBytes;
+        IsMarked = false;
         _selected = -1;
         _noted = default;
         _syncedNotedAt = 0;
@@ -348,6 +360,7 @@ public sealed class AofWriter(NodeState node, ServingModule serving, StorageModu
         if (!IsOpen || HasFailed) return;
         if (_filling.Length > 0)
         {
+            if (!_transactionBegun && JsonPlan.HasRunCommands(node.Databases)) MarkAsOwn();
             if (!_transactionBegun) NoteSynced();
             Append(_filling.Bytes.ToArray());
         }

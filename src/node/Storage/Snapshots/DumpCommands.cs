@@ -45,8 +45,8 @@ public static class DumpCommands
             "5.0.0|Added the `IDLETIME` and `FREQ` options.",
         ], Traits = Traits.TakesPayload)]
     [Key(1, KeyFlags.Overwrite | KeyFlags.Update)]
-    public static void Restore(ref CommandContext call, Session session, NodeState node, StorageModule storage) =>
-        RestoreKey(ref call, session, node, storage);
+    public static void Restore(ref CommandContext call, Session session, ServingModule serving, StorageModule storage) =>
+        RestoreKey(ref call, session, serving, storage);
 
     [Command("RESTORE-ASKING", arity: -4, Flags.Write | Flags.DenyOom | Flags.Asking, Group.Server, since: "3.0.0",
         syntax: "key:key ttl:integer serialized-value [REPLACE^3.0.0] [ABSTTL^5.0.0] [IDLETIME seconds:integer^5.0.0] [FREQ " +
@@ -61,8 +61,8 @@ public static class DumpCommands
             "5.0.0|Added the `IDLETIME` and `FREQ` options.",
         ], Traits = Traits.TakesPayload)]
     [Key(1, KeyFlags.Overwrite | KeyFlags.Update)]
-    public static void RestoreAsking(ref CommandContext call, Session session, NodeState node, StorageModule storage) =>
-        RestoreKey(ref call, session, node, storage);
+    public static void RestoreAsking(ref CommandContext call, Session session, ServingModule serving, StorageModule storage) =>
+        RestoreKey(ref call, session, serving, storage);
 
     /// <summary>The options of RESTORE. A number that was not given is -1.</summary>
     public struct Options
@@ -76,8 +76,9 @@ public static class DumpCommands
         public long Frequency { get; set; }
     }
 
-    private static void RestoreKey(ref CommandContext call, Session session, NodeState node, StorageModule storage)
+    private static void RestoreKey(ref CommandContext call, Session session, ServingModule serving, StorageModule storage)
     {
+        NodeState node = serving.State;
         if (!TryOptions(ref call, out Options options)) return;
         if (!options.Replace && call.Db.Peek(call[1]).Found)
         {
@@ -103,7 +104,8 @@ public static class DumpCommands
         var payload = new PayloadReader(call[3], isChecked, buffers);
         // Every payload is checked. As Redis, only those that the option asks for are counted.
         if (node.Options.SanitizeDumpPayload != SanitizePayload.No) node.Statistics.CheckedPayloads++;
-        if (payload.TryRead()) Store(ref call, node, options, ttl, ref payload, buffers.Batch);
+        bool isRepeated = serving.Dispatcher.Outermost is { IsClient: false };
+        if (payload.TryRead()) Store(ref call, node, options, ttl, ref payload, buffers.Batch, isRepeated);
         else if (payload.Fault == PayloadFault.BadFormat) Refuse(ref call, node, payload.Why);
         else call.Reply.Error("ERR DUMP payload version or checksum are wrong"u8);
     }
@@ -115,12 +117,13 @@ public static class DumpCommands
         call.Reply.Error("ERR Bad data format"u8);
     }
 
-    private static void Store(ref CommandContext call, NodeState node, Options options, long ttl, ref PayloadReader payload, RdbBatch batch)
+    private static void Store(
+        ref CommandContext call, NodeState node, Options options, long ttl, ref PayloadReader payload, RdbBatch batch, bool isRepeated)
     {
         ReadOnlySpan<byte> key = call[1];
         var expiry = new UnixMs(ttl != 0 && !options.AbsoluteTtl ? ttl + call.Now.Value : ttl);
         bool isPast = ttl != 0 && call.IsPast(expiry);
-        if (!TryBuild(ref call, node, ref payload, batch, isKept: !isPast, out BuiltValue? built)) return;
+        if (!TryBuild(ref call, node, ref payload, batch, isKept: !isPast, isRepeated, out BuiltValue? built)) return;
         var replacement = new Replacement(options.Replace ? call.Db.Peek(key) : default);
         bool deleted = options.Replace && call.Db.Delete(key);
         if (isPast)
@@ -152,13 +155,15 @@ public static class DumpCommands
 
     // A payload that is no value is refused before the old value is touched. A string is stored straight from the batch.
     private static bool TryBuild(
-        ref CommandContext call, NodeState node, ref PayloadReader payload, RdbBatch batch, bool isKept, out BuiltValue? built)
+        ref CommandContext call, NodeState node, ref PayloadReader payload, RdbBatch batch, bool isKept, bool isRepeated,
+        out BuiltValue? built)
     {
         built = null;
         ObjectType type = First(batch).Type;
         if (type == ObjectType.String) return true;
         CollectionEdit build = call.Db.Build(type);
         string? fault = null;
+        long rounded = JsonPlan.RoundedIntegersOf(node.Databases);
         do
         {
             if (!ValueLoading.TryAdd(call.Services, ref build, RdbLoad.PartOf(First(batch)))) fault = DataType.Of(type).Fault;
@@ -166,15 +171,24 @@ public static class DumpCommands
         }
         while (fault is null && payload.TryRead());
         if (payload.Fault != PayloadFault.None) fault = payload.Why;
-        if (fault is null)
+        if (fault is not null) Refuse(ref call, node, fault);
+        bool isTaken = fault is null && (JsonPlan.RoundedIntegersOf(node.Databases) == rounded || MayRound(ref call, node, isRepeated));
+        if (isTaken && isKept) built = build.End();
+        else build.Discard();
+        return isTaken;
+    }
+
+    // MIGRATE would delete the exact number at its source. A command of a log or a primary has been accepted already.
+    private static bool MayRound(ref CommandContext call, NodeState node, bool isRepeated)
+    {
+        if (isRepeated || node.Options.PropagationErrorBehavior == PropagationError.Ignore)
         {
-            if (isKept) built = build.End();
-            else build.Discard();
+            node.Host.Log(LogLevel.Warning, RdbLoad.DescribeRounding(call[1], call.Db.Index));
             return true;
         }
 
-        build.Discard();
-        Refuse(ref call, node, fault);
+        call.Reply.Error("ERR The JSON document has an integer beyond 64 bits, which Hexad would round. Store it as a string on the " +
+            "old server, or accept the rounding with propagation-error-behavior ignore");
         return false;
     }
 

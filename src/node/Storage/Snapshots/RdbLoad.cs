@@ -282,13 +282,17 @@ public sealed class RdbLoad
         long rounded = JsonPlan.RoundedIntegersOf(_node.Databases);
         if (Store(record) is { } fault) return fault;
         if (JsonPlan.RoundedIntegersOf(_node.Databases) == rounded) return null;
-        string text = $"The JSON document '{RdbDecoder.Printable(record.Key)}' in database {record.Database} has an integer beyond 64 " +
-            "bits, which Hexad rounds to a double. To keep its digits, store it as a string on the old server";
+        string text = DescribeRounding(record.Key, record.Database);
         bool isFromPrimary = _storage.Persistence.IsReady && _storage.DataHistory.IsReplica;
         if (isFromPrimary && _node.Options.PropagationErrorBehavior != Options.PropagationError.Ignore) return text;
         if (_warnings.Take(_node.Now.Monotonic, text) is { } warning) _node.Host.Log(LogLevel.Warning, warning);
         return null;
     }
+
+    /// <summary>The message about a JSON document that has lost digits.</summary>
+    public static string DescribeRounding(ReadOnlySpan<byte> key, int database) =>
+        $"The JSON document '{RdbDecoder.Printable(key)}' in database {database} has an integer beyond 64 bits, which Hexad rounds to a " +
+        "double. To keep its digits, store it as a string on the old server";
 
     /// <summary>The fault of a value that cannot be loaded.</summary>
     public static string Inconsistent(RdbRecord record) => $"Bad data format: the value of '{RdbDecoder.Printable(record.Key)}' in " +

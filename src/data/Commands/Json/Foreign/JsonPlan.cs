@@ -48,14 +48,38 @@ public sealed class JsonPlan(CommandServices services)
     public static long RoundedIntegersOf(Databases databases) =>
         ((JsonTree)databases.Collections.Of(ObjectType.Json)).Builder.RoundedIntegers;
 
+    /// <summary>Whether the node has run a JSON command on a document.</summary>
+    public static bool HasRunCommands(Databases databases) => ((JsonStore)databases.Collections.Of(ObjectType.Json)).HasWorkspace;
+
     /// <summary>Becomes the plan for a call that <see cref="IsJsonWrite"/>.</summary>
     public void Make(JsonSource source, Database db, CommandRow row, in Arguments call)
     {
+        if (source.Module == JsonModule.Unknown)
+        {
+            MakeForAny(db, row, call);
+            return;
+        }
+
         _commands.Clear();
         (Verdict, Reason, IsUnknownToSource) = (JsonVerdict.Same, "", false);
         if (call.Count < 2) return;
         if (source.Module == JsonModule.ValkeyJson) new ValkeyWrites(services.Json, db, this).Plan(row.FullName, call);
         else if (row.Accepts(call.Count)) new RedisWrites(services.Json, db, this, source.Version).Plan(row.FullName, call);
+    }
+
+    // The oldest and the newest RedisJSON that differ from Hexad have all differences of the others.
+    private void MakeForAny(Database db, CommandRow row, in Arguments call)
+    {
+        foreach (JsonSource source in (ReadOnlySpan<JsonSource>)
+            [JsonSource.Valkey, new(JsonModule.RedisJson, 2_04_00), new(JsonModule.RedisJson, 8_06_00)])
+        {
+            Make(source, db, row, call);
+            if (Verdict == JsonVerdict.Same || IsUnknownToSource) continue;
+            (Verdict, Reason) = (JsonVerdict.Refused, $"it may have had another result on {source.Name}");
+            return;
+        }
+
+        (Verdict, IsUnknownToSource) = (JsonVerdict.Same, false);
     }
 
     /// <summary>The first reason stays.</summary>

@@ -9,6 +9,9 @@ public enum JsonModule : byte
     Hexad,
     RedisJson,
     ValkeyJson,
+
+    /// <summary>Any of them.</summary>
+    Unknown,
 }
 
 /// <summary>
@@ -21,11 +24,21 @@ public readonly record struct JsonSource(JsonModule Module, int Version = 0)
 {
     public static JsonSource Valkey => new(JsonModule.ValkeyJson);
 
+    public static JsonSource Unknown => new(JsonModule.Unknown);
+
     public bool IsForeign => Module != JsonModule.Hexad;
 
     /// <summary>Its name in messages.</summary>
     public string Name => Module == JsonModule.RedisJson ? $"RedisJSON {Version / 10_000}.{Version / 100 % 100}"
-        : Module == JsonModule.ValkeyJson ? "valkey-json" : "Hexad";
+        : Module == JsonModule.ValkeyJson ? "valkey-json" : Module == JsonModule.Unknown ? "an unknown server" : "Hexad";
+
+    /// <summary>The source that a value of <c>aof-json-source</c> names; null for "auto".</summary>
+    public static JsonSource? Named(string text) => text.ToLowerInvariant() switch
+    {
+        "hexad" => default(JsonSource),
+        "valkey" => Valkey,
+        var name => name.Split('-') is ["redis", var version] ? OfRedis(version) : null,
+    };
 
     /// <summary>The RedisJSON of a version of Redis or Redis Stack, such as "7.4.2".</summary>
     public static JsonSource OfRedis(string version)
