@@ -15,6 +15,7 @@ public static class FaultTable
         >= FaultKind.SwitchedDurability when !plan.IsDurable => 0,
         FaultKind.MovedSlot or FaultKind.ContestedElection or FaultKind.ChangedVoters when plan.IsDurable => 0,
         FaultKind.SwitchedDurability or FaultKind.ShrunkSet or FaultKind.MeddledMember or FaultKind.StoppedShard => 4,
+        FaultKind.IsolatePrimary when plan.IsDurable => 4,
         FaultKind.MovedMember => plan.Primaries > 1 ? 2 : 0,
         FaultKind.ReplacedMember or FaultKind.KillShard => 2,
         FaultKind.MigratedSlots => plan.Primaries == 1 ? 0 : plan.IsDurable ? 10 : 5,

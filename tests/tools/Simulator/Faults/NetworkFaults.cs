@@ -42,7 +42,7 @@ public sealed class NetworkFaults(VirtualCluster cluster, SeededRandom random) :
         await Delay(NodeTimeoutUs);
         Cluster.Load.Hurry(Second);
         await Delay(Second);
-        if (Cluster.Plan.IsDurable && OneIn(2)) await SendScriptsAfterTerm(primary);
+        if (Cluster.Plan.IsDurable) await SendScriptsAfterTerm(primary);
         return mend;
     }
 
@@ -51,7 +51,7 @@ public sealed class NetworkFaults(VirtualCluster cluster, SeededRandom random) :
     {
         if (!await Until(() => primary.Shards?.Leading is null, 4 * NodeTimeoutUs)) return;
         Tell($"the term of {primary} has ended, and clients send long scripts");
-        Cluster.Load.Workload.UncheckedSteps = 150_000;
+        Cluster.Load.Workload.UncheckedSteps = 280_000;
         Cluster.Load.Hurry(2 * Second);
         await Delay(2 * Second);
         Cluster.Load.Workload.UncheckedSteps = 0;
