@@ -10,7 +10,7 @@ using Hexad.Processes;
 namespace Hexad.GrowthBench;
 
 /// <summary>
-/// Watches a node during an operation: the peak of its resident memory, and the longest wait of a client that asks once a millisecond.
+/// Watches a node during an operation: the peak of its resident memory, and the longest wait of a client that asks every 3 ms.
 ///
 /// A wait is the CPU time of the node's loop from when a request has been sent (by /proc) until the node executes it (by its reply). So
 /// it does not count the time for which the machine runs other processes, or this one.
@@ -56,7 +56,7 @@ internal sealed class Meter : IDisposable
     private double Probe()
     {
         double longest = 0;
-        for (; !_isOver; Thread.Sleep(1))
+        for (; !_isOver; Thread.Sleep(3))
         {
             _connection.Write("INFO", "cpu");
             _connection.Flush();
