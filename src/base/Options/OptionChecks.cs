@@ -39,7 +39,7 @@ internal static class OptionChecks
     private static bool IsJsonSource(string text) => text.ToLowerInvariant().Split('-') switch
     {
         ["auto" or "hexad" or "valkey"] => true,
-        ["redis", { Length: <= 12 } version] => !version.AsSpan().ContainsAnyExcept(".0123456789") && Version.TryParse(version, out _),
+        ["redis", { Length: <= 12 } version] => !version.AsSpan().ContainsAnyExceptInRange('.', '9') && Version.TryParse(version, out _),
         _ => false,
     };
 
