@@ -8,6 +8,7 @@ namespace Hexad.Guide;
 /// <summary>
 /// The program for arm64 under qemu-user. That has the system calls and page sizes of arm64, but the memory ordering of this machine.
 /// </summary>
+[Trait("needs", "packages")]
 public sealed class Arm64Tests : IDisposable
 {
     private static readonly string Program = SourceTree.PathTo("out/arm64/hexad");

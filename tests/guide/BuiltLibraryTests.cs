@@ -8,6 +8,7 @@ using Xunit;
 namespace Hexad.Guide;
 
 /// <summary>A program outside the source tree, with a library from out/packages, runs a cluster that fails over.</summary>
+[Trait("needs", "packages")]
 public sealed class BuiltLibraryTests : IDisposable
 {
     private static readonly string Packages = SourceTree.PathTo("out/packages");

@@ -8,9 +8,10 @@ using Xunit;
 namespace Hexad.Guide;
 
 /// <summary>The packages in out/packages, each unpacked or installed outside the source tree, run a cluster that fails over.</summary>
+[Trait("needs", "packages")]
 public sealed class BuiltPackageTests : IDisposable
 {
-    private static readonly string Packages = SourceTree.PathTo("out/packages");
+    private static readonly string Packages = SourceTree.PathTo("out/packages"), Release = SourceTree.PathTo("out/dist");
     private readonly string _folder;
 
     public BuiltPackageTests()
@@ -36,6 +37,25 @@ public sealed class BuiltPackageTests : IDisposable
     public void The_Debian_package_for_arm64_runs() => Assert.Contains(
         "instruction_set:arm64",
         FailoverTrial.Run(Emulator("aarch64"), "-cpu", "cortex-a72", "-L", "/usr/aarch64-linux-gnu", Debian("arm64")));
+
+    [Fact]
+    public void The_archive_runs_the_fastest_program() =>
+        Assert.Contains(Fastest, FailoverTrial.Run(Archive(X86Base.IsSupported ? "x86-64" : "arm64")));
+
+    [Fact]
+    public void The_archive_for_arm64_runs() => Assert.Contains(
+        "instruction_set:arm64",
+        FailoverTrial.Run(Emulator("aarch64"), "-cpu", "cortex-a72", "-L", "/usr/aarch64-linux-gnu", Archive("arm64")));
+
+    [Fact]
+    public void The_checksums_of_the_release_are_right() => Run($"cd '{Release}' && sha256sum --check --strict SHA256SUMS");
+
+    [Fact]
+    public void The_links_of_the_manual_in_the_Debian_package_lead_to_files()
+    {
+        Debian(OwnArchitecture);
+        Assert.Empty(ReleaseTests.DeadLinks(Path.Combine(_folder, "usr/share/doc/hexad")));
+    }
 
     [Fact]
     public void The_image_has_all_that_its_program_needs()
@@ -100,6 +120,12 @@ public sealed class BuiltPackageTests : IDisposable
     {
         Run($"dpkg-deb --extract '{Package($"hexad_*_{architecture}.deb")}' .");
         return Path.Combine(_folder, "usr/bin/hexad");
+    }
+
+    private string Archive(string architecture)
+    {
+        Run($"tar -xzf '{Release}'/hexad-*-linux-{architecture}.tar.gz --strip-components 1");
+        return Path.Combine(_folder, "hexad");
     }
 
     private string Image(string name)

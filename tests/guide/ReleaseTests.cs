@@ -1,0 +1,102 @@
+using System;
+using System.IO;
+using System.Linq;
+using System.Text.RegularExpressions;
+using Hexad.Processes;
+using Xunit;
+
+namespace Hexad.Guide;
+
+/// <summary>The scripts behind "make dist", on packages whose programs are stand-ins.</summary>
+public sealed partial class ReleaseTests : IDisposable
+{
+    private readonly string _folder = Directory.CreateTempSubdirectory("hexad-release-").FullName;
+
+    public void Dispose() => Directory.Delete(_folder, recursive: true);
+
+    [Fact]
+    public void The_manual_of_a_package_keeps_the_links_between_its_pages_and_has_no_others()
+    {
+        Run("$root/scripts/copy-manual manual");
+        Assert.Empty(DeadLinks(Path.Combine(_folder, "manual")));
+        Assert.Equal(LinksToPages(SourceTree.Root), LinksToPages(Path.Combine(_folder, "manual")));
+
+        static string[] LinksToPages(string root) =>
+            [.. Links(Path.Combine(root, "README.md")).Where(static path => path.StartsWith("docs/", StringComparison.Ordinal))];
+    }
+
+    [Fact]
+    public void A_README_that_is_alone_in_its_package_links_to_no_file()
+    {
+        Run("$root/scripts/copy-manual . README.md");
+        Assert.Empty(DeadLinks(_folder));
+    }
+
+    [Fact]
+    public void A_release_has_the_packages_an_archive_for_each_architecture_and_the_checksums_of_all()
+    {
+        Package("amd64", "hexad x86-64-v3/hexad");
+        Package("arm64", "hexad");
+        Run("touch packages/hexad-1.2.3.tgz && $root/scripts/dist packages dist && $root/scripts/dist packages dist");
+        Assert.Equal(
+            "hexad-1.2.3-linux-arm64.tar.gz: OK\nhexad-1.2.3-linux-x86-64.tar.gz: OK\nhexad-1.2.3.tgz: OK\n" +
+            "hexad_1.2.3_amd64.deb: OK\nhexad_1.2.3_arm64.deb: OK\n",
+            Run("cd dist && sha256sum --check SHA256SUMS | LC_ALL=C sort"));
+        Assert.Equal("amd64\namd64\narm64\nmanual\n", Run("""
+            for archive in dist/*.tar.gz; do tar -xzf $archive; done
+            cd hexad-1.2.3-linux-x86-64 && ./hexad && x86-64-v3/hexad && ../hexad-1.2.3-linux-arm64/hexad && cat README.md
+            """));
+    }
+
+    [Fact]
+    public void There_is_no_release_without_arm64()
+    {
+        Package("amd64", "hexad");
+        Assert.Contains("no Debian package for arm64", Run("! $root/scripts/dist packages dist 2>&1 && test ! -e dist"));
+    }
+
+    /// <summary>The links to files in all pages of a folder that lead nowhere.</summary>
+    internal static string[] DeadLinks(string folder)
+    {
+        string[] pages = Directory.GetFiles(folder, "*.md", SearchOption.AllDirectories);
+        Assert.Contains(Path.Combine(folder, "README.md"), pages);
+        return
+        [
+            .. from page in pages
+               from path in Links(page)
+               where !Path.Exists(Path.Combine(Path.GetDirectoryName(page)!, path))
+               select $"{page}: {path}",
+        ];
+    }
+
+    private static string[] Links(string page) =>
+        [.. Link().Matches(Code().Replace(File.ReadAllText(page), "")).Select(static link => link.Groups[1].Value)];
+
+    private void Package(string architecture, string programs)
+    {
+        Assert.SkipUnless(Shell.Run("/bin/sh", ["-c", "command -v dpkg-deb"]).Code == 0, "There is no dpkg-deb here");
+        Run($"""
+            umask 022
+            mkdir -p packages {architecture}/DEBIAN {architecture}/usr/share/doc/hexad
+            printf '#!/bin/sh\necho {architecture}\n' >program
+            for name in {programs}; do install -D program {architecture}/usr/lib/hexad/$name; done
+            echo manual >{architecture}/usr/share/doc/hexad/README.md
+            sed 's/@VERSION@/1.2.3/; s/@ARCHITECTURE@/{architecture}/; s/@SIZE@/1/' "$root/packaging/debian/control" \
+                >{architecture}/DEBIAN/control
+            dpkg-deb --root-owner-group --build {architecture} packages
+            """);
+    }
+
+    private string Run(string commands)
+    {
+        Outcome outcome = Shell.Run("/bin/sh", ["-ec", $"cd '{_folder}'; root='{SourceTree.Root}'\n{commands}"]);
+        Assert.True(outcome.Code == 0, outcome.ToString());
+        return outcome.Output;
+    }
+
+    [GeneratedRegex(@"\]\(([^)#:]+)(#[^)]*)?\)")]
+    private static partial Regex Link();
+
+    [GeneratedRegex(@"^```(?s:.*?)^```|`[^`\n]+`", RegexOptions.Multiline)]
+    private static partial Regex Code();
+}
