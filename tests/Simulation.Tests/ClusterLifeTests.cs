@@ -343,8 +343,11 @@ public sealed class ClusterLifeTests
         EndsClean(cluster);
     }
 
+    [Fact, Trait("length", "long")]
+    public void A_short_reset_of_the_bus_costs_no_write_at_the_default_node_timeout() =>
+        A_firewall_that_resets_the_bus_of_a_living_primary_costs_no_write(15_000, 1_000);
+
     [Theory]
-    [InlineData(15_000, 1_000)]
     [InlineData(2_000, 1_000)]
     [InlineData(2_000, 6_000)]
     public void A_firewall_that_resets_the_bus_of_a_living_primary_costs_no_write(int timeoutMs, int blipMs)

@@ -18,7 +18,13 @@ public sealed class ScheduleTests
     [Fact]
     public void Drawn_schedules_find_no_violation()
     {
-        for (ulong seed = 1; seed <= 16; seed++) AssertClean(Scenario.Draw(seed), $"run --seed {seed}");
+        for (ulong seed = 1; seed <= 6; seed++) AssertClean(Scenario.Draw(seed), $"run --seed {seed}");
+    }
+
+    [Fact, Trait("length", "long")]
+    public void More_drawn_schedules_find_no_violation()
+    {
+        for (ulong seed = 7; seed <= 16; seed++) AssertClean(Scenario.Draw(seed), $"run --seed {seed}");
     }
 
     [Theory]

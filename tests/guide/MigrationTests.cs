@@ -11,10 +11,19 @@ public sealed class MigrationTests : PageScene
 {
     private const string Page = "docs/migrate.md";
 
-    public static TheoryData<string> Versions() => [.. OtherVersions.All];
+    public static TheoryData<string> NewestVersions() => [.. Newest];
+
+    public static TheoryData<string> OlderVersions() => [.. OtherVersions.All.Except(Newest)];
+
+    private static IEnumerable<string> Newest =>
+        OtherVersions.All.GroupBy(static version => version.Split('-')[0]).Select(static product => product.Last());
+
+    [Theory, Trait("length", "long")]
+    [MemberData(nameof(OlderVersions))]
+    public void Data_moves_from_older_versions_and_back(string version) => Data_moves_from_other_versions_and_back(version);
 
     [Theory]
-    [MemberData(nameof(Versions))]
+    [MemberData(nameof(NewestVersions))]
     public void Data_moves_from_other_versions_and_back(string version)
     {
         Assert.SkipUnless(OtherVersions.IsInstalled(version), OtherVersions.HowToInstall);

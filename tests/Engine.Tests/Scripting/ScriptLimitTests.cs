@@ -79,15 +79,21 @@ public sealed class ScriptLimitTests
     }
 
     [Fact]
-    public void A_script_gets_an_error_when_its_writes_are_too_long_to_be_propagated()
+    public void A_script_gets_an_error_when_its_writes_are_too_long_to_be_propagated() => WriteUpTo(50 << 20);
+
+    [Fact, Trait("length", "long")]
+    public void The_writes_of_a_script_can_reach_the_highest_limit() => WriteUpTo(Commands.Propagation.HighestLimitBytes);
+
+    private void WriteUpTo(long limitBytes)
     {
         NetHost host = _family.Add(6380, static options => options.AppendOnly = true);
         _family.Net.Run(300);
+        host.Node.Serving.Services.Propagation.LimitBytes = limitBytes;
         const string Script = "redis.set_repl(redis.REPL_NONE) local s = ('x'):rep(1e7) for i = 1, 300 do redis.call('set', 'k', s) end";
         NetClient client = host.Connect();
         string reply = client.Call("EVAL", Script, "0");
         _family.Net.Run(10);
-        Assert.StartsWith("-ERR The writes of one script may have at most", reply + client.Read(), StringComparison.Ordinal);
+        Assert.StartsWith($"-ERR The writes of one script may have at most {limitBytes} ", reply + client.Read(), StringComparison.Ordinal);
     }
 
     [Fact]

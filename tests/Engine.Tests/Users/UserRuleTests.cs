@@ -56,8 +56,8 @@ public sealed class UserRuleTests
             foreach (string rule in rights.ToString().Split(' ')) Assert.Null(UserRules.Apply(again, rule));
             foreach (CommandRow row in CommandTable.AllRows())
             {
-                Assert.True(rights.Selectors[0].Allows(row, select) == again.Selectors[0].Allows(row, select),
-                    $"{row.FullName}: {string.Join(' ', given)} => {rights}");
+                if (rights.Selectors[0].Allows(row, select) != again.Selectors[0].Allows(row, select))
+                    Assert.Fail($"{row.FullName}: {string.Join(' ', given)} => {rights}");
             }
         }
     }
