@@ -2,10 +2,14 @@
 #                 on x86-64 it uses AVX2 if this machine has it; INSTRUCTION_SET=x86-64-v2 builds for processors without
 # make install    installs it into PREFIX (default /usr/local), with its other names and a sample configuration
 # make packages   builds NuGet packages, a Debian package, a container image and Kubernetes manifests in out/packages
+# make dist       builds what a release page offers in out/dist: the packages, archives for x86-64 and arm64, and checksums
 # make demo       builds it and starts a durable cluster of six nodes on 127.0.0.1, 127.0.0.2 and 127.0.0.3
-# make test       runs all tests
+# make test       runs the tests; scripts/run-tests NAME runs a program or a class
+# make test-all   runs "make lint", and the tests with the long ones
+# make test-kubernetes  runs the Helm chart on real control planes of Kubernetes; needs root and micromamba
 # make test-arm64     builds out/arm64/hexad with the cross compiler, and tests it under qemu-user
-# make test-packages  builds the packages, and runs a cluster from each of them
+# make test-packages  builds a release, and runs a cluster from each package and archive
+# make lint       runs the analyzers and checks the format, as CI does
 # make format     formats new C# and JavaScript files, which CI checks
 # make bench      compares its performance with Redis and Valkey, as in docs/performance.md; CASE=name runs some of its cases
 # make fuzz       fuzzes the parsers; TARGET=name SECONDS=n selects one and sets the duration
@@ -20,55 +24,61 @@ TARGET ?=
 CHAOS ?=
 CASE ?=
 SECONDS ?= 60
-SOURCES := $(shell find src gen \( -name bin -o -name obj \) -prune -o -type f -print) Directory.Build.props Directory.Packages.props global.json
 
 export DOTNET_SYSTEM_GLOBALIZATION_INVARIANT = 1
 export DOTNET_CLI_TELEMETRY_OPTOUT = 1
 export DOTNET_NOLOGO = 1
 export INSTRUCTION_SET
 
-.PHONY: all install packages demo test test-arm64 test-packages format bench sim chaos fuzz clean
+.PHONY: all install packages dist demo test test-all test-kubernetes test-arm64 test-packages lint format bench sim chaos fuzz clean
 
-all: out/.built
-	@:
-
-out/.built: $(SOURCES) scripts/build
+all:
 	@scripts/build
-	@echo "$(INSTRUCTION_SET)" >$@
-
-# The stamp names the instruction set that was asked for.
-ifneq ($(shell cat out/.built 2>/dev/null),$(INSTRUCTION_SET))
-.PHONY: out/.built
-endif
 
 install:
 	@scripts/prepare build
-	@$(MAKE) --no-print-directory all
+	@scripts/build
 	@scripts/install "$(PREFIX)"
 
 packages:
 	@scripts/prepare build packages
 	@scripts/packages
 
+dist:
+	@scripts/prepare build packages arm64
+	@scripts/packages
+	@scripts/dist
+
 demo:
 	@scripts/prepare build
-	@$(MAKE) --no-print-directory all
+	@scripts/build
 	@out/hexad up --durable
 
 test:
 	@scripts/prepare build test
-	@$(MAKE) --no-print-directory all
 	@scripts/run-tests
+
+test-all: lint
+	@scripts/prepare build test
+	@scripts/run-tests --long
+
+test-kubernetes:
+	@scripts/prepare build kubernetes
+	@$(if $(HEXAD_BINARY),:,scripts/build)
+	@scripts/test-kubernetes
 
 test-arm64:
 	@scripts/prepare build arm64
 	@scripts/build-arm64
 	@dotnet run --project tests/guide -c Release -- -noColor -class '*.Arm64Tests'
 
-test-packages:
-	@scripts/prepare build packages arm64
-	@scripts/packages
+test-packages: dist
 	@dotnet run --project tests/guide -c Release -- -noColor -class '*.BuiltPackageTests' -class '*.BuiltLibraryTests'
+
+lint:
+	@scripts/prepare build format
+	@DOTNET_TieredPGO=0 dotnet build Hexad.slnx -c Release -v quiet -clp:ErrorsOnly
+	@scripts/format --check
 
 format:
 	@scripts/prepare format
@@ -76,7 +86,6 @@ format:
 
 bench:
 	@scripts/prepare build bench
-	@$(MAKE) --no-print-directory all
 	@scripts/bench $(if $(CASE),--cases "$(CASE)")
 
 sim:
@@ -85,7 +94,6 @@ sim:
 
 chaos:
 	@scripts/prepare build test
-	@$(MAKE) --no-print-directory all
 	@scripts/chaos $(CHAOS)
 
 fuzz:

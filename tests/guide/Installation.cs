@@ -1,14 +1,10 @@
-using System;
 using System.IO;
 using Hexad.Processes;
 using Xunit;
 
 namespace Hexad.Guide;
 
-/// <summary>
-/// The programs under test, installed with all their names: those in out/ from "make", or the build of this test.
-/// HEXAD_BINARY selects another one.
-/// </summary>
+/// <summary>The program under test, installed with all its names.</summary>
 public sealed class Installation
 {
     private Installation(string folder) => Folder = folder;
@@ -28,7 +24,7 @@ public sealed class Installation
     /// <summary>Installs the programs into a directory.</summary>
     public static Installation Make(string folder)
     {
-        if (Environment.GetEnvironmentVariable(SourceTree.BinaryVariable) is null && File.Exists(SourceTree.PathTo("out/hexad")))
+        if (SourceTree.Hexad == SourceTree.PathTo("out/hexad"))
         {
             Outcome installed = Shell.Run("/bin/sh", [SourceTree.PathTo("scripts/install"), folder]);
             Assert.True(installed.Code == 0, installed.ToString());
