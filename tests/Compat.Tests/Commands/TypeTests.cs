@@ -139,7 +139,9 @@ public sealed class TypeTests
         string[] limits = ["--hash-max-listpack-entries", "6", "--hash-max-listpack-value", "40", "--zset-max-listpack-entries", "6",
             "--zset-max-listpack-value", "40", "--set-max-intset-entries", "6", "--list-max-listpack-size", "5",
                 "--stream-node-max-entries", "3"];
-        using Server real = Server.OfVersion("redis-8.8", ["--enable-debug-command", "yes", "--set-max-listpack-entries", "5", .. limits]);
+        // An idle Redis notices the timeout of a blocked client only at its next tick.
+        using Server real = Server.OfVersion(
+            "redis-8.8", ["--hz", "500", "--enable-debug-command", "yes", "--set-max-listpack-entries", "5", .. limits]);
         using Server ours = Server.Ours(["--enable-debug-command", "yes", "--set-max-listpack-entries", "5", .. limits]);
         Assert.Equal("PONG", real.Call("PING"));
         Assert.Equal("PONG", ours.Call("PING"));
