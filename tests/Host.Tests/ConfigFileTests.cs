@@ -38,6 +38,13 @@ public sealed class ConfigFileTests : IDisposable
     }
 
     [Fact]
+    public void The_portable_host_accepts_a_file_that_has_no_sync()
+    {
+        using OpenFile file = new PortableFiles().Open("/proc/self/stat", OpenMode.Read, out _)!;
+        Assert.Equal(SystemError.None, file.Sync(onlyData: true));
+    }
+
+    [Fact]
     public void A_directory_that_cannot_be_synced_causes_one_warning_and_no_error()
     {
         List<string> warnings = [];

@@ -53,8 +53,12 @@ internal sealed class PortableFile(SharedHandle shared, bool appends) : OpenFile
 
     internal override SystemError Reserve(long offset, long bytes) => SystemError.NotSupported;
 
-    internal override SystemError Sync(bool onlyData) =>
-        PosixCalls.IsAvailable ? PosixCalls.Sync(shared.Handle) : Try(() => RandomAccess.FlushToDisk(shared.Handle));
+    // As FlushToDisk: a file system that has no sync, as some shared folders of virtual machines, is no broken disk.
+    internal override SystemError Sync(bool onlyData)
+    {
+        SystemError error = PosixCalls.IsAvailable ? PosixCalls.Sync(shared.Handle) : Try(() => RandomAccess.FlushToDisk(shared.Handle));
+        return error is SystemError.Invalid or SystemError.NotSupported ? SystemError.None : error;
+    }
 
     internal override OpenFile? Duplicate(out SystemError error)
     {
