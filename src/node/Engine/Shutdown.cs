@@ -8,7 +8,8 @@
 // A failure on the way cancels the shutdown, unless it is forced; with NOW nothing is waited for.
 //
 // A signal waits for a running script, also for shutdown-timeout. A script that has not written is then killed, and the shutdown begins.
-// One that has cannot be undone: the node exits without saving, as after SHUTDOWN NOSAVE.
+// One that has cannot be undone: the node exits without saving, as after SHUTDOWN NOSAVE. But while only its snapshot can keep
+// the data, the node waits for such a script without a limit.
 using System;
 using System.Collections.Generic;
 using Hexad.Clustering;
