@@ -1,6 +1,14 @@
+// What a member of a durable shard gives up because of a takeover. It may have acknowledged writes that the new primary lacks.
+//
+//   in memory                      saved as kept-*.rdb; no full copy begins before that
+//   in the append-only file        the next rewrite moves the files into a subdirectory
+//
+// A member empties its memory for a full copy, and after a script that it has ended. If the takeover comes before the copy is complete,
+// only its files are left. A member that can continue the primary's stream gives up nothing.
 using System;
 using Hexad.Core;
 using Hexad.Durability;
+using Hexad.Replication;
 using Hexad.Scripting;
 using Hexad.Serving;
 using Hexad.Serving.Seam;
@@ -8,10 +16,7 @@ using Hexad.Storage;
 
 namespace Hexad.Replicating;
 
-/// <summary>
-/// Saves the data that a member of a durable shard gives up because of a takeover. It may have acknowledged writes that the new primary
-/// lacks, so no full copy replaces it before it is in a file. A member that can continue the primary's stream gives up nothing.
-/// </summary>
+/// <summary>Keeps the data that a member gives up.</summary>
 public sealed class KeptData(NodeState node, Functions functions, StorageModule storage, ReplicationModule replication)
 {
     private const int RetryMs = 5000;
@@ -20,21 +25,36 @@ public sealed class KeptData(NodeState node, Functions functions, StorageModule 
     private bool _isSaving;
     private MonotonicMs _retryAt;
 
+    // The last takeover that the data knew which is gone from memory; null if none is gone.
+    private long? _emptiedAfter;
+
+    // A snapshot that is needed only if a takeover comes before the next full copy.
+    private string? _spare;
+
     /// <summary>Returns the time of the last takeover that the member's record knows, or 0.</summary>
     public Func<long> TakeoverTime { get; set; } = static () => 0;
 
     /// <summary>The name of the last file that was saved since the start; empty if there is none.</summary>
     public string LastFile { get; private set; } = "";
 
+    /// <summary>Whether the append-only file has data that is gone from memory. A restart loads it.</summary>
+    public bool IsOnlyInLog => _emptiedAfter is not null && storage.Aof.IsComplete && _spare is null;
+
     /// <summary>Whether it is of no use to ask the primary for a full copy now.</summary>
     internal bool IsBusy => _isSaving || node.Now.Monotonic < _retryAt;
+
+    // Null if the node is no member, or has no data of its shard.
+    private MemberClaim? ClaimWithData => replication.Member.Claim is { } claim
+        && (node.Databases.KeyCount > 0 || functions.Libraries.Count > 0)
+        && (replication.History.Marker.Shard.IsNone || replication.History.Marker.Shard == claim.Shard) ? claim : null;
 
     /// <summary>A full copy is about to replace the data. False if that has to be saved first, which then begins.</summary>
     internal bool TryGiveUp()
     {
-        if (replication.Member.Claim is not { } claim || (node.Databases.KeyCount == 0 && functions.Libraries.Count == 0)) return true;
-        (long takeover, ShardId origin) = (TakeoverTime(), replication.History.Marker.Shard);
-        if (takeover <= claim.Position.Term.TakeoverTime || (!origin.IsNone && origin != claim.Shard)) return true;
+        long takeover = TakeoverTime();
+        if (takeover > _emptiedAfter) KeepFiles();
+        if (ClaimWithData is not { } claim || takeover <= claim.Position.Term.TakeoverTime) return true;
+        storage.Aof.KeepFiles();
         // With the offset in the name, a member that restarts with less data does not overwrite what it has saved.
         string name = $"kept-{takeover}-{claim.Member.Node.ToString()[..8]}-{claim.Position.Offset.Value}.rdb";
         if (name == _settled) return true;
@@ -42,6 +62,52 @@ public sealed class KeptData(NodeState node, Functions functions, StorageModule 
         _isSaving = true;
         if (!SideDump.TryBegin(node, storage, node.InFolder(name), fault => Saved(name, fault))) _isSaving = false;
         return false;
+    }
+
+    /// <summary>The data has a part of a script, and is dropped next. Unless the log has it, a snapshot is the only way to keep it.</summary>
+    internal void SaveWithPartOfScript()
+    {
+        if (ClaimWithData is not { } claim || _isSaving || (storage.Aof.IsComplete && !storage.Aof.Writer.HasFailed)) return;
+        string name = $"kept-script-{claim.Member.Node.ToString()[..8]}-{claim.Position.Offset.Value}.rdb";
+        _isSaving = true;
+        if (!SideDump.TryBegin(node, storage, node.InFolder(name), SpareSaved)) SpareSaved("another snapshot is in progress");
+
+        void SpareSaved(string? fault)
+        {
+            _isSaving = false;
+            if (fault is null) _spare = LastFile = name;
+            node.Host.Log(LogLevel.Warning, fault is not null ? $"The dropped data cannot be saved in {name}: {fault}"
+                : $"The dropped data, with a part of the script, is in {node.InFolder(name)} until this node has a new copy.");
+        }
+    }
+
+    /// <summary>Memory is emptied next, for data that has not arrived yet.</summary>
+    internal void MemoryIsEmptied()
+    {
+        if (ClaimWithData is not { } claim) return;
+        _emptiedAfter ??= claim.Position.Term.TakeoverTime;
+        storage.Aof.IsOnlyCopy = true;
+    }
+
+    /// <summary>A full copy has been loaded.</summary>
+    internal void Copied()
+    {
+        _emptiedAfter = null;
+        if (_spare is null) return;
+        node.Host.Submit(new FileWork { Worker = Worker.Snapshot, Verb = FileVerb.Delete, Path = node.InFolder(_spare) });
+        (LastFile, _spare) = (LastFile == _spare ? "" : LastFile, null);
+    }
+
+    /// <summary>The member becomes the primary. With emptied memory, only a takeover does that.</summary>
+    internal void TermBegins()
+    {
+        if (_emptiedAfter is not null) KeepFiles();
+    }
+
+    private void KeepFiles()
+    {
+        storage.Aof.KeepFiles();
+        (_emptiedAfter, _spare) = (null, null);
     }
 
     private void Saved(string name, string? fault)

@@ -249,7 +249,7 @@ public sealed class ReplicaSide : ILinkOwner
         _lastInteraction = _node.Now.Monotonic;
         link.KeepAliveSeconds = Options.TcpKeepaliveSeconds;
         _node.Host.SetAckTimeout(link, AckTimeoutMs);
-        _dialog.Begin(link, PrimaryId, canContinue: _replication.HasPast && !_copies.IsNeeded);
+        _dialog.Begin(link, PrimaryId, canContinue: _replication.HasPast && !_copies.IsNeeded && !_storage.Aof.HasFailedCommands);
     }
 
     /// <inheritdoc/>
@@ -341,6 +341,7 @@ public sealed class ReplicaSide : ILinkOwner
         Log("MASTER <-> REPLICA sync: Finished with success");
         _replication.Adopt(history, offset, marker);
         _replication.Member.DataReplaced(isLoaded: true);
+        _replication.Kept.Copied();
         StreamDatabase = streamDatabase;
         if (_link is not null)
         {

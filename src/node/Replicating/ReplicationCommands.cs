@@ -178,7 +178,7 @@ public static class ReplicationCommands
     {
         if (!MayWait(ref call, session, replication, "WAIT")) return;
         if (!NumberText.TryInt64(call[1], out long replicas)) call.Reply.Error(ErrorReplies.NotAnInteger);
-        else Wait(ref call, session, node, storage, replication, new WaitGoal(new ReplicationOffset(session.WrittenTo), replicas), 2);
+        else Wait(ref call, session, node, storage, replication, new WaitGoal(WaitTable.OffsetOf(session), replicas), 2);
     }
 
     [Command("WAITAOF", arity: 4, Flags.Blocking, Group.Generic, since: "7.2.0",
@@ -213,7 +213,7 @@ public static class ReplicationCommands
 
         long? position = local == 1 ? session.LoggedTo : null;
         Wait(ref call, session, node, storage, replication,
-            new WaitGoal(new ReplicationOffset(session.WrittenTo), replicas, Synced: true, position), 3);
+            new WaitGoal(WaitTable.OffsetOf(session), replicas, Synced: true, position), 3);
     }
 
     private static bool MayWait(ref CommandContext call, Session session, ReplicationModule replication, string name)
@@ -245,6 +245,12 @@ public static class ReplicationCommands
         if (timeoutMs > long.MaxValue - node.Now.Wall.Value)
         {
             call.Reply.Error("ERR timeout is out of range"u8);
+            return;
+        }
+
+        if (WaitTable.IsInDoubt(session))
+        {
+            call.Reply.Error("UNCOMMITTED This node has copied the data of another since this connection wrote: the write may be lost"u8);
             return;
         }
 

@@ -198,6 +198,7 @@ public sealed class ReplicationModule : IModule, IDataHistory, IMemoryUser
         if (wasPrimary)
         {
             Waits.RoleChanged();
+            if (!_node.IsDurableMember) _serving.Commit.FailUnloggedWrites();
             _serving.KeyWaits.RoleChanged();
             NeedBacklog();
             Primary.DropAll();
@@ -265,6 +266,7 @@ public sealed class ReplicationModule : IModule, IDataHistory, IMemoryUser
     internal void Adopt(ReplicationId id, ReplicationOffset offset, TermMarker marker)
     {
         _historyIsFromFile = false;
+        Waits.DataReplaced();
         History.Adopt(id, offset);
         History.Marker = marker;
         Backlog?.Dispose();
@@ -277,9 +279,11 @@ public sealed class ReplicationModule : IModule, IDataHistory, IMemoryUser
     /// </summary>
     internal void DataIsGone()
     {
+        Kept.MemoryIsEmptied();
         _historyIsFromFile = false;
         Backlog?.Dispose();
         Backlog = null;
+        Waits.DataReplaced();
         History.Adopt(new ReplicationId(_node.SeededRandom.Id()), default);
         Replica.DataIsGone();
         Member.DataReplaced(isLoaded: false);

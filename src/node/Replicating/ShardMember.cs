@@ -145,6 +145,8 @@ public sealed class ShardMember(NodeState node, StorageModule storage, Replicati
     {
         Invariant.That(IsJoined && IsLoaded && !term.IsNone);
         replication.BeginHistory();
+        replication.Kept.TermBegins();
+        storage.Aof.AcceptFailedCommands();
         if (_lacksLoggedData) storage.Aof.DataReplaced();
         // An operator has accepted this data. The command that has failed must not end the life again at the next start.
         else if (IsIncomplete && node.Options.AppendOnly) storage.Aof.Rewrite(atOnce: false);

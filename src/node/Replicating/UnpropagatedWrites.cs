@@ -11,6 +11,7 @@ public static class UnpropagatedWrites
     public static void Drop(NodeState node, ServingModule serving, Functions functions, ReplicationModule replication)
     {
         replication.Primary.DropAll();
+        replication.Kept.SaveWithPartOfScript();
         replication.DataIsGone();
         node.Databases.Flush(FreeMode.Later);
         functions.Replace(new FunctionLibraries());

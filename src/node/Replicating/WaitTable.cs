@@ -46,6 +46,9 @@ public sealed class WaitTable(NodeState node, ServingModule serving, StorageModu
     /// <summary>The error of WAITAOF if this node has no append-only file.</summary>
     internal static ReadOnlySpan<byte> WithoutFile => "ERR WAITAOF cannot be used when numlocal is set but appendonly is disabled."u8;
 
+    // The offset of a write to data that has been replaced since. Any number would name other bytes of the new stream.
+    private const long Replaced = long.MaxValue;
+
     private readonly List<Waiter> _waiters = [];
     private bool _requestAcknowledgements;
     private bool _askInPause;
@@ -54,6 +57,19 @@ public sealed class WaitTable(NodeState node, ServingModule serving, StorageModu
 
     /// <summary>The next timeout.</summary>
     public MonotonicMs NextWake { get; private set; } = new(long.MaxValue);
+
+    /// <summary>The offset that replicas must reach to have the last write of a session.</summary>
+    internal static ReplicationOffset OffsetOf(Session session) => new(Math.Max(0, session.WrittenTo));
+
+    /// <summary>Whether nobody can tell any more if the data has the last write of a session.</summary>
+    internal static bool IsInDoubt(Session session) => session.WrittenTo == Replaced;
+
+    /// <summary>The data is replaced by that of another node, which may lack the writes of this one.</summary>
+    internal void DataReplaced()
+    {
+        foreach (Session session in serving.Sessions.All)
+            if (session.WrittenTo >= 0) session.WrittenTo = Replaced;
+    }
 
     /// <summary>Blocks a session until the goal is reached, or until the timeout; it gets what is reached then.</summary>
     public void Add(Session session, in WaitGoal goal, MonotonicMs until)

@@ -66,6 +66,8 @@ internal sealed class PropagationWriter(ServingModule serving)
             // Most calls are propagated as they came: then nothing is encoded again.
             if (itself && said.Count == 0 && call.TryGetEncoded(out ReadOnlySpan<byte> received)) Pass(session, received);
             else PassAll(session, row, call, itself, said);
+            // A read may have removed an expired key.
+            if (!serving.Commit.Gate.IsOn && (row.Flags & Flags.ReadOnly) == 0 && session.Link is { } link) link.Commit.HasWrites = true;
         }
 
         foreach (IPropagationSink sink in CollectionsMarshal.AsSpan(serving.Sinks)) sink.NotePosition(session);

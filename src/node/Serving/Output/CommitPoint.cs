@@ -48,10 +48,13 @@ public sealed class CommitPoint(NodeState node, ServingModule serving)
 
     private long SafePosition => Log.IsBehind ? Log.Safe : long.MaxValue - 1;
 
+    private bool HasTooFewReplicas => Gate.IsOn ? Gate.HasTooFewReplicas : (node.Conditions & (uint)NodeConditions.FewReplicas) != 0;
+
     /// <summary>Sends the output of a link, with what is added to it in this batch, when all writes so far are safe.</summary>
     public void Send(Link link)
     {
-        if (Gate.IsOn && link.Kind == LinkKind.Client && !serving.LongScripts.IsServing) Gate.Pushed(link);
+        if (!Gate.IsOn) link.Commit.HasPushes = true;
+        else if (link.Kind == LinkKind.Client && !serving.LongScripts.IsServing) Gate.Pushed(link);
         SendReply(link);
     }
 
@@ -171,6 +174,16 @@ public sealed class CommitPoint(NodeState node, ServingModule serving)
     /// <summary>This node may have been replaced in the middle of this batch: no reply that has not been released may leave.</summary>
     public void DropAllReplies() => DropReplies([.. _held, .. _open, .. _clear]);
 
+    /// <summary>The node becomes a replica. Writes that wait for the file have been sent to no other node, and never will be.</summary>
+    public void FailUnloggedWrites()
+    {
+        if (!Log.IsBehind) return;
+        EndHolds();
+        // The client that has sent REPLICAOF knows of it.
+        Link? caller = serving.Dispatcher.Running is { } running ? serving.Dispatcher.ClientOf(running).Link : null;
+        FailWrites([.. _held.FindAll(link => link != caller), .. _open.FindAll(link => link != caller)]);
+    }
+
     /// <summary>The term of a durable shard has ended: the replies that it has not committed will never be.</summary>
     internal void FailUncommitted()
     {
@@ -189,7 +202,7 @@ public sealed class CommitPoint(NodeState node, ServingModule serving)
     private static bool MayShowData(Link link) =>
         link.Commit.HasNeeds || SessionTable.Of(link) is not { IsClient: true } session || (session.Flags & SessionFlags.SkipsCommit) != 0;
 
-    // These writes were admitted while there were enough replicas, and the shard commits them without.
+    // These writes were admitted by a primary with enough replicas, which this node is no longer.
     private void FailWrites(List<Link> links)
     {
         // A link that fails may be added to the list.
@@ -236,7 +249,7 @@ public sealed class CommitPoint(NodeState node, ServingModule serving)
 
     private void EndHolds()
     {
-        if (Gate.HasTooFewReplicas) FailWrites(_held);
+        if (HasTooFewReplicas) FailWrites(_held);
         (long safe, long committed) = (SafePosition, Gate.Committed);
         int kept = 0;
         _duePosition = _dueOffset = long.MaxValue;
@@ -276,7 +289,7 @@ public sealed class CommitPoint(NodeState node, ServingModule serving)
         if (session is not null) serving.Sessions.Close(session, replies ? CloseMode.AfterFlush : CloseMode.Now);
     }
 
-    // In a durable shard, a client gets an error for each reply that has waited, and no message.
+    // A client gets an error for each reply that has waited, and no message.
     private void ReplyUncommitted(Link link)
     {
         // Output has been cleared if the connection is closed.

@@ -26,13 +26,13 @@ internal struct LinkCommit
     /// <summary>Whether the link is in the list of those with holds.</summary>
     public bool IsListed;
 
-    /// <summary>Whether its output in a durable shard may have messages among the replies.</summary>
+    /// <summary>Whether its output may have messages among the replies.</summary>
     public bool HasPushes;
 
     /// <summary>The end of the output whose dependencies are known.</summary>
     public long SealedTo;
 
-    /// <summary>Whether the open output acknowledges a write to a durable shard.</summary>
+    /// <summary>Whether the open output acknowledges a write.</summary>
     public bool HasWrites;
 
     /// <summary>The end of the sealed output that does so.</summary>

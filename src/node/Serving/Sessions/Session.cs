@@ -191,8 +191,8 @@ public sealed class Session : ILinkOwner
     /// <summary>When it last sent something.</summary>
     public MonotonicMs LastActive { get; set; }
 
-    /// <summary>Where the replication stream stood after the last of its writes that went there (WAIT).</summary>
-    public long WrittenTo { get; set; }
+    /// <summary>Where the replication stream stood after its last write (WAIT); negative before the first.</summary>
+    public long WrittenTo { get; set; } = -1;
 
     /// <summary>The position in the append-only file after its last write.</summary>
     public long LoggedTo { get; set; }

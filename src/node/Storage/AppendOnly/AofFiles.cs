@@ -5,6 +5,9 @@
 // A change of the manifest replaces the whole file, after what it names is on disk. A file is deleted only when the manifest on disk calls
 // it history. So a node that is killed at any moment finds a complete set of files, and deletes the rest after its next start.
 //
+// Old files that have writes which the new base lacks are not deleted. They are moved into a subdirectory that has a manifest for them,
+// so they need no further disk space, and a server can load them from there.
+//
 // After a failed sync, the kernel may keep bytes in its memory that it will never write. A later process reads them and gets no error. So
 // the host marks the increment with an empty file, which needs no sync: it has to last only as long as that memory.
 using System;
@@ -165,13 +168,33 @@ internal sealed class AofFiles(NodeState node, StorageModule storage, Action whe
         });
     }
 
-    /// <summary>Deletes the files that are not needed any more, unless <c>aof-disable-auto-gc</c> keeps them.</summary>
+    /// <summary>
+    /// Makes the subdirectory for the files that a new base replaces, with their manifest; reports why that has failed, or null.
+    /// </summary>
+    public void PrepareKeeping(string keptIn, AofFile fresh, AofFile? increment, Action<string?> then)
+    {
+        var kept = new AofManifest { Files = [.. Manifest.ToLoad.Except(Manifest.WithBase(fresh, increment).ToLoad)] };
+        node.Host.Submit(new FileWork { Worker = Worker.Log, Verb = FileVerb.MakeFolder, Path = PathOf(keptIn) });
+        node.Host.Submit(new FileWork
+        {
+            Worker = Worker.Log,
+            Verb = FileVerb.Replace,
+            Path = PathOf($"{keptIn}/{node.Options.AppendFileName}.manifest"),
+            Bytes = LosslessUtf8.GetBytes(kept.ToString()),
+            WhenDone = work => then(work is FileWork { Fault: not FileFault.None } failed ? $"{failed.Path}: {failed.Error}" : null),
+        });
+    }
+
+    /// <summary>
+    /// Moves the files that are kept, and deletes the others that are not needed any more, unless <c>aof-disable-auto-gc</c> is on.
+    /// </summary>
     public void RemoveHistory()
     {
-        if (_isDeleting || !IsTaken || !IsSaved || !Manifest.History.Any() || node.Options.AppendKeepHistory) return;
+        if (_isDeleting || !IsTaken || !IsSaved) return;
+        AofFile[] old = [.. Manifest.History.Where(file => file.KeptIn is not null || !node.Options.AppendKeepHistory)];
+        if (old.Length == 0) return;
         _isDeleting = true;
         string folder = Folder;
-        AofFile[] old = [.. Manifest.History];
         // Deleting a large file can take long, and writes wait for the other worker.
         foreach (AofFile file in old)
         {
@@ -179,9 +202,16 @@ internal sealed class AofFiles(NodeState node, StorageModule storage, Action whe
             node.Host.Submit(new FileWork
             {
                 Worker = Worker.Snapshot,
-                Verb = FileVerb.Delete,
+                Verb = file.KeptIn is null ? FileVerb.Delete : FileVerb.Rename,
                 Path = PathOf(file.Name),
-                WhenDone = file == old[^1] ? _ => Removed(folder, old) : null,
+                OtherPath = file.KeptIn is null ? "" : PathOf($"{file.KeptIn}/{file.Name}"),
+                WhenDone = work =>
+                {
+                    // A file that is not found has been moved before a restart.
+                    if (work is FileWork { Verb: FileVerb.Rename, Fault: not (FileFault.None or FileFault.NotFound) } failed)
+                        node.Host.Log(LogLevel.Warning, $"{failed.Path} stays, since it cannot become {failed.OtherPath}: {failed.Error}");
+                    if (file == old[^1]) Removed(folder, old);
+                },
             });
         }
     }

@@ -41,6 +41,8 @@ public sealed class AofModule : IModule
     private bool _isPreparing;
     private bool _lastRewriteFailed;
     private string _error = "";
+    private string? _keepIn;
+    private string _keptIn = "";
     private long _otherBytes;
     private long _bytesAfterRewrite;
     private long _lastRewriteSeconds = -1;
@@ -79,6 +81,12 @@ public sealed class AofModule : IModule
             return _files.Manifest.Base is null && !place.Id.IsNone ? place with { Id = default, IsIncomplete = true } : place;
         }
     }
+
+    /// <summary>Whether the data lacks commands that have failed when the files were loaded.</summary>
+    public bool HasFailedCommands => _failedCommands > 0;
+
+    /// <summary>Whether memory has been emptied for data that has not arrived. A rewrite keeps the files then.</summary>
+    public bool IsOnlyCopy { get; set; }
 
     /// <summary>Whether the folder is this node's.</summary>
     public bool UsesFolder => _files.IsTaken;
@@ -213,14 +221,23 @@ public sealed class AofModule : IModule
     /// </summary>
     public void DataReplaced()
     {
-        _failedCommands = 0;
         _isJsonSourceGuessed = false;
+        (_failedCommands, IsOnlyCopy) = (0, false);
         if (!_isOn) return;
         if (Options.AppendFsync == AppendFsync.Always) PauseWrites(new MonotonicMs(long.MaxValue));
         CancelRewrite("the data has been replaced");
         Writer.Close();
         _isScheduled = true;
     }
+
+    /// <summary>The files may have writes that the next base lacks, so the next rewrite keeps them in a subdirectory.</summary>
+    public void KeepFiles()
+    {
+        if (_files.Manifest.Files.Count > 0) _keepIn = $"kept-{_node.Now.Wall.Value}";
+    }
+
+    /// <summary>An operator goes on without the commands that have failed.</summary>
+    public void AcceptFailedCommands() => _failedCommands = 0;
 
     /// <summary>
     /// BGREWRITEAOF: false if the rewrite has to wait. Works without an append-only file too, and then makes a base alone.
@@ -298,13 +315,14 @@ public sealed class AofModule : IModule
         text.Line("aof_last_cow_size", 0);
         text.Line("aof_load_failed_commands", _failedCommands);
         text.Line("aof_load_json_source_guessed", _isJsonSourceGuessed ? 1 : 0);
+        if (_keptIn.Length > 0) text.Line("aof_kept_directory", $"{Options.AppendDirName}/{_keptIn}");
         text.Line("module_fork_in_progress", 0);
         text.Line("module_fork_last_cow_size", 0);
         if (!_isOn) return;
         text.Line("aof_current_size", CurrentBytes);
         text.Line("aof_base_size", _bytesAfterRewrite);
         text.Line("aof_pending_rewrite", 0);
-        text.Line("aof_buffer_length", Writer.End - Writer.Written);
+        text.Line("aof_buffer_length", Writer.BufferedBytes);
         text.Line("aof_pending_bio_fsync", Writer.PendingSyncs);
         text.Line("aof_delayed_fsync", Writer.DelayedSyncs);
     }
@@ -327,6 +345,7 @@ public sealed class AofModule : IModule
         {
             _failedCommands = _load!.FailedCommands;
             _isJsonSourceGuessed = _load.Authors.IsGuessed;
+            if (HasFailedCommands) KeepFiles();
             if (fault is null && _node.Databases is { Settings.ClusterMode: false, IncomingCount: > 0 and var count })
             {
                 _node.Host.Log(LogLevel.Warning,
@@ -395,8 +414,10 @@ public sealed class AofModule : IModule
         bool isRdb = Options.AppendRdbPreamble || _needsRdb;
         _needsRdb = false;
         AofFile fresh = _files.NextBase(isRdb);
-        _rewrite = new SnapshotFile(
-            _node, _storage, _files.PathOf(fresh.Name), "base", Options.AppendIncrementalFsync, fault => Rewritten(fault, fresh, next));
+        if (IsOnlyCopy && _keepIn is null) KeepFiles();
+        string? keepIn = _keepIn;
+        _rewrite = new SnapshotFile(_node, _storage, _files.PathOf(fresh.Name), "base", Options.AppendIncrementalFsync,
+            fault => Rewritten(fault, fresh, next, keepIn));
         _node.Host.Log(LogLevel.Notice, "Background append only file rewriting started");
         if (isRdb)
         {
@@ -407,7 +428,7 @@ public sealed class AofModule : IModule
         else _storage.Persistence.BeginCommands(_rewrite);
     }
 
-    private void Rewritten(string? fault, AofFile fresh, AofFile? increment)
+    private void Rewritten(string? fault, AofFile fresh, AofFile? increment, string? keepIn)
     {
         if (_rewrite is not { } rewrite) return;
         _lastRewriteSeconds = (_node.Now.Monotonic - _rewriteStartedAt) / 1000;
@@ -418,13 +439,29 @@ public sealed class AofModule : IModule
             return;
         }
 
-        if (fault is not null)
-        {
-            RewriteFailed(fault);
-            return;
-        }
+        if (fault is not null) RewriteFailed(fault);
+        else if (keepIn is null) UseBase(rewrite, _files.Manifest.WithBase(fresh, increment));
+        else _files.PrepareKeeping(keepIn, fresh, increment, Prepared);
 
-        _files.Save(_files.Manifest.WithBase(fresh, increment), isSaved =>
+        void Prepared(string? error)
+        {
+            if (_rewrite != rewrite) return;
+            if (error is not null)
+            {
+                RewriteFailed(error);
+                return;
+            }
+
+            (_keptIn, _keepIn) = (keepIn, _keepIn == keepIn ? null : _keepIn);
+            _node.Host.Log(LogLevel.Warning,
+                $"The previous append-only file may have writes that the data lacks. It is kept in {_files.PathOf(keepIn)}.");
+            UseBase(rewrite, _files.Manifest.WithBase(fresh, increment, keepIn));
+        }
+    }
+
+    private void UseBase(SnapshotFile rewrite, AofManifest manifest)
+    {
+        _files.Save(manifest, isSaved =>
         {
             // Cancelled meanwhile: the files do not have the present data.
             if (_rewrite != rewrite) return;

@@ -10,6 +10,9 @@
 //
 // Disk space is reserved ahead of the commands. So when the disk fills up, there is still room for the writes that have been executed, and
 // clients are refused the next ones with an error, instead of losing replies.
+//
+// A replica cannot refuse the writes of its primary. If too many wait for a disk that is full or has stalled, it drops them and all later
+// ones, and needs a new base, as after a failed sync.
 using System;
 using Hexad.Commands;
 using Hexad.Core;
@@ -30,6 +33,7 @@ public sealed class AofWriter(NodeState node, ServingModule serving, StorageModu
     private const int MinReservedBytes = 1 << 20;
     private const int MaxReservedBytes = 16 << 20;
     private const int MinSpareBytes = 64 << 10;
+    private const int StalledMs = 10_000;
     private CommandEncoder _filling = new() { GrowsInPlace = true };
     private CommandEncoder _appending = new() { GrowsInPlace = true };
     private long _submitted;
@@ -53,6 +57,8 @@ public sealed class AofWriter(NodeState node, ServingModule serving, StorageModu
     private int _largestAppend;
     private bool _wasFull;
     private bool _needsNewFile;
+    private long _dropped;
+    private MonotonicMs _submittedAt;
 
     /// <summary>The file that is written to; empty if there is none.</summary>
     public string Path { get; private set; } = "";
@@ -70,7 +76,7 @@ public sealed class AofWriter(NodeState node, ServingModule serving, StorageModu
     public long Written { get; private set; }
 
     /// <summary>Bytes of commands that the system has not taken yet.</summary>
-    public long BufferedBytes => End - Written;
+    public long BufferedBytes => End - Written - _dropped;
 
     /// <summary>The position up to which the bytes are on disk.</summary>
     public long Synced { get; private set; }
@@ -125,6 +131,9 @@ public sealed class AofWriter(NodeState node, ServingModule serving, StorageModu
     public MonotonicMs NextWake =>
         _flushAt.Value > 0 ? _flushAt : IsOpen && Written > Synced && SyncsEachSecond ? _syncDue : new MonotonicMs(long.MaxValue);
 
+    /// <summary>The most bytes that a replica lets wait for a disk that has failed or stalled.</summary>
+    public int MaxWaitingBytes { get; set; } = 64 << 20;
+
     /// <summary>For tests that need a slow disk: how long each append is delayed.</summary>
     public long FlushDelayMs { get; set; }
 
@@ -159,6 +168,7 @@ public sealed class AofWriter(NodeState node, ServingModule serving, StorageModu
     {
         _filling.Clear();
         Written = Synced = _submitted;
+        _dropped = 0;
         HasFailed = CanRetry = _isRetrying = _needsNewFile = false;
         Continue(path, fileBytes);
     }
@@ -184,6 +194,7 @@ public sealed class AofWriter(NodeState node, ServingModule serving, StorageModu
     /// <summary>An iteration has ended.</summary>
     public void EndBatch()
     {
+        if (_filling.Length > MaxWaitingBytes || _needsNewFile) DropHopeless();
         if (!IsOpen || (_filling.Length == 0 && !(node.IsDurableMember && LacksNote)) || _appends > 0 || HasFailed || IsDelayed()) return;
         // A sync that fails drops the end of the previous file. Commands in this one would then follow a gap.
         if (Synced < _switchedAt && PendingSyncs > 0) return;
@@ -205,6 +216,30 @@ public sealed class AofWriter(NodeState node, ServingModule serving, StorageModu
         Append(_appending.Memory);
         if (node.Options.AppendFsync == AppendFsync.Always) SyncAppended();
         node.Statistics.AofNs += node.Host.CpuTicks() - began;
+    }
+
+    // Positions go on counting, so that nothing takes the dropped commands for written.
+    private void DropHopeless()
+    {
+        if (!IsOpen || _depth > 0) return;
+        if (!_needsNewFile)
+        {
+            bool isStuck = HasFailed || (_appends + PendingSyncs > 0 && node.Now.Monotonic - _submittedAt > StalledMs);
+            if (!isStuck || (node.Conditions & (uint)NodeConditions.Replica) == 0) return;
+            node.Host.Log(LogLevel.Warning, $"{_filling.Length} bytes wait for the append-only file. It is rewritten when the disk works.");
+            Fail(new FileWork
+            {
+                Worker = Worker.Log,
+                Verb = FileVerb.Append,
+                Path = Path,
+                Fault = HasFailed && _wasFull ? FileFault.NoSpace : FileFault.Other,
+                Error = HasFailed ? serving.Refusals.LogError : "the disk has stalled",
+            });
+        }
+
+        _submitted += _filling.Length;
+        _dropped += _filling.Length;
+        _filling.Clear();
     }
 
     private bool IsDelayed()
@@ -373,6 +408,7 @@ public sealed class AofWriter(NodeState node, ServingModule serving, StorageModu
     private void Append(ReadOnlyMemory<byte> bytes)
     {
         _submitted += bytes.Length;
+        _submittedAt = node.Now.Monotonic;
         _appends++;
         string path = Path;
         (long end, ReplicationPlace place) = (_submitted, _submittedPlace);
@@ -460,6 +496,7 @@ public sealed class AofWriter(NodeState node, ServingModule serving, StorageModu
     {
         HasFailed = true;
         _isRetrying = false;
+        _needsNewFile |= !CanRetry;
         Report(work);
     }
 

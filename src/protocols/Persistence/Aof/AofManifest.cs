@@ -3,6 +3,7 @@
 //   file appendonly.aof.2.base.rdb seq 2 type b        a snapshot; at most one
 //   file appendonly.aof.2.incr.aof seq 2 type i        commands since then; several while a rewrite is in progress
 //   file appendonly.aof.1.incr.aof seq 1 type h        not needed any more: to be deleted, unless aof-disable-auto-gc is on
+//   file appendonly.aof.1.base.rdb seq 1 type h kept kept-17        the same, but to be moved into that subdirectory
 using System;
 using System.Collections.Generic;
 using System.Globalization;
@@ -28,6 +29,9 @@ public enum AofFileType
 /// <summary>One file: its name in the directory of the append-only file, and its number among those of its type.</summary>
 public sealed record AofFile(string Name, long Sequence, AofFileType Type)
 {
+    /// <summary>The subdirectory into which a file of the history is moved; null if it is deleted.</summary>
+    public string? KeptIn { get; init; }
+
     /// <summary>
     /// What is wrong with a file of this name that begins with these bytes, or null. A base in RDB format is complete before a manifest
     /// names it, and has a header even without keys. A file of commands may be empty.
@@ -87,7 +91,11 @@ public sealed class AofManifest
     {
         var text = new StringBuilder();
         foreach (AofFile file in Files)
-            text.Append(CultureInfo.InvariantCulture, $"file {NameOf(file)} seq {file.Sequence} type {Letter(file.Type)}\n");
+        {
+            text.Append(CultureInfo.InvariantCulture, $"file {NameOf(file)} seq {file.Sequence} type {Letter(file.Type)}");
+            text.Append(file.KeptIn is null ? "\n" : $" kept {file.KeptIn}\n");
+        }
+
         return text.ToString();
     }
 
@@ -96,14 +104,15 @@ public sealed class AofManifest
 
     /// <summary>
     /// The manifest after a rewrite: <paramref name="fresh"/> replaces the base and all increments before the given one, or all if none is
-    /// given. They become history.
+    /// given. They become history, which is moved into <paramref name="keptIn"/> if that is given.
     /// </summary>
-    public AofManifest WithBase(AofFile fresh, AofFile? firstIncrement)
+    public AofManifest WithBase(AofFile fresh, AofFile? firstIncrement, string? keptIn = null)
     {
         bool IsNeeded(AofFile file) =>
             file.Type == AofFileType.Increment && firstIncrement is not null && file.Sequence > firstIncrement.Sequence;
         bool IsReplaced(AofFile file) => file.Type != AofFileType.History && !IsNeeded(file) && file != firstIncrement;
-        IEnumerable<AofFile> replaced = Files.Where(IsReplaced).Reverse().Select(static file => file with { Type = AofFileType.History });
+        IEnumerable<AofFile> replaced =
+            Files.Where(IsReplaced).Reverse().Select(file => file with { Type = AofFileType.History, KeptIn = keptIn });
         AofFile[] increments = firstIncrement is null ? [] : [firstIncrement, .. Files.Where(IsNeeded)];
         return new AofManifest { Files = [fresh, .. replaced, .. History, .. increments] };
     }
@@ -136,6 +145,7 @@ public sealed class AofManifest
         if (ConfigTokens.Split(line) is not { Length: >= 6 } parts || parts.Length % 2 != 0) return Invalid;
         string? name = null;
         string? type = null;
+        string? keptIn = null;
         long sequence = 0;
         for (int i = 0; i < parts.Length; i += 2)
         {
@@ -143,9 +153,11 @@ public sealed class AofManifest
             if (Is(parts[i], "file")) name = parts[i + 1];
             else if (Is(parts[i], "seq")) _ = long.TryParse(parts[i + 1], NumberStyles.None, CultureInfo.InvariantCulture, out sequence);
             else if (Is(parts[i], "type")) type = parts[i + 1];
+            else if (Is(parts[i], "kept")) keptIn = parts[i + 1];
         }
 
         if (string.IsNullOrEmpty(name) || sequence <= 0 || string.IsNullOrEmpty(type)) return Invalid;
+        if (keptIn is not null && !keptIn.All(static c => char.IsAsciiLetterOrDigit(c) || c == '-')) return Invalid;
         if (name.Contains('/', StringComparison.Ordinal)) return "File can't be a path, just a filename";
         AofFileType? kind = type[0] switch
         {
@@ -159,7 +171,7 @@ public sealed class AofManifest
             return "Found duplicate base file information";
         if (kind == AofFileType.Increment && files.Exists(file => file.Type == AofFileType.Increment && file.Sequence >= sequence))
             return "Found a non-monotonic sequence number";
-        files.Add(new AofFile(name, sequence, kind.Value));
+        files.Add(new AofFile(name, sequence, kind.Value) { KeptIn = keptIn });
         return "";
     }
 

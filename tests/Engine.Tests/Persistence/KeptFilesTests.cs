@@ -1,0 +1,168 @@
+using System;
+using System.Collections.Generic;
+using System.Linq;
+using System.Text;
+using Hexad.Engine.Tests.Cluster;
+using Hexad.Engine.Tests.Replication;
+using Hexad.Engine.Tests.Scripting;
+using Hexad.Engine.Tests.SingleShard;
+using Hexad.Options;
+using Hexad.Serving.Seam;
+using Xunit;
+
+namespace Hexad.Engine.Tests.Persistence;
+
+/// <summary>Writes that are only in the files of a node outlast a takeover and a rewrite. Each test loads what was kept.</summary>
+public sealed class KeptFilesTests
+{
+    private const string Failing = "*3\r\n$5\r\nRPUSH\r\n$4\r\nkey0\r\n$6\r\nunique\r\n";
+
+    [Theory]
+    [InlineData(0, true)]
+    [InlineData(1, true)]
+    [InlineData(1, false)]
+    public void A_member_keeps_its_log_when_it_goes_on_without_its_failed_commands(int heir, bool fails)
+    {
+        var scene = new ShardScene(isDurable: true, MemberFiles.Always);
+        scene.Write(0, 2);
+        scene[1].Kill();
+        scene[2].Kill();
+        Assert.Equal("", scene[0].Connect().Run("SET key2 2"));
+        scene.Net.Run(20);
+        scene[0].Kill();
+        if (fails) Spoil(scene[0]);
+        scene.Start(scene[heir]);
+        scene.TakeOver(scene[heir]);
+        if (heir != 0) scene.Start(scene[0]);
+        scene.Until(() => KeptLog(scene[0]).Count == 3 && scene[0].KeyCount() == (heir == 0 ? 3 : 2));
+        Assert.Equal("0", scene.Field(scene[0], "aof_load_failed_commands"));
+        Assert.Contains(scene.Field(scene[0], "aof_kept_directory") + "/appendonly.aof.manifest", scene[0].Disk.Keys);
+        NetHost reader = Load(KeptLog(scene[0]));
+        Assert.Equal((3, fails), (reader.KeyCount(), reader.Node.Storage.Aof.HasFailedCommands));
+    }
+
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public void A_rewrite_keeps_the_files_with_a_failed_command_once(bool isKilledBeforeTheMove)
+    {
+        var family = new Family();
+        NetHost host = family.Add(6379, MemberFiles.Always);
+        Assert.Equal("+OK\r\n", family.Run(host, "SET key0 0"));
+        Spoil(host);
+        family.Reboot(host, orderly: false);
+        family.Net.Run(100);
+        Assert.True(host.Node.Storage.Aof.HasFailedCommands);
+        host.Hanging = isKilledBeforeTheMove ? FileVerb.Delete : null;
+        for (int i = 0; i < 2; i++)
+        {
+            Assert.StartsWith("+Background", family.Run(host, "BGREWRITEAOF"), StringComparison.Ordinal);
+            family.Net.Run(500);
+            Assert.False(host.Node.Storage.Aof.HasFailedCommands);
+            host.Hanging = null;
+            if (isKilledBeforeTheMove && i == 0) break;
+        }
+
+        // The worker of the first process hangs for good.
+        if (isKilledBeforeTheMove) host = Load(host.Disk);
+        Assert.Equal(3, KeptLog(host).Count);
+        Assert.True(Load(KeptLog(host)).Node.Storage.Aof.HasFailedCommands);
+    }
+
+    [Fact]
+    public void A_former_primary_with_a_failed_command_copies_all_data()
+    {
+        var family = new Family();
+        NetHost first = family.Add(6379, MemberFiles.Always), second = family.Add(6380);
+        family.Follow(second, first);
+        family.Run(first, "SET key0 0");
+        family.Run(first, "SET key1 1");
+        family.AwaitSame(second, first);
+        family.Run(second, "REPLICAOF NO ONE");
+        first.Disk[first.LogPath()] = Encoding.Latin1.GetBytes(Encoding.Latin1.GetString(first.Disk[first.LogPath()])
+            .Replace("$3\r\nSET\r\n$4\r\nkey1", "$5\r\nRPUSH\r\n$4\r\nkey0", StringComparison.Ordinal));
+        family.Reboot(first, orderly: false);
+        family.Net.Run(100);
+        family.Follow(first, second);
+        family.AwaitSame(first, second);
+        Assert.False(first.Node.Storage.Aof.HasFailedCommands);
+    }
+
+    [Theory]
+    [InlineData(true, true)]
+    [InlineData(true, false)]
+    [InlineData(false, true)]
+    [InlineData(false, false)]
+    public void A_member_that_has_dropped_its_data_after_a_script_keeps_a_file_for_a_takeover(bool hasLog, bool isHeir)
+    {
+        var scene = new ShardScene(isDurable: true, options => Overdue(options, hasLog));
+        scene.Write(0, 2);
+        scene.Net.Run(1500);
+        scene.Ask(scene[2], "SAVE");
+        scene[2].Kill();
+        scene.Write(2, 3);
+        NetHost witness = NetScene.AddReplica(scene.Net, scene[0], 7004, options =>
+        {
+            Overdue(options, hasLog);
+            options.ClusterSingleShard = true;
+        });
+        scene.Until(() => scene.Field(witness, "durability_state") == "in-sync");
+        scene.Net.Run(3000);
+        RunEndlessScript(scene[0]);
+        scene[1].Kill();
+        witness.Kill();
+        scene.Net.Run(500);
+        Assert.Equal(0, scene[0].KeyCount());
+        Assert.Equal(hasLog, scene.Ask(scene[0], "INFO durability").Contains("data_only_in_log:1", StringComparison.Ordinal));
+        scene.Start(scene[2]);
+        scene.TakeOver(scene[isHeir ? 0 : 2]);
+        scene.Until(() => scene[0].KeyCount() == scene[2].KeyCount());
+        scene.Net.Run(1000);
+        Assert.Equal(isHeir ? 0 : 2, scene[0].KeyCount());
+        NetHost reader = hasLog ? Load(KeptLog(scene[0]))
+            : Load(new() { ["dump.rdb"] = scene[0].Disk[scene.Field(scene[0], "durability_kept_file")] });
+        Assert.Equal(5, Family.Data(reader).Split('\n').Count(static line => line.StartsWith("0 key", StringComparison.Ordinal)));
+    }
+
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public void Nothing_is_kept_once_the_successor_has_given_its_data_back(bool hasLog)
+    {
+        var scene = new ShardScene(isDurable: true, options => Overdue(options, hasLog));
+        scene.Write(0, 2);
+        RunEndlessScript(scene[0]);
+        scene.Until(() => scene[0].KeyCount() == 2);
+        scene.Net.Run(1000);
+        Assert.DoesNotContain(scene[0].Disk.Keys, static name => name.Contains("kept-", StringComparison.Ordinal));
+    }
+
+    private static void Overdue(NodeOptions options, bool hasLog) =>
+        (options.ClusterDurableScriptTimeoutMs, options.AppendOnly) = (300, hasLog);
+
+    private static void RunEndlessScript(NetHost host) =>
+        ScriptScene.SendSlowly(host, host.Connect(), $"EVAL \"redis.call('set', 'half', 1) {ScriptScene.Endless}\" 0");
+
+    // A command that fails follows the first SET.
+    private static void Spoil(NetHost host) => host.Disk[host.LogPath()] = Encoding.Latin1.GetBytes(
+        Encoding.Latin1.GetString(host.Disk[host.LogPath()]).Replace("key0\r\n$1\r\n0\r\n", "key0\r\n$1\r\n0\r\n" + Failing,
+            StringComparison.Ordinal));
+
+    // The kept files, as they are after the directory has been copied to appendonlydir of another server.
+    private static Dictionary<string, byte[]> KeptLog(NetHost host) => host.Disk
+        .Where(static file => file.Key.StartsWith("appendonlydir/kept-", StringComparison.Ordinal))
+        .ToDictionary(static file => "appendonlydir/" + file.Key.Split('/')[^1], static file => file.Value);
+
+    private static NetHost Load(Dictionary<string, byte[]> files)
+    {
+        var family = new Family();
+        NetHost host = family.Add(6400);
+        host.Kill();
+        foreach ((string name, byte[] bytes) in files) host.Disk[name] = bytes;
+        host.Change = options => options.AppendOnly = !files.ContainsKey("dump.rdb");
+        host.Boot();
+        family.Net.Run(200);
+        Assert.True(host.IsUp, string.Join('\n', host.Lines));
+        return host;
+    }
+}
