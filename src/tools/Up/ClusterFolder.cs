@@ -91,21 +91,26 @@ public sealed partial class ClusterFolder(string root)
     public void Write(IReadOnlyList<LocalNode> nodes, int nodeTimeoutMs, bool pinSource, bool syncsWrites = false)
     {
         Directory.CreateDirectory(root);
-        foreach (LocalNode node in nodes)
-        {
-            Directory.CreateDirectory(Folder(node));
-            string config = Config(node, nodeTimeoutMs, pinSource) + (syncsWrites ? SyncedWrites.Config : "");
-            if (node.Machine is { } machine && !pinSource) config += $"cluster-machine {machine}\n";
-            if (LocalPlan.IsSingleShard(nodes))
-            {
-                config += $"cluster-single-shard yes\nprimary-port {LocalPlan.PrimaryPort(node.Port)}\n"
-                    + $"sentinel-port {LocalPlan.SentinelPort(node.Port)}\n";
-            }
+        foreach (LocalNode node in nodes) WriteConfig(node, LocalPlan.IsSingleShard(nodes), nodeTimeoutMs, pinSource, syncsWrites);
+        File.WriteAllLines(ListFile, nodes.Select(n => $"{n.Host} {n.Port} {n.Shard} {(n.IsMaster ? "master" : "replica")}"));
+    }
 
-            if (!File.Exists(ConfigFile(node))) File.WriteAllText(ConfigFile(node), config);
+    /// <summary>Whether the directory of an instance has been removed.</summary>
+    public bool IsRemoved(LocalNode node) => !Directory.Exists(Folder(node));
+
+    /// <summary>Writes the configuration of an instance that has none yet.</summary>
+    public void WriteConfig(LocalNode node, bool isSingleShard, int nodeTimeoutMs, bool pinSource, bool syncsWrites)
+    {
+        Directory.CreateDirectory(Folder(node));
+        string config = Config(node, nodeTimeoutMs, pinSource) + (syncsWrites ? SyncedWrites.Config : "");
+        if (node.Machine is { } machine && !pinSource) config += $"cluster-machine {machine}\n";
+        if (isSingleShard)
+        {
+            config += $"cluster-single-shard yes\nprimary-port {LocalPlan.PrimaryPort(node.Port)}\n"
+                + $"sentinel-port {LocalPlan.SentinelPort(node.Port)}\n";
         }
 
-        File.WriteAllLines(ListFile, nodes.Select(n => $"{n.Host} {n.Port} {n.Shard} {(n.IsMaster ? "master" : "replica")}"));
+        if (!File.Exists(ConfigFile(node))) File.WriteAllText(ConfigFile(node), config);
     }
 
     /// <summary>

@@ -28,6 +28,10 @@ public sealed class LocalCluster(IReadOnlyList<LocalNode> nodes, ClusterFolder f
     /// <summary>Whether the process of at least one instance is alive.</summary>
     public bool IsRunning => nodes.Any(n => folder.ReadPid(n) is { } pid && ServerProcess.IsAlive(pid));
 
+    /// <summary>Whether empty nodes have the addresses of all members of a shard, so that waiting does not help.</summary>
+    public bool HasLostShard => nodes.Select(Views).Any(static views => views.Exists(primary => primary.Has("noaddr")
+        && primary.Slots.Count > 0 && views.TrueForAll(other => other.MasterId != primary.Id || other.Has("noaddr"))));
+
     /// <summary>How the last failover to the instance at this address went; null if there was none.</summary>
     public string? LastFailover(string address) =>
         nodes.FirstOrDefault(n => n.ToString() == address) is { } node ? folder.LastFailover(node) : null;
@@ -204,7 +208,12 @@ public sealed class LocalCluster(IReadOnlyList<LocalNode> nodes, ClusterFolder f
     /// </summary>
     private bool Exists() =>
         nodes.Any(n => State(n) is { } state && InfoText.Number(state, "cluster_slots_assigned") == Layout.SlotCount)
-        && (nodes.All(n => n.IsMaster) || nodes.Any(n => !IsMaster(n)));
+        && (nodes.All(n => n.IsMaster) || nodes.Any(n => !IsMaster(n) || KnowsReplica(n)));
+
+    private static bool KnowsReplica(LocalNode node) => Views(node).Exists(static view => view.IsSlave);
+
+    private static List<NodeView> Views(LocalNode node) =>
+        Ask(node, "CLUSTER", "NODES") is { IsError: false } reply && NodeView.TryParse(reply.Text, out List<NodeView> views) ? views : [];
 
     /// <summary>The reply to CLUSTER INFO of an instance that is a member of a cluster; null if it does not respond, or is alone.</summary>
     private static string? State(LocalNode node) =>
@@ -229,9 +238,12 @@ public sealed class LocalCluster(IReadOnlyList<LocalNode> nodes, ClusterFolder f
         return false;
     }
 
-    // A durable shard that has stopped needs its nodes to stay: the table says what helps.
+    // A shard that has stopped or is lost needs the other nodes to stay: the table says what helps.
     private bool AreConnected() => nodes.Select(State).All(state => state is null || InfoText.Field(state, "cluster_state") == "ok")
-        || nodes.Any(static node => Durability(node) is { State: "stopped" });
+        || nodes.Any(static node => Durability(node) is { State: "stopped" } || KnowsLostPrimary(node));
+
+    // Another node has the address of a primary with slots.
+    private static bool KnowsLostPrimary(LocalNode node) => Views(node).Exists(static view => view.Has("noaddr") && view.Slots.Count > 0);
 
     private static DurabilityStatus? Durability(LocalNode node) =>
         Ask(node, "INFO", "durability") is { } info ? DurabilityStatus.Of(info.Text) : null;

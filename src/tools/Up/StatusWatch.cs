@@ -39,7 +39,8 @@ public sealed class StatusWatch(LocalCluster cluster, Hints hints, ToolConsole c
         long start = Stopwatch.GetTimestamp();
         while (!Look().IsHealthy)
         {
-            if (Stopwatch.GetElapsedTime(start).TotalMilliseconds > HealthTimeoutMs || stop.Wait(AwaitEveryMs)) return false;
+            bool isLate = Stopwatch.GetElapsedTime(start).TotalMilliseconds > HealthTimeoutMs;
+            if (isLate || cluster.HasLostShard || stop.Wait(AwaitEveryMs)) return false;
         }
 
         return true;

@@ -34,6 +34,24 @@ public sealed record UpRequest(int? Nodes, int? Replicas, int? Port, string Fold
     public void Write(ClusterFolder folder, IReadOnlyList<LocalNode> nodes) =>
         folder.Write(nodes, NodeTimeoutMs ?? DefaultNodeTimeoutMs, pinSource: Server is not null, syncsWrites: Durable);
 
+    /// <summary>
+    /// Gives instances whose directories have been removed new ones, and says how they join again. Not so with another server, whose
+    /// replicas would copy the empty node at the address of their primary.
+    /// </summary>
+    public void RenewRemoved(ClusterFolder folder, IReadOnlyList<LocalNode> nodes, ToolConsole console)
+    {
+        LocalNode[] removed = [.. nodes.Where(folder.IsRemoved)];
+        LocalNode? model = nodes.FirstOrDefault(node => File.Exists(folder.ConfigFile(node)));
+        if (Server is not null || removed.Length == 0) return;
+        int timeoutMs = (model is null ? NodeTimeoutMs : folder.ReadNodeTimeoutMs(model)) ?? DefaultNodeTimeoutMs;
+        bool syncsWrites = Durable || (model is not null && folder.HasOption(model, "appendfsync"));
+        foreach (LocalNode node in removed) folder.WriteConfig(node, LocalPlan.IsSingleShard(nodes), timeoutMs, false, syncsWrites);
+        if (model is null) return;
+        console.WriteLine($"The directories of {string.Join(", ", removed)} are gone. These nodes start empty, outside the cluster. "
+            + "To let all shards serve, and add them:");
+        foreach (LocalNode node in removed) console.WriteLine($"  {Invocation.Of("cli")} --cluster recover {model} --cluster-to {node}");
+    }
+
     /// <summary>Why these options do not match the existing cluster, which has this node timeout; null if they do.</summary>
     public string? Contradiction(IReadOnlyList<LocalNode> existing, int? nodeTimeoutMs)
     {
@@ -167,7 +185,8 @@ public static class UpProgram
     {
         var folder = new ClusterFolder(request.Folder);
         IReadOnlyList<LocalNode>? nodes = folder.ReadList();
-        if (nodes is not null && request.Contradiction(nodes, folder.ReadNodeTimeoutMs(nodes[0])) is { } contradiction)
+        int? nodeTimeoutMs = nodes?.Select(folder.ReadNodeTimeoutMs).FirstOrDefault(static found => found is not null);
+        if (nodes is not null && request.Contradiction(nodes, nodeTimeoutMs) is { } contradiction)
         {
             console.WriteError(contradiction);
             return 1;
@@ -196,6 +215,7 @@ public static class UpProgram
         using (FileStream? access = folder.TryLock())
         {
             if (access is null) return Busy(folder, console);
+            request.RenewRemoved(folder, nodes, console);
             if (!cluster.Start(program, leading, stop) || !cluster.Form(stop)
                 || (request.Durable && !(cluster.MakeDurable(stop) && new SyncedWrites(nodes, folder, console).SwitchOn(stop))))
             {
