@@ -13,46 +13,51 @@ namespace Hexad.Architecture.Tests;
 /// </summary>
 public sealed partial class AdviceTests
 {
-    // The words only describe or refuse, or what they advise concerns no keys.
-    private const string Harmless = "";
+    // The words only describe or refuse.
+    private const string NoAdvice = "";
+
+    // Not played: the commands are those of a module of another server, which the tests do not have.
+    private const string ForRedisStack = "";
 
     private static readonly Dictionary<string, (int Lines, string Test)> Played = new()
     {
         ["Hexad/CheckAof.cs"] = (2, "Cutting_is_advised_only_for_damage"),
-        ["protocols/Cluster/Ballot.cs"] = (1, Harmless),
+        ["protocols/Cluster/Ballot.cs"] = (1, NoAdvice),
         ["protocols/Cluster/Durable/DurableRefusals.cs"] = (1, "The_slots_of_a_lost_shard_go_to_the_others"),
         ["protocols/Cluster/Handshake.cs"] = (1, "A_node_that_claims_foreign_slots_is_reset"),
-        ["protocols/Cluster/Operator.cs"] = (2, Harmless),
+        ["protocols/Cluster/Operator.cs"] = (2, NoAdvice),
         ["node/Clustering/ClusterModule.cs"] = (1, "Keys_that_are_in_the_way_of_a_move_survive"),
         ["node/Clustering/StrayData.cs"] = (3, "An_operator_founds_a_new_shard"),
         ["protocols/Durability/Shard/ShardMachine.cs"] = (1, "After_a_takeover_the_command_that_has_failed"),
         ["protocols/Durability/Shard/Succession.cs"] = (1, "A_stopped_shard_goes_on_with_the_member_that_has_most"),
-        ["node/Engine/Commands/DebugCommands.cs"] = (1, Harmless),
-        ["node/Engine/Commands/MemoryCommands.cs"] = (1, Harmless),
+        ["node/Engine/Commands/DebugCommands.cs"] = (1, NoAdvice),
+        ["node/Engine/Commands/MemoryCommands.cs"] = (1, "At_the_limit_of_memory_keys_can_be_deleted"),
         ["node/Migration/SlotMigrations.cs"] = (1, "Keys_that_are_in_the_way_of_a_move_survive"),
         ["node/Migration/TargetReplicas.cs"] = (1, "After_CLUSTER_FORGET_the_slots_move"),
         ["protocols/Persistence/Aof/AofManifest.cs"] = (2, "A_primary_whose_base_is_removed_from_the_manifest"),
-        ["protocols/Persistence/Rdb/ModuleAux.cs"] = (2, Harmless),
+        ["protocols/Persistence/Rdb/ModuleAux.cs"] = (2, ForRedisStack),
         ["node/Replicating/KeptData.cs"] = (1, "A_stopped_shard_serves_again_and_a_node_with_damaged_records"),
         ["node/Scripting/ScriptRun.cs"] = (1, "A_script_that_has_written_can_only_be_ended"),
         ["node/Serving/Dispatch/LongScripts.cs"] = (1, "A_script_that_has_written_can_only_be_ended"),
-        ["node/Serving/Dispatch/OlderMembers.cs"] = (1, Harmless),
+        ["node/Serving/Dispatch/OlderMembers.cs"] = (1, "A_write_that_an_older_Hexad_cannot_read_is_refused"),
         ["node/Storage/AppendOnly/AofLoad.cs"] = (2, "A_primary_with_a_damaged_file_gets_all_keys_back"),
         ["node/Storage/AppendOnly/AofModule.cs"] = (1, "A_log_that_a_start_has_ignored_is_loaded"),
-        ["node/Storage/Snapshots/OwnedFiles.cs"] = (1, Harmless),
+        ["node/Storage/Snapshots/OwnedFiles.cs"] = (1, NoAdvice),
         ["tools/ClusterTool/Admission.cs"] = (1, "A_node_that_claims_foreign_slots_is_reset"),
-        ["tools/ClusterTool/Diagnosis.cs"] = (2, Harmless),
-        ["tools/ClusterTool/DurabilityCommand.cs"] = (1, Harmless),
-        ["tools/ClusterTool/DurableShards.cs"] = (1, Harmless),
-        ["tools/ClusterTool/NodeCommands.cs"] = (1, Harmless),
-        ["tools/ClusterTool/Recovery/NodeIncidents.cs"] = (2, "A_member_with_unusable_records_returns"),
-        ["tools/ClusterTool/ReshardCommands.cs"] = (1, Harmless),
+        ["tools/ClusterTool/Diagnosis.cs"] = (2, "Removing_the_nodes_that_the_tools_name"),
+        ["tools/ClusterTool/DurabilityCommand.cs"] = (1, "Removing_the_nodes_that_the_tools_name"),
+        ["tools/ClusterTool/DurableShards.cs"] = (1, "Removing_the_nodes_that_the_tools_name"),
+        ["tools/ClusterTool/NodeCommands.cs"] = (1, NoAdvice),
+        ["tools/ClusterTool/Recovery/DurableIncident.cs"] = (1, "The_keys_of_a_lost_shard_come_back"),
+        ["tools/ClusterTool/Recovery/NodeIncidents.cs"] = (3, "A_stopped_shard_serves_again_and_a_node_with_damaged"),
+        ["tools/ClusterTool/Recovery/SlotIncidents.cs"] = (1, "The_keys_of_a_lost_shard_come_back"),
+        ["tools/ClusterTool/ReshardCommands.cs"] = (1, "The_file_of_an_interrupted_plan_is_named"),
         ["tools/ClusterTool/RestoreCommand.cs"] = (3, "The_missing_keys_of_a_lost_shard_come_back"),
-        ["tools/ClusterTool/ScaleCommand.cs"] = (1, Harmless),
-        ["tools/ClusterTool/ScaleSteps.cs"] = (1, Harmless),
-        ["tools/ClusterTool/ShardHealth.cs"] = (1, Harmless),
+        ["tools/ClusterTool/ScaleCommand.cs"] = (1, "At_the_limit_of_memory_keys_can_be_deleted"),
+        ["tools/ClusterTool/ScaleSteps.cs"] = (1, NoAdvice),
+        ["tools/ClusterTool/ShardHealth.cs"] = (1, "A_replica_of_another_server_is_removed"),
         ["tools/ClusterTool/SlotImport.cs"] = (2, "After_CLUSTER_FORGET_the_slots_move"),
-        ["tools/ClusterTool/SlotMover.cs"] = (2, "Keys_that_are_in_the_way_of_a_move_survive"),
+        ["tools/ClusterTool/SlotMover.cs"] = (2, "With_replace_fix_and_reshard_keep_the_values"),
         ["tools/ClusterTool/TransferCommands.cs"] = (3, "An_import_overwrites_a_key_of_the_cluster_only"),
     };
 
@@ -71,7 +76,7 @@ public sealed partial class AdviceTests
     public void The_tests_of_the_table_exist()
     {
         string[] tests = [.. Repository.Files("*Tests.cs", "tests").Select(Repository.Read)];
-        Assert.All(Played.Values.Select(static row => row.Test).Where(static name => name != Harmless),
+        Assert.All(Played.Values.Select(static row => row.Test).Where(static name => name != NoAdvice),
             name => Assert.Contains(tests, text => text.Contains("void " + name, StringComparison.Ordinal)));
     }
 

@@ -80,7 +80,8 @@ public sealed class RecoveryTests
         scene.World.RunFor(2 * Second);
         RecoveryPlan plan = Look(scene);
         Assert.Equal(IncidentKind.ReturnedShard, Assert.Single(plan.Incidents).Kind);
-        Assert.Empty(plan.Orders);
+        Assert.Equal([OrderKind.Fetch, OrderKind.Restore, OrderKind.Stop, OrderKind.Remove, OrderKind.Stop, OrderKind.Remove],
+            plan.Orders.Select(static order => order.Kind));
         Assert.Contains("keys=10", scene.Ask(0, "INFO", "keyspace"), StringComparison.Ordinal);
     }
 
@@ -163,6 +164,26 @@ public sealed class RecoveryTests
         scene.Kill(0);
         Recover(scene);
         scene.Await(() => Count(scene, 3, 10) == 10, 10 * Second, "the replica serves all keys");
+    }
+
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public void A_primary_with_a_full_disk_hands_over_and_no_write_is_lost(bool isDurable)
+    {
+        using var scene = new DurableScene(OneShard, switchesOn: isDurable);
+        // A durable shard would hand over by itself.
+        for (int seat = 1; seat <= 2; seat++) scene.Ask(seat, "CONFIG", "SET", "cluster-replica-no-failover", "yes");
+        Write(scene, 0, 0, 10);
+        scene[0].Machine.Disk.CapacityBytes = 0;
+        scene.Await(() => scene.Ask(0, "SET", Key, new string('x', 50_000)) != "OK", 10 * Second, "a refusal");
+        RecoveryPlan plan = AwaitOrders(scene);
+        Assert.Equal((IncidentKind.CannotStore, "OK"), (plan.Incidents[0].Kind, Send(scene, Assert.Single(plan.Orders))));
+        int heir = plan.Orders[0].Address == Address(scene, 1) ? 1 : 2;
+        scene.Await(() => scene.Ask(heir, "SET", Key, "new") == "OK", 10 * Second, "a write");
+        Assert.Equal(10, Count(scene, heir, 10));
+        scene[0].Machine.Disk.CapacityBytes = long.MaxValue;
+        Recover(scene);
     }
 
     private static string Address(DurableScene scene, int seat) => $"{scene[seat].Machine.Address}:{scene[seat].Port}";

@@ -151,7 +151,7 @@ public sealed class DurabilityToolTests : IDisposable
     }
 
     [Theory]
-    [InlineData("check", "storage_error:the disk is full", "cannot store: the disk is full.")]
+    [InlineData("check", "storage_error:the disk is full", "cannot store: the disk is full. As a replica")]
     [InlineData("doctor", "storage_error:the disk is full", "cannot store: the disk is full.")]
     [InlineData("check", "data_incomplete:1", "lacks commands of its append-only file")]
     [InlineData("doctor", "data_incomplete:1", "lacks commands of its append-only file")]
@@ -163,7 +163,8 @@ public sealed class DurabilityToolTests : IDisposable
         (int code, string output) = Run(command, _a.Address);
         Assert.Equal(1, code);
         Assert.Contains($"Node {_replica.Address} {expected}", output, StringComparison.Ordinal);
-        Assert.Contains($"--cluster recover {_a.Address}", output, StringComparison.Ordinal);
+        // For the disk of a replica, recover has no way of its own.
+        Assert.Equal(field == "data_incomplete:1", output.Contains($"--cluster recover {_a.Address}", StringComparison.Ordinal));
     }
 
     [Fact]

@@ -68,6 +68,7 @@ public sealed class DurableShardsTests : IDisposable
         (int code, string output) = ScriptedCluster.Run("del-node", _a.Address, _replica.Id);
         Assert.True(code == 0, output);
         Assert.Equal(3, looks);
+        Assert.EndsWith($"[OK] Node {_replica.Address} has been removed from the cluster.\n", output, StringComparison.Ordinal);
     }
 
     [Fact]

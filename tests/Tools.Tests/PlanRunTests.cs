@@ -127,6 +127,10 @@ public sealed class PlanRunTests : IDisposable
         Assert.Equal(1, Reshard());
         (_, _, string text) = Run("reshard", _a.Address, "--json", "--from", _a.Id, "--to", _b.Id, "--slots", "3", "--dry-run");
         Assert.Contains($"delete {Directory.GetFiles(_state).Single()}\n", text, StringComparison.Ordinal);
+        File.Delete(Directory.GetFiles(_state).Single());
+        (_, _, text) = Run("reshard", _a.Address, "--json", "--from", _a.Id, "--to", _b.Id, "--slots", "3", "--dry-run");
+        Assert.DoesNotContain("An earlier run", text, StringComparison.Ordinal);
+        Assert.Equal(["hello"], _a.Keys[0]);
     }
 
     [Fact]

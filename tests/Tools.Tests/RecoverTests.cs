@@ -102,9 +102,16 @@ public sealed class RecoverTests : IDisposable
     public void A_member_whose_log_has_failed_commands_is_taken_only_by_name()
     {
         Says(_b, 10, "data_term:1 data_offset:500 data_incomplete:1");
-        AssertRefused("Copy its directory first", Recover("yes"));
+        AssertRefused("and restart it", Recover("yes"));
         Recover("yes", "--from", _b.Address);
         Assert.Equal([_b], TakenOver());
+    }
+
+    [Fact]
+    public void A_restart_is_offered_for_a_member_whose_data_is_only_in_its_log()
+    {
+        Says(_c, 0, "data_state:empty data_only_in_log:1");
+        Assert.Contains($"Way 2: Restart {_c.Address}", Recover("no").Output, StringComparison.Ordinal);
     }
 
     [Fact]

@@ -15,8 +15,8 @@ public sealed class RecoveryPageTests : PageScene
         begin() { for node; do hexad server c/$node/redis-*.conf --daemonize yes; done; }
         await() { text=$1; shift; until "$@" 2>&1 | grep -q -e "$text"; do sleep 0.1; done; }
         third() { await "durability_state:$2" hexad cli -h 127.0.0.$1 -p 6381 info durability; }
-        write() { test "$(seq $1 $2 | sed "s/.*/set k& ${3:-v}/" | hexad cli -c | grep -c '^OK')" = $(($2 - $1 + 1)); }
-        count() { seq 1 $1 | sed 's/.*/get k&/' | hexad cli -c | grep -c "^${2:-v}$" || :; }
+        write() { test "$(seq $1 $2 | sed "s/.*/set k& ${3:-v}/" | hexad cli -c ${at:-} | grep -c '^OK')" = $(($2 - $1 + 1)); }
+        count() { seq 1 $1 | sed 's/.*/get k&/' | hexad cli -c ${at:-} | grep -c "^${2:-v}$" || :; }
         """;
 
     [Fact]
@@ -45,7 +45,8 @@ public sealed class RecoveryPageTests : PageScene
         begin 127.0.0.2-6379
         await PONG hexad cli -h 127.0.0.2 ping
         await "do not respond: $old" hexad cli --cluster recover 127.0.0.1:6379
-        """, Step("A node's records are damaged", 0).Replace("OLD-ID", "$old", StringComparison.Ordinal), """
+        """, Step("A node's records are damaged", 0), """
+        test $(hexad cli cluster nodes | grep -c $old) = 0
         await durability_state:in-sync hexad cli -h 127.0.0.2 info durability
         test $(hexad cli -h 127.0.0.2 dbsize) = $(hexad cli dbsize) -a $(count 300) = 300
         """);
@@ -66,10 +67,93 @@ public sealed class RecoveryPageTests : PageScene
         write 1 50 newest
         begin 127.0.0.3-6381 127.0.0.1-6381
         await 'is back' hexad cli --cluster recover 127.0.0.1:6379 --cluster-patience 0
-        ln -s c/127.0.0.3-6381/dump.rdb .
 
-        """ + Step("A lost shard is back", 0) + "test $(count 300 newest) = 50 -a $(count 300 new) = 250",
+        """ + Step("A lost shard is back", 0) + """
+        test $(count 300 newest) = 50 -a $(count 300 new) = 250 -a $(hexad cli cluster nodes | grep -c 6381) = 0
+        test -s c/127.0.0.3-6381/dump.rdb -a -s c/127.0.0.1-6381/dump.rdb
+        """,
         "hexad cli --cluster recover 127.0.0.1:6379");
+
+    [Fact]
+    public void A_single_shard_is_recovered_and_gets_keys_back_from_a_stopped_member_and_a_kept_log() => Run(Tools, """
+        hexad up --durable --single-shard --detach --dir c
+        write 1 100
+        end 127.0.0.3-6379
+        write 101 300
+        end 127.0.0.1-6379 127.0.0.2-6379
+        begin 127.0.0.3-6379
+        at='-h 127.0.0.3'
+        await durability_state:stopped hexad cli $at info durability
+        hexad cli $at --rdb stopped.rdb
+        hexad check-rdb stopped.rdb
+        hexad cli --cluster recover 127.0.0.3:6379 --cluster-yes
+        test $(count 300) = 100
+        begin 127.0.0.1-6379
+        await 'kept-.*/appendonly.aof.1.incr.aof' find c/127.0.0.1-6379
+        hexad cli --cluster restore 127.0.0.3:6379 c/127.0.0.1-6379/appendonlydir/kept-* --cluster-only-missing
+        test $(count 300) = 300
+        rm -r c/127.0.0.2-6379
+        hexad up --detach --dir c | grep 'cluster recover' > advice
+        sh -e advice <<END
+        yes
+        END
+        await durability_state:in-sync hexad cli -h 127.0.0.2 info durability
+        test $(hexad cli -h 127.0.0.2 dbsize) = 300 -a $(hexad cli cluster nodes | wc -l) = 3
+        """);
+
+    [Fact]
+    public void Up_starts_the_other_shards_when_the_directories_of_one_are_removed() => Run(Tools, """
+        hexad up --durable --detach --dir c
+        write 1 100
+        lost=$(hexad cli -h 127.0.0.3 -p 6381 dbsize)
+        hexad down --dir c
+        rm -r c/*-6381
+        hexad up --detach --dir c | sed -n 's/ --cluster-to .*/& --cluster-yes/p' > advice
+        sh -e advice
+        test $(count 100) = $((100 - lost)) -a $(hexad cli cluster nodes | grep -c 6381) = 2 -a $(hexad cli cluster nodes | wc -l) = 6
+        hexad up --detach --dir c
+        """);
+
+    [Fact]
+    public void Removing_the_nodes_that_the_tools_name_loses_no_key() => Run(Tools, """
+        hexad up --single-shard --nodes 4 --detach --dir c
+        write 1 100
+        end 127.0.0.4-6379
+        await 'Start them, or remove them' hexad cli --cluster durability 127.0.0.1:6379 on
+        hexad cli --cluster doctor 127.0.0.1:6379 | grep -o '[^ ]*hexad cli --cluster del-node.*' | sh -e | grep 'has been removed'
+        hexad cli --cluster durability 127.0.0.1:6379 on
+        hexad cli --cluster del-node 127.0.0.1:6379 127.0.0.3:6379 | sed -n 's/.*switch durability off: //p' > advice
+        sh -e advice | grep OK
+        hexad cli --cluster del-node 127.0.0.1:6379 127.0.0.3:6379
+        test $(count 100) = 100 -a $(hexad cli -h 127.0.0.2 dbsize) = 100
+        """);
+
+    [Fact]
+    public void A_replica_of_another_server_is_removed_from_a_durable_shard_as_check_advises() => Run(Tools, """
+        hexad up --durable --nodes 3 --replicas 0 --detach --dir c
+        write 1 100
+        redis-server --port 7000 --cluster-enabled yes --daemonize yes --dir .
+        await OK hexad cli -p 7000 cluster meet 127.0.0.1 6379
+        await OK hexad cli -p 7000 cluster replicate $(hexad cli cluster myid)
+        await 'or remove it' hexad cli --cluster check 127.0.0.1:6379
+        hexad cli --cluster check 127.0.0.1:6379 | sed -n 's/.*or remove it: //p' | sh -e | grep 'has been removed'
+        test $(count 100) = 100
+        """);
+
+    [Fact]
+    public void A_node_whose_replay_has_failed_goes_on_only_when_it_is_named_and_keeps_its_log() => Run(Tools, """
+        hexad server --cluster-enabled yes --appendonly yes --daemonize yes --dir . --pidfile pid
+        await OK hexad cli cluster addslotsrange 0 16383
+        await OK hexad cli set k1 v
+        hexad cli shutdown
+        while [ -e pid ]; do sleep 0.05; done
+        printf '*3\r\n$5\r\nRPUSH\r\n$2\r\nk1\r\n$6\r\nunique\r\n' >> appendonlydir/appendonly.aof.1.incr.aof
+        hexad server --cluster-enabled yes --appendonly yes --daemonize yes --dir .
+        await 'lacks commands' hexad cli --cluster recover 127.0.0.1:6379 --cluster-yes
+        """, Step("A replay has failed", 0), """
+        await 'kept-.*/appendonly.aof.1.incr.aof' grep -rl unique appendonlydir
+        test $(count 1) = 1
+        """);
 
     [Fact]
     public void A_full_disk_is_named_and_freeing_it_loses_nothing() => Run(Tools, """

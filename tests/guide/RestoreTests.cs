@@ -77,6 +77,39 @@ public sealed class RestoreTests : IDisposable
         Assert.Equal("only here", Ask(2, "GET", "{b}2"));
     }
 
+    [Fact]
+    public void With_replace_fix_and_reshard_keep_the_values_of_the_owner_and_all_other_keys()
+    {
+        Assert.Equal(0, Tool("create", Address, $"127.0.0.1:{_port + 1}", $"127.0.0.1:{_port + 2}").Code);
+        (string owner, string target) = (Ask(0, "CLUSTER", "MYID"), Ask(2, "CLUSTER", "MYID"));
+        // The slots 0 and 1, which reshard takes first.
+        foreach ((string slot, string tag) in ((string, string)[])[("0", "{06S}"), ("1", "{Qi}")])
+        {
+            Patience.Until(() => Ask(0, "MSET", tag + "both", "owner", tag + "one", "owner") == "OK", "the first shard serves");
+            Ask(2, "CLUSTER", "SETSLOT", slot, "IMPORTING", owner);
+            using (var other = Connection.Open(new Endpoint("127.0.0.1", _port + 2)))
+                Patience.Until(() => !other.Call("ASKING").IsError && !other.Call("SET", tag + "both", "old").IsError, "the key is set");
+            if (slot == "0") Ask(0, "CLUSTER", "SETSLOT", slot, "MIGRATING", target);
+            else Ask(2, "CLUSTER", "SETSLOT", slot, "STABLE");
+            string[] command = slot == "0" ? ["fix", Address]
+                : ["reshard", Address, "--cluster-from", owner, "--cluster-to", target, "--cluster-slots", "1"];
+
+            Outcome refused = Tool(command);
+            Assert.True(refused.Code == 1 && (slot != "0" || refused.Output.Contains("--cluster-replace", StringComparison.Ordinal)),
+                refused.ToString());
+            Outcome replaced = Tool([.. command, "--cluster-replace"]);
+            Assert.True(replaced.Code == 0, replaced.ToString());
+            Assert.Equal(["owner", "owner", "2"],
+                [Ask(2, "GET", tag + "both"), Ask(2, "GET", tag + "one"), $"{CountKeys(2, slot)}"]);
+        }
+    }
+
+    private long CountKeys(int node, string slot)
+    {
+        using var connection = Connection.Open(new Endpoint("127.0.0.1", _port + node));
+        return connection.Call("CLUSTER", "COUNTKEYSINSLOT", slot).Integer;
+    }
+
     private ServerProcess StartNode(int port)
     {
         string folder = Directory.CreateDirectory(Path.Combine(_folder, $"{port}")).FullName;

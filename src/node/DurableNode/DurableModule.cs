@@ -60,7 +60,11 @@ public sealed class DurableModule(NodeState node, ServingModule serving, Replica
     private string Path => cluster.ConfigPath + ".records";
 
     /// <inheritdoc/>
-    public void Start() => replication.Kept.TakeoverTime = () => Status.Record?.Term.TakeoverTime ?? 0;
+    public void Start()
+    {
+        replication.Kept.TakeoverTime = () => Status.Record?.Term.TakeoverTime ?? 0;
+        replication.Kept.HasShardStopped = () => Status.State == MemberState.Stopped;
+    }
 
     /// <summary>Reads the file, before nodes.conf: gossip must not take a step without knowing whether this node is a member.</summary>
     public void Load(Action then) => node.Host.Submit(new FileWork

@@ -34,6 +34,9 @@ public sealed class KeptData(NodeState node, Functions functions, StorageModule 
     /// <summary>Returns the time of the last takeover that the member's record knows, or 0.</summary>
     public Func<long> TakeoverTime { get; set; } = static () => 0;
 
+    /// <summary>Returns whether the member's shard waits for an operator.</summary>
+    public Func<bool> HasShardStopped { get; set; } = static () => false;
+
     /// <summary>The name of the last file that was saved since the start; empty if there is none.</summary>
     public string LastFile { get; private set; } = "";
 
@@ -64,7 +67,7 @@ public sealed class KeptData(NodeState node, Functions functions, StorageModule 
         return false;
     }
 
-    /// <summary>The data has a part of a script, and is dropped next. Unless the log has it, a snapshot is the only way to keep it.</summary>
+    /// <summary>The data has a part of a script, and is dropped next. Unless the log has it, only a snapshot can keep it.</summary>
     internal void SaveWithPartOfScript()
     {
         if (ClaimWithData is not { } claim || _isSaving || (storage.Aof.IsComplete && !storage.Aof.Writer.HasFailed)) return;

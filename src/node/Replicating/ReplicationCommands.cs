@@ -374,7 +374,8 @@ public static class ReplicationCommands
             return false;
         }
 
-        if (replication.IsReplica && !replication.Replica.IsLinkUp)
+        // An operator can save the data of a shard that has stopped. PSYNC still needs a term: see ShardMember.Refusal.
+        if (replication.IsReplica && !replication.Replica.IsLinkUp && !replication.Kept.HasShardStopped())
         {
             call.Reply.Error("NOMASTERLINK Can't SYNC while not connected with my master"u8);
             return false;

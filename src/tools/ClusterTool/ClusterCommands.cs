@@ -86,7 +86,8 @@ public static class ClusterCommands
             ("replace", "Overwrites existing keys, which undoes all writes to them since the backup")),
         new("doctor", -1, AnyNode, "Reports what is wrong with a cluster, and how to mend it."),
         new("recover", -1, AnyNode, "Explains why a shard does not serve and what each way out loses, and takes the best one.",
-            ("from <arg>", "host:port of the member to go on with (default: the one with the most data)"), Patience),
+            ("from <arg>", "host:port of the member to go on with (default: the one with the most data)"),
+            ("to <arg>", "host:port of an empty node that replaces a lost one"), Patience),
         new("help", 0, "", "Prints this help."),
     ];
 

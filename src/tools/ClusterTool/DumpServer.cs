@@ -7,8 +7,8 @@ using Hexad.Client;
 namespace Hexad.ClusterTool;
 
 /// <summary>
-/// A server on this machine that has loaded an RDB file, so that its keys can be read. It listens only on a Unix socket, writes nothing,
-/// and ends with this process, even if that is killed.
+/// A server on this machine that has loaded an RDB file or an append-only file, so that its keys can be read. It listens only on a Unix
+/// socket, changes none of these files, and ends with this process, even if that is killed.
 /// </summary>
 internal sealed class DumpServer : IDisposable
 {
@@ -34,9 +34,7 @@ internal sealed class DumpServer : IDisposable
     {
         (string program, string[] leading) = Invocation.Server;
         var start = new ProcessStartInfo("/bin/sh") { RedirectStandardInput = true, UseShellExecute = false };
-        // A server creates a lock file beside its dump, which must not be in the folder of the backup.
-        File.CreateSymbolicLink(Path.Combine(_folder, "dump.rdb"), Path.GetFullPath(file));
-        string[] options = ["--port", "0", "--unixsocket", Socket, "--save", "", "--appendonly", "no", "--logfile", LogFile,
+        string[] options = ["--port", "0", "--unixsocket", Socket, "--save", "", .. Provide(file), "--logfile", LogFile,
             "--databases", databases.ToString(), "--dir", _folder];
         foreach (string word in (string[])["-c", Launch, program, _folder, .. leading, .. options]) start.ArgumentList.Add(word);
         _process = Process.Start(start)!;
@@ -45,6 +43,10 @@ internal sealed class DumpServer : IDisposable
     private string Socket => Path.Combine(_folder, "socket");
 
     private string LogFile => Path.Combine(_folder, "log");
+
+    /// <summary>The manifest of an append-only file in a directory; null if that is no such directory.</summary>
+    public static string? ManifestIn(string path) =>
+        Directory.Exists(path) && Directory.GetFiles(path, "*.manifest", new EnumerationOptions()) is [string manifest] ? manifest : null;
 
     /// <summary>Loads a file and connects to the server; null after an error, which is printed.</summary>
     public static DumpServer? Load(string file, int databases, ClusterLog log, out ClusterNode? node)
@@ -56,7 +58,17 @@ internal sealed class DumpServer : IDisposable
             return null;
         }
 
-        var server = new DumpServer(file, databases);
+        DumpServer server;
+        try
+        {
+            server = new DumpServer(file, databases);
+        }
+        catch (Exception e) when (e is IOException or UnauthorizedAccessException)
+        {
+            log.Bad($"[ERR] {file} cannot be loaded: {e.Message}");
+            return null;
+        }
+
         while (!server.IsLoaded())
         {
             if (!server._process.WaitForExit(LookEveryMs)) continue;
@@ -77,6 +89,20 @@ internal sealed class DumpServer : IDisposable
         _process.StandardInput.Close();
         _process.WaitForExit();
         _process.Dispose();
+    }
+
+    // Returns the options that load it. A server creates a lock file beside its dump, and writes to its append-only file.
+    private string[] Provide(string path)
+    {
+        if (ManifestIn(path) is not { } manifest)
+        {
+            File.CreateSymbolicLink(Path.Combine(_folder, "dump.rdb"), Path.GetFullPath(path));
+            return ["--appendonly", "no"];
+        }
+
+        string copy = Directory.CreateDirectory(Path.Combine(_folder, "appendonlydir")).FullName;
+        foreach (string file in Directory.GetFiles(path)) File.Copy(file, Path.Combine(copy, Path.GetFileName(file)));
+        return ["--appendonly", "yes", "--appendfilename", Path.GetFileNameWithoutExtension(manifest)];
     }
 
     private bool IsLoaded()

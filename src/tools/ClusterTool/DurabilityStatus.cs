@@ -62,6 +62,9 @@ public sealed class DurabilityStatus
     /// <summary>Whether its release saves the data that it gives up after a takeover.</summary>
     public bool KeepsData => Has("kept_file");
 
+    /// <summary>Whether its append-only file has data that it has dropped from memory.</summary>
+    public bool HasDataOnlyInLog => Number("data_only_in_log") == 1;
+
     /// <summary>The slots of its record; null if it does not say.</summary>
     public SlotSet? Slots => Has("slots") ? field ??= SlotSet.Parse(Text("slots"), ',') : null;
 

@@ -164,7 +164,14 @@ public sealed class NodeCommands(ClusterRequest request, ClusterLog log)
         {
             Facts = [("node", leaving.Address), ("id", leaving.Id)],
         });
-        return _run.Run(new Plan(steps));
+        return RunRemoval(new Plan(steps), leaving.Address);
+    }
+
+    private int RunRemoval(Plan plan, string name)
+    {
+        int exitCode = _run.Run(plan);
+        if (exitCode == 0 && !request.DryRun) log.Good($"[OK] Node {name} has been removed from the cluster.");
+        return exitCode;
     }
 
     /// <summary>
@@ -209,7 +216,7 @@ public sealed class NodeCommands(ClusterRequest request, ClusterLog log)
             return 1;
         }
 
-        return _run.Run(new Plan([new PlanStep("forget", $"Remove {id}, which cannot be reached, from the cluster", () =>
+        return RunRemoval(new Plan([new PlanStep("forget", $"Remove {id}, which cannot be reached, from the cluster", () =>
         {
             log.Step(">>> The node cannot be reached. Sending CLUSTER FORGET messages to the cluster...");
             return map.Nodes.Aggregate(true, (isForgotten, node) => node.Forget(gone.Id) && isForgotten)
@@ -217,7 +224,7 @@ public sealed class NodeCommands(ClusterRequest request, ClusterLog log)
         })
         {
             Facts = [("id", gone.Id)],
-        }]));
+        }]), id);
     }
 
     /// <summary>set-timeout host:port milliseconds — sets cluster-node-timeout on all nodes; returns the exit code.</summary>

@@ -8,8 +8,8 @@ using Hexad.Wire.Bus;
 namespace Hexad.ClusterTool;
 
 /// <summary>
-/// The command restore: copies the keys of a backup, or of one RDB file, to a cluster, which may have another number of primaries. What
-/// the cluster has already may be newer, so it is overwritten only with <c>replace</c>.
+/// The command restore: copies the keys of a backup, an RDB file or an append-only file to a cluster, which may have another number of
+/// primaries. What the cluster has already may be newer, so it is overwritten only with <c>replace</c>.
 /// </summary>
 internal sealed class RestoreCommand(ClusterRequest request, ClusterLog log)
 {
@@ -59,7 +59,13 @@ internal sealed class RestoreCommand(ClusterRequest request, ClusterLog log)
     private List<BackupDump>? CheckedDumps(string path, SlotSet slots, out bool isComplete)
     {
         (string unreadable, isComplete) = ("", false);
-        // A single file does not say which slots its node had.
+        // The files of one node do not say which slots it had. An append-only file is checked when it is loaded.
+        if (DumpServer.ManifestIn(path) is not null)
+        {
+            isComplete = true;
+            return [new BackupDump(path, 0, slots)];
+        }
+
         List<BackupDump>? dumps = File.Exists(path) ? [new BackupDump(path, 0, slots)] : new BackupFolder(path).Read(out unreadable);
         if (request.OnlySlots is not null) dumps?.RemoveAll(dump => !dump.Slots.Overlaps(slots.Bits));
         List<string> faults = dumps is null ? [unreadable] : [.. dumps.Select(BackupFolder.FaultOf).OfType<string>()];

@@ -187,8 +187,11 @@ public sealed class ShardHealth(IReadOnlyList<ShardNode> nodes, IReadOnlyList<No
         {
             if (node.Storage?.Fault is { } fault)
             {
-                yield return new Finding($"Node {node.Address} cannot store: {fault}.", "As a primary, it refuses writes.",
-                    $"Free space on its disk, or repair it. For the other ways: {Recover}");
+                bool mayHandOver = !node.View.IsSlave && nodes.Any(other => other.View.MasterId == node.View.Id
+                    && other is { Status.State: "in-sync", Storage.CannotStore: false });
+                yield return new Finding($"Node {node.Address} cannot store: {fault}.",
+                    node.View.IsSlave ? "As a replica, it cannot take over." : "As a primary, it refuses writes.",
+                    "Free space on its disk, or repair it." + (mayHandOver ? $" Or hand its shard over: {Recover}" : ""));
             }
 
             if (node.Storage is { HasFailedReplay: true })

@@ -116,6 +116,20 @@ public sealed class AdviceTests
         return scene;
     }
 
+    [Fact]
+    public void At_the_limit_of_memory_keys_can_be_deleted_and_no_other_key_goes()
+    {
+        var family = new Family();
+        NetHost host = family.Add(6379);
+        family.Run(host, "SET kept 1");
+        family.Run(host, "SETRANGE large 8000000 x");
+        family.Run(host, "CONFIG SET maxmemory 6mb lazyfree-lazy-user-del no");
+        Assert.Contains("Delete keys", family.Run(host, "MEMORY DOCTOR"), StringComparison.Ordinal);
+        Assert.StartsWith("-OOM", family.Run(host, "SET next 1"), StringComparison.Ordinal);
+        Assert.Equal((":1\r\n", "+OK\r\n"), (family.Run(host, "DEL large"), family.Run(host, "SET next 1")));
+        Assert.Equal(2, host.KeyCount());
+    }
+
     private static void AssertAllKeys(ShardScene scene)
     {
         scene.AwaitSuccessor();

@@ -54,19 +54,36 @@ public sealed class KeptFilesTests
         family.Net.Run(100);
         Assert.True(host.Node.Storage.Aof.HasFailedCommands);
         host.Hanging = isKilledBeforeTheMove ? FileVerb.Delete : null;
-        for (int i = 0; i < 2; i++)
+        for (int i = 0; i < (isKilledBeforeTheMove ? 1 : 2); i++)
         {
             Assert.StartsWith("+Background", family.Run(host, "BGREWRITEAOF"), StringComparison.Ordinal);
             family.Net.Run(500);
             Assert.False(host.Node.Storage.Aof.HasFailedCommands);
-            host.Hanging = null;
-            if (isKilledBeforeTheMove && i == 0) break;
         }
 
-        // The worker of the first process hangs for good.
+        // Another process finds the files where the first has left them.
         if (isKilledBeforeTheMove) host = Load(host.Disk);
         Assert.Equal(3, KeptLog(host).Count);
         Assert.True(Load(KeptLog(host)).Node.Storage.Aof.HasFailedCommands);
+    }
+
+    [Fact]
+    public void A_restart_after_the_cause_has_been_mended_brings_the_failed_command_and_the_shard_back()
+    {
+        var scene = new ShardScene(isDurable: true, MemberFiles.Always);
+        scene.Write(0, 2);
+        scene.Net.Hosts.ForEach(static host => host.Kill());
+        string path = scene[0].LogPath();
+        Edit(scene[0], path, "$3\r\nSET\r\n$4\r\nkey1", "$5\r\nRPUSH\r\n$4\r\nkey0");
+        scene.Start(scene[0]);
+        scene.Net.Run(3000);
+        Assert.Equal(("1", 1), (scene.Field(scene[0], "aof_load_failed_commands"), scene[0].KeyCount()));
+        scene[0].Kill();
+        Edit(scene[0], path, "$5\r\nRPUSH\r\n$4\r\nkey0", "$3\r\nSET\r\n$4\r\nkey1");
+        scene.Start(scene[0]);
+        Assert.Equal(("0", "known"), (scene.Field(scene[0], "aof_load_failed_commands"), scene.Field(scene[0], "durability_data_state")));
+        scene.TakeOver(scene[0]);
+        Assert.Equal(2, scene[0].KeyCount());
     }
 
     [Fact]
@@ -79,8 +96,7 @@ public sealed class KeptFilesTests
         family.Run(first, "SET key1 1");
         family.AwaitSame(second, first);
         family.Run(second, "REPLICAOF NO ONE");
-        first.Disk[first.LogPath()] = Encoding.Latin1.GetBytes(Encoding.Latin1.GetString(first.Disk[first.LogPath()])
-            .Replace("$3\r\nSET\r\n$4\r\nkey1", "$5\r\nRPUSH\r\n$4\r\nkey0", StringComparison.Ordinal));
+        Edit(first, first.LogPath(), "$3\r\nSET\r\n$4\r\nkey1", "$5\r\nRPUSH\r\n$4\r\nkey0");
         family.Reboot(first, orderly: false);
         family.Net.Run(100);
         family.Follow(first, second);
@@ -144,9 +160,10 @@ public sealed class KeptFilesTests
         ScriptScene.SendSlowly(host, host.Connect(), $"EVAL \"redis.call('set', 'half', 1) {ScriptScene.Endless}\" 0");
 
     // A command that fails follows the first SET.
-    private static void Spoil(NetHost host) => host.Disk[host.LogPath()] = Encoding.Latin1.GetBytes(
-        Encoding.Latin1.GetString(host.Disk[host.LogPath()]).Replace("key0\r\n$1\r\n0\r\n", "key0\r\n$1\r\n0\r\n" + Failing,
-            StringComparison.Ordinal));
+    private static void Spoil(NetHost host) => Edit(host, host.LogPath(), "key0\r\n$1\r\n0\r\n", "key0\r\n$1\r\n0\r\n" + Failing);
+
+    private static void Edit(NetHost host, string path, string old, string text) =>
+        host.Disk[path] = Encoding.Latin1.GetBytes(Encoding.Latin1.GetString(host.Disk[path]).Replace(old, text, StringComparison.Ordinal));
 
     // The kept files, as they are after the directory has been copied to appendonlydir of another server.
     private static Dictionary<string, byte[]> KeptLog(NetHost host) => host.Disk

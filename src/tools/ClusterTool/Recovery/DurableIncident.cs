@@ -34,27 +34,49 @@ internal sealed class DurableIncident
     /// <summary>Null if the shard serves with a majority. <paramref name="chosen"/>: the address of the operator's choice.</summary>
     public Incident? Find(string? chosen)
     {
-        if (_status.HasLostAllSlots) return Returned();
+        if (_status.HasLostAllSlots) return Returned(chosen);
         if (_status.State == "primary") return _status.Warnings.Contains("no-majority") ? LostVoters() : null;
         return _members.All(static member => member.Status!.State == "stopped" && !member.IsLoading) ? Stopped(chosen) : NoPrimary();
     }
 
     // A takeover would delete the keys of slots that the shard has lost.
-    private Incident Returned()
+    private Incident Returned(string? chosen)
     {
         var ranking = new DataRanking(_members, _status);
-        CommandText commands = _survey.Commands;
-        string other = _survey.Nodes.Except(_members).FirstOrDefault()?.Address ?? "HOST:PORT";
+        Respondent best = _members.FirstOrDefault(member => member.Address == chosen) ?? ranking.Best;
+        string other = _survey.Nodes.FirstOrDefault(static node => node.Self.Slots.Count > 0)?.Address ?? _survey.Any;
+        string file = $"kept-{best.Id[..8]}.rdb";
+        List<Order> orders = best.Keys == 0 ? [] :
+        [
+            new Order(best.Address, [file]) { Kind = OrderKind.Fetch },
+            new Order(other, [file, _status.TakenSlots]) { Kind = OrderKind.Restore },
+        ];
+        // One at a time, since they may be voters of other shards. After an interruption, the best one is still there.
+        foreach (Respondent member in _members.OrderBy(member => member == best))
+        {
+            orders.Add(new Order(member.Address, ["SHUTDOWN", "SAVE", "NOW"]) { Kind = OrderKind.Stop });
+            orders.Add(new Order(other, [member.Id]) { Kind = OrderKind.Remove });
+        }
+
         return new Incident(IncidentKind.ReturnedShard, string.Join('\n', [
             $"The shard of {_newest.Address} is back, but its slots {_status.TakenSlots} have been given to others. It serves no keys.",
             .. _members.Select(ranking.Describe)]),
         [
-            new WayOut($"Send {ranking.Best.Address} SHUTDOWN SAVE, and copy the keys from its dump:\n"
-                + $"{SlotIncidents.Restore(commands, other, "DUMP", _status.TakenSlots)}\n"
-                + $"Then stop the other members, and remove each member:\n{commands.Tool($"del-node {other} NODE")}",
-                "Keys that were written since stay as they are. Keys that were deleted since come back."),
-        ]);
+            new WayOut($"Copy the missing keys from {best.Address} into the cluster. Then stop the members, and remove them.",
+                "Keys that were written since stay as they are. Keys that were deleted since come back. The members keep their files.")
+            {
+                Orders = orders,
+            },
+        ])
+        {
+            Refusal = WhoLoads(),
+            Afterwards = [$"Do not start {string.Join(", ", _members.Select(static member => member.Address))} from their directories "
+                + "again: they may serve their old slots. With empty directories, they can be added as new nodes."],
+        };
     }
+
+    private string? WhoLoads() => _members.FirstOrDefault(static member => member.IsLoading) is { } loading
+        ? $"{loading.Address} is loading its data, which may be the most recent." : null;
 
     private Incident LostVoters()
     {
@@ -80,11 +102,9 @@ internal sealed class DurableIncident
     private Incident NoPrimary()
     {
         string story = $"{Shard} has no primary that responds.";
-        string? refusal = _members.FirstOrDefault(static member => member.IsLoading) is { } loading
-            ? $"{loading.Address} is loading its data, which may be the most recent."
-            : _members.FirstOrDefault(static member => member.Status!.State == "primary") is { } replaced
-                ? $"{replaced.Address} has been replaced, but still acts as the primary. Let it reach the others, or stop it."
-                : _survey.WhoHears(_absent);
+        string? refusal = WhoLoads() ?? (_members.FirstOrDefault(static member => member.Status!.State == "primary") is { } replaced
+            ? $"{replaced.Address} has been replaced, but still acts as the primary. Let it reach the others, or stop it."
+            : _survey.WhoHears(_absent));
         Respondent? barred = _members.FirstOrDefault(static member => member.Self.Has("nofailover") && member.Status!.IsLifeInSync);
         if (refusal is not null || barred is null)
         {
@@ -116,6 +136,12 @@ internal sealed class DurableIncident
                 "Nothing is lost if an in-sync member has kept its data: the shard then goes on by itself."));
         }
 
+        foreach (Respondent emptied in _members.Where(static member => member.Status!.HasDataOnlyInLog))
+        {
+            ways.Add(new WayOut($"Restart {emptied.Address}, and run this command again.",
+                "Its append-only file has data that it has dropped from memory, which may be the most recent."));
+        }
+
         ways.Add(new WayOut($"Go on with the data of {heir.Address}.", Effect(heir, ranking)) { Orders = [Takeover(heir)] });
         string[] unheard = [.. awaited.Where(id => _survey.Responds(id) && (DoesMajorityRespond || _members.Any(m => m.Id == id)))];
         return new Incident(IncidentKind.StoppedShard, string.Join('\n', [$"{Shard} has stopped. {Cause(ranking)}",
@@ -132,9 +158,9 @@ internal sealed class DurableIncident
         : $"{heir.Address} has the most data, but cannot store: {fault}. Free its disk first, which loses nothing. To go on with another "
         + $"member, add {_survey.Commands.Option("from")} HOST:PORT.";
 
-    // A takeover rewrites the logs, and what the members keep is only what they have loaded.
+    // After a takeover, such commands are only in a kept file.
     private string? WhyIncomplete(Respondent heir) => !heir.Storage.HasFailedReplay ? null
-        : $"Commands of the append-only file of {heir.Address} have failed, and a takeover rewrites that file. Copy its directory first. "
+        : $"Commands of the append-only file of {heir.Address} have failed. Mend the cause that its log names, and restart it. "
         + $"To go on without them, add {_survey.Commands.Option("from")} {heir.Address}.";
 
     private string Cause(DataRanking ranking)
@@ -154,7 +180,7 @@ internal sealed class DurableIncident
             : ranking.IsGuess ? "Writes that it lacks are lost."
             : "No member that responds has more. Acknowledged writes that it lacks are lost.";
         return $"This keeps its {heir.Keys} keys. {loss}\nThe other members copy its data, also those that return later. Each first "
-            + "saves what it gives up, as kept-*.rdb in its directory.";
+            + "saves what it gives up, as kept-*.rdb in its directory, and keeps its append-only file.";
     }
 
     private IEnumerable<string> Warnings(Respondent heir, DataRanking ranking)
@@ -169,12 +195,10 @@ internal sealed class DurableIncident
             yield return $"{heir.Address} deletes its keys of slots {taken}, which others have got. Send it SAVE, and copy its dump first.";
         if (heir.Storage.HasFailedReplay)
         {
-            yield return $"{heir.Address} lacks the commands that have failed at its start; its log names them. Its append-only file has "
-                + "them: to keep them, remove the cause and restart it first.";
+            yield return $"{heir.Address} lacks the commands that have failed at its start; its log names them. It keeps the files that "
+                + "have them in appendonlydir/kept-*.";
         }
 
-        foreach (Respondent other in _members.Where(member => member != heir && member.Storage.HasFailedReplay))
-            yield return $"The append-only file of {other.Address} has commands that it has not loaded. Copy its directory first.";
         foreach (Respondent older in _members.Where(member => member != heir && member.Keys > 0 && !member.Status!.KeepsData))
             yield return $"{older.Address} runs a release that does not save the data which it gives up. Copy its directory first.";
     }

@@ -25,14 +25,10 @@ internal sealed class NodeIncidents(Survey survey)
         }
     }
 
-    public IEnumerable<Incident> Replays() => survey.Nodes.Where(static node => node.Storage.HasFailedReplay).Select(static node =>
-        new Incident(IncidentKind.FailedReplay, $"{node.Address} lacks commands of its append-only file, which have failed at its start.",
-        [
-            node.Self.IsSlave && node.Status is not { State: "stopped" }
-                ? new WayOut("Wait until it has copied all data from its primary.", "Nothing is lost.")
-                : new WayOut("Copy its directory, remove the cause that its log names, and restart it.",
-                    "Nothing is lost while the file has not been rewritten."),
-        ]));
+    /// <summary><paramref name="chosen"/>: the address of the node with whose data the operator wants to go on.</summary>
+    public IEnumerable<Incident> Replays(string? chosen) =>
+        survey.Nodes.Where(static node => node.Storage.HasFailedReplay).Select(node => new Incident(IncidentKind.FailedReplay,
+            $"{node.Address} lacks commands of its append-only file, which have failed at its start.", [.. WaysOfReplay(node, chosen)]));
 
     /// <summary>Absent nodes, except for those with these names, which another incident is about.</summary>
     public IEnumerable<Incident> Absences(IEnumerable<string> named)
@@ -44,12 +40,63 @@ internal sealed class NodeIncidents(Survey survey)
         [
             new WayOut("Start them, one at a time.", "A member of a shard that serves catches up by itself."),
             new WayOut("Replace each that is gone, or whose records are damaged: move its directory aside, start an empty node, and run\n"
-                + $"{commands.Tool($"add-node NEW-NODE {survey.Any} {commands.Option("slave")}")}\n"
-                + commands.Tool($"del-node {survey.Any} OLD-NODE"), "The cluster loses nothing while all its shards serve."),
+                + commands.Tool($"recover {survey.Any} {commands.Option("to")} NEW-NODE"),
+                "The cluster loses nothing while all its shards serve."),
+            new WayOut($"Go on without each that is gone for good:\n{commands.Tool($"del-node {survey.Any} OLD-NODE")}",
+                "The cluster loses nothing, but has fewer nodes."),
         ]);
     }
 
-    private Respondent? Successor(Respondent primary) => primary.Status is not { State: "primary" } status ? null
-        : survey.Nodes.FirstOrDefault(node =>
-            node.Status is { State: "in-sync" } other && other.Shard == status.Shard && !node.Storage.CannotStore);
+    /// <summary>
+    /// Lets an empty node join the shard that lacks a member, and removes that member if it is clear which. Null if that has been done.
+    /// </summary>
+    public Incident? Replacement(string spare)
+    {
+        bool hasJoined = survey.Nodes.Any(node => node.Address == spare);
+        string[] absent = [.. survey.Absent.Order(StringComparer.Ordinal)];
+        string? old = Array.Find(absent, id => survey.Name(id) == spare) ?? Array.Find(absent, survey.HasLostAddress)
+            ?? (absent.Length == 1 && !hasJoined ? absent[0] : null);
+        Respondent primary = (old is null ? null : survey.PrimaryOf(old)) ?? survey.Nodes.Where(static node => node.Self.Slots.Count > 0)
+            .MinBy(node => survey.Nodes.Count(other => other.Self.MasterId == node.Id))!;
+        List<Order> orders = hasJoined ? [] : [new Order(primary.Address, [spare, primary.Address]) { Kind = OrderKind.Add }];
+        if (old is not null) orders.Add(new Order(primary.Address, [old]) { Kind = OrderKind.Remove });
+        if (orders.Count == 0) return null;
+        return new Incident(IncidentKind.Replacement, $"{spare} is to replace {(old is null ? "a lost node" : survey.Name(old))}.",
+        [
+            new WayOut($"{string.Join(". ", orders)}.", "Nothing is lost: the new node copies the data of its primary.")
+            {
+                Orders = orders,
+            },
+        ])
+        {
+            Refusal = old is null ? null : survey.WhoHears([old]),
+            MustBeStopped = old is null || survey.Name(old) == spare ? [] : [survey.Name(old)],
+        };
+    }
+
+    private IEnumerable<WayOut> WaysOfReplay(Respondent node, string? chosen)
+    {
+        if (node.Self.IsSlave && node.Status is not { State: "stopped" })
+        {
+            yield return new WayOut("Wait until it has copied all data from its primary.", "Nothing is lost.");
+            yield break;
+        }
+
+        yield return new WayOut("Mend the cause that its log names, and restart it.",
+            "Nothing is lost. If the file has been rewritten since the start, the previous one is in appendonlydir/kept-*.");
+        // The ways of a durable shard are those of a stopped one.
+        if (node.IsMember) yield break;
+        string option = $"{survey.Commands.Option("from")} {node.Address}";
+        yield return new WayOut($"Go on without them{(node.Address == chosen ? "" : $": add {option}")}.",
+            "The node rewrites its append-only file, and keeps the previous one.")
+        {
+            Orders = node.Address == chosen ? [new Order(node.Address, ["BGREWRITEAOF"])] : [],
+        };
+    }
+
+    // A planned failover waits until the replica has all writes, also in an asynchronous shard.
+    private Respondent? Successor(Respondent primary) => survey.Nodes.FirstOrDefault(node =>
+        node.Storage is { CannotStore: false, HasFailedReplay: false } && (primary.IsMember
+            ? primary.Status!.State == "primary" && node.Status is { State: "in-sync" } other && other.Shard == primary.Status.Shard
+            : primary.Self.Slots.Count > 0 && node.Self.MasterId == primary.Id && node.IsLinkUp));
 }

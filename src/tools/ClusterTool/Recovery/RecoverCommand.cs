@@ -19,6 +19,8 @@ public sealed class RecoverCommand(ClusterRequest request, ClusterLog log, Endpo
     private readonly HashSet<string> _shown = [];
     private readonly HashSet<string> _sent = [];
     private readonly List<string> _afterwards = [];
+    private Endpoint _first = endpoint;
+    private string? _spare = request.To;
     private ClusterPoll _poll = null!;
     private RecoveryPlan _plan = null!;
 
@@ -30,6 +32,7 @@ public sealed class RecoverCommand(ClusterRequest request, ClusterLog log, Endpo
     public int Run()
     {
         if (request.PatienceSeconds < 0) return Fail($"{log.Option("patience")} needs a number of seconds.");
+        if (_spare is not null && !Endpoint.TryParse(_spare, out _)) return Fail($"{log.Option("to")} needs host:port of an empty node.");
         if (!Look()) return Unreachable();
         if (request.From is { } chosen && !_poll.Replies.Exists(node => node.Address == chosen))
             return Fail($"{chosen} is none of the nodes that respond: {string.Join(", ", _poll.Replies.Select(static n => n.Address))}.");
@@ -54,8 +57,8 @@ public sealed class RecoverCommand(ClusterRequest request, ClusterLog log, Endpo
 
     private bool Look()
     {
-        _poll = ClusterPoll.Take(endpoint, request.Credentials);
-        _plan = RecoveryPlan.Of(_poll.Replies, log.Commands, request.From);
+        _poll = ClusterPoll.Take(_first, request.Credentials);
+        _plan = RecoveryPlan.Of(_poll.Replies, log.Commands, request.From, _spare);
         return _poll.Fault is null;
     }
 
@@ -63,6 +66,8 @@ public sealed class RecoverCommand(ClusterRequest request, ClusterLog log, Endpo
     {
         foreach (Incident incident in _plan.Incidents)
         {
+            // The way that has been taken says what becomes of its absent nodes.
+            if (incident.Kind == IncidentKind.AbsentNode && _afterwards.Count > 0) continue;
             string ways = Describe(incident);
             if (!_shown.Add(incident.Story + ways)) continue;
             log.Note(incident.Story.Replace("\n", "\n   ", StringComparison.Ordinal));
@@ -94,7 +99,7 @@ public sealed class RecoverCommand(ClusterRequest request, ClusterLog log, Endpo
         if (request.From is { } chosen && _sent.Count == 0 && !_plan.Orders.Any(order => order.Address == chosen))
             return $"No way out goes on with {chosen}. Nothing was changed.";
         return _plan.Orders.FirstOrDefault(order => _sent.Contains(order.ToString())) is { } repeated
-            ? $"{repeated.Address} has accepted {string.Join(' ', repeated.Arguments)}, but that has not helped. Its log names the reason."
+            ? $"This has not helped: {repeated}. The log of {repeated.Address} names the reason."
             : null;
     }
 
@@ -121,6 +126,7 @@ public sealed class RecoverCommand(ClusterRequest request, ClusterLog log, Endpo
         }
 
         if (new PlanRun(request, log).Run(plan with { IsShown = true }) != 0) return 1;
+        if (confirmed.Incidents.Any(static incident => incident is { Kind: IncidentKind.Replacement, Orders.Count: > 0 })) _spare = null;
         _afterwards.AddRange(confirmed.Incidents.Where(static incident => incident.Orders.Count > 0).SelectMany(static i => i.Afterwards));
         log.Step(">>> Waiting for the nodes...");
         int refused = confirmed.Incidents.Count(static incident => incident is { Refusal: not null, Kind: not IncidentKind.LostShard });
@@ -141,16 +147,12 @@ public sealed class RecoverCommand(ClusterRequest request, ClusterLog log, Endpo
     private bool Send(Order order)
     {
         log.Step($">>> {order}");
-        using ClusterNode? node = ClusterNode.Connect(_poll.EndpointOf(order.Address), log, request.Credentials);
-        if (node is null) return false;
-        node.SetTimeout(Math.Max(SettleMs, PatienceMs));
-        string fault = "";
-        // A node takes the slots of another only when it suspects that one itself, which can take the node timeout.
-        Polling.Until(() => node.TryRequest(out _, out fault, [.. order.Arguments])
-            || !fault.EndsWith("is already busy", StringComparison.Ordinal), PatienceMs);
+        Endpoint node = _poll.EndpointOf(order.Address);
         _sent.Add(order.ToString());
-        if (fault.Length == 0) return true;
-        log.Bad($"[ERR] Node {order.Address}: {fault}\nWhat has been done stays so. To go on, run the command again.");
+        // The node that the operator has named may be one that leaves.
+        if (order.Kind == OrderKind.Remove) _first = node;
+        if (new OrderRun(request, log, PatienceMs).Run(order, node)) return true;
+        log.Bad("What has been done stays so. To go on, run the command again.");
         return false;
     }
 
@@ -169,7 +171,7 @@ public sealed class RecoverCommand(ClusterRequest request, ClusterLog log, Endpo
         return 0;
     }
 
-    private int Unreachable() => Fail($"Node {endpoint}: {_poll.Fault}\nName a node that runs. If none is left, create a new cluster "
+    private int Unreachable() => Fail($"Node {_first}: {_poll.Fault}\nName a node that runs. If none is left, create a new cluster "
         + "and restore a backup into it.");
 
     private int Fail(string text)

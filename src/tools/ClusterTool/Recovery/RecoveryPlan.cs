@@ -25,7 +25,9 @@ public sealed class RecoveryPlan
     /// <param name="replies">The replies of every node that responds.</param>
     /// <param name="commands">Writes the commands that the operator is to type; null for the plain form.</param>
     /// <param name="chosen">The address of the member that the operator wants to go on with; null for the best.</param>
-    public static RecoveryPlan Of(IEnumerable<NodeReplies> replies, CommandText? commands = null, string? chosen = null)
+    /// <param name="spare">The address of an empty node that is to replace an absent one; null if there is none.</param>
+    public static RecoveryPlan Of(
+        IEnumerable<NodeReplies> replies, CommandText? commands = null, string? chosen = null, string? spare = null)
     {
         var survey = new Survey(replies, commands ?? CommandText.Plain);
         if (survey.Nodes.Count == 0) return new RecoveryPlan([]);
@@ -40,7 +42,14 @@ public sealed class RecoveryPlan
         bool AllServe() => found.TrueForAll(static incident => incident.Kind == IncidentKind.ReturnedShard);
         if (AllServe()) found.AddRange(slots.OpenMoves());
         if (slots.LostShard(isLast: AllServe()) is { } lost) found.Add(lost);
-        return new RecoveryPlan(
-            [.. found, .. nodes.Disks(), .. nodes.Replays(), .. nodes.Absences(found.SelectMany(static other => other.MustBeStopped))]);
+        // Keys can be copied only into a cluster that serves.
+        if (!AllServe())
+            found = found.ConvertAll(static i => i.Kind == IncidentKind.ReturnedShard ? i with { Refusal = SlotIncidents.OthersFirst } : i);
+        bool isWhole = found.Count == 0;
+        string[] named = [.. found.SelectMany(static other => other.MustBeStopped)];
+        found.AddRange(nodes.Disks().Concat(nodes.Replays(chosen)));
+        if (isWhole && spare is not null && nodes.Replacement(spare) is { } replacement) found.Add(replacement);
+        else found.AddRange(nodes.Absences(named));
+        return new RecoveryPlan(found);
     }
 }

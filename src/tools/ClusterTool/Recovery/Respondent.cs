@@ -42,6 +42,9 @@ internal sealed class Respondent
 
     public bool IsLoading => InfoText.Number(_info, "loading") == 1 || Status is { Place: DataPlace.Loading };
 
+    /// <summary>Whether it is a replica that receives the stream of its primary.</summary>
+    public bool IsLinkUp => InfoText.Field(_info, "master_link_status") == "up";
+
     public long ReplicationOffset => InfoText.Number(_info, "master_repl_offset");
 
     /// <summary>

@@ -8,6 +8,9 @@ namespace Hexad.ClusterTool;
 /// <summary>Finds what has happened to the slots that neither a primary nor a member of a durable shard answers for.</summary>
 internal sealed class SlotIncidents(Survey survey)
 {
+    /// <summary>The refusal of a way out that needs the rest of the cluster.</summary>
+    public const string OthersFirst = "The other shards have to serve first.";
+
     /// <summary>The command that brings back the keys of some slots, and overwrites none.</summary>
     public static string Restore(CommandText commands, string address, string source, string slots) =>
         commands.Tool($"restore {address} {source} {commands.Option("only-slots")} {slots} {commands.Option("only-missing")}");
@@ -93,12 +96,17 @@ internal sealed class SlotIncidents(Survey survey)
             });
         return new Incident(IncidentKind.LostShard, $"No member of the shard of slots {slots} responds.", ways)
         {
-            Refusal = survey.WhoHears(absent) ?? (!isLast ? "The other shards have to serve first."
+            Refusal = survey.WhoHears(absent) ?? (!isLast ? OthersFirst
                 : survey.Nodes.Any(static node => node.Status is { OpenMoves: > 0 }) ? "Slots are moving. That has to end first." : null),
             MustBeStopped = [.. absent.Select(survey.Name)],
             Warnings = [.. survey.Nodes.Where(node => node.Keys > 0 && node.Self.MasterId is { } id && absent.Contains(id)).Select(
                 static node => $"{node.Address} never joined the shard, but has {node.Keys} older keys. Send it SAVE, and copy its dump.")],
-            Afterwards = [$"To get the keys back from a backup, or from one RDB file:\n{restore}"],
+            Afterwards =
+            [
+                $"To get the keys back from a backup, or from one RDB file:\n{restore}",
+                .. absent.Length == 0 ? (string[])[] : ["When the lost nodes are gone for good, remove them:"],
+                .. absent.Select(id => survey.Commands.Tool($"del-node {survey.Any} {survey.Name(id)}")),
+            ],
         };
     }
 

@@ -36,6 +36,13 @@ internal sealed class Survey
     public string Name(string id) => _byId.GetValueOrDefault(id)?.Address
         ?? _absent[id].Where(static view => view.Port > 0).Select(static view => $"{view.Host}:{view.Port}").FirstOrDefault() ?? id;
 
+    /// <summary>Whether another node has been found at the address of an absent one.</summary>
+    public bool HasLostAddress(string id) => _absent[id].Any(static view => view.Has("noaddr"));
+
+    /// <summary>The primary that an absent node had, if that responds.</summary>
+    public Respondent? PrimaryOf(string id) => _absent[id].Select(view => _byId.GetValueOrDefault(view.MasterId ?? ""))
+        .FirstOrDefault(static node => node is { Self.IsSlave: false });
+
     public string Names(IEnumerable<string> ids) => string.Join(", ", ids.Select(Name));
 
     /// <summary>The absent nodes among these, those that anybody takes for an owner of these slots, and the replicas of all.</summary>

@@ -1,0 +1,65 @@
+using System;
+using System.Diagnostics;
+using Hexad.Client;
+
+namespace Hexad.ClusterTool;
+
+/// <summary>Carries out the orders of <c>recover</c>. Each method returns false after an error, which is printed.</summary>
+internal sealed class OrderRun(ClusterRequest request, ClusterLog log, int patienceMs)
+{
+    private const int LeastTimeoutMs = 10_000;
+
+    public bool Run(Order order, Endpoint endpoint) => order.Kind switch
+    {
+        OrderKind.Send => OnNode(endpoint, node => Send(node, order)),
+        OrderKind.Stop => OnNode(endpoint, node => Stop(node, order)),
+        OrderKind.Fetch => OnNode(endpoint, node => Fetch(node, order.Arguments[0])),
+        OrderKind.Restore => new RestoreCommand(For("restore") with { OnlyMissing = true, OnlySlots = order.Arguments[1] }, log)
+            .Run(endpoint, order.Arguments[0]) == 0,
+        OrderKind.Add => Endpoint.TryParse(order.Arguments[0], out Endpoint added)
+            && new NodeCommands(For("add-node") with { Slave = true, MasterId = order.Arguments[1] }, log).Add(added, endpoint) == 0,
+        OrderKind.Remove => new NodeCommands(For("del-node"), log).Remove(endpoint, order.Arguments[0]) == 0,
+        _ => throw new UnreachableException(),
+    };
+
+    private ClusterRequest For(string command) => request with { Command = command, Yes = true, Replace = false, From = null, To = null };
+
+    private bool OnNode(Endpoint endpoint, Func<ClusterNode, bool> action)
+    {
+        using ClusterNode? node = ClusterNode.Connect(endpoint, log, request.Credentials);
+        node?.SetTimeout(Math.Max(LeastTimeoutMs, patienceMs));
+        return node is not null && action(node);
+    }
+
+    private bool Send(ClusterNode node, Order order)
+    {
+        string fault = "";
+        // A node takes the slots of another only when it suspects that one itself, which can take the node timeout.
+        Polling.Until(() => node.TryRequest(out _, out fault, [.. order.Arguments])
+            || !fault.EndsWith("is already busy", StringComparison.Ordinal), patienceMs);
+        if (fault.Length > 0) log.Bad($"[ERR] Node {order.Address}: {fault}");
+        return fault.Length == 0;
+    }
+
+    private bool Stop(ClusterNode node, Order order)
+    {
+        try
+        {
+            log.Bad($"[ERR] Node {order.Address}: {node.Connection.Call([.. order.Arguments]).Text}");
+            return false;
+        }
+        catch (ConnectionException)
+        {
+            // SHUTDOWN has no reply. If this was a timeout, the node still runs with its keys, and refuses to be removed.
+            return true;
+        }
+    }
+
+    private bool Fetch(ClusterNode node, string file)
+    {
+        if (new ReplicationStream(node.Connection, log.Console).SaveDump(file) == 0) return true;
+        log.Bad($"[ERR] The data of {node.Address} has not been saved as {file}. If its release sends no snapshot while it has no "
+            + "primary, upgrade it.");
+        return false;
+    }
+}
