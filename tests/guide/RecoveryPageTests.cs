@@ -98,7 +98,8 @@ public sealed class RecoveryPageTests : PageScene
         yes
         END
         await durability_state:in-sync hexad cli -h 127.0.0.2 info durability
-        test $(hexad cli -h 127.0.0.2 dbsize) = 300 -a $(hexad cli cluster nodes | wc -l) = 3
+        test $(hexad cli -h 127.0.0.2 dbsize) = 300
+        test $(hexad cli --cluster recover 127.0.0.1:6379 | grep -c 'do not respond') = 0
         """);
 
     [Fact]
