@@ -38,12 +38,14 @@ public sealed partial class DocumentationTests : PageScene
     {
         string[] blocks = Commands(Read("README.md"));
         Run($"{{\n{blocks[0]}}} > printed", blocks[1], """
-            hint() { sed -n "s/^$1: *//p" printed; }
-            $(hint 'Write a key') # prints OK
+            hint() { sed -n "s/^$1: *//p" printed | grep .; }
+            write=$(hint 'Write a key'); kill=$(hint 'Kill its primary'); read=$(hint 'Read the key')
+            $write # prints OK
             out/hexad cli -h 127.0.0.1 -p 6379 get hello # prints world
-            $(hint 'Kill its primary')
-            while out/hexad cli -h 127.0.0.1 -p 6379 ping; do sleep 0.1; done
-            until $(hint 'Read the key') | grep world; do sleep 0.1; done
+            test "${kill##* }" = "$(out/hexad cli -h 127.0.0.1 -p 6379 info server | sed -n 's/^process_id:\([0-9]*\).*/\1/p')"
+            $kill
+            until out/hexad cli -h 127.0.0.2 -p 6379 cluster nodes | grep '127.0.0.1:6379.*fail'; do sleep 0.1; done
+            until $read | grep world; do sleep 0.1; done
             """, string.Join('\n', blocks[2..]));
     }
 
