@@ -78,7 +78,8 @@ public sealed class KeptData(NodeState node, Functions functions, StorageModule 
         void SpareSaved(string? fault)
         {
             _isSaving = false;
-            if (fault is null) _spare = LastFile = name;
+            // After a takeover in the meantime, the file stays for good.
+            if (fault is null) (LastFile, _spare) = (name, _emptiedAfter is null ? null : name);
             node.Host.Log(LogLevel.Warning, fault is not null ? $"The dropped data cannot be saved in {name}: {fault}"
                 : $"The dropped data, with a part of the script, is in {node.InFolder(name)} until this node has a new copy.");
         }
@@ -101,8 +102,8 @@ public sealed class KeptData(NodeState node, Functions functions, StorageModule 
         (LastFile, _spare) = (LastFile == _spare ? "" : LastFile, null);
     }
 
-    /// <summary>The member becomes the primary. With emptied memory, only a takeover does that.</summary>
-    internal void TermBegins()
+    /// <summary>The node becomes a primary. With emptied memory, only an operator makes it one.</summary>
+    internal void BecomesPrimary()
     {
         if (_emptiedAfter is not null) KeepFiles();
     }
@@ -110,7 +111,7 @@ public sealed class KeptData(NodeState node, Functions functions, StorageModule 
     private void KeepFiles()
     {
         storage.Aof.KeepFiles();
-        (_emptiedAfter, _spare) = (null, null);
+        (_emptiedAfter, _spare, storage.Aof.IsOnlyCopy) = (null, null, false);
     }
 
     private void Saved(string name, string? fault)

@@ -215,6 +215,7 @@ public sealed class ReplicationModule : IModule, IDataHistory, IMemoryUser
     internal void BeginHistory()
     {
         Replica.Stop();
+        Kept.BecomesPrimary();
         IsReplica = false;
         if (!_node.Options.ClusterEnabled) _node.Options.ReplicaOf = ReplicaSource.None;
         _node.Set(NodeConditions.Replica, false);

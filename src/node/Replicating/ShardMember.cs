@@ -145,7 +145,6 @@ public sealed class ShardMember(NodeState node, StorageModule storage, Replicati
     {
         Invariant.That(IsJoined && IsLoaded && !term.IsNone);
         replication.BeginHistory();
-        replication.Kept.TermBegins();
         storage.Aof.AcceptFailedCommands();
         if (_lacksLoggedData) storage.Aof.DataReplaced();
         // An operator has accepted this data. The command that has failed must not end the life again at the next start.
