@@ -97,7 +97,7 @@ public sealed partial class NodeOptions
     public partial int ClusterDurableTimeoutMs { get; set; }
 
     [Option("cluster-machine", null, Live = true, Updates = OptionUpdates.Cluster, Check = OptionCheck.Name,
-        Help = "Hexad only. Name of the machine or failure domain of this node. The voters of a shard are spread over as many machines as "
+        Help = "Hexad only. Name of the machine of this node. Shards and voters are spread over as many machines as "
             + "possible. Empty means the address of the node.")]
     public partial string? ClusterMachine { get; set; }
 

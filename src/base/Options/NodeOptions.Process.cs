@@ -184,8 +184,9 @@ public sealed partial class NodeOptions
         Help = "Number of bytes that an entry of the slow log or of COMMANDLOG keeps of each argument.")]
     public partial int SlowlogMaxArgumentBytes { get; set; }
 
-    [Option("availability-zone", "", Live = true, Check = OptionCheck.Zone,
-        Help = "Name of the zone in which the node runs. INFO and HELLO report it, so that clients can read from replicas near them.")]
+    [Option("availability-zone", "", Live = true, Updates = OptionUpdates.Cluster, Check = OptionCheck.Zone,
+        Help = "Name of the zone in which the node runs. Shards and voters are spread over zones first, then over machines. INFO, HELLO, "
+            + "CLUSTER SHARDS and CLUSTER SLOTS report it, so that clients can read from replicas near them.")]
     public partial string AvailabilityZone { get; set; }
 
     [Option("import-mode", false, Live = true, Updates = OptionUpdates.Importing,

@@ -99,9 +99,10 @@ internal static class ClusterReplies
         reply.Bulk(at.Id.ToString());
         bool address = type != EndpointType.Ip;
         bool hostname = type != EndpointType.HostName && at.Hostname.Length > 0;
-        reply.Map((address ? 1 : 0) + (hostname ? 1 : 0));
+        reply.Map((address ? 1 : 0) + (hostname ? 1 : 0) + (at.Zone.Length > 0 ? 1 : 0));
         if (address) Pair(reply, "ip", view.AddressOf(at));
         if (hostname) Pair(reply, "hostname", at.Hostname);
+        if (at.Zone.Length > 0) Pair(reply, "availability-zone", at.Zone);
     }
 
     private static void Member(
@@ -109,7 +110,8 @@ internal static class ClusterReplies
         ClusterNode member)
     {
         long offset = OffsetOf(replication, member);
-        reply.Map(6 + (member.Port != 0 ? 1 : 0) + (member.TlsPort != 0 ? 1 : 0) + (member.Hostname.Length > 0 ? 1 : 0));
+        reply.Map(6 + (member.Port != 0 ? 1 : 0) + (member.TlsPort != 0 ? 1 : 0) + (member.Hostname.Length > 0 ? 1 : 0)
+            + (member.Zone.Length > 0 ? 1 : 0));
         Pair(reply, "id", member.Id.ToString());
         if (member.Port != 0) Pair(reply, "port", ClientView.PlainPortOf(member));
         if (member.TlsPort != 0) Pair(reply, "tls-port", ClientView.TlsPortOf(member));
@@ -119,6 +121,7 @@ internal static class ClusterReplies
         Pair(reply, "role", member.IsReplica ? "replica" : "master");
         Pair(reply, "replication-offset", offset);
         Pair(reply, "health", member.IsFailed ? "fail" : member.IsReplica && offset == 0 ? "loading" : "online");
+        if (member.Zone.Length > 0) Pair(reply, "availability-zone", member.Zone);
     }
 
     private static long Link(ReplyWriter reply, ClusterNode known, ClusterLink? link)

@@ -9,6 +9,9 @@ public sealed record Announcement
     /// <summary>The name of its machine; empty: its address.</summary>
     public string Machine { get; init; } = "";
 
+    /// <summary>The name of its availability zone; empty if it has none.</summary>
+    public string Zone { get; init; } = "";
+
     /// <summary>The address for clients that have connected over IPv4; empty: the one that nodes use.</summary>
     public string ClientAddressV4 { get; init; } = "";
 

@@ -34,6 +34,8 @@ public sealed class ClusterNode
 
     /// <summary>Its <c>cluster-machine</c>, or its address.</summary>
     public string Machine => Announced.Machine.Length > 0 ? Announced.Machine : Address;
+    public string Zone => Announced.Zone;
+    public Location Location => new(Zone, Machine);
 
     public ClusterLink? Link { get; internal set; }
     public ClusterLink? InboundLink { get; internal set; }

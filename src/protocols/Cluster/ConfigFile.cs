@@ -32,7 +32,7 @@ public enum ConfigFault
 ///     vars currentEpoch N [votedFor PRIMARY:REPLICA]... [pledged CLAIMANT:EPOCH:SLOTS]...
 ///          [giving TARGET:SLOTS] [taken SOURCE:EPOCH:SLOTS] [votersPromised EPOCH] [voters EPOCH:NODES[:NODES]]
 ///          [formerSlots SLOTS] [history ID] [durableSlots SLOTS] [generations RANGES] [endedGenerations RANGES]
-///          [singleShard LAYOUT] lastVoteEpoch M
+///          [singleShard LAYOUT] [zones ZONES] lastVoteEpoch M
 ///
 /// as the last line, with the votes whose result is not known (<see cref="Succession"/>,
 /// <see cref="Pledges"/>, <see cref="SlotTransfer"/>), the list of voters (<see cref="VoterChange"/>), and what the data files may be too
@@ -53,7 +53,7 @@ internal static class ConfigFile
         return (state.Records.HoldsRecords ? RecordsLine + "\n" : "") + NodeText.ForConfigFile(state) +
             $"vars currentEpoch {state.CurrentEpoch}{UnsettledVotes(state)}{state.Pledges.Describe()}{state.Transfer.Describe()}" +
             $"{state.VoterChange.Describe()}{state.FormerSlots.Describe()}{history}{state.DurableSlots.Describe()}" +
-            $"{state.SingleShard.Describe()} lastVoteEpoch {state.LastVoteEpoch}\n";
+            $"{state.SingleShard.Describe()}{ZoneText.Describe(state.Nodes)} lastVoteEpoch {state.LastVoteEpoch}\n";
     }
 
     private static string UnsettledVotes(ClusterState state)
@@ -132,6 +132,7 @@ internal static class ConfigFile
                 if (arguments[i] == "generations" && !state.DurableSlots.TryLoadGenerations(arguments[i + 1])) return false;
                 if (arguments[i] == "endedGenerations" && !state.DurableSlots.TryLoadEnded(arguments[i + 1])) return false;
                 if (arguments[i] == "singleShard" && !state.SingleShard.TryLoad(arguments[i + 1])) return false;
+                if (arguments[i] == "zones" && !ZoneText.TryLoad(arguments[i + 1], state.Nodes)) return false;
                 if (arguments[i] == "history" && !TakeHistory(arguments[i + 1])) return false;
                 if (arguments[i] is not ("currentEpoch" or "lastVoteEpoch")) continue;
                 if (!ulong.TryParse(arguments[i + 1], NumberStyles.None, CultureInfo.InvariantCulture, out ulong value)) return false;
@@ -234,6 +235,9 @@ internal static class ConfigFile
                     return true;
                 case "machine":
                     node.Announced = node.Announced with { Machine = value };
+                    return true;
+                case "availability-zone":
+                    node.Announced = node.Announced with { Zone = ZoneText.Decode(value) ?? "" };
                     return true;
                 case "client-ipv4":
                     node.Announced = node.Announced with { ClientAddressV4 = value };

@@ -40,6 +40,7 @@ internal sealed class GossipReader(ClusterState state, FailureDetector failures,
     {
         var said = new Announcement();
         string moves = "";
+        bool hasShard = false;
         HexId shard = sender.Root.ShardId;
         foreach (Extension extension in packet.Extensions)
         {
@@ -53,6 +54,9 @@ internal sealed class GossipReader(ClusterState state, FailureDetector failures,
                     break;
                 case ExtensionType.Machine when AddressText.IsNodeName(extension.Text):
                     said = said with { Machine = extension.Text };
+                    break;
+                case ExtensionType.Zone when ZoneText.Decode(extension.Text) is { } zone:
+                    said = said with { Zone = zone };
                     break;
                 case ExtensionType.ClientAddressV4 when AddressText.IsIpV4(extension.Text):
                     said = said with { ClientAddressV4 = extension.Text };
@@ -76,7 +80,7 @@ internal sealed class GossipReader(ClusterState state, FailureDetector failures,
                     moves = extension.Text;
                     break;
                 case ExtensionType.ShardId:
-                    shard = extension.Id;
+                    (shard, hasShard) = (extension.Id, true);
                     break;
                 case ExtensionType.ForgottenNode:
                     Forget(new NodeId(extension.Id), extension.ForgetSeconds);
@@ -85,6 +89,8 @@ internal sealed class GossipReader(ClusterState state, FailureDetector failures,
         }
 
         if (state.Nodes.Find(sender.Id) != sender) return;
+        // A node that has just started sends neither its shard nor its place before it has heard that we know extensions.
+        if (!hasShard) said = said with { Machine = sender.Announced.Machine, Zone = sender.Zone };
         if (sender.Announced != said)
         {
             sender.Announced = said;

@@ -22,6 +22,7 @@ public static class NodeAddresses
             Hostname = options.ClusterAnnounceHostname ?? "",
             HumanName = options.ClusterAnnounceHumanName ?? "",
             Machine = options.ClusterMachine ?? "",
+            Zone = ZoneText.Shorten(options.AvailabilityZone),
             ClientAddressV4 = options.ClusterAnnounceClientIpV4 ?? "",
             ClientAddressV6 = options.ClusterAnnounceClientIpV6 ?? "",
             ClientPort = options.ClusterAnnounceClientPort,

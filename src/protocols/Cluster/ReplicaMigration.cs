@@ -1,11 +1,13 @@
+using System.Collections.Generic;
+using System.Linq;
 using Hexad.Core;
 using Hexad.Wire.Bus;
 
 namespace Hexad.Cluster;
 
 /// <summary>
-/// A primary whose replicas have all failed is given one by the primary that has the most: of that one's replicas, the
-/// one with the smallest id moves, after five seconds in which nothing changed.
+/// A primary whose replicas have all failed is given one by a primary that has the most, after five seconds in which nothing changed. The
+/// replica moves that leaves both shards best spread over zones and machines; of equals, the one with the smallest id.
 /// </summary>
 internal sealed class ReplicaMigration(ClusterState state, SlotClaims claims)
 {
@@ -21,14 +23,14 @@ internal sealed class ReplicaMigration(ClusterState state, SlotClaims claims)
         if (state.Now < _lookAt) return;
         _lookAt = state.Now + LookMs;
         if (!state.Options.ClusterAllowReplicaMigration || !state.Healthy || state.Role.IsBound) return;
-        if (state.Myself is not { IsReplica: true, Primary: { } mine } || state.DurableSlots.IsDurable(mine)) return;
+        if (state.Myself is not { IsReplica: true, Primary: { IsPrimary: true } mine } || state.DurableSlots.IsDurable(mine)) return;
         // An only replica never moves. It looks at all nodes only to forget since when they were orphans.
         if (mine.LivingReplicas() < 2 && !_hadOrphans) return;
         int most = 0;
         bool orphans = false;
         foreach (ClusterNode node in state.Nodes.Each)
         {
-            if (!node.IsPrimary || node.IsFailed || node.InHandshake) continue;
+            if (!node.IsPrimary || node.IsFailed || node.InHandshake || state.DurableSlots.IsDurable(node)) continue;
             most = System.Math.Max(most, node.LivingReplicas());
             orphans |= IsOrphan(node);
             if (!IsOrphan(node)) node.OrphanedAt = default;
@@ -36,8 +38,9 @@ internal sealed class ReplicaMigration(ClusterState state, SlotClaims claims)
 
         _hadOrphans = orphans;
         if (!orphans || most < 2 || mine.LivingReplicas() != most || GoodReplicas(mine) <= state.Options.ClusterMigrationBarrier) return;
-        ClusterNode? target = OldestOrphan();
-        if (target is null || state.Now - target.OrphanedAt <= DelayMs || !IsFirstCandidate(most)) return;
+        if (OldestOrphan() is not { } oldest) return;
+        (ClusterNode mover, ClusterNode target) = Choose(most, oldest);
+        if (!mover.IsMyself || state.Now - target.OrphanedAt <= DelayMs) return;
         state.Notice($"Migrating to orphaned master {target.Id}");
         claims.SetMyPrimary(target);
     }
@@ -66,17 +69,23 @@ internal sealed class ReplicaMigration(ClusterState state, SlotClaims claims)
         return oldest;
     }
 
-    private bool IsFirstCandidate(int most)
+    /// <summary>Every replica must come to the same result, or two would move, or none.</summary>
+    private (ClusterNode Mover, ClusterNode Target) Choose(int most, ClusterNode oldest)
     {
-        foreach (ClusterNode node in state.Nodes.Each)
-        {
-            if (!node.IsPrimary || node.LivingReplicas() != most) continue;
-            foreach (ClusterNode replica in node.ReplicaList)
-            {
-                if (!replica.IsFailed && replica.Id.CompareTo(state.Myself.Id) < 0) return false;
-            }
-        }
+        List<ClusterNode> candidates = [.. state.Nodes.All
+            .Where(node => node.IsPrimary && node.LivingReplicas() == most && !state.DurableSlots.IsDurable(node))
+            .SelectMany(static primary => primary.ReplicaList).Where(static replica => !replica.IsFailed)];
+        // Redis, Valkey and older releases go by the id alone.
+        if (candidates.Exists(static replica => !replica.IsMyself && (replica.Badge is null || replica.IsOlderHexad)))
+            return (candidates.MinBy(static replica => replica.Id)!, oldest);
+        return state.Nodes.All.Where(IsOrphan).SelectMany(orphan => candidates.Select(replica => (Mover: replica, Target: orphan)))
+            .MinBy(static move => (AddedCrowding(move.Mover, move.Target), move.Mover.Id, move.Target.Id));
+    }
 
-        return true;
+    private static long AddedCrowding(ClusterNode replica, ClusterNode orphan)
+    {
+        ClusterNode primary = replica.Primary!;
+        IEnumerable<ClusterNode> left = primary.ReplicaList.Append(primary).Where(node => node != replica && !node.IsFailed);
+        return replica.Location.Crowding([orphan.Location]) - replica.Location.Crowding(left.Select(static node => node.Location));
     }
 }

@@ -145,8 +145,8 @@ internal sealed class VoterChange(ClusterState state, Ballot ballot, Lease lease
     }
 
     /// <summary>
-    /// The best list now. Three and more primaries vote alone. Otherwise it is an odd number of living nodes: on as many machines as
-    /// possible, then current voters, then primaries. With fewer than three living nodes a list is useless, and the primaries vote alone.
+    /// The best list now. Three and more primaries vote alone. Otherwise it is an odd number of living nodes: spread over zones, then
+    /// machines, then current voters, then primaries. With fewer than three living nodes a list is useless, and the primaries vote alone.
     /// </summary>
     private NodeId[] Want()
     {
@@ -177,14 +177,14 @@ internal sealed class VoterChange(ClusterState state, Ballot ballot, Lease lease
 
     private int Compare(ClusterNode one, ClusterNode other, List<ClusterNode> chosen)
     {
-        int order = Neighbours(one, chosen).CompareTo(Neighbours(other, chosen));
+        int order = Crowding(one, chosen).CompareTo(Crowding(other, chosen));
         if (order == 0) order = Voters.Has(other).CompareTo(Voters.Has(one));
         if (order == 0) order = other.ServesSlots.CompareTo(one.ServesSlots);
         return order == 0 ? one.Id.CompareTo(other.Id) : order;
     }
 
-    private static int Neighbours(ClusterNode node, List<ClusterNode> chosen) =>
-        chosen.FindAll(other => other.Machine == node.Machine).Count;
+    private static long Crowding(ClusterNode node, List<ClusterNode> chosen) =>
+        node.Location.Crowding(chosen.ConvertAll(static other => other.Location));
 
     private bool Loses(NodeId[] wanted) => Array.Exists(_newest.Members, id => Array.IndexOf(wanted, id) < 0);
 

@@ -20,6 +20,9 @@ public enum ExtensionType
     ClientPort = 6,
     ClientTlsPort = 7,
 
+    /// <summary>As in Valkey 9.1: the sender's availability zone.</summary>
+    Zone = 8,
+
     /// <summary>Only between Hexad nodes: the list of voters, as text.</summary>
     Voters = 0x4858,
 
@@ -98,7 +101,7 @@ public ref struct ExtensionReader(ReadOnlySpan<byte> rest, int count)
 
     private static ExtensionType TypeOf(int type, int dataLength) => type switch
     {
-        0 or 1 or 5 => (ExtensionType)type,
+        0 or 1 or 5 or 8 => (ExtensionType)type,
         6 or 7 => dataLength == 8 ? (ExtensionType)type : ExtensionType.Unknown,
         2 => dataLength == 48 ? ExtensionType.ForgottenNode : ExtensionType.Unknown,
         3 => dataLength == 40 ? ExtensionType.ShardId : ExtensionType.Unknown,

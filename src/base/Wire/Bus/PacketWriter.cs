@@ -56,6 +56,9 @@ public readonly struct ExtensionData
     /// <summary>The machine that the sender runs on.</summary>
     public static ExtensionData Machine(string name) => new(ExtensionType.Machine, Terminated(name));
 
+    /// <summary>The availability zone that the sender runs in.</summary>
+    public static ExtensionData Zone(string name) => new(ExtensionType.Zone, [.. LosslessUtf8.GetBytes(name), 0]);
+
     /// <summary>A forgotten node, which other nodes must ignore for some seconds.</summary>
     public static ExtensionData Forgotten(NodeId node, ulong seconds)
     {

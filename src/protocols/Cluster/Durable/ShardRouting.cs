@@ -115,7 +115,10 @@ public sealed class ShardRouting(ClusterMachine machine, Func<StepTime> clock) :
         node.Id, $"{node.Address}:{(node.Port != 0 ? node.Port : node.TlsPort)}", node.Machine, node.Primary?.Id ?? default,
         KnowsRecords: node.IsMyself || node.KnowsRecords,
         IsReachable: node.IsMyself || node is { Link.Up: true, IsSuspected: false, IsFailed: false },
-        IsGone: node is { Refuses: true, InboundLink: null } && _state.Options.ClusterFastSuspicion);
+        IsGone: node is { Refuses: true, InboundLink: null } && _state.Options.ClusterFastSuspicion)
+    {
+        Zone = node.Zone,
+    };
 
     private void StepDown(Action change)
     {

@@ -13,7 +13,13 @@ namespace Hexad.Durability;
 /// <param name="IsReachable">Whether the bus has a connection to it, and it is not suspected.</param>
 /// <param name="IsGone">Whether its machine has refused the last connection, and nothing has come from it since.</param>
 public readonly record struct Peer(
-    NodeId Id, string Endpoint, string Machine, NodeId Primary, bool KnowsRecords, bool IsReachable, bool IsGone);
+    NodeId Id, string Endpoint, string Machine, NodeId Primary, bool KnowsRecords, bool IsReachable, bool IsGone)
+{
+    /// <summary>Its <c>availability-zone</c>; empty if it has none.</summary>
+    public string Zone { get; init; } = "";
+
+    public Location Location => new(Zone, Machine);
+}
 
 /// <summary>The cluster bus and the routing table, as the shard's rules use them. They never call it within a step of gossip.</summary>
 public interface IShardRouting
