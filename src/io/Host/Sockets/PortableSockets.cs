@@ -65,20 +65,32 @@ public sealed class PortableSockets : SocketLayer
     {
         peer = default;
         Socket socket = SocketOf(listener);
+        Socket? accepted = null;
         try
         {
             if (!socket.Poll(0, SelectMode.SelectRead)) return WouldBlock;
-            Socket accepted = socket.Accept();
+            accepted = TakeConnection(socket);
             accepted.Blocking = false;
             peer = AddressOf(accepted.RemoteEndPoint);
             return Add(accepted, input: true, output: false);
         }
+        catch (ArgumentException)
+        {
+            // macOS returns no address for an IPv6 connection that has been reset, and the runtime cannot read that.
+            accepted?.Dispose();
+            return WouldBlock;
+        }
         catch (SocketException e)
         {
-            bool isGone = e.SocketErrorCode is SocketError.ConnectionAborted or SocketError.ConnectionReset;
+            accepted?.Dispose();
+            bool isGone = e.SocketErrorCode
+                is SocketError.ConnectionAborted or SocketError.ConnectionReset or SocketError.NotConnected or SocketError.InvalidArgument;
             return isGone ? WouldBlock : -(int)ErrorOf(e.SocketErrorCode);
         }
     }
+
+    /// <summary>Accepts at a listener. Tests replace it with what other systems do.</summary>
+    internal Func<Socket, Socket> TakeConnection { get; set; } = static listener => listener.Accept();
 
     /// <inheritdoc/>
     public override int Connect(in SocketAddress target, in SocketAddress source)
