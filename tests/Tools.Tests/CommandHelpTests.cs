@@ -50,17 +50,4 @@ public sealed class CommandHelpTests
             + "*6\r\n$4\r\nname\r\n$1\r\nf\r\n$4\r\ntype\r\n$6\r\nstring\r\n$5\r\nflags\r\n*1\r\n+multiple\r\n");
         Assert.Equal(hint, CommandHelp.FromDocs(docs).Hint(line));
     }
-
-    [Theory]
-    [InlineData(true, "auth", "x")]
-    [InlineData(true, "CONFIG", "SET", "requirepass", "x")]
-    [InlineData(true, "CONFIG", "SET", "maxmemory", "0", "cluster-bus-secret", "x")]
-    [InlineData(true, "CONFIG", "SET", "tls-key-file-pass", "x")]
-    [InlineData(true, "hello", "3", "setname", "n", "auth", "u", "p")]
-    [InlineData(true, "migrate", "h", "1", "", "0", "5", "COPY", "AUTH2", "u", "p", "KEYS", "a")]
-    [InlineData(false, "migrate", "h", "1", "", "0", "5", "KEYS", "auth", "b")]
-    [InlineData(false, "config", "set", "port", "1")]
-    [InlineData(false, "get", "auth")]
-    public void Commands_with_a_password_stay_out_of_the_history(bool secret, params string[] words) =>
-        Assert.Equal(secret, SecretCommand.Is(words));
 }

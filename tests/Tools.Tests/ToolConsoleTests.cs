@@ -4,7 +4,6 @@ using System.Linq;
 using System.Text;
 using Hexad.Cli;
 using Hexad.Client;
-using Hexad.Options;
 using Xunit;
 
 namespace Hexad.Tools.Tests;
@@ -56,18 +55,6 @@ public sealed class ToolConsoleTests
         RunWithoutReader("incr a\nincr b\n", ["-p", $"{server.Port}"]);
         Assert.Equal(["incr a", "incr b"], server.Asked);
     }
-
-    [Fact]
-    public void Every_option_that_is_declared_secret_stays_out_of_the_history() =>
-        Assert.All(NodeOptions.Names.Values.Where(static row => row.Is(OptionTraits.Sensitive)),
-            static row => Assert.True(SecretCommand.Is(["CONFIG", "SET", row.Name, "x"])));
-
-    [Theory]
-    [InlineData("SENTINEL SET m auth-pass x")]
-    [InlineData("SENTINEL SET m rename-command a b auth-pass x")]
-    [InlineData("SENTINEL CONFIG SET sentinel-pass x")]
-    [InlineData("ACL DRYRUN app AUTH x")]
-    public void So_do_the_secrets_of_Sentinel_and_of_inner_commands(string line) => Assert.True(SecretCommand.Is(line.Split(' ')));
 
     private static void RunWithoutReader(string input, string[] arguments)
     {

@@ -140,7 +140,7 @@ public sealed class CommandHelp : ILineAdvisor
         """);
 
     /// <summary>The command with the longest name at the start of the words.</summary>
-    private CommandEntry? Find(ReadOnlySpan<string> words)
+    internal CommandEntry? Find(ReadOnlySpan<string> words)
     {
         CommandEntry? best = null;
         foreach (CommandEntry command in _commands)

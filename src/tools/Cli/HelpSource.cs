@@ -10,22 +10,25 @@ public sealed class HelpSource(Func<byte[]> builtIn)
     /// <summary>A source without built-in help.</summary>
     public static HelpSource None { get; } = new(static () => []);
 
+    /// <summary>The commands of Hexad.</summary>
+    public CommandHelp BuiltIn => field ??= ReadBuiltIn();
+
     /// <summary>Returns the help for the commands of the server to which a session is connected.</summary>
     public CommandHelp Ask(CliSession session)
     {
         try
         {
-            if (session.Connection is { } connection) return CommandHelp.Ask(connection, BuiltIn);
+            if (session.Connection is { } connection) return CommandHelp.Ask(connection, ReadBuiltIn);
         }
         catch (ConnectionException)
         {
             // The next command reports that the connection has failed.
         }
 
-        return BuiltIn();
+        return ReadBuiltIn();
     }
 
-    private CommandHelp BuiltIn()
+    private CommandHelp ReadBuiltIn()
     {
         var reader = new ReplyReader();
         reader.Append(builtIn());

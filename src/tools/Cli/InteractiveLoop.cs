@@ -80,6 +80,12 @@ public sealed class InteractiveLoop(
         return Prompt.ReadLine(console, prompt, _history, _help ?? CommandHelp.Empty);
     }
 
+    // The server that has declared its commands may not be the one for which a line is meant.
+    private void Remember(string line, string[] words)
+    {
+        if (console.InputIsTerminal && !SecretCommand.Is(words, helpSource.BuiltIn) && !SecretCommand.Is(words, _help!)) _history.Add(line);
+    }
+
     /// <summary>Runs a line; false to quit.</summary>
     private bool Take(string line)
     {
@@ -87,7 +93,7 @@ public sealed class InteractiveLoop(
         if (arguments is null)
         {
             console.WriteLine("Invalid argument(s)");
-            if (!SecretCommand.Is(line.Split(' ', StringSplitOptions.RemoveEmptyEntries))) _history.Add(line);
+            Remember(line, [.. line.Split([' ', '\t', '"', '\''], StringSplitOptions.RemoveEmptyEntries).SkipWhile(IsNumber)]);
             return true;
         }
 
@@ -106,7 +112,7 @@ public sealed class InteractiveLoop(
             words = words[1..];
         }
 
-        if (!SecretCommand.Is(words)) _history.Add(line);
+        Remember(line, words);
         string first = words[0].ToLowerInvariant();
         switch (first)
         {

@@ -4,51 +4,44 @@ using Hexad.Options;
 
 namespace Hexad.Cli;
 
-/// <summary>Recognizes commands with a password, so that the history does not contain them.</summary>
+/// <summary>
+/// Recognizes commands with a password, so that the history does not contain them. It goes by the names of the arguments that commands
+/// declare, and by the declarations of options. A keyword such as AUTH counts wherever it stands, since the rest may be mistyped.
+/// </summary>
 public static class SecretCommand
 {
-    /// <summary>Whether a command contains a password.</summary>
-    public static bool Is(string[] words)
-    {
-        string[] lower = Array.ConvertAll(words, w => w.ToLowerInvariant());
-        return lower switch
-        {
-            ["auth", ..] => true,
-            ["acl", "setuser", ..] => true,
-            ["acl", "dryrun", _, .. var inner] => Is(inner),
-            ["command", "getkeys" or "getkeysandflags", .. var inner] => Is(inner),
-            ["config", "set", .. var options] => HasSecretOption(options),
-            ["sentinel", "config", "set", .. var options] => HasSecretOption(options),
-            ["sentinel", "set", _, .. var options] => options.Any(IsSecretOption),
-            ["hello", _, .. var rest] => HelloLogsIn(rest),
-            ["migrate", _, _, _, _, _, .. var rest] => MigrateLogsIn(rest),
-            _ => false,
-        };
-    }
-
     // The options of other servers are known only by their names.
     private static readonly string[] SecretEndings = ["auth", "pass", "password", "secret", "user"];
 
-    private static bool HasSecretOption(string[] options) => options.Where((_, i) => i % 2 == 0).Any(IsSecretOption);
+    /// <summary>Whether a command may contain a password, according to some declarations.</summary>
+    public static bool Is(ReadOnlySpan<string> words, CommandHelp declarations)
+    {
+        // A loop, since a line can nest commands deeper than the stack allows.
+        while (declarations.Find(words) is { Syntax: { } syntax } command)
+        {
+            words = words[command.Words.Length..];
+            int inner = Array.FindIndex(syntax, static argument => argument is { Text: "command", IsRepeated: false, IsOptional: false });
+            if (inner < 0 || inner > words.Length) return HasSecret(syntax, [.. words]) || SetsSentinel(command.Words[0], words);
+            words = words[inner..];
+        }
 
-    private static bool IsSecretOption(string name) => NodeOptions.Find(name) is { } row
+        return words.Length > 0 && SetsSentinel(words[0], words[1..]);
+    }
+
+    private static bool HasSecret(SyntaxArgument[] syntax, string[] words) => syntax.Any(argument =>
+        (argument.Token is null || words.SkipLast(1).Contains(argument.Token, StringComparer.OrdinalIgnoreCase)) && argument switch
+        {
+            // The rules of an ACL user have its passwords.
+            { Text: "password" or "rule" } => true,
+            { Parts: [{ Text: "parameter" or "option" }, { Text: "value" }] } => words.SkipLast(1).Any(IsSecretOption),
+            _ => HasSecret(argument.Parts, words),
+        });
+
+    // Sentinel's commands that change its options have no declarations here, because Hexad does not have them.
+    private static bool SetsSentinel(string command, ReadOnlySpan<string> words) =>
+        command.Equals("sentinel", StringComparison.OrdinalIgnoreCase) && words.ToArray().SkipLast(1).Any(IsSecretOption);
+
+    private static bool IsSecretOption(string name) => NodeOptions.Find(name.ToLowerInvariant()) is { } row
         ? row.Is(OptionTraits.Sensitive) || row.Id == OptionId.MasterUser
-        : SecretEndings.Any(ending => name.EndsWith(ending, StringComparison.Ordinal));
-
-    // HELLO [protover [AUTH username password] [SETNAME clientname]]
-    private static bool HelloLogsIn(string[] options) => options switch
-    {
-        ["auth", _, _, ..] => true,
-        ["setname", _, .. var rest] => HelloLogsIn(rest),
-        _ => false,
-    };
-
-    // MIGRATE host port key|"" db timeout [COPY] [REPLACE] [AUTH password | AUTH2 username password] [KEYS key …]
-    private static bool MigrateLogsIn(string[] options) => options switch
-    {
-        ["keys", _, ..] => false,
-        ["auth", _, ..] or ["auth2", _, _, ..] => true,
-        [_, .. var rest] => MigrateLogsIn(rest),
-        _ => false,
-    };
+        : SecretEndings.Any(ending => name.EndsWith(ending, StringComparison.OrdinalIgnoreCase));
 }
