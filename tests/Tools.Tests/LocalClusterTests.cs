@@ -25,6 +25,9 @@ public sealed class LocalClusterTests
 
     [Theory]
     [InlineData(3, 0)]
+    [InlineData(4, 1)]
+    [InlineData(5, 1)]
+    [InlineData(6, 2)]
     [InlineData(9, 2)]
     [InlineData(7, 1)]
     [InlineData(20, 4)]
@@ -33,12 +36,15 @@ public sealed class LocalClusterTests
     {
         IReadOnlyList<LocalNode> plan = LocalPlan.Make(nodes, replicas, 7000, out _)!;
         Assert.Equal(nodes, plan.Select(n => n.ToString()).Distinct().Count());
+        Assert.True(plan.DistinctBy(n => n.Host).Count() >= 3);
         Assert.All(plan.GroupBy(n => n.Shard), shard => Assert.Equal(shard.Count(), shard.Select(n => n.Host).Distinct().Count()));
         Assert.All(plan.GroupBy(n => n.Shard), shard => Assert.Single(shard, n => n.IsMaster));
     }
 
     [Theory]
-    [InlineData(5, 1, 6379)]
+    [InlineData(3, 1, 6379)]
+    [InlineData(2, 0, 6379)]
+    [InlineData(6, int.MaxValue, 6379)]
     [InlineData(6, -1, 6379)]
     [InlineData(6, 1, 60000)]
     [InlineData(6, 1, 0)]

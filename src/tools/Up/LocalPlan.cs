@@ -38,12 +38,12 @@ public sealed record LocalNode(string Host, int Port, int Shard, bool IsMaster)
 /// </summary>
 public static class LocalPlan
 {
-    private const int MinPrimaries = 3;
+    private const int MinPrimaries = 2;
     private const int MinMachines = 3;
     private const int MaxMachines = 254;
     private const int SentinelPortOffset = 20_000;
 
-    /// <summary>Whether these instances are a single shard. Any other local cluster has three primaries or more.</summary>
+    /// <summary>Whether these instances are a single shard. Any other local cluster has two primaries or more.</summary>
     public static bool IsSingleShard(IReadOnlyList<LocalNode> nodes) => nodes.Count(static node => node.IsMaster) == 1;
 
     /// <summary>The <c>primary-port</c> of an instance of a single shard with this port for clients.</summary>
@@ -74,12 +74,12 @@ public static class LocalPlan
     {
         fault = "";
         if (replicas < 0) fault = "The number of replicas per primary cannot be negative.";
-        int shards = replicas < 0 ? 0 : nodes / (replicas + 1);
-        if (fault.Length == 0 && shards < MinPrimaries)
+        int shards = replicas < 0 ? 0 : (int)(nodes / (replicas + 1L));
+        if (fault.Length == 0 && (shards < MinPrimaries || nodes < MinMachines))
         {
-            fault = $"This command creates at least {MinPrimaries} primaries, but {nodes} nodes with {replicas} replica(s) "
-                + "per primary have only "
-                + $"{shards}. Use --nodes {MinPrimaries * (replicas + 1)} or more."
+            fault = $"A cluster needs {MinPrimaries} primaries and {MinMachines} nodes, but {nodes} nodes with {replicas} replica(s) per "
+                + $"primary have {shards}. Use --nodes {Math.Max(MinMachines, MinPrimaries * (replicas + 1L))} or more"
+                + (nodes >= MinMachines ? ", or fewer --replicas." : ".")
                 + (shards == 1 && nodes >= MinMachines ? " For one shard, add --single-shard." : "");
         }
 

@@ -26,9 +26,14 @@ public sealed record UpRequest(int? Nodes, int? Replicas, int? Port, string Fold
     public bool SingleShard { get; init; }
 
     /// <summary>Plans a new cluster; null if the numbers do not fit, with the reason in <paramref name="fault"/>.</summary>
-    public IReadOnlyList<LocalNode>? Plan(out string fault) => SingleShard
-        ? LocalPlan.MakeSingleShard(Nodes, Replicas, Port ?? DefaultPort, out fault)
-        : LocalPlan.Make(Nodes ?? DefaultNodes, Replicas ?? 1, Port ?? DefaultPort, out fault);
+    public IReadOnlyList<LocalNode>? Plan(out string fault)
+    {
+        if (SingleShard) return LocalPlan.MakeSingleShard(Nodes, Replicas, Port ?? DefaultPort, out fault);
+        IReadOnlyList<LocalNode>? nodes = LocalPlan.Make(Nodes ?? DefaultNodes, Replicas ?? 1, Port ?? DefaultPort, out fault);
+        if (Server is null || nodes?.Count(static node => node.IsMaster) is not 2) return nodes;
+        fault = $"Replicas of other servers do not vote, so --server needs 3 primaries. Use --nodes {3 * ((Replicas ?? 1) + 1)} or more.";
+        return null;
+    }
 
     /// <summary>Writes the files of a new cluster.</summary>
     public void Write(ClusterFolder folder, IReadOnlyList<LocalNode> nodes) =>
