@@ -119,6 +119,7 @@ internal sealed class BusEffects(
     /// </summary>
     public void SaveConfig(long version, bool isUrgent)
     {
+        Invariant.That(_nextSave is null || version >= _nextSave);
         if (isUrgent) _saveDueAt = default;
         else if (_nextSave is null) _saveDueAt = node.Now.Monotonic + CollectChangesMs;
         _nextSave = version;
@@ -239,6 +240,8 @@ internal sealed class BusEffects(
     private void SaveNext()
     {
         if (_nextSave is not { } version) return;
+        // Two writes would share the spare file.
+        Invariant.That(!_saving);
         _nextSave = null;
         _saving = true;
         ConfigFile = ConfigFile with { Asked = ConfigFile.Asked + 1 };
@@ -255,6 +258,9 @@ internal sealed class BusEffects(
 
     private void Saved(FileWork work, long version)
     {
+        // Votes leave when their version is reported as saved.
+        Invariant.That(_saving);
+        Invariant.That(version <= part.Machine.ConfigVersion);
         _saving = false;
         ConfigFile = StateFiles.AfterWrite(ConfigFile, work);
         if (StateFiles.IsTriedAgain(work, node))
