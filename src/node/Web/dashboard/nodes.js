@@ -19,7 +19,7 @@ export function showNodes() {
       count(commandsOf(node) ?? figures.instantaneous_ops_per_sec), node.cpu === null ? '' : `${Math.round(node.cpu)} %`,
       count(figures.connected_clients), replication(node),
     ], labels);
-    const name = [node.name, node.isMyself ? 'this node' : '', version(figures)].filter(Boolean).join(', ');
+    const name = [node.name, zoneOf(node), node.isMyself ? 'this node' : '', version(figures)].filter(Boolean).join(', ');
     const cell = row.firstElementChild;
     if (!cell.firstChild) cell.append(make('strong'), make('span'));
     show(cell.firstChild, node.title);
@@ -28,7 +28,13 @@ export function showNodes() {
   byId('no-nodes').hidden = nodes.length > 0;
 }
 
-const textOf = node => [node.title, node.name, node.id, node.role, node.health, version(node.figures)].join(' ').toLowerCase();
+function zoneOf(node) {
+  const zone = node.zone ?? node.figures.availability_zone;
+  return zone ? `zone ${zone}` : '';
+}
+
+const textOf = node =>
+  [node.title, node.name, zoneOf(node), node.id, node.role, node.health, version(node.figures)].join(' ').toLowerCase();
 
 // A build that does not know its commit reports zeros.
 function commit(figures) {

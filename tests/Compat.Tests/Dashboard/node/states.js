@@ -88,6 +88,8 @@ exports.states = async (browser, { open, address, picture }) => {
   await reach(all => { all[1].report = undefined; }, 'The cluster is up. Asking its nodes …', 'quiet');
   await reach(all => delete all[1].report.history, 'The cluster is up: 4 nodes', 'good');
   await page.locator('#chart-note', { hasText: 'Not in the charts: 10.0.0.1:6379.' }).waitFor();
+  await reach(all => { all[2].zone = '<i>eu-1'; }, 'The cluster is up: 4 nodes', 'good');
+  await page.locator('#node-rows tr', { hasText: 'zone <i>eu-1' }).waitFor();
   await reach(all => all.pop(), 'The cluster is up. Shards without a replica: 1', 'warn');
   assert.match(await page.locator('#node-rows tr').last().textContent(), /no replica$/);
   await reach(all => {
