@@ -20,14 +20,14 @@ public sealed class DiagnosisTests
     public void A_sound_cluster_has_no_findings() => Assert.Empty(Find(Patients(Sound), []));
 
     [Theory]
-    [InlineData("All replicas of m1:1 are on its own machine: m1:4.",
+    [InlineData("The loss of machine m1 would stop the shard of m1:1.",
         "m1:1 master 0-5460", "m2:2 master 5461-10922", "m3:3 master 10923-16383", "m1:4 1", "m3:5 2", "m1:6 3")]
     [InlineData("Master m3:3 has no replica.",
         "m1:1 master 0-5460", "m2:2 master 5461-10922", "m3:3 master 10923-16383", "m2:4 1", "m3:5 2")]
-    [InlineData("2 of the 3 nodes that vote are on m1.",
+    [InlineData("The loss of machine m1 would stop all shards.",
         "m1:1 master 0-5460", "m1:2 master 5461-10922", "m2:3 master 10923-16383", "m2:4 1", "m2:5 2", "m1:6 3")]
     [InlineData("The cluster has 2 nodes, of which 1 vote.", "m1:1 master 0-16383", "m2:2 1")]
-    [InlineData("2 of the 3 nodes that vote are on m1.", "m1:1 master 0-8191", "m1:2 master 8192-16383", "m2:3 1", "m2:4 2")]
+    [InlineData("The loss of machine m1 would stop all shards.", "m1:1 master 0-8191", "m1:2 master 8192-16383", "m2:3 1", "m2:4 2")]
     [InlineData("No node that responds serves 1 of 16384 slots.",
         "m1:1 master 1-5460", "m2:2 master 5461-10922", "m3:3 master 10923-16383", "m2:4 1", "m3:5 2", "m1:6 3")]
     [InlineData("2 slots are half moved: 7,9.",

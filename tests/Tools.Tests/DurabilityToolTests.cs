@@ -173,7 +173,7 @@ public sealed class DurabilityToolTests : IDisposable
         Leads(_a, "warnings:few-machines,no-persistence,no-majority");
         Says(_replica, "mode:on", "state:syncing", $"shard:{_a.Id}", "term:4");
         string output = Run("doctor", _a.Address).Output;
-        foreach (string part in (string[])[$"most voters, of the shards of {_a.Address}.", $"The shards of {_a.Address} save nothing",
+        foreach (string part in (string[])[$"would stop the shard of {_a.Address}.", $"The shards of {_a.Address} save nothing",
             $"Most voters of the shards of {_a.Address} do not answer.",
             $"not durable, unlike the others: {_b.Address}.", $"Replica {_replica.Address} is not in the in-sync set"])
             Assert.Contains(part, output, StringComparison.Ordinal);

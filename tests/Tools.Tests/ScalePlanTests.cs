@@ -44,6 +44,24 @@ public sealed class ScalePlanTests
         }
     }
 
+    [Theory]
+    [InlineData(3, 2, 6, 2)]
+    [InlineData(3, 2, 3, 3)]
+    [InlineData(4, 3, 4, 3)]
+    [InlineData(6, 3, 3, 2)]
+    public void Shards_and_primaries_end_spread_over_three_zones_of_two_machines(int fromShards, int fromSize, int shards, int size)
+    {
+        var random = new Random(3);
+        for (int round = 0; round < 40; round++)
+        {
+            Arrange((fromShards, fromSize), shards * size, random, zones: true);
+            Converge(shards, size);
+            Assert.All(_nodes.GroupBy(ShardOf), shard => Assert.Equal(size, shard.DistinctBy(static node => node.Zone).Count()));
+            Assert.All(_nodes.Where(static node => node.PrimaryId is null).CountBy(static node => node.Zone),
+                zone => Assert.InRange(zone.Value, 1, (shards + 2) / 3));
+        }
+    }
+
     [Fact]
     public void The_shard_that_goes_is_the_one_with_the_fewest_nodes_that_stay()
     {
@@ -59,7 +77,7 @@ public sealed class ScalePlanTests
 
     private static int Share(int shards) => Layout.SlotCount / shards;
 
-    private void Arrange((int Shards, int Size) shape, int staying, Random random)
+    private void Arrange((int Shards, int Size) shape, int staying, Random random, bool zones = false)
     {
         int count = shape.Shards * shape.Size;
         int[] order = [.. Enumerable.Range(0, count)];
@@ -70,7 +88,10 @@ public sealed class ScalePlanTests
             int place = Array.IndexOf(order, node);
             string? primary = place < shape.Shards ? null : $"{order[place % shape.Shards]}";
             int slots = place >= 0 && primary is null ? Share(shape.Shards) : 0;
-            _nodes.Add(new ScaleNode($"{node}", $"{node % 3}", primary, slots, node < staying));
+            _nodes.Add(new ScaleNode($"{node}", $"{node % (zones ? 6 : 3)}", primary, slots, node < staying)
+            {
+                Zone = zones ? $"{node % 3}" : "",
+            });
         }
     }
 
@@ -96,7 +117,8 @@ public sealed class ScalePlanTests
             Assert.True(node.SlotCount == 0 && !_nodes.Exists(other => other.PrimaryId == node.Id), $"{step} takes a primary away");
             ScaleNode[] left = [.. _nodes.Where(other => other != node && ShardOf(other) == primary.Id)];
             Assert.True(primary.SlotCount == 0 || (step.Action != ScaleAction.Assign
-                && (left.Count(static other => other.Stays) >= size || left.Any(other => other.Machine == node.Machine))), $"{step}");
+                && (left.Count(static other => other.Stays) >= size
+                    || left.Any(other => node.Zone.Length > 0 ? other.Zone == node.Zone : other.Machine == node.Machine))), $"{step}");
             if (step.Action == ScaleAction.Remove) _nodes.Remove(node);
             else Change(other => other == node ? node with { PrimaryId = step.Primary?.Id } : other);
         }

@@ -54,13 +54,24 @@ public sealed class TribArgumentsTests
     }
 
     [Theory]
-    [InlineData("Unknown command 'nope'\n", "nope")]
     [InlineData("[ERR] Wrong number of arguments\n" + CreateUsage, "create", "a:1")]
     [InlineData("[ERR] Wrong number of arguments\n" + AddUsage, "add-node", "a:1")]
     [InlineData("Invalid address format: x\n", "create", "x", "y", "z")]
     public void A_wrong_call_ends_with_a_reason(string reason, params string[] arguments)
     {
         Assert.Equal((1, reason), Run(arguments));
+    }
+
+    [Theory]
+    [InlineData("nope", "'nope' is none of these: create, check, ")]
+    [InlineData("chek", "check")]
+    public void An_unknown_command_leads_to_the_known_ones(string command, string hint)
+    {
+        (int code, string output) = ScriptedCluster.Run(command);
+        string[] lines = output.TrimEnd().Split('\n');
+        Assert.Equal((1, "Unknown --cluster subcommand"), (code, lines[0]));
+        Assert.Contains(hint, lines[1], StringComparison.Ordinal);
+        Assert.Contains("Cluster Manager Commands", ScriptedCluster.Run(lines[2].Split("--cluster ")[1]).Output, StringComparison.Ordinal);
     }
 
     [Fact]

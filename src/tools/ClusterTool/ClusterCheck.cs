@@ -64,6 +64,8 @@ public sealed class ClusterCheck(ClusterMap map, ClusterLog log, ClusterRequest 
     /// </summary>
     private bool CheckService(bool isCovered)
     {
+        if (OutageForecast.Of(map, log.Commands) is not { } outages) return false;
+        outages.Show(log);
         bool isGood = true;
         foreach (ClusterNode node in map.Nodes)
         {

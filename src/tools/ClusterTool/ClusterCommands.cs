@@ -61,7 +61,7 @@ public static class ClusterCommands
             ("threshold <arg>", "Deviation from a share that is tolerated, in percent (default: 2)"), Replace, MissingReplicas),
         new("add-node", 2, "new_host:new_port existing_host:existing_port", "Adds an empty node, by default as a master without slots.",
             ("slave", "Adds it as a replica"),
-            ("master-id <arg>", "ID or address of its master (default: the one with the fewest replicas)")),
+            ("master-id <arg>", "ID or address of its master (default: one with the fewest replicas, far from the new node)")),
         new("del-node", 2, "host:port node_id", "Removes a node that has no slots."),
         new("scale", -1, "host1:port1 ... hostN:portN", "Creates, grows or regroups a cluster until these nodes are equal shards.",
             KeptReplicas, ("durable", "Makes every shard durable"), Patience, Require, Uptime, Eviction,
@@ -113,7 +113,9 @@ public static class ClusterCommands
         if (row is null)
         {
             log.Refuse(isCli ? "Unknown --cluster subcommand" : $"Unknown command '{request.Command}'");
-            if (Misspelling.Question(request.Command, Rows.Select(r => r.Name)) is { } question) log.Refuse(question);
+            log.Refuse(Misspelling.Question(request.Command, Rows.Select(r => r.Name))
+                ?? $"'{request.Command}' is none of these: {string.Join(", ", Rows.Select(r => r.Name))}.");
+            log.Refuse($"For their arguments and options: {(log.Commands with { Credentials = Credentials.None }).Tool("help")}");
             return 1;
         }
 

@@ -7,6 +7,7 @@ using System.Net.Sockets;
 using System.Text;
 using System.Threading;
 using Hexad.Client;
+using Hexad.Core;
 using Hexad.Wire.Bus;
 
 namespace Hexad.ClusterTool;
@@ -87,9 +88,23 @@ public sealed class ClusterNode : IDisposable
     public static ClusterNode? Load(Endpoint endpoint, ClusterLog log, Credentials credentials, out bool isAbsent)
     {
         var node = new ClusterNode(endpoint, log, credentials);
-        if (node.Reconnect(out isAbsent) && node.IsClusterNode() && node.LoadView()) return node;
+        if (node.Reconnect(out isAbsent) && node.IsClusterNode() && node.LoadView()) return node.Direct();
         node.Dispose();
         return null;
+    }
+
+    /// <summary>
+    /// The <c>primary-port</c> of any node of a single shard leads to its primary, and to another node after a failover. So this returns a
+    /// connection to the own port of the node that has answered, if that can be reached.
+    /// </summary>
+    private ClusterNode Direct()
+    {
+        if (!IsSingleShard || Others.Count == 0 || View.Host.Length == 0 || View.Port == Endpoint.Port || Endpoint.SocketPath is not null)
+            return this;
+        ClusterNode? direct = Connect(new Endpoint(View.Host, View.Port), _log, _credentials);
+        bool isSame = direct is not null && direct.IsClusterNode() && direct.LoadView() && direct.Id == Id;
+        (isSame ? this : direct)?.Dispose();
+        return isSame ? direct! : this;
     }
 
     /// <summary>Prints later errors to another log.</summary>
@@ -275,9 +290,21 @@ public sealed class ClusterNode : IDisposable
     }
 
     /// <summary>The name of its machine: the option <c>cluster-machine</c>, or else its host.</summary>
-    public string Machine => field ??=
-        TryRequest(out Reply reply, out _, "CONFIG", "GET", "cluster-machine") && reply.Elements is [_, { Text.Length: > 0 } name]
-            ? name.Text : Endpoint.Host;
+    public string Machine => MachineOption.Length > 0 ? MachineOption : Endpoint.Host;
+
+    /// <summary>Its <c>availability-zone</c>; empty if it has none.</summary>
+    public string Zone => field ??= Option("availability-zone");
+
+    /// <summary>Where it runs, as the other nodes see it: the user may have typed a host name, or the address of a proxy.</summary>
+    public Location Location => new(Zone, MachineOption.Length > 0 ? MachineOption : KnownHost);
+
+    private string MachineOption => field ??= Option("cluster-machine");
+
+    private string KnownHost => field ??=
+        View.Host.Length > 0 || Endpoint.SocketPath is not null ? View.Host : ResolveHost() ?? Endpoint.Host;
+
+    private string Option(string name) =>
+        TryRequest(out Reply reply, out _, "CONFIG", "GET", name) && reply.Elements is [_, var value] ? value.Text : "";
 
     /// <summary>Runs an action while a database is selected; returns what it returns, or false after an error.</summary>
     public bool InDatabase(int database, Func<bool> action)

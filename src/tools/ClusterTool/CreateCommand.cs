@@ -145,11 +145,11 @@ public sealed class CreateCommand(ClusterRequest request, ClusterLog log)
     private CreationPlan MakePlan()
     {
         List<PlannedNode> planned =
-            [.. _nodes.Select(n => new PlannedNode(n.Id, n.Endpoint.Host, n.Endpoint.Port) { Machine = n.Machine })];
+            [.. _nodes.Select(n => new PlannedNode(n.Id, n.Endpoint.Host, n.Endpoint.Port) { Machine = n.Machine, Zone = n.Zone })];
         return Planner is not null ? Planner(planned) : CreationPlan.Make(planned, Replicas, new SeededRandom(1));
     }
 
-    /// <summary>What the loss of one machine or node would do that people do not expect.</summary>
+    /// <summary>What the loss of one zone, machine or node would do that people do not expect.</summary>
     private IEnumerable<string> Risks(CreationPlan plan)
     {
         if (_nodes.Select(static node => node.Machine).Distinct().Count() == 2)
@@ -158,6 +158,8 @@ public sealed class CreateCommand(ClusterRequest request, ClusterLog log)
                 + "Use a third machine.";
         }
 
+        if (_nodes.Select(static node => node.Zone).Distinct().Count() == 2)
+            yield return "All nodes are in two zones. If the one with half of the voters or more is lost, shards stop. Use a third zone.";
         if (plan.Assignments.Count > 0) yield break;
         yield return "Without replicas, the data of a lost master is lost, and nobody takes its place."
             + (Planner is null ? $" With {log.Option("replicas")} 1, half of the nodes become replicas." : "");
@@ -249,8 +251,20 @@ public sealed class CreateCommand(ClusterRequest request, ClusterLog log)
         bool needsVoters = !request.Durable && plan.Masters.Count < FewestMasters;
         if (needsVoters && plan.Nodes.Any(static node => node.Master is not null)) AwaitVoters();
         using ClusterMap? map = ClusterMap.Load(_nodes[0].Endpoint, log, request.Credentials);
-        return map is not null && new ClusterCheck(map, log, request).Run(quiet: false)
-            && (!request.Durable || ShardHealth.Of(map, log.Commands)?.Show(log) is not null);
+        if (map is null || !new ClusterCheck(map, log, request).Run(quiet: false)) return false;
+        if (request.Durable)
+        {
+            if (ShardHealth.Of(map, log.Commands)?.Show(log) is null) return false;
+            if (OutageForecast.Of(map, log.Commands) is not { } outages) return false;
+            outages.Show(log);
+        }
+        else if (_nodes.TrueForAll(static node => node.IsHexad()))
+        {
+            log.Note("Durability is off: a failover or crash can lose acknowledged writes. To switch it on: "
+                + log.Commands.Tool($"durability {_nodes[0].Address} on"));
+        }
+
+        return true;
     }
 
     /// <summary>Until the replicas of a small cluster vote, none of them can replace a master.</summary>

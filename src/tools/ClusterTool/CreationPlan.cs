@@ -17,6 +17,12 @@ public sealed class PlannedNode(string id, string host, int port)
     /// <summary>The name of its machine; by default its host.</summary>
     public string Machine { get => field ?? host; init; }
 
+    /// <summary>The name of its availability zone; empty if it has none.</summary>
+    public string Zone { get; init; } = "";
+
+    /// <summary>Its zone and machine.</summary>
+    public Location Location => new(Zone, Machine);
+
     /// <summary>Its port for clients.</summary>
     public int Port => port;
 
@@ -31,8 +37,8 @@ public sealed class PlannedNode(string id, string host, int port)
 }
 
 /// <summary>
-/// The roles and slots of the nodes in a new cluster. Primaries are distributed evenly over the machines, and slots over the primaries. If
-/// possible, the replicas of a primary are on other machines. The plan is shown to the user before it is executed.
+/// The roles and slots of the nodes in a new cluster. Primaries are distributed evenly over zones and machines, and slots over the
+/// primaries. If possible, the replicas of a primary are in other zones and on other machines. The plan is shown before it is executed.
 /// </summary>
 public sealed class CreationPlan
 {
@@ -64,12 +70,21 @@ public sealed class CreationPlan
     {
         int masterCount = MasterCount(nodes.Count, replicas);
         Invariant.That(masterCount >= 1);
-        List<PlannedNode> interleaved = Interleave(nodes);
+        List<List<PlannedNode>> zones = [.. nodes.GroupBy(n => n.Zone).Select(zone => Interleave(zone.GroupBy(n => n.Machine)))];
+        List<PlannedNode> interleaved = Interleave(zones);
         var plan = new CreationPlan(nodes) { Masters = interleaved.GetRange(0, masterCount) };
         ShareSlots(plan.Masters);
         plan.AssignReplicas(interleaved.GetRange(masterCount, interleaved.Count - masterCount), replicas);
-        plan.WasOptimized = AntiAffinity.Score(nodes) > 0;
-        plan.AffinityScore = plan.WasOptimized ? AntiAffinity.Optimize(nodes, random) : 0;
+        if (zones.Count > 1)
+        {
+            ZoneSpread.Optimize(nodes);
+            plan.Assignments = [.. plan.Assignments.Select(static pair => (pair.Replica, pair.Replica.Master!))];
+        }
+
+        plan.AffinityScore = AntiAffinity.Score(nodes);
+        plan.WasOptimized = plan.AffinityScore > 0;
+        // The random swaps of redis-cli know only machines.
+        if (plan.WasOptimized && zones.Count == 1) plan.AffinityScore = AntiAffinity.Optimize(nodes, random);
         return plan;
     }
 
@@ -88,21 +103,9 @@ public sealed class CreationPlan
         return plan;
     }
 
-    /// <summary>Takes one node of each machine in turn.</summary>
-    private static List<PlannedNode> Interleave(IReadOnlyList<PlannedNode> nodes)
-    {
-        List<Queue<PlannedNode>> machines = nodes.GroupBy(n => n.Machine).Select(g => new Queue<PlannedNode>(g)).ToList();
-        var interleaved = new List<PlannedNode>();
-        while (interleaved.Count < nodes.Count)
-        {
-            foreach (Queue<PlannedNode> machine in machines)
-            {
-                if (machine.TryDequeue(out PlannedNode? node)) interleaved.Add(node);
-            }
-        }
-
-        return interleaved;
-    }
+    /// <summary>Takes one node of each group in turn.</summary>
+    private static List<PlannedNode> Interleave(IEnumerable<IEnumerable<PlannedNode>> groups) =>
+        [.. groups.SelectMany(static group => group.Index()).OrderBy(static node => node.Index).Select(static node => node.Item)];
 
     private static void ShareSlots(IReadOnlyList<PlannedNode> masters)
     {

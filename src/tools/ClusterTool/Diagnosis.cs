@@ -2,6 +2,7 @@ using System;
 using System.Collections.Generic;
 using System.Linq;
 using Hexad.Client;
+using Hexad.Core;
 using Hexad.Wire.Bus;
 
 namespace Hexad.ClusterTool;
@@ -31,8 +32,9 @@ public sealed record Patient(
     /// <summary>Its host.</summary>
     public string Host => Address[..Address.LastIndexOf(':')];
 
-    /// <summary>The machine that it runs on.</summary>
-    public string Machine => Options.GetValueOrDefault("cluster-machine") is { Length: > 0 } name ? name : Host;
+    /// <summary>Its zone and its machine.</summary>
+    public Location Location => new(Options.GetValueOrDefault("availability-zone", ""),
+        Options.GetValueOrDefault("cluster-machine") is { Length: > 0 } name ? name : Self.Host.Length > 0 ? Self.Host : Host);
 
     /// <summary>The durability of its shard; null if its server has no durable shards.</summary>
     public DurabilityStatus? Durability { get; init; }
@@ -87,7 +89,7 @@ public sealed record Finding(string Problem, string Reason, string Remedy)
     public string ToLine() => $"{Problem} {Reason} To mend it: {Remedy}";
 }
 
-/// <summary>Finds what is wrong with a cluster, or will be when a node or a machine is lost.</summary>
+/// <summary>Finds what is wrong with a cluster, or will be when a node, a machine or a zone is lost.</summary>
 /// <param name="nodes">The nodes that respond.</param>
 /// <param name="missing">The nodes that do not.</param>
 /// <param name="commands">Writes the commands that help.</param>
@@ -105,9 +107,17 @@ public sealed class Diagnosis(IReadOnlyList<Patient> nodes, IReadOnlyList<NodeVi
     /// <summary>The problems.</summary>
     public List<Finding> Findings() =>
     [
-        .. Durability(), .. missing.Select(Missing), .. BusPorts(), .. Slots(), .. Down(), .. OldKeys(), .. Machines(), .. Replicas(),
-        .. Load(), .. Memory(), .. Clocks(), .. Logins(), .. Users(), .. OptionComparison.Findings(nodes, commands),
+        .. Durability(), .. missing.Select(Missing), .. BusPorts(), .. Slots(), .. Down(), .. OldKeys(), .. FewVoters(), .. Replicas(),
+        .. Outages.Findings(), .. Load(), .. Memory(), .. Clocks(), .. Logins(), .. Users(), .. OptionComparison.Findings(nodes, commands),
     ];
+
+    /// <summary>What the loss of a zone or a machine would do.</summary>
+    public OutageForecast Outages => new(
+        [.. nodes.Select(static node => new PlacedNode(node.Address, node.Self, node.Location, node.Durability))], missing, ListedVoters,
+        commands);
+
+    // Only Hexad nodes have the list.
+    private IReadOnlyList<string> ListedVoters => nodes.FirstOrDefault(static node => node.Voters.Count > 0)?.Voters ?? [];
 
     /// <summary>The number of slots that somebody serves.</summary>
     private int Covered => nodes.Where(static node => node.Serves).Sum(static node => node.Self.Slots.Count);
@@ -204,13 +214,12 @@ public sealed class Diagnosis(IReadOnlyList<Patient> nodes, IReadOnlyList<NodeVi
             $"CLUSTER GETKEYSINSLOT lists them. If nobody needs them, for each slot: "
             + commands.Node(node.Host, node.Port, "CLUSTER FLUSHSLOT SLOT")));
 
-    /// <summary>Whether the nodes that vote keep a majority when a machine is lost.</summary>
-    private IEnumerable<Finding> Machines()
+    /// <summary>Whether the nodes that vote keep a majority when one is lost.</summary>
+    private IEnumerable<Finding> FewVoters()
     {
         // Each durable shard has other voters.
         if (nodes.All(static node => node.Durability is { IsMember: true })) yield break;
-        // Only Hexad nodes have the list.
-        IReadOnlyList<string> listed = nodes.FirstOrDefault(static node => node.Voters.Count > 0)?.Voters ?? [];
+        IReadOnlyList<string> listed = ListedVoters;
         List<Patient> voters = [.. nodes.Where(static node => node.Serves)];
         if (listed.Count > 0) voters = [.. nodes.Where(node => listed.Contains(node.Self.Id))];
         int all = listed.Count > 0 ? listed.Count : voters.Count + missing.Count(static node => node.Slots.Count > 0);
@@ -220,20 +229,6 @@ public sealed class Diagnosis(IReadOnlyList<Patient> nodes, IReadOnlyList<NodeVi
                 "If one is lost, the others have no majority, so that no replica can take its place.",
                 all >= FewestVoters ? "Bring back the nodes that are named above, or replace them: " + AddReplica()
                     : "Use at least three nodes on three machines, and three masters if they are not all Hexad nodes: " + AddReplica());
-            yield break;
-        }
-
-        List<IGrouping<string, Patient>> machines = [.. voters.GroupBy(static node => node.Machine)];
-        foreach (IGrouping<string, Patient> machine in machines.Where(machine => machine.Count() * 2 >= voters.Count))
-        {
-            yield return new Finding(
-                machines.Count == 1 ? $"All nodes that vote are on one machine, {machine.Key}."
-                    : $"{machine.Count()} of the {voters.Count} nodes that vote are on {machine.Key}.",
-                "If this machine is lost, the others have no majority, so that no replica can take the place of a master.",
-                listed.Count > 0
-                    ? $"Distribute the nodes over three machines or more. To add one: {AddReplica()}"
-                    : $"Distribute the masters over three machines or more. To add a node of another machine: {AddReplica()}; then, to "
-                    + "make it a master: CLUSTER FAILOVER");
         }
     }
 
@@ -247,11 +242,6 @@ public sealed class Diagnosis(IReadOnlyList<Patient> nodes, IReadOnlyList<NodeVi
             {
                 yield return new Finding($"Master {master.Address} has no replica.",
                     "If it is lost, so are its keys, and nobody serves its slots.", add);
-            }
-            else if (replicas.TrueForAll(replica => replica.Machine == master.Machine))
-            {
-                yield return new Finding($"All replicas of {master.Address} are on its own machine: {Addresses(replicas)}.",
-                    "If this machine is lost, so are the keys of this shard.", $"Add a replica on another machine: {add}");
             }
 
             foreach (Patient replica in replicas.Where(static replica => !replica.IsInStep && !replica.HasStopped))

@@ -21,7 +21,8 @@ public sealed class Doctor(ClusterRequest request, ClusterLog log)
             patients.Add(patient);
         }
 
-        List<Finding> findings = new Diagnosis(patients, [.. map.Missing], log.Commands) { LeftOut = map.LeftOut }.Findings();
+        var diagnosis = new Diagnosis(patients, [.. map.Missing], log.Commands) { LeftOut = map.LeftOut };
+        List<Finding> findings = diagnosis.Findings();
         foreach ((string problem, string reason, string remedy) in findings)
         {
             log.Bad(problem);
@@ -29,6 +30,7 @@ public sealed class Doctor(ClusterRequest request, ClusterLog log)
             log.Report.Results.Add([("problem", problem), ("reason", reason), ("remedy", remedy)]);
         }
 
+        if (diagnosis.Outages.SingleZone is { } note) log.Note(note);
         if (findings.Count == 0) log.Good($"[OK] Nothing is wrong with the {map.Nodes.Count} nodes.");
         return findings.Count == 0 ? 0 : 1;
     }

@@ -148,7 +148,7 @@ public sealed class NodeCommands(ClusterRequest request, ClusterLog log)
         var steps = new List<PlanStep>();
         foreach (ClusterNode orphan in map.Nodes.Where(node => node.IsReplica && node.View.MasterId == leaving.Id))
         {
-            if (map.Masters.Where(m => m != leaving).MinBy(m => m.ReplicaCount) is not { } master) return 1;
+            if (map.PrimaryFor(orphan, map.Masters.Where(m => m != leaving)) is not { } master) return 1;
             master.ReplicaCount++;
             steps.Add(new PlanStep("replicate", $"Make {orphan.Address} a replica of {master.Address}", () =>
             {
@@ -348,7 +348,7 @@ public sealed class NodeCommands(ClusterRequest request, ClusterLog log)
             return master is not null;
         }
 
-        master = map.Masters.Where(m => m.Id != added.Id).MinBy(m => m.ReplicaCount);
+        master = map.PrimaryFor(added, map.Masters.Where(m => m.Id != added.Id));
         if (master is null) return false;
         log.Line($"Automatically selected master {master.Address}");
         return true;

@@ -195,7 +195,10 @@ public sealed class ScaleCommand(ClusterRequest request, ClusterLog log)
     private Verdict Shape(ScaleSurvey survey, ScaleSteps steps, int shards)
     {
         var plan = new ScalePlan([.. survey.Members.Select(node =>
-            new ScaleNode(node.Id, node.Machine, node.View.MasterId, node.Slots.Count, survey.Listed.Contains(node)))], shards);
+            new ScaleNode(node.Id, node.Location.Machine, node.View.MasterId, node.Slots.Count, survey.Listed.Contains(node))
+            {
+                Zone = node.Zone,
+            })], shards);
         ScaleStep? step = plan.Next();
         // This does not wait for a rolling update, which may be waiting for this node.
         if (step?.Action == ScaleAction.Assign) return new Verdict(steps.Of(step, plan));

@@ -1,6 +1,7 @@
 using System;
 using System.Collections.Generic;
 using System.Linq;
+using Hexad.Core;
 
 namespace Hexad.ClusterTool;
 
@@ -10,7 +11,11 @@ namespace Hexad.ClusterTool;
 /// <param name="PrimaryId">The id of its primary; null for a primary.</param>
 /// <param name="SlotCount">The number of slots that it serves.</param>
 /// <param name="Stays">False if it is to leave the cluster.</param>
-public sealed record ScaleNode(string Id, string Machine, string? PrimaryId, int SlotCount, bool Stays);
+public sealed record ScaleNode(string Id, string Machine, string? PrimaryId, int SlotCount, bool Stays)
+{
+    /// <summary>The name of its availability zone; empty if it has none.</summary>
+    public string Zone { get; init; } = "";
+}
 
 /// <summary>The kinds of steps towards another number of shards or replicas.</summary>
 public enum ScaleAction
@@ -42,7 +47,7 @@ public sealed record ScaleStep(ScaleAction Action, ScaleNode? Node = null, Scale
 /// that was interrupted is continued by the next one. The order keeps the data safe:
 ///
 ///   empty the shards that go ─▶ fill the others with nodes that stay ─▶ replace primaries that go ─▶ remove the nodes that go
-///       ─▶ spread each shard over machines ─▶ even out the slots ─▶ spread the primaries over machines
+///       ─▶ spread each shard over zones and machines ─▶ even out the slots ─▶ spread the primaries in the same way
 ///
 /// The caller waits until all replicas are in sync before each step but <see cref="ScaleAction.Assign"/>.
 /// </summary>
@@ -53,11 +58,13 @@ public sealed class ScalePlan
     private readonly IReadOnlyList<ScaleNode> _nodes;
     private readonly ILookup<string, ScaleNode> _staying;
     private readonly int _shardCount, _shardSize;
+    private readonly bool _hasZones;
 
     /// <summary>The number of nodes that stay must be a multiple of the number of shards.</summary>
     public ScalePlan(IReadOnlyList<ScaleNode> nodes, int shardCount)
     {
         (_nodes, _shardCount, _shardSize) = (nodes, shardCount, nodes.Count(static node => node.Stays) / shardCount);
+        _hasZones = nodes.Where(static node => node.Stays).DistinctBy(static node => node.Zone).Count() > 1;
         _staying = nodes.Where(static node => node.Stays).ToLookup(ShardOf);
         // No step lowers the rank of a shard that is kept, so the choice is the same until the end.
         Primaries = [.. nodes.Where(static node => node.PrimaryId is null && (node.SlotCount > 0 || node.Stays))
@@ -92,17 +99,16 @@ public sealed class ScalePlan
         ? new ScaleStep(ScaleAction.Promote, _staying[leaving.Id].First()) : null;
 
     /// <summary>
-    /// The first half of an exchange of two replicas. The shard that waits for the second half only lacks a copy on a machine that has
-    /// another. <see cref="FillShard"/> then finds that half, or a better one.
+    /// The first half of an exchange of two replicas. The shard that waits for the second half only lacks a copy in a zone or on a
+    /// machine that has another. <see cref="FillShard"/> then finds that half, or a better one.
     /// </summary>
     private ScaleStep? SpreadShard()
     {
         ScaleNode[] replicas = [.. _nodes.Where(static node => node.PrimaryId is not null)];
         foreach (ScaleNode crowded in replicas.Where(replica => OwnNeighbours(replica) > 0))
         {
-            ScaleNode? partner = replicas.FirstOrDefault(other => other.PrimaryId != crowded.PrimaryId && other.Machine != crowded.Machine
-                && Neighbours(crowded, ShardOf(other)) + Neighbours(other, ShardOf(crowded))
-                    < OwnNeighbours(crowded) + OwnNeighbours(other));
+            ScaleNode? partner = replicas.FirstOrDefault(other => other.PrimaryId != crowded.PrimaryId
+                && InPlaceOf(crowded, other) + InPlaceOf(other, crowded) < OwnNeighbours(crowded) + OwnNeighbours(other));
             if (partner is not null) return Move(crowded, Primaries.First(primary => primary.Id == partner.PrimaryId));
         }
 
@@ -115,14 +121,10 @@ public sealed class ScalePlan
         return Primaries.Any(primary => Math.Abs(primary.SlotCount - share) > tolerance) ? new ScaleStep(ScaleAction.Balance) : null;
     }
 
-    // Without durable shards, the primaries are the voters: the loss of a machine with most of them stops all failovers.
-    private ScaleStep? SpreadPrimaries()
-    {
-        ILookup<string, ScaleNode> byMachine = Primaries.ToLookup(static primary => primary.Machine);
-        return Primaries.SelectMany(primary => _staying[primary.Id]
-                .Where(replica => byMachine[replica.Machine].Count() + 1 < byMachine[primary.Machine].Count()))
-            .Select(static replica => new ScaleStep(ScaleAction.Promote, replica)).FirstOrDefault();
-    }
+    // Without durable shards, the primaries are the voters: the loss of a zone or machine with most of them stops all failovers.
+    private ScaleStep? SpreadPrimaries() => Primaries.SelectMany(primary => _staying[primary.Id]
+            .Where(replica => Crowding(replica, Primaries, primary) < Crowding(primary, Primaries, primary)))
+        .Select(static replica => new ScaleStep(ScaleAction.Promote, replica)).FirstOrDefault();
 
     private ScaleStep Move(ScaleNode node, ScaleNode primary) => new(
         Primaries.Any(own => own.Id == node.PrimaryId && own.SlotCount > 0) ? ScaleAction.Reassign : ScaleAction.Assign, node, primary);
@@ -139,7 +141,15 @@ public sealed class ScalePlan
 
     private int SizeOf(ScaleNode primary) => _staying[primary.Id].Count();
 
-    private int Neighbours(ScaleNode node, string shard) => _staying[shard].Count(other => other != node && other.Machine == node.Machine);
+    private long Neighbours(ScaleNode node, string shard) => Crowding(node, _staying[shard], node);
 
-    private int OwnNeighbours(ScaleNode node) => IsKept(node) ? Neighbours(node, ShardOf(node)) : 0;
+    private long OwnNeighbours(ScaleNode node) => IsKept(node) ? Neighbours(node, ShardOf(node)) : 0;
+
+    private long InPlaceOf(ScaleNode node, ScaleNode replaced) => Crowding(node, _staying[ShardOf(replaced)], replaced);
+
+    private long Crowding(ScaleNode node, IEnumerable<ScaleNode> group, ScaleNode without) =>
+        LocationOf(node).Crowding(group.Where(other => other != without).Select(LocationOf));
+
+    // In a single zone, every member of a shard would be a neighbour, and the sizes of the shards would decide instead of the machines.
+    private Location LocationOf(ScaleNode node) => new(_hasZones ? node.Zone : node.Machine, node.Machine);
 }

@@ -132,7 +132,7 @@ public sealed class ShardHealth(IReadOnlyList<ShardNode> nodes, IReadOnlyList<No
         }
     }
 
-    /// <summary>What the loss of a node or a machine would do that people do not expect of a durable cluster.</summary>
+    /// <summary>What the loss of a node would do that people do not expect of a durable cluster.</summary>
     public IEnumerable<Finding> Risks()
     {
         string any = nodes[0].Address;
@@ -148,13 +148,6 @@ public sealed class ShardHealth(IReadOnlyList<ShardNode> nodes, IReadOnlyList<No
             yield return new Finding($"Most voters of the shards of {alone} do not answer.",
                 "These shards serve, but stop as soon as they lose a member.",
                 $"Start the voters. If they are gone for good: {Recover}");
-        }
-
-        if (Warned("few-machines") is { Length: > 0 } crowded)
-        {
-            yield return new Finding($"One machine has all copies, or most voters, of the shards of {crowded}.",
-                "While that machine is down, these shards stop.",
-                "Use three machines or more. Set cluster-machine on nodes whose addresses do not show their machines.");
         }
 
         if (Warned("no-persistence") is { Length: > 0 } inMemory)

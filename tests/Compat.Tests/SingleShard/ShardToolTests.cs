@@ -28,6 +28,9 @@ public sealed class ShardToolTests
         Assert.Equal(1, Call(shard[0], "MOVE", "b", "9").Integer);
 
         Expect(0, "2 keys in 1 masters", "check", first);
+        // The primary-port of a replica leads to the primary.
+        Expect(0, $"Check (using node {first})", "check", $"127.0.0.1:{shard[1].Port + 1}");
+        Expect(1, $"nodes that respond: {first}, ", "recover", $"127.0.0.1:{shard[1].Port + 1}", "--cluster-from", other.Address);
         Expect(1, "one master has all keys", "rebalance", first);
         Expect(1, "has 4", "add-node", other.Address, first, "--cluster-slave");
         Expect(1, "To add the node as a replica", "add-node", fourth.Address, first);
@@ -45,7 +48,8 @@ public sealed class ShardToolTests
     public void A_node_whose_log_has_used_other_databases_restarts_in_an_ordinary_cluster()
     {
         using var shard = new ShardOfThree(static _ => ["--appendonly", "yes"]);
-        Expect(0, "All 16384 slots covered", ["create", .. shard.Addresses, "--cluster-durable"]);
+        Expect(0, $"--cluster durability {shard[0].Address} on\n", ["create", .. shard.Addresses]);
+        Expect(0, "[OK]", "durability", shard[0].Address, "on");
         Assert.Equal("standalone", Info(shard[0], "server_mode"));
         using (var client = new TcpClient("127.0.0.1", shard[1].Port + 1))
         {

@@ -57,7 +57,21 @@ internal sealed class ClusterPoll
         }
 
         poll.Fault = poll._answers[AddressOf(first)].Fault;
+        poll.LeaveOutRelay();
         return poll;
+    }
+
+    /// <summary>The first address may be a <c>primary-port</c>. Then the node behind it has also answered at its own port.</summary>
+    private void LeaveOutRelay()
+    {
+        if (Replies.Count == 0) return;
+        Answer first = _answers[Replies[0].Address];
+        NodeView self = first.Views.First(static view => view.IsMyself);
+        int own = Replies.FindLastIndex(node => _answers[node.Address].Views.Any(view => view.IsMyself && view.Id == self.Id));
+        if (own == 0 || first.Endpoint.Port == self.Port) return;
+        Down.Remove(Replies[0].Address);
+        Replies[0] = Replies[own];
+        Replies.RemoveAt(own);
     }
 
     public Endpoint EndpointOf(string address) => _answers[address].Endpoint;

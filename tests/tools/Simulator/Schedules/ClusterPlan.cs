@@ -14,6 +14,9 @@ public sealed record ClusterPlan
 
     public int Machines { get; init; } = 3;
 
+    /// <summary>The place of each node, primaries first; empty for the usual places, without zones.</summary>
+    public SeatPlan[] Seating { get; init; } = [];
+
     public int Primaries { get; init; } = 3;
 
     public int ReplicasEach { get; init; } = 1;

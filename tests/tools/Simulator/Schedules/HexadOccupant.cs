@@ -38,6 +38,7 @@ public sealed class HexadOccupant : ClusterOccupant, IDisposable
             ClusterNodeTimeoutMs = plan.NodeTimeoutMs,
             ClusterFastSuspicion = plan.FastSuspicion,
             ClusterAnnounceHostname = plan.HasHostNames ? seat.Machine.Name : null,
+            AvailabilityZone = seat.Index < plan.Seating.Length ? plan.Seating[seat.Index].Zone : "",
             ClusterBusSecret = seat.BusSecret,
             ClusterBusAcceptedSecret = seat.AcceptedBusSecret,
             ClusterRequireFullCoverage = plan.FullCoverage,

@@ -182,7 +182,7 @@ public sealed class VirtualCluster
         if (!Join()) return Failed($"the nodes did not all meet\n{Views()}");
         for (int i = Plan.Primaries; i < Seats.Count; i++)
         {
-            NodeId primary = Seats[i % Plan.Primaries].View!.Myself.Id;
+            NodeId primary = Seats[Plan.Seating.Length > 0 ? Plan.Seating[i].Primary : i % Plan.Primaries].View!.Myself.Id;
             if (!Tell(Seats[i], "CLUSTER", "REPLICATE", primary.ToString())) return false;
         }
 
@@ -386,6 +386,7 @@ public sealed class VirtualCluster
 
     private Machine SeatMachine(int index)
     {
+        if (Plan.Seating.Length > 0) return World.Machines[Plan.Seating[index].Machine];
         // The guide's table: a replica never stands on its primary's machine.
         int row = index / Plan.Primaries, column = index % Plan.Primaries;
         int place = Plan.Machines >= Plan.Nodes ? index : (column + row) % Plan.Machines;
