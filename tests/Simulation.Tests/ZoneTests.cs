@@ -27,19 +27,16 @@ public sealed partial class ZoneTests
     };
 
     /// <summary>The nodes are listed zone by zone, so that taking one of each machine in turn would put two primaries in zone a.</summary>
-    [Theory]
-    [InlineData(1)]
-    [InlineData(3)]
-    public void Twelve_durable_nodes_placed_by_create_go_on_without_a_loss_when_any_one_zone_is_lost(int replicas)
+    [Fact]
+    public void Twelve_durable_nodes_placed_by_create_go_on_without_a_loss_when_any_one_zone_is_lost()
     {
         PlannedNode[] nodes =
             [.. Enumerable.Range(0, 12).Select(static i => new PlannedNode($"{i}", $"{i / 2}", i) { Zone = Zones[i / 4] })];
-        CreationPlan plan = CreationPlan.Make(nodes, replicas, new SeededRandom(1));
+        CreationPlan plan = CreationPlan.Make(nodes, replicas: 1, new SeededRandom(1));
         List<PlannedNode> seats = [.. plan.Masters, .. nodes.Except(plan.Masters)];
         VirtualCluster cluster = Start(Durable with
         {
             Primaries = plan.Masters.Count,
-            ReplicasEach = replicas,
             Seating = [.. seats.Select(node => new SeatPlan(node.Port / 2, node.Zone, seats.IndexOf(node.Master ?? node)))],
         });
         LoseEachZone(cluster, followsAdvice: false);

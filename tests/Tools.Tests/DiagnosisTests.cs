@@ -57,6 +57,14 @@ public sealed class DiagnosisTests
     }
 
     [Fact]
+    public void A_server_without_the_option_is_not_told_to_name_its_zone()
+    {
+        List<Patient> nodes = [.. Patients(Sound).Select(static node => node.Port == 6 ? node
+            : node with { Options = new Dictionary<string, string>(node.Options) { ["availability-zone"] = node.Host } })];
+        Assert.Empty(Find(nodes, []));
+    }
+
+    [Fact]
     public void Keys_that_no_client_can_read_are_named()
     {
         List<Patient> nodes = Patients(Sound);

@@ -293,18 +293,21 @@ public sealed class ClusterNode : IDisposable
     public string Machine => MachineOption.Length > 0 ? MachineOption : Endpoint.Host;
 
     /// <summary>Its <c>availability-zone</c>; empty if it has none.</summary>
-    public string Zone => field ??= Option("availability-zone");
+    public string Zone => field ??= Option("availability-zone") ?? "";
+
+    /// <summary>Whether its server has that option.</summary>
+    public bool CanNameZone => Zone.Length > 0 || Option("availability-zone") is not null;
 
     /// <summary>Where it runs, as the other nodes see it: the user may have typed a host name, or the address of a proxy.</summary>
     public Location Location => new(Zone, MachineOption.Length > 0 ? MachineOption : KnownHost);
 
-    private string MachineOption => field ??= Option("cluster-machine");
+    private string MachineOption => field ??= Option("cluster-machine") ?? "";
 
     private string KnownHost => field ??=
         View.Host.Length > 0 || Endpoint.SocketPath is not null ? View.Host : ResolveHost() ?? Endpoint.Host;
 
-    private string Option(string name) =>
-        TryRequest(out Reply reply, out _, "CONFIG", "GET", name) && reply.Elements is [_, var value] ? value.Text : "";
+    private string? Option(string name) =>
+        TryRequest(out Reply reply, out _, "CONFIG", "GET", name) && reply.Elements is [_, var value] ? value.Text : null;
 
     /// <summary>Runs an action while a database is selected; returns what it returns, or false after an error.</summary>
     public bool InDatabase(int database, Func<bool> action)

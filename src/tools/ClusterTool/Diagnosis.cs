@@ -113,8 +113,10 @@ public sealed class Diagnosis(IReadOnlyList<Patient> nodes, IReadOnlyList<NodeVi
 
     /// <summary>What the loss of a zone or a machine would do.</summary>
     public OutageForecast Outages => new(
-        [.. nodes.Select(static node => new PlacedNode(node.Address, node.Self, node.Location, node.Durability))], missing, ListedVoters,
-        commands);
+        [.. nodes.Select(static node => new PlacedNode(node.Address, node.Self, node.Location, node.Durability)
+        {
+            CanNameZone = node.Options.ContainsKey("availability-zone"),
+        })], missing, ListedVoters, commands);
 
     // Only Hexad nodes have the list.
     private IReadOnlyList<string> ListedVoters => nodes.FirstOrDefault(static node => node.Voters.Count > 0)?.Voters ?? [];

@@ -52,7 +52,7 @@ public sealed class OutageForecast
         foreach (ClusterNode node in map.Nodes)
         {
             if (!DurabilityStatus.TryAsk(node, out DurabilityStatus? status) || !node.Ask(out Reply info, "CLUSTER", "INFO")) return null;
-            nodes.Add(new PlacedNode(node.Address, node.View, node.Location, status));
+            nodes.Add(new PlacedNode(node.Address, node.View, node.Location, status) { CanNameZone = node.CanNameZone });
             if (voters.Length == 0) voters = SmallCluster.Voters(info);
         }
 
@@ -69,12 +69,12 @@ public sealed class OutageForecast
     /// <summary>At most one finding for nodes without a zone, and one for all zones and machines, since the same moves mend both.</summary>
     public IEnumerable<Finding> Findings()
     {
-        PlacedNode[] nameless = [.. _nodes.Where(static node => node.Location.Zone.Length == 0)];
-        if (nameless.Length > 0 && nameless.Length < _nodes.Count)
+        PlacedNode[] nameless = [.. _nodes.Where(static node => node.CanNameZone && node.Location.Zone.Length == 0)];
+        if (nameless.Length > 0 && _nodes.Any(static node => node.Location.Zone.Length > 0))
         {
             yield return new Finding($"These nodes name no zone, unlike the others: {string.Join(", ", nameless.Select(Address))}.",
                 "They count as a zone of their own when shards and voters are spread.",
-                $"On each of them: {Command(nameless[0], "CONFIG SET availability-zone ZONE")}, then CONFIG REWRITE");
+                $"{Command(nameless[0], "CONFIG SET availability-zone ZONE")}, then CONFIG REWRITE, on each of them");
         }
 
         List<Outage> outages = [.. Domains(isZone: true).Where(zone => HasZones && zone.Name.Length > 0).Concat(Domains(isZone: false))
@@ -121,7 +121,7 @@ public sealed class OutageForecast
     /// <summary>What can be done with the nodes that are there comes first.</summary>
     private string Remedy(List<Outage> outages)
     {
-        if (_missing.Count > 0) return "Bring back the nodes that do not respond, or remove them.";
+        if (_missing.Count > 0) return "Bring back the nodes that do not respond.";
         var moves = new PlacementMoves(_shards, HasZones);
         bool movesPrimaries = _primariesVote && _shards.Any(static shard => shard.Record is null);
         List<string> steps =

@@ -7,6 +7,9 @@ namespace Hexad.ClusterTool;
 public sealed record PlacedNode(string Address, NodeView View, Location Location, DurabilityStatus? Durability)
 {
     public string Id => View.Id;
+
+    /// <summary>False for Redis, which has no option for that.</summary>
+    public bool CanNameZone { get; init; } = true;
 }
 
 /// <summary>A primary with slots, and the nodes that respond and could go on with its data, itself included.</summary>
