@@ -140,6 +140,8 @@ spec:
             matchLabels:
               app: "hexad"
       serviceAccountName: hexad-zone
+      # The API server fills either field from the other. Unless both are named, a revision without the account would still ask for it.
+      serviceAccount: hexad-zone
       initContainers:
         - name: zone
           image: "hexad:latest"
@@ -188,7 +190,7 @@ spec:
             - --maxmemory
             - 75% of $(MEMORY_LIMIT)
             - --proc-title-template
-            - "{title} {listen-addr} {server-mode} 695ef8346c hexad:latest"
+            - "{title} {listen-addr} {server-mode} 4656cbae10 hexad:latest"
             # The file comes last, so that its lines win.
             - --include
             - /etc/hexad/*.conf
@@ -326,7 +328,7 @@ spec:
             - "scale"
             - "--follow"
             - "--when"
-            - "proc-title-template={title} {listen-addr} {server-mode} 695ef8346c hexad:latest"
+            - "proc-title-template={title} {listen-addr} {server-mode} 4656cbae10 hexad:latest"
             - --replicas
             - "1"
             - --patience

@@ -134,6 +134,7 @@ public sealed partial class ChartTests
         Assert.Equal(["endpointslices", "list"], rule.Resources.Concat(rule.Verbs));
         Assert.Empty(objects.OfType<V1ClusterRole>());
         V1PodSpec pod = objects.OfType<V1StatefulSet>().Single().Spec.Template.Spec;
+        Assert.Equal(("hexad-zone", "hexad-zone"), (pod.ServiceAccountName, pod.ServiceAccount));
         Assert.False(pod.AutomountServiceAccountToken);
         Assert.Equal(["data", "config"], pod.Containers.Single().VolumeMounts.Select(static mount => mount.Name));
         Assert.Equal(32, pod.Containers[0].ReadinessProbe.InitialDelaySeconds);

@@ -111,6 +111,15 @@ public sealed class ShapeStories
     });
 
     [Fact(Explicit = true)]
+    public void An_upgrade_is_rolled_back_to_the_chart_of_0_3_0() => Story.Run("to-0-3-0", static story =>
+    {
+        story.InstallOldChart();
+        story.Upgrade("upgrade", 3, 1);
+        story.Step("roll back", () => story.Complete(story.Tenant.Helm("rollback", "hexad")));
+        story.AssertShape(3, 1);
+    });
+
+    [Fact(Explicit = true)]
     public void A_shrink_evicts_no_keys() => Story.Run("full", static story =>
     {
         story.Upgrade("install 4 × 2", 4, 1, "durable=true", "config.maxmemory=20mb", "config.maxmemory-policy=allkeys-lru");

@@ -132,13 +132,14 @@ internal sealed class Story
         }
     }
 
-    /// <summary>The pods are in all zones, and each node knows its own.</summary>
+    /// <summary>The pods are in all zones, each node knows its own, and no shard has two members in one.</summary>
     public void AssertZones()
     {
         Dictionary<int, string> zones = Pods.ToDictionary(static pod => pod.Key,
             pod => Tenant.Site.Core.ReadNode(pod.Value.Definition.Spec.NodeName).GetLabel(Tenant.ZoneLabel));
         Assert.Equal(3, zones.Values.Distinct().Count());
         Assert.All(zones, pod => Assert.Equal(pod.Value, Option(pod.Key, "availability-zone")));
+        Assert.All(zones.GroupBy(pod => Ask(pod.Key, "CLUSTER", "MYSHARDID").Text, static pod => pod.Value), Assert.Distinct);
     }
 
     public string Option(int ordinal, string name) => Ask(ordinal, "CONFIG", "GET", name).Elements[1].Text;
@@ -156,8 +157,18 @@ internal sealed class Story
         () => Pods.GetValueOrDefault(ordinal)?.Get("metrics", "/health/member")?.Text == "not in a cluster\n",
         $"pod {ordinal} is an outsider");
 
-    /// <summary>Sets values for all later upgrades.</summary>
-    public void Keep(params string[] values) => _values.AddRange(values);
+    /// <summary>Installs three durable shards with the chart and the image of 0.3.0.</summary>
+    public void InstallOldChart()
+    {
+        string folder = Directory.CreateDirectory($"/run/chart-{Tenant.Name}").FullName;
+        Outcome unpacked = Shell.Run("sh", ["-ec",
+            "git -C \"$0\" archive -o \"$1.tar\" 0280dac1:packaging/kubernetes/chart; tar -C \"$1\" -xf \"$1.tar\"",
+            SourceTree.Root, folder]);
+        Assert.True(unpacked.Code == 0, unpacked.ToString());
+        _values.Add("durable=true");
+        Step("install 3 × 2 with the chart of 0.3.0",
+            () => Complete(Tenant.Helm("install", "hexad", folder, "--set=durable=true,image.tag=0.3.0")));
+    }
 
     private void Print(string line) => Console.WriteLine($"{Tenant.Site.Version} {Tenant.Name,-10} {line}");
 }

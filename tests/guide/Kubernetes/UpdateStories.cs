@@ -76,14 +76,7 @@ public sealed class UpdateStories
     [Fact(Explicit = true)]
     public void A_release_of_the_chart_of_0_3_0_is_upgraded() => Story.Run("from-0-3-0", static story =>
     {
-        string folder = Directory.CreateDirectory("/run/old-chart").FullName;
-        Outcome unpacked = Shell.Run("sh", ["-ec",
-            "git -C \"$0\" archive -o \"$1.tar\" 0280dac1:packaging/kubernetes/chart; tar -C \"$1\" -xf \"$1.tar\"",
-            SourceTree.Root, folder]);
-        Assert.True(unpacked.Code == 0, unpacked.ToString());
-        story.Keep("durable=true");
-        story.Step("install 3 × 2 with the chart of 0.3.0",
-            () => story.Complete(story.Tenant.Helm("install", "hexad", folder, "--set=durable=true,image.tag=0.3.0")));
+        story.InstallOldChart();
         story.Step("upgrade with --reuse-values",
             () => story.Complete(story.Tenant.Helm("upgrade", "hexad", Chart.Folder, "--reuse-values", "--set=image.tag=latest")));
         story.AssertShape(3, 1);

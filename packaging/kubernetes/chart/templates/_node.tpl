@@ -248,6 +248,8 @@ spec:
     {{- end }}
   {{- if include "hexad.zoneLookup" . }}
   serviceAccountName: {{ .Release.Name }}-zone
+  # The API server fills either field from the other. Unless both are named, a revision without the account would still ask for it.
+  serviceAccount: {{ .Release.Name }}-zone
   initContainers:
     {{- include "hexad.zoneContainer" . | nindent 4 }}
   {{- end }}
