@@ -176,7 +176,7 @@ public sealed class HexadCluster : IAsyncDisposable
             return $"Shard {shard} has no replica that could take over: its other nodes have ended, or are paused or isolated.";
         NodeView? primary = members[shard].Where(static view => view.ServesSlots).MaxBy(static view => view.Epoch);
         if (!members[shard].Any(view => view.MayBeElected && !ReferenceEquals(view, primary)))
-            return $"Shard {shard} has no replica that could take over: cluster-replica-no-failover is set.";
+            return $"Shard {shard} has no replica that could take over: cluster-replica-no-failover is set, or replica-priority is 0.";
         return views.Length > 2 ? null : "Only one node would be left, which is no majority that could elect it.";
     }
 

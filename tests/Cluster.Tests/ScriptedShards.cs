@@ -16,6 +16,8 @@ internal sealed class ScriptedShards : IShardDecisions
 
     public string WhyNotServing => "The test has not named a primary";
     public bool HasStopped => false;
+
+    public bool IsInSync(NodeId node) => false;
     public bool HasOpenMoves => false;
     public List<(NodeId Sender, string Text)> Messages { get; } = [];
     public int PeerChanges { get; private set; }

@@ -38,12 +38,13 @@ public sealed partial class NodeOptions
             + "is a member of a durable shard.")]
     public partial bool ReplicaIgnoreDiskErrors { get; set; }
 
-    [Option("replica-priority", 100, Live = true, Alias = "slave-priority",
-        Help = "Priority of this replica when Redis Sentinel chooses a new primary: the lowest number is preferred. 0 means never.")]
+    [Option("replica-priority", 100, Live = true, Updates = OptionUpdates.Cluster, Alias = "slave-priority",
+        Help = "Priority of this replica when a single shard or Redis Sentinel chooses a new primary: the lowest number is preferred. "
+            + "0 means never. A sharded cluster ignores it.")]
     public partial int ReplicaPriority { get; set; }
 
     [Option("replica-announced", true, Live = true,
-        Help = "Whether Redis Sentinel includes this replica in its replies to clients.")]
+        Help = "Whether sentinel-port and Redis Sentinel include this replica in their replies to clients.")]
     public partial bool ReplicaAnnounced { get; set; }
 
     [Option("replica-announce-ip", null, Live = true, Alias = "slave-announce-ip",

@@ -113,10 +113,14 @@ public sealed class ClusterModule : IModule, IClusterNeighbours, IClusterChannel
     /// <summary>The replication offset of this node.</summary>
     public ReplicationOffset Offset => _replication.Offset;
 
-    /// <summary>CLUSTER FAILOVER without a client; returns the error, or null.</summary>
-    public string? BeginFailover() => Shards is { Shard.IsNone: false } shard
-        ? shard.Failover(FailoverKind.Planned)
-        : Machine.Operate(_node.Now, static op => op.Failover(false, false));
+    /// <summary>CLUSTER FAILOVER [FORCE] without a client; returns the error, or null.</summary>
+    public string? BeginFailover(bool force) => Shards is { Shard.IsNone: false } shard
+        ? shard.Failover(force ? FailoverKind.Force : FailoverKind.Planned)
+        : Machine.Operate(_node.Now, op => op.Failover(force, false));
+
+    /// <summary>Whether a replica of this node's shard has the data that an election asks for, as far as known.</summary>
+    public bool HasDataToTakeOver(ClusterNode replica) => Shards is { Shard.IsNone: false } shard ? shard.IsInSync(replica.Id)
+        : replica.IsMyself ? Routing.HasFitData() : replica.IsEligible;
 
     /// <summary>Sends clients where their keys are.</summary>
     public SlotRouter Router { get; }

@@ -47,7 +47,7 @@ public sealed class DurableModule(NodeState node, ServingModule serving, Replica
 
     int IShardHost.TimeoutMs => node.Options.ClusterDurableTimeoutMs;
 
-    bool IShardHost.MayFailOver => !node.Options.ClusterReplicaNoFailover;
+    bool IShardHost.MayFailOver => node.Options.MayFailOver;
 
     bool IShardHost.HasPersistence => node.Options.AppendOnly || node.Options.Save.Rules.Length > 0;
 

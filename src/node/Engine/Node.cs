@@ -402,7 +402,8 @@ public sealed class Node : INode, IEngineCommands, IDisposable
     private void ConnectCluster(ClusterModule cluster, SlotMigrations migrations)
     {
         Serving.Atomic.Ownership = cluster.View;
-        Serving.Refusals.WhyStopped = () => cluster.Shards is { HasStopped: true } shard ? shard.WhyNotServing : null;
+        Serving.Refusals.WhyStopped = () =>
+            cluster.Shards is { HasStopped: true } shard ? shard.WhyNotServing : cluster.Machine.WhyHeldBack;
         PubSub.Cluster = cluster;
         Replication.Shard = cluster;
         cluster.Moves = migrations;

@@ -19,7 +19,9 @@ public static class ReplicationCommands
     {
         if (node.Options.ClusterEnabled)
         {
-            call.Reply.Error("ERR REPLICAOF not allowed in cluster mode."u8);
+            call.Reply.Error("ERR REPLICAOF not allowed in cluster mode." + (!node.Options.ClusterSingleShard ? ""
+                : " This node belongs to a single shard (cluster-single-shard), which chooses its primary itself. To promote a replica, "
+                    + "send it CLUSTER FAILOVER. To add one, run hexad cli --cluster add-node NEW:PORT OTHER:PORT --cluster-slave"));
             return;
         }
 
@@ -140,7 +142,7 @@ public static class ReplicationCommands
     [Command("ROLE", arity: 1, Flags.NoScript | Flags.Loading | Flags.Stale | Flags.Fast, Group.Server, since: "2.8.12",
         Categories = Acl.Admin | Acl.Dangerous,
         Summary = "Returns the replication role of this server, with its primary or its replicas.", Complexity = "O(1)")]
-    public static void Role(ref CommandContext call, Session session, ReplicationModule replication)
+    public static void Role(ref CommandContext call, Session session, NodeState node, ReplicationModule replication)
     {
         if (replication.IsReplica)
         {
@@ -150,6 +152,12 @@ public static class ReplicationCommands
             call.Reply.Integer(replication.Replica.Port);
             call.Reply.Bulk(replication.Replica.RoleName);
             call.Reply.Integer(replication.Replica.IsLinkUp ? replication.Offset.Value : -1);
+            return;
+        }
+
+        if (node.DisownsPrimaryRole)
+        {
+            UnknownPrimary.WriteRole(call.Reply);
             return;
         }
 
@@ -273,7 +281,9 @@ public static class ReplicationCommands
         PlannedFailover failover = replication.Failover;
         if (node.Options.ClusterEnabled)
         {
-            call.Reply.Error("ERR FAILOVER not allowed in cluster mode. Use CLUSTER FAILOVER command instead."u8);
+            call.Reply.Error("ERR FAILOVER not allowed in cluster mode. Use CLUSTER FAILOVER command instead."
+                + (!node.Options.ClusterSingleShard ? ""
+                    : " This node belongs to a single shard (cluster-single-shard): send that to the replica that is to take over"));
         }
         else if (call.Count == 2 && Ascii.EqualsIgnoreCase(call[1], "ABORT"))
         {

@@ -370,8 +370,9 @@ public sealed class ReplicationModule : IModule, IDataHistory, IMemoryUser
     /// <summary>The lines of INFO replication.</summary>
     public void AddInfo(InfoText text)
     {
-        text.Line("role", IsReplica ? "slave" : "master");
+        text.Line("role", IsReplica || _node.DisownsPrimaryRole ? "slave" : "master");
         if (IsReplica) Replica.AddInfo(text);
+        else if (_node.DisownsPrimaryRole) UnknownPrimary.AddInfo(text, Offset);
         Primary.AddInfo(text);
         text.Line("master_failover_state", Failover.StateName);
         text.Id("master_replid", History.Id.Value);

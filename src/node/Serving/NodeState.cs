@@ -88,6 +88,11 @@ public sealed class NodeState
     /// <summary>Whether it was the primary of a durable single shard, and knows no successor: a replica that answers no reads.</summary>
     public bool HasLostTerm { get; set; }
 
+    /// <summary>
+    /// Whether this node of a single shard has no primary, and does not serve as one. It tells clients that it is a replica without a link.
+    /// </summary>
+    public bool DisownsPrimaryRole { get; set; }
+
     /// <summary>Whether clients cannot write to it while it is a replica.</summary>
     public bool IsReadOnlyAsReplica => Options.ReplicaReadOnly || IsDurableMember;
 

@@ -7,6 +7,9 @@
 //
 // ID is that of the client's session, so a connection has one element at most. Every failover disconnects all clients, which is why any
 // remembered element may have missed its worker. The notes are no data: they are in neither the snapshot nor the append-only file.
+//
+// The connection of a relayed client ends in the same way whether the client has left or the relay has died. So an element is not
+// forgotten before the bus has shown that its relay has outlived the reply, and it is put back if the relay is lost first.
 using System;
 using System.Collections.Generic;
 using System.Linq;
@@ -23,9 +26,13 @@ namespace Hexad.SingleShard;
 /// <summary>The elements that workers have taken within the window.</summary>
 public sealed class Redelivery : IRedelivery
 {
+    // The last packets of a process may arrive a little after the end of its other connections.
+    private const int LastPacketsMs = 250;
+
     private readonly NodeState _node;
     private readonly ServingModule _serving;
     private readonly Dictionary<long, Element> _taken = [];
+    private readonly Dictionary<long, RelayedClient> _relayed = [];
     private readonly List<long> _undelivered = [];
     private long _lastOrder;
     private bool _isServing;
@@ -37,7 +44,9 @@ public sealed class Redelivery : IRedelivery
         serving.Redelivery = this;
         serving.Sessions.Ended += session =>
         {
+            _relayed.Remove(session.Id);
             if (!_isServing || !_taken.TryGetValue(session.Id, out Element? element)) return;
+            element.EndedAt = _node.Now.Monotonic;
             if (session.MayHaveMissedOutput || element.IsReplyDropped) _undelivered.Add(session.Id);
         };
     }
@@ -57,7 +66,7 @@ public sealed class Redelivery : IRedelivery
     public void Taken(Session session, in PoppedElement popped)
     {
         if (_node.Options.RedeliveryWindowMs == 0 || _isAllDue || session.Link is not { } link) return;
-        Remember(session.Id, session.Db.Index, popped, link.Output);
+        Remember(session.Id, session.Db.Index, popped, link.Output).Client = _relayed.GetValueOrDefault(session.Id);
         Propagation note = _serving.Services.Propagation;
         note.Also(session.Db.Index, 7, PropagationTarget.Replicas);
         note.Add("REPLCONF"u8);
@@ -84,13 +93,24 @@ public sealed class Redelivery : IRedelivery
             if (db is null || db.Index == element.Database) _taken.Remove(id);
     }
 
-    /// <summary>Forgets the elements whose window has ended.</summary>
+    /// <summary>A session is that of a relayed client.</summary>
+    internal void Relayed(Session session, RelayedClient client) => _relayed[session.Id] = client;
+
+    /// <summary>A relay reports that the connection of its client has broken.</summary>
+    internal void Broken(RelayedClient client)
+    {
+        foreach ((long id, Element element) in _taken)
+            if (element.Client == client) _undelivered.Add(id);
+    }
+
+    /// <summary>Forgets the elements whose window has ended, and finds those whose relay is lost.</summary>
     internal void Tick()
     {
         if (_taken.Count == 0 || _isAllDue || _undelivered.Count > 0 || !MayWrite) return;
         foreach ((long id, Element element) in _taken)
         {
             if (element.IsReplyWaiting) element.SentAt = _node.Now.Monotonic;
+            if (element.Client is { } client && IsInDoubt(id, element, client)) continue;
             if (_node.Now.Monotonic - element.SentAt < _node.Options.RedeliveryWindowMs) continue;
             _taken.Remove(id);
             Settle(element.Database, id);
@@ -120,12 +140,34 @@ public sealed class Redelivery : IRedelivery
             PutBack(all, id: null);
         }
 
+        if (_undelivered.Count == 0) return;
+        // All connections of a lost relay go first, or one that waits would take the element again.
+        HashSet<long> due = [.. _undelivered];
+        foreach ((long id, RelayedClient client) in _relayed.ToList())
+        {
+            if ((client.Relay.IsMissing || due.Contains(id)) && _serving.Sessions.Find(id) is { } session)
+                _serving.Sessions.Close(session, CloseMode.Now);
+        }
+
         for (int i = 0; i < _undelivered.Count; i++)
             if (_taken.Remove(_undelivered[i], out Element? element)) PutBack([element], _undelivered[i]);
         _undelivered.Clear();
     }
 
-    private void Remember(long id, int database, in PoppedElement popped, OutputQueue? output) => _taken[id] =
+    private bool IsInDoubt(long id, Element element, RelayedClient client)
+    {
+        if (element.EndedAt is { } endedAt && client.HasRelayLivedAfter(endedAt + LastPacketsMs))
+        {
+            element.Client = null;
+            return false;
+        }
+
+        // While the connection stands, a new link of the bus says nothing about the relay.
+        if (element.EndedAt is null ? client.Relay.IsMissing || client.HasRelayRestarted : client.IsRelayLost) _undelivered.Add(id);
+        return element.EndedAt is not null || !client.HasRelayLivedAfter(element.SentAt);
+    }
+
+    private Element Remember(long id, int database, in PoppedElement popped, OutputQueue? output) => _taken[id] =
         new Element(database, popped.Key.ToArray(), popped.AtHead, popped.Text.ToArray(), ++_lastOrder, output)
         {
             SentAt = _node.Now.Monotonic,
@@ -144,6 +186,7 @@ public sealed class Redelivery : IRedelivery
     // One transaction with the note, so that a replica has each element either in its list or in mind.
     private void PutBack(Element[] elements, long? id)
     {
+        Invariant.That(_isServing);
         Session session = _serving.Sessions.AddInternal();
         var calls = new CommandEncoder();
         calls.AddEncoded("*1\r\n$5\r\nMULTI\r\n"u8);
@@ -176,6 +219,12 @@ public sealed class Redelivery : IRedelivery
 
         /// <summary>When its window began.</summary>
         public MonotonicMs SentAt { get; set; }
+
+        /// <summary>On the primary: the client, if it is relayed, until it is known to have left by itself.</summary>
+        public RelayedClient? Client { get; set; }
+
+        /// <summary>When the client's connection ended.</summary>
+        public MonotonicMs? EndedAt { get; set; }
 
         public bool IsReplyDropped => Output?.Written < _replyEnd;
 

@@ -22,10 +22,16 @@ namespace Hexad.SingleShard;
 public sealed class SingleShardModule : IModule
 {
     private const int TokenBytes = 20;
+
+    // Client libraries look for the text before it.
+    private const string WhyHidden = " for clients, since it belongs to a single shard (cluster-single-shard). Connect as to a standalone "
+        + "server. To manage the shard by hand, send CLIENT CAPA cluster first";
+
     private readonly NodeState _node;
     private readonly ServingModule _serving;
     private readonly ClusterModule _cluster;
     private readonly RequestedFailover _failover;
+    private readonly FormerPrimary _former;
     private string _token = "";
     private bool _isLogRewritten;
 
@@ -33,8 +39,10 @@ public sealed class SingleShardModule : IModule
     public SingleShardModule(NodeState node, ServingModule serving, UserTable users, Permissions permissions, ClusterModule cluster)
     {
         (_node, _serving, _cluster) = (node, serving, cluster);
-        _failover = new RequestedFailover(node, cluster);
-        Sentinel = new SentinelPort(node, serving, new SentinelAccess(node, users, permissions), new ShardView(node, cluster), _failover);
+        var view = new ShardView(node, cluster);
+        _failover = new RequestedFailover(node, cluster, view);
+        _former = new FormerPrimary(node, serving, cluster);
+        Sentinel = new SentinelPort(node, serving, new SentinelAccess(node, users, permissions), view, _failover);
         PrimaryPort = new PrimaryPort(node, serving, cluster, this);
         Redelivery = new Redelivery(node, serving);
         serving.Atomic.Ended += AfterScript;
@@ -63,7 +71,7 @@ public sealed class SingleShardModule : IModule
     {
         Span<byte> secret = stackalloc byte[TokenBytes];
         _node.Host.FillSecret(secret);
-        _token = Convert.ToHexStringLower(secret);
+        _token = Convert.ToHexStringLower(secret) + _node.RunId;
         _node.Set(NodeConditions.NotPrimary, true);
     }
 
@@ -85,6 +93,7 @@ public sealed class SingleShardModule : IModule
     {
         if (!_cluster.IsStarted) return;
         LookAtRole();
+        _former.Look(IsServing);
         Redelivery.PutBackDue();
         CleanLog();
         _failover.Look();
@@ -99,7 +108,7 @@ public sealed class SingleShardModule : IModule
         bool isAboutSlots = row.Has(Traits.NeedsSlots | Traits.EmptiesSlots);
         if (row.Group != Group.Cluster && !isAboutSlots) return null;
         bool isHidden = (row.Flags & Flags.Admin) == 0 && (session.Flags & SessionFlags.SeesCluster) == 0;
-        if (isHidden) return System.Text.Encoding.ASCII.GetString(ErrorReplies.ClusterDisabled);
+        if (isHidden) return System.Text.Encoding.ASCII.GetString(ErrorReplies.ClusterDisabled) + WhyHidden;
         return isAboutSlots ? "ERR This cluster is a single shard (cluster-single-shard): its keys are not divided into hash slots" : null;
     }
 
@@ -137,24 +146,14 @@ public sealed class SingleShardModule : IModule
         _node.Set(NodeConditions.NotPrimary, !IsServing);
         if (wasServing != IsServing) Redelivery.RoleChanged(IsServing);
         _node.HasLostTerm = _cluster is { Routing.Role: MemberRole.Waiting, Machine.Myself.IsPrimary: true };
-        if (wasServing && !IsServing) Disconnect(static _ => true);
+        // A new node is a primary until it joins, as a standalone server is.
+        _node.DisownsPrimaryRole = !IsServing && (_cluster.Machine.Nodes.Count > 1 || _cluster.Machine.IsTakenForMember);
+        if (wasServing && !IsServing) _former.Stopped();
         // A replica takes whatever its primary writes.
         if (!IsServing) _node.Databases.SelectableCount = _node.Databases.VisibleCount;
         if (!_cluster.Machine.Layout!.HasEnded || _node.Databases.SelectableCount == 1 || WhyNoEnd() is not null) return;
-        Disconnect(static session => session.Db.Index != 0);
+        _former.Disconnect(static session => session.Db.Index != 0);
         _node.Databases.SelectableCount = 1;
-    }
-
-    // As Sentinel does: clients then look for the primary again. An operator keeps the connection, and sees what the command has done.
-    private void Disconnect(Func<Session, bool> isConcerned)
-    {
-        foreach (Session session in _serving.Sessions.ToArray())
-        {
-            bool isOperator = session.Link?.Listener is not { LeadsToPrimary: true }
-                && ((session.Flags & SessionFlags.SeesCluster) != 0 || (session.LastCommand?.Flags & Flags.Admin) > 0);
-            if (!session.IsClient || !isConcerned(session) || (isOperator && session.Db.Index == 0)) continue;
-            _serving.Sessions.Close(session, CloseMode.AfterFlush);
-        }
     }
 
     private void Announce()
@@ -162,10 +161,17 @@ public sealed class SingleShardModule : IModule
         int sentinelPort = _node.Options.SentinelPort > 0 && _node.Options.SentinelAnnouncePort > 0
             ? _node.Options.SentinelAnnouncePort
             : _node.Options.SentinelPort;
-        if (_cluster.Machine.Myself.Services is { } before && before.Successor == _failover.Successor
+        if (_cluster.Machine.Myself.Services is { } before
+            && (before.Successor, before.IsForced) == (_failover.Successor, _failover.IsForced)
+            && (before.Priority, before.IsAnnounced) == (_node.Options.ReplicaPriority, _node.Options.ReplicaAnnounced)
             && (before.SentinelPort, before.PrimaryPort) == (sentinelPort, _node.Options.PrimaryPort))
             return;
-        Announce(new ShardServices(sentinelPort, _node.Options.PrimaryPort, _token, _failover.Successor));
+        Announce(new ShardServices(sentinelPort, _node.Options.PrimaryPort, _token, _failover.Successor)
+        {
+            Priority = _node.Options.ReplicaPriority,
+            IsAnnounced = _node.Options.ReplicaAnnounced,
+            IsForced = _failover.IsForced,
+        });
     }
 
     private void Announce(ShardServices services) => _cluster.Machine.Operate(_node.Now, op => op.Offer(services));

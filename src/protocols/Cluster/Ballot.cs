@@ -134,6 +134,7 @@ internal sealed class Ballot(ClusterState state)
         if (primary.IsFailed && state.Now - primary.FailedAt > RightReplicaMs) return null;
         foreach (ClusterNode sibling in primary.ReplicaList)
         {
+            if (candidate.ComparePriority(sibling) < 0) continue;
             if (sibling.IsMyself && sibling != candidate && Election.IsEligible(state)
                 && PacketBuilder.HistoryOf(state.Replication.History) == badge.History
                 && state.Rules.CompareData(state.Replication.Offset, candidate.Offset) > 0)

@@ -91,6 +91,12 @@ public sealed class ClusterMachine
     /// <summary>This primary has just started, and a replica may have more than it: nobody may copy its data yet.</summary>
     public bool IsComingBack => _state.Comeback.IsOpen;
 
+    /// <summary>Why this primary, which has just started, waits for an operator; null if it does not.</summary>
+    public string? WhyHeldBack => _state.Comeback.WhyHeldBack;
+
+    /// <summary>Whether this node knows no other, and the members of a single shard have looked for one of theirs at its address.</summary>
+    public bool IsTakenForMember => _state.Rejoin.IsTakenForMember;
+
     /// <summary>This primary has not served since it started: its data stays as it was loaded, to be compared with others.</summary>
     public bool HasYetToServe => Myself.ServesSlots && !_state.HasBeenCurrent;
 
@@ -407,10 +413,10 @@ public sealed class ClusterMachine
         (me.Port, me.TlsPort, me.BusPort) = (options.AnnouncedPort, options.AnnouncedTlsPort, options.AnnouncedBusPort);
         if (options.ClusterAnnounceIp is { Length: > 0 } announced) me.Address = announced;
         Announcement said = options.Announced;
-        bool flagged = (me.Flags & NodeFlags.NoFailover) != 0 == options.ClusterReplicaNoFailover;
+        bool flagged = me.MayBeElected == options.MayFailOver;
         if (me.Announced == said && flagged) return;
         me.Announced = said;
-        if (options.ClusterReplicaNoFailover) me.Set(NodeFlags.NoFailover);
+        if (!options.MayFailOver) me.Set(NodeFlags.NoFailover);
         else me.Clear(NodeFlags.NoFailover);
         _state.Save();
         _state.HealthDue = true;
@@ -422,6 +428,7 @@ public sealed class ClusterMachine
         if (_state.ElectionDue) _election.Step();
         _state.Role.Look();
         _state.Comeback.Look();
+        _state.Rejoin.Look(_claims);
         _state.Transfer.Look();
         _state.VoterChange.Look();
         if (_health.IsDue) _health.Update();

@@ -32,10 +32,13 @@ public sealed class ClusterNode
     /// <summary>What it offers as a node of a single shard; null until it has said so.</summary>
     public ShardServices? Services { get; internal set; }
 
-    /// <summary>Its <c>cluster-machine</c>, or its address.</summary>
-    public string Machine => Announced.Machine.Length > 0 ? Announced.Machine : Address;
+    /// <summary>Its <c>cluster-machine</c>, or its last address.</summary>
+    public string Machine => Announced.Machine.Length > 0 ? Announced.Machine : Address.Length > 0 ? Address : FormerAddress;
     public string Zone => Announced.Zone;
     public Location Location => new(Zone, Machine);
+
+    /// <summary>Where it was until another node answered there. It must not count as a machine of its own.</summary>
+    internal string FormerAddress { get; set; } = "";
 
     public ClusterLink? Link { get; internal set; }
     public ClusterLink? InboundLink { get; internal set; }
@@ -75,6 +78,9 @@ public sealed class ClusterNode
 
     /// <summary>Whether its options let it start an election.</summary>
     public bool MayBeElected => (Flags & NodeFlags.NoFailover) == 0;
+
+    /// <summary>Whether it has said that it could be elected by epochs if its primary failed now.</summary>
+    public bool IsEligible => Is(HexadFlags.IsEligible);
 
     /// <summary>Whether it is a replica that would take over from a primary that stops, once it is in sync.</summary>
     public bool AcceptsHandOver => MayBeElected && Badge is not null && !Is(HexadFlags.Stopping | HexadFlags.DiskFails);
@@ -120,6 +126,9 @@ public sealed class ClusterNode
 
     /// <summary>Whether the last connection to it was refused, and nothing has come from it since.</summary>
     internal bool Refuses { get; set; }
+
+    /// <summary>Whether the last other node that has answered at its address was new, and had its host name.</summary>
+    internal bool IsReplacedByNewNode { get; set; }
 
     internal List<ClusterNode> ReplicaList { get; } = [];
     internal FailureReports Reports { get; } = new();
@@ -175,6 +184,10 @@ public sealed class ClusterNode
     /// <summary>Whether it has said that it follows a replication history, and has applied it up to an offset.</summary>
     public bool HasReached(ReplicationId history, ReplicationOffset offset) =>
         Is(HexadFlags.InSync) && Offset >= offset && Badge?.History == PacketBuilder.HistoryOf(history);
+
+    /// <summary>Negative if <c>replica-priority</c> prefers it to the other node; 0 if they are equal, or either has none.</summary>
+    public int ComparePriority(ClusterNode other) =>
+        Services?.Priority is > 0 and int own && other.Services?.Priority is > 0 and int others ? own.CompareTo(others) : 0;
 
     internal bool Is(HexadFlags standing) => Badge is { } badge && (badge.HexadFlags & standing) != 0;
 

@@ -14,7 +14,8 @@ namespace Hexad.Cluster;
 ///                                                                   └── no majority in 30 seconds, or not done in five ──▶ serves
 ///
 /// Until then it serves nobody, and no replica gets a copy of its data. A primary that is alone in its shard has nothing to wait for.
-/// Replicas that are no Hexad nodes cannot be asked to take over; they are heard and no more.
+/// Replicas that are no Hexad nodes cannot be asked to take over; they are heard and no more. If it has nothing, and only a replica with
+/// <c>replica-priority 0</c> has the data, it waits for an operator.
 ///
 /// A primary that died soon after its election may have files that end before it: as a replica, it had not written them yet, or could not.
 /// Its predecessor has the rest then, and nodes.conf does not list that node as a replica yet. So all members of the shard are heard.
@@ -34,6 +35,9 @@ internal sealed class Comeback(ClusterState state)
 
     /// <summary>Whether it has not been decided yet who goes on.</summary>
     public bool IsOpen => _members.Count > 0;
+
+    /// <summary>Why only an operator can decide it; null otherwise.</summary>
+    public string? WhyHeldBack { get; private set; }
 
     /// <summary>The node starts, with what nodes.conf says.</summary>
     public void Begin()
@@ -78,7 +82,10 @@ internal sealed class Comeback(ClusterState state)
     {
         ManualFailover failover = state.ManualFailover;
         ClusterNode? better = failover.BestSuccessor(IsContinuation);
-        if (state.Replication.Offset.Value == 0 && state.Neighbours.HasNoKeys) better ??= failover.BestSuccessor(static _ => true);
+        bool hasNothing = state.Replication.Offset.Value == 0 && state.Neighbours.HasNoKeys;
+        if (hasNothing) better ??= failover.BestSuccessor(static _ => true);
+        HoldBackFor(hasNothing && better is not { Offset.Value: > 0 } ? _members.Find(IsBarredWithData) : null);
+        if (WhyHeldBack is not null) return;
         // However old the data of a replica is: what counts is that this primary has less.
         if (better is null || better.Offset <= state.Replication.Offset)
         {
@@ -98,6 +105,20 @@ internal sealed class Comeback(ClusterState state)
             $"{state.Replication.Offset}). Handing over to it.");
         failover.Begin(better, handOver: true);
         failover.PingSuccessor();
+    }
+
+    // Once it is waited for, the flag may lag behind a priority that has been raised.
+    private bool IsBarredWithData(ClusterNode member) => member.Primary == state.Myself && IsReached(member)
+        && (member.Services?.Priority == 0 || (WhyHeldBack is not null && !member.MayBeElected))
+        && member.Offset.Value > 0 && !member.Is(HexadFlags.Empty);
+
+    private void HoldBackFor(ClusterNode? replica)
+    {
+        string? reason = replica is null ? null
+            : $"This primary has restarted without data. Only {ClusterState.Name(replica)} has it, and has replica-priority 0. Send that " +
+                "replica CLUSTER FAILOVER FORCE, or raise its priority: either keeps the data";
+        if (reason is not null && reason != WhyHeldBack) state.Log(ClusterLogLevel.Warning, reason + ".");
+        WhyHeldBack = reason;
     }
 
     /// <summary>
@@ -142,6 +163,7 @@ internal sealed class Comeback(ClusterState state)
     private void Close()
     {
         _members.Clear();
+        WhyHeldBack = null;
         state.HealthDue = true;
     }
 }

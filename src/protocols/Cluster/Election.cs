@@ -59,7 +59,7 @@ internal sealed class Election(ClusterState state, SlotClaims claims, Ballot bal
     /// <summary>Whether this replica's data would let it stand if its primary failed now.</summary>
     public static bool IsEligible(ClusterState state)
     {
-        if (state.Options.ClusterReplicaNoFailover || state.Stopping || !state.Myself.IsReplica || state.Role.IsBound) return false;
+        if (!state.Options.MayFailOver || state.Stopping || !state.Myself.IsReplica || state.Role.IsBound) return false;
         return HasFitData(state);
     }
 
@@ -187,7 +187,7 @@ internal sealed class Election(ClusterState state, SlotClaims claims, Ballot bal
             && primary.Slots.Count > 0
             && !state.Role.IsBound && state.Refusals.WhyNoElection(primary) is null
             && (primary.IsFailed || manual)
-            && (!state.Options.ClusterReplicaNoFailover || manual);
+            && (state.Options.MayFailOver || manual);
     }
 
     private bool IsFit()
@@ -291,7 +291,7 @@ internal sealed class Election(ClusterState state, SlotClaims claims, Ballot bal
         else Explain("Waiting the delay before I can start a new failover.");
     }
 
-    /// <summary>How many siblings that may stand have more, or the same and the smaller id.</summary>
+    /// <summary>How many siblings that may stand are preferred, have more, or have the same and the smaller id.</summary>
     private int MyRank()
     {
         int rank = 0;
@@ -303,6 +303,7 @@ internal sealed class Election(ClusterState state, SlotClaims claims, Ballot bal
     {
         if (sibling.IsFailed || sibling.IsSuspected || (sibling.Flags & NodeFlags.NoFailover) != 0) return false;
         if (sibling.Badge is not null && !sibling.Is(HexadFlags.IsEligible)) return false;
+        if (sibling.ComparePriority(state.Myself) is not 0 and int preference) return preference < 0;
         int order = state.Rules.CompareData(sibling.Offset, state.Replication.Offset);
         return order > 0 || (order == 0 && sibling.Badge is not null && sibling.Id.CompareTo(state.Myself.Id) < 0);
     }

@@ -32,8 +32,8 @@ internal sealed class HandOver(ClusterState state)
     {
         state.Stopping = true;
         if (!state.Myself.ServesSlots || !state.Healthy || state.Role.IsBound
-            || state.ManualFailover.BestSuccessor(static replica => replica.Is(HexadFlags.InSync) && !replica.Is(HexadFlags.DiskFails))
-                is not { } successor)
+            || state.ManualFailover.BestSuccessor(static replica => replica.Is(HexadFlags.InSync) && !replica.Is(HexadFlags.DiskFails),
+                canCatchUp: true) is not { } successor)
             return HandOverState.NotNeeded;
         _running = true;
         state.Notice($"Handing over to replica {ClusterState.Name(successor)} before shutting down.");

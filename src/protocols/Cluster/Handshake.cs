@@ -107,7 +107,8 @@ internal sealed class Handshake(ClusterState state, FailureDetector failures, Go
 
     /// <summary>
     /// The node at the end of our link is not the one that lived there. If it is one of ours that we have lost, this is where it lives now.
-    /// The other one's address is unknown; if it has a host name, that may lead to it.
+    /// The other one's address is unknown; if it has a host name, that may lead to it. A single shard keeps the address while a new node
+    /// has it (<see cref="Rejoin"/>).
     /// </summary>
     public void WrongNode(ClusterLink link, in BusPacket packet)
     {
@@ -117,13 +118,14 @@ internal sealed class Handshake(ClusterState state, FailureDetector failures, Go
         state.Close(link);
         // Who is not where it was is suspected like any node that does not answer, so that its replica can replace it.
         if (node.PingSent.Value == 0) node.PingSent = state.Now;
-        if (node.Hostname.Length > 0 || link.IsDetour)
+        if (state.Rejoin.AnsweredFor(node, packet) || node.Hostname.Length > 0 || link.IsDetour)
         {
             failures.ConnectLater(node, link);
             return;
         }
 
         node.Set(NodeFlags.NoAddress);
+        node.FormerAddress = node.Address;
         (node.Address, node.Port, node.TlsPort, node.BusPort) = ("", 0, 0, 0);
         state.Save();
     }

@@ -38,7 +38,8 @@ internal sealed class Inbox(
         }
 
         if (sender is { InHandshake: false } && state.SingleShard.IsOfAnotherShard(packet)) return;
-        if (sender is not null) failures.Heard(sender);
+        // Another node that answers at its address is no sign of its life.
+        if (sender is not null && (packet.IsLight || packet.Sender == sender.Id)) failures.Heard(sender);
         if (sender is { InHandshake: false } && !packet.IsLight)
         {
             TakeHeader(sender, packet);
@@ -150,6 +151,7 @@ internal sealed class Inbox(
         bool meet = packet.Type == PacketType.Meet;
         handshake.LearnOwnAddress(link, meet);
         if (sender is null && meet) handshake.Met(link, packet);
+        else if (sender is null) state.Rejoin.Pinged(link, packet, handshake);
         state.Packets.SendGossip(link, PacketType.Pong);
         HandleGossip(link, sender, packet);
     }

@@ -51,8 +51,9 @@ internal sealed class ManualFailover(ClusterState state)
     /// <summary>
     /// On the primary: the replica with the most data among those that it can reach, that it has heard lately, that are not stopping
     /// themselves, and that <paramref name="isFit"/> accepts. Replicas that are not Hexad nodes do not take over on request.
+    /// With <paramref name="canCatchUp"/>, this node has all data, so that priority comes first.
     /// </summary>
-    public ClusterNode? BestSuccessor(Predicate<ClusterNode> isFit)
+    public ClusterNode? BestSuccessor(Predicate<ClusterNode> isFit, bool canCatchUp = false)
     {
         ClusterNode? best = null;
         foreach (ClusterNode replica in state.Myself.ReplicaList)
@@ -61,7 +62,10 @@ internal sealed class ManualFailover(ClusterState state)
                 && (replica.Flags & NodeFlags.NoFailover) == 0
                 && replica.Badge is not null && !replica.Is(HexadFlags.Empty | HexadFlags.Stopping) && isFit(replica)
                 && state.Now - replica.BadgeReceived <= HeardMs + state.NodeTimeoutMs / 2;
-            if (canTakeOver && (best is null || replica.Offset > best.Offset)) best = replica;
+            if (!canTakeOver) continue;
+            best ??= replica;
+            int preference = canCatchUp || replica.Offset == best.Offset ? replica.ComparePriority(best) : 0;
+            if (preference < 0 || (preference == 0 && replica.Offset > best.Offset)) best = replica;
         }
 
         return best;

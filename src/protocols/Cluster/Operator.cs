@@ -262,6 +262,7 @@ public sealed class Operator
         _state.FormerSlots.Clear();
         _state.DurableSlots.Clear();
         _state.SingleShard.Reset();
+        _state.Rejoin.Reset();
         _election.Stop();
         _state.Slots.ReleaseAll(me);
         foreach (ClusterNode node in _state.Nodes.Snapshot())

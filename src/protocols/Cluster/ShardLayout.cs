@@ -29,23 +29,37 @@ public sealed record ShardLayout(int Databases, HexId Id, bool HasEnded)
 /// <param name="SentinelPort">The port at which clients reach it as a sentinel, or 0.</param>
 /// <param name="PrimaryPort">Its <c>primary-port</c>, or 0.</param>
 /// <param name="RelayToken">The secret with which it proves to the primary that it relays a client.</param>
-/// <param name="Successor">The replica that this primary asks to take over, or none.</param>
+/// <param name="Successor">The replica that this node asks to take over, or none.</param>
 public sealed record ShardServices(int SentinelPort, int PrimaryPort, string RelayToken, HexId Successor)
 {
+    /// <summary>Its <c>replica-priority</c>; null for version 0.3.0, which ignores the fields from here on.</summary>
+    public int? Priority { get; init; }
+
+    /// <summary>Its <c>replica-announced</c>.</summary>
+    public bool IsAnnounced { get; init; } = true;
+
+    /// <summary>Whether the successor is to take over even if the primary does not answer.</summary>
+    public bool IsForced { get; init; }
+
     /// <summary>Reads what <see cref="ToString"/> writes; null if it is damaged.</summary>
     public static ShardServices? Parse(string text)
     {
         HexId successor = default;
-        return text.Split(',') is [string sentinel, string primary, { Length: >= 32 } token, string name, ..]
-            && ushort.TryParse(sentinel, NumberStyles.None, CultureInfo.InvariantCulture, out ushort sentinelPort)
-            && ushort.TryParse(primary, NumberStyles.None, CultureInfo.InvariantCulture, out ushort primaryPort)
-            && (name == "-" || HexId.TryParse(name, out successor))
-            ? new ShardServices(sentinelPort, primaryPort, token, successor)
-            : null;
+        if (text.Split(',') is not [string sentinel, string primary, { Length: >= 32 } token, string name, .. string[] more]
+            || !ushort.TryParse(sentinel, NumberStyles.None, CultureInfo.InvariantCulture, out ushort sentinelPort)
+            || !ushort.TryParse(primary, NumberStyles.None, CultureInfo.InvariantCulture, out ushort primaryPort)
+            || (name != "-" && !HexId.TryParse(name, out successor)))
+            return null;
+        var services = new ShardServices(sentinelPort, primaryPort, token, successor);
+        return more is [string number, string announced, string forced, ..]
+            && int.TryParse(number, NumberStyles.None, CultureInfo.InvariantCulture, out int priority)
+            ? services with { Priority = priority, IsAnnounced = announced != "0", IsForced = forced == "1" }
+            : services;
     }
 
     /// <inheritdoc/>
-    public override string ToString() => $"{SentinelPort},{PrimaryPort},{RelayToken},{(Successor.IsNone ? "-" : Successor.ToString())}";
+    public override string ToString() => $"{SentinelPort},{PrimaryPort},{RelayToken},{(Successor.IsNone ? "-" : Successor.ToString())},"
+        + $"{Priority},{(IsAnnounced ? 1 : 0)},{(IsForced ? 1 : 0)}";
 }
 
 /// <summary>Keeps a single shard single: refuses nodes that differ, a second shard, and options that contradict nodes.conf.</summary>
@@ -112,7 +126,9 @@ internal sealed class SingleShardRules(ClusterState state)
     /// <summary>The extension for a packet to a node; null in an ordinary cluster.</summary>
     public ExtensionData? ExtensionFor(ClusterNode? to) => Layout is null
         ? null
-        : ExtensionData.SingleShard(to is { InHandshake: false } && state.Myself.Services is { } mine ? $"{Layout} {mine}" : $"{Layout}");
+        : ExtensionData.SingleShard(to is { InHandshake: false } && state.Myself.Services is { } mine
+            ? $"{Layout} {mine}{state.Rejoin.InvitationFor(to)}"
+            : $"{Layout}");
 
     /// <summary>A member has sent its extension.</summary>
     public void Heard(ClusterNode sender, string text)
@@ -124,12 +140,15 @@ internal sealed class SingleShardRules(ClusterState state)
         if (other.HasEnded && other.Id == Layout.Id) End();
     }
 
-    private static ShardLayout? LayoutIn(in BusPacket packet)
+    /// <summary>The text of an extension of a packet; empty if it has none of that type.</summary>
+    public static string TextIn(in BusPacket packet, ExtensionType type)
     {
         foreach (Extension extension in packet.Extensions)
-            if (extension.Type == ExtensionType.SingleShard) return ShardLayout.Parse(extension.Text.Split(' ')[0]);
-        return null;
+            if (extension.Type == type) return extension.Text;
+        return "";
     }
+
+    public static ShardLayout? LayoutIn(in BusPacket packet) => ShardLayout.Parse(TextIn(packet, ExtensionType.SingleShard).Split(' ')[0]);
 
     private void Change(ShardLayout? layout)
     {

@@ -169,12 +169,15 @@ public sealed class NetHost(NodeNet net, int port, Action<NodeOptions>? change) 
         Tick(life);
     }
 
-    public void Kill()
+    public void Kill() => Kill(LinkFault.Reset);
+
+    /// <summary>The kernel closes the connections of a killed process in order, unless they have unread input.</summary>
+    public void Kill(LinkFault fault)
     {
         IsUp = false;
         _life++;
         foreach ((Link link, (NetHost host, Link other)) in new List<KeyValuePair<Link, (NetHost, Link)>>(_ends))
-            host.LoseLater(other, LinkFault.Reset, link);
+            host.LoseLater(other, fault, link);
         _ends.Clear();
     }
 

@@ -151,6 +151,40 @@ public sealed class RedeliveryTests
         Assert.Contains("cluster_redelivered_elements:0", scene.Ask(scene.Primary, "INFO cluster"), StringComparison.Ordinal);
     }
 
+    [Theory]
+    [InlineData("is killed", "a")]
+    [InlineData("restarts at once", "a")]
+    [InlineData("hangs", "a")]
+    [InlineData("hangs for longer than the window, and is killed", "a")]
+    [InlineData("loses its client by a reset", "a")]
+    [InlineData("sees its client leave", "")]
+    [InlineData("sees its client leave, and is killed later", "")]
+    [InlineData("is killed after the window", "")]
+    public void An_element_that_went_through_a_relay_comes_back_if_the_relay(string story, string jobs)
+    {
+        var scene = new ShardScene(change: static options => (options.RedeliveryWindowMs, options.ClusterNodeTimeoutMs) = (3000, 6000));
+        NetClient[] workers = [ShardScene.Relayed(scene[1]), ShardScene.Relayed(scene[1], "127.0.0.9")];
+        foreach (NetClient worker in workers) Assert.Equal("+PONG\r\n", scene.Ask(worker, "PING"));
+        foreach (NetClient worker in workers) worker.Run("BLPOP jobs 0");
+        scene.Net.Run(10);
+        scene[1].IsFrozen = story.StartsWith("hangs", StringComparison.Ordinal);
+        scene.Ask(scene[0], "RPUSH jobs a");
+        scene.Net.Run(10);
+        if (story.Contains("client", StringComparison.Ordinal))
+        {
+            workers[1].Leave();
+            Assert.StartsWith("*2", workers[0].Read(), StringComparison.Ordinal);
+            workers[0].Leave(story.Contains("reset", StringComparison.Ordinal) ? LinkFault.Reset : LinkFault.ClosedByPeer);
+        }
+
+        if (story.Contains("window", StringComparison.Ordinal)) scene.Net.Run(4000);
+        if (story.Contains("later", StringComparison.Ordinal)) scene.Net.Run(2000);
+        if (story.Contains("killed", StringComparison.Ordinal) || story == "restarts at once") scene[1].Kill(LinkFault.ClosedByPeer);
+        if (story == "restarts at once") scene[1].Boot();
+        scene.Net.Run(10_000);
+        Assert.Equal(jobs, Jobs(scene, 0));
+    }
+
     private static ShardScene Scene(bool isDurable, int windowMs = WindowMs) =>
         new(isDurable, options => options.RedeliveryWindowMs = windowMs);
 

@@ -1,4 +1,5 @@
 using System;
+using System.Linq;
 using System.Text;
 using Hexad.Engine.Tests.Cluster;
 using Xunit;
@@ -92,6 +93,60 @@ public sealed class SentinelTests
         client.Send(Encoding.ASCII.GetBytes(request + new string('x', 20_000)));
         Assert.StartsWith("-ERR ", client.Read(), StringComparison.Ordinal);
         Assert.True(client.IsClosed);
+    }
+
+    [Fact]
+    public void The_password_of_the_port_gives_no_view_of_the_users_and_no_login_gives_no_power_over_others()
+    {
+        var scene = new ShardScene();
+        NetClient admin = scene[1].Connect(), client = Sentinel(scene[1]);
+        admin.Run("CONFIG SET requirepass data");
+        foreach (string call in (string[])["ACL LIST", "ACL GETUSER default", "ACL LOG", "CLIENT KILL TYPE normal", "CLIENT PAUSE 10"])
+            Assert.StartsWith("-NOPERM", client.Run(call), StringComparison.Ordinal);
+        admin.Run("CONFIG SET sentinel-password secret");
+        client.Run("AUTH secret");
+        Assert.StartsWith("-NOPERM", client.Run("ACL LIST"), StringComparison.Ordinal);
+        Assert.Equal(":0\r\n", client.Run("CLIENT KILL TYPE normal"));
+        Assert.False(admin.IsClosed);
+        client.Run("AUTH data");
+        Assert.Contains("user default on", client.Run("ACL LIST"), StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public void Clients_of_the_port_can_be_listed_silenced_paused_and_killed()
+    {
+        var scene = new ShardScene();
+        NetClient client = Sentinel(scene[1]), other = Sentinel(scene[1]);
+        foreach (string call in (string[])["CLIENT SETNAME other", "CLIENT TRACKING ON OPTIN"]) Assert.Equal("+OK\r\n", other.Run(call));
+        Assert.Matches("^[^\n]*\nid=1 .*cmd=client\\|list.*\nid=2 .*name=other .*flags=t .*\n\r\n$", client.Run("CLIENT LIST"));
+        other.Send("CLIENT REPLY SKIP\r\nPING 1\r\nPING 2\r\nCLIENT REPLY OFF\r\nHELLO 2\r\nCLIENT REPLY ON\r\n"u8.ToArray());
+        Assert.Equal("$1\r\n2\r\n+OK\r\n", other.Read());
+        Assert.Equal("+OK\r\n", client.Run("CLIENT PAUSE 500"));
+        Assert.Equal(("", "+PONG\r\n"), (other.Run("PING"), scene[1].Connect().Run("PING")));
+        scene.Net.Run(600);
+        Assert.Equal("+PONG\r\n", other.Read());
+        Assert.Equal(":1\r\n", client.Run("CLIENT KILL ID 2"));
+        Assert.Equal((false, true), (client.IsClosed, other.IsClosed));
+    }
+
+    [Fact]
+    public void Every_command_of_the_port_answers_any_number_of_odd_arguments()
+    {
+        NetHost host = new ShardScene()[1];
+        string[] names = Array.FindAll(Sentinel(host).Run("COMMAND LIST").Split("\r\n"), static line => line is [>= 'a', ..]);
+        Assert.Contains("sentinel|info-cache", names);
+        foreach (string name in names)
+        {
+            foreach (string word in (string[])["", "-1", "\u00ff\r\n", "id"])
+            {
+                for (int count = 0; count < 6; count++)
+                {
+                    NetClient client = Sentinel(host);
+                    Assert.NotEmpty(client.Call([.. name.Split('|'), .. Enumerable.Repeat(word, count)]));
+                    if (!client.IsClosed) client.Leave();
+                }
+            }
+        }
     }
 
     private static string Address(NetHost host) => $"*2\r\n$9\r\n127.0.0.1\r\n$4\r\n{host.Port}\r\n";

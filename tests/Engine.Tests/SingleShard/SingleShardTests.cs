@@ -7,7 +7,7 @@ namespace Hexad.Engine.Tests.SingleShard;
 /// <summary>What clients see of a single shard, and what keeps it single.</summary>
 public sealed class SingleShardTests
 {
-    private const string Ok = "+OK\r\n", NoCluster = "-ERR This instance has cluster support disabled\r\n";
+    private const string Ok = "+OK\r\n", NoCluster = "^-ERR This instance has cluster support disabled .*single shard.*CLIENT CAPA cluster";
 
     [Theory]
     [InlineData(false)]
@@ -35,7 +35,9 @@ public sealed class SingleShardTests
     {
         NetClient client = new ShardScene()[0].Connect();
         foreach (string call in (string[])["CLUSTER SLOTS", "CLUSTER SHARDS", "CLUSTER NODES", "CLUSTER INFO", "READONLY", "CLUSTERSCAN 0"])
-            Assert.Equal(NoCluster, client.Run(call));
+            Assert.Matches(NoCluster, client.Run(call));
+        Assert.Matches("^-ERR REPLICAOF not allowed in cluster mode\\. .*single shard.*CLUSTER FAILOVER", client.Run("SLAVEOF NO ONE"));
+        Assert.Matches("^-ERR FAILOVER not allowed in cluster mode\\. .*single shard", client.Run("FAILOVER"));
         Assert.Matches("(?s)redis_mode:standalone.*cluster_enabled:0", client.Run("INFO"));
         Assert.Contains("standalone", client.Run("HELLO 2"), StringComparison.Ordinal);
         Assert.EndsWith("no\r\n", client.Run("CONFIG GET cluster-enabled"), StringComparison.Ordinal);

@@ -21,9 +21,10 @@ public static class CommandReplies
         return bit >= 0;
     }
 
-    /// <summary>The ten fields of COMMAND INFO.</summary>
-    public static void Info(ReplyWriter reply, CommandRow row)
+    /// <summary>The ten fields of COMMAND INFO, with these subcommands instead of the row's.</summary>
+    public static void Info(ReplyWriter reply, CommandRow row, CommandRow[]? subcommands = null)
     {
+        subcommands ??= row.Subcommands?.Rows.ToArray();
         reply.Array(10);
         reply.Bulk(row.FullName);
         reply.Integer(row.Arity);
@@ -36,23 +37,24 @@ public static class CommandReplies
         foreach (string tip in row.Tips) reply.Bulk(tip);
         reply.Set(row.Keys.Length);
         foreach (KeySpec spec in row.Keys) Spec(reply, spec);
-        if (row.Subcommands is null)
+        if (subcommands is null)
         {
             reply.Set(0);
             return;
         }
 
-        reply.Array(row.Subcommands.Rows.Length);
-        foreach (CommandRow sub in row.Subcommands.Rows) Info(reply, sub);
+        reply.Array(subcommands.Length);
+        foreach (CommandRow sub in subcommands) Info(reply, sub);
     }
 
     /// <summary>The map of COMMAND DOCS; fields without a value are omitted.</summary>
-    public static void Docs(ReplyWriter reply, CommandRow row)
+    public static void Docs(ReplyWriter reply, CommandRow row, CommandRow[]? subcommands = null)
     {
+        subcommands ??= row.Subcommands?.Rows.ToArray();
         CommandArgument[] arguments = row.ParseArguments();
         int fields = 2 + One(row.Summary is not null) + One(row.Complexity is not null) + One(row.Doc != DocFlags.None)
             + One(row.DeprecatedSince is not null) + One(row.ReplacedBy is not null) + One(row.History.Length > 0)
-            + One(arguments.Length > 0) + One(row.Subcommands is not null);
+            + One(arguments.Length > 0) + One(subcommands is not null);
         reply.Map(fields);
         Text(reply, "summary", row.Summary);
         Text(reply, "since", row.Since);
@@ -73,10 +75,10 @@ public static class CommandReplies
             Arguments(reply, arguments);
         }
 
-        if (row.Subcommands is null) return;
+        if (subcommands is null) return;
         reply.Bulk("subcommands");
-        reply.Map(row.Subcommands.Rows.Length);
-        foreach (CommandRow sub in row.Subcommands.Rows)
+        reply.Map(subcommands.Length);
+        foreach (CommandRow sub in subcommands)
         {
             reply.Bulk(sub.FullName);
             Docs(reply, sub);

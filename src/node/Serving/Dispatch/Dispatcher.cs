@@ -171,6 +171,16 @@ public sealed class Dispatcher
                 for (int hidden = i + 1; hidden <= i + count; hidden++) Hide(hidden);
     }
 
+    /// <summary>Runs a command that touches no data for a connection without a session. The caller has checked that it may.</summary>
+    public void RunAside(CommandRow row, in Arguments call, ReplyWriter reply)
+    {
+        Session session = _serving.Sessions.AddInternal();
+        var context = new CommandContext(_serving.Services, row, call, reply, session.Db, mayBlock: false);
+        _engineCommands.Run(row, ref context, session);
+        _hidden = 0;
+        _serving.Sessions.Remove(session);
+    }
+
     /// <summary>The session of the client that has caused a call: a script has a session of its own.</summary>
     public Session ClientOf(Session session) => session.Link is null ? Outermost ?? session : session;
 

@@ -53,7 +53,7 @@ internal sealed class Gatekeeper(NodeState node, ServingModule serving, CommandN
         slot = -1;
         if (node.Conditions == 0) return null;
         if ((serving.Refusals.OfScriptCall(row.Flags, isShortOfMemory) ?? serving.Refusals.OlderMembers.RefusalOf(row, call)) is { } error)
-            return error;
+            return Report(serving.Dispatcher.ClientOf(session), error);
         return serving.Router is { } router && IsRouted(row) ? router.ScriptRefusal(session, row, call, out slot) : null;
     }
 
@@ -119,7 +119,7 @@ internal sealed class Gatekeeper(NodeState node, ServingModule serving, CommandN
         bool isShortOfMemory = Holds(NodeConditions.MemoryLimited) && !Holds(NodeConditions.Busy) && !serving.Eviction.EnsureCapacity();
         // EXEC is no health check, even if PING is among its calls.
         Flags judged = (does & ~Flags.HealthCheck) | (row.Flags & Flags.HealthCheck);
-        if (!obeyed && serving.Refusals.OfCall(judged, isShortOfMemory) is { } refusal) return refusal;
+        if (!obeyed && serving.Refusals.OfCall(judged, isShortOfMemory) is { } refusal) return Report(session, refusal);
         if ((session.Flags & SessionFlags.PubSub) != 0 && !session.Resp3 && (row.Flags & Flags.AllowSubscribed) == 0)
             return $"ERR Can't execute '{row.FullName}': only (P|S)SUBSCRIBE / (P|S)UNSUBSCRIBE / PING / QUIT / RESET are allowed in " +
                 $"this context";
@@ -137,6 +137,13 @@ internal sealed class Gatekeeper(NodeState node, ServingModule serving, CommandN
         if ((session.Flags & SessionFlags.Replica) != 0 && (does & (MovesData | Flags.ReadOnly)) != 0)
             return "ERR Replica can't interact with the keyspace";
         return null;
+    }
+
+    private string Report(Session session, string refusal)
+    {
+        if (refusal.StartsWith("READONLY", StringComparison.Ordinal) || refusal.StartsWith("MASTERDOWN", StringComparison.Ordinal))
+            serving.Refusals.RefusedForRole?.Invoke(session);
+        return refusal;
     }
 
     private bool Holds(NodeConditions condition) => (node.Conditions & (uint)condition) != 0;

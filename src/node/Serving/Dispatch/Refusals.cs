@@ -60,8 +60,11 @@ public sealed class Refusals(NodeState node)
     /// <summary>Why the append-only file cannot be written.</summary>
     public string LogError { get; set; } = "";
 
-    /// <summary>Why the durable shard of this node has stopped; returns null if it has not.</summary>
+    /// <summary>Why the shard of this node has stopped; returns null if it has not.</summary>
     public Func<string?>? WhyStopped { get; set; }
+
+    /// <summary>Is notified of a client that has been refused because this node is not the primary.</summary>
+    public Action<Session>? RefusedForRole { get; set; }
 
     // As Redis: of several causes, clients and scripts are given different ones.
     private static ReadOnlySpan<RefusalCause> ForCalls =>

@@ -90,6 +90,7 @@ internal sealed class Passage(NodeState node, ServingModule serving, PrimaryPort
         End();
         if (link != client) node.Host.Close(client, CloseMode.AfterFlush);
         else if (_upstream is not null) node.Host.Close(_upstream, wasRelaying ? CloseMode.AfterFlush : CloseMode.Now);
+        if (wasRelaying && link == client && (fault != LinkFault.ClosedByPeer || !client.Output.IsEmpty)) ReportBreak();
     }
 
     /// <summary>Does the next step, if it is possible now.</summary>
@@ -127,9 +128,23 @@ internal sealed class Passage(NodeState node, ServingModule serving, PrimaryPort
 
     private void End()
     {
+        Invariant.That(_stage != Stage.Ended);
         _stage = Stage.Ended;
         _kept.Release();
         port.Forget(this);
+    }
+
+    private void ReportBreak()
+    {
+        if (node.Options.RedeliveryWindowMs == 0) return;
+        node.Host.Connect(new Link(LinkKind.AsClient, node.Segments)
+        {
+            Remote = _upstream!.Remote,
+            Local = node.Source,
+            UsesTls = client.UsesTls,
+            ConnectTimeoutMs = AttemptMs,
+            Owner = new BreakReport(node, serving, new Preamble(port.Token, client.Remote, null) { IsBroken = true }),
+        });
     }
 
     private void ReadPreamble()
@@ -137,8 +152,15 @@ internal sealed class Passage(NodeState node, ServingModule serving, PrimaryPort
         int end = _kept.Waiting.IndexOf((byte)'\n');
         if (end < 0 && _kept.Length < Preamble.MaxBytes) return;
         Preamble? preamble = end < 0 ? null : Preamble.Parse(_kept.Waiting[1..end]);
-        if (preamble is null || !port.IsOfMember(preamble.Token)) Refuse("NOPERM Only a node of this shard may relay a client");
+        if (preamble is null || port.MemberWith(preamble.Token) is not { } relay)
+            Refuse("NOPERM Only a node of this shard may relay a client");
         else if (!port.IsServing) Refuse("TRYAGAIN This node is not the primary");
+        else if (preamble.IsBroken)
+        {
+            End();
+            node.Host.Close(client, CloseMode.Now);
+            port.Redelivery.Broken(new RelayedClient(relay, preamble.Token, preamble.Client));
+        }
         else
         {
             _kept.Consume(end + 1);
@@ -146,16 +168,17 @@ internal sealed class Passage(NodeState node, ServingModule serving, PrimaryPort
             Send(client, [Preamble.Accepted]);
             if (client.UsesTls && preamble.Names is null && node.Options.TlsAuthClients == TlsClientAuth.Yes)
                 Refuse("NOAUTH The primary of this shard requires a client certificate");
-            else BecomeSession();
+            else BecomeSession(new RelayedClient(relay, preamble.Token, preamble.Client));
         }
     }
 
-    private void BecomeSession()
+    private void BecomeSession(RelayedClient? relayed = null)
     {
         byte[] bytes = _kept.Waiting.ToArray();
         End();
         client.SetReading(node.Host, ReadingStop.Owner, true);
         serving.Sessions.Accept(client);
+        if (relayed is not null && client.Owner is Session { IsClosing: false } session) port.Redelivery.Relayed(session, relayed);
         if (bytes.Length > 0) client.Owner!.Received(client, bytes);
     }
 
@@ -167,6 +190,7 @@ internal sealed class Passage(NodeState node, ServingModule serving, PrimaryPort
             return;
         }
 
+        Invariant.That(_upstream is null);
         (_stage, _primary, _attemptEnds) = (Stage.Connecting, primary, node.Now.Monotonic + AttemptMs);
         _upstream = new Link(LinkKind.AsClient, node.Segments)
         {

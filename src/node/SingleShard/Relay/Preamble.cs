@@ -22,10 +22,14 @@ internal sealed record Preamble(string Token, Endpoint Client, PeerNames? Names)
 
     public const int MaxBytes = 64 * 1024;
 
+    /// <summary>Whether it only reports that the connection of this client has broken. To the primary, its end looked orderly.</summary>
+    public bool IsBroken { get; init; }
+
     /// <summary>Reads a line without its first and last byte; null if it is damaged.</summary>
     public static Preamble? Parse(ReadOnlySpan<byte> line)
     {
-        if (Encoding.Latin1.GetString(line).Split(' ') is not ["RELAY", string token, string address, string portText, .. string[] names]
+        if (Encoding.Latin1.GetString(line).Split(' ')
+                is not [("RELAY" or "BROKEN") and string kind, string token, string address, string portText, .. string[] names]
             || !IPAddress.TryParse(address, out _)
             || !ushort.TryParse(portText, NumberStyles.None, CultureInfo.InvariantCulture, out ushort port)
             || !names.All(static name => name == "-" || Base64.IsValid(name)))
@@ -33,13 +37,14 @@ internal sealed record Preamble(string Token, Endpoint Client, PeerNames? Names)
         PeerNames? peer = names is [string common, .. string[] uris]
             ? new PeerNames(common == "-" ? null : Decode(common), [.. uris.Where(static uri => uri != "-").Select(Decode)])
             : null;
-        return new Preamble(token, new Endpoint(address, port), peer);
+        return new Preamble(token, new Endpoint(address, port), peer) { IsBroken = kind == "BROKEN" };
     }
 
     public byte[] ToBytes()
     {
         string[] names = Names is null ? [] : [Names.CommonName is { } common ? Encode(common) : "-", .. Names.Uris.Select(Encode)];
-        return Encoding.Latin1.GetBytes($"\0{string.Join(' ', ["RELAY", Token, Client.Address, $"{Client.Port}", .. names])}\n");
+        string kind = IsBroken ? "BROKEN" : "RELAY";
+        return Encoding.Latin1.GetBytes($"\0{string.Join(' ', [kind, Token, Client.Address, $"{Client.Port}", .. names])}\n");
     }
 
     private static string Encode(string name) => Convert.ToBase64String(LosslessUtf8.GetBytes(name));

@@ -32,6 +32,8 @@ public sealed class PrimaryPort(NodeState node, ServingModule serving, ClusterMo
             ? primary
             : null;
 
+    internal Redelivery Redelivery => shard.Redelivery;
+
     internal string Token => cluster.Machine.Myself.Services!.RelayToken;
 
     /// <summary>A client or a relay has connected.</summary>
@@ -63,8 +65,9 @@ public sealed class PrimaryPort(NodeState node, ServingModule serving, ClusterMo
         foreach (Passage passage in _passages.Values.ToList()) passage.PrimaryChanged();
     }
 
-    /// <summary>Whether a member has announced this token. The time that it takes does not depend on the token.</summary>
-    internal bool IsOfMember(string token) => cluster.IsStarted && cluster.Machine.Nodes.All.Any(member => member.Services is { } services
+    /// <summary>The member that has announced this token, or null. The time that a wrong one takes does not depend on the token.</summary>
+    internal ClusterNode? MemberWith(string token) => !cluster.IsStarted ? null : cluster.Machine.Nodes.All.FirstOrDefault(member =>
+        member.Services is { } services
         && CryptographicOperations.FixedTimeEquals(Encoding.Latin1.GetBytes(services.RelayToken), Encoding.Latin1.GetBytes(token)));
 
     internal void Wait(Passage passage)

@@ -1,5 +1,6 @@
 using System;
 using System.Security.Cryptography;
+using System.Text;
 using Hexad.Access;
 using Hexad.Core;
 using Hexad.Serving;
@@ -8,7 +9,7 @@ using Hexad.Wire.Resp;
 
 namespace Hexad.SingleShard;
 
-/// <summary>Who may ask on the sentinel port, and who may cause a failover there.</summary>
+/// <summary>Who may ask on the sentinel port, and who may do more there.</summary>
 internal sealed class SentinelAccess(NodeState node, UserTable users, Permissions permissions)
 {
     /// <summary>Whether a client has to log in first.</summary>
@@ -32,12 +33,20 @@ internal sealed class SentinelAccess(NodeState node, UserTable users, Permission
         return false;
     }
 
-    /// <summary>Whether a client that has logged in as this user, or as none, could run CLUSTER FAILOVER on the client port.</summary>
-    public bool MayFailOver(User? user, Link link)
+    /// <summary>Whether a client could run this call on the client port, with the login that it has here.</summary>
+    public bool MayRun(SentinelClient client, string[] words)
     {
-        if (user is null && (users.RequiresLogin || (node.Options.ProtectedMode && !link.IsLocal))) return false;
-        user ??= users.Default;
-        var call = new Arguments("CLUSTERFAILOVER"u8, [new ArgumentRange(0, 7), new ArgumentRange(7, 8)]);
+        if (client.User is null && (users.RequiresLogin || (node.Options.ProtectedMode && !client.Link.IsLocal))) return false;
+        User user = client.User ?? users.Default;
+        Arguments call = ArgumentsOf(words);
         return user.Rights.IsOn && permissions.Check(user, node.Commands.Find(call)!, call, 0, out _) == Denial.None;
+    }
+
+    /// <summary>Words in Latin-1 as a call.</summary>
+    public static Arguments ArgumentsOf(string[] words)
+    {
+        var ranges = new ArgumentRange[words.Length];
+        for (int i = 0, start = 0; i < words.Length; start += words[i++].Length) ranges[i] = new ArgumentRange(start, words[i].Length);
+        return new Arguments(Encoding.Latin1.GetBytes(string.Concat(words)), ranges);
     }
 }

@@ -1,5 +1,6 @@
 using System;
 using System.Collections.Generic;
+using System.Globalization;
 using System.Linq;
 using System.Text;
 using Hexad.Access;
@@ -11,9 +12,9 @@ using Hexad.Wire.Resp;
 
 namespace Hexad.SingleShard;
 
-/// <summary>A connection of the sentinel port. It has no session, so no command of the server can be reached through it.</summary>
+/// <summary>A connection of the sentinel port. It has no session, so the server's data cannot be reached through it.</summary>
 internal sealed class SentinelClient(
-    NodeState node, ServingModule serving, SentinelCommands commands, Link link, long id, Action<SentinelClient> whenClosed) : ILinkOwner
+    NodeState node, ServingModule serving, SentinelCommands commands, SentinelClients clients, Link link) : ILinkOwner
 {
     private const int MaxRequestBytes = 16 * 1024, MaxSubscriptions = 256;
 
@@ -23,9 +24,15 @@ internal sealed class SentinelClient(
     private readonly InputBuffer _input = new();
     private readonly RequestParser _parser = new();
     private readonly SortedSet<string> _channels = new(StringComparer.Ordinal), _patterns = new(StringComparer.Ordinal);
+    private readonly OutputQueue _discarded = new(node.Segments);
+    private (string Name, MonotonicMs At) _last = ("NULL", node.Now.Monotonic);
+    private bool _isSilent;
+    private bool _skipsNext;
     private bool _isClosed;
 
-    public long Id => id;
+    public long Id { get; } = ++clients.Accepted;
+
+    public MonotonicMs CreatedAt { get; } = node.Now.Monotonic;
 
     public Link Link => link;
 
@@ -37,6 +44,14 @@ internal sealed class SentinelClient(
     public User? User { get; set; }
 
     public string Name { get; set; } = "";
+
+    public string UserName => User?.Name ?? UserTable.DefaultName;
+
+    public string LibraryName { get; set; } = "";
+
+    public string LibraryVersion { get; set; } = "";
+
+    public SentinelTracking Tracking { get; } = new();
 
     public bool IsSubscribed => _channels.Count + _patterns.Count > 0;
 
@@ -52,6 +67,31 @@ internal sealed class SentinelClient(
     public void Drained(Link link) => Continue();
 
     public void Closed(Link link, LinkFault fault) => Forget();
+
+    /// <summary>A call begins.</summary>
+    public void Calls(string name) => _last = (name, node.Now.Monotonic);
+
+    /// <summary>Appends its line of CLIENT LIST.</summary>
+    public void Describe(StringBuilder text, MonotonicMs now)
+    {
+        string flags = (IsSubscribed ? "P" : "") + (Tracking.IsOn ? "t" : "");
+        text.Append(CultureInfo.InvariantCulture, $"id={Id} addr={link.Remote} laddr={link.Local} fd={link.Descriptor} name={Name} "
+            + $"age={(now - CreatedAt) / 1000} idle={(now - _last.At) / 1000} flags={(flags.Length > 0 ? flags : "N")} db=0 "
+            + $"sub={_channels.Count} psub={_patterns.Count} ssub=0 multi=-1 watch=0 qbuf={_input.Length} "
+            + $"qbuf-free={_input.Capacity - _input.Length} argv-mem=0 multi-mem=0 rbs={link.Output.Capacity} rbp={link.Output.Capacity} "
+            + $"obl={link.Output.Length} oll=0 omem={link.Output.Length} tot-mem={_input.Capacity + link.Output.Capacity} events=r "
+            + $"cmd={_last.Name} user={UserName} redir={Tracking.Redirection} resp={(Reply.Resp3 ? 3 : 2)} lib-name={LibraryName} "
+            + $"lib-ver={LibraryVersion}\n");
+    }
+
+    /// <summary>CLIENT REPLY, before its own reply. False if the mode is unknown.</summary>
+    public bool ChooseReplies(string mode)
+    {
+        if (mode is not ("on" or "off" or "skip")) return false;
+        (_isSilent, _skipsNext) = (mode == "off" || (_isSilent && mode == "skip"), mode == "skip");
+        Reply.TurnTo(mode == "on" ? link.Output : _discarded, Reply.Resp3);
+        return true;
+    }
 
     /// <summary>Sends a last reply.</summary>
     public void Refuse(string reply)
@@ -110,6 +150,16 @@ internal sealed class SentinelClient(
         else if (!link.Output.IsEmpty) serving.Commit.Send(link);
     }
 
+    /// <summary>Runs the requests that wait.</summary>
+    public void Continue()
+    {
+        while (!_isClosed && !clients.ArePaused && link.Output.Length < PausingOutputBytes && TakeRequest() is { } words) Run(words);
+        if (_isClosed) return;
+        link.WantsDrained = link.Output.Length >= PausingOutputBytes;
+        link.SetReading(node.Host, ReadingStop.Owner, !link.WantsDrained && !clients.ArePaused);
+        if (!link.Output.IsEmpty) serving.Commit.Send(link);
+    }
+
     private static byte[] Bytes(string text) => Encoding.Latin1.GetBytes(text);
 
     private void Push(params ReadOnlySpan<string> parts)
@@ -132,16 +182,17 @@ internal sealed class SentinelClient(
         _isClosed = true;
         _input.Release();
         _parser.Release();
-        whenClosed(this);
+        clients.Forget(this);
     }
 
-    private void Continue()
+    private void Run(string[] words)
     {
-        while (!_isClosed && link.Output.Length < PausingOutputBytes && TakeRequest() is { } words) commands.Run(this, words);
-        if (_isClosed) return;
-        link.WantsDrained = link.Output.Length >= PausingOutputBytes;
-        link.SetReading(node.Host, ReadingStop.Owner, !link.WantsDrained);
-        if (!link.Output.IsEmpty) serving.Commit.Send(link);
+        if (_isSilent || _skipsNext) Reply.TurnTo(_discarded, Reply.Resp3);
+        _skipsNext = false;
+        clients.Calls++;
+        commands.Run(this, words);
+        Reply.TurnTo(link.Output, Reply.Resp3);
+        _discarded.Clear();
     }
 
     // Null if none is complete. Texts are Latin-1: one character for each byte.

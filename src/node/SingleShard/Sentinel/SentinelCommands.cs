@@ -14,26 +14,35 @@ namespace Hexad.SingleShard;
 
 /// <summary>What client libraries send to a sentinel. As Redis: the replies, and the beginnings of errors.</summary>
 internal sealed class SentinelCommands(
-    NodeState node, SentinelAccess access, ShardView view, RequestedFailover failover, Func<int> clientCount)
+    NodeState node, ServingModule serving, SentinelAccess access, ShardView view, RequestedFailover failover, SentinelClients clients)
 {
     private const int MaxShownLength = 128;
     private const string WrongPassword = "WRONGPASS invalid username-password pair or user is disabled.";
-    private readonly SentinelQueries _queries = new(access, view, failover);
+    private readonly SentinelQueries _queries = new(node, access, view, failover);
+    private readonly SentinelTable _table = new(node.Commands);
 
     /// <summary>A client's word within an error.</summary>
     public static string Shown(string word) =>
         string.Concat(word.Take(MaxShownLength).Select(static letter => letter is >= ' ' and <= '~' ? letter : '?'));
 
+    public static long? Number(string word) => NumberText.TryInt64(Encoding.Latin1.GetBytes(word), out long value) ? value : null;
+
     public void Run(SentinelClient client, string[] words)
     {
         string name = words[0].ToLowerInvariant();
-        string[] rest = words[1..];
         bool isListening = client.IsSubscribed && !client.Reply.Resp3;
-        if (!client.IsLoggedIn && name is not ("auth" or "hello" or "quit" or "reset")) client.Reply.Error(ErrorReplies.NoAuth);
+        if (name is "post" or "host:") client.Close(CloseMode.Now);
+        else if (!client.IsLoggedIn && name is not ("auth" or "hello" or "quit" or "reset")) client.Reply.Error(ErrorReplies.NoAuth);
+        else if (_table.Find(words, out string error) is not { } row) client.Reply.Error(error);
         else if (isListening && name is not ("ping" or "quit" or "reset") && !name.EndsWith("subscribe", StringComparison.Ordinal))
-            client.Reply.Error($"ERR Can't execute '{Shown(name)}': only (P|S)SUBSCRIBE / (P|S)UNSUBSCRIBE / PING / QUIT / RESET "
+            client.Reply.Error($"ERR Can't execute '{row.FullName}': only (P|S)SUBSCRIBE / (P|S)UNSUBSCRIBE / PING / QUIT / RESET "
                 + "are allowed in this context");
-        else Run(client, name, rest, isListening);
+        else
+        {
+            client.Calls(row.FullName);
+            if (row.Name == row.FullName) Run(client, name, words[1..], isListening);
+            else RunSubcommand(client, name, row, words);
+        }
     }
 
     private static void Ping(ReplyWriter reply, string[] rest, bool isListening)
@@ -48,51 +57,54 @@ internal sealed class SentinelCommands(
         else reply.Simple("PONG"u8);
     }
 
-    private static void Client(SentinelClient client, string[] rest)
-    {
-        switch (rest[0].ToLowerInvariant(), rest.Length)
-        {
-            case ("id", 1): client.Reply.Integer(client.Id); break;
-            case ("getname", 1) when client.Name.Length == 0: client.Reply.Null(); break;
-            case ("getname", 1): client.Reply.Bulk(Encoding.Latin1.GetBytes(client.Name)); break;
-            case ("setname", 2) or ("setinfo", 3):
-                if (rest.Length == 2) client.Name = rest[1];
-                client.Reply.Ok();
-                break;
-            default: client.Reply.Error($"ERR unknown subcommand '{Shown(rest[0])}'. Try CLIENT HELP."); break;
-        }
-    }
-
     private void Run(SentinelClient client, string name, string[] rest, bool isListening)
     {
         ReplyWriter reply = client.Reply;
         switch (name, rest.Length)
         {
-            case ("sentinel", > 0): _queries.Run(client, rest); break;
             case ("ping", <= 1): Ping(reply, rest, isListening); break;
             case ("auth", 1 or 2): Auth(client, rest); break;
             case ("hello", _): Hello(client, rest); break;
-            case ("client", > 0): Client(client, rest); break;
-            case ("info", _): reply.Verbatim(Encoding.Latin1.GetBytes(Info(client.Link, rest)), "txt"u8); break;
-            case ("role", 0): Role(reply); break;
-            case ("subscribe" or "psubscribe", > 0): client.Subscribe(name, rest, name[0] == 'p'); break;
+            case ("command", _): _table.Describe(reply, "info", rest); break;
+            case ("info", _): reply.Bulk(Encoding.Latin1.GetBytes(Info(client.Link, rest))); break;
+            case ("role", _): Role(reply); break;
+            case ("subscribe" or "psubscribe", _): client.Subscribe(name, rest, name[0] == 'p'); break;
             case ("unsubscribe" or "punsubscribe", _): client.Unsubscribe(name, rest, name[0] == 'p'); break;
             case ("publish", _): reply.Error("ERR The sentinel port accepts no messages"u8); break;
-            case ("reset", 0): Reset(client); break;
+            case ("shutdown", _): reply.Error("ERR This sentinel is part of a node with data: send SHUTDOWN to its client port"u8); break;
+            case ("reset", _): Reset(client); break;
             case ("quit", _): client.Refuse("+OK\r\n"); break;
-            case ("post" or "host:", _): client.Close(CloseMode.Now); break;
-            case ("sentinel" or "ping" or "auth" or "client" or "role" or "subscribe" or "psubscribe" or "reset", _):
-                reply.Error(ErrorReplies.WrongArity(name));
+            default: reply.Error(ErrorReplies.WrongArity(name)); break;
+        }
+    }
+
+    private void RunSubcommand(SentinelClient client, string container, CommandRow row, string[] words)
+    {
+        ReplyWriter reply = client.Reply;
+        switch (container, row.Name)
+        {
+            case (_, "help"): _table.Help(reply, container); break;
+            case ("sentinel", _): _queries.Run(client, row.Name, words[2..]); break;
+            case ("command", _): _table.Describe(reply, row.Name, words[2..]); break;
+            case ("acl", "whoami"): reply.Bulk(Encoding.Latin1.GetBytes(client.UserName)); break;
+            case ("acl", "setuser" or "deluser" or "load" or "save"):
+                reply.Error("ERR The sentinel port has the users of its node: change them on the client port"u8);
                 break;
-            default:
-                reply.Error($"ERR unknown command '{Shown(name)}' (this is the sentinel port; data is on the primary's client port)");
+            // The password of the port gives power over the port, and none over the node.
+            case ("client", "kill" or "pause") when !(access.HasPassword && client.User is null) && !access.MayRun(client, words):
+            case ("acl", not ("cat" or "genpass")) when !access.MayRun(client, words):
+                reply.Error($"NOPERM Log in as a user who may run {container.ToUpperInvariant()} {row.Name.ToUpperInvariant()}");
                 break;
+            case ("acl", _): serving.Dispatcher.RunAside(row, SentinelAccess.ArgumentsOf(words), reply); break;
+            default: clients.Run(client, row.Name, words[2..]); break;
         }
     }
 
     private void Reset(SentinelClient client)
     {
         client.ForgetSubscriptions();
+        client.Tracking.Stop();
+        client.ChooseReplies("on");
         (client.IsLoggedIn, client.User, client.Name) = (!access.HasPassword, null, "");
         client.Reply.TurnTo(client.Link.Output, resp3: false);
         client.Reply.Simple("RESET"u8);
@@ -131,7 +143,7 @@ internal sealed class SentinelCommands(
         for (int i = 1; i < rest.Length; i++)
         {
             string option = rest[i].ToLowerInvariant();
-            if (option == "setname" && i + 1 < rest.Length) client.Name = rest[++i];
+            if (option == "setname" && i + 1 < rest.Length && SentinelClients.WhyNoName(rest[i + 1]) is null) client.Name = rest[++i];
             else if (option != "auth" || i + 2 >= rest.Length)
             {
                 reply.Error($"ERR Syntax error in HELLO option '{Shown(rest[i])}'");
@@ -147,7 +159,7 @@ internal sealed class SentinelCommands(
     private void Describe(SentinelClient client, bool isResp3)
     {
         ReplyWriter reply = client.Reply;
-        reply.TurnTo(client.Link.Output, isResp3);
+        reply.TurnTo(reply.Target, isResp3);
         reply.Map(6);
         foreach (string text in (string[])["server", "redis", "version", node.Options.RedisVersion, "proto"]) reply.Bulk(text);
         reply.Integer(isResp3 ? 3 : 2);
@@ -167,12 +179,17 @@ internal sealed class SentinelCommands(
                 + $"address={view.AddressOf(primary, link)},slaves={view.Replicas.Count()},sentinels={view.Sentinels.Count() + 1}");
         }
 
+        ProcessFacts facts = node.Host.Facts();
         (string Name, List<string> Lines)[] sections =
         [
             ("Server", [$"redis_version:{node.Options.RedisVersion}", $"hexad_version:{Versions.Hexad}", "redis_mode:sentinel",
-                $"run_id:{node.RunId}", $"tcp_port:{node.Options.SentinelPort}",
+                $"process_id:{facts.ProcessId}", $"run_id:{node.RunId}", $"tcp_port:{node.Options.SentinelPort}",
                 $"uptime_in_seconds:{(node.Now.Monotonic - node.StartedAt.Monotonic) / 1000}"]),
-            ("Clients", [$"connected_clients:{clientCount()}"]),
+            ("Clients", [$"connected_clients:{clients.All.Count}", $"maxclients:{node.Options.MaxClients}", "blocked_clients:0",
+                $"pubsub_clients:{clients.All.Count(static client => client.IsSubscribed)}"]),
+            ("Stats", [$"total_connections_received:{clients.Accepted}", $"total_commands_processed:{clients.Calls}"]),
+            ("CPU", [FormattableString.Invariant($"used_cpu_sys:{facts.SystemCpuSeconds:F6}"),
+                FormattableString.Invariant($"used_cpu_user:{facts.UserCpuSeconds:F6}")]),
             ("Sentinel", sentinel),
         ];
         bool isAll = asked.Length == 0 || asked.Any(static name => name.ToLowerInvariant() is "all" or "default" or "everything");

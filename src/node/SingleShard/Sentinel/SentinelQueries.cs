@@ -1,57 +1,48 @@
+using System;
 using System.Collections.Generic;
 using System.Linq;
 using System.Text;
 using Hexad.Cluster;
 using Hexad.Commands;
+using Hexad.Core;
+using Hexad.Options;
+using Hexad.Serving;
 using Hexad.Serving.Seam;
 using Hexad.Wire.Resp;
 
 namespace Hexad.SingleShard;
 
 /// <summary>The subcommands of SENTINEL.</summary>
-internal sealed class SentinelQueries(SentinelAccess access, ShardView view, RequestedFailover failover)
+internal sealed class SentinelQueries(NodeState node, SentinelAccess access, ShardView view, RequestedFailover failover)
 {
-    private static readonly string[] Help =
-    [
-        "SENTINEL <subcommand> [<arg> ...]. Subcommands are:",
-        "CKQUORUM <name>", "    Check whether enough nodes are in touch to elect a primary.",
-        "FAILOVER <name>", "    Let a replica take over. Needs a user who may run CLUSTER FAILOVER.",
-        "GET-MASTER-ADDR-BY-NAME <name>", "    Return the address and port of the primary.",
-        "MASTER <name>", "    Return the state of the primary.",
-        "MASTERS", "    Return a list with the state of the primary.",
-        "MYID", "    Return the ID of this node.",
-        "REPLICAS <name>", "    Return the state of the replicas.",
-        "SENTINELS <name>", "    Return the state of the other nodes that have a sentinel port.",
-        "HELP", "    Print this help.",
-    ];
-
-    public void Run(SentinelClient client, string[] words)
+    /// <summary>A subcommand with the right number of arguments.</summary>
+    public void Run(SentinelClient client, string name, string[] rest)
     {
         ReplyWriter reply = client.Reply;
-        string name = words[0].ToLowerInvariant();
-        switch (name, words.Length)
+        switch (name)
         {
-            case ("myid", 1): reply.Bulk(view.Myself.Id.ToString()); break;
-            case ("masters" or "primaries", 1):
-                Write(reply, view.Primary is { } only ? [view.DescribePrimary(only, client.Link)] : []);
+            case "myid": reply.Bulk(view.Myself.Id.ToString()); break;
+            case "masters" or "primaries":
+                Write(reply, Find(view.Name) is { } only ? [view.DescribePrimary(only, client.Link)] : []);
                 break;
-            case ("help", 1):
-                reply.Array(Help.Length);
-                foreach (string line in Help) reply.Simple(Encoding.ASCII.GetBytes(line));
-                break;
-            case ("get-master-addr-by-name" or "get-primary-addr-by-name", 2): Address(client, Find(words[1])); break;
-            case ("master" or "primary" or "replicas" or "slaves" or "sentinels" or "ckquorum" or "failover", 2):
-                if (Find(words[1]) is { } primary) About(client, name, primary);
+            case "get-master-addr-by-name" or "get-primary-addr-by-name": Address(client, Find(rest[0])); break;
+            case "master" or "primary" or "replicas" or "slaves" or "sentinels" or "ckquorum" or "failover":
+                if (Find(rest[0]) is { } primary) About(client, name, primary);
                 else reply.Error("ERR No such master with that name"u8);
                 break;
-            case ("myid" or "masters" or "get-master-addr-by-name" or "master" or "replicas" or "slaves" or "sentinels" or "ckquorum"
-                or "failover", _):
-                reply.Error(ErrorReplies.WrongArity("sentinel|" + name));
+            case "is-master-down-by-addr": IsDown(client, rest); break;
+            case "info-cache": InfoCache(client, rest.Contains(view.Name) ? Find(view.Name) : null); break;
+            case "pending-scripts": reply.Array(0); break;
+            case "flushconfig": reply.Ok(); break;
+            case "config" when rest[0].Equals("get", StringComparison.OrdinalIgnoreCase): Config(reply, rest[1..]); break;
+            case "debug" when rest.Length == 0:
+                Write(reply, [("DEFAULT-DOWN-AFTER", node.Options.ClusterNodeTimeoutMs),
+                    ("DEFAULT-FAILOVER-TIMEOUT", ShardView.FailoverTimeoutMs)]);
                 break;
-            case ("monitor" or "remove" or "set" or "reset" or "config" or "flushconfig", _):
-                reply.Error("ERR The nodes of this shard watch each other by themselves: change it with hexad cli --cluster"u8);
+            default:
+                reply.Error("ERR The nodes of this shard watch each other by themselves: change it with hexad cli --cluster, and "u8
+                    + "their options with CONFIG SET on the client port"u8);
                 break;
-            default: reply.Error($"ERR unknown subcommand '{SentinelCommands.Shown(words[0])}'. Try SENTINEL HELP."); break;
         }
     }
 
@@ -73,10 +64,62 @@ internal sealed class SentinelQueries(SentinelAccess access, ShardView view, Req
 
     private ClusterNode? Find(string name) => name == view.Name ? view.Primary : null;
 
-    // A primary that has lost its majority cannot know its successor: without an answer, the client asks the next sentinel.
+    private void Config(ReplyWriter reply, string[] patterns)
+    {
+        NodeOptions options = node.Options;
+        string usesNames = options.ClusterEndpointType == EndpointType.HostName ? "yes" : "no";
+        List<(string Field, object Value)> all =
+        [
+            ("resolve-hostnames", usesNames), ("announce-hostnames", usesNames), ("announce-ip", options.ClusterAnnounceIp ?? ""),
+            ("announce-port", options.SentinelAnnouncePort), ("sentinel-user", ""), ("sentinel-pass", ""),
+            ("loglevel", options.LogLevel.ToString().ToLowerInvariant()),
+        ];
+        Write(reply, all.FindAll(option => patterns.Any(pattern =>
+            Glob.Matches(Encoding.Latin1.GetBytes(pattern), Encoding.ASCII.GetBytes(option.Field), ignoreCase: true))));
+    }
+
+    private void IsDown(SentinelClient client, string[] rest)
+    {
+        if (SentinelCommands.Number(rest[1]) is not { } port || SentinelCommands.Number(rest[2]) is null)
+        {
+            client.Reply.Error(ErrorReplies.NotAnInteger);
+            return;
+        }
+
+        bool isDown = view.Primary is { } primary && view.IsDown(primary)
+            && view.AddressOf(primary, client.Link) is var at && at.Address == rest[0] && at.Port == port;
+        client.Reply.Array(3);
+        client.Reply.Integer(isDown ? 1 : 0);
+        client.Reply.Bulk("*"u8);
+        client.Reply.Integer(0);
+    }
+
+    // The nodes do not ask each other for INFO: these are the lines of it that the bus carries.
+    private void InfoCache(SentinelClient client, ClusterNode? primary)
+    {
+        ReplyWriter reply = client.Reply;
+        reply.Array(primary is null ? 0 : 2);
+        if (primary is null) return;
+        ClusterNode[] members = [primary, .. view.Replicas];
+        Endpoint at = view.AddressOf(primary, client.Link);
+        reply.Bulk(view.Name);
+        reply.Array(members.Length);
+        foreach (ClusterNode member in members)
+        {
+            string role = member == primary ? "master"
+                : $"slave\r\nmaster_host:{at.Address}\r\nmaster_port:{at.Port}\r\n"
+                    + $"master_link_status:{(view.IsLinked(member) ? "up" : "down")}";
+            reply.Array(2);
+            reply.Integer(view.SilentMs(member));
+            reply.Bulk($"# Server\r\nrun_id:{member.Id}\r\ntcp_port:{view.AddressOf(member, client.Link).Port}\r\n\r\n"
+                + $"# Replication\r\nrole:{role}\r\nmaster_repl_offset:{view.OffsetOf(member)}\r\n");
+        }
+    }
+
+    // A node that has lost the primary and the majority cannot know the successor: without an answer, the client asks the next sentinel.
     private void Address(SentinelClient client, ClusterNode? primary)
     {
-        if (primary is null || (primary.IsMyself && view.IsDown(primary)))
+        if (primary is not { IsReachable: true } || (view.IsDown(primary) && (primary.IsMyself || view.Usable < view.Quorum)))
         {
             client.Reply.NullArray();
             return;
@@ -96,18 +139,17 @@ internal sealed class SentinelQueries(SentinelAccess access, ShardView view, Req
             case "master" or "primary": Write(reply, view.DescribePrimary(primary, client.Link)); break;
             case "sentinels": Write(reply, view.Sentinels.Select(member => view.DescribeSentinel(member, client.Link)).ToList()); break;
             case "replicas" or "slaves":
-                Write(reply, view.Replicas.Select(member => view.DescribeReplica(member, client.Link)).ToList());
+                Write(reply, view.Replicas.Where(static member => member.Services?.IsAnnounced != false)
+                    .Select(member => view.DescribeReplica(member, client.Link)).ToList());
                 break;
             case "ckquorum" when view.Usable >= view.Quorum:
                 reply.Simple(
                     Encoding.ASCII.GetBytes($"OK {view.Usable} usable Sentinels. Quorum and failover authorization can be reached"));
                 break;
-            case "ckquorum":
-                reply.Error($"NOQUORUM {view.Usable} usable Sentinels. An election needs {view.Quorum}");
-                break;
+            case "ckquorum": reply.Error(view.NoQuorum); break;
             default:
-                string? error = access.MayFailOver(client.User, client.Link)
-                    ? failover.Begin()
+                string? error = access.MayRun(client, ["CLUSTER", "FAILOVER"])
+                    ? failover.Begin(primary)
                     : "NOPERM Log in as a user who may run CLUSTER FAILOVER";
                 if (error is null) reply.Ok();
                 else reply.Error(error);

@@ -12,7 +12,7 @@ namespace Hexad.SingleShard;
 /// <summary>The shard in the terms of Sentinel: one master, its replicas, and the other nodes as sentinels.</summary>
 internal sealed class ShardView(NodeState node, ClusterModule cluster)
 {
-    private const int DefaultPriority = 100, FailoverTimeoutMs = 180_000;
+    public const int DefaultPriority = 100, FailoverTimeoutMs = 180_000;
 
     /// <summary>The name by which clients ask for the primary.</summary>
     public string Name => node.Options.SentinelMasterName;
@@ -22,9 +22,10 @@ internal sealed class ShardView(NodeState node, ClusterModule cluster)
     /// <summary>The primary as far as this node knows; null before the shard has been created.</summary>
     public ClusterNode? Primary => cluster.IsStarted ? cluster.Machine.Slots.Owner(0) : null;
 
-    /// <summary>All known nodes. A primary that has been replaced counts as a replica before it knows that itself.</summary>
-    public IEnumerable<ClusterNode> Members => cluster.Machine.Nodes.All.Where(static member => !member.InHandshake);
+    /// <summary>All known nodes, but for lost ones whose address is unknown or another member's by now.</summary>
+    public IEnumerable<ClusterNode> Members => Known.Where(member => member.IsReachable && !(IsDown(member) && HasHeir(member)));
 
+    /// <summary>A primary that has been replaced counts as a replica before it knows that itself.</summary>
     public IEnumerable<ClusterNode> Replicas => Members.Where(member => member != Primary && (member.IsReplica || IsDown(member)));
 
     public IEnumerable<ClusterNode> Sentinels => Members.Where(static member => member is { IsMyself: false, Services.SentinelPort: > 0 });
@@ -35,13 +36,24 @@ internal sealed class ShardView(NodeState node, ClusterModule cluster)
     /// <summary>How many of those who vote are in touch with this node, itself included.</summary>
     public int Usable => Voters.Count(static voter => !voter.IsMissing);
 
+    public string NoQuorum => $"NOQUORUM {Usable} usable Sentinels. An election needs {Quorum}";
+
+    private IEnumerable<ClusterNode> Known => cluster.Machine.Nodes.All.Where(static member => !member.InHandshake);
+
     // Before the list of voters is agreed on, all members stand for it.
     private IEnumerable<ClusterNode> Voters =>
-        cluster.Machine.Voters.Members is { Length: > 0 } ids ? Members.Where(member => ids.Contains(member.Id)) : Members;
+        cluster.Machine.Voters.Members is { Length: > 0 } ids ? Known.Where(member => ids.Contains(member.Id)) : Known;
 
     /// <summary>Whether clients should not use a node. A primary that has lost its majority says so of itself.</summary>
     public bool IsDown(ClusterNode member) =>
         member.IsMyself ? member == Primary && !cluster.IsServingPrimary : member.IsSuspected || member.IsFailed;
+
+    /// <summary>Whether a replica gets its primary's stream.</summary>
+    public bool IsLinked(ClusterNode replica) => replica.IsMyself ? cluster.IsInTouchWithPrimary : replica.IsInTouch;
+
+    public long OffsetOf(ClusterNode member) => member.IsMyself ? cluster.Offset.Value : member.Offset.Value;
+
+    public long SilentMs(ClusterNode member) => member.IsMyself ? 0 : node.Now.Monotonic - member.HeardAt;
 
     /// <summary>Where the client of a link reaches a node.</summary>
     public Endpoint AddressOf(ClusterNode member, Link link)
@@ -62,13 +74,12 @@ internal sealed class ShardView(NodeState node, ClusterModule cluster)
     public List<(string Field, object Value)> DescribeReplica(ClusterNode replica, Link link)
     {
         Endpoint at = AddressOf(replica, link), primary = AddressOf(Primary!, link);
-        bool isLinked = replica.IsMyself ? cluster.IsInTouchWithPrimary : replica.IsInTouch;
         return
         [
             .. Describe(at.ToString(), replica, at, "slave"), .. Role(replica, "slave"), ("master-link-down-time", 0),
-            ("master-link-status", isLinked ? "ok" : "err"), ("master-host", primary.Address), ("master-port", primary.Port),
-            ("slave-priority", replica.MayBeElected ? DefaultPriority : 0),
-            ("slave-repl-offset", replica.IsMyself ? cluster.Offset.Value : replica.Offset.Value), ("replica-announced", 1),
+            ("master-link-status", IsLinked(replica) ? "ok" : "err"), ("master-host", primary.Address), ("master-port", primary.Port),
+            ("slave-priority", replica.MayBeElected ? replica.Services?.Priority ?? DefaultPriority : 0),
+            ("slave-repl-offset", OffsetOf(replica)), ("replica-announced", 1),
         ];
     }
 
@@ -78,7 +89,8 @@ internal sealed class ShardView(NodeState node, ClusterModule cluster)
         ("last-hello-message", SilentMs(member)), ("voted-leader", "?"), ("voted-leader-epoch", 0),
     ];
 
-    private long SilentMs(ClusterNode member) => member.IsMyself ? 0 : node.Now.Monotonic - member.HeardAt;
+    private bool HasHeir(ClusterNode lost) => lost != Primary && Known.Any(other => !IsDown(other) && other.Hostname == lost.Hostname
+        && (other.Port, other.TlsPort) == (lost.Port, lost.TlsPort) && (lost.Hostname.Length > 0 || other.Address == lost.Address));
 
     private List<(string Field, object Value)> Role(ClusterNode member, string role) =>
         [("info-refresh", SilentMs(member)), ("role-reported", role), ("role-reported-time", SilentMs(member))];

@@ -19,6 +19,9 @@ public readonly record struct Peer(
     public string Zone { get; init; } = "";
 
     public Location Location => new(Zone, Machine);
+
+    /// <summary>Its <c>replica-priority</c> in a single shard: the lowest is preferred. Null if it is unknown or 0.</summary>
+    public int? Priority { get; init; }
 }
 
 /// <summary>The cluster bus and the routing table, as the shard's rules use them. They never call it within a step of gossip.</summary>
@@ -108,6 +111,9 @@ public interface IShardDecisions
 
     /// <summary>Why the shard does not serve, as far as this member knows: for CLUSTERDOWN.</summary>
     string WhyNotServing { get; }
+
+    /// <summary>Whether a node is in the in-sync set of the newest record that this member knows.</summary>
+    bool IsInSync(NodeId node);
 
     /// <summary>A message has come from a known node.</summary>
     void Receive(NodeId sender, ReadOnlySpan<byte> message);

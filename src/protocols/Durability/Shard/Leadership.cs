@@ -135,8 +135,8 @@ internal sealed class Leadership : ITermCommit
     }
 
     /// <summary>The in-sync replica that is best suited to take over; none if no such replica answers.</summary>
-    public NodeId BestSuccessor() => Furthest(static answer => answer.Has(MessageTraits.Eligible)) is { IsNone: false } best ? best
-        : Furthest(static answer => answer.IsAble);
+    public NodeId BestSuccessor() => Preferred(static answer => answer.Has(MessageTraits.Eligible)) is { IsNone: false } best ? best
+        : Preferred(static answer => answer.IsAble);
 
     /// <summary>The term ends when all is committed. The caller pauses the clients.</summary>
     public void HandOver(Resignation then) =>
@@ -147,7 +147,7 @@ internal sealed class Leadership : ITermCommit
     {
         StorageHealth health = _local.Health;
         if (!health.CannotStore || !CanElect(withMyVote: health.IsTested)) return;
-        NodeId successor = Furthest(static answer => answer.Has(MessageTraits.Eligible) && !answer.Has(MessageTraits.Untested));
+        NodeId successor = Preferred(static answer => answer.Has(MessageTraits.Eligible) && !answer.Has(MessageTraits.Untested));
         if (!successor.IsNone) HandOver(new Resignation(health.Error, successor, IsUnfit: true));
     }
 
@@ -205,11 +205,12 @@ internal sealed class Leadership : ITermCommit
         return _handOver is var (then, deadline) ? FinishHandOver(then, deadline) : null;
     }
 
-    private NodeId Furthest(Func<ShardMessage, bool> suits) => Tenure.Proposed.InSync
+    private NodeId Preferred(Func<ShardMessage, bool> suits) => Tenure.Proposed.InSync
         .Where(member => member.Node != _local.Myself && Tenure.Decided?.IsInSync(member) == true
             && _routing.Find(member.Node) is { IsGone: false }
             && Beats.Recent(member.Node, _host.TimeoutMs / 2) is { } answer && suits(answer))
-        .OrderByDescending(Tenure.Commit.OffsetOf).FirstOrDefault().Node;
+        .OrderBy(member => _routing.Find(member.Node)?.Priority ?? int.MaxValue)
+        .ThenByDescending(Tenure.Commit.OffsetOf).FirstOrDefault().Node;
 
     // Without an election to follow, the end of the term would also end the reads that this node still serves.
     private bool CanElect(bool withMyVote) => Tenure.Proposed.HasMajority(voter => voter == _local.Myself ? withMyVote

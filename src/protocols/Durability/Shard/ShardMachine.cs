@@ -108,6 +108,8 @@ public sealed class ShardMachine : IShardDecisions
 
     public void Tick() => Step();
 
+    public bool IsInSync(NodeId node) => _member?.Record.LifeOf(node).IsNone == false;
+
     public void PeersChanged() => _tickAt = _file.Shards.Count > 0 ? default : _tickAt;
 
     public void Receive(NodeId sender, ReadOnlySpan<byte> message)

@@ -142,10 +142,21 @@ internal sealed class Succession(ShardState state, LocalNode local, IShardHost h
             return ($"No in-sync member that answers can store. On this one, {local.Health.Error}", absent);
         if (absent.Contains(Record.Primary) && LacksData())
             return ($"This member has not copied the data of {local.Name(Record.Primary)}. {Remedy}", absent);
-        if (Record.HasMajority(voter => Recent(voter) is not null)) return null;
+        if (Record.HasMajority(voter => Recent(voter) is not null))
+        {
+            NodeId[] present = [.. possible.Select(static member => member.Node).Except(absent)];
+            if (Record.Mode < ShardMode.On || IsForced || !present.All(IsBarred)) return null;
+            return ($"Of the members that answer, only {local.Names(present)} may have all acknowledged writes, and replica-priority 0 " +
+                $"or cluster-replica-no-failover forbids an election. CLUSTER FAILOVER FORCE there loses nothing. {Remedy}", absent);
+        }
+
         NodeId[] silent = [.. Record.Voters.Where(voter => Recent(voter) is null)];
         return ($"Too few voters answer: waiting for {local.Names(silent)}. {Remedy}", silent);
     }
+
+    // Only its options keep it from standing.
+    private bool IsBarred(NodeId node) => node != Record.Primary && Recent(node) is { Life.IsNone: false } report
+        && !report.Has(MessageTraits.Eligible | MessageTraits.LastResort | MessageTraits.Stopping | MessageTraits.Unfit);
 
     // A member that is loading does not know its life yet.
     private bool MayHaveData(Member member) =>
@@ -163,8 +174,8 @@ internal sealed class Succession(ShardState state, LocalNode local, IShardHost h
     private bool LacksData() =>
         Record.Mode == ShardMode.Starting && Record.Primary != local.Myself && !Record.IsInSync(Me) && !routing.HasFitData();
 
-    // The member with the healthiest disk is the first candidate. Among equals it is the furthest, so that the others can continue
-    // its stream. Every wait ends, since that member may be unable to win.
+    // The member with the healthiest disk stands first, and then the one that priority prefers. Among equals it is the furthest, so that
+    // the others can continue its stream. Every wait ends, since that member may be unable to win.
     private bool DefersTo(Member sibling, long waitedMs)
     {
         if (Recent(sibling.Node) is not { } report)
@@ -178,6 +189,8 @@ internal sealed class Succession(ShardState state, LocalNode local, IShardHost h
         if (FitnessOf(report) != OwnFitness && Record.Mode >= ShardMode.On)
             return FitnessOf(report) < OwnFitness && waitedMs < (long)HealthierTimeouts * host.TimeoutMs;
         if (IsForced || waitedMs >= host.TimeoutMs) return false;
+        int preference = routing.Find(sibling.Node)?.Priority - routing.Find(local.Myself)?.Priority ?? 0;
+        if (preference != 0 && Record.Mode >= ShardMode.On) return preference < 0;
         if (report.Position != data.Position) return report.Position > data.Position;
         return Record.Primary != local.Myself && (sibling.Node == Record.Primary || sibling.Node.CompareTo(local.Myself) < 0);
     }

@@ -28,6 +28,9 @@ internal sealed class DurableIncident
 
     private bool DoesMajorityRespond => _status.Voters.Count(_survey.Responds) * 2 > _status.Voters.Count;
 
+    // It has all data, and only its options keep it from being elected.
+    private Respondent? Barred => _members.FirstOrDefault(static member => member.Self.Has("nofailover") && member.Status!.IsLifeInSync);
+
     /// <summary>The order that makes a member the only in-sync member and voter.</summary>
     public static Order Takeover(Respondent member) => new(member.Address, ["CLUSTER", "FAILOVER", "TAKEOVER"]);
 
@@ -36,6 +39,7 @@ internal sealed class DurableIncident
     {
         if (_status.HasLostAllSlots) return Returned(chosen);
         if (_status.State == "primary") return _status.Warnings.Contains("no-majority") ? LostVoters() : null;
+        if (Barred is not null && DoesMajorityRespond) return NoPrimary();
         return _members.All(static member => member.Status!.State == "stopped" && !member.IsLoading) ? Stopped(chosen) : NoPrimary();
     }
 
@@ -105,8 +109,7 @@ internal sealed class DurableIncident
         string? refusal = WhoLoads() ?? (_members.FirstOrDefault(static member => member.Status!.State == "primary") is { } replaced
             ? $"{replaced.Address} has been replaced, but still acts as the primary. Let it reach the others, or stop it."
             : _survey.WhoHears(_absent));
-        Respondent? barred = _members.FirstOrDefault(static member => member.Self.Has("nofailover") && member.Status!.IsLifeInSync);
-        if (refusal is not null || barred is null)
+        if (refusal is not null || Barred is not { } barred)
         {
             return new Incident(IncidentKind.NoPrimary, story, [])
             {
@@ -114,7 +117,8 @@ internal sealed class DurableIncident
             };
         }
 
-        return new Incident(IncidentKind.NoPrimary, $"{story} {barred.Address} is in sync, but has cluster-replica-no-failover yes.",
+        return new Incident(IncidentKind.NoPrimary,
+            $"{story} {barred.Address} is in sync, but has cluster-replica-no-failover yes or replica-priority 0.",
         [
             new WayOut($"Let {barred.Address} stand for election.", "Nothing is lost.")
             {
