@@ -7,9 +7,14 @@ import sys
 from typing import Any, Callable
 
 import redis
+from redis.backoff import NoBackoff
+from redis.retry import Retry
 
 SETTINGS: dict[str, Any] = json.loads(os.environ["SETTINGS"])
 Enqueue = Callable[[int], object]
+# The advice of docs/single-shard.md: leave a sentinel that does not answer at once, and keep RQ from using BLMOVE.
+SENTINEL_KWARGS = {"retry": Retry(NoBackoff(), 0), "socket_timeout": 0.5} if SETTINGS["advised"] else {}
+RQ_QUEUES = ["default", "spare"] if SETTINGS["advised"] else ["default"]
 
 
 def note(number: int) -> None:
@@ -20,7 +25,8 @@ def note(number: int) -> None:
 def connect() -> redis.Redis:
     if not SETTINGS["sentinels"]:
         return redis.Redis(SETTINGS["host"], SETTINGS["port"], SETTINGS["db"])
-    return redis.Sentinel([(host, port) for host, port in SETTINGS["sentinels"]]).master_for("mymaster", db=SETTINGS["db"])
+    sentinels = redis.Sentinel([(host, port) for host, port in SETTINGS["sentinels"]], sentinel_kwargs=SENTINEL_KWARGS)
+    return sentinels.master_for("mymaster", db=SETTINGS["db"])
 
 
 def use_celery(works: bool) -> Enqueue:
@@ -29,7 +35,7 @@ def use_celery(works: bool) -> Enqueue:
     sentinels = ";".join(f"sentinel://{host}:{port}/{SETTINGS['db']}" for host, port in SETTINGS["sentinels"])
     app = Celery("notes", broker=sentinels or f"redis://{SETTINGS['host']}:{SETTINGS['port']}/{SETTINGS['db']}")
     if sentinels:
-        app.conf.broker_transport_options = {"master_name": "mymaster"}
+        app.conf.broker_transport_options = {"master_name": "mymaster", "sentinel_kwargs": SENTINEL_KWARGS}
     task = app.task(name="note")(note)
     if works:
         app.worker_main(["worker", "--hostname", f"db{SETTINGS['db']}@localhost"])
@@ -41,7 +47,7 @@ def use_rq(works: bool) -> Enqueue:
 
     queue = Queue(connection=connect())
     if works:
-        (Worker if SETTINGS["forks"] else SimpleWorker)([queue], connection=queue.connection).work()
+        (Worker if SETTINGS["forks"] else SimpleWorker)(RQ_QUEUES, connection=queue.connection).work()
     return lambda number: queue.enqueue("python_app.note", number)
 
 

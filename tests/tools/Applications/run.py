@@ -1,6 +1,7 @@
 #!/usr/bin/python3
-"""Real applications enqueue numbered jobs while the primary is killed, frozen and cut off. Prints their pauses, and the lost jobs.
+"""Real applications enqueue numbered jobs while the primary is killed, frozen, cut off and wiped.
 
+Prints their pauses, and the lost jobs. Celery, RQ and redis-py are those of the Python that runs this file.
 The exit code is 1 if a job whose enqueuing was acknowledged is missing, and 77 if a program is not installed.
 """
 from __future__ import annotations
@@ -29,7 +30,7 @@ if MISSING:
 sys.dont_write_bytecode = True
 
 import redis
-from servers import HOSTS, Group, Process, SingleShard, WithSentinels, until
+from servers import HOSTS, Group, LoadBalancer, Process, SingleShard, WithSentinels, until
 
 # Between the jobs during a fault, and after an error.
 PACE_SECONDS = 0.02
@@ -40,13 +41,15 @@ IDLE_SECONDS = 75
 class Application:
     """A process that enqueues the numbers that it is given, one at a time, and a worker that writes them into a file."""
 
-    def __init__(self, name: str, way: str, db: int, group: Group, folder: Path, forks: bool) -> None:
+    def __init__(self, name: str, way: str, db: int, group: Group, folder: Path, place: tuple[str, int | None],
+                 options: argparse.Namespace) -> None:
         self.name, self.way, self.db, self.group = name, way, db, group
         self.stem = folder / f"{name}-{way}"
         self.done_file = self.stem.with_suffix(".done")
         self.done_file.touch()
         settings = {"sentinels": list(zip(HOSTS, group.sentinel_ports)) if way == "sentinel" else [],
-                    "host": HOSTS[-1], "port": group.primary_port, "db": db, "done": str(self.done_file), "forks": forks}
+                    "host": place[0], "port": place[1], "db": db, "done": str(self.done_file), "forks": not options.no_fork,
+                    "advised": not options.defaults}
         # Celery does not start unless NO_COLOR, which the test runner sets, is a boolean.
         variables = {"SETTINGS": json.dumps(settings), "PYTHONDONTWRITEBYTECODE": "1", "NO_COLOR": "1"}
         self.options = {"cwd": HERE, "env": {**os.environ, **variables}}
@@ -123,7 +126,13 @@ class Run:
         until(self.group.is_whole, "the servers are ready")
         pairs = [(name, "sentinel") for name in options.only]
         pairs += [(name, "primary-port") for name in options.only if name in QUEUES and not options.redis]
-        self.applications = [Application(name, way, db, self.group, folder, not options.no_fork) for db, (name, way) in enumerate(pairs)]
+        places = dict.fromkeys(("sentinel", "primary-port"), (HOSTS[-1], self.group.primary_port))
+        if options.haproxy:
+            balancer = LoadBalancer(options.haproxy, self.group, folder)
+            started.append(balancer)
+            places["haproxy"] = (balancer.host, balancer.port)
+            pairs += [(name, "haproxy") for name in options.only if name in QUEUES]
+        self.applications = [Application(name, way, db, self.group, folder, places[way], options) for db, (name, way) in enumerate(pairs)]
         started.extend(application.producer for application in self.applications)
         self.faults: list[tuple[float, float]] = []
 
@@ -150,6 +159,7 @@ class Run:
 
     def disturb(self) -> None:
         faults = ["kill"] * self.options.kills + ["freeze"] * (self.options.freeze > 0) + ["partition"] * (self.options.partition > 0)
+        faults += ["wipe"] * self.options.wipe
         share = -(-self.options.jobs // (len(faults) + 1))
         self.advance(1)
         for fault in faults:
@@ -160,6 +170,10 @@ class Run:
             others = [node for node in self.group.nodes if node is not primary]
             if fault == "kill":
                 primary.kill()
+            elif fault == "wipe":
+                primary.kill()
+                primary.wipe()
+                primary.start()
             elif fault == "partition":
                 primary.cut_off(True)
                 time.sleep(self.options.partition)
@@ -217,6 +231,9 @@ def main() -> int:
     parser.add_argument("--freeze", type=float, default=8, help="seconds for which the primary is stopped; 0: not at all")
     parser.add_argument("--partition", type=float, default=8,
                         help="seconds for which the primary is cut off from the other nodes; needs root and iptables; 0: not at all")
+    parser.add_argument("--wipe", action="store_true", help="at the end, the primary restarts at once with an empty directory")
+    parser.add_argument("--haproxy", help="the program haproxy: the job queues also connect through it")
+    parser.add_argument("--defaults", action="store_true", help="run Celery, RQ and redis-py without the advised settings")
     parser.add_argument("--redelivery-window", type=int, default=5000, help="the option of that name")
     parser.add_argument("--work-afterwards", action="store_true",
                         help="start the workers after the faults, so that no job is on its way to a worker when a connection breaks")

@@ -3,6 +3,8 @@ from __future__ import annotations
 
 import os
 import random
+import re
+import shutil
 import signal
 import socket
 import subprocess
@@ -72,6 +74,14 @@ class Server(Process):
         self.client = redis.Redis(host, self.port, socket_timeout=10, decode_responses=True)
         super().__init__([*program, str(folder / "conf"), *flags], folder / "log")
 
+    def wipe(self) -> None:
+        """Empties its directory, but for its options and its log."""
+        for path in self.log.parent.iterdir():
+            if path.is_dir():
+                shutil.rmtree(path)
+            elif path.name not in ("conf", "log"):
+                path.unlink()
+
     def cut_off(self, is_cut: bool) -> None:
         """Drops the packets between its machine and the other two. Clients still reach it."""
         others = ",".join(host for host in HOSTS if host != self.host)
@@ -90,6 +100,19 @@ class Group:
     def is_whole(self) -> bool:
         links = [node.client.info("replication").get("master_link_status", "primary") for node in self.nodes]
         return sorted(links) == ["primary", "up", "up"]
+
+
+class LoadBalancer(Process):
+    """HAProxy with the settings of docs/single-shard.md."""
+
+    def __init__(self, program: str, group: Group, folder: Path) -> None:
+        self.host, self.port = "127.0.0.1", free_port()
+        page = (Path(__file__).resolve().parents[3] / "docs" / "single-shard.md").read_text()
+        settings = re.findall(r"```haproxy\n(.*?)```", page, re.DOTALL)[0].replace("bind :6379", f"bind {self.host}:{self.port}")
+        for name, node in zip("abc", group.nodes):
+            settings = settings.replace(f" {name}:6379", f" {node.host}:{node.port}")
+        (folder / "haproxy.cfg").write_text(settings)
+        super().__init__([program, "-db", "-f", str(folder / "haproxy.cfg")], folder / "haproxy.log")
 
 
 class SingleShard(Group):
