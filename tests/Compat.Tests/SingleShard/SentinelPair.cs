@@ -44,7 +44,7 @@ internal sealed class SentinelPair : IDisposable
     public void Start()
     {
         Real = StartReal();
-        for (int i = 0; i < 3; i++) Assert.Equal("OK", _shard[i].Ask("CONFIG", "SET", "replica-priority", Priorities[i]));
+        for (int i = 0; i < 3; i++) Assert.Equal("OK", Call(_shard[i].Endpoint, $"CONFIG SET replica-priority {Priorities[i]}").Text);
         Assert.Equal(0, ShardOfThree.Tool(["create", .. _shard.Addresses, "--cluster-durable"]).Code);
         Endpoint[] servers = [.. Enumerable.Range(0, 3).Select(i => _shard[i].Endpoint)];
         Own = new SentinelGroup(servers, [.. servers.Select(static at => new Endpoint(at.Host, at.Port + 2))], i => _shard[i].Kill());
@@ -78,7 +78,7 @@ internal sealed class SentinelPair : IDisposable
         foreach (ServerProcess sentinel in sentinels)
         {
             sentinel.AwaitAnswer();
-            Assert.Equal("OK", sentinel.Ask("SENTINEL DEBUG INFO-PERIOD 200 PUBLISH-PERIOD 200 PING-PERIOD 200".Split(' ')));
+            Assert.Equal("OK", Call(sentinel.Endpoint, "SENTINEL DEBUG INFO-PERIOD 200 PUBLISH-PERIOD 200 PING-PERIOD 200").Text);
         }
 
         return new SentinelGroup([.. servers.Select(static server => server.Endpoint)],
@@ -88,7 +88,7 @@ internal sealed class SentinelPair : IDisposable
                 sentinels[i].Kill();
                 // Only now, so that a busy machine causes no failover before.
                 foreach (ServerProcess other in sentinels.Where(static sentinel => sentinel.Runs))
-                    Assert.Equal("OK", other.Ask("SENTINEL", "SET", "mymaster", "down-after-milliseconds", "1000"));
+                    Assert.Equal("OK", Call(other.Endpoint, "SENTINEL SET mymaster down-after-milliseconds 1000").Text);
             });
     }
 }
