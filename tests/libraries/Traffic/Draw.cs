@@ -48,7 +48,7 @@ internal sealed class Draw(Workload workload, ulong seed)
             return call with { Script = ScriptAmong(commands.Length) with { Steps = steps } };
         }
 
-        if (workload.UncheckedSteps > 0 && OneIn(2))
+        if (workload.UncheckedSteps > 0 && !Array.Exists(accesses, static access => access.IsWrite))
         {
             var script = new Script(0, commands.Length) { Steps = workload.UncheckedSteps, HidesKeys = true };
             return call with { Envelope = Envelope.Script, Script = script };

@@ -118,6 +118,9 @@ public sealed class LoadClient(Workload workload, ITransport transport, IReadOnl
     private List<Job> TakeJobs()
     {
         string anyServer = seeds[(int)_draw.Below(seeds.Count)];
+
+        // A client library sends a script without keys to any node.
+        if (workload.UncheckedSteps > 0 && !_jobs[0].IsWrite) _owners.Clear();
         string ServerOf(Job job) => job.AskAt ?? _owners.GetValueOrDefault(job.Subject.Slot, anyServer);
         _server = ServerOf(_jobs[0]);
         List<Job> taken = _jobs.FindAll(job => ServerOf(job) == _server);

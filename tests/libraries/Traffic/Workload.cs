@@ -46,7 +46,7 @@ public sealed class Workload(History history, LoadOptions options)
     /// <summary>Unless 0, the next write to several keys is a transaction with a script that loops this often.</summary>
     public int EndlessSteps { get; set; }
 
-    /// <summary>Unless 0, half of the calls are scripts that declare no keys, and loop this often before their first command.</summary>
+    /// <summary>Unless 0, reads are scripts that declare no keys, and loop this often before their first command.</summary>
     public int UncheckedSteps { get; set; }
 
     /// <summary>The slots that get half of all requests, as far as they have active keys.</summary>

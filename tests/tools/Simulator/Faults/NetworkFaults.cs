@@ -50,9 +50,10 @@ public sealed class NetworkFaults(VirtualCluster cluster, SeededRandom random) :
     private async Task SendScriptsAfterTerm(NodeSeat primary)
     {
         if (!await Until(() => primary.Shards?.Leading is null, 4 * NodeTimeoutUs)) return;
-        Tell($"the term of {primary} has ended, and clients send long scripts");
-        Cluster.Load.Workload.UncheckedSteps = 280_000;
-        Cluster.Load.Hurry(2 * Second);
+        Cluster.Load.Hurry(3 * Second);
+        await Delay(Second);
+        Tell($"the term of {primary} has ended, and clients read with long scripts");
+        Cluster.Load.Workload.UncheckedSteps = 230_000;
         await Delay(2 * Second);
         Cluster.Load.Workload.UncheckedSteps = 0;
     }
