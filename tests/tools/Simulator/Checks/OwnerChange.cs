@@ -14,7 +14,7 @@ namespace Hexad.Simulator.Checks;
 /// <param name="IsLogged">Whether it had an append-only file that worked and led up to its data.</param>
 public sealed record Position(string Name, HexId Shard, ulong Epoch, DataState State, long AtUs, bool IsLogged = false)
 {
-    /// <summary>The decided record, if the node was the primary of a durable shard.</summary>
+    /// <summary>The decided record of a durable primary, or the newest that another member knew.</summary>
     public Durability.ShardRecord? Record { get; init; }
 
     public override string ToString() => $"{Name} at {AtUs / 1000.0:F3} ms in " +

@@ -135,7 +135,8 @@ public sealed class HexadOccupant : ClusterOccupant, IDisposable
     public override object? NewMark() => Cluster is not { Myself: var me } ? null
         : new Position(_process.Name, me.ShardId, me.ConfigEpoch, State, _process.Machine.World.NowUs, IsLogged && !Replication.DiskFails)
         {
-            Record = Shards?.Leading,
+            // The promise also covers what a member answers without a term.
+            Record = Shards is { Shard.IsNone: false } member ? member.Leading ?? member.Status.Record : null,
         };
 
     public override void Submitted(FileWork work)
