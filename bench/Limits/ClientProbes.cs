@@ -53,10 +53,10 @@ internal static class ClientProbes
         new("the reply of CLIENT LIST", "", static trial =>
         {
             using Connection named = trial.Connect();
-            named.Call("CLIENT", "SETNAME", Megabyte);
+            named.Call("CLIENT", "SETNAME", Megabyte[..1024]);
             string id = $"{named.Call("CLIENT", "ID").Integer}";
             trial.Prepare(["CLIENT", "LIST", "ID", .. Enumerable.Repeat(id, 20)]);
-            trial.Refused("larger than 1 GB", ["CLIENT", "LIST", "ID", .. Enumerable.Repeat(id, 1025)]);
+            trial.Refused("larger than 1 GB", ["CLIENT", "LIST", "ID", .. Enumerable.Repeat(id, 800_000)]);
         }) { CapMb = 1024 },
         new("the memory of all clients", "--maxmemory-clients 32mb", static trial =>
             trial.Closed("Evicting client", ["RPUSH", "k", .. Enumerable.Repeat(Megabyte, 70)])),

@@ -37,11 +37,12 @@ internal static class ScriptProbes
             trial.Propagate();
             Pass(trial, Writes, 1500, 1e9, "writes");
         }),
-        new("the writes of a script", "--appendonly yes", static trial => Pass(trial, Writes, 400, 1e9, "writes")) { CapMb = 1024 },
+        new("the writes of a script", "--appendonly yes", static trial => Pass(trial, Writes, 380, 1e9, "writes")) { CapMb = 1024 },
         new("the writes of a script", "--appendonly yes", static trial =>
         {
             trial.Propagate();
-            trial.Refused("writes", "EVAL", Megabyte + "for i = 1, 1e9 do redis.call('RPUSH', 'k', s) end", "0");
+            const string Pushes = "redis.call('DEL', 'k') " + Megabyte + "for i = 1, n do redis.call('RPUSH', 'k', s) end";
+            Pass(trial, Pushes, 180, 1e9, "writes");
         }) { CapMb = 1024 },
         new("messages of PUBLISH", "--cluster-enabled yes", static trial =>
         {

@@ -91,15 +91,19 @@ internal static class ValueProbes
             trial.Prepare("XGROUP", "CREATE", "s", "g", "0", "MKSTREAM");
             trial.Prepare("EVAL", "for i = 1, 5000 do redis.call('XADD', 's', i, 'f', 'v') end", "0");
             Reply read = trial.Prepare("XREADGROUP", "GROUP", "g", consumer, "STREAMS", "s", ">");
-            trial.Expect(read.Elements[0].Elements[1].Elements.Count is > 400 and < 450, "over 400 entries are delivered");
+            trial.Expect(read.Elements[0].Elements[1].Elements.Count is > 350 and < 450, "over 350 entries are delivered");
             Reply claimed = trial.Prepare(["XCLAIM", "s", "g", consumer, "0", .. Numbers(5000), "FORCE"]);
             trial.Expect(claimed.Elements.Count is >= 127 and < 450, "some entries are claimed");
         }) { CapMb = 1024 },
         new("the result of SPOP", "", static trial =>
         {
             trial.Propagate();
-            for (int i = 0; i < 400; i++) trial.Prepare("SADD", "s", i + new string('m', 1 << 20));
-            trial.Refused("too long", "SORT", "s", "BY", "nosort", "GET", "#", "STORE", "d");
+            for (int i = 0; i < 400; i++)
+            {
+                if (i == 180) trial.Refused("too long", "SORT", "s", "BY", "nosort", "GET", "#", "STORE", "d");
+                trial.Prepare("SADD", "s", i + new string('m', 1 << 20));
+            }
+
             trial.Expect(trial.Prepare("SPOP", "s", "399").Elements.Count is >= 128 and < 399, "fewer members are popped");
         }) { CapMb = 1024 },
         new("idempotent IDs", "", static trial =>

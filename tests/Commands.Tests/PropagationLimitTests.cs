@@ -7,7 +7,7 @@ namespace Hexad.Commands.Tests;
 /// <summary>Calls that propagate more than their arguments stay within the free memory, but always get an eighth of all.</summary>
 public sealed class PropagationLimitTests
 {
-    private const int LimitBytes = 450_000;
+    private const int LimitBytes = 450_000, ProgramBytes = 128 << 20;
 
     private static readonly string Long = new('x', 100_000);
 
@@ -28,19 +28,19 @@ public sealed class PropagationLimitTests
     public void A_script_may_use_the_free_memory_and_no_more()
     {
         const string Writes = "for i = 1, ARGV[2] do redis.call('SET', 'k', ARGV[1]) end";
-        Cap(64 << 20);
-        Assert.Equal("$-1\r\n", _client.Call("EVAL", Writes, "0", Long, "250"));
-        Assert.Equal(250, _node.Sink.Lines.Count(static line => line.Contains(Long, StringComparison.Ordinal)));
+        Cap(ProgramBytes + (64 << 20));
+        Assert.Equal("$-1\r\n", _client.Call("EVAL", Writes, "0", Long, "260"));
+        Assert.Equal(260, _node.Sink.Lines.Count(static line => line.Contains(Long, StringComparison.Ordinal)));
         Assert.StartsWith("-ERR The writes of one script", _client.Call("EVAL", Writes, "0", Long, "300"), StringComparison.Ordinal);
         _client.Run($"SETRANGE filling {30 << 20} x");
-        Assert.StartsWith("-ERR The writes of one script", _client.Call("EVAL", Writes, "0", Long, "250"), StringComparison.Ordinal);
+        Assert.StartsWith("-ERR The writes of one script", _client.Call("EVAL", Writes, "0", Long, "260"), StringComparison.Ordinal);
     }
 
     [Fact]
     public void Results_may_use_the_free_memory()
     {
         _client.Run("DEL filling");
-        Cap(7 << 20);
+        Cap(ProgramBytes + (8 << 20));
         Assert.Equal(":10\r\n", _client.Run("SORT s BY nosort GET # STORE d"));
         Assert.StartsWith("*9\r\n", _client.Run("SPOP s 9"), StringComparison.Ordinal);
     }

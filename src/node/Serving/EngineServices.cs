@@ -13,6 +13,9 @@ public sealed class EngineServices(NodeState node, ServingModule serving, Databa
 {
     private const int MaxInPlaceBytes = 1024 * 1024;
 
+    // Stacks and the managed heap count against ulimit -d before they are used.
+    private const long ProgramBytes = 128L << 20;
+
     private long _machineBytes;
 
     /// <summary>Raised when all keys have been removed or replaced.</summary>
@@ -26,13 +29,13 @@ public sealed class EngineServices(NodeState node, ServingModule serving, Databa
     }
 
     /// <inheritdoc/>
-    /// <remarks>Each sink takes a copy. An eighth of the memory is left for the program, and for buffers that are not full.</remarks>
+    /// <remarks>Each sink takes a copy. An eighth of the free memory is left for buffers that are not full.</remarks>
     public override long PropagationLimit(int ownCopies = 0, long heldBytes = 0)
     {
-        if (Propagation.AssuredBytes == Propagation.HighestLimitBytes) return Propagation.HighestLimitBytes;
+        if (_machineBytes == 0 || Propagation.AssuredBytes == Propagation.HighestLimitBytes) return Propagation.AssuredBytes;
         int copies = 1 + ownCopies;
         foreach (IPropagationSink sink in CollectionsMarshal.AsSpan(serving.Sinks)) copies += sink.WantsOwn ? 1 : 0;
-        long freeBytes = _machineBytes / 8 * 7 - serving.Eviction.AllBytes - heldBytes;
+        long freeBytes = (_machineBytes - ProgramBytes - serving.Eviction.AllBytes - heldBytes) / 8 * 7;
         return Math.Clamp(freeBytes / copies, Propagation.AssuredBytes, Propagation.HighestLimitBytes);
     }
 

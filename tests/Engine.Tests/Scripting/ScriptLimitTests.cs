@@ -88,7 +88,7 @@ public sealed class ScriptLimitTests
     {
         NetHost host = _family.Add(6380, static options => options.AppendOnly = true);
         _family.Net.Run(300);
-        host.Node.Serving.Services.Propagation.LimitBytes = limitBytes;
+        host.Node.Serving.Services.Propagation.AssuredBytes = limitBytes;
         const string Script = "redis.set_repl(redis.REPL_NONE) local s = ('x'):rep(1e7) for i = 1, 300 do redis.call('set', 'k', s) end";
         NetClient client = host.Connect();
         string reply = client.Call("EVAL", Script, "0");
