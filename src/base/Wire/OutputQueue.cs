@@ -1,4 +1,5 @@
 using System;
+using System.Diagnostics.CodeAnalysis;
 using System.Runtime.CompilerServices;
 using Hexad.Core;
 
@@ -17,6 +18,9 @@ namespace Hexad.Wire;
 ///
 /// If the queue may not grow any more (<see cref="SegmentPool.MayGrow"/>), it is cut: further data overwrites the last segment, so that
 /// commands need not handle this. After that, nothing may be sent, and the connection must be closed.
+///
+/// The host may lend data at the head to another thread, which reads those bytes and nothing else of the queue. They stay in the queue, and
+/// whatever happens to it, they are not changed and their segment is not reused until the loan has ended.
 /// </summary>
 /// <param name="pool">The pool of its segments.</param>
 /// <param name="isHeld">Whether data may be sent only after <see cref="Release(long)"/>.</param>
@@ -26,6 +30,7 @@ public sealed class OutputQueue(SegmentPool pool, bool isHeld = false)
     private Segment? _head;
     private Segment? _tail;
     private bool _isClosed;
+    private int _clearedLoans;
     private long _releasedTo = isHeld ? 0 : long.MaxValue;
 
     /// <summary>The number of bytes to send.</summary>
@@ -51,6 +56,12 @@ public sealed class OutputQueue(SegmentPool pool, bool isHeld = false)
 
     /// <summary>The number of bytes that may be sent now.</summary>
     public long Sendable => Math.Min(Length, Math.Max(0, _releasedTo - Sent));
+
+    /// <summary>The number of bytes at the head that are lent.</summary>
+    public int LentBytes { get; private set; }
+
+    /// <summary>The number of loans that have not ended.</summary>
+    public int LoanCount { get; private set; }
 
     /// <summary>Allows to send the data up to a position, which is counted as <see cref="Written"/> is.</summary>
     public void Release(long position) => _releasedTo = Math.Max(_releasedTo, Math.Min(position, Written));
@@ -185,6 +196,39 @@ public sealed class OutputQueue(SegmentPool pool, bool isHeld = false)
         }
     }
 
+    /// <summary>Lends the next contiguous part of the data that may be sent; false if all of that is lent.</summary>
+    public bool TryLend(int maxBytes, [NotNullWhen(true)] out Segment? segment, out ReadOnlySpan<byte> bytes)
+    {
+        long left = Math.Min(Sendable - LentBytes, maxBytes);
+        segment = left > 0 ? _head : null;
+        bytes = default;
+        if (segment is null) return false;
+        int skipped = LentBytes;
+        for (; skipped >= segment.Used - segment.Start; segment = segment.Next!) skipped -= segment.Used - segment.Start;
+        bytes = segment.Waiting[skipped..];
+        if (bytes.Length > left) bytes = bytes[..(int)left];
+        segment.Loans++;
+        LoanCount++;
+        LentBytes += bytes.Length;
+        return true;
+    }
+
+    /// <summary>Ends the oldest loan, of which <paramref name="sent"/> bytes have been sent. After a short one, none sends more.</summary>
+    public void EndLoan(Segment segment, int length, int sent)
+    {
+        LoanCount--;
+        segment.Loans--;
+        if (_clearedLoans > 0)
+        {
+            _clearedLoans--;
+            if (segment.Loans == 0) _pool.Return(segment);
+            return;
+        }
+
+        LentBytes -= length;
+        if (sent > 0 && !IsCut) Consume(sent);
+    }
+
     /// <summary>Removes the data from a position on, none of which has been released, and passes its parts to a reader.</summary>
     public void TakeBack(long position, Action<ReadOnlySpan<byte>> reader)
     {
@@ -207,17 +251,20 @@ public sealed class OutputQueue(SegmentPool pool, bool isHeld = false)
         else _tail.Next = null;
     }
 
-    /// <summary>Removes all data.</summary>
+    /// <summary>Removes all data. What is lent counts as sent.</summary>
     public void Clear()
     {
         while (_head is not null)
         {
             Segment done = _head;
             _head = done.Next;
-            Release(done);
+            if (done.Loans == 0) Release(done);
+            else Capacity -= done.Length;
         }
 
         _tail = null;
+        Sent += LentBytes;
+        (LentBytes, _clearedLoans) = (0, LoanCount);
         Length = 0;
         IsCut = false;
         if (_releasedTo != long.MaxValue) _releasedTo = Sent;
@@ -252,8 +299,8 @@ public sealed class OutputQueue(SegmentPool pool, bool isHeld = false)
         if (_tail is { } tail && (IsCut || _pool.MayGrow?.Invoke(this) == false))
         {
             IsCut = true;
-            tail.Start = tail.Used = 0;
-            if (tail.Length >= size) return tail;
+            if (tail.Loans == 0) tail.Start = tail.Used = 0;
+            if (tail.Loans == 0 && tail.Length >= size) return tail;
         }
 
         Segment fresh = _isClosed ? new Segment(Math.Max(size, SegmentPool.SmallSize)) : _pool.Rent(size, Capacity);
@@ -285,6 +332,7 @@ public sealed class Segment(int length) : NativeBlock(length, sharesPages: lengt
     internal Segment? Next;
     internal int Start;
     internal int Used;
+    internal int Loans;
 
     internal ReadOnlySpan<byte> Waiting => Slice(Start, Used - Start);
 }
