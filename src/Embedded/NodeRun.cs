@@ -52,6 +52,7 @@ internal sealed class NodeRun : ILogSink
         _loop = new NodeLoop(sockets, this, () => _options.Directory, facts, WorkerFailed)
         {
             Clock = clock,
+            ThreadCount = options.IoThreads,
             WhenPhaseChanges = phase =>
             {
                 if (phase == NodePhase.Ready) _ready.TrySetResult();

@@ -22,7 +22,7 @@ public sealed class LoopTests
 {
     private readonly int _port = FreePorts.Take(3);
 
-    public static TheoryData<string> Grounds => ScriptedNode.Grounds;
+    public static TheoryData<string> Grounds => ScriptedNode.GroundsOfClients;
 
     [Theory]
     [MemberData(nameof(Grounds))]

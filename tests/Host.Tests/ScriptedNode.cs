@@ -39,13 +39,19 @@ internal sealed class ScriptedNode : INode, IDisposable
 
     internal ScriptedNode(string ground, int maxClients, params Listener[] listeners)
     {
-        SocketLayer sockets = ground == "epoll" ? SocketLayer.Create() : new PortableSockets();
-        _loop = new NodeLoop(sockets, new NoLog(), () => "/tmp", new HostFacts(ground, "", maxClients), e => _crash = e);
+        SocketLayer sockets = ground == "portable" ? new PortableSockets() : SocketLayer.Create();
+        _loop = new NodeLoop(sockets, new NoLog(), () => "/tmp", new HostFacts(ground, "", maxClients), e => _crash = e)
+        {
+            ThreadCount = ground == "threads" ? 3 : 1,
+        };
         _listeners = [.. listeners];
         _thread = new Thread(Run) { IsBackground = true };
     }
 
     internal static TheoryData<string> Grounds => Platform.IsNative ? ["epoll", "portable"] : ["portable"];
+
+    /// <summary>The same, and epoll with I/O threads.</summary>
+    internal static TheoryData<string> GroundsOfClients => Platform.IsNative ? ["epoll", "threads", "portable"] : ["portable"];
 
     internal SegmentPool Pool { get; } = new();
     internal IHost Host => _loop;
@@ -53,6 +59,7 @@ internal sealed class ScriptedNode : INode, IDisposable
 
     /// <summary>What to do with bytes; echo when not set.</summary>
     internal Action<ScriptedNode, Link, byte[]>? OnReceived { get; set; }
+    internal Action<ScriptedNode, Link, ReadOnlySpan<byte>>? OnReceivedInPlace { get; set; }
     internal Action<ScriptedNode, Link>? OnOpened { get; set; }
     internal Action<ScriptedNode, Link>? OnDrained { get; set; }
     internal Action<ScriptedNode>? OnTick { get; set; }
@@ -153,9 +160,10 @@ internal sealed class ScriptedNode : INode, IDisposable
     void INode.Received(StepTime now, Link link, ReadOnlySpan<byte> bytes)
     {
         if (TakesNotesOfBytes) Note($"got {bytes.Length}");
-        if (OnReceived is not null)
+        if (OnReceived is not null || OnReceivedInPlace is not null)
         {
-            OnReceived(this, link, bytes.ToArray());
+            OnReceived?.Invoke(this, link, bytes.ToArray());
+            OnReceivedInPlace?.Invoke(this, link, bytes);
             return;
         }
 

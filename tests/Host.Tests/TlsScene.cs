@@ -24,7 +24,7 @@ public abstract class TlsScene : IDisposable
     private protected int Port { get; } = FreePorts.Take(2);
     private protected Certificates Certificates { get; } = new();
 
-    public static TheoryData<string> Grounds => ScriptedNode.Grounds;
+    public static TheoryData<string> Grounds => ScriptedNode.GroundsOfClients;
 
     public void Dispose()
     {

@@ -24,7 +24,7 @@ public sealed class HandWrittenTests
     [InlineData("maxmemory-policy", "allkeys-lrm", "allkeys-lrm", null)]
     [InlineData("maxmemory-policy", "volatile-lrm", "volatile-lrm", null)]
     [InlineData("notify-keyspace-events", "VocKEA", "AocKEV", null)]
-    [InlineData("io-threads", "256", "256", "has no effect")]
+    [InlineData("io-threads", "256", "256", null)]
     [InlineData("locale-collate", "de_DE.UTF-8", "de_DE.UTF-8", "has no effect")]
     public void A_value_of_a_newer_server_works_or_causes_a_warning(string name, string value, string shown, string? warning)
     {

@@ -159,7 +159,7 @@ public sealed class LoadTests
         Assert.Equal([("CONFIG", "")], options.RenamedCommands);
         Assert.Equal("default", options.Users.Single()[0]);
         Assert.Equal(loader.Warnings.Count, loader.Warnings.Distinct().Count());
-        Assert.Contains(loader.Warnings, w => w.Contains("'io-threads'", StringComparison.Ordinal));
+        Assert.DoesNotContain(loader.Warnings, w => w.Contains("'io-threads'", StringComparison.Ordinal));
         Assert.Contains(loader.Warnings, w => w.Contains("my_module.so", StringComparison.Ordinal));
     }
 
@@ -213,9 +213,9 @@ public sealed class LoadTests
     [Fact]
     public void Only_a_pending_option_that_is_changed_is_warned_of_and_only_once()
     {
-        Assert.Empty(Load("appendonly no\nio-threads 1").Warnings);
-        string warning = Assert.Single(Load("io-threads 3\nio-threads 2").Warnings);
-        Assert.Equal("Option 'io-threads' has no effect yet: Hexad does not support I/O threads.", warning);
+        Assert.Empty(Load("appendonly no\njemalloc-bg-thread yes").Warnings);
+        string warning = Assert.Single(Load("jemalloc-bg-thread no\njemalloc-bg-thread no").Warnings);
+        Assert.Equal("Option 'jemalloc-bg-thread' has no effect yet: Hexad does not support jemalloc.", warning);
     }
 
     [Fact]

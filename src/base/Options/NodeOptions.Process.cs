@@ -152,12 +152,13 @@ public sealed partial class NodeOptions
         Help = "Names of the startup warnings to suppress, such as ARM64-COW-BUG.")]
     public partial string IgnoreWarnings { get; set; }
 
-    [Option("io-threads", 1, Min = 1, Max = 256, Pending = "I/O threads",
-        Help = "Number of threads that read requests and write replies. A Hexad node uses one thread: to use more CPUs, run more nodes.")]
+    [Option("io-threads", 1, Min = 1, Max = 256,
+        Help = "Number of threads of the node, with the one that runs commands. The others read and write the connections of clients, "
+            + "and do their TLS. Use no more than the node has CPUs.")]
     public partial int IoThreads { get; set; }
 
-    [Option("io-threads-do-reads", false, Pending = "I/O threads",
-        Help = "Whether I/O threads also read requests, instead of only writing replies.")]
+    [Option("io-threads-do-reads", false, Pending = "I/O threads that only write",
+        Help = "Whether I/O threads also read requests. They always do, as in Redis 8.")]
     public partial bool IoThreadsDoReads { get; set; }
 
     [Option("jemalloc-bg-thread", true, Live = true, Pending = "jemalloc",

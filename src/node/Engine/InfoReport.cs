@@ -20,21 +20,20 @@ public sealed class InfoReport(Node node) : IInfoSections
 {
     private static readonly string[] All =
     [
-        "server", "clients", "memory", "persistence", "stats", "replication", "cpu", "hotkeys", "modules", "commandstats", "errorstats",
-        "latencystats", "cluster", "durability", "keyspace", "keysizes", "tls",
+        "server", "clients", "memory", "persistence", "threads", "stats", "replication", "cpu", "hotkeys", "modules", "commandstats",
+        "errorstats", "latencystats", "cluster", "durability", "keyspace", "keysizes", "tls",
     ];
 
     private static readonly string[] Default =
     [
-        "server", "clients", "memory", "persistence", "stats", "replication", "cpu", "hotkeys", "modules", "errorstats", "cluster",
-        "durability", "keyspace",
+        "server", "clients", "memory", "persistence", "threads", "stats", "replication", "cpu", "hotkeys", "modules", "errorstats",
+        "cluster", "durability", "keyspace",
     ];
 
-    // Lines that tools expect about features that Hexad does not have: it does not fork, and has no I/O threads.
+    // Lines that tools expect about features that Hexad does not have: it does not fork.
     private static readonly string[] Absent =
     [
-        "expired_stale_perc", "latest_fork_usec", "total_forks",
-        "io_threaded_reads_processed", "io_threaded_writes_processed", "reply_buffer_shrinks", "reply_buffer_expands",
+        "expired_stale_perc", "latest_fork_usec", "total_forks", "reply_buffer_shrinks", "reply_buffer_expands",
     ];
 
     private static readonly string[] ModuleLines = [.. ModuleList.InfoLines];
@@ -83,6 +82,7 @@ public sealed class InfoReport(Node node) : IInfoSections
             case "clients": Clients(text); break;
             case "memory": Memory(text); break;
             case "persistence": text.Section("Persistence"); node.Storage.Persistence.AddInfo(text); break;
+            case "threads": Threads(text); break;
             case "stats": Stats(text); break;
             case "replication": text.Section("Replication"); node.Replication.AddInfo(text); break;
             case "cpu": Cpu(text, Facts); break;
@@ -152,7 +152,7 @@ public sealed class InfoReport(Node node) : IInfoSections
         text.Line("lru_clock", node.State.Now.Wall.Value / 1000 & 0xFFFFFF);
         text.Line("executable", facts.Executable);
         text.Line("config_file", facts.ConfigFile);
-        text.Line("io_threads_active", 0);
+        text.Line("io_threads_active", node.State.Host.IoThreads.Count > 0 ? 1 : 0);
         if (node.Shutdown.IsInProgress) text.Line("shutdown_in_milliseconds", node.Shutdown.LeftMs);
         string addresses = string.Join(",bind=", options.Bind.Addresses);
         if (options.Port != 0) text.Line("listener0", $"name=tcp,bind={addresses},port={options.Port}");
@@ -232,6 +232,28 @@ public sealed class InfoReport(Node node) : IInfoSections
         text.Line("lazyfreed_objects", node.State.Statistics.LazyFreedObjects);
     }
 
+    // As Redis: thread 0 is that of the node. It has what no other has.
+    private void Threads(InfoText text)
+    {
+        text.Section("Threads");
+        IReadOnlyList<IoThreadCounts> others = node.State.Host.IoThreads;
+        (long Reads, long Writes) all = SumOf(others);
+        Statistics statistics = node.State.Statistics;
+        int clients = others.Count == 0 ? node.Serving.Sessions.Count : node.Serving.Sessions.All.Count(static s => s.Link!.IoThread == 0);
+        Line(0, clients, Math.Max(0, statistics.ReadsProcessed - all.Reads), Math.Max(0, statistics.WritesProcessed - all.Writes));
+        for (int i = 0; i < others.Count; i++) Line(i + 1, others[i].Clients, others[i].Reads, others[i].Writes);
+
+        void Line(int number, int count, long reads, long writes) =>
+            text.Line(number == 0 ? "io_thread_0" : $"io_thread_{number}", $"clients={count},reads={reads},writes={writes}");
+    }
+
+    private static (long Reads, long Writes) SumOf(IReadOnlyList<IoThreadCounts> threads)
+    {
+        (long reads, long writes) = (0, 0);
+        for (int i = 0; i < threads.Count; i++) (reads, writes) = (reads + threads[i].Reads, writes + threads[i].Writes);
+        return (reads, writes);
+    }
+
     private void Stats(InfoText text)
     {
         text.Section("Stats");
@@ -243,6 +265,9 @@ public sealed class InfoReport(Node node) : IInfoSections
         node.Tracking.AddInfo(text);
         node.Serving.ReplicaExpiry.AddInfo(text);
         node.Migrations.AddInfo(text);
+        (long reads, long writes) = SumOf(node.State.Host.IoThreads);
+        text.Line("io_threaded_reads_processed", reads);
+        text.Line("io_threaded_writes_processed", writes);
         foreach (string name in Absent) text.Line(name, 0);
     }
 

@@ -155,6 +155,7 @@ public sealed class ServingModule : IDisposable
         // Bytes that have been sent until now belong to the old statistics.
         ClientMemory.Measure();
         State.Statistics = new Statistics(State.Commands.Count);
+        foreach (IoThreadCounts thread in State.Host.IoThreads) thread.Reads = thread.Writes = 0;
     }
 
     /// <summary>Frees the memory of waits, watches and buffers.</summary>

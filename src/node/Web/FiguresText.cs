@@ -12,7 +12,7 @@ internal sealed class FiguresText : InfoText
     [
         "hexad_version", "valkey_version", "redis_version", "loading", "connected_clients", "used_memory", "maxmemory",
         "instantaneous_ops_per_sec", "used_cpu_sys", "used_cpu_user", "master_link_status", "master_sync_in_progress", "master_repl_offset",
-        "slave_repl_offset", "redis_git_sha1", "redis_git_dirty",
+        "slave_repl_offset", "redis_git_sha1", "redis_git_dirty", "main_thread_cpu_percent", "io_threads_active",
     ];
 
     private readonly Dictionary<string, string> _lines = [];

@@ -10,8 +10,8 @@ internal sealed class MetricsPage(NodeState node, ServingModule serving, Cluster
 {
     private static readonly string[] Sections =
     [
-        "server", "clients", "memory", "persistence", "stats", "replication", "cpu", "commandstats", "errorstats", "latencystats",
-        "cluster", "durability", "keyspace", "tls",
+        "server", "clients", "memory", "persistence", "threads", "stats", "replication", "cpu", "commandstats", "errorstats",
+        "latencystats", "cluster", "durability", "keyspace", "tls",
     ];
 
     /// <summary>The text of the page.</summary>
@@ -60,8 +60,8 @@ internal sealed class MetricsPage(NodeState node, ServingModule serving, Cluster
         text.Add("redis_start_time_seconds", (node.StartedAt.Wall.Value / 1000).ToString(CultureInfo.InvariantCulture));
         text.Add("redis_config_maxclients", text.Fact("maxclients"));
         text.Add("redis_config_maxmemory", text.Fact("maxmemory"));
-        // A node uses one thread, whatever the option says.
-        text.Line("config_io_threads", 1);
+        // The threads that the node has: not every host follows the option.
+        text.Line("config_io_threads", node.Host.IoThreads.Count + 1);
         CommandLog slow = serving.Observer.SlowLog;
         LoggedCall last = slow.Count > 0 ? slow.Latest(0) : default;
         text.Line("slowlog_length", slow.Count);

@@ -35,6 +35,8 @@ internal sealed class MetricsText : InfoText
         else if (After("errorstat_", name) is { } code) Add("redis_errors_total", Fields(value)["count"], ("err", code));
         else if (After("latency_percentiles_usec_", name) is { } timed) Latencies(timed, value);
         else if (After("durability_", name) is { } field) DurabilityMetrics.Add(_page, field, value);
+        else if (After("io_thread_", name) is { } thread) Thread(thread, Fields(value));
+        else if (name is "main_thread_cpu_percent") Add("hexad_main_thread_cpu_percent", value);
         // The value alone does not tell: master_host may be any text.
         else if (After("db", name) is not null && After("keys=", value) is not null) Database(name, Fields(value));
         else if (After("slave", name) is not null && After("ip=", value) is not null) Replica(Fields(value));
@@ -86,6 +88,14 @@ internal sealed class MetricsText : InfoText
         Add("redis_db_keys", fields["keys"], label);
         Add("redis_db_keys_expiring", fields["expires"], label);
         Add("redis_db_avg_ttl_seconds", Scaled(fields["avg_ttl"], 1e-3), label);
+    }
+
+    private void Thread(string number, Dictionary<string, string> fields)
+    {
+        (string, string) label = ("thread", number);
+        Add("hexad_io_thread_clients", fields["clients"], label);
+        Add("hexad_io_thread_reads_total", fields["reads"], label);
+        Add("hexad_io_thread_writes_total", fields["writes"], label);
     }
 
     private void Replica(Dictionary<string, string> fields)

@@ -1,6 +1,7 @@
 using System.Collections.Generic;
 
 using Hexad.Host.Encryption;
+using Hexad.Host.Threads;
 using Hexad.Serving.Seam;
 
 namespace Hexad.Host.Loop;
@@ -33,7 +34,7 @@ internal sealed class LinkState
     /// <summary>Whether output will be sent at the end of the iteration.</summary>
     internal bool IsFlushQueued { get; set; }
 
-    /// <summary>The encryption of the connection; null without TLS, and before the first bytes of a client.</summary>
+    /// <summary>The encryption of the connection; null without TLS, before the first bytes of a client, and while an I/O thread has it.</summary>
     internal TlsLink? Tls { get; set; }
 
     /// <summary>The place in the list of accepted connections whose TLS handshake has not ended.</summary>
@@ -53,6 +54,27 @@ internal sealed class LinkState
 
     /// <summary>The deadline for opening the connection, or for sending its last output; in monotonic milliseconds.</summary>
     internal long DeadlineMs { get; set; }
+
+    /// <summary>The I/O thread that has the socket; null if the loop has it. The properties below are about that case.</summary>
+    internal ThreadPort? Port { get; set; }
+
+    /// <summary>Whether the thread was last told to read.</summary>
+    internal bool ThreadReads { get; set; }
+
+    /// <summary>Whether something is to be done when lent output has been sent.</summary>
+    internal bool AwaitsReceipt { get; set; }
+
+    /// <summary>The number of orders up to the last one that has lent output.</summary>
+    internal long LastLoan { get; set; }
+
+    /// <summary>Whether the input has ended behind what the node has read.</summary>
+    internal bool HasHeldEnd { get; set; }
+
+    /// <summary>Whether input or its end waits until the node reads again.</summary>
+    internal bool HasHeldInput => HasHeldEnd || Link!.HeldInput is { IsEmpty: false };
+
+    /// <summary>Whether the thread has been told to give the socket back.</summary>
+    internal bool IsRecalled { get; set; }
 }
 
 /// <summary>The phases of a socket.</summary>

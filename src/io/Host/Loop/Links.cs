@@ -5,6 +5,7 @@ using Hexad.Core;
 using Hexad.Host.Encryption;
 using Hexad.Host.Native;
 using Hexad.Host.Sockets;
+using Hexad.Host.Threads;
 using Hexad.Serving.Seam;
 using Hexad.Wire;
 
@@ -16,21 +17,19 @@ namespace Hexad.Host.Loop;
 /// is sent at the end of the iteration, with one system call for each connection. An iteration with n ready clients costs one wait, n
 /// receives and n sends, and allocates nothing.</para>
 /// <para>The loop waits for a socket to become writable only after its buffer was full.</para>
+/// <para>With <c>io-threads</c>, the sockets of clients are read and written elsewhere: see <see cref="ThreadedLinks"/>.</para>
 /// </summary>
 internal sealed class Links : IDisposable
 {
     private const int ReceiveBytes = 256 * 1024;
-    private const int AcceptsAtOnce = 1000;
     private const int PartsAtOnce = 64;
     internal const int SendBytesAtOnce = 1024 * 1024;
     private const int LastFlushMs = 30_000;
-    private const int AcceptPauseMs = 100;
 
     private readonly SocketLayer _sockets;
     private readonly INode _node;
     private readonly SegmentPool _pool;
     private readonly Func<string, string> _absolutePath;
-    private readonly IHost _host;
     private readonly List<LinkState> _toFlushFirst = [];
     private readonly List<LinkState> _toFlush = [];
     private readonly List<LinkState> _timed = [];
@@ -38,20 +37,32 @@ internal sealed class Links : IDisposable
     private readonly List<byte[]> _buffers = [];
     private readonly OutputPart[] _parts = new OutputPart[PartsAtOnce];
     private LinkState?[] _bySocket = new LinkState?[64];
-    private long _waits;
-    private readonly RareWarnings _refusals = new();
+    private ThreadedLinks? _threads;
     private long _lastNumber;
     private int _open;
 
     internal Links(SocketLayer sockets, INode node, SegmentPool pool, Func<string, string> absolutePath, IHost host,
         HandshakeWorkers handshakes)
     {
-        (_sockets, _node, _pool, _absolutePath, _host) = (sockets, node, pool, absolutePath, host);
+        (_sockets, _node, _pool, _absolutePath) = (sockets, node, pool, absolutePath);
+        Listeners = new LinkListeners(this, sockets, pool, absolutePath, host);
         Tls = new TlsLinks(this, sockets, node, pool, host, handshakes);
     }
 
     /// <summary>The encrypted ones.</summary>
     internal TlsLinks Tls { get; }
+
+    /// <summary>The listening sockets.</summary>
+    internal LinkListeners Listeners { get; }
+
+    /// <summary>The number of waits so far.</summary>
+    internal long Waits { get; private set; }
+
+    /// <summary>Whether the loop ends when all output has been sent.</summary>
+    internal bool IsExiting { get; set; }
+
+    /// <summary>The figures of each I/O thread.</summary>
+    internal IReadOnlyList<IoThreadCounts> ThreadCounts => _threads is null ? Array.Empty<IoThreadCounts>() : _threads.Counts;
 
     /// <summary>Whether there are reports for the node.</summary>
     internal bool HasReports => _reports.Count > 0;
@@ -73,38 +84,16 @@ internal sealed class Links : IDisposable
     /// <summary>A new id for a connection.</summary>
     internal long NextNumber() => ++_lastNumber;
 
-    internal void Listen(Listener listener)
+    /// <summary>Starts I/O threads beside the loop. False if its sockets cannot be given to other threads.</summary>
+    internal bool TryStartThreads(int count, IHost host, Action<Exception> crashed)
     {
-        string? refused = null;
-        int socket = LinkAddresses.TryResolve(listener, _absolutePath, out SocketAddress address)
-            ? _sockets.Listen(address, listener.Backlog, () => refused = UnixSocketFile.Dress(address.Path, listener))
-            : -(int)(listener.IsUnix ? SystemError.NameTooLong : SystemError.AddressNotAvailable);
-        if (socket < 0)
-        {
-            _reports.Enqueue(new Report(ReportKind.ListenerOpened, null, listener, null, default, ((SystemError)(-socket)).Text()));
-            return;
-        }
-
-        if (refused is not null)
-        {
-            _sockets.Close(socket);
-            UnixSocketFile.Delete(address.Path!);
-            _reports.Enqueue(new Report(ReportKind.ListenerOpened, null, listener, null, default, refused));
-            return;
-        }
-
-        var state = new LinkState { Socket = socket, Listener = listener, OpenedAtWait = _waits, Phase = LinkPhase.Listening };
-        listener.HostState = state;
-        Place(state);
-        _reports.Enqueue(new Report(ReportKind.ListenerOpened, state, listener, null, default, null));
+        if (_sockets is not EpollSockets epoll) return false;
+        (_threads = new ThreadedLinks(this, epoll, _node, host, _pool)).Start(count, crashed);
+        return true;
     }
 
-    internal void StopListening(Listener listener)
-    {
-        if (listener.HostState is not LinkState { Phase: LinkPhase.Listening } state) return;
-        Drop(state);
-        if (listener.IsUnix) UnixSocketFile.Delete(_absolutePath(listener.At.Address));
-    }
+    /// <summary>Adds an input for a later step.</summary>
+    internal void Queue(in Report report) => _reports.Enqueue(report);
 
     /// <summary>Opens a connection. Without an address, it fails.</summary>
     internal void Connect(Link link, SocketAddress target, long nowMs)
@@ -126,11 +115,10 @@ internal sealed class Links : IDisposable
             return;
         }
 
-        var state = new LinkState { Socket = socket, Link = link, OpenedAtWait = _waits, Phase = LinkPhase.Connecting };
+        var state = new LinkState { Socket = socket, Link = link, OpenedAtWait = Waits, Phase = LinkPhase.Connecting };
         link.HostState = state;
         link.Descriptor = socket;
         Place(state);
-        _open++;
         if (link.ConnectTimeoutMs > 0) SetDeadline(state, nowMs + link.ConnectTimeoutMs);
     }
 
@@ -143,7 +131,7 @@ internal sealed class Links : IDisposable
 
     // The next flush finds a failure again.
     internal int SendNow(Link link, ReadOnlySpan<byte> head, ReadOnlySpan<byte> body, ReadOnlySpan<byte> tail) =>
-        link.HostState is LinkState { Phase: LinkPhase.Open, Tls: null, AwaitsRoom: false } state
+        link.HostState is LinkState { Phase: LinkPhase.Open, Tls: null, Port: null, AwaitsRoom: false } state
             ? Math.Max(0, _sockets.Send(state.Socket, head, body, tail))
             : 0;
 
@@ -160,7 +148,7 @@ internal sealed class Links : IDisposable
 
         state.Phase = LinkPhase.Ending;
         state.Reading = false;
-        _sockets.Watch(state.Socket, input: false, output: state.AwaitsRoom);
+        Watch(state);
         SetDeadline(state, nowMs + LastFlushMs);
         QueueFlush(link);
     }
@@ -169,7 +157,7 @@ internal sealed class Links : IDisposable
     {
         if (link.HostState is not LinkState { Phase: LinkPhase.Open } state || state.Reading == reading) return;
         state.Reading = reading;
-        _sockets.Watch(state.Socket, reading, state.AwaitsRoom);
+        Watch(state);
         // The socket does not report what has been taken from it.
         if (reading && state.Tls is { Connection.HasInput: true } or { HasCloseNotify: true })
             _reports.Enqueue(new Report(ReportKind.Received, state, null, link, default, null));
@@ -183,10 +171,10 @@ internal sealed class Links : IDisposable
     /// <summary>Waits until sockets are ready, or until the timeout, and stores them in the list.</summary>
     internal void Wait(ReadyList ready, int timeoutMs)
     {
-        ready.Count = _sockets.Wait(timeoutMs, ready.Sockets);
+        ready.Count = _threads?.Wait(timeoutMs, ready.Sockets, IsExiting) ?? _sockets.Wait(timeoutMs, ready.Sockets);
         ready.Next = 0;
         ready.HasListener = false;
-        ready.WaitNumber = ++_waits;
+        ready.WaitNumber = ++Waits;
     }
 
     /// <summary>
@@ -196,9 +184,10 @@ internal sealed class Links : IDisposable
     internal void Handle(ReadyList ready, StepTime now, int depth)
     {
         Serve(ready, now, depth);
+        _threads?.Serve(now, depth);
         if (!ready.HasListener) return;
         for (int i = 0; i < ready.Count; i++)
-            if (StateOf(ready.Sockets[i], ready.WaitNumber) is { Phase: LinkPhase.Listening } listening) Accept(listening, now);
+            if (StateOf(ready.Sockets[i], ready.WaitNumber) is { Phase: LinkPhase.Listening } listening) Listeners.Accept(listening, now);
     }
 
     /// <summary>
@@ -247,7 +236,7 @@ internal sealed class Links : IDisposable
                     _node.LinkClosed(now, report.Link!, report.Fault);
                     break;
                 case ReportKind.Received:
-                    if (report.State!.Phase == LinkPhase.Open) Tls.Deliver(report.State, now, depth: 0);
+                    if (report.State is { Phase: LinkPhase.Open, Tls: not null }) Tls.Deliver(report.State, now, depth: 0);
                     break;
                 default:
                     if (report.Link!.WantsDrained && report.Link.Output.IsEmpty && report.State!.Phase == LinkPhase.Open)
@@ -261,11 +250,12 @@ internal sealed class Links : IDisposable
         }
     }
 
-    /// <summary>Sends the output of all connections with a queued flush.</summary>
-    internal void Flush()
+    /// <summary>Sends the output of all connections with a queued flush. Only between iterations may they go to an I/O thread.</summary>
+    internal void Flush(bool isIterationOver)
     {
-        Flush(_toFlushFirst);
-        Flush(_toFlush);
+        Flush(_toFlushFirst, mayOffer: false);
+        if (_threads is not { IsRecalling: true }) Flush(_toFlush, mayOffer: isIterationOver && _threads is not null);
+        _threads?.Publish();
     }
 
     /// <summary>Closes connections whose deadline has passed, and resumes paused listeners.</summary>
@@ -321,6 +311,7 @@ internal sealed class Links : IDisposable
             Drop(state);
         }
 
+        _threads?.Stop();
         Tls.Dispose();
     }
 
@@ -357,58 +348,7 @@ internal sealed class Links : IDisposable
         _node.LinkOpened(now, link);
         if (state.Phase != LinkPhase.Open) return;
         if (link.Listener is { IsUnix: false }) _sockets.Tune(state.Socket, link.KeepAliveSeconds);
-        if (!link.Output.IsEmpty) QueueFlush(link);
-    }
-
-    private void Accept(LinkState listening, StepTime now)
-    {
-        Listener listener = listening.Listener!;
-        for (int i = 0; i < AcceptsAtOnce && listening.Phase == LinkPhase.Listening; i++)
-        {
-            if (listener.UsesTls && Tls.IsFull(listener.Kind, now.Monotonic.Value))
-            {
-                PauseAccepting(listening, now.Monotonic.Value);
-                return;
-            }
-
-            int socket = _sockets.Accept(listening.Socket, out SocketAddress peer);
-            if (socket == SocketLayer.WouldBlock) return;
-            if (socket < 0)
-            {
-                // There are no free file descriptors. The kernel would report the listener again and again, so it pauses for a short time.
-                PauseAccepting(listening, now.Monotonic.Value);
-                WarnOfRefusal(listener, -socket, now.Monotonic.Value);
-                return;
-            }
-
-            var link = new Link(listener.Kind, _pool)
-            {
-                Number = NextNumber(),
-                Listener = listener,
-                Remote = listener.IsUnix ? listener.At : LinkAddresses.EndpointOf(peer),
-                Local = listener.IsUnix ? listener.At : LinkAddresses.EndpointOf(_sockets.Local(socket)),
-                Descriptor = socket,
-                UsesTls = listener.UsesTls,
-            };
-            var state = new LinkState { Socket = socket, Link = link, OpenedAtWait = _waits, Phase = LinkPhase.Handshake };
-            link.HostState = state;
-            Place(state);
-            _open++;
-            if (listener.UsesTls) Tls.Expect(state, now);
-            else Opened(state, now);
-        }
-    }
-
-    private void PauseAccepting(LinkState listening, long nowMs)
-    {
-        _sockets.Watch(listening.Socket, input: false, output: false);
-        SetDeadline(listening, nowMs + AcceptPauseMs);
-    }
-
-    private void WarnOfRefusal(Listener listener, int error, long nowMs)
-    {
-        string text = $"Error accepting a connection on {listener.At}: {((SystemError)error).Text()}";
-        if (_refusals.Take(new MonotonicMs(nowMs), text) is { } warning) _host.Log(LogLevel.Warning, warning);
+        if (!link.Output.IsEmpty || _threads is not null) QueueFlush(link);
     }
 
     // The state of a listed socket; null if it was closed since, even if a new socket has got its number.
@@ -443,19 +383,27 @@ internal sealed class Links : IDisposable
         if (state is { Phase: LinkPhase.Open, Reading: true }) _sockets.Watch(state.Socket, input: true, state.AwaitsRoom);
     }
 
-    private byte[] BufferOf(int depth)
+    private void Watch(LinkState state)
+    {
+        if (state.Port is null) _sockets.Watch(state.Socket, state.Reading, state.AwaitsRoom);
+        else _threads!.Watch(state);
+    }
+
+    /// <summary>The buffer for the input of a depth.</summary>
+    internal byte[] BufferOf(int depth)
     {
         while (_buffers.Count <= depth) _buffers.Add(GC.AllocateUninitializedArray<byte>(ReceiveBytes, pinned: true));
         return _buffers[depth];
     }
 
-    private void Flush(List<LinkState> links)
+    private void Flush(List<LinkState> links, bool mayOffer)
     {
         for (int i = 0; i < links.Count; i++)
         {
             LinkState state = links[i];
             state.IsFlushQueued = false;
             if (state.Phase is LinkPhase.Open or LinkPhase.Ending) Send(state);
+            if (mayOffer && state.Port is null) _threads!.Offer(state);
         }
 
         links.Clear();
@@ -472,7 +420,8 @@ internal sealed class Links : IDisposable
             return;
         }
 
-        int left = state.Tls is null ? Transmit(state, output) : Tls.Send(state, output);
+        int left = state.Port is not null ? _threads!.Send(state)
+            : state.Tls is null ? Transmit(state, output) : Tls.Send(state, output);
         if (left < 0)
         {
             Fail(state, ((SystemError)(-left)).Fault());
@@ -539,7 +488,7 @@ internal sealed class Links : IDisposable
         }
 
         (state.HasInputEnded, state.Reading) = (true, false);
-        _sockets.Watch(state.Socket, input: false, state.AwaitsRoom);
+        Watch(state);
         SetDeadline(state, now.Monotonic.Value + LastFlushMs);
         QueueFlush(state.Link);
     }
@@ -552,7 +501,8 @@ internal sealed class Links : IDisposable
         _node.LinkClosed(now, link, fault);
     }
 
-    private void Fail(LinkState state, LinkFault fault)
+    /// <summary>Closes a connection, and reports that to the node in a later step.</summary>
+    internal void Fail(LinkState state, LinkFault fault)
     {
         Unplace(state);
         _reports.Enqueue(new Report(ReportKind.LinkClosed, state, null, state.Link, fault, null));
@@ -565,11 +515,12 @@ internal sealed class Links : IDisposable
         Unplace(state);
     }
 
-    private void Place(LinkState state)
+    internal void Place(LinkState state)
     {
         if (state.Socket >= _bySocket.Length) Array.Resize(ref _bySocket, Math.Max(state.Socket + 1, _bySocket.Length * 2));
         Invariant.That(_bySocket[state.Socket] is null);
         _bySocket[state.Socket] = state;
+        if (state.Link is not null) _open++;
     }
 
     private void Unplace(LinkState state)
@@ -579,17 +530,18 @@ internal sealed class Links : IDisposable
         if (state.Link is not null)
         {
             _open--;
-            Tls.Ended(state);
+            if (state.Port is null) Tls.Ended(state);
+            else _threads!.Close(state);
             state.Link.Output.Close();
             state.Link.Descriptor = -1;
         }
 
         _bySocket[state.Socket] = null;
-        _sockets.Close(state.Socket);
+        if (state.Port is null) _sockets.Close(state.Socket);
         state.Phase = LinkPhase.Dead;
     }
 
-    private void SetDeadline(LinkState state, long atMs)
+    internal void SetDeadline(LinkState state, long atMs)
     {
         state.DeadlineMs = atMs;
         _timed.Remove(state);

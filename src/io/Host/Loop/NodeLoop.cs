@@ -1,5 +1,6 @@
 using System;
 using System.Collections.Concurrent;
+using System.Collections.Generic;
 using System.Threading;
 
 using Hexad.Core;
@@ -38,6 +39,7 @@ public sealed class NodeLoop : IHost, IDisposable
     private readonly ReadyList[] _ready = new ReadyList[MaxDepth];
     private readonly ConcurrentQueue<Action<INode, StepTime>> _posted = [];
     private readonly HostFacts _facts;
+    private readonly Action<Exception> _crashed;
     private Connector? _connector;
     private Links? _links;
     private INode? _node;
@@ -59,6 +61,7 @@ public sealed class NodeLoop : IHost, IDisposable
         _sockets = sockets;
         _log = log;
         _facts = facts;
+        _crashed = crashed;
         _files = new FileOperations(folder, warning => log.Write(LogLevel.Warning, LogRole.Child, warning));
         void LoadTls(TlsWork work) => TlsContexts.Load(work, _links?.Tls.Contexts, _files.Absolute);
         _workers = new Workers(_files, LoadTls, sockets.Wake, crashed, workerStarts);
@@ -68,6 +71,12 @@ public sealed class NodeLoop : IHost, IDisposable
 
     /// <summary>The monotonic clock of the node, which counts nanoseconds.</summary>
     public TimeProvider Clock { private get; init; } = HostClock.Monotonic;
+
+    /// <summary>The option <c>io-threads</c>: the number of threads for the sockets, with that of the loop.</summary>
+    public int ThreadCount { private get; init; } = 1;
+
+    /// <inheritdoc/>
+    public IReadOnlyList<IoThreadCounts> IoThreads => _links?.ThreadCounts ?? [];
 
     /// <summary>Called when the phase of the node has changed.</summary>
     public Action<NodePhase>? WhenPhaseChanges { get; init; }
@@ -80,6 +89,7 @@ public sealed class NodeLoop : IHost, IDisposable
         _node = node;
         _links = new Links(_sockets, node, pool, _files.Absolute, this, _handshakes);
         _connector = new Connector(_links, Post);
+        if (ThreadCount > 1) StartThreads();
         ReadClocks();
         node.Start(_now);
         EndIteration();
@@ -110,11 +120,14 @@ public sealed class NodeLoop : IHost, IDisposable
     public long CpuTicks() => HostFacts.ThreadCpuNs();
 
     /// <inheritdoc/>
+    public long BusyTicks() => Platform.IsNative ? HostFacts.ThreadCpuNs() : 0;
+
+    /// <inheritdoc/>
     public void Pump()
     {
         if (_depth + 1 >= MaxDepth) return;
         _depth++;
-        _links!.Flush();
+        _links!.Flush(isIterationOver: false);
         _links.Serve(_ready[0], _now, _depth);
         _links.Wait(_ready[_depth], 0);
         ReadClocks();
@@ -122,7 +135,7 @@ public sealed class NodeLoop : IHost, IDisposable
         if (_mayHaveFinishedWork) DeliverFinishedWork();
         _links.Handle(_ready[_depth], _now, _depth);
         _node!.Tick(_now);
-        _links.Flush();
+        _links.Flush(isIterationOver: false);
         _depth--;
     }
 
@@ -131,10 +144,10 @@ public sealed class NodeLoop : IHost, IDisposable
         _log.Write(level, _node is { IsReplica: true } ? LogRole.Replica : LogRole.Primary, text);
 
     /// <inheritdoc/>
-    public void Listen(Listener listener) => _links!.Listen(listener);
+    public void Listen(Listener listener) => _links!.Listeners.Listen(listener);
 
     /// <inheritdoc/>
-    public void StopListening(Listener listener) => _links!.StopListening(listener);
+    public void StopListening(Listener listener) => _links!.Listeners.StopListening(listener);
 
     /// <inheritdoc/>
     public void Connect(Link link) => _connector!.Connect(link, _now.Monotonic.Value);
@@ -162,6 +175,7 @@ public sealed class NodeLoop : IHost, IDisposable
     public void Exit(int code)
     {
         _exitCode ??= code;
+        _links!.IsExiting = true;
         _exitAtMs = _now.Monotonic.Value + LastOutputMs;
     }
 
@@ -181,6 +195,15 @@ public sealed class NodeLoop : IHost, IDisposable
         _workers.Dispose();
         _files.Dispose();
         _sockets.Dispose();
+    }
+
+    private void StartThreads()
+    {
+        IHost host = this;
+        if (!_links!.TryStartThreads(ThreadCount - 1, host, _crashed))
+            host.Log(LogLevel.Notice, $"io-threads is {ThreadCount}, but the portable host and embedded nodes keep to one thread");
+        else if (ThreadCount > Environment.ProcessorCount)
+            host.Log(LogLevel.Notice, $"io-threads is {ThreadCount}: it should not exceed the {Environment.ProcessorCount} CPUs");
     }
 
     private void RunIteration(int timeoutMs)
@@ -206,7 +229,7 @@ public sealed class NodeLoop : IHost, IDisposable
             _node.EndBatch(_now);
         }
 
-        _links!.Flush();
+        _links!.Flush(isIterationOver: true);
         if (WhenPhaseChanges is null || _node.Phase == _phase) return;
         _phase = _node.Phase;
         WhenPhaseChanges(_phase);

@@ -2,7 +2,7 @@
 //
 //   accepted, or connected ─▶ Handshake ─┬─ needs the peer ─▶ waits for input ─▶ worker ─┐
 //                                        └─◀──────────────────────────────────────────────┘
-//                             done ─▶ LinkOpened ─▶ Open: records are decrypted and encrypted on the thread of the loop
+//                             done ─▶ LinkOpened ─▶ Open: records are decrypted and encrypted by the loop, or an I/O thread
 //
 // A client costs nothing but its socket until its first bytes have come. The number of unfinished handshakes is limited, for clients and
 // for nodes of the cluster separately: when there are too many, the oldest whose peer is slow is dropped, and if all are busy, new ones
@@ -36,10 +36,10 @@ internal sealed class TlsLinks(Links links, SocketLayer sockets, INode node, Seg
     private const int HelloMs = 100, SlowMs = 2000;
 
     // How much is encrypted before it is sent: long enough for few system calls, short enough to remain in the cache.
-    private const int EncryptedBytesAtOnce = 64 * 1024;
+    internal const int EncryptedBytesAtOnce = 64 * 1024;
 
     // Alerts and other messages that OpenSSL sends by itself, to a peer that asks for them and does not read.
-    private const int MaxUnreadBytes = 64 * 1024;
+    internal const int MaxUnreadBytes = 64 * 1024;
 
     private const string GoneText = "the peer has closed the connection";
 
@@ -231,7 +231,7 @@ internal sealed class TlsLinks(Links links, SocketLayer sockets, INode node, Seg
             ReadOnlySpan<byte> part = output.FirstPart;
             if (part.Length > TlsConnection.RecordBytes) part = part[..TlsConnection.RecordBytes];
             if (!tls.Connection.Write(part)) return false;
-            Collect(tls, part.Length + TlsConnection.OverheadBytes);
+            Collect(tls.Connection, tls.Encrypted, part.Length + TlsConnection.OverheadBytes);
             output.Consume(part.Length);
         }
 
@@ -308,7 +308,7 @@ internal sealed class TlsLinks(Links links, SocketLayer sockets, INode node, Seg
     // Returns false if the connection is closed.
     private bool SendHandshake(LinkState state, TlsLink tls, StepTime now)
     {
-        CollectAll(tls);
+        CollectAll(tls.Connection, tls.Encrypted);
         if (_links.Transmit(state, tls.Encrypted) >= 0) return true;
         Fail(state, now, GoneText);
         return false;
@@ -316,23 +316,27 @@ internal sealed class TlsLinks(Links links, SocketLayer sockets, INode node, Seg
 
     private void SendOwnMessages(LinkState state, TlsLink tls, StepTime now)
     {
-        CollectAll(tls);
+        CollectAll(tls.Connection, tls.Encrypted);
         if (tls.Encrypted.Length > MaxUnreadBytes + EncryptedBytesAtOnce) _links.EndNow(state, now, LinkFault.Tls);
         else if (!tls.Encrypted.IsEmpty) _links.QueueFlush(state.Link!);
     }
 
-    private static void CollectAll(TlsLink tls)
+    /// <summary>Moves what OpenSSL has to send to a queue; returns its length.</summary>
+    internal static int CollectAll(TlsConnection connection, OutputQueue encrypted)
     {
-        if (tls.Connection.OutputLength is var length and > 0) Collect(tls, length);
+        int length = connection.OutputLength;
+        if (length > 0) Collect(connection, encrypted, length);
+        return length;
     }
 
-    private static void Collect(TlsLink tls, int room)
+    /// <summary>The same if about <paramref name="room"/> bytes are expected.</summary>
+    internal static void Collect(TlsConnection connection, OutputQueue encrypted, int room)
     {
         while (true)
         {
-            Span<byte> target = tls.Encrypted.Reserve(room);
-            int length = tls.Connection.Take(target);
-            tls.Encrypted.Advance(length);
+            Span<byte> target = encrypted.Reserve(room);
+            int length = connection.Take(target);
+            encrypted.Advance(length);
             if (length < target.Length) return;
         }
     }

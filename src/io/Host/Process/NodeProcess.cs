@@ -25,6 +25,9 @@ internal sealed class NodeProcess : ILogSink, IDisposable
     // Two links to each of the most nodes that a cluster has, and strangers.
     private const int BusDescriptors = 2048;
 
+    // An epoll and two event counters.
+    private const int DescriptorsOfThread = 3;
+
     private readonly NodeOptions _options;
     private readonly ServerLog _log;
     private readonly string _folder;
@@ -52,14 +55,16 @@ internal sealed class NodeProcess : ILogSink, IDisposable
         _loop = new NodeLoop(sockets, this, () => _options.Directory, facts, Crashed, () => Bind(options.BackgroundCpuList))
         {
             WhenPhaseChanges = supervisor is null ? null : supervisor.Report,
+            ThreadCount = ThreadChoice.Of(options),
         };
     }
 
     /// <summary>What the process list shows; null where the process has more nodes than this one, or is not to show anything.</summary>
     internal ProcessTitle? Title { get; init; }
 
-    /// <summary>Descriptors that a node needs besides its clients': for listeners and files, and for the bus of a small cluster.</summary>
-    internal static int OtherDescriptors(NodeOptions options) => options.ClusterEnabled ? 192 : 96;
+    /// <summary>Descriptors that a node needs besides its clients': for listeners, files, threads, and the bus of a small cluster.</summary>
+    internal static int OtherDescriptors(NodeOptions options) =>
+        (options.ClusterEnabled ? 192 : 96) + ((ThreadChoice.Of(options) - 1) * DescriptorsOfThread);
 
     /// <summary>Descriptors that a node would like to have.</summary>
     internal static long WantedDescriptors(NodeOptions options) =>

@@ -61,6 +61,7 @@ public static class ServerProgram
             loaded.Add(one);
         }
 
+        if (ThreadChoice.Fault is { } fault) return Refuse(fault + "\n");
         if (onlyChecks) return Approve(loaded);
 
         // As Redis: a supervisor wants the process that it has started, so daemonize does not count.

@@ -38,6 +38,7 @@ public sealed unsafe class EpollSockets : SocketLayer
     private readonly int _epoll;
     private readonly int _wake;
     private readonly Lock _wakeLock = new();
+    private int _bell = -1;
     private bool _isDisposed;
     private ulong _mostDescriptors;
 
@@ -173,6 +174,15 @@ public sealed unsafe class EpollSockets : SocketLayer
         }
     }
 
+    /// <summary>The same for parts that another thread has lent.</summary>
+    internal static int Send(int socket, ReadOnlySpan<NativeBytes> parts)
+    {
+        LibC.Segment* segments = stackalloc LibC.Segment[parts.Length];
+        for (int i = 0; i < parts.Length; i++)
+            segments[i] = new LibC.Segment { Start = (byte*)parts[i].Address, Length = (nuint)parts[i].Length };
+        return Send(socket, segments, parts.Length);
+    }
+
     private static int Send(int socket, LibC.Segment* segments, int count)
     {
         var message = new LibC.MessageHeader { Segments = segments, SegmentCount = (nuint)count };
@@ -183,6 +193,33 @@ public sealed unsafe class EpollSockets : SocketLayer
     /// <inheritdoc/>
     public override void Watch(int socket, bool input, bool output) =>
         Control(LibC.EpollModify, socket, input && !output ? InputAlone : (input ? LibC.EpollIn : 0) | (output ? LibC.EpollOut : 0));
+
+    /// <summary>Watches a socket of another epoll for input, from now on. What it has already is reported.</summary>
+    internal bool TryAdopt(int socket) => Control(LibC.EpollAdd, socket, InputAlone) == 0;
+
+    /// <summary>Stops watching a socket, which stays open.</summary>
+    internal void Forget(int socket) => Control(LibC.EpollDelete, socket, 0);
+
+    /// <summary>Has input, and room if that is wanted, reported now if there is any, and then only when it comes.</summary>
+    internal void WatchChanges(int socket, bool output) => Control(LibC.EpollModify, socket, InputAlone | (output ? LibC.EpollOut : 0));
+
+    /// <summary>Prepares for <see cref="Ring"/>.</summary>
+    internal void OpenBell()
+    {
+        _bell = LibC.EventFd(0, LibC.EventNonBlocking | LibC.EventCloseOnExec);
+        if (_bell < 0 || Control(LibC.EpollAdd, _bell, LibC.EpollIn | LibC.EpollEdge) < 0)
+            throw new InvalidOperationException("eventfd: " + LibC.Error.Text());
+    }
+
+    /// <summary>
+    /// Ends the current or the next <see cref="Wait"/>, from a thread that ends before this is disposed of. It is cheaper than
+    /// <see cref="Wake"/>: each write is an edge, so the counter is never read, and 64 bits do not fill up.
+    /// </summary>
+    internal void Ring()
+    {
+        ulong one = 1;
+        LibC.Write(_bell, &one, sizeof(ulong));
+    }
 
     /// <inheritdoc/>
     public override void Tune(int socket, int keepAliveSeconds)
@@ -237,7 +274,7 @@ public sealed unsafe class EpollSockets : SocketLayer
                 continue;
             }
 
-            ready[filled++] = new ReadySocket(socket, ReadinessOf(what));
+            if (socket != _bell) ready[filled++] = new ReadySocket(socket, ReadinessOf(what));
         }
 
         return filled;
@@ -261,6 +298,7 @@ public sealed unsafe class EpollSockets : SocketLayer
         {
             if (_isDisposed) return;
             _isDisposed = true;
+            if (_bell >= 0) LibC.Close(_bell);
             LibC.Close(_wake);
             LibC.Close(_epoll);
         }

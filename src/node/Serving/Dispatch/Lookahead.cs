@@ -15,7 +15,7 @@ namespace Hexad.Serving;
 /// </summary>
 internal sealed class Lookahead(CommandNames names)
 {
-    private const int FewKeys = 2048;
+    internal const int FewKeys = 2048;
     private readonly CommandRow?[] _rows = new CommandRow?[RequestParser.Ahead];
     private readonly KeyHash[] _keys = new KeyHash[RequestParser.Ahead];
     private long _batch;

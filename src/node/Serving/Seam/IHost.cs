@@ -1,4 +1,5 @@
 using System;
+using System.Collections.Generic;
 using Hexad.Core;
 
 namespace Hexad.Serving.Seam;
@@ -24,6 +25,9 @@ public interface IHost
     /// has the CPU.
     /// </summary>
     long CpuTicks() => Ticks();
+
+    /// <summary>The same, but always 0 on a host that cannot tell work from waiting.</summary>
+    long BusyTicks() => 0;
 
     /// <summary>
     /// Fills a buffer with random bytes that nobody can predict, for passwords (ACL GENPASS). The numbers of the node's own generator can
@@ -93,6 +97,9 @@ public interface IHost
 
     /// <summary>Reads only the resident memory among these facts, which may be cheaper.</summary>
     long ResidentBytes() => Facts().ResidentBytes;
+
+    /// <summary>The threads that read and write the sockets of clients, besides that of the node.</summary>
+    IReadOnlyList<IoThreadCounts> IoThreads => [];
 }
 
 /// <summary>The inputs of a node. Each has the time of its step.</summary>
@@ -111,6 +118,11 @@ public interface INode
 
     /// <summary>Bytes have been received. They are valid only during the call.</summary>
     void Received(StepTime now, Link link, ReadOnlySpan<byte> bytes);
+
+    /// <summary>These bytes will probably be received next. The node may fetch memory for them, and changes nothing.</summary>
+    void Foresee(ReadOnlySpan<Arrival> arrivals)
+    {
+    }
 
     /// <summary>All output of a connection with <see cref="Link.WantsDrained"/> has been passed to the kernel.</summary>
     void Drained(StepTime now, Link link);

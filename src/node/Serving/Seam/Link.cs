@@ -97,6 +97,21 @@ public sealed class Link(LinkKind kind, SegmentPool pool)
     /// </summary>
     public bool SendsFirst { get; set; }
 
+    /// <summary>Whether the host must not give the connection of a client to an I/O thread yet.</summary>
+    public bool StaysOnLoop { get; set; }
+
+    /// <summary>
+    /// The connection to which the node passes all input of this one unchanged, and the other way round. The host may do that itself, and
+    /// then reports only the end of either.
+    /// </summary>
+    public Link? RelaysTo { get; set; }
+
+    /// <summary>The number of the I/O thread that serves the connection, for CLIENT LIST; 0 is the thread of the node.</summary>
+    public int IoThread { get; set; }
+
+    /// <summary>What an I/O thread had received when the node stopped reading. The host keeps it until the node reads again.</summary>
+    public OutputQueue? HeldInput { get; set; }
+
     /// <summary>The object of the node that uses the connection, such as a session.</summary>
     public ILinkOwner? Owner { get; set; }
 

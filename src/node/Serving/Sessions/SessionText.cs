@@ -21,7 +21,8 @@ public static class SessionText
 
     /// <summary>The memory that a session takes with its buffers and its name.</summary>
     public static long MemoryOf(Session session) =>
-        ObjectBytes + session.PendingCapacity + session.ArgumentBytes + (session.Link?.Output.Capacity ?? 0) + session.Name.Length;
+        ObjectBytes + session.PendingCapacity + session.ArgumentBytes + (session.Link?.Output.Capacity ?? 0) + session.Name.Length
+        + (session.Link?.HeldInput?.Length ?? 0);
 
     /// <summary>The memory for what the node keeps for a session beyond one command.</summary>
     public static long MemoryBeyond(Session session)
@@ -87,9 +88,10 @@ public static class SessionText
         text.Append(" lib-ver="u8);
         text.Append(session.LibraryVersion);
         part = text.Reserve(MaxPartBytes);
-        // The fields up to here are those of Redis 7.2, in its order. All sessions belong to the node's only thread, which Redis calls 0.
+        // The fields up to here are those of Redis 7.2, in its order.
         fits = Utf8.TryWrite(part, CultureInfo.InvariantCulture,
-            $" watch={session.Watched.Count} io-thread=0 tot-net-in={session.BytesIn} tot-net-out={session.Link?.Output.Sent ?? 0}" +
+            $" watch={session.Watched.Count} io-thread={session.Link?.IoThread ?? 0} tot-net-in={session.BytesIn}" +
+            $" tot-net-out={session.Link?.Output.Sent ?? 0}" +
             $" tot-cmds={session.CallCount} read-events={session.ReadCount} avg-pipeline-len-sum={session.RequestCount}" +
             $" avg-pipeline-len-cnt={session.PipelineCount}", out length);
         Invariant.That(fits);

@@ -1,0 +1,101 @@
+using System;
+
+using Hexad.Core;
+using Hexad.Host.Native;
+using Hexad.Host.Sockets;
+using Hexad.Serving.Seam;
+using Hexad.Wire;
+
+namespace Hexad.Host.Loop;
+
+/// <summary>Opens listeners and accepts their connections, for <see cref="Links"/>.</summary>
+internal sealed class LinkListeners(Links links, SocketLayer sockets, SegmentPool pool, Func<string, string> absolutePath, IHost host)
+{
+    private const int AcceptsAtOnce = 1000;
+    private const int AcceptPauseMs = 100;
+
+    private readonly RareWarnings _refusals = new();
+
+    internal void Listen(Listener listener)
+    {
+        string? refused = null;
+        int socket = LinkAddresses.TryResolve(listener, absolutePath, out SocketAddress address)
+            ? sockets.Listen(address, listener.Backlog, () => refused = UnixSocketFile.Dress(address.Path, listener))
+            : -(int)(listener.IsUnix ? SystemError.NameTooLong : SystemError.AddressNotAvailable);
+        if (socket < 0)
+        {
+            links.Queue(new Report(ReportKind.ListenerOpened, null, listener, null, default, ((SystemError)(-socket)).Text()));
+            return;
+        }
+
+        if (refused is not null)
+        {
+            sockets.Close(socket);
+            UnixSocketFile.Delete(address.Path!);
+            links.Queue(new Report(ReportKind.ListenerOpened, null, listener, null, default, refused));
+            return;
+        }
+
+        var state = new LinkState { Socket = socket, Listener = listener, OpenedAtWait = links.Waits, Phase = LinkPhase.Listening };
+        listener.HostState = state;
+        links.Place(state);
+        links.Queue(new Report(ReportKind.ListenerOpened, state, listener, null, default, null));
+    }
+
+    internal void StopListening(Listener listener)
+    {
+        if (listener.HostState is not LinkState { Phase: LinkPhase.Listening } state) return;
+        links.Drop(state);
+        if (listener.IsUnix) UnixSocketFile.Delete(absolutePath(listener.At.Address));
+    }
+
+    internal void Accept(LinkState listening, StepTime now)
+    {
+        Listener listener = listening.Listener!;
+        for (int i = 0; i < AcceptsAtOnce && listening.Phase == LinkPhase.Listening; i++)
+        {
+            if (listener.UsesTls && links.Tls.IsFull(listener.Kind, now.Monotonic.Value))
+            {
+                PauseAccepting(listening, now.Monotonic.Value);
+                return;
+            }
+
+            int socket = sockets.Accept(listening.Socket, out SocketAddress peer);
+            if (socket == SocketLayer.WouldBlock) return;
+            if (socket < 0)
+            {
+                // There are no free file descriptors. The kernel would report the listener again and again, so it pauses for a short time.
+                PauseAccepting(listening, now.Monotonic.Value);
+                WarnOfRefusal(listener, -socket, now.Monotonic.Value);
+                return;
+            }
+
+            var link = new Link(listener.Kind, pool)
+            {
+                Number = links.NextNumber(),
+                Listener = listener,
+                Remote = listener.IsUnix ? listener.At : LinkAddresses.EndpointOf(peer),
+                Local = listener.IsUnix ? listener.At : LinkAddresses.EndpointOf(sockets.Local(socket)),
+                Descriptor = socket,
+                UsesTls = listener.UsesTls,
+            };
+            var state = new LinkState { Socket = socket, Link = link, OpenedAtWait = links.Waits, Phase = LinkPhase.Handshake };
+            link.HostState = state;
+            links.Place(state);
+            if (listener.UsesTls) links.Tls.Expect(state, now);
+            else links.Opened(state, now);
+        }
+    }
+
+    private void PauseAccepting(LinkState listening, long nowMs)
+    {
+        sockets.Watch(listening.Socket, input: false, output: false);
+        links.SetDeadline(listening, nowMs + AcceptPauseMs);
+    }
+
+    private void WarnOfRefusal(Listener listener, int error, long nowMs)
+    {
+        string text = $"Error accepting a connection on {listener.At}: {((SystemError)error).Text()}";
+        if (_refusals.Take(new MonotonicMs(nowMs), text) is { } warning) host.Log(LogLevel.Warning, warning);
+    }
+}

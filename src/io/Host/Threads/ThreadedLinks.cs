@@ -1,0 +1,351 @@
+// The connections that I/O threads serve, as the node's thread sees them. The node notices no difference (decision 140).
+//
+//   open on the loop ─▶ quiet at the end of an iteration ─▶ with a thread ─┬─▶ closed
+//                                                                          └─▶ a replica ─▶ recalled ─▶ on the loop
+//
+// Output is lent: it stays in the queue of the link, and counts there, until the thread's receipt. A receipt wakes the loop only if
+// something waits for it; otherwise it is taken in the next iteration, before any input.
+//
+// Input that was on its way when the node stopped reading is held here, and so is its end. No input is taken while a thread is far behind
+// with output: with one thread, the sending slows the publishers down, and subscribers that read promptly never reach their limit.
+using System;
+using System.Collections.Generic;
+
+using Hexad.Core;
+using Hexad.Host.Encryption;
+using Hexad.Host.Loop;
+using Hexad.Host.Sockets;
+using Hexad.Serving.Seam;
+using Hexad.Wire;
+
+namespace Hexad.Host.Threads;
+
+/// <summary>Gives connections to I/O threads, lends them output, and delivers their notices, for <see cref="Links"/>.</summary>
+internal sealed class ThreadedLinks
+{
+    /// <summary>How many parts of its output a connection lends at a time.</summary>
+    internal const int MaxLoans = 16;
+
+    private const int LoanBytes = 128 * 1024;
+
+    private readonly Links _links;
+    private readonly EpollSockets _sockets;
+    private readonly INode _node;
+    private readonly IHost _host;
+    private readonly SegmentPool _pool;
+    private readonly Doorbell _bell;
+    private readonly List<ThreadPort> _ports = [];
+    private readonly Queue<LinkState> _resumed = [];
+    private readonly Arrival[] _arrivals = new Arrival[Arrival.AtOnce];
+    private int _awaitedReceipts;
+    private int _recalls;
+
+    internal ThreadedLinks(Links links, EpollSockets sockets, INode node, IHost host, SegmentPool pool)
+    {
+        (_links, _sockets, _node, _host, _pool) = (links, sockets, node, host, pool);
+        _bell = new Doorbell(sockets.Ring);
+    }
+
+    /// <summary>The figures of each thread.</summary>
+    internal List<IoThreadCounts> Counts { get; } = [];
+
+    /// <summary>Whether a replica is on its way back. No reply may leave before its part of the stream.</summary>
+    internal bool IsRecalling => _recalls > 0;
+
+    private bool IsAnyBehind => _ports.Exists(static port => port.IsBehind);
+
+    /// <summary>Starts threads, or as many as the system allows.</summary>
+    internal void Start(int count, Action<Exception> crashed)
+    {
+        EpollSockets? sockets = null;
+        try
+        {
+            _sockets.OpenBell();
+            for (int number = 1; number <= count; number++, sockets = null)
+            {
+                (sockets = (EpollSockets)SocketLayer.Create()).OpenBell();
+                _ports.Add(new ThreadPort(number, new IoThread(number, sockets, _bell, crashed)));
+                Counts.Add(_ports[^1].Counts);
+            }
+        }
+        catch (Exception e) when (e is InvalidOperationException or OutOfMemoryException)
+        {
+            sockets?.Dispose();
+            _host.Log(LogLevel.Warning, $"io-threads is {count + 1}, but the system allows only {_ports.Count + 1}: {e.Message}");
+        }
+    }
+
+    /// <summary>Waits for the sockets of the loop and for the threads, and takes the receipts.</summary>
+    internal int Wait(int timeoutMs, Span<ReadySocket> ready, bool isExiting)
+    {
+        if (timeoutMs != 0)
+        {
+            bool isHeldUp = IsAnyBehind;
+            _bell.Announce(isHeldUp || isExiting || _awaitedReceipts > 0 || _ports.Exists(static port => port.Orders.HasOverflow));
+            if (HasWork(isHeldUp)) timeoutMs = 0;
+        }
+
+        int count = _sockets.Wait(timeoutMs, ready);
+        _bell.Awake();
+        foreach (ThreadPort port in _ports) TakeReceipts(port);
+        return count;
+    }
+
+    /// <summary>Delivers the input that the last wait has found. A call in the middle of a step continues the call around it.</summary>
+    internal void Serve(StepTime now, int depth)
+    {
+        for (int left = _resumed.Count; left > 0 && _resumed.TryDequeue(out LinkState? state); left--) DeliverHeld(state, now, depth);
+        if (IsAnyBehind) return;
+        foreach (ThreadPort port in _ports)
+        {
+            Ring<Notice> notices = port.Notices;
+            for (long end = port.Seen, foreseen = 0; notices.Taken < end;)
+            {
+                if (depth == 0 && notices.Taken >= foreseen) foreseen = Foresee(notices, end);
+                Notice notice = notices.Take();
+                if (notice.Kind == NoticeKind.Received) Received(port, notice, now, depth);
+                else if (notice.Kind == NoticeKind.Returned) TakeBack(notice, now, depth);
+                else if (notice.Kind != NoticeKind.Sent) Ended(notice, now);
+            }
+        }
+    }
+
+    /// <summary>Gives a connection to a thread, if it is a client's or part of a relay, and nothing of it is under way.</summary>
+    internal void Offer(LinkState state)
+    {
+        Link link = state.Link!;
+        var partner = (LinkState?)link.RelaysTo?.HostState;
+        bool isWanted = partner is null ? link is { Kind: LinkKind.Client, SendsFirst: false, StaysOnLoop: false }
+            : IsQuiet(partner) && !partner.HasOutput && !state.HasOutput;
+        if (!isWanted || !IsQuiet(state) || _ports.Count == 0) return;
+        ThreadPort port = _ports[0];
+        foreach (ThreadPort other in _ports)
+            if (other.Counts.Clients < port.Counts.Clients) port = other;
+        Handover handover = HandOver(state, port);
+        if (partner is not null) handover = handover with { Partner = HandOver(partner, port) };
+        port.Orders.Add(new Order(OrderKind.Adopt, state.Socket, handover));
+    }
+
+    /// <summary>Lends what may be sent. Returns the same as <see cref="Links.Transmit"/>.</summary>
+    internal int Send(LinkState state)
+    {
+        (Link link, ThreadPort port) = (state.Link!, state.Port!);
+        if (link.SendsFirst)
+        {
+            Recall(state);
+            return 1;
+        }
+
+        OutputQueue output = link.Output;
+        while (output.LoanCount < MaxLoans && output.TryLend(LoanBytes, out Segment? segment, out ReadOnlySpan<byte> bytes))
+        {
+            port.Orders.Add(new Order(OrderKind.Send, state.Socket, segment, NativeBytes.AddressOf(bytes), bytes.Length));
+            port.CountLent(bytes.Length);
+            state.LastLoan = port.Orders.Added;
+        }
+
+        if (output.LoanCount == 0) return 0;
+        long sendable = output.Sendable;
+        if (sendable > ThreadPort.AheadBytes) port.Await(state.LastLoan);
+        AwaitReceipt(state, sendable > output.LentBytes || link.WantsDrained || state.Phase == LinkPhase.Ending || state.HasInputEnded);
+        return 1;
+    }
+
+    /// <summary><see cref="LinkState.Reading"/> has changed. The thread reads again when nothing is held any more.</summary>
+    internal void Watch(LinkState state)
+    {
+        if (state.Reading && state.HasHeldInput) _resumed.Enqueue(state);
+        bool reads = state.Reading && !state.HasHeldInput;
+        if (state.IsRecalled || reads == state.ThreadReads) return;
+        state.ThreadReads = reads;
+        state.Port!.Orders.Add(new Order(reads ? OrderKind.ResumeReading : OrderKind.StopReading, state.Socket));
+    }
+
+    /// <summary>Has the socket closed. What has been lent is still offered to it once.</summary>
+    internal void Close(LinkState state)
+    {
+        Link link = state.Link!;
+        AwaitReceipt(state, false);
+        link.HeldInput?.Clear();
+        state.Port!.Counts.Clients--;
+        // A recalled socket is closed when it has arrived.
+        if (state.IsRecalled) return;
+        bool isWhole = link.Output.Length == link.Output.LentBytes;
+        state.Port.Orders.Add(new Order(isWhole ? OrderKind.Close : OrderKind.CutOff, state.Socket));
+    }
+
+    /// <summary>Shows all threads their orders.</summary>
+    internal void Publish()
+    {
+        foreach (ThreadPort port in _ports) port.Publish();
+    }
+
+    /// <summary>Ends the threads, after all connections have been closed.</summary>
+    internal void Stop()
+    {
+        foreach (ThreadPort port in _ports) port.Stop(() => Discard(port));
+        _ports.Clear();
+    }
+
+    private static bool IsQuiet(LinkState state) => state is { Phase: LinkPhase.Open, Port: null, Reading: true, AwaitsRoom: false }
+        && state.Tls is null or { HasCloseNotify: false, Encrypted.IsEmpty: true, Connection.HasInput: false };
+
+    // Whether the loop has a reason not to sleep. A thread that was behind may have caught up since the loop looked.
+    private bool HasWork(bool wasHeldUp)
+    {
+        if (_resumed.Count > 0 || (wasHeldUp && !IsAnyBehind)) return true;
+        foreach (ThreadPort port in _ports)
+        {
+            if (port.Notices.Published > (wasHeldUp ? port.Seen : port.Notices.Taken) || port.Orders.MayPublishMore) return true;
+        }
+
+        return false;
+    }
+
+    private void TakeReceipts(ThreadPort port)
+    {
+        for (long end = port.Notices.Published; port.Seen < end; port.Seen++)
+        {
+            ref readonly Notice notice = ref port.Notices[port.Seen];
+            if (notice.Kind != NoticeKind.Sent) continue;
+            (LinkState state, Link link) = (notice.State, notice.State.Link!);
+            link.Output.EndLoan((Segment)notice.Payload!, notice.Length, notice.Number);
+            port.Counts.Writes++;
+            if (!state.AwaitsReceipt && !link.WantsDrained) continue;
+            AwaitReceipt(state, false);
+            _links.QueueFlush(link);
+        }
+    }
+
+    private void AwaitReceipt(LinkState state, bool awaits)
+    {
+        if (state.AwaitsReceipt == awaits) return;
+        state.AwaitsReceipt = awaits;
+        _awaitedReceipts += awaits ? 1 : -1;
+    }
+
+    // Shows the node the next inputs together; returns where they end.
+    private long Foresee(Ring<Notice> notices, long end)
+    {
+        int count = 0;
+        long next = notices.Taken;
+        for (; next < end && count < _arrivals.Length; next++)
+        {
+            ref readonly Notice notice = ref notices[next];
+            if (notice.Kind != NoticeKind.Received) continue;
+            _arrivals[count++] = new Arrival(notice.State.Link!, new((byte[])notice.Payload!, notice.Number, notice.Length));
+        }
+
+        if (count > 1) _node.Foresee(_arrivals.AsSpan(0, count));
+        return next;
+    }
+
+    private void Received(ThreadPort port, in Notice notice, StepTime now, int depth)
+    {
+        LinkState state = notice.State;
+        if (state.Phase != LinkPhase.Open) return;
+        port.Counts.Reads++;
+        var block = (byte[])notice.Payload!;
+        ReadOnlySpan<byte> bytes = block.AsSpan(notice.Number, notice.Length);
+        if (!state.Reading || state.HasHeldInput)
+        {
+            (state.Link!.HeldInput ??= new OutputQueue(_pool)).Write(bytes);
+            return;
+        }
+
+        if (depth == 0) port.BlockInUse = block;
+        _node.Received(now, state.Link!, bytes);
+        if (depth == 0) port.BlockInUse = null;
+    }
+
+    private void Ended(in Notice notice, StepTime now)
+    {
+        LinkState state = notice.State;
+        if (notice.Kind == NoticeKind.InputEnded)
+        {
+            if (state is { Phase: LinkPhase.Open, Reading: true, HasHeldInput: false }) _links.EndInput(state, now);
+            // As in a socket, the end is found whenever the node reads again.
+            state.HasHeldEnd = true;
+            return;
+        }
+
+        if (notice.Payload is string fault) _host.Log(LogLevel.Verbose, $"TLS error of {state.Link!.Remote}: {fault}");
+        if (state.Phase == LinkPhase.Ending) _links.Drop(state);
+        else if (state.Phase == LinkPhase.Open) _links.EndNow(state, now, (LinkFault)notice.Number);
+    }
+
+    private void DeliverHeld(LinkState state, StepTime now, int depth)
+    {
+        if (state is not { Phase: LinkPhase.Open, Reading: true, Port: not null }) return;
+        if (!TryDeliverPart(state, now, depth) && state.HasHeldEnd) _links.EndInput(state, now);
+        if (state is { Phase: LinkPhase.Open, Port: not null }) Watch(state);
+    }
+
+    // The bytes are copied: in the middle of a script that they start, the queue can grow or be cleared.
+    private bool TryDeliverPart(LinkState state, StepTime now, int depth)
+    {
+        if (state.Link!.HeldInput is not { IsEmpty: false } held) return false;
+        Span<byte> buffer = _links.BufferOf(depth);
+        ReadOnlySpan<byte> part = held.FirstPart;
+        buffer = buffer[..Math.Min(buffer.Length, part.Length)];
+        part[..buffer.Length].CopyTo(buffer);
+        held.Consume(buffer.Length);
+        _node.Received(now, state.Link, buffer);
+        return true;
+    }
+
+    private Handover HandOver(LinkState state, ThreadPort port)
+    {
+        var handover = new Handover(state.Socket, state, state.Tls?.Connection);
+        _sockets.Forget(state.Socket);
+        (state.Port, state.Tls, state.ThreadReads, state.Link!.IoThread) = (port, null, true, port.Number);
+        port.Counts.Clients++;
+        return handover;
+    }
+
+    private void Recall(LinkState state)
+    {
+        if (state.IsRecalled) return;
+        state.IsRecalled = true;
+        _recalls++;
+        state.Port!.Orders.Add(new Order(OrderKind.Recall, state.Socket));
+    }
+
+    private void TakeBack(in Notice notice, StepTime now, int depth)
+    {
+        (LinkState state, Link link, var back) = (notice.State, notice.State.Link!, (Handover)notice.Payload!);
+        _recalls--;
+        // What is held comes before what is in the socket, so it cannot wait until the node reads again.
+        while (state.Phase == LinkPhase.Open && TryDeliverPart(state, now, depth))
+        {
+        }
+
+        if (state.Phase == LinkPhase.Dead)
+        {
+            Close(back);
+            return;
+        }
+
+        state.Port!.Counts.Clients--;
+        (state.Port, state.IsRecalled, state.HasHeldEnd, link.IoThread) = (null, false, false, 0);
+        if (back.Tls is not null) (state.Tls = new TlsLink(back.Tls, _pool)).Encrypted.Write(back.Unsent);
+        if (_sockets.TryAdopt(state.Socket)) _sockets.Watch(state.Socket, state.Reading, output: false);
+        else _links.Fail(state, LinkFault.Other);
+        _links.QueueFlush(link);
+    }
+
+    private void Discard(ThreadPort port)
+    {
+        TakeReceipts(port);
+        while (port.Notices.Taken < port.Seen)
+        {
+            if (port.Notices.Take() is { Kind: NoticeKind.Returned, Payload: Handover back }) Close(back);
+        }
+    }
+
+    private void Close(Handover returned)
+    {
+        returned.Tls?.Dispose();
+        _sockets.Close(returned.Socket);
+    }
+}
