@@ -13,11 +13,12 @@ const string Usage = """
     usage: harness --ours "PATH server" [--peer "PATH,PATH"] [--peer-name "NAME,NAME"] [--garnet PATH] [--out FOLDER] [--cores SERVER,LOAD]
         [--cases all | none | get-50x16,zrange,hash,…]    names of cases in lower case, their beginnings, sections, small or large
         [--pipelines none | small | zrange,hash,…]        cases that run from 20 connections with pipelines of 16; chosen likewise
+        [--trials none | threads,throughput,latency]      io-threads: CPU times, and calls a second; latency at a fixed rate
         [--slice 15] [--rounds 6] [--suspect-rounds 21]   milliseconds of the slowest server in a round; rounds of a case
         [--memory all | none | "large set,list"]          parts of the names in the table of memory
         [--starts 5]
         [--table FILE]                                    other cases than those of cases.txt
-    With --cases or --pipelines, only what is asked for is measured. With --peer "", Hexad runs alone, as for a profile.
+    With --cases, --pipelines or --trials, only what is asked for is measured. With --peer "", Hexad runs alone, as for a profile.
     """;
 
 var failures = new List<string>();
@@ -28,8 +29,12 @@ int Compare(GivenOptions given)
 {
     cores = [.. given.Text("cores", "0,1").Split(',').Select(int.Parse)];
     string folder = Directory.CreateDirectory(given.Text("out", "out/bench")).FullName;
-    string[] chosen = given.Text("cases", given.Find("pipelines") is null ? "all" : "none").Split(',');
+    string[] chosen = given.Text("cases", (given.Find("pipelines") ?? given.Find("trials")) is null ? "all" : "none").Split(',');
     string[] pipelined = given.Text("pipelines", chosen is ["all"] ? "small" : "none").Split(',');
+    string usualTrials = Environment.ProcessorCount >= ThreadTrials.FewestCores ? "threads,throughput,latency" : "threads,latency";
+    string[] trials = [.. given.Text("trials", chosen is ["all"] ? usualTrials : "none").Split(',').Except(["none"])];
+    if (trials.Except(["threads", "throughput", "latency"]).FirstOrDefault() is { } unknown)
+        throw new UsageException($"there is no trial {unknown}");
     string[] wantedMemory = given.Text("memory", chosen is ["all"] ? "all" : "none").Split(',');
     int starts = given.Number("starts", chosen is ["all"] ? 5 : 0);
     var effort = new Effort(given.Number("slice", 15, 1), given.Number("rounds", 6, 1), given.Number("suspect-rounds", 21, 1));
@@ -64,13 +69,8 @@ int Compare(GivenOptions given)
         results.GarnetCases = Screen([servers[0], results.Garnet], shared, effort with { SliceMs = 2 * effort.SliceMs, WarmUpMs = 1500 });
     }
 
-    for (int i = 0; i < starts * servers.Count; i++)
-    {
-        using ServerUnderTest fresh = ServerUnderTest.Start(servers[i % servers.Count].Command, cores[0]);
-        Thread.Sleep(300);
-        results.Still.Add(new StillSample(fresh.Command.Name, fresh.StartMs, fresh.ResidentBytes() / 1e6));
-    }
-
+    foreach (string trial in trials) RunTrial(trial, results, effort);
+    MeasureStarts(starts, results);
     foreach (MemoryCase each in MemoryRun.Cases.Where(each => wantedMemory is ["all"] || wantedMemory.Any(each.Name.Contains)))
     {
         foreach (ServerFacts server in servers)
@@ -84,6 +84,32 @@ int Compare(GivenOptions given)
     Console.WriteLine($"written to {folder}");
     foreach (string failure in failures) Console.Error.WriteLine(failure);
     return failures.Count == 0 ? 0 : 1;
+}
+
+void MeasureStarts(int starts, Results results)
+{
+    for (int i = 0; i < starts * results.Servers.Count; i++)
+    {
+        using ServerUnderTest fresh = ServerUnderTest.Start(results.Servers[i % results.Servers.Count].Command, cores[0]);
+        Thread.Sleep(300);
+        results.Still.Add(new StillSample(fresh.Command.Name, fresh.StartMs, fresh.ResidentBytes() / 1e6));
+    }
+}
+
+void RunTrial(string name, Results results, Effort effort)
+{
+    ServerCommand[] compared = [.. results.Servers.Select(static server => server.Command)];
+    var threads = new ThreadTrials(compared, cores[0], cores[1], effort.Rounds);
+    try
+    {
+        results.Trials.Add(name == "threads" ? threads.CpuTimes()
+            : name == "throughput" ? threads.Throughput(Environment.ProcessorCount)
+            : new LatencyTrials(compared, cores[0], cores[1]).Measure());
+    }
+    catch (CaseException failure)
+    {
+        failures.Add($"{name} has failed: {failure.Message}");
+    }
 }
 
 static BenchCase[] Choose(CaseTable table, string[] words) =>

@@ -9,6 +9,9 @@ namespace Hexad.Harness;
 /// <summary>Measurements of a server without load.</summary>
 public sealed record StillSample(string Server, double StartMs, double IdleMegabytes);
 
+/// <summary>A table of docs/performance.md that is not made of cases.</summary>
+public sealed record TrialTable(string Marker, string[] Header, List<string[]> Rows, string Sentence);
+
 /// <summary>All that a run has measured. The first server is ours.</summary>
 public sealed record Results(string Machine, IReadOnlyList<ServerFacts> Servers)
 {
@@ -23,6 +26,9 @@ public sealed record Results(string Machine, IReadOnlyList<ServerFacts> Servers)
 
     /// <summary>The cases beside Garnet.</summary>
     public List<CaseResult> GarnetCases { get; set; } = [];
+
+    /// <summary>The tables about threads and latency.</summary>
+    public List<TrialTable> Trials { get; } = [];
 
     /// <summary>The starts.</summary>
     public List<StillSample> Still { get; } = [];
@@ -56,6 +62,7 @@ public sealed class Report(Results results)
         if (shallow.Length > 0)
             Table("pipelines", Header(_names), shallow.Take(WorstRows).Select(c => Row(c, _names)), $"{Verdict(shallow)}. The worst:");
         Table("six-nodes", Header(_names), results.Cases.Where(static c => c.Case.Section.HasSixNodes).Select(c => Row(c, _names)));
+        foreach (TrialTable trial in results.Trials) Table(trial.Marker, trial.Header, trial.Rows, trial.Sentence);
         string[] withGarnet = [_names[0], results.Garnet?.Command.Name ?? ""];
         Table("garnet", Header(withGarnet), results.GarnetCases.Select(c => Row(c, withGarnet)));
         Table("memory", ["bytes for each", .. _names, "lead"], results.Memory.GroupBy(static s => s.Case)

@@ -54,6 +54,13 @@ public sealed class ServerUnderTest : IDisposable
     /// <summary>The time from its start to its first PONG, in milliseconds.</summary>
     public double StartMs { get; private set; }
 
+    private IEnumerable<int> Threads =>
+        Directory.GetDirectories($"/proc/{_process.Id}/task").Select(static path => int.Parse(Path.GetFileName(path)));
+
+    // The first thread of the process, but in Hexad the first one that is named after the port.
+    private int MainThread => field > 0 ? field : field = Threads.Order()
+        .FirstOrDefault(thread => File.ReadAllText($"/proc/{_process.Id}/task/{thread}/comm") == $"hexad-{Port}\n", _process.Id);
+
     /// <summary>Starts a server on a core and waits for its first PONG.</summary>
     public static ServerUnderTest Start(ServerCommand command, int core, params string[] options)
     {
@@ -124,6 +131,15 @@ public sealed class ServerUnderTest : IDisposable
     public double CpuUs() => GetProcessClock(_process.Id, out int clock) == 0 && ReadClock(clock, out Timespec time) == 0
         ? (time.Seconds * 1e6) + (time.Nanoseconds / 1e3) + Others.Sum(static node => node.CpuUs())
         : throw new InvalidOperationException($"{Command.Name} has ended");
+
+    /// <summary>The CPU time of the thread that runs its commands, in microseconds.</summary>
+    public double MainThreadCpuUs() => long.Parse(File.ReadAllText($"/proc/{_process.Id}/task/{MainThread}/schedstat").Split(' ')[0]) / 1e3;
+
+    /// <summary>Pins the thread that runs its commands to one core, and all others to other cores.</summary>
+    public void PinThreads(int mainCore, int[] otherCores)
+    {
+        foreach (int thread in Threads) Cores.Pin(thread, thread == MainThread ? [mainCore] : otherCores);
+    }
 
     /// <summary>The size of the file that it runs, in bytes.</summary>
     public long ExecutableBytes() => new FileInfo(File.ResolveLinkTarget($"/proc/{_process.Id}/exe", true)!.FullName).Length;
