@@ -21,6 +21,9 @@ namespace Hexad.Host.Tests;
 /// <summary>Peers that do not finish their handshakes.</summary>
 public sealed class TlsStrangerTests : TlsScene
 {
+    // Handshakes never reach an I/O thread.
+    public static new TheoryData<string> Grounds => ScriptedNode.Grounds;
+
     [Theory]
     [MemberData(nameof(Grounds))]
     public void Who_speaks_no_TLS_is_disconnected_and_unknown_to_the_node(string ground)

@@ -34,7 +34,7 @@ internal sealed class LinkState
     /// <summary>Whether output will be sent at the end of the iteration.</summary>
     internal bool IsFlushQueued { get; set; }
 
-    /// <summary>The encryption of the connection; null without TLS, before the first bytes of a client, and while an I/O thread has it.</summary>
+    /// <summary>The encryption; null without TLS, before the first bytes of a client, and while an I/O thread has it.</summary>
     internal TlsLink? Tls { get; set; }
 
     /// <summary>The place in the list of accepted connections whose TLS handshake has not ended.</summary>

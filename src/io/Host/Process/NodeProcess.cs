@@ -62,7 +62,7 @@ internal sealed class NodeProcess : ILogSink, IDisposable
     /// <summary>What the process list shows; null where the process has more nodes than this one, or is not to show anything.</summary>
     internal ProcessTitle? Title { get; init; }
 
-    /// <summary>Descriptors that a node needs besides its clients': for listeners, files, threads, and the bus of a small cluster.</summary>
+    /// <summary>Descriptors that a node needs besides its clients': listeners, files, threads, and the bus of a small cluster.</summary>
     internal static int OtherDescriptors(NodeOptions options) =>
         (options.ClusterEnabled ? 192 : 96) + ((ThreadChoice.Of(options) - 1) * DescriptorsOfThread);
 

@@ -8,6 +8,7 @@
 using System;
 using System.Collections.Generic;
 
+using Hexad.Core;
 using Hexad.Host.Loop;
 using Hexad.Host.Native;
 using Hexad.Host.Sockets;
@@ -216,6 +217,7 @@ internal sealed class ThreadConnection(Handover handover, IoThread thread, Epoll
 
     private bool SendLoans()
     {
+        Invariant.That(Platform.IsNative);
         Span<NativeBytes> parts = stackalloc NativeBytes[ThreadedLinks.MaxLoans];
         int count = Math.Min(_loans.Count, parts.Length), offered = 0;
         for (int i = 0; i < count; i++)
