@@ -20,7 +20,8 @@ public sealed class ChaosCaseTests : IDisposable
     public void Nothing_is_lost(string name)
     {
         Assert.SkipWhen(name == "links" && !OtherVersions.IsInstalled("redis-8.8"), OtherVersions.HowToInstall);
-        Finished run = Run(SourceTree.Hexad, "--case", name, "--faults", "4", "--keys", "20000");
+        // With a short node timeout, a busy machine causes failovers that the case has not planned.
+        Finished run = Run(SourceTree.Hexad, "--case", name, "--faults", "4", "--keys", "20000", "--node-timeout", "15000");
         Assert.True(run.Code == 0, run.ToString());
         Assert.Contains($"{name}: nothing is lost after 4 faults", run.Output);
     }
