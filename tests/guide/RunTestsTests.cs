@@ -59,6 +59,9 @@ public sealed class RunTestsTests : IDisposable
         Assert.StartsWith("build Hexad.slnx", Calls("run"), StringComparison.Ordinal);
     }
 
+    [Fact]
+    public void A_build_keeps_a_release() => Assert.StartsWith("publish ", Calls("mkdir -p out/dist; run; test -d out/dist"));
+
     [Theory]
     [InlineData("Wire", false)]
     [InlineData("--long Wire", true)]
