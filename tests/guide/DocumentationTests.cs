@@ -57,14 +57,18 @@ public sealed partial class DocumentationTests : PageScene
         Assert.DoesNotContain("[WARNING]", output, StringComparison.Ordinal);
     }
 
+    [Fact]
+    public void An_operator_loses_no_writes() => Operate(static block => block);
+
+    [Fact, Trait("length", "long")]
+    public void An_operator_of_asynchronous_shards_loses_no_writes_that_a_replica_has() =>
+        Operate(static block => block.Replace(" --cluster-durable", "", StringComparison.Ordinal));
+
     /// <summary>
     /// A client writes from the first section on. The backup must have every write that a replica has confirmed before it, and the cluster
     /// all of them in the end.
     /// </summary>
-    [Theory]
-    [InlineData(true)]
-    [InlineData(false)]
-    public void An_operator_loses_no_writes(bool isDurable)
+    private void Operate(Func<string, string> adapt)
     {
         IEnumerable<string> commands = Sections("docs/operations.md").SelectMany(static IEnumerable<string> (section) =>
             Heading(section) switch
@@ -74,7 +78,7 @@ public sealed partial class DocumentationTests : PageScene
                 "Stop all nodes" => ["touch stop; wait $writer || :", "verify acknowledged 2", .. Commands(section)],
                 _ => Commands(section),
             });
-        string output = Run(commands.Select(block => isDurable ? block : block.Replace(" --cluster-durable", "", StringComparison.Ordinal)));
+        string output = Run(commands.Select(adapt));
         Assert.Equal(2, output.Split("\n+ diff read ").Length - 1);
     }
 
