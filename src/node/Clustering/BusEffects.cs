@@ -44,8 +44,8 @@ internal sealed class BusEffects(
     /// <summary>Number of connections.</summary>
     public int LinkCount => _links.Count;
 
-    /// <summary>Bytes in their buffers.</summary>
-    public long LinkBytes => _links.Values.Sum(l => l.BufferedBytes);
+    /// <summary>Bytes in their buffers, and of the messages that wait to be put there.</summary>
+    public long LinkBytes => _links.Values.Sum(l => l.BufferedBytes) + pubSub.OutgoingBytes;
 
     /// <summary>Someone connected to the bus port.</summary>
     public void Accepted(Link link)

@@ -28,4 +28,18 @@ public sealed class MessageTests
         net.Run(20);
         Assert.Equal("*3\r\n$7\r\nmessage\r\n$4\r\nnews\r\n$5\r\nhello\r\n", clients[subscriber].Read());
     }
+
+    [Fact]
+    public void Messages_that_wait_for_the_end_of_a_transaction_count_as_memory_of_the_links()
+    {
+        var net = new NodeNet();
+        NetHost host = net.Add(7001);
+        net.Run(100);
+        NetClient client = host.Connect();
+        client.Run("MULTI");
+        client.Run($"PUBLISH news {new string('x', 1000)}");
+        client.Run("INFO memory");
+        Assert.Matches(@"mem_cluster_links:1\d{3}\r", client.Run("EXEC"));
+        Assert.Contains("mem_cluster_links:0\r", client.Run("INFO memory"), StringComparison.Ordinal);
+    }
 }

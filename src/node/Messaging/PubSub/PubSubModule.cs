@@ -87,7 +87,10 @@ public sealed class PubSubModule : IModule, IMessages, IDisposable
     }
 
     /// <summary>Memory of the channels, the subscriptions and the messages that wait.</summary>
-    public long MemoryBytes => _channels.MemoryBytes + (_outgoing?.Bytes ?? 0);
+    public long MemoryBytes => _channels.MemoryBytes + OutgoingBytes;
+
+    /// <summary>Bytes of the messages that wait to be handed to the cluster bus.</summary>
+    public long OutgoingBytes => _outgoing?.Bytes ?? 0;
 
     /// <summary>Lines of INFO stats.</summary>
     public void AddInfo(InfoText text)
