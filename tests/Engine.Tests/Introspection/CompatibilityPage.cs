@@ -69,8 +69,10 @@ internal sealed class CompatibilityPage
         Line("# Command compatibility");
         Line();
         Line("Hexad has the commands of Redis 8.8 and Valkey 9.1, with all their arguments. Replies, errors, keyspace notifications and");
-        Line("COMMAND output match Redis, or Valkey where only Valkey has a feature. The exceptions follow. This page is generated from the");
-        Line("command tables of a node and of the other servers. Those were built without the modules for JSON, filters and sketches, which");
+        Line("COMMAND output match Redis, or Valkey where only Valkey has a feature. The exceptions follow. "
+            + "This page is generated from the");
+        Line("command tables of a node and of the other servers. Those were built without the modules for JSON, "
+            + "filters and sketches, which");
         Line("come with Redis 8.8, so the counts of the other servers leave these commands out.");
         Line();
         Head("Server", "Commands", "With subcommands", "Supported by Hexad", "Missing");
