@@ -43,13 +43,17 @@ public sealed record Results(string Machine, IReadOnlyList<ServerFacts> Servers)
 /// </summary>
 public sealed class Report(Results results)
 {
-    private const int WorstInChart = 40, WorstRows = 10;
+    private const int WorstInChart = 40, WorstRows = 10, WorstSections = 5;
     private const string CommonSection = "get-and-set";
+    private static readonly string[] SectionHeader = ["section", "cases", "geometric mean of the lead", "worst case"];
     private readonly string[] _names = [.. results.Servers.Select(static s => s.Command.Name)];
     private readonly CaseResult[] _worstFirst = [.. results.Cases.OrderBy(static c => c.Lead?.Middle ?? double.MaxValue)];
     private readonly StringBuilder _page = new();
 
     private CaseResult[] Compared => [.. _worstFirst.Where(static c => c.Lead is not null && !c.Case.Section.HasSixNodes)];
+
+    private IEnumerable<string[]> Sections => Compared.GroupBy(static c => c.Case.Section.Name).OrderBy(Mean).Select(static g => (string[])
+        [g.Key, $"{g.Count()}", Marked(Mean(g)), $"{g.First().Case.Name}: {Marked(g.First().Lead!.Value.Middle)}"]);
 
     /// <summary>Writes the files; returns the tables.</summary>
     public string Write(string folder)
@@ -78,7 +82,7 @@ public sealed class Report(Results results)
         File.WriteAllText(Path.Combine(folder, "report.md"), _page.ToString());
         File.WriteAllText(Path.Combine(folder, "cases.md"), $"# All cases, worst first\n\nMeasured on {results.Machine}. "
             + "[Performance](../../docs/performance.md) explains the figures.\n\n"
-            + Markdown(Header(_names), _worstFirst.Select(c => Row(c, _names))));
+            + Markdown(Header(_names), _worstFirst.Select(c => Row(c, _names))) + "\n## Sections\n\n" + Markdown(SectionHeader, Sections));
         if (Compared.Length > 0) File.WriteAllText(Path.Combine(folder, "cases.svg"), Chart.Of(Compared, WorstInChart));
         Samples("load.csv", "case,server,cpu_us_per_call_in_each_round", Rounds(results.Cases));
         Samples("pipelines.csv", "case,server,cpu_us_per_call_in_each_round", Rounds(results.Pipelines));
@@ -95,13 +99,12 @@ public sealed class Report(Results results)
     private void CpuTables()
     {
         CaseResult[] compared = Compared;
-        IEnumerable<string[]> sections = compared.GroupBy(static c => c.Case.Section.Name).OrderBy(Mean).Select(static group => (string[])
-            [group.Key, $"{group.Count()}", Marked(Mean(group)), $"{group.First().Case.Name}: {Marked(group.First().Lead!.Value.Middle)}"]);
         CaseResult[] inProgram = [.. compared.Where(static c => !c.IsSystemBound)];
-        Table("summary", ["section", "cases", "geometric mean of the lead", "worst case"], sections,
+        Table("summary", SectionHeader, Sections.Take(WorstSections),
             Verdict(compared)
             + (inProgram.Length == 0 ? "." : $",\nand {Mean(inProgram):F2} in the {inProgram.Length} that system calls do not dominate.")
-            + $" No other server has the commands of {results.Cases.Count(static c => c.Lead is null)} more cases.");
+            + $" No other server has the commands of {results.Cases.Count(static c => c.Lead is null)} more cases."
+            + " The weakest sections:");
         Table("strings", Header(_names), results.Cases.Where(static c => c.Case.Section.Name == CommonSection).Select(c => Row(c, _names)));
         Table("worst", [.. Header(_names), "cause"], compared.Take(Math.Max(WorstRows, compared.Count(static c => c.Lead?.Middle < 1)))
             .Select(c => (string[])[.. Row(c, _names), c.Lead?.Low > 1 ? "" : c.Case.Cause]));
