@@ -136,7 +136,7 @@ public sealed class KeptFilesTests
         scene.Net.Run(1000);
         Assert.Equal(isHeir ? 0 : 2, scene[0].KeyCount());
         NetHost reader = hasLog ? Load(KeptLog(scene[0]))
-            : Load(new() { ["dump.rdb"] = scene[0].Disk[scene.Field(scene[0], "durability_kept_file")] });
+            : Load(new() { ["dump.rdb"] = scene[0].Disk[scene[0].Node.Replication.Kept.LastFile] });
         Assert.Equal(5, Family.Data(reader).Split('\n').Count(static line => line.StartsWith("0 key", StringComparison.Ordinal)));
     }
 
