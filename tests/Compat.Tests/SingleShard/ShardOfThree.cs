@@ -14,8 +14,16 @@ internal sealed class ShardOfThree : IDisposable
     /// <summary>Starts the nodes, which know nothing of each other yet.</summary>
     public ShardOfThree(Func<int, string[]>? optionsForPort = null)
     {
-        for (int i = 0; i < 3; i++) Start(optionsForPort);
-        foreach (ServerProcess node in _nodes) node.AwaitAnswer();
+        try
+        {
+            for (int i = 0; i < 3; i++) Start(optionsForPort);
+            foreach (ServerProcess node in _nodes) node.AwaitAnswer();
+        }
+        catch
+        {
+            Dispose();
+            throw;
+        }
     }
 
     public string Folder { get; } = Directory.CreateTempSubdirectory("hexad-single-shard-").FullName;
