@@ -19,7 +19,7 @@ internal sealed class Kubelet
     public Kubelet(k8s.Kubernetes client, PodNetwork network, string logs)
     {
         // The stories block threads of the pool while they wait for the API server.
-        ThreadPool.SetMinThreads(64, 64);
+        ThreadPool.SetMinThreads(16, 16);
         _watch = Task.Run(async () =>
         {
             await foreach ((WatchEventType change, V1Pod pod) in client.CoreV1.WatchListPodForAllNamespacesAsync(timeoutSeconds: 7200))

@@ -34,6 +34,8 @@ public sealed class ShapeStories
     {
         // No pod of the first revision ever starts.
         Assert.Equal(0, story.Submit("resources.requests.cpu=100").Code);
+        Assert.Equal(0, story.Submit("durable=true").Code);
+        story.Tenant.Kubectl("delete pod --selector=app=hexad");
         story.Upgrade("install 3 × 2 after a request that no machine meets", 3, 1, "durable=true");
         Assert.Equal(3, story.Pods.Keys.Count(pod => !story.Ask(pod, "FUNCTION", "LOAD", Library).IsError));
         story.Upgrade("grow to 4 × 2 during a rolling update", 4, 1, "config.maxmemory=500mb");
