@@ -3,11 +3,13 @@ using System.Collections.Generic;
 using System.IO;
 using System.Linq;
 using System.Net.Sockets;
+using System.Text;
 using System.Threading;
 using System.Threading.Tasks;
 
 using Hexad.Core;
 using Hexad.Options;
+using Hexad.Serving;
 using Hexad.Serving.Seam;
 
 using Xunit;
@@ -117,7 +119,7 @@ public sealed class IoThreadTests : TlsScene
 
             n.Note("began");
             for (; pumped < Pattern.Length; Thread.Yield()) n.Host.Pump();
-            n.Note(System.Text.Encoding.ASCII.GetString(bytes));
+            n.Note(Encoding.ASCII.GetString(bytes));
         };
         // The first and the third share a thread.
         using Stream first = Open(node, usesTls: false), second = Open(node, usesTls: false), third = Open(node, usesTls: false);
@@ -204,6 +206,21 @@ public sealed class IoThreadTests : TlsScene
         Assert.True(Pattern.AsSpan().SequenceEqual(Read(other, Pattern.Length)));
         await writing;
         Assert.Equal("closed ClosedByPeer", node.Next());
+    }
+
+    [Theory]
+    [InlineData("*2\r\n$3\r\nGET\r\n$5\r\nhello\r\n", "hello")]
+    [InlineData("*12\r\n$4\r\nMSET\r\n$10\r\n0123456789\r\n$1", "0123456789")]
+    [InlineData("*1\r\n$4\r\nPING\r\n$1\r\nx\r\n", "")]
+    [InlineData("*2\r\n$3\r\nGET\r\n$99999999999\r\nhello\r\n", "")]
+    [InlineData("*2\r\n$-3\r\nGET\r\n$5\r\nhello\r\n", "")]
+    [InlineData("GET hello\r\n", "")]
+    public void The_key_to_fetch_ahead_is_the_first_argument_or_none_wherever_the_bytes_end(string request, string key)
+    {
+        byte[] bytes = Encoding.ASCII.GetBytes(request);
+        Assert.Equal(key, Encoding.ASCII.GetString(Foresight.LikelyKey(bytes)));
+        for (int length = 0; length < bytes.Length; length++)
+            Assert.Contains(Encoding.ASCII.GetString(Foresight.LikelyKey(bytes.AsSpan(0, length))), (string[])["", key]);
     }
 
     private static void Reply(ScriptedNode node, Link link, ReadOnlySpan<byte> bytes)

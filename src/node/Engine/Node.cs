@@ -219,6 +219,9 @@ public sealed class Node : INode, IEngineCommands, IDisposable
     }
 
     /// <inheritdoc/>
+    public void Foresee(ReadOnlySpan<Arrival> arrivals) => Foresight.Fetch(arrivals);
+
+    /// <inheritdoc/>
     public void Drained(StepTime now, Link link)
     {
         Begin(now);
@@ -428,7 +431,8 @@ public sealed class Node : INode, IEngineCommands, IDisposable
     {
         byte[] copy = bytes.ToArray();
         // If the host read on, it could find the end of a client's input, and close the link before the kept request has its reply.
-        bool mayReadOn = !bytes.ContainsAnyExcept((byte)'\n') || link.Owner is Session { IsClient: false };
+        // And it could begin to relay later bytes by itself.
+        bool mayReadOn = (!bytes.ContainsAnyExcept((byte)'\n') && link.RelaysTo is null) || link.Owner is Session { IsClient: false };
         return Serving.LongScripts.Keeps(link, Take, mayReadOn ? copy.Length : int.MaxValue);
 
         void Take()

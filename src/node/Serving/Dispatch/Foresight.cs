@@ -29,7 +29,7 @@ public static class Foresight
     }
 
     /// <summary>The argument after the name, if the bytes begin like a request with short ones; else empty.</summary>
-    internal static ReadOnlySpan<byte> LikelyKey(ReadOnlySpan<byte> bytes)
+    public static ReadOnlySpan<byte> LikelyKey(ReadOnlySpan<byte> bytes)
     {
         // "*" count CRLF "$" length CRLF name CRLF "$" length CRLF key
         if (!TrySkipHeader(ref bytes, (byte)'*', out int count) || count < 2) return default;

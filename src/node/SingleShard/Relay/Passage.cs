@@ -177,6 +177,7 @@ internal sealed class Passage(NodeState node, ServingModule serving, PrimaryPort
         byte[] bytes = _kept.Waiting.ToArray();
         End();
         client.SetReading(node.Host, ReadingStop.Owner, true);
+        client.StaysOnLoop = false;
         serving.Sessions.Accept(client);
         if (relayed is not null && client.Owner is Session { IsClosing: false } session) port.Redelivery.Relayed(session, relayed);
         if (bytes.Length > 0) client.Owner!.Received(client, bytes);
@@ -232,6 +233,8 @@ internal sealed class Passage(NodeState node, ServingModule serving, PrimaryPort
         if (bytes.IsEmpty) return;
         Link to = Other(from);
         Send(to, bytes);
+        // Bytes that the host passes on by itself must not overtake those that a script has kept waiting.
+        if (from.RelaysTo is null && !serving.LongScripts.AnyKept) (from.RelaysTo, to.RelaysTo) = (to, from);
         if (to.Output.Length < MaxBufferedBytes) return;
         to.WantsDrained = true;
         from.SetReading(node.Host, ReadingStop.Owner, false);

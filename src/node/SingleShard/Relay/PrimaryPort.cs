@@ -43,6 +43,8 @@ public sealed class PrimaryPort(NodeState node, ServingModule serving, ClusterMo
         bool hasRoom = serving.Sessions.HasRoomFor(link, IsServing ? 1 : 2);
         var passage = new Passage(node, serving, this, link, ++_lastId);
         link.Owner = passage;
+        // A relayed client goes to a thread together with its connection to the primary.
+        link.StaysOnLoop = true;
         link.KeepAliveSeconds = node.Options.TcpKeepaliveSeconds;
         _passages.Add(passage.Id, passage);
         serving.Sessions.OtherLinks += 2;
