@@ -95,6 +95,16 @@ public sealed class DiagnosisTests
     }
 
     [Fact]
+    public void A_saturated_thread_is_named_with_the_option_that_relieves_it()
+    {
+        List<Patient> nodes = Patients(Sound);
+        (nodes[0], nodes[1]) = (nodes[0] with { ThreadPercent = 89 }, nodes[1] with { ThreadPercent = 97 });
+        Finding finding = Assert.Single(Find(nodes, []));
+        Assert.Equal("The thread that runs the commands of m2:2 is 97% busy.", finding.Problem);
+        Assert.Contains("raise io-threads (now 1)", finding.Remedy, StringComparison.Ordinal);
+    }
+
+    [Fact]
     public void A_bus_port_that_others_cannot_reach_is_named()
     {
         List<Patient> nodes = Patients(Sound);

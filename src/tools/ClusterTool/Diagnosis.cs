@@ -72,6 +72,9 @@ public sealed record Patient(
     /// <summary>The memory that counts against <c>maxmemory</c>.</summary>
     public long UsedBytes { get; init; }
 
+    /// <summary>How busy the thread that runs its commands has been in the last seconds, in percent; 0 if that is unknown.</summary>
+    public long ThreadPercent { get; init; }
+
     /// <summary>Whether any of its keys has an expiration time.</summary>
     public bool HasExpiringKeys { get; init; }
 
@@ -98,6 +101,7 @@ public sealed class Diagnosis(IReadOnlyList<Patient> nodes, IReadOnlyList<NodeVi
     private const int ClockToleranceMs = 500;
     private const double LoadTolerance = 0.25;
     private const double NearlyFull = 0.9;
+    private const int SaturatedPercent = 90;
     private const long FewKeys = 1000;
     private const int FewestVoters = 3;
 
@@ -108,7 +112,8 @@ public sealed class Diagnosis(IReadOnlyList<Patient> nodes, IReadOnlyList<NodeVi
     public List<Finding> Findings() =>
     [
         .. Durability(), .. missing.Select(Missing), .. BusPorts(), .. Slots(), .. Down(), .. OldKeys(), .. FewVoters(), .. Replicas(),
-        .. Outages.Findings(), .. Load(), .. Memory(), .. Clocks(), .. Logins(), .. Users(), .. OptionComparison.Findings(nodes, commands),
+        .. Outages.Findings(), .. Load(), .. Threads(), .. Memory(), .. Clocks(), .. Logins(), .. Users(),
+        .. OptionComparison.Findings(nodes, commands),
     ];
 
     /// <summary>What the loss of a zone or a machine would do.</summary>
@@ -275,6 +280,15 @@ public sealed class Diagnosis(IReadOnlyList<Patient> nodes, IReadOnlyList<NodeVi
             $"Master {heaviest.Address} has {heaviest.Keys} of {total} keys, {heaviest.Keys / share:F1} times its share.",
             "It runs out of memory or CPU time before the others.", commands.Tool($"rebalance {nodes[0].Address} {Option("by")} keys"));
     }
+
+    // A replica that loads its first data is as busy as it can be, and is reported for that.
+    private IEnumerable<Finding> Threads() =>
+        nodes.Where(static node => node.ThreadPercent >= SaturatedPercent && node.IsInStep).Select(node => new Finding(
+            $"The thread that runs the commands of {node.Address} is {node.ThreadPercent}% busy.",
+            "Calls wait for each other, and the node cannot take more of them.",
+            $"If {commands.Node(node.Host, node.Port, "SLOWLOG GET")} shows long calls, change those. If the machine has idle CPUs, raise "
+            + $"io-threads (now {node.Options.GetValueOrDefault("io-threads", "1")}) in the configuration file, and restart the node. "
+            + "Otherwise, add a shard."));
 
     /// <summary>A node that has just refused a write is a little below its limit again, because that request is gone.</summary>
     private IEnumerable<Finding> Memory()

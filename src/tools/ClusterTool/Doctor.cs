@@ -64,6 +64,7 @@ public sealed class Doctor(ClusterRequest request, ClusterLog log)
                 ?? InfoText.Field(info, "redis_version") ?? "",
             Users = UsersOf(node),
             UsedBytes = InfoText.Number(info, "used_memory") - InfoText.Number(info, "mem_not_counted_for_evict"),
+            ThreadPercent = InfoText.Number(info, "main_thread_cpu_percent"),
             HasExpiringKeys = InfoText.Databases(info).Exists(database => InfoText.KeyCount(info, database, "expires") > 0),
         };
     }

@@ -16,7 +16,7 @@ export function showNodes() {
       null, health(node), node.role === 'primary' && node.slots !== undefined ? count([...slotsIn(node.slots)].length) : '',
       count(figures.keys),
       bytes(figures.used_memory) + (Number(figures.maxmemory) > 0 ? ` of ${bytes(figures.maxmemory)}` : ''),
-      count(commandsOf(node) ?? figures.instantaneous_ops_per_sec), node.cpu === null ? '' : `${Math.round(node.cpu)} %`,
+      count(commandsOf(node) ?? figures.instantaneous_ops_per_sec), cpu(node),
       count(figures.connected_clients), replication(node),
     ], labels);
     const name = [node.name, zoneOf(node), node.isMyself ? 'this node' : '', version(figures)].filter(Boolean).join(', ');
@@ -55,6 +55,14 @@ function health(node) {
   if (node.health === 'joining') return ['joining', 'warn'];
   if (damageOf(node)) return [`${node.role}, ${damageOf(node)}`, 'bad'];
   return node.figures.loading === '1' ? [`${node.role}, loading its data`, 'warn'] : node.role;
+}
+
+// The CPU time is that of all threads, but only one of them runs commands.
+function cpu({ cpu: percent, figures }) {
+  if (percent === null) return '';
+  const text = `${Math.round(percent)} %`;
+  if (!(Number(figures.main_thread_cpu_percent) >= 90) || figures.loading === '1') return text;
+  return [`${text}, saturated: ${figures.io_threads_active === '1' ? 'add a shard' : 'raise io-threads or add a shard'}`, 'warn'];
 }
 
 function replication(node) {
