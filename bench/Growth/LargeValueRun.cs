@@ -37,7 +37,7 @@ internal sealed class LargeValueRun : IDisposable
     /// <summary>Whether every figure so far was within its bound.</summary>
     public bool IsBounded { get; private set; } = true;
 
-    /// <summary>The directory in which the snapshot of a value stays, so that the next run loads it instead of building it; or null.</summary>
+    /// <summary>The directory in which the snapshot of a value stays, so that the next run can load it; or null.</summary>
     public string? KeptFolder { get; init; }
 
     /// <summary>Prints one row of the table.</summary>

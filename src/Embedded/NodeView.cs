@@ -40,7 +40,7 @@ internal sealed record NodeView(HexadNode Node, NodeId Id, bool ServesSlots, ulo
             lost, OwnersOf(machine.Slots))
         {
             Primary = machine.Myself.Primary?.Id,
-            MayBeElected = asked.State.Options.MayFailOver,
+            MayBeElected = asked.State.Options.MayFailOver(),
         };
     }
 

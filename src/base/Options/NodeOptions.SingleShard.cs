@@ -39,9 +39,6 @@ public sealed partial class NodeOptions
     /// <summary>Whether keys are divided into hash slots, so that clients have to know the cluster.</summary>
     public bool IsSharded => ClusterEnabled && !ClusterSingleShard;
 
-    /// <summary>Whether this node may replace its primary without an operator.</summary>
-    public bool MayFailOver => !ClusterReplicaNoFailover && !(ClusterSingleShard && ReplicaPriority == 0);
-
     private string? SingleShardContradiction =>
         ClusterSingleShard && !ClusterEnabled ? "cluster-single-shard needs cluster-enabled yes"
         : !ClusterSingleShard && (PrimaryPort != 0 || SentinelPort != 0) ? "primary-port and sentinel-port need cluster-single-shard yes"

@@ -7,6 +7,7 @@
 using System;
 using System.Globalization;
 using System.Text;
+using Hexad.Cluster;
 using Hexad.Clustering;
 using Hexad.Core;
 using Hexad.Durability;
@@ -47,7 +48,7 @@ public sealed class DurableModule(NodeState node, ServingModule serving, Replica
 
     int IShardHost.TimeoutMs => node.Options.ClusterDurableTimeoutMs;
 
-    bool IShardHost.MayFailOver => node.Options.MayFailOver;
+    bool IShardHost.MayFailOver => node.Options.MayFailOver();
 
     bool IShardHost.HasPersistence => node.Options.AppendOnly || node.Options.Save.Rules.Length > 0;
 

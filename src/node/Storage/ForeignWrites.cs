@@ -69,7 +69,7 @@ public sealed class ForeignWrites(ServingModule serving, StorageModule storage, 
         return Refusal is null || _script.GoesOn ? null : "ERR " + StreamErrors.OneLine(Refusal);
     }
 
-    private static bool IsRestore(CommandRow row) => row.FullName is "restore" or "restore-asking";
+    private static bool IsRestore(CommandRow row) => row.Has(Traits.TakesPayload);
 
     private string? Restore(JsonSource source, CommandRow row, in Arguments call, int size)
     {

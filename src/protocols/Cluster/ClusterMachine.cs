@@ -413,10 +413,10 @@ public sealed class ClusterMachine
         (me.Port, me.TlsPort, me.BusPort) = (options.AnnouncedPort, options.AnnouncedTlsPort, options.AnnouncedBusPort);
         if (options.ClusterAnnounceIp is { Length: > 0 } announced) me.Address = announced;
         Announcement said = options.Announced;
-        bool flagged = me.MayBeElected == options.MayFailOver;
+        bool flagged = me.MayBeElected == options.MayFailOver();
         if (me.Announced == said && flagged) return;
         me.Announced = said;
-        if (!options.MayFailOver) me.Set(NodeFlags.NoFailover);
+        if (!options.MayFailOver()) me.Set(NodeFlags.NoFailover);
         else me.Clear(NodeFlags.NoFailover);
         _state.Save();
         _state.HealthDue = true;

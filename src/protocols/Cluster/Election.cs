@@ -59,7 +59,7 @@ internal sealed class Election(ClusterState state, SlotClaims claims, Ballot bal
     /// <summary>Whether this replica's data would let it stand if its primary failed now.</summary>
     public static bool IsEligible(ClusterState state)
     {
-        if (!state.Options.MayFailOver || state.Stopping || !state.Myself.IsReplica || state.Role.IsBound) return false;
+        if (!state.Options.MayFailOver() || state.Stopping || !state.Myself.IsReplica || state.Role.IsBound) return false;
         return HasFitData(state);
     }
 
@@ -187,7 +187,7 @@ internal sealed class Election(ClusterState state, SlotClaims claims, Ballot bal
             && primary.Slots.Count > 0
             && !state.Role.IsBound && state.Refusals.WhyNoElection(primary) is null
             && (primary.IsFailed || manual)
-            && (state.Options.MayFailOver || manual);
+            && (state.Options.MayFailOver() || manual);
     }
 
     private bool IsFit()

@@ -46,6 +46,11 @@ internal sealed class Inbox(
             failures.ReplicaReported(sender);
         }
 
+        HandleByType(link, sender, packet);
+    }
+
+    private void HandleByType(ClusterLink link, ClusterNode? sender, in BusPacket packet)
+    {
         switch (packet.Type)
         {
             case PacketType.Ping or PacketType.Meet:

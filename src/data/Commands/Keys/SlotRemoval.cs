@@ -12,7 +12,7 @@ public enum RemovalReport
     /// <summary>The caller reports and propagates whole slots, which takes constant time. Only Hexad nodes can repeat that.</summary>
     ByCaller,
 
-    /// <summary>Each key is reported as changed, and propagated as DEL, which every server and every reader of the log can repeat.</summary>
+    /// <summary>Each key is reported as changed, and propagated as DEL, which every server can repeat.</summary>
     EachKey,
 
     /// <summary>The same in place of the running command, and with a keyspace notification for each key.</summary>

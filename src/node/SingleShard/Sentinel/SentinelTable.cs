@@ -81,7 +81,7 @@ internal sealed class SentinelTable
     /// <summary>The HELP of a container.</summary>
     public void Help(ReplyWriter reply, string container) => HelpText.Write(reply, container.ToUpperInvariant(),
     [
-        .. SubcommandsOf(_rows[container])!.Where(static row => row.Name != "help").SelectMany(static row => (string[])
+        .. SubcommandsOf(_rows[container])!.Except([_rows[$"{container}|help"]]).SelectMany(static row => (string[])
         [
             row.Name.ToUpperInvariant() + (row.Group == Group.Sentinel && row.Syntax.Length > 0 ? " " + row.Syntax : ""),
             "    " + row.Summary,
