@@ -23,11 +23,14 @@ public class DashboardTests
         try
         {
             Outcome up = Shell.Run(SourceTree.Hexad, ["up", "--detach", "--dir", folder, "--port", Text(port)]);
-            Match dashboard = Regex.Match(up.Output, @"Dashboard: +http://127\.0\.0\.1:(\d+)/");
-            Assert.True(up.Code == 0 && dashboard.Success, up.ToString());
+            Assert.True(up.Code == 0 && Regex.IsMatch(up.Output, @"Dashboard: +http://127\.0\.0\.\d:\d+/"), up.ToString());
+
+            // The printed dashboard is one that survives the kill of the demo. The script uses that of the first node.
+            Outcome option = Shell.Run(SourceTree.Hexad, ["cli", "-p", Text(port), "CONFIG", "GET", "metrics-port"]);
+            string dashboard = option.Output.Split('\n')[1];
             for (int shard = 0; shard < 3; shard++)
                 Run(SourceTree.Hexad, "cli", "-h", $"127.0.0.{1 + shard}", "-p", Text(port + shard), "CONFIG", "SET", "hotkey-top-k", "10");
-            Run("node", Path.Combine(scripts, "dashboard.js"), SourceTree.Hexad, Text(port), dashboard.Groups[1].Value);
+            Run("node", Path.Combine(scripts, "dashboard.js"), SourceTree.Hexad, Text(port), dashboard);
         }
         finally
         {
