@@ -26,6 +26,7 @@ public sealed class ClusterNode : IDisposable
     private const int ReplicatePauseMs = 200;
     private readonly Credentials _credentials;
     private ClusterLog _log;
+    private (bool Exists, string Name)? _zoneOption;
     private Connection? _connection;
     private int _databases;
 
@@ -293,13 +294,16 @@ public sealed class ClusterNode : IDisposable
     public string Machine => MachineOption.Length > 0 ? MachineOption : Endpoint.Host;
 
     /// <summary>Its <c>availability-zone</c>; empty if it has none.</summary>
-    public string Zone => field ??= Option("availability-zone") ?? "";
+    public string Zone => ZoneOption.Name;
 
     /// <summary>Whether its server has that option.</summary>
-    public bool CanNameZone => Zone.Length > 0 || Option("availability-zone") is not null;
+    public bool CanNameZone => ZoneOption.Exists;
 
     /// <summary>Where it runs, as the other nodes see it: the user may have typed a host name, or the address of a proxy.</summary>
     public Location Location => new(Zone, MachineOption.Length > 0 ? MachineOption : KnownHost);
+
+    private (bool Exists, string Name) ZoneOption =>
+        _zoneOption ??= Option("availability-zone") is { } name ? (true, name) : (false, "");
 
     private string MachineOption => field ??= Option("cluster-machine") ?? "";
 
