@@ -61,7 +61,7 @@ public sealed class WaitTable(NodeState node, ServingModule serving, StorageModu
     /// <summary>The offset that replicas must reach to have the last write of a session.</summary>
     internal static ReplicationOffset OffsetOf(Session session) => new(Math.Max(0, session.WrittenTo));
 
-    /// <summary>Whether nobody can tell any more if the data has the last write of a session.</summary>
+    /// <summary>Whether it is unknown if the data still has the last write of a session.</summary>
     internal static bool IsInDoubt(Session session) => session.WrittenTo == Replaced;
 
     /// <summary>The data is replaced by that of another node, which may lack the writes of this one.</summary>

@@ -89,7 +89,7 @@ public sealed class NodeState
     public bool HasLostTerm { get; set; }
 
     /// <summary>
-    /// Whether this node of a single shard has no primary, and does not serve as one. It tells clients that it is a replica without a link.
+    /// Whether this node of a single shard has no primary, and does not serve as one. To clients, it is a replica without a link.
     /// </summary>
     public bool DisownsPrimaryRole { get; set; }
 

@@ -291,7 +291,7 @@ internal sealed class Election(ClusterState state, SlotClaims claims, Ballot bal
         else Explain("Waiting the delay before I can start a new failover.");
     }
 
-    /// <summary>How many siblings that may stand are preferred, have more, or have the same and the smaller id.</summary>
+    /// <summary>The number of eligible siblings that are preferred, have more, or have the same and the smaller id.</summary>
     private int MyRank()
     {
         int rank = 0;

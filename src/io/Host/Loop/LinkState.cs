@@ -58,7 +58,7 @@ internal sealed class LinkState
     /// <summary>The I/O thread that has the socket; null if the loop has it. The properties below are about that case.</summary>
     internal ThreadPort? Port { get; set; }
 
-    /// <summary>Whether the thread was last told to read.</summary>
+    /// <summary>Whether the last order to the thread was to read.</summary>
     internal bool ThreadReads { get; set; }
 
     /// <summary>Whether something is to be done when lent output has been sent.</summary>
@@ -73,7 +73,7 @@ internal sealed class LinkState
     /// <summary>Whether input or its end waits until the node reads again.</summary>
     internal bool HasHeldInput => HasHeldEnd || Link!.HeldInput is { IsEmpty: false };
 
-    /// <summary>Whether the thread has been told to give the socket back.</summary>
+    /// <summary>Whether the thread has been ordered to give the socket back.</summary>
     internal bool IsRecalled { get; set; }
 }
 

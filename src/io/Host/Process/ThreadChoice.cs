@@ -7,7 +7,7 @@ namespace Hexad.Host.Process;
 
 /// <summary>
 /// The number of threads of a node: <c>io-threads</c>, or else an environment variable. With that, a suite of tests runs on threads
-/// whoever writes the configurations of its servers.
+/// although it writes the configurations of its servers itself.
 /// </summary>
 internal static class ThreadChoice
 {

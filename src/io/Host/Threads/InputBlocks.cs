@@ -48,7 +48,7 @@ internal sealed class InputBlocks
         return false;
     }
 
-    /// <summary>Bytes have been put into the room. They are needed until so many notices have been released.</summary>
+    /// <summary>Bytes have been put into the room. They are needed until this number of notices has been released.</summary>
     internal void Advance(int length, long notices)
     {
         Used += length;

@@ -10,7 +10,7 @@ using Hexad.Wire;
 namespace Hexad.Host.Threads;
 
 /// <summary>
-/// An I/O thread: it owns some connections, and has an epoll of its own. An iteration:
+/// An I/O thread: it owns some connections, and has a separate epoll. An iteration:
 /// <code>
 ///   wait ─▶ orders ─▶ send ─▶ publish the receipts ─▶ receive ─▶ publish the input
 /// </code>
@@ -21,7 +21,7 @@ internal sealed class IoThread
 {
     private const int RingItems = 1024;
 
-    // After so many reads the node gets them, and works while the next ones are read.
+    // After this number of reads the node gets them, and works while the next ones are read.
     private const int ReadsAtOnce = 64;
     private const int KeptBytes = 1024 * 1024;
 

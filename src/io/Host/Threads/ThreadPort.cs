@@ -40,7 +40,7 @@ internal sealed class ThreadPort(int number, IoThread thread)
         (_markedOrder, _bytesSinceMark) = (Orders.Added, 0);
     }
 
-    /// <summary>The thread is behind until it has carried out so many orders.</summary>
+    /// <summary>The thread is behind until it has carried out this number of orders.</summary>
     internal void Await(long orders) => _awaitedOrder = Math.Max(_awaitedOrder, orders);
 
     /// <summary>Shows the thread its orders, and which notices have been taken.</summary>

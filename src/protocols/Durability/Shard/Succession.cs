@@ -154,7 +154,7 @@ internal sealed class Succession(ShardState state, LocalNode local, IShardHost h
         return ($"Too few voters answer: waiting for {local.Names(silent)}. {Remedy}", silent);
     }
 
-    // Only its options keep it from standing.
+    // Only its options keep it from being eligible.
     private bool IsBarred(NodeId node) => node != Record.Primary && Recent(node) is { Life.IsNone: false } report
         && !report.Has(MessageTraits.Eligible | MessageTraits.LastResort | MessageTraits.Stopping | MessageTraits.Unfit);
 
@@ -174,8 +174,8 @@ internal sealed class Succession(ShardState state, LocalNode local, IShardHost h
     private bool LacksData() =>
         Record.Mode == ShardMode.Starting && Record.Primary != local.Myself && !Record.IsInSync(Me) && !routing.HasFitData();
 
-    // The member with the healthiest disk stands first, and then the one that priority prefers. Among equals it is the furthest, so that
-    // the others can continue its stream. Every wait ends, since that member may be unable to win.
+    // The member with the healthiest disk is the first candidate, and then the one that priority prefers. Among equals it is the furthest,
+    // so that the others can continue its stream. Every wait ends, since that member may be unable to win.
     private bool DefersTo(Member sibling, long waitedMs)
     {
         if (Recent(sibling.Node) is not { } report)
