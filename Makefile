@@ -55,11 +55,10 @@ demo:
 	@out/hexad up --durable
 
 test:
-	@scripts/prepare build test
+	@scripts/prepare build
 	@scripts/run-tests
 
 test-all: lint
-	@scripts/prepare build test
 	@scripts/run-tests --long
 
 test-kubernetes:
@@ -77,7 +76,7 @@ test-packages: dist
 
 lint:
 	@scripts/prepare build format
-	@DOTNET_TieredPGO=0 dotnet build Hexad.slnx -c Release -v quiet -clp:ErrorsOnly
+	@DOTNET_TieredPGO=0 dotnet build Hexad.slnx -c Release -v quiet -clp:ErrorsOnly -p:RunAnalyzers=true
 	@scripts/format --check
 
 format:

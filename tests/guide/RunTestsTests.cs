@@ -11,10 +11,12 @@ public sealed class RunTestsTests : IDisposable
     private const string Tree = """
         mkdir -p scripts stand-ins src gen
         cp "$0/scripts/run-tests" "$0/scripts/build" scripts
-        touch Directory.Build.props BannedSymbols.txt global.json .editorconfig src/Get.cs src/Set.cs stand-ins/gcc
+        touch Directory.Build.props Directory.Build.targets BannedSymbols.txt global.json .editorconfig src/Get.cs src/Set.cs stand-ins/gcc
+        printf '#!/bin/sh\ntouch prepared\n' >scripts/prepare
         cat >stand-ins/dotnet <<'END'
         #!/bin/sh
         echo "$1 $2" >>calls
+        [ ! -e $1.fails ] || exit 1
         if [ $1 = publish ]; then install -D /bin/true out/hexad; fi
         END
         for name in Architecture Wire Host Aspire; do
@@ -22,16 +24,17 @@ public sealed class RunTestsTests : IDisposable
             mkdir -p $folder/bin/Release/net10.0
             echo xunit.v3 >$folder/$name.Tests.csproj
             echo "$folder/$name.Tests.csproj" >>Hexad.slnx
-            echo "class Only${name}Tests, class SharedTests" >$folder/Tests.cs
+            echo "class Only${name}Tests, class SharedTests { void A_bug }" >$folder/Tests.cs
             cat >$folder/bin/Release/net10.0/Hexad.$name.Tests <<END
         #!/bin/sh
         echo "$name on \${HEXAD_BINARY#\$PWD/}: \$*" >>calls
         if [ -e $name.crashes ]; then kill -9 \$\$; fi
+        if [ -e $name.says ]; then exec cat $name.says; fi
         echo 'Total: 2, Errors: 0, Failed: 0, Skipped: 0, Not Run: 0'
         END
         done
         echo SourceTree'.'Hexad >>tests/Host.Tests/Tests.cs
-        chmod 755 stand-ins/* tests/*/bin/Release/net10.0/*
+        chmod 755 scripts/prepare stand-ins/* tests/*/bin/Release/net10.0/*
         """;
 
     private readonly string _folder = Directory.CreateTempSubdirectory("hexad-run-tests-").FullName;
@@ -52,40 +55,84 @@ public sealed class RunTestsTests : IDisposable
     [InlineData("rm src/Get.cs")]
     public void The_native_program_is_tested_only_while_it_is_current(string change)
     {
-        Assert.Matches(@"^publish .*\nbuild Hexad.slnx\n(?s:.*)Host on out/hexad", Calls("run"));
+        Assert.Matches(@"^build Hexad.slnx\n(?s:.*)publish (?s:.*)Host on out/hexad", Calls("run; test -e prepared"));
         Assert.Matches(@"^build tests/Host.Tests/\S+\nHost on out/hexad", Calls("run Host"));
         Assert.Matches(@"\nbuild src/Hexad\nHost on src/Hexad/bin/", Calls($"{change}; run Host"));
-        Assert.StartsWith("publish ", Calls("run"), StringComparison.Ordinal);
-        Assert.StartsWith("build Hexad.slnx", Calls("run"), StringComparison.Ordinal);
+        Assert.Contains("publish ", Calls("run"));
+        Assert.DoesNotContain("publish ", Calls("run"));
     }
 
     [Fact]
-    public void A_build_keeps_a_release() => Assert.StartsWith("publish ", Calls("mkdir -p out/dist; run; test -d out/dist"));
+    public void A_program_that_was_built_without_a_linker_is_outdated_when_there_is_one() => Calls("""
+        mkdir few
+        for name in dirname find sha256sum sort cat mktemp rm install; do ln -s $(command -v $name) few; done
+        ln -s ../stand-ins/dotnet few
+        PATH=$PWD/few scripts/build
+        PATH=$PWD/few scripts/build --is-current
+        ! PATH=$PWD/stand-ins:$PATH scripts/build --is-current
+        """);
+
+    [Theory]
+    [InlineData("build")]
+    [InlineData("publish")]
+    public void A_build_that_fails_ends_the_run(string verb)
+    {
+        Outcome outcome = Play($"touch {verb}.fails; run");
+        Assert.Equal(1, outcome.Code);
+        Assert.EndsWith("\n0 passed, 1 failed, 0 skipped\n", outcome.Output, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public void A_build_keeps_a_release() => Assert.Contains("publish ", Calls("mkdir -p out/dist; run; test -d out/dist"));
 
     [Theory]
     [InlineData("Wire", false)]
     [InlineData("--long Wire", true)]
     [InlineData("OnlyWireTests", true)]
+    [InlineData("Wire OnlyWireTests", true)]
     public void Long_tests_run_on_request(string arguments, bool run) => Assert.Equal(run, !Calls($"run {arguments}").Contains("=long"));
 
-    [Fact]
-    public void A_name_that_matches_nothing_is_refused_before_the_build()
+    [Theory]
+    [InlineData("Wire", false)]
+    [InlineData("OnlyWireTests", true)]
+    public void Tests_of_packages_run_on_request(string name, bool run) => Assert.Equal(run, !Calls($"run {name}").Contains("=packages"));
+
+    [Theory]
+    [InlineData("MisspeltTests")]
+    [InlineData("SharedTests.Misspelt")]
+    public void A_name_that_matches_nothing_is_refused_before_the_build(string name)
     {
-        Outcome outcome = Play("run Wire MisspeltTests");
+        Outcome outcome = Play($"run Wire {name}");
         Assert.Equal((2, ""), (outcome.Code, File.ReadAllText(Path.Combine(_folder, "calls"))));
-        Assert.Contains("no test program or class \"MisspeltTests\"", outcome.Error);
+        Assert.Contains($"no test program, class or test \"{name}\"", outcome.Error);
     }
 
     [Theory]
-    [InlineData("Wire")]
-    [InlineData("Host")]
-    [InlineData("Aspire")]
-    public void A_program_that_crashes_fails_the_run(string name)
+    [InlineData("touch Wire.crashes")]
+    [InlineData("touch Host.crashes")]
+    [InlineData("touch Aspire.crashes")]
+    [InlineData("touch Host.says")]
+    [InlineData("echo Total: 0 >Host.says")]
+    public void A_program_that_crashes_ends_early_or_runs_no_test_fails_the_run(string fault)
     {
-        Outcome outcome = Play($"touch {name}.crashes; run");
+        Outcome outcome = Play($"{fault}; run");
         Assert.Equal(1, outcome.Code);
         Assert.EndsWith("\n8 passed, 1 failed, 0 skipped\n", outcome.Output, StringComparison.Ordinal);
     }
+
+    [Fact, Trait("length", "long")]
+    public void A_source_that_is_put_back_with_its_old_time_is_compiled() => Calls("""
+        rm global.json Directory.Build.*; mkdir project; cd project
+        cp "$0/Directory.Build.targets" .
+        echo '<Project Sdk="Microsoft.NET.Sdk"><PropertyGroup><TargetFramework>net10.0</TargetFramework></PropertyGroup></Project>' \
+            >A.csproj
+        for name in Changed Restored; do
+            echo "class ${name}Source;" >Source.cs
+            touch -d 2001-01-01 Source.cs
+            dotnet build --disable-build-servers -p:RunAnalyzers=false
+            grep ${name}Source bin/Debug/net10.0/A.dll
+        done
+        """);
 
     private string Calls(string commands)
     {
@@ -96,5 +143,5 @@ public sealed class RunTestsTests : IDisposable
 
     private Outcome Play(string commands) => Shell.Run("env",
         ["-C", _folder, "-u", SourceTree.BinaryVariable, "sh", "-ec",
-        $"run() {{ : >calls; PATH=$PWD/stand-ins:$PATH scripts/run-tests \"$@\"; }}\n{commands}", SourceTree.Root]);
+        $"run() {{ : >calls; PATH=$PWD/stand-ins:$PATH scripts/run-tests \"$@\"; }}\n{commands}", SourceTree.Root], limitMs: 240_000);
 }
