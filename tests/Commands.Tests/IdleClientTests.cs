@@ -38,6 +38,24 @@ public sealed class IdleClientTests
     }
 
     [Fact]
+    public void A_client_is_not_idle_while_it_takes_a_long_reply_but_when_it_has_stopped()
+    {
+        TestClient client = _clients[0];
+        client.Run("SETRANGE long 100000 x");
+        client.Run("CONFIG SET timeout 2");
+        client.Send(TestClient.Encode("GET", "long"));
+        for (int second = 0; second < 5; second++)
+        {
+            client.Link.Output.Consume(1000);
+            _node.Pass(1_000);
+        }
+
+        Assert.False(client.IsClosed);
+        _node.Pass(1_500);
+        Assert.True(client.IsClosed);
+    }
+
+    [Fact]
     public void What_a_quiet_client_is_sent_is_counted()
     {
         _clients[1].Run("SUBSCRIBE news");

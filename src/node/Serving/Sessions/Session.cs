@@ -188,7 +188,7 @@ public sealed class Session : ILinkOwner
     /// <summary>When it connected.</summary>
     public MonotonicMs CreatedAt { get; }
 
-    /// <summary>When it last sent something.</summary>
+    /// <summary>When it last sent something, or took a part of a long reply.</summary>
     public MonotonicMs LastActive { get; set; }
 
     /// <summary>Where the replication stream stood after its last write (WAIT); negative before the first.</summary>
@@ -259,6 +259,8 @@ public sealed class Session : ILinkOwner
         _node.Statistics.BytesOut += Link.Output.Sent - _countedOutput;
         _node.Statistics.WritesProcessed += Link.Output.SendCount - _countedSends;
         (_countedOutput, _countedSends) = (Link.Output.Sent, Link.Output.SendCount);
+        // As Redis: a client is not idle while it takes a long reply.
+        if (IsClient && !Link.Output.IsEmpty) LastActive = _node.Now.Monotonic;
         return true;
     }
 
