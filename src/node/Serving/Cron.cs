@@ -205,7 +205,7 @@ public sealed class Cron(NodeState node, ServingModule serving) : IModule, ITick
     {
         _nextSample = node.Now.Monotonic + SampleEveryMs;
         serving.Eviction.Measure();
-        node.Statistics.Sample(node.Now.Monotonic, node.Host.BusyTicks());
+        node.Statistics.Sample(node.Now.Monotonic, node.Host.CpuTicks());
         serving.ClientMemory.Enforce();
     }
 }

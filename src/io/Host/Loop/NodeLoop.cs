@@ -117,10 +117,7 @@ public sealed class NodeLoop : IHost, IDisposable
     public MonotonicMs ReadClock(MonotonicMs estimate) => new(Clock.GetTimestamp() / (Clock.TimestampFrequency / 1000));
 
     /// <inheritdoc/>
-    public long CpuTicks() => HostFacts.ThreadCpuNs();
-
-    /// <inheritdoc/>
-    public long BusyTicks() => Platform.IsNative ? HostFacts.ThreadCpuNs() : 0;
+    public long CpuTicks() => HostFacts.ThreadCpuNs(_sockets);
 
     /// <inheritdoc/>
     public void Pump()

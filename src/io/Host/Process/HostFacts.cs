@@ -4,6 +4,7 @@ using System.Security.Cryptography;
 
 using Hexad.Core;
 using Hexad.Host.Native;
+using Hexad.Host.Sockets;
 using Hexad.Serving.Seam;
 
 namespace Hexad.Host.Process;
@@ -46,8 +47,9 @@ public sealed class HostFacts(
     /// <summary>The resident memory of the process.</summary>
     public static long ResidentBytes() => Platform.IsNative ? LinuxProcess.ResidentBytes() : PortableProcess.Usage().ResidentBytes;
 
-    /// <summary>The CPU time that this thread has used, in nanoseconds. The portable host knows only the time that has passed.</summary>
-    public static long ThreadCpuNs() => Platform.IsNative ? LinuxProcess.ThreadCpuNs() : HostClock.Monotonic.GetTimestamp();
+    /// <summary>The CPU time of this thread in nanoseconds. The portable host counts all time but its waits for sockets.</summary>
+    public static long ThreadCpuNs(SocketLayer sockets) =>
+        Platform.IsNative ? LinuxProcess.ThreadCpuNs() : HostClock.Monotonic.GetTimestamp() - ((PortableSockets)sockets).WaitedNs;
 
     /// <summary>Raises the limit of open files as far as the system allows; the limit that holds after it.</summary>
     public static long RaiseFileLimit(long wanted) => Platform.IsNative ? LinuxProcess.RaiseFileLimit(wanted) : PortableProcess.FileLimit;

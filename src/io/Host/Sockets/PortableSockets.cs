@@ -4,6 +4,7 @@ using System.Net;
 using System.Net.Sockets;
 
 using Hexad.Host.Native;
+using Hexad.Host.Process;
 using Hexad.Wire;
 
 namespace Hexad.Host.Sockets;
@@ -33,6 +34,9 @@ public sealed class PortableSockets : SocketLayer
         _wakeStart = new Socket(AddressFamily.InterNetwork, SocketType.Dgram, ProtocolType.Udp) { Blocking = false };
         _wakeStart.Connect(_wakeEnd.LocalEndPoint!);
     }
+
+    /// <summary>The time that all calls of <see cref="Wait"/> have taken.</summary>
+    internal long WaitedNs { get; private set; }
 
     /// <inheritdoc/>
     public override int Listen(in SocketAddress address, int backlog, Action prepare)
@@ -236,7 +240,9 @@ public sealed class PortableSockets : SocketLayer
         var writers = new List<Socket>(_writers);
         // Windows reports a connect that has failed only as an error.
         var failed = new List<Socket>(_writers);
+        long began = HostClock.Monotonic.GetTimestamp();
         Socket.Select(readers, writers, failed, timeoutMs < 0 ? -1 : (int)Math.Min(timeoutMs * 1000L, int.MaxValue));
+        WaitedNs += HostClock.Monotonic.GetTimestamp() - began;
         _ready.Clear();
         WasWoken = false;
         writers.AddRange(failed);

@@ -21,13 +21,10 @@ public interface IHost
     MonotonicMs ReadClock(MonotonicMs estimate) => estimate;
 
     /// <summary>
-    /// The CPU time of this thread in nanoseconds, only for statistics: unlike <see cref="Ticks"/>, it stands still while another thread
-    /// has the CPU.
+    /// The CPU time of this thread in nanoseconds, only for statistics: unlike <see cref="Ticks"/>, it stands still while the node waits
+    /// for input and, if the host can tell, while another thread has the CPU.
     /// </summary>
     long CpuTicks() => Ticks();
-
-    /// <summary>The same, but always 0 on a host that cannot tell work from waiting.</summary>
-    long BusyTicks() => 0;
 
     /// <summary>
     /// Fills a buffer with random bytes that nobody can predict, for passwords (ACL GENPASS). The numbers of the node's own generator can
