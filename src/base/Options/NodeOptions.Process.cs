@@ -133,7 +133,7 @@ public sealed partial class NodeOptions
     public partial bool DisableHugePages { get; set; }
 
     [Option("server_cpulist", null, Alias = "server-cpulist",
-        Help = "CPUs that the main thread may use, such as 0-3 or 0,2. Empty means all.")]
+        Help = "CPUs that the main thread and the I/O threads may use, such as 0-3 or 0,2. Empty means all.")]
     public partial string? ServerCpuList { get; set; }
 
     [Option("bio_cpulist", null, Alias = "bio-cpulist",
