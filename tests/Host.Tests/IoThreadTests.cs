@@ -8,6 +8,7 @@ using System.Threading;
 using System.Threading.Tasks;
 
 using Hexad.Core;
+using Hexad.Host.Threads;
 using Hexad.Options;
 using Hexad.Serving;
 using Hexad.Serving.Seam;
@@ -182,6 +183,87 @@ public sealed class IoThreadTests : TlsScene
         }
     }
 
+    [Fact]
+    public void A_request_wakes_the_loop_when_receipts_have_just_filled_the_ring()
+    {
+        using ScriptedNode node = Listen(usesTls: false);
+        Stream[] clients = [.. Enumerable.Range(0, 2 * IoThread.RingItems / ThreadedLinks.MaxLoans).Select(_ => Open(node, false))];
+        foreach (Stream client in clients) Echo(client);
+        node.Do(n =>
+        {
+            foreach (Link link in _links)
+            {
+                // Each byte gets its own segment, and so its own loan and receipt.
+                for (int i = 0; i < ThreadedLinks.MaxLoans; i++)
+                {
+                    link.Output.Reserve(1024 * 1024);
+                    link.Output.Advance(1);
+                }
+
+                n.Send(link);
+            }
+        });
+        foreach (Stream client in clients) Read(client, ThreadedLinks.MaxLoans);
+        Echo(clients[0]);
+        foreach (Stream client in clients) client.Dispose();
+    }
+
+    [Fact]
+    public void Clients_that_fill_all_blocks_take_turns_with_the_others_on_their_thread()
+    {
+        using ScriptedNode node = Listen(usesTls: false);
+        var reads = new Dictionary<Link, int>();
+        node.OnReceivedInPlace = (n, link, _) =>
+        {
+            if (link == _links[0]) n.Note($"{reads.Values.Max()}");
+            reads[link] = reads.GetValueOrDefault(link) + 1;
+        };
+        Stream[] clients = [.. Enumerable.Range(0, 32).Select(_ => Open(node, usesTls: false))];
+        node.InOneWake(() =>
+        {
+            // Every other connection is on the first one's thread.
+            for (int i = 2; i < clients.Length; i += 2)
+            {
+                Socket socket = ((NetworkStream)clients[i]).Socket;
+                socket.Blocking = false;
+                socket.Send(Pattern, SocketFlags.None, out _);
+            }
+
+            clients[0].WriteByte(1);
+        });
+        // Two reads were on their way, and two more can pass while the request waits for its turn and for the node.
+        Assert.InRange(int.Parse(node.Next()), 1, 4);
+        foreach (Stream client in clients) client.Dispose();
+    }
+
+    [Fact]
+    public void A_call_takes_one_iteration_of_the_loop_also_while_another_client_does_not_read()
+    {
+        const int Calls = 200;
+        using ScriptedNode node = Listen(usesTls: false);
+        using Stream stuck = Open(node, usesTls: false), client = Open(node, usesTls: false);
+        int withoutCause = 0;
+        (long Stuck, long Client) before = default;
+        node.Do(n =>
+        {
+            Reply(n, _links[0], Pattern);
+            n.OnEndBatch = _ =>
+            {
+                (long, long) now = (_links[0].Output.Sent, _links[1].Output.Written);
+                if (now == before) withoutCause++;
+                before = now;
+            };
+        });
+        for (int i = 0; i < Calls; i++) Echo(client);
+        node.Do(n =>
+        {
+            n.Host.Close(_links[0], CloseMode.Now);
+            n.Note($"{withoutCause}");
+        });
+        // A bell that is rung just as the loop finds the work by itself wakes it once more.
+        Assert.InRange(int.Parse(node.Next()), 0, Calls / 10);
+    }
+
     [Theory]
     [InlineData(false)]
     [InlineData(true)]
@@ -227,6 +309,12 @@ public sealed class IoThreadTests : TlsScene
     {
         link.Output.Write(bytes);
         node.Send(link);
+    }
+
+    private static void Echo(Stream client)
+    {
+        client.WriteByte(7);
+        Assert.Equal(7, client.ReadByte());
     }
 
     private static byte[] Read(Stream stream, int count)

@@ -1,4 +1,5 @@
 using System;
+using System.IO;
 using System.Linq;
 using System.Net.Sockets;
 using System.Text;
@@ -13,7 +14,7 @@ namespace Hexad.Host.Tests;
 /// <summary>The real program with <c>io-threads</c>.</summary>
 public sealed class ThreadedServerTests
 {
-    private readonly int _port = FreePorts.Take();
+    private readonly int _port = FreePorts.Take(2);
 
     [Fact]
     public void Clients_on_threads_meet_limits_pauses_scripts_replicas_and_the_shutdown_as_on_one()
@@ -26,6 +27,7 @@ public sealed class ThreadedServerTests
             Call(admin, "INFO threads"));
         Assert.Contains(" io-thread=2 ", Call(other, "CLIENT INFO"), StringComparison.Ordinal);
 
+        MetricsShowTheThreads();
         ScriptIsKilled(admin, other);
         OutputLimitCountsWhatIsLent(admin);
         ReplicaReturns(admin);
@@ -49,6 +51,16 @@ public sealed class ThreadedServerTests
         server.Expect("keep to one thread");
         using Socket client = Connect();
         Assert.Contains("io_threads_active:0", Call(client, "INFO server"), StringComparison.Ordinal);
+    }
+
+    private void MetricsShowTheThreads()
+    {
+        using var reader = new StreamReader(new NetworkStream(ScriptedNode.Client("127.0.0.1", _port + 1), ownsSocket: true));
+        reader.BaseStream.Write("GET /metrics HTTP/1.1\r\nHost: 127.0.0.1\r\nConnection: close\r\n\r\n"u8);
+        string page = reader.ReadToEnd();
+        Assert.Contains("\nhexad_io_thread_clients{thread=\"2\"} 1\n", page, StringComparison.Ordinal);
+        Assert.Contains("\nredis_config_io_threads 3\n", page, StringComparison.Ordinal);
+        Assert.Matches(@"\nhexad_main_thread_cpu_percent \d+\n", page);
     }
 
     private void ScriptIsKilled(Socket admin, Socket other)
@@ -83,7 +95,8 @@ public sealed class ThreadedServerTests
     private ServerUnderTest Start(string host)
     {
         var server = new ServerUnderTest(null, ("HEXAD_HOST", host), "server", "--port", $"{_port}", "--bind", "127.0.0.1", "--save", "",
-            "--io-threads", "3", "--busy-reply-threshold", "10", "--repl-diskless-sync-delay", "0", "--dbfilename", $"threads-{_port}.rdb");
+            "--io-threads", "3", "--busy-reply-threshold", "10", "--repl-diskless-sync-delay", "0", "--dbfilename", $"threads-{_port}.rdb",
+            "--metrics-port", $"{_port + 1}");
         server.Expect("Ready to accept");
         return server;
     }

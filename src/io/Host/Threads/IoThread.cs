@@ -19,7 +19,7 @@ namespace Hexad.Host.Threads;
 /// </summary>
 internal sealed class IoThread
 {
-    private const int RingItems = 1024;
+    internal const int RingItems = 1024;
 
     // After this number of reads the node gets them, and works while the next ones are read.
     private const int ReadsAtOnce = 64;
@@ -30,7 +30,7 @@ internal sealed class IoThread
     private readonly Thread _thread;
     private readonly SegmentPool _pool = new();
     private readonly ReadySocket[] _ready = new ReadySocket[256];
-    private readonly Queue<ThreadConnection> _toReceive = [];
+    private readonly List<ThreadConnection> _toReceive = [];
     private readonly List<ThreadConnection> _toSend = [];
     private ThreadConnection?[] _bySocket = new ThreadConnection?[64];
     private byte[]? _encrypted, _relayed;
@@ -89,11 +89,14 @@ internal sealed class IoThread
         return Notices.Added;
     }
 
+    /// <summary>The node's thread waits for a receipt that has been added.</summary>
+    internal void Hasten() => _hasUrgent = true;
+
     internal void ListToReceive(ThreadConnection connection)
     {
         if (connection.IsListedToReceive || !connection.WantsToReceive) return;
         connection.IsListedToReceive = _hasMoreInput = true;
-        _toReceive.Enqueue(connection);
+        _toReceive.Add(connection);
     }
 
     internal void ListToSend(ThreadConnection connection)
@@ -182,6 +185,9 @@ internal sealed class IoThread
                 connection.Lend(order);
                 if (!connection.AwaitsRoom) ListToSend(connection);
                 break;
+            case OrderKind.WakeAtReceipt:
+                connection.WakeAtReceipt();
+                break;
             case OrderKind.StopReading or OrderKind.ResumeReading:
                 connection.IsReading = order.Kind == OrderKind.ResumeReading;
                 ListToReceive(connection);
@@ -194,17 +200,18 @@ internal sealed class IoThread
         }
     }
 
-    // Each connection is read once. Those that must wait for the node stay in the queue.
+    // Each connection is read once. Those that must wait for the node come first the next time: a few busy ones can fill all blocks.
     private void Receive()
     {
         _hasMoreInput = false;
-        for (int left = _toReceive.Count, reads = 0; left > 0; left--)
+        int listed = _toReceive.Count, waiting = 0;
+        for (int i = 0, reads = 0; i < listed; i++)
         {
-            ThreadConnection connection = _toReceive.Dequeue();
+            ThreadConnection connection = _toReceive[i];
             bool isWanted = connection.WantsToReceive, isRelay = connection.Partner is not null;
             if (isWanted && !isRelay && (connection.IsAhead(_released) || !Blocks.TryMakeRoom(_released)))
             {
-                _toReceive.Enqueue(connection);
+                _toReceive[waiting++] = connection;
                 continue;
             }
 
@@ -215,11 +222,14 @@ internal sealed class IoThread
             ListToReceive(connection);
             if (++reads % ReadsAtOnce == 0) Publish();
         }
+
+        _toReceive.RemoveRange(waiting, listed - waiting);
     }
 
+    // A ring can be full of receipts, for which the node has not been woken.
     private void Publish()
     {
-        if (!(Notices.Publish() | Orders.Release())) return;
+        if (!(Notices.Publish() | Orders.Release() | Notices.HasOverflow)) return;
         _nodeBell.Ring(_hasUrgent || Notices.HasOverflow);
         _hasUrgent &= Notices.HasOverflow;
     }

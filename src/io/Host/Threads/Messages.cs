@@ -1,7 +1,7 @@
 // What the node's thread and an I/O thread say to each other.
 //
-//   Adopt ─▶ ( Send | StopReading | ResumeReading )* ─▶ Close | Recall         orders, for one socket
-//            ( Received | Sent )* ─▶ InputEnded? ─▶ Failed? ─▶ Returned?       notices; each Send gets one Sent, also after Close
+//   Adopt ─▶ ( Send | WakeAtReceipt | StopReading | ResumeReading )* ─▶ Close | Recall    orders, for one socket
+//            ( Received | Sent )* ─▶ InputEnded? ─▶ Failed? ─▶ Returned?                  notices; each Send gets one Sent, also after Close
 //
 // Only the node's thread ends a connection. So a socket is open for as long as that thread knows it, and its number is not given out again
 // before the I/O thread has seen the last order for it.
@@ -18,6 +18,9 @@ internal enum OrderKind : byte
 
     /// <summary>Send the bytes at the address. The payload is their segment, which stays unchanged until the receipt.</summary>
     Send,
+
+    /// <summary>The node's thread has something to do at the next receipt. Other receipts do not wake it.</summary>
+    WakeAtReceipt,
     StopReading,
     ResumeReading,
 

@@ -49,6 +49,9 @@ internal sealed class Ring<T>
     /// <summary>Consumer: the number of items that it has taken.</summary>
     internal long Taken => _at.Taken;
 
+    /// <summary>Consumer: whether the producer can publish nothing until more is taken.</summary>
+    internal bool IsFull => Published - _at.Taken == _slots.Length;
+
     /// <summary>Consumer: an item that has been published, and not taken.</summary>
     internal ref readonly T this[long position] => ref _slots[position & (_slots.Length - 1)];
 

@@ -37,7 +37,7 @@ internal sealed class ThreadConnection(Handover handover, IoThread thread, Epoll
     private int _alertBytes;
     private int _relayEnd = GoesOn;
     private long _lastNotice, _noticeBefore;
-    private bool _mayHaveInput, _mustReadAll, _hasInputEnded, _isOver;
+    private bool _mayHaveInput, _mustReadAll, _hasInputEnded, _isOver, _isReceiptAwaited;
 
     /// <summary>The connection that gets its input, in a relay.</summary>
     internal ThreadConnection? Partner { get; set; }
@@ -73,6 +73,13 @@ internal sealed class ThreadConnection(Handover handover, IoThread thread, Epoll
     }
 
     internal void Lend(in Order loan) => _loans.Add(loan);
+
+    /// <summary>Has the next receipt wake the node's thread, or the last one if no other will follow.</summary>
+    internal void WakeAtReceipt()
+    {
+        _isReceiptAwaited = _loans.Count > 0;
+        if (!_isReceiptAwaited) thread.Hasten();
+    }
 
     /// <summary>Reads once, into the block of the node.</summary>
     internal void Receive(InputBlocks blocks)
@@ -276,6 +283,8 @@ internal sealed class ThreadConnection(Handover handover, IoThread thread, Epoll
         int done = Math.Min(_doneBytes, loan.Length);
         _doneBytes -= done;
         thread.Notify(new Notice(NoticeKind.Sent, _state, loan.Payload, done, loan.Length));
+        if (_isReceiptAwaited) thread.Hasten();
+        _isReceiptAwaited = false;
     }
 
     private void Leave()

@@ -7,7 +7,7 @@
 // something waits for it; otherwise it is taken in the next iteration, before any input.
 //
 // Input that was on its way when the node stopped reading is held here, and so is its end. No input is taken while a thread is far behind
-// with output: with one thread, the sending slows the publishers down, and subscribers that read promptly never reach their limit.
+// with output (OutputPace), so that subscribers that read promptly never reach their limit.
 using System;
 using System.Collections.Generic;
 
@@ -37,8 +37,8 @@ internal sealed class ThreadedLinks
     private readonly List<ThreadPort> _ports = [];
     private readonly Queue<LinkState> _resumed = [];
     private readonly Arrival[] _arrivals = new Arrival[Arrival.AtOnce];
-    private int _awaitedReceipts;
     private int _recalls;
+    private bool _hasTakenInput;
 
     internal ThreadedLinks(Links links, EpollSockets sockets, INode node, IHost host, SegmentPool pool)
     {
@@ -81,8 +81,8 @@ internal sealed class ThreadedLinks
         if (timeoutMs != 0)
         {
             bool isHeldUp = IsAnyBehind;
-            _bell.Announce(isHeldUp || isExiting || _awaitedReceipts > 0 || _ports.Exists(static port => port.Orders.HasOverflow));
-            if (HasWork(isHeldUp)) timeoutMs = 0;
+            _bell.Announce(isHeldUp || isExiting || _ports.Exists(static port => port.Orders.HasOverflow));
+            if (HasWork(isHeldUp, isExiting)) timeoutMs = 0;
         }
 
         int count = _sockets.Wait(timeoutMs, ready);
@@ -95,7 +95,8 @@ internal sealed class ThreadedLinks
     internal void Serve(StepTime now, int depth)
     {
         for (int left = _resumed.Count; left > 0 && _resumed.TryDequeue(out LinkState? state); left--) DeliverHeld(state, now, depth);
-        if (IsAnyBehind) return;
+        _hasTakenInput = !IsAnyBehind;
+        if (!_hasTakenInput) return;
         foreach (ThreadPort port in _ports)
         {
             Ring<Notice> notices = port.Notices;
@@ -140,14 +141,16 @@ internal sealed class ThreadedLinks
         while (output.LoanCount < MaxLoans && output.TryLend(LoanBytes, out Segment? segment, out ReadOnlySpan<byte> bytes))
         {
             port.Orders.Add(new Order(OrderKind.Send, state.Socket, segment, NativeBytes.AddressOf(bytes), bytes.Length));
-            port.CountLent(bytes.Length);
             state.LastLoan = port.Orders.Added;
+            port.Pace.CountLent(bytes.Length, state.LastLoan);
         }
 
         if (output.LoanCount == 0) return 0;
         long sendable = output.Sendable;
-        if (sendable > ThreadPort.AheadBytes) port.Await(state.LastLoan);
-        AwaitReceipt(state, sendable > output.LentBytes || link.WantsDrained || state.Phase == LinkPhase.Ending || state.HasInputEnded);
+        port.Pace.CountQueued(sendable, state.LastLoan);
+        bool awaits = sendable > output.LentBytes || link.WantsDrained || state.Phase == LinkPhase.Ending || state.HasInputEnded;
+        if (awaits && !state.AwaitsReceipt) port.Orders.Add(new Order(OrderKind.WakeAtReceipt, state.Socket));
+        state.AwaitsReceipt = awaits;
         return 1;
     }
 
@@ -165,7 +168,7 @@ internal sealed class ThreadedLinks
     internal void Close(LinkState state)
     {
         Link link = state.Link!;
-        AwaitReceipt(state, false);
+        state.AwaitsReceipt = false;
         link.HeldInput?.Clear();
         state.Port!.Counts.Clients--;
         // A recalled socket is closed when it has arrived.
@@ -177,7 +180,11 @@ internal sealed class ThreadedLinks
     /// <summary>Shows all threads their orders.</summary>
     internal void Publish()
     {
-        foreach (ThreadPort port in _ports) port.Publish();
+        foreach (ThreadPort port in _ports)
+        {
+            port.Pace.EndIteration(_hasTakenInput);
+            port.Publish();
+        }
     }
 
     /// <summary>Ends the threads, after all connections have been closed.</summary>
@@ -191,12 +198,17 @@ internal sealed class ThreadedLinks
         && state.Tls is null or { HasCloseNotify: false, Encrypted.IsEmpty: true, Connection.HasInput: false };
 
     // Whether the loop has a reason not to sleep. A thread that was behind may have caught up since the loop looked.
-    private bool HasWork(bool wasHeldUp)
+    private bool HasWork(bool wasHeldUp, bool isExiting)
     {
         if (_resumed.Count > 0 || (wasHeldUp && !IsAnyBehind)) return true;
         foreach (ThreadPort port in _ports)
         {
-            if (port.Notices.Published > (wasHeldUp ? port.Seen : port.Notices.Taken) || port.Orders.MayPublishMore) return true;
+            Ring<Notice> notices = port.Notices;
+            if (port.Orders.MayPublishMore || (!wasHeldUp && notices.IsFull)) return true;
+            for (long next = wasHeldUp ? port.Seen : notices.Taken, end = notices.Published; next < end; next++)
+            {
+                if (isExiting || notices[next] is not { Kind: NoticeKind.Sent, State.AwaitsReceipt: false }) return true;
+            }
         }
 
         return false;
@@ -212,16 +224,9 @@ internal sealed class ThreadedLinks
             link.Output.EndLoan((Segment)notice.Payload!, notice.Length, notice.Number);
             port.Counts.Writes++;
             if (!state.AwaitsReceipt && !link.WantsDrained) continue;
-            AwaitReceipt(state, false);
+            state.AwaitsReceipt = false;
             _links.QueueFlush(link);
         }
-    }
-
-    private void AwaitReceipt(LinkState state, bool awaits)
-    {
-        if (state.AwaitsReceipt == awaits) return;
-        state.AwaitsReceipt = awaits;
-        _awaitedReceipts += awaits ? 1 : -1;
     }
 
     // Shows the node the next inputs together; returns where they end.
