@@ -30,6 +30,7 @@ public sealed class OutputQueue(SegmentPool pool, bool isHeld = false)
     private Segment? _head;
     private Segment? _tail;
     private bool _isClosed;
+    private bool _hasLentLittle;
     private int _clearedLoans;
     private long _releasedTo = isHeld ? 0 : long.MaxValue;
 
@@ -210,6 +211,7 @@ public sealed class OutputQueue(SegmentPool pool, bool isHeld = false)
         segment.Loans++;
         LoanCount++;
         LentBytes += bytes.Length;
+        _hasLentLittle = Length <= SegmentPool.TinySize / 2;
         return true;
     }
 
@@ -303,7 +305,7 @@ public sealed class OutputQueue(SegmentPool pool, bool isHeld = false)
             if (tail.Loans == 0 && tail.Length >= size) return tail;
         }
 
-        Segment fresh = _isClosed ? new Segment(Math.Max(size, SegmentPool.SmallSize)) : _pool.Rent(size, Capacity);
+        Segment fresh = _isClosed ? new Segment(Math.Max(size, SegmentPool.SmallSize)) : _pool.Rent(size, Capacity, _hasLentLittle);
         if (_tail is null) _head = fresh;
         else _tail.Next = fresh;
         _tail = fresh;

@@ -6,7 +6,8 @@ namespace Hexad.Wire;
 /// <summary>
 /// The segments for all output queues of a node. The first segment of a queue is small, and each further one is as large as all before it,
 /// up to 1 MB, so that short replies need little memory and long ones few segments. When hundreds of queues begin at once, as when a write
-/// wakes many clients, the rest of them begin with a tiny one: a new page for each would cost more than sending its reply.
+/// wakes many clients, the rest of them begin with a tiny one: a new page for each would cost more than sending its reply. So does a
+/// queue that has last lent a short reply: hundreds of those are on their way at once, and a page for each would miss the TLB.
 ///
 /// Free segments are kept for other queues. <see cref="Trim"/> returns those that were not needed since its last call to the system, up to
 /// a limit, because unmapping a gigabyte at once would take 100 ms.
@@ -63,10 +64,10 @@ public sealed class SegmentPool : IDisposable
     /// <summary>
     /// Returns a segment for at least <paramref name="size"/> bytes, for a queue that has <paramref name="has"/> bytes already.
     /// </summary>
-    internal Segment Rent(int size, long has)
+    internal Segment Rent(int size, long has, bool expectsLittle = false)
     {
         long wanted = Math.Clamp(has, size, Math.Max(size, MaxSize));
-        int index = _free[Small].Count == 0 && RentedBytes >= CrowdBytes && has == 0 ? Tiny : Small;
+        int index = has == 0 && (expectsLittle || (_free[Small].Count == 0 && RentedBytes >= CrowdBytes)) ? Tiny : Small;
         while (index < _free.Length && SizeOf(index) < wanted) index++;
         if (index == _free.Length)
         {

@@ -41,6 +41,23 @@ public sealed class OutputLoanTests : IDisposable
         Assert.Equal(("def", 0), (System.Text.Encoding.ASCII.GetString(queue.ToArray()), queue.LentBytes));
     }
 
+    [Fact]
+    public void A_queue_begins_with_a_tiny_segment_only_after_a_short_reply()
+    {
+        var queue = new OutputQueue(_pool);
+        var capacities = new List<long>();
+        foreach (int length in (int[])[5, 5, 600, 600, 5, 5])
+        {
+            for (int i = 0; i < length; i++) queue.Write("x"u8);
+            capacities.Add(queue.Capacity);
+            var loans = new List<(Segment Segment, int Length)>();
+            while (queue.TryLend(1000, out Segment? segment, out ReadOnlySpan<byte> bytes)) loans.Add((segment, bytes.Length));
+            foreach ((Segment segment, int lent) in loans) queue.EndLoan(segment, lent, lent);
+        }
+
+        Assert.Equal([16_384, 512, 512 + 16_384, 16_384, 16_384, 512], capacities);
+    }
+
     [Theory]
     [InlineData("clear")]
     [InlineData("close")]
