@@ -117,6 +117,11 @@ public sealed partial class ChartTests
     public void The_limit_of_CPUs_sets_the_number_of_threads(string limit, string line) => Assert.EndsWith($"metrics-port 9121\n{line}",
         Chart.Render($"resources.limits.cpu={limit}").OfType<V1ConfigMap>().Single().Data["hexad.conf"]);
 
+    /// <summary>The last line for an option counts.</summary>
+    [Fact]
+    public void The_threads_of_config_override_those_of_the_limit() => Assert.EndsWith("\nio-threads 1\n",
+        Chart.Render("resources.limits.cpu=4", "config.io-threads=1").OfType<V1ConfigMap>().Single().Data["hexad.conf"]);
+
     [Fact]
     public void Durable_shards_without_replicas_get_a_warning()
     {

@@ -90,6 +90,13 @@ exports.states = async (browser, { open, address, picture }) => {
   await page.locator('#chart-note', { hasText: 'Not in the charts: 10.0.0.1:6379.' }).waitFor();
   await reach(all => { all[2].zone = '<i>eu-1'; }, 'The cluster is up: 4 nodes', 'good');
   await page.locator('#node-rows tr', { hasText: 'zone <i>eu-1' }).waitFor();
+  await reach(all => {
+    const busy = { used_cpu_sys: '1', used_cpu_user: '1', main_thread_cpu_percent: '95' };
+    Object.assign(all[0].report.figures, busy);
+    Object.assign(all[1].report.figures, busy, { io_threads_active: '1' });
+  }, 'The cluster is up: 4 nodes', 'good');
+  await page.locator('#node-rows tr', { hasText: 'saturated: raise io-threads or add a shard' }).waitFor();
+  await page.locator('#node-rows tr', { hasText: 'saturated: add a shard' }).waitFor();
   await reach(all => all.pop(), 'The cluster is up. Shards without a replica: 1', 'warn');
   assert.match(await page.locator('#node-rows tr').last().textContent(), /no replica$/);
   await reach(all => {
