@@ -36,6 +36,9 @@ internal sealed class SlotImport : ILinkOwner, IStreamTarget
     private const int RefusedAgainMs = 100;
     private const long ConfirmBytes = 32 * 1024;
 
+    // One read can have 50,000 short members. What is left after this time waits for the next iteration.
+    private const long SliceNs = 1_000_000;
+
     private readonly NodeState _node;
     private readonly ServingModule _serving;
     private readonly ReplicationModule _replication;
@@ -62,6 +65,8 @@ internal sealed class SlotImport : ILinkOwner, IStreamTarget
     private ReplicationOffset _copiedAt;
     private MonotonicMs _replicaDueAt;
     private string? _fault;
+    private long _sliceEndNs;
+    private bool _isSliceOver;
 
     private enum Stage
     {
@@ -106,8 +111,13 @@ internal sealed class SlotImport : ILinkOwner, IStreamTarget
     public bool IsUrgent => _givenAt.Value != 0 || _applied > _confirmed
         || (_stage is Stage.Copied or Stage.Storing && _node.Now.Monotonic - _askedAt < ReplicaMs);
 
+    /// <summary>Whether commands have arrived that only wait for the next iteration.</summary>
+    public bool HasMore => _isSliceOver && _applier.Pending > 0 && MayWrite;
+
     /// <inheritdoc/>
-    public bool MayApply => _fault is null && !_replication.IsReplica && _serving.Pause.Scope == PauseScope.None;
+    public bool MayApply => MayWrite && !_isSliceOver;
+
+    private bool MayWrite => _fault is null && !_replication.IsReplica && _serving.Pause.Scope == PauseScope.None;
 
     private bool ReplicasReadParts => _replication.Primary.AllRead(Features.ValueParts);
 
@@ -129,7 +139,9 @@ internal sealed class SlotImport : ILinkOwner, IStreamTarget
         if (IsOutOfMemory) return "the target has no memory left";
         if ((_node.Conditions & (uint)(NodeConditions.DiskFailed | NodeConditions.AofFailed)) != 0)
             return "the target cannot write to its disk";
-        _applier.Resume();
+        BeginSlice();
+        ApplyReceived(default);
+        if (_fault is not null) return _fault;
         SayWhenReady();
         return _givenAt.Value == 0 ? WhyStalled() : Claim();
     }
@@ -163,9 +175,8 @@ internal sealed class SlotImport : ILinkOwner, IStreamTarget
         while (_repliesAwaited > 0 && bytes.Length > 0 && _fault is null) Replied(ref bytes);
         if (_repliesAwaited > 0 || _fault is not null) return;
         _received += bytes.Length;
-        if (bytes.Length > 0) _applier.Receive(bytes);
-        if (_applier.Fault.Length > 0) _fault ??= $"protocol error: {_applier.Fault}";
-        Confirm();
+        if (!HasMore) BeginSlice();
+        ApplyReceived(bytes);
     }
 
     /// <inheritdoc/>
@@ -184,7 +195,18 @@ internal sealed class SlotImport : ILinkOwner, IStreamTarget
     public string? Apply(in Arguments call, int size)
     {
         Execute(call, size);
+        _isSliceOver = _node.Host.Ticks() >= _sliceEndNs;
         return null;
+    }
+
+    private void BeginSlice() => (_sliceEndNs, _isSliceOver) = (_node.Host.Ticks() + SliceNs, false);
+
+    private void ApplyReceived(ReadOnlySpan<byte> newBytes)
+    {
+        if (newBytes.IsEmpty) _applier.Resume();
+        else _applier.Receive(newBytes);
+        if (_applier.Fault.Length > 0) _fault ??= $"protocol error: {_applier.Fault}";
+        Confirm();
     }
 
     private void Execute(in Arguments call, int size)
@@ -256,7 +278,7 @@ internal sealed class SlotImport : ILinkOwner, IStreamTarget
     /// </summary>
     public void Confirm()
     {
-        if (_repliesAwaited > 0 || _givenAt.Value != 0 || !MayApply) return;
+        if (_repliesAwaited > 0 || _givenAt.Value != 0 || !MayWrite) return;
         if (_applied == _confirmed)
         {
             long applied = _received - _applier.Pending;

@@ -86,7 +86,7 @@ public sealed class SlotMigrations : IModule, ISlotMoves
         get
         {
             MonotonicMs now = _node.Now.Monotonic;
-            if (Export is { HasMore: true }) return now;
+            if (Export is { HasMore: true } || _import is { HasMore: true }) return now;
             if (_import is { IsUrgent: true } || _held.Count > 0 || Export is { WaitsForSnapshot: true }) return now + 1;
             bool isIdle = _import is null && Export is null && !Storage.IsPending && !_tasks.Exists(static task => !task.IsOver);
             return isIdle ? new MonotonicMs(long.MaxValue) : now + IdleTickMs;

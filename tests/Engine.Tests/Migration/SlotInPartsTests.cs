@@ -47,6 +47,27 @@ public sealed class SlotInPartsTests
     }
 
     [Fact]
+    public void A_slow_target_applies_what_has_arrived_over_several_iterations()
+    {
+        _source.Node.Migrations.PartSizes = new PartSizes(WholeBytes: 1000, PartBytes: 9973);
+        string digest = BuildStream(1 << 20);
+        // Each part takes more than a slice.
+        _target.TickNs = 1_000_000;
+        Import();
+        long mostBytes = 0;
+        for (int step = 0; step < 1_000 && !_target.Node.SlotMigrations!.Tasks[^1].IsOver; step++)
+        {
+            long before = _target.Node.State.Databases.UsedBytes;
+            _net.Run(1);
+            mostBytes = Math.Max(mostBytes, _target.Node.State.Databases.UsedBytes - before);
+        }
+
+        Assert.InRange(mostBytes, 1, 128 << 10);
+        Finish();
+        Assert.Equal(digest, Digest(_target));
+    }
+
+    [Fact]
     public void A_replica_that_joins_in_the_middle_of_a_value_gets_all_of_it()
     {
         NetHost replica = _net.Add(7004, Configure);
