@@ -131,6 +131,23 @@ public sealed class MigrateInPartsTests
         Assert.Equal(digest, Digest(_source));
     }
 
+    [Theory]
+    [InlineData("SAVE", Ok)]
+    [InlineData("BGSAVE", "+Background saving scheduled\r\n")]
+    public void A_save_in_the_middle_follows_the_value(string command, string expected)
+    {
+        _from.Run("SET stays 1");
+        BeginMigrating();
+        NetClient saver = _source.Connect();
+        string reply = saver.Run(command);
+        Assert.Equal(Ok, Reply(""));
+        _family.Net.Run(1_000);
+        Assert.Equal(expected, reply + saver.Read());
+        _family.Reboot(_source, orderly: false);
+        _family.Net.Await(() => _source.Node.Storage.Persistence.IsReady);
+        Assert.Equal("$1\r\n1\r\n", _source.Connect().Run("GET stays"));
+    }
+
     [Fact]
     public void A_source_that_shuts_down_in_the_middle_saves_the_value()
     {

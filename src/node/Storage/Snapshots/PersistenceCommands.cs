@@ -15,7 +15,11 @@ public static class PersistenceCommands
     {
         // Others are served meanwhile; the data of this point in time is saved all the same.
         PersistenceModule persistence = storage.Persistence;
-        if (persistence.IsSnapshotting || !persistence.BeginSave(fault => Answer(session, fault)))
+        if (persistence.WaitsForMigrate)
+        {
+            persistence.SaveAfterMigrate(fault => Answer(session, fault));
+        }
+        else if (persistence.IsSnapshotting || !persistence.BeginSave(fault => Answer(session, fault)))
         {
             call.Reply.Error("ERR Background save already in progress");
             return;
@@ -44,7 +48,7 @@ public static class PersistenceCommands
         {
             call.Reply.Error("ERR Background save already in progress");
         }
-        else if (IsInTransaction(session))
+        else if (IsInTransaction(session) || persistence.WaitsForMigrate)
         {
             persistence.ScheduleSave();
             call.Reply.Simple("Background saving scheduled"u8);

@@ -13,22 +13,6 @@ using Hexad.Serving.Seam;
 
 namespace Hexad.Storage;
 
-/// <summary>The steps of DEBUG RELOAD.</summary>
-[Flags]
-public enum ReloadSteps
-{
-    None = 0,
-
-    /// <summary>Saves the data to the dump (not with NOSAVE).</summary>
-    Save = 1,
-
-    /// <summary>Removes the data before the dump is loaded (not with NOFLUSH).</summary>
-    Flush = 2,
-
-    /// <summary>Replaces keys and libraries that exist (MERGE). Otherwise, loading fails.</summary>
-    Merge = 4,
-}
-
 /// <summary>Saving and loading.</summary>
 public sealed class PersistenceModule : IModule
 {
@@ -186,7 +170,7 @@ public sealed class PersistenceModule : IModule
             _reload = null;
             reload();
         }
-        else if (_scheduled || MustRetry) BeginSave();
+        else if (_scheduled || _whenSaved.Count > 0 || MustRetry) BeginSave();
         else if (IsDue(out SaveRule rule))
         {
             _node.Host.Log(LogLevel.Notice, $"{rule.Changes} changes in {rule.Seconds} seconds. Saving...");
@@ -251,6 +235,16 @@ public sealed class PersistenceModule : IModule
 
     /// <summary>Saves as soon as what is on its way is done.</summary>
     internal void ScheduleSave() => _scheduled = true;
+
+    /// <summary>Whether a snapshot cannot begin only because MIGRATE is sending a large value.</summary>
+    internal bool WaitsForMigrate => !IsSnapshotting && !IsSaving && _node.Databases.ValueWalks.Any;
+
+    /// <summary>Saves when that value has been sent, and reports the result. BGSAVE CANCEL does not drop this save.</summary>
+    internal void SaveAfterMigrate(Action<string?> whenSaved)
+    {
+        Invariant.That(WaitsForMigrate);
+        _whenSaved.Add(whenSaved);
+    }
 
     /// <summary>Drops a scheduled save, and gives up the running one unless somebody waits for it; false if it gives up none.</summary>
     internal bool CancelSave(out bool wasScheduled)
