@@ -63,6 +63,16 @@ public sealed class JsonWorkTests
     }
 
     [Fact]
+    public void A_search_of_a_short_text_counts_for_more_than_a_comparison()
+    {
+        const int Count = 100;
+        string texts = Join(Count, static i => $"\"t{i}\""), patterns = Join(Count, static i => $"\"p{i}\"");
+        _client.Call("JSON.SET", "k", "$", $"{{\"texts\":[{texts}],\"patterns\":[{patterns}]}}");
+        Assert.Equal("$2\r\n[]\r\n", _client.Call("JSON.GET", "k", "$.patterns[?($.texts[*] =~ @)]"));
+        Assert.InRange(Steps, 3 * Count * Count, 5 * Count * Count);
+    }
+
+    [Fact]
     public void A_join_selects_what_comparing_each_pair_does()
     {
         string[] values =

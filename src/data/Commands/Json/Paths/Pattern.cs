@@ -22,6 +22,9 @@ internal sealed class Pattern : IPatternMeter
     private const int FreeStepsPerByte = 16;
     private const int KnownBytesPerStep = 8;
 
+    // What beginning and ending a search costs, however short the text is.
+    private const int StepsPerSearch = 2;
+
     private readonly List<byte> _source = [];
     private readonly Automaton _automaton = new(readsBytes: false, maxStates: 2048);
     private (PathBudget Budget, bool IsCharged, bool HasStopped) _search;
@@ -64,7 +67,7 @@ internal sealed class Pattern : IPatternMeter
         bool isFound = _automaton.Finds(text, this, out int read);
         if (_search.HasStopped) return false;
         budget.Spare((read + 1.0) * _mostSteps);
-        return budget.Take(read / KnownBytesPerStep, isCharged) && isFound;
+        return budget.Take(StepsPerSearch + read / KnownBytesPerStep, isCharged) && isFound;
     }
 
     bool IPatternMeter.Computed(long steps)
@@ -91,7 +94,8 @@ internal sealed class PatternCache
     public Pattern Get(ReadOnlySpan<byte> source, PathBudget budget, bool isCharged)
     {
         budget.Take(source.Length / PathBudget.BytesPerStep, isCharged);
-        for (int i = 0; i < _count; i++)
+        // The latest comes first: a pattern from the document is used for all texts before the next one.
+        for (int i = _count - 1; i >= 0; i--)
             if (_patterns[i].Source.SequenceEqual(source)) return _patterns[i];
         _count = Math.Min(_count + 1, MaxPatterns);
         if (_patterns.Count < _count) _patterns.Add(new Pattern());
