@@ -18,6 +18,8 @@ using System.Collections.Generic;
 using System.Globalization;
 using System.IO;
 using System.Linq;
+using System.Net;
+using System.Net.NetworkInformation;
 
 using Hexad.Client;
 using Hexad.Engine.Tests.Growth;
@@ -26,10 +28,11 @@ using Hexad.Processes;
 
 const double AllowedGrowth = 8, LeastSeconds = 0.2;
 var given = new GivenOptions(args);
-bool isGood = given.Find("large") is { } large ? MeasureLarge(large)
+return Supervisor.Run(() => Measure() ? 0 : 1);
+
+bool Measure() => given.Find("large") is { } large ? MeasureLarge(large)
     : given.Find("shrunk") is { } shrunk ? MeasureShrunk(shrunk)
     : MeasureCases(given.Number("size", 20_000));
-return isGood ? 0 : 1;
 
 bool MeasureCases(int size)
 {
@@ -96,7 +99,15 @@ IEnumerable<(string Type, long Bytes)> Chosen(string types, IEnumerable<string> 
         sizes.Select(size => (type, Math.Min(size << 20, LargeValues.Types.Single(row => row.Type == type).MaxBytes))).Distinct());
 }
 
-int Ports(int count) => given.Find("port") is null ? FreePorts.Take(count) : given.Number("port", 0, least: 1);
+// Another server would answer in place of the new one, and get its commands.
+int Ports(int count)
+{
+    if (given.Find("port") is null) return FreePorts.Take(count);
+    int first = given.Number("port", 0, least: 1);
+    IPEndPoint[] listeners = IPGlobalProperties.GetIPGlobalProperties().GetActiveTcpListeners();
+    return Array.Find(listeners, listener => listener.Port >= first && listener.Port < first + count) is { } taken
+        ? throw new UsageException($"Port {taken.Port} is in use") : first;
+}
 
 double CpuSeconds(IEnumerable<string[]> calls) => OnNewServer((server, connection) =>
 {
