@@ -23,6 +23,7 @@ public sealed partial class AdviceTests
     {
         ["Hexad/CheckAof.cs"] = (2, "Cutting_is_advised_only_for_damage"),
         ["protocols/Cluster/Ballot.cs"] = (1, NoAdvice),
+        ["protocols/Cluster/Comeback.cs"] = (1, "A_primary_without_data_stops_waiting"),
         ["protocols/Cluster/Durable/DurableRefusals.cs"] = (1, "The_slots_of_a_lost_shard_go_to_the_others"),
         ["protocols/Cluster/Handshake.cs"] = (1, "A_node_that_claims_foreign_slots_is_reset"),
         ["protocols/Cluster/Operator.cs"] = (2, NoAdvice),

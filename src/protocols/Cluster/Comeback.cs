@@ -15,7 +15,7 @@ namespace Hexad.Cluster;
 ///
 /// Until then it serves nobody, and no replica gets a copy of its data. A primary that is alone in its shard has nothing to wait for.
 /// Replicas that are no Hexad nodes cannot be asked to take over; they are heard and no more. If it has nothing, and only a replica with
-/// <c>replica-priority 0</c> has the data, it waits for an operator.
+/// <c>replica-priority 0</c> has the data, it waits for an operator, also while that replica is down, and after a hand-over has failed.
 ///
 /// A primary that died soon after its election may have files that end before it: as a replica, it had not written them yet, or could not.
 /// Its predecessor has the rest then, and nodes.conf does not list that node as a replica yet. So all members of the shard are heard.
@@ -26,6 +26,9 @@ internal sealed class Comeback(ClusterState state)
     private const int TurnMs = 30_000;
 
     private readonly List<ClusterNode> _members = [];
+
+    // The replicas that this primary has begun to wait for, and that may still have the data.
+    private readonly List<ClusterNode> _keepers = [];
     private MonotonicMs _since;
     private MonotonicMs _loadedAt;
     private bool _handsOver;
@@ -84,10 +87,13 @@ internal sealed class Comeback(ClusterState state)
         ClusterNode? better = failover.BestSuccessor(IsContinuation);
         bool hasNothing = state.Replication.Offset.Value == 0 && state.Neighbours.HasNoKeys;
         if (hasNothing) better ??= failover.BestSuccessor(static _ => true);
-        HoldBackFor(hasNothing && better is not { Offset.Value: > 0 } ? _members.Find(IsBarredWithData) : null);
-        if (WhyHeldBack is not null) return;
+        bool hasMore = better is not null && (better.Offset > state.Replication.Offset || _keepers.Contains(better));
+        _keepers.RemoveAll(HasNoDataForMe);
+        if (hasNothing && !hasMore) _keepers.AddRange(_members.FindAll(IsNewKeeper));
+        ExplainWait();
+        if (!hasMore && _keepers.Count > 0) return;
         // However old the data of a replica is: what counts is that this primary has less.
-        if (better is null || better.Offset <= state.Replication.Offset)
+        if (better is null || !hasMore)
         {
             Close();
             return;
@@ -107,16 +113,19 @@ internal sealed class Comeback(ClusterState state)
         failover.PingSuccessor();
     }
 
-    // Once it is waited for, the flag may lag behind a priority that has been raised.
-    private bool IsBarredWithData(ClusterNode member) => member.Primary == state.Myself && IsReached(member)
-        && (member.Services?.Priority == 0 || (WhyHeldBack is not null && !member.MayBeElected))
-        && member.Offset.Value > 0 && !member.Is(HexadFlags.Empty);
+    private bool IsNewKeeper(ClusterNode member) => member is { Services.Priority: 0, Offset.Value: > 0 } && IsReached(member)
+        && !HasNoDataForMe(member) && !_keepers.Contains(member);
 
-    private void HoldBackFor(ClusterNode? replica)
+    // A replica that starts calls itself empty until it has loaded its files.
+    private bool HasNoDataForMe(ClusterNode member) => member.Primary != state.Myself || state.Nodes.Find(member.Id) != member
+        || (member.Is(HexadFlags.Empty) && !member.Is(HexadFlags.Loading));
+
+    private void ExplainWait()
     {
-        string? reason = replica is null ? null
-            : $"This primary has restarted without data. Only {ClusterState.Name(replica)} has it, and has replica-priority 0. Send that " +
-                "replica CLUSTER FAILOVER FORCE, or raise its priority: either keeps the data";
+        string? reason = _keepers.Count == 0 ? null
+            : $"This primary has restarted without data. Only {ClusterState.Name(_keepers[0])} has it, and had replica-priority 0. Send " +
+                "that replica CLUSTER FAILOVER FORCE, or raise its priority: either keeps the data. If it is lost for good, send this " +
+                "primary CLUSTER FORGET with its id";
         if (reason is not null && reason != WhyHeldBack) state.Log(ClusterLogLevel.Warning, reason + ".");
         WhyHeldBack = reason;
     }
@@ -155,6 +164,8 @@ internal sealed class Comeback(ClusterState state)
 
     private void GiveUp()
     {
+        _handsOver = false;
+        if (_keepers.Count > 0) return;
         state.Log(ClusterLogLevel.Warning,
             $"A replica has newer data, but has not taken over. Continuing as primary with offset {state.Replication.Offset}.");
         Close();
@@ -163,6 +174,7 @@ internal sealed class Comeback(ClusterState state)
     private void Close()
     {
         _members.Clear();
+        _keepers.Clear();
         WhyHeldBack = null;
         state.HealthDue = true;
     }

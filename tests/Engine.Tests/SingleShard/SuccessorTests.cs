@@ -1,4 +1,5 @@
 using System;
+using System.Linq;
 using Hexad.Engine.Tests.Cluster;
 using Xunit;
 using static Hexad.Engine.Tests.SingleShard.ShardScene;
@@ -52,6 +53,7 @@ public sealed class SuccessorTests
     [InlineData(false, "CLUSTER FAILOVER FORCE")]
     [InlineData(false, "CONFIG SET replica-priority 1")]
     [InlineData(true, "CLUSTER FAILOVER FORCE")]
+    [InlineData(true, "CONFIG SET replica-priority 1")]
     public void A_primary_that_restarts_without_data_does_not_empty_replicas_with_priority_0(bool isDurable, string order)
     {
         var scene = new ShardScene(isDurable, static options => options.ReplicaPriority = 0);
@@ -64,6 +66,60 @@ public sealed class SuccessorTests
         Assert.Equal(Ok, scene.Ask(scene[1], order));
         scene.AwaitSuccessor();
         Assert.Equal(One, scene.Ask(scene[1], "GET a"));
+    }
+
+    [Theory]
+    [InlineData(false, 0)]
+    [InlineData(false, 1)]
+    [InlineData(true, 0)]
+    [InlineData(true, 1)]
+    public void A_primary_without_data_goes_on_waiting_while_its_replicas_restart(bool hasLog, int priority)
+    {
+        ShardScene scene = HeldBack(hasLog);
+        foreach (int index in (int[])[1, 2]) scene[index].Connect().Run("SHUTDOWN SAVE");
+        scene.Net.Run(8000);
+        scene[1].Change = options => options.ReplicaPriority = priority;
+        foreach (int index in (int[])[1, 2]) scene[index].Boot();
+        scene.Net.Run(8000);
+        if (priority == 0) Assert.Equal(Ok, scene.Ask(scene[1], "CLUSTER FAILOVER FORCE"));
+        scene.AwaitSuccessor();
+        Assert.Equal(One, scene.Ask(scene[1], "GET a"));
+    }
+
+    [Fact]
+    public void A_primary_without_data_goes_on_waiting_if_the_handover_fails()
+    {
+        ShardScene scene = HeldBack(hasLog: false);
+        scene[1].ReceivesAtMs = scene[2].ReceivesAtMs = scene.Net.NowMs + 8000;
+        Assert.Equal(Ok, scene.Ask(scene[1], "CONFIG SET replica-priority 1"));
+        scene.AwaitSuccessor();
+        Assert.Equal(One, scene.Ask(scene[1], "GET a"));
+    }
+
+    [Fact]
+    public void A_primary_without_data_stops_waiting_for_replicas_that_have_lost_it_or_are_forgotten()
+    {
+        ShardScene scene = HeldBack(hasLog: false);
+        string lost = NetScene.Machine(scene[2]).Myself.Id.ToString();
+        scene[2].Kill();
+        scene[1].Kill();
+        Assert.True(scene[1].Disk.Remove(scene[1].Disk.Keys.Single(static path => path.EndsWith(".rdb", StringComparison.Ordinal))));
+        scene[1].Boot();
+        scene.Net.Run(8000);
+        Assert.Matches($"^-.*{lost}.*CLUSTER FORGET", scene.Ask(scene[0], "SET b 1"));
+        Assert.Equal(Ok, scene.Ask(scene[0], $"CLUSTER FORGET {lost}"));
+        scene.Until(() => scene[0].Node.SingleShard!.IsServing);
+    }
+
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public void A_primary_that_stops_hands_over_to_no_replica_with_priority_0(bool isDurable)
+    {
+        var scene = new ShardScene(isDurable, static options => options.ReplicaPriority = 0);
+        scene[0].Connect().Run("SHUTDOWN");
+        scene.Net.Run(15_000);
+        Assert.Equal((false, false, false), (scene[0].IsUp, scene[1].Node.SingleShard!.IsServing, scene[2].Node.SingleShard!.IsServing));
     }
 
     [Fact]
@@ -146,6 +202,18 @@ public sealed class SuccessorTests
         listener.Run("PSUBSCRIBE -failover-abort-*");
         Assert.Equal(Ok, Sentinel(scene[2]).Run(Failover));
         scene.Until(() => listener.Read().Length > 0);
+    }
+
+    // The primary has restarted without its data, which both replicas have.
+    private static ShardScene HeldBack(bool hasLog)
+    {
+        var scene = new ShardScene(change: options => (options.ReplicaPriority, options.AppendOnly) = (0, hasLog && options.Port != 7001));
+        Assert.Equal(Ok, scene.Ask(scene[0], "SET a 1"));
+        scene.Net.Run(100);
+        scene[0].Kill();
+        scene[0].Boot();
+        scene.Net.Run(5000);
+        return scene;
     }
 
     // A durable shard first has to go on without the replica that is away.
