@@ -26,7 +26,7 @@ namespace Hexad.SingleShard;
 /// <summary>The elements that workers have taken within the window.</summary>
 public sealed class Redelivery : IRedelivery
 {
-    // The last packets of a process may arrive a little after the end of its other connections.
+    // The last packets of a process may arrive a little after a reply that it never got, or the end of its other connections.
     private const int LastPacketsMs = 250;
 
     private readonly NodeState _node;
@@ -110,7 +110,7 @@ public sealed class Redelivery : IRedelivery
         foreach ((long id, Element element) in _taken)
         {
             if (element.IsReplyWaiting) element.SentAt = _node.Now.Monotonic;
-            if (element.Client is { } client && IsInDoubt(id, element, client)) continue;
+            if (element is { Client: { } client, HasClientLeft: false } && IsInDoubt(id, element, client)) continue;
             if (_node.Now.Monotonic - element.SentAt < _node.Options.RedeliveryWindowMs) continue;
             _taken.Remove(id);
             Settle(element.Database, id);
@@ -156,15 +156,12 @@ public sealed class Redelivery : IRedelivery
 
     private bool IsInDoubt(long id, Element element, RelayedClient client)
     {
-        if (element.EndedAt is { } endedAt && client.HasRelayLivedAfter(endedAt + LastPacketsMs))
-        {
-            element.Client = null;
-            return false;
-        }
+        element.HasClientLeft = element.EndedAt is { } endedAt && client.HasRelayLivedAfter(endedAt + LastPacketsMs);
+        if (element.HasClientLeft) return false;
 
         // While the connection stands, a new link of the bus says nothing about the relay.
         if (element.EndedAt is null ? client.Relay.IsMissing || client.HasRelayRestarted : client.IsRelayLost) _undelivered.Add(id);
-        return element.EndedAt is not null || !client.HasRelayLivedAfter(element.SentAt);
+        return element.EndedAt is not null || !client.HasRelayLivedAfter(element.SentAt + LastPacketsMs);
     }
 
     private Element Remember(long id, int database, in PoppedElement popped, OutputQueue? output) => _taken[id] =
@@ -220,8 +217,11 @@ public sealed class Redelivery : IRedelivery
         /// <summary>When its window began.</summary>
         public MonotonicMs SentAt { get; set; }
 
-        /// <summary>On the primary: the client, if it is relayed, until it is known to have left by itself.</summary>
+        /// <summary>On the primary: the client, if it is relayed.</summary>
         public RelayedClient? Client { get; set; }
+
+        /// <summary>Whether the relay has outlived the connection. It may still report that the client's side has broken.</summary>
+        public bool HasClientLeft { get; set; }
 
         /// <summary>When the client's connection ended.</summary>
         public MonotonicMs? EndedAt { get; set; }

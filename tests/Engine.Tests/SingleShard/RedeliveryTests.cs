@@ -185,6 +185,44 @@ public sealed class RedeliveryTests
         Assert.Equal(jobs, Jobs(scene, 0));
     }
 
+    [Fact]
+    public void A_packet_that_a_relay_has_sent_before_it_hung_does_not_settle_an_element()
+    {
+        (ShardScene scene, _) = RelayedWorker();
+        scene[1].Connect().Run("PUBLISH channel text");
+        scene[1].IsFrozen = true;
+        scene[0].Connect().Run("RPUSH jobs a");
+        scene.Net.Run(10_000);
+        Assert.Equal("a", Jobs(scene, 0));
+    }
+
+    [Fact]
+    public void An_element_comes_back_if_the_report_of_its_relay_is_late()
+    {
+        (ShardScene scene, NetClient worker) = RelayedWorker();
+        scene.Ask(scene[0], "RPUSH jobs a");
+        scene.Net.Run(10);
+        Assert.StartsWith("*2", worker.Read(), StringComparison.Ordinal);
+        worker.Leave();
+        scene.Net.Run(500);
+        scene.Ask(scene[1], "PUBLISH channel text");
+        scene.Net.Run(100);
+        string token = NetScene.Machine(scene[1]).Myself.Services!.RelayToken;
+        ShardScene.Relayed(scene[0]).Send(System.Text.Encoding.ASCII.GetBytes($"\0BROKEN {token} 127.0.0.1 50000\n"));
+        scene.Net.Run(100);
+        Assert.Equal("a", Jobs(scene, 0));
+    }
+
+    private static (ShardScene Scene, NetClient Worker) RelayedWorker()
+    {
+        var scene = new ShardScene(change: static options => (options.RedeliveryWindowMs, options.ClusterNodeTimeoutMs) = (3000, 6000));
+        NetClient worker = ShardScene.Relayed(scene[1]);
+        Assert.Equal("+PONG\r\n", scene.Ask(worker, "PING"));
+        worker.Run("BLPOP jobs 0");
+        scene.Net.Run(10);
+        return (scene, worker);
+    }
+
     private static ShardScene Scene(bool isDurable, int windowMs = WindowMs) =>
         new(isDurable, options => options.RedeliveryWindowMs = windowMs);
 
