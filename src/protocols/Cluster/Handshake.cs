@@ -118,7 +118,8 @@ internal sealed class Handshake(ClusterState state, FailureDetector failures, Go
         state.Close(link);
         // Who is not where it was is suspected like any node that does not answer, so that its replica can replace it.
         if (node.PingSent.Value == 0) node.PingSent = state.Now;
-        if (state.Rejoin.AnsweredFor(node, packet) || node.Hostname.Length > 0 || link.IsDetour)
+        bool mayBeFound = (node.Hostname.Length > 0 || link.IsDetour) && !state.Rejoin.IsHeir(node, packet);
+        if (state.Rejoin.AnsweredFor(node, packet) || mayBeFound)
         {
             failures.ConnectLater(node, link);
             return;

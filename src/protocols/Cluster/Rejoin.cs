@@ -35,6 +35,13 @@ internal sealed class Rejoin(ClusterState state)
         return isNew;
     }
 
+    /// <summary>
+    /// Whether the node that has answered for a member has joined under its host name. The search for that member has to end then: the
+    /// heir would take each attempt for a new link of this node, and close the one that it has.
+    /// </summary>
+    public bool IsHeir(ClusterNode member, in BusPacket packet) => state.SingleShard.Layout is not null
+        && state.Nodes.Find(packet.Sender) is { IsMyself: false, Hostname.Length: > 0 } heir && heir.Hostname == member.Hostname;
+
     /// <summary>What follows the other fields of the extension for a member.</summary>
     public string InvitationFor(ClusterNode member) =>
         member is { IsReplacedByNewNode: true, InboundLink: null } && state.Myself.ServesSlots && state.Healthy ? Invitation : "";

@@ -1,4 +1,5 @@
 using System;
+using System.Collections.Generic;
 using Hexad.Engine.Tests.Cluster;
 using Xunit;
 using static Hexad.Engine.Tests.SingleShard.ShardScene;
@@ -116,6 +117,31 @@ public sealed class FormerPrimaryTests
         second.Kill();
         scene.Until(() => scene.Net.Hosts.Exists(static host => host is { IsUp: true, Node.SingleShard.IsServing: true }));
         Assert.Equal("$1\r\n1\r\n", scene.Ask(scene.Primary, "GET a"));
+    }
+
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public void The_members_stop_looking_for_a_lost_one_whose_host_name_a_new_member_has(bool isDurable)
+    {
+        var scene = new ShardScene(isDurable, static options => options.ClusterAnnounceHostname = $"host-{options.Port}");
+        Assert.Equal(Ok, scene.Ask(scene[0], "SET a 1"));
+        Dictionary<string, byte[]> directory = new(scene[2].Disk);
+        Wipe(scene, 2, awayMs: 0);
+        scene.Until(() => scene[2].Listens && scene[2].Connect().Run("GET a") == "$1\r\n1\r\n");
+        scene.Net.Run(5000);
+        int closed = scene[2].Closed.Count;
+        scene.Net.Run(3000);
+        Assert.Equal(closed, scene[2].Closed.Count);
+
+        // The lost directory may still come back.
+        scene[2].Kill();
+        scene[2].Disk.Clear();
+        foreach ((string path, byte[] bytes) in directory) scene[2].Disk[path] = bytes;
+        scene[2].Boot();
+        scene.Net.Run(8000);
+        Assert.True(NetScene.Machine(scene[0]).Nodes.Find(NetScene.Machine(scene[2]).Myself.Id) is { IsMissing: false, Link.Up: true });
+        Assert.Equal("$1\r\n1\r\n", scene.Ask(scene[2], "GET a"));
     }
 
     [Fact]
