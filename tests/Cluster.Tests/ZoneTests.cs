@@ -52,21 +52,20 @@ public sealed class ZoneTests
     [InlineData(true, "", true)]
     [InlineData(false, "", false)]
     [InlineData(false, "b", true)]
-    public void Another_server_is_told_the_zone_once_it_has_named_its_own(bool isHexad, string itsZone, bool isTold)
+    public void Another_server_is_told_the_zone_once_it_has_named_its_own(bool isHexad, string itsZone, bool isTold) =>
+        Assert.Equal(new string('z', isTold ? 255 : 0), Told(new string('z', 100_000), isHexad, itsZone));
+
+    /// <summary>Valkey writes the zone into its nodes.conf as it is, and cannot read that file again.</summary>
+    [Theory]
+    [InlineData("eu west")]
+    [InlineData("a,b")]
+    [InlineData("a=b")]
+    [InlineData("a'b")]
+    [InlineData("a(b)")]
+    public void Only_Hexad_is_told_a_zone_with_special_characters(string zone)
     {
-        var lone = new LoneMachine(change: static options => options.AvailabilityZone = new string('z', 100_000));
-        Peer peer = lone.Meet(7001, isHexad);
-        peer.Extensions.Add(ExtensionData.Shard(new SeededRandom(1).Id()));
-        if (itsZone.Length > 0) peer.Extensions.Add(ExtensionData.Zone(itsZone));
-        peer.Ping();
-        lone.ForgetSent();
-        peer.Ping();
-        BusPacket.TryRead(lone.Sent[0].Packet, out BusPacket packet);
-        string told = "";
-        foreach (Extension extension in packet.Extensions)
-            if (extension.Type == ExtensionType.Zone) told = extension.Text;
-        Assert.Equal(new string('z', isTold ? 255 : 0), told);
-        Assert.Equal(itsZone, peer.View.Zone);
+        Assert.Equal(zone, Told(zone, isHexad: true, "b"));
+        Assert.Equal("", Told(zone, isHexad: false, "b"));
     }
 
     [Fact]
@@ -113,5 +112,21 @@ public sealed class ZoneTests
         network.Run(15_000);
         Assert.Equal([outside],
             network.Nodes.Where(node => node.IsUp && node.ReplicatesFrom == network.Nodes[1].Id).Select(static node => node.Index));
+    }
+
+    private static string Told(string zone, bool isHexad, string itsZone)
+    {
+        var lone = new LoneMachine(change: options => options.AvailabilityZone = zone);
+        Peer peer = lone.Meet(7001, isHexad);
+        peer.Extensions.Add(ExtensionData.Shard(new SeededRandom(1).Id()));
+        if (itsZone.Length > 0) peer.Extensions.Add(ExtensionData.Zone(itsZone));
+        peer.Ping();
+        lone.ForgetSent();
+        peer.Ping();
+        Assert.Equal(itsZone, peer.View.Zone);
+        BusPacket.TryRead(lone.Sent[0].Packet, out BusPacket packet);
+        foreach (Extension extension in packet.Extensions)
+            if (extension.Type == ExtensionType.Zone) return extension.Text;
+        return "";
     }
 }

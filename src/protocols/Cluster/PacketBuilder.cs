@@ -266,7 +266,8 @@ internal sealed class PacketBuilder(ClusterState state)
         if (to is null || (to.Flags & NodeFlags.Extensions) == 0) return;
         if (to.Badge is not null && me.Announced.Machine.Length > 0) _extensions.Add(ExtensionData.Machine(me.Announced.Machine));
         // Redis and older releases of Valkey log every extension that they do not know. A node that names its own zone knows this one.
-        if (me.Zone.Length > 0 && (to.Badge is not null || to.Zone.Length > 0)) _extensions.Add(ExtensionData.Zone(me.Zone));
+        if (me.Zone.Length > 0 && (to.Badge is not null || (to.Zone.Length > 0 && ZoneText.IsPlain(me.Zone))))
+            _extensions.Add(ExtensionData.Zone(me.Zone));
         if (me.HumanName.Length > 0) _extensions.Add(ExtensionData.HumanName(me.HumanName));
         bool knowsAddresses = (to.Flags & NodeFlags.LightHeaders) != 0;
         if (knowsAddresses) AddClientAddresses(me.Announced);

@@ -1,5 +1,6 @@
 using System;
 using System.Collections.Generic;
+using System.Linq;
 using System.Text;
 using Hexad.Core;
 
@@ -19,6 +20,10 @@ internal static class ZoneText
 
     /// <summary>The name in a text that has one character for each byte; null if the option would refuse it.</summary>
     public static string? Decode(string bytes) => Checked(LosslessUtf8.GetString(Encoding.Latin1.GetBytes(bytes)));
+
+    /// <summary>Whether Valkey can store a name. It writes any into its nodes.conf, and then cannot start with many of them.</summary>
+    public static bool IsPlain(string zone) =>
+        zone.All(static letter => char.IsAsciiLetterOrDigit(letter) || letter is '-' or '_' or '.' or ':' or '/');
 
     public static string Describe(NodeTable nodes)
     {
