@@ -60,7 +60,11 @@ public sealed class DiagnosisTests
     public void A_server_without_the_option_is_not_told_to_name_its_zone()
     {
         List<Patient> nodes = [.. Patients(Sound).Select(static node => node.Port == 6 ? node
-            : node with { Options = new Dictionary<string, string>(node.Options) { ["availability-zone"] = node.Host } })];
+            : node with
+            {
+                Options = new Dictionary<string, string>(node.Options) { ["availability-zone"] = node.Host },
+                Location = new(node.Host, node.Host),
+            })];
         Assert.Empty(Find(nodes, []));
     }
 
@@ -258,7 +262,7 @@ public sealed class DiagnosisTests
             Assert.True(NodeView.TryParse(Lines(node), out List<NodeView> views));
             string address = node.Split(' ')[0];
             var options = new Dictionary<string, string> { ["maxmemory"] = "0", ["port"] = address, ["requirepass"] = "" };
-            return new Patient(address, views, 0, 0, voters, options);
+            return new Patient(address, views, 0, 0, voters, options) { Location = new("", address.Split(':')[0]) };
         })];
     }
 }

@@ -32,6 +32,14 @@ public sealed class ScalePlanTests
     }
 
     [Fact]
+    public void The_preferred_replica_replaces_a_primary_that_leaves()
+    {
+        ScaleNode Replica(string id, int priority) => new(id, id, "a", 0, Stays: true) { Priority = priority };
+        ScaleNode[] nodes = [new("a", "a", null, 16384, Stays: false), Replica("b", int.MaxValue), Replica("c", 100), Replica("d", 10)];
+        Assert.Equal(new ScaleStep(ScaleAction.Promote, nodes[3]), new ScalePlan(nodes, 1).Next());
+    }
+
+    [Fact]
     public void Three_shards_on_three_machines_end_apart_and_with_a_primary_on_each_machine()
     {
         var random = new Random(2);

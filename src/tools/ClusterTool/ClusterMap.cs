@@ -92,6 +92,14 @@ public sealed class ClusterMap : IDisposable
         ClusterNode? node = ClusterNode.Connect(new Endpoint(view.Host, view.Port), log, credentials);
         if (node is null) return false;
         bool isLoaded = node.LoadView();
+        // A node that has lost its files, or one of another cluster, may have the address of a lost one.
+        if (isLoaded && node.Id != view.Id && !view.InHandshake)
+        {
+            log.Warn($"[WARNING] Another node, {node.Id}, has the address {node.Address} of node {view.Id}.");
+            node.Dispose();
+            return false;
+        }
+
         if (isLoaded && !view.IsGone)
         {
             _nodes.Add(node);

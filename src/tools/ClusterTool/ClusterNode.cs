@@ -94,15 +94,11 @@ public sealed class ClusterNode : IDisposable
         return null;
     }
 
-    /// <summary>
-    /// The <c>primary-port</c> of any node of a single shard leads to its primary, and to another node after a failover. So this returns a
-    /// connection to the own port of the node that has answered, if that can be reached.
-    /// </summary>
+    /// <summary>A connection to the own port of the node that has answered, if that is another one and can be reached.</summary>
     private ClusterNode Direct()
     {
-        if (!IsSingleShard || Others.Count == 0 || View.Host.Length == 0 || View.Port == Endpoint.Port || Endpoint.SocketPath is not null)
-            return this;
-        ClusterNode? direct = Connect(new Endpoint(View.Host, View.Port), _log, _credentials);
+        if (!IsSingleShard || Others.Count == 0 || View.BehindRelay(Endpoint) is not { } own) return this;
+        ClusterNode? direct = Connect(own, _log, _credentials);
         bool isSame = direct is not null && direct.IsClusterNode() && direct.LoadView() && direct.Id == Id;
         (isSame ? this : direct)?.Dispose();
         return isSame ? direct! : this;
@@ -290,17 +286,17 @@ public sealed class ClusterNode : IDisposable
         return null;
     }
 
-    /// <summary>The name of its machine: the option <c>cluster-machine</c>, or else its host.</summary>
-    public string Machine => MachineOption.Length > 0 ? MachineOption : Endpoint.Host;
-
-    /// <summary>Its <c>availability-zone</c>; empty if it has none.</summary>
-    public string Zone => ZoneOption.Name;
-
-    /// <summary>Whether its server has that option.</summary>
+    /// <summary>Whether its server has the option <c>availability-zone</c>.</summary>
     public bool CanNameZone => ZoneOption.Exists;
 
-    /// <summary>Where it runs, as the other nodes see it: the user may have typed a host name, or the address of a proxy.</summary>
-    public Location Location => new(Zone, MachineOption.Length > 0 ? MachineOption : KnownHost);
+    /// <summary>
+    /// Its zone, and its <c>cluster-machine</c> or else its address as the other nodes see it: the user may have typed a host name, or the
+    /// address of a proxy.
+    /// </summary>
+    public Location Location => new(ZoneOption.Name, MachineOption.Length > 0 ? MachineOption : KnownHost);
+
+    /// <summary>Its <c>replica-priority</c> in a single shard, else 0; the highest number if it is never elected.</summary>
+    public int Priority => View.Has("nofailover") ? int.MaxValue : IsSingleShard ? CNumber.Int32(Option("replica-priority") ?? "0") : 0;
 
     private (bool Exists, string Name) ZoneOption =>
         _zoneOption ??= Option("availability-zone") is { } name ? (true, name) : (false, "");

@@ -95,8 +95,8 @@ public sealed class CreateCommand(ClusterRequest request, ClusterLog log)
             && _nodes.Zip(MakePlan().Nodes).All(static pair => HasRole(pair.First, pair.Second));
     }
 
-    private static bool HasRole(ClusterNode node, PlannedNode planned) => planned.Master is { } master
-        ? node.View.MasterId == master.Id
+    private static bool HasRole(ClusterNode node, PlannedNode planned) => planned.Master is not null
+        ? node.IsReplica
         : Layout.Ranges(node.Slots) is [var only] && only == (planned.FirstSlot, planned.LastSlot);
 
     /// <summary>
@@ -141,24 +141,28 @@ public sealed class CreateCommand(ClusterRequest request, ClusterLog log)
         return plan;
     }
 
-    /// <summary>The same nodes always result in the same plan, so that an interrupted run can be continued.</summary>
+    /// <summary>The same nodes always result in the same primaries, so that an interrupted run can be continued.</summary>
     private CreationPlan MakePlan()
     {
-        List<PlannedNode> planned =
-            [.. _nodes.Select(n => new PlannedNode(n.Id, n.Endpoint.Host, n.Endpoint.Port) { Machine = n.Machine, Zone = n.Zone })];
+        List<PlannedNode> planned = [.. _nodes.Select(static node => new PlannedNode(node.Id, node.Endpoint.Host, node.Endpoint.Port)
+        {
+            Machine = node.Location.Machine,
+            Zone = node.Location.Zone,
+            AssignedSlot = Layout.Ranges(node.Slots) is [var (first, _)] ? first : null,
+        })];
         return Planner is not null ? Planner(planned) : CreationPlan.Make(planned, Replicas, new SeededRandom(1));
     }
 
     /// <summary>What the loss of one zone, machine or node would do that people do not expect.</summary>
     private IEnumerable<string> Risks(CreationPlan plan)
     {
-        if (_nodes.Select(static node => node.Machine).Distinct().Count() == 2)
+        if (_nodes.Select(static node => node.Location.Machine).Distinct().Count() == 2)
         {
             yield return "All nodes are on two machines. If the one with half of the masters or more is lost, no replica can take over. "
                 + "Use a third machine.";
         }
 
-        if (_nodes.Select(static node => node.Zone).Distinct().Count() == 2)
+        if (_nodes.Select(static node => node.Location.Zone).Distinct().Count() == 2)
             yield return "All nodes are in two zones. If the one with half of the voters or more is lost, shards stop. Use a third zone.";
         if (plan.Assignments.Count > 0) yield break;
         yield return "Without replicas, the data of a lost master is lost, and nobody takes its place."

@@ -23,6 +23,9 @@ public sealed class PlannedNode(string id, string host, int port)
     /// <summary>Its zone and machine.</summary>
     public Location Location => new(Zone, Machine);
 
+    /// <summary>The first of the slots that an earlier run has given it; null if it has none.</summary>
+    public int? AssignedSlot { get; init; }
+
     /// <summary>Its port for clients.</summary>
     public int Port => port;
 
@@ -71,7 +74,8 @@ public sealed class CreationPlan
         int masterCount = MasterCount(nodes.Count, replicas);
         Invariant.That(masterCount >= 1);
         List<List<PlannedNode>> zones = [.. nodes.GroupBy(n => n.Zone).Select(zone => Interleave(zone.GroupBy(n => n.Machine)))];
-        List<PlannedNode> interleaved = Interleave(zones);
+        // Nodes learn their addresses when they meet, so a later run may see other machines.
+        List<PlannedNode> interleaved = [.. Interleave(zones).OrderBy(static node => node.AssignedSlot ?? int.MaxValue)];
         var plan = new CreationPlan(nodes) { Masters = interleaved.GetRange(0, masterCount) };
         ShareSlots(plan.Masters);
         plan.AssignReplicas(interleaved.GetRange(masterCount, interleaved.Count - masterCount), replicas);

@@ -33,8 +33,7 @@ public sealed record Patient(
     public string Host => Address[..Address.LastIndexOf(':')];
 
     /// <summary>Its zone and its machine.</summary>
-    public Location Location => new(Options.GetValueOrDefault("availability-zone", ""),
-        Options.GetValueOrDefault("cluster-machine") is { Length: > 0 } name ? name : Self.Host.Length > 0 ? Self.Host : Host);
+    public required Location Location { get; init; }
 
     /// <summary>The durability of its shard; null if its server has no durable shards.</summary>
     public DurabilityStatus? Durability { get; init; }

@@ -53,6 +53,7 @@ public sealed class Doctor(ClusterRequest request, ClusterLog log)
         for (int i = 0; i + 1 < config.Elements.Count; i += 2) options[config.Elements[i].Text] = config.Elements[i + 1].Text;
         return new Patient(node.Address, [node.View, .. node.Others], keys, clockMs, voters, options)
         {
+            Location = node.Location,
             OldKeys = old,
             IsUp = InfoText.Field(state.Text, "cluster_state") != "fail",
             IsInStep = isInStep,

@@ -57,6 +57,13 @@ public sealed record NodeView(
     public bool IsAt(Endpoint endpoint) => Port == endpoint.Port
         && (Host == endpoint.Host || (Hostname + ".").StartsWith(endpoint.Host + ".", StringComparison.OrdinalIgnoreCase));
 
+    /// <summary>
+    /// Its own address, if it has answered at another port; null otherwise. The <c>primary-port</c> of any node of a single shard leads to
+    /// the primary, and to another node after a failover.
+    /// </summary>
+    public Endpoint? BehindRelay(Endpoint asked) =>
+        Host.Length > 0 && Port != asked.Port && asked.SocketPath is null ? new Endpoint(Host, Port) : null;
+
     /// <summary>Whether a flag is set.</summary>
     public bool Has(string flag) => Flags.Contains(flag);
 

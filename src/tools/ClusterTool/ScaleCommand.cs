@@ -197,7 +197,8 @@ public sealed class ScaleCommand(ClusterRequest request, ClusterLog log)
         var plan = new ScalePlan([.. survey.Members.Select(node =>
             new ScaleNode(node.Id, node.Location.Machine, node.View.MasterId, node.Slots.Count, survey.Listed.Contains(node))
             {
-                Zone = node.Zone,
+                Zone = node.Location.Zone,
+                Priority = node.Priority,
             })], shards);
         ScaleStep? step = plan.Next();
         // This does not wait for a rolling update, which may be waiting for this node.

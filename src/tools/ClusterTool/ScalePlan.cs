@@ -15,6 +15,9 @@ public sealed record ScaleNode(string Id, string Machine, string? PrimaryId, int
 {
     /// <summary>The name of its availability zone; empty if it has none.</summary>
     public string Zone { get; init; } = "";
+
+    /// <summary>Of the replicas of a primary that leaves, the one with the lowest number takes over.</summary>
+    public int Priority { get; init; }
 }
 
 /// <summary>The kinds of steps towards another number of shards or replicas.</summary>
@@ -96,7 +99,7 @@ public sealed class ScalePlan
         .Select(pair => Move(pair.Spare, pair.Primary)).FirstOrDefault();
 
     private ScaleStep? ReplacePrimary() => Primaries.FirstOrDefault(static primary => !primary.Stays) is { } leaving
-        ? new ScaleStep(ScaleAction.Promote, _staying[leaving.Id].First()) : null;
+        ? new ScaleStep(ScaleAction.Promote, _staying[leaving.Id].MinBy(static replica => replica.Priority)) : null;
 
     /// <summary>
     /// The first half of an exchange of two replicas. The shard that waits for the second half only lacks a copy in a zone or on a

@@ -33,18 +33,15 @@ internal sealed class ClusterPoll
     {
         var poll = new ClusterPoll();
         HashSet<string> known = [];
-        List<Endpoint> next = [first];
-        while (next.Count > 0)
+        Answer start = AskDirectly(first, credentials);
+        for (Answer[] answers = [start]; answers.Length > 0;)
         {
-            // Each dead machine costs a timeout, so all are asked at once.
-            Task<Answer>[] asked = [.. next.Select(endpoint =>
-                Task.Factory.StartNew(() => Ask(endpoint, credentials), default, TaskCreationOptions.LongRunning, TaskScheduler.Default))];
             List<NodeView> heardOf = [];
-            foreach (Answer answer in asked.Select(static task => task.Result))
+            foreach (Answer answer in answers)
             {
                 poll._answers[AddressOf(answer.Endpoint)] = answer;
                 // A new node, or one of another cluster, may have the address of a lost one.
-                bool isKnown = answer.Endpoint == first || answer.Views.Any(view => view.IsMyself && known.Contains(view.Id));
+                bool isKnown = answer == start || (answer.Self is { } self && known.Contains(self.Id));
                 if (answer.Replies is null || !isKnown) continue;
                 poll.Replies.Add(answer.Replies);
                 if (answer.IsDown) poll.Down.Add(answer.Replies.Address);
@@ -52,26 +49,23 @@ internal sealed class ClusterPoll
             }
 
             known.UnionWith(heardOf.Select(static view => view.Id));
-            next = [.. heardOf.Where(static view => view.Host.Length > 0 && view.Port > 0)
-                .Select(static view => new Endpoint(view.Host, view.Port)).Distinct().Where(e => !poll._answers.ContainsKey(AddressOf(e)))];
+            // Each dead machine costs a timeout, so all are asked at once.
+            Task<Answer>[] asked = [.. heardOf.Where(static view => view.Host.Length > 0 && view.Port > 0)
+                .Select(static view => new Endpoint(view.Host, view.Port)).Distinct().Where(e => !poll._answers.ContainsKey(AddressOf(e)))
+                .Select(endpoint => Task.Factory.StartNew(
+                    () => Ask(endpoint, credentials), default, TaskCreationOptions.LongRunning, TaskScheduler.Default))];
+            answers = [.. asked.Select(static task => task.Result)];
         }
 
-        poll.Fault = poll._answers[AddressOf(first)].Fault;
-        poll.LeaveOutRelay();
+        poll.Fault = start.Fault;
         return poll;
     }
 
-    /// <summary>The first address may be a <c>primary-port</c>. Then the node behind it has also answered at its own port.</summary>
-    private void LeaveOutRelay()
+    private static Answer AskDirectly(Endpoint endpoint, Credentials credentials)
     {
-        if (Replies.Count == 0) return;
-        Answer first = _answers[Replies[0].Address];
-        NodeView self = first.Views.First(static view => view.IsMyself);
-        int own = Replies.FindLastIndex(node => _answers[node.Address].Views.Any(view => view.IsMyself && view.Id == self.Id));
-        if (own == 0 || first.Endpoint.Port == self.Port) return;
-        Down.Remove(Replies[0].Address);
-        Replies[0] = Replies[own];
-        Replies.RemoveAt(own);
+        Answer answer = Ask(endpoint, credentials);
+        return answer.Self?.BehindRelay(endpoint) is { } own && Ask(own, credentials) is var direct && direct.Self?.Id == answer.Self.Id
+            ? direct : answer;
     }
 
     public Endpoint EndpointOf(string address) => _answers[address].Endpoint;
@@ -111,6 +105,8 @@ internal sealed class ClusterPoll
         public NodeReplies? Replies { get; init; }
 
         public IReadOnlyList<NodeView> Views { get; init; } = [];
+
+        public NodeView? Self => Views.FirstOrDefault(static view => view.IsMyself);
 
         public bool IsRunning { get; init; }
 

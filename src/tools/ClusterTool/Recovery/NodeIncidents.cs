@@ -95,7 +95,7 @@ internal sealed class NodeIncidents(Survey survey)
     }
 
     // A planned failover waits until the replica has all writes, also in an asynchronous shard.
-    private Respondent? Successor(Respondent primary) => survey.Nodes.FirstOrDefault(node =>
+    private Respondent? Successor(Respondent primary) => survey.Nodes.OrderBy(static n => n.Self.Has("nofailover")).FirstOrDefault(node =>
         node.Storage is { CannotStore: false, HasFailedReplay: false } && (primary.IsMember
             ? primary.Status!.State == "primary" && node.Status is { State: "in-sync" } other && other.Shard == primary.Status.Shard
             : primary.Self.Slots.Count > 0 && node.Self.MasterId == primary.Id && node.IsLinkUp));
