@@ -98,7 +98,7 @@ internal sealed class Tenant
     }
 
     public void AssertNoCrash() =>
-        Assert.Empty(Site.Kubelet.PodsOf(Name).Where(static pod => pod.Fault is not null).Select(static pod => $"{pod.Log}: {pod.Fault}"));
+        Assert.All(Site.Kubelet.PodsOf(Name), static pod => Assert.True(pod.Fault is null, $"{pod.Log}: {pod.Fault}"));
 
     /// <summary>What all pods have written whose names begin so.</summary>
     public string LogOf(string prefix) =>
