@@ -4,7 +4,7 @@ using Xunit;
 
 namespace Hexad.Guide;
 
-/// <summary>The recipes of the manual run in the top directory of a checkout.</summary>
+/// <summary>A recipe of the manual may be run in the top directory of a checkout.</summary>
 public sealed class CheckoutTests
 {
     public CheckoutTests() => Assert.SkipUnless(Path.Exists(SourceTree.PathTo(".git")), "This tree is not a checkout");
