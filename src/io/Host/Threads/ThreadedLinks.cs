@@ -331,6 +331,7 @@ internal sealed class ThreadedLinks
             return;
         }
 
+        link.HeldInput?.Clear();
         state.Port!.Counts.Clients--;
         (state.Port, state.IsRecalled, state.HasHeldEnd, link.IoThread) = (null, false, false, 0);
         if (back.Tls is not null) (state.Tls = new TlsLink(back.Tls, _pool)).Encrypted.Write(back.Unsent);
