@@ -45,6 +45,9 @@ public sealed record BenchCase(string Name, Section Section, DataSize Size, Call
     /// <summary>Why Hexad is not ahead in this case, if that is known.</summary>
     public string Cause { get; init; } = "";
 
+    /// <summary>Whether <see cref="With"/> has made it from a case of the table.</summary>
+    public bool IsVariant { get; private init; }
+
     /// <summary>Whether the row has this option.</summary>
     public bool Has(string option) => Options.ContainsKey(option);
 
@@ -54,6 +57,7 @@ public sealed record BenchCase(string Name, Section Section, DataSize Size, Call
     /// <summary>The same calls from other connections and with another depth; null if the row states its own.</summary>
     public BenchCase? With(int connections, int depth) => Has("connections") || Has("depth") ? null : this with
     {
+        IsVariant = true,
         Options = new Dictionary<string, string>(Options) { ["connections"] = $"{connections}", ["depth"] = $"{depth}" },
     };
 

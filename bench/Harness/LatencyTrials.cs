@@ -109,7 +109,7 @@ public sealed class LatencyTrials(IReadOnlyList<ServerCommand> commands, int ser
             server.Await("rdb_bgsave_in_progress:0", "INFO", "persistence");
             cells.Add(DuringFullCopy(server));
             server.Await("rdb_bgsave_in_progress:0", "INFO", "persistence");
-            DateTimeOffset end = DateTimeOffset.UtcNow + (2 * fillTime);
+            DateTimeOffset end = DateTimeOffset.UtcNow + (2 * fillTime) + TimeSpan.FromSeconds(1);
             Fill(server, $"PEXPIREAT $k {end.ToUnixTimeMilliseconds()}", Size with { Keys = ExpiringKeys });
             cells.Add(Percentiles(server, () => Thread.Sleep(end - DateTimeOffset.UtcNow is { Ticks: > 0 } left ? left
                 : throw new CaseException($"the keys of {command.Name} have expired before the measurement"))));

@@ -13,6 +13,7 @@ const string Usage = """
     usage: harness --ours "PATH server" [--peer "PATH,PATH"] [--peer-name "NAME,NAME"] [--garnet PATH] [--out FOLDER] [--cores SERVER,LOAD]
         [--cases all | none | get-50x16,zrange,hash,…]    names of cases in lower case, their beginnings, sections, small or large
         [--pipelines none | small | zrange,hash,…]        cases that run from 20 connections with pipelines of 16; chosen likewise
+        [--every 1]                                       a sample: only every nth of these cases
         [--trials none | threads,throughput,latency]      io-threads: CPU times, and calls a second; latency at a fixed rate
         [--slice 15] [--rounds 6] [--suspect-rounds 21]   milliseconds of the slowest server in a round; rounds of a case
         [--memory all | none | "large set,list"]          parts of the names in the table of memory
@@ -21,6 +22,7 @@ const string Usage = """
     With --cases, --pipelines or --trials, only what is asked for is measured. With --peer "", Hexad runs alone, as for a profile.
     """;
 
+const string Done = "measured";
 var failures = new List<string>();
 int[] cores = [];
 return Supervisor.Run(() => Compare(new GivenOptions(args, Usage)));
@@ -39,8 +41,10 @@ int Compare(GivenOptions given)
     int starts = given.Number("starts", chosen is ["all"] ? 5 : 0);
     var effort = new Effort(given.Number("slice", 15, 1), given.Number("rounds", 6, 1), given.Number("suspect-rounds", 21, 1));
     var table = new CaseTable(File.ReadAllText(given.Text("table", SourceTree.PathTo("bench/Harness/cases.txt"))));
-    BenchCase[] cases = Choose(table, chosen);
-    BenchCase[] shallow = [.. Choose(table, pipelined).Select(static row => row.With(connections: 20, depth: 16)).OfType<BenchCase>()];
+    int every = given.Number("every", 1, 1);
+    BenchCase[] cases = Choose(table, chosen, every), shallow = Choose(table, pipelined, every);
+    IEnumerable<BenchCase> rows = table.Cases.SelectMany(row => (BenchCase?[])
+        [cases.Contains(row) ? row : null, shallow.Contains(row) ? row.With(connections: 20, depth: 16) : null]).OfType<BenchCase>();
     if (wantedMemory.Except(["all", "none"]).FirstOrDefault(word => !MemoryRun.Cases.Any(each => each.Name.Contains(word))) is { } other)
         throw new UsageException($"--memory {other} is no part of: {string.Join("; ", MemoryRun.Cases.Select(static each => each.Name))}");
 
@@ -62,23 +66,14 @@ int Compare(GivenOptions given)
     string[] pinning = ["-a", "-c", "-p", cores[1].ToString(), Environment.ProcessId.ToString()];
     Process.Start(new ProcessStartInfo("taskset", pinning) { RedirectStandardOutput = true })!.WaitForExit();
 
-    var results = new Results(machine, servers) { Cases = Screen(servers, cases, effort), Pipelines = Screen(servers, shallow, effort) };
+    ILookup<bool, CaseResult> screened = Screen(servers, rows, effort).ToLookup(static result => result.Case.IsVariant);
+    var results = new Results(machine, servers) { Cases = [.. screened[false]], Pipelines = [.. screened[true]] };
     if (given.Find("garnet") is { } garnet && cases.Where(static row => row.Has("garnet")).ToArray() is { Length: > 0 } shared)
-    {
-        results.Garnet = ServerFacts.Of(garnet.Split(' '), cores[0]);
-        results.GarnetCases = Screen([servers[0], results.Garnet], shared, effort with { SliceMs = 2 * effort.SliceMs, WarmUpMs = 1500 });
-    }
-
-    foreach (string trial in trials) RunTrial(trial, results, effort);
-    MeasureStarts(starts, results);
+        Attempt("Garnet", () => MeasureGarnet(garnet, shared, results, effort));
+    foreach (string trial in trials) Attempt(trial, () => RunTrial(trial, results, effort));
+    if (starts > 0) Attempt("starts", () => MeasureStarts(starts, results));
     foreach (MemoryCase each in MemoryRun.Cases.Where(each => wantedMemory is ["all"] || wantedMemory.Any(each.Name.Contains)))
-    {
-        foreach (ServerFacts server in servers)
-        {
-            using ServerUnderTest fresh = ServerUnderTest.Start(server.Command, cores[0]);
-            if (MemoryRun.Run(each, fresh) is { } sample) results.Memory.Add(sample);
-        }
-    }
+        Attempt($"memory: {each.Name}", () => MeasureMemory(each, results));
 
     Console.WriteLine(new Report(results).Write(folder));
     Console.WriteLine($"written to {folder}");
@@ -86,58 +81,87 @@ int Compare(GivenOptions given)
     return failures.Count == 0 ? 0 : 1;
 }
 
-void MeasureStarts(int starts, Results results)
+string MeasureStarts(int starts, Results results)
 {
     for (int i = 0; i < starts * results.Servers.Count; i++)
     {
         using ServerUnderTest fresh = ServerUnderTest.Start(results.Servers[i % results.Servers.Count].Command, cores[0]);
         Thread.Sleep(300);
-        results.Still.Add(new StillSample(fresh.Command.Name, fresh.StartMs, fresh.ResidentBytes() / 1e6));
+        results.Still.Add(new StillSample(fresh.Command.Name, fresh.StartMs, fresh.ResidentBytes() / 1e6, fresh.OwnBytes() / 1e6));
     }
+
+    return Done;
 }
 
-void RunTrial(string name, Results results, Effort effort)
+string MeasureMemory(MemoryCase memory, Results results)
+{
+    foreach (ServerFacts server in results.Servers)
+    {
+        using ServerUnderTest fresh = ServerUnderTest.Start(server.Command, cores[0]);
+        if (MemoryRun.Run(memory, fresh) is { } sample) results.Memory.Add(sample);
+    }
+
+    return Done;
+}
+
+string MeasureGarnet(string program, BenchCase[] shared, Results results, Effort effort)
+{
+    results.Garnet = ServerFacts.Of(program.Split(' '), cores[0]);
+    Effort longer = effort with { SliceMs = 2 * effort.SliceMs, WarmUpMs = 1500 };
+    results.GarnetCases = Screen([results.Servers[0], results.Garnet], shared, longer);
+    return Done;
+}
+
+string RunTrial(string name, Results results, Effort effort)
 {
     ServerCommand[] compared = [.. results.Servers.Select(static server => server.Command)];
     var threads = new ThreadTrials(compared, cores[0], cores[1], effort.Rounds);
-    try
-    {
-        results.Trials.Add(name == "threads" ? threads.CpuTimes()
-            : name == "throughput" ? threads.Throughput(Environment.ProcessorCount)
-            : new LatencyTrials(compared, cores[0], cores[1]).Measure());
-    }
-    catch (CaseException failure)
-    {
-        failures.Add($"{name} has failed: {failure.Message}");
-    }
+    results.Trials.Add(name == "threads" ? threads.CpuTimes()
+        : name == "throughput" ? threads.Throughput(Environment.ProcessorCount)
+        : new LatencyTrials(compared, cores[0], cores[1]).Measure());
+    return Done;
 }
 
-static BenchCase[] Choose(CaseTable table, string[] words) =>
+static BenchCase[] Choose(CaseTable table, string[] words, int every) =>
     words.Except(["all", "none"]).FirstOrDefault(word => !table.Cases.Exists(row => row.IsNamed(word))) is { } unknown
         ? throw new UsageException($"bench/Harness/cases.txt has no case {unknown}")
-        : [.. table.Cases.Where(row => words is ["all"] || words.Any(row.IsNamed))];
+        : [.. table.Cases.Where(row => words is ["all"] || words.Any(row.IsNamed)).Where((_, index) => index % every == 0)];
 
-List<CaseResult> Screen(List<ServerFacts> compared, BenchCase[] rows, Effort each)
+// Cases with the same data follow each other, so that it is created once.
+List<CaseResult> Screen(List<ServerFacts> compared, IEnumerable<BenchCase> rows, Effort each)
 {
     using var stage = new Stage([.. compared.Select(static server => server.Command)], cores[0], cores[1]);
     var screening = new Screening(stage, each);
     var measured = new List<CaseResult>();
     foreach (BenchCase row in rows.GroupBy(static row => (row.Section, row.Size)).SelectMany(static group => group))
     {
-        long began = Stopwatch.GetTimestamp();
-        try
+        bool isDone = Attempt(row.IsVariant ? $"{row.Name} by 16" : row.Name, () =>
         {
+            if (row.IsVariant && compared.Count > 1 && !screening.HasPeer(row)) return "no other server has it";
             measured.Add(screening.Measure(row));
-            Console.Error.WriteLine($"{row.Name}: {measured[^1].Lead?.Middle:F2} ({Stopwatch.GetElapsedTime(began).TotalSeconds:F1} s)");
-        }
-        catch (CaseException failure)
-        {
-            failures.Add($"{row.Name} has failed: {failure.Message}");
-            Console.Error.WriteLine(failures[^1]);
-        }
+            return $"{measured[^1].Lead?.Middle:F2}";
+        });
+        if (!isDone) stage.Stop();
     }
 
     return measured;
+}
+
+// A part that fails is reported at the end, and does not cost the results of the others.
+bool Attempt(string name, Func<string> measure)
+{
+    long began = Stopwatch.GetTimestamp();
+    try
+    {
+        Console.Error.WriteLine($"{name}: {measure()} ({Stopwatch.GetElapsedTime(began).TotalSeconds:F1} s)");
+        return true;
+    }
+    catch (Exception failure) when (failure is not ThreadInterruptedException)
+    {
+        failures.Add($"{name} has failed: {(failure is CaseException ? failure.Message : failure)}");
+        Console.Error.WriteLine(failures[^1]);
+        return false;
+    }
 }
 
 static string? ProcessorName() => File.ReadLines("/proc/cpuinfo")

@@ -7,7 +7,7 @@ using System.Text;
 namespace Hexad.Harness;
 
 /// <summary>Measurements of a server without load.</summary>
-public sealed record StillSample(string Server, double StartMs, double IdleMegabytes);
+public sealed record StillSample(string Server, double StartMs, double IdleMegabytes, double OwnMegabytes);
 
 /// <summary>A table of docs/performance.md that is not made of cases.</summary>
 public sealed record TrialTable(string Marker, string[] Header, List<string[]> Rows, string Sentence);
@@ -65,7 +65,8 @@ public sealed class Report(Results results)
         CaseResult[] shallow = [.. results.Pipelines.Where(static c => c.Lead is not null).OrderBy(static c => c.Lead!.Value.Middle)];
         if (shallow.Length > 0)
             Table("pipelines", Header(_names), shallow.Take(WorstRows).Select(c => Row(c, _names)), $"{Verdict(shallow)}. The worst:");
-        Table("six-nodes", Header(_names), results.Cases.Where(static c => c.Case.Section.HasSixNodes).Select(c => Row(c, _names)));
+        CaseResult[] sixNodes = [.. results.Cases.Where(static c => c.Case.Section.HasSixNodes)];
+        Table("six-nodes", Header(_names), sixNodes.Select(c => Row(c, _names)), CostOfDurability(sixNodes));
         foreach (TrialTable trial in results.Trials) Table(trial.Marker, trial.Header, trial.Rows, trial.Sentence);
         string[] withGarnet = [_names[0], results.Garnet?.Command.Name ?? ""];
         Table("garnet", Header(withGarnet), results.GarnetCases.Select(c => Row(c, withGarnet)));
@@ -75,6 +76,7 @@ public sealed class Report(Results results)
         [
             Row("from the start to the first reply, ms", name => Still(name, static s => s.StartMs)),
             Row("memory when idle, MB", name => Still(name, static s => s.IdleMegabytes)),
+            Row("of that, not shared with other processes", name => Still(name, static s => s.OwnMegabytes)),
             ["size of the executable, MB", .. results.Servers.Select(static s => $"{s.ProgramMegabytes:F1}"), ""],
         ]);
 
@@ -87,8 +89,8 @@ public sealed class Report(Results results)
         Samples("load.csv", "case,server,cpu_us_per_call_in_each_round", Rounds(results.Cases));
         Samples("pipelines.csv", "case,server,cpu_us_per_call_in_each_round", Rounds(results.Pipelines));
         Samples("garnet.csv", "case,server,cpu_us_per_call_in_each_round", Rounds(results.GarnetCases));
-        Samples("process.csv", "server,start_ms,idle_mb",
-            results.Still.Select(static s => $"{s.Server},{s.StartMs:F2},{s.IdleMegabytes:F2}"));
+        Samples("process.csv", "server,start_ms,idle_mb,own_mb",
+            results.Still.Select(static s => $"{s.Server},{s.StartMs:F2},{s.IdleMegabytes:F2},{s.OwnMegabytes:F2}"));
         Samples("memory.csv", "case,server,bytes_each", results.Memory.Select(static s => $"{s.Case},{s.Server},{s.BytesEach:F2}"));
         return _page.ToString();
 
@@ -108,6 +110,17 @@ public sealed class Report(Results results)
         Table("strings", Header(_names), results.Cases.Where(static c => c.Case.Section.Name == CommonSection).Select(c => Row(c, _names)));
         Table("worst", [.. Header(_names), "cause"], compared.Take(Math.Max(WorstRows, compared.Count(static c => c.Lead?.Middle < 1)))
             .Select(c => (string[])[.. Row(c, _names), c.Lead?.Low > 1 ? "" : c.Case.Cause]));
+    }
+
+    // The two modes are measured at different times. The other servers, which are the same in both, show how the machine has drifted.
+    private static string CostOfDurability(CaseResult[] sixNodes)
+    {
+        return Cost("get") is { } ofGet && Cost("set") is { } ofSet
+            ? $"Durable nodes take {ofGet:F2} times the CPU time of asynchronous ones for GET, and {ofSet:F2} times for SET."
+            : "";
+
+        double? Cost(string command) => LeadOf($"{command}-six-nodes") / LeadOf($"{command}-six-durable-nodes");
+        double? LeadOf(string name) => Array.Find(sixNodes, c => c.Case.Name == name)?.Lead?.Middle;
     }
 
     private string Verdict(CaseResult[] compared)

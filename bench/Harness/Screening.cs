@@ -61,6 +61,13 @@ public sealed class Screening(Stage stage, Effort effort)
         }
     }
 
+    /// <summary>Whether another server than ours can run a case.</summary>
+    public bool HasPeer(BenchCase row)
+    {
+        stage.Start(row.Section);
+        return stage.Servers.Skip(1).Any(server => TakesPart(row, server));
+    }
+
     private static bool TakesPart(BenchCase row, ServerUnderTest server) =>
         server.Knows(row.Calls) && server.Command.Name.StartsWith(row.Options.GetValueOrDefault("only", ""), StringComparison.Ordinal);
 

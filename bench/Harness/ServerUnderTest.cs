@@ -145,13 +145,10 @@ public sealed class ServerUnderTest : IDisposable
     public long ExecutableBytes() => new FileInfo(File.ResolveLinkTarget($"/proc/{_process.Id}/exe", true)!.FullName).Length;
 
     /// <summary>Its resident memory in bytes.</summary>
-    public long ResidentBytes()
-    {
-        foreach (string line in File.ReadLines($"/proc/{_process.Id}/status"))
-            if (line.StartsWith("VmRSS:", StringComparison.Ordinal))
-                return long.Parse(line.AsSpan(6, line.Length - 9).Trim(), CultureInfo.InvariantCulture) * 1024;
-        throw new InvalidDataException("no VmRSS");
-    }
+    public long ResidentBytes() => StatusBytes("VmRSS:");
+
+    /// <summary>The part of that which is not read from files, and so cannot be shared with other processes or dropped.</summary>
+    public long OwnBytes() => StatusBytes("RssAnon:");
 
     /// <summary>Stops the server and deletes its directory.</summary>
     public void Dispose()
@@ -162,6 +159,10 @@ public sealed class ServerUnderTest : IDisposable
         _process.Dispose();
         Directory.Delete(_folder, recursive: true);
     }
+
+    private long StatusBytes(string name) => 1024 * long.Parse(
+        File.ReadLines($"/proc/{_process.Id}/status").First(line => line.StartsWith(name, StringComparison.Ordinal))[name.Length..^3],
+        CultureInfo.InvariantCulture);
 
     private void AwaitPong(long began)
     {

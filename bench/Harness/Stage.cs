@@ -23,10 +23,16 @@ public sealed class Stage(IReadOnlyList<ServerCommand> commands, int serverCore,
     /// <summary>Their replicas, if the section has some. They share a core with the load.</summary>
     public List<ServerUnderTest> Replicas { get; } = [];
 
+    /// <summary>Starts the servers with the options of a section, unless they have them.</summary>
+    public void Start(Section section)
+    {
+        if (_options?.SequenceEqual(section.Server) != true) Start(section.Server);
+    }
+
     /// <summary>Gives the servers the options and the data of a section.</summary>
     public void Prepare(Section section, DataSize size)
     {
-        if (_options?.SequenceEqual(section.Server) != true) Start(section.Server);
+        Start(section);
         if (_data == (section, size)) return;
         _data = null;
         foreach (ServerUnderTest server in Servers.SelectMany(static server => server.Primaries)) server.Call("FLUSHALL", "SYNC");
@@ -121,7 +127,8 @@ public sealed class Stage(IReadOnlyList<ServerCommand> commands, int serverCore,
         _options = options;
     }
 
-    private void Stop()
+    /// <summary>Stops the servers; the next section gets new ones.</summary>
+    public void Stop()
     {
         foreach (ServerUnderTest server in Replicas.Concat(Servers)) server.Dispose();
         Servers.Clear();
