@@ -1,6 +1,6 @@
 // Periodic work: hz times a second, more often with many active clients (dynamic-hz), and every millisecond while a slice of work is left.
 //
-//   expiration  expired keys are removed, for at most a quarter of the period's CPU time
+//   expiration  expired keys are removed, for a quarter of the time while any are left
 //   rehashing   less than half a millisecond at a time, unless activerehashing is off
 //   freeing     memory of unlinked and flushed keys, for 40% of the time while any is left
 //   clients     closes idle clients and those over their output limit, and frees unused buffers
@@ -36,6 +36,8 @@ public sealed class Cron(NodeState node, ServingModule serving) : IModule, ITick
     private bool _sliceLeft;
     private bool _freeingLeft;
     private long _freedAtUs;
+    private bool _expiryLeft;
+    private long _expiredAtUs;
     private int _defragPercent;
     private long _defraggedAtUs;
     private MonotonicMs? _defragSince;
@@ -48,7 +50,7 @@ public sealed class Cron(NodeState node, ServingModule serving) : IModule, ITick
 
     public MonotonicMs NextWake => HasSlice && _nextSlice < _next ? _nextSlice : _next;
 
-    private bool HasSlice => _sliceLeft || serving.Eviction.IsPending || serving.ClientMemory.KeepsTooMuch;
+    private bool HasSlice => _sliceLeft || _expiryLeft || serving.Eviction.IsPending || serving.ClientMemory.KeepsTooMuch;
 
     /// <summary>Whether so little memory is wasted that activedefrag leaves it (<c>active-defrag-ignore-bytes</c>).</summary>
     public bool IgnoresWaste => WastedBytes < node.Options.DefragIgnoreBytes;
@@ -82,13 +84,18 @@ public sealed class Cron(NodeState node, ServingModule serving) : IModule, ITick
 
     private void Work()
     {
+        bool isDue = node.Now.Monotonic >= _next;
+        if (_expiryLeft && !isDue && node.Now.Monotonic >= _nextSlice) Expire();
         if (HasSlice) Slice();
-        if (node.Now.Monotonic < _next) return;
+        if (!isDue) return;
         int configuredHz = Hz = Math.Clamp(node.Options.Hz, 1, MaxHz);
         if (node.Options.DynamicHz)
             while (serving.Sessions.Sweep.LastPass.Active / Hz > ClientsPerHz && Hz < MaxHz) Hz = Math.Min(Hz * 2, MaxHz);
         _next = node.Now.Monotonic + Math.Max(1, 1000 / Hz);
+        if (Expires) serving.ReplicaExpiry.Slice();
+        if (Expires && node.Databases.HasExtendedStreams && !node.IsLoading) ForgetProducers();
         Expire();
+        if (_expiryLeft) node.Statistics.ExpireTimeCapReached++;
         AgeUnusedMemory();
         JudgeFragmentation();
         Slice();
@@ -99,19 +106,21 @@ public sealed class Cron(NodeState node, ServingModule serving) : IModule, ITick
         if (node.Now.Monotonic >= _nextSample) Sample();
     }
 
+    // A slice that long commands have delayed is longer, up to the share of a period: otherwise keys could expire faster than they go.
     private void Expire()
     {
+        bool continues = _expiryLeft;
+        _expiryLeft = false;
         bool isPrimary = (node.Conditions & (uint)(NodeConditions.Replica | NodeConditions.Loading | NodeConditions.Importing)) == 0;
-        if (Expires) serving.ReplicaExpiry.Slice();
-        if (Expires && node.Databases.HasExtendedStreams && !node.IsLoading) ForgetProducers();
         if (!Expires || !isPrimary || serving.Pause.Scope != PauseScope.None) return;
         if (serving.Router is { HasYetToServe: true } || (node.Conditions & (uint)NodeConditions.NotPrimary) != 0) return;
         int percent = 25 + 2 * (node.Options.ActiveExpireEffort - 1);
         long startUs = TicksUs();
-        var budget = new SliceBudget(int.MaxValue - 1, this, 10_000L * percent / Hz);
+        long shareUs = Math.Max(SliceEveryUs * percent / 100, continues ? (startUs - _expiredAtUs) * percent / (100 - percent) : 0);
+        var budget = new SliceBudget(int.MaxValue - 1, this, Math.Min(shareUs, 10_000L * percent / Hz));
         node.Databases.ActiveExpireSlice(ref budget);
-        if (budget.IsSpent) node.Statistics.ExpireTimeCapReached++;
-        long tookUs = TicksUs() - startUs;
+        (_expiryLeft, _expiredAtUs) = (budget.IsSpent, TicksUs());
+        long tookUs = _expiredAtUs - startUs;
         node.Statistics.ExpireCycleUs += tookUs;
         serving.Latency.Add("expire-cycle", tookUs * 1000);
     }
