@@ -66,7 +66,7 @@ public sealed class LookaheadTests
     private static string[] AnyRequest(SeededRandom dice, int keys)
     {
         string one = AnyKey(dice, keys), two = AnyKey(dice, keys);
-        string text = dice.Below(24) switch
+        string text = dice.Below(27) switch
         {
             0 or 1 => $"INCR {one}",
             2 => $"GET {one}",
@@ -90,6 +90,9 @@ public sealed class LookaheadTests
             20 => $"RPUSH {one}:l {two}",
             21 => $"LMOVE {one}:l {one}:l LEFT RIGHT",
             22 => $"SORT {one}:l BY nosort GET {one} GET #",
+            23 => $"LMOVE {one}:l {two}:l LEFT RIGHT",
+            24 => $"SMOVE {one}",
+            25 => $"SUNION {one}:s {two}:s",
             _ => $"EXPIRE {one} 0",
         };
         return text.Split(' ');

@@ -124,8 +124,22 @@ public sealed class StreamApplierTests
         Assert.NotEqual("", applier.Fault);
     }
 
+    [Fact]
+    public void Commands_that_arrive_together_are_shown_to_the_target_before_the_first_runs()
+    {
+        var target = new Target();
+        var applier = new StreamApplier(target);
+        applier.Receive("*1\r\n$1\r\na\r\n*1\r\n$1\r\nb\r\n*1\r\n$1\r\nc\r\n"u8);
+        applier.Receive("*1\r\n$1\r\nd\r\n"u8);
+        Assert.Equal([(0, 3)], target.Foreseen);
+    }
+
     private sealed class Target : IStreamTarget
     {
+        public List<(int CallsBefore, int Count)> Foreseen { get; } = [];
+
+        public void Foresee(RequestParser commands, ReadOnlySpan<byte> bytes) => Foreseen.Add((Calls.Count, commands.Count));
+
         public int Transactions { get; private set; }
 
         public void BeginTransaction() => Transactions++;

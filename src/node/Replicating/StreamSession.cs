@@ -65,6 +65,8 @@ internal sealed class StreamSession(
         serving.Sessions.Remove(listed);
     }
 
+    public void Foresee(RequestParser commands, ReadOnlySpan<byte> bytes) => Foresight.Fetch(Current, commands, bytes);
+
     public string? WhyNot(in Arguments call) => _errors.WhyNot(call);
 
     public string? Apply(in Arguments call, int size)

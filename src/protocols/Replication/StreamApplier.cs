@@ -19,6 +19,11 @@ public interface IStreamTarget
     /// <summary>Whether a command may be executed now. If not, the rest is buffered until <see cref="StreamApplier.Resume"/>.</summary>
     bool MayApply { get; }
 
+    /// <summary>These commands will probably be executed next. The target may fetch memory for them, and changes nothing.</summary>
+    void Foresee(RequestParser commands, ReadOnlySpan<byte> bytes)
+    {
+    }
+
     /// <summary>Why a command cannot be executed here, or null. It ends the stream before the unit that it belongs to.</summary>
     string? WhyNot(in Arguments call) => null;
 
@@ -103,6 +108,7 @@ public sealed class StreamApplier(IStreamTarget target, bool isFile = false)
         while (target.MayApply && Fault.Length == 0)
         {
             ParseOutcome outcome = _parser.Parse(bytes, Limits);
+            if (_parser.Count > 1) target.Foresee(_parser, bytes);
             int end = 0;
             int done = 0;
             for (; done < _parser.Count && target.MayApply && Fault.Length == 0; done++)

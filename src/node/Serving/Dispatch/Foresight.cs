@@ -1,6 +1,7 @@
 using System;
 using Hexad.Keyspace;
 using Hexad.Serving.Seam;
+using Hexad.Wire.Resp;
 
 namespace Hexad.Serving;
 
@@ -26,6 +27,12 @@ public static class Foresight
         }
 
         if (count > 1) first!.Db.Fetch(keys[..count]);
+    }
+
+    /// <summary>Fetches the keys of the requests that have been parsed from a replication stream.</summary>
+    public static void Fetch(Session session, RequestParser requests, ReadOnlySpan<byte> bytes)
+    {
+        if (session.Db.KeyCount >= Lookahead.FewKeys) session.Serving.Dispatcher.Lookahead.Look(session.Db, requests, bytes);
     }
 
     /// <summary>The argument after the name, if the bytes begin like a request with short ones; else empty.</summary>

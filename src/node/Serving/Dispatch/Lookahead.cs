@@ -7,7 +7,7 @@ using Hexad.Wire.Resp;
 namespace Hexad.Serving;
 
 /// <summary>
-/// Looks at a whole batch of requests before the first of them runs: finds their commands, and prefetches their first keys and
+/// Looks at a whole batch of requests before the first of them runs: finds their commands, and prefetches their keys and
 /// values, so that the cache misses overlap. The results are used when the requests run.
 ///
 /// Each batch has a number. If a call ends the wait of another client, that client's batch replaces this one; the remaining requests are
@@ -18,6 +18,7 @@ internal sealed class Lookahead(CommandNames names)
     internal const int FewKeys = 2048;
     private readonly CommandRow?[] _rows = new CommandRow?[RequestParser.Ahead];
     private readonly KeyHash[] _keys = new KeyHash[RequestParser.Ahead];
+    private readonly KeyHash[] _secondKeys = new KeyHash[RequestParser.Ahead];
     private long _batch;
     private int _count;
 
@@ -30,7 +31,7 @@ internal sealed class Lookahead(CommandNames names)
         bool fetches = db.KeyCount >= FewKeys;
         ReadOnlySpan<byte> before = default;
         CommandRow? row = null;
-        int keyAt = 0, values = 0;
+        int keyAt = 0, values = 0, seconds = 0;
         for (int i = 0; i < batch.Count; i++)
         {
             Arguments call = batch.Request(i, bytes);
@@ -44,10 +45,13 @@ internal sealed class Lookahead(CommandNames names)
             before = name;
             if (!ReferenceEquals(_rows[i], row)) _rows[i] = row;
             _keys[i] = keyAt > 0 && keyAt < call.Count ? db.HashOf(call[keyAt]) : default;
-            if (keyAt > 0 && !IsForStrings(row!)) values++;
+            if (keyAt == 0 || IsForStrings(row!)) continue;
+            values++;
+            if (HasSecondKey(row!, call.Count)) _secondKeys[seconds++] = db.HashOf(call[keyAt + 1]);
         }
 
         if (fetches) db.Fetch(_keys.AsSpan(0, batch.Count));
+        if (seconds > 1) FetchValues(db, _secondKeys.AsSpan(0, seconds));
         for (int i = 0; values > 0 && i < batch.Count; i++)
         {
             if (_keys[i].IsNone || IsForStrings(_rows[i]!)) continue;
@@ -73,6 +77,16 @@ internal sealed class Lookahead(CommandNames names)
         key = _keys[index];
         return _rows[index];
     }
+
+    private static void FetchValues(Database db, ReadOnlySpan<KeyHash> keys)
+    {
+        db.Fetch(keys);
+        foreach (KeyHash key in keys) db.PrefetchValue(key);
+    }
+
+    // As the target of LMOVE, or the second set of SINTER.
+    private static bool HasSecondKey(CommandRow row, int count) =>
+        HasFirstKey(row) && row.KeyStep == 1 && row.FirstKey < (row.LastKey < 0 ? count + row.LastKey : Math.Min(row.LastKey, count - 1));
 
     private static bool HasFirstKey(CommandRow row) => row is { FirstKey: > 0, Subcommands: null };
 
