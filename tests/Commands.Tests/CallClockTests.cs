@@ -34,6 +34,16 @@ public sealed class CallClockTests
     }
 
     [Fact]
+    public void The_time_in_which_the_host_reads_a_group_of_clients_belongs_to_no_call()
+    {
+        _node.Node.Received(_node.Now, _client.Link, "INCR a\r\n"u8);
+        _node.Host.Spend(100_000);
+        _node.Node.Foresee([]);
+        _client.Run("INCR a");
+        Assert.Equal((2, 2), Counted("incr"));
+    }
+
+    [Fact]
     public void Calls_of_different_commands_have_their_own()
     {
         _client.Raw(Times(3, "INCR a", "GET a"));

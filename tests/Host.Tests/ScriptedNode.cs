@@ -64,6 +64,7 @@ internal sealed class ScriptedNode : INode, IDisposable
     internal Action<ScriptedNode, Link>? OnDrained { get; set; }
     internal Action<ScriptedNode>? OnTick { get; set; }
     internal Action<ScriptedNode>? OnEndBatch { get; set; }
+    internal Action<ScriptedNode, int>? OnForesee { get; set; }
     internal int FailedHandshakes { get; private set; }
     internal bool TakesNotesOfBytes { get; set; }
     internal MonotonicMs Wake { get; set; } = new(long.MaxValue);
@@ -178,6 +179,7 @@ internal sealed class ScriptedNode : INode, IDisposable
         Host.Flush(link);
     }
 
+    void INode.Foresee(ReadOnlySpan<Arrival> arrivals) => OnForesee?.Invoke(this, arrivals.Length);
     void INode.Drained(StepTime now, Link link) => OnDrained?.Invoke(this, link);
     void INode.LinkClosed(StepTime now, Link link, LinkFault fault) => Note("closed " + fault);
 

@@ -219,7 +219,11 @@ public sealed class Node : INode, IEngineCommands, IDisposable
     }
 
     /// <inheritdoc/>
-    public void Foresee(ReadOnlySpan<Arrival> arrivals) => Foresight.Fetch(arrivals);
+    public void Foresee(ReadOnlySpan<Arrival> arrivals)
+    {
+        Foresight.Fetch(arrivals);
+        if (_clockStarted) Serving.Dispatcher.Clock.Skip();
+    }
 
     /// <inheritdoc/>
     public void Drained(StepTime now, Link link)

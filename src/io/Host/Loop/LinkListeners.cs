@@ -61,7 +61,13 @@ internal sealed class LinkListeners(Links links, SocketLayer sockets, SegmentPoo
             }
 
             int socket = sockets.Accept(listening.Socket, out SocketAddress peer);
-            if (socket == SocketLayer.WouldBlock) return;
+            if (socket == SocketLayer.WouldBlock)
+            {
+                // No connection is left from before the last change of the listener.
+                listening.InheritedKeepAlive = listening.OwnKeepAlive;
+                return;
+            }
+
             if (socket < 0)
             {
                 // There are no free file descriptors. The kernel would report the listener again and again, so it pauses for a short time.
@@ -81,10 +87,31 @@ internal sealed class LinkListeners(Links links, SocketLayer sockets, SegmentPoo
             };
             var state = new LinkState { Socket = socket, Link = link, OpenedAtWait = links.Waits, Phase = LinkPhase.Handshake };
             link.HostState = state;
+            state.InheritedKeepAlive = listening.InheritedKeepAlive;
             links.Place(state);
             if (listener.UsesTls) links.Tls.Expect(state, now);
             else links.Opened(state, now);
         }
+    }
+
+    /// <summary>
+    /// Sets the TCP options of an accepted connection. Linux copies those of a listener, so the listener gets them too, which saves its
+    /// later connections four system calls.
+    /// </summary>
+    internal void Tune(LinkState accepted)
+    {
+        int seconds = accepted.Link!.KeepAliveSeconds;
+        if (accepted.InheritedKeepAlive == seconds)
+        {
+            EpollSockets.SetNoDelay(accepted.Socket);
+            return;
+        }
+
+        sockets.Tune(accepted.Socket, seconds);
+        if (sockets is not EpollSockets || accepted.Link.Listener!.HostState is not LinkState { Phase: LinkPhase.Listening } listening
+            || listening.OwnKeepAlive == seconds) return;
+        sockets.Tune(listening.Socket, seconds);
+        (listening.OwnKeepAlive, listening.InheritedKeepAlive) = (seconds, null);
     }
 
     private void PauseAccepting(LinkState listening, long nowMs)

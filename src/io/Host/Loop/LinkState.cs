@@ -25,8 +25,17 @@ internal sealed class LinkState
 
     internal LinkPhase Phase { get; set; }
 
+    /// <summary>The seconds of keepalive that have been set on a listener.</summary>
+    internal int? OwnKeepAlive { get; set; }
+
+    /// <summary>The seconds of keepalive that a connection has from its listener, or that the next ones of a listener will have.</summary>
+    internal int? InheritedKeepAlive { get; set; }
+
     /// <summary>Whether input is read; see <see cref="IHost.SetReading"/>.</summary>
     internal bool Reading { get; set; } = true;
+
+    /// <summary>Bytes of an <see cref="InputGroup"/> whose turn came when the node had stopped reading.</summary>
+    internal byte[]? Unread { get; set; }
 
     /// <summary>Whether the loop waits until the socket is writable, because its buffer was full.</summary>
     internal bool AwaitsRoom { get; set; }

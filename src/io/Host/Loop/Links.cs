@@ -159,7 +159,7 @@ internal sealed class Links : IDisposable
         state.Reading = reading;
         Watch(state);
         // The socket does not report what has been taken from it.
-        if (reading && state.Tls is { Connection.HasInput: true } or { HasCloseNotify: true })
+        if (reading && (state.Unread is not null || state.Tls is { Connection.HasInput: true } or { HasCloseNotify: true }))
             _reports.Enqueue(new Report(ReportKind.Received, state, null, link, default, null));
     }
 
@@ -173,6 +173,7 @@ internal sealed class Links : IDisposable
     {
         ready.Count = _threads?.Wait(timeoutMs, ready.Sockets, IsExiting) ?? _sockets.Wait(timeoutMs, ready.Sockets);
         ready.Next = 0;
+        ready.Group.Clear();
         ready.HasListener = false;
         ready.WaitNumber = ++Waits;
     }
@@ -198,11 +199,20 @@ internal sealed class Links : IDisposable
     {
         while (ready.Next < ready.Count)
         {
+            int index = ready.Next;
+            if (index >= ready.Group.End && index + 1 < ready.Count && depth == 0 && _threads is null)
+                ready.Group.Read(ready, this, _sockets, _node);
             ReadySocket one = ready.Sockets[ready.Next++];
             LinkState? state = StateOf(one, ready.WaitNumber);
             if (state is null) continue;
             switch (state.Phase)
             {
+                case LinkPhase.Open when index < ready.Group.End:
+                    (int offset, int got) = ready.Group.ReadOf(index);
+                    // An end of the input is found again when the node reads.
+                    if (state.Reading) Deliver(state, now, one.What, BufferOf(0).AsSpan(offset), got, depth);
+                    else if (got > 0) state.Unread = BufferOf(0)[offset..(offset + got)];
+                    break;
                 case LinkPhase.Listening:
                     ready.HasListener = true;
                     break;
@@ -237,6 +247,7 @@ internal sealed class Links : IDisposable
                     break;
                 case ReportKind.Received:
                     if (report.State is { Phase: LinkPhase.Open, Tls: not null }) Tls.Deliver(report.State, now, depth: 0);
+                    else DeliverUnread(report.State!, now);
                     break;
                 default:
                     if (report.Link!.WantsDrained && report.Link.Output.IsEmpty && report.State!.Phase == LinkPhase.Open)
@@ -347,17 +358,16 @@ internal sealed class Links : IDisposable
         state.Phase = LinkPhase.Open;
         _node.LinkOpened(now, link);
         if (state.Phase != LinkPhase.Open) return;
-        if (link.Listener is { IsUnix: false }) _sockets.Tune(state.Socket, link.KeepAliveSeconds);
+        if (link.Listener is { IsUnix: false }) Listeners.Tune(state);
         if (!link.Output.IsEmpty || _threads is not null) QueueFlush(link);
     }
 
-    // The state of a listed socket; null if it was closed since, even if a new socket has got its number.
-    private LinkState? StateOf(ReadySocket one, long wait) =>
+    /// <summary>The state of a listed socket; null if it was closed since, even if a new socket has got its number.</summary>
+    internal LinkState? StateOf(ReadySocket one, long wait) =>
         (uint)one.Socket < (uint)_bySocket.Length && _bySocket[one.Socket] is { } state && state.OpenedAtWait < wait ? state : null;
 
     private void Receive(LinkState state, StepTime now, Readiness what, int depth)
     {
-        Link link = state.Link!;
         if (!state.Reading)
         {
             // The node does not read, so this is an error of the connection.
@@ -366,8 +376,21 @@ internal sealed class Links : IDisposable
             return;
         }
 
+        DeliverUnread(state, now);
+        if (state is not { Phase: LinkPhase.Open, Reading: true }) return;
         byte[] buffer = BufferOf(depth);
-        int got = _sockets.Receive(state.Socket, buffer);
+        Deliver(state, now, what, buffer, _sockets.Receive(state.Socket, buffer), depth);
+    }
+
+    private void DeliverUnread(LinkState state, StepTime now)
+    {
+        if (state is not { Unread: { } bytes, Phase: LinkPhase.Open, Reading: true }) return;
+        state.Unread = null;
+        _node.Received(now, state.Link!, bytes);
+    }
+
+    private void Deliver(LinkState state, StepTime now, Readiness what, Span<byte> buffer, int got, int depth)
+    {
         if (got <= 0)
         {
             if (got == 0) EndInput(state, now);
@@ -375,8 +398,8 @@ internal sealed class Links : IDisposable
             return;
         }
 
-        if (state.Tls is null) _node.Received(now, link, buffer.AsSpan(0, got));
-        else Tls.Receive(state, buffer.AsSpan(0, got), now, depth);
+        if (state.Tls is null) _node.Received(now, state.Link!, buffer[..got]);
+        else Tls.Receive(state, buffer[..got], now, depth);
         if (got < buffer.Length && (what & Readiness.More) == 0) return;
 
         // There is more to read. The next wait reports it, after the replies to these requests have been sent.

@@ -13,6 +13,9 @@ internal sealed class ReadyList
     /// <summary>The index of the next socket to process.</summary>
     internal int Next { get; set; }
 
+    /// <summary>The sockets that have been read ahead of <see cref="Next"/>.</summary>
+    internal InputGroup Group { get; } = new();
+
     /// <summary>Whether one of the processed sockets is a listener with new connections.</summary>
     internal bool HasListener { get; set; }
 

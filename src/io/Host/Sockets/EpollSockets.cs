@@ -221,10 +221,13 @@ public sealed unsafe class EpollSockets : SocketLayer
         LibC.Write(_bell, &one, sizeof(ulong));
     }
 
+    /// <summary>The part of <see cref="Tune"/> that makes small replies leave at once.</summary>
+    internal static void SetNoDelay(int socket) => SetOption(socket, LibC.LevelTcp, LibC.TcpNoDelay, 1);
+
     /// <inheritdoc/>
     public override void Tune(int socket, int keepAliveSeconds)
     {
-        SetOption(socket, LibC.LevelTcp, LibC.TcpNoDelay, 1);
+        SetNoDelay(socket);
         SetOption(socket, LibC.LevelSocket, LibC.OptionKeepAlive, keepAliveSeconds > 0 ? 1 : 0);
         if (keepAliveSeconds <= 0) return;
         SetOption(socket, LibC.LevelTcp, LibC.TcpKeepIdle, keepAliveSeconds);

@@ -86,6 +86,13 @@ public sealed class CallClock(NodeState node, ServingModule serving)
         _waiting++;
     }
 
+    /// <summary>The time since the last call was spent for many connections, and does not belong to the next call.</summary>
+    public void Skip()
+    {
+        if (_waiting > 0) Settle();
+        else Read();
+    }
+
     /// <summary>A call has ended. Returns the time since the last reading, in ns.</summary>
     public long Read()
     {
