@@ -180,7 +180,7 @@ public sealed class Redelivery : IRedelivery
         else note.Add(id.Value);
     }
 
-    // One transaction with the note, so that a replica has each element either in its list or in mind.
+    // One transaction with the note, so that a replica has each element either in its list or in _taken.
     private void PutBack(Element[] elements, long? id)
     {
         Invariant.That(_isServing);
