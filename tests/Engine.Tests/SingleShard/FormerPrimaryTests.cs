@@ -20,6 +20,7 @@ public sealed class FormerPrimaryTests
         scene[0].ReceivesAtMs = scene.Net.NowMs + 8000;
         scene[0].Connect().Run("SET a 1");
         scene.Until(() => !scene[0].Node.SingleShard!.IsServing);
+        Assert.StartsWith("-MASTERDOWN", Sentinel(scene[0]).Run("SENTINEL MASTER mymaster"), StringComparison.Ordinal);
         NetClient client = scene[0].Connect();
         Assert.Contains("role:slave", client.Run("INFO replication"), StringComparison.Ordinal);
         Assert.Contains("slave", client.Run("ROLE"), StringComparison.Ordinal);
@@ -85,6 +86,8 @@ public sealed class FormerPrimaryTests
         (scene[0].IsFrozen, scene[1].IsFrozen) = (true, true);
         scene.Net.Run(5000);
         Assert.Equal("*-1\r\n", Sentinel(scene[2]).Run(Where));
+        Assert.StartsWith("-MASTERDOWN", Sentinel(scene[2]).Run("SENTINEL MASTER mymaster"), StringComparison.Ordinal);
+        Assert.Contains("s_down", Sentinel(scene[2]).Run("SENTINEL MASTERS"), StringComparison.Ordinal);
     }
 
     [Theory]

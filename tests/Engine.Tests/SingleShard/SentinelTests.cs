@@ -58,7 +58,7 @@ public sealed class SentinelTests
         scene.Net.Run(5000);
         NetClient client = Sentinel(scene[0]);
         Assert.Equal("*-1\r\n", client.Run(Where));
-        Assert.Contains("s_down", client.Run("SENTINEL MASTER mymaster"), StringComparison.Ordinal);
+        Assert.Contains("s_down", client.Run("SENTINEL MASTERS"), StringComparison.Ordinal);
         Assert.StartsWith("-NOQUORUM", client.Run("SENTINEL CKQUORUM mymaster"), StringComparison.Ordinal);
     }
 

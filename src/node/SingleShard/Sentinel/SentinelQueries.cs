@@ -117,9 +117,11 @@ internal sealed class SentinelQueries(NodeState node, SentinelAccess access, Sha
     }
 
     // A node that has lost the primary and the majority cannot know the successor: without an answer, the client asks the next sentinel.
+    private bool MayBeOutdated(ClusterNode primary) => view.IsDown(primary) && (primary.IsMyself || view.Usable < view.Quorum);
+
     private void Address(SentinelClient client, ClusterNode? primary)
     {
-        if (primary is not { IsReachable: true } || (view.IsDown(primary) && (primary.IsMyself || view.Usable < view.Quorum)))
+        if (primary is not { IsReachable: true } || MayBeOutdated(primary))
         {
             client.Reply.NullArray();
             return;
@@ -136,6 +138,10 @@ internal sealed class SentinelQueries(NodeState node, SentinelAccess access, Sha
         ReplyWriter reply = client.Reply;
         switch (name)
         {
+            // node-redis asks the next sentinel only after an error.
+            case "master" or "primary" when MayBeOutdated(primary):
+                reply.Error("MASTERDOWN This node knows no primary that serves. Ask another one; SENTINEL MASTERS shows the last"u8);
+                break;
             case "master" or "primary": Write(reply, view.DescribePrimary(primary, client.Link)); break;
             case "sentinels": Write(reply, view.Sentinels.Select(member => view.DescribeSentinel(member, client.Link)).ToList()); break;
             case "replicas" or "slaves":
