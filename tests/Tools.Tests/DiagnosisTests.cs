@@ -182,6 +182,8 @@ public sealed class DiagnosisTests
         NodeView lost = nodes[1].Self with { Id = "x", Port = 9 };
         Assert.Contains("nobody serves its slots", Find(nodes, [lost])[0].Reason, StringComparison.Ordinal);
         Assert.Equal("Its shard has a replica less.", Find(nodes, [lost with { Slots = new SlotSet() }])[0].Reason);
+        Assert.Contains("may have taken its place", Find(nodes, [lost with { Slots = new SlotSet(), Host = "", Port = 0 }])[0].Reason,
+            StringComparison.Ordinal);
     }
 
     [Fact]

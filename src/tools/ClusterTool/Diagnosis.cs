@@ -150,8 +150,9 @@ public sealed class Diagnosis(IReadOnlyList<Patient> nodes, IReadOnlyList<NodeVi
         string meet = commands.Node(nodes[0].Host, nodes[0].Port, "CLUSTER MEET NEW-HOST NEW-PORT");
         return new Finding(
             hasAddress ? $"Node {node.Host}:{node.Port} does not respond." : $"Nobody knows the address of node {node.Id}.",
-            node.IsSlave || node.Slots.Count == 0 ? "Its shard has a replica less."
-                : "Until a replica has taken its place, nobody serves its slots.",
+            !node.IsSlave && node.Slots.Count > 0 ? "Until a replica has taken its place, nobody serves its slots."
+                : hasAddress ? "Its shard has a replica less."
+                : "Another node has answered at its last one, as a node does that has lost its files. That may have taken its place.",
             (hasAddress ? "Start it again. If it runs, but has a new address: " : "If it runs, tell the others where: ") + meet
             + ". If it is gone for good: "
             + (IsServing ? commands.Tool($"del-node {nodes[0].Address} {node.Id}") : Recover()));
