@@ -48,6 +48,7 @@ public sealed class LateReplyTests
     [Theory]
     [InlineData(true, "SET a 1")]
     [InlineData(false, "SET a 1")]
+    [InlineData(false, "MULTI\r\nSET a 1\r\nGET a\r\nEXEC")]
     [InlineData(false, "EVAL \"return redis.call('incr', 'a')\" 0")]
     public void A_write_that_waits_for_the_log_fails_if_the_node_loses_its_role_or_its_replica(bool isDemoted, string write)
     {
@@ -60,8 +61,25 @@ public sealed class LateReplyTests
         if (isDemoted) Assert.Equal("+OK\r\n", _family.Run(_first, "REPLICAOF 127.0.0.1 6381"));
         else _second.Kill();
         _family.Net.Run(500);
-        Assert.StartsWith("-UNCOMMITTED", _client.Read(), StringComparison.Ordinal);
+        Assert.Matches(@"^(\+(OK|QUEUED)\r\n){0,3}-UNCOMMITTED", _client.Read());
         Assert.Equal((":0\r\n", false), (reader.Read(), reader.IsClosed));
+    }
+
+    [Theory]
+    [InlineData("MULTI\r\nGET old\r\nEXEC", "+OK\r\n+QUEUED\r\n*1\r\n$-1\r\n")]
+    [InlineData("EVAL \"return redis.call('get', 'old')\" 0", "$-1\r\n")]
+    [InlineData("GET old\r\nPUBLISH channel message", "$-1\r\n:0\r\n")]
+    public void A_call_that_needs_no_replicas_is_answered_without_them_although_it_waits_for_the_log(string calls, string replies)
+    {
+        _first.Node.State.Options.EnableDebugCommand = Options.ProtectedAction.Yes;
+        Assert.Equal("+OK\r\n", Ask("DEBUG SET-ACTIVE-EXPIRE 0"));
+        Ask("SET old 1 PX 100");
+        Assert.Equal("+OK\r\n", Ask("CONFIG SET min-replicas-to-write 2"));
+        _family.Net.Run(200);
+        _first.SyncMs = 50;
+        _client.Send(Encoding.ASCII.GetBytes(calls + "\r\n"));
+        _family.Net.Run(500);
+        Assert.Equal((replies, false), (_client.Read(), _client.IsClosed));
     }
 
     [Theory]

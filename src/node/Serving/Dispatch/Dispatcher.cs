@@ -221,7 +221,7 @@ public sealed class Dispatcher
         // the call that replicas have to repeat.
         bool changed = services.Changes != changes && (row.Flags & Flags.Write) != 0;
         if (Depth == 0) Propagate(session, row, call, changed);
-        else _propagation.AfterInnerCall(session, call, changed);
+        else _propagation.AfterInnerCall(session, row, call, changed);
         if (!_discarded.IsEmpty) Discard(session, row);
     }
 

@@ -12,6 +12,9 @@ namespace Hexad.Serving;
 /// </summary>
 internal sealed class PropagationWriter(ServingModule serving)
 {
+    // Whether the running transaction or script has called a write command.
+    private bool _hasInnerWrite;
+
     /// <summary>After a call that is not within another one.</summary>
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
     public void AfterCall(Session session, CommandRow row, in Arguments call, bool changed)
@@ -31,11 +34,12 @@ internal sealed class PropagationWriter(ServingModule serving)
     /// <summary>
     /// After a call within EXEC or a script: all of them are propagated together when the outer call has ended.
     /// </summary>
-    public void AfterInnerCall(Session session, in Arguments call, bool changed)
+    public void AfterInnerCall(Session session, CommandRow row, in Arguments call, bool changed)
     {
         Propagation said = serving.Services.Propagation;
         bool itself = (changed || said.Forced) && !said.InsteadOfCall;
         if (itself && IsWanted(session)) said.Also(session.Db.Index, call);
+        _hasInnerWrite |= said.Count > 0 && (row.Flags & Flags.Write) != 0;
         said.EndInnerCall();
     }
 
@@ -66,10 +70,12 @@ internal sealed class PropagationWriter(ServingModule serving)
             // Most calls are propagated as they came: then nothing is encoded again.
             if (itself && said.Count == 0 && call.TryGetEncoded(out ReadOnlySpan<byte> received)) Pass(session, received);
             else PassAll(session, row, call, itself, said);
-            // A read may have removed an expired key.
-            if (!serving.Commit.Gate.IsOn && (row.Flags & Flags.ReadOnly) == 0 && session.Link is { } link) link.Commit.HasWrites = true;
+            // Calls that need no replicas propagate, too: a message, or the removal of an expired key.
+            bool isWrite = (row.Flags & Flags.Write) != 0 || _hasInnerWrite;
+            if (isWrite && !serving.Commit.Gate.IsOn && session.Link is { } link) link.Commit.HasWrites = true;
         }
 
+        _hasInnerWrite = false;
         foreach (IPropagationSink sink in CollectionsMarshal.AsSpan(serving.Sinks)) sink.NotePosition(session);
     }
 
