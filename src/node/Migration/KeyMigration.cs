@@ -339,7 +339,8 @@ public sealed class KeyMigration(
         bool isReplica = (node.Conditions & (uint)NodeConditions.Replica) != 0;
         if (isReplica)
             _error ??= "READONLY This node became a replica while the keys were on their way: they exist here and at the target.";
-        else if (!request.Copies && _confirmed.Count > 0 && serving.Refusals.OfCall(Flags.Write, isShortOfMemory: false) is { } refusal)
+        else if (!request.Copies && _confirmed.Count > 0
+            && serving.Refusals.OfCall(Flags.Write, isShortOfMemory: false, out _) is { } refusal)
             _error ??= $"{refusal.TrimEnd('.')}. The keys exist here and at the target.";
         else if (!request.Copies) Delete();
         string? error = _error;

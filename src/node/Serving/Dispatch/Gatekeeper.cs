@@ -52,8 +52,9 @@ internal sealed class Gatekeeper(NodeState node, ServingModule serving, CommandN
     {
         slot = -1;
         if (node.Conditions == 0) return null;
-        if ((serving.Refusals.OfScriptCall(row.Flags, isShortOfMemory) ?? serving.Refusals.OlderMembers.RefusalOf(row, call)) is { } error)
-            return Report(serving.Dispatcher.ClientOf(session), error);
+        if (serving.Refusals.OfScriptCall(row.Flags, isShortOfMemory, out RefusalCause cause) is { } error)
+            return Report(serving.Dispatcher.ClientOf(session), cause, error);
+        if (serving.Refusals.OlderMembers.RefusalOf(row, call) is { } unreadable) return unreadable;
         return serving.Router is { } router && IsRouted(row) ? router.ScriptRefusal(session, row, call, out slot) : null;
     }
 
@@ -119,7 +120,8 @@ internal sealed class Gatekeeper(NodeState node, ServingModule serving, CommandN
         bool isShortOfMemory = Holds(NodeConditions.MemoryLimited) && !Holds(NodeConditions.Busy) && !serving.Eviction.EnsureCapacity();
         // EXEC is no health check, even if PING is among its calls.
         Flags judged = (does & ~Flags.HealthCheck) | (row.Flags & Flags.HealthCheck);
-        if (!obeyed && serving.Refusals.OfCall(judged, isShortOfMemory) is { } refusal) return Report(session, refusal);
+        if (!obeyed && serving.Refusals.OfCall(judged, isShortOfMemory, out RefusalCause cause) is { } refusal)
+            return Report(session, cause, refusal);
         if ((session.Flags & SessionFlags.PubSub) != 0 && !session.Resp3 && (row.Flags & Flags.AllowSubscribed) == 0)
             return $"ERR Can't execute '{row.FullName}': only (P|S)SUBSCRIBE / (P|S)UNSUBSCRIBE / PING / QUIT / RESET are allowed in " +
                 $"this context";
@@ -139,10 +141,9 @@ internal sealed class Gatekeeper(NodeState node, ServingModule serving, CommandN
         return null;
     }
 
-    private string Report(Session session, string refusal)
+    private string Report(Session session, RefusalCause cause, string refusal)
     {
-        if (refusal.StartsWith("READONLY", StringComparison.Ordinal) || refusal.StartsWith("MASTERDOWN", StringComparison.Ordinal))
-            serving.Refusals.RefusedForRole?.Invoke(session);
+        if (Refusals.IsAboutRole(cause)) serving.Refusals.RefusedForRole?.Invoke(session);
         return refusal;
     }
 

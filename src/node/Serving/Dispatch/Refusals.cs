@@ -73,11 +73,15 @@ public sealed class Refusals(NodeState node)
     private static ReadOnlySpan<RefusalCause> ForScripts =>
         [RefusalCause.Role, RefusalCause.Lease, RefusalCause.Snapshot, RefusalCause.Log, RefusalCause.Replicas, RefusalCause.Memory];
 
-    /// <summary>The error for a client's call or transaction with these flags, or null.</summary>
-    public string? OfCall(Flags does, bool isShortOfMemory) => First(ForCalls, does, isShortOfMemory);
+    /// <summary>The error for a client's call or transaction with these flags, or null. <paramref name="cause"/> is its cause.</summary>
+    public string? OfCall(Flags does, bool isShortOfMemory, out RefusalCause cause) => First(ForCalls, does, isShortOfMemory, out cause);
 
-    /// <summary>The error for a call of a script, or null.</summary>
-    public string? OfScriptCall(Flags does, bool isShortOfMemory) => First(ForScripts, does & ~Flags.HealthCheck, isShortOfMemory);
+    /// <summary>The same for a call of a script.</summary>
+    public string? OfScriptCall(Flags does, bool isShortOfMemory, out RefusalCause cause) =>
+        First(ForScripts, does & ~Flags.HealthCheck, isShortOfMemory, out cause);
+
+    /// <summary>Whether a cause is that this node is not the primary.</summary>
+    internal static bool IsAboutRole(RefusalCause cause) => cause is RefusalCause.Role or RefusalCause.Lease;
 
     /// <summary>Whether the condition of a cause is set, and concerns a call with these flags.</summary>
     public bool Concerns(RefusalCause cause, Flags does) =>
@@ -85,20 +89,25 @@ public sealed class Refusals(NodeState node)
 
     private static string Text(ReadOnlySpan<byte> text) => Encoding.Latin1.GetString(text);
 
-    private string? First(ReadOnlySpan<RefusalCause> order, Flags does, bool isShortOfMemory)
+    private string? First(ReadOnlySpan<RefusalCause> order, Flags does, bool isShortOfMemory, out RefusalCause cause)
     {
         const NodeConditions Refusing =
             NodeConditions.DiskFailed | NodeConditions.AofFailed | NodeConditions.FewReplicas | NodeConditions.Replica
             | NodeConditions.NotPrimary;
+        cause = default;
         if (!isShortOfMemory && (node.Conditions & (uint)Refusing) == 0) return null;
-        foreach (RefusalCause cause in order)
+        for (int i = 0; i < order.Length; i++)
+        {
+            cause = order[i];
             if (Concerns(cause, does) && ErrorOf(cause, does, isShortOfMemory) is { } error) return WithStop(cause, error);
+        }
+
         return null;
     }
 
     // A single shard has no router, which would say so.
     private string WithStop(RefusalCause cause, string error) =>
-        cause is RefusalCause.Role or RefusalCause.Lease && WhyStopped?.Invoke() is { } why ? $"{error.TrimEnd('.')}. {why}" : error;
+        IsAboutRole(cause) && WhyStopped?.Invoke() is { } why ? $"{error.TrimEnd('.')}. {why}" : error;
 
     private string? ErrorOf(RefusalCause cause, Flags does, bool isShortOfMemory) => cause switch
     {
