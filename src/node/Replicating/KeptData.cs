@@ -6,6 +6,7 @@
 // A member empties its memory for a full copy, and after a script that it has ended. If the takeover comes before the copy is complete,
 // only its files are left. A member that can continue the primary's stream gives up nothing.
 using System;
+using System.Linq;
 using Hexad.Core;
 using Hexad.Durability;
 using Hexad.Replication;
@@ -19,11 +20,12 @@ namespace Hexad.Replicating;
 /// <summary>Keeps the data that a member gives up.</summary>
 public sealed class KeptData(NodeState node, Functions functions, StorageModule storage, ReplicationModule replication)
 {
-    private const int RetryMs = 5000;
+    private const int RetryMs = 5000, LookEveryMs = 5000;
 
     private string? _settled;
     private bool _isSaving;
     private MonotonicMs _retryAt;
+    private MonotonicMs _lookAt;
 
     // The last takeover that the data knew which is gone from memory; null if none is gone.
     private long? _emptiedAfter;
@@ -37,11 +39,11 @@ public sealed class KeptData(NodeState node, Functions functions, StorageModule 
     /// <summary>Returns whether the member's shard waits for an operator.</summary>
     public Func<bool> HasShardStopped { get; set; } = static () => false;
 
-    /// <summary>The name of the last file that was saved since the start; empty if there is none.</summary>
+    /// <summary>The name of the last file that was saved, and is still in the node's folder; empty if there is none.</summary>
     public string LastFile { get; private set; } = "";
 
     /// <summary>Whether the append-only file has data that is gone from memory. A restart loads it.</summary>
-    public bool IsOnlyInLog => _emptiedAfter is not null && storage.Aof.IsComplete && _spare is null;
+    public bool IsOnlyInLog => storage.Aof is { IsOnlyCopy: true, IsComplete: true } && _spare is null;
 
     /// <summary>Whether it is of no use to ask the primary for a full copy now.</summary>
     internal bool IsBusy => _isSaving || node.Now.Monotonic < _retryAt;
@@ -50,6 +52,23 @@ public sealed class KeptData(NodeState node, Functions functions, StorageModule 
     private MemberClaim? ClaimWithData => replication.Member.Claim is { } claim
         && (node.Databases.KeyCount > 0 || functions.Libraries.Count > 0)
         && (replication.History.Marker.Shard.IsNone || replication.History.Marker.Shard == claim.Shard) ? claim : null;
+
+    /// <summary>The node has loaded its data. Files that an earlier run has kept are reported, too.</summary>
+    internal void DataIsReady() => LastFile = LastOf(storage.NamesAtStart);
+
+    /// <summary>Once a second. The report of a file ends when an operator has removed it.</summary>
+    internal void Cron()
+    {
+        if (LastFile.Length == 0 || node.Now.Monotonic < _lookAt) return;
+        _lookAt = new MonotonicMs(long.MaxValue);
+        node.Host.Submit(new FileWork { Worker = Worker.Snapshot, Verb = FileVerb.List, Path = node.Options.Directory, WhenDone = Listed });
+
+        void Listed(Work work)
+        {
+            _lookAt = node.Now.Monotonic + LookEveryMs;
+            if (work is FileWork { Fault: FileFault.None } list && !list.Names.Contains(LastFile)) LastFile = LastOf(list.Names);
+        }
+    }
 
     /// <summary>A full copy is about to replace the data. False if that has to be saved first, which then begins.</summary>
     internal bool TryGiveUp()
@@ -107,6 +126,12 @@ public sealed class KeptData(NodeState node, Functions functions, StorageModule 
     {
         if (_emptiedAfter is not null) KeepFiles();
     }
+
+    // The name of a takeover's file begins with its time, and a file with a part of a script comes last.
+    private static string LastOf(string[] names) => names
+        .Where(static name => name.StartsWith("kept-", StringComparison.Ordinal) && name.EndsWith(".rdb", StringComparison.Ordinal))
+        .OrderBy(static name => char.IsAsciiDigit(name["kept-".Length])).ThenBy(static name => name, StringComparer.Ordinal)
+        .LastOrDefault() ?? "";
 
     private void KeepFiles()
     {

@@ -340,7 +340,7 @@ public sealed class ReplicaSide : ILinkOwner
         _copies.Completed();
         Log("MASTER <-> REPLICA sync: Finished with success");
         _replication.Adopt(history, offset, marker);
-        _replication.Member.DataReplaced(isLoaded: true);
+        _replication.Member.DataReplaced();
         _replication.Kept.Copied();
         StreamDatabase = streamDatabase;
         if (_link is not null)

@@ -29,6 +29,7 @@ public sealed class ReplicationModule : IModule, IDataHistory, IMemoryUser
     private readonly StorageModule _storage;
     private MonotonicMs _nextCron;
     private bool _historyIsFromFile;
+    private bool _isDataGone;
     private ReplicationPlace _loaded;
 
     public ReplicationModule(
@@ -57,6 +58,14 @@ public sealed class ReplicationModule : IModule, IDataHistory, IMemoryUser
     void IDataHistory.LogAdvanced() => Waits.Acknowledged();
 
     void IDataHistory.Reloading() => Member.DataDiffers("its data is loaded again");
+
+    // A member has left the history of its shard at the start, and keeps its term.
+    void IDataHistory.WritesGivenUp()
+    {
+        if (Member.IsJoined) return;
+        History.Renew(_node.SeededRandom);
+        Primary.DropAll();
+    }
 
     /// <summary>The replication ID and offset of the data.</summary>
     public ReplicationHistory History { get; }
@@ -108,10 +117,14 @@ public sealed class ReplicationModule : IModule, IDataHistory, IMemoryUser
 
     /// <summary>Where the data is in the replication history; without an id if no other node can know it.</summary>
     public ReplicationPlace Place =>
-        new(Backlog is null ? default : History.Id, History.Offset, Math.Max(0, IsReplica ? Replica.StreamDatabase : StreamDatabase))
+        new(HasPlace ? History.Id : default, History.Offset, Math.Max(0, IsReplica ? Replica.StreamDatabase : StreamDatabase))
         {
-            Member = Backlog is null ? default : Member.Note,
+            Member = HasPlace ? Member.Note : default,
         };
+
+    // The place of emptied memory is not that of the log, which still has the data. And a file without the commands that have failed must
+    // not pass for one that has them.
+    private bool HasPlace => Backlog is not null && !_isDataGone && (Member.IsJoined || !_storage.Aof.HasFailedCommands);
 
     /// <summary>The state that the cluster needs.</summary>
     public ReplicationStatus Status => new(
@@ -216,6 +229,7 @@ public sealed class ReplicationModule : IModule, IDataHistory, IMemoryUser
     {
         Replica.Stop();
         Kept.BecomesPrimary();
+        if (_isDataGone) BeginLogAnew();
         IsReplica = false;
         if (!_node.Options.ClusterEnabled) _node.Options.ReplicaOf = ReplicaSource.None;
         _node.Set(NodeConditions.Replica, false);
@@ -230,6 +244,14 @@ public sealed class ReplicationModule : IModule, IDataHistory, IMemoryUser
         _node.Host.Log(LogLevel.Notice,
             $"Setting secondary replication ID to {History.Id2}, valid up to offset: {History.SecondOffset}. New replication ID is " +
                 $"{History.Id}");
+    }
+
+    // New writes must not follow the old data in the log: the next start would apply them to it.
+    private void BeginLogAnew()
+    {
+        _isDataGone = false;
+        _storage.Aof.KeepFiles();
+        _storage.Aof.DataReplaced();
     }
 
     /// <summary>Updates what replication derives from options.</summary>
@@ -266,7 +288,7 @@ public sealed class ReplicationModule : IModule, IDataHistory, IMemoryUser
     /// <summary>The data is now that of this offset of this history. The old backlog is useless.</summary>
     internal void Adopt(ReplicationId id, ReplicationOffset offset, TermMarker marker)
     {
-        _historyIsFromFile = false;
+        (_historyIsFromFile, _isDataGone) = (false, false);
         Waits.DataReplaced();
         History.Adopt(id, offset);
         History.Marker = marker;
@@ -281,13 +303,13 @@ public sealed class ReplicationModule : IModule, IDataHistory, IMemoryUser
     internal void DataIsGone()
     {
         Kept.MemoryIsEmptied();
-        _historyIsFromFile = false;
+        (_historyIsFromFile, _isDataGone) = (false, true);
         Backlog?.Dispose();
         Backlog = null;
         Waits.DataReplaced();
         History.Adopt(new ReplicationId(_node.SeededRandom.Id()), default);
         Replica.DataIsGone();
-        Member.DataReplaced(isLoaded: false);
+        Member.DataReplaced();
         _storage.Persistence.DataIsGone();
     }
 
@@ -389,6 +411,7 @@ public sealed class ReplicationModule : IModule, IDataHistory, IMemoryUser
     {
         Replica.Cron();
         Primary.Cron();
+        Kept.Cron();
     }
 
     /// <summary>
@@ -411,6 +434,7 @@ public sealed class ReplicationModule : IModule, IDataHistory, IMemoryUser
 
         saved?.Dispose();
         Member.DataIsReady(place);
+        if (Member.IsJoined) Kept.DataIsReady();
         Replica.DataIsReady();
     }
 }

@@ -33,7 +33,6 @@ public sealed class ShardMember(NodeState node, StorageModule storage, Replicati
     private (Life Life, ReplicationOffset Offset) _sent;
     private MonotonicMs _grantedAt;
     private bool _isGranting;
-    private bool _lacksLoggedData;
     private bool _filesNameShard;
 
     /// <inheritdoc/>
@@ -117,7 +116,8 @@ public sealed class ShardMember(NodeState node, StorageModule storage, Replicati
         if (storage.Persistence.IsReady && _life.Life.IsNone) _life.Begin(Life.Next(node.SeededRandom));
         replication.Replica.MembershipChanged();
         // An offset says nothing about data that has changed outside the stream, so replication begins with a snapshot.
-        bool differs = storage.Persistence.IsReady && (node.HasLocalWrites || (replication.IsReplica && MayDiffer));
+        bool differs = storage.Persistence.IsReady
+            && (node.HasLocalWrites || storage.Aof.HasFailedCommands || (replication.IsReplica && MayDiffer));
         node.HasLocalWrites = false;
         if (differs || replication.IsReplica) replication.Primary.DropAll();
         if (differs) replication.History.Renew(node.SeededRandom);
@@ -145,11 +145,10 @@ public sealed class ShardMember(NodeState node, StorageModule storage, Replicati
     {
         Invariant.That(IsJoined && IsLoaded && !term.IsNone);
         replication.BeginHistory();
-        storage.Aof.AcceptFailedCommands();
-        if (_lacksLoggedData) storage.Aof.DataReplaced();
         // An operator has accepted this data. The command that has failed must not end the life again at the next start.
-        else if (IsIncomplete && node.Options.AppendOnly) storage.Aof.Rewrite(atOnce: false);
-        (_lacksLoggedData, IsIncomplete) = (false, false);
+        if ((IsIncomplete || storage.Aof.HasFailedCommands) && node.Options.AppendOnly) storage.Aof.Rewrite(atOnce: false);
+        storage.Aof.AcceptFailedCommands();
+        IsIncomplete = false;
         replication.History.Marker = new TermMarker(_shard, term);
         replication.Append(replication.History.Marker.Encode());
         _marker = new Position(term, replication.Offset);
@@ -191,10 +190,10 @@ public sealed class ShardMember(NodeState node, StorageModule storage, Replicati
             : "The files may lack writes that this member of a durable shard has confirmed. It cannot be elected before it has caught up.");
     }
 
-    /// <summary>The data has made way for a snapshot, or with <paramref name="isLoaded"/> is that of the snapshot.</summary>
-    internal void DataReplaced(bool isLoaded)
+    /// <summary>The data has made way for a snapshot, or is that of the snapshot.</summary>
+    internal void DataReplaced()
     {
-        (_lacksLoggedData, node.HasLocalWrites, IsIncomplete) = (!isLoaded, false, false);
+        (node.HasLocalWrites, IsIncomplete) = (false, false);
         if (IsJoined) BeginLife();
     }
 

@@ -21,6 +21,9 @@ public interface IDataHistory
     /// <summary>The data is about to be loaded from files again, while the node runs.</summary>
     void Reloading();
 
+    /// <summary>The data stays without some writes of its history, whose replay has failed.</summary>
+    void WritesGivenUp();
+
     /// <summary>A snapshot has ended: another one may begin.</summary>
     void SnapshotOver();
 

@@ -23,6 +23,9 @@ public sealed class StorageModule
     /// <summary>Temporary files for snapshots.</summary>
     internal TemporaryFiles TemporaryFiles { get; }
 
+    /// <summary>The names in the node's folder when it started.</summary>
+    public string[] NamesAtStart => TemporaryFiles.NamesAtStart;
+
     /// <summary>Snapshots on disk.</summary>
     public PersistenceModule Persistence { get; }
 

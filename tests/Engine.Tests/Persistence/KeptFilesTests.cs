@@ -87,21 +87,103 @@ public sealed class KeptFilesTests
     }
 
     [Fact]
-    public void A_former_primary_with_a_failed_command_copies_all_data()
+    public void Failed_commands_are_reported_until_a_rewrite_that_was_asked_for_is_complete()
     {
         var family = new Family();
-        NetHost first = family.Add(6379, MemberFiles.Always), second = family.Add(6380);
-        family.Follow(second, first);
-        family.Run(first, "SET key0 0");
-        family.Run(first, "SET key1 1");
+        NetHost host = family.Add(6379, MemberFiles.Always);
+        Assert.Equal("+OK\r\n", family.Run(host, "SET key0 0"));
+        Spoil(host);
+        family.Reboot(host, orderly: false);
+        family.Net.Run(100);
+        host.Step(() => host.Node.Storage.Aof.Rewrite(atOnce: true));
+        Assert.StartsWith("-ERR Background append only", host.Connect().Run("BGREWRITEAOF"), StringComparison.Ordinal);
+        family.Net.Run(500);
+        Assert.True(host.Node.Storage.Aof.HasFailedCommands);
+        host.WriteFault = "No space left on device";
+        Assert.StartsWith("+Background", family.Run(host, "BGREWRITEAOF"), StringComparison.Ordinal);
+        family.Net.Run(500);
+        Assert.True(host.Node.Storage.Aof.HasFailedCommands);
+        host.WriteFault = null;
+        Assert.NotEqual(-1, family.Net.RunUntil(() => !host.Node.Storage.Aof.HasFailedCommands, 20_000));
+    }
+
+    [Fact]
+    public void The_replica_of_a_primary_that_goes_on_without_a_command_gets_the_same_data()
+    {
+        (Family family, NetHost first, NetHost second) = PrimaryWithFailedCommand();
+        family.Net.Run(1500);
+        Assert.Equal((1, 2), (first.KeyCount(), second.KeyCount()));
+        family.Run(first, "BGREWRITEAOF");
+        family.Net.Run(3000);
         family.AwaitSame(second, first);
+    }
+
+    [Theory]
+    [InlineData(false, false)]
+    [InlineData(true, false)]
+    [InlineData(true, true)]
+    [InlineData(false, true)]
+    public void A_former_primary_with_a_failed_command_copies_all_data(bool isAccepted, bool restartsFromNewBase)
+    {
+        (Family family, NetHost first, NetHost second) = PrimaryWithFailedCommand();
         family.Run(second, "REPLICAOF NO ONE");
-        Edit(first, first.LogPath(), "$3\r\nSET\r\n$4\r\nkey1", "$5\r\nRPUSH\r\n$4\r\nkey0");
-        family.Reboot(first, orderly: false);
+        if (isAccepted) family.Run(first, "BGREWRITEAOF");
+        else if (restartsFromNewBase) first.Step(() => first.Node.Storage.Aof.Rewrite(atOnce: true));
+        family.Net.Run(500);
+        if (restartsFromNewBase) family.Reboot(first, orderly: false);
         family.Net.Run(100);
         family.Follow(first, second);
         family.AwaitSame(first, second);
         Assert.False(first.Node.Storage.Aof.HasFailedCommands);
+    }
+
+    [Fact]
+    public void A_replica_that_is_promoted_in_the_middle_of_a_copy_does_not_append_to_its_old_log()
+    {
+        var family = new Family();
+        NetHost primary = family.Add(6379), replica = family.Add(6380, options =>
+        {
+            MemberFiles.Always(options);
+            options.DisklessLoad = DisklessLoad.FlushBeforeLoad;
+        });
+        for (int i = 0; i < 100; i++) family.Run(primary, $"SET key{i} {new string('x', 1000)}");
+        family.Run(replica, "SET counter 100");
+        primary.Node.State.Options.RdbKeySaveDelayUs = 10_000;
+        family.Run(replica, "REPLICAOF 127.0.0.1 6379");
+        Assert.NotEqual(-1, family.Net.RunUntil(() => replica.Node.State.IsLoading, 20_000));
+        primary.Kill();
+        family.Net.Run(200);
+        Assert.Equal(("+OK\r\n", ":1\r\n"), (family.Run(replica, "REPLICAOF NO ONE"), family.Run(replica, "INCR counter")));
+        family.Reboot(replica, orderly: false);
+        family.Net.Run(200);
+        Assert.Equal("$1\r\n1\r\n", family.Run(replica, "GET counter"));
+        Assert.Equal("0 counter = 100 @ never", Family.Data(Load(KeptLog(replica))));
+    }
+
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public void A_restart_brings_back_the_data_that_is_only_in_the_log_with_its_term(bool isRewritten)
+    {
+        var scene = new ShardScene(isDurable: true, options => Overdue(options, hasLog: true));
+        scene.Write(0, 2);
+        RunEndlessScript(scene[0]);
+        scene[1].Kill();
+        scene[2].Kill();
+        scene.Net.Run(1500);
+        Assert.Equal((0, "1"), (scene[0].KeyCount(), scene.Field(scene[0], "durability_data_only_in_log")));
+        if (isRewritten)
+        {
+            scene.Ask(scene[0], "BGREWRITEAOF");
+            scene.Net.Run(500);
+            Assert.DoesNotContain("only_in_log", scene.Ask(scene[0], "INFO durability"), StringComparison.Ordinal);
+            Assert.Equal(2, Load(KeptLog(scene[0])).KeyCount());
+            return;
+        }
+
+        scene[0].Kill();
+        scene.Start(scene[0]);
+        Assert.Equal((2, "known"), (scene[0].KeyCount(), scene.Field(scene[0], "durability_data_state")));
     }
 
     [Theory]
@@ -151,6 +233,60 @@ public sealed class KeptFilesTests
         scene.Until(() => scene[0].KeyCount() == 2);
         scene.Net.Run(1000);
         Assert.DoesNotContain(scene[0].Disk.Keys, static name => name.Contains("kept-", StringComparison.Ordinal));
+    }
+
+    [Fact]
+    public void A_kept_file_is_reported_until_it_is_removed_also_after_a_restart()
+    {
+        var scene = new ShardScene(isDurable: true, MemberFiles.Always);
+        scene[1].Kill();
+        scene.Write(0, 1);
+        scene[2].Kill();
+        scene[0].Kill();
+        scene.Start(scene[1]);
+        scene.TakeOver(scene[1]);
+        scene.Start(scene[0]);
+        scene.Until(() => scene[0].KeyCount() == 0);
+        string file = scene.Field(scene[0], "durability_kept_file");
+        scene[0].Kill();
+        scene.Start(scene[0]);
+        scene.Net.Run(1500);
+        Assert.Equal(file, scene.Field(scene[0], "durability_kept_file"));
+        Assert.True(scene[0].Disk.Remove(file));
+        scene.Until(() => scene[0].Node.Replication.Kept.LastFile.Length == 0);
+    }
+
+    [Fact]
+    public void A_shard_that_is_switched_on_after_a_failed_replay_has_the_same_data_on_all_members()
+    {
+        var scene = new ShardScene(change: static options =>
+            (options.AppendOnly, options.AppendFsync, options.ClusterReplicaNoFailover) = (true, AppendFsync.Always, true));
+        scene.Write(0, 2);
+        scene.Net.Run(100);
+        scene[0].Kill();
+        Edit(scene[0], scene[0].LogPath(), "$3\r\nSET\r\n$4\r\nkey1", "$5\r\nRPUSH\r\n$4\r\nkey0");
+        scene.Start(scene[0]);
+        scene.Until(() => scene[0].Node.SingleShard!.IsServing && scene[1].Node.Replication.Replica.IsLinkUp);
+        scene.Net.Run(3000);
+        Assert.Equal((1, 2), (scene[0].KeyCount(), scene[1].KeyCount()));
+        scene.Ask(scene[0], "CLUSTER DURABILITY ON");
+        scene.Until(() => scene.Field(scene[1], "durability_state") == "in-sync");
+        Assert.Equal(Family.Data(scene[0]), Family.Data(scene[1]));
+    }
+
+    // The replica has the key that the primary lacks.
+    private static (Family, NetHost Primary, NetHost Replica) PrimaryWithFailedCommand()
+    {
+        var family = new Family();
+        NetHost first = family.Add(6379, MemberFiles.Always), second = family.Add(6380);
+        family.Follow(second, first);
+        family.Run(first, "SET key0 0");
+        family.Run(first, "SET key1 1");
+        family.AwaitSame(second, first);
+        Edit(first, first.LogPath(), "$3\r\nSET\r\n$4\r\nkey1", "$5\r\nRPUSH\r\n$4\r\nkey0");
+        family.Reboot(first, orderly: false);
+        family.Net.Run(100);
+        return (family, first, second);
     }
 
     private static void Overdue(NodeOptions options, bool hasLog) =>

@@ -48,6 +48,8 @@ public sealed class AofModule : IModule
     private long _lastRewriteSeconds = -1;
     private long _rewrites;
     private long _failedCommands;
+    private bool _acceptsFailedCommands;
+    private bool _isBaseOfEmptiedMemory;
     private bool _isJsonSourceGuessed;
     private int _failures;
 
@@ -85,7 +87,7 @@ public sealed class AofModule : IModule
     /// <summary>Whether the data lacks commands that have failed when the files were loaded.</summary>
     public bool HasFailedCommands => _failedCommands > 0;
 
-    /// <summary>Whether memory has been emptied for data that has not arrived. A rewrite keeps the files then.</summary>
+    /// <summary>Whether the files have data that is gone from memory, for a copy that has not arrived. A rewrite keeps them then.</summary>
     public bool IsOnlyCopy { get; set; }
 
     /// <summary>Whether the folder is this node's.</summary>
@@ -222,7 +224,7 @@ public sealed class AofModule : IModule
     public void DataReplaced()
     {
         _isJsonSourceGuessed = false;
-        (_failedCommands, IsOnlyCopy) = (0, false);
+        (_failedCommands, _acceptsFailedCommands, IsOnlyCopy) = (0, false, false);
         if (!_isOn) return;
         if (Options.AppendFsync == AppendFsync.Always) PauseWrites(new MonotonicMs(long.MaxValue));
         CancelRewrite("the data has been replaced");
@@ -237,7 +239,10 @@ public sealed class AofModule : IModule
     }
 
     /// <summary>An operator goes on without the commands that have failed.</summary>
-    public void AcceptFailedCommands() => _failedCommands = 0;
+    public void AcceptFailedCommands() => (_failedCommands, _acceptsFailedCommands) = (0, false);
+
+    /// <summary>The same when a new base is on disk. Until then, the next start would fail at them again.</summary>
+    public void AcceptFailedCommandsAfterRewrite() => _acceptsFailedCommands = HasFailedCommands;
 
     /// <summary>
     /// BGREWRITEAOF: false if the rewrite has to wait. Works without an append-only file too, and then makes a base alone.
@@ -414,6 +419,7 @@ public sealed class AofModule : IModule
         bool isRdb = Options.AppendRdbPreamble || _needsRdb;
         _needsRdb = false;
         AofFile fresh = _files.NextBase(isRdb);
+        _isBaseOfEmptiedMemory = IsOnlyCopy;
         if (IsOnlyCopy && _keepIn is null) KeepFiles();
         string? keepIn = _keepIn;
         _rewrite = new SnapshotFile(_node, _storage, _files.PathOf(fresh.Name), "base", Options.AppendIncrementalFsync,
@@ -473,10 +479,18 @@ public sealed class AofModule : IModule
             _failures = 0;
             _rewrites++;
             _hasForeignBase = false;
+            IsOnlyCopy &= !_isBaseOfEmptiedMemory;
+            if (_acceptsFailedCommands) GoOnWithoutFailedCommands();
             _node.Host.Log(LogLevel.Notice, "Background AOF rewrite finished successfully");
             if (!Writer.HasFailed && !Writer.IsShortOfSpace) Recover();
             _pause.End();
         });
+    }
+
+    private void GoOnWithoutFailedCommands()
+    {
+        AcceptFailedCommands();
+        _storage.DataHistory.WritesGivenUp();
     }
 
     private void RewriteFailed(string fault)

@@ -81,10 +81,14 @@ public static class PersistenceCommands
         Summary = "Rewrites the append-only file in the background, so that it is as short as the data allows.", Complexity = "O(1)")]
     public static void RewriteAof(ref CommandContext call, Session session, StorageModule storage)
     {
-        storage.Aof.AcceptFailedCommands();
-        if (storage.Aof.IsRewriting) call.Reply.Error("ERR Background append only file rewriting already in progress"u8);
-        else if (storage.Aof.Rewrite(atOnce: !IsInTransaction(session)))
-            call.Reply.Simple("Background append only file rewriting started"u8);
+        if (storage.Aof.IsRewriting)
+        {
+            call.Reply.Error("ERR Background append only file rewriting already in progress"u8);
+            return;
+        }
+
+        storage.Aof.AcceptFailedCommandsAfterRewrite();
+        if (storage.Aof.Rewrite(atOnce: !IsInTransaction(session))) call.Reply.Simple("Background append only file rewriting started"u8);
         else call.Reply.Simple("Background append only file rewriting scheduled"u8);
     }
 

@@ -15,6 +15,9 @@ internal sealed class TemporaryFiles(NodeState node)
     private static readonly string[] Kinds = ["save", "repl", "sync", "base", "stream"];
     private long _last;
 
+    /// <summary>The names in the folder when the node started.</summary>
+    public string[] NamesAtStart { get; private set; } = [];
+
     /// <summary>
     /// Begins a file of a kind: <c>save</c>, <c>repl</c> (to replicas), <c>sync</c> (from the primary) or <c>base</c> (of the append-only
     /// file). Its path.
@@ -36,7 +39,7 @@ internal sealed class TemporaryFiles(NodeState node)
             Path = node.Options.Directory,
             WhenDone = work =>
             {
-                string[] names = ((FileWork)work).Names;
+                string[] names = NamesAtStart = ((FileWork)work).Names;
                 foreach (string name in names)
                     if (IsOne(name)) RemoveIfLeft(node.InFolder(name));
                 then(names);
