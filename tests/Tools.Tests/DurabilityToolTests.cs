@@ -38,6 +38,26 @@ public sealed class DurabilityToolTests : IDisposable
         Assert.Empty(Switches(_replica));
     }
 
+    [Theory]
+    [InlineData("doctor")]
+    [InlineData("recover", "--patience", "0")]
+    public void A_node_that_replies_BUSY_is_not_taken_for_one_that_is_down_or_has_another_password(params string[] command)
+    {
+        _b.Replies["CLUSTER NODES"] = "-BUSY Redis is busy running a script.\r\n";
+        (int code, string output) = Run([.. command, _a.Address]);
+        Assert.True(code == 1 && output.Contains($"Node {_b.Address} runs a long script.", StringComparison.Ordinal), output);
+        Assert.DoesNotMatch("requirepass|do not respond|del-node", output);
+    }
+
+    [Fact]
+    public void No_slot_moves_while_a_node_has_not_said_which_server_it_is()
+    {
+        _b.Replies["INFO server"] = "-BUSY Redis is busy running a script.\r\n";
+        (int code, string output) = Run("reshard", "--from", _a.Id, "--to", _b.Id, "--slots", "1", "--yes", _a.Address);
+        Assert.True(code == 1 && output.Contains($"Node {_b.Address} runs a long script.", StringComparison.Ordinal), output);
+        Assert.Empty(_a.Changes);
+    }
+
     [Fact]
     public void A_dry_run_shows_the_shards_and_switches_none()
     {

@@ -118,7 +118,27 @@ public sealed class RecoverTests : IDisposable
     public void Nothing_is_sent_while_the_old_primary_replies_with_an_error()
     {
         _dead.Replies["INFO everything"] = "-BUSY A script runs\r\n";
-        AssertRefused($"{_dead.Address} runs", RunWithAnswer("yes", "recover", "--patience", "0", _b.Address));
+        AssertRefused($"{_dead.Address} runs a long script", RunWithAnswer("yes", "recover", "--patience", "0", _b.Address));
+        _dead.Replies["INFO everything"] = "-NOPERM User default has no permissions\r\n";
+        AssertRefused($"{_dead.Address} runs, and may serve", RunWithAnswer("yes", "recover", "--patience", "0", _b.Address));
+    }
+
+    [Fact]
+    public void A_member_is_not_called_in_sync_while_most_voters_are_absent()
+    {
+        string absent = $"voters:{_dead.Id},{_b.Id},{new string('d', 40)}";
+        Says(_b, 10, $"data_term:1 data_offset:500 life_in_sync:1 {absent}");
+        Says(_c, 5, $"data_term:1 data_offset:200 {absent}");
+        string output = Recover("no").Output;
+        Assert.Contains($"Writes that {_dead.Address} acknowledged without it are lost.", output, StringComparison.Ordinal);
+        Assert.DoesNotContain("it is in sync", output, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public void A_returned_shard_is_first_to_be_completed_by_the_member_that_may_have_newer_values()
+    {
+        foreach (ScriptedNode node in (ScriptedNode[])[_b, _c]) Says(node, 5, "slots: slots_taken:0-16383 data_term:1 data_offset:9");
+        Assert.Contains($"Way 1: Start {_dead.Address} first", Recover("no").Output, StringComparison.Ordinal);
     }
 
     [Fact]

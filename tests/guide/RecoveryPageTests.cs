@@ -32,9 +32,12 @@ public sealed class RecoveryPageTests : PageScene
         test $(count 100) = 100 -a $(count 300) -lt 300
         begin 127.0.0.3-6381
         third 3 in-sync
-        mv c/127.0.0.3-6381/kept-*.rdb .
-        """, Step("A shard has stopped", 1), """
+        hexad cli --cluster check 127.0.0.1:6379 | grep 'has given up data'
+        hexad cli --cluster recover 127.0.0.1:6379 | sed -n 's/.*on that machine: //p' | sh -e
         test $(count 300) = 300
+        mv c/127.0.0.3-6381/kept-*.rdb kept-1798348800-5d41402a-9120.rdb
+        """, Step("A shard has stopped", 1), """
+        await 'nothing to recover' hexad cli --cluster recover 127.0.0.1:6379
         old=$(hexad cli -h 127.0.0.2 cluster myid)
         end 127.0.0.2-6379
         echo damage >> c/127.0.0.2-6379/nodes-6379.conf.records

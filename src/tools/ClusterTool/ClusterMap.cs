@@ -30,6 +30,9 @@ public sealed class ClusterMap : IDisposable
     /// <summary>The ids of nodes that respond, but refuse our commands, or that the first node counts as failed.</summary>
     public HashSet<string> LeftOut { get; } = [];
 
+    /// <summary>Those of them that run a long script.</summary>
+    public HashSet<string> Busy { get; } = [];
+
     /// <summary>Whether this is a single node without slots, as before <c>create</c>.</summary>
     public bool IsUnformed => _nodes is [{ Others.Count: 0, Slots.Count: 0 }];
 
@@ -107,6 +110,7 @@ public sealed class ClusterMap : IDisposable
         }
 
         if (!isLoaded) log.Bad($"[ERR] Unable to load info for node {node.Address}");
+        if (NodeFindings.IsBusy(node.MissingAnswer)) Busy.Add(view.Id);
         node.Dispose();
         LeftOut.Add(view.Id);
         return false;

@@ -107,8 +107,11 @@ public sealed class Diagnosis(IReadOnlyList<Patient> nodes, IReadOnlyList<NodeVi
     /// <summary>The ids of missing nodes that respond: they refuse our commands, or the first node counts them as failed.</summary>
     public IReadOnlySet<string> LeftOut { get; init; } = new HashSet<string>();
 
-    /// <summary>The problems.</summary>
-    public List<Finding> Findings() =>
+    /// <summary>Those of them that run a long script.</summary>
+    public IReadOnlySet<string> Busy { get; init; } = new HashSet<string>();
+
+    /// <summary>The problems. While a node runs a long script, most others would only follow from its silence.</summary>
+    public List<Finding> Findings() => Busy.Count > 0 ? [.. missing.Select(Missing)] :
     [
         .. Durability(), .. missing.Select(Missing), .. BusPorts(), .. Slots(), .. Down(), .. OldKeys(), .. FewVoters(), .. Replicas(),
         .. Outages.Findings(), .. Load(), .. Threads(), .. Memory(), .. Clocks(), .. Logins(), .. Users(),
@@ -133,6 +136,7 @@ public sealed class Diagnosis(IReadOnlyList<Patient> nodes, IReadOnlyList<NodeVi
 
     private Finding Missing(NodeView node)
     {
+        if (Busy.Contains(node.Id)) return NodeFindings.Busy($"{node.Host}:{node.Port}");
         if (LeftOut.Contains(node.Id))
         {
             return node.IsGone

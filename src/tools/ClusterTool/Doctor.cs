@@ -21,7 +21,7 @@ public sealed class Doctor(ClusterRequest request, ClusterLog log)
             patients.Add(patient);
         }
 
-        var diagnosis = new Diagnosis(patients, [.. map.Missing], log.Commands) { LeftOut = map.LeftOut };
+        var diagnosis = new Diagnosis(patients, [.. map.Missing], log.Commands) { LeftOut = map.LeftOut, Busy = map.Busy };
         List<Finding> findings = diagnosis.Findings();
         foreach ((string problem, string reason, string remedy) in findings)
         {

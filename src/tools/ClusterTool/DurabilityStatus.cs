@@ -62,6 +62,9 @@ public sealed class DurabilityStatus
     /// <summary>Whether its release saves the data that it gives up after a takeover.</summary>
     public bool KeepsData => Has("kept_file");
 
+    /// <summary>The path of the last file with such data, on its machine; empty if there is none.</summary>
+    public string KeptPath => Text("kept_path");
+
     /// <summary>Whether its append-only file has data that it has dropped from memory.</summary>
     public bool HasDataOnlyInLog => Number("data_only_in_log") == 1;
 

@@ -143,6 +143,9 @@ public sealed class ShardHealth(IReadOnlyList<ShardNode> nodes, IReadOnlyList<No
                 $"Start the other members, or add a replica: {commands.Tool($"add-node NEW-NODE {any} {commands.Option("slave")}")}");
         }
 
+        foreach (ShardNode node in nodes.Where(static node => node.Status is { KeptPath.Length: > 0 }))
+            yield return NodeFindings.Kept(node.Address, node.Status!.KeptPath, commands);
+
         if (Warned("no-majority") is { Length: > 0 } alone)
         {
             yield return new Finding($"Most voters of the shards of {alone} do not answer.",

@@ -54,6 +54,14 @@ internal sealed class SlotImport(ClusterMap map, ClusterLog log, ClusterRequest 
     public bool Run(ClusterNode source, ClusterNode target, int[] slots)
     {
         _isDurable = (IsHexad(source) && DurableShards.Has(source)) || (IsHexad(target) && DurableShards.Has(target));
+        // Without an answer, the node would pass for another server, and its shard for one that is not durable.
+        if (Array.Find([source, target], static node => NodeFindings.IsBusy(node.MissingAnswer)) is { } busy)
+        {
+            IsForbidden = true;
+            log.Bad($"[ERR] {NodeFindings.Busy(busy.Address).ToLine()} Then run this command again.");
+            return false;
+        }
+
         bool isMoved = Import(source, target, slots);
         if (isMoved || !_isDurable || IsForbidden) return isMoved;
         IsForbidden = true;

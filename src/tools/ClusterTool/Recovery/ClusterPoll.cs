@@ -25,6 +25,10 @@ internal sealed class ClusterPoll
     /// <summary>The addresses of the nodes whose cluster_state is fail.</summary>
     public List<string> Down { get; } = [];
 
+    /// <summary>The addresses of the nodes that run a long script.</summary>
+    public IEnumerable<string> Busy =>
+        _answers.Where(static answer => NodeFindings.IsBusy(answer.Value.Fault)).Select(static answer => answer.Key);
+
     /// <summary>Why the first node has given no replies; null if it has.</summary>
     public string? Fault { get; private set; }
 

@@ -10,7 +10,8 @@ namespace Hexad.ClusterTool;
 /// </summary>
 /// <param name="members">The members that respond; none is loading.</param>
 /// <param name="newest">The status with the newest record.</param>
-internal sealed class DataRanking(IReadOnlyList<Respondent> members, DurabilityStatus newest)
+/// <param name="isCurrent">Whether the absent nodes cannot have a later record.</param>
+internal sealed class DataRanking(IReadOnlyList<Respondent> members, DurabilityStatus newest, bool isCurrent)
 {
     /// <summary>The member to go on with.</summary>
     public Respondent Best => field ??= Finalists().MaxBy(member => (WasInSync(member), member.Keys, member.Place == DataPlace.Unknown))!;
@@ -30,9 +31,13 @@ internal sealed class DataRanking(IReadOnlyList<Respondent> members, DurabilityS
             DataPlace.Unknown => $"{member.Keys} keys, and does not know how recent they are",
             _ => "no data",
         };
-        return $"{member.Address} has {place}" + (IsComplete(member) ? "; it is in sync" : WasInSync(member) ? "; it was in sync" : "")
+        return $"{member.Address} has {place}" + Standing(member)
             + (member.Storage.HasFailedReplay ? "; commands of its append-only file have failed" : "") + ".";
     }
+
+    private string Standing(Respondent member) => !WasInSync(member) ? ""
+        : !isCurrent ? "; it was in sync once, and the absent nodes may have gone on without it"
+        : IsComplete(member) ? "; it is in sync" : "; it was in sync";
 
     private bool WasInSync(Respondent member) => newest.InSync.Contains(member.Id);
 
@@ -45,6 +50,6 @@ internal sealed class DataRanking(IReadOnlyList<Respondent> members, DurabilityS
             .ThenBy(member => (member.Status!.Data.Offset, !member.Storage.HasFailedReplay, !member.Storage.CannotStore, WasInSync(member)))
             .LastOrDefault();
         if (furthest is null) return unknown.Count > 0 ? unknown : [members.MinBy(static member => member.Storage.CannotStore)!];
-        return IsComplete(furthest) ? [furthest] : [furthest, .. unknown];
+        return isCurrent && IsComplete(furthest) ? [furthest] : [furthest, .. unknown];
     }
 }

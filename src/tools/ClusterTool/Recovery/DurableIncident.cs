@@ -28,6 +28,9 @@ internal sealed class DurableIncident
 
     private bool DoesMajorityRespond => _status.Voters.Count(_survey.Responds) * 2 > _status.Voters.Count;
 
+    // Otherwise an absent member and the absent voters may have decided a later record.
+    private bool IsRecordCurrent => DoesMajorityRespond || _absent.Length == 0;
+
     // It has all data, and only its options keep it from being elected.
     private Respondent? Barred => _members.FirstOrDefault(static member => member.Self.Has("nofailover") && member.Status!.IsLifeInSync);
 
@@ -46,7 +49,7 @@ internal sealed class DurableIncident
     // A takeover would delete the keys of slots that the shard has lost.
     private Incident Returned(string? chosen)
     {
-        var ranking = new DataRanking(_members, _status);
+        var ranking = new DataRanking(_members, _status, IsRecordCurrent);
         Respondent best = _members.FirstOrDefault(member => member.Address == chosen) ?? ranking.Best;
         string other = _survey.Nodes.FirstOrDefault(static node => node.Self.Slots.Count > 0)?.Address ?? _survey.Any;
         string file = $"kept-{best.Id[..8]}.rdb";
@@ -62,10 +65,17 @@ internal sealed class DurableIncident
             orders.Add(new Order(other, [member.Id]) { Kind = OrderKind.Remove });
         }
 
+        string[] awaited = [.. _status.InSync.Where(id => !_survey.Responds(id))];
+        List<WayOut> first = awaited.Length == 0 || (ranking.IsComplete(best) && IsRecordCurrent) ? [] :
+        [
+            new WayOut($"Start {_survey.Names(awaited)} first, and run this command again.",
+                "That may bring newer values, which cannot be copied once older ones are in the cluster."),
+        ];
         return new Incident(IncidentKind.ReturnedShard, string.Join('\n', [
             $"The shard of {_newest.Address} is back, but its slots {_status.TakenSlots} have been given to others. It serves no keys.",
             .. _members.Select(ranking.Describe)]),
         [
+            .. first,
             new WayOut($"Copy the missing keys from {best.Address} into the cluster. Then stop the members, and remove them.",
                 "Keys that were written since stay as they are. Keys that were deleted since come back. The members keep their files.")
             {
@@ -129,7 +139,7 @@ internal sealed class DurableIncident
 
     private Incident Stopped(string? chosen)
     {
-        var ranking = new DataRanking(_members, _status);
+        var ranking = new DataRanking(_members, _status, IsRecordCurrent);
         Respondent heir = _members.FirstOrDefault(member => member.Address == chosen) ?? ranking.Best;
         string[] awaited = [.. _members.SelectMany(static member => member.Status!.WaitsFor).Distinct()];
         string[] away = [.. awaited.Where(id => !_survey.Responds(id))];
@@ -155,6 +165,8 @@ internal sealed class DurableIncident
                 ?? (heir.Address == chosen ? null : WhyUseless(heir) ?? WhyIncomplete(heir)),
             MustBeStopped = [.. _absent.Select(_survey.Name)],
             Warnings = [.. Warnings(heir, ranking)],
+            Afterwards = _absent.Length == 0 ? [] : [$"If {_survey.Names(_absent)} can be started later, do so, and run this command "
+                + "again: it names the files with the writes that were lost."],
         };
     }
 
@@ -180,7 +192,9 @@ internal sealed class DurableIncident
     private string Effect(Respondent heir, DataRanking ranking)
     {
         string loss = heir != ranking.Best ? $"Writes that it lacks are lost, and {ranking.Best.Address} seems to have more."
-            : ranking.IsComplete(heir) ? "No acknowledged write is lost, unless the absent nodes went on without it."
+            : !IsRecordCurrent
+                ? $"Writes that {_survey.Names(_absent)} acknowledged without it are lost. Nobody who responds knows how many."
+            : ranking.IsComplete(heir) ? "No acknowledged write is lost."
             : ranking.IsGuess ? "Writes that it lacks are lost."
             : "No member that responds has more. Acknowledged writes that it lacks are lost.";
         return $"This keeps its {heir.Keys} keys. {loss}\nThe other members copy its data, also those that return later. Each first "

@@ -89,6 +89,12 @@ public enum IncidentKind
 
     /// <summary>The operator has named an empty node that takes the place of an absent one.</summary>
     Replacement,
+
+    /// <summary>A node replies BUSY.</summary>
+    LongScript,
+
+    /// <summary>A member has saved the data that it has given up.</summary>
+    KeptFile,
 }
 
 /// <summary>Something that has happened to a cluster, with the ways out of it.</summary>
@@ -109,8 +115,8 @@ public sealed record Incident(IncidentKind Kind, string Story, IReadOnlyList<Way
     /// <summary>What is left to do afterwards.</summary>
     public IReadOnlyList<string> Afterwards { get; init; } = [];
 
-    /// <summary>Whether it needs the operator. An absent node is only worth a note.</summary>
-    public bool IsFault => Kind != IncidentKind.AbsentNode;
+    /// <summary>Whether it needs the operator. An absent node and a kept file are only worth a note.</summary>
+    public bool IsFault => Kind is not (IncidentKind.AbsentNode or IncidentKind.KeptFile);
 
     /// <summary>The commands to send now.</summary>
     public IReadOnlyList<Order> Orders => Refusal is null ? [.. Ways.SelectMany(static way => way.Orders)] : [];

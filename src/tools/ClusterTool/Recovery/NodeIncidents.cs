@@ -25,6 +25,11 @@ internal sealed class NodeIncidents(Survey survey)
         }
     }
 
+    public IEnumerable<Incident> Scripts() => survey.Busy.Select(static address => Of(IncidentKind.LongScript, NodeFindings.Busy(address)));
+
+    public IEnumerable<Incident> KeptFiles() => survey.Nodes.Where(static node => node.Status is { KeptPath.Length: > 0 })
+        .Select(node => Of(IncidentKind.KeptFile, NodeFindings.Kept(node.Address, node.Status!.KeptPath, survey.Commands)));
+
     /// <summary><paramref name="chosen"/>: the address of the node with whose data the operator wants to go on.</summary>
     public IEnumerable<Incident> Replays(string? chosen) =>
         survey.Nodes.Where(static node => node.Storage.HasFailedReplay).Select(node => new Incident(IncidentKind.FailedReplay,
@@ -73,6 +78,9 @@ internal sealed class NodeIncidents(Survey survey)
             MustBeStopped = old is null || survey.Name(old) == spare ? [] : [survey.Name(old)],
         };
     }
+
+    private static Incident Of(IncidentKind kind, Finding finding) =>
+        new(kind, $"{finding.Problem} {finding.Reason}\n{finding.Remedy}", []);
 
     private IEnumerable<WayOut> WaysOfReplay(Respondent node, string? chosen)
     {

@@ -58,7 +58,7 @@ public sealed class RecoverCommand(ClusterRequest request, ClusterLog log, Endpo
     private bool Look()
     {
         _poll = ClusterPoll.Take(_first, request.Credentials);
-        _plan = RecoveryPlan.Of(_poll.Replies, log.Commands, request.From, _spare);
+        _plan = RecoveryPlan.Of(_poll.Replies, log.Commands, request.From, _spare, _poll.Busy);
         return _poll.Fault is null;
     }
 
@@ -167,12 +167,14 @@ public sealed class RecoverCommand(ClusterRequest request, ClusterLog log, Endpo
                 + log.Commands.Tool($"doctor {_poll.Replies[0].Address}"));
         }
 
-        log.Good(_sent.Count > 0 ? "[OK] All shards serve again." : "[OK] All shards serve. There is nothing to recover.");
+        bool hasKept = _plan.Incidents.Any(static incident => incident.Kind == IncidentKind.KeptFile);
+        log.Good(_sent.Count > 0 ? "[OK] All shards serve again."
+            : "[OK] All shards serve." + (hasKept ? "" : " There is nothing to recover."));
         return 0;
     }
 
-    private int Unreachable() => Fail($"Node {_first}: {_poll.Fault}\nName a node that runs. If none is left, create a new cluster "
-        + "and restore a backup into it.");
+    private int Unreachable() => Fail(NodeFindings.IsBusy(_poll.Fault) ? NodeFindings.Busy($"{_first}").ToLine()
+        : $"Node {_first}: {_poll.Fault}\nName a node that runs. If none is left, create a new cluster and restore a backup into it.");
 
     private int Fail(string text)
     {

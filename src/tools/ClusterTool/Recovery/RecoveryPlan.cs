@@ -26,10 +26,12 @@ public sealed class RecoveryPlan
     /// <param name="commands">Writes the commands that the operator is to type; null for the plain form.</param>
     /// <param name="chosen">The address of the member that the operator wants to go on with; null for the best.</param>
     /// <param name="spare">The address of an empty node that is to replace an absent one; null if there is none.</param>
+    /// <param name="busy">The addresses of the nodes that have replied BUSY.</param>
     public static RecoveryPlan Of(
-        IEnumerable<NodeReplies> replies, CommandText? commands = null, string? chosen = null, string? spare = null)
+        IEnumerable<NodeReplies> replies, CommandText? commands = null, string? chosen = null, string? spare = null,
+        IEnumerable<string>? busy = null)
     {
-        var survey = new Survey(replies, commands ?? CommandText.Plain);
+        var survey = new Survey(replies, commands ?? CommandText.Plain) { Busy = [.. busy ?? []] };
         if (survey.Nodes.Count == 0) return new RecoveryPlan([]);
         var slots = new SlotIncidents(survey);
         var nodes = new NodeIncidents(survey);
@@ -46,10 +48,11 @@ public sealed class RecoveryPlan
         if (!AllServe())
             found = found.ConvertAll(static i => i.Kind == IncidentKind.ReturnedShard ? i with { Refusal = SlotIncidents.OthersFirst } : i);
         bool isWhole = found.Count == 0;
-        string[] named = [.. found.SelectMany(static other => other.MustBeStopped)];
-        found.AddRange(nodes.Disks().Concat(nodes.Replays(chosen)));
+        string[] named = [.. found.SelectMany(static other => other.MustBeStopped), .. survey.Busy];
+        found.AddRange(nodes.Scripts().Concat(nodes.Disks()).Concat(nodes.Replays(chosen)));
         if (isWhole && spare is not null && nodes.Replacement(spare) is { } replacement) found.Add(replacement);
         else found.AddRange(nodes.Absences(named));
+        found.AddRange(nodes.KeptFiles());
         return new RecoveryPlan(found);
     }
 }

@@ -23,6 +23,9 @@ internal sealed class Survey
 
     public CommandText Commands { get; }
 
+    /// <summary>The addresses of the absent nodes that run a long script.</summary>
+    public IReadOnlyList<string> Busy { get; init; } = [];
+
     public IReadOnlyList<Respondent> Nodes { get; }
 
     /// <summary>The ids of the nodes that somebody knows, and that do not respond.</summary>
@@ -58,6 +61,7 @@ internal sealed class Survey
     {
         foreach (string id in absent)
         {
+            if (Busy.Contains(Name(id))) return $"{Name(id)} runs a long script, and may serve these slots afterwards.";
             if (Nodes.FirstOrDefault(node => node.Hears(id)) is not { } listener) continue;
             return $"{listener.Address} still hears {Name(id)}, which may serve these slots or have more data. Make it reachable for "
                 + "this command, or stop it. A node that has just ended counts as heard for some seconds.";
