@@ -124,6 +124,15 @@ public sealed class RecoverTests : IDisposable
     }
 
     [Fact]
+    public void A_node_that_refuses_the_command_is_no_reason_for_a_new_cluster()
+    {
+        _b.Replies["INFO everything"] = "-NOAUTH Authentication required.\r\n";
+        (int code, string output) = Recover("yes");
+        AssertRefused("NOAUTH", (code, output));
+        Assert.DoesNotContain("new cluster", output, StringComparison.Ordinal);
+    }
+
+    [Fact]
     public void A_member_is_not_called_in_sync_while_most_voters_are_absent()
     {
         string absent = $"voters:{_dead.Id},{_b.Id},{new string('d', 40)}";

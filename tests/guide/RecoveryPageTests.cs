@@ -78,6 +78,24 @@ public sealed class RecoveryPageTests : PageScene
         "hexad cli --cluster recover 127.0.0.1:6379");
 
     [Fact]
+    public void A_shard_that_returns_after_its_backup_was_restored_gives_its_newer_values_as_recover_advises() => Run(Tools, """
+        hexad up --durable --detach --dir c
+        write 1 30
+        mkdir backup
+        hexad cli --cluster backup 127.0.0.1:6379 backup
+        write 1 30 new
+        end 127.0.0.1-6381 127.0.0.3-6381
+        hexad cli --cluster recover 127.0.0.1:6379 --cluster-yes
+        hexad cli --cluster restore 127.0.0.1:6379 backup --cluster-only-slots 10923-16383 --cluster-only-missing
+        begin 127.0.0.3-6381 127.0.0.1-6381
+        await 'is back' hexad cli --cluster recover 127.0.0.1:6379 --cluster-patience 0
+        hexad cli --cluster recover 127.0.0.1:6379 --cluster-yes | grep -e --cluster-replace > advice
+        test $(count 30 new) -lt 30
+        sh -e advice
+        test $(count 30 new) = 30
+        """);
+
+    [Fact]
     public void A_single_shard_is_recovered_and_gets_keys_back_from_a_stopped_member_and_a_kept_log() => Run(Tools, """
         hexad up --durable --single-shard --detach --dir c
         write 1 100

@@ -49,6 +49,7 @@ public sealed class RestoreTests : IDisposable
             Ask(0, "DEL", "{b}lost");
             Outcome restored = Tool("restore", Address, source, "--cluster-only-slots", "0-5460", "--cluster-only-missing");
             Assert.Contains("[OK] Restored 1 keys", restored.Output, StringComparison.Ordinal);
+            Assert.Matches("1 of them may have other values in .*, such as \"{b}new\"\\.", restored.Output);
             Assert.Equal(["old", "new", "new", "", "new"], State());
         }
 

@@ -15,8 +15,13 @@ namespace Hexad.ClusterTool;
 public sealed class KeyImport(ClusterRequest request, ClusterMap map, ClusterLog log, PlanRun run)
 {
     private const string ScanPage = "1000";
+    private const int ExampleCount = 10;
+
+    // The version and the checksum at the end of a payload.
+    private const int FooterBytes = 10;
     private static readonly byte[] Dump = "DUMP"u8.ToArray(), TimeToLive = "PTTL"u8.ToArray(), Restore = "RESTORE"u8.ToArray();
     private readonly ClusterNode?[] _owners = Owners(map);
+    private readonly List<byte[]> _differing = [];
 
     /// <summary>Whether keys are moved instead of copied.</summary>
     public bool Moves { get; init; }
@@ -35,6 +40,14 @@ public sealed class KeyImport(ClusterRequest request, ClusterMap map, ClusterLog
 
     /// <summary>The number of those that the cluster had already, and has kept.</summary>
     public long KeptCount { get; private set; }
+
+    /// <summary>
+    /// With <c>only-missing</c>: the number of kept keys whose payloads differ. For a large set or hash, that may be only the order.
+    /// </summary>
+    public long DifferingCount { get; private set; }
+
+    /// <summary>The first of them.</summary>
+    public IReadOnlyList<byte[]> Differing => _differing;
 
     /// <summary>
     /// Transfers the keys of databases to the same ones of the cluster; false after an error, which is printed. The state file stays for
@@ -115,12 +128,29 @@ public sealed class KeyImport(ClusterRequest request, ClusterMap map, ClusterLog
         }
 
         List<Reply>? replies = null;
-        if (!target.InDatabase(database, () => (replies = target.CallAll(commands, IsAccepted)) is not null)) return false;
+        bool isCopied = target.InDatabase(database, () => (replies = target.CallAll(commands, IsAccepted)) is not null
+            && (!request.OnlyMissing || Compare(target, [.. commands.Where((_, i) => replies[i].IsError)])));
+        if (!isCopied) return false;
         KeptCount += replies!.Count(static reply => reply.IsError);
         KeyCount += commands.Count;
         Report(target, keys);
         return true;
     }
+
+    // The arguments of each RESTORE that has found its key.
+    private bool Compare(ClusterNode target, List<byte[][]> refused)
+    {
+        if (target.CallAll(refused.ConvertAll(static restore => (byte[][])[Dump, restore[1]])) is not { } present) return false;
+        for (int i = 0; i < refused.Count; i++)
+        {
+            if (present[i].IsNull || ValueOf(present[i].Bytes).SequenceEqual(ValueOf(refused[i][3]))) continue;
+            if (DifferingCount++ < ExampleCount) _differing.Add(refused[i][1]);
+        }
+
+        return true;
+    }
+
+    private static ReadOnlySpan<byte> ValueOf(byte[] payload) => payload.AsSpan(0, Math.Max(0, payload.Length - FooterBytes));
 
     private bool IsAccepted(Reply error)
     {

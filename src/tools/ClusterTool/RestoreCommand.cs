@@ -40,7 +40,7 @@ internal sealed class RestoreCommand(ClusterRequest request, ClusterLog log)
         int exitCode = _run.Run(new Plan([.. steps]) { Unit = "keys" });
         if (exitCode != 0 || request.DryRun) return exitCode;
         state.Delete();
-        Report(import, path, isComplete);
+        Report(import, map.Nodes[0].Address, path, isComplete);
         return isComplete ? 0 : 1;
     }
 
@@ -86,14 +86,25 @@ internal sealed class RestoreCommand(ClusterRequest request, ClusterLog log)
             log.Warn($"*** Keys that have been deleted since the backup are missing, too, and come back {where}.");
     }
 
-    private void Report(KeyImport import, string path, bool isComplete)
+    private void Report(KeyImport import, string address, string path, bool isComplete)
     {
         long count = import.KeyCount - (request.OnlyMissing ? import.KeptCount : 0);
         if (!request.OnlyMissing) TransferCommands.WarnOfKeptKeys(import, log);
         else log.Line($"{import.KeptCount} keys were in the cluster already, and keep their values.");
+        if (import.DifferingCount > 0) WarnOfDifferences(import, address, path);
         log.Report.Results.Add([("keys", count)]);
         if (isComplete) log.Good($"[OK] Restored {count} keys from {path}.");
         else log.Bad($"[ERR] Restored {count} keys from {path}, but this backup lacks the keys of some slots.");
+    }
+
+    // The file may be the newer one: that of a member which returns after a backup has been restored.
+    private void WarnOfDifferences(KeyImport import, string address, string path)
+    {
+        string slots = request.OnlySlots is null ? "" : $" {log.Option("only-slots")} {request.OnlySlots}";
+        log.Warn($"*** {import.DifferingCount} of them may have other values in {path}, such as "
+            + $"{string.Join(", ", import.Differing.Select(static key => QuotedText.Quote(key)))}. If those are the newer ones, this takes "
+            + "them, and undoes all writes to these keys in the cluster:\n"
+            + log.Commands.Tool($"restore {address} {Invocation.Word(path)}{slots} {log.Option("replace")}"));
     }
 
     private bool Restore(ClusterMap map, string file, KeyImport import, StateFile state)

@@ -32,6 +32,9 @@ internal sealed class ClusterPoll
     /// <summary>Why the first node has given no replies; null if it has.</summary>
     public string? Fault { get; private set; }
 
+    /// <summary>Whether that is an error with which it has replied.</summary>
+    public bool IsFirstRunning { get; private set; }
+
     /// <summary>Asks a node, then all that it knows, and so on.</summary>
     public static ClusterPoll Take(Endpoint first, Credentials credentials)
     {
@@ -61,7 +64,7 @@ internal sealed class ClusterPoll
             answers = [.. asked.Select(static task => task.Result)];
         }
 
-        poll.Fault = start.Fault;
+        (poll.Fault, poll.IsFirstRunning) = (start.Fault, start.IsRunning);
         return poll;
     }
 

@@ -77,15 +77,20 @@ internal sealed class DurableIncident
         [
             .. first,
             new WayOut($"Copy the missing keys from {best.Address} into the cluster. Then stop the members, and remove them.",
-                "Keys that were written since stay as they are. Keys that were deleted since come back. The members keep their files.")
+                "Keys that the cluster has keep their values, also older ones from a backup; those that differ are named. Keys that were "
+                + "deleted since come back. The members keep their files.")
             {
                 Orders = orders,
             },
         ])
         {
             Refusal = WhoLoads(),
-            Afterwards = [$"Do not start {string.Join(", ", _members.Select(static member => member.Address))} from their directories "
-                + "again: they may serve their old slots. With empty directories, they can be added as new nodes."],
+            Afterwards =
+            [
+                .. best.Keys == 0 ? (string[])[] : [$"Keep {file} if keys with other values are named above: it may have the newer ones."],
+                $"Do not start {string.Join(", ", _members.Select(static member => member.Address))} from their directories again: they "
+                + "may serve their old slots. With empty directories, they can be added as new nodes.",
+            ],
         };
     }
 

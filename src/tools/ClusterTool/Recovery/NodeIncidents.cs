@@ -46,9 +46,9 @@ internal sealed class NodeIncidents(Survey survey)
             new WayOut("Start them, one at a time.", "A member of a shard that serves catches up by itself."),
             new WayOut("Replace each that is gone, or whose records are damaged: move its directory aside, start an empty node, and run\n"
                 + commands.Tool($"recover {survey.Any} {commands.Option("to")} NEW-NODE"),
-                "The cluster loses nothing while all its shards serve."),
+                "The cluster loses no key that it has now. After a takeover or a lost shard, keep the old directory: it may have more."),
             new WayOut($"Go on without each that is gone for good:\n{commands.Tool($"del-node {survey.Any} OLD-NODE")}",
-                "The cluster loses nothing, but has fewer nodes."),
+                "The same holds, and the cluster has fewer nodes."),
         ]);
     }
 
