@@ -12,12 +12,15 @@ public sealed class SecureRelayTests
 {
     private const int ValueBytes = 32 * 1024 * 1024;
 
-    [Fact]
-    public void A_relayed_client_is_the_user_of_its_certificate_and_gets_a_large_reply_at_its_pace()
+    [Theory]
+    [InlineData(1)]
+    [InlineData(2)]
+    public void A_relayed_client_is_the_user_of_its_certificate_and_gets_a_large_reply_at_its_pace(int threads)
     {
         using var certificates = new Certificates();
         using var shard = new ShardOfThree(port => [.. certificates.ServerOptions, "--tls-port", $"{port + 3}", "--tls-replication", "yes",
-            "--tls-auth-clients-user", "CN", "--user", "orders", "on", "~*", "+@all", "--user", "server", "on", "~*", "+@all"]);
+            "--tls-auth-clients-user", "CN", "--user", "orders", "on", "~*", "+@all", "--user", "server", "on", "~*", "+@all",
+            "--io-threads", $"{threads}"]);
         Assert.Equal(0, ShardOfThree.Tool(["create", .. shard.Addresses]).Code);
         Connection Open(string? name, int offset = 1)
         {
@@ -37,6 +40,7 @@ public sealed class SecureRelayTests
             anonymous.Call("PING");
         });
 
+        Assert.Equal("OK", shard[1].Ask("CONFIG", "RESETSTAT"));
         byte[] value = new byte[ValueBytes];
         new Random(1).NextBytes(value);
         Assert.Equal("OK", orders.Call("SET"u8.ToArray(), "large"u8.ToArray(), value).Text);
@@ -47,5 +51,7 @@ public sealed class SecureRelayTests
             "the primary has answered");
         Assert.DoesNotContain(" omem=0 ", stranger.Call("CLIENT", "LIST", "USER", "orders").Text, StringComparison.Ordinal);
         for (int i = 0; i < 3; i++) Assert.True(orders.Read().Bytes.SequenceEqual(value));
+        // Both relays are with the I/O thread, which has not shown the node their hundreds of reads.
+        if (threads > 1) Assert.Matches(@"io_thread_1:clients=[4-9],reads=\d,", shard[1].Ask("INFO", "threads"));
     }
 }
