@@ -14,7 +14,8 @@ const string Usage = """
         [--cases all | none | get-50x16,zrange,hash,…]    names of cases in lower case, their beginnings, sections, small or large
         [--pipelines none | small | zrange,hash,…]        cases that run from 20 connections with pipelines of 16; chosen likewise
         [--every 1]                                       a sample: only every nth of these cases
-        [--trials none | threads,throughput,latency]      io-threads: CPU times, and calls a second; latency at a fixed rate
+        [--trials none | threads,wake-ups,throughput]     io-threads: CPU times, the cost under light load, and calls a second
+        [--trials latency]                                latency at a fixed rate
         [--slice 15] [--rounds 6] [--suspect-rounds 21]   milliseconds of the slowest server in a round; rounds of a case
         [--memory all | none | "large set,list"]          parts of the names in the table of memory
         [--starts 5]
@@ -33,9 +34,9 @@ int Compare(GivenOptions given)
     string folder = Directory.CreateDirectory(given.Text("out", "out/bench")).FullName;
     string[] chosen = given.Text("cases", (given.Find("pipelines") ?? given.Find("trials")) is null ? "all" : "none").Split(',');
     string[] pipelined = given.Text("pipelines", chosen is ["all"] ? "small" : "none").Split(',');
-    string usualTrials = Environment.ProcessorCount >= ThreadTrials.FewestCores ? "threads,throughput,latency" : "threads,latency";
+    string usualTrials = "threads,wake-ups,latency" + (Environment.ProcessorCount >= ThreadTrials.FewestCores ? ",throughput" : "");
     string[] trials = [.. given.Text("trials", chosen is ["all"] ? usualTrials : "none").Split(',').Except(["none"])];
-    if (trials.Except(["threads", "throughput", "latency"]).FirstOrDefault() is { } unknown)
+    if (trials.Except(["threads", "wake-ups", "throughput", "latency"]).FirstOrDefault() is { } unknown)
         throw new UsageException($"there is no trial {unknown}");
     string[] wantedMemory = given.Text("memory", chosen is ["all"] ? "all" : "none").Split(',');
     int starts = given.Number("starts", chosen is ["all"] ? 5 : 0);
@@ -117,6 +118,7 @@ string RunTrial(string name, Results results, Effort effort)
     ServerCommand[] compared = [.. results.Servers.Select(static server => server.Command)];
     var threads = new ThreadTrials(compared, cores[0], cores[1], effort.Rounds);
     results.Trials.Add(name == "threads" ? threads.CpuTimes()
+        : name == "wake-ups" ? new WakeUpTrials(compared, cores[0], cores[1]).Measure()
         : name == "throughput" ? threads.Throughput(Environment.ProcessorCount)
         : new LatencyTrials(compared, cores[0], cores[1]).Measure());
     return Done;

@@ -42,7 +42,11 @@ public sealed class ThreadTrials(IReadOnlyList<ServerCommand> commands, int serv
             }
         }
 
-        string[] header = ["µs of CPU for a call", $"{commands[0].Name}, 1 thread", .. commands.Select(static c => $"{c.Name}, 2 threads")];
+        string[] header =
+        [
+            "µs of CPU for a call", $"{commands[0].Name}, 1 thread", .. commands.Select(static command => $"{command.Name}, 2 threads"),
+            $"{commands[0].Name}: computed ceiling, calls a second",
+        ];
         return new TrialTable("threads", header, rows, "With two threads: the time of the main thread, and in brackets that of all.");
     }
 
@@ -131,11 +135,10 @@ public sealed class ThreadTrials(IReadOnlyList<ServerCommand> commands, int serv
         }
 
         foreach (Load load in loads) load.Dispose();
-        return samples.Select(static (times, i) =>
-        {
-            double main = Statistics.Median(times.Select(static time => time.Main)) / CallsInRound;
-            double all = Statistics.Median(times.Select(static time => time.All)) / CallsInRound;
-            return i == 0 ? $"{all:F2}" : $"{main:F2} ({all:F2})";
-        });
+        (double Main, double All)[] us = [.. samples.Select(static times => (
+            Statistics.Median(times.Select(static time => time.Main)) / CallsInRound,
+            Statistics.Median(times.Select(static time => time.All)) / CallsInRound))];
+        double ceiling = Math.Round(100 / us[1].Main) * 10_000;
+        return [$"{us[0].All:F2}", .. us[1..].Select(static each => $"{each.Main:F2} ({each.All:F2})"), $"{ceiling:N0}"];
     }
 }
