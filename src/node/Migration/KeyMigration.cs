@@ -25,6 +25,7 @@ public sealed class KeyMigration(
     private const int StepBytes = 1024 * 1024, BytesPerLargeStep = 64 * 1024;
     private const int WindowBytes = 2 * 1024 * 1024, WindowParts = 32;
     private const int SnapshotWaitMs = 60_000;
+    private const long SliceNs = 2_000_000;
 
     private readonly List<byte[]> _confirmed = [];
     private readonly Queue<(Awaited What, byte[] Key)> _awaited = new();
@@ -143,12 +144,14 @@ public sealed class KeyMigration(
         }
 
         _waitsForSnapshot = false;
+        long sliceEndNs = node.Host.Ticks() + SliceNs;
         using (DumpPayload payload = storage.Persistence.PayloadWriter())
         {
             for (long done = 0; done < StepBytes && CanSend && !_waitsForSnapshot;)
             {
                 done += _large is null ? SendNextKey(payload) : StepLargeValue(_large);
                 if (!_waitsForSnapshot) (_progressAt, _deadline) = (node.Now.Monotonic, node.Now.Monotonic + request.TimeoutMs);
+                if (_large is not null && node.Host.Ticks() >= sliceEndNs) break;
             }
         }
 

@@ -40,6 +40,9 @@ public sealed class SlotExport(
     private const long MaxWholeBytes = 1L << 30;
     private const int KeepAliveMs = 1_000;
 
+    // Bytes alone do not bound the work: those of a t-digest are sorted on their way.
+    private const long PageUs = 600, SliceNs = 2_000_000;
+
     private readonly ExportedValues _values = new(
         storage.Persistence.WantedForm, node.Databases.Eviction.IsLfu, sizes,
         () => takesParts && ShardReadsParts(cluster.Machine, task.Target));
@@ -62,6 +65,7 @@ public sealed class SlotExport(
     private long _confirmed;
     private long _givenBy = long.MaxValue;
     private long _taken;
+    private long _copiedNs;
     private MonotonicMs _takenAt = node.Now.Monotonic;
 
     public SlotTask Task => task;
@@ -105,11 +109,24 @@ public sealed class SlotExport(
         Advance();
     }
 
-    /// <summary>Sends what the target can take; gives the slots away when it is level.</summary>
-    public void Advance()
+    /// <summary>Begins the next slice of copying, which the confirmations until the next tick share.</summary>
+    public void Tick()
+    {
+        _copiedNs = 0;
+        Advance();
+    }
+
+    // Sends what the target can take; gives the slots away when it is level.
+    private void Advance()
     {
         // A slot that has begun is finished if it is not large: while one is being copied, no snapshot of all data can begin.
-        for (long done = 0; HasMore && done < (_walk is null ? StepBytes : 2 * StepBytes);) done += Copy();
+        for (long done = 0; HasMore && _copiedNs < SliceNs && done < (_walk is null ? StepBytes : 2 * StepBytes);)
+        {
+            long began = node.Host.Ticks();
+            done += Copy();
+            _copiedNs += node.Host.Ticks() - began;
+        }
+
         if (task.State == SlotTaskState.Copying && Unconfirmed == 0 && node.Now.Monotonic - _sentAt > KeepAliveMs) KeepAlive();
         if (task.State == SlotTaskState.Following && _isTargetReady && Unconfirmed <= LevelBytes) Give();
         if (!Follows) return;
@@ -249,7 +266,7 @@ public sealed class SlotExport(
             _keptDatabase = -1;
         }
 
-        var budget = new SliceBudget(1024);
+        var budget = new SliceBudget(1024, serving.Cron, PageUs);
         bool more = _walk.NextPage(_page, ref budget);
         _encoded.Clear();
         foreach (SnapshotRecord record in _page)

@@ -415,7 +415,7 @@ public sealed class SlotMigrations : IModule, ISlotMoves
     private void LookAtExport()
     {
         if (Export is not { } export) return;
-        export.Advance();
+        export.Tick();
         if (export.LookAtOutcome()) EndExport();
     }
 

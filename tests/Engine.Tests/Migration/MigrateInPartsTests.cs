@@ -131,6 +131,18 @@ public sealed class MigrateInPartsTests
         Assert.Equal(digest, Digest(_source));
     }
 
+    [Fact]
+    public void A_slow_source_sends_one_part_in_an_iteration()
+    {
+        Build(_source, "stream", 2 << 20);
+        _source.TickNs = 2_000_000;
+        Migrate();
+        _family.Net.Await(() => _target.Node.State.Databases.UsedBytes > 64 << 10 && Arriving.Count == 1);
+        _family.Net.Run(5);
+        Assert.InRange(_target.Node.State.Databases.UsedBytes, 1, 512 << 10);
+        Assert.Equal(Ok, Reply(""));
+    }
+
     [Theory]
     [InlineData("SAVE", Ok)]
     [InlineData("BGSAVE", "+Background saving scheduled\r\n")]

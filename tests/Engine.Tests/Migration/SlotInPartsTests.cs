@@ -46,13 +46,15 @@ public sealed class SlotInPartsTests
         _target.Node.State.Databases.Validate();
     }
 
-    [Fact]
-    public void A_slow_target_applies_what_has_arrived_over_several_iterations()
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public void A_slow_node_sends_or_applies_a_value_over_several_iterations(bool isSource)
     {
         _source.Node.Migrations.PartSizes = new PartSizes(WholeBytes: 1000, PartBytes: 9973);
         string digest = BuildStream(1 << 20);
         // Each part takes more than a slice.
-        _target.TickNs = 1_000_000;
+        (isSource ? _source : _target).TickNs = 2_000_000;
         Import();
         long mostBytes = 0;
         for (int step = 0; step < 1_000 && !_target.Node.SlotMigrations!.Tasks[^1].IsOver; step++)
@@ -62,7 +64,7 @@ public sealed class SlotInPartsTests
             mostBytes = Math.Max(mostBytes, _target.Node.State.Databases.UsedBytes - before);
         }
 
-        Assert.InRange(mostBytes, 1, 128 << 10);
+        Assert.InRange(mostBytes, 1, 200 << 10);
         Finish();
         Assert.Equal(digest, Digest(_target));
     }
