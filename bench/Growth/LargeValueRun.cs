@@ -1,5 +1,6 @@
 using System;
 using System.Diagnostics;
+using System.Globalization;
 using System.IO;
 using System.Linq;
 using Hexad.Client;
@@ -47,9 +48,10 @@ internal sealed class LargeValueRun : IDisposable
         Join();
         string dump = Path.Combine(_nodes[0].Folder, "dump.rdb");
         string? kept = KeptFolder is null ? null : Path.GetFullPath($"{KeptFolder}/{type}-{bytes >> 20}-{elementBytes}.rdb");
+        long emptyBytes = AllocatorBytes();
         if (File.Exists(kept)) Load(kept, dump);
         else Build(type, bytes, elementBytes);
-        _valueBytes = _to[0].Run("MEMORY USAGE k").Integer;
+        _valueBytes = AllocatorBytes() - emptyBytes;
         Console.Write($"{type,-10} {(LargeValues.HasElements(type) ? elementBytes : ""),7} {_valueBytes / Megabyte,5:F0}");
         Watch(0, null, () => _to[0].Run("SAVE"));
         if (kept is null || File.Exists(kept)) File.Delete(dump);
@@ -64,6 +66,13 @@ internal sealed class LargeValueRun : IDisposable
     {
         foreach (Connection connection in _to) connection.Dispose();
         _cluster.Dispose();
+    }
+
+    // Unlike MEMORY USAGE, it has the ends of pages that hold no further block: up to 6 % for a stream.
+    private long AllocatorBytes()
+    {
+        _to[0].Run("MEMORY PURGE");
+        return long.Parse(_to[0].Info("memory", "allocator_active"), CultureInfo.InvariantCulture);
     }
 
     private void Join()
