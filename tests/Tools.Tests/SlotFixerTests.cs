@@ -1,3 +1,4 @@
+using System;
 using Xunit;
 
 namespace Hexad.Tools.Tests;
@@ -17,6 +18,22 @@ public sealed class SlotFixerTests
         Assert.True(code == 0, output);
         Assert.Equal(["CLUSTER DELSLOTS 16382", "CLUSTER ADDSLOTS 16382", "CLUSTER BUMPEPOCH"], a.Changes);
         Assert.Equal(["CLUSTER ADDSLOTS 16383", "CLUSTER BUMPEPOCH"], b.Changes);
+    }
+
+    [Fact]
+    public void A_reply_that_comes_after_its_timeout_is_not_taken_for_that_of_the_next_command()
+    {
+        ScriptedNode source = new('a', $"0-99 [5->-{new string('b', 40)}]"), target = new('b', $"100-16383 [5-<-{new string('a', 40)}]");
+        using var cluster = new ScriptedCluster(source, target);
+        source.Keys[5] = ["k"];
+        source.MigrateError = "ERR Target instance replied with error: BUSYKEY Target key name already exists.";
+        source.Replies["DEBUG DIGEST-VALUE k"] = "";
+        source.Replies["ASKING"] = $"*1\r\n+{new string('1', 40)}\r\n+OK\r\n";
+        (int code, string output) = ScriptedCluster.Run("fix", source.Address, "--cluster-yes", "--cluster-timeout", "250");
+        Assert.True(code == 1, output);
+        Assert.Contains("Lost the connection to node", output, StringComparison.Ordinal);
+        Assert.DoesNotContain("ASKING", source.Server.Asked);
+        Assert.DoesNotContain(source.Changes, static command => command.Contains("REPLACE", StringComparison.Ordinal));
     }
 
     [Fact]

@@ -145,7 +145,7 @@ public sealed class ClusterNode : IDisposable
             }
             catch (ConnectionException e)
             {
-                (reply, fault) = (Reply.Null(), e.Message);
+                (reply, fault) = (Reply.Null(), GiveUp(e));
                 MissingAnswer = fault;
                 return false;
             }
@@ -173,7 +173,7 @@ public sealed class ClusterNode : IDisposable
         }
         catch (ConnectionException e)
         {
-            _log.Bad(Lost(e.Message));
+            _log.Bad(Lost(GiveUp(e)));
             return false;
         }
     }
@@ -189,7 +189,7 @@ public sealed class ClusterNode : IDisposable
         }
         catch (ConnectionException e)
         {
-            fault = e.Message;
+            fault = GiveUp(e);
             return false;
         }
     }
@@ -206,7 +206,7 @@ public sealed class ClusterNode : IDisposable
         }
         catch (ConnectionException e)
         {
-            _log.Bad(Lost(e.Message));
+            _log.Bad(Lost(GiveUp(e)));
             return null;
         }
     }
@@ -227,7 +227,7 @@ public sealed class ClusterNode : IDisposable
         }
         catch (ConnectionException e)
         {
-            _log.Bad(Lost(e.Message));
+            _log.Bad(Lost(GiveUp(e)));
             return null;
         }
 
@@ -441,6 +441,13 @@ public sealed class ClusterNode : IDisposable
 
     private ConnectOptions Options =>
         new() { ConnectTimeoutMs = ConnectTimeoutMs, ReplyTimeoutMs = ConnectTimeoutMs, Tls = _credentials.Tls };
+
+    // After a timeout the reply may still come, and would be taken for that of the next command.
+    private string GiveUp(ConnectionException failure)
+    {
+        Connection.Abort();
+        return failure.Message;
+    }
 
     private string Lost(string why) => $"Lost the connection to node {Address}: {why}";
 

@@ -118,8 +118,13 @@ public sealed class SlotMover(ClusterMap map, ClusterLog log, ClusterRequest req
         return isDone;
     }
 
-    private bool MoveKeys(ClusterNode source, ClusterNode target, int slot, bool showDots) =>
-        source.InEachDatabase(database => MoveKeys(source, target, slot, database, showDots));
+    private bool MoveKeys(ClusterNode source, ClusterNode target, int slot, bool showDots)
+    {
+        // Moving and comparing large values takes longer than other commands.
+        source.SetTimeout(2 * request.TimeoutMs);
+        target.SetTimeout(2 * request.TimeoutMs);
+        return source.InEachDatabase(database => MoveKeys(source, target, slot, database, showDots));
+    }
 
     private bool MoveKeys(ClusterNode source, ClusterNode target, int slot, int database, bool showDots)
     {
