@@ -12,13 +12,12 @@ namespace Hexad.Harness;
 /// The latency of GET and SET in turn, at a fixed rate. A call counts from the time at which it was due, so a stall counts for all calls
 /// that it delays, and not only for the one that meets it.
 /// </summary>
-public sealed class LatencyTrials(IReadOnlyList<ServerCommand> commands, int serverCore, int loadCore)
+public sealed class LatencyTrials(IReadOnlyList<ServerCommand> commands, int serverCore)
 {
     private const int CallsPerSecond = 5000, Seconds = 2, ExpiringKeys = 670_000;
     private static readonly DataSize Size = new("", 1_000_000, 32);
 
-    private static readonly string[] Titles =
-        ["nothing else", "a snapshot", "a full copy", $"{ExpiringKeys / 1000},000 keys expire", "nothing else, `io-threads 2`"];
+    private static readonly string[] Titles = ["nothing else", "a snapshot", "a full copy", $"{ExpiringKeys / 1000},000 keys expire"];
 
     /// <summary>Measures all servers, one after the other.</summary>
     public TrialTable Measure()
@@ -60,26 +59,28 @@ public sealed class LatencyTrials(IReadOnlyList<ServerCommand> commands, int ser
     private static string DuringFullCopy(ServerUnderTest server)
     {
         using Connection replica = server.Connect();
+        long copied = 0;
         var reader = new Thread(() =>
         {
             try
             {
-                while (true) replica.ReadRaw(int.MaxValue);
+                while (true) Interlocked.Add(ref copied, replica.ReadRaw(int.MaxValue).Length);
             }
-            catch (ConnectionException) when (replica.IsAborted)
+            catch (ConnectionException)
             {
-                // The measurement is over.
+                // The measurement is over, or the copy has failed, which its length shows.
             }
         });
         try
         {
-            return Percentiles(server, () =>
+            string cell = Percentiles(server, () =>
             {
                 replica.Write("REPLCONF", "capa", "eof");
                 replica.Read();
                 Send(replica, "PSYNC", "?", "-1");
                 reader.Start();
             });
+            return Interlocked.Read(ref copied) > Size.Keys ? cell : throw new CaseException($"{server.Command.Name} sends no full copy");
         }
         finally
         {
@@ -96,28 +97,20 @@ public sealed class LatencyTrials(IReadOnlyList<ServerCommand> commands, int ser
 
     private List<string> Measure(ServerCommand command)
     {
-        List<string> cells = [];
-        using (ServerUnderTest server = ServerUnderTest.Start(command, serverCore, "--repl-diskless-sync-delay", "0"))
-        {
-            long began = Stopwatch.GetTimestamp();
-            Fill(server, "SET $k $v", Size);
-            TimeSpan fillTime = Stopwatch.GetElapsedTime(began);
-            cells.Add(Percentiles(server));
-            using Connection admin = server.Connect();
-            cells.Add(Percentiles(server, () => Send(admin, "BGSAVE")));
-            if (admin.Read() is { IsError: true } refusal) throw new CaseException($"{command.Name} replies to BGSAVE: {refusal.Text}");
-            server.Await("rdb_bgsave_in_progress:0", "INFO", "persistence");
-            cells.Add(DuringFullCopy(server));
-            server.Await("rdb_bgsave_in_progress:0", "INFO", "persistence");
-            DateTimeOffset end = DateTimeOffset.UtcNow + (2 * fillTime) + TimeSpan.FromSeconds(1);
-            Fill(server, $"PEXPIREAT $k {end.ToUnixTimeMilliseconds()}", Size with { Keys = ExpiringKeys });
-            cells.Add(Percentiles(server, () => Thread.Sleep(end - DateTimeOffset.UtcNow is { Ticks: > 0 } left ? left
-                : throw new CaseException($"the keys of {command.Name} have expired before the measurement"))));
-        }
-
-        using ServerUnderTest threaded = ServerUnderTest.Start(command, serverCore, "--io-threads", "2");
-        threaded.PinThreads(serverCore, [loadCore]);
-        Fill(threaded, "SET $k $v", Size);
-        return [.. cells, Percentiles(threaded)];
+        using ServerUnderTest server = ServerUnderTest.Start(command, serverCore, "--repl-diskless-sync-delay", "0");
+        long began = Stopwatch.GetTimestamp();
+        Fill(server, "SET $k $v", Size);
+        TimeSpan fillTime = Stopwatch.GetElapsedTime(began);
+        using Connection admin = server.Connect();
+        List<string> cells = [Percentiles(server), Percentiles(server, () => Send(admin, "BGSAVE"))];
+        if (admin.Read() is { IsError: true } refusal) throw new CaseException($"{command.Name} replies to BGSAVE: {refusal.Text}");
+        server.Await("rdb_bgsave_in_progress:0", "INFO", "persistence");
+        cells.Add(DuringFullCopy(server));
+        server.Await("rdb_bgsave_in_progress:0", "INFO", "persistence");
+        DateTimeOffset end = DateTimeOffset.UtcNow + (2 * fillTime) + TimeSpan.FromSeconds(1);
+        Fill(server, $"PEXPIREAT $k {end.ToUnixTimeMilliseconds()}", Size with { Keys = ExpiringKeys });
+        cells.Add(Percentiles(server, () => Thread.Sleep(end - DateTimeOffset.UtcNow is { Ticks: > 0 } left ? left
+            : throw new CaseException($"the keys of {command.Name} have expired before the measurement"))));
+        return cells;
     }
 }

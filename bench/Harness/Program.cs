@@ -120,7 +120,7 @@ string RunTrial(string name, Results results, Effort effort)
     results.Trials.Add(name == "threads" ? threads.CpuTimes()
         : name == "wake-ups" ? new WakeUpTrials(compared, cores[0], cores[1]).Measure()
         : name == "throughput" ? threads.Throughput(Environment.ProcessorCount)
-        : new LatencyTrials(compared, cores[0], cores[1]).Measure());
+        : new LatencyTrials(compared, cores[0]).Measure());
     return Done;
 }
 
