@@ -2,6 +2,7 @@ using System;
 using System.Collections.Generic;
 using System.Linq;
 using Hexad.Engine.Tests.Cluster;
+using Hexad.Migration;
 using Xunit;
 using static Hexad.Engine.Tests.Growth.ValueScene;
 
@@ -48,9 +49,13 @@ public sealed class EveryTypeTests(ITestOutputHelper output)
         Run("rewrite", from, "BGREWRITEAOF", () => !source.Node.Storage.Aof.IsRewriting);
         Assert.Contains("rdb_last_bgsave_status:ok", from.Run("INFO persistence"), StringComparison.Ordinal);
         Assert.Contains("aof_last_bgrewrite_status:ok", from.Run("INFO persistence"), StringComparison.Ordinal);
-        // From here on a slice of freeing ends at its first look at the clock.
-        source.TickNs = 1_000_000_000;
-        Run("slot move", to, $"CLUSTER MIGRATION IMPORT {Slot} {Slot}", () => HasValue(target) && IsEmpty(source));
+        Run("slot move", to, $"CLUSTER MIGRATION IMPORT {Slot} {Slot}", () =>
+        {
+            // Once the value has been sent, a slice of freeing ends at its first look at the clock.
+            if (source.Node.SlotMigrations!.Tasks is [{ State: SlotTaskState.Following or SlotTaskState.HandingOver }])
+                source.TickNs = 1_000_000_000;
+            return HasValue(target) && IsEmpty(source);
+        });
         Run("full copy", toReplica, $"CLUSTER REPLICATE {NetScene.Id(target)}", () => replica.Node.Replication.Replica.IsLinkUp);
         Assert.True(HasValue(replica));
         target.TickNs = replica.TickNs = source.TickNs;
