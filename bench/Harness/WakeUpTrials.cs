@@ -7,7 +7,7 @@ using System.Threading;
 
 namespace Hexad.Harness;
 
-/// <summary>What <c>io-threads</c> costs a server that has little to do: how often its threads wake up, and how long a call takes.</summary>
+/// <summary>What <c>io-threads</c> costs a server with little to do: how often its threads wake up, and how long a call takes.</summary>
 public sealed class WakeUpTrials(IReadOnlyList<ServerCommand> commands, int serverCore, int loadCore)
 {
     private const int CallsPerSecond = 1000, Calls = 1000, IdleMs = 1000;

@@ -264,6 +264,30 @@ public sealed class IoThreadTests : TlsScene
         Assert.InRange(int.Parse(node.Next()), 0, Calls / 10);
     }
 
+    [Fact]
+    public void The_node_sees_the_requests_of_several_connections_before_it_gets_them()
+    {
+        using ScriptedNode node = Listen(usesTls: false);
+        using Stream first = Open(node, usesTls: false), second = Open(node, usesTls: false), third = Open(node, usesTls: false);
+        (int foreseen, int received) = (0, 0);
+        node.OnForesee = (_, count) => (foreseen, received) = (count, 0);
+        node.OnReceived = (n, link, bytes) =>
+        {
+            received++;
+            Reply(n, link, bytes);
+        };
+        Processes.Patience.Until(() =>
+        {
+            node.InOneWake(() =>
+            {
+                first.WriteByte(7);
+                third.WriteByte(8);
+            });
+            return (first.ReadByte(), third.ReadByte()) == (7, 8) && foreseen > 0;
+        }, "two requests arrive together");
+        Assert.Equal((2, 2), (foreseen, received));
+    }
+
     [Theory]
     [InlineData(false)]
     [InlineData(true)]

@@ -1,7 +1,7 @@
 // What the node's thread and an I/O thread say to each other.
 //
-//   Adopt ─▶ ( Send | WakeAtReceipt | StopReading | ResumeReading )* ─▶ Close | Recall    orders, for one socket
-//            ( Received | Sent )* ─▶ InputEnded? ─▶ Failed? ─▶ Returned?                  notices; each Send gets one Sent, also after Close
+//   Adopt ─▶ ( Send | WakeAtReceipt | StopReading | ResumeReading )* ─▶ Close | Recall   orders, for one socket
+//            ( Received | Sent )* ─▶ InputEnded? ─▶ Failed? ─▶ Returned?                 notices; each Send gets one Sent, also after Close
 //
 // Only the node's thread ends a connection. So a socket is open for as long as that thread knows it, and its number is not given out again
 // before the I/O thread has seen the last order for it.
