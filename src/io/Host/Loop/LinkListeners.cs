@@ -101,7 +101,7 @@ internal sealed class LinkListeners(Links links, SocketLayer sockets, SegmentPoo
     internal void Tune(LinkState accepted)
     {
         int seconds = accepted.Link!.KeepAliveSeconds;
-        if (accepted.InheritedKeepAlive == seconds)
+        if (Platform.IsNative && accepted.InheritedKeepAlive == seconds)
         {
             EpollSockets.SetNoDelay(accepted.Socket);
             return;
