@@ -97,6 +97,9 @@ public sealed class ClusterMachine
     /// <summary>Whether this node knows no other, and the members of a single shard have looked for one of theirs at its address.</summary>
     public bool IsTakenForMember => _state.Rejoin.IsTakenForMember;
 
+    /// <summary>Whether this node has been taken out of its single shard, and is alone since.</summary>
+    public bool HasLeftShard => _state.Rejoin.HasLeft;
+
     /// <summary>This primary has not served since it started: its data stays as it was loaded, to be compared with others.</summary>
     public bool HasYetToServe => Myself.ServesSlots && !_state.HasBeenCurrent;
 

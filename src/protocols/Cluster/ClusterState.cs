@@ -240,7 +240,7 @@ internal sealed class ClusterState
     /// <summary>A node in a log line: its id, and the name that people gave it, or else its address.</summary>
     public static string Name(ClusterNode node)
     {
-        string place = node.Address.Length == 0 ? "address unknown" : $"{node.Address}:{node.Port}";
+        string place = node.Address.Length == 0 ? "address unknown" : $"{node.Address}:{(node.Port != 0 ? node.Port : node.TlsPort)}";
         return $"{node.Id} ({(node.HumanName.Length > 0 ? node.HumanName : place)})";
     }
 }

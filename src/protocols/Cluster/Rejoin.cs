@@ -23,6 +23,9 @@ internal sealed class Rejoin(ClusterState state)
     /// <summary>Whether this node is new, and members have looked for one of theirs at its address.</summary>
     public bool IsTakenForMember => _wasPinged && IsNew;
 
+    /// <summary>Whether an operator has taken this node out of its shard, and has not put it into another one.</summary>
+    public bool HasLeft => _wasReset && IsNew;
+
     private bool IsNew => state.SingleShard.Layout is { Id.IsNone: true } && state.Nodes.Count == 1 && state.Myself.Slots.Count == 0;
 
     /// <summary>Another node has answered at a member's address. Returns whether it is a new one that could join this shard.</summary>

@@ -174,6 +174,16 @@ public sealed class FormerPrimaryTests
         Assert.Equal(1, NetScene.Machine(scene[2]).Nodes.Count);
     }
 
+    [Fact]
+    public void A_node_that_has_been_removed_lets_no_client_wait_for_a_primary()
+    {
+        var scene = new ShardScene();
+        Assert.Equal(Ok, scene.Ask(scene[2], "CLUSTER RESET SOFT"));
+        NetClient client = Relayed(scene[2]);
+        Assert.StartsWith("-MASTERDOWN This node has been removed", client.Run("PING"), StringComparison.Ordinal);
+        Assert.True(client.IsClosed);
+    }
+
     private static void Wipe(ShardScene scene, int index, int awayMs)
     {
         scene[index].Kill();

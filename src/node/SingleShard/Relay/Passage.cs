@@ -102,6 +102,7 @@ internal sealed class Passage(NodeState node, ServingModule serving, PrimaryPort
         if (_stage == Stage.Connecting && node.Now.Monotonic >= _attemptEnds) GiveUpAttempt();
         if (ageMs >= PatienceMs) Refuse("MASTERDOWN The shard has no primary that this node can reach");
         else if (_stage == Stage.Unknown && hasPreamble) ReadPreamble();
+        else if (_stage == Stage.Waiting && port.HasLeftShard) Refuse("MASTERDOWN This node has been removed from its shard");
         else if (_stage == Stage.Waiting && port.IsServing) BecomeSession();
         else if (_stage == Stage.Waiting && port.Target is { } primary) Connect(primary);
     }

@@ -32,6 +32,9 @@ public sealed class PrimaryPort(NodeState node, ServingModule serving, ClusterMo
             ? primary
             : null;
 
+    /// <summary>Whether there is no election to wait for. A load balancer may send clients here for some seconds more.</summary>
+    internal bool HasLeftShard => cluster.IsStarted && cluster.Machine.HasLeftShard;
+
     internal Redelivery Redelivery => shard.Redelivery;
 
     internal string Token => cluster.Machine.Myself.Services!.RelayToken;
