@@ -37,5 +37,7 @@ public sealed class NodeIdentityTests
         string output = ScriptedCluster.Run("check", primary.Address).Output;
         Assert.Contains($"Another node, {stranger}, has the address {lost.Address} of node {lost.Id}", output, StringComparison.Ordinal);
         Assert.DoesNotContain($"M: {stranger}", output, StringComparison.Ordinal);
+        Assert.Contains($"this address stands for the former node {lost.Id}",
+            ScriptedCluster.Run("recover", "--dry-run", "--patience", "0", primary.Address).Output, StringComparison.Ordinal);
     }
 }

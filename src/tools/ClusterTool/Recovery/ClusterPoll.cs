@@ -29,6 +29,9 @@ internal sealed class ClusterPoll
     public IEnumerable<string> Busy =>
         _answers.Where(static answer => NodeFindings.IsBusy(answer.Value.Fault)).Select(static answer => answer.Key);
 
+    /// <summary>The known nodes at whose addresses an unknown one has answered.</summary>
+    public List<NodeView> Replaced { get; } = [];
+
     /// <summary>Why the first node has given no replies; null if it has.</summary>
     public string? Fault { get; private set; }
 
@@ -65,6 +68,9 @@ internal sealed class ClusterPoll
         }
 
         (poll.Fault, poll.IsFirstRunning) = (start.Fault, start.IsRunning);
+        HashSet<string> present = [.. poll._answers.Values.Select(static answer => answer.Self?.Id ?? "")];
+        poll.Replaced.AddRange(start.Views.Where(view => !view.InHandshake && !present.Contains(view.Id)
+            && poll._answers.GetValueOrDefault($"{view.Host}:{view.Port}")?.Self is { } other && !known.Contains(other.Id)));
         return poll;
     }
 

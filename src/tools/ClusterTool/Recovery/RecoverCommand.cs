@@ -64,6 +64,12 @@ public sealed class RecoverCommand(ClusterRequest request, ClusterLog log, Endpo
 
     private void Show()
     {
+        foreach (NodeView lost in _poll.Replaced.Where(lost => _shown.Add(lost.Id)))
+        {
+            log.Note($"A node with another id answers at {lost.Host}:{lost.Port}, as one does that has lost its files. It may keep "
+                + $"running: below, this address stands for the former node {lost.Id}.");
+        }
+
         foreach (Incident incident in _plan.Incidents)
         {
             // The way that has been taken says what becomes of its absent nodes.
