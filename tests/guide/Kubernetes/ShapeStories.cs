@@ -153,6 +153,14 @@ public sealed class ShapeStories
         }
 
         story.Upgrade("rolling update", 1, 2, "image.tag=next");
+        story.Step("a pod loses its volume, and joins again by itself", () =>
+        {
+            Pod lost = story.Pods[0];
+            story.Tenant.Kubectl("delete pvc/data-hexad-0 pod/hexad-0 --wait=false");
+            story.Tenant.Await(() => story.Pods.GetValueOrDefault(0) is { } pod && pod != lost
+                && pod.Get("metrics", "/health/member")?.Text == "member\n", "it is a member");
+        });
+        story.Upgrade("an upgrade without changes removes its old id", 1, 2);
         story.Upgrade("grow to 1 × 5", 1, 4);
         story.Step("the last pod becomes the primary", () =>
         {
