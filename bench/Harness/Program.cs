@@ -16,7 +16,7 @@ const string Usage = """
         [--every 1]                                       a sample: only every nth of these cases
         [--trials none | threads,wake-ups,throughput]     io-threads: CPU times, the cost under light load, and calls a second
         [--trials latency]                                latency at a fixed rate
-        [--slice 15] [--rounds 6] [--suspect-rounds 21]   milliseconds of the slowest server in a round; rounds of a case
+        [--slice 15] [--rounds 6] [--suspect-rounds 15]   milliseconds of the slowest server in a round; rounds of a case
         [--memory all | none | "large set,list"]          parts of the names in the table of memory
         [--starts 5]
         [--table FILE]                                    other cases than those of cases.txt
@@ -40,7 +40,7 @@ int Compare(GivenOptions given)
         throw new UsageException($"there is no trial {unknown}");
     string[] wantedMemory = given.Text("memory", chosen is ["all"] ? "all" : "none").Split(',');
     int starts = given.Number("starts", chosen is ["all"] ? 5 : 0);
-    var effort = new Effort(given.Number("slice", 15, 1), given.Number("rounds", 6, 1), given.Number("suspect-rounds", 21, 1));
+    var effort = new Effort(given.Number("slice", 15, 1), given.Number("rounds", 6, 1), given.Number("suspect-rounds", 15, 1));
     var table = new CaseTable(File.ReadAllText(given.Text("table", SourceTree.PathTo("bench/Harness/cases.txt"))));
     int every = given.Number("every", 1, 1);
     BenchCase[] cases = Choose(table, chosen, every), shallow = Choose(table, pipelined, every);
