@@ -1,21 +1,43 @@
+using System;
 using System.IO;
 using Hexad.Processes;
 using Xunit;
 
 namespace Hexad.Compat.Tests.SingleShard;
 
-/// <summary>The short form of tests/tools/Applications/run.py: Sidekiq, Celery, RQ, BullMQ, and three Sentinel clients.</summary>
+/// <summary>Short forms of tests/tools/Applications/run.py: Sidekiq, Celery, RQ, BullMQ, and three Sentinel clients.</summary>
 public sealed class ApplicationTests
 {
-    private const string Python = "/usr/bin/python3";
     private const int NotInstalled = 77;
 
+    // The libraries of the system's Python are years older.
+    private static string Python =>
+        SourceTree.PathTo(".servers/python-queues/bin/python") is var own && File.Exists(own) ? own : "/usr/bin/python3";
+
     [Fact]
-    public void Applications_follow_a_failover_and_every_acknowledged_job_runs()
+    public void Applications_follow_a_failover_and_every_acknowledged_job_runs() =>
+        Run("--kills", "1", "--freeze", "0", "--partition", "0");
+
+    [Fact, Trait("length", "long")]
+    public void Behind_HAProxy_jobs_survive_a_primary_that_hangs_or_returns_empty()
+    {
+        const string haproxy = "/usr/sbin/haproxy";
+        Assert.SkipUnless(File.Exists(haproxy), "HAProxy is not installed (run scripts/prepare test)");
+        Run("--only", "celery", "rq", "--haproxy", haproxy, "--kills", "0", "--freeze", "4", "--partition", "0", "--wipe");
+    }
+
+    [Fact, Trait("length", "long")]
+    public void Sentinel_clients_leave_an_asynchronous_primary_that_was_cut_off()
+    {
+        Assert.SkipUnless(Environment.IsPrivilegedProcess, "A partition needs root");
+        Run("--only", "ioredis", "node-redis", "redis-py", "--asynchronous", "--kills", "0", "--freeze", "0", "--partition", "12");
+    }
+
+    private static void Run(params string[] arguments)
     {
         Assert.SkipUnless(File.Exists(Python), "Python is not installed (run scripts/prepare test)");
         Outcome outcome = Shell.Run(Python, [SourceTree.PathTo("tests/tools/Applications/run.py"), "--hexad", SourceTree.Hexad,
-            "--jobs", "40", "--kills", "1", "--freeze", "0", "--partition", "0", "--no-fork"], limitMs: 300_000);
+            "--jobs", "40", "--no-fork", .. arguments], limitMs: 300_000);
         Assert.SkipWhen(outcome.Code == NotInstalled, outcome.Output);
         Assert.True(outcome.Code == 0, $"{outcome}");
     }

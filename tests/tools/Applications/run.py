@@ -1,12 +1,13 @@
 #!/usr/bin/python3
 """Real applications enqueue numbered jobs while the primary is killed, frozen, cut off and wiped.
 
-Prints their pauses, and the lost jobs. Celery, RQ and redis-py are those of the Python that runs this file.
+Prints their versions, their pauses, and the lost jobs. Celery, RQ and redis-py are those of the Python that runs this file.
 The exit code is 1 if a job whose enqueuing was acknowledged is missing, and 77 if a program is not installed.
 """
 from __future__ import annotations
 
 import argparse
+import importlib
 import importlib.util
 import json
 import os
@@ -122,7 +123,7 @@ class Run:
     def __init__(self, options: argparse.Namespace, folder: Path, started: list[Process]) -> None:
         self.options, self.started = options, started
         self.group = WithSentinels(options.redis, folder, started) if options.redis \
-            else SingleShard(options.hexad, folder, started, window_ms=options.redelivery_window)
+            else SingleShard(options.hexad, folder, started, not options.asynchronous, options.redelivery_window)
         until(self.group.is_whole, "the servers are ready")
         pairs = [(name, "sentinel") for name in options.only]
         pairs += [(name, "primary-port") for name in options.only if name in QUEUES and not options.redis]
@@ -217,7 +218,16 @@ class Run:
             counts = [len(each.acknowledged), len(lost), len(held), len(done) - len(set(done)), each.errors, each.restarts]
             print(each.name, each.way, *counts, pauses, sep=" | ")
             is_good &= not lost
-        return is_good
+        return is_good or self.options.asynchronous
+
+
+def versions(haproxy: str | None) -> str:
+    found = [f"{name} {importlib.import_module(name).__version__}" for name in ("celery", "rq")] + [f"redis-py {redis.__version__}"]
+    for name, package in (("bullmq", "bullmq"), ("ioredis", "ioredis"), ("node-redis", "redis")):
+        found.append(f"{name} {json.loads((HERE / 'node_modules' / package / 'package.json').read_text())['version']}")
+    if haproxy:
+        found.append(f"haproxy {subprocess.check_output([haproxy, '-v'], text=True).split()[2]}")
+    return ", ".join(found)
 
 
 def main() -> int:
@@ -232,6 +242,7 @@ def main() -> int:
     parser.add_argument("--partition", type=float, default=8,
                         help="seconds for which the primary is cut off from the other nodes; needs root and iptables; 0: not at all")
     parser.add_argument("--wipe", action="store_true", help="at the end, the primary restarts at once with an empty directory")
+    parser.add_argument("--asynchronous", action="store_true", help="the shard is not durable, so lost jobs are only reported")
     parser.add_argument("--haproxy", help="the program haproxy: the job queues also connect through it")
     parser.add_argument("--defaults", action="store_true", help="run Celery, RQ and redis-py without the advised settings")
     parser.add_argument("--redelivery-window", type=int, default=5000, help="the option of that name")
@@ -243,6 +254,7 @@ def main() -> int:
     if options.partition > 0 and "ISOLATED" not in os.environ:
         isolated = ["unshare", "--net", "sh", "-c", 'ip link set lo up && exec "$@"', "sh", sys.executable, *sys.argv]
         os.execvpe("unshare", isolated, {**os.environ, "ISOLATED": "1"})
+    print(versions(options.haproxy), flush=True)
     folder, started = Path(tempfile.mkdtemp(prefix="hexad-applications-")), []
     signal.signal(signal.SIGTERM, lambda *_: sys.exit(1))
     is_good = False

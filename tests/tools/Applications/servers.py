@@ -119,11 +119,12 @@ class SingleShard(Group):
     """Clients of primary-port use the last node, which is never elected: so they are relayed, and their address outlives each kill."""
 
     def __init__(self, hexad: str, folder: Path, started: list[Process], is_durable: bool = True, window_ms: int = 0) -> None:
+        self.is_durable = is_durable
         self.nodes, self.sentinel_ports = [], [free_port() for _ in range(3)]
         for index, sentinel_port in enumerate(self.sentinel_ports):
             self.primary_port = free_port()
             self.nodes.append(Server([hexad, "server"], HOSTS[index], folder, [
-                f"redelivery-window {window_ms}",
+                f"redelivery-window {window_ms}", *([] if is_durable else [f"cluster-node-timeout {DOWN_AFTER_MS}"]),
                 "cluster-enabled yes", "cluster-single-shard yes", f"cluster-port {free_port()}", f"sentinel-port {sentinel_port}",
                 f"primary-port {self.primary_port}", "appendonly yes", f"cluster-replica-no-failover {'yes' if index == 2 else 'no'}"]))
             started.append(self.nodes[-1])
@@ -134,7 +135,7 @@ class SingleShard(Group):
 
     def is_whole(self) -> bool:
         states = [node.client.info("durability")["durability_state"] for node in self.nodes]
-        return super().is_whole() and sorted(states) == ["in-sync", "in-sync", "primary"]
+        return super().is_whole() and (not self.is_durable or sorted(states) == ["in-sync", "in-sync", "primary"])
 
 
 class WithSentinels(Group):
