@@ -120,6 +120,26 @@ public sealed class RunTestsTests : IDisposable
         Assert.EndsWith("\n8 passed, 1 failed, 0 skipped\n", outcome.Output, StringComparison.Ordinal);
     }
 
+    [Theory]
+    [InlineData(":", 0, "10 passed, 0 failed")]
+    [InlineData("touch format.fails", 1, "10 passed, 1 failed")]
+    [InlineData("touch format.fails Host.crashes", 1, "8 passed, 2 failed")]
+    [InlineData("touch format.fails build.fails", 1, "0 passed, 2 failed")]
+    [InlineData("echo '[ $1 != test ]' >>scripts/prepare", 1, "0 passed, 1 failed")]
+    [InlineData("echo '[ $1 != publish ] || touch out/hexad.dll' >>stand-ins/dotnet", 1, "10 passed, 1 failed")]
+    public void CI_ends_with_totals_that_count_every_step(string fault, int code, string totals)
+    {
+        Outcome outcome = Play($"""
+            install -D "$0/.ci/run" .ci/run
+            install /bin/true stand-ins/make
+            printf '#!/bin/sh\necho checked\n! test -e format.fails\n' >scripts/format; chmod 755 scripts/format
+            {fault}
+            PATH=$PWD/stand-ins:$PATH .ci/run
+            """);
+        Assert.Equal(code, outcome.Code);
+        Assert.EndsWith($"\n{totals}, 0 skipped\n", outcome.Output, StringComparison.Ordinal);
+    }
+
     [Fact, Trait("length", "long")]
     public void A_source_that_is_put_back_with_its_old_time_is_compiled() => Calls("""
         rm global.json Directory.Build.*; mkdir project; cd project
