@@ -36,6 +36,8 @@ internal sealed class NodeSockets(SocketLayer system, Switchboard switchboard, i
         internal bool Output { get; set; }
     }
 
+    public override long WaitedNs => system.WaitedNs;
+
     /// <summary>Opens a listener on a free port, which the node will get when it listens there. Returns the port.</summary>
     internal int Reserve(IPAddress address)
     {

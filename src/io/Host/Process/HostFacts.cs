@@ -49,7 +49,7 @@ public sealed class HostFacts(
 
     /// <summary>The CPU time of this thread in nanoseconds. The portable host counts all time but its waits for sockets.</summary>
     public static long ThreadCpuNs(SocketLayer sockets) =>
-        Platform.IsNative ? LinuxProcess.ThreadCpuNs() : HostClock.Monotonic.GetTimestamp() - ((PortableSockets)sockets).WaitedNs;
+        Platform.IsNative ? LinuxProcess.ThreadCpuNs() : HostClock.Monotonic.GetTimestamp() - sockets.WaitedNs;
 
     /// <summary>Raises the limit of open files as far as the system allows; the limit that holds after it.</summary>
     public static long RaiseFileLimit(long wanted) => Platform.IsNative ? LinuxProcess.RaiseFileLimit(wanted) : PortableProcess.FileLimit;

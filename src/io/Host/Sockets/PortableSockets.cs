@@ -25,6 +25,7 @@ public sealed class PortableSockets : SocketLayer
     private readonly Socket _wakeEnd;
     private readonly Socket _wakeStart;
     private bool _isDisposed;
+    private long _waitedNs;
 
     /// <summary>Opens the pair of datagram sockets that <see cref="Wake"/> uses.</summary>
     public PortableSockets()
@@ -35,8 +36,8 @@ public sealed class PortableSockets : SocketLayer
         _wakeStart.Connect(_wakeEnd.LocalEndPoint!);
     }
 
-    /// <summary>The time that all calls of <see cref="Wait"/> have taken.</summary>
-    internal long WaitedNs { get; private set; }
+    /// <inheritdoc/>
+    public override long WaitedNs => _waitedNs;
 
     /// <inheritdoc/>
     public override int Listen(in SocketAddress address, int backlog, Action prepare)
@@ -242,7 +243,7 @@ public sealed class PortableSockets : SocketLayer
         var failed = new List<Socket>(_writers);
         long began = HostClock.Monotonic.GetTimestamp();
         Socket.Select(readers, writers, failed, timeoutMs < 0 ? -1 : (int)Math.Min(timeoutMs * 1000L, int.MaxValue));
-        WaitedNs += HostClock.Monotonic.GetTimestamp() - began;
+        _waitedNs += HostClock.Monotonic.GetTimestamp() - began;
         _ready.Clear();
         WasWoken = false;
         writers.AddRange(failed);

@@ -25,6 +25,9 @@ public abstract class SocketLayer : IDisposable
     /// <summary>Whether input is reported when it comes, and not for as long as it is unread.</summary>
     public virtual bool ReportsInputOnce => false;
 
+    /// <summary>The time that all calls of <see cref="Wait"/> have taken; 0 on a host that can read the CPU time of a thread.</summary>
+    public virtual long WaitedNs => 0;
+
     /// <summary>The name of the backend that <see cref="Create"/> returns, for INFO.</summary>
     public static string DefaultName => Platform.IsNative ? "epoll" : "select";
 
