@@ -142,6 +142,8 @@ internal sealed class SlotImport : ILinkOwner, IStreamTarget
         BeginSlice();
         ApplyReceived(default);
         if (_fault is not null) return _fault;
+        // The source has nothing to say while this node is behind.
+        if (HasMore) _heardAt = _node.Now.Monotonic;
         SayWhenReady();
         return _givenAt.Value == 0 ? WhyStalled() : Claim();
     }

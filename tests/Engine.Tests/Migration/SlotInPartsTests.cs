@@ -70,6 +70,21 @@ public sealed class SlotInPartsTests
     }
 
     [Fact]
+    public void A_target_that_is_still_applying_what_has_arrived_does_not_take_the_source_for_silent()
+    {
+        // The source sends all keys at once. The target applies one in each tick of 20 ms.
+        const int Keys = SlotTask.SilentMs / 20 + 100;
+        NetClient client = _source.Connect();
+        for (int i = 0; i < Keys; i++) client.Run($"SET {{{Key}}}{i} {string.Join('-', Enumerable.Range(i, 50))}");
+        _target.TickNs = 1_000_000;
+        Import();
+        _net.Run(SlotTask.SilentMs);
+        Assert.InRange(_target.Node.State.Databases.Incoming(0).KeyCount, 1, Keys - 1);
+        Finish();
+        Assert.Equal($":{Keys}\r\n", _target.Connect().Run($"CLUSTER COUNTKEYSINSLOT {Slot}"));
+    }
+
+    [Fact]
     public void A_replica_that_joins_in_the_middle_of_a_value_gets_all_of_it()
     {
         NetHost replica = _net.Add(7004, Configure);
