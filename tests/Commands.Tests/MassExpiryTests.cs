@@ -49,6 +49,17 @@ public sealed class MassExpiryTests
         Assert.Equal(0, Left);
     }
 
+    [Theory]
+    [InlineData(10_000, false)]
+    [InlineData(100_000, true)]
+    public void The_time_cap_is_reached_only_if_the_slices_of_a_period_are_not_enough(long tickNs, bool isReached)
+    {
+        _node.Host.TickNs = tickNs;
+        for (int slice = 0; slice < 1000 && Left > 0; slice++) RemovedAfter(1);
+        Assert.Equal(0, Left);
+        Assert.Equal(isReached, _node.Node.State.Statistics.ExpireTimeCapReached > 0);
+    }
+
     private long RemovedAfter(int milliseconds)
     {
         long before = Left;

@@ -94,8 +94,9 @@ public sealed class Cron(NodeState node, ServingModule serving) : IModule, ITick
         _next = node.Now.Monotonic + Math.Max(1, 1000 / Hz);
         if (Expires) serving.ReplicaExpiry.Slice();
         if (Expires && node.Databases.HasExtendedStreams && !node.IsLoading) ForgetProducers();
-        Expire();
+        // Keys are left although the period that ends here has had its share.
         if (_expiryLeft) node.Statistics.ExpireTimeCapReached++;
+        Expire();
         AgeUnusedMemory();
         JudgeFragmentation();
         Slice();
