@@ -121,7 +121,7 @@ public sealed class DurableModule(NodeState node, ServingModule serving, Replica
         foreach ((string name, string value) in Status.Fields()) text.Line(name, value);
         foreach ((string name, string value) in Machine?.RecoveryFields ?? []) text.Line(name, value);
         if (IsMember && replication.Kept.IsOnlyInLog) text.Line("durability_data_only_in_log", 1);
-        if (IsMember && replication.Kept.LastFile is { Length: > 0 } kept) text.Line("durability_kept_path", node.InFolder(kept));
+        if (IsMember && replication.Kept.FileToRestore is { Length: > 0 } kept) text.Line("durability_kept_path", node.InFolder(kept));
         if (IsMember) text.Line("durability_kept_file", replication.Kept.LastFile);
         else if (cluster.Routing.FollowsDurableShard) text.Line("durability_follows_durable", 1);
     }

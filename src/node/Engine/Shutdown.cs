@@ -231,7 +231,7 @@ public sealed class Shutdown(
         }
 
         bool saves = (_ways & ShutdownModes.Save) != 0 || ((_ways & ShutdownModes.NoSave) == 0 && node.Options.Save.Rules.Length > 0);
-        if ((node.Conditions & (uint)NodeConditions.Loading) != 0) saves = false;
+        if ((node.Conditions & (uint)NodeConditions.Loading) != 0 || storage.LastDump.IsOnlyCopy) saves = false;
         // Writes after this point would not be on disk: they would be acknowledged and lost, and a replica would be ahead of this node.
         _pause.HoldWrites();
         replication.Member.SetStopped(true);

@@ -2,6 +2,7 @@
 //
 //   in memory                      saved as kept-*.rdb; no full copy begins before that
 //   in the append-only file        the next rewrite moves the files into a subdirectory
+//   only in the dump               renamed to kept-dump-*.rdb
 //
 // A member empties its memory for a full copy, and after a script that it has ended. If the takeover comes before the copy is complete,
 // only its files are left. A member that can continue the primary's stream gives up nothing.
@@ -41,6 +42,9 @@ public sealed class KeptData(NodeState node, Functions functions, StorageModule 
 
     /// <summary>The name of the last file that was saved, and is still in the node's folder; empty if there is none.</summary>
     public string LastFile { get; private set; } = "";
+
+    /// <summary>The same, unless it is only needed if a takeover comes: the shard has all acknowledged writes of that one.</summary>
+    public string FileToRestore => LastFile == _spare ? "" : LastFile;
 
     /// <summary>Whether the append-only file has data that is gone from memory. A restart loads it.</summary>
     public bool IsOnlyInLog => storage.Aof is { IsOnlyCopy: true, IsComplete: true } && _spare is null;
@@ -110,12 +114,14 @@ public sealed class KeptData(NodeState node, Functions functions, StorageModule 
         if (ClaimWithData is not { } claim) return;
         _emptiedAfter ??= claim.Position.Term.TakeoverTime;
         storage.Aof.IsOnlyCopy = true;
+        if (!node.Options.AppendOnly) storage.LastDump.Protect(name => LastFile = LastOf([LastFile, name]));
     }
 
     /// <summary>A full copy has been loaded.</summary>
     internal void Copied()
     {
         _emptiedAfter = null;
+        storage.LastDump.Release();
         if (_spare is null) return;
         node.Host.Submit(new FileWork { Worker = Worker.Snapshot, Verb = FileVerb.Delete, Path = node.InFolder(_spare) });
         (LastFile, _spare) = (LastFile == _spare ? "" : LastFile, null);
@@ -136,6 +142,7 @@ public sealed class KeptData(NodeState node, Functions functions, StorageModule 
     private void KeepFiles()
     {
         storage.Aof.KeepFiles();
+        storage.LastDump.Keep();
         (_emptiedAfter, _spare, storage.Aof.IsOnlyCopy) = (null, null, false);
     }
 

@@ -11,6 +11,7 @@ public sealed class StorageModule
     {
         Files = new OwnedFiles(node, this);
         TemporaryFiles = new TemporaryFiles(node);
+        LastDump = new LastDump(node, this);
         Persistence = new PersistenceModule(node, serving, functions, this);
         Aof = new AofModule(node, serving, functions, this);
         LifeFile = new LifeFile(node, this);
@@ -25,6 +26,9 @@ public sealed class StorageModule
 
     /// <summary>The names in the node's folder when it started.</summary>
     public string[] NamesAtStart => TemporaryFiles.NamesAtStart;
+
+    /// <summary>The dump while it is the only copy of the data.</summary>
+    public LastDump LastDump { get; }
 
     /// <summary>Snapshots on disk.</summary>
     public PersistenceModule Persistence { get; }

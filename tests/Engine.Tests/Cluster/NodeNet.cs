@@ -447,6 +447,9 @@ public sealed class NetHost(NodeNet net, int port, Action<NodeOptions>? change) 
                 Disk[file.Path] = [.. Disk[file.Path], .. file.Bytes.Span];
                 file.Size = Disk[file.Path].Length;
                 break;
+            case FileVerb.Rename when !Disk.ContainsKey(file.Path):
+                (file.Fault, file.Error) = (FileFault.NotFound, "No such file or directory");
+                break;
             case FileVerb.Rename:
                 Disk[file.OtherPath] = Disk[file.Path];
                 file.Size = Disk[file.OtherPath].Length;

@@ -212,11 +212,13 @@ public sealed class KeptFilesTests
         scene.Net.Run(500);
         Assert.Equal(0, scene[0].KeyCount());
         Assert.Equal(hasLog, scene.Ask(scene[0], "INFO durability").Contains("data_only_in_log:1", StringComparison.Ordinal));
+        Assert.DoesNotContain("kept_path", scene.Ask(scene[0], "INFO durability"), StringComparison.Ordinal);
         scene.Start(scene[2]);
         scene.TakeOver(scene[isHeir ? 0 : 2]);
         scene.Until(() => scene[0].KeyCount() == scene[2].KeyCount());
         scene.Net.Run(1000);
         Assert.Equal(isHeir ? 0 : 2, scene[0].KeyCount());
+        Assert.Equal(!hasLog, scene[0].Node.Replication.Kept.FileToRestore.Length > 0);
         NetHost reader = hasLog ? Load(KeptLog(scene[0]))
             : Load(new() { ["dump.rdb"] = scene[0].Disk[scene[0].Node.Replication.Kept.LastFile] });
         Assert.Equal(5, Family.Data(reader).Split('\n').Count(static line => line.StartsWith("0 key", StringComparison.Ordinal)));
@@ -233,6 +235,47 @@ public sealed class KeptFilesTests
         scene.Until(() => scene[0].KeyCount() == 2);
         scene.Net.Run(1000);
         Assert.DoesNotContain(scene[0].Disk.Keys, static name => name.Contains("kept-", StringComparison.Ordinal));
+    }
+
+    [Theory]
+    [InlineData("SHUTDOWN NOW")]
+    [InlineData("CONFIG SET save \"1 0\"")]
+    [InlineData("SAVE")]
+    [InlineData("CLUSTER FAILOVER TAKEOVER")]
+    public void The_dump_of_a_member_without_a_log_outlasts_a_full_copy_that_breaks_off(string command)
+    {
+        var scene = new ShardScene(isDurable: true, static options => options.DisklessLoad = DisklessLoad.FlushBeforeLoad);
+        scene.Write(0, 100);
+        scene.Ask(scene[1], "CONFIG SET save \"3600 1\"");
+        Assert.Equal("+OK\r\n", scene.Ask(scene[1], "SAVE"));
+        scene[0].Node.State.Options.RdbKeySaveDelayUs = 10_000;
+        scene[1].Step(() => scene[1].Node.Replication.ChangeHistory());
+        scene.Until(() => scene[1].Node.State.IsLoading);
+        scene[0].Kill();
+        scene[2].Kill();
+        scene.Net.Run(3000);
+        Assert.Equal(0, scene[1].KeyCount());
+        scene[1].Connect().Run(command);
+        scene.Net.Run(3000);
+        bool isRenamed = command is "SAVE" or "CLUSTER FAILOVER TAKEOVER";
+        Assert.Equal(command != "SHUTDOWN NOW", scene[1].IsUp);
+        string file = isRenamed ? scene.Field(scene[1], "durability_kept_path") : "dump.rdb";
+        Assert.Equal(100, Load(new() { ["dump.rdb"] = scene[1].Disk[file] }).KeyCount());
+    }
+
+    [Fact]
+    public void A_member_without_a_log_saves_again_when_its_full_copy_has_arrived()
+    {
+        var scene = new ShardScene(isDurable: true);
+        scene.Write(0, 1);
+        scene.Ask(scene[1], "SAVE");
+        scene[1].Step(() => scene[1].Node.Replication.ChangeHistory());
+        scene.Write(1, 1);
+        scene.Net.Run(8000);
+        scene[1].Connect().Run("SHUTDOWN SAVE NOW");
+        scene.Until(() => !scene[1].IsUp);
+        Assert.Equal(2, Load(new() { ["dump.rdb"] = scene[1].Disk["dump.rdb"] }).KeyCount());
+        Assert.DoesNotContain(scene[1].Disk.Keys, static name => name.Contains("kept-", StringComparison.Ordinal));
     }
 
     [Fact]

@@ -171,7 +171,7 @@ public sealed class PersistenceModule : IModule
             reload();
         }
         else if (_scheduled || _whenSaved.Count > 0 || MustRetry) BeginSave();
-        else if (IsDue(out SaveRule rule))
+        else if (!_storage.LastDump.IsOnlyCopy && IsDue(out SaveRule rule))
         {
             _node.Host.Log(LogLevel.Notice, $"{rule.Changes} changes in {rule.Seconds} seconds. Saving...");
             BeginSave();
@@ -210,6 +210,7 @@ public sealed class PersistenceModule : IModule
     {
         if (IsSnapshotting || IsSaving || !_node.Databases.CanStartWalk) return false;
         if (whenSaved is not null) _whenSaved.Add(whenSaved);
+        _storage.LastDump.Keep();
         _scheduled = false;
         _saveStartedAt = _lastTryAt = _node.Now.Monotonic;
         _changesAtStart = _serving.Services.Changes;
