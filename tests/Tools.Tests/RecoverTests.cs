@@ -151,6 +151,23 @@ public sealed class RecoverTests : IDisposable
     }
 
     [Fact]
+    public void A_member_that_has_been_removed_is_not_to_be_started_again()
+    {
+        foreach (ScriptedNode node in (ScriptedNode[])[_b, _c])
+            Says(node, 5, $"slots: slots_taken:0-16383 data_term:1 data_offset:9 in_sync:{new string('d', 40)},{_b.Id}");
+        Assert.Contains("Way 1: Copy the missing keys", Recover("no").Output.Replace(" (this command)", "", StringComparison.Ordinal),
+            StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public void The_operator_reads_how_to_find_a_node_that_has_lost_its_address()
+    {
+        _b.Replies["CLUSTER NODES"] = Bulk($"{_b.Id} {_b.Address}@1 myself,slave {_dead.Id} 0 0 1 connected\n"
+            + $"{_dead.Id} :0@0 master,fail,noaddr - 0 0 1 disconnected 0-16383\n");
+        Assert.Matches($"(?s)Node {_dead.Id} has lost its address.*its old directory.*Start {_dead.Id}", Recover("no").Output);
+    }
+
+    [Fact]
     public void A_confirmation_does_not_count_for_a_cluster_that_has_changed_since()
     {
         int looks = 0;

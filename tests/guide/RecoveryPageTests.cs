@@ -83,12 +83,15 @@ public sealed class RecoveryPageTests : PageScene
         write 1 30
         mkdir backup
         hexad cli --cluster backup 127.0.0.1:6379 backup
+        end 127.0.0.1-6381
         write 1 30 new
-        end 127.0.0.1-6381 127.0.0.3-6381
+        end 127.0.0.3-6381
         hexad cli --cluster recover 127.0.0.1:6379 --cluster-yes
         hexad cli --cluster restore 127.0.0.1:6379 backup --cluster-only-slots 10923-16383 --cluster-only-missing
-        begin 127.0.0.3-6381 127.0.0.1-6381
-        await 'is back' hexad cli --cluster recover 127.0.0.1:6379 --cluster-patience 0
+        begin 127.0.0.1-6381
+        await 'Start 127.0.0.3:6381 first' hexad cli --cluster recover 127.0.0.1:6379 --cluster-patience 0
+        begin 127.0.0.3-6381
+        await 'Way 1 (this command): Copy' hexad cli --cluster recover 127.0.0.1:6379 --cluster-patience 0
         hexad cli --cluster recover 127.0.0.1:6379 --cluster-yes | grep -e --cluster-replace > advice
         test $(count 30 new) -lt 30
         sh -e advice
@@ -174,6 +177,25 @@ public sealed class RecoveryPageTests : PageScene
         await 'lacks commands' hexad cli --cluster recover 127.0.0.1:6379 --cluster-yes
         """, Step("A replay has failed", 0), """
         await 'kept-.*/appendonly.aof.1.incr.aof' grep -rl unique appendonlydir
+        test $(count 1) = 1
+        """);
+
+    [Fact]
+    public void A_long_script_or_function_is_ended_as_recover_advises() => Run(Tools, """
+        hexad server --cluster-enabled yes --busy-reply-threshold 10 --daemonize yes --dir .
+        await OK hexad cli cluster addslotsrange 0 16383
+        await OK hexad cli set k1 v
+        printf '#!lua name=l\nredis.register_function("f", function() while true do end end)' | hexad cli -x function load
+        ends() {
+          advice=$1; shift
+          hexad cli "$@" > reply 2>&1 &
+          await "runs a long script.*$advice" hexad cli --cluster recover 127.0.0.1:6379 --cluster-patience 0
+          test "$(hexad cli $advice)" = OK
+          await killed cat reply
+        }
+        ends 'SCRIPT KILL' eval 'while true do end' 0
+        ends 'FUNCTION KILL' fcall f 0
+        hexad cli --cluster recover 127.0.0.1:6379
         test $(count 1) = 1
         """);
 

@@ -11,8 +11,8 @@ internal static class NodeFindings
 
     /// <summary>A node has replied with that error.</summary>
     public static Finding Busy(string address) => new($"Node {address} runs a long script.", "It replies BUSY until that has ended.",
-        "Wait, or send it SCRIPT KILL, which ends a script that has not written. The primary of a durable shard gives way to a replica "
-        + "after cluster-durable-script-timeout.");
+        "Wait, or send it SCRIPT KILL (for a function, FUNCTION KILL), which ends a script that has not written. The primary of a "
+        + "durable shard gives way to a replica after cluster-durable-script-timeout.");
 
     /// <summary>A member has saved the data that it has given up.</summary>
     public static Finding Kept(string address, string path, CommandText commands)

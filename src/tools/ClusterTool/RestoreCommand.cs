@@ -103,7 +103,7 @@ internal sealed class RestoreCommand(ClusterRequest request, ClusterLog log)
         string slots = request.OnlySlots is null ? "" : $" {log.Option("only-slots")} {request.OnlySlots}";
         log.Warn($"*** {import.DifferingCount} of them may have other values in {path}, such as "
             + $"{string.Join(", ", import.Differing.Select(static key => QuotedText.Quote(key)))}. If those are the newer ones, this takes "
-            + "them, and undoes all writes to these keys in the cluster:\n"
+            + "them. It overwrites every key and function that it copies, also those that the cluster has changed since:\n"
             + log.Commands.Tool($"restore {address} {Invocation.Word(path)}{slots} {log.Option("replace")}"));
     }
 

@@ -65,7 +65,8 @@ internal sealed class DurableIncident
             orders.Add(new Order(other, [member.Id]) { Kind = OrderKind.Remove });
         }
 
-        string[] awaited = [.. _status.InSync.Where(id => !_survey.Responds(id))];
+        // A member that has been removed from the cluster must not be started again.
+        string[] awaited = [.. _status.InSync.Intersect(_survey.Absent)];
         List<WayOut> first = awaited.Length == 0 || (ranking.IsComplete(best) && IsRecordCurrent) ? [] :
         [
             new WayOut($"Start {_survey.Names(awaited)} first, and run this command again.",

@@ -70,6 +70,7 @@ public sealed class RecoverCommand(ClusterRequest request, ClusterLog log, Endpo
                 + $"running: below, this address stands for the former node {lost.Id}.");
         }
 
+        foreach (string note in _plan.Notes.Where(_shown.Add)) log.Note(note);
         foreach (Incident incident in _plan.Incidents)
         {
             // The way that has been taken says what becomes of its absent nodes.

@@ -14,6 +14,9 @@ public sealed class RecoveryPlan
     /// <summary>What has happened, the worst first.</summary>
     public IReadOnlyList<Incident> Incidents { get; }
 
+    /// <summary>What explains the names in the incidents.</summary>
+    public IReadOnlyList<string> Notes { get; private init; } = [];
+
     /// <summary>The commands to send now.</summary>
     public IReadOnlyList<Order> Orders => [.. Incidents.SelectMany(static incident => incident.Orders)];
 
@@ -53,6 +56,6 @@ public sealed class RecoveryPlan
         if (isWhole && spare is not null && nodes.Replacement(spare) is { } replacement) found.Add(replacement);
         else found.AddRange(nodes.Absences(named));
         found.AddRange(nodes.KeptFiles());
-        return new RecoveryPlan(found);
+        return new RecoveryPlan(found) { Notes = [.. survey.Nameless()] };
     }
 }

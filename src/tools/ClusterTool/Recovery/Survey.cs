@@ -42,6 +42,11 @@ internal sealed class Survey
     /// <summary>Whether another node has been found at the address of an absent one.</summary>
     public bool HasLostAddress(string id) => _absent[id].Any(static view => view.Has("noaddr"));
 
+    /// <summary>Says for each absent node that has no name but its id how an operator finds it.</summary>
+    public IEnumerable<string> Nameless() => Absent.Where(id => Name(id) == id && HasLostAddress(id)).Select(id =>
+        $"Node {id} has lost its address: a node with another id has answered there, as one does that has lost its files. It can be "
+        + "started only from its old directory, whose cluster-config-file has this id in the line with \"myself\".");
+
     /// <summary>The primary that an absent node had, if that responds.</summary>
     public Respondent? PrimaryOf(string id) => _absent[id].Select(view => _byId.GetValueOrDefault(view.MasterId ?? ""))
         .FirstOrDefault(static node => node is { Self.IsSlave: false });
