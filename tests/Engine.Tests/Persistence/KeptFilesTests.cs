@@ -238,15 +238,15 @@ public sealed class KeptFilesTests
     }
 
     [Theory]
-    [InlineData("SHUTDOWN NOW")]
-    [InlineData("CONFIG SET save \"1 0\"")]
+    [InlineData("SHUTDOWN", "NOW")]
+    [InlineData("CONFIG", "SET", "save", "1 0")]
     [InlineData("SAVE")]
-    [InlineData("CLUSTER FAILOVER TAKEOVER")]
-    public void The_dump_of_a_member_without_a_log_outlasts_a_full_copy_that_breaks_off(string command)
+    [InlineData("CLUSTER", "FAILOVER", "TAKEOVER")]
+    public void The_dump_of_a_member_without_a_log_outlasts_a_full_copy_that_breaks_off(params string[] command)
     {
         var scene = new ShardScene(isDurable: true, static options => options.DisklessLoad = DisklessLoad.FlushBeforeLoad);
         scene.Write(0, 100);
-        scene.Ask(scene[1], "CONFIG SET save \"3600 1\"");
+        Assert.Equal("+OK\r\n", scene[1].Connect().Call("CONFIG", "SET", "save", "3600 1"));
         Assert.Equal("+OK\r\n", scene.Ask(scene[1], "SAVE"));
         scene[0].Node.State.Options.RdbKeySaveDelayUs = 10_000;
         scene[1].Step(() => scene[1].Node.Replication.ChangeHistory());
@@ -255,10 +255,10 @@ public sealed class KeptFilesTests
         scene[2].Kill();
         scene.Net.Run(3000);
         Assert.Equal(0, scene[1].KeyCount());
-        scene[1].Connect().Run(command);
+        Assert.DoesNotMatch("^-", scene[1].Connect().Call(command));
         scene.Net.Run(3000);
-        bool isRenamed = command is "SAVE" or "CLUSTER FAILOVER TAKEOVER";
-        Assert.Equal(command != "SHUTDOWN NOW", scene[1].IsUp);
+        bool isRenamed = command[0] is "SAVE" or "CLUSTER";
+        Assert.Equal(command[0] != "SHUTDOWN", scene[1].IsUp);
         string file = isRenamed ? scene.Field(scene[1], "durability_kept_path") : "dump.rdb";
         Assert.Equal(100, Load(new() { ["dump.rdb"] = scene[1].Disk[file] }).KeyCount());
     }
