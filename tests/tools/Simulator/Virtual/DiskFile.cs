@@ -4,7 +4,7 @@ using Hexad.Core;
 namespace Hexad.Simulator.Virtual;
 
 /// <summary>A file's content, and how much of it survives a power failure for sure.</summary>
-internal sealed class DiskFile
+public sealed class DiskFile
 {
     private const int SectorBytes = 512;
     private byte[] _durableImage = [];
@@ -78,7 +78,8 @@ internal sealed class DiskFile
     /// <summary>The bytes up to a length, or up to the end of the file, are on disk.</summary>
     public void Sync(int length)
     {
-        _durableLength = Math.Min(length, Length);
+        // Of two syncs at a time, the one that began with less may end later.
+        _durableLength = Math.Max(_durableLength, Math.Min(length, Length));
         _rewritten = false;
         _durableImage = [];
     }
