@@ -133,6 +133,22 @@ public sealed class DurableShardTests
     }
 
     [Fact]
+    public void A_restarted_member_of_a_stopped_shard_says_so_without_a_break_while_it_looks_for_the_others()
+    {
+        using var scene = new DurableScene(Logged);
+        scene.Kill(3);
+        Assert.Equal("OK", scene.Ask(0, "SET", Key, "alone"));
+        scene.Kill(0, 1, 2, 4, 5);
+        scene.Start(3);
+        scene.AwaitStatus(3, "state", "stopped");
+        for (int i = 0; i < 100; i++)
+        {
+            scene.World.RunFor(Second / 20);
+            Assert.Equal("stopped", scene.Status(3, "state"));
+        }
+    }
+
+    [Fact]
     public void A_shard_whose_only_copy_is_away_stops_says_why_and_goes_on_when_it_returns()
     {
         using var scene = new DurableScene(Logged);

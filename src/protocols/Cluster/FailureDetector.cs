@@ -132,7 +132,8 @@ internal sealed class FailureDetector(ClusterState state)
     {
         link.Up = true;
         if (link.Node is not { } node) return;
-        (node.Refuses, state.Records.HavePeersChanged) = (false, true);
+        state.Records.HavePeersChanged = true;
+        NoteRefusal(node, link, false);
         MonotonicMs waitingSince = node.PingSent;
         bool meet = (node.Flags & NodeFlags.Meet) != 0;
         state.Packets.SendGossip(link, meet ? PacketType.Meet : PacketType.Ping);
@@ -147,7 +148,7 @@ internal sealed class FailureDetector(ClusterState state)
         state.Links.Remove(link);
         if (node is null) return;
         state.Records.HavePeersChanged |= wasUp;
-        if (!link.Inbound) state.Records.SetRefuses(node, refusal == LinkRefusal.Refused && !link.IsDetour);
+        if (!link.Inbound) NoteRefusal(node, link, refusal == LinkRefusal.Refused);
         if ((wasUp || link.Inbound) && node.LinkLostAt.Value == 0) node.LinkLostAt = state.Now;
         if (link.Inbound)
         {
@@ -274,9 +275,15 @@ internal sealed class FailureDetector(ClusterState state)
         if (node.Link is not { Up: false } link) return;
         if (state.Now - link.CreatedAt <= Math.Max(MinConnectMs, state.Records.LinkTimeoutMsOf(node) / 2)) return;
         if (node.PingSent.Value == 0) node.PingSent = state.Now;
-        state.Records.SetRefuses(node, false);
+        NoteRefusal(node, link, false);
         state.Close(link);
         ConnectLater(node, link);
+    }
+
+    // A detour may lead to any other process, so it says nothing about the node until that answers.
+    private void NoteRefusal(ClusterNode node, ClusterLink link, bool refuses)
+    {
+        if (!link.IsDetour) state.Records.SetRefuses(node, refuses);
     }
 
     /// <summary>
