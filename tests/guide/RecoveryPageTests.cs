@@ -69,6 +69,8 @@ public sealed class RecoveryPageTests : PageScene
         hexad cli --cluster recover 127.0.0.1:6379 --cluster-yes
         write 1 50 newest
         begin 127.0.0.3-6381 127.0.0.1-6381
+        both() { for n in 1 3; do hexad cli -h 127.0.0.$n -p 6381 info durability || :; done; }
+        await durability_state:in-sync both
         await 'is back' hexad cli --cluster recover 127.0.0.1:6379 --cluster-patience 0
 
         """ + Step("A lost shard is back", 0) + """
