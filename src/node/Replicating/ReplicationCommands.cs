@@ -258,7 +258,7 @@ public static class ReplicationCommands
 
         if (WaitTable.IsInDoubt(session))
         {
-            call.Reply.Error("UNCOMMITTED This node has copied the data of another since this connection wrote: the write may be lost"u8);
+            goal.ReplyNone(call.Reply);
             return;
         }
 

@@ -34,6 +34,18 @@ public readonly record struct WaitGoal(ReplicationOffset Offset, long Replicas, 
         reply.Integer(Count(replication));
     }
 
+    /// <summary>Writes that no copy is known to have the write.</summary>
+    public void ReplyNone(ReplyWriter reply)
+    {
+        if (Synced)
+        {
+            reply.Array(2);
+            reply.Integer(0);
+        }
+
+        reply.Integer(0);
+    }
+
     private bool IsInFile(StorageModule storage) =>
         FilePosition is not { } position || (storage.Aof.IsComplete && storage.Aof.Writer.Synced >= position);
 

@@ -31,7 +31,7 @@ public sealed class LateReplyTests
         _family.Run(_second, "SET other " + new string('x', 200));
         FailOverAndBack();
         Assert.Equal("$-1\r\n", Ask("GET lost"));
-        Assert.StartsWith("-UNCOMMITTED", Ask(wait), StringComparison.Ordinal);
+        Assert.Equal(confirmed.Replace(":1", ":0", StringComparison.Ordinal), Ask(wait));
         Assert.Equal(("+OK\r\n", confirmed), (Ask("SET next 1"), Ask(wait)));
     }
 
