@@ -17,6 +17,9 @@ public sealed record Position(string Name, HexId Shard, ulong Epoch, DataState S
     /// <summary>The decided record of a durable primary, or the newest that another member knew.</summary>
     public Durability.ShardRecord? Record { get; init; }
 
+    /// <summary>Whether the node was a replica.</summary>
+    public bool IsReplica { get; init; }
+
     public override string ToString() => $"{Name} at {AtUs / 1000.0:F3} ms in " +
         (Record is null ? $"epoch {Epoch}" : $"term {Record.Term.TakeoverTime}.{Record.Term.Number} ({Record.ModeName})")
         + $" with {State}";

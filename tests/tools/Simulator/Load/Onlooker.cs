@@ -139,8 +139,10 @@ internal sealed class Onlooker : IStation, IScheduled
         }
         else if (line.Purpose == Purpose.Listening)
         {
+            // A replica notifies of what it has received. The promise does not cover that, and its record may be behind its stream.
+            Position? promised = mark is { IsReplica: true } ? mark with { Record = null } : mark;
             if (reply.Text.Split(' ') is ["pmessage", _, string channel, _])
-                Sight(_beacons[channel[Channel.Length..]], "a notification", Counter.NotifiedWrites, mark);
+                Sight(_beacons[channel[Channel.Length..]], "a notification", Counter.NotifiedWrites, promised);
         }
         else if (beacon is not null && line.Purpose == Purpose.Writing)
         {

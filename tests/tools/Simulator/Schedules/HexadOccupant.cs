@@ -137,6 +137,7 @@ public sealed class HexadOccupant : ClusterOccupant, IDisposable
         {
             // The promise also covers what a member answers without a term.
             Record = Shards is { Shard.IsNone: false } member ? member.Leading ?? member.Status.Record : null,
+            IsReplica = me.IsReplica,
         };
 
     public override void Submitted(FileWork work)
