@@ -1,3 +1,4 @@
+using System;
 using System.Globalization;
 using Hexad.Options;
 using Hexad.Simulator.Schedules;
@@ -28,6 +29,27 @@ public sealed class DurableSwitchTests
         Assert.NotEqual("old", scene.Ask(0, "GET", Key));
         scene.Start(3);
         scene.AwaitValue("promised", 10 * Second, 3);
+    }
+
+    [Fact]
+    public void Answers_that_have_waited_in_the_network_do_not_confirm_a_primary_at_once()
+    {
+        using var scene = new DurableScene(Synced);
+        void CutTheWayIn(int by)
+        {
+            for (int seat = 1; seat < 6; seat++) scene.World.Network.Cut(scene[seat].Machine, scene[0].Machine, by);
+        }
+
+        bool IsCurrent() => !scene.Status(0, "warnings").Contains("no-majority", StringComparison.Ordinal);
+        string term = scene.Status(0, "term");
+        CutTheWayIn(1);
+        scene.World.RunFor(17 * Second / 10);
+        Assert.False(IsCurrent());
+        CutTheWayIn(-1);
+        scene.World.RunFor(Second);
+        Assert.False(IsCurrent());
+        scene.Await(IsCurrent, 3 * Second, "fresh answers confirm it");
+        Assert.Equal(("primary", term), (scene.Status(0, "state"), scene.Status(0, "term")));
     }
 
     [Fact]

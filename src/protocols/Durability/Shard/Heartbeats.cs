@@ -20,6 +20,9 @@ internal sealed class Contact(MonotonicMs since)
     /// <summary>When it got the first heartbeat after an answer. The time before, in which it was not asked, is no silence.</summary>
     public MonotonicMs AskedAt { get; set; } = since;
 
+    /// <summary>Until when its answers may be old ones, which have waited in the network during a long silence.</summary>
+    public MonotonicMs DoubtfulUntil { get; set; }
+
     /// <summary>For how long it has left heartbeats unanswered.</summary>
     public long SilentMs => SentAt - (HeardAt > AskedAt ? HeardAt : AskedAt);
 }
@@ -52,7 +55,7 @@ internal sealed class Heartbeats(Tenure tenure, Voter own, LocalNode local, ISha
     public IEnumerable<Peer> Replicas => routing.Peers().Where(peer => peer.Primary == local.Myself);
 
     /// <summary>Whether this node has been paused lately: answers that look recent may have waited in its sockets since before.</summary>
-    public bool WasStalled => IsOverdue || host.Now < _stalledUntil;
+    private bool WasStalled => IsOverdue || host.Now < _stalledUntil;
 
     private bool IsOverdue => NextAt.Value != 0 && host.Now - NextAt > host.TimeoutMs / 2;
 
@@ -65,12 +68,19 @@ internal sealed class Heartbeats(Tenure tenure, Voter own, LocalNode local, ISha
     public bool HasMajority(ShardRecord record, long maxAgeMs) =>
         record.HasMajority(voter => Recent(voter, maxAgeMs) is { } answer && answer.Term == tenure.Term);
 
+    /// <summary>Whether a majority has confirmed the term with answers that are recent, and do not only look so.</summary>
+    public bool IsConfirmed(ShardRecord record) => !WasStalled
+        && record.HasMajority(voter => Recent(voter, host.TimeoutMs / 2)?.Term == tenure.Term && host.Now >= Find(voter)!.DoubtfulUntil);
+
     public void Answered(NodeId sender, ShardMessage answer)
     {
         tenure.Stored(sender, answer.Stamp);
         if (answer.Term > LatestPromise) LatestPromise = answer.Term;
         IsReplaced |= answer.Stamp.Term > tenure.Term;
-        if (Find(sender) is { } contact) (contact.Answer, contact.HeardAt) = (answer, host.Now);
+        if (Find(sender) is not { } contact) return;
+        bool isLate = contact.HeardAt <= contact.AskedAt && host.Now - contact.AskedAt > host.TimeoutMs / 2;
+        if (isLate) contact.DoubtfulUntil = host.Now + (host.TimeoutMs * 3L / 4);
+        (contact.Answer, contact.HeardAt) = (answer, host.Now);
     }
 
     /// <summary>Sends heartbeats if they are due, or if there is news.</summary>

@@ -70,7 +70,7 @@ internal sealed class Leadership : ITermCommit
     public bool IsUrgent => !HasBegun || IsHandingOver || InSync.IsUrgent || Moves.HasOpen;
 
     /// <summary>Whether a majority of the voters has recently confirmed this term.</summary>
-    public bool IsCurrent => !Beats.WasStalled && Beats.HasMajority(Tenure.Decided ?? Tenure.Proposed, _host.TimeoutMs / 2);
+    public bool IsCurrent => Beats.IsConfirmed(Tenure.Decided ?? Tenure.Proposed);
 
     public long CommitLagMs => _commitLag.PendingMs(_host.Now);
 
