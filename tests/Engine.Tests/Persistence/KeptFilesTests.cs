@@ -237,6 +237,23 @@ public sealed class KeptFilesTests
         Assert.DoesNotContain(scene[0].Disk.Keys, static name => name.Contains("kept-", StringComparison.Ordinal));
     }
 
+    [Fact]
+    public void The_dump_of_a_member_without_a_log_outlasts_the_data_that_it_drops_with_a_script()
+    {
+        var scene = new ShardScene(isDurable: true, static options => Overdue(options, hasLog: false));
+        scene.Write(0, 2);
+        Assert.Equal("+OK\r\n", scene[0].Connect().Call("CONFIG", "SET", "save", "3600 1"));
+        Assert.Equal("+OK\r\n", scene.Ask(scene[0], "SAVE"));
+        byte[] dump = scene[0].Disk["dump.rdb"];
+        RunEndlessScript(scene[0]);
+        scene.Until(() => scene[0].KeyCount() == 0);
+        scene[1].Kill();
+        scene[2].Kill();
+        scene.Net.Run(3000);
+        Assert.Equal(0, scene[0].KeyCount());
+        Assert.Equal(dump, scene[0].Disk["dump.rdb"]);
+    }
+
     [Theory]
     [InlineData("SHUTDOWN", "NOW")]
     [InlineData("CONFIG", "SET", "save", "1 0")]

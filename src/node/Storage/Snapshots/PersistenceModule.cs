@@ -269,7 +269,7 @@ public sealed class PersistenceModule : IModule
             _job.Cancel("the dataset was flushed");
         }
 
-        if (IsLoading || _node.Options.Save.Rules.Length == 0) return;
+        if (IsLoading || _node.Options.Save.Rules.Length == 0 || _storage.LastDump.IsOnlyCopy) return;
         _scheduled = true;
 
         // As Redis, which saves the empty databases before it answers: nothing counts as unsaved, unless that save fails.
