@@ -478,8 +478,13 @@ public sealed class LoopTests
             if (bytes[0] == (byte)'R') released = true;
             if (bytes[0] == (byte)'L')
             {
-                for (int i = 0; i < 1000 && !released; i++) n.Host.Pump();
-                n.Note(released ? "served within" : "served after");
+                // An I/O thread reports when it gets a processor, which no number of pumps ensures.
+                Processes.Patience.Until(() =>
+                {
+                    n.Host.Pump();
+                    return released;
+                }, "the other client is served", limitMs: 15_000);
+                n.Note("served within");
             }
 
             link.Output.Write(bytes);
