@@ -12,7 +12,10 @@ public sealed class Eviction(NodeState node, ServingModule serving)
 {
     private const int KeysPerReading = 16;
     private const int BlocksPerReading = 256;
+    private const int MessageGraceMs = 100;
 
+    // What clients took before an eviction that was reported to some of them, and until when they count with no more than that.
+    private (long ClientBytes, MonotonicMs Until) _grace;
     private long _settledBytes;
     private MonotonicMs? _exceededSince;
     private long _peakBytes;
@@ -30,13 +33,14 @@ public sealed class Eviction(NodeState node, ServingModule serving)
     }
 
     /// <summary>
-    /// What does not count against the limit: memory that waits for replicas and for the append-only file. Every evicted key adds to it.
+    /// What does not count against the limit: memory that waits for replicas and for the append-only file, and messages about evicted keys
+    /// until they have had time to leave. Every evicted key adds to it.
     /// </summary>
     public long UncountedBytes
     {
         get
         {
-            long bytes = 0;
+            long bytes = IsInGrace ? Math.Max(0, serving.ClientMemory.NormalBytes - _grace.ClientBytes) : 0;
             for (int i = 0; i < serving.MemoryUsers.Count; i++) bytes += serving.MemoryUsers[i].UncountedBytes;
             return bytes;
         }
@@ -126,7 +130,11 @@ public sealed class Eviction(NodeState node, ServingModule serving)
         long start = node.Host.Ticks();
         // Messages about evicted keys take memory as well. They must not cause further evictions, so the keyspace alone is measured.
         long target = node.Databases.UsedBytes - (UsedBytes - (long)node.Options.MaxMemoryBytes);
+        long clientBytes = serving.ClientMemory.NormalBytes, evicted = node.Statistics.EvictedKeys;
         bool enough = Evict(target, start + SliceUs * 1000);
+        // Clients that track prefixes get their messages only when the batch ends.
+        bool isReported = node.Statistics.EvictedKeys > evicted && (serving.IsTracking || serving.ClientMemory.NormalBytes > clientBytes);
+        if (isReported && !IsInGrace) _grace = (clientBytes, node.Now.Monotonic + MessageGraceMs);
         if (serving.Latency.IsOn) serving.Latency.Add("eviction-cycle", node.Host.Ticks() - start);
         // Not together with the command that waits for memory: it is no transaction.
         serving.Dispatcher.PropagatePending();
@@ -164,6 +172,8 @@ public sealed class Eviction(NodeState node, ServingModule serving)
 
         return true;
     }
+
+    private bool IsInGrace => node.Now.Monotonic < _grace.Until;
 
     // A replica follows its primary, and during a pause nothing may change.
     private bool MayEvict =>
