@@ -278,7 +278,7 @@ public sealed class Database
         else target = PutBack(ref entry, edit);
         target.Epoch = Set.Table(entry.Slot).Epoch;
         Set.Resized(entry.Slot, edit.Change);
-        Set.TrackFields(target);
+        Set.Changed(entry);
     }
 
     private Entry PutBack(ref EntryRef entry, CollectionEdit done)
@@ -391,6 +391,7 @@ public sealed class Database
         Set.Resized(entry.Slot, shaped.Charge - bytes);
         shaped.ExpiryMs = expiry.Value;
         Set.Index(entry.Slot, shaped);
+        Set.Changed(entry);
     }
 
     /// <summary>Takes the expiry away; false when there was none.</summary>
@@ -402,6 +403,7 @@ public sealed class Database
         long bytes = entry.Entry.Charge;
         Entry shaped = Reshape(ref entry, expiry: false, entry.Entry.IsOutside, entry.Entry.InlineLength);
         Set.Resized(entry.Slot, shaped.Charge - bytes);
+        Set.Changed(entry);
         return true;
     }
 
@@ -478,6 +480,23 @@ public sealed class Database
             for (BlockWalk walk = _all.Tables.Walk(Set.Table(slot)); walk.MoveNext();)
                 if (!visitor.Visit(new EntryRef(walk.Current, slot))) return;
         }
+    }
+
+    // ---- Observing keys ----
+
+    /// <summary>Begins to report changes to an observer. <see cref="KeyObserver.CatchUp"/> reports the keys that exist.</summary>
+    public void Observe(KeyObserver observer, bool reportsExisting = true)
+    {
+        Set.Observers.Add(observer);
+        if (reportsExisting) observer.Rescan();
+    }
+
+    /// <summary>The first observer of this class; null if there is none, as after a flush.</summary>
+    public T? ObserverOf<T>() where T : KeyObserver
+    {
+        foreach (KeyObserver observer in Set.Observers.All)
+            if (observer is T found) return found;
+        return null;
     }
 
     // ---- Slots (cluster mode) ----
@@ -626,7 +645,7 @@ public sealed class Database
     {
         Entry old = entry.Entry;
         Set.Preserve(entry.Slot, old);
-        Set.ForgetFields(old);
+        Set.Overwriting(entry);
         if (lifetime.What != Lifetime.Kind.Until && (lifetime.What == Lifetime.Kind.Keep || !old.HasExpiry) && !plan.IsOutside
             && old.TryResizeInline(plan.InlineLength))
         {

@@ -210,7 +210,7 @@ public sealed class Databases : IDisposable
     public bool HasExtendedStreams => Collections.Streams.ExtendedCount > 0;
 
     /// <summary>Whether fields of any hash expire.</summary>
-    public bool HasExpiringFields => Array.Exists(_databases, static database => database.Set.HasExpiringFields);
+    public bool HasExpiringFields => Array.Exists(_databases, static database => database.Set.Parts.HasFields);
 
     /// <summary>
     /// Frees some of what waits to be freed, and then returns memory to the system if much is unused; true when nothing is left to do.
@@ -534,6 +534,7 @@ public sealed class Databases : IDisposable
     internal void Discard(TableSet set, FreeMode mode)
     {
         set.IsDetached = true;
+        set.Observers.Detach();
         if (set.IsWalked) _detachedSetBytes += set.KeptBytes = set.EntryBytes;
         Release(set);
         if (mode == FreeMode.Now) FreeAll();

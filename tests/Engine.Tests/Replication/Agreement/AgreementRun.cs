@@ -76,6 +76,8 @@ internal sealed class AgreementRun
 
             _writes.RestoreInParts();
             Settle();
+            ShadowKeys.Check(_primary.Node.State.Databases);
+            ShadowKeys.Check(_replica.Node.State.Databases);
             Dictionary<string, string> expected = ObservedState.Of(_primary);
             Compare(expected, _replica, "the replica");
             if (round % RoundsPerReload != 0) continue;
