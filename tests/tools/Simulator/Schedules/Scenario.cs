@@ -24,7 +24,7 @@ public sealed record Scenario(ulong Seed, ClusterPlan Cluster, IReadOnlyList<Pla
     /// Draws a scenario. It uses a random third of the kinds of faults, so that these meet each other more often than in a mix of all.
     /// One cluster in three is durable.
     /// </summary>
-    public static Scenario Draw(ulong seed) => Draw(seed, isDurable: seed % 3 == 0);
+    public static Scenario Draw(ulong seed) => Draw(seed, isDurable: seed % 3 == 0).WithLoads(Load.SideLoads.Draw(seed));
 
     /// <summary>Draws a scenario for a cluster that is durable, or not.</summary>
     public static Scenario Draw(ulong seed, bool isDurable)
@@ -51,6 +51,8 @@ public sealed record Scenario(ulong Seed, ClusterPlan Cluster, IReadOnlyList<Pla
     ]);
 
     public Scenario With(InjectedBug bug) => this with { Cluster = Cluster with { Bug = bug } };
+
+    public Scenario WithLoads(params string[] names) => this with { Cluster = Cluster with { SideLoads = names } };
 
     /// <summary>The same with only some of its faults.</summary>
     public Scenario Only(Func<PlannedFault, bool> isKept) => this with { Faults = [.. Faults.Where(isKept)] };
