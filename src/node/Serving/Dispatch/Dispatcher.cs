@@ -113,6 +113,7 @@ public sealed class Dispatcher
         CommandRow? row = known ? CommandNames.Within(Lookahead.At(index, out key), call) : Names.Find(call);
         if (row is null || !row.Accepts(call.Count))
         {
+            if (session.Port?.WaitsForEarlier() == true) return false;
             RefuseCall(session, row, reply, call);
             return true;
         }
@@ -282,6 +283,18 @@ public sealed class Dispatcher
     public string? RefusalInScript(Session session, CommandRow row, in Arguments call, bool isShortOfMemory, out int slot) =>
         _gatekeeper.RefusalInScript(session, row, call, isShortOfMemory, out slot);
 
+    /// <summary>Refuses a call that its client may not make on any node. Returns whether it has.</summary>
+    public bool RefusesClient(Session session, CommandRow row, in Arguments call)
+    {
+        string? refusal = _gatekeeper.RefusalOfClient(session, row, call) ?? Gatekeeper.RefusalOfSubscriber(session, row);
+        if (refusal is not null) Refuse(session, row, refusal);
+        return refusal is not null;
+    }
+
+    /// <summary>Replies to a call that does not run. Within MULTI, that makes EXEC fail.</summary>
+    public void Refuse(Session session, CommandRow row, string error, bool isRedirection = false) =>
+        Refuse(session, row, ReplyTo(session), _serving.Transactions.Refused(session, row, error, isRedirection));
+
     /// <summary>Why a call of an interrupted transaction may not run now, or null.</summary>
     internal string? RefusalOfQueued(Session session, CommandRow row, in Arguments call) =>
         _gatekeeper.Refusal(session, row, call, HashForRouter(session, row, call), out _);
@@ -327,6 +340,13 @@ public sealed class Dispatcher
     {
         // In cluster mode the router needs the slot of the key and the command needs its hash: they are computed together.
         if (key.IsNone) key = HashForRouter(session, row, call);
+        if (session.Port?.Take(row, call, key) is { } verdict and not PortVerdict.RunsHere)
+        {
+            if (verdict == PortVerdict.Taken) EndRequest(session, row);
+            if (!_discarded.IsEmpty) Discard(session, row);
+            return verdict == PortVerdict.Taken;
+        }
+
         // A node that is loading, or has handed its durable shard over, can route a call only after the pause.
         bool cannotRoute = (_node.Conditions & (uint)NodeConditions.Loading) != 0 || (_node.IsDurableMember && !_serving.Commit.Gate.IsOn);
         if (cannotRoute && _serving.Pause.Holds(session, row.Flags)) return false;

@@ -145,7 +145,11 @@ public sealed class Session : ILinkOwner
     public bool IsClient => (Flags & (SessionFlags.Primary | SessionFlags.Replica | SessionFlags.Internal)) == 0;
 
     /// <summary>Whether the node is a cluster node for this client.</summary>
-    public bool SeesCluster => _node.Options.IsSharded || (_node.Options.ClusterEnabled && (Flags & SessionFlags.SeesCluster) != 0);
+    public bool SeesCluster =>
+        (_node.Options.IsSharded && Port is null) || (_node.Options.ClusterEnabled && (Flags & SessionFlags.SeesCluster) != 0);
+
+    /// <summary>Takes its calls to their shards, if it sees the cluster as one server.</summary>
+    public IPortClient? Port { get; set; }
 
     /// <summary>Whether it may do what is off by default: never, always, or only from this machine.</summary>
     public bool MayDo(ProtectedAction action) =>
@@ -289,7 +293,7 @@ public sealed class Session : ILinkOwner
     /// Whether it runs, or waits for the node's own work, such as a file. A client that waits for other clients, or for the end of a pause,
     /// has given up when it ends its input.
     /// </summary>
-    public bool IsAnswering => !IsClosing && (_consuming || (Flags & SessionFlags.Yielded) != 0
+    public bool IsAnswering => !IsClosing && (_consuming || (Flags & SessionFlags.Yielded) != 0 || Port is { IsAnswering: true }
         || ((Flags & SessionFlags.Blocked) != 0 ? WaitsFor is null && !_isHeldBack : Stopped is not null));
 
     /// <summary>Whether it may execute a request now.</summary>
@@ -548,7 +552,8 @@ public sealed class Session : ILinkOwner
                     continue;
                 }
 
-                _serving.Sessions.ProtocolError(this, _parser.Fault, bytes);
+                if (Port?.WaitsForEarlier() == true) _parser.Reset();
+                else _serving.Sessions.ProtocolError(this, _parser.Fault, bytes);
                 break;
             }
         }
