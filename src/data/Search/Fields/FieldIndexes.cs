@@ -1,0 +1,17 @@
+using System;
+
+namespace Hexad.Search;
+
+/// <summary>The index for each type of field.</summary>
+internal static class FieldIndexes
+{
+    /// <summary>Null for TEXT fields, which share one <see cref="TextIndex"/>. The memory is the field's own account.</summary>
+    public static FieldIndex? Create(SearchIndex index, int position, FieldDefinition field, IndexMemory memory) => field.Type switch
+    {
+        FieldType.Numeric => new NumericIndex(memory, field),
+        _ when field.Has(FieldOptions.NoIndex) => null,
+        FieldType.Tag => new TagIndex(index, memory, field),
+        FieldType.Geo => new GeoIndex(memory, field),
+        _ => null,
+    };
+}

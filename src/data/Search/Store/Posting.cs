@@ -1,0 +1,109 @@
+using System;
+using System.Numerics;
+using System.Runtime.CompilerServices;
+using Hexad.Core;
+
+namespace Hexad.Search;
+
+/// <summary>
+/// The occurrences of one term in one document. Most have two bytes.
+///
+/// <code>
+/// short   [length * 8 + field][positions]     in one of the first seven TEXT fields, with up to 31 bytes of positions
+/// long    [7][length][frequency][fields 0-63][fields 64-127][positions]
+/// a tag   [0]
+/// </code>
+///
+/// Positions are varints of differences. The frequency of the short form is their number, times the weight of the field.
+/// Contract: it points into a <see cref="PostingList"/>, and is valid until the dictionary of that list changes.
+/// </summary>
+internal readonly unsafe struct Posting(byte* start)
+{
+    public const int ShortFields = 7;
+
+    private const int LongForm = 7, MaxShortBytes = 31;
+
+    public static ReadOnlySpan<byte> OfTag => [0];
+
+    public ReadOnlySpan<byte> Bytes => new(start, (int)(End - start));
+
+    public ReadOnlySpan<byte> Positions => *start != LongForm ? new(start + 1, *start >> 3) : ReadLong(out _, out _);
+
+    internal byte* End
+    {
+        [MethodImpl(MethodImplOptions.AggressiveInlining)]
+        get => *start != LongForm ? start + 1 + (*start >> 3) : EndOfLong(start);
+    }
+
+    public static void Write(GrowableBuffer to, UInt128 fields, int frequency, ReadOnlySpan<byte> positions, bool mayBeShort)
+    {
+        if (mayBeShort && fields < 1 << ShortFields && BitOperations.IsPow2((uint)fields) && positions.Length <= MaxShortBytes)
+        {
+            to.Append((byte)(positions.Length * 8 + BitOperations.Log2((uint)fields)));
+        }
+        else
+        {
+            Span<byte> head = stackalloc byte[3 * Varint.MaxBytes];
+            int length = Varint.Write(head, (uint)frequency);
+            length += Varint.Write(head[length..], (ulong)fields);
+            length += Varint.Write(head[length..], (ulong)(fields >> 64));
+            to.Append(LongForm);
+            to.Advance(Varint.Write(to.Reserve(Varint.MaxBytes), (uint)(length + positions.Length)));
+            to.Append(head[..length]);
+        }
+
+        to.Append(positions);
+    }
+
+    /// <summary>The length of the posting at the start of bytes from outside; 0 if they do not hold a whole one.</summary>
+    [MethodImpl(MethodImplOptions.AggressiveInlining)]
+    public static int CheckedLength(ReadOnlySpan<byte> bytes)
+    {
+        if (bytes.IsEmpty) return 0;
+        int at = 1;
+        ulong length = bytes[0] == LongForm ? Varint.Read(bytes, ref at) : (ulong)(bytes[0] >> 3);
+        return at <= Math.Min(bytes.Length, 6) && length <= (ulong)(bytes.Length - at) ? at + (int)length : 0;
+    }
+
+    [MethodImpl(MethodImplOptions.AggressiveInlining)]
+    public bool IsIn(UInt128 fields)
+    {
+        if (*start != LongForm) return ((uint)fields >> (*start & 7) & 1) != 0;
+        ReadLong(out _, out UInt128 own);
+        return (own & fields) != 0;
+    }
+
+    /// <summary>The weighted number of occurrences, given the weights of the first eight fields.</summary>
+    [MethodImpl(MethodImplOptions.AggressiveInlining)]
+    public int Frequency(int[] weights) => *start != LongForm && *start < 16 ? weights[*start & 7] : CountOccurrences(weights);
+
+    private int CountOccurrences(int[] weights)
+    {
+        int count = 0;
+        if (*start == LongForm)
+        {
+            ReadLong(out count, out _);
+            return count;
+        }
+
+        foreach (byte part in Positions) count += 1 - (part >> 7);
+        return count * weights[*start & 7];
+    }
+
+    private static byte* EndOfLong(byte* start)
+    {
+        int at = 1, length = (int)Varint.Read(new(start, Varint.MaxBytes), ref at);
+        return start + at + length;
+    }
+
+    private ReadOnlySpan<byte> ReadLong(out int frequency, out UInt128 fields)
+    {
+        ReadOnlySpan<byte> bytes = Bytes;
+        int at = 1;
+        Varint.Read(bytes, ref at);
+        frequency = (int)Varint.Read(bytes, ref at);
+        ulong low = Varint.Read(bytes, ref at);
+        fields = new UInt128(Varint.Read(bytes, ref at), low);
+        return bytes[Math.Min(at, bytes.Length)..];
+    }
+}
