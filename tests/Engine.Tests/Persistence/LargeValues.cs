@@ -54,6 +54,7 @@ internal sealed class LargeValues(NetClient client)
         ObjectType.Json => ["JSON.SET", "k", $"$[{_random.Below(15_000)}].t", $"\"{Text(1 + (int)_random.Below(200))}\""],
         ObjectType.Bloom => ["BF.ADD", "k", Text(8)],
         ObjectType.Cuckoo => ["CF.ADD", "k", Text(8)],
+        ObjectType.Suggestions => ["FT.SUGADD", "k", Text(8), "1", "PAYLOAD", Text(9000)],
         ObjectType.CountMin => ["CMS.INCRBY", "k", Text(8), "3"],
         ObjectType.TopK => ["TOPK.ADD", "k", Text(8)],
         ObjectType.TDigest => ["TDIGEST.ADD", "k", .. Many(400, _ => [$"{_random.Below(50_000)}"])],

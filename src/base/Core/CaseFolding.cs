@@ -2,7 +2,7 @@ using System;
 using System.Buffers;
 using System.Text;
 
-namespace Hexad.Search.Languages;
+namespace Hexad.Core;
 
 /// <summary>Lower case by the rules of Unicode, without those of single languages. Bytes that are not UTF-8 stay as they are.</summary>
 public static class CaseFolding
