@@ -18,7 +18,7 @@ public sealed class LayerTests
 
     private static readonly string[] PureLayers =
         ["Core", "Lua", "Wire", "Options", "Memory", "Structures", "Keyspace", "Commands", "Cluster", "Durability", "Replication",
-            "Persistence", "Serving", "Messaging", "Access", "Scripting", "Storage", "Replicating", "Clustering", "DurableNode",
+            "Persistence", "Serving", "Messaging", "Access", "Scripting", "Storage", "Replicating", "Clustering", "Calls", "DurableNode",
             "Migration", "Web",
             "SingleShard", "Engine"];
 

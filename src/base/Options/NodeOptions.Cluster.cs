@@ -16,6 +16,11 @@ public sealed partial class NodeOptions
         Help = "Milliseconds after which a node that does not respond is marked as possibly failing (PFAIL), at least 200.")]
     public partial long ClusterNodeTimeoutMs { get; set; }
 
+    [Option("cluster-call-timeout", 30000, Live = true, Min = 1, Max = 3_600_000,
+        Help = "Hexad only. Milliseconds for which a node tries to run a client's command on other shards, for example during a "
+            + "failover, before the client gets an error. It should be well above cluster-node-timeout.")]
+    public partial int ClusterCallTimeoutMs { get; set; }
+
     [Option("cluster-fast-suspicion", true, Live = true, Updates = OptionUpdates.Cluster,
         Help = "Hexad only. Whether a primary is marked as possibly failing before cluster-node-timeout has passed, when its host refuses "
             + "connections and its replicas have lost it. Turn this off on all nodes if a firewall may reset every port of a living host.")]

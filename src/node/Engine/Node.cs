@@ -9,6 +9,7 @@
 using System;
 using System.Collections.Generic;
 using Hexad.Access;
+using Hexad.Calls;
 using Hexad.Clustering;
 using Hexad.Commands;
 using Hexad.Core;
@@ -59,6 +60,7 @@ public sealed class Node : INode, IEngineCommands, IDisposable
         if (options.ClusterEnabled)
         {
             Cluster = new ClusterModule(State, Serving, PubSub, Storage, Replication);
+            Calls = new CallsModule(State, Serving, Users, Cluster);
             Durable = new DurableModule(State, Serving, Replication, Cluster);
             SlotMigrations = new SlotMigrations(State, Serving, Storage, Replication, Cluster, Migrations);
             if (options.ClusterSingleShard)
@@ -71,7 +73,7 @@ public sealed class Node : INode, IEngineCommands, IDisposable
         Listeners = new Listeners(State);
         Shutdown = new Shutdown(State, Serving, Storage, Replication, Cluster, Durable);
         Connect();
-        IModule[] cluster = Cluster is null ? [] : [Cluster, Durable!, SlotMigrations!];
+        IModule[] cluster = Cluster is null ? [] : [Cluster, Durable!, SlotMigrations!, Calls!];
         if (SingleShard is not null) cluster = [.. cluster, SingleShard];
         _modules =
         [
@@ -121,6 +123,9 @@ public sealed class Node : INode, IEngineCommands, IDisposable
 
     /// <summary>The cluster; null outside cluster mode.</summary>
     public ClusterModule? Cluster { get; }
+
+    /// <summary>Calls between nodes; null outside cluster mode.</summary>
+    public CallsModule? Calls { get; }
 
     /// <summary>Durable shards; null outside cluster mode.</summary>
     public DurableModule? Durable { get; }
@@ -261,7 +266,9 @@ public sealed class Node : INode, IEngineCommands, IDisposable
             Cluster?.TickInScript();
             _overdueScripts?.Tick();
             Durable?.Tick();
+            Calls?.TickInScript();
             Serving.Commit.Release();
+            Calls?.Flush();
             Shutdown.TickInScript();
             return;
         }
@@ -287,7 +294,9 @@ public sealed class Node : INode, IEngineCommands, IDisposable
         //    that are queued, which could take their elements. Serving a client queues it.
         SingleShard?.EndBatch();
         Serving.KeyWaits.Serve();
+        Calls?.Run();
         Serving.Sessions.RunQueued();
+        Calls?.Run();
         if (Serving.Atomic.IsAbandoned) return;
 
         // 3. A replica applies and confirms its stream, and a primary feeds its replicas. What a replica has applied can make keys ready.
@@ -310,6 +319,7 @@ public sealed class Node : INode, IEngineCommands, IDisposable
         if (Serving.Commit.Gate.IsOn) Replication.Primary.FeedAll();
         Serving.Commit.Release();
         PubSub.EndBatch();
+        Calls?.Flush();
         _clockStarted = false;
     }
 

@@ -41,6 +41,7 @@ public sealed class Statistics(int commandCount)
     public long QueryBufferDisconnections;
     public long OutputBufferDisconnections;
     public long UncommittedReplies;
+    public long CallsSent, CallsReceived, CallsRefused, CallsFailed;
     public long ErrorReplies;
     public long UnexpectedErrorReplies;
     public long FullSyncs;
@@ -141,6 +142,10 @@ public sealed class Statistics(int commandCount)
         text.Line("client_query_buffer_limit_disconnections", QueryBufferDisconnections);
         text.Line("client_output_buffer_limit_disconnections", OutputBufferDisconnections);
         text.Line("uncommitted_replies", UncommittedReplies);
+        text.Line("node_calls_sent", CallsSent);
+        text.Line("node_calls_received", CallsReceived);
+        text.Line("node_calls_refused", CallsRefused);
+        text.Line("node_calls_failed", CallsFailed);
         text.Line("acl_access_denied_auth", DeniedAccesses[(int)Denial.Auth]);
         text.Line("acl_access_denied_cmd", DeniedAccesses[(int)Denial.Command]);
         text.Line("acl_access_denied_key", DeniedAccesses[(int)Denial.Key]);

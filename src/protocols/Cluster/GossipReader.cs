@@ -73,6 +73,9 @@ internal sealed class GossipReader(ClusterState state, FailureDetector failures,
                 case ExtensionType.Voters when VoterList.Parse(extension.Text) is { } voters:
                     state.VoterChange.Heard(sender, voters);
                     break;
+                case ExtensionType.CallToken when extension.Text.Length > 0:
+                    sender.CallToken = extension.Text;
+                    break;
                 case ExtensionType.SingleShard:
                     state.SingleShard.Heard(sender, extension.Text);
                     break;

@@ -352,6 +352,14 @@ public sealed class Operator
         return null;
     }
 
+    /// <summary>Announces the secret with which this node opens connections for calls.</summary>
+    public string AnnounceCallToken(string token)
+    {
+        _state.Myself.CallToken = token;
+        _state.Packets.BroadcastPong();
+        return token;
+    }
+
     /// <summary>Announces what this node of a single shard offers.</summary>
     public ShardServices Offer(ShardServices services)
     {

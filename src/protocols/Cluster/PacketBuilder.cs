@@ -221,7 +221,8 @@ internal sealed class PacketBuilder(ClusterState state)
     /// <summary>How this node stands, for its badge.</summary>
     public HexadFlags MyStanding()
     {
-        HexadFlags standing = HexadFlags.HasRedis88Features | HexadFlags.ReadsShortPackets | HexadFlags.ReadsValueParts;
+        HexadFlags standing = HexadFlags.HasRedis88Features | HexadFlags.ReadsShortPackets | HexadFlags.ReadsValueParts
+            | HexadFlags.TakesCalls;
         if (state.Stopping) standing |= HexadFlags.Stopping;
         if (state.Shards is not null) standing |= HexadFlags.KnowsRecords;
         if (state.Role.IsMember) standing |= HexadFlags.Member;
@@ -268,6 +269,7 @@ internal sealed class PacketBuilder(ClusterState state)
         // Redis and older releases of Valkey log every extension that they do not know. A node that names its own zone knows this one.
         if (me.Zone.Length > 0 && (to.Badge is not null || (to.Zone.Length > 0 && ZoneText.IsPlain(me.Zone))))
             _extensions.Add(ExtensionData.Zone(me.Zone));
+        if (to is { Badge: not null, InHandshake: false } && me.CallToken is { } token) _extensions.Add(ExtensionData.CallToken(token));
         if (me.HumanName.Length > 0) _extensions.Add(ExtensionData.HumanName(me.HumanName));
         bool knowsAddresses = (to.Flags & NodeFlags.LightHeaders) != 0;
         if (knowsAddresses) AddClientAddresses(me.Announced);

@@ -246,6 +246,7 @@ public sealed class KeyWaits : IModule, ISessionWait, IDisposable
     {
         Leave(waiter);
         _serving.Dispatcher.CountUnblocked(waiter.Session, waiter.Row, failed: true);
+        waiter.Session.Link?.Carrier?.Refused(error);
         waiter.Session.EndWait(reply => reply.Error(error));
     }
 

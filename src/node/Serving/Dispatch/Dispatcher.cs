@@ -546,6 +546,7 @@ public sealed class Dispatcher
     private void Refuse(Session session, CommandRow? row, ReplyWriter reply, string text)
     {
         if (row is not null) _node.Statistics.ByCommand[row.Id].Rejected++;
+        session.Link?.Carrier?.Refused(text);
         reply.Error(Encoding.Latin1.GetBytes(text));
         _errorsCounted = reply.Errors;
         _node.Statistics.CountError(reply.LastErrorCode);

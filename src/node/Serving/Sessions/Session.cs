@@ -151,6 +151,12 @@ public sealed class Session : ILinkOwner
     /// <summary>Takes its calls to their shards, if it sees the cluster as one server.</summary>
     public IPortClient? Port { get; set; }
 
+    /// <summary>Whether it runs the calls that another node, or this one, forwards for a client.</summary>
+    public bool IsGuest => Link?.Carrier is not null;
+
+    /// <summary>Whether all its requests have their replies.</summary>
+    public bool IsIdle => MayGoOn && !_consuming && PendingBytes == 0 && Stopped is null;
+
     /// <summary>Whether it may do what is off by default: never, always, or only from this machine.</summary>
     public bool MayDo(ProtectedAction action) =>
         action == ProtectedAction.Yes || (action == ProtectedAction.Local && (Link is null || Link.IsLocal));
@@ -306,7 +312,7 @@ public sealed class Session : ILinkOwner
     public void Received(Link link, ReadOnlySpan<byte> bytes) => Receive(bytes);
 
     /// <inheritdoc/>
-    public void Drained(Link link) => _serving.ReplicaSessions.Drained(this);
+    public void Drained(Link link) => _serving.Sessions.OutputDrained(this);
 
     /// <inheritdoc/>
     public void Closed(Link link, LinkFault fault)
@@ -316,7 +322,7 @@ public sealed class Session : ILinkOwner
     }
 
     /// <summary>Whether its connection has broken, or has ended with output that was not sent.</summary>
-    public bool MayHaveMissedOutput { get; internal set; }
+    public bool MayHaveMissedOutput { get; set; }
 
     /// <summary>Takes bytes that the client sent and executes every request that is complete.</summary>
     public void Receive(ReadOnlySpan<byte> bytes)
@@ -354,6 +360,7 @@ public sealed class Session : ILinkOwner
     {
         Invariant.That(_serving.Sessions.IsRunningQueue);
         Resume();
+        Link?.Carrier?.Continued();
     }
 
     private void Resume()
