@@ -62,6 +62,9 @@ public abstract class CommandServices(Databases databases, NodeOptions options, 
     /// <summary>A buffer for pending entries that XREADGROUP can claim.</summary>
     internal List<StreamPending> Claimable { get; } = [];
 
+    /// <summary>What the JSON commands work with. Each of them asks for it several times.</summary>
+    internal JsonWorkspace Json => field ??= ((JsonStore)Databases.Collections.Of(ObjectType.Json)).Workspace;
+
     /// <summary>The buffers for the next search in a vector set.</summary>
     internal VectorWork? SpareVectorWork { get; set; }
 

@@ -101,12 +101,3 @@ internal sealed class JsonStore(Collections collections) : JsonTree(collections.
 
     public bool HasWorkspace => _workspace is not null;
 }
-
-/// <summary>How commands reach the workspace.</summary>
-internal static class JsonServices
-{
-    extension(CommandServices services)
-    {
-        public JsonWorkspace Json => ((JsonStore)services.Databases.Collections.Of(ObjectType.Json)).Workspace;
-    }
-}

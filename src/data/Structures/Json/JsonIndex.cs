@@ -30,7 +30,12 @@ public readonly unsafe struct JsonIndex(KeyHasher hasher)
         if (slots.IsEmpty)
         {
             for (int i = 0; i < count; i++)
-                if (items[2 * i].Text.SequenceEqual(name)) return i;
+            {
+                // The last byte tells most names apart without a call.
+                ReadOnlySpan<byte> other = items[2 * i].Text;
+                if (other.Length == name.Length && (name.IsEmpty || other[^1] == name[^1]) && other.SequenceEqual(name)) return i;
+            }
+
             return -1;
         }
 

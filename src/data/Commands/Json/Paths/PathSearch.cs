@@ -103,7 +103,8 @@ internal sealed class PathSearch
         if (_matches.Capacity > KeptMatches) _matches.Capacity = _origins.Capacity = KeptMatches;
         (_end, _keepsOrigins, _hasCharged) = (end, keepsOrigins, false);
         Budget.Add(_path);
-        Follow(_path.Steps.First, _top, FirstReach);
+        if (keepsOrigins || Budget.HasLongPaths) Follow(_path.Steps.First, _top, FirstReach);
+        else FollowNames();
         if (_rootedCount > 0) ForgetRooted();
         return IsWell;
     }
@@ -113,6 +114,28 @@ internal sealed class PathSearch
         if (_rooted.Count > KeptOperands) _rooted.RemoveRange(KeptOperands, _rooted.Count - KeptOperands);
         foreach (RootedOperand operand in _rooted) operand.Reset(None);
         (_rootedCount, _keptMatches) = (0, 0);
+    }
+
+    // Most paths are a row of names. This takes the same steps as Follow, which goes on at the first part of another kind.
+    private void FollowNames()
+    {
+        (int step, JsonPlace at) = (_path.Steps.First, _top);
+        while (step != None && step != _end)
+        {
+            ref readonly PathNode node = ref _path[step];
+            if (node is not { Part: PathPart.Names, Second: 1 } || !at.Value.IsMap || !IsWell)
+            {
+                Follow(step, at, PathReach.Free);
+                return;
+            }
+
+            Budget.Take(2, isCharged: false);
+            int position = Comparer.FindMember(at.Value, _path.TextOf(_path.Literals[node.First]), PathReach.Free);
+            if (position < 0) return;
+            (step, at) = (node.Next, at.Child(position));
+        }
+
+        if (Budget.Take(1, isCharged: false)) _matches.Add(at);
     }
 
     private void Follow(int step, in JsonPlace at, PathReach reach)
