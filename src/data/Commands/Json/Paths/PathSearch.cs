@@ -103,7 +103,7 @@ internal sealed class PathSearch
         if (_matches.Capacity > KeptMatches) _matches.Capacity = _origins.Capacity = KeptMatches;
         (_end, _keepsOrigins, _hasCharged) = (end, keepsOrigins, false);
         Budget.Add(_path);
-        if (keepsOrigins || Budget.HasLongPaths) Follow(_path.Steps.First, _top, FirstReach);
+        if (Budget.HasLongPaths) Follow(_path.Steps.First, _top, FirstReach);
         else FollowNames();
         if (_rootedCount > 0) ForgetRooted();
         return IsWell;
@@ -132,6 +132,7 @@ internal sealed class PathSearch
             Budget.Take(2, isCharged: false);
             int position = Comparer.FindMember(at.Value, _path.TextOf(_path.Literals[node.First]), PathReach.Free);
             if (position < 0) return;
+            if (_keepsOrigins && node.Next == None) _origins.Add((at, position));
             (step, at) = (node.Next, at.Child(position));
         }
 
