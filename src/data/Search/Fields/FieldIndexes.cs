@@ -12,6 +12,7 @@ internal static class FieldIndexes
         _ when field.Has(FieldOptions.NoIndex) => null,
         FieldType.Tag => new TagIndex(index, memory, field),
         FieldType.Geo => new GeoIndex(memory, field),
+        FieldType.Vector => new Vectors.VectorField(index, position, field.Vector!, memory),
         _ => null,
     };
 }

@@ -11,6 +11,8 @@ public sealed class IndexMemory(SlabAllocator slabs, IndexMemory? whole = null)
 {
     public long Bytes { get; private set; }
 
+    internal SlabAllocator Slabs => slabs;
+
     /// <summary>An account whose bytes also count in this one.</summary>
     public IndexMemory NewAccount() => new(slabs, this);
 
@@ -36,7 +38,8 @@ public sealed class IndexMemory(SlabAllocator slabs, IndexMemory? whole = null)
 
     private static long ChargeOf(long bytes) => bytes == 0 ? 0 : SlabAllocator.ChargeOf((nuint)bytes);
 
-    private void Charge(long bytes)
+    /// <summary>Counts what a structure has taken from <see cref="Slabs"/> by itself.</summary>
+    internal void Charge(long bytes)
     {
         Bytes += bytes;
         whole?.Charge(bytes);
