@@ -155,6 +155,11 @@ public sealed partial class NodeOptions
             + "number of keys is always available.")]
     public partial SlotStatSelection SlotStats { get; set; }
 
+    [Option("cluster-transaction-max-bytes", 67108864L, Live = true, Min = 1024, Max = 402653184, Unit = OptionUnit.Memory,
+        Help = "Maximum size of the commands of a transaction across hash slots on primary-port, in bytes. Each argument counts with 16 "
+            + "more.")]
+    public partial long ClusterTransactionMaxBytes { get; set; }
+
     [Option("cluster-link-sendbuf-limit", 0ul, Live = true, Updates = OptionUpdates.Cluster, Unit = OptionUnit.Memory,
         Help = "Maximum size of the send buffer of a cluster bus connection, in bytes. A connection that exceeds it is closed. 0 means "
             + "no limit.")]

@@ -257,7 +257,7 @@ public sealed class Database
     private EntryRef Insert(ReadOnlySpan<byte> key, ObjectType type, ObjectEncoding encoding, Lifetime lifetime, Blob packed, nint root)
     {
         (ulong hash, int slot) = HashOf(key);
-        if (Expired == ExpiredKeys.Hide) Clear(key, out slot, out hash);
+        if (MayHide) Clear(key, out slot, out hash);
         bool expires = lifetime.What == Lifetime.Kind.Until;
         Span<byte> room = stackalloc byte[Entry.MaxInlineBytes];
         int inlineLength = root != 0 ? -1 : InlineForm(type, encoding, packed.Bytes, room);
@@ -450,7 +450,7 @@ public sealed class Database
         {
             EntryRef chosen = RandomRaw();
             if (Expired == ExpiredKeys.Ignore || !IsExpired(chosen.Entry)) return chosen;
-            if (Expired == ExpiredKeys.Remove) RemoveExpired(chosen);
+            if (Expired == ExpiredKeys.Remove && !_all.Frozen.Keeps(chosen)) RemoveExpired(chosen);
             // As Redis: RANDOMKEY on a replica may name an expired key.
             else if (VolatileCount == KeyCount && tries >= TriesAmongVolatile) return chosen;
         }
@@ -587,6 +587,8 @@ public sealed class Database
         _all.Free(entry.Entry, FreeMode.Now);
     }
 
+    private bool MayHide => Expired == ExpiredKeys.Hide || _all.Frozen is not null;
+
     private int SlotOf(ReadOnlySpan<byte> key) => Set.TableCount == 1 ? 0 : SlotIndex.Of(key).Value;
 
     // As Redis: a key is there for the whole millisecond that its expiry names.
@@ -597,7 +599,7 @@ public sealed class Database
     {
         nint address = _all.Tables.Find(Set.Table(slot), hash, key);
         if (address == 0 || Expired == ExpiredKeys.Ignore || !IsExpired(new Entry(NativeTable.BlockAt(address)))) return address;
-        if (Expired == ExpiredKeys.Remove) RemoveExpired(new EntryRef(address, slot));
+        if (Expired == ExpiredKeys.Remove && !_all.Frozen.Keeps(new EntryRef(address, slot))) RemoveExpired(new EntryRef(address, slot));
         return 0;
     }
 
@@ -621,7 +623,7 @@ public sealed class Database
     {
         (ulong hash, int slot) = known.IsNone ? HashOf(key) : known;
         var found = new EntryRef(Look(key, slot, hash), slot);
-        if (!found.Found && Expired == ExpiredKeys.Hide) Clear(key, out slot, out hash);
+        if (!found.Found && MayHide) Clear(key, out slot, out hash);
         if (found.Found)
         {
             Refill(ref found, plan, lifetime);

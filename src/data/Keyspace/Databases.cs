@@ -308,6 +308,12 @@ public sealed class Databases : IDisposable
     /// </summary>
     public bool EvictOne() => !Eviction.IsImporting && _pool.EvictOne();
 
+    /// <summary>Whether the last eviction has passed over a key because its slot is frozen.</summary>
+    public bool HasSparedFrozen => !Eviction.IsImporting && _pool.HasSpared;
+
+    /// <summary>The slots in which nothing expires or is evicted; null if there are none.</summary>
+    public IFrozenSlots? Frozen { get; set; }
+
     /// <summary>Begins a snapshot of all databases as they are now. None may be running over any of their tables.</summary>
     public SnapshotWalk StartWalk()
     {

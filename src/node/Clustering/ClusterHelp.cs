@@ -79,6 +79,8 @@ internal static class ClusterHelp
         "    List the shards of the cluster with their hash slots and nodes.",
         "SLOTS",
         "    List the ranges of hash slots with the nodes that serve them.",
+        "TRANSACTIONS (LIST|END <id> (COMMIT|ABORT)|HOLD <milliseconds>|RELEASE)",
+        "    List or end this node's open transactions across shards, or hold back new ones for a backup.",
         "HELP",
         "    Print this help.",
     ];

@@ -21,7 +21,7 @@ public sealed class InfoReport(Node node) : IInfoSections
     private static readonly string[] All =
     [
         "server", "clients", "memory", "persistence", "threads", "stats", "replication", "cpu", "hotkeys", "modules", "commandstats",
-        "errorstats", "latencystats", "cluster", "durability", "keyspace", "keysizes", "tls",
+        "errorstats", "latencystats", "cluster", "durability", "transactions", "keyspace", "keysizes", "tls",
     ];
 
     private static readonly string[] Default =
@@ -96,6 +96,7 @@ public sealed class InfoReport(Node node) : IInfoSections
             case "latencystats": LatencyStats(text); break;
             case "cluster": Cluster(text); break;
             case "durability": node.Durable?.AddSection(text); break;
+            case "transactions": node.CrossShard?.AddSection(text); break;
             case "keysizes": KeySizeGroups(text); break;
             case "tls": text.Section("TLS"); node.Tls.AddInfo(text); break;
             default: Keyspace(text); break;

@@ -13,6 +13,7 @@ using Hexad.Calls;
 using Hexad.Clustering;
 using Hexad.Commands;
 using Hexad.Core;
+using Hexad.CrossShard;
 using Hexad.DurableNode;
 using Hexad.Keyspace;
 using Hexad.Messaging;
@@ -61,6 +62,7 @@ public sealed class Node : INode, IEngineCommands, IDisposable
         {
             Cluster = new ClusterModule(State, Serving, PubSub, Storage, Replication);
             Calls = new CallsModule(State, Serving, Users, Cluster);
+            CrossShard = new CrossShardModule(State, Serving, Users, Scripts, Replication, Cluster, Calls);
             Durable = new DurableModule(State, Serving, Replication, Cluster);
             SlotMigrations = new SlotMigrations(State, Serving, Storage, Replication, Cluster, Migrations);
             if (options.ClusterSingleShard)
@@ -73,7 +75,7 @@ public sealed class Node : INode, IEngineCommands, IDisposable
         Listeners = new Listeners(State);
         Shutdown = new Shutdown(State, Serving, Storage, Replication, Cluster, Durable);
         Connect();
-        IModule[] cluster = Cluster is null ? [] : [Cluster, Durable!, SlotMigrations!, Calls!];
+        IModule[] cluster = Cluster is null ? [] : [Cluster, Durable!, SlotMigrations!, Calls!, CrossShard!];
         if (SingleShard is not null) cluster = [.. cluster, SingleShard];
         _modules =
         [
@@ -126,6 +128,9 @@ public sealed class Node : INode, IEngineCommands, IDisposable
 
     /// <summary>Calls between nodes; null outside cluster mode.</summary>
     public CallsModule? Calls { get; }
+
+    /// <summary>Transactions across shards; null outside cluster mode.</summary>
+    public CrossShardModule? CrossShard { get; }
 
     /// <summary>Durable shards; null outside cluster mode.</summary>
     public DurableModule? Durable { get; }
@@ -296,6 +301,7 @@ public sealed class Node : INode, IEngineCommands, IDisposable
         Serving.KeyWaits.Serve();
         Calls?.Run();
         Serving.Sessions.RunQueued();
+        CrossShard?.EndBatch();
         Calls?.Run();
         if (Serving.Atomic.IsAbandoned) return;
 

@@ -124,6 +124,14 @@ public sealed class KeyMigrations(NodeState node, ServingModule serving, Storage
         return true;
     }
 
+    /// <summary>Whether a key of a slot is on its way.</summary>
+    public bool MovesKeysOf(int slot)
+    {
+        foreach (byte[] key in _held)
+            if (SlotIndex.Of(key).Value == slot) return true;
+        return false;
+    }
+
     private bool Touches(Session session, CommandRow row, in Arguments call)
     {
         if (!serving.Transactions.IsExec(row) || session.Transaction is not { } transaction) return Touches(row, call);

@@ -66,6 +66,7 @@ public sealed class SlotExport(
     private long _givenBy = long.MaxValue;
     private long _taken;
     private long _copiedNs;
+    private MonotonicMs? _readySince;
     private MonotonicMs _takenAt = node.Now.Monotonic;
 
     public SlotTask Task => task;
@@ -83,6 +84,9 @@ public sealed class SlotExport(
     public bool WaitsForSnapshot =>
         task.State == SlotTaskState.Copying && _walk is null && task.Slots.Next(_slot + 1, present: true) is < SlotIndex.Count and var next
         && node.Databases.WouldDelayWalk(new SlotIndex((ushort)next), sizes.WholeBytes);
+
+    /// <summary>Whether the slots would be handed over, but for transactions across shards.</summary>
+    public bool WaitsForTransactions => _readySince is not null && task.State == SlotTaskState.Following;
 
     /// <summary>Whether the target is so far behind that those who write to the slots have to wait a little.</summary>
     public bool IsBehind => Follows && Backlog > BehindBytes;
@@ -127,7 +131,8 @@ public sealed class SlotExport(
             _copiedNs += node.Host.Ticks() - began;
         }
 
-        if (task.State == SlotTaskState.Copying && Unconfirmed == 0 && node.Now.Monotonic - _sentAt > KeepAliveMs) KeepAlive();
+        bool mayBeQuiet = task.State == SlotTaskState.Copying || WaitsForTransactions;
+        if (mayBeQuiet && Unconfirmed == 0 && node.Now.Monotonic - _sentAt > KeepAliveMs) KeepAlive();
         if (task.State == SlotTaskState.Following && _isTargetReady && Unconfirmed <= LevelBytes) Give();
         if (!Follows) return;
         if (Backlog > LimitBytes) Fail("the slots are written to faster than the target can follow");
@@ -346,6 +351,14 @@ public sealed class SlotExport(
     {
         Invariant.That(_slot == SlotIndex.Count && _walk is null);
         Invariant.That(_kept.Length == 0);
+        if (serving.OpenTransactions?.WhyStays(task.Slots) is { } reason)
+        {
+            _readySince ??= node.Now.Monotonic;
+            // New transactions wait meanwhile, and must get their turn before their own deadline.
+            if (node.Now.Monotonic - _readySince.Value > node.Options.ClusterCallTimeoutMs / 2) Fail(reason);
+            return;
+        }
+
         if (!_targetShard.IsNone)
         {
             GiveByRecord();

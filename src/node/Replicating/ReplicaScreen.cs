@@ -71,6 +71,7 @@ internal sealed class ReplicaScreen(NodeState node, ServingModule serving, Prima
         ReplicaReach reach = ReachOf(replica);
         if (node.Databases.HasExpiringFields && !reach.Form(RdbForm.Lowest).HoldsExpiringFields) return "expiration times of hash fields";
         FeatureSet missing = Features.Of(node.Databases).Without(reach.Features);
+        if (serving.OpenTransactions is { HasRecords: true }) missing = missing.With(Features.Transactions.Without(reach.Features));
         return missing.IsEmpty ? null : $"the feature '{missing.First.Name}'";
     }
 }

@@ -148,6 +148,9 @@ public class ScriptRun(
         return null;
     }
 
+    /// <summary>Ends the script with an error. What it has written stays, as after any error.</summary>
+    public void EndWith(string reason) => StopReason = reason;
+
     // Fills the buffer with the arguments of a call; returns the error if they are no command.
     private static string? FaultOf(Call call, CommandBuffer buffer)
     {

@@ -41,6 +41,7 @@ public sealed class Statistics(int commandCount)
     public long QueryBufferDisconnections;
     public long OutputBufferDisconnections;
     public long UncommittedReplies;
+    public TransactionCounts Transactions;
     public long CallsSent, CallsReceived, CallsRefused, CallsFailed;
     public long ErrorReplies;
     public long UnexpectedErrorReplies;

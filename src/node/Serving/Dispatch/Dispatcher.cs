@@ -65,7 +65,7 @@ public sealed class Dispatcher
     public Session? Outermost { get; private set; }
 
     /// <summary>Length of the request that is running, in bytes.</summary>
-    public int RunningBytes { get; private set; }
+    public int RunningBytes { get; internal set; }
 
     /// <summary>
     /// Whether this queue holds elements of the running call's reply that are still being counted.
@@ -73,7 +73,7 @@ public sealed class Dispatcher
     internal bool SetsAside(OutputQueue queue) => _reply.SetsAside(queue);
 
     /// <summary>Whether replies in this queue are discarded.</summary>
-    internal bool IsDiscarded(OutputQueue queue) => ReferenceEquals(queue, _discarded);
+    internal bool IsDiscarded(OutputQueue queue) => ReferenceEquals(queue, _discarded) || _serving.Part.IsFull(queue);
 
     /// <summary>The reply writer, directed at a session.</summary>
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
@@ -82,7 +82,7 @@ public sealed class Dispatcher
         OutputQueue target = session.Link is null
             || (session.Flags & (SessionFlags.ReplyOff | SessionFlags.ReplySkip | SessionFlags.Primary | SessionFlags.Replica
                 | SessionFlags.Closing)) != 0
-            ? _discarded
+            ? OutputWithoutLink(session)
             : session.Link.Output;
         if (!ReferenceEquals(_reply.Target, target) || _reply.Resp3 != session.Resp3) _reply.TurnTo(target, session.Resp3);
         return _reply;
@@ -384,7 +384,7 @@ public sealed class Dispatcher
 
     // A reference is compared before it is stored, since each store costs a write barrier of the garbage collector.
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
-    private Session? Enter(Session session, CommandRow row)
+    internal Session? Enter(Session session, CommandRow row)
     {
         Session? outer = Running;
         if (!ReferenceEquals(_running, session)) _running = session;
@@ -395,7 +395,7 @@ public sealed class Dispatcher
     }
 
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
-    private void Leave(Session? outer)
+    internal void Leave(Session? outer)
     {
         Depth--;
         if (outer is not null) _running = outer;
@@ -403,7 +403,7 @@ public sealed class Dispatcher
 
     // The outermost call has left: its writes and then its messages go out.
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
-    private void Propagate(Session session, CommandRow row, in Arguments call, bool changed)
+    internal void Propagate(Session session, CommandRow row, in Arguments call, bool changed)
     {
         _propagation.AfterCall(session, row, call, changed);
         if (!_serving.BehindReply.IsEmpty) _serving.Messages.CommandEnded(session);
@@ -418,13 +418,16 @@ public sealed class Dispatcher
         _serving.KeyWaits.Serve();
     }
 
+    private OutputQueue OutputWithoutLink(Session session) => session == _serving.Part.Session ? _serving.Part.Output : _discarded;
+
     private KeyHash HashForRouter(Session session, CommandRow row, in Arguments call) =>
         _serving.Router is not null && row.FirstKey > 0 && row.FirstKey < call.Count ? session.Db.HashOf(call[row.FirstKey]) : default;
 
     private bool IsPaused(Session session, CommandRow row, in Arguments call, out Flags effective)
     {
         effective = _gatekeeper.Effective(session, row, call);
-        return _serving.Pause.Holds(session, effective) || _serving.MigrationHolds.HoldsKeys(session, row, call, effective);
+        return _serving.Pause.Holds(session, effective) || _serving.MigrationHolds.HoldsKeys(session, row, call, effective)
+            || (_serving.Locks is { } locks && locks.Holds(session, row, call, effective));
     }
 
     private void CallCounted(

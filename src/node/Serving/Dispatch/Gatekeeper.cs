@@ -39,7 +39,8 @@ internal sealed class Gatekeeper(NodeState node, ServingModule serving, CommandN
         isRedirection = (flags & SessionFlags.Redirects) != 0 && !obeyed && BelongsToPrimary(session, does);
         return isRedirection
             ? $"REDIRECT {node.Options.ReplicaOf.Host}:{node.Options.ReplicaOf.Port}"
-            : ByCondition(session, row, does, obeyed) ?? (obeyed ? null : serving.Refusals.OlderMembers.RefusalOf(row, call));
+            : ByCondition(session, row, does, obeyed) ?? (obeyed ? null : serving.Refusals.OlderMembers.RefusalOf(row, call))
+                ?? serving.Locks?.Refusal(session, row, call, does);
     }
 
     /// <summary>
@@ -50,9 +51,12 @@ internal sealed class Gatekeeper(NodeState node, ServingModule serving, CommandN
     {
         slot = -1;
         if (node.Conditions == 0) return null;
+        if (serving.Part.Session is not null)
+            return serving.Part.ScriptRefusal(row, call) ?? serving.Refusals.OlderMembers.RefusalOf(row, call);
         if (serving.Refusals.OfScriptCall(row.Flags, isShortOfMemory, out RefusalCause cause) is { } error)
             return Report(serving.Dispatcher.ClientOf(session), cause, error);
         if (serving.Refusals.OlderMembers.RefusalOf(row, call) is { } unreadable) return unreadable;
+        if (serving.Locks?.ScriptRefusal(session, row, call) is { } locked) return locked;
         return serving.Router is { } router && IsRouted(row) ? router.ScriptRefusal(session, row, call, out slot) : null;
     }
 

@@ -255,7 +255,7 @@ public sealed class RdbLoad
         if (record.IsFirst) _hasExpired = expires && DropsExpired && expiry <= _node.Now.Wall;
         KeysExpired += _hasExpired && record.IsFirst ? 1 : 0;
         // The file says this before its first key.
-        if (_hasExpired && !Decoder.Facts.HasReplication) return null;
+        if (_hasExpired && Decoder.Facts is { HasReplication: false, Transactions.Count: 0 }) return null;
 
         Database db = Target(record).With(ExpiredKeys.Ignore);
         bool isWhole = record.IsFirst && record.IsLast;
@@ -303,6 +303,8 @@ public sealed class RdbLoad
 
     private void Over(string? fault)
     {
+        if (fault is null && !OnlyChecks && IsFirstData && _serving.OpenTransactions?.TryLoad(Decoder.Facts.Transactions) == false)
+            fault = "Bad data format: the record of a transaction across shards";
         // The file has all libraries, as it has all keys.
         if (fault is null && !OnlyChecks) _functions.Replace(Libraries);
         Cancel();

@@ -84,6 +84,7 @@ public sealed class RdbEncoder
             if (facts.Member.Length > 0) Aux("hexad-member"u8, System.Text.Encoding.Latin1.GetBytes(facts.Member));
         }
 
+        foreach (byte[] record in facts.Transactions) Aux("hexad-transaction"u8, record);
         Aux("aof-base"u8, facts.IsAofBase ? 1 : 0);
     }
 

@@ -1,0 +1,39 @@
+using System;
+using Hexad.Calls;
+using Hexad.TransactionRules;
+
+namespace Hexad.CrossShard;
+
+/// <summary>Carries the requests of transactions as calls between nodes.</summary>
+internal static class Courier
+{
+    public const string Topic = "txn";
+
+    private const int ShortMs = 1_000;
+
+    public static void Send(CallsModule calls, Request request, Action<Reply> done)
+    {
+        // Whoever holds locks must not wait for a failover elsewhere. After the decision there is nothing else to do.
+        bool insists = request.Verb is Verb.Run or Verb.Inquire;
+        long timeoutMs = request.Verb switch
+        {
+            Verb.Run or Verb.Inquire => calls.TimeoutMs,
+            Verb.Abort or Verb.Release => ShortMs,
+            Verb.Commit => (long)request.WaitMs + request.PatienceMs + calls.TimeoutMs,
+            _ => (long)request.WaitMs + request.PatienceMs,
+        };
+        var question = new Question(Topic, request.Encode())
+        {
+            IsRepeatable = insists,
+            IsTriedOnce = !insists,
+            TimeoutMs = (int)Math.Clamp(timeoutMs, 1, int.MaxValue),
+        };
+        calls.Ask(request.Id.Slot, question, answer => done(answer.Fault switch
+        {
+            CallFault.None => Reply.Decode(answer.Body),
+            CallFault.Refused => Reply.Later($"hash slot {request.Id.Slot} is being moved, or has no primary that serves"),
+            CallFault.Error => Reply.Refused(answer.Error!),
+            _ => Reply.Unknown($"the primary of hash slot {request.Id.Slot} has not answered"),
+        }));
+    }
+}
