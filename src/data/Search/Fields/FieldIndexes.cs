@@ -11,6 +11,7 @@ internal static class FieldIndexes
         FieldType.Numeric => new NumericIndex(memory, field),
         _ when field.Has(FieldOptions.NoIndex) => null,
         FieldType.Tag => new TagIndex(index, memory, field),
+        FieldType.GeoShape => new Shapes.ShapeIndex(index, position, field, memory),
         FieldType.Geo => new GeoIndex(memory, field),
         FieldType.Vector => new Vectors.VectorField(index, position, field.Vector!, memory),
         _ => null,
