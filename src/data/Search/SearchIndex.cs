@@ -101,7 +101,7 @@ public sealed class SearchIndex
 
     internal int MinStemLength { get; }
 
-    internal GrowableBuffer Scratch { get; } = new();
+    internal GrowableBuffer Scratch => Settings.Scratch;
 
     internal ulong Seed { get; set; }
 

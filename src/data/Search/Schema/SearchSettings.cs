@@ -1,10 +1,12 @@
-using System;
+using Hexad.Core;
 
 namespace Hexad.Search;
 
-/// <summary>The options of a node that the engine reads.</summary>
+/// <summary>The options of a node that the engine reads, and the buffers that its indexes and queries share.</summary>
 public sealed class SearchSettings
 {
+    private Window? _spareWindow;
+
     public int DefaultDialect { get; set; } = 1;
 
     public int MinPrefix { get; set; } = 2;
@@ -19,6 +21,20 @@ public sealed class SearchSettings
     public Scorer DefaultScorer { get; set; }
 
     internal Analyzer Analyzer => field ??= new();
+
+    internal GrowableBuffer Scratch => field ??= new();
+
+    internal Window TakeWindow()
+    {
+        Window window = _spareWindow ?? new();
+        _spareWindow = null;
+        return window;
+    }
+
+    internal void Return(Window window)
+    {
+        if (window.IsWorthKeeping) _spareWindow = window;
+    }
 }
 
 /// <summary>The fixed limits, which docs/search.md states.</summary>
