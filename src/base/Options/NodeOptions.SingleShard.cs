@@ -9,13 +9,19 @@ public sealed partial class NodeOptions
     public partial bool ClusterSingleShard { get; set; }
 
     [Option("primary-port", 0, Max = 65535, Sample = "# primary-port 6380",
-        Help = "Hexad only. TCP port on which every node of a single shard leads to the current primary. 0 means none. It uses TLS with "
-            + "tls-replication yes, or if port is 0.")]
+        Help = "Hexad only. TCP port on which every node of a single shard leads to the current primary, and every node of a "
+            + "sharded cluster is a standalone server with all keys. 0 means none. It uses TLS with tls-replication yes, or if port is 0.")]
     public partial int PrimaryPort { get; set; }
 
+    [Option("primary-port-order", PortOrder.Strict, Live = true,
+        Help = "Hexad only. How primary-port of a sharded cluster runs a pipeline: strict (in order, as one server) or relaxed (in order "
+            + "only within a hash slot, and MGET, MSET and DEL are not atomic; faster, for caches). MULTI is always atomic.")]
+    public partial PortOrder PrimaryPortOrder { get; set; }
+
     [Option("redelivery-window", 0, Live = true, Max = 3_600_000, Sample = "# redelivery-window 5000",
-        Help = "Hexad only. Milliseconds for which a single shard remembers the last element that each client has taken with BLPOP or "
-            + "BRPOP, and puts it back at a failover. A job then runs twice rather than never. 0 means not at all.")]
+        Help = "Hexad only. Milliseconds for which a shard remembers the last element that each client has taken with BLPOP or "
+            + "BRPOP, and puts it back at a failover. A job then runs twice rather than never. In a sharded cluster, this holds for the "
+            + "clients of primary-port. 0 means not at all.")]
     public partial int RedeliveryWindowMs { get; set; }
 
     [Option("sentinel-port", 0, Max = 65535, Sample = "# sentinel-port 26379",
@@ -41,6 +47,7 @@ public sealed partial class NodeOptions
 
     private string? SingleShardContradiction =>
         ClusterSingleShard && !ClusterEnabled ? "cluster-single-shard needs cluster-enabled yes"
-        : !ClusterSingleShard && (PrimaryPort != 0 || SentinelPort != 0) ? "primary-port and sentinel-port need cluster-single-shard yes"
+        : !ClusterEnabled && PrimaryPort != 0 ? "primary-port needs cluster-enabled yes"
+        : !ClusterSingleShard && SentinelPort != 0 ? "sentinel-port needs cluster-single-shard yes"
         : null;
 }

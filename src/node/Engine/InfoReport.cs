@@ -325,6 +325,8 @@ public sealed class InfoReport(Node node) : IInfoSections
     {
         text.Section("Cluster");
         text.Line("cluster_enabled", ShowsCluster);
+        if (node is { OneServer: { } port, State.Options.RedeliveryWindowMs: > 0 })
+            text.Line("cluster_redelivered_elements", port.RedeliveredCount);
         if (node.SingleShard is null) return;
         text.Line("cluster_single_shard", true);
         text.Line("cluster_redelivered_elements", node.SingleShard.Redelivery.Count);

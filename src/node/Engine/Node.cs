@@ -18,6 +18,7 @@ using Hexad.DurableNode;
 using Hexad.Keyspace;
 using Hexad.Messaging;
 using Hexad.Migration;
+using Hexad.OneServer;
 using Hexad.Options;
 using Hexad.Replicating;
 using Hexad.Scripting;
@@ -67,6 +68,7 @@ public sealed class Node : INode, IEngineCommands, IDisposable
             SlotMigrations = new SlotMigrations(State, Serving, Storage, Replication, Cluster, Migrations);
             if (options.ClusterSingleShard)
                 SingleShard = new SingleShardModule(State, Serving, Users, Permissions, Cluster) { TryRewriteLog = TryRewriteLog };
+            else OneServer = new OneServerModule(Serving, Scripts, Storage, Cluster, Calls, CrossShard);
             _overdueScripts = new OverdueScripts(State, Serving, Functions, Replication, Cluster, Durable);
             ConnectCluster(Cluster, SlotMigrations);
         }
@@ -77,6 +79,7 @@ public sealed class Node : INode, IEngineCommands, IDisposable
         Connect();
         IModule[] cluster = Cluster is null ? [] : [Cluster, Durable!, SlotMigrations!, Calls!, CrossShard!];
         if (SingleShard is not null) cluster = [.. cluster, SingleShard];
+        if (OneServer is not null) cluster = [.. cluster, OneServer];
         _modules =
         [
             Tls, Listeners, Web, Serving.Cron, Shutdown, .. cluster, Storage.Persistence, Storage.Aof, Replication, Serving.KeyWaits,
@@ -140,6 +143,9 @@ public sealed class Node : INode, IEngineCommands, IDisposable
 
     /// <summary>What clients see of a cluster that stays one shard; null for others.</summary>
     public SingleShardModule? SingleShard { get; }
+
+    /// <summary>Shows a sharded cluster as one server; null for others.</summary>
+    public OneServerModule? OneServer { get; }
 
     /// <summary>MIGRATE.</summary>
     public KeyMigrations Migrations { get; }
@@ -205,7 +211,7 @@ public sealed class Node : INode, IEngineCommands, IDisposable
     private void Opened(Link link)
     {
         if (link.Owner is { } owner) owner.Opened(link);
-        else if (link.Listener is { LeadsToPrimary: true }) SingleShard!.PrimaryPort.Accept(link);
+        else if (link.Listener is { LeadsToPrimary: true } && SingleShard is not null) SingleShard.PrimaryPort.Accept(link);
         else if (link.Kind == LinkKind.Sentinel) SingleShard!.Sentinel.Accept(link);
         else if (link.Kind == LinkKind.Client) Serving.Sessions.Accept(link);
         else if (link.Kind == LinkKind.BusInbound) Cluster!.Accepted(link);
@@ -298,6 +304,7 @@ public sealed class Node : INode, IEngineCommands, IDisposable
         // 2. Commands run. A single shard first follows its role and puts jobs back. Clients that wait for keys are served before those
         //    that are queued, which could take their elements. Serving a client queues it.
         SingleShard?.EndBatch();
+        OneServer?.EndBatch();
         Serving.KeyWaits.Serve();
         Calls?.Run();
         Serving.Sessions.RunQueued();
@@ -399,6 +406,7 @@ public sealed class Node : INode, IEngineCommands, IDisposable
 
     private void DisposeRest()
     {
+        OneServer?.Dispose();
         PubSub.Dispose();
         Tracking.Dispose();
         Replication.Backlog?.Dispose();

@@ -184,7 +184,7 @@ public static class ReplicationCommands
         Complexity = "O(1)")]
     public static void Wait(ref CommandContext call, Session session, NodeState node, StorageModule storage, ReplicationModule replication)
     {
-        if (!MayWait(ref call, session, replication, "WAIT")) return;
+        if (!MayWait(ref call, session, storage, replication, "WAIT")) return;
         if (!NumberText.TryInt64(call[1], out long replicas)) call.Reply.Error(ErrorReplies.NotAnInteger);
         else Wait(ref call, session, node, storage, replication, new WaitGoal(WaitTable.OffsetOf(session), replicas), 2);
     }
@@ -199,7 +199,7 @@ public static class ReplicationCommands
     public static void WaitAof(
         ref CommandContext call, Session session, NodeState node, StorageModule storage, ReplicationModule replication)
     {
-        if (!MayWait(ref call, session, replication, "WAITAOF")) return;
+        if (!MayWait(ref call, session, storage, replication, "WAITAOF")) return;
         if (!NumberText.TryInt64(call[1], out long local) || !NumberText.TryInt64(call[2], out long replicas))
         {
             call.Reply.Error(ErrorReplies.NotAnInteger);
@@ -224,8 +224,11 @@ public static class ReplicationCommands
             new WaitGoal(WaitTable.OffsetOf(session), replicas, Synced: true, position), 3);
     }
 
-    private static bool MayWait(ref CommandContext call, Session session, ReplicationModule replication, string name)
+    private static bool MayWait(ref CommandContext call, Session session, StorageModule storage, ReplicationModule replication, string name)
     {
+        // The client of another node also writes in transactions, before it has this session.
+        if (session.IsGuest && !WaitTable.IsInDoubt(session))
+            (session.WrittenTo, session.LoggedTo) = (replication.Offset.Value, storage.Aof.Writer.End);
         if (!replication.IsReplica) return true;
         call.Reply.Error(Encoding.ASCII.GetBytes(
             $"ERR {name} cannot be used with replica instances. Please also note that since Redis 4.0 " +

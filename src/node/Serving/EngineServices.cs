@@ -137,11 +137,7 @@ public sealed class EngineServices(NodeState node, ServingModule serving, Databa
     }
 
     /// <inheritdoc/>
-    public override bool BeginsPop()
-    {
-        serving.Redelivery?.Asked(serving.Dispatcher.Running!);
-        return serving.Redelivery is not null;
-    }
+    public override bool BeginsPop(bool mayBlock) => serving.Redelivery?.Asked(serving.Dispatcher.Running!, mayBlock) == true;
 
     /// <inheritdoc/>
     public override void Popped(in PoppedElement popped) => serving.Redelivery!.Taken(serving.Dispatcher.Running!, popped);

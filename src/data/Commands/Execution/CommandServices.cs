@@ -87,7 +87,10 @@ public abstract class CommandServices(Databases databases, NodeOptions options, 
     public long ExpiredFields { get; set; }
 
     /// <summary>The classes of notifications that are wanted; none costs nothing.</summary>
-    public EventClass NotifiedClasses => Options.NotifyKeyspaceEvents.Classes;
+    public EventClass NotifiedClasses => Options.NotifyKeyspaceEvents.Classes | FurtherClasses;
+
+    /// <summary>Those that are wanted whatever the option says, since another node will publish them.</summary>
+    public EventClass FurtherClasses { get; init; }
 
     /// <summary>What the running call has passed to <see cref="Yield"/> in its last slice; null in its first.</summary>
     public abstract object? Progress { get; }
@@ -145,7 +148,7 @@ public abstract class CommandServices(Databases databases, NodeOptions options, 
     public virtual bool TryReplyInPlace(in CommandContext call, ReadOnlySpan<byte> value) => false;
 
     /// <summary>A client calls BLPOP or BRPOP. Returns whether <see cref="Popped"/> is to be called.</summary>
-    public virtual bool BeginsPop() => false;
+    public virtual bool BeginsPop(bool mayBlock) => false;
 
     /// <summary>That call has replied with an element, and is about to remove it.</summary>
     public virtual void Popped(in PoppedElement popped)

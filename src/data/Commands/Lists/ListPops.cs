@@ -154,7 +154,7 @@ internal static class ListPops
     {
         int keys = call.Count - 2;
         if (!call.TryTimeoutSeconds(call.Count - 1, out long timeoutMs)) return;
-        bool isWatched = call.MayBlock && call.Services.BeginsPop();
+        bool isWatched = call.Services.BeginsPop(call.MayBlock);
         Span<byte> digits = stackalloc byte[20];
         for (int i = 1; i <= keys; i++)
         {

@@ -1,0 +1,78 @@
+using Hexad.Calls;
+using Hexad.Cluster;
+using Hexad.Clustering;
+using Hexad.Commands;
+using Hexad.Core;
+using Hexad.CrossShard;
+using Hexad.Serving;
+using Hexad.Serving.Seam;
+using Hexad.SingleShard;
+
+namespace Hexad.OneServer;
+
+/// <summary>
+/// <c>redelivery-window</c> for the clients of the port. Each shard remembers what has been taken from it, as a single shard does. It
+/// learns that a worker is lost from the end of the session that it has for that worker.
+/// </summary>
+internal sealed class PortRedelivery : IRedeliveryAcrossNodes
+{
+    private readonly NodeState _node;
+    private readonly ServingModule _serving;
+    private readonly ClusterModule _cluster;
+    private readonly CallsModule _calls;
+    private readonly CrossShardModule _crossShard;
+    private readonly Redelivery _taken;
+    private Session? _session;
+    private bool _isPrimary;
+    private long _laterCount;
+
+    public PortRedelivery(ServingModule serving, ClusterModule cluster, CallsModule calls, CrossShardModule crossShard)
+    {
+        (_node, _serving, _cluster, _calls, _crossShard) = (serving.State, serving, cluster, calls, crossShard);
+        _taken = new Redelivery(_node, serving, this);
+    }
+
+    public long Count => _taken.Count + _laterCount;
+
+    private bool IsServing => _cluster.IsServingPrimary && !_node.IsLoading && (!_node.IsDurableMember || _serving.Commit.Gate.IsOn);
+
+    /// <summary>Whether a command is BLPOP or BRPOP.</summary>
+    public static bool TakesJobs(CommandRow row) => row.Name is "blpop" or "brpop";
+
+    public bool Covers(CommandRow row) => _node.Options.RedeliveryWindowMs > 0 && TakesJobs(row);
+
+    public void Tick()
+    {
+        if (IsServing) _taken.Tick();
+    }
+
+    // A primary that only waits for the rest of the cluster has not lost its workers.
+    public void EndBatch()
+    {
+        bool isServing = IsServing, isPrimary = isServing || (_isPrimary && _calls.Myself.IsPrimary);
+        if (isPrimary != _isPrimary) _taken.RoleChanged(_isPrimary = isPrimary);
+        if (isServing) _taken.PutBackDue();
+    }
+
+    public (ClusterNode Origin, Session? Guest)? WorkerOf(Session running, bool mayBlock)
+    {
+        if (_node.Options.RedeliveryWindowMs == 0) return null;
+        if (mayBlock) return running.IsGuest ? (_calls.Myself, running) : null;
+        return _serving.LongScripts.Running is null && _crossShard.RunningFor is var (id, client) && _calls.Find(id) is { } origin
+            ? (origin, _calls.SessionOf(id, client))
+            : null;
+    }
+
+    public bool MayWrite(byte[] key) => SlotIndex.Of(key).Value is var slot && _calls.Serves(slot) && _serving.Locks?.Since(slot) is null;
+
+    public void PutBackLater(int database, byte[] key, bool atHead, byte[] element)
+    {
+        var push = new SlotCall(SlotIndex.Of(key).Value, database, [Request.Word(atHead ? "LPUSH" : "RPUSH"), key, element]);
+        _crossShard.Run(_session ??= _serving.Sessions.AddInternal(), [push], [], outcome =>
+        {
+            if (outcome.Kind == OutcomeKind.Unknown) PutBackLater(database, key, atHead, element);
+            else if (outcome.Kind == OutcomeKind.Done && !RawReply.IsError(outcome.Replies[0])) _laterCount++;
+            else _node.Host.Log(LogLevel.Warning, $"Could not redeliver a list element: {outcome.Error ?? "its key holds another type"}");
+        });
+    }
+}
