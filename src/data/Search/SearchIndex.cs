@@ -4,6 +4,7 @@ using System.IO.Hashing;
 using System.Runtime.InteropServices;
 using Hexad.Commands;
 using Hexad.Core;
+using Hexad.Search.Aggregation;
 using Hexad.Structures;
 
 namespace Hexad.Search;

@@ -19,7 +19,7 @@ public static class DefinitionParser
         if (index.Score is not (>= 0 and <= 1)) cursor.Fail("Invalid score");
         if (index.Has(IndexOptions.NoOffsets)) index = index with { Options = index.Options | IndexOptions.NoHighlight };
         index = WithFields(index, cursor, ifNew: false);
-        if (cursor.Error is null && index.Filter is not null) cursor.Fail(DocumentFilter.Parse(index, out _));
+        if (cursor.Error is null && index.Filter is not null) cursor.Fail(Aggregation.DocumentFilter.Parse(index, out _));
         definition = cursor.Error is null ? index : null;
         return cursor.Error;
     }

@@ -3,6 +3,7 @@
 // NetTopologySuite relates shapes in the plane. On the sphere, x and y are longitude and latitude, and an edge is the shorter arc of a
 // great circle: it is halved until straight pieces are within about a meter of it. A ring that crosses the date line goes on beyond 180°.
 using System;
+using System.Buffers;
 using System.Collections.Generic;
 using System.Text;
 using Hexad.Core;
@@ -17,6 +18,8 @@ internal ref struct ShapeReader(ReadOnlySpan<byte> text, bool isFlat, double shi
     public const double Turn = 360;
     private const double ToleranceDegrees = 1e-5, MaxStraightDegrees = 1, MaxFlatCoordinate = 1e30;
     private const int MaxHalvings = 24;
+
+    private static readonly SearchValues<byte> NumberEnds = SearchValues.Create(" \t\r\n,)"u8);
 
     private ReadOnlySpan<byte> _rest = text;
     private int _points;
@@ -95,7 +98,7 @@ internal ref struct ShapeReader(ReadOnlySpan<byte> text, bool isFlat, double shi
     private double ReadNumber(double limit)
     {
         _rest = _rest[Ascii.TrimStart(_rest)];
-        int length = Math.Max(0, _rest.IndexOfAny(" \t\r\n,)"u8));
+        int length = Math.Max(0, _rest.IndexOfAny(NumberEnds));
         if (!FloatText.TryParse(_rest[..length], out double number)) Fail("expected a number");
         else if (Math.Abs(number) > limit) Fail("a coordinate is out of range");
         _rest = _rest[length..];

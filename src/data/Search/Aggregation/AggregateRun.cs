@@ -1,0 +1,115 @@
+// A part has, for each source:   stopped?  rows seen  [profile]  chunk …  an empty chunk
+using System;
+using System.Collections.Generic;
+using Hexad.Structures;
+
+namespace Hexad.Search.Aggregation;
+
+/// <summary>The work of one shard: its matches pass the first stage, and what that has collected is packed for the coordinator.</summary>
+public sealed class AggregateRun(PipelineRequest request, SearchIndex index, SearchScope scope, TextStatistics? whole, Account account)
+    : IDisposable
+{
+    private const int RowsPerUnit = 8, ChunkBytes = 4096, UnitsPerChunk = 64;
+
+    private readonly Packer _part = new(), _chunk = new();
+    private (Matches Matches, DocumentRow Row, Collector Collector)? _scan;
+    private IEnumerator<Value[]>? _unpacked;
+    private int _source, _position;
+    private bool _isStopped;
+
+    public string? Error => account.Error;
+
+    /// <summary>Returns true when the part is ready, or after an error.</summary>
+    public bool Step(ref SliceBudget budget)
+    {
+        for (; Error is null && _source < request.Sources.Length; _source++)
+        {
+            if (_unpacked is null && !Scan(request.Sources[_source], ref budget)) return Error is not null;
+            if (!Pack(_unpacked!, ref budget)) return Error is not null;
+            _unpacked = null;
+        }
+
+        return true;
+    }
+
+    /// <summary>The next steps finish with the rows that there are.</summary>
+    public void Stop() => _isStopped = true;
+
+    public byte[] ToBytes()
+    {
+        account.Dispose();
+        return _part.Take();
+    }
+
+    public void Dispose()
+    {
+        _scan?.Matches.Dispose();
+        _scan = null;
+        account.Dispose();
+    }
+
+    private bool Scan(Source source, ref SliceBudget budget)
+    {
+        if (index.IsDropped) account.Fail("ERR the index was dropped during the query");
+        if (Error is not null) return false;
+        (Matches matches, DocumentRow row, Collector collector) = _scan ??= Begin(source);
+        while (!_isStopped)
+        {
+            if (!PassBatch(matches.Documents, source.Stage, row, collector, ref budget)) return false;
+            _position = 0;
+            if (!matches.Next(ref budget)) break;
+            if (budget.IsSpent && matches.Documents.IsEmpty) return false;
+        }
+
+        account.Fail(matches.Error);
+        _part.Number(_isStopped ? 1 : 0);
+        _part.Number(collector.Seen);
+        if (request.Options.Profiles) matches.Profile().Write(_part);
+        matches.Dispose();
+        (_scan, _position, _unpacked) = (null, 0, collector.Parts().GetEnumerator());
+        return Error is null;
+    }
+
+    private (Matches, DocumentRow, Collector) Begin(Source source)
+    {
+        var matches = new Matches(index, source.Query, scope, source.Scores ? whole : null, source.Scores);
+        var row = new DocumentRow(account, [.. source.Stage.Columns], index, matches) { Dialect = request.Options.Dialect };
+        return (matches, row, source.Stage.NewCollector(account));
+    }
+
+    // Steps can be costly, so a slice may end within a batch. Its documents keep their numbers, but may be deleted meanwhile.
+    private bool PassBatch(ReadOnlySpan<int> documents, Stage stage, DocumentRow row, Collector collector, ref SliceBudget budget)
+    {
+        bool isResumed = _position > 0;
+        while (_position < documents.Length)
+        {
+            int document = documents[_position];
+            row.MoveTo(document, _position++);
+            if (!isResumed || index.Documents.IsLive(document)) stage.Pass(row, collector);
+            int units = row.ExtraUnits + (_position % RowsPerUnit == 1 ? 1 : 0);
+            if (Error is not null || (units > 0 && !budget.Spend(units))) return false;
+        }
+
+        return true;
+    }
+
+    private bool Pack(IEnumerator<Value[]> parts, ref SliceBudget budget)
+    {
+        do
+        {
+            while (Error is null && _chunk.Length < ChunkBytes && parts.MoveNext())
+            {
+                Value part = Value.ListOf(parts.Current);
+                if (_part.Length + part.Bytes > SearchLimits.ResultBytes) account.Fail("ERR the rows of a shard have more than 512 MB");
+                else part.Pack(_chunk);
+            }
+
+            byte[] chunk = _chunk.Take();
+            account.Charge(chunk.Length);
+            _part.Bytes(chunk);
+            if (chunk.Length == 0) return true;
+        }
+        while (budget.Spend(UnitsPerChunk));
+        return false;
+    }
+}
