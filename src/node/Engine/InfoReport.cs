@@ -21,7 +21,7 @@ public sealed class InfoReport(Node node) : IInfoSections
     private static readonly string[] All =
     [
         "server", "clients", "memory", "persistence", "threads", "stats", "replication", "cpu", "hotkeys", "modules", "commandstats",
-        "errorstats", "latencystats", "cluster", "durability", "transactions", "keyspace", "keysizes", "tls",
+        "errorstats", "latencystats", "cluster", "durability", "transactions", "keyspace", "keysizes", "tls", "search",
     ];
 
     private static readonly string[] Default =
@@ -45,6 +45,9 @@ public sealed class InfoReport(Node node) : IInfoSections
     private ProcessFacts? _facts;
     private long? _systemBytes;
     private (EvictionPolicy Value, string? Name) _policy;
+
+    /// <inheritdoc/>
+    public IEnumerable<Searching.IndexReport> Indexes => node.Search.Figures.Shown;
 
     private bool ShowsCluster => _reader?.SeesCluster ?? node.State.Options.ClusterEnabled;
 
@@ -98,6 +101,7 @@ public sealed class InfoReport(Node node) : IInfoSections
             case "durability": node.Durable?.AddSection(text); break;
             case "transactions": node.CrossShard?.AddSection(text); break;
             case "keysizes": KeySizeGroups(text); break;
+            case "search": node.Search.Figures.AddSection(text); break;
             case "tls": text.Section("TLS"); node.Tls.AddInfo(text); break;
             default: Keyspace(text); break;
         }

@@ -22,6 +22,7 @@ using Hexad.OneServer;
 using Hexad.Options;
 using Hexad.Replicating;
 using Hexad.Scripting;
+using Hexad.Searching;
 using Hexad.Serving;
 using Hexad.Serving.Seam;
 using Hexad.SingleShard;
@@ -73,6 +74,7 @@ public sealed class Node : INode, IEngineCommands, IDisposable
             ConnectCluster(Cluster, SlotMigrations);
         }
 
+        Search = new SearchModule(State, Serving, Calls);
         Web = new WebModule(State, Serving, Users, Permissions, Replication, Cluster, SlotMigrations, () => new InfoReport(this));
         Listeners = new Listeners(State);
         Shutdown = new Shutdown(State, Serving, Storage, Replication, Cluster, Durable);
@@ -83,7 +85,7 @@ public sealed class Node : INode, IEngineCommands, IDisposable
         _modules =
         [
             Tls, Listeners, Web, Serving.Cron, Shutdown, .. cluster, Storage.Persistence, Storage.Aof, Replication, Serving.KeyWaits,
-            Migrations, PubSub, Tracking,
+            Migrations, PubSub, Tracking, Search,
         ];
     }
 
@@ -146,6 +148,9 @@ public sealed class Node : INode, IEngineCommands, IDisposable
 
     /// <summary>Shows a sharded cluster as one server; null for others.</summary>
     public OneServerModule? OneServer { get; }
+
+    /// <summary>Indexes and queries.</summary>
+    public SearchModule Search { get; }
 
     /// <summary>MIGRATE.</summary>
     public KeyMigrations Migrations { get; }
@@ -387,6 +392,7 @@ public sealed class Node : INode, IEngineCommands, IDisposable
     {
         SlotMigrations?.Export?.Dispose();
         Storage.ArrivingValues.DropAll();
+        Search.Dispose();
         State.Databases.Dispose();
         DisposeRest();
     }
@@ -422,10 +428,12 @@ public sealed class Node : INode, IEngineCommands, IDisposable
         Serving.ScriptFlags = Scripts;
         Serving.ReplicaSessions = Replication.Primary;
         Serving.MigrationHolds = new MigrationHolds(Migrations, SlotMigrations);
-        Serving.MemoryUsers.AddRange([Scripts, Replication]);
+        Serving.MemoryUsers.AddRange([Search, Scripts, Replication]);
         Serving.Sessions.Accepted += Admission.Greet;
         Serving.LongScripts.Interrupting += Replication.Primary.FeedAll;
         Serving.LongScripts.Interrupting += Storage.Aof.Writer.EndBatch;
+        Serving.Atomic.Discarded += Search.Stored.Clear;
+        Storage.Indexes = Search.Stored;
         Storage.DataHistory = Replication;
         Storage.OpenMigrations = new OpenMigrations(Migrations, SlotMigrations);
     }

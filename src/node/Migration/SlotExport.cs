@@ -249,11 +249,14 @@ public sealed class SlotExport(
     {
         if (_walk is null)
         {
+            if (!TargetReads(storage.Indexes.Needs)) return 0;
             _slot = task.Slots.Next(_slot + 1, present: true);
             if (_slot == SlotIndex.Count)
             {
                 task.Become(SlotTaskState.Following, node.Now.Wall);
                 _encoded.Clear();
+                // The source may be the last to have the definitions of search, and loses them if it becomes a replica.
+                if (!storage.Indexes.Needs.IsEmpty) storage.Indexes.AddCommand(_encoded);
                 _encoded.Begin(3);
                 _encoded.Add("CLUSTER"u8);
                 _encoded.Add("SYNCSLOTS"u8);

@@ -135,6 +135,7 @@ internal sealed class IncomingSnapshot : ISnapshotSink
             // Half of a dataset is of no use.
             _node.Databases.Flush(FreeMode.Later);
             _serving.OpenTransactions?.Clear();
+            _storage.Indexes.Clear();
             _serving.Services.DatabaseChanged(null);
         }
 

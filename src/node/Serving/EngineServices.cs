@@ -21,6 +21,9 @@ public sealed class EngineServices(NodeState node, ServingModule serving, Databa
     /// <summary>Raised when all keys have been removed or replaced.</summary>
     public event Action? Flushed;
 
+    /// <summary>Set while indexes lack changes of keys. It runs at the end of a call, whose time it counts towards.</summary>
+    public Action? AfterCall { get; set; }
+
     /// <summary>The memory of the machine or the container has been read; 0 if it is not known.</summary>
     public void MachineMeasured(long bytes)
     {

@@ -33,6 +33,9 @@ public sealed class Statistics(int commandCount)
     public long ReadsProcessed;
     public long WritesProcessed;
     public long ExpiredKeys;
+
+    /// <summary>Queries of search that this node has coordinated, and those among them that were not complete.</summary>
+    public long SearchQueries, SearchFailures, SearchTimeouts, SearchPartialResults;
     public long ExpireTimeCapReached;
     public long ExpireCycleUs;
     public long EvictedKeys;

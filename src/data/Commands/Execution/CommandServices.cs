@@ -139,6 +139,11 @@ public abstract class CommandServices(Databases databases, NodeOptions options, 
     /// </summary>
     public abstract void DatabaseChanged(Database? db);
 
+    /// <summary>Raised by FLUSHALL, and by FLUSHDB in database 0. Unlike a load or SWAPDB, they also drop the definitions of search.</summary>
+    public event Action? FirstDatabaseEmptied;
+
+    internal void ReportFirstDatabaseEmptied() => FirstDatabaseEmptied?.Invoke();
+
     /// <summary>
     /// Whether the caller may run this call and read any key in it: for keys whose names the command finds in values (SORT).
     /// </summary>

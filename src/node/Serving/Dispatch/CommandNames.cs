@@ -49,6 +49,7 @@ public sealed class CommandNames
     public CommandRow? Top(ReadOnlySpan<byte> name)
     {
         if (_renamed is null) return _commands.Find(name);
+        if (SearchAliases.Resolve(name) is { } command) name = command;
         return _renamed.TryGetValue(Encoding.Latin1.GetString(name), out CommandRow? row) ? row : _commands.Find(name);
     }
 }

@@ -204,6 +204,7 @@ public sealed class Dispatcher
         var context = new CommandContext(services, row, call, reply, DatabaseOf(session, row), mayBlock, key);
         if (row.IsDataCommand) row.Run(ref context);
         else _engineCommands.Run(row, ref context, session);
+        services.AfterCall?.Invoke();
         if ((row.Flags & Flags.ReadOnly) != 0 && _serving.IsTracking) _serving.Tracker.Read(ClientOf(session), row, call);
         if (_serving.Commit.Gate.IsOn) _serving.Commit.Gate.Ran(ClientOf(session), row, call, key, services.Changes != changes);
         Leave(outer);

@@ -51,6 +51,7 @@ internal sealed class BaseCommands : ISnapshotEncoder
             _commands.Add(record);
         }
 
+        storage.Indexes.AddCommand(_commands);
         foreach (FunctionLibrary library in functions.Libraries.All)
         {
             _commands.Begin(3);

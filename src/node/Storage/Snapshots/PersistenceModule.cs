@@ -192,7 +192,8 @@ public sealed class PersistenceModule : IModule
         form = form.For(_node.Databases);
         SnapshotWalk? walk = withData ? _node.Databases.StartWalk() : null;
         if (withData && _serving.OpenTransactions is { } open) facts.Transactions = open.EncodeRecords();
-        BeginSnapshot(walk, new RdbOfNode(_node, _functions, walk, facts, form), targets);
+        var encoder = new RdbOfNode(_node, _functions, walk, facts, form) { Definitions = withData ? _storage.Indexes.Definitions() : [] };
+        BeginSnapshot(walk, encoder, targets, withData ? _storage.Indexes.Images() : null);
         return true;
     }
 
@@ -200,9 +201,10 @@ public sealed class PersistenceModule : IModule
     internal void BeginCommands(ISnapshotTarget target) =>
         BeginSnapshot(_node.Databases.StartWalk(), new BaseCommands(_node, _serving, _functions, _storage), [target]);
 
-    private void BeginSnapshot(SnapshotWalk? walk, ISnapshotEncoder encoder, IReadOnlyList<ISnapshotTarget> targets)
+    private void BeginSnapshot(
+        SnapshotWalk? walk, ISnapshotEncoder encoder, IReadOnlyList<ISnapshotTarget> targets, IEnumerator<SearchRecord>? images = null)
     {
-        _job = new SnapshotJob(_node, _serving, walk, encoder, targets, Over);
+        _job = new SnapshotJob(_node, _serving, walk, encoder, targets, Over) { Images = images };
         _job.Advance();
     }
 
@@ -400,6 +402,7 @@ public sealed class PersistenceModule : IModule
         if (!drops) return;
         _node.Databases.Flush(FreeMode.Later);
         _serving.OpenTransactions?.Clear();
+        _storage.Indexes.Clear();
         _serving.Services.DatabaseChanged(null);
     }
 

@@ -36,6 +36,7 @@ public sealed class RdbLoad
     private bool _ended;
     private bool _hasExpired;
     private FunctionLibraries? _libraries;
+    private IIndexLoad? _indexes;
     private DecodeWork? _delayed;
     private long _delayUs;
 
@@ -115,6 +116,7 @@ public sealed class RdbLoad
         IsOver = true;
         _pieces.Clear();
         _large.Dispose();
+        _indexes?.Dispose();
         Release();
     }
 
@@ -194,6 +196,7 @@ public sealed class RdbLoad
     {
         foreach (string name in batch.EmptyNames) _node.Host.Log(LogLevel.Notice, $"Loading RDB, skipping empty key: {name}");
         string? fault = StoreLibraries(batch);
+        foreach (SearchRecord record in batch.SearchRecords) fault ??= Indexes.Add(record);
         if (fault is not null) return fault;
         // The places of the next keys are fetched into the cache meanwhile.
         RdbBatch.Enumerator ahead = batch.GetEnumerator();
@@ -229,6 +232,8 @@ public sealed class RdbLoad
         Into is null ? _node.Databases[record.Database] : Into[_node.Databases.PositionOf(record.Database)];
 
     private bool IsFirstData => (Steps & ReloadSteps.Flush) != 0;
+
+    private IIndexLoad Indexes => _indexes ??= _storage.Indexes.BeginLoad(takesImages: !OnlyChecks);
 
     private bool Merges => (Steps & ReloadSteps.Merge) != 0;
 
@@ -307,6 +312,7 @@ public sealed class RdbLoad
             fault = "Bad data format: the record of a transaction across shards";
         // The file has all libraries, as it has all keys.
         if (fault is null && !OnlyChecks) _functions.Replace(Libraries);
+        if (fault is null && !OnlyChecks) Indexes.Install(keepsOthers: !IsFirstData);
         Cancel();
         _whenOver(fault);
     }

@@ -7,6 +7,7 @@ import { showDurableShards } from './durable.js';
 import { showEvents } from './events.js';
 import { showHeader } from './header.js';
 import { updateHistory } from './history.js';
+import { showIndexes } from './indexes.js';
 import { showKeyBrowser } from './keys.js';
 import { showMoves } from './moves.js';
 import { showNodes } from './nodes.js';
@@ -41,7 +42,7 @@ function showAll() {
   }
   if (cluster.nodes.length === 0 && cluster.lostBecause === undefined) return;
   showHeader();
-  const overview = [showMoves, showCharts, showMap, showDurableShards, showNodes, showEvents, showSlowCommands, showHotKeys];
+  const overview = [showMoves, showCharts, showMap, showDurableShards, showNodes, showIndexes, showEvents, showSlowCommands, showHotKeys];
   for (const showPart of view === 'keys' ? [showKeyBrowser] : overview) showPart();
 }
 

@@ -95,6 +95,16 @@ public sealed class RdbEncoder
         _buffer.String(source);
     }
 
+    /// <summary>Encodes a record of search; before or after all keys. Indexes are compressed already.</summary>
+    public void Search(SearchRecord record)
+    {
+        _buffer.Byte(record.IsOwn ? RdbOpcode.Aux : RdbOpcode.ModuleAux);
+        if (record.IsOwn) _buffer.String(SearchRecord.FieldName);
+        _buffer.Unsigned(record.IsOwn ? (ulong)record.Body.Length : record.Module.Bits);
+        _buffer.Raw(record.Body);
+        if (!record.IsOwn) _buffer.LengthOf((long)ModuleTag.End);
+    }
+
     /// <summary>Encodes the keys of a page.</summary>
     public void Page(SnapshotPage page)
     {

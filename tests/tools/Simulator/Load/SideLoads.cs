@@ -22,6 +22,7 @@ public static class SideLoads
     public static IReadOnlyDictionary<string, Func<VirtualCluster, ISideLoad>> All { get; } =
         new Dictionary<string, Func<VirtualCluster, ISideLoad>>
         {
+            ["search"] = static cluster => new SearchLoad(cluster),
         };
 
     /// <summary>Draws each by itself, so that a new one changes only the schedules that get it.</summary>

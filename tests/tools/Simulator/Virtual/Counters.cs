@@ -54,6 +54,7 @@ public enum Counter
     FullResyncs,
     PartialResyncs,
     ComparedReplicas,
+    SearchesAnswered,
     Verdicts,
     WritesAcknowledged,
     ReadsAnswered,

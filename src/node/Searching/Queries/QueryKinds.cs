@@ -1,0 +1,15 @@
+namespace Hexad.Searching;
+
+/// <summary>The query of each command that works on documents.</summary>
+internal static class QueryKinds
+{
+    public static IndexQuery? Create(string command) => command switch
+    {
+        "ft.search" => new SearchQuery(),
+        "ft.info" => new InfoQuery(),
+        "ft.tagvals" => new TagValuesQuery(),
+        "ft.profile" => new ProfileQuery(),
+        "ft.dropindex" or "ft.drop" => new DeletionQuery(),
+        _ => null,
+    };
+}
