@@ -56,7 +56,7 @@ public sealed class OpenTransaction : IOrigin
     {
         if (_done is null) return;
         _attempt?.Cancel();
-        (_done, _attempt) = (null, null);
+        _done = null;
         _module.OpenCount--;
     }
 

@@ -81,6 +81,9 @@ public sealed class Attempt(IOrigin origin, TransactionId id, int waitMs, int pa
 
     public void Answered(Request request, Reply reply)
     {
+        // A release can overtake its lock.
+        if (Step is null && request.Verb == Verb.Lock && reply.Verdict == Verdict.Yes)
+            _origin.Send(new Request(Verb.Release, request.Id, []));
         if (request.Verb != Step) return;
         if (reply.Verdict != Verdict.Yes || reply.Results.Length != request.Parts.Length)
         {

@@ -66,7 +66,12 @@ public sealed class Participant(OpenParts parts, IShardData data, IShardLinks li
     /// <summary>Acts on the parts that have waited too long.</summary>
     public void Tick()
     {
-        foreach (OpenPart part in parts.All.Where(part => part.Due <= data.Now.Monotonic).ToArray()) Overdue(part);
+        OpenPart[] due = [.. parts.All.Where(part => part.Due <= data.Now.Monotonic)];
+        foreach (OpenPart part in due) Overdue(part);
+        // A node that has left a lock unused may hang. Each of its waiting parts would keep the slots for as long.
+        long[] silent = [.. due.Where(static part => part.Stage == Stage.Locked).Select(static part => part.Id.Transaction.Run).Distinct()];
+        due = [.. parts.All.Where(part => part.Stage == Stage.Waiting && silent.Contains(part.Id.Transaction.Run))];
+        foreach (OpenPart part in due) Overdue(part);
     }
 
     /// <summary>Notes and locks end with the term. Their requests have not run, and their senders may try again.</summary>

@@ -1,5 +1,6 @@
 using System;
 using System.Linq;
+using Hexad.CrossShard;
 using Hexad.Engine.Tests.Cluster;
 using Hexad.TransactionRules;
 using Xunit;
@@ -117,6 +118,20 @@ public sealed class SlotLockTests
         _scene.Cluster.Until(() => Has(_scene[1], Stage.Locked));
         _scene[2].Kill();
         Assert.Equal(":1\r\n", _scene.Cluster.Read(_scene.Waiting(1, "INCR", "{c}")));
+    }
+
+    [Fact]
+    public void The_waiting_transactions_of_a_node_that_hangs_do_not_each_keep_the_slot()
+    {
+        var scene = new TransactionScene(change: static options => options.ClusterNodeTimeoutMs = 60_000);
+        scene.Stall(200, "INCR {b}", "INCR {c}");
+        var choice = new Choice([], Keys("{c}"), [], [], static _ => Step.Commit([]));
+        for (int i = 0; i < 20; i++) scene.Begin((module, done) => module.Run(scene.Client.Session, choice, done));
+        scene.Net.Run(20);
+        scene[2].IsFrozen = true;
+        NetClient writer = scene.Waiting(1, "INCR", "{c}");
+        scene.Net.Run(3000);
+        Assert.Equal(":2\r\n", writer.Read());
     }
 
     [Fact]
