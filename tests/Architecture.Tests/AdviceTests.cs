@@ -28,6 +28,7 @@ public sealed partial class AdviceTests
         ["node/Clustering/StrayData.cs"] = (3, "An_operator_founds_a_new_shard"),
         ["protocols/Durability/Shard/ShardMachine.cs"] = (1, "After_a_takeover_the_command_that_has_failed"),
         ["protocols/Durability/Shard/Succession.cs"] = (1, "A_stopped_shard_goes_on_with_the_member_that_has_most"),
+        ["node/CrossShard/ShardData.cs"] = (1, "A_shard_with_a_replica_that_lacks_the_feature"),
         ["node/Engine/Commands/DebugCommands.cs"] = (1, NoAdvice),
         ["node/Engine/Commands/MemoryCommands.cs"] = (1, "At_the_limit_of_memory_keys_can_be_deleted"),
         ["node/Migration/SlotMigrations.cs"] = (1, "Keys_that_are_in_the_way_of_a_move_survive"),

@@ -104,6 +104,7 @@ public sealed class CrossShardModule : IModule, IMemoryUser
         }
 
         text.Section("Transactions");
+        text.Line("txn_enabled", _node.Options is { IsSharded: true, PrimaryPort: > 0 });
         text.Line("txn_open", OpenCount);
         text.Line("txn_committed", counts.Committed);
         text.Line("txn_reads", counts.Reads);

@@ -90,7 +90,7 @@ public static class RecordCommands
         if (!commits && !call.IsKeyword(4, "ABORT"u8)) call.Reply.Error(ErrorReplies.Syntax);
         else if (!module.Shard.Data.CanWrite || !call.MayBlock) call.Reply.Error("ERR This node is no primary, or its writes are paused"u8);
         else if (commits && module.Shard.RecordsOf(id).Any(static part => part.Record is Decision))
-            call.Reply.Error("ERR This node has run its part. ABORT deletes its decision, and the shards that wait then drop theirs"u8);
+            call.Reply.Error("ERR This node has run its part. ABORT deletes its decision, and the shards that wait may drop theirs"u8);
         else
         {
             session.Wait();

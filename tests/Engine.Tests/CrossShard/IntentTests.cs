@@ -102,6 +102,32 @@ public sealed class IntentTests
     }
 
     [Fact]
+    public void A_decision_that_an_operator_gives_up_leaves_only_the_part_of_its_home()
+    {
+        var scene = new TransactionScene(change: static options => options.AppendOnly = true);
+        scene.StallDecided(500, "INCR {b}", "INCR {c}");
+        scene[1].Kill();
+        string id = Regex.Match(scene.Ask(0, "CLUSTER TRANSACTIONS LIST"), "[0-9a-f]{16}-[0-9]+").Value;
+        Begins("-ERR This node has run its part", scene.Ask(0, $"CLUSTER TRANSACTIONS END {id} COMMIT"));
+        Assert.Equal(":1\r\n", scene.Ask(0, $"CLUSTER TRANSACTIONS END {id} ABORT"));
+        scene.Net.Run(10_000);
+        scene[1].Boot();
+        Assert.Equal(("$1 1", "$-1"), (scene.Ask("GET {b}"), scene.Ask("GET {c}")));
+    }
+
+    [Fact]
+    public void The_metrics_and_the_report_for_the_dashboard_show_an_old_intent()
+    {
+        var scene = new TransactionScene(change: static options => options.MetricsPort = options.Port + 1000);
+        scene.Stall(900, "INCR {b}", "INCR {c}");
+        scene.Net.Run(500);
+        NetClient web = scene[1].ConnectToWeb();
+        web.Send("GET /metrics HTTP/1.1\r\nHost: localhost\r\n\r\n"u8.ToArray());
+        Assert.Matches(@"(?s)\nhexad_txn_lock_waits_total 0\n.*\nhexad_txn_intents 1\n.*_oldest_record_seconds 0\.5", web.ReadAll());
+        Assert.Contains("\"txn_intents\":\"1\"", scene.Ask(1, "CLUSTER REPORT"), StringComparison.Ordinal);
+    }
+
+    [Fact]
     public void An_intent_is_dropped_when_its_home_returns_without_a_decision()
     {
         TransactionScene scene = WithStoppedHome();

@@ -13,6 +13,7 @@ import { showMoves } from './moves.js';
 import { showNodes } from './nodes.js';
 import { ask, Refusal } from './requests.js';
 import { isDark, showMap } from './slots.js';
+import { showTransactions } from './transactions.js';
 
 const pollMs = 1000, firstPollMs = 150;
 let lastAnswer = null;
@@ -42,7 +43,8 @@ function showAll() {
   }
   if (cluster.nodes.length === 0 && cluster.lostBecause === undefined) return;
   showHeader();
-  const overview = [showMoves, showCharts, showMap, showDurableShards, showNodes, showIndexes, showEvents, showSlowCommands, showHotKeys];
+  const overview = [showMoves, showCharts, showMap, showDurableShards, showTransactions, showNodes, showIndexes, showEvents,
+    showSlowCommands, showHotKeys];
   for (const showPart of view === 'keys' ? [showKeyBrowser] : overview) showPart();
 }
 
