@@ -31,6 +31,7 @@ public sealed class IndexSaver : IDisposable
     private readonly SearchIndex _index;
     private readonly DocumentSet _changed = new();
     private readonly IEnumerator<byte[]> _parts;
+    private long _checksum;
 
     public IndexSaver(SearchIndex index)
     {
@@ -61,11 +62,12 @@ public sealed class IndexSaver : IDisposable
         return hash;
     }
 
-    private static byte[] Seal(ImageSection section, byte[] body)
+    // A checksum continues that of the part before, so none can be missing.
+    private byte[] Seal(ImageSection section, byte[] body)
     {
         var part = new Packer();
         part.Number((int)section);
-        part.Number((long)XxHash3.HashToUInt64(body, (int)section));
+        part.Number(_checksum = (long)XxHash3.HashToUInt64(body, _checksum + (int)section));
         part.Bytes(body);
         return part.Take();
     }
@@ -116,6 +118,7 @@ public sealed class IndexLoader(SearchIndex index)
     private readonly DictionaryImage _text = new(index.Words, index.Documents);
     private List<IndexedField>? _saved;
     private byte[]? _changed;
+    private long _checksum;
     private int _nextDocument;
     private bool _hasFailed;
 
@@ -125,7 +128,8 @@ public sealed class IndexLoader(SearchIndex index)
         var section = (ImageSection)part.UpTo((int)ImageSection.FirstField + index.Fields.Count - 1);
         long checksum = part.Number();
         ReadOnlySpan<byte> body = part.Bytes();
-        _hasFailed = _hasFailed || !part.IsWhole || checksum != (long)XxHash3.HashToUInt64(body, (int)section) || !TryLoad(section, body);
+        _checksum = (long)XxHash3.HashToUInt64(body, _checksum + (int)section);
+        _hasFailed = _hasFailed || !part.IsWhole || checksum != _checksum || !TryLoad(section, body);
         return !_hasFailed;
     }
 

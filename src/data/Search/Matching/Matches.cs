@@ -97,6 +97,13 @@ public sealed class Matches(SearchIndex index, Query query, SearchScope scope, T
     /// <summary>Lets the caller go on after the last batch; see <see cref="QueryPlan.Resume"/>.</summary>
     internal bool Resume(ref SliceBudget budget) => _plan.Resume(ref budget);
 
+    /// <summary>Drops the rest of the batch. The next one is matched anew, from one of its documents on.</summary>
+    internal void Repeat(int document)
+    {
+        (_next, _count) = (document, 0);
+        _plan.Epoch++;
+    }
+
     /// <summary>Scores one result again, and returns a line for its score and one for each part of it.</summary>
     internal List<string> Explain(int document)
     {
@@ -192,6 +199,7 @@ public sealed class Matches(SearchIndex index, Query query, SearchScope scope, T
         window.MoveTo(first, _width);
         _next = window.End;
         _candidates.CopyFrom(index.Documents.Live, window);
+        _candidates[0] &= ulong.MaxValue << (first - window.Start);
         _only?.Narrow(ref _candidates, window);
         Match();
         return true;

@@ -39,6 +39,6 @@ internal readonly struct Scoring
         : weightedRarity * frequency;
 
     public string Explain(string term, double weight, double rarity, int frequency, int length) =>
-        $"{term}: {Of(weight * rarity, frequency, length):F2} from weight {weight:F2}, IDF {rarity:F2}, frequency {frequency}, "
-        + $"length {length}, average length {_averageLength:F2}";
+        $"{term}: {Of(weight * rarity, frequency, length):F2} from weight {weight:F2}, IDF {rarity:F2}, frequency {frequency}"
+        + (_scorer <= Scorer.Bm25 ? $", length {length}, average length {_averageLength:F2}" : "");
 }
