@@ -1,6 +1,7 @@
 using System;
 using System.Collections.Generic;
 using System.Linq;
+using System.Text.RegularExpressions;
 using Hexad.Processes;
 using Hexad.Search.Tests;
 
@@ -36,8 +37,9 @@ internal static class Agreement
             Dictionary<string, double> own = Scores(ours, call), other = Scores(peer, call);
             HashSet<string> expected = [.. documents.Keys.Where(key => query.Matches(documents[key]))];
             string counts = $"{query.Text}: scan {expected.Count}, Hexad {own.Count}, RediSearch {other.Count}";
+            string cause = Regex.IsMatch(query.Text, @"%|(^|\()\*\w+($|\))") ? ", with a suffix or fuzzy term, which it also tries on stems" : "";
             outcomes.Add(!expected.SetEquals(own.Keys) ? ("Hexad differs from the scan", counts)
-                : !expected.SetEquals(other.Keys) ? ("RediSearch differs from the scan", counts)
+                : !expected.SetEquals(other.Keys) ? ("RediSearch differs from the scan" + cause, counts)
                 : query.Text.AsSpan().ContainsAny('*', '%') ? ("same matches of patterns", "")
                 : expected.FirstOrDefault(key => Math.Abs(own[key] - other[key]) > 1e-9) is { } key
                     ? ($"same matches, other scores, {scorer}", $"{query.Text}: {key} {own[key]:F4} and {other[key]:F4}")

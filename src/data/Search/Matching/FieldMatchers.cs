@@ -22,7 +22,9 @@ internal sealed class MissingMatcher(QueryPlan plan, MissingNode node) : SetMatc
 {
     protected override string Kind => "MISSING";
 
-    protected override bool CountsAsWord => true;
+    public override void Score(in WindowBits documents, double weight, double[] scores)
+    {
+    }
 
     protected override void Narrow()
     {

@@ -68,7 +68,7 @@ public sealed class Query
         if (_error is not null) return node;
         if (node is not FieldNode) node.TextFields &= fields;
         isPhonetic = node.IsPhonetic ?? isPhonetic;
-        _hasWeighedTerms |= node is TermNode or PatternNode or TagNode or MissingNode || (node is AllNode && (Nearest is null || depth > 0));
+        _hasWeighedTerms |= node is TermNode or PatternNode or TagNode || (node is AllNode && (Nearest is null || depth > 0));
         switch (node)
         {
             case TermNode word:
