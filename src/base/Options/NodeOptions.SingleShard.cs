@@ -18,6 +18,15 @@ public sealed partial class NodeOptions
             + "only within a hash slot, and MGET, MSET and DEL are not atomic; faster, for caches). MULTI is always atomic.")]
     public partial PortOrder PrimaryPortOrder { get; set; }
 
+    [Option("primary-port-bind", null,
+        Help = "Hexad only. The address on which a node of a sharded cluster listens for primary-port. Empty means those of bind.")]
+    public partial string? PrimaryPortBind { get; set; }
+
+    [Option("primary-port-shared", false,
+        Help = "Hexad only. Whether nodes of one sharded cluster on a Linux machine use the same primary-port, so that the kernel spreads "
+            + "the clients over them. A node then listens there only while it is in a cluster. Never give two clusters the same one.")]
+    public partial bool PrimaryPortShared { get; set; }
+
     [Option("redelivery-window", 0, Live = true, Max = 3_600_000, Sample = "# redelivery-window 5000",
         Help = "Hexad only. Milliseconds for which a shard remembers the last element that each client has taken with BLPOP or "
             + "BRPOP, and puts it back at a failover. A job then runs twice rather than never. In a sharded cluster, this holds for the "
@@ -45,9 +54,13 @@ public sealed partial class NodeOptions
     /// <summary>Whether keys are divided into hash slots, so that clients have to know the cluster.</summary>
     public bool IsSharded => ClusterEnabled && !ClusterSingleShard;
 
+    /// <summary>Whether other nodes cannot count on reaching this one at its address and its <c>primary-port</c>.</summary>
+    public bool HasPrimaryPortApart => PrimaryPortShared || !string.IsNullOrEmpty(PrimaryPortBind);
+
     private string? SingleShardContradiction =>
         ClusterSingleShard && !ClusterEnabled ? "cluster-single-shard needs cluster-enabled yes"
         : !ClusterEnabled && PrimaryPort != 0 ? "primary-port needs cluster-enabled yes"
         : !ClusterSingleShard && SentinelPort != 0 ? "sentinel-port needs cluster-single-shard yes"
+        : ClusterSingleShard && HasPrimaryPortApart ? "a single shard cannot have primary-port-shared or primary-port-bind"
         : null;
 }

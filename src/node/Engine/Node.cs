@@ -37,6 +37,7 @@ namespace Hexad.Engine;
 public sealed class Node : INode, IEngineCommands, IDisposable
 {
     private readonly IModule[] _modules;
+    private readonly SharedPort? _sharedPort;
     private readonly OverdueScripts? _overdueScripts;
     private bool _clockStarted;
 
@@ -82,6 +83,8 @@ public sealed class Node : INode, IEngineCommands, IDisposable
         IModule[] cluster = Cluster is null ? [] : [Cluster, Durable!, SlotMigrations!, Calls!, CrossShard!];
         if (SingleShard is not null) cluster = [.. cluster, SingleShard];
         if (OneServer is not null) cluster = [.. cluster, OneServer];
+        if (Cluster is not null && options.PrimaryPortShared)
+            cluster = [.. cluster, _sharedPort = new SharedPort(State, Cluster, Listeners)];
         _modules =
         [
             Tls, Listeners, Web, Serving.Cron, Shutdown, .. cluster, Storage.Persistence, Storage.Aof, Replication, Serving.KeyWaits,
@@ -202,7 +205,8 @@ public sealed class Node : INode, IEngineCommands, IDisposable
     public void ListenerOpened(StepTime now, Listener listener, string? error)
     {
         Begin(now);
-        Listeners.Opened(listener, error);
+        if (listener.IsShared) _sharedPort!.Opened(listener, error);
+        else Listeners.Opened(listener, error);
     }
 
     /// <inheritdoc/>

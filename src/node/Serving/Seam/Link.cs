@@ -171,6 +171,9 @@ public sealed class Listener
     /// <summary>Whether this is <c>primary-port</c>, whose clients may be relayed to another node.</summary>
     public bool LeadsToPrimary { get; init; }
 
+    /// <summary>Whether other nodes may listen at the same address and port. Each gets some of the connections.</summary>
+    public bool IsShared { get; init; }
+
     /// <summary>Whether <see cref="At"/> is the path of a Unix socket.</summary>
     public bool IsUnix { get; init; }
 
