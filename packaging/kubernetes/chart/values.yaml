@@ -9,6 +9,19 @@ singleShard: false
 # Durable shards lose no acknowledged write: switch them on for data that matters. Every write is synced to disk.
 durable: false
 
+# The Service RELEASE-server, at which the cluster looks like one server to any client.
+oneServer:
+  enabled: true
+  service:
+    # NodePort or LoadBalancer for clients outside Kubernetes. Either needs auth.secret, or tls.secret with client certificates.
+    type: ClusterIP
+    annotations: {}
+    # 0 lets Kubernetes choose.
+    nodePort: 0
+    # Local shows the nodes the addresses of their clients.
+    externalTrafficPolicy: ""
+    loadBalancerSourceRanges: []
+
 image:
   # Without the tag.
   repository: hexad

@@ -8,6 +8,10 @@
 {{ if or .Values.zoneLookup (not (hasKey .Values "zoneLookup")) }}yes{{ end }}
 {{- end -}}
 
+{{- define "hexad.oneServer" -}}
+{{ if dig "enabled" true (default dict .Values.oneServer) }}yes{{ end }}
+{{- end -}}
+
 {{/* The seconds until a new pod is ready. Its address takes a moment to reach the DNS, whose caches may then have the former one. */}}
 {{- define "hexad.readyDelay" -}}
 {{ add 2 (ternary .Values.dnsCacheSeconds 30 (hasKey .Values "dnsCacheSeconds")) }}
@@ -43,6 +47,9 @@ cluster-node-timeout 5000
 cluster-preferred-endpoint-type hostname
 # The job decides which node replicates which.
 cluster-allow-replica-migration no
+{{- if or .Values.singleShard (include "hexad.oneServer" .) }}
+primary-port 6380
+{{- end }}
 metrics-port 9121
 {{- $threads := include "hexad.quantity" (dig "limits" "cpu" 0 (default dict .Values.resources)) | float64 | int | min 8 }}
 {{- if gt $threads 1 }}
@@ -50,7 +57,6 @@ io-threads {{ $threads }}
 {{- end }}
 {{- if .Values.singleShard }}
 cluster-single-shard yes
-primary-port 6380
 sentinel-port 26379
 {{- end }}
 {{- if .Values.tls.secret }}
@@ -264,9 +270,11 @@ spec:
           containerPort: 16379
         - name: metrics
           containerPort: 9121
-        {{- if .Values.singleShard }}
+        {{- if or .Values.singleShard (include "hexad.oneServer" .) }}
         - name: primary
           containerPort: 6380
+        {{- end }}
+        {{- if .Values.singleShard }}
         - name: sentinel
           containerPort: 26379
         {{- end }}
