@@ -23,6 +23,7 @@ public static class SideLoads
         new Dictionary<string, Func<VirtualCluster, ISideLoad>>
         {
             ["search"] = static cluster => new SearchLoad(cluster),
+            [PortTransactions.Name] = static cluster => new PortTransactions(cluster),
         };
 
     /// <summary>Draws each by itself, so that a new one changes only the schedules that get it.</summary>
