@@ -331,8 +331,13 @@ public sealed class InfoReport(Node node) : IInfoSections
         text.Line("cluster_enabled", ShowsCluster);
         if (node is { OneServer: { } port, State.Options.RedeliveryWindowMs: > 0 })
             text.Line("cluster_redelivered_elements", port.RedeliveredCount);
+        if (node.Cluster is { IsStarted: true, Machine.Layout.Stage: >= Hexad.Cluster.ShardStage.Converting })
+            text.Line("cluster_converting", true);
         if (node.SingleShard is null) return;
         text.Line("cluster_single_shard", true);
+        text.Line("cluster_sentinel_lookups", node.State.Statistics.SentinelLookups);
+        text.Line("cluster_unshardable_calls", node.State.Statistics.UnshardableCalls);
+        text.Line("cluster_last_unshardable_call", node.State.Statistics.LastUnshardableCall);
         text.Line("cluster_redelivered_elements", node.SingleShard.Redelivery.Count);
     }
 

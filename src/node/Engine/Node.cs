@@ -37,6 +37,7 @@ namespace Hexad.Engine;
 public sealed class Node : INode, IEngineCommands, IDisposable
 {
     private readonly IModule[] _modules;
+    private readonly ConvertedMember? _converted;
     private readonly SharedPort? _sharedPort;
     private readonly OverdueScripts? _overdueScripts;
     private bool _clockStarted;
@@ -83,6 +84,8 @@ public sealed class Node : INode, IEngineCommands, IDisposable
         IModule[] cluster = Cluster is null ? [] : [Cluster, Durable!, SlotMigrations!, Calls!, CrossShard!];
         if (SingleShard is not null) cluster = [.. cluster, SingleShard];
         if (OneServer is not null) cluster = [.. cluster, OneServer];
+        if (options is { IsSharded: true, PrimaryPort: > 0 })
+            cluster = [.. cluster, _converted = new ConvertedMember(State, Serving, Cluster!)];
         if (Cluster is not null && options.PrimaryPortShared)
             cluster = [.. cluster, _sharedPort = new SharedPort(State, Cluster, Listeners)];
         _modules =
@@ -220,7 +223,8 @@ public sealed class Node : INode, IEngineCommands, IDisposable
     private void Opened(Link link)
     {
         if (link.Owner is { } owner) owner.Opened(link);
-        else if (link.Listener is { LeadsToPrimary: true } && SingleShard is not null) SingleShard.PrimaryPort.Accept(link);
+        else if (link.Listener is { LeadsToPrimary: true } && SingleShard is not null) SingleShard.Connected(link);
+        else if (link.Listener is { LeadsToPrimary: true }) _converted!.Connected(link);
         else if (link.Kind == LinkKind.Sentinel) SingleShard!.Sentinel.Accept(link);
         else if (link.Kind == LinkKind.Client) Serving.Sessions.Accept(link);
         else if (link.Kind == LinkKind.BusInbound) Cluster!.Accepted(link);
@@ -313,6 +317,7 @@ public sealed class Node : INode, IEngineCommands, IDisposable
         // 2. Commands run. A single shard first follows its role and puts jobs back. Clients that wait for keys are served before those
         //    that are queued, which could take their elements. Serving a client queues it.
         SingleShard?.EndBatch();
+        _converted?.EndBatch();
         OneServer?.EndBatch();
         Serving.KeyWaits.Serve();
         Calls?.Run();
@@ -410,6 +415,8 @@ public sealed class Node : INode, IEngineCommands, IDisposable
 
     void IEngineCommands.Run(CommandRow row, ref CommandContext call, Session session)
     {
+        if (SingleShard is not null && session.Transaction is { Next: 0 } queued && row.Name == "exec" && session.IsClient)
+            UnshardableTransactions.Count(queued, State.Statistics);
         if (SingleShard?.RefusalOf(row, session) is { } refusal) call.Reply.Error(refusal);
         else CommandTable.Invoke(row, ref call, session, this);
     }

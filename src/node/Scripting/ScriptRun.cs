@@ -32,6 +32,7 @@ public class ScriptRun(
     private readonly bool _isObeyed = (caller.Flags & (SessionFlags.Primary | SessionFlags.Internal)) != 0;
     private readonly bool _isShortOfMemory = (node.Conditions & (uint)NodeConditions.MemoryLimited) != 0 && serving.Eviction.HasFailed;
     private int _slot = -1;
+    private bool _isUnshardable;
 
     /// <summary>The SHA-1 of the script, or the name of the function.</summary>
     public string Name => request.Name;
@@ -216,6 +217,8 @@ public class ScriptRun(
     private string? ByNode(CommandRow row, in Arguments call)
     {
         if ((caller.Port is not null || caller.IsGuest) && LeavesSlot(row, call)) return BeyondSlot;
+        if (node.Options.ClusterSingleShard && !_isUnshardable && (_isUnshardable = LeavesSlot(row, call)))
+            node.Statistics.CountUnshardable(IsFunction ? "the function" : "the script", Name);
         bool isShortOfMemory = _isShortOfMemory && !HasWritten && (request.Flags & ScriptFlags.AllowOom) == 0;
         if (serving.Dispatcher.RefusalInScript(session, row, call, isShortOfMemory, out int slot) is { } refusal) return refusal;
         if (slot >= 0) serving.SlotUse.Use(slot);

@@ -121,6 +121,15 @@ public sealed class EngineServices(NodeState node, ServingModule serving, Databa
         serving.AccessControl.MayReadAllKeys(serving.Dispatcher.Running?.User, call.Row, call.Arguments);
 
     /// <inheritdoc/>
+    /// <remarks>The stream or the log of a sharded node may be that of a single shard, which is being converted.</remarks>
+    public override bool MayIgnoreSlots(in CommandContext call)
+    {
+        if (call.Db.Expired == ExpiredKeys.Ignore && serving.Dispatcher.Outermost is { IsClient: false }) return true;
+        if (Options.ClusterSingleShard) serving.State.Statistics.CountUnshardable("the command", call.Row.FullName);
+        return base.MayIgnoreSlots(call);
+    }
+
+    /// <inheritdoc/>
     /// <remarks>A reply that exceeds a limit of output must not be sent in part, and a longer one would delay the other clients.</remarks>
     public override bool TryReplyInPlace(in CommandContext call, ReadOnlySpan<byte> value) =>
         call.MayBlock && value.Length <= MaxInPlaceBytes

@@ -22,6 +22,10 @@ public sealed class Statistics(int commandCount)
     // Those of CommandsProcessed that other nodes have sent: streams, acknowledgements and reports.
     private long _nodeCommands;
 
+    private (string Kind, string Name)? _lastUnshardable;
+
+    public long UnshardableCalls;
+    public long SentinelLookups;
     public long ConnectionsReceived;
     public long ConnectionsRejected;
     public long FailedTlsHandshakes;
@@ -92,6 +96,16 @@ public sealed class Statistics(int commandCount)
 
     /// <summary>The running command came from another node.</summary>
     public void CountNodeCommand() => _nodeCommands++;
+
+    /// <summary>The last of <see cref="UnshardableCalls"/>, or an empty text.</summary>
+    public string LastUnshardableCall => _lastUnshardable is var (kind, name) ? $"{kind} {name}" : "";
+
+    /// <summary>A single shard runs a call that <c>primary-port</c> of a sharded cluster would refuse.</summary>
+    public void CountUnshardable(string kind, string name)
+    {
+        UnshardableCalls++;
+        _lastUnshardable = (kind, name);
+    }
 
     /// <summary>All commands since <see cref="ClientCommands"/> had this value came from another node.</summary>
     public void CountAsNodeCommands(long clientCommandsBefore) => _nodeCommands = CommandsProcessed - clientCommandsBefore;

@@ -149,6 +149,9 @@ public abstract class CommandServices(Databases databases, NodeOptions options, 
     /// </summary>
     public abstract bool MayReadAllKeys(in CommandContext call);
 
+    /// <summary>Whether a call may do what a sharded cluster has no way for. A single shard counts such calls.</summary>
+    public virtual bool MayIgnoreSlots(in CommandContext call) => !Databases.Settings.ClusterMode;
+
     /// <summary>Replies with a long string without copying it; false if that is not possible now.</summary>
     public virtual bool TryReplyInPlace(in CommandContext call, ReadOnlySpan<byte> value) => false;
 

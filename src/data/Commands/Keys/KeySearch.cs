@@ -105,7 +105,7 @@ internal static class KeySearch
         Categories = Acl.Keyspace | Acl.Dangerous, Traits = Traits.SwapsDatabases)]
     internal static void SwapDb(ref CommandContext call)
     {
-        if (call.Services.Options.IsSharded)
+        if (!call.Services.MayIgnoreSlots(call))
         {
             call.Reply.Error(ErrorReplies.SwapInCluster);
             return;

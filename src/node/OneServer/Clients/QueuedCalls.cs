@@ -105,15 +105,18 @@ internal sealed class QueuedCalls(OneServerModule port, ServingModule serving, P
         return serving.Transactions.NoPermission(_session, row, call.Words);
     }
 
+    private string? Conflict() => _keyed.Exists(static call => call.Plan.Next is not null)
+        && LookAfterWrite(_keyed.Select(static call => (call.Request, call.Plan.Next is not null))) is { } row
+            ? PortErrors.AfterWrite(row) : null;
+
     // All looks precede all writes. Names count in every database, because of MOVE and COPY; a script may write any key of its slot.
-    private string? Conflict()
+    internal static CommandRow? LookAfterWrite(IEnumerable<(Request Request, bool Looks)> calls)
     {
-        if (!_keyed.Exists(static call => call.Plan.Next is not null)) return null;
         (HashSet<string> names, HashSet<int> slots) = ([], []);
-        foreach ((_, Request request, Plan plan) in _keyed)
+        foreach ((Request request, bool looks) in calls)
         {
-            if (plan.Next is not null && request.Keys.Exists(key => slots.Contains(key.Slot) || names.Contains(key.Identity.Name)))
-                return PortErrors.AfterWrite(request.Row);
+            if (looks && request.Keys.Exists(key => slots.Contains(key.Slot) || names.Contains(key.Identity.Name)))
+                return request.Row;
             foreach (RequestKey key in request.Keys.Where(request.MayWrite))
             {
                 if ((request.Row.Flags & Flags.RunsScript) != 0) slots.Add(key.Slot);
