@@ -28,12 +28,16 @@ internal static class Courier
             IsTriedOnce = !insists,
             TimeoutMs = (int)Math.Clamp(timeoutMs, 1, int.MaxValue),
         };
-        calls.Ask(request.Id.Slot, question, answer => done(answer.Fault switch
+        // A call to a slot ends with the term as unknown. The home knows better, and the rules check the slot themselves.
+        if (request.Verb == Verb.Commit && calls.OwnerOf(request.Id.Slot) is { } home) calls.AskNode(home, question, Answered);
+        else calls.Ask(request.Id.Slot, question, Answered);
+
+        void Answered(Answer answer) => done(answer.Fault switch
         {
             CallFault.None => Reply.Decode(answer.Body),
             CallFault.Refused => Reply.Later($"hash slot {request.Id.Slot} is being moved, or has no primary that serves"),
             CallFault.Error => Reply.Refused(answer.Error!),
             _ => Reply.Unknown($"the primary of hash slot {request.Id.Slot} has not answered"),
-        }));
+        });
     }
 }

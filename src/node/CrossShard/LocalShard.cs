@@ -27,7 +27,9 @@ internal sealed class LocalShard : IShardLinks, IOpenTransactions
     private readonly LockWaits _waits;
     private readonly Participant _rules;
     private (bool IsLeading, long Breaks) _standing;
-    private long _term;
+
+    // Stands for the present term, and gets what comes back after its end.
+    private FormerHome _term;
     private MonotonicMs _nextTick;
 
     public LocalShard(NodeState node, ServingModule serving, CallsModule calls, ShardData data, PartRunner runner)
@@ -35,6 +37,7 @@ internal sealed class LocalShard : IShardLinks, IOpenTransactions
         (_node, _serving, _calls, Data, _runner) = (node, serving, calls, data, runner);
         _waits = new LockWaits(node, serving, Parts.Locks);
         _rules = new Participant(Parts, data, this);
+        _term = NewTerm();
         calls.Handle(Courier.Topic, Receive);
         serving.Sessions.Ended += session => data.Holds.Remove(session.Id);
     }
@@ -49,6 +52,11 @@ internal sealed class LocalShard : IShardLinks, IOpenTransactions
 
     /// <inheritdoc/>
     public bool HasRecords => Parts.Records.Any();
+
+    private long Breaks => _serving.Commit.Gate.EndedTerms + _runner.LostRuns;
+
+    // Within a step, only a long script lets that happen.
+    private bool MayBeReplaced => _standing.Breaks != Breaks;
 
     /// <inheritdoc/>
     public List<byte[]> EncodeRecords() => [.. Parts.Records.Select(static record => record.Encode())];
@@ -135,7 +143,7 @@ internal sealed class LocalShard : IShardLinks, IOpenTransactions
     /// <summary>What is only in memory ends when the node has lost its role, also if it has it again by now.</summary>
     public void FollowRole()
     {
-        (bool, long) standing = (Data.IsLeading, _serving.Commit.Gate.EndedTerms + _runner.LostRuns);
+        (bool, long) standing = (Data.IsLeading, Breaks);
         if (standing == _standing) return;
         _standing = standing;
         EndTerm();
@@ -143,11 +151,12 @@ internal sealed class LocalShard : IShardLinks, IOpenTransactions
 
     void IShardLinks.Send(Request request)
     {
-        long term = _term;
+        FormerHome term = _term;
         Courier.Send(_calls, request, reply =>
         {
             BeginStep();
             if (term == _term) _rules.Answered(request, reply);
+            else term.Answered(request, reply);
             EndStep();
         });
     }
@@ -155,19 +164,20 @@ internal sealed class LocalShard : IShardLinks, IOpenTransactions
     void IShardLinks.Answer(Request request, Reply reply, bool afterCommit)
     {
         var call = (IncomingCall)request.Sender!;
-        bool mayBeReplaced = _standing.Breaks != _serving.Commit.Gate.EndedTerms + _runner.LostRuns;
-        if (afterCommit && mayBeReplaced) call.AnswerAtOnce(Reply.Unknown("a primary has lost its role during a script").Encode());
+        if (afterCommit && MayBeReplaced) call.AnswerAtOnce(Reply.Unknown("a primary has lost its role during a script").Encode());
         else if (afterCommit) call.Answer(reply.Encode());
         else call.AnswerAtOnce(reply.Encode());
     }
 
     void IShardLinks.AwaitCommit(PartId id)
     {
-        long term = _term;
+        FormerHome term = _term;
+        bool isStored = !MayBeReplaced;
         _calls.WhenCommitted(hasPassed =>
         {
             FollowRole();
             if (term == _term) _rules.Committed(id, hasPassed && Data.Serves(id.Slot));
+            else term.Committed(id, hasPassed && isStored);
         });
     }
 
@@ -221,9 +231,18 @@ internal sealed class LocalShard : IShardLinks, IOpenTransactions
 
     private void EndTerm()
     {
-        _term++;
         Data.Holds.Clear();
-        _rules.EndTerm();
+        _rules.EndTerm(_term);
+        // The part that is running has lost its data, and nothing will come back for it.
+        if (_runner.Running is not null) _term.GiveUp();
+        _term = NewTerm();
+    }
+
+    private FormerHome NewTerm()
+    {
+        FormerHome? term = null;
+        return term = new FormerHome(request => Courier.Send(_calls, request, reply => term!.Answered(request, reply)),
+            static (request, reply) => ((IncomingCall)request.Sender!).AnswerAtOnce(reply.Encode()));
     }
 
     // Only force takes a slot that a record names: a takeover, or SETSLOT on another node.

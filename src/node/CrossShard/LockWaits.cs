@@ -60,7 +60,8 @@ internal sealed class LockWaits : ISlotLocks
     {
         bool movesSlot = ReferenceEquals(row, _setSlot);
         if (!MayWait(session, row) || (movesSlot ? !DelaysMove(call) : LockAgainst(session, row, call, effective) is null)) return false;
-        bool hasWaited = _resumed.TryGetValue(session, out Waiter earlier);
+        // Only SETSLOT is resumed before its turn. After a claim, this is the next call of the session.
+        bool hasWaited = _resumed.TryGetValue(session, out Waiter earlier) && earlier.Claim is null && movesSlot;
         if (earlier.IsOverdue) return false;
         Claim? claim = movesSlot ? null : Claim.OfCall(session, [.. _read.Except(_written)], [.. _written]);
         if (claim is not null) _locks.Enqueue(claim);

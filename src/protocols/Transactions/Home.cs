@@ -14,6 +14,23 @@ internal sealed class Home(OpenParts parts, IShardData data, IShardLinks links)
 {
     private const int TellAgainMs = 20;
 
+    public static Request News(OpenPart part, Verb verb, int slot) =>
+        new(verb, part.Id with { Slot = slot }, []) { FromSlot = part.Id.Slot };
+
+    /// <summary>Notes that a shard has said "yes" or "done", if it has.</summary>
+    public static void Note(OpenPart part, Request request, Reply reply)
+    {
+        if (reply.Verdict != Verdict.Yes) return;
+        part.Open.Remove(request.Id.Slot);
+        if (reply.Results is [var result] && part.Request is { } whole) part.Results[whole.IndexOf(request.Id.Slot)] = result;
+    }
+
+    public static Reply OutcomeOf(OpenPart part) =>
+        Array.IndexOf(part.Results, null) >= 0 ? Reply.Unknown("the replies of a shard were lost")
+        : part.Results.Length > 1 && part.Results.Sum(static result => (long)result!.Length) > Reply.MaxResultBytes
+            ? Reply.Unknown($"its replies have more than {Reply.MaxResultBytes >> 20} MB")
+            : new Reply(Verdict.Yes, part.Results!);
+
     /// <summary>Its own part is locked and checked.</summary>
     public void Begin(OpenPart part, Request request)
     {
@@ -37,12 +54,7 @@ internal sealed class Home(OpenParts parts, IShardData data, IShardLinks links)
     public void Answered(OpenPart part, Request request, Reply reply)
     {
         if (part.Stage != (request.Verb == Verb.Run ? Stage.Decided : Stage.Noted)) return;
-        if (reply.Verdict == Verdict.Yes)
-        {
-            part.Open.Remove(request.Id.Slot);
-            if (reply.Results is [var result] && part.Request is { } whole) part.Results[whole.IndexOf(request.Id.Slot)] = result;
-        }
-
+        Note(part, request, reply);
         if (request.Verb == Verb.Run)
         {
             if (--part.Unanswered == 0) EndRound(part);
@@ -77,15 +89,16 @@ internal sealed class Home(OpenParts parts, IShardData data, IShardLinks links)
         }
 
         part.Unanswered = part.Open.Count;
-        foreach (int slot in part.Open) Tell(part, Verb.Run, slot);
+        foreach (int slot in part.Open) links.Send(News(part, Verb.Run, slot));
     }
 
     private void Decide(OpenPart part)
     {
         (Request request, Part own) = (part.Request!, part.Part!);
-        if (own.Writes && !data.CanWrite)
+        bool serves = data.Serves(own.Slot) || !parts.Obeys(TransactionRule.OwnSlots);
+        if (!serves || (own.Writes && !data.CanWrite))
         {
-            Abort(part, Participant.Paused);
+            Abort(part, serves ? Participant.Paused : Participant.NotServed);
             return;
         }
 
@@ -109,12 +122,9 @@ internal sealed class Home(OpenParts parts, IShardData data, IShardLinks links)
     {
         parts.Remove(part);
         foreach (Part other in part.Request!.Parts)
-            if (other.Slot != part.Id.Slot && other.Writes) Tell(part, Verb.Abort, other.Slot);
+            if (other.Slot != part.Id.Slot && other.Writes) links.Send(News(part, Verb.Abort, other.Slot));
         links.Answer(part.Request, refusal, afterCommit: false);
     }
-
-    private void Tell(OpenPart part, Verb verb, int slot) =>
-        links.Send(new Request(verb, part.Id with { Slot = slot }, []) { FromSlot = part.Id.Slot });
 
     private void EndRound(OpenPart part)
     {
@@ -127,10 +137,4 @@ internal sealed class Home(OpenParts parts, IShardData data, IShardLinks links)
         parts.Remove(part);
         data.Store(new RecordChange(part.Id, null));
     }
-
-    private static Reply OutcomeOf(OpenPart part) =>
-        Array.IndexOf(part.Results, null) >= 0 ? Reply.Unknown("the replies of a shard were lost")
-        : part.Results.Length > 1 && part.Results.Sum(static result => (long)result!.Length) > Reply.MaxResultBytes
-            ? Reply.Unknown($"its replies have more than {Reply.MaxResultBytes >> 20} MB")
-            : new Reply(Verdict.Yes, part.Results!);
 }

@@ -15,10 +15,11 @@ public sealed class Participant(OpenParts parts, IShardData data, IShardLinks li
 {
     private const int InquireEveryMs = 200;
 
-    private static readonly Reply NotServed = Reply.Later("a hash slot is being moved, or has no primary that serves");
     private static readonly Reply LockLost = Reply.Later("a lock has ended before the other shards had answered");
 
     private readonly Home _home = new(parts, data, links);
+
+    internal static Reply NotServed { get; } = Reply.Later("a hash slot is being moved, or has no primary that serves");
 
     internal static Reply Paused { get; } = Reply.Later("writes are paused");
 
@@ -75,10 +76,15 @@ public sealed class Participant(OpenParts parts, IShardData data, IShardLinks li
     }
 
     /// <summary>Notes and locks end with the term. Their requests have not run, and their senders may try again.</summary>
-    public void EndTerm()
+    public void EndTerm(FormerHome former)
     {
         foreach (OpenPart part in parts.All)
-            if (part.Request is { } request) Refuse(request, part.Stage == Stage.Decided ? Reply.Unknown(NotServed.Reason) : NotServed);
+        {
+            if (part.Request is not { } request) continue;
+            if (part.Stage == Stage.Decided) former.Adopt(part);
+            else Refuse(request, NotServed);
+        }
+
         parts.Reset([.. parts.Records]);
     }
 

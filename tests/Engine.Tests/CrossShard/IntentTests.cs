@@ -34,6 +34,50 @@ public sealed class IntentTests
     }
 
     [Theory]
+    [InlineData(0, true)]
+    [InlineData(1, true)]
+    [InlineData(0, false)]
+    [InlineData(1, false)]
+    public void A_planned_failover_at_any_step_is_only_a_pause(int shard, bool isDurable)
+    {
+        var scene = new TransactionScene(replicas: 1, isDurable);
+        for (int i = 0; i < 12; i++)
+        {
+            NetHost successor = scene[shard + (i % 2 == 0 ? 3 : 0)];
+            Result[] results = [scene.Begin("INCR {b}", "INCR {c}"), scene.Begin("INCR {b}", "INCR {c}"), scene.Begin("DEL {c}x")];
+            scene.Net.Run(i);
+            Assert.Equal(Ok, scene.Cluster.Ask(successor, "CLUSTER FAILOVER"));
+            Assert.All(results, result => Assert.Matches(@"^(:\d+)( \1)?$", scene.Await(result)));
+            scene.Net.Run(6000);
+            Assert.False(successor.Node.IsReplica);
+        }
+
+        Assert.Equal("$2 24 $2 24", scene.Run("GET {b}", "GET {c}"));
+    }
+
+    [Fact]
+    public void A_home_that_has_handed_over_still_passes_on_the_replies()
+    {
+        var scene = new TransactionScene(replicas: 1, isDurable: true);
+        Result result = scene.StallDecided(200, "INCR {b}", "INCR {c}");
+        Assert.Equal(Ok, scene.Ask(3, "CLUSTER FAILOVER"));
+        scene.Cluster.Until(() => scene[0].Node.IsReplica);
+        Assert.Null(result.Text);
+        Assert.Equal(":1 :1", scene.Await(result));
+    }
+
+    [Fact]
+    public void The_successor_of_a_primary_that_hangs_is_told_without_a_timeout()
+    {
+        var scene = new TransactionScene(replicas: 1, isDurable: true, static options => options.ClusterNodeTimeoutMs = 15_000);
+        Result result = scene.StallDecided(200, "INCR {b}", "INCR {c}");
+        scene[1].IsFrozen = true;
+        scene.Cluster.OwnerOf(SlotC);
+        scene.Net.Run(1500);
+        Assert.Equal(":1 :1", result.Text);
+    }
+
+    [Theory]
     [InlineData("SAVE", false, true)]
     [InlineData("PING", true, true)]
     [InlineData("BGREWRITEAOF", true, true)]
