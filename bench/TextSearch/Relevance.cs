@@ -9,7 +9,7 @@ namespace Hexad.TextSearchBench;
 
 /// <summary>
 /// The NPL collection of Vaswani and Cameron (National Physical Laboratory), in the TREC format in which PyTerrier has it:
-/// corpus/doc-text.trec, query-text.trec and qrels. The words of a query are joined by OR, and the server drops the stop words.
+/// corpus/doc-text.trec, query-text.trec and qrels. The distinct words of a query are joined by OR, and the server drops the stop words.
 /// </summary>
 internal static class Relevance
 {
@@ -25,7 +25,7 @@ internal static class Relevance
             File.ReadLines(Path.Combine(folder, "qrels")).Select(line => line.Split(' ')).ToLookup(row => row[0], row => row[2]);
         string[][] calls = [.. queries.Select(query => new[]
         {
-            "FT.SEARCH", "i", string.Join('|', Regex.Matches(query.Text, @"\w+")), "NOCONTENT", "WITHSCORES", "DIALECT", "2",
+            "FT.SEARCH", "i", string.Join('|', Regex.Matches(query.Text, @"\w+").DistinctBy(word => word.Value)), "NOCONTENT", "WITHSCORES", "DIALECT", "2",
         })];
         using SearchServer one = Member(given), a = Member(given), b = Member(given), c = Member(given);
         string[][] alone = Search([one], documents, calls), spread = Search([a, b, c], documents, calls);

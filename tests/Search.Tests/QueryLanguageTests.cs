@@ -30,6 +30,8 @@ public sealed class QueryLanguageTests : IDisposable
     [InlineData("@x:red", "", "Unknown field at offset 0 near x")]
     [InlineData("@n:{a}", "", "Expected a TAG field at offset 0 near n")]
     [InlineData("@g:{a-b}", "Syntax error at offset 5 near a", "Syntax error at offset 5 near a")]
+    [InlineData("@t:apple=>{$weight:2} re*", "1 2", "1 2")]
+    [InlineData("@g:(@n:[0 9])", "1", "Syntax error at offset 4 near n")]
     [InlineData("(*)", "Syntax error at offset 1 near ", "1 2 3")]
     public void The_dialects_differ_as_documented(string query, string inFirst, string inSecond) =>
         Assert.Equal((inFirst, inSecond), (_keys.Find(query, "DIALECT 1"), _keys.Find(query)));
@@ -94,6 +96,17 @@ public sealed class QueryLanguageTests : IDisposable
             Assert.False(run.Step(ref one));
             return run;
         }
+    }
+
+    [Fact]
+    public void A_result_that_stops_matching_while_the_query_yields_is_not_shown()
+    {
+        SearchPart found = _keys.Search(_keys.Request("red"), null, () =>
+        {
+            _keys.Write("HSET", "1", "t", "blue");
+            _keys.Write("HSET", "2", "u", "dark red");
+        });
+        Assert.Equal((1, "2"), (found.Total, Assert.Single(IndexedKeys.KeysOf(found))));
     }
 
     [Fact]

@@ -29,14 +29,14 @@ public sealed class IndexSaver : IDisposable
     private const int Format = 1;
 
     private readonly SearchIndex _index;
-    private readonly DocumentSet _changed = new();
+    private readonly DocumentSet _changed;
     private readonly IEnumerator<byte[]> _parts;
     private long _checksum;
 
     public IndexSaver(SearchIndex index)
     {
         _index = index;
-        index.ChangeLogs.Add(_changed);
+        _changed = index.BeginChangeLog();
         _parts = Parts().GetEnumerator();
     }
 
@@ -45,7 +45,7 @@ public sealed class IndexSaver : IDisposable
 
     public void Dispose()
     {
-        _index.ChangeLogs.Remove(_changed);
+        _index.EndChangeLog(_changed);
         _parts.Dispose();
     }
 

@@ -54,6 +54,7 @@ public sealed class SearchIndex
     private readonly DocumentReader _written;
     private readonly DocumentReader _lookedUp;
     private readonly FieldValues _lookedUpValues = new();
+    private readonly List<DocumentSet> _changeLogs = [];
     private DocumentFilter? _filter;
     private ulong _textRules;
 
@@ -106,8 +107,8 @@ public sealed class SearchIndex
 
     internal ulong Seed { get; set; }
 
-    /// <summary>For each snapshot in progress, the documents that have changed since its start.</summary>
-    internal List<DocumentSet> ChangeLogs { get; } = [];
+    /// <summary>A bit for each dialect that a query has had.</summary>
+    internal int UsedDialects { get; set; }
 
     /// <summary>Takes a definition with more fields or synonyms. A document gets them with its next <see cref="Update"/>.</summary>
     public void Redefine(IndexDefinition definition)
@@ -246,6 +247,15 @@ public sealed class SearchIndex
         return $"{Documents.Count}:{Documents.TotalLength}:{sum:x16}";
     }
 
+    /// <summary>A set that gets the documents which change from now on.</summary>
+    internal DocumentSet BeginChangeLog()
+    {
+        _changeLogs.Add(new DocumentSet());
+        return _changeLogs[^1];
+    }
+
+    internal void EndChangeLog(DocumentSet log) => _changeLogs.Remove(log);
+
     private static ulong HashOf(string text, ulong seed) => XxHash3.HashToUInt64(MemoryMarshal.AsBytes(text.AsSpan()), (long)seed);
 
     // Reads all fields, and checks those that have changed, before anything is indexed.
@@ -332,6 +342,6 @@ public sealed class SearchIndex
     private void NoteChange(int document)
     {
         Version++;
-        foreach (DocumentSet changed in ChangeLogs) changed.Add(document);
+        foreach (DocumentSet changed in _changeLogs) changed.Add(document);
     }
 }

@@ -19,6 +19,8 @@ internal sealed class TagIndex(SearchIndex index, IndexMemory memory, FieldDefin
 
     public override void Add(int document, FieldValues values)
     {
+        // A saved index may list tags for a document without a fingerprint.
+        Tags.Remove(document);
         for (int i = 0, count = values.ItemCount; i < count; i++)
         {
             ReadOnlySpan<byte> text = values.ItemText(i);

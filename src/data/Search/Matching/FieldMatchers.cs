@@ -76,7 +76,9 @@ internal sealed class RangeMatcher : SetMatcher
 
     public override void Arrange(long candidates)
     {
-        if (Estimate <= candidates / 4) _picked = new PickedDocuments(Plan.Index.Documents.End);
+        // A bitmap for each of thousands of clauses would take too much memory.
+        const int MaxBitmaps = 64;
+        if (Estimate <= candidates / (Plan.Clauses.Count <= MaxBitmaps ? 4 : 2048)) _picked = new PickedDocuments(Plan.Index.Documents.End);
     }
 
     public override bool Prepare(ref SliceBudget budget)

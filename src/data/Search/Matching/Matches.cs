@@ -104,15 +104,20 @@ public sealed class Matches(SearchIndex index, Query query, SearchScope scope, T
         _plan.Epoch++;
     }
 
+    /// <summary>After the last batch: whether a result has been neither removed nor changed so that it no longer matches.</summary>
+    internal bool StillMatches(int document, ref SliceBudget budget)
+    {
+        if (!_plan.Changed.Has(document)) return true;
+        bool matches = index.Documents.IsLive(document) && MatchAgain(document);
+        Spend(ref budget);
+        return matches;
+    }
+
     /// <summary>Scores one result again, and returns a line for its score and one for each part of it.</summary>
     internal List<string> Explain(int document)
     {
         List<string> lines = _plan.Explanation = [];
-        _plan.Epoch++;
-        _plan.Window.MoveTo(document, 64);
-        _candidates = default;
-        _candidates.Add(document - _plan.Window.Start);
-        Match();
+        MatchAgain(document);
         Collect();
         _plan.Explanation = null;
         (float score, int length, int maxFrequency) = index.Documents.Weights[document];
@@ -203,6 +208,16 @@ public sealed class Matches(SearchIndex index, Query query, SearchScope scope, T
         _only?.Narrow(ref _candidates, window);
         Match();
         return true;
+    }
+
+    private bool MatchAgain(int document)
+    {
+        _plan.Epoch++;
+        _plan.Window.MoveTo(document, 64);
+        _candidates = default;
+        _candidates.Add(document - _plan.Window.Start);
+        Match();
+        return !_found.IsEmpty;
     }
 
     private void Match()

@@ -51,6 +51,8 @@ internal sealed class QueryPlan(SearchIndex index, Query query, SearchScope scop
     /// <summary>Whether the index has changed since the matchers were made.</summary>
     public bool HasChanged { get; private set; }
 
+    public DocumentSet Changed { get; } = index.BeginChangeLog();
+
     public bool IsWithinSlots { get; private set; }
 
     public string? Error { get; private set; }
@@ -65,6 +67,7 @@ internal sealed class QueryPlan(SearchIndex index, Query query, SearchScope scop
         if (_root is not null && _version == index.Version) return true;
         (_version, HasChanged, IsWithinSlots) = (index.Version, _root is not null, index.Documents.IsWithin(scope.Slots));
         Epoch++;
+        index.UsedDialects |= 1 << query.Options.Dialect;
         _root ??= Build(query.Root, scores, isNegated: false);
         return true;
     }
@@ -103,6 +106,7 @@ internal sealed class QueryPlan(SearchIndex index, Query query, SearchScope scop
         if (_isDisposed) return;
         _isDisposed = true;
         foreach (Matcher clause in Clauses) (clause as SearchMatcher)?.Dispose();
+        index.EndChangeLog(Changed);
         index.Documents.Unpin(_pin);
         index.Settings.Return(Window);
     }

@@ -77,7 +77,7 @@ internal sealed class QueryParser(IndexDefinition index, QueryLexer tokens, Quer
     {
         Token next = tokens.Current;
         char mark = tokens.MarkOf(next);
-        if (next.Kind == TokenKind.Arrow) return tokens.MarkOf(tokens.Following) == '{';
+        if (next.Kind == TokenKind.Arrow) return tokens.MarkOf(tokens.Following) == '{' && (tokens.IsFirstDialect || owner != Owner.Field);
         if (mark == '|') return tokens.IsFirstDialect ? owner != Owner.Or : owner == Owner.None;
         if (next.Kind < TokenKind.Field && mark is not ('(' or '-' or '~' or '%')) return false;
         if (owner is Owner.None or Owner.And) return owner == Owner.None;
@@ -178,10 +178,12 @@ internal sealed class QueryParser(IndexDefinition index, QueryLexer tokens, Quer
         if (tokens.Current.Kind == TokenKind.Comparison) return _clauses.ParseComparison(name);
         if (tokens.MarkOf(tokens.Following) is '{' or '[' && tokens.Accept(':')) return _clauses.ParseClause(name);
         if (!tokens.Sees(':') && !tokens.Sees('|')) return tokens.FailSyntax();
-        UInt128 fields = BitOf(name);
-        while (tokens.Accept('|')) fields |= BitOf(tokens.Expect(tokens.Current.Kind == TokenKind.Number ? TokenKind.Number : TokenKind.Word));
+        List<Token> names = [name];
+        while (tokens.Accept('|')) names.Add(tokens.Expect(tokens.Current.Kind == TokenKind.Number ? TokenKind.Number : TokenKind.Word));
         tokens.Expect(':');
         QueryNode? inner = ParseExpression(Owner.Field, isText: !tokens.IsFirstDialect);
+        UInt128 fields = 0;
+        foreach (Token one in names) fields |= BitOf(one);
         inner?.TextFields &= fields;
         return inner;
     }

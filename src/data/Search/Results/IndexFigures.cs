@@ -20,6 +20,10 @@ internal enum Figure
     SortBytes,
     Uses,
     Cursors,
+    Dialect1,
+    Dialect2,
+    Dialect3,
+    Dialect4,
     IndexingShards,
 }
 
@@ -64,6 +68,7 @@ public sealed class IndexFigures
             [Figure.SortBytes] = index.SortMemory.Bytes,
         };
         (figures[Figure.Documents], figures[Figure.Words]) = index.Documents.TotalsOf(scope.Slots);
+        for (int i = 0; i < 4; i++) figures[Figure.Dialect1 + i] = index.UsedDialects >> (i + 1) & 1;
         figures._failures.Add(Visible(index.Failures, scope));
         foreach (IndexedField field in index.Fields)
         {

@@ -32,11 +32,11 @@ public static class InfoReply
         ("percent_indexed", figures.PercentIndexed),
         ("number_of_uses", figures.Uses),
         ("cleaning", 0L),
-        ("gc_stats", Zeros(0.0, "bytes_collected", "total_ms_run", "total_cycles", "average_cycle_time_ms", "last_run_time_ms",
+        ("gc_stats", Zeros("bytes_collected", "total_ms_run", "total_cycles", "average_cycle_time_ms", "last_run_time_ms",
             "gc_numeric_trees_missed", "gc_blocks_denied")),
         ("cursor_stats", MapOf([("global_idle", figures.Cursors), ("global_total", figures.Cursors), ("index_total", figures.Cursors)])),
         ("stopwords_list", index.StopWords is null ? null : ListOf(index.StopWords, word => word)),
-        ("dialect_stats", Zeros(0L, "dialect_1", "dialect_2", "dialect_3", "dialect_4")),
+        ("dialect_stats", MapOf([.. Enumerable.Range(0, 4).Select(i => ($"dialect_{i + 1}", Math.Min(1, figures[Figure.Dialect1 + i])))])),
         ("Index Errors", MapOf([.. Describe(figures.Failures), ("background indexing status", "OK")])),
         ("field statistics", ListOf(index.Fields.Index(), field =>
             MapOf([("identifier", field.Item.Path), ("attribute", field.Item.Name), ("Index Errors", Describe(figures.FailuresOf(field.Index)))]))),
@@ -54,7 +54,7 @@ public static class InfoReply
         ("offset_vectors_sz_mb", 0.0),
         ("doc_table_size_mb", figures[Figure.TableBytes] / Megabyte),
         ("sortable_values_size_mb", figures[Figure.SortBytes] / Megabyte),
-        .. Zeros(0.0, "key_table_size_mb", "tag_overhead_sz_mb", "text_overhead_sz_mb"),
+        .. Zeros("key_table_size_mb", "tag_overhead_sz_mb", "text_overhead_sz_mb"),
         ("total_index_memory_sz_mb", figures.Bytes / Megabyte),
         ("geoshapes_sz_mb", figures[Figure.ShapeBytes] / Megabyte),
         ("records_per_doc_avg", Ratio(figures[Figure.Records], figures.DocumentCount)),
@@ -98,7 +98,7 @@ public static class InfoReply
 
     private static double Ratio(double sum, long count) => count == 0 ? 0 : sum / count;
 
-    private static Pairs Zeros(object? zero, params string[] names) => [.. names.Select(name => (name, zero))];
+    private static Pairs Zeros(params string[] names) => [.. names.Select(name => (name, 0.0))];
 
     private static List<object> ListOf<T>(IEnumerable<T> items, Func<T, object> describe) => [.. items.Select(describe)];
 

@@ -40,9 +40,9 @@ public sealed class SearchRun(SearchIndex index, SearchRequest request, SearchSc
         if (request.Options.Profiles && Result.Profiles.Count == 0) Result.Profiles.Add(_matches.Profile());
         while (_best.Count > 0 && Error is null)
         {
-            long bytes = Load(_best.TakeWorst());
+            long bytes = Load(_best.TakeWorst(), ref budget);
             _loadedBytes += bytes;
-            if (!budget.Spend(1 + (int)(bytes / 1024))) return false;
+            if (!budget.Spend(1 + (int)(bytes / 1024) + (request.Returned?.Count ?? 0) / 8)) return false;
         }
 
         Result.Hits.Reverse();
@@ -110,14 +110,14 @@ public sealed class SearchRun(SearchIndex index, SearchRequest request, SearchSc
         _best.Offer(new(new(rank, text, request.Query.Nearest is null ? 0 : _matches.DistanceOf(0, document)), score, document));
 
     // Returns the bytes of the result.
-    private long Load(in Candidate candidate)
+    private long Load(in Candidate candidate, ref SliceBudget budget)
     {
         ReadOnlySpan<byte> key = index.Documents.KeyOf(candidate.Document);
         // A key that is deleted while the results are loaded moves later ones forward, but no earlier one back.
         bool isShown = !IsAlone || _best.Count >= request.Offset;
         bool isRead = isShown && (request.HasContent || request.HasPayloads);
         if (isRead) _loader ??= new ContentLoader(index, request, _matches);
-        if (!index.Documents.IsLive(candidate.Document) || (isRead && _loader!.ReadsKeys && !index.Reader.Open(key)))
+        if (!_matches.StillMatches(candidate.Document, ref budget) || (isRead && _loader!.ReadsKeys && !index.Reader.Open(key)))
         {
             Result.Total--;
             return 0;
