@@ -24,7 +24,7 @@ public enum SearchScorer : byte
 public sealed partial class NodeOptions
 {
     [Option("search-timeout", 10_000, Live = true,
-        Help = "Milliseconds that a query without TIMEOUT may take, including its wait for an index that is being built. 0 means no limit.")]
+        Help = "Milliseconds that a query without TIMEOUT may take, with its wait for an index that is being built. 0 means no limit.")]
     public partial int SearchTimeoutMs { get; set; }
 
     [Option("search-on-timeout", SearchTimeoutPolicy.Auto, Live = true,

@@ -92,7 +92,9 @@ public abstract class KeyObserver
         Detach();
     }
 
-    /// <summary>A key is new, or its value or its expiration time may have changed. The same state can be reported more than once.</summary>
+    /// <summary>
+    /// A key is new, or its value or its expiration time may have changed. The same state can be reported more than once.
+    /// </summary>
     protected internal abstract void Changed(EntryRef entry);
 
     /// <summary>A key is removed or overwritten; its value can still be read. It may never have been reported as changed.</summary>

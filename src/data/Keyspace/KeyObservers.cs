@@ -5,7 +5,9 @@ using Hexad.Structures;
 
 namespace Hexad.Keyspace;
 
-/// <summary>The observers of one <see cref="TableSet"/>. It is a field of the set, so that a write reaches the mask with one load.</summary>
+/// <summary>
+/// The observers of one <see cref="TableSet"/>. It is a field of the set, so that a write reaches the mask with one load.
+/// </summary>
 internal struct KeyObservers(TableSet set)
 {
     private KeyObserver[] _all = [];

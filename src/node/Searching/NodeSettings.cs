@@ -21,7 +21,8 @@ internal sealed class NodeSettings(NodeOptions options)
         }
     }
 
-    public static TaggedWriter Write(TaggedWriter writer, SearchSettings settings) => writer.List(ValuesOf(settings), value => writer.Number(value));
+    public static TaggedWriter Write(TaggedWriter writer, SearchSettings settings) =>
+        writer.List(ValuesOf(settings), value => writer.Number(value));
 
     public SearchSettings Read(TaggedReader reader)
     {

@@ -30,7 +30,8 @@ internal sealed class ReadableKeys
 
     /// <summary>Null if every key may be read.</summary>
     public KeyFilter? Filter =>
-        _selectors is null || _selectors.Exists(static selector => selector.AllowsReadingAllKeys) ? null : key => Allow(key, KeyAccess.Read);
+        _selectors is null || _selectors.Exists(static selector => selector.AllowsReadingAllKeys) ? null
+        : key => Allow(key, KeyAccess.Read);
 
     /// <summary>As Redis: whether the user may read each prefix of an index, taken as a key.</summary>
     public bool Cover(IndexDefinition index) =>

@@ -3,7 +3,9 @@ using Hexad.Core;
 
 namespace Hexad.Searching;
 
-/// <summary>The errors and warnings of the node's side of search. Those without a code are as in Redis, since libraries look for them.</summary>
+/// <summary>
+/// The errors and warnings of the node's side of search. Those without a code are as in Redis, since libraries look for them.
+/// </summary>
 internal static class SearchErrors
 {
     public const string IndexExists = "Index already exists";

@@ -77,7 +77,8 @@ public sealed class SearchModule : IModule, IMemoryUser, IDisposable
         foreach (LiveIndex live in Indexes.All)
         {
             Indexes.Build(live);
-            if (live.WasUsed || (Node.Conditions & (uint)NodeConditions.Replica) != 0) (live.WasUsed, live.UsedAt) = (false, Node.Now.Monotonic);
+            if (live.WasUsed || (Node.Conditions & (uint)NodeConditions.Replica) != 0)
+                (live.WasUsed, live.UsedAt) = (false, Node.Now.Monotonic);
             if (HasExpired(live, Node.Now.Monotonic - live.UsedAt)) idle = live;
         }
 
@@ -113,12 +114,12 @@ public sealed class SearchModule : IModule, IMemoryUser, IDisposable
     }
 
     /// <summary>Runs a command of <see cref="CatalogChange"/>.</summary>
-    internal void Change(ref CommandContext call, Session session, bool deletesDocuments = false)
+    internal void Change(ref CommandContext call, Session session, ChangeKind kind, bool deletesDocuments = false)
     {
         call.Propagation.Nothing();
         if (CallerOf(ref call, session) is not { } caller) return;
         if (deletesDocuments) DropWithDocuments(caller, SearchCall.Of(call));
-        else Change(caller, SearchCall.Of(call));
+        else Change(caller, kind, SearchCall.Of(call));
         caller.WaitUnlessEnded();
     }
 
@@ -139,15 +140,15 @@ public sealed class SearchModule : IModule, IMemoryUser, IDisposable
         return null;
     }
 
-    private void Change(Caller caller, SearchCall call)
+    private void Change(Caller caller, ChangeKind kind, SearchCall call)
     {
         if (Cluster is not null && caller.MayWait)
         {
-            Cluster.Change(caller, call);
+            Cluster.Change(caller, kind, call);
             return;
         }
 
-        var change = new CatalogChange(Definitions.Current, call, caller.Session?.User);
+        var change = new CatalogChange(Definitions.Current, kind, call, caller.Session?.User);
         if (change.Error is { } error)
         {
             caller.Fail(error);
@@ -155,18 +156,19 @@ public sealed class SearchModule : IModule, IMemoryUser, IDisposable
         }
 
         // The deletions of documents are propagated one by one.
-        bool drops = change.Entries is [{ Kind: EntryKind.Index, IsDropped: true }, ..];
-        Definitions.Overwrite(change.Entries, drops ? ["FT.DROPINDEX"u8.ToArray(), call.Arguments[1], "_FORCEKEEPDOCS"u8.ToArray()] : call.Arguments);
-        caller.EndWrite(reply => CatalogChange.Reply(reply, call.Row, change.Entries.Count));
+        Definitions.Overwrite(change.Entries,
+            kind == ChangeKind.Drop ? ["FT.DROPINDEX"u8.ToArray(), call.Arguments[1], "_FORCEKEEPDOCS"u8.ToArray()] : call.Arguments);
+        caller.EndWrite(reply => CatalogChange.Reply(reply, kind, change.Entries.Count));
     }
 
     private void DropWithDocuments(Caller caller, SearchCall call) =>
-        new Coordination(this, caller, call, _ => Change(caller, call)).Begin(Definitions.Current);
+        new Coordination(this, caller, call, _ => Change(caller, ChangeKind.Drop, call)).Begin(Definitions.Current);
 
     // TEMPORARY: the owner of slot 0 asks all shards whether the index has been idle there too.
     private void Expire(LiveIndex live)
     {
-        if (_expiring is { HasEnded: false } || _calls?.Serves(0) == false || Definitions.IsPaused || Definitions.Refusal is not null) return;
+        if (_expiring is { HasEnded: false } || _calls?.Serves(0) == false || Definitions.IsPaused || Definitions.Refusal is not null)
+            return;
         Caller caller = _expiring = new Caller(Serving, null, null, mayWait: true);
         byte[][] arguments = [[], LosslessUtf8.GetBytes(live.Entry.Name)];
         new Coordination(this, caller, new SearchCall(Node.Commands["ft.info"u8], arguments), info =>

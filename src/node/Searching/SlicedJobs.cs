@@ -17,7 +17,9 @@ internal enum JobState
 
 internal delegate JobState SlicedJob(ref SliceBudget budget);
 
-/// <summary>Work that takes more than one slice. The jobs take turns, and share one slice in each iteration however many they are.</summary>
+/// <summary>
+/// Work that takes more than one slice. The jobs take turns, and share one slice in each iteration however many they are.
+/// </summary>
 internal sealed class SlicedJobs(NodeState node, ServingModule serving)
 {
     private const int SliceUs = 1000, PollMs = 5;

@@ -26,7 +26,9 @@ public interface IStoredIndexes
     /// <summary>Forgets everything, and propagates nothing.</summary>
     void Clear();
 
-    /// <summary>Forgets everything, also in the log: a node that leaves its cluster must not take definitions or marks to another.</summary>
+    /// <summary>
+    /// Forgets everything, also in the log: a node that leaves its cluster must not take definitions or marks to another.
+    /// </summary>
     void Reset();
 }
 

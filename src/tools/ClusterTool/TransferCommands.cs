@@ -96,6 +96,8 @@ public sealed class TransferCommands(ClusterRequest request, ClusterLog log)
             log.Warn($"*** Not imported: {InfoText.KeyCount(info, database, "keys")} keys in DB {database}. Only DB 0 is imported.");
         if (InfoText.Number(info, "number_of_libraries") is > 0 and var libraries)
             log.Warn($"*** Not imported: {libraries} function libraries. Load them on every master with FUNCTION LOAD.");
+        if (InfoText.Number(info, "search_number_of_indexes") is > 0 and var indexes)
+            log.Warn($"*** Not imported: the definitions of {indexes} search indexes. Create them with FT.CREATE.");
     }
 
     /// <summary>

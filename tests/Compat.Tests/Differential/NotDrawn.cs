@@ -17,6 +17,11 @@ internal static class NotDrawn
         ("Changes the cluster for the episodes that follow",
             "CLUSTER BUMPEPOCH, CLUSTER FLUSHSLOT, CLUSTER FLUSHSLOTS, CLUSTER RESET HARD, CLUSTER RESET SOFT"),
         ("Needs Valkey in cluster mode", "CLUSTER REPLICATE NO, CLUSTER REPLICATE ONE, CLUSTER SETSLOT TIMEOUT"),
+        ("The servers at hand lack the module of search",
+            "FT._DEFINITIONS, FT._LIST, FT._MERGE, FT._RESTOREIFNX, FT.ALIASADD, FT.ALIASDEL, FT.ALIASLIST, FT.ALIASUPDATE, "
+            + "FT.ALTER, FT.CONFIG, FT.CREATE, FT.DICTADD, FT.DICTDEL, FT.DICTDUMP, FT.DROP, FT.DROPINDEX, FT.EXPLAIN, "
+            + "FT.EXPLAINCLI, FT.INFO, FT.PROFILE, FT.SEARCH, FT.SYNDUMP, FT.SYNUPDATE, FT.TAGVALS, "
+            + "FT.CONFIG GET, FT.CONFIG HELP, FT.CONFIG SET"),
         ("Ends the server", "SHUTDOWN SAFE, SHUTDOWN FAILOVER"),
         ("The servers at hand lack the module; JsonCommandTests has its recorded replies",
             "JSON.ARRAPPEND, JSON.ARRINDEX, JSON.ARRINSERT, JSON.ARRLEN, JSON.ARRPOP, JSON.ARRTRIM, JSON.CLEAR, JSON.DEBUG, JSON.DEL, "

@@ -25,7 +25,8 @@ public sealed class ClusterSearchTests
         for (int i = 0; i < Documents; i++) family.Run(single, Document(i));
         string[] queries =
         [
-            "FT.SEARCH i word1|other2 WITHSCORES LIMIT 3 20", "FT.SEARCH i word* SORTBY n DESC", "FT.SEARCH i *", "FT.TAGVALS i g", "FT._LIST",
+            "FT.SEARCH i word1|other2 WITHSCORES LIMIT 3 20", "FT.SEARCH i word* SORTBY n DESC", "FT.SEARCH i *",
+            "FT.TAGVALS i g", "FT._LIST",
             "FT.SEARCH i (", "FT.SEARCH j *",
         ];
         foreach (string query in queries)

@@ -19,7 +19,8 @@ public sealed class StoredSearchTests
         + "FT.CREATE all PREFIX 2 p q LANGUAGE german LANGUAGE_FIELD l SCORE 0.5 SCORE_FIELD s PAYLOAD_FIELD y NOFREQS TEMPORARY 9999 "
         + "STOPWORDS 2 der die SCHEMA t AS text TEXT WEIGHT 2 NOSTEM PHONETIC dm:en WITHSUFFIXTRIE SORTABLE UNF "
         + "g TAG SEPARATOR | CASESENSITIVE INDEXEMPTY INDEXMISSING n NUMERIC SORTABLE NOINDEX e GEO "
-        + "f VECTOR FLAT 6 TYPE FLOAT64 DIM 3 DISTANCE_METRIC IP h VECTOR HNSW 10 TYPE FLOAT16 DIM 4 DISTANCE_METRIC COSINE M 7 EF_RUNTIME 9";
+        + "f VECTOR FLAT 6 TYPE FLOAT64 DIM 3 DISTANCE_METRIC IP "
+        + "h VECTOR HNSW 10 TYPE FLOAT16 DIM 4 DISTANCE_METRIC COSINE M 7 EF_RUNTIME 9";
 
     private readonly Family _family = new();
 
@@ -145,7 +146,8 @@ public sealed class StoredSearchTests
         Assert.EndsWith("DIM 2 DISTANCE_METRIC L2 M 5 EF_CONSTRUCTION 100 EF_RUNTIME 20 EPSILON 0.5", Run(host, "FT._DEFINITIONS"));
     }
 
-    private string StateOf(NetHost host) => $"{Run(host, "FT._DEFINITIONS")} {Run(host, "FT.SEARCH a crimson WITHSCORES")} {Run(host, "DBSIZE")}";
+    private string StateOf(NetHost host) =>
+        $"{Run(host, "FT._DEFINITIONS")} {Run(host, "FT.SEARCH a crimson WITHSCORES")} {Run(host, "DBSIZE")}";
 
     private string Run(NetHost host, string lines)
     {

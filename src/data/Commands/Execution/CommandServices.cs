@@ -139,7 +139,9 @@ public abstract class CommandServices(Databases databases, NodeOptions options, 
     /// </summary>
     public abstract void DatabaseChanged(Database? db);
 
-    /// <summary>Raised by FLUSHALL, and by FLUSHDB in database 0. Unlike a load or SWAPDB, they also drop the definitions of search.</summary>
+    /// <summary>
+    /// Raised by FLUSHALL, and by FLUSHDB in database 0. Unlike a load or SWAPDB, they also drop the definitions of search.
+    /// </summary>
     public event Action? FirstDatabaseEmptied;
 
     internal void ReportFirstDatabaseEmptied() => FirstDatabaseEmptied?.Invoke();

@@ -18,14 +18,15 @@ public static class DefinitionCommands
     public static void Create(ref CommandContext call, Session session, SearchModule search)
     {
         if (call.Db.Index != 0) call.Reply.Error(SearchErrors.OtherDatabase);
-        else search.Change(ref call, session);
+        else search.Change(ref call, session, ChangeKind.Create);
     }
 
     [Command("FT.ALTER", arity: -6, Adds, Group.Module, since: "8.0.0",
         syntax: "index [SKIPINITIALSCAN] SCHEMA action:{ADD field} definition+",
         Summary = "Adds fields to an index.",
         Complexity = "O(1), and O(N) in the background for N keys.", Categories = Acl.Search, Traits = Traits.Coordinates)]
-    public static void Alter(ref CommandContext call, Session session, SearchModule search) => search.Change(ref call, session);
+    public static void Alter(ref CommandContext call, Session session, SearchModule search) =>
+        search.Change(ref call, session, ChangeKind.Alter);
 
     [Command("FT.DROPINDEX", arity: -2, Removes, Group.Module, since: "8.0.0", syntax: "index [DD]",
         Summary = "Removes an index, and with DD the keys of its documents.",
@@ -42,37 +43,44 @@ public static class DefinitionCommands
     [Command("FT.ALIASADD", arity: 3, Adds, Group.Module, since: "8.0.0", syntax: "alias index",
         Summary = "Adds another name for an index.",
         Complexity = "O(1)", Categories = Acl.Search, Traits = Traits.Coordinates)]
-    public static void AddAlias(ref CommandContext call, Session session, SearchModule search) => search.Change(ref call, session);
+    public static void AddAlias(ref CommandContext call, Session session, SearchModule search) =>
+        search.Change(ref call, session, ChangeKind.AddAlias);
 
     [Command("FT.ALIASUPDATE", arity: 3, Adds, Group.Module, since: "8.0.0", syntax: "alias index",
         Summary = "Adds an alias, or moves it to another index.",
         Complexity = "O(1)", Categories = Acl.Search, Traits = Traits.Coordinates)]
-    public static void UpdateAlias(ref CommandContext call, Session session, SearchModule search) => search.Change(ref call, session);
+    public static void UpdateAlias(ref CommandContext call, Session session, SearchModule search) =>
+        search.Change(ref call, session, ChangeKind.UpdateAlias);
 
     [Command("FT.ALIASDEL", arity: 2, Removes, Group.Module, since: "8.0.0", syntax: "alias",
         Summary = "Removes an alias.",
         Complexity = "O(1)", Categories = Acl.Search, Traits = Traits.Coordinates)]
-    public static void DeleteAlias(ref CommandContext call, Session session, SearchModule search) => search.Change(ref call, session);
+    public static void DeleteAlias(ref CommandContext call, Session session, SearchModule search) =>
+        search.Change(ref call, session, ChangeKind.DeleteAlias);
 
     [Command("FT.SYNUPDATE", arity: -4, Adds, Group.Module, since: "8.0.0", syntax: "index group [SKIPINITIALSCAN] term+",
         Summary = "Adds terms to a group of synonyms.",
         Complexity = "O(1), and O(N) in the background for N keys.", Categories = Acl.Search, Traits = Traits.Coordinates)]
-    public static void UpdateSynonyms(ref CommandContext call, Session session, SearchModule search) => search.Change(ref call, session);
+    public static void UpdateSynonyms(ref CommandContext call, Session session, SearchModule search) =>
+        search.Change(ref call, session, ChangeKind.AddSynonyms);
 
     [Command("FT.DICTADD", arity: -3, Adds, Group.Module, since: "8.0.0", syntax: "dictionary term+",
         Summary = "Adds terms to a dictionary for FT.SPELLCHECK.",
         Complexity = "O(N) where N is the number of terms.", Categories = Acl.Search, Traits = Traits.Coordinates)]
-    public static void AddTerms(ref CommandContext call, Session session, SearchModule search) => search.Change(ref call, session);
+    public static void AddTerms(ref CommandContext call, Session session, SearchModule search) =>
+        search.Change(ref call, session, ChangeKind.AddTerms);
 
     [Command("FT.DICTDEL", arity: -3, Removes, Group.Module, since: "8.0.0", syntax: "dictionary term+",
         Summary = "Removes terms from a dictionary.",
         Complexity = "O(N) where N is the number of terms.", Categories = Acl.Search, Traits = Traits.Coordinates)]
-    public static void DeleteTerms(ref CommandContext call, Session session, SearchModule search) => search.Change(ref call, session);
+    public static void DeleteTerms(ref CommandContext call, Session session, SearchModule search) =>
+        search.Change(ref call, session, ChangeKind.DeleteTerms);
 
     [Command("FT._RESTOREIFNX", arity: 4, Adds, Group.Module, since: "8.0.0", syntax: "SCHEMA version:integer payload",
         Summary = "Creates an index from the definition that Redis sends in a slot migration.",
         Complexity = "O(1), and O(N) in the background for N keys.", Categories = Acl.Search, Traits = Traits.Coordinates)]
-    public static void Restore(ref CommandContext call, Session session, SearchModule search) => search.Change(ref call, session);
+    public static void Restore(ref CommandContext call, Session session, SearchModule search) =>
+        search.Change(ref call, session, ChangeKind.Restore);
 
     [Command("FT._MERGE", arity: 2, Removes | Flags.Admin | Flags.NoScript, Group.Module, since: "8.0.0", syntax: "payload",
         Summary = "Stores definitions with their versions on this shard, or with an empty payload forgets all. Replication uses it.",
@@ -91,9 +99,9 @@ public static class DefinitionCommands
     private static void Drop(ref CommandContext call, Session session, SearchModule search, ReadOnlySpan<byte> other, bool deletesByDefault)
     {
         if (call.Count > 3) call.Reply.Error(ErrorReplies.WrongArity(call.Row.Name));
-        else if (call.Count == 2 || call[2].IsEmpty) search.Change(ref call, session, deletesByDefault);
-        else if (call.IsKeyword(2, other)) search.Change(ref call, session, !deletesByDefault);
-        else if (call.IsKeyword(2, "_FORCEKEEPDOCS"u8)) search.Change(ref call, session);
+        else if (call.Count == 2 || call[2].IsEmpty) search.Change(ref call, session, ChangeKind.Drop, deletesByDefault);
+        else if (call.IsKeyword(2, other)) search.Change(ref call, session, ChangeKind.Drop, !deletesByDefault);
+        else if (call.IsKeyword(2, "_FORCEKEEPDOCS"u8)) search.Change(ref call, session, ChangeKind.Drop);
         else call.Reply.Error(SearchErrors.UnknownArgument(call[2].ToArray()));
     }
 }

@@ -22,7 +22,7 @@ public static class SearchConfigCommands
     ];
 
     [Command("FT.CONFIG|GET", arity: 3, Configures, Group.Module, since: "8.0.0", syntax: "option", Categories = Acl.Search,
-        Summary = "Returns an option of search, or all for *.", Complexity = "O(1)")]
+        Summary = "Returns an option of search, or all of them.", Complexity = "O(1)")]
     public static void Get(ref CommandContext call, Session session, NodeState node)
     {
         (string Name, string Option)[] found = call[2].SequenceEqual("*"u8) ? Names : Find(call[2]);

@@ -2,13 +2,18 @@ using System;
 using System.Collections.Generic;
 using System.Linq;
 using System.Text;
-using Hexad.Commands;
 using Hexad.Core;
 using Hexad.Search;
 using Hexad.Serving;
 using Hexad.Wire.Resp;
 
 namespace Hexad.Searching;
+
+/// <summary>The changes of definitions. Messages have these numbers.</summary>
+internal enum ChangeKind
+{
+    Create, Restore, Alter, Drop, AddSynonyms, AddAlias, UpdateAlias, DeleteAlias, AddTerms, DeleteTerms,
+}
 
 /// <summary>What a command would change in a catalog. It changes nothing itself.</summary>
 internal sealed class CatalogChange
@@ -29,24 +34,25 @@ internal sealed class CatalogChange
     private readonly bool _isLenient;
 
     /// <param name="catalog">The definitions.</param>
-    /// <param name="request">The call, which has the arity of its command.</param>
+    /// <param name="kind">What the command does.</param>
+    /// <param name="request">The call, with a name at least.</param>
     /// <param name="user">Who calls; null for the node itself.</param>
-    public CatalogChange(Catalog catalog, SearchCall request, SessionUser? user)
+    public CatalogChange(Catalog catalog, ChangeKind kind, SearchCall request, SessionUser? user)
     {
         (_catalog, _arguments, _rights) = (catalog, request.Arguments, new ReadableKeys(user, request));
         _isLenient = Text(0).Contains("IF", StringComparison.OrdinalIgnoreCase);
-        Error = request.Row.Name switch
+        Error = kind switch
         {
-            "ft.create" => Create(),
-            "ft._restoreifnx" => Restore(),
-            "ft.alter" => WithIndex(1, Alter),
-            "ft.dropindex" or "ft.drop" => _isLenient && catalog.Resolve(Text(1)) is null ? null : WithIndex(1, Drop),
-            "ft.synupdate" => WithIndex(1, AddSynonyms),
-            "ft.aliasadd" => WithIndex(2, index => SetAlias(index, replaces: false)),
-            "ft.aliasupdate" => WithIndex(2, index => SetAlias(index, replaces: true)),
-            "ft.aliasdel" => DropAlias(),
-            "ft.dictadd" => ChangeTerms(adds: true),
-            "ft.dictdel" => ChangeTerms(adds: false),
+            ChangeKind.Create => Create(),
+            ChangeKind.Restore when _arguments.Count > 3 => Restore(),
+            ChangeKind.Alter => WithIndex(1, Alter),
+            ChangeKind.Drop => _isLenient && catalog.Resolve(Text(1)) is null ? null : WithIndex(1, Drop),
+            ChangeKind.AddSynonyms when _arguments.Count > 3 => WithIndex(1, AddSynonyms),
+            ChangeKind.AddAlias when _arguments.Count > 2 => WithIndex(2, index => SetAlias(index, replaces: false)),
+            ChangeKind.UpdateAlias when _arguments.Count > 2 => WithIndex(2, index => SetAlias(index, replaces: true)),
+            ChangeKind.DeleteAlias => DropAlias(),
+            ChangeKind.AddTerms => ChangeTerms(adds: true),
+            ChangeKind.DeleteTerms => ChangeTerms(adds: false),
             _ => SearchErrors.BadMessage,
         };
         long addedBytes = Entries.Sum(static entry => entry.IsDropped ? 0 : entry.Bytes);
@@ -59,9 +65,9 @@ internal sealed class CatalogChange
     public List<CatalogEntry> Entries { get; } = [];
 
     /// <summary>The reply to a change of this many entries.</summary>
-    public static void Reply(ReplyWriter reply, CommandRow row, int entryCount)
+    public static void Reply(ReplyWriter reply, ChangeKind kind, int entryCount)
     {
-        if (row.Name is "ft.dictadd" or "ft.dictdel") reply.Integer(entryCount);
+        if (kind is ChangeKind.AddTerms or ChangeKind.DeleteTerms) reply.Integer(entryCount);
         else reply.Ok();
     }
 

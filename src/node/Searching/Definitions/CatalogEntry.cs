@@ -103,7 +103,8 @@ internal sealed record CatalogEntry(EntryKind Kind, string Name, string Term = "
         var reader = new TaggedReader(Value);
         (List<byte[]> arguments, bool skipsScan) = (reader.Arguments(), reader.Flag());
         List<Synonym> synonyms = reader.List(() => new Synonym(reader.Text(), reader.Text()));
-        if (!reader.IsDone || arguments.Count == 0 || DefinitionParser.Create(arguments, out IndexDefinition? read) is not null) return null;
+        if (!reader.IsDone || arguments.Count == 0 || DefinitionParser.Create(arguments, out IndexDefinition? read) is not null)
+            return null;
         return read!.Name == Name ? this with { Definition = read with { Synonyms = synonyms }, SkipsScan = skipsScan } : null;
     }
 }

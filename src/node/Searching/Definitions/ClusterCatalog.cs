@@ -37,7 +37,8 @@ internal sealed class ClusterCatalog
         calls.Handle(MergeTopic, incoming => WhenWritable(incoming, ServeMerge));
     }
 
-    private bool IsPrimary => _calls.Myself.IsPrimary && (_module.Node.Conditions & (uint)(NodeConditions.Replica | NodeConditions.Loading)) == 0;
+    private bool IsPrimary =>
+        _calls.Myself.IsPrimary && (_module.Node.Conditions & (uint)(NodeConditions.Replica | NodeConditions.Loading)) == 0;
 
     /// <summary>Finds the newest state of all definitions.</summary>
     public void Gather(Action<Catalog> then, Action<string> failed) => Compare(forChange: false, (whole, _) => then(whole), failed);
@@ -47,9 +48,10 @@ internal sealed class ClusterCatalog
         Compare(forChange, (whole, lacking) => Spread(lacking, () => then(whole), failed), failed);
 
     /// <summary>Runs a command that changes definitions. It goes on if its client leaves.</summary>
-    public void Change(Caller caller, SearchCall call)
+    public void Change(Caller caller, ChangeKind kind, SearchCall call)
     {
-        var question = new Question(ChangeTopic, call.Write().ToArray()) { Client = caller.Session, AllowsMoving = true };
+        byte[] body = call.Write().Number((int)kind).ToArray();
+        var question = new Question(ChangeTopic, body) { Client = caller.Session, AllowsMoving = true };
         Level(_ => _calls.Ask(DecidingSlot, question, Decided), caller.Fail, forChange: true);
 
         void Decided(Answer answer)
@@ -60,7 +62,7 @@ internal sealed class ClusterCatalog
                 return;
             }
 
-            Spread(entries, () => caller.EndWrite(reply => CatalogChange.Reply(reply, call.Row, entries.Count)),
+            Spread(entries, () => caller.EndWrite(reply => CatalogChange.Reply(reply, kind, entries.Count)),
                 error => caller.Fail(SearchErrors.NotSpread(error)));
         }
     }
@@ -112,7 +114,8 @@ internal sealed class ClusterCatalog
             then(whole, all.Count == 1 ? [] : [.. whole.Entries.Where(entry => all.Exists(catalog => catalog!.Lacks(entry)))]);
         });
 
-        Catalog? CatalogOf(Answer answer) => answer.Body.Length == 0 ? own : EntriesOf(answer) is { } read ? Catalog.Empty.Merge(read) : null;
+        Catalog? CatalogOf(Answer answer) =>
+            answer.Body.Length == 0 ? own : EntriesOf(answer) is { } read ? Catalog.Empty.Merge(read) : null;
     }
 
     private void Spread(List<CatalogEntry> entries, Action then, Action<string> failed)
@@ -125,7 +128,7 @@ internal sealed class ClusterCatalog
 
         var question = new Question(MergeTopic, CatalogEntry.Encode(entries)) { IsRepeatable = true, AllowsMoving = true };
         // A primary without slots may be about to get some. If this does not reach it, a comparison will.
-        foreach (ClusterNode empty in _calls.Nodes.Where(static node => (IsPeer(node) || node.IsMyself) && node is { IsPrimary: true, ServesSlots: false }))
+        foreach (ClusterNode empty in _calls.Nodes.Where(static node => node is { IsPrimary: true, ServesSlots: false, IsMissing: false }))
             _calls.AskNode(empty, question, static _ => { });
         _calls.AskAll(question, answers =>
         {
@@ -158,8 +161,9 @@ internal sealed class ClusterCatalog
 
     private void ServeChange(IncomingCall incoming)
     {
-        SearchCall? call = SearchCall.Read(new TaggedReader(incoming.Body), _module.Node);
-        CatalogChange? change = call is null ? null : new CatalogChange(_own.Current, call, incoming.User);
+        var reader = new TaggedReader(incoming.Body);
+        (SearchCall? call, var kind) = (SearchCall.Read(reader, _module.Node), (ChangeKind)reader.UpTo());
+        CatalogChange? change = call is null || !reader.IsDone ? null : new CatalogChange(_own.Current, kind, call, incoming.User);
         if (change is not { Error: null })
         {
             incoming.Fail(change?.Error ?? SearchErrors.BadMessage);

@@ -30,7 +30,10 @@ internal static class RedisIndexFormat
 
     /// <summary>Flags that are set unless the index has the option.</summary>
     public static (int Bit, IndexOptions Option)[] StoredParts =>
-        [(0x01, IndexOptions.NoOffsets), (0x02, IndexOptions.NoFields), (0x10, IndexOptions.NoFrequencies), (0x40, IndexOptions.NoHighlight)];
+    [
+        (0x01, IndexOptions.NoOffsets), (0x02, IndexOptions.NoFields), (0x10, IndexOptions.NoFrequencies),
+        (0x40, IndexOptions.NoHighlight),
+    ];
 
     public static (int Bit, FieldOptions Option)[] FieldBits =>
     [

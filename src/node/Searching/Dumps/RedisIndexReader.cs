@@ -8,7 +8,9 @@ using static Hexad.Searching.RedisIndexFormat;
 
 namespace Hexad.Searching;
 
-/// <summary>Reads definitions in <see cref="RedisIndexFormat"/>. Each passes the parser of FT.CREATE, so a file can define nothing else.</summary>
+/// <summary>
+/// Reads definitions in <see cref="RedisIndexFormat"/>. Each passes the parser of FT.CREATE, so a file can define nothing else.
+/// </summary>
 internal static class RedisIndexReader
 {
     private const string Damaged = "Bad data format: the definitions of search are damaged";
@@ -31,7 +33,7 @@ internal static class RedisIndexReader
     public static string? ReadIndex(TaggedReader reader, long version, List<CatalogEntry> entries)
     {
         if (version is < OldestVersion or > NewestVersion)
-            return $"Search indexes of version {version} are not supported, only {OldestVersion} to {NewestVersion} (RediSearch 2.8 to 8.10)";
+            return $"Search indexes of version {version} are not supported, only {OldestVersion} to {NewestVersion}";
         (string name, long flags) = (reader.Text(), reader.Number());
         var read = new IndexDefinition
         {
@@ -75,7 +77,8 @@ internal static class RedisIndexReader
     // Each shard of Redis has them in another order.
     private static List<Synonym> ReadSynonyms(TaggedReader reader) =>
     [
-        .. reader.List(() => (Term: reader.Text(), Groups: reader.List(reader.Text))).OrderBy(static one => one.Term, StringComparer.Ordinal)
+        .. reader.List(() => (Term: reader.Text(), Groups: reader.List(reader.Text)))
+            .OrderBy(static one => one.Term, StringComparer.Ordinal)
             .SelectMany(static one => one.Groups.Select(group => new Synonym(one.Term, group))),
     ];
 

@@ -44,7 +44,8 @@ internal static class RedisIndexWriter
         writer.Text(index.Name).Number(FlagsOf(index)).List(index.Fields, field =>
         {
             int options = FieldBits.Sum(known => field.Options.HasFlag(known.Option) ? known.Bit : 0);
-            writer.Text(field.Name).OptionalText(field.Path == field.Name ? null : field.Path).Number(1 << Array.IndexOf(Types, field.Type));
+            writer.Text(field.Name).OptionalText(field.Path == field.Name ? null : field.Path)
+                .Number(1 << Array.IndexOf(Types, field.Type));
             writer.Number(field.Phonetic is null ? options : options | Phonetic);
             writer.Number(field.Options.HasFlag(FieldOptions.Sortable) ? sortables++ : -1);
             if (field.Type == FieldType.Text)

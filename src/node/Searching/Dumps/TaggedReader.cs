@@ -6,7 +6,9 @@ using Hexad.Structures;
 
 namespace Hexad.Searching;
 
-/// <summary>Reads what <see cref="TaggedWriter"/> or a module has written. After a fault all values are empty, so a caller asks once.</summary>
+/// <summary>
+/// Reads what <see cref="TaggedWriter"/> or a module has written. After a fault all values are empty, so a caller asks once.
+/// </summary>
 internal sealed class TaggedReader(byte[] bytes)
 {
     private int _position;

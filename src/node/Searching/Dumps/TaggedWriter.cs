@@ -7,7 +7,9 @@ using Hexad.Structures;
 
 namespace Hexad.Searching;
 
-/// <summary>Writes values as modules do in RDB files, each after its <see cref="ModuleTag"/>. Messages between nodes use the same form.</summary>
+/// <summary>
+/// Writes values as modules do in RDB files, each after its <see cref="ModuleTag"/>. Messages between nodes use the same form.
+/// </summary>
 internal sealed class TaggedWriter
 {
     private readonly ArrayBufferWriter<byte> _bytes = new();

@@ -7,7 +7,9 @@ using Hexad.Structures;
 
 namespace Hexad.Searching;
 
-/// <summary>The indexes of a node: makes, builds and frees them. While data is loaded they observe nothing, and catch up afterwards.</summary>
+/// <summary>
+/// The indexes of a node: makes, builds and frees them. While data is loaded they observe nothing, and catch up afterwards.
+/// </summary>
 internal sealed class LiveIndexes(NodeState node, ServingModule serving, SlicedJobs jobs, NodeSettings settings)
 {
     private readonly Dictionary<string, LiveIndex> _byName = [];

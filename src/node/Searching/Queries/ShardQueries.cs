@@ -26,7 +26,9 @@ internal sealed class ShardResults
     public List<string> Warnings { get; } = [];
 }
 
-/// <summary>Both ends of a query between nodes. An answer passes the commit point of its shard; an empty one says "other definition".</summary>
+/// <summary>
+/// Both ends of a query between nodes. An answer passes the commit point of its shard; an empty one says "other definition".
+/// </summary>
 internal sealed class ShardQueries
 {
     private const string Topic = "ft.query";
@@ -109,7 +111,8 @@ internal sealed class ShardQueries
     {
         if (SearchCall.Read(reader, _module.Node) is not { } call) return null;
         var request = new ShardRequest(
-            call, reader.Number(), _module.Settings.Read(reader), new TimeLimit(_module.Node, reader.UpTo(), reader.Flag()), reader.Flag(), null);
+            call, reader.Number(), _module.Settings.Read(reader), new TimeLimit(_module.Node, reader.UpTo(), reader.Flag()),
+            reader.Flag(), null);
         byte[] statistics = reader.Bytes();
         if (statistics.Length > 0) request = request with { Statistics = TextStatistics.FromBytes(statistics) };
         return reader.IsDone && (statistics.Length == 0 || request.Statistics is not null) ? request : null;

@@ -36,6 +36,7 @@ internal static partial class ObservedState
         foreach (Dictionary<string, object?> library in ((object?[])ReplyTree.Parse(client.Run("FUNCTION LIST WITHCODE"))!)
             .Cast<Dictionary<string, object?>>())
             state[$"library {library["library_name"]}"] = (string)library["library_code"]!;
+        state["search"] = RandomIndexes.StateOf(host.Node.Search);
         client.Leave();
         return state;
     }

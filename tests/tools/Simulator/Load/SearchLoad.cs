@@ -52,7 +52,8 @@ public sealed class SearchLoad : ISideLoad
     {
         if (!await _cluster.World.Timeline.Until(IsSettled, _cluster.AuditBoundUs, VirtualCluster.LookEveryUs))
         {
-            _cluster.Verdict.Violated("The definitions of search differ, or a build does not end: " + string.Join("; ", Running.Select(seat =>
+            _cluster.Verdict.Violated("The definitions of search differ, or a build does not end: " + string.Join("; ",
+                Running.Select(seat =>
                 $"{seat.Name} {ModuleOf(seat).Definitions.Current.Digest:x} {string.Join(',', ModuleOf(seat).Figures.Shown)}")));
             return;
         }
@@ -62,13 +63,15 @@ public sealed class SearchLoad : ISideLoad
         Catalog catalog = ModuleOf(Running.First()).Definitions.Current;
         foreach ((string name, bool exists) in _exists.Where(known => known.Value != catalog.Resolve(known.Key) is not null).ToList())
         {
-            if (lapseUs == long.MaxValue) _cluster.Verdict.Violated($"The index {name} {(exists ? "is lost" : "has come back")}", "Defined");
+            if (lapseUs == long.MaxValue)
+                _cluster.Verdict.Violated($"The index {name} {(exists ? "is lost" : "has come back")}", "Defined");
             _exists.Remove(name);
         }
 
         foreach (NodeSeat seat in Running) CompareWithNew(seat);
         if (lapseUs != long.MaxValue)
-            _stored.RemoveWhere(key => Owner(key) is not { } seat || !ModuleOf(seat).Node.Databases[0].PeekRaw(Encoding.ASCII.GetBytes(key)).Found);
+            _stored.RemoveWhere(key => Owner(key) is not { } seat
+                || !ModuleOf(seat).Node.Databases[0].PeekRaw(Encoding.ASCII.GetBytes(key)).Found);
         _misses.Clear();
         _restUs = _cluster.World.NowUs;
     }
@@ -150,7 +153,8 @@ public sealed class SearchLoad : ISideLoad
             if (words.Distinct().Count() != words.Length)
                 _cluster.Verdict.Violated($"A search at {seat.Name} has found a key twice: {text}", "Twice");
             if (expected.Except(unchanged).ToList() is [_, ..] missing)
-                _misses.Add((_cluster.World.NowUs, $"A search at {seat.Name} at {_cluster.World.NowUs} us lacks {string.Join(' ', missing)}"));
+                _misses.Add((_cluster.World.NowUs,
+                    $"A search at {seat.Name} at {_cluster.World.NowUs} us lacks {string.Join(' ', missing)}"));
         });
     }
 
@@ -166,7 +170,8 @@ public sealed class SearchLoad : ISideLoad
             SearchIndex anew = module.Indexes.NewIndex(live.Index.Definition);
             for (int i = 0; i < keys.Count; i++) anew.Update(keys[i]);
             if (anew.Digest() != live.Index.Digest())
-                _cluster.Verdict.Violated($"The index {live.Entry.Name} of {seat.Name} is {live.Index.Digest()}, a new one {anew.Digest()}");
+                _cluster.Verdict.Violated(
+                    $"The index {live.Entry.Name} of {seat.Name} is {live.Index.Digest()}, a new one {anew.Digest()}");
             SliceBudget budget = SliceBudget.Unlimited;
             anew.FreeSlice(ref budget);
         }

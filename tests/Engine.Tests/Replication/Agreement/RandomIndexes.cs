@@ -1,0 +1,45 @@
+using System;
+using System.Linq;
+using System.Text;
+using Hexad.Core;
+using Hexad.RandomCalls;
+using Hexad.Search;
+using Hexad.Searching;
+using Hexad.Structures;
+
+namespace Hexad.Engine.Tests.Replication.Agreement;
+
+/// <summary>Indexes over the hashes and JSON documents of <see cref="RandomWrites"/>, and changes of their definitions.</summary>
+internal sealed class RandomIndexes(SeededRandom random)
+{
+    private const string OfHashes = "h SCHEMA a TEXT b TAG INDEXMISSING c TEXT SORTABLE";
+
+    private static readonly string[] Changes =
+    [
+        "FT.CREATE " + OfHashes, "FT.CREATE " + OfHashes, "FT.CREATE j ON JSON SCHEMA $..a AS a TAG", "FT.ALTER h SCHEMA ADD 1 TAG",
+        "FT.ALIASADD x h", "FT.ALIASUPDATE x j", "FT.ALIASDEL x", "FT.SYNUPDATE h g a b", "FT.DICTADD w a b", "FT.DICTDEL w a",
+        "FT.DROPINDEX x", "FT.DROP j",
+    ];
+
+    /// <summary>The definitions, and the contents of each index when it has caught up.</summary>
+    public static string StateOf(SearchModule search)
+    {
+        SliceBudget budget = SliceBudget.Unlimited;
+        search.Indexes.Refresh();
+        foreach (LiveIndex live in search.Indexes.All) live.CatchUp(ref budget);
+        return search.Definitions.Current.Digest + string.Concat(
+            search.Indexes.All.Select(static live => $" {live.Entry.Name}={live.Index.Digest()}").Order(StringComparer.Ordinal));
+    }
+
+    public void Change(RandomWrites writes)
+    {
+        for (int i = 0; i < 3; i++) writes.Send(random.Pick(Changes).Split(' '));
+        if (!random.Percent(20)) return;
+        DefinitionParser.Create([.. OfHashes.Split(' ').Select(Encoding.ASCII.GetBytes)], out IndexDefinition? index);
+        CatalogEntry[] entries = [CatalogEntry.OfIndex(index!, skipsScan: false) with { Version = random.Below(9) }];
+        // The record begins with two numbers.
+        byte[] ofRedis = RedisIndexWriter.Records(Catalog.Empty.Merge(entries)).First().Body[4..];
+        if (random.Percent(50)) writes.Send("FT._MERGE", Encoding.Latin1.GetString(CatalogEntry.Encode(entries)));
+        else writes.Send("FT._RESTOREIFNX", "SCHEMA", "23", Encoding.Latin1.GetString(ofRedis));
+    }
+}
