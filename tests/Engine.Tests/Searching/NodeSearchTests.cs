@@ -1,5 +1,6 @@
 using System;
 using System.Linq;
+using System.Text;
 using Hexad.Engine.Tests.Cluster;
 using Hexad.Engine.Tests.Replication;
 using Xunit;
@@ -66,7 +67,7 @@ public sealed class NodeSearchTests
         _family.Net.RunUntil(() => _host.Node.Search.Jobs.Count == 0, 5000);
         Assert.Equal("500", Flat(waiting.Read()));
         Assert.Contains("indexing 0 percent_indexed 1", Run("FT.INFO i"));
-        Assert.Equal(0, _host.Node.Search.Jobs.Count);
+        Assert.Contains(Count, Run("SLOWLOG GET"));
     }
 
     [Theory]
@@ -140,6 +141,22 @@ public sealed class NodeSearchTests
     public void The_error_for_a_missing_index_has_the_text_that_each_library_looks_for() =>
         Assert.All(["Unknown index name", "Unknown Index name", "i: no such index", "Index not found: i"],
             text => Assert.Contains(text, Run("FT.INFO i")));
+
+    [Fact]
+    public void The_metrics_and_the_dashboard_show_each_index()
+    {
+        NetHost host = _family.Add(7002, static options => options.MetricsPort = 9002);
+        foreach (string line in (string[])["FT.CREATE <i> SCHEMA n NUMERIC", "HSET a n 1", "HSET b n x"]) _family.Run(host, line);
+        Assert.Contains("hexad_search_index_documents{index=\"<i>\"} 1\n", Page("metrics"));
+        Assert.Matches("""name":"<i>","on":"hashes","documents":1,"bytes":[1-9]\d+,"percent":100,"failures":1}""", Page("status.json"));
+
+        string Page(string path)
+        {
+            NetClient browser = host.ConnectToWeb();
+            browser.Send(Encoding.ASCII.GetBytes($"GET /{path} HTTP/1.1\r\nHost: localhost\r\n\r\n"));
+            return browser.ReadAll();
+        }
+    }
 
     [Fact]
     public void A_command_that_is_renamed_away_has_no_other_name() => Assert.StartsWith("-ERR unknown command", _family.Run(

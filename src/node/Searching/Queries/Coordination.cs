@@ -6,9 +6,11 @@
 using System;
 using System.Collections.Generic;
 using System.Linq;
+using Hexad.Core;
 using Hexad.Search;
 using Hexad.Serving;
 using Hexad.Structures;
+using Hexad.Wire.Resp;
 
 namespace Hexad.Searching;
 
@@ -21,6 +23,7 @@ internal sealed class Coordination(SearchModule module, Caller caller, SearchCal
     private readonly long _term = module.Serving.Commit.Gate.EndedTerms;
     private readonly SearchSettings _settings = module.Settings.Current;
     private readonly ShardQueries? _shards = caller.MayWait ? module.Shards : null;
+    private readonly MonotonicMs _began = module.Node.Now.Monotonic;
     private IndexQuery? _query;
     private TimeLimit? _limit;
     private long _fingerprint;
@@ -120,15 +123,27 @@ internal sealed class Coordination(SearchModule module, Caller caller, SearchCal
             return JobState.Done;
         }
 
-        if (Query.ReadsDocuments) module.Figures.Count(call, null, Query.Warnings);
+        Count(null, Query.Warnings);
         done(Query);
         Query.Dispose();
         return JobState.Done;
     }
 
+    // The dispatcher has measured the first slice only. The slow log gets the time that the client has waited.
+    private void Count(string? error, List<string> warnings)
+    {
+        if (Query.ReadsDocuments) module.Figures.Count(call, error, warnings);
+        long us = (_node.Now.Monotonic - _began) * 1000, slowUs = _node.Options.SlowlogLogSlowerThanUs;
+        if (slowUs <= 0 || us < slowUs || caller.Session is not { IsClosing: false } session) return;
+        var ranges = new ArgumentRange[call.Arguments.Count];
+        List<byte> bytes = [];
+        for (int i = 0; i < ranges.Length; bytes.AddRange(call.Arguments[i++])) ranges[i] = new(bytes.Count, call.Arguments[i].Length);
+        module.Serving.Observer.LogIfSlow(session, new Arguments(bytes.ToArray(), ranges), hidden: 0, us);
+    }
+
     private void Fail(string error)
     {
-        if (Query.ReadsDocuments) module.Figures.Count(call, error, []);
+        Count(error, []);
         Query.Dispose();
         caller.Fail(error);
     }

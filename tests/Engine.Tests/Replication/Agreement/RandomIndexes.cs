@@ -1,11 +1,12 @@
-using System;
 using System.Linq;
 using System.Text;
 using Hexad.Core;
+using Hexad.Keyspace;
 using Hexad.RandomCalls;
 using Hexad.Search;
 using Hexad.Searching;
 using Hexad.Structures;
+using Xunit;
 
 namespace Hexad.Engine.Tests.Replication.Agreement;
 
@@ -21,14 +22,24 @@ internal sealed class RandomIndexes(SeededRandom random)
         "FT.DROPINDEX x", "FT.DROP j",
     ];
 
-    /// <summary>The definitions, and the contents of each index when it has caught up.</summary>
+    /// <summary>The digest of the definitions. Each index must equal one that is built anew.</summary>
     public static string StateOf(SearchModule search)
     {
         SliceBudget budget = SliceBudget.Unlimited;
         search.Indexes.Refresh();
-        foreach (LiveIndex live in search.Indexes.All) live.CatchUp(ref budget);
-        return search.Definitions.Current.Digest + string.Concat(
-            search.Indexes.All.Select(static live => $" {live.Entry.Name}={live.Index.Digest()}").Order(StringComparer.Ordinal));
+        var keys = new KeyBuffer();
+        ulong cursor = 0;
+        do cursor = search.Node.Databases[0].Scan(cursor, keys); while (cursor != 0);
+        foreach (LiveIndex live in search.Indexes.All)
+        {
+            live.CatchUp(ref budget);
+            SearchIndex anew = search.Indexes.NewIndex(live.Index.Definition);
+            for (int i = 0; i < keys.Count; i++) anew.Update(keys[i]);
+            Assert.Equal(anew.Digest(), live.Index.Digest());
+            anew.FreeSlice(ref budget);
+        }
+
+        return $"{search.Definitions.Current.Digest}";
     }
 
     public void Change(RandomWrites writes)
