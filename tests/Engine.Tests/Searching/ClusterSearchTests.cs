@@ -35,6 +35,15 @@ public sealed class ClusterSearchTests
     }
 
     [Fact]
+    public void The_port_of_a_replica_defines_writes_and_searches_in_the_order_of_a_pipeline()
+    {
+        Start(replicas: 1);
+        NetClient client = _cluster.Port(4);
+        client.Send([.. "FT.CREATE j PREFIX 1 x SCHEMA t TAG\nHSET x1 t a\nHSET x2 t b\nFT.SEARCH j * NOCONTENT\nFT.DROP j\nFT._LIST\n"u8]);
+        Assert.Equal("OK 1 1 2 x1 x2 OK i", Flat(_cluster.Read(client, 6)));
+    }
+
+    [Fact]
     public void Of_two_clients_that_create_an_index_at_once_one_succeeds()
     {
         Start();
@@ -200,7 +209,7 @@ public sealed class ClusterSearchTests
 
     private void Start(int replicas = 0, bool isDurable = false, Action<NodeOptions>? change = null)
     {
-        _cluster = new ShardedCluster(replicas, isDurable, change);
+        _cluster = new ShardedCluster(replicas, isDurable, change, hasPort: true);
         for (int i = 0; i < Documents; i++)
         {
             if (i == Documents / 2) Assert.Equal("OK", Ask(1, Create));

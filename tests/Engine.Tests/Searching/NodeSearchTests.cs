@@ -67,7 +67,7 @@ public sealed class NodeSearchTests
         _family.Net.RunUntil(() => _host.Node.Search.Jobs.Count == 0, 5000);
         Assert.Equal("500", Flat(waiting.Read()));
         Assert.Contains("indexing 0 percent_indexed 1", Run("FT.INFO i"));
-        Assert.Contains(Count, Run("SLOWLOG GET"));
+        Assert.Contains("FT.SEARCH i", Run("SLOWLOG GET"));
     }
 
     [Theory]

@@ -34,7 +34,7 @@ internal sealed class ShardQueries
     private const string Topic = "ft.query";
 
     // For a shard to finish and commit after the time of the query is over.
-    private const int GraceMs = 1000;
+    private const int GraceMs = 5000;
 
     private readonly SearchModule _module;
     private readonly CallsModule _calls;
@@ -62,7 +62,7 @@ internal sealed class ShardQueries
         {
             Client = client,
             IsRepeatable = true,
-            TimeoutMs = leftMs == 0 ? int.MaxValue : Math.Max(_calls.TimeoutMs, leftMs + GraceMs),
+            TimeoutMs = leftMs == 0 ? int.MaxValue : leftMs + GraceMs,
         };
         OpenQuestion open = mayLackSlots && LivingSlots() is { Count: > 0 } slots
             ? _calls.AskSlots(slots, question, Answered)
