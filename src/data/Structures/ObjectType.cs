@@ -17,6 +17,7 @@ public enum ObjectType : byte
     CountMin = 20,
     TopK = 21,
     TDigest = 22,
+    TimeSeries = 23,
     Suggestions = 24,
 }
 
