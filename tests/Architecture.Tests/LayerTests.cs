@@ -20,7 +20,7 @@ public sealed class LayerTests
         ["Core", "Lua", "Wire", "Options", "Memory", "Structures", "Keyspace", "Commands", "Cluster", "Durability", "Replication",
             "Persistence", "Serving", "Messaging", "Access", "Scripting", "Storage", "Replicating", "Clustering", "Calls", "DurableNode",
             "Migration", "Web", "Transactions", "CrossShard",
-            "SingleShard", "OneServer", "Searching", "Engine"];
+            "SingleShard", "OneServer", "Searching", "SeriesQueries", "Engine"];
 
     public static TheoryData<string> Pure => [.. PureLayers];
 

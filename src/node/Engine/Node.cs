@@ -23,6 +23,7 @@ using Hexad.Options;
 using Hexad.Replicating;
 using Hexad.Scripting;
 using Hexad.Searching;
+using Hexad.SeriesQueries;
 using Hexad.Serving;
 using Hexad.Serving.Seam;
 using Hexad.SingleShard;
@@ -77,6 +78,7 @@ public sealed class Node : INode, IEngineCommands, IDisposable
         }
 
         Search = new SearchModule(State, Serving, Calls);
+        Series = new SeriesModule(State, Serving, Calls);
         Web = new WebModule(State, Serving, Users, Permissions, Replication, Cluster, SlotMigrations, () => new InfoReport(this));
         Listeners = new Listeners(State);
         Shutdown = new Shutdown(State, Serving, Storage, Replication, Cluster, Durable);
@@ -136,6 +138,9 @@ public sealed class Node : INode, IEngineCommands, IDisposable
 
     /// <summary>The cluster; null outside cluster mode.</summary>
     public ClusterModule? Cluster { get; }
+
+    /// <summary>Queries of time series by their labels.</summary>
+    public SeriesModule Series { get; }
 
     /// <summary>Calls between nodes; null outside cluster mode.</summary>
     public CallsModule? Calls { get; }

@@ -69,6 +69,12 @@ public sealed class EngineServices(NodeState node, ServingModule serving, Databa
     }
 
     /// <inheritdoc/>
+    public override void WriteShowsIn(ReadOnlySpan<byte> key)
+    {
+        if (serving.Commit.Gate.IsOn) serving.Commit.Gate.KeyChanged(key);
+    }
+
+    /// <inheritdoc/>
     public override void KeyReady(Database db, ReadOnlySpan<byte> key)
     {
         if (serving.KeyWaits.Any) serving.KeyWaits.KeyChanged(db, key);
@@ -106,6 +112,9 @@ public sealed class EngineServices(NodeState node, ServingModule serving, Databa
     public override object? Progress => serving.Dispatcher.Running!.Progress;
 
     /// <inheritdoc/>
+    public override bool IsRunningAgain => serving.Dispatcher.IsRunningAgain;
+
+    /// <inheritdoc/>
     public override bool YieldsAtEachChance => node.Host.InterruptsAtEachChance;
 
     /// <inheritdoc/>
@@ -113,6 +122,7 @@ public sealed class EngineServices(NodeState node, ServingModule serving, Databa
     {
         Session session = serving.Dispatcher.Running!;
         session.Progress = progress;
+        if (session.IsClosing) session.EndProgress();
         session.Flags |= SessionFlags.Unfinished | SessionFlags.Yielded;
     }
 

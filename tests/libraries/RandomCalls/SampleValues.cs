@@ -24,6 +24,7 @@ public static class SampleValues
         "FT.SUGADD K a 1 PAYLOAD p; FT.SUGADD K b 2",
         "VADD K VALUES 2 1 2 a SETATTR {}; VADD K VALUES 2 3 1 b",
         "BF.MADD K a b", "CF.INSERT K ITEMS a b", "CMS.INITBYDIM K 8 2; CMS.INCRBY K a 1", "TOPK.RESERVE K 2; TOPK.ADD K a b c",
+        "TS.ADD K 1 1.5 DUPLICATE_POLICY SUM LABELS a 1; TS.ADD K 8 2",
         "TDIGEST.CREATE K; TDIGEST.ADD K 1 2 3",
     ];
 

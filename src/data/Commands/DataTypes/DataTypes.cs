@@ -25,6 +25,7 @@ public static class DataTypes
         new TDigestType(),
         new VectorSetType(),
         new ArrayType(),
+        new SeriesType(),
         new SuggestionType(),
     ];
 

@@ -68,6 +68,9 @@ public abstract class CommandServices(Databases databases, NodeOptions options, 
     /// <summary>The buffers for the next search in a vector set.</summary>
     internal VectorWork? SpareVectorWork { get; set; }
 
+    /// <summary>The buffers for the next call on time series.</summary>
+    internal SeriesWork? SpareSeriesWork { get; set; }
+
     /// <summary>Computes the idempotent IDs of XADD IDMPAUTO.</summary>
     internal System.IO.Hashing.XxHash128 FieldHasher => field ??= new();
 
@@ -95,6 +98,9 @@ public abstract class CommandServices(Databases databases, NodeOptions options, 
     /// <summary>What the running call has passed to <see cref="Yield"/> in its last slice; null in its first.</summary>
     public abstract object? Progress { get; }
 
+    /// <summary>Whether the running call has run before, and has blocked or yielded.</summary>
+    public virtual bool IsRunningAgain => false;
+
     /// <summary>Whether a call that can yield is to do so after its smallest step, as in a simulation.</summary>
     public abstract bool YieldsAtEachChance { get; }
 
@@ -107,6 +113,7 @@ public abstract class CommandServices(Databases databases, NodeOptions options, 
         Scanned.Shrink();
         ScannedMembers.Shrink();
         Scored.Clear();
+        SpareSeriesWork?.Rows.Dispose();
         Propagation.Shrink();
     }
 
@@ -129,6 +136,11 @@ public abstract class CommandServices(Databases databases, NodeOptions options, 
     /// the key are served after the running command.
     /// </summary>
     public abstract void KeyChanged(Database db, ReadOnlySpan<byte> key);
+
+    /// <summary>Reads of a key that the running write does not name can show that write: in a durable shard, they wait for it.</summary>
+    public virtual void WriteShowsIn(ReadOnlySpan<byte> key)
+    {
+    }
 
     /// <summary>Serves clients that are blocked on the key after the running command, without informing watchers.</summary>
     public abstract void KeyReady(Database db, ReadOnlySpan<byte> key);

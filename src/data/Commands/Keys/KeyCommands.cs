@@ -207,6 +207,7 @@ internal static class KeyCommands
         entry = call.FindForWrite(call[1]);
         ObjectType type = entry.Type;
         call.Db.Move(entry, call.Db, call[2], call.Services.Options.LazyServerDelete ? FreeMode.Later : FreeMode.Now);
+        DataType.Of(type).Renamed(call, call[1], call[2]);
         call.Created(call[2], call.Db);
         call.Changed(call[1]);
         call.Services.KeyChanged(call.Db, call[2]);

@@ -20,6 +20,7 @@ using Hexad.Core;
 using Hexad.Keyspace;
 using Hexad.Serving.Seam;
 using Hexad.Structures;
+using Hexad.Wire.Resp;
 
 namespace Hexad.Serving;
 
@@ -168,7 +169,7 @@ public sealed class KeyWaits : IModule, ISessionWait, IDisposable
             ? new MonotonicMs(long.MaxValue)
             : _node.Now.Monotonic + Math.Min(wait.TimeoutMs, long.MaxValue / 2) + 1;
         if (until.Value != long.MaxValue) _deadlines.Add((until, session.Id));
-        return new Waiter(session, call.Row, saved, wait.Type, wait.AlsoWithoutKey) { Until = until };
+        return new Waiter(session, call.Row, saved, wait.Type, wait.AlsoWithoutKey) { Until = until, AtTimeout = wait.AtTimeout };
     }
 
     /// <summary>Adds a waiter without a session to the queue of a key. Returns its number.</summary>
@@ -239,7 +240,7 @@ public sealed class KeyWaits : IModule, ISessionWait, IDisposable
         Leave(waiter);
         _serving.Dispatcher.CountUnblocked(session, waiter.Row, withError);
         if (withError) session.EndWait(static reply => reply.Error("UNBLOCKED client unblocked via CLIENT UNBLOCK"u8));
-        else session.EndWait(static reply => reply.NullArray());
+        else session.EndWait(waiter.AtTimeout ?? (static reply => reply.NullArray()));
     }
 
     /// <summary>
@@ -379,5 +380,6 @@ public sealed class KeyWaits : IModule, ISessionWait, IDisposable
         public MemberPositions Places;
         public MonotonicMs Until;
         public MonotonicMs AgainAt;
+        public Action<ReplyWriter>? AtTimeout;
     }
 }

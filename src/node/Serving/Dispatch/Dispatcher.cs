@@ -331,7 +331,7 @@ public sealed class Dispatcher
         IsRunningAgain = false;
         if (!hasRun) session.Flags |= resumed | (once & SessionFlags.Asking);
         if ((session.Flags & SessionFlags.Unfinished) != 0) session.Flags |= once;
-        else if (resumed != 0) (session.Progress, session.ProgressNs) = (null, 0);
+        else if (resumed != 0) session.EndProgress();
         return hasRun && (session.Flags & SessionFlags.Unfinished) == 0;
     }
 

@@ -10,7 +10,7 @@ namespace Hexad.Serving;
 /// </summary>
 public static class ForeignCommands
 {
-    private static readonly HashSet<string> Categories = new(["search", "timeseries"], StringComparer.OrdinalIgnoreCase);
+    private static readonly HashSet<string> Categories = new(["search"], StringComparer.OrdinalIgnoreCase);
 
     private static readonly (string Prefix, string Names)[] Families =
     [
@@ -18,7 +18,6 @@ public static class ForeignCommands
             + "explain explaincli get hybrid info mget profile search spellcheck sugadd sugdel sugget suglen synadd syndump synupdate "
             + "tagvals"),
         ("_ft.", "config debug"),
-        ("ts.", "add alter create createrule decrby del deleterule get incrby info madd mget mrange mrevrange queryindex range revrange"),
     ];
 
     private static readonly HashSet<string> Names = new(
@@ -30,9 +29,7 @@ public static class ForeignCommands
 
     /// <summary>The feature that a command belongs to, if Hexad lacks all of it; else null.</summary>
     public static string? FeatureOf(string name) =>
-        name.TrimStart('_').StartsWith("ft.", StringComparison.OrdinalIgnoreCase) ? "search"
-        : name.StartsWith("ts.", StringComparison.OrdinalIgnoreCase) ? "time series"
-        : null;
+        name.TrimStart('_').StartsWith("ft.", StringComparison.OrdinalIgnoreCase) ? "search" : null;
 
     /// <summary>Whether this is the name of such a category, without '@'.</summary>
     public static bool HasCategory(string name) => Categories.Contains(name);

@@ -11,6 +11,7 @@
 //
 // Requests run in two places only: when bytes arrive, and when SessionTable runs its queue between steps. Ending a wait queues the session.
 using System;
+using Hexad.Commands;
 using Hexad.Core;
 using Hexad.Keyspace;
 using Hexad.Options;
@@ -218,6 +219,13 @@ public sealed class Session : ILinkOwner
 
     /// <summary>The duration of the earlier slices of its unfinished call.</summary>
     internal long ProgressNs { get; set; }
+
+    /// <summary>The call that has yielded does not go on.</summary>
+    internal void EndProgress()
+    {
+        (Progress as ILongReply)?.Dispose();
+        (Progress, ProgressNs) = (null, 0);
+    }
 
     /// <summary>What it has queued since MULTI; null outside of a transaction.</summary>
     public Transaction? Transaction { get; set; }

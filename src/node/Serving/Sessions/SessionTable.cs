@@ -1,6 +1,7 @@
 using System;
 using System.Collections.Generic;
 using System.Text;
+using Hexad.Commands;
 using Hexad.Core;
 using Hexad.Options;
 using Hexad.Serving.Seam;
@@ -246,7 +247,8 @@ public sealed class SessionTable(NodeState node, ServingModule serving)
     {
         if (serving.Dispatcher.IsDiscarded(queue)) return false;
         if (serving.Dispatcher.Running is not { Link: { } link } session) return true;
-        bool isAside = serving.Dispatcher.SetsAside(queue) || ReferenceEquals(queue, serving.BehindReply);
+        bool isAside = serving.Dispatcher.SetsAside(queue) || ReferenceEquals(queue, serving.BehindReply)
+            || ReferenceEquals(queue, (session.Progress as ILongReply)?.Output);
         if (!isAside && !ReferenceEquals(queue, link.Output)) return true;
         long aside = isAside ? queue.Length : 0;
         long length = link.Output.Length + aside;
@@ -306,6 +308,7 @@ public sealed class SessionTable(NodeState node, ServingModule serving)
         session.Flags |= SessionFlags.Closing;
         session.CountOutput();
         session.ReleaseInput();
+        session.EndProgress();
         serving.ClientMemory.Changed(session);
         if (session.IsGuest) GuestCount--;
         if (_byId.Remove(session.Id)) Sweep.Remove(session);

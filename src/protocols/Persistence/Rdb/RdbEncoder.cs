@@ -165,6 +165,7 @@ public sealed class RdbEncoder
         _buffer.Byte(codec.CodeOf(record.Encoding, Form));
         _buffer.String(record.Key);
         codec.BeginWrite(_buffer, Form, record.Encoding, record.ItemCount, record.Value);
+        codec.WriteKey(_buffer, record.Key);
     }
 
     // A walk hands over the old value of a key that was changed before its time, so the databases may alternate.
