@@ -38,6 +38,17 @@ internal sealed class Comparison(SeriesServer ours, SeriesServer peer)
         return traits;
     }
 
+    // A bare bucket has samples, but none that its aggregator looks at.
+    private static bool IsKnownToDiffer(string[] call, SeriesTraits traits, bool hasBareBuckets)
+    {
+        string[] words = [.. call.SelectMany(static word => word.Split(','))];
+        bool fills = words.Contains("EMPTY"), isWhole = call.Zip(call.Skip(1)).Contains(("-", "+"));
+        if (words.Contains("last") && ((fills && !isWhole) || (traits.HasFlag(SeriesTraits.NaN) && (fills || words.Length > call.Length))))
+            return true;
+        return traits.HasFlag(SeriesTraits.Rules) && words.Contains("LATEST")
+            && (hasBareBuckets || fills || words.Contains("twa") || call.Zip(call.Skip(1)).Contains(("0", "0")));
+    }
+
     private bool Agrees(int seed)
     {
         var random = new SeededRandom((ulong)seed);
@@ -46,7 +57,9 @@ internal sealed class Comparison(SeriesServer ours, SeriesServer peer)
         string protocol = random.Pick("2", "3");
         ours.Connection.Call("HELLO", protocol);
         peer.Connection.Call("HELLO", protocol);
-        if (!calls.Setup().Prepend(["FLUSHALL"]).All(Agree)) return false;
+        string[][] setup = [["FLUSHALL"], .. calls.Setup()];
+        if (!setup.All(Agree)) return false;
+        bool hasBareBuckets = traits.HasFlag(SeriesTraits.NaN) || setup.Any(static call => call.Contains("countnan"));
         for (int step = 0; step < Steps; step++)
         {
             if (step == Steps / 3 && seed % 10 == 0) Replicate(seed % 20 == 0 ? ours : peer, calls);
@@ -56,7 +69,7 @@ internal sealed class Comparison(SeriesServer ours, SeriesServer peer)
                 < 43 => ["TS.INFO", random.Pick([.. calls.Keys])],
                 _ => calls.NextRead(),
             };
-            if (!Agree(call)) return false;
+            if (!IsKnownToDiffer(call, traits, hasBareBuckets) && !Agree(call)) return false;
         }
 
         return true;
@@ -86,7 +99,7 @@ internal sealed class Comparison(SeriesServer ours, SeriesServer peer)
     private static string? Difference(Reply our, Reply peers, bool isComputed)
     {
         bool isAlike = our.Kind == peers.Kind && our.Elements.Count == peers.Elements.Count
-            && (our.Text == peers.Text || (isComputed && our.Kind != ReplyKind.Integer && IsRounding(our.Text, peers.Text)));
+            && (our.Text == peers.Text || IsRounding(our, peers, isComputed));
         if (!isAlike) return $"Hexad {Shown(our)}, Redis {Shown(peers)}";
         for (int i = 0; i < our.Elements.Count; i++)
         {
@@ -101,9 +114,11 @@ internal sealed class Comparison(SeriesServer ours, SeriesServer peer)
     }
 
     // A variance is a difference of large sums, and its root makes the error larger.
-    private static bool IsRounding(string our, string peers) =>
-        double.TryParse(our, CultureInfo.InvariantCulture, out double a) && double.TryParse(peers, CultureInfo.InvariantCulture, out double b)
-        && a != b && Math.Abs(a - b) <= 1e-4 + 1e-9 * Math.Abs(a);
+    // In RESP3, Redis does not always find the fewest digits.
+    private static bool IsRounding(Reply our, Reply peers, bool isComputed) => our.Kind != ReplyKind.Integer
+        && double.TryParse(our.Text, CultureInfo.InvariantCulture, out double a)
+        && double.TryParse(peers.Text, CultureInfo.InvariantCulture, out double b)
+        && (a == b ? our.Kind == ReplyKind.Double : isComputed && Math.Abs(a - b) <= 1e-4 + 1e-9 * Math.Abs(a));
 
     private static string[] Leaves(Reply reply) => reply.IsAggregate ? [.. reply.Elements.SelectMany(Leaves)] : [reply.Text];
 

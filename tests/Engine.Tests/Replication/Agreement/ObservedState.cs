@@ -64,6 +64,7 @@ internal static partial class ObservedState
         "+vectorset" => "vectorset " + VectorSet(client, key),
         "+trietype0" => "suggestions " + client.Call("FT.SUGGET", key, "", "MAX", "1000", "WITHSCORES", "WITHPAYLOADS"),
         "+array" => "array " + client.Call("ARSCAN", key, "0", "18446744073709551614") + client.Call("ARNEXT", key),
+        "+TSDB-TYPE" => "series " + client.Call("DUMP", key),
         "+MBbloom--" or "+MBbloomCF" or "+CMSk-TYPE" or "+TopK-TYPE" or "+TDIS-TYPE" => "sketch " + client.Call("DUMP", key),
         var other => throw new InvalidOperationException($"There is no way to read '{key}': {other}"),
     };

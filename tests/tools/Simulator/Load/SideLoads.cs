@@ -23,6 +23,7 @@ public static class SideLoads
         new Dictionary<string, Func<VirtualCluster, ISideLoad>>
         {
             ["search"] = static cluster => new SearchLoad(cluster),
+            ["series"] = static cluster => new SeriesLoad(cluster),
             [PortTransactions.Name] = static cluster => new PortTransactions(cluster),
         };
 

@@ -55,6 +55,8 @@ public enum Counter
     PartialResyncs,
     ComparedReplicas,
     SearchesAnswered,
+    SeriesQueriesAnswered,
+    DestinationsCompared,
     Verdicts,
     WritesAcknowledged,
     ReadsAnswered,
