@@ -20,7 +20,7 @@ namespace Hexad.Engine.Tests.Introspection;
 /// </summary>
 public sealed class AnyCommandOnAnyTypeTests
 {
-    private const int DrawsPerSample = 4;
+    private const int DrawsPerSample = 4, MaxRounds = 10;
 
     private static readonly CommandRow[] Commands = [.. CommandTable.AllRows().Where(static row => row.Subcommands is null)];
 
@@ -54,9 +54,11 @@ public sealed class AnyCommandOnAnyTypeTests
         foreach (CommandRow command in Commands.Where(static row => row.Keys.Length > 0))
         {
             bool hasReachedKey = false;
-            for (int i = 0; i < SampleValues.Count * DrawsPerSample; i++)
+            // Valid arguments are rare for some commands, which get further rounds.
+            for (int i = 0; i < SampleValues.Count * DrawsPerSample * (hasReachedKey ? 1 : MaxRounds); i++)
             {
-                int sample = i / DrawsPerSample, other = _random.Percent(70) ? sample : _random.Below(SampleValues.Count);
+                int sample = i / DrawsPerSample % SampleValues.Count;
+                int other = _random.Percent(70) ? sample : _random.Below(SampleValues.Count);
                 string reply = Try(ref scene, calls.Next(command, KeyOf(sample), KeyOf(other)), command, sample, other);
                 hasReachedKey |= reply is not ['-', ..] || reply.Contains("WRONGTYPE", StringComparison.Ordinal)
                     || reply.Contains("already exists", StringComparison.Ordinal);
