@@ -6,6 +6,8 @@ shards: 3
 replicas: 1
 # One shard that looks like a standalone server. It needs shards: 1, and two replicas or more. Choose it at the installation.
 singleShard: false
+# In place of singleShard, after CLUSTER SINGLE-SHARD CONVERT: the cluster can have more shards, and keeps its databases and its clients.
+formerSingleShard: false
 # Durable shards lose no acknowledged write: switch them on for data that matters. Every write is synced to disk.
 durable: false
 

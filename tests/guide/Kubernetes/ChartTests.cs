@@ -71,6 +71,7 @@ public sealed partial class ChartTests
     /// <summary>Without the value, as in an upgrade with --reuse-values, there is the Service all the same.</summary>
     [Theory]
     [InlineData("oneServer=null", 6379, 6380)]
+    [InlineData("formerSingleShard=true,oneServer.enabled=false", 6380, null)]
     [InlineData("oneServer.enabled=false", 6379, null)]
     [InlineData("singleShard=true,shards=1,replicas=2", 6380, 6380)]
     [InlineData("singleShard=true,shards=1,replicas=2,oneServer.enabled=false", 6380, null)]

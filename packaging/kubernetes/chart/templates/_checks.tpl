@@ -3,6 +3,9 @@
 {{- if not (regexMatch "^[a-z]([-a-z0-9]{0,38}[a-z0-9])?$" .Release.Name) -}}
   {{- fail "The release names a Service and its pods: use up to 40 lower-case letters, digits and hyphens, and begin with a letter" -}}
 {{- end -}}
+{{- if and .Values.singleShard .Values.formerSingleShard -}}
+  {{- fail "formerSingleShard takes the place of singleShard: set that to false" -}}
+{{- end -}}
 {{- if and .Values.singleShard (ne (int .Values.shards) 1) -}}
   {{- fail "singleShard needs shards: 1, and replicas: 2 or more" -}}
 {{- end -}}

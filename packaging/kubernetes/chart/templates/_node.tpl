@@ -12,6 +12,11 @@
 {{ if dig "enabled" true (default dict .Values.oneServer) }}yes{{ end }}
 {{- end -}}
 
+{{/* Whether the Service -client leads to primary-port. */}}
+{{- define "hexad.standalone" -}}
+{{ if or .Values.singleShard .Values.formerSingleShard }}yes{{ end }}
+{{- end -}}
+
 {{/* The seconds until a new pod is ready. Its address takes a moment to reach the DNS, whose caches may then have the former one. */}}
 {{- define "hexad.readyDelay" -}}
 {{ add 2 (ternary .Values.dnsCacheSeconds 30 (hasKey .Values "dnsCacheSeconds")) }}
@@ -47,7 +52,7 @@ cluster-node-timeout 5000
 cluster-preferred-endpoint-type hostname
 # The job decides which node replicates which.
 cluster-allow-replica-migration no
-{{- if or .Values.singleShard (include "hexad.oneServer" .) }}
+{{- if or (include "hexad.standalone" .) (include "hexad.oneServer" .) }}
 primary-port 6380
 {{- end }}
 metrics-port 9121
@@ -58,6 +63,8 @@ io-threads {{ $threads }}
 {{- if .Values.singleShard }}
 cluster-single-shard yes
 sentinel-port 26379
+{{- else if .Values.formerSingleShard }}
+cluster-databases {{ dig "databases" 16 (default dict .Values.config) }}
 {{- end }}
 {{- if .Values.tls.secret }}
 port 0
@@ -270,7 +277,7 @@ spec:
           containerPort: 16379
         - name: metrics
           containerPort: 9121
-        {{- if or .Values.singleShard (include "hexad.oneServer" .) }}
+        {{- if or (include "hexad.standalone" .) (include "hexad.oneServer" .) }}
         - name: primary
           containerPort: 6380
         {{- end }}

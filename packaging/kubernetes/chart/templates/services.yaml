@@ -29,7 +29,7 @@ spec:
   ports:
     - name: redis
       port: 6379
-      targetPort: {{ ternary "primary" "redis" .Values.singleShard }}
+      targetPort: {{ ternary "redis" "primary" (empty (include "hexad.standalone" .)) }}
     {{- if .Values.singleShard }}
     - name: sentinel
       port: 26379
