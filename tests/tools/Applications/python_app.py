@@ -83,7 +83,7 @@ def main(name: str, role: str) -> None:
             enqueue(int(line))
             print("ok", flush=True)
         except Exception as fault:  # Each library has other classes. run.py counts the answer as a failure.
-            print(repr(fault), flush=True)
+            print(type(fault).__name__, repr(str(fault)), flush=True)
 
 
 if __name__ == "__main__":
