@@ -135,9 +135,12 @@ public sealed class EngineServices(NodeState node, ServingModule serving, Databa
     public override bool MayIgnoreSlots(in CommandContext call)
     {
         if (call.Db.Expired == ExpiredKeys.Ignore && serving.Dispatcher.Outermost is { IsClient: false }) return true;
-        if (Options.ClusterSingleShard) serving.State.Statistics.CountUnshardable("the command", call.Row.FullName);
+        if (Options.ClusterSingleShard) CountUnshardable("the command", call.Row.FullName);
         return base.MayIgnoreSlots(call);
     }
+
+    /// <inheritdoc/>
+    public override void CountUnshardable(string kind, string name) => serving.State.Statistics.CountUnshardable(kind, name);
 
     /// <inheritdoc/>
     /// <remarks>A reply that exceeds a limit of output must not be sent in part, and a longer one would delay the other clients.</remarks>

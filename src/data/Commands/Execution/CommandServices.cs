@@ -166,6 +166,11 @@ public abstract class CommandServices(Databases databases, NodeOptions options, 
     /// <summary>Whether a call may do what a sharded cluster has no way for. A single shard counts such calls.</summary>
     public virtual bool MayIgnoreSlots(in CommandContext call) => !Databases.Settings.ClusterMode;
 
+    /// <summary>A call in a single shard uses something that would stop working after a conversion to several shards.</summary>
+    public virtual void CountUnshardable(string kind, string name)
+    {
+    }
+
     /// <summary>Replies with a long string without copying it; false if that is not possible now.</summary>
     public virtual bool TryReplyInPlace(in CommandContext call, ReadOnlySpan<byte> value) => false;
 
