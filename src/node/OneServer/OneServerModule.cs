@@ -9,6 +9,7 @@
 // Calls are split by slot also where one node has all the slots, so that a reshard changes no behaviour. Every node of a sharded cluster
 // has this module, since it serves the clients of the others.
 using System;
+using System.Text;
 using Hexad.Calls;
 using Hexad.Clustering;
 using Hexad.Commands;
@@ -113,10 +114,18 @@ public sealed class OneServerModule : IModule, IDisposable
         foreach (byte[][] words in commands)
         {
             _encoder.Begin(words.Length);
-            foreach (byte[] word in words) _encoder.Add(word);
+            _encoder.Add(PresentNameOf(words[0]));
+            foreach (byte[] word in words.AsSpan(1)) _encoder.Add(word);
         }
 
         return _encoder.Bytes;
+    }
+
+    private byte[] PresentNameOf(byte[] command)
+    {
+        foreach ((string name, string newName) in _node.Options.RenamedCommands)
+            if (Ascii.EqualsIgnoreCase(command, name)) command = LosslessUtf8.GetBytes(newName);
+        return command;
     }
 
     private Way[] AllWays()

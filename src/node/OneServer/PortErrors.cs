@@ -27,6 +27,9 @@ internal static class PortErrors
     public static string TooLarge(CommandRow row, long maxBytes) =>
         $"ERR {NameOf(row)} would copy more than {maxBytes} bytes between slots (cluster-transaction-max-bytes)" + Hint;
 
+    public static string TooManyKeys(CommandRow row) =>
+        $"ERR {NameOf(row)} can wait for at most {BlockedCall.MaxKeys} keys in several slots" + Hint;
+
     public static string Unreadable(string? fault) => $"ERR This node cannot read a value of another node: {fault ?? "it is incomplete"}";
 
     public static string Aborted(string error) => "EXECABORT Transaction discarded because of: "

@@ -1,4 +1,5 @@
 using System;
+using System.Collections.Generic;
 using System.Linq;
 using Hexad.Engine.Tests.Cluster;
 using Hexad.Serving.Seam;
@@ -97,6 +98,54 @@ public sealed class PortBlockingTests
         cluster.Net.Run(3000);
         cluster.Talk("RPUSH b job; RPUSH {b}x job; RPUSH a job");
         Assert.All(workers, worker => Assert.EndsWith("job", cluster.Hear(worker), StringComparison.Ordinal));
+    }
+
+    [Fact]
+    public void A_reader_of_new_entries_misses_none_in_a_failover()
+    {
+        ShardedCluster cluster = PortScene.Start(replicas: 1, isDurable: true);
+        NetClient reader = cluster.Blocked("XREAD BLOCK 0 STREAMS a $");
+        cluster[2].Kill();
+        cluster.Ask(cluster.OwnerOf(ShardedCluster.SlotOf("a")), "XADD a 7 f v");
+        Assert.Contains("7-0", cluster.Hear(reader), StringComparison.Ordinal);
+    }
+
+    [Theory]
+    [InlineData(1)]
+    [InlineData(3)]
+    public void Every_job_is_taken_once_while_slots_move_and_primaries_hand_over(int seed)
+    {
+        ShardedCluster cluster = PortScene.Start(replicas: 1, isDurable: true);
+        var random = new Random(seed);
+        string[] calls = ["BRPOP a b c d 1", "BRPOP d c b a 0.02", "BLPOP b 0.1", "BLMPOP 0.3 2 c a LEFT", "BRPOP a c 0", "BRPOP b d 0"];
+        NetClient[] workers = [.. calls.Select((call, node) => cluster.Port(node).Post(call))];
+        List<string> jobs = [.. Enumerable.Range(100, 300).Select(i => $"job{i}")], taken = [];
+        NetClient producer = cluster.Port(1);
+        for (int i = 0; i < jobs.Count; i++)
+        {
+            int slot = ShardedCluster.SlotOf($"{"abcd"[random.Next(4)]}");
+            if (i % 10 == 0)
+                cluster[random.Next(6)].Connect().Post(i % 50 == 0 ? "CLUSTER FAILOVER" : $"CLUSTER MIGRATION IMPORT {slot} {slot}");
+            producer.Post($"LPUSH {"abcd"[random.Next(4)]} {jobs[i]}");
+            cluster.Net.RunUntil(Work, random.Next(30));
+        }
+
+        cluster.Until(Work);
+        Assert.Equal(jobs, taken.Order());
+
+        bool Work()
+        {
+            Assert.DoesNotContain("-", producer.ReadAll(), StringComparison.Ordinal);
+            for (int i = 0; i < workers.Length; i++)
+            {
+                if (workers[i].ReadAll() is not { Length: > 0 } reply) continue;
+                Assert.True(reply[0] == '*', $"{calls[i]}: {reply}");
+                taken.AddRange(reply.Split("\r\n").Where(line => line.StartsWith("job", StringComparison.Ordinal)));
+                workers[i].Post(calls[i]);
+            }
+
+            return taken.Count >= jobs.Count;
+        }
     }
 
     [Theory]

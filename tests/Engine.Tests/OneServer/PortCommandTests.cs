@@ -25,6 +25,10 @@ public sealed class PortCommandTests
         "ZADD a 1 x 2 y; SADD b y; ZUNIONSTORE a 2 a b WEIGHTS 2 3; ZINTER 2 a b WITHSCORES; SORT a ALPHA DESC STORE c; LRANGE c 0 -1",
         "PFADD a 1 2; PFADD b 2 3; PFCOUNT a b; PFMERGE b a; PFCOUNT b; MSET c ab d bb; BITOP XOR f c d; GET f; LCS c d",
         "JSON.MSET a $ [1] b $ [2]; JSON.MSET a $[0] 3 c $.x 4; JSON.MGET b c a $",
+        "HSET a f v g w; HEXPIREAT a 4000000000 FIELDS 1 f; RENAME a b; HEXPIRETIME b FIELDS 2 f g; VADD c VALUES 2 1 2 x; RENAME c a; "
+            + "VSIM a ELE x; BF.ADD c x; COPY c d; BF.EXISTS d x",
+        "CMS.INITBYDIM a 9 2; CMS.INITBYDIM b 9 2; CMS.INCRBY a x 3; CMS.MERGE b 1 a WEIGHTS 2; CMS.QUERY b x; TDIGEST.CREATE c; "
+            + "TDIGEST.ADD c 1 5; TDIGEST.MERGE d 1 c; TDIGEST.MAX d",
         "XADD a 1 f v; XADD b 2 f w; XREAD STREAMS b c a 0 0 0; XREAD STREAMS a b c 0 0; XREAD BLOCK 5 STREAMS a b $ $; "
             + "XGROUP CREATE a g 0; XREADGROUP GROUP g x STREAMS a b > >; XGROUP CREATE b g 0; XREADGROUP GROUP g x STREAMS a b > $; "
             + "XREADGROUP GROUP g x BLOCK 0 STREAMS a b > >",
@@ -91,6 +95,24 @@ public sealed class PortCommandTests
         ShardedCluster cluster = PortScene.Start(change: o => o.ClusterTransactionMaxBytes = 1 << 20);
         Assert.Matches("^:2000001 -ERR RENAME would copy more .* :1$", cluster.Talk("SETRANGE a 2000000 x; RENAME a b; EXISTS a b"));
         Assert.Equal("+OK +OK +OK :1", cluster.Talk("RENAME a {a}x; SET b v; RENAME b {a}x; STRLEN {a}x"));
+    }
+
+    [Fact]
+    public void A_call_whose_parts_would_be_too_large_or_too_many_is_refused()
+    {
+        ShardedCluster cluster = PortScene.Start(change: o => o.PrimaryPortOrder = PortOrder.Relaxed);
+        string keys = string.Join(' ', Enumerable.Range(0, 10_001));
+        Assert.StartsWith("-ERR JSON.MGET would copy", cluster.Talk($"JSON.MGET {keys} {new string('p', 9000)}"), StringComparison.Ordinal);
+        Assert.StartsWith("-ERR BLPOP can wait for at most", cluster.Talk($"BLPOP {keys} 0"), StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public void Commands_keep_their_ways_under_other_names()
+    {
+        string[] names = ["multi", "watch", "mset", "get", "type", "dump"];
+        ShardedCluster cluster = PortScene.Start(change: o => o.RenamedCommands.AddRange(names.Select(name => (name, "my" + name))));
+        Assert.Equal("+OK +OK $1 1 $1 2 +OK +QUEUED *1 :2 +OK",
+            cluster.Talk("MYMSET b 1 c 2; RENAME b a; MYGET a; MYGET c; MYMULTI; INCR a; EXEC; MYWATCH a"));
     }
 
     [Fact]

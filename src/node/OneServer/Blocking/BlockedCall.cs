@@ -17,6 +17,8 @@ namespace Hexad.OneServer;
 /// <summary>A client that waits for keys in several slots.</summary>
 internal sealed class BlockedCall(OneServerModule port, Pipeline line, Request request, KeyWait wait, byte[]? group) : ISessionWait
 {
+    public const int MaxKeys = 10_000;
+
     // No key changes when a pending entry becomes old enough for CLAIM, so such a call looks at intervals.
     private const long ShortestClaimIntervalMs = 20, LongestClaimIntervalMs = 1000;
     private const long NoPlace = 0, TimedOut = -1;

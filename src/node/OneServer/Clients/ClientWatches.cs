@@ -14,16 +14,16 @@ internal sealed class ClientWatches
 {
     private static readonly CallEnded Ignore = static (_, _) => { };
 
-    private readonly CallsModule _calls;
+    private readonly OneServerModule _port;
     private readonly ServingModule _serving;
     private readonly Pipeline _line;
     private readonly HashSet<(int, string)> _known = [];
     private readonly List<ClusterNode> _owners = [];
     private bool _wasInMulti;
 
-    public ClientWatches(CallsModule calls, ServingModule serving, Pipeline line)
+    public ClientWatches(OneServerModule port, ServingModule serving, Pipeline line)
     {
-        (_calls, _serving, _line) = (calls, serving, line);
+        (_port, _serving, _line) = (port, serving, line);
         line.Lost += node => IsInDoubt |= _owners.Remove(node);
     }
 
@@ -52,10 +52,10 @@ internal sealed class ClientWatches
             if (keys.Count == 0) continue;
             Keys.AddRange(keys.ConvertAll(static key => key.FullName));
             int slot = keys[0].Slot;
-            bool isOwn = _calls.Serves(slot) && !_serving.LongScripts.IsServing;
+            bool isOwn = _port.Calls.Serves(slot) && !_serving.LongScripts.IsServing;
             OwnSlot = isOwn && (OwnSlot == Ways.NoSlot || OwnSlot == slot) ? slot : Ways.SeveralSlots;
             if (isOwn) keys.ForEach(key => _serving.Watches.Add(_line.Session, key.Name));
-            else _line.Calls.Send(slot, Workbench.ArgumentsOf(request.With(keys).Arguments), CallTraits.Unordered, ended);
+            else _line.Calls.Send(slot, _port.Encode(request.With(keys).Arguments), CallTraits.Unordered, ended);
             if (!isOwn) open++;
         }
 
@@ -74,7 +74,8 @@ internal sealed class ClientWatches
     public void Forget()
     {
         if (Keys.Count == 0) return;
-        foreach (ClusterNode owner in _owners) _line.Calls.SendTo(owner, "*1\r\n$7\r\nUNWATCH\r\n"u8, CallTraits.Unordered, Ignore);
+        byte[][] unwatch = [Request.Word("unwatch")];
+        foreach (ClusterNode owner in _owners) _line.Calls.SendTo(owner, _port.Encode(unwatch), CallTraits.Unordered, Ignore);
         _owners.Clear();
         _known.Clear();
         (Keys, IsInDoubt, OwnSlot) = ([], false, Ways.NoSlot);

@@ -15,6 +15,8 @@ namespace Hexad.OneServer;
 /// <summary>A session on <c>primary-port</c> of a sharded cluster.</summary>
 internal sealed class PortClient : IPortClient
 {
+    private const long ArgumentOverheadBytes = 16;
+
     private readonly OneServerModule _port;
     private readonly ServingModule _serving;
     private readonly Session _session;
@@ -78,8 +80,21 @@ internal sealed class PortClient : IPortClient
     {
         Way.None or Way.Refused => PortErrors.NeedsOrdinaryPort(row),
         Way.Hidden => _session.SeesCluster ? null : PortErrors.ClusterHidden,
-        _ => Ways.RefusalOf(row, way, call, slot),
+        _ => Ways.RefusalOf(row, way, call, slot) ?? (slot == Ways.SeveralSlots ? ExceededLimit(row, way, call) : null),
     };
+
+    // Before anything is copied. The call for each key repeats the arguments that belong to none.
+    private string? ExceededLimit(CommandRow row, Way way, in Arguments call)
+    {
+        int count = 0, first = 0, end = 0;
+        for (var keys = new CallKeys(row, call); keys.MoveNext(); end = keys.Position + row.Keys[0].Step)
+            if (count++ == 0) first = keys.Position;
+        if (count > BlockedCall.MaxKeys && Blocks(row, call)) return PortErrors.TooManyKeys(row);
+        long bytes = _serving.Dispatcher.RunningBytes, maxBytes = _serving.State.Options.ClusterTransactionMaxBytes;
+        for (int i = 1; i < call.Count && way is Way.Row or Way.Choice; i++)
+            if (i < first || (i >= end && row.Group != Group.Stream)) bytes += (call[i].Length + ArgumentOverheadBytes) * (count - 1);
+        return bytes > maxBytes ? PortErrors.TooLarge(row, maxBytes) : null;
+    }
 
     private static bool Blocks(CommandRow row, in Arguments call) =>
         (row.Flags & Flags.Blocking) != 0 && (row.Group != Group.Stream || StreamOptions.Of(call).BlockMs >= 0);
@@ -116,7 +131,8 @@ internal sealed class PortClient : IPortClient
 
     private void RunAlone(CommandRow row, in Arguments call, int slot)
     {
-        if (slot >= 0) Line.ForwardBlocking(row, call, slot);
+        // A call that follows its slot to another node begins anew there, and "$" would then skip the entries that have come meanwhile.
+        if (slot >= 0 && !(row.Group == Group.Stream && StreamReads.HasRelativeId(call))) Line.ForwardBlocking(row, call, slot);
         else if (Blocks(row, call)) BlockedCall.Begin(_port, Line, RequestOf(row, call));
         else Line.RunAlone(_port.PlanOf(RequestOf(row, call)));
     }
@@ -129,7 +145,7 @@ internal sealed class PortClient : IPortClient
                 _serving.Dispatcher.Call(_session, row, call, _serving.Dispatcher.ReplyTo(_session));
                 return PortVerdict.Taken;
             case Way.WrittenShards:
-                Line.Written.Wait(RequestOf(row, call));
+                Line.Written.Wait(call);
                 return PortVerdict.Taken;
             case Way.Everywhere:
                 return Line.RunEverywhere(row, call);
@@ -150,7 +166,7 @@ internal sealed class PortClient : IPortClient
                 _serving.Dispatcher.ReplyTo(_session).Error("ERR WATCH inside MULTI is not allowed"u8);
                 return PortVerdict.Taken;
             case "watch":
-                (_watches ??= new ClientWatches(_port.Calls, _serving, Line)).Add(RequestOf(row, call));
+                (_watches ??= new ClientWatches(_port, _serving, Line)).Add(RequestOf(row, call));
                 return PortVerdict.Taken;
             case "unwatch" or "reset":
             case "discard" when IsInMulti:

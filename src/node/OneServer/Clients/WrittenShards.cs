@@ -44,12 +44,13 @@ internal sealed class WrittenShards : ISessionWait
         foreach (ClusterNode node in Primaries) Add(node);
     }
 
-    public void Wait(Request request)
+    public void Wait(in Arguments call)
     {
         foreach (ClusterNode node in _nodes.FindAll(static node => !node.IsPrimary)) Lose(node);
         ClusterNode[] asked = [.. _nodes.Count > 0 ? _nodes : Primaries.DefaultIfEmpty(_calls.Myself)];
         var command = new CommandEncoder();
-        command.Add(Workbench.ArgumentsOf(request.Words));
+        command.Add(call);
+        int goals = call.Count - 2;
         List<byte[]> replies = [];
         _unblocksWithError = null;
         _line.Begin(this);
@@ -57,7 +58,7 @@ internal sealed class WrittenShards : ISessionWait
         {
             if (fault != CallFault.None) Lose(asked[replies.Count]);
             replies.Add(fault == CallFault.None ? reply : []);
-            if (replies.Count == asked.Length) _line.End(Least(request, [.. replies]));
+            if (replies.Count == asked.Length) _line.End(Least(goals, [.. replies]));
             else if (_unblocksWithError is { } withError) _line.Calls.Unblock(withError);
         };
         foreach (ClusterNode node in asked) _line.Calls.SendTo(node, command.Bytes, CallTraits.Unordered, ended);
@@ -75,11 +76,10 @@ internal sealed class WrittenShards : ISessionWait
     }
 
     // WAIT has one goal and one count, and WAITAOF has two.
-    private byte[][] Least(Request request, byte[][] replies)
+    private byte[][] Least(int goals, byte[][] replies)
     {
         if (RawReply.FirstError(replies) is { } error) return [error];
         (_hasReportedLoss, _hasOwn) = (_hasLoss, false);
-        int goals = request.Words.Length - 2;
         byte[][][] counts = [.. replies.Select(reply => goals == 1 ? [reply] : RawReply.ElementsOf(reply))];
         byte[][] least = new byte[goals][];
         for (int i = 0; i < goals; i++)

@@ -44,21 +44,48 @@ internal sealed class Computation
         return new Computation(request, bench, persistence).Measure();
     }
 
-    private Plan Measure() => Plan.Look(_request, _request.Keys,
-        [.. _sources.Select(static key => key.Call("MEMORY USAGE")), .. _targets.Select(static key => key.Call("TYPE"))], Fetch);
+    private static IEnumerable<SlotCall> Each(IEnumerable<RequestKey> keys, string command) => keys.Select(key => key.Call(command));
 
-    private Plan Fetch(byte[][] seen)
+    private Plan Measure() =>
+        Plan.Look(_request, _request.Keys, [.. Each(_sources, "MEMORY USAGE"), .. Each([.. _sources, .. _targets], "TYPE")], seen =>
+        {
+            (byte[][] sizes, byte[][] targetTypes) = (seen[.._sources.Length], seen[(2 * _sources.Length)..]);
+            RequestKey[] series = [.. _sources.Where((_, i) => RawReply.TextOf(seen[_sources.Length + i]).SequenceEqual("TSDB-TYPE"u8))];
+            return series.Length == 0
+                ? Fetch(_sources, sizes, targetTypes)
+                : Plan.LookAgain([.. Each(series, "TS.INFO")], infos => FollowRules(series, infos, sizes, targetTypes));
+        });
+
+    // The rules of a time series link keys of one slot. None of them can leave alone, and LATEST reads from the source of a rule.
+    private Plan FollowRules(RequestKey[] series, byte[][] infos, byte[][] sizes, byte[][] targetTypes)
+    {
+        List<RequestKey> linked = [];
+        bool readsLatest = Array.Exists(_request.Words, static word => Ascii.EqualsIgnoreCase(word, "LATEST"u8));
+        for (int i = 0; i < series.Length; i++)
+        {
+            byte[] source = RawReply.FieldOf(infos[i], "sourceKey"u8);
+            bool isLinked = !RawReply.IsNull(source) || RawReply.NumberOf(RawReply.FieldOf(infos[i], "rules"u8)) > 0;
+            if (isLinked && (series[i].Flags & KeyFlags.Delete) != 0) return Plan.Answer(RawReply.Error(PortErrors.LinkedKeys));
+            if (readsLatest && !RawReply.IsNull(source)) linked.Add(series[i] with { Name = RawReply.TextOf(source).ToArray() });
+        }
+
+        linked = [.. linked.ExceptBy(_request.Keys.Select(static key => key.Identity), static key => key.Identity)];
+        return linked.Count == 0 ? WithSizes([]) : Plan.LookAgain([.. Each(linked, "MEMORY USAGE")], WithSizes);
+
+        Plan WithSizes(byte[][] more) => Fetch([.. _sources, .. linked], [.. sizes, .. more], targetTypes);
+    }
+
+    private Plan Fetch(RequestKey[] sources, byte[][] sizes, byte[][] targetTypes)
     {
         long maxBytes = _bench.Options.ClusterTransactionMaxBytes;
-        if (seen.Take(_sources.Length).Sum(RawReply.NumberOf) > maxBytes)
-            return Plan.Answer(RawReply.Error(PortErrors.TooLarge(_request.Row, maxBytes)));
-        RequestKey[] existing = [.. _sources.Where((_, i) => !RawReply.IsNull(seen[i]))];
+        if (sizes.Sum(RawReply.NumberOf) > maxBytes) return Plan.Answer(RawReply.Error(PortErrors.TooLarge(_request.Row, maxBytes)));
+        RequestKey[] existing = [.. sources.Where((_, i) => !RawReply.IsNull(sizes[i]))];
         SlotCall[] looks = [.. existing.SelectMany(static key => new[] { key.Call("DUMP"), key.Call("PEXPIRETIME") })];
         return looks.Length == 0 ? WithValues([]) : Plan.LookAgain(looks, WithValues);
 
         Plan WithValues(byte[][] values)
         {
-            Plan plan = Load(existing, values) is { } error ? Plan.Answer(error) : Compute(seen[_sources.Length..]);
+            Plan plan = Load(existing, values) is { } error ? Plan.Answer(error) : Compute(targetTypes);
             _bench.Clear();
             return plan;
         }

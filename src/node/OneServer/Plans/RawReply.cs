@@ -40,6 +40,15 @@ internal static class RawReply
         return Split(reader.Rest);
     }
 
+    /// <summary>The value after a name in an array of both, or a null.</summary>
+    public static byte[] FieldOf(byte[] reply, ReadOnlySpan<byte> name)
+    {
+        byte[][] elements = ElementsOf(reply);
+        for (int i = 0; i < elements.Length - 1; i += 2)
+            if (TextOf(elements[i]).SequenceEqual(name)) return elements[i + 1];
+        return NullArray(isResp3: false);
+    }
+
     /// <summary>Replies that follow each other.</summary>
     public static byte[][] Split(ReadOnlySpan<byte> replies)
     {

@@ -56,6 +56,13 @@ internal static class StreamReads
         });
     }
 
+    public static bool HasRelativeId(in Arguments call)
+    {
+        for (int i = call.Count / 2; i < call.Count; i++)
+            if (call[i] is [(byte)'$' or (byte)'+']) return true;
+        return false;
+    }
+
     public static byte[] IdOf(Request request, RequestKey key) => request.Words[key.At + request.Keys.Count];
 
     // Nothing is delivered if the call is wrong for any stream. The read of that stream alone has the error.
