@@ -77,7 +77,8 @@ public class AppHostTests
         await using DistributedApplication app = await builder.BuildAsync(Stop);
         await app.StartAsync(Stop).WaitAsync(patience, Stop);
         await app.ResourceNotifications.WaitForResourceHealthyAsync("jobs", Stop).WaitAsync(patience, Stop);
-        await using ConnectionMultiplexer redis = await ConnectionMultiplexer.ConnectAsync((await app.GetConnectionStringAsync("jobs", Stop))!);
+        await using ConnectionMultiplexer redis =
+            await ConnectionMultiplexer.ConnectAsync((await app.GetConnectionStringAsync("jobs", Stop))!);
         Assert.True(await redis.GetDatabase().StringSetAsync([new("a", 1), new("b", 2)]));
         Assert.Equal([1, 2], await redis.GetDatabase().StringGetAsync(["a", "b"]));
     }

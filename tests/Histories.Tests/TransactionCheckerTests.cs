@@ -48,7 +48,8 @@ public sealed class TransactionCheckerTests
     public void A_cycle_in_a_long_history_is_shown_with_its_own_transactions()
     {
         Transaction[] history =
-            Parse(["0-1 ok x+0@1", .. Enumerable.Range(1, 20_000).Select(static i => $"{2 * i}-{2 * i} ok k{i}+{i}@1"), "50000-50001 ok x="]);
+            Parse(["0-1 ok x+0@1", .. Enumerable.Range(1, 20_000).Select(static i => $"{2 * i}-{2 * i} ok k{i}+{i}@1"),
+                "50000-50001 ok x="]);
         Assert.Equal([history[0], history[^1]], TransactionChecker.Judge(history)!.Witnesses.OrderBy(static each => each.InvokedUs));
     }
 

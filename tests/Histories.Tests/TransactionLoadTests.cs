@@ -61,7 +61,7 @@ public sealed class TransactionLoadTests
         Assert.NotNull(TransactionLoad.LeftIn(""));
     }
 
-    /// <summary>The server's end of one client. A list is a text with a comma after each element. At each null, others get a turn.</summary>
+    /// <summary>The server's end of one client. A list is a text with a comma after each element. At a null, others get a turn.</summary>
     private sealed class Connection : ITransport
     {
         private readonly TransactionClient _client;
@@ -86,7 +86,8 @@ public sealed class TransactionLoadTests
         public void Step(long nowUs)
         {
             _client.Wake(nowUs);
-            while (_output?.MoveNext() == true && _output.Current is { } text) _client.Received("a:1", Encoding.Latin1.GetBytes(text), nowUs);
+            while (_output?.MoveNext() == true && _output.Current is { } text)
+                _client.Received("a:1", Encoding.Latin1.GetBytes(text), nowUs);
         }
 
         private static string Bulk(string text) => text == "" ? "$-1\r\n" : $"${text.Length}\r\n{text}\r\n";
@@ -141,7 +142,8 @@ public sealed class TransactionLoadTests
             ["RPUSH", string key, string value] => [$":{(_data[key] = $"{Get(key)}{value},").Count(',')}\r\n"],
             ["DECR", string key] => Run(["INCRBY", key, "-1"]),
             ["DECRBY", string key, string amount] => Run(["INCRBY", key, $"-{amount}"]),
-            ["INCRBY", string key, string by] => [$":{_data[key] = $"{long.Parse(_data.GetValueOrDefault(key, "0")) + long.Parse(by)}"}\r\n"],
+            ["INCRBY", string key, string by] =>
+                [$":{_data[key] = $"{long.Parse(_data.GetValueOrDefault(key, "0")) + long.Parse(by)}"}\r\n"],
             _ => [Store(request)],
         };
 

@@ -11,7 +11,8 @@ internal static class ConversionCheck
 {
     /// <summary>What this node has seen since its start, or CONFIG RESETSTAT.</summary>
     public static ShardUses UsesOf(NodeState node) =>
-        (node.Statistics.UnshardableCalls > 0 ? ShardUses.UnshardableCalls : 0) | (node.Statistics.SentinelLookups > 0 ? ShardUses.Sentinel : 0);
+        (node.Statistics.UnshardableCalls > 0 ? ShardUses.UnshardableCalls : 0)
+            | (node.Statistics.SentinelLookups > 0 ? ShardUses.Sentinel : 0);
 
     public static IEnumerable<string> Warnings(NodeState node, ServingModule serving, ClusterMachine cluster)
     {

@@ -21,7 +21,8 @@ public static class SingleShardCommand
         bool isForced = converts && call.Count == 4 && call.IsKeyword(3, "FORCE"u8);
         ShardStage stage = converts ? ShardStage.Converting : ShardStage.Ended;
         if (cluster is null) call.Reply.Error(ErrorReplies.ClusterDisabled);
-        else if (!(checks || converts || call.IsKeyword(2, "END"u8)) || (call.Count > 3 && !isForced)) call.Reply.Error(ErrorReplies.Syntax);
+        else if (!(checks || converts || call.IsKeyword(2, "END"u8)) || (call.Count > 3 && !isForced))
+            call.Reply.Error(ErrorReplies.Syntax);
         else if (shard is null) call.Reply.Error("ERR This cluster is not a single shard"u8);
         else if (checks) Write(call.Reply, shard.Warnings());
         else if ((WhyNotNow(cluster.Machine, stage) ?? (converts ? shard.WhyNoConversion(isForced) : shard.WhyNoEnd())) is { } reason)

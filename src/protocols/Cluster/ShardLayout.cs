@@ -119,7 +119,8 @@ internal sealed class SingleShardRules(ClusterState state)
     /// <summary>Takes the options, after nodes.conf has been read. Returns why the node must not start with them, or null.</summary>
     public string? Start()
     {
-        ShardLayout? wanted = state.Options.ClusterSingleShard ? new ShardLayout(state.Options.Databases, default, ShardStage.Lasting) : null;
+        ShardLayout? wanted =
+            state.Options.ClusterSingleShard ? new ShardLayout(state.Options.Databases, default, ShardStage.Lasting) : null;
         if (wanted is null && Layout?.Stage >= ShardStage.Converting) return StartConverted();
         if (Layout?.Stage == ShardStage.Converted) Enter(ShardStage.Converting);
         if (wanted?.Databases == Layout?.Databases) return null;

@@ -29,7 +29,7 @@ internal sealed class OneServerPort(IReadOnlyList<LocalNode> nodes, ClusterFolde
         if (port < 0 || port > lastPort) return $"--primary-port must be between 1 and {lastPort}, or 0 for none.";
         if (nodes.All(node => At(node) == Planned(node, port))) return null;
         if (nodes.Any(node => folder.ReadPid(node) is { } pid && ServerProcess.IsAlive(pid)))
-            return $"--primary-port cannot change a running cluster. Stop it with: {Invocation.Of("down")} --dir {Invocation.Word(folder.Root)}";
+            return $"--primary-port cannot change a running cluster. Stop it first, with {Invocation.Of("down")}.";
         return FirstTaken(port) is { } taken ? $"{taken} is taken by a node or another program. Choose another --primary-port." : null;
     }
 
@@ -55,7 +55,8 @@ internal sealed class OneServerPort(IReadOnlyList<LocalNode> nodes, ClusterFolde
 
     private static bool IsFree(Endpoint at) => ServerProcess.IsPortFree(at.Host, at.Port);
 
-    private Endpoint? At(LocalNode node) => CNumber.Int32(folder.ReadOption(node, PortOption) ?? "0") is > 0 and <= IPEndPoint.MaxPort and int port
+    private Endpoint? At(LocalNode node) =>
+        CNumber.Int32(folder.ReadOption(node, PortOption) ?? "0") is > 0 and <= IPEndPoint.MaxPort and int port
         ? new Endpoint(folder.ReadOption(node, BindOption) is [_, ..] host ? host : node.Host, port) : null;
 
     private int OffsetOf(LocalNode node) => Platform.IsNative ? 0 : node.Port - nodes[0].Port;

@@ -55,9 +55,10 @@ public sealed record UpRequest(int? Nodes, int? Replicas, int? Port, string Fold
     {
         if (Databases is < 1 or > MaxDatabases) return $"--databases must be between 1 and {MaxDatabases}.";
         string usual = LocalPlan.IsSingleShard(nodes) ? "16" : "1";
-        bool Differs(LocalNode node) => !folder.IsRemoved(node) && (folder.ReadOption(node, DatabasesOption(nodes)) ?? usual) != $"{Databases}";
+        bool Differs(LocalNode node) =>
+            !folder.IsRemoved(node) && (folder.ReadOption(node, DatabasesOption(nodes)) ?? usual) != $"{Databases}";
         if (Databases is not null && nodes.Any(Differs))
-            return $"--databases cannot change the cluster in {Folder}. Stop it, and set {DatabasesOption(nodes)} in the file of each node.";
+            return $"--databases cannot change the cluster in {Folder}. Stop it, and set {DatabasesOption(nodes)} in each node's file.";
         return PrimaryPort is { } port ? new OneServerPort(nodes, folder).WhyNot(port) : null;
     }
 
@@ -106,7 +107,8 @@ public sealed record UpRequest(int? Nodes, int? Replicas, int? Port, string Fold
                 + $"set-timeout {existing[0]} {NodeTimeoutMs}\n" : "");
     }
 
-    private static string DatabasesOption(IReadOnlyList<LocalNode> nodes) => LocalPlan.IsSingleShard(nodes) ? "databases" : "cluster-databases";
+    private static string DatabasesOption(IReadOnlyList<LocalNode> nodes) =>
+        LocalPlan.IsSingleShard(nodes) ? "databases" : "cluster-databases";
 }
 
 /// <summary><c>hexad up</c> and <c>hexad down</c>: a whole cluster on this machine in one command.</summary>
@@ -139,7 +141,8 @@ public static class UpProgram
         Option<int?> nodes = NumberOption("--nodes", "Number of nodes [default: 6]");
         Option<int?> replicas = NumberOption("--replicas", "Number of replicas per primary [default: 1]");
         Option<int?> port = NumberOption("--port", "Lowest client port [default: 6379]");
-        Option<int?> primaryPort = NumberOption("--primary-port", "Port of 127.0.0.1 on which several shards look like one server; 0 for none "
+        Option<int?> primaryPort = NumberOption("--primary-port",
+            "Port of 127.0.0.1 on which several shards look like one server; 0 for none "
             + (Platform.IsNative ? "[default: the lowest client port, on 127.1.0.1]" : "[default: after the client ports]"));
         Option<int?> databases = NumberOption("--databases", "Number of databases [default: 1; 16 for a single shard]");
         Option<string> folder = FolderOption("Directory for configuration, data and log files");

@@ -89,7 +89,8 @@ public sealed partial class ChartTests
     public void Only_the_Service_without_redirects_is_opened_to_the_outside()
     {
         string[] values =
-            ["type=LoadBalancer", "nodePort=30379", "externalTrafficPolicy=Local", "loadBalancerSourceRanges={10.0.0.0/8}", "annotations.a=b"];
+            ["type=LoadBalancer", "nodePort=30379", "externalTrafficPolicy=Local", "loadBalancerSourceRanges={10.0.0.0/8}",
+                "annotations.a=b"];
         V1Service open = Chart.Render(["auth.secret=a", .. values.Select(static value => "oneServer.service." + value)])
             .OfType<V1Service>().Single(static service => service.Spec.Type == "LoadBalancer");
         Assert.Equal(("hexad-server", 30379, "Local", "10.0.0.0/8", "b"), (open.Name(), open.Spec.Ports.Single().NodePort,

@@ -262,7 +262,7 @@ def main() -> int:
     server = parser.add_mutually_exclusive_group(required=True)
     server.add_argument("--hexad", help="the program hexad: runs a durable single shard")
     server.add_argument("--redis", help="the program redis-server: runs it with two replicas and three Sentinels")
-    parser.add_argument("--shards", action="store_true", help="three durable shards whose slots move, through primary-port; sets --defaults")
+    parser.add_argument("--shards", action="store_true", help="three durable shards whose slots move; sets --defaults")
     parser.add_argument("--only", nargs="+", choices=[*QUEUES, *CLIENTS, "django"])
     parser.add_argument("--jobs", type=int, default=10_000, help="at least so many for each application and way")
     parser.add_argument("--kills", type=int, default=5)

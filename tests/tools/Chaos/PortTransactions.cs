@@ -54,7 +54,7 @@ internal sealed class PortTransactions(Cluster cluster, Workload beside, int see
             using (clients.Hold()) return _load.IsAuditing ? "primary-port does not serve all keys" : null;
         });
         foreach (Server server in cluster.Servers)
-            cluster.Await(() => TransactionLoad.LeftIn(server.Call("INFO", "transactions").Text)?.Insert(0, $"{server.Address} is left with "));
+            cluster.Await(() => TransactionLoad.LeftIn(server.Call("INFO", "transactions").Text)?.Insert(0, $"{server.Address} has "));
         using (clients.Hold())
             if (_load.Judge() is { } found) Violations.Add($"{found}");
     }

@@ -30,7 +30,8 @@ internal sealed class Precedence
 
         // Each vertex that is left has a predecessor that is left, so a walk backwards ends in a cycle.
         if (_vertices.Values.FirstOrDefault(static each => each.OpenCount > 0) is not { } vertex) return null;
-        for (HashSet<Vertex> visited = []; visited.Add(vertex);) vertex = vertex.Incoming.First(static edge => edge.From.OpenCount > 0).From;
+        for (HashSet<Vertex> visited = []; visited.Add(vertex);)
+            vertex = vertex.Incoming.First(static edge => edge.From.OpenCount > 0).From;
         Edge[] cycle = [.. ShortestCycle(vertex).Where(static edge => edge.From.Subject is Transaction)];
         return new Finding(Flaw.Cycle, $"each is before the next, since {string.Join("; ", cycle.Select(static edge => edge.Reason))}",
             [.. cycle.Select(static edge => (Transaction)edge.From.Subject)]);

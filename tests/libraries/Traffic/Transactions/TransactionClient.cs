@@ -100,7 +100,8 @@ public sealed class TransactionClient(TransactionLoad load, ITransport transport
     {
         Close();
         if (_afterWatch is not null) load.End(_afterWatch.Transaction, Outcome.Refused, nowUs);
-        while (_sent.TryDequeue(out Attempt? attempt)) load.End(attempt.Transaction, attempt.Then is null ? outcome : Outcome.Refused, nowUs);
+        while (_sent.TryDequeue(out Attempt? attempt))
+            load.End(attempt.Transaction, attempt.Then is null ? outcome : Outcome.Refused, nowUs);
         (_afterWatch, WakeAtUs) = (null, nowUs + BackOffUs + load.Random.Below(BackOffUs));
     }
 

@@ -76,7 +76,8 @@ public sealed class DurableExcuses : IExcuses
     }
 
     public long FirstLapseUs(long sinceUs) =>
-        _switchings.Select(static each => each.When.FromUs).Concat(_beginningsUs).Where(atUs => atUs >= sinceUs).Append(long.MaxValue).Min();
+        _switchings.Select(static each => each.When.FromUs).Concat(_beginningsUs).Where(atUs => atUs >= sinceUs)
+            .Append(long.MaxValue).Min();
 
     public string NameOf(Excuse excuse) => $"{excuse.Fault}";
 

@@ -47,7 +47,8 @@ public sealed class PortTransactions : ISideLoad
         _cluster.Inspector.Story.Add($"{_load.Acknowledged} transactions are acknowledged so far, and {_load.Unknown} unknown"
             + (lapseUs == long.MaxValue ? "" : $"; parts may be lost since {lapseUs / 1000} ms"));
         if (_load.Judge(lapseUs) is { } found) _cluster.Verdict.Violated($"{found}", $"{found.Kind}");
-        if (!isRead) _cluster.Verdict.Violated($"primary-port does not serve all keys\n    {string.Join("\n    ", _clients)}", "Unreadable");
+        if (!isRead)
+            _cluster.Verdict.Violated($"primary-port does not serve all keys\n    {string.Join("\n    ", _clients)}", "Unreadable");
         if (left is not null) _cluster.Verdict.Violated($"no client has a transaction open, but {left}", "LockLeft");
     }
 
