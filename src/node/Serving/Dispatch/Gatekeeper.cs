@@ -124,7 +124,7 @@ internal sealed class Gatekeeper(NodeState node, ServingModule serving, CommandN
         return text.Append(Lack(Latin(call[0], 128)).TrimStart()).ToString();
     }
 
-    private static string Lack(string name) => ForeignCommands.FeatureOf(name) is { } feature ? $" (Hexad does not support {feature})" : "";
+    private static string Lack(string name) => ForeignCommands.Has(name) ? " (Hexad does not support this command of RediSearch)" : "";
 
     private string? NoPermission(Session session, CommandRow row, in Arguments call)
     {

@@ -56,6 +56,10 @@ public static class Scenarios
         ["replaced-primary-with-a-colliding-epoch"] = Repeat(3, Spread with { SetsEpochs = false }, IsolatePrimary, Takeover),
         ["setslot-waits-in-the-socket-of-a-paused-primary"] = Repeat(8, Spread, PauseProcess, MovedSlot),
         ["node-dies-as-slots-migrate"] = Repeat(10, Usual with { Log = AppendFsync.Always }, MigratedSlots, KillPrimary),
+        ["search-as-slots-move"] = Repeat(4, TwoShards with { InterruptsAtEachChance = true }, MigratedSlots).WithLoads("search"),
+        ["search-through-moves-failovers-and-joins"] = Scenario.Of(
+            Durable with { Log = AppendFsync.Always, InterruptsAtEachChance = true },
+            [MigratedSlots, KillPrimary], [ReplacedMember, MigratedSlots], [MigratedSlots, IsolatePrimary]).WithLoads("search"),
         ["shard-gives-all-its-slots-away"] = Repeat(12, TwoShards with { Log = AppendFsync.EverySecond }, MigratedSlots),
         ["old-claims-arrive-after-a-migration"] = Repeat(8, Usual with { Log = AppendFsync.Always }, StalledFlows, MigratedSlots),
         ["power-fails-after-a-migration"] = Repeat(6, Usual with { Log = AppendFsync.Always }, MigratedSlots, PowerFailureEverywhere),
