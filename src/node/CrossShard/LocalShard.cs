@@ -35,7 +35,7 @@ internal sealed class LocalShard : IShardLinks, IOpenTransactions
     public LocalShard(NodeState node, ServingModule serving, CallsModule calls, ShardData data, PartRunner runner)
     {
         (_node, _serving, _calls, Data, _runner) = (node, serving, calls, data, runner);
-        _waits = new LockWaits(node, serving, Parts.Locks);
+        _waits = new LockWaits(node, serving, Parts);
         _rules = new Participant(Parts, data, this);
         _term = NewTerm();
         calls.Handle(Courier.Topic, Receive);

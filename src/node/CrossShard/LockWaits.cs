@@ -20,18 +20,19 @@ internal sealed class LockWaits : ISlotLocks
 {
     private readonly NodeState _node;
     private readonly ServingModule _serving;
+    private readonly OpenParts _parts;
     private readonly LockTable _locks;
     private readonly CommandRow _setSlot;
     private readonly Dictionary<Session, Waiter> _waiting = [];
     private readonly Dictionary<Session, Waiter> _resumed = [];
     private readonly HashSet<int> _read = [], _written = [];
 
-    public LockWaits(NodeState node, ServingModule serving, LockTable locks)
+    public LockWaits(NodeState node, ServingModule serving, OpenParts parts)
     {
-        (_node, _serving, _locks, _setSlot) = (node, serving, locks, node.Commands.FindFull("cluster|setslot"u8)!);
+        (_node, _serving, _parts, _locks, _setSlot) = (node, serving, parts, parts.Locks, node.Commands.FindFull("cluster|setslot"u8)!);
         serving.Sessions.Ended += session =>
         {
-            if (_waiting.Remove(session, out Waiter waiter) && waiter.Claim is { } claim) locks.Release(claim);
+            if (_waiting.Remove(session, out Waiter waiter) && waiter.Claim is { } claim) _locks.Release(claim);
         };
     }
 
@@ -150,10 +151,15 @@ internal sealed class LockWaits : ISlotLocks
     {
         bool writes = (row.Flags & (Flags.Write | Flags.RunsScript)) != 0 || row.Has(Traits.EmptiesSlots);
         if (!writes && (row.Flags & DataFlags.Shows) == 0) return;
+        // FUNCTION LOAD and its kind write no key.
+        if (row.Group == Group.Scripting && (row.Flags & Flags.RunsScript) == 0 && !_parts.All.Any(CallsFunction)) return;
         var keys = new CallKeys(row, call);
         int slot = keys.MoveNext() ? SlotIndex.Of(call[keys.Position]).Value : LockTable.Everything;
         (writes || MeetsExpired(_node.Databases, database, row, call, slot, _node.Now.Wall) ? _written : _read).Add(slot);
     }
+
+    private bool CallsFunction(OpenPart part) => part.Stage is Stage.Noted or Stage.Intended
+        && PartWork.Decode(part.Part!.Work)!.Calls.Any(call => _node.Commands.Find(call.Arguments)?.Has(Traits.NamesFunction) == true);
 
     private readonly record struct Waiter(Claim? Claim, MonotonicMs Until, bool IsOverdue = false);
 }

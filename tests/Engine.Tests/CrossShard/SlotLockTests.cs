@@ -71,6 +71,18 @@ public sealed class SlotLockTests
         Assert.Equal(expected, _scene.Cluster.Read(client));
     }
 
+    [Theory]
+    [InlineData("FCALL one 1 {c}", "")]
+    [InlineData("INCR {c}", Ok)]
+    public void Functions_change_at_once_unless_an_open_part_calls_one(string call, string reply)
+    {
+        NetClient client = _scene[1].Connect();
+        client.Call("FUNCTION", "LOAD", "#!lua name=library\nredis.register_function('one', function() return 1 end)");
+        Result result = _scene.Stall(200, "INCR {b}", call);
+        Assert.Equal(reply, client.Run("FUNCTION FLUSH"));
+        Assert.Equal(":1 :1", _scene.Await(result));
+    }
+
     [Fact]
     public void A_blocked_client_is_served_before_the_next_transaction()
     {
