@@ -26,7 +26,7 @@ public sealed class TransactionToolTests : IDisposable
 
     [Theory]
     [InlineData(false)]
-    [InlineData(true)]
+    [InlineData(true, Traits = ["length", "long"])]
     public async Task A_backup_has_each_transaction_whole(bool isDurable)
     {
         using Connection port = Start(isDurable);

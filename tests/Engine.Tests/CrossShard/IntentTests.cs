@@ -34,6 +34,7 @@ public sealed class IntentTests
     }
 
     [Theory]
+    [Trait("length", "long")]
     [InlineData(0, true)]
     [InlineData(1, true)]
     [InlineData(0, false)]

@@ -97,6 +97,7 @@ public sealed class Choices
         Scenario whole = ScenarioName is not null ? Scenarios.Find(ScenarioName)! with { Seed = seed }
             : IsDurable || Bug != InjectedBug.None ? Scenario.Draw(seed, IsDurable) : Scenario.Draw(seed);
         if (Loads is not null) whole = whole.WithLoads(Loads);
+        else if (ScenarioName is null && Bug >= InjectedBug.MessageBeforeCommit) whole = whole.WithLoads(Load.PortTransactions.Name);
         return whole.With(Bug).Only(fault => Faults?.Contains(fault.Number) ?? true) with { Variant = Variant };
     }
 

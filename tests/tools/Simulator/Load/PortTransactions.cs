@@ -36,7 +36,7 @@ public sealed class PortTransactions : ISideLoad
     public async Task Audit()
     {
         _load.BeginAudit();
-        bool isRead = await World.Timeline.Until(() => !_load.IsAuditing, _cluster.AuditBoundUs + TimeoutsUs[^1]);
+        bool isRead = await ReadAll() || (_cluster.Plan.ScriptSteps > 0 && await ReadAllAlone());
         long deadlineUs = World.NowUs + _cluster.AuditBoundUs;
         string? left;
         while ((left = await FindLeftovers()) is not null && isRead && World.NowUs < deadlineUs)
@@ -50,6 +50,18 @@ public sealed class PortTransactions : ISideLoad
         if (!isRead)
             _cluster.Verdict.Violated($"primary-port does not serve all keys\n    {string.Join("\n    ", _clients)}", "Unreadable");
         if (left is not null) _cluster.Verdict.Violated($"no client has a transaction open, but {left}", "LockLeft");
+    }
+
+    private Task<bool> ReadAll() => World.Timeline.Until(() => !_load.IsAuditing, _cluster.AuditBoundUs + TimeoutsUs[^1]);
+
+    // Clients that give up on a long script and send the next can keep a primary from serving anybody.
+    private async Task<bool> ReadAllAlone()
+    {
+        bool wasPaused = _cluster.Load.Workload.IsPaused;
+        _cluster.Load.Workload.IsPaused = true;
+        bool isRead = await ReadAll();
+        _cluster.Load.Workload.IsPaused = wasPaused;
+        return isRead;
     }
 
     private async Task<string?> FindLeftovers()
