@@ -12,7 +12,7 @@ namespace Hexad.Searching;
 /// <param name="serving">Writes the reply.</param>
 /// <param name="session">Null if the node itself calls.</param>
 /// <param name="reply">The writer of the running command.</param>
-/// <param name="mayWait">False in a transaction, a script or a stream.</param>
+/// <param name="mayWait">False in a script, a stream, or a transaction that must not be interrupted.</param>
 internal sealed class Caller(ServingModule serving, Session? session, ReplyWriter? reply, bool mayWait)
 {
     private bool _isWaiting;

@@ -22,7 +22,8 @@ internal static class SearchErrors
     public const string BadMessage = "ERR A message or payload of search is damaged, or comes from a newer Hexad";
     public const string RoleChanged = "TRYAGAIN The role or the data of a node has changed during the command";
     public const string KeepsChanging = "TRYAGAIN The definition of the index keeps changing";
-    public const string CannotWait = "ERR This command needs all shards, so it cannot run in a transaction or a script";
+    public const string CannotWait =
+        "ERR This command needs all shards, so it cannot run in a script, or before calls with keys in MULTI";
     public const string Abandoned = "ERR The client has left";
     public const string CommandDenied = "NOPERM User may not run this command in database 0 of every shard";
     public const string TimeoutWarning = "Timeout limit was reached";

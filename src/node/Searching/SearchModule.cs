@@ -5,6 +5,8 @@
 //   Queries       a query on one shard, and its coordination over all
 //   Dumps         definitions and images of indexes in snapshots
 using System;
+using System.Linq;
+using System.Text;
 using Hexad.Calls;
 using Hexad.Commands;
 using Hexad.Core;
@@ -105,8 +107,8 @@ public sealed class SearchModule : IModule, IMemoryUser, IDisposable
     /// <summary>Runs a command that reads nothing but definitions.</summary>
     internal void Read(ref CommandContext call, Session session, Action<Catalog, ReplyWriter> write)
     {
-        var caller = new Caller(Serving, session, call.Reply, call.MayBlock);
-        if (Cluster is null || !call.MayBlock) Reply(Definitions.Current);
+        var caller = new Caller(Serving, session, call.Reply, MayWait(call, session));
+        if (Cluster is null || !caller.MayWait) Reply(Definitions.Current);
         else Cluster.Gather(Reply, Node.Options.SearchPartialResults ? _ => Reply(Definitions.Current) : caller.Fail);
         caller.WaitUnlessEnded();
 
@@ -117,9 +119,12 @@ public sealed class SearchModule : IModule, IMemoryUser, IDisposable
     internal void Change(ref CommandContext call, Session session, ChangeKind kind, bool deletesDocuments = false)
     {
         call.Propagation.Nothing();
-        if (CallerOf(ref call, session) is not { } caller) return;
-        if (deletesDocuments) DropWithDocuments(caller, SearchCall.Of(call));
-        else Change(caller, kind, SearchCall.Of(call));
+        var copy = SearchCall.Of(call);
+        bool mayRunLate = kind == ChangeKind.Create
+            && !copy.Arguments.Any(static word => Ascii.EqualsIgnoreCase(word, "SKIPINITIALSCAN"u8));
+        if (CallerOf(ref call, session, mayRunLate) is not { } caller) return;
+        if (deletesDocuments) DropWithDocuments(caller, copy);
+        else Change(caller, kind, copy);
         caller.WaitUnlessEnded();
     }
 
@@ -132,12 +137,24 @@ public sealed class SearchModule : IModule, IMemoryUser, IDisposable
         live.Index.Definition.TemporarySeconds is > 0 and long seconds && idleMs / 1000 >= seconds;
 
     // A stream or a log has what was decided for this shard. Any other call in a sharded cluster needs the other shards.
-    private Caller? CallerOf(ref CommandContext call, Session session)
+    private Caller? CallerOf(ref CommandContext call, Session session, bool mayRunLate = false)
     {
-        bool isRepeated = Node.IsLoading || (Serving.Dispatcher.ClientOf(session).Flags & SessionFlags.Primary) != 0;
-        if (Cluster is null || call.MayBlock || isRepeated) return new Caller(Serving, session, call.Reply, call.MayBlock);
+        bool isRepeated = Indexes.IsLoading || (Serving.Dispatcher.ClientOf(session).Flags & SessionFlags.Primary) != 0;
+        bool mayWait = MayWait(call, session, mayRunLate);
+        if (Cluster is null || mayWait || isRepeated) return new Caller(Serving, session, call.Reply, mayWait);
         call.Reply.Error(SearchErrors.CannotWait);
         return null;
+    }
+
+    // Other clients run while EXEC waits, so nothing that has to be atomic may follow. On primary-port, all calls with keys have run
+    // already: that is in order only for those before this call, unless it has the same effect after them.
+    private bool MayWait(in CommandContext call, Session session, bool mayRunLate = false)
+    {
+        if (Cluster is null || session is not { IsClient: true, Link: not null } || Serving.Transactions.Running is not { } exec)
+            return call.MayBlock;
+        return exec.Calls.Skip(exec.Next).All(static later =>
+                later.Row.Has(Traits.Coordinates) || (later.Row.Flags & (DataFlags.Uses | Flags.RunsScript)) == 0)
+            && (mayRunLate || exec.OtherReplies?.Skip(exec.Next).Any(static replies => replies.Count > 0) != true);
     }
 
     private void Change(Caller caller, ChangeKind kind, SearchCall call)

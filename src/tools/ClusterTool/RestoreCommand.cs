@@ -158,7 +158,6 @@ internal sealed class RestoreCommand(ClusterRequest request, ClusterLog log)
     {
         if (!source.Ask(out Reply definitions, "FT._DEFINITIONS")) return false;
         if (definitions.Elements.Count == 0) return true;
-        log.Step(">>> Creating the search indexes, aliases and dictionaries that are missing");
         byte[][][] commands =
             [.. definitions.Elements.Select(static command => command.Elements.Select(static word => word.Bytes).ToArray())];
         ClusterNode target = map.Masters.First(static master => master.Slots.Count > 0);

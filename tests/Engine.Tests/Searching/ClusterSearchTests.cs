@@ -43,6 +43,20 @@ public sealed class ClusterSearchTests
         Assert.Equal("OK 1 1 2 x1 x2 OK i", Flat(_cluster.Read(client, 6)));
     }
 
+    [Theory]
+    [InlineData(false, "HSET d{b} t a; FT.SEARCH i * LIMIT 0 0; PING; FT._LIST", "1 61 PONG i$")]
+    [InlineData(false, "FT.SEARCH i *; HSET d{b} t a", "-ERR This command needs all shards.* 1$")]
+    [InlineData(true, "FT.CREATE j PREFIX 1 x SCHEMA t TAG; HSET x1 t a; HSET x2 t b; FT.SEARCH j * NOCONTENT", "OK 1 1 2 x1 x2$")]
+    [InlineData(true, "FT.CREATE j PREFIX 1 x SCHEMA t TAG; HSET x{b} t a; FT.SEARCH j * LIMIT 0 0", "OK 1 1$")]
+    [InlineData(true, "FT.DROPINDEX i DD; HSET dx t a; FT.SEARCH i * LIMIT 0 0", "-ERR This command needs all shards.* 1 61$")]
+    public void A_transaction_searches_after_its_calls_with_keys(bool isOnPort, string calls, string reply)
+    {
+        Start();
+        NetClient client = isOnPort ? _cluster.Port() : _cluster[0].Connect();
+        foreach (string line in $"MULTI; {calls}".Split("; ")) _cluster.Ask(client, line);
+        Assert.Matches("^" + reply, Flat(_cluster.Ask(client, "EXEC")));
+    }
+
     [Fact]
     public void Of_two_clients_that_create_an_index_at_once_one_succeeds()
     {

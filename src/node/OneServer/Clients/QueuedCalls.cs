@@ -45,7 +45,7 @@ internal sealed class QueuedCalls(OneServerModule port, ServingModule serving, P
     {
         foreach ((CommandRow row, SavedCall call) in transaction.Calls)
         {
-            if (port.WayById[row.Id] is Way.Everywhere or Way.Channels) return false;
+            if (port.WayById[row.Id] is Way.Everywhere or Way.Channels || row.Has(Traits.Coordinates)) return false;
             int next = Ways.SlotOf(row, call.Words);
             if (next != Ways.NoSlot && slot != Ways.NoSlot && next != slot) return false;
             if (next != Ways.NoSlot) slot = next;

@@ -37,6 +37,9 @@ public sealed class Transactions
     /// <summary>Memory of all queued calls. Exact at any time: a client can queue gigabytes between two measurements.</summary>
     public long MemoryBytes { get; private set; }
 
+    /// <summary>The transaction of which a call is running, or null.</summary>
+    public Transaction? Running { get; private set; }
+
     /// <summary>The row of EXEC.</summary>
     internal CommandRow Exec => _exec;
 
@@ -150,7 +153,9 @@ public sealed class Transactions
             }
 
             if ((row.Flags & Flags.Write) != 0) run.Writes();
+            Running = transaction;
             _serving.Dispatcher.CallQueued(session, row, call, reply);
+            Running = null;
         }
 
         if ((session.Flags & SessionFlags.Blocked) == 0) WriteOtherReplies(session, transaction);
