@@ -56,6 +56,8 @@ public sealed class CrossShardModule : IModule, IMemoryUser
 
     internal LocalShard Shard { get; }
 
+    internal long RoomBytes => _runner.RoomBytes;
+
     /// <summary>The number of transactions of this node's clients that have no outcome yet.</summary>
     internal int OpenCount { get; set; }
 

@@ -5,7 +5,6 @@
 // Each attempt has a new id and reads the slot map anew. Waits for locks are in order of arrival, so the second attempt cannot starve.
 using System;
 using System.Collections.Generic;
-using System.Text;
 using Hexad.Calls;
 using Hexad.Commands;
 using Hexad.Core;
@@ -19,7 +18,7 @@ public sealed class OpenTransaction : IOrigin
 {
     private const int FirstPatienceMs = 1_000, MaxDelayMs = 50, ArgumentOverheadBytes = 16;
 
-    private static readonly byte[] TooLong = Encoding.ASCII.GetBytes($"-{PartRunner.TooLong}\r\n");
+    private const string Room = "512 MB, and a 24th of a machine's memory";
 
     private readonly NodeState _node;
     private readonly CallsModule _calls;
@@ -150,22 +149,21 @@ public sealed class OpenTransaction : IOrigin
     // Null if the transaction has ended instead.
     private byte[][]? RepliesOf(byte[][] results)
     {
-        byte[][]? replies = _plan.Merge(results, _step.Calls.Count);
-        if (replies is null) EndUnknown("a shard has sent malformed replies");
-        else if (!Array.Exists(replies, static reply => reply.SequenceEqual(TooLong))) return replies;
-        else if (_writes) EndUnknown($"its replies have more than {Reply.MaxResultBytes >> 20} MB");
-        else End(OutcomeKind.Refused, PartRunner.TooLong);
+        if (_plan.Merge(results, _step.Calls.Count) is { } replies) return replies;
+        if (_writes) EndUnknown($"its replies may have at most {Room}");
+        else End(OutcomeKind.Refused, $"ERR The replies of a transaction across hash slots may have at most {Room}");
         return null;
     }
 
     private string? Excess(Step step)
     {
-        long bytes = 0, limit = _node.Options.ClusterTransactionMaxBytes;
+        long bytes = 0, limit = Math.Min(_node.Options.ClusterTransactionMaxBytes, _module.RoomBytes);
         foreach (KeyName key in _watched) bytes += key.Key.Length + ArgumentOverheadBytes;
         foreach (SlotCall call in step.Calls)
             foreach (byte[] argument in call.Arguments) bytes += argument.Length + ArgumentOverheadBytes;
+        string cause = limit == _module.RoomBytes ? "a 24th of the machine's memory" : "cluster-transaction-max-bytes";
         return bytes <= limit ? null
-            : $"ERR A transaction across hash slots may have at most {limit} bytes (cluster-transaction-max-bytes). This one has {bytes}";
+            : $"ERR A transaction across hash slots may have at most {limit} bytes ({cause}). This one has {bytes}";
     }
 
     private void EndUnknown(string reason) =>

@@ -2,7 +2,7 @@
 //
 //   MULTI   CLUSTER SYNCTXN …   the writes of the commands   EXEC        one unit of the stream and the log
 //
-// The result has the reply of each call after its length.
+// The result has the reply of each call after its length. It is empty if the replies have found no room.
 using System;
 using System.Collections.Generic;
 using Hexad.Access;
@@ -20,9 +20,6 @@ namespace Hexad.CrossShard;
 
 internal sealed class PartRunner
 {
-    /// <summary>Stands for a reply that has found no room in the result.</summary>
-    public const string TooLong = "ERR The replies of a transaction across hash slots may have at most 512 MB";
-
     // An intent outlives its node, so a script in it that never ended would stop each successor too.
     private const int MaxScriptMs = 5_000;
 
@@ -42,6 +39,9 @@ internal sealed class PartRunner
 
     /// <summary>The client of the part that is running.</summary>
     public Caller? Running { get; private set; }
+
+    /// <summary>The limit on the commands and on the replies of a transaction, of which a node has several copies at a time.</summary>
+    public long RoomBytes => Math.Min(Reply.MaxResultBytes, _serving.Services.Propagation.AssuredBytes / 3);
 
     /// <summary>Counts the runs during which this node may have been replaced.</summary>
     public long LostRuns { get; private set; }
@@ -74,7 +74,8 @@ internal sealed class PartRunner
         for (var keys = new CallKeys(row, arguments); keys.MoveNext(); hasKeys = true)
             if (SlotIndex.Of(arguments[keys.Position]).Value != call.Slot) return "CROSSSLOT Keys in request don't hash to the same slot";
         bool isOnData = (row.Flags & (DataFlags.Uses | Flags.RunsScript)) != 0 && (row.Flags & (Flags.NoMulti | Flags.Protected)) == 0;
-        return hasKeys && isOnData && !row.Has(Traits.MigratesKeys)
+        // The commands of a migration wait, or leave something open in their session.
+        return hasKeys && isOnData && !row.Has(Traits.MigratesKeys) && (row.Flags & Flags.Asking) == 0
             ? null
             : $"ERR Command '{row.FullName}' is not allowed in a transaction across hash slots";
     }
@@ -94,15 +95,15 @@ internal sealed class PartRunner
             _serving.Atomic.Writes();
         }
 
-        var result = new Packer();
-        foreach (PartCall call in work.Calls) Run(session, work.Caller, call, result);
+        Packer? result = new();
+        foreach (PartCall call in work.Calls) Run(session, work.Caller, call, ref result);
         _serving.Part.End();
         (Running, _hasRecord) = (null, false);
         // After a long script, the clock has the time of its end.
         if (_node.Now == then) _node.SetClock(present);
         if (session.IsClosing) LostRuns++;
         if (part.Writes) NotePosition(work.Caller);
-        return result.ToArray();
+        return result?.ToArray() ?? [];
     }
 
     public void Store(RecordChange change)
@@ -113,20 +114,22 @@ internal sealed class PartRunner
 
     private bool RunsScript(PartCall call) => _node.Commands.Find(call.Arguments) is { } row && (row.Flags & Flags.RunsScript) != 0;
 
-    private void Run(Session session, Caller caller, PartCall call, Packer result)
+    private void Run(Session session, Caller caller, PartCall call, ref Packer? result)
     {
         if ((WhyUnfit(call, out CommandRow row) ?? WhySkipped(session, caller, row, call)) is { } error)
         {
             if (_serving.Atomic.StopReason is null)
                 _node.Host.Log(LogLevel.Warning, $"A command of a transaction across shards cannot run: {error}");
-            result.Text($"-{error}\r\n");
+            result?.Text($"-{error}\r\n");
             return;
         }
 
+        if (result is null && !ShardPlan.Writes(row)) return;
         (session.Db, session.Resp3) = (_node.Databases[call.Database], caller.Resp3 && !call.IsResp2);
-        OutputQueue reply = _serving.Part.Call(row, call.Arguments, call.Slot, Reply.MaxResultBytes - result.Length);
-        if (reply.IsCut) result.Text($"-{TooLong}\r\n");
-        else result.Bytes(reply.FirstPart.Length < reply.Length ? reply.ToArray() : reply.FirstPart);
+        OutputQueue reply = _serving.Part.Call(row, call.Arguments, call.Slot, RoomBytes - result?.Length ?? 0);
+        if (result is null || reply.IsCut || result.Length + reply.Length > RoomBytes) result = null;
+        else if (reply.FirstPart.Length < reply.Length) result.Bytes(reply.ToArray());
+        else result.Bytes(reply.FirstPart);
     }
 
     // What an operator has taken away by force since the part was checked.

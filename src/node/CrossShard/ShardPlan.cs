@@ -63,7 +63,7 @@ internal sealed class ShardPlan
             new Part([.. group.Shared], [.. group.Exclusive], PartWork.Encode(caller, group.Watched, group.Calls), group.Writes))];
     }
 
-    /// <summary>The replies to the calls that were split last, in their order; null if a result is malformed.</summary>
+    /// <summary>The replies to the calls that were split last, in their order; null if a result lacks some.</summary>
     public byte[][]? Merge(byte[][] results, int callCount)
     {
         byte[][] replies = new byte[callCount][];

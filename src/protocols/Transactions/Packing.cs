@@ -1,6 +1,7 @@
 // The binary form of messages and records: numbers of seven bits a byte, the lowest first, and bytes and lists after their count.
 using System;
 using System.Buffers;
+using System.Collections.Generic;
 using System.Text;
 using Hexad.Core;
 
@@ -9,9 +10,15 @@ namespace Hexad.TransactionRules;
 /// <summary>Writes fields.</summary>
 public sealed class Packer
 {
+    private const int LongBytes = 4096;
+
     private readonly ArrayBufferWriter<byte> _buffer = new();
 
-    public int Length => _buffer.WrittenCount;
+    // Long arrays are copied only once, into the result. Each has its position in the buffer.
+    private List<(int Position, byte[] Bytes)>? _long;
+    private int _longBytes;
+
+    public int Length => _buffer.WrittenCount + _longBytes;
 
     public Packer Number(long number)
     {
@@ -34,6 +41,16 @@ public sealed class Packer
         return this;
     }
 
+    /// <summary>The array must not change before <see cref="ToArray"/>.</summary>
+    public Packer Bytes(byte[] bytes)
+    {
+        if (bytes.Length < LongBytes) return Bytes(bytes.AsSpan());
+        Number(bytes.Length);
+        (_long ??= []).Add((_buffer.WrittenCount, bytes));
+        _longBytes += bytes.Length;
+        return this;
+    }
+
     public Packer Text(string text) => Bytes(Encoding.Latin1.GetBytes(text));
 
     public Packer Slots(int[] slots)
@@ -43,7 +60,22 @@ public sealed class Packer
         return this;
     }
 
-    public byte[] ToArray() => _buffer.WrittenSpan.ToArray();
+    public byte[] ToArray()
+    {
+        ReadOnlySpan<byte> buffered = _buffer.WrittenSpan;
+        if (_long is null) return buffered.ToArray();
+        byte[] all = new byte[Length];
+        int from = 0, shift = 0;
+        foreach ((int position, byte[] bytes) in _long)
+        {
+            buffered[from..position].CopyTo(all.AsSpan(from + shift));
+            bytes.CopyTo(all, position + shift);
+            (from, shift) = (position, shift + bytes.Length);
+        }
+
+        buffered[from..].CopyTo(all.AsSpan(from + shift));
+        return all;
+    }
 }
 
 /// <summary>Reads fields. After a fault, all of them are zero or empty.</summary>

@@ -93,6 +93,7 @@ public sealed class CrossShardTests
     [InlineData(1, "ACL SETUSER default -incr", "INCR {c}", "NOPERM")]
     [InlineData(1, "CLIENT PAUSE 20000 WRITE", "INCR {c}", "TRYAGAIN The command has not run within cluster-call-timeout: writes are")]
     [InlineData(1, "PING", "MIGRATE 127.0.0.1 7001 {c} 0 10", "ERR Command 'migrate' is not allowed")]
+    [InlineData(1, "PING", "RESTORE-PART {c} BEGIN", "ERR Command 'restore-part' is not allowed")]
     [InlineData(1, "PING", "RENAME {c} {b}", "CROSSSLOT")]
     [InlineData(1, "PING", "NOTHING {c}", "ERR A shard does not know")]
     public void What_one_shard_refuses_runs_on_none(int node, string setting, string call, string error)
@@ -117,6 +118,20 @@ public sealed class CrossShardTests
         Result result = scene.Stall(100, "INCR {b}", "INCR {c}", $"EVALSHA {sha} 1 {{c}}");
         Assert.Equal(Ok, scene.Ask(1, setting));
         Assert.Equal(":1 :1 :3", scene.Await(result));
+    }
+
+    [Fact]
+    public void Commands_and_replies_get_only_a_share_of_the_machines_memory()
+    {
+        var scene = new TransactionScene();
+        foreach (NetHost host in scene.Net.Hosts) host.Node.Serving.Services.MachineMeasured(24 * 250_000);
+        string value = new('x', 100_000);
+        string replies = scene.Run("INCR {b}", "SET {c} " + value, "GET {c}", "GET {c}", "INCR {c}n");
+        Assert.Equal($":1 +OK $100000 {value} $100000 {value} :1", replies);
+        Begins("ERR The replies of a transaction", scene.Run("GET {b}", "GET {c}", "GET {c}", "GET {c}"));
+        Begins("UNCOMMITTED", scene.Run("INCR {b}", "MGET {c} {c} {c} {c}", "INCR {c}n"));
+        Assert.Matches("^ERR .* 250000 bytes .*machine", scene.Run("INCR {b}", "SET {c} " + value + value + value));
+        Assert.Equal("$1 2 $1 2", scene.Run("GET {b}", "GET {c}n"));
     }
 
     [Fact]
