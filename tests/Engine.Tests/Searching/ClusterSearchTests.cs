@@ -106,7 +106,10 @@ public sealed class ClusterSearchTests
         var walk = owner.Node.State.Databases.StartWalk();
         _cluster.Ask(owner, $"CLUSTER FLUSHSLOT {ShardedCluster.SlotOf("d1")} ASYNC");
         Assert.Equal("59", Ask(0, Count));
+        _cluster.Ask(owner, "JSON.SET d1 $ 1");
         walk.Cancel();
+        _cluster.Net.Run(500);
+        Assert.Equal("59", Ask(0, Count));
     }
 
     [Fact]

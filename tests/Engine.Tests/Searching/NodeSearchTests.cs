@@ -46,6 +46,17 @@ public sealed class NodeSearchTests
     }
 
     [Fact]
+    public void A_key_is_in_each_index_that_has_a_prefix_of_it()
+    {
+        string[] names = ["a", "ab", "abc", "b", "ba", new('a', 70)], keys = [.. names, "c", "abd", new('a', 200)];
+        foreach (string name in names) Run($"FT.CREATE {name} PREFIX 3 {name} {name} {name}a SCHEMA t TEXT");
+        Run("FT.CREATE gone PREFIX 2 a abd SCHEMA t TEXT; FT.DROPINDEX gone");
+        foreach (string key in keys) Run($"HSET {key} t red");
+        foreach (string name in names)
+            Assert.Equal($"{keys.Count(key => key.StartsWith(name, StringComparison.Ordinal))}", Run($"FT.SEARCH {name} * LIMIT 0 0"));
+    }
+
+    [Fact]
     public void A_transaction_and_a_script_find_their_own_writes()
     {
         Fill(100);

@@ -18,7 +18,7 @@ internal enum ChangeKind
 /// <summary>What a command would change in a catalog. It changes nothing itself.</summary>
 internal sealed class CatalogChange
 {
-    /// <summary>Every write to a hash or a JSON document is compared with the prefixes of each index.</summary>
+    /// <summary>A node looks at each index ten times a second.</summary>
     public const int MaxIndexes = 10_000;
 
     /// <summary>A node that is behind gets the catalog in one message.</summary>

@@ -9,24 +9,19 @@ using Hexad.Wire.Bus;
 namespace Hexad.Searching;
 
 /// <summary>
-/// One index, kept in step with the keys of database 0.
-///
-/// <code>
-/// a key is removed   ─▶ leaves the index at once, so that eviction sees the memory
-/// a key changes      ─▶ is noted, and indexed when its command has ended (LiveIndexes.Refresh)
-/// other contents     ─▶ a sweep removes documents without a key, and a scan indexes every key: cheap for those that are unchanged
-/// </code>
+/// One index, and what it lacks. A new definition has a scan of its own. When the database has got other contents, a sweep removes the
+/// documents without a key, and the <see cref="KeyFeed"/> reports every key: that is cheap for those which are unchanged.
 /// </summary>
 internal sealed class LiveIndex(LiveIndexes all, Database db, CatalogEntry entry, SearchIndex index)
 {
-    private readonly ObjectType _type = entry.Definition!.On == DocumentType.Json ? ObjectType.Json : ObjectType.Hash;
-    private Observer? _observer;
-    private bool _isScanning;
+    private FirstScan? _scan;
     private int _unswept;
 
     public SearchIndex Index => index;
 
     public CatalogEntry Entry { get; private set; } = entry;
+
+    public ObjectType Type { get; } = entry.Definition!.On == DocumentType.Json ? ObjectType.Json : ObjectType.Hash;
 
     public bool IsDropped { get; private set; }
 
@@ -34,7 +29,7 @@ internal sealed class LiveIndex(LiveIndexes all, Database db, CatalogEntry entry
     public int Generation { get; private set; }
 
     /// <summary>Whether a command has asked for the running build, which then stops at <c>maxmemory</c>.</summary>
-    public bool IsNewBuild { get; private set; }
+    public bool IsNewBuild => _scan is not null;
 
     /// <summary>Whether a job advances its build.</summary>
     public bool HasBuilder { get; set; }
@@ -46,34 +41,30 @@ internal sealed class LiveIndex(LiveIndexes all, Database db, CatalogEntry entry
 
     public long QueryCount { get; set; }
 
-    public bool IsFollowing => _observer?.IsOn(db) == true;
-
     public bool IsComplete => Covers(null);
 
-    public double Progress => IsComplete ? 1 : IsFollowing && _unswept == 0 ? _observer!.Progress : 0;
+    public double Progress => all.Feed is { } feed && _unswept == 0 ? Math.Min(feed.Progress, _scan?.Progress ?? 1) : 0;
 
     /// <summary>Whether some documents may have no key: see <see cref="HasKey"/>.</summary>
-    public bool HasLeftovers => _unswept > 0 || _observer is { HasLeftovers: true };
+    public bool HasLeftovers => _unswept > 0 || all.Feed is { HasLeftovers: true };
 
     /// <summary>Whether it has every key of these slots, or of all.</summary>
-    public bool Covers(SlotSet? slots) =>
-        IsFollowing && _unswept == 0 && (_observer!.IsComplete || (slots is not null && !_observer.Lacks(slots.Has)));
+    public bool Covers(SlotSet? slots) => _scan is null && _unswept == 0
+        && all.Feed is { } feed && (feed.IsComplete || (slots is not null && !feed.Lacks(slots.Has)));
 
-    public bool HasKey(ReadOnlySpan<byte> key) => db.PeekRaw(key) is { Found: true } found && found.Type == _type;
+    public bool HasKey(ReadOnlySpan<byte> key) => db.PeekRaw(key) is { Found: true } found && found.Type == Type;
 
-    /// <summary>Begins to observe a database whose keys have never been indexed.</summary>
-    public void Begin(bool skipsScan)
+    /// <summary>Begins to index the keys that exist.</summary>
+    public void BeginScan()
     {
-        db.Observe(_observer = new Observer(this), reportsExisting: !skipsScan);
-        IsNewBuild = !IsComplete;
+        EndScan();
+        if (db.KeyCount > 0) db.Observe(_scan = new FirstScan(this));
     }
 
-    /// <summary>Observes the present contents of the database, after a load or SWAPDB.</summary>
-    public void Follow()
+    /// <summary>The database has other contents, all of which the feed will report.</summary>
+    public void BeginSweep()
     {
-        if (IsFollowing) return;
-        _observer?.Stop();
-        db.Observe(_observer = new Observer(this));
+        EndScan();
         _unswept = index.Documents.End;
         Generation++;
     }
@@ -89,15 +80,14 @@ internal sealed class LiveIndex(LiveIndexes all, Database db, CatalogEntry entry
         Entry = next;
         if (isSame) return true;
         index.Redefine(definition);
-        if (!skipsScan) _observer?.Rescan();
-        IsNewBuild = IsFollowing && !IsComplete;
+        if (!skipsScan && !all.IsLoading) BeginScan();
         return true;
     }
 
     /// <summary>Goes on with the build; true when it is complete.</summary>
     public bool CatchUp(ref SliceBudget budget)
     {
-        Follow();
+        KeyFeed feed = all.Follow();
         for (; _unswept > 0 && !budget.IsSpent; budget.Spend())
         {
             int document = --_unswept;
@@ -105,51 +95,45 @@ internal sealed class LiveIndex(LiveIndexes all, Database db, CatalogEntry entry
                 index.Remove(index.Documents.KeyOf(document).ToArray());
         }
 
-        _isScanning = true;
-        _observer!.CatchUp(ref budget);
-        _isScanning = false;
-        IsNewBuild &= !IsComplete;
+        feed.Scan(ref budget);
+        if (_scan?.Advance(ref budget) == true) EndScan();
         return IsComplete;
-    }
-
-    public void Update(ReadOnlySpan<byte> key)
-    {
-        if (TakesChange()) index.Update(key);
     }
 
     public void Drop()
     {
-        _observer?.Stop();
+        EndScan();
         IsDropped = true;
     }
 
-    private void Changed(ReadOnlySpan<byte> key)
+    private void EndScan()
     {
-        if (!index.Definition.Covers(key)) return;
-        WasUsed = true;
-        if (_isScanning) index.Update(key);
-        else all.NoteChange(this, key);
+        _scan?.Stop();
+        _scan = null;
     }
 
-    private void Removed(ReadOnlySpan<byte> key)
+    /// <summary>Takes only the keys that its scan finds: the feed has the changes.</summary>
+    private sealed class FirstScan(LiveIndex live) : KeyObserver(live.Type)
     {
-        if (index.Definition.Covers(key) && TakesChange()) index.Remove(key);
-    }
+        private bool _isAdvancing;
 
-    // After SWAPDB the observer is on another database. Once it has missed a change there, a second SWAPDB must not make it valid again.
-    private bool TakesChange()
-    {
-        if (!IsFollowing) _observer?.Stop();
-        return IsFollowing;
-    }
+        public bool Advance(ref SliceBudget budget)
+        {
+            _isAdvancing = true;
+            CatchUp(ref budget);
+            _isAdvancing = false;
+            return IsComplete;
+        }
 
-    private sealed class Observer(LiveIndex live) : KeyObserver(live._type)
-    {
-        protected override void Changed(EntryRef entry) => live.Changed(entry.Key);
+        protected override void Changed(EntryRef entry)
+        {
+            if (_isAdvancing) live.Index.Update(entry.Key);
+        }
 
-        protected override void Removed(EntryRef entry) => live.Removed(entry.Key);
+        protected override void Removed(EntryRef entry)
+        {
+        }
 
-        // The index lives as long as its definition.
         protected override bool FreeSlice(ref SliceBudget budget) => true;
     }
 }

@@ -1,6 +1,4 @@
-using System;
 using System.Collections.Generic;
-using Hexad.Keyspace;
 using Hexad.Search;
 using Hexad.Serving;
 using Hexad.Structures;
@@ -14,9 +12,11 @@ internal sealed class LiveIndexes(NodeState node, ServingModule serving, SlicedJ
 {
     private readonly Dictionary<string, LiveIndex> _byName = [];
     private readonly List<SearchIndex> _freeing = [];
-    private readonly List<LiveIndex> _changedIndexes = [];
-    private KeyBuffer? _changedKeys;
-    private Action? _refresh;
+    private readonly IndexesByPrefix _byPrefix = new();
+    private KeyFeed? _feed;
+
+    /// <summary>Null until <see cref="Follow"/> has been called for the present contents of the database.</summary>
+    public KeyFeed? Feed => _feed is { IsFollowing: true } ? _feed : null;
 
     public Dictionary<string, LiveIndex>.ValueCollection All => _byName.Values;
 
@@ -28,25 +28,34 @@ internal sealed class LiveIndexes(NodeState node, ServingModule serving, SlicedJ
 
     public void Define(CatalogEntry entry, bool skipsScan)
     {
+        if (!IsLoading) Follow();
         if (!_byName.TryGetValue(entry.Name, out LiveIndex? live) || !live.TryExtend(entry, skipsScan))
         {
             Drop(entry.Name);
+            if (!IsLoading) Follow();
             live = AddLoaded(entry, null);
-            if (!IsLoading) live.Begin(skipsScan);
+            if (!IsLoading && !skipsScan) live.BeginScan();
         }
 
         Build(live);
     }
 
     /// <summary>Adds an index whose keys may not be in the database yet.</summary>
-    public LiveIndex AddLoaded(CatalogEntry entry, SearchIndex? saved) =>
-        _byName[entry.Name] = new LiveIndex(this, node.Databases[0], entry, saved ?? NewIndex(entry.Definition!));
+    public LiveIndex AddLoaded(CatalogEntry entry, SearchIndex? saved)
+    {
+        var live = new LiveIndex(this, node.Databases[0], entry, saved ?? NewIndex(entry.Definition!));
+        _byName.Add(entry.Name, live);
+        _byPrefix.Add(live);
+        return live;
+    }
 
     public void Drop(string name)
     {
         if (!_byName.Remove(name, out LiveIndex? live)) return;
         live.Drop();
+        _byPrefix.Remove(live);
         Free(live.Index);
+        if (_byName.Count == 0) StopFeed();
     }
 
     public void DropAll()
@@ -67,25 +76,18 @@ internal sealed class LiveIndexes(NodeState node, ServingModule serving, SlicedJ
         return _freeing.Count == 0 ? JobState.Done : JobState.HasMore;
     }
 
-    /// <summary>Indexes a key when the running command has ended: it may change the key again, or be in the middle of reading it.</summary>
-    public void NoteChange(LiveIndex live, ReadOnlySpan<byte> key)
+    /// <summary>Observes the present contents of the database, if it does not yet.</summary>
+    public KeyFeed Follow()
     {
-        _changedKeys ??= new KeyBuffer();
-        if (_changedIndexes is [.., var last] && last == live && _changedKeys[^1].SequenceEqual(key)) return;
-        _changedIndexes.Add(live);
-        _changedKeys.Add(key);
-        serving.Services.AfterCall = _refresh ??= Refresh;
+        if (Feed is { } current) return current;
+        StopFeed();
+        node.Databases[0].Observe(_feed = new KeyFeed(serving.Services, _byPrefix), reportsExisting: _byName.Count > 0);
+        foreach (LiveIndex live in All) live.BeginSweep();
+        return _feed;
     }
 
-    /// <summary>Indexes the keys that have changed.</summary>
-    public void Refresh()
-    {
-        if (_changedIndexes.Count == 0) return;
-        serving.Services.AfterCall = null;
-        for (int i = 0; i < _changedIndexes.Count; i++) _changedIndexes[i].Update(_changedKeys![i]);
-        _changedIndexes.Clear();
-        _changedKeys!.Shrink();
-    }
+    /// <summary>Indexes the keys that have changed outside a command.</summary>
+    public void Refresh() => _feed?.Refresh();
 
     /// <summary>Sees that an index which lacks keys gets them in the background.</summary>
     public void Build(LiveIndex live)
@@ -107,5 +109,11 @@ internal sealed class LiveIndexes(NodeState node, ServingModule serving, SlicedJ
         if (live.IsNewBuild && eviction.IsOverLimit && (serving.Dispatcher.Depth > 0 ? eviction.HasFailed : !eviction.EnsureCapacity()))
             return JobState.Waits;
         return live.CatchUp(ref budget) ? JobState.Done : JobState.HasMore;
+    }
+
+    private void StopFeed()
+    {
+        _feed?.Stop();
+        (_feed, serving.Services.AfterCall) = (null, null);
     }
 }

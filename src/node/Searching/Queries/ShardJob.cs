@@ -32,8 +32,7 @@ internal sealed class ShardJob(SearchModule module, LiveIndex live, IndexQuery q
         if (!rights.AllowsCommand) return Fail(SearchErrors.CommandDenied);
         if (module.Indexes.IsLoading) return Fail(SearchErrors.RoleChanged);
         if (live.IsDropped) return Fail(SearchErrors.NoIndex(live.Entry.Name));
-        live.Follow();
-        module.Indexes.Refresh();
+        module.Indexes.Follow().Refresh();
         if (live.Generation != _generation) Dispose();
         if (_hasStepped && !_isLate && limit.IsOver())
         {
