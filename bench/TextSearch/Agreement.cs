@@ -18,7 +18,8 @@ internal static class Agreement
     public static bool Run(GivenOptions given)
     {
         var corpus = new RandomCorpus(given.Number("seed", 1));
-        Dictionary<string, RandomDocument> documents = Enumerable.Range(0, DocumentCount).ToDictionary(i => $"k{i}", _ => corpus.Document());
+        Dictionary<string, RandomDocument> documents =
+            Enumerable.Range(0, DocumentCount).ToDictionary(i => $"k{i}", _ => corpus.Document());
         using SearchServer ours = new(given.Server("server")), peer = SearchServer.Peer(given);
         foreach (SearchServer server in (SearchServer[])[ours, peer])
         {
@@ -33,11 +34,13 @@ internal static class Agreement
         {
             (int dialect, string scorer) = (1 + i % 3, scorers[i % scorers.Length]);
             RandomQuery query = corpus.Query(dialect, i % 4);
-            string[] call = ["FT.SEARCH", "i", query.Text, .. $"NOCONTENT WITHSCORES LIMIT 0 1000 DIALECT {dialect} SCORER {scorer}".Split(' ')];
+            string[] call =
+                ["FT.SEARCH", "i", query.Text, .. $"NOCONTENT WITHSCORES LIMIT 0 1000 DIALECT {dialect} SCORER {scorer}".Split(' ')];
             Dictionary<string, double> own = Scores(ours, call), other = Scores(peer, call);
             HashSet<string> expected = [.. documents.Keys.Where(key => query.Matches(documents[key]))];
             string counts = $"{query.Text}: scan {expected.Count}, Hexad {own.Count}, RediSearch {other.Count}";
-            string cause = Regex.IsMatch(query.Text, @"%|(^|\()\*\w+($|\))") ? ", with a suffix or fuzzy term, which it also tries on stems" : "";
+            string cause =
+                Regex.IsMatch(query.Text, @"%|(^|\()\*\w+($|\))") ? ", with a suffix or fuzzy term, which it also tries on stems" : "";
             outcomes.Add(!expected.SetEquals(own.Keys) ? ("Hexad differs from the scan", counts)
                 : !expected.SetEquals(other.Keys) ? ("RediSearch differs from the scan" + cause, counts)
                 : query.Text.AsSpan().ContainsAny('*', '%') ? ("same matches of patterns", "")
@@ -49,12 +52,14 @@ internal static class Agreement
         foreach (IGrouping<string, string> kind in outcomes.GroupBy(one => one.Kind, one => one.Example).OrderBy(kind => kind.Key))
         {
             Console.WriteLine($"{kind.Count(),6} {kind.Key}");
-            foreach (string example in kind.Where(text => text != "").OrderBy(text => text.Length).Take(Examples)) Console.WriteLine($"\t{example}");
+            foreach (string example in kind.Where(text => text != "").OrderBy(text => text.Length).Take(Examples))
+                Console.WriteLine($"\t{example}");
         }
 
         return !outcomes.Exists(one => one.Kind.StartsWith("Hexad", StringComparison.Ordinal));
     }
 
     private static Dictionary<string, double> Scores(SearchServer server, string[] call) =>
-        server.Call(call).Elements.Skip(1).Chunk(2).DistinctBy(pair => pair[0].Text).ToDictionary(pair => pair[0].Text, pair => double.Parse(pair[1].Text));
+        server.Call(call).Elements.Skip(1).Chunk(2).DistinctBy(pair => pair[0].Text)
+            .ToDictionary(pair => pair[0].Text, pair => double.Parse(pair[1].Text));
 }

@@ -6,7 +6,9 @@ using Hexad.Processes;
 
 namespace Hexad.TextSearchBench;
 
-/// <summary>CPU time and memory, with pipelines of 16. The memory of an index is what used_memory has more than with the hashes alone.</summary>
+/// <summary>
+/// CPU time and memory, with pipelines of 16. The memory of an index is what used_memory has more than with the hashes alone.
+/// </summary>
 internal static class Costs
 {
     private const int DefaultSize = 200_000, QueriesPerRound = 480;
@@ -37,7 +39,8 @@ internal static class Costs
 
         // RediSearch removes the old entries later, in a child process, which is not counted. So this row has no aim.
         string[][] rewrites = [.. corpus.Documents(size).Where((_, i) => i % 10 == 0)];
-        Report("replacing a document, µs", 1e6 * Time(ours, rewrites, out _) / rewrites.Length, 1e6 * Time(peer, rewrites, out _) / rewrites.Length);
+        Report("replacing a document, µs", 1e6 * Time(ours, rewrites, out _) / rewrites.Length,
+            1e6 * Time(peer, rewrites, out _) / rewrites.Length);
         return isMet;
     }
 
@@ -47,7 +50,8 @@ internal static class Costs
         using SearchServer small = new(given.Server("server")), large = new(given.Server("server"));
         (double Seconds, double Bytes) few = Load(small, size / 10), many = Load(large, size);
         Console.WriteLine($"{"documents",-34} {size,10} {size / 10,10}  ratio");
-        bool isMet = Report("indexing, ms", 1e3 * many.Seconds, 1e3 * few.Seconds, 12) & Report("index, MB", many.Bytes / 1e6, few.Bytes / 1e6, 12);
+        bool isMet =
+            Report("indexing, ms", 1e3 * many.Seconds, 1e3 * few.Seconds, 12) & Report("index, MB", many.Bytes / 1e6, few.Bytes / 1e6, 12);
         foreach ((string name, Func<string[]> draw) in new ZipfCorpus().Queries)
         {
             string[][] calls = [.. Enumerable.Range(0, 1000).Select(_ => draw())];
@@ -83,7 +87,8 @@ internal static class Costs
 
     private static bool Report(string name, double first, double second, double maxRatio = double.PositiveInfinity)
     {
-        Console.WriteLine($"{name,-34} {first,10:F1} {second,10:F1} {first / second,6:F2}{(first > maxRatio * second ? $"  above {maxRatio}" : "")}");
+        Console.WriteLine(
+            $"{name,-34} {first,10:F1} {second,10:F1} {first / second,6:F2}{(first > maxRatio * second ? $"  above {maxRatio}" : "")}");
         return first <= maxRatio * second;
     }
 }

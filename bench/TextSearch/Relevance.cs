@@ -25,7 +25,8 @@ internal static class Relevance
             File.ReadLines(Path.Combine(folder, "qrels")).Select(line => line.Split(' ')).ToLookup(row => row[0], row => row[2]);
         string[][] calls = [.. queries.Select(query => new[]
         {
-            "FT.SEARCH", "i", string.Join('|', Regex.Matches(query.Text, @"\w+").DistinctBy(word => word.Value)), "NOCONTENT", "WITHSCORES", "DIALECT", "2",
+            "FT.SEARCH", "i", string.Join('|', Regex.Matches(query.Text, @"\w+").DistinctBy(word => word.Value)), "NOCONTENT", "WITHSCORES",
+            "DIALECT", "2",
         })];
         using SearchServer one = Member(given), a = Member(given), b = Member(given), c = Member(given);
         string[][] alone = Search([one], documents, calls), spread = Search([a, b, c], documents, calls);
@@ -40,9 +41,11 @@ internal static class Relevance
     private static SearchServer Member(GivenOptions given) => new(given.Server("server"), "--cluster-enabled", "yes");
 
     private static (string, string)[] Read(string folder, string file, string pattern) =>
-        [.. Regex.Matches(File.ReadAllText(Path.Combine(folder, file)), pattern).Select(match => (match.Groups[1].Value, match.Groups[2].Value))];
+        [.. Regex.Matches(File.ReadAllText(Path.Combine(folder, file)), pattern)
+            .Select(match => (match.Groups[1].Value, match.Groups[2].Value))];
 
-    private static double Gain(IEnumerable<bool> ranking) => ranking.Take(Top).Select((isRelevant, i) => isRelevant ? 1 / Math.Log2(i + 2) : 0).Sum();
+    private static double Gain(IEnumerable<bool> ranking) =>
+        ranking.Take(Top).Select((isRelevant, i) => isRelevant ? 1 / Math.Log2(i + 2) : 0).Sum();
 
     private static string[][] Search(SearchServer[] shards, (string Id, string Text)[] documents, string[][] calls)
     {
@@ -58,7 +61,8 @@ internal static class Relevance
         var slots = shards[0].Send(documents.Select(document => new[] { "CLUSTER", "KEYSLOT", document.Id }));
         foreach ((int i, SearchServer shard) in shards.Index())
         {
-            shard.Send(documents.Where((_, at) => slots[at].Integer / share == i).Select(one => new[] { "HSET", one.Id, "text", one.Text }));
+            shard.Send(documents.Where((_, at) => slots[at].Integer / share == i)
+                .Select(one => new[] { "HSET", one.Id, "text", one.Text }));
         }
 
         return [.. shards[^1].Send(calls).Select(reply => reply.Elements.Select(element => element.Text).ToArray())];

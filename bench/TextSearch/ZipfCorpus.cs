@@ -7,7 +7,8 @@ namespace Hexad.TextSearchBench;
 /// <summary>Documents of 40 words on average, from 100,000 words by Zipf's law, with one of 100 categories and a price.</summary>
 internal sealed class ZipfCorpus
 {
-    public static readonly string[] Create = "FT.CREATE i SCHEMA title TEXT body TEXT category TAG SORTABLE price NUMERIC SORTABLE".Split(' ');
+    public static readonly string[] Create =
+        "FT.CREATE i SCHEMA title TEXT body TEXT category TAG SORTABLE price NUMERIC SORTABLE".Split(' ');
 
     private const int WordCount = 100_000, Categories = 100, Prices = 100_000;
 
@@ -17,10 +18,13 @@ internal sealed class ZipfCorpus
     public ZipfCorpus()
     {
         string[] endings = ["", "", "", "", "", "s", "ed", "ing"];
-        _words = [.. Enumerable.Range(0, WordCount).Select(_ => Syllable() + Syllable() + Pick("kmpt") + endings[_random.Next(endings.Length)])];
+        _words =
+            [.. Enumerable.Range(0, WordCount).Select(_ => Syllable() + Syllable() + Pick("kmpt") + endings[_random.Next(endings.Length)])];
     }
 
-    /// <summary>The words of queries are drawn like those of documents, but not from the ten most frequent, which would be stop words.</summary>
+    /// <summary>
+    /// The words of queries are drawn like those of documents, but not from the ten most frequent, which would be stop words.
+    /// </summary>
     public (string Name, Func<string[]> Draw)[] Queries =>
     [
         ("word", () => Search(Word(10))),

@@ -34,7 +34,8 @@ internal sealed class IndexedKeys : IDisposable
 
     public SearchIndex Index { get; }
 
-    public static byte[][] Arguments(string line) => [.. line.Split(' ', StringSplitOptions.RemoveEmptyEntries).Select(Encoding.UTF8.GetBytes)];
+    public static byte[][] Arguments(string line) =>
+        [.. line.Split(' ', StringSplitOptions.RemoveEmptyEntries).Select(Encoding.UTF8.GetBytes)];
 
     public static string[] KeysOf(SearchPart part) => [.. part.Hits.Select(hit => Encoding.UTF8.GetString(hit.Key))];
 
@@ -107,7 +108,8 @@ internal sealed class IndexedKeys : IDisposable
         var reply = new ReplyWriter(queue, pool);
         reply.TurnTo(queue, resp3);
         write(reply);
-        return string.Join(' ', Encoding.UTF8.GetString(queue.ToArray()).Split("\r\n")[..^1].Where(line => line is not ['$', >= '0' and <= '9', ..]));
+        return string.Join(' ',
+            Encoding.UTF8.GetString(queue.ToArray()).Split("\r\n")[..^1].Where(line => line is not ['$', >= '0' and <= '9', ..]));
     }
 
     public void Dispose()

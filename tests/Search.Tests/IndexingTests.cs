@@ -90,11 +90,13 @@ public sealed class IndexingTests
         using var keys = new IndexedKeys("SCHEMA t TEXT");
         keys.Write("HSET", "k", "t", "boy", "f126", "late");
         string added = string.Concat(Enumerable.Range(0, 127).Select(i => $" f{i} TEXT"));
-        Assert.Null(DefinitionParser.Alter(keys.Index.Definition, IndexedKeys.Arguments("SCHEMA ADD" + added), false, out IndexDefinition? wide, out _));
+        Assert.Null(DefinitionParser.Alter(keys.Index.Definition, IndexedKeys.Arguments("SCHEMA ADD" + added), false,
+            out IndexDefinition? wide, out _));
         keys.Index.Redefine(wide!.WithSynonyms("1", ["Boy", "child"]));
         keys.Build(keys.Index);
         Assert.Equal("k", keys.Find("child @f126:late -@f62:late"));
-        Assert.Equal("Schema is limited to 128 TEXT fields", DefinitionParser.Alter(wide, IndexedKeys.Arguments("SCHEMA ADD z TEXT"), false, out _, out _));
+        Assert.Equal("Schema is limited to 128 TEXT fields",
+            DefinitionParser.Alter(wide, IndexedKeys.Arguments("SCHEMA ADD z TEXT"), false, out _, out _));
     }
 
     [Fact]

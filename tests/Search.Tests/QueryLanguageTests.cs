@@ -10,7 +10,8 @@ namespace Hexad.Search.Tests;
 public sealed class QueryLanguageTests : IDisposable
 {
     private readonly IndexedKeys _keys = new(
-        "PAYLOAD_FIELD p SCHEMA t TEXT INDEXEMPTY SORTABLE u TEXT NOSTEM who TEXT PHONETIC dm:en g TAG INDEXEMPTY c TAG CASESENSITIVE n NUMERIC");
+        "PAYLOAD_FIELD p SCHEMA t TEXT INDEXEMPTY SORTABLE u TEXT NOSTEM who TEXT PHONETIC dm:en "
+        + "g TAG INDEXEMPTY c TAG CASESENSITIVE n NUMERIC");
 
     public QueryLanguageTests()
     {
@@ -124,14 +125,15 @@ public sealed class QueryLanguageTests : IDisposable
         const string Options = "WITHSCORES SCORER HAMMING PAYLOAD ac WITHPAYLOADS WITHSORTKEYS SORTBY n DESC LIMIT 0 1 RETURN 3 t AS x";
         Assert.Equal("*6 :2 1 0.5 ab #1.5 *2 x Red apples", _keys.Reply("red", Options));
         Assert.Equal(
-            "%5 +attributes *0 +format +STRING +results *1 %6 +id 1 +score ,0.5 +payload ab +sortkey #1.5 +extra_attributes %1 x Red apples "
-            + "+values *0 +total_results :2 +warning *0", _keys.Reply("red", Options, resp3: true));
+            "%5 +attributes *0 +format +STRING +results *1 %6 +id 1 +score ,0.5 +payload ab +sortkey #1.5 +extra_attributes %1 "
+            + "x Red apples +values *0 +total_results :2 +warning *0", _keys.Reply("red", Options, resp3: true));
         Assert.Equal("*7 :3 3 $ 2 $green apple 1 $red apples", _keys.Reply("*", "SORTBY t WITHSORTKEYS RETURN 0"));
         Assert.Equal("*1 :3", _keys.Reply("*", "LIMIT 0 0"));
     }
 
     [Fact]
     public void An_explanation_shows_the_forms_of_a_word() => Assert.Equal(
-        "INTERSECT {\n  @t:UNION {\n    @t:apples\n    @t:+appl(expanded)\n    @t:appl(expanded)\n  }\n  NUMERIC {1.000000 < @n <= inf}\n}\n",
+        "INTERSECT {\n  @t:UNION {\n    @t:apples\n    @t:+appl(expanded)\n    @t:appl(expanded)\n  }\n"
+        + "  NUMERIC {1.000000 < @n <= inf}\n}\n",
         QueryExplanation.Of(_keys.Request("@t:apples @n>1").Query));
 }

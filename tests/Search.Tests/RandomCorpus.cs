@@ -61,7 +61,8 @@ internal sealed class RandomCorpus(int seed)
         {
             0 => new($"@title:{a}", document => document.Title.Any(word => IsForm(word, a))),
             1 => new($"\"{a} {b}\"", document => document.Words.Zip(document.Words.Skip(1)).Contains((a, b))),
-            2 => new($"({a} {b})=>{{$slop:{slop}}}", document => Follows(document.Words, a, b, slop) || Follows(document.Words, b, a, slop)),
+            2 =>
+                new($"({a} {b})=>{{$slop:{slop}}}", document => Follows(document.Words, a, b, slop) || Follows(document.Words, b, a, slop)),
             3 => new($"({a} {b})=>{{$slop:{slop};$inorder:true}}", document => Follows(document.Words, a, b, slop)),
             4 => AnyWord($"{a[..3]}*", word => word.StartsWith(a[..3], StringComparison.Ordinal)),
             5 => AnyWord($"*{a[1..]}", word => word.EndsWith(a[1..], StringComparison.Ordinal)),

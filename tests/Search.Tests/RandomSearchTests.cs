@@ -70,7 +70,8 @@ public sealed class RandomSearchTests : IDisposable
         Churn(600, 400);
         for (int i = 0; i < 200; i++, Churn(3, 400))
         {
-            SearchRequest request = _keys.Request(_corpus.Query(2).Text, $"WITHSCORES LIMIT {i % 7} 9 SCORER {scorers[i % 8]} {orders[i % 5]}");
+            SearchRequest request =
+                _keys.Request(_corpus.Query(2).Text, $"WITHSCORES LIMIT {i % 7} 9 SCORER {scorers[i % 8]} {orders[i % 5]}");
             Assert.Equal(_keys.Search(request).ToBytes(), _keys.Search(request, shards).ToBytes());
         }
     }
@@ -89,7 +90,8 @@ public sealed class RandomSearchTests : IDisposable
             string[] found = IndexedKeys.KeysOf(_keys.Search(request, null, () => Churn(steps++ < 40 ? 10 : 0, KeyCount)));
             HashSet<string> unchanged = [.. before.Keys.Where(key => ReferenceEquals(before[key], _model.GetValueOrDefault(key)))];
             Assert.Equal(found.Length, found.Distinct().Count());
-            Assert.True(unchanged.Where(key => query.Matches(before[key])).ToHashSet().SetEquals(found.Where(unchanged.Contains)), query.Text);
+            Assert.True(unchanged.Where(key => query.Matches(before[key])).ToHashSet().SetEquals(found.Where(unchanged.Contains)),
+                query.Text);
         }
     }
 
@@ -148,7 +150,8 @@ public sealed class RandomSearchTests : IDisposable
         for (int i = 0; i < 3000; i++)
         {
             string a = Draw(), b = Draw();
-            Assert.Equal(RandomCorpus.IsWithin(a, b, i % 4), EditDistance.IsWithin(Encoding.UTF8.GetBytes(a), Encoding.UTF8.GetBytes(b), i % 4));
+            Assert.Equal(RandomCorpus.IsWithin(a, b, i % 4),
+                EditDistance.IsWithin(Encoding.UTF8.GetBytes(a), Encoding.UTF8.GetBytes(b), i % 4));
         }
 
         string Draw() => string.Concat(Enumerable.Range(0, _corpus.Below(8)).Select(_ => "aabbé"[_corpus.Below(5)]));

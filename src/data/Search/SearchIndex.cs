@@ -28,7 +28,8 @@ internal sealed class IndexedField(FieldDefinition definition, DocumentReader.Se
     /// <summary>For each document, a hash of the values that are indexed; 0 if it lacks the field.</summary>
     public NativeArray<ulong> Fingerprints { get; } = new(memory);
 
-    public ByteColumn? SortTexts { get; } = definition.Has(FieldOptions.Sortable) && definition.Type != FieldType.Numeric ? new(sortMemory) : null;
+    public ByteColumn? SortTexts { get; } =
+        definition.Has(FieldOptions.Sortable) && definition.Type != FieldType.Numeric ? new(sortMemory) : null;
 
     public IndexFailures Failures { get; set; }
 
@@ -271,7 +272,8 @@ public sealed class SearchIndex
             if (field.TextBit != 0 || field.Index is TagIndex || field.SortTexts is not null)
             {
                 for (int i = 0, count = values.ItemCount; i < count; i++) textBytes += 1 + values.ItemText(i).Length;
-                if (textBytes > SearchLimits.DocumentBytes) return Fail(field, $"More than {SearchLimits.DocumentBytes} bytes of text and tags");
+                if (textBytes > SearchLimits.DocumentBytes)
+                    return Fail(field, $"More than {SearchLimits.DocumentBytes} bytes of text and tags");
             }
 
             field.NewFingerprint = values.Fingerprint(field.TextBit != 0 ? textSeed : Seed);

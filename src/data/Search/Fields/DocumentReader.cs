@@ -92,7 +92,8 @@ public sealed class DocumentReader(ValueServices services, DocumentType type)
         HashView hash = HashView.Of(Db, _entry);
         foreach (HashField field in hash)
         {
-            if (!hash.IsExpired(field.ExpiryMs)) into.Add((field.Name.WriteText(digits).ToArray(), field.Value.WriteText(digits).ToArray()));
+            if (!hash.IsExpired(field.ExpiryMs))
+                into.Add((field.Name.WriteText(digits).ToArray(), field.Value.WriteText(digits).ToArray()));
         }
     }
 

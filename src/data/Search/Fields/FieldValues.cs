@@ -49,7 +49,8 @@ public sealed unsafe class FieldValues
     }
 
     /// <summary>The field of a hash, or a JSON string or boolean; empty for other JSON values.</summary>
-    public ReadOnlySpan<byte> Text(int index) => IsJson ? TextOf(in Json(index)) : _text is null ? _digits.AsSpan(0, _length) : new(_text, _length);
+    public ReadOnlySpan<byte> Text(int index) =>
+        IsJson ? TextOf(in Json(index)) : _text is null ? _digits.AsSpan(0, _length) : new(_text, _length);
 
     public ref readonly JsonValue Json(int index) => ref _matches[index].Value;
 
@@ -108,7 +109,8 @@ public sealed unsafe class FieldValues
     private static ulong Mix(ulong hash, ref readonly JsonValue value)
     {
         double number = value.IsNumber ? value.Real : value.IsContainer ? value.Count : value.IsTrue ? 1 : 0;
-        hash = XxHash3.HashToUInt64(value.Kind == JsonKind.Text ? value.Text : new(&number, sizeof(double)), (long)hash) + (ulong)value.Kind;
+        hash =
+            XxHash3.HashToUInt64(value.Kind == JsonKind.Text ? value.Text : new(&number, sizeof(double)), (long)hash) + (ulong)value.Kind;
         if (!value.IsArray) return hash;
         foreach (ref readonly JsonValue item in value.Items) hash = Mix(hash, in item);
         return hash;

@@ -69,7 +69,8 @@ internal abstract class RangeIndex(IndexMemory memory, FieldDefinition field) : 
         ulong sum = 0;
         for (OrderedPair next = default; Sorted.From(next, ulong.MaxValue) is [.., var last] pairs; next = last.Successor)
         {
-            foreach ((ulong key, int document) in pairs) sum += XxHash3.HashToUInt64(documents.KeyOf(document), (long)key) ^ First[document];
+            foreach ((ulong key, int document) in pairs)
+                sum += XxHash3.HashToUInt64(documents.KeyOf(document), (long)key) ^ First[document];
         }
 
         return sum;
@@ -111,5 +112,6 @@ internal sealed class GeoIndex(IndexMemory memory, FieldDefinition field) : Rang
                 : 0;
     }
 
-    protected override string Complaint(FieldValues values, int item) => $"Invalid geo string: '{ArgumentCursor.Shown(values.ItemText(item))}'";
+    protected override string Complaint(FieldValues values, int item) =>
+        $"Invalid geo string: '{ArgumentCursor.Shown(values.ItemText(item))}'";
 }

@@ -62,7 +62,8 @@ internal sealed class TextIndex(SearchIndex index, IndexMemory memory)
                 if (term < 0 && definition.IsStopWord(word)) continue;
                 if (term < 0) term = Words.Add(word);
                 NoteWord(term, bit, weight);
-                int stem = word.Length < minStemBytes ? term : isOwnLanguage ? KeptStemOf(term, word, language) : StemOf(term, word, language);
+                int stem =
+                    word.Length < minStemBytes ? term : isOwnLanguage ? KeptStemOf(term, word, language) : StemOf(term, word, language);
                 if (stem != term) Note(stem, bit, stemWeight);
                 foreach (byte[] group in definition.GroupsOf(word)) Note(Words.FindOrAdd(group), bit, weight);
                 if (field.Phonetic is null || word.Length < MinSoundBytes) continue;

@@ -56,7 +56,8 @@ internal sealed class RangeMatcher : SetMatcher
         _values = values;
         if (node is RangeNode { Min: var low, Max: var high })
         {
-            ulong min = NumericIndex.KeyOf(low.Value) + (low.IsExcluded ? 1u : 0), max = NumericIndex.KeyOf(high.Value) - (high.IsExcluded ? 1u : 0);
+            ulong min = NumericIndex.KeyOf(low.Value) + (low.IsExcluded ? 1u : 0),
+                max = NumericIndex.KeyOf(high.Value) - (high.IsExcluded ? 1u : 0);
             if (min <= max) _ranges.Add((min, max));
         }
         else if (node is CircleNode circle)

@@ -104,7 +104,8 @@ internal sealed class OrMatcher(QueryPlan plan, QueryNode node, Matcher[] childr
         foreach (Matcher child in children)
         {
             child.Score(documents, weight, own);
-            for (int i = documents.Next(0); i < Window.MaxWidth; i = documents.Next(i + 1)) (best[i], own[i]) = (Math.Max(best[i], own[i]), 0);
+            for (int i = documents.Next(0); i < Window.MaxWidth; i = documents.Next(i + 1))
+                (best[i], own[i]) = (Math.Max(best[i], own[i]), 0);
         }
 
         for (int i = documents.Next(0); i < Window.MaxWidth; i = documents.Next(i + 1)) (scores[i], best[i]) = (scores[i] + best[i], 0);
@@ -142,7 +143,8 @@ internal sealed class OptionalMatcher(QueryPlan plan, QueryNode node, Matcher ch
 
     protected override string Kind => "OPTIONAL";
 
-    public override void Score(in WindowBits documents, double weight, double[] scores) => Children[0].Score(documents, weight * Weight, scores);
+    public override void Score(in WindowBits documents, double weight, double[] scores) =>
+        Children[0].Score(documents, weight * Weight, scores);
 
     protected override void Narrow()
     {

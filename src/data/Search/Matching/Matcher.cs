@@ -79,7 +79,9 @@ internal abstract class Matcher(QueryPlan plan, QueryNode node)
     }
 }
 
-/// <summary>A matcher that keeps its matches of the window as bits. Unless it says otherwise, it scores as a condition without words.</summary>
+/// <summary>
+/// A matcher that keeps its matches of the window as bits. Unless it says otherwise, it scores as a condition without words.
+/// </summary>
 internal abstract class SetMatcher(QueryPlan plan, QueryNode node) : Matcher(plan, node)
 {
     protected WindowBits Matched;

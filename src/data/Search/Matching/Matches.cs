@@ -63,7 +63,8 @@ public sealed class Matches(SearchIndex index, Query query, SearchScope scope, T
     }
 
     /// <summary>The distance with a position in <see cref="Query.DistanceNames"/>; NaN if the document has none.</summary>
-    public double DistanceOf(int name, int document) => _plan.Distances[name]?.Distances?.GetValueOrDefault(document, double.NaN) ?? double.NaN;
+    public double DistanceOf(int name, int document) =>
+        _plan.Distances[name]?.Distances?.GetValueOrDefault(document, double.NaN) ?? double.NaN;
 
     /// <summary>Whether the query looks for a folded word, or for one of its other forms.</summary>
     public bool IsMatchedWord(ReadOnlySpan<byte> word)
@@ -193,7 +194,8 @@ public sealed class Matches(SearchIndex index, Query query, SearchScope scope, T
         _plan.Scoring = new Scoring(query.Options.Scorer, count, length);
         foreach (TermMatcher term in _plan.Terms) term.Weigh(whole);
         while (root is OptionalMatcher) root = root.Children[0];
-        if (query.Options.Scorer is >= Scorer.Bm25 and <= Scorer.TfIdfDocNorm && root.Children.Length > 1) _spread = new(_plan, root.Children);
+        if (query.Options.Scorer is >= Scorer.Bm25 and <= Scorer.TfIdfDocNorm && root.Children.Length > 1)
+            _spread = new(_plan, root.Children);
     }
 
     private bool MatchWindow()

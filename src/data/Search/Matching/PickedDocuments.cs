@@ -5,7 +5,9 @@ using System.Runtime.InteropServices;
 
 namespace Hexad.Search;
 
-/// <summary>Documents that are collected in any order and then read by windows: a sorted list while they are few, otherwise a bitmap.</summary>
+/// <summary>
+/// Documents that are collected in any order and then read by windows: a sorted list while they are few, otherwise a bitmap.
+/// </summary>
 internal sealed class PickedDocuments(int end)
 {
     private readonly List<int> _few = [];

@@ -4,7 +4,9 @@ using System.Runtime.InteropServices;
 
 namespace Hexad.Search;
 
-/// <summary>Compares the positions at which the children of a group have matched in a document. Children without words are left out.</summary>
+/// <summary>
+/// Compares the positions at which the children of a group have matched in a document. Children without words are left out.
+/// </summary>
 internal sealed class Proximity(QueryPlan plan, Matcher[] children)
 {
     // For each child, the positions that have not been passed yet.

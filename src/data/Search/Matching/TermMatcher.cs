@@ -118,7 +118,8 @@ internal sealed class TermMatcher : Matcher
 
     public void Weigh(TextStatistics? whole)
     {
-        foreach (ref QueryTerm term in Terms) term.Rarity = Plan.Scoring.RarityOf(whole?.CountOf(_tagField, term.Text) ?? term.DocumentCount);
+        foreach (ref QueryTerm term in Terms)
+            term.Rarity = Plan.Scoring.RarityOf(whole?.CountOf(_tagField, term.Text) ?? term.DocumentCount);
     }
 
     public void AddWordsTo(HashSet<byte[]> words)
@@ -162,7 +163,8 @@ internal sealed class TermMatcher : Matcher
             else best[offset] = double.MaxNative(best[offset], score);
         }
 
-        if (Plan.Explanation is { } lines && documents.Has(hits[0].Offset)) Explain(lines, weight, fieldWeights, lengths[hits[0].Offset].Length);
+        if (Plan.Explanation is { } lines && documents.Has(hits[0].Offset))
+            Explain(lines, weight, fieldWeights, lengths[hits[0].Offset].Length);
         if (best is null) return;
         foreach (ref TermHit hit in hits) (scores[hit.Offset], best[hit.Offset]) = (scores[hit.Offset] + best[hit.Offset], 0);
         Window.Return(best);
@@ -233,7 +235,8 @@ internal sealed class TermMatcher : Matcher
     {
         if (_openedIn == Plan.Epoch) return;
         _openedIn = Plan.Epoch;
-        foreach (ref QueryTerm term in Terms) term.Cursor = _dictionary.Open(Plan.HasChanged ? _dictionary.Find(term.Text) : term.Number, from);
+        foreach (ref QueryTerm term in Terms)
+            term.Cursor = _dictionary.Open(Plan.HasChanged ? _dictionary.Find(term.Text) : term.Number, from);
     }
 
     // Callers go through the offsets in ascending order, so the search goes on where it was.

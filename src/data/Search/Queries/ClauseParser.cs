@@ -61,7 +61,8 @@ internal sealed class ClauseParser(IndexDefinition index, QueryLexer tokens)
         tokens.Expect(')');
         return field < 0 || index.Fields[field].Has(FieldOptions.IndexMissing)
             ? new MissingNode { Field = field }
-            : tokens.Fail($"'ismissing' requires field '{ArgumentCursor.Shown(index.Fields[field].Name)}' to be defined with 'INDEXMISSING'");
+            : tokens.Fail(
+                $"'ismissing' requires field '{ArgumentCursor.Shown(index.Fields[field].Name)}' to be defined with 'INDEXMISSING'");
     }
 
     public QueryNode ParsePattern(bool folds)
@@ -206,7 +207,8 @@ internal sealed class ClauseParser(IndexDefinition index, QueryLexer tokens)
         RangeBound first = ParseBound();
         RangeBound second = tokens.Sees(']') && !tokens.IsFirstDialect && !first.IsExcluded ? first : ParseBound();
         if (tokens.Sees(']')) return new RangeNode(first, second) { Field = FieldOf(name, FieldType.Numeric) };
-        var circle = new CircleNode(first.Value, second.Value, tokens.TakeNumber(), ArgumentCursor.Shown(tokens.TakeValue()).ToLowerInvariant())
+        double radius = tokens.TakeNumber();
+        var circle = new CircleNode(first.Value, second.Value, radius, ArgumentCursor.Shown(tokens.TakeValue()).ToLowerInvariant())
         {
             Field = FieldOf(name, FieldType.Geo),
         };

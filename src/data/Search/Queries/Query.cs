@@ -21,7 +21,8 @@ public sealed class Query
         (Definition, Options, Nearest) = (definition, options, nearest);
         if (nearest is not null) Check(nearest);
         UInt128 fields = options.InFields is { Count: > 0 } ? 0 : UInt128.MaxValue;
-        foreach (string name in options.InFields ?? []) fields |= definition.IndexOf(name) is >= 0 and int at ? definition.TextBitOf(at) : 0;
+        foreach (string name in options.InFields ?? [])
+            fields |= definition.IndexOf(name) is >= 0 and int at ? definition.TextBitOf(at) : 0;
         if (options.Filters.Count > 0) root = new AndNode([.. options.Filters, root]);
         Root = Expand(root, fields, null, 0);
     }
@@ -96,7 +97,8 @@ public sealed class Query
         if (Options.Expander is null or TermKind.Synonym)
         {
             foreach (byte[] group in Definition.GroupsOf(word.Text)) Add(group);
-            if ((_synonymCount += forms.Count - 1) > SearchLimits.QueryNodes) _error = $"The query has more than {SearchLimits.QueryNodes} terms";
+            if ((_synonymCount += forms.Count - 1) > SearchLimits.QueryNodes)
+                _error = $"The query has more than {SearchLimits.QueryNodes} terms";
         }
 
         if (Options.Expander is null or TermKind.Sound && (isPhonetic ?? hasSounds)) Add(analyzer.SoundOf(word.Text));

@@ -44,9 +44,11 @@ public static class QueryExplanation
             OptionalNode => "OPTIONAL{",
             TagNode => $"TAG:@{field} {{",
             RangeNode { Min: var min, Max: var max } =>
-                $"NUMERIC {{{Fixed(min.Value)} {(min.IsExcluded ? "<" : "<=")} @{field} {(max.IsExcluded ? "<" : "<=")} {Fixed(max.Value)}}}",
+                $"NUMERIC {{{Fixed(min.Value)} {(min.IsExcluded ? "<" : "<=")} @{field} "
+                + $"{(max.IsExcluded ? "<" : "<=")} {Fixed(max.Value)}}}",
             CircleNode circle =>
-                $"GEO {field}:{{{Fixed(circle.Centre.Longitude)},{Fixed(circle.Centre.Latitude)} --> {Fixed(circle.Radius)} {circle.Unit}}}",
+                $"GEO {field}:{{{Fixed(circle.Centre.Longitude)},{Fixed(circle.Centre.Latitude)} --> "
+                + $"{Fixed(circle.Radius)} {circle.Unit}}}",
             MissingNode => $"ISMISSING{{{field}}}",
             ShapeNode shape => $"GEOSHAPE{{{(int)shape.Relation + 1} {ArgumentCursor.Shown(shape.Shape)}}}",
             VectorNode vector => $"VECTOR {{{Describe(vector, field)}}}",
@@ -61,7 +63,8 @@ public static class QueryExplanation
         text.Append(' ', 2 * depth);
         if (node.TextFields != UInt128.MaxValue && node is not FieldNode)
         {
-            IEnumerable<string> names = index.Fields.Where((_, i) => (index.TextBitOf(i) & node.TextFields) != 0).Select(field => field.Name);
+            IEnumerable<string> names =
+                index.Fields.Where((_, i) => (index.TextBitOf(i) & node.TextFields) != 0).Select(field => field.Name);
             text.Append('@').AppendJoin('|', names.DefaultIfEmpty("NULL")).Append(':');
         }
 
@@ -74,7 +77,8 @@ public static class QueryExplanation
         }
 
         string attributes = node.Weight == 1 ? "" : $" $weight: {node.Weight:g6};";
-        if (node is AndNode { Slop: >= 0 } near) attributes += $" $slop: {near.Slop}; $inorder: {(near.IsInOrder == true ? "true" : "false")};";
+        if (node is AndNode { Slop: >= 0 } near)
+            attributes += $" $slop: {near.Slop}; $inorder: {(near.IsInOrder == true ? "true" : "false")};";
         else if (node is AndNode { IsInOrder: true }) attributes += " $inorder: true;";
         if (attributes.Length > 0) text.Append(" => {").Append(node is TermNode ? attributes[1..] : attributes + " ").Append('}');
         return text.Append('\n');

@@ -189,7 +189,8 @@ internal sealed class QueryLexer
     private Token? ScanValue(int start)
     {
         if (QuoteEnd(start) is > 0 and int end) return new(TokenKind.Quoted, start, start + 1, (_at = end) - 1);
-        if (CharAt(start) == '$' && WordEnd(start + 1) > start + 1) return new(TokenKind.Parameter, start, start + 1, _at = WordEnd(start + 1));
+        if (CharAt(start) == '$' && WordEnd(start + 1) > start + 1)
+            return new(TokenKind.Parameter, start, start + 1, _at = WordEnd(start + 1));
         if ((end = NumberEnd(start)) > start && WordEnd(end) == end) return new(TokenKind.Number, start, start, _at = end);
         return (end = WordEnd(start)) > start ? new(TokenKind.Word, start, start, _at = end) : null;
     }

@@ -62,7 +62,8 @@ public sealed class QueryOptions(SearchSettings settings)
     /// <summary>The conditions of FILTER and GEOFILTER.</summary>
     internal List<QueryNode> Filters { get; } = [];
 
-    public static Scorer? ScorerOf(string name) => Array.IndexOf(ScorerNames, name.ToUpperInvariant()) is >= 0 and int at ? (Scorer)at : null;
+    public static Scorer? ScorerOf(string name) =>
+        Array.IndexOf(ScorerNames, name.ToUpperInvariant()) is >= 0 and int at ? (Scorer)at : null;
 
     /// <summary>Takes the option at a position, if it is one of these. It may have an error then.</summary>
     public bool TryTake(IReadOnlyList<byte[]> arguments, ref int at, out string? error)
@@ -82,7 +83,8 @@ public sealed class QueryOptions(SearchSettings settings)
         else if (cursor.Accept("NOSTOPWORDS")) KeepsStopWords = true;
         else if (cursor.Accept("INORDER")) IsInOrder = true;
         else if (cursor.Accept("SLOP")) Slop = (int)cursor.Integer("SLOP", -1, int.MaxValue);
-        else if (cursor.Accept("TIMEOUT")) TimeoutMs = cursor.Integer("TIMEOUT", 0, int.MaxValue, "TIMEOUT requires a non negative integer");
+        else if (cursor.Accept("TIMEOUT"))
+            TimeoutMs = cursor.Integer("TIMEOUT", 0, int.MaxValue, "TIMEOUT requires a non negative integer");
         else if (cursor.Accept("INKEYS")) InKeys = cursor.Counted("INKEYS", SearchLimits.QueryNodes);
         else if (cursor.Accept("INFIELDS")) InFields = cursor.CountedTexts("INFIELDS");
         else if (cursor.Accept("PAYLOAD")) Payload = cursor.Bytes("PAYLOAD");

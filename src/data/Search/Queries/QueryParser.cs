@@ -83,7 +83,8 @@ internal sealed class QueryParser(IndexDefinition index, QueryLexer tokens, Quer
         if (owner is Owner.None or Owner.And) return owner == Owner.None;
         if (!tokens.IsFirstDialect)
         {
-            return owner == Owner.Or || next.IsAffix || mark == '%' || next.Kind is TokenKind.Number or TokenKind.Parameter or TokenKind.Wildcard;
+            return owner == Owner.Or || next.IsAffix || mark == '%'
+                || next.Kind is TokenKind.Number or TokenKind.Parameter or TokenKind.Wildcard;
         }
 
         return mark != '~' && (owner == Owner.Optional || (owner == Owner.Not && mark != '-' && next.Kind != TokenKind.Quoted));
@@ -159,7 +160,8 @@ internal sealed class QueryParser(IndexDefinition index, QueryLexer tokens, Quer
             if (!IsStopWord(parts.Word)) words.Add(new TermNode(parts.Word.ToArray()) { IsVerbatim = true });
         }
 
-        return words.Count == 0 ? new NothingNode() : words.Count == 1 && tokens.IsFirstDialect ? words[0] : new AndNode(words) { IsExact = true };
+        if (words.Count == 0) return new NothingNode();
+        return words.Count == 1 && tokens.IsFirstDialect ? words[0] : new AndNode(words) { IsExact = true };
     }
 
     private QueryNode ParseFuzzy()

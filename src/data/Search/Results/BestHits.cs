@@ -78,7 +78,8 @@ internal sealed class BestHits(DocumentTable documents, long capacity, bool isDe
     }
 
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
-    private bool Precedes(in Candidate a, in Candidate b) => a.Placing.Rank != b.Placing.Rank ? a.Placing.Rank < b.Placing.Rank : WinsTie(a, b);
+    private bool Precedes(in Candidate a, in Candidate b) =>
+        a.Placing.Rank != b.Placing.Rank ? a.Placing.Rank < b.Placing.Rank : WinsTie(a, b);
 
     private bool WinsTie(in Candidate a, in Candidate b)
     {

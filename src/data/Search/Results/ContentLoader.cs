@@ -45,7 +45,8 @@ internal sealed class ContentLoader
         List<(byte[] Name, byte[] Value)> fields = hit.Fields = [];
         foreach (ReturnedField field in _named)
         {
-            byte[]? value = field.Distance < 0 ? _index.Reader.Load(field.Path, dialect) : TextOf(_matches.DistanceOf(field.Distance, document));
+            byte[]? value =
+                field.Distance < 0 ? _index.Reader.Load(field.Path, dialect) : TextOf(_matches.DistanceOf(field.Distance, document));
             if (value is null) continue;
             fields.Add((field.Name, _request.Excerpts.IsUsed ? Excerpt(field.Source, value) : value));
             if ((bytes += BytesPerField + field.Name.Length + fields[^1].Value.Length) > SearchLimits.ResultBytes) return bytes;
@@ -86,5 +87,6 @@ internal sealed class ContentLoader
         return false;
     }
 
-    private byte[] Excerpt(string field, byte[] text) => _request.Excerpts.Apply(_request.Query.Definition, field, text, _matches.IsMatchedWord);
+    private byte[] Excerpt(string field, byte[] text) =>
+        _request.Excerpts.Apply(_request.Query.Definition, field, text, _matches.IsMatchedWord);
 }

@@ -73,8 +73,9 @@ public sealed class IndexFigures
         foreach (IndexedField field in index.Fields)
         {
             FieldType type = field.Definition.Type;
-            figures[type == FieldType.Vector ? Figure.VectorBytes : type == FieldType.GeoShape ? Figure.ShapeBytes : Figure.InvertedBytes] +=
-                field.Memory.Bytes;
+            Figure size = type == FieldType.Vector ? Figure.VectorBytes
+                : type == FieldType.GeoShape ? Figure.ShapeBytes : Figure.InvertedBytes;
+            figures[size] += field.Memory.Bytes;
             figures[Figure.Records] += (field.Index as TagIndex)?.Tags.PostingCount ?? (field.Index as RangeIndex)?.Sorted.Count ?? 0;
             figures._failures.Add(Visible(field.Failures, scope));
         }
@@ -129,5 +130,7 @@ public sealed class IndexFigures
 
     // An error quotes the value, so it is only for users who may read the key.
     private static IndexFailures Visible(IndexFailures failures, SearchScope scope) =>
-        failures.LastKey is { } key && scope.MayRead?.Invoke(LosslessUtf8.GetBytes(key)) == false ? new(failures.Count, null, null) : failures;
+        failures.LastKey is { } key && scope.MayRead?.Invoke(LosslessUtf8.GetBytes(key)) == false
+            ? new(failures.Count, null, null)
+            : failures;
 }

@@ -6,7 +6,9 @@ using Hexad.Wire.Resp;
 
 namespace Hexad.Search;
 
-/// <summary>The reply of FT.INFO. It has all the names of RediSearch, because clients demand them; those of parts that do not exist are 0.</summary>
+/// <summary>
+/// The reply of FT.INFO. It has all the names of RediSearch, because clients demand them; those of parts that do not exist are 0.
+/// </summary>
 public static class InfoReply
 {
     private const double Megabyte = 1 << 20;
@@ -22,7 +24,8 @@ public static class InfoReply
     private static Pairs Describe(IndexDefinition index, IndexFigures figures) =>
     [
         ("index_name", index.Name),
-        ("index_options", ListOf(DefinitionText.IndexWords.Where(row => index.Has(row.Option & ~IndexOptions.SkipInitialScan)), row => row.Word)),
+        ("index_options",
+            ListOf(DefinitionText.IndexWords.Where(row => index.Has(row.Option & ~IndexOptions.SkipInitialScan)), row => row.Word)),
         ("index_definition", Describe(index)),
         ("attributes", ListOf(index.Fields, Describe)),
         .. Sizes(figures),
@@ -39,7 +42,8 @@ public static class InfoReply
         ("dialect_stats", MapOf([.. Enumerable.Range(0, 4).Select(i => ($"dialect_{i + 1}", Math.Min(1, figures[Figure.Dialect1 + i])))])),
         ("Index Errors", MapOf([.. Describe(figures.Failures), ("background indexing status", "OK")])),
         ("field statistics", ListOf(index.Fields.Index(), field =>
-            MapOf([("identifier", field.Item.Path), ("attribute", field.Item.Name), ("Index Errors", Describe(figures.FailuresOf(field.Index)))]))),
+            MapOf([("identifier", field.Item.Path), ("attribute", field.Item.Name),
+                ("Index Errors", Describe(figures.FailuresOf(field.Index)))]))),
     ];
 
     private static Pairs Sizes(IndexFigures figures) =>

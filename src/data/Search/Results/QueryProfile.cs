@@ -4,7 +4,9 @@ using Hexad.Wire.Resp;
 
 namespace Hexad.Search;
 
-/// <summary>A part of a query on one shard: the candidates that it has matched, and the number of matches that was expected of it.</summary>
+/// <summary>
+/// A part of a query on one shard: the candidates that it has matched, and the number of matches that was expected of it.
+/// </summary>
 public sealed record QueryProfile(string Kind, string Term, long Count, long Size, IReadOnlyList<QueryProfile> Children)
 {
     internal static QueryProfile Read(ref Unpacker from, int depth = 0)

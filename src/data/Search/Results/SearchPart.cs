@@ -42,7 +42,8 @@ public sealed class SearchPart
 
         if (request.Query.Nearest is { Count: var count } && merged.Total > count)
         {
-            hits.Sort(static (a, b) => a.Placing.Distance.CompareTo(b.Placing.Distance) is not 0 and int order ? order : KeyOrder.Compare(a.Key, b.Key));
+            hits.Sort(static (a, b) =>
+                a.Placing.Distance.CompareTo(b.Placing.Distance) is not 0 and int order ? order : KeyOrder.Compare(a.Key, b.Key));
             CollectionsMarshal.SetCount(hits, Math.Min(hits.Count, count));
             (merged.Total, merged.MaxScore) = (count, Math.Min(merged.MaxScore, hits.Select(hit => hit.Score).DefaultIfEmpty().Max()));
             merged.Sort(request.IsDescending);
@@ -111,5 +112,7 @@ public sealed class SearchPart
     }
 
     private void Sort(bool isDescending) => Hits.Sort((a, b) =>
-        a.Placing.CompareTo(b.Placing, isDescending) is not 0 and int order ? order : KeyOrder.Compare(a.Key, b.Key) * (isDescending ? -1 : 1));
+        a.Placing.CompareTo(b.Placing, isDescending) is not 0 and int order
+            ? order
+            : KeyOrder.Compare(a.Key, b.Key) * (isDescending ? -1 : 1));
 }

@@ -18,7 +18,8 @@ public static class SearchReply
 {
     public static void Write(ReplyWriter reply, SearchRequest request, SearchPart merged)
     {
-        int items = 1 + (request.HasScores ? 1 : 0) + (request.HasPayloads ? 1 : 0) + (request.HasSortKeys ? 1 : 0) + (request.HasContent ? 1 : 0);
+        int items =
+            1 + (request.HasScores ? 1 : 0) + (request.HasPayloads ? 1 : 0) + (request.HasSortKeys ? 1 : 0) + (request.HasContent ? 1 : 0);
         double divisor = merged.MaxScore > 0 ? merged.MaxScore : 1;
         if (!reply.Resp3)
         {

@@ -4,14 +4,17 @@ using Hexad.Structures;
 
 namespace Hexad.Search;
 
-/// <summary>One shard's part of an FT.SEARCH: it counts the matches, keeps those that can be on the page, and then loads their content.</summary>
+/// <summary>
+/// One shard's part of an FT.SEARCH: it counts the matches, keeps those that can be on the page, and then loads their content.
+/// </summary>
 public sealed class SearchRun(SearchIndex index, SearchRequest request, SearchScope scope, TextStatistics? whole) : IDisposable
 {
     private readonly Matches _matches = new(index, request.Query, scope, whole, request.NeedsScores);
 
     // Which of a shard's nearest are among the cluster's is known only at the merge.
     private readonly BestHits _best = new(
-        index.Documents, request.Limit == 0 ? 0 : request.Query.Nearest?.Count ?? (long)request.Offset + request.Limit, request.IsDescending);
+        index.Documents, request.Limit == 0 ? 0 : request.Query.Nearest?.Count ?? (long)request.Offset + request.Limit,
+        request.IsDescending);
 
     private ContentLoader? _loader;
     private bool _hasMatched;
@@ -21,7 +24,9 @@ public sealed class SearchRun(SearchIndex index, SearchRequest request, SearchSc
     public bool IsAlone { get; init; }
 
     public string? Error => _matches.Error
-        ?? (_loadedBytes + _best.TextBytes > SearchLimits.ResultBytes ? $"The results have more than {SearchLimits.ResultBytes} bytes" : null);
+        ?? (_loadedBytes + _best.TextBytes > SearchLimits.ResultBytes
+            ? $"The results have more than {SearchLimits.ResultBytes} bytes"
+            : null);
 
     public SearchPart Result { get; } = new();
 
@@ -84,7 +89,8 @@ public sealed class SearchRun(SearchIndex index, SearchRequest request, SearchSc
             ulong flip = request.IsDescending ? ulong.MaxValue : 0;
             for (int i = 0; i < documents.Length; i++)
             {
-                ulong key = keys is null ? KeyOfDistance(documents[i]) : keys.Get(documents[i]), rank = key == 0 ? Placing.Last : key ^ flip;
+                ulong key = keys is null ? KeyOfDistance(documents[i]) : keys.Get(documents[i]),
+                    rank = key == 0 ? Placing.Last : key ^ flip;
                 if (rank <= _best.MaxRank) Offer(rank, null, scores[i], documents[i]);
             }
         }
@@ -126,7 +132,8 @@ public sealed class SearchRun(SearchIndex index, SearchRequest request, SearchSc
         var hit = new SearchHit(key.ToArray(), candidate.Placing, candidate.Score);
         Result.Hits.Add(hit);
         long bytes = key.Length + (isRead ? _loader!.Load(hit, candidate.Document) : 0);
-        if (isShown && request.ExplainsScores) bytes += (hit.Explanation = _matches.Explain(candidate.Document)).Sum(line => 2L * line.Length);
+        if (isShown && request.ExplainsScores)
+            bytes += (hit.Explanation = _matches.Explain(candidate.Document)).Sum(line => 2L * line.Length);
         return bytes;
     }
 }

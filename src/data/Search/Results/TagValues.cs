@@ -24,7 +24,8 @@ public static class TagValues
             PostingCursor cursor = tags.Open(tag);
             while (cursor.Document != PostingCursor.End && !scope.Has(index.Documents, cursor.Document)) cursor.Advance();
             if (cursor.Document == PostingCursor.End) continue;
-            if ((bytes += tags.TextOf(tag).Length) > SearchLimits.ResultBytes) return $"The tags have more than {SearchLimits.ResultBytes} bytes";
+            if ((bytes += tags.TextOf(tag).Length) > SearchLimits.ResultBytes)
+                return $"The tags have more than {SearchLimits.ResultBytes} bytes";
             values.Add(tags.TextOf(tag).ToArray());
         }
 

@@ -5,7 +5,9 @@ using Hexad.Core;
 
 namespace Hexad.Search;
 
-/// <summary>Reads the arguments of a command. The first error is kept and ends the arguments, so a parser checks once, at its end.</summary>
+/// <summary>
+/// Reads the arguments of a command. The first error is kept and ends the arguments, so a parser checks once, at its end.
+/// </summary>
 internal sealed class ArgumentCursor(IReadOnlyList<byte[]> arguments, int at = 0)
 {
     public int At = at;
@@ -46,7 +48,8 @@ internal sealed class ArgumentCursor(IReadOnlyList<byte[]> arguments, int at = 0
     public long Integer(string option, long min, long max, string? error = null)
     {
         if (!NumberText.TryInt64(Bytes(option), out long value)) Fail(error ?? NotConverted(option));
-        else if (value < min || value > max) Fail(error ?? $"Bad arguments for {option}: Value is outside acceptable bounds ({min} to {max})");
+        else if (value < min || value > max)
+            Fail(error ?? $"Bad arguments for {option}: Value is outside acceptable bounds ({min} to {max})");
         return Error is null ? value : min;
     }
 
@@ -64,7 +67,8 @@ internal sealed class ArgumentCursor(IReadOnlyList<byte[]> arguments, int at = 0
         return items;
     }
 
-    public List<string> CountedTexts(string option) => Counted(option, SearchLimits.ListItems).ConvertAll(item => LosslessUtf8.GetString(item));
+    public List<string> CountedTexts(string option) =>
+        Counted(option, SearchLimits.ListItems).ConvertAll(item => LosslessUtf8.GetString(item));
 
     private static string NotConverted(string option) => $"Bad arguments for {option}: Could not convert argument to expected type";
 }

@@ -102,7 +102,8 @@ public static class DefinitionParser
         if (type > FieldType.GeoShape) cursor.Fail($"Invalid field type for field `{shown}`");
         var field = new FieldDefinition(path, name, type);
         if (type == FieldType.Tag && index.On == DocumentType.Hash) field = field with { Separator = (byte)',' };
-        if (type == FieldType.GeoShape && !cursor.Accept("SPHERICAL") && cursor.Accept("FLAT")) field = field with { Options = FieldOptions.Flat };
+        if (type == FieldType.GeoShape && !cursor.Accept("SPHERICAL") && cursor.Accept("FLAT"))
+            field = field with { Options = FieldOptions.Flat };
         if (type == FieldType.Vector)
         {
             cursor.Fail(VectorOptions.Parse(cursor.Arguments, ref cursor.At, out VectorOptions? vector));
@@ -124,7 +125,8 @@ public static class DefinitionParser
 
         if (index.On == DocumentType.Json && !DocumentReader.IsJsonPath(path))
         {
-            cursor.Fail($"Invalid JSONPath '{ArgumentCursor.Shown(path)}' in attribute '{shown}' in index '{ArgumentCursor.Shown(index.Name)}'");
+            cursor.Fail(
+                $"Invalid JSONPath '{ArgumentCursor.Shown(path)}' in attribute '{shown}' in index '{ArgumentCursor.Shown(index.Name)}'");
         }
 
         return field;

@@ -11,7 +11,8 @@ internal static class DefinitionText
     public static readonly (IndexOptions Option, string Word)[] IndexWords =
     [
         (IndexOptions.NoFrequencies, "NOFREQS"), (IndexOptions.NoFields, "NOFIELDS"), (IndexOptions.NoOffsets, "NOOFFSETS"),
-        (IndexOptions.NoHighlight, "NOHL"), (IndexOptions.MaxTextFields, "MAXTEXTFIELDS"), (IndexOptions.SkipInitialScan, "SKIPINITIALSCAN"),
+        (IndexOptions.NoHighlight, "NOHL"), (IndexOptions.MaxTextFields, "MAXTEXTFIELDS"),
+        (IndexOptions.SkipInitialScan, "SKIPINITIALSCAN"),
     ];
 
     /// <summary>In the order of FT.INFO.</summary>

@@ -103,7 +103,8 @@ public sealed class DocumentTable
     }
 
     /// <summary>A document whose deadline has passed, or -1.</summary>
-    internal int FirstDue(UnixMs now) => now.Value > 0 && _byDeadline.From(default, (ulong)now.Value - 1) is [var first, ..] ? first.Number : -1;
+    internal int FirstDue(UnixMs now) =>
+        now.Value > 0 && _byDeadline.From(default, (ulong)now.Value - 1) is [var first, ..] ? first.Number : -1;
 
     /// <summary>Whether all documents are in these slots. Slots are counted from the first such question on.</summary>
     internal bool IsWithin(SlotSet? slots)
@@ -193,5 +194,6 @@ public sealed class DocumentTable
 /// <summary>The order of ties, which is the same on any number of shards: the shorter key first, so that doc:9 precedes doc:10.</summary>
 public static class KeyOrder
 {
-    public static int Compare(ReadOnlySpan<byte> a, ReadOnlySpan<byte> b) => a.Length != b.Length ? a.Length - b.Length : a.SequenceCompareTo(b);
+    public static int Compare(ReadOnlySpan<byte> a, ReadOnlySpan<byte> b) =>
+        a.Length != b.Length ? a.Length - b.Length : a.SequenceCompareTo(b);
 }

@@ -6,7 +6,8 @@ namespace Hexad.Search;
 
 /// <summary>
 /// Gives dense numbers to strings of bytes. The table grows by linear hashing, one bucket for each new name, so that no write pays for a
-/// whole rehash. A name leaves in two steps: after <see cref="Unlink"/> it is not found, and after <see cref="Release"/> its number is free.
+/// whole rehash. A name leaves in two steps: after <see cref="Unlink"/> it is not found, and after <see cref="Release"/> its number is
+/// free.
 /// </summary>
 internal sealed class NumberedNames(IndexMemory memory, KeyHasher hasher)
 {

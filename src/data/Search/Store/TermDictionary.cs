@@ -86,7 +86,8 @@ public sealed class TermDictionary
     /// <summary>Whether a number stands for a word or a tag that a document has.</summary>
     public bool IsWord(int term) => _names.Has(term) && KindOf(TextOf(term)) == TermKind.Word;
 
-    internal TermKind KindOf(ReadOnlySpan<byte> text) => IsText && text is [<= (byte)TermKind.Synonym, ..] ? (TermKind)text[0] : TermKind.Word;
+    internal TermKind KindOf(ReadOnlySpan<byte> text) =>
+        IsText && text is [<= (byte)TermKind.Synonym, ..] ? (TermKind)text[0] : TermKind.Word;
 
     internal static ulong StartOf(ReadOnlySpan<byte> text, byte padding = 0)
     {

@@ -13,7 +13,8 @@ namespace Hexad.Fuzz.Targets;
 /// </summary>
 internal sealed class QueryTarget : NodeTarget
 {
-    private const string Schema = "SCHEMA t TEXT INDEXEMPTY SORTABLE u TEXT PHONETIC dm:en g TAG INDEXMISSING n NUMERIC p GEO s GEOSHAPE FLAT "
+    private const string Schema =
+        "SCHEMA t TEXT INDEXEMPTY SORTABLE u TEXT PHONETIC dm:en g TAG INDEXMISSING n NUMERIC p GEO s GEOSHAPE FLAT "
         + "v VECTOR FLAT 6 TYPE INT8 DIM 2 DISTANCE_METRIC L2";
 
     public override string Name => "query";
