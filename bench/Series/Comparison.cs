@@ -89,7 +89,8 @@ internal sealed class Comparison(SeriesServer ours, SeriesServer peer)
         ServerProcess replica = (primary == ours ? peer : ours).Process;
         replica.Call("FLUSHALL");
         replica.Call("REPLICAOF", "127.0.0.1", $"{primary.Process.Port}");
-        Patience.Until(() => replica.Field("master_link_status", "INFO") == "up", "the replica has its copy", explanation: () => replica.Log);
+        Patience.Until(() => replica.Field("master_link_status", "INFO") == "up", "the replica has its copy", explanation: () =>
+            replica.Log);
         for (int i = 0; i < Steps / 10; i++) primary.Connection.Call(calls.NextWrite());
         primary.Connection.Call("TS.ADD", "new", "*", "1", "LABELS", "h", "1");
         if (primary.Connection.Call("WAIT", "1", "20000").Integer != 1) throw new InvalidOperationException(replica.Log);
@@ -105,9 +106,11 @@ internal sealed class Comparison(SeriesServer ours, SeriesServer peer)
         {
             string field = i > 0 ? our.Elements[i - 1].Text : "";
             // Redis reverses the rules of a series when it loads them.
-            if (OwnFields.Contains(field) || (field == "rules" && Leaves(our.Elements[i]).Order().SequenceEqual(Leaves(peers.Elements[i]).Order())))
+            if (OwnFields.Contains(field)
+                || (field == "rules" && Leaves(our.Elements[i]).Order().SequenceEqual(Leaves(peers.Elements[i]).Order())))
                 continue;
-            if (Difference(our.Elements[i], peers.Elements[i], isComputed) is { } inner) return $"[{i}/{our.Elements.Count}] {field} {inner}";
+            if (Difference(our.Elements[i], peers.Elements[i], isComputed) is { } inner)
+                return $"[{i}/{our.Elements.Count}] {field} {inner}";
         }
 
         return null;

@@ -37,7 +37,8 @@ internal sealed class Costs(SeriesServer ours, SeriesServer peer, int rounds)
         string window = $"{Start + 600_000} {Start + 699_000}";
         Time("TS.MRANGE of 100 series with 100 samples", 0.5, 4, _ => Racks($"TS.MRANGE {window} FILTER rack=#"));
         Time("the same with GROUPBY", 0.5, 4, _ => Racks($"TS.MRANGE {window} FILTER rack=# GROUPBY kind REDUCE max"));
-        Time("hourly averages of a million samples", 0.1, 4, static _ => Enumerable.Repeat("TS.RANGE walk - + AGGREGATION avg 3600000", 20));
+        Time("hourly averages of a million samples", 0.1, 4, static _ =>
+            Enumerable.Repeat("TS.RANGE walk - + AGGREGATION avg 3600000", 20));
         return _meetsGoals;
     }
 
@@ -51,7 +52,8 @@ internal sealed class Costs(SeriesServer ours, SeriesServer peer, int rounds)
         var random = new SeededRandom((ulong)round);
         double[] values = [.. Enumerable.Repeat(100.0, SeriesCount)];
         for (long second = round * SecondsPerRound; second < (round + 1) * SecondsPerRound; second++)
-            for (int i = 0; i < SeriesCount; i++) yield return Invariant($"s:{i} {Start + second * 1000} {values[i] = Walk(random, values[i])}");
+            for (int i = 0; i < SeriesCount; i++)
+                yield return Invariant($"s:{i} {Start + second * 1000} {values[i] = Walk(random, values[i])}");
     }
 
     private static IEnumerable<string> Ranges(int calls, int samples) => Enumerable.Range(0, calls)

@@ -55,6 +55,7 @@ internal sealed class SeriesServer : IDisposable
     }
 
     private double Info(string field, string section) => double.Parse(
-        Connection.Call("INFO", section).Text.Split("\r\n").First(line => line.StartsWith(field + ":", StringComparison.Ordinal)).Split(':')[1],
+        Connection.Call("INFO", section).Text.Split("\r\n").First(line => line.StartsWith(field + ":", StringComparison.Ordinal))
+            .Split(':')[1],
         CultureInfo.InvariantCulture);
 }

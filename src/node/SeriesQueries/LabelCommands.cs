@@ -24,12 +24,14 @@ public static class LabelCommands
     [Command("TS.MGET", arity: -3, Reads, Group.Module, since: "8.0.0", syntax: "[LATEST] " + LabelQuery.FilterSyntax,
         Categories = Acl.TimeSeries, Summary = "Returns the newest sample of each time series that matches a filter.",
         Complexity = Cost + ".", Tips = "dont_cache", Traits = Traits.Coordinates)]
-    public static void Get(ref CommandContext call, Session session, SeriesModule series) => series.Run(call, session, LabelQueryKind.Newest);
+    public static void Get(ref CommandContext call, Session session, SeriesModule series) =>
+        series.Run(call, session, LabelQueryKind.Newest);
 
     [Command("TS.MRANGE", arity: -4, Reads, Group.Module, since: "8.0.0", syntax: LabelQuery.RangeSyntax, Categories = Acl.TimeSeries,
         Summary = "Returns a range of each time series that matches a filter, or of groups of them.",
         Complexity = Cost + ", plus TS.RANGE for each match.", Tips = "dont_cache", Traits = Traits.Coordinates)]
-    public static void Range(ref CommandContext call, Session session, SeriesModule series) => series.Run(call, session, LabelQueryKind.Range);
+    public static void Range(ref CommandContext call, Session session, SeriesModule series) =>
+        series.Run(call, session, LabelQueryKind.Range);
 
     [Command("TS.MREVRANGE", arity: -4, Reads, Group.Module, since: "8.0.0", syntax: LabelQuery.RangeSyntax, Categories = Acl.TimeSeries,
         Summary = "Returns a range of each time series that matches a filter, or of groups of them, the newest samples first.",

@@ -43,7 +43,8 @@ internal sealed class SeriesModel
 
     private static double Double(string? text) => double.Parse(text ?? "0", CultureInfo.InvariantCulture);
 
-    private static List<Row> AsRows(IEnumerable<Stored> samples) => [.. samples.Select(static sample => (sample.Key, new[] { sample.Value }))];
+    private static List<Row> AsRows(IEnumerable<Stored> samples) =>
+        [.. samples.Select(static sample => (sample.Key, new[] { sample.Value }))];
 
     private static List<object> Flat(List<Row> rows) => [.. rows.SelectMany(static row => row.Values.Cast<object>().Prepend(row.Time))];
 
@@ -87,7 +88,8 @@ internal sealed class SeriesModel
             : double.Lerp(values[~at - 1], values[~at], (double)(time - times[~at - 1]) / (times[~at] - times[~at - 1]));
     }
 
-    private static List<Row> Aggregate(List<Stored> all, (long From, long To) range, string[] names, long duration, long alignment, bool fills)
+    private static List<Row> Aggregate(List<Stored> all, (long From, long To) range, string[] names, long duration, long alignment,
+        bool fills)
     {
         List<Stored> numbers = all.FindAll(static sample => !double.IsNaN(sample.Value));
         (long[] times, double[] values) = ([.. numbers.Select(static s => s.Key)], [.. numbers.Select(static s => s.Value)]);
@@ -101,7 +103,8 @@ internal sealed class SeriesModel
         return [.. starts.Where(start => fills || names.Any(name => IsFed(name, start)))
             .Select(start => (Math.Max(0, start), Array.ConvertAll(names, name => ValueOf(name, start))))];
 
-        bool IsFed(string name, long start) => buckets[start].Any(value => name == "countall" || double.IsNaN(value) == (name == "countnan"));
+        bool IsFed(string name, long start) =>
+            buckets[start].Any(value => name == "countall" || double.IsNaN(value) == (name == "countnan"));
 
         double ValueOf(string name, long start) => (name, IsFed(name, start), Math.Max(start, range.From)) switch
         {
@@ -112,7 +115,8 @@ internal sealed class SeriesModel
         };
     }
 
-    private string? After(string keyword, int distance = 1) => Array.IndexOf(_call, keyword) is >= 0 and var at ? _call[at + distance] : null;
+    private string? After(string keyword, int distance = 1) =>
+        Array.IndexOf(_call, keyword) is >= 0 and var at ? _call[at + distance] : null;
 
     private IEnumerable<string> AllAfter(string keyword) => _call.SkipWhile(word => word != keyword).Skip(1);
 
@@ -120,7 +124,8 @@ internal sealed class SeriesModel
     {
         if (After("RETENTION") is { } retention) series.Retention = Long(retention);
         if (After("IGNORE") is { } time) series.Ignored = (Long(time), Double(After("IGNORE", 2)));
-        if (_call.Contains("LABELS")) series.Labels = AllAfter("LABELS").Chunk(2).ToDictionary(static pair => pair[0], static pair => pair[1]);
+        if (_call.Contains("LABELS"))
+            series.Labels = AllAfter("LABELS").Chunk(2).ToDictionary(static pair => pair[0], static pair => pair[1]);
         (series.Policy, series.Rule) = (After("DUPLICATE_POLICY") ?? series.Policy, rule);
         return ["OK"];
     }
@@ -151,7 +156,8 @@ internal sealed class SeriesModel
     }
 
     private List<Row> Limited(IEnumerable<Row> rows) => [.. rows
-        .OrderBy(row => _call[0].Contains("REV", StringComparison.Ordinal) ? -row.Time : row.Time).Take((int)Long(After("COUNT") ?? "999999"))];
+        .OrderBy(row => _call[0].Contains("REV", StringComparison.Ordinal) ? -row.Time : row.Time)
+            .Take((int)Long(After("COUNT") ?? "999999"))];
 
     private IEnumerable<Row> Joined()
     {
@@ -168,8 +174,10 @@ internal sealed class SeriesModel
     {
         string label = _call[^3], reducer = _call[^1];
         IEnumerable<Row> rows = keys.SelectMany(key => RowsOf(key, 1)).GroupBy(static row => row.Time, static row => row.Values[0])
-            .Select(values => (values.Key, new[] { reducer == "sum" && values.All(double.IsNaN) ? double.NaN : Reduce(reducer, [.. values]) }));
-        Dictionary<string, string> labels = new() { [label] = keys.Key, ["__reducer__"] = reducer, ["__source__"] = string.Join(',', keys) };
+            .Select(values =>
+                (values.Key, new[] { reducer == "sum" && values.All(double.IsNaN) ? double.NaN : Reduce(reducer, [.. values]) }));
+        Dictionary<string,
+            string> labels = new() { [label] = keys.Key, ["__reducer__"] = reducer, ["__source__"] = string.Join(',', keys) };
         return Entry($"{label}={keys.Key}", labels, Limited(rows));
     }
 

@@ -31,7 +31,8 @@ public sealed class SeriesModelTests
         (var calls, var model, var node) = (new RandomSeries(random, traits), new SeriesModel(), new TestNode());
         node.Host.InterruptsAtEachChance = seed % 2 == 0;
         TestClient client = node.Connect();
-        foreach (string[] call in calls.Setup().Concat(Enumerable.Range(0, 400).Select(_ => random.Percent(50) ? calls.NextWrite() : calls.NextRead())))
+        foreach (string[] call in calls.Setup()
+            .Concat(Enumerable.Range(0, 400).Select(_ => random.Percent(50) ? calls.NextWrite() : calls.NextRead())))
         {
             List<object> expected = model.Run(call);
             string[] found = Leaves(Call(call));
@@ -57,7 +58,8 @@ public sealed class SeriesModelTests
         Assert.True(payload == call(["DUMP", key]));
     }
 
-    private static string[] Leaves(string reply) => [.. reply.Split("\r\n")[..^1].Where(static line => line == "$-1" || line[0] is not ('$' or '*'))
+    private static string[] Leaves(string reply) =>
+        [.. reply.Split("\r\n")[..^1].Where(static line => line == "$-1" || line[0] is not ('$' or '*'))
         .Select(static line => line[0] switch { '-' => "error", '$' => "nil", ':' or '+' => line[1..], _ => line })];
 
     // A variance is a difference of large sums, and its root makes the error larger.

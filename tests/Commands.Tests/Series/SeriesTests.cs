@@ -167,9 +167,11 @@ public sealed class SeriesTests
         Assert.Equal($"0 2 {long.MaxValue} 1", Run($"TS.RANGE s - + AGGREGATION sum {long.MaxValue} EMPTY"));
         Assert.Contains("1024 labels", Run("TS.ALTER s LABELS" + string.Concat(Enumerable.Repeat(" a b", 1025))), StringComparison.Ordinal);
         Assert.Contains("256 expressions", Run("TS.QUERYINDEX" + string.Concat(Enumerable.Repeat(" a=b", 257))), StringComparison.Ordinal);
-        for (int i = 1; i <= 256; i++) Assert.EndsWith(i < 256 ? "OK" : "256 rules", Run($"TS.CREATE {i}; TS.CREATERULE s {i} AGGREGATION min 1"));
+        for (int i = 1; i <= 256; i++)
+            Assert.EndsWith(i < 256 ? "OK" : "256 rules", Run($"TS.CREATE {i}; TS.CREATERULE s {i} AGGREGATION min 1"));
         _node.Node.Serving.Services.Propagation.AssuredBytes = 1 << 20;
-        foreach (string call in (string[])["TS.RANGE s #", "TS.NRANGE 1 s #", "TS.MRANGE # FILTER a=1", "TS.MRANGE # FILTER a=1 GROUPBY a REDUCE max"])
+        foreach (string call in (string[])["TS.RANGE s #", "TS.NRANGE 1 s #", "TS.MRANGE # FILTER a=1",
+            "TS.MRANGE # FILTER a=1 GROUPBY a REDUCE max"])
         {
             string reply = _client.Run(call.Replace("#", "0 70000 AGGREGATION sum 1 EMPTY", StringComparison.Ordinal));
             Assert.StartsWith("-ERR TSDB: the result needs more than 1 MB", Finish(_node, _client, reply));

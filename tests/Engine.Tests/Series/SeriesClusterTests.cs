@@ -27,7 +27,8 @@ public sealed class SeriesClusterTests
         NetClient alone = standalone.Connect(), port = cluster.Port(4);
         Assert.Equal(3, calls.Keys.Select(key => cluster.OwnerOf(SlotOf(key))).Distinct().Count());
         cluster[1].InterruptsAtEachChance = cluster[4].InterruptsAtEachChance = true;
-        foreach (string[] call in calls.Setup().Concat(Enumerable.Range(0, 400).Select(i => i % 4 == 0 ? calls.NextWrite() : calls.NextRead())))
+        foreach (string[] call in calls.Setup()
+            .Concat(Enumerable.Range(0, 400).Select(i => i % 4 == 0 ? calls.NextWrite() : calls.NextRead())))
         {
             // Sums depend on their order in the last bits.
             if (call is [.., "REDUCE", not ("min" or "max" or "range" or "count" or "countnan")]) call[^1] = "countall";
@@ -98,7 +99,8 @@ public sealed class SeriesClusterTests
         }
 
         Assert.Equal("0 5 9", Flat(cluster.Ask(port, "TS.NRANGE 2 {b}d {c}free - + LATEST")));
-        foreach (string call in (string[])["RENAME {c}free {a}free", "RENAME {b}s {b}t", "RENAME {b}t {b}s"]) Assert.Equal(Ok, cluster.Ask(port, call));
+        foreach (string call in (string[])["RENAME {c}free {a}free", "RENAME {b}s {b}t", "RENAME {b}t {b}s"])
+            Assert.Equal(Ok, cluster.Ask(port, call));
         Assert.Equal("2 3", Flat(cluster.Ask(port, "TS.READ {b}s + BLOCK 50 2")));
         AssertCompacts(cluster);
     }
@@ -108,7 +110,8 @@ public sealed class SeriesClusterTests
     {
         ShardedCluster cluster = WithRules(new ShardedCluster());
         NetClient client = cluster[1].Connect(), leaver = cluster[1].Connect();
-        Assert.Contains("cannot run inside MULTI", client.Run("MULTI") + client.Run("TS.MGET FILTER a=1") + client.Run("EXEC"), StringComparison.Ordinal);
+        Assert.Contains("cannot run inside MULTI", client.Run("MULTI") + client.Run("TS.MGET FILTER a=1")
+            + client.Run("EXEC"), StringComparison.Ordinal);
         foreach (NetHost host in cluster.Net.Hosts) cluster.Ask(host, "ACL SETUSER u on nopass +@all ~{b}d");
         client.Run("CONFIG SET cluster-call-timeout 500");
         client.Run("AUTH u x");
@@ -138,11 +141,13 @@ public sealed class SeriesClusterTests
     }
 
     private static string Flat(string reply) =>
-        string.Join(' ', reply.Split("\r\n")[..^1].Where(static line => line[0] is not ('*' or '$')).Select(static line => line.TrimStart(':', '+')));
+        string.Join(' ',
+            reply.Split("\r\n")[..^1].Where(static line => line[0] is not ('*' or '$')).Select(static line => line.TrimStart(':', '+')));
 
     private static ShardedCluster WithRules(ShardedCluster cluster)
     {
-        const string Calls = "TS.CREATE {b}s; TS.CREATE {b}d LABELS a 1; TS.CREATE {b}e LABELS a 1; TS.CREATERULE {b}s {b}d AGGREGATION sum 10; "
+        const string Calls =
+            "TS.CREATE {b}s; TS.CREATE {b}d LABELS a 1; TS.CREATE {b}e LABELS a 1; TS.CREATERULE {b}s {b}d AGGREGATION sum 10; "
             + "TS.CREATERULE {b}s {b}e AGGREGATION avg 10; TS.MADD {b}s 1 2 {b}s 2 3; TS.QUERYINDEX a=1";
         Assert.Equal("OK OK OK OK OK 1 2 {b}d {b}e", Flat(string.Concat(Calls.Split("; ").Select(call => cluster.Ask(cluster[0], call)))));
         return cluster;

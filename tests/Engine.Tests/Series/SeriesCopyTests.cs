@@ -68,7 +68,8 @@ public sealed class SeriesCopyTests
         node.Node.State.Databases.Validate();
 
         void Append(int count) =>
-            _ = client.Run("TS.MADD" + string.Concat(Enumerable.Range(0, count).Select(_ => $" k {newest += 3} 0.{_random.Next()}"))) + client.ReadAll();
+            _ = client.Run("TS.MADD" + string.Concat(Enumerable.Range(0, count).Select(_ => $" k {newest += 3} 0.{_random.Next()}")))
+                + client.ReadAll();
 
         bool Change()
         {

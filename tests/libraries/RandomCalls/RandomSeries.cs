@@ -45,7 +45,8 @@ public sealed class RandomSeries(SeededRandom random, SeriesTraits traits, strin
 
     private string Labels => $"LABELS all 1 {Maybe(80, $"g {random.Below(2)}")} {Maybe(50, $"h {random.Below(3)}")}";
 
-    private string Filter => random.Pick("all=1", "all=1", "g=0", "h=(0,2,5)") + Maybe(40, random.Pick(" h=", " g!=", " h!=1", " g!=(1,2)"));
+    private string Filter =>
+        random.Pick("all=1", "all=1", "g=0", "h=(0,2,5)") + Maybe(40, random.Pick(" h=", " g!=", " h!=1", " g!=(1,2)"));
 
     private string Shown => random.Pick("", "WITHLABELS", "SELECTED_LABELS h x");
 
@@ -74,7 +75,8 @@ public sealed class RandomSeries(SeededRandom random, SeriesTraits traits, strin
     /// <summary>A call that changes the samples or the labels of a source.</summary>
     public string[] NextWrite() => Words(random.Below(20) switch
     {
-        < 3 when Source is var key => "TS.MADD " + Repeat(random.Pick(2, 30, 300), () => $"{(random.Percent(90) ? key : Source)} {Next} {Value}"),
+        < 3 when Source is var key =>
+            "TS.MADD " + Repeat(random.Pick(2, 30, 300), () => $"{(random.Percent(90) ? key : Source)} {Next} {Value}"),
         < 5 => $"{random.Pick("TS.INCRBY", "TS.DECRBY")} {Source} {random.Below(9)} TIMESTAMP {Next}",
         < 7 when Has(SeriesTraits.Removal) && Past is var first => $"TS.DEL {Source} {first} {first + random.Pick(0, 5, 70, 1500)}",
         7 => $"TS.ALTER {Source} {random.Pick(Labels, $"DUPLICATE_POLICY {Policy}")}",

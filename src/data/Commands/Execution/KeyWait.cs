@@ -33,4 +33,5 @@ namespace Hexad.Commands;
 /// <param name="AgainInMs">The time after which the call runs again, whatever happened; <see cref="long.MaxValue"/> for never.</param>
 /// <param name="AtTimeout">Writes the reply after the timeout, if that is not a null array. It must change nothing.</param>
 public readonly record struct KeyWait(
-    ObjectType Type, int FirstKey, int KeyCount, long TimeoutMs, bool AlsoWithoutKey, long AgainInMs, Action<ReplyWriter>? AtTimeout = null);
+    ObjectType Type, int FirstKey, int KeyCount, long TimeoutMs, bool AlsoWithoutKey, long AgainInMs,
+    Action<ReplyWriter>? AtTimeout = null);

@@ -44,7 +44,8 @@ internal static class SeriesDefinition
         if (ReadPolicy(args, "DUPLICATE_POLICY"u8, ref policy) is { } badPolicy) return badPolicy;
         if (args.Has("IGNORE"u8, out at))
         {
-            if (!args.TryLong(at + 1, out ignoredTime) || !args.TryDouble(at + 2, out ignoredChange)) return SeriesErrors.Unreadable("IGNORE");
+            if (!args.TryLong(at + 1, out ignoredTime) || !args.TryDouble(at + 2, out ignoredChange))
+                return SeriesErrors.Unreadable("IGNORE");
             if (ignoredTime < 0 || ignoredChange < 0) return SeriesErrors.NegativeIgnore;
         }
 

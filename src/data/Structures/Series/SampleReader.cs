@@ -121,7 +121,8 @@ public sealed unsafe class SampleReader(CollectionMemory memory)
         Sample? found = null;
         for (long at = time - 1; found is null && at >= 0; at = FirstTime - 1)
         {
-            if (at < _before.Until && !(at < _before.Number?.Time)) return (_before = (Math.Max(time, _before.Until), _before.Number)).Number;
+            if (at < _before.Until && !(at < _before.Number?.Time))
+                return (_before = (Math.Max(time, _before.Until), _before.Number)).Number;
             if (!SeekBackward(at)) break;
             ReadOnlySpan<Sample> samples = HasOnlyNaN ? default : Samples;
             for (int i = Sample.CountUpTo(samples, at) - 1; i >= 0 && found is null; i--)

@@ -58,7 +58,8 @@ internal static class SavedRule
         if (rule.Aggregator == Aggregator.Twa)
         {
             var last = new Sample(state[1], BitConverter.Int64BitsToDouble(state[2]));
-            if (state[8] > 0) rule.Totals = new() { Values = new() { Count = state[8] }, Area = first, First = new(state[5], 0), Last = last };
+            if (state[8] > 0)
+                rule.Totals = new() { Values = new() { Count = state[8] }, Area = first, First = new(state[5], 0), Last = last };
             else if (state[7] == 0) rule.Before = last;
             return;
         }

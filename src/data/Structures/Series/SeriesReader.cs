@@ -11,7 +11,9 @@ using System.Runtime.InteropServices;
 
 namespace Hexad.Structures;
 
-/// <summary>Builds a series from saved items, which nobody has checked. The key, the last sample and the total count are not used.</summary>
+/// <summary>
+/// Builds a series from saved items, which nobody has checked. The key, the last sample and the total count are not used.
+/// </summary>
 public sealed class SeriesReader
 {
     /// <summary>The versions of RedisTimeSeries 1.4 and 8.8.</summary>
@@ -65,7 +67,8 @@ public sealed class SeriesReader
     {
         yield return _version < 3 ? "suuuudu" : "suuuuduu";
         if (_numbers[1] < 0 || _numbers[2] is <= 0 or > int.MaxValue || (ulong)_numbers[7] > (ulong)DuplicatePolicy.Sum) yield break;
-        var settings = new SeriesSettings(_numbers[1], 0, 0, (int)_numbers[2], (DuplicatePolicy)_numbers[7], (_numbers[3] & PlainFlag) != 0);
+        var settings =
+            new SeriesSettings(_numbers[1], 0, 0, (int)_numbers[2], (DuplicatePolicy)_numbers[7], (_numbers[3] & PlainFlag) != 0);
         yield return "u";
         if (_numbers[0] != 0)
         {

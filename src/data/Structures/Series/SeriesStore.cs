@@ -175,6 +175,7 @@ public sealed unsafe class SeriesStore(CollectionMemory memory) : ICollection
         fields->Source.Relocate(Slabs);
         fields->Labels.Relocate(Slabs);
         foreach (ref CompactionRule rule in new TimeSeries(root).Rules) rule.DestinationKey.Relocate(Slabs);
-        if (fields->TailRoom > 0) Slabs.TryRelocate((nint)fields->Tail, (nuint)(fields->TailRoom * Sample.Bytes), out *(nint*)&fields->Tail);
+        if (fields->TailRoom > 0)
+            Slabs.TryRelocate((nint)fields->Tail, (nuint)(fields->TailRoom * Sample.Bytes), out *(nint*)&fields->Tail);
     }
 }

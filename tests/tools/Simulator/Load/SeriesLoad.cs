@@ -109,7 +109,8 @@ public sealed class SeriesLoad : ISideLoad
         {
             0 => ["TS.DEL", key, $"{past}", $"{past + Below(40)}"],
             1 => ["TS.MADD", key, $"{past}", $"{Below(100)}"],
-            _ => ["TS.MADD", .. Enumerable.Range(0, 1 + Below(12)).SelectMany(_ => new[] { key, $"{_newest[source] += 3}", $"{Below(100)}" })],
+            _ => ["TS.MADD",
+                .. Enumerable.Range(0, 1 + Below(12)).SelectMany(_ => new[] { key, $"{_newest[source] += 3}", $"{Below(100)}" })],
         };
         Send(owner, call, reply =>
         {
@@ -124,7 +125,8 @@ public sealed class SeriesLoad : ISideLoad
         (long Time, double Value)[][] all = Array.ConvertAll(text.Split(';'), SamplesIn);
         foreach ((int index, var rule) in Rules.Index())
         {
-            (long, double)[] expected = [.. all[0].GroupBy(sample => sample.Time - sample.Time % rule.Duration, static sample => sample.Value)
+            (long, double)[] expected =
+                [.. all[0].GroupBy(sample => sample.Time - sample.Time % rule.Duration, static sample => sample.Value)
                 .Select(bucket => (bucket.Key, rule.Reduce(bucket)))], found = all[1 + index];
             if (expected.Length > 1) _cluster.World.Counters.Count(Counter.DestinationsCompared);
             if (expected.SequenceEqual(found)) continue;
@@ -147,7 +149,8 @@ public sealed class SeriesLoad : ISideLoad
             _cluster.World.Counters.Count(Counter.SeriesQueriesAnswered);
             string[] keys = [.. text.Split(' ', ',').Where(static word => word.StartsWith('{'))];
             if (keys.Distinct().Count() < keys.Length) _cluster.Verdict.Violated($"A query at {seat} has a series twice: {text}");
-            if (expected.Except(keys).FirstOrDefault() is { } missing) _misses.Add((_cluster.World.NowUs, $"A query at {seat} lacks {missing}"));
+            if (expected.Except(keys).FirstOrDefault() is { } missing)
+                _misses.Add((_cluster.World.NowUs, $"A query at {seat} lacks {missing}"));
         });
     }
 }

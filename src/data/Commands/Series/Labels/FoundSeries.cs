@@ -44,7 +44,8 @@ internal readonly ref struct FoundSeries
         && CountFields(found.Labels, int.MaxValue) % 2 == 0 && CountFields(found.Sources, int.MaxValue) >= 0;
 
     /// <summary>Adds a record without rows to the rows of the work. Returns where its rows begin, for <see cref="End"/>.</summary>
-    public static int Begin(SeriesWork work, ReadOnlySpan<byte> name, ReadOnlySpan<byte> labels = default, ReadOnlySpan<byte> sources = default)
+    public static int Begin(SeriesWork work, ReadOnlySpan<byte> name, ReadOnlySpan<byte> labels = default,
+        ReadOnlySpan<byte> sources = default)
     {
         long bytes = FieldCount * sizeof(int) + (long)name.Length + labels.Length + sources.Length;
         if (!work.HasRoom(bytes)) return work.Rows.Length;

@@ -89,7 +89,8 @@ public sealed class LabelReply(LabelQuery query, IReadOnlyList<byte[]> parts)
 
         byte[] value = At(group[0]).Name.ToArray();
         int start = _work.Rows.Length, rows = FoundSeries.Begin(
-            _work, [.. query.Label!, (byte)'=', .. value], query.Shown(LabelsOf(value, joined, isResp3)), CollectionsMarshal.AsSpan(sources));
+            _work, [.. query.Label!, (byte)'=', .. value], query.Shown(LabelsOf(value, joined, isResp3)),
+                CollectionsMarshal.AsSpan(sources));
         foreach (SliceEnd end in totals.Drain(query.Reducer)) yield return end;
         FoundSeries.End(_work, rows);
         _entries.Add(new Position(Own, start, _work.Rows.Length));

@@ -47,7 +47,8 @@ public sealed class LabelSearch(LabelQuery query, SlotSet? slots, Func<ReadOnlyS
                 if (_work.Spend(IndexedAtOnce * SeriesWork.KeyWork)) yield return default;
             foreach (ulong? term in query.Filter.NarrowestIn(index.Postings))
             {
-                for (StreamId cursor = default; index.IsOn(_work.Db) && index.Postings.TryNext(term, ref cursor, out ReadOnlySpan<byte> key);)
+                for (StreamId cursor = default; index.IsOn(_work.Db)
+                    && index.Postings.TryNext(term, ref cursor, out ReadOnlySpan<byte> key);)
                 {
                     Consider(key);
                     if (_work.Spend(SeriesWork.KeyWork)) yield return default;
@@ -65,7 +66,8 @@ public sealed class LabelSearch(LabelQuery query, SlotSet? slots, Func<ReadOnlyS
     // The key is in the memory of the index, so the look-up must not remove it.
     private void Consider(ReadOnlySpan<byte> key)
     {
-        if (slots?.Has(SlotIndex.Of(key).Value) == false || !Matches(_work.Db.With(ExpiredKeys.Hide).Peek(key), out TimeSeries series)) return;
+        if (slots?.Has(SlotIndex.Of(key).Value) == false || !Matches(_work.Db.With(ExpiredKeys.Hide).Peek(key), out TimeSeries series))
+            return;
         var label = new LabelReader(series.Labels);
         if (mayRead?.Invoke(key) == false)
         {
@@ -138,7 +140,8 @@ public sealed class LabelSearch(LabelQuery query, SlotSet? slots, Func<ReadOnlyS
         for (; _hits.Count > 0; sources.Clear())
         {
             byte[] group = _hits.Peek().Group;
-            for (int start = _work.Rows.Length; _hits.Count > 0 && _hits.Peek().Group.AsSpan().SequenceEqual(group); _work.Rows.Truncate(start))
+            for (int start = _work.Rows.Length; _hits.Count > 0
+                && _hits.Peek().Group.AsSpan().SequenceEqual(group); _work.Rows.Truncate(start))
             {
                 byte[] key = TakeKey();
                 bool exists;

@@ -65,7 +65,8 @@ internal sealed class RangeQuery
     /// <summary>Asks for the first samples from a timestamp on.</summary>
     public void Reset(long from, long count)
     {
-        (From, To, Count, IsReverse, WantsLatest, Filter, RowOffset, ReportsEmpty) = (from, long.MaxValue, count, false, false, default, 0, false);
+        (From, To, Count, IsReverse, WantsLatest, Filter, RowOffset, ReportsEmpty) =
+            (from, long.MaxValue, count, false, false, default, 0, false);
         CommandServices.Shrink(_aggregators);
         CommandServices.Shrink(_listEnds);
     }

@@ -109,7 +109,8 @@ internal sealed class RangeScan(SeriesWork work)
     private void Pass(long first, long last) =>
         _unread = Query.IsReverse ? (_unread.From, first - 1) : last < _unread.To ? (last + 1, _unread.To) : (0, -1);
 
-    private TimeBucket BucketOf(long time) => _bucket is { } open && time >= open.Start && time <= open.Last ? open : Query.Buckets.Around(time);
+    private TimeBucket BucketOf(long time) =>
+        _bucket is { } open && time >= open.Start && time <= open.Last ? open : Query.Buckets.Around(time);
 
     // Adds the rows before the bucket of a timestamp, and opens that bucket; with null, adds all that are left. False if it has to stop.
     private bool TryReach(long? time)
@@ -139,7 +140,8 @@ internal sealed class RangeScan(SeriesWork work)
             return false;
         }
 
-        while (_rowsLeft > 0 && _uncovered is { } time && Query.Buckets.Around(time) is var gap && !(until >= gap.Start && until <= gap.Last))
+        while (_rowsLeft > 0 && _uncovered is { } time && Query.Buckets.Around(time) is var gap
+            && !(until >= gap.Start && until <= gap.Last))
         {
             AddRow(gap, default);
             work.EmptyValues += width;

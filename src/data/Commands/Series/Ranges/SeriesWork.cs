@@ -111,7 +111,9 @@ public sealed class SeriesWork : IDisposable
         if (HasRoom(bytes.Length)) Rows.Append(bytes);
     }
 
-    /// <summary>Writes rows from a position on, and the head of their array before the first. Returns false if the slice is spent.</summary>
+    /// <summary>
+    /// Writes rows from a position on, and the head of their array before the first. Returns false if the slice is spent.
+    /// </summary>
     internal bool Print(ReplyWriter reply, ReadOnlySpan<byte> rows, ref int position, int width, bool isNested = false)
     {
         int rowBytes = RowBytes(width), most = Math.Max(1, PrintedBytesAtOnce / rowBytes) * rowBytes;
