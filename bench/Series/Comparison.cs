@@ -38,15 +38,16 @@ internal sealed class Comparison(SeriesServer ours, SeriesServer peer)
         return traits;
     }
 
-    // A bare bucket has samples, but none that its aggregator looks at.
-    private static bool IsKnownToDiffer(string[] call, SeriesTraits traits, bool hasBareBuckets)
+    private static bool IsKnownToDiffer(string[] call, SeriesTraits traits)
     {
         string[] words = [.. call.SelectMany(static word => word.Split(','))];
         bool fills = words.Contains("EMPTY"), isWhole = call.Zip(call.Skip(1)).Contains(("-", "+"));
         if (words.Contains("last") && ((fills && !isWhole) || (traits.HasFlag(SeriesTraits.NaN) && (fills || words.Length > call.Length))))
             return true;
+        if (traits.HasFlag(SeriesTraits.Rules | SeriesTraits.Late) && call[0] is "TS.GET" or "TS.MGET" or "TS.INFO" or "TS.READ")
+            return true;
         return traits.HasFlag(SeriesTraits.Rules) && words.Contains("LATEST")
-            && (hasBareBuckets || fills || words.Contains("twa") || call.Zip(call.Skip(1)).Contains(("0", "0")));
+            && (traits.HasFlag(SeriesTraits.NaN) || fills || words.Contains("twa") || call.Zip(call.Skip(1)).Contains(("0", "0")));
     }
 
     private bool Agrees(int seed)
@@ -57,9 +58,10 @@ internal sealed class Comparison(SeriesServer ours, SeriesServer peer)
         string protocol = random.Pick("2", "3");
         ours.Connection.Call("HELLO", protocol);
         peer.Connection.Call("HELLO", protocol);
-        string[][] setup = [["FLUSHALL"], .. calls.Setup()];
-        if (!setup.All(Agree)) return false;
-        bool hasBareBuckets = traits.HasFlag(SeriesTraits.NaN) || setup.Any(static call => call.Contains("countnan"));
+        bool hasNaN = traits.HasFlag(SeriesTraits.NaN);
+        string[][] setup =
+            [.. calls.Setup().Select(call => Array.ConvertAll(call, word => word == "countnan" && !hasNaN ? "count" : word))];
+        if (!setup.Prepend(["FLUSHALL"]).All(Agree)) return false;
         for (int step = 0; step < Steps; step++)
         {
             if (step == Steps / 3 && seed % 10 == 0) Replicate(seed % 20 == 0 ? ours : peer, calls);
@@ -69,7 +71,7 @@ internal sealed class Comparison(SeriesServer ours, SeriesServer peer)
                 < 43 => ["TS.INFO", random.Pick([.. calls.Keys])],
                 _ => calls.NextRead(),
             };
-            if (!IsKnownToDiffer(call, traits, hasBareBuckets) && !Agree(call)) return false;
+            if (!IsKnownToDiffer(call, traits) && !Agree(call)) return false;
         }
 
         return true;

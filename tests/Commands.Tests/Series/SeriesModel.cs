@@ -176,8 +176,8 @@ internal sealed class SeriesModel
         IEnumerable<Row> rows = keys.SelectMany(key => RowsOf(key, 1)).GroupBy(static row => row.Time, static row => row.Values[0])
             .Select(values =>
                 (values.Key, new[] { reducer == "sum" && values.All(double.IsNaN) ? double.NaN : Reduce(reducer, [.. values]) }));
-        Dictionary<string,
-            string> labels = new() { [label] = keys.Key, ["__reducer__"] = reducer, ["__source__"] = string.Join(',', keys) };
+        Dictionary<string, string> labels =
+            new() { [label] = keys.Key, ["__reducer__"] = reducer, ["__source__"] = string.Join(',', keys) };
         return Entry($"{label}={keys.Key}", labels, Limited(rows));
     }
 

@@ -23,6 +23,26 @@ public sealed class SeriesTests
     public void Replies_are_those_of_RedisTimeSeries_and_its_payloads_load() =>
         Assert.Equal("", RecordedReplies.Compare(new TestNode().Connect(), "series-redistimeseries-8.10.0.tsv"));
 
+    [Theory]
+    [InlineData("1.8.10")]
+    [InlineData("8.4.0")]
+    [InlineData("8.10.0")]
+    public void The_open_buckets_that_RedisTimeSeries_has_saved_end_as_they_do_there(string version) =>
+        Assert.Equal("", RecordedReplies.Compare(_client, $"series-rules-{version}.tsv"));
+
+    [Fact]
+    public void Large_reads_at_the_same_time_share_one_limit()
+    {
+        const string Large = "TS.RANGE s - + AGGREGATION sum 1 EMPTY";
+        Run("TS.ADD s 60000 1");
+        _node.Node.Serving.Services.Propagation.AssuredBytes = 1 << 20;
+        TestClient[] clients = [_client, _other, _node.Connect()];
+        string[] begun = Array.ConvertAll(clients, static client => client.Run(Large));
+        string[] replies = [.. clients.Select((client, i) => Finish(_node, client, begun[i]))];
+        Assert.Single(replies, static reply => reply.Contains("Try again later", StringComparison.Ordinal));
+        Assert.StartsWith("*60000", Finish(_node, _client, _client.Run(Large)));
+    }
+
     [Fact]
     public void The_command_that_Redis_needs_in_a_cluster_is_accepted() =>
         Assert.StartsWith("OK; ERR unknown command", Run("timeseries.REFRESHCLUSTER; timeseries.REFRESHCLUSTEX"));

@@ -138,6 +138,7 @@ public sealed class SeriesClusterTests
         Assert.Equal("", scene[0].Connect().Run(write) + reader.Run(read));
         scene.Net.Run(100);
         Assert.Equal("0 2", Flat(reader.ReadAll()));
+        Assert.Matches("cluster_unshardable_calls:[1-9]", scene.Ask(reader, "INFO cluster"));
     }
 
     private static string Flat(string reply) =>

@@ -118,7 +118,8 @@ public sealed class RandomSeries(SeededRandom random, SeriesTraits traits, strin
         string buckets = $"{Maybe(40, $"ALIGN {(isWhole ? "3" : random.Pick("start", "end", "7"))}")} AGGREGATION {aggregators} "
             + $"{(isWhole || span > 300 ? random.Pick(60, 2500, 9000) : random.Pick(1, 7, 60))} "
             + $"{Maybe(20, $"BUCKETTIMESTAMP {random.Pick("-", "~", "end")}")} {Maybe(35, "EMPTY")}";
-        return $"{(isWhole ? "- +" : $"{from} {from + span}")} {Maybe(25, "LATEST")} {Maybe(8, "FILTER_BY_TS " + Repeat(12, () => $"{Past}"))} "
+        return $"{(isWhole ? "- +" : $"{from} {from + span}")} {Maybe(25, "LATEST")} "
+            + $"{Maybe(8, "FILTER_BY_TS " + Repeat(12, () => $"{Past}"))} "
             + $"{Maybe(20, $"FILTER_BY_VALUE {random.Pick("0 9", "1600 1700", "-1e6 1e6")}")} "
             + $"{Maybe(30, $"COUNT {random.Pick(1, 4, 600)}")} {Maybe(75, buckets)}";
     }

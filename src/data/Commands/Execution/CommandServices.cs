@@ -71,6 +71,9 @@ public abstract class CommandServices(Databases databases, NodeOptions options, 
     /// <summary>The buffers for the next call on time series.</summary>
     internal SeriesWork? SpareSeriesWork { get; set; }
 
+    /// <summary>The memory of the rows of all running reads of time series.</summary>
+    internal long SeriesResultBytes { get; set; }
+
     /// <summary>Computes the idempotent IDs of XADD IDMPAUTO.</summary>
     internal System.IO.Hashing.XxHash128 FieldHasher => field ??= new();
 

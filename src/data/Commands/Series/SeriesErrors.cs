@@ -76,6 +76,7 @@ internal static class SeriesErrors
     public const string UnknownListing = Code + "unknown subtype, must be one of LABELS|VALUES";
     public const string FilterExpected = Code + "unknown argument, expected FILTER";
     public const string EmptyListingFilter = Code + "FILTER given with no filter expressions";
+    public const string ManyResults = Code + "the results of the running queries need too much memory. Try again later";
     public const string BadAnswer = Code + "the answer of a shard cannot be read";
 
     public static string ManyLabels =>

@@ -18,8 +18,13 @@ internal readonly struct SeriesLinks(CommandServices services, Database db)
     {
     }
 
-    public bool MayLink(ReadOnlySpan<byte> key, ReadOnlySpan<byte> other) =>
-        !key.SequenceEqual(other) && (!services.Options.IsSharded || SlotIndex.Of(key) == SlotIndex.Of(other));
+    public bool MayLink(ReadOnlySpan<byte> key, ReadOnlySpan<byte> other)
+    {
+        if (!services.Options.ClusterEnabled || SlotIndex.Of(key) == SlotIndex.Of(other)) return !key.SequenceEqual(other);
+        if (services.Options.IsSharded) return false;
+        services.CountUnshardable("one that uses", "a compaction rule");
+        return true;
+    }
 
     /// <summary>The destination of a rule of <paramref name="key"/>; not found if the rule is not in force.</summary>
     public EntryRef DestinationOf(ReadOnlySpan<byte> key, in CompactionRule rule)

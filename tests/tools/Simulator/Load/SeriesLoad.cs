@@ -142,7 +142,8 @@ public sealed class SeriesLoad : ISideLoad
         if (_openQueries == MaxOpenQueries || seat.View is null) return;
         string[] expected = ((Node)seat.Occupant!.Node).State.Options.IsSharded ? [.. _created.Select(KeyOf)] : [];
         _openQueries++;
-        Send(seat, (Below(2) == 0 ? "TS.QUERYINDEX role=source" : "TS.MRANGE - + COUNT 2 WITHLABELS FILTER role=source GROUPBY role REDUCE max").Split(' '), reply =>
+        const string Grouped = "TS.MRANGE - + COUNT 2 WITHLABELS FILTER role=source GROUPBY role REDUCE max";
+        Send(seat, (Below(2) == 0 ? "TS.QUERYINDEX role=source" : Grouped).Split(' '), reply =>
         {
             _openQueries--;
             if (reply is not { Sign: '*', Text: var text }) return;

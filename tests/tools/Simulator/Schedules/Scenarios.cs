@@ -67,6 +67,9 @@ public static class Scenarios
         ["search-through-moves-failovers-and-joins"] = Scenario.Of(
             Durable with { Log = AppendFsync.Always, InterruptsAtEachChance = true },
             [MigratedSlots, KillPrimary], [ReplacedMember, MigratedSlots], [MigratedSlots, IsolatePrimary]).WithLoads("search"),
+        ["series-through-moves-failovers-and-restarts"] = Scenario.Of(
+            Durable with { Log = AppendFsync.Always, Clients = 1, InterruptsAtEachChance = true },
+            [MigratedSlots, KillPrimary], [MigratedSlots], [PowerFailureEverywhere]).WithLoads("series"),
         ["shard-gives-all-its-slots-away"] = Repeat(12, TwoShards with { Log = AppendFsync.EverySecond }, MigratedSlots),
         ["old-claims-arrive-after-a-migration"] = Repeat(8, Usual with { Log = AppendFsync.Always }, StalledFlows, MigratedSlots),
         ["power-fails-after-a-migration"] = Repeat(6, Usual with { Log = AppendFsync.Always }, MigratedSlots, PowerFailureEverywhere),

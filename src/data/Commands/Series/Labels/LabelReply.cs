@@ -1,5 +1,6 @@
 using System;
 using System.Collections.Generic;
+using System.Linq;
 using System.Runtime.InteropServices;
 using System.Text;
 using Hexad.Structures;
@@ -25,6 +26,7 @@ public sealed class LabelReply(LabelQuery query, IReadOnlyList<byte[]> parts)
 
     public IEnumerable<SliceEnd> Write(ReplyWriter reply)
     {
+        if (!_work.HasRoom(parts.Sum(static part => (long)part.Length))) yield break;
         foreach (SliceEnd end in Merge(reply.Resp3)) yield return end;
         if (_work.Error is not null) yield break;
         if (query.ListsNames) reply.Set(_entries.Count);

@@ -47,8 +47,8 @@ public sealed class LabelSearch(LabelQuery query, SlotSet? slots, Func<ReadOnlyS
                 if (_work.Spend(IndexedAtOnce * SeriesWork.KeyWork)) yield return default;
             foreach (ulong? term in query.Filter.NarrowestIn(index.Postings))
             {
-                for (StreamId cursor = default; index.IsOn(_work.Db)
-                    && index.Postings.TryNext(term, ref cursor, out ReadOnlySpan<byte> key);)
+                StreamId cursor = default;
+                while (index.IsOn(_work.Db) && index.Postings.TryNext(term, ref cursor, out ReadOnlySpan<byte> key))
                 {
                     Consider(key);
                     if (_work.Spend(SeriesWork.KeyWork)) yield return default;
@@ -140,8 +140,8 @@ public sealed class LabelSearch(LabelQuery query, SlotSet? slots, Func<ReadOnlyS
         for (; _hits.Count > 0; sources.Clear())
         {
             byte[] group = _hits.Peek().Group;
-            for (int start = _work.Rows.Length; _hits.Count > 0
-                && _hits.Peek().Group.AsSpan().SequenceEqual(group); _work.Rows.Truncate(start))
+            int start = _work.Rows.Length;
+            for (; _hits.Count > 0 && _hits.Peek().Group.AsSpan().SequenceEqual(group); _work.Rows.Truncate(start))
             {
                 byte[] key = TakeKey();
                 bool exists;

@@ -21,10 +21,13 @@ public sealed class SeriesWork : IDisposable
     // In the steps of CollectionMemory, of which decoding a sample is one. A slice takes about half a millisecond.
     internal const int ValueWork = 8, KeyWork = 64;
     private const int SliceWork = 128 * 1024, PrintedBytesAtOnce = 16 * 1024;
-    private const long MaxResultBytes = 512L << 20;
+    private const long MaxResultBytes = 512L << 20, SmallResultBytes = 64 * 1024;
 
     private readonly CollectionMemory _memory;
     private long _sliceEnd;
+
+    // The most that this call has needed, as a part of CommandServices.SeriesResultBytes.
+    private long _countedBytes;
 
     private SeriesWork(CommandServices services)
     {
@@ -80,7 +83,8 @@ public sealed class SeriesWork : IDisposable
     {
         Rows.Clear();
         Labels.Clear();
-        (Error, EmptyValues) = (null, 0);
+        Services.SeriesResultBytes -= _countedBytes;
+        (Error, EmptyValues, _countedBytes) = (null, 0, 0);
         if ((Services.SpareSeriesWork ??= this) != this) Rows.Dispose();
     }
 
@@ -101,8 +105,13 @@ public sealed class SeriesWork : IDisposable
     /// <summary>Whether the result may take this many bytes besides <see cref="Rows"/>. If not, the call has failed.</summary>
     internal bool HasRoom(long bytes)
     {
+        long needed = Rows.Length + bytes;
+        if (needed <= _countedBytes) return Error is null;
+        Services.SeriesResultBytes += needed - _countedBytes;
+        _countedBytes = needed;
         long limit = Math.Min(MaxResultBytes, Services.Propagation.AssuredBytes);
-        if (Rows.Length + bytes > limit) Error ??= SeriesErrors.LargeResult(limit);
+        if (needed > limit) Error ??= SeriesErrors.LargeResult(limit);
+        else if (needed > SmallResultBytes && Services.SeriesResultBytes > 2 * limit) Error ??= SeriesErrors.ManyResults;
         return Error is null;
     }
 
