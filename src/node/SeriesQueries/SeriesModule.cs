@@ -20,7 +20,7 @@ namespace Hexad.SeriesQueries;
 public sealed class SeriesModule
 {
     private const string Topic = "ts.query";
-    private const string CannotWait = "ERR TSDB: a query over all shards cannot run inside MULTI or a script";
+    private const string CannotWait = "ERR TSDB: a query over all shards cannot run in a script, nor in MULTI before a call with keys";
 
     // In the order of LabelQueryKind.
     private static readonly string[] CommandNames = ["ts.queryindex", "ts.querylabels", "ts.mget", "ts.mrange", "ts.mrevrange"];
@@ -40,7 +40,8 @@ public sealed class SeriesModule
         if (LongRead.TryResume(call)) return;
         var query = new LabelQuery(kind, SeriesWork.Take(call.Services));
         bool isSharded = _node.Options.IsSharded;
-        if ((query.Read(call.Row, call.Arguments) ?? (isSharded && !call.MayBlock ? CannotWait : null)) is { } error)
+        bool canRun = !isSharded || call.MayBlock || WaitsInExec.Allows(_serving.Transactions, session);
+        if ((query.Read(call.Row, call.Arguments) ?? (canRun ? null : CannotWait)) is { } error)
         {
             query.Work.Dispose();
             call.Reply.Error(error);
@@ -53,21 +54,34 @@ public sealed class SeriesModule
         }
     }
 
-    // The call yields and waits. So it runs again when the answers have come, with all checks.
+    // The call yields and waits. So it runs again when the answers have come, with all checks. Within EXEC it cannot yield.
     private void Ask(in CommandContext call, Session session, LabelQueryKind kind, LabelQuery query)
     {
         var encoded = new CommandEncoder();
         encoded.Add(call.Arguments);
         List<byte[]> parts = [];
+        (var merged, bool yields) = (new LabelReply(query, parts), call.MayBlock);
         var question = new Question(Topic, [(byte)kind, .. encoded.Bytes]) { Client = session, IsRepeatable = true };
         OpenQuestion open = _calls!.AskAll(question, answers =>
         {
             query.Work.Error = answers.Error;
             parts.AddRange(answers.Parts.Select(static part => part.Body));
-            session.EndWait();
+            if (yields) session.EndWait();
+            else ReplyAtOnce(session, query.Work, merged);
         });
-        call.Yield(new LongRead(call, query.Work, new LabelReply(query, parts).Write) { Ended = open.Cancel });
+        if (yields) call.Yield(new LongRead(call, query.Work, merged.Write) { Ended = open.Cancel });
         session.Wait();
+    }
+
+    private static void ReplyAtOnce(Session session, SeriesWork work, LabelReply merged)
+    {
+        session.EndWait(reply =>
+        {
+            using IEnumerator<SliceEnd> task = merged.Write(reply).GetEnumerator();
+            work.Run(task, session.Db, mayYield: false);
+            if (work.Error is { } error) reply.Error(error);
+        });
+        work.Dispose();
     }
 
     private void Answer(IncomingCall incoming)

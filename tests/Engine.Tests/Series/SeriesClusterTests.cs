@@ -105,13 +105,29 @@ public sealed class SeriesClusterTests
         AssertCompacts(cluster);
     }
 
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public void A_query_can_end_a_transaction_but_not_interrupt_one(bool usesPort)
+    {
+        ShardedCluster cluster = WithRules(new ShardedCluster(hasPort: true));
+        NetClient client = usesPort ? cluster.Port(2) : cluster[0].Connect();
+        Assert.Equal("10 {b}d 0 5 {b}e 0 2.5 a", Exec("TS.ADD {b}s 10 1", "TS.MGET FILTER a=1", "TS.QUERYLABELS LABELS"));
+        Assert.EndsWith("before a call with keys 11", Exec("TS.MGET FILTER a=1", "TS.ADD {b}s 11 1"));
+        Assert.Matches("^-.*script", Exec("EVAL redis.call('TS.QUERYINDEX','a=1') 1 {b}s"));
+
+        string Exec(params string[] calls)
+        {
+            foreach (string call in calls.Prepend("MULTI")) cluster.Ask(client, call);
+            return Flat(cluster.Ask(client, "EXEC"));
+        }
+    }
+
     [Fact]
     public void A_query_fails_rather_than_leave_a_shard_out()
     {
         ShardedCluster cluster = WithRules(new ShardedCluster());
         NetClient client = cluster[1].Connect(), leaver = cluster[1].Connect();
-        Assert.Contains("cannot run inside MULTI", client.Run("MULTI") + client.Run("TS.MGET FILTER a=1")
-            + client.Run("EXEC"), StringComparison.Ordinal);
         foreach (NetHost host in cluster.Net.Hosts) cluster.Ask(host, "ACL SETUSER u on nopass +@all ~{b}d");
         client.Run("CONFIG SET cluster-call-timeout 500");
         client.Run("AUTH u x");
