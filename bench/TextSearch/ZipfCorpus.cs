@@ -30,7 +30,7 @@ internal sealed class ZipfCorpus
         ("word", () => Search(Word(10))),
         ("AND", () => Search($"{Word(10)} {Word(10)}")),
         ("OR", () => Search($"{Word(10)}|{Word(10)}")),
-        ("phrase", () => Search($"\"{Word(10)} {Word(10)}\"")),
+        ("phrase", () => Search(Phrase())),
         ("prefix", () => Search($"{Word(10)[..3]}*")),
         ("tag", () => Search($"@category:{{c{Rank(0, Categories)}}}")),
         ("range with SORTBY", () => [.. Search(Range()), "SORTBY", "price"]),
@@ -44,6 +44,9 @@ internal sealed class ZipfCorpus
     });
 
     private static string[] Search(string query) => ["FT.SEARCH", "i", query, "DIALECT", "2"];
+
+    // RediSearch takes a doubled word for a single one.
+    private string Phrase() => (Word(10), Word(10)) is var (first, second) && first != second ? $"\"{first} {second}\"" : Phrase();
 
     private string Range()
     {

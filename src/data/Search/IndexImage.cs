@@ -26,7 +26,7 @@ public sealed class IndexSaver : IDisposable
     internal const int PartBytes = 256 * 1024;
 
     // A change of the layout, of the tokenizer or of a stemmer needs a new number.
-    private const int Format = 1;
+    private const int Format = 2;
 
     private readonly SearchIndex _index;
     private readonly DocumentSet _changed;

@@ -1,7 +1,6 @@
 using System;
 using System.Collections.Generic;
 using System.Text;
-using Hexad.Core;
 using Hexad.Structures;
 
 namespace Hexad.Search;
@@ -28,10 +27,8 @@ internal sealed class TagIndex(SearchIndex index, IndexMemory memory, FieldDefin
             else foreach (Range part in text.Split(definition.Separator)) Note(text[part][Ascii.Trim(text[part])]);
         }
 
-        GrowableBuffer terms = index.Scratch;
-        terms.Clear();
-        foreach (int tag in _found) Tags.AddPosting(tag, document, Posting.OfTag, terms);
-        Tags.TermsOfDocuments.Set(document, terms.Written);
+        foreach (int tag in _found) Tags.AddPosting(tag, document, Posting.OfTag);
+        Tags.FinishDocument(document, index.Scratch);
         TextIndex.Reset(_found);
     }
 

@@ -75,8 +75,6 @@ internal sealed class TextIndex(SearchIndex index, IndexMemory memory)
     public (int Length, int MaxFrequency) Commit(int document)
     {
         bool hasPositions = !index.Definition.Has(IndexOptions.NoOffsets);
-        GrowableBuffer terms = index.Scratch;
-        terms.Clear();
         int maxFrequency = 0;
         foreach (ref Found found in CollectionsMarshal.AsSpan(_found))
         {
@@ -89,11 +87,11 @@ internal sealed class TextIndex(SearchIndex index, IndexMemory memory)
 
             int frequency = int.CreateSaturating(found.Frequency);
             Posting.Write(_posting, found.Fields, frequency, _positions.Written, mayBeShort: hasPositions || found.First == found.Last);
-            Words.AddPosting(found.Term, document, _posting.Written, terms);
+            Words.AddPosting(found.Term, document, _posting.Written);
             maxFrequency = Math.Max(maxFrequency, frequency);
         }
 
-        if (_found.Count > 0) Words.TermsOfDocuments.Set(document, terms.Written);
+        Words.FinishDocument(document, index.Scratch);
         int length = int.CreateSaturating(_length);
         (_position, _length) = (0, 0);
         Reset(_found);

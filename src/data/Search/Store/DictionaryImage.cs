@@ -64,7 +64,7 @@ internal sealed class DictionaryImage(TermDictionary terms, DocumentTable docume
         {
             if (!kept.Has(document)) terms.TermsOfDocuments.Clear(document);
             ReadOnlySpan<byte> list = terms.TermsOfDocuments[document];
-            for (int at = 0; at < list.Length;) balance -= Mix((int)Varint.Read(list, ref at), document);
+            for (int at = 0, term = 0; at < list.Length;) balance -= Mix(term += (int)Varint.Read(list, ref at), document);
         }
 
         return balance == 0;

@@ -6,10 +6,11 @@ using Hexad.Core;
 namespace Hexad.Search;
 
 /// <summary>
-/// The occurrences of one term in one document. Most have two bytes.
+/// The occurrences of one term in one document. Most have one or two bytes.
 ///
 /// <code>
-/// short   [length * 8 + field][positions]     in one of the first seven TEXT fields, with up to 31 bytes of positions
+/// single  [128 + position * 2 + field]        once, in one of the first two TEXT fields, among the first 63 words
+/// short   [length * 8 + field][positions]     in one of the first seven TEXT fields, with up to 15 bytes of positions
 /// long    [7][length][frequency][fields 0-63][fields 64-127][positions]
 /// a tag   [0]
 /// </code>
@@ -21,22 +22,38 @@ internal readonly unsafe struct Posting(byte* start)
 {
     public const int ShortFields = 7;
 
-    private const int LongForm = 7, MaxShortBytes = 31;
+    private const int LongForm = 7, MaxShortBytes = 15, SingleForm = 128;
 
     public static ReadOnlySpan<byte> OfTag => [0];
 
     public ReadOnlySpan<byte> Bytes => new(start, (int)(End - start));
 
-    public ReadOnlySpan<byte> Positions => *start != LongForm ? new(start + 1, *start >> 3) : ReadLong(out _, out _);
+    public ReadOnlySpan<byte> Positions =>
+        *start >= SingleForm ? SinglePositions.Slice((*start - SingleForm) >> 1, 1)
+        : *start != LongForm ? new(start + 1, *start >> 3) : ReadLong(out _, out _);
 
     internal byte* End
     {
         [MethodImpl(MethodImplOptions.AggressiveInlining)]
-        get => *start != LongForm ? start + 1 + (*start >> 3) : EndOfLong(start);
+        get => *start != LongForm ? start + 1 + LengthAfter(*start) : EndOfLong(start);
     }
+
+    private static ReadOnlySpan<byte> SinglePositions =>
+    [
+        0, 1, 2, 3, 4, 5, 6, 7, 8, 9, 10, 11, 12, 13, 14, 15, 16, 17, 18, 19, 20, 21, 22, 23, 24, 25, 26, 27, 28, 29, 30, 31,
+        32, 33, 34, 35, 36, 37, 38, 39, 40, 41, 42, 43, 44, 45, 46, 47, 48, 49, 50, 51, 52, 53, 54, 55, 56, 57, 58, 59, 60, 61, 62, 63,
+    ];
+
+    private int Field => *start & (*start >= SingleForm ? 1 : 7);
 
     public static void Write(GrowableBuffer to, UInt128 fields, int frequency, ReadOnlySpan<byte> positions, bool mayBeShort)
     {
+        if (fields <= 2 && positions is [< SingleForm / 2 and var position])
+        {
+            to.Append((byte)(SingleForm + position * 2 + (int)fields - 1));
+            return;
+        }
+
         if (mayBeShort && fields < 1 << ShortFields && BitOperations.IsPow2((uint)fields) && positions.Length <= MaxShortBytes)
         {
             to.Append((byte)(positions.Length * 8 + BitOperations.Log2((uint)fields)));
@@ -61,21 +78,25 @@ internal readonly unsafe struct Posting(byte* start)
     {
         if (bytes.IsEmpty) return 0;
         int at = 1;
-        ulong length = bytes[0] == LongForm ? Varint.Read(bytes, ref at) : (ulong)(bytes[0] >> 3);
+        ulong length = bytes[0] == LongForm ? Varint.Read(bytes, ref at) : (ulong)LengthAfter(bytes[0]);
         return at <= Math.Min(bytes.Length, 6) && length <= (ulong)(bytes.Length - at) ? at + (int)length : 0;
     }
 
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
     public bool IsIn(UInt128 fields)
     {
-        if (*start != LongForm) return ((uint)fields >> (*start & 7) & 1) != 0;
+        if (*start != LongForm) return ((uint)fields >> Field & 1) != 0;
         ReadLong(out _, out UInt128 own);
         return (own & fields) != 0;
     }
 
     /// <summary>The weighted number of occurrences, given the weights of the first eight fields.</summary>
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
-    public int Frequency(int[] weights) => *start != LongForm && *start < 16 ? weights[*start & 7] : CountOccurrences(weights);
+    public int Frequency(int[] weights) => *start != LongForm && (sbyte)*start < 16 ? weights[Field] : CountOccurrences(weights);
+
+    // Without a branch, because single and short postings alternate at random.
+    [MethodImpl(MethodImplOptions.AggressiveInlining)]
+    private static int LengthAfter(byte head) => head >> 3 & ~((sbyte)head >> 7);
 
     private int CountOccurrences(int[] weights)
     {

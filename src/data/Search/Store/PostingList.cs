@@ -6,7 +6,7 @@ using Hexad.Core;
 namespace Hexad.Search;
 
 /// <summary>
-/// The documents of one term, in ascending order, in blocks of about 256 bytes.
+/// The documents of one term, in ascending order, in blocks of about 192 bytes.
 ///
 /// <code>
 /// list    [earlier blocks ─▶ directory][last block]
@@ -18,7 +18,7 @@ namespace Hexad.Search;
 /// </summary>
 internal unsafe struct PostingList
 {
-    private const int TargetBytes = 256, InlineBytes = 8;
+    private const int TargetBytes = 192, InlineBytes = 8;
 
     private Block _last;
     private Block* _earlier;
@@ -208,10 +208,10 @@ internal unsafe struct PostingList
         block->Length = length;
     }
 
-    // 16, 24, 32, 48, 64, 96 …
+    // 16, 24, 32, 40, 48, 56, 64, 80, 96 …
     private static long RoomFor(int length)
     {
-        long step = Math.Max(8, (1 << BitOperations.Log2((uint)length)) / 2);
+        long step = Math.Max(8, (1 << BitOperations.Log2((uint)length)) / 4);
         return length <= InlineBytes ? 0 : (length + step - 1) & -step;
     }
 }

@@ -1,4 +1,5 @@
 using System;
+using System.Collections.Generic;
 using System.IO.Hashing;
 using Hexad.Core;
 using Hexad.Structures;
@@ -16,12 +17,13 @@ public enum TermKind : byte
 
 /// <summary>
 /// An inverted index: the words of all TEXT fields, or the tags of one field, each with its documents. It also lists the terms of each
-/// document, in about two bytes each, so that a document is removed at once and without its old text. A term goes with its last document.
+/// document, in one or two bytes each, so that a document is removed at once and without its old text. A term goes with its last document.
 /// </summary>
 public sealed class TermDictionary
 {
     private readonly NumberedNames _names;
     private readonly NativeArray<Term> _terms;
+    private readonly List<int> _added = [];
 
     internal TermDictionary(IndexMemory memory, KeyHasher hasher, bool isText)
     {
@@ -57,7 +59,7 @@ public sealed class TermDictionary
     /// <summary>The words or tags by their first eight bytes.</summary>
     internal OrderedPairs ByStart { get; }
 
-    /// <summary>For each document, the numbers of its terms as varints.</summary>
+    /// <summary>For each document, the ascending numbers of its terms, as varints of differences.</summary>
     internal ByteColumn TermsOfDocuments { get; }
 
     internal ref Term this[int term] => ref _terms[term];
@@ -109,19 +111,31 @@ public sealed class TermDictionary
 
     internal int FindOrAdd(ReadOnlySpan<byte> text) => Find(text) is >= 0 and int term ? term : Add(text);
 
-    /// <summary>Adds a posting, and notes its term in a list that the caller finally puts into <see cref="TermsOfDocuments"/>.</summary>
-    internal void AddPosting(int term, int document, ReadOnlySpan<byte> posting, GrowableBuffer terms)
+    /// <summary>Adds a posting. After the last one of a document, the caller calls <see cref="FinishDocument"/>.</summary>
+    internal void AddPosting(int term, int document, ReadOnlySpan<byte> posting)
     {
         _terms[term].Postings.Add(Memory, document, posting);
         _terms[term].Place = 0;
-        terms.Advance(Varint.Write(terms.Reserve(Varint.MaxBytes), (uint)term));
+        _added.Add(term);
         PostingCount++;
+    }
+
+    internal void FinishDocument(int document, GrowableBuffer scratch)
+    {
+        if (_added.Count == 0) return;
+        _added.Sort();
+        scratch.Clear();
+        Span<byte> room = scratch.Reserve(_added.Count * Varint.MaxBytes / 2);
+        int length = 0, previous = 0;
+        foreach (int term in _added) (length, previous) = (length + Varint.Write(room[length..], (uint)(term - previous)), term);
+        TermsOfDocuments.Set(document, room[..length]);
+        TextIndex.Reset(_added);
     }
 
     internal void Remove(int document)
     {
         ReadOnlySpan<byte> terms = TermsOfDocuments[document];
-        for (int at = 0; at < terms.Length;) RemovePosting((int)Varint.Read(terms, ref at), document);
+        for (int at = 0, term = 0; at < terms.Length;) RemovePosting(term += (int)Varint.Read(terms, ref at), document);
         TermsOfDocuments.Clear(document);
     }
 
