@@ -68,6 +68,15 @@ public sealed class IndexingTests
     }
 
     [Fact]
+    public void A_phrase_is_found_at_any_position()
+    {
+        using var keys = new IndexedKeys("SCHEMA t TEXT");
+        for (int i = 0; i < 300; i++)
+            keys.Write("HSET", $"{i}", "t", string.Concat(Enumerable.Repeat("w ", i / 2)) + (i % 2 == 0 ? "x y z" : "x y w z"));
+        Assert.Equal((150, 149), (keys.Search(keys.Request("\"x y z\"")).Total, keys.Search(keys.Request("\"w x y w\"")).Total));
+    }
+
+    [Fact]
     public void Json_fields_may_have_several_values()
     {
         using var keys = new IndexedKeys("ON JSON SCHEMA $.t AS t TEXT $..n AS n NUMERIC $.g[*] AS g TAG $.p AS p GEO");

@@ -7,6 +7,7 @@ namespace Hexad.Search;
 internal sealed class AndMatcher(QueryPlan plan, QueryNode node, Matcher[] children, int slop, bool isInOrder) : SetMatcher(plan, node)
 {
     private readonly Matcher[] _rarestFirst = [.. children];
+    private readonly bool _isPhrase = node is AndNode { IsExact: true };
     private readonly Proximity? _proximity = slop >= 0 && children.Length > 1 ? new Proximity(plan, children) : null;
     private long? _estimate;
 
@@ -53,6 +54,7 @@ internal sealed class AndMatcher(QueryPlan plan, QueryNode node, Matcher[] child
         }
 
         if (_proximity is null) return;
+        for (int i = 0; _isPhrase && i < children.Length; i++) ((TermMatcher)children[i]).SiftPhrase(i, ref Matched);
         for (int offset = Matched.Next(0); offset < Window.MaxWidth; offset = Matched.Next(offset + 1))
         {
             if (!_proximity.IsWithin(offset, slop, isInOrder)) Matched.Remove(offset);

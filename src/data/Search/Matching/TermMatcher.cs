@@ -181,6 +181,22 @@ internal sealed class TermMatcher : Matcher
         }
     }
 
+    /// <summary>
+    /// For the word at a place in a phrase: removes the documents in which it cannot follow the earlier words, judging by the first 64
+    /// positions. That spares most of them the exact comparison.
+    /// </summary>
+    public void SiftPhrase(int place, ref WindowBits documents)
+    {
+        ulong[] starts = Window.PhraseStarts;
+        foreach (ref TermHit hit in Hits)
+        {
+            if (!documents.Has(hit.Offset)) continue;
+            // The shift keeps the top bit, so unknown positions stay all ones.
+            ulong own = (ulong)((long)hit.Posting.PositionBits >> Math.Min(place, 63));
+            if ((starts[hit.Offset] = place == 0 ? own : own & starts[hit.Offset]) == 0) documents.Remove(hit.Offset);
+        }
+    }
+
     protected override void Find(in WindowBits candidates, ref WindowBits into)
     {
         Window window = Window;
@@ -196,32 +212,25 @@ internal sealed class TermMatcher : Matcher
         (_hits, _areHitsSorted) = ((start, window.HitCount, 0), terms.Length == 1);
     }
 
-    private void Scan(ref PostingCursor kept, int term, in WindowBits candidates, ref WindowBits into)
+    private void Scan(ref PostingCursor cursor, int term, in WindowBits candidates, ref WindowBits into)
     {
         Window window = Window;
-        PostingCursor cursor = kept;
-        TermHit[] hits = window.ReserveHits();
-        int start = window.Start, width = window.End - start, count = window.HitCount;
-        bool isAnywhere = _fields == UInt128.MaxValue;
-        for (int offset = candidates.Next(0); offset < width;)
+        Span<TermHit> hits = window.ReserveHits();
+        hits = hits[..cursor.Collect(candidates, window.Start, window.End, term, hits)];
+        window.Work += hits.Length + QueryPlan.WorkPerUnit / 8;
+        if (_fields != UInt128.MaxValue)
         {
-            cursor.Seek(start + offset);
-            offset = cursor.Document - start;
-            if (offset >= width) break;
-            if (candidates.Has(offset) && (isAnywhere || cursor.Posting.IsIn(_fields)))
+            int kept = 0;
+            foreach (TermHit hit in hits)
             {
-                into.Add(offset);
-                hits[count++] = new(offset++, term, cursor.Posting);
+                if (hit.Posting.IsIn(_fields)) hits[kept++] = hit;
             }
-            else
-            {
-                offset = candidates.Next(offset + 1);
-            }
+
+            hits = hits[..kept];
         }
 
-        kept = cursor;
-        window.Work += count - window.HitCount + QueryPlan.WorkPerUnit / 8;
-        if (KeepsHits) window.HitCount = count;
+        foreach (ref TermHit hit in hits) into.Add(hit.Offset);
+        if (KeepsHits) window.HitCount += hits.Length;
     }
 
     private void Add(byte[] text, int number)

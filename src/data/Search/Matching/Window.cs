@@ -47,6 +47,18 @@ internal struct WindowBits
         return Window.MaxWidth;
     }
 
+    /// <summary>The last member up to an offset; -1 if there is none.</summary>
+    public readonly int Previous(int upTo)
+    {
+        for (; upTo >= 0; upTo = (upTo & -64) - 1)
+        {
+            ulong bits = this[upTo >> 6] << ~upTo;
+            if (bits != 0) return upTo - BitOperations.LeadingZeroCount(bits);
+        }
+
+        return -1;
+    }
+
     public void UnionWith(in WindowBits other)
     {
         Span<Vector<ulong>> own = MemoryMarshal.Cast<ulong, Vector<ulong>>((Span<ulong>)this);
@@ -97,15 +109,18 @@ internal sealed class Window
 
     public double[] Scores { get; } = new double[MaxWidth];
 
+    /// <summary>For each offset, the positions at which a phrase may begin, as bits.</summary>
+    public ulong[] PhraseStarts => field ??= new ulong[MaxWidth];
+
     public bool IsWorthKeeping => Hits.Length <= KeptItems && Positions.Capacity <= KeptItems && _spareScores.Count <= 4;
 
     public void MoveTo(int document, int width) => (Start, End, HitCount, Work) = (document & -64, (document & -64) + width, 0, 0);
 
     /// <summary>Room for the hits of one more term.</summary>
-    public TermHit[] ReserveHits()
+    public Span<TermHit> ReserveHits()
     {
         if (Hits.Length - HitCount < MaxWidth) Array.Resize(ref Hits, 2 * (HitCount + MaxWidth));
-        return Hits;
+        return Hits.AsSpan(HitCount);
     }
 
     /// <summary>A zero for each offset. The caller sets them to zero again before it returns them.</summary>

@@ -32,10 +32,13 @@ internal readonly unsafe struct Posting(byte* start)
         *start >= SingleForm ? SinglePositions.Slice((*start - SingleForm) >> 1, 1)
         : *start != LongForm ? new(start + 1, *start >> 3) : ReadLong(out _, out _);
 
+    /// <summary>The positions as bits; all bits if there are none, or if one is beyond 63.</summary>
+    public ulong PositionBits => *start >= SingleForm ? 1UL << (*start >> 1) : CollectPositionBits();
+
     internal byte* End
     {
         [MethodImpl(MethodImplOptions.AggressiveInlining)]
-        get => *start != LongForm ? start + 1 + LengthAfter(*start) : EndOfLong(start);
+        get => *start >= SingleForm ? start + 1 : *start != LongForm ? start + 1 + (*start >> 3) : EndOfLong(start);
     }
 
     private static ReadOnlySpan<byte> SinglePositions =>
@@ -78,7 +81,7 @@ internal readonly unsafe struct Posting(byte* start)
     {
         if (bytes.IsEmpty) return 0;
         int at = 1;
-        ulong length = bytes[0] == LongForm ? Varint.Read(bytes, ref at) : (ulong)LengthAfter(bytes[0]);
+        ulong length = bytes[0] == LongForm ? Varint.Read(bytes, ref at) : bytes[0] >= SingleForm ? 0 : (ulong)(bytes[0] >> 3);
         return at <= Math.Min(bytes.Length, 6) && length <= (ulong)(bytes.Length - at) ? at + (int)length : 0;
     }
 
@@ -94,9 +97,18 @@ internal readonly unsafe struct Posting(byte* start)
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
     public int Frequency(int[] weights) => *start != LongForm && (sbyte)*start < 16 ? weights[Field] : CountOccurrences(weights);
 
-    // Without a branch, because single and short postings alternate at random.
-    [MethodImpl(MethodImplOptions.AggressiveInlining)]
-    private static int LengthAfter(byte head) => head >> 3 & ~((sbyte)head >> 7);
+    private ulong CollectPositionBits()
+    {
+        ulong bits = 0;
+        int position = 0;
+        foreach (byte difference in Positions)
+        {
+            if ((position += difference) >= 64) return ulong.MaxValue;
+            bits |= 1UL << position;
+        }
+
+        return bits == 0 ? ulong.MaxValue : bits;
+    }
 
     private int CountOccurrences(int[] weights)
     {
@@ -111,10 +123,22 @@ internal readonly unsafe struct Posting(byte* start)
         return count * weights[*start & 7];
     }
 
+    /// <summary>Reads a varint of a list, and passes it.</summary>
+    [MethodImpl(MethodImplOptions.AggressiveInlining)]
+    internal static int ReadNumber(ref byte* at)
+    {
+        int part = *at++, number = part;
+        // Each further byte takes back the top bit of the one before it.
+        for (int shift = 7; part >= 0x80; shift += 7) number += ((part = *at++) - 1) << shift;
+        return number;
+    }
+
+    [MethodImpl(MethodImplOptions.AggressiveInlining)]
     private static byte* EndOfLong(byte* start)
     {
-        int at = 1, length = (int)Varint.Read(new(start, Varint.MaxBytes), ref at);
-        return start + at + length;
+        byte* at = start + 1;
+        int length = ReadNumber(ref at);
+        return at + length;
     }
 
     private ReadOnlySpan<byte> ReadLong(out int frequency, out UInt128 fields)

@@ -1,6 +1,7 @@
 using System;
 using System.Numerics;
 using System.Runtime.CompilerServices;
+using System.Runtime.Intrinsics.X86;
 using Hexad.Core;
 
 namespace Hexad.Search;
@@ -247,33 +248,69 @@ internal unsafe struct PostingCursor
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
     public void Seek(int target)
     {
-        int document = Document;
-        if (document >= target) return;
-        byte* at;
-        if (target <= _lastOfBlock)
+        if (Document < target) GoTo(target);
+    }
+
+    /// <summary>Writes the postings of the candidates in a window, and returns their number. It needs room for all offsets.</summary>
+    public int Collect(in WindowBits candidates, int start, int end, int term, Span<TermHit> hits)
+    {
+        int count = 0;
+        for (int from = Math.Max(start, Document); from < end; from = Document + 1)
         {
-            at = new Posting(_posting).End;
-        }
-        else
-        {
-            Document = End;
-            if ((_block = _list->FindBlock(_block + 1, target)) == _list->BlockCount) return;
-            PostingList.Block* block = _list->BlockAt(_block);
-            at = block->Start;
-            (document, _lastOfBlock) = (0, block->LastDocument);
+            int first = start + candidates.Next(from - start);
+            if (first >= end) break;
+            Seek(first);
+            if (Document >= end) break;
+            int last = start + candidates.Previous(Math.Min(end - 1, _lastOfBlock) - start);
+            count += CollectInBlock(candidates, start, last, term, hits[count..]);
         }
 
-        while (true)
+        return count;
+    }
+
+    // Every posting is written, and kept only if it is a candidate, because a branch on that would often be mispredicted.
+    [MethodImpl(MethodImplOptions.NoInlining)]
+    private int CollectInBlock(in WindowBits candidates, int start, int last, int term, Span<TermHit> hits)
+    {
+        byte* at = _posting;
+        int count = 0, offset = Document - start;
+        for (last -= start; offset <= last; offset += Posting.ReadNumber(ref at))
         {
-            int part = *at++;
-            document += part;
-            // Each further byte takes back the top bit of the one before it.
-            for (int shift = 7; part >= 0x80; shift += 7) document += ((part = *at++) - 1) << shift;
-            if (document >= target) break;
+            hits[count] = new(offset, term, new Posting(at));
+            count += (int)(candidates[offset >> 6] >> offset) & 1;
+            if (offset == last) break;
             at = new Posting(at).End;
         }
 
         _posting = at;
+        Document = start + offset;
+        return count;
+    }
+
+    private void GoTo(int target)
+    {
+        if (target > _lastOfBlock && !TryEnterBlock(target)) return;
+        byte* at = _posting;
+        int document = Document;
+        for (; document < target; document += Posting.ReadNumber(ref at)) at = new Posting(at).End;
+        _posting = at;
         Document = document;
+    }
+
+    private bool TryEnterBlock(int target)
+    {
+        Document = End;
+        if ((_block = _list->FindBlock(_block + 1, target)) == _list->BlockCount) return false;
+        PostingList.Block* block = _list->BlockAt(_block);
+        byte* at = block->Start, next = _list->BlockAt(_block + 1)->Start;
+        for (int line = 0; Sse.IsSupported && line < 3 * 64; line += 64)
+        {
+            Sse.Prefetch0(at + line);
+            Sse.Prefetch0(next + line);
+        }
+
+        (Document, _lastOfBlock) = (Posting.ReadNumber(ref at), block->LastDocument);
+        _posting = at;
+        return true;
     }
 }
