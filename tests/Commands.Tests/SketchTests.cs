@@ -317,7 +317,7 @@ public sealed class SketchTests
     }
 
     [Theory]
-    [InlineData("FT.GET index key")]
+    [InlineData("FT.ADD index key")]
     [InlineData("_ft.debug")]
     public void A_command_of_a_module_that_is_not_built_in_says_so(string call) =>
         Assert.Matches(@"^-ERR unknown command .*\(Hexad does not support this command of RediSearch\)", _client.Run(call));

@@ -16,7 +16,7 @@ internal static class SearchErrors
     public const string OtherDatabase = "Cannot create index on db != 0";
     public const string Syntax = "ERR syntax error";
     public const string NoPermission = "NOPERM User does not have the required permissions for the prefixes of the index";
-    public const string MayNotDelete = "NOPERM User may not delete all documents of the index";
+    public const string MayNotDelete = "NOPERM User may not delete a document of the index";
     public const string TooManyIndexes = "ERR There are 10000 indexes already, which is the limit";
     public const string CatalogFull = "ERR Definitions, synonyms and dictionaries would take more than 64 MB, which is the limit";
     public const string BadMessage = "ERR A message or payload of search is damaged, or comes from a newer Hexad";

@@ -92,7 +92,9 @@ public sealed class SearchModule : IModule, IMemoryUser, IDisposable
     public void Query(ref CommandContext call, Session session)
     {
         if (CallerOf(ref call, session) is not { } caller) return;
-        new Coordination(this, caller, SearchCall.Of(call), query => caller.End(query.Reply)).Begin(Definitions.Current);
+        bool writes = (call.Row.Flags & Flags.Write) != 0;
+        new Coordination(this, caller, SearchCall.Of(call), writes ? done => caller.EndWrite(done.Reply) : done => caller.End(done.Reply))
+            .Begin(Definitions.Current);
         caller.WaitUnlessEnded();
     }
 
@@ -146,16 +148,8 @@ public sealed class SearchModule : IModule, IMemoryUser, IDisposable
         return null;
     }
 
-    // Other clients run while EXEC waits, so nothing that has to be atomic may follow. On primary-port, all calls with keys have run
-    // already: that is in order only for those before this call, unless it has the same effect after them.
-    private bool MayWait(in CommandContext call, Session session, bool mayRunLate = false)
-    {
-        if (Cluster is null || session is not { IsClient: true, Link: not null } || Serving.Transactions.Running is not { } exec)
-            return call.MayBlock;
-        return exec.Calls.Skip(exec.Next).All(static later =>
-                later.Row.Has(Traits.Coordinates) || (later.Row.Flags & (DataFlags.Uses | Flags.RunsScript)) == 0)
-            && (mayRunLate || exec.OtherReplies?.Skip(exec.Next).Any(static replies => replies.Count > 0) != true);
-    }
+    private bool MayWait(in CommandContext call, Session session, bool mayRunLate = false) =>
+        call.MayBlock || (Cluster is not null && WaitsInExec.Allows(Serving.Transactions, session, mayRunLate));
 
     private void Change(Caller caller, ChangeKind kind, SearchCall call)
     {

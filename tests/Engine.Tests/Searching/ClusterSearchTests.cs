@@ -27,7 +27,7 @@ public sealed class ClusterSearchTests
         [
             "FT.SEARCH i word1|other2 WITHSCORES LIMIT 3 20", "FT.SEARCH i word* SORTBY n DESC", "FT.SEARCH i *",
             "FT.TAGVALS i g", "FT._LIST",
-            "FT.SEARCH i (", "FT.SEARCH j *",
+            "FT.SEARCH i (", "FT.SEARCH j *", "FT.MGET i d3 x d1 d2 d3",
         ];
         foreach (string query in queries)
             Assert.All(_cluster.Net.Hosts, host => Assert.Equal(family.Run(single, query), _cluster.Ask(host, query)));
@@ -171,6 +171,7 @@ public sealed class ClusterSearchTests
     public void A_drop_deletes_documents_on_all_shards_and_their_replicas()
     {
         Start(replicas: 1);
+        Assert.Equal("1 0", $"{Ask(0, "FT.DEL i d1")} {Ask(1, "FT.DEL i d1")}");
         Assert.Equal("OK", Ask(1, "FT.DROPINDEX i DD"));
         _cluster.Until(() => AreLevel() && _cluster.Net.Hosts.All(static host => host.Node.State.Databases.KeyCount == 0));
     }

@@ -132,6 +132,9 @@ public sealed class NodeSearchTests
     [InlineData("FT.SYNUPDATE i 1 Red; FT.SYNUPDATE i 2 red; FT.SYNDUMP i", "red 1 2")]
     [InlineData("FT.DICTADD w b; FT.DICTADD w a a b", "1")]
     [InlineData("FT.DICTADD w c b a; FT.DICTADD v x; FT.DICTDEL w b z; FT.DICTDUMP w", "a c")]
+    [InlineData("FT.GET i d1", "t red g g1 n 1")]
+    [InlineData("HSET x t red; FT.DEL i x", "0")]
+    [InlineData("FT.DEL i d0; FT.MGET i d0 d1 x", "t red g g1 n 1")]
     [InlineData("FT.TAGVALS i g", "g0 g1")]
     [InlineData("FT.EXPLAIN i red VERBATIM", "red\n")]
     [InlineData("FT.EXPLAINCLI i red VERBATIM", "red")]
@@ -179,6 +182,7 @@ public sealed class NodeSearchTests
         Fill(3);
         Run($"{Create}; HSET dsecret n none; ACL SETUSER u on nopass +@search ~d1 %W~d2 (+get ~*); ACL SETUSER r on nopass +@all %R~*");
         Assert.Equal("1 d1", Run("AUTH u x; FT.SEARCH i red NOCONTENT"));
+        Assert.Equal("", Run("FT.MGET i d0 d2"));
         Assert.Equal("g1", Run("FT.TAGVALS i g"));
         Assert.DoesNotContain("secret", Run("FT.INFO i"));
         Assert.StartsWith("-NOPERM", Run("FT.DROPINDEX i"));

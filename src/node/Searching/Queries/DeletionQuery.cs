@@ -9,11 +9,13 @@ namespace Hexad.Searching;
 
 /// <summary>
 /// The first half of FT.DROPINDEX DD: each shard deletes the keys of its documents. If that fails anywhere, the index still exists, and the
-/// command can be repeated.
+/// command can be repeated. With <paramref name="isSingle"/> it is FT.DEL, for one document.
 /// </summary>
-internal sealed class DeletionQuery : IndexQuery
+internal sealed class DeletionQuery(bool isSingle) : IndexQuery
 {
     private SearchModule? _module;
+    private byte[]? _key;
+    private bool _hasDeleted;
 
     public override long? TimeoutMs => 0;
 
@@ -21,21 +23,29 @@ internal sealed class DeletionQuery : IndexQuery
 
     public override string? Parse(QueryContext context)
     {
-        _module = context.Module;
+        (_module, _key) = (context.Module, isSingle ? context.Arguments[0] : null);
         return null;
     }
 
-    public override ShardRun Begin(Shard shard) =>
-        shard.Rights.Cover(shard.Index.Definition) ? new Run(_module!, shard) : new FinishedRun([], SearchErrors.NoPermission);
+    public override ShardRun Begin(Shard shard)
+    {
+        if (!shard.Rights.Cover(shard.Index.Definition)) return new FinishedRun([], SearchErrors.NoPermission);
+        return new Run(_module!, shard, _key);
+    }
 
-    public override bool Add(byte[] part) => part.Length == 0;
+    public override bool Add(byte[] part)
+    {
+        _hasDeleted |= part is [1];
+        return part.Length == 1;
+    }
 
-    public override void Reply(ReplyWriter reply) => reply.Ok();
+    public override void Reply(ReplyWriter reply) => reply.Integer(_hasDeleted ? 1 : 0);
 
-    private sealed class Run(SearchModule module, Shard shard) : ShardRun
+    private sealed class Run(SearchModule module, Shard shard, byte[]? onlyKey) : ShardRun
     {
         private readonly ServingModule _serving = module.Serving;
-        private int _left = shard.Index.Documents.End;
+        private int _left = onlyKey is null ? shard.Index.Documents.End : 1;
+        private bool _hasDeleted;
         private string? _error;
         private bool _isWaiting;
 
@@ -48,7 +58,7 @@ internal sealed class DeletionQuery : IndexQuery
             (_error, _isWaiting) = (module.Definitions.Refusal, module.Definitions.IsPaused);
             for (; _left > 0 && _error is null && !_isWaiting && !budget.IsSpent; budget.Spend())
             {
-                Delete(_left - 1);
+                Delete(onlyKey is null ? _left - 1 : shard.Index.Documents.Find(onlyKey));
                 if (!_isWaiting) _left--;
             }
 
@@ -56,12 +66,12 @@ internal sealed class DeletionQuery : IndexQuery
             return _left == 0 || _error is not null;
         }
 
-        public override byte[] ToBytes() => [];
+        public override byte[] ToBytes() => [_hasDeleted ? (byte)1 : (byte)0];
 
         private void Delete(int document)
         {
             DocumentTable documents = shard.Index.Documents;
-            if (!documents.IsLive(document) || shard.Scope.Slots?.Has(documents.SlotOf(document)) == false) return;
+            if (document < 0 || !documents.IsLive(document) || shard.Scope.Slots?.Has(documents.SlotOf(document)) == false) return;
             byte[] key = documents.KeyOf(document).ToArray();
             if (!shard.Rights.MayDelete(key)) _error = SearchErrors.MayNotDelete;
             _isWaiting = module.IsHeld(documents.SlotOf(document));
@@ -71,6 +81,7 @@ internal sealed class DeletionQuery : IndexQuery
             services.Propagation.Also(0, 2);
             services.Propagation.Add("DEL"u8);
             services.Propagation.Add(key);
+            _hasDeleted = true;
             services.Changes++;
             services.KeyChanged(db, key);
             if ((services.NotifiedClasses & EventClass.Generic) != 0) services.Notify(EventClass.Generic, "del", key, db);

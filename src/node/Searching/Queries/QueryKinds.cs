@@ -9,7 +9,10 @@ internal static class QueryKinds
         "ft.info" => new InfoQuery(),
         "ft.tagvals" => new TagValuesQuery(),
         "ft.profile" => new ProfileQuery(),
-        "ft.dropindex" or "ft.drop" => new DeletionQuery(),
+        "ft.dropindex" or "ft.drop" => new DeletionQuery(isSingle: false),
+        "ft.del" => new DeletionQuery(isSingle: true),
+        "ft.get" => new DocumentsQuery(isSingle: true),
+        "ft.mget" => new DocumentsQuery(isSingle: false),
         _ => null,
     };
 }

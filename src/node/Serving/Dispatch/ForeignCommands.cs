@@ -11,7 +11,7 @@ public static class ForeignCommands
 {
     // Deprecated since RediSearch 2.0, or for its own tests.
     private static readonly HashSet<string> Names =
-        new(["ft.add", "ft.del", "ft.get", "ft.mget", "ft.synadd", "_ft.config", "_ft.debug"], StringComparer.OrdinalIgnoreCase);
+        new(["ft.add", "ft.synadd", "_ft.config", "_ft.debug"], StringComparer.OrdinalIgnoreCase);
 
     /// <summary>Whether this is the name of such a command.</summary>
     public static bool Has(string name) => Names.Contains(name);

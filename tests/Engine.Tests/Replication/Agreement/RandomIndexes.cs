@@ -19,7 +19,7 @@ internal sealed class RandomIndexes(SeededRandom random)
     [
         "FT.CREATE " + OfHashes, "FT.CREATE " + OfHashes, "FT.CREATE j ON JSON SCHEMA $..a AS a TAG", "FT.ALTER h SCHEMA ADD 1 TAG",
         "FT.ALIASADD x h", "FT.ALIASUPDATE x j", "FT.ALIASDEL x", "FT.SYNUPDATE h g a b", "FT.DICTADD w a b", "FT.DICTDEL w a",
-        "FT.DROPINDEX x", "FT.DROP j",
+        "FT.DROPINDEX x", "FT.DROP j", "FT.DEL h {t}document",
     ];
 
     /// <summary>The digest of the definitions. Each index must equal one that is built anew.</summary>
@@ -46,6 +46,7 @@ internal sealed class RandomIndexes(SeededRandom random)
     {
         for (int i = 0; i < 3; i++) writes.Send(random.Pick(Changes).Split(' '));
         if (!random.Percent(20)) return;
+        writes.Send("HSET", "{t}document", "a", "text");
         DefinitionParser.Create([.. OfHashes.Split(' ').Select(Encoding.ASCII.GetBytes)], out IndexDefinition? index);
         CatalogEntry[] entries = [CatalogEntry.OfIndex(index!, skipsScan: false) with { Version = random.Below(9) }];
         // The record begins with two numbers.
