@@ -55,6 +55,9 @@ public sealed class CallsModule : IModule
     /// <summary>This node.</summary>
     public ClusterNode Myself => _cluster.Machine.Myself;
 
+    /// <summary>Grows whenever a slot gets an owner.</summary>
+    public long OwnerChanges => Map.Assignments;
+
     /// <summary>All nodes that are known, with this one.</summary>
     public IReadOnlyList<ClusterNode> Nodes => _cluster.Machine.Nodes.All;
 
@@ -128,6 +131,10 @@ public sealed class CallsModule : IModule
 
     /// <summary>The session that runs the calls of another node's client here, or null.</summary>
     public Session? SessionOf(NodeId origin, long clientId) => Find(origin) is { } peer ? Peers.From(peer)?.SessionOf(clientId) : null;
+
+    /// <summary>The client that a session runs calls for, and whether it tracks keys; null for any other session.</summary>
+    public static (ClusterNode Node, long ClientId, bool Tracks)? OriginOf(Session? session) =>
+        session?.Link?.Carrier is Guest guest ? (guest.From, guest.ClientId, guest.Tracks) : null;
 
     /// <inheritdoc/>
     public void Start()

@@ -29,30 +29,31 @@ internal readonly record struct ClientName(long Id, Endpoint Address)
 }
 
 /// <summary>What a call depends on besides its arguments. Without a user, it is made for the node itself.</summary>
-internal sealed record ClientSettings(string? User, int Database, bool Resp3, SessionFlags Flags)
+internal sealed record ClientSettings(string? User, int Database, bool Resp3, SessionFlags Flags, bool Tracks)
 {
     public const SessionFlags Carried = SessionFlags.NoTouch | SessionFlags.NoEvict | SessionFlags.SkipsCommit | SessionFlags.ImportSource;
-    private const int FixedBytes = 10;
+    private const int FixedBytes = 11;
 
     public bool FitsFrame => FixedBytes + (User?.Length ?? 0) <= Frame.MaxPayloadBytes;
 
     public static ClientSettings Of(Session? session) => session is null
-        ? new(null, 0, false, SessionFlags.None)
-        : new(session.User?.Name, session.Db.Index, session.Resp3, session.Flags & Carried);
+        ? new(null, 0, false, SessionFlags.None, false)
+        : new(session.User?.Name, session.Db.Index, session.Resp3, session.Flags & Carried, session.Tracking is not null);
 
     public static ClientSettings? Read(ReadOnlySpan<byte> bytes) => bytes.Length < FixedBytes ? null : new ClientSettings(
         bytes[9] == 0 ? null : Encoding.Latin1.GetString(bytes[FixedBytes..]), BinaryPrimitives.ReadInt32LittleEndian(bytes), bytes[8] != 0,
-        (SessionFlags)BinaryPrimitives.ReadUInt32LittleEndian(bytes[4..]) & Carried);
+        (SessionFlags)BinaryPrimitives.ReadUInt32LittleEndian(bytes[4..]) & Carried, bytes[10] != 0);
 
     public bool Describes(Session session) =>
-        Database == session.Db.Index && Resp3 == session.Resp3 && Flags == (session.Flags & Carried) && User == session.User?.Name;
+        Database == session.Db.Index && Resp3 == session.Resp3 && Flags == (session.Flags & Carried) && User == session.User?.Name
+        && Tracks == session.Tracking is not null;
 
     public byte[] ToBytes()
     {
         var bytes = new byte[FixedBytes + (User?.Length ?? 0)];
         BinaryPrimitives.WriteInt32LittleEndian(bytes, Database);
         BinaryPrimitives.WriteUInt32LittleEndian(bytes.AsSpan(4), (uint)Flags);
-        (bytes[8], bytes[9]) = (Resp3 ? (byte)1 : (byte)0, User is null ? (byte)0 : (byte)1);
+        (bytes[8], bytes[9], bytes[10]) = (Convert.ToByte(Resp3), Convert.ToByte(User is not null), Convert.ToByte(Tracks));
         Encoding.Latin1.GetBytes(User, bytes.AsSpan(FixedBytes));
         return bytes;
     }

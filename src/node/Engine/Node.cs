@@ -80,6 +80,7 @@ public sealed class Node : INode, IEngineCommands, IDisposable
         Search = new SearchModule(State, Serving, Calls);
         Series = new SeriesModule(State, Serving, Calls);
         Web = new WebModule(State, Serving, Users, Permissions, Replication, Cluster, SlotMigrations, () => new InfoReport(this));
+        if (Calls is not null) Web.Reports = new ReportCalls(State, Serving, Calls);
         Listeners = new Listeners(State);
         Shutdown = new Shutdown(State, Serving, Storage, Replication, Cluster, Durable);
         Connect();

@@ -69,6 +69,9 @@ public sealed class SlotMap
     /// <summary>Grows with each change of an owner or a move.</summary>
     public long Version { get; private set; }
 
+    /// <summary>How often a slot has got an owner.</summary>
+    public long Assignments { get; private set; }
+
     /// <summary>How many slots have an owner.</summary>
     public int Assigned { get; private set; }
 
@@ -110,6 +113,7 @@ public sealed class SlotMap
         _owners[slot] = owner;
         owner.Slots.Add(slot);
         Assigned++;
+        Assignments++;
         SetRoute(slot);
         return true;
     }

@@ -180,7 +180,15 @@ public sealed class ClientCallTests
     }
 
     [Fact]
-    public void Nodes_with_only_TLS_ports_call_each_other()
+    public void An_older_node_is_named_at_once()
+    {
+        var cluster = new ShardedCluster();
+        NetScene.RefuseCalls(cluster.Net, cluster[2]);
+        Assert.Matches("^-Error ERR Node .*:7003 takes no calls.*\r\n\\+OK", new Caller(cluster).Run("SET a 1", "SET c 1"));
+    }
+
+    [Fact]
+    public void Calls_use_TLS_when_replication_does()
     {
         var cluster = new ShardedCluster(change: static options => (options.TlsPort, options.TlsReplication) = (options.Port + 100, true));
         Assert.Equal(Ok, cluster.Ask(cluster[2], "CONFIG SET cluster-announce-port 1"));

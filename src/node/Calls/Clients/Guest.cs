@@ -7,7 +7,7 @@
 using System;
 using System.Buffers.Binary;
 using System.Collections.Generic;
-using Hexad.Core;
+using Hexad.Cluster;
 using Hexad.Serving;
 using Hexad.Serving.Seam;
 
@@ -61,6 +61,10 @@ internal sealed class Guest : Activity, ILinkCarrier
 
     public long ClientId { get; }
 
+    public ClusterNode From => _connection.Peer;
+
+    public bool Tracks => _settings is { Tracks: true };
+
     public Session? Session => _session.IsClosing || _isLeaving || _isAbandoned ? null : _session;
 
     /// <summary>Takes a frame of its channel; false if it breaks the protocol.</summary>
@@ -104,11 +108,11 @@ internal sealed class Guest : Activity, ILinkCarrier
     void ILinkCarrier.Refused(string error)
     {
         if (_stage == Stage.Idle || _current.Kind != FrameKind.Reply) return;
-        ReadOnlySpan<char> code = error.AsSpan(0, Math.Max(0, error.IndexOf(' ', StringComparison.Ordinal)));
+        ReadOnlySpan<char> code = CallErrors.CodeOf(error);
         if (code is "ASK" && _slot >= 0 && _calls.Map.MigratingTo(_slot) is { } importer)
             _current = new Outcome(FrameKind.Refused, _current.Flags | FrameFlags.Asking, importer.Id.ToString());
         else if (code is "MOVED" or "ASK" or "UNBLOCKED" or "READONLY") _current.Kind = FrameKind.Refused;
-        else if (code is "TRYAGAIN" or "CLUSTERDOWN" or "LOADING" or "MASTERDOWN") _current = new(FrameKind.Refused, _current.Flags, error);
+        else if (CallErrors.IsPassing(error)) _current = new Outcome(FrameKind.Refused, _current.Flags, error);
     }
 
     internal override void Continue()
@@ -182,7 +186,7 @@ internal sealed class Guest : Activity, ILinkCarrier
     {
         if (_settings is not { } settings) return "ERR The call does not name its client";
         // A transaction may have selected another database.
-        if (!_hasNewSettings && settings.Describes(_session)) return null;
+        if (!_hasNewSettings && settings.Database == _session.Db.Index) return null;
         if (_calls.Resolve(settings, out SessionUser? user) is { } error) return error;
         (_session.User, _session.Db, _session.Resp3, _hasNewSettings) = (user, _node.Databases[settings.Database], settings.Resp3, false);
         _session.Flags = (_session.Flags & ~ClientSettings.Carried) | settings.Flags;

@@ -34,6 +34,8 @@ internal abstract class Connection(NodeState node, ServingModule serving, Peers 
 
     public bool HasOutput => !_output.IsEmpty || _long.Count > 0;
 
+    public long UnsentBytes => _output.Length;
+
     protected NodeState Node => node;
 
     protected ServingModule Serving => serving;

@@ -20,6 +20,8 @@ internal sealed class Inbound(NodeState node, ServingModule serving, CallsModule
 
     public override bool IsInUse => _guests.Count + _questions.Count + _arriving.Count > 0;
 
+    public bool IsLocal => Link is null || Link.IsLocal;
+
     public Session? SessionOf(long clientId) => _guestsByClient.GetValueOrDefault(clientId)?.Session;
 
     public void Remove(Guest guest)

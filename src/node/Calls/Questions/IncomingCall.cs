@@ -57,6 +57,11 @@ public sealed class IncomingCall : Activity
     /// <summary>Is called when it has been cancelled.</summary>
     public Action? Cancelled { get; set; }
 
+    /// <summary>Whether the node that asks is on this machine.</summary>
+    public bool IsFromThisMachine => _connection.IsLocal;
+
+    internal Inbound Connection => _connection;
+
     internal int Id => _frame.Id;
 
     internal bool PassesScripts => _calls.PassesScripts(_text.Topic);
@@ -122,8 +127,12 @@ public sealed class IncomingCall : Activity
         if (now == before) return;
         _standing = now;
         bool hasSlots = Slots is null ? _calls.OwnerOf(Slot) is { IsMyself: true } : Served(Slots, isNew: false).Count == Slots.Count;
-        if (hasSlots && now.IsServing && now.Term == before.Term) return;
-        _connection.Write(new Frame(FrameKind.Lost, Id));
+        if (!hasSlots || !now.IsServing || now.Term != before.Term) Lose();
+    }
+
+    internal void Lose()
+    {
+        if (!_isEnded) _connection.Write(new Frame(FrameKind.Lost, Id));
         Cancel();
     }
 

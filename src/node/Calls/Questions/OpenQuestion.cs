@@ -207,6 +207,9 @@ public sealed class OpenQuestion : Activity
                     if (!frame.IsLast || _parts is not null) (_parts ??= new CommandEncoder()).AddEncoded(payload);
                     if (frame.IsLast) _question.Ended(this, frame.Kind, _parts?.Bytes.ToArray() ?? payload.ToArray(), "");
                     return _parts is not { Length: > Frame.MaxMessageBytes };
+                case FrameKind.Push when _question._question.Heard is { } heard:
+                    heard(payload);
+                    return true;
                 case FrameKind.SlotsLeft when Slots is not null && payload.Length == SlotSet.Bytes:
                     SlotSet left = SlotSets.Common(Slots, SlotSets.Of(payload));
                     SlotSets.Toggle(Slots, left);

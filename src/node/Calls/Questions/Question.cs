@@ -25,6 +25,9 @@ public sealed record Question(string Topic, byte[] Body)
 
     /// <summary>The time for all attempts and the answer; 0: <c>cluster-call-timeout</c>; <see cref="int.MaxValue"/>: no limit.</summary>
     public int TimeoutMs { get; init; }
+
+    /// <summary>Gets what the handler writes to its <see cref="NewsStream"/>, in order and cut anywhere.</summary>
+    public Action<ReadOnlySpan<byte>>? Heard { get; init; }
 }
 
 /// <summary>The result of a question to one node. <paramref name="Error"/> is for a client, and null without a fault.</summary>

@@ -6,6 +6,9 @@ namespace Hexad.Serving.Seam;
 /// </summary>
 public interface ILinkCarrier
 {
+    /// <summary>Whether the client counts as one on this machine.</summary>
+    bool IsLocal => false;
+
     /// <summary>More of the output may be sent.</summary>
     void Released();
 

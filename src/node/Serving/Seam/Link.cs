@@ -49,7 +49,7 @@ public readonly record struct Endpoint(string Address, int Port)
 public sealed class Link(LinkKind kind, SegmentPool pool)
 {
     /// <summary>Whether the client of an accepted link is on this machine.</summary>
-    public bool IsLocal => !_isRelayedFromAfar && Carrier is null
+    public bool IsLocal => Carrier?.IsLocal ?? !_isRelayedFromAfar
         && (Listener!.IsUnix || Remote.Address.StartsWith("127.", StringComparison.Ordinal) || Remote.Address == "::1");
 
     /// <summary>What the output waits for.</summary>
