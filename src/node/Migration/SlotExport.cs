@@ -224,6 +224,7 @@ public sealed class SlotExport(
         Arguments call = _parser.Request(0, command);
         if (database >= node.Databases.VisibleCount || node.Commands.Find(call) is not { } row) return;
         if (row.Has(Traits.EmptiesDatabase | Traits.EmptiesAllDatabases)) Fail($"{row.Name.ToUpperInvariant()} has deleted all keys");
+        else if (row.Has(Traits.SwapsDatabases)) Fail("SWAPDB has exchanged two databases");
         var keys = new CallKeys(row, call);
         if (!keys.MoveNext()) return;
         int slot = SlotIndex.Of(call[keys.Position]).Value;

@@ -118,6 +118,10 @@ public sealed class EngineServices(NodeState node, ServingModule serving, Databa
     public override bool YieldsAtEachChance => node.Host.InterruptsAtEachChance;
 
     /// <inheritdoc/>
+    public override bool RunsOnAllShards => serving.Dispatcher.Outermost is { } session
+        && (session.IsGuest ? serving.Dispatcher.Depth == 1 : (session.Flags & SessionFlags.Primary) != 0 || node.IsLoading);
+
+    /// <inheritdoc/>
     public override void Yield(object progress)
     {
         Session session = serving.Dispatcher.Running!;

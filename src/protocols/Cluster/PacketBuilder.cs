@@ -158,14 +158,15 @@ internal sealed class PacketBuilder(ClusterState state)
         state.Outbox.Send(voter.Link, PacketType.Update, PacketWriter.Update(header, state.Myself.Id, version, new SlotSet().Bits));
     }
 
-    /// <summary>Sends a published message to all nodes, or only to those of this node's shard.</summary>
+    /// <summary>Sends a published message to all nodes, or only to those of the channel's shard.</summary>
     public void SendPublish(ReadOnlySpan<byte> channel, ReadOnlySpan<byte> message, bool sharded)
     {
         PacketType type = sharded ? PacketType.PublishShard : PacketType.Publish;
         byte[]? full = null, light = null;
+        HexId shard = sharded ? (state.Slots.Owner(SlotIndex.Of(channel).Value) ?? state.Myself).ShardId : default;
         foreach (ClusterNode node in state.Nodes.Each)
         {
-            if (node.IsMyself || node.InHandshake || (sharded && node.ShardId != state.Myself.ShardId)) continue;
+            if (node.IsMyself || node.InHandshake || (sharded && node.ShardId != shard)) continue;
             byte[] packet = (node.Flags & NodeFlags.LightHeaders) != 0
                 ? light ??= PacketWriter.LightPublish(type, channel, message)
                 : full ??= PacketWriter.Publish(type, Header(), channel, message);

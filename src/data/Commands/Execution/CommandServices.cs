@@ -107,6 +107,9 @@ public abstract class CommandServices(Databases databases, NodeOptions options, 
     /// <summary>Whether a call that can yield is to do so after its smallest step, as in a simulation.</summary>
     public abstract bool YieldsAtEachChance { get; }
 
+    /// <summary>Whether all shards run the present call, or it is repeated from a primary or a log.</summary>
+    public virtual bool RunsOnAllShards => false;
+
     /// <summary>Gives back the buffers that large calls have made grow. Must be called between calls.</summary>
     public void ShrinkBuffers()
     {

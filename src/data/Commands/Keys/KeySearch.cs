@@ -105,7 +105,7 @@ internal static class KeySearch
         Categories = Acl.Keyspace | Acl.Dangerous, Traits = Traits.SwapsDatabases)]
     internal static void SwapDb(ref CommandContext call)
     {
-        if (!call.Services.MayIgnoreSlots(call))
+        if (call.Services.Options.IsSharded && !call.Services.RunsOnAllShards)
         {
             call.Reply.Error(ErrorReplies.SwapInCluster);
             return;
