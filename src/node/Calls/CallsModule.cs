@@ -119,6 +119,13 @@ public sealed class CallsModule : IModule
         else Holds.Add(isCommitted => Agenda.Soon(() => then(isCommitted)));
     }
 
+    /// <summary>Runs an action when callbacks run: at the end of the batch.</summary>
+    public void Soon(Action action)
+    {
+        _isUsed = true;
+        Agenda.Soon(action);
+    }
+
     /// <summary>Begins the calls of a client. They are closed when its session ends.</summary>
     public ClientCalls Open(Session client, ICallReceiver receiver)
     {

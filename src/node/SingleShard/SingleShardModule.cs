@@ -108,7 +108,7 @@ public sealed class SingleShardModule : IModule, IRelayEnd
     {
         bool isAboutSlots = row.Has(Traits.NeedsSlots | Traits.EmptiesSlots);
         if (row.Group != Group.Cluster && !isAboutSlots) return null;
-        bool isHidden = (row.Flags & Flags.Admin) == 0 && (session.Flags & SessionFlags.SeesCluster) == 0;
+        bool isHidden = (row.Flags & (Flags.Admin | Flags.NoAuth)) == 0 && (session.Flags & SessionFlags.SeesCluster) == 0;
         if (isHidden) return System.Text.Encoding.ASCII.GetString(ErrorReplies.ClusterDisabled) + WhyHidden;
         return isAboutSlots ? "ERR This cluster is a single shard (cluster-single-shard): its keys are not divided into hash slots" : null;
     }

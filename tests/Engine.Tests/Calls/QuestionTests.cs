@@ -93,6 +93,16 @@ public sealed class QuestionTests
         Assert.EndsWith(":7003 has not answered in time", answers[2].Error, StringComparison.Ordinal);
     }
 
+    [Fact]
+    public void A_question_without_a_deadline_can_give_a_dead_shard_up()
+    {
+        var cluster = new ShardedCluster(change: static options => options.ClusterCallTimeoutMs = 500);
+        cluster[2].Kill();
+        List<Answer> answers = Ask(cluster, "a", repeatable with { TimeoutMs = int.MaxValue, GivesUpEarly = true });
+        cluster.Until(() => answers.Count == 1);
+        Assert.Contains(":7003 cannot be reached", answers[0].Error, StringComparison.Ordinal);
+    }
+
     private static void Handle(ShardedCluster cluster, Action<IncomingCall> handler) =>
         cluster.Net.Hosts.ForEach(host => host.Node.Calls!.Handle("test", handler));
 

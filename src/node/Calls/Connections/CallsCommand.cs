@@ -37,6 +37,7 @@ public static class CallsCommand
         else
         {
             call.Reply.Ok();
+            serving.State.Statistics.CountNodeCommand();
             serving.Sessions.Remove(session);
             calls.Accept(peer, link);
         }

@@ -26,6 +26,7 @@ public sealed class OpenQuestion : Activity
     private Answers? _result;
     private string _obstacle = CallErrors.NoOwner;
     private bool _mayHaveRun;
+    private MonotonicMs? _failingSince;
 
     internal OpenQuestion(NodeState node, CallsModule calls, Question question, Action<Answers> done)
     {
@@ -129,7 +130,8 @@ public sealed class OpenQuestion : Activity
     private void Refused(string error)
     {
         _obstacle = error;
-        if (IsTriedOnce) End(CallFault.Refused, error);
+        long failingMs = _node.Now.Monotonic - (_failingSince ??= _node.Now.Monotonic);
+        if (IsTriedOnce || (_question.GivesUpEarly && failingMs >= _calls.TimeoutMs)) End(CallFault.Refused, error);
     }
 
     // Decides what it waits for next.

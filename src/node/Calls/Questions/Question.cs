@@ -26,6 +26,9 @@ public sealed record Question(string Topic, byte[] Body)
     /// <summary>The time for all attempts and the answer; 0: <c>cluster-call-timeout</c>; <see cref="int.MaxValue"/>: no limit.</summary>
     public int TimeoutMs { get; init; }
 
+    /// <summary>Whether it ends when attempts have failed for <c>cluster-call-timeout</c>, however long an answer may take.</summary>
+    public bool GivesUpEarly { get; init; }
+
     /// <summary>Gets what the handler writes to its <see cref="NewsStream"/>, in order and cut anywhere.</summary>
     public Action<ReadOnlySpan<byte>>? Heard { get; init; }
 }

@@ -26,6 +26,7 @@ public sealed class KeyTracking : IModule, IKeyTracker, IDisposable
     private const int StepsPerTick = 1_000;
     private const int MaxChanges = 10_000;
     private const int LongNameBytes = 1024;
+    private const int MaxPostponed = 1024, MaxPostponedBytes = 16 * 1024;
 
     // With more prefixes than this, a change is compared with them at the end of the iteration only.
     private const int FewPrefixes = 16;
@@ -41,6 +42,7 @@ public sealed class KeyTracking : IModule, IKeyTracker, IDisposable
     private readonly NameQueues _changes;
     private readonly Dictionary<long, TrackedClient> _clients = [];
     private readonly Queue<TrackedClient> _gone = new();
+    private readonly HashSet<TrackedClient> _postponed = [];
     private readonly CommandEncoder _message = new();
     private readonly CommandEncoder _ownMessage = new();
     private NameQueues _keys;
@@ -111,6 +113,20 @@ public sealed class KeyTracking : IModule, IKeyTracker, IDisposable
     public void EndBatch()
     {
         if (_changes.CountOf(0) > 0) SendChanges();
+        if (_postponed.Count == 0) return;
+        foreach (TrackedClient client in _postponed)
+            if (client.Session.IsClosing || !client.Session.Port!.IsAnswering) SendPostponed(client);
+    }
+
+    /// <summary>The client has the replies to all its requests.</summary>
+    public void SendPostponed(TrackedClient client)
+    {
+        if (client.Postponed is not { } messages) return;
+        client.Postponed = null;
+        _postponed.Remove(client);
+        foreach (byte[] keys in messages)
+            if (!client.IsGone) Push(client, keys);
+        _pubSub.EndPushes();
     }
 
     /// <summary>The state of a session with CLIENT TRACKING ON; it begins here if it was off.</summary>
@@ -302,6 +318,19 @@ public sealed class KeyTracking : IModule, IKeyTracker, IDisposable
 
     // The keys are an encoded array; none means all.
     private void Notify(TrackedClient client, ReadOnlySpan<byte> keys)
+    {
+        if (client.Session.Port is not { IsAnswering: true })
+        {
+            Push(client, keys);
+            return;
+        }
+
+        _postponed.Add(client);
+        if (keys.IsEmpty || keys.Length > MaxPostponedBytes || client.Postponed?.Count == MaxPostponed) client.Postponed = [[]];
+        else if (client.Postponed is not [[]]) (client.Postponed ??= []).Add(keys.ToArray());
+    }
+
+    private void Push(TrackedClient client, ReadOnlySpan<byte> keys)
     {
         Session receiver = client.Session;
         if (client.Redirection != 0)
