@@ -18,7 +18,7 @@ public sealed partial class NodeOptions
 
     [Option("cluster-call-timeout", 30000, Live = true, Min = 1, Max = 3_600_000,
         Help = "Hexad only. Milliseconds for which a node tries to run a client's command on other shards, for example during a "
-            + "failover, before the client gets an error. It should be well above cluster-node-timeout.")]
+            + "failover, before the client gets an error. It should be well above the node timeout.")]
     public partial int ClusterCallTimeoutMs { get; set; }
 
     [Option("cluster-fast-suspicion", true, Live = true, Updates = OptionUpdates.Cluster,

@@ -72,7 +72,7 @@ public sealed class Node : INode, IEngineCommands, IDisposable
             SlotMigrations = new SlotMigrations(State, Serving, Storage, Replication, Cluster, Migrations);
             if (options.ClusterSingleShard)
                 SingleShard = new SingleShardModule(State, Serving, Users, Permissions, Cluster) { TryRewriteLog = TryRewriteLog };
-            else OneServer = new OneServerModule(Serving, Scripts, Storage, Cluster, Calls, CrossShard);
+            else OneServer = new OneServerModule(Serving, Scripts, Storage, Cluster, Calls, CrossShard, PubSub, Tracking);
             _overdueScripts = new OverdueScripts(State, Serving, Functions, Replication, Cluster, Durable);
             ConnectCluster(Cluster, SlotMigrations);
         }

@@ -15,6 +15,7 @@ using Hexad.Clustering;
 using Hexad.Commands;
 using Hexad.Core;
 using Hexad.CrossShard;
+using Hexad.Messaging;
 using Hexad.Scripting;
 using Hexad.Serving;
 using Hexad.Storage;
@@ -34,10 +35,11 @@ public sealed class OneServerModule : IModule, IDisposable
 
     public OneServerModule(
         ServingModule serving, Scripts scripts, StorageModule storage, ClusterModule cluster, CallsModule calls,
-        CrossShardModule crossShard)
+        CrossShardModule crossShard, PubSubModule pubSub, KeyTracking tracking)
     {
         (_node, _serving, _storage, _cluster, Calls, CrossShard) = (serving.State, serving, storage, cluster, calls, crossShard);
         Scripts = new KnownScripts(serving, scripts);
+        Everywhere = new EverywhereWays(serving, calls, scripts.Functions, pubSub, tracking);
         Queues = new KeyQueues(_node, serving.KeyWaits, calls);
         Redelivery = new PortRedelivery(serving, cluster, calls, crossShard);
         serving.Sessions.Accepted += session =>
@@ -48,7 +50,7 @@ public sealed class OneServerModule : IModule, IDisposable
     }
 
     /// <inheritdoc/>
-    public MonotonicMs NextWake => Queues.NextWake;
+    public MonotonicMs NextWake => Queues.NextWake < Everywhere.NextWake ? Queues.NextWake : Everywhere.NextWake;
 
     /// <summary>The number of list elements that this node has put back.</summary>
     public long RedeliveredCount => Redelivery.Count;
@@ -60,6 +62,8 @@ public sealed class OneServerModule : IModule, IDisposable
     internal CrossShardModule CrossShard { get; }
 
     internal KnownScripts Scripts { get; }
+
+    internal EverywhereWays Everywhere { get; }
 
     internal KeyQueues Queues { get; }
 
@@ -81,6 +85,7 @@ public sealed class OneServerModule : IModule, IDisposable
     public void Tick()
     {
         Queues.Tick();
+        Everywhere.Tick();
         Redelivery.Tick();
     }
 
@@ -90,11 +95,9 @@ public sealed class OneServerModule : IModule, IDisposable
     /// <summary>Frees the memory in which values are computed.</summary>
     public void Dispose() => _bench?.Databases.Dispose();
 
-    /// <summary>The forwarded calls of a client of the port.</summary>
-    internal static ClientCalls CallsOf(Session session) => ((PortClient)session.Port!).Line.Calls;
-
     /// <summary>Begins a call on all shards or nodes; false if it is to run on this node alone.</summary>
-    internal bool TryRunEverywhere(Session session, CommandRow row, in Arguments call, Action<byte[]> done) => false;
+    internal bool TryRunEverywhere(Session session, CommandRow row, in Arguments call, Action<byte[]> done) =>
+        Everywhere.TryRun(session, row, call, done);
 
     internal Plan PlanOf(Request request)
     {

@@ -62,6 +62,7 @@ public static class Ways
     /// <summary>The way of a command.</summary>
     public static Way Of(CommandRow row)
     {
+        if (EverywhereWays.Has(row)) return Way.Everywhere;
         if (row.Has(Traits.Coordinates)) return (row.Flags & Flags.Write) != 0 ? Way.AnyPrimary : Way.Here;
         if (row.Group == Group.Cluster || row.Has(Traits.NeedsSlots | Traits.EmptiesSlots)) return Way.Hidden;
         if (row.Group == Group.Transactions || row.FullName == "reset") return Way.Transaction;

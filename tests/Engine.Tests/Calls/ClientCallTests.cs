@@ -273,11 +273,11 @@ public sealed class ClientCallTests
             return Await();
         }
 
-        public void Replied(object? tag, ReadOnlySpan<byte> part, bool isLast) => Pushed(part);
+        public void Replied(object? tag, ReadOnlySpan<byte> part, bool isLast) => Write(part);
 
-        public void Failed(object? tag, CallFault fault, string error) => Pushed(Encoding.Latin1.GetBytes($"-{fault} {error}\r\n"));
+        public void Failed(object? tag, CallFault fault, string error) => Write(Encoding.Latin1.GetBytes($"-{fault} {error}\r\n"));
 
-        public void Pushed(ReadOnlySpan<byte> message)
+        private void Write(ReadOnlySpan<byte> message)
         {
             _session.Link!.Output.Write(message);
             _cluster[0].Node.Serving.Commit.SendIndependent(_session.Link);

@@ -2,7 +2,6 @@ using System;
 using System.Buffers.Binary;
 using System.Collections.Generic;
 using Hexad.Cluster;
-using Hexad.Wire.Resp;
 
 namespace Hexad.Calls;
 
@@ -14,7 +13,6 @@ internal sealed class Channel : IExchange
     private readonly int _id;
     private readonly Queue<ForwardedCall> _sent = new();
     private ClientSettings? _settings;
-    private CommandEncoder? _push;
     private FrameFlags _flags;
     private int _roomBytes = Frame.WindowBytes, _takenBytes, _endedCount;
 
@@ -91,13 +89,6 @@ internal sealed class Channel : IExchange
                 break;
             case FrameKind.Credit when BinaryPrimitives.TryReadInt32LittleEndian(payload, out int bytes):
                 _roomBytes += bytes;
-                break;
-            case FrameKind.Push:
-                _takenBytes += payload.Length;
-                (_push ??= new CommandEncoder()).AddEncoded(payload);
-                if (!frame.IsLast) break;
-                _client.Pushed(_push.Bytes.ToArray());
-                _push = null;
                 break;
             case FrameKind.Close:
                 _connection.Remove(_id);

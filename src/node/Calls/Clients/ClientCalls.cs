@@ -27,7 +27,6 @@ public sealed class ClientCalls : Activity
     private ForwardedCall? _oldest, _unsent, _newest, _partlySent;
     private ClientSettings _settings;
     private Channel? _replying;
-    private Queue<byte[]>? _pushes;
     private int _sentCount, _orderedCount, _maxSentCount = MaxCalls;
     private long _mapVersion;
     private bool _startsOver, _owesCredit, _awaitsCommit, _isClosed;
@@ -111,7 +110,7 @@ public sealed class ClientCalls : Activity
         foreach (Channel channel in _channels) channel.Close(Client.MayHaveMissedOutput || Count > 0);
         _channels.Clear();
         for (ForwardedCall? call = _oldest; call is not null; call = call.Next) call.Request.Clear();
-        (_oldest, _unsent, _newest, _partlySent, _pushes, Count, Bytes) = (null, null, null, null, null, 0, 0);
+        (_oldest, _unsent, _newest, _partlySent, Count, Bytes) = (null, null, null, null, 0, 0);
         _calls.Agenda.Cancel(this);
         _calls.Forget(this);
     }
@@ -185,8 +184,6 @@ public sealed class ClientCalls : Activity
         if (call.IsPartlyDelivered || (mayHaveRun && (call.Traits & CallTraits.Writes) != 0)) FailAsUnknown(call);
         else Refused(call, error);
     }
-
-    internal void Pushed(byte[] message) => (_pushes ??= new()).Enqueue(message);
 
     internal void Remove(Channel channel, string error)
     {
@@ -338,8 +335,6 @@ public sealed class ClientCalls : Activity
             _receiver.Failed(call.Tag, call.Fault, call.Error!);
             _calls.Return(call);
         }
-
-        while (_pushes is { Count: > 0 } && _oldest is not { IsPartlyDelivered: true }) _receiver.Pushed(_pushes.Dequeue());
     }
 
     private void DeliverReply(ForwardedCall call, ReadOnlySpan<byte> part)

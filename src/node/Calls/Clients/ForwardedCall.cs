@@ -26,9 +26,6 @@ public interface ICallReceiver
     /// <summary>A call has no reply, or no more of it. After <see cref="CallFault.Unknown"/> the client has to be closed.</summary>
     void Failed(object? tag, CallFault fault, string error);
 
-    /// <summary>Whole messages that the client's session at another node has got between its calls.</summary>
-    void Pushed(ReadOnlySpan<byte> message);
-
     /// <summary>The client's session at a node has ended, and with it what it has watched.</summary>
     void StateLost(ClusterNode node);
 }

@@ -40,7 +40,7 @@ internal sealed class Guest : Activity, ILinkCarrier
     private int _slot;
     private bool _isFed;
 
-    private long _assignedTo, _validTo = long.MaxValue;
+    private long _validTo = long.MaxValue;
     private bool _isRunning, _skips, _isLeaving, _isAbandoned, _wasWithdrawn, _isGone;
 
     public Guest(NodeState node, ServingModule serving, CallsModule calls, Inbound connection, int id, ClientName name)
@@ -169,7 +169,6 @@ internal sealed class Guest : Activity, ILinkCarrier
 
     private void BeginCall(Frame frame)
     {
-        AssignPushes();
         _node.Statistics.CallsReceived++;
         _slot = frame.Slot;
         bool isAsking = frame.Has(FrameFlags.Asking);
@@ -221,36 +220,30 @@ internal sealed class Guest : Activity, ILinkCarrier
     private void EndCall()
     {
         _skips |= _current.Kind == FrameKind.Refused;
-        _current.End = _assignedTo = _link.Output.Written;
+        _current.End = _link.Output.Written;
         _outcomes.Enqueue(_current);
         (_stage, _endedCount) = (Stage.Idle, unchecked(_endedCount + 1));
-    }
-
-    private void AssignPushes()
-    {
-        if (_link.Output.Written > _assignedTo) _outcomes.Enqueue(new Outcome(FrameKind.Push, End: _assignedTo = _link.Output.Written));
     }
 
     // A reply begins to leave only when all of it may, so that one which is withdrawn has not left in part.
     private void SendOutcomes()
     {
         if (_isGone || (_link.Output.IsCut && !_session.IsClosing)) return;
-        if (_stage == Stage.Idle && !_session.IsClosing) AssignPushes();
         int count = _outcomes.Count;
         while (_outcomes.TryPeek(out Outcome outcome))
         {
-            bool hasBytes = outcome.Kind is FrameKind.Reply or FrameKind.Push, isValid = outcome.End <= _validTo && !_link.Output.IsCut;
+            bool hasBytes = outcome.Kind == FrameKind.Reply, isValid = outcome.End <= _validTo && !_link.Output.IsCut;
             long length = outcome.End - _link.Output.Sent;
             if (isValid && length > _link.Output.Sendable) break;
             if (isValid && hasBytes && !_isLeaving)
             {
-                if (!TrySendBytes(outcome.Kind, length)) break;
+                if (!TrySendReply(length)) break;
             }
             else
             {
                 if (isValid && length > 0) _link.Output.Consume(length);
                 FrameKind kind = !hasBytes ? outcome.Kind : _wasWithdrawn ? FrameKind.Lost : FrameKind.Killed;
-                if (outcome.Kind != FrameKind.Push) _connection.WriteText(new Frame(kind, Id, outcome.Flags), outcome.Text ?? "");
+                _connection.WriteText(new Frame(kind, Id, outcome.Flags), outcome.Text ?? "");
             }
 
             _outcomes.Dequeue();
@@ -259,7 +252,7 @@ internal sealed class Guest : Activity, ILinkCarrier
         if (_outcomes.Count < count && (_requests.Length > 0 || _session.IsClosing)) _calls.Agenda.InNextIteration(this);
     }
 
-    private bool TrySendBytes(FrameKind kind, long length)
+    private bool TrySendReply(long length)
     {
         while (_roomBytes > 0)
         {
@@ -267,7 +260,7 @@ internal sealed class Guest : Activity, ILinkCarrier
             part = part[..(int)Math.Min(Math.Min(part.Length, length), Frame.MaxPayloadBytes)];
             length -= part.Length;
             _roomBytes -= part.Length;
-            _connection.Write(new Frame(kind, Id, length == 0 ? FrameFlags.None : FrameFlags.More), part);
+            _connection.Write(new Frame(FrameKind.Reply, Id, length == 0 ? FrameFlags.None : FrameFlags.More), part);
             _link.Output.Consume(part.Length);
             if (length == 0) return true;
         }

@@ -33,8 +33,10 @@ internal enum FrameKind : byte
     Cancel,
 
     Reply,
-    Push,
     Answer,
+
+    /// <summary>Bytes of a <see cref="NewsStream"/>.</summary>
+    Push,
 
     /// <summary>The answer will not cover these slots of the question.</summary>
     SlotsLeft,

@@ -145,7 +145,9 @@ internal sealed class Peers(NodeState node, ServingModule serving, ClusterModule
 
         bool isReplaced = peer.IsFailed || (connection.HadSlots && !peer.ServesSlots);
         if (connection.SilentMs <= LookEveryMs) connection.HadSlots |= peer.ServesSlots;
-        if (connection.SilentMs >= (isReplaced ? ReplacedPatienceMs : PatienceMs)) connection.Close("it does not answer");
+        // A node that is heard on the bus may be running a script, and then greets only when its clients get BUSY.
+        long scriptMs = connection.IsReady || peer.IsMissing ? 0 : Math.Min(node.Options.BusyReplyThresholdMs, calls.TimeoutMs);
+        if (connection.SilentMs >= (isReplaced ? ReplacedPatienceMs : PatienceMs + scriptMs)) connection.Close("it does not answer");
         if (IsMember(peer)) return;
         _outbound.Remove(peer);
         connection.Close("it has left the cluster");

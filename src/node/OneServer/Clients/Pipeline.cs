@@ -254,12 +254,6 @@ internal sealed class Pipeline(OneServerModule port, ServingModule serving, Sess
         CallHasEnded();
     }
 
-    void ICallReceiver.Pushed(ReadOnlySpan<byte> message)
-    {
-        _link.Output.Write(message);
-        Send();
-    }
-
     void ICallReceiver.StateLost(ClusterNode node)
     {
         _hosts?.Remove(node);
@@ -310,7 +304,7 @@ internal sealed class Pipeline(OneServerModule port, ServingModule serving, Sess
         void SendEach() => reads.ForEach(read => Calls.Send(read.Slot, port.Encode(read.Arguments), CallTraits.None));
     }
 
-    private void GoOn()
+    public void GoOn()
     {
         if (!_isWaiting || _isAlone) return;
         _isWaiting = false;

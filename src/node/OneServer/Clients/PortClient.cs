@@ -56,6 +56,8 @@ internal sealed class PortClient : IPortClient
 
     private PortVerdict Route(CommandRow row, Way way, in Arguments call, int slot)
     {
+        bool mayListen = way is Way.Here or Way.Channels || _session.Tracking is not null;
+        if (mayListen && !_port.Everywhere.Admits(Line, row, call)) return Line.Hold();
         bool hasKeys = Ways.LeadsToKeys(way) && slot != Ways.NoSlot;
         string? refusal = RefusalOf(row, way, call, slot);
         bool isPlain = hasKeys && refusal is null && !Blocks(row, call);
