@@ -76,10 +76,11 @@ public sealed class ConversionTests
         string[] failing =
         [
             $"{Get} 2 a b a", $"{Get} 1 a b", $"{Get} 0 a", "EVAL redis.call('keys','*') 1 a", "SORT l BY w* GET v*", "SORT_RO l GET v*",
-            "SWAPDB 4 5", "MULTI; SET a 1; RENAME a b; EXEC", "MULTI; GET a; DBSIZE; GET b; EXEC",
+            "MULTI; SET a 1; RENAME a b; EXEC", "MULTI; GET a; DBSIZE; GET b; EXEC",
         ];
         string[] working =
         [
+            "SWAPDB 4 5",
             $"{Get} 1 a {{a}}b", "SORT l BY nosort GET # STORE m", "SORT l BY {l}*", "MSET a 1 b 2", "MULTI; RENAME a b; SET a 1; EXEC",
             "MULTI; SET a 1; RENAME a {a}b; EXEC", "MULTI; GET a; DBSIZE; EXEC",
         ];
@@ -102,11 +103,11 @@ public sealed class ConversionTests
         Assert.Equal("*0\r\n", scene.Ask(scene[0], "CLUSTER SINGLE-SHARD CHECK"));
         scene.Ask(ShardScene.Sentinel(scene[1]), "SENTINEL GET-MASTER-ADDR-BY-NAME mymaster");
         scene.Ask(scene[2], "SORT_RO l BY w*");
-        scene.Ask(scene[0], "SWAPDB 1 2");
+        scene.Ask(scene[0], "SORT l BY w*");
         scene.Net.Run(3000);
         Assert.StartsWith("*4\r\n", scene.Ask(scene[0], "CLUSTER SINGLE-SHARD CHECK"), StringComparison.Ordinal);
         string refusal = scene.Ask(scene[0], Convert);
-        Assert.All(["such as the command swapdb", "7002 for the primary", "7003 would fail", "on the ordinary port", "add FORCE"],
+        Assert.All(["such as the command sort", "7002 for the primary", "7003 would fail", "on the ordinary port", "add FORCE"],
             part => Assert.Contains(part, refusal, StringComparison.Ordinal));
         Assert.Equal(Ok, scene.Ask(scene[0], Convert + " FORCE"));
     }

@@ -66,7 +66,7 @@ public sealed class SessionTable(NodeState node, ServingModule serving)
         {
             if (session.IsGuest) continue;
             if ((session.Flags & SessionFlags.Replica) == 0) clients++;
-            if ((session.Flags & SessionFlags.Blocked) != 0) blocked++;
+            if ((session.Flags & SessionFlags.Blocked) != 0 && session.Port is not { IsAnswering: true }) blocked++;
             if ((session.Flags & SessionFlags.PubSub) != 0) subscribed++;
             if (session.Watched.Count > 0) watching++;
         }
