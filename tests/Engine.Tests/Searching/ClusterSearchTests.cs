@@ -117,7 +117,7 @@ public sealed class ClusterSearchTests
     {
         Start(change: static options => (options.ClusterRequireFullCoverage, options.ClusterCallTimeoutMs) = (false, 1000));
         _cluster[2].Kill();
-        foreach (string line in (string[])[Count, Count + " TIMEOUT 50", "FT.CREATE j SCHEMA t TEXT"])
+        foreach (string line in (string[])[Count, Count + " TIMEOUT 0", Count + " TIMEOUT 50", "FT.CREATE j SCHEMA t TEXT"])
             Assert.Matches("^-.*7003", Ask(0, line));
         Ask(0, "CONFIG SET search-partial-results yes");
         NetClient client = _cluster[0].Connect();

@@ -62,6 +62,7 @@ internal sealed class ShardQueries
         {
             Client = client,
             IsRepeatable = true,
+            GivesUpEarly = true,
             TimeoutMs = leftMs == 0 ? int.MaxValue : leftMs + GraceMs,
         };
         OpenQuestion open = mayLackSlots && LivingSlots() is { Count: > 0 } slots
