@@ -14,7 +14,7 @@ public enum CallFault
     /// <summary>It may have run.</summary>
     Unknown,
 
-    /// <summary>Another attempt would fail too: its handler has failed it, or the node does not know its user, its topic or calls.</summary>
+    /// <summary>Another attempt would fail too: its handler has failed it, or the node lacks its user, its topic or calls.</summary>
     Error,
 }
 

@@ -225,6 +225,16 @@ public sealed class ClientCallTests
         Assert.Equal("$-1\r\n", client.Run("GET a"));
     }
 
+    [Fact]
+    public void With_a_secret_of_the_bus_the_token_alone_is_refused_also_while_the_secret_changes()
+    {
+        var cluster = new ShardedCluster(change: static options =>
+            (options.ClusterBusSecret, options.ClusterBusAcceptedSecret) = options.Port == 7003 ? ("new", "old") : ("old", "new"));
+        Assert.Equal(Ok + Ok, new Caller(cluster).Run("SET a 1", "SET c 1"));
+        string greeting = $"CLUSTER CALLS {NetScene.Id(cluster[0])} {NetScene.Id(cluster[2])} {cluster[0].Node.Calls!.Myself.CallToken}";
+        Assert.StartsWith("-TRYAGAIN", cluster.Ask(cluster[2], greeting), StringComparison.Ordinal);
+    }
+
     /// <summary>A client of the first node, whose commands go to the slot of their first argument.</summary>
     private sealed class Caller : ICallReceiver
     {

@@ -115,14 +115,16 @@ public sealed class PortEventTests
             _cluster.Net.Run(150);
             for (var reader = new RespReader(Encoding.Latin1.GetBytes(Heard(client))); !reader.IsAtEnd;)
             {
-                string[] lines = Encoding.Latin1.GetString(reader.Skip()).Split("\r\n").Where(static line => line is not ['$', ..]).ToArray();
+                string[] lines = Encoding.Latin1.GetString(reader.Skip()).Split("\r\n")
+                    .Where(static line => line is not ['$', ..]).ToArray();
                 if (lines[0] == "*2") (cache[keys[0]], cache[keys[1]]) = (lines[1], lines[2]);
                 else if (lines[2] == "_") cache.Clear();
                 else cache.Remove(lines[3][0]);
             }
 
             writer.Read();
-            foreach ((char key, string value) in cache) Assert.EndsWith(value == "_" ? "-1\r\n" : $"\n{value}\r\n", Ask(writer, $"GET {key}"));
+            foreach ((char key, string value) in cache)
+                Assert.EndsWith(value == "_" ? "-1\r\n" : $"\n{value}\r\n", Ask(writer, $"GET {key}"));
             checkedCount += cache.Count;
         }
 

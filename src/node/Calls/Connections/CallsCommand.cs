@@ -1,7 +1,9 @@
+using System;
 using System.Security.Cryptography;
 using System.Text;
 using Hexad.Commands;
 using Hexad.Core;
+using Hexad.Options;
 using Hexad.Serving;
 using Hexad.Wire.Resp;
 
@@ -26,7 +28,7 @@ public static class CallsCommand
             call.Reply.Error("ERR CLUSTER CALLS must be the first command of a connection"u8);
         }
         else if (!NodeId.TryParse(call[2], out NodeId from) || calls.Find(from) is not { IsMyself: false, CallToken: { } token } peer
-            || !CryptographicOperations.FixedTimeEquals(call[4], Encoding.Latin1.GetBytes(token)))
+            || !IsProof(call[4], token, serving.State.Options))
         {
             call.Reply.Error("TRYAGAIN No node has announced this token on the cluster bus"u8);
         }
@@ -42,4 +44,15 @@ public static class CallsCommand
             calls.Accept(peer, link);
         }
     }
+
+    /// <summary>The bus may be signed and not encrypted. Reading a token there is then of no use without the secret.</summary>
+    internal static string ProofOf(string token, string? secret) => secret is null or "" or "none" ? token
+        : Convert.ToHexStringLower(Hmac.Of(LosslessUtf8.GetBytes(secret), Encoding.Latin1.GetBytes("calls" + token)));
+
+    private static bool IsProof(ReadOnlySpan<byte> given, string token, NodeOptions options) =>
+        Matches(given, ProofOf(token, options.ClusterBusSecret))
+        || (options.ClusterBusAcceptedSecret is { Length: > 0 } accepted && Matches(given, ProofOf(token, accepted)));
+
+    private static bool Matches(ReadOnlySpan<byte> given, string proof) =>
+        CryptographicOperations.FixedTimeEquals(given, Encoding.Latin1.GetBytes(proof));
 }

@@ -57,7 +57,8 @@ internal sealed class Outbound(NodeState node, ServingModule serving, CallsModul
 
     public override void Opened(Link link)
     {
-        if (!IsClosed) PeerCommand.Send(Serving, link, "CLUSTER", "CALLS", $"{calls.Myself.Id}", $"{Peer.Id}", calls.Myself.CallToken!);
+        string proof = CallsCommand.ProofOf(calls.Myself.CallToken!, Node.Options.ClusterBusSecret);
+        if (!IsClosed) PeerCommand.Send(Serving, link, "CLUSTER", "CALLS", $"{calls.Myself.Id}", $"{Peer.Id}", proof);
     }
 
     public override void Received(Link link, ReadOnlySpan<byte> bytes)

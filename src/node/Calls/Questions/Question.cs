@@ -52,7 +52,8 @@ internal sealed record QuestionText(string Topic, ClientName Client, ClientSetti
             || !TryField(ref bytes, out ReadOnlySpan<byte> bits) || bits.Length is not (0 or SlotSet.Bytes)
             || !TryField(ref bytes, out ReadOnlySpan<byte> body))
             return null;
-        return new QuestionText(Encoding.Latin1.GetString(topic), client, settings, bits.IsEmpty ? null : SlotSets.Of(bits), body.ToArray());
+        SlotSet? slots = bits.IsEmpty ? null : SlotSets.Of(bits);
+        return new QuestionText(Encoding.Latin1.GetString(topic), client, settings, slots, body.ToArray());
     }
 
     public byte[] ToBytes()

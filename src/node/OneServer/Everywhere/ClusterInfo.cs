@@ -27,7 +27,8 @@ internal sealed class ClusterInfo(ErrandRunner runner)
     ];
 
     // Set if they are on any primary.
-    private static readonly HashSet<string> states = ["loading", "rdb_bgsave_in_progress", "aof_rewrite_in_progress", "aof_rewrite_scheduled"];
+    private static readonly HashSet<string> states =
+        ["loading", "rdb_bgsave_in_progress", "aof_rewrite_in_progress", "aof_rewrite_scheduled"];
 
     public void Info(Errand errand) => runner.Calls.AskNode(runner.Calls.Myself, errand.For(ErrandRunner.OnNode, isRepeatable: true), own =>
     {

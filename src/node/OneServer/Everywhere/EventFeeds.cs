@@ -40,7 +40,7 @@ internal sealed class EventFeeds(NodeState node, ServingModule serving, CallsMod
     /// <summary>Whether a call asks for events of other nodes.</summary>
     public static bool Concerns(CommandRow row, in Arguments call) => Widened(Interest.None, row, call).Kinds != EventKinds.None;
 
-    /// <summary>Prepares for a call. False if it has to wait, so that it misses no event after its reply: then the action follows.</summary>
+    /// <summary>Prepares for a call. False if it has to wait, so that it misses no event: then the action follows.</summary>
     public bool IsReadyFor(CommandRow row, in Arguments call, Action whenReady)
     {
         _narrowAt = node.Now.Monotonic + NarrowEveryMs;
