@@ -20,6 +20,7 @@ public sealed partial class DocumentationTests : PageScene
     [InlineData("docs/monitoring.md")]
     [InlineData("docs/persistence.md")]
     [InlineData("docs/caching.md", "invalidate")]
+    [InlineData("docs/aggregation.md")]
     [InlineData("docs/scripts.md")]
     [InlineData("docs/search.md")]
     [InlineData("docs/vector-sets.md")]

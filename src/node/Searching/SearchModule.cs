@@ -3,6 +3,7 @@
 //   Definitions   the catalog, its changes, and how the shards of a cluster agree on it
 //   Indexing      an index for each definition, in step with the keys
 //   Queries       a query on one shard, and its coordination over all
+//   Aggregating   FT.AGGREGATE, FT.HYBRID and their cursors
 //   Dumps         definitions and images of indexes in snapshots
 using System;
 using System.Linq;
@@ -34,6 +35,7 @@ public sealed class SearchModule : IModule, IMemoryUser, IDisposable
         Jobs = new SlicedJobs(node, serving);
         Indexes = new LiveIndexes(node, serving, Jobs, Settings);
         Definitions = new NodeCatalog(node, serving, Indexes);
+        Cursors = new Cursors(node, _calls);
         Figures = new SearchFigures(node, Indexes);
         Stored = new StoredIndexes(node, Definitions, Indexes);
         if (_calls is not null) (Cluster, Shards) = (new ClusterCatalog(this, _calls), new ShardQueries(this, _calls));
@@ -55,6 +57,7 @@ public sealed class SearchModule : IModule, IMemoryUser, IDisposable
     internal NodeSettings Settings { get; }
     internal SlicedJobs Jobs { get; }
     internal LiveIndexes Indexes { get; }
+    internal Cursors Cursors { get; }
     internal NodeCatalog Definitions { get; }
 
     /// <summary>Null outside a sharded cluster, like <see cref="Shards"/>.</summary>
@@ -71,6 +74,7 @@ public sealed class SearchModule : IModule, IMemoryUser, IDisposable
     public void Tick()
     {
         Indexes.Refresh();
+        Cursors.Tick();
         Jobs.Tick();
         if (Definitions.IsEmpty || Node.Now.Monotonic < _nextTick) return;
         _nextTick = Node.Now.Monotonic + TickMs;

@@ -12,7 +12,8 @@ public sealed class AggregateRequest : PipelineRequest
         (Sources, _plan, Cursor) = ([new(query, plan.Stages[0], scores)], plan, cursor);
 
     /// <summary>The arguments begin with the query.</summary>
-    public static string? Parse(IndexDefinition definition, QueryOptions options, IReadOnlyList<byte[]> arguments, out PipelineRequest? request)
+    public static string? Parse(
+        IndexDefinition definition, QueryOptions options, IReadOnlyList<byte[]> arguments, out PipelineRequest? request)
     {
         request = null;
         var cursor = new ArgumentCursor(arguments);

@@ -15,6 +15,7 @@ public sealed class AggregateRun(PipelineRequest request, SearchIndex index, Sea
     private (Matches Matches, DocumentRow Row, Collector Collector)? _scan;
     private IEnumerator<Value[]>? _unpacked;
     private int _source, _position;
+    private long _version;
     private bool _isStopped;
 
     public string? Error => account.Error;
@@ -53,6 +54,10 @@ public sealed class AggregateRun(PipelineRequest request, SearchIndex index, Sea
         if (index.IsDropped) account.Fail("ERR the index was dropped during the query");
         if (Error is not null) return false;
         (Matches matches, DocumentRow row, Collector collector) = _scan ??= Begin(source);
+        if (!index.HideExpired(ref budget)) return false;
+        // Steps can be costly, so a slice may end within a batch, whose other documents may have stopped matching since.
+        if (_version != index.Version && _position < matches.Documents.Length) matches.Repeat(matches.Documents[_position]);
+        _version = index.Version;
         while (!_isStopped)
         {
             if (!PassBatch(matches.Documents, source.Stage, row, collector, ref budget)) return false;
@@ -77,15 +82,13 @@ public sealed class AggregateRun(PipelineRequest request, SearchIndex index, Sea
         return (matches, row, source.Stage.NewCollector(account));
     }
 
-    // Steps can be costly, so a slice may end within a batch. Its documents keep their numbers, but may be deleted meanwhile.
     private bool PassBatch(ReadOnlySpan<int> documents, Stage stage, DocumentRow row, Collector collector, ref SliceBudget budget)
     {
-        bool isResumed = _position > 0;
         while (_position < documents.Length)
         {
             int document = documents[_position];
             row.MoveTo(document, _position++);
-            if (!isResumed || index.Documents.IsLive(document)) stage.Pass(row, collector);
+            stage.Pass(row, collector);
             int units = row.ExtraUnits + (_position % RowsPerUnit == 1 ? 1 : 0);
             if (Error is not null || (units > 0 && !budget.Spend(units))) return false;
         }

@@ -4,7 +4,7 @@ using Hexad.Core;
 
 namespace Hexad.Search.Aggregation;
 
-/// <summary>The FILTER of FT.CREATE. A document for which the expression fails, as for a missing field, is not indexed.</summary>
+/// <summary>The FILTER of FT.CREATE. A document for which the expression fails is not indexed.</summary>
 public sealed class DocumentFilter
 {
     private readonly List<Column> _columns = [];
@@ -20,7 +20,8 @@ public sealed class DocumentFilter
             var column = new Column(name == PlanBuilder.KeyName ? ColumnKind.Key : kind, field?.Path ?? name);
             if (!_columns.Contains(column)) _columns.Add(column);
             return _columns.IndexOf(column);
-        });
+        })
+        { AllowsMissing = true };
         _expression = parser.Parse();
         error = parser.Error;
     }

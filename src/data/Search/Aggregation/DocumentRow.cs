@@ -19,10 +19,12 @@ internal sealed class DocumentRow(Account account, Column[] columns, SearchIndex
     private bool IsOpen => _isOpen ??= index.Reader.Open(index.Documents.KeyOf(_document));
 
     /// <summary>The first value at a path of the open document.</summary>
-    public static Value ContentOf(DocumentReader reader, string path) =>
-        reader.Values(path) is { Count: > 0 } values
-            ? !values.IsJson ? Value.Of(values.Text(0).ToArray()) : values.Json(0).IsNumber ? values.Json(0).Real : Value.Of(reader.Load(path, 1))
-            : Value.Missing;
+    public static Value ContentOf(DocumentReader reader, string path) => reader.Values(path) switch
+    {
+        { Count: 0 } => Value.Missing,
+        { IsJson: false } field => Value.Of(field.Text(0).ToArray()),
+        var found => found.Json(0).IsNumber ? found.Json(0).Real : Value.Of(reader.Load(path, dialect: 1)),
+    };
 
     /// <summary>Turns to a document and its position in the batch of matches.</summary>
     public void MoveTo(int document, int position)
@@ -37,7 +39,8 @@ internal sealed class DocumentRow(Account account, Column[] columns, SearchIndex
         return source.Kind switch
         {
             ColumnKind.Number => Known(index.NumberOf(source.Position, _document)),
-            ColumnKind.SortText => index.TryGetSortText(source.Position, _document, out ReadOnlySpan<byte> text) ? Shared(text) : Value.Missing,
+            ColumnKind.SortText =>
+                index.TryGetSortText(source.Position, _document, out ReadOnlySpan<byte> text) ? Shared(text) : Value.Missing,
             ColumnKind.Key => Value.Of(index.Documents.KeyOf(_document).ToArray()),
             ColumnKind.Score => matches.Scores[_position],
             ColumnKind.Distance => Known(matches.DistanceOf(source.Position, _document)),

@@ -86,14 +86,24 @@ internal sealed class HybridClauses(IndexDefinition definition, QueryOptions opt
         if (_vector is [(byte)'$', .. var name] && !options.Parameters.TryGetValue(LosslessUtf8.GetString(name), out _vector!))
             cursor.Fail($"No such parameter `{ArgumentCursor.Shown(name)}`");
         if (cursor.Error is not null) return default;
-        string field = string.Concat(_field.Select(static letter => letter > '~' || Tokenizer.IsLetter((byte)letter) ? $"{letter}" : $"\\{letter}"));
+        UnweighTags(text!.Root);
+        string field =
+            string.Concat(_field.Select(static letter => letter > '~' || Tokenizer.IsLetter((byte)letter) ? $"{letter}" : $"\\{letter}"));
         string attributes = string.Concat(_attributes.Select(pair => $"; ${pair.Key}: {Parameter(pair.Key, pair.Value)}"));
         string? condition = filter!.Root is AllNode ? null : $"({LosslessUtf8.GetString(_filter)})";
         string tail = $"{Parameter("vector", _vector)}]=>{{$YIELD_DISTANCE_AS: {Own}distance{attributes}}}";
         string query = _radius is null
-            ? $"{condition ?? "*"}=>[KNN {Nearest} @{field} {tail}" : $"@{field}:[VECTOR_RANGE {Parameter("radius", _radius)} {tail} {condition}";
+            ? $"{condition ?? "*"}=>[KNN {Nearest} @{field} {tail}"
+            : $"@{field}:[VECTOR_RANGE {Parameter("radius", _radius)} {tail} {condition}";
         cursor.Fail(Query.Parse(definition, LosslessUtf8.GetBytes(query), options, out Query? vector));
         return (text, vector);
+    }
+
+    // As Redis: here tags only filter, while in FT.SEARCH they add to the score.
+    private static void UnweighTags(QueryNode node)
+    {
+        if (node is TagNode) node.Weight = 0;
+        foreach (QueryNode child in node.Children) UnweighTags(child);
     }
 
     private static bool HasVectors(QueryNode node) => node is VectorNode || node.Children.Any(HasVectors);
@@ -146,5 +156,6 @@ internal sealed class HybridClauses(IndexDefinition definition, QueryOptions opt
     }
 
     private ArgumentCursor? Counted(string clause) =>
-        cursor.HasMore && NumberText.TryInt64(cursor.Arguments[cursor.At], out _) ? new(cursor.Counted(clause, SearchLimits.ListItems)) : null;
+        cursor.HasMore && NumberText.TryInt64(cursor.Arguments[cursor.At], out _)
+            ? new(cursor.Counted(clause, SearchLimits.ListItems)) : null;
 }

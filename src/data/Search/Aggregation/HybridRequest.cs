@@ -21,7 +21,8 @@ public sealed class HybridRequest : PipelineRequest
     private HybridRequest(HybridClauses clauses, Query text, Query vector, StepParser steps, PlanBuilder plan)
     {
         (_clauses, Cursor) = (clauses, steps.Cursor);
-        int Yielded(string? name) => name is null ? plan.Add(new(ColumnKind.Computed)) : plan.Name(name, plan.Add(new(ColumnKind.Computed)));
+        int Yielded(string? name) =>
+            name is null ? plan.Add(new(ColumnKind.Computed)) : plan.Name(name, plan.Add(new(ColumnKind.Computed)));
         _key = plan.Name(PlanBuilder.KeyName, plan.Add(new(ColumnKind.Key)), isShown: !steps.Loads);
         _fused = plan.Name(PlanBuilder.ScoreName, Yielded(clauses.FusedName), isShown: !steps.Loads && clauses.FusedName is null);
         (_textScore, _similarity) = (Yielded(clauses.TextName), Yielded(clauses.VectorName));
@@ -41,7 +42,8 @@ public sealed class HybridRequest : PipelineRequest
     }
 
     /// <summary>The arguments begin with SEARCH.</summary>
-    public static string? Parse(IndexDefinition definition, QueryOptions options, IReadOnlyList<byte[]> arguments, out PipelineRequest? request)
+    public static string? Parse(
+        IndexDefinition definition, QueryOptions options, IReadOnlyList<byte[]> arguments, out PipelineRequest? request)
     {
         request = null;
         options.Dialect = Math.Max(2, options.Dialect);
@@ -84,8 +86,10 @@ public sealed class HybridRequest : PipelineRequest
             {
                 yield return null;
                 if (row is null) continue;
-                double share = _clauses.Weights is { } weights ? weights[source] * row[_fused].Number : 1 / (_clauses.Constant + row[Row.Place].Number);
-                if (documents.TryGetValue(row[_key], out Value[]? other)) (row[_textScore], share) = (other[_textScore], share + other[_fused].Number);
+                double share = _clauses.Weights is { } weights
+                    ? weights[source] * row[_fused].Number : 1 / (_clauses.Constant + row[Row.Place].Number);
+                if (documents.TryGetValue(row[_key], out Value[]? other))
+                    (row[_textScore], share) = (other[_textScore], share + other[_fused].Number);
                 row[_fused] = share;
                 row[Row.Place] = Value.ListOf(-share, row[_key].Number, row[_key]);
                 documents[row[_key]] = row;

@@ -80,7 +80,8 @@ internal sealed class PlanBuilder(IndexDefinition definition, QueryOptions optio
 
     public void Arrange(Arrangement step)
     {
-        SortKey[] keys = [.. step.Keys.Select(key => new SortKey(Require(key.Name, "Property `", "` not loaded nor in schema"), key.IsDescending))];
+        SortKey[] keys =
+            [.. step.Keys.Select(key => new SortKey(Require(key.Name, "Property `", "` not loaded nor in schema"), key.IsDescending))];
         // As Redis: documents that tie follow the direction of the last key.
         var place = new SortKey(Row.Place, _stages.Count == 0 && keys is [.., { IsDescending: true }]);
         int end = int.CreateSaturating((long)step.Offset + (step.Count ?? DefaultSortedRows));
@@ -112,7 +113,8 @@ internal sealed class PlanBuilder(IndexDefinition definition, QueryOptions optio
 
     public Plan Build()
     {
-        if (!_isCounted || _steps.Count > 0) End(new SortStage(Columns, [.. _steps], [new(Row.Place)], 0, int.MaxValue) { Counts = !_isCounted });
+        if (!_isCounted || _steps.Count > 0)
+            End(new SortStage(Columns, [.. _steps], [new(Row.Place)], 0, int.MaxValue) { Counts = !_isCounted });
         List<Output> outputs = [.. _shown.Select(static pair => new Output(LosslessUtf8.GetBytes(pair.Key), pair.Value))];
         if (_allContent >= 0) outputs.Add(new(null, _allContent));
         return new(_stages, outputs);
@@ -162,14 +164,15 @@ internal sealed class PlanBuilder(IndexDefinition definition, QueryOptions optio
         var arguments = new ArgumentCursor(call.Arguments);
         string function = ArgumentCursor.Shown(call.Function).ToUpperInvariant();
         int Property() => arguments.Text(function) is var name && arguments.Error is null
-            ? Require(StepParser.PropertyOf(name), "Property `", "` not present in document or pipeline") : -1;
+            ? Require(StepParser.PropertyOf(name), "Property is not present in document or pipeline: `", "`") : -1;
         int column = function == "COUNT" ? -1 : Property();
         double fraction = function == "QUANTILE" ? arguments.Real(function) : 0;
         // The resolution of an estimate, which the exact result meets.
         if (function == "QUANTILE" && arguments.HasMore) arguments.Integer(function, 1, int.MaxValue);
         if (fraction is < 0 or > 1) arguments.Fail("Percentage must be between 0.0 and 1.0");
         int size = function == "RANDOM_SAMPLE" ? (int)arguments.Integer(function, 0, AggregateLimits.SampleItems) : 0;
-        SortKey? by = function == "FIRST_VALUE" && arguments.Accept("BY") ? new(Property(), !arguments.Accept("ASC") && arguments.Accept("DESC")) : null;
+        SortKey? by = function == "FIRST_VALUE" && arguments.Accept("BY")
+            ? new(Property(), !arguments.Accept("ASC") && arguments.Accept("DESC")) : null;
         Func<Account, Reducer>? create = function switch
         {
             "COUNT" => static _ => new Count(),

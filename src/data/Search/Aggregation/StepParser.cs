@@ -20,7 +20,7 @@ internal sealed record ReducerCall(string Function, List<byte[]> Arguments, stri
 /// <summary>WITHCURSOR. Without MAXIDLE, the option of the node applies.</summary>
 public sealed record CursorOptions(int Count, int MaxIdleMs);
 
-/// <summary>Reads the steps. Their names are resolved afterwards, since the query, which yields some, needs arguments behind them.</summary>
+/// <summary>Reads the steps. Their names are resolved afterwards, since the query yields some, and needs later arguments.</summary>
 internal sealed class StepParser(ArgumentCursor cursor)
 {
     private const int DefaultCursorRows = 1000;

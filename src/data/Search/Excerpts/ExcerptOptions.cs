@@ -10,7 +10,7 @@ internal sealed record Tags(byte[] Open, byte[] Close);
 /// <summary>How many fragments of about how many words stand for a text.</summary>
 internal sealed record Summary(int Fragments, int Words, byte[] Separator);
 
-/// <summary>HIGHLIGHT and SUMMARIZE. Each may occur several times, for different fields; without FIELDS it is for all TEXT fields.</summary>
+/// <summary>HIGHLIGHT and SUMMARIZE. Each may be repeated for different fields; without FIELDS it is for all TEXT fields.</summary>
 public sealed class ExcerptOptions
 {
     private const int MaxMarkBytes = 256;
@@ -48,7 +48,8 @@ public sealed class ExcerptOptions
         bool isSummary = cursor.Accept("SUMMARIZE");
         if (!isSummary && !cursor.Accept("HIGHLIGHT")) return false;
         List<string> fields = cursor.Accept("FIELDS") ? cursor.CountedTexts("FIELDS") : [];
-        Tags tags = !isSummary && cursor.Accept("TAGS") ? new(Mark(cursor, "TAGS"), Mark(cursor, "TAGS")) : new([.. "<b>"u8], [.. "</b>"u8]);
+        Tags tags = !isSummary && cursor.Accept("TAGS")
+            ? new(Mark(cursor, "TAGS"), Mark(cursor, "TAGS")) : new([.. "<b>"u8], [.. "</b>"u8]);
         var summary = new Summary(3, 20, [.. "... "u8]);
         while (isSummary)
         {

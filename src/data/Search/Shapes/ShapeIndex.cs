@@ -22,7 +22,8 @@ internal sealed class ShapeIndex(SearchIndex index, int position, FieldDefinitio
         return reader.Read(checks: true) is null ? $"Error indexing geoshape: {reader.Error}" : null;
     }
 
-    public override void Add(int document, FieldValues values) => _boxes.Reach(document) = ShapeOf(values) is { } shape ? Box.Of(shape) : default;
+    public override void Add(int document, FieldValues values) =>
+        _boxes.Reach(document) = ShapeOf(values) is { } shape ? Box.Of(shape) : default;
 
     public override void Remove(int document) => _boxes[document] = default;
 
@@ -36,7 +37,8 @@ internal sealed class ShapeIndex(SearchIndex index, int position, FieldDefinitio
 
     private Geometry? ShapeOf(int document) => ShapeOf(index.ValuesOf(document, position));
 
-    private Geometry? ShapeOf(FieldValues values) => values.ItemCount == 1 ? new ShapeReader(values.ItemText(0), _isFlat).Read(checks: false) : null;
+    private Geometry? ShapeOf(FieldValues values) =>
+        values.ItemCount == 1 ? new ShapeReader(values.ItemText(0), _isFlat).Read(checks: false) : null;
 
     /// <summary>Rounded outwards, so even that of a point has a width.</summary>
     private readonly record struct Box(float West, float South, float East, float North)

@@ -80,7 +80,8 @@ internal ref struct ShapeReader(ReadOnlySpan<byte> text, bool isFlat, double shi
     private void AddEdge(List<Coordinate> points, Coordinate to, int halvings)
     {
         Coordinate from = points[^1];
-        bool mayBend = !isFlat && Error is null && halvings < MaxHalvings && from.X != to.X && Math.Min(Math.Abs(from.Y), Math.Abs(to.Y)) < 90;
+        bool mayBend =
+            !isFlat && Error is null && halvings < MaxHalvings && from.X != to.X && Math.Min(Math.Abs(from.Y), Math.Abs(to.Y)) < 90;
         if (mayBend && Middle(from, to) is var middle
             && (from.Distance(to) > MaxStraightDegrees || new LineSegment(from, to).Distance(middle) > ToleranceDegrees))
         {

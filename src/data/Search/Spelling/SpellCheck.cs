@@ -31,7 +31,8 @@ public sealed class SpellCheck
 
     /// <summary>The arguments begin with the query. A dictionary must not change while the check runs.</summary>
     public string? Parse(
-        IndexDefinition definition, SearchSettings settings, IReadOnlyList<byte[]> arguments, Func<string, IEnumerable<string>?> dictionaryOf)
+        IndexDefinition definition, SearchSettings settings, IReadOnlyList<byte[]> arguments,
+        Func<string, IEnumerable<string>?> dictionaryOf)
     {
         var cursor = new ArgumentCursor(arguments);
         var options = new QueryOptions(settings) { IsVerbatim = true };
@@ -40,7 +41,8 @@ public sealed class SpellCheck
         {
             if (cursor.Accept("TERMS")) TakeDictionary(cursor, dictionaryOf);
             else if (cursor.Accept("DISTANCE")) Distance = (int)cursor.Integer("DISTANCE", 1, MaxDistance);
-            else if (!cursor.Sees("DIALECT") || !options.TryTake(cursor)) cursor.Fail($"Unknown argument `{ArgumentCursor.Shown(cursor.Bytes(""))}`");
+            else if (!cursor.Sees("DIALECT") || !options.TryTake(cursor))
+                cursor.Fail($"Unknown argument `{ArgumentCursor.Shown(cursor.Bytes(""))}`");
         }
 
         if (cursor.Error is not null) return cursor.Error;
@@ -86,7 +88,8 @@ public sealed class SpellCheck
             if (!reply.Resp3) reply.Raw("*3\r\n+TERM\r\n"u8);
             reply.Bulk(Words[word]);
             reply.Array(_corrections[word].Count);
-            foreach ((byte[] text, long count) in _corrections[word].OrderBy(static c => -c.Value).ThenBy(static c => c.Key, ByteStrings.Comparer))
+            foreach ((byte[] text, long count) in _corrections[word].OrderBy(static c => -c.Value)
+                .ThenBy(static c => c.Key, ByteStrings.Comparer))
             {
                 reply.Map(1);
                 if (reply.Resp3) reply.Bulk(text);

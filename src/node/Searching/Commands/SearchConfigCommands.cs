@@ -15,6 +15,7 @@ public static class SearchConfigCommands
 
     private static (string Name, string Option)[] Names =>
     [
+        ("CURSOR_MAX_IDLE", "search-cursor-max-idle"), ("INDEX_CURSOR_LIMIT", "search-index-cursor-limit"),
         ("DEFAULT_DIALECT", "search-default-dialect"), ("MAXEXPANSIONS", "search-max-prefix-expansions"),
         ("MAXPREFIXEXPANSIONS", "search-max-prefix-expansions"), ("MAXSEARCHRESULTS", "search-max-search-results"),
         ("MINPREFIX", "search-min-prefix"), ("MINSTEMLEN", "search-min-stem-len"), ("ON_TIMEOUT", "search-on-timeout"),

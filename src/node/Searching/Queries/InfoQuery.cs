@@ -28,6 +28,7 @@ internal sealed class InfoQuery : IndexQuery
         LiveIndex live = shard.Live;
         var figures = IndexFigures.Of(shard.Index, shard.Scope);
         (figures.IsIndexing, figures.PercentIndexed, figures.Uses) = (!live.IsComplete, live.Progress, live.QueryCount);
+        figures.Cursors = _context!.Module.Cursors.CountOf(live.Entry.Name);
         long idleMs = live.WasUsed ? 0 : _context!.Module.Node.Now.Monotonic - live.UsedAt;
         return new FinishedRun(new TaggedWriter().Number(idleMs).Bytes(figures.ToBytes()).ToArray());
     }

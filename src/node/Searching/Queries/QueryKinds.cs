@@ -6,6 +6,9 @@ internal static class QueryKinds
     public static IndexQuery? Create(string command) => command switch
     {
         "ft.search" => new SearchQuery(),
+        "ft.aggregate" => new AggregateQuery(isHybrid: false),
+        "ft.hybrid" => new AggregateQuery(isHybrid: true),
+        "ft.spellcheck" => new SpellQuery(),
         "ft.info" => new InfoQuery(),
         "ft.tagvals" => new TagValuesQuery(),
         "ft.profile" => new ProfileQuery(),

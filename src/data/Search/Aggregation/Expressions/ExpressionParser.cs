@@ -23,6 +23,9 @@ internal sealed class ExpressionParser(byte[] text, Func<string, int> columnOf, 
 
     public string? Error { get; private set; }
 
+    /// <summary>Whether a missing property makes comparisons false, instead of being an error.</summary>
+    public bool AllowsMissing { get; init; }
+
     private char Next => _at < text.Length ? (char)text[_at] : '\0';
 
     public Expression Parse()
@@ -71,7 +74,9 @@ internal sealed class ExpressionParser(byte[] text, Func<string, int> columnOf, 
     private Expression Property(string name)
     {
         int column = ColumnOf(name);
-        string error = $"Could not find the value for a parameter name, consider using EXISTS if applicable for {ArgumentCursor.Shown(name)}";
+        if (AllowsMissing) return row => row[column];
+        string error =
+            $"Could not find the value for a parameter name, consider using EXISTS if applicable for {ArgumentCursor.Shown(name)}";
         return row => row[column] is { Kind: not ValueKind.Missing } value ? value : row.Fail(error);
     }
 
@@ -83,7 +88,8 @@ internal sealed class ExpressionParser(byte[] text, Func<string, int> columnOf, 
     }
 
     private Expression Parameter(string name) =>
-        parameters?.GetValueOrDefault(name) is { } value ? Constant(Value.Of(value)) : Fail($"No such parameter `{ArgumentCursor.Shown(name)}`");
+        parameters?.GetValueOrDefault(name) is { } value
+            ? Constant(Value.Of(value)) : Fail($"No such parameter `{ArgumentCursor.Shown(name)}`");
 
     private Expression Call(string name)
     {

@@ -62,7 +62,8 @@ internal static class Functions
             {
                 values[i] = arguments[i](row);
                 if (i < types.Length && (types[i], values[i].Kind) is ('s', not ValueKind.Text) or ('n', not ValueKind.Number))
-                    return row.Fail($"Invalid type for argument {i} in function '{name}': expected a {(types[i] == 's' ? "string" : "number")}");
+                    return row.Fail(
+                        $"Invalid type for argument {i} in function '{name}': expected a {(types[i] == 's' ? "string" : "number")}");
             }
 
             return row.Works(Value.BytesOf(values)) ? body(row, values) : Value.Null;

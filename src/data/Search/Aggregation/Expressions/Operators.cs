@@ -12,7 +12,7 @@ internal static class Operators
         "||" => row => left(row).IsTrue || right(row).IsTrue,
         "&&" => row => left(row).IsTrue && right(row).IsTrue,
         "==" => row => Compare(row, left(row), right(row)) == 0,
-        "!=" => row => Compare(row, left(row), right(row)) != 0,
+        "!=" => row => Compare(row, left(row), right(row)) is null or < 0 or > 0,
         "<" => row => Order(row, left(row), right(row)) < 0,
         "<=" => row => Order(row, left(row), right(row)) <= 0,
         ">" => row => Order(row, left(row), right(row)) > 0,
@@ -29,15 +29,17 @@ internal static class Operators
     private static double NumberOf(Row row, Expression operand)
     {
         Value value = operand(row);
-        return row.Works(value.Bytes) && value.TryNumber(out double number) ? number : row.Fail("Could not convert value to a number").Number;
+        return row.Works(value.Bytes) && value.TryNumber(out double number)
+            ? number : row.Fail("Could not convert value to a number").Number;
     }
 
-    private static double Order(Row row, Value a, Value b) => Compare(row, a, b) ?? row.Fail("Error converting string").Number;
+    private static double Order(Row row, Value a, Value b) => Compare(row, a, b)
+        ?? row.Fail($"Error converting string '{ArgumentCursor.Shown((a.IsText ? a : b).ToText())}' to number").Number;
 
-    // Null if a text is no number, and NaN, for which no order holds, if a number is.
+    // Null if a text is no number, and NaN where every comparison is false.
     private static double? Compare(Row row, Value a, Value b)
     {
-        if (!row.Works(a.Bytes + b.Bytes)) return 0;
+        if (!row.Works(a.Bytes + b.Bytes) || a.Kind == ValueKind.Missing || b.Kind == ValueKind.Missing) return double.NaN;
         if (a.IsAbsent || b.IsAbsent || (a.Kind != ValueKind.Number && b.Kind != ValueKind.Number)) return a.CompareTo(b);
         return !a.TryNumber(out double x) || !b.TryNumber(out double y) ? null : x == y ? 0 : x - y;
     }

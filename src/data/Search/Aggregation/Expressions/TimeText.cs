@@ -14,7 +14,8 @@ internal static class TimeText
     public static long SecondsOf(DateTime time) => (time - DateTime.UnixEpoch).Ticks / TimeSpan.TicksPerSecond;
 
     public static DateTime? TimeOf(double seconds) =>
-        seconds >= SecondsOf(DateTime.MinValue) && seconds <= SecondsOf(DateTime.MaxValue) ? DateTime.UnixEpoch.AddSeconds((long)seconds) : null;
+        seconds >= SecondsOf(DateTime.MinValue) && seconds <= SecondsOf(DateTime.MaxValue)
+            ? DateTime.UnixEpoch.AddSeconds((long)seconds) : null;
 
     /// <summary>Null if the text would be empty or too long.</summary>
     public static byte[]? Format(DateTime time, ReadOnlySpan<byte> format)

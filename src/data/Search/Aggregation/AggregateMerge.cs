@@ -5,7 +5,7 @@ using Hexad.Structures;
 namespace Hexad.Search.Aggregation;
 
 /// <summary>The work of the coordinator: it merges the parts of the shards, and runs the remaining stages.</summary>
-public sealed class Aggregator : IDisposable
+public sealed class AggregateMerge : IDisposable
 {
     private const int UnitsPerChunk = 64;
 
@@ -16,7 +16,7 @@ public sealed class Aggregator : IDisposable
     private readonly Queue<(Collector Collector, byte[] Bytes)> _chunks = [];
     private readonly IEnumerator<int> _work;
 
-    public Aggregator(PipelineRequest request, AggregateMemory memory, ulong seed)
+    public AggregateMerge(PipelineRequest request, AggregateMemory memory, ulong seed)
     {
         (_request, _memory, _account) = (request, memory, new(memory, seed));
         _collectors = Array.ConvertAll(request.Sources, source => source.Stage.NewCollector(_account));
