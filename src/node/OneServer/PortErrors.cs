@@ -9,9 +9,8 @@ internal static class PortErrors
     public const string SortPattern = "CROSSSLOT The patterns of SORT must name keys in the slot of its other keys" + Hint;
     public const string LinkedKeys = "CROSSSLOT A key that is linked to others cannot leave their slot" + Hint;
 
-    // Client libraries look for its beginning.
-    public const string ClusterHidden =
-        "ERR This instance has cluster support disabled on its primary-port. To manage the cluster, connect to the ordinary port";
+    // Client libraries compare it.
+    public const string ClusterHidden = "ERR This instance has cluster support disabled";
 
     private const string Hint = ". Give the keys the same hash tag, as in {user1}:a and {user1}:b";
 
