@@ -69,10 +69,11 @@ internal sealed class Episode
         if (isForPort) events = events.Replace("m", "", StringComparison.Ordinal);
         Steps.Add(Start(_random.Pick("3", "8", "128"), events, _reset));
         bool hasServerCalls = _random.Percent(reference == Reference.Redis ? 25 : 60);
+        PortSteps port = new();
         while (Steps.Count < Length)
         {
             Call[] step = hasServerCalls && _random.Percent(50) ? ServerStep() : DataStep();
-            if (!isForPort || PortSteps.AreAlike(step)) Steps.Add(step);
+            if (!isForPort || port.AreAlike(step)) Steps.Add(step);
         }
 
         // A digest contains the digits of scores, vector sets, and in Valkey the expirations of fields in another way.
@@ -80,7 +81,7 @@ internal sealed class Episode
         bool hasDigest = reference != Reference.Valkey && !families.Any(family => family is Group.Geo or Group.SortedSet or Group.Array);
         hasDigest &= _vectors is null;
         foreach (string key in _keys) Steps.Add([.. Contents(key, hasDigest), .. reference == Reference.Valkey ? [] : Elements(key)]);
-        if (hasDigest) Steps.Add([Call.Of("DEBUG DIGEST")]);
+        if (hasDigest && !isForPort) Steps.Add([Call.Of("DEBUG DIGEST")]);
     }
 
     public List<Call[]> Steps { get; } = [];

@@ -12,10 +12,18 @@ using Hexad.Wire.Resp;
 namespace Hexad.Compat.Tests.Differential;
 
 /// <summary>Decides which steps three shards must answer as one server does.</summary>
-internal static class PortSteps
+internal sealed class PortSteps
 {
-    public static bool AreAlike(Call[] step)
+    // The keys that may hold a value which has been copied between nodes.
+    private readonly HashSet<string> _copied = [];
+
+    /// <summary>Judges the next step of an episode.</summary>
+    public bool AreAlike(Call[] step)
     {
+        _copied.UnionWith(step.Where(call => RowOf(call)?.Has(Traits.ComputesFromKeys) == true && IsAcrossSlots(call)).SelectMany(KeysOf));
+        if (step.SelectMany(call => call.Inner.Append(call)).Any(call => call.Is("OBJECT ENCODING") && _copied.Contains(call.At(2))))
+            return false;
+
         // Each shard has its own memory, and checks the calls that reach it.
         if (step[0].Has("maxmemory") && step.Any(call => call.Is("MULTI") || IsAcrossSlots(call))) return false;
         return step.All(call => call.Is("EXEC") ? IsTransactionAlike(call.Inner, step[0].Is("WATCH")) : IsAlike(call));
@@ -48,15 +56,16 @@ internal static class PortSteps
         {
             Call call = calls[i];
             bool looks = IsAcrossSlots(call) && !call.Is("MGET", "MSET", "DEL", "UNLINK", "EXISTS", "TOUCH", "XREAD");
-            if (looks && written.Overlaps(KeysOf(call))) return false;
+            if (call.Is("RESTORE-ASKING") || (looks && written.Overlaps(KeysOf(call)))) return false;
             if (UsesAllKeys(call) && hasKeys && calls.Skip(i).Any(later => KeysOf(later).Count > 0)) return false;
             hasKeys |= KeysOf(call).Count > 0;
-            CommandRow? row = CommandTable.Find(Encoding.Latin1.GetBytes(call.Name));
-            if (row?.Flags.HasFlag(Flags.ReadOnly) != true) written.UnionWith(KeysOf(call));
+            if (RowOf(call)?.Flags.HasFlag(Flags.ReadOnly) != true) written.UnionWith(KeysOf(call));
         }
 
         return true;
     }
+
+    private static CommandRow? RowOf(Call call) => CommandTable.Find(Encoding.Latin1.GetBytes(call.Name));
 
     private static bool UsesAllKeys(Call call) => call.Is("KEYS", "SCAN", "DBSIZE", "RANDOMKEY", "FLUSHDB", "FLUSHALL", "SWAPDB");
 

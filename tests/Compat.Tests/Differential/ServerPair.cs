@@ -39,7 +39,7 @@ internal sealed class ServerPair : IDisposable
         ];
         _real = new Side([Server.OfVersion(reference == Reference.Valkey ? "valkey-9.1" : "redis-8.8", options)], usesPort);
         int? port = usesPort ? FreePorts.Take() : null;
-        string[] shard = [.. options, "--cluster-enabled", "yes", "--cluster-databases", "16"];
+        string[] shard = [.. options, "--cluster-enabled", "yes", "--cluster-databases", "16", "--rdb-version", "11"];
         string[][] nodes = usesPort ? [[.. shard, "--primary-port", $"{port}"], shard, shard] : [options];
         _ours = new Side([.. nodes.Select(Server.Ours)], usesPort);
         _real.Connect(isCluster, null);

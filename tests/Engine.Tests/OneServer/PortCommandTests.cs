@@ -34,6 +34,7 @@ public sealed class PortCommandTests
             + "XREADGROUP GROUP g x BLOCK 0 STREAMS a b > >",
         "RPUSH d x; MULTI; PING; SET a 1; SELECT 1; INCR b; DEL a b; SELECT 0; LPOP a; BLPOP f d 0; MGET a b; PUBLISH x y; EXEC",
         "MULTI; SET a 1; SET b; SET c 1; EXEC; MULTI; SET a 1; WATCH a b; MULTI; INCR a; EXEC; EXEC; MULTI; EXEC; MULTI; DEL a; DISCARD",
+        "MULTI; SORT c; PFCOUNT d; EVAL_RO return(1) 1 f; BZPOPMAX a b 0; EXEC; GeoSearchStore a b BYBOX 1 1 M STOREDIST",
         "WATCH a b c; SET c 1; MULTI; SET a 1; EXEC; WATCH a c; MULTI; SET b 1; EXEC; WATCH a; UNWATCH; SET a 2; MULTI; GET a; EXEC",
         "WATCH a; SET a 1; MULTI; EXEC x; MULTI; GET a; EXEC; WATCH b; MULTI; INCR b; EXEC; WATCH c; MULTI; EXEC",
         "EVAL return(redis.call('INCR',KEYS[1])) 1 a; EVAL return(1) 0; EVAL x 1 c; EVAL return(1) 3 a",

@@ -151,8 +151,9 @@ internal sealed class QueuedCalls(OneServerModule port, ServingModule serving, P
 
     private void Transact()
     {
-        IEnumerable<(RequestKey, bool)> locks = _keyed.SelectMany(
-            static call => call.Request.Keys, static (call, key) => (key, call.Request.MayWrite(key)));
+        // A command that runs as it is needs its slot for itself if it can write at all, as SORT without STORE can.
+        IEnumerable<(RequestKey, bool)> locks = _keyed.SelectMany(static call => call.Plan.Next is not null ? call.Plan.Locks
+            : call.Request.Keys.Select(key => (key, (call.Request.Row.Flags & (Flags.Write | Flags.RunsScript)) != 0)));
         var plan = Plan.Together([.. _keyed.Select(static call => call.Plan)], locks, (i, reply) => _replies[_keyed[i].Index] = reply);
         bool isOneCall = plan is { Next: null, Calls.Count: > 0 } && _watched.Count == 0
             && plan.Calls.All(call => call.Slot == plan.Calls[0].Slot && call.Database == _database.Index);

@@ -29,9 +29,10 @@ internal sealed class Request
     public Request(CommandRow row, in Arguments call, int database, bool isResp3)
     {
         (Row, Database, IsResp3, Words) = (row, database, isResp3, new byte[call.Count][]);
-        // The client may know the command by another name.
-        Words[0] = Word(row.FullName == row.Name ? row.Name : row.FullName[..^(row.Name.Length + 1)]);
-        for (int i = 1; i < call.Count; i++) Words[i] = call[i].ToArray();
+        for (int i = 0; i < call.Count; i++) Words[i] = call[i].ToArray();
+        // The client may know the command by another name. Otherwise its spelling stays, since some errors show it.
+        string name = row.FullName == row.Name ? row.Name : row.FullName[..^(row.Name.Length + 1)];
+        if (!Ascii.EqualsIgnoreCase(Words[0], name)) Words[0] = Word(name);
         for (var keys = new CallKeys(row, call); keys.MoveNext();)
             Keys.Add(new RequestKey(keys.Position, Words[keys.Position], SlotIndex.Of(call[keys.Position]).Value, database, keys.Flags));
     }
