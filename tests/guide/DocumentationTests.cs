@@ -24,6 +24,7 @@ public sealed partial class DocumentationTests : PageScene
     [InlineData("docs/scripts.md")]
     [InlineData("docs/search.md")]
     [InlineData("docs/vector-sets.md")]
+    [InlineData("docs/vector-search.md")]
     [InlineData("docs/time-series.md")]
     [InlineData("docs/security.md", "NOPERM No permissions to access a key", "User report has no permissions to run the 'set' command",
         "over TLS", "shop")]
