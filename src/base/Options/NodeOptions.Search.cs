@@ -57,6 +57,18 @@ public sealed partial class NodeOptions
     [Option("search-max-search-results", 1_000_000, Live = true, Help = "The highest sum of offset and count in the LIMIT of FT.SEARCH.")]
     public partial int SearchMaxResults { get; set; }
 
+    [Option("search-aggregate-memory", 1ul << 30, Live = true, Unit = OptionUnit.Memory,
+        Help = "Hexad only. Bytes that all aggregations and cursors of a node may hold together, beside maxmemory. One that needs more "
+            + "fails.")]
+    public partial ulong SearchAggregateMemoryBytes { get; set; }
+
+    [Option("search-cursor-max-idle", 300_000, Live = true, Min = 1,
+        Help = "Milliseconds after which a cursor that is not read is deleted. MAXIDLE can only shorten this.")]
+    public partial int SearchCursorMaxIdleMs { get; set; }
+
+    [Option("search-index-cursor-limit", 128, Live = true, Help = "Number of cursors that a node keeps open for each index.")]
+    public partial int SearchIndexCursorLimit { get; set; }
+
     [Option("search-save-indexes", true, Live = true,
         Help = "Hexad only. Whether snapshots contain the indexes of search, so that a start or a full copy need not build them again. "
             + "They always contain the definitions.")]

@@ -3,6 +3,7 @@ using System.Threading.Tasks;
 using Redis.OM;
 using Redis.OM.Modeling;
 using Redis.OM.Searching;
+using StackExchange.Redis;
 using Xunit;
 
 namespace Hexad.Compat.Tests.Libraries;
@@ -33,7 +34,11 @@ public sealed class ObjectMapperTests(ClusterOfSix cluster) : IClassFixture<Clus
     [Fact]
     public async Task Redis_OM_finds_sorts_and_aggregates_objects_of_all_shards()
     {
-        var provider = new RedisConnectionProvider(cluster.Client);
+        // This version reads only RESP2.
+        ConfigurationOptions options = cluster.Options.Clone();
+        options.Protocol = RedisProtocol.Resp2;
+        await using ConnectionMultiplexer client = await ConnectionMultiplexer.ConnectAsync(options);
+        var provider = new RedisConnectionProvider(client);
         Assert.Null(await provider.Connection.GetIndexInfoAsync(typeof(Product)));
         Assert.True(await provider.Connection.CreateIndexAsync(typeof(Product)));
         Assert.False(await provider.Connection.CreateIndexAsync(typeof(Product)));
