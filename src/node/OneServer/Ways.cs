@@ -65,12 +65,11 @@ public static class Ways
         if (EverywhereWays.Has(row)) return Way.Everywhere;
         if (row.Has(Traits.Coordinates)) return (row.Flags & Flags.Write) != 0 ? Way.AnyPrimary : Way.Here;
         if (row.Group == Group.Cluster || row.Has(Traits.NeedsSlots | Traits.EmptiesSlots)) return Way.Hidden;
-        if (row.Group == Group.Transactions || row.FullName == "reset") return Way.Transaction;
-        if (row.FullName is "sync" or "psync" or "script|debug" or "restore-result") return Way.Refused;
+        if (row.Group == Group.Transactions || row.Has(Traits.EndsWatches)) return Way.Transaction;
+        if (row.Has(Traits.NeedsOrdinaryPort)) return Way.Refused;
         if (row.Keys.Length > 0) return OfKeys(row);
         if ((row.Flags & Flags.Blocking) != 0) return Way.WrittenShards;
-        // Redis declares these as reads.
-        return (row.Flags & DataFlags.Uses) == 0 || row.Name is "lolwut" or "help" ? Way.Here : Way.None;
+        return (row.Flags & DataFlags.Uses) == 0 || row.Has(Traits.UsesNoData) ? Way.Here : Way.None;
     }
 
     /// <summary>The error for a call that one server would run, but that has no way across slots; otherwise null.</summary>

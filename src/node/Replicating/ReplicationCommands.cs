@@ -87,7 +87,8 @@ public static class ReplicationCommands
 
     [Command("PSYNC", arity: -3, Flags.Admin | Flags.NoScript | Flags.NoAsyncLoading | Flags.NoMulti, Group.Server, since: "2.8.0",
         syntax: "replicationid offset:integer",
-        Summary = "Starts replication from an offset, or with a full synchronization. Sent by replicas.")]
+        Summary = "Starts replication from an offset, or with a full synchronization. Sent by replicas.",
+        Traits = Traits.NeedsOrdinaryPort)]
     public static void PartialSync(ref CommandContext call, Session session, NodeState node, ReplicationModule replication)
     {
         if (call.Count > 3 && Ascii.EqualsIgnoreCase(call[3], "FAILOVER") && !MayTakeOver(ref call, session, node, replication)) return;
@@ -106,7 +107,8 @@ public static class ReplicationCommands
     }
 
     [Command("SYNC", arity: 1, Flags.Admin | Flags.NoScript | Flags.NoAsyncLoading | Flags.NoMulti, Group.Server, since: "1.0.0",
-        Summary = "Starts replication with a full synchronization. Sent by replicas that do not support PSYNC.")]
+        Summary = "Starts replication with a full synchronization. Sent by replicas that do not support PSYNC.",
+        Traits = Traits.NeedsOrdinaryPort)]
     public static void Sync(ref CommandContext call, Session session, ReplicationModule replication)
     {
         if (MaySync(ref call, session, replication)) replication.Primary.AwaitSnapshot(session, old: true);

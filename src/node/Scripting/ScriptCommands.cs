@@ -45,7 +45,7 @@ public static class ScriptCommands
 public static class ScriptSubcommands
 {
     [Command("SCRIPT|DEBUG", arity: 3, Flags.NoScript, Group.Scripting, since: "3.2.0", syntax: "mode:(YES | SYNC | NO)",
-        Summary = "Sets the debug mode of server-side Lua scripts.", Complexity = "O(1)")]
+        Summary = "Sets the debug mode of server-side Lua scripts.", Complexity = "O(1)", Traits = Traits.NeedsOrdinaryPort)]
     public static void Debug(ref CommandContext call, Session session)
     {
         SessionFlags mode = call.IsKeyword(2, "YES"u8) ? SessionFlags.DebugsCopy

@@ -148,6 +148,15 @@ public sealed class PortBlockingTests
         }
     }
 
+    [Fact]
+    public void A_job_for_a_node_that_hangs_is_remembered_beyond_the_window()
+    {
+        ShardedCluster cluster = PortScene.Start(replicas: 1, change: o => o.RedeliveryWindowMs = 100);
+        cluster.Blocked("BRPOP a 0", 4);
+        cluster[4].IsFrozen = true;
+        Assert.Equal(":1 :0 *2 $1 a $3 job", cluster.Talk("RPUSH a job; LLEN a; BRPOP a 0"));
+    }
+
     [Theory]
     [InlineData("BRPOP a 0")]
     [InlineData("BRPOP b a 0")]

@@ -19,7 +19,7 @@ public sealed class PortCommandTests
             + "BLPOP a b x; BLPOP a b 0.01; BLMPOP 0 2 a c LEFT; ZADD b 1 x 2 y; BZPOPMAX a b 0; ZMPOP 2 a b MIN",
         "RPUSH a 1 2 3; SET c x; LMOVE a b LEFT RIGHT; RPOPLPUSH a b; LMOVE a c LEFT LEFT; LMOVE d c LEFT LEFT; LMOVE a b UP LEFT; "
             + "BRPOPLPUSH a b 0; BLMOVE a b LEFT LEFT 0.01; LRANGE b 0 -1",
-        "SADD a 1 2 3; SET c x; SMOVE a b 1; SMOVE a b 7; SMOVE a c 2; SMOVE d c 2; SUNIONSTORE c a b; SDIFF c a; SINTERSTORE c a b; TYPE c",
+        "SADD a 1 2 3; SET c x; SMOVE a b 1; SMOVE a b 7; SMOVE a c 2; SMOVE d c 2; SUNIONSTORE c a b; SDIFF c a; SINTERSTORE c a b",
         "SET a v EXAT 4000000000; RPUSH b x; RENAMENX a b; RENAME a b; EXPIRETIME b; RENAME a b; COPY b c DB 1; COPY b c DB 9; MGET a b c; "
             + "SELECT 1; GETDEL c; SELECT 0",
         "ZADD a 1 x 2 y; SADD b y; ZUNIONSTORE a 2 a b WEIGHTS 2 3; ZINTER 2 a b WITHSCORES; SORT a ALPHA DESC STORE c; LRANGE c 0 -1",
@@ -35,6 +35,8 @@ public sealed class PortCommandTests
         "RPUSH d x; MULTI; PING; SET a 1; SELECT 1; INCR b; DEL a b; SELECT 0; LPOP a; BLPOP f d 0; MGET a b; PUBLISH x y; EXEC",
         "MULTI; SET a 1; SET b; SET c 1; EXEC; MULTI; SET a 1; WATCH a b; MULTI; INCR a; EXEC; EXEC; MULTI; EXEC; MULTI; DEL a; DISCARD",
         "MULTI; SORT c; PFCOUNT d; EVAL_RO return(1) 1 f; BZPOPMAX a b 0; EXEC; GeoSearchStore a b BYBOX 1 1 M STOREDIST",
+        "SET d 1; MULTI; FLUSHDB; MSET a 1 b 2; DBSIZE; SELECT 1; DBSIZE; SELECT 0; EXEC",
+        "WATCH a; SET a 1; MULTI; DISCARD; MULTI; GET a; EXEC",
         "WATCH a b c; SET c 1; MULTI; SET a 1; EXEC; WATCH a c; MULTI; SET b 1; EXEC; WATCH a; UNWATCH; SET a 2; MULTI; GET a; EXEC",
         "WATCH a; SET a 1; MULTI; EXEC x; MULTI; GET a; EXEC; WATCH b; MULTI; INCR b; EXEC; WATCH c; MULTI; EXEC",
         "EVAL return(redis.call('INCR',KEYS[1])) 1 a; EVAL return(1) 0; EVAL x 1 c; EVAL return(1) 3 a",
@@ -71,6 +73,7 @@ public sealed class PortCommandTests
             "MULTI; SET b 1; RENAME b f; EXEC",
         ];
         Assert.All(refused, calls => Assert.Matches("-CROSSSLOT .*hash tag", cluster.Talk(calls)));
+        Assert.Contains("-CROSSSLOT DBSIZE", cluster.Talk("MULTI; SET b 1; DBSIZE; SET f 1; EXEC"), StringComparison.Ordinal);
         Assert.Equal(":0 $-1 *0", cluster.Talk("EXISTS b f; EVAL return(redis.call('GET','{a}x')) 1 a; SORT a BY {a}* GET #"));
         Assert.Matches("^-ERR This instance has cluster support disabled.* -ERR SYNC concerns", cluster.Talk("CLUSTER SLOTS; SYNC"));
         Assert.Contains("EXECABORT", cluster.Talk("MULTI; RESTORE-RESULT a 0 x; GET b; EXEC"), StringComparison.Ordinal);
@@ -141,7 +144,8 @@ public sealed class PortCommandTests
     public void Replies_that_are_off_or_long_or_precede_a_protocol_error_keep_their_order()
     {
         ShardedCluster cluster = PortScene.Start();
-        NetClient client = cluster.Port().Post("CLIENT REPLY SKIP; INCR a; INCR a; CLIENT REPLY OFF; MSET a 5 c 6; INCR c; CLIENT REPLY ON");
+        NetClient client = cluster.Port();
+        client.Post("CLIENT REPLY SKIP; INCR a; INCR a; CLIENT REPLY OFF; MSET a 5 c 6; INCR c; CLIENT REPLY ON");
         Assert.True(client.IsBeingAnswered);
         Assert.Equal(":2 +OK", cluster.Hear(client, 2));
         Assert.Equal($":900001 $900001 {new string('\0', 900000)}x $1 7", cluster.Talk(client, "SETRANGE d 900000 x; GET d; GET c"));

@@ -6,7 +6,7 @@ namespace Hexad.Commands;
 /// What a few commands do that other modules have to know. Clients do not see these. The subcommands of a container have its traits.
 /// </summary>
 [Flags]
-public enum Traits : uint
+public enum Traits : ulong
 {
     None = 0,
 
@@ -93,4 +93,19 @@ public enum Traits : uint
 
     /// <summary>Asks the other shards itself.</summary>
     Coordinates = 1 << 30,
+
+    /// <summary>Concerns one shard only: <c>primary-port</c> of a sharded cluster refuses it (SYNC).</summary>
+    NeedsOrdinaryPort = 1L << 32,
+
+    /// <summary>Ends the watches of its client, also outside of a transaction (UNWATCH, RESET).</summary>
+    EndsWatches = 1L << 33,
+
+    /// <summary>Takes the first element of a list, which <c>redelivery-window</c> may put back (BLPOP).</summary>
+    TakesFirstJob = 1L << 34,
+
+    /// <summary>The same for the last one (BRPOP).</summary>
+    TakesLastJob = 1L << 35,
+
+    /// <summary>Uses no data, although Redis declares it as a read (LOLWUT).</summary>
+    UsesNoData = 1L << 36,
 }

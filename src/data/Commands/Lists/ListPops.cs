@@ -31,7 +31,7 @@ internal static class ListPops
         syntax: "key:key+ timeout:double",
         Summary = "Removes and returns the first element of the first list that is not empty. Blocks until there is one.",
         Complexity = "O(N) where N is the number of keys.",
-        History = ["6.0.0|`timeout` may be a fraction of a second."], Traits = Traits.ChoosesByKeys)]
+        History = ["6.0.0|`timeout` may be a fraction of a second."], Traits = Traits.TakesFirstJob | Traits.ChoosesByKeys)]
     [Key(1, KeyFlags.ReadWrite | KeyFlags.Access | KeyFlags.Delete, Last = -2)]
     internal static void BLPop(ref CommandContext call) => PopOrBlock(ref call, atHead: true);
 
@@ -39,7 +39,7 @@ internal static class ListPops
         syntax: "key:key+ timeout:double",
         Summary = "Removes and returns the last element of the first list that is not empty. Blocks until there is one.",
         Complexity = "O(N) where N is the number of keys.",
-        History = ["6.0.0|`timeout` may be a fraction of a second."], Traits = Traits.ChoosesByKeys)]
+        History = ["6.0.0|`timeout` may be a fraction of a second."], Traits = Traits.TakesLastJob | Traits.ChoosesByKeys)]
     [Key(1, KeyFlags.ReadWrite | KeyFlags.Access | KeyFlags.Delete, Last = -2)]
     internal static void BRPop(ref CommandContext call) => PopOrBlock(ref call, atHead: false);
 

@@ -49,7 +49,7 @@ internal static class ConnectionCommands
     [Command("RESET", arity: 1,
         Flags.NoScript | Flags.Loading | Flags.Stale | Flags.Fast | Flags.NoAuth | Flags.AllowBusy | Flags.AllowSubscribed,
         Group.Connection, since: "6.2.0",
-        Summary = "Resets the connection to the state of a new one.", Complexity = "O(1)")]
+        Summary = "Resets the connection to the state of a new one.", Complexity = "O(1)", Traits = Traits.EndsWatches)]
     internal static void Reset(
         ref CommandContext call, Session session, NodeState node, ServingModule serving, PubSubModule pubSub, KeyTracking tracking,
         Admission admission)

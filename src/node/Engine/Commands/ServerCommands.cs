@@ -100,7 +100,7 @@ internal static class ServerCommands
 
     [Command("LOLWUT", arity: -1, Flags.ReadOnly | Flags.Fast, Group.Server, since: "5.0.0",
         syntax: "[VERSION version:integer]",
-        Summary = "Returns a piece of computer art and the version of the server.", Complexity = "O(1)")]
+        Summary = "Returns a piece of computer art and the version of the server.", Complexity = "O(1)", Traits = Traits.UsesNoData)]
     internal static void Lolwut(ref CommandContext call, Session session, NodeState node)
     {
         if (call.Count > 1 && call.IsKeyword(1, "VERSION"u8) && (call.Count < 3 || !NumberText.TryInt64(call[2], out _)))

@@ -117,7 +117,7 @@ internal sealed class BlockedCall(OneServerModule port, Pipeline line, Request r
         ReadOnlySpan<byte> key = reader.Text();
         line.PopsFromLaterKeys = !key.SequenceEqual(request.Keys[0].Name);
         if (line.Session.IsClosing && PortRedelivery.TakesJobs(request.Row))
-            port.Redelivery.PutBackLater(request.Database, key.ToArray(), atHead: request.Row.Name == "blpop", reader.Text().ToArray());
+            port.Redelivery.PutBackLater(request.Database, key.ToArray(), request.Row.Has(Traits.TakesFirstJob), reader.Text().ToArray());
     }
 
     private void GoOn()

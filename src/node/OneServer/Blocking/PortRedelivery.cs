@@ -37,7 +37,7 @@ internal sealed class PortRedelivery : IRedeliveryAcrossNodes
     private bool IsServing => _cluster.IsServingPrimary && !_node.IsLoading && (!_node.IsDurableMember || _serving.Commit.Gate.IsOn);
 
     /// <summary>Whether a command is BLPOP or BRPOP.</summary>
-    public static bool TakesJobs(CommandRow row) => row.Name is "blpop" or "brpop";
+    public static bool TakesJobs(CommandRow row) => row.Has(Traits.TakesFirstJob | Traits.TakesLastJob);
 
     public bool Covers(CommandRow row) => _node.Options.RedeliveryWindowMs > 0 && TakesJobs(row);
 
@@ -57,7 +57,7 @@ internal sealed class PortRedelivery : IRedeliveryAcrossNodes
     public (ClusterNode Origin, Session? Guest)? WorkerOf(Session running, bool mayBlock)
     {
         if (_node.Options.RedeliveryWindowMs == 0) return null;
-        if (mayBlock) return running.IsGuest ? (_calls.Myself, running) : null;
+        if (mayBlock) return CallsModule.OriginOf(running) is { } from ? (from.Node, running) : null;
         return _serving.LongScripts.Running is null && _crossShard.RunningFor is var (id, client) && _calls.Find(id) is { } origin
             ? (origin, _calls.SessionOf(id, client))
             : null;

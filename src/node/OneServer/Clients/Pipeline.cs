@@ -158,7 +158,7 @@ internal sealed class Pipeline(OneServerModule port, ServingModule serving, Sess
         else End(outcome.Kind == OutcomeKind.Refused ? RawReply.Error(outcome.Error!) : RawReply.NullArray(session.Resp3));
     }
 
-    /// <summary>Runs a plan as a transaction, also if the client leaves. The replies of the outcome are those that the plan makes.</summary>
+    /// <summary>Runs a plan as a transaction, also if the client leaves. The outcome has the reply that the plan makes.</summary>
     public void Run(Plan plan, IReadOnlyList<KeyName> watched, Action<Outcome> done)
     {
         Plan last = plan;

@@ -160,23 +160,12 @@ internal sealed class PortClient : IPortClient
 
     private PortVerdict Transact(CommandRow row, in Arguments call)
     {
-        switch (row.Name)
-        {
-            case "exec" when IsInMulti:
-                return QueuedCalls.Execute(_port, _serving, Line, _watches);
-            case "watch" when IsInMulti:
-                _serving.Dispatcher.ReplyTo(_session).Error("ERR WATCH inside MULTI is not allowed"u8);
-                return PortVerdict.Taken;
-            case "watch":
-                (_watches ??= new ClientWatches(_port, _serving, Line)).Add(RequestOf(row, call));
-                return PortVerdict.Taken;
-            case "unwatch" or "reset":
-            case "discard" when IsInMulti:
-                _watches?.Forget();
-                break;
-        }
-
-        return PortVerdict.RunsHere;
+        if (IsInMulti && _serving.Transactions.IsExec(row)) return QueuedCalls.Execute(_port, _serving, Line, _watches);
+        if (row.Has(Traits.EndsWatches)) _watches?.Forget();
+        if (row.Keys.Length == 0) return PortVerdict.RunsHere;
+        if (IsInMulti) _serving.Dispatcher.ReplyTo(_session).Error("ERR WATCH inside MULTI is not allowed"u8);
+        else (_watches ??= new ClientWatches(_port, _serving, Line)).Add(RequestOf(row, call));
+        return PortVerdict.Taken;
     }
 
     private Request RequestOf(CommandRow row, in Arguments call) => new(row, call, _session.Db.Index, _session.Resp3);

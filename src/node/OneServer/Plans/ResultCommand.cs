@@ -23,7 +23,7 @@ public static class ResultCommand
 
     [Command("RESTORE-RESULT", arity: -4, Flags.Write | Flags.DenyOom | Flags.NoScript, Group.Server, since: "8.8.0",
         syntax: "key:key expiration:unix-time serialized-value [event:{class:integer name}+]",
-        Categories = Acl.Keyspace | Acl.Dangerous, Doc = DocFlags.SysCmd, Traits = Traits.TakesPayload,
+        Categories = Acl.Keyspace | Acl.Dangerous, Doc = DocFlags.SysCmd, Traits = Traits.NeedsOrdinaryPort | Traits.TakesPayload,
         Summary = "Stores a value that another node has computed from keys of several slots.", Complexity = "O(N) for a value of N bytes.")]
     [Key(1, KeyFlags.Overwrite | KeyFlags.Update)]
     public static void RestoreResult(ref CommandContext call, Session session)
