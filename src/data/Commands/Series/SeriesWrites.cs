@@ -39,6 +39,7 @@ internal static class SeriesWrites
         for (int i = 1; i < call.Count; i += 3)
         {
             EntryRef entry = call.Db.Find(call[i], keys.Next(call, i));
+            if (IsSeries(entry)) SeriesOf(entry).PrefetchEnd();
             string? error = ReadSample(call, i + 1, out Sample sample) ?? (IsSeries(entry) ? null : SeriesErrors.NotSeries);
             End(call, error);
             if (error is not null || !TryStore(call, call[i], entry, sample, SeriesOf(entry).Settings.Duplicates)) continue;

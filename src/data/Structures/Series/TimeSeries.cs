@@ -67,6 +67,9 @@ public readonly unsafe struct TimeSeries(nint root)
 
     public Sample? Newest => IsEmpty ? null : Tail[^1];
 
+    /// <summary>Begins to fetch the memory that the next sample goes to.</summary>
+    public void PrefetchEnd() => Bucket.Prefetch((nint)(Root->Tail + Root->TailCount));
+
     /// <summary>The oldest timestamp within the retention.</summary>
     public long Floor => Settings.Retention == 0 ? 0 : Math.Max(0, LastTime - Settings.Retention);
 

@@ -1,5 +1,6 @@
 using System;
 using System.Diagnostics.CodeAnalysis;
+using System.Runtime.CompilerServices;
 
 namespace Hexad.Structures;
 
@@ -18,6 +19,22 @@ public struct Moments
 
     public static Moments Of(double value) =>
         double.IsNaN(value) ? new() { NaNs = 1 } : new() { Count = 1, Sum = value, Squares = value * value, Min = value, Max = value };
+
+    [MethodImpl(MethodImplOptions.AggressiveInlining)]
+    public void Add(double value)
+    {
+        if (Count == 0 || double.IsNaN(value))
+        {
+            Add(Of(value));
+            return;
+        }
+
+        if (value < Min) Min = value;
+        if (value > Max) Max = value;
+        Count++;
+        Sum += value;
+        Squares += value * value;
+    }
 
     public void Add(in Moments other)
     {

@@ -38,7 +38,7 @@ internal sealed class GroupTotals(SeriesWork work)
     {
         rows = rows[..Math.Min(rows.Length, RowsAtOnce * (areSamples ? Sample.Bytes : GroupRow.Bytes))];
         if (areSamples)
-            foreach (Sample sample in MemoryMarshal.Cast<byte, Sample>(rows)) Add(sample.Time * _sign, Moments.Of(sample.Value));
+            AddSamples(MemoryMarshal.Cast<byte, Sample>(rows));
         else
             foreach (GroupRow row in MemoryMarshal.Cast<byte, GroupRow>(rows)) Add(row.Time * _sign, row.Values);
         work.Spend(rows.Length / sizeof(long));
@@ -68,6 +68,19 @@ internal sealed class GroupTotals(SeriesWork work)
         row.Time *= _sign;
         if (reducer == Aggregator.None) work.Append(MemoryMarshal.AsBytes<GroupRow>([row]));
         else work.Append(MemoryMarshal.AsBytes<Sample>([row.Reduce(reducer)]));
+    }
+
+    private void AddSamples(ReadOnlySpan<Sample> samples)
+    {
+        for (int i = 0; i < samples.Length;)
+        {
+            Add(samples[i].Time * _sign, Moments.Of(samples[i].Value));
+            Span<GroupRow> list = CollectionsMarshal.AsSpan(_list);
+            int next = _expected;
+            for (i++; i < samples.Length && next < list.Length && list[next].Time == samples[i].Time * _sign; i++)
+                list[next++].Values.Add(samples[i].Value);
+            _expected = next;
+        }
     }
 
     private void Add(long time, in Moments values)
