@@ -16,10 +16,14 @@ public sealed class AggregateMerge : IDisposable
     private readonly Queue<(Collector Collector, byte[] Bytes)> _chunks = [];
     private readonly IEnumerator<int> _work;
 
-    public AggregateMerge(PipelineRequest request, AggregateMemory memory, ulong seed)
+    public AggregateMerge(PipelineRequest request, AggregateMemory memory, ulong seed) : this(request, memory, new(memory, seed), null)
     {
-        (_request, _memory, _account) = (request, memory, new(memory, seed));
-        _collectors = Array.ConvertAll(request.Sources, source => source.Stage.NewCollector(_account));
+    }
+
+    internal AggregateMerge(PipelineRequest request, AggregateMemory memory, Account account, Collector[]? collectors)
+    {
+        (_request, _memory, _account) = (request, memory, account);
+        _collectors = collectors ?? Array.ConvertAll(request.Sources, source => source.Stage.NewCollector(_account));
         _work = Work().GetEnumerator();
     }
 

@@ -1,6 +1,7 @@
 // A part has, for each source:   stopped?  rows seen  [profile]  chunk …  an empty chunk
 using System;
 using System.Collections.Generic;
+using Hexad.Core;
 using Hexad.Structures;
 
 namespace Hexad.Search.Aggregation;
@@ -12,11 +13,16 @@ public sealed class AggregateRun(PipelineRequest request, SearchIndex index, Sea
     private const int RowsPerUnit = 8, ChunkBytes = 4096, UnitsPerChunk = 64;
 
     private readonly Packer _part = new(), _chunk = new();
+    private readonly List<Collector> _kept = [];
     private (Matches Matches, DocumentRow Row, Collector Collector)? _scan;
     private IEnumerator<Value[]>? _unpacked;
+    private ColumnGrouper? _columns;
     private int _source, _position;
     private long _version;
-    private bool _isStopped;
+    private bool _isStopped, _isHandedOver;
+
+    /// <summary>Whether this is the only shard, on the coordinator. It then hands its collectors over instead of packing them.</summary>
+    public bool IsAlone { get; init; }
 
     public string? Error => account.Error;
 
@@ -42,11 +48,20 @@ public sealed class AggregateRun(PipelineRequest request, SearchIndex index, Sea
         return _part.Take();
     }
 
+    /// <summary>Ends a run that <see cref="IsAlone"/>. Its account goes with its rows.</summary>
+    public AggregateMerge HandOver(AggregateMemory memory)
+    {
+        var merge = new AggregateMerge(request, memory, account, [.. _kept]);
+        Invariant.That(IsAlone && merge.Add(_part.Take()));
+        _isHandedOver = true;
+        return merge;
+    }
+
     public void Dispose()
     {
         _scan?.Matches.Dispose();
         _scan = null;
-        account.Dispose();
+        if (!_isHandedOver) account.Dispose();
     }
 
     private bool Scan(Source source, ref SliceBudget budget)
@@ -68,10 +83,11 @@ public sealed class AggregateRun(PipelineRequest request, SearchIndex index, Sea
 
         account.Fail(matches.Error);
         _part.Number(_isStopped ? 1 : 0);
-        _part.Number(collector.Seen);
+        _part.Number(IsAlone ? 0 : collector.Seen);
         if (request.Options.Profiles) matches.Profile().Write(_part);
         matches.Dispose();
-        (_scan, _position, _unpacked) = (null, 0, collector.Parts().GetEnumerator());
+        if (IsAlone) _kept.Add(collector);
+        (_scan, _position, _unpacked) = (null, 0, (IsAlone ? [] : collector.Parts()).GetEnumerator());
         return Error is null;
     }
 
@@ -79,11 +95,21 @@ public sealed class AggregateRun(PipelineRequest request, SearchIndex index, Sea
     {
         var matches = new Matches(index, source.Query, scope, source.Scores ? whole : null, source.Scores);
         var row = new DocumentRow(account, [.. source.Stage.Columns], index, matches) { Dialect = request.Options.Dialect };
-        return (matches, row, source.Stage.NewCollector(account));
+        Collector collector = source.Stage.NewCollector(account);
+        _columns = ColumnGrouper.Of(index, source.Stage, collector, account);
+        return (matches, row, collector);
     }
 
     private bool PassBatch(ReadOnlySpan<int> documents, Stage stage, DocumentRow row, Collector collector, ref SliceBudget budget)
     {
+        while (_columns is not null && _position < documents.Length)
+        {
+            int count = Math.Min(ColumnGrouper.BatchRows, documents.Length - _position);
+            _columns.Add(documents.Slice(_position, count));
+            _position += count;
+            if (Error is not null || !budget.Spend(1 + count / RowsPerUnit)) return false;
+        }
+
         while (_position < documents.Length)
         {
             int document = documents[_position];

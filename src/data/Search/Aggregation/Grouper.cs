@@ -20,6 +20,13 @@ internal sealed class Grouper(GroupStage stage, Account account) : Collector
 
     public override void Add(Row row) => Add(row, 0);
 
+    /// <summary>The group of the only key, or the only group.</summary>
+    public Reducer[] GroupOf(Value key)
+    {
+        Array.Fill(_keys, key);
+        return GroupOfKeys();
+    }
+
     // A part is the keys, and for each reducer its next part or nothing.
     public override IEnumerable<Value[]> Parts()
     {

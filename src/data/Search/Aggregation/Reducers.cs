@@ -18,6 +18,9 @@ internal abstract class Reducer
 
     public abstract void Add(Row row);
 
+    /// <summary>Adds a row by its number alone, for COUNT and the reducers of numbers.</summary>
+    public virtual void Add(double number) => throw new NotSupportedException();
+
     public abstract IEnumerable<Value[]> Parts();
 
     /// <summary>Returns false if the part is malformed.</summary>
@@ -32,6 +35,8 @@ internal sealed class Count : Reducer
 
     public override void Add(Row row) => _count++;
 
+    public override void Add(double number) => _count++;
+
     public override IEnumerable<Value[]> Parts() => [[_count]];
 
     public override bool Merge(Value[] part) => part is [var count] && (_count += count.Number) > 0;
@@ -40,6 +45,8 @@ internal sealed class Count : Reducer
 /// <summary>A reducer of the numbers in a column, also of those in lists. It skips other values.</summary>
 internal abstract class NumberReducer(int column) : Reducer
 {
+    public int Column => column;
+
     public sealed override void Add(Row row)
     {
         ref readonly Value value = ref row[column];
@@ -57,8 +64,6 @@ internal abstract class NumberReducer(int column) : Reducer
         foreach (Value item in part) Add(item.Number);
         return true;
     }
-
-    protected abstract void Add(double number);
 }
 
 /// <summary>SUM and AVG. What rounding loses is kept aside (Knuth's two-sum), so that the order of the terms hardly matters.</summary>
@@ -79,7 +84,7 @@ internal sealed class Sum(int column, bool isAverage) : NumberReducer(column)
         return true;
     }
 
-    protected override void Add(double number)
+    public override void Add(double number)
     {
         double sum = _sum + number, added = sum - _sum;
         _lost += _sum - (sum - added) + (number - added);
@@ -97,7 +102,7 @@ internal sealed class Extreme(int column, bool isMax) : NumberReducer(column)
 
     public override IEnumerable<Value[]> Parts() => [[_best]];
 
-    protected override void Add(double number)
+    public override void Add(double number)
     {
         if (isMax ? number > _best : number < _best) _best = number;
     }
@@ -118,7 +123,7 @@ internal sealed class Deviation(int column) : NumberReducer(column)
         return part.Length == 3;
     }
 
-    protected override void Add(double number) => Add(1, number, 0);
+    public override void Add(double number) => Add(1, number, 0);
 
     private void Add(double count, double mean, double squares)
     {
@@ -139,7 +144,7 @@ internal sealed class Quantile(Account account, int column, double fraction) : N
     public override IEnumerable<Value[]> Parts() =>
         _lower.UnorderedItems.Concat(_upper.UnorderedItems).Select(static item => (Value)item.Element).Chunk(ItemsPerPart);
 
-    protected override void Add(double number)
+    public override void Add(double number)
     {
         if (double.IsNaN(number)) return;
         account.Charge(Value.OwnBytes);

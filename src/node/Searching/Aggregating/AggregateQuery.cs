@@ -35,9 +35,14 @@ internal sealed class AggregateQuery(bool isHybrid) : IndexQuery
     }
 
     public override ShardRun Begin(Shard shard) =>
-        new Run(new AggregateRun(_request!, shard.Index, shard.Scope, shard.Statistics, new(Cursors.Memory, Node.SeededRandom.Next())));
+        new Run(new AggregateRun(_request!, shard.Index, shard.Scope, shard.Statistics, new(Cursors.Memory, Node.SeededRandom.Next()))
+        {
+            IsAlone = shard.Scope.Slots is null,
+        });
 
     public override bool Add(byte[] part) => Merge.Add(part);
+
+    public override void Add(ShardRun local) => _merge = ((Run)local).Inner.HandOver(Cursors.Memory);
 
     public override bool Finish(ref SliceBudget budget)
     {
@@ -84,6 +89,8 @@ internal sealed class AggregateQuery(bool isHybrid) : IndexQuery
 
     private sealed class Run(AggregateRun run) : ShardRun
     {
+        public AggregateRun Inner => run;
+
         public override string? Error => run.Error;
 
         public override bool Step(ref SliceBudget budget) => run.Step(ref budget);
