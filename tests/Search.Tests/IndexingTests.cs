@@ -1,6 +1,7 @@
 using System;
 using System.Linq;
 using System.Text;
+using Hexad.Structures;
 using Xunit;
 
 namespace Hexad.Search.Tests;
@@ -74,6 +75,18 @@ public sealed class IndexingTests
         for (int i = 0; i < 300; i++)
             keys.Write("HSET", $"{i}", "t", string.Concat(Enumerable.Repeat("w ", i / 2)) + (i % 2 == 0 ? "x y z" : "x y w z"));
         Assert.Equal((150, 149), (keys.Search(keys.Request("\"x y z\"")).Total, keys.Search(keys.Request("\"w x y w\"")).Total));
+    }
+
+    [Fact]
+    public void A_query_of_very_many_parts_takes_few_documents_in_a_step()
+    {
+        using var keys = new IndexedKeys("SCHEMA t TEXT");
+        for (int i = 0; i < 200; i++) keys.Write("HSET", $"{i}", "t", "x");
+        Query query = keys.Request(string.Join('|', Enumerable.Repeat("(*)", 8000))).Query;
+        using var matches = new Matches(keys.Index, query, SearchScope.All, null, scores: true);
+        var budget = new SliceBudget(1000);
+        Assert.True(matches.Next(ref budget));
+        Assert.Equal((64, true), (matches.Documents.Length, budget.IsSpent));
     }
 
     [Fact]

@@ -115,11 +115,12 @@ public sealed class Matches(SearchIndex index, Query query, SearchScope scope, T
     }
 
     /// <summary>Scores one result again, and returns a line for its score and one for each part of it.</summary>
-    internal List<string> Explain(int document)
+    internal List<string> Explain(int document, ref SliceBudget budget)
     {
         List<string> lines = _plan.Explanation = [];
         MatchAgain(document);
         Collect();
+        Spend(ref budget);
         _plan.Explanation = null;
         (float score, int length, int maxFrequency) = index.Documents.Weights[document];
         lines.Insert(0, $"Score {_plan.Window.Scores[0]:F2} from the parts below, document score {score:F2}, length {length}, "
@@ -181,7 +182,7 @@ public sealed class Matches(SearchIndex index, Query query, SearchScope scope, T
         long postings = 0;
         foreach (TermMatcher term in _plan.Terms) postings += term.Estimate;
         double repeats = 1 + index.Documents.TotalLength / (64.0 * (_end + 1));
-        double work = 1 + repeats * postings / (_end + 1) + _plan.Terms.Count / 4 + _plan.Clauses.Count;
+        double work = 1 + repeats * postings / (_end + 1) + _plan.MatcherCount / 2;
         _width = (int)Math.Clamp(TargetWindowWork / work, 64, Window.MaxWidth) & -64;
         if (query.Nearest is { } nearest)
         {
@@ -229,7 +230,8 @@ public sealed class Matches(SearchIndex index, Query query, SearchScope scope, T
         _plan.Root.Match(_candidates, ref _found);
     }
 
-    private bool Spend(ref SliceBudget budget) => budget.Spend(1 + (int)((_plan.Window.Work + _count) / QueryPlan.WorkPerUnit));
+    private bool Spend(ref SliceBudget budget) =>
+        budget.Spend(1 + _plan.MatcherCount / 4 + (int)((_plan.Window.Work + _count) / QueryPlan.WorkPerUnit));
 
     private void Collect()
     {

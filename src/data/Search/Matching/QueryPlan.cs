@@ -43,6 +43,8 @@ internal sealed class QueryPlan(SearchIndex index, Query query, SearchScope scop
     /// <summary>Where the matchers describe their scores, for EXPLAINSCORE.</summary>
     public List<string>? Explanation { get; set; }
 
+    public int MatcherCount { get; private set; }
+
     public long WindowCount { get; set; }
 
     /// <summary>Grows when cursors become void: the index has changed, or the query goes back to an earlier document.</summary>
@@ -113,6 +115,7 @@ internal sealed class QueryPlan(SearchIndex index, Query query, SearchScope scop
 
     private Matcher Build(QueryNode node, bool keepsHits, bool isNegated, int tagField = -1)
     {
+        MatcherCount++;
         switch (node)
         {
             case TermNode or PatternNode:

@@ -133,7 +133,7 @@ public sealed class SearchRun(SearchIndex index, SearchRequest request, SearchSc
         Result.Hits.Add(hit);
         long bytes = key.Length + (isRead ? _loader!.Load(hit, candidate.Document) : 0);
         if (isShown && request.ExplainsScores)
-            bytes += (hit.Explanation = _matches.Explain(candidate.Document)).Sum(line => 2L * line.Length);
+            bytes += (hit.Explanation = _matches.Explain(candidate.Document, ref budget)).Sum(line => 2L * line.Length);
         return bytes;
     }
 }
