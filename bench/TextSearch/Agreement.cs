@@ -39,10 +39,8 @@ internal static class Agreement
             Dictionary<string, double> own = Scores(ours, call), other = Scores(peer, call);
             HashSet<string> expected = [.. documents.Keys.Where(key => query.Matches(documents[key]))];
             string counts = $"{query.Text}: scan {expected.Count}, Hexad {own.Count}, RediSearch {other.Count}";
-            string cause =
-                Regex.IsMatch(query.Text, @"%|(^|\()\*\w+($|\))") ? ", with a suffix or fuzzy term, which it also tries on stems" : "";
             outcomes.Add(!expected.SetEquals(own.Keys) ? ("Hexad differs from the scan", counts)
-                : !expected.SetEquals(other.Keys) ? ("RediSearch differs from the scan" + cause, counts)
+                : !expected.SetEquals(other.Keys) ? ("RediSearch differs from the scan" + SuspectOf(query.Text), counts)
                 : query.Text.AsSpan().ContainsAny('*', '%') ? ("same matches of patterns", "")
                 : expected.FirstOrDefault(key => Math.Abs(own[key] - other[key]) > 1e-9) is { } key
                     ? ($"same matches, other scores, {scorer}", $"{query.Text}: {key} {own[key]:F4} and {other[key]:F4}")
@@ -58,6 +56,10 @@ internal static class Agreement
 
         return !outcomes.Exists(one => one.Kind.StartsWith("Hexad", StringComparison.Ordinal));
     }
+
+    private static string SuspectOf(string query) =>
+        Regex.IsMatch(query, @"%|(^|\()\*\w+($|\))") ? ", with a suffix or fuzzy term, which it also tries on stems"
+        : query.Contains("$slop", StringComparison.Ordinal) ? ", with a slop, for which it misses forms of words" : "";
 
     private static Dictionary<string, double> Scores(SearchServer server, string[] call) =>
         server.Call(call).Elements.Skip(1).Chunk(2).DistinctBy(pair => pair[0].Text)

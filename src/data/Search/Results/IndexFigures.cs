@@ -20,6 +20,7 @@ internal enum Figure
     SortBytes,
     Uses,
     Cursors,
+    CursorLimit,
     Dialect1,
     Dialect2,
     Dialect3,
@@ -47,6 +48,8 @@ public sealed class IndexFigures
     public long Uses { get => this[Figure.Uses]; set => this[Figure.Uses] = value; }
 
     public long Cursors { get => this[Figure.Cursors]; set => this[Figure.Cursors] = value; }
+
+    public long CursorLimit { get => this[Figure.CursorLimit]; set => this[Figure.CursorLimit] = value; }
 
     public IndexFailures Failures => FailuresOf(-1);
 
