@@ -69,6 +69,9 @@ public sealed class EverywhereTests
         Start(replicas: 1, change: static options => options.AppendOnly = true);
         Ask("MSET a 1 b 2 c 3");
         Assert.Equal("-ERR DB index is out of range\r\n", Ask("SWAPDB 0 9"));
+        _cluster.Ask(_cluster[2], "CONFIG SET min-replicas-to-write 2");
+        Assert.StartsWith("-NOREPLICAS", Ask("SWAPDB 0 1"));
+        Assert.Equal((":3\r\n", Ok), (Ask("DBSIZE"), Ask("CONFIG SET min-replicas-to-write 0")));
         Assert.Equal((Ok, ":0\r\n"), (Ask("SWAPDB 0 1"), Ask("DBSIZE")));
         Assert.StartsWith("-ERR SWAPDB is not allowed", _cluster.Ask(_cluster[0], "SWAPDB 0 1"));
         Assert.StartsWith("-", _cluster.Call(_client, "EVAL", "return redis.call('SWAPDB', 0, 1)", "1", "a"));

@@ -108,4 +108,7 @@ public enum Traits : ulong
 
     /// <summary>Uses no data, although Redis declares it as a read (LOLWUT).</summary>
     UsesNoData = 1L << 36,
+
+    /// <summary>Switches the tracking of keys on or off.</summary>
+    SwitchesTracking = 1L << 40,
 }

@@ -27,7 +27,6 @@ internal sealed class AllShards
         _calls.Handle(SwapTopic, call =>
         {
             if (call.Slots?.Count != _calls.Myself.Slots.Count) call.Refuse();
-            else if (call.Body.Length == 0) call.AnswerAtOnce([]);
             else runner.Run(call, reply => call.Answer(reply));
         });
     }
@@ -47,7 +46,9 @@ internal sealed class AllShards
             return;
         }
 
-        _calls.AskAll(new Question(SwapTopic, []) { IsRepeatable = true }, ready =>
+        // Swapping a database with itself passes the same checks, and changes nothing.
+        Errand trial = errand with { Words = [errand.Words[0], errand.Words[1], errand.Words[1]] };
+        _calls.AskAll(trial.For(SwapTopic, isRepeatable: true), ready =>
         {
             if (errand.FailsWith(ready)) return;
             Question swap = errand.For(SwapTopic, isRepeatable: false) with { IsTriedOnce = true };

@@ -67,10 +67,10 @@ internal sealed class EventFeeds(NodeState node, ServingModule serving, CallsMod
 
     private static Interest Widened(Interest interest, CommandRow row, in Arguments call)
     {
-        if (row.FullName == "ssubscribe") return interest.With(EventKinds.ShardMessages);
+        if (row.Has(Traits.NamesChannels) && row.Keys.Length > 0) return interest.With(EventKinds.ShardMessages);
         for (int i = 1; i < call.Count && row.Has(Traits.NamesChannels | Traits.NamesPatterns); i++)
             if (MayBeNotified(call[i], row.Has(Traits.NamesPatterns))) return interest.With(EventKinds.Notifications);
-        if (row.FullName != "client|tracking" || !Ascii.EqualsIgnoreCase(call[2], "on"u8)) return interest;
+        if (!row.Has(Traits.SwitchesTracking) || !Ascii.EqualsIgnoreCase(call[2], "on"u8)) return interest;
         (bool broadcasts, bool hasPrefix) = (false, false);
         for (int i = 3; i < call.Count; i++)
         {
