@@ -31,7 +31,7 @@ public sealed class ClusterSearchTests
         ];
         foreach (string query in queries)
             Assert.All(_cluster.Net.Hosts, host => Assert.Equal(family.Run(single, query), _cluster.Ask(host, query)));
-        Assert.Contains("num_docs 60", Ask(4, "FT.INFO i"));
+        Assert.Matches("num_docs 60 .*index_capacity [1-9]", Ask(4, "FT.INFO i"));
     }
 
     [Fact]

@@ -29,6 +29,7 @@ internal sealed class InfoQuery : IndexQuery
         var figures = IndexFigures.Of(shard.Index, shard.Scope);
         (figures.IsIndexing, figures.PercentIndexed, figures.Uses) = (!live.IsComplete, live.Progress, live.QueryCount);
         figures.Cursors = _context!.Module.Cursors.CountOf(live.Entry.Name);
+        figures.CursorLimit = _context.Module.Node.Options.SearchIndexCursorLimit;
         long idleMs = live.WasUsed ? 0 : _context!.Module.Node.Now.Monotonic - live.UsedAt;
         return new FinishedRun(new TaggedWriter().Number(idleMs).Bytes(figures.ToBytes()).ToArray());
     }
