@@ -69,8 +69,8 @@ public sealed class AnyCommandOnAnyTypeTests
 
         Assert.True(_faults.Count == 0, string.Join('\n', _faults.Values));
 
-        // These need cluster mode, where the next test draws the first, and another eviction policy.
-        Assert.Equal(["clusterscan", "object|freq"], alwaysRefused);
+        // These need cluster mode, where the next test draws the first, another eviction policy, and another node as the caller.
+        Assert.Equal(["clusterscan", "object|freq", "restore-result"], alwaysRefused);
     }
 
     [Theory]
