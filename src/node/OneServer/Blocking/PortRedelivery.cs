@@ -22,8 +22,9 @@ internal sealed class PortRedelivery : IRedeliveryAcrossNodes
     private readonly CallsModule _calls;
     private readonly CrossShardModule _crossShard;
     private readonly Redelivery _taken;
+    private readonly NodeLosses _losses = new();
     private Session? _session;
-    private bool _isPrimary;
+    private bool _isPrimary, _hasLostNode;
     private long _laterCount;
 
     public PortRedelivery(ServingModule serving, ClusterModule cluster, CallsModule calls, CrossShardModule crossShard)
@@ -43,14 +44,19 @@ internal sealed class PortRedelivery : IRedeliveryAcrossNodes
 
     public void Tick()
     {
-        if (IsServing) _taken.Tick();
+        if (IsServing && !_hasLostNode) _taken.Tick();
     }
 
     // A primary that only waits for the rest of the cluster has not lost its workers.
     public void EndBatch()
     {
         bool isServing = IsServing, isPrimary = isServing || (_isPrimary && _calls.Myself.IsPrimary);
-        if (isPrimary != _isPrimary) _taken.RoleChanged(_isPrimary = isPrimary);
+
+        // A worker's next write, which notes its job, may have gone to or through any node.
+        if (_node.Options.RedeliveryWindowMs > 0 && _cluster.IsStarted)
+            _hasLostNode |= _losses.Look(_cluster.Machine.Nodes.All, _node.Now.Monotonic);
+        if (isPrimary != _isPrimary || (_hasLostNode && isServing)) _taken.RoleChanged(_isPrimary = isPrimary);
+        _hasLostNode &= !isServing;
         if (isServing) _taken.PutBackDue();
     }
 
