@@ -89,6 +89,16 @@ public sealed class PortBlockingTests
     }
 
     [Fact]
+    public void A_list_that_expires_within_its_transaction_wakes_nobody()
+    {
+        ShardedCluster cluster = PortScene.Start(change: o => o.EnableDebugCommand = Hexad.Options.ProtectedAction.Yes);
+        NetClient worker = cluster.Blocked("BLPOP a 1");
+        foreach (NetHost host in cluster.Net.Hosts) host.TickNs = 10_000;
+        Assert.EndsWith("*3 :1 +OK :1", cluster.Talk("MULTI; RPUSH a x; DEBUG SLEEP 0.01; PEXPIRE a 1; EXEC"), StringComparison.Ordinal);
+        Assert.Equal("*-1", cluster.Hear(worker));
+    }
+
+    [Fact]
     public void Waits_outlast_a_move_and_a_failover()
     {
         ShardedCluster cluster = PortScene.Start(replicas: 1, isDurable: true);

@@ -7,6 +7,7 @@
 using System;
 using System.Collections.Generic;
 using System.Linq;
+using System.Text;
 using Hexad.Calls;
 using Hexad.Commands;
 using Hexad.Core;
@@ -154,11 +155,31 @@ internal sealed class QueuedCalls(OneServerModule port, ServingModule serving, P
         // A command that runs as it is needs its slot for itself if it can write at all, as SORT without STORE can.
         IEnumerable<(RequestKey, bool)> locks = _keyed.SelectMany(static call => call.Plan.Next is not null ? call.Plan.Locks
             : call.Request.Keys.Select(key => (key, (call.Request.Row.Flags & (Flags.Write | Flags.RunsScript)) != 0)));
-        var plan = Plan.Together([.. _keyed.Select(static call => call.Plan)], locks, (i, reply) => _replies[_keyed[i].Index] = reply);
+        Plan plan = Together();
         bool isOneCall = plan is { Next: null, Calls.Count: > 0 } && _watched.Count == 0
             && plan.Calls.All(call => call.Slot == plan.Calls[0].Slot && call.Database == _database.Index);
-        if (isOneCall) Forward(plan);
+        if (isOneCall) Forward(TakeSleeps(plan.Calls[0].Slot) ? Together() : plan);
         else line.Run(plan, _watched, Transacted);
+
+        Plan Together() =>
+            Plan.Together([.. _keyed.Select(static call => call.Plan)], locks, (i, reply) => _replies[_keyed[i].Index] = reply);
+    }
+
+    // DEBUG SLEEP is there to make its transaction last. Where that runs on one node, it keeps its place in it.
+    private bool TakeSleeps(int slot)
+    {
+        int count = _keyed.Count;
+        for (int left = _everywhere.Count; left > 0; left--)
+        {
+            (int index, int database) = _everywhere.Dequeue();
+            var request = new Request(_calls[index].Row, _calls[index].Call.Words, database, _session.Resp3);
+            if (request.Row.Has(Traits.Debugs) && request.Words is [_, var verb, _] && Ascii.EqualsIgnoreCase(verb, "SLEEP"u8))
+                _keyed.Add((index, request, Plan.Run(new SlotCall(slot, database, request.Words))));
+            else _everywhere.Enqueue((index, database));
+        }
+
+        if (_keyed.Count > count) _keyed.Sort(static (a, b) => a.Index - b.Index);
+        return _keyed.Count > count;
     }
 
     // One slot needs no locks, and is served also while it moves key by key.
