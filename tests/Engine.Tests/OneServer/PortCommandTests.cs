@@ -37,6 +37,7 @@ public sealed class PortCommandTests
         "MULTI; SORT c; PFCOUNT d; EVAL_RO return(1) 1 f; BZPOPMAX a b 0; EXEC; GeoSearchStore a b BYBOX 1 1 M STOREDIST",
         "SET d 1; MULTI; FLUSHDB; MSET a 1 b 2; DBSIZE; SELECT 1; DBSIZE; SELECT 0; EXEC",
         "WATCH a; SET a 1; MULTI; DISCARD; MULTI; GET a; EXEC",
+        "MULTI; PING; BLPOP a b x; EXEC; ECHO after; MULTI; PING; EXEC; ECHO after; MULTI; SPUBLISH a x; EXEC; ECHO after",
         "WATCH a b c; SET c 1; MULTI; SET a 1; EXEC; WATCH a c; MULTI; SET b 1; EXEC; WATCH a; UNWATCH; SET a 2; MULTI; GET a; EXEC",
         "WATCH a; SET a 1; MULTI; EXEC x; MULTI; GET a; EXEC; WATCH b; MULTI; INCR b; EXEC; WATCH c; MULTI; EXEC",
         "EVAL return(redis.call('INCR',KEYS[1])) 1 a; EVAL return(1) 0; EVAL x 1 c; EVAL return(1) 3 a",

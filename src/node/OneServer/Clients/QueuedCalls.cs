@@ -232,9 +232,14 @@ internal sealed class QueuedCalls(OneServerModule port, ServingModule serving, P
             return;
         }
 
-        Transactions.ContinueWith(_session, rest);
-        watches?.Forget();
-        line.End();
+        // If no other node was needed, the session is still in its request, and would take the next ones before the rest.
+        port.Calls.Soon(() =>
+        {
+            if (_session.IsClosing) return;
+            Transactions.ContinueWith(_session, rest);
+            watches?.Forget();
+            line.End();
+        });
     }
 
     private void Fail(string error) => End(RawReply.Error(error));
