@@ -26,7 +26,7 @@ internal sealed class LargeValues(string key, int elementBytes)
         ("string", 512L * Megabyte), ("list", long.MaxValue), ("set", long.MaxValue), ("zset", long.MaxValue), ("hash", long.MaxValue),
         ("stream", long.MaxValue), ("ReJSON-RL", 470L * Megabyte), ("MBbloom--", 1000L * Megabyte), ("MBbloomCF", 1000L * Megabyte),
         ("CMSk-TYPE", 1000L * Megabyte), ("TopK-TYPE", 1000L * Megabyte), ("TDIS-TYPE", 90L * Megabyte), ("vectorset", long.MaxValue),
-        ("array", long.MaxValue), ("trietype0", long.MaxValue), ("TSDB-TYPE", long.MaxValue),
+        ("array", long.MaxValue), ("TSDB-TYPE", long.MaxValue), ("trietype0", long.MaxValue),
     ];
 
     /// <summary>The size of a vector in <see cref="Build"/>.</summary>
