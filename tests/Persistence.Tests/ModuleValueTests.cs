@@ -16,7 +16,7 @@ public sealed class ModuleValueTests
 
     [Theory]
     [InlineData("TSDB-TYPE", 1, "time series 'TSDB-TYPE' with encoding 1")]
-    [InlineData("trietype0", 2, "search suggestions")]
+    [InlineData("trietype0", 3, "search suggestions")]
     [InlineData("bloomfltr", 1, "Bloom filter of Valkey")]
     [InlineData("MBbloom--", 9, "module value 'MBbloom--' with encoding 9")]
     public void A_value_that_cannot_be_read_is_named(string name, int version, string expected)
