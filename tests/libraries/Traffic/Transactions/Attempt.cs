@@ -35,8 +35,14 @@ internal sealed record Attempt(Transaction Transaction, string[][] Commands, Act
 
         if (IsWatched && replies[^1].IsNull) return Outcome.Refused;
         Reply[] results = IsMulti ? replies[^1].Tuple(Commands.Length) : [.. replies];
+        if (IsRefusedInScript(results)) return Outcome.Refused;
         if (results.FirstOrDefault(static result => result.IsError) is { } failure) throw failure.Unexpected("a result");
         Decode(results);
         return Outcome.Acknowledged;
     }
+
+    // As Redis: within one slot, EXEC runs a script without flags, whose write is then refused. Any other write would have aborted EXEC.
+    private bool IsRefusedInScript(Reply[] results) =>
+        Commands.Zip(results).Any(static each => each is (["EVAL", ..], { IsError: true, Code: "MISCONF" }))
+        && Transaction.Steps.DistinctBy(static step => step.Key.Split('}')[0]).Count() == 1;
 }
