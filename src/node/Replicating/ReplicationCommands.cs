@@ -143,7 +143,8 @@ public static class ReplicationCommands
 
     [Command("ROLE", arity: 1, Flags.NoScript | Flags.Loading | Flags.Stale | Flags.Fast, Group.Server, since: "2.8.12",
         Categories = Acl.Admin | Acl.Dangerous,
-        Summary = "Returns the replication role of this server, with its primary or its replicas.", Complexity = "O(1)")]
+        Summary = "Returns the replication role of this server, with its primary or its replicas.", Complexity = "O(1)",
+        Traits = Traits.ReportsRole)]
     public static void Role(ref CommandContext call, Session session, NodeState node, ReplicationModule replication)
     {
         if (replication.IsReplica)

@@ -111,4 +111,46 @@ public enum Traits : ulong
 
     /// <summary>Switches the tracking of keys on or off.</summary>
     SwitchesTracking = 1L << 40,
+
+    /// <summary>Lists the keys of a database (KEYS).</summary>
+    ListsKeys = 1L << 41,
+
+    /// <summary>Counts them (DBSIZE).</summary>
+    CountsKeys = 1L << 42,
+
+    /// <summary>Returns one of them (RANDOMKEY).</summary>
+    DrawsKey = 1L << 43,
+
+    /// <summary>Iterates over them (SCAN).</summary>
+    ScansKeys = 1L << 44,
+
+    /// <summary>Changes the functions, which every shard has.</summary>
+    ChangesLibraries = 1L << 45,
+
+    /// <summary>Returns the functions.</summary>
+    ReadsLibraries = 1L << 46,
+
+    /// <summary>Changes the cached scripts.</summary>
+    ChangesScriptCache = 1L << 47,
+
+    /// <summary>Ends a running script.</summary>
+    KillsScript = 1L << 48,
+
+    /// <summary>Sets options (CONFIG SET).</summary>
+    SetsOptions = 1L << 49,
+
+    /// <summary>Changes what each node has for itself, such as its users.</summary>
+    ChangesNode = 1L << 50,
+
+    /// <summary>Writes the data to a file.</summary>
+    SavesData = 1L << 51,
+
+    /// <summary>Returns when that was done (LASTSAVE).</summary>
+    ReportsSave = 1L << 52,
+
+    /// <summary>Returns the figures of the server (INFO).</summary>
+    ReportsFigures = 1L << 53,
+
+    /// <summary>Returns the role of the server (ROLE).</summary>
+    ReportsRole = 1L << 54,
 }

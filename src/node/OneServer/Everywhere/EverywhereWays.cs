@@ -12,6 +12,26 @@ namespace Hexad.OneServer;
 /// <summary>What the port does with the commands that concern all shards or nodes, and with the events that come from them.</summary>
 internal sealed class EverywhereWays
 {
+    private static readonly (Traits Traits, Func<EverywhereWays, Action<Errand>> Way)[] table =
+    [
+        (Traits.ListsKeys, static ways => ways._keys.Keys),
+        (Traits.CountsKeys, static ways => ways._keys.Count),
+        (Traits.DrawsKey, static ways => ways._keys.RandomKey),
+        (Traits.ScansKeys, static ways => ways._scan.Scan),
+        (Traits.EmptiesDatabase | Traits.EmptiesAllDatabases, static ways => ways._shards.Write),
+        (Traits.SwapsDatabases, static ways => ways._shards.Swap),
+        (Traits.ChangesLibraries, static ways => ways._shards.ChangeFunctions),
+        (Traits.ReadsLibraries, static ways => ways._shards.ReadFunctions),
+        (Traits.ChangesScriptCache, static ways => ways._nodes.ChangeScripts),
+        (Traits.KillsScript, static ways => ways._nodes.Kill),
+        (Traits.SetsOptions, static ways => ways._nodes.SetOptions),
+        (Traits.ChangesNode, static ways => ways._nodes.Change),
+        (Traits.SavesData, static ways => ways._nodes.OnPrimaries),
+        (Traits.ReportsSave, static ways => ways._nodes.LastSave),
+        (Traits.ReportsFigures, static ways => ways._info.Info),
+        (Traits.ReportsRole, static _ => ClusterInfo.Role),
+    ];
+
     private readonly ServingModule _serving;
     private readonly KeyTracking _tracking;
     private readonly CallsModule _calls;
@@ -72,27 +92,7 @@ internal sealed class EverywhereWays
         return true;
     }
 
-    private static Func<EverywhereWays, Action<Errand>>? WayOf(CommandRow row) => row.FullName switch
-    {
-        "keys" => static ways => ways._keys.Keys,
-        "dbsize" => static ways => ways._keys.Count,
-        "randomkey" => static ways => ways._keys.RandomKey,
-        "scan" => static ways => ways._scan.Scan,
-        "flushall" or "flushdb" => static ways => ways._shards.Write,
-        "swapdb" => static ways => ways._shards.Swap,
-        "function|load" or "function|delete" or "function|flush" or "function|restore" => static ways => ways._shards.ChangeFunctions,
-        "function|list" or "function|dump" => static ways => ways._shards.ReadFunctions,
-        "script|load" or "script|flush" => static ways => ways._nodes.ChangeScripts,
-        "script|kill" or "function|kill" => static ways => ways._nodes.Kill,
-        "config|set" => static ways => ways._nodes.SetOptions,
-        "config|resetstat" or "config|rewrite" or "acl|setuser" or "acl|deluser" or "acl|load" or "acl|save" =>
-            static ways => ways._nodes.Change,
-        "save" or "bgsave" or "bgrewriteaof" => static ways => ways._nodes.OnPrimaries,
-        "lastsave" => static ways => ways._nodes.LastSave,
-        "info" => static ways => ways._info.Info,
-        "role" => static _ => ClusterInfo.Role,
-        _ => null,
-    };
+    private static Func<EverywhereWays, Action<Errand>>? WayOf(CommandRow row) => Array.Find(table, entry => row.Has(entry.Traits)).Way;
 
     // Those that only reply, or that break this node or its links, stay here.
     private Action<Errand>? WayOfDebug(Errand errand) => errand.Word(1) switch
