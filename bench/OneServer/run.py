@@ -2,7 +2,7 @@
 """What primary-port of three shards costs: CPU time of all server processes for a call, and latency.
 
 The peer is twemproxy (Debian's nutcracker) before three Redis servers. Needs Linux and redis-benchmark. The sides of a case run in turn,
-and a ratio is the median over the rounds. The latency is that of a whole pipeline, under the load of all connections.
+and a ratio is the median over the rounds. The latency is measured under load, and for a pipeline only up to its first reply.
 """
 import argparse
 import binascii
