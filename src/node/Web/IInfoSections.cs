@@ -1,5 +1,3 @@
-using System.Collections.Generic;
-using Hexad.Searching;
 using Hexad.Serving;
 
 namespace Hexad.Web;
@@ -7,9 +5,6 @@ namespace Hexad.Web;
 /// <summary>The sections of INFO, from which metrics and the dashboard take their figures.</summary>
 public interface IInfoSections
 {
-    /// <summary>The indexes of search that are shown one by one.</summary>
-    IEnumerable<IndexReport> Indexes { get; }
-
     /// <summary>Writes one section.</summary>
     void Write(InfoText text, string section);
 }

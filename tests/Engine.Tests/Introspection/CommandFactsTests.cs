@@ -14,8 +14,7 @@ public sealed partial class CommandFactsTests
 {
     // No other server has these.
     private static readonly string[] Own =
-        ["cluster|report", "cluster|calls", "client|durability", "cluster|durability", "cluster|single-shard", "restore-part",
-            "restore-result", "cluster|synctxn", "cluster|transactions"];
+        ["cluster|report", "client|durability", "cluster|durability", "cluster|single-shard", "restore-part"];
 
     /// <summary>Where a running node says something else than the recorded table, by command and column, with the reason.</summary>
     private static readonly (string Command, string Column)[] reasoned = [.. new CompatibilityNotes().Excuses.Select(e => (e[0], e[1]))];

@@ -43,8 +43,7 @@ public sealed class HelpTests
         Assert.Equal(13, Listed("VectorSet").Length);
         Assert.Contains("json.debug|memory", Listed("ReJSON"));
         Assert.Contains("tdigest.add", Listed("bf"));
-        Assert.Contains("ft.search", Listed("search"));
-        Assert.Empty(Listed("graph"));
+        Assert.Empty(Listed("search"));
     }
 
     [Fact]

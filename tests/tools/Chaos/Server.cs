@@ -26,8 +26,6 @@ internal sealed class Server(Network network, string[] command, Settings setting
 
     public string Address => Endpoint.ToString();
 
-    public int PrimaryPort => Endpoint.Port + 1000;
-
     public string Folder => $"{Network.Folder}/node-{Endpoint.Port}";
 
     public string Log => $"{Folder}/log";
@@ -39,7 +37,7 @@ internal sealed class Server(Network network, string[] command, Settings setting
         [
             .. command, "--port", $"{Endpoint.Port}", "--bind", Endpoint.Host, "--protected-mode", "no", "--dir", Folder,
             "--cluster-enabled", "yes", "--cluster-node-timeout", $"{settings.NodeTimeoutMs}", "--repl-diskless-sync-delay", "0",
-            .. settings.Mode.Options, .. settings.HasTransactions ? ["--primary-port", $"{PrimaryPort}"] : Array.Empty<string>(),
+            .. settings.Mode.Options,
         ]);
 
         // The log gets both streams, so that it has the report of a crash, too.

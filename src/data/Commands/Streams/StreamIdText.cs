@@ -10,7 +10,7 @@ using Hexad.Structures;
 namespace Hexad.Commands;
 
 /// <summary>Reads IDs.</summary>
-public static class StreamIdText
+internal static class StreamIdText
 {
     private const int MaxBytes = 127;
 

@@ -90,8 +90,7 @@ internal static class StringWrites
     [Command("MSET", arity: -3, Flags.Write | Flags.DenyOom, Group.String, since: "1.0.1",
         syntax: "data:{key:key value}+",
         Summary = "Sets the string values of several keys in one atomic step.",
-        Complexity = "O(N) where N is the number of keys.", Tips = "request_policy:multi_shard response_policy:all_succeeded",
-        Traits = Traits.KeyByKey)]
+        Complexity = "O(N) where N is the number of keys.", Tips = "request_policy:multi_shard response_policy:all_succeeded")]
     [Key(1, KeyFlags.Overwrite | KeyFlags.Update, Last = -1, Step = 2)]
     internal static void MSet(ref CommandContext call)
     {
@@ -103,7 +102,7 @@ internal static class StringWrites
     [Command("MSETNX", arity: -3, Flags.Write | Flags.DenyOom, Group.String, since: "1.0.1",
         syntax: "data:{key:key value}+",
         Summary = "Sets the string values of several keys only if none of the keys exists.",
-        Complexity = "O(N) where N is the number of keys.", Traits = Traits.ChoosesByKeys)]
+        Complexity = "O(N) where N is the number of keys.")]
     [Key(1, KeyFlags.Overwrite | KeyFlags.Insert, Last = -1, Step = 2)]
     internal static void MSetNx(ref CommandContext call)
     {
@@ -124,8 +123,7 @@ internal static class StringWrites
         syntax: "numkeys:integer data:{key:key value}+ [condition:(NX | XX)] [expiration:(EX seconds:integer | PX milliseconds:integer | "
             + "EXAT unix-time-seconds:unix-time | PXAT unix-time-milliseconds:unix-time | KEEPTTL)]",
         Summary = "Sets the string values of several keys, optionally with one expiration time for all.",
-        Complexity = "O(N) where N is the number of keys.", Tips = "request_policy:multi_shard response_policy:all_succeeded",
-        Traits = Traits.ChoosesByKeys)]
+        Complexity = "O(N) where N is the number of keys.", Tips = "request_policy:multi_shard response_policy:all_succeeded")]
     [Key(1, KeyFlags.Overwrite | KeyFlags.Update, KeyNum = 0, FirstKey = 1, Step = 2)]
     internal static void MSetEx(ref CommandContext call)
     {

@@ -89,5 +89,4 @@ internal unsafe struct VectorRoot
 
     /// <summary>Where searches begin: of the elements with the highest level, the one with the first name.</summary>
     public int Entry;
-    public VectorMeasure Measure;
 }

@@ -7,11 +7,7 @@ namespace Hexad.ClusterTool;
 /// <param name="Address">host:port, under which orders name it.</param>
 /// <param name="Info">Its reply to INFO, with at least the sections server, persistence, replication, keyspace and durability.</param>
 /// <param name="ClusterNodes">Its reply to CLUSTER NODES.</param>
-public sealed record NodeReplies(string Address, string Info, string ClusterNodes)
-{
-    /// <summary>Its old intents and decisions.</summary>
-    public IReadOnlyList<OpenRecord> OldRecords { get; init; } = [];
-}
+public sealed record NodeReplies(string Address, string Info, string ClusterNodes);
 
 /// <summary>What an order does, and what its arguments are.</summary>
 public enum OrderKind
@@ -99,9 +95,6 @@ public enum IncidentKind
 
     /// <summary>A member has saved the data that it has given up.</summary>
     KeptFile,
-
-    /// <summary>A transaction across shards waits for a shard that does not serve, and ends with the incident of that shard.</summary>
-    OpenTransaction,
 }
 
 /// <summary>Something that has happened to a cluster, with the ways out of it.</summary>
@@ -122,8 +115,8 @@ public sealed record Incident(IncidentKind Kind, string Story, IReadOnlyList<Way
     /// <summary>What is left to do afterwards.</summary>
     public IReadOnlyList<string> Afterwards { get; init; } = [];
 
-    /// <summary>Whether it needs the operator. An absent node, a kept file and a transaction are only worth a note.</summary>
-    public bool IsFault => Kind is not (IncidentKind.AbsentNode or IncidentKind.KeptFile or IncidentKind.OpenTransaction);
+    /// <summary>Whether it needs the operator. An absent node and a kept file are only worth a note.</summary>
+    public bool IsFault => Kind is not (IncidentKind.AbsentNode or IncidentKind.KeptFile);
 
     /// <summary>The commands to send now.</summary>
     public IReadOnlyList<Order> Orders => Refusal is null ? [.. Ways.SelectMany(static way => way.Orders)] : [];

@@ -1,3 +1,4 @@
+using System;
 using System.Threading.Tasks;
 using Hexad.Core;
 using Hexad.Simulator.Schedules;
@@ -98,7 +99,7 @@ public static class FaultTable
             FaultKind.ReloadedData => await durable.Reload(),
             FaultKind.DeletedData => await durable.DeleteData(),
             FaultKind.StoppedShard => await durable.StopShard(),
-            _ => await new TransactionFaults(cluster, random).Begin(fault.Kind),
+            _ => throw new ArgumentOutOfRangeException(nameof(fault)),
         };
     }
 }
