@@ -60,6 +60,26 @@ internal static class ValueProbes
             trial.Expect(trial.Prepare("CF.INFO", "k").Find("Number of filters")?.Integer == 32, "the filter has 32 tables");
             trial.Refused("Maximum expansions", "CF.ADD", "k", "a");
         }),
+        new("labels of a time series", "", static trial =>
+        {
+            trial.Refused("1024 labels", ["TS.CREATE", "k", "LABELS", .. Enumerable.Repeat("a", 2 * 1025)]);
+            trial.Refused("1024 labels", "TS.CREATE", "k", "LABELS", "a", new string('x', 1 << 20));
+            for (int i = 0; i <= 257; i++) trial.Prepare("TS.CREATE", $"{i}");
+            for (int i = 1; i <= 256; i++) trial.Prepare("TS.CREATERULE", "0", $"{i}", "AGGREGATION", "max", "1");
+            trial.Refused("256 rules", "TS.CREATERULE", "0", "257", "AGGREGATION", "max", "1");
+        }),
+        new("a filter of time series", "", static trial =>
+        {
+            trial.Refused("256 expressions", ["TS.QUERYINDEX", .. Enumerable.Repeat("a=b", 257)]);
+            trial.Refused("256 expressions", "TS.QUERYINDEX", $"a=({string.Join(',', Enumerable.Range(0, 100_001))})");
+        }),
+        new("a read of time series", "", static trial =>
+        {
+            trial.Prepare("TS.CREATE", "k");
+            trial.Prepare(["TS.MADD", .. Enumerable.Range(1, 10_000).SelectMany(static i => new[] { "k", $"{i}000", "1" })]);
+            trial.Refused("EMPTY would add", "TS.RANGE", "k", "-", "+", "AGGREGATION", "sum", "1", "EMPTY");
+            trial.Refused("the result needs", ["TS.NRANGE", "4000", .. Enumerable.Repeat("k", 4000), "-", "+"]);
+        }),
         new("the compression of a t-digest", "", static trial =>
         {
             trial.Prepare("TDIGEST.CREATE", "k", "COMPRESSION", "1000000");

@@ -37,6 +37,7 @@ data:
     cluster-preferred-endpoint-type hostname
     # The job decides which node replicates which.
     cluster-allow-replica-migration no
+    primary-port 6380
     metrics-port 9121
 ---
 # The EndpointSlices of the Service have the zone of each pod. Their names are generated, so the rule cannot name them.
@@ -93,6 +94,20 @@ spec:
     - name: redis
       port: 6379
       targetPort: redis
+---
+# For any client: each node is a standalone server here. No reply sends a client to a pod, so it also works from outside and behind NAT.
+apiVersion: v1
+kind: Service
+metadata:
+  name: hexad-server
+spec:
+  type: ClusterIP
+  selector:
+    app: "hexad"
+  ports:
+    - name: redis
+      port: 6379
+      targetPort: primary
 ---
 apiVersion: apps/v1
 kind: StatefulSet
@@ -190,7 +205,7 @@ spec:
             - --maxmemory
             - 75% of $(MEMORY_LIMIT)
             - --proc-title-template
-            - "{title} {listen-addr} {server-mode} 4656cbae10 hexad:latest"
+            - "{title} {listen-addr} {server-mode} c16f98fc43 hexad:latest"
             # The file comes last, so that its lines win.
             - --include
             - /etc/hexad/*.conf
@@ -222,6 +237,8 @@ spec:
               containerPort: 16379
             - name: metrics
               containerPort: 9121
+            - name: primary
+              containerPort: 6380
           startupProbe:
             httpGet:
               path: /health/live
@@ -328,7 +345,7 @@ spec:
             - "scale"
             - "--follow"
             - "--when"
-            - "proc-title-template={title} {listen-addr} {server-mode} 4656cbae10 hexad:latest"
+            - "proc-title-template={title} {listen-addr} {server-mode} c16f98fc43 hexad:latest"
             - --replicas
             - "1"
             - --patience

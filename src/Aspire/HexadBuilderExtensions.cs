@@ -108,14 +108,34 @@ public static class HexadBuilderExtensions
     {
         ArgumentNullException.ThrowIfNull(builder);
         if (builder.Resource.Shards != 1) throw new ArgumentException("A single shard needs a cluster with shards: 1.");
+        builder.AsOneServer(primaryPort);
         for (int i = 0; i < builder.Resource.Nodes.Count; i++)
         {
             HexadResource node = builder.Resource.Nodes[i];
-            (node.PrimaryPort, node.SentinelPort) = (primaryPort + i ?? FreePorts.Take(), sentinelPort + i ?? FreePorts.Take());
+            node.SentinelPort = sentinelPort + i ?? FreePorts.Take();
             builder.ApplicationBuilder.CreateResourceBuilder(node)
-                .WithEndpoint(port: node.PrimaryPort, targetPort: node.PrimaryPort, scheme: "tcp", name: HexadResource.RelayEndpoint,
-                    isProxied: false)
                 .WithEndpoint(port: node.SentinelPort, targetPort: node.SentinelPort, scheme: "tcp", name: "sentinel", isProxied: false);
+        }
+
+        return builder;
+    }
+
+    /// <summary>
+    /// Makes a cluster with any number of shards a standalone server to clients: commands and transactions may use keys of any slots. The
+    /// connection string names the primary ports, on which every node serves all keys.
+    /// </summary>
+    /// <param name="builder">The cluster.</param>
+    /// <param name="primaryPort">The primary port of the first node; the others have the next ones. Null: any free ports.</param>
+    public static IResourceBuilder<HexadClusterResource> AsOneServer(this IResourceBuilder<HexadClusterResource> builder,
+        int? primaryPort = null)
+    {
+        ArgumentNullException.ThrowIfNull(builder);
+        for (int i = 0; i < builder.Resource.Nodes.Count; i++)
+        {
+            HexadResource node = builder.Resource.Nodes[i];
+            node.PrimaryPort = primaryPort + i ?? FreePorts.Take();
+            builder.ApplicationBuilder.CreateResourceBuilder(node).WithEndpoint(port: node.PrimaryPort, targetPort: node.PrimaryPort,
+                scheme: "tcp", name: HexadResource.RelayEndpoint, isProxied: false);
         }
 
         return builder;

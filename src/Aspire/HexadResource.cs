@@ -33,7 +33,7 @@ public sealed class HexadResource : ExecutableResource, IHexadResource
     /// <summary>The port at which clients connect.</summary>
     public int Port { get; internal init; }
 
-    /// <summary>In a single shard, the port at which this node leads to the current primary; else null.</summary>
+    /// <summary>After <c>AsSingleShard</c> or <c>AsOneServer</c>, the port at which this node serves all keys; else null.</summary>
     public int? PrimaryPort { get; internal set; }
 
     /// <summary>In a single shard, the port at which this node answers as a sentinel for <c>mymaster</c>; else null.</summary>
@@ -42,7 +42,7 @@ public sealed class HexadResource : ExecutableResource, IHexadResource
     /// <summary>The address and the password, for <c>AddRedisClient</c> and StackExchange.Redis.</summary>
     public ReferenceExpression ConnectionStringExpression => _options.Connect([this]);
 
-    /// <summary>The endpoint for clients. In a single shard, it leads to the current primary.</summary>
+    /// <summary>The endpoint for clients: that of <see cref="PrimaryPort"/>, if there is one.</summary>
     public EndpointReference PrimaryEndpoint => new(this, PrimaryPort is null ? ClientEndpoint : RelayEndpoint);
 
     /// <summary>The host of <see cref="PrimaryEndpoint"/>: the IPv4 address, by which nodes name each other, too.</summary>
@@ -79,7 +79,7 @@ public sealed class HexadResource : ExecutableResource, IHexadResource
         await WriteConfig(config, folder, cancellation).ConfigureAwait(false);
         // A node that starts again has its own list.
         string nodes = Path.Combine(folder, "nodes.conf");
-        string? list = PrimaryPort is null ? NodeList : NewCluster.AsSingleShard(NodeList!, _options.Databases);
+        string? list = SentinelPort is null ? NodeList : NewCluster.AsSingleShard(NodeList!, _options.Databases);
         if (list is not null && !File.Exists(nodes)) await File.WriteAllTextAsync(nodes, list, cancellation).ConfigureAwait(false);
         return ["exec", "--runtimeconfig", runtime, typeof(HexadResource).Assembly.Location, config];
     }
@@ -92,8 +92,8 @@ public sealed class HexadResource : ExecutableResource, IHexadResource
         ];
         (string, string)[] cluster = BusPort == 0 ? []
             : [("cluster-enabled", "yes"), ("cluster-port", $"{BusPort}"), ("cluster-node-timeout", "5000")];
-        (string, string)[] shard = PrimaryPort is null ? []
-            : [("cluster-single-shard", "yes"), ("primary-port", $"{PrimaryPort}"), ("sentinel-port", $"{SentinelPort}")];
+        (string, string)[] shard = SentinelPort is null ? [] : [("cluster-single-shard", "yes"), ("sentinel-port", $"{SentinelPort}")];
+        if (PrimaryPort is not null) shard = [.. shard, ("primary-port", $"{PrimaryPort}")];
         (string, string)[] all = [.. own, .. cluster, .. shard, .. await _options.Lines(cancellation).ConfigureAwait(false)];
         string text = string.Concat(all.Select(static line => $"{line.Item1} {ConfigTokens.Quote(line.Item2)}\n"));
         var options = new FileStreamOptions { Mode = FileMode.Create, Access = FileAccess.Write };

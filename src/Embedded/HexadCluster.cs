@@ -54,7 +54,7 @@ public sealed class HexadCluster : IAsyncDisposable
 
     /// <summary>
     /// The addresses of the nodes, for clients such as StackExchange.Redis: <c>127.0.0.2:41001,127.0.0.3:41003</c>. Nodes that have ended
-    /// or are paused are left out, because a client may wait for them. In a single shard, these are the primary ports.
+    /// or are paused are left out, because a client may wait for them. If the nodes have primary ports, it names these.
     /// </summary>
     public string Configuration => ConnectionText.Of(Group.Nodes, _options.Password);
 

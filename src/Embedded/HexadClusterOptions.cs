@@ -24,6 +24,12 @@ public sealed class HexadClusterOptions : HexadServerOptions
     public bool SingleShard { get; set; }
 
     /// <summary>
+    /// Whether the cluster, with any number of shards, is a standalone server to clients: each node has a
+    /// <see cref="HexadNode.PrimaryPort"/>, which the connection string names. The keys of a script must still share a slot.
+    /// </summary>
+    public bool OneServer { get; set; }
+
+    /// <summary>
     /// How long <see cref="HexadCluster"/> waits at most for a healthy cluster: at the start, after a failover, and in
     /// <see cref="HexadCluster.WaitUntilHealthyAsync"/>.
     /// </summary>

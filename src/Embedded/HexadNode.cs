@@ -34,6 +34,7 @@ public sealed class HexadNode
         if (group.Options is HexadClusterOptions) _busPort = _sockets.Reserve(address);
         if (group.Options is HexadClusterOptions { SingleShard: true })
             (PrimaryPort, SentinelPort) = (_sockets.Reserve(address), _sockets.Reserve(address));
+        else if (group.Options is HexadClusterOptions { OneServer: true }) PrimaryPort = _sockets.Reserve(address);
     }
 
     /// <summary>The IP address at which clients connect.</summary>
@@ -42,7 +43,9 @@ public sealed class HexadNode
     /// <summary>The port at which clients connect.</summary>
     public int Port { get; }
 
-    /// <summary>In a single shard, the port at which this node leads to the current primary; else null.</summary>
+    /// <summary>
+    /// In a single shard, or with <see cref="HexadClusterOptions.OneServer"/>: the port at which this node serves all keys; else null.
+    /// </summary>
     public int? PrimaryPort { get; }
 
     /// <summary>In a single shard, the port at which this node answers as a sentinel for <c>mymaster</c>; else null.</summary>
@@ -81,7 +84,7 @@ public sealed class HexadNode
             if (IsRunning) throw new InvalidOperationException($"The node {this} is running already.");
             NodeOptions options = Configure();
             if (NodeList is not null)
-                File.WriteAllText(ConfigFile, PrimaryPort is null ? NodeList : NewCluster.AsSingleShard(NodeList, options.Databases));
+                File.WriteAllText(ConfigFile, options.IsSharded ? NodeList : NewCluster.AsSingleShard(NodeList, options.Databases));
             NodeList = null;
             // A pause may have come too late for the last run.
             _resumed = null;
@@ -187,7 +190,8 @@ public sealed class HexadNode
             own += $"cluster-enabled yes\ncluster-port {_busPort}\ncluster-node-timeout {(int)cluster.NodeTimeout.TotalMilliseconds}\n";
         if (_group.Options is HexadClusterOptions { Durable: true } durable && !durable.Settings.ContainsKey(DurableTimeout))
             own += $"{DurableTimeout} {(int)durable.NodeTimeout.TotalMilliseconds}\n";
-        if (PrimaryPort is not null) own += $"cluster-single-shard yes\nprimary-port {PrimaryPort}\nsentinel-port {SentinelPort}\n";
+        if (PrimaryPort is not null) own += $"primary-port {PrimaryPort}\n";
+        if (SentinelPort is not null) own += $"cluster-single-shard yes\nsentinel-port {SentinelPort}\n";
         NodeOptions options = _group.Options.Build(own);
         if (!Platform.IsNative && _group.Options is HexadClusterOptions && string.IsNullOrEmpty(options.ClusterMachine))
             options.ClusterMachine = $"machine-{Number}";

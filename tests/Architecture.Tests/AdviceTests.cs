@@ -16,9 +16,6 @@ public sealed partial class AdviceTests
     // The words only describe or refuse.
     private const string NoAdvice = "";
 
-    // Not played: the commands are those of a module of another server, which the tests do not have.
-    private const string ForRedisStack = "";
-
     private static readonly Dictionary<string, (int Lines, string Test)> Played = new()
     {
         ["Hexad/CheckAof.cs"] = (2, "Cutting_is_advised_only_for_damage"),
@@ -31,12 +28,12 @@ public sealed partial class AdviceTests
         ["node/Clustering/StrayData.cs"] = (3, "An_operator_founds_a_new_shard"),
         ["protocols/Durability/Shard/ShardMachine.cs"] = (1, "After_a_takeover_the_command_that_has_failed"),
         ["protocols/Durability/Shard/Succession.cs"] = (1, "A_stopped_shard_goes_on_with_the_member_that_has_most"),
+        ["node/CrossShard/ShardData.cs"] = (1, "A_shard_with_a_replica_that_lacks_the_feature"),
         ["node/Engine/Commands/DebugCommands.cs"] = (1, NoAdvice),
         ["node/Engine/Commands/MemoryCommands.cs"] = (1, "At_the_limit_of_memory_keys_can_be_deleted"),
         ["node/Migration/SlotMigrations.cs"] = (1, "Keys_that_are_in_the_way_of_a_move_survive"),
         ["node/Migration/TargetReplicas.cs"] = (1, "After_CLUSTER_FORGET_the_slots_move"),
         ["protocols/Persistence/Aof/AofManifest.cs"] = (2, "A_primary_whose_base_is_removed_from_the_manifest"),
-        ["protocols/Persistence/Rdb/ModuleAux.cs"] = (2, ForRedisStack),
         ["node/Replicating/KeptData.cs"] = (1, "A_stopped_shard_serves_again_and_a_node_with_damaged_records"),
         ["node/Scripting/ScriptRun.cs"] = (1, "A_script_that_has_written_can_only_be_ended"),
         ["node/Serving/Dispatch/LongScripts.cs"] = (1, "A_script_that_has_written_can_only_be_ended"),

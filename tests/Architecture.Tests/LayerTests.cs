@@ -18,9 +18,9 @@ public sealed class LayerTests
 
     private static readonly string[] PureLayers =
         ["Core", "Lua", "Wire", "Options", "Memory", "Structures", "Keyspace", "Commands", "Cluster", "Durability", "Replication",
-            "Persistence", "Serving", "Messaging", "Access", "Scripting", "Storage", "Replicating", "Clustering", "DurableNode",
-            "Migration", "Web",
-            "SingleShard", "Engine"];
+            "Persistence", "Serving", "Messaging", "Access", "Scripting", "Storage", "Replicating", "Clustering", "Calls", "DurableNode",
+            "Migration", "Web", "Transactions", "CrossShard",
+            "SingleShard", "OneServer", "Searching", "SeriesQueries", "Engine"];
 
     public static TheoryData<string> Pure => [.. PureLayers];
 

@@ -27,6 +27,7 @@ public sealed class LinuxAbiTests
             FamilyUnix=AF_UNIX FamilyIPv4=AF_INET FamilyIPv6=AF_INET6 SocketStream=SOCK_STREAM SocketNonBlocking=SOCK_NONBLOCK
             SocketCloseOnExec=SOCK_CLOEXEC LevelSocket=SOL_SOCKET LevelTcp=IPPROTO_TCP LevelIPv6=IPPROTO_IPV6
             OptionReuseAddress=SO_REUSEADDR OptionError=SO_ERROR OptionSendBuffer=SO_SNDBUF OptionKeepAlive=SO_KEEPALIVE
+            OptionReusePort=SO_REUSEPORT
             TcpNoDelay=TCP_NODELAY TcpKeepIdle=TCP_KEEPIDLE TcpKeepInterval=TCP_KEEPINTVL TcpKeepCount=TCP_KEEPCNT
             TcpUserTimeout=TCP_USER_TIMEOUT IPv6Only=IPV6_V6ONLY MessageNoSignal=MSG_NOSIGNAL EpollIn=EPOLLIN EpollUrgent=EPOLLPRI
             EpollOut=EPOLLOUT EpollError=EPOLLERR EpollHangUp=EPOLLHUP EpollPeerEnded=EPOLLRDHUP EpollEdge=EPOLLET EpollAdd=EPOLL_CTL_ADD

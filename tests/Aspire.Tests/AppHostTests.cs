@@ -68,6 +68,21 @@ public class AppHostTests
         Assert.Contains("<title>Hexad</title>", await dashboard.GetStringAsync(new Uri("/", UriKind.Relative), Stop));
     }
 
+    [Fact, Trait("length", "long")]
+    public async Task Two_shards_are_one_server_by_their_connection_string()
+    {
+        IDistributedApplicationTestingBuilder builder = DistributedApplicationTestingBuilder.Create([],
+            static (options, _) => options.DisableDashboard = true);
+        builder.AddHexadCluster("jobs", shards: 2, replicas: 0).WithPassword(builder.AddParameter("password", "word")).AsOneServer();
+        await using DistributedApplication app = await builder.BuildAsync(Stop);
+        await app.StartAsync(Stop).WaitAsync(patience, Stop);
+        await app.ResourceNotifications.WaitForResourceHealthyAsync("jobs", Stop).WaitAsync(patience, Stop);
+        await using ConnectionMultiplexer redis =
+            await ConnectionMultiplexer.ConnectAsync((await app.GetConnectionStringAsync("jobs", Stop))!);
+        Assert.True(await redis.GetDatabase().StringSetAsync([new("a", 1), new("b", 2)]));
+        Assert.Equal([1, 2], await redis.GetDatabase().StringGetAsync(["a", "b"]));
+    }
+
     /// <summary>It is durable, has several databases, and keeps its data and its connection string when its primary is stopped.</summary>
     private static async Task AssertSingleShard(DistributedApplication app, HexadClusterResource orders)
     {

@@ -28,6 +28,9 @@ public sealed class AllocationTests
     [InlineData("INCRBYFLOAT", "float", "1.25")]
     [InlineData("BITOP", "XOR", "bits", "key:1", "key:2")]
     [InlineData("BRPOPLPUSH", "list", "list", "1.5")]
+    [InlineData("TS.INCRBY", "series", "1")]
+    [InlineData("TS.MADD", "series", "1", "2.5")]
+    [InlineData("TS.RANGE", "series", "-", "+", "AGGREGATION", "avg", "10")]
     [InlineData("INFO", "memory")]
     [InlineData("PING")]
     public void A_pipelined_command_allocates_nothing(params string[] words)
@@ -37,6 +40,7 @@ public sealed class AllocationTests
         TestClient client = node.Connect();
         client.Call("SET", "key:1", "value");
         client.Call("RPUSH", "list", "element");
+        client.Run("TS.ADD series 1 1 DUPLICATE_POLICY SUM");
         for (int i = 0; i < 200; i++) client.Call("ZADD", "zset", $"{i}", $"m{i}");
         byte[] batch = Encoding.ASCII.GetBytes(Repeat(Encoding.ASCII.GetString(TestClient.Encode(words))));
         OutputQueue output = client.Link.Output;

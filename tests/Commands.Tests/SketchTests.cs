@@ -317,11 +317,10 @@ public sealed class SketchTests
     }
 
     [Theory]
-    [InlineData("FT.SEARCH index *", "search")]
-    [InlineData("ft._list", "search")]
-    [InlineData("TS.ADD k * 1", "time series")]
-    public void A_command_of_a_module_that_is_not_built_in_names_the_feature(string call, string feature) =>
-        Assert.Matches($@"^-ERR unknown command .*\(Hexad does not support {feature}\)", _client.Run(call));
+    [InlineData("FT.ADD index key")]
+    [InlineData("_ft.debug")]
+    public void A_command_of_a_module_that_is_not_built_in_says_so(string call) =>
+        Assert.Matches(@"^-ERR unknown command .*\(Hexad does not support this command of RediSearch\)", _client.Run(call));
 
     [Theory]
     [InlineData("BF")]

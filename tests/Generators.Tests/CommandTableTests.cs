@@ -178,8 +178,8 @@ public sealed class CommandTableTests
             "[Command(\"get\", 1, Flags.Fast, Group.String, \"1.0.0\")] internal static void X(ref CommandContext call) { }"),
             StringComparison.Ordinal);
         Assert.StartsWith("HEX006", Complaint(
-            "[Command(\"ABCDEFGHIJKLMNOPQRSTUVWXY\", 1, Flags.Fast, Group.String, \"1.0.0\")] internal static void X(ref CommandContext "
-            + "call) { }"), StringComparison.Ordinal);
+            "[Command(\"ABCDEFGHIJKLMNOPQRSTUVWXYZABCDEFG\", 1, Flags.Fast, Group.String, \"1.0.0\")] internal static void X("
+            + "ref CommandContext call) { }"), StringComparison.Ordinal);
         Assert.StartsWith("HEX005", Complaint(head + "[Key(0, KeyFlags.ReadOnly)] internal static void X(ref CommandContext call) { }"),
             StringComparison.Ordinal);
     }

@@ -47,6 +47,14 @@ public sealed class ChaosTests : IDisposable
         Assert.Equal((1, 0), (Cell(run, "elections that replaced a primary"), Cell(run, "writes lost")));
     }
 
+    [Fact, Trait("length", "long")]
+    public void Transactions_stay_whole_while_slots_move_and_a_durable_primary_is_cut_off()
+    {
+        Finished run = CutOffPrimary("--durable", "--transactions");
+        Assert.True(run.Code == 0, run.ToString());
+        Assert.True(Cell(run, "transactions acknowledged") > 0 && Cell(run, "slot moves begun") > 0, run.ToString());
+    }
+
     [Fact]
     public void A_run_that_is_killed_leaves_no_process()
     {
@@ -69,6 +77,7 @@ public sealed class ChaosTests : IDisposable
     [InlineData("--faults needs a number", "--faults", "many")]
     [InlineData("--kinds needs one of", "--kinds", "kill,flood")]
     [InlineData("--durable needs three nodes", "--durable", "--shards", "1")]
+    [InlineData("--transactions needs --durable", "--transactions")]
     [InlineData("--mode needs a value", "--mode")]
     [InlineData("there is no /missing/server", "/missing/server")]
     public void A_wrong_command_line_is_explained(string expected, params string[] arguments)

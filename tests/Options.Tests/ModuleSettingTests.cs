@@ -61,7 +61,7 @@ public sealed class ModuleSettingTests
     [Fact]
     public void The_arguments_of_another_module_set_nothing()
     {
-        ConfigLoader loader = Load("loadmodule /opt/bloom/redistimeseries.so INITIAL_SIZE 5");
+        ConfigLoader loader = Load("loadmodule /opt/bloom/redisgears.so INITIAL_SIZE 5");
         Assert.Contains("does not support modules", Assert.Single(loader.Warnings), StringComparison.Ordinal);
         Assert.Equal(100, loader.Options.BloomCapacity);
     }

@@ -27,9 +27,22 @@ public sealed class ModuleAuxTests
         }
     }
 
+    [Fact]
+    public void A_record_of_search_is_passed_on_once_wherever_the_file_is_cut()
+    {
+        byte[] file = Dump([.. Record("ft_index0", 1, 7), .. Key]);
+        for (int cut = 0; cut < file.Length; cut++)
+        {
+            using var decoder = new RdbDecoder();
+            var batch = new RdbBatch();
+            decoder.Decode(file.AsSpan(0, cut), batch);
+            Assert.Equal(RdbOutcome.Finished, decoder.Decode(file.AsSpan(cut), batch));
+            Assert.Equal([2, 1, 2, 7], Assert.Single(batch.SearchRecords).Body);
+        }
+    }
+
     [Theory]
-    [InlineData("ft_index0", 1, "'ft_index0'. It has search indexes")]
-    [InlineData("scdtype00", 2, "'scdtype00'. It has search dictionaries")]
+    [InlineData("graphdata", 1, "no matching module 'graphdata'")]
     [InlineData("other-one", 0, "no matching module 'other-one'")]
     public void Other_records_are_refused(string module, byte count, string message)
     {

@@ -15,8 +15,8 @@ public sealed class ModuleValueTests
     private static readonly byte[] Items = [2, 0x40, 200, 3, 0, 0, 0x80, 0x3F, 4, 0, 0, 0, 0, 0, 0, 0, 0x40, 5, 2, 97, 98, 0];
 
     [Theory]
-    [InlineData("TSDB-TYPE", 7, "time series 'TSDB-TYPE' with encoding 7")]
-    [InlineData("trietype0", 2, "search suggestions")]
+    [InlineData("TSDB-TYPE", 1, "time series 'TSDB-TYPE' with encoding 1")]
+    [InlineData("trietype0", 3, "search suggestions")]
     [InlineData("bloomfltr", 1, "Bloom filter of Valkey")]
     [InlineData("MBbloom--", 9, "module value 'MBbloom--' with encoding 9")]
     public void A_value_that_cannot_be_read_is_named(string name, int version, string expected)

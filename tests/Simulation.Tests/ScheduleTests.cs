@@ -13,7 +13,9 @@ public sealed class ScheduleTests
 {
     public static TheoryData<string> Regressions => [.. Scenarios.Regressions.Keys];
 
-    public static TheoryData<InjectedBug> Bugs => [.. Enum.GetValues<InjectedBug>().Where(static bug => bug != InjectedBug.None)];
+    public static TheoryData<InjectedBug> Bugs => [.. Enum.GetValues<InjectedBug>()[1..(int)InjectedBug.MessageBeforeCommit]];
+
+    public static TheoryData<InjectedBug> BugsOfTransactions => [.. Enum.GetValues<InjectedBug>()[(int)InjectedBug.MessageBeforeCommit..]];
 
     [Fact]
     public void Drawn_schedules_find_no_violation()
@@ -39,6 +41,12 @@ public sealed class ScheduleTests
         Assert.False(failure.IsClean, failure.Story);
         AssertClean(failure.Scenario.With(InjectedBug.None), $"scenario {Choices.NameOf(bug)}");
     }
+
+    [Theory]
+    [Trait("length", "long")]
+    [MemberData(nameof(BugsOfTransactions))]
+    public void A_rule_of_transactions_that_is_switched_off_is_found(InjectedBug bug) =>
+        The_scenario_of_a_bug_fails_with_it_and_not_without(bug);
 
     [Theory]
     [InlineData(0)]

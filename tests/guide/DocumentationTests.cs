@@ -20,8 +20,12 @@ public sealed partial class DocumentationTests : PageScene
     [InlineData("docs/monitoring.md")]
     [InlineData("docs/persistence.md")]
     [InlineData("docs/caching.md", "invalidate")]
+    [InlineData("docs/aggregation.md")]
     [InlineData("docs/scripts.md")]
+    [InlineData("docs/search.md")]
     [InlineData("docs/vector-sets.md")]
+    [InlineData("docs/vector-search.md")]
+    [InlineData("docs/time-series.md")]
     [InlineData("docs/security.md", "NOPERM No permissions to access a key", "User report has no permissions to run the 'set' command",
         "over TLS", "shop")]
     public void The_commands_of_the_page_work(string page, params string[] expected)

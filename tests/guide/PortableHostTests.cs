@@ -25,11 +25,13 @@ public sealed partial class PortableHostTests : IDisposable
         int port = FreePorts.TakeWithSentinel(2 * nodes);
         Outcome up = Run("up", "--detach", kind, "--dir", _folder, "--port", $"{port}");
         Outcome write = Run("cli", "-c", "-p", $"{(nodes == 3 ? port + 1 : port)}", "set", "hello", "world");
+        Outcome read = Run("cli", "-p", $"{port + (2 * nodes) - 1}", "mget", "hello", "b");
         Outcome down = Run("down", "--dir", _folder);
         Assert.True(up.Code == 0, up.ToString());
         Assert.Contains($"{nodes} of {nodes} nodes healthy", up.Output);
         Assert.DoesNotMatch(OtherAddress(), up.Output);
         Assert.Equal("OK\n", write.Output);
+        Assert.Equal("world\n\n", read.Output);
         Assert.True(down.Code == 0, down.ToString());
         Assert.Empty(Directory.GetFiles(_folder, "*.pid", SearchOption.AllDirectories));
     }

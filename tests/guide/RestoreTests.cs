@@ -33,6 +33,8 @@ public sealed class RestoreTests : IDisposable
         Patience.Until(() => Ask(0, "MSET", "{b}lost", "old", "{b}new", "old") == "OK", "the first shard serves");
         Patience.Until(() => Ask(2, "MSET", "{a}new", "old", "{a}gone", "old") == "OK", "the third shard serves");
         LoadLibrary("old");
+        Ask(0, "FT.CREATE", "i", "SCHEMA", "t", "TEXT");
+        Ask(0, "FT.ALIASADD", "alias", "i");
         string backup = Path.Combine(_folder, "backup");
         Assert.Equal(0, Tool("backup", Address, backup).Code);
         Ask(0, "FLUSHALL");
@@ -55,6 +57,7 @@ public sealed class RestoreTests : IDisposable
 
         Assert.Contains("undoes every write", Tool("restore", Address, backup, "--cluster-replace").Output, StringComparison.Ordinal);
         Assert.Equal(["old", "old", "old", "old", "old"], State());
+        Assert.Equal("OK", Ask(1, "FT.DROPINDEX", "alias"));
     }
 
     [Fact]

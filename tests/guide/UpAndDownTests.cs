@@ -89,6 +89,40 @@ public sealed class UpAndDownTests : IDisposable
         }
     }
 
+    [Fact]
+    public void Nodes_share_one_address_with_the_members_of_their_cluster_and_with_no_other_node()
+    {
+        Assert.SkipWhen(PortableHost.IsUsed, "The portable host has no shared ports");
+        int port = FreePorts.Take(7);
+        string[] up = ["up", "--detach", "--nodes", "3", "--replicas", "0", "--databases", "4"];
+        static int NodesAt(Endpoint at) => Enumerable.Range(0, 80).Select(_ =>
+        {
+            using var connection = Connection.Open(at);
+            return InfoText.Field(connection.Call("INFO", "server").Text, "process_id");
+        }).Distinct().Count();
+        try
+        {
+            Assert.Matches($@"As one server: .* cli -h 127\.1\.0\.1 -p {port}\n", Run([.. up, "--dir", _folder, "--port", $"{port}"]));
+            Assert.Equal("OK\n", Run("cli", "-h", "127.1.0.1", "-p", $"{port}", "-n", "3", "MSET", "a", "1", "b", "2", "c", "3"));
+            Patience.Until(() => NodesAt(new Endpoint("127.1.0.1", port)) == 3, "all nodes get clients");
+
+            string[] moved = [.. up, "--primary-port", $"{port + 6}", "--dir", _folder];
+            Assert.Contains("cannot change a running cluster", Shell.Run(SourceTree.Hexad, moved).Error);
+            Run("down", "--dir", _folder);
+            Run(moved);
+            Assert.Equal("1\n2\n3\n", Run("cli", "-p", $"{port + 6}", "-n", "3", "MGET", "a", "b", "c"));
+            Assert.Contains("is taken", Shell.Run(SourceTree.Hexad, [.. moved[..^1], _folder + "/other", "--port", $"{port + 3}"]).Error);
+
+            Run("cli", "-p", $"{port}", "FLUSHALL");
+            Run("cli", "-p", $"{port}", "CLUSTER", "RESET");
+            Patience.Until(() => NodesAt(new Endpoint("127.0.0.1", port + 6)) == 2, "a node that has left gets no clients");
+        }
+        finally
+        {
+            Shell.Run(SourceTree.Hexad, ["down", "--dir", _folder]);
+        }
+    }
+
     private static string Run(params string[] arguments)
     {
         Outcome outcome = Shell.Run(SourceTree.Hexad, arguments);

@@ -30,7 +30,7 @@ internal sealed class DeclaredCommand
     public string? Complexity;
     public string? Tips;
     public uint Categories;
-    public uint Traits;
+    public ulong Traits;
     public byte Doc;
     public string? DeprecatedSince;
     public string? Feature;

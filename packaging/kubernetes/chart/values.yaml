@@ -6,8 +6,23 @@ shards: 3
 replicas: 1
 # One shard that looks like a standalone server. It needs shards: 1, and two replicas or more. Choose it at the installation.
 singleShard: false
+# In place of singleShard, after CLUSTER SINGLE-SHARD CONVERT: the cluster can have more shards, and keeps its databases and its clients.
+formerSingleShard: false
 # Durable shards lose no acknowledged write: switch them on for data that matters. Every write is synced to disk.
 durable: false
+
+# The Service RELEASE-server, at which the cluster looks like one server to any client.
+oneServer:
+  enabled: true
+  service:
+    # NodePort or LoadBalancer for clients outside Kubernetes. Either needs auth.secret, or tls.secret with client certificates.
+    type: ClusterIP
+    annotations: {}
+    # 0 lets Kubernetes choose.
+    nodePort: 0
+    # Local shows the nodes the addresses of their clients.
+    externalTrafficPolicy: ""
+    loadBalancerSourceRanges: []
 
 image:
   # Without the tag.

@@ -99,6 +99,27 @@ public static class NumberText
     public static int DoubleOfFewestDigits(double value, Span<byte> to) =>
         !double.IsFinite(value) || value == 0 ? Double(value, to) : Shortest(value, to);
 
+    /// <summary>
+    /// Formats a sample as RedisTimeSeries does in RESP2: the fewest digits, with an exponent below 1 and from 10^16 on (1E-1, 1.5E16).
+    /// Returns the length, at most 32.
+    /// </summary>
+    public static int DoubleOfSample(double value, Span<byte> to)
+    {
+        if (!double.IsFinite(value)) return Copy(double.IsNaN(value) ? "NaN"u8 : value > 0 ? "Infinity"u8 : "-Infinity"u8, to);
+        if (value == 0) return Double(value, to);
+        Span<byte> digits = stackalloc byte[32];
+        int count = ExactDecimal.TryShortest(value, out ulong exact, out int scale)
+            ? Digits(exact, digits)
+            : Digits(value, "R", digits, out scale);
+        int exponent = scale + count - 1, at = 0;
+        if (value < 0) to[at++] = (byte)'-';
+        if (exponent is >= 0 and < 16) return at + Plain(digits[..count], scale, to[at..]);
+        at += Plain(digits[..count], 1 - count, to[at..]);
+        to[at++] = (byte)'E';
+        Utf8Formatter.TryFormat(exponent, to[at..], out int written);
+        return at + written;
+    }
+
     private static int Shortest(double value, Span<byte> to)
     {
         Span<byte> digits = stackalloc byte[32];

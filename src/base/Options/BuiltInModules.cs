@@ -7,7 +7,7 @@ namespace Hexad.Options;
 internal static class BuiltInModules
 {
     // What the names of their files contain: redisbloom.so, rebloom.so, libvalkey_bloom.so, rejson.so, libjson.so, vset.so.
-    private static readonly string[] FileNames = ["bloom", "json", "vset", "vectorset", "vector-set"];
+    private static readonly string[] FileNames = ["bloom", "json", "vset", "vectorset", "vector-set", "timeseries"];
 
     // Valkey names a setting of its module with this prefix on a line of its own, and without it after loadmodule.
     private const string ValkeyPrefix = "bf.";
@@ -20,9 +20,16 @@ internal static class BuiltInModules
         ["bloom-capacity"] = "bf-initial-size",
         ["bloom-fp-rate"] = "bf-error-rate",
         ["bloom-expansion"] = "bf-expansion-factor",
+        ["COMPACTION_POLICY"] = "ts-compaction-policy",
+        ["RETENTION_POLICY"] = "ts-retention-policy",
+        ["DUPLICATE_POLICY"] = "ts-duplicate-policy",
+        ["CHUNK_SIZE_BYTES"] = "ts-chunk-size-bytes",
+        ["ENCODING"] = "ts-encoding",
+        ["IGNORE_MAX_TIME_DIFF"] = "ts-ignore-max-time-diff",
+        ["IGNORE_MAX_VAL_DIFF"] = "ts-ignore-max-val-diff",
     };
 
-    private static readonly string[] OwnPrefixes = ["bf-", "cf-", "vset-"];
+    private static readonly string[] OwnPrefixes = ["bf-", "cf-", "vset-", "ts-"];
 
     /// <summary>Whether a path is that of such a module.</summary>
     public static bool Has(string path)

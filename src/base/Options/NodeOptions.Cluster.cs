@@ -16,6 +16,11 @@ public sealed partial class NodeOptions
         Help = "Milliseconds after which a node that does not respond is marked as possibly failing (PFAIL), at least 200.")]
     public partial long ClusterNodeTimeoutMs { get; set; }
 
+    [Option("cluster-call-timeout", 30000, Live = true, Min = 1, Max = 3_600_000,
+        Help = "Hexad only. Milliseconds for which a node tries to run a client's command on other shards, for example during a "
+            + "failover, before the client gets an error. It should be well above the node timeout.")]
+    public partial int ClusterCallTimeoutMs { get; set; }
+
     [Option("cluster-fast-suspicion", true, Live = true, Updates = OptionUpdates.Cluster,
         Help = "Hexad only. Whether a primary is marked as possibly failing before cluster-node-timeout has passed, when its host refuses "
             + "connections and its replicas have lost it. Turn this off on all nodes if a firewall may reset every port of a living host.")]
@@ -149,6 +154,11 @@ public sealed partial class NodeOptions
         Help = "Which metrics CLUSTER SLOT-STATS returns for each hash slot: one or more of cpu, net and mem, yes for all, or no. The "
             + "number of keys is always available.")]
     public partial SlotStatSelection SlotStats { get; set; }
+
+    [Option("cluster-transaction-max-bytes", 67108864L, Live = true, Min = 1024, Max = 402653184, Unit = OptionUnit.Memory,
+        Help = "Maximum size of the commands of a transaction across hash slots on primary-port, in bytes. Each argument counts with 16 "
+            + "more.")]
+    public partial long ClusterTransactionMaxBytes { get; set; }
 
     [Option("cluster-link-sendbuf-limit", 0ul, Live = true, Updates = OptionUpdates.Cluster, Unit = OptionUnit.Memory,
         Help = "Maximum size of the send buffer of a cluster bus connection, in bytes. A connection that exceeds it is closed. 0 means "

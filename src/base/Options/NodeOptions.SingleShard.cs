@@ -9,13 +9,28 @@ public sealed partial class NodeOptions
     public partial bool ClusterSingleShard { get; set; }
 
     [Option("primary-port", 0, Max = 65535, Sample = "# primary-port 6380",
-        Help = "Hexad only. TCP port on which every node of a single shard leads to the current primary. 0 means none. It uses TLS with "
-            + "tls-replication yes, or if port is 0.")]
+        Help = "Hexad only. TCP port on which every node of a single shard leads to the current primary, and every node of a "
+            + "sharded cluster is a standalone server with all keys. 0 means none. It uses TLS with tls-replication yes, or if port is 0.")]
     public partial int PrimaryPort { get; set; }
 
+    [Option("primary-port-order", PortOrder.Strict, Live = true,
+        Help = "Hexad only. How primary-port of a sharded cluster runs a pipeline: strict (in order, as one server) or relaxed (in order "
+            + "only within a hash slot, and MGET, MSET and DEL are not atomic; faster, for caches). MULTI is always atomic.")]
+    public partial PortOrder PrimaryPortOrder { get; set; }
+
+    [Option("primary-port-bind", null,
+        Help = "Hexad only. The address on which a node of a sharded cluster listens for primary-port. Empty means those of bind.")]
+    public partial string? PrimaryPortBind { get; set; }
+
+    [Option("primary-port-shared", false,
+        Help = "Hexad only. Whether nodes of one sharded cluster on a Linux machine use the same primary-port, so that the kernel spreads "
+            + "the clients over them. A node then listens there only while it is in a cluster. Never give two clusters the same one.")]
+    public partial bool PrimaryPortShared { get; set; }
+
     [Option("redelivery-window", 0, Live = true, Max = 3_600_000, Sample = "# redelivery-window 5000",
-        Help = "Hexad only. Milliseconds for which a single shard remembers the last element that each client has taken with BLPOP or "
-            + "BRPOP, and puts it back at a failover. A job then runs twice rather than never. 0 means not at all.")]
+        Help = "Hexad only. Milliseconds for which a shard remembers the last element that each client has taken with BLPOP or "
+            + "BRPOP, and puts it back at a failover. A job then runs twice rather than never. In a sharded cluster, this holds for the "
+            + "clients of primary-port. 0 means not at all.")]
     public partial int RedeliveryWindowMs { get; set; }
 
     [Option("sentinel-port", 0, Max = 65535, Sample = "# sentinel-port 26379",
@@ -39,8 +54,13 @@ public sealed partial class NodeOptions
     /// <summary>Whether keys are divided into hash slots, so that clients have to know the cluster.</summary>
     public bool IsSharded => ClusterEnabled && !ClusterSingleShard;
 
+    /// <summary>Whether other nodes cannot count on reaching this one at its address and its <c>primary-port</c>.</summary>
+    public bool HasPrimaryPortApart => PrimaryPortShared || !string.IsNullOrEmpty(PrimaryPortBind);
+
     private string? SingleShardContradiction =>
         ClusterSingleShard && !ClusterEnabled ? "cluster-single-shard needs cluster-enabled yes"
-        : !ClusterSingleShard && (PrimaryPort != 0 || SentinelPort != 0) ? "primary-port and sentinel-port need cluster-single-shard yes"
+        : !ClusterEnabled && PrimaryPort != 0 ? "primary-port needs cluster-enabled yes"
+        : !ClusterSingleShard && SentinelPort != 0 ? "sentinel-port needs cluster-single-shard yes"
+        : ClusterSingleShard && HasPrimaryPortApart ? "a single shard cannot have primary-port-shared or primary-port-bind"
         : null;
 }

@@ -101,6 +101,11 @@ public enum EndpointType : byte
     UnknownEndpoint,
 }
 
+public enum PortOrder : byte
+{
+    Strict, Relaxed,
+}
+
 public enum PropagationError : byte
 {
     Ignore, Panic, PanicOnReplicas, Resync,

@@ -17,7 +17,7 @@ public static class SampleConfig
         ("Network", "Network and access control"), ("Process", "Process, logging and monitoring"), ("Cluster", "Cluster"),
         ("SingleShard", "Single shard"),
         ("Replication", "Replication"), ("Persistence", "Persistence"), ("Memory", "Memory and data types"), ("Tls", "TLS"),
-        ("Filters", "Bloom and cuckoo filters"),
+        ("Filters", "Bloom and cuckoo filters"), ("Series", "Time series"), ("Search", "Search"),
     ];
 
     public static string Write()

@@ -257,7 +257,7 @@ public sealed class Database
     private EntryRef Insert(ReadOnlySpan<byte> key, ObjectType type, ObjectEncoding encoding, Lifetime lifetime, Blob packed, nint root)
     {
         (ulong hash, int slot) = HashOf(key);
-        if (Expired == ExpiredKeys.Hide) Clear(key, out slot, out hash);
+        if (MayHide) Clear(key, out slot, out hash);
         bool expires = lifetime.What == Lifetime.Kind.Until;
         Span<byte> room = stackalloc byte[Entry.MaxInlineBytes];
         int inlineLength = root != 0 ? -1 : InlineForm(type, encoding, packed.Bytes, room);
@@ -278,7 +278,7 @@ public sealed class Database
         else target = PutBack(ref entry, edit);
         target.Epoch = Set.Table(entry.Slot).Epoch;
         Set.Resized(entry.Slot, edit.Change);
-        Set.TrackFields(target);
+        Set.Changed(entry);
     }
 
     private Entry PutBack(ref EntryRef entry, CollectionEdit done)
@@ -391,6 +391,7 @@ public sealed class Database
         Set.Resized(entry.Slot, shaped.Charge - bytes);
         shaped.ExpiryMs = expiry.Value;
         Set.Index(entry.Slot, shaped);
+        Set.Changed(entry);
     }
 
     /// <summary>Takes the expiry away; false when there was none.</summary>
@@ -402,6 +403,7 @@ public sealed class Database
         long bytes = entry.Entry.Charge;
         Entry shaped = Reshape(ref entry, expiry: false, entry.Entry.IsOutside, entry.Entry.InlineLength);
         Set.Resized(entry.Slot, shaped.Charge - bytes);
+        Set.Changed(entry);
         return true;
     }
 
@@ -448,7 +450,7 @@ public sealed class Database
         {
             EntryRef chosen = RandomRaw();
             if (Expired == ExpiredKeys.Ignore || !IsExpired(chosen.Entry)) return chosen;
-            if (Expired == ExpiredKeys.Remove) RemoveExpired(chosen);
+            if (Expired == ExpiredKeys.Remove && !_all.Frozen.Keeps(chosen)) RemoveExpired(chosen);
             // As Redis: RANDOMKEY on a replica may name an expired key.
             else if (VolatileCount == KeyCount && tries >= TriesAmongVolatile) return chosen;
         }
@@ -478,6 +480,23 @@ public sealed class Database
             for (BlockWalk walk = _all.Tables.Walk(Set.Table(slot)); walk.MoveNext();)
                 if (!visitor.Visit(new EntryRef(walk.Current, slot))) return;
         }
+    }
+
+    // ---- Observing keys ----
+
+    /// <summary>Begins to report changes to an observer. <see cref="KeyObserver.CatchUp"/> reports the keys that exist.</summary>
+    public void Observe(KeyObserver observer, bool reportsExisting = true)
+    {
+        Set.Observers.Add(observer);
+        if (reportsExisting) observer.Rescan();
+    }
+
+    /// <summary>The first observer of this class; null if there is none, as after a flush.</summary>
+    public T? ObserverOf<T>() where T : KeyObserver
+    {
+        foreach (KeyObserver observer in Set.Observers.All)
+            if (observer is T found) return found;
+        return null;
     }
 
     // ---- Slots (cluster mode) ----
@@ -568,6 +587,8 @@ public sealed class Database
         _all.Free(entry.Entry, FreeMode.Now);
     }
 
+    private bool MayHide => Expired == ExpiredKeys.Hide || _all.Frozen is not null;
+
     private int SlotOf(ReadOnlySpan<byte> key) => Set.TableCount == 1 ? 0 : SlotIndex.Of(key).Value;
 
     // As Redis: a key is there for the whole millisecond that its expiry names.
@@ -578,7 +599,7 @@ public sealed class Database
     {
         nint address = _all.Tables.Find(Set.Table(slot), hash, key);
         if (address == 0 || Expired == ExpiredKeys.Ignore || !IsExpired(new Entry(NativeTable.BlockAt(address)))) return address;
-        if (Expired == ExpiredKeys.Remove) RemoveExpired(new EntryRef(address, slot));
+        if (Expired == ExpiredKeys.Remove && !_all.Frozen.Keeps(new EntryRef(address, slot))) RemoveExpired(new EntryRef(address, slot));
         return 0;
     }
 
@@ -602,7 +623,7 @@ public sealed class Database
     {
         (ulong hash, int slot) = known.IsNone ? HashOf(key) : known;
         var found = new EntryRef(Look(key, slot, hash), slot);
-        if (!found.Found && Expired == ExpiredKeys.Hide) Clear(key, out slot, out hash);
+        if (!found.Found && MayHide) Clear(key, out slot, out hash);
         if (found.Found)
         {
             Refill(ref found, plan, lifetime);
@@ -626,7 +647,7 @@ public sealed class Database
     {
         Entry old = entry.Entry;
         Set.Preserve(entry.Slot, old);
-        Set.ForgetFields(old);
+        Set.Overwriting(entry);
         if (lifetime.What != Lifetime.Kind.Until && (lifetime.What == Lifetime.Kind.Keep || !old.HasExpiry) && !plan.IsOutside
             && old.TryResizeInline(plan.InlineLength))
         {

@@ -210,7 +210,7 @@ public sealed class Databases : IDisposable
     public bool HasExtendedStreams => Collections.Streams.ExtendedCount > 0;
 
     /// <summary>Whether fields of any hash expire.</summary>
-    public bool HasExpiringFields => Array.Exists(_databases, static database => database.Set.HasExpiringFields);
+    public bool HasExpiringFields => Array.Exists(_databases, static database => database.Set.Parts.HasFields);
 
     /// <summary>
     /// Frees some of what waits to be freed, and then returns memory to the system if much is unused; true when nothing is left to do.
@@ -307,6 +307,12 @@ public sealed class Databases : IDisposable
     /// allows no key to go. The caller compares <see cref="UsedBytes"/> with its limit and calls again.
     /// </summary>
     public bool EvictOne() => !Eviction.IsImporting && _pool.EvictOne();
+
+    /// <summary>Whether the last eviction has passed over a key because its slot is frozen.</summary>
+    public bool HasSparedFrozen => !Eviction.IsImporting && _pool.HasSpared;
+
+    /// <summary>The slots in which nothing expires or is evicted; null if there are none.</summary>
+    public IFrozenSlots? Frozen { get; set; }
 
     /// <summary>Begins a snapshot of all databases as they are now. None may be running over any of their tables.</summary>
     public SnapshotWalk StartWalk()
@@ -534,6 +540,7 @@ public sealed class Databases : IDisposable
     internal void Discard(TableSet set, FreeMode mode)
     {
         set.IsDetached = true;
+        set.Observers.Detach();
         if (set.IsWalked) _detachedSetBytes += set.KeptBytes = set.EntryBytes;
         Release(set);
         if (mode == FreeMode.Now) FreeAll();

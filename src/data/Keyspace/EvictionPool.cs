@@ -34,8 +34,11 @@ internal sealed class EvictionPool(Databases all)
         public int KeyLength;
     }
 
+    public bool HasSpared { get; private set; }
+
     public bool EvictOne()
     {
+        HasSpared = false;
         switch (all.Eviction.Policy)
         {
             case EvictionPolicy.NoEviction: return false;
@@ -59,6 +62,13 @@ internal sealed class EvictionPool(Databases all)
         return database.Set.Expiries.Count > 0;
     }
 
+    private bool Spares(EntryRef entry)
+    {
+        bool isFrozen = all.Frozen?.Since(entry.Slot) is not null;
+        HasSpared |= isFrozen;
+        return isFrozen;
+    }
+
     private bool EvictRandom(bool isVolatile)
     {
         for (int i = 0; i < all.VisibleCount; i++)
@@ -69,7 +79,7 @@ internal sealed class EvictionPool(Databases all)
             for (int round = 0; round < Rounds; round++)
             {
                 EntryRef chosen = isVolatile ? database.HandleOf(database.Set.Expiries.Sample(all.SeededRandom)) : database.RandomRaw();
-                if (!chosen.Found) continue;
+                if (!chosen.Found || Spares(chosen)) continue;
                 database.Evict(chosen);
                 return true;
             }
@@ -88,7 +98,7 @@ internal sealed class EvictionPool(Databases all)
                 ref Candidate best = ref _pool[--_count];
                 Database database = all[best.Database];
                 EntryRef found = database.PeekRaw(best.Key.AsSpan(0, best.KeyLength));
-                if (!found.Found || (IsVolatile && !found.HasExpiry)) continue;
+                if (!found.Found || (IsVolatile && !found.HasExpiry) || Spares(found)) continue;
                 database.Evict(found);
                 return true;
             }

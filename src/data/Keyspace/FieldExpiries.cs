@@ -13,7 +13,7 @@ namespace Hexad.Keyspace;
 /// </code>
 ///
 /// Kept exactly: a record changes with each change of its hash, and goes with its key. Only of slots that were dropped
-/// whole records stay, until they are due and found to name nothing.
+/// whole records stay, until the keys are freed, or until they are due and found to name no hash.
 /// </summary>
 internal sealed class FieldExpiries
 {

@@ -16,7 +16,7 @@ internal sealed class FieldRemoval(Databases all)
     public int Slice(Database database, ref SliceBudget budget)
     {
         int removed = 0;
-        while (!budget.IsSpent && database.Set.Fields is { Count: > 0 } fields)
+        while (!budget.IsSpent && database.Set.Parts.Fields is { Count: > 0 } fields)
         {
             Entry due = fields.FirstDue(all.Now.Value - 1, ref budget);
             if (due.Block == 0) break;
@@ -29,7 +29,7 @@ internal sealed class FieldRemoval(Databases all)
     private int Remove(Database database, byte[] key, FieldExpiries fields, ref SliceBudget budget)
     {
         EntryRef entry = database.PeekRaw(key);
-        if (!entry.Found)
+        if (!entry.Found || entry.Type != ObjectType.Hash)
         {
             fields.Set(key, 0);
             return 0;

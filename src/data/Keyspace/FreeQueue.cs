@@ -167,7 +167,7 @@ internal sealed class FreeQueue(BucketTables<Entry> tables, Databases all)
 
     private bool FreeSet(TableSet set, ref SliceBudget budget)
     {
-        if (!set.ReleaseFields(ref budget)) return false;
+        if (!set.Observers.FreeSlice(ref budget)) return false;
         for (; _slot < set.TableCount; _slot++)
         {
             if (!FreeTable(set.Table(_slot), null, ref budget)) return false;
@@ -202,7 +202,7 @@ internal sealed class FreeQueue(BucketTables<Entry> tables, Databases all)
         public void Visit(nint address)
         {
             var entry = new Entry(NativeTable.BlockAt(address));
-            owner?.Forget(entry);
+            owner?.Forget(address, entry);
             all.Free(entry, entry.IsCollection ? FreeMode.Now : FreeMode.Later);
         }
     }

@@ -14,7 +14,7 @@ public static class ProducerExpiry
         for (int i = 0; i < all.VisibleCount; i++)
         {
             Database database = all[i];
-            while (!budget.IsSpent && database.Set.Producers is { Count: > 0 } streams)
+            while (!budget.IsSpent && database.Set.Parts.Producers is { Count: > 0 } streams)
             {
                 Entry due = streams.FirstDue(all.Now.Value, ref budget);
                 if (due.Block == 0) break;

@@ -19,7 +19,8 @@ namespace Hexad.Keyspace;
 /// A random key of many slots is found by its rank: first the group, then the slot. Two short sums cost a hundred
 /// nanoseconds, while a write pays one addition, where a Fenwick tree would pay fourteen.
 ///
-/// Every change of an entry that a snapshot walk has not reached goes through <see cref="Preserve"/> first.
+/// Every change of an entry that a snapshot walk has not reached goes through <see cref="Preserve"/> first, and every change of a
+/// key is reported to the <see cref="Observers"/>.
 /// </summary>
 internal sealed class TableSet
 {
@@ -27,13 +28,12 @@ internal sealed class TableSet
 
     private readonly long[] _groupKeys;
     private readonly bool _isIndexed;
-    private readonly StreamTree _streams;
     private readonly long[] _slotBytes;
     private readonly SortedSet<int> _slotsToIndex = [];
     private Dictionary<int, SnapshotWalk>? _slotWalks;
     private int _indexSlot;
     private ulong _indexCursor;
-    private bool _hasFieldsToIndex;
+    private KeyObservers _observers;
 
     /// <param name="tables">Works with the tables.</param>
     /// <param name="memory">Where the headers and the index are.</param>
@@ -48,29 +48,22 @@ internal sealed class TableSet
         _slotBytes = new long[tableCount];
         Tables = tables;
         Memory = memory;
-        Members = collections.Members;
-        _streams = collections.Streams;
         TableCount = tableCount;
         First = tables.CreateArray(tableCount, jitter: tableCount > 1);
         Expiries = new ExpiryIndex(memory);
         _groupKeys = new long[(tableCount + GroupSlots - 1) / GroupSlots];
+        _observers = new KeyObservers(this);
+        Parts = new ExpiringParts(this, collections, isIndexed);
+        _observers.Add(Parts);
     }
 
     public BucketTables<Entry> Tables { get; }
     public SlabAllocator Memory { get; }
-    public MemberTables Members { get; }
     public NativeTable First { get; }
     public int TableCount { get; }
     public ExpiryIndex Expiries { get; }
-
-    /// <summary>The hashes of which fields expire, from the first one on.</summary>
-    public FieldExpiries? Fields { get; private set; }
-
-    /// <summary>The streams that remember idempotent IDs, each with the time at which it forgets the next one.</summary>
-    public FieldExpiries? Producers { get; private set; }
-
-    /// <summary>Whether fields of hashes expire, as far as is known: they may be gone by now.</summary>
-    public bool HasExpiringFields => _hasFieldsToIndex || Fields is { Count: > 0 };
+    public ExpiringParts Parts { get; }
+    public ref KeyObservers Observers => ref _observers;
 
     public long KeyCount { get; private set; }
     public long VolatileCount { get; private set; }
@@ -113,7 +106,7 @@ internal sealed class TableSet
         Resized(slot, entry.Charge);
         _groupKeys[slot / GroupSlots]++;
         if (entry.HasExpiry) Index(slot, entry);
-        TrackFields(entry);
+        if (_observers.Watch(entry)) _observers.Changed(new EntryRef(address, slot));
         return address;
     }
 
@@ -124,39 +117,25 @@ internal sealed class TableSet
     {
         Preserve(slot, entry);
         if (entry.HasExpiry) Unindex(slot, entry);
-        ForgetFields(entry);
+        if (_observers.Watch(entry)) _observers.Removed(new EntryRef(address, slot));
         Resized(slot, -entry.Charge);
         Tables.Remove(First.At(slot), hash, address);
         KeyCount--;
         _groupKeys[slot / GroupSlots]--;
     }
 
-    /// <summary>Notes when the first field of an entry expires, or the first idempotent ID of a stream, after a change.</summary>
-    public void TrackFields(Entry entry)
+    /// <summary>Reports that the value or the expiration time of an entry has changed.</summary>
+    [MethodImpl(MethodImplOptions.AggressiveInlining)]
+    public void Changed(EntryRef entry)
     {
-        if (entry.Type == ObjectType.Stream) TrackProducers(entry);
-        if (entry.Type != ObjectType.Hash) return;
-        long firstMs = FirstFieldExpiryOf(entry);
-        if (!_isIndexed) _hasFieldsToIndex |= firstMs != 0;
-        if (!_isIndexed || (firstMs == 0 && Fields is null)) return;
-        (Fields ??= new FieldExpiries(Tables, Memory)).Set(entry.Key, firstMs);
+        if (_observers.Watch(entry.Entry)) _observers.Changed(entry);
     }
 
-    /// <summary>An entry is no hash or stream any more, or goes.</summary>
-    public void ForgetFields(Entry entry)
+    /// <summary>Reports that the value of an entry is about to be replaced by a string.</summary>
+    [MethodImpl(MethodImplOptions.AggressiveInlining)]
+    public void Overwriting(EntryRef entry)
     {
-        if (Fields is not null && entry.Type == ObjectType.Hash) Fields.Set(entry.Key, 0);
-        if (Producers is not null && entry.Type == ObjectType.Stream) Producers.Set(entry.Key, 0);
-    }
-
-    /// <summary>Frees what is noted of fields, of a set that was flushed away; true when it is done.</summary>
-    public bool ReleaseFields(ref SliceBudget budget)
-    {
-        if (Fields?.FreeSlice(ref budget) == false) return false;
-        Fields = null;
-        if (Producers?.FreeSlice(ref budget) == false) return false;
-        Producers = null;
-        return true;
+        if (_observers.Watch(entry.Entry)) _observers.Removed(entry);
     }
 
     /// <summary>Bytes of a slot's entries and their values.</summary>
@@ -232,14 +211,14 @@ internal sealed class TableSet
         bool isFollowed = table.IsWalked && source.WholeWalk == WholeWalk;
         if (isFollowed) WholeWalk!.Follow(source, this, slot);
         else if (table.IsWalked) source.WalkAt(slot)!.HandOver(source, slot);
-        if (table.VolatileCount > 0 || source._hasFieldsToIndex) _slotsToIndex.Add(slot);
+        if (table.VolatileCount > 0) _slotsToIndex.Add(slot);
         if (slot == _indexSlot) _indexCursor = 0;
-        _hasFieldsToIndex |= source._hasFieldsToIndex;
         source.Count(slot, -table.Count, -table.VolatileCount, -source._slotBytes[slot]);
         Count(slot, table.Count, table.VolatileCount, source._slotBytes[slot]);
         (_slotBytes[slot], source._slotBytes[slot]) = (source._slotBytes[slot], 0);
         BucketTables<Entry>.Detach(table, First.At(slot));
-        source._hasFieldsToIndex &= source.KeyCount > 0;
+        _observers.Adopted(source, slot);
+        source.Parts.HasUnindexed &= source.KeyCount > 0;
     }
 
     /// <summary>
@@ -254,10 +233,10 @@ internal sealed class TableSet
             if (slot != _indexSlot) (_indexSlot, _indexCursor) = (slot, 0);
             _indexCursor = Tables.Scan(First.At(slot), _indexCursor, ref indexer);
             budget.Spend();
-            if (_indexCursor != 0) continue;
-            _slotsToIndex.Remove(slot);
-            _hasFieldsToIndex = _slotsToIndex.Count > 0;
+            if (_indexCursor == 0) _slotsToIndex.Remove(slot);
         }
+
+        Parts.CatchUp(ref budget);
     }
 
     private void Count(int slot, long keys, long volatiles, long bytes)
@@ -269,8 +248,9 @@ internal sealed class TableSet
     }
 
     /// <summary>An entry of a detached slot is about to be freed.</summary>
-    public void Forget(Entry entry)
+    public void Forget(nint address, Entry entry)
     {
+        if (_observers.Watch(entry)) _observers.Dropped(address);
         if (entry.IsIndexed) Expiries.Remove(entry);
         EntryBytes -= entry.Charge;
     }
@@ -316,8 +296,8 @@ internal sealed class TableSet
 
         long grouped = 0;
         foreach (long group in _groupKeys) grouped += group;
-        Fields?.Validate();
-        Producers?.Validate();
+        Parts.Fields?.Validate();
+        Parts.Producers?.Validate();
         Invariant.That(keys == KeyCount);
         Invariant.That(grouped == KeyCount);
         Invariant.That(volatiles == VolatileCount);
@@ -327,20 +307,6 @@ internal sealed class TableSet
     }
 
     private bool HasUnindexed => !_isIndexed || _slotsToIndex.Count > 0;
-
-    private void TrackProducers(Entry stream)
-    {
-        _streams.Recount(stream.Root);
-        long nextMs = StreamProducers.NextExpiryOf(stream.Root) is var ms and < long.MaxValue ? ms : 0;
-        if (!_isIndexed) _hasFieldsToIndex |= nextMs != 0;
-        else if (nextMs != 0 || Producers is not null) (Producers ??= new FieldExpiries(Tables, Memory)).Set(stream.Key, nextMs);
-    }
-
-    private long FirstFieldExpiryOf(Entry entry)
-    {
-        if (entry.Encoding == ObjectEncoding.ListpackWithExpiry) return ExpiringPack.FirstExpiryOf(entry.Value);
-        return entry.IsCollection && Members.FirstToExpire(entry.Root) is { Found: true } first ? first.ExpiryMs : 0;
-    }
 
     private long EntryBytesOf(NativeTable table)
     {
@@ -356,7 +322,6 @@ internal sealed class TableSet
         {
             var entry = new Entry(NativeTable.BlockAt(address));
             if (entry.HasExpiry && !entry.IsIndexed) set.Expiries.Add(entry);
-            set.TrackFields(entry);
         }
     }
 
@@ -368,8 +333,7 @@ internal sealed class TableSet
         {
             var entry = new Entry(NativeTable.BlockAt(address));
             Bytes += entry.Charge;
-            if (entry.Type == ObjectType.Hash && !set.HasUnindexed)
-                Invariant.That((set.Fields?.Of(entry.Key) ?? 0) == set.FirstFieldExpiryOf(entry));
+            set.Parts.Validate(entry);
         }
     }
 }

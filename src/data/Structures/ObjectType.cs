@@ -17,6 +17,8 @@ public enum ObjectType : byte
     CountMin = 20,
     TopK = 21,
     TDigest = 22,
+    TimeSeries = 23,
+    Suggestions = 24,
 }
 
 /// <summary>The encodings of values, as OBJECT ENCODING returns them.</summary>

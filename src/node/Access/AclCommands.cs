@@ -26,7 +26,8 @@ public static class AclCommands
         Summary = "Creates or modifies a user with the given rules. If one rule is invalid, none takes effect.",
         Complexity = "O(N) where N is the number of rules.",
         Tips = "request_policy:all_nodes response_policy:all_succeeded",
-        History = ["6.2.0|Added rules about channels.", "7.0.0|Added selectors and key patterns for reading or writing only."])]
+        History = ["6.2.0|Added rules about channels.", "7.0.0|Added selectors and key patterns for reading or writing only."],
+        Traits = Traits.ChangesNode)]
     public static void SetUser(ref CommandContext call, Session session, ServingModule serving, UserTable users)
     {
         var rules = new List<string>();
@@ -49,7 +50,8 @@ public static class AclCommands
     [Command("ACL|DELUSER", arity: -3, Restricted, Group.Server, since: "6.0.0",
         syntax: "username+",
         Summary = "Deletes users, and closes their connections.",
-        Complexity = "O(N) where N is the number of connections.", Tips = "request_policy:all_nodes response_policy:all_succeeded")]
+        Complexity = "O(N) where N is the number of connections.", Tips = "request_policy:all_nodes response_policy:all_succeeded",
+        Traits = Traits.ChangesNode)]
     public static void DeleteUser(ref CommandContext call, Session session, ServingModule serving, UserTable users)
     {
         var names = new HashSet<string>();
@@ -214,7 +216,8 @@ public static class AclCommands
     }
 
     [Command("ACL|LOAD", arity: 2, Restricted, Group.Server, since: "6.0.0",
-        Summary = "Replaces all users by those of the ACL file.", Complexity = "O(N) where N is the number of users.")]
+        Summary = "Replaces all users by those of the ACL file.", Complexity = "O(N) where N is the number of users.",
+        Traits = Traits.ChangesNode)]
     public static void Load(ref CommandContext call, Session session, NodeState node, StoredUsers storedUsers)
     {
         if (HasFile(call, session, node)) storedUsers.Load(session);
@@ -222,7 +225,8 @@ public static class AclCommands
 
     [Command("ACL|SAVE", arity: 2, Restricted, Group.Server, since: "6.0.0",
         Summary = "Writes all users to the ACL file.",
-        Complexity = "O(N) where N is the number of users.", Tips = "request_policy:all_nodes response_policy:all_succeeded")]
+        Complexity = "O(N) where N is the number of users.", Tips = "request_policy:all_nodes response_policy:all_succeeded",
+        Traits = Traits.ChangesNode)]
     public static void Save(ref CommandContext call, Session session, NodeState node, StoredUsers storedUsers)
     {
         if (HasFile(call, session, node)) storedUsers.Save(session);

@@ -23,6 +23,10 @@ public sealed class Permissions(NodeState node, ServingModule serving) : IAccess
     /// <summary>The denials.</summary>
     public AccessLog Log { get; } = new(node);
 
+    /// <inheritdoc/>
+    public bool Allows(Session session, CommandRow row, in Arguments call) =>
+        Check(session.User, row, call, Transactions.DatabaseOf(session), out _) == Denial.None;
+
     /// <summary>
     /// Whether a call is allowed, for the most common cases: a command with one key, and a user without rules about databases. False if it
     /// takes the whole check to find out.

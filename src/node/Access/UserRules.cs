@@ -201,8 +201,7 @@ internal static class UserRules
 
     private static string? SetCategory(Selector selector, string name, bool allowed)
     {
-        if (!CommandReplies.TryCategory(name, out Commands.Acl category))
-            return ForeignCommands.HasCategory(name) ? Note(selector, "@" + name, allowed) : UnknownCommand;
+        if (!CommandReplies.TryCategory(name, out Commands.Acl category)) return UnknownCommand;
         selector.SetCategory(category, name, allowed);
         return null;
     }

@@ -198,6 +198,8 @@ internal sealed class BusEffects(
     public void DropAllData()
     {
         if (IsLater(DropAllData)) return;
+        serving.OpenTransactions?.Clear(isPropagated: true);
+        storage.Indexes.Reset();
         node.Databases.FlushVisible(FreeMode.Later);
         serving.Services.DatabaseChanged(null);
         // The append-only file has the keys, and so has a replica that continues this node's history.

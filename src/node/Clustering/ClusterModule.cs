@@ -433,6 +433,9 @@ public sealed class ClusterModule : IModule, IClusterNeighbours, IClusterChannel
     /// <summary>See <see cref="BusEffects.DropSlots"/>.</summary>
     public void DropSlots(IReadOnlyList<SlotIndex> slots) => _effects.DropSlots(slots);
 
+    /// <summary>Removes the definitions of search, which belong to the cluster that this node leaves.</summary>
+    internal void ForgetDefinitions() => _storage.Indexes.Reset();
+
     /// <summary>The first few ranges of ascending slots, as <c>0-5460 7000 …</c>.</summary>
     private static string Ranges(List<int> slots)
     {

@@ -64,7 +64,9 @@ internal sealed class MemberCommands(NodeState node, ClusterModule cluster)
     public void Reset(ref CommandContext call, Session session, bool isHard)
     {
         bool leaves = Shard is not null && cluster.Machine.Operate(node.Now, static op => op.WhyNoReset is null);
-        if (!leaves || TryLeave(ref call)) cluster.Operate(ref call, session, op => op.Reset(isHard));
+        if (leaves && !TryLeave(ref call)) return;
+        if (cluster.Machine.Operate(node.Now, static op => op.WhyNoReset is null)) cluster.ForgetDefinitions();
+        cluster.Operate(ref call, session, op => op.Reset(isHard));
     }
 
     private bool TryLeave(ref CommandContext call)

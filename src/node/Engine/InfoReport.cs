@@ -21,7 +21,7 @@ public sealed class InfoReport(Node node) : IInfoSections
     private static readonly string[] All =
     [
         "server", "clients", "memory", "persistence", "threads", "stats", "replication", "cpu", "hotkeys", "modules", "commandstats",
-        "errorstats", "latencystats", "cluster", "durability", "keyspace", "keysizes", "tls",
+        "errorstats", "latencystats", "cluster", "durability", "transactions", "keyspace", "keysizes", "tls", "search",
     ];
 
     private static readonly string[] Default =
@@ -45,6 +45,9 @@ public sealed class InfoReport(Node node) : IInfoSections
     private ProcessFacts? _facts;
     private long? _systemBytes;
     private (EvictionPolicy Value, string? Name) _policy;
+
+    /// <inheritdoc/>
+    public IEnumerable<Searching.IndexReport> Indexes => node.Search.Figures.Shown;
 
     private bool ShowsCluster => _reader?.SeesCluster ?? node.State.Options.ClusterEnabled;
 
@@ -96,7 +99,9 @@ public sealed class InfoReport(Node node) : IInfoSections
             case "latencystats": LatencyStats(text); break;
             case "cluster": Cluster(text); break;
             case "durability": node.Durable?.AddSection(text); break;
+            case "transactions": node.CrossShard?.AddSection(text); break;
             case "keysizes": KeySizeGroups(text); break;
+            case "search": node.Search.Figures.AddSection(text); break;
             case "tls": text.Section("TLS"); node.Tls.AddInfo(text); break;
             default: Keyspace(text); break;
         }
@@ -324,8 +329,15 @@ public sealed class InfoReport(Node node) : IInfoSections
     {
         text.Section("Cluster");
         text.Line("cluster_enabled", ShowsCluster);
+        if (node is { OneServer: { } port, State.Options.RedeliveryWindowMs: > 0 })
+            text.Line("cluster_redelivered_elements", port.RedeliveredCount);
+        if (node.Cluster is { IsStarted: true, Machine.Layout.Stage: >= Hexad.Cluster.ShardStage.Converting })
+            text.Line("cluster_converting", true);
         if (node.SingleShard is null) return;
         text.Line("cluster_single_shard", true);
+        text.Line("cluster_sentinel_lookups", node.State.Statistics.SentinelLookups);
+        text.Line("cluster_unshardable_calls", node.State.Statistics.UnshardableCalls);
+        text.Line("cluster_last_unshardable_call", node.State.Statistics.LastUnshardableCall);
         text.Line("cluster_redelivered_elements", node.SingleShard.Redelivery.Count);
     }
 

@@ -23,6 +23,14 @@ internal sealed class Listeners(NodeState node) : IModule
 
     public MonotonicMs NextWake => new(long.MaxValue);
 
+    /// <summary>Whether the ports are open, and the data has been loaded.</summary>
+    public bool IsReady => _hasData && node.IsListening;
+
+    private bool UsesTlsOnOtherPorts => node.Options.TlsPort != 0 && (node.Options.TlsReplication || node.Options.Port == 0);
+
+    /// <summary>New listeners for <c>primary-port</c>. If it is shared, <see cref="SharedPort"/> opens them.</summary>
+    public IEnumerable<Listener> OfPrimaryPort() => PrimaryPlaces().Select(ListenerAt);
+
     public void Start()
     {
     }
@@ -144,7 +152,7 @@ internal sealed class Listeners(NodeState node) : IModule
     // Scripts and test suites wait for this line, and then expect no LOADING.
     private void SayIfReady()
     {
-        if (!_hasData || !node.IsListening) return;
+        if (!IsReady) return;
         string bus = node.Options.ClusterEnabled ? $", cluster bus on port {node.Options.BusPort}" : "";
         IEnumerable<string> places = _open.Where(static l => l.Kind == LinkKind.Client)
             .Select(static l => l.IsUnix ? l.At.Address : l.At.ToString());
@@ -169,33 +177,43 @@ internal sealed class Listeners(NodeState node) : IModule
             Add(LinkKind.Client, node.Options.Port, usesTls: false);
             Add(LinkKind.Client, node.Options.TlsPort, usesTls: true);
             Add(LinkKind.Web, node.Options.MetricsPort, usesTls: false);
-            bool isSecure = node.Options.TlsPort != 0 && (node.Options.TlsReplication || node.Options.Port == 0);
-            Add(LinkKind.Sentinel, node.Options.SentinelPort, isSecure);
-            Add(LinkKind.Client, node.Options.PrimaryPort, isSecure, leadsToPrimary: true);
+            Add(LinkKind.Sentinel, node.Options.SentinelPort, UsesTlsOnOtherPorts);
             Add(LinkKind.BusInbound, node.Options.ClusterEnabled ? node.Options.BusPort : 0, node.Options.TlsCluster);
 
-            void Add(LinkKind kind, int port, bool usesTls, bool leadsToPrimary = false)
+            void Add(LinkKind kind, int port, bool usesTls)
             {
-                if (port != 0) places.Add(new Place(kind, new Endpoint(bare, port), isOptional, usesTls, leadsToPrimary));
+                if (port != 0) places.Add(new Place(kind, new Endpoint(bare, port), isOptional, usesTls, LeadsToPrimary: false));
             }
         }
 
+        if (!node.Options.PrimaryPortShared) places.AddRange(PrimaryPlaces());
         return places;
+    }
+
+    private IEnumerable<Place> PrimaryPlaces()
+    {
+        if (node.Options.PrimaryPort == 0) return [];
+        IEnumerable<string> addresses = node.Options.PrimaryPortBind is [_, ..] own ? [own] : node.Options.Bind.Addresses;
+        return addresses.Select(address => new Place(LinkKind.Client, new Endpoint(address.TrimStart('-'), node.Options.PrimaryPort),
+            IsOptional: address.StartsWith('-'), UsesTlsOnOtherPorts, LeadsToPrimary: true));
     }
 
     private void Listen(Place place)
     {
         _waiting++;
-        node.Host.Listen(new Listener
-        {
-            Kind = place.Kind,
-            At = place.At,
-            UsesTls = place.UsesTls,
-            LeadsToPrimary = place.LeadsToPrimary,
-            Backlog = node.Options.TcpBacklog,
-            Optional = place.IsOptional,
-        });
+        node.Host.Listen(ListenerAt(place));
     }
+
+    private Listener ListenerAt(Place place) => new()
+    {
+        Kind = place.Kind,
+        At = place.At,
+        UsesTls = place.UsesTls,
+        LeadsToPrimary = place.LeadsToPrimary,
+        IsShared = place.LeadsToPrimary && node.Options.PrimaryPortShared,
+        Backlog = node.Options.TcpBacklog,
+        Optional = place.IsOptional,
+    };
 
     private readonly record struct Place(LinkKind Kind, Endpoint At, bool IsOptional, bool UsesTls, bool LeadsToPrimary)
     {

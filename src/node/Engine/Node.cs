@@ -9,16 +9,21 @@
 using System;
 using System.Collections.Generic;
 using Hexad.Access;
+using Hexad.Calls;
 using Hexad.Clustering;
 using Hexad.Commands;
 using Hexad.Core;
+using Hexad.CrossShard;
 using Hexad.DurableNode;
 using Hexad.Keyspace;
 using Hexad.Messaging;
 using Hexad.Migration;
+using Hexad.OneServer;
 using Hexad.Options;
 using Hexad.Replicating;
 using Hexad.Scripting;
+using Hexad.Searching;
+using Hexad.SeriesQueries;
 using Hexad.Serving;
 using Hexad.Serving.Seam;
 using Hexad.SingleShard;
@@ -33,6 +38,8 @@ namespace Hexad.Engine;
 public sealed class Node : INode, IEngineCommands, IDisposable
 {
     private readonly IModule[] _modules;
+    private readonly ConvertedMember? _converted;
+    private readonly SharedPort? _sharedPort;
     private readonly OverdueScripts? _overdueScripts;
     private bool _clockStarted;
 
@@ -59,24 +66,35 @@ public sealed class Node : INode, IEngineCommands, IDisposable
         if (options.ClusterEnabled)
         {
             Cluster = new ClusterModule(State, Serving, PubSub, Storage, Replication);
+            Calls = new CallsModule(State, Serving, Users, Cluster);
+            CrossShard = new CrossShardModule(State, Serving, Users, Scripts, Replication, Cluster, Calls);
             Durable = new DurableModule(State, Serving, Replication, Cluster);
             SlotMigrations = new SlotMigrations(State, Serving, Storage, Replication, Cluster, Migrations);
             if (options.ClusterSingleShard)
                 SingleShard = new SingleShardModule(State, Serving, Users, Permissions, Cluster) { TryRewriteLog = TryRewriteLog };
+            else OneServer = new OneServerModule(Serving, Scripts, Storage, Cluster, Calls, CrossShard, PubSub, Tracking);
             _overdueScripts = new OverdueScripts(State, Serving, Functions, Replication, Cluster, Durable);
             ConnectCluster(Cluster, SlotMigrations);
         }
 
+        Search = new SearchModule(State, Serving, Calls);
+        Series = new SeriesModule(State, Serving, Calls);
         Web = new WebModule(State, Serving, Users, Permissions, Replication, Cluster, SlotMigrations, () => new InfoReport(this));
+        if (Calls is not null) Web.Reports = new ReportCalls(State, Serving, Calls);
         Listeners = new Listeners(State);
         Shutdown = new Shutdown(State, Serving, Storage, Replication, Cluster, Durable);
         Connect();
-        IModule[] cluster = Cluster is null ? [] : [Cluster, Durable!, SlotMigrations!];
+        IModule[] cluster = Cluster is null ? [] : [Cluster, Durable!, SlotMigrations!, Calls!, CrossShard!];
         if (SingleShard is not null) cluster = [.. cluster, SingleShard];
+        if (OneServer is not null) cluster = [.. cluster, OneServer];
+        if (options is { IsSharded: true, PrimaryPort: > 0 })
+            cluster = [.. cluster, _converted = new ConvertedMember(State, Serving, Cluster!)];
+        if (Cluster is not null && options.PrimaryPortShared)
+            cluster = [.. cluster, _sharedPort = new SharedPort(State, Cluster, Listeners)];
         _modules =
         [
             Tls, Listeners, Web, Serving.Cron, Shutdown, .. cluster, Storage.Persistence, Storage.Aof, Replication, Serving.KeyWaits,
-            Migrations, PubSub, Tracking,
+            Migrations, PubSub, Tracking, Search,
         ];
     }
 
@@ -122,6 +140,15 @@ public sealed class Node : INode, IEngineCommands, IDisposable
     /// <summary>The cluster; null outside cluster mode.</summary>
     public ClusterModule? Cluster { get; }
 
+    /// <summary>Queries of time series by their labels.</summary>
+    public SeriesModule Series { get; }
+
+    /// <summary>Calls between nodes; null outside cluster mode.</summary>
+    public CallsModule? Calls { get; }
+
+    /// <summary>Transactions across shards; null outside cluster mode.</summary>
+    public CrossShardModule? CrossShard { get; }
+
     /// <summary>Durable shards; null outside cluster mode.</summary>
     public DurableModule? Durable { get; }
 
@@ -130,6 +157,12 @@ public sealed class Node : INode, IEngineCommands, IDisposable
 
     /// <summary>What clients see of a cluster that stays one shard; null for others.</summary>
     public SingleShardModule? SingleShard { get; }
+
+    /// <summary>Shows a sharded cluster as one server; null for others.</summary>
+    public OneServerModule? OneServer { get; }
+
+    /// <summary>Indexes and queries.</summary>
+    public SearchModule Search { get; }
 
     /// <summary>MIGRATE.</summary>
     public KeyMigrations Migrations { get; }
@@ -181,7 +214,8 @@ public sealed class Node : INode, IEngineCommands, IDisposable
     public void ListenerOpened(StepTime now, Listener listener, string? error)
     {
         Begin(now);
-        Listeners.Opened(listener, error);
+        if (listener.IsShared) _sharedPort!.Opened(listener, error);
+        else Listeners.Opened(listener, error);
     }
 
     /// <inheritdoc/>
@@ -195,7 +229,8 @@ public sealed class Node : INode, IEngineCommands, IDisposable
     private void Opened(Link link)
     {
         if (link.Owner is { } owner) owner.Opened(link);
-        else if (link.Listener is { LeadsToPrimary: true }) SingleShard!.PrimaryPort.Accept(link);
+        else if (link.Listener is { LeadsToPrimary: true } && SingleShard is not null) SingleShard.Connected(link);
+        else if (link.Listener is { LeadsToPrimary: true }) _converted!.Connected(link);
         else if (link.Kind == LinkKind.Sentinel) SingleShard!.Sentinel.Accept(link);
         else if (link.Kind == LinkKind.Client) Serving.Sessions.Accept(link);
         else if (link.Kind == LinkKind.BusInbound) Cluster!.Accepted(link);
@@ -261,7 +296,9 @@ public sealed class Node : INode, IEngineCommands, IDisposable
             Cluster?.TickInScript();
             _overdueScripts?.Tick();
             Durable?.Tick();
+            Calls?.TickInScript();
             Serving.Commit.Release();
+            Calls?.Flush();
             Shutdown.TickInScript();
             return;
         }
@@ -286,8 +323,13 @@ public sealed class Node : INode, IEngineCommands, IDisposable
         // 2. Commands run. A single shard first follows its role and puts jobs back. Clients that wait for keys are served before those
         //    that are queued, which could take their elements. Serving a client queues it.
         SingleShard?.EndBatch();
+        _converted?.EndBatch();
+        OneServer?.EndBatch();
         Serving.KeyWaits.Serve();
+        Calls?.Run();
         Serving.Sessions.RunQueued();
+        CrossShard?.EndBatch();
+        Calls?.Run();
         if (Serving.Atomic.IsAbandoned) return;
 
         // 3. A replica applies and confirms its stream, and a primary feeds its replicas. What a replica has applied can make keys ready.
@@ -310,6 +352,7 @@ public sealed class Node : INode, IEngineCommands, IDisposable
         if (Serving.Commit.Gate.IsOn) Replication.Primary.FeedAll();
         Serving.Commit.Release();
         PubSub.EndBatch();
+        Calls?.Flush();
         _clockStarted = false;
     }
 
@@ -364,6 +407,7 @@ public sealed class Node : INode, IEngineCommands, IDisposable
     {
         SlotMigrations?.Export?.Dispose();
         Storage.ArrivingValues.DropAll();
+        Search.Dispose();
         State.Databases.Dispose();
         DisposeRest();
     }
@@ -377,12 +421,15 @@ public sealed class Node : INode, IEngineCommands, IDisposable
 
     void IEngineCommands.Run(CommandRow row, ref CommandContext call, Session session)
     {
+        if (SingleShard is not null && session.Transaction is { Next: 0 } queued && Serving.Transactions.IsExec(row) && session.IsClient)
+            UnshardableTransactions.Count(queued, State.Statistics);
         if (SingleShard?.RefusalOf(row, session) is { } refusal) call.Reply.Error(refusal);
         else CommandTable.Invoke(row, ref call, session, this);
     }
 
     private void DisposeRest()
     {
+        OneServer?.Dispose();
         PubSub.Dispose();
         Tracking.Dispose();
         Replication.Backlog?.Dispose();
@@ -398,10 +445,12 @@ public sealed class Node : INode, IEngineCommands, IDisposable
         Serving.ScriptFlags = Scripts;
         Serving.ReplicaSessions = Replication.Primary;
         Serving.MigrationHolds = new MigrationHolds(Migrations, SlotMigrations);
-        Serving.MemoryUsers.AddRange([Scripts, Replication]);
+        Serving.MemoryUsers.AddRange([Search, Scripts, Replication]);
         Serving.Sessions.Accepted += Admission.Greet;
         Serving.LongScripts.Interrupting += Replication.Primary.FeedAll;
         Serving.LongScripts.Interrupting += Storage.Aof.Writer.EndBatch;
+        Serving.Atomic.Discarded += Search.Stored.Clear;
+        Storage.Indexes = Search.Stored;
         Storage.DataHistory = Replication;
         Storage.OpenMigrations = new OpenMigrations(Migrations, SlotMigrations);
     }

@@ -19,7 +19,7 @@ namespace Hexad.Migration;
 /// </summary>
 public sealed class KeyMigration(
     NodeState node, ServingModule serving, StorageModule storage, KeyMigrations keyMigrations, Session session,
-    MigrateRequest request, Database database, List<byte[]> keys)
+    MigrateRequest request, Database database, KeyFamilies keys)
     : IMigrationCaller
 {
     private const int StepBytes = 1024 * 1024, BytesPerLargeStep = 64 * 1024;
@@ -54,14 +54,14 @@ public sealed class KeyMigration(
     }
 
     /// <summary>The keys, which no other command may change until the end.</summary>
-    public List<byte[]> Keys => keys;
+    public List<byte[]> Keys => keys.Held;
 
     /// <summary>When <see cref="Tick"/> has something to do at the latest.</summary>
     public MonotonicMs NextWake => _isDone ? serving.Pause.NextWake
         : !_awaitsCommit ? (CanSend ? node.Now.Monotonic + (_waitsForSnapshot ? 1 : 0) : _deadline)
         : _barrier is { IsPassed: false } barrier && serving.Commit.Gate.IsRunning(barrier) ? new(long.MaxValue) : node.Now.Monotonic;
 
-    private bool HasUnsent => _large is not null || _next < keys.Count;
+    private bool HasUnsent => _large is not null || _next < keys.Sent.Count;
 
     private bool CanSend => HasUnsent && _connection is { IsOpen: true, WaitingBytes: < WindowBytes } && !_awaitsCommit && !_awaitsAnswer
         && _awaitedParts < WindowParts;
@@ -165,7 +165,7 @@ public sealed class KeyMigration(
     private long SendNextKey(DumpPayload payload)
     {
         MigrationConnection to = _connection!;
-        byte[] key = keys[_next++];
+        byte[] key = keys.Sent[_next++];
         EntryRef entry = database.Peek(key);
         if (!entry.Found) return 0;
         long bytes = database.MemoryUsage(entry);
@@ -358,7 +358,7 @@ public sealed class KeyMigration(
     private void Delete()
     {
         var deleted = new List<byte[]>(_confirmed.Count);
-        foreach (byte[] key in _confirmed)
+        foreach (byte[] key in keys.Deletable(database, _confirmed))
         {
             if (!database.Delete(key, FreeMode.Later)) continue;
             deleted.Add(key);

@@ -64,10 +64,10 @@ public sealed class KeyMigrations(NodeState node, ServingModule serving, Storage
     }
 
     /// <summary>Starts to move keys that exist; the session is answered when the target has replied.</summary>
-    public void Begin(Session session, MigrateRequest request, Database database, List<byte[]> keys)
+    public void Begin(Session session, MigrateRequest request, Database database, KeyFamilies keys)
     {
         session.Wait();
-        foreach (byte[] key in keys) _held.Add(key);
+        foreach (byte[] key in keys.Held) _held.Add(key);
         node.Set(NodeConditions.MovingKeys, true);
         var migration = new KeyMigration(node, serving, storage, this, session, request, database, keys);
         _running.Add(migration);
@@ -124,6 +124,14 @@ public sealed class KeyMigrations(NodeState node, ServingModule serving, Storage
         return true;
     }
 
+    /// <summary>Whether a key of a slot is on its way.</summary>
+    public bool MovesKeysOf(int slot)
+    {
+        foreach (byte[] key in _held)
+            if (SlotIndex.Of(key).Value == slot) return true;
+        return false;
+    }
+
     private bool Touches(Session session, CommandRow row, in Arguments call)
     {
         if (!serving.Transactions.IsExec(row) || session.Transaction is not { } transaction) return Touches(row, call);
@@ -150,7 +158,7 @@ public sealed class KeyMigrations(NodeState node, ServingModule serving, Storage
         return isWrite && !any;
     }
 
-    private sealed class KeyComparer : IEqualityComparer<byte[]>, IAlternateEqualityComparer<ReadOnlySpan<byte>, byte[]>
+    internal sealed class KeyComparer : IEqualityComparer<byte[]>, IAlternateEqualityComparer<ReadOnlySpan<byte>, byte[]>
     {
         public static readonly KeyComparer Instance = new();
 

@@ -69,10 +69,19 @@ public static class MigrateCommand
         var keys = new List<byte[]>();
         for (int i = 0; i < keyCount; i++)
             if (call.Db.Peek(call[firstKey + i]).Found) keys.Add(call[firstKey + i].ToArray());
+        var families = new KeyFamilies(call.Services, call.Db, keys, request.Copies);
         if (keys.Count == 0) call.Reply.Simple("NOKEY"u8);
         else if (session.Link is null) call.Reply.Error("ERR MIGRATE cannot be called from a script"u8);
-        else keyMigrations.Begin(session, request, call.Db, keys);
+        else if (MayMove(call.Row, session, serving, families.Sent[keys.Count..])) keyMigrations.Begin(session, request, call.Db, families);
+        else call.Reply.Error("NOPERM No permissions to access a key that a compaction rule links with these keys"u8);
     }
+
+    // Each is checked as if it were the only key of the call.
+    private static bool MayMove(CommandRow row, Session session, ServingModule serving, List<byte[]> unnamed) => unnamed.TrueForAll(key =>
+    {
+        ReadOnlySpan<ArgumentRange> ranges = [default, default, default, new(0, key.Length), default, default];
+        return serving.AccessControl.Check(session, row, new Arguments(key, ranges), CallOrigin.TopLevel, out _) == Denial.None;
+    });
 
     private struct Options
     {

@@ -11,5 +11,7 @@ public sealed class MigrationHolds(KeyMigrations keys, SlotMigrations? slots) : 
 
     public bool HoldsKeys(Session session, CommandRow row, in Arguments call, Flags effective) => keys.Holds(session, row, call, effective);
 
+    public bool MovesKeysOf(int slot) => keys.MovesKeysOf(slot);
+
     public bool IsExport(Session session) => slots?.Export?.Session == session;
 }

@@ -66,6 +66,7 @@ public sealed class SlotExport(
     private long _givenBy = long.MaxValue;
     private long _taken;
     private long _copiedNs;
+    private MonotonicMs? _readySince;
     private MonotonicMs _takenAt = node.Now.Monotonic;
 
     public SlotTask Task => task;
@@ -83,6 +84,9 @@ public sealed class SlotExport(
     public bool WaitsForSnapshot =>
         task.State == SlotTaskState.Copying && _walk is null && task.Slots.Next(_slot + 1, present: true) is < SlotIndex.Count and var next
         && node.Databases.WouldDelayWalk(new SlotIndex((ushort)next), sizes.WholeBytes);
+
+    /// <summary>Whether the slots would be handed over, but for transactions across shards.</summary>
+    public bool WaitsForTransactions => _readySince is not null && task.State == SlotTaskState.Following;
 
     /// <summary>Whether the target is so far behind that those who write to the slots have to wait a little.</summary>
     public bool IsBehind => Follows && Backlog > BehindBytes;
@@ -127,7 +131,8 @@ public sealed class SlotExport(
             _copiedNs += node.Host.Ticks() - began;
         }
 
-        if (task.State == SlotTaskState.Copying && Unconfirmed == 0 && node.Now.Monotonic - _sentAt > KeepAliveMs) KeepAlive();
+        bool mayBeQuiet = task.State == SlotTaskState.Copying || WaitsForTransactions;
+        if (mayBeQuiet && Unconfirmed == 0 && node.Now.Monotonic - _sentAt > KeepAliveMs) KeepAlive();
         if (task.State == SlotTaskState.Following && _isTargetReady && Unconfirmed <= LevelBytes) Give();
         if (!Follows) return;
         if (Backlog > LimitBytes) Fail("the slots are written to faster than the target can follow");
@@ -219,6 +224,7 @@ public sealed class SlotExport(
         Arguments call = _parser.Request(0, command);
         if (database >= node.Databases.VisibleCount || node.Commands.Find(call) is not { } row) return;
         if (row.Has(Traits.EmptiesDatabase | Traits.EmptiesAllDatabases)) Fail($"{row.Name.ToUpperInvariant()} has deleted all keys");
+        else if (row.Has(Traits.SwapsDatabases)) Fail("SWAPDB has exchanged two databases");
         var keys = new CallKeys(row, call);
         if (!keys.MoveNext()) return;
         int slot = SlotIndex.Of(call[keys.Position]).Value;
@@ -244,11 +250,14 @@ public sealed class SlotExport(
     {
         if (_walk is null)
         {
+            if (!TargetReads(storage.Indexes.Needs)) return 0;
             _slot = task.Slots.Next(_slot + 1, present: true);
             if (_slot == SlotIndex.Count)
             {
                 task.Become(SlotTaskState.Following, node.Now.Wall);
                 _encoded.Clear();
+                // The source may be the last to have the definitions of search, and loses them if it becomes a replica.
+                if (!storage.Indexes.Needs.IsEmpty) storage.Indexes.AddCommand(_encoded);
                 _encoded.Begin(3);
                 _encoded.Add("CLUSTER"u8);
                 _encoded.Add("SYNCSLOTS"u8);
@@ -346,6 +355,14 @@ public sealed class SlotExport(
     {
         Invariant.That(_slot == SlotIndex.Count && _walk is null);
         Invariant.That(_kept.Length == 0);
+        if (serving.OpenTransactions?.WhyStays(task.Slots) is { } reason)
+        {
+            _readySince ??= node.Now.Monotonic;
+            // New transactions wait meanwhile, and must get their turn before their own deadline.
+            if (node.Now.Monotonic - _readySince.Value > node.Options.ClusterCallTimeoutMs / 2) Fail(reason);
+            return;
+        }
+
         if (!_targetShard.IsNone)
         {
             GiveByRecord();

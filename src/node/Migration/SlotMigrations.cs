@@ -88,6 +88,7 @@ public sealed class SlotMigrations : IModule, ISlotMoves
             MonotonicMs now = _node.Now.Monotonic;
             if (Export is { HasMore: true } || _import is { HasMore: true }) return now;
             if (_import is { IsUrgent: true } || _held.Count > 0 || Export is { WaitsForSnapshot: true }) return now + 1;
+            if (Export is { WaitsForTransactions: true }) return now + 1;
             bool isIdle = _import is null && Export is null && !Storage.IsPending && !_tasks.Exists(static task => !task.IsOver);
             return isIdle ? new MonotonicMs(long.MaxValue) : now + IdleTickMs;
         }
@@ -207,6 +208,7 @@ public sealed class SlotMigrations : IModule, ISlotMoves
     /// <summary>Why CLUSTER SETSLOT must not change a slot now, or null.</summary>
     public string? WhyNoSetSlot(int slot) =>
         Machine.IsComingBack ? ClusterModule.JustStarted
+            : _serving.OpenTransactions?.WhyStays(slot) is { } reason ? $"Slot {slot} cannot move: {reason}"
             : _tasks.Find(task => !task.IsOver && task.Slots.Has(slot)) is not { } task ? null
             : task.IsImport ? "Slot import in progress." : "Slot export in progress.";
 

@@ -43,7 +43,7 @@ public sealed class PrimarySide : IReplicaSessions
         _serving = serving;
         _storage = storage;
         _replication = replication;
-        Screen = new ReplicaScreen(node, serving, this);
+        Screen = new ReplicaScreen(node, serving, storage, this);
         serving.Sessions.Ended += SessionEnded;
     }
 

@@ -4,6 +4,7 @@ using Hexad.Commands;
 using Hexad.Replication;
 using Hexad.Serving;
 using Hexad.Serving.Seam;
+using Hexad.Storage;
 
 namespace Hexad.Replicating;
 
@@ -11,7 +12,7 @@ namespace Hexad.Replicating;
 /// Sees that no replica gets data that it cannot read (<see cref="ReplicaReach"/>). For an older Hexad, the write is refused. Another
 /// server is disconnected, and so is an older Hexad if the write cannot be refused, because it comes from this node's primary.
 /// </summary>
-internal sealed class ReplicaScreen(NodeState node, ServingModule serving, PrimarySide primary)
+internal sealed class ReplicaScreen(NodeState node, ServingModule serving, StorageModule storage, PrimarySide primary)
 {
     private Replica[] _limited = [];
     private (Endpoint Address, string Version)? _formerPrimary;
@@ -70,7 +71,8 @@ internal sealed class ReplicaScreen(NodeState node, ServingModule serving, Prima
         if (replica.Stage != ReplicaStage.WaitingForSnapshot || replica.Has(ReplicaCapabilities.WithoutData)) return null;
         ReplicaReach reach = ReachOf(replica);
         if (node.Databases.HasExpiringFields && !reach.Form(RdbForm.Lowest).HoldsExpiringFields) return "expiration times of hash fields";
-        FeatureSet missing = Features.Of(node.Databases).Without(reach.Features);
+        FeatureSet missing = Features.Of(node.Databases).With(storage.Indexes.Needs).Without(reach.Features);
+        if (serving.OpenTransactions is { HasRecords: true }) missing = missing.With(Features.Transactions.Without(reach.Features));
         return missing.IsEmpty ? null : $"the feature '{missing.First.Name}'";
     }
 }

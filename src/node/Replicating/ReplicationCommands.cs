@@ -87,7 +87,8 @@ public static class ReplicationCommands
 
     [Command("PSYNC", arity: -3, Flags.Admin | Flags.NoScript | Flags.NoAsyncLoading | Flags.NoMulti, Group.Server, since: "2.8.0",
         syntax: "replicationid offset:integer",
-        Summary = "Starts replication from an offset, or with a full synchronization. Sent by replicas.")]
+        Summary = "Starts replication from an offset, or with a full synchronization. Sent by replicas.",
+        Traits = Traits.NeedsOrdinaryPort)]
     public static void PartialSync(ref CommandContext call, Session session, NodeState node, ReplicationModule replication)
     {
         if (call.Count > 3 && Ascii.EqualsIgnoreCase(call[3], "FAILOVER") && !MayTakeOver(ref call, session, node, replication)) return;
@@ -106,7 +107,8 @@ public static class ReplicationCommands
     }
 
     [Command("SYNC", arity: 1, Flags.Admin | Flags.NoScript | Flags.NoAsyncLoading | Flags.NoMulti, Group.Server, since: "1.0.0",
-        Summary = "Starts replication with a full synchronization. Sent by replicas that do not support PSYNC.")]
+        Summary = "Starts replication with a full synchronization. Sent by replicas that do not support PSYNC.",
+        Traits = Traits.NeedsOrdinaryPort)]
     public static void Sync(ref CommandContext call, Session session, ReplicationModule replication)
     {
         if (MaySync(ref call, session, replication)) replication.Primary.AwaitSnapshot(session, old: true);
@@ -141,7 +143,8 @@ public static class ReplicationCommands
 
     [Command("ROLE", arity: 1, Flags.NoScript | Flags.Loading | Flags.Stale | Flags.Fast, Group.Server, since: "2.8.12",
         Categories = Acl.Admin | Acl.Dangerous,
-        Summary = "Returns the replication role of this server, with its primary or its replicas.", Complexity = "O(1)")]
+        Summary = "Returns the replication role of this server, with its primary or its replicas.", Complexity = "O(1)",
+        Traits = Traits.ReportsRole)]
     public static void Role(ref CommandContext call, Session session, NodeState node, ReplicationModule replication)
     {
         if (replication.IsReplica)
@@ -184,7 +187,7 @@ public static class ReplicationCommands
         Complexity = "O(1)")]
     public static void Wait(ref CommandContext call, Session session, NodeState node, StorageModule storage, ReplicationModule replication)
     {
-        if (!MayWait(ref call, session, replication, "WAIT")) return;
+        if (!MayWait(ref call, session, storage, replication, "WAIT")) return;
         if (!NumberText.TryInt64(call[1], out long replicas)) call.Reply.Error(ErrorReplies.NotAnInteger);
         else Wait(ref call, session, node, storage, replication, new WaitGoal(WaitTable.OffsetOf(session), replicas), 2);
     }
@@ -199,7 +202,7 @@ public static class ReplicationCommands
     public static void WaitAof(
         ref CommandContext call, Session session, NodeState node, StorageModule storage, ReplicationModule replication)
     {
-        if (!MayWait(ref call, session, replication, "WAITAOF")) return;
+        if (!MayWait(ref call, session, storage, replication, "WAITAOF")) return;
         if (!NumberText.TryInt64(call[1], out long local) || !NumberText.TryInt64(call[2], out long replicas))
         {
             call.Reply.Error(ErrorReplies.NotAnInteger);
@@ -224,8 +227,11 @@ public static class ReplicationCommands
             new WaitGoal(WaitTable.OffsetOf(session), replicas, Synced: true, position), 3);
     }
 
-    private static bool MayWait(ref CommandContext call, Session session, ReplicationModule replication, string name)
+    private static bool MayWait(ref CommandContext call, Session session, StorageModule storage, ReplicationModule replication, string name)
     {
+        // The client of another node also writes in transactions, before it has this session.
+        if (session.IsGuest && !WaitTable.IsInDoubt(session))
+            (session.WrittenTo, session.LoggedTo) = (replication.Offset.Value, storage.Aof.Writer.End);
         if (!replication.IsReplica) return true;
         call.Reply.Error(Encoding.ASCII.GetBytes(
             $"ERR {name} cannot be used with replica instances. Please also note that since Redis 4.0 " +

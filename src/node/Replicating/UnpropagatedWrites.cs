@@ -14,6 +14,7 @@ public static class UnpropagatedWrites
         replication.Kept.SaveWithPartOfScript();
         replication.DataIsGone();
         node.Databases.Flush(FreeMode.Later);
+        serving.OpenTransactions?.Clear();
         functions.Replace(new FunctionLibraries());
         serving.Services.DatabaseChanged(null);
     }

@@ -40,7 +40,7 @@ public static class FunctionCommands
     [Command("FUNCTION|LOAD", arity: -3, Changes | Flags.DenyOom, Group.Scripting, since: "7.0.0",
         syntax: "[replace:REPLACE] function-code", Tips = ForAll,
         Summary = "Creates a library of functions.", Complexity = "O(1), plus the time that the code of the library takes.",
-        Feature = "functions")]
+        Feature = "functions", Traits = Traits.ChangesLibraries)]
     public static void Load(ref CommandContext call, Session session, Functions functions)
     {
         bool replaces = false;
@@ -67,7 +67,7 @@ public static class FunctionCommands
     }
 
     [Command("FUNCTION|DELETE", arity: 3, Changes, Group.Scripting, since: "7.0.0", syntax: "library-name", Tips = ForAll,
-        Summary = "Deletes a library and its functions.", Complexity = "O(1)")]
+        Summary = "Deletes a library and its functions.", Complexity = "O(1)", Traits = Traits.ChangesLibraries)]
     public static void Delete(ref CommandContext call, Session session, Functions functions)
     {
         if (functions.Libraries.Find(Encoding.Latin1.GetString(call[2])) is not { } library)
@@ -82,7 +82,8 @@ public static class FunctionCommands
     }
 
     [Command("FUNCTION|FLUSH", arity: -2, Changes, Group.Scripting, since: "7.0.0", syntax: "[flush-type:(ASYNC | SYNC)]", Tips = ForAll,
-        Summary = "Deletes all libraries and functions.", Complexity = "O(N) where N is the number of functions deleted.")]
+        Summary = "Deletes all libraries and functions.", Complexity = "O(N) where N is the number of functions deleted.",
+        Traits = Traits.ChangesLibraries)]
     public static void Flush(ref CommandContext call, Session session, Functions functions)
     {
         if (call.Count > 3)
@@ -104,7 +105,7 @@ public static class FunctionCommands
 
     [Command("FUNCTION|DUMP", arity: 2, Flags.NoScript | Flags.ShowsData, Group.Scripting, since: "7.0.0",
         Summary = "Returns all libraries in a serialized form that FUNCTION RESTORE accepts.", Complexity =
-            "O(N) where N is the number of functions.")]
+            "O(N) where N is the number of functions.", Traits = Traits.ReadsLibraries)]
     public static void Dump(ref CommandContext call, Session session, NodeState node, Functions functions)
     {
         var sources = new List<byte[]>();
@@ -116,7 +117,7 @@ public static class FunctionCommands
     [Command("FUNCTION|RESTORE", arity: -3, Changes | Flags.DenyOom, Group.Scripting, since: "7.0.0",
         syntax: "serialized-value [policy:(FLUSH | APPEND | REPLACE)]", Tips = ForAll,
         Summary = "Restores all libraries from a serialized form.", Complexity = "O(N) where N is the number of functions in the payload.",
-        Feature = "functions")]
+        Feature = "functions", Traits = Traits.ChangesLibraries)]
     public static void Restore(ref CommandContext call, Session session, NodeState node, Functions functions)
     {
         if (call.Count > 4)
@@ -154,7 +155,8 @@ public static class FunctionCommands
     [Command("FUNCTION|LIST", arity: -2, Flags.NoScript | Flags.ShowsData, Group.Scripting, since: "7.0.0",
         syntax: "[LIBRARYNAME library-name-pattern] [WITHCODE]",
         Tips = "nondeterministic_output_order",
-        Summary = "Returns information about all libraries.", Complexity = "O(N) where N is the number of functions.")]
+        Summary = "Returns information about all libraries.", Complexity = "O(N) where N is the number of functions.",
+        Traits = Traits.ReadsLibraries)]
     public static void List(ref CommandContext call, Session session, Functions functions)
     {
         bool withCode = false;
@@ -220,7 +222,7 @@ public static class FunctionCommands
 
     [Command("FUNCTION|KILL", arity: 2, Flags.NoScript | Flags.AllowBusy, Group.Scripting, since: "7.0.0",
         Tips = "request_policy:all_shards response_policy:one_succeeded",
-        Summary = "Terminates a function during execution.", Complexity = "O(1)")]
+        Summary = "Terminates a function during execution.", Complexity = "O(1)", Traits = Traits.KillsScript)]
     public static void Kill(ref CommandContext call, Session session, Scripts scripts) => scripts.Kill(call.Reply, isFunction: true);
 
     [Command("FUNCTION|HELP", arity: 2, Flags.Loading | Flags.Stale, Group.Scripting, since: "7.0.0",

@@ -45,7 +45,7 @@ public static class ScriptCommands
 public static class ScriptSubcommands
 {
     [Command("SCRIPT|DEBUG", arity: 3, Flags.NoScript, Group.Scripting, since: "3.2.0", syntax: "mode:(YES | SYNC | NO)",
-        Summary = "Sets the debug mode of server-side Lua scripts.", Complexity = "O(1)")]
+        Summary = "Sets the debug mode of server-side Lua scripts.", Complexity = "O(1)", Traits = Traits.NeedsOrdinaryPort)]
     public static void Debug(ref CommandContext call, Session session)
     {
         SessionFlags mode = call.IsKeyword(2, "YES"u8) ? SessionFlags.DebugsCopy
@@ -72,7 +72,8 @@ public static class ScriptSubcommands
 
     [Command("SCRIPT|FLUSH", arity: -2, Flags.NoScript, Group.Scripting, since: "2.6.0", syntax: "[flush-type:(ASYNC | SYNC)^6.2.0]",
         Tips = "request_policy:all_nodes response_policy:all_succeeded",
-        Summary = "Removes all scripts from the script cache.", Complexity = "O(N) where N is the number of scripts in the cache.")]
+        Summary = "Removes all scripts from the script cache.", Complexity = "O(N) where N is the number of scripts in the cache.",
+        Traits = Traits.ChangesScriptCache)]
     public static void Flush(ref CommandContext call, Session session, Scripts scripts)
     {
         if (call.Count > 3 || (call.Count == 3 && !call.IsKeyword(2, "SYNC"u8) && !call.IsKeyword(2, "ASYNC"u8)))
@@ -87,7 +88,8 @@ public static class ScriptSubcommands
 
     [Command("SCRIPT|LOAD", arity: 3, Flags.NoScript | Flags.Stale, Group.Scripting, since: "2.6.0", syntax: "script",
         Tips = "request_policy:all_nodes response_policy:all_succeeded",
-        Summary = "Loads a server-side Lua script to the script cache.", Complexity = "O(N) where N is the length of the script in bytes.")]
+        Summary = "Loads a server-side Lua script to the script cache.", Complexity = "O(N) where N is the length of the script in bytes.",
+        Traits = Traits.ChangesScriptCache)]
     public static void Load(ref CommandContext call, Session session, Scripts scripts)
     {
         if (scripts.Load(call[2], isLoaded: true, out Script? script) is { } error)
@@ -97,7 +99,7 @@ public static class ScriptSubcommands
 
     [Command("SCRIPT|KILL", arity: 2, Flags.NoScript | Flags.AllowBusy, Group.Scripting, since: "2.6.0",
         Tips = "request_policy:all_shards response_policy:one_succeeded",
-        Summary = "Terminates a server-side Lua script during execution.", Complexity = "O(1)")]
+        Summary = "Terminates a server-side Lua script during execution.", Complexity = "O(1)", Traits = Traits.KillsScript)]
     public static void Kill(ref CommandContext call, Session session, Scripts scripts) => scripts.Kill(call.Reply, isFunction: false);
 
     [Command("SCRIPT|SHOW", arity: 3, Flags.NoScript | Flags.Stale, Group.Scripting, since: "8.0.0", syntax: "sha1",

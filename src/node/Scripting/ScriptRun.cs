@@ -2,6 +2,7 @@ using System;
 using System.Text;
 using Hexad.Access;
 using Hexad.Commands;
+using Hexad.Core;
 using Hexad.Lua;
 using Hexad.Options;
 using Hexad.Serving;
@@ -25,10 +26,13 @@ public class ScriptRun(
     public readonly record struct Request(string Name, ScriptFlags Flags, bool IsFunction, bool IsReadOnly);
 
     private const long MaxCommandBytes = 1L << 30;
+    private const string BeyondSlot = "CROSSSLOT On primary-port, a script may use only keys in the slot of those that it declares. Pass a "
+        + "key in KEYS, and give the others its hash tag";
 
     private readonly bool _isObeyed = (caller.Flags & (SessionFlags.Primary | SessionFlags.Internal)) != 0;
     private readonly bool _isShortOfMemory = (node.Conditions & (uint)NodeConditions.MemoryLimited) != 0 && serving.Eviction.HasFailed;
     private int _slot = -1;
+    private bool _isUnshardable;
 
     /// <summary>The SHA-1 of the script, or the name of the function.</summary>
     public string Name => request.Name;
@@ -148,6 +152,9 @@ public class ScriptRun(
         return null;
     }
 
+    /// <summary>Ends the script with an error. What it has written stays, as after any error.</summary>
+    public void EndWith(string reason) => StopReason = reason;
+
     // Fills the buffer with the arguments of a call; returns the error if they are no command.
     private static string? FaultOf(Call call, CommandBuffer buffer)
     {
@@ -209,12 +216,24 @@ public class ScriptRun(
     // Keys that the caller has not declared may be elsewhere, or in another slot than the others.
     private string? ByNode(CommandRow row, in Arguments call)
     {
+        if ((caller.Port is not null || caller.IsGuest) && LeavesSlot(row, call)) return BeyondSlot;
+        if (node.Options.ClusterSingleShard && !_isUnshardable && (_isUnshardable = LeavesSlot(row, call)))
+            node.Statistics.CountUnshardable(IsFunction ? "the function" : "the script", Name);
         bool isShortOfMemory = _isShortOfMemory && !HasWritten && (request.Flags & ScriptFlags.AllowOom) == 0;
         if (serving.Dispatcher.RefusalInScript(session, row, call, isShortOfMemory, out int slot) is { } refusal) return refusal;
         if (slot >= 0) serving.SlotUse.Use(slot);
         if (slot < 0 || (request.Flags & (ScriptFlags.Undeclared | ScriptFlags.AllowCrossSlotKeys)) != 0) return null;
         if (_slot < 0) _slot = slot;
         return _slot == slot ? null : "ERR Script attempted to access keys that do not hash to the same slot";
+    }
+
+    // Also if this node has the other slot: the script must not work only until the next reshard.
+    private bool LeavesSlot(CommandRow row, in Arguments call)
+    {
+        if (row.Keys.Length == 0) return (row.Flags & DataFlags.Uses) != 0 && (row.Categories & Acl.Keyspace) != 0;
+        for (var keys = new CallKeys(row, call); keys.MoveNext();)
+            if (SlotIndex.Of(call[keys.Position]).Value != _slot) return true;
+        return false;
     }
 
     private bool Holds(NodeConditions condition) => (node.Conditions & (uint)condition) != 0;

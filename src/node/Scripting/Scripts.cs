@@ -184,7 +184,16 @@ public sealed class Scripts : IScriptFlags, IMemoryUser
         new(script.Name, script.Flags, IsFunction: false, isReadOnly || (script.Flags & ScriptFlags.NoWrites) != 0);
 
     /// <summary>The slot of the first key that a client has declared; -1 if there is none, or no cluster.</summary>
-    public int SlotOf(in Arguments call, int keyCount) => _serving.Router is not null && keyCount > 0 ? SlotIndex.Of(call[3]).Value : -1;
+    public int SlotOf(in Arguments call, int keyCount)
+    {
+        if (!_serving.State.Options.ClusterEnabled || keyCount == 0) return -1;
+        int slot = SlotIndex.Of(call[3]).Value;
+
+        // Only in a single shard can they differ.
+        for (int i = 1; i < keyCount && _serving.Router is null; i++)
+            if (SlotIndex.Of(call[3 + i]).Value != slot) return -1;
+        return slot;
+    }
 
     /// <summary>Runs a function as this script. Its results are valid until the next call; an error is returned.</summary>
     public bool TryRun(

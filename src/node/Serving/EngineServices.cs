@@ -21,6 +21,9 @@ public sealed class EngineServices(NodeState node, ServingModule serving, Databa
     /// <summary>Raised when all keys have been removed or replaced.</summary>
     public event Action? Flushed;
 
+    /// <summary>Set while indexes lack changes of keys. It runs at the end of a call, whose time it counts towards.</summary>
+    public Action? AfterCall { get; set; }
+
     /// <summary>The memory of the machine or the container has been read; 0 if it is not known.</summary>
     public void MachineMeasured(long bytes)
     {
@@ -66,6 +69,12 @@ public sealed class EngineServices(NodeState node, ServingModule serving, Databa
     }
 
     /// <inheritdoc/>
+    public override void WriteShowsIn(ReadOnlySpan<byte> key)
+    {
+        if (serving.Commit.Gate.IsOn) serving.Commit.Gate.KeyChanged(key);
+    }
+
+    /// <inheritdoc/>
     public override void KeyReady(Database db, ReadOnlySpan<byte> key)
     {
         if (serving.KeyWaits.Any) serving.KeyWaits.KeyChanged(db, key);
@@ -103,19 +112,39 @@ public sealed class EngineServices(NodeState node, ServingModule serving, Databa
     public override object? Progress => serving.Dispatcher.Running!.Progress;
 
     /// <inheritdoc/>
+    public override bool IsRunningAgain => serving.Dispatcher.IsRunningAgain;
+
+    /// <inheritdoc/>
     public override bool YieldsAtEachChance => node.Host.InterruptsAtEachChance;
+
+    /// <inheritdoc/>
+    public override bool RunsOnAllShards => serving.Dispatcher.Outermost is { } session
+        && (session.IsGuest ? serving.Dispatcher.Depth == 1 : (session.Flags & SessionFlags.Primary) != 0 || node.IsLoading);
 
     /// <inheritdoc/>
     public override void Yield(object progress)
     {
         Session session = serving.Dispatcher.Running!;
         session.Progress = progress;
+        if (session.IsClosing) session.EndProgress();
         session.Flags |= SessionFlags.Unfinished | SessionFlags.Yielded;
     }
 
     /// <inheritdoc/>
     public override bool MayReadAllKeys(in CommandContext call) =>
         serving.AccessControl.MayReadAllKeys(serving.Dispatcher.Running?.User, call.Row, call.Arguments);
+
+    /// <inheritdoc/>
+    /// <remarks>The stream or the log of a sharded node may be that of a single shard, which is being converted.</remarks>
+    public override bool MayIgnoreSlots(in CommandContext call)
+    {
+        if (call.Db.Expired == ExpiredKeys.Ignore && serving.Dispatcher.Outermost is { IsClient: false }) return true;
+        if (Options.ClusterSingleShard) CountUnshardable("the command", call.Row.FullName);
+        return base.MayIgnoreSlots(call);
+    }
+
+    /// <inheritdoc/>
+    public override void CountUnshardable(string kind, string name) => serving.State.Statistics.CountUnshardable(kind, name);
 
     /// <inheritdoc/>
     /// <remarks>A reply that exceeds a limit of output must not be sent in part, and a longer one would delay the other clients.</remarks>
@@ -137,11 +166,7 @@ public sealed class EngineServices(NodeState node, ServingModule serving, Databa
     }
 
     /// <inheritdoc/>
-    public override bool BeginsPop()
-    {
-        serving.Redelivery?.Asked(serving.Dispatcher.Running!);
-        return serving.Redelivery is not null;
-    }
+    public override bool BeginsPop(bool mayBlock) => serving.Redelivery?.Asked(serving.Dispatcher.Running!, mayBlock) == true;
 
     /// <inheritdoc/>
     public override void Popped(in PoppedElement popped) => serving.Redelivery!.Taken(serving.Dispatcher.Running!, popped);

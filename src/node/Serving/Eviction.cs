@@ -55,6 +55,9 @@ public sealed class Eviction(NodeState node, ServingModule serving)
     /// <summary>Whether the limit was exceeded at the last command, and nothing could be evicted.</summary>
     public bool HasFailed { get; private set; }
 
+    /// <summary>Whether it was exceeded, and the only keys to evict were in locked slots. A call that needs memory waits then.</summary>
+    public bool WaitsForLocks { get; private set; }
+
     /// <summary>How long the limit has been exceeded without a break, in ms.</summary>
     public long ExceededForMs => _exceededSince is { } since ? node.Now.Monotonic - since : 0;
 
@@ -115,7 +118,7 @@ public sealed class Eviction(NodeState node, ServingModule serving)
     /// </summary>
     public bool EnsureCapacity()
     {
-        IsPending = false;
+        IsPending = WaitsForLocks = false;
         bool enough = !IsOverLimit || Reduce();
         _settledBytes = node.Databases.UsedBytes;
         HasFailed = !enough;
@@ -145,7 +148,7 @@ public sealed class Eviction(NodeState node, ServingModule serving)
     {
         for (int removed = 1; FreeBefore(target, until) && node.Databases.UsedBytes > target; removed++)
         {
-            if (!node.Databases.EvictOne()) return false;
+            if (!node.Databases.EvictOne()) return WaitsForLocks = node.Databases.HasSparedFrozen;
             if (removed % KeysPerReading != 0 || node.Host.Ticks() < until) continue;
             IsPending = node.Databases.UsedBytes > target;
             return true;

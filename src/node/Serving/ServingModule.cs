@@ -33,6 +33,7 @@ public sealed class ServingModule : IDisposable
         LongScripts = new LongScripts(State, this);
         Pause = new ClientPause(State, this);
         Atomic = new AtomicRun(State, this);
+        Part = new RunningPart(State, this);
         Refusals = new Refusals(State);
         Commit = new CommitPoint(State, this);
         ClientMemory = new ClientMemory(State, this);
@@ -70,6 +71,9 @@ public sealed class ServingModule : IDisposable
 
     /// <summary>The script or transaction that runs.</summary>
     public AtomicRun Atomic { get; }
+
+    /// <summary>The part of a transaction across shards that runs.</summary>
+    public RunningPart Part { get; }
 
     /// <summary>Serves other clients while a script runs for long.</summary>
     public LongScripts LongScripts { get; }
@@ -121,6 +125,12 @@ public sealed class ServingModule : IDisposable
 
     /// <summary>Remembers what workers take from lists; null unless the node belongs to a single shard.</summary>
     public IRedelivery? Redelivery { get; set; }
+
+    /// <summary>Transactions across shards; null outside cluster mode.</summary>
+    public IOpenTransactions? OpenTransactions { get; set; }
+
+    /// <summary>Their locks; null while none of them is open here.</summary>
+    public ISlotLocks? Locks { get; set; }
 
     /// <summary>Checks the writes of the running script; null unless that comes from the log or the stream of another server.</summary>
     public IScriptScreen? ScriptScreen { get; set; }

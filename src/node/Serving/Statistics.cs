@@ -22,6 +22,10 @@ public sealed class Statistics(int commandCount)
     // Those of CommandsProcessed that other nodes have sent: streams, acknowledgements and reports.
     private long _nodeCommands;
 
+    private (string Kind, string Name)? _lastUnshardable;
+
+    public long UnshardableCalls;
+    public long SentinelLookups;
     public long ConnectionsReceived;
     public long ConnectionsRejected;
     public long FailedTlsHandshakes;
@@ -33,6 +37,9 @@ public sealed class Statistics(int commandCount)
     public long ReadsProcessed;
     public long WritesProcessed;
     public long ExpiredKeys;
+
+    /// <summary>Queries of search that this node has coordinated, and those among them that were not complete.</summary>
+    public long SearchQueries, SearchFailures, SearchTimeouts, SearchPartialResults;
     public long ExpireTimeCapReached;
     public long ExpireCycleUs;
     public long EvictedKeys;
@@ -41,6 +48,8 @@ public sealed class Statistics(int commandCount)
     public long QueryBufferDisconnections;
     public long OutputBufferDisconnections;
     public long UncommittedReplies;
+    public TransactionCounts Transactions;
+    public long CallsSent, CallsReceived, CallsRefused, CallsFailed;
     public long ErrorReplies;
     public long UnexpectedErrorReplies;
     public long FullSyncs;
@@ -87,6 +96,16 @@ public sealed class Statistics(int commandCount)
 
     /// <summary>The running command came from another node.</summary>
     public void CountNodeCommand() => _nodeCommands++;
+
+    /// <summary>The last of <see cref="UnshardableCalls"/>, or an empty text.</summary>
+    public string LastUnshardableCall => _lastUnshardable is var (kind, name) ? $"{kind} {name}" : "";
+
+    /// <summary>A single shard runs a call that <c>primary-port</c> of a sharded cluster would refuse.</summary>
+    public void CountUnshardable(string kind, string name)
+    {
+        UnshardableCalls++;
+        _lastUnshardable = (kind, name);
+    }
 
     /// <summary>All commands since <see cref="ClientCommands"/> had this value came from another node.</summary>
     public void CountAsNodeCommands(long clientCommandsBefore) => _nodeCommands = CommandsProcessed - clientCommandsBefore;
@@ -141,6 +160,10 @@ public sealed class Statistics(int commandCount)
         text.Line("client_query_buffer_limit_disconnections", QueryBufferDisconnections);
         text.Line("client_output_buffer_limit_disconnections", OutputBufferDisconnections);
         text.Line("uncommitted_replies", UncommittedReplies);
+        text.Line("node_calls_sent", CallsSent);
+        text.Line("node_calls_received", CallsReceived);
+        text.Line("node_calls_refused", CallsRefused);
+        text.Line("node_calls_failed", CallsFailed);
         text.Line("acl_access_denied_auth", DeniedAccesses[(int)Denial.Auth]);
         text.Line("acl_access_denied_cmd", DeniedAccesses[(int)Denial.Command]);
         text.Line("acl_access_denied_key", DeniedAccesses[(int)Denial.Key]);

@@ -13,6 +13,7 @@
 using System;
 using System.Collections.Generic;
 using System.Linq;
+using Hexad.Cluster;
 using Hexad.Commands;
 using Hexad.Core;
 using Hexad.Keyspace;
@@ -31,6 +32,7 @@ public sealed class Redelivery : IRedelivery
 
     private readonly NodeState _node;
     private readonly ServingModule _serving;
+    private readonly IRedeliveryAcrossNodes? _cluster;
     private readonly Dictionary<long, Element> _taken = [];
     private readonly Dictionary<long, RelayedClient> _relayed = [];
     private readonly List<long> _undelivered = [];
@@ -38,9 +40,9 @@ public sealed class Redelivery : IRedelivery
     private bool _isServing;
     private bool _isAllDue;
 
-    internal Redelivery(NodeState node, ServingModule serving)
+    public Redelivery(NodeState node, ServingModule serving, IRedeliveryAcrossNodes? cluster = null)
     {
-        (_node, _serving) = (node, serving);
+        (_node, _serving, _cluster) = (node, serving, cluster);
         serving.Redelivery = this;
         serving.Sessions.Ended += session =>
         {
@@ -57,21 +59,30 @@ public sealed class Redelivery : IRedelivery
     private bool MayWrite => _isServing && _serving.Dispatcher.Depth == 0 && _serving.Pause.Scope == PauseScope.None;
 
     /// <inheritdoc/>
-    public void Asked(Session session)
+    public bool Asked(Session session, bool mayBlock)
     {
-        if (!_isAllDue && _taken.Remove(session.Id)) Settle(session.Db.Index, session.Id);
+        (ClusterNode Origin, Session? Guest)? remote = _cluster?.WorkerOf(session, mayBlock);
+        if (_cluster is null ? !mayBlock : remote is null) return false;
+        long id = (remote?.Guest ?? session).Id;
+        if (!_isAllDue && _taken.Remove(id)) Settle(session.Db.Index, id);
+        return true;
     }
 
     /// <inheritdoc/>
     public void Taken(Session session, in PoppedElement popped)
     {
-        if (_node.Options.RedeliveryWindowMs == 0 || _isAllDue || session.Link is not { } link) return;
-        Remember(session.Id, session.Db.Index, popped, link.Output).Client = _relayed.GetValueOrDefault(session.Id);
+        if (_node.Options.RedeliveryWindowMs == 0 || _isAllDue) return;
+        (ClusterNode Origin, Session? Guest)? remote = _cluster?.WorkerOf(session, mayBlock: session.Link is not null);
+        Session worker = remote?.Guest ?? session;
+        // The element of a worker without a session here gets a number that no session has.
+        long id = worker.Link is null ? ~_lastOrder : worker.Id;
+        Element element = Remember(id, session.Db.Index, popped, worker.Link?.Output);
+        (element.Client, element.Origin) = (_relayed.GetValueOrDefault(id), remote?.Origin);
         Propagation note = _serving.Services.Propagation;
         note.Also(session.Db.Index, 7, PropagationTarget.Replicas);
         note.Add("REPLCONF"u8);
         note.Add("taken"u8);
-        note.Add(session.Id);
+        note.Add(id);
         note.Add(popped.AtHead ? "lpop"u8 : "rpop"u8);
         note.Add(popped.Key);
         note.Add("element"u8);
@@ -104,13 +115,19 @@ public sealed class Redelivery : IRedelivery
     }
 
     /// <summary>Forgets the elements whose window has ended, and finds those whose relay is lost.</summary>
-    internal void Tick()
+    public void Tick()
     {
         if (_taken.Count == 0 || _isAllDue || _undelivered.Count > 0 || !MayWrite) return;
         foreach ((long id, Element element) in _taken)
         {
             if (element.IsReplyWaiting) element.SentAt = _node.Now.Monotonic;
             if (element is { Client: { } client, HasClientLeft: false } && IsInDoubt(id, element, client)) continue;
+            if (element is { Origin: { IsMyself: false } origin, EndedAt: null } && origin.HeardAt <= element.SentAt + LastPacketsMs)
+            {
+                if (origin.IsMissing) _undelivered.Add(id);
+                continue;
+            }
+
             if (_node.Now.Monotonic - element.SentAt < _node.Options.RedeliveryWindowMs) continue;
             _taken.Remove(id);
             Settle(element.Database, id);
@@ -120,7 +137,7 @@ public sealed class Redelivery : IRedelivery
     }
 
     /// <summary>The node begins or ceases to take writes.</summary>
-    internal void RoleChanged(bool isServing)
+    public void RoleChanged(bool isServing)
     {
         _isServing = isServing;
         // A primary that has restarted remembers nothing, and its replicas must forget as well.
@@ -129,7 +146,7 @@ public sealed class Redelivery : IRedelivery
     }
 
     /// <summary>Puts back all elements when the node has begun to serve, and later those of connections that have broken.</summary>
-    internal void PutBackDue()
+    public void PutBackDue()
     {
         if (!MayWrite) return;
         if (_isAllDue)
@@ -184,6 +201,9 @@ public sealed class Redelivery : IRedelivery
     private void PutBack(Element[] elements, long? id)
     {
         Invariant.That(_isServing);
+        ILookup<bool, Element> byPlace = elements.ToLookup(element => _cluster?.MayWrite(element.Key) != false);
+        foreach (Element later in byPlace[false]) _cluster!.PutBackLater(later.Database, later.Key, later.AtHead, later.Text);
+        elements = [.. byPlace[true]];
         Session session = _serving.Sessions.AddInternal();
         var calls = new CommandEncoder();
         calls.AddEncoded("*1\r\n$5\r\nMULTI\r\n"u8);
@@ -219,6 +239,9 @@ public sealed class Redelivery : IRedelivery
 
         /// <summary>On the primary: the client, if it is relayed.</summary>
         public RelayedClient? Client { get; set; }
+
+        /// <summary>On a primary of a sharded cluster: the node of the client. It has to outlive the reply, as a relay has.</summary>
+        public ClusterNode? Origin { get; set; }
 
         /// <summary>Whether the relay has outlived the connection. It may still report that the client's side has broken.</summary>
         public bool HasClientLeft { get; set; }

@@ -19,9 +19,9 @@ using Hexad.Wire.Resp;
 namespace Hexad.SingleShard;
 
 /// <summary>The node's part in a single shard; there is one with <c>cluster-single-shard yes</c> only.</summary>
-public sealed class SingleShardModule : IModule
+public sealed class SingleShardModule : IModule, IRelayEnd
 {
-    private const int TokenBytes = 20;
+    private const string NotPrimary = "Only the primary of the shard accepts this command";
 
     // Client libraries look for the text before it.
     private const string WhyHidden = " for clients, since it belongs to a single shard (cluster-single-shard). Connect as to a standalone "
@@ -55,7 +55,7 @@ public sealed class SingleShardModule : IModule
     public SentinelPort Sentinel { get; }
 
     /// <summary>Leads clients to the primary.</summary>
-    public PrimaryPort PrimaryPort { get; }
+    internal PrimaryPort PrimaryPort { get; }
 
     /// <summary>Puts back the jobs that workers may have missed.</summary>
     public Redelivery Redelivery { get; }
@@ -69,9 +69,7 @@ public sealed class SingleShardModule : IModule
     /// <inheritdoc/>
     public void Start()
     {
-        Span<byte> secret = stackalloc byte[TokenBytes];
-        _node.Host.FillSecret(secret);
-        _token = Convert.ToHexStringLower(secret) + _node.RunId;
+        _token = PrimaryPort.NewToken(_node);
         _node.Set(NodeConditions.NotPrimary, true);
     }
 
@@ -81,6 +79,9 @@ public sealed class SingleShardModule : IModule
         PrimaryPort.Tick();
         if (_cluster.IsServingPrimary) Redelivery.Tick();
     }
+
+    /// <summary>A client or a relay has connected to <c>primary-port</c>.</summary>
+    public void Connected(Link link) => PrimaryPort.Accept(link);
 
     /// <summary>Calls follow: the lease may have ended, or another node may have taken over.</summary>
     public void BeforeCalls()
@@ -107,16 +108,22 @@ public sealed class SingleShardModule : IModule
     {
         bool isAboutSlots = row.Has(Traits.NeedsSlots | Traits.EmptiesSlots);
         if (row.Group != Group.Cluster && !isAboutSlots) return null;
-        bool isHidden = (row.Flags & Flags.Admin) == 0 && (session.Flags & SessionFlags.SeesCluster) == 0;
+        bool isHidden = (row.Flags & (Flags.Admin | Flags.NoAuth)) == 0 && (session.Flags & SessionFlags.SeesCluster) == 0;
         if (isHidden) return System.Text.Encoding.ASCII.GetString(ErrorReplies.ClusterDisabled) + WhyHidden;
         return isAboutSlots ? "ERR This cluster is a single shard (cluster-single-shard): its keys are not divided into hash slots" : null;
     }
 
+    /// <summary>What would fail if the shard were converted now.</summary>
+    internal string[] Warnings() => [.. ConversionCheck.Warnings(_node, _serving, _cluster.Machine)];
+
+    internal string? WhyNoConversion(bool isForced) => !IsServing ? NotPrimary
+        : !isForced && Warnings() is [_, ..] warnings ? $"{string.Join(". ", warnings)}. To convert all the same, add FORCE" : null;
+
     /// <summary>Why the shard cannot become an ordinary cluster now, or null.</summary>
     internal string? WhyNoEnd()
     {
-        if (!IsServing) return "Only the primary of the shard accepts this command";
-        return OtherDatabaseWithKeys() is { } index ? $"Database {index} has keys. An ordinary cluster has only database 0" : null;
+        if (!IsServing) return NotPrimary;
+        return OtherDatabaseWithKeys() is { } index ? $"Database {index} has keys. END keeps only database 0, and CONVERT all" : null;
     }
 
     private int? OtherDatabaseWithKeys()
@@ -161,7 +168,7 @@ public sealed class SingleShardModule : IModule
         int sentinelPort = _node.Options.SentinelPort > 0 && _node.Options.SentinelAnnouncePort > 0
             ? _node.Options.SentinelAnnouncePort
             : _node.Options.SentinelPort;
-        if (_cluster.Machine.Myself.Services is { } before
+        if (_cluster.Machine.Myself.Services is { } before && before.Uses == ConversionCheck.UsesOf(_node)
             && (before.Successor, before.IsForced) == (_failover.Successor, _failover.IsForced)
             && (before.Priority, before.IsAnnounced) == (_node.Options.ReplicaPriority, _node.Options.ReplicaAnnounced)
             && (before.SentinelPort, before.PrimaryPort) == (sentinelPort, _node.Options.PrimaryPort))
@@ -171,6 +178,7 @@ public sealed class SingleShardModule : IModule
             Priority = _node.Options.ReplicaPriority,
             IsAnnounced = _node.Options.ReplicaAnnounced,
             IsForced = _failover.IsForced,
+            Uses = ConversionCheck.UsesOf(_node),
         });
     }
 

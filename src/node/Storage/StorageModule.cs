@@ -42,6 +42,9 @@ public sealed class StorageModule
     /// <summary>Values of which only some parts have come.</summary>
     public ArrivingValues ArrivingValues { get; }
 
+    /// <summary>The definitions and indexes of search.</summary>
+    public IStoredIndexes Indexes { get; set; } = null!;
+
     /// <summary>The replication history of the data.</summary>
     public IDataHistory DataHistory { get; set; } = null!;
 

@@ -13,6 +13,8 @@ internal sealed class FiguresText : InfoText
         "hexad_version", "valkey_version", "redis_version", "loading", "connected_clients", "used_memory", "maxmemory",
         "instantaneous_ops_per_sec", "used_cpu_sys", "used_cpu_user", "master_link_status", "master_sync_in_progress", "master_repl_offset",
         "slave_repl_offset", "redis_git_sha1", "redis_git_dirty", "main_thread_cpu_percent", "io_threads_active",
+        "txn_committed", "txn_reads", "txn_refused", "txn_unknown", "txn_locked_slots", "txn_lock_waiters", "txn_lock_waits", "txn_intents",
+        "txn_decisions", "txn_oldest_record_ms", "txn_held_for_backup",
     ];
 
     private readonly Dictionary<string, string> _lines = [];
@@ -21,7 +23,7 @@ internal sealed class FiguresText : InfoText
 
     /// <summary>The sections that have these lines.</summary>
     public static string[] Sections { get; } =
-        ["server", "clients", "memory", "persistence", "stats", "replication", "cpu", "durability", "keyspace"];
+        ["server", "clients", "memory", "persistence", "stats", "replication", "cpu", "durability", "transactions", "keyspace"];
 
     /// <summary>The names and values of the lines, "keys" of all databases, and the "databases" that have some.</summary>
     public IEnumerable<(string Name, string Value)> All

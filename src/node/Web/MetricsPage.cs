@@ -1,6 +1,7 @@
 using System.Globalization;
 using Hexad.Cluster;
 using Hexad.Clustering;
+using Hexad.Searching;
 using Hexad.Serving;
 
 namespace Hexad.Web;
@@ -11,7 +12,7 @@ internal sealed class MetricsPage(NodeState node, ServingModule serving, Cluster
     private static readonly string[] Sections =
     [
         "server", "clients", "memory", "persistence", "threads", "stats", "replication", "cpu", "commandstats", "errorstats",
-        "latencystats", "cluster", "durability", "keyspace", "tls",
+        "latencystats", "cluster", "durability", "transactions", "keyspace", "tls", "search",
     ];
 
     /// <summary>The text of the page.</summary>
@@ -22,6 +23,7 @@ internal sealed class MetricsPage(NodeState node, ServingModule serving, Cluster
         IInfoSections info = web.Info();
         foreach (string section in Sections) info.Write(text, section);
         if (cluster is { IsStarted: true }) Cluster(text, cluster.Machine);
+        foreach (IndexReport index in info.Indexes) Index(text, index);
         Instance(text);
         return text.ToString();
     }
@@ -44,6 +46,18 @@ internal sealed class MetricsPage(NodeState node, ServingModule serving, Cluster
         Count("slot_migrations", counters.SlotTransfers);
 
         void Count(string what, long value) => text.Add($"hexad_cluster_{what}_total", value.ToString(CultureInfo.InvariantCulture));
+    }
+
+    private static void Index(MetricsText text, IndexReport index)
+    {
+        Add("documents", index.Documents);
+        Add("memory_bytes", index.Bytes);
+        Add("built_ratio", index.Progress);
+        Add("failures_total", index.Failures);
+        Add("queries_total", index.Queries);
+
+        void Add(string what, double value) =>
+            text.Add("hexad_search_index_" + what, value.ToString(CultureInfo.InvariantCulture), ("index", NodeReport.NameOf(index)));
     }
 
     private void Instance(MetricsText text)

@@ -35,6 +35,7 @@ internal sealed class MetricsText : InfoText
         else if (After("errorstat_", name) is { } code) Add("redis_errors_total", Fields(value)["count"], ("err", code));
         else if (After("latency_percentiles_usec_", name) is { } timed) Latencies(timed, value);
         else if (After("durability_", name) is { } field) DurabilityMetrics.Add(_page, field, value);
+        else if (After("txn_", name) is { } figure) TransactionMetrics.Add(_page, figure, value);
         else if (After("io_thread_", name) is { } thread) Thread(thread, Fields(value));
         else if (name is "main_thread_cpu_percent") Add("hexad_main_thread_cpu_percent", value);
         // The value alone does not tell: master_host may be any text.

@@ -15,13 +15,11 @@ namespace Hexad.Web;
 /// </summary>
 internal sealed class NodeQuestions(NodeState node, ClusterModule? cluster, WebModule web)
 {
-    /// <summary>The figures of the last hour. As for all figures, other nodes are asked as <c>masteruser</c>.</summary>
-    public void History(HttpRequest request, Action<WebResponse> respond)
-    {
-        string[]? login = node.Options.MasterAuth is not { Length: > 0 } password ? null
-            : node.Options.MasterUser is { Length: > 0 } user ? ["AUTH", user, password] : ["AUTH", password];
-        Ask(request, login, ["HISTORY"], web.History.Answer, respond);
-    }
+    private string[]? NodeLogin => node.Options.MasterAuth is not { Length: > 0 } password ? null
+        : node.Options.MasterUser is { Length: > 0 } user ? ["AUTH", user, password] : ["AUTH", password];
+
+    /// <summary>The figures of the last hour. As for all figures, nodes that take no calls are asked as <c>masteruser</c>.</summary>
+    public void History(HttpRequest request, Action<WebResponse> respond) => Ask(request, null, ["HISTORY"], web.History.Answer, respond);
 
     /// <summary>Keys or a value. Other nodes are asked as the viewer.</summary>
     public void Keys(HttpRequest request, Viewer viewer, KeyQuestion question, Action<WebResponse> respond)
@@ -55,8 +53,9 @@ internal sealed class NodeQuestions(NodeState node, ClusterModule? cluster, WebM
         else if (!member.IsReachable) respond(ReportAnswer.Failure("UNAVAILABLE The address of the node is not known.").ToResponse());
         else
         {
-            web.Calls.Ask(PeerReport.AddressOf(node, member),
-                new PeerQuestion(login, ["CLUSTER", "REPORT", .. arguments], answer => respond(answer.ToResponse())));
+            var question = new PeerQuestion(login, ["CLUSTER", "REPORT", .. arguments], answer => respond(answer.ToResponse()));
+            if (member.TakesCalls) web.Reports!.Ask(member, question);
+            else web.Calls.Ask(PeerReport.AddressOf(node, member), question with { Login = login ?? NodeLogin });
         }
     }
 }

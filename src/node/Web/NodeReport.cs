@@ -9,6 +9,7 @@ using Hexad.Clustering;
 using Hexad.Commands;
 using Hexad.Core;
 using Hexad.Migration;
+using Hexad.Searching;
 using Hexad.Serving;
 using Hexad.Structures;
 using Hexad.Wire.Bus;
@@ -49,6 +50,7 @@ public static class NodeReport
         web.History.Write(json, RecentSamples);
         Write(json, "slow", withSlowCalls ? SlowCalls(serving) : []);
         Write(json, "hot", HotKeys(serving));
+        Write(json, "indexes", Indexes(info));
         json.WriteBoolean("countsHotKeys", serving.Observer.HotKeys.Rates is not null);
         if (cluster is not { IsStarted: true }) return;
         Write(json, "events", Events(cluster));
@@ -134,6 +136,27 @@ public static class NodeReport
             var text = new StringBuilder();
             Append(text, key.Key);
             yield return [("key", Shorten(text)), ("db", (long)key.Database), ("perSecond", key.Sum / seconds)];
+        }
+    }
+
+    /// <summary>The name of an index as valid text of a limited length. Different names stay different.</summary>
+    internal static string NameOf(IndexReport index)
+    {
+        var text = new StringBuilder();
+        byte[] name = LosslessUtf8.GetBytes(index.Name);
+        Append(text, name);
+        return name.Length <= MaxTextLength ? text.ToString() : $"{text}{Crc64.Continue(0, name):x16}";
+    }
+
+    private static IEnumerable<(string, object)[]> Indexes(IInfoSections info)
+    {
+        foreach (IndexReport index in info.Indexes)
+        {
+            yield return
+            [
+                ("name", NameOf(index)), ("on", index.IsJson ? "JSON" : "hashes"), ("documents", index.Documents), ("bytes", index.Bytes),
+                ("percent", (long)(index.Progress * 100)), ("failures", index.Failures),
+            ];
         }
     }
 

@@ -9,8 +9,8 @@ using Hexad.Wire;
 
 namespace Hexad.Web;
 
-/// <summary>The report of another node, which is asked for on a connection to its client port.</summary>
-public sealed class PeerReport : ILinkOwner
+/// <summary>The report of a node that takes no calls, which is asked for on a connection to its client port.</summary>
+public sealed class PeerReport : ILinkOwner, IPeerReport
 {
     private const int MaxBytes = 256 * 1024;
     private const int PatienceMs = 5_000;
@@ -30,7 +30,7 @@ public sealed class PeerReport : ILinkOwner
     private MonotonicMs _retryAt = new(long.MaxValue);
 
     /// <summary>Connects. What an earlier connection has brought is shown until there is something newer.</summary>
-    public PeerReport(NodeState node, ServingModule serving, ClusterNode peer, PeerReport? before)
+    public PeerReport(NodeState node, ServingModule serving, ClusterNode peer, IPeerReport? before)
     {
         _node = node;
         _serving = serving;

@@ -13,7 +13,7 @@ public sealed class PeerReports(NodeState node, ServingModule serving, ClusterMo
     private const int WatchedMs = 5_000;
     private static readonly MonotonicMs never = new(long.MaxValue);
 
-    private readonly Dictionary<ClusterNode, PeerReport> _reports = [];
+    private readonly Dictionary<ClusterNode, IPeerReport> _reports = [];
     private MonotonicMs _watchedUntil;
 
     /// <summary>When to ask next.</summary>
@@ -27,17 +27,18 @@ public sealed class PeerReports(NodeState node, ServingModule serving, ClusterMo
     }
 
     /// <summary>The report of a node; null if it was not asked yet.</summary>
-    public PeerReport? Of(ClusterNode peer) => _reports.GetValueOrDefault(peer);
+    public IPeerReport? Of(ClusterNode peer) => _reports.GetValueOrDefault(peer);
 
     /// <summary>Asks all nodes, if it is time.</summary>
-    public void Tick()
+    public void Tick(ReportCalls? calls)
     {
         if (node.Now.Monotonic < NextWake) return;
         bool isWatched = node.Now.Monotonic < _watchedUntil;
         NextWake = isWatched ? node.Now.Monotonic + AskEveryMs : never;
-        foreach ((ClusterNode peer, PeerReport report) in _reports)
+        foreach ((ClusterNode peer, IPeerReport report) in _reports)
         {
-            if (isWatched && report.At == PeerReport.AddressOf(node, peer) && cluster!.Machine.Nodes.Find(peer.Id) == peer) continue;
+            bool fits = report is PeerReport direct ? !peer.TakesCalls && direct.At == PeerReport.AddressOf(node, peer) : peer.TakesCalls;
+            if (isWatched && fits && cluster!.Machine.Nodes.Find(peer.Id) == peer) continue;
             report.Close();
             _reports.Remove(peer);
         }
@@ -46,7 +47,8 @@ public sealed class PeerReports(NodeState node, ServingModule serving, ClusterMo
         foreach (ClusterNode peer in cluster.Machine.Nodes.All)
         {
             if (peer.IsMyself || peer.InHandshake || !peer.IsReachable) continue;
-            if (Of(peer) is { IsClosed: false } report) report.Ask();
+            if (peer.TakesCalls && Of(peer) is null) _reports[peer] = new CalledReport(node, calls!, peer);
+            if (Of(peer) is { } report and not PeerReport { IsClosed: true }) report.Ask();
             else _reports[peer] = new PeerReport(node, serving, peer, before: Of(peer));
         }
     }

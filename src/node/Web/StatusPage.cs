@@ -55,7 +55,7 @@ internal static class StatusPage
         json.WriteString("health", member.IsFailed ? "failed" : member.IsSuspected ? "suspected" : member.InHandshake ? "joining" : "ok");
         json.WriteBoolean("isMyself", member.IsMyself);
         if (cluster!.Routing.IsDurable(member)) json.WriteBoolean("isDurable", true);
-        PeerReport? peer = web.Peers.Of(member);
+        IPeerReport? peer = web.Peers.Of(member);
         if (peer is not null) json.WriteString("fault", peer.Fault);
         if (peer?.Json is not null) json.WriteNumber("ageMs", node.Now.Monotonic - peer.ReceivedAt);
         if ((member.IsMyself ? NodeReport.Of(node, serving, cluster, slotMigrations, web) : peer?.Json) is { } report)

@@ -48,7 +48,10 @@ public sealed class WebModule(
     /// <summary>The keys of this node, for the key browser.</summary>
     internal KeyBrowser Keys { get; } = new(node, serving, users, permissions);
 
-    /// <summary>The questions of the page to other nodes.</summary>
+    /// <summary>Asks the nodes that take calls; null outside cluster mode.</summary>
+    public ReportCalls? Reports { get; set; }
+
+    /// <summary>The questions of the page to nodes that take none.</summary>
     internal PeerCalls Calls { get; } = new(node, serving);
 
     /// <summary>Whether the node has the data of its shard.</summary>
@@ -66,7 +69,7 @@ public sealed class WebModule(
     public void Tick()
     {
         Readiness.Tick();
-        Peers.Tick();
+        Peers.Tick(Reports);
         Calls.Tick();
         if (node.Phase == NodePhase.Ready || History.IsKept) History.Tick();
         while (_connections.Count > 0 && node.Now.Monotonic - _connections[0].UsedAt >= MaxIdleMs) _connections[0].Close(CloseMode.Now);

@@ -32,6 +32,15 @@ public sealed class ClusterNode
     /// <summary>What it offers as a node of a single shard; null until it has said so.</summary>
     public ShardServices? Services { get; internal set; }
 
+    /// <summary>The secret with which it opens connections for calls; null until it has needed one.</summary>
+    public string? CallToken { get; internal set; }
+
+    /// <summary>Whether it has announced that it takes calls from other nodes.</summary>
+    public bool TakesCalls => IsMyself || Is(HexadFlags.TakesCalls);
+
+    /// <summary>Whether it has been heard, and has not announced that.</summary>
+    public bool RefusesCalls => !TakesCalls && (Badge is not null || HadHealthyLink);
+
     /// <summary>Its <c>cluster-machine</c>, or its last address.</summary>
     public string Machine => Announced.Machine.Length > 0 ? Announced.Machine : Address.Length > 0 ? Address : FormerAddress;
     public string Zone => Announced.Zone;

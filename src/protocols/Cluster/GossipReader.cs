@@ -73,8 +73,8 @@ internal sealed class GossipReader(ClusterState state, FailureDetector failures,
                 case ExtensionType.Voters when VoterList.Parse(extension.Text) is { } voters:
                     state.VoterChange.Heard(sender, voters);
                     break;
-                case ExtensionType.SingleShard:
-                    state.SingleShard.Heard(sender, extension.Text);
+                case ExtensionType.CallToken when extension.Text.Length > 0:
+                    sender.CallToken = extension.Text;
                     break;
                 case ExtensionType.SlotMoves:
                     moves = extension.Text;
@@ -89,6 +89,7 @@ internal sealed class GossipReader(ClusterState state, FailureDetector failures,
         }
 
         if (state.Nodes.Find(sender.Id) != sender) return;
+        state.SingleShard.Heard(sender, SingleShardRules.TextIn(packet, ExtensionType.SingleShard));
         // A node that has just started sends neither its shard nor its place before it has heard that we know extensions.
         if (!hasShard) said = said with { Machine = sender.Announced.Machine, Zone = sender.Zone };
         if (sender.Announced != said)

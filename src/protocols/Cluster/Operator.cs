@@ -344,12 +344,20 @@ public sealed class Operator
     /// <summary>Compares nodes.conf with the options of a single shard. Returns why the node must not start, or null.</summary>
     public string? CheckLayout() => _state.SingleShard.Start();
 
-    /// <summary>CLUSTER SINGLE-SHARD END.</summary>
-    public string? EndSingleShard()
+    /// <summary>CLUSTER SINGLE-SHARD END and CONVERT.</summary>
+    public string? EndSingleShard(ShardStage stage)
     {
-        _state.SingleShard.End();
+        _state.SingleShard.Enter(stage);
         _state.Packets.BroadcastPong();
         return null;
+    }
+
+    /// <summary>Announces the secret with which this node opens connections for calls.</summary>
+    public string AnnounceCallToken(string token)
+    {
+        _state.Myself.CallToken = token;
+        _state.Packets.BroadcastPong();
+        return token;
     }
 
     /// <summary>Announces what this node of a single shard offers.</summary>

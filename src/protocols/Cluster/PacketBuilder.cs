@@ -158,14 +158,15 @@ internal sealed class PacketBuilder(ClusterState state)
         state.Outbox.Send(voter.Link, PacketType.Update, PacketWriter.Update(header, state.Myself.Id, version, new SlotSet().Bits));
     }
 
-    /// <summary>Sends a published message to all nodes, or only to those of this node's shard.</summary>
+    /// <summary>Sends a published message to all nodes, or only to those of the channel's shard.</summary>
     public void SendPublish(ReadOnlySpan<byte> channel, ReadOnlySpan<byte> message, bool sharded)
     {
         PacketType type = sharded ? PacketType.PublishShard : PacketType.Publish;
         byte[]? full = null, light = null;
+        HexId shard = sharded ? (state.Slots.Owner(SlotIndex.Of(channel).Value) ?? state.Myself).ShardId : default;
         foreach (ClusterNode node in state.Nodes.Each)
         {
-            if (node.IsMyself || node.InHandshake || (sharded && node.ShardId != state.Myself.ShardId)) continue;
+            if (node.IsMyself || node.InHandshake || (sharded && node.ShardId != shard)) continue;
             byte[] packet = (node.Flags & NodeFlags.LightHeaders) != 0
                 ? light ??= PacketWriter.LightPublish(type, channel, message)
                 : full ??= PacketWriter.Publish(type, Header(), channel, message);
@@ -221,7 +222,8 @@ internal sealed class PacketBuilder(ClusterState state)
     /// <summary>How this node stands, for its badge.</summary>
     public HexadFlags MyStanding()
     {
-        HexadFlags standing = HexadFlags.HasRedis88Features | HexadFlags.ReadsShortPackets | HexadFlags.ReadsValueParts;
+        HexadFlags standing = HexadFlags.HasRedis88Features | HexadFlags.ReadsShortPackets | HexadFlags.ReadsValueParts
+            | HexadFlags.TakesCalls;
         if (state.Stopping) standing |= HexadFlags.Stopping;
         if (state.Shards is not null) standing |= HexadFlags.KnowsRecords;
         if (state.Role.IsMember) standing |= HexadFlags.Member;
@@ -268,6 +270,7 @@ internal sealed class PacketBuilder(ClusterState state)
         // Redis and older releases of Valkey log every extension that they do not know. A node that names its own zone knows this one.
         if (me.Zone.Length > 0 && (to.Badge is not null || (to.Zone.Length > 0 && ZoneText.IsPlain(me.Zone))))
             _extensions.Add(ExtensionData.Zone(me.Zone));
+        if (to is { Badge: not null, InHandshake: false } && me.CallToken is { } token) _extensions.Add(ExtensionData.CallToken(token));
         if (me.HumanName.Length > 0) _extensions.Add(ExtensionData.HumanName(me.HumanName));
         bool knowsAddresses = (to.Flags & NodeFlags.LightHeaders) != 0;
         if (knowsAddresses) AddClientAddresses(me.Announced);

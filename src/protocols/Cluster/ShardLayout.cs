@@ -1,28 +1,64 @@
+using System;
+using System.Collections.Generic;
 using System.Globalization;
+using System.Linq;
 using Hexad.Core;
 using Hexad.Wire.Bus;
 
 namespace Hexad.Cluster;
 
+/// <summary>How far a single shard is on its way to a sharded cluster. The numbers are stored.</summary>
+public enum ShardStage
+{
+    /// <summary>It stays a single shard.</summary>
+    Lasting = 0,
+
+    /// <summary>Its nodes may restart as an ordinary cluster with one database.</summary>
+    Ended = 1,
+
+    /// <summary>Its nodes may restart as a sharded cluster that keeps the databases and <c>primary-port</c>.</summary>
+    Converting = 2,
+
+    /// <summary>This node has done so, and waits for the others.</summary>
+    Converted = 3,
+}
+
+/// <summary>What clients have done on a node that only a single shard allows.</summary>
+[Flags]
+public enum ShardUses
+{
+    /// <summary>Nothing.</summary>
+    None = 0,
+
+    /// <summary>Calls that <c>primary-port</c> of a sharded cluster refuses.</summary>
+    UnshardableCalls = 1,
+
+    /// <summary>They have asked its sentinel port for the primary.</summary>
+    Sentinel = 2,
+}
+
 /// <summary>What all nodes of a cluster that is declared to stay one shard have in common. nodes.conf has it, and every PING.</summary>
 /// <param name="Databases">The number of databases.</param>
 /// <param name="Id">Drawn by the node that takes the slots, so that two such clusters cannot be joined; none before that.</param>
-/// <param name="HasEnded">Whether an operator has allowed its nodes to restart as an ordinary cluster.</param>
-public sealed record ShardLayout(int Databases, HexId Id, bool HasEnded)
+/// <param name="Stage">Whether an operator has allowed its nodes to restart as a sharded cluster.</param>
+public sealed record ShardLayout(int Databases, HexId Id, ShardStage Stage)
 {
+    /// <summary>Whether only database 0 is left.</summary>
+    public bool HasEnded => Stage == ShardStage.Ended;
+
     /// <summary>Reads what <see cref="ToString"/> writes; null if it is damaged.</summary>
     public static ShardLayout? Parse(string text)
     {
         HexId id = default;
-        return text.Split(',') is [string databases, string name, ("0" or "1") and string ended]
+        return text.Split(',') is [string databases, string name, [>= '0' and <= '3' and char stage]]
             && int.TryParse(databases, NumberStyles.None, CultureInfo.InvariantCulture, out int count)
             && (name == "-" || HexId.TryParse(name, out id))
-            ? new ShardLayout(count, id, ended == "1")
+            ? new ShardLayout(count, id, (ShardStage)(stage - '0'))
             : null;
     }
 
     /// <inheritdoc/>
-    public override string ToString() => $"{Databases},{(Id.IsNone ? "-" : Id.ToString())},{(HasEnded ? 1 : 0)}";
+    public override string ToString() => $"{Databases},{(Id.IsNone ? "-" : Id.ToString())},{(int)Stage}";
 }
 
 /// <summary>What a node of a single shard offers besides its client port. Only members get this, and it is not stored.</summary>
@@ -41,6 +77,9 @@ public sealed record ShardServices(int SentinelPort, int PrimaryPort, string Rel
     /// <summary>Whether the successor is to take over even if the primary does not answer.</summary>
     public bool IsForced { get; init; }
 
+    /// <summary>What speaks against a conversion.</summary>
+    public ShardUses Uses { get; init; }
+
     /// <summary>Reads what <see cref="ToString"/> writes; null if it is damaged.</summary>
     public static ShardServices? Parse(string text)
     {
@@ -51,6 +90,8 @@ public sealed record ShardServices(int SentinelPort, int PrimaryPort, string Rel
             || (name != "-" && !HexId.TryParse(name, out successor)))
             return null;
         var services = new ShardServices(sentinelPort, primaryPort, token, successor);
+        if (more.Length > 3 && int.TryParse(more[3], NumberStyles.None, CultureInfo.InvariantCulture, out int uses))
+            services = services with { Uses = (ShardUses)uses };
         return more is [string number, string announced, string forced, ..]
             && int.TryParse(number, NumberStyles.None, CultureInfo.InvariantCulture, out int priority)
             ? services with { Priority = priority, IsAnnounced = announced != "0", IsForced = forced == "1" }
@@ -59,12 +100,14 @@ public sealed record ShardServices(int SentinelPort, int PrimaryPort, string Rel
 
     /// <inheritdoc/>
     public override string ToString() => $"{SentinelPort},{PrimaryPort},{RelayToken},{(Successor.IsNone ? "-" : Successor.ToString())},"
-        + $"{Priority},{(IsAnnounced ? 1 : 0)},{(IsForced ? 1 : 0)}";
+        + $"{Priority},{(IsAnnounced ? 1 : 0)},{(IsForced ? 1 : 0)},{(int)Uses}";
 }
 
 /// <summary>Keeps a single shard single: refuses nodes that differ, a second shard, and options that contradict nodes.conf.</summary>
 internal sealed class SingleShardRules(ClusterState state)
 {
+    private readonly HashSet<NodeId> _converted = [];
+
     /// <summary>Null in an ordinary cluster.</summary>
     public ShardLayout? Layout { get; private set; }
 
@@ -76,7 +119,10 @@ internal sealed class SingleShardRules(ClusterState state)
     /// <summary>Takes the options, after nodes.conf has been read. Returns why the node must not start with them, or null.</summary>
     public string? Start()
     {
-        ShardLayout? wanted = state.Options.ClusterSingleShard ? new ShardLayout(state.Options.Databases, default, false) : null;
+        ShardLayout? wanted =
+            state.Options.ClusterSingleShard ? new ShardLayout(state.Options.Databases, default, ShardStage.Lasting) : null;
+        if (wanted is null && Layout?.Stage >= ShardStage.Converting) return StartConverted();
+        if (Layout?.Stage == ShardStage.Converted) Enter(ShardStage.Converting);
         if (wanted?.Databases == Layout?.Databases) return null;
         bool isNew = state.Nodes.All.Count == 1 && state.Myself.Slots.Count == 0;
         if (!isNew && Layout is null) return "This node belongs to an ordinary cluster, and cannot start with cluster-single-shard yes.";
@@ -85,7 +131,7 @@ internal sealed class SingleShardRules(ClusterState state)
         if (!isNew && !Layout!.HasEnded)
         {
             return "This node belongs to a single shard, and needs cluster-single-shard yes. To make it an ordinary cluster, run "
-                + "CLUSTER SINGLE-SHARD END on its primary first.";
+                + "CLUSTER SINGLE-SHARD CONVERT or CLUSTER SINGLE-SHARD END on its primary first.";
         }
 
         Change(wanted);
@@ -96,7 +142,9 @@ internal sealed class SingleShardRules(ClusterState state)
     public string? WhyForeign(in BusPacket packet)
     {
         ShardLayout? other = LayoutIn(packet);
-        if (Layout is null) return other is { HasEnded: false } ? "it has cluster-single-shard yes, and this cluster has not" : null;
+        bool isSingle = other?.Stage is ShardStage.Lasting or ShardStage.Converting;
+        if (Layout is null) return isSingle ? "it has cluster-single-shard yes, and this cluster has not" : null;
+        if (other is null && Layout.Stage == ShardStage.Converted) return "other members of this shard still have cluster-single-shard yes";
         if (other is null) return Layout.HasEnded ? null : "this cluster is a single shard, and it lacks cluster-single-shard yes";
         if (other.Databases != Layout.Databases) return $"it has {other.Databases} databases, and this shard has {Layout.Databases}";
         return other.Id.IsNone || Layout.Id.IsNone || other.Id == Layout.Id ? null : "it belongs to another single shard";
@@ -118,10 +166,10 @@ internal sealed class SingleShardRules(ClusterState state)
         if (Layout is { Id.IsNone: true }) Change(Layout with { Id = state.SeededRandom.Id() });
     }
 
-    public void End() => Change(Layout! with { HasEnded = true });
+    public void Enter(ShardStage stage) => Change(Layout! with { Stage = stage });
 
     /// <summary>CLUSTER RESET.</summary>
-    public void Reset() => Change(Layout is null ? null : new ShardLayout(Layout.Databases, default, false));
+    public void Reset() => Change(Layout is null || state.Options.IsSharded ? null : new ShardLayout(Layout.Databases, default, default));
 
     /// <summary>The extension for a packet to a node; null in an ordinary cluster.</summary>
     public ExtensionData? ExtensionFor(ClusterNode? to) => Layout is null
@@ -130,14 +178,21 @@ internal sealed class SingleShardRules(ClusterState state)
             ? $"{Layout} {mine}{state.Rejoin.InvitationFor(to)}"
             : $"{Layout}");
 
-    /// <summary>A member has sent its extension.</summary>
+    /// <summary>A member has sent its extension; empty if it has none, as after the end of a conversion.</summary>
     public void Heard(ClusterNode sender, string text)
     {
+        if (Layout is null) return;
+        if (text.Length == 0 && Layout.Stage == ShardStage.Converted && (sender.ServesSlots || sender.IsReplica)) FinishConversion();
         string[] parts = text.Split(' ');
         if (Layout is null || ShardLayout.Parse(parts[0]) is not { } other) return;
         if (parts.Length > 1) sender.Services = ShardServices.Parse(parts[1]);
         if (Layout.Id.IsNone) Change(Layout with { Id = other.Id });
-        if (other.HasEnded && other.Id == Layout.Id) End();
+        if (Layout.Stage == ShardStage.Lasting && other.Id == Layout.Id)
+            Enter(other.Stage == ShardStage.Converted ? ShardStage.Converting : other.Stage);
+        if (other.Stage == ShardStage.Converted) _converted.Add(sender.Id);
+        else _converted.Remove(sender.Id);
+        if (Layout.Stage == ShardStage.Converted && state.Nodes.All.All(node => node.IsMyself || _converted.Contains(node.Id)))
+            FinishConversion();
     }
 
     /// <summary>The text of an extension of a packet; empty if it has none of that type.</summary>
@@ -149,6 +204,23 @@ internal sealed class SingleShardRules(ClusterState state)
     }
 
     public static ShardLayout? LayoutIn(in BusPacket packet) => ShardLayout.Parse(TextIn(packet, ExtensionType.SingleShard).Split(' ')[0]);
+
+    private string? StartConverted()
+    {
+        if (state.Options.ClusterDatabases != Layout!.Databases)
+            return $"This node has the databases of a single shard, and needs cluster-databases {Layout.Databases}.";
+        if (state.Options.HasPrimaryPortApart)
+            return "This node cannot have primary-port-shared or primary-port-bind before all members of its single shard are converted.";
+        if (state.Nodes.Count == 1) FinishConversion();
+        else Enter(ShardStage.Converted);
+        return null;
+    }
+
+    private void FinishConversion()
+    {
+        state.Notice("All members of the single shard have been converted. The cluster can have more shards now.");
+        Change(null);
+    }
 
     private void Change(ShardLayout? layout)
     {

@@ -66,6 +66,12 @@ public sealed class SlotMap
     /// <summary>Told of each slot whose owner loses it, before another gets it.</summary>
     public Action<int>? Released { get; set; }
 
+    /// <summary>Grows with each change of an owner or a move.</summary>
+    public long Version { get; private set; }
+
+    /// <summary>How often a slot has got an owner.</summary>
+    public long Assignments { get; private set; }
+
     /// <summary>How many slots have an owner.</summary>
     public int Assigned { get; private set; }
 
@@ -107,6 +113,7 @@ public sealed class SlotMap
         _owners[slot] = owner;
         owner.Slots.Add(slot);
         Assigned++;
+        Assignments++;
         SetRoute(slot);
         return true;
     }
@@ -215,6 +222,7 @@ public sealed class SlotMap
         if (IsMoving && (_migrating.ContainsKey(slot) || _importing.ContainsKey(slot))) route |= SlotRoute.Moving;
         if (_withheld.Has(slot)) route |= SlotRoute.Moving;
         _routes[slot] = route;
+        Version++;
     }
 
     /// <summary>This node.</summary>

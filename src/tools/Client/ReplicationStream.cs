@@ -12,6 +12,8 @@ public sealed class ReplicationStream(Connection connection, ToolConsole console
 {
     private const int MarkLength = 40;
 
+    private bool _isRequested;
+
     /// <summary>Called with the length of each received part of the RDB file.</summary>
     public Action<int>? Transferred { get; init; }
 
@@ -76,6 +78,24 @@ public sealed class ReplicationStream(Connection connection, ToolConsole console
         }
     }
 
+    /// <summary>Asks for a snapshot in the way that reports its beginning, which <see cref="AwaitBegin"/> has to read.</summary>
+    /// <exception cref="ConnectionException">The connection failed.</exception>
+    public void Request()
+    {
+        _isRequested = true;
+        connection.Write("PSYNC", "?", "-1");
+        connection.Flush();
+    }
+
+    /// <summary>Waits until later writes are not in the snapshot. Returns the server's error, or null.</summary>
+    /// <exception cref="ConnectionException">The connection failed.</exception>
+    public string? AwaitBegin()
+    {
+        string line = "";
+        while (line.Length == 0) line = ReadLine();
+        return line.StartsWith("+FULLRESYNC", StringComparison.Ordinal) ? null : line[1..];
+    }
+
     /// <summary>Saves the RDB file, or writes it to standard output if the name is "-"; returns the exit code.</summary>
     public int SaveDump(string file)
     {
@@ -133,7 +153,7 @@ public sealed class ReplicationStream(Connection connection, ToolConsole console
     private bool TryStart(out long length, out byte[] mark)
     {
         (length, mark) = (0, []);
-        connection.Raw("SYNC\r\n"u8);
+        if (!_isRequested) connection.Raw("SYNC\r\n"u8);
         string header;
         do
         {

@@ -66,7 +66,7 @@ public sealed class ClusterCheck(ClusterMap map, ClusterLog log, ClusterRequest 
     {
         if (OutageForecast.Of(map, log.Commands) is not { } outages) return false;
         outages.Show(log);
-        bool isGood = true;
+        bool isGood = OpenTransactions.Check(map, log);
         foreach (ClusterNode node in map.Nodes)
         {
             if (node.IsInStep() is not { } isInStep || node.IsUp() is not { } isUp) return false;

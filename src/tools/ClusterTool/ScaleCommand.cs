@@ -125,7 +125,13 @@ public sealed class ScaleCommand(ClusterRequest request, ClusterLog log)
         if (survey.Silence is { } silence) return new Verdict(Wait: silence) { IsIdle = true };
         int replicas = request.Replicas == 0 && survey.Listed[0].IsSingleShard ? _endpoints.Count - 1 : request.Replicas;
         int shards = CreationPlan.MasterCount(_endpoints.Count, replicas);
-        if (Misfit(survey, shards) is { } misfit) return Refuse(misfit);
+        if (Misfit(survey, shards) is { } misfit)
+        {
+            return survey.Listed.Find(static node => node.IsSingleShard && SingleShard.IsConverting(node)) is { } old
+                ? new Verdict(Wait: $"{survey.Listed.Count(static node => node.IsSingleShard)} nodes, such as {old.Address}, have yet to "
+                    + "restart without cluster-single-shard") : Refuse(misfit);
+        }
+
         if (!_hasShownGoal) log.Note($"*** Goal: {Count(shards, "shard")} with {Count(replicas, "replica")} each");
         _hasShownGoal = true;
         var steps = new ScaleSteps(survey, request, log);

@@ -119,6 +119,12 @@ internal sealed class ScaleSurvey : IDisposable
     /// <summary>Why a listed node does not meet <c>option=value</c>, and whether it has replied; null if all meet it.</summary>
     public (string Text, bool IsCertain)? Lack(string? condition)
     {
+        if (condition == SingleShard.Converted)
+        {
+            return Listed.Find(static node => node.IsSingleShard && !SingleShard.IsConverting(node)) is { } single
+                ? ($"{single.Address} belongs to a single shard. Send CLUSTER SINGLE-SHARD CONVERT to its primary first", true) : null;
+        }
+
         if (condition?.Split('=', 2) is not [var name, var value]) return null;
         foreach (ClusterNode node in Listed)
         {

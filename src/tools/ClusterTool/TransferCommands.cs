@@ -96,6 +96,8 @@ public sealed class TransferCommands(ClusterRequest request, ClusterLog log)
             log.Warn($"*** Not imported: {InfoText.KeyCount(info, database, "keys")} keys in DB {database}. Only DB 0 is imported.");
         if (InfoText.Number(info, "number_of_libraries") is > 0 and var libraries)
             log.Warn($"*** Not imported: {libraries} function libraries. Load them on every master with FUNCTION LOAD.");
+        if (InfoText.Number(info, "search_number_of_indexes") is > 0 and var indexes)
+            log.Warn($"*** Not imported: the definitions of {indexes} search indexes. Create them with FT.CREATE.");
     }
 
     /// <summary>
@@ -126,27 +128,9 @@ public sealed class TransferCommands(ClusterRequest request, ClusterLog log)
         }
 
         if (earlier is not null) log.Warn($"*** {folder} has a backup already, which the new one replaces.");
-        List<string> stale = [.. (earlier ?? []).Select(static dump => dump.File)];
-        var steps = new List<PlanStep>();
-        foreach (ClusterNode master in map.Masters)
-        {
-            if (!master.Ask(out Reply memory, "INFO", "memory")) return 1;
-            string file = backup.DumpOf(master.Endpoint.Host, master.Endpoint.Port, master.Id);
-            stale.Remove(file);
-            steps.Add(new PlanStep("save", $"Save {master.Address} to {file}", () =>
-            {
-                if (!new DurableShards(map, log).HasAllWrites(master)) return false;
-                if (!Change(folder, () => Directory.CreateDirectory(folder)) || !Delete(backup.Manifest)) return false;
-                log.Step($">>> Node {master.Address} -> Saving RDB...");
-                var stream = new ReplicationStream(master.Connection, log.Console) { Transferred = count => _run.Advance(count) };
-                return stream.SaveDump(file) == 0;
-            })
-            {
-                Facts = [("node", master.Address), ("id", master.Id), ("file", file)],
-                Size = InfoText.Number(memory.Text, "used_memory"),
-            });
-        }
-
+        List<string> stale = [.. (earlier ?? []).Select(static dump => dump.File).Except(map.Masters.Select(m => FileOf(backup, m)))];
+        using var cut = new BackupCut(map, request, log);
+        if (SavingSteps(map, cut, backup, folder) is not { } steps) return 1;
         steps.Add(new PlanStep("describe", $"Save the nodes and their slots to {backup.Manifest}",
             () => Describe(map, endpoint, errors, backup.Manifest)) { Facts = [("file", backup.Manifest)] });
         steps.AddRange(stale.Select(file =>
@@ -162,6 +146,44 @@ public sealed class TransferCommands(ClusterRequest request, ClusterLog log)
         if (!isHealthy) log.Warn("*** Cluster seems to have some problems, please be aware of it if you're going to restore this backup.");
         log.Good($"[OK] Backup created into: {folder}");
         return 0;
+    }
+
+    private static string FileOf(BackupFolder backup, ClusterNode master) =>
+        backup.DumpOf(master.Endpoint.Host, master.Endpoint.Port, master.Id);
+
+    private List<PlanStep>? SavingSteps(ClusterMap map, BackupCut cut, BackupFolder backup, string folder)
+    {
+        bool Prepare() => Change(folder, () => Directory.CreateDirectory(folder)) && Delete(backup.Manifest);
+        var steps = new List<PlanStep>();
+        if (BackupCut.IsNeeded(map))
+        {
+            steps.Add(new PlanStep("hold", "Hold back transactions across shards until all snapshots have begun", () =>
+            {
+                if (!cut.Begin() || !Prepare()) return false;
+                cut.Receive(master => FileOf(backup, master));
+                return true;
+            }));
+        }
+
+        foreach (ClusterNode master in map.Masters)
+        {
+            if (!master.Ask(out Reply memory, "INFO", "memory")) return null;
+            string file = FileOf(backup, master);
+            steps.Add(new PlanStep("save", $"Save {master.Address} to {file}", () =>
+            {
+                if (!cut.Has(master) && !(new DurableShards(map, log).HasAllWrites(master) && Prepare())) return false;
+                log.Step($">>> Node {master.Address} -> Saving RDB...");
+                if (cut.Has(master)) return cut.Await(master, _run.Advance);
+                var stream = new ReplicationStream(master.Connection, log.Console) { Transferred = count => _run.Advance(count) };
+                return stream.SaveDump(file) == 0;
+            })
+            {
+                Facts = [("node", master.Address), ("id", master.Id), ("file", file)],
+                Size = InfoText.Number(memory.Text, "used_memory"),
+            });
+        }
+
+        return steps;
     }
 
     private bool IsUsable(string folder)

@@ -146,8 +146,16 @@ public sealed partial class ClusterFolder(string root)
     }
 
     /// <summary>Whether the configuration of an instance has a line with this option.</summary>
-    public bool HasOption(LocalNode node, string option) => ReadConfig(node).Split('\n')
-        .Any(line => line.Trim().Split(' ', '\t')[0].Equals(option, StringComparison.OrdinalIgnoreCase));
+    public bool HasOption(LocalNode node, string option) => ReadOption(node, option) is not null;
+
+    /// <summary>The value of an option in the configuration of an instance; null if it has none.</summary>
+    public string? ReadOption(LocalNode node, string option) => !File.Exists(ConfigFile(node)) ? null
+        : ReadConfig(node).Split('\n').LastOrDefault(line => Sets(line, option))?.Trim()[option.Length..].Trim(' ', '\t', '"');
+
+    /// <summary>Replaces options in the configuration of an instance that does not run. Null removes one.</summary>
+    public void SetOptions(LocalNode node, params (string Name, string? Value)[] options) => ChangeConfig(node, text =>
+        string.Join('\n', text.TrimEnd('\n').Split('\n').Where(line => !options.Any(option => Sets(line, option.Name)))
+            .Concat(options.Where(static each => each.Value is not null).Select(static each => $"{each.Name} {each.Value}"))) + "\n");
 
     /// <summary>The last lines of an instance's output and log.</summary>
     public IEnumerable<string> LogTail(LocalNode node, int lines)
@@ -180,6 +188,9 @@ public sealed partial class ClusterFolder(string root)
         using var reader = new StreamReader(new FileStream(file, FileMode.Open, FileAccess.Read, FileShare.ReadWrite | FileShare.Delete));
         while (reader.ReadLine() is { } line) yield return line;
     }
+
+    private static bool Sets(string line, string option) =>
+        line.Trim().Split(' ', '\t')[0].Equals(option, StringComparison.OrdinalIgnoreCase);
 
     private string ReadConfig(LocalNode node) => TextFile.Read(File.ReadAllBytes(ConfigFile(node)));
 

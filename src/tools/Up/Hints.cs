@@ -20,6 +20,9 @@ public sealed record Hints(string Program, string Folder)
     /// <summary>The URL of the dashboard, by the address of each instance that has one.</summary>
     public IReadOnlyDictionary<string, string> DashboardUrls { get; init; } = new Dictionary<string, string>();
 
+    /// <summary>Where a sharded cluster is a standalone server, by the address of each instance that has a <c>primary-port</c>.</summary>
+    public IReadOnlyDictionary<string, Endpoint> PrimaryPorts { get; init; } = new Dictionary<string, Endpoint>();
+
     /// <summary>The hints for a cluster in this state. <paramref name="isAttached"/>: the program that shows them keeps running.</summary>
     public IReadOnlyList<string> For(ClusterStatus status, bool isAttached)
     {
@@ -35,6 +38,8 @@ public sealed record Hints(string Program, string Folder)
             client = $"{Program} cli {(status.IsSingleShard ? "" : "-c ")}-h {at.Host} -p {at.Port}";
             hints.Add($"Connect:           {client}");
             if (status.IsSingleShard) hints.AddRange(Entrances(status));
+            else if (PrimaryPorts.TryGetValue(alive.Address, out Endpoint? one))
+                hints.Add($"As one server:     {Program} cli -h {one.Host} -p {one.Port}");
             if (status.IsDurable) hints.Add($"Check durability:  {Program} cli --cluster check {alive.Address}");
         }
 

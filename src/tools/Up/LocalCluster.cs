@@ -42,10 +42,11 @@ public sealed class LocalCluster(IReadOnlyList<LocalNode> nodes, ClusterFolder f
     /// </summary>
     public bool HasRoom()
     {
-        bool isFree = true;
+        bool isFree = true, isAnyRunning = false;
         foreach (LocalNode node in nodes)
         {
             Occupant found = Look(node);
+            isAnyRunning |= found.Kind == OccupantKind.Instance;
             if (found.Kind == OccupantKind.None && Dashboards.Conflict(node, folder) is { } conflict)
             {
                 isFree = false;
@@ -57,6 +58,12 @@ public sealed class LocalCluster(IReadOnlyList<LocalNode> nodes, ClusterFolder f
             console.WriteError(found.Kind == OccupantKind.Stranger
                 ? $"{node}: port {string.Join(" or ", PortsOf(node))} is taken by another program{PidText(found)}.\n"
                 : Unidentified(node, found));
+        }
+
+        if (isFree && !isAnyRunning && new OneServerPort(nodes, folder).Conflict() is { } taken)
+        {
+            console.WriteError(taken);
+            return false;
         }
 
         if (!isFree) ExplainMove();

@@ -18,12 +18,19 @@ public sealed record UpRequest(int? Nodes, int? Replicas, int? Port, string Fold
     private const int DefaultNodes = 6;
     private const int DefaultPort = 6379;
     private const int DefaultNodeTimeoutMs = 15_000;
+    private const int MaxDatabases = 32_768;
 
     /// <summary>Whether the shards are made durable, also those of an existing cluster.</summary>
     public bool Durable { get; init; }
 
     /// <summary>Whether the cluster is one shard that looks like a standalone server.</summary>
     public bool SingleShard { get; init; }
+
+    /// <summary>The <c>primary-port</c> of a cluster with several shards, also of an existing one; 0 for none.</summary>
+    public int? PrimaryPort { get; init; }
+
+    /// <summary>The number of databases.</summary>
+    public int? Databases { get; init; }
 
     /// <summary>Plans a new cluster; null if the numbers do not fit, with the reason in <paramref name="fault"/>.</summary>
     public IReadOnlyList<LocalNode>? Plan(out string fault)
@@ -36,8 +43,24 @@ public sealed record UpRequest(int? Nodes, int? Replicas, int? Port, string Fold
     }
 
     /// <summary>Writes the files of a new cluster.</summary>
-    public void Write(ClusterFolder folder, IReadOnlyList<LocalNode> nodes) =>
+    public void Write(ClusterFolder folder, IReadOnlyList<LocalNode> nodes)
+    {
         folder.Write(nodes, NodeTimeoutMs ?? DefaultNodeTimeoutMs, pinSource: Server is not null, syncsWrites: Durable);
+        foreach (LocalNode node in Databases is null ? [] : nodes) folder.SetOptions(node, (DatabasesOption(nodes), $"{Databases}"));
+        if (Server is null && !SingleShard) new OneServerPort(nodes, folder).Write(PrimaryPort);
+    }
+
+    /// <summary>Why the port or the databases do not fit these instances, which may not exist yet; null if they do.</summary>
+    public string? Misfit(ClusterFolder folder, IReadOnlyList<LocalNode> nodes)
+    {
+        if (Databases is < 1 or > MaxDatabases) return $"--databases must be between 1 and {MaxDatabases}.";
+        string usual = LocalPlan.IsSingleShard(nodes) ? "16" : "1";
+        bool Differs(LocalNode node) =>
+            !folder.IsRemoved(node) && (folder.ReadOption(node, DatabasesOption(nodes)) ?? usual) != $"{Databases}";
+        if (Databases is not null && nodes.Any(Differs))
+            return $"--databases cannot change the cluster in {Folder}. Stop it, and set {DatabasesOption(nodes)} in each node's file.";
+        return PrimaryPort is { } port ? new OneServerPort(nodes, folder).WhyNot(port) : null;
+    }
 
     /// <summary>
     /// Gives instances whose directories have been removed new ones, and says how they join again. Not so with another server, whose
@@ -52,6 +75,14 @@ public sealed record UpRequest(int? Nodes, int? Replicas, int? Port, string Fold
         bool syncsWrites = Durable || (model is not null && folder.HasOption(model, "appendfsync"));
         foreach (LocalNode node in removed) folder.WriteConfig(node, LocalPlan.IsSingleShard(nodes), timeoutMs, false, syncsWrites);
         if (model is null) return;
+        string[] common = ["databases", "cluster-databases", "cluster-single-shard"];
+        foreach (LocalNode node in removed)
+        {
+            folder.SetOptions(node, [.. common.Select(name => (name, folder.ReadOption(model, name)))]);
+            if (!folder.HasOption(model, "sentinel-port")) folder.SetOptions(node, ("sentinel-port", null));
+            if (!LocalPlan.IsSingleShard(nodes)) new OneServerPort(nodes, folder).Copy(model, node);
+        }
+
         console.WriteLine($"The directories of {string.Join(", ", removed)} are gone. These nodes start empty, outside the cluster. "
             + "To let all shards serve, and add them:");
         foreach (LocalNode node in removed) console.WriteLine($"  {Invocation.Of("cli")} --cluster recover {model} --cluster-to {node}");
@@ -75,6 +106,9 @@ public sealed record UpRequest(int? Nodes, int? Replicas, int? Port, string Fold
                 ? $"To change the timeout of the running cluster: {Invocation.Of("cli")} --cluster "
                 + $"set-timeout {existing[0]} {NodeTimeoutMs}\n" : "");
     }
+
+    private static string DatabasesOption(IReadOnlyList<LocalNode> nodes) =>
+        LocalPlan.IsSingleShard(nodes) ? "databases" : "cluster-databases";
 }
 
 /// <summary><c>hexad up</c> and <c>hexad down</c>: a whole cluster on this machine in one command.</summary>
@@ -107,6 +141,10 @@ public static class UpProgram
         Option<int?> nodes = NumberOption("--nodes", "Number of nodes [default: 6]");
         Option<int?> replicas = NumberOption("--replicas", "Number of replicas per primary [default: 1]");
         Option<int?> port = NumberOption("--port", "Lowest client port [default: 6379]");
+        Option<int?> primaryPort = NumberOption("--primary-port",
+            "Port of 127.0.0.1 on which several shards look like one server; 0 for none "
+            + (Platform.IsNative ? "[default: the lowest client port, on 127.1.0.1]" : "[default: after the client ports]"));
+        Option<int?> databases = NumberOption("--databases", "Number of databases [default: 1; 16 for a single shard]");
         Option<string> folder = FolderOption("Directory for configuration, data and log files");
         Option<int?> timeout = NumberOption("--node-timeout", "cluster-node-timeout, in milliseconds [default: 15000]");
         var detach = new Option<bool>("--detach") { Description = "Return once all nodes are healthy, and leave the cluster running" };
@@ -121,7 +159,7 @@ public static class UpProgram
             + "The directory keeps the cluster: run the same command again to restart it.";
         var command = new Command("up", summary)
         {
-            nodes, replicas, port, folder, timeout, durable, single, detach, server,
+            nodes, replicas, port, primaryPort, databases, folder, timeout, durable, single, detach, server,
         };
         command.SetAction(parsed => Up(
             new UpRequest(
@@ -131,6 +169,8 @@ public static class UpProgram
             {
                 Durable = parsed.GetValue(durable),
                 SingleShard = parsed.GetValue(single),
+                PrimaryPort = parsed.GetValue(primaryPort),
+                Databases = parsed.GetValue(databases),
             },
             console));
         return command;
@@ -197,15 +237,17 @@ public static class UpProgram
             return 1;
         }
 
-        if (nodes is null)
+        bool isNew = nodes is null;
+        string? fault = null;
+        nodes ??= request.Plan(out fault);
+        if (nodes is null || (fault = request.Misfit(folder, nodes)) is not null)
         {
-            nodes = request.Plan(out string fault);
-            if (nodes is null)
-            {
-                console.WriteError(fault + "\n");
-                return 1;
-            }
+            console.WriteError(fault + "\n");
+            return 1;
+        }
 
+        if (isNew)
+        {
             // Checked before anything is written, so that the directory does not get a cluster whose ports are in use.
             if (!new LocalCluster(nodes, folder, console).HasRoom()) return 1;
             request.Write(folder, nodes);
@@ -221,6 +263,7 @@ public static class UpProgram
         {
             if (access is null) return Busy(folder, console);
             request.RenewRemoved(folder, nodes, console);
+            if (request.PrimaryPort is { } port) new OneServerPort(nodes, folder).Write(port);
             if (!cluster.Start(program, leading, stop) || !cluster.Form(stop)
                 || (request.Durable && !(cluster.MakeDurable(stop) && new SyncedWrites(nodes, folder, console).SwitchOn(stop))))
             {
@@ -237,6 +280,7 @@ public static class UpProgram
         Hints hints = Hints.Of(Invocation.Typed, request.Folder, DefaultFolder) with
         {
             Program = Invocation.Command,
+            PrimaryPorts = new OneServerPort(cluster.Nodes, new ClusterFolder(request.Folder)).Configured,
             DashboardUrls = Dashboards.Open(cluster.Nodes, new ClusterFolder(request.Folder)),
         };
         using var watch = new StatusWatch(cluster, hints, console);

@@ -17,6 +17,8 @@ public sealed class FakeHost : IHost
 
     public List<(Link Link, CloseMode Mode)> Closed { get; } = [];
 
+    public bool InterruptsAtEachChance { get; set; }
+
     public List<Link> Connecting { get; } = [];
 
     /// <summary>The links that the node has stopped reading.</summary>

@@ -24,14 +24,20 @@ public sealed class DifferentialTests
     [InlineData(Reference.Redis)]
     [InlineData(Reference.RedisCluster)]
     [InlineData(Reference.Valkey)]
-    public void Random_calls_have_the_replies_and_effects_of_the_reference(Reference reference)
+    public void Random_calls_have_the_replies_and_effects_of_the_reference(Reference reference) =>
+        Compare(reference, EpisodesOf(reference), usesPort: false);
+
+    [Fact]
+    public void Through_the_port_three_shards_are_a_standalone_redis() => Compare(Reference.Redis, episodes: 20, usesPort: true);
+
+    private static void Compare(Reference reference, ulong episodes, bool usesPort)
     {
-        using ServerPair servers = new(reference);
-        ulong first = TypeTests.Number("HEXAD_DIFF_SEED", 1), count = TypeTests.Number("HEXAD_DIFF_EPISODES", EpisodesOf(reference));
+        using ServerPair servers = new(reference, usesPort);
+        ulong first = TypeTests.Number("HEXAD_DIFF_SEED", 1), count = TypeTests.Number("HEXAD_DIFF_EPISODES", episodes);
         Dictionary<string, string> failures = [];
         for (ulong seed = first; seed < first + count && failures.Count < MaxReproductions; seed++)
         {
-            List<Call[]> steps = new Episode(reference, seed).Steps;
+            List<Call[]> steps = new Episode(reference, seed, usesPort).Steps;
             foreach (Mismatch mismatch in servers.Run(steps))
             {
                 // One reproduction for each command and pair of errors.

@@ -47,10 +47,11 @@ internal sealed class Episode
     private readonly VectorCalls? _vectors;
     private readonly HashSet<string> _keys;
     private readonly Call[] _reset;
+    private readonly bool _isForPort;
 
-    public Episode(Reference reference, ulong seed)
+    public Episode(Reference reference, ulong seed, bool isForPort = false)
     {
-        (_reference, _random) = (reference, new SeededRandom(seed));
+        (_reference, _random, _isForPort) = (reference, new SeededRandom(seed), isForPort);
         Group[] families = reference == Reference.Valkey ? [_random.Pick(Group.String, Group.SortedSet, Group.Hash, Group.Geo)]
             : _random.Percent(10) ? [.. DataCommands.Families]
             : [_random.Pick([.. DataCommands.Families, Group.Stream, Group.Stream, Group.SortedSet, Group.Hash])];
@@ -63,16 +64,24 @@ internal sealed class Episode
         _keys = [.. _calls.Keys];
         _reset = [new("RESET"), new("HELLO", _random.Pick("2", "3"))];
         string events = reference == Reference.Valkey ? _random.Pick("EAmn", "KA") : _random.Pick("EAmnoc", "EAmnocT", "KASIV");
+
+        // The port looks at other keys than the command would, and so has other misses.
+        if (isForPort) events = events.Replace("m", "", StringComparison.Ordinal);
         Steps.Add(Start(_random.Pick("3", "8", "128"), events, _reset));
         bool hasServerCalls = _random.Percent(reference == Reference.Redis ? 25 : 60);
-        while (Steps.Count < Length) Steps.Add(hasServerCalls && _random.Percent(50) ? ServerStep() : DataStep());
+        PortSteps port = new();
+        while (Steps.Count < Length)
+        {
+            Call[] step = hasServerCalls && _random.Percent(50) ? ServerStep() : DataStep();
+            if (!isForPort || port.AreAlike(step)) Steps.Add(step);
+        }
 
         // A digest contains the digits of scores, vector sets, and in Valkey the expirations of fields in another way.
         // That of an array takes Redis as long as its greatest index is high.
         bool hasDigest = reference != Reference.Valkey && !families.Any(family => family is Group.Geo or Group.SortedSet or Group.Array);
         hasDigest &= _vectors is null;
         foreach (string key in _keys) Steps.Add([.. Contents(key, hasDigest), .. reference == Reference.Valkey ? [] : Elements(key)]);
-        if (hasDigest) Steps.Add([Call.Of("DEBUG DIGEST")]);
+        if (hasDigest && !isForPort) Steps.Add([Call.Of("DEBUG DIGEST")]);
     }
 
     public List<Call[]> Steps { get; } = [];
@@ -122,7 +131,8 @@ internal sealed class Episode
     {
         // A map of RESP3 becomes a Lua table, which has no order.
         string script = _random.Pick(call.Is("XINFO", "XREAD", "XREADGROUP", "LCS", "VSIM", "VINFO", "ARINFO") ? Scripts[..2] : Scripts);
-        return new([_random.Pick("EVAL", "EVAL", "EVAL", "EVAL_RO"), script, "0", .. call.Arguments]) { Inner = [call] };
+        string[] keys = _isForPort && PortSteps.KeysOf(call) is [string key, ..] ? ["1", key] : ["0"];
+        return new([_random.Pick("EVAL", "EVAL", "EVAL", "EVAL_RO"), script, .. keys, .. call.Arguments]) { Inner = [call] };
     }
 
     // Looks at what a call has left behind and no later reply may show.

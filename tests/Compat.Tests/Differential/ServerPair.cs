@@ -1,5 +1,6 @@
 // Both servers get a whole episode in one pipeline. Each step is followed by two markers: one ends its replies, the other its
-// notifications, which a second connection receives.
+// notifications, which a second connection receives. Behind the port, each shard has its own such connection and marker, and only the
+// notifications of one key have an order.
 using System;
 using System.Collections.Generic;
 using System.Diagnostics;
@@ -7,6 +8,7 @@ using System.IO;
 using System.Linq;
 using Hexad.Compat.Tests.Commands;
 using Hexad.Compat.Tests.Replication;
+using Hexad.Processes;
 using Xunit.Sdk;
 
 namespace Hexad.Compat.Tests.Differential;
@@ -23,7 +25,7 @@ internal sealed class ServerPair : IDisposable
     private readonly Side _real;
     private readonly Side _ours;
 
-    public ServerPair(Reference reference)
+    public ServerPair(Reference reference, bool usesPort = false)
     {
         bool isCluster = reference == Reference.RedisCluster;
 
@@ -35,19 +37,21 @@ internal sealed class ServerPair : IDisposable
             "--maxmemory-eviction-tenacity", "100",
             .. isCluster ? (string[])["--cluster-enabled", "yes"] : [],
         ];
-        _real = new Side(Server.OfVersion(reference == Reference.Valkey ? "valkey-9.1" : "redis-8.8", options));
-        _ours = new Side(Server.Ours(options));
-        foreach (Side side in (Side[])[_real, _ours]) side.Connect(isCluster);
+        _real = new Side([Server.OfVersion(reference == Reference.Valkey ? "valkey-9.1" : "redis-8.8", options)], usesPort);
+        int? port = usesPort ? FreePorts.Take() : null;
+        string[] shard = [.. options, "--cluster-enabled", "yes", "--cluster-databases", "16", "--rdb-version", "11"];
+        string[][] nodes = usesPort ? [[.. shard, "--primary-port", $"{port}"], shard, shard] : [options];
+        _ours = new Side([.. nodes.Select(Server.Ours)], usesPort);
+        _real.Connect(isCluster, null);
+        _ours.Connect(isCluster, port);
     }
 
     /// <summary>Runs the steps on both, and returns the mismatches up to the first after which the data may differ.</summary>
     public List<Mismatch> Run(IReadOnlyList<Call[]> steps, bool excuses = true)
     {
         long began = Stopwatch.GetTimestamp();
-        string[][] requests =
-            [.. steps.SelectMany(step => step.Select(call => call.Arguments).Concat([["ECHO", Marker], ["PUBLISH", "__key", Marker]]))];
-        _real.Client.Send(requests);
-        _ours.Client.Send(requests);
+        _real.Send(steps);
+        _ours.Send(steps);
         (List<string> Replies, string Events)[] expected = _real.Receive(steps), actual = _ours.Receive(steps);
         Comparison comparison = new((long)Stopwatch.GetElapsedTime(began).TotalMilliseconds + 2, excuses);
         List<Mismatch> found = [];
@@ -91,41 +95,58 @@ internal sealed class ServerPair : IDisposable
 
     private static string Text(List<string> replies) => string.Join(", ", replies.Select(Value.Parse));
 
-    private sealed class Side(Server server) : IDisposable
+    private sealed class Side(Server[] servers, bool sortsEvents) : IDisposable
     {
-        private RawClient? _subscriber;
+        // In the order of the shards.
+        private static readonly string[] ShardKeys = ["b", "c", "a"];
 
-        public RawClient Client { get; private set; } = null!;
+        private RawClient[] _subscribers = [];
 
-        public void Connect(bool isCluster)
+        private RawClient Client { get; set; } = null!;
+
+        public void Connect(bool isCluster, int? primaryPort)
         {
-            server.Call("PING");
-            if (isCluster) server.Call("CLUSTER", "ADDSLOTSRANGE", "0", "16383");
-            Server.Until(() => !isCluster || server.Call("CLUSTER", "INFO").Contains("cluster_state:ok"), "the cluster is up");
-            Client = new RawClient(server.Port);
-            _subscriber = new RawClient(server.Port);
-            _subscriber.Call("PSUBSCRIBE", "__*");
+            foreach (Server server in servers) server.Call("PING");
+            if (isCluster) servers[0].Call("CLUSTER", "ADDSLOTSRANGE", "0", "16383");
+            string[] create = ["cli", "--cluster", "create", .. servers.Select(server => $"127.0.0.1:{server.Port}"), "--cluster-yes"];
+            if (primaryPort is not null) Shell.Run(SourceTree.Hexad, create);
+            if (isCluster || primaryPort is not null)
+                Server.Until(() => servers.All(server => server.Call("CLUSTER", "INFO").Contains("cluster_state:ok")), "the cluster is up");
+            Client = new RawClient(primaryPort ?? servers[0].Port);
+            _subscribers = [.. servers.Select(server => new RawClient(server.Port))];
+            foreach (RawClient subscriber in _subscribers) subscriber.Call("PSUBSCRIBE", "__*");
         }
 
-        public (List<string> Replies, string Events)[] Receive(IReadOnlyList<Call[]> steps)
+        public void Send(IReadOnlyList<Call[]> steps)
         {
-            (List<string> Replies, string Events)[] results = new (List<string>, string)[steps.Count];
-            for (int i = 0; i < steps.Count; i++)
-            {
-                results[i] = (Replies(steps[i]), "");
-                Client.Receive();
-                for (string message; !IsMarker(message = _subscriber!.Receive());)
-                    results[i].Events += $"{string.Join(' ', Value.Parse(message).Items[2..].Select(item => Call.Quoted(item.Text)))}; ";
-            }
-
-            return results;
+            string[][] markers = servers.Length == 1 ? [["PUBLISH", "__0", Marker]]
+                : [.. ShardKeys.Select((key, i) => (string[])["EVAL", $"redis.call('PUBLISH', '__{i}', '{Marker}')", "1", key])];
+            Client.Send([.. steps.SelectMany(step => step.Select(call => call.Arguments).Concat([["ECHO", Marker], .. markers]))]);
         }
+
+        public (List<string> Replies, string Events)[] Receive(IReadOnlyList<Call[]> steps) =>
+            [.. steps.Select(step => (Replies(step), Events()))];
 
         public void Dispose()
         {
             Client?.Dispose();
-            _subscriber?.Dispose();
-            server.Dispose();
+            foreach (RawClient subscriber in _subscribers) subscriber.Dispose();
+            foreach (Server server in servers) server.Dispose();
+        }
+
+        private string Events()
+        {
+            List<(string Channel, string Text)> events = [];
+            for (int i = 0; i < _subscribers.Length; i++)
+            {
+                Client.Receive();
+                for (Value[] message; (message = Value.Parse(_subscribers[i].Receive()).Items)[2].Text != $"__{i}";)
+                    if (message[3].Text != Marker) events.Add((message[2].Text, message[3].Text));
+            }
+
+            if (sortsEvents)
+                events = [.. events.OrderBy(one => one.Channel.Contains("event@") ? one.Text : one.Channel, StringComparer.Ordinal)];
+            return string.Concat(events.Select(one => $"{Call.Quoted(one.Channel)} {Call.Quoted(one.Text)}; "));
         }
 
         private List<string> Replies(Call[] step)
@@ -138,7 +159,7 @@ internal sealed class ServerPair : IDisposable
             }
             catch (Exception e) when (e is IOException or XunitException)
             {
-                throw new IOException($"No reply to: {string.Join("; ", step.Select(call => call.ToString()))}\n{server.Log}", e);
+                throw new IOException($"No reply to: {string.Join("; ", step.Select(call => call.ToString()))}\n{servers[0].Log}", e);
             }
         }
 

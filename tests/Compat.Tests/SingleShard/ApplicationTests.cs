@@ -19,6 +19,10 @@ public sealed class ApplicationTests
         Run("--kills", "1", "--freeze", "0", "--partition", "0");
 
     [Fact, Trait("length", "long")]
+    public void Unchanged_applications_lose_nothing_on_three_shards_while_primaries_die_and_slots_move() =>
+        Run("--shards", "--kills", "3", "--freeze", "0", "--partition", "0");
+
+    [Fact, Trait("length", "long")]
     public void Behind_HAProxy_jobs_survive_a_primary_that_hangs_or_returns_empty()
     {
         const string haproxy = "/usr/sbin/haproxy";

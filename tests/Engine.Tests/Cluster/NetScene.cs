@@ -2,6 +2,7 @@ using System;
 using Hexad.Cluster;
 using Hexad.Core;
 using Hexad.Options;
+using Hexad.Wire.Bus;
 using Xunit;
 
 namespace Hexad.Engine.Tests.Cluster;
@@ -66,6 +67,21 @@ internal static class NetScene
         }
 
         return reply;
+    }
+
+    /// <summary>Makes a node announce, as releases before 0.4.0 do, that it takes no calls.</summary>
+    public static void RefuseCalls(NodeNet net, NetHost host)
+    {
+        host.ChangesOutput = static bytes =>
+        {
+            for (Span<byte> rest = bytes; rest.IndexOf("Hexad\x01"u8) is >= 0 and var at; rest = rest[(at + 1)..])
+            {
+                HexadStatus status = HexadStatus.Read(rest[at..])!.Value;
+                (status with { HexadFlags = status.HexadFlags & ~HexadFlags.TakesCalls }).Write(rest[at..]);
+            }
+        };
+        NodeId id = Machine(host).Myself.Id;
+        Assert.True(net.RunUntil(() => net.Hosts.TrueForAll(h => h == host || Machine(h).Nodes.Find(id)!.RefusesCalls), 20_000) >= 0);
     }
 
     public static ClusterMachine Machine(NetHost host) => host.Node.Cluster!.Machine;

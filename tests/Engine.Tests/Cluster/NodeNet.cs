@@ -244,8 +244,9 @@ public sealed class NetHost(NodeNet net, int port, Action<NodeOptions>? change) 
         }
 
         Node.EndBatch(net.Time);
-        // A snapshot goes on in the next iteration: it does not wait for the regular tick.
-        if (_ticksSoon || Node.Storage.Persistence.NextWake > net.Time.Monotonic) return;
+        // A snapshot and calls between nodes go on in the next iteration: they do not wait for the regular tick.
+        bool isDue = Node.Storage.Persistence.NextWake <= net.Time.Monotonic || Node.Calls?.NextWake <= net.Time.Monotonic;
+        if (_ticksSoon || !isDue) return;
         _ticksSoon = true;
         Later(() =>
         {
@@ -527,6 +528,8 @@ public sealed class NetClient(NodeNet net, NetHost host, Link link)
 
     /// <summary>Closes the connection.</summary>
     public void Leave(LinkFault fault = LinkFault.ClosedByPeer) => host.Step(() => host.Node.LinkClosed(net.Time, link, fault));
+
+    public Session Session => (Session)link.Owner!;
 
     public void SpeakResp3() => ((Session)link.Owner!).Resp3 = true;
 }

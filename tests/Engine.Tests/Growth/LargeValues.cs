@@ -26,7 +26,7 @@ internal sealed class LargeValues(string key, int elementBytes)
         ("string", 512L * Megabyte), ("list", long.MaxValue), ("set", long.MaxValue), ("zset", long.MaxValue), ("hash", long.MaxValue),
         ("stream", long.MaxValue), ("ReJSON-RL", 470L * Megabyte), ("MBbloom--", 1000L * Megabyte), ("MBbloomCF", 1000L * Megabyte),
         ("CMSk-TYPE", 1000L * Megabyte), ("TopK-TYPE", 1000L * Megabyte), ("TDIS-TYPE", 90L * Megabyte), ("vectorset", long.MaxValue),
-        ("array", long.MaxValue),
+        ("array", long.MaxValue), ("TSDB-TYPE", long.MaxValue), ("trietype0", long.MaxValue),
     ];
 
     /// <summary>The size of a vector in <see cref="Build"/>.</summary>
@@ -34,7 +34,7 @@ internal sealed class LargeValues(string key, int elementBytes)
 
     /// <summary>Whether the size of an element matters for a value of this type.</summary>
     public static bool HasElements(string type) =>
-        type is "list" or "set" or "zset" or "hash" or "array" or "stream" or "ReJSON-RL" or "vectorset";
+        type is "list" or "set" or "zset" or "hash" or "array" or "stream" or "ReJSON-RL" or "vectorset" or "trietype0";
 
     /// <summary>The commands for a value of about this many bytes.</summary>
     public IEnumerable<byte[][]> Build(string type, long bytes) => type switch
@@ -49,6 +49,7 @@ internal sealed class LargeValues(string key, int elementBytes)
             .Append(Call("XGROUP", "CREATE", key, "g", 0)),
         "ReJSON-RL" => Batches(bytes, _ => ["JSON.ARRAPPEND", key, "$"], i => [(byte[])[(byte)'"', .. Element(i), (byte)'"']])
             .Prepend(Call("JSON.SET", key, "$", "[]")),
+        "trietype0" => Each(bytes / elementBytes, i => Call("FT.SUGADD", key, i, 1, "PAYLOAD", Element(i))),
         "vectorset" => Each(bytes / VectorBytes, i => Call("VADD", key, "FP32", Vector(i), $"e{i}", "NOQUANT", "EF", 4, "M", 4)),
         "MBbloom--" => Chunks(bytes * 9 / 10, (end, chunk) => Call("BF.LOADCHUNK", key, 1 + end, chunk))
             .Prepend(Call("BF.RESERVE", key, "0.01", bytes * 100 / 138)),
@@ -57,6 +58,8 @@ internal sealed class LargeValues(string key, int elementBytes)
             .Prepend(Call("CMS.INITBYDIM", key, bytes / 4 / Depth, Depth)),
         "TopK-TYPE" => Each(bytes / BytesPerPage / 8, i => Call("TOPK.ADD", key, i))
             .Prepend(Call("TOPK.RESERVE", key, 10, bytes / 8 / Depth, Depth, "0.9")),
+        "TSDB-TYPE" => Each(bytes / 11 / 1000, i => Call(["TS.MADD", .. Enumerable.Range(0, 1000).SelectMany(j => Noise(i * 1000 + j))]))
+            .Prepend(Call("TS.CREATE", key, "LABELS", "a", 1)),
         "TDIS-TYPE" => Digest(bytes / 16),
         _ => throw new ArgumentOutOfRangeException(nameof(type), $"There are no commands that build a large value of type {type}"),
     };
@@ -75,6 +78,9 @@ internal sealed class LargeValues(string key, int elementBytes)
     /// <summary>A command of bytes, texts and numbers.</summary>
     public static byte[][] Call(params object[] arguments) => Array.ConvertAll(arguments, static argument =>
         argument as byte[] ?? Encoding.Latin1.GetBytes(Convert.ToString(argument, CultureInfo.InvariantCulture)!));
+
+    // A sample of about 11 bytes.
+    private object[] Noise(long number) => [key, (number << 32) + (long)(Math.Abs(Math.Sin(number)) * 4e9), Math.Tan(number)];
 
     // The number of buckets is a power of two, so their size makes up the rest.
     private IEnumerable<byte[][]> Cuckoo(long bytes)

@@ -20,7 +20,7 @@ namespace Hexad.Engine.Tests.Introspection;
 /// </summary>
 public sealed class AnyCommandOnAnyTypeTests
 {
-    private const int DrawsPerSample = 4;
+    private const int DrawsPerSample = 4, MaxRounds = 10;
 
     private static readonly CommandRow[] Commands = [.. CommandTable.AllRows().Where(static row => row.Subcommands is null)];
 
@@ -54,9 +54,11 @@ public sealed class AnyCommandOnAnyTypeTests
         foreach (CommandRow command in Commands.Where(static row => row.Keys.Length > 0))
         {
             bool hasReachedKey = false;
-            for (int i = 0; i < SampleValues.Count * DrawsPerSample; i++)
+            // Valid arguments are rare for some commands, which get further rounds.
+            for (int i = 0; i < SampleValues.Count * DrawsPerSample * (hasReachedKey ? 1 : MaxRounds); i++)
             {
-                int sample = i / DrawsPerSample, other = _random.Percent(70) ? sample : _random.Below(SampleValues.Count);
+                int sample = i / DrawsPerSample % SampleValues.Count;
+                int other = _random.Percent(70) ? sample : _random.Below(SampleValues.Count);
                 string reply = Try(ref scene, calls.Next(command, KeyOf(sample), KeyOf(other)), command, sample, other);
                 hasReachedKey |= reply is not ['-', ..] || reply.Contains("WRONGTYPE", StringComparison.Ordinal)
                     || reply.Contains("already exists", StringComparison.Ordinal);
@@ -67,8 +69,8 @@ public sealed class AnyCommandOnAnyTypeTests
 
         Assert.True(_faults.Count == 0, string.Join('\n', _faults.Values));
 
-        // These need cluster mode, where the next test draws the first, and another eviction policy.
-        Assert.Equal(["clusterscan", "object|freq"], alwaysRefused);
+        // These need cluster mode, where the next test draws the first, another eviction policy, and another node as the caller.
+        Assert.Equal(["clusterscan", "object|freq", "restore-result"], alwaysRefused);
     }
 
     [Theory]

@@ -14,7 +14,8 @@ public sealed partial class CommandFactsTests
 {
     // No other server has these.
     private static readonly string[] Own =
-        ["cluster|report", "client|durability", "cluster|durability", "cluster|single-shard", "restore-part"];
+        ["cluster|report", "cluster|calls", "client|durability", "cluster|durability", "cluster|single-shard", "restore-part",
+            "restore-result", "cluster|synctxn", "cluster|transactions"];
 
     /// <summary>Where a running node says something else than the recorded table, by command and column, with the reason.</summary>
     private static readonly (string Command, string Column)[] reasoned = [.. new CompatibilityNotes().Excuses.Select(e => (e[0], e[1]))];

@@ -90,8 +90,7 @@ internal sealed class CompatibilityPage
     {
         Line("## Missing commands");
         Line();
-        Line($"Hexad loads no modules: {string.Join(", ", refused.Select(Shown))} return an error that says so. So do the commands of two");
-        Line("modules that come with Redis 8: search (`FT.*`) and time series (`TS.*`).");
+        Line($"Hexad loads no modules: {string.Join(", ", refused.Select(Shown))} return an error that says so.");
         Line();
     }
 

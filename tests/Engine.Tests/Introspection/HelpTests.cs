@@ -43,7 +43,8 @@ public sealed class HelpTests
         Assert.Equal(13, Listed("VectorSet").Length);
         Assert.Contains("json.debug|memory", Listed("ReJSON"));
         Assert.Contains("tdigest.add", Listed("bf"));
-        Assert.Empty(Listed("search"));
+        Assert.Contains("ft.search", Listed("search"));
+        Assert.Empty(Listed("graph"));
     }
 
     [Fact]

@@ -32,6 +32,10 @@ internal sealed class LargeValues(NetClient client)
                 Call("TDIGEST.CREATE", "k", "COMPRESSION", "16000");
                 Call(["TDIGEST.ADD", "k", .. Many(80_000, _ => [$"{_random.Below(50_000)}"])]);
                 break;
+            case ObjectType.TimeSeries:
+                Call("TS.CREATE", "k", "UNCOMPRESSED", "DUPLICATE_POLICY", "LAST");
+                Call(["TS.MADD", .. Many(85_000, i => ["k", $"{2 * i}", $"{i % 7}"])]);
+                break;
             case ObjectType.Stream: CreateStream(); break;
             case ObjectType.VectorSet: break;
             default:
@@ -54,7 +58,9 @@ internal sealed class LargeValues(NetClient client)
         ObjectType.Json => ["JSON.SET", "k", $"$[{_random.Below(15_000)}].t", $"\"{Text(1 + (int)_random.Below(200))}\""],
         ObjectType.Bloom => ["BF.ADD", "k", Text(8)],
         ObjectType.Cuckoo => ["CF.ADD", "k", Text(8)],
+        ObjectType.Suggestions => ["FT.SUGADD", "k", Text(8), "1", "PAYLOAD", Text(9000)],
         ObjectType.CountMin => ["CMS.INCRBY", "k", Text(8), "3"],
+        ObjectType.TimeSeries => ["TS.ADD", "k", $"{_random.Below(180_000)}", "0.5"],
         ObjectType.TopK => ["TOPK.ADD", "k", Text(8)],
         ObjectType.TDigest => ["TDIGEST.ADD", "k", .. Many(400, _ => [$"{_random.Below(50_000)}"])],
         ObjectType.VectorSet => ["VADD", "k", "REDUCE", "600", "VALUES", "1000", .. Many(1000, _ => [$"{_random.Below(99)}"]), Text(8)],

@@ -57,11 +57,14 @@ public sealed class KeyAccessTests
         Answers("200 ", page, "/keys.json?db=1");
     }
 
-    [Fact]
-    public void Each_node_applies_the_rights_that_the_viewer_has_there()
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public void Each_node_applies_the_rights_that_the_viewer_has_there(bool takesCalls)
     {
         WebScene page = WebScene.Three();
         NetHost other = page.Net.Hosts[1];
+        if (!takesCalls) NetScene.RefuseCalls(page.Net, other);
         NetClient here = page.Host.Connect(), there = other.Connect();
         string key = NetScene.KeyOf(other), node = $"node={NetScene.Id(other)}";
         there.Run($"SET {key} v");

@@ -27,8 +27,10 @@ public sealed class KeyBrowserTests
         ("JSON", "JSON.SET k $ [9007199254740993]", "\"text\":\"[9007199254740993]\""),
         ("Bloom filter", "BF.ADD k a", "\"Items\":\"1\",\"Capacity\":\"100\""),
         ("cuckoo filter", "CF.ADD k a", "\"Items\":\"1\""),
+        ("suggestions", "FT.SUGADD k a 2 PAYLOAD p", """["a","2","p"]"""),
         ("count-min sketch", "CMS.INITBYDIM k 10 2;CMS.INCRBY k a 3", "\"Total count\":\"3\""),
         ("top-k", "TOPK.RESERVE k 3 100 5 0.9;TOPK.ADD k a b b", """["b","2","a","1"]"""),
+        ("time series", "TS.ADD k 1000 2;TS.MADD k 1001 4 k 2000 nan", """1970-01-01 00:00:01.000","2"],"chart":[[1000,2,3,4]]"""),
         ("t-digest", "TDIGEST.CREATE k;TDIGEST.ADD k 4", "\"0.5\",\"4\""),
     ];
 

@@ -82,6 +82,7 @@ public sealed class ReportTests
         WebScene page = WebScene.Three();
         NetHost other = page.Net.Hosts[1];
         NetClient client = other.Connect();
+        NetScene.RefuseCalls(page.Net, other);
         client.Run("ACL SETUSER default -cluster|report");
         page.Watch(2);
         Assert.False(page.StatusOf(other).GetProperty("report").TryGetProperty("slow", out _));

@@ -122,6 +122,21 @@ public sealed partial class WebTests
     public void While_somebody_looks_at_the_dashboard_all_nodes_report()
     {
         NodeNet net = NetScene.Three(Monitored);
+        net.Hosts[2].Connect().Run("CONFIG SET requirepass top");
+        Dashboard(net.Hosts[0]);
+        net.Run(1500);
+        Assert.Equal(3, Count(Dashboard(net.Hosts[0]), "\"events\""));
+        net.Run(8000);
+        long calls = net.Hosts[2].Node.State.Statistics.CallsReceived;
+        net.Run(3000);
+        Assert.Equal(calls, net.Hosts[2].Node.State.Statistics.CallsReceived);
+    }
+
+    [Fact]
+    public void Nodes_that_take_no_calls_report_on_their_client_ports()
+    {
+        NodeNet net = NetScene.Three(Monitored);
+        foreach (NetHost host in net.Hosts[1..]) NetScene.RefuseCalls(net, host);
         NetClient neighbour = net.Hosts[1].Connect();
         neighbour.Run("ACL SETUSER default -cluster|report");
         int clients = Clients();

@@ -68,7 +68,38 @@ public sealed partial class ChartTests
         Assert.Contains(scraped.Spec.Ports, port => port.Name == monitor.Endpoints[0].Port);
     }
 
+    /// <summary>Without the value, as in an upgrade with --reuse-values, there is the Service all the same.</summary>
     [Theory]
+    [InlineData("oneServer=null", 6379, 6380)]
+    [InlineData("formerSingleShard=true,oneServer.enabled=false", 6380, null)]
+    [InlineData("oneServer.enabled=false", 6379, null)]
+    [InlineData("singleShard=true,shards=1,replicas=2", 6380, 6380)]
+    [InlineData("singleShard=true,shards=1,replicas=2,oneServer.enabled=false", 6380, null)]
+    public void Each_Service_leads_to_a_port_that_the_nodes_open(string values, int client, int? server)
+    {
+        List<object> objects = Chart.Render(values);
+        IList<V1ContainerPort> ports = objects.OfType<V1StatefulSet>().Single().Spec.Template.Spec.Containers[0].Ports;
+        int? TargetOf(string name) => objects.OfType<V1Service>().SingleOrDefault(each => each.Name() == name) is { } service
+            ? ports.Single(port => port.Name == service.Spec.Ports[0].TargetPort.Value).ContainerPort : null;
+        Assert.Equal((client, server), (TargetOf("hexad-client"), TargetOf("hexad-server")));
+        Assert.Equal((server ?? client) == 6380, objects.OfType<V1ConfigMap>().Single().Data["hexad.conf"].Contains("primary-port 6380\n"));
+    }
+
+    [Fact]
+    public void Only_the_Service_without_redirects_is_opened_to_the_outside()
+    {
+        string[] values =
+            ["type=LoadBalancer", "nodePort=30379", "externalTrafficPolicy=Local", "loadBalancerSourceRanges={10.0.0.0/8}",
+                "annotations.a=b"];
+        V1Service open = Chart.Render(["auth.secret=a", .. values.Select(static value => "oneServer.service." + value)])
+            .OfType<V1Service>().Single(static service => service.Spec.Type == "LoadBalancer");
+        Assert.Equal(("hexad-server", 30379, "Local", "10.0.0.0/8", "b"), (open.Name(), open.Spec.Ports.Single().NodePort,
+            open.Spec.ExternalTrafficPolicy, open.Spec.LoadBalancerSourceRanges[0], open.GetAnnotation("a")));
+    }
+
+    [Theory]
+    [InlineData("oneServer.service.type=NodePort", "would open the data to everyone")]
+    [InlineData("oneServer.service.nodePort=30379", "need oneServer.service.type")]
     [InlineData("shard=4", "'shard' not allowed")]
     [InlineData("shards=0", "/shards")]
     [InlineData("durable=maybe", "/durable")]

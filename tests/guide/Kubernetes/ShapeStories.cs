@@ -172,6 +172,26 @@ public sealed class ShapeStories
     });
 
     [Fact(Explicit = true)]
+    public void A_single_shard_is_converted_and_grows_behind_the_same_Services() => Story.Run("converted", static story =>
+    {
+        Reply Call(string service, params string[] command)
+        {
+            using var connection = Connection.Open(new Endpoint($"hexad-{service}.converted.svc", 6379));
+            Assert.Equal("OK", connection.Call("SELECT", "9").Text);
+            return connection.Call(command);
+        }
+
+        story.Upgrade("install 1 × 3", 1, 2, "singleShard=true", "durable=true");
+        Assert.Equal("OK", Call("server", "MSET", "a", "1", "b", "2").Text);
+        string[] converted = ["singleShard=false", "formerSingleShard=true"];
+        story.AssertRefused("hexad-shrink", "Send CLUSTER SINGLE-SHARD CONVERT", converted);
+        Assert.Equal("OK", Call("client", "CLUSTER", "SINGLE-SHARD", "CONVERT").Text);
+        story.Upgrade("convert", 1, 2, converted);
+        story.Upgrade("grow to 2 × 2", 2, 1);
+        Assert.All(["client", "server"], service => Assert.Equal(2, Call(service, "EXISTS", "a", "b").Integer));
+    });
+
+    [Fact(Explicit = true)]
     public void The_plain_manifests_apply_over_those_of_0_2_0() => Story.Run("plain", static story =>
     {
         story.Admin = story.Client = new Credentials(null, "secret");

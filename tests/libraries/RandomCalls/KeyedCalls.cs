@@ -47,6 +47,8 @@ public sealed class KeyedCalls(SeededRandom random)
         (_, "path") => [random.Percent(70) ? random.Pick("$", "$..*", "$.*") : random.Pick(".a", ".b", ".c", ".d")],
         (_, "vector" or "vector_or_element") => call.Has("VALUES") ? ["2", "1", "3"] : call.Has("FP32") ? ["abcdefgh"] : ["a"],
         (_, "start" or "end") when gap.Type == ArgumentType.String => [gap.Name == "start" ? "-" : "+"],
+        (_, "timestamp" or "from" or "to" or "alignment") => [random.Pick("1", "8", "9")],
+        (_, "aggregator" or "aggregators") => ["avg"],
         (_, "capacity") => ["100"],
         (_, "cursor") => ["0"],
         (_, "script") => [Script],

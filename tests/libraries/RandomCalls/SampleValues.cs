@@ -21,8 +21,10 @@ public static class SampleValues
         "XADD K 1 f v; XADD K 2 f v; XADD K IDMP p 1 * f v; XGROUP CREATE K g 0; XREADGROUP GROUP g c1 COUNT 2 STREAMS K >; "
             + "XNACK K g FAIL IDS 1 2",
         "ARSET K 0 a 1 2.5; ARSET K 70000 b", """JSON.SET K $ {"a":[1,2],"b":"x","c":true,"d":1}""", "JSON.SET K $ 7",
+        "FT.SUGADD K a 1 PAYLOAD p; FT.SUGADD K b 2",
         "VADD K VALUES 2 1 2 a SETATTR {}; VADD K VALUES 2 3 1 b",
         "BF.MADD K a b", "CF.INSERT K ITEMS a b", "CMS.INITBYDIM K 8 2; CMS.INCRBY K a 1", "TOPK.RESERVE K 2; TOPK.ADD K a b c",
+        "TS.ADD K 1 1.5 DUPLICATE_POLICY SUM LABELS a 1; TS.ADD K 8 2",
         "TDIGEST.CREATE K; TDIGEST.ADD K 1 2 3",
     ];
 

@@ -5,7 +5,7 @@ using Hexad.Core;
 
 namespace Hexad.RandomCalls;
 
-/// <summary>Draws writes to filters and sketches, which are so small that they expand, collide and compress.</summary>
+/// <summary>Draws writes to suggestions, and to filters and sketches that are so small that they expand, collide and compress.</summary>
 public sealed class SketchWrites(SeededRandom random, string keyPrefix)
 {
     // Letters stand for keys; i for an item, n for a small number, * for several numbers.
@@ -17,10 +17,10 @@ public sealed class SketchWrites(SeededRandom random, string keyPrefix)
         "CMS.INITBYDIM m 8 2", "CMS.INITBYPROB m 0.25 0.3", "CMS.INCRBY m i n i n", "CMS.MERGE m 2 m m WEIGHTS n 1",
         "TOPK.RESERVE t 3 2 2 0.9", "TOPK.RESERVE t 2", "TOPK.ADD t *", "TOPK.INCRBY t i n i n",
         "TDIGEST.CREATE d COMPRESSION 1", "TDIGEST.CREATE d", "TDIGEST.ADD d *", "TDIGEST.ADD d *", "TDIGEST.MERGE d 1 d COMPRESSION 2",
-        "TDIGEST.RESET d",
+        "TDIGEST.RESET d", "FT.SUGADD s i n", "FT.SUGADD s i n INCR PAYLOAD i", "FT.SUGDEL s i",
     ];
 
-    private static readonly string[] Letters = ["b", "c", "m", "t", "d"];
+    private static readonly string[] Letters = ["b", "c", "m", "t", "d", "s"];
 
     public IEnumerable<string> Keys => Letters.Select(KeyOf);
 

@@ -87,7 +87,8 @@ internal sealed class Exchange
     /// <summary>Whether a durable shard has put this error in the place of a reply: the command may or may not take effect.</summary>
     public static bool IsUncommitted(Reply reply) => reply is { IsError: true, Code: "UNCOMMITTED" };
 
-    private static Outcome OutcomeOf(Reply error)
+    /// <summary>What any other error says about the outcome.</summary>
+    public static Outcome OutcomeOf(Reply error)
     {
         // Only a script that has not written can be killed.
         if (error.Text.Contains("Script killed", StringComparison.Ordinal)) return Outcome.Refused;

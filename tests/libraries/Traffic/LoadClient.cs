@@ -27,7 +27,7 @@ public interface ITransport
 /// <param name="transport">Its connections.</param>
 /// <param name="seeds">The addresses, as "host:port", that it asks about a slot whose owner it does not know.</param>
 /// <param name="seed">Determines its choices.</param>
-public sealed class LoadClient(Workload workload, ITransport transport, IReadOnlyList<string> seeds, ulong seed)
+public sealed class LoadClient(Workload workload, ITransport transport, IReadOnlyList<string> seeds, ulong seed) : IClient
 {
     private const int MaxRedirects = 5, MaxPipeline = 12, AuditPipeline = 32;
     private const long BackOffUs = 50_000;
@@ -154,7 +154,7 @@ public sealed class LoadClient(Workload workload, ITransport transport, IReadOnl
         transport.Send(_server, Encode(requests));
     }
 
-    private static byte[] Encode(List<string[]> requests)
+    internal static byte[] Encode(List<string[]> requests)
     {
         var text = new StringBuilder();
         foreach (string[] request in requests)

@@ -103,7 +103,7 @@ public sealed class Workload(History history, LoadOptions options)
         else if (_unread.Contains(job.Subject)) _auditJobs.Enqueue(new Job(job.Subject, IsWrite: false, _audit));
     }
 
-    private static string Tag(long number) => $"{{t{number}}}";
+    internal static string Tag(long number) => $"{{t{number}}}";
 
     private int ChooseKey(Draw draw)
     {

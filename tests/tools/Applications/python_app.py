@@ -1,4 +1,4 @@
-"""Celery, RQ and redis-py as run.py uses them: python_app.py NAME enqueue|work."""
+"""Celery, RQ, Django's cache and redis-py as run.py uses them: python_app.py NAME enqueue|work."""
 from __future__ import annotations
 
 import json
@@ -51,19 +51,39 @@ def use_rq(works: bool) -> Enqueue:
     return lambda number: queue.enqueue("python_app.note", number)
 
 
+def use_django(_: bool) -> Enqueue:
+    from django.conf import settings
+    from django.core.cache import cache
+
+    location = f"redis://{SETTINGS['host']}:{SETTINGS['port']}/{SETTINGS['db']}"
+    settings.configure(CACHES={"default": {"BACKEND": "django.core.cache.backends.redis.RedisCache", "LOCATION": location}})
+
+    def store(number: int) -> None:
+        kept, passing = {f"left:{number}": number, f"right:{number}": number}, [f"page:{number}", f"hits:{number}"]
+        cache.set_many(kept, timeout=86_400)
+        cache.set(passing[0], "text")
+        cache.add(passing[1], 0)
+        cache.incr(passing[1])
+        cache.delete_many(passing)
+        if (found := cache.get_many([*kept, *passing])) != kept:
+            sys.exit(f"The cache has {found} instead of {kept}")
+
+    return store
+
+
 def use_list(_: bool) -> Enqueue:
     client = connect()
     return lambda number: client.rpush("redis-py", number)
 
 
 def main(name: str, role: str) -> None:
-    enqueue = {"celery": use_celery, "rq": use_rq, "redis-py": use_list}[name](role == "work")
+    enqueue = {"celery": use_celery, "rq": use_rq, "django": use_django, "redis-py": use_list}[name](role == "work")
     for line in sys.stdin:
         try:
             enqueue(int(line))
             print("ok", flush=True)
         except Exception as fault:  # Each library has other classes. run.py counts the answer as a failure.
-            print(repr(fault), flush=True)
+            print(type(fault).__name__, repr(str(fault)), flush=True)
 
 
 if __name__ == "__main__":

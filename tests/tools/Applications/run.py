@@ -1,7 +1,7 @@
 #!/usr/bin/python3
-"""Real applications enqueue numbered jobs while the primary is killed, frozen, cut off and wiped.
+"""Real applications enqueue numbered jobs while the primary is killed, frozen, cut off and wiped, and while slots move.
 
-Prints their versions, their pauses, and the lost jobs. Celery, RQ and redis-py are those of the Python that runs this file.
+Prints their versions, their pauses, and the lost jobs. Celery, RQ, Django and redis-py are those of the Python that runs this file.
 The exit code is 1 if a job whose enqueuing was acknowledged is missing, and 77 if a program is not installed.
 """
 from __future__ import annotations
@@ -22,6 +22,8 @@ from pathlib import Path
 
 HERE = Path(__file__).resolve().parent
 QUEUES, CLIENTS = ["sidekiq", "celery", "rq", "bullmq"], ["redis-py", "ioredis", "node-redis"]
+# The scripts of BullMQ use keys of several slots, unless its prefix has a hash tag.
+ON_SHARDS = ["sidekiq", "celery", "rq", "django"]
 MISSING = [name for name in ("ruby", "sidekiq", "node", "setpriv") if not shutil.which(name)] \
     + [name for name in ("redis", "celery", "rq") if not importlib.util.find_spec(name)] \
     + [name for name in ("bullmq", "ioredis", "redis") if not (HERE / "node_modules" / name).exists()]
@@ -31,7 +33,7 @@ if MISSING:
 sys.dont_write_bytecode = True
 
 import redis
-from servers import HOSTS, Group, LoadBalancer, Process, SingleShard, WithSentinels, until
+from servers import HOSTS, Group, LoadBalancer, Process, SingleShard, ThreeShards, WithSentinels, until
 
 # Between the jobs during a fault, and after an error.
 PACE_SECONDS = 0.02
@@ -66,7 +68,7 @@ class Application:
     def command(self, role: str) -> list[str]:
         if self.name == "sidekiq":
             return ["sidekiq", "-r", "./sidekiq_app.rb"] if role == "work" else ["ruby", "sidekiq_app.rb"]
-        is_python = self.name in ("celery", "rq", "redis-py")
+        is_python = self.name in ("celery", "rq", "django", "redis-py")
         return [*([sys.executable, "python_app.py"] if is_python else ["node", "node_app.js"]), self.name, role]
 
     def enqueue(self) -> None:
@@ -84,6 +86,8 @@ class Application:
                 self.acknowledged[number] = time.monotonic()
             else:
                 self.errors += 1
+                with self.producer.log.open("a") as log:
+                    log.write(f"{number}: {answer}")
             if answer != "ok\n" or self.probes:
                 time.sleep(PACE_SECONDS)
 
@@ -98,6 +102,12 @@ class Application:
                 worker.start()
 
     def done(self) -> list[int]:
+        if self.name == "django":
+            keys = [f":1:{side}:*" for side in ("left", "right")]
+            left, right = ({int(key.split(b":")[-1]) for key in self.database().scan_iter(pattern, 1000)} for pattern in keys)
+            if left != right:
+                raise ValueError(f"{self.stem.name} has only one key of each of {left ^ right}")
+            return list(left)
         done = self.done_file.read_text().split() if self.name in QUEUES else self.database().lrange(self.name, 0, -1)
         return list(map(int, done))
 
@@ -106,12 +116,20 @@ class Application:
 
     def held(self) -> set[int]:
         """Jobs that have not run, and that Celery keeps in the hash "unacked": it delivers them again after an hour."""
+        if self.name == "rq" and isinstance(self.group, ThreeShards):
+            return self.left_by_rq() & self.missing()
         messages = map(json.loads, self.database().hvals("unacked"))
         return {int(message["headers"]["argsrepr"].strip("(,)")) for message, *_ in messages} & self.missing()
 
+    def left_by_rq(self) -> set[int]:
+        """Jobs whose worker lost its connection after BLMOVE. RQ keeps them, and later lists them as failed."""
+        db = self.database()
+        ids = db.lrange("rq:queue:default:intermediate", 0, -1) + db.zrange("rq:wip:default", 0, -1) + db.zrange("rq:failed:default", 0, -1)
+        calls = (db.hget(b"rq:job:" + each.split(b":")[0], "description") for each in ids)
+        return {int(call.split(b"(")[1].rstrip(b")")) for call in calls if call}
+
     def database(self) -> redis.Redis:
-        primary = self.group.primary()
-        return redis.Redis(primary.host, primary.port, self.db)
+        return self.group.database(self.db)
 
     def pause(self, start: float, end: float) -> float:
         """The longest time without an acknowledgement."""
@@ -123,11 +141,15 @@ class Run:
     def __init__(self, options: argparse.Namespace, folder: Path, started: list[Process]) -> None:
         self.options, self.started = options, started
         self.group = WithSentinels(options.redis, folder, started) if options.redis \
+            else ThreeShards(options.hexad, folder, started, options.redelivery_window) if options.shards \
             else SingleShard(options.hexad, folder, started, not options.asynchronous, options.redelivery_window)
         until(self.group.is_whole, "the servers are ready")
         pairs = [(name, "sentinel") for name in options.only]
         pairs += [(name, "primary-port") for name in options.only if name in QUEUES and not options.redis]
         places = dict.fromkeys(("sentinel", "primary-port"), (HOSTS[-1], self.group.primary_port))
+        if options.shards:
+            places["shared-port"] = ("127.0.0.1", self.group.shared_port)
+            pairs = [(name, way) for way in ("primary-port", "shared-port") for name in options.only]
         if options.haproxy:
             balancer = LoadBalancer(options.haproxy, self.group, folder)
             started.append(balancer)
@@ -168,7 +190,7 @@ class Run:
             self.probe(True)
             self.advance(3)
             primary, start = self.group.primary(), time.monotonic()
-            others = [node for node in self.group.nodes if node is not primary]
+            others = [node for node in self.group.members_with(primary) if node is not primary]
             if fault == "kill":
                 primary.kill()
             elif fault == "wipe":
@@ -194,6 +216,9 @@ class Run:
                 primary.start()
             until(self.group.is_whole, "the old primary is a replica")
         self.advance(share)
+        if self.options.shards:
+            until(lambda: self.group.moves > 0, "slots have moved")
+            print(f"slots have moved {self.group.moves} times", flush=True)
 
     def finish(self) -> None:
         """Lets the workers work until all jobs have run, or none has for a long time."""
@@ -223,6 +248,8 @@ class Run:
 
 def versions(haproxy: str | None) -> str:
     found = [f"{name} {importlib.import_module(name).__version__}" for name in ("celery", "rq")] + [f"redis-py {redis.__version__}"]
+    if importlib.util.find_spec("django"):
+        found.append(f"django {importlib.import_module('django').__version__}")
     for name, package in (("bullmq", "bullmq"), ("ioredis", "ioredis"), ("node-redis", "redis")):
         found.append(f"{name} {json.loads((HERE / 'node_modules' / package / 'package.json').read_text())['version']}")
     if haproxy:
@@ -235,7 +262,8 @@ def main() -> int:
     server = parser.add_mutually_exclusive_group(required=True)
     server.add_argument("--hexad", help="the program hexad: runs a durable single shard")
     server.add_argument("--redis", help="the program redis-server: runs it with two replicas and three Sentinels")
-    parser.add_argument("--only", nargs="+", choices=QUEUES + CLIENTS, default=QUEUES + CLIENTS)
+    parser.add_argument("--shards", action="store_true", help="three durable shards whose slots move; sets --defaults")
+    parser.add_argument("--only", nargs="+", choices=[*QUEUES, *CLIENTS, "django"])
     parser.add_argument("--jobs", type=int, default=10_000, help="at least so many for each application and way")
     parser.add_argument("--kills", type=int, default=5)
     parser.add_argument("--freeze", type=float, default=8, help="seconds for which the primary is stopped; 0: not at all")
@@ -251,6 +279,14 @@ def main() -> int:
     parser.add_argument("--rq-workers", type=int, default=1, help="a worker of RQ runs one job at a time")
     parser.add_argument("--no-fork", action="store_true", help="use the SimpleWorker of RQ, which needs much less CPU")
     options = parser.parse_args()
+    options.only, options.defaults = options.only or (ON_SHARDS if options.shards else QUEUES + CLIENTS), options.defaults or options.shards
+    if options.shards and (options.redis or options.wipe or options.asynchronous or options.haproxy):
+        parser.error("--shards excludes --redis, --wipe, --asynchronous and --haproxy")
+    if "django" in options.only and not options.shards:
+        parser.error("django needs --shards")
+    if "django" in options.only and not importlib.util.find_spec("django"):
+        print("Not installed: django (run scripts/prepare test)")
+        return 77
     if options.partition > 0 and "ISOLATED" not in os.environ:
         isolated = ["unshare", "--net", "sh", "-c", 'ip link set lo up && exec "$@"', "sh", sys.executable, *sys.argv]
         os.execvpe("unshare", isolated, {**os.environ, "ISOLATED": "1"})

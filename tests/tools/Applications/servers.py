@@ -1,6 +1,7 @@
-"""The servers that run.py disturbs: a durable single shard, or a Redis with two replicas and three Sentinels."""
+"""The servers that run.py disturbs: a durable single shard, three durable shards, or a Redis with two replicas and three Sentinels."""
 from __future__ import annotations
 
+import contextlib
 import os
 import random
 import re
@@ -8,6 +9,7 @@ import shutil
 import signal
 import socket
 import subprocess
+import threading
 import time
 from pathlib import Path
 from typing import Any, Callable
@@ -19,6 +21,7 @@ HOSTS = ["127.0.0.2", "127.0.0.3", "127.0.0.4"]
 PATIENCE_SECONDS = 180
 # The default of cluster-durable-timeout; Sentinel gets the same.
 DOWN_AFTER_MS = 2000
+MOVE_EVERY_SECONDS = 1
 _unused_ports = random.sample(range(12000, 32000), 1000)
 
 
@@ -97,6 +100,14 @@ class Group:
     def primary(self) -> Server:
         return next(node for node in self.nodes if node.client.info("replication")["role"] == "master")
 
+    def members_with(self, node: Server) -> list[Server]:
+        """The nodes of its shard."""
+        return self.nodes
+
+    def database(self, db: int) -> redis.Redis:
+        primary = self.primary()
+        return redis.Redis(primary.host, primary.port, db)
+
     def is_whole(self) -> bool:
         links = [node.client.info("replication").get("master_link_status", "primary") for node in self.nodes]
         return sorted(links) == ["primary", "up", "up"]
@@ -136,6 +147,60 @@ class SingleShard(Group):
     def is_whole(self) -> bool:
         states = [node.client.info("durability")["durability_state"] for node in self.nodes]
         return super().is_whole() and (not self.is_durable or sorted(states) == ["in-sync", "in-sync", "primary"])
+
+
+class ThreeShards(Group):
+    """Six nodes share primary-port, so a kill can hit a client's own node. A seventh has its own, and is never elected or killed."""
+
+    def __init__(self, hexad: str, folder: Path, started: list[Process], window_ms: int) -> None:
+        self.nodes, self.sentinel_ports, self.primary_port, self.shared_port = [], [], free_port(), free_port()
+        self.turn = self.moves = 0
+        shared = [f"primary-port {self.shared_port}", "primary-port-bind 127.0.0.1", "primary-port-shared yes"]
+        steady = [f"primary-port {self.primary_port}", "cluster-replica-no-failover yes"]
+        for host, lines in [*((host, shared) for host in HOSTS * 2), (HOSTS[-1], steady)]:
+            self.nodes.append(Server([hexad, "server"], host, folder, [
+                "cluster-enabled yes", f"cluster-port {free_port()}", "cluster-databases 16", "cluster-allow-replica-migration no",
+                "appendonly yes", f"redelivery-window {window_ms}", *lines]))
+            started.append(self.nodes[-1])
+        until(lambda: all(node.client.ping() for node in self.nodes), "the nodes answer")
+        *six, last = (f"{node.host}:{node.port}" for node in self.nodes)
+        with (folder / "create.log").open("w") as log:
+            for step in (["create", *six, "--cluster-replicas", "1", "--cluster-durable"], ["add-node", last, six[0], "--cluster-slave"]):
+                subprocess.run([hexad, "cli", "--cluster", *step, "--cluster-yes"], check=True, stdout=log)
+        until(self.is_whole, "the shards are durable")
+        self.shards = {node: node.client.info("replication").get("master_port", node.port) for node in self.nodes}
+        threading.Thread(target=self.move_slots, daemon=True).start()
+
+    def primary(self) -> Server:
+        """That of another shard each time."""
+        self.turn += 1
+        shard = sorted(set(self.shards.values()))[self.turn % 3]
+        return next(node for node in self.nodes if self.shards[node] == shard and node.client.info("replication")["role"] == "master")
+
+    def members_with(self, node: Server) -> list[Server]:
+        return [other for other in self.nodes if self.shards[other] == self.shards[node]]
+
+    def database(self, db: int) -> redis.Redis:
+        return redis.Redis(HOSTS[-1], self.primary_port, db)
+
+    def is_whole(self) -> bool:
+        return sorted(node.client.info("durability")["durability_state"] for node in self.nodes) == ["in-sync"] * 4 + ["primary"] * 3
+
+    def move_slots(self) -> None:
+        """Gives half of the longest range to another primary, again and again, whatever else happens."""
+        asked = None
+        while True:
+            time.sleep(MOVE_EVERY_SECONDS)
+            # A node may be dead, or busy with the last move. The run fails if no move ever succeeds.
+            with contextlib.suppress(redis.RedisError):
+                ranges = [(first, last, owner[1]) for first, last, owner, *_ in self.nodes[-1].client.execute_command("CLUSTER", "SLOTS")]
+                self.moves += asked is not None and any(first <= asked[0] <= last and port == asked[1] for first, last, port in ranges)
+                first, last, source = max(ranges, key=lambda each: each[1] - each[0])
+                middle = (first + last) // 2
+                first, last = random.choice([(first, middle), (middle, last)])
+                target = random.choice([node for node in self.nodes if node.port in {port for *_, port in ranges} - {source}])
+                asked = (first, target.port)
+                target.client.execute_command("CLUSTER", "MIGRATION", "IMPORT", first, last)
 
 
 class WithSentinels(Group):

@@ -25,6 +25,9 @@ internal sealed record Report(string Server, bool IsJudged, int Faults, int Fail
     /// <summary>The number of keys without a lost write, of which a read returned old data, or data that was lost later.</summary>
     public int Stale { get; init; }
 
+    /// <summary>Null without the load through primary-port.</summary>
+    public TransactionCounts? Transactions { get; init; }
+
     /// <summary>The first violations of each server, and a table with a column for each.</summary>
     public static string Table(Report[] reports, Settings settings)
     {
@@ -46,6 +49,12 @@ internal sealed record Report(string Server, bool IsJudged, int Faults, int Fail
             ("writes lost though WAIT counted a replica", static report => report.LostAfterWait),
             ("keys with a doubled write", static report => report.Doubled),
             ("keys with a stale read", static report => report.Stale),
+            .. !settings.HasTransactions ? none :
+            [
+                ("transactions acknowledged", static report => report.Transactions!.Acknowledged),
+                ("transactions of unknown outcome", static report => report.Transactions!.Unknown),
+                ("slot moves begun", static report => report.Transactions!.Moves),
+            ],
             ("violations of Hexad's promise", static report => report.Violations.Length),
             ("verdict", static report => !report.IsJudged ? "not judged" : report.Violations.Length == 0 ? "kept" : "BROKEN"),
         ];

@@ -20,6 +20,7 @@ internal sealed class Run
     private readonly Checker _checker;
     private readonly Dictionary<Excuse, FaultKind> _causes = [];
     private readonly List<Violation> _violations = [];
+    private PortTransactions? _transactions;
     private int _faultCount, _failoverCount, _handOverCount, _takeoverCount;
 
     public Run(string name, Settings settings, Network network)
@@ -36,8 +37,11 @@ internal sealed class Run
     {
         (string version, bool isHexad, Workload workload) = Prepare();
         List<string> violations = [];
-        using (var load = new SocketLoad(workload, [.. _cluster.Servers.Select(static server => server.Address)], ClientCount,
-            (ulong)_settings.Seed))
+        if (_settings.HasTransactions) _transactions = new PortTransactions(_cluster, workload, _settings.Seed);
+        string[] addresses = [.. _cluster.Servers.Select(static server => server.Address)];
+        Func<ITransport, IClient> Client(int number) =>
+            transport => new LoadClient(workload, transport, addresses, ((ulong)_settings.Seed << 8) + (ulong)number);
+        using (var load = new SocketLoad([.. Enumerable.Range(0, ClientCount).Select(Client), .. _transactions?.Clients ?? []]))
         {
             try
             {
@@ -58,6 +62,7 @@ internal sealed class Run
 
         Judgment judgment = Judge();
         violations.AddRange(_violations.Select(static violation => violation.ToString()));
+        violations.AddRange(_transactions?.Violations ?? []);
         if (violations.Count > 0) KeepLogs();
         Dictionary<FaultKind, int> excused = Enum.GetValues<FaultKind>().ToDictionary(static kind => kind,
             kind => judgment.Losses.Where(loss => _causes.TryGetValue(loss.Excuse, out FaultKind cause) && cause == kind)
@@ -66,6 +71,7 @@ internal sealed class Run
             judgment.UnknownOutcomes, judgment.LostWrites, judgment.Lost.Count(static write => write.ConfirmedReplicas > 0), excused,
             [.. violations])
         {
+            Transactions = _transactions?.Counts,
             HandOvers = _handOverCount,
             Takeovers = _takeoverCount,
             Unconfirmed = judgment.Losses.Where(static loss => loss.Excuse.Fault == Fault.OptOut).Sum(static loss => loss.Writes),
@@ -125,7 +131,9 @@ internal sealed class Run
         }
 
         long restUs = SocketLoad.NowUs;
+        _transactions?.MoveSlots();
         AwaitWrites(load);
+        _transactions?.MoveSlots();
         Incident incident = _faults.Cause(kind, victim);
         _faultCount++;
         _cluster.AwaitRest();
@@ -139,11 +147,12 @@ internal sealed class Run
         {
             using (load.Hold()) return workload.Unread is [string key, ..] ? $"{key} cannot be read" : null;
         });
+        _transactions?.Audit(load);
         Judgment judgment;
         using (load.Hold()) judgment = Judge();
         Console.Error.WriteLine($"{_name}, fault {_faultCount} at {incident.FromUs / 1000} ms: {kind} {victim.Address}, " +
             $"{replaced.Length} replaced; so far {judgment.LostWrites} of {judgment.AcknowledgedWrites} writes lost, " +
-            $"{_violations.Count} violations");
+            $"{_violations.Count + (_transactions?.Violations.Count ?? 0)} violations");
     }
 
     /// <summary>Waits until the load flows, so that a fault has something to lose.</summary>

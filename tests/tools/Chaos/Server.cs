@@ -26,6 +26,8 @@ internal sealed class Server(Network network, string[] command, Settings setting
 
     public string Address => Endpoint.ToString();
 
+    public int PrimaryPort => Endpoint.Port + 1000;
+
     public string Folder => $"{Network.Folder}/node-{Endpoint.Port}";
 
     public string Log => $"{Folder}/log";
@@ -37,7 +39,7 @@ internal sealed class Server(Network network, string[] command, Settings setting
         [
             .. command, "--port", $"{Endpoint.Port}", "--bind", Endpoint.Host, "--protected-mode", "no", "--dir", Folder,
             "--cluster-enabled", "yes", "--cluster-node-timeout", $"{settings.NodeTimeoutMs}", "--repl-diskless-sync-delay", "0",
-            .. settings.Mode.Options,
+            .. settings.Mode.Options, .. settings.HasTransactions ? ["--primary-port", $"{PrimaryPort}"] : Array.Empty<string>(),
         ]);
 
         // The log gets both streams, so that it has the report of a crash, too.

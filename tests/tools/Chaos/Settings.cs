@@ -25,6 +25,7 @@ internal sealed record Settings
           --kinds A,B        the faults that take turns: kill, isolate, pause, one-way, kill-shard (all)
           --mode MODE        none, snapshots, everysec or always (everysec)
           --durable          switches durable shards on; other servers get WAIT 1 after every write instead
+          --transactions     adds transactions across shards through primary-port, and moves slots; Hexad only, with --durable
           --strict           allows no loss at all, whatever the mode
           --wait             sends WAIT after every write
           --shards N         (3)
@@ -66,6 +67,8 @@ internal sealed record Settings
 
     public bool IsDurable { get; init; }
 
+    public bool HasTransactions { get; init; }
+
     public bool IsStrict { get; init; }
 
     public bool AlwaysWaits { get; init; }
@@ -103,6 +106,7 @@ internal sealed record Settings
                 "--faults" => settings with { FaultCount = Number(1, 1000) },
                 "--minutes" => settings with { Minutes = Number(1, 600) },
                 "--durable" => settings with { IsDurable = true },
+                "--transactions" => settings with { HasTransactions = true },
                 "--kinds" => settings with { Kinds = [.. Value().Split(',').Select(kind => Choice(KindNames, kind))] },
                 "--mode" => settings with { Mode = Choice(Modes, Value()) },
                 "--strict" => settings with { IsStrict = true },
@@ -119,7 +123,10 @@ internal sealed record Settings
         }
 
         if (settings is { IsDurable: true, Shards: 1, Replicas: 1 }) throw new SetupException("--durable needs three nodes");
-        return settings.Servers.Length > 0 ? settings : settings with { Servers = ["hexad", "redis-8.8"] };
+        if (settings.HasTransactions && (!settings.IsDurable || settings.Shards == 1 || settings.Mode.Promise.Allows(Fault.ProcessRestart)))
+            throw new SetupException("--transactions needs --durable, several shards, and the mode everysec or always");
+        if (settings.Servers.Length > 0) return settings;
+        return settings with { Servers = settings.HasTransactions ? ["hexad"] : ["hexad", "redis-8.8"] };
     }
 
     /// <summary>The command that starts a server, without its options.</summary>

@@ -19,9 +19,9 @@ internal sealed class SocketLoad : IDisposable
     private readonly Thread _thread;
     private volatile bool _isStopped;
 
-    public SocketLoad(Workload workload, string[] addresses, int clientCount, ulong seed)
+    public SocketLoad(IEnumerable<Func<ITransport, IClient>> clients)
     {
-        _stations = [.. Enumerable.Range(0, clientCount).Select(i => new Station(workload, addresses, (seed << 8) + (ulong)i))];
+        _stations = [.. clients.Select(static makeClient => new Station(makeClient))];
         _thread = new Thread(Loop) { IsBackground = true };
         _thread.Start();
     }
@@ -65,9 +65,9 @@ internal sealed class SocketLoad : IDisposable
 
     private sealed class Station : ITransport
     {
-        public Station(Workload workload, string[] addresses, ulong seed) => Client = new LoadClient(workload, this, addresses, seed);
+        public Station(Func<ITransport, IClient> makeClient) => Client = makeClient(this);
 
-        public LoadClient Client { get; }
+        public IClient Client { get; }
 
         public Dictionary<string, Link> Links { get; } = [];
 

@@ -1,6 +1,7 @@
 using System;
 using System.Linq;
 using System.Text.Json;
+using Hexad.Simulator.Load;
 using Hexad.Simulator.Scale;
 using Hexad.Simulator.Schedules;
 
@@ -28,6 +29,7 @@ public sealed class Choices
                 case "--report": ReportEvery = Number<int>(Next(arguments, ref i)); break;
                 case "--variant": Variant = Number<int>(Next(arguments, ref i)); break;
                 case "--faults": Faults = Numbers(Next(arguments, ref i)); break;
+                case "--load": Loads = LoadsNamed(Next(arguments, ref i)); break;
                 case "--durable": IsDurable = true; break;
                 case "--no-shrink": Shrinks = false; break;
                 case "--verbose": Verbose = true; break;
@@ -63,6 +65,9 @@ public sealed class Choices
     /// <summary>The numbers of the faults to keep; null for all.</summary>
     public int[]? Faults { get; }
 
+    /// <summary>The side loads of every schedule; null to leave them to the scenario.</summary>
+    public string[]? Loads { get; }
+
     public int Variant { get; }
 
     public InjectedBug Bug { get; }
@@ -91,6 +96,8 @@ public sealed class Choices
     {
         Scenario whole = ScenarioName is not null ? Scenarios.Find(ScenarioName)! with { Seed = seed }
             : IsDurable || Bug != InjectedBug.None ? Scenario.Draw(seed, IsDurable) : Scenario.Draw(seed);
+        if (Loads is not null) whole = whole.WithLoads(Loads);
+        else if (ScenarioName is null && Bug >= InjectedBug.MessageBeforeCommit) whole = whole.WithLoads(Load.PortTransactions.Name);
         return whole.With(Bug).Only(fault => Faults?.Contains(fault.Number) ?? true) with { Variant = Variant };
     }
 
@@ -98,7 +105,12 @@ public sealed class Choices
     public string ArgumentsOf(Scenario scenario) =>
         $"{(ScenarioName is null ? "run" : $"scenario {ScenarioName}")} --seed {scenario.Seed} --variant {scenario.Variant} --faults " +
         (scenario.Faults.Count == 0 ? "none" : string.Join(',', scenario.Faults.Select(static fault => fault.Number))) +
-        (Bug == InjectedBug.None ? "" : $" --bug {NameOf(Bug)}") + (IsDurable ? " --durable" : "");
+        (Bug == InjectedBug.None ? "" : $" --bug {NameOf(Bug)}") + (IsDurable ? " --durable" : "") +
+        (Loads is null ? "" : $" --load {string.Join(',', Loads.DefaultIfEmpty("none"))}");
+
+    private static string[] LoadsNamed(string text) => text == "none" ? [] : Array.ConvertAll(text.Split(','), static name =>
+        SideLoads.All.ContainsKey(name) ? name
+            : throw new FormatException($"there is no load \"{name}\"; there are: {string.Join(", ", SideLoads.All.Keys)}"));
 
     private static InjectedBug BugNamed(string name)
     {

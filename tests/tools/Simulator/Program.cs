@@ -9,14 +9,14 @@ namespace Hexad.Simulator;
 ///     run           [--seed N] [--schedules M] [--jobs J] [--report R] [--bug NAME] [--durable] [--no-shrink]
 ///     scenario NAME [--seed N] [--schedules M] [--bug NAME]
 ///     find-bug NAME [--seed N] [--schedules M] [--jobs J]
-///     with any:     [--faults 1,4] [--variant V] [--verbose] [--log] [--key NAME] [--twice]
+///     with any:     [--faults 1,4] [--variant V] [--load A,B] [--verbose] [--log] [--key NAME] [--twice]
 ///     scale NODES   [--seed N] [--log]
 ///
 /// <c>run</c> plays the scenarios of consecutive seeds, and <c>scenario</c> a named one. They end with 0 when nothing was found, and when
 /// 1,000 or more drawn scenarios have reached everything that is counted. A failing one is shrunk and printed with the arguments that play
 /// it again. <c>find-bug</c> puts a bug into the nodes and ends with 0 when a drawn scenario has found it. <c>--report</c> prints the
 /// counts after every R schedules. <c>--log</c> shows what the nodes log, and with <c>--key</c> also which nodes have a key.
-/// <c>--durable</c> draws only durable clusters.
+/// <c>--durable</c> draws only durable clusters. <c>--load</c> gives every schedule these side loads, or <c>none</c>.
 /// <c>--twice</c> plays each schedule twice and compares. A node that never ends a step is found too, and ends the program with 1.
 /// <c>scale</c> prints the traffic of a large cluster, and how long it takes to form and to replace a third of its primaries.
 /// </summary>

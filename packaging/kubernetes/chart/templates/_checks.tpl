@@ -3,6 +3,9 @@
 {{- if not (regexMatch "^[a-z]([-a-z0-9]{0,38}[a-z0-9])?$" .Release.Name) -}}
   {{- fail "The release names a Service and its pods: use up to 40 lower-case letters, digits and hyphens, and begin with a letter" -}}
 {{- end -}}
+{{- if and .Values.singleShard .Values.formerSingleShard -}}
+  {{- fail "formerSingleShard takes the place of singleShard: set that to false" -}}
+{{- end -}}
 {{- if and .Values.singleShard (ne (int .Values.shards) 1) -}}
   {{- fail "singleShard needs shards: 1, and replicas: 2 or more" -}}
 {{- end -}}
@@ -24,6 +27,17 @@
 {{- if hasKey (default dict .Values.podLabels) "app" -}}
   {{- fail "podLabels cannot set the label app: it selects the pods" -}}
 {{- end -}}
+{{- $service := default dict (default dict .Values.oneServer).service -}}
+{{- $isOutside := ne (default "ClusterIP" $service.type) "ClusterIP" -}}
+{{- if and $isOutside (not .Values.auth.secret) (not (and .Values.tls.secret .Values.tls.clientCertificates)) -}}
+  {{- fail "oneServer.service.type would open the data to everyone: set auth.secret, or tls.secret with client certificates" -}}
+{{- end -}}
+{{- if and (not $isOutside) (or $service.nodePort $service.externalTrafficPolicy) -}}
+  {{- fail "nodePort and externalTrafficPolicy need oneServer.service.type NodePort or LoadBalancer" -}}
+{{- end -}}
+{{- if and $service.loadBalancerSourceRanges (ne (default "" $service.type) "LoadBalancer") -}}
+  {{- fail "loadBalancerSourceRanges needs oneServer.service.type LoadBalancer" -}}
+{{- end -}}
 {{- $resources := default dict .Values.resources -}}
 {{- range $name, $limit := $resources.limits -}}
   {{- $request := get (default dict $resources.requests) $name -}}
@@ -34,7 +48,7 @@
 {{- $logins := list "requirepass" "masterauth" "primaryauth" "masteruser" "primaryuser" "cluster-bus-secret" "aclfile" -}}
 {{- $owned := list "bind" "protected-mode" "port" "tls-port" "cluster-port" "metrics-port" "primary-port" "sentinel-port" "dir" "daemonize"
   "cluster-enabled" "cluster-single-shard" "cluster-announce-hostname" "cluster-allow-replica-migration" "cluster-scale-order"
-  "proc-title-template" "tls-cluster" "tls-replication" "replicaof" "slaveof" -}}
+  "proc-title-template" "tls-cluster" "tls-replication" "replicaof" "slaveof" "primary-port-bind" -}}
 {{- range $name, $value := .Values.config -}}
   {{- if has $name $logins -}}
     {{- fail (printf "config cannot set %s: passwords and users belong into auth.secret and auth.users" $name) -}}

@@ -8,6 +8,15 @@
 {{ if or .Values.zoneLookup (not (hasKey .Values "zoneLookup")) }}yes{{ end }}
 {{- end -}}
 
+{{- define "hexad.oneServer" -}}
+{{ if dig "enabled" true (default dict .Values.oneServer) }}yes{{ end }}
+{{- end -}}
+
+{{/* Whether the Service -client leads to primary-port. */}}
+{{- define "hexad.standalone" -}}
+{{ if or .Values.singleShard .Values.formerSingleShard }}yes{{ end }}
+{{- end -}}
+
 {{/* The seconds until a new pod is ready. Its address takes a moment to reach the DNS, whose caches may then have the former one. */}}
 {{- define "hexad.readyDelay" -}}
 {{ add 2 (ternary .Values.dnsCacheSeconds 30 (hasKey .Values "dnsCacheSeconds")) }}
@@ -43,6 +52,9 @@ cluster-node-timeout 5000
 cluster-preferred-endpoint-type hostname
 # The job decides which node replicates which.
 cluster-allow-replica-migration no
+{{- if or (include "hexad.standalone" .) (include "hexad.oneServer" .) }}
+primary-port 6380
+{{- end }}
 metrics-port 9121
 {{- $threads := include "hexad.quantity" (dig "limits" "cpu" 0 (default dict .Values.resources)) | float64 | int | min 8 }}
 {{- if gt $threads 1 }}
@@ -50,8 +62,9 @@ io-threads {{ $threads }}
 {{- end }}
 {{- if .Values.singleShard }}
 cluster-single-shard yes
-primary-port 6380
 sentinel-port 26379
+{{- else if .Values.formerSingleShard }}
+cluster-databases {{ dig "databases" 16 (default dict .Values.config) }}
 {{- end }}
 {{- if .Values.tls.secret }}
 port 0
@@ -264,9 +277,11 @@ spec:
           containerPort: 16379
         - name: metrics
           containerPort: 9121
-        {{- if .Values.singleShard }}
+        {{- if or (include "hexad.standalone" .) (include "hexad.oneServer" .) }}
         - name: primary
           containerPort: 6380
+        {{- end }}
+        {{- if .Values.singleShard }}
         - name: sentinel
           containerPort: 26379
         {{- end }}

@@ -19,7 +19,8 @@ spec:
   {{- end }}
   {{- $spec | nindent 2 }}
 {{- if not .Values.plainManifests }}
-{{- $shrink := list $ "shrink" "--before-update" "--require" (print "cluster-single-shard=" (ternary "yes" "no" .Values.singleShard)) }}
+{{- $mode := ternary "yes" (ternary "no" "converted" (empty .Values.formerSingleShard)) .Values.singleShard }}
+{{- $shrink := list $ "shrink" "--before-update" "--require" (print "cluster-single-shard=" $mode) }}
 {{- /*
 After an upgrade whose hook has failed halfway, the job above still exists, and a rollback would not run it again. So the hook of a rollback
 restores the shape. A hook after the rollback would not do, because Helm may first wait for the pods, and those that were removed from the

@@ -40,6 +40,9 @@ public enum ExtensionType
 
     /// <summary>Only to nodes that know records: the generations of slots whose durable shards have ended, as text.</summary>
     EndedGenerations = 0x485D,
+
+    /// <summary>Only between Hexad nodes: the secret with which the sender opens connections for calls.</summary>
+    CallToken = 0x485E,
     InternalSecret = 0x1_0004,
     Unknown = 0x1_FFFF,
 }
@@ -106,7 +109,7 @@ public ref struct ExtensionReader(ReadOnlySpan<byte> rest, int count)
         2 => dataLength == 48 ? ExtensionType.ForgottenNode : ExtensionType.Unknown,
         3 => dataLength == 40 ? ExtensionType.ShardId : ExtensionType.Unknown,
         4 => dataLength == 40 ? ExtensionType.InternalSecret : dataLength <= 16 ? ExtensionType.ClientAddressV4 : ExtensionType.Unknown,
-        >= (int)ExtensionType.Voters and <= (int)ExtensionType.EndedGenerations => (ExtensionType)type,
+        >= (int)ExtensionType.Voters and <= (int)ExtensionType.CallToken => (ExtensionType)type,
         _ => ExtensionType.Unknown,
     };
 }

@@ -91,6 +91,9 @@ public enum HexadFlags : uint
 
     /// <summary>It reads values in parts. Without this, a node has the features of version 0.3.0 at most.</summary>
     ReadsValueParts = 1 << 26,
+
+    /// <summary>It takes calls from other nodes (CLUSTER CALLS).</summary>
+    TakesCalls = 1 << 28,
 }
 
 /// <summary>

@@ -53,6 +53,9 @@ public readonly struct ExtensionData
     /// <summary>The layout of a single shard.</summary>
     public static ExtensionData SingleShard(string text) => new(ExtensionType.SingleShard, Terminated(text));
 
+    /// <summary>The secret with which the sender opens connections for calls.</summary>
+    public static ExtensionData CallToken(string token) => new(ExtensionType.CallToken, Terminated(token));
+
     /// <summary>The machine that the sender runs on.</summary>
     public static ExtensionData Machine(string name) => new(ExtensionType.Machine, Terminated(name));
 

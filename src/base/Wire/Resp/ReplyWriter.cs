@@ -18,6 +18,7 @@ public sealed class ReplyWriter
     private OutputQueue _out;
     private bool _resp3;
     private readonly OutputQueue _aside;
+    private readonly SegmentPool _pool;
     private OutputQueue? _main;
 
     /// <summary>Creates a writer. The pool is for collections whose size is only known at their end.</summary>
@@ -25,6 +26,7 @@ public sealed class ReplyWriter
     {
         _out = target;
         _aside = new OutputQueue(pool);
+        _pool = pool;
     }
 
     /// <summary>Whether replies are written as RESP3.</summary>
@@ -60,6 +62,9 @@ public sealed class ReplyWriter
 
     /// <summary>The last error reply while <see cref="KeepsErrorTexts"/> is set.</summary>
     public string LastErrorText { get; private set; } = "";
+
+    /// <summary>A writer with this protocol and a queue of its own, which the caller must clear or pass to another queue.</summary>
+    public ReplyWriter CreateAside() => new(new OutputQueue(_pool), _pool) { _resp3 = _resp3 };
 
     /// <summary>Switches to another client.</summary>
     public void TurnTo(OutputQueue target, bool resp3)

@@ -12,6 +12,7 @@
 // that grows with the value is captured in fragments, which NodeCapture.Rehearse repeats, and loaded by ModuleLoader.TakePiece.
 // ValuesInPartsTests checks this for every row.
 using System;
+using System.Collections.Generic;
 using System.Text;
 using Hexad.Keyspace;
 using Hexad.Options;
@@ -110,6 +111,14 @@ public abstract class DataType(ObjectType type, string name)
     /// <summary>Writes commands that add a part to its key. The first part of a collection with several follows a DEL.</summary>
     public virtual void WriteCommands(SnapshotRecord part, CommandEncoder to) =>
         throw new NotSupportedException($"A value of type {name} is written as RESTORE");
+
+    /// <summary>The other keys that must stay with this one. The look-ups can remove expired keys, so entries do not survive it.</summary>
+    public virtual IReadOnlyList<byte[]> LinkedKeys(CommandServices services, Database db, ReadOnlySpan<byte> key) => [];
+
+    /// <summary>A value has got another key in its database.</summary>
+    public virtual void Renamed(in CommandContext context, ReadOnlySpan<byte> oldKey, ReadOnlySpan<byte> key)
+    {
+    }
 
     /// <summary>A reader and writer of the type's forms in RDB files.</summary>
     internal abstract RdbCodec NewCodec();

@@ -25,6 +25,8 @@ public static class DataTypes
         new TDigestType(),
         new VectorSetType(),
         new ArrayType(),
+        new SeriesType(),
+        new SuggestionType(),
     ];
 
     private static readonly DataType?[] ByType = [.. Enumerable.Range(0, 256).Select(i => Array.Find(_rows, row => (int)row.Type == i))];

@@ -82,6 +82,9 @@ public abstract class ModuleType(ObjectType type, string name, int version) : Da
     /// <inheritdoc/>
     public override int DigestNumber => NumberOfModuleValues;
 
+    /// <summary>Whether the first saved item is the key, which the structure does not have. In a payload it is empty.</summary>
+    public virtual bool BeginsWithKey => false;
+
     /// <summary>Whether values in this version of the encoding can be loaded.</summary>
     public virtual bool Reads(int version) => version == Id.Version;
 

@@ -113,6 +113,8 @@ public enum Acl : uint
     Cms = 1 << 25,
     TopK = 1 << 26,
     TDigest = 1 << 27,
+    TimeSeries = 1 << 28,
+    Search = 1 << 29,
 }
 
 /// <summary>What a command does with the keys of a specification. The order of the bits is that of COMMAND INFO.</summary>
@@ -180,6 +182,6 @@ public static class FlagNames
     [
         "keyspace", "read", "write", "set", "sortedset", "list", "hash", "string", "bitmap", "hyperloglog", "geo", "stream", "pubsub",
         "admin", "fast", "slow", "blocking", "dangerous", "connection", "transaction", "scripting", "array", "json", "bloom", "cuckoo",
-        "cms", "topk", "tdigest",
+        "cms", "topk", "tdigest", "timeseries", "search",
     ];
 }

@@ -117,5 +117,6 @@ public sealed unsafe class CommandRow
     internal bool IsNamed(ulong word, int length) => packed.First == word && nameLength == length;
 
     internal bool IsNamed(in PackedName name, int length) =>
-        packed.First == name.First && packed.Second == name.Second && packed.Third == name.Third && nameLength == length;
+        packed.First == name.First && packed.Second == name.Second && packed.Third == name.Third && packed.Fourth == name.Fourth
+        && nameLength == length;
 }

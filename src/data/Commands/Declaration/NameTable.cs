@@ -1,6 +1,6 @@
 // A perfect hash table from command names to rows: the generator finds a seed for which each name has a slot of its own.
 //
-// A look-up packs the name in lower case, hashes it, loads one row, and compares three words and the length. A name that is not a command
+// A look-up packs the name in lower case, hashes it, loads one row, and compares four words and the length. A name that is not a command
 // finds an empty slot, or does not match. There are no chains and no probing.
 using System;
 using Hexad.Core;

@@ -1,7 +1,7 @@
-// A command's name as three machine words, so that finding a command is a hash and one compare.
+// A command's name as four machine words, so that finding a command is a hash and one compare.
 //
-//   name        g  e  t  e  x                      up to 24 bytes, folded to lower case
-//   words       [78 65 74 65 67 …] [0] [0]         little endian, padded with zeroes; the length is kept apart
+//   name        g  e  t  e  x                      up to 32 bytes, folded to lower case
+//   words       [78 65 74 65 67 …] [0] [0] [0]     little endian, padded with zeroes; the length is kept apart
 //
 // The hash multiplies the mixed words by a seed that the generator searched until no two names of a table meet, and
 // takes the upper bits. Cost: a few loads, about ten integer operations a word for the folding, one multiplication.
@@ -12,11 +12,11 @@ using System.Runtime.CompilerServices;
 
 namespace Hexad.Commands;
 
-/// <summary>The three words and the length of a name.</summary>
+/// <summary>The four words and the length of a name.</summary>
 public readonly struct PackedName
 {
     /// <summary>The length of the longest name that fits.</summary>
-    public const int MaxBytes = 24;
+    public const int MaxBytes = 32;
 
     /// <summary>Names up to this length fit into one word, as most do.</summary>
     public const int ShortBytes = 8;
@@ -24,12 +24,14 @@ public readonly struct PackedName
     public readonly ulong First;
     public readonly ulong Second;
     public readonly ulong Third;
+    public readonly ulong Fourth;
 
-    private PackedName(ulong first, ulong second, ulong third)
+    private PackedName(ulong first, ulong second, ulong third, ulong fourth = 0)
     {
         First = first;
         Second = second;
         Third = third;
+        Fourth = fourth;
     }
 
     /// <summary>Packs a name of 1 to <see cref="MaxBytes"/> bytes in lower case. The caller has checked the length.</summary>
@@ -43,7 +45,10 @@ public readonly struct PackedName
         if (length <= 16)
             return new PackedName(first, Fold(tail >> (8 * (16 - length))), 0);
         ulong second = Fold(BinaryPrimitives.ReadUInt64LittleEndian(name.Slice(8)));
-        return new PackedName(first, second, Fold(tail >> (8 * (24 - length))));
+        if (length <= 24)
+            return new PackedName(first, second, Fold(tail >> (8 * (24 - length))));
+        ulong third = Fold(BinaryPrimitives.ReadUInt64LittleEndian(name.Slice(16)));
+        return new PackedName(first, second, third, Fold(tail >> (8 * (32 - length))));
     }
 
     /// <summary>Packs a name of 1 to <see cref="ShortBytes"/> bytes into its first word; the others are zero.</summary>
@@ -57,7 +62,7 @@ public readonly struct PackedName
     /// <summary>The slot of the name in a table with this seed and 2^(64-shift) slots.</summary>
     public int Slot(ulong seed, int shift)
     {
-        ulong mixed = First ^ ((Second << 23) | (Second >> 41)) ^ ((Third << 47) | (Third >> 17));
+        ulong mixed = First ^ ((Second << 23) | (Second >> 41)) ^ ((Third << 47) | (Third >> 17)) ^ (Fourth * 3);
         return SlotOfShort(mixed, seed, shift);
     }
 

@@ -6,7 +6,7 @@ namespace Hexad.Commands;
 /// What a few commands do that other modules have to know. Clients do not see these. The subcommands of a container have its traits.
 /// </summary>
 [Flags]
-public enum Traits : uint
+public enum Traits : ulong
 {
     None = 0,
 
@@ -78,4 +78,79 @@ public enum Traits : uint
 
     /// <summary>Has the options IDMP and IDMPAUTO, which an older server lacks (XADD).</summary>
     MayNameProducer = 1 << 22,
+
+    /// <summary>With keys of several slots, it is a row of calls with one key each (MGET, DEL).</summary>
+    KeyByKey = 1 << 26,
+
+    /// <summary>With keys of several slots, a look at them decides which calls with one key it stands for (MSETNX, LMOVE).</summary>
+    ChoosesByKeys = 1 << 27,
+
+    /// <summary>With keys of several slots, it can run on copies of their values (RENAME, SUNIONSTORE).</summary>
+    ComputesFromKeys = 1 << 28,
+
+    /// <summary>Its keys must be in one slot, also on <c>primary-port</c>.</summary>
+    KeepsToOneSlot = 1 << 29,
+
+    /// <summary>Asks the other shards itself.</summary>
+    Coordinates = 1 << 30,
+
+    /// <summary>Concerns one shard only: <c>primary-port</c> of a sharded cluster refuses it (SYNC).</summary>
+    NeedsOrdinaryPort = 1L << 32,
+
+    /// <summary>Ends the watches of its client, also outside of a transaction (UNWATCH, RESET).</summary>
+    EndsWatches = 1L << 33,
+
+    /// <summary>Takes the first element of a list, which <c>redelivery-window</c> may put back (BLPOP).</summary>
+    TakesFirstJob = 1L << 34,
+
+    /// <summary>The same for the last one (BRPOP).</summary>
+    TakesLastJob = 1L << 35,
+
+    /// <summary>Uses no data, although Redis declares it as a read (LOLWUT).</summary>
+    UsesNoData = 1L << 36,
+
+    /// <summary>Switches the tracking of keys on or off.</summary>
+    SwitchesTracking = 1L << 40,
+
+    /// <summary>Lists the keys of a database (KEYS).</summary>
+    ListsKeys = 1L << 41,
+
+    /// <summary>Counts them (DBSIZE).</summary>
+    CountsKeys = 1L << 42,
+
+    /// <summary>Returns one of them (RANDOMKEY).</summary>
+    DrawsKey = 1L << 43,
+
+    /// <summary>Iterates over them (SCAN).</summary>
+    ScansKeys = 1L << 44,
+
+    /// <summary>Changes the functions, which every shard has.</summary>
+    ChangesLibraries = 1L << 45,
+
+    /// <summary>Returns the functions.</summary>
+    ReadsLibraries = 1L << 46,
+
+    /// <summary>Changes the cached scripts.</summary>
+    ChangesScriptCache = 1L << 47,
+
+    /// <summary>Ends a running script.</summary>
+    KillsScript = 1L << 48,
+
+    /// <summary>Sets options (CONFIG SET).</summary>
+    SetsOptions = 1L << 49,
+
+    /// <summary>Changes what each node has for itself, such as its users.</summary>
+    ChangesNode = 1L << 50,
+
+    /// <summary>Writes the data to a file.</summary>
+    SavesData = 1L << 51,
+
+    /// <summary>Returns when that was done (LASTSAVE).</summary>
+    ReportsSave = 1L << 52,
+
+    /// <summary>Returns the figures of the server (INFO).</summary>
+    ReportsFigures = 1L << 53,
+
+    /// <summary>Returns the role of the server (ROLE).</summary>
+    ReportsRole = 1L << 54,
 }

@@ -68,6 +68,12 @@ public abstract class CommandServices(Databases databases, NodeOptions options, 
     /// <summary>The buffers for the next search in a vector set.</summary>
     internal VectorWork? SpareVectorWork { get; set; }
 
+    /// <summary>The buffers for the next call on time series.</summary>
+    internal SeriesWork? SpareSeriesWork { get; set; }
+
+    /// <summary>The memory of the rows of all running reads of time series.</summary>
+    internal long SeriesResultBytes { get; set; }
+
     /// <summary>Computes the idempotent IDs of XADD IDMPAUTO.</summary>
     internal System.IO.Hashing.XxHash128 FieldHasher => field ??= new();
 
@@ -87,13 +93,22 @@ public abstract class CommandServices(Databases databases, NodeOptions options, 
     public long ExpiredFields { get; set; }
 
     /// <summary>The classes of notifications that are wanted; none costs nothing.</summary>
-    public EventClass NotifiedClasses => Options.NotifyKeyspaceEvents.Classes;
+    public EventClass NotifiedClasses => Options.NotifyKeyspaceEvents.Classes | FurtherClasses;
+
+    /// <summary>Those that are wanted whatever the option says, since another node will publish them.</summary>
+    public EventClass FurtherClasses { get; init; }
 
     /// <summary>What the running call has passed to <see cref="Yield"/> in its last slice; null in its first.</summary>
     public abstract object? Progress { get; }
 
+    /// <summary>Whether the running call has run before, and has blocked or yielded.</summary>
+    public virtual bool IsRunningAgain => false;
+
     /// <summary>Whether a call that can yield is to do so after its smallest step, as in a simulation.</summary>
     public abstract bool YieldsAtEachChance { get; }
+
+    /// <summary>Whether all shards run the present call, or it is repeated from a primary or a log.</summary>
+    public virtual bool RunsOnAllShards => false;
 
     /// <summary>Gives back the buffers that large calls have made grow. Must be called between calls.</summary>
     public void ShrinkBuffers()
@@ -104,6 +119,7 @@ public abstract class CommandServices(Databases databases, NodeOptions options, 
         Scanned.Shrink();
         ScannedMembers.Shrink();
         Scored.Clear();
+        SpareSeriesWork?.Rows.Dispose();
         Propagation.Shrink();
     }
 
@@ -127,6 +143,11 @@ public abstract class CommandServices(Databases databases, NodeOptions options, 
     /// </summary>
     public abstract void KeyChanged(Database db, ReadOnlySpan<byte> key);
 
+    /// <summary>Reads of a key that the running write does not name can show that write: in a durable shard, they wait for it.</summary>
+    public virtual void WriteShowsIn(ReadOnlySpan<byte> key)
+    {
+    }
+
     /// <summary>Serves clients that are blocked on the key after the running command, without informing watchers.</summary>
     public abstract void KeyReady(Database db, ReadOnlySpan<byte> key);
 
@@ -137,15 +158,30 @@ public abstract class CommandServices(Databases databases, NodeOptions options, 
     public abstract void DatabaseChanged(Database? db);
 
     /// <summary>
+    /// Raised by FLUSHALL, and by FLUSHDB in database 0. Unlike a load or SWAPDB, they also drop the definitions of search.
+    /// </summary>
+    public event Action? FirstDatabaseEmptied;
+
+    internal void ReportFirstDatabaseEmptied() => FirstDatabaseEmptied?.Invoke();
+
+    /// <summary>
     /// Whether the caller may run this call and read any key in it: for keys whose names the command finds in values (SORT).
     /// </summary>
     public abstract bool MayReadAllKeys(in CommandContext call);
+
+    /// <summary>Whether a call may do what a sharded cluster has no way for. A single shard counts such calls.</summary>
+    public virtual bool MayIgnoreSlots(in CommandContext call) => !Databases.Settings.ClusterMode;
+
+    /// <summary>A call in a single shard uses something that would stop working after a conversion to several shards.</summary>
+    public virtual void CountUnshardable(string kind, string name)
+    {
+    }
 
     /// <summary>Replies with a long string without copying it; false if that is not possible now.</summary>
     public virtual bool TryReplyInPlace(in CommandContext call, ReadOnlySpan<byte> value) => false;
 
     /// <summary>A client calls BLPOP or BRPOP. Returns whether <see cref="Popped"/> is to be called.</summary>
-    public virtual bool BeginsPop() => false;
+    public virtual bool BeginsPop(bool mayBlock) => false;
 
     /// <summary>That call has replied with an element, and is about to remove it.</summary>
     public virtual void Popped(in PoppedElement popped)

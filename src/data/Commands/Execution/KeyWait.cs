@@ -18,7 +18,9 @@
 //
 // Within a transaction or a script, Block replies with a null array at once. Commands with another reply in that case (BLMOVE,
 // BRPOPLPUSH) check call.MayBlock first.
+using System;
 using Hexad.Structures;
+using Hexad.Wire.Resp;
 
 namespace Hexad.Commands;
 
@@ -29,4 +31,7 @@ namespace Hexad.Commands;
 /// <param name="TimeoutMs">The timeout; 0 blocks indefinitely.</param>
 /// <param name="AlsoWithoutKey">Whether the call also runs again when a key is deleted or gets another type.</param>
 /// <param name="AgainInMs">The time after which the call runs again, whatever happened; <see cref="long.MaxValue"/> for never.</param>
-public readonly record struct KeyWait(ObjectType Type, int FirstKey, int KeyCount, long TimeoutMs, bool AlsoWithoutKey, long AgainInMs);
+/// <param name="AtTimeout">Writes the reply after the timeout, if that is not a null array. It must change nothing.</param>
+public readonly record struct KeyWait(
+    ObjectType Type, int FirstKey, int KeyCount, long TimeoutMs, bool AlsoWithoutKey, long AgainInMs,
+    Action<ReplyWriter>? AtTimeout = null);

@@ -31,7 +31,7 @@ public static class Features
     public static IReadOnlyList<Feature> All { get; } =
     [
         new("functions", 0), new("slot-migration", 0), new("newer-payloads", 0), new("streams-8.8", 8_08_00),
-        new("value-parts", int.MaxValue),
+        new("value-parts", int.MaxValue), new("transactions", int.MaxValue), new("search-catalog", int.MaxValue),
         .. DataTypes.All.Where(static type => type.Feature is not null)
             .Select(static type => new Feature(type.Feature!, type.OldestRedis)).Distinct(),
     ];
@@ -48,8 +48,14 @@ public static class Features
     /// <summary>RESTORE-PART.</summary>
     public static FeatureSet ValueParts { get; } = FeatureSet.Parse("value-parts");
 
+    /// <summary>The intents and decisions of transactions across shards.</summary>
+    public static FeatureSet Transactions { get; } = FeatureSet.Parse("transactions");
+
     /// <summary>The hidden databases of an atomic slot migration, and the commands that end it.</summary>
     public static FeatureSet SlotMigration { get; } = FeatureSet.Parse("slot-migration");
+
+    /// <summary>Indexes, dictionaries and suggestions.</summary>
+    public static FeatureSet Search { get; } = FeatureSet.Parse("search");
 
     private static FeatureSet NewerPayloads { get; } = FeatureSet.Parse("newer-payloads");
 
@@ -83,7 +89,7 @@ public static class Features
         if ((row.Flags & Flags.Write) == 0) return default;
         foreach ((DataType type, FeatureSet needs) in Types)
         {
-            if (type.HasCommand(row)) return needs;
+            if (row.Feature is null && type.HasCommand(row)) return needs;
         }
 
         if (row.Has(Traits.TakesPayload)) return OfPayload(call[3]);

@@ -42,7 +42,7 @@ internal static class JsonWrites
 
     [Command("JSON.MSET", arity: -4, Adding, Group.Module, since: "8.0.0", syntax: "triplet:{key:key path value}+", Categories = Acl.Json,
         Summary = "Sets the values at paths of several JSON documents.",
-        Complexity = "O(N) where N is the size of the new and the old values.")]
+        Complexity = "O(N) where N is the size of the new and the old values.", Traits = Traits.ComputesFromKeys)]
     [Key(1, KeyFlags.ReadWrite | KeyFlags.Access | KeyFlags.Update, Last = -1, Step = 3)]
     internal static void SetMany(ref CommandContext call)
     {

@@ -13,7 +13,7 @@ internal static class KeyCommands
         syntax: "key:key+",
         Summary = "Deletes keys and returns how many of them existed.",
         Complexity = "O(N) where N is the number of keys, plus the number of elements in each deleted collection.",
-        Tips = "request_policy:multi_shard response_policy:agg_sum")]
+        Tips = "request_policy:multi_shard response_policy:agg_sum", Traits = Traits.KeyByKey)]
     [Key(1, KeyFlags.Remove | KeyFlags.Delete, Last = -1)]
     internal static void Del(ref CommandContext call) =>
         Remove(ref call, call.Services.Options.LazyUserDelete ? FreeMode.Later : FreeMode.Now);
@@ -21,7 +21,8 @@ internal static class KeyCommands
     [Command("UNLINK", arity: -2, Flags.Write | Flags.Fast, Group.Generic, since: "4.0.0",
         syntax: "key:key+",
         Summary = "Deletes keys right away and frees the memory of large values later, in small steps.",
-        Complexity = "O(1) for each key, whatever it holds.", Tips = "request_policy:multi_shard response_policy:agg_sum")]
+        Complexity = "O(1) for each key, whatever it holds.", Tips = "request_policy:multi_shard response_policy:agg_sum",
+        Traits = Traits.KeyByKey)]
     [Key(1, KeyFlags.Remove | KeyFlags.Delete, Last = -1)]
     internal static void Unlink(ref CommandContext call) => Remove(ref call, FreeMode.Later);
 
@@ -29,7 +30,7 @@ internal static class KeyCommands
         syntax: "key:key+",
         Summary = "Returns how many of the given keys exist.",
         Complexity = "O(N) where N is the number of keys.", Tips = "request_policy:multi_shard response_policy:agg_sum",
-        History = ["3.0.3|Accepts several `key` arguments."])]
+        History = ["3.0.3|Accepts several `key` arguments."], Traits = Traits.KeyByKey)]
     [Key(1, KeyFlags.ReadOnly, Last = -1)]
     internal static void Exists(ref CommandContext call)
     {
@@ -43,7 +44,8 @@ internal static class KeyCommands
     [Command("TOUCH", arity: -2, Flags.ReadOnly | Flags.Fast | Flags.AlwaysTouches, Group.Generic, since: "3.2.1",
         syntax: "key:key+",
         Summary = "Updates the last access time of keys and returns how many of them exist.",
-        Complexity = "O(N) where N is the number of keys.", Tips = "request_policy:multi_shard response_policy:agg_sum")]
+        Complexity = "O(N) where N is the number of keys.", Tips = "request_policy:multi_shard response_policy:agg_sum",
+        Traits = Traits.KeyByKey)]
     [Key(1, KeyFlags.ReadOnly, Last = -1)]
     internal static void Touch(ref CommandContext call)
     {
@@ -67,7 +69,7 @@ internal static class KeyCommands
     [Command("RENAME", arity: 3, Flags.Write, Group.Generic, since: "1.0.0",
         syntax: "key:key newkey:key",
         Summary = "Renames a key, replacing any key that already has the new name.",
-        Complexity = "O(1), unless a large value is replaced.")]
+        Complexity = "O(1), unless a large value is replaced.", Traits = Traits.ComputesFromKeys)]
     [Key(1, KeyFlags.ReadWrite | KeyFlags.Access | KeyFlags.Delete)]
     [Key(2, KeyFlags.Overwrite | KeyFlags.Update)]
     internal static void Rename(ref CommandContext call) => Rename(ref call, onlyIfFree: false);
@@ -75,7 +77,7 @@ internal static class KeyCommands
     [Command("RENAMENX", arity: 3, Flags.Write | Flags.Fast, Group.Generic, since: "1.0.0",
         syntax: "key:key newkey:key",
         Summary = "Renames a key only if no key has the new name.", Complexity = "O(1)",
-        History = ["3.2.0|Renaming a key to its own name is no longer an error."])]
+        History = ["3.2.0|Renaming a key to its own name is no longer an error."], Traits = Traits.ComputesFromKeys)]
     [Key(1, KeyFlags.ReadWrite | KeyFlags.Access | KeyFlags.Delete)]
     [Key(2, KeyFlags.Overwrite | KeyFlags.Insert)]
     internal static void RenameNx(ref CommandContext call) => Rename(ref call, onlyIfFree: true);
@@ -83,7 +85,8 @@ internal static class KeyCommands
     [Command("COPY", arity: -3, Flags.Write | Flags.DenyOom, Group.Generic, since: "6.2.0",
         syntax: "source:key destination:key [DB destination-db:integer] [REPLACE]",
         Summary = "Copies the value and the expiration time of a key to another key.",
-        Complexity = "O(N) for collections of N elements, O(1) for strings.", Traits = Traits.MayWriteOtherDatabase)]
+        Complexity = "O(N) for collections of N elements, O(1) for strings.",
+        Traits = Traits.ComputesFromKeys | Traits.MayWriteOtherDatabase)]
     [Key(1, KeyFlags.ReadOnly | KeyFlags.Access)]
     [Key(2, KeyFlags.Overwrite | KeyFlags.Update)]
     internal static void Copy(ref CommandContext call)
@@ -204,6 +207,7 @@ internal static class KeyCommands
         entry = call.FindForWrite(call[1]);
         ObjectType type = entry.Type;
         call.Db.Move(entry, call.Db, call[2], call.Services.Options.LazyServerDelete ? FreeMode.Later : FreeMode.Now);
+        DataType.Of(type).Renamed(call, call[1], call[2]);
         call.Created(call[2], call.Db);
         call.Changed(call[1]);
         call.Services.KeyChanged(call.Db, call[2]);

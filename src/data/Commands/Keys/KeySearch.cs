@@ -12,7 +12,7 @@ internal static class KeySearch
         syntax: "pattern:pattern",
         Summary = "Returns the names of all keys that match a pattern.",
         Complexity = "O(N) where N is the number of keys in the database.", Categories = Acl.Keyspace | Acl.Dangerous,
-        Tips = "request_policy:all_shards nondeterministic_output_order")]
+        Tips = "request_policy:all_shards nondeterministic_output_order", Traits = Traits.ListsKeys)]
     internal static void Keys(ref CommandContext call)
     {
         call.Reply.BeginCounted();
@@ -26,7 +26,7 @@ internal static class KeySearch
         Summary = "Iterates over the keys of the selected database, returning a few per call.",
         Complexity = "O(1) per call, O(N) for a complete iteration over N keys.",
         Tips = "nondeterministic_output request_policy:special response_policy:special",
-        History = ["6.0.0|Added the `TYPE` option."])]
+        History = ["6.0.0|Added the `TYPE` option."], Traits = Traits.ScansKeys)]
     internal static void Scan(ref CommandContext call)
     {
         if (!ScanArguments.TryCursor(call[1], out ulong cursor))
@@ -51,7 +51,8 @@ internal static class KeySearch
 
     [Command("RANDOMKEY", arity: 1, Flags.ReadOnly | Flags.TouchesArbitraryKeys, Group.Generic, since: "1.0.0",
         Summary = "Returns the name of a random key in the selected database.",
-        Complexity = "O(1)", Tips = "request_policy:all_shards response_policy:special nondeterministic_output")]
+        Complexity = "O(1)", Tips = "request_policy:all_shards response_policy:special nondeterministic_output",
+        Traits = Traits.DrawsKey)]
     internal static void RandomKey(ref CommandContext call)
     {
         EntryRef entry = call.Db.Random();
@@ -61,7 +62,8 @@ internal static class KeySearch
 
     [Command("DBSIZE", arity: 1, Flags.ReadOnly | Flags.Fast, Group.Server, since: "1.0.0",
         Summary = "Returns the number of keys in the selected database.",
-        Complexity = "O(1)", Categories = Acl.Keyspace, Tips = "request_policy:all_shards response_policy:agg_sum")]
+        Complexity = "O(1)", Categories = Acl.Keyspace, Tips = "request_policy:all_shards response_policy:agg_sum",
+        Traits = Traits.CountsKeys)]
     internal static void DbSize(ref CommandContext call) => call.Reply.Integer(call.Db.KeyCount);
 
     [Command("FLUSHDB", arity: -1, Flags.Write, Group.Server, since: "1.0.0",
@@ -75,6 +77,7 @@ internal static class KeySearch
         if (!TryFlushMode(ref call, out FreeMode mode)) return;
         call.Services.Changes += call.Db.KeyCount;
         call.Db.Flush(mode);
+        if (call.Db.Index == 0) call.Services.ReportFirstDatabaseEmptied();
         call.Services.DatabaseChanged(call.Db);
         call.Propagation.Force();
         call.Reply.Ok();
@@ -91,6 +94,7 @@ internal static class KeySearch
         if (!TryFlushMode(ref call, out FreeMode mode)) return;
         call.Services.Changes += call.Services.Databases.KeyCount + 1;
         call.Services.Databases.FlushVisible(mode);
+        call.Services.ReportFirstDatabaseEmptied();
         call.Services.DatabaseChanged(null);
         call.Propagation.Force();
         call.Reply.Ok();
@@ -103,7 +107,7 @@ internal static class KeySearch
         Categories = Acl.Keyspace | Acl.Dangerous, Traits = Traits.SwapsDatabases)]
     internal static void SwapDb(ref CommandContext call)
     {
-        if (call.Services.Options.IsSharded)
+        if (call.Services.Options.IsSharded && !call.Services.RunsOnAllShards)
         {
             call.Reply.Error(ErrorReplies.SwapInCluster);
             return;

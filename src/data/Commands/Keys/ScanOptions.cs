@@ -18,6 +18,9 @@ public ref struct ScanOptions()
     /// <summary>How many steps a call may take, since many find no key.</summary>
     public readonly long MostSteps => _count > long.MaxValue / StepsPerKey ? long.MaxValue : _count * StepsPerKey;
 
+    /// <summary>Reads a cursor.</summary>
+    public static bool TryCursor(ReadOnlySpan<byte> text, out ulong cursor) => ScanArguments.TryCursor(text, out cursor);
+
     /// <summary>Reads the option at this argument; replies with an error if there is none.</summary>
     public bool TryRead(ref CommandContext call, int i)
     {

@@ -10,6 +10,9 @@ namespace Hexad.Commands;
 /// <summary>The first bytes of an element, and the length of all of it.</summary>
 public readonly record struct PreviewCell(byte[] Head, long Length);
 
+/// <summary>The values of a time series from a timestamp up to that of the next point. All are finite.</summary>
+public readonly record struct ChartPoint(long Time, double Least, double Mean, double Greatest);
+
 /// <summary>
 /// A part of a value, for display: a table, or a piece of text. Its size and the time to fill it do not depend on the size of the value:
 /// long elements are cut, and whoever fills it stops when it <see cref="IsFull"/>.
@@ -31,6 +34,9 @@ public sealed class ValuePage
 
     /// <summary>Properties of the whole value.</summary>
     public List<(string Name, string Value)> Facts { get; } = [];
+
+    /// <summary>The points of a chart; none for most types.</summary>
+    public List<ChartPoint> Chart { get; } = [];
 
     /// <summary>The titles of the columns; none if there is no table.</summary>
     public IReadOnlyList<string> Columns { get; internal set; } = [];

@@ -74,7 +74,8 @@ internal static class SortedSetRanges
     [Command("ZRANGESTORE", arity: -5, Flags.Write | Flags.DenyOom, Group.SortedSet, since: "6.2.0",
         syntax: "dst:key src:key min max [sortby:(BYSCORE | BYLEX)] [REV] [LIMIT limit:{offset:integer count:integer}]",
         Summary = "Stores a range of members of a sorted set, with their scores, at another key.",
-        Complexity = "O(log(N)+M) where N is the number of members in the sorted set and M the number of members in the range.")]
+        Complexity = "O(log(N)+M) where N is the number of members in the sorted set and M the number of members in the range.",
+        Traits = Traits.ComputesFromKeys)]
     [Key(1, KeyFlags.Overwrite | KeyFlags.Update)]
     [Key(2, KeyFlags.ReadOnly | KeyFlags.Access)]
     internal static void ZRangeStore(ref CommandContext call)

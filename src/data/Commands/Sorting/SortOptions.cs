@@ -8,6 +8,8 @@ namespace Hexad.Commands;
 /// <summary>The options of SORT. Patterns are given by their index in the call, 0 for none.</summary>
 public struct SortOptions
 {
+    private bool _ignoresSlots;
+
     private const int FirstOption = 2;
 
     public bool Descending;
@@ -45,7 +47,7 @@ public struct SortOptions
             else if (after >= 1 && call.IsKeyword(i, "GET"u8))
             {
                 i++;
-                if (IsDenied(ref call, i, ErrorReplies.SortGetInCluster, ErrorReplies.SortGetNotPermitted)) return false;
+                if (options.IsDenied(ref call, i, ErrorReplies.SortGetInCluster, ErrorReplies.SortGetNotPermitted)) return false;
                 options.Gets++;
             }
             else
@@ -97,10 +99,11 @@ public struct SortOptions
 
     // In a cluster, the keys of a pattern must be in the slot of the sorted key (Redis 7.4, Valkey 8). They are not known before the
     // command runs, so the user must have permission to read all keys.
-    private static bool IsDenied(ref CommandContext call, int pattern, ReadOnlySpan<byte> otherSlot, ReadOnlySpan<byte> notPermitted)
+    private bool IsDenied(ref CommandContext call, int pattern, ReadOnlySpan<byte> otherSlot, ReadOnlySpan<byte> notPermitted)
     {
-        bool isInSlot = !call.Services.Databases.Settings.ClusterMode || call[pattern].SequenceEqual("#"u8)
-            || (SlotIndex.TryOfPattern(call[pattern], out SlotIndex slot) && slot == SlotIndex.Of(call[1]));
+        bool isInSlot = _ignoresSlots || call[pattern].SequenceEqual("#"u8)
+            || (SlotIndex.TryOfPattern(call[pattern], out SlotIndex slot) && slot == SlotIndex.Of(call[1]))
+            || (_ignoresSlots = call.Services.MayIgnoreSlots(call));
         if (isInSlot && call.Services.MayReadAllKeys(call)) return false;
         call.Reply.Error(isInSlot ? notPermitted : otherSlot);
         return true;

@@ -10,7 +10,7 @@ using Hexad.Structures;
 namespace Hexad.Commands;
 
 /// <summary>Reads IDs.</summary>
-internal static class StreamIdText
+public static class StreamIdText
 {
     private const int MaxBytes = 127;
 

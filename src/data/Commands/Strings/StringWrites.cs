@@ -90,7 +90,8 @@ internal static class StringWrites
     [Command("MSET", arity: -3, Flags.Write | Flags.DenyOom, Group.String, since: "1.0.1",
         syntax: "data:{key:key value}+",
         Summary = "Sets the string values of several keys in one atomic step.",
-        Complexity = "O(N) where N is the number of keys.", Tips = "request_policy:multi_shard response_policy:all_succeeded")]
+        Complexity = "O(N) where N is the number of keys.", Tips = "request_policy:multi_shard response_policy:all_succeeded",
+        Traits = Traits.KeyByKey)]
     [Key(1, KeyFlags.Overwrite | KeyFlags.Update, Last = -1, Step = 2)]
     internal static void MSet(ref CommandContext call)
     {
@@ -102,7 +103,7 @@ internal static class StringWrites
     [Command("MSETNX", arity: -3, Flags.Write | Flags.DenyOom, Group.String, since: "1.0.1",
         syntax: "data:{key:key value}+",
         Summary = "Sets the string values of several keys only if none of the keys exists.",
-        Complexity = "O(N) where N is the number of keys.")]
+        Complexity = "O(N) where N is the number of keys.", Traits = Traits.ChoosesByKeys)]
     [Key(1, KeyFlags.Overwrite | KeyFlags.Insert, Last = -1, Step = 2)]
     internal static void MSetNx(ref CommandContext call)
     {
@@ -123,7 +124,8 @@ internal static class StringWrites
         syntax: "numkeys:integer data:{key:key value}+ [condition:(NX | XX)] [expiration:(EX seconds:integer | PX milliseconds:integer | "
             + "EXAT unix-time-seconds:unix-time | PXAT unix-time-milliseconds:unix-time | KEEPTTL)]",
         Summary = "Sets the string values of several keys, optionally with one expiration time for all.",
-        Complexity = "O(N) where N is the number of keys.", Tips = "request_policy:multi_shard response_policy:all_succeeded")]
+        Complexity = "O(N) where N is the number of keys.", Tips = "request_policy:multi_shard response_policy:all_succeeded",
+        Traits = Traits.ChoosesByKeys)]
     [Key(1, KeyFlags.Overwrite | KeyFlags.Update, KeyNum = 0, FirstKey = 1, Step = 2)]
     internal static void MSetEx(ref CommandContext call)
     {

@@ -10,7 +10,7 @@ namespace Hexad.Commands;
 /// has every field that the expression names, and the result is true. The attributes are read once for each test. The object is used
 /// again for the next expression, and then allocates nothing.
 /// </summary>
-internal sealed class AttributeFilter : IAttributeFilter
+internal sealed class AttributeFilter : IElementFilter
 {
     public const int MaxTokens = 4096;
 
@@ -61,6 +61,10 @@ internal sealed class AttributeFilter : IAttributeFilter
     }
 
     /// <inheritdoc/>
+    public bool Accepts(VectorSet set, int slot, ref long work) =>
+        set.AttributesOf(slot) is { IsEmpty: false } attributes && Accepts(attributes, ref work);
+
+    /// <summary>Whether attributes, which are not empty, pass. Subtracts the cost from <paramref name="work"/>.</summary>
     public bool Accepts(ReadOnlySpan<byte> attributes, ref long work)
     {
         work -= (long)attributes.Length * (ByteCost + _fields.Count) + _steps.Count * StepCost;

@@ -26,6 +26,29 @@ public sealed class EncodedVector
     /// <summary>For <see cref="Quantization.Int8"/>, the value that 127 stands for; otherwise 0.</summary>
     public float Range { get; private set; }
 
+    /// <summary>How the vector is compared with elements.</summary>
+    public VectorMeasure Measure { get; private set; }
+
+    /// <summary>
+    /// Makes the 8-bit code of a vector without scaling it to length 1. <see cref="Range"/> is then the value of one step, and
+    /// <see cref="Norm"/> the square of the code's length. A vector that floats cannot compare gets zeros, and an infinite norm.
+    /// </summary>
+    public unsafe void Quantize(in VectorShape shape, ReadOnlySpan<double> components, VectorMeasure measure)
+    {
+        const double MaxComponent = 1e16, MinStep = 1e-18;
+        Span<byte> to = Reset(shape);
+        // The bits of magnitudes sort as these do, with NaN last.
+        long largestBits = 0;
+        foreach (long bits in MemoryMarshal.Cast<double, long>(components)) largestBits = Math.Max(largestBits, bits & long.MaxValue);
+        double largest = BitConverter.Int64BitsToDouble(largestBits);
+        (Measure, Range, Norm) = (measure, 0, float.PositiveInfinity);
+        if (largest is not <= MaxComponent) return;
+        Range = (float)Math.Max(largest / Int8Steps, MinStep);
+        double scale = 1.0 / Range;
+        for (int i = 0; i < components.Length; i++) to[i] = (byte)double.ConvertToIntegerNative<int>(Math.Round(components[i] * scale));
+        fixed (byte* code = to) Norm = VectorKernels.DotInt8(code, code, to.Length) * (Range * Range);
+    }
+
     /// <summary>Encodes <paramref name="components"/>, and overwrites them in doing so.</summary>
     public void Encode(in VectorShape shape, Span<float> components)
     {
@@ -71,7 +94,7 @@ public sealed class EncodedVector
 
     private Span<byte> Reset(in VectorShape shape)
     {
-        _length = shape.PaddedBytes;
+        (_length, Measure) = (shape.PaddedBytes, VectorMeasure.Cosine);
         if (_bytes.Length < _length) _bytes = new byte[_length];
         Span<byte> to = _bytes.AsSpan(0, _length);
         to.Clear();

@@ -89,4 +89,5 @@ internal unsafe struct VectorRoot
 
     /// <summary>Where searches begin: of the elements with the highest level, the one with the first name.</summary>
     public int Entry;
+    public VectorMeasure Measure;
 }

@@ -2,11 +2,11 @@ using System;
 
 namespace Hexad.Structures;
 
-/// <summary>Decides by their attributes which elements a search may return.</summary>
-public interface IAttributeFilter
+/// <summary>Decides which elements a search may return.</summary>
+public interface IElementFilter
 {
-    /// <summary>Whether attributes, which are not empty, pass. Subtracts the cost from <paramref name="work"/>.</summary>
-    bool Accepts(ReadOnlySpan<byte> attributes, ref long work);
+    /// <summary>Whether an element passes. Subtracts the cost from <paramref name="work"/>.</summary>
+    bool Accepts(VectorSet set, int slot, ref long work);
 }
 
 /// <summary>
@@ -39,7 +39,7 @@ public sealed unsafe class VectorSearch
     private ulong[] _isSeen = [];
     private int[] _seen = new int[1024];
     private int _seenCount;
-    private IAttributeFilter? _filter;
+    private IElementFilter? _filter;
     private VectorSet _compared;
     private Stage _stage;
     private (long Id, VectorShape Shape) _set;
@@ -72,18 +72,18 @@ public sealed unsafe class VectorSearch
     internal int Layer { get; private set; }
 
     /// <summary>When <see cref="Run"/> has returned true: what was found on the layer, the nearest first. Some may be gone.</summary>
-    internal Span<Neighbour> Found => _nearest.First(_foundCount);
+    public Span<Neighbour> Found => _nearest.First(_foundCount);
 
     /// <summary>Begins a search in the graph of a set that is not empty.</summary>
     /// <param name="set">The set.</param>
     /// <param name="width">The number of nearest elements to keep (EF).</param>
     /// <param name="filter">The filter, if any. Elements that it rejects are still passed through.</param>
     /// <param name="maxSteps">The number of elements of the base layer whose links may be followed.</param>
-    public void Begin(VectorSet set, int width, IAttributeFilter? filter = null, long maxSteps = long.MaxValue) =>
+    public void Begin(VectorSet set, int width, IElementFilter? filter = null, long maxSteps = long.MaxValue) =>
         Begin(set, width, filter, maxSteps, wideFrom: 0);
 
     /// <summary>Begins a search that compares every element.</summary>
-    public void BeginScan(VectorSet set, int width, IAttributeFilter? filter)
+    public void BeginScan(VectorSet set, int width, IElementFilter? filter)
     {
         Reset(set, width, filter);
         bool hasShrunk = set.Root->LastSlot / MaxSlotsPerScanned > set.Count;
@@ -136,7 +136,7 @@ public sealed unsafe class VectorSearch
     }
 
     /// <summary>Begins a search that stops after each of the layers from <paramref name="wideFrom"/> down: see Descend.</summary>
-    internal void Begin(VectorSet set, int width, IAttributeFilter? filter, long maxSteps, int wideFrom)
+    internal void Begin(VectorSet set, int width, IElementFilter? filter, long maxSteps, int wideFrom)
     {
         Reset(set, width, filter);
         (_stepsLeft, _wideFrom, _foundCount, Layer) = (maxSteps, wideFrom, 0, set.TopLevel + 1);
@@ -162,7 +162,7 @@ public sealed unsafe class VectorSearch
         if (_seenCount == 0) Seed(set, set.Root->Entry, ref work);
     }
 
-    private void Reset(VectorSet set, int width, IAttributeFilter? filter)
+    private void Reset(VectorSet set, int width, IElementFilter? filter)
     {
         (_set, _version, _width, _filter) = ((set.Id, set.Shape), set.Root->Version, width, filter);
         _nearest.Clear();
@@ -214,12 +214,13 @@ public sealed unsafe class VectorSearch
         _seenCount = end;
         work -= (long)fresh.Length * set.DistanceCost + links.Length * sizeof(int);
         foreach (int slot in fresh) set.Prefetch(slot);
-        float range = Query.Range, bound = Bound;
+        float range = Query.Range, norm = Query.Norm, bound = Bound;
+        VectorMeasure measure = Query.Measure;
         fixed (byte* query = Query.Bytes)
         {
             foreach (int slot in fresh)
             {
-                float distance = set.Distance(query, range, slot);
+                float distance = set.Distance(query, range, norm, measure, slot);
                 if (distance >= bound) continue;
                 Bucket.Prefetch((nint)set.Layer(slot, 0) + 64);
                 _open.Push(new Neighbour(-distance, slot));
@@ -278,8 +279,7 @@ public sealed unsafe class VectorSearch
         else _nearest.ReplaceTop(element);
     }
 
-    private bool Passes(VectorSet set, int slot, ref long work) =>
-        _filter is null || (set.AttributesOf(slot) is { IsEmpty: false } attributes && _filter.Accepts(attributes, ref work));
+    private bool Passes(VectorSet set, int slot, ref long work) => _filter is null || _filter.Accepts(set, slot, ref work);
 
     private bool IsCurrent(VectorSet set, Neighbour element)
     {

@@ -23,6 +23,9 @@ public readonly unsafe struct VectorSet(nint root)
 
     public ref readonly VectorShape Shape => ref Root->Shape;
 
+    /// <summary>How elements are compared. It is not saved, and must be set before the first link is made.</summary>
+    public ref VectorMeasure Measure => ref Root->Measure;
+
     public int Count => Root->NameRoot == 0 ? 0 : Node(Root->NameRoot)->Size;
 
     /// <summary>The number of elements with attributes.</summary>
@@ -41,7 +44,7 @@ public readonly unsafe struct VectorSet(nint root)
     public ReadOnlySpan<float> Projection => new(Root->Projection, (int)Shape.ProjectionCells);
 
     /// <summary>The work for one distance: see <see cref="VectorSearch.WorkPerSlice"/>.</summary>
-    internal int DistanceCost => Root->PaddedBytes + ReachCost;
+    public int DistanceCost => Root->PaddedBytes + ReachCost;
 
     /// <summary>The slot of an element; 0 if there is none.</summary>
     public int Find(ReadOnlySpan<byte> name) => new VectorNames(this).Find(name);
@@ -85,20 +88,21 @@ public readonly unsafe struct VectorSet(nint root)
         return new(count + 1, *count);
     }
 
-    /// <summary>The cosine distance of two elements, from 0 to 2.</summary>
-    public float Distance(int slot, int other) => Distance(VectorNode.VectorOf(Node(slot)), Node(slot)->Range, other);
+    /// <summary>The distance of two elements by <see cref="Measure"/>. That of the cosine is from 0 to 2.</summary>
+    public float Distance(int slot, int other) =>
+        Distance(VectorNode.VectorOf(Node(slot)), Node(slot)->Range, Node(slot)->Norm, Measure, other);
 
-    /// <summary>The cosine distance of a vector and an element.</summary>
+    /// <summary>The distance of a vector and an element, by the measure of the vector.</summary>
     public float Distance(EncodedVector vector, int slot)
     {
-        fixed (byte* bytes = vector.Bytes) return Distance(bytes, vector.Range, slot);
+        fixed (byte* bytes = vector.Bytes) return Distance(bytes, vector.Range, vector.Norm, vector.Measure, slot);
     }
 
     /// <summary>Whether any number is the slot of an element that is on this layer.</summary>
     internal bool IsOn(int slot, int layer) => Has(slot) && Node(slot)->Level >= layer;
 
     /// <summary>Whether any number is the slot of an element.</summary>
-    internal bool Has(int slot) => slot > 0 && slot <= Root->LastSlot && (Root->Slots[slot] & 1) == 0;
+    public bool Has(int slot) => slot > 0 && slot <= Root->LastSlot && (Root->Slots[slot] & 1) == 0;
 
     internal bool IsFull(int slot, int layer) => *Layer(slot, layer) >= Shape.LinksOn(layer);
 
@@ -110,7 +114,7 @@ public readonly unsafe struct VectorSet(nint root)
 
     /// <summary>Begins to load what a distance reads first. The processor notices that a longer vector follows.</summary>
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
-    internal void Prefetch(int slot)
+    public void Prefetch(int slot)
     {
         if (!Sse.IsSupported) return;
         VectorNode* node = Node(slot);
@@ -120,12 +124,14 @@ public readonly unsafe struct VectorSet(nint root)
 
     // A vector with infinite components is as far from everything as a zero vector, so that distances can always be ordered.
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
-    internal float Distance(byte* vector, float range, int slot)
+    internal float Distance(byte* vector, float range, float norm, VectorMeasure measure, int slot)
     {
         const float Int8Steps = 127;
         VectorNode* node = Node(slot);
         byte* other = VectorNode.VectorOf(node);
         int bytes = Root->PaddedBytes;
+        if (measure != VectorMeasure.Cosine)
+            return OfCodes(measure, VectorKernels.DotInt8(vector, other, bytes) * (range * node->Range), norm, node->Norm);
         float distance = Shape.Quantization switch
         {
             Quantization.Int8 => 1 - VectorKernels.DotInt8(vector, other, bytes) * (range / Int8Steps * (node->Range / Int8Steps)),
@@ -133,5 +139,13 @@ public readonly unsafe struct VectorSet(nint root)
             _ => VectorKernels.DifferentBits(vector, other, bytes) * 2f / Shape.Dimensions,
         };
         return distance is >= 0 and <= 2 ? distance : distance < 0 ? 0 : distance > 2 ? 2 : 1;
+    }
+
+    [MethodImpl(MethodImplOptions.AggressiveInlining)]
+    private static float OfCodes(VectorMeasure measure, float product, float square, float otherSquare)
+    {
+        float distance = measure == VectorMeasure.Product ? -product : MathF.Abs(square + otherSquare - 2 * product);
+        if (measure == VectorMeasure.Inverted) distance = distance / square / otherSquare;
+        return distance < float.MaxValue ? distance : float.MaxValue;
     }
 }

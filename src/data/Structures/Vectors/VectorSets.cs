@@ -65,6 +65,16 @@ public sealed unsafe class VectorSets(CollectionMemory memory) : PiecewiseStruct
         return slot;
     }
 
+    /// <summary>Adds an element with a new name to a set that has no links, and is only scanned. Returns its slot.</summary>
+    public int AddUnlinked(VectorSet set, ReadOnlySpan<byte> name, EncodedVector vector)
+    {
+        BeforeChange(VectorPieces.Head);
+        int slot = TakeSlot(set);
+        Place(set, slot, name, vector, level: 0, baseRoom: 0, upperRoom: 0);
+        new VectorNames(set).Add(slot);
+        return slot;
+    }
+
     /// <summary>Replaces the vector of an element by one with the same direction, so that its links stay.</summary>
     public void SetNorm(VectorSet set, int slot, float norm)
     {

@@ -20,7 +20,8 @@ internal sealed class LinkListeners(Links links, SocketLayer sockets, SegmentPoo
     {
         string? refused = null;
         int socket = LinkAddresses.TryResolve(listener, absolutePath, out SocketAddress address)
-            ? sockets.Listen(address, listener.Backlog, () => refused = UnixSocketFile.Dress(address.Path, listener))
+            ? sockets.Listen(address with { IsShared = listener.IsShared }, listener.Backlog,
+                () => refused = UnixSocketFile.Dress(address.Path, listener))
             : -(int)(listener.IsUnix ? SystemError.NameTooLong : SystemError.AddressNotAvailable);
         if (socket < 0)
         {

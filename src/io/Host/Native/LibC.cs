@@ -13,7 +13,7 @@ internal static unsafe partial class LibC
     internal const int FamilyUnix = 1, FamilyIPv4 = 2, FamilyIPv6 = 10;
     internal const int SocketStream = 1, SocketNonBlocking = 0x800, SocketCloseOnExec = 0x80000;
     internal const int LevelSocket = 1, LevelTcp = 6, LevelIPv6 = 41;
-    internal const int OptionReuseAddress = 2, OptionError = 4, OptionSendBuffer = 7, OptionKeepAlive = 9;
+    internal const int OptionReuseAddress = 2, OptionError = 4, OptionSendBuffer = 7, OptionKeepAlive = 9, OptionReusePort = 15;
     internal const int TcpNoDelay = 1, TcpKeepIdle = 4, TcpKeepInterval = 5, TcpKeepCount = 6, TcpUserTimeout = 18;
     internal const int IPv6Only = 26;
     internal const int LevelIP = 0, IPBindAddressNoPort = 24;

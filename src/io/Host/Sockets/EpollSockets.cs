@@ -62,6 +62,7 @@ public sealed unsafe class EpollSockets : SocketLayer
         if (fd < 0) return fd;
         int yes = 1;
         if (address.Ip is not null) LibC.SetOption(fd, LibC.LevelSocket, LibC.OptionReuseAddress, &yes, sizeof(int));
+        if (address.IsShared) LibC.SetOption(fd, LibC.LevelSocket, LibC.OptionReusePort, &yes, sizeof(int));
         if (address.Ip?.AddressFamily == AddressFamily.InterNetworkV6) LibC.SetOption(fd, LibC.LevelIPv6, LibC.IPv6Only, &yes, sizeof(int));
         int failure = BindTo(fd, address);
         if (failure == 0) prepare();

@@ -23,6 +23,9 @@ public readonly record struct SocketAddress
     /// <summary>The path of a unix socket; empty at an unnamed end of one.</summary>
     public string? Path { get; }
 
+    /// <summary>Whether other sockets may listen here, too (SO_REUSEPORT). Only the native layer allows that.</summary>
+    public bool IsShared { get; init; }
+
     /// <summary>Whether there is no address.</summary>
     public bool IsNone => Ip is null && Path is null;
 

@@ -45,7 +45,7 @@ internal static class ConfigCommands
         Tips = "request_policy:all_nodes response_policy:all_succeeded",
         Summary = "Sets configuration parameters of the running server. If one value is invalid, none is changed.",
         Complexity = "O(N) where N is the number of parameters.",
-        History = ["7.0.0|Sets several parameters in one call."])]
+        History = ["7.0.0|Sets several parameters in one call."], Traits = Traits.SetsOptions)]
     internal static void Set(ref CommandContext call, Session session, Node node)
     {
         HideSecrets(call.Arguments, node.Serving.Dispatcher);
@@ -77,7 +77,7 @@ internal static class ConfigCommands
 
     [Command("CONFIG|RESETSTAT", arity: 2, Flags.Admin | Flags.NoScript | Flags.Loading | Flags.Stale, Group.Server, since: "2.0.0",
         Tips = "request_policy:all_nodes response_policy:all_succeeded",
-        Summary = "Resets the statistics that INFO returns.", Complexity = "O(1)")]
+        Summary = "Resets the statistics that INFO returns.", Complexity = "O(1)", Traits = Traits.ChangesNode)]
     internal static void ResetStat(ref CommandContext call, Session session, Node node)
     {
         node.Serving.ResetStatistics();
@@ -90,7 +90,7 @@ internal static class ConfigCommands
 
     [Command("CONFIG|REWRITE", arity: 2, Flags.Admin | Flags.NoScript | Flags.Loading | Flags.Stale, Group.Server, since: "2.8.0",
         Tips = "request_policy:all_nodes response_policy:all_succeeded",
-        Summary = "Writes the current configuration to the configuration file.", Complexity = "O(1)")]
+        Summary = "Writes the current configuration to the configuration file.", Complexity = "O(1)", Traits = Traits.ChangesNode)]
     internal static void Rewrite(ref CommandContext call, Session session, Node node)
     {
         if (node.State.Options.ConfigFile is { } path) new ConfigRewrite(node.State, node.StoredUsers, session, path).Run();

@@ -49,7 +49,7 @@ internal static class ConnectionCommands
     [Command("RESET", arity: 1,
         Flags.NoScript | Flags.Loading | Flags.Stale | Flags.Fast | Flags.NoAuth | Flags.AllowBusy | Flags.AllowSubscribed,
         Group.Connection, since: "6.2.0",
-        Summary = "Resets the connection to the state of a new one.", Complexity = "O(1)")]
+        Summary = "Resets the connection to the state of a new one.", Complexity = "O(1)", Traits = Traits.EndsWatches)]
     internal static void Reset(
         ref CommandContext call, Session session, NodeState node, ServingModule serving, PubSubModule pubSub, KeyTracking tracking,
         Admission admission)
@@ -203,7 +203,8 @@ internal static class ConnectionCommands
         reply.Bulk("mode"u8);
         reply.Bulk(session.SeesCluster ? "cluster"u8 : "standalone"u8);
         reply.Bulk("role"u8);
-        reply.Bulk((node.Conditions & (uint)NodeConditions.Replica) != 0 || node.DisownsPrimaryRole ? "replica"u8 : "master"u8);
+        bool isReplica = (node.Conditions & (uint)NodeConditions.Replica) != 0 || node.DisownsPrimaryRole;
+        reply.Bulk(isReplica && session.Port is null ? "replica"u8 : "master"u8);
         reply.Bulk("modules"u8);
         ModuleList.Write(reply);
         if (zone.Length == 0) return;

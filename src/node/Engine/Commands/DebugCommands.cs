@@ -73,7 +73,7 @@ internal static class DebugCommands
             case "populate" or "replicate" when node.State.IsDurableMember:
                 call.Reply.Error("ERR This would make the members of a durable shard differ."u8);
                 break;
-            case "populate" when call.Count <= 5: Populate(ref call); break;
+            case "populate" when call.Count <= 5: Populate(ref call, session.IsGuest ? node.Calls : null); break;
             case "protocol" when call.Count == 3: Protocol(ref call); break;
             case "sleep" when call.Count == 3: Sleep(ref call, session, node); break;
             case "set-active-expire" when call.Count == 3:
@@ -242,7 +242,8 @@ internal static class DebugCommands
         return length + (length < 64 ? 1 : length < 16384 ? 2 : 5);
     }
 
-    private static void Populate(ref CommandContext call)
+    // Through primary-port, each shard creates its own keys.
+    private static void Populate(ref CommandContext call, Calls.CallsModule? shard)
     {
         long size = 0;
         if (!call.TryLong(2, out long count) || (call.Count == 5 && !call.TryLong(4, out size))) return;
@@ -257,7 +258,7 @@ internal static class DebugCommands
         for (long i = 0; i < count; i++)
         {
             byte[] key = Encoding.Latin1.GetBytes(string.Create(CultureInfo.InvariantCulture, $"{prefix}:{i}"));
-            if (call.FindForWrite(key).Found) continue;
+            if (shard?.Serves(SlotIndex.Of(key).Value) == false || call.FindForWrite(key).Found) continue;
             byte[] value = Encoding.ASCII.GetBytes(string.Create(CultureInfo.InvariantCulture, $"value:{i}"));
             if (size > 0) Array.Resize(ref value, (int)size);
             call.Db.SetString(key, value);

@@ -19,7 +19,7 @@ internal static class ServerCommands
         Summary = "Returns the state and the statistics of the server, grouped into sections.",
         Complexity = "O(1)", Categories = Acl.Dangerous,
         Tips = "nondeterministic_output request_policy:all_shards response_policy:special",
-        History = ["7.0.0|Accepts several `section` arguments."])]
+        History = ["7.0.0|Accepts several `section` arguments."], Traits = Traits.ReportsFigures)]
     internal static void Info(ref CommandContext call, Session session, Node node) =>
         call.Reply.Verbatim(node.Info.Reply(call, session), "txt"u8);
 
@@ -100,7 +100,7 @@ internal static class ServerCommands
 
     [Command("LOLWUT", arity: -1, Flags.ReadOnly | Flags.Fast, Group.Server, since: "5.0.0",
         syntax: "[VERSION version:integer]",
-        Summary = "Returns a piece of computer art and the version of the server.", Complexity = "O(1)")]
+        Summary = "Returns a piece of computer art and the version of the server.", Complexity = "O(1)", Traits = Traits.UsesNoData)]
     internal static void Lolwut(ref CommandContext call, Session session, NodeState node)
     {
         if (call.Count > 1 && call.IsKeyword(1, "VERSION"u8) && (call.Count < 3 || !NumberText.TryInt64(call[2], out _)))

@@ -8,7 +8,7 @@ namespace Hexad.Messaging;
 
 /// <summary>
 /// Publishes keyspace notifications on the channels <c>__keyspace@db__:key</c> (message: the event) and <c>__keyevent@db__:event</c>
-/// (message: the key). As Redis: to the subscribers of this node only.
+/// (message: the key). As Redis: not over the cluster bus.
 /// </summary>
 internal sealed class KeyspaceNotifier(EngineServices services, PubSubModule pubSub)
 {
@@ -20,8 +20,8 @@ internal sealed class KeyspaceNotifier(EngineServices services, PubSubModule pub
         EventClass wanted = services.NotifiedClasses;
         Span<byte> argument = stackalloc byte[64];
         argument = argument[..Encoding.ASCII.GetBytes(what, argument)];
-        if ((wanted & EventClass.Keyspace) != 0) pubSub.Send(Channel("__keyspace@"u8, database, key), argument, sharded: false);
-        if ((wanted & EventClass.Keyevent) != 0) pubSub.Send(Channel("__keyevent@"u8, database, argument), key, sharded: false);
+        if ((wanted & EventClass.Keyspace) != 0) pubSub.Notify(Channel("__keyspace@"u8, database, key), argument);
+        if ((wanted & EventClass.Keyevent) != 0) pubSub.Notify(Channel("__keyevent@"u8, database, argument), key);
     }
 
     private ReadOnlySpan<byte> Channel(ReadOnlySpan<byte> prefix, int database, ReadOnlySpan<byte> rest)

@@ -22,7 +22,8 @@ public sealed class PubSubModule : IModule, IMessages, IDisposable
 {
     private const int SlotCheckMs = 100;
 
-    // The spaces of the queues: one for each kind, and in cluster mode one for the shard channels of each slot.
+    // The spaces of the queues: one for each kind, and in cluster mode one for the shard channels of each slot. Clients that see
+    // the cluster as one server have their shard channels in the space of that kind, where no move of a slot ends them.
     private const int FirstSlotSpace = 3;
     private readonly NodeState _node;
     private readonly ServingModule _serving;
@@ -58,7 +59,19 @@ public sealed class PubSubModule : IModule, IMessages, IDisposable
     public void Notify(string what, ReadOnlySpan<byte> key, int database) => _notifier.Notify(what, key, database);
 
     /// <inheritdoc/>
-    public void Notify(ReadOnlySpan<byte> channel, ReadOnlySpan<byte> message) => Send(channel, message, sharded: false);
+    public void Notify(ReadOnlySpan<byte> channel, ReadOnlySpan<byte> message)
+    {
+        Audience audience = Audiences.OfOwnEvents(_node);
+        Send(channel, message, sharded: false, audience);
+        if (audience == Audience.All) Listeners?.Published(channel, message, isSharded: false);
+    }
+
+    /// <summary>Null while no other node listens.</summary>
+    public IEventListeners? Listeners { get; set; }
+
+    /// <summary>Delivers what another node has reported to its <see cref="Listeners"/>.</summary>
+    public void Heard(ReadOnlySpan<byte> channel, ReadOnlySpan<byte> message, bool isSharded) =>
+        Send(channel, message, isSharded, Audience.Port);
 
     /// <summary>How many channels or patterns of a kind somebody has subscribed to.</summary>
     public int Count(ChannelKind kind)
@@ -76,14 +89,15 @@ public sealed class PubSubModule : IModule, IMessages, IDisposable
         if (kind != ChannelKind.Shard) yield break;
         foreach (int slot in _slots)
             for (QueuedName channel = _channels.FirstOf(FirstSlotSpace + slot); channel.Exists; channel = NameQueues.Next(channel))
-                yield return channel;
+                if (!_channels.Find((int)kind, NameQueues.TextOf(channel)).Exists) yield return channel;
     }
 
     /// <summary>How many have subscribed to a channel.</summary>
     public int CountSubscribers(ChannelKind kind, ReadOnlySpan<byte> name)
     {
-        QueuedName channel = _channels.Find(SpaceOf(kind, name), name);
-        return channel.Exists ? NameQueues.CountOf(channel) : 0;
+        int space = SpaceOf(kind, name, isOfPort: false);
+        return CountOf(_channels.Find(space, name)) + (space == (int)kind ? 0 : CountOf(_channels.Find((int)kind, name)));
+        static int CountOf(QueuedName channel) => channel.Exists ? NameQueues.CountOf(channel) : 0;
     }
 
     /// <summary>Memory of the channels, the subscriptions and the messages that wait.</summary>
@@ -127,7 +141,7 @@ public sealed class PubSubModule : IModule, IMessages, IDisposable
     public void Subscribe(Session session, ChannelKind kind, ReadOnlySpan<byte> name, ReplyWriter reply)
     {
         Subscriptions subscriptions = session.Subscriptions ??= new Subscriptions();
-        int space = SpaceOf(kind, name);
+        int space = SpaceOf(kind, name, session.Port is not null);
         _channels.Join(space, name, session.Id, ref subscriptions.Of(kind));
         if (space >= FirstSlotSpace) _slots.Add(space - FirstSlotSpace);
         session.Flags |= SessionFlags.PubSub;
@@ -137,7 +151,7 @@ public sealed class PubSubModule : IModule, IMessages, IDisposable
     /// <summary>Ends a subscription, if there is one, and replies.</summary>
     public void Unsubscribe(Session session, ChannelKind kind, ReadOnlySpan<byte> name, ReplyWriter reply)
     {
-        QueuedName channel = _channels.Find(SpaceOf(kind, name), name);
+        QueuedName channel = _channels.Find(SpaceOf(kind, name, session.Port is not null), name);
         QueuePosition place = channel.Exists ? _channels.PositionOf(channel, session.Id) : default;
         if (place.Exists) Leave(session, kind, place);
 
@@ -202,22 +216,30 @@ public sealed class PubSubModule : IModule, IMessages, IDisposable
     /// Publishes a message to the subscribers of this node and of other nodes; returns the number of receivers on this node, or null if too
     /// many messages wait for writes before them.
     /// </summary>
-    public int? Publish(ReadOnlySpan<byte> name, ReadOnlySpan<byte> message, bool sharded) =>
-        _outgoing?.TryAdd(name, message, sharded) == false ? null : Send(name, message, sharded);
+    public int? Publish(ReadOnlySpan<byte> name, ReadOnlySpan<byte> message, bool sharded)
+    {
+        if (_outgoing?.TryAdd(name, message, sharded) == false) return null;
+        int receivers = Send(name, message, sharded);
+        if (!sharded || Cluster is null) return receivers;
+        Listeners?.Published(name, message, isSharded: true);
+        return receivers + Send(name, message, sharded, Audience.Port);
+    }
 
     /// <summary>An iteration has ended: messages whose earlier writes are committed go to the other nodes.</summary>
     public void EndBatch() => _outgoing?.EndBatch();
 
     /// <summary>Sends a message to the subscribers of this node; returns their number.</summary>
-    public int Send(ReadOnlySpan<byte> name, ReadOnlySpan<byte> message, bool sharded)
+    public int Send(ReadOnlySpan<byte> name, ReadOnlySpan<byte> message, bool sharded) => Send(name, message, sharded, Audience.All);
+
+    private int Send(ReadOnlySpan<byte> name, ReadOnlySpan<byte> message, bool sharded, Audience audience)
     {
-        int receivers = 0;
-        QueuedName channel = _channels.Find(SpaceOf(sharded ? ChannelKind.Shard : ChannelKind.Channel, name), name);
+        int receivers = 0, space = SpaceOf(sharded ? ChannelKind.Shard : ChannelKind.Channel, name, audience == Audience.Port);
+        QueuedName channel = _channels.Find(space, name);
         if (channel.Exists)
         {
             Encode(sharded ? "smessage"u8 : "message"u8, default, name, message);
             long behind = _behind.Length;
-            receivers += SendEncoded(channel);
+            receivers += SendEncoded(channel, audience);
             // What the running client gets counts as part of its reply.
             long sent = (long)_message.Bytes.Length * receivers - (_behind.Length - behind);
             if (sharded && _node.Options.ClusterSlotStats && Cluster is not null)
@@ -229,7 +251,7 @@ public sealed class PubSubModule : IModule, IMessages, IDisposable
         {
             if (!Glob.Matches(NameQueues.TextOf(pattern), name)) continue;
             Encode("pmessage"u8, NameQueues.TextOf(pattern), name, message);
-            receivers += SendEncoded(pattern);
+            receivers += SendEncoded(pattern, audience);
         }
 
         CheckOutputs();
@@ -302,17 +324,18 @@ public sealed class PubSubModule : IModule, IMessages, IDisposable
         if (space >= FirstSlotSpace && _channels.CountOf(space) == 0) _slots.Remove(space - FirstSlotSpace);
     }
 
-    private int SpaceOf(ChannelKind kind, ReadOnlySpan<byte> name) =>
-        kind == ChannelKind.Shard && Cluster is not null ? FirstSlotSpace + SlotIndex.Of(name).Value : (int)kind;
+    private int SpaceOf(ChannelKind kind, ReadOnlySpan<byte> name, bool isOfPort) =>
+        kind == ChannelKind.Shard && Cluster is not null && !isOfPort ? FirstSlotSpace + SlotIndex.Of(name).Value : (int)kind;
 
     private Session SessionAt(QueuePosition place) => _serving.Sessions.Find(NameQueues.MemberOf(place))!;
 
-    private int SendEncoded(QueuedName channel)
+    private int SendEncoded(QueuedName channel, Audience audience)
     {
         Span<byte> message = _message.Bytes;
         for (QueuePosition place = NameQueues.FirstIn(channel); place.Exists; place = NameQueues.NextIn(place))
         {
             Session session = SessionAt(place);
+            if (!audience.Includes(session)) continue;
             message[0] = session.Resp3 ? (byte)'>' : (byte)'*';
             Turn(session).Raw(message);
             Sent(session);

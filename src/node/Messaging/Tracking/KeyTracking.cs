@@ -4,6 +4,9 @@
 //   client 9: BCAST PREFIX user: ─▶ _prefixes            SET user:1 ─▶ _changes ─▶ at the end of the iteration one message with all keys
 //
 // A client gets the message after the reply to the command that it is running. While nobody tracks keys, commands do not come here.
+//
+// A client that sees the cluster as one server is remembered twice. Its own node notes which keys it asks for. The owner notes only that
+// some such client has read a key, and reports the next change to all nodes that listen.
 using System;
 using System.Collections.Generic;
 using System.Globalization;
@@ -23,9 +26,13 @@ public sealed class KeyTracking : IModule, IKeyTracker, IDisposable
     private const int StepsPerTick = 1_000;
     private const int MaxChanges = 10_000;
     private const int LongNameBytes = 1024;
+    private const int MaxPostponed = 1024, MaxPostponedBytes = 16 * 1024;
 
     // With more prefixes than this, a change is compared with them at the end of the iteration only.
     private const int FewPrefixes = 16;
+
+    // Stands for all clients of other nodes among the readers of a key.
+    private const long Elsewhere = 0;
 
     private readonly NodeState _node;
     private readonly ServingModule _serving;
@@ -35,10 +42,12 @@ public sealed class KeyTracking : IModule, IKeyTracker, IDisposable
     private readonly NameQueues _changes;
     private readonly Dictionary<long, TrackedClient> _clients = [];
     private readonly Queue<TrackedClient> _gone = new();
+    private readonly HashSet<TrackedClient> _postponed = [];
     private readonly CommandEncoder _message = new();
     private readonly CommandEncoder _ownMessage = new();
     private NameQueues _keys;
-    private MemberPositions _changers;
+    private MemberPositions _changers, _readElsewhere;
+    private Audience _changesAudience;
     private long _lastNumber;
 
     public KeyTracking(NodeState node, ServingModule serving, PubSubModule pubSub, SeededRandom random)
@@ -51,6 +60,17 @@ public sealed class KeyTracking : IModule, IKeyTracker, IDisposable
         serving.Sessions.Ended += Stop;
     }
 
+    /// <summary>Null while no client tracks keys through <c>primary-port</c> of any node.</summary>
+    public IEventListeners? Listeners
+    {
+        get;
+        set
+        {
+            field = value;
+            Switch();
+        }
+    }
+
     /// <summary>How many clients track keys.</summary>
     public int Count => _clients.Count - _gone.Count;
 
@@ -58,7 +78,10 @@ public sealed class KeyTracking : IModule, IKeyTracker, IDisposable
     public long MemoryBytes => _keys.MemoryBytes + _prefixes.MemoryBytes + _changes.MemoryBytes;
 
     /// <inheritdoc/>
-    public MonotonicMs NextWake => _gone.Count > 0 || IsOverLimit ? _node.Now.Monotonic : new MonotonicMs(long.MaxValue);
+    public MonotonicMs NextWake =>
+        _gone.Count > 0 || IsOverLimit || HasUnwantedReads ? _node.Now.Monotonic : new MonotonicMs(long.MaxValue);
+
+    private bool HasUnwantedReads => _readElsewhere.Count > 0 && Listeners is null;
 
     // Keys with very long names, which need not even exist, count as several.
     private bool IsOverLimit => (_node.Options.TrackingTableMaxKeys is > 0 and var most
@@ -81,7 +104,8 @@ public sealed class KeyTracking : IModule, IKeyTracker, IDisposable
     /// <inheritdoc/>
     public void Tick()
     {
-        for (int i = 0; i < StepsPerTick && IsOverLimit; i++) Invalidate(_keys.FirstOf(0), null);
+        for (int i = 0; i < StepsPerTick && IsOverLimit; i++) Evict();
+        for (int i = 0; i < StepsPerTick && HasUnwantedReads; i++) _keys.Leave(NameQueues.FirstOf(_readElsewhere), ref _readElsewhere);
         Forget(StepsPerTick);
     }
 
@@ -89,6 +113,20 @@ public sealed class KeyTracking : IModule, IKeyTracker, IDisposable
     public void EndBatch()
     {
         if (_changes.CountOf(0) > 0) SendChanges();
+        if (_postponed.Count == 0) return;
+        foreach (TrackedClient client in _postponed)
+            if (client.Session.IsClosing || !client.Session.Port!.IsAnswering) SendPostponed(client);
+    }
+
+    /// <summary>The client has the replies to all its requests.</summary>
+    public void SendPostponed(TrackedClient client)
+    {
+        if (client.Postponed is not { } messages) return;
+        client.Postponed = null;
+        _postponed.Remove(client);
+        foreach (byte[] keys in messages)
+            if (!client.IsGone) Push(client, keys);
+        _pubSub.EndPushes();
     }
 
     /// <summary>The state of a session with CLIENT TRACKING ON; it begins here if it was off.</summary>
@@ -97,7 +135,7 @@ public sealed class KeyTracking : IModule, IKeyTracker, IDisposable
         if (session.Tracking is { } client) return client;
         client = new TrackedClient(session, ++_lastNumber);
         _clients.Add(client.Number, client);
-        _serving.IsTracking = _clients.Count > 0;
+        Switch();
         return session.Tracking = client;
     }
 
@@ -117,14 +155,15 @@ public sealed class KeyTracking : IModule, IKeyTracker, IDisposable
     /// <summary>A session has read keys. A script reads none itself: the commands that it calls do.</summary>
     public void Read(Session session, CommandRow row, in Arguments call)
     {
-        if (session.Tracking is not { Remembers: true } client || row.Group == Group.Scripting) return;
-        var keys = new CallKeys(row, call);
-        while (keys.MoveNext())
-        {
-            _keys.Join(0, call[keys.Position], client.Number, ref client.Keys);
-            // The oldest one goes.
-            if (IsOverLimit) Invalidate(_keys.FirstOf(0), null);
-        }
+        if (row.Group == Group.Scripting) return;
+        if (session.Tracking is { Remembers: true } client) Remember(row, call, client.Number, ref client.Keys);
+        else if (Listeners?.MayTrack(session) == true) Remember(row, call, Elsewhere, ref _readElsewhere);
+    }
+
+    /// <summary>A call of a client will run in another session, and may read its keys.</summary>
+    public void WillRead(Session session, CommandRow row, in Arguments call)
+    {
+        if (session.Tracking is { Remembers: true } client) Remember(row, call, client.Number, ref client.Keys);
     }
 
     /// <summary>A key has changed: by a command of this session, or of its own accord.</summary>
@@ -132,23 +171,27 @@ public sealed class KeyTracking : IModule, IKeyTracker, IDisposable
     {
         // Keys on their way to this node have no readers here.
         if (db.Index >= _node.Databases.VisibleCount) return;
-        QueuedName tracked = _keys.Find(0, key);
-        if (tracked.Exists) Invalidate(tracked, by);
-        if (!IsWanted(key)) return;
-        _changes.Join(0, key, by?.Id ?? 0, ref _changers);
-        if (_changes.CountOf(0) >= MaxChanges) SendChanges();
+        Audience audience = Audiences.OfOwnEvents(_node);
+        bool wasRead = Changed(key, by, audience);
+        if (audience == Audience.All) Listeners?.KeyChanged(key, wasRead, by);
     }
+
+    /// <summary>Another node reports a change to its <see cref="Listeners"/>.</summary>
+    public void ChangedElsewhere(ReadOnlySpan<byte> key, Session? by) => Changed(key, by, Audience.Port);
 
     /// <summary>All keys of a database have been removed or replaced: clients drop all copies.</summary>
     public void DatabaseChanged()
     {
-        foreach (TrackedClient client in _clients.Values)
-            if (!client.IsGone) Notify(client, default);
-        _pubSub.EndPushes();
+        NotifyOfAll(Audience.All);
         _keys.Dispose();
         _keys = new NameQueues(_dice);
         foreach (TrackedClient client in _clients.Values) client.Keys = default;
+        _readElsewhere = default;
+        if (Audiences.OfOwnEvents(_node) == Audience.All) Listeners?.EverythingChanged();
     }
+
+    /// <summary>Any key of another node may have changed.</summary>
+    public void EverythingChangedElsewhere() => NotifyOfAll(Audience.Port);
 
     /// <inheritdoc/>
     public void Dispose()
@@ -156,6 +199,49 @@ public sealed class KeyTracking : IModule, IKeyTracker, IDisposable
         _keys.Dispose();
         _prefixes.Dispose();
         _changes.Dispose();
+    }
+
+    private void Switch() => _serving.IsTracking = _clients.Count > 0 || Listeners is not null;
+
+    private void Remember(CommandRow row, in Arguments call, long reader, ref MemberPositions positions)
+    {
+        var keys = new CallKeys(row, call);
+        while (keys.MoveNext())
+        {
+            _keys.Join(0, call[keys.Position], reader, ref positions);
+            if (IsOverLimit) Evict();
+        }
+    }
+
+    // The oldest key goes.
+    private void Evict()
+    {
+        QueuedName key = _keys.FirstOf(0);
+        if (_keys.PositionOf(key, Elsewhere).Exists) Listeners?.KeyChanged(NameQueues.TextOf(key), wasRead: true, null);
+        Invalidate(key, null);
+    }
+
+    // Returns whether the key has been read for a client of another node.
+    private bool Changed(ReadOnlySpan<byte> key, Session? by, Audience audience)
+    {
+        QueuedName tracked = _keys.Find(0, key);
+        bool wasRead = tracked.Exists && _readElsewhere.Count > 0 && _keys.PositionOf(tracked, Elsewhere).Exists;
+        if (tracked.Exists) Invalidate(tracked, by);
+        // A key that moves here key by key is deleted there after it may have been read here.
+        if (wasRead && audience == Audience.Port) _keys.Join(0, key, Elsewhere, ref _readElsewhere);
+        if (!IsWanted(key)) return wasRead;
+        if (audience != _changesAudience && _changers.Count > 0) SendChanges();
+        _changesAudience = audience;
+        _changes.Join(0, key, by?.Id ?? 0, ref _changers);
+        if (_changes.CountOf(0) >= MaxChanges) SendChanges();
+        return wasRead;
+    }
+
+    private void NotifyOfAll(Audience audience)
+    {
+        foreach (TrackedClient client in _clients.Values)
+            if (!client.IsGone && audience.Includes(client.Session)) Notify(client, default);
+        _pubSub.EndPushes();
     }
 
     private bool IsWanted(ReadOnlySpan<byte> key)
@@ -174,6 +260,12 @@ public sealed class KeyTracking : IModule, IKeyTracker, IDisposable
         NameQueues.Hold(key);
         for (QueuePosition reader = NameQueues.FirstIn(key); reader.Exists; reader = NameQueues.FirstIn(key))
         {
+            if (NameQueues.MemberOf(reader) == Elsewhere)
+            {
+                _keys.Leave(reader, ref _readElsewhere);
+                continue;
+            }
+
             TrackedClient client = _clients[NameQueues.MemberOf(reader)];
             _keys.Leave(reader, ref client.Keys);
             if (!client.IsGone && !(client.SkipsOwn && client.Session == by)) Notify(client, _message.Bytes);
@@ -191,7 +283,7 @@ public sealed class KeyTracking : IModule, IKeyTracker, IDisposable
             for (QueuePosition place = NameQueues.FirstIn(prefix); place.Exists; place = NameQueues.NextIn(place))
             {
                 TrackedClient client = _clients[NameQueues.MemberOf(place)];
-                if (client.IsGone) continue;
+                if (client.IsGone || !_changesAudience.Includes(client.Session)) continue;
                 if (!client.SkipsOwn && client.MayHearOfAllKeys) Notify(client, _message.Bytes);
                 else if (Encode(_ownMessage, NameQueues.TextOf(prefix), client)) Notify(client, _ownMessage.Bytes);
             }
@@ -227,6 +319,19 @@ public sealed class KeyTracking : IModule, IKeyTracker, IDisposable
     // The keys are an encoded array; none means all.
     private void Notify(TrackedClient client, ReadOnlySpan<byte> keys)
     {
+        if (client.Session.Port is not { IsAnswering: true })
+        {
+            Push(client, keys);
+            return;
+        }
+
+        _postponed.Add(client);
+        if (keys.IsEmpty || keys.Length > MaxPostponedBytes || client.Postponed?.Count == MaxPostponed) client.Postponed = [[]];
+        else if (client.Postponed is not [[]]) (client.Postponed ??= []).Add(keys.ToArray());
+    }
+
+    private void Push(TrackedClient client, ReadOnlySpan<byte> keys)
+    {
         Session receiver = client.Session;
         if (client.Redirection != 0)
         {
@@ -258,7 +363,7 @@ public sealed class KeyTracking : IModule, IKeyTracker, IDisposable
             for (; client.Keys.Count > 0 && steps > 0; steps--) _keys.Leave(NameQueues.FirstOf(client.Keys), ref client.Keys);
             if (client.Prefixes.Count + client.Keys.Count > 0) return;
             _clients.Remove(client.Number);
-            _serving.IsTracking = _clients.Count > 0;
+            Switch();
             _gone.Dequeue();
         }
     }

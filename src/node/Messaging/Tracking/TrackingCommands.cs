@@ -14,7 +14,7 @@ public static class TrackingCommands
     [Command("CLIENT|TRACKING", arity: -3, Flags.NoScript | Flags.Loading | Flags.Stale, Group.Connection, since: "6.0.0",
         syntax: "status:(ON | OFF) [REDIRECT client-id:integer] [PREFIX prefix:string++] [BCAST] [OPTIN] [OPTOUT] [NOLOOP]",
         Summary = "Switches client-side caching: the connection is notified when keys change that it may keep copies of.",
-        Complexity = "O(1). With prefixes O(N log N) where N is their number.")]
+        Complexity = "O(1). With prefixes O(N log N) where N is their number.", Traits = Traits.SwitchesTracking)]
     public static void Tracking(ref CommandContext call, Session session, ServingModule serving, KeyTracking tracking)
     {
         long redirection = 0;

@@ -20,6 +20,7 @@ using Hexad.Core;
 using Hexad.Keyspace;
 using Hexad.Serving.Seam;
 using Hexad.Structures;
+using Hexad.Wire.Resp;
 
 namespace Hexad.Serving;
 
@@ -35,12 +36,15 @@ public sealed class KeyWaits : IModule, ISessionWait, IDisposable
 
     private readonly NameQueues _queues;
     private readonly Dictionary<long, Waiter> _waiters = [];
+
+    // Their numbers are negative, unlike those of sessions.
+    private readonly Dictionary<long, (IKeyWaiter Waiter, MemberPositions Place)> _others = [];
     private readonly SortedSet<(MonotonicMs Until, long Id)> _deadlines = [];
     private readonly SortedSet<(MonotonicMs When, long Id)> _again = [];
     private readonly List<QueuedName> _ready = [];
     private QueuePosition _servedNext;
     private int _readyServed;
-    private long _callBytes;
+    private long _callBytes, _lastOther;
     private Waiter? _runsAgain;
     private bool _isServing;
     private MonotonicMs _nextClusterCheck;
@@ -57,7 +61,7 @@ public sealed class KeyWaits : IModule, ISessionWait, IDisposable
     }
 
     /// <summary>Whether any client is blocked.</summary>
-    public bool Any => _waiters.Count > 0;
+    public bool Any => _waiters.Count > 0 || _others.Count > 0;
 
     /// <summary>Memory of the calls that wait, and of the names of their keys.</summary>
     public long MemoryBytes => _callBytes + _queues.MemoryBytes;
@@ -165,7 +169,24 @@ public sealed class KeyWaits : IModule, ISessionWait, IDisposable
             ? new MonotonicMs(long.MaxValue)
             : _node.Now.Monotonic + Math.Min(wait.TimeoutMs, long.MaxValue / 2) + 1;
         if (until.Value != long.MaxValue) _deadlines.Add((until, session.Id));
-        return new Waiter(session, call.Row, saved, wait.Type, wait.AlsoWithoutKey) { Until = until };
+        return new Waiter(session, call.Row, saved, wait.Type, wait.AlsoWithoutKey) { Until = until, AtTimeout = wait.AtTimeout };
+    }
+
+    /// <summary>Adds a waiter without a session to the queue of a key. Returns its number.</summary>
+    public long Join(int db, ReadOnlySpan<byte> key, IKeyWaiter waiter)
+    {
+        MemberPositions place = default;
+        QueuedName queue = _queues.Join(db, key, --_lastOther, ref place);
+        if (waiter.WaitsAlsoWithoutKey) NameQueues.TagOf(queue) += OneWithoutKey;
+        _others.Add(_lastOther, (waiter, place));
+        return _lastOther;
+    }
+
+    /// <summary>Removes such a waiter.</summary>
+    public void Leave(long number)
+    {
+        if (_others.Remove(number, out (IKeyWaiter Waiter, MemberPositions Place) other))
+            Leave(ref other.Place, other.Waiter.WaitsAlsoWithoutKey);
     }
 
     /// <summary>A key has changed, or has been created or deleted: clients that wait for it are served after the running command.</summary>
@@ -219,7 +240,7 @@ public sealed class KeyWaits : IModule, ISessionWait, IDisposable
         Leave(waiter);
         _serving.Dispatcher.CountUnblocked(session, waiter.Row, withError);
         if (withError) session.EndWait(static reply => reply.Error("UNBLOCKED client unblocked via CLIENT UNBLOCK"u8));
-        else session.EndWait(static reply => reply.NullArray());
+        else session.EndWait(waiter.AtTimeout ?? (static reply => reply.NullArray()));
     }
 
     /// <summary>
@@ -246,6 +267,7 @@ public sealed class KeyWaits : IModule, ISessionWait, IDisposable
     {
         Leave(waiter);
         _serving.Dispatcher.CountUnblocked(waiter.Session, waiter.Row, failed: true);
+        waiter.Session.Link?.Carrier?.Refused(error);
         waiter.Session.EndWait(reply => reply.Error(error));
     }
 
@@ -257,10 +279,13 @@ public sealed class KeyWaits : IModule, ISessionWait, IDisposable
         for (QueuePosition place = NameQueues.FirstIn(queue); place.Exists && NameQueues.OrderOf(place) < end; place = _servedNext)
         {
             _servedNext = NameQueues.NextIn(place);
-            Waiter waiter = _waiters[NameQueues.MemberOf(place)];
             EntryRef entry = db.PeekRaw(NameQueues.TextOf(queue));
             bool isThere = entry.Found && !db.IsExpired(entry);
             if (!isThere && NameQueues.TagOf(queue) < OneWithoutKey) break;
+            long member = NameQueues.MemberOf(place);
+            if (member < 0 && _others[member].Waiter.TakesTurn()) break;
+            if (member < 0) continue;
+            Waiter waiter = _waiters[member];
             if (waiter.AlsoWithoutKey || (isThere && entry.Type == waiter.Type)) RunAgain(waiter);
         }
 
@@ -319,11 +344,16 @@ public sealed class KeyWaits : IModule, ISessionWait, IDisposable
         _callBytes -= waiter.Call.MemoryBytes;
         if (waiter.AgainAt.Value != 0) _again.Remove((waiter.AgainAt, waiter.Session.Id));
         waiter.AgainAt = default;
-        for (QueuePosition place = NameQueues.FirstOf(waiter.Places); place.Exists; place = NameQueues.FirstOf(waiter.Places))
+        Leave(ref waiter.Places, waiter.AlsoWithoutKey);
+    }
+
+    private void Leave(ref MemberPositions places, bool alsoWithoutKey)
+    {
+        for (QueuePosition place = NameQueues.FirstOf(places); place.Exists; place = NameQueues.FirstOf(places))
         {
             if (place == _servedNext) _servedNext = NameQueues.NextIn(place);
-            if (waiter.AlsoWithoutKey) NameQueues.TagOf(NameQueues.NameOf(place)) -= OneWithoutKey;
-            _queues.Leave(place, ref waiter.Places);
+            if (alsoWithoutKey) NameQueues.TagOf(NameQueues.NameOf(place)) -= OneWithoutKey;
+            _queues.Leave(place, ref places);
         }
     }
 
@@ -350,5 +380,6 @@ public sealed class KeyWaits : IModule, ISessionWait, IDisposable
         public MemberPositions Places;
         public MonotonicMs Until;
         public MonotonicMs AgainAt;
+        public Action<ReplyWriter>? AtTimeout;
     }
 }

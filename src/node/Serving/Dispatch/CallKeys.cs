@@ -24,6 +24,9 @@ public ref struct CallKeys(CommandRow row, Arguments call)
     /// <summary>The word that <see cref="MoveNext"/> came to.</summary>
     public int Position { get; private set; }
 
+    /// <summary>What the command does with that key.</summary>
+    public readonly KeyFlags Flags => _row.Keys[_spec].Flags;
+
     /// <summary>Goes to the next key; false when there is none.</summary>
     public bool MoveNext()
     {

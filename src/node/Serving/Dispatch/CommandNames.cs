@@ -46,9 +46,10 @@ public sealed class CommandNames
         top?.Subcommands is null || call.Count == 1 ? top : top.Subcommands.Find(call[1]);
 
     /// <summary>The row of a command or container.</summary>
-    internal CommandRow? Top(ReadOnlySpan<byte> name)
+    public CommandRow? Top(ReadOnlySpan<byte> name)
     {
         if (_renamed is null) return _commands.Find(name);
+        if (SearchAliases.Resolve(name) is { } command) name = command;
         return _renamed.TryGetValue(Encoding.Latin1.GetString(name), out CommandRow? row) ? row : _commands.Find(name);
     }
 }

@@ -32,10 +32,10 @@ public sealed class CommandSet
     public CommandRow this[ReadOnlySpan<byte> name] => _top.Find(name) ?? throw new ArgumentOutOfRangeException(nameof(name));
 
     /// <summary>A command or container, in upper or lower case; null if there is none.</summary>
-    public CommandRow? Find(ReadOnlySpan<byte> name) => _top.Find(name);
+    public CommandRow? Find(ReadOnlySpan<byte> name) => _top.Find(name) ?? FindAlias(name);
 
     /// <summary>The row of a call: that of its subcommand, if it has one.</summary>
-    public CommandRow? Find(in Arguments call) => CommandNames.Within(_top.Find(call[0]), call);
+    public CommandRow? Find(in Arguments call) => CommandNames.Within(Find(call[0]), call);
 
     /// <summary>A command by its name or as "container|subcommand"; null if there is none.</summary>
     public CommandRow? FindFull(ReadOnlySpan<byte> name)
@@ -46,4 +46,6 @@ public sealed class CommandSet
 
     /// <summary>The row with an id; null for one that a test has added.</summary>
     public CommandRow? WithId(int id) => _all.Find(row => row.Id == id);
+
+    private CommandRow? FindAlias(ReadOnlySpan<byte> name) => SearchAliases.Resolve(name) is { } command ? _top.Find(command) : null;
 }

@@ -65,7 +65,7 @@ public sealed class Dispatcher
     public Session? Outermost { get; private set; }
 
     /// <summary>Length of the request that is running, in bytes.</summary>
-    public int RunningBytes { get; private set; }
+    public int RunningBytes { get; internal set; }
 
     /// <summary>
     /// Whether this queue holds elements of the running call's reply that are still being counted.
@@ -73,7 +73,7 @@ public sealed class Dispatcher
     internal bool SetsAside(OutputQueue queue) => _reply.SetsAside(queue);
 
     /// <summary>Whether replies in this queue are discarded.</summary>
-    internal bool IsDiscarded(OutputQueue queue) => ReferenceEquals(queue, _discarded);
+    internal bool IsDiscarded(OutputQueue queue) => ReferenceEquals(queue, _discarded) || _serving.Part.IsFull(queue);
 
     /// <summary>The reply writer, directed at a session.</summary>
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
@@ -82,7 +82,7 @@ public sealed class Dispatcher
         OutputQueue target = session.Link is null
             || (session.Flags & (SessionFlags.ReplyOff | SessionFlags.ReplySkip | SessionFlags.Primary | SessionFlags.Replica
                 | SessionFlags.Closing)) != 0
-            ? _discarded
+            ? OutputWithoutLink(session)
             : session.Link.Output;
         if (!ReferenceEquals(_reply.Target, target) || _reply.Resp3 != session.Resp3) _reply.TurnTo(target, session.Resp3);
         return _reply;
@@ -113,6 +113,7 @@ public sealed class Dispatcher
         CommandRow? row = known ? CommandNames.Within(Lookahead.At(index, out key), call) : Names.Find(call);
         if (row is null || !row.Accepts(call.Count))
         {
+            if (session.Port?.WaitsForEarlier() == true) return false;
             RefuseCall(session, row, reply, call);
             return true;
         }
@@ -203,6 +204,7 @@ public sealed class Dispatcher
         var context = new CommandContext(services, row, call, reply, DatabaseOf(session, row), mayBlock, key);
         if (row.IsDataCommand) row.Run(ref context);
         else _engineCommands.Run(row, ref context, session);
+        services.AfterCall?.Invoke();
         if ((row.Flags & Flags.ReadOnly) != 0 && _serving.IsTracking) _serving.Tracker.Read(ClientOf(session), row, call);
         if (_serving.Commit.Gate.IsOn) _serving.Commit.Gate.Ran(ClientOf(session), row, call, key, services.Changes != changes);
         Leave(outer);
@@ -282,6 +284,18 @@ public sealed class Dispatcher
     public string? RefusalInScript(Session session, CommandRow row, in Arguments call, bool isShortOfMemory, out int slot) =>
         _gatekeeper.RefusalInScript(session, row, call, isShortOfMemory, out slot);
 
+    /// <summary>Refuses a call that its client may not make on any node. Returns whether it has.</summary>
+    public bool RefusesClient(Session session, CommandRow row, in Arguments call)
+    {
+        string? refusal = _gatekeeper.RefusalOfClient(session, row, call) ?? Gatekeeper.RefusalOfSubscriber(session, row);
+        if (refusal is not null) Refuse(session, row, refusal);
+        return refusal is not null;
+    }
+
+    /// <summary>Replies to a call that does not run. Within MULTI, that makes EXEC fail.</summary>
+    public void Refuse(Session session, CommandRow row, string error, bool isRedirection = false) =>
+        Refuse(session, row, ReplyTo(session), _serving.Transactions.Refused(session, row, error, isRedirection));
+
     /// <summary>Why a call of an interrupted transaction may not run now, or null.</summary>
     internal string? RefusalOfQueued(Session session, CommandRow row, in Arguments call) =>
         _gatekeeper.Refusal(session, row, call, HashForRouter(session, row, call), out _);
@@ -317,7 +331,7 @@ public sealed class Dispatcher
         IsRunningAgain = false;
         if (!hasRun) session.Flags |= resumed | (once & SessionFlags.Asking);
         if ((session.Flags & SessionFlags.Unfinished) != 0) session.Flags |= once;
-        else if (resumed != 0) (session.Progress, session.ProgressNs) = (null, 0);
+        else if (resumed != 0) session.EndProgress();
         return hasRun && (session.Flags & SessionFlags.Unfinished) == 0;
     }
 
@@ -327,6 +341,13 @@ public sealed class Dispatcher
     {
         // In cluster mode the router needs the slot of the key and the command needs its hash: they are computed together.
         if (key.IsNone) key = HashForRouter(session, row, call);
+        if (session.Port?.Take(row, call, key) is { } verdict and not PortVerdict.RunsHere)
+        {
+            if (verdict == PortVerdict.Taken) EndRequest(session, row);
+            if (!_discarded.IsEmpty) Discard(session, row);
+            return verdict == PortVerdict.Taken;
+        }
+
         // A node that is loading, or has handed its durable shard over, can route a call only after the pause.
         bool cannotRoute = (_node.Conditions & (uint)NodeConditions.Loading) != 0 || (_node.IsDurableMember && !_serving.Commit.Gate.IsOn);
         if (cannotRoute && _serving.Pause.Holds(session, row.Flags)) return false;
@@ -364,7 +385,7 @@ public sealed class Dispatcher
 
     // A reference is compared before it is stored, since each store costs a write barrier of the garbage collector.
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
-    private Session? Enter(Session session, CommandRow row)
+    internal Session? Enter(Session session, CommandRow row)
     {
         Session? outer = Running;
         if (!ReferenceEquals(_running, session)) _running = session;
@@ -375,7 +396,7 @@ public sealed class Dispatcher
     }
 
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
-    private void Leave(Session? outer)
+    internal void Leave(Session? outer)
     {
         Depth--;
         if (outer is not null) _running = outer;
@@ -383,7 +404,7 @@ public sealed class Dispatcher
 
     // The outermost call has left: its writes and then its messages go out.
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
-    private void Propagate(Session session, CommandRow row, in Arguments call, bool changed)
+    internal void Propagate(Session session, CommandRow row, in Arguments call, bool changed)
     {
         _propagation.AfterCall(session, row, call, changed);
         if (!_serving.BehindReply.IsEmpty) _serving.Messages.CommandEnded(session);
@@ -398,13 +419,16 @@ public sealed class Dispatcher
         _serving.KeyWaits.Serve();
     }
 
+    private OutputQueue OutputWithoutLink(Session session) => session == _serving.Part.Session ? _serving.Part.Output : _discarded;
+
     private KeyHash HashForRouter(Session session, CommandRow row, in Arguments call) =>
         _serving.Router is not null && row.FirstKey > 0 && row.FirstKey < call.Count ? session.Db.HashOf(call[row.FirstKey]) : default;
 
     private bool IsPaused(Session session, CommandRow row, in Arguments call, out Flags effective)
     {
         effective = _gatekeeper.Effective(session, row, call);
-        return _serving.Pause.Holds(session, effective) || _serving.MigrationHolds.HoldsKeys(session, row, call, effective);
+        return _serving.Pause.Holds(session, effective) || _serving.MigrationHolds.HoldsKeys(session, row, call, effective)
+            || (_serving.Locks is { } locks && locks.Holds(session, row, call, effective));
     }
 
     private void CallCounted(
@@ -526,6 +550,7 @@ public sealed class Dispatcher
     private void Refuse(Session session, CommandRow? row, ReplyWriter reply, string text)
     {
         if (row is not null) _node.Statistics.ByCommand[row.Id].Rejected++;
+        session.Link?.Carrier?.Refused(text);
         reply.Error(Encoding.Latin1.GetBytes(text));
         _errorsCounted = reply.Errors;
         _node.Statistics.CountError(reply.LastErrorCode);

@@ -1,4 +1,5 @@
 using System;
+using System.Runtime.CompilerServices;
 using System.Text;
 using Hexad.Commands;
 using Hexad.Options;
@@ -19,10 +20,7 @@ internal sealed class Gatekeeper(NodeState node, ServingModule serving, CommandN
     {
         isRedirection = false;
         SessionFlags flags = session.Flags;
-        if ((row.Flags & Flags.Protected) != 0 && !IsProtectedAllowed(session, row)) return ProtectedText(row);
-        if ((flags & SessionFlags.Unauthenticated) != 0 && (row.Flags & Flags.NoAuth) == 0) return Text(ErrorReplies.NoAuth);
-        if ((flags & SessionFlags.Multi) != 0 && (row.Flags & Flags.NoMulti) != 0) return NotInTransactionText(row);
-        if ((flags & SessionFlags.Restricted) != 0 && NoPermission(session, row, call) is { } denial) return denial;
+        if (RefusalOfClient(session, row, call) is { } forbidden) return forbidden;
         bool obeyed = (flags & (SessionFlags.Primary | SessionFlags.Internal)) != 0;
         Transaction? transaction = serving.Transactions.IsExec(row) ? session.Transaction : null;
         if (serving.Router is { } router && !obeyed && (transaction is not null || IsRouted(row)))
@@ -41,7 +39,8 @@ internal sealed class Gatekeeper(NodeState node, ServingModule serving, CommandN
         isRedirection = (flags & SessionFlags.Redirects) != 0 && !obeyed && BelongsToPrimary(session, does);
         return isRedirection
             ? $"REDIRECT {node.Options.ReplicaOf.Host}:{node.Options.ReplicaOf.Port}"
-            : ByCondition(session, row, does, obeyed) ?? (obeyed ? null : serving.Refusals.OlderMembers.RefusalOf(row, call));
+            : ByCondition(session, row, does, obeyed) ?? (obeyed ? null : serving.Refusals.OlderMembers.RefusalOf(row, call))
+                ?? serving.Locks?.Refusal(session, row, call, does);
     }
 
     /// <summary>
@@ -52,11 +51,33 @@ internal sealed class Gatekeeper(NodeState node, ServingModule serving, CommandN
     {
         slot = -1;
         if (node.Conditions == 0) return null;
+        if (serving.Part.Session is not null)
+            return serving.Part.ScriptRefusal(row, call) ?? serving.Refusals.OlderMembers.RefusalOf(row, call);
         if (serving.Refusals.OfScriptCall(row.Flags, isShortOfMemory, out RefusalCause cause) is { } error)
             return Report(serving.Dispatcher.ClientOf(session), cause, error);
         if (serving.Refusals.OlderMembers.RefusalOf(row, call) is { } unreadable) return unreadable;
+        if (serving.Locks?.ScriptRefusal(session, row, call) is { } locked) return locked;
         return serving.Router is { } router && IsRouted(row) ? router.ScriptRefusal(session, row, call, out slot) : null;
     }
+
+    /// <summary>The checks that depend on the client alone.</summary>
+    [MethodImpl(MethodImplOptions.AggressiveInlining)]
+    public string? RefusalOfClient(Session session, CommandRow row, in Arguments call)
+    {
+        SessionFlags flags = session.Flags;
+        if ((row.Flags & Flags.Protected) != 0 && !IsProtectedAllowed(session, row)) return ProtectedText(row);
+        if ((flags & SessionFlags.Unauthenticated) != 0 && (row.Flags & Flags.NoAuth) == 0) return Text(ErrorReplies.NoAuth);
+        if ((flags & SessionFlags.Multi) != 0 && (row.Flags & Flags.NoMulti) != 0) return NotInTransactionText(row);
+        return (flags & SessionFlags.Restricted) != 0 ? NoPermission(session, row, call) : null;
+    }
+
+    /// <summary>In RESP2, a subscriber could not tell most replies from messages.</summary>
+    [MethodImpl(MethodImplOptions.AggressiveInlining)]
+    public static string? RefusalOfSubscriber(Session session, CommandRow row) =>
+        (session.Flags & SessionFlags.PubSub) != 0 && !session.Resp3 && (row.Flags & Flags.AllowSubscribed) == 0
+            ? "ERR Can't execute '" + row.FullName
+                + "': only (P|S)SUBSCRIBE / (P|S)UNSUBSCRIBE / PING / QUIT / RESET are allowed in this context"
+            : null;
 
     private bool IsRouted(CommandRow row) => row.Keys.Length > 0 || row.FirstKey > 0
         || (row.Flags & (node.IsDurableMember ? DataFlags.Uses : Flags.Write)) != 0;
@@ -103,7 +124,7 @@ internal sealed class Gatekeeper(NodeState node, ServingModule serving, CommandN
         return text.Append(Lack(Latin(call[0], 128)).TrimStart()).ToString();
     }
 
-    private static string Lack(string name) => ForeignCommands.FeatureOf(name) is { } feature ? $" (Hexad does not support {feature})" : "";
+    private static string Lack(string name) => ForeignCommands.Has(name) ? " (Hexad does not support this command of RediSearch)" : "";
 
     private string? NoPermission(Session session, CommandRow row, in Arguments call)
     {
@@ -122,9 +143,7 @@ internal sealed class Gatekeeper(NodeState node, ServingModule serving, CommandN
         Flags judged = (does & ~Flags.HealthCheck) | (row.Flags & Flags.HealthCheck);
         if (!obeyed && serving.Refusals.OfCall(judged, isShortOfMemory, out RefusalCause cause) is { } refusal)
             return Report(session, cause, refusal);
-        if ((session.Flags & SessionFlags.PubSub) != 0 && !session.Resp3 && (row.Flags & Flags.AllowSubscribed) == 0)
-            return $"ERR Can't execute '{row.FullName}': only (P|S)SUBSCRIBE / (P|S)UNSUBSCRIBE / PING / QUIT / RESET are allowed in " +
-                $"this context";
+        if (RefusalOfSubscriber(session, row) is { } subscribed) return subscribed;
         if (Holds(NodeConditions.Stale) && (does & Flags.Stale) == 0 && !obeyed) return Text(ErrorReplies.MasterDown);
         // Commands that only read the state of the cluster are allowed: tools use them while a new replica loads its first snapshot. Those
         // that change it are not: a replica that took over while loading would do so with part of the data.

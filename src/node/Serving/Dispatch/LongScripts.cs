@@ -94,7 +94,7 @@ public sealed class LongScripts(NodeState node, ServingModule serving)
     {
         if (serving.Atomic.IsAbandoned) return true;
         bool mayTake = !IsServing || link.Kind is LinkKind.BusInbound or LinkKind.BusOutbound or LinkKind.Web
-            || (IsBusy && GetsBusy(link));
+            || link.CarriesCalls || (IsBusy && GetsBusy(link));
         if (mayTake && !_keptByKey.ContainsKey(link)) return false;
         bool stopsReading = receivedBytes > SmallInputBytes || (receivedBytes > 0 && _keptByKey.GetValueOrDefault(link) >= SmallInputs);
         if (stopsReading) link.SetReading(node.Host, ReadingStop.Script, false);

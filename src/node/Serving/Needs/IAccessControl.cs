@@ -6,6 +6,9 @@ namespace Hexad.Serving;
 /// <summary>Checks calls against the rights of users.</summary>
 public interface IAccessControl
 {
+    /// <summary>Whether a session may make a call. A denial is not logged.</summary>
+    bool Allows(Session session, CommandRow row, in Arguments call);
+
     /// <summary>A quick check of the most common calls; false means that <see cref="Check"/> has to decide.</summary>
     bool AllowsAtOnce(SessionUser user, CommandRow row, in Arguments call);
 

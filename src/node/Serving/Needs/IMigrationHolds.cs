@@ -12,6 +12,9 @@ public interface IMigrationHolds
     /// <summary>Whether a call has to wait for MIGRATE.</summary>
     bool HoldsKeys(Session session, CommandRow row, in Arguments call, Flags effective);
 
+    /// <summary>Whether MIGRATE is sending a key of a slot.</summary>
+    bool MovesKeysOf(int slot);
+
     /// <summary>Whether the output of a session is a copy of slots.</summary>
     bool IsExport(Session session);
 }

@@ -71,20 +71,23 @@ public sealed class CallObserver(NodeState node, ServingModule serving)
         // Slots arrive in a hidden database, by commands that no client has sent.
         if ((row.Flags & Flags.SkipSlowlog) != 0 || session.Db.Index >= node.Databases.VisibleCount) return;
         NodeOptions options = node.Options;
-        long us = cost.Nanoseconds / 1000;
-        if (us >= Threshold(options.SlowlogLogSlowerThanUs))
-        {
-            SlowLog.Add(session, call, hidden, us);
-            Statistics statistics = node.Statistics;
-            statistics.SlowCalls++;
-            statistics.SlowCallUs += us;
-            statistics.MaxSlowCallUs = Math.Max(statistics.MaxSlowCallUs, us);
-        }
+        LogIfSlow(session, call, hidden, cost.Nanoseconds / 1000);
 
         // What a script calls has neither a request nor a reply of its own, and slots that are copied to another node are no reply.
         if (session.Link is null || serving.MigrationHolds.IsExport(session)) return;
         if (cost.RequestBytes >= Threshold(options.LargeRequestBytes)) LargeRequests.Add(session, call, hidden, cost.RequestBytes);
         if (cost.ReplyBytes >= Threshold(options.LargeReplyBytes)) LargeReplies.Add(session, call, hidden, cost.ReplyBytes);
+    }
+
+    /// <summary>Adds a call to the slow log if it has taken long enough: also one whose work went on after it returned.</summary>
+    public void LogIfSlow(Session session, in Arguments call, ulong hidden, long us)
+    {
+        if (us < Threshold(node.Options.SlowlogLogSlowerThanUs)) return;
+        SlowLog.Add(session, call, hidden, us);
+        Statistics statistics = node.Statistics;
+        statistics.SlowCalls++;
+        statistics.SlowCallUs += us;
+        statistics.MaxSlowCallUs = Math.Max(statistics.MaxSlowCallUs, us);
     }
 
     // -1 disables a log.

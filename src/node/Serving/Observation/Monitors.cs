@@ -74,5 +74,5 @@ public sealed class Monitors(NodeState node, ServingModule serving)
         }
     }
 
-    private static string Peer(Session session) => session.Link is null ? "lua" : session.PeerText;
+    private static string Peer(Session session) => session.Link is not null ? session.PeerText : session.IsClient ? "transaction" : "lua";
 }

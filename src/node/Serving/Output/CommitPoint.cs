@@ -72,6 +72,18 @@ public sealed class CommitPoint(NodeState node, ServingModule serving)
         _open.Add(link);
     }
 
+    /// <summary>Sends the output of a link without a session as the reply to a read of all keys.</summary>
+    public void SendAsReadOfEverything(Link link)
+    {
+        if (Gate.IsOn) ReplyGate.ReadsEverything(link);
+        if (!link.Commit.IsOpen) _open.Add(link);
+        link.Commit.IsOpen = true;
+    }
+
+    /// <summary>Whether the output of a link acknowledges a write that a durable shard has yet to commit.</summary>
+    public static bool HoldsWrites(Link link) =>
+        (link.Commit.HasWrites && link.Commit.IsOpen) || link.Commit.WritesTo > link.Commit.ClearTo;
+
     /// <summary>Sends the replication stream: it has only writes that have been propagated, so it does not wait for a script.</summary>
     public void SendStream(Link link)
     {
@@ -81,8 +93,9 @@ public sealed class CommitPoint(NodeState node, ServingModule serving)
     /// <summary>Sends output that depends on no write beyond those that the earlier output of its link waits for.</summary>
     public void SendIndependent(Link link)
     {
-        if (link.Kind != LinkKind.Client)
+        if (link.Kind != LinkKind.Client || link.CarriesCalls)
         {
+            link.Commit.SealedTo = link.Output.Written;
             Release(link, link.Output.Written);
         }
         else if (!link.Commit.IsOpen)
@@ -101,7 +114,7 @@ public sealed class CommitPoint(NodeState node, ServingModule serving)
     {
         OutputQueue output = link.Output;
         bool hasWrites = isWrite || serving.Services.Changes != _changesAtRelease;
-        bool mayDepend = node.IsDurableMember || Gate.IsOn || Log.IsBehind
+        bool mayDepend = link.Carrier is not null || node.IsDurableMember || Gate.IsOn || Log.IsBehind
             || (hasWrites && (node.Options.ClusterEnabled || serving.Services.IsPropagating));
         if (mayDepend || !output.IsEmpty || link.Commit.IsHeld || serving.Services.Propagation.Count > 0) return false;
         Span<byte> head = stackalloc byte[ReplyWriter.MaxBulkHeaderBytes];
@@ -211,7 +224,7 @@ public sealed class CommitPoint(NodeState node, ServingModule serving)
             Link link = links[i];
             // A script that lets inputs in may be in the middle of the reply to EXEC.
             bool isWhole = link != serving.LongScripts.Running?.Caller.Link;
-            if ((link.Commit.HasWrites && link.Commit.IsOpen) || link.Commit.WritesTo > link.Commit.ClearTo) Fail(link, mayReply: isWhole);
+            if (HoldsWrites(link)) Fail(link, mayReply: isWhole);
         }
     }
 
@@ -279,8 +292,9 @@ public sealed class CommitPoint(NodeState node, ServingModule serving)
         Session? session = SessionTable.Of(link);
         bool replies = mayReply && !link.Output.IsCut && session is not { IsClient: false }
             && ((session?.Flags ?? 0) & SessionFlags.Monitor) == 0;
-        if (replies) ReplyUncommitted(link);
-        else if (link.Output.IsEmpty) return;
+        if (!replies && link.Output.IsEmpty) return;
+        if (link.Carrier is { } carrier) carrier.Withdrawn(replies ? HeldFrom(link) : link.Output.Sent + link.Output.Sendable);
+        else if (replies) ReplyUncommitted(link);
         else link.Output.Clear();
         (link.Commit.HasNeeds, link.Commit.HasWrites, link.Commit.WritesTo) = (false, false, 0);
         link.Commit.SealedTo = link.Output.Written;
@@ -292,20 +306,22 @@ public sealed class CommitPoint(NodeState node, ServingModule serving)
     // A client gets an error for each reply that has waited, and no message.
     private void ReplyUncommitted(Link link)
     {
-        // Output has been cleared if the connection is closed.
-        long from = Math.Clamp(link.Commit.ClearTo, link.Output.Sent, link.Output.Written);
         var replies = new ReplyCounter(hasMessages: link.Commit.HasPushes);
-        link.Output.TakeBack(from, replies.Add);
+        link.Output.TakeBack(HeldFrom(link), replies.Add);
         for (long i = 0; i < replies.Count; i++) link.Output.Write(Uncommitted);
         node.Statistics.UncommittedReplies += replies.Count;
     }
+
+    // Output has been cleared if the connection is closed.
+    private static long HeldFrom(Link link) => Math.Clamp(link.Commit.ClearTo, link.Output.Sent, link.Output.Written);
 
     private void Release(Link link, long position)
     {
         Invariant.That(link.Kind != LinkKind.Client || position <= link.Commit.SealedTo || link.Output.IsEmpty);
 #pragma warning disable RS0030 // This is the commit point.
         link.Output.Release(position);
-        node.Host.Flush(link);
+        if (link.Carrier is { } carrier) carrier.Released();
+        else node.Host.Flush(link);
 #pragma warning restore RS0030
     }
 }

@@ -50,6 +50,9 @@ public sealed class ReplyGate(NodeState node, ServingModule serving) : IReplyGat
     /// <summary>Whether this node is the primary of a running term. Otherwise nothing is noted, and nothing waits.</summary>
     public bool IsOn => _term is not null;
 
+    /// <summary>The number of terms that this node has lost.</summary>
+    public long EndedTerms { get; private set; }
+
     /// <summary>The offset up to which output may leave.</summary>
     internal long Committed => _term is null ? long.MaxValue : _term.Committed.Value;
 
@@ -78,6 +81,7 @@ public sealed class ReplyGate(NodeState node, ServingModule serving) : IReplyGat
     public void TermEnded()
     {
         if (_term is null) return;
+        EndedTerms++;
         serving.Commit.FailUncommitted();
         _term = null;
     }
@@ -97,6 +101,9 @@ public sealed class ReplyGate(NodeState node, ServingModule serving) : IReplyGat
     {
         if (IsOn) Need(serving.Dispatcher.ClientOf(session), Open, readAt: Open);
     }
+
+    /// <summary>The same for a link without a session.</summary>
+    internal static void ReadsEverything(Link link) => link.Commit.Need(Open, readAt: Open);
 
     /// <summary>Sets a barrier behind all writes, which must have been propagated. Null if no term is running.</summary>
     public CommitBarrier? SetBarrier() => _term is null ? null : new CommitBarrier(_term, _term.RoundTrip());

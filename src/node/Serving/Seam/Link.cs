@@ -49,7 +49,7 @@ public readonly record struct Endpoint(string Address, int Port)
 public sealed class Link(LinkKind kind, SegmentPool pool)
 {
     /// <summary>Whether the client of an accepted link is on this machine.</summary>
-    public bool IsLocal => !_isRelayedFromAfar
+    public bool IsLocal => Carrier?.IsLocal ?? !_isRelayedFromAfar
         && (Listener!.IsUnix || Remote.Address.StartsWith("127.", StringComparison.Ordinal) || Remote.Address == "::1");
 
     /// <summary>What the output waits for.</summary>
@@ -115,6 +115,12 @@ public sealed class Link(LinkKind kind, SegmentPool pool)
     /// <summary>The object of the node that uses the connection, such as a session.</summary>
     public ILinkOwner? Owner { get; set; }
 
+    /// <summary>What sends its output, if it has no socket. The host never sees such a link.</summary>
+    public ILinkCarrier? Carrier { get; init; }
+
+    /// <summary>Whether it carries the output of such links, which has passed the commit point. It is also read during a script.</summary>
+    public bool CarriesCalls { get; set; }
+
     /// <summary>The state of the host for the connection.</summary>
     public object? HostState { get; set; }
 
@@ -134,7 +140,7 @@ public sealed class Link(LinkKind kind, SegmentPool pool)
     public void SetReading(IHost host, ReadingStop reason, bool reading)
     {
         _stops = reading ? _stops & ~reason : _stops | reason;
-        host.SetReading(this, _stops == ReadingStop.None);
+        if (Carrier is null) host.SetReading(this, _stops == ReadingStop.None);
     }
 }
 
@@ -164,6 +170,9 @@ public sealed class Listener
 
     /// <summary>Whether this is <c>primary-port</c>, whose clients may be relayed to another node.</summary>
     public bool LeadsToPrimary { get; init; }
+
+    /// <summary>Whether other nodes may listen at the same address and port. Each gets some of the connections.</summary>
+    public bool IsShared { get; init; }
 
     /// <summary>Whether <see cref="At"/> is the path of a Unix socket.</summary>
     public bool IsUnix { get; init; }

@@ -11,6 +11,7 @@
 //
 // Requests run in two places only: when bytes arrive, and when SessionTable runs its queue between steps. Ending a wait queues the session.
 using System;
+using Hexad.Commands;
 using Hexad.Core;
 using Hexad.Keyspace;
 using Hexad.Options;
@@ -20,75 +21,6 @@ using Hexad.Wire;
 using Hexad.Wire.Resp;
 
 namespace Hexad.Serving;
-
-/// <summary>
-/// What makes a session other than an ordinary one. An ordinary session has none, and then the dispatcher looks no further.
-/// </summary>
-[Flags]
-public enum SessionFlags : uint
-{
-    None = 0,
-    /// <summary>Must authenticate first.</summary>
-    Unauthenticated = 1 << 0,
-    /// <summary>READONLY: this replica serves reads of the slots of its primary.</summary>
-    ReadOnly = 1 << 1,
-    /// <summary>ASKING: the next command may touch a slot that is being imported.</summary>
-    Asking = 1 << 2,
-    /// <summary>MONITOR.</summary>
-    Monitor = 1 << 3,
-    /// <summary>CLIENT REPLY OFF.</summary>
-    ReplyOff = 1 << 4,
-    /// <summary>CLIENT REPLY SKIP was the last command: the next command gets no reply.</summary>
-    ReplySkipNext = 1 << 5,
-    /// <summary>This command gets no reply.</summary>
-    ReplySkip = 1 << 6,
-    /// <summary>CLIENT NO-EVICT on.</summary>
-    NoEvict = 1 << 7,
-    /// <summary>CLIENT NO-TOUCH on.</summary>
-    NoTouch = 1 << 8,
-    /// <summary>Waits for something and executes nothing until then.</summary>
-    Blocked = 1 << 9,
-    /// <summary>The connection to the primary of this node. Its commands get no replies.</summary>
-    Primary = 1 << 10,
-    /// <summary>A replica of this node.</summary>
-    Replica = 1 << 11,
-    /// <summary>Belongs to the node itself, and has no link.</summary>
-    Internal = 1 << 12,
-    /// <summary>Ends when its replies have left.</summary>
-    Closing = 1 << 13,
-    /// <summary>Came through the unix socket.</summary>
-    Unix = 1 << 14,
-    /// <summary>MULTI: calls are queued.</summary>
-    Multi = 1 << 15,
-    /// <summary>A watched key changed: EXEC will answer with null.</summary>
-    DirtyWatch = 1 << 16,
-    /// <summary>A call has been refused since MULTI: EXEC will fail.</summary>
-    DirtyExec = 1 << 17,
-    /// <summary>Has subscribed to something.</summary>
-    PubSub = 1 << 18,
-    /// <summary>Has used its share of this iteration: it continues in the next one.</summary>
-    Yielded = 1 << 19,
-    /// <summary>SCRIPT DEBUG YES: its next script is debugged, and its changes are dropped.</summary>
-    DebugsCopy = 1 << 20,
-    /// <summary>SCRIPT DEBUG SYNC: its next script is debugged, and its changes remain.</summary>
-    DebugsInPlace = 1 << 21,
-    /// <summary>Its user may not do everything: each call is checked.</summary>
-    Restricted = 1 << 22,
-    /// <summary>CLIENT CACHING has chosen whether the keys that this command reads are tracked.</summary>
-    ChoseCaching = 1 << 23,
-    /// <summary>CLIENT CAPA REDIRECT: it understands -REDIRECT, which a replica outside a cluster answers with.</summary>
-    Redirects = 1 << 24,
-    /// <summary>CLIENT IMPORT-SOURCE ON: in import mode, its calls are run as those of a primary are.</summary>
-    ImportSource = 1 << 26,
-    /// <summary>Its next request has run for a slice, and runs again: see <see cref="Session.Progress"/>.</summary>
-    Unfinished = 1 << 25,
-
-    /// <summary>CLIENT DURABILITY OFF: its replies do not wait for the in-sync members of a durable shard.</summary>
-    SkipsCommit = 1 << 30,
-
-    /// <summary>CLIENT CAPA CLUSTER: a tool, to which a single shard shows that it is a cluster.</summary>
-    SeesCluster = 1 << 29,
-}
 
 /// <summary>What a blocked session waits for.</summary>
 public interface ISessionWait
@@ -145,7 +77,17 @@ public sealed class Session : ILinkOwner
     public bool IsClient => (Flags & (SessionFlags.Primary | SessionFlags.Replica | SessionFlags.Internal)) == 0;
 
     /// <summary>Whether the node is a cluster node for this client.</summary>
-    public bool SeesCluster => _node.Options.IsSharded || (_node.Options.ClusterEnabled && (Flags & SessionFlags.SeesCluster) != 0);
+    public bool SeesCluster =>
+        (_node.Options.IsSharded && Port is null) || (_node.Options.ClusterEnabled && (Flags & SessionFlags.SeesCluster) != 0);
+
+    /// <summary>Takes its calls to their shards, if it sees the cluster as one server.</summary>
+    public IPortClient? Port { get; set; }
+
+    /// <summary>Whether it runs the calls that another node, or this one, forwards for a client.</summary>
+    public bool IsGuest => Link?.Carrier is not null;
+
+    /// <summary>Whether all its requests have their replies.</summary>
+    public bool IsIdle => MayGoOn && !_consuming && PendingBytes == 0 && Stopped is null;
 
     /// <summary>Whether it may do what is off by default: never, always, or only from this machine.</summary>
     public bool MayDo(ProtectedAction action) =>
@@ -208,6 +150,13 @@ public sealed class Session : ILinkOwner
 
     /// <summary>The duration of the earlier slices of its unfinished call.</summary>
     internal long ProgressNs { get; set; }
+
+    /// <summary>The call that has yielded does not go on.</summary>
+    internal void EndProgress()
+    {
+        (Progress as ILongReply)?.Dispose();
+        (Progress, ProgressNs) = (null, 0);
+    }
 
     /// <summary>What it has queued since MULTI; null outside of a transaction.</summary>
     public Transaction? Transaction { get; set; }
@@ -289,7 +238,7 @@ public sealed class Session : ILinkOwner
     /// Whether it runs, or waits for the node's own work, such as a file. A client that waits for other clients, or for the end of a pause,
     /// has given up when it ends its input.
     /// </summary>
-    public bool IsAnswering => !IsClosing && (_consuming || (Flags & SessionFlags.Yielded) != 0
+    public bool IsAnswering => !IsClosing && (_consuming || (Flags & SessionFlags.Yielded) != 0 || Port is { IsAnswering: true }
         || ((Flags & SessionFlags.Blocked) != 0 ? WaitsFor is null && !_isHeldBack : Stopped is not null));
 
     /// <summary>Whether it may execute a request now.</summary>
@@ -302,7 +251,7 @@ public sealed class Session : ILinkOwner
     public void Received(Link link, ReadOnlySpan<byte> bytes) => Receive(bytes);
 
     /// <inheritdoc/>
-    public void Drained(Link link) => _serving.ReplicaSessions.Drained(this);
+    public void Drained(Link link) => _serving.Sessions.OutputDrained(this);
 
     /// <inheritdoc/>
     public void Closed(Link link, LinkFault fault)
@@ -312,7 +261,7 @@ public sealed class Session : ILinkOwner
     }
 
     /// <summary>Whether its connection has broken, or has ended with output that was not sent.</summary>
-    public bool MayHaveMissedOutput { get; internal set; }
+    public bool MayHaveMissedOutput { get; set; }
 
     /// <summary>Takes bytes that the client sent and executes every request that is complete.</summary>
     public void Receive(ReadOnlySpan<byte> bytes)
@@ -350,6 +299,7 @@ public sealed class Session : ILinkOwner
     {
         Invariant.That(_serving.Sessions.IsRunningQueue);
         Resume();
+        Link?.Carrier?.Continued();
     }
 
     private void Resume()
@@ -548,7 +498,8 @@ public sealed class Session : ILinkOwner
                     continue;
                 }
 
-                _serving.Sessions.ProtocolError(this, _parser.Fault, bytes);
+                if (Port?.WaitsForEarlier() == true) _parser.Reset();
+                else _serving.Sessions.ProtocolError(this, _parser.Fault, bytes);
                 break;
             }
         }

@@ -92,7 +92,8 @@ internal sealed class SessionSweep(NodeState node, ServingModule serving)
         const SessionFlags Patient =
             SessionFlags.Replica | SessionFlags.Primary | SessionFlags.Blocked | SessionFlags.Monitor | SessionFlags.PubSub;
         long idleMs = node.Options.ClientTimeoutSeconds * 1000L;
-        return idleMs == 0 || (session.Flags & Patient) != 0 ? new MonotonicMs(long.MaxValue) : session.LastActive + (idleMs + 1);
+        bool isPatient = (session.Flags & Patient) != 0 || session.IsGuest || session.Port is { IsAnswering: true };
+        return idleMs == 0 || isPatient ? new MonotonicMs(long.MaxValue) : session.LastActive + (idleMs + 1);
     }
 
     /// <summary>Of one pass: the sessions that do not rest, their longest buffers, and the unfinished requests of strangers.</summary>

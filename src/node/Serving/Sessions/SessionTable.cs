@@ -1,6 +1,7 @@
 using System;
 using System.Collections.Generic;
 using System.Text;
+using Hexad.Commands;
 using Hexad.Core;
 using Hexad.Options;
 using Hexad.Serving.Seam;
@@ -37,6 +38,9 @@ public sealed class SessionTable(NodeState node, ServingModule serving)
     /// <summary>How many there are.</summary>
     public int Count => _byId.Count;
 
+    /// <summary>How many of them are guests. Their clients are counted and listed by the nodes that they are connected to.</summary>
+    public int GuestCount { get; private set; }
+
     /// <summary>The session with this id, or null.</summary>
     public Session? Find(long id) => _byId.GetValueOrDefault(id);
 
@@ -46,10 +50,10 @@ public sealed class SessionTable(NodeState node, ServingModule serving)
     /// <summary>All sessions that have a link, in an array that stays as it is while sessions end.</summary>
     public Session[] ToArray() => [.. _byId.Values];
 
-    /// <summary>The same, the oldest first.</summary>
+    /// <summary>The same without guests, the oldest first.</summary>
     public Session[] ByAge()
     {
-        Session[] sessions = ToArray();
+        Session[] sessions = Array.FindAll(ToArray(), static session => !session.IsGuest);
         Array.Sort(sessions, static (a, b) => a.Id.CompareTo(b.Id));
         return sessions;
     }
@@ -60,8 +64,9 @@ public sealed class SessionTable(NodeState node, ServingModule serving)
         int clients = 0, blocked = 0, subscribed = 0, watching = 0;
         foreach (Session session in _byId.Values)
         {
+            if (session.IsGuest) continue;
             if ((session.Flags & SessionFlags.Replica) == 0) clients++;
-            if ((session.Flags & SessionFlags.Blocked) != 0) blocked++;
+            if ((session.Flags & SessionFlags.Blocked) != 0 && session.Port is not { IsAnswering: true }) blocked++;
             if ((session.Flags & SessionFlags.PubSub) != 0) subscribed++;
             if (session.Watched.Count > 0) watching++;
         }
@@ -70,6 +75,7 @@ public sealed class SessionTable(NodeState node, ServingModule serving)
         text.Line("blocked_clients", blocked);
         text.Line("pubsub_clients", subscribed);
         text.Line("watching_clients", watching);
+        if (node.Options.ClusterEnabled) text.Line("guest_clients", GuestCount);
     }
 
     /// <summary>Their periodic check.</summary>
@@ -89,7 +95,7 @@ public sealed class SessionTable(NodeState node, ServingModule serving)
 
     /// <summary>Whether <c>maxclients</c> allows so many more connections for the client of a link.</summary>
     public bool HasRoomFor(Link link, int count) =>
-        _byId.Count + OtherLinks + count <= node.Options.MaxClients - (link.IsLocal ? 0 : node.Options.MaxClientsReserved);
+        _byId.Count - GuestCount + OtherLinks + count <= node.Options.MaxClients - (link.IsLocal ? 0 : node.Options.MaxClientsReserved);
 
     /// <summary>A client has connected.</summary>
     public void Accept(Link link)
@@ -118,6 +124,7 @@ public sealed class SessionTable(NodeState node, ServingModule serving)
         var session = new Session(node, serving, ++_lastId, link);
         link.Owner = session;
         _byId.Add(session.Id, session);
+        if (session.IsGuest) GuestCount++;
         Sweep.Add(session);
         return session;
     }
@@ -139,7 +146,8 @@ public sealed class SessionTable(NodeState node, ServingModule serving)
         }
 
         if (mode == CloseMode.AfterFlush) serving.Commit.SendReply(session.Link);
-        node.Host.Close(session.Link, mode);
+        if (session.Link.Carrier is { } carrier) carrier.Closed(mode);
+        else node.Host.Close(session.Link, mode);
     }
 
     /// <summary>The link of a session is gone.</summary>
@@ -153,6 +161,15 @@ public sealed class SessionTable(NodeState node, ServingModule serving)
 
     /// <summary>Raised when a session ends: modules forget what they keep about it.</summary>
     public event Action<Session>? Ended;
+
+    /// <summary>Raised when a client with <see cref="Link.WantsDrained"/> has taken all its output.</summary>
+    public event Action<Session>? Drained;
+
+    internal void OutputDrained(Session session)
+    {
+        if (session.IsClient) Drained?.Invoke(session);
+        else serving.ReplicaSessions.Drained(session);
+    }
 
     /// <summary>The client sent something that is no request: say so, and end it.</summary>
     public void ProtocolError(Session session, string fault, ReadOnlySpan<byte> bytes)
@@ -230,7 +247,8 @@ public sealed class SessionTable(NodeState node, ServingModule serving)
     {
         if (serving.Dispatcher.IsDiscarded(queue)) return false;
         if (serving.Dispatcher.Running is not { Link: { } link } session) return true;
-        bool isAside = serving.Dispatcher.SetsAside(queue) || ReferenceEquals(queue, serving.BehindReply);
+        bool isAside = serving.Dispatcher.SetsAside(queue) || ReferenceEquals(queue, serving.BehindReply)
+            || ReferenceEquals(queue, (session.Progress as ILongReply)?.Output);
         if (!isAside && !ReferenceEquals(queue, link.Output)) return true;
         long aside = isAside ? queue.Length : 0;
         long length = link.Output.Length + aside;
@@ -290,7 +308,9 @@ public sealed class SessionTable(NodeState node, ServingModule serving)
         session.Flags |= SessionFlags.Closing;
         session.CountOutput();
         session.ReleaseInput();
+        session.EndProgress();
         serving.ClientMemory.Changed(session);
+        if (session.IsGuest) GuestCount--;
         if (_byId.Remove(session.Id)) Sweep.Remove(session);
         Ended?.Invoke(session);
         if (session.Link is not null) session.Link.Owner = Gone.Instance;

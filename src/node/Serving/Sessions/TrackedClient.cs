@@ -1,4 +1,5 @@
 using System;
+using System.Collections.Generic;
 using Hexad.Structures;
 
 namespace Hexad.Serving;
@@ -46,6 +47,9 @@ public sealed class TrackedClient(Session session, long number)
 
     /// <summary>The keys that it has read, and that have not changed since.</summary>
     public ref MemberPositions Keys => ref _keys;
+
+    /// <summary>Invalidations that wait for replies from other nodes, which may have older values; null if there are none.</summary>
+    public List<byte[]>? Postponed { get; set; }
 
     /// <summary>Its prefixes.</summary>
     public ref MemberPositions Prefixes => ref _prefixes;

@@ -29,6 +29,9 @@ public sealed class Transaction
     /// <summary>The call that EXEC runs next. EXEC is interrupted when a call has to wait for its reply.</summary>
     public int Next { get; set; }
 
+    /// <summary>If other nodes have run the rest of it: the pieces of the reply before each call, and after the last.</summary>
+    public List<List<byte[]>>? OtherReplies { get; init; }
+
     /// <summary>Adds a call whose checks depend on these flags. Returns the memory that it takes.</summary>
     public long Add(CommandRow row, SavedCall call, Flags effective)
     {

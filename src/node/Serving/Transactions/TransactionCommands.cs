@@ -66,7 +66,7 @@ public static class TransactionCommands
 
     [Command("UNWATCH", arity: 1, Flags.NoScript | Flags.Loading | Flags.Stale | Flags.Fast | Flags.AllowBusy, Group.Transactions,
         since: "2.2.0",
-        Summary = "Stops watching the keys that this connection watches.", Complexity = "O(1)")]
+        Summary = "Stops watching the keys that this connection watches.", Complexity = "O(1)", Traits = Traits.EndsWatches)]
     public static void Unwatch(ref CommandContext call, Session session, ServingModule serving)
     {
         serving.Watches.Forget(session);

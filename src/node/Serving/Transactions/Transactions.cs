@@ -37,6 +37,9 @@ public sealed class Transactions
     /// <summary>Memory of all queued calls. Exact at any time: a client can queue gigabytes between two measurements.</summary>
     public long MemoryBytes { get; private set; }
 
+    /// <summary>The transaction of which a call is running, or null.</summary>
+    public Transaction? Running { get; private set; }
+
     /// <summary>The row of EXEC.</summary>
     internal CommandRow Exec => _exec;
 
@@ -138,6 +141,7 @@ public sealed class Transactions
         run.Begin(session);
         while (transaction.Next < transaction.Calls.Count && (session.Flags & SessionFlags.Blocked) == 0)
         {
+            WriteOtherReplies(session, transaction);
             string? refusal = run.StopReason is null ? refusals?[transaction.Next] : Skipped;
             (CommandRow row, SavedCall call) = transaction.Calls[transaction.Next++];
             ReplyWriter reply = _serving.Dispatcher.ReplyTo(session);
@@ -149,12 +153,24 @@ public sealed class Transactions
             }
 
             if ((row.Flags & Flags.Write) != 0) run.Writes();
+            Running = transaction;
             _serving.Dispatcher.CallQueued(session, row, call, reply);
+            Running = null;
         }
 
+        if ((session.Flags & SessionFlags.Blocked) == 0) WriteOtherReplies(session, transaction);
         run.End();
         if ((session.Flags & SessionFlags.Blocked) != 0) session.Stopped = transaction;
         else Discard(session);
+    }
+
+    /// <summary>Lets a session that waits go on with the part of its transaction that is for this node.</summary>
+    public static void ContinueWith(Session session, Transaction rest) => session.Stopped = rest;
+
+    private void WriteOtherReplies(Session session, Transaction transaction)
+    {
+        if (transaction.OtherReplies is null) return;
+        foreach (byte[] piece in transaction.OtherReplies[transaction.Next]) _serving.Dispatcher.ReplyTo(session).Raw(piece);
     }
 
     // All calls are checked before the first runs. If one write is refused, all are: the rest is a transaction, too.
@@ -175,8 +191,8 @@ public sealed class Transactions
         return refusals;
     }
 
-    // The rights of the user may have changed since the call was queued.
-    private string? NoPermission(Session session, CommandRow row, in Arguments call)
+    /// <summary>The error if the rights of the user have changed since a call was queued, or null.</summary>
+    public string? NoPermission(Session session, CommandRow row, in Arguments call)
     {
         string? reason = _serving.AccessControl.Check(session, row, call, CallOrigin.Multi, out _) switch
         {

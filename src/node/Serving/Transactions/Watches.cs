@@ -6,6 +6,7 @@
 // its keys is still true: whether the key existed, and whether it had expired. A key that had already expired when it was watched counts as
 // absent: its later deletion is no change. While no key is watched, KeyChanged is not called.
 using System;
+using System.Collections.Generic;
 using Hexad.Core;
 using Hexad.Keyspace;
 using Hexad.Structures;
@@ -56,6 +57,17 @@ public sealed class Watches : IDisposable
         if (session.Watched.Count == before) return;
         NameQueues.TagOf(_keys.PositionOf(watched, session.Id)) = Look(watched);
         Count++;
+    }
+
+    /// <summary>Whether a session watches a key. One whose keys have changed watches none.</summary>
+    public bool Has(Session session, int database, ReadOnlySpan<byte> key) =>
+        _keys.Find(database, key) is { Exists: true } watched && _keys.PositionOf(watched, session.Id).Exists;
+
+    /// <summary>Adds the slots of the keys that a session watches.</summary>
+    public static void AddSlots(Session session, HashSet<int> slots)
+    {
+        for (QueuePosition place = NameQueues.FirstOf(session.Watched); place.Exists; place = NameQueues.NextOf(place))
+            slots.Add(SlotIndex.Of(NameQueues.TextOf(NameQueues.NameOf(place))).Value);
     }
 
     /// <summary>Removes all watches of a session.</summary>

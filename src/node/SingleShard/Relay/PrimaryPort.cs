@@ -1,3 +1,4 @@
+using System;
 using System.Collections.Generic;
 using System.Linq;
 using System.Security.Cryptography;
@@ -11,9 +12,9 @@ using Hexad.Serving.Seam;
 namespace Hexad.SingleShard;
 
 /// <summary>The connections of <c>primary-port</c> that have not become sessions of this node.</summary>
-public sealed class PrimaryPort(NodeState node, ServingModule serving, ClusterModule cluster, SingleShardModule shard)
+internal sealed class PrimaryPort(NodeState node, ServingModule serving, ClusterModule cluster, IRelayEnd shard)
 {
-    private const int LookEveryMs = 20;
+    private const int LookEveryMs = 20, TokenBytes = 20;
     private readonly SortedDictionary<long, Passage> _passages = [];
     private readonly SortedSet<long> _waiting = [];
     private (ClusterNode? Primary, bool IsServing) _seen;
@@ -53,6 +54,14 @@ public sealed class PrimaryPort(NodeState node, ServingModule serving, ClusterMo
         serving.Sessions.OtherLinks += 2;
         Wait(passage);
         if (!hasRoom) passage.Refuse("ERR max number of clients reached");
+    }
+
+    /// <summary>A secret for this run of the node.</summary>
+    internal static string NewToken(NodeState node)
+    {
+        Span<byte> secret = stackalloc byte[TokenBytes];
+        node.Host.FillSecret(secret);
+        return Convert.ToHexStringLower(secret) + node.RunId;
     }
 
     internal void Tick()

@@ -19,6 +19,8 @@ internal sealed class SentinelQueries(NodeState node, SentinelAccess access, Sha
     public void Run(SentinelClient client, string name, string[] rest)
     {
         ReplyWriter reply = client.Reply;
+        if (name is "masters" or "primaries" or "master" or "primary" or "get-master-addr-by-name" or "get-primary-addr-by-name")
+            node.Statistics.SentinelLookups++;
         switch (name)
         {
             case "myid": reply.Bulk(view.Myself.Id.ToString()); break;

@@ -125,6 +125,8 @@ internal sealed class AofLoad : IStreamTarget
     private void LoadAgain()
     {
         _node.Databases.Flush(FreeMode.Later);
+        _serving.OpenTransactions?.Clear();
+        _storage.Indexes.Clear();
         _serving.Services.DatabaseChanged(null);
         Authors = new LogAuthors(_node, _foreign, Authors);
         (_session.Db, LoadedBytes, FailedCommands) = (_node.Databases[0], 0, 0);

@@ -32,7 +32,7 @@ internal sealed class BaseCommands : ISnapshotEncoder
     private long _valueBytes;
 
     /// <summary>Begins a base of the current data.</summary>
-    public BaseCommands(NodeState node, Functions functions, StorageModule storage)
+    public BaseCommands(NodeState node, ServingModule serving, Functions functions, StorageModule storage)
     {
         _values = new SnapshotCommands(storage.Persistence.WantedForm, node.Databases.Eviction.IsLfu);
         _place = storage.DataHistory.Place;
@@ -42,6 +42,16 @@ internal sealed class BaseCommands : ISnapshotEncoder
             _commands.AddEncoded(Encoding.ASCII.GetBytes(time));
         }
 
+        foreach (byte[] record in serving.OpenTransactions?.EncodeRecords() ?? [])
+        {
+            _commands.Begin(4);
+            _commands.Add("CLUSTER"u8);
+            _commands.Add("SYNCTXN"u8);
+            _commands.Add("STORE"u8);
+            _commands.Add(record);
+        }
+
+        storage.Indexes.AddCommand(_commands);
         foreach (FunctionLibrary library in functions.Libraries.All)
         {
             _commands.Begin(3);

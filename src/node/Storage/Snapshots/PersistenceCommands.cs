@@ -10,7 +10,7 @@ public static class PersistenceCommands
 {
     [Command("SAVE", arity: 1, Flags.Admin | Flags.NoScript | Flags.NoAsyncLoading | Flags.NoMulti, Group.Server, since: "1.0.0",
         Summary = "Saves a snapshot of the dataset to disk and replies when it is complete.",
-        Complexity = "O(N) where N is the number of keys in all databases.")]
+        Complexity = "O(N) where N is the number of keys in all databases.", Traits = Traits.SavesData)]
     public static void Save(ref CommandContext call, Session session, StorageModule storage)
     {
         // Others are served meanwhile; the data of this point in time is saved all the same.
@@ -31,7 +31,7 @@ public static class PersistenceCommands
     [Command("BGSAVE", arity: -1, Flags.Admin | Flags.NoScript | Flags.NoAsyncLoading, Group.Server, since: "1.0.0",
         syntax: "[operation:(SCHEDULE^3.2.2 | CANCEL^8.1.0)]",
         Summary = "Starts to save a snapshot of the dataset to disk in the background, or cancels that.", Complexity = "O(1)",
-        History = ["3.2.2|Added the `SCHEDULE` option."])]
+        History = ["3.2.2|Added the `SCHEDULE` option."], Traits = Traits.SavesData)]
     public static void BackgroundSave(ref CommandContext call, Session session, StorageModule storage)
     {
         PersistenceModule persistence = storage.Persistence;
@@ -78,7 +78,8 @@ public static class PersistenceCommands
     }
 
     [Command("BGREWRITEAOF", arity: 1, Flags.Admin | Flags.NoScript | Flags.NoAsyncLoading, Group.Server, since: "1.0.0",
-        Summary = "Rewrites the append-only file in the background, so that it is as short as the data allows.", Complexity = "O(1)")]
+        Summary = "Rewrites the append-only file in the background, so that it is as short as the data allows.", Complexity = "O(1)",
+        Traits = Traits.SavesData)]
     public static void RewriteAof(ref CommandContext call, Session session, StorageModule storage)
     {
         if (storage.Aof.IsRewriting)
@@ -94,7 +95,8 @@ public static class PersistenceCommands
 
     [Command("LASTSAVE", arity: 1, Flags.Loading | Flags.Stale | Flags.Fast, Group.Server, since: "1.0.0",
         Categories = Acl.Admin | Acl.Dangerous, Tips = "nondeterministic_output",
-        Summary = "Returns the time of the last successful save, as a Unix timestamp in seconds.", Complexity = "O(1)")]
+        Summary = "Returns the time of the last successful save, as a Unix timestamp in seconds.", Complexity = "O(1)",
+        Traits = Traits.ReportsSave)]
     public static void LastSave(ref CommandContext call, Session session, StorageModule storage) =>
         call.Reply.Integer(storage.Persistence.LastSave.Value / 1000);
 

@@ -191,17 +191,20 @@ public sealed class PersistenceModule : IModule
         if (IsSnapshotting || (withData && !_node.Databases.CanStartWalk)) return false;
         form = form.For(_node.Databases);
         SnapshotWalk? walk = withData ? _node.Databases.StartWalk() : null;
-        BeginSnapshot(walk, new RdbOfNode(_node, _functions, walk, facts, form), targets);
+        if (withData && _serving.OpenTransactions is { } open) facts.Transactions = open.EncodeRecords();
+        var encoder = new RdbOfNode(_node, _functions, walk, facts, form) { Definitions = withData ? _storage.Indexes.Definitions() : [] };
+        BeginSnapshot(walk, encoder, targets, withData ? _storage.Indexes.Images() : null);
         return true;
     }
 
     /// <summary>Begins a snapshot as commands. No other one may be on its way.</summary>
     internal void BeginCommands(ISnapshotTarget target) =>
-        BeginSnapshot(_node.Databases.StartWalk(), new BaseCommands(_node, _functions, _storage), [target]);
+        BeginSnapshot(_node.Databases.StartWalk(), new BaseCommands(_node, _serving, _functions, _storage), [target]);
 
-    private void BeginSnapshot(SnapshotWalk? walk, ISnapshotEncoder encoder, IReadOnlyList<ISnapshotTarget> targets)
+    private void BeginSnapshot(
+        SnapshotWalk? walk, ISnapshotEncoder encoder, IReadOnlyList<ISnapshotTarget> targets, IEnumerator<SearchRecord>? images = null)
     {
-        _job = new SnapshotJob(_node, _serving, walk, encoder, targets, Over);
+        _job = new SnapshotJob(_node, _serving, walk, encoder, targets, Over) { Images = images };
         _job.Advance();
     }
 
@@ -398,6 +401,8 @@ public sealed class PersistenceModule : IModule
         _node.Set(NodeConditions.Loading, true);
         if (!drops) return;
         _node.Databases.Flush(FreeMode.Later);
+        _serving.OpenTransactions?.Clear();
+        _storage.Indexes.Clear();
         _serving.Services.DatabaseChanged(null);
     }
 

@@ -36,6 +36,7 @@ public sealed class RdbLoad
     private bool _ended;
     private bool _hasExpired;
     private FunctionLibraries? _libraries;
+    private IIndexLoad? _indexes;
     private DecodeWork? _delayed;
     private long _delayUs;
 
@@ -115,6 +116,7 @@ public sealed class RdbLoad
         IsOver = true;
         _pieces.Clear();
         _large.Dispose();
+        _indexes?.Dispose();
         Release();
     }
 
@@ -194,6 +196,7 @@ public sealed class RdbLoad
     {
         foreach (string name in batch.EmptyNames) _node.Host.Log(LogLevel.Notice, $"Loading RDB, skipping empty key: {name}");
         string? fault = StoreLibraries(batch);
+        foreach (SearchRecord record in batch.SearchRecords) fault ??= Indexes.Add(record);
         if (fault is not null) return fault;
         // The places of the next keys are fetched into the cache meanwhile.
         RdbBatch.Enumerator ahead = batch.GetEnumerator();
@@ -230,6 +233,8 @@ public sealed class RdbLoad
 
     private bool IsFirstData => (Steps & ReloadSteps.Flush) != 0;
 
+    private IIndexLoad Indexes => _indexes ??= _storage.Indexes.BeginLoad(takesImages: !OnlyChecks);
+
     private bool Merges => (Steps & ReloadSteps.Merge) != 0;
 
     private FunctionLibraries Libraries => _libraries ??= IsFirstData ? new FunctionLibraries() : _functions.Libraries.Copy();
@@ -255,7 +260,7 @@ public sealed class RdbLoad
         if (record.IsFirst) _hasExpired = expires && DropsExpired && expiry <= _node.Now.Wall;
         KeysExpired += _hasExpired && record.IsFirst ? 1 : 0;
         // The file says this before its first key.
-        if (_hasExpired && !Decoder.Facts.HasReplication) return null;
+        if (_hasExpired && Decoder.Facts is { HasReplication: false, Transactions.Count: 0 }) return null;
 
         Database db = Target(record).With(ExpiredKeys.Ignore);
         bool isWhole = record.IsFirst && record.IsLast;
@@ -303,8 +308,11 @@ public sealed class RdbLoad
 
     private void Over(string? fault)
     {
+        if (fault is null && !OnlyChecks && IsFirstData && _serving.OpenTransactions?.TryLoad(Decoder.Facts.Transactions) == false)
+            fault = "Bad data format: the record of a transaction across shards";
         // The file has all libraries, as it has all keys.
         if (fault is null && !OnlyChecks) _functions.Replace(Libraries);
+        if (fault is null && !OnlyChecks) Indexes.Install(keepsOthers: !IsFirstData);
         Cancel();
         _whenOver(fault);
     }

@@ -36,6 +36,12 @@ internal sealed class RdbOfNode : ISnapshotEncoder
         foreach (FunctionLibrary library in functions.Libraries.All) _libraries.Enqueue(library.Source);
     }
 
+    /// <summary>The definitions of search, which are yet to be encoded.</summary>
+    public IEnumerable<SearchRecord> Definitions { get; set; } = [];
+
+    /// <inheritdoc/>
+    public void Image(SearchRecord record) => WithLibraries().Search(record);
+
     /// <inheritdoc/>
     public void Page(SnapshotPage page) => WithLibraries().Page(page);
 
@@ -49,6 +55,8 @@ internal sealed class RdbOfNode : ISnapshotEncoder
     private RdbEncoder WithLibraries()
     {
         while (_libraries.TryDequeue(out byte[]? source)) _encoder.Function(source);
+        foreach (SearchRecord record in Definitions) _encoder.Search(record);
+        Definitions = [];
         return _encoder;
     }
 }

@@ -10,6 +10,7 @@ using System;
 using System.Collections.Generic;
 using Hexad.Core;
 using Hexad.Keyspace;
+using Hexad.Persistence.Rdb;
 using Hexad.Serving;
 using Hexad.Serving.Seam;
 using Hexad.Structures;
@@ -47,6 +48,9 @@ internal interface ISnapshotEncoder
     /// <summary>Encodes the keys of a page.</summary>
     void Page(SnapshotPage page);
 
+    /// <summary>Encodes a part of an index, after the last page.</summary>
+    void Image(SearchRecord record) => Invariant.Unreachable("only RDB files have indexes");
+
     /// <summary>Encodes the end.</summary>
     void End();
 
@@ -78,6 +82,7 @@ internal sealed class SnapshotJob
     private readonly List<SnapshotPage> _pages = [];
     private int _onTheWay;
     private bool _ending;
+    private bool _hasAllKeys;
     private bool _hasMadePage;
 
     /// <param name="node">The node.</param>
@@ -96,6 +101,9 @@ internal sealed class SnapshotJob
         StartedAt = node.Now.Monotonic;
         (_walk, _encoding) = (walk, new Encoding(encoder));
     }
+
+    /// <summary>The parts of indexes that follow the keys. Each takes the place of a page.</summary>
+    public IEnumerator<SearchRecord>? Images { get; init; }
 
     /// <summary>When it began.</summary>
     public MonotonicMs StartedAt { get; }
@@ -162,9 +170,12 @@ internal sealed class SnapshotJob
                 return;
             }
 
-            _ending = page is null;
+            _hasAllKeys = page is null;
+            SearchRecord? image = _hasAllKeys && Images?.MoveNext() == true ? Images.Current : null;
+            _ending = _hasAllKeys && image is null;
             _onTheWay++;
-            _node.Host.Submit(new EncodeWork(_encoding, page) { Worker = Worker.Compute, WhenDone = work => Encoded((EncodeWork)work) });
+            _node.Host.Submit(
+                new EncodeWork(_encoding, page, image) { Worker = Worker.Compute, WhenDone = work => Encoded((EncodeWork)work) });
             _node.Statistics.SnapshotNs += _node.Host.CpuTicks() - began;
         }
 
@@ -190,7 +201,7 @@ internal sealed class SnapshotJob
     private bool TryNextPage(out SnapshotPage? page)
     {
         page = null;
-        if (_walk is null) return true;
+        if (_walk is null || _hasAllKeys) return true;
         try
         {
             if (!_free.TryPop(out page)) _pages.Add(page = new SnapshotPage());
@@ -254,6 +265,7 @@ internal sealed class SnapshotJob
         if (IsOver) return;
         IsOver = true;
         _walk?.Cancel();
+        Images?.Dispose();
         _whenOver(this);
     }
 
@@ -262,12 +274,13 @@ internal sealed class SnapshotJob
     {
         public string? Fault { get; private set; }
 
-        public byte[] Encode(SnapshotPage? page)
+        public byte[] Encode(SnapshotPage? page, SearchRecord? image)
         {
             if (Fault is not null) return [];
             try
             {
-                if (page is null) encoder.End();
+                if (image is not null) encoder.Image(image);
+                else if (page is null) encoder.End();
                 else encoder.Page(page);
                 Fault = encoder.Fault;
                 return encoder.Take();
@@ -280,8 +293,8 @@ internal sealed class SnapshotJob
         }
     }
 
-    /// <summary>Encodes a page, or without one the end of the file.</summary>
-    private sealed class EncodeWork(Encoding encoding, SnapshotPage? page) : Computation
+    /// <summary>Encodes a page or a part of an index, or without either the end of the file.</summary>
+    private sealed class EncodeWork(Encoding encoding, SnapshotPage? page, SearchRecord? image) : Computation
     {
         public SnapshotPage? Page => page;
 
@@ -289,6 +302,6 @@ internal sealed class SnapshotJob
 
         public string? Fault { get; private set; }
 
-        public override void Run() => (Result, Fault) = (encoding.Encode(page), encoding.Fault);
+        public override void Run() => (Result, Fault) = (encoding.Encode(page, image), encoding.Fault);
     }
 }

@@ -42,6 +42,7 @@ internal static class KeyJson
         json.WriteStartArray("cells");
         foreach (PreviewCell cell in page.Cells) WriteCell(json, cell.Head, cell.Length);
         json.WriteEndArray();
+        if (page.Chart.Count > 0) WriteChart(json, page);
         if (page.Next is { } next) json.WriteString("next", string.Join('.', next));
         if (page.Text is not { } text) return;
         // A text has room for its lines, and a flag says whether it is in quotes.
@@ -49,6 +50,19 @@ internal static class KeyJson
         json.WriteString("text", isReadable ? Encoding.UTF8.GetString(text) : ShownText.Quoted(text));
         json.WriteBoolean("isQuoted", !isReadable);
         json.WriteBase64String("bytes", text);
+    }
+
+    private static void WriteChart(Utf8JsonWriter json, ValuePage page)
+    {
+        json.WriteStartArray("chart");
+        foreach ((long time, double least, double mean, double greatest) in page.Chart)
+        {
+            json.WriteStartArray();
+            foreach (double number in (ReadOnlySpan<double>)[time, least, mean, greatest]) json.WriteNumberValue(number);
+            json.WriteEndArray();
+        }
+
+        json.WriteEndArray();
     }
 
     // A text; for one that is cut, an object with its whole length.

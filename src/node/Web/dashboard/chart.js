@@ -15,10 +15,18 @@ function ceiling(value, base) {
   return [1, 1.5, 2, 3, 4, 5, 6, 8, 10].map(factor => factor * power).find(round => round >= value) ?? value;
 }
 
+// The bottom and the top of a chart: from 0 to a round number, or fitted to the values.
+function rangeOf(kind, values) {
+  if (!kind.isFitted) return [0, kind.top ?? ceiling(Math.max(0, kind.least, ...values), kind.base ?? 10)];
+  const least = Math.min(...values), most = Math.max(...values), margin = least < most ? 0 : Math.abs(most) / 2 || 1;
+  return [least - margin, most + margin];
+}
+
 export class Chart {
   // `kind` has the lines ({ name, style }) and says how to write their values. `onPoint` gets a time, or null.
   constructor(kind, onPoint) {
     this.kind = kind;
+    this.timeOf = kind.timeOf ?? (at => new Date(at).toLocaleTimeString());
     this.element = make('figure', '', 'chart');
     this.element.id = `chart-${kind.id}`;
     this.title = make('h3');
@@ -31,7 +39,8 @@ export class Chart {
     this.scale = make('span', '', 'scale');
     this.axis = make('div', '', 'axis');
     this.axis.append(make('span'), make('span'));
-    this.plot.append(picture, this.scale);
+    this.low = make('span', '', 'scale low');
+    this.plot.append(picture, this.scale, ...kind.isFitted ? [this.low] : []);
     const caption = make('figcaption');
     caption.append(this.title, this.legend);
     this.element.append(caption, this.plot, this.axis);
@@ -62,14 +71,15 @@ export class Chart {
     Object.assign(this, { points, from, to });
     show(this.title, title);
     this.plot.setAttribute('aria-label', title);
-    const most = Math.max(0, ...points.flatMap(point => point.values));
-    const top = this.kind.top ?? ceiling(Math.max(most, this.kind.least), this.kind.base ?? 10);
+    const [bottom, top] = rangeOf(this.kind, points.flatMap(point => point.values));
+    show(this.low, this.kind.format(bottom), 'scale low');
     show(this.scale, this.kind.format(top), 'scale');
-    [from, to].forEach((at, index) => show(this.axis.children[index], new Date(at).toLocaleTimeString()));
+    [from, to].forEach((at, index) => show(this.axis.children[index], this.timeOf(at)));
     this.paths.forEach((path, line) => {
       let last = -Infinity;
       path.setAttribute('d', points.filter(point => point.values[line] !== null).map(({ at, values }) => {
-        const place = `${this.x(at)} ${(size - size * values[line] / top).toFixed(1)}`, isJoined = at - last <= gapMs;
+        const place = `${this.x(at)} ${(size - size * ((values[line] - bottom) / (top - bottom))).toFixed(1)}`;
+        const isJoined = at - last <= gapMs;
         last = at;
         // With its round ends, a line without length is a dot.
         return isJoined ? `L${place}` : `M${place}h0`;
@@ -93,7 +103,7 @@ export class Chart {
       if (!element.firstChild) element.append(make('dt', line.name, line.style), make('dd'));
       show(element.lastChild, textOf(line));
     }, 'div');
-    const when = point ? new Date(point.at).toLocaleTimeString() : 'No figures';
+    const when = point ? this.timeOf(point.at) : 'No figures';
     this.plot.setAttribute('aria-valuemax', Math.max(0, this.points.length - 1));
     this.plot.setAttribute('aria-valuenow', this.index);
     this.plot.setAttribute('aria-valuetext', `${when}: ${lines.map(line => `${line.name} ${textOf(line)}`).join(', ')}`);

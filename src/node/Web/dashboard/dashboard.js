@@ -7,11 +7,13 @@ import { showDurableShards } from './durable.js';
 import { showEvents } from './events.js';
 import { showHeader } from './header.js';
 import { updateHistory } from './history.js';
+import { showIndexes } from './indexes.js';
 import { showKeyBrowser } from './keys.js';
 import { showMoves } from './moves.js';
 import { showNodes } from './nodes.js';
 import { ask, Refusal } from './requests.js';
 import { isDark, showMap } from './slots.js';
+import { showTransactions } from './transactions.js';
 
 const pollMs = 1000, firstPollMs = 150;
 let lastAnswer = null;
@@ -41,7 +43,8 @@ function showAll() {
   }
   if (cluster.nodes.length === 0 && cluster.lostBecause === undefined) return;
   showHeader();
-  const overview = [showMoves, showCharts, showMap, showDurableShards, showNodes, showEvents, showSlowCommands, showHotKeys];
+  const overview = [showMoves, showCharts, showMap, showDurableShards, showTransactions, showNodes, showIndexes, showEvents,
+    showSlowCommands, showHotKeys];
   for (const showPart of view === 'keys' ? [showKeyBrowser] : overview) showPart();
 }
 

@@ -3,6 +3,7 @@ import { cluster, nameOf } from './cluster.js';
 import { byId, facts, make, options, show } from './dom.js';
 import { bytes, count, counted, duration, hexLines, indented } from './format.js';
 import { ask, reasonOf } from './requests.js';
+import { showSeries } from './series.js';
 
 const numberColumns = ['Expires in', 'Score', 'Count'];
 
@@ -49,6 +50,7 @@ function showValue(isSameKey) {
   show(byId('value-name'), textOf(key.name), 'code');
   show(byId('value-fault'), fault, 'bad');
   facts(byId('value-facts'), page ? factsOf(page) : []);
+  showSeries(page?.chart);
   showTable(page);
   options(byId('value-form'), formsOf(page).map(form => [form, form]));
   if (!isSameKey) byId('value-form').selectedIndex = 0;

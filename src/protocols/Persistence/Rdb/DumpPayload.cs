@@ -88,6 +88,7 @@ public sealed class DumpPayload : IDisposable
         RdbCodec codec = _codecs[type];
         _buffer.Byte(codec.CodeOf(encoding, _written));
         codec.BeginWrite(_buffer, _written, encoding, items, firstPart);
+        codec.WriteKey(_buffer, []);
     }
 
     /// <summary>Adds a part of the value (see <see cref="Keyspace.SnapshotRecord.Value"/>).</summary>

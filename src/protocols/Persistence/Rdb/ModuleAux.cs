@@ -3,8 +3,10 @@
 //   record = id  UINT when  (tag value)*  EOF          id: nine characters of six bits, then ten bits of version
 //
 // The modules of Redis Stack write such records even if they are not used, with a count of 0 for their indexes, dictionaries, libraries or
-// graphs. Nothing is lost by skipping those. Any other record is refused.
+// graphs. Nothing is lost by skipping those. The records of search are passed on, and any other is refused.
 using Hexad.Commands;
+using Hexad.Core;
+using Hexad.Structures;
 
 namespace Hexad.Persistence.Rdb;
 
@@ -15,21 +17,37 @@ internal static class ModuleAux
     private const int SignedTag = 1;
     private const int UnsignedTag = 2;
     private const int MaxCounts = 8;
-    private const string Indexes = "ft_index0";
-    private const string Dictionaries = "scdtype00";
 
-    /// <summary>Skips a record that describes nothing. Returns why the record cannot be skipped, or null.</summary>
-    public static string? Skip(ref RdbCursor cursor)
+    /// <summary>Reads a record. Returns why it cannot be loaded, or null.</summary>
+    public static string? Read(ref RdbCursor cursor, GrowableBuffer scratch, RdbBatch batch)
     {
-        string module = new ModuleId(cursor.Unsigned()).Name;
-        bool isEmpty = module is Indexes or Dictionaries or "GearsType" or "graphdata" && HasOnlyZeros(ref cursor);
+        var module = new ModuleId(cursor.Unsigned());
+        bool isOfSearch = module.Name is SearchRecord.Indexes or SearchRecord.Dictionaries;
+        RdbCursor start = cursor;
+        bool isEmpty = (isOfSearch || module.Name is "GearsType" or "graphdata") && HasOnlyZeros(ref cursor);
         if (isEmpty || !cursor.IsGood) return null;
-        return $"The RDB file contains AUX module data I can't load: no matching module '{module}'" + module switch
+        if (!isOfSearch) return $"The RDB file contains AUX module data I can't load: no matching module '{module.Name}'";
+        cursor = start;
+        int end = SkipValues(ref cursor, scratch);
+        if (cursor.IsGood) batch.SearchRecords.Add(new SearchRecord(module, start.Take(end - start.Place).ToArray()));
+        return null;
+    }
+
+    // Returns where the tag of the end is.
+    private static int SkipValues(ref RdbCursor cursor, GrowableBuffer scratch)
+    {
+        while (true)
         {
-            Indexes => ". It has search indexes: remove them with FT.DROPINDEX, which keeps the keys, and save again",
-            Dictionaries => ". It has search dictionaries: remove their terms with FT.DICTDEL, and save again",
-            _ => "",
-        };
+            int place = cursor.Place;
+            switch (cursor.Length())
+            {
+                case EndTag: return place;
+                case SignedTag or UnsignedTag: cursor.Unsigned(); break;
+                case (long)ModuleTag.Double: cursor.Int64(); break;
+                case (long)ModuleTag.String: cursor.String(scratch); break;
+                default: cursor.Refuse(); break;
+            }
+        }
     }
 
     private static bool HasOnlyZeros(ref RdbCursor cursor)

@@ -37,6 +37,9 @@ public sealed class RdbBatch : IDisposable
     /// <summary>The sources of libraries of functions that were found.</summary>
     public List<byte[]> Libraries { get; } = [];
 
+    /// <summary>The definitions and parts of indexes that were found.</summary>
+    public List<SearchRecord> SearchRecords { get; } = [];
+
     /// <summary>The names, as a message shows them, of the first few keys of the file whose collection has no elements.</summary>
     public List<string> EmptyNames { get; } = [];
 
@@ -44,6 +47,7 @@ public sealed class RdbBatch : IDisposable
     public void Clear()
     {
         Libraries.Clear();
+        SearchRecords.Clear();
         EmptyNames.Clear();
         Count = 0;
         _bytes.Clear();

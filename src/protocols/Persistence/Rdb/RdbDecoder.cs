@@ -217,10 +217,10 @@ public sealed class RdbDecoder : IDisposable
                 cursor.Length();
                 break;
             case RdbOpcode.Aux:
-                Aux(ref cursor);
+                Aux(ref cursor, batch);
                 break;
             case RdbOpcode.ModuleAux:
-                if (ModuleAux.Skip(ref cursor) is { } refusal) Fail(refusal);
+                if (ModuleAux.Read(ref cursor, _scratch, batch) is { } refusal) Fail(refusal);
                 break;
             case RdbOpcode.Function2:
                 ReadOnlySpan<byte> source = cursor.String(_otherScratch);
@@ -244,11 +244,12 @@ public sealed class RdbDecoder : IDisposable
         _ => $"data with the unknown opcode {opcode}",
     };
 
-    private void Aux(ref RdbCursor cursor)
+    private void Aux(ref RdbCursor cursor, RdbBatch batch)
     {
         ReadOnlySpan<byte> name = cursor.String(_scratch);
         ReadOnlySpan<byte> value = cursor.String(_otherScratch);
         if (cursor.IsGood) Facts.Note(name, value);
+        if (cursor.IsGood && name.SequenceEqual(SearchRecord.FieldName)) batch.SearchRecords.Add(new(default, value.ToArray()));
     }
 
     private void Key(byte type, ref RdbCursor cursor, RdbBatch batch)

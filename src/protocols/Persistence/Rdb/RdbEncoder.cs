@@ -84,6 +84,7 @@ public sealed class RdbEncoder
             if (facts.Member.Length > 0) Aux("hexad-member"u8, System.Text.Encoding.Latin1.GetBytes(facts.Member));
         }
 
+        foreach (byte[] record in facts.Transactions) Aux("hexad-transaction"u8, record);
         Aux("aof-base"u8, facts.IsAofBase ? 1 : 0);
     }
 
@@ -92,6 +93,16 @@ public sealed class RdbEncoder
     {
         _buffer.Byte(RdbOpcode.Function2);
         _buffer.String(source);
+    }
+
+    /// <summary>Encodes a record of search; before or after all keys. Indexes are compressed already.</summary>
+    public void Search(SearchRecord record)
+    {
+        _buffer.Byte(record.IsOwn ? RdbOpcode.Aux : RdbOpcode.ModuleAux);
+        if (record.IsOwn) _buffer.String(SearchRecord.FieldName);
+        _buffer.Unsigned(record.IsOwn ? (ulong)record.Body.Length : record.Module.Bits);
+        _buffer.Raw(record.Body);
+        if (!record.IsOwn) _buffer.LengthOf((long)ModuleTag.End);
     }
 
     /// <summary>Encodes the keys of a page.</summary>
@@ -154,6 +165,7 @@ public sealed class RdbEncoder
         _buffer.Byte(codec.CodeOf(record.Encoding, Form));
         _buffer.String(record.Key);
         codec.BeginWrite(_buffer, Form, record.Encoding, record.ItemCount, record.Value);
+        codec.WriteKey(_buffer, record.Key);
     }
 
     // A walk hands over the old value of a key that was changed before its time, so the databases may alternate.

@@ -1,4 +1,5 @@
 using System;
+using System.Collections.Generic;
 using System.Text;
 using Hexad.Core;
 
@@ -34,6 +35,9 @@ public sealed class RdbFacts
     /// <summary>The term and the life of the data, if a member of a durable shard wrote it (<c>hexad-member</c>); else empty.</summary>
     public string Member { get; set; } = "";
 
+    /// <summary>The intents and decisions of open transactions across shards (<c>hexad-transaction</c>, once for each).</summary>
+    public List<byte[]> Transactions { get; set; } = [];
+
     /// <summary>Whether it is the base file of an append-only log (<c>aof-base</c>).</summary>
     public bool IsAofBase { get; set; }
 
@@ -44,6 +48,7 @@ public sealed class RdbFacts
         if (name.SequenceEqual("redis-ver"u8) || name.SequenceEqual("valkey-ver"u8)) ServerVersion = Encoding.Latin1.GetString(value);
         else if (name.SequenceEqual("repl-id"u8) && HexId.TryParse(value, out HexId id)) ReplicationId = new ReplicationId(id);
         else if (name.SequenceEqual("hexad-member"u8)) Member = Encoding.Latin1.GetString(value);
+        else if (name.SequenceEqual("hexad-transaction"u8)) Transactions.Add(value.ToArray());
         else if (!isNumber) return;
         else if (name.SequenceEqual("ctime"u8)) CreatedAtSeconds = number;
         else if (name.SequenceEqual("used-mem"u8)) UsedMemoryBytes = number;

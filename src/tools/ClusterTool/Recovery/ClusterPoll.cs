@@ -100,9 +100,10 @@ internal sealed class ClusterPoll
             if (nodes.IsError || info.IsError) return new Answer(endpoint, (nodes.IsError ? nodes : info).Text) { IsRunning = true };
             if (!NodeView.TryParse(nodes.Text, out List<NodeView> views) || !views.Exists(static view => view.IsMyself))
                 return new Answer(endpoint, "Invalid reply to CLUSTER NODES") { IsRunning = true };
+            Reply open = OpenTransactions.AnyOld(info.Text) ? connection.Call("CLUSTER", "TRANSACTIONS", "LIST") : Reply.Null();
             return new Answer(endpoint, null)
             {
-                Replies = new NodeReplies(AddressOf(endpoint), info.Text, nodes.Text),
+                Replies = new NodeReplies(AddressOf(endpoint), info.Text, nodes.Text) { OldRecords = OpenTransactions.OldOf(open) },
                 Views = views,
                 IsDown = InfoText.Field(state.Text, "cluster_state") == "fail",
             };

@@ -7,7 +7,11 @@ namespace Hexad.ClusterTool;
 /// <param name="Address">host:port, under which orders name it.</param>
 /// <param name="Info">Its reply to INFO, with at least the sections server, persistence, replication, keyspace and durability.</param>
 /// <param name="ClusterNodes">Its reply to CLUSTER NODES.</param>
-public sealed record NodeReplies(string Address, string Info, string ClusterNodes);
+public sealed record NodeReplies(string Address, string Info, string ClusterNodes)
+{
+    /// <summary>Its old intents and decisions.</summary>
+    public IReadOnlyList<OpenRecord> OldRecords { get; init; } = [];
+}
 
 /// <summary>What an order does, and what its arguments are.</summary>
 public enum OrderKind
@@ -95,6 +99,9 @@ public enum IncidentKind
 
     /// <summary>A member has saved the data that it has given up.</summary>
     KeptFile,
+
+    /// <summary>A transaction across shards waits for a shard that does not serve, and ends with the incident of that shard.</summary>
+    OpenTransaction,
 }
 
 /// <summary>Something that has happened to a cluster, with the ways out of it.</summary>
@@ -115,8 +122,8 @@ public sealed record Incident(IncidentKind Kind, string Story, IReadOnlyList<Way
     /// <summary>What is left to do afterwards.</summary>
     public IReadOnlyList<string> Afterwards { get; init; } = [];
 
-    /// <summary>Whether it needs the operator. An absent node and a kept file are only worth a note.</summary>
-    public bool IsFault => Kind is not (IncidentKind.AbsentNode or IncidentKind.KeptFile);
+    /// <summary>Whether it needs the operator. An absent node, a kept file and a transaction are only worth a note.</summary>
+    public bool IsFault => Kind is not (IncidentKind.AbsentNode or IncidentKind.KeptFile or IncidentKind.OpenTransaction);
 
     /// <summary>The commands to send now.</summary>
     public IReadOnlyList<Order> Orders => Refusal is null ? [.. Ways.SelectMany(static way => way.Orders)] : [];

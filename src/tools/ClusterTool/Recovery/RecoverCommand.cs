@@ -174,7 +174,7 @@ public sealed class RecoverCommand(ClusterRequest request, ClusterLog log, Endpo
                 + log.Commands.Tool($"doctor {_poll.Replies[0].Address}"));
         }
 
-        bool hasKept = _plan.Incidents.Any(static incident => incident.Kind == IncidentKind.KeptFile);
+        bool hasKept = _plan.Incidents.Any(static incident => incident.Kind is IncidentKind.KeptFile or IncidentKind.OpenTransaction);
         log.Good(_sent.Count > 0 ? "[OK] All shards serve again."
             : "[OK] All shards serve." + (hasKept ? "" : " There is nothing to recover."));
         return 0;

@@ -56,6 +56,8 @@ public sealed class RecoveryPlan
         if (isWhole && spare is not null && nodes.Replacement(spare) is { } replacement) found.Add(replacement);
         else found.AddRange(nodes.Absences(named));
         found.AddRange(nodes.KeptFiles());
+        found.AddRange(survey.Nodes.SelectMany(node =>
+            node.OldRecords.Select(record => OpenTransactions.IncidentOf(node.Address, record, survey.Commands))));
         return new RecoveryPlan(found) { Notes = [.. survey.Nameless()] };
     }
 }

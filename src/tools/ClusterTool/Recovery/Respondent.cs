@@ -21,6 +21,7 @@ internal sealed class Respondent
         Status = DurabilityStatus.Of(_info);
         Keys = InfoText.Databases(_info).Sum(database => InfoText.KeyCount(_info, database, "keys"));
         Storage = new StorageHealth(_info);
+        OldRecords = self.IsSlave ? [] : replies.OldRecords;
     }
 
     public string Address { get; }
@@ -35,6 +36,8 @@ internal sealed class Respondent
     public DurabilityStatus? Status { get; }
 
     public StorageHealth Storage { get; }
+
+    public IReadOnlyList<OpenRecord> OldRecords { get; }
 
     public long Keys { get; }
 

@@ -174,6 +174,11 @@ async function durableShards(browser) {
     '10.0.0.6:6379 lacks commands of its append-only file']) await page.locator('#durable-rows').getByText(text).waitFor(patience);
   assert.equal(await page.locator('#durable-rows tr').count(), 3);
   await page.getByText('hexad cli --cluster recover HOST:PORT').waitFor(patience);
+  assert.ok(await page.locator('#transactions').isHidden());
+  Object.assign(nodes[0].report.figures, { txn_intents: '1', txn_oldest_record_ms: '7000', txn_locked_slots: '2', txn_lock_waiters: '3' });
+  await page.locator('#transaction-rows').getByText('one is open for 7 s; 2 locked slots, 3 waiting').waitFor(patience);
+  await page.getByText('hexad cli --cluster check HOST:PORT').waitFor(patience);
+  assert.ok(await page.evaluate(() => document.documentElement.scrollWidth <= innerWidth), 'The page is wider than a phone.');
   await page.close();
 }
 

@@ -9,6 +9,8 @@ function store({ pipe, hostile }) {
   pipe([
     ...Array.from({ length: 300 }, (_, n) => `HSET user:${n} name "User ${n}" email user${n}@example.com visits ${n * 7}`),
     'SET größe:語 "schön\\nzwei"', 'SET "bin\\xff" "\\x00\\x01ab"', `HSET "${hostile}" "${hostile}" "${hostile}"`,
+    'TS.CREATE attic LABELS unit celsius',
+    `TS.MADD ${Array.from({ length: 900 }, (_, n) => `attic ${18e11 + n * 6e4} ${(9 * Math.sin(n / 70) + n % 3).toFixed(1)}`).join(' ')}`,
     'SETRANGE huge 5000000 x', `RPUSH queue ${Array.from({ length: 250 }, (_, n) => `job-${n}`).join(' ')}`,
     'JSON.SET order:1 $ \'{"id":9007199254740993,"items":[{"sku":"a,b"}],"tags":[]}\'',
   ]);
@@ -34,7 +36,7 @@ async function listsAllShards(page, { picture }) {
     await page.locator('#search-on').click();
     await page.locator('#search-state', { hasText: /\.$/ }).waitFor();
   }
-  assert.equal((await names(page)).length, 306);
+  assert.equal((await names(page)).length, 307);
   await page.locator('#find').focus();
   await find(page, 'user:1?', Array.from({ length: 10 }, (_, n) => `user:1${n}`));
   for (const key of ['ArrowDown', 'End', 'ArrowUp']) await page.keyboard.press(key);
@@ -52,7 +54,13 @@ async function showsValues(page, { hostile, picture }) {
   assert.match(await text(), /^00000000 {2}00 01 61 62 +\.\.ab$/);
   await open(page, 'order', 'order:1');
   assert.equal(await text(), '{\n  "id": 9007199254740993,\n  "items": [\n    {\n      "sku": "a,b"\n    }\n  ],\n  "tags": []\n}');
+  await open(page, 'attic');
+  assert.deepEqual(await page.locator('#chart-series .scale').allTextContents(), ['11', '-9']);
+  await page.locator('#chart-series .plot').press('Home');
+  assert.equal(await page.locator('#chart-series h3').textContent(), 'Samples from 2027-01-15 08:00:00 UTC');
+  await picture(page, 'series');
   await open(page, 'huge');
+  assert.equal(await page.locator('#chart-series').count(), 0);
   assert.match(await page.locator('#value-facts').textContent(), /5,000,001 bytes/);
   await open(page, hostile);
   assert.deepEqual(await page.locator('#value-rows td').allTextContents(), [hostile, hostile]);

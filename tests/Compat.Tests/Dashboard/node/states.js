@@ -97,6 +97,11 @@ exports.states = async (browser, { open, address, picture }) => {
   }, 'The cluster is up: 4 nodes', 'good');
   await page.locator('#node-rows tr', { hasText: 'saturated: raise io-threads or add a shard' }).waitFor();
   await page.locator('#node-rows tr', { hasText: 'saturated: add a shard' }).waitFor();
+  await reach(all => all.forEach((node, n) => {
+    node.report.indexes = [{ name: '<b>i', on: 'JSON', documents: 700, bytes: 1024, percent: n === 0 ? 100 : 50, failures: n }];
+  }), 'The cluster is up: 4 nodes', 'good');
+  await page.locator('#index-rows tr').waitFor();
+  assert.deepEqual(await page.locator('#index-rows td').allTextContents(), ['<b>i', 'JSON', '1,400', '2.0 KB', 'building, 75 %', '1']);
   await reach(all => all.pop(), 'The cluster is up. Shards without a replica: 1', 'warn');
   assert.match(await page.locator('#node-rows tr').last().textContent(), /no replica$/);
   await reach(all => {

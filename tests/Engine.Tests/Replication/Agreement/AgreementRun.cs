@@ -35,11 +35,13 @@ internal sealed class AgreementRun
     private readonly Family _family = new();
     private readonly NetHost _primary, _replica, _reloaded;
     private readonly RandomWrites _writes;
+    private readonly RandomIndexes _indexes;
 
     public AgreementRun(ulong seed)
     {
         _seed = seed;
         _random = new SeededRandom(seed);
+        _indexes = new RandomIndexes(new SeededRandom(~seed));
         _primary = _family.Add(7001, Settings(IsCluster));
         _reloaded = _family.Add(7003, Settings(isCluster: false));
         _replica = IsCluster ? AddClusterReplica() : _family.Add(7002, Settings(isCluster: false));
@@ -74,8 +76,11 @@ internal sealed class AgreementRun
                 _writes.Step();
             }
 
+            if (!IsCluster) _indexes.Change(_writes);
             _writes.RestoreInParts();
             Settle();
+            ShadowKeys.Check(_primary.Node.State.Databases);
+            ShadowKeys.Check(_replica.Node.State.Databases);
             Dictionary<string, string> expected = ObservedState.Of(_primary);
             Compare(expected, _replica, "the replica");
             if (round % RoundsPerReload != 0) continue;

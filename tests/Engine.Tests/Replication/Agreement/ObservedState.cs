@@ -36,6 +36,7 @@ internal static partial class ObservedState
         foreach (Dictionary<string, object?> library in ((object?[])ReplyTree.Parse(client.Run("FUNCTION LIST WITHCODE"))!)
             .Cast<Dictionary<string, object?>>())
             state[$"library {library["library_name"]}"] = (string)library["library_code"]!;
+        state["search"] = RandomIndexes.StateOf(host.Node.Search);
         client.Leave();
         return state;
     }
@@ -61,7 +62,9 @@ internal static partial class ObservedState
         "+ReJSON-RL" => "json " + client.Call("JSON.GET", key),
         "+stream" => "stream " + NodeLocal().Replace(client.Call("XINFO", "STREAM", key, "FULL", "COUNT", "0"), "$1"),
         "+vectorset" => "vectorset " + VectorSet(client, key),
+        "+trietype0" => "suggestions " + client.Call("FT.SUGGET", key, "", "MAX", "1000", "WITHSCORES", "WITHPAYLOADS"),
         "+array" => "array " + client.Call("ARSCAN", key, "0", "18446744073709551614") + client.Call("ARNEXT", key),
+        "+TSDB-TYPE" => "series " + client.Call("DUMP", key),
         "+MBbloom--" or "+MBbloomCF" or "+CMSk-TYPE" or "+TopK-TYPE" or "+TDIS-TYPE" => "sketch " + client.Call("DUMP", key),
         var other => throw new InvalidOperationException($"There is no way to read '{key}': {other}"),
     };

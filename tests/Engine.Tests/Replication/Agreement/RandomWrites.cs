@@ -32,6 +32,7 @@ internal sealed class RandomWrites
     private readonly JsonCalls _json;
     private readonly VectorCalls _vectors;
     private readonly SketchWrites _sketches;
+    private readonly RandomSeries _series;
     private readonly NetClient _client, _waiter;
     private readonly string _clientId;
     private bool _waiterIsBlocked;
@@ -46,6 +47,7 @@ internal sealed class RandomWrites
         _json = new JsonCalls(random, Tag);
         _vectors = new VectorCalls(random, Tag);
         _sketches = new SketchWrites(random, Tag);
+        _series = new RandomSeries(random, SeriesTraits.All, Tag + "series-");
         _calls = new CallGenerator(random, new CallSettings
         {
             // One or two families give long histories of single keys; hashes and streams have the most state.
@@ -120,12 +122,13 @@ internal sealed class RandomWrites
         if (_random.Percent(6)) return _json.NextWrite();
         if (_random.Percent(4)) return _vectors.NextWrite();
         if (_random.Percent(8)) return _sketches.NextWrite();
+        if (_random.Percent(8)) return _random.Percent(35) ? _series.NextChange() : _series.NextWrite();
         CommandRow command = _calls.NextCommand();
         string[] call = _calls.Next(command);
         return _random.Percent(5) ? _random.Damage(call, _calls.Next(command)) : call;
     }
 
-    private string AnyKey() => _random.Pick([.. _calls.Keys, .. _json.Keys, .. _vectors.Keys, .. _sketches.Keys]);
+    private string AnyKey() => _random.Pick([.. _calls.Keys, .. _json.Keys, .. _vectors.Keys, .. _sketches.Keys, .. _series.Keys]);
 
     private void Select() => Send("SELECT", $"{_random.Below(ObservedState.DatabaseCount)}");
 

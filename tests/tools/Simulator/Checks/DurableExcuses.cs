@@ -9,6 +9,7 @@
 // that primary CLUSTER DURABILITY OFF.
 using System;
 using System.Collections.Generic;
+using System.Linq;
 using Hexad.Durability;
 using Hexad.Histories;
 using Hexad.Simulator.Virtual;
@@ -24,6 +25,7 @@ public sealed class DurableExcuses : IExcuses
     private readonly List<Excuse> _excuses = [];
     private readonly List<(string Name, Period When)> _switchings = [];
     private readonly List<(int First, int Last, Period When)> _migrations = [];
+    private readonly List<long> _beginningsUs = [];
     private Func<int, DataState> _ownerOf = static _ => default;
 
     public DurableExcuses(World world, Checker checker, Lineage lineage)
@@ -49,6 +51,7 @@ public sealed class DurableExcuses : IExcuses
     public void Begins(Fault cause, Position primary, DataState[] reachable)
     {
         ShardRecord record = primary.Record!;
+        _beginningsUs.Add(primary.AtUs);
         bool Has(int slot) => record.Slots.Has(slot) || record.IsReceiving(slot);
         Add(cause, $"the promise began with {primary}", (operation, mark) => mark.AtUs <= primary.AtUs
             ? Has(operation.Slot) && !Holds(primary.State, primary.AtUs, operation, mark)
@@ -72,6 +75,10 @@ public sealed class DurableExcuses : IExcuses
         return _checker.Judge();
     }
 
+    public long FirstLapseUs(long sinceUs) =>
+        _switchings.Select(static each => each.When.FromUs).Concat(_beginningsUs).Where(atUs => atUs >= sinceUs)
+            .Append(long.MaxValue).Min();
+
     public string NameOf(Excuse excuse) => $"{excuse.Fault}";
 
     public string Explain(Operation operation) => operation.Mark is not Position mark ? "no reply"
@@ -90,6 +97,8 @@ public sealed class DurableExcuses : IExcuses
     /// <summary>The time from an operator's command until the cluster is at rest.</summary>
     private sealed class Period(long fromUs)
     {
+        public long FromUs => fromUs;
+
         public long ToUs { get; private set; } = long.MaxValue;
 
         public void End(long nowUs) => ToUs = Math.Min(ToUs, nowUs);

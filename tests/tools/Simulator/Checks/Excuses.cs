@@ -27,6 +27,9 @@ public interface IExcuses
 
     /// <summary>Says where an operation was executed, and why it is excused or not.</summary>
     string Explain(Operation operation);
+
+    /// <summary>The time of the first event since a rest that may have lost any write; <see cref="long.MaxValue"/> if none.</summary>
+    long FirstLapseUs(long sinceUs);
 }
 
 /// <summary>The losses that the promise of a mode allows, computed from what each node had when.</summary>
@@ -39,6 +42,7 @@ public sealed class Excuses(World world, Checker checker, Promise promise, Linea
     private readonly List<Overruling> _overrulings = [];
     private readonly Dictionary<OwnerChange, Excuse> _unstored = new(ReferenceEqualityComparer.Instance);
     private readonly Dictionary<Operation, Ruling> _rulings = [];
+    private readonly List<long> _lapsesUs = [];
     private Func<int, DataState> _ownerOf = static _ => default;
 
     /// <summary>For how long a primary may serve without an answer of the voters.</summary>
@@ -50,6 +54,7 @@ public sealed class Excuses(World world, Checker checker, Promise promise, Linea
     public void Add(OwnerChange change)
     {
         _changes.Add(change);
+        if (change.Cause is not (Fault.Migration or Fault.PlannedFailover)) _lapsesUs.Add(world.NowUs);
         _excuses.Add(change, NewExcuse(change.Cause, change.ToString()));
         if (change.IsRestart) _unstored.Add(change, NewExcuse(Fault.Failover, $"{change}, which had not stored all that it had received"));
         if (change.Cause == Fault.Operator) _overrulings.Add(new Overruling(null, world.NowUs, _excuses[change]));
@@ -63,8 +68,11 @@ public sealed class Excuses(World world, Checker checker, Promise promise, Linea
         _departures.Add(new OwnerChange(Fault.Migration, source, slots) { Stored = [stored] });
 
     /// <summary>An operator gives a slot to another node without its keys.</summary>
-    public void SlotIsSet(int slot) =>
+    public void SlotIsSet(int slot)
+    {
+        _lapsesUs.Add(world.NowUs);
         _overrulings.Add(new Overruling(slot, 0, NewExcuse(Fault.Operator, $"SETSLOT {slot} at {world.NowUs / 1000} ms")));
+    }
 
     /// <summary>All nodes agree about the owners again.</summary>
     public void Settled()
@@ -78,6 +86,8 @@ public sealed class Excuses(World world, Checker checker, Promise promise, Linea
         _rulings.Clear();
         return checker.Judge();
     }
+
+    public long FirstLapseUs(long sinceUs) => _lapsesUs.FirstOrDefault(atUs => atUs >= sinceUs, long.MaxValue);
 
     public string NameOf(Excuse excuse) => _unstored.ContainsValue(excuse) ? "Failover, then restart" : $"{excuse.Fault}";
 

@@ -59,4 +59,10 @@ public enum FaultKind
     ReloadedData,
     DeletedData,
     StoppedShard,
+
+    /// <summary>From here on, only clusters with transactions across shards have them, durable or not.</summary>
+    LossInTransaction,
+    HandOverInTransaction,
+    DelayInTransaction,
+    MoveInTransaction,
 }

@@ -1,4 +1,3 @@
-using System;
 using System.Threading.Tasks;
 using Hexad.Core;
 using Hexad.Simulator.Schedules;
@@ -99,7 +98,7 @@ public static class FaultTable
             FaultKind.ReloadedData => await durable.Reload(),
             FaultKind.DeletedData => await durable.DeleteData(),
             FaultKind.StoppedShard => await durable.StopShard(),
-            _ => throw new ArgumentOutOfRangeException(nameof(fault)),
+            _ => await new TransactionFaults(cluster, random).Begin(fault.Kind),
         };
     }
 }

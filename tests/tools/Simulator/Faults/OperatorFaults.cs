@@ -10,11 +10,11 @@ namespace Hexad.Simulator.Faults;
 /// <summary>An operator changes roles and moves slots.</summary>
 public sealed class OperatorFaults(VirtualCluster cluster, SeededRandom random) : FaultSource(cluster, random)
 {
-    public Mend? ManualFailover() => Failover(static _ => { });
+    public Mend? ManualFailover(NodeSeat? chosen = null) => Failover(chosen, static _ => { });
 
-    public Mend? ForcedFailover() => Failover(replica => Cluster.Inspector.Owners.Forces(replica.Process!), "FORCE");
+    public Mend? ForcedFailover() => Failover(null, replica => Cluster.Inspector.Owners.Forces(replica.Process!), "FORCE");
 
-    public Mend? Takeover() => Failover(replica =>
+    public Mend? Takeover() => Failover(null, replica =>
     {
         Cluster.Inspector.Owners.Overrules(replica.Process!);
         Cluster.Inspector.Wire.TookOver(replica.View!.Myself.Id);
@@ -78,9 +78,9 @@ public sealed class OperatorFaults(VirtualCluster cluster, SeededRandom random) 
         await Delay(Random.Below(OneIn(2) ? 5_000 : 60_000));
     }
 
-    private Mend? Failover(Action<NodeSeat> announce, params string[] option)
+    private Mend? Failover(NodeSeat? chosen, Action<NodeSeat> announce, params string[] option)
     {
-        if (AnySeat(IsReplica) is not { } replica) return null;
+        if ((chosen ?? AnySeat(IsReplica)) is not { } replica) return null;
         string[] command = ["CLUSTER", "FAILOVER", .. option];
         Tell($"{string.Join(' ', command)} for {replica}");
         announce(replica);

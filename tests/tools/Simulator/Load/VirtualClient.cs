@@ -11,16 +11,16 @@ internal sealed class VirtualClient : IStation, IScheduled, ITransport
 {
     private readonly World _world;
     private readonly VirtualLoad _load;
-    private readonly LoadClient _client;
+    private readonly IClient _client;
     private readonly Dictionary<string, Connection> _connections = [];
     private long _clientWakeAtUs = -1;
     private long _dueAtUs;
     private long _eventAtUs = long.MaxValue;
 
-    public VirtualClient(Machine machine, VirtualLoad load, IReadOnlyList<string> seeds, ClientRole role)
+    public VirtualClient(Machine machine, VirtualLoad load, Func<ITransport, IClient> makeClient)
     {
         (Machine, _world, _load) = (machine, machine.World, load);
-        _client = new LoadClient(load.Workload, this, seeds, _world.ChanceOfClients.Next()) { Role = role };
+        _client = makeClient(this);
         Schedule();
     }
 
@@ -33,7 +33,7 @@ internal sealed class VirtualClient : IStation, IScheduled, ITransport
         Schedule();
     }
 
-    public override string ToString() => _client.ToString();
+    public override string ToString() => $"{_client}";
 
     void IScheduled.Fire(int kind, long argument)
     {

@@ -95,6 +95,9 @@ public sealed record ClusterPlan
     /// <summary>cluster-bus-secret at the start.</summary>
     public string? BusSecret { get; init; }
 
+    /// <summary>Names from <see cref="Load.SideLoads"/>.</summary>
+    public string[] SideLoads { get; init; } = [];
+
     public InjectedBug Bug { get; init; }
 
     public int Nodes => Primaries * (1 + ReplicasEach);
@@ -124,6 +127,7 @@ public sealed record ClusterPlan
             (IsDurable, $"durable timeout {DurableTimeoutMs} ms"),
             (!FastSuspicion, "no fast suspicion"), (!FullCoverage, "no full coverage"), (ScriptSteps > 0, "long scripts"),
             (InterruptsAtEachChance, "calls are interrupted at each chance"),
+            (SideLoads.Length > 0, $"with {string.Join(" and ", SideLoads)}"),
             (DisksReorder, "disks reorder"), (LoadsSlowly, "slow loading"), (Bug != InjectedBug.None, $"bug {Bug}"),
         }.Where(static each => each.Holds).Select(static each => $", {each.Text}"));
 

@@ -30,6 +30,7 @@ public sealed class HexadOccupant : ClusterOccupant, IDisposable
         var options = new NodeOptions
         {
             Port = seat.Port,
+            PrimaryPort = plan.SideLoads.Contains(PortTransactions.Name) ? seat.PrimaryPort : 0,
             Directory = seat.Folder,
             ProtectedMode = false,
             EnableProtectedConfigs = ProtectedAction.Yes,

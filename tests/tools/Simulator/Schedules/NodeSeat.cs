@@ -15,6 +15,9 @@ public sealed class NodeSeat(int index, Machine machine, int port)
 
     public int Port { get; set; } = port;
 
+    /// <summary>primary-port, which is open if the cluster has the load of transactions.</summary>
+    public int PrimaryPort => Port + 20_000;
+
     /// <summary>cluster-bus-secret.</summary>
     public string? BusSecret { get; set; }
 

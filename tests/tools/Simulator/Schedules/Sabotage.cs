@@ -12,6 +12,7 @@ using Hexad.Serving;
 using Hexad.Serving.Seam;
 using Hexad.Simulator.Load;
 using Hexad.Simulator.Virtual;
+using Hexad.TransactionRules;
 using Hexad.Wire.Bus;
 
 namespace Hexad.Simulator.Schedules;
@@ -55,6 +56,13 @@ public enum InjectedBug
 
     /// <summary>Keyspace notifications do not wait for the commit offset.</summary>
     NotificationBeforeCommit,
+
+    /// <summary>From here on, each is a <see cref="TransactionRule"/> that is switched off.</summary>
+    MessageBeforeCommit,
+    ForeignSlotServed,
+    IntentDropped,
+    CheckAfterYes,
+    LockedSlotMoved,
 }
 
 /// <summary>Gives a node a bug from outside, by changing its rules, its inputs or its files.</summary>
@@ -80,8 +88,20 @@ internal sealed class Sabotage
         (_bug, _node, _process) = (bug, node, process);
         _random = new SeededRandom(process.Machine.World.ChanceOfProcesses.Next());
         node.Cluster!.Machine.Rules = new BrokenRules(bug);
+        node.CrossShard!.DisabledRules = RuleOf(bug);
         if (bug == InjectedBug.HalfTransaction) OpenLastTransaction();
     }
+
+    /// <summary>The rule of transactions that a bug breaks.</summary>
+    public static TransactionRule RuleOf(InjectedBug bug) => bug switch
+    {
+        InjectedBug.MessageBeforeCommit => TransactionRule.CommitFirst,
+        InjectedBug.ForeignSlotServed => TransactionRule.OwnSlots,
+        InjectedBug.IntentDropped => TransactionRule.AskHome,
+        InjectedBug.CheckAfterYes => TransactionRule.CheckFirst,
+        InjectedBug.LockedSlotMoved => TransactionRule.HoldMoves,
+        _ => TransactionRule.None,
+    };
 
     public void Receive(StepTime now, Link link, ReadOnlySpan<byte> bytes)
     {

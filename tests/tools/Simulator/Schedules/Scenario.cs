@@ -24,17 +24,18 @@ public sealed record Scenario(ulong Seed, ClusterPlan Cluster, IReadOnlyList<Pla
     /// Draws a scenario. It uses a random third of the kinds of faults, so that these meet each other more often than in a mix of all.
     /// One cluster in three is durable.
     /// </summary>
-    public static Scenario Draw(ulong seed) => Draw(seed, isDurable: seed % 3 == 0);
+    public static Scenario Draw(ulong seed) => Draw(seed, isDurable: seed % 3 == 0).WithLoads(Load.SideLoads.Draw(seed));
 
     /// <summary>Draws a scenario for a cluster that is durable, or not.</summary>
     public static Scenario Draw(ulong seed, bool isDurable)
     {
         var random = new SeededRandom(seed ^ 0x5EED);
         ClusterPlan plan = isDurable ? ClusterPlan.DrawDurable(random) : ClusterPlan.Draw(random);
+        FaultKind end = isDurable ? FaultKind.LossInTransaction : FaultKind.SwitchedDurability;
         FaultKind[] urn = [];
         while (urn.Length == 0)
         {
-            urn = [.. Enum.GetValues<FaultKind>().Where(kind => (isDurable || kind < FaultKind.SwitchedDurability) && random.Below(3) == 0)
+            urn = [.. Enum.GetValues<FaultKind>().Where(kind => kind < end && random.Below(3) == 0)
                 .SelectMany(kind => Enumerable.Repeat(kind, FaultTable.Weight(kind, plan)))];
         }
 
@@ -51,6 +52,18 @@ public sealed record Scenario(ulong Seed, ClusterPlan Cluster, IReadOnlyList<Pla
     ]);
 
     public Scenario With(InjectedBug bug) => this with { Cluster = Cluster with { Bug = bug } };
+
+    /// <summary>The same with side loads. With transactions across shards, each episode begins with a fault that aims at one.</summary>
+    public Scenario WithLoads(params string[] names)
+    {
+        var random = new SeededRandom(Seed ^ 0x2FC);
+        FaultKind[] aimed = Enum.GetValues<FaultKind>()[(int)FaultKind.LossInTransaction..];
+        PlannedFault[] usual = [.. Faults.Where(static fault => fault.Kind < FaultKind.LossInTransaction)];
+        IEnumerable<PlannedFault> added = Cluster.Primaries == 1 || !names.Contains(Load.PortTransactions.Name) ? []
+            : usual.Select(static fault => fault.Episode).Distinct()
+                .Select(episode => new PlannedFault(usual[^1].Number + 1 + episode, episode, aimed[random.Below(aimed.Length)]));
+        return this with { Cluster = Cluster with { SideLoads = names }, Faults = [.. added.Concat(usual).OrderBy(static f => f.Episode)] };
+    }
 
     /// <summary>The same with only some of its faults.</summary>
     public Scenario Only(Func<PlannedFault, bool> isKept) => this with { Faults = [.. Faults.Where(isKept)] };

@@ -22,6 +22,8 @@ public static class Scenarios
     private static readonly ClusterPlan TwoShards = Usual with { Machines = 4, Primaries = 2 };
     private static readonly ClusterPlan Durable = Usual with { NodeTimeoutMs = 3_000, DurableTimeoutMs = 600, Clients = 3 };
     private static readonly ClusterPlan DurableShard = Durable with { Primaries = 1, ReplicasEach = 2 };
+    private static readonly ClusterPlan Transacting =
+        Durable with { Machines = 6, Clients = 1, SideLoads = [Load.PortTransactions.Name] };
 
     /// <summary>For each bug, a scenario that is clean without it and fails with it.</summary>
     public static IReadOnlyDictionary<InjectedBug, Scenario> OfBugs { get; } = new Dictionary<InjectedBug, Scenario>
@@ -45,6 +47,11 @@ public static class Scenarios
         [InjectedBug.ReplyBeforeConfirmation] = Repeat(Tries, DurableShard, IsolatePrimary),
         [InjectedBug.ReadWithoutLease] = Repeat(Tries, DurableShard, IsolatePrimary),
         [InjectedBug.NotificationBeforeCommit] = Repeat(Tries, DurableShard, IsolatePrimary),
+        [InjectedBug.MessageBeforeCommit] = Repeat(Tries, Transacting, LossInTransaction),
+        [InjectedBug.ForeignSlotServed] = Repeat(Tries, Transacting, MoveInTransaction),
+        [InjectedBug.IntentDropped] = Repeat(Tries, Transacting, DelayInTransaction, KillPrimary),
+        [InjectedBug.CheckAfterYes] = Repeat(Tries, Transacting with { Log = AppendFsync.Always }, FullDisk),
+        [InjectedBug.LockedSlotMoved] = Repeat(Tries, Transacting, MoveInTransaction),
     };
 
     /// <summary>Combinations of faults for which the nodes have rules of their own.</summary>
@@ -56,6 +63,13 @@ public static class Scenarios
         ["replaced-primary-with-a-colliding-epoch"] = Repeat(3, Spread with { SetsEpochs = false }, IsolatePrimary, Takeover),
         ["setslot-waits-in-the-socket-of-a-paused-primary"] = Repeat(8, Spread, PauseProcess, MovedSlot),
         ["node-dies-as-slots-migrate"] = Repeat(10, Usual with { Log = AppendFsync.Always }, MigratedSlots, KillPrimary),
+        ["search-as-slots-move"] = Repeat(4, TwoShards with { InterruptsAtEachChance = true }, MigratedSlots).WithLoads("search"),
+        ["search-through-moves-failovers-and-joins"] = Scenario.Of(
+            Durable with { Log = AppendFsync.Always, InterruptsAtEachChance = true },
+            [MigratedSlots, KillPrimary], [ReplacedMember, MigratedSlots], [MigratedSlots, IsolatePrimary]).WithLoads("search"),
+        ["series-through-moves-failovers-and-restarts"] = Scenario.Of(
+            Durable with { Log = AppendFsync.Always, Clients = 1, InterruptsAtEachChance = true },
+            [MigratedSlots, KillPrimary], [MigratedSlots], [PowerFailureEverywhere]).WithLoads("series"),
         ["shard-gives-all-its-slots-away"] = Repeat(12, TwoShards with { Log = AppendFsync.EverySecond }, MigratedSlots),
         ["old-claims-arrive-after-a-migration"] = Repeat(8, Usual with { Log = AppendFsync.Always }, StalledFlows, MigratedSlots),
         ["power-fails-after-a-migration"] = Repeat(6, Usual with { Log = AppendFsync.Always }, MigratedSlots, PowerFailureEverywhere),
@@ -78,6 +92,8 @@ public static class Scenarios
         ["switched-on-while-members-are-away"] =
             Repeat(8, Durable with { Machines = 9, ReplicasEach = 2, NodeTimeoutMs = 1_000, Log = AppendFsync.Always }, SwitchedDurability),
         ["durable-replica-cannot-save"] = Repeat(4, DurableShard with { Log = AppendFsync.Always, SaveSeconds = 1 }, FullDisk),
+        ["transactions-while-slots-and-roles-move"] =
+            Repeat(2, Transacting, MoveInTransaction, HandOverInTransaction, LossInTransaction),
     };
 
     /// <summary>The scenario of a regression or of a bug, without the bug; null if there is none of this name.</summary>

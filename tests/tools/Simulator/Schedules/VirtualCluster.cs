@@ -26,6 +26,7 @@ public sealed class VirtualCluster
     private const long FreshMs = 10_500;
     private readonly Checker _checker;
     private readonly Machine[] _clientMachines;
+    private readonly List<ISideLoad> _sideLoads = [];
     private Onlooker? _onlooker;
     private long _stalledUntilUs;
 
@@ -90,6 +91,8 @@ public sealed class VirtualCluster
 
     public VirtualLoad Load { get; }
 
+    public IReadOnlyList<Machine> ClientMachines => _clientMachines;
+
     public UpkeepProgress Upkeep { get; }
 
     /// <summary>The slots for which an operator has begun a move by SETSLOT.</summary>
@@ -103,6 +106,9 @@ public sealed class VirtualCluster
 
     /// <summary>How long after all faults are mended the views must agree and every slot must be served, in microseconds.</summary>
     public long HealBoundUs => 45 * Second + 4_000L * Plan.NodeTimeoutMs;
+
+    /// <summary>How long clients may take to read a cluster at rest, from now on, in microseconds.</summary>
+    public long AuditBoundUs => HealBoundUs + Math.Max(0, _stalledUntilUs - World.NowUs);
 
     /// <summary>How long after the loss of one primary with a replica in sync its slots must be served again, in microseconds.</summary>
     public long FailoverBoundUs => 3 * Second + 2_000L * Plan.SilenceMs;
@@ -197,11 +203,15 @@ public sealed class VirtualCluster
     {
         SeedsChanged();
         for (int i = 0; i < Plan.Clients; i++) Load.AddClient(_clientMachines[i % _clientMachines.Length]);
+        _sideLoads.AddRange(Plan.SideLoads.Select(name => SideLoads.All[name](this)));
         if (Durable is null) return;
         Load.AddClient(_clientMachines[0], ClientRole.Reader);
         Load.AddClient(_clientMachines[1], ClientRole.Cache);
         _onlooker = new Onlooker(_clientMachines[0], Load, Seats);
     }
+
+    /// <inheritdoc cref="VirtualLoad.Every"/>
+    public void Every(long us, Action step) => Load.Every(us, step);
 
     /// <summary>Clients know where the nodes are when they start to look for a slot.</summary>
     public void SeedsChanged()
@@ -218,7 +228,7 @@ public sealed class VirtualCluster
     /// </summary>
     public async Task<Judgment?> JudgeAsync()
     {
-        if (await Load.Audit(HealBoundUs + Math.Max(0, _stalledUntilUs - World.NowUs)) is { } obstacle)
+        if (await Load.Audit(AuditBoundUs) is { } obstacle)
         {
             Verdict.Violated(obstacle, "Unreadable");
             return null;
@@ -234,6 +244,7 @@ public sealed class VirtualCluster
                 violation.Operations.Select(each => $"\n    {each}\n        {Inspector.Rulings.Explain(each)}")), $"{violation.Kind}");
         }
 
+        foreach (ISideLoad load in _sideLoads.TakeWhile(_ => Verdict.IsClean)) await load.Audit();
         return Judgment;
     }
 

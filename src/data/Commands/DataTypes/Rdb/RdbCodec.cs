@@ -173,6 +173,11 @@ internal abstract class RdbCodec
     /// <summary>The type number under which a value is written.</summary>
     public abstract byte CodeOf(ObjectEncoding encoding, RdbForm form);
 
+    /// <summary>After <see cref="BeginWrite"/>: writes the key, if the value repeats it.</summary>
+    public virtual void WriteKey(RdbBuffer buffer, ReadOnlySpan<byte> key)
+    {
+    }
+
     /// <summary>Writes what precedes the first part: the number of items, if the value is not packed.</summary>
     public virtual void BeginWrite(RdbBuffer buffer, RdbForm form, ObjectEncoding encoding, long items, ReadOnlySpan<byte> firstPart)
     {

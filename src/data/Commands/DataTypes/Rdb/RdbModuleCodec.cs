@@ -30,6 +30,13 @@ internal sealed class RdbModuleCodec(ModuleType row) : RdbCodec
     public override void BeginWrite(RdbBuffer buffer, RdbForm form, ObjectEncoding encoding, long items, ReadOnlySpan<byte> firstPart) =>
         buffer.Unsigned(row.Id.Bits);
 
+    public override void WriteKey(RdbBuffer buffer, ReadOnlySpan<byte> key)
+    {
+        if (!row.BeginsWithKey) return;
+        buffer.LengthOf((long)ModuleTag.String);
+        buffer.String(key);
+    }
+
     public override void Rehearse(RdbBuffer buffer, ReadOnlySpan<byte> part)
     {
         for (var items = new ModuleReader(part); !items.IsAtEnd;)

@@ -1,0 +1,144 @@
+// A part has, for each source:   stopped?  rows seen  [profile]  chunk …  an empty chunk
+using System;
+using System.Collections.Generic;
+using Hexad.Core;
+using Hexad.Structures;
+
+namespace Hexad.Search.Aggregation;
+
+/// <summary>The work of one shard: its matches pass the first stage, and what that has collected is packed for the coordinator.</summary>
+public sealed class AggregateRun(PipelineRequest request, SearchIndex index, SearchScope scope, TextStatistics? whole, Account account)
+    : IDisposable
+{
+    private const int RowsPerUnit = 8, ChunkBytes = 4096, UnitsPerChunk = 64;
+
+    private readonly Packer _part = new(), _chunk = new();
+    private readonly List<Collector> _kept = [];
+    private (Matches Matches, DocumentRow Row, Collector Collector)? _scan;
+    private IEnumerator<Value[]>? _unpacked;
+    private ColumnGrouper? _columns;
+    private int _source, _position;
+    private long _version;
+    private bool _isStopped, _isHandedOver;
+
+    /// <summary>Whether this is the only shard, on the coordinator. It then hands its collectors over instead of packing them.</summary>
+    public bool IsAlone { get; init; }
+
+    public string? Error => account.Error;
+
+    /// <summary>Returns true when the part is ready, or after an error.</summary>
+    public bool Step(ref SliceBudget budget)
+    {
+        for (; Error is null && _source < request.Sources.Length; _source++)
+        {
+            if (_unpacked is null && !Scan(request.Sources[_source], ref budget)) return Error is not null;
+            if (!Pack(_unpacked!, ref budget)) return Error is not null;
+            _unpacked = null;
+        }
+
+        return true;
+    }
+
+    /// <summary>The next steps finish with the rows that there are.</summary>
+    public void Stop() => _isStopped = true;
+
+    public byte[] ToBytes()
+    {
+        account.Dispose();
+        return _part.Take();
+    }
+
+    /// <summary>Ends a run that <see cref="IsAlone"/>. Its account goes with its rows.</summary>
+    public AggregateMerge HandOver(AggregateMemory memory)
+    {
+        var merge = new AggregateMerge(request, memory, account, [.. _kept]);
+        Invariant.That(IsAlone && merge.Add(_part.Take()));
+        _isHandedOver = true;
+        return merge;
+    }
+
+    public void Dispose()
+    {
+        _scan?.Matches.Dispose();
+        _scan = null;
+        if (!_isHandedOver) account.Dispose();
+    }
+
+    private bool Scan(Source source, ref SliceBudget budget)
+    {
+        if (index.IsDropped) account.Fail("ERR the index was dropped during the query");
+        if (Error is not null) return false;
+        (Matches matches, DocumentRow row, Collector collector) = _scan ??= Begin(source);
+        if (!index.HideExpired(ref budget)) return false;
+        // Steps can be costly, so a slice may end within a batch, whose other documents may have stopped matching since.
+        if (_version != index.Version && _position < matches.Documents.Length) matches.Repeat(matches.Documents[_position]);
+        _version = index.Version;
+        while (!_isStopped)
+        {
+            if (!PassBatch(matches.Documents, source.Stage, row, collector, ref budget)) return false;
+            _position = 0;
+            if (!matches.Next(ref budget)) break;
+            if (budget.IsSpent && matches.Documents.IsEmpty) return false;
+        }
+
+        account.Fail(matches.Error);
+        _part.Number(_isStopped ? 1 : 0);
+        _part.Number(IsAlone ? 0 : collector.Seen);
+        if (request.Options.Profiles) matches.Profile().Write(_part);
+        matches.Dispose();
+        if (IsAlone) _kept.Add(collector);
+        (_scan, _position, _unpacked) = (null, 0, (IsAlone ? [] : collector.Parts()).GetEnumerator());
+        return Error is null;
+    }
+
+    private (Matches, DocumentRow, Collector) Begin(Source source)
+    {
+        var matches = new Matches(index, source.Query, scope, source.Scores ? whole : null, source.Scores);
+        var row = new DocumentRow(account, [.. source.Stage.Columns], index, matches) { Dialect = request.Options.Dialect };
+        Collector collector = source.Stage.NewCollector(account);
+        _columns = ColumnGrouper.Of(index, source.Stage, collector, account);
+        return (matches, row, collector);
+    }
+
+    private bool PassBatch(ReadOnlySpan<int> documents, Stage stage, DocumentRow row, Collector collector, ref SliceBudget budget)
+    {
+        while (_columns is not null && _position < documents.Length)
+        {
+            int count = Math.Min(ColumnGrouper.BatchRows, documents.Length - _position);
+            _columns.Add(documents.Slice(_position, count));
+            _position += count;
+            if (Error is not null || !budget.Spend(1 + count / RowsPerUnit)) return false;
+        }
+
+        while (_position < documents.Length)
+        {
+            int document = documents[_position];
+            row.MoveTo(document, _position++);
+            stage.Pass(row, collector);
+            int units = row.ExtraUnits + (_position % RowsPerUnit == 1 ? 1 : 0);
+            if (Error is not null || (units > 0 && !budget.Spend(units))) return false;
+        }
+
+        return true;
+    }
+
+    private bool Pack(IEnumerator<Value[]> parts, ref SliceBudget budget)
+    {
+        do
+        {
+            while (Error is null && _chunk.Length < ChunkBytes && parts.MoveNext())
+            {
+                Value part = Value.ListOf(parts.Current);
+                if (_part.Length + part.Bytes > SearchLimits.ResultBytes) account.Fail("ERR the rows of a shard have more than 512 MB");
+                else part.Pack(_chunk);
+            }
+
+            byte[] chunk = _chunk.Take();
+            account.Charge(chunk.Length);
+            _part.Bytes(chunk);
+            if (chunk.Length == 0) return true;
+        }
+        while (budget.Spend(UnitsPerChunk));
+        return false;
+    }
+}

@@ -1,0 +1,95 @@
+using System;
+using System.Collections.Generic;
+using System.Linq;
+
+namespace Hexad.Search.Aggregation;
+
+/// <summary>The row of a match. Numbers and SORTABLE fields come from the index; only other columns need the key.</summary>
+internal sealed class DocumentRow(Account account, Column[] columns, SearchIndex index, Matches matches) : Row(account, columns.Length)
+{
+    private const int AllMatchesDialect = 3, MaxKeptTextBytes = 64;
+
+    // Keys of groups repeat, so short texts are shared instead of allocated.
+    private readonly byte[]?[] _recentTexts = new byte[256][];
+    private int _document, _position;
+    private bool? _isOpen;
+
+    public required int Dialect { get; init; }
+
+    private bool IsOpen => _isOpen ??= index.Reader.Open(index.Documents.KeyOf(_document));
+
+    /// <summary>The first value at a path of the open document.</summary>
+    public static Value ContentOf(DocumentReader reader, string path) => reader.Values(path) switch
+    {
+        { Count: 0 } => Value.Missing,
+        { IsJson: false } field => Value.Of(field.Text(0).ToArray()),
+        var found => found.Json(0).IsNumber ? found.Json(0).Real : Value.Of(reader.Load(path, dialect: 1)),
+    };
+
+    /// <summary>Turns to a document and its position in the batch of matches.</summary>
+    public void MoveTo(int document, int position)
+    {
+        (_document, _position, _isOpen) = (document, position, null);
+        Clear();
+    }
+
+    protected override Value Read(int column)
+    {
+        Column source = columns[column];
+        return source.Kind switch
+        {
+            ColumnKind.Number => Known(index.NumberOf(source.Position, _document)),
+            ColumnKind.SortText =>
+                index.TryGetSortText(source.Position, _document, out ReadOnlySpan<byte> text) ? Shared(text) : Value.Missing,
+            ColumnKind.Key => Value.Of(index.Documents.KeyOf(_document).ToArray()),
+            ColumnKind.Score => matches.Scores[_position],
+            ColumnKind.Distance => Known(matches.DistanceOf(source.Position, _document)),
+            ColumnKind.Computed => Value.Missing,
+            _ => IsOpen ? Loaded(ReadDocument(source)) : Value.Missing,
+        };
+    }
+
+    private static Value Known(double number) => double.IsNaN(number) ? Value.Missing : number;
+
+    private Value Shared(ReadOnlySpan<byte> text)
+    {
+        if (text.Length > MaxKeptTextBytes) return Loaded(Value.Of(text.ToArray()));
+        int hash = 0;
+        foreach (byte letter in text) hash = hash * 31 + letter;
+        byte[]? recent = _recentTexts[(byte)hash];
+        return Value.Of(recent is not null && text.SequenceEqual(recent) ? recent : _recentTexts[(byte)hash] = text.ToArray());
+    }
+
+    private Value ReadDocument(Column source) => HasFailed ? Value.Missing : source.Kind switch
+    {
+        ColumnKind.Content => ContentOf(index.Reader, source.Path),
+        ColumnKind.JsonMatches => Value.Of(index.Reader.Load(source.Path, AllMatchesDialect)),
+        ColumnKind.AllContent => AllContent(),
+        _ => MatchedTerms(),
+    };
+
+    private Value AllContent()
+    {
+        List<(byte[] Name, byte[] Value)> fields = [];
+        index.Reader.LoadAll(fields, Dialect);
+        return Value.ListOf([.. fields.SelectMany(static field => new[] { Value.Of(field.Name), Value.Of(field.Value) })]);
+    }
+
+    private Value MatchedTerms()
+    {
+        HashSet<Value> terms = [];
+        foreach (FieldDefinition field in index.Definition.Fields.Where(static field => field.Type == FieldType.Text))
+        {
+            FieldValues values = index.Reader.Values(field.Path);
+            for (int i = 0; values.Count > 0 && i < values.ItemCount && Works(values.ItemText(i).Length); i++)
+            {
+                for (var words = new Tokenizer(values.ItemText(i), index.Scratch); words.MoveNext();)
+                {
+                    if (words.Word.ToArray() is var word && matches.IsMatchedWord(word)) terms.Add(Value.Of(word));
+                }
+            }
+        }
+
+        return Value.ListOf([.. terms]);
+    }
+}

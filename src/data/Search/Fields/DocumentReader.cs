@@ -1,0 +1,130 @@
+using System;
+using System.Collections.Generic;
+using Hexad.Commands;
+using Hexad.Core;
+using Hexad.Keyspace;
+using Hexad.Structures;
+
+namespace Hexad.Search;
+
+/// <summary>Reads a hash or a JSON document of database 0 without changing anything. Expired keys and fields do not exist for it.</summary>
+public sealed class DocumentReader(ValueServices services, DocumentType type)
+{
+    private const int MaxKeptPaths = 2 * SearchLimits.Fields, MaxKeptPathLength = 1024;
+
+    private readonly Dictionary<string, Selector> _selectors = [];
+    private readonly FieldValues _values = new();
+    private readonly GrowableBuffer _text = new();
+    private EntryRef _entry;
+
+    /// <summary>A path, prepared for reading.</summary>
+    internal sealed record Selector(byte[] Name, PathSearch? Search);
+
+    public ReadOnlySpan<byte> Key => _entry.Key;
+
+    /// <summary>The first expiration time of the key and of the fields read since <see cref="Open"/>; 0 if there is none.</summary>
+    internal long DeadlineMs { get; private set; }
+
+    /// <summary>Whether a path has taken too much work since <see cref="Open"/>.</summary>
+    internal bool HasFailed { get; private set; }
+
+    private Database Db => services.Databases[0].With(ExpiredKeys.Hide, touches: false);
+
+    private JsonTree Tree => (JsonTree)services.Databases.Collections.Of(ObjectType.Json);
+
+    public static bool IsJsonPath(string path) => new PathParser(new JsonPath(), LosslessUtf8.GetBytes(path)).TryParse();
+
+    /// <summary>Returns whether the key exists and has the type of the index. It stays open until the keyspace changes.</summary>
+    public bool Open(ReadOnlySpan<byte> key)
+    {
+        Database db = services.Databases[0];
+        _entry = db.PeekRaw(key);
+        if (!_entry.Found || db.IsExpired(_entry)) return false;
+        (DeadlineMs, HasFailed) = (_entry.TryGetExpiry(out UnixMs expiry) ? expiry.Value : 0, false);
+        return _entry.Type == (type == DocumentType.Json ? ObjectType.Json : ObjectType.Hash);
+    }
+
+    /// <summary>The values at a path, valid until the next read.</summary>
+    public FieldValues Values(string path)
+    {
+        if (!_selectors.TryGetValue(path, out Selector? selector))
+        {
+            if (_selectors.Count == MaxKeptPaths) _selectors.Clear();
+            selector = Prepare(path);
+            if (path.Length <= MaxKeptPathLength) _selectors[path] = selector;
+        }
+
+        return Read(selector, _values);
+    }
+
+    /// <summary>A value as replies show it. Of JSON that is the first match, and from dialect 3 on an array of all.</summary>
+    public byte[]? Load(string path, int dialect)
+    {
+        FieldValues values = Values(path);
+        if (values.Count == 0) return null;
+        if (!values.IsJson || (dialect < 3 && values.Json(0).Kind == JsonKind.Text)) return values.Text(0).ToArray();
+        if (dialect < 3 && values.Json(0).Kind == JsonKind.Null) return null;
+        if (dialect < 3 && values.Json(0).Kind == JsonKind.Bool) return [values.Json(0).IsTrue ? (byte)'1' : (byte)'0'];
+        var writer = new JsonWriter(_text);
+        if (dialect >= 3) writer.Open('[');
+        for (int i = 0; i < (dialect < 3 ? 1 : values.Count) && writer.Length <= SearchLimits.ResultBytes; i++)
+        {
+            writer.Next(i);
+            writer.Write(values.Json(i));
+        }
+
+        if (dialect >= 3) writer.Close(']', isEmpty: false);
+        writer.Flush();
+        byte[] text = _text.Written.ToArray();
+        _text.Clear();
+        return text;
+    }
+
+    public void LoadAll(List<(byte[] Name, byte[] Value)> into, int dialect)
+    {
+        if (type == DocumentType.Json)
+        {
+            if (Load("$", dialect) is { } whole) into.Add(([(byte)'$'], whole));
+            return;
+        }
+
+        Span<byte> digits = stackalloc byte[DecimalText.MaxBytes];
+        HashView hash = HashView.Of(Db, _entry);
+        foreach (HashField field in hash)
+        {
+            if (!hash.IsExpired(field.ExpiryMs))
+                into.Add((field.Name.WriteText(digits).ToArray(), field.Value.WriteText(digits).ToArray()));
+        }
+    }
+
+    internal Selector Prepare(string path)
+    {
+        byte[] name = LosslessUtf8.GetBytes(path);
+        if (type == DocumentType.Hash) return new(name, null);
+        var parsed = new JsonPath();
+        return new(name, new PathParser(parsed, name).TryParse() ? new PathSearch(parsed, Tree.Heap.Index) : null);
+    }
+
+    internal FieldValues Read(Selector selector, FieldValues into)
+    {
+        into.Clear();
+        if (type == DocumentType.Json)
+        {
+            if (selector.Search is not { } search) return into;
+            search.Begin(Tree.Open(_entry.Root));
+            if (search.Find()) into.Set(search.Matches);
+            else HasFailed = true;
+        }
+        else if (!_entry.Tight.IsEmpty)
+        {
+            if (TightPack.TryFindValue(_entry.Tight, selector.Name, out ListpackElement value)) into.Set(value);
+        }
+        else if (HashView.Of(Db, _entry).Find(selector.Name) is { Found: true } field)
+        {
+            into.Set(field.Value);
+            if (field.ExpiryMs != 0 && (DeadlineMs == 0 || field.ExpiryMs < DeadlineMs)) DeadlineMs = field.ExpiryMs;
+        }
+
+        return into;
+    }
+}

@@ -1,0 +1,142 @@
+using System;
+using System.Collections.Generic;
+using System.Runtime.InteropServices;
+using Hexad.Core;
+
+namespace Hexad.Search;
+
+/// <summary>
+/// Indexes the TEXT fields of a document together: <see cref="Read"/> for each, then <see cref="Commit"/>. A word also stands for its stem,
+/// its sound and its synonym groups, at the same position. As RediSearch: stop words have no position, positions run on from field to
+/// field, weights are cut to whole numbers of at least 1, and a stem has a fifth of the weight.
+/// </summary>
+internal sealed class TextIndex(SearchIndex index, IndexMemory memory)
+{
+    /// <summary>The distance between the values of a JSON array, which keeps phrases within one.</summary>
+    private const int ValueGap = 100;
+
+    private const int MaxWeight = 1 << 20, MinSoundBytes = 3, KeptItems = 16_384;
+
+    private readonly List<Found> _found = [];
+    private readonly List<(int Position, int Next)> _occurrences = [];
+    private readonly GrowableBuffer _positions = new();
+    private readonly GrowableBuffer _posting = new();
+    private int _position;
+    private long _length;
+
+    private record struct Found(int Term, UInt128 Fields, long Frequency, int First, int Last);
+
+    public TermDictionary Words { get; } = new(memory, index.Hasher, isText: true);
+
+    /// <summary>The weights of the first fields, for <see cref="Posting.Frequency"/>.</summary>
+    public int[] WordWeights { get; } = new int[Posting.ShortFields + 1];
+
+    public int[] StemWeights { get; } = new int[Posting.ShortFields + 1];
+
+    public static void Reset<T>(List<T> buffer)
+    {
+        buffer.Clear();
+        if (buffer.Capacity > KeptItems) buffer.Capacity = 0;
+    }
+
+    public void Define(FieldDefinition field, UInt128 bit)
+    {
+        int number = (int)UInt128.TrailingZeroCount(bit);
+        if (number < Posting.ShortFields) (WordWeights[number], StemWeights[number]) = (Whole(field.Weight), Whole(field.Weight / 5));
+    }
+
+    public void Read(FieldDefinition field, UInt128 bit, FieldValues values, string language)
+    {
+        IndexDefinition definition = index.Definition;
+        int weight = Whole(field.Weight), stemWeight = Whole(field.Weight / 5);
+        int minStemBytes = field.Has(FieldOptions.NoStem) ? int.MaxValue : index.MinStemLength;
+        bool isOwnLanguage = language == definition.Language;
+        for (int i = 0, count = values.ItemCount; i < count; i++)
+        {
+            if (i > 0) _position += ValueGap - 1;
+            if (values.ItemText(i).IsEmpty && field.Has(FieldOptions.IndexEmpty)) NoteWord(Words.FindOrAdd(default), bit, weight);
+            for (var tokens = new Tokenizer(values.ItemText(i), index.Scratch, Analyzer.SplitsIdeographs(language)); tokens.MoveNext();)
+            {
+                ReadOnlySpan<byte> word = tokens.Word;
+                int term = Words.Find(word);
+                if (term < 0 && definition.IsStopWord(word)) continue;
+                if (term < 0) term = Words.Add(word);
+                NoteWord(term, bit, weight);
+                int stem =
+                    word.Length < minStemBytes ? term : isOwnLanguage ? KeptStemOf(term, word, language) : StemOf(term, word, language);
+                if (stem != term) Note(stem, bit, stemWeight);
+                foreach (byte[] group in definition.GroupsOf(word)) Note(Words.FindOrAdd(group), bit, weight);
+                if (field.Phonetic is null || word.Length < MinSoundBytes) continue;
+                if (index.Analyzer.SoundOf(word) is { Length: > 1 } sound) Note(Words.FindOrAdd(sound), bit, weight);
+            }
+        }
+    }
+
+    public (int Length, int MaxFrequency) Commit(int document)
+    {
+        bool hasPositions = !index.Definition.Has(IndexOptions.NoOffsets);
+        int maxFrequency = 0;
+        foreach (ref Found found in CollectionsMarshal.AsSpan(_found))
+        {
+            _positions.Clear();
+            _posting.Clear();
+            for (int at = hasPositions ? found.First : -1, previous = 0; at >= 0; (previous, at) = _occurrences[at])
+            {
+                _positions.Advance(Varint.Write(_positions.Reserve(Varint.MaxBytes), (uint)(_occurrences[at].Position - previous)));
+            }
+
+            int frequency = int.CreateSaturating(found.Frequency);
+            Posting.Write(_posting, found.Fields, frequency, _positions.Written, mayBeShort: hasPositions || found.First == found.Last);
+            Words.AddPosting(found.Term, document, _posting.Written);
+            maxFrequency = Math.Max(maxFrequency, frequency);
+        }
+
+        Words.FinishDocument(document, index.Scratch);
+        int length = int.CreateSaturating(_length);
+        (_position, _length) = (0, 0);
+        Reset(_found);
+        Reset(_occurrences);
+        return (length, maxFrequency);
+    }
+
+    private static int Whole(double weight) => (int)Math.Clamp(weight, 1, MaxWeight);
+
+    private int KeptStemOf(int term, ReadOnlySpan<byte> word, string language)
+    {
+        if (Words[term].Stem != 0) return Words[term].Stem - 1;
+        int stem = StemOf(term, word, language);
+        Words[term].Stem = stem + 1;
+        if (stem != term) Words[stem].Holders++;
+        return stem;
+    }
+
+    private int StemOf(int term, ReadOnlySpan<byte> word, string language)
+    {
+        ReadOnlySpan<byte> stem = index.Analyzer.StemOf(language, word);
+        return stem[1..].SequenceEqual(word) ? term : Words.FindOrAdd(stem);
+    }
+
+    private void NoteWord(int term, UInt128 bit, int weight)
+    {
+        _position++;
+        _length += weight;
+        Note(term, bit, weight);
+    }
+
+    private void Note(int term, UInt128 bit, int weight)
+    {
+        int at = _occurrences.Count;
+        _occurrences.Add((_position, -1));
+        ref int place = ref Words[term].Place;
+        if (place == 0)
+        {
+            _found.Add(new(term, bit, weight, at, at));
+            place = _found.Count;
+            return;
+        }
+
+        ref Found found = ref CollectionsMarshal.AsSpan(_found)[place - 1];
+        CollectionsMarshal.AsSpan(_occurrences)[found.Last].Next = at;
+        (found.Fields, found.Frequency, found.Last) = (found.Fields | bit, found.Frequency + weight, at);
+    }
+}

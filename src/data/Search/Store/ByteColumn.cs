@@ -1,0 +1,68 @@
+using System;
+using System.Runtime.CompilerServices;
+using Hexad.Structures;
+
+namespace Hexad.Search;
+
+/// <summary>
+/// A string of bytes, or none, for each number.
+///
+/// <code>
+/// cell   0                            none
+///        [length * 2 + 1][7 bytes]    a short string
+///        address of [length 4][bytes]
+/// </code>
+///
+/// Contract: a span is valid until the column changes.
+/// </summary>
+internal sealed unsafe class ByteColumn(IndexMemory memory)
+{
+    private const int MaxInlineBytes = 7;
+
+    private readonly NativeArray<nint> _cells = new(memory);
+
+    public int End => _cells.Length;
+
+    public ReadOnlySpan<byte> this[int index]
+    {
+        [MethodImpl(MethodImplOptions.AggressiveInlining)]
+        get
+        {
+            nint cell = _cells.Get(index);
+            if ((cell & 1) != 0) return new((byte*)Unsafe.AsPointer(ref _cells[index]) + 1, (byte)cell >> 1);
+            return cell == 0 ? default : new((int*)cell + 1, *(int*)cell);
+        }
+    }
+
+    public bool Has(int index) => _cells.Get(index) != 0;
+
+    public void Set(int index, ReadOnlySpan<byte> bytes)
+    {
+        Clear(index);
+        bool isInline = bytes.Length <= MaxInlineBytes;
+        nint cell = isInline ? bytes.Length * 2 + 1 : memory.Allocate(sizeof(int) + (long)bytes.Length);
+        if (!isInline) *(int*)cell = bytes.Length;
+        bytes.CopyTo(new Span<byte>(isInline ? (byte*)&cell + 1 : (byte*)cell + sizeof(int), bytes.Length));
+        _cells.Reach(index) = cell;
+    }
+
+    public void Clear(int index)
+    {
+        nint cell = _cells.Get(index);
+        if (cell == 0) return;
+        if ((cell & 1) == 0) memory.Free(cell, sizeof(int) + (long)*(int*)cell);
+        _cells[index] = 0;
+    }
+
+    public bool FreeSlice(ref SliceBudget budget)
+    {
+        while (End > 0)
+        {
+            Clear(End - 1);
+            _cells.Pop();
+            if (End % 16 == 0 && !budget.Spend()) break;
+        }
+
+        return End == 0;
+    }
+}

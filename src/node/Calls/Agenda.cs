@@ -1,0 +1,120 @@
+using System;
+using System.Collections.Generic;
+using Hexad.Core;
+using Hexad.Serving;
+
+namespace Hexad.Calls;
+
+/// <summary>Something that the <see cref="Agenda"/> continues. It may be continued early, and looks for itself what is due.</summary>
+public abstract class Activity
+{
+    internal bool IsQueued { get; set; }
+
+    /// <summary>Its place among the timers; the number is 0 if it has none.</summary>
+    internal (MonotonicMs At, long Number) Timer { get; set; }
+
+    internal abstract void Continue();
+}
+
+/// <summary>
+/// What has to be done next, and when. All of it runs at the end of a batch, so that no handler or callback runs inside a command, a
+/// script or another one.
+/// </summary>
+internal sealed class Agenda(NodeState node, ServingModule serving)
+{
+    public static readonly MonotonicMs Never = new(long.MaxValue);
+    private const int MaxRetryMs = 50;
+
+    private readonly Queue<Activity> _ready = new();
+    private readonly List<Activity> _next = [];
+    private readonly HashSet<Activity> _retrying = [];
+    private readonly SortedSet<Activity> _timers = new(Comparer<Activity>.Create(static (a, b) => a.Timer.CompareTo(b.Timer)));
+    private long _lastNumber;
+
+    public MonotonicMs NextWake => _ready.Count + _next.Count > 0 ? node.Now.Monotonic : _timers.Count == 0 ? Never : _timers.Min!.Timer.At;
+
+    /// <summary>After a long script, the data may have yet to follow a new role or new slots.</summary>
+    public bool MayRun => !serving.LongScripts.HasEffects && !serving.Atomic.IsAbandoned;
+
+    /// <summary>Grows when a new attempt has a better chance: slots or connections have changed.</summary>
+    public long Chances { get; private set; }
+
+    /// <summary>The pause before another attempt, which grows with the time that has been spent.</summary>
+    public MonotonicMs NextAttempt(MonotonicMs since) => node.Now.Monotonic + Math.Clamp((node.Now.Monotonic - since) / 2, 1, MaxRetryMs);
+
+    public void Soon(Activity activity)
+    {
+        if (activity.IsQueued) return;
+        activity.IsQueued = true;
+        _ready.Enqueue(activity);
+    }
+
+    public void Soon(Action action) => Soon(new Callback(action));
+
+    public void InNextIteration(Activity activity) => _next.Add(activity);
+
+    /// <summary>Sets the one timer of an activity. For a retry, it ends early when <see cref="Chances"/> grows.</summary>
+    public void At(Activity activity, MonotonicMs time, bool isRetry)
+    {
+        Cancel(activity);
+        if (time == Never) return;
+        activity.Timer = (time, ++_lastNumber);
+        _timers.Add(activity);
+        if (isRetry) _retrying.Add(activity);
+    }
+
+    public void Cancel(Activity activity)
+    {
+        if (activity.Timer.Number == 0) return;
+        _timers.Remove(activity);
+        _retrying.Remove(activity);
+        activity.Timer = default;
+    }
+
+    public void RetryNow()
+    {
+        Chances++;
+        if (_retrying.Count == 0) return;
+        // In the order in which they began to wait.
+        List<Activity> waiting = [.. _retrying];
+        waiting.Sort(static (a, b) => a.Timer.Number.CompareTo(b.Timer.Number));
+        foreach (Activity activity in waiting) Soon(activity);
+    }
+
+    /// <summary>Continues what is due; false if nothing was. What that causes waits for the next call.</summary>
+    public bool Run()
+    {
+        while (_timers.Count > 0 && _timers.Min is { } first && first.Timer.At <= node.Now.Monotonic)
+        {
+            Cancel(first);
+            Soon(first);
+        }
+
+        if (_ready.Count == 0) return false;
+        for (int left = _ready.Count; left > 0 && MayRun && _ready.TryDequeue(out Activity? activity); left--)
+        {
+            activity.IsQueued = false;
+            activity.Continue();
+        }
+
+        return true;
+    }
+
+    /// <summary>In the middle of a script that has run for too long, guests get BUSY, and a few topics are served.</summary>
+    public void RunWhileBusy()
+    {
+        foreach (Activity activity in _ready.ToArray())
+            if (activity is Guest or IncomingCall { PassesScripts: true }) activity.Continue();
+    }
+
+    public void EndIteration()
+    {
+        for (int i = 0; i < _next.Count; i++) Soon(_next[i]);
+        _next.Clear();
+    }
+
+    private sealed class Callback(Action action) : Activity
+    {
+        internal override void Continue() => action();
+    }
+}

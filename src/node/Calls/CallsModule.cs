@@ -1,0 +1,241 @@
+// Calls between nodes. There are two kinds, on the same connections, and both work alike when the target is this node:
+//
+//   a client's commands   ClientCalls ─▶ Channel ═══════▶ Guest: a session at the owner of the slot
+//   a module's questions  OpenQuestion ═════════════════▶ IncomingCall: the handler of its topic
+//
+// A call names its slots. A node that does not serve them refuses it, and the caller tries again until a deadline. What may have run is
+// sent again only if it changes nothing.
+using System;
+using System.Collections.Generic;
+using Hexad.Access;
+using Hexad.Cluster;
+using Hexad.Clustering;
+using Hexad.Core;
+using Hexad.Serving;
+using Hexad.Serving.Seam;
+using Hexad.Wire.Bus;
+
+namespace Hexad.Calls;
+
+/// <summary>What the answers of a node depend on.</summary>
+internal readonly record struct Standing(long MapVersion, long Term, bool IsServing);
+
+/// <summary>Runs calls on other nodes, and theirs on this one. No handler or callback runs inside a command or a script.</summary>
+public sealed class CallsModule : IModule
+{
+    private const int MaxSpareCalls = 2048, MaxRounds = 4;
+
+    private readonly NodeState _node;
+    private readonly ServingModule _serving;
+    private readonly UserTable _users;
+    private readonly ClusterModule _cluster;
+    private readonly Dictionary<string, (Action<IncomingCall> Run, bool PassesScripts)> _handlers = [];
+    private readonly Dictionary<Session, ClientCalls> _clients = [];
+    private readonly Queue<ClientCalls> _awaitingCommit = new();
+    private ForwardedCall? _spare;
+    private int _spareCount;
+    private Standing _seen;
+    private bool _isUsed;
+
+    public CallsModule(NodeState node, ServingModule serving, UserTable users, ClusterModule cluster)
+    {
+        (_node, _serving, _users, _cluster, Map) = (node, serving, users, cluster, cluster.Machine.Slots);
+        Agenda = new Agenda(node, serving);
+        Peers = new Peers(node, serving, cluster, this);
+        serving.Sessions.Ended += session => _clients.GetValueOrDefault(session)?.Close();
+        serving.Sessions.Drained += session =>
+        {
+            if (_clients.TryGetValue(session, out ClientCalls? client)) Agenda.Soon(client);
+        };
+    }
+
+    /// <summary>For how long a call is tried.</summary>
+    public int TimeoutMs => _node.Options.ClusterCallTimeoutMs;
+
+    /// <summary>This node.</summary>
+    public ClusterNode Myself => _cluster.Machine.Myself;
+
+    /// <summary>Grows whenever a slot gets an owner.</summary>
+    public long OwnerChanges => Map.Assignments;
+
+    /// <summary>All nodes that are known, with this one.</summary>
+    public IReadOnlyList<ClusterNode> Nodes => _cluster.Machine.Nodes.All;
+
+    /// <inheritdoc/>
+    public MonotonicMs NextWake => !_isUsed ? Agenda.Never
+        : Peers.HasOutput ? _node.Now.Monotonic : new MonotonicMs(Math.Min(Agenda.NextWake.Value, Peers.NextLook.Value));
+
+    internal Agenda Agenda { get; }
+
+    internal Peers Peers { get; }
+
+    internal CommitHolds Holds => field ??= new CommitHolds(_node, _serving);
+
+    internal SlotMap Map { get; }
+
+    internal Standing Standing => new(Map.Version, _serving.Commit.Gate.EndedTerms, IsServing);
+
+    private bool IsServing => _cluster.IsServingPrimary && !_node.IsLoading && (!_node.IsDurableMember || _serving.Commit.Gate.IsOn);
+
+    /// <summary>The primary that has a slot, as far as this node knows.</summary>
+    public ClusterNode? OwnerOf(int slot) => Map.Owner(slot);
+
+    /// <summary>Whether this node has a slot, which is not moving, and may serve it.</summary>
+    public bool Serves(int slot) => Map.IsMine(new SlotIndex((ushort)slot)) && IsServing;
+
+    /// <summary>The node with this id, or null.</summary>
+    public ClusterNode? Find(NodeId id) => _cluster.Machine.Nodes.Find(id);
+
+    /// <summary>
+    /// Sets the handler of a topic. With <paramref name="passesScripts"/> it touches no data, and also runs while clients get BUSY.
+    /// </summary>
+    public void Handle(string topic, Action<IncomingCall> handler, bool passesScripts = false) =>
+        _handlers.Add(topic, (handler, passesScripts));
+
+    /// <summary>Asks the owner of a slot.</summary>
+    public OpenQuestion Ask(int slot, Question question, Action<Answer> done) =>
+        Begin(new OpenQuestion(_node, this, question, answers => done(Only(answers, null))) { Slot = slot });
+
+    /// <summary>Asks a node, whatever its role is. It is not tried again.</summary>
+    public OpenQuestion AskNode(ClusterNode node, Question question, Action<Answer> done) =>
+        Begin(new OpenQuestion(_node, this, question, answers => done(Only(answers, node))) { Target = node });
+
+    /// <summary>Asks the owners of all slots. A node may be asked more than once, each time about other slots.</summary>
+    public OpenQuestion AskAll(Question question, Action<Answers> done) =>
+        Begin(new OpenQuestion(_node, this, question, done) { Unsent = SlotSets.All() });
+
+    /// <summary>The same for some slots.</summary>
+    public OpenQuestion AskSlots(SlotSet slots, Question question, Action<Answers> done) =>
+        Begin(new OpenQuestion(_node, this, question, done) { Unsent = SlotSets.Of(slots.Bits) });
+
+    /// <summary>
+    /// Waits at the commit point as an answer does, for a question that reports this node's state. The action learns whether all writes so
+    /// far are committed; false if that is unknown, since the term or the log has ended.
+    /// </summary>
+    public void WhenCommitted(Action<bool> then)
+    {
+        _isUsed = true;
+        if (_node.IsDurableMember && !_serving.Commit.Gate.IsOn) Agenda.Soon(() => then(false));
+        else Holds.Add(isCommitted => Agenda.Soon(() => then(isCommitted)));
+    }
+
+    /// <summary>Runs an action when callbacks run: at the end of the batch.</summary>
+    public void Soon(Action action)
+    {
+        _isUsed = true;
+        Agenda.Soon(action);
+    }
+
+    /// <summary>Begins the calls of a client. They are closed when its session ends.</summary>
+    public ClientCalls Open(Session client, ICallReceiver receiver)
+    {
+        _isUsed = true;
+        var calls = new ClientCalls(_node, this, client, receiver);
+        _clients.Add(client, calls);
+        if (client.IsClosing) calls.Close();
+        return calls;
+    }
+
+    /// <summary>The session that runs the calls of another node's client here, or null.</summary>
+    public Session? SessionOf(NodeId origin, long clientId) => Find(origin) is { } peer ? Peers.From(peer)?.SessionOf(clientId) : null;
+
+    /// <summary>The client that a session runs calls for, and whether it tracks keys; null for any other session.</summary>
+    public static (ClusterNode Node, long ClientId, bool Tracks)? OriginOf(Session? session) =>
+        session?.Link?.Carrier is Guest guest ? (guest.From, guest.ClientId, guest.Tracks) : null;
+
+    /// <inheritdoc/>
+    public void Start()
+    {
+    }
+
+    /// <inheritdoc/>
+    public void Tick() => Peers.Tick();
+
+    /// <summary>Time passes in the middle of a script: other nodes must not give their calls up.</summary>
+    public void TickInScript()
+    {
+        if (!_isUsed) return;
+        Peers.Tick();
+        if (_serving.LongScripts.IsBusy) Agenda.RunWhileBusy();
+    }
+
+    /// <summary>Runs the calls that have arrived, and delivers results.</summary>
+    public void Run()
+    {
+        if (!_isUsed || !Agenda.MayRun) return;
+        if (Standing is var now && now != _seen)
+        {
+            _seen = now;
+            Peers.CheckQuestions();
+            Agenda.RetryNow();
+        }
+
+        // What a handler or a callback asks of this node needs no further iteration.
+        for (int round = 0; round < MaxRounds && Agenda.MayRun; round++)
+        {
+            Peers.DeliverOwn();
+            if (!Agenda.Run()) return;
+        }
+    }
+
+    /// <summary>The commit point has released what it can: frames leave.</summary>
+    public void Flush()
+    {
+        if (!_isUsed) return;
+        for (int left = _awaitingCommit.Count; left > 0; left--) _awaitingCommit.Dequeue().LookAtOwnWrites();
+        Agenda.EndIteration();
+        Peers.Flush();
+    }
+
+    internal void Accept(ClusterNode peer, Link link)
+    {
+        _isUsed = true;
+        Peers.Accept(peer, link);
+    }
+
+    internal void Arrived(IncomingCall call)
+    {
+        _node.Statistics.CallsReceived++;
+        Agenda.Soon(call);
+    }
+
+    internal Action<IncomingCall>? HandlerOf(string topic) => _handlers.GetValueOrDefault(topic).Run;
+
+    internal bool PassesScripts(string topic) => _handlers.GetValueOrDefault(topic).PassesScripts;
+
+    /// <summary>Finds the user of a call; returns an error if this node lacks that user or the database.</summary>
+    internal string? Resolve(ClientSettings settings, out SessionUser? user)
+    {
+        user = settings.User is null ? null : _users.Find(settings.User);
+        if (settings.User is not null && user is null) return $"NOPERM {CallErrors.NameOf(Myself)} does not know the user {settings.User}";
+        return (uint)settings.Database < _node.Databases.VisibleCount ? null : $"ERR {CallErrors.NameOf(Myself)} lacks this database";
+    }
+
+    internal void AwaitCommit(ClientCalls client) => _awaitingCommit.Enqueue(client);
+
+    internal void Forget(ClientCalls client) => _clients.Remove(client.Client);
+
+    internal ForwardedCall RentCall()
+    {
+        if (_spare is not { } call) return new ForwardedCall();
+        (_spare, call.Next) = (call.Next, null);
+        _spareCount--;
+        return call;
+    }
+
+    internal void Return(ForwardedCall call)
+    {
+        if (!call.Reset() || _spareCount == MaxSpareCalls) return;
+        (call.Next, _spare) = (_spare, call);
+        _spareCount++;
+    }
+
+    private static Answer Only(Answers answers, ClusterNode? node) =>
+        answers.Fault == CallFault.None ? answers.Parts[0] : new Answer(answers.Fault, answers.Error, [], node, null);
+
+    private OpenQuestion Begin(OpenQuestion question)
+    {
+        _isUsed = true;
+        return question.Begin();
+    }
+}

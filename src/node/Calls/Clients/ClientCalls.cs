@@ -1,0 +1,376 @@
+// The calls of one client, at the node that it is connected to.
+//
+//   _oldest ─▶ sent or ended ─▶ … ─▶ _unsent ─▶ … ─▶ _newest
+//
+// They take effect in their order. Calls for one node follow each other without a pause; one for another node waits for their replies. A
+// node that refuses a call skips those behind it. When nothing is on its way any more, sending begins again with the oldest call, alone,
+// and speeds up with each reply. After a change of the slot map, too, nothing is sent until all outcomes are known.
+using System;
+using System.Collections.Generic;
+using Hexad.Cluster;
+using Hexad.Core;
+using Hexad.Serving;
+using Hexad.Wire.Resp;
+
+namespace Hexad.Calls;
+
+/// <summary>Runs the commands of a client at the owners of their slots.</summary>
+public sealed class ClientCalls : Activity
+{
+    private const int MaxCalls = 256, MaxBytes = 1024 * 1024;
+
+    private readonly NodeState _node;
+    private readonly CallsModule _calls;
+    private readonly ICallReceiver _receiver;
+    private readonly List<Channel> _channels = [];
+    private readonly List<ClusterNode> _written = [];
+    private ForwardedCall? _oldest, _unsent, _newest, _partlySent;
+    private ClientSettings _settings;
+    private Channel? _replying;
+    private int _sentCount, _orderedCount, _maxSentCount = MaxCalls;
+    private long _mapVersion;
+    private bool _startsOver, _owesCredit, _awaitsCommit, _isClosed;
+    private Action? _whenSettled;
+
+    // Since when no attempt has succeeded, and what the next one waits for.
+    private MonotonicMs? _failingSince;
+    private (MonotonicMs At, long Chances)? _retry;
+
+    internal ClientCalls(NodeState node, CallsModule calls, Session client, ICallReceiver receiver) =>
+        (_node, _calls, Client, _receiver, _settings) = (node, calls, client, receiver, ClientSettings.Of(client));
+
+    /// <summary>The number of calls whose outcome has not been delivered.</summary>
+    public int Count { get; private set; }
+
+    /// <summary>The length of their requests.</summary>
+    public long Bytes { get; private set; }
+
+    /// <summary>Whether the client's next request should wait.</summary>
+    public bool IsFull => Count >= MaxCalls || Bytes >= MaxBytes;
+
+    /// <summary>While a reply is delivered: the node that it is from.</summary>
+    public ClusterNode? Replier => _replying?.Node;
+
+    /// <summary>The nodes that have replied to a write.</summary>
+    public IEnumerable<ClusterNode> WrittenNodes => _written;
+
+    /// <summary>Whether what the client's own session has written here is committed. A failover could else keep only later calls.</summary>
+    public bool IsSettled => Client.Link is not { } link || !CommitPoint.HoldsWrites(link);
+
+    internal Session Client { get; }
+
+    /// <summary>Calls an action once <see cref="IsSettled"/>, unless the calls are closed before.</summary>
+    public void WhenSettled(Action then)
+    {
+        _whenSettled += then;
+        AwaitCommit();
+    }
+
+    /// <summary>Runs a command at the owner of a slot.</summary>
+    public void Send(int slot, in Arguments command, CallTraits traits, object? tag = null)
+    {
+        ForwardedCall call = _calls.RentCall();
+        call.Request.Add(command);
+        Add(call, slot, traits, tag);
+    }
+
+    /// <summary>
+    /// Runs encoded commands as one call, whose reply is all their replies. If one of them is refused, all are sent again: only the last
+    /// may change data, as in MULTI … EXEC.
+    /// </summary>
+    public void Send(int slot, ReadOnlySpan<byte> commands, CallTraits traits, object? tag = null)
+    {
+        ForwardedCall call = _calls.RentCall();
+        call.Request.AddEncoded(commands);
+        Add(call, slot, traits, tag);
+    }
+
+    /// <summary>The same at one node. It fails if that refuses it, or if the client's session there ends before it runs.</summary>
+    public void SendTo(ClusterNode node, ReadOnlySpan<byte> commands, CallTraits traits, object? tag = null)
+    {
+        ForwardedCall call = _calls.RentCall();
+        call.Request.AddEncoded(commands);
+        call.Target = node;
+        Add(call, -1, traits, tag);
+    }
+
+    /// <summary>CLIENT UNBLOCK for the oldest call, now or as soon as it blocks.</summary>
+    public void Unblock(bool withError)
+    {
+        if (_oldest is not { } call) return;
+        call.Unblocks = withError;
+        if (call.Stage == CallStage.Sent) call.Channel!.Unblock(withError);
+    }
+
+    /// <summary>Ends the client's sessions at other nodes. Calls that have left may still run; no outcome is delivered.</summary>
+    public void Close()
+    {
+        if (_isClosed) return;
+        _isClosed = true;
+        foreach (Channel channel in _channels) channel.Close(Client.MayHaveMissedOutput || Count > 0);
+        _channels.Clear();
+        for (ForwardedCall? call = _oldest; call is not null; call = call.Next) call.Request.Clear();
+        (_oldest, _unsent, _newest, _partlySent, Count, Bytes) = (null, null, null, null, 0, 0);
+        _calls.Agenda.Cancel(this);
+        _calls.Forget(this);
+    }
+
+    internal override void Continue()
+    {
+        Continue(owesCredit: false);
+        if (_whenSettled is not { } then || _awaitsCommit || _isClosed) return;
+        _whenSettled = null;
+        then();
+    }
+
+    internal void LookAtOwnWrites()
+    {
+        _awaitsCommit = false;
+        if (_isClosed) return;
+        if (IsSettled) _calls.Agenda.Soon(this);
+        else AwaitCommit();
+    }
+
+    internal void Continue(bool owesCredit)
+    {
+        Deliver();
+        SendUnsent();
+        if (owesCredit || _owesCredit) GrantCredit();
+    }
+
+    internal void Replied(ForwardedCall call, ReadOnlySpan<byte> part, bool isLast)
+    {
+        if (isLast)
+        {
+            Returned(call, CallStage.Ended);
+            _maxSentCount = Math.Min(_maxSentCount + 1, MaxCalls);
+            if (call == _oldest) _failingSince = null;
+            if ((call.Traits & CallTraits.Writes) != 0 && call.Channel is { HasWrites: false } channel)
+            {
+                channel.HasWrites = true;
+                if (!_written.Contains(channel.Node)) _written.Add(channel.Node);
+            }
+        }
+
+        if (call == _oldest && call.Reply is not { Length: > 0 }) DeliverReply(call, part);
+        else (call.Reply ??= new CommandEncoder { GrowsInPlace = true }).AddEncoded(part);
+    }
+
+    internal void EndedWithoutReply(ForwardedCall call, Frame frame, ReadOnlySpan<byte> payload)
+    {
+        bool hasText = !payload.IsEmpty && !frame.Has(FrameFlags.Asking);
+        string error = hasText ? LosslessUtf8.GetString(payload) : CallErrors.NotServing(call.Channel!.Node);
+        if (frame.Kind == FrameKind.Lost)
+        {
+            Lost(call, mayHaveRun: true, error);
+            return;
+        }
+
+        Returned(call, CallStage.Unsent);
+        if (frame.Kind == FrameKind.Error) Fail(call, CallFault.Error, error);
+        else if (frame.Kind == FrameKind.Killed) FailAsUnknown(call);
+        if (frame.Kind != FrameKind.Refused) return;
+        _node.Statistics.CallsRefused++;
+        if (frame.Has(FrameFlags.HasBlocked)) _failingSince = null;
+        if (frame.Has(FrameFlags.Asking) && NodeId.TryParse(payload, out NodeId id)) call.Importer = _calls.Find(id);
+        if (call.Importer is null) Refused(call, error);
+    }
+
+    internal void Lost(ForwardedCall call, bool mayHaveRun, string error)
+    {
+        Returned(call, CallStage.Unsent);
+        call.DropReply();
+        call.WasLost = mayHaveRun;
+        if (call.IsPartlyDelivered || (mayHaveRun && (call.Traits & CallTraits.Writes) != 0)) FailAsUnknown(call);
+        else Refused(call, error);
+    }
+
+    internal void Remove(Channel channel, string error)
+    {
+        _channels.Remove(channel);
+        for (ForwardedCall? call = _oldest; call is not null; call = call.Next)
+            if (call.Stage == CallStage.Unsent && call.Target == channel.Node) Fail(call, CallFault.Refused, error);
+        _receiver.StateLost(channel.Node);
+    }
+
+    private void AwaitCommit()
+    {
+        if (!_awaitsCommit) _calls.AwaitCommit(this);
+        _awaitsCommit = true;
+    }
+
+    // Sends what may leave now. It calls no receiver.
+    private void SendUnsent()
+    {
+        if (_partlySent is { } begun && !begun.Channel!.TryWrite(begun)) return;
+        _partlySent = null;
+        if (_startsOver)
+        {
+            if (_sentCount > 0) return;
+            (_startsOver, _unsent, _maxSentCount) = (false, _oldest, 1);
+        }
+
+        while (_unsent is { Fault: not CallFault.Unknown } call && _partlySent is null)
+        {
+            if (call.Stage == CallStage.Unsent) TrySend(call);
+            if (call.Stage == CallStage.Unsent) return;
+            _unsent = call.Next;
+        }
+    }
+
+    private void Add(ForwardedCall call, int slot, CallTraits traits, object? tag)
+    {
+        if (_isClosed) return;
+        if (!_settings.Describes(Client)) _settings = ClientSettings.Of(Client);
+        (call.Slot, call.Traits, call.Tag, call.Settings) = (slot, traits, tag, _settings);
+        if (_newest is null) _oldest = call;
+        else _newest.Next = call;
+        _newest = call;
+        Count++;
+        Bytes += call.Request.Length;
+        if (!_settings.FitsFrame) Fail(call, CallFault.Error, CallErrors.LongUserName);
+        if (_unsent is not null) return;
+        _unsent = call;
+        SendUnsent();
+    }
+
+    private void TrySend(ForwardedCall call)
+    {
+        bool isOrdered = (call.Traits & CallTraits.Unordered) == 0, isAsking = call.Importer is not null;
+        if (_sentCount > 0 && (_sentCount >= _maxSentCount || isAsking || _mapVersion != _calls.Map.Version)) return;
+        if (_retry is { } retry && _node.Now.Monotonic < retry.At && retry.Chances == _calls.Agenda.Chances) return;
+        _retry = null;
+        if (isOrdered && !IsSettled)
+        {
+            AwaitCommit();
+            return;
+        }
+
+        if (ChannelFor(call) is not { } channel) return;
+        if (channel.Count < _sentCount && (isOrdered || _orderedCount > 0)) return;
+        if (isAsking) (_maxSentCount, call.Importer) = (1, null);
+        _mapVersion = _calls.Map.Version;
+        _sentCount++;
+        if (isOrdered) _orderedCount++;
+        _node.Statistics.CallsSent++;
+        channel.Begin(call, isAsking);
+        if (!channel.TryWrite(call)) _partlySent = call;
+    }
+
+    private Channel? ChannelFor(ForwardedCall call)
+    {
+        ClusterNode? owner = call.Target ?? call.Importer ?? _calls.OwnerOf(call.Slot);
+        for (int i = 0; i < _channels.Count; i++)
+            if (_channels[i].Node == owner) return _channels[i];
+        (Obstacle obstacle, string error) = (Obstacle.Down, CallErrors.NoOwner);
+        if (owner is not null && _calls.Peers.To(owner, out obstacle, out error) is { } connection)
+        {
+            _channels.Add(new Channel(this, connection, ClientName.Of(Client)));
+            return _channels[^1];
+        }
+
+        // Its time begins when the calls before it have ended.
+        if (_sentCount > 0) return null;
+        call.Importer = null;
+        if (obstacle == Obstacle.TakesNoCalls) Fail(call, CallFault.Error, error);
+        else if (obstacle == Obstacle.Down) Refused(call, error);
+        else RetryLater(call, error);
+        return null;
+    }
+
+    private void Returned(ForwardedCall call, CallStage stage)
+    {
+        call.Stage = stage;
+        _startsOver |= stage == CallStage.Unsent;
+        _sentCount--;
+        if ((call.Traits & CallTraits.Unordered) == 0) _orderedCount--;
+        if (_partlySent == call) _partlySent = null;
+    }
+
+    private void Refused(ForwardedCall call, string error)
+    {
+        if (call.Target is null) RetryLater(call, error);
+        else Fail(call, CallFault.Refused, error);
+    }
+
+    private void RetryLater(ForwardedCall call, string error)
+    {
+        MonotonicMs since = _failingSince ??= _node.Now.Monotonic;
+        if (_node.Now.Monotonic - since >= _calls.TimeoutMs)
+        {
+            Fail(call, CallFault.Refused, error);
+            return;
+        }
+
+        _retry = (_calls.Agenda.NextAttempt(since), _calls.Agenda.Chances);
+        _calls.Agenda.At(this, _retry.Value.At, isRetry: true);
+    }
+
+    // A read that was lost before it cannot be repeated: it might see this later write.
+    private void FailAsUnknown(ForwardedCall call)
+    {
+        for (ForwardedCall earlier = _oldest!; earlier != call; earlier = earlier.Next!)
+            if (earlier is { WasLost: true, Stage: CallStage.Unsent }) Fail(earlier, CallFault.Unknown, CallErrors.Uncommitted);
+        Fail(call, CallFault.Unknown, CallErrors.Uncommitted);
+    }
+
+    private void Fail(ForwardedCall call, CallFault fault, string error)
+    {
+        (call.Stage, call.Fault, call.Error) = (CallStage.Ended, fault, error);
+        _node.Statistics.CallsFailed++;
+        _calls.Agenda.Soon(this);
+    }
+
+    private void Deliver()
+    {
+        while (_oldest is { } call && (call.Stage == CallStage.Ended || call.Reply is { Length: > 0 }))
+        {
+            if (call.Fault == CallFault.None)
+            {
+                DeliverReply(call, call.Reply!.Bytes);
+                continue;
+            }
+
+            RemoveOldest(call);
+            _receiver.Failed(call.Tag, call.Fault, call.Error!);
+            _calls.Return(call);
+        }
+    }
+
+    private void DeliverReply(ForwardedCall call, ReadOnlySpan<byte> part)
+    {
+        bool isLast = call.Stage == CallStage.Ended;
+        if (isLast) RemoveOldest(call);
+        call.IsPartlyDelivered = true;
+        if (_replying != call.Channel) _replying = call.Channel;
+        _receiver.Replied(call.Tag, part, isLast);
+        if (isLast) _calls.Return(call);
+        else call.DropReply();
+    }
+
+    private void RemoveOldest(ForwardedCall call)
+    {
+        _oldest = call.Next;
+        if (_unsent == call) _unsent = call.Next;
+        if (_oldest is null) (_newest, _failingSince, _retry) = (null, null, null);
+        Count--;
+        Bytes -= call.Request.Length;
+    }
+
+    // Replies stay at their nodes while the client does not read, or while they would only wait here for that of another node.
+    private void GrantCredit()
+    {
+        _owesCredit = Client.Link is { Output.Length: > Frame.WindowBytes };
+        if (_owesCredit)
+        {
+            Client.Link!.WantsDrained = true;
+            return;
+        }
+
+        foreach (Channel channel in _channels)
+        {
+            if (channel.OwesCredit && (_oldest is not { Stage: CallStage.Sent } || _oldest.Channel == channel)) channel.GrantCredit();
+            _owesCredit |= channel.OwesCredit;
+        }
+    }
+}

@@ -1,0 +1,94 @@
+using System;
+using Hexad.Cluster;
+using Hexad.Wire.Resp;
+
+namespace Hexad.Calls;
+
+/// <summary>What the order and the retries of a client's call depend on.</summary>
+[Flags]
+public enum CallTraits
+{
+    None = 0,
+
+    /// <summary>It must not run twice.</summary>
+    Writes = 1,
+
+    /// <summary>Among such calls, only those of one slot keep their order. Not for a call that may block.</summary>
+    Unordered = 2,
+}
+
+/// <summary>Gets the outcomes of a client's calls, in the order in which they were sent, and never inside a command or a script.</summary>
+public interface ICallReceiver
+{
+    /// <summary>A part of a reply, which has passed the commit point of its node.</summary>
+    void Replied(object? tag, ReadOnlySpan<byte> part, bool isLast);
+
+    /// <summary>A call has no reply, or no more of it. After <see cref="CallFault.Unknown"/> the client has to be closed.</summary>
+    void Failed(object? tag, CallFault fault, string error);
+
+    /// <summary>The client's session at a node has ended, and with it what it has watched.</summary>
+    void StateLost(ClusterNode node);
+}
+
+internal enum CallStage : byte
+{
+    Unsent,
+    Sent,
+    Ended,
+}
+
+/// <summary>A call of a client, from its request to the delivery of its outcome. The objects are used again.</summary>
+internal sealed class ForwardedCall
+{
+    private const int KeptBytes = 16 * 1024;
+
+    public readonly CommandEncoder Request = new() { GrowsInPlace = true };
+    public ForwardedCall? Next;
+    public ClientSettings Settings = null!;
+    public object? Tag;
+    public CallTraits Traits;
+    public CallStage Stage;
+    public int Slot;
+
+    /// <summary>The node that it is addressed to, in place of a slot.</summary>
+    public ClusterNode? Target;
+
+    /// <summary>Where ASK has sent it, for its next attempt.</summary>
+    public ClusterNode? Importer;
+
+    /// <summary>That of its last attempt.</summary>
+    public Channel? Channel;
+    public int SentBytes;
+
+    /// <summary>What has come of its reply while an earlier call had none.</summary>
+    public CommandEncoder? Reply;
+
+    /// <summary>Whether the receiver has got a part of its reply.</summary>
+    public bool IsPartlyDelivered;
+
+    /// <summary>Whether it is a read that was on its way when its channel failed.</summary>
+    public bool WasLost;
+
+    /// <summary>Null, or whether its wait for a key has to end with an error.</summary>
+    public bool? Unblocks;
+    public CallFault Fault;
+    public string? Error;
+
+    /// <summary>Prepares it for another call; false if it has too much memory to be kept.</summary>
+    public bool Reset()
+    {
+        bool isSmall = Request.Length <= KeptBytes;
+        Request.Clear();
+        DropReply();
+        (Next, Tag, Target, Importer, Channel, Error) = (null, null, null, null, null, null);
+        (Stage, Fault, IsPartlyDelivered, WasLost, Unblocks) = (CallStage.Unsent, CallFault.None, false, false, null);
+        return isSmall;
+    }
+
+    public void DropReply()
+    {
+        bool isLong = Reply is { Length: > KeptBytes };
+        Reply?.Clear();
+        if (isLong) Reply = null;
+    }
+}

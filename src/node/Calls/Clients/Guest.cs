@@ -1,0 +1,282 @@
+// A client of another node, at the node that runs its calls. It has a session like any client, on a link without a socket:
+//
+//   frames ─▶ _requests ─▶ Session, one call at a time ─▶ link.Output ─▶ commit point ─▶ frames, as the window allows
+//                                                         _outcomes: where the output of each call ends
+//
+// So its calls are checked, wait and are held as those of a local client, and delay nobody else on the connection.
+using System;
+using System.Buffers.Binary;
+using System.Collections.Generic;
+using Hexad.Cluster;
+using Hexad.Serving;
+using Hexad.Serving.Seam;
+
+namespace Hexad.Calls;
+
+/// <summary>The other end of a <see cref="Channel"/>.</summary>
+internal sealed class Guest : Activity, ILinkCarrier
+{
+    private const long ShareNs = 2_000_000;
+
+    // The window counts only requests, and each of them may follow new settings.
+    private const int MaxQueuedBytes = 64 * Frame.WindowBytes;
+
+    private readonly NodeState _node;
+    private readonly ServingModule _serving;
+    private readonly CallsModule _calls;
+    private readonly Inbound _connection;
+    private readonly Link _link;
+    private readonly FrameQueue _requests = new();
+    private readonly Queue<Outcome> _outcomes = new();
+    private readonly Session _session;
+    private ClientSettings? _settings;
+    private bool _hasNewSettings = true;
+    private int _roomBytes = Frame.WindowBytes, _takenBytes, _endedCount;
+    private (int Number, bool WithError)? _unblock;
+
+    // The call that has begun, and its outcome as far as it is known.
+    private Stage _stage;
+    private Outcome _current;
+    private int _slot;
+    private bool _isFed;
+
+    private long _validTo = long.MaxValue;
+    private bool _isRunning, _skips, _isLeaving, _isAbandoned, _wasWithdrawn, _isGone;
+
+    public Guest(NodeState node, ServingModule serving, CallsModule calls, Inbound connection, int id, ClientName name)
+    {
+        (_node, _serving, _calls, _connection, Id, ClientId) = (node, serving, calls, connection, id, name.Id);
+        _link = new Link(LinkKind.Client, node.Segments) { Carrier = this, Remote = name.Address, Local = Endpoint.None };
+        _session = serving.Sessions.Add(_link);
+    }
+
+    private enum Stage : byte
+    {
+        Idle,
+        Arriving,
+        Running,
+    }
+
+    public int Id { get; }
+
+    public long ClientId { get; }
+
+    public ClusterNode From => _connection.Peer;
+
+    public bool Tracks => _settings is { Tracks: true };
+
+    public Session? Session => _session.IsClosing || _isLeaving || _isAbandoned ? null : _session;
+
+    /// <summary>Takes a frame of its channel; false if it breaks the protocol.</summary>
+    public bool Take(Frame frame, ReadOnlySpan<byte> payload)
+    {
+        bool hasNumber = BinaryPrimitives.TryReadInt32LittleEndian(payload, out int number);
+        if (frame.Kind is FrameKind.Request or FrameKind.Settings) _requests.Add(frame, payload);
+        else if (frame.Kind == FrameKind.Credit && hasNumber) _roomBytes += number;
+        else if (frame.Kind == FrameKind.Unblock && hasNumber) _unblock = (number, frame.Has(FrameFlags.WithError));
+        else if (frame.Kind == FrameKind.Close) (_isLeaving, _session.MayHaveMissedOutput) = (true, frame.Has(FrameFlags.WithError));
+        else return false;
+        if (_isLeaving) StopWaiting();
+        _calls.Agenda.Soon(this);
+        return _requests.Length <= MaxQueuedBytes;
+    }
+
+    /// <summary>The connection has ended: nothing more may run.</summary>
+    public void Abandon()
+    {
+        _isAbandoned = _session.MayHaveMissedOutput = true;
+        StopWaiting();
+        _calls.Agenda.Soon(this);
+    }
+
+    void ILinkCarrier.Released() => SendOutcomes();
+
+    void ILinkCarrier.Withdrawn(long from)
+    {
+        (_validTo, _wasWithdrawn) = (Math.Min(_validTo, from), true);
+        _calls.Agenda.Soon(this);
+    }
+
+    void ILinkCarrier.Closed(CloseMode mode)
+    {
+        _validTo = Math.Min(_validTo, mode == CloseMode.Now ? _link.Output.Sent + _link.Output.Sendable : _link.Output.Written);
+        _calls.Agenda.Soon(this);
+    }
+
+    void ILinkCarrier.Continued() => _calls.Agenda.Soon(this);
+
+    void ILinkCarrier.Refused(string error)
+    {
+        if (_stage == Stage.Idle || _current.Kind != FrameKind.Reply) return;
+        ReadOnlySpan<char> code = CallErrors.CodeOf(error);
+        if (code is "ASK" && _slot >= 0 && _calls.Map.MigratingTo(_slot) is { } importer)
+            _current = new Outcome(FrameKind.Refused, _current.Flags | FrameFlags.Asking, importer.Id.ToString());
+        else if (code is "MOVED" or "ASK" or "UNBLOCKED" or "READONLY") _current.Kind = FrameKind.Refused;
+        else if (CallErrors.IsPassing(error)) _current = new Outcome(FrameKind.Refused, _current.Flags, error);
+    }
+
+    internal override void Continue()
+    {
+        if (_isGone || _isRunning || _serving.LongScripts.Running?.Caller == _session) return;
+        _isRunning = true;
+        bool hasMore = !_isAbandoned && RunRequests();
+        _isRunning = false;
+        if (hasMore) _calls.Agenda.InNextIteration(this);
+        if (_takenBytes >= Frame.WindowBytes / 4)
+        {
+            _connection.Write(new Frame(FrameKind.Credit, Id), _takenBytes);
+            _takenBytes = 0;
+        }
+
+        if (_session.IsClosing && _stage != Stage.Idle) EndInterruptedCall();
+        SendOutcomes();
+        bool hasLeft = _isAbandoned || (_isLeaving && !hasMore && !_session.IsAnswering);
+        if (hasLeft || (_session.IsClosing && _outcomes.Count == 0)) End();
+    }
+
+    // An element that arrives before the end of this batch must not go to a client that has left.
+    private void StopWaiting()
+    {
+        if (_session.WaitsFor is KeyWaits && _serving.Dispatcher.Depth == 0) _serving.Sessions.Remove(_session);
+    }
+
+    // Returns whether it has stopped because it has used its share of the iteration.
+    private bool RunRequests()
+    {
+        long endNs = _serving.Dispatcher.Clock.LastReading + ShareNs;
+        while (!_session.IsClosing && !_isAbandoned && (_stage != Stage.Running || TryEndCall()) && _requests.Length > 0)
+        {
+            if (_stage == Stage.Idle && _link.Output.Length >= Frame.WindowBytes) return false;
+            if (_serving.Dispatcher.Clock.LastReading >= endNs) return true;
+            Frame frame = _requests.Peek(out ReadOnlySpan<byte> payload);
+            if (frame.Kind == FrameKind.Settings)
+            {
+                (_settings, _hasNewSettings) = (ClientSettings.Read(payload), true);
+            }
+            else
+            {
+                if (_stage == Stage.Idle) BeginCall(frame);
+                _stage = frame.IsLast ? Stage.Running : Stage.Arriving;
+                _takenBytes += payload.Length;
+                if (_isFed) _session.Receive(payload);
+            }
+
+            _requests.Remove(payload.Length);
+        }
+
+        return false;
+    }
+
+    private void BeginCall(Frame frame)
+    {
+        _node.Statistics.CallsReceived++;
+        _slot = frame.Slot;
+        bool isAsking = frame.Has(FrameFlags.Asking);
+        if (frame.Has(FrameFlags.Resumes)) _skips = false;
+        if (_skips) _current = new Outcome(FrameKind.Skipped);
+        else if (_slot >= 0 && !isAsking && _calls.OwnerOf(_slot) is not { IsMyself: true }) _current = new Outcome(FrameKind.Refused);
+        else if (ApplySettings() is { } error) _current = new Outcome(FrameKind.Error, Text: error);
+        else _current = new Outcome(FrameKind.Reply);
+        _isFed = _current.Kind == FrameKind.Reply;
+        _session.Flags = isAsking ? _session.Flags | SessionFlags.Asking : _session.Flags & ~SessionFlags.Asking;
+    }
+
+    private string? ApplySettings()
+    {
+        if (_settings is not { } settings) return "ERR The call does not name its client";
+        // A transaction may have selected another database.
+        if (!_hasNewSettings && settings.Database == _session.Db.Index) return null;
+        if (_calls.Resolve(settings, out SessionUser? user) is { } error) return error;
+        (_session.User, _session.Db, _session.Resp3, _hasNewSettings) = (user, _node.Databases[settings.Database], settings.Resp3, false);
+        _session.Flags = (_session.Flags & ~ClientSettings.Carried) | settings.Flags;
+        return null;
+    }
+
+    private bool TryEndCall()
+    {
+        if (_session.WaitsFor is { } wait)
+        {
+            if (wait is KeyWaits) _current.Flags |= FrameFlags.HasBlocked;
+            if (_unblock is { } unblock && unblock.Number == _endedCount) wait.Unblock(_session, unblock.WithError);
+        }
+
+        if (!_session.IsIdle) return false;
+        EndCall();
+        return true;
+    }
+
+    // A call that was still waiting for a key, or for its own end, has done nothing.
+    private void EndInterruptedCall()
+    {
+        if (_current.Kind == FrameKind.Reply)
+        {
+            bool hasNotRun = _stage == Stage.Arriving || _session.WaitsFor is KeyWaits;
+            _current.Kind = !_wasWithdrawn ? FrameKind.Killed : hasNotRun ? FrameKind.Refused : FrameKind.Lost;
+        }
+
+        EndCall();
+    }
+
+    private void EndCall()
+    {
+        _skips |= _current.Kind == FrameKind.Refused;
+        _current.End = _link.Output.Written;
+        _outcomes.Enqueue(_current);
+        (_stage, _endedCount) = (Stage.Idle, unchecked(_endedCount + 1));
+    }
+
+    // A reply begins to leave only when all of it may, so that one which is withdrawn has not left in part.
+    private void SendOutcomes()
+    {
+        if (_isGone || (_link.Output.IsCut && !_session.IsClosing)) return;
+        int count = _outcomes.Count;
+        while (_outcomes.TryPeek(out Outcome outcome))
+        {
+            bool hasBytes = outcome.Kind == FrameKind.Reply, isValid = outcome.End <= _validTo && !_link.Output.IsCut;
+            long length = outcome.End - _link.Output.Sent;
+            if (isValid && length > _link.Output.Sendable) break;
+            if (isValid && hasBytes && !_isLeaving)
+            {
+                if (!TrySendReply(length)) break;
+            }
+            else
+            {
+                if (isValid && length > 0) _link.Output.Consume(length);
+                FrameKind kind = !hasBytes ? outcome.Kind : _wasWithdrawn ? FrameKind.Lost : FrameKind.Killed;
+                _connection.WriteText(new Frame(kind, Id, outcome.Flags), outcome.Text ?? "");
+            }
+
+            _outcomes.Dequeue();
+        }
+
+        if (_outcomes.Count < count && (_requests.Length > 0 || _session.IsClosing)) _calls.Agenda.InNextIteration(this);
+    }
+
+    private bool TrySendReply(long length)
+    {
+        while (_roomBytes > 0)
+        {
+            ReadOnlySpan<byte> part = _link.Output.FirstPart;
+            part = part[..(int)Math.Min(Math.Min(part.Length, length), Frame.MaxPayloadBytes)];
+            length -= part.Length;
+            _roomBytes -= part.Length;
+            _connection.Write(new Frame(FrameKind.Reply, Id, length == 0 ? FrameFlags.None : FrameFlags.More), part);
+            _link.Output.Consume(part.Length);
+            if (length == 0) return true;
+        }
+
+        return false;
+    }
+
+    private void End()
+    {
+        _isGone = true;
+        _serving.Sessions.Remove(_session);
+        _link.Output.Close();
+        _connection.Remove(this);
+        if (!_isLeaving) _connection.Write(new Frame(FrameKind.Close, Id));
+    }
+
+    /// <summary>What the caller learns of a call. <paramref name="End"/> is the position in the output after its reply.</summary>
+    private record struct Outcome(FrameKind Kind, FrameFlags Flags = FrameFlags.None, string? Text = null, long End = 0);
+}

@@ -1,0 +1,91 @@
+using System;
+using System.Collections.Generic;
+using Hexad.Cluster;
+using Hexad.Serving;
+using Hexad.Serving.Seam;
+using Hexad.Wire.Resp;
+
+namespace Hexad.Calls;
+
+/// <summary>
+/// The end of a connection at the node that is called. It only sorts frames into queues, and so can be read in the middle of a script.
+/// </summary>
+internal sealed class Inbound(NodeState node, ServingModule serving, CallsModule calls, ClusterNode peer, Link? link)
+    : Connection(node, serving, calls.Peers, peer, link)
+{
+    private readonly Dictionary<int, Guest> _guests = [];
+    private readonly Dictionary<long, Guest> _guestsByClient = [];
+    private readonly Dictionary<int, IncomingCall> _questions = [];
+    private readonly Dictionary<int, CommandEncoder> _arriving = [];
+
+    public override bool IsInUse => _guests.Count + _questions.Count + _arriving.Count > 0;
+
+    public bool IsLocal => Link is null || Link.IsLocal;
+
+    public Session? SessionOf(long clientId) => _guestsByClient.GetValueOrDefault(clientId)?.Session;
+
+    public void Remove(Guest guest)
+    {
+        _guests.Remove(guest.Id);
+        if (_guestsByClient.GetValueOrDefault(guest.ClientId) == guest) _guestsByClient.Remove(guest.ClientId);
+    }
+
+    public void Remove(IncomingCall call) => _questions.Remove(call.Id);
+
+    /// <summary>Slots, the health of the cluster or the term have changed.</summary>
+    public void CheckQuestions()
+    {
+        foreach (IncomingCall call in _questions.Values) call.CheckStanding();
+    }
+
+    protected override bool Take(Frame frame, ReadOnlySpan<byte> payload)
+    {
+        switch (frame.Kind)
+        {
+            case FrameKind.Ping:
+                Write(frame);
+                return true;
+            case FrameKind.Open:
+                if (ClientName.Read(payload) is not { } name || _guests.ContainsKey(frame.Id)) return false;
+                _guestsByClient[name.Id] = _guests[frame.Id] = new Guest(Node, Serving, calls, this, frame.Id, name);
+                if (Link is not null) calls.Peers.Watch();
+                return true;
+            case FrameKind.Question:
+                return TakeQuestion(frame, payload);
+            case FrameKind.Cancel:
+                _arriving.Remove(frame.Id);
+                DropMessage(frame.Id);
+                _questions.GetValueOrDefault(frame.Id)?.Cancel();
+                return true;
+            default:
+                return !_guests.TryGetValue(frame.Id, out Guest? guest) || guest.Take(frame, payload);
+        }
+    }
+
+    protected override void Ended(string reason)
+    {
+        calls.Peers.Remove(this);
+        _arriving.Clear();
+        foreach (Guest guest in _guests.Values) guest.Abandon();
+        foreach (IncomingCall call in _questions.Values) call.Cancel();
+    }
+
+    private bool TakeQuestion(Frame frame, ReadOnlySpan<byte> payload)
+    {
+        if (Link is not null) calls.Peers.Watch();
+        if (_arriving.TryGetValue(frame.Id, out CommandEncoder? parts) || !frame.IsLast)
+        {
+            parts ??= _arriving[frame.Id] = new CommandEncoder();
+            parts.AddEncoded(payload);
+            if (!frame.IsLast) return parts.Length <= Frame.MaxMessageBytes;
+            _arriving.Remove(frame.Id);
+            payload = parts.Bytes;
+        }
+
+        if (QuestionText.Read(payload) is not { } text) return false;
+        var call = new IncomingCall(calls, this, frame, text);
+        if (!_questions.TryAdd(frame.Id, call)) return false;
+        calls.Arrived(call);
+        return true;
+    }
+}

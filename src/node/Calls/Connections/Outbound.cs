@@ -1,0 +1,95 @@
+using System;
+using System.Collections.Generic;
+using System.Text;
+using Hexad.Cluster;
+using Hexad.Clustering;
+using Hexad.Core;
+using Hexad.Serving;
+using Hexad.Serving.Seam;
+
+namespace Hexad.Calls;
+
+/// <summary>What has an id on a connection of this node: the channel of a client, or a question.</summary>
+internal interface IExchange
+{
+    /// <summary>Handles a frame; false if it breaks the protocol.</summary>
+    bool Take(Frame frame, ReadOnlySpan<byte> payload);
+
+    /// <summary>The connection has ended.</summary>
+    void Lost(string error);
+}
+
+/// <summary>The caller's end of a connection. It begins with CLUSTER CALLS on the client port; frames follow its reply.</summary>
+internal sealed class Outbound(NodeState node, ServingModule serving, CallsModule calls, ClusterNode peer, Link? link)
+    : Connection(node, serving, calls.Peers, peer, link)
+{
+    private const int MaxGreetingBytes = 1024;
+
+    private readonly Dictionary<int, IExchange> _open = [];
+    private string _greeting = "";
+    private int _lastId;
+
+    public bool IsReady { get; private set; } = link is null;
+
+    /// <summary>Whether the peer has not heard the token of this node yet.</summary>
+    public bool WasEarly { get; private set; }
+
+    /// <summary>Whether the peer has had slots while this connection was open.</summary>
+    public bool HadSlots { get; set; }
+
+    /// <summary>The error for calls that cannot use it.</summary>
+    public string Error { get; private set; } = CallErrors.Unreachable(peer, "it does not answer");
+
+    public MonotonicMs EndedAt { get; private set; }
+
+    public override bool IsInUse => _open.Count > 0 || (!IsReady && !IsClosed);
+
+    public int Add(IExchange exchange)
+    {
+        do _lastId = unchecked(_lastId + 1);
+        while (!_open.TryAdd(_lastId, exchange));
+        HadSlots |= Peer.ServesSlots;
+        if (Link is not null) calls.Peers.Watch();
+        return _lastId;
+    }
+
+    public void Remove(int id) => _open.Remove(id);
+
+    public override void Opened(Link link)
+    {
+        string proof = CallsCommand.ProofOf(calls.Myself.CallToken!, Node.Options.ClusterBusSecret);
+        if (!IsClosed) PeerCommand.Send(Serving, link, "CLUSTER", "CALLS", $"{calls.Myself.Id}", $"{Peer.Id}", proof);
+    }
+
+    public override void Received(Link link, ReadOnlySpan<byte> bytes)
+    {
+        if (IsReady) base.Received(link, bytes);
+        else if (!IsClosed) ReadGreeting(bytes);
+    }
+
+    protected override bool Take(Frame frame, ReadOnlySpan<byte> payload) =>
+        frame.Kind == FrameKind.Ping || !_open.TryGetValue(frame.Id, out IExchange? exchange) || exchange.Take(frame, payload);
+
+    protected override void Ended(string reason)
+    {
+        (IsReady, EndedAt, Error) = (false, Node.Now.Monotonic, CallErrors.Unreachable(Peer, reason));
+        foreach (int id in (int[])[.. _open.Keys])
+            if (_open.Remove(id, out IExchange? exchange)) exchange.Lost(Error);
+        calls.Agenda.RetryNow();
+    }
+
+    private void ReadGreeting(ReadOnlySpan<byte> bytes)
+    {
+        _greeting += Encoding.Latin1.GetString(bytes[..Math.Min(bytes.Length, MaxGreetingBytes)]);
+        if (_greeting == "+OK\r\n")
+        {
+            (IsReady, SilentMs) = (true, 0);
+            calls.Agenda.RetryNow();
+        }
+        else if (_greeting.Contains('\n', StringComparison.Ordinal) || _greeting.Length >= MaxGreetingBytes)
+        {
+            WasEarly = _greeting.StartsWith("-TRYAGAIN", StringComparison.Ordinal);
+            Close("it replies " + _greeting.Split('\r', '\n')[0].TrimStart('-'));
+        }
+    }
+}

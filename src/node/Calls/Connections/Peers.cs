@@ -1,0 +1,191 @@
+using System;
+using System.Collections.Generic;
+using Hexad.Cluster;
+using Hexad.Clustering;
+using Hexad.Core;
+using Hexad.Options;
+using Hexad.Serving;
+using Hexad.Serving.Seam;
+
+namespace Hexad.Calls;
+
+/// <summary>Why there is no connection to a node.</summary>
+internal enum Obstacle
+{
+    None,
+    Connecting,
+    Down,
+
+    /// <summary>It is another server, or an older Hexad.</summary>
+    TakesNoCalls,
+}
+
+/// <summary>The connections for calls: one to each node that this one has called, and one from each that has called it.</summary>
+internal sealed class Peers(NodeState node, ServingModule serving, ClusterModule cluster, CallsModule calls)
+{
+    private const int LookEveryMs = 250, ReconnectMs = 50, TokenBytes = 20;
+
+    // The least silence after which a connection is given up, and that for a node which the cluster has given up.
+    private const int MinPatienceMs = 3_000, ReplacedPatienceMs = 3 * LookEveryMs;
+
+    private readonly Dictionary<ClusterNode, Outbound> _outbound = [];
+    private readonly Dictionary<ClusterNode, Inbound> _inbound = [];
+    private readonly List<Connection> _unflushed = [];
+    private readonly RareWarnings _warnings = new();
+    private (Outbound Out, Inbound In)? _loop;
+
+    public MonotonicMs NextLook { get; private set; } = Agenda.Never;
+
+    public bool HasOutput => _unflushed.Count > 0 || (_loop is { } loop && (loop.Out.HasOutput || loop.In.HasOutput));
+
+    public int InboundCount => _inbound.Count - (_loop is null ? 0 : 1);
+
+    private long PatienceMs => Math.Max(node.Options.ClusterNodeTimeoutMs, MinPatienceMs);
+
+    /// <summary>The connection to a node, if it is ready. Otherwise one is opened, and the agenda is notified of the result.</summary>
+    public Outbound? To(ClusterNode peer, out Obstacle obstacle, out string error)
+    {
+        (obstacle, error) = (Obstacle.None, "");
+        if (peer.IsMyself) return (_loop ??= OpenLoop(peer)).Out;
+        Outbound? connection = _outbound.GetValueOrDefault(peer);
+        if (connection is { IsReady: true }) return connection;
+        if (peer.RefusesCalls)
+        {
+            // One that is down may be replaced, or return in a newer version.
+            (obstacle, error) = (peer.IsMissing ? Obstacle.Down : Obstacle.TakesNoCalls, CallErrors.TakesNoCalls(peer));
+        }
+        else if (!peer.IsReachable || !peer.TakesCalls || !IsMember(peer))
+        {
+            bool isNew = IsMember(peer) && peer is { IsFailed: false, IsSuspected: false };
+            (obstacle, error) = (isNew ? Obstacle.Connecting : Obstacle.Down, CallErrors.Unreachable(peer, "it is not on the bus"));
+        }
+        else
+        {
+            string? earlier = connection?.Error;
+            if (connection is null || (connection.IsClosed && node.Now.Monotonic - connection.EndedAt >= ReconnectMs))
+                connection = Connect(peer);
+            bool isDown = connection is { IsClosed: true, WasEarly: false };
+            (obstacle, error) = (isDown ? Obstacle.Down : Obstacle.Connecting, earlier ?? connection.Error);
+        }
+
+        return null;
+    }
+
+    public Inbound? From(ClusterNode peer) => _inbound.GetValueOrDefault(peer);
+
+    /// <summary>A node has proved who it is. It has given up its earlier connection, so nothing of that may run any more.</summary>
+    public void Accept(ClusterNode peer, Link link)
+    {
+        From(peer)?.Close("it has connected again");
+        link.CarriesCalls = true;
+        link.Owner = _inbound[peer] = new Inbound(node, serving, calls, peer, link);
+        serving.Commit.SendIndependent(link);
+    }
+
+    public void Remove(Inbound connection) => _inbound.Remove(connection.Peer);
+
+    public void CheckQuestions()
+    {
+        foreach (Inbound connection in _inbound.Values) connection.CheckQuestions();
+    }
+
+    public void FlushLater(Connection connection) => _unflushed.Add(connection);
+
+    public void Flush()
+    {
+        for (int i = 0; i < _unflushed.Count; i++) _unflushed[i].Flush();
+        _unflushed.Clear();
+    }
+
+    /// <summary>Delivers the frames that this node has sent to itself.</summary>
+    public void DeliverOwn()
+    {
+        if (_loop is not { } loop) return;
+        loop.In.DeliverTo(loop.Out);
+        loop.Out.DeliverTo(loop.In);
+    }
+
+    /// <summary>A connection is in use: its peer has to show that it lives.</summary>
+    public void Watch()
+    {
+        if (NextLook == Agenda.Never) NextLook = node.Now.Monotonic + LookEveryMs;
+    }
+
+    public void Tick()
+    {
+        if (node.Now.Monotonic < NextLook) return;
+        NextLook = Agenda.Never;
+        foreach (Outbound connection in (Outbound[])[.. _outbound.Values]) Look(connection);
+        foreach (Inbound connection in _inbound.Values)
+        {
+            if (connection.Peer.IsMyself) continue;
+            CountSilence(connection);
+            if (!IsMember(connection.Peer) || connection.SilentMs > PatienceMs) connection.Close("it is silent");
+        }
+    }
+
+    public void Warn(string text)
+    {
+        if (_warnings.Take(node.Now.Monotonic, text) is { } warning) node.Host.Log(LogLevel.Warning, warning);
+    }
+
+    public bool IsMember(ClusterNode peer) => cluster.Machine.Nodes.Find(peer.Id) == peer;
+
+    private void Look(Outbound connection)
+    {
+        ClusterNode peer = connection.Peer;
+        CountSilence(connection);
+        if (connection is { IsInUse: true, IsReady: true }) connection.Write(new Frame(FrameKind.Ping, 0));
+        // In the middle of a script, what the peer sends is not read.
+        if (serving.LongScripts.IsActive)
+        {
+            connection.SilentMs = 0;
+            return;
+        }
+
+        bool isReplaced = peer.IsFailed || (connection.HadSlots && !peer.ServesSlots);
+        if (connection.SilentMs <= LookEveryMs) connection.HadSlots |= peer.ServesSlots;
+        // A node that is heard on the bus may be running a script, and then greets only when its clients get BUSY.
+        long scriptMs = connection.IsReady || peer.IsMissing ? 0 : Math.Min(node.Options.BusyReplyThresholdMs, calls.TimeoutMs);
+        if (connection.SilentMs >= (isReplaced ? ReplacedPatienceMs : PatienceMs + scriptMs)) connection.Close("it does not answer");
+        if (IsMember(peer)) return;
+        _outbound.Remove(peer);
+        connection.Close("it has left the cluster");
+    }
+
+    private void CountSilence(Connection connection)
+    {
+        connection.SilentMs = connection.IsInUse ? connection.SilentMs + LookEveryMs : 0;
+        if (connection.IsInUse) Watch();
+    }
+
+    private (Outbound, Inbound) OpenLoop(ClusterNode myself) =>
+        (new Outbound(node, serving, calls, myself, null), _inbound[myself] = new Inbound(node, serving, calls, myself, null));
+
+    private Outbound Connect(ClusterNode peer)
+    {
+        if (calls.Myself.CallToken is null) AnnounceToken();
+        NodeOptions options = node.Options;
+        bool usesTls = options.TlsPort != 0 && (options.TlsCluster || options.TlsReplication || options.Port == 0);
+        var link = new Link(LinkKind.AsClient, node.Segments)
+        {
+            Remote = new Endpoint(peer.Address, peer.ClusterPort(usesTls)),
+            Local = node.Source,
+            UsesTls = usesTls,
+            ConnectTimeoutMs = MinPatienceMs,
+            KeepAliveSeconds = options.TcpKeepaliveSeconds,
+        };
+        var connection = new Outbound(node, serving, calls, peer, link);
+        link.Owner = _outbound[peer] = connection;
+        node.Host.Connect(link);
+        Watch();
+        return connection;
+    }
+
+    private void AnnounceToken()
+    {
+        var secret = new byte[TokenBytes];
+        node.Host.FillSecret(secret);
+        cluster.Machine.Operate(node.Now, op => op.AnnounceCallToken(Convert.ToHexStringLower(secret)));
+    }
+}

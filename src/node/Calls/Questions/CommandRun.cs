@@ -1,0 +1,68 @@
+using System;
+using Hexad.Serving;
+using Hexad.Serving.Seam;
+
+namespace Hexad.Calls;
+
+/// <summary>
+/// Runs commands for a question, in a session of their own with the client's user, database and protocol. They are checked and wait as
+/// any client's do. Their replies go to the handler and have not passed the commit point: its answer does that.
+/// </summary>
+public sealed class CommandRun(NodeState node, ServingModule serving, IncomingCall call, Action<byte[]> done) : ILinkCarrier
+{
+    private Session? _session;
+    private string? _refusal;
+
+    /// <inheritdoc/>
+    public bool IsLocal { get; init; }
+
+    /// <summary>Whether the session has no rights until one of the commands has logged in.</summary>
+    public bool NeedsLogin { get; init; }
+
+    /// <summary>Runs encoded commands. Nothing else runs between the last of them and the delivery of the replies.</summary>
+    public void Begin(ReadOnlySpan<byte> commands)
+    {
+        Session session = _session =
+            serving.Sessions.Add(new Link(LinkKind.Client, node.Segments) { Carrier = this, Remote = call.ClientAddress });
+        (session.User, session.Db, session.Resp3) = (call.User, node.Databases[call.Database], call.Resp3);
+        session.Flags |= SessionFlags.SkipsCommit | (NeedsLogin ? SessionFlags.Unauthenticated : 0);
+        call.Cancelled = End;
+        session.Receive(commands);
+        Look();
+    }
+
+    void ILinkCarrier.Released()
+    {
+    }
+
+    void ILinkCarrier.Withdrawn(long from)
+    {
+    }
+
+    void ILinkCarrier.Closed(CloseMode mode) => call.Yield(_ => Look());
+
+    void ILinkCarrier.Continued() => Look();
+
+    void ILinkCarrier.Refused(string error)
+    {
+        if (CallErrors.IsPassing(error)) _refusal = error;
+    }
+
+    private void Look()
+    {
+        if (_session is not { Link.Output: var output } session || !(session.IsIdle || session.IsClosing)) return;
+        byte[] replies = output.IsCut || output.Length > Frame.MaxMessageBytes ? [] : output.ToArray();
+        End();
+        if (_refusal is not null) call.Refuse(_refusal);
+        else if (replies.Length > 0) done(replies);
+        else call.Fail("ERR A node has dropped its reply: that was too long, or the user has been deleted");
+    }
+
+    private void End()
+    {
+        if (_session is not { } session) return;
+        _session = null;
+        serving.Sessions.Remove(session);
+        session.Link!.Output.Close();
+    }
+}

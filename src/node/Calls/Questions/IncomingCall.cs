@@ -1,0 +1,190 @@
+using System;
+using Hexad.Cluster;
+using Hexad.Core;
+using Hexad.Serving;
+using Hexad.Serving.Seam;
+using Hexad.Wire.Bus;
+
+namespace Hexad.Calls;
+
+/// <summary>
+/// A question at the node that is asked. Its handler ends it once, at any later time. If the node loses one of its slots or its term
+/// before that, it is cancelled: so an answer means that the node has served the slots from the start of the handler on.
+/// </summary>
+public sealed class IncomingCall : Activity
+{
+    private readonly CallsModule _calls;
+    private readonly Inbound _connection;
+    private readonly Frame _frame;
+    private readonly QuestionText _text;
+    private Action<IncomingCall>? _next;
+    private Standing? _standing;
+    private bool _isEnded;
+
+    internal IncomingCall(CallsModule calls, Inbound connection, Frame frame, QuestionText text) =>
+        (_calls, _connection, _frame, _text, Slots) = (calls, connection, frame, text, text.Slots);
+
+    /// <summary>What the caller has sent.</summary>
+    public byte[] Body => _text.Body;
+
+    /// <summary>The node that asks, which may be this one.</summary>
+    public ClusterNode From => _connection.Peer;
+
+    /// <summary>The one slot that it is addressed to, or -1.</summary>
+    public int Slot => _frame.Slot;
+
+    /// <summary>The slots that the answer has to cover, if the question is about several.</summary>
+    public SlotSet? Slots { get; private set; }
+
+    /// <summary>The client's user at this node, whose permissions the handler checks; null if a node asks for itself.</summary>
+    public SessionUser? User { get; private set; }
+
+    /// <summary>The index of the client's database.</summary>
+    public int Database => _text.Settings.Database;
+
+    /// <summary>Whether the client speaks RESP3.</summary>
+    public bool Resp3 => _text.Settings.Resp3;
+
+    /// <summary>The id that the client has at its node; 0 without a client.</summary>
+    public long ClientId => _text.Client.Id;
+
+    /// <summary>The address of the client.</summary>
+    public Endpoint ClientAddress => _text.Client.Address;
+
+    /// <summary>Whether an answer is of no use any more.</summary>
+    public bool IsCancelled { get; private set; }
+
+    /// <summary>Is called when it has been cancelled.</summary>
+    public Action? Cancelled { get; set; }
+
+    /// <summary>Whether the node that asks is on this machine.</summary>
+    public bool IsFromThisMachine => _connection.IsLocal;
+
+    internal Inbound Connection => _connection;
+
+    internal int Id => _frame.Id;
+
+    internal bool PassesScripts => _calls.PassesScripts(_text.Topic);
+
+    /// <summary>Answers when all writes so far are committed, and this node is known to have been the primary.</summary>
+    public void Answer(ReadOnlySpan<byte> body)
+    {
+        if (!TryEndWith(body)) return;
+        byte[] copy = body.ToArray();
+        _calls.Holds.Add(isCommitted =>
+        {
+            if (isCommitted) _connection.WriteMessage(new Frame(FrameKind.Answer, Id), copy);
+            else _connection.Write(new Frame(FrameKind.Lost, Id));
+        });
+    }
+
+    /// <summary>Answers with something that shows no data.</summary>
+    public void AnswerAtOnce(ReadOnlySpan<byte> body)
+    {
+        if (TryEndWith(body)) _connection.WriteMessage(new Frame(FrameKind.Answer, Id), body.ToArray());
+    }
+
+    /// <summary>Ends the whole question with an error for the client.</summary>
+    public void Fail(string error)
+    {
+        if (TryEnd()) _connection.WriteText(new Frame(FrameKind.Error, Id), error);
+    }
+
+    /// <summary>Nothing was done: the caller tries again, and reports this error if its time is up.</summary>
+    public void Refuse(string error = "")
+    {
+        if (TryEnd()) _connection.WriteText(new Frame(FrameKind.Refused, Id), error);
+    }
+
+    /// <summary>Continues in the next iteration, unless it is cancelled by then.</summary>
+    public void Yield(Action<IncomingCall> next)
+    {
+        _next = next;
+        _calls.Agenda.InNextIteration(this);
+    }
+
+    internal override void Continue()
+    {
+        CheckStanding();
+        if (_isEnded) return;
+        if (_standing is null) Admit();
+        Action<IncomingCall>? next = _next;
+        _next = null;
+        next?.Invoke(this);
+    }
+
+    internal void Cancel()
+    {
+        if (!TryEnd()) return;
+        IsCancelled = true;
+        _calls.Agenda.Soon(() => Cancelled?.Invoke());
+    }
+
+    internal void CheckStanding()
+    {
+        if (_isEnded || _standing is not { } before || (Slot < 0 && Slots is null)) return;
+        Standing now = _calls.Standing;
+        if (now == before) return;
+        _standing = now;
+        bool hasSlots = Slots is null ? _calls.OwnerOf(Slot) is { IsMyself: true } : Served(Slots, isNew: false).Count == Slots.Count;
+        if (!hasSlots || !now.IsServing || now.Term != before.Term) Lose();
+    }
+
+    internal void Lose()
+    {
+        if (!_isEnded) _connection.Write(new Frame(FrameKind.Lost, Id));
+        Cancel();
+    }
+
+    private void Admit()
+    {
+        _standing = _calls.Standing;
+        if (!TakeSlots()) Refuse();
+        else if (_calls.Resolve(_text.Settings, out SessionUser? user) is { } error) Fail(error);
+        else if (_calls.HandlerOf(_text.Topic) is { } handler) (User, _next) = (user, handler);
+        else Fail($"ERR {CallErrors.NameOf(_calls.Myself)} does not know calls about '{_text.Topic}'");
+    }
+
+    private bool TakeSlots()
+    {
+        if (Slot < 0 && Slots is null) return true;
+        if (!_calls.Standing.IsServing) return false;
+        if (Slots is null) return _calls.OwnerOf(Slot) is { IsMyself: true } && !IsLeaving(Slot, isNew: true);
+        SlotSet served = Served(Slots, isNew: true);
+        if (served.Count == Slots.Count) return true;
+        // In a long reshard, some slot is always moving. The caller then waits for that slot only.
+        if (served.Count == 0 || !_frame.Has(FrameFlags.AllowsPart)) return false;
+        SlotSets.Toggle(Slots, served);
+        _connection.Write(new Frame(FrameKind.SlotsLeft, Id), Slots.Bits);
+        Slots = served;
+        return true;
+    }
+
+    private SlotSet Served(SlotSet slots, bool isNew)
+    {
+        SlotSet served = SlotSets.Common(slots, _calls.Myself.Slots);
+        if (_calls.Map is { IsMoving: false, WithholdsAny: false }) return served;
+        for (int slot = served.Next(0, present: true); slot < SlotIndex.Count; slot = served.Next(slot + 1, present: true))
+            if (IsLeaving(slot, isNew)) served.Remove(slot);
+        return served;
+    }
+
+    // A slot that is withheld still has all its keys, so a handler that has begun may finish.
+    private bool IsLeaving(int slot, bool isNew) => !_calls.Map.IsMine(new SlotIndex((ushort)slot))
+        && (_calls.Map.IsWithheld(slot) ? isNew : !_frame.Has(FrameFlags.AllowsMoving));
+
+    private bool TryEndWith(ReadOnlySpan<byte> body)
+    {
+        CheckStanding();
+        if (body.Length > Frame.MaxMessageBytes) Fail(CallErrors.TooLong);
+        return TryEnd();
+    }
+
+    private bool TryEnd()
+    {
+        if (_isEnded) return false;
+        _isEnded = true;
+        _connection.Remove(this);
+        return true;
+    }
+}

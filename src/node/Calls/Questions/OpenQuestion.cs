@@ -1,0 +1,233 @@
+// A question at the node that asks. Each of its slots is in exactly one place, which is why a result covers it exactly once:
+//
+//   unsent ─▶ an attempt at its owner ─▶ an answer
+//      ▲──────── refused, or lost and repeatable
+using System;
+using System.Collections.Generic;
+using Hexad.Cluster;
+using Hexad.Core;
+using Hexad.Serving;
+using Hexad.Wire.Bus;
+using Hexad.Wire.Resp;
+
+namespace Hexad.Calls;
+
+/// <summary>A question whose result has not come.</summary>
+public sealed class OpenQuestion : Activity
+{
+    private readonly NodeState _node;
+    private readonly CallsModule _calls;
+    private readonly Question _question;
+    private readonly QuestionText _text;
+    private readonly List<Attempt> _attempts = [];
+    private readonly List<Answer> _answers = [];
+    private readonly MonotonicMs _began, _deadline;
+    private Action<Answers>? _done;
+    private Answers? _result;
+    private string _obstacle = CallErrors.NoOwner;
+    private bool _mayHaveRun;
+    private MonotonicMs? _failingSince;
+
+    internal OpenQuestion(NodeState node, CallsModule calls, Question question, Action<Answers> done)
+    {
+        (_node, _calls, _question, _done, _began) = (node, calls, question, done, node.Now.Monotonic);
+        ClientName name = question.Client is { } client ? ClientName.Of(client) : default;
+        _text = new QuestionText(question.Topic, name, ClientSettings.Of(question.Client), null, question.Body);
+        int timeoutMs = question.TimeoutMs == 0 ? calls.TimeoutMs : question.TimeoutMs;
+        _deadline = timeoutMs == int.MaxValue ? Agenda.Never : _began + timeoutMs;
+    }
+
+    // It is addressed to one of these three.
+    internal int Slot { get; init; } = -1;
+
+    internal ClusterNode? Target { get; init; }
+
+    internal SlotSet? Unsent { get; init; }
+
+    private bool HasUnsent => Unsent is null ? _attempts.Count + _answers.Count == 0 : Unsent.Count > 0;
+
+    private bool IsTriedOnce => _question.IsTriedOnce || Target is not null;
+
+    /// <summary>Ends it without a result. Handlers that have not answered are notified.</summary>
+    public void Cancel()
+    {
+        _done = null;
+        Withdraw();
+    }
+
+    internal OpenQuestion Begin()
+    {
+        if (_text.Body.Length > Frame.MaxMessageBytes - 2 * Frame.MaxPayloadBytes) End(CallFault.Error, CallErrors.TooLong);
+        else if (!_text.Settings.FitsFrame) End(CallFault.Error, CallErrors.LongUserName);
+        else SendUnsent();
+        return this;
+    }
+
+    internal override void Continue()
+    {
+        if (_done is not { } done) return;
+        if (_result is not null)
+        {
+            _done = null;
+            done(_result);
+        }
+        else if (_node.Now.Monotonic < _deadline)
+        {
+            SendUnsent();
+        }
+        else
+        {
+            End(CallFault.Refused, _attempts.Count > 0 ? CallErrors.Late(_attempts[0].Connection.Peer) : _obstacle);
+        }
+    }
+
+    private void SendUnsent()
+    {
+        if (Unsent is not null) SendSlots(Unsent);
+        else if (HasUnsent) TrySend(Target ?? _calls.OwnerOf(Slot), null);
+        Settle();
+    }
+
+    private void SendSlots(SlotSet unsent)
+    {
+        int owned = 0, count = unsent.Count;
+        foreach (ClusterNode owner in _calls.Nodes)
+        {
+            if (_result is not null || owner.Slots.Count == 0 || !owner.Slots.Overlaps(unsent.Bits)) continue;
+            SlotSet slots = SlotSets.Common(unsent, owner.Slots);
+            owned += slots.Count;
+            if (TrySend(owner, slots)) SlotSets.Toggle(unsent, slots);
+        }
+
+        if (owned < count) Refused(CallErrors.NoOwner);
+    }
+
+    private bool TrySend(ClusterNode? owner, SlotSet? slots)
+    {
+        if (owner is null)
+        {
+            Refused(CallErrors.NoOwner);
+            return false;
+        }
+
+        if (_calls.Peers.To(owner, out Obstacle obstacle, out string error) is not { } connection)
+        {
+            if (obstacle == Obstacle.TakesNoCalls) End(CallFault.Error, error);
+            else if (obstacle == Obstacle.Down) Refused(error);
+            else _obstacle = error;
+            return false;
+        }
+
+        var attempt = new Attempt(this, connection, slots);
+        _attempts.Add(attempt);
+        FrameFlags flags = (_question.AllowsMoving ? FrameFlags.AllowsMoving : 0)
+            | (_question.IsRepeatable && !IsTriedOnce ? FrameFlags.AllowsPart : 0);
+        connection.WriteMessage(new Frame(FrameKind.Question, attempt.Id, flags, (short)Slot), (_text with { Slots = slots }).ToBytes());
+        _node.Statistics.CallsSent++;
+        return true;
+    }
+
+    private void Refused(string error)
+    {
+        _obstacle = error;
+        long failingMs = _node.Now.Monotonic - (_failingSince ??= _node.Now.Monotonic);
+        if (IsTriedOnce || (_question.GivesUpEarly && failingMs >= _calls.TimeoutMs)) End(CallFault.Refused, error);
+    }
+
+    // Decides what it waits for next.
+    private void Settle()
+    {
+        if (_result is not null) return;
+        MonotonicMs retryAt = HasUnsent ? _calls.Agenda.NextAttempt(_began) : Agenda.Never;
+        if (!HasUnsent && _attempts.Count == 0) End(CallFault.None, null);
+        else _calls.Agenda.At(this, retryAt < _deadline ? retryAt : _deadline, HasUnsent);
+    }
+
+    private void Ended(Attempt attempt, FrameKind kind, byte[] body, string error)
+    {
+        _attempts.Remove(attempt);
+        attempt.Connection.Remove(attempt.Id);
+        _mayHaveRun |= kind != FrameKind.Refused;
+        if (kind == FrameKind.Answer) _answers.Add(new Answer(CallFault.None, null, body, attempt.Connection.Peer, attempt.Slots));
+        else if (kind == FrameKind.Error) End(CallFault.Error, error);
+        else if (kind == FrameKind.Lost && !_question.IsRepeatable) End(CallFault.Unknown, error);
+        else
+        {
+            if (Unsent is not null) SlotSets.Toggle(Unsent, attempt.Slots!);
+            _node.Statistics.CallsRefused++;
+            Refused(error);
+        }
+
+        Settle();
+    }
+
+    private void End(CallFault fault, string? error)
+    {
+        if (_result is not null) return;
+        if (fault == CallFault.Refused && (_mayHaveRun || _attempts.Count > 0)) fault = CallFault.Unknown;
+        if (fault == CallFault.Unknown && !_question.IsRepeatable) error = CallErrors.Uncommitted;
+        if (fault is CallFault.Refused or CallFault.Unknown) _node.Statistics.CallsFailed++;
+        if (Unsent is not null) _answers.Sort(static (a, b) => a.Slots!.Next(0, present: true) - b.Slots!.Next(0, present: true));
+        _result = new Answers(fault, error, _answers);
+        Withdraw();
+        _calls.Agenda.Soon(this);
+    }
+
+    private void Withdraw()
+    {
+        _calls.Agenda.Cancel(this);
+        foreach (Attempt attempt in _attempts)
+        {
+            attempt.Connection.Remove(attempt.Id);
+            attempt.Connection.DropMessage(attempt.Id);
+            attempt.Connection.Write(new Frame(FrameKind.Cancel, attempt.Id));
+        }
+
+        _attempts.Clear();
+    }
+
+    /// <summary>The question at one node.</summary>
+    private sealed class Attempt : IExchange
+    {
+        private readonly OpenQuestion _question;
+        private CommandEncoder? _parts;
+
+        public Attempt(OpenQuestion question, Outbound connection, SlotSet? slots) =>
+            (_question, Connection, Slots, Id) = (question, connection, slots, connection.Add(this));
+
+        public Outbound Connection { get; }
+
+        public SlotSet? Slots { get; }
+
+        public int Id { get; }
+
+        public bool Take(Frame frame, ReadOnlySpan<byte> payload)
+        {
+            switch (frame.Kind)
+            {
+                case FrameKind.Answer:
+                    if (!frame.IsLast || _parts is not null) (_parts ??= new CommandEncoder()).AddEncoded(payload);
+                    if (frame.IsLast) _question.Ended(this, frame.Kind, _parts?.Bytes.ToArray() ?? payload.ToArray(), "");
+                    return _parts is not { Length: > Frame.MaxMessageBytes };
+                case FrameKind.Push when _question._question.Heard is { } heard:
+                    heard(payload);
+                    return true;
+                case FrameKind.SlotsLeft when Slots is not null && payload.Length == SlotSet.Bytes:
+                    SlotSet left = SlotSets.Common(Slots, SlotSets.Of(payload));
+                    SlotSets.Toggle(Slots, left);
+                    SlotSets.Toggle(_question.Unsent!, left);
+                    _question._obstacle = CallErrors.NotServing(Connection.Peer);
+                    _question.Settle();
+                    return true;
+                case FrameKind.Refused or FrameKind.Lost or FrameKind.Error:
+                    string error = payload.IsEmpty ? CallErrors.NotServing(Connection.Peer) : LosslessUtf8.GetString(payload);
+                    _question.Ended(this, frame.Kind, [], error);
+                    return true;
+                default:
+                    return false;
+            }
+        }
+
+        public void Lost(string error) => _question.Ended(this, FrameKind.Lost, [], error);
+    }
+}

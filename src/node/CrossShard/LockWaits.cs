@@ -1,0 +1,165 @@
+// Calls of any port that meet the lock of a transaction.
+//
+//   Holds ─▶ a claim in the queue of its slot ─┬─ granted ─▶ the session goes on ─▶ the batch ends ─▶ the claim is released
+//                                              └─ deadline ─▶ the session goes on, and its call gets an error
+//
+// A call takes no time, so one that meets no lock runs at once, also if others wait.
+using System.Collections.Generic;
+using System.Linq;
+using System.Text;
+using Hexad.Commands;
+using Hexad.Core;
+using Hexad.Keyspace;
+using Hexad.Serving;
+using Hexad.TransactionRules;
+using Hexad.Wire.Resp;
+
+namespace Hexad.CrossShard;
+
+internal sealed class LockWaits : ISlotLocks
+{
+    private readonly NodeState _node;
+    private readonly ServingModule _serving;
+    private readonly OpenParts _parts;
+    private readonly LockTable _locks;
+    private readonly CommandRow _setSlot;
+    private readonly Dictionary<Session, Waiter> _waiting = [];
+    private readonly Dictionary<Session, Waiter> _resumed = [];
+    private readonly HashSet<int> _read = [], _written = [];
+
+    public LockWaits(NodeState node, ServingModule serving, OpenParts parts)
+    {
+        (_node, _serving, _parts, _locks, _setSlot) = (node, serving, parts, parts.Locks, node.Commands.FindFull("cluster|setslot"u8)!);
+        serving.Sessions.Ended += session =>
+        {
+            if (_waiting.Remove(session, out Waiter waiter) && waiter.Claim is { } claim) _locks.Release(claim);
+        };
+    }
+
+    public bool IsEmpty => _waiting.Count + _resumed.Count == 0;
+
+    // A replica has the locks of intents only for the day that it takes over.
+    private bool IsReplica => (_node.Conditions & (uint)NodeConditions.Replica) != 0;
+
+    /// <summary>Whether a key or field of a call has expired at this time, and still exists for the holder of a lock.</summary>
+    public static bool MeetsExpired(Databases databases, int database, CommandRow row, in Arguments call, int slot, UnixMs time)
+    {
+        if (databases.Frozen?.Since(slot) is not { } since || since >= time) return false;
+        for (var keys = new CallKeys(row, call); keys.MoveNext();)
+            if (FrozenSlots.MayExpireWithin(databases[database], call[keys.Position], since, time)) return true;
+        return false;
+    }
+
+    /// <inheritdoc/>
+    public UnixMs? Since(int slot) => IsReplica ? null : _locks.LockAgainst(slot, writes: true)?.Time;
+
+    /// <inheritdoc/>
+    public UnixMs? Earliest => Since(LockTable.Everything);
+
+    /// <inheritdoc/>
+    public bool Holds(Session session, CommandRow row, in Arguments call, Flags effective)
+    {
+        bool movesSlot = ReferenceEquals(row, _setSlot);
+        if (!MayWait(session, row) || (movesSlot ? !DelaysMove(call) : LockAgainst(session, row, call, effective) is null)) return false;
+        // Only SETSLOT is resumed before its turn. After a claim, this is the next call of the session.
+        bool hasWaited = _resumed.TryGetValue(session, out Waiter earlier) && earlier.Claim is null && movesSlot;
+        if (earlier.IsOverdue) return false;
+        Claim? claim = movesSlot ? null : Claim.OfCall(session, [.. _read.Except(_written)], [.. _written]);
+        if (claim is not null) _locks.Enqueue(claim);
+        if (!hasWaited) _node.Statistics.Transactions.LockWaits++;
+        _waiting[session] = new Waiter(claim, hasWaited ? earlier.Until : _node.Now.Monotonic + _node.Options.ClusterCallTimeoutMs);
+        session.Wait();
+        return true;
+    }
+
+    /// <inheritdoc/>
+    public string? Refusal(Session session, CommandRow row, in Arguments call, Flags effective) =>
+        _resumed.GetValueOrDefault(session).IsOverdue && MayWait(session, row) && LockAgainst(session, row, call, effective) is { } held
+            ? $"TRYAGAIN The command has not run: {((OpenPart)held.Owner).DescribeLock()}"
+            : null;
+
+    /// <inheritdoc/>
+    public string? ScriptRefusal(Session session, CommandRow row, in Arguments call) =>
+        !IsReplica && LockAgainst(session, row, call, Flags.None) is not null
+            ? "TRYAGAIN Script attempted to access a hash slot that it has not declared, and that a transaction has locked"
+            : null;
+
+    /// <summary>Lets a session go on: its claim has been granted.</summary>
+    public void Resume(Session session, bool isOverdue = false)
+    {
+        if (!_waiting.Remove(session, out Waiter waiter)) return;
+        if (_resumed.GetValueOrDefault(session).Claim is { } earlier) _locks.Release(earlier);
+        if (waiter.Claim is { IsGranted: false } claim) _locks.Release(claim);
+        if (isOverdue) _node.Statistics.Transactions.LockTimeouts++;
+        _resumed[session] = waiter with { IsOverdue = isOverdue };
+        session.EndWait();
+    }
+
+    /// <summary>The sessions that were resumed have had their turn.</summary>
+    public void EndTurns()
+    {
+        foreach (Waiter waiter in _resumed.Values)
+            if (waiter.Claim is { } claim) _locks.Release(claim);
+        _resumed.Clear();
+    }
+
+    /// <summary>Resumes the calls that have waited too long, those without a claim, and all if this node is no primary any more.</summary>
+    public void Tick(bool isLeading)
+    {
+        MonotonicMs now = _node.Now.Monotonic;
+        var due = _waiting.Where(entry => !isLeading || entry.Value.Claim is null || entry.Value.Until <= now).ToList();
+        foreach ((Session session, Waiter waiter) in due) Resume(session, isOverdue: waiter.Until <= now);
+    }
+
+    // A call is queued whatever is locked. The rest of an EXEC that was interrupted runs.
+    private bool MayWait(Session session, CommandRow row) => session.IsClient && !IsReplica && !_serving.LongScripts.IsServing
+        && !(session.Transaction is { Next: 0 } && _serving.Transactions.Queues(row));
+
+    private bool DelaysMove(in Arguments call) => !Ascii.EqualsIgnoreCase(call[3], "STABLE"u8)
+        && NumberText.TryInt64(call[2], out long slot) && slot is >= 0 and < SlotIndex.Count
+        && _serving.OpenTransactions!.WhyStays((int)slot) is not null;
+
+    // Leaves the slots of the call in the two sets.
+    private Claim? LockAgainst(Session session, CommandRow row, in Arguments call, Flags effective)
+    {
+        _read.Clear();
+        _written.Clear();
+        if (_serving.Transactions.IsExec(row) && session.Transaction is { } transaction) Gather(session, transaction);
+        else Gather(session.Db.Index, row, call);
+        if (_serving.Eviction.WaitsForLocks && _serving.Refusals.Concerns(RefusalCause.Memory, effective))
+            _written.Add(LockTable.Everything);
+        foreach (int slot in _written)
+            if (_locks.LockAgainst(slot, writes: true) is { } held) return held;
+        foreach (int slot in _read)
+            if (_locks.LockAgainst(slot, writes: false) is { } held) return held;
+        return null;
+    }
+
+    private void Gather(Session session, Transaction transaction)
+    {
+        Watches.AddSlots(session, _read);
+        int database = session.Db.Index;
+        foreach ((CommandRow row, SavedCall call) in transaction.Calls)
+        {
+            if (row.Has(Traits.SelectsDatabase) && NumberText.TryInt64(call.Words[1], out long index) && _node.Databases.Has(index))
+                database = (int)index;
+            Gather(database, row, call.Words);
+        }
+    }
+
+    private void Gather(int database, CommandRow row, in Arguments call)
+    {
+        bool writes = (row.Flags & (Flags.Write | Flags.RunsScript)) != 0 || row.Has(Traits.EmptiesSlots);
+        if (!writes && (row.Flags & DataFlags.Shows) == 0) return;
+        // FUNCTION LOAD and its kind write no key.
+        if (row.Group == Group.Scripting && (row.Flags & Flags.RunsScript) == 0 && !_parts.All.Any(CallsFunction)) return;
+        var keys = new CallKeys(row, call);
+        int slot = keys.MoveNext() ? SlotIndex.Of(call[keys.Position]).Value : LockTable.Everything;
+        (writes || MeetsExpired(_node.Databases, database, row, call, slot, _node.Now.Wall) ? _written : _read).Add(slot);
+    }
+
+    private bool CallsFunction(OpenPart part) => part.Stage is Stage.Noted or Stage.Intended
+        && PartWork.Decode(part.Part!.Work)!.Calls.Any(call => _node.Commands.Find(call.Arguments)?.Has(Traits.NamesFunction) == true);
+
+    private readonly record struct Waiter(Claim? Claim, MonotonicMs Until, bool IsOverdue = false);
+}

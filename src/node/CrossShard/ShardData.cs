@@ -1,0 +1,78 @@
+using System.Collections.Generic;
+using Hexad.Calls;
+using Hexad.Clustering;
+using Hexad.Commands;
+using Hexad.Core;
+using Hexad.Replicating;
+using Hexad.Serving;
+using Hexad.TransactionRules;
+using Hexad.Wire.Bus;
+
+namespace Hexad.CrossShard;
+
+/// <summary>This node's role, slots and keys, as the rules see them.</summary>
+internal sealed class ShardData(
+    NodeState node, ServingModule serving, ReplicationModule replication, ClusterModule cluster, CallsModule calls, PartChecks checks,
+    PartRunner runner) : IShardData
+{
+    // A move asks again well within this time, unless it has ended.
+    private const int LeavingMs = 300;
+
+    private readonly List<(SlotSet Slots, MonotonicMs Until)> _leaving = [];
+
+    public StepTime Now => node.Now;
+
+    /// <summary>Whether this node is the primary of its shard, also if the cluster is down.</summary>
+    public bool IsLeading => cluster.IsStarted && (node.Conditions & (uint)NodeConditions.Replica) == 0 && !node.IsLoading
+        && (node.IsDurableMember ? serving.Commit.Gate.IsOn : !cluster.Machine.IsComingBack);
+
+    public bool CanWrite => IsLeading && serving.Pause.Scope == PauseScope.None;
+
+    /// <summary>The backups that keep this node from storing new records, by the id of their session, with the end of each hold.</summary>
+    public Dictionary<long, MonotonicMs> Holds { get; } = [];
+
+    public bool IsHeld
+    {
+        get
+        {
+            foreach (MonotonicMs until in Holds.Values)
+                if (until > Now.Monotonic) return true;
+            return false;
+        }
+    }
+
+    public bool Serves(int slot) => calls.Serves(slot);
+
+    public bool IsLeaving(int slot)
+    {
+        for (int i = _leaving.Count - 1; i >= 0; i--)
+        {
+            if (_leaving[i].Until <= Now.Monotonic) _leaving.RemoveAt(i);
+            else if (_leaving[i].Slots.Has(slot)) return true;
+        }
+
+        return (node.Conditions & (uint)NodeConditions.MovingKeys) != 0 && serving.MigrationHolds.MovesKeysOf(slot);
+    }
+
+    /// <summary>Keeps new locks from slots for a short time.</summary>
+    public void HoldBack(SlotSet slots)
+    {
+        _leaving.RemoveAll(entry => entry.Until <= Now.Monotonic || entry.Slots.Equals(slots.Bits));
+        _leaving.Add((slots, Now.Monotonic + LeavingMs));
+    }
+
+    public Reply? Check(ref Part part, UnixMs time, bool storesRecord)
+    {
+        if (storesRecord && Lack() is { } lack) return Reply.Refused($"ERR A transaction that writes on several shards is refused: {lack}");
+        return storesRecord && IsHeld ? Reply.Later("a backup holds back transactions") : checks.Check(ref part, time);
+    }
+
+    public byte[] Run(Part part, UnixMs time, RecordChange? change) => runner.Run(part, time, change);
+
+    public void Store(RecordChange change) => runner.Store(change);
+
+    private string? Lack() =>
+        ((node.Conditions & (uint)NodeConditions.OlderMember) != 0 ? serving.Refusals.OlderMembers.Lack(Features.Transactions) : null)
+        ?? (replication.Primary.AllRead(Features.Transactions) ? null
+            : $"a replica of node {calls.Myself.Id} lacks the feature '{Features.Transactions}'. Upgrade or remove it first");
+}

@@ -1,0 +1,171 @@
+// A blocking call with keys in several slots, at the client's node. It tries its form that does not block: at first, at each sign
+// (KeyQueues.cs), and when it has lost a place. It ends with the first try that finds something, or when all places have timed out.
+//
+// A pop tries only the keys up to that of its sign, and at first only one. So a worker that is idle, or whose jobs are in its first list,
+// takes no locks on the others.
+using System;
+using System.Collections.Generic;
+using Hexad.Calls;
+using Hexad.Commands;
+using Hexad.Core;
+using Hexad.CrossShard;
+using Hexad.Serving;
+using Hexad.Structures;
+
+namespace Hexad.OneServer;
+
+/// <summary>A client that waits for keys in several slots.</summary>
+internal sealed class BlockedCall(OneServerModule port, Pipeline line, Request request, KeyWait wait, byte[]? group) : ISessionWait
+{
+    public const int MaxKeys = 10_000;
+
+    // No key changes when a pending entry becomes old enough for CLAIM, so such a call looks at intervals.
+    private const long ShortestClaimIntervalMs = 20, LongestClaimIntervalMs = 1000;
+    private const long NoPlace = 0, TimedOut = -1;
+
+    private readonly ChoiceKind? _kind = Choices.KindOf(request.Row);
+    private readonly MonotonicMs _began = port.Now;
+    private readonly long[] _places = new long[wait.KeyCount];
+    private readonly PriorityQueue<IncomingCall, int> _signs = new();
+    private readonly List<IncomingCall> _usedSigns = [];
+    private int _openCount, _timedOutCount;
+    private bool _isTrying, _hasLostPlace;
+
+    // The reply if the try that is under way finds nothing.
+    private byte[]? _ending;
+
+    public static void Begin(OneServerModule port, Pipeline line, Request request)
+    {
+        BlockedCall? call = request.Row.Group == Group.Stream ? OfStreams(port, line, request)
+            : port.Bench.WaitOf(request) is { } wait ? new BlockedCall(port, line, request, wait, null) : null;
+        if (call is null)
+        {
+            line.RunAlone(port.PlanOf(request));
+            return;
+        }
+
+        line.Begin(call);
+        call.Try(line.PopsFromLaterKeys ? request.Keys.Count : 1);
+    }
+
+    public void Unblock(Session session, bool withError)
+    {
+        _ending = withError ? RawReply.Error("UNBLOCKED client unblocked via CLIENT UNBLOCK") : RawReply.NullArray(request.IsResp3);
+        GoOn();
+    }
+
+    /// <summary>Gives up all places and signs.</summary>
+    public void Leave()
+    {
+        foreach (long id in _places) port.Queues.Leave(id);
+        ReturnUsedSigns(stays: false);
+        while (_signs.TryDequeue(out IncomingCall? sign, out _)) KeyQueues.Return(sign, stays: false);
+    }
+
+    private static BlockedCall OfStreams(OneServerModule port, Pipeline line, Request request)
+    {
+        var options = StreamOptions.Of(Workbench.ArgumentsOf(request.Words));
+        long againInMs = options.ClaimMs < 0 ? long.MaxValue : Math.Clamp(options.ClaimMs, ShortestClaimIntervalMs, LongestClaimIntervalMs);
+        var wait = new KeyWait(ObjectType.Stream, request.Keys[0].At, request.Keys.Count, options.BlockMs, options.GroupAt > 0, againInMs);
+        return new BlockedCall(port, line, request, wait, options.GroupAt > 0 ? request.Words[options.GroupAt] : null);
+    }
+
+    private void Try(int keyCount)
+    {
+        if (_kind != ChoiceKind.Pop) keyCount = request.Keys.Count;
+        while (_signs.TryPeek(out _, out int index) && index < keyCount) _usedSigns.Add(_signs.Dequeue());
+        (_isTrying, _hasLostPlace) = (true, false);
+        Plan plan = _kind switch
+        {
+            ChoiceKind.Pop => Choices.Pop(request, keyCount),
+            ChoiceKind.Streams => StreamReads.PlanOf(request, port.Bench, fixesIds: true),
+            _ => Choices.PlanOf(request, port.Bench),
+        };
+        if (port.Redelivery.Covers(request.Row)) line.Introduce(request.Keys[..keyCount], () => line.Run(plan, [], Tried));
+        else line.Run(plan, [], Tried);
+    }
+
+    private void Tried(Outcome outcome)
+    {
+        _isTrying = false;
+        // What a lost pop may have taken is put back, so it can be repeated.
+        bool isRepeated = outcome.Kind == OutcomeKind.Unknown && port.Redelivery.Covers(request.Row);
+        if (isRepeated || (outcome.Kind == OutcomeKind.Done && RawReply.IsNull(outcome.Replies[0])))
+        {
+            _hasLostPlace |= isRepeated;
+            ReturnUsedSigns(stays: true);
+            GoOn();
+            return;
+        }
+
+        Leave();
+        if (_kind == ChoiceKind.Pop && outcome is { Kind: OutcomeKind.Done, Replies: [[(byte)'*', ..] reply] }) Popped(reply);
+        line.End(outcome);
+    }
+
+    private void ReturnUsedSigns(bool stays)
+    {
+        foreach (IncomingCall sign in _usedSigns) KeyQueues.Return(sign, stays);
+        _usedSigns.Clear();
+    }
+
+    // One server would not have given a job to a worker that has left.
+    private void Popped(byte[] reply)
+    {
+        var reader = new RespReader(reply);
+        reader.Number();
+        ReadOnlySpan<byte> key = reader.Text();
+        line.PopsFromLaterKeys = !key.SequenceEqual(request.Keys[0].Name);
+        if (line.Session.IsClosing && PortRedelivery.TakesJobs(request.Row))
+            port.Redelivery.PutBackLater(request.Database, key.ToArray(), request.Row.Has(Traits.TakesFirstJob), reader.Text().ToArray());
+    }
+
+    private void GoOn()
+    {
+        if (_isTrying || line.Session.IsClosing) return;
+        if (_ending is not null || _timedOutCount == _places.Length)
+        {
+            Leave();
+            line.PopsFromLaterKeys = false;
+            line.End(_ending ?? RawReply.NullArray(request.IsResp3));
+        }
+        else if (_hasLostPlace) Try(request.Keys.Count);
+        else if (_signs.TryPeek(out _, out int index)) Try(index + 1);
+        else JoinMissing();
+    }
+
+    private void JoinMissing()
+    {
+        long leftMs = wait.TimeoutMs == 0 ? long.MaxValue : Math.Max(1, wait.TimeoutMs - (port.Now - _began));
+        for (int i = 0; _openCount + _timedOutCount < _places.Length; i++)
+        {
+            // One place is enough to end an interval.
+            if (_places[i] == NoPlace) Join(i, i == 0 ? Math.Min(leftMs, wait.AgainInMs) : leftMs, leftMs);
+        }
+    }
+
+    private void Join(int index, long timeoutMs, long leftMs)
+    {
+        RequestKey key = request.Keys[index];
+        byte[] position = group ?? (_kind == ChoiceKind.Streams ? StreamReads.IdOf(request, key) : []);
+        var place = new Place(0, timeoutMs == long.MaxValue ? 0 : timeoutMs, wait.Type, group is not null, key.Name, position);
+        _places[index] = port.Queues.Join(line.Session, place, Signed, Ended);
+        _openCount++;
+
+        void Signed(IncomingCall sign)
+        {
+            _signs.Enqueue(sign, index);
+            GoOn();
+        }
+
+        // A try on all keys waits until each of their slots is served again.
+        void Ended(Answer answer)
+        {
+            _openCount--;
+            if (answer.Fault == CallFault.Error) _ending = RawReply.Error(answer.Error!);
+            if (answer.Fault == CallFault.None && timeoutMs == leftMs) (_places[index], _timedOutCount) = (TimedOut, _timedOutCount + 1);
+            else (_places[index], _hasLostPlace) = (NoPlace, true);
+            GoOn();
+        }
+    }
+}

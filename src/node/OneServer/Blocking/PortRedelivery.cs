@@ -1,0 +1,84 @@
+using Hexad.Calls;
+using Hexad.Cluster;
+using Hexad.Clustering;
+using Hexad.Commands;
+using Hexad.Core;
+using Hexad.CrossShard;
+using Hexad.Serving;
+using Hexad.Serving.Seam;
+using Hexad.SingleShard;
+
+namespace Hexad.OneServer;
+
+/// <summary>
+/// <c>redelivery-window</c> for the clients of the port. Each shard remembers what has been taken from it, as a single shard does. It
+/// learns that a worker is lost from the end of the session that it has for that worker.
+/// </summary>
+internal sealed class PortRedelivery : IRedeliveryAcrossNodes
+{
+    private readonly NodeState _node;
+    private readonly ServingModule _serving;
+    private readonly ClusterModule _cluster;
+    private readonly CallsModule _calls;
+    private readonly CrossShardModule _crossShard;
+    private readonly Redelivery _taken;
+    private readonly NodeLosses _losses = new();
+    private Session? _session;
+    private bool _isPrimary, _hasLostNode;
+    private long _laterCount;
+
+    public PortRedelivery(ServingModule serving, ClusterModule cluster, CallsModule calls, CrossShardModule crossShard)
+    {
+        (_node, _serving, _cluster, _calls, _crossShard) = (serving.State, serving, cluster, calls, crossShard);
+        _taken = new Redelivery(_node, serving, this);
+    }
+
+    public long Count => _taken.Count + _laterCount;
+
+    private bool IsServing => _cluster.IsServingPrimary && !_node.IsLoading && (!_node.IsDurableMember || _serving.Commit.Gate.IsOn);
+
+    /// <summary>Whether a command is BLPOP or BRPOP.</summary>
+    public static bool TakesJobs(CommandRow row) => row.Has(Traits.TakesFirstJob | Traits.TakesLastJob);
+
+    public bool Covers(CommandRow row) => _node.Options.RedeliveryWindowMs > 0 && TakesJobs(row);
+
+    public void Tick()
+    {
+        if (IsServing && !_hasLostNode) _taken.Tick();
+    }
+
+    // A primary that only waits for the rest of the cluster has not lost its workers.
+    public void EndBatch()
+    {
+        bool isServing = IsServing, isPrimary = isServing || (_isPrimary && _calls.Myself.IsPrimary);
+
+        // A worker's next write, which notes its job, may have gone to or through any node.
+        if (_node.Options.RedeliveryWindowMs > 0 && _cluster.IsStarted)
+            _hasLostNode |= _losses.Look(_cluster.Machine.Nodes.All, _node.Now.Monotonic);
+        if (isPrimary != _isPrimary || (_hasLostNode && isServing)) _taken.RoleChanged(_isPrimary = isPrimary);
+        _hasLostNode &= !isServing;
+        if (isServing) _taken.PutBackDue();
+    }
+
+    public (ClusterNode Origin, Session? Guest)? WorkerOf(Session running, bool mayBlock)
+    {
+        if (_node.Options.RedeliveryWindowMs == 0) return null;
+        if (mayBlock) return CallsModule.OriginOf(running) is { } from ? (from.Node, running) : null;
+        return _serving.LongScripts.Running is null && _crossShard.RunningFor is var (id, client) && _calls.Find(id) is { } origin
+            ? (origin, _calls.SessionOf(id, client))
+            : null;
+    }
+
+    public bool MayWrite(byte[] key) => SlotIndex.Of(key).Value is var slot && _calls.Serves(slot) && _serving.Locks?.Since(slot) is null;
+
+    public void PutBackLater(int database, byte[] key, bool atHead, byte[] element)
+    {
+        var push = new SlotCall(SlotIndex.Of(key).Value, database, [Request.Word(atHead ? "LPUSH" : "RPUSH"), key, element]);
+        _crossShard.Run(_session ??= _serving.Sessions.AddInternal(), [push], [], outcome =>
+        {
+            if (outcome.Kind == OutcomeKind.Unknown) PutBackLater(database, key, atHead, element);
+            else if (outcome.Kind == OutcomeKind.Done && !RawReply.IsError(outcome.Replies[0])) _laterCount++;
+            else _node.Host.Log(LogLevel.Warning, $"Could not redeliver a list element: {outcome.Error ?? "its key holds another type"}");
+        });
+    }
+}

@@ -1,0 +1,83 @@
+using System.Collections.Generic;
+using Hexad.Calls;
+using Hexad.Cluster;
+using Hexad.CrossShard;
+using Hexad.Serving;
+
+namespace Hexad.OneServer;
+
+/// <summary>
+/// WATCH. The owner of each key watches it, in the session that it has for the client. A transaction names the keys, and one that its
+/// present owner does not watch counts as changed.
+/// </summary>
+internal sealed class ClientWatches
+{
+    private static readonly CallEnded Ignore = static (_, _) => { };
+
+    private readonly OneServerModule _port;
+    private readonly ServingModule _serving;
+    private readonly Pipeline _line;
+    private readonly HashSet<(int, string)> _known = [];
+    private readonly List<ClusterNode> _owners = [];
+    private bool _wasInMulti;
+
+    public ClientWatches(OneServerModule port, ServingModule serving, Pipeline line)
+    {
+        (_port, _serving, _line) = (port, serving, line);
+        line.Lost += node => IsInDoubt |= _owners.Remove(node);
+    }
+
+    public List<KeyName> Keys { get; private set; } = [];
+
+    /// <summary>Whether a key has been without a watch.</summary>
+    public bool IsInDoubt { get; private set; }
+
+    /// <summary>The slot of all keys, if the client's own session watches them. Otherwise as for <see cref="Ways.SlotOf"/>.</summary>
+    public int OwnSlot { get; private set; } = Ways.NoSlot;
+
+    public void Add(Request request)
+    {
+        int open = 0;
+        byte[]? error = null;
+        CallEnded ended = (reply, _) =>
+        {
+            if (RawReply.IsError(reply)) (error, IsInDoubt) = (reply, true);
+            else if (!_owners.Contains(_line.Calls.Replier!)) _owners.Add(_line.Calls.Replier!);
+            if (--open == 0) _line.End(error ?? reply);
+        };
+        foreach (List<RequestKey> keys in request.BySlot())
+        {
+            // A second WATCH must not make a new owner vouch for the time before.
+            keys.RemoveAll(key => !_known.Add(key.Identity));
+            if (keys.Count == 0) continue;
+            Keys.AddRange(keys.ConvertAll(static key => key.FullName));
+            int slot = keys[0].Slot;
+            bool isOwn = _port.Calls.Serves(slot) && !_serving.LongScripts.IsServing;
+            OwnSlot = isOwn && (OwnSlot == Ways.NoSlot || OwnSlot == slot) ? slot : Ways.SeveralSlots;
+            if (isOwn) keys.ForEach(key => _serving.Watches.Add(_line.Session, key.Name));
+            else _line.Calls.Send(slot, _port.Encode(request.With(keys).Arguments), CallTraits.Unordered, ended);
+            if (!isOwn) open++;
+        }
+
+        if (open > 0) _line.Begin();
+        else _serving.Dispatcher.ReplyTo(_line.Session).Ok();
+    }
+
+    /// <summary>Before a request: the watches have ended with a transaction, also if this node has run or refused it by itself.</summary>
+    public void FollowSession()
+    {
+        bool isInMulti = (_line.Session.Flags & SessionFlags.Multi) != 0;
+        if (_wasInMulti && !isInMulti) Forget();
+        _wasInMulti = isInMulti;
+    }
+
+    public void Forget()
+    {
+        if (Keys.Count == 0) return;
+        byte[][] unwatch = [Request.Word("unwatch")];
+        foreach (ClusterNode owner in _owners) _line.Calls.SendTo(owner, _port.Encode(unwatch), CallTraits.Unordered, Ignore);
+        _owners.Clear();
+        _known.Clear();
+        (Keys, IsInDoubt, OwnSlot) = ([], false, Ways.NoSlot);
+    }
+}

@@ -1,0 +1,172 @@
+// One client of the port: decides where each of its requests runs.
+//
+//   a slot of this node, and nothing is open   here, as on the ordinary port
+//   one slot                                   forwarded; the next request is taken at once
+//   anything else                              waits until nothing is open, and then runs alone
+//
+// So the requests of a connection take effect in their order. ClientCalls keeps that order among those that are forwarded.
+using Hexad.Commands;
+using Hexad.Keyspace;
+using Hexad.Serving;
+using Hexad.Wire.Resp;
+
+namespace Hexad.OneServer;
+
+/// <summary>A session on <c>primary-port</c> of a sharded cluster.</summary>
+internal sealed class PortClient : IPortClient
+{
+    private const long ArgumentOverheadBytes = 16;
+
+    private readonly OneServerModule _port;
+    private readonly ServingModule _serving;
+    private readonly Session _session;
+    private readonly Way[] _ways;
+    private ClientWatches? _watches;
+
+    public PortClient(OneServerModule port, ServingModule serving, Session session)
+    {
+        (_port, _serving, _session, _ways) = (port, serving, session, port.WayById);
+        Line = new Pipeline(port, serving, session);
+    }
+
+    public Pipeline Line { get; }
+
+    public bool IsAnswering => Line.IsAnswering;
+
+    private bool IsInMulti => (_session.Flags & SessionFlags.Multi) != 0;
+
+    public PortVerdict Take(CommandRow row, in Arguments call, KeyHash key)
+    {
+        Way way = _ways[row.Id];
+        if (way != Way.OneKey || key.IsNone) return Route(row, way, call, Ways.SlotOf(row, call));
+        return Line.IsIdle && _port.Calls.Serves(key.Slot) ? RunHere(row) : Route(row, way, call, key.Slot);
+    }
+
+    public bool WaitsForEarlier()
+    {
+        _watches?.FollowSession();
+        return !Line.IsIdle && Line.Hold() == PortVerdict.Held;
+    }
+
+    private PortVerdict RunHere(CommandRow row)
+    {
+        if ((row.Flags & Flags.ReadOnly) == 0) Line.Written.AddOwn();
+        return PortVerdict.RunsHere;
+    }
+
+    private PortVerdict Route(CommandRow row, Way way, in Arguments call, int slot)
+    {
+        bool mayListen = way is Way.Here or Way.Channels || _session.Tracking is not null;
+        if (mayListen && !_port.Everywhere.Admits(Line, row, call)) return Line.Hold();
+        bool hasKeys = Ways.LeadsToKeys(way) && slot != Ways.NoSlot;
+        string? refusal = RefusalOf(row, way, call, slot);
+        bool isPlain = hasKeys && refusal is null && !Blocks(row, call);
+        if (isPlain && slot >= 0 && Line.IsIdle && _port.Calls.Serves(slot)) return RunHere(row);
+        bool isPipelined = isPlain && (slot >= 0 || (way == Way.Row && Line.IsRelaxed));
+        if (isPipelined && IsSurelyAllowed(row, call)) return Forward(row, call, slot);
+
+        if (WaitsForEarlier()) return PortVerdict.Held;
+        if (refusal is null && !hasKeys && StaysHere(row, way)) return PortVerdict.RunsHere;
+        if (_serving.Dispatcher.RefusesClient(_session, row, call)) return PortVerdict.Taken;
+        _session.LastCommand = row;
+        if (_serving.LongScripts.IsServing && (row.Flags & Flags.AllowBusy) == 0) refusal = _serving.LongScripts.BusyError;
+        if (refusal is not null) _serving.Dispatcher.Refuse(_session, row, refusal);
+        else if (IsInMulti && _serving.Transactions.Queues(row)) Queue(row, call);
+        else if (isPipelined) return Forward(row, call, slot);
+        else if (hasKeys) RunAlone(row, call, slot);
+        else return RunWithoutKeys(row, way, call);
+        return PortVerdict.Taken;
+    }
+
+    private string? RefusalOf(CommandRow row, Way way, in Arguments call, int slot) => way switch
+    {
+        Way.None or Way.Refused => PortErrors.NeedsOrdinaryPort(row),
+        Way.Hidden => _session.SeesCluster ? null : PortErrors.ClusterHidden,
+        _ => Ways.RefusalOf(row, way, call, slot) ?? (slot == Ways.SeveralSlots ? ExceededLimit(row, way, call) : null),
+    };
+
+    // Before anything is copied. The call for each key repeats the arguments that belong to none.
+    private string? ExceededLimit(CommandRow row, Way way, in Arguments call)
+    {
+        int count = 0, first = 0, end = 0;
+        for (var keys = new CallKeys(row, call); keys.MoveNext(); end = keys.Position + row.Keys[0].Step)
+            if (count++ == 0) first = keys.Position;
+        if (count > BlockedCall.MaxKeys && Blocks(row, call)) return PortErrors.TooManyKeys(row);
+        long bytes = _serving.Dispatcher.RunningBytes, maxBytes = _serving.State.Options.ClusterTransactionMaxBytes;
+        for (int i = 1; i < call.Count && way is Way.Row or Way.Choice; i++)
+            if (i < first || (i >= end && row.Group != Group.Stream)) bytes += (call[i].Length + ArgumentOverheadBytes) * (count - 1);
+        return bytes > maxBytes ? PortErrors.TooLarge(row, maxBytes) : null;
+    }
+
+    private static bool Blocks(CommandRow row, in Arguments call) =>
+        (row.Flags & Flags.Blocking) != 0 && (row.Group != Group.Stream || StreamOptions.Of(call).BlockMs >= 0);
+
+    // An error of this node has to wait for the earlier replies. The owner checks permissions in any case.
+    private bool IsSurelyAllowed(CommandRow row, in Arguments call)
+    {
+        const SessionFlags Special = SessionFlags.Unauthenticated | SessionFlags.Multi | SessionFlags.PubSub;
+        if ((_session.Flags & Special) != 0 || (row.Flags & Flags.Protected) != 0 || _serving.LongScripts.IsServing) return false;
+        return (_session.Flags & SessionFlags.Restricted) == 0 || _serving.AccessControl.AllowsAtOnce(_session.User!, row, call);
+    }
+
+    // A command with keys that names none is a script, or wrong. A replica would refuse it as a write.
+    private bool StaysHere(CommandRow row, Way way) => way switch
+    {
+        Way.Here or Way.Hidden => true,
+        Way.Channels or Way.Transaction or Way.WrittenShards => false,
+        Way.Everywhere => _serving.LongScripts.IsServing,
+        _ => _port.IsServingPrimary || (IsInMulti && (row.Flags & Flags.RunsScript) != 0) || (IsInMulti && way == Way.AnyPrimary),
+    };
+
+    private PortVerdict Forward(CommandRow row, in Arguments call, int slot)
+    {
+        if (!ReferenceEquals(_session.LastCommand, row)) _session.LastCommand = row;
+        return slot >= 0 ? Line.Forward(row, call, slot) : Line.ForwardParts(RequestOf(row, call));
+    }
+
+    private void Queue(CommandRow row, in Arguments call)
+    {
+        bool isScript = (row.Flags & Flags.RunsScript) != 0;
+        _serving.Transactions.Queue(_session, row, call, isScript ? _serving.ScriptFlags.FlagsOf(row, call) : row.Flags);
+        _serving.Dispatcher.ReplyTo(_session).Simple("QUEUED"u8);
+    }
+
+    private void RunAlone(CommandRow row, in Arguments call, int slot)
+    {
+        // A call that follows its slot to another node begins anew there, and "$" would then skip the entries that have come meanwhile.
+        if (slot >= 0 && !(row.Group == Group.Stream && StreamReads.HasRelativeId(call))) Line.ForwardBlocking(row, call, slot);
+        else if (Blocks(row, call)) BlockedCall.Begin(_port, Line, RequestOf(row, call));
+        else Line.RunAlone(_port.PlanOf(RequestOf(row, call)));
+    }
+
+    private PortVerdict RunWithoutKeys(CommandRow row, Way way, in Arguments call)
+    {
+        switch (way)
+        {
+            case Way.Channels:
+                _serving.Dispatcher.Call(_session, row, call, _serving.Dispatcher.ReplyTo(_session));
+                return PortVerdict.Taken;
+            case Way.WrittenShards:
+                Line.Written.Wait(call);
+                return PortVerdict.Taken;
+            case Way.Everywhere:
+                return Line.RunEverywhere(row, call);
+            case Way.Transaction:
+                return Transact(row, call);
+            default:
+                return Line.Forward(row, call, slot: 0);
+        }
+    }
+
+    private PortVerdict Transact(CommandRow row, in Arguments call)
+    {
+        if (IsInMulti && _serving.Transactions.IsExec(row)) return QueuedCalls.Execute(_port, _serving, Line, _watches);
+        if (row.Has(Traits.EndsWatches)) _watches?.Forget();
+        if (row.Keys.Length == 0) return PortVerdict.RunsHere;
+        if (IsInMulti) _serving.Dispatcher.ReplyTo(_session).Error("ERR WATCH inside MULTI is not allowed"u8);
+        else (_watches ??= new ClientWatches(_port, _serving, Line)).Add(RequestOf(row, call));
+        return PortVerdict.Taken;
+    }
+
+    private Request RequestOf(CommandRow row, in Arguments call) => new(row, call, _session.Db.Index, _session.Resp3);
+}

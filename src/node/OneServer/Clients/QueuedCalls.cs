@@ -1,0 +1,253 @@
+// EXEC on the port. The calls with keys are one transaction. The others cannot be a part of it, and run around it:
+//
+//   1. those for all shards that precede the first call with keys, if no key is watched
+//   2. the transaction
+//   3. the other calls for all shards
+//   4. those for the client's node, such as SELECT and PUBLISH, while the reply is written
+using System;
+using System.Collections.Generic;
+using System.Linq;
+using System.Text;
+using Hexad.Calls;
+using Hexad.Commands;
+using Hexad.Core;
+using Hexad.CrossShard;
+using Hexad.Keyspace;
+using Hexad.Serving;
+
+namespace Hexad.OneServer;
+
+/// <summary>The calls between MULTI and EXEC, on their way.</summary>
+internal sealed class QueuedCalls(OneServerModule port, ServingModule serving, Pipeline line, ClientWatches? watches)
+{
+    private readonly Session _session = line.Session;
+    private readonly Database _database = line.Session.Db;
+    private readonly List<(CommandRow Row, SavedCall Call)> _calls = line.Session.Transaction!.Calls;
+    private readonly byte[][]?[] _replies = new byte[line.Session.Transaction!.Calls.Count][][];
+    private readonly List<(int Index, Request Request, Plan Plan)> _keyed = [];
+    private readonly Queue<(int Index, int Database)> _everywhere = new();
+    private readonly List<KeyName> _watched = watches?.Keys ?? [];
+
+    public static PortVerdict Execute(OneServerModule port, ServingModule serving, Pipeline line, ClientWatches? watches)
+    {
+        Session session = line.Session;
+        if (RunsHere(port, session.Transaction!, watches?.OwnSlot ?? Ways.NoSlot))
+        {
+            if ((session.Transaction!.Any & (Flags.Write | Flags.RunsScript)) != 0) line.Written.AddOwn();
+            return PortVerdict.RunsHere;
+        }
+
+        line.Begin();
+        new QueuedCalls(port, serving, line, watches).Begin();
+        return PortVerdict.Taken;
+    }
+
+    private static bool RunsHere(OneServerModule port, Transaction transaction, int slot)
+    {
+        foreach ((CommandRow row, SavedCall call) in transaction.Calls)
+        {
+            if (port.WayById[row.Id] is Way.Everywhere or Way.Channels || row.Has(Traits.Coordinates)) return false;
+            int next = Ways.SlotOf(row, call.Words);
+            if (next != Ways.NoSlot && slot != Ways.NoSlot && next != slot) return false;
+            if (next != Ways.NoSlot) slot = next;
+        }
+
+        return slot == Ways.NoSlot ? port.IsServingPrimary : slot >= 0 && port.Calls.Serves(slot);
+    }
+
+    private void Begin()
+    {
+        if ((_session.Flags & SessionFlags.DirtyExec) != 0) Fail("EXECABORT Transaction discarded because of previous errors.");
+        else if ((_session.Flags & SessionFlags.DirtyWatch) != 0 || watches is { IsInDoubt: true }) End(RawReply.NullArray(_session.Resp3));
+        else if ((Sort() ?? Conflict()) is { } error) Fail(error);
+        else RunEverywhere(before: _watched.Count > 0 || _keyed.Count == 0 ? 0 : _keyed[0].Index, Transact);
+    }
+
+    private string? Sort()
+    {
+        int database = _database.Index;
+        CommandRow? usesAllKeys = null;
+        for (int i = 0; i < _calls.Count; i++)
+        {
+            (CommandRow row, SavedCall call) = _calls[i];
+            Way way = port.WayById[row.Id];
+            bool hasKeys = Ways.LeadsToKeys(way) && Ways.SlotOf(row, call.Words) != Ways.NoSlot;
+            if ((hasKeys || way == Way.Everywhere) && Denial(row, call, database) is { } denial)
+            {
+                _replies[i] = [RawReply.Error(denial)];
+            }
+            else if (row.Has(Traits.SelectsDatabase))
+            {
+                if (NumberText.TryInt64(call.Words[1], out long index) && index >= 0 && index < serving.State.Databases.SelectableCount)
+                    database = (int)index;
+            }
+            else if (way == Way.Everywhere)
+            {
+                _everywhere.Enqueue((i, database));
+                if ((row.Flags & DataFlags.Uses) != 0 && (_keyed.Count > 0 || _watched.Count > 0)) usesAllKeys = row;
+            }
+            else if (hasKeys)
+            {
+                var request = new Request(row, call.Words, database, _session.Resp3);
+                if (usesAllKeys is not null) return PortErrors.AllKeysInTransaction(usesAllKeys);
+                byte[][]? eval = (row.Flags & Flags.RunsScript) != 0 ? port.Scripts.WithSource(_session, row, call.Words, null) : null;
+                _keyed.Add((i, request, eval is null ? port.PlanOf(request) : Plan.Run(request.Whole with { Arguments = eval })));
+            }
+        }
+
+        return null;
+    }
+
+    // The rights of the user may have changed since the call was queued.
+    private string? Denial(CommandRow row, SavedCall call, int database)
+    {
+        if ((_session.Flags & SessionFlags.Restricted) == 0) return null;
+        _session.Transaction!.Database = database;
+        return serving.Transactions.NoPermission(_session, row, call.Words);
+    }
+
+    private string? Conflict() => _keyed.Exists(static call => call.Plan.Next is not null)
+        && LookAfterWrite(_keyed.Select(static call => (call.Request, call.Plan.Next is not null))) is { } row
+            ? PortErrors.AfterWrite(row) : null;
+
+    // All looks precede all writes. Names count in every database, because of MOVE and COPY; a script may write any key of its slot.
+    internal static CommandRow? LookAfterWrite(IEnumerable<(Request Request, bool Looks)> calls)
+    {
+        (HashSet<string> names, HashSet<int> slots) = ([], []);
+        foreach ((Request request, bool looks) in calls)
+        {
+            if (looks && request.Keys.Exists(key => slots.Contains(key.Slot) || names.Contains(key.Identity.Name)))
+                return request.Row;
+            foreach (RequestKey key in request.Keys.Where(request.MayWrite))
+            {
+                if ((request.Row.Flags & Flags.RunsScript) != 0) slots.Add(key.Slot);
+                else names.Add(key.Identity.Name);
+            }
+        }
+
+        return null;
+    }
+
+    private void RunEverywhere(int before, Action then)
+    {
+        if (_session.IsClosing) return;
+        while (_everywhere.TryPeek(out (int Index, int Database) next) && next.Index < before)
+        {
+            _everywhere.Dequeue();
+            (CommandRow row, SavedCall call) = _calls[next.Index];
+            _session.Db = serving.State.Databases[next.Database];
+            if ((row.Flags & Flags.Write) != 0) line.Written.AddAll();
+            if (port.TryRunEverywhere(_session, row, call.Words, Replied)) return;
+
+            void Replied(byte[] reply)
+            {
+                _replies[next.Index] = [reply];
+                RunEverywhere(before, then);
+            }
+        }
+
+        _session.Db = _database;
+        then();
+    }
+
+    private void Transact()
+    {
+        // A command that runs as it is needs its slot for itself if it can write at all, as SORT without STORE can.
+        IEnumerable<(RequestKey, bool)> locks = _keyed.SelectMany(static call => call.Plan.Next is not null ? call.Plan.Locks
+            : call.Request.Keys.Select(key => (key, (call.Request.Row.Flags & (Flags.Write | Flags.RunsScript)) != 0)));
+        Plan plan = Together();
+        bool isOneCall = plan is { Next: null, Calls.Count: > 0 } && _watched.Count == 0
+            && plan.Calls.All(call => call.Slot == plan.Calls[0].Slot && call.Database == _database.Index);
+        if (isOneCall) Forward(TakeSleeps(plan.Calls[0].Slot) ? Together() : plan);
+        else line.Run(plan, _watched, Transacted);
+
+        Plan Together() =>
+            Plan.Together([.. _keyed.Select(static call => call.Plan)], locks, (i, reply) => _replies[_keyed[i].Index] = reply);
+    }
+
+    // DEBUG SLEEP is there to make its transaction last. Where that runs on one node, it keeps its place in it.
+    private bool TakeSleeps(int slot)
+    {
+        int count = _keyed.Count;
+        for (int left = _everywhere.Count; left > 0; left--)
+        {
+            (int index, int database) = _everywhere.Dequeue();
+            var request = new Request(_calls[index].Row, _calls[index].Call.Words, database, _session.Resp3);
+            if (request.Row.Has(Traits.Debugs) && request.Words is [_, var verb, _] && Ascii.EqualsIgnoreCase(verb, "SLEEP"u8))
+                _keyed.Add((index, request, Plan.Run(new SlotCall(slot, database, request.Words))));
+            else _everywhere.Enqueue((index, database));
+        }
+
+        if (_keyed.Count > count) _keyed.Sort(static (a, b) => a.Index - b.Index);
+        return _keyed.Count > count;
+    }
+
+    // One slot needs no locks, and is served also while it moves key by key.
+    private void Forward(Plan plan)
+    {
+        bool writes = _keyed.Exists(static call => (call.Request.Row.Flags & Flags.ReadOnly) == 0);
+        CallEnded ended = (all, _) =>
+        {
+            byte[][] replies = RawReply.Split(all);
+            string? error = RawReply.FirstError(replies) is { } first ? LosslessUtf8.GetString(RawReply.TextOf(first)) : null;
+            byte[][] results = RawReply.ElementsOf(replies[^1]);
+            if (writes && error is null) line.Written.Add(line.Calls.Replier);
+            Transacted(error is not null ? new Outcome(OutcomeKind.Refused, [], error)
+                : results.Length != plan.Calls.Count ? new Outcome(OutcomeKind.WatchedKeyChanged, [], null)
+                : new Outcome(OutcomeKind.Done, plan.Reply!(results), null));
+        };
+        byte[][][] commands = [[Request.Word("multi")], .. plan.Calls.Select(static call => call.Arguments), [Request.Word("exec")]];
+        line.Calls.Send(plan.Calls[0].Slot, port.Encode(commands), writes ? CallTraits.Writes : CallTraits.None, ended);
+    }
+
+    private void Transacted(Outcome outcome)
+    {
+        if (_session.IsClosing) return;
+        if (outcome.Kind == OutcomeKind.Done) RunEverywhere(before: int.MaxValue, Complete);
+        else if (outcome.Kind == OutcomeKind.Unknown) line.End(outcome);
+        else if (outcome.Kind == OutcomeKind.WatchedKeyChanged) End(RawReply.NullArray(_session.Resp3));
+        else if (Array.TrueForAll(_replies, static reply => reply is null)) Fail(PortErrors.Aborted(outcome.Error!));
+        // Calls for all shards have run, so EXECABORT would not be true.
+        else End([RawReply.Header('*', _calls.Count), .. _replies.SelectMany(reply => reply ?? [RawReply.Error(outcome.Error!)])]);
+    }
+
+    private void Complete()
+    {
+        var rest = new Transaction { OtherReplies = [[RawReply.Header('*', _calls.Count)]] };
+        for (int i = 0; i < _calls.Count; i++)
+        {
+            if (_replies[i] is { } reply)
+            {
+                rest.OtherReplies[^1].AddRange(reply);
+                continue;
+            }
+
+            rest.Add(_calls[i].Row, _calls[i].Call, _calls[i].Row.Flags);
+            rest.OtherReplies.Add([]);
+        }
+
+        if (rest.Calls.Count == 0)
+        {
+            End([.. rest.OtherReplies[0]]);
+            return;
+        }
+
+        // If no other node was needed, the session is still in its request, and would take the next ones before the rest.
+        port.Calls.Soon(() =>
+        {
+            if (_session.IsClosing) return;
+            Transactions.ContinueWith(_session, rest);
+            watches?.Forget();
+            line.End();
+        });
+    }
+
+    private void Fail(string error) => End(RawReply.Error(error));
+
+    private void End(params byte[][] reply)
+    {
+        serving.Transactions.Discard(_session);
+        watches?.Forget();
+        line.End(reply);
+    }
+}

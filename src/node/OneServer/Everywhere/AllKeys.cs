@@ -1,0 +1,105 @@
+using System;
+using System.Linq;
+using Hexad.Calls;
+using Hexad.Core;
+using Hexad.Keyspace;
+using Hexad.Serving;
+using Hexad.Wire.Bus;
+using Hexad.Wire.Resp;
+
+namespace Hexad.OneServer;
+
+/// <summary>
+/// KEYS, DBSIZE and RANDOMKEY. Each owner runs the command, with all its checks, and cuts the reply down to the slots that it was asked
+/// about: it may have keys of others, which are arriving or have left. An answer is a count, and then keys.
+/// </summary>
+internal sealed class AllKeys
+{
+    private const string ListTopic = "port.keys", CountTopic = "port.count";
+
+    private readonly NodeState _node;
+    private readonly CallsModule _calls;
+
+    public AllKeys(NodeState node, ErrandRunner runner)
+    {
+        (_node, _calls) = (node, runner.Calls);
+        _calls.Handle(ListTopic, call => runner.Run(call, reply => call.Answer(Errand.IsError(reply) ? reply : Only(reply, call.Slots))));
+        _calls.Handle(CountTopic, call => runner.Run(call, reply => call.Answer(Errand.IsError(reply) ? reply : Counted(reply, call))));
+    }
+
+    /// <summary>Of an array of keys, those whose slot passes a test.</summary>
+    public static byte[] Only(ReadOnlySpan<byte> array, Func<int, bool> isWanted)
+    {
+        var (keys, count) = (new CommandEncoder(), 0);
+        var reader = new RespReader(array);
+        for (reader.Number(); !reader.IsAtEnd;)
+        {
+            ReadOnlySpan<byte> key = reader.Text();
+            if (!isWanted(SlotIndex.Of(key).Value)) continue;
+            keys.Add(key);
+            count++;
+        }
+
+        return [.. Errand.Ascii($"*{count}\r\n"), .. keys.Bytes];
+    }
+
+    public void Keys(Errand errand) => Ask(errand, ListTopic, (answers, count) =>
+    {
+        const long MaxBytes = 1L << 30;
+        if (answers.Parts.Sum(static part => (long)part.Body.Length) > MaxBytes)
+            return Errand.Ascii("-ERR The names of these keys take more than 1 GB: use SCAN\r\n");
+        var reply = new CommandEncoder();
+        reply.Begin((int)count);
+        foreach (Answer part in answers.Parts) reply.AddEncoded(KeysOf(part));
+        return reply.Bytes.ToArray();
+    });
+
+    public void Count(Errand errand) => Ask(errand, CountTopic, static (_, count) => Errand.Ascii($":{count}\r\n"));
+
+    /// <summary>A shard is chosen by its number of keys.</summary>
+    public void RandomKey(Errand errand) => Ask(errand, CountTopic, (answers, count) =>
+    {
+        long rank = count <= 0 ? 0 : (long)(_node.SeededRandom.Next() % (ulong)count);
+        foreach (Answer part in answers.Parts)
+            if ((rank -= CountOf(part)) < 0) return KeysOf(part).ToArray();
+        return Errand.Ascii(errand.Client!.Resp3 ? "_\r\n" : "$-1\r\n");
+    });
+
+    private static byte[] Only(byte[] array, SlotSet? slots) => Only(array, slot => slots?.Has(slot) == true);
+
+    private static long CountOf(Answer part) => new RespReader(part.Body).Number();
+
+    private static ReadOnlySpan<byte> KeysOf(Answer part) => part.Body.AsSpan(Array.IndexOf(part.Body, (byte)'\n') + 1);
+
+    private void Ask(Errand errand, string topic, Func<Answers, long, byte[]> merge) =>
+        _calls.AskAll(errand.For(topic, isRepeatable: true), answers =>
+        {
+            if (!errand.FailsWith(answers)) errand.Done(merge(answers, answers.Parts.Sum(CountOf)));
+        });
+
+    private byte[] Counted(byte[] reply, IncomingCall call)
+    {
+        Database db = _node.Databases[call.Database];
+        SlotSet slots = call.Slots ?? new SlotSet();
+        (long count, SlotIndex filled) = (0, default);
+        for (int number = 0; number < SlotIndex.Count; number++)
+        {
+            var slot = new SlotIndex((ushort)number);
+            if (slots.Has(number) && db.CountInSlot(slot) is > 0 and long keys) (count, filled) = (count + keys, slot);
+        }
+
+        var answer = new CommandEncoder();
+        answer.AddEncoded(Errand.Ascii($":{count}\r\n"));
+        if (reply[0] == ':' || count == 0) return answer.Bytes.ToArray();
+        ReadOnlySpan<byte> key = new RespReader(reply).Text();
+        if (!slots.Has(SlotIndex.Of(key).Value) || !db.PeekRaw(key).Found)
+        {
+            var first = new KeyBuffer();
+            db.KeysInSlot(filled, 1, first);
+            key = first[0];
+        }
+
+        answer.Add(key);
+        return answer.Bytes.ToArray();
+    }
+}

@@ -1,0 +1,92 @@
+// SCAN over all shards, one slot after the other. A cursor has, from its lowest bit:
+//
+//   the slot (14 bits)   the process that has returned it (20 bits)   the position in the table of the slot
+//
+// A position means nothing to another process, so after a move or a failover the slot begins again. A slot that moves key by key is not
+// scanned until it has arrived. So a key that exists all the time is returned at least once. While a slot has fewer than about two million
+// keys, cursors are below 2^53, which clients with floating-point numbers need.
+using System;
+using Hexad.Calls;
+using Hexad.Commands;
+using Hexad.Core;
+using Hexad.Serving;
+using Hexad.Wire.Resp;
+
+namespace Hexad.OneServer;
+
+/// <summary>SCAN through the port.</summary>
+internal sealed class AllKeysScan
+{
+    private const string Topic = "port.scan";
+    private const int SlotBits = 14, ProcessBits = 20, DefaultCount = 10, MaxHops = 64;
+    private const ulong SlotMask = SlotIndex.Count - 1, ProcessMask = (1 << ProcessBits) - 1;
+
+    private readonly ErrandRunner _runner;
+    private readonly ulong _process;
+
+    public AllKeysScan(NodeState node, ErrandRunner runner)
+    {
+        (_runner, _process) = (runner, (uint)node.RunId.GetHashCode() & ProcessMask);
+        runner.Calls.Handle(Topic, Step);
+    }
+
+    public void Scan(Errand errand)
+    {
+        long wanted = DefaultCount;
+        for (int i = 2; i + 1 < errand.Words.Length; i += 2)
+            if (errand.Word(i) == "count" && NumberText.TryInt64(errand.Words[i + 1], out long number)) wanted = number;
+        var keys = new CommandEncoder();
+        (long count, int hops) = (0, 0);
+        Ask();
+
+        // An invalid cursor gets its error from any owner.
+        void Ask() => _runner.Calls.Ask(ScanOptions.TryCursor(errand.Words[1], out ulong cursor) ? (int)(cursor & SlotMask) : 0,
+            errand.For(Topic, isRepeatable: true), Take);
+
+        // The end of a shard does not end the call: one with a large COUNT returns a small database whole, as on one server.
+        void Take(Answer answer)
+        {
+            if (errand.FailsWith(answer)) return;
+            var reader = new RespReader(answer.Body);
+            (bool isAtBorder, long cursor) = (reader.Number() == 1, reader.Number());
+            count += reader.Number();
+            keys.AddEncoded(reader.Rest);
+            byte[] next = errand.Words[1] = Errand.Ascii($"{cursor}");
+            if (isAtBorder && cursor != 0 && count < wanted && ++hops < MaxHops && keys.Length < 1 << 29) Ask();
+            else errand.Done([.. Errand.Ascii($"*2\r\n${next.Length}\r\n{cursor}\r\n*{count}\r\n"), .. keys.Bytes]);
+        }
+    }
+
+    // The owner runs its own SCAN, whose cursor lacks only the process.
+    private void Step(IncomingCall call)
+    {
+        var reader = new RespReader(ErrandRunner.CommandOf(call));
+        var command = new CommandEncoder();
+        command.Begin((int)reader.Number());
+        command.Add(reader.Text());
+        ReadOnlySpan<byte> given = reader.Text();
+        if (!ScanOptions.TryCursor(given, out ulong cursor)) command.Add(given);
+        else if ((cursor >> SlotBits & ProcessMask) != _process) command.Add(call.Slot);
+        else command.Add((long)(cursor >> (SlotBits + ProcessBits) << SlotBits) + call.Slot);
+        command.AddEncoded(reader.Rest);
+        _runner.Run(call, command.Bytes, reply =>
+        {
+            if (Errand.IsError(reply)) call.Answer(reply);
+            else if (call.Slot < 0 || !_runner.Calls.Serves(call.Slot)) call.Refuse();
+            else call.Answer(UpToBorder(reply, call.Slot));
+        });
+    }
+
+    // That SCAN passes over the slots of other nodes. What it has found beyond the first of them is found again later.
+    private byte[] UpToBorder(byte[] reply, int first)
+    {
+        var reader = new RespReader(reply);
+        reader.Number();
+        _ = ScanOptions.TryCursor(reader.Text(), out ulong own);
+        int reached = own == 0 ? SlotIndex.Count : (int)(own & SlotMask), border = first;
+        while (border <= reached && border < SlotIndex.Count && _runner.Calls.Serves(border)) border++;
+        bool isAtBorder = border <= reached;
+        ulong cursor = isAtBorder ? (uint)border & SlotMask : (own >> SlotBits << ProcessBits | _process) << SlotBits | (uint)reached;
+        return [.. Errand.Ascii($":{(isAtBorder ? 1 : 0)}\r\n:{cursor}\r\n"), .. AllKeys.Only(reader.Rest, slot => slot < border)];
+    }
+}

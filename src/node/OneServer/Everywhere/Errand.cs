@@ -1,0 +1,109 @@
+using System;
+using System.Collections.Generic;
+using System.Linq;
+using System.Text;
+using Hexad.Calls;
+using Hexad.Cluster;
+using Hexad.Core;
+using Hexad.Serving;
+using Hexad.Wire.Resp;
+
+namespace Hexad.OneServer;
+
+/// <summary>A client's command that needs several nodes. <paramref name="Done"/> takes its reply.</summary>
+internal sealed record Errand(Session? Client, byte[][] Words, Action<byte[]> Done)
+{
+    /// <summary>An argument in lower case; empty if there is none.</summary>
+    public string Word(int index) => index < Words.Length ? Encoding.Latin1.GetString(Words[index]).ToLowerInvariant() : "";
+
+    /// <summary>The body of its questions: whether the client is on this machine, and the command.</summary>
+    public Question For(string topic, bool isRepeatable) =>
+        new(topic, [Convert.ToByte(Client?.Link?.IsLocal == true), .. Encode(Words)]) { Client = Client, IsRepeatable = isRepeatable };
+
+    public void Fail(string error) => Done(LosslessUtf8.GetBytes($"-{error.ReplaceLineEndings(" ")}\r\n"));
+
+    /// <summary>Replies with the fault or the error in an answer; false if it has neither.</summary>
+    public bool FailsWith(Answer answer)
+    {
+        if (answer.Error is { } error) Fail(error);
+        else if (IsError(answer.Body)) Done(answer.Body);
+        return answer.Error is not null || IsError(answer.Body);
+    }
+
+    public bool FailsWith(Answers answers)
+    {
+        if (answers.Error is { } error) Fail(error);
+        return answers.Error is not null || answers.Parts.Any(FailsWith);
+    }
+
+    public void Relay(Answer answer)
+    {
+        if (!FailsWith(answer)) Done(answer.Body);
+    }
+
+    public static bool IsError(ReadOnlySpan<byte> reply) => reply.StartsWith((byte)'-');
+
+    public static byte[] Encode(params byte[][] words)
+    {
+        var command = new CommandEncoder();
+        command.Begin(words.Length);
+        foreach (byte[] word in words) command.Add(word);
+        return command.Bytes.ToArray();
+    }
+
+    public static byte[] Ascii(string text) => Encoding.Latin1.GetBytes(text);
+}
+
+/// <summary>Runs the command of an errand on single nodes.</summary>
+internal sealed class ErrandRunner
+{
+    /// <summary>Its reply shows no data.</summary>
+    public const string OnNode = "port.node";
+
+    /// <summary>The same, and a node that is busy with a script runs it too.</summary>
+    public const string OnBusyNode = "port.busy";
+
+    /// <summary>Its reply passes the commit point.</summary>
+    public const string OnData = "port.data";
+
+    private readonly NodeState _node;
+    private readonly ServingModule _serving;
+
+    public ErrandRunner(NodeState node, ServingModule serving, CallsModule calls)
+    {
+        (_node, _serving, Calls) = (node, serving, calls);
+        calls.Handle(OnNode, call => Run(call, reply => call.AnswerAtOnce(reply)));
+        calls.Handle(OnBusyNode, call => Run(call, reply => call.AnswerAtOnce(reply)), passesScripts: true);
+        calls.Handle(OnData, call => Run(call, reply => call.Answer(reply)));
+    }
+
+    public CallsModule Calls { get; }
+
+    public IEnumerable<ClusterNode> Members => Calls.Nodes.Where(static node => !node.InHandshake);
+
+    public static ReadOnlySpan<byte> CommandOf(IncomingCall call) => call.Body.AsSpan(Math.Min(1, call.Body.Length));
+
+    public void Run(IncomingCall call, Action<byte[]> done) => Run(call, CommandOf(call), done);
+
+    public void Run(IncomingCall call, ReadOnlySpan<byte> command, Action<byte[]> done) =>
+        new CommandRun(_node, _serving, call, done) { IsLocal = call is { IsFromThisMachine: true, Body: [1, ..] } }.Begin(command);
+
+    /// <summary>Asks nodes at the same time. The answers are in their order.</summary>
+    public void AskEach(IEnumerable<ClusterNode> nodes, Question question, Action<Answer[]> done) =>
+        Gather([.. nodes], (node, answered) => Calls.AskNode(node, question, answered), done);
+
+    public static void Gather<T>(T[] items, Action<T, Action<Answer>> ask, Action<Answer[]> done)
+    {
+        var answers = new Answer[items.Length];
+        int left = items.Length;
+        if (left == 0) done(answers);
+        foreach ((int index, T item) in items.Index())
+        {
+            ask(item, answer =>
+            {
+                answers[index] = answer;
+                if (--left == 0) done(answers);
+            });
+        }
+    }
+}

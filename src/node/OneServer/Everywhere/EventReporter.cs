@@ -1,0 +1,95 @@
+using System;
+using System.Collections.Generic;
+using Hexad.Calls;
+using Hexad.Messaging;
+using Hexad.Serving;
+
+namespace Hexad.OneServer;
+
+/// <summary>
+/// Reports what happens on this node to the nodes that listen (<see cref="EventFeeds"/>). Only a primary reports on its keys, and only
+/// the node where it was published reports a message, so each event is heard once.
+/// </summary>
+internal sealed class EventReporter : IEventListeners
+{
+    public const string ListenTopic = "port.listen", InterestTopic = "port.interest";
+
+    private readonly PubSubModule _pubSub;
+    private readonly KeyTracking _tracking;
+    private readonly List<Listener> _listeners = [];
+
+    public EventReporter(NodeState node, ServingModule serving, CallsModule calls, PubSubModule pubSub, KeyTracking tracking)
+    {
+        (_pubSub, _tracking) = (pubSub, tracking);
+        calls.Handle(ListenTopic, call =>
+        {
+            _listeners.Add(new Listener(call, new NewsStream(node, serving, call)));
+            call.Cancelled = Switch;
+            TakeInterest(call);
+        });
+        calls.Handle(InterestTopic, call =>
+        {
+            TakeInterest(call);
+            call.AnswerAtOnce([]);
+        });
+    }
+
+    public void Published(ReadOnlySpan<byte> channel, ReadOnlySpan<byte> message, bool isSharded)
+    {
+        foreach (Listener listener in _listeners)
+        {
+            if (listener.Interest.Has(isSharded ? EventKinds.ShardMessages : EventKinds.Notifications))
+                listener.Send(isSharded ? NewsKind.ShardMessage : NewsKind.Notification, 0, channel, message);
+        }
+    }
+
+    // The parts of a transaction run in a session of the node's own.
+    public bool MayTrack(Session reader) => CallsModule.OriginOf(reader)?.Tracks ?? (reader.Link is null || reader.IsGuest);
+
+    public void KeyChanged(ReadOnlySpan<byte> key, bool wasRead, Session? by)
+    {
+        foreach (Listener listener in _listeners)
+        {
+            if (!listener.Interest.Has(EventKinds.Invalidations) || !(wasRead || listener.Interest.Has(key))) continue;
+            long author = CallsModule.OriginOf(by) is { } origin && origin.Node == listener.Call.From ? origin.ClientId : 0;
+            listener.Send(NewsKind.KeyChanged, author, key);
+        }
+    }
+
+    public void EverythingChanged()
+    {
+        foreach (Listener listener in _listeners)
+            if (listener.Interest.Has(EventKinds.Invalidations)) listener.Send(NewsKind.EverythingChanged, 0);
+    }
+
+    private void TakeInterest(IncomingCall call)
+    {
+        if (_listeners.FindLast(listener => listener.Call.From == call.From) is not { } found) return;
+        found.Interest = Interest.Read(call.Body, out long version);
+        found.Send(NewsKind.Serving, version);
+        Switch();
+    }
+
+    private void Switch()
+    {
+        _listeners.RemoveAll(static listener => listener.Call.IsCancelled);
+        _pubSub.Listeners = _listeners.Count > 0 ? this : null;
+        _tracking.Listeners = _listeners.Exists(static listener => listener.Interest.Has(EventKinds.Invalidations)) ? this : null;
+    }
+
+    private sealed class Listener(IncomingCall call, NewsStream stream)
+    {
+        public IncomingCall Call => call;
+
+        public Interest Interest { get; set; } = Interest.None;
+
+        public void Send(NewsKind kind, long number, ReadOnlySpan<byte> name = default, ReadOnlySpan<byte> message = default)
+        {
+            Span<byte> header = stackalloc byte[NewsHeader.Bytes];
+            new NewsHeader(kind, number, (uint)name.Length, (uint)message.Length).Write(header);
+            stream.Write(header);
+            stream.Write(name);
+            stream.Write(message);
+        }
+    }
+}

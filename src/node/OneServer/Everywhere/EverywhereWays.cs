@@ -1,0 +1,118 @@
+using System;
+using Hexad.Calls;
+using Hexad.Commands;
+using Hexad.Core;
+using Hexad.Messaging;
+using Hexad.Scripting;
+using Hexad.Serving;
+using Hexad.Wire.Resp;
+
+namespace Hexad.OneServer;
+
+/// <summary>What the port does with the commands that concern all shards or nodes, and with the events that come from them.</summary>
+internal sealed class EverywhereWays
+{
+    private static readonly (Traits Traits, Func<EverywhereWays, Action<Errand>> Way)[] table =
+    [
+        (Traits.ListsKeys, static ways => ways._keys.Keys),
+        (Traits.CountsKeys, static ways => ways._keys.Count),
+        (Traits.DrawsKey, static ways => ways._keys.RandomKey),
+        (Traits.ScansKeys, static ways => ways._scan.Scan),
+        (Traits.EmptiesDatabase | Traits.EmptiesAllDatabases, static ways => ways._shards.Write),
+        (Traits.SwapsDatabases, static ways => ways._shards.Swap),
+        (Traits.ChangesLibraries, static ways => ways._shards.ChangeFunctions),
+        (Traits.ReadsLibraries, static ways => ways._shards.ReadFunctions),
+        (Traits.ChangesScriptCache, static ways => ways._nodes.ChangeScripts),
+        (Traits.KillsScript, static ways => ways._nodes.Kill),
+        (Traits.SetsOptions, static ways => ways._nodes.SetOptions),
+        (Traits.ChangesNode, static ways => ways._nodes.Change),
+        (Traits.SavesData, static ways => ways._nodes.OnPrimaries),
+        (Traits.ReportsSave, static ways => ways._nodes.LastSave),
+        (Traits.ReportsFigures, static ways => ways._info.Info),
+        (Traits.ReportsRole, static _ => ClusterInfo.Role),
+    ];
+
+    private readonly ServingModule _serving;
+    private readonly KeyTracking _tracking;
+    private readonly CallsModule _calls;
+    private readonly AllKeys _keys;
+    private readonly AllKeysScan _scan;
+    private readonly AllShards _shards;
+    private readonly AllNodes _nodes;
+    private readonly ClusterInfo _info;
+    private readonly EventFeeds _feeds;
+
+    public EverywhereWays(ServingModule serving, CallsModule calls, Functions functions, PubSubModule pubSub, KeyTracking tracking)
+    {
+        NodeState node = serving.State;
+        var runner = new ErrandRunner(node, serving, calls);
+        (_serving, _tracking, _calls) = (serving, tracking, calls);
+        (_keys, _scan) = (new AllKeys(node, runner), new AllKeysScan(node, runner));
+        (_shards, _nodes, _info) = (new AllShards(node, runner, functions), new AllNodes(runner), new ClusterInfo(runner));
+        _feeds = new EventFeeds(node, serving, calls, pubSub, tracking);
+        _ = new EventReporter(node, serving, calls, pubSub, tracking);
+    }
+
+    public MonotonicMs NextWake => _feeds.NextWake;
+
+    public static bool Has(CommandRow row) => row.Has(Traits.Debugs) || WayOf(row) is not null;
+
+    public void Tick()
+    {
+        _feeds.Tick();
+        if (_serving.State.Options.PrimaryPort != 0) _shards.Tick();
+    }
+
+    /// <summary>Begins a call, whose reply comes later; false if it is for this node alone. It goes on if the client leaves.</summary>
+    public bool TryRun(Session session, CommandRow row, in Arguments call, Action<byte[]> done)
+    {
+        var words = new byte[call.Count][];
+        for (int i = 0; i < words.Length; i++) words[i] = call[i].ToArray();
+        var errand = new Errand(session, words, done);
+        Action<Errand>? run = row.Has(Traits.Debugs) ? WayOfDebug(errand) : WayOf(row)!(this);
+        if (run is not null) _calls.Soon(() => run(errand));
+        return run is not null;
+    }
+
+    /// <summary>
+    /// Sees each request that may subscribe, and each of a tracking client that may leave this node, before it begins. False if it waits.
+    /// </summary>
+    public bool Admits(Pipeline line, CommandRow row, in Arguments call)
+    {
+        Session session = line.Session;
+        bool listens = EventFeeds.Concerns(row, call) && IsAllowed(session, row, call);
+        // Invalidations wait for the replies that are on their way, so more of those would starve them.
+        if ((!line.IsIdle && (listens || session.Tracking?.Postponed is not null)) || (listens && !_feeds.IsReadyFor(row, call, line.GoOn)))
+            return false;
+        if (session.Tracking is not { } client) return true;
+        if (line.IsIdle) _tracking.SendPostponed(client);
+        if (session.Transaction is not { } transaction) WillRun(session, row, call);
+        else if (_serving.Transactions.IsExec(row))
+            foreach ((CommandRow queued, SavedCall saved) in transaction.Calls) WillRun(session, queued, saved.Words);
+        return true;
+    }
+
+    private static Func<EverywhereWays, Action<Errand>>? WayOf(CommandRow row) => Array.Find(table, entry => row.Has(entry.Traits)).Way;
+
+    // Those that only reply, or that break this node or its links, stay here.
+    private Action<Errand>? WayOfDebug(Errand errand) => errand.Word(1) switch
+    {
+        "object" or "sdslen" or "listpack" or "quicklist" => errand.Words.Length > 2 ? _nodes.DebugKey : null,
+        "digest-value" => _nodes.DigestValues,
+        "digest" => _nodes.Digest,
+        "populate" => _shards.Write,
+        "reload" or "loadaof" or "change-repl-id" => _nodes.OnPrimaries,
+        "help" or "protocol" or "error" or "stringmatch-len" or "stringmatch-test" or "assert" or "panic" or "segfault" or "replicate"
+            or "clusterlink" or "drop-cluster-packet-filter" or "close-cluster-link-on-packet-drop" => null,
+        _ => _nodes.OnAll,
+    };
+
+    // Of a script, only the keys that it declares are known here.
+    private void WillRun(Session session, CommandRow row, in Arguments call)
+    {
+        if ((row.Flags & (Flags.ReadOnly | Flags.RunsScript)) != 0 && IsAllowed(session, row, call)) _tracking.WillRead(session, row, call);
+    }
+
+    private bool IsAllowed(Session session, CommandRow row, in Arguments call) => (session.Flags & SessionFlags.Unauthenticated) == 0
+        && ((session.Flags & SessionFlags.Restricted) == 0 || _serving.AccessControl.Allows(session, row, call));
+}

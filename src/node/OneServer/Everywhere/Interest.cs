@@ -1,0 +1,84 @@
+using System;
+using System.Buffers.Binary;
+using System.Linq;
+using Hexad.Calls;
+
+namespace Hexad.OneServer;
+
+[Flags]
+internal enum EventKinds : byte
+{
+    None = 0,
+    Notifications = 1,
+    ShardMessages = 2,
+    Invalidations = 4,
+}
+
+/// <summary>What the clients of a node's port have to hear from other nodes. The prefixes are those of CLIENT TRACKING BCAST.</summary>
+internal sealed record Interest(EventKinds Kinds, byte[][] Prefixes)
+{
+    public static readonly Interest None = new(EventKinds.None, []);
+
+    // Each write is compared with each prefix. Beyond these, a node hears of more keys than its clients need.
+    private const int MaxPrefixes = 16, MaxPrefixBytes = 256;
+
+    public static Interest Read(ReadOnlySpan<byte> bytes, out long version)
+    {
+        var reader = new RespReader(bytes);
+        version = reader.Number();
+        Interest interest = None.With((EventKinds)reader.Number());
+        for (reader.Number(); !reader.IsAtEnd;) interest = interest.With(reader.Text());
+        return interest;
+    }
+
+    public byte[] ToBytes(long version) => [.. Errand.Ascii($":{version}\r\n:{(int)Kinds}\r\n"), .. Errand.Encode(Prefixes)];
+
+    public bool Has(EventKinds kinds) => (Kinds & kinds) == kinds;
+
+    public bool Has(ReadOnlySpan<byte> key)
+    {
+        foreach (byte[] prefix in Prefixes)
+            if (key.StartsWith(prefix)) return true;
+        return false;
+    }
+
+    public bool Includes(Interest other) => Has(other.Kinds) && other.Prefixes.All(prefix => Has(prefix));
+
+    public Interest With(EventKinds kinds) => Has(kinds) ? this : this with { Kinds = Kinds | kinds };
+
+    public Interest With(ReadOnlySpan<byte> prefix) => Has(prefix) ? this : this with
+    {
+        Prefixes = Prefixes.Length == MaxPrefixes ? [[]] : [.. Prefixes, prefix[..Math.Min(prefix.Length, MaxPrefixBytes)].ToArray()],
+    };
+}
+
+internal enum NewsKind : byte
+{
+    /// <summary>From here on, the interest with this number is served.</summary>
+    Serving,
+    Notification,
+    ShardMessage,
+
+    /// <summary>The number is the id of the listener's client that has changed the key, or 0.</summary>
+    KeyChanged,
+    EverythingChanged,
+}
+
+/// <summary>The header of an event on its way to a listener. A channel or a key follows, and then a message.</summary>
+internal readonly record struct NewsHeader(NewsKind Kind, long Number, uint NameBytes, uint MessageBytes)
+{
+    public const int Bytes = 17;
+
+    public long TotalBytes => (long)Bytes + NameBytes + MessageBytes;
+
+    public static NewsHeader Read(ReadOnlySpan<byte> bytes) => new((NewsKind)bytes[0], BinaryPrimitives.ReadInt64LittleEndian(bytes[1..]),
+        BinaryPrimitives.ReadUInt32LittleEndian(bytes[9..]), BinaryPrimitives.ReadUInt32LittleEndian(bytes[13..]));
+
+    public void Write(Span<byte> bytes)
+    {
+        bytes[0] = (byte)Kind;
+        BinaryPrimitives.WriteInt64LittleEndian(bytes[1..], Number);
+        BinaryPrimitives.WriteUInt32LittleEndian(bytes[9..], NameBytes);
+        BinaryPrimitives.WriteUInt32LittleEndian(bytes[13..], MessageBytes);
+    }
+}

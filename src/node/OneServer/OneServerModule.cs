@@ -1,0 +1,140 @@
+// primary-port of a sharded cluster: there, any node is a standalone server with all keys.
+//
+//   Ways         where each command runs, by its declaration
+//   Clients/     the requests of one connection: their order, MULTI, WATCH and WAIT
+//   Plans/       a call with keys in several slots, as a transaction of calls with one slot each
+//   Blocking/    such a call that waits for its keys
+//   Everywhere/  calls on all shards or nodes
+//
+// Calls are split by slot also where one node has all the slots, so that a reshard changes no behaviour. Every node of a sharded cluster
+// has this module, since it serves the clients of the others.
+using System;
+using System.Text;
+using Hexad.Calls;
+using Hexad.Clustering;
+using Hexad.Commands;
+using Hexad.Core;
+using Hexad.CrossShard;
+using Hexad.Messaging;
+using Hexad.Scripting;
+using Hexad.Serving;
+using Hexad.Storage;
+using Hexad.Wire.Resp;
+
+namespace Hexad.OneServer;
+
+/// <summary>Shows a sharded cluster as one server.</summary>
+public sealed class OneServerModule : IModule, IDisposable
+{
+    private readonly NodeState _node;
+    private readonly ServingModule _serving;
+    private readonly StorageModule _storage;
+    private readonly ClusterModule _cluster;
+    private readonly CommandEncoder _encoder = new();
+    private Workbench? _bench;
+
+    public OneServerModule(
+        ServingModule serving, Scripts scripts, StorageModule storage, ClusterModule cluster, CallsModule calls,
+        CrossShardModule crossShard, PubSubModule pubSub, KeyTracking tracking)
+    {
+        (_node, _serving, _storage, _cluster, Calls, CrossShard) = (serving.State, serving, storage, cluster, calls, crossShard);
+        Scripts = new KnownScripts(serving, scripts);
+        Everywhere = new EverywhereWays(serving, calls, scripts.Functions, pubSub, tracking);
+        Queues = new KeyQueues(_node, serving.KeyWaits, calls);
+        Redelivery = new PortRedelivery(serving, cluster, calls, crossShard);
+        serving.Sessions.Accepted += session =>
+        {
+            if (session.Link!.Listener is { LeadsToPrimary: true }) session.Port = new PortClient(this, serving, session);
+        };
+        serving.Sessions.Ended += static session => (session.Port as PortClient)?.Line.Close();
+    }
+
+    /// <inheritdoc/>
+    public MonotonicMs NextWake => Queues.NextWake < Everywhere.NextWake ? Queues.NextWake : Everywhere.NextWake;
+
+    /// <summary>The number of list elements that this node has put back.</summary>
+    public long RedeliveredCount => Redelivery.Count;
+
+    internal PortRedelivery Redelivery { get; }
+
+    internal CallsModule Calls { get; }
+
+    internal CrossShardModule CrossShard { get; }
+
+    internal KnownScripts Scripts { get; }
+
+    internal EverywhereWays Everywhere { get; }
+
+    internal KeyQueues Queues { get; }
+
+    internal Workbench Bench => _bench ??= new Workbench(_node) { FurtherClasses = ~Options.EventClass.None };
+
+    /// <summary>The way of each command, by its id.</summary>
+    internal Way[] WayById => field ??= AllWays();
+
+    internal MonotonicMs Now => _node.Now.Monotonic;
+
+    internal bool IsServingPrimary => _cluster.IsServingPrimary;
+
+    /// <inheritdoc/>
+    public void Start()
+    {
+    }
+
+    /// <inheritdoc/>
+    public void Tick()
+    {
+        Queues.Tick();
+        Everywhere.Tick();
+        Redelivery.Tick();
+    }
+
+    /// <summary>All inputs of an iteration have been taken: follows the node's role, and puts jobs back.</summary>
+    public void EndBatch() => Redelivery.EndBatch();
+
+    /// <summary>Frees the memory in which values are computed.</summary>
+    public void Dispose() => _bench?.Databases.Dispose();
+
+    /// <summary>Begins a call on all shards or nodes; false if it is to run on this node alone.</summary>
+    internal bool TryRunEverywhere(Session session, CommandRow row, in Arguments call, Action<byte[]> done) =>
+        Everywhere.TryRun(session, row, call, done);
+
+    internal Plan PlanOf(Request request)
+    {
+        if (request.Keys.TrueForAll(key => key.Slot == request.Keys[0].Slot)) return Plan.Run(request.Whole);
+        return WayById[request.Row.Id] switch
+        {
+            Way.Row => Rows.PlanOf(request),
+            Way.Choice => Choices.PlanOf(request, Bench),
+            _ => Computation.PlanOf(request, Bench, _storage.Persistence),
+        };
+    }
+
+    /// <summary>Commands as a client would send them. The bytes are valid until the next call.</summary>
+    internal ReadOnlySpan<byte> Encode(params ReadOnlySpan<byte[][]> commands)
+    {
+        _encoder.Clear();
+        foreach (byte[][] words in commands)
+        {
+            _encoder.Begin(words.Length);
+            _encoder.Add(PresentNameOf(words[0]));
+            foreach (byte[] word in words.AsSpan(1)) _encoder.Add(word);
+        }
+
+        return _encoder.Bytes;
+    }
+
+    private byte[] PresentNameOf(byte[] command)
+    {
+        foreach ((string name, string newName) in _node.Options.RenamedCommands)
+            if (Ascii.EqualsIgnoreCase(command, name)) command = LosslessUtf8.GetBytes(newName);
+        return command;
+    }
+
+    private Way[] AllWays()
+    {
+        var ways = new Way[_node.Commands.Count];
+        foreach (CommandRow row in _node.Commands.All) ways[row.Id] = Ways.Of(row);
+        return ways;
+    }
+}

@@ -1,0 +1,138 @@
+// A command whose result follows from whole values in several slots: RENAME, SUNIONSTORE, PFCOUNT.
+//
+//   sizes ─▶ DUMP of the sources ─▶ the command itself, on the workbench ─▶ RESTORE-RESULT for each key that it has changed
+//
+// Of a key that is only overwritten, it matters just whether it exists. An empty string stands in for it.
+using System;
+using System.Collections.Generic;
+using System.Linq;
+using System.Text;
+using Hexad.Commands;
+using Hexad.Core;
+using Hexad.CrossShard;
+using Hexad.Keyspace;
+using Hexad.Options;
+using Hexad.Persistence.Rdb;
+using Hexad.Storage;
+
+namespace Hexad.OneServer;
+
+/// <summary>The plan of a command with <see cref="Traits.ComputesFromKeys"/>.</summary>
+internal sealed class Computation
+{
+    private readonly Request _request;
+    private readonly Workbench _bench;
+    private readonly PersistenceModule _persistence;
+    private readonly RequestKey[] _sources, _targets;
+
+    private Computation(Request request, Workbench bench, PersistenceModule persistence)
+    {
+        (_request, _bench, _persistence) = (request, bench, persistence);
+        _sources = [.. request.Keys.Where(static key => (key.Flags & KeyFlags.Overwrite) == 0).DistinctBy(static key => key.Identity)];
+        _targets = [.. request.Keys.ExceptBy(_sources.Select(static key => key.Identity), static key => key.Identity)];
+    }
+
+    public static Plan PlanOf(Request request, Workbench bench, PersistenceModule persistence)
+    {
+        // COPY source destination [DB index]. A wrong index is an error on the workbench.
+        for (int i = 3; request.Row.Has(Traits.MayWriteOtherDatabase) && i < request.Words.Length - 1; i++)
+        {
+            if (Ascii.EqualsIgnoreCase(request.Words[i], "DB"u8) && NumberText.TryInt64(request.Words[++i], out long index)
+                && index >= 0 && index < bench.Databases.VisibleCount) request.Keys[1] = request.Keys[1] with { Database = (int)index };
+        }
+
+        return new Computation(request, bench, persistence).Measure();
+    }
+
+    private static IEnumerable<SlotCall> Each(IEnumerable<RequestKey> keys, string command) => keys.Select(key => key.Call(command));
+
+    private Plan Measure() =>
+        Plan.Look(_request, _request.Keys, [.. Each(_sources, "MEMORY USAGE"), .. Each([.. _sources, .. _targets], "TYPE")], seen =>
+        {
+            (byte[][] sizes, byte[][] targetTypes) = (seen[.._sources.Length], seen[(2 * _sources.Length)..]);
+            RequestKey[] series = [.. _sources.Where((_, i) => RawReply.TextOf(seen[_sources.Length + i]).SequenceEqual("TSDB-TYPE"u8))];
+            return series.Length == 0
+                ? Fetch(_sources, sizes, targetTypes)
+                : Plan.LookAgain([.. Each(series, "TS.INFO")], infos => FollowRules(series, infos, sizes, targetTypes));
+        });
+
+    // The rules of a time series link keys of one slot. None of them can leave alone, and LATEST reads from the source of a rule.
+    private Plan FollowRules(RequestKey[] series, byte[][] infos, byte[][] sizes, byte[][] targetTypes)
+    {
+        List<RequestKey> linked = [];
+        bool readsLatest = Array.Exists(_request.Words, static word => Ascii.EqualsIgnoreCase(word, "LATEST"u8));
+        for (int i = 0; i < series.Length; i++)
+        {
+            byte[] source = RawReply.FieldOf(infos[i], "sourceKey"u8);
+            bool isLinked = !RawReply.IsNull(source) || RawReply.NumberOf(RawReply.FieldOf(infos[i], "rules"u8)) > 0;
+            if (isLinked && (series[i].Flags & KeyFlags.Delete) != 0) return Plan.Answer(RawReply.Error(PortErrors.LinkedKeys));
+            if (readsLatest && !RawReply.IsNull(source)) linked.Add(series[i] with { Name = RawReply.TextOf(source).ToArray() });
+        }
+
+        linked = [.. linked.ExceptBy(_request.Keys.Select(static key => key.Identity), static key => key.Identity)];
+        return linked.Count == 0 ? WithSizes([]) : Plan.LookAgain([.. Each(linked, "MEMORY USAGE")], WithSizes);
+
+        Plan WithSizes(byte[][] more) => Fetch([.. _sources, .. linked], [.. sizes, .. more], targetTypes);
+    }
+
+    private Plan Fetch(RequestKey[] sources, byte[][] sizes, byte[][] targetTypes)
+    {
+        long maxBytes = _bench.Options.ClusterTransactionMaxBytes;
+        if (sizes.Sum(RawReply.NumberOf) > maxBytes) return Plan.Answer(RawReply.Error(PortErrors.TooLarge(_request.Row, maxBytes)));
+        RequestKey[] existing = [.. sources.Where((_, i) => !RawReply.IsNull(sizes[i]))];
+        SlotCall[] looks = [.. existing.SelectMany(static key => new[] { key.Call("DUMP"), key.Call("PEXPIRETIME") })];
+        return looks.Length == 0 ? WithValues([]) : Plan.LookAgain(looks, WithValues);
+
+        Plan WithValues(byte[][] values)
+        {
+            Plan plan = Load(existing, values) is { } error ? Plan.Answer(error) : Compute(targetTypes);
+            _bench.Clear();
+            return plan;
+        }
+    }
+
+    private byte[]? Load(RequestKey[] keys, byte[][] values)
+    {
+        if (RawReply.FirstError(values) is { } error) return error;
+        for (int i = 0; i < keys.Length; i++)
+        {
+            if (RawReply.IsNull(values[2 * i])) continue;
+            Database database = _bench.DatabaseAt(keys[i].Database);
+            using IncomingValue value = ResultCommand.Read(_bench, database, RawReply.TextOf(values[2 * i]));
+            if (!value.IsComplete || value.Fault is not null) return RawReply.Error(PortErrors.Unreadable(value.Fault));
+            value.Store(database, keys[i].Name, ResultCommand.LifetimeOf(RawReply.NumberOf(values[2 * i + 1])));
+        }
+
+        return null;
+    }
+
+    private Plan Compute(byte[][] targetTypes)
+    {
+        for (int i = 0; i < _targets.Length; i++)
+            if (Choices.Exists(targetTypes[i])) _bench.DatabaseAt(_targets[i].Database).SetString(_targets[i].Name, [], Lifetime.Forever);
+        byte[] reply = _bench.Run(_request);
+        for (int i = 0; i < _targets.Length; i++) CorrectTypeEvent(_targets[i], targetTypes[i]);
+        List<SlotCall> stores = [];
+        foreach (RequestKey key in _request.Keys)
+            if (_request.MayWrite(key) && _bench.Changed.Remove(key.Identity, out List<KeyEvent>? events)) stores.Add(Store(key, events));
+        return Plan.Run(stores, reply);
+    }
+
+    // The command has compared the new type with that of the stand-in.
+    private void CorrectTypeEvent(RequestKey key, byte[] oldType)
+    {
+        EntryRef entry = _bench.DatabaseAt(key.Database).PeekRaw(key.Name);
+        if (!entry.Found || !Choices.Exists(oldType) || !_bench.Changed.TryGetValue(key.Identity, out List<KeyEvent>? events)) return;
+        var changed = new KeyEvent(EventClass.TypeChanged, "type_changed");
+        if (RawReply.TextOf(oldType).SequenceEqual(DataType.Of(entry.Type).Name)) events.Remove(changed);
+        else if (entry.IsString) events.Insert(events.FindIndex(static e => e.Class == EventClass.Overwritten) + 1, changed);
+    }
+
+    private SlotCall Store(RequestKey key, List<KeyEvent> events)
+    {
+        EntryRef entry = _bench.DatabaseAt(key.Database).PeekRaw(key.Name);
+        using DumpPayload writer = _persistence.PayloadWriter();
+        byte[] payload = entry.Found ? ValueCapture.Dump(_bench.Databases.Collections, entry, writer).ToArray() : [];
+        return ResultCommand.CallOf(key, entry.Found && entry.TryGetExpiry(out UnixMs expiry) ? expiry.Value : 0, payload, events);
+    }
+}

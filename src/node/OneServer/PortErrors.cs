@@ -1,0 +1,38 @@
+using Hexad.Commands;
+
+namespace Hexad.OneServer;
+
+/// <summary>The errors in which the port differs from one server.</summary>
+internal static class PortErrors
+{
+    public const string CrossSlot = "CROSSSLOT Keys in request don't hash to the same slot" + Hint;
+    public const string SortPattern = "CROSSSLOT The patterns of SORT must name keys in the slot of its other keys" + Hint;
+    public const string LinkedKeys = "CROSSSLOT A key that is linked to others cannot leave their slot" + Hint;
+
+    // Client libraries compare it.
+    public const string ClusterHidden = "ERR This instance has cluster support disabled";
+
+    private const string Hint = ". Give the keys the same hash tag, as in {user1}:a and {user1}:b";
+
+    public static string NeedsOrdinaryPort(CommandRow row) =>
+        $"ERR {NameOf(row)} concerns one shard, and is not available on primary-port. Connect to the ordinary port of a node";
+
+    public static string AfterWrite(CommandRow row) =>
+        $"CROSSSLOT {NameOf(row)} has keys in several slots, and follows a write to one of them in the same transaction" + Hint;
+
+    public static string AllKeysInTransaction(CommandRow row) =>
+        $"CROSSSLOT {NameOf(row)} uses all keys. In a transaction it must follow all commands with keys, or precede them without WATCH";
+
+    public static string TooLarge(CommandRow row, long maxBytes) =>
+        $"ERR {NameOf(row)} would copy more than {maxBytes} bytes between slots (cluster-transaction-max-bytes)" + Hint;
+
+    public static string TooManyKeys(CommandRow row) =>
+        $"ERR {NameOf(row)} can wait for at most {BlockedCall.MaxKeys} keys in several slots" + Hint;
+
+    public static string Unreadable(string? fault) => $"ERR This node cannot read a value of another node: {fault ?? "it is incomplete"}";
+
+    public static string Aborted(string error) => "EXECABORT Transaction discarded because of: "
+        + (error.StartsWith("ERR ", System.StringComparison.Ordinal) ? error[4..] : error);
+
+    private static string NameOf(CommandRow row) => row.FullName.ToUpperInvariant().Replace('|', ' ');
+}

@@ -1,0 +1,41 @@
+using System.Collections.Generic;
+using System.Linq;
+using System.Runtime.InteropServices;
+using Hexad.Commands;
+using Hexad.Serving;
+
+namespace Hexad.OneServer;
+
+/// <summary>On a single shard: counts the transactions that <see cref="QueuedCalls"/> would refuse after a conversion.</summary>
+public static class UnshardableTransactions
+{
+    /// <summary>EXEC is about to run these calls. It allocates only if one of them is of a kind that can be refused.</summary>
+    public static void Count(Transaction transaction, Statistics statistics)
+    {
+        const Traits Looking = Traits.ChoosesByKeys | Traits.ComputesFromKeys;
+        CommandRow? usesAllKeys = null;
+        bool hasKeys = false, looksLate = false;
+        foreach ((CommandRow row, SavedCall call) in CollectionsMarshal.AsSpan(transaction.Calls))
+        {
+            if (row.Keys.Length == 0)
+            {
+                if (hasKeys && (row.Flags & DataFlags.Uses) != 0 && Ways.Of(row) != Way.Here) usesAllKeys = row;
+                continue;
+            }
+
+            if (usesAllKeys is not null)
+            {
+                statistics.CountUnshardable("multi with", usesAllKeys.FullName);
+                return;
+            }
+
+            looksLate |= hasKeys && row.Has(Looking) && Ways.SlotOf(row, call.Words) == Ways.SeveralSlots;
+            hasKeys = true;
+        }
+
+        if (!looksLate) return;
+        IEnumerable<(Request, bool)> requests = transaction.Calls.Select(static each => (new Request(each.Row, each.Call.Words, 0, false),
+            each.Row.Has(Looking) && Ways.SlotOf(each.Row, each.Call.Words) == Ways.SeveralSlots));
+        if (QueuedCalls.LookAfterWrite(requests) is { } late) statistics.CountUnshardable("multi with", late.FullName);
+    }
+}

@@ -1,0 +1,127 @@
+using System;
+using System.Text;
+using Hexad.Commands;
+using Hexad.Core;
+using Hexad.Serving;
+using Hexad.Wire.Resp;
+
+namespace Hexad.OneServer;
+
+/// <summary>Where a command of the port runs. A call whose keys are all in one slot always goes to the owner of that slot.</summary>
+public enum Way : byte
+{
+    /// <summary>Its declaration does not tell, which a test forbids.</summary>
+    None,
+
+    /// <summary>At the client's node.</summary>
+    Here,
+
+    /// <summary>At the client's node, although its arguments have slots: they are shard channels.</summary>
+    Channels,
+
+    /// <summary>At the client's node if that is a primary, and otherwise at any primary.</summary>
+    AnyPrimary,
+
+    /// <summary>It has one key, and does not block.</summary>
+    OneKey,
+
+    /// <summary>Its keys must be in one slot.</summary>
+    OneSlot,
+
+    /// <summary>A transaction of one call for each slot.</summary>
+    Row,
+
+    /// <summary>A transaction that follows from a look at its keys.</summary>
+    Choice,
+
+    /// <summary>On copies of its keys; a transaction stores the result.</summary>
+    Computed,
+
+    /// <summary>On all shards or nodes.</summary>
+    Everywhere,
+
+    /// <summary>At the shards that the client has written to (WAIT).</summary>
+    WrittenShards,
+
+    /// <summary>It begins or ends the client's watches, or runs its transaction.</summary>
+    Transaction,
+
+    /// <summary>Only for a client that has said that it knows the cluster.</summary>
+    Hidden,
+
+    /// <summary>It would take one shard for the whole, and needs the ordinary port.</summary>
+    Refused,
+}
+
+/// <summary>Derives the way of a command from its declaration.</summary>
+public static class Ways
+{
+    /// <summary>What <see cref="SlotOf"/> returns instead of a slot.</summary>
+    internal const int NoSlot = -1, SeveralSlots = -2;
+
+    /// <summary>The way of a command.</summary>
+    public static Way Of(CommandRow row)
+    {
+        if (EverywhereWays.Has(row)) return Way.Everywhere;
+        if (row.Has(Traits.Coordinates)) return (row.Flags & Flags.Write) != 0 ? Way.AnyPrimary : Way.Here;
+        if (row.Group == Group.Cluster || row.Has(Traits.NeedsSlots | Traits.EmptiesSlots)) return Way.Hidden;
+        if (row.Group == Group.Transactions || row.Has(Traits.EndsWatches)) return Way.Transaction;
+        if (row.Has(Traits.NeedsOrdinaryPort)) return Way.Refused;
+        if (row.Keys.Length > 0) return OfKeys(row);
+        if ((row.Flags & Flags.Blocking) != 0) return Way.WrittenShards;
+        return (row.Flags & DataFlags.Uses) == 0 || row.Has(Traits.UsesNoData) ? Way.Here : Way.None;
+    }
+
+    /// <summary>The error for a call that one server would run, but that has no way across slots; otherwise null.</summary>
+    public static string? RefusalOf(CommandRow row, in Arguments call) =>
+        row.Keys.Length == 0 ? null : RefusalOf(row, Of(row), call, SlotOf(row, call));
+
+    internal static string? RefusalOf(CommandRow row, Way way, in Arguments call, int slot)
+    {
+        if (way == Way.OneSlot && slot == SeveralSlots) return PortErrors.CrossSlot;
+        bool findsKeysInData = way == Way.Computed && row.Keys[^1].Begin == KeyBegin.Unknown;
+        return findsKeysInData && HasPatternBeyond(call, slot) ? PortErrors.SortPattern : null;
+    }
+
+    internal static bool LeadsToKeys(Way way) => way is Way.OneKey or Way.OneSlot or Way.Row or Way.Choice or Way.Computed;
+
+    /// <summary>The slot of all keys of a call.</summary>
+    internal static int SlotOf(CommandRow row, in Arguments call)
+    {
+        int slot = NoSlot;
+        for (var keys = new CallKeys(row, call); keys.MoveNext();)
+        {
+            int next = SlotIndex.Of(call[keys.Position]).Value;
+            if (slot != NoSlot && next != slot) return SeveralSlots;
+            slot = next;
+        }
+
+        return slot;
+    }
+
+    private static Way OfKeys(CommandRow row)
+    {
+        if (row.Group == Group.PubSub) return Way.Channels;
+        if (row.Has(Traits.KeyByKey)) return Way.Row;
+        if (row.Has(Traits.ChoosesByKeys)) return Choices.KindOf(row) is null ? Way.None : Way.Choice;
+        if (row.Has(Traits.ComputesFromKeys)) return row.IsDataCommand ? Way.Computed : Way.None;
+        if (row.Has(Traits.KeepsToOneSlot | Traits.MigratesKeys) || (row.Flags & Flags.RunsScript) != 0) return Way.OneSlot;
+        if (row.Keys.Length > 1 || row.FirstKey == 0 || row.LastKey != row.FirstKey) return Way.None;
+        return (row.Flags & Flags.Blocking) != 0 ? Way.OneSlot : Way.OneKey;
+    }
+
+    // SORT key [BY pattern] [LIMIT offset count] [GET pattern …] [STORE destination]
+    private static bool HasPatternBeyond(in Arguments call, int slot)
+    {
+        for (int i = 2; i < call.Count - 1; i++)
+        {
+            bool isBy = Ascii.EqualsIgnoreCase(call[i], "BY"u8), isGet = Ascii.EqualsIgnoreCase(call[i], "GET"u8);
+            if (!isBy && !isGet && !Ascii.EqualsIgnoreCase(call[i], "STORE"u8)) continue;
+            ReadOnlySpan<byte> pattern = call[++i];
+            bool namesKeys = isBy ? pattern.Contains((byte)'*') : isGet && !pattern.SequenceEqual("#"u8);
+            if (namesKeys && !(SlotIndex.TryOfPattern(pattern, out SlotIndex own) && own.Value == slot)) return true;
+        }
+
+        return false;
+    }
+}

@@ -1,0 +1,119 @@
+using System.Collections.Generic;
+using Hexad.Search;
+using Hexad.Serving;
+using Hexad.Structures;
+
+namespace Hexad.Searching;
+
+/// <summary>
+/// The indexes of a node: makes, builds and frees them. While data is loaded they observe nothing, and catch up afterwards.
+/// </summary>
+internal sealed class LiveIndexes(NodeState node, ServingModule serving, SlicedJobs jobs, NodeSettings settings)
+{
+    private readonly Dictionary<string, LiveIndex> _byName = [];
+    private readonly List<SearchIndex> _freeing = [];
+    private readonly IndexesByPrefix _byPrefix = new();
+    private KeyFeed? _feed;
+
+    /// <summary>Null until <see cref="Follow"/> has been called for the present contents of the database.</summary>
+    public KeyFeed? Feed => _feed is { IsFollowing: true } ? _feed : null;
+
+    public Dictionary<string, LiveIndex>.ValueCollection All => _byName.Values;
+
+    public bool IsLoading => (node.Conditions & (uint)NodeConditions.Loading) != 0;
+
+    public LiveIndex this[string name] => _byName[name];
+
+    public SearchIndex NewIndex(IndexDefinition definition) => new(definition, serving.Services, settings.Current);
+
+    public void Define(CatalogEntry entry, bool skipsScan)
+    {
+        if (!IsLoading) Follow();
+        if (!_byName.TryGetValue(entry.Name, out LiveIndex? live) || !live.TryExtend(entry, skipsScan))
+        {
+            Drop(entry.Name);
+            if (!IsLoading) Follow();
+            live = AddLoaded(entry, null);
+            if (!IsLoading && !skipsScan) live.BeginScan();
+        }
+
+        Build(live);
+    }
+
+    /// <summary>Adds an index whose keys may not be in the database yet.</summary>
+    public LiveIndex AddLoaded(CatalogEntry entry, SearchIndex? saved)
+    {
+        var live = new LiveIndex(this, node.Databases[0], entry, saved ?? NewIndex(entry.Definition!));
+        _byName.Add(entry.Name, live);
+        _byPrefix.Add(live);
+        return live;
+    }
+
+    public void Drop(string name)
+    {
+        if (!_byName.Remove(name, out LiveIndex? live)) return;
+        live.Drop();
+        _byPrefix.Remove(live);
+        Free(live.Index);
+        if (_byName.Count == 0) StopFeed();
+    }
+
+    public void DropAll()
+    {
+        foreach (string name in (string[])[.. _byName.Keys]) Drop(name);
+    }
+
+    /// <summary>Frees an index in slices.</summary>
+    public void Free(SearchIndex index)
+    {
+        _freeing.Add(index);
+        if (_freeing.Count == 1) jobs.Run(FreeSlice);
+    }
+
+    public JobState FreeSlice(ref SliceBudget budget)
+    {
+        while (_freeing.Count > 0 && !budget.IsSpent && _freeing[^1].FreeSlice(ref budget)) _freeing.RemoveAt(_freeing.Count - 1);
+        return _freeing.Count == 0 ? JobState.Done : JobState.HasMore;
+    }
+
+    /// <summary>Observes the present contents of the database, if it does not yet.</summary>
+    public KeyFeed Follow()
+    {
+        if (Feed is { } current) return current;
+        StopFeed();
+        node.Databases[0].Observe(_feed = new KeyFeed(serving.Services, _byPrefix), reportsExisting: _byName.Count > 0);
+        foreach (LiveIndex live in All) live.BeginSweep();
+        return _feed;
+    }
+
+    /// <summary>Indexes the keys that have changed outside a command.</summary>
+    public void Refresh() => _feed?.Refresh();
+
+    /// <summary>Sees that an index which lacks keys gets them in the background.</summary>
+    public void Build(LiveIndex live)
+    {
+        if (live.HasBuilder || live.IsComplete) return;
+        live.HasBuilder = true;
+        jobs.Add((ref budget) =>
+        {
+            JobState state = live.IsDropped ? JobState.Done : IsLoading ? JobState.Waits : Advance(live, ref budget);
+            live.HasBuilder = state != JobState.Done;
+            return state;
+        });
+    }
+
+    /// <summary>One slice of a build. It waits while memory is over the limit and nothing can be evicted.</summary>
+    public JobState Advance(LiveIndex live, ref SliceBudget budget)
+    {
+        Eviction eviction = serving.Eviction;
+        if (live.IsNewBuild && eviction.IsOverLimit && (serving.Dispatcher.Depth > 0 ? eviction.HasFailed : !eviction.EnsureCapacity()))
+            return JobState.Waits;
+        return live.CatchUp(ref budget) ? JobState.Done : JobState.HasMore;
+    }
+
+    private void StopFeed()
+    {
+        _feed?.Stop();
+        (_feed, serving.Services.AfterCall) = (null, null);
+    }
+}

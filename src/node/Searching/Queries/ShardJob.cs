@@ -1,0 +1,97 @@
+using System;
+using System.Collections.Generic;
+using Hexad.Search;
+using Hexad.Structures;
+using Hexad.Wire.Bus;
+
+namespace Hexad.Searching;
+
+/// <summary>The part of a query on one node: waits until the index has the keys of its slots, and then runs it in slices.</summary>
+internal sealed class ShardJob(SearchModule module, LiveIndex live, IndexQuery query, ReadableKeys rights, TimeLimit limit) : IDisposable
+{
+    private int _generation;
+    private bool _hasStepped;
+    private bool _isLate;
+
+    /// <summary>The slots to answer for; null outside a sharded cluster.</summary>
+    public SlotSet? Slots { get; init; }
+
+    public TextStatistics? Statistics { get; init; }
+
+    /// <summary>Whether it only counts the terms of the query, for the statistics.</summary>
+    public bool CountsTerms { get; init; }
+
+    public ShardRun? Run { get; private set; }
+
+    public string? Error { get; private set; }
+
+    public List<string> Warnings { get; } = [];
+
+    public JobState Step(ref SliceBudget budget)
+    {
+        if (!rights.AllowsCommand) return Fail(SearchErrors.CommandDenied);
+        if (module.Indexes.IsLoading) return Fail(SearchErrors.RoleChanged);
+        if (live.IsDropped) return Fail(SearchErrors.NoIndex(live.Entry.Name));
+        module.Indexes.Follow().Refresh();
+        if (live.Generation != _generation) Dispose();
+        if (_hasStepped && !_isLate && limit.IsOver())
+        {
+            string[] reasons = Run is null ? [SearchErrors.Building(live.Progress)] : [];
+            if (!limit.AllowsPart) return Fail(string.Join(". ", [SearchErrors.Timeout, .. reasons]));
+            Warnings.AddRange([SearchErrors.TimeoutWarning, .. reasons]);
+            _isLate = true;
+        }
+
+        _hasStepped = true;
+        if (Run is null && query.ReadsDocuments && !_isLate && !live.Covers(Slots))
+        {
+            if (module.Indexes.Advance(live, ref budget) == JobState.Waits) return Fail(SearchErrors.OutOfMemory(live.Progress));
+            if (budget.IsSpent) return JobState.HasMore;
+        }
+
+        Run ??= Begin();
+        bool isDone = Run.Step(ref budget);
+        if (_isLate && !isDone) Run.Stop();
+        Error = Run.Error;
+        return isDone || Error is not null ? JobState.Done : Run.IsWaiting ? JobState.Waits : JobState.HasMore;
+    }
+
+    public void Dispose()
+    {
+        Run?.Dispose();
+        Run = null;
+    }
+
+    private ShardRun Begin()
+    {
+        _generation = live.Generation;
+        live.WasUsed |= query.ReadsDocuments;
+        if (query.ReadsDocuments && !CountsTerms) live.QueryCount++;
+        KeyFilter? mayRead = rights.Filter;
+        var scope = new SearchScope(Slots, live.HasLeftovers ? key => live.HasKey(key) && mayRead?.Invoke(key) != false : mayRead);
+        return CountsTerms
+            ? new TermCount(new StatisticsRun(live.Index, query.Scored!, scope))
+            : query.Begin(new Shard(live.Index, scope, Statistics) { Live = live, Rights = rights });
+    }
+
+    private JobState Fail(string error)
+    {
+        Error = error;
+        return JobState.Done;
+    }
+
+    private sealed class TermCount(StatisticsRun run) : ShardRun
+    {
+        public override string? Error => run.Error;
+
+        public override bool Step(ref SliceBudget budget) => run.Step(ref budget);
+
+        public override byte[] ToBytes() => run.Result.ToBytes();
+
+        public override void Dispose()
+        {
+            run.Dispose();
+            base.Dispose();
+        }
+    }
+}

@@ -1,0 +1,204 @@
+// Search on a node, around the engine of src/data/Search.
+//
+//   Definitions   the catalog, its changes, and how the shards of a cluster agree on it
+//   Indexing      an index for each definition, in step with the keys
+//   Queries       a query on one shard, and its coordination over all
+//   Aggregating   FT.AGGREGATE, FT.HYBRID and their cursors
+//   Dumps         definitions and images of indexes in snapshots
+using System;
+using System.Linq;
+using System.Text;
+using Hexad.Calls;
+using Hexad.Commands;
+using Hexad.Core;
+using Hexad.Serving;
+using Hexad.Storage;
+using Hexad.Structures;
+using Hexad.Wire.Resp;
+
+namespace Hexad.Searching;
+
+/// <summary>The FT commands of a node. Without definitions it observes no key, never wakes, and sends nothing.</summary>
+public sealed class SearchModule : IModule, IMemoryUser, IDisposable
+{
+    private const int TickMs = 100;
+
+    private readonly CallsModule? _calls;
+    private MonotonicMs _nextTick;
+    private Caller? _expiring;
+
+    /// <summary><paramref name="calls"/> is null outside cluster mode.</summary>
+    public SearchModule(NodeState node, ServingModule serving, CallsModule? calls)
+    {
+        (Node, Serving, _calls) = (node, serving, node.Options.IsSharded ? calls : null);
+        Settings = new NodeSettings(node.Options);
+        Jobs = new SlicedJobs(node, serving);
+        Indexes = new LiveIndexes(node, serving, Jobs, Settings);
+        Definitions = new NodeCatalog(node, serving, Indexes);
+        Cursors = new Cursors(node, _calls);
+        Figures = new SearchFigures(node, Indexes);
+        Stored = new StoredIndexes(node, Definitions, Indexes);
+        if (_calls is not null) (Cluster, Shards) = (new ClusterCatalog(this, _calls), new ShardQueries(this, _calls));
+        serving.Services.FirstDatabaseEmptied += Flush;
+    }
+
+    public SearchFigures Figures { get; }
+
+    public IStoredIndexes Stored { get; }
+
+    /// <summary>That of the definitions. Indexes are in the memory of the keyspace.</summary>
+    public long MemoryBytes => Definitions.IsEmpty ? 0 : Definitions.Current.Bytes;
+
+    /// <inheritdoc/>
+    public MonotonicMs NextWake => Definitions.IsEmpty || Jobs.NextWake < _nextTick ? Jobs.NextWake : _nextTick;
+
+    internal NodeState Node { get; }
+    internal ServingModule Serving { get; }
+    internal NodeSettings Settings { get; }
+    internal SlicedJobs Jobs { get; }
+    internal LiveIndexes Indexes { get; }
+    internal Cursors Cursors { get; }
+    internal NodeCatalog Definitions { get; }
+
+    /// <summary>Null outside a sharded cluster, like <see cref="Shards"/>.</summary>
+    internal ClusterCatalog? Cluster { get; }
+
+    internal ShardQueries? Shards { get; }
+
+    /// <inheritdoc/>
+    public void Start()
+    {
+    }
+
+    /// <inheritdoc/>
+    public void Tick()
+    {
+        Indexes.Refresh();
+        Cursors.Tick();
+        Jobs.Tick();
+        if (Definitions.IsEmpty || Node.Now.Monotonic < _nextTick) return;
+        _nextTick = Node.Now.Monotonic + TickMs;
+        if (Indexes.IsLoading) return;
+        LiveIndex? idle = null;
+        foreach (LiveIndex live in Indexes.All)
+        {
+            Indexes.Build(live);
+            if (live.WasUsed || (Node.Conditions & (uint)NodeConditions.Replica) != 0)
+                (live.WasUsed, live.UsedAt) = (false, Node.Now.Monotonic);
+            if (HasExpired(live, Node.Now.Monotonic - live.UsedAt)) idle = live;
+        }
+
+        if (idle is not null) Expire(idle);
+        Cluster?.Tick();
+    }
+
+    /// <summary>Runs a command of <see cref="QueryKinds"/>, whose first argument names an index.</summary>
+    public void Query(ref CommandContext call, Session session)
+    {
+        if (CallerOf(ref call, session) is not { } caller) return;
+        bool writes = (call.Row.Flags & Flags.Write) != 0;
+        new Coordination(this, caller, SearchCall.Of(call), writes ? done => caller.EndWrite(done.Reply) : done => caller.End(done.Reply))
+            .Begin(Definitions.Current);
+        caller.WaitUnlessEnded();
+    }
+
+    /// <summary>Frees the indexes, before the keyspace is disposed.</summary>
+    public void Dispose()
+    {
+        SliceBudget budget = SliceBudget.Unlimited;
+        Indexes.DropAll();
+        Indexes.FreeSlice(ref budget);
+    }
+
+    /// <summary>Runs a command that reads nothing but definitions.</summary>
+    internal void Read(ref CommandContext call, Session session, Action<Catalog, ReplyWriter> write)
+    {
+        var caller = new Caller(Serving, session, call.Reply, MayWait(call, session));
+        if (Cluster is null || !caller.MayWait) Reply(Definitions.Current);
+        else Cluster.Gather(Reply, Node.Options.SearchPartialResults ? _ => Reply(Definitions.Current) : caller.Fail);
+        caller.WaitUnlessEnded();
+
+        void Reply(Catalog catalog) => caller.End(reply => write(catalog, reply));
+    }
+
+    /// <summary>Runs a command of <see cref="CatalogChange"/>.</summary>
+    internal void Change(ref CommandContext call, Session session, ChangeKind kind, bool deletesDocuments = false)
+    {
+        call.Propagation.Nothing();
+        var copy = SearchCall.Of(call);
+        bool mayRunLate = kind == ChangeKind.Create
+            && !copy.Arguments.Any(static word => Ascii.EqualsIgnoreCase(word, "SKIPINITIALSCAN"u8));
+        if (CallerOf(ref call, session, mayRunLate) is not { } caller) return;
+        if (deletesDocuments) DropWithDocuments(caller, copy);
+        else Change(caller, kind, copy);
+        caller.WaitUnlessEnded();
+    }
+
+    /// <summary>Whether a key of this slot cannot be deleted outside a command now.</summary>
+    internal bool IsHeld(int slot) => Serving.Dispatcher.Depth == 0
+        && ((Node.Conditions & (uint)NodeConditions.MovingKeys) != 0 || _calls?.Serves(slot) == false
+            || Serving.Locks?.Since(slot) is not null);
+
+    private static bool HasExpired(LiveIndex live, long idleMs) =>
+        live.Index.Definition.TemporarySeconds is > 0 and long seconds && idleMs / 1000 >= seconds;
+
+    // A stream or a log has what was decided for this shard. Any other call in a sharded cluster needs the other shards.
+    private Caller? CallerOf(ref CommandContext call, Session session, bool mayRunLate = false)
+    {
+        bool isRepeated = Indexes.IsLoading || (Serving.Dispatcher.ClientOf(session).Flags & SessionFlags.Primary) != 0;
+        bool mayWait = MayWait(call, session, mayRunLate);
+        if (Cluster is null || mayWait || isRepeated) return new Caller(Serving, session, call.Reply, mayWait);
+        call.Reply.Error(SearchErrors.CannotWait);
+        return null;
+    }
+
+    private bool MayWait(in CommandContext call, Session session, bool mayRunLate = false) =>
+        call.MayBlock || (Cluster is not null && WaitsInExec.Allows(Serving.Transactions, session, mayRunLate));
+
+    private void Change(Caller caller, ChangeKind kind, SearchCall call)
+    {
+        if (Cluster is not null && caller.MayWait)
+        {
+            Cluster.Change(caller, kind, call);
+            return;
+        }
+
+        var change = new CatalogChange(Definitions.Current, kind, call, caller.Session?.User);
+        if (change.Error is { } error)
+        {
+            caller.Fail(error);
+            return;
+        }
+
+        // The deletions of documents are propagated one by one.
+        Definitions.Overwrite(change.Entries,
+            kind == ChangeKind.Drop ? ["FT.DROPINDEX"u8.ToArray(), call.Arguments[1], "_FORCEKEEPDOCS"u8.ToArray()] : call.Arguments);
+        caller.EndWrite(reply => CatalogChange.Reply(reply, kind, change.Entries.Count));
+    }
+
+    private void DropWithDocuments(Caller caller, SearchCall call) =>
+        new Coordination(this, caller, call, _ => Change(caller, ChangeKind.Drop, call)).Begin(Definitions.Current);
+
+    // TEMPORARY: the owner of slot 0 asks all shards whether the index has been idle there too.
+    private void Expire(LiveIndex live)
+    {
+        if (_expiring is { HasEnded: false } || _calls?.Serves(0) == false || Definitions.IsPaused || Definitions.Refusal is not null)
+            return;
+        Caller caller = _expiring = new Caller(Serving, null, null, mayWait: true);
+        byte[][] arguments = [[], LosslessUtf8.GetBytes(live.Entry.Name)];
+        new Coordination(this, caller, new SearchCall(Node.Commands["ft.info"u8], arguments), info =>
+        {
+            long idleMs = ((InfoQuery)info).IdleMs;
+            live.UsedAt = Node.Now.Monotonic + -idleMs;
+            if (live.IsDropped || !HasExpired(live, idleMs)) _expiring = null;
+            else DropWithDocuments(caller, new SearchCall(Node.Commands["ft.dropindex"u8], arguments));
+        }).Begin(Definitions.Current);
+    }
+
+    private void Flush()
+    {
+        if (Definitions.IsEmpty) return;
+        Cluster?.Flushing();
+        Definitions.RemoveDefinitions();
+    }
+}

@@ -1,0 +1,31 @@
+using System.Collections.Generic;
+using Hexad.Wire.Bus;
+
+namespace Hexad.Serving;
+
+/// <summary>Open transactions across shards. Their records, intents and decisions, are data beside the keys.</summary>
+public interface IOpenTransactions
+{
+    /// <summary>Whether this node has an intent or a decision.</summary>
+    bool HasRecords { get; }
+
+    /// <summary>The records for a snapshot that begins now.</summary>
+    List<byte[]> EncodeRecords();
+
+    /// <summary>Replaces the records by those of a snapshot. False, and nothing changes, if one is malformed.</summary>
+    bool TryLoad(IReadOnlyList<byte[]> records);
+
+    /// <summary>The node gives up its data. FLUSHALL does not.</summary>
+    void Clear(bool isPropagated = false);
+
+    /// <summary>Why slots cannot move now, or null. They get no new locks as long as the caller asks again every 100 ms.</summary>
+    string? WhyStays(SlotSet slots);
+
+    /// <summary>The same for one slot.</summary>
+    string? WhyStays(int slot)
+    {
+        var slots = new SlotSet();
+        slots.Add(slot);
+        return WhyStays(slots);
+    }
+}

@@ -1,0 +1,18 @@
+using Hexad.Commands;
+using Hexad.Keyspace;
+using Hexad.Wire.Resp;
+
+namespace Hexad.Serving;
+
+/// <summary>The locks that transactions across shards have on the slots of this node.</summary>
+public interface ISlotLocks : IFrozenSlots
+{
+    /// <summary>Whether a call has to wait for a lock. Its session is blocked then, and the call stays its next one.</summary>
+    bool Holds(Session session, CommandRow row, in Arguments call, Flags effective);
+
+    /// <summary>The error for a call that has waited too long, or null.</summary>
+    string? Refusal(Session session, CommandRow row, in Arguments call, Flags effective);
+
+    /// <summary>The error for a call of a script, which cannot wait, or null.</summary>
+    string? ScriptRefusal(Session session, CommandRow row, in Arguments call);
+}

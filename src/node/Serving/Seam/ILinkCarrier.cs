@@ -1,0 +1,26 @@
+namespace Hexad.Serving.Seam;
+
+/// <summary>
+/// Takes the place of the host for a link without a socket, whose output travels on a connection between nodes. It is notified in the
+/// middle of other work, and must run no command then.
+/// </summary>
+public interface ILinkCarrier
+{
+    /// <summary>Whether the client counts as one on this machine.</summary>
+    bool IsLocal => false;
+
+    /// <summary>More of the output may be sent.</summary>
+    void Released();
+
+    /// <summary>The output from this position on must never leave, although it will be released: its outcome is unknown.</summary>
+    void Withdrawn(long from);
+
+    /// <summary>The node has closed the session.</summary>
+    void Closed(CloseMode mode) { }
+
+    /// <summary>The session has gone on after a wait.</summary>
+    void Continued() { }
+
+    /// <summary>A call of the session gets this error, and has had no effect.</summary>
+    void Refused(string error) { }
+}

@@ -1,0 +1,41 @@
+using System.Collections.Generic;
+using System.Linq;
+using Hexad.Cluster;
+using Hexad.Commands;
+using Hexad.Serving;
+
+namespace Hexad.SingleShard;
+
+/// <summary>Finds the clients of a single shard that would fail in a sharded cluster. Members report theirs on the bus.</summary>
+internal static class ConversionCheck
+{
+    /// <summary>What this node has seen since its start, or CONFIG RESETSTAT.</summary>
+    public static ShardUses UsesOf(NodeState node) =>
+        (node.Statistics.UnshardableCalls > 0 ? ShardUses.UnshardableCalls : 0)
+            | (node.Statistics.SentinelLookups > 0 ? ShardUses.Sentinel : 0);
+
+    public static IEnumerable<string> Warnings(NodeState node, ServingModule serving, ClusterMachine cluster)
+    {
+        if (node.Statistics.UnshardableCalls > 0)
+            yield return $"{node.Statistics.UnshardableCalls} calls on this node would fail, such as {node.Statistics.LastUnshardableCall}";
+        foreach (ClusterNode member in cluster.Nodes.All)
+        {
+            ShardUses uses = member.Services?.Uses ?? ShardUses.None;
+            string name = $"{member.Address}:{member.Port}";
+            if (!member.IsMyself && uses.HasFlag(ShardUses.UnshardableCalls))
+                yield return $"Calls on {name} would fail: see INFO cluster there";
+            if (uses.HasFlag(ShardUses.Sentinel))
+                yield return $"Sentinel clients have asked {name} for the primary, and need primary-port instead";
+            if (member.Services is { PrimaryPort: 0 }) yield return $"{name} has no primary-port";
+        }
+
+        Session[] direct = [.. serving.Sessions.ToArray().Where(static session => session is { IsClient: true, LastCommand: { } last }
+            && session.Link?.Listener is { LeadsToPrimary: false }
+            && ((last.Flags & (Flags.Write | Flags.ReadOnly)) != 0 || last.Group is Group.Scripting or Group.Transactions))];
+        if (direct.Length > 0)
+        {
+            yield return $"{direct.Length} clients, such as {direct[0].Link!.Remote}, use data on the ordinary port, which will answer "
+                + "with MOVED and CROSSSLOT";
+        }
+    }
+}

@@ -1,0 +1,57 @@
+using System.Text.Json;
+using Hexad.Calls;
+using Hexad.Cluster;
+using Hexad.Core;
+using Hexad.Serving;
+
+namespace Hexad.Web;
+
+/// <summary>What the dashboard knows of another node.</summary>
+public interface IPeerReport
+{
+    /// <summary>The latest report; null if there is none yet.</summary>
+    string? Json { get; }
+
+    /// <summary>When that has come.</summary>
+    MonotonicMs ReceivedAt { get; }
+
+    /// <summary>Why there is no newer report; empty if there is one.</summary>
+    string Fault { get; }
+
+    /// <summary>Asks for another report, if the last one has come.</summary>
+    void Ask();
+
+    /// <summary>Asks no more.</summary>
+    void Close();
+}
+
+/// <summary>The report of a node that takes calls.</summary>
+internal sealed class CalledReport(NodeState node, ReportCalls calls, ClusterNode peer) : IPeerReport
+{
+    private OpenQuestion? _open;
+
+    public string? Json { get; private set; }
+
+    public MonotonicMs ReceivedAt { get; private set; }
+
+    public string Fault { get; private set; } = "";
+
+    public void Ask() => _open ??= calls.Ask(peer, new PeerQuestion(null, ["CLUSTER", "REPORT"], Take));
+
+    public void Close() => _open?.Cancel();
+
+    private void Take(ReportAnswer answer)
+    {
+        (_open, Fault) = (null, answer.Error.Split(' ', 2)[^1]);
+        if (answer.Json is not { } json) return;
+        try
+        {
+            JsonDocument.Parse(json).Dispose();
+            (Json, ReceivedAt) = (json, node.Now.Monotonic);
+        }
+        catch (JsonException)
+        {
+            Fault = "Its report cannot be read.";
+        }
+    }
+}

@@ -1,0 +1,25 @@
+// The chart of a time series. Each point has the least, the mean and the greatest value of a stretch of time.
+import { Chart } from './chart.js';
+import { byId } from './dom.js';
+
+const title = 'Samples';
+
+const kind = {
+  id: 'series', isFitted: true, format: value => String(Number(value.toPrecision(6))),
+  lines: [{ name: 'least', style: 'faint' }, { name: 'greatest', style: 'faint' }, { name: 'mean', style: 'first' }],
+  // A timestamp need not be a time that a date can hold.
+  timeOf: at => at < 25e13 ? `${new Date(at).toISOString().slice(0, 19).replace('T', ' ')} UTC` : String(at),
+};
+
+const chart = new Chart(kind, at => {
+  const when = chart.point(at);
+  chart.title.textContent = at === null ? title : `${title} from ${when}`;
+});
+
+export function showSeries(rows = []) {
+  byId('value-chart').replaceChildren(...rows.length > 0 ? [chart.element] : []);
+  if (rows.length === 0) return;
+  const points = rows.map(([at, least, mean, greatest]) => ({ at, values: [least, greatest, mean] })), from = points[0].at;
+  chart.draw(title, points, from, Math.max(points.at(-1).at, from + 1, from * (1 + Number.EPSILON)), Number.MAX_VALUE);
+  chart.point(null);
+}

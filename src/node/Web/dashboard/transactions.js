@@ -1,0 +1,32 @@
+// The table of transactions across shards. It appears with the first of them.
+import { cluster } from './cluster.js';
+import { byId, cells, fill, show } from './dom.js';
+import { count, counted } from './format.js';
+import { shardColor } from './slots.js';
+
+// As in the cluster tool.
+const oldMs = 5000;
+
+const sum = ({ figures }, ...names) => names.reduce((total, name) => total + (Number(figures[`txn_${name}`]) || 0), 0);
+
+const isOld = node => sum(node, 'oldest_record_ms') >= oldMs;
+
+export function showTransactions() {
+  const labels = ['', '', 'Writes', 'Reads', 'Refused', 'Unknown', 'Waits for locks'];
+  const isUsed = node => sum(node, 'committed', 'reads', 'refused', 'unknown', 'lock_waits', 'intents', 'decisions') > 0;
+  const nodes = cluster.nodes.some(isUsed) ? cluster.shards.flat().filter(node => node.figures.txn_intents !== undefined) : [];
+  byId('transactions').hidden = nodes.length === 0;
+  fill(byId('transaction-rows'), nodes, node => node.id, (row, node) => {
+    row.style.setProperty('--shard', shardColor(node.shard));
+    const totals = ['committed', 'reads', 'refused', 'unknown', 'lock_waits'].map(name => count(sum(node, name)));
+    cells(row, [node.title, state(node), ...totals], labels);
+  }, 'tr');
+  byId('old-transactions').hidden = !nodes.some(isOld);
+  show(byId('check-command'), `hexad cli --cluster check ${cluster.nodes.find(node => node.isMyself)?.title ?? 'HOST:PORT'}`);
+}
+
+function state(node) {
+  const locks = `${counted(sum(node, 'locked_slots'), 'locked slot')}, ${count(sum(node, 'lock_waiters'))} waiting`;
+  if (isOld(node)) return [`one is open for ${count(Math.floor(sum(node, 'oldest_record_ms') / 1000))} s; ${locks}`, 'bad'];
+  return sum(node, 'held_for_backup') > 0 ? [`held back for a backup; ${locks}`, 'warn'] : locks;
+}

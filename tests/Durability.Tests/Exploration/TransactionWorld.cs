@@ -1,0 +1,430 @@
+// The real rules of transactions across shards, on a model of durable shards:
+//
+//   data       each slot has the set of the transactions that have written it
+//   shard      a committed state, and a primary whose later steps are not committed yet
+//   failover   the successor starts from any prefix of these steps; the old primary goes on and takes messages, but commits nothing
+//   messages   arrive in any order; a request can be given up and still arrive, and a reply can be lost
+//   timeouts   happen at any time
+//   moves      a slot passes to the next shard with its committed data; messages may still reach the old one
+using System;
+using System.Collections.Generic;
+using System.Collections.Immutable;
+using System.Linq;
+using Hexad.Core;
+using Hexad.TransactionRules;
+
+namespace Hexad.Durability.Tests.Exploration;
+
+/// <summary>How often each fault may happen. <paramref name="Shortages"/>: a primary runs out of memory.</summary>
+internal readonly record struct Faults(int Failovers = 0, int Losses = 0, int Timeouts = 0, int Moves = 0, int Shortages = 0);
+
+internal sealed class TransactionWorld : IWorld<TransactionWorld>
+{
+    private const int Clients = 8;
+
+    private readonly string[] _plans;
+    private readonly TransactionRule _disabled;
+    private Faults _left;
+    private List<Primary> _primaries;
+    private List<Message> _messages = [];
+    private Client[] _clients;
+    private int[] _owners, _formerOwners;
+
+    // For each transaction, those that come before it in any serial order.
+    private int[] _after;
+
+    /// <param name="plans">
+    /// Transactions, with a letter for each slot: w writes it, r reads it, - leaves it. Then ? looks first, and ! waits for locks in order.
+    /// Slot n begins on shard n.
+    /// </param>
+    public TransactionWorld(string plans, Faults faults, TransactionRule disabled = TransactionRule.None)
+    {
+        (_plans, _left, _disabled) = (plans.Split(' '), faults, disabled);
+        _owners = [.. Enumerable.Range(0, _plans[0].TrimEnd('?', '!').Length)];
+        (_formerOwners, _after) = ([.. _owners], new int[_plans.Length]);
+        var empty = new State([.. new int[_owners.Length]], []);
+        _primaries = [.. _owners.Select(shard => new Primary(this, shard, shard, empty, new OpenParts { Disabled = disabled }))];
+        _clients = [.. _plans.Select((_, index) => new Client(this, index))];
+    }
+
+    public string? Violation { get; private set; }
+
+    public void ListSteps(List<Step<TransactionWorld>> steps)
+    {
+        foreach (int index in _clients.Where(static client => !client.HasBegun).Select(static client => client.Index))
+            steps.Add(new("begins", Clients + index, 1, world => world._clients[index].Begin()));
+        foreach (Message message in _messages) ListSteps(steps, message);
+        foreach (Primary primary in _primaries) ListSteps(steps, primary);
+        for (int slot = 0; slot < _owners.Length && _left.Moves > 0; slot++)
+        {
+            (int moved, Primary source) = (slot, OwnerOf(slot));
+            if (source.Parts.Naming(named => named == moved) is null)
+                steps.Add(new($"gives slot {slot}", source.Index, 0.1, world => world.Move(moved)));
+        }
+    }
+
+    public void Check()
+    {
+        foreach (Primary primary in _primaries)
+            while (primary.Parts.Locks.TryGrant(default, out Claim? claim)) primary.Rules.Granted((OpenPart)claim.Owner);
+        bool isAtRest = IsQuiet && _primaries.TrueForAll(static primary => primary.IsReplaced || primary.Parts.All.Count == 0);
+        foreach (Client client in _clients)
+        {
+            int[] written = client.Slots('w');
+            int count = written.Count(slot => (OwnerOf(slot).Committed.Writers[slot] >> client.Index & 1) != 0);
+            if (client.Outcome == Verdict.Yes && count < written.Length) Violation ??= "an acknowledged transaction lacks a part";
+            if (client.Outcome is not (null or Verdict.Yes or Verdict.Unknown) && count > 0) Violation ??= "a refused transaction has run";
+            if (isAtRest && count > 0 && count < written.Length) Violation ??= "a transaction has run in part";
+            if (Reaches(client.Index, client.Index, _clients.Length)) Violation ??= "the transactions have no serial order";
+        }
+
+        if (isAtRest && _primaries.Exists(static primary => !primary.IsReplaced && !primary.Parts.Locks.IsEmpty))
+            Violation ??= "a lock is left";
+        OpenPart[] open = IsQuiet ? [.. _primaries.Where(static p => !p.IsReplaced).SelectMany(static p => p.Parts.All)] : [];
+        if (open.Length > 0 && !HasHadFault) Violation ??= "a deadlock: only a timeout would end this state";
+        if (open.Length > 0 && Array.TrueForAll(open, static part => part.Due == OpenPart.Never)) Violation ??= "a part waits for ever";
+    }
+
+    public ulong Fingerprint()
+    {
+        Digest digest = new Digest(1).And(_left.Failovers).And(_left.Losses).And(_left.Timeouts).And(_left.Moves).And(_left.Shortages);
+        foreach (int number in (int[])[.. _owners, .. _formerOwners, .. _after]) digest = digest.And(number);
+        foreach (Client client in _clients) digest = client.AddTo(digest);
+        foreach (Primary primary in _primaries) digest = primary.AddTo(digest);
+        return digest.And(Sum(_messages, static message => message.Digest)).Value;
+    }
+
+    public TransactionWorld Copy()
+    {
+        var copy = (TransactionWorld)MemberwiseClone();
+        (copy._messages, copy._owners, copy._formerOwners, copy._after) = ([.. _messages], [.. _owners], [.. _formerOwners], [.. _after]);
+        copy._primaries = _primaries.ConvertAll(primary => primary.Copy(copy));
+        copy._clients = Array.ConvertAll(_clients, client => client.Copy(copy));
+        return copy;
+    }
+
+    private bool HasHadFault { get; set; }
+
+    private bool IsQuiet => _messages.Count == 0 && !_primaries.Exists(static primary => primary.HasUncommitted);
+
+    private static ulong Sum<T>(IEnumerable<T> items, Func<T, Digest> digestOf) =>
+        items.Aggregate(0UL, (sum, item) => sum + digestOf(item).Value);
+
+    private static Digest Of(PartId id) => new Digest(2).And(id.Transaction.Number).And(id.Slot);
+
+    private static Digest Of(Request? request) => request is null ? default
+        : Of(request.Id).And((int)request.Verb).And(request.FromSlot).And(request.Sender as int? ?? -1);
+
+    private static Digest And(Digest digest, IEnumerable<byte[]?> results) =>
+        results.Aggregate(digest, static (all, result) => all.And(result is null ? -1 : result.Length == 0 ? -2 : result[0]));
+
+    private Primary OwnerOf(int slot) => _primaries.FindLast(primary => primary.Shard == _owners[slot])!;
+
+    private bool Reaches(int from, int to, int depth) => depth > 0 && Enumerable.Range(0, _clients.Length)
+        .Any(next => (_after[from] >> next & 1) != 0 && (next == to || Reaches(next, to, depth - 1)));
+
+    private void Spend(Faults left) => (_left, HasHadFault) = (left, true);
+
+    private void ListSteps(List<Step<TransactionWorld>> steps, Message message)
+    {
+        Request request = message.Request;
+        string name = $"{request.Verb} {request.Id.Transaction.Number}/{request.Id.Slot}";
+        if (message.Reply is { } reply)
+            steps.Add(new($"hears {reply.Verdict} to {name}", (int)request.Sender!, 1, world => world.Deliver(message, reply)));
+        else
+        {
+            int slot = request.Id.Slot;
+            foreach (Primary to in _primaries.Where(to => to.Shard == _owners[slot] || to.Shard == _formerOwners[slot]))
+                steps.Add(new($"gets {name}", to.Index, to.IsReplaced ? 0.3 : 1, world => world.Deliver(message, to.Index)));
+        }
+
+        if (_left.Losses == 0 || request.Sender is not int sender) return;
+        steps.Add(new($"gives up {name}", sender, 0.1, world =>
+        {
+            world.Spend(_left with { Losses = _left.Losses - 1 });
+            if (message.Reply is null) world._messages.Add(new Message(request with { Sender = null }, null));
+            world.Deliver(message, Reply.Unknown(""));
+        }));
+    }
+
+    private void ListSteps(List<Step<TransactionWorld>> steps, Primary primary)
+    {
+        int index = primary.Index;
+        if (primary.HasUncommitted) steps.Add(new("commits", index, 1, world => world._primaries[index].Commit()));
+        foreach (OpenPart part in primary.Parts.All.Where(static part => part.Due != OpenPart.Never))
+        {
+            // What a node has inherited is due at once, and what nothing else can end will time out.
+            (PartId id, bool isFree) = (part.Id, part.Due.Value == 0 || IsQuiet);
+            if (!isFree && _left.Timeouts == 0) continue;
+            steps.Add(new($"times out {id.Transaction.Number}/{id.Slot}", index, isFree ? 1 : 0.1, world =>
+            {
+                if (!isFree) world.Spend(_left with { Timeouts = _left.Timeouts - 1 });
+                world._primaries[index].Rules.Overdue(world._primaries[index].Parts.Find(id)!);
+            }));
+        }
+
+        if (primary.IsReplaced) return;
+        foreach (int kept in Enumerable.Range(0, _left.Failovers > 0 ? primary.Steps.Length + 1 : 0))
+            steps.Add(new($"is replaced after {kept} steps", index, 0.05, world => world.Replace(world._primaries[index], kept)));
+        if (_left.Shortages == 0) return;
+        steps.Add(new("runs short", index, 0.02, world =>
+        {
+            world.Spend(_left with { Shortages = _left.Shortages - 1 });
+            world._primaries[index].IsShort = true;
+        }));
+    }
+
+    private void Deliver(Message message, int primary)
+    {
+        _messages.Remove(message);
+        _primaries[primary].Rules.Receive(message.Request);
+    }
+
+    private void Deliver(Message message, Reply reply)
+    {
+        _messages.Remove(message);
+        int sender = (int)message.Request.Sender!;
+        if (sender >= Clients) _clients[sender - Clients].Attempt.Answered(message.Request, reply);
+        else _primaries[sender].Rules.Answered(message.Request, reply);
+    }
+
+    // Nobody acts on the replies to Release and Abort.
+    private void Send(Request request, int sender) =>
+        _messages.Add(new Message(request with { Sender = request.Verb is Verb.Release or Verb.Abort ? null : sender }, null));
+
+    private void Replace(Primary old, int kept)
+    {
+        Spend(_left with { Failovers = _left.Failovers - 1 });
+        var successor = new Primary(this, _primaries.Count, old.Shard, old.Committed, new OpenParts { Disabled = _disabled })
+        {
+            Steps = old.Steps[..kept],
+        };
+        successor.Parts.Reset([.. successor.Latest.Records]);
+        _primaries.Add(successor);
+        old.Depose();
+    }
+
+    private void Move(int slot)
+    {
+        Spend(_left with { Moves = _left.Moves - 1 });
+        Primary source = OwnerOf(slot);
+        source.Commit();
+        (_formerOwners[slot], _owners[slot]) = (_owners[slot], (_owners[slot] + 1) % _owners.Length);
+        Primary target = OwnerOf(slot);
+        target.Commit();
+        target.Committed = target.Committed with { Writers = target.Committed.Writers.SetItem(slot, source.Committed.Writers[slot]) };
+        target.SlotMask |= 1 << slot;
+        source.SlotMask &= ~(1 << slot);
+    }
+
+    /// <summary>A transaction has seen exactly these writers of a slot.</summary>
+    private void Saw(int reader, int slot, int writers)
+    {
+        _after[reader] |= writers;
+        foreach (Client other in _clients)
+            if (other.Index != reader && _plans[other.Index][slot] == 'w' && (writers >> other.Index & 1) == 0) other.Missed(reader);
+    }
+
+    private sealed record State(ImmutableArray<int> Writers, ImmutableArray<TransactionRecord> Records)
+    {
+        /// <summary>The part that this step has run, with the writers that it has found.</summary>
+        public (int Transaction, int Slot, int Found)? Ran { get; init; }
+
+        public Digest AddTo(Digest digest) => Writers.Aggregate(digest, static (all, writers) => all.And(writers))
+            .And(Sum(Records, static record => Of(record.Id))).And(Ran?.Found ?? -1);
+    }
+
+    private sealed record Message(Request Request, Reply? Reply)
+    {
+        public Digest Digest => And(Of(Request).And((int?)Reply?.Verdict ?? -1), Reply?.Results ?? []);
+    }
+
+    private sealed class Primary(TransactionWorld world, int index, int shard, State committed, OpenParts parts) : IShardData, IShardLinks
+    {
+        public int Index => index;
+
+        public int Shard => shard;
+
+        public OpenParts Parts => parts;
+
+        public Participant Rules => field ??= new Participant(parts, this, this);
+
+        public State Committed { get; set; } = committed;
+
+        public ImmutableArray<State> Steps { get; set; } = [];
+
+        public State Latest => Steps.IsEmpty ? Committed : Steps[^1];
+
+        public int SlotMask { get; set; } = world._owners.Select((owner, slot) => owner == shard ? 1 << slot : 0).Sum();
+
+        public bool IsReplaced { get; private set; }
+
+        public bool IsShort { get; set; }
+
+        public bool HasUncommitted => !IsReplaced && Steps.Length + Held.Length + Awaited.Length > 0;
+
+        public StepTime Now => new(0, 1000);
+
+        public bool CanWrite => true;
+
+        private ImmutableArray<Message> Held { get; set; } = [];
+
+        private ImmutableArray<PartId> Awaited { get; set; } = [];
+
+        public bool Serves(int slot) => (SlotMask >> slot & 1) != 0;
+
+        public bool IsLeaving(int slot) => false;
+
+        public Reply? Check(ref Part part, UnixMs time, bool storesRecord) => IsShort && part.Writes ? Reply.Refused("OOM") : null;
+
+        public byte[] Run(Part part, UnixMs time, RecordChange? change)
+        {
+            if (part.Work is not [var transaction]) return [];
+            int found = Latest.Writers[part.Slot];
+            ImmutableArray<int> writers = Latest.Writers.SetItem(part.Slot, found | 1 << transaction);
+            if (part.Writes) Append(new State(writers, With(change)) { Ran = (transaction, part.Slot, found) });
+            return [(byte)found];
+        }
+
+        public void Store(RecordChange change) => Append(new State(Latest.Writers, With(change)));
+
+        public void Send(Request request) => world.Send(request, index);
+
+        public void Answer(Request request, Reply reply, bool afterCommit)
+        {
+            if (request.Sender is null) return;
+            if (afterCommit && !IsReplaced) Held = Held.Add(new Message(request, reply));
+            else world._messages.Add(new Message(request, afterCommit ? Reply.Unknown("") : reply));
+        }
+
+        public void AwaitCommit(PartId id) => Awaited = IsReplaced ? [] : Awaited.Add(id);
+
+        public void Commit()
+        {
+            foreach (State step in Steps)
+            {
+                if (step.Ran is not var (transaction, slot, found)) continue;
+                if ((found >> transaction & 1) != 0) world.Violation ??= "a part has run twice";
+                world._clients[transaction].TookEffect();
+                world.Saw(transaction, slot, found);
+            }
+
+            world._messages.AddRange(Held);
+            foreach (PartId id in Awaited) Rules.Committed(id, hasPassed: true);
+            (Committed, Steps, Held, Awaited) = (Latest with { Ran = null }, [], [], []);
+        }
+
+        public void Depose()
+        {
+            world._messages.AddRange(Held.Select(static message => message with { Reply = Reply.Unknown("") }));
+            (IsReplaced, Committed, Steps, Held, Awaited) = (true, Latest with { Ran = null }, [], [], []);
+        }
+
+        public Digest AddTo(Digest digest) => Steps.Aggregate(Committed.AddTo(digest), static (all, step) => step.AddTo(all))
+            .And(shard).And(SlotMask).And(IsShort).And(Sum(Held, static message => message.Digest)).And(Sum(Awaited, Of))
+            .And(Sum(parts.All, part => And(Of(part.Id), part.Results).And((int)part.Stage).And(part.Due.Value).And(part.Unanswered)
+                .And(part.Open.Sum(static slot => 1 << slot)).And(Of(part.Request).Value)
+                .And(part.Stage == Stage.Waiting ? parts.All.Count(other => other.Claim?.Order < part.Claim!.Order) : -1)));
+
+        public Primary Copy(TransactionWorld other) => new(other, index, shard, Committed, parts.Copy())
+        {
+            Steps = Steps,
+            SlotMask = SlotMask,
+            IsReplaced = IsReplaced,
+            IsShort = IsShort,
+            Held = Held,
+            Awaited = Awaited,
+        };
+
+        private ImmutableArray<TransactionRecord> With(RecordChange? change) => change is not { } known ? Latest.Records
+            : known.Record is { } record ? Latest.Records.Add(record) : Latest.Records.RemoveAll(old => old.Id == known.Id);
+
+        private void Append(State step)
+        {
+            if (IsReplaced) Committed = step with { Ran = null };
+            else Steps = Steps.Add(step);
+        }
+    }
+
+    private sealed class Client(TransactionWorld world, int index) : IOrigin
+    {
+        private byte[][] _looked = [];
+
+        // The transactions that come before this one if it takes effect: they had ended when it began, or have missed its writes.
+        private int _earlier;
+        private bool _hasEffect;
+
+        public int Index => index;
+
+        public Attempt Attempt { get; private set; } = null!;
+
+        public bool HasBegun => Attempt is not null;
+
+        public Verdict? Outcome { get; private set; }
+
+        private string Plan => world._plans[index];
+
+        public int[] Slots(params char[] uses) => [.. Enumerable.Range(0, Plan.Length).Where(slot => uses.Contains(Plan[slot]))];
+
+        public void Begin()
+        {
+            foreach (Client other in world._clients.Where(static other => other.Outcome == Verdict.Yes)) Missed(other.Index);
+            Attempt = new Attempt(this, new TransactionId(0, index), waitMs: Plan.Contains('!') ? 1 : 0, patienceMs: 1);
+            if (!Plan.Contains('?') && Attempt.MaySkipLock(PartsOf(isLast: true))) Attempt.Finish(PartsOf(isLast: true));
+            else Attempt.Lock(PartsOf(isLast: false));
+        }
+
+        public void Send(Request request) => world.Send(request, Clients + index);
+
+        public void Looked(byte[][] results)
+        {
+            _looked = results;
+            Attempt.Finish(PartsOf(isLast: true));
+        }
+
+        public void Ended(Reply outcome)
+        {
+            Outcome = outcome.Verdict;
+            if (Outcome != Verdict.Yes) return;
+            TookEffect();
+            Saw(outcome.Results);
+        }
+
+        public void Missed(int other)
+        {
+            _earlier |= 1 << other;
+            if (_hasEffect) world._after[index] |= _earlier;
+        }
+
+        public void TookEffect()
+        {
+            _hasEffect = true;
+            world._after[index] |= _earlier;
+            Saw(_looked);
+        }
+
+        public Digest AddTo(Digest digest) => !HasBegun ? digest.And(-1).And(_earlier)
+            : And(And(digest, _looked), Attempt.Results).And((int?)Attempt.Step ?? -1).And((int?)Outcome ?? -1)
+                .And(_earlier).And(_hasEffect);
+
+        public Client Copy(TransactionWorld other)
+        {
+            var copy = new Client(other, index) { _looked = _looked, _earlier = _earlier, _hasEffect = _hasEffect, Outcome = Outcome };
+            copy.Attempt = Attempt?.Copy(copy)!;
+            return copy;
+        }
+
+        private void Saw(byte[][] results)
+        {
+            foreach ((int slot, byte[] result) in Slots('r', 'w').Zip(results))
+                if (result is [var writers]) world.Saw(index, slot, writers);
+        }
+
+        private Part[] PartsOf(bool isLast)
+        {
+            byte[] work = isLast || Plan.Contains('?') ? [(byte)index] : [];
+            return Array.ConvertAll(Slots('r', 'w'),
+                slot => Plan[slot] == 'w' ? new Part([], [slot], work, Writes: isLast) : new Part([slot], [], work, Writes: false));
+        }
+    }
+}

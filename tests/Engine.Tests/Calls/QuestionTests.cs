@@ -1,0 +1,115 @@
+using System;
+using System.Collections.Generic;
+using System.Linq;
+using Hexad.Calls;
+using Hexad.Core;
+using Hexad.Engine.Tests.Cluster;
+using Xunit;
+using static Hexad.Engine.Tests.Cluster.ShardedCluster;
+
+namespace Hexad.Engine.Tests.Calls;
+
+public sealed class QuestionTests
+{
+    private static readonly Question once = new("test", []), repeatable = once with { IsRepeatable = true };
+
+    [Fact]
+    public void Each_slot_is_covered_once_although_one_moves_while_the_handlers_work()
+    {
+        var cluster = new ShardedCluster();
+        (bool mayAnswer, int cancelled) = (false, 0);
+        Handle(cluster, Work);
+        Answers? result = null;
+        cluster[0].Step(() => cluster[0].Node.Calls!.AskAll(repeatable, answers => result = answers));
+        cluster.Net.Run(50);
+        cluster.Move(SlotOf("a"), cluster[0]);
+        cluster.BeginMove(SlotOf("c"), cluster[1], cluster[0]);
+        mayAnswer = true;
+        cluster.Net.Run(500);
+        Assert.Null(result);
+        cluster.EndMove(SlotOf("c"), cluster[1], cluster[0]);
+        cluster.Until(() => result is not null);
+
+        Assert.Equal((CallFault.None, 2), (result!.Fault, cancelled));
+        Assert.All(result.Parts, static part => Assert.True(part.Slots!.Equals(part.Body)));
+        for (int slot = 0; slot < SlotIndex.Count; slot++)
+            Assert.Same(cluster[0].Node.Calls!.OwnerOf(slot), result.Parts.Single(part => part.Slots!.Has(slot)).Node);
+
+        void Work(IncomingCall call)
+        {
+            call.Cancelled = () => cancelled++;
+            if (mayAnswer) call.Answer(call.Slots!.Bits);
+            else call.Yield(Work);
+        }
+    }
+
+    [Theory]
+    [InlineData("a")]
+    [InlineData("b")]
+    public void A_long_message_does_not_delay_a_short_one(string key)
+    {
+        var cluster = new ShardedCluster();
+        Handle(cluster, static call => call.Answer(call.Body));
+        var body = new byte[2_000_000];
+        new Random(1).NextBytes(body);
+        List<Answer> answers = Ask(cluster, key, once with { Body = body }, once);
+        cluster.Until(() => answers.Count == 2);
+        Assert.Empty(answers[0].Body);
+        Assert.True(body.AsSpan().SequenceEqual(answers[1].Body));
+    }
+
+    [Fact]
+    public void An_answer_waits_for_the_commit_and_only_a_repeatable_question_goes_to_the_successor()
+    {
+        var cluster = new ShardedCluster(replicas: 1, isDurable: true);
+        int runs = 0;
+        Handle(cluster, call => call.Answer([(byte)++runs]));
+        cluster[5].ReceivesAtMs = cluster.Net.NowMs + 60;
+        cluster[2].Connect().Run("SET foo 1");
+        List<Answer> answers = Ask(cluster, "a", once, repeatable);
+        cluster.Net.Run(50);
+        Assert.Equal((2, 0), (runs, answers.Count));
+        cluster[2].Kill();
+        cluster.Until(() => answers.Count == 2);
+        Assert.Equal((CallFault.Unknown, CallErrors.Uncommitted), (answers[0].Fault, answers[0].Error));
+        Assert.Equal((7006, 3), (answers[1].Node!.Port, answers[1].Body[0]));
+    }
+
+    [Fact]
+    public void A_question_ends_at_a_refusal_an_unknown_topic_or_its_deadline()
+    {
+        var cluster = new ShardedCluster();
+        IncomingCall? kept = null;
+        Handle(cluster, call =>
+        {
+            if (call.Body.Length == 0) call.Refuse("TRYAGAIN Busy");
+            else kept = call;
+        });
+        List<Answer> answers = Ask(cluster, "a", once with { IsTriedOnce = true }, once with { Topic = "other" },
+            repeatable with { Body = [1], TimeoutMs = 300 });
+        cluster.Until(() => kept is { IsCancelled: true });
+        Assert.Equal([CallFault.Refused, CallFault.Error, CallFault.Unknown], answers.Select(static answer => answer.Fault));
+        Assert.Equal("TRYAGAIN Busy", answers[0].Error);
+        Assert.EndsWith(":7003 has not answered in time", answers[2].Error, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public void A_question_without_a_deadline_can_give_a_dead_shard_up()
+    {
+        var cluster = new ShardedCluster(change: static options => options.ClusterCallTimeoutMs = 500);
+        cluster[2].Kill();
+        List<Answer> answers = Ask(cluster, "a", repeatable with { TimeoutMs = int.MaxValue, GivesUpEarly = true });
+        cluster.Until(() => answers.Count == 1);
+        Assert.Contains(":7003 cannot be reached", answers[0].Error, StringComparison.Ordinal);
+    }
+
+    private static void Handle(ShardedCluster cluster, Action<IncomingCall> handler) =>
+        cluster.Net.Hosts.ForEach(host => host.Node.Calls!.Handle("test", handler));
+
+    private static List<Answer> Ask(ShardedCluster cluster, string key, params Question[] questions)
+    {
+        List<Answer> answers = [];
+        cluster[0].Step(() => Array.ForEach(questions, question => cluster[0].Node.Calls!.Ask(SlotOf(key), question, answers.Add)));
+        return answers;
+    }
+}

@@ -1,0 +1,214 @@
+using System;
+using System.Collections.Generic;
+using System.Linq;
+using System.Text;
+using Hexad.Core;
+using Hexad.CrossShard;
+using Hexad.Engine.Tests.Cluster;
+using Hexad.TransactionRules;
+using Xunit;
+using static Hexad.Engine.Tests.CrossShard.TransactionScene;
+
+namespace Hexad.Engine.Tests.CrossShard;
+
+public sealed class CrossShardTests
+{
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public void Calls_on_three_shards_reply_in_their_order_and_reach_the_replicas(bool isDurable)
+    {
+        var scene = new TransactionScene(replicas: 1, isDurable);
+        Assert.Equal(":1 +OK :2 *-1 :5", scene.Run("INCR {a}", "SET {b} x", "INCR {a}", "BLPOP {c}l 0", "INCRBY {c} 5"));
+        Assert.Equal("$1 5 $1 x $1 2", scene.Run("GET {c}", "GET {b}", "GET {a}"));
+        Assert.Equal("-ERR value is not an integer or out of range :6 $1 2", scene.Run("INCR {b}", "INCR {c}", "GET {a}"));
+        scene.AwaitIdle();
+        for (int i = 3; i < 6; i++) Assert.Equal(1, scene[i].Node.State.Databases.KeyCount);
+        Assert.Contains("txn_committed:3\r\ntxn_reads:1\r\n", scene.Ask(2, "INFO transactions"), StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public void A_transaction_that_writes_on_one_shard_stores_nothing_else()
+    {
+        var scene = new TransactionScene();
+        long before = scene.Net.Hosts.Sum(static host => host.Node.Serving.Services.Changes);
+        Assert.Equal("$-1 :1 $-1", scene.Run("GET {b}", "INCR {c}", "GET {a}"));
+        Assert.Equal(before + 1, scene.Net.Hosts.Sum(static host => host.Node.Serving.Services.Changes));
+    }
+
+    [Fact]
+    public void A_choice_writes_what_it_has_seen_under_its_locks()
+    {
+        var scene = new TransactionScene();
+        scene.Ask("RPUSH {b} 1 2 3 4 5");
+        var move = new Choice([], Keys("{b}", "{c}"), [], [CallOf("TYPE {c}")], static _ => Step.Look([CallOf("LINDEX {b} 0")],
+            static seen => Step.Commit(seen[0][1] == '-' ? [] : [CallOf("LPOP {b}"), CallOf($"RPUSH {{c}} {(char)seen[0][4]}")])));
+        Result[] all = [.. Enumerable.Range(0, 7).Select(_ => scene.Begin((module, done) => module.Run(scene.Client.Session, move, done)))];
+        Assert.Equal(2, all.Count(result => scene.Await(result).Length == 0));
+        Assert.Equal("*5 $1 1 $1 2 $1 3 $1 4 $1 5", scene.Ask("LRANGE {c} 0 -1"));
+        scene.AwaitIdle();
+    }
+
+    [Fact]
+    public void Fifty_clients_that_want_the_same_slots_get_equal_shares()
+    {
+        var scene = new TransactionScene();
+        int[] counts = new int[50];
+        for (int i = 0; i < counts.Length; i++)
+        {
+            (int index, NetClient client) = (i, scene[i % 3].Connect());
+            scene[i % 3].Step(() => Loop(index, client));
+        }
+
+        scene.Cluster.Until(() => counts.Sum() >= 500);
+        Assert.InRange(counts.Max() - counts.Min(), 0, 2);
+
+        void Loop(int index, NetClient client) => scene[index % 3].Node.CrossShard!.Run(client.Session,
+            index % 2 == 0 ? [CallOf("INCR {b}"), CallOf("INCR {c}")] : [CallOf("GET {c}"), CallOf("GET {b}")], [], outcome =>
+            {
+                Assert.Equal(outcome.Replies[0], outcome.Replies[1]);
+                counts[index]++;
+                Loop(index, client);
+            });
+    }
+
+    [Theory]
+    [InlineData("WATCH {a}", "PING", ":1 :1")]
+    [InlineData("WATCH {a}", "SET {a} x", "WatchedKeyChanged")]
+    [InlineData("WATCH {a}other", "PING", "WatchedKeyChanged")]
+    public void A_watched_key_counts_as_changed_unless_its_owner_vouches_for_it(string watch, string other, string expected)
+    {
+        var scene = new TransactionScene();
+        scene.Client.Run(watch);
+        scene.Ask(2, other);
+        SlotCall[] calls = [CallOf("INCR {b}"), CallOf("INCR {c}")];
+        Assert.Equal(expected, scene.Await(scene.Begin((module, done) => module.Run(scene.Client.Session, calls, Keys("{a}"), done))));
+        Assert.Equal(expected[0] == ':' ? ":1" : ":0", scene.Ask("EXISTS {c}"));
+    }
+
+    [Theory]
+    [InlineData(1, "CONFIG SET maxmemory 1", "INCR {c}", "OOM")]
+    [InlineData(1, "CONFIG SET maxmemory 1", "EVAL return~1 1 {c}", "OOM")]
+    [InlineData(1, "CONFIG SET min-replicas-to-write 1", "INCR {c}", "NOREPLICAS")]
+    [InlineData(1, "ACL SETUSER default -incr", "INCR {c}", "NOPERM")]
+    [InlineData(1, "CLIENT PAUSE 20000 WRITE", "INCR {c}", "TRYAGAIN The command has not run within cluster-call-timeout: writes are")]
+    [InlineData(1, "PING", "MIGRATE 127.0.0.1 7001 {c} 0 10", "ERR Command 'migrate' is not allowed")]
+    [InlineData(1, "PING", "RESTORE-PART {c} BEGIN", "ERR Command 'restore-part' is not allowed")]
+    [InlineData(1, "PING", "RENAME {c} {b}", "CROSSSLOT")]
+    [InlineData(1, "PING", "NOTHING {c}", "ERR A shard does not know")]
+    public void What_one_shard_refuses_runs_on_none(int node, string setting, string call, string error)
+    {
+        var scene = new TransactionScene();
+        scene.Ask(node, setting);
+        Begins(error, scene.Run("INCR {b}", call, "INCR {a}"));
+        scene.AwaitIdle();
+        Assert.All(scene.Net.Hosts, static host => Assert.Equal(0, host.Node.State.Databases.KeyCount));
+    }
+
+    [Theory]
+    [InlineData("CONFIG SET maxmemory 1")]
+    [InlineData("CONFIG SET min-replicas-to-write 1")]
+    [InlineData("ACL SETUSER default -incr")]
+    [InlineData("SCRIPT FLUSH")]
+    [InlineData("CLIENT PAUSE 500 WRITE")]
+    public void Nothing_refuses_an_intent(string setting)
+    {
+        var scene = new TransactionScene();
+        string sha = scene[1].Connect().Call("SCRIPT", "LOAD", "return redis.call('incrby', KEYS[1], 2)")[5..45];
+        Result result = scene.Stall(100, "INCR {b}", "INCR {c}", $"EVALSHA {sha} 1 {{c}}");
+        Assert.Equal(Ok, scene.Ask(1, setting));
+        Assert.Equal(":1 :1 :3", scene.Await(result));
+    }
+
+    [Fact]
+    public void Commands_and_replies_get_only_a_share_of_the_machines_memory()
+    {
+        var scene = new TransactionScene();
+        foreach (NetHost host in scene.Net.Hosts) host.Node.Serving.Services.MachineMeasured(24 * 250_000);
+        string value = new('x', 100_000);
+        string replies = scene.Run("INCR {b}", "SET {c} " + value, "GET {c}", "GET {c}", "INCR {c}n");
+        Assert.Equal($":1 +OK $100000 {value} $100000 {value} :1", replies);
+        Begins("ERR The replies of a transaction", scene.Run("GET {b}", "GET {c}", "GET {c}", "GET {c}"));
+        Begins("UNCOMMITTED", scene.Run("INCR {b}", "MGET {c} {c} {c} {c}", "INCR {c}n"));
+        Assert.Matches("^ERR .* 250000 bytes .*machine", scene.Run("INCR {b}", "SET {c} " + value + value + value));
+        Assert.Equal("$1 2 $1 2", scene.Run("GET {b}", "GET {c}n"));
+    }
+
+    [Fact]
+    public void A_transaction_above_the_limit_is_refused()
+    {
+        var scene = new TransactionScene(change: static options => options.ClusterTransactionMaxBytes = 1024);
+        Begins("ERR A transaction across hash slots may have at most 1024", scene.Run("INCR {b}", "SET {c} " + new string('x', 1024)));
+    }
+
+    [Theory]
+    [InlineData("redis.call('get','c1')")]
+    [InlineData("redis.call('flushall')")]
+    [InlineData("redis.call('keys','*')")]
+    public void A_script_in_a_part_stays_in_its_slot(string script) =>
+        Begins(":1 -CROSSSLOT", new TransactionScene().Run("INCR {b}", $"EVAL {script} 1 {{c}}"));
+
+    [Fact]
+    public void An_endless_script_in_an_intent_is_stopped_before_a_replica_would_run_it_too()
+    {
+        var scene = new TransactionScene(replicas: 1, isDurable: true, static options => options.ClusterDurableScriptTimeoutMs = 1000);
+        (scene[1].InterruptsAtEachChance, scene[1].PumpMs) = (true, 20);
+        string replies = scene.Run("INCR {b}", "EVAL redis.call('incr',KEYS[1])~while~true~do~end 1 {c}", "INCR {c}");
+        Assert.Matches("^:1 -.*may run for 500 ms.* :2$", replies);
+        scene.AwaitIdle();
+    }
+
+    [Fact]
+    public void A_transaction_whose_client_goes_at_any_time_runs_whole_or_not_at_all()
+    {
+        var scene = new TransactionScene();
+        for (int ms = 0; ms < 10; ms++)
+        {
+            Result result = scene.Begin("INCR {b}", "INCR {c}", "GET {a}");
+            scene.Net.Run(ms);
+            scene[2].Step(result.Transaction!.Cancel);
+            scene.Net.Run(50);
+            Assert.All(scene.Net.Hosts, static host => Assert.True(host.Node.CrossShard!.IsIdle));
+            Assert.Equal(scene.Ask("GET {b}"), scene.Ask("GET {c}"));
+        }
+    }
+
+    [Fact]
+    public void A_shard_with_a_replica_that_lacks_the_feature_stores_no_intent()
+    {
+        var scene = new TransactionScene();
+        foreach (string greeting in (string[])["REPLCONF capa psync2", "REPLCONF capa hexad capa features=functions,slot-migration"])
+        {
+            NetClient replica = scene[1].Connect();
+            replica.Run(greeting);
+            replica.Run("PSYNC ? -1");
+            Assert.Matches("^ERR .* refused: .*'transactions'", scene.Run("INCR {b}", "INCR {c}"));
+            Assert.Equal("$-1 +OK", scene.Run("GET {b}", "SET {c} 1"));
+            replica.Leave();
+        }
+
+        Assert.Equal(":1 :2", scene.Run("INCR {b}", "INCR {c}"));
+    }
+
+    [Fact]
+    public void A_damaged_message_gets_an_answer_and_leaves_no_lock()
+    {
+        var scene = new TransactionScene();
+        var random = new SeededRandom(1);
+        byte[] work = PartWork.Encode(new Caller(scene[2].Node.Calls!.Myself.Id, 1, null, false, false), [], [CallOf("INCR {c}")]);
+        List<Hexad.Calls.Answer> answers = [];
+        for (int i = 0; i < 1000; i++)
+        {
+            var request = new Request((Verb)(i % 9), new PartId(new TransactionId(1, i / 9), SlotC), [new Part([], [SlotC], work, true)]);
+            byte[] bytes = request.Encode();
+            bytes[random.Below(bytes.Length)] = (byte)random.Below(i % 2 == 0 ? 4 : 256);
+            scene[2].Step(() => scene[2].Node.Calls!.Ask(SlotC, new Hexad.Calls.Question(Courier.Topic, bytes), answers.Add));
+            scene.Net.Run(10);
+        }
+
+        scene.Cluster.Until(() => answers.Count == 1000);
+        scene.AwaitIdle();
+        Assert.Contains(answers, static answer => answer.Error is not null);
+        Assert.Contains(answers, static answer => Encoding.Latin1.GetString(answer.Body).Contains("malformed", StringComparison.Ordinal));
+    }
+}

@@ -1,0 +1,158 @@
+using System;
+using System.Collections.Generic;
+using System.IO;
+using System.Linq;
+using System.Text;
+using Hexad.Engine.Tests.Cluster;
+using Hexad.Engine.Tests.Replication;
+using Hexad.Persistence.Rdb;
+using Hexad.Searching;
+using Xunit;
+using static Hexad.Engine.Tests.Searching.SearchReplies;
+
+namespace Hexad.Engine.Tests.Searching;
+
+/// <summary>Definitions and indexes in dumps, logs and streams.</summary>
+public sealed class StoredSearchTests
+{
+    private const string Definitions = Create + "; FT.ALIASADD a i; FT.SYNUPDATE i 1 crimson red; FT.DICTADD w a b; "
+        + "FT.CREATE all PREFIX 2 p q LANGUAGE german LANGUAGE_FIELD l SCORE 0.5 SCORE_FIELD s PAYLOAD_FIELD y NOFREQS TEMPORARY 9999 "
+        + "STOPWORDS 2 der die SCHEMA t AS text TEXT WEIGHT 2 NOSTEM PHONETIC dm:en WITHSUFFIXTRIE SORTABLE UNF "
+        + "g TAG SEPARATOR | CASESENSITIVE INDEXEMPTY INDEXMISSING n NUMERIC SORTABLE NOINDEX e GEO "
+        + "f VECTOR FLAT 6 TYPE FLOAT64 DIM 3 DISTANCE_METRIC IP "
+        + "h VECTOR HNSW 10 TYPE FLOAT16 DIM 4 DISTANCE_METRIC COSINE M 7 EF_RUNTIME 9";
+
+    private readonly Family _family = new();
+
+    [Theory]
+    [InlineData(false, true, "SAVE")]
+    [InlineData(false, true, "CONFIG SET search-save-indexes no; SAVE")]
+    [InlineData(true, true, "PING")]
+    [InlineData(true, true, "BGREWRITEAOF")]
+    [InlineData(true, false, "BGREWRITEAOF")]
+    public void A_restart_keeps_definitions_and_documents(bool hasLog, bool hasPreamble, string save)
+    {
+        NetHost host = _family.Add(7001, options => (options.AppendOnly, options.AppendRdbPreamble) = (hasLog, hasPreamble));
+        _family.Net.Run(200);
+        Run(host, $"{Definitions}; HSET d1 t red; HSET d2 t red; HSET d3 t red; {save}");
+        _family.Net.Run(500);
+        if (hasLog) Run(host, "DEL d1; HSET d2 t blue; HSET d4 t red; FT.ALTER i SCHEMA ADD u TAG; FT.DROPINDEX all");
+        string before = StateOf(host);
+        _family.Reboot(host, orderly: false);
+        _family.Net.Run(200);
+        Assert.Equal(before, StateOf(host));
+    }
+
+    [Fact]
+    public void A_saved_index_is_loaded_and_loses_what_was_written_during_the_save()
+    {
+        NetHost host = _family.Add(7001);
+        Run(host, Create);
+        for (int i = 0; i < 300; i++) Run(host, $"HSET d{i} t red n {i}");
+        string digest = host.Node.Search.Indexes["i"].Index.Digest();
+        Run(host, "CONFIG SET rdb-key-save-delay 1000; BGSAVE; DEL d1; HSET d2 t blue; HSET dx t red; HSET dy t red");
+        _family.Net.Run(1000);
+        host.InterruptsAtEachChance = true;
+        _family.Reboot(host, orderly: false);
+        LiveIndex live = host.Node.Search.Indexes["i"];
+        Assert.True(!live.IsComplete && live.Index.Documents.Count >= 299);
+        Assert.Equal("300", Run(host, "FT.SEARCH i red LIMIT 0 0"));
+        Assert.Equal(digest, live.Index.Digest());
+    }
+
+    [Theory]
+    [InlineData("disabled")]
+    [InlineData("swapdb")]
+    public void A_replica_has_the_indexes_of_its_primary_and_no_others(string load)
+    {
+        NetHost primary = _family.Add(7001), replica = _family.Add(7002);
+        Run(primary, $"{Definitions}; HSET d1 t red; HSET p1 t rot");
+        Run(replica, $"CONFIG SET repl-diskless-load {load}; {Create}; FT.CREATE own SCHEMA t TEXT; HSET d9 t red");
+        _family.Follow(replica, primary);
+        foreach (string change in (string[])["PING", "HSET d2 t red; FT.DROPINDEX all DD; FT.DICTDEL w a", "FT.ALIASDEL a", "FLUSHALL"])
+        {
+            Run(primary, change);
+            _family.Net.Run(20);
+            Assert.Equal(StateOf(primary), StateOf(replica));
+        }
+    }
+
+    [Fact]
+    public void An_older_replica_stops_new_definitions_and_is_refused_if_there_are_some()
+    {
+        NetHost host = _family.Add(7001, static options => options.DisklessSyncDelaySeconds = 0);
+        NetClient first = Older();
+        Assert.Contains("without the feature 'search'", Run(host, Create));
+        first.Leave();
+        Assert.Equal("OK", Run(host, Create));
+        Assert.True(Older().IsClosed);
+
+        NetClient Older()
+        {
+            NetClient replica = host.Connect();
+            replica.Run("REPLCONF capa hexad capa eof capa features=functions,json");
+            replica.Run("PSYNC ? -1");
+            _family.Net.Run(500);
+            return replica;
+        }
+    }
+
+    // RediSearch 8.0.2 has saved the file after the same commands.
+    [Fact]
+    public void A_dump_of_Redis_loads_with_its_indexes()
+    {
+        NetHost loaded = _family.Add(7001), made = _family.Add(7002);
+        using Stream file = GetType().Assembly.GetManifestResourceStream("search-8.0.2.rdb")!;
+        file.ReadExactly(loaded.Disk["dump.rdb"] = new byte[file.Length]);
+        _family.Reboot(loaded, orderly: false);
+        Run(made, $"{Definitions}; HSET d1 t red");
+        Assert.Equal(StateOf(made), StateOf(loaded));
+    }
+
+    [Theory]
+    [InlineData("ON JSON SCHEMA $.a[*] AS a TAG $.s AS s GEOSHAPE FLAT $.r AS r GEOSHAPE", 23)]
+    [InlineData("INDEXALL ENABLE SCHEMA n NUMERIC", 24)]
+    [InlineData("SCHEMA v VECTOR SVS-VAMANA 10 TYPE FLOAT32 DIM 8 DISTANCE_METRIC L2 COMPRESSION LeanVec4x8 REDUCE 4", 25)]
+    public void The_format_of_Redis_holds_all_definitions_and_damage_is_no_crash(string more, int version)
+    {
+        NetHost host = _family.Add(7001);
+        Assert.Equal("OK", Run(host, $"{Definitions}; FT.CREATE more {more}"));
+        Catalog catalog = host.Node.Search.Definitions.Current;
+        List<SearchRecord> records = [.. RedisIndexWriter.Records(catalog)];
+        List<CatalogEntry> read = [];
+        Assert.All(records, record => Assert.Null(RedisIndexReader.Read(record, read)));
+        Assert.Equal((version, catalog.Digest), (records[0].Module.Version, Catalog.Empty.Merge(read).Digest));
+        for (int i = 3; i < records[0].Body.Length; i++)
+        {
+            byte[] damaged = [.. records[0].Body];
+            damaged[i] ^= (byte)(1 << i % 8);
+            RedisIndexReader.Read(records[0] with { Body = damaged }, read);
+            Assert.NotNull(RedisIndexReader.Read(records[0] with { Body = damaged[..i] }, read));
+        }
+    }
+
+    [Theory]
+    [InlineData(26)]
+    [InlineData(27)]
+    public void A_definition_from_a_slot_migration_of_Redis_is_restored(int version)
+    {
+        TaggedWriter index = new TaggedWriter().Text("i").Number(0x8053).Number(1).Text("v");
+        foreach (int number in (int[])[0, 0x10, 0, -1, 8, 2, 1, 0, 0, 2, 0, 0, 5, 100, 20]) index.Number(number);
+        index.Double(0.5);
+        if (version == 27) index.Flag(true);
+        index.Text("HASH").Number(1).Text("d").Number(0).Number(0).Number(0).Number(0).Double(1).Number(0).Number(0).Number(0).Number(0);
+        NetHost host = _family.Add(7001);
+        Assert.Equal("+OK\r\n", host.Connect().Call("FT._RESTOREIFNX", "SCHEMA", $"{version}", Encoding.Latin1.GetString(index.ToArray())));
+        Assert.EndsWith("DIM 2 DISTANCE_METRIC L2 M 5 EF_CONSTRUCTION 100 EF_RUNTIME 20 EPSILON 0.5", Run(host, "FT._DEFINITIONS"));
+    }
+
+    private string StateOf(NetHost host) =>
+        $"{Run(host, "FT._DEFINITIONS")} {Run(host, "FT.SEARCH a crimson WITHSCORES")} {Run(host, "DBSIZE")}";
+
+    private string Run(NetHost host, string lines)
+    {
+        string[] replies = [.. lines.Split("; ").Select(line => Flat(_family.Run(host, line)))];
+        Assert.DoesNotContain(replies[..^1], static reply => reply.StartsWith('-'));
+        return replies[^1];
+    }
+}

@@ -1,0 +1,64 @@
+using System;
+using System.Linq;
+using Hexad.Core;
+using Hexad.Search.Aggregation;
+using Hexad.Structures;
+using Xunit;
+
+namespace Hexad.Search.Tests;
+
+public sealed class AggregateRunTests : IDisposable
+{
+    private const int Documents = 700;
+
+    private readonly IndexedKeys _keys = new("SCHEMA t TAG c TAG SORTABLE n NUMERIC");
+
+    public AggregateRunTests()
+    {
+        var random = new SeededRandom(1);
+        for (int i = 0; i < Documents; i++)
+        {
+            string frame = new('x', random.Below(10));
+            _keys.Write("HSET", $"d{i}", "t", "open", i % 7 == 0 ? "a" : "c", $"{frame}{random.Below(9)}{frame}",
+                i % 5 == 0 ? "b" : "n", $"{random.Below(300) - 9}");
+        }
+    }
+
+    [Theory]
+    [InlineData("0"), InlineData("1 @c"), InlineData("1 @n")]
+    public void Groups_are_the_same_by_columns_and_by_rows_and_packed_or_not(string keys)
+    {
+        string steps = $"GROUPBY {keys} REDUCE COUNT 0 REDUCE AVG 1 n REDUCE MAX 1 n REDUCE QUANTILE 2 n 0.3";
+        Assert.Equal(Run($"* FILTER 1 {steps}", isAlone: false), Run($"* {steps}", isAlone: true));
+    }
+
+    [Fact]
+    public void A_document_that_stops_matching_between_slices_is_not_loaded_and_the_others_come_once()
+    {
+        int last = Documents;
+        string[] lines = Run("@t:{open} LOAD 2 __key t", isAlone: true, () =>
+            _keys.Write("HSET", $"d{last = Math.Max(600, last - 1)}", "t", "secret")).Split(' ');
+        Assert.DoesNotContain("secret", lines);
+        Assert.Equal(Enumerable.Range(0, 600).Select(static i => $"d{i}"), lines.Where(static line => line is ['d', ..]));
+    }
+
+    public void Dispose() => _keys.Dispose();
+
+    private string Run(string line, bool isAlone, Action? betweenSteps = null)
+    {
+        Assert.Null(AggregateRequest.Parse(_keys.Index.Definition, new(_keys.Settings), IndexedKeys.Arguments(line), out var request));
+        var memory = new AggregateMemory();
+        string reply;
+        using (var run = new AggregateRun(request!, _keys.Index, SearchScope.All, null, new(memory)) { IsAlone = isAlone })
+        {
+            for (var slice = new SliceBudget(1); !run.Step(ref slice); slice = new(1)) betweenSteps?.Invoke();
+            using AggregateMerge merge = isAlone ? run.HandOver(memory) : new(request!, memory, 0);
+            SliceBudget budget = SliceBudget.Unlimited;
+            Assert.True((isAlone || merge.Add(run.ToBytes())) && merge.Step(ref budget));
+            reply = IndexedKeys.Written(writer => merge.Results[0].Write(writer, int.MaxValue, []), resp3: false);
+        }
+
+        Assert.Equal(0, memory.Bytes);
+        return reply;
+    }
+}

@@ -1,0 +1,112 @@
+using System;
+using System.Collections.Generic;
+using System.Linq;
+using Hexad.Core;
+using Hexad.Memory;
+using Xunit;
+
+namespace Hexad.Structures.Tests;
+
+/// <summary>The structure of time series beside a sorted list, bit by bit.</summary>
+public sealed class TimeSeriesTests : IDisposable
+{
+    private static readonly double[] Odd =
+        [-0.0, Sample.NaN, double.Epsilon, double.MaxValue, double.MinValue, double.NegativeInfinity, 0.1 + 0.2, 4.6e18, -9.3e18, 1e-13];
+
+    private readonly SlabAllocator _slabs = new();
+    private readonly SeededRandom _random = new(1);
+    private readonly CollectionMemory _memory;
+    private readonly SeriesStore _store;
+
+    public TimeSeriesTests() => _store = new SeriesStore(_memory = new CollectionMemory(_slabs));
+
+    public void Dispose() => _slabs.Dispose();
+
+    [Theory]
+    [InlineData("constant", 0.25)]
+    [InlineData("counter", 1.25)]
+    [InlineData("walk", 1.4)]
+    [InlineData("walk with odd ones", 1.7)]
+    [InlineData("plateaus", 0.7)]
+    [InlineData("floats", 3.8)]
+    [InlineData("random", 7.55)]
+    [InlineData("bits", 8.9)]
+    public void Values_come_back_with_the_same_bits_from_few_bytes(string kind, double mostBytes)
+    {
+        nint root = _store.Create(new SeriesSettings { ChunkBytes = 4096 });
+        double value = 100;
+        Sample[] samples = [.. Enumerable.Range(0, 100_000).Select(i => new Sample(1_800_000_000_000 + i * 1000L, Next(kind, ref value)))];
+        foreach (Sample sample in samples) _store.Samples.Append(new TimeSeries(root), sample);
+        Assert.InRange(_slabs.UsedBytes, 1, mostBytes * samples.Length);
+        AssertHolds(samples, root);
+        AssertHolds(samples, Reload(root));
+    }
+
+    [Theory]
+    [InlineData(3000)]
+    [InlineData(1L << 30)]
+    [InlineData(long.MaxValue)]
+    public void Writes_in_any_order_agree_with_a_sorted_list_and_all_memory_is_freed(long span)
+    {
+        nint root = _store.Create(new SeriesSettings { ChunkBytes = 4096 });
+        SortedList<long, Sample> model = [];
+        double value = 0;
+        for (int step = 1; step <= 6000; step++)
+        {
+            var sample = new Sample(span - _random.Below(span), Next(step / 1500 % 2 == 0 ? "walk with odd ones" : "floats", ref value));
+            _store.Samples.Put(new TimeSeries(root), model[sample.Time] = sample);
+            if (step % 500 != 0) continue;
+            long to = Buckets.Sum(sample.Time, _random.Below(span / 2));
+            int removed = model.Keys.Where(time => time >= sample.Time && time <= to).ToList().Count(model.Remove);
+            Assert.Equal(removed, _store.Samples.Remove(new TimeSeries(root), sample.Time, to));
+            nint copy = step % 1000 == 0 ? Reload(root) : _store.Duplicate(root);
+            Free(root);
+            SliceBudget budget = SliceBudget.Unlimited;
+            _store.Relocate(ref copy, 0, ref budget);
+            AssertHolds(model.Values, root = copy);
+        }
+
+        Free(root);
+        Assert.Equal(0, _slabs.UsedBytes);
+    }
+
+    private double Next(string kind, ref double last) => kind switch
+    {
+        "constant" => last,
+        "counter" => last += _random.Below(101),
+        "walk with odd ones" when _random.Below(100) == 0 => Odd[_random.Below(Odd.Length)],
+        "plateaus" => _random.Below(50) == 0 ? last = _random.Fraction() : last,
+        "floats" => (float)(_random.Fraction() - 0.5),
+        "random" => _random.Fraction(),
+        "bits" => BitConverter.UInt64BitsToDouble(_random.Next()),
+        _ => last = Math.Round(last * 100 + _random.Below(201) - 100) / 100,
+    };
+
+    private void Free(nint root)
+    {
+        for (var budget = new SliceBudget(1); !_store.FreeSlice(root, ref budget);) budget = new SliceBudget(1);
+    }
+
+    private nint Reload(nint root)
+    {
+        using var items = new ElementBuffer();
+        new ModuleWriter(items).String("key"u8);
+        for (UInt128 cursor = 0; (cursor = _store.CopyPage(root, cursor, items, 1000)) != 0;) Assert.NotEqual(0, items.Length);
+        (nint copy, var reader) = (_store.Create(default), new SeriesReader(_store, SeriesReader.NewestVersion));
+        for (var saved = new ModuleReader(items.Bytes); !saved.IsAtEnd;) Assert.True(reader.Take(new TimeSeries(copy), saved.Next()));
+        Assert.True(reader.IsComplete);
+        Assert.Equal(new TimeSeries(root).ListChunks()[..^1], new TimeSeries(copy).ListChunks()[..^1]);
+        return copy;
+    }
+
+    private void AssertHolds(IEnumerable<Sample> expected, nint root)
+    {
+        _store.Validate(root);
+        SampleReader reader = new SampleReader(_memory).Open(new TimeSeries(root));
+        List<Sample> found = [];
+        for (long time = 0; time >= 0 && reader.SeekForward(time); time = reader.LastTime + 1) found.AddRange(reader.Samples);
+        Assert.True(expected.Select(Bits).SequenceEqual(found.Select(Bits)));
+
+        static (long, long) Bits(Sample sample) => (sample.Time, BitConverter.DoubleToInt64Bits(sample.Value));
+    }
+}

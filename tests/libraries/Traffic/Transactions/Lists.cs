@@ -1,0 +1,91 @@
+using System;
+using System.Collections.Generic;
+using System.Linq;
+using Hexad.Core;
+using Hexad.Histories.Transactions;
+
+namespace Hexad.Traffic.Transactions;
+
+/// <summary>Lists that only grow. Half of them are strings with values of one width, so that MGET reads several at once.</summary>
+/// <param name="newKey">Names a new key with this ending.</param>
+/// <param name="random">Makes the choices.</param>
+internal sealed class Lists(Func<string, string> newKey, SeededRandom random)
+{
+    private const int ActiveCount = 6, AppendsPerKey = 30, Width = 9;
+    private const string Text = "text";
+    private readonly (string Key, int AppendsLeft)[] _active = new (string, int)[ActiveCount];
+    private readonly List<string> _all = [];
+    private long _lastValue;
+
+    /// <summary>A read of each list that has ever been used.</summary>
+    public IEnumerable<Func<Attempt>> Audit => _all.Select(static key => (Func<Attempt>)(() => Of(new ListStep(key))));
+
+    /// <summary>One command on one key, which has to wait for the locks of the others.</summary>
+    public Attempt Single() => Of(AnyStep());
+
+    public Attempt Multi()
+    {
+        Attempt attempt = Of([.. Enumerable.Range(0, 2 + random.Below(3)).Select(_ => AnyStep())]) with { IsMulti = true };
+        int place = random.Below(4 * attempt.Commands.Length);
+        if (place < attempt.Commands.Length && attempt.Commands[place] is [string name, .. string[] arguments])
+            attempt.Commands[place] = ["EVAL", $"return redis.call('{name}', KEYS[1], unpack(ARGV))", "1", .. arguments];
+        return attempt;
+    }
+
+    public Attempt ReadStrings()
+    {
+        Attempt reads = Of([.. Enumerable.Range(0, ActiveCount / 2).Select(i => new ListStep(KeyAt(2 * i)))]);
+        return new Attempt(reads.Transaction, [["MGET", .. reads.Transaction.Steps.Select(static step => step.Key)]],
+            replies => reads.Decode(replies[0].Tuple(ActiveCount / 2)));
+    }
+
+    /// <summary>A read under WATCH belongs to the transaction that follows it.</summary>
+    public Attempt Watched()
+    {
+        ListStep read = Read();
+        ListStep[] rest = random.Below(2) == 0 ? [Append()] : [Append(), AnyStep()];
+        var whole = new Transaction([read, .. rest]);
+        return new Attempt(whole, [["WATCH", read.Key], CommandOf(read)], replies => Store(read, replies[1]))
+        {
+            Then = () => Of(rest) with { Transaction = whole, IsMulti = true, IsWatched = true },
+        };
+    }
+
+    private static Attempt Of(params ListStep[] steps) => new(new Transaction(steps), Array.ConvertAll(steps, CommandOf), replies =>
+    {
+        foreach ((ListStep step, Reply reply) in steps.Zip(replies)) Store(step, reply);
+    });
+
+    private static bool IsString(ListStep step) => step.Key.EndsWith(Text, StringComparison.Ordinal);
+
+    private static string[] CommandOf(ListStep step) => step.Appended is { } value
+        ? [IsString(step) ? "APPEND" : "RPUSH", step.Key, $"{value,Width}"]
+        : IsString(step) ? ["GET", step.Key] : ["LRANGE", step.Key, "0", "-1"];
+
+    private static void Store(ListStep step, Reply reply)
+    {
+        if (step.Appended is not null) step.Length = (int)reply.Number / (IsString(step) ? Width : 1);
+        else if (!IsString(step)) step.Saw(Array.ConvertAll(reply.Elements, static element => element.Number));
+        else if (!reply.IsNull) step.Saw([.. reply.Bulk.Chunk(Width).Select(static value => new Reply('$', new string(value)).Number)]);
+    }
+
+    private ListStep AnyStep() => random.Below(5) < 3 ? Append() : Read();
+
+    private ListStep Read() => new(KeyAt(random.Below(ActiveCount)));
+
+    private ListStep Append()
+    {
+        int place = random.Below(ActiveCount);
+        var step = new ListStep(KeyAt(place), ++_lastValue);
+        _active[place].AppendsLeft--;
+        return step;
+    }
+
+    private string KeyAt(int place)
+    {
+        if (_active[place].AppendsLeft > 0) return _active[place].Key;
+        _all.Add(newKey(place % 2 == 0 ? Text : "list"));
+        _active[place] = (_all[^1], AppendsPerKey);
+        return _all[^1];
+    }
+}
