@@ -195,7 +195,8 @@ public sealed class Selector
         if (_channelTexts.Add(Encoding.Latin1.GetString(pattern))) _channels.Add(new NamePattern(pattern));
     }
 
-    private bool HasCommand(CommandRow row) => (_commands[row.Id >> 6] >> row.Id & 1) != 0;
+    /// <summary>Whether its rules include a command.</summary>
+    public bool HasCommand(CommandRow row) => (_commands[row.Id >> 6] >> row.Id & 1) != 0;
 
     private bool AllowsFirstArgument(CommandRow row, in Arguments call)
     {

@@ -42,6 +42,9 @@ public static class CallErrors
 
     internal static string Late(ClusterNode node) => $"CLUSTERDOWN {NameOf(node)} has not answered in time";
 
+    internal static string Denied(ClusterNode node, string reason) =>
+        $"ERR {NameOf(node)} refuses calls from this node ({reason}). {CallAccess.Advice}";
+
     internal static string TakesNoCalls(ClusterNode node) =>
         $"ERR {NameOf(node)} takes no calls from other nodes: it is another server, or a Hexad before 0.4.0";
 }

@@ -41,6 +41,7 @@ public sealed class CallsModule : IModule
     {
         (_node, _serving, _users, _cluster, Map) = (node, serving, users, cluster, cluster.Machine.Slots);
         Agenda = new Agenda(node, serving);
+        Access = new CallAccess(node, users);
         Peers = new Peers(node, serving, cluster, this);
         serving.Sessions.Ended += session => _clients.GetValueOrDefault(session)?.Close();
         serving.Sessions.Drained += session =>
@@ -51,6 +52,9 @@ public sealed class CallsModule : IModule
 
     /// <summary>For how long a call is tried.</summary>
     public int TimeoutMs => _node.Options.ClusterCallTimeoutMs;
+
+    /// <summary>Who may call this node.</summary>
+    public CallAccess Access { get; }
 
     /// <summary>This node.</summary>
     public ClusterNode Myself => _cluster.Machine.Myself;
@@ -82,6 +86,9 @@ public sealed class CallsModule : IModule
 
     /// <summary>Whether this node has a slot, which is not moving, and may serve it.</summary>
     public bool Serves(int slot) => Map.IsMine(new SlotIndex((ushort)slot)) && IsServing;
+
+    /// <summary>Whether a node has refused the last connection of this one, for its login or for the lack of one.</summary>
+    public bool IsDeniedBy(ClusterNode peer) => Peers.IsDeniedBy(peer);
 
     /// <summary>The node with this id, or null.</summary>
     public ClusterNode? Find(NodeId id) => _cluster.Machine.Nodes.Find(id);
@@ -187,10 +194,10 @@ public sealed class CallsModule : IModule
         Peers.Flush();
     }
 
-    internal void Accept(ClusterNode peer, Link link)
+    internal void Accept(ClusterNode peer, Link link, Credentials shown)
     {
         _isUsed = true;
-        Peers.Accept(peer, link);
+        Peers.Accept(peer, link, shown);
     }
 
     internal void Arrived(IncomingCall call)

@@ -126,7 +126,8 @@ public sealed class BusGreeting(NodeState node, Action<byte[]> send)
 
     private bool AcceptsStrangers => NeedsNoSecret(node.Options);
 
-    private static bool NeedsNoSecret(NodeOptions options) =>
+    /// <summary>Whether a node can join the bus without a secret.</summary>
+    public static bool NeedsNoSecret(NodeOptions options) =>
         string.IsNullOrEmpty(options.ClusterBusSecret) || options.ClusterBusAcceptedSecret == NoSecret;
 
     private byte[] Proof(string role) => Hmac.Of(_secret, [.. Encoding.ASCII.GetBytes(role), .. _nonces]);

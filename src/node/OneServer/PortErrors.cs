@@ -1,3 +1,4 @@
+using Hexad.Calls;
 using Hexad.Commands;
 
 namespace Hexad.OneServer;
@@ -9,6 +10,10 @@ internal static class PortErrors
     public const string SortPattern = "CROSSSLOT The patterns of SORT must name keys in the slot of its other keys" + Hint;
     public const string LinkedKeys = "CROSSSLOT A key that is linked to others cannot leave their slot" + Hint;
 
+    public const string LocksNodesOut =
+        "ERR Nothing was changed, since the nodes could no longer call each other. " + CallAccess.Advice
+        + ". CONFIG SET can set requirepass and masterauth together";
+
     // Client libraries compare it.
     public const string ClusterHidden = "ERR This instance has cluster support disabled";
 
@@ -16,6 +21,9 @@ internal static class PortErrors
 
     public static string NeedsOrdinaryPort(CommandRow row) =>
         $"ERR {NameOf(row)} concerns one shard, and is not available on primary-port. Connect to the ordinary port of a node";
+
+    public static string OwnOption(string name) =>
+        $"ERR CONFIG SET failed (possibly related to argument '{name}') - it belongs to one node: use the port of that node";
 
     public static string AfterWrite(CommandRow row) =>
         $"CROSSSLOT {NameOf(row)} has keys in several slots, and follows a write to one of them in the same transaction" + Hint;

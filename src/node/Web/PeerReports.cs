@@ -37,7 +37,8 @@ public sealed class PeerReports(NodeState node, ServingModule serving, ClusterMo
         NextWake = isWatched ? node.Now.Monotonic + AskEveryMs : never;
         foreach ((ClusterNode peer, IPeerReport report) in _reports)
         {
-            bool fits = report is PeerReport direct ? !peer.TakesCalls && direct.At == PeerReport.AddressOf(node, peer) : peer.TakesCalls;
+            bool isCalled = calls!.Reaches(peer);
+            bool fits = report is PeerReport direct ? !isCalled && direct.At == PeerReport.AddressOf(node, peer) : isCalled;
             if (isWatched && fits && cluster!.Machine.Nodes.Find(peer.Id) == peer) continue;
             report.Close();
             _reports.Remove(peer);
@@ -47,7 +48,7 @@ public sealed class PeerReports(NodeState node, ServingModule serving, ClusterMo
         foreach (ClusterNode peer in cluster.Machine.Nodes.All)
         {
             if (peer.IsMyself || peer.InHandshake || !peer.IsReachable) continue;
-            if (peer.TakesCalls && Of(peer) is null) _reports[peer] = new CalledReport(node, calls!, peer);
+            if (calls!.Reaches(peer) && Of(peer) is null) _reports[peer] = new CalledReport(node, calls, peer);
             if (Of(peer) is { } report and not PeerReport { IsClosed: true }) report.Ask();
             else _reports[peer] = new PeerReport(node, serving, peer, before: Of(peer));
         }

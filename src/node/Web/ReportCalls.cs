@@ -25,6 +25,9 @@ public sealed class ReportCalls
             new CommandRun(node, serving, call, replies => call.AnswerAtOnce(replies)) { NeedsLogin = needsLogin }.Begin(call.Body);
     }
 
+    /// <summary>Whether a node is asked by calls. Where those need a login, the client port needs fewer rights.</summary>
+    internal bool Reaches(ClusterNode peer) => peer.TakesCalls && _calls.Access.NeedsNoLogin && !_calls.IsDeniedBy(peer);
+
     /// <summary>Without a login, this node asks for itself.</summary>
     internal OpenQuestion Ask(ClusterNode peer, PeerQuestion question)
     {

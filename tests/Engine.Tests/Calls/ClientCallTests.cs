@@ -100,6 +100,7 @@ public sealed class ClientCallTests
         cluster.Ask(cluster[0], "ACL SETUSER shop on nopass ~* +@all");
         cluster.Ask(cluster[2], "ACL SETUSER shop on nopass ~* +@read");
         cluster.Ask(cluster[2], "CONFIG SET requirepass secret");
+        cluster.Ask(cluster[0], "CONFIG SET masterauth secret");
         var client = new Caller(cluster);
         Assert.Equal(Ok, client.Run("SET a 1"));
         client.Client.Run("HELLO 3 AUTH shop any");

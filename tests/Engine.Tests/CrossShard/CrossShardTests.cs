@@ -99,6 +99,8 @@ public sealed class CrossShardTests
     public void What_one_shard_refuses_runs_on_none(int node, string setting, string call, string error)
     {
         var scene = new TransactionScene();
+        for (int i = 0; i < 3; i++) scene.Ask(i, "CONFIG SET cluster-bus-secret s");
+        scene.Net.Run(500);
         scene.Ask(node, setting);
         Begins(error, scene.Run("INCR {b}", call, "INCR {a}"));
         scene.AwaitIdle();

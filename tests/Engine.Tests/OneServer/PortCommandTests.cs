@@ -134,7 +134,7 @@ public sealed class PortCommandTests
     {
         ShardedCluster cluster = PortScene.Start();
         foreach (NetHost host in cluster.Net.Hosts)
-            cluster.Talk(host.Connect(), "ACL SETUSER u on >p ~a ~b +set +mget +rename +blpop; CONFIG SET requirepass x");
+            cluster.Talk(host.Connect(), "ACL SETUSER u on >p ~a ~b +set +mget +rename +blpop; CONFIG SET requirepass x masterauth x");
         NetClient client = cluster.Port(1);
         Assert.Matches("^(-NOAUTH [^-]*){4}$", cluster.Talk(client, "GET a; MGET a b; BLPOP a b 0; WAIT 0 0"));
         Assert.Equal("+OK +OK +OK *2 $-1 $1 v", cluster.Talk(client, "AUTH u p; SET a v; RENAME a b; MGET a b"));

@@ -85,12 +85,28 @@ public sealed class RelayTests
     public void A_session_has_the_user_of_its_own_certificate_and_never_that_of_the_relay(string? name, string user)
     {
         var scene = new ShardScene();
+        Assert.Equal("+OK\r\n", scene.Ask(scene[0], "CONFIG SET cluster-bus-secret s"));
+        Assert.Equal("+" + user, UserOfRelayed(scene, name));
+    }
+
+    [Theory]
+    [InlineData("relay", "+$3\r\napp")]
+    [InlineData("other", "-TRYAGAIN Without cluster-bus-secret")]
+    public void On_an_open_bus_only_the_certificate_of_a_replica_may_name_a_user(string replica, string reply)
+    {
+        var scene = new ShardScene();
+        scene[0].ConnectTo(7001, "127.0.0.1", new PeerNames(replica, [])).Run("PSYNC ? -1");
+        Assert.StartsWith(reply, UserOfRelayed(scene, "app"), StringComparison.Ordinal);
+    }
+
+    private static string UserOfRelayed(ShardScene scene, string? name)
+    {
         foreach (string call in (string[])["ACL SETUSER app on +@all", "ACL SETUSER relay on +@all", "CONFIG SET tls-auth-clients-user CN"])
             Assert.Equal("+OK\r\n", scene.Ask(scene[0], call));
         string token = NetScene.Machine(scene[1]).Myself.Services!.RelayToken;
         string names = name is null ? "" : " " + Convert.ToBase64String(Encoding.ASCII.GetBytes(name));
         NetClient relay = scene[0].ConnectTo(7001 + PrimaryOffset, "127.0.0.1", new PeerNames("relay", []));
         relay.Send(Encoding.ASCII.GetBytes($"\0RELAY {token} 127.0.0.1 1{names}\nACL WHOAMI\r\n"));
-        Assert.Equal("+" + user, relay.Read());
+        return relay.Read();
     }
 }

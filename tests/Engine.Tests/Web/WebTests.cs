@@ -122,7 +122,6 @@ public sealed partial class WebTests
     public void While_somebody_looks_at_the_dashboard_all_nodes_report()
     {
         NodeNet net = NetScene.Three(Monitored);
-        net.Hosts[2].Connect().Run("CONFIG SET requirepass top");
         Dashboard(net.Hosts[0]);
         net.Run(1500);
         Assert.Equal(3, Count(Dashboard(net.Hosts[0]), "\"events\""));
@@ -130,6 +129,20 @@ public sealed partial class WebTests
         long calls = net.Hosts[2].Node.State.Statistics.CallsReceived;
         net.Run(3000);
         Assert.Equal(calls, net.Hosts[2].Node.State.Statistics.CallsReceived);
+    }
+
+    [Theory]
+    [InlineData(0)]
+    [InlineData(1)]
+    public void Nodes_with_passwords_report_to_a_masteruser_that_may_not_run_calls(int firstLocked)
+    {
+        NodeNet net = NetScene.Three(Monitored);
+        net.Hosts[0].Connect().Run("CONFIG SET masteruser node masterauth p");
+        foreach (NetHost host in net.Hosts) host.Connect().Run("ACL SETUSER node on >p +cluster|report");
+        foreach (NetHost host in net.Hosts[firstLocked..]) host.Connect().Run("CONFIG SET requirepass top");
+        Get(net.Hosts[0], "/status.json", "127.0.0.1", Login("node:p"));
+        net.Run(2500);
+        Assert.Equal(3, Count(Get(net.Hosts[0], "/status.json", "127.0.0.1", Login("node:p")), "\"events\""));
     }
 
     [Fact]

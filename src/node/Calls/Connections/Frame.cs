@@ -55,6 +55,9 @@ internal enum FrameKind : byte
 
     /// <summary>An error that another attempt would get too.</summary>
     Error,
+
+    /// <summary>What the caller has shown is no longer enough; it returns the last arguments that CLUSTER CALLS would have now.</summary>
+    Login,
 }
 
 [Flags]

@@ -13,10 +13,18 @@ namespace Hexad.Calls;
 internal sealed class Inbound(NodeState node, ServingModule serving, CallsModule calls, ClusterNode peer, Link? link)
     : Connection(node, serving, calls.Peers, peer, link)
 {
+    // Passwords are changed on one node after the other, and the calls that are under way should outlast that.
+    private const int MaxLoginRequests = 4;
+
     private readonly Dictionary<int, Guest> _guests = [];
     private readonly Dictionary<long, Guest> _guestsByClient = [];
     private readonly Dictionary<int, IncomingCall> _questions = [];
     private readonly Dictionary<int, CommandEncoder> _arriving = [];
+    private int _loginRequests;
+    private bool _awaitsLogin;
+
+    /// <summary>What the caller has shown; null if that is this node.</summary>
+    public Credentials? Shown { get; set; }
 
     public override bool IsInUse => _guests.Count + _questions.Count + _arriving.Count > 0;
 
@@ -38,12 +46,34 @@ internal sealed class Inbound(NodeState node, ServingModule serving, CallsModule
         foreach (IncomingCall call in _questions.Values) call.CheckStanding();
     }
 
+    /// <summary>Asks a caller that would not be admitted any more to log in again, and closes it if that does not help.</summary>
+    public void CheckLogin()
+    {
+        if (Shown is null || calls.Access.Admits(Shown))
+        {
+            _loginRequests = 0;
+        }
+        else if (_loginRequests++ < MaxLoginRequests)
+        {
+            _awaitsLogin = true;
+            Write(new Frame(FrameKind.Login, 0));
+        }
+        else
+        {
+            calls.Peers.Warn($"{CallErrors.NameOf(Peer)} may no longer run calls on this node. {CallAccess.Advice}");
+            Close("it is not logged in");
+        }
+    }
+
     protected override bool Take(Frame frame, ReadOnlySpan<byte> payload)
     {
         switch (frame.Kind)
         {
             case FrameKind.Ping:
                 Write(frame);
+                return true;
+            case FrameKind.Login:
+                TakeLogin(new RespReader(payload));
                 return true;
             case FrameKind.Open:
                 if (ClientName.Read(payload) is not { } name || _guests.ContainsKey(frame.Id)) return false;
@@ -68,6 +98,16 @@ internal sealed class Inbound(NodeState node, ServingModule serving, CallsModule
         _arriving.Clear();
         foreach (Guest guest in _guests.Values) guest.Abandon();
         foreach (IncomingCall call in _questions.Values) call.Cancel();
+    }
+
+    // One attempt for each request, so that passwords cannot be tried here.
+    private void TakeLogin(RespReader arguments)
+    {
+        if (!_awaitsLogin) return;
+        _awaitsLogin = false;
+        if (calls.Access.SecretOf(arguments.Text(), Peer, calls.Myself) is not { } secret) return;
+        Shown = Shown! with { Secret = secret };
+        if (!arguments.IsAtEnd) Shown = calls.Access.WithLogin(Shown, arguments.Text(), arguments.Text());
     }
 
     private bool TakeQuestion(Frame frame, ReadOnlySpan<byte> payload)

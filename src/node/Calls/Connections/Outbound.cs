@@ -6,6 +6,7 @@ using Hexad.Clustering;
 using Hexad.Core;
 using Hexad.Serving;
 using Hexad.Serving.Seam;
+using Hexad.Wire.Resp;
 
 namespace Hexad.Calls;
 
@@ -34,6 +35,15 @@ internal sealed class Outbound(NodeState node, ServingModule serving, CallsModul
     /// <summary>Whether the peer has not heard the token of this node yet.</summary>
     public bool WasEarly { get; private set; }
 
+    /// <summary>Whether it begins with the password. Only a peer that has asked for that gets it.</summary>
+    public bool LogsIn { get; init; }
+
+    /// <summary>Whether the next connection to the peer has to begin with the password.</summary>
+    public bool NeedsLogin { get; private set; }
+
+    /// <summary>Whether the peer has refused the login, or wants one that this node lacks.</summary>
+    public bool IsDenied { get; private set; }
+
     /// <summary>Whether the peer has had slots while this connection was open.</summary>
     public bool HadSlots { get; set; }
 
@@ -57,8 +67,7 @@ internal sealed class Outbound(NodeState node, ServingModule serving, CallsModul
 
     public override void Opened(Link link)
     {
-        string proof = CallsCommand.ProofOf(calls.Myself.CallToken!, Node.Options.ClusterBusSecret);
-        if (!IsClosed) PeerCommand.Send(Serving, link, "CLUSTER", "CALLS", $"{calls.Myself.Id}", $"{Peer.Id}", proof);
+        if (!IsClosed) PeerCommand.Send(Serving, link, ["CLUSTER", "CALLS", $"{calls.Myself.Id}", $"{Peer.Id}", .. Proofs(LogsIn)]);
     }
 
     public override void Received(Link link, ReadOnlySpan<byte> bytes)
@@ -67,12 +76,20 @@ internal sealed class Outbound(NodeState node, ServingModule serving, CallsModul
         else if (!IsClosed) ReadGreeting(bytes);
     }
 
-    protected override bool Take(Frame frame, ReadOnlySpan<byte> payload) =>
-        frame.Kind == FrameKind.Ping || !_open.TryGetValue(frame.Id, out IExchange? exchange) || exchange.Take(frame, payload);
+    protected override bool Take(Frame frame, ReadOnlySpan<byte> payload)
+    {
+        if (frame.Kind is not (FrameKind.Ping or FrameKind.Login))
+            return !_open.TryGetValue(frame.Id, out IExchange? exchange) || exchange.Take(frame, payload);
+        if (frame.Kind == FrameKind.Ping) return true;
+        var arguments = new CommandEncoder();
+        foreach (string argument in Proofs(withLogin: true)) arguments.Add(LosslessUtf8.GetBytes(argument));
+        Write(frame, arguments.Bytes[..Math.Min(arguments.Bytes.Length, Frame.MaxPayloadBytes)]);
+        return true;
+    }
 
     protected override void Ended(string reason)
     {
-        (IsReady, EndedAt, Error) = (false, Node.Now.Monotonic, CallErrors.Unreachable(Peer, reason));
+        (IsReady, EndedAt, Error) = (false, Node.Now.Monotonic, IsDenied ? reason : CallErrors.Unreachable(Peer, reason));
         foreach (int id in (int[])[.. _open.Keys])
             if (_open.Remove(id, out IExchange? exchange)) exchange.Lost(Error);
         calls.Agenda.RetryNow();
@@ -88,8 +105,21 @@ internal sealed class Outbound(NodeState node, ServingModule serving, CallsModul
         }
         else if (_greeting.Contains('\n', StringComparison.Ordinal) || _greeting.Length >= MaxGreetingBytes)
         {
-            WasEarly = _greeting.StartsWith("-TRYAGAIN", StringComparison.Ordinal);
-            Close("it replies " + _greeting.Split('\r', '\n')[0].TrimStart('-'));
+            Refused(_greeting.Split('\r', '\n')[0].TrimStart('-'));
         }
     }
+
+    private void Refused(string error)
+    {
+        ReadOnlySpan<char> code = CallErrors.CodeOf(error);
+        WasEarly = code is "TRYAGAIN";
+        NeedsLogin = code is "NOAUTH" && !LogsIn && calls.Access.Login.Length > 0;
+        IsDenied = code is "NOAUTH" or "WRONGPASS" or "NOPERM" && !NeedsLogin;
+        string reason = IsDenied ? CallErrors.Denied(Peer, error[(code.Length + 1)..]) : "it replies " + error;
+        if (IsDenied) calls.Peers.Warn(reason["ERR ".Length..]);
+        Close(reason);
+    }
+
+    private string[] Proofs(bool withLogin) =>
+        [CallAccess.ProofOf(calls.Myself, Peer, Node.Options.ClusterBusSecret), .. withLogin ? calls.Access.Login : []];
 }

@@ -16,7 +16,7 @@ internal enum Obstacle
     Connecting,
     Down,
 
-    /// <summary>It is another server, or an older Hexad.</summary>
+    /// <summary>It is another server, or an older Hexad, or it refuses the login of this node.</summary>
     TakesNoCalls,
 }
 
@@ -33,6 +33,7 @@ internal sealed class Peers(NodeState node, ServingModule serving, ClusterModule
     private readonly List<Connection> _unflushed = [];
     private readonly RareWarnings _warnings = new();
     private (Outbound Out, Inbound In)? _loop;
+    private MonotonicMs _nextLoginCheck;
 
     public MonotonicMs NextLook { get; private set; } = Agenda.Never;
 
@@ -62,10 +63,12 @@ internal sealed class Peers(NodeState node, ServingModule serving, ClusterModule
         else
         {
             string? earlier = connection?.Error;
-            if (connection is null || (connection.IsClosed && node.Now.Monotonic - connection.EndedAt >= ReconnectMs))
-                connection = Connect(peer);
+            bool hasRested = connection is { IsClosed: true } && node.Now.Monotonic - connection.EndedAt >= ReconnectMs;
+            if (connection is null || connection.NeedsLogin || hasRested)
+                connection = Connect(peer, logsIn: connection is { NeedsLogin: true });
             bool isDown = connection is { IsClosed: true, WasEarly: false };
-            (obstacle, error) = (isDown ? Obstacle.Down : Obstacle.Connecting, earlier ?? connection.Error);
+            obstacle = connection.IsDenied ? Obstacle.TakesNoCalls : isDown ? Obstacle.Down : Obstacle.Connecting;
+            error = earlier ?? connection.Error;
         }
 
         return null;
@@ -73,12 +76,14 @@ internal sealed class Peers(NodeState node, ServingModule serving, ClusterModule
 
     public Inbound? From(ClusterNode peer) => _inbound.GetValueOrDefault(peer);
 
+    public bool IsDeniedBy(ClusterNode peer) => _outbound.GetValueOrDefault(peer) is { IsDenied: true };
+
     /// <summary>A node has proved who it is. It has given up its earlier connection, so nothing of that may run any more.</summary>
-    public void Accept(ClusterNode peer, Link link)
+    public void Accept(ClusterNode peer, Link link, Credentials shown)
     {
         From(peer)?.Close("it has connected again");
         link.CarriesCalls = true;
-        link.Owner = _inbound[peer] = new Inbound(node, serving, calls, peer, link);
+        link.Owner = _inbound[peer] = new Inbound(node, serving, calls, peer, link) { Shown = shown };
         serving.Commit.SendIndependent(link);
     }
 
@@ -113,6 +118,12 @@ internal sealed class Peers(NodeState node, ServingModule serving, ClusterModule
 
     public void Tick()
     {
+        if (node.Now.Monotonic >= _nextLoginCheck)
+        {
+            _nextLoginCheck = node.Now.Monotonic + LookEveryMs;
+            foreach (Inbound connection in _inbound.Values) connection.CheckLogin();
+        }
+
         if (node.Now.Monotonic < NextLook) return;
         NextLook = Agenda.Never;
         foreach (Outbound connection in (Outbound[])[.. _outbound.Values]) Look(connection);
@@ -162,7 +173,7 @@ internal sealed class Peers(NodeState node, ServingModule serving, ClusterModule
     private (Outbound, Inbound) OpenLoop(ClusterNode myself) =>
         (new Outbound(node, serving, calls, myself, null), _inbound[myself] = new Inbound(node, serving, calls, myself, null));
 
-    private Outbound Connect(ClusterNode peer)
+    private Outbound Connect(ClusterNode peer, bool logsIn)
     {
         if (calls.Myself.CallToken is null) AnnounceToken();
         NodeOptions options = node.Options;
@@ -175,7 +186,7 @@ internal sealed class Peers(NodeState node, ServingModule serving, ClusterModule
             ConnectTimeoutMs = MinPatienceMs,
             KeepAliveSeconds = options.TcpKeepaliveSeconds,
         };
-        var connection = new Outbound(node, serving, calls, peer, link);
+        var connection = new Outbound(node, serving, calls, peer, link) { LogsIn = logsIn };
         link.Owner = _outbound[peer] = connection;
         node.Host.Connect(link);
         Watch();

@@ -1,4 +1,5 @@
 using System;
+using System.Collections.Generic;
 using System.Linq;
 using System.Text;
 using Hexad.Calls;
@@ -38,17 +39,26 @@ internal sealed class AllNodes(ErrandRunner runner)
 
     public void SetOptions(Errand errand)
     {
-        if (OwnOptionIn(errand) is not { } name)
-        {
-            Change(errand);
-            return;
-        }
-
-        errand.Fail($"ERR CONFIG SET failed (possibly related to argument '{name}') - it belongs to one node: use the port of that node");
+        Dictionary<OptionId, string> values = [];
+        for (int i = 2; i + 1 < errand.Words.Length; i += 2)
+            if (NodeOptions.Find(errand.Word(i)) is { } option) values[option.Id] = LosslessUtf8.GetString(errand.Words[i + 1]);
+        if (OwnOptionIn(errand) is { } name) errand.Fail(PortErrors.OwnOption(name));
+        else if (Calls.Access.LocksOut(values)) errand.Fail(PortErrors.LocksNodesOut);
+        else Change(errand);
     }
 
     /// <summary>This node runs it first: what it refuses changes no other.</summary>
     public void Change(Errand errand) => HereAndThere(errand, timeoutMs: 0, answers => Conclude(errand, answers));
+
+    /// <summary>The same for ACL SETUSER, DELUSER and their like.</summary>
+    public void ChangeNode(Errand errand)
+    {
+        string[] arguments = [.. errand.Words.Skip(2).Select(static word => Encoding.Latin1.GetString(word))];
+        bool locksOut = errand.Word(1) == "setuser" ? Calls.Access.LocksOut(arguments[0], arguments[1..])
+            : errand.Word(1) == "deluser" && Calls.Access.LocksOut(arguments.ToHashSet());
+        if (locksOut) errand.Fail(PortErrors.LocksNodesOut);
+        else Change(errand);
+    }
 
     /// <summary>SCRIPT LOAD and FLUSH. A node that misses one has a cache that differs, which NOSCRIPT mends.</summary>
     public void ChangeScripts(Errand errand) => HereAndThere(errand, ScriptPatienceMs, answers => errand.Relay(answers[0]));

@@ -25,7 +25,7 @@ internal sealed class EverywhereWays
         (Traits.ChangesScriptCache, static ways => ways._nodes.ChangeScripts),
         (Traits.KillsScript, static ways => ways._nodes.Kill),
         (Traits.SetsOptions, static ways => ways._nodes.SetOptions),
-        (Traits.ChangesNode, static ways => ways._nodes.Change),
+        (Traits.ChangesNode, static ways => ways._nodes.ChangeNode),
         (Traits.SavesData, static ways => ways._nodes.OnPrimaries),
         (Traits.ReportsSave, static ways => ways._nodes.LastSave),
         (Traits.ReportsFigures, static ways => ways._info.Info),

@@ -156,6 +156,8 @@ internal sealed class Passage(NodeState node, ServingModule serving, PrimaryPort
         if (preamble is null || port.MemberWith(preamble.Token) is not { } relay)
             Refuse("NOPERM Only a node of this shard may relay a client");
         else if (!port.IsServing) Refuse("TRYAGAIN This node is not the primary");
+        else if (preamble.Names is not null && !port.MayNameUsers(client))
+            Refuse("TRYAGAIN Without cluster-bus-secret, only a replica may relay a client with a certificate");
         else if (preamble.IsBroken)
         {
             End();

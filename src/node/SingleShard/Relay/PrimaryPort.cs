@@ -6,6 +6,7 @@ using System.Text;
 using Hexad.Cluster;
 using Hexad.Clustering;
 using Hexad.Core;
+using Hexad.Options;
 using Hexad.Serving;
 using Hexad.Serving.Seam;
 
@@ -83,6 +84,15 @@ internal sealed class PrimaryPort(NodeState node, ServingModule serving, Cluster
     internal ClusterNode? MemberWith(string token) => !cluster.IsStarted ? null : cluster.Machine.Nodes.All.FirstOrDefault(member =>
         member.Services is { } services
         && CryptographicOperations.FixedTimeEquals(Encoding.Latin1.GetBytes(services.RelayToken), Encoding.Latin1.GetBytes(token)));
+
+    /// <summary>
+    /// Whether a relay is trusted with the names in the certificate of its client, which can make that any user. Anybody can announce a
+    /// token on a bus without a secret, so there its own certificate must be one with which a replica has logged in.
+    /// </summary>
+    internal bool MayNameUsers(Link relay) =>
+        node.Options.TlsAuthClientsUser == TlsUserField.Off || !BusGreeting.NeedsNoSecret(node.Options)
+        || (relay.PeerNames is { } own && serving.Sessions.All.Any(session => (session.Flags & SessionFlags.Replica) != 0
+            && session.Link!.PeerNames is { } names && names.CommonName == own.CommonName && names.Uris.SequenceEqual(own.Uris)));
 
     internal void Wait(Passage passage)
     {
