@@ -22,6 +22,7 @@ public sealed class Databases : IDisposable
     private readonly EvictionPool _pool;
     private readonly List<SnapshotWalk> _walks = [];
     private readonly FieldRemoval _fieldRemoval;
+    private readonly Predicate<Entry> _stays;
     private readonly LargeMoves _moves;
     private Database[] _databases;
     private int _expireNext;
@@ -48,7 +49,7 @@ public sealed class Databases : IDisposable
         Collections = new Collections(Memory, hasher);
         _freeQueue = new FreeQueue(Tables, this);
         _pool = new EvictionPool(this);
-        _fieldRemoval = new FieldRemoval(this);
+        _fieldRemoval = new FieldRemoval(this, _stays = FrozenSlots.KeeperOf(this));
         _moves = new LargeMoves(this);
         ValueWalks = new ValueWalks(this);
         _databases = MakeEmpty();
@@ -286,7 +287,7 @@ public sealed class Databases : IDisposable
             database.Set.IndexTaken(ref budget);
             while (!budget.IsSpent)
             {
-                Entry due = database.Set.Expiries.FirstDue(Now.Value - 1, ref budget);
+                Entry due = database.Set.Expiries.FirstDue(Now.Value - 1, _stays, ref budget);
                 if (due.Block == 0) break;
                 budget.Spend();
                 EntryRef found = database.HandleOf(due);

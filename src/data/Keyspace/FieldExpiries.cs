@@ -67,9 +67,12 @@ internal sealed class FieldExpiries
     }
 
     /// <summary>
-    /// The record of a hash whose first field expires at or before <paramref name="nowMs"/>: see <see cref="ExpiryIndex.FirstDue"/>.
+    /// The record of a hash whose first field expires at or before <paramref name="nowMs"/>: see <see cref="ExpiryIndex"/>.
     /// </summary>
     public Entry FirstDue(long nowMs, ref SliceBudget budget) => _index.FirstDue(nowMs, ref budget);
+
+    /// <summary>The same without the records that have to stay.</summary>
+    public Entry FirstDue(long nowMs, Predicate<Entry> stays, ref SliceBudget budget) => _index.FirstDue(nowMs, stays, ref budget);
 
     /// <summary>Gives everything back in slices; true when it is done. Nothing else may be called any more.</summary>
     public bool FreeSlice(ref SliceBudget budget)

@@ -6,7 +6,7 @@ namespace Hexad.Keyspace;
 /// <summary>
 /// Removes fields of hashes that are past their expiry, hash by hash as <see cref="FieldExpiries"/> names them, and reports them.
 /// </summary>
-internal sealed class FieldRemoval(Databases all)
+internal sealed class FieldRemoval(Databases all, Predicate<Entry> stays)
 {
     private readonly KeyBuffer _removed = new();
 
@@ -18,7 +18,7 @@ internal sealed class FieldRemoval(Databases all)
         int removed = 0;
         while (!budget.IsSpent && database.Set.Parts.Fields is { Count: > 0 } fields)
         {
-            Entry due = fields.FirstDue(all.Now.Value - 1, ref budget);
+            Entry due = fields.FirstDue(all.Now.Value - 1, stays, ref budget);
             if (due.Block == 0) break;
             removed += Remove(database, due.Key.ToArray(), fields, ref budget);
         }
@@ -37,17 +37,18 @@ internal sealed class FieldRemoval(Databases all)
 
         _removed.Clear();
         CollectionEdit edit = database.Edit(ref entry);
-        bool isEmpty = edit.Root == 0 ? Remove(ref edit.Packed, ref budget) : Remove(edit.Root, ref budget);
+        long beforeMs = all.RemovalMsOf(key);
+        bool isEmpty = edit.Root == 0 ? Remove(ref edit.Packed, beforeMs, ref budget) : Remove(edit.Root, beforeMs, ref budget);
         edit.Commit(ref entry);
         if (isEmpty) database.Delete(entry);
         if (_removed.Count > 0) all.Events.FieldsExpired(database.Index, key, _removed, isEmpty);
         return _removed.Count;
     }
 
-    private bool Remove(ref Blob packed, ref SliceBudget budget)
+    private bool Remove(ref Blob packed, long beforeMs, ref SliceBudget budget)
     {
         Span<byte> scratch = stackalloc byte[DecimalText.MaxBytes];
-        while (!budget.IsSpent && ExpiringPack.FirstExpiryOf(packed.Bytes) is > 0 and long firstMs && firstMs < all.Now.Value)
+        while (!budget.IsSpent && ExpiringPack.FirstExpiryOf(packed.Bytes) is > 0 and long firstMs && firstMs < beforeMs)
         {
             int at = Listpack.First(packed.Bytes);
             _removed.Add(Listpack.Read(packed.Bytes, at).WriteText(scratch));
@@ -58,10 +59,10 @@ internal sealed class FieldRemoval(Databases all)
         return Listpack.IsEmpty(packed.Bytes);
     }
 
-    private bool Remove(nint root, ref SliceBudget budget)
+    private bool Remove(nint root, long beforeMs, ref SliceBudget budget)
     {
         MemberTables members = all.Collections.Members;
-        while (!budget.IsSpent && members.FirstToExpire(root) is { Found: true } first && first.ExpiryMs < all.Now.Value)
+        while (!budget.IsSpent && members.FirstToExpire(root) is { Found: true } first && first.ExpiryMs < beforeMs)
         {
             _removed.Add(first.Name);
             members.Remove(root, first.Name);

@@ -7,9 +7,6 @@ namespace Hexad.Keyspace;
 /// <summary>Slots that must stay as they were at some time: no key is evicted there, and none is removed that has expired since.</summary>
 public interface IFrozenSlots
 {
-    /// <summary>The earliest time of any slot; null if none is frozen.</summary>
-    UnixMs? Earliest { get; }
-
     /// <summary>The time of a slot; null if it is not frozen.</summary>
     UnixMs? Since(int slot);
 }
@@ -28,4 +25,11 @@ public static class FrozenSlots
 
     /// <summary>Whether a key that has expired has to stay. It is hidden meanwhile.</summary>
     internal static bool Keeps(this IFrozenSlots? frozen, EntryRef entry) => frozen?.Since(entry.Slot)?.Value <= entry.Entry.ExpiryMs;
+
+    /// <summary>The time before which a key or its fields must have expired to be removed.</summary>
+    internal static long RemovalMsOf(this Databases all, ReadOnlySpan<byte> key) =>
+        Math.Min(all.Now.Value, all.Frozen?.Since(SlotIndex.Of(key).Value)?.Value ?? long.MaxValue);
+
+    /// <summary>Tells which of the entries that are due in an index of expiration have to stay.</summary>
+    internal static Predicate<Entry> KeeperOf(Databases all) => due => due.ExpiryMs >= all.RemovalMsOf(due.Key);
 }

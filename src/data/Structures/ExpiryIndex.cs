@@ -32,12 +32,13 @@ namespace Hexad.Structures;
 /// </summary>
 public sealed unsafe class ExpiryIndex
 {
-    private const int Lists = 65;
+    // The last list has entries that are due, and that their owner has kept.
+    private const int Lists = 66, Kept = 65, KeptPerSearch = 16;
     private const int AddressBits = 56;
 
     private readonly SlabAllocator _memory;
     private readonly PieceList[] _lists = new PieceList[Lists];
-    private long _baseMs;
+    private long _baseMs, _lastKept;
     private int _splitting;
 
     /// <summary>An empty index.</summary>
@@ -78,7 +79,7 @@ public sealed unsafe class ExpiryIndex
     /// </summary>
     public Entry FirstDue(long nowMs, ref SliceBudget budget)
     {
-        while (Count != 0)
+        while (Count != _lists[Kept].Count)
         {
             if (_lists[0].Count != 0)
             {
@@ -97,6 +98,29 @@ public sealed unsafe class ExpiryIndex
             }
 
             if (!Split(ref budget)) break;
+        }
+
+        return default;
+    }
+
+    /// <summary>
+    /// The same without the entries that have to stay. These are set aside, and each search that finds no other looks at a few of them.
+    /// </summary>
+    public Entry FirstDue(long nowMs, Predicate<Entry> stays, ref SliceBudget budget)
+    {
+        while (!budget.IsSpent && FirstDue(nowMs, ref budget) is { Block: not 0 } due)
+        {
+            if (!stays(due)) return due;
+            budget.Spend();
+            Take(0, _lists[0].Count - 1, due);
+            Put(Kept, due);
+        }
+
+        for (long left = Math.Min(KeptPerSearch, _lists[Kept].Count); left > 0 && !budget.IsSpent; left--)
+        {
+            _lastKept = (_lastKept + 1) % _lists[Kept].Count;
+            var kept = new Entry(*_lists[Kept].At(_lastKept));
+            if (kept.ExpiryMs <= nowMs && !stays(kept)) return kept;
         }
 
         return default;
@@ -140,7 +164,7 @@ public sealed unsafe class ExpiryIndex
                 var entry = new Entry(*_lists[i].At(j));
                 Invariant.That(entry.HasExpiry && entry.IsIndexed);
                 Invariant.That(entry.IndexPosition == ((ulong)i << AddressBits | (ulong)j));
-                Invariant.That(i == _splitting || ListOf(entry.ExpiryMs) == i);
+                Invariant.That(i == _splitting || i == Kept || ListOf(entry.ExpiryMs) == i);
             }
         }
 

@@ -54,9 +54,6 @@ internal sealed class LockWaits : ISlotLocks
     public UnixMs? Since(int slot) => IsReplica ? null : _locks.LockAgainst(slot, writes: true)?.Time;
 
     /// <inheritdoc/>
-    public UnixMs? Earliest => Since(LockTable.Everything);
-
-    /// <inheritdoc/>
     public bool Holds(Session session, CommandRow row, in Arguments call, Flags effective)
     {
         bool movesSlot = ReferenceEquals(row, _setSlot);

@@ -119,11 +119,7 @@ public sealed class Cron(NodeState node, ServingModule serving) : IModule, ITick
         long startUs = TicksUs();
         long shareUs = Math.Max(SliceEveryUs * percent / 100, continues ? (startUs - _expiredAtUs) * percent / (100 - percent) : 0);
         var budget = new SliceBudget(int.MaxValue - 1, this, Math.Min(shareUs, 10_000L * percent / Hz));
-        // Keys that a transaction still sees have to stay, and the index cannot pass them by.
-        UnixMs now = node.Databases.Now;
-        if (serving.Locks?.Earliest is { } frozen && frozen < now) node.Databases.Now = frozen;
         node.Databases.ActiveExpireSlice(ref budget);
-        node.Databases.Now = now;
         (_expiryLeft, _expiredAtUs) = (budget.IsSpent, TicksUs());
         long tookUs = _expiredAtUs - startUs;
         node.Statistics.ExpireCycleUs += tookUs;

@@ -109,6 +109,22 @@ public sealed class SlotLockTests
     }
 
     [Theory]
+    [InlineData("SET KEY v PX 600", "GET {c}")]
+    [InlineData("HSETEX KEY PX 600 FIELDS 1 f v", "HGET {c} f")]
+    public void An_old_intent_keeps_only_the_expired_keys_of_its_own_slots(string write, string read)
+    {
+        _scene.Ask(write.Replace("KEY", "{c}", StringComparison.Ordinal));
+        for (int i = 0; i < 40; i++)
+            _scene.Ask(write.Replace("KEY", (i % 2 == 0 ? "{c}" : "{g}") + i, StringComparison.Ordinal));
+        Result result = _scene.StallDecided(1500, "INCR {b}", "DEL {c}x", read);
+        _scene.Net.Run(1200);
+        Assert.Equal(21, _scene[1].Node.State.Databases.KeyCount);
+        Assert.Equal(":1 :0 $1 v", _scene.Await(result));
+        _scene.Net.Run(300);
+        Assert.Equal(0, _scene[1].Node.State.Databases.KeyCount);
+    }
+
+    [Theory]
     [InlineData("allkeys-lru")]
     [InlineData("allkeys-random")]
     [InlineData("volatile-ttl")]
