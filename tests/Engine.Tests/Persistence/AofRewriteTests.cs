@@ -174,6 +174,34 @@ public sealed class AofRewriteTests
     }
 
     [Fact]
+    public void A_node_that_refuses_writes_tries_again_within_seconds_however_often_it_has_failed()
+    {
+        NetHost node = Logging();
+        _family.Run(node, "CONFIG SET appendonly no");
+        (node.WriteFault, node.Failing) = ("Input/output error", FileVerb.Rename);
+        _family.Run(node, "CONFIG SET appendonly yes");
+        _family.Net.Run(35_000);
+        node.WriteFault = null;
+        _family.Net.Run(6000);
+        Assert.Equal("+OK\r\n", _family.Run(node, "SET a 1"));
+    }
+
+    [Fact]
+    public void The_rewrite_that_would_mend_the_log_follows_a_snapshot_that_has_overtaken_it()
+    {
+        NetHost node = Logging();
+        node.ReplaceFault = FileFault.Other;
+        _family.Run(node, "BGREWRITEAOF");
+        _family.Net.Run(100);
+        (node.ReplaceFault, node.SyncMs) = (FileFault.None, 20);
+        Assert.StartsWith("-MISCONF", _family.Run(node, "SET a 1"), StringComparison.Ordinal);
+        Assert.True(_family.Net.RunUntil(() => node.Node.Storage.Aof.IsRewriting, 5000) >= 0);
+        node.Connect().Run("SAVE");
+        _family.Net.Run(3000);
+        Assert.Equal("+OK\r\n", _family.Run(node, "SET a 1"));
+    }
+
+    [Fact]
     public void A_rewrite_waits_until_DEBUG_RELOAD_has_loaded_all_data()
     {
         NetHost node = Logging();

@@ -22,7 +22,7 @@ namespace Hexad.Storage;
 public sealed class AofModule : IModule
 {
     private const int RetryMs = 1000;
-    private const int MaxRetryMs = 60_000;
+    private const int MaxRetryMs = 60_000, MaxRetryMsWithoutWrites = 5_000;
     private const int UnnoticedMs = 200;
     private readonly NodeState _node;
     private readonly ServingModule _serving;
@@ -389,6 +389,7 @@ public sealed class AofModule : IModule
             _isPreparing = false;
             if (fault is not null) RewriteFailed(fault);
             else if (_isOn && !HasToWait) BeginRewrite(next);
+            else _isScheduled = _isOn;
         });
         return true;
     }
@@ -508,7 +509,8 @@ public sealed class AofModule : IModule
             _pause.End();
         }
 
-        _retryAt = _node.Now.Monotonic + Math.Min(MaxRetryMs, RetryMs << Math.Min(_failures, 6));
+        int maxMs = _error.Length > 0 ? MaxRetryMsWithoutWrites : MaxRetryMs;
+        _retryAt = _node.Now.Monotonic + Math.Min(maxMs, RetryMs << Math.Min(_failures, 6));
     }
 
     private void CancelRewrite(string why)
