@@ -165,6 +165,7 @@ internal sealed class LocalShard : IShardLinks, IOpenTransactions
     {
         var call = (IncomingCall)request.Sender!;
         if (afterCommit && MayBeReplaced) call.AnswerAtOnce(Reply.Unknown("a primary has lost its role during a script").Encode());
+        else if (_node.Options.MinReplicasToWrite > 0 && ReportsWrites(request, reply)) AnswerIfCopied(call, request, reply, afterCommit);
         else if (afterCommit) call.Answer(reply.Encode());
         else call.AnswerAtOnce(reply.Encode());
     }
@@ -179,6 +180,22 @@ internal sealed class LocalShard : IShardLinks, IOpenTransactions
             if (term == _term) _rules.Committed(id, hasPassed && Data.Serves(id.Slot));
             else term.Committed(id, hasPassed && isStored);
         });
+    }
+
+    private static bool ReportsWrites(Request request, Reply reply) =>
+        reply.Verdict == Verdict.Yes && (request.Verb == Verb.Run || (request.Verb == Verb.Commit && request.Part.Writes));
+
+    // Nothing can refuse a part that has been decided, but its client need not be told that it is safe. "Done" then has no replies.
+    private void AnswerIfCopied(IncomingCall call, Request request, Reply reply, bool afterCommit)
+    {
+        if (afterCommit) _calls.WhenCommitted(Answer);
+        else Answer(isCommitted: true);
+
+        void Answer(bool isCommitted) => call.AnswerAtOnce((
+            !isCommitted ? Reply.Unknown("a primary has lost its role or its log")
+            : !_serving.Commit.Gate.HasTooFewReplicas ? reply
+            : request.Verb == Verb.Run ? Reply.Yes
+            : Reply.Unknown("a shard has fewer replicas than min-replicas-to-write")).Encode());
     }
 
     private void Receive(IncomingCall call)

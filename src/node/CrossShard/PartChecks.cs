@@ -34,9 +34,7 @@ internal sealed class PartChecks(NodeState node, ServingModule serving, Scripts 
             does |= FlagsOf(row, call.Arguments);
         }
 
-        if (ByConditions(does) is { } refusal) return refusal;
-        if ((does & Flags.RunsScript) != 0) part = part with { Work = PartWork.Encode(work.Caller, [], [.. work.Calls.Select(WithBody)]) };
-        return null;
+        return ByConditions(does) ?? ((does & Flags.RunsScript) == 0 ? null : AddScripts(ref part, work));
     }
 
     // A session that has lost its watches, or never had them, cannot vouch for a key.
@@ -72,14 +70,15 @@ internal sealed class PartChecks(NodeState node, ServingModule serving, Scripts 
         return serving.Refusals.OfCall(does, needsMemory && serving.Eviction.HasFailed, out _) is { } error ? Reply.Refused(error) : null;
     }
 
-    // The cache of scripts is no data: the node that runs an intent may lack them.
-    private SlotCall WithBody(PartCall call)
+    private Reply? AddScripts(ref Part part, PartWork work)
     {
-        CommandRow row = node.Commands.Find(call.Arguments)!;
-        SlotCall copy = call.Copy();
-        if (!row.Has(Traits.NamesScript) || !ScriptId.TryParse(copy.Arguments[1], out ScriptId id)) return copy;
-        if (scripts.Cache.Find(id) is not { } script) return copy;
-        (copy.Arguments[0], copy.Arguments[1]) = ((ShardPlan.Writes(row) ? "EVAL"u8 : "EVAL_RO"u8).ToArray(), script.Source);
-        return copy;
+        byte[][] sources =
+            [.. work.Calls.Select(runner.ScriptNamedBy).OfType<ScriptId>().Distinct().Select(scripts.Cache.Find).OfType<Script>()
+                .Select(static script => script.Source)];
+        if (sources.Length == 0) return null;
+        if (part.Work.Length + sources.Sum(static source => (long)source.Length) > runner.RoomBytes)
+            return Reply.Refused($"ERR The commands and scripts of a transaction may have at most {runner.RoomBytes} bytes on a shard");
+        part = part with { Work = work.WithScripts(part.Work, sources) };
+        return null;
     }
 }

@@ -30,6 +30,7 @@ internal sealed class PartRunner
     private readonly CallsModule _calls;
     private Session? _session;
     private bool _hasRecord;
+    private long _interruptedAtMs, _longestGapMs;
 
     public PartRunner(NodeState node, ServingModule serving, UserTable users, Scripts scripts, CallsModule calls)
     {
@@ -80,6 +81,10 @@ internal sealed class PartRunner
             : $"ERR Command '{row.FullName}' is not allowed in a transaction across hash slots";
     }
 
+    /// <summary>The script that a call names by its SHA-1, or null.</summary>
+    public ScriptId? ScriptNamedBy(PartCall call) => _node.Commands.Find(call.Arguments)?.Has(Traits.NamesScript) == true
+        && call.Arguments.Count > 1 && ScriptId.TryParse(call.Arguments[1], out ScriptId id) ? id : null;
+
     public byte[] Run(Part part, UnixMs time, RecordChange? change)
     {
         if (part.Work.Length == 0 && change is null) return [];
@@ -87,7 +92,7 @@ internal sealed class PartRunner
         Session session = SessionFor(work.Caller);
         StepTime present = _node.Now, then = present with { WallUs = time.Value * 1000 };
         _node.SetClock(then);
-        (Running, _hasRecord) = (work.Caller, change is not null);
+        (Running, _hasRecord, _interruptedAtMs, _longestGapMs) = (work.Caller, change is not null, 0, 0);
         _serving.Part.Begin(session, mayRunLong: part.Exclusive.Length > 0 && Array.Exists(work.Calls, RunsScript));
         if (change is { } record)
         {
@@ -96,7 +101,13 @@ internal sealed class PartRunner
         }
 
         Packer? result = new();
-        foreach (PartCall call in work.Calls) Run(session, work.Caller, call, ref result);
+        Dictionary<ScriptId, byte[]>? sources = null;
+        foreach (PartCall call in work.Calls)
+        {
+            if (work.Scripts.Length > 0) LoadScript(call, work, ref sources);
+            Run(session, work.Caller, call, ref result);
+        }
+
         _serving.Part.End();
         (Running, _hasRecord) = (null, false);
         // After a long script, the clock has the time of its end.
@@ -113,6 +124,20 @@ internal sealed class PartRunner
     }
 
     private bool RunsScript(PartCall call) => _node.Commands.Find(call.Arguments) is { } row && (row.Flags & Flags.RunsScript) != 0;
+
+    // Right before its call, since other scripts of the part could evict it. One that fails to load gets NOSCRIPT.
+    private void LoadScript(PartCall call, PartWork work, ref Dictionary<ScriptId, byte[]>? sources)
+    {
+        if (ScriptNamedBy(call) is not { } id || _scripts.Cache.Find(id) is not null) return;
+        if (sources is null)
+        {
+            sources = [];
+            foreach (byte[] each in work.Scripts) sources[ScriptId.Of(each)] = each;
+        }
+
+        if (sources.TryGetValue(id, out byte[]? source) && _scripts.Load(source, isLoaded: false, out _) is { } error)
+            _node.Host.Log(LogLevel.Warning, $"A script of a transaction across shards cannot be loaded: {error}");
+    }
 
     private void Run(Session session, Caller caller, PartCall call, ref Packer? result)
     {
@@ -159,12 +184,15 @@ internal sealed class PartRunner
             foreach (IPropagationSink sink in _serving.Sinks) sink.NotePosition(client);
     }
 
-    // Before a replica would take over, and run the same intent.
+    // Before a replica would take over, and run the same intent. The longest step does not count: the process may have stood still.
     private void StopOverdueScript()
     {
+        if (!_hasRecord) return;
+        long elapsedMs = _serving.Atomic.ElapsedMs;
+        (_longestGapMs, _interruptedAtMs) = (Math.Max(_longestGapMs, elapsedMs - _interruptedAtMs), elapsedMs);
         int takeOverMs = _node.Options.ClusterDurableScriptTimeoutMs;
         int limitMs = takeOverMs == 0 ? MaxScriptMs : Math.Min(MaxScriptMs, takeOverMs / 2);
-        if (_hasRecord && _serving.Atomic.ElapsedMs > limitMs)
+        if (elapsedMs - _longestGapMs > limitMs)
             _scripts.Running?.EndWith($"Script killed: the scripts of a transaction across shards may run for {limitMs} ms on each shard");
     }
 }

@@ -1,6 +1,6 @@
 // The commands of a part, as messages and intents hold them. A part with nothing to do has no bytes.
 //
-//   node, client, user?, RESP3, no-touch │ watched: (database, key)… │ calls: (slot, database, trusted, RESP2, arguments…)…
+//   node, client, user?, RESP3, no-touch │ watched: (database, key)… │ calls: (slot, database, trusted, RESP2, arguments…)… │ scripts…
 using System;
 using System.Collections.Generic;
 using Hexad.Core;
@@ -16,18 +16,12 @@ internal readonly record struct Caller(NodeId Origin, long ClientId, string? Use
 internal readonly record struct PartCall(int Slot, int Database, bool IsTrusted, bool IsResp2, byte[] Bytes, ArgumentRange[] Ranges)
 {
     public Arguments Arguments => new(Bytes, Ranges);
-
-    public SlotCall Copy()
-    {
-        byte[][] arguments = new byte[Ranges.Length][];
-        for (int i = 0; i < arguments.Length; i++) arguments[i] = Arguments[i].ToArray();
-        return new SlotCall(Slot, Database, arguments) { IsTrusted = IsTrusted, IsResp2 = IsResp2 };
-    }
 }
 
-internal sealed record PartWork(Caller Caller, KeyName[] Watched, PartCall[] Calls)
+/// <summary>The cache of scripts is no data, so a part that has been checked has the sources of those that its calls name.</summary>
+internal sealed record PartWork(Caller Caller, KeyName[] Watched, PartCall[] Calls, int ScriptsAt, byte[][] Scripts)
 {
-    private static readonly PartWork Nothing = new(default, [], []);
+    private static readonly PartWork Nothing = new(default, [], [], 0, []);
 
     public static byte[] Encode(Caller caller, IReadOnlyList<KeyName> watched, IReadOnlyList<SlotCall> calls)
     {
@@ -45,7 +39,15 @@ internal sealed record PartWork(Caller Caller, KeyName[] Watched, PartCall[] Cal
             foreach (byte[] argument in call.Arguments) fields.Bytes(argument);
         }
 
-        return fields.ToArray();
+        return fields.Number(0).ToArray();
+    }
+
+    /// <summary>The bytes that it was decoded from, with these sources.</summary>
+    public byte[] WithScripts(byte[] bytes, IReadOnlyCollection<byte[]> sources)
+    {
+        Packer fields = new Packer().Number(sources.Count);
+        foreach (byte[] source in sources) fields.Bytes(source);
+        return [.. bytes.AsSpan(0, ScriptsAt), .. fields.ToArray()];
     }
 
     /// <summary>Null if the bytes are malformed.</summary>
@@ -60,7 +62,10 @@ internal sealed record PartWork(Caller Caller, KeyName[] Watched, PartCall[] Cal
         var calls = new PartCall[fields.Count()];
         for (int i = 0; i < calls.Length; i++)
             calls[i] = new PartCall(fields.Slot(), fields.Below(int.MaxValue), fields.Flag(), fields.Flag(), bytes, ReadRanges(ref fields));
-        return fields.IsComplete ? new PartWork(caller, watched, calls) : null;
+        int scriptsAt = fields.Position;
+        byte[][] scripts = new byte[fields.Count()][];
+        for (int i = 0; i < scripts.Length; i++) scripts[i] = fields.Bytes().ToArray();
+        return fields.IsComplete ? new PartWork(caller, watched, calls, scriptsAt, scripts) : null;
     }
 
     private static ArgumentRange[] ReadRanges(ref Unpacker fields)

@@ -26,7 +26,7 @@ internal sealed class Home(OpenParts parts, IShardData data, IShardLinks links)
     }
 
     public static Reply OutcomeOf(OpenPart part) =>
-        Array.IndexOf(part.Results, null) >= 0 ? Reply.Unknown("the replies of a shard were lost")
+        Array.IndexOf(part.Results, null) >= 0 ? Reply.Unknown("the replies of a shard were lost, or it has too few replicas")
         : part.Results.Length > 1 && part.Results.Sum(static result => (long)result!.Length) > Reply.MaxResultBytes
             ? Reply.Unknown($"its replies have more than {Reply.MaxResultBytes >> 20} MB")
             : new Reply(Verdict.Yes, part.Results!);

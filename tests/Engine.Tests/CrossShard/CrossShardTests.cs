@@ -161,6 +161,51 @@ public sealed class CrossShardTests
     }
 
     [Fact]
+    public void A_node_that_stands_still_once_does_not_cut_a_short_script()
+    {
+        var scene = new TransactionScene(change: static options => options.ClusterDurableScriptTimeoutMs = 1000);
+        (scene[1].InterruptsAtEachChance, scene[1].PumpMs) = (true, 700);
+        scene[1].OnPump = () => scene[1].PumpMs = 1;
+        Assert.Equal(":1 :2", scene.Run("INCR {b}", "EVAL redis.call('incr',KEYS[1])~return~redis.call('incr',KEYS[1]) 1 {c}"));
+    }
+
+    [Fact]
+    public void An_intent_has_each_script_once_however_often_it_is_called()
+    {
+        var scene = new TransactionScene();
+        string sha = Load(scene, 1);
+        Result result = scene.Stall(100, ["INCR {b}", .. Enumerable.Repeat($"EVALSHA {sha} 1 {{c}}", 100)]);
+        Assert.InRange(scene[1].Node.CrossShard!.MemoryBytes, 100_000, 120_000);
+        scene.Ask(1, "SCRIPT FLUSH");
+        Assert.EndsWith(":99 :100", scene.Await(result), StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public void The_bodies_of_scripts_get_only_a_share_of_the_machines_memory()
+    {
+        var scene = new TransactionScene();
+        string[] calls = [.. Enumerable.Range(1, 3).Select(step => $"EVALSHA {Load(scene, step)} 1 {{c}}")];
+        scene[1].Node.Serving.Services.MachineMeasured(24 * 250_000);
+        Begins("ERR The commands and scripts of a transaction", scene.Run(["INCR {b}", .. calls]));
+        Assert.Equal(":1 :1 :3", scene.Run(["INCR {b}", .. calls[..2]]));
+    }
+
+    [Theory]
+    [InlineData(0, "INCR {c}")]
+    [InlineData(1, "INCR {c}")]
+    [InlineData(0, "GET {c}")]
+    public void A_write_with_fewer_copies_than_min_replicas_to_write_is_not_acknowledged(int shard, string second)
+    {
+        var scene = new TransactionScene(replicas: 1, isDurable: true);
+        Assert.Equal(Ok, scene.Ask(shard, "CONFIG SET min-replicas-to-write 1"));
+        Result result = scene.Begin("INCR {b}", second);
+        scene.Cluster.Until(() => Has(scene[shard], shard == 0 ? Stage.Noted : Stage.Intended));
+        scene[shard + 3].Kill();
+        Assert.Matches("^UNCOMMITTED", scene.Await(result));
+        scene.AwaitIdle();
+    }
+
+    [Fact]
     public void A_transaction_whose_client_goes_at_any_time_runs_whole_or_not_at_all()
     {
         var scene = new TransactionScene();
@@ -213,4 +258,8 @@ public sealed class CrossShardTests
         Assert.Contains(answers, static answer => answer.Error is not null);
         Assert.Contains(answers, static answer => Encoding.Latin1.GetString(answer.Body).Contains("malformed", StringComparison.Ordinal));
     }
+
+    // A script of 100 KB.
+    private static string Load(TransactionScene scene, int step) => scene.Cluster.Call(
+        scene[1].Connect(), "SCRIPT", "LOAD", $"return redis.call('incrby', KEYS[1], {step}) -- {new string('x', 100_000)}")[5..45];
 }

@@ -102,6 +102,19 @@ public sealed class IntentTests
         scene.AwaitIdle();
     }
 
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public void An_intent_that_is_longer_than_a_client_may_send_is_loaded_again(bool hasLog)
+    {
+        var scene = new TransactionScene(change: options => (options.AppendOnly, options.ProtoMaxBulkBytes) = (hasLog, 1 << 20));
+        scene.StallDecided(900, ["INCR {b}", .. Enumerable.Repeat("RPUSH {c} " + new string('x', 500_000), 6)]);
+        Begins("+", scene.Ask(1, hasLog ? "PING" : "SAVE"));
+        scene[1].Kill();
+        scene[1].Boot();
+        Assert.Equal(":6", scene.Ask("LLEN {c}"));
+    }
+
     [Fact]
     public void Flushall_keeps_a_decision()
     {

@@ -60,7 +60,7 @@ public sealed class ReplyGate(NodeState node, ServingModule serving) : IReplyGat
     public long StreamEnd => _term is null ? Nothing : _term.StreamEnd.Value;
 
     /// <summary>Whether a write is committed with fewer copies than <c>min-replicas-to-write</c> asks for.</summary>
-    internal bool HasTooFewReplicas => node.Options is { MinReplicasToWrite: > 0, MinReplicasMaxLagSeconds: > 0 }
+    public bool HasTooFewReplicas => node.Options is { MinReplicasToWrite: > 0, MinReplicasMaxLagSeconds: > 0 }
         && _term?.InSyncReplicas < node.Options.MinReplicasToWrite;
 
     /// <summary>Whether output that waits for an offset may leave.</summary>
