@@ -37,6 +37,7 @@ public sealed class RestoreTests : IDisposable
         Ask(0, "FT.ALIASADD", "alias", "i");
         string backup = Path.Combine(_folder, "backup");
         Assert.Equal(0, Tool("backup", Address, backup).Code);
+        Assert.Equal("OK", Ask(1, "FT.DROPINDEX", "i"));
         Ask(0, "FLUSHALL");
         Ask(0, "SET", "{b}new", "new");
         Ask(2, "SET", "{a}new", "new");
@@ -58,6 +59,28 @@ public sealed class RestoreTests : IDisposable
         Assert.Contains("undoes every write", Tool("restore", Address, backup, "--cluster-replace").Output, StringComparison.Ordinal);
         Assert.Equal(["old", "old", "old", "old", "old"], State());
         Assert.Equal("OK", Ask(1, "FT.DROPINDEX", "alias"));
+    }
+
+    // Without FT._DEFINITIONS the source is like Redis, whose dump has them.
+    [Theory]
+    [InlineData("FT._DEFINITIONS", "+ft._definitions")]
+    [InlineData("SYNC", "-ft._definitions")]
+    public void An_import_creates_the_indexes_of_its_source(string way, string rule)
+    {
+        Assert.Equal(0, Tool("create", Address, $"127.0.0.1:{_port + 1}", $"127.0.0.1:{_port + 2}").Code);
+        var endpoint = new Endpoint("127.0.0.1", FreePorts.Take(1));
+        using var source = new ServerProcess([SourceTree.Hexad, "server", "--port", $"{endpoint.Port}", "--bind", "127.0.0.1",
+            "--dir", _folder, "--repl-diskless-sync-delay", "0"], _folder, endpoint);
+        source.Start();
+        source.AwaitAnswer();
+        using var old = Connection.Open(endpoint);
+        string[] lines =
+            ["FT.CREATE i SCHEMA t TEXT", "FT.ALIASADD a i", "FT.SYNUPDATE i 1 red rot", "HSET k t red", "ACL SETUSER default " + rule];
+        Assert.All(lines, line => Assert.False(old.Call(line.Split(' ')).IsError));
+        Assert.Equal(0, Tool("import", Address, "--cluster-from", $"127.0.0.1:{endpoint.Port}").Code);
+        Assert.Equal(way == "SYNC", old.Call("INFO", "commandstats").Text.Contains("cmdstat_sync:", StringComparison.Ordinal));
+        using var cluster = Connection.Open(new Endpoint("127.0.0.1", _port));
+        Assert.Equal("k", cluster.Call("FT.SEARCH", "a", "rot").Elements[1].Text);
     }
 
     [Fact]

@@ -126,7 +126,7 @@ internal sealed class RestoreCommand(ClusterRequest request, ClusterLog log)
                 return false;
             }
 
-            if (!CopyFunctions(source, map) || !CopyDefinitions(source, map)) return false;
+            if (!new SearchDefinitions(request, map, log).MoveFrom(source) || !CopyFunctions(source, map)) return false;
             if (import.Run(source, databases, state)) return true;
         }
 
@@ -151,18 +151,6 @@ internal sealed class RestoreCommand(ClusterRequest request, ClusterLog log)
         }
 
         return true;
-    }
-
-    // Before the keys, so that these are indexed as they arrive. An index that the cluster has already keeps its schema.
-    private bool CopyDefinitions(ClusterNode source, ClusterMap map)
-    {
-        if (!source.Ask(out Reply definitions, "FT._DEFINITIONS")) return false;
-        if (definitions.Elements.Count == 0) return true;
-        byte[][][] commands =
-            [.. definitions.Elements.Select(static command => command.Elements.Select(static word => word.Bytes).ToArray())];
-        ClusterNode target = map.Masters.First(static master => master.Slots.Count > 0);
-        return target.InDatabase(0, () =>
-            target.CallAll(commands, static error => error.Text.EndsWith("already exists", StringComparison.Ordinal)) is not null);
     }
 
     private bool IsKept(Reply error) => !request.Replace && error.Text.EndsWith("already exists", StringComparison.Ordinal);

@@ -65,7 +65,9 @@ public sealed class TransferCommands(ClusterRequest request, ClusterLog log)
             Facts = [("from", source.Address), ("keys", size.Integer)],
             Size = size.Integer,
         };
-        int exitCode = _run.Run(new Plan([step]) { Unit = "keys" });
+        var definitions = new PlanStep("definitions", $"Create the search indexes of {source.Address} that the cluster lacks",
+            () => new SearchDefinitions(request, map, log).CopyFrom(source)) { Facts = [("from", source.Address)] };
+        int exitCode = _run.Run(new Plan(SearchDefinitions.AreOn(source) ? [definitions, step] : [step]) { Unit = "keys" });
         if (exitCode != 0) return exitCode;
         WarnOfTheRest(info.Text);
         if (request.DryRun) return 0;
@@ -96,8 +98,6 @@ public sealed class TransferCommands(ClusterRequest request, ClusterLog log)
             log.Warn($"*** Not imported: {InfoText.KeyCount(info, database, "keys")} keys in DB {database}. Only DB 0 is imported.");
         if (InfoText.Number(info, "number_of_libraries") is > 0 and var libraries)
             log.Warn($"*** Not imported: {libraries} function libraries. Load them on every master with FUNCTION LOAD.");
-        if (InfoText.Number(info, "search_number_of_indexes") is > 0 and var indexes)
-            log.Warn($"*** Not imported: the definitions of {indexes} search indexes. Create them with FT.CREATE.");
     }
 
     /// <summary>

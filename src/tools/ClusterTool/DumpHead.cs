@@ -1,0 +1,76 @@
+// What an RDB file has before its keys, as a file of its own:
+//
+//   magic and version   (AUX name value | MODULE_AUX id (tag value)* 0 | FUNCTION source)*   │   keys …
+//
+// Redis has no command that returns the whole definition of a search index, but the definitions are in this part.
+using System;
+using System.Buffers.Binary;
+using System.IO;
+
+namespace Hexad.ClusterTool;
+
+/// <summary>Cuts an RDB file before its keys.</summary>
+public sealed class DumpHead(Func<byte> next)
+{
+    private const byte Function = 0xF5, ModuleAux = 0xF7, Aux = 0xFA, End = 0xFF;
+    private const int MagicBytes = 9, ChecksumBytes = 8, MaxBytes = 256 << 20;
+    private const int FloatTag = 3, DoubleTag = 4, StringTag = 5, Compressed = 3;
+
+    private readonly System.Buffers.ArrayBufferWriter<byte> _taken = new();
+
+    /// <summary>Returns a whole file without keys, and without a checksum.</summary>
+    /// <exception cref="InvalidDataException">It is too long.</exception>
+    public byte[] Read()
+    {
+        Take(MagicBytes);
+        for (byte kind; (kind = Take(1)[0]) is Function or ModuleAux or Aux;)
+        {
+            if (kind == Aux) SkipString();
+            if (kind == ModuleAux) SkipModule();
+            else SkipString();
+        }
+
+        return [.. _taken.WrittenSpan[..^1], End, .. new byte[ChecksumBytes]];
+    }
+
+    private void SkipModule()
+    {
+        Length(out _);
+        for (ulong tag; (tag = Length(out _)) != 0;)
+        {
+            if (tag == StringTag) SkipString();
+            else if (tag is FloatTag or DoubleTag) Take(tag == FloatTag ? 4u : 8u);
+            else Length(out _);
+        }
+    }
+
+    private void SkipString()
+    {
+        ulong length = Length(out bool isEncoded);
+        if (isEncoded && length == Compressed) (length, _) = (Length(out _), Length(out _));
+        else if (isEncoded) length = 1ul << (int)length;
+        Take(length);
+    }
+
+    private ulong Length(out bool isEncoded)
+    {
+        byte first = Take(1)[0];
+        isEncoded = first >= 0xC0;
+        return first switch
+        {
+            0x80 => BinaryPrimitives.ReadUInt32BigEndian(Take(4)),
+            0x81 => BinaryPrimitives.ReadUInt64BigEndian(Take(8)),
+            >= 0x40 and < 0x80 => (ulong)((first & 0x3F) << 8 | Take(1)[0]),
+            _ => first & 0x3Fu,
+        };
+    }
+
+    private ReadOnlySpan<byte> Take(ulong count)
+    {
+        if (count > (ulong)(MaxBytes - _taken.WrittenCount)) throw new InvalidDataException("its dump has too much before the keys");
+        Span<byte> room = _taken.GetSpan((int)count)[..(int)count];
+        foreach (ref byte place in room) place = next();
+        _taken.Advance(room.Length);
+        return room;
+    }
+}

@@ -1,0 +1,82 @@
+using System;
+using System.IO;
+using System.Linq;
+using System.Text;
+using Hexad.Client;
+
+namespace Hexad.ClusterTool;
+
+/// <summary>
+/// Copies indexes, aliases, synonyms and dictionaries to a cluster. That is done before the keys, which are then indexed as they arrive.
+/// </summary>
+internal sealed class SearchDefinitions(ClusterRequest request, ClusterMap map, ClusterLog log)
+{
+    private const string List = "FT._DEFINITIONS";
+
+    /// <summary>Whether a server has any.</summary>
+    public static bool AreOn(ClusterNode source) =>
+        (source.TryRequest(out Reply list, out _, List) || source.TryRequest(out list, out _, "FT._LIST")) && list.Elements.Count > 0;
+
+    /// <summary>Takes them from a temporary server, and drops its indexes: a TEMPORARY one would delete keys that wait there.</summary>
+    public bool MoveFrom(ClusterNode dump) => dump.Ask(out Reply commands, List) && dump.Ask(out Reply names, "FT._LIST")
+        && dump.CallAll([.. names.Elements.Select(static name => new[] { "FT.DROPINDEX"u8.ToArray(), name.Bytes })]) is not null
+        && Create(commands);
+
+    /// <summary>Copies them from a running server. Returns false after an error of the cluster, and warns of one of the source.</summary>
+    public bool CopyFrom(ClusterNode source)
+    {
+        if (source.TryRequest(out Reply commands, out _, List)) return Create(commands);
+        string file = Path.GetTempFileName();
+        try
+        {
+            File.WriteAllBytes(file, HeadOfDump(source.Endpoint));
+            using DumpServer? server = DumpServer.Load(file, databases: 1, log, out ClusterNode? dump);
+            using (dump)
+            {
+                if (server is not null) return MoveFrom(dump!);
+            }
+
+            WarnOfFailure("they cannot be loaded");
+        }
+        catch (Exception e) when (e is ConnectionException or IOException or InvalidDataException)
+        {
+            WarnOfFailure(e.Message);
+        }
+        finally
+        {
+            File.Delete(file);
+        }
+
+        return true;
+    }
+
+    // What the cluster has already may be newer.
+    private static bool IsKept(Reply error) => error.Text.EndsWith("already exists", StringComparison.Ordinal)
+        || error.Text.Contains("existing index name", StringComparison.Ordinal);
+
+    private void WarnOfFailure(string reason) =>
+        log.Warn($"*** Not imported: the definitions of search ({reason}). Create them with FT.CREATE.");
+
+    // The reply to SYNC is a line with the length or the mark of the file, after any number of empty ones.
+    private byte[] HeadOfDump(Endpoint endpoint)
+    {
+        using ClusterNode source =
+            ClusterNode.Connect(endpoint, log, request.FromCredentials) ?? throw new IOException("the server does not answer");
+        source.SetTimeout(2 * request.TimeoutMs);
+        source.Connection.Raw("SYNC\r\n"u8);
+        var line = new StringBuilder();
+        for (char next; (next = (char)Next()) != '\n' || line.Length == 0;)
+            if (next is not ('\r' or '\n')) line.Append(next);
+        return line[0] == '$' ? new DumpHead(Next).Read() : throw new IOException($"SYNC has failed: {line.ToString()[1..]}");
+
+        byte Next() => source.Connection.ReadRaw(1)[0];
+    }
+
+    private bool Create(Reply list)
+    {
+        if (list.Elements.Count == 0) return true;
+        byte[][][] commands = [.. list.Elements.Select(static command => command.Elements.Select(static word => word.Bytes).ToArray())];
+        ClusterNode target = map.Masters.First(static master => master.Slots.Count > 0);
+        return target.InDatabase(0, () => target.CallAll(commands, IsKept) is not null);
+    }
+}
