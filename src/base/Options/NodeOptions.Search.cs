@@ -29,7 +29,7 @@ public sealed partial class NodeOptions
 
     [Option("search-on-timeout", SearchTimeoutPolicy.Auto, Live = true,
         Help = "What a query returns when its time is over: fail (an error), return (what it has found, with a warning), or auto (return "
-            + "for a query with its own TIMEOUT, and fail for others).")]
+            + "for a query with its own TIMEOUT whose reply can have the warning, and fail for others).")]
     public partial SearchTimeoutPolicy SearchOnTimeout { get; set; }
 
     [Option("search-partial-results", false, Live = true,
@@ -54,12 +54,12 @@ public sealed partial class NodeOptions
         Help = "Number of terms to which the prefixes and other patterns of a query may expand on a shard. More are an error.")]
     public partial int SearchMaxExpansions { get; set; }
 
-    [Option("search-max-search-results", 1_000_000, Live = true, Help = "The highest sum of offset and count in the LIMIT of FT.SEARCH.")]
+    [Option("search-max-search-results", 1_000_000, Live = true, Help = "The highest offset and count in the LIMIT of FT.SEARCH.")]
     public partial int SearchMaxResults { get; set; }
 
     [Option("search-aggregate-memory", 1ul << 30, Live = true, Unit = OptionUnit.Memory,
-        Help = "Hexad only. Bytes that all aggregations and cursors of a node may hold together, beside maxmemory. One that needs more "
-            + "fails.")]
+        Help = "Hexad only. Bytes that all aggregations and cursors of a node may hold together, and at most a quarter of maxmemory. "
+            + "One that needs more fails.")]
     public partial ulong SearchAggregateMemoryBytes { get; set; }
 
     [Option("search-cursor-max-idle", 300_000, Live = true, Min = 1,

@@ -21,6 +21,9 @@ internal sealed class Caller(ServingModule serving, Session? session, ReplyWrite
 
     public bool MayWait => mayWait;
 
+    /// <summary>Whether the call comes from a primary or a log.</summary>
+    public bool IsRepeated { get; init; }
+
     public bool HasEnded { get; private set; }
 
     public bool IsGone => session is { IsClosing: true } && _isWaiting;

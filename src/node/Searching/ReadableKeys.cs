@@ -12,6 +12,9 @@ namespace Hexad.Searching;
 /// <summary>The keys that a user may reach with a call: those of the selectors that allow the command and database 0.</summary>
 internal sealed class ReadableKeys
 {
+    // Only a pattern that ends with * matches a prefix both with and without this.
+    private const string AnyEnd = "\0\u0001any end of a key \u007f\u0002";
+
     // Null for a user who may do everything.
     private readonly List<Selector>? _selectors;
 
@@ -36,6 +39,10 @@ internal sealed class ReadableKeys
     /// <summary>As Redis: whether the user may read each prefix of an index, taken as a key.</summary>
     public bool Cover(IndexDefinition index) =>
         index.Prefixes.DefaultIfEmpty("").All(prefix => Allow(LosslessUtf8.GetBytes(prefix), KeyAccess.Read));
+
+    /// <summary>Whether the user has an access to every key with one of these prefixes; without any, to all keys.</summary>
+    public bool AllowAll(IEnumerable<string> prefixes, KeyAccess access) => prefixes.DefaultIfEmpty("")
+        .All(prefix => Allow(LosslessUtf8.GetBytes(prefix), access) && Allow(LosslessUtf8.GetBytes(prefix + AnyEnd), access));
 
     public bool MayDelete(ReadOnlySpan<byte> key) => Allow(key, KeyAccess.Write);
 

@@ -17,6 +17,11 @@ internal static class SearchErrors
     public const string Syntax = "ERR syntax error";
     public const string NoPermission = "NOPERM User does not have the required permissions for the prefixes of the index";
     public const string MayNotDelete = "NOPERM User may not delete a document of the index";
+    public const string MayNotExpire = "NOPERM TEMPORARY deletes the documents, and the user may not write all keys of its prefixes";
+    public const string MayNotProfile = "NOPERM FT.PROFILE counts all documents, and the user may not read all keys of the index";
+    public const string MayNotMerge = "NOPERM FT._MERGE needs the permission to read and write all keys";
+    public const string NotStorable =
+        "ERR The index could not be created again from this definition: a field is named like an option, or does not fit its FILTER";
     public const string TooManyIndexes = "ERR There are 10000 indexes already, which is the limit";
     public const string CatalogFull = "ERR Definitions, synonyms and dictionaries would take more than 64 MB, which is the limit";
     public const string BadMessage = "ERR A message or payload of search is damaged, or comes from a newer Hexad";
@@ -27,7 +32,7 @@ internal static class SearchErrors
     public const string Abandoned = "ERR The client has left";
     public const string CommandDenied = "NOPERM User may not run this command in database 0 of every shard";
     public const string TimeoutWarning = "Timeout limit was reached";
-    public const string Timeout = "SEARCH_TIMEOUT Timeout limit was reached. See the option search-timeout";
+    public const string Timeout = "SEARCH_TIMEOUT Timeout limit was reached. See the options search-timeout and search-on-timeout";
 
     private const int MaxShownLength = 128;
 

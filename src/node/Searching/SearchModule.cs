@@ -46,8 +46,8 @@ public sealed class SearchModule : IModule, IMemoryUser, IDisposable
 
     public IStoredIndexes Stored { get; }
 
-    /// <summary>That of the definitions. Indexes are in the memory of the keyspace.</summary>
-    public long MemoryBytes => Definitions.IsEmpty ? 0 : Definitions.Current.Bytes;
+    /// <summary>That of definitions, aggregations and cursors. Indexes are in the memory of the keyspace.</summary>
+    public long MemoryBytes => Cursors.Bytes + (Definitions.IsEmpty ? 0 : Definitions.Current.Bytes);
 
     /// <inheritdoc/>
     public MonotonicMs NextWake => Definitions.IsEmpty || Jobs.NextWake < _nextTick ? Jobs.NextWake : _nextTick;
@@ -147,7 +147,7 @@ public sealed class SearchModule : IModule, IMemoryUser, IDisposable
     {
         bool isRepeated = Indexes.IsLoading || (Serving.Dispatcher.ClientOf(session).Flags & SessionFlags.Primary) != 0;
         bool mayWait = MayWait(call, session, mayRunLate);
-        if (Cluster is null || mayWait || isRepeated) return new Caller(Serving, session, call.Reply, mayWait);
+        if (Cluster is null || mayWait || isRepeated) return new Caller(Serving, session, call.Reply, mayWait) { IsRepeated = isRepeated };
         call.Reply.Error(SearchErrors.CannotWait);
         return null;
     }
@@ -163,7 +163,7 @@ public sealed class SearchModule : IModule, IMemoryUser, IDisposable
             return;
         }
 
-        var change = new CatalogChange(Definitions.Current, kind, call, caller.Session?.User);
+        var change = new CatalogChange(Definitions.Current, kind, call, caller.Session?.User, caller.IsRepeated);
         if (change.Error is { } error)
         {
             caller.Fail(error);
@@ -176,8 +176,10 @@ public sealed class SearchModule : IModule, IMemoryUser, IDisposable
         caller.EndWrite(reply => CatalogChange.Reply(reply, kind, change.Entries.Count));
     }
 
-    private void DropWithDocuments(Caller caller, SearchCall call) =>
-        new Coordination(this, caller, call, _ => Change(caller, ChangeKind.Drop, call)).Begin(Definitions.Current);
+    // An alias may have moved to another index by the time that the documents are gone.
+    private void DropWithDocuments(Caller caller, SearchCall call) => new Coordination(this, caller, call, deletion =>
+        Change(caller, ChangeKind.Drop, call with { Arguments = [call.Arguments[0], ((DeletionQuery)deletion).IndexName] }))
+        .Begin(Definitions.Current);
 
     // TEMPORARY: the owner of slot 0 asks all shards whether the index has been idle there too.
     private void Expire(LiveIndex live)
@@ -195,10 +197,10 @@ public sealed class SearchModule : IModule, IMemoryUser, IDisposable
         }).Begin(Definitions.Current);
     }
 
-    private void Flush()
+    private void Flush(CommandRow flush)
     {
         if (Definitions.IsEmpty) return;
-        Cluster?.Flushing();
-        Definitions.RemoveDefinitions();
+        if (Cluster is null) Definitions.RemoveDefinitions();
+        else Cluster.Flushing(flush);
     }
 }

@@ -3,6 +3,7 @@ using System.Linq;
 using Hexad.Engine.Tests.Cluster;
 using Hexad.Engine.Tests.Replication;
 using Hexad.Options;
+using Hexad.Searching;
 using Xunit;
 using static Hexad.Engine.Tests.Searching.SearchReplies;
 
@@ -143,15 +144,80 @@ public sealed class ClusterSearchTests
     }
 
     [Fact]
-    public void A_flush_of_one_shard_drops_the_definitions_everywhere_and_keeps_the_other_keys()
+    public void A_flush_of_one_shard_keeps_the_definitions_also_on_its_replica_and_in_its_log()
+    {
+        Start(replicas: 1, change: static options => (options.AppendOnly, options.EnableDebugCommand) = (true, ProtectedAction.Yes));
+        Assert.Equal("OK 1", $"{Ask(1, "FLUSHDB")} {Ask(1, $"HSET d{ShardedCluster.Key(1)} t red")}");
+        string left = $"{Enumerable.Range(0, 3).Sum(node => int.Parse(Ask(node, "DBSIZE")))}";
+        Assert.Equal(left, Ask(0, Count));
+        Assert.Equal("OK", Ask(1, "DEBUG LOADAOF"));
+        Assert.True(AreLevel());
+        Assert.Equal("OK", Ask(4, "CLUSTER FAILOVER TAKEOVER"));
+        _cluster.Net.Run(500);
+        Assert.Equal(left, Ask(0, Count));
+    }
+
+    [Theory]
+    [InlineData(0, "FT._LIST", "$")]
+    [InlineData(0, "FT.INFO i", NoIndex)]
+    [InlineData(0, Count, NoIndex)]
+    [InlineData(0, Create, "OK")]
+    [InlineData(31_000, "FT._LIST", "i$")]
+    public void Flushes_of_all_shards_within_a_minute_drop_the_definitions(int pauseMs, string next, string reply)
+    {
+        Start();
+        for (int node = 0; node < 3; node++)
+        {
+            if (node > 0 && pauseMs > 0) _cluster.Net.Run(pauseMs);
+            Ask(node, node == 1 ? "FLUSHDB" : "FLUSHALL");
+        }
+
+        Assert.Matches("^" + reply, Ask(1, next));
+    }
+
+    [Fact]
+    public void Flushes_need_no_further_command_and_drop_nothing_that_is_newer_than_one_of_them()
     {
         Start(replicas: 1);
-        Ask(1, "FLUSHDB");
-        Assert.Equal("", Ask(0, "FT._LIST"));
+        Assert.Equal("OK", Flat(_cluster.Ask(_cluster.Port(), "FLUSHALL")));
+        _cluster.Until(() => _cluster.Net.Hosts.All(static host => !host.Node.Search.Figures.Shown.Any()));
+        Assert.Equal("OK OK OK i", $"{Ask(2, Create)} {Ask(0, "FLUSHDB")} {Ask(1, "FLUSHDB")} {Ask(0, "FT._LIST")}");
+    }
+
+    [Fact]
+    public void A_shard_that_learns_of_an_index_late_builds_it_though_its_last_change_has_skipped_the_scan()
+    {
+        Start();
+        Ask(2, "SAVE");
+        Assert.Equal("OK OK", $"{Ask(1, "FT.CREATE j SCHEMA g TAG")} {Ask(1, "FT.ALTER j SKIPINITIALSCAN SCHEMA ADD t TEXT")}");
+        _cluster[2].Kill();
+        _cluster[2].Boot();
+        _cluster.Net.Run(20);
+        Assert.Equal("60", Ask(0, "FT.SEARCH j * LIMIT 0 0"));
+    }
+
+    [Fact]
+    public void A_large_dictionary_reaches_a_new_node_and_is_not_sent_again_for_a_small_difference()
+    {
+        Start();
+        Assert.Equal("9000", Ask(0, "FT.DICTADD w " + string.Join(' ', Enumerable.Range(0, 9000))));
+        _cluster.Net.Add(7004, _cluster.Configure);
+        _cluster.Net.Run(100);
+        Ask(3, "CLUSTER MEET 127.0.0.1 7001");
         _cluster.Until(AreLevel);
-        Assert.All(_cluster.Net.Hosts, static host => Assert.Empty(host.Node.Search.Figures.Shown));
-        Assert.Equal("OK", Ask(2, Create));
-        Assert.InRange(int.Parse(Ask(0, Count)), 30, 50);
+        Catalog before = _cluster[0].Node.Search.Definitions.Current;
+        Ask(0, "FT.DICTADD w new");
+        Assert.InRange(CatalogDifference.Of(_cluster[0].Node.Search.Definitions.Current, before.Digests, null, 9000).Entries.Count, 1, 99);
+    }
+
+    [Fact]
+    public void What_has_been_dropped_leaves_room_for_new_definitions()
+    {
+        Start();
+        var row = _cluster[0].Node.State.Commands["ft.dictadd"u8];
+        var mark = new CatalogEntry(EntryKind.Term, "w", new string('x', (int)CatalogChange.MaxCatalogBytes / 2)).Dropped;
+        var call = new SearchCall(row, [[], "w"u8.ToArray(), "a"u8.ToArray()]);
+        Assert.Null(new CatalogChange(Catalog.Empty.Merge([mark]), ChangeKind.AddTerms, call, null).Error);
     }
 
     [Fact]

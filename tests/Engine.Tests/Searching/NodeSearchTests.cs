@@ -96,6 +96,69 @@ public sealed class NodeSearchTests
         Assert.Contains($"search_timeouts:1 search_partial_results:{(fails ? 0 : 1)}", Run("INFO search"));
     }
 
+    [Theory]
+    [InlineData(Count, "-SEARCH_TIMEOUT")]
+    [InlineData("FT.AGGREGATE i *", "-SEARCH_TIMEOUT")]
+    [InlineData("FT.PROFILE i SEARCH QUERY *", "Warning Timeout limit was reached")]
+    public void A_timeout_is_not_silent_in_RESP2(string query, string sign)
+    {
+        Fill(500);
+        (_host.InterruptsAtEachChance, _host.TickNs) = (true, 100_000);
+        Assert.Contains(sign, Run($"{Create}; {query} TIMEOUT 1"));
+    }
+
+    [Fact]
+    public void A_cursor_counts_towards_maxmemory_and_gets_a_quarter_of_it()
+    {
+        Run(Create);
+        for (int i = 0; i < 100; i++) Run($"HSET d{i} t {new string('x', 10_000)}");
+        long before = _host.Node.Serving.Eviction.UsedBytes;
+        Assert.StartsWith("-ERR aggregations and cursors", Run($"CONFIG SET maxmemory {before + 1_000_000}; FT.AGGREGATE i * LOAD *"));
+        Run("CONFIG SET maxmemory 0; FT.AGGREGATE i * LOAD * WITHCURSOR COUNT 1");
+        Assert.InRange(_host.Node.Serving.Eviction.UsedBytes - before, 950_000, 3_000_000);
+    }
+
+    [Fact]
+    public void A_drop_with_documents_makes_room_for_a_build_that_waits_for_memory()
+    {
+        Fill(3000);
+        _host.InterruptsAtEachChance = true;
+        _family.Net.Run(500);
+        Run($"CONFIG SET maxmemory {_host.Node.Serving.Eviction.UsedBytes + 200_000}; {Create}");
+        _family.Net.Run(2000);
+        Assert.StartsWith("-OOM", Run(Count));
+        _host.InterruptsAtEachChance = false;
+        Assert.Equal("OK 0", $"{Run("FT.DROPINDEX i DD")} {Run("DBSIZE")}");
+    }
+
+    [Fact]
+    public void A_drop_by_an_alias_that_moves_meanwhile_drops_the_index_whose_documents_it_has_deleted()
+    {
+        Run($"{Create}; FT.CREATE j PREFIX 1 x SCHEMA t TEXT; FT.ALIASADD a i");
+        Fill(200);
+        _host.InterruptsAtEachChance = true;
+        NetClient client = _host.Connect();
+        Assert.Equal("OK", client.Run("FT.DROPINDEX a DD") + Run("FT.ALIASUPDATE a j"));
+        _family.Net.Run(500);
+        Assert.Equal("OK j", $"{Flat(client.Read())} {Run("FT._LIST")}");
+    }
+
+    [Theory]
+    [InlineData("%R~*", "FT.CREATE j TEMPORARY 1 SCHEMA t TEXT", false)]
+    [InlineData("%R~* ~d", "FT.CREATE j PREFIX 1 d TEMPORARY 1 SCHEMA t TEXT", false)]
+    [InlineData("~d*", "FT.CREATE j PREFIX 1 d1 TEMPORARY 1 SCHEMA t TEXT", true)]
+    [InlineData("~d1*", "FT.PROFILE i SEARCH QUERY re*", false)]
+    [InlineData("%R~d*", "FT.PROFILE i SEARCH QUERY re*", true)]
+    [InlineData("%R~*", "FT._MERGE ", false)]
+    [InlineData("~*", "FT._MERGE ", true)]
+    public void What_concerns_all_documents_needs_the_rights_to_all(string keys, string line, bool isAllowed)
+    {
+        Run($"{Create}; ACL SETUSER u on nopass +@search {keys}");
+        NetClient client = _host.Connect();
+        client.Run("AUTH u x");
+        Assert.Matches(isAllowed ? "^[+*]" : "^-NOPERM", client.Call(line.Split(' ')));
+    }
+
     [Fact]
     public void A_build_waits_for_memory_and_a_drop_returns_it()
     {
@@ -122,6 +185,7 @@ public sealed class NodeSearchTests
     [InlineData("FT.ALIASADD a i; FT.ALIASADD a i", "-Alias already exists")]
     [InlineData("FT.ALIASADD a i; FT.CREATE j SCHEMA t TEXT; FT.ALIASUPDATE a j; FT.ALIASLIST j", "a")]
     [InlineData("FT.ALIASADD a i; FT.DROPINDEX a; FT.ALIASDEL a", "-Alias does not exist")]
+    [InlineData("FT.ALIASADD a i; FT.CREATE a SCHEMA t TEXT", "-Index already exists")]
     [InlineData("FT.DROPINDEX i; DBSIZE", "2")]
     [InlineData("HSET x t red; FT.DROPINDEX i DD; KEYS *", "x")]
     [InlineData("FT.DROP i; DBSIZE", "0")]

@@ -43,6 +43,22 @@ public sealed class StoredSearchTests
         Assert.Equal(before, StateOf(host));
     }
 
+    [Theory]
+    [InlineData("weight NUMERIC")]
+    [InlineData("sortable TAG")]
+    [InlineData("as TAG")]
+    [InlineData("sortable AS as TAG")]
+    [InlineData("weight AS as NUMERIC")]
+    [InlineData("u TEXT WEIGHT inf")]
+    public void A_field_that_is_accepted_does_not_keep_a_dump_from_loading(string field)
+    {
+        NetHost host = _family.Add(7001);
+        Run(host, $"FT.CREATE i SCHEMA t TEXT; FT.ALTER i SCHEMA ADD {field}");
+        string before = Run(host, "SAVE; FT._DEFINITIONS");
+        _family.Reboot(host, orderly: false);
+        Assert.Equal(before, Run(host, "FT._DEFINITIONS"));
+    }
+
     [Fact]
     public void A_saved_index_is_loaded_and_loses_what_was_written_during_the_save()
     {

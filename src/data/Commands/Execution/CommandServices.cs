@@ -158,11 +158,11 @@ public abstract class CommandServices(Databases databases, NodeOptions options, 
     public abstract void DatabaseChanged(Database? db);
 
     /// <summary>
-    /// Raised by FLUSHALL, and by FLUSHDB in database 0. Unlike a load or SWAPDB, they also drop the definitions of search.
+    /// Raised by FLUSHALL, and by FLUSHDB in database 0, with its row. Unlike a load or SWAPDB, they concern the definitions of search.
     /// </summary>
-    public event Action? FirstDatabaseEmptied;
+    public event Action<CommandRow>? FirstDatabaseEmptied;
 
-    internal void ReportFirstDatabaseEmptied() => FirstDatabaseEmptied?.Invoke();
+    internal void ReportFirstDatabaseEmptied(CommandRow flush) => FirstDatabaseEmptied?.Invoke(flush);
 
     /// <summary>
     /// Whether the caller may run this call and read any key in it: for keys whose names the command finds in values (SORT).

@@ -77,7 +77,7 @@ internal static class KeySearch
         if (!TryFlushMode(ref call, out FreeMode mode)) return;
         call.Services.Changes += call.Db.KeyCount;
         call.Db.Flush(mode);
-        if (call.Db.Index == 0) call.Services.ReportFirstDatabaseEmptied();
+        if (call.Db.Index == 0) call.Services.ReportFirstDatabaseEmptied(call.Row);
         call.Services.DatabaseChanged(call.Db);
         call.Propagation.Force();
         call.Reply.Ok();
@@ -94,7 +94,7 @@ internal static class KeySearch
         if (!TryFlushMode(ref call, out FreeMode mode)) return;
         call.Services.Changes += call.Services.Databases.KeyCount + 1;
         call.Services.Databases.FlushVisible(mode);
-        call.Services.ReportFirstDatabaseEmptied();
+        call.Services.ReportFirstDatabaseEmptied(call.Row);
         call.Services.DatabaseChanged(null);
         call.Propagation.Force();
         call.Reply.Ok();

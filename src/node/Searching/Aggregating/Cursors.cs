@@ -47,11 +47,16 @@ internal sealed class Cursors
         calls?.Handle(Topic, Answer);
     }
 
+    /// <summary>The memory of aggregations and cursors.</summary>
+    public long Bytes => _memory.Bytes;
+
+    /// <summary>It counts towards <c>maxmemory</c>. With only a share of that, one query cannot evict all keys.</summary>
     public AggregateMemory Memory
     {
         get
         {
-            _memory.MaxBytes = long.CreateSaturating(_node.Options.SearchAggregateMemoryBytes);
+            ulong share = _node.Options.MaxMemoryBytes == 0 ? ulong.MaxValue : _node.Options.MaxMemoryBytes / 4;
+            _memory.MaxBytes = long.CreateSaturating(Math.Min(_node.Options.SearchAggregateMemoryBytes, share));
             return _memory;
         }
     }
@@ -67,7 +72,7 @@ internal sealed class Cursors
         do id = (1 + _node.SeededRandom.Below(int.MaxValue >> 8)) << 8 | TagOf(_calls?.Myself); while (_open.ContainsKey(id));
         return _open[id] = new(id, context.Definition.Name, context.User, result, warnings, maxIdleMs)
         {
-            Live = context.Module.Indexes.All.FirstOrDefault(live => live.Entry.Name == context.Definition.Name),
+            Live = context.Module.Indexes.Find(context.Definition.Name),
             RowsPerRead = options.Count,
             Deadline = _node.Now.Monotonic + maxIdleMs,
         };

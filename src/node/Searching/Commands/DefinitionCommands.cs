@@ -1,5 +1,6 @@
 using System;
 using System.Collections.Generic;
+using Hexad.Access;
 using Hexad.Commands;
 using Hexad.Serving;
 
@@ -87,6 +88,12 @@ public static class DefinitionCommands
         Complexity = "O(N) where N is their size.", Categories = Acl.Search, Traits = Traits.Coordinates, Feature = "search-catalog")]
     public static void Merge(ref CommandContext call, Session session, SearchModule search)
     {
+        if (!new ReadableKeys(session.User, SearchCall.Of(call)).AllowAll([], KeyAccess.Read | KeyAccess.Write))
+        {
+            call.Reply.Error(SearchErrors.MayNotMerge);
+            return;
+        }
+
         List<CatalogEntry>? entries = CatalogEntry.Decode(call[1].ToArray());
         call.Propagation.Nothing();
         if (entries is []) search.Definitions.Reset();

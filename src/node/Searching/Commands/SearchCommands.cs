@@ -107,7 +107,7 @@ public static class SearchCommands
         if (entry.Definition is not { } index) yield break;
         yield return ["FT.CREATE", .. index.ToArguments().Select(static argument => LosslessUtf8.GetString(argument))];
         foreach (var terms in index.Synonyms.GroupBy(static synonym => synonym.Group, static synonym => synonym.Term))
-            yield return ["FT.SYNUPDATE", entry.Name, terms.Key, .. terms];
+            foreach (string[] some in terms.Chunk(TermsPerCommand)) yield return ["FT.SYNUPDATE", entry.Name, terms.Key, .. some];
     }
 
     private static void Explain(ref CommandContext call, Session session, SearchModule search, Action<ReplyWriter, string> write)

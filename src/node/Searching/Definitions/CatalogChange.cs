@@ -2,6 +2,7 @@ using System;
 using System.Collections.Generic;
 using System.Linq;
 using System.Text;
+using Hexad.Access;
 using Hexad.Core;
 using Hexad.Search;
 using Hexad.Serving;
@@ -24,7 +25,7 @@ internal sealed class CatalogChange
     /// <summary>A node that is behind gets the catalog in one message.</summary>
     public const long MaxCatalogBytes = 64L << 20;
 
-    private const int MaxTermsInCall = 100_000;
+    private const int MaxTermsInCall = 10_000;
 
     private readonly Catalog _catalog;
     private readonly ReadableKeys _rights;
@@ -33,13 +34,17 @@ internal sealed class CatalogChange
     // The forms that Redis propagates, as FT._CREATEIFNX, succeed if their work is done already.
     private readonly bool _isLenient;
 
+    // What a primary has accepted is beyond the limits and rules for clients.
+    private readonly bool _isRepeated;
+
     /// <param name="catalog">The definitions.</param>
     /// <param name="kind">What the command does.</param>
     /// <param name="request">The call, with a name at least.</param>
     /// <param name="user">Who calls; null for the node itself.</param>
-    public CatalogChange(Catalog catalog, ChangeKind kind, SearchCall request, SessionUser? user)
+    /// <param name="isRepeated">Whether it comes from a stream or a log.</param>
+    public CatalogChange(Catalog catalog, ChangeKind kind, SearchCall request, SessionUser? user, bool isRepeated = false)
     {
-        (_catalog, _arguments, _rights) = (catalog, request.Arguments, new ReadableKeys(user, request));
+        (_catalog, _arguments, _rights, _isRepeated) = (catalog, request.Arguments, new ReadableKeys(user, request), isRepeated);
         _isLenient = Text(0).Contains("IF", StringComparison.OrdinalIgnoreCase);
         Error = kind switch
         {
@@ -56,7 +61,8 @@ internal sealed class CatalogChange
             _ => SearchErrors.BadMessage,
         };
         long addedBytes = Entries.Sum(static entry => entry.IsDropped ? 0 : entry.Bytes);
-        if (addedBytes > 0 && catalog.Bytes + addedBytes > MaxCatalogBytes) Error ??= SearchErrors.CatalogFull;
+        if (addedBytes > 0 && catalog.DefinitionBytes + addedBytes > MaxCatalogBytes && !isRepeated) Error ??= SearchErrors.CatalogFull;
+        if (Error is null && Entries is [{ Definition: not null, IsStorable: false }, ..]) Error = SearchErrors.NotStorable;
     }
 
     public string? Error { get; }
@@ -71,6 +77,8 @@ internal sealed class CatalogChange
         else reply.Ok();
     }
 
+    private bool HasTooManyTerms => _arguments.Count > MaxTermsInCall && !_isRepeated;
+
     private string Text(int index) => LosslessUtf8.GetString(_arguments[index]);
 
     private string? WithIndex(int position, Func<CatalogEntry, string?> change) =>
@@ -79,7 +87,8 @@ internal sealed class CatalogChange
 
     private string? Create()
     {
-        if (_catalog.Find(EntryKind.Index, Text(1)) is not null) return _isLenient ? null : SearchErrors.IndexExists;
+        if ((_isRepeated ? _catalog.Find(EntryKind.Index, Text(1)) : _catalog.Resolve(Text(1))) is not null)
+            return _isLenient ? null : SearchErrors.IndexExists;
         return DefinitionParser.Create([.. _arguments.Skip(1)], out IndexDefinition? definition)
             ?? Add([CatalogEntry.OfIndex(definition!, definition!.Options.HasFlag(IndexOptions.SkipInitialScan))]);
     }
@@ -96,8 +105,11 @@ internal sealed class CatalogChange
 
     private string? Add(List<CatalogEntry> indexAndAliases)
     {
-        if (!_rights.Cover(indexAndAliases[0].Definition!)) return SearchErrors.NoPermission;
-        if (_catalog.Entries.Count >= MaxIndexes && _catalog.All(EntryKind.Index).Count() >= MaxIndexes) return SearchErrors.TooManyIndexes;
+        IndexDefinition index = indexAndAliases[0].Definition!;
+        if (!_rights.Cover(index)) return SearchErrors.NoPermission;
+        if (index.TemporarySeconds > 0 && !_rights.AllowAll(index.Prefixes, KeyAccess.Write)) return SearchErrors.MayNotExpire;
+        if (!_isRepeated && _catalog.Entries.Count >= MaxIndexes && _catalog.All(EntryKind.Index).Count() >= MaxIndexes)
+            return SearchErrors.TooManyIndexes;
         Entries.AddRange(indexAndAliases);
         return null;
     }
@@ -118,7 +130,7 @@ internal sealed class CatalogChange
 
     private string? AddSynonyms(CatalogEntry index)
     {
-        if (_arguments.Count > MaxTermsInCall) return SearchErrors.TooManyArguments(MaxTermsInCall);
+        if (HasTooManyTerms) return SearchErrors.TooManyArguments(MaxTermsInCall);
         bool skipsScan = Ascii.EqualsIgnoreCase(_arguments[3], "SKIPINITIALSCAN"u8);
         List<string> terms = [.. _arguments.Skip(skipsScan ? 4 : 3).Select(static term => LosslessUtf8.GetString(term))];
         Entries.Add(CatalogEntry.OfIndex(index.Definition!.WithSynonyms(Text(2), terms), skipsScan));
@@ -149,7 +161,7 @@ internal sealed class CatalogChange
 
     private string? ChangeTerms(bool adds)
     {
-        if (_arguments.Count > MaxTermsInCall) return SearchErrors.TooManyArguments(MaxTermsInCall);
+        if (HasTooManyTerms) return SearchErrors.TooManyArguments(MaxTermsInCall);
         string name = Text(1);
         foreach (string term in _arguments.Skip(2).Select(static term => LosslessUtf8.GetString(term)).Distinct())
         {

@@ -1,4 +1,6 @@
+using System;
 using System.Collections.Generic;
+using System.Runtime.InteropServices;
 using Hexad.Core;
 using Hexad.Search;
 
@@ -43,6 +45,12 @@ internal sealed record CatalogEntry(EntryKind Kind, string Name, string Term = "
     public string Target => LosslessUtf8.GetString(Value);
 
     public CatalogEntry Dropped => new(Kind, Name, Term) { IsDropped = true };
+
+    /// <summary>The same for all states of a name.</summary>
+    public int Bucket => (int)(Checksum(Checksum(0, Name), Term) % Catalog.BucketCount);
+
+    /// <summary>Whether a file or a message gives this index back as it is.</summary>
+    public bool IsStorable => Parsed() is { Definition: { } read } && OfIndex(read, SkipsScan).Fingerprint == Fingerprint;
 
     /// <summary>An estimate of its managed memory.</summary>
     public long Bytes => 160 + 2L * (Name.Length + Term.Length) + 4L * Value.Length;
@@ -95,7 +103,15 @@ internal sealed record CatalogEntry(EntryKind Kind, string Name, string Term = "
     public bool Supersedes(CatalogEntry other) =>
         (Version, IsDropped, Fingerprint).CompareTo((other.Version, other.IsDropped, other.Fingerprint)) > 0;
 
-    public long ComputeDigest() => (long)Crc64.Continue(0, Encode([this]));
+    public long ComputeDigest()
+    {
+        ReadOnlySpan<long> numbers = [(int)Kind, Name.Length, Term.Length, Version, IsDropped ? 1 : 0, Fingerprint];
+        ulong checksum = Checksum(Checksum(Crc64.Continue(0, MemoryMarshal.AsBytes(numbers)), Name), Term);
+        // Digests are summed, and the differences of checksums could cancel each other.
+        return (long)unchecked((checksum ^ (checksum >> 32)) * 0x9E3779B97F4A7C15);
+    }
+
+    private static ulong Checksum(ulong before, string text) => Crc64.Continue(before, MemoryMarshal.AsBytes(text.AsSpan()));
 
     private CatalogEntry? Parsed()
     {

@@ -2,14 +2,17 @@
 //
 //   a change       all shards compare ─▶ the owner of slot 0 decides, and gives it a version ─▶ all shards merge ─▶ OK
 //   a query        names its definition; if a shard has another, all compare and merge first
+//   a flush        is remembered for a minute; a comparison that finds one on every shard drops the definitions that are older
 //   background     a primary that has a catalog compares with each primary that is new to it, and with one more every second
 //
 // Entries leave a shard only in answers, which pass its commit point. A node without a catalog sends nothing by itself.
 using System;
 using System.Collections.Generic;
 using System.Linq;
+using System.Runtime.InteropServices;
 using Hexad.Calls;
 using Hexad.Cluster;
+using Hexad.Commands;
 using Hexad.Core;
 using Hexad.Serving;
 
@@ -19,7 +22,7 @@ namespace Hexad.Searching;
 internal sealed class ClusterCatalog
 {
     private const string CompareTopic = "ft.compare", ChangeTopic = "ft.change", MergeTopic = "ft.merge";
-    private const int DecidingSlot = 0, CompareEveryMs = 1000;
+    private const int DecidingSlot = 0, CompareEveryMs = 1000, FlushCountsForMs = 60_000, EntriesInBackground = 4000;
 
     private readonly SearchModule _module;
     private readonly CallsModule _calls;
@@ -28,6 +31,7 @@ internal sealed class ClusterCatalog
     private readonly HashSet<ClusterNode> _comparing = [];
     private MonotonicMs _nextComparison;
     private int _turn;
+    private (FlushNote Note, MonotonicMs Until, MonotonicMs NextLook)? _flush;
 
     public ClusterCatalog(SearchModule module, CallsModule calls)
     {
@@ -39,6 +43,11 @@ internal sealed class ClusterCatalog
 
     private bool IsPrimary =>
         _calls.Myself.IsPrimary && (_module.Node.Conditions & (uint)(NodeConditions.Replica | NodeConditions.Loading)) == 0;
+
+    private FlushNote? RecentFlush => _flush is { } flush && _module.Node.Now.Monotonic < flush.Until ? flush.Note : null;
+
+    /// <summary>Whether this shard has been flushed a short time ago, when it had this definition.</summary>
+    public bool WasFlushed(CatalogEntry entry) => RecentFlush?.Concerns(entry) == true;
 
     /// <summary>Finds the newest state of all definitions.</summary>
     public void Gather(Action<Catalog> then, Action<string> failed) => Compare(forChange: false, (whole, _) => then(whole), failed);
@@ -67,17 +76,30 @@ internal sealed class ClusterCatalog
         }
     }
 
-    /// <summary>FLUSHDB runs. If this shard has slots, the definitions are dropped in the whole cluster.</summary>
-    public void Flushing()
+    /// <summary>A flush runs. A shard keeps the definitions until all have been flushed, and a node without slots forgets them.</summary>
+    public void Flushing(CommandRow flush)
     {
-        if (!IsPrimary || !_calls.Myself.ServesSlots) return;
-        _own.Merge(_own.Stamp(_own.Current.Definitions.Select(static entry => entry.Dropped)));
-        _met.Clear();
+        if (!IsPrimary)
+        {
+            _own.RemoveDefinitions();
+        }
+        else if (!_calls.Myself.ServesSlots)
+        {
+            _own.Reset();
+        }
+        else if (_own.Current.HasDefinitions)
+        {
+            MonotonicMs now = _module.Node.Now.Monotonic;
+            _flush = (new FlushNote(_own.Current.Clock, _own.NextVersion), now + FlushCountsForMs, now);
+            _own.KeepThrough(flush);
+        }
     }
 
     /// <summary>Called several times a second while this node has a catalog.</summary>
     public void Tick()
     {
+        if (!IsPrimary || RecentFlush is null) _flush = null;
+        if (_flush is { } flush && _module.Node.Now.Monotonic >= flush.NextLook) LookAtOtherFlushes();
         List<ClusterNode> primaries = IsPrimary ? [.. _calls.Nodes.Where(IsPeer)] : [];
         _met.IntersectWith(primaries);
         foreach (ClusterNode peer in primaries.Where(_met.Add)) CompareWith(peer, invites: true);
@@ -90,32 +112,42 @@ internal sealed class ClusterCatalog
     private static bool IsPeer(ClusterNode node) => node is { IsPrimary: true, IsMyself: false, InHandshake: false, IsMissing: false };
 
     private static Question Comparison(Catalog own, bool forChange, bool invites) =>
-        new(CompareTopic, new TaggedWriter().Number(own.Digest).Flag(forChange).Flag(invites).ToArray())
+        new(CompareTopic, new TaggedWriter().Bytes(MemoryMarshal.AsBytes(own.Digests)).Flag(forChange).Flag(invites).ToArray())
         {
             IsRepeatable = true,
             AllowsMoving = true,
         };
 
-    private static List<CatalogEntry>? EntriesOf(Answer answer) => CatalogEntry.Decode(new TaggedReader(answer.Body).Bytes());
+    // The shard that is flushed last finds the notes of the others, so one comparison that succeeds is enough.
+    private void LookAtOtherFlushes()
+    {
+        (FlushNote, MonotonicMs, MonotonicMs NextLook) looking = _flush!.Value;
+        _flush = looking = looking with { NextLook = new(long.MaxValue) };
+        Gather(static _ => { }, _ =>
+        {
+            if (_flush == looking) _flush = looking with { NextLook = _module.Node.Now.Monotonic + CompareEveryMs };
+        });
+    }
 
     private void Compare(bool forChange, Action<Catalog, List<CatalogEntry>> then, Action<string> failed)
     {
         Catalog own = _own.Current;
         _calls.AskAll(Comparison(own, forChange, invites: false), answers =>
         {
-            List<Catalog?> all = [.. answers.Parts.Select(CatalogOf).DistinctBy(static catalog => catalog?.Digest)];
-            if (answers.Error is not null || all.Contains(null))
+            // Most shards give the same answer.
+            List<CatalogDifference?> read = [.. answers.Parts.Select(static answer => answer.Body)
+                .Distinct(EqualityComparer<byte[]>.Create(static (a, b) => a.AsSpan().SequenceEqual(b), static body => body.Length))
+                .Select(CatalogDifference.Read)];
+            if (answers.Error is not null || read.Contains(null))
             {
                 failed(answers.Error ?? SearchErrors.BadMessage);
                 return;
             }
 
-            Catalog whole = all.Aggregate(static (merged, next) => merged!.Merge(next!.Entries))!;
-            then(whole, all.Count == 1 ? [] : [.. whole.Entries.Where(entry => all.Exists(catalog => catalog!.Lacks(entry)))]);
+            (Catalog whole, List<CatalogEntry> lacking) = CatalogDifference.Combine(own, read!);
+            if (CatalogDifference.DropsOf(whole, read!) is not [_, ..] drops) then(whole, lacking);
+            else Spread([.. drops, .. lacking], () => then(whole.Merge(drops), []), failed);
         });
-
-        Catalog? CatalogOf(Answer answer) =>
-            answer.Body.Length == 0 ? own : EntriesOf(answer) is { } read ? Catalog.Empty.Merge(read) : null;
     }
 
     private void Spread(List<CatalogEntry> entries, Action then, Action<string> failed)
@@ -137,25 +169,30 @@ internal sealed class ClusterCatalog
         });
     }
 
-    // A peer that is invited, and has another catalog, asks back.
+    // A peer that is invited, and has another catalog, asks back. A long difference comes in several answers.
     private void CompareWith(ClusterNode peer, bool invites)
     {
         if (!_comparing.Add(peer)) return;
         _calls.AskNode(peer, Comparison(_own.Current, forChange: false, invites), answer =>
         {
             _comparing.Remove(peer);
-            if (IsPrimary && !_own.IsPaused && _own.Refusal is null && EntriesOf(answer) is { } entries) _own.Merge(entries);
+            if (!IsPrimary || _own.IsPaused || _own.Refusal is not null || CatalogDifference.Read(answer.Body) is not { } read) return;
+            long before = _own.Current.Digest;
+            _own.Merge(read.Entries);
+            if (read.Entries.Count >= EntriesInBackground && _own.Current.Digest != before) CompareWith(peer, invites);
         });
     }
 
     private void ServeComparison(IncomingCall incoming)
     {
         var reader = new TaggedReader(incoming.Body);
-        (bool isEqual, bool forChange, bool invites) = (reader.Number() == _own.Current.Digest, reader.Flag(), reader.Flag());
-        if (!reader.IsDone) incoming.Fail(SearchErrors.BadMessage);
+        ReadOnlySpan<long> digests = MemoryMarshal.Cast<byte, long>(reader.Bytes());
+        (bool isEqual, bool forChange, bool invites) = (digests.SequenceEqual(_own.Current.Digests), reader.Flag(), reader.Flag());
+        int enough = incoming.Slots is null ? EntriesInBackground : int.MaxValue;
+        if (!reader.IsDone || digests.Length != Catalog.BucketCount) incoming.Fail(SearchErrors.BadMessage);
         else if (!IsPrimary || (_module.Node.IsDurableMember && !_module.Serving.Commit.Gate.IsOn)) incoming.Refuse();
         else if (forChange && _own.Refusal is { } refusal) incoming.Fail(refusal);
-        else incoming.Answer(isEqual ? [] : new TaggedWriter().Bytes(CatalogEntry.Encode(_own.Current.Entries)).ToArray());
+        else incoming.Answer(CatalogDifference.Of(_own.Current, digests, RecentFlush, enough).ToBytes());
         if (invites && !isEqual && IsPrimary && _own.Refusal is null) CompareWith(incoming.From, invites: false);
     }
 
@@ -166,7 +203,12 @@ internal sealed class ClusterCatalog
         CatalogChange? change = call is null || !reader.IsDone ? null : new CatalogChange(_own.Current, kind, call, incoming.User);
         if (change is not { Error: null })
         {
-            incoming.Fail(change?.Error ?? SearchErrors.BadMessage);
+            // A client relies on "Index already exists" as on OK.
+            _calls.WhenCommitted(isCommitted =>
+            {
+                if (isCommitted) incoming.Fail(change?.Error ?? SearchErrors.BadMessage);
+                else incoming.Refuse();
+            });
             return;
         }
 

@@ -1,6 +1,7 @@
 using System;
 using System.Collections.Generic;
 using System.Linq;
+using System.Text;
 using Hexad.Commands;
 using Hexad.Search;
 using Hexad.Serving;
@@ -32,12 +33,11 @@ internal sealed class NodeCatalog(NodeState node, ServingModule serving, LiveInd
         : serving.Refusals.OfCall(Flags.Write, isShortOfMemory: false, out _)
             ?? (serving.Refusals.OlderMembers.Lack(Features.Search) is { } lack ? "ERR Search is refused: " + lack : null);
 
-    /// <summary>Gives new states a version that supersedes all known ones.</summary>
-    public List<CatalogEntry> Stamp(IEnumerable<CatalogEntry> entries)
-    {
-        long version = Math.Max(Current.Clock + 1, node.Now.Wall.Value);
-        return [.. entries.Select(entry => entry with { Version = version })];
-    }
+    /// <summary>A version that supersedes all known ones.</summary>
+    public long NextVersion => Math.Max(Current.Clock + 1, node.Now.Wall.Value);
+
+    public List<CatalogEntry> Stamp(IEnumerable<CatalogEntry> entries) =>
+        [.. entries.Select(entry => entry with { Version = NextVersion })];
 
     /// <summary>Takes and propagates those entries that are newer than its own.</summary>
     public void Merge(IEnumerable<CatalogEntry> entries)
@@ -76,7 +76,19 @@ internal sealed class NodeCatalog(NodeState node, ServingModule serving, LiveInd
     {
         if (IsEmpty) return;
         Replace(Catalog.Empty, []);
-        Propagate(MergeCommand([]));
+        // An older member has been let in since there were no definitions, and knows nothing of marks.
+        if (serving.Refusals.OlderMembers.Lack(Features.Search) is null) Propagate(MergeCommand([]));
+    }
+
+    /// <summary>
+    /// Keeps the definitions through a flush that is running. In a stream or a log a flush drops them, as in Redis, so they follow it.
+    /// </summary>
+    public void KeepThrough(CommandRow flush)
+    {
+        Replace(Current, []);
+        serving.Services.Propagation.Nothing();
+        Propagate([Encoding.ASCII.GetBytes(flush.Name.ToUpperInvariant()), "ASYNC"u8.ToArray()]);
+        Propagate(MergeCommand(Current.Definitions));
     }
 
     public static byte[][] MergeCommand(IEnumerable<CatalogEntry> entries) => ["FT._MERGE"u8.ToArray(), CatalogEntry.Encode(entries)];

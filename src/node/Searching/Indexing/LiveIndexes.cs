@@ -24,6 +24,8 @@ internal sealed class LiveIndexes(NodeState node, ServingModule serving, SlicedJ
 
     public LiveIndex this[string name] => _byName[name];
 
+    public LiveIndex? Find(string name) => _byName.GetValueOrDefault(name);
+
     public SearchIndex NewIndex(IndexDefinition definition) => new(definition, serving.Services, settings.Current);
 
     public void Define(CatalogEntry entry, bool skipsScan)
@@ -34,7 +36,8 @@ internal sealed class LiveIndexes(NodeState node, ServingModule serving, SlicedJ
             Drop(entry.Name);
             if (!IsLoading) Follow();
             live = AddLoaded(entry, null);
-            if (!IsLoading && !skipsScan) live.BeginScan();
+            // The option of a later change says nothing about the first build.
+            if (!IsLoading && !(skipsScan && entry.Definition!.Options.HasFlag(IndexOptions.SkipInitialScan))) live.BeginScan();
         }
 
         Build(live);

@@ -1,3 +1,4 @@
+using Hexad.Core;
 using Hexad.Keyspace;
 using Hexad.Options;
 using Hexad.Search;
@@ -17,13 +18,18 @@ internal sealed class DeletionQuery(bool isSingle) : IndexQuery
     private byte[]? _key;
     private bool _hasDeleted;
 
+    public byte[] IndexName { get; private set; } = [];
+
     public override long? TimeoutMs => 0;
+
+    public override bool WaitsForBuild => isSingle;
 
     public override bool MayBePartial => false;
 
     public override string? Parse(QueryContext context)
     {
         (_module, _key) = (context.Module, isSingle ? context.Arguments[0] : null);
+        IndexName = LosslessUtf8.GetBytes(context.Definition.Name);
         return null;
     }
 
@@ -44,7 +50,9 @@ internal sealed class DeletionQuery(bool isSingle) : IndexQuery
     private sealed class Run(SearchModule module, Shard shard, byte[]? onlyKey) : ShardRun
     {
         private readonly ServingModule _serving = module.Serving;
-        private int _left = onlyKey is null ? shard.Index.Documents.End : 1;
+        private int _left = onlyKey is null ? 0 : 1;
+        private bool _isLastPass = onlyKey is not null;
+        private bool _hasMadeRoom = true;
         private bool _hasDeleted;
         private string? _error;
         private bool _isWaiting;
@@ -56,6 +64,7 @@ internal sealed class DeletionQuery(bool isSingle) : IndexQuery
         public override bool Step(ref SliceBudget budget)
         {
             (_error, _isWaiting) = (module.Definitions.Refusal, module.Definitions.IsPaused);
+            if (_left == 0 && !_isLastPass && _error is null && !_isWaiting) BeginPass(ref budget);
             for (; _left > 0 && _error is null && !_isWaiting && !budget.IsSpent; budget.Spend())
             {
                 Delete(onlyKey is null ? _left - 1 : shard.Index.Documents.Find(onlyKey));
@@ -63,10 +72,20 @@ internal sealed class DeletionQuery(bool isSingle) : IndexQuery
             }
 
             if (_serving.Dispatcher.Depth == 0) _serving.Dispatcher.PropagatePending();
-            return _left == 0 || _error is not null;
+            return (_left == 0 && _isLastPass && !_isWaiting) || _error is not null;
         }
 
         public override byte[] ToBytes() => [_hasDeleted ? (byte)1 : (byte)0];
+
+        // A build that waits for memory gets it by the deletion of what it has found so far.
+        private void BeginPass(ref SliceBudget budget)
+        {
+            LiveIndex live = shard.Live;
+            bool needsRoom = !live.Covers(shard.Scope.Slots) && module.Indexes.Advance(live, ref budget) == JobState.Waits;
+            _isLastPass = live.Covers(shard.Scope.Slots);
+            if (needsRoom && !_hasMadeRoom) _error = SearchErrors.OutOfMemory(live.Progress);
+            if (needsRoom || _isLastPass) (_left, _hasMadeRoom) = (shard.Index.Documents.End, false);
+        }
 
         private void Delete(int document)
         {
@@ -81,7 +100,7 @@ internal sealed class DeletionQuery(bool isSingle) : IndexQuery
             services.Propagation.Also(0, 2);
             services.Propagation.Add("DEL"u8);
             services.Propagation.Add(key);
-            _hasDeleted = true;
+            _hasDeleted = _hasMadeRoom = true;
             services.Changes++;
             services.KeyChanged(db, key);
             if ((services.NotifiedClasses & EventClass.Generic) != 0) services.Notify(EventClass.Generic, "del", key, db);

@@ -57,8 +57,14 @@ public abstract class IndexQuery : IDisposable
     /// <summary>Whether a part of the result is of use to a client that has asked for it.</summary>
     public virtual bool MayBePartial => true;
 
-    /// <summary>Whether it waits until the index has all keys, and counts as a use of it.</summary>
+    /// <summary>Whether its reply has a place for warnings in RESP2 too.</summary>
+    public virtual bool WarnsInResp2 => false;
+
+    /// <summary>Whether it counts as a use of the index.</summary>
     public virtual bool ReadsDocuments => true;
+
+    /// <summary>Whether it begins only when the index has all keys.</summary>
+    public virtual bool WaitsForBuild => ReadsDocuments;
 
     /// <summary>Returns the error, if any.</summary>
     public abstract string? Parse(QueryContext context);

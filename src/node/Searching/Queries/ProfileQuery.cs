@@ -1,6 +1,7 @@
 using System.Collections.Generic;
 using System.Linq;
 using System.Text;
+using Hexad.Access;
 using Hexad.Core;
 using Hexad.Search;
 using Hexad.Serving;
@@ -20,6 +21,8 @@ internal sealed class ProfileQuery : IndexQuery
 
     public override long? TimeoutMs => _inner!.TimeoutMs;
 
+    public override bool WarnsInResp2 => true;
+
     public override string? Parse(QueryContext context)
     {
         (_node, _beganNs) = (context.Module.Node, context.Module.Node.Host.Ticks());
@@ -32,7 +35,9 @@ internal sealed class ProfileQuery : IndexQuery
         return _inner.Parse(context with { Arguments = [.. arguments.Skip(at + 1)], Profiles = true });
     }
 
-    public override ShardRun Begin(Shard shard) => _inner!.Begin(shard);
+    public override ShardRun Begin(Shard shard) => shard.Rights.AllowAll(shard.Index.Definition.Prefixes, KeyAccess.Read)
+        ? _inner!.Begin(shard)
+        : new FinishedRun([], SearchErrors.MayNotProfile);
 
     public override bool Add(byte[] part) => _inner!.Add(part);
 

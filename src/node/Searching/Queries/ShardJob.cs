@@ -31,7 +31,8 @@ internal sealed class ShardJob(SearchModule module, LiveIndex live, IndexQuery q
     {
         if (!rights.AllowsCommand) return Fail(SearchErrors.CommandDenied);
         if (module.Indexes.IsLoading) return Fail(SearchErrors.RoleChanged);
-        if (live.IsDropped) return Fail(SearchErrors.NoIndex(live.Entry.Name));
+        if (live.IsDropped)
+            return Fail(module.Indexes.Find(live.Entry.Name) is null ? SearchErrors.NoIndex(live.Entry.Name) : SearchErrors.RoleChanged);
         module.Indexes.Follow().Refresh();
         if (live.Generation != _generation) Dispose();
         if (_hasStepped && !_isLate && limit.IsOver())
@@ -43,7 +44,7 @@ internal sealed class ShardJob(SearchModule module, LiveIndex live, IndexQuery q
         }
 
         _hasStepped = true;
-        if (Run is null && query.ReadsDocuments && !_isLate && !live.Covers(Slots))
+        if (Run is null && query.WaitsForBuild && !_isLate && !live.Covers(Slots))
         {
             if (module.Indexes.Advance(live, ref budget) == JobState.Waits) return Fail(SearchErrors.OutOfMemory(live.Progress));
             if (budget.IsSpent) return JobState.HasMore;

@@ -28,6 +28,7 @@ internal sealed class ShardResults
 
 /// <summary>
 /// Both ends of a query between nodes. An answer passes the commit point of its shard; an empty one says "other definition".
+/// If every shard has been flushed since the index was defined, the next comparison of the catalogs drops it.
 /// </summary>
 internal sealed class ShardQueries
 {
@@ -81,18 +82,20 @@ internal sealed class ShardQueries
     {
         bool isEnough = mayLackSlots && answers.Fault != CallFault.Error && answers.Parts.Count > 0;
         var results = new ShardResults { Error = isEnough ? null : answers.Error };
-        int missing = SlotIndex.Count;
+        int missing = SlotIndex.Count, flushed = 0;
         foreach (Answer answer in answers.Parts)
         {
             var reader = new TaggedReader(answer.Body);
             results.Warnings.AddRange(reader.List(reader.Text));
             results.Parts.Add(reader.Bytes());
+            if (reader.Flag()) flushed += answer.Slots!.Count;
             missing -= answer.Slots!.Count;
             if (answer.Body.Length == 0) results.DefinitionsDiffer = true;
             else if (!reader.IsDone) results.Error ??= SearchErrors.BadMessage;
         }
 
         Invariant.That(missing == 0 || (missing > 0 && (mayLackSlots || results.Error is not null)));
+        if (flushed == SlotIndex.Count) results.DefinitionsDiffer = true;
         if (missing > 0) results.Warnings.Add(SearchErrors.MissingSlots(missing));
         return results;
     }
@@ -151,7 +154,8 @@ internal sealed class ShardQueries
             var answer = new TaggedWriter();
             if ((error ?? job.Error) is { } failure) incoming.Fail(failure);
             else if (!incoming.IsCancelled)
-                incoming.Answer(answer.List(job.Warnings, warning => answer.Text(warning)).Bytes(job.Run!.ToBytes()).ToArray());
+                incoming.Answer(answer.List(job.Warnings, warning => answer.Text(warning)).Bytes(job.Run!.ToBytes())
+                    .Flag(_module.Cluster!.WasFlushed(index)).ToArray());
             job.Dispose();
             query.Dispose();
             return JobState.Done;

@@ -19,10 +19,12 @@ internal sealed class TimeLimit(NodeState node, long timeoutMs, bool allowsPart)
     /// <summary>At least 1, or 0 for no limit.</summary>
     public int LeftMs => timeoutMs == 0 ? 0 : (int)Math.Clamp(timeoutMs - (node.Now.Monotonic - _began), 1, int.MaxValue / 2);
 
-    public static TimeLimit Of(NodeState node, IndexQuery query)
+    /// <summary>By default, only a client that can see the warning gets a part.</summary>
+    public static TimeLimit Of(NodeState node, IndexQuery query, bool isResp3)
     {
         SearchTimeoutPolicy policy = node.Options.SearchOnTimeout;
-        bool isRequested = policy == SearchTimeoutPolicy.Return || (policy == SearchTimeoutPolicy.Auto && query.TimeoutMs is not null);
+        bool isRequested = policy == SearchTimeoutPolicy.Return
+            || (policy == SearchTimeoutPolicy.Auto && query.TimeoutMs is not null && (isResp3 || query.WarnsInResp2));
         return new TimeLimit(node, query.TimeoutMs ?? node.Options.SearchTimeoutMs, isRequested && query.MayBePartial);
     }
 
