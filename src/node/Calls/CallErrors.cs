@@ -40,6 +40,9 @@ public static class CallErrors
 
     internal static string NotServing(ClusterNode node) => $"CLUSTERDOWN {NameOf(node)} does not serve the hash slot at the moment";
 
+    internal static string Moving(int slot, ClusterNode importer) =>
+        $"CLUSTERDOWN Hash slot {slot} is moving key by key. {NameOf(importer)} imports it; hexad cli --cluster check shows open moves";
+
     internal static string Late(ClusterNode node) => $"CLUSTERDOWN {NameOf(node)} has not answered in time";
 
     internal static string Denied(ClusterNode node, string reason) =>

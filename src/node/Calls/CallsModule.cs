@@ -7,6 +7,7 @@
 // sent again only if it changes nothing.
 using System;
 using System.Collections.Generic;
+using System.Linq;
 using Hexad.Access;
 using Hexad.Cluster;
 using Hexad.Clustering;
@@ -32,6 +33,7 @@ public sealed class CallsModule : IModule
     private readonly Dictionary<string, (Action<IncomingCall> Run, bool PassesScripts)> _handlers = [];
     private readonly Dictionary<Session, ClientCalls> _clients = [];
     private readonly Queue<ClientCalls> _awaitingCommit = new();
+    private readonly Doorway _doorway;
     private ForwardedCall? _spare;
     private int _spareCount;
     private Standing _seen;
@@ -43,6 +45,8 @@ public sealed class CallsModule : IModule
         Agenda = new Agenda(node, serving);
         Access = new CallAccess(node, users);
         Peers = new Peers(node, serving, cluster, this);
+        _doorway = new Doorway(node, serving, this);
+        serving.Sessions.TakesSurplus = _doorway.TryTake;
         serving.Sessions.Ended += session => _clients.GetValueOrDefault(session)?.Close();
         serving.Sessions.Drained += session =>
         {
@@ -65,9 +69,25 @@ public sealed class CallsModule : IModule
     /// <summary>All nodes that are known, with this one.</summary>
     public IReadOnlyList<ClusterNode> Nodes => _cluster.Machine.Nodes.All;
 
+    /// <summary>Whether this node has no slots and knows no other: it is new, or has been removed.</summary>
+    public bool IsAlone => IsStarted && Nodes.Count == 1 && Myself.Slots.Count == 0;
+
+    /// <summary>A slot for a call that any primary can run: one of this shard, or else of one that is up.</summary>
+    public int AnySlot
+    {
+        get
+        {
+            ClusterNode? owner = (Myself.Primary ?? Myself) is { ServesSlots: true, IsMissing: false } own ? own
+                : Nodes.FirstOrDefault(static node => node is { ServesSlots: true, IsMissing: false, TakesCalls: true });
+            return owner?.Slots.Next(0, present: true) ?? 0;
+        }
+    }
+
     /// <inheritdoc/>
     public MonotonicMs NextWake => !_isUsed ? Agenda.Never
         : Peers.HasOutput ? _node.Now.Monotonic : new MonotonicMs(Math.Min(Agenda.NextWake.Value, Peers.NextLook.Value));
+
+    internal bool IsStarted => _cluster.IsStarted;
 
     internal Agenda Agenda { get; }
 
@@ -89,6 +109,9 @@ public sealed class CallsModule : IModule
 
     /// <summary>Whether a node has refused the last connection of this one, for its login or for the lack of one.</summary>
     public bool IsDeniedBy(ClusterNode peer) => Peers.IsDeniedBy(peer);
+
+    /// <summary>Announces the token now and not at the first call. Other nodes see from a new one that this node has restarted.</summary>
+    public void AnnounceToken() => Peers.AnnounceToken();
 
     /// <summary>The node with this id, or null.</summary>
     public ClusterNode? Find(NodeId id) => _cluster.Machine.Nodes.Find(id);
@@ -156,7 +179,11 @@ public sealed class CallsModule : IModule
     }
 
     /// <inheritdoc/>
-    public void Tick() => Peers.Tick();
+    public void Tick()
+    {
+        Peers.Tick();
+        _doorway.Tick();
+    }
 
     /// <summary>Time passes in the middle of a script: other nodes must not give their calls up.</summary>
     public void TickInScript()

@@ -41,6 +41,7 @@ public sealed class OneServerModule : IModule, IDisposable
         Scripts = new KnownScripts(serving, scripts);
         Everywhere = new EverywhereWays(serving, calls, scripts.Functions, pubSub, tracking);
         Queues = new KeyQueues(_node, serving.KeyWaits, calls);
+        Departures = new Departures(_node, serving);
         Redelivery = new PortRedelivery(serving, cluster, calls, crossShard);
         serving.Sessions.Accepted += session =>
         {
@@ -67,6 +68,8 @@ public sealed class OneServerModule : IModule, IDisposable
 
     internal KeyQueues Queues { get; }
 
+    internal Departures Departures { get; }
+
     internal Workbench Bench => _bench ??= new Workbench(_node) { FurtherClasses = ~Options.EventClass.None };
 
     /// <summary>The way of each command, by its id.</summary>
@@ -90,7 +93,11 @@ public sealed class OneServerModule : IModule, IDisposable
     }
 
     /// <summary>All inputs of an iteration have been taken: follows the node's role, and puts jobs back.</summary>
-    public void EndBatch() => Redelivery.EndBatch();
+    public void EndBatch()
+    {
+        Departures.Look();
+        Redelivery.EndBatch();
+    }
 
     /// <summary>Frees the memory in which values are computed.</summary>
     public void Dispose() => _bench?.Databases.Dispose();

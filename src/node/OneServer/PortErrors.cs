@@ -10,6 +10,8 @@ internal static class PortErrors
     public const string SortPattern = "CROSSSLOT The patterns of SORT must name keys in the slot of its other keys" + Hint;
     public const string LinkedKeys = "CROSSSLOT A key that is linked to others cannot leave their slot" + Hint;
 
+    public const string NoCluster = "CLUSTERDOWN This node belongs to no cluster: it has not joined one, or has been removed";
+
     public const string LocksNodesOut =
         "ERR Nothing was changed, since the nodes could no longer call each other. " + CallAccess.Advice
         + ". CONFIG SET can set requirepass and masterauth together";
@@ -32,7 +34,8 @@ internal static class PortErrors
         $"CROSSSLOT {NameOf(row)} uses all keys. In a transaction it must follow all commands with keys, or precede them without WATCH";
 
     public static string TooLarge(CommandRow row, long maxBytes) =>
-        $"ERR {NameOf(row)} would copy more than {maxBytes} bytes between slots (cluster-transaction-max-bytes)" + Hint;
+        $"ERR {NameOf(row)} would move more than {maxBytes} bytes of arguments or values between slots (cluster-transaction-max-bytes)"
+        + Hint;
 
     public static string TooManyKeys(CommandRow row) =>
         $"ERR {NameOf(row)} can wait for at most {BlockedCall.MaxKeys} keys in several slots" + Hint;

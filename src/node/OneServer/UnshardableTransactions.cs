@@ -10,7 +10,7 @@ namespace Hexad.OneServer;
 public static class UnshardableTransactions
 {
     /// <summary>EXEC is about to run these calls. It allocates only if one of them is of a kind that can be refused.</summary>
-    public static void Count(Transaction transaction, Statistics statistics)
+    public static void Count(Transaction transaction, bool isWatching, Statistics statistics)
     {
         const Traits Looking = Traits.ChoosesByKeys | Traits.ComputesFromKeys;
         CommandRow? usesAllKeys = null;
@@ -19,7 +19,7 @@ public static class UnshardableTransactions
         {
             if (row.Keys.Length == 0)
             {
-                if (hasKeys && (row.Flags & DataFlags.Uses) != 0 && Ways.Of(row) != Way.Here) usesAllKeys = row;
+                if ((hasKeys || isWatching) && (row.Flags & DataFlags.Uses) != 0 && Ways.Of(row) != Way.Here) usesAllKeys = row;
                 continue;
             }
 

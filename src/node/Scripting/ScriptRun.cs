@@ -27,7 +27,7 @@ public class ScriptRun(
 
     private const long MaxCommandBytes = 1L << 30;
     private const string BeyondSlot = "CROSSSLOT On primary-port, a script may use only keys in the slot of those that it declares. Pass a "
-        + "key in KEYS, and give the others its hash tag";
+        + "key in KEYS, and give the others its hash tag. Commands on all keys, such as KEYS and SCAN, work only outside scripts";
 
     private readonly bool _isObeyed = (caller.Flags & (SessionFlags.Primary | SessionFlags.Internal)) != 0;
     private readonly bool _isShortOfMemory = (node.Conditions & (uint)NodeConditions.MemoryLimited) != 0 && serving.Eviction.HasFailed;
@@ -65,6 +65,15 @@ public class ScriptRun(
 
     /// <summary>Where its commands run, and the queue for their replies.</summary>
     protected virtual (ServingModule Serving, OutputQueue Output) Data => (serving, scripts.Output);
+
+    /// <summary>On a single shard: counts a call that a sharded cluster would refuse before it begins.</summary>
+    public void CountIfUnshardable(in Arguments call)
+    {
+        const int FirstKey = 3;
+        _isUnshardable = (request.Flags & ScriptFlags.NoCluster) != 0;
+        for (int i = 1; i < Arguments.Keys.Length; i++) _isUnshardable |= SlotIndex.Of(call[FirstKey + i]) != SlotIndex.Of(call[FirstKey]);
+        if (_isUnshardable) node.Statistics.CountUnshardable(IsFunction ? "the function" : "the script", Name);
+    }
 
     /// <summary><c>redis.call</c> and <c>redis.pcall</c>.</summary>
     public int Call(Call call, bool raisesErrors)

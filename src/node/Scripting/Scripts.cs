@@ -271,6 +271,7 @@ public sealed class Scripts : IScriptFlags, IMemoryUser
             Arguments = arguments,
             Slot = SlotOf(call.Arguments, arguments.Keys.Length),
         };
+        if (_node.Options.ClusterSingleShard) run.CountIfUnshardable(call.Arguments);
         TryRun(run, function, values, out ReadOnlySpan<Value> results, out LuaException? error);
         call.Propagation.Nothing();
         Reply(_serving.Dispatcher.ReplyTo(session), run, results, error);

@@ -54,7 +54,7 @@ internal sealed class NodeQuestions(NodeState node, ClusterModule? cluster, WebM
         else
         {
             var question = new PeerQuestion(login, ["CLUSTER", "REPORT", .. arguments], answer => respond(answer.ToResponse()));
-            if (web.Reports!.Reaches(member)) web.Reports.Ask(member, question);
+            if (login is null && web.Reports!.Reaches(member)) web.Reports.Ask(member, question);
             else web.Calls.Ask(PeerReport.AddressOf(node, member), question with { Login = login ?? NodeLogin });
         }
     }

@@ -63,6 +63,7 @@ public sealed class ClientCallTests
         waiter.Send("BLPOP a 0");
         Assert.Equal(Ok, other.Run("SET {a}x 1"));
         cluster.Net.Run(5000);
+        Assert.Equal((1, 0), (waiter.BlockedCount, other.BlockedCount));
         cluster.Move(SlotOf("a"), cluster[1]);
         cluster.Net.Run(200);
         leaver.Client.Leave();
@@ -254,6 +255,8 @@ public sealed class ClientCallTests
 
         public CallTraits Traits { get; init; } = CallTraits.Writes;
 
+        public int BlockedCount { get; private set; }
+
         public List<ClusterNode> LostAt { get; } = [];
 
         public void Send(params string[] lines) => _cluster[0].Step(() =>
@@ -293,6 +296,8 @@ public sealed class ClientCallTests
             _session.Link!.Output.Write(message);
             _cluster[0].Node.Serving.Commit.SendIndependent(_session.Link);
         }
+
+        public void Blocked() => BlockedCount++;
 
         public void StateLost(ClusterNode node) => LostAt.Add(node);
     }

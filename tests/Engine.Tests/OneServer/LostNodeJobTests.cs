@@ -20,4 +20,16 @@ public sealed class LostNodeJobTests
         cluster.Net.Run(7000);
         Assert.Equal("*1 $3 job", cluster.Talk("LRANGE a 0 -1"));
     }
+
+    [Fact]
+    public void So_it_is_when_that_node_restarts_before_it_is_missed()
+    {
+        ShardedCluster cluster = PortScene.Start(replicas: 1, isDurable: true, static options => options.RedeliveryWindowMs = 5000);
+        Assert.Equal(":1 *2 $1 a $3 job", cluster.Talk(cluster.Port(), "RPUSH a job; BRPOP a 0"));
+        cluster[4].Kill();
+        cluster.Net.Run(5);
+        cluster[4].Boot();
+        cluster.Net.Run(7000);
+        Assert.Equal("*1 $3 job", cluster.Talk("LRANGE a 0 -1"));
+    }
 }

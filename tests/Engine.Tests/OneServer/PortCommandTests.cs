@@ -98,7 +98,7 @@ public sealed class PortCommandTests
     public void Only_the_sources_of_a_computed_value_count_for_its_limit()
     {
         ShardedCluster cluster = PortScene.Start(change: o => o.ClusterTransactionMaxBytes = 1 << 20);
-        Assert.Matches("^:2000001 -ERR RENAME would copy more .* :1$", cluster.Talk("SETRANGE a 2000000 x; RENAME a b; EXISTS a b"));
+        Assert.Matches("^:2000001 -ERR RENAME would move more .* :1$", cluster.Talk("SETRANGE a 2000000 x; RENAME a b; EXISTS a b"));
         Assert.Equal("+OK +OK +OK :1", cluster.Talk("RENAME a {a}x; SET b v; RENAME b {a}x; STRLEN {a}x"));
     }
 
@@ -107,7 +107,7 @@ public sealed class PortCommandTests
     {
         ShardedCluster cluster = PortScene.Start(change: o => o.PrimaryPortOrder = PortOrder.Relaxed);
         string keys = string.Join(' ', Enumerable.Range(0, 10_001));
-        Assert.StartsWith("-ERR JSON.MGET would copy", cluster.Talk($"JSON.MGET {keys} {new string('p', 9000)}"), StringComparison.Ordinal);
+        Assert.StartsWith("-ERR JSON.MGET would move", cluster.Talk($"JSON.MGET {keys} {new string('p', 9000)}"), StringComparison.Ordinal);
         Assert.StartsWith("-ERR BLPOP can wait for at most", cluster.Talk($"BLPOP {keys} 0"), StringComparison.Ordinal);
     }
 

@@ -87,6 +87,9 @@ internal sealed class Channel : IExchange
             case FrameKind.Refused or FrameKind.Skipped or FrameKind.Lost or FrameKind.Killed or FrameKind.Error when _sent.Count > 0:
                 _client.EndedWithoutReply(EndOldest(), frame, payload);
                 break;
+            case FrameKind.Blocked:
+                _client.Blocked();
+                break;
             case FrameKind.Credit when BinaryPrimitives.TryReadInt32LittleEndian(payload, out int bytes):
                 _roomBytes += bytes;
                 break;

@@ -36,6 +36,9 @@ public sealed class ClientCalls : Activity
     private MonotonicMs? _failingSince;
     private (MonotonicMs At, long Chances)? _retry;
 
+    // The owners for which a call has waited in vain, null for none. The calls that were open by then do not wait for them again.
+    private HashSet<ClusterNode?>? _givenUp;
+
     internal ClientCalls(NodeState node, CallsModule calls, Session client, ICallReceiver receiver) =>
         (_node, _calls, Client, _receiver, _settings) = (node, calls, client, receiver, ClientSettings.Of(client));
 
@@ -156,6 +159,8 @@ public sealed class ClientCalls : Activity
         else (call.Reply ??= new CommandEncoder { GrowsInPlace = true }).AddEncoded(part);
     }
 
+    internal void Blocked() => _receiver.Blocked();
+
     internal void EndedWithoutReply(ForwardedCall call, Frame frame, ReadOnlySpan<byte> payload)
     {
         bool hasText = !payload.IsEmpty && !frame.Has(FrameFlags.Asking);
@@ -210,10 +215,11 @@ public sealed class ClientCalls : Activity
             (_startsOver, _unsent, _maxSentCount) = (false, _oldest, 1);
         }
 
-        while (_unsent is { Fault: not CallFault.Unknown } call && _partlySent is null)
+        // The receiver may end the pipeline at a call that has failed.
+        while (_unsent is { Fault: not (CallFault.Unknown or CallFault.Refused) } call && _partlySent is null)
         {
             if (call.Stage == CallStage.Unsent) TrySend(call);
-            if (call.Stage == CallStage.Unsent) return;
+            if (call.Stage == CallStage.Unsent || call.Fault == CallFault.Refused) return;
             _unsent = call.Next;
         }
     }
@@ -296,8 +302,11 @@ public sealed class ClientCalls : Activity
     private void RetryLater(ForwardedCall call, string error)
     {
         MonotonicMs since = _failingSince ??= _node.Now.Monotonic;
-        if (_node.Now.Monotonic - since >= _calls.TimeoutMs)
+        ClusterNode? owner = call.Target ?? _calls.OwnerOf(call.Slot);
+        if (_node.Now.Monotonic - since >= _calls.TimeoutMs || _givenUp?.Contains(owner) == true)
         {
+            (_givenUp ??= []).Add(owner);
+            _failingSince = null;
             Fail(call, CallFault.Refused, error);
             return;
         }
@@ -352,7 +361,7 @@ public sealed class ClientCalls : Activity
     {
         _oldest = call.Next;
         if (_unsent == call) _unsent = call.Next;
-        if (_oldest is null) (_newest, _failingSince, _retry) = (null, null, null);
+        if (_oldest is null) (_newest, _failingSince, _retry, _givenUp) = (null, null, null, null);
         Count--;
         Bytes -= call.Request.Length;
     }

@@ -26,6 +26,9 @@ public interface ICallReceiver
     /// <summary>A call has no reply, or no more of it. After <see cref="CallFault.Unknown"/> the client has to be closed.</summary>
     void Failed(object? tag, CallFault fault, string error);
 
+    /// <summary>A call waits at its node, for a key or for replicas.</summary>
+    void Blocked();
+
     /// <summary>The client's session at a node has ended, and with it what it has watched.</summary>
     void StateLost(ClusterNode node);
 }

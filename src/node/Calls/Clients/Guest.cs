@@ -38,7 +38,7 @@ internal sealed class Guest : Activity, ILinkCarrier
     private Stage _stage;
     private Outcome _current;
     private int _slot;
-    private bool _isFed;
+    private bool _isFed, _hasReportedWait;
 
     private long _validTo = long.MaxValue;
     private bool _isRunning, _skips, _isLeaving, _isAbandoned, _wasWithdrawn, _isGone;
@@ -170,7 +170,7 @@ internal sealed class Guest : Activity, ILinkCarrier
     private void BeginCall(Frame frame)
     {
         _node.Statistics.CallsReceived++;
-        _slot = frame.Slot;
+        (_slot, _hasReportedWait) = (frame.Slot, false);
         bool isAsking = frame.Has(FrameFlags.Asking);
         if (frame.Has(FrameFlags.Resumes)) _skips = false;
         if (_skips) _current = new Outcome(FrameKind.Skipped);
@@ -196,6 +196,8 @@ internal sealed class Guest : Activity, ILinkCarrier
     {
         if (_session.WaitsFor is { } wait)
         {
+            if (!_hasReportedWait) _connection.Write(new Frame(FrameKind.Blocked, Id));
+            _hasReportedWait = true;
             if (wait is KeyWaits) _current.Flags |= FrameFlags.HasBlocked;
             if (_unblock is { } unblock && unblock.Number == _endedCount) wait.Unblock(_session, unblock.WithError);
         }

@@ -58,6 +58,9 @@ internal enum FrameKind : byte
 
     /// <summary>What the caller has shown is no longer enough; it returns the last arguments that CLUSTER CALLS would have now.</summary>
     Login,
+
+    /// <summary>A request has no outcome yet, because it waits for a key or for replicas.</summary>
+    Blocked,
 }
 
 [Flags]

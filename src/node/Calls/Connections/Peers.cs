@@ -23,7 +23,7 @@ internal enum Obstacle
 /// <summary>The connections for calls: one to each node that this one has called, and one from each that has called it.</summary>
 internal sealed class Peers(NodeState node, ServingModule serving, ClusterModule cluster, CallsModule calls)
 {
-    private const int LookEveryMs = 250, ReconnectMs = 50, TokenBytes = 20;
+    private const int LookEveryMs = 250, ReconnectMs = 50, TokenBytes = 16, RunIdLength = 8;
 
     // The least silence after which a connection is given up, and that for a node which the cluster has given up.
     private const int MinPatienceMs = 3_000, ReplacedPatienceMs = 3 * LookEveryMs;
@@ -135,6 +135,15 @@ internal sealed class Peers(NodeState node, ServingModule serving, ClusterModule
         }
     }
 
+    public void AnnounceToken()
+    {
+        if (calls.Myself.CallToken is not null) return;
+        var secret = new byte[TokenBytes];
+        node.Host.FillSecret(secret);
+        string token = Convert.ToHexStringLower(secret) + node.RunId.ToString()[..RunIdLength];
+        cluster.Machine.Operate(node.Now, op => op.AnnounceCallToken(token));
+    }
+
     public void Warn(string text)
     {
         if (_warnings.Take(node.Now.Monotonic, text) is { } warning) node.Host.Log(LogLevel.Warning, warning);
@@ -175,7 +184,7 @@ internal sealed class Peers(NodeState node, ServingModule serving, ClusterModule
 
     private Outbound Connect(ClusterNode peer, bool logsIn)
     {
-        if (calls.Myself.CallToken is null) AnnounceToken();
+        AnnounceToken();
         NodeOptions options = node.Options;
         bool usesTls = options.TlsPort != 0 && (options.TlsCluster || options.TlsReplication || options.Port == 0);
         var link = new Link(LinkKind.AsClient, node.Segments)
@@ -191,12 +200,5 @@ internal sealed class Peers(NodeState node, ServingModule serving, ClusterModule
         node.Host.Connect(link);
         Watch();
         return connection;
-    }
-
-    private void AnnounceToken()
-    {
-        var secret = new byte[TokenBytes];
-        node.Host.FillSecret(secret);
-        cluster.Machine.Operate(node.Now, op => op.AnnounceCallToken(Convert.ToHexStringLower(secret)));
     }
 }

@@ -16,16 +16,13 @@ public sealed class CommandRun(NodeState node, ServingModule serving, IncomingCa
     /// <inheritdoc/>
     public bool IsLocal { get; init; }
 
-    /// <summary>Whether the session has no rights until one of the commands has logged in.</summary>
-    public bool NeedsLogin { get; init; }
-
     /// <summary>Runs encoded commands. Nothing else runs between the last of them and the delivery of the replies.</summary>
     public void Begin(ReadOnlySpan<byte> commands)
     {
         Session session = _session =
             serving.Sessions.Add(new Link(LinkKind.Client, node.Segments) { Carrier = this, Remote = call.ClientAddress });
         (session.User, session.Db, session.Resp3) = (call.User, node.Databases[call.Database], call.Resp3);
-        session.Flags |= SessionFlags.SkipsCommit | (NeedsLogin ? SessionFlags.Unauthenticated : 0);
+        session.Flags |= SessionFlags.SkipsCommit;
         call.Cancelled = End;
         session.Receive(commands);
         Look();

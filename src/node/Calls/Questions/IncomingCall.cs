@@ -139,7 +139,7 @@ public sealed class IncomingCall : Activity
     private void Admit()
     {
         _standing = _calls.Standing;
-        if (!TakeSlots()) Refuse();
+        if (!TakeSlots()) Refuse(WhyNotServed());
         else if (_calls.Resolve(_text.Settings, out SessionUser? user) is { } error) Fail(error);
         else if (_calls.HandlerOf(_text.Topic) is { } handler) (User, _next) = (user, handler);
         else Fail($"ERR {CallErrors.NameOf(_calls.Myself)} does not know calls about '{_text.Topic}'");
@@ -159,6 +159,10 @@ public sealed class IncomingCall : Activity
         Slots = served;
         return true;
     }
+
+    // A question about several slots is refused for the last of them, when the others have been answered.
+    private string WhyNotServed() => (Slots?.Next(0, present: true) ?? Slot) is >= 0 and < SlotIndex.Count and var slot
+        && _calls.Map.MigratingTo(slot) is { } importer ? CallErrors.Moving(slot, importer) : "";
 
     private SlotSet Served(SlotSet slots, bool isNew)
     {

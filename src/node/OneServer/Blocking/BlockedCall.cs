@@ -29,7 +29,7 @@ internal sealed class BlockedCall(OneServerModule port, Pipeline line, Request r
     private readonly PriorityQueue<IncomingCall, int> _signs = new();
     private readonly List<IncomingCall> _usedSigns = [];
     private int _openCount, _timedOutCount;
-    private bool _isTrying, _hasLostPlace;
+    private bool _isTrying, _hasLostPlace, _hasTriedAll;
 
     // The reply if the try that is under way finds nothing.
     private byte[]? _ending;
@@ -75,6 +75,7 @@ internal sealed class BlockedCall(OneServerModule port, Pipeline line, Request r
         if (_kind != ChoiceKind.Pop) keyCount = request.Keys.Count;
         while (_signs.TryPeek(out _, out int index) && index < keyCount) _usedSigns.Add(_signs.Dequeue());
         (_isTrying, _hasLostPlace) = (true, false);
+        _hasTriedAll |= keyCount == request.Keys.Count;
         Plan plan = _kind switch
         {
             ChoiceKind.Pop => Choices.Pop(request, keyCount),
@@ -116,7 +117,7 @@ internal sealed class BlockedCall(OneServerModule port, Pipeline line, Request r
         reader.Number();
         ReadOnlySpan<byte> key = reader.Text();
         line.PopsFromLaterKeys = !key.SequenceEqual(request.Keys[0].Name);
-        if (line.Session.IsClosing && PortRedelivery.TakesJobs(request.Row))
+        if ((line.Session.IsClosing || line.Session.HasLostLink) && PortRedelivery.TakesJobs(request.Row))
             port.Redelivery.PutBackLater(request.Database, key.ToArray(), request.Row.Has(Traits.TakesFirstJob), reader.Text().ToArray());
     }
 
@@ -131,6 +132,8 @@ internal sealed class BlockedCall(OneServerModule port, Pipeline line, Request r
         }
         else if (_hasLostPlace) Try(request.Keys.Count);
         else if (_signs.TryPeek(out _, out int index)) Try(index + 1);
+        // Requests behind it are dropped if it blocks and the client has left, so it must not block while a later key has an element.
+        else if (!_hasTriedAll && line.Session.PendingBytes > 0) Try(request.Keys.Count);
         else JoinMissing();
     }
 
@@ -142,6 +145,8 @@ internal sealed class BlockedCall(OneServerModule port, Pipeline line, Request r
             // One place is enough to end an interval.
             if (_places[i] == NoPlace) Join(i, i == 0 ? Math.Min(leftMs, wait.AgainInMs) : leftMs, leftMs);
         }
+
+        line.Blocks();
     }
 
     private void Join(int index, long timeoutMs, long leftMs)

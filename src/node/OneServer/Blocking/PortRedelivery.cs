@@ -44,6 +44,7 @@ internal sealed class PortRedelivery : IRedeliveryAcrossNodes
 
     public void Tick()
     {
+        if (_node.Options.RedeliveryWindowMs > 0 && _cluster.IsStarted && _calls.Myself.CallToken is null) _calls.AnnounceToken();
         if (IsServing && !_hasLostNode) _taken.Tick();
     }
 

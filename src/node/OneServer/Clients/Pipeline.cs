@@ -27,6 +27,9 @@ internal sealed class Pipeline(OneServerModule port, ServingModule serving, Sess
 {
     private const int MaxReads = 256, MaxReadBytes = 4096;
 
+    // A transaction has all its replies in memory, on several nodes, while forwarded calls have a window.
+    private const long MaxReadReplyBytes = 1024 * 1024;
+
     // A read transaction takes about as long as this many calls, one after the other.
     private const int TransactionTrips = 3;
 
@@ -40,7 +43,13 @@ internal sealed class Pipeline(OneServerModule port, ServingModule serving, Sess
     private HashSet<ClusterNode>? _hosts;
     private ClusterNode? _lastOwner;
     private int _readTrips;
-    private bool _isAlone, _isSilent, _isWaiting, _endsWithCall;
+    private bool _isAlone, _isSilent, _isWaiting, _endsWithCall, _isBlocked, _dropsRest;
+
+    // The number of requests that have run alone.
+    private long _aloneCount;
+
+    // The length of the longest recent reply. It fades with each shorter one.
+    private long _replyBytes;
 
     /// <summary>Raised when a node has lost what it knew of the client.</summary>
     public event Action<ClusterNode>? Lost;
@@ -55,7 +64,7 @@ internal sealed class Pipeline(OneServerModule port, ServingModule serving, Sess
     public bool IsIdle => !_isAlone && _calls is not { Count: > 0 };
 
     /// <summary>Its next requests may be waiting in the queue of sessions that go on.</summary>
-    public bool IsAnswering => IsIdle ? session.PendingBytes > 0 && serving.Sessions.AnyWaiting : session.WaitsFor is null;
+    public bool IsAnswering => IsIdle ? session.PendingBytes > 0 && serving.Sessions.AnyWaiting : !_isBlocked;
 
     public bool IsRelaxed => serving.State.Options.PrimaryPortOrder == PortOrder.Relaxed;
 
@@ -122,10 +131,23 @@ internal sealed class Pipeline(OneServerModule port, ServingModule serving, Sess
             return Hold();
         }
 
-        if (!port.TryRunEverywhere(session, row, call, reply => End(reply))) return PortVerdict.RunsHere;
+        if (!port.TryRunEverywhere(session, row, call, Ended)) return PortVerdict.RunsHere;
         Begin();
         if ((row.Flags & Flags.Write) != 0) Written.AddAll();
         return PortVerdict.Taken;
+
+        void Ended(byte[] reply)
+        {
+            if (!EndsAsUnknown(reply)) End(reply);
+        }
+    }
+
+    /// <summary>Closes the connection if a reply is that of a write to all shards which may still run; otherwise false.</summary>
+    public bool EndsAsUnknown(byte[] reply)
+    {
+        bool isUnknown = reply.AsSpan().StartsWith("-UNCOMMITTED"u8);
+        if (isUnknown) Abandon(CallErrors.Uncommitted, _isSilent);
+        return isUnknown;
     }
 
     public void RunAlone(Plan plan)
@@ -140,13 +162,37 @@ internal sealed class Pipeline(OneServerModule port, ServingModule serving, Sess
         Invariant.That(!_isAlone && !_isWaiting);
         (_isAlone, _isWaiting, _isSilent) = (true, true, WantsNoReply);
         session.Wait(wait);
+        _aloneCount++;
+        if (wait is not null) port.Departures.MayBlock(this, _aloneCount);
     }
+
+    /// <summary>The request that runs alone waits for other clients: one that has ended its input, or left, has given it up.</summary>
+    public void Blocks()
+    {
+        if (_isBlocked || session.WaitsFor is null || session.IsClosing) return;
+        _isBlocked = true;
+        if (session.HasLostLink) serving.Sessions.Remove(session);
+        else LetHostLook();
+    }
+
+    /// <summary>The same, if that is still the request with this number.</summary>
+    public void Blocks(long request)
+    {
+        if (request == _aloneCount && _isAlone) Blocks();
+    }
+
+    /// <summary>
+    /// A write has not run, because its shard was not served in time. What the client has sent after it must not run as if it had, so the
+    /// connection then ends with the error.
+    /// </summary>
+    public void GiveUp() => _dropsRest = !IsRelaxed && (Calls.Count > 0 || _reads is not null || session.PendingBytes > 0);
 
     /// <summary>Replies to the request that runs alone.</summary>
     public void End(params byte[][] pieces)
     {
         if (!_isSilent) Write(pieces);
-        _isAlone = false;
+        _isAlone = _isBlocked = false;
+        if (_dropsRest) serving.Sessions.Close(session, CloseMode.AfterFlush);
         GoOn();
     }
 
@@ -182,12 +228,16 @@ internal sealed class Pipeline(OneServerModule port, ServingModule serving, Sess
             if (outcome.Kind == OutcomeKind.Done)
             {
                 foreach (SlotCall call in last.Calls)
-                    if ((serving.State.Commands[call.Arguments[0]].Flags & Flags.ReadOnly) == 0) Written.Add(port.Calls.OwnerOf(call.Slot));
+                    if (Writes(call)) Written.Add(port.Calls.OwnerOf(call.Slot));
                 outcome = outcome with { Replies = last.Reply!(outcome.Replies) };
             }
 
+            bool isLate = outcome.Kind == OutcomeKind.Refused && outcome.Error!.StartsWith("TRYAGAIN", StringComparison.Ordinal);
+            if (isLate && !session.IsClosing && (plan.Locks.Any(static l => l.MayWrite) || plan.Calls.Any(Writes))) GiveUp();
             done(outcome);
         }
+
+        bool Writes(SlotCall call) => (serving.State.Commands[call.Arguments[0]].Flags & Flags.ReadOnly) == 0;
     }
 
     /// <summary>Makes the owners of some keys keep a session for the client, by whose end they learn that it is lost.</summary>
@@ -233,6 +283,7 @@ internal sealed class Pipeline(OneServerModule port, ServingModule serving, Sess
         else
         {
             if (tag is not null) Written.Add(Calls.Replier);
+            NoteReply(hasParts ? _parts!.Length : part.Length);
             if (tag != Silent)
             {
                 if (hasParts) _link.Output.TakeAll(_parts!);
@@ -248,11 +299,14 @@ internal sealed class Pipeline(OneServerModule port, ServingModule serving, Sess
     void ICallReceiver.Failed(object? tag, CallFault fault, string error)
     {
         _parts?.Clear();
+        if (fault == CallFault.Refused && (tag == Writing || tag == Silent)) GiveUp();
         if (fault == CallFault.Unknown) Abandon(error, tag == Silent);
         else if (tag is CallEnded ended) ended(RawReply.Error(error), fault);
         else if (tag != Silent) Write([RawReply.Error(error)]);
         CallHasEnded();
     }
+
+    void ICallReceiver.Blocked() => Blocks();
 
     void ICallReceiver.StateLost(ClusterNode node)
     {
@@ -276,17 +330,18 @@ internal sealed class Pipeline(OneServerModule port, ServingModule serving, Sess
 
     private void CallHasEnded()
     {
+        if (_dropsRest) serving.Sessions.Close(session, CloseMode.AfterFlush);
         if (Calls.Count > 0 || session.IsClosing) return;
-        if (_endsWithCall) _endsWithCall = _isAlone = false;
+        if (_endsWithCall) _endsWithCall = _isAlone = _isBlocked = false;
         if (_reads is { } reads) RunReads(reads);
         else GoOn();
     }
 
     private void RunReads(List<SlotCall> reads)
     {
-        bool isShort = _readTrips <= TransactionTrips;
+        bool isShort = _readTrips <= TransactionTrips, isLarge = _link.Output.Length + _replyBytes * reads.Count > MaxReadReplyBytes;
         (_reads, _readTrips) = (null, 0);
-        if (isShort)
+        if (isShort || isLarge)
         {
             SendEach();
             return;
@@ -298,14 +353,21 @@ internal sealed class Pipeline(OneServerModule port, ServingModule serving, Sess
         Run(Plan.Run(reads), [], outcome =>
         {
             if (outcome.Kind != OutcomeKind.Done) SendEach();
+            else Array.ForEach(outcome.Replies, reply => NoteReply(reply.Length));
             End(outcome.Kind == OutcomeKind.Done ? outcome.Replies : []);
         });
 
         void SendEach() => reads.ForEach(read => Calls.Send(read.Slot, port.Encode(read.Arguments), CallTraits.None));
     }
 
+    private void NoteReply(long bytes) => _replyBytes = Math.Max(bytes, _replyBytes - _replyBytes / MaxReads - 1);
+
+    // The host closes a client whose input has ended at a flush, if nothing is being answered.
+    private void LetHostLook() => serving.Commit.SendIndependent(_link);
+
     public void GoOn()
     {
+        if (!session.IsClosing) LetHostLook();
         if (!_isWaiting || _isAlone) return;
         _isWaiting = false;
         session.EndWait();

@@ -48,6 +48,8 @@ internal sealed class PortClient : IPortClient
         return !Line.IsIdle && Line.Hold() == PortVerdict.Held;
     }
 
+    public void GoOnWithoutLink() => _port.Departures.GoOnWithoutLink(_session);
+
     private PortVerdict RunHere(CommandRow row)
     {
         if ((row.Flags & Flags.ReadOnly) == 0) Line.Written.AddOwn();
@@ -82,6 +84,7 @@ internal sealed class PortClient : IPortClient
     {
         Way.None or Way.Refused => PortErrors.NeedsOrdinaryPort(row),
         Way.Hidden => _session.SeesCluster ? null : PortErrors.ClusterHidden,
+        not (Way.Here or Way.Channels) when _port.Calls.IsAlone && (row.Flags & DataFlags.Uses) != 0 => PortErrors.NoCluster,
         _ => Ways.RefusalOf(row, way, call, slot) ?? (slot == Ways.SeveralSlots ? ExceededLimit(row, way, call) : null),
     };
 
@@ -115,7 +118,7 @@ internal sealed class PortClient : IPortClient
         Way.Here or Way.Hidden => true,
         Way.Channels or Way.Transaction or Way.WrittenShards => false,
         Way.Everywhere => _serving.LongScripts.IsServing,
-        _ => _port.IsServingPrimary || (IsInMulti && (row.Flags & Flags.RunsScript) != 0) || (IsInMulti && way == Way.AnyPrimary),
+        _ => _port.IsServingPrimary,
     };
 
     private PortVerdict Forward(CommandRow row, in Arguments call, int slot)
@@ -154,7 +157,7 @@ internal sealed class PortClient : IPortClient
             case Way.Transaction:
                 return Transact(row, call);
             default:
-                return Line.Forward(row, call, slot: 0);
+                return Line.Forward(row, call, _port.Calls.AnySlot);
         }
     }
 

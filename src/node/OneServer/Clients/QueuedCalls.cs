@@ -2,7 +2,7 @@
 //
 //   1. those for all shards that precede the first call with keys, if no key is watched
 //   2. the transaction
-//   3. the other calls for all shards
+//   3. the other calls for all shards, WAIT, and on a replica those that need a primary
 //   4. those for the client's node, such as SELECT and PUBLISH, while the reply is written
 using System;
 using System.Collections.Generic;
@@ -46,7 +46,8 @@ internal sealed class QueuedCalls(OneServerModule port, ServingModule serving, P
     {
         foreach ((CommandRow row, SavedCall call) in transaction.Calls)
         {
-            if (port.WayById[row.Id] is Way.Everywhere or Way.Channels || row.Has(Traits.Coordinates)) return false;
+            if (port.WayById[row.Id] is Way.Everywhere or Way.Channels or Way.WrittenShards || row.Has(Traits.Coordinates))
+                return false;
             int next = Ways.SlotOf(row, call.Words);
             if (next != Ways.NoSlot && slot != Ways.NoSlot && next != slot) return false;
             if (next != Ways.NoSlot) slot = next;
@@ -72,7 +73,9 @@ internal sealed class QueuedCalls(OneServerModule port, ServingModule serving, P
             (CommandRow row, SavedCall call) = _calls[i];
             Way way = port.WayById[row.Id];
             bool hasKeys = Ways.LeadsToKeys(way) && Ways.SlotOf(row, call.Words) != Ways.NoSlot;
-            if ((hasKeys || way == Way.Everywhere) && Denial(row, call, database) is { } denial)
+            bool needsPrimary = way == Way.AnyPrimary || (Ways.LeadsToKeys(way) && !hasKeys);
+            bool isElsewhere = way is Way.Everywhere or Way.WrittenShards || (needsPrimary && !port.IsServingPrimary);
+            if ((hasKeys || isElsewhere) && Denial(row, call, database) is { } denial)
             {
                 _replies[i] = [RawReply.Error(denial)];
             }
@@ -81,10 +84,11 @@ internal sealed class QueuedCalls(OneServerModule port, ServingModule serving, P
                 if (NumberText.TryInt64(call.Words[1], out long index) && index >= 0 && index < serving.State.Databases.SelectableCount)
                     database = (int)index;
             }
-            else if (way == Way.Everywhere)
+            else if (isElsewhere)
             {
                 _everywhere.Enqueue((i, database));
-                if ((row.Flags & DataFlags.Uses) != 0 && (_keyed.Count > 0 || _watched.Count > 0)) usesAllKeys = row;
+                bool followsKeys = _keyed.Count > 0 || _watched.Count > 0;
+                if (way == Way.Everywhere && (row.Flags & DataFlags.Uses) != 0 && followsKeys) usesAllKeys = row;
             }
             else if (hasKeys)
             {
@@ -137,17 +141,37 @@ internal sealed class QueuedCalls(OneServerModule port, ServingModule serving, P
             (CommandRow row, SavedCall call) = _calls[next.Index];
             _session.Db = serving.State.Databases[next.Database];
             if ((row.Flags & Flags.Write) != 0) line.Written.AddAll();
-            if (port.TryRunEverywhere(_session, row, call.Words, Replied)) return;
+            if (TryRunElsewhere(row, call, Replied)) return;
 
-            void Replied(byte[] reply)
+            void Replied(byte[][] reply)
             {
-                _replies[next.Index] = [reply];
+                _replies[next.Index] = reply;
                 RunEverywhere(before, then);
             }
         }
 
         _session.Db = _database;
         then();
+    }
+
+    private bool TryRunElsewhere(CommandRow row, SavedCall call, Action<byte[][]> replied)
+    {
+        Way way = port.WayById[row.Id];
+        if (way == Way.Everywhere)
+        {
+            return port.TryRunEverywhere(_session, row, call.Words, reply =>
+            {
+                if (!line.EndsAsUnknown(reply)) replied([reply]);
+            });
+        }
+
+        byte[][] words = new Request(row, call.Words, _session.Db.Index, _session.Resp3).Words;
+        if ((row.Flags & Flags.RunsScript) != 0) words = port.Scripts.WithSource(_session, row, call.Words, null) ?? words;
+        // Within a transaction, WAIT does not block.
+        if (way == Way.WrittenShards)
+            line.Written.Ask(port.Encode([Request.Word("multi")], words, [Request.Word("exec")]), words.Length - 2, replied);
+        else line.Calls.Send(port.Calls.AnySlot, port.Encode(words), CallTraits.Writes, (CallEnded)((reply, _) => replied([reply])));
+        return true;
     }
 
     private void Transact()
@@ -186,8 +210,9 @@ internal sealed class QueuedCalls(OneServerModule port, ServingModule serving, P
     private void Forward(Plan plan)
     {
         bool writes = _keyed.Exists(static call => (call.Request.Row.Flags & Flags.ReadOnly) == 0);
-        CallEnded ended = (all, _) =>
+        CallEnded ended = (all, fault) =>
         {
+            if (writes && fault == CallFault.Refused) line.GiveUp();
             byte[][] replies = RawReply.Split(all);
             string? error = RawReply.FirstError(replies) is { } first ? LosslessUtf8.GetString(RawReply.TextOf(first)) : null;
             byte[][] results = RawReply.ElementsOf(replies[^1]);

@@ -1,3 +1,4 @@
+using System;
 using System.Collections.Generic;
 using System.Linq;
 using Hexad.Calls;
@@ -46,22 +47,27 @@ internal sealed class WrittenShards : ISessionWait
 
     public void Wait(in Arguments call)
     {
-        foreach (ClusterNode node in _nodes.FindAll(static node => !node.IsPrimary)) Lose(node);
-        ClusterNode[] asked = [.. _nodes.Count > 0 ? _nodes : Primaries.DefaultIfEmpty(_calls.Myself)];
         var command = new CommandEncoder();
         command.Add(call);
-        int goals = call.Count - 2;
+        _line.Begin(this);
+        Ask(command.Bytes, goals: call.Count - 2, _line.End);
+    }
+
+    /// <summary>Sends encoded commands, of which the last reply counts: that to the call, or to a transaction with only the call.</summary>
+    public void Ask(ReadOnlySpan<byte> commands, int goals, Action<byte[][]> done)
+    {
+        foreach (ClusterNode node in _nodes.FindAll(static node => !node.IsPrimary)) Lose(node);
+        ClusterNode[] asked = [.. _nodes.Count > 0 ? _nodes : Primaries.DefaultIfEmpty(_calls.Myself)];
         List<byte[]> replies = [];
         _unblocksWithError = null;
-        _line.Begin(this);
         CallEnded ended = (reply, fault) =>
         {
             if (fault != CallFault.None) Lose(asked[replies.Count]);
-            replies.Add(fault == CallFault.None ? reply : []);
-            if (replies.Count == asked.Length) _line.End(Least(goals, [.. replies]));
+            replies.Add(fault == CallFault.None ? ReplyToCall(reply) : []);
+            if (replies.Count == asked.Length) done(Least(goals, [.. replies]));
             else if (_unblocksWithError is { } withError) _line.Calls.Unblock(withError);
         };
-        foreach (ClusterNode node in asked) _line.Calls.SendTo(node, command.Bytes, CallTraits.Unordered, ended);
+        foreach (ClusterNode node in asked) _line.Calls.SendTo(node, commands, CallTraits.Unordered, ended);
     }
 
     public void Unblock(Session session, bool withError)
@@ -69,6 +75,10 @@ internal sealed class WrittenShards : ISessionWait
         _unblocksWithError = withError;
         _line.Calls.Unblock(withError);
     }
+
+    private static byte[] ReplyToCall(byte[] replies) => RawReply.Split(replies) is [_, _, byte[] ofExec]
+        ? RawReply.ElementsOf(ofExec) is [byte[] only] ? only : ofExec
+        : replies;
 
     private void Lose(ClusterNode node)
     {

@@ -37,7 +37,7 @@ internal sealed class AllShards
         if (!errand.FailsWith(answers)) errand.Done(answers.Parts[0].Body);
     });
 
-    /// <summary>No shard may swap twice, so none is asked until all are ready, and none is asked again.</summary>
+    /// <summary>No slot may swap twice: none is asked until all are ready, and only a shard that has refused is asked again.</summary>
     public void Swap(Errand errand)
     {
         if (_runner.Members.FirstOrDefault(static node => node.RefusesCalls) is { } older)
@@ -51,7 +51,7 @@ internal sealed class AllShards
         _calls.AskAll(trial.For(SwapTopic, isRepeatable: true), ready =>
         {
             if (errand.FailsWith(ready)) return;
-            Question swap = errand.For(SwapTopic, isRepeatable: false) with { IsTriedOnce = true };
+            Question swap = errand.For(SwapTopic, isRepeatable: false);
             ErrandRunner.Gather([.. ready.Parts], (part, answered) => _calls.AskSlots(part.Slots!, swap, result =>
                 answered(result.Error is null ? result.Parts[0] : part with { Fault = result.Fault, Error = result.Error })),
                 answers => AllNodes.Conclude(errand, answers));
@@ -79,7 +79,7 @@ internal sealed class AllShards
 
     /// <summary>FUNCTION LIST and DUMP: this node may be a replica that is behind.</summary>
     public void ReadFunctions(Errand errand) =>
-        _calls.Ask(0, errand.For(ErrandRunner.OnData, isRepeatable: true) with { AllowsMoving = true }, errand.Relay);
+        _calls.Ask(_calls.AnySlot, errand.For(ErrandRunner.OnData, isRepeatable: true) with { AllowsMoving = true }, errand.Relay);
 
     /// <summary>A primary that has joined without slots and functions takes the functions of the cluster.</summary>
     public void Tick()

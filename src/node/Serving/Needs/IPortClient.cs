@@ -28,4 +28,7 @@ public interface IPortClient
 
     /// <summary>Whether replies to earlier requests are missing. The session then waits for them.</summary>
     bool WaitsForEarlier();
+
+    /// <summary>The connection has ended with requests under way. The port removes the session when they have run.</summary>
+    void GoOnWithoutLink();
 }

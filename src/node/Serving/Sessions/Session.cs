@@ -170,6 +170,9 @@ public sealed class Session : ILinkOwner
     /// <summary>CLIENT TRACKING, or null if it is off.</summary>
     public TrackedClient? Tracking { get; set; }
 
+    /// <summary>Whether it watches keys.</summary>
+    public bool IsWatching => _watched.Count > 0;
+
     /// <summary>The keys that it watches.</summary>
     internal ref MemberPositions Watched => ref _watched;
 
@@ -236,10 +239,10 @@ public sealed class Session : ILinkOwner
 
     /// <summary>
     /// Whether it runs, or waits for the node's own work, such as a file. A client that waits for other clients, or for the end of a pause,
-    /// has given up when it ends its input.
+    /// has given up when it ends its input. On <see cref="Port"/>, pauses and locks stand for what one server does at once.
     /// </summary>
     public bool IsAnswering => !IsClosing && (_consuming || (Flags & SessionFlags.Yielded) != 0 || Port is { IsAnswering: true }
-        || ((Flags & SessionFlags.Blocked) != 0 ? WaitsFor is null && !_isHeldBack : Stopped is not null));
+        || ((Flags & SessionFlags.Blocked) != 0 ? WaitsFor is null && (!_isHeldBack || Port is not null) : Stopped is not null));
 
     /// <summary>Whether it may execute a request now.</summary>
     private bool MayGoOn => (Flags & (SessionFlags.Blocked | SessionFlags.Closing | SessionFlags.Yielded)) == 0;
@@ -257,8 +260,18 @@ public sealed class Session : ILinkOwner
     public void Closed(Link link, LinkFault fault)
     {
         MayHaveMissedOutput = fault != LinkFault.ClosedByPeer || !link.Output.IsEmpty;
-        _serving.Sessions.Remove(this);
+        if (Port is null || !IsAnswering)
+        {
+            _serving.Sessions.Remove(this);
+            return;
+        }
+
+        HasLostLink = MayHaveMissedOutput = true;
+        Port.GoOnWithoutLink();
     }
+
+    /// <summary>Whether its connection has ended, and it still runs the requests that came before. Its output is discarded.</summary>
+    public bool HasLostLink { get; private set; }
 
     /// <summary>Whether its connection has broken, or has ended with output that was not sent.</summary>
     public bool MayHaveMissedOutput { get; set; }

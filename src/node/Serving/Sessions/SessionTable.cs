@@ -101,16 +101,26 @@ public sealed class SessionTable(NodeState node, ServingModule serving)
     public void Accept(Link link)
     {
         node.Statistics.ConnectionsReceived++;
-        if (!HasRoomFor(link, 1))
-        {
-            node.Statistics.ConnectionsRejected++;
-            link.Output.Write("-ERR max number of clients reached\r\n"u8);
-            link.Owner = Gone.Instance;
-            serving.Commit.SendReply(link);
-            node.Host.Close(link, CloseMode.AfterFlush);
-            return;
-        }
+        if (HasRoomFor(link, 1)) Admit(link);
+        else if (TakesSurplus?.Invoke(link) != true) Reject(link);
+    }
 
+    /// <summary>Is offered the connections beyond <c>maxclients</c>. It admits or rejects those that it takes.</summary>
+    public Func<Link, bool>? TakesSurplus { get; set; }
+
+    /// <summary>Closes a connection beyond <c>maxclients</c>.</summary>
+    public void Reject(Link link)
+    {
+        node.Statistics.ConnectionsRejected++;
+        link.Output.Write("-ERR max number of clients reached\r\n"u8);
+        link.Owner = Gone.Instance;
+        serving.Commit.SendReply(link);
+        node.Host.Close(link, CloseMode.AfterFlush);
+    }
+
+    /// <summary>Makes the session of a client that has connected.</summary>
+    public void Admit(Link link)
+    {
         Session session = Add(link);
         session.Resp3 = node.Options.ClientDefaultResp == 3;
         if (link.Listener!.IsUnix) session.Flags |= SessionFlags.Unix;
@@ -270,7 +280,7 @@ public sealed class SessionTable(NodeState node, ServingModule serving)
     /// <summary>Ends a session whose output is over its class's limit.</summary>
     public void CheckOutput(Session session)
     {
-        if (session.Link is null || session.IsClosing) return;
+        if (session.Link is null || session.IsClosing || session.HasLostLink) return;
         serving.ClientMemory.Changed(session);
         OutputBufferLimit limit = OutputLimitOf(session);
         ulong length = (ulong)session.Link.Output.Length;

@@ -1,0 +1,77 @@
+using System.Linq;
+using Hexad.Engine.Tests.Cluster;
+using Hexad.Serving.Seam;
+using Xunit;
+
+namespace Hexad.Engine.Tests.OneServer;
+
+/// <summary>The host keeps a connection whose input has ended for as long as it <see cref="NetClient.IsBeingAnswered"/>.</summary>
+public sealed class LeavingClientTests
+{
+    [Theory]
+    [InlineData("INCR a; INCR c; INCR b")]
+    [InlineData("MSET a 1 c 1; DBSIZE; INCR b")]
+    [InlineData("INCR a; WAIT 0 0; MULTI; INCR c; DBSIZE; PUBLISH x y; EXEC; INCR b")]
+    [InlineData("RPUSH d x; BLPOP d 0; INCR a; RPUSH d x; BLPOP g d 0; INCR c; INCR b")]
+    public void What_a_client_has_sent_runs_although_its_connection_breaks(string calls)
+    {
+        ShardedCluster cluster = PortScene.Start();
+        cluster.Talk("MGET a b c");
+        int before = cluster[0].Node.Serving.Sessions.Count;
+        Break(cluster.Port().Post(calls));
+        cluster.Net.Run(200);
+        Assert.Equal(before, cluster[0].Node.Serving.Sessions.Count);
+        Assert.Equal("*3 $1 1 $1 1 $1 1", cluster.Talk("MGET a b c"));
+    }
+
+    [Theory]
+    [InlineData("BLPOP a 0")]
+    [InlineData("BLPOP b 0")]
+    [InlineData("BLPOP c a 0")]
+    [InlineData("WAIT 1 0")]
+    public void A_call_is_being_answered_until_it_blocks_and_is_then_given_up(string call)
+    {
+        ShardedCluster cluster = PortScene.Start();
+        NetClient client = cluster.Port(1).Post("INCR d; " + call);
+        Assert.True(client.IsBeingAnswered);
+        cluster.Net.Run(100);
+        Assert.False(client.IsBeingAnswered);
+        Break(client);
+        Break(cluster.Port(1).Post($"INCR d; {call}; INCR d"));
+        cluster.Net.Run(100);
+        Assert.Equal(":1 :1 :2 $1 2", cluster.Talk("RPUSH a job; RPUSH b job; EXISTS a b; GET d"));
+    }
+
+    [Theory]
+    [InlineData("BLPOP a 0")]
+    [InlineData("BLPOP a c 0")]
+    public void A_worker_that_leaves_during_a_failover_takes_no_job(string call)
+    {
+        ShardedCluster cluster = PortScene.Start(replicas: 1, isDurable: true);
+        cluster.Talk("RPUSH a job");
+        cluster[2].Kill();
+        cluster.Net.Run(5);
+        cluster[5].ReceivesAtMs = cluster.Net.NowMs + 1000;
+        Break(cluster.Port().Post(call));
+        cluster.Net.Run(8000);
+        Assert.Equal(":1", cluster.Talk("LLEN a"));
+    }
+
+    [Fact]
+    public void A_session_outlasts_its_connection_only_for_the_timeout()
+    {
+        ShardedCluster cluster = PortScene.Start(change: static options => options.ClusterCallTimeoutMs = 500);
+        int before = cluster[0].Node.Serving.Sessions.Count;
+        cluster[2].Kill();
+        Break(cluster.Port().Post(string.Join("; ", Enumerable.Repeat("GET a; PING", 20))));
+        cluster.Net.Run(600);
+        Assert.Equal(before, cluster[0].Node.Serving.Sessions.Count);
+    }
+
+    // As the host does.
+    private static void Break(NetClient client)
+    {
+        client.Session.Link!.Output.Close();
+        client.Leave(LinkFault.Reset);
+    }
+}
