@@ -1,6 +1,7 @@
 using System;
 using System.Collections.Generic;
 using System.IO.Hashing;
+using System.Linq;
 using System.Runtime.InteropServices;
 using Hexad.Commands;
 using Hexad.Core;
@@ -47,7 +48,8 @@ internal sealed class IndexedField(FieldDefinition definition, DocumentReader.Se
 /// </code>
 ///
 /// <see cref="Update"/> makes the index agree with a key, whatever has happened to it. It touches only the fields whose fingerprints have
-/// changed, and removes old entries at once, so there is no garbage to collect and all statistics are exact.
+/// changed, and removes old entries at once, so there is no garbage to collect and all statistics are exact. For a large document it leaves
+/// the words, tags and numbers to a <see cref="Backlog"/>.
 /// </summary>
 public sealed class SearchIndex
 {
@@ -56,6 +58,8 @@ public sealed class SearchIndex
     private readonly DocumentReader _lookedUp;
     private readonly FieldValues _lookedUpValues = new();
     private readonly List<DocumentSet> _changeLogs = [];
+    private readonly Backlog _backlog = new();
+    private readonly TextIndex _draft;
     private DocumentFilter? _filter;
     private ulong _textRules;
 
@@ -66,6 +70,7 @@ public sealed class SearchIndex
         SortMemory = Memory.NewAccount();
         Documents = new DocumentTable(Memory.NewAccount(), Hasher);
         Text = new TextIndex(this, Memory.NewAccount());
+        _draft = new TextIndex(this, Memory);
         (Reader, _written, _lookedUp) = (new(services, definition.On), new(services, definition.On), new(services, definition.On));
         Seed = Hasher.Hash("fingerprints"u8);
         Redefine(definition);
@@ -91,6 +96,9 @@ public sealed class SearchIndex
     public long Version { get; private set; }
 
     public bool IsDropped { get; private set; }
+
+    /// <summary>Whether large documents wait for <see cref="WorkOff"/>.</summary>
+    public bool HasBacklog => !_backlog.IsEmpty;
 
     internal List<IndexedField> Fields { get; } = [];
 
@@ -138,29 +146,16 @@ public sealed class SearchIndex
         Invariant.That(!IsDropped);
         if (!Definition.Covers(key)) return;
         int document = Documents.Find(key);
-        if (!_written.Open(key) || _filter?.Accepts(key, _written) == false || !TryRead(document, out string language))
+        if (!_written.Open(key) || _filter?.Accepts(key, _written) == false || !TryRead(document, out string language, out long bytes))
         {
             if (document >= 0) Remove(document);
             return;
         }
 
         if (document < 0) NoteChange(document = Documents.Add(key));
-        DocumentWeights weights = Documents.Weights[document] with { Score = ReadScore() };
-        bool hasNewText = false;
-        foreach (IndexedField field in Fields) hasNewText |= Apply(field, document) && field.TextBit != 0;
-        if (hasNewText)
-        {
-            Words.Remove(document);
-            foreach (IndexedField field in Fields)
-            {
-                if (field.TextBit != 0) Text.Read(field.Definition, field.TextBit, field.Values, language);
-            }
-
-            (weights.Length, weights.MaxFrequency) = Text.Commit(document);
-        }
-
-        Documents.SetWeights(document, weights);
+        Documents.SetWeights(document, Documents.Weights[document] with { Score = ReadScore() });
         Documents.SetDeadline(document, _written.DeadlineMs);
+        Change(document, language, bytes);
     }
 
     public void Remove(ReadOnlySpan<byte> key)
@@ -181,8 +176,18 @@ public sealed class SearchIndex
         return cursor >= Documents.End;
     }
 
-    /// <summary>Takes out the keys and fields that have expired but still exist. Returns whether none is left.</summary>
-    public bool HideExpired(ref SliceBudget budget)
+    /// <summary>Goes on with the changes of large documents. Returns whether none is left.</summary>
+    public bool WorkOff(ref SliceBudget budget)
+    {
+        if (HasBacklog) Version++;
+        return _backlog.Advance(ref budget);
+    }
+
+    /// <summary>
+    /// Precedes each step of a query: takes out the keys and fields that have expired but still exist, and works off the backlog. Returns
+    /// whether that is done.
+    /// </summary>
+    public bool Settle(ref SliceBudget budget)
     {
         while (Documents.FirstDue(_services.Databases.Now) is >= 0 and int document)
         {
@@ -190,20 +195,21 @@ public sealed class SearchIndex
             if (!budget.Spend(8)) return false;
         }
 
-        return true;
+        return WorkOff(ref budget);
     }
 
     /// <summary>Drops the index. Returns whether all of its memory is free.</summary>
     public bool FreeSlice(ref SliceBudget budget)
     {
         IsDropped = true;
+        _backlog.Clear();
         foreach (IndexedField field in Fields)
         {
             field.Fingerprints.Free();
             if (field.Index?.FreeSlice(ref budget) == false || field.SortTexts?.FreeSlice(ref budget) == false) return false;
         }
 
-        return Words.FreeSlice(ref budget) && Documents.FreeSlice(ref budget);
+        return _draft.Words.FreeSlice(ref budget) && Words.FreeSlice(ref budget) && Documents.FreeSlice(ref budget);
     }
 
     /// <summary>The first value of a NUMERIC field; NaN if the document has none.</summary>
@@ -229,7 +235,7 @@ public sealed class SearchIndex
     public string Digest()
     {
         SliceBudget budget = SliceBudget.Unlimited;
-        HideExpired(ref budget);
+        Settle(ref budget);
         ulong sum = Words.Digest(Documents);
         foreach (IndexedField field in Fields) sum = 31 * sum + (field.Index?.Digest(Documents) ?? 0);
         for (int document = 0; document < Documents.End; document++)
@@ -248,10 +254,11 @@ public sealed class SearchIndex
         return $"{Documents.Count}:{Documents.TotalLength}:{sum:x16}";
     }
 
-    /// <summary>A set that gets the documents which change from now on.</summary>
+    /// <summary>A set that gets the documents which change from now on, or are in the middle of a change.</summary>
     internal DocumentSet BeginChangeLog()
     {
         _changeLogs.Add(new DocumentSet());
+        foreach (int document in HasBacklog ? _backlog.Documents : []) _changeLogs[^1].Add(document);
         return _changeLogs[^1];
     }
 
@@ -259,30 +266,53 @@ public sealed class SearchIndex
 
     private static ulong HashOf(string text, ulong seed) => XxHash3.HashToUInt64(MemoryMarshal.AsBytes(text.AsSpan()), (long)seed);
 
-    // Reads all fields, and checks those that have changed, before anything is indexed.
-    private bool TryRead(int document, out string language)
+    // Reads all fields, and checks those that have changed, before anything is indexed. The bytes stand for the work of that.
+    private bool TryRead(int document, out string language, out long bytes)
     {
-        language = ReadLanguage();
+        (language, bytes) = (ReadLanguage(), 0);
         ulong textSeed = HashOf(language, Seed + _textRules);
-        long textBytes = 0;
+        long synonyms = 0;
         foreach (IndexedField field in Fields)
         {
             FieldValues values = _written.Read(field.Selector, field.Values);
-            if (_written.HasFailed) return Fail(field, "The JSON path takes too much work");
-            if (field.TextBit != 0 || field.Index is TagIndex || field.SortTexts is not null)
-            {
-                for (int i = 0, count = values.ItemCount; i < count; i++) textBytes += 1 + values.ItemText(i).Length;
-                if (textBytes > SearchLimits.DocumentBytes)
-                    return Fail(field, $"More than {SearchLimits.DocumentBytes} bytes of text and tags");
-            }
-
+            if (_written.HasFailed) return Fail(field, DocumentReader.TooMuchWork);
+            long own = BytesOf(field);
+            if ((bytes += own) > SearchLimits.DocumentBytes)
+                return Fail(field, $"More than {SearchLimits.DocumentBytes} bytes of text, tags and numbers");
+            if (field.TextBit != 0 && (synonyms += CountSynonyms(values, own, language)) > SearchLimits.DocumentSynonyms)
+                return Fail(field, $"The words stand for synonym groups more than {SearchLimits.DocumentSynonyms} times");
             field.NewFingerprint = values.Fingerprint(field.TextBit != 0 ? textSeed : Seed);
             if (values.Count == 0 || field.NewFingerprint == field.Fingerprints.Get(document)) continue;
             string? error = field.Definition.Type == FieldType.Text ? values.CheckTexts(allowsBooleans: false) : field.Index?.Check(values);
             if (error is not null) return Fail(field, error);
         }
 
+        bytes += synonyms;
         return true;
+    }
+
+    private static long BytesOf(IndexedField field)
+    {
+        int count = field.Index is Vectors.VectorField ? 0 : field.Values.ItemCount;
+        long bytes = field.Index is RangeIndex ? (long)count * sizeof(double) : 0;
+        if (field.TextBit == 0 && field.Index is not TagIndex && field.SortTexts is null) return bytes;
+        for (int i = 0; i < count; i++) bytes += 1 + field.Values.ItemText(i).Length;
+        return bytes;
+    }
+
+    // An upper bound, as long as that keeps all TEXT fields together within the limit.
+    private long CountSynonyms(FieldValues values, long bytes, string language)
+    {
+        long count = bytes * Definition.MaxGroupsOfWord / 2;
+        if (count <= SearchLimits.DocumentSynonyms / SearchLimits.TextFields) return count;
+        count = 0;
+        for (int i = 0, items = values.ItemCount; i < items; i++)
+        {
+            for (var words = new Tokenizer(values.ItemText(i), Scratch, Analyzer.SplitsIdeographs(language)); words.MoveNext();)
+                count += Definition.GroupsOf(words.Word).Length;
+        }
+
+        return count;
     }
 
     private bool Fail(IndexedField field, string error)
@@ -304,16 +334,46 @@ public sealed class SearchIndex
             ? (float)Math.Clamp(score, float.MinValue, float.MaxValue)
             : (float)Definition.Score;
 
-    // Returns whether the field has changed. Snapshots carry no texts for sorting, so an unchanged field may lack its own.
-    private bool Apply(IndexedField field, int document)
+    // Gives a document the values that the fields hold.
+    private void Change(int document, string language, long bytes)
     {
-        bool hasChanged = field.NewFingerprint != field.Fingerprints.Get(document);
-        if (hasChanged)
+        bytes += Words.RemovalBytes(document);
+        foreach (IndexedField field in Fields) bytes += (field.Index as IManyValues)?.RemovalBytes(document) ?? 0;
+        List<IEnumerable<int>>? later = bytes >= Backlog.LargeBytes || _backlog.Has(document) ? [] : null;
+        bool hasNewText = false;
+        foreach (IndexedField field in Fields) hasNewText |= Apply(field, document, later) && field.TextBit != 0;
+        if (hasNewText && later is null) ReplaceText(document, language);
+        else if (hasNewText) later!.Add(_draft.Replace(Words, document, CopyTexts(language)));
+        if (later is [_, ..]) _backlog.Add(document, bytes, later.SelectMany(static steps => steps));
+    }
+
+    private void ReplaceText(int document, string language)
+    {
+        Words.Remove(document);
+        foreach (IndexedField field in Fields)
+        {
+            if (field.TextBit != 0) Text.Read(field.Definition, field.TextBit, field.Values, language);
+        }
+
+        (int length, int maxFrequency) = Text.Commit(document);
+        Documents.SetWeights(document, new(Documents.Weights[document].Score, length, maxFrequency));
+    }
+
+    private List<(TextSource, IEnumerable<ReadOnlyMemory<byte>>)> CopyTexts(string language) =>
+        [.. Fields.Where(static field => field.TextBit != 0)
+            .Select(field => (new TextSource(Definition, field.Definition, field.TextBit, language), field.Values.CopyTexts()))];
+
+    // Returns whether the field has changed. Snapshots carry no texts for sorting, so an unchanged field may lack its own.
+    private bool Apply(IndexedField field, int document, List<IEnumerable<int>>? later)
+    {
+        ulong old = field.Fingerprints.Get(document);
+        if (field.NewFingerprint != old)
         {
             NoteChange(document);
-            Clear(field, document);
+            field.SortTexts?.Clear(document);
             field.Fingerprints.Reach(document) = field.NewFingerprint;
-            if (field.Values.Count > 0) field.Index?.Add(document, field.Values);
+            if (later is not null && field.Index is IManyValues many) later.Add(many.Replace(document, field.Values));
+            else field.Index?.Replace(document, old != 0, field.Values);
         }
 
         if (field.SortTexts is { } texts && !texts.Has(document) && field.Values.ItemCount > 0)
@@ -322,23 +382,20 @@ public sealed class SearchIndex
             texts.Set(document, field.Definition.Has(FieldOptions.Unnormalized) ? text : Tokenizer.Fold(text, Scratch));
         }
 
-        return hasChanged;
+        return field.NewFingerprint != old;
     }
 
     private void Remove(int document)
     {
         NoteChange(document);
-        foreach (IndexedField field in Fields) Clear(field, document);
-        Words.Remove(document);
-        Documents.Remove(document);
-    }
+        foreach (IndexedField field in Fields)
+        {
+            field.Values.Clear();
+            field.NewFingerprint = 0;
+        }
 
-    private static void Clear(IndexedField field, int document)
-    {
-        if (field.Fingerprints.Get(document) == 0) return;
-        field.Fingerprints[document] = 0;
-        field.Index?.Remove(document);
-        field.SortTexts?.Clear(document);
+        Change(document, Definition.Language, 0);
+        Documents.Remove(document);
     }
 
     private void NoteChange(int document)

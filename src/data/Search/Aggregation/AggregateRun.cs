@@ -69,7 +69,7 @@ public sealed class AggregateRun(PipelineRequest request, SearchIndex index, Sea
         if (index.IsDropped) account.Fail("ERR the index was dropped during the query");
         if (Error is not null) return false;
         (Matches matches, DocumentRow row, Collector collector) = _scan ??= Begin(source);
-        if (!index.HideExpired(ref budget)) return false;
+        if (!index.Settle(ref budget)) return false;
         // Steps can be costly, so a slice may end within a batch, whose other documents may have stopped matching since.
         if (_version != index.Version && _position < matches.Documents.Length) matches.Repeat(matches.Documents[_position]);
         _version = index.Version;

@@ -10,6 +10,8 @@ namespace Hexad.Search;
 /// <summary>Reads a hash or a JSON document of database 0 without changing anything. Expired keys and fields do not exist for it.</summary>
 public sealed class DocumentReader(ValueServices services, DocumentType type)
 {
+    internal const string TooMuchWork = "The JSON path takes too much work";
+
     private const int MaxKeptPaths = 2 * SearchLimits.Fields, MaxKeptPathLength = 1024;
 
     private readonly Dictionary<string, Selector> _selectors = [];

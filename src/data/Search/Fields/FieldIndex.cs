@@ -16,6 +16,13 @@ public abstract class FieldIndex
     /// <summary>Removes what <see cref="Add"/> has added. The key no longer has those values.</summary>
     public abstract void Remove(int document);
 
+    /// <summary>Removes the old values of a document, if it has any, and adds the new ones.</summary>
+    public void Replace(int document, bool hasValues, FieldValues values)
+    {
+        if (hasValues) Remove(document);
+        if (values.Count > 0) Add(document, values);
+    }
+
     /// <summary>Frees memory, and returns whether all is free. It may be called again after that.</summary>
     public abstract bool FreeSlice(ref SliceBudget budget);
 

@@ -1,6 +1,7 @@
 using System;
 using System.Collections.Generic;
 using System.IO.Hashing;
+using System.Linq;
 using System.Runtime.CompilerServices;
 using System.Runtime.InteropServices;
 using Hexad.Core;
@@ -63,6 +64,16 @@ public sealed unsafe class FieldValues
         if (!IsJson) return FloatText.TryParse(Text(0), out number) && !double.IsNaN(number);
         number = Item(item).IsNumber ? Item(item).Real : 0;
         return Item(item).IsNumber;
+    }
+
+    /// <summary>The texts of the items, in memory of their own.</summary>
+    internal IEnumerable<ReadOnlyMemory<byte>> CopyTexts()
+    {
+        int[] starts = new int[ItemCount + 1];
+        for (int i = 1; i < starts.Length; i++) starts[i] = starts[i - 1] + ItemText(i - 1).Length;
+        byte[] all = new byte[starts[^1]];
+        for (int i = 0; i < starts.Length - 1; i++) ItemText(i).CopyTo(all.AsSpan(starts[i]));
+        return Enumerable.Range(0, starts.Length - 1).Select(ReadOnlyMemory<byte> (i) => all.AsMemory(starts[i]..starts[i + 1]));
     }
 
     /// <summary>Returns an error unless all items are strings.</summary>

@@ -1,4 +1,5 @@
 using System;
+using System.Collections.Generic;
 using System.IO.Hashing;
 using System.Runtime.InteropServices;
 using Hexad.Commands;
@@ -11,7 +12,7 @@ namespace Hexad.Search;
 /// A field whose values are ordered keys of 64 bits, never 0. They are kept twice: sorted, for narrow ranges, and by document, for wide
 /// ranges, for sorting and for removal.
 /// </summary>
-internal abstract class RangeIndex(IndexMemory memory, FieldDefinition field) : FieldIndex
+internal abstract class RangeIndex(IndexMemory memory, FieldDefinition field) : FieldIndex, IManyValues
 {
     private readonly ByteColumn _further = new(memory);
 
@@ -45,8 +46,7 @@ internal abstract class RangeIndex(IndexMemory memory, FieldDefinition field) : 
             if (!field.Has(FieldOptions.NoIndex)) Sorted.Add(new(keys[i], document));
         }
 
-        First.Reach(document) = keys[0];
-        if (count > 1) _further.Set(document, MemoryMarshal.AsBytes(keys[1..count]));
+        Keep(document, keys[..count]);
     }
 
     public override void Remove(int document)
@@ -56,6 +56,15 @@ internal abstract class RangeIndex(IndexMemory memory, FieldDefinition field) : 
         foreach (ulong key in FurtherOf(document)) Sorted.Remove(new(key, document));
         First[document] = 0;
         _further.Clear(document);
+    }
+
+    public long RemovalBytes(int document) => _further[document].Length;
+
+    public IEnumerable<int> Replace(int document, FieldValues values)
+    {
+        ulong[] keys = new ulong[values.ItemCount];
+        for (int i = 0; i < keys.Length; i++) keys[i] = KeyOf(values, i);
+        return Replace(document, keys);
     }
 
     public override bool FreeSlice(ref SliceBudget budget)
@@ -80,6 +89,32 @@ internal abstract class RangeIndex(IndexMemory memory, FieldDefinition field) : 
     protected abstract ulong KeyOf(FieldValues values, int item);
 
     protected abstract string Complaint(FieldValues values, int item);
+
+    private IEnumerable<int> Replace(int document, ulong[] keys)
+    {
+        ulong[] further = [.. FurtherOf(document)];
+        _further.Clear(document);
+        Remove(document);
+        foreach (ulong key in further)
+        {
+            Sorted.Remove(new(key, document));
+            yield return 1;
+        }
+
+        foreach (ulong key in field.Has(FieldOptions.NoIndex) ? [] : keys)
+        {
+            Sorted.Add(new(key, document));
+            yield return 1;
+        }
+
+        if (keys.Length > 0) Keep(document, keys);
+    }
+
+    private void Keep(int document, ReadOnlySpan<ulong> keys)
+    {
+        First.Reach(document) = keys[0];
+        if (keys.Length > 1) _further.Set(document, MemoryMarshal.AsBytes(keys[1..]));
+    }
 }
 
 internal sealed class NumericIndex(IndexMemory memory, FieldDefinition field) : RangeIndex(memory, field)

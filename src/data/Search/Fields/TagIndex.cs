@@ -6,7 +6,7 @@ using Hexad.Structures;
 namespace Hexad.Search;
 
 /// <summary>A TAG field: values are split at the separator, trimmed and folded, and match as wholes.</summary>
-internal sealed class TagIndex(SearchIndex index, IndexMemory memory, FieldDefinition definition) : FieldIndex
+internal sealed class TagIndex(SearchIndex index, IndexMemory memory, FieldDefinition definition) : FieldIndex, IManyValues
 {
     private readonly List<int> _found = [];
 
@@ -23,8 +23,10 @@ internal sealed class TagIndex(SearchIndex index, IndexMemory memory, FieldDefin
         for (int i = 0, count = values.ItemCount; i < count; i++)
         {
             ReadOnlySpan<byte> text = values.ItemText(i);
-            if (definition.Separator == 0) Note(text);
-            else foreach (Range part in text.Split(definition.Separator)) Note(text[part][Ascii.Trim(text[part])]);
+            for (int at = 0; at <= text.Length;)
+            {
+                if (TryTake(text, ref at, out ReadOnlySpan<byte> tag)) Note(Tags.FindOrAdd(tag));
+            }
         }
 
         foreach (int tag in _found) Tags.AddPosting(tag, document, Posting.OfTag);
@@ -33,6 +35,10 @@ internal sealed class TagIndex(SearchIndex index, IndexMemory memory, FieldDefin
     }
 
     public override void Remove(int document) => Tags.Remove(document);
+
+    public long RemovalBytes(int document) => Tags.RemovalBytes(document);
+
+    public IEnumerable<int> Replace(int document, FieldValues values) => Replace(document, values.CopyTexts());
 
     public override bool FreeSlice(ref SliceBudget budget) => Tags.FreeSlice(ref budget);
 
@@ -44,10 +50,35 @@ internal sealed class TagIndex(SearchIndex index, IndexMemory memory, FieldDefin
 
     public override ulong Digest(DocumentTable documents) => Tags.Digest(documents);
 
-    private void Note(ReadOnlySpan<byte> text)
+    private IEnumerable<int> Replace(int document, IEnumerable<ReadOnlyMemory<byte>> texts)
     {
-        if (text.IsEmpty && !definition.Has(FieldOptions.IndexEmpty)) return;
-        int tag = Tags.FindOrAdd(definition.Has(FieldOptions.CaseSensitive) ? text : Tokenizer.Fold(text, index.Scratch));
+        foreach (int units in Tags.RemoveInSteps(document)) yield return units;
+        var added = new DocumentSet();
+        foreach (ReadOnlyMemory<byte> text in texts)
+        {
+            for (int at = 0; at <= text.Length;)
+            {
+                if (TryTake(text.Span, ref at, out ReadOnlySpan<byte> tag)) Tags.AddPosting(tag, document, Posting.OfTag, added);
+                yield return 1;
+            }
+        }
+
+        foreach (int units in Tags.FinishInSteps(document, added)) yield return units;
+    }
+
+    // Passes a value and its separator. Returns whether it is a tag, which is valid until the scratch buffer is used again.
+    private bool TryTake(ReadOnlySpan<byte> text, scoped ref int at, out ReadOnlySpan<byte> tag)
+    {
+        tag = text[at..];
+        if (definition.Separator != 0 && tag.IndexOf(definition.Separator) is >= 0 and int length) tag = tag[..length];
+        at += tag.Length + 1;
+        if (definition.Separator != 0) tag = tag[Ascii.Trim(tag)];
+        if (!definition.Has(FieldOptions.CaseSensitive)) tag = Tokenizer.Fold(tag, index.Scratch);
+        return !tag.IsEmpty || definition.Has(FieldOptions.IndexEmpty);
+    }
+
+    private void Note(int tag)
+    {
         if (Tags[tag].Place != 0) return;
         _found.Add(tag);
         Tags[tag].Place = _found.Count;

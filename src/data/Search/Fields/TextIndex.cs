@@ -1,9 +1,14 @@
 using System;
 using System.Collections.Generic;
+using System.Linq;
 using System.Runtime.InteropServices;
 using Hexad.Core;
+using Hexad.Structures;
 
 namespace Hexad.Search;
+
+/// <summary>A TEXT field of one document, with the rules by which it is read.</summary>
+internal readonly record struct TextSource(IndexDefinition Definition, FieldDefinition Field, UInt128 Bit, string Language);
 
 /// <summary>
 /// Indexes the TEXT fields of a document together: <see cref="Read"/> for each, then <see cref="Commit"/>. A word also stands for its stem,
@@ -22,6 +27,7 @@ internal sealed class TextIndex(SearchIndex index, IndexMemory memory)
     private readonly GrowableBuffer _positions = new();
     private readonly GrowableBuffer _posting = new();
     private int _position;
+    private int _maxFrequency;
     private long _length;
 
     private record struct Found(int Term, UInt128 Fields, long Frequency, int First, int Last);
@@ -47,56 +53,110 @@ internal sealed class TextIndex(SearchIndex index, IndexMemory memory)
 
     public void Read(FieldDefinition field, UInt128 bit, FieldValues values, string language)
     {
-        IndexDefinition definition = index.Definition;
-        int weight = Whole(field.Weight), stemWeight = Whole(field.Weight / 5);
-        int minStemBytes = field.Has(FieldOptions.NoStem) ? int.MaxValue : index.MinStemLength;
-        bool isOwnLanguage = language == definition.Language;
+        var source = new TextSource(index.Definition, field, bit, language);
         for (int i = 0, count = values.ItemCount; i < count; i++)
         {
-            if (i > 0) _position += ValueGap - 1;
-            if (values.ItemText(i).IsEmpty && field.Has(FieldOptions.IndexEmpty)) NoteWord(Words.FindOrAdd(default), bit, weight);
-            for (var tokens = new Tokenizer(values.ItemText(i), index.Scratch, Analyzer.SplitsIdeographs(language)); tokens.MoveNext();)
-            {
-                ReadOnlySpan<byte> word = tokens.Word;
-                int term = Words.Find(word);
-                if (term < 0 && definition.IsStopWord(word)) continue;
-                if (term < 0) term = Words.Add(word);
-                NoteWord(term, bit, weight);
-                int stem =
-                    word.Length < minStemBytes ? term : isOwnLanguage ? KeptStemOf(term, word, language) : StemOf(term, word, language);
-                if (stem != term) Note(stem, bit, stemWeight);
-                foreach (byte[] group in definition.GroupsOf(word)) Note(Words.FindOrAdd(group), bit, weight);
-                if (field.Phonetic is null || word.Length < MinSoundBytes) continue;
-                if (index.Analyzer.SoundOf(word) is { Length: > 1 } sound) Note(Words.FindOrAdd(sound), bit, weight);
-            }
+            BeginValue(source, i, values.ItemText(i).IsEmpty);
+            ReadWords(source, values.ItemText(i), int.MaxValue);
         }
     }
 
     public (int Length, int MaxFrequency) Commit(int document)
     {
-        bool hasPositions = !index.Definition.Has(IndexOptions.NoOffsets);
-        int maxFrequency = 0;
-        foreach (ref Found found in CollectionsMarshal.AsSpan(_found))
-        {
-            _positions.Clear();
-            _posting.Clear();
-            for (int at = hasPositions ? found.First : -1, previous = 0; at >= 0; (previous, at) = _occurrences[at])
-            {
-                _positions.Advance(Varint.Write(_positions.Reserve(Varint.MaxBytes), (uint)(_occurrences[at].Position - previous)));
-            }
+        foreach (ref Found found in CollectionsMarshal.AsSpan(_found)) Words.AddPosting(found.Term, document, PostingOf(found));
+        Words.FinishDocument(document, index.Scratch);
+        return EndDocument();
+    }
 
-            int frequency = int.CreateSaturating(found.Frequency);
-            Posting.Write(_posting, found.Fields, frequency, _positions.Written, mayBeShort: hasPositions || found.First == found.Last);
-            Words.AddPosting(found.Term, document, _posting.Written);
-            maxFrequency = Math.Max(maxFrequency, frequency);
+    /// <summary>
+    /// The steps for a <see cref="Backlog"/> that replace the text of a document in another dictionary. This object serves as the draft,
+    /// because other documents change that dictionary between the steps.
+    /// </summary>
+    public IEnumerable<int> Replace(TermDictionary words, int document, List<(TextSource, IEnumerable<ReadOnlyMemory<byte>>)> fields)
+    {
+        foreach (int units in words.RemoveInSteps(document)) yield return units;
+        foreach ((TextSource source, IEnumerable<ReadOnlyMemory<byte>> texts) in fields)
+        {
+            foreach ((int i, ReadOnlyMemory<byte> text) in texts.Index())
+            {
+                BeginValue(source, i, text.IsEmpty);
+                for (int at = 0; at < text.Length; at += ReadWords(source, text.Span[at..], Backlog.StepItems)) yield return 2;
+                yield return 1;
+            }
         }
 
-        Words.FinishDocument(document, index.Scratch);
-        int length = int.CreateSaturating(_length);
-        (_position, _length) = (0, 0);
+        var added = new DocumentSet();
+        foreach (Found found in _found)
+        {
+            words.AddPosting(Words.TextOf(found.Term), document, PostingOf(found), added);
+            yield return 1 + _posting.Length / 256;
+        }
+
+        foreach (int units in words.FinishInSteps(document, added)) yield return units;
+        (int length, int maxFrequency) = EndDocument();
+        DocumentTable documents = index.Documents;
+        if (documents.IsLive(document)) documents.SetWeights(document, new(documents.Weights[document].Score, length, maxFrequency));
+        for (var step = new SliceBudget(Backlog.StepItems); !Words.FreeSlice(ref step); step = new(Backlog.StepItems)) yield return 1;
+    }
+
+    private void BeginValue(in TextSource source, int position, bool isEmpty)
+    {
+        if (position > 0) _position += ValueGap - 1;
+        if (isEmpty && source.Field.Has(FieldOptions.IndexEmpty)) NoteWord(Words.FindOrAdd(default), source.Bit, Whole(source.Field.Weight));
+    }
+
+    // Returns the number of bytes that it has passed.
+    private int ReadWords(in TextSource source, ReadOnlySpan<byte> text, int maxWords)
+    {
+        (IndexDefinition definition, FieldDefinition field, UInt128 bit, string language) = source;
+        int weight = Whole(field.Weight), stemWeight = Whole(field.Weight / 5);
+        int minStemBytes = field.Has(FieldOptions.NoStem) ? int.MaxValue : index.MinStemLength;
+        bool isOwnLanguage = language == definition.Language;
+        var tokens = new Tokenizer(text, index.Scratch, Analyzer.SplitsIdeographs(language));
+        for (; maxWords > 0; maxWords--)
+        {
+            if (!tokens.MoveNext()) return text.Length;
+            ReadOnlySpan<byte> word = tokens.Word;
+            int term = Words.Find(word);
+            if (term < 0 && definition.IsStopWord(word)) continue;
+            if (term < 0) term = Words.Add(word);
+            NoteWord(term, bit, weight);
+            int stem = word.Length < minStemBytes ? term : isOwnLanguage ? KeptStemOf(term, word, language) : StemOf(term, word, language);
+            if (stem != term) Note(stem, bit, stemWeight);
+            foreach (byte[] group in definition.GroupsOf(word)) Note(Words.FindOrAdd(group), bit, weight);
+            if (field.Phonetic is null || word.Length < MinSoundBytes) continue;
+            if (index.Analyzer.SoundOf(word) is { Length: > 1 } sound) Note(Words.FindOrAdd(sound), bit, weight);
+        }
+
+        return tokens.End;
+    }
+
+    // Valid until the next call.
+    private ReadOnlySpan<byte> PostingOf(in Found found)
+    {
+        bool hasPositions = !index.Definition.Has(IndexOptions.NoOffsets);
+        _positions.Clear();
+        _posting.Clear();
+        for (int at = hasPositions ? found.First : -1, previous = 0; at >= 0; (previous, at) = _occurrences[at])
+        {
+            _positions.Advance(Varint.Write(_positions.Reserve(Varint.MaxBytes), (uint)(_occurrences[at].Position - previous)));
+        }
+
+        int frequency = int.CreateSaturating(found.Frequency);
+        Posting.Write(_posting, found.Fields, frequency, _positions.Written, mayBeShort: hasPositions || found.First == found.Last);
+        _maxFrequency = Math.Max(_maxFrequency, frequency);
+        return _posting.Written;
+    }
+
+    private (int Length, int MaxFrequency) EndDocument()
+    {
+        (int, int) weights = (int.CreateSaturating(_length), _maxFrequency);
+        (_position, _length, _maxFrequency) = (0, 0, 0);
         Reset(_found);
         Reset(_occurrences);
-        return (length, maxFrequency);
+        _positions.Dispose();
+        _posting.Dispose();
+        return weights;
     }
 
     private static int Whole(double weight) => (int)Math.Clamp(weight, 1, MaxWeight);

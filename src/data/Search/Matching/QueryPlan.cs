@@ -65,7 +65,7 @@ internal sealed class QueryPlan(SearchIndex index, Query query, SearchScope scop
     public bool Resume(ref SliceBudget budget)
     {
         if (index.IsDropped) Fail("The index was dropped while the query was running");
-        if (Error is not null || !index.HideExpired(ref budget)) return false;
+        if (Error is not null || !index.Settle(ref budget)) return false;
         if (_root is not null && _version == index.Version) return true;
         (_version, HasChanged, IsWithinSlots) = (index.Version, _root is not null, index.Documents.IsWithin(scope.Slots));
         Epoch++;

@@ -59,7 +59,7 @@ public sealed class IndexFigures
     {
         const int MaxUnits = 8192;
         var budget = new SliceBudget(MaxUnits);
-        index.HideExpired(ref budget);
+        index.Settle(ref budget);
         var figures = new IndexFigures
         {
             [Figure.DocumentNumbers] = index.Documents.End,

@@ -16,7 +16,7 @@ public static class TagValues
         if (index.Definition.Fields[position].Type != FieldType.Tag) return "Not a tag field";
         if (index.Fields[position].Index is not TagIndex { Tags: var tags }) return null;
         SliceBudget budget = SliceBudget.Unlimited;
-        index.HideExpired(ref budget);
+        index.Settle(ref budget);
         if (tags.Count > index.Settings.MaxResults) return $"The field has more than {index.Settings.MaxResults} tags";
         long bytes = 0;
         for (int tag = 0; tag < tags.End; tag++)

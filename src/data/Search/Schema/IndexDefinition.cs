@@ -150,8 +150,12 @@ public sealed record IndexDefinition
                 (CollectionsMarshal.GetValueRefOrAddDefault(_groups, LosslessUtf8.GetBytes(term), out _) ??= [])
                     .Add([(byte)TermKind.Synonym, .. LosslessUtf8.GetBytes(group)]);
             }
+
+            MaxGroupsOfWord = _groups.Values.Select(groups => groups.Count).DefaultIfEmpty().Max();
         }
     } = [];
+
+    internal int MaxGroupsOfWord { get; private init; }
 
     internal UInt128 StemmedFields { get; private init; }
 

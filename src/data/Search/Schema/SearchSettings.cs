@@ -49,8 +49,11 @@ public static class SearchLimits
     public const int PatternBytes = 256;
     public const int VectorAndShapeClauses = 64;
 
-    /// <summary>The text and tags of one document, which are indexed in one step.</summary>
+    /// <summary>The text, tags and numbers of one document; also the text that is highlighted for one result.</summary>
     public const int DocumentBytes = 16 << 20;
+
+    /// <summary>How often the words of one document may stand for synonym groups.</summary>
+    public const int DocumentSynonyms = 16 << 20;
 
     /// <summary>The content of the results of one shard.</summary>
     public const int ResultBytes = 512 << 20;

@@ -16,7 +16,7 @@ public sealed class SpellRun(SpellCheck check, SearchIndex index, SearchScope sc
     public bool Step(ref SliceBudget budget)
     {
         if (Error is not null) return true;
-        if (!index.HideExpired(ref budget)) return false;
+        if (!index.Settle(ref budget)) return false;
         if (_part.Length == 0) _part.Number(index.Documents.TotalsOf(scope.Slots).Count);
         for (TermDictionary terms = index.Words; _word < check.Words.Length && Error is null; (_word, _term) = (_word + 1, 0))
         {

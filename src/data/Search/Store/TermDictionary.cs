@@ -139,6 +139,44 @@ public sealed class TermDictionary
         TermsOfDocuments.Clear(document);
     }
 
+    /// <summary>See <see cref="IManyValues.RemovalBytes"/>.</summary>
+    internal long RemovalBytes(int document) => 8L * TermsOfDocuments[document].Length;
+
+    /// <summary>The steps of <see cref="Remove"/> for a <see cref="Backlog"/>.</summary>
+    internal IEnumerable<int> RemoveInSteps(int document)
+    {
+        byte[] terms = TermsOfDocuments[document].ToArray();
+        TermsOfDocuments.Clear(document);
+        for (int at = 0, term = 0, count = 1; at < terms.Length; count++)
+        {
+            RemovePosting(term += (int)Varint.Read(terms, ref at), document);
+            if (count % Backlog.StepItems == 0) yield return Backlog.StepItems;
+        }
+    }
+
+    /// <summary>Adds a posting of a document that is added in steps, unless it is among those added so far.</summary>
+    internal void AddPosting(ReadOnlySpan<byte> text, int document, ReadOnlySpan<byte> posting, DocumentSet added)
+    {
+        int term = FindOrAdd(text);
+        if (added.Has(term)) return;
+        _terms[term].Postings.Add(Memory, document, posting);
+        added.Add(term);
+        PostingCount++;
+    }
+
+    /// <summary>The last steps for such a document.</summary>
+    internal IEnumerable<int> FinishInSteps(int document, DocumentSet added)
+    {
+        var list = new Packer();
+        for (int term = added.Next(0), previous = 0, count = 1; term >= 0; (previous, term) = (term, added.Next(term + 1)))
+        {
+            list.Number(term - previous);
+            if (count++ % 256 == 0) yield return 1;
+        }
+
+        if (list.Length > 0) TermsOfDocuments.Set(document, list.Take());
+    }
+
     internal void RemovePosting(int term, int document)
     {
         _terms[term].Postings.Remove(Memory, document);

@@ -41,7 +41,7 @@ internal sealed class LiveIndex(LiveIndexes all, Database db, CatalogEntry entry
 
     public long QueryCount { get; set; }
 
-    public bool IsComplete => Covers(null);
+    public bool IsComplete => Covers(null) && !index.HasBacklog;
 
     public double Progress => all.Feed is { } feed && _unswept == 0 ? Math.Min(feed.Progress, _scan?.Progress ?? 1) : 0;
 
@@ -88,6 +88,7 @@ internal sealed class LiveIndex(LiveIndexes all, Database db, CatalogEntry entry
     public bool CatchUp(ref SliceBudget budget)
     {
         KeyFeed feed = all.Follow();
+        if (!index.WorkOff(ref budget)) return false;
         for (; _unswept > 0 && !budget.IsSpent; budget.Spend())
         {
             int document = --_unswept;
