@@ -13,7 +13,7 @@ namespace Hexad.TextSearchBench;
 /// </summary>
 internal static class Agreement
 {
-    private const int DocumentCount = 500, Examples = 4;
+    private const int DocumentCount = 500, Examples = 9;
 
     public static bool Run(GivenOptions given)
     {

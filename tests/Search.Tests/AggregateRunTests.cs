@@ -44,18 +44,20 @@ public sealed class AggregateRunTests : IDisposable
 
     public void Dispose() => _keys.Dispose();
 
-    private string Run(string line, bool isAlone, Action? betweenSteps = null)
+    private string Run(string line, bool isAlone, Action? betweenSteps = null) => Run(_keys, line, resp3: false, isAlone, betweenSteps);
+
+    internal static string Run(IndexedKeys keys, string line, bool resp3, bool isAlone = false, Action? betweenSteps = null)
     {
-        Assert.Null(AggregateRequest.Parse(_keys.Index.Definition, new(_keys.Settings), IndexedKeys.Arguments(line), out var request));
+        Assert.Null(AggregateRequest.Parse(keys.Index.Definition, new(keys.Settings), IndexedKeys.Arguments(line), out var request));
         var memory = new AggregateMemory();
         string reply;
-        using (var run = new AggregateRun(request!, _keys.Index, SearchScope.All, null, new(memory)) { IsAlone = isAlone })
+        using (var run = new AggregateRun(request!, keys.Index, SearchScope.All, null, new(memory)) { IsAlone = isAlone })
         {
             for (var slice = new SliceBudget(1); !run.Step(ref slice); slice = new(1)) betweenSteps?.Invoke();
             using AggregateMerge merge = isAlone ? run.HandOver(memory) : new(request!, memory, 0);
             SliceBudget budget = SliceBudget.Unlimited;
             Assert.True((isAlone || merge.Add(run.ToBytes())) && merge.Step(ref budget));
-            reply = IndexedKeys.Written(writer => merge.Results[0].Write(writer, int.MaxValue, []), resp3: false);
+            reply = IndexedKeys.Written(writer => merge.Results[0].Write(writer, int.MaxValue, []), resp3);
         }
 
         Assert.Equal(0, memory.Bytes);

@@ -81,13 +81,33 @@ internal sealed class IndexedKeys : IDisposable
             whole!.Add(TextStatistics.FromBytes(count.Result.ToBytes())!);
         }
 
-        return SearchPart.Merge(request, Array.ConvertAll(scopes, scope =>
+        return Merge(request, Array.ConvertAll(scopes, scope =>
         {
             using var run = new SearchRun(Index, request, scope, whole) { IsAlone = scopes.Length == 1 };
             for (var budget = new SliceBudget(1); !run.Step(ref budget); budget = new SliceBudget(1)) betweenSteps?.Invoke();
             Assert.Null(run.Error);
-            return SearchPart.FromBytes(run.Result.ToBytes())!;
+            for (var budget = new SliceBudget(1); !run.Result.Pack(ref budget);) budget = new SliceBudget(1);
+            return run.Result.ToBytes();
         }));
+    }
+
+    public static SearchPart Merge(SearchRequest request, params byte[][] parts)
+    {
+        using var merge = new SearchMerge(request);
+        Array.ForEach(parts, merge.Add);
+        int steps = 0;
+        for (var budget = new SliceBudget(1); !merge.Step(ref budget); budget = new SliceBudget(1)) steps++;
+        Assert.False(merge.IsMalformed || steps < merge.Result.Hits.Count);
+        return merge.Result;
+    }
+
+    /// <summary>The error with which the run of a valid query ends.</summary>
+    public string? ErrorOf(SearchRequest request)
+    {
+        using var run = new SearchRun(Index, request, SearchScope.All, null);
+        SliceBudget budget = SliceBudget.Unlimited;
+        Assert.True(run.Step(ref budget));
+        return run.Error;
     }
 
     /// <summary>The keys that match, in the order of their names; or the error.</summary>

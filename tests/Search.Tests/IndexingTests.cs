@@ -26,6 +26,7 @@ public sealed class IndexingTests
     [InlineData("i SCHEMA t TEXT t TAG", "Duplicate field in schema - t")]
     [InlineData("i SCHEMA n NUMERIC NOSTEM", "Field `NOSTEM` does not have a type")]
     [InlineData("i LANGUAGE klingon SCHEMA t TEXT", "Invalid language klingon")]
+    [InlineData("i LANGUAGE Tamil SCHEMA t TEXT", "Invalid language tamil: there is no stemmer for it, use NOSTEM")]
     [InlineData("i ON JSON SCHEMA $[ AS t TEXT", "Invalid JSONPath '$[' in attribute 't' in index 'i'")]
     public void A_bad_definition_is_refused(string text, string error) =>
         Assert.Equal(error, DefinitionParser.Create(IndexedKeys.Arguments(text), out _));
@@ -104,6 +105,29 @@ public sealed class IndexingTests
         keys.Write("JSON.SET", "a", "$.o.n[2]", "3");
         Assert.Equal("a", keys.Find("@n:[2 6] -@n:[9 10]"));
         Assert.Equal(keys.Build(keys.NewIndex()).Digest(), keys.Index.Digest());
+    }
+
+    [Fact]
+    public void An_expanded_reply_has_maps_arrays_and_numbers()
+    {
+        using var keys = new IndexedKeys("ON JSON SCHEMA $.n AS n NUMERIC");
+        keys.Write("JSON.SET", "a", "$", """{"n":1.5,"o":["x",2.0,true,null]}""");
+        const string Whole = "%1 $ *1 %2 n ,1.5 o *4 x :2 :1 _ +values";
+        Assert.Contains("+EXPAND +results *1 %3 +id a +extra_attributes " + Whole,
+            keys.Reply("*", "FORMAT EXPAND", resp3: true), StringComparison.Ordinal);
+        Assert.Contains(Whole, AggregateRunTests.Run(keys, "* LOAD * FORMAT EXPAND", resp3: true), StringComparison.Ordinal);
+        Assert.Contains("%2 n *1 ,1.5 m :3 +values",
+            AggregateRunTests.Run(keys, "* LOAD 1 n APPLY @n*2 AS m FORMAT EXPAND", resp3: true), StringComparison.Ordinal);
+        Assert.Equal("EXPAND format is only supported with RESP3",
+            keys.Request("*", "FORMAT EXPAND").Options.CheckFormat(keys.Index.Definition, resp3: false));
+    }
+
+    [Fact]
+    public void A_question_mark_stands_for_a_character()
+    {
+        using var keys = new IndexedKeys("SCHEMA t TEXT");
+        foreach (string word in (string[])["grün", "gran", "green", "ärün", "örün"]) keys.Write("HSET", word, "t", word);
+        Assert.Equal(("gran grün", "green", "ärün"), (keys.Find("w'gr?n'"), keys.Find("w'gr??n'"), keys.Find("w'*ä?ü?'")));
     }
 
     [Fact]

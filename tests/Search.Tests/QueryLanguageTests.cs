@@ -1,5 +1,4 @@
 using System;
-using System.Collections.Generic;
 using System.Linq;
 using System.Text;
 using Hexad.Structures;
@@ -115,8 +114,18 @@ public sealed class QueryLanguageTests : IDisposable
     {
         var scope = new SearchScope(null, key => key[0] == '2');
         Assert.Equal(1, _keys.Search(_keys.Request("red"), [scope]).Total);
-        Assert.Null(TagValues.Of(_keys.Index, "g", scope, out List<byte[]> tags));
-        Assert.Equal(["", "x"], tags.Select(Encoding.UTF8.GetString));
+        var run = new TagValuesRun(_keys.Index, "g", scope);
+        var tags = new TagValues();
+        int steps = 0;
+        for (var budget = new SliceBudget(1); !run.Step(ref budget); budget = new(1)) steps++;
+        tags.Add(run.ToBytes());
+        for (var budget = new SliceBudget(1); !tags.Step(ref budget); budget = new(1)) steps++;
+        Assert.Equal(["", "x"], tags.Values.Select(Encoding.UTF8.GetString));
+        Assert.InRange(steps, 4, 100);
+        SearchRequest profiled = _keys.Request("re*");
+        profiled.Options.Profiles = true;
+        QueryProfile profile = _keys.Search(profiled, [new(null, _ => false)]).Profiles[0];
+        Assert.Equal((0, 0), (profile.Count, profile.Size));
     }
 
     [Fact]

@@ -54,7 +54,7 @@ internal sealed class VectorScene(string algorithm, string type, int dimensions,
         using var run = new SearchRun(index, request!, SearchScope.All, null);
         SliceBudget budget = SliceBudget.Unlimited;
         Assert.True(run.Step(ref budget));
-        return [.. IndexedKeys.KeysOf(SearchPart.Merge(request!, [run.Result])).Select(int.Parse).Order()];
+        return [.. IndexedKeys.KeysOf(IndexedKeys.Merge(request!, run.Result.ToBytes())).Select(int.Parse).Order()];
     }
 
     public int[] Nearest(double[] vector, int count, int upTo = int.MaxValue) =>

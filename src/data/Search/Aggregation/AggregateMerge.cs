@@ -97,7 +97,7 @@ public sealed class AggregateMerge : IDisposable
 
         foreach ((IEnumerable<Value[]?> rows, long total, Plan plan) in _request.Continue(_collectors))
         {
-            Results.Add(new AggregateResult(_memory, plan.Outputs) { Total = total });
+            Results.Add(new AggregateResult(_memory, plan.Outputs, _request.Options.Expands) { Total = total });
             foreach (int units in Run(rows, plan, Results[^1])) yield return units;
         }
     }

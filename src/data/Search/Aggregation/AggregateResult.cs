@@ -12,14 +12,18 @@ public sealed class AggregateResult : IDisposable
 {
     private const int BytesPerRow = 32, BytesPerResult = 512;
 
+    // A packed value is one of these tags, or that of a list plus the number of items that follow.
+    private const int NullTag = 0, TextTag = 1, ExpandedTag = 2, ListTag = 3;
+
     private readonly Queue<byte[]> _rows = [];
     private readonly List<Output> _outputs;
     private readonly HashSet<byte[]> _names = new(ByteStrings.Comparer);
     private readonly Account _account;
+    private readonly bool _expands;
 
-    internal AggregateResult(AggregateMemory memory, List<Output> outputs)
+    internal AggregateResult(AggregateMemory memory, List<Output> outputs, bool expands)
     {
-        (_account, _outputs) = (new(memory), outputs);
+        (_account, _outputs, _expands) = (new(memory), outputs, expands);
         _account.Charge(BytesPerResult);
         foreach (Output output in outputs)
         {
@@ -44,7 +48,9 @@ public sealed class AggregateResult : IDisposable
             return;
         }
 
-        reply.Raw("%5\r\n+attributes\r\n*0\r\n+format\r\n+STRING\r\n+results\r\n"u8);
+        reply.Raw("%5\r\n+attributes\r\n*0\r\n+format\r\n"u8);
+        reply.Simple(_expands ? "EXPAND"u8 : "STRING"u8);
+        reply.Simple("results"u8);
         reply.Array(count);
         for (int i = 0; i < count; i++)
         {
@@ -77,25 +83,25 @@ public sealed class AggregateResult : IDisposable
     /// <summary>Returns the error if there is no room.</summary>
     internal string? Add(Value[] row, Packer packer)
     {
-        List<(byte[] Name, Value Value)> shown = new(_outputs.Count);
+        List<(byte[] Name, Value Value, bool IsExpanded)> shown = new(_outputs.Count);
         long bytes = 0;
-        foreach ((byte[]? name, int column) in _outputs)
+        foreach ((byte[]? name, int column, bool isExpanded) in _outputs)
         {
             if (row[column] is not { Kind: > ValueKind.Missing } value) continue;
             bytes += value.Bytes + (name?.Length ?? 0);
-            if (name is not null) shown.Add((name, value));
+            if (name is not null) shown.Add((name, value, isExpanded));
             for (int i = 1; name is null && value.IsList && i < value.Items.Length; i += 2)
             {
-                if (value.Items[i - 1].ToText() is var field && !_names.Contains(field)) shown.Add((field, value.Items[i]));
+                if (value.Items[i - 1].ToText() is var field && !_names.Contains(field)) shown.Add((field, value.Items[i], isExpanded));
             }
         }
 
         if (bytes > SearchLimits.ResultBytes) return "ERR a row has more than 512 MB";
         packer.Number(shown.Count);
-        foreach ((byte[] name, Value value) in shown)
+        foreach ((byte[] name, Value value, bool isExpanded) in shown)
         {
             packer.Bytes(name);
-            Pack(value, packer);
+            Pack(value, isExpanded, packer);
         }
 
         _account.Charge(BytesPerRow + packer.Length);
@@ -103,21 +109,24 @@ public sealed class AggregateResult : IDisposable
         return _account.Error;
     }
 
-    // 0 for null, 1 and a text, or 2 plus the number of items that follow.
-    private static void Pack(Value value, Packer into)
+    private void Pack(Value value, bool isExpanded, Packer into)
     {
-        into.Number(value.IsAbsent ? 0 : value.IsList ? 2L + value.Items.Length : 1);
-        if (value.IsList) foreach (Value item in value.Items) Pack(item, into);
-        else if (!value.IsAbsent) into.Bytes(value.ToText());
+        bool isNumber = _expands && value.Kind == ValueKind.Number;
+        int tag = isExpanded || isNumber ? ExpandedTag : TextTag;
+        into.Number(value.IsAbsent ? NullTag : value.IsList ? ListTag + value.Items.Length : tag);
+        if (value.IsList) foreach (Value item in value.Items) Pack(item, isExpanded: false, into);
+        else if (!value.IsAbsent) into.Bytes(isNumber ? ExpandedValues.Of(value.Number) : value.ToText());
     }
 
+    // A cursor may be read in RESP2, which can hold an expanded value only as a string.
     private static void WriteValue(ReplyWriter reply, ref Unpacker row)
     {
         long tag = row.Number();
-        if (tag == 0) reply.Null();
-        else if (tag == 1) reply.Bulk(row.Bytes());
-        else reply.Array(tag - 2);
-        for (; tag > 2; tag--) WriteValue(reply, ref row);
+        if (tag == NullTag) reply.Null();
+        else if (tag == ExpandedTag && reply.Resp3) reply.Raw(row.Bytes());
+        else if (tag < ListTag) reply.Bulk(row.Bytes());
+        else reply.Array(tag - ListTag);
+        for (; tag > ListTag; tag--) WriteValue(reply, ref row);
     }
 
     public static void WriteWarnings(ReplyWriter reply, ReadOnlySpan<byte> name, IReadOnlyList<string> warnings)

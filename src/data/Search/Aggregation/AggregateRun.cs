@@ -94,7 +94,7 @@ public sealed class AggregateRun(PipelineRequest request, SearchIndex index, Sea
     private (Matches, DocumentRow, Collector) Begin(Source source)
     {
         var matches = new Matches(index, source.Query, scope, source.Scores ? whole : null, source.Scores);
-        var row = new DocumentRow(account, [.. source.Stage.Columns], index, matches) { Dialect = request.Options.Dialect };
+        var row = new DocumentRow(account, [.. source.Stage.Columns], index, matches) { Options = request.Options };
         Collector collector = source.Stage.NewCollector(account);
         _columns = ColumnGrouper.Of(index, source.Stage, collector, account);
         return (matches, row, collector);

@@ -14,7 +14,7 @@ internal sealed class DocumentRow(Account account, Column[] columns, SearchIndex
     private int _document, _position;
     private bool? _isOpen;
 
-    public required int Dialect { get; init; }
+    public required QueryOptions Options { get; init; }
 
     private bool IsOpen => _isOpen ??= index.Reader.Open(index.Documents.KeyOf(_document));
 
@@ -45,11 +45,13 @@ internal sealed class DocumentRow(Account account, Column[] columns, SearchIndex
             ColumnKind.Score => matches.Scores[_position],
             ColumnKind.Distance => Known(matches.DistanceOf(source.Position, _document)),
             ColumnKind.Computed => Value.Missing,
-            _ => IsOpen ? Loaded(ReadDocument(source)) : Value.Missing,
+            _ => IsOpen ? Checked(ReadDocument(source)) : Value.Missing,
         };
     }
 
     private static Value Known(double number) => double.IsNaN(number) ? Value.Missing : number;
+
+    private Value Checked(Value value) => index.Reader.HasFailed ? Fail(DocumentReader.TooMuchWork) : Loaded(value);
 
     private Value Shared(ReadOnlySpan<byte> text)
     {
@@ -63,7 +65,8 @@ internal sealed class DocumentRow(Account account, Column[] columns, SearchIndex
     private Value ReadDocument(Column source) => HasFailed ? Value.Missing : source.Kind switch
     {
         ColumnKind.Content => ContentOf(index.Reader, source.Path),
-        ColumnKind.JsonMatches => Value.Of(index.Reader.Load(source.Path, AllMatchesDialect)),
+        ColumnKind.JsonMatches =>
+            Value.Of(Options.Expands ? index.Reader.Expand(source.Path) : index.Reader.Load(source.Path, AllMatchesDialect)),
         ColumnKind.AllContent => AllContent(),
         _ => MatchedTerms(),
     };
@@ -71,7 +74,7 @@ internal sealed class DocumentRow(Account account, Column[] columns, SearchIndex
     private Value AllContent()
     {
         List<(byte[] Name, byte[] Value)> fields = [];
-        index.Reader.LoadAll(fields, Dialect);
+        if (!index.Reader.LoadAll(fields, Options.Dialect, Options.Expands, SearchLimits.ResultBytes)) return Fail(LoadsTooMuch);
         return Value.ListOf([.. fields.SelectMany(static field => new[] { Value.Of(field.Name), Value.Of(field.Value) })]);
     }
 

@@ -30,7 +30,8 @@ internal sealed record Column(ColumnKind Kind, string Path = "", int Position = 
 internal readonly record struct RowStep(Expression Expression, int Column);
 
 /// <summary>A property of the results. Without a name, the column is a list of names and values.</summary>
-internal readonly record struct Output(byte[]? Name, int Column);
+/// <remarks>The texts of an expanded column are in RESP3 already.</remarks>
+internal readonly record struct Output(byte[]? Name, int Column, bool IsExpanded);
 
 internal sealed record Plan(List<Stage> Stages, List<Output> Outputs);
 

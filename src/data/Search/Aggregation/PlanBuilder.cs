@@ -115,8 +115,9 @@ internal sealed class PlanBuilder(IndexDefinition definition, QueryOptions optio
     {
         if (!_isCounted || _steps.Count > 0)
             End(new SortStage(Columns, [.. _steps], [new(Row.Place)], 0, int.MaxValue) { Counts = !_isCounted });
-        List<Output> outputs = [.. _shown.Select(static pair => new Output(LosslessUtf8.GetBytes(pair.Key), pair.Value))];
-        if (_allContent >= 0) outputs.Add(new(null, _allContent));
+        List<Output> outputs = [.. _shown.Select(pair => new Output(
+            LosslessUtf8.GetBytes(pair.Key), pair.Value, options.Expands && Columns[pair.Value].Kind == ColumnKind.JsonMatches))];
+        if (_allContent >= 0) outputs.Add(new(null, _allContent, options.Expands));
         return new(_stages, outputs);
     }
 
@@ -155,7 +156,8 @@ internal sealed class PlanBuilder(IndexDefinition definition, QueryOptions optio
     private int LoadColumn(string name, Column column)
     {
         int position = Name(name, Add(column));
-        if (definition.On == DocumentType.Json && options.Dialect >= 3) _shown[name] = Add(column with { Kind = ColumnKind.JsonMatches });
+        if (definition.On == DocumentType.Json && (options.Dialect >= 3 || options.Expands))
+            _shown[name] = Add(column with { Kind = ColumnKind.JsonMatches });
         return position;
     }
 

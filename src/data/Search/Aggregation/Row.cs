@@ -9,6 +9,7 @@ namespace Hexad.Search.Aggregation;
 internal class Row(Account account, int width)
 {
     public const int Place = 0;
+    protected const string LoadsTooMuch = "ERR a row loads more than 512 MB";
     private const int BytesPerUnit = 1024;
 
     private long _workBytes, _loadedBytes;
@@ -63,7 +64,7 @@ internal class Row(Account account, int width)
     }
 
     protected Value Loaded(Value value) =>
-        (_loadedBytes += value.Bytes) > SearchLimits.ResultBytes ? Fail("ERR a row loads more than 512 MB") : value;
+        (_loadedBytes += value.Bytes) > SearchLimits.ResultBytes ? Fail(LoadsTooMuch) : value;
 
     protected virtual Value Read(int column) => Value.Missing;
 }

@@ -46,8 +46,7 @@ internal sealed class StepParser(ArgumentCursor cursor)
         else if (cursor.Accept("SORTBY")) Sort();
         else if (cursor.Accept("LIMIT")) Limit();
         else if (cursor.Accept("WITHCURSOR")) WithCursor();
-        else if (!cursor.Accept("FORMAT")) return false;
-        else if (!cursor.Accept("STRING")) cursor.Fail($"FORMAT {ArgumentCursor.Shown(cursor.Bytes("FORMAT"))} is not supported");
+        else return false;
         if (_steps.Count > AggregateLimits.Steps) cursor.Fail($"ERR an aggregation may have at most {AggregateLimits.Steps} steps");
         return true;
     }

@@ -30,17 +30,19 @@ public sealed class ExcerptOptions
             ? $"No such property `{ArgumentCursor.Shown(unknown)}`" : null;
     }
 
-    /// <summary>The text of a field, given by its name or its path, as the reply shows it.</summary>
-    public byte[] Apply(IndexDefinition definition, string field, byte[] text, Func<ReadOnlySpan<byte>, bool> isMatchedWord)
+    /// <summary>The field with a name or a path, if the options apply to it.</summary>
+    public FieldDefinition? FieldOf(IndexDefinition definition, string name)
     {
-        FieldDefinition? known = definition.IndexOf(field) is >= 0 and int position
-            ? definition.Fields[position] : definition.Fields.FirstOrDefault(candidate => candidate.Path == field);
-        if (known is not { Type: FieldType.Text } || text.Length > SearchLimits.DocumentBytes) return text;
-        Tags? tags = _tags.GetValueOrDefault(known.Name) ?? _tags.GetValueOrDefault(AllFields);
-        Summary? summary = _summaries.GetValueOrDefault(known.Name) ?? _summaries.GetValueOrDefault(AllFields);
-        if (tags is null && summary is null) return text;
-        var excerpt = new Excerpt(text, tags ?? new([], []), definition, isMatchedWord);
-        return summary is null ? excerpt.Whole() : excerpt.Summarize(summary);
+        FieldDefinition? field = definition.IndexOf(name) is >= 0 and int position
+            ? definition.Fields[position] : definition.Fields.FirstOrDefault(candidate => candidate.Path == name);
+        return field is { Type: FieldType.Text } && (For(_tags, field) is not null || For(_summaries, field) is not null) ? field : null;
+    }
+
+    /// <summary>The text of such a field, as the reply shows it.</summary>
+    public byte[] Apply(IndexDefinition definition, FieldDefinition field, byte[] text, Func<ReadOnlySpan<byte>, bool> isMatchedWord)
+    {
+        var excerpt = new Excerpt(text, For(_tags, field) ?? new([], []), definition, isMatchedWord);
+        return For(_summaries, field) is { } summary ? excerpt.Summarize(summary) : excerpt.Whole();
     }
 
     internal bool TryTake(ArgumentCursor cursor)
@@ -67,6 +69,9 @@ public sealed class ExcerptOptions
 
         return true;
     }
+
+    private static T? For<T>(Dictionary<string, T> options, FieldDefinition field) where T : class =>
+        options.GetValueOrDefault(field.Name) ?? options.GetValueOrDefault(AllFields);
 
     private static byte[] Mark(ArgumentCursor cursor, string option)
     {

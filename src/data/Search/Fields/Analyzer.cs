@@ -12,6 +12,10 @@ internal sealed class Analyzer
 
     public static bool IsLanguage(string language) => SplitsIdeographs(language) || Stemmers.IsLanguage(language);
 
+    /// <summary>What an error adds to the name of a language that is refused.</summary>
+    public static string RemarkOn(string language) =>
+        language is "lithuanian" or "nepali" or "serbian" or "tamil" or "yiddish" ? ": there is no stemmer for it, use NOSTEM" : "";
+
     public static bool SplitsIdeographs(string language) => language == "chinese";
 
     public ReadOnlySpan<byte> StemOf(string language, ReadOnlySpan<byte> word) =>

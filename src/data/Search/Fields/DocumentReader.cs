@@ -12,6 +12,9 @@ public sealed class DocumentReader(ValueServices services, DocumentType type)
 {
     internal const string TooMuchWork = "The JSON path takes too much work";
 
+    /// <summary>What a loaded field takes besides its name and value.</summary>
+    internal const int BytesPerField = 64;
+
     private const int MaxKeptPaths = 2 * SearchLimits.Fields, MaxKeptPathLength = 1024;
 
     private readonly Dictionary<string, Selector> _selectors = [];
@@ -82,21 +85,38 @@ public sealed class DocumentReader(ValueServices services, DocumentType type)
         return text;
     }
 
-    public void LoadAll(List<(byte[] Name, byte[] Value)> into, int dialect)
+    /// <summary>All matches of a JSON path as a RESP3 array, for FORMAT EXPAND.</summary>
+    internal byte[]? Expand(string path)
+    {
+        FieldValues values = Values(path);
+        if (values.Count == 0) return null;
+        ExpandedValues.Header(_text, '*', values.Count);
+        for (int i = 0; i < values.Count && _text.Length <= SearchLimits.ResultBytes; i++) ExpandedValues.Write(_text, values.Json(i));
+        byte[] reply = _text.Written.ToArray();
+        _text.Clear();
+        return reply;
+    }
+
+    /// <summary>Adds all fields. Returns false as soon as they take more than a limit.</summary>
+    public bool LoadAll(List<(byte[] Name, byte[] Value)> into, int dialect, bool expands = false, long maxBytes = long.MaxValue)
     {
         if (type == DocumentType.Json)
         {
-            if (Load("$", dialect) is { } whole) into.Add(([(byte)'$'], whole));
-            return;
+            if ((expands ? Expand("$") : Load("$", dialect)) is { } whole) into.Add(([(byte)'$'], whole));
+            return true;
         }
 
         Span<byte> digits = stackalloc byte[DecimalText.MaxBytes];
         HashView hash = HashView.Of(Db, _entry);
+        if ((maxBytes -= hash.Count * BytesPerField) < 0) return false;
         foreach (HashField field in hash)
         {
-            if (!hash.IsExpired(field.ExpiryMs))
-                into.Add((field.Name.WriteText(digits).ToArray(), field.Value.WriteText(digits).ToArray()));
+            if (hash.IsExpired(field.ExpiryMs)) continue;
+            if ((maxBytes -= (long)field.Name.WriteText(digits).Length + field.Value.WriteText(digits).Length) < 0) return false;
+            into.Add((field.Name.WriteText(digits).ToArray(), field.Value.WriteText(digits).ToArray()));
         }
+
+        return true;
     }
 
     internal Selector Prepare(string path)

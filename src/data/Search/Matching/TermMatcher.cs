@@ -10,7 +10,7 @@ namespace Hexad.Search;
 /// <summary>A word or a tag, or all that a pattern expands to. Of several terms in one document, the best one scores.</summary>
 internal sealed class TermMatcher : Matcher
 {
-    private const int TermsPerUnit = 16;
+    private const int TermsPerUnit = 16, MaxWildcardWork = 1 << 26, MaxHits = 1 << 24;
 
     private readonly TermDictionary _dictionary;
     private readonly PatternNode? _pattern;
@@ -77,16 +77,19 @@ internal sealed class TermMatcher : Matcher
             {
                 _nextPair = pair.Successor;
                 ReadOnlySpan<byte> text = _dictionary.TextOf(pair.Number);
+                int work = _pattern.Kind == PatternKind.Wildcard ? int.CreateSaturating((long)text.Length * _pattern.Text.Length) : 0;
+                if (work > MaxWildcardWork) Plan.Fail("A term is too long to be compared with the wildcard of the query");
+                if (Plan.Error is not null) return true;
                 if (_pattern.Matches(text) && text.ToArray() is var copy && _seen?.Add(copy) != false)
                 {
                     if (!Plan.CountExpansion(text.Length)) return true;
                     Add(copy, pair.Number);
                 }
 
-                if ((bytes += text.Length) > Window.MaxWidth) break;
+                if ((bytes += text.Length + work / TermsPerUnit) > Window.MaxWidth) break;
             }
 
-            if (!_isExpanded && !budget.Spend(1 + pairs.Length / TermsPerUnit)) return false;
+            if (!_isExpanded && !budget.Spend(1 + pairs.Length / TermsPerUnit + bytes / Window.MaxWidth)) return false;
         }
 
         return true;
@@ -230,7 +233,8 @@ internal sealed class TermMatcher : Matcher
         }
 
         foreach (ref TermHit hit in hits) into.Add(hit.Offset);
-        if (KeepsHits) window.HitCount += hits.Length;
+        if (window.HitCount > MaxHits) Plan.Fail("The patterns of the query match too many words in neighbouring documents");
+        else if (KeepsHits) window.HitCount += hits.Length;
     }
 
     private void Add(byte[] text, int number)

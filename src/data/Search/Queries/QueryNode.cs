@@ -1,5 +1,7 @@
 using System;
+using System.Buffers;
 using System.Collections.Generic;
+using System.Text;
 using Hexad.Commands;
 using Hexad.Core;
 
@@ -48,6 +50,9 @@ public enum PatternKind : byte
 /// <summary><c>ab*</c>, <c>*ab</c>, <c>*ab*</c>, <c>w'a?b*'</c> or <c>%ab%</c></summary>
 public sealed class PatternNode(PatternKind kind, byte[] text, int maxEdits = 0) : QueryNode
 {
+    private readonly Dictionary<int, byte> _codes = [];
+    private byte[]? _narrowed;
+
     public PatternKind Kind => kind;
 
     /// <summary>For a wildcard, a pattern for <see cref="Glob"/>.</summary>
@@ -62,9 +67,30 @@ public sealed class PatternNode(PatternKind kind, byte[] text, int maxEdits = 0)
         PatternKind.Prefix => term.StartsWith(text),
         PatternKind.Suffix => term.EndsWith(text),
         PatternKind.Infix => term.IndexOf(text) >= 0,
-        PatternKind.Wildcard => Glob.Matches(text, term),
+        PatternKind.Wildcard => MatchesWildcard(term),
         _ => !term.IsEmpty && EditDistance.IsWithin(text, term, maxEdits),
     };
+
+    // Glob takes ? for one byte. So each character beyond ASCII gets one: its own if the pattern has it, and otherwise the last.
+    private bool MatchesWildcard(ReadOnlySpan<byte> term)
+    {
+        if (!text.AsSpan().Contains((byte)'?') || Ascii.IsValid(term)) return Glob.Matches(text, term);
+        _narrowed ??= Narrow(text, learns: true);
+        return Glob.Matches(_narrowed, Narrow(term, learns: false));
+    }
+
+    private byte[] Narrow(ReadOnlySpan<byte> wide, bool learns)
+    {
+        var narrow = new List<byte>(wide.Length);
+        for (int used; !wide.IsEmpty; wide = wide[used..])
+        {
+            int letter = Rune.DecodeFromUtf8(wide, out Rune rune, out used) == OperationStatus.Done ? rune.Value : -wide[0];
+            if (learns && letter is < 0 or >= 0x80) _codes.TryAdd(letter, (byte)(0x80 + _codes.Count));
+            narrow.Add(letter is >= 0 and < 0x80 ? (byte)letter : _codes.GetValueOrDefault(letter, byte.MaxValue));
+        }
+
+        return [.. narrow];
+    }
 }
 
 public abstract class GroupNode(List<QueryNode> members) : QueryNode

@@ -42,6 +42,9 @@ public sealed class QueryOptions(SearchSettings settings)
     /// <summary>Whether the parts of the query count their matches for FT.PROFILE.</summary>
     public bool Profiles { get; set; }
 
+    /// <summary>FORMAT EXPAND: JSON values are returned as maps and arrays instead of as text.</summary>
+    public bool Expands { get; private set; }
+
     public string? Language { get; private set; }
 
     internal int Slop { get; private set; } = -1;
@@ -64,6 +67,12 @@ public sealed class QueryOptions(SearchSettings settings)
 
     public static Scorer? ScorerOf(string name) =>
         Array.IndexOf(ScorerNames, name.ToUpperInvariant()) is >= 0 and int at ? (Scorer)at : null;
+
+    /// <summary>Returns the error if the format does not fit the index or the client's protocol.</summary>
+    public string? CheckFormat(IndexDefinition index, bool resp3) =>
+        !Expands ? null
+        : !resp3 ? "EXPAND format is only supported with RESP3"
+        : index.On != DocumentType.Json ? "EXPAND format is only supported with JSON" : null;
 
     /// <summary>Takes the option at a position, if it is one of these. It may have an error then.</summary>
     public bool TryTake(IReadOnlyList<byte[]> arguments, ref int at, out string? error)
@@ -92,14 +101,21 @@ public sealed class QueryOptions(SearchSettings settings)
         else if (cursor.Accept("LANGUAGE")) TakeLanguage(cursor);
         else if (cursor.Accept("SCORER")) TakeScorer(cursor);
         else if (cursor.Accept("EXPANDER")) TakeExpander(cursor);
+        else if (cursor.Accept("FORMAT")) TakeFormat(cursor);
         else return false;
         return true;
+    }
+
+    private void TakeFormat(ArgumentCursor cursor)
+    {
+        Expands = cursor.Accept("EXPAND");
+        if (!Expands && !cursor.Accept("STRING")) cursor.Fail($"FORMAT {ArgumentCursor.Shown(cursor.Bytes("FORMAT"))} is not supported");
     }
 
     private void TakeLanguage(ArgumentCursor cursor)
     {
         Language = ArgumentCursor.Shown(cursor.Bytes("LANGUAGE")).ToLowerInvariant();
-        if (!Analyzer.IsLanguage(Language)) cursor.Fail($"No such language {Language}");
+        if (!Analyzer.IsLanguage(Language)) cursor.Fail($"No such language {Language}{Analyzer.RemarkOn(Language)}");
     }
 
     private void TakeScorer(ArgumentCursor cursor)

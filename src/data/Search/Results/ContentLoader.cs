@@ -8,7 +8,7 @@ namespace Hexad.Search;
 /// <summary>Loads the fields of a result from the key that the reader of the index has open.</summary>
 internal sealed class ContentLoader
 {
-    private const int BytesPerField = 64;
+    private const int BytesPerField = DocumentReader.BytesPerField;
 
     private readonly SearchIndex _index;
     private readonly SearchRequest _request;
@@ -17,6 +17,7 @@ internal sealed class ContentLoader
 
     // What a whole document leaves out: the fields that have been named, and those of SCORE_FIELD and the like.
     private readonly List<byte[]> _omitted = [];
+    private long _excerptedBytes;
 
     public ContentLoader(SearchIndex index, SearchRequest request, Matches matches)
     {
@@ -35,18 +36,24 @@ internal sealed class ContentLoader
 
     public bool ReadsKeys { get; }
 
+    public string? Error { get; private set; }
+
+    /// <summary>What the last result has read beyond the bytes that it has returned, in units of a budget.</summary>
+    public int ExtraUnits => (int)(_excerptedBytes / 32);
+
     /// <summary>Returns the bytes that the fields take.</summary>
     public long Load(SearchHit hit, int document)
     {
-        int dialect = _request.Options.Dialect;
+        _excerptedBytes = 0;
         if (_request.HasPayloads && _index.Definition.PayloadField is { } path) hit.Payload = _index.Reader.Load(path, 1);
         long bytes = hit.Payload?.Length ?? 0;
         if (!_request.HasContent) return bytes;
         List<(byte[] Name, byte[] Value)> fields = hit.Fields = [];
         foreach (ReturnedField field in _named)
         {
-            byte[]? value =
-                field.Distance < 0 ? _index.Reader.Load(field.Path, dialect) : TextOf(_matches.DistanceOf(field.Distance, document));
+            byte[]? value = ValueOf(field, document);
+            if (field.Distance < 0 && _index.Reader.HasFailed) Error = DocumentReader.TooMuchWork;
+            if (Error is not null) return bytes;
             if (value is null) continue;
             fields.Add((field.Name, _request.Excerpts.IsUsed ? Excerpt(field.Source, value) : value));
             if ((bytes += BytesPerField + field.Name.Length + fields[^1].Value.Length) > SearchLimits.ResultBytes) return bytes;
@@ -54,7 +61,8 @@ internal sealed class ContentLoader
 
         if (_request.Returned is not null) return bytes;
         int kept = fields.Count;
-        _index.Reader.LoadAll(fields, dialect);
+        if (!_index.Reader.LoadAll(fields, _request.Options.Dialect, _request.Options.Expands, SearchLimits.ResultBytes))
+            return SearchLimits.ResultBytes + 1L;
         foreach ((byte[] name, byte[] value) in CollectionsMarshal.AsSpan(fields)[kept..])
         {
             if (IsOmitted(name)) continue;
@@ -64,6 +72,14 @@ internal sealed class ContentLoader
 
         CollectionsMarshal.SetCount(fields, kept);
         return bytes;
+    }
+
+    private byte[]? ValueOf(ReturnedField field, int document)
+    {
+        QueryOptions options = _request.Options;
+        if (field.Distance < 0) return options.Expands ? _index.Reader.Expand(field.Path) : _index.Reader.Load(field.Path, options.Dialect);
+        double distance = _matches.DistanceOf(field.Distance, document);
+        return options.Expands && !double.IsNaN(distance) ? ExpandedValues.Of(distance) : TextOf(distance);
     }
 
     // As RediSearch: twelve digits.
@@ -87,6 +103,13 @@ internal sealed class ContentLoader
         return false;
     }
 
-    private byte[] Excerpt(string field, byte[] text) =>
-        _request.Excerpts.Apply(_request.Query.Definition, field, text, _matches.IsMatchedWord);
+    private byte[] Excerpt(string name, byte[] text)
+    {
+        IndexDefinition definition = _request.Query.Definition;
+        if (_request.Excerpts.FieldOf(definition, name) is not { } field) return text;
+        if ((_excerptedBytes += text.Length) <= SearchLimits.DocumentBytes)
+            return _request.Excerpts.Apply(definition, field, text, _matches.IsMatchedWord);
+        Error = $"A result has more than {SearchLimits.DocumentBytes} bytes to highlight or summarize";
+        return text;
+    }
 }

@@ -1,7 +1,6 @@
-using System;
 using System.Collections.Generic;
-using System.Linq;
 using System.Runtime.InteropServices;
+using Hexad.Structures;
 
 namespace Hexad.Search;
 
@@ -12,11 +11,44 @@ internal sealed record SearchHit(byte[] Key, Placing Placing, double Score)
     public List<(byte[] Name, byte[] Value)>? Fields { get; set; }
 
     public List<string>? Explanation { get; set; }
+
+    public static SearchHit Unpack(ref Unpacker from)
+    {
+        var hit = new SearchHit(from.Bytes().ToArray(), new((ulong)from.Number(), from.OptionalBytes(), from.Real()), from.Real())
+        {
+            Payload = from.OptionalBytes(),
+        };
+        for (int left = from.Items(); left > 0; left--) (hit.Fields ??= []).Add((from.Bytes().ToArray(), from.Bytes().ToArray()));
+        for (int left = from.Items(); left > 0; left--) (hit.Explanation ??= []).Add(from.Text());
+        return hit;
+    }
+
+    public void Pack(Packer to)
+    {
+        to.Bytes(Key);
+        to.Number((long)Placing.Rank);
+        to.OptionalBytes(Placing.Text);
+        to.Real(Placing.Distance);
+        to.Real(Score);
+        to.OptionalBytes(Payload);
+        to.Number(Fields?.Count ?? 0);
+        foreach ((byte[] name, byte[] value) in CollectionsMarshal.AsSpan(Fields))
+        {
+            to.Bytes(name);
+            to.Bytes(value);
+        }
+
+        to.Number(Explanation?.Count ?? 0);
+        Explanation?.ForEach(to.Text);
+    }
 }
 
-/// <summary>The sorted results of FT.SEARCH from some slots; after <see cref="Merge"/>, the page of the whole cluster.</summary>
+/// <summary>The sorted results of FT.SEARCH from some slots; after a <see cref="SearchMerge"/>, the page of the whole cluster.</summary>
 public sealed class SearchPart
 {
+    private Packer? _packed;
+    private int _packedCount;
+
     public long Total { get; internal set; }
 
     public List<string> Warnings { get; } = [];
@@ -28,60 +60,50 @@ public sealed class SearchPart
     /// <summary>For BM25STD.NORM, the greatest score of any match; otherwise 0.</summary>
     internal double MaxScore { get; set; }
 
-    public static SearchPart Merge(SearchRequest request, IReadOnlyList<SearchPart> parts)
+    /// <summary>Adds the warnings that it does not have yet.</summary>
+    public void Warn(List<string> warnings)
     {
-        var merged = new SearchPart();
-        List<SearchHit> hits = merged.Hits;
-        foreach (SearchPart part in parts)
+        foreach (string warning in warnings)
         {
-            (merged.Total, merged.MaxScore) = (merged.Total + part.Total, Math.Max(merged.MaxScore, part.MaxScore));
-            if (part.Warnings.Count > 0) merged.Warnings.AddRange([.. part.Warnings.Except(merged.Warnings)]);
-            merged.Profiles.AddRange(part.Profiles);
-            hits.AddRange(part.Hits);
+            if (!Warnings.Contains(warning)) Warnings.Add(warning);
         }
-
-        if (request.Query.Nearest is { Count: var count } && merged.Total > count)
-        {
-            hits.Sort(static (a, b) =>
-                a.Placing.Distance.CompareTo(b.Placing.Distance) is not 0 and int order ? order : KeyOrder.Compare(a.Key, b.Key));
-            CollectionsMarshal.SetCount(hits, Math.Min(hits.Count, count));
-            (merged.Total, merged.MaxScore) = (count, Math.Min(merged.MaxScore, hits.Select(hit => hit.Score).DefaultIfEmpty().Max()));
-            merged.Sort(request.IsDescending);
-        }
-        else if (parts.Count > 1)
-        {
-            merged.Sort(request.IsDescending);
-        }
-
-        hits.RemoveRange(0, Math.Min(hits.Count, request.Offset));
-        CollectionsMarshal.SetCount(hits, Math.Min(hits.Count, request.Limit));
-        return merged;
     }
 
-    /// <summary>Null if the bytes are malformed.</summary>
-    public static SearchPart? FromBytes(ReadOnlySpan<byte> bytes)
+    /// <summary>Prepares <see cref="ToBytes"/>. Returns true when that has little left to do.</summary>
+    public bool Pack(ref SliceBudget budget)
     {
-        var from = new Unpacker(bytes);
-        var part = new SearchPart { Total = from.Number(), MaxScore = from.Real() };
-        for (int left = from.Items(); left > 0; left--) part.Warnings.Add(from.Text());
-        for (int left = from.Items(); left > 0; left--) part.Profiles.Add(QueryProfile.Read(ref from));
-        for (int hits = from.Items(); hits > 0; hits--)
+        if (_packed is null) PackHead(_packed = new Packer());
+        while (_packedCount < Hits.Count)
         {
-            var hit = new SearchHit(from.Bytes().ToArray(), new((ulong)from.Number(), from.OptionalBytes(), from.Real()), from.Real())
-            {
-                Payload = from.OptionalBytes(),
-            };
-            for (int left = from.Items(); left > 0; left--) (hit.Fields ??= []).Add((from.Bytes().ToArray(), from.Bytes().ToArray()));
-            for (int left = from.Items(); left > 0; left--) (hit.Explanation ??= []).Add(from.Text());
-            part.Hits.Add(hit);
+            int before = _packed.Length;
+            Hits[_packedCount++].Pack(_packed);
+            if (!budget.Spend(1 + (_packed.Length - before) / 1024)) break;
         }
 
-        return from.IsWhole ? part : null;
+        return _packedCount == Hits.Count;
     }
 
     public byte[] ToBytes()
     {
-        var to = new Packer();
+        SliceBudget budget = SliceBudget.Unlimited;
+        Pack(ref budget);
+        byte[] bytes = _packed!.Take();
+        (_packed, _packedCount) = (null, 0);
+        return bytes;
+    }
+
+    /// <summary>Reads what precedes the hits.</summary>
+    internal static SearchPart UnpackHead(ref Unpacker from, out int hitCount)
+    {
+        var part = new SearchPart { Total = from.Number(), MaxScore = from.Real() };
+        for (int left = from.Items(); left > 0; left--) part.Warnings.Add(from.Text());
+        for (int left = from.Items(); left > 0; left--) part.Profiles.Add(QueryProfile.Read(ref from));
+        hitCount = from.Items();
+        return part;
+    }
+
+    private void PackHead(Packer to)
+    {
         to.Number(Total);
         to.Real(MaxScore);
         to.Number(Warnings.Count);
@@ -89,30 +111,5 @@ public sealed class SearchPart
         to.Number(Profiles.Count);
         foreach (QueryProfile profile in Profiles) profile.Write(to);
         to.Number(Hits.Count);
-        foreach (SearchHit hit in Hits)
-        {
-            to.Bytes(hit.Key);
-            to.Number((long)hit.Placing.Rank);
-            to.OptionalBytes(hit.Placing.Text);
-            to.Real(hit.Placing.Distance);
-            to.Real(hit.Score);
-            to.OptionalBytes(hit.Payload);
-            to.Number(hit.Fields?.Count ?? 0);
-            foreach ((byte[] name, byte[] value) in CollectionsMarshal.AsSpan(hit.Fields))
-            {
-                to.Bytes(name);
-                to.Bytes(value);
-            }
-
-            to.Number(hit.Explanation?.Count ?? 0);
-            hit.Explanation?.ForEach(to.Text);
-        }
-
-        return to.Take();
     }
-
-    private void Sort(bool isDescending) => Hits.Sort((a, b) =>
-        a.Placing.CompareTo(b.Placing, isDescending) is not 0 and int order
-            ? order
-            : KeyOrder.Compare(a.Key, b.Key) * (isDescending ? -1 : 1));
 }

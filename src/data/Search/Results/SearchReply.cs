@@ -31,7 +31,7 @@ public static class SearchReply
 
         reply.Map(5);
         reply.Named("attributes"u8).Array(0);
-        reply.Named("format"u8).Simple("STRING"u8);
+        reply.Named("format"u8).Simple(request.Options.Expands ? "EXPAND"u8 : "STRING"u8);
         reply.Named("results"u8).Array(merged.Hits.Count);
         foreach (SearchHit hit in merged.Hits)
         {
@@ -75,7 +75,8 @@ public static class SearchReply
         foreach ((byte[] name, byte[] value) in CollectionsMarshal.AsSpan(hit.Fields))
         {
             reply.Bulk(name);
-            reply.Bulk(value);
+            if (request.Options.Expands) reply.Raw(value);
+            else reply.Bulk(value);
         }
     }
 

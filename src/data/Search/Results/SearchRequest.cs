@@ -83,16 +83,10 @@ public sealed class SearchRequest
         else if (cursor.Accept("EXPLAINSCORE")) ExplainsScores = true;
         else if (cursor.Accept("FILTER")) TakeFilter(cursor, "FILTER", FieldType.Numeric);
         else if (cursor.Accept("GEOFILTER")) TakeFilter(cursor, "GEOFILTER", FieldType.Geo);
-        else if (cursor.Accept("FORMAT")) TakeFormat(cursor);
         // WITHOUTCOUNT permits an inexact total; it is always exact.
         else if (cursor.Accept("WITHCOUNT") || cursor.Accept("WITHOUTCOUNT")) return;
         else if (Excerpts.TryTake(cursor)) return;
         else cursor.Fail($"Unknown argument `{ArgumentCursor.Shown(cursor.Arguments[cursor.At])}` at position {cursor.At} for <main>");
-    }
-
-    private static void TakeFormat(ArgumentCursor cursor)
-    {
-        if (!cursor.Accept("STRING")) cursor.Fail($"FORMAT {ArgumentCursor.Shown(cursor.Bytes("FORMAT"))} is not supported");
     }
 
     private void TakeLimit(ArgumentCursor cursor)
@@ -168,6 +162,7 @@ public sealed class SearchRequest
         // As RediSearch: distances come first, then the field of SORTBY.
         Returned = _returned?.ConvertAll(item => FieldOf(item.Source, item.Name));
         if (Returned is { Count: > 1 }) Returned = [.. Returned.OrderBy(item => item.Distance >= 0 ? 0 : item.Source == SortName ? 1 : 2)];
+        if (Excerpts.IsUsed && Options.Expands) return "HIGHLIGHT and SUMMARIZE cannot be combined with FORMAT EXPAND";
         return Excerpts.IsUsed ? Excerpts.Check(_index) : null;
     }
 

@@ -23,7 +23,7 @@ public sealed class SearchRun(SearchIndex index, SearchRequest request, SearchSc
     /// <summary>Whether no other shard has a part. Only the results on the page are then loaded.</summary>
     public bool IsAlone { get; init; }
 
-    public string? Error => _matches.Error
+    public string? Error => _matches.Error ?? _loader?.Error
         ?? (_loadedBytes + _best.TextBytes > SearchLimits.ResultBytes
             ? $"The results have more than {SearchLimits.ResultBytes} bytes"
             : null);
@@ -47,7 +47,7 @@ public sealed class SearchRun(SearchIndex index, SearchRequest request, SearchSc
         {
             long bytes = Load(_best.TakeWorst(), ref budget);
             _loadedBytes += bytes;
-            if (!budget.Spend(1 + (int)(bytes / 1024) + (request.Returned?.Count ?? 0) / 8)) return false;
+            if (!budget.Spend(1 + (int)(bytes / 1024) + (request.Returned?.Count ?? 0) / 8 + (_loader?.ExtraUnits ?? 0))) return false;
         }
 
         Result.Hits.Reverse();

@@ -15,7 +15,8 @@ public static class DefinitionParser
         var index = new IndexDefinition { Name = cursor.Text("FT.CREATE") };
         while (cursor.HasMore && !cursor.Sees("SCHEMA")) index = WithOption(index, cursor);
         if (!cursor.Accept("SCHEMA")) cursor.Fail("No schema found");
-        if (!Analyzer.IsLanguage(index.Language)) cursor.Fail($"Invalid language {ArgumentCursor.Shown(index.Language)}");
+        if (!Analyzer.IsLanguage(index.Language))
+            cursor.Fail($"Invalid language {ArgumentCursor.Shown(index.Language)}{Analyzer.RemarkOn(index.Language)}");
         if (index.Score is not (>= 0 and <= 1)) cursor.Fail("Invalid score");
         if (index.Has(IndexOptions.NoOffsets)) index = index with { Options = index.Options | IndexOptions.NoHighlight };
         index = WithFields(index, cursor, ifNew: false);

@@ -64,7 +64,7 @@ internal sealed class ShapeIndex(SearchIndex index, int position, FieldDefinitio
         private readonly DocumentSet? _filter;
 
         // On the sphere, also a turn to the west and to the east.
-        private readonly List<(Box Box, RelateNG Shape)> _copies = [];
+        private readonly List<(Box Box, Geometry Shape, RelateNG Prepared)> _copies = [];
         private int _next;
 
         public ShapeSearch(ShapeIndex field, ShapeNode node, DocumentSet? filter)
@@ -73,7 +73,7 @@ internal sealed class ShapeIndex(SearchIndex index, int position, FieldDefinitio
             foreach (double shift in field._isFlat ? [0] : (double[])[0, -ShapeReader.Turn, ShapeReader.Turn])
             {
                 var reader = new ShapeReader(node.Shape, field._isFlat, shift);
-                if (reader.Read(checks: shift == 0) is { } shape) _copies.Add((Box.Of(shape), RelateNG.Prepare(shape)));
+                if (reader.Read(checks: shift == 0) is { } shape) _copies.Add((Box.Of(shape), shape, RelateNG.Prepare(shape)));
                 else Error = $"Error querying geoshape index: {reader.Error}";
             }
         }
@@ -99,10 +99,16 @@ internal sealed class ShapeIndex(SearchIndex index, int position, FieldDefinitio
         // DISJOINT is asked as INTERSECTS. The predicates are from the side of the query's shape.
         private bool Relates(int document, ref SliceBudget budget)
         {
-            foreach ((Box box, RelateNG query) in _copies)
+            foreach ((Box box, Geometry own, RelateNG query) in _copies)
             {
                 if (!box.Meets(_field._boxes[document]) || _field.ShapeOf(document) is not { } shape) continue;
-                budget.Spend(1 + shape.NumPoints);
+                budget.Spend(1 + shape.NumPoints + own.NumPoints / BoxesPerUnit);
+                if ((long)shape.NumPoints * own.NumPoints > EdgePairs.Max && EdgePairs.AreTooMany(shape, own))
+                {
+                    Error = "Error querying geoshape index: too many edges of the shape lie beside those of a document";
+                    return false;
+                }
+
                 TopologyPredicate predicate = _relation switch
                 {
                     ShapeRelation.Within => RelatePredicate.Contains(),

@@ -33,6 +33,7 @@ internal ref struct ShapeReader(ReadOnlySpan<byte> text, bool isFlat, double shi
         if (Accept("POINT") && Accept("(")) shape = new Point(Shifted(ReadPoint()));
         else if (Accept("POLYGON") && Accept("(")) shape = ReadPolygon();
         if (shape is null || !Accept(")") || !_rest[Ascii.Trim(_rest)].IsEmpty) Fail("expected a POINT or a POLYGON");
+        else if (checks && EdgePairs.AreTooMany(shape)) Fail($"more than {EdgePairs.Max} pairs of edges lie side by side");
         else if (checks && !shape.IsValid) Fail("edges cross, or a hole is outside");
         return Error is null ? shape : null;
     }

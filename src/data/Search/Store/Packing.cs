@@ -40,10 +40,13 @@ internal sealed class Packer
 }
 
 /// <summary>Reads what a <see cref="Packer"/> wrote. After bad input all values are zero, and <see cref="IsWhole"/> is false.</summary>
-internal ref struct Unpacker(ReadOnlySpan<byte> bytes)
+internal ref struct Unpacker(ReadOnlySpan<byte> bytes, int at = 0)
 {
     private readonly ReadOnlySpan<byte> _bytes = bytes;
-    private int _at;
+    private int _at = at;
+
+    /// <summary>Where another reader can go on.</summary>
+    public readonly int At => _at;
 
     public readonly bool HasMore => _at < _bytes.Length;
 

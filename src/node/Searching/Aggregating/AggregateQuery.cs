@@ -33,6 +33,7 @@ internal sealed class AggregateQuery(bool isHybrid) : IndexQuery
         string? error = isHybrid
             ? HybridRequest.Parse(context.Definition, options, context.Arguments, out _request)
             : AggregateRequest.Parse(context.Definition, options, context.Arguments, out _request);
+        error ??= options.CheckFormat(context.Definition, context.Resp3);
         return context.Profiles && _request?.Cursor is not null ? "FT.PROFILE does not support cursor" : error;
     }
 

@@ -1,4 +1,3 @@
-using System.Collections.Generic;
 using Hexad.Search;
 using Hexad.Structures;
 using Hexad.Wire.Resp;
@@ -8,18 +7,20 @@ namespace Hexad.Searching;
 /// <summary>FT.SEARCH: each shard finds its best documents, and the coordinator merges them.</summary>
 internal sealed class SearchQuery : IndexQuery
 {
-    private readonly List<SearchPart> _parts = [];
     private SearchRequest? _request;
+    private SearchMerge? _merge;
 
     public override Query? Scored => _request!.NeedsStatistics ? _request.Query : null;
 
     public override long? TimeoutMs => _request!.Options.TimeoutMs;
 
+    private SearchMerge Merge => _merge ??= new(_request!);
+
     public override string? Parse(QueryContext context)
     {
         string? error = SearchRequest.Parse(context.Definition, context.Settings, context.Arguments, out _request);
         _request?.Options.Profiles = context.Profiles;
-        return error;
+        return error ?? _request!.Options.CheckFormat(context.Definition, context.Resp3);
     }
 
     public override ShardRun Begin(Shard shard) =>
@@ -27,29 +28,42 @@ internal sealed class SearchQuery : IndexQuery
 
     public override bool Add(byte[] part)
     {
-        if (SearchPart.FromBytes(part) is not { } read) return false;
-        _parts.Add(read);
+        Merge.Add(part);
         return true;
     }
 
-    public override void Add(ShardRun local) => _parts.Add(((Run)local).Result);
+    public override void Add(ShardRun local) => Merge.Add(((Run)local).Result);
+
+    public override bool Finish(ref SliceBudget budget)
+    {
+        if (!Merge.Step(ref budget)) return false;
+        if (Merge.IsMalformed) Error = SearchErrors.BadMessage;
+        return true;
+    }
 
     public override void Reply(ReplyWriter reply)
     {
-        SearchPart merged = SearchPart.Merge(_request!, _parts);
-        foreach (string warning in Warnings)
-            if (!merged.Warnings.Contains(warning)) merged.Warnings.Add(warning);
-        Profiles.AddRange(merged.Profiles);
-        SearchReply.Write(reply, _request!, merged);
+        Merge.Result.Warn(Warnings);
+        Profiles.AddRange(Merge.Result.Profiles);
+        SearchReply.Write(reply, _request!, Merge.Result);
+    }
+
+    public override void Dispose()
+    {
+        _merge?.Dispose();
+        base.Dispose();
     }
 
     private sealed class Run(SearchRun run) : ShardRun
     {
+        private bool _hasRun;
+
         public SearchPart Result => run.Result;
 
         public override string? Error => run.Error;
 
-        public override bool Step(ref SliceBudget budget) => run.Step(ref budget);
+        public override bool Step(ref SliceBudget budget) =>
+            (_hasRun = _hasRun || run.Step(ref budget)) && (run.IsAlone || Error is not null || Result.Pack(ref budget));
 
         public override void Stop() => run.Stop();
 

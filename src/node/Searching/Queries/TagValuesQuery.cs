@@ -1,7 +1,6 @@
-using System;
-using System.Collections.Generic;
 using Hexad.Core;
 using Hexad.Search;
+using Hexad.Structures;
 using Hexad.Wire.Resp;
 
 namespace Hexad.Searching;
@@ -9,7 +8,7 @@ namespace Hexad.Searching;
 /// <summary>FT.TAGVALS: the union of the tags of all shards.</summary>
 internal sealed class TagValuesQuery : IndexQuery
 {
-    private readonly SortedSet<byte[]> _values = new(Comparer<byte[]>.Create(static (a, b) => a.AsSpan().SequenceCompareTo(b)));
+    private readonly TagValues _tags = new();
     private string _field = "";
 
     public override bool MayBePartial => false;
@@ -20,20 +19,33 @@ internal sealed class TagValuesQuery : IndexQuery
         return null;
     }
 
-    public override ShardRun Begin(Shard shard) => TagValues.Of(shard.Index, _field, shard.Scope, out List<byte[]> values) is { } error
-        ? new FinishedRun([], error)
-        : new FinishedRun(new TaggedWriter().Arguments(values).ToArray());
+    public override ShardRun Begin(Shard shard) => new Run(new TagValuesRun(shard.Index, _field, shard.Scope));
 
     public override bool Add(byte[] part)
     {
-        var reader = new TaggedReader(part);
-        _values.UnionWith(reader.Arguments());
-        return reader.IsDone;
+        _tags.Add(part);
+        return true;
+    }
+
+    public override bool Finish(ref SliceBudget budget)
+    {
+        if (!_tags.Step(ref budget)) return false;
+        if (_tags.IsMalformed) Error = SearchErrors.BadMessage;
+        return true;
     }
 
     public override void Reply(ReplyWriter reply)
     {
-        reply.Set(_values.Count);
-        foreach (byte[] value in _values) reply.Bulk(value);
+        reply.Set(_tags.Values.Count);
+        foreach (byte[] value in _tags.Values) reply.Bulk(value);
+    }
+
+    private sealed class Run(TagValuesRun run) : ShardRun
+    {
+        public override string? Error => run.Error;
+
+        public override bool Step(ref SliceBudget budget) => run.Step(ref budget);
+
+        public override byte[] ToBytes() => run.ToBytes();
     }
 }
