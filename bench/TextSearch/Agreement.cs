@@ -9,11 +9,12 @@ namespace Hexad.TextSearchBench;
 
 /// <summary>
 /// The random documents and queries of the tests, on Hexad and on RediSearch. Where their matches differ, the naive scan says which is
-/// right. Scores are compared for queries without patterns, for which RediSearch scores whichever term it meets first.
+/// right, and a second index without stems says whether the other forms of words are the cause. Scores are compared for queries without
+/// patterns, for which RediSearch scores whichever term it meets first.
 /// </summary>
 internal static class Agreement
 {
-    private const int DocumentCount = 500, Examples = 9;
+    private const int DocumentCount = 500, Examples = 4;
 
     public static bool Run(GivenOptions given)
     {
@@ -24,6 +25,7 @@ internal static class Agreement
         foreach (SearchServer server in (SearchServer[])[ours, peer])
         {
             server.Call($"FT.CREATE i {RandomCorpus.Schema}".Split(' '));
+            server.Call($"FT.CREATE plain {RandomCorpus.Schema.Replace("TEXT", "TEXT NOSTEM", StringComparison.Ordinal)}".Split(' '));
             server.AwaitIndex();
             server.Send(documents.Select(string[] (pair) => ["HSET", pair.Key, .. pair.Value.Fields]));
         }
@@ -40,10 +42,10 @@ internal static class Agreement
             HashSet<string> expected = [.. documents.Keys.Where(key => query.Matches(documents[key]))];
             string counts = $"{query.Text}: scan {expected.Count}, Hexad {own.Count}, RediSearch {other.Count}";
             outcomes.Add(!expected.SetEquals(own.Keys) ? ("Hexad differs from the scan", counts)
-                : !expected.SetEquals(other.Keys) ? ("RediSearch differs from the scan" + SuspectOf(query.Text), counts)
+                : !expected.SetEquals(other.Keys) ? ("RediSearch differs from the scan" + CauseOf(ours, peer, call, hasScores: false), counts)
                 : query.Text.AsSpan().ContainsAny('*', '%') ? ("same matches of patterns", "")
                 : expected.FirstOrDefault(key => Math.Abs(own[key] - other[key]) > 1e-9) is { } key
-                    ? ($"same matches, other scores, {scorer}", $"{query.Text}: {key} {own[key]:F4} and {other[key]:F4}")
+                    ? ($"other scores, {scorer}{CauseOf(ours, peer, call, hasScores: true)}", $"{query.Text}: {key} {own[key]:F4} and {other[key]:F4}")
                     : ($"same matches and scores, {scorer}", ""));
         }
 
@@ -57,9 +59,20 @@ internal static class Agreement
         return !outcomes.Exists(one => one.Kind.StartsWith("Hexad", StringComparison.Ordinal));
     }
 
-    private static string SuspectOf(string query) =>
-        Regex.IsMatch(query, @"%|(^|\()\*\w+($|\))") ? ", with a suffix or fuzzy term, which it also tries on stems"
-        : query.Contains("$slop", StringComparison.Ordinal) ? ", with a slop, for which it misses forms of words" : "";
+    // RediSearch takes the neighbours of a group with a slop into that group, unless an OR is between them.
+    private static string CauseOf(SearchServer ours, SearchServer peer, string[] call, bool hasScores)
+    {
+        string apart = Regex.Replace(call[2], @"\(\w+ \w+\)=>\{[^}]*\}", "($0) | nothing");
+        return Agree(call[2]) ? ", but not without stems" : Agree(apart) ? ", but not with each slop kept apart" : ", for another reason";
+
+        bool Agree(string query)
+        {
+            string[] plain = [call[0], "plain", query, .. call[3..], "VERBATIM"];
+            Dictionary<string, double> own = Scores(ours, plain), other = Scores(peer, plain);
+            return own.Count == other.Count
+                && own.All(pair => other.TryGetValue(pair.Key, out double score) && (!hasScores || Math.Abs(pair.Value - score) <= 1e-9));
+        }
+    }
 
     private static Dictionary<string, double> Scores(SearchServer server, string[] call) =>
         server.Call(call).Elements.Skip(1).Chunk(2).DistinctBy(pair => pair[0].Text)

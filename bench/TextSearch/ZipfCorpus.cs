@@ -35,6 +35,8 @@ internal sealed class ZipfCorpus
         ("tag", () => Search($"@category:{{c{Rank(0, Categories)}}}")),
         ("range with SORTBY", () => [.. Search(Range()), "SORTBY", "price"]),
         ("GROUPBY", () => ["FT.AGGREGATE", "i", Range(), .. "GROUPBY 1 @category REDUCE COUNT 0 REDUCE AVG 1 @price DIALECT 2".Split(' ')]),
+        ("GROUPBY of a word's matches", () => ["FT.AGGREGATE", "i", Word(10), .. "GROUPBY 1 @category REDUCE COUNT 0".Split(' ')]),
+        ("GROUPBY of a loaded field", () => ["FT.AGGREGATE", "i", Word(10), .. "LOAD 1 title GROUPBY 1 @title REDUCE COUNT 0".Split(' ')]),
     ];
 
     public IEnumerable<string[]> Documents(int count) => Enumerable.Range(0, count).Select(i => new[]

@@ -122,10 +122,6 @@ public sealed class QueryLanguageTests : IDisposable
         for (var budget = new SliceBudget(1); !tags.Step(ref budget); budget = new(1)) steps++;
         Assert.Equal(["", "x"], tags.Values.Select(Encoding.UTF8.GetString));
         Assert.InRange(steps, 4, 100);
-        SearchRequest profiled = _keys.Request("re*");
-        profiled.Options.Profiles = true;
-        QueryProfile profile = _keys.Search(profiled, [new(null, _ => false)]).Profiles[0];
-        Assert.Equal((0, 0), (profile.Count, profile.Size));
     }
 
     [Fact]

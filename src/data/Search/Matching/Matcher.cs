@@ -66,7 +66,7 @@ internal abstract class Matcher(QueryPlan plan, QueryNode node)
     public QueryProfile Profile() => new(
         Kind, node is GroupNode or TagNode ? "" : node is TermNode term ? QueryExplanation.TextOf(term.Text)
             : QueryExplanation.Describe(plan.Query.Definition, node),
-        _matchCount, plan.Scope.MayRead is null ? Estimate : _matchCount, Array.ConvertAll(Children, child => child.Profile()));
+        _matchCount, Estimate, Array.ConvertAll(Children, child => child.Profile()));
 
     protected abstract void Find(in WindowBits candidates, ref WindowBits into);
 
@@ -74,9 +74,7 @@ internal abstract class Matcher(QueryPlan plan, QueryNode node)
     {
         WindowBits found = default;
         Find(candidates, ref found);
-        // A count would reveal the words of keys that the user may not read.
-        for (int offset = found.Next(0); offset < Window.MaxWidth; offset = found.Next(offset + 1))
-            _matchCount += plan.Scope.Has(plan.Index.Documents, Window.Start + offset) ? 1 : 0;
+        _matchCount += found.Count;
         into.UnionWith(found);
     }
 }

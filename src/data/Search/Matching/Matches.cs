@@ -149,13 +149,14 @@ public sealed class Matches(SearchIndex index, Query query, SearchScope scope, T
 
         if (_stage == Stage.Filter)
         {
+            _plan.OnlyFilters = true;
             while (_nearest!.Filter is { } filter && MatchWindow())
             {
                 for (int i = 0; i < _width / 64; i++) filter.AddWord(_plan.Window.Start / 64 + i, _found[i]);
                 if (!Spend(ref budget) || Error is not null) return false;
             }
 
-            _stage = Stage.Nearest;
+            (_stage, _plan.OnlyFilters) = (Stage.Nearest, false);
         }
 
         if (_stage == Stage.Nearest)

@@ -43,6 +43,9 @@ internal sealed class QueryPlan(SearchIndex index, Query query, SearchScope scop
     /// <summary>Where the matchers describe their scores, for EXPLAINSCORE.</summary>
     public List<string>? Explanation { get; set; }
 
+    /// <summary>Whether the windows only make the filter of a KNN, for which nothing is scored.</summary>
+    public bool OnlyFilters { get; set; }
+
     public int MatcherCount { get; private set; }
 
     public long WindowCount { get; set; }

@@ -10,7 +10,7 @@ namespace Hexad.Search;
 /// <summary>A word or a tag, or all that a pattern expands to. Of several terms in one document, the best one scores.</summary>
 internal sealed class TermMatcher : Matcher
 {
-    private const int TermsPerUnit = 16, MaxWildcardWork = 1 << 26, MaxHits = 1 << 24;
+    private const int TermsPerUnit = 16, MaxWildcardWork = 1 << 26, MaxHits = 1 << 24, MaxMarkedTags = 8;
 
     private readonly TermDictionary _dictionary;
     private readonly PatternNode? _pattern;
@@ -205,14 +205,26 @@ internal sealed class TermMatcher : Matcher
         Window window = Window;
         Reopen(window.Start);
         int start = window.HitCount;
+        // Tags that only filter are read whole, unless the candidates are so few that most blocks can be skipped.
+        bool marks = _tagField >= 0 && (!KeepsHits || Plan.OnlyFilters) && _terms.Count <= MaxMarkedTags && candidates.Count >= 64;
         Span<QueryTerm> terms = Terms;
         for (int i = 0; i < terms.Length; i++)
         {
-            if (terms[i].Cursor.Document < window.End) Scan(ref terms[i].Cursor, i, candidates, ref into);
+            if (terms[i].Cursor.Document >= window.End) continue;
+            if (marks) Mark(ref terms[i].Cursor, candidates, ref into);
+            else Scan(ref terms[i].Cursor, i, candidates, ref into);
         }
 
         window.Work += terms.Length;
         (_hits, _areHitsSorted) = ((start, window.HitCount, 0), terms.Length == 1);
+    }
+
+    private void Mark(ref PostingCursor cursor, in WindowBits candidates, ref WindowBits into)
+    {
+        WindowBits own = default;
+        Window.Work += cursor.MarkTags(Window.Start, Window.End, ref own) + QueryPlan.WorkPerUnit / 8;
+        own.IntersectWith(candidates);
+        into.UnionWith(own);
     }
 
     private void Scan(ref PostingCursor cursor, int term, in WindowBits candidates, ref WindowBits into)

@@ -268,6 +268,33 @@ internal unsafe struct PostingCursor
         return count;
     }
 
+    /// <summary>For a list of tags: adds its documents in a window to an empty set, and returns about their number.</summary>
+    public int MarkTags(int start, int end, ref WindowBits into)
+    {
+        int count = 0;
+        for (Seek(start); Document < end; Advance())
+        {
+            byte* at = _posting;
+            int offset = Document - start, last = Math.Min(end - 1, _lastOfBlock) - start;
+            // The word stays in a register: reading it back after each store would take longer than the rest.
+            for (ulong bits = into[offset >> 6]; ; count++)
+            {
+                int word = offset >> 6;
+                into[word] = bits |= 1UL << offset;
+                if (offset == last) break;
+                at++;
+                if ((offset += Posting.ReadNumber(ref at)) > last) break;
+                bits &= offset >> 6 == word ? ulong.MaxValue : 0;
+            }
+
+            _posting = at;
+            Document = start + offset;
+            if (Document >= end) break;
+        }
+
+        return count;
+    }
+
     // Every posting is written, and kept only if it is a candidate, because a branch on that would often be mispredicted.
     [MethodImpl(MethodImplOptions.NoInlining)]
     private int CollectInBlock(in WindowBits candidates, int start, int last, int term, Span<TermHit> hits)
