@@ -97,7 +97,7 @@ public abstract class TlsScene : IDisposable
 
     private protected SslStream Connect(SslClientAuthenticationOptions? options = null)
     {
-        var stream = new SslStream(new NetworkStream(ScriptedNode.Client("127.0.0.1", Port), ownsSocket: true));
+        var stream = new SslStream(new LateConnection(Port));
         try
         {
             stream.AuthenticateAsClient(options ?? Options(null));

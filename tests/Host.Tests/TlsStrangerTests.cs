@@ -91,14 +91,19 @@ public sealed class TlsStrangerTests : TlsScene
         });
         strangers.Start();
         Thread.Sleep(500);
-        for (int i = 0; i < 20; i++)
+        try
         {
-            using SslStream client = Connect();
-            Assert.Equal("opened", NextOpened(node));
+            for (int i = 0; i < 20; i++)
+            {
+                using SslStream client = Connect();
+                Assert.Equal("opened", NextOpened(node));
+            }
         }
-
-        ends.Cancel();
-        strangers.Join();
+        finally
+        {
+            ends.Cancel();
+            strangers.Join();
+        }
     }
 
     [Fact]
