@@ -24,6 +24,9 @@ public abstract class TlsScene : IDisposable
     private protected int Port { get; } = FreePorts.Take(2);
     private protected Certificates Certificates { get; } = new();
 
+    // .NET keeps one session for each name in the whole process, and other tests run meanwhile.
+    private string ServerName { get; } = $"server-{Guid.NewGuid():N}";
+
     public static TheoryData<string> Grounds => ScriptedNode.GroundsOfClients;
 
     public void Dispose()
@@ -60,7 +63,7 @@ public abstract class TlsScene : IDisposable
 
     private protected TlsWork Work(TlsClientAuth authentication)
     {
-        (string certificate, string key) = Certificates.Issue("server");
+        (string certificate, string key) = Certificates.Issue(ServerName, commonName: "server");
         return new TlsWork
         {
             Worker = Worker.State,
@@ -85,7 +88,7 @@ public abstract class TlsScene : IDisposable
 
     private protected SslClientAuthenticationOptions Options(X509Certificate2? certificate) => new()
     {
-        TargetHost = "server.example",
+        TargetHost = ServerName + ".example",
         ClientCertificates = certificate is null ? null : [certificate],
         CertificateChainPolicy = new X509ChainPolicy
         {
