@@ -89,12 +89,15 @@ public sealed class GossipTests
     {
         TestNetwork network = Scene.Cluster(3, 1);
         network.Nodes[1].Machine.Publish(network.Time, "news"u8, "hello"u8, sharded: false);
-        network.Nodes[1].Machine.Publish(network.Time, "shard"u8, "hello"u8, sharded: true);
+        network.Nodes[1].Machine.Publish(network.Time, "{c}own"u8, "hello"u8, sharded: true);
+        // On primary-port, any node takes a message for any shard.
+        network.Nodes[1].Machine.Publish(network.Time, "{a}other"u8, "hello"u8, sharded: true);
         network.Run(10);
         for (int i = 0; i < 6; i++)
         {
             if (i != 1) Assert.Contains("news=hello", network.Nodes[i].Published);
-            Assert.Equal(i == 4, network.Nodes[i].Published.Contains("shard=hello sharded"));
+            Assert.Equal(i == 4, network.Nodes[i].Published.Contains("{c}own=hello sharded"));
+            Assert.Equal(i is 2 or 5, network.Nodes[i].Published.Contains("{a}other=hello sharded"));
         }
     }
 

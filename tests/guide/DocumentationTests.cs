@@ -167,7 +167,8 @@ public sealed partial class DocumentationTests : PageScene
         {
             string[] words = inline.Groups[1].Value.Split(' ');
             if (words[0] == "make" && words.Length > 1)
-                Assert.True(Shell.Run("make", ["-n", "-C", SourceTree.Root, .. words[1..]]).Code == 0, inline.Value);
+                Assert.True(Shell.Run("sh", ["-c", $"make -n -C \"$0\" {string.Join(' ', words[1..])}", SourceTree.Root]).Code == 0,
+                    inline.Value);
             if (words[0].StartsWith("scripts/", StringComparison.Ordinal))
                 Assert.True(File.Exists(SourceTree.PathTo(words[0])), inline.Value);
             if (Array.IndexOf(words, "--project") is > 0 and var at)

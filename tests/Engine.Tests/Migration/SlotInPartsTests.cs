@@ -1,5 +1,7 @@
 using System;
 using System.Linq;
+using System.Text;
+using Hexad.Commands;
 using Hexad.Engine.Tests.Cluster;
 using Hexad.Engine.Tests.Growth;
 using Hexad.Migration;
@@ -193,7 +195,8 @@ public sealed class SlotInPartsTests
         if (member == "Redis") AnnounceRedis(replica);
         else AnnounceThirdBuild(member == "an older target" ? _target : replica);
         _source.Node.Migrations.PartSizes = new PartSizes(WholeBytes: 1000);
-        string[] keys = [.. LargeValues.Types.Select(static row => $"{{{Key}}}{row.Type}")];
+        string[] keys = [.. DataTypes.All.Where(type => member == "Redis" || IsInThirdBuild(type))
+            .Select(static type => $"{{{Key}}}{Encoding.ASCII.GetString(type.Name)}")];
         foreach (string key in keys) Build(_source, key[3..], key[3..] is "string" or "MBbloom--" ? 1_200_000 : 140_000, key);
         string[] digests = [.. keys.Select(key => Digest(_source, key))];
 
@@ -299,6 +302,9 @@ public sealed class SlotInPartsTests
         };
         _net.Await(() => NetScene.Machine(_source).Nodes.Find(NetScene.Machine(host).Myself.Id) is { IsOlderHexad: true });
     }
+
+    private static bool IsInThirdBuild(DataType type) =>
+        type.Feature is null || FeatureSet.Parse(type.Feature).Without(Features.OfVersion03).IsEmpty;
 
     // Redis sends no status of Hexad.
     private void AnnounceRedis(NetHost host)

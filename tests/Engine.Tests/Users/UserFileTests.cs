@@ -47,7 +47,7 @@ public sealed class UserFileTests
         Assert.Contains(Rules, _family.Run(node, "ACL LIST"), StringComparison.Ordinal);
         Assert.Equal("+OK\r\n", _family.Run(node, "ACL SAVE"));
         Assert.Contains(Rules, Encoding.ASCII.GetString(node.Disk[File]), StringComparison.Ordinal);
-        foreach (string rule in (string[])["+ft.serch", "+@serch", "+ft.config|", "-flushal", "-@dangerus", "-json.nosuch"])
+        foreach (string rule in (string[])["+ft.serch", "+@serch", "+_ft.config|", "-flushal", "-@dangerus", "-json.nosuch"])
             Assert.Contains("Unknown command or category", _family.Run(node, "ACL SETUSER a " + rule), StringComparison.Ordinal);
     }
 

@@ -13,27 +13,31 @@ namespace Hexad.Engine.Tests.Replication.Agreement;
 /// </summary>
 public sealed class AgreementTests
 {
-    private const int FixedRuns = 43;
+    private const int LeastRuns = 40, MostRuns = 200;
+
+    // No client can send these: they are parts of transactions across shards.
+    private static readonly string[] BetweenNodes = ["cluster|synctxn", "restore-result"];
 
     [Fact]
     public void Replicas_and_files_agree_with_the_primary_after_every_write_command()
     {
         ulong? chosen = Number("HEXAD_AGREEMENT_SEED");
-        ulong first = chosen ?? 1, runs = Number("HEXAD_AGREEMENT_RUNS") ?? (chosen is null ? FixedRuns : 1UL);
-        HashSet<CommandRow> succeeded = [];
+        ulong first = chosen ?? 1, runs = Number("HEXAD_AGREEMENT_RUNS") ?? (chosen is null ? LeastRuns : 1UL);
+        HashSet<CommandRow> missing =
+            [.. CommandTable.AllRows().Where(static row => (row.Flags & Flags.Write) != 0 && !BetweenNodes.Contains(row.FullName))];
         (long keys, long fields) = (0, 0);
-        for (ulong i = 0; i < runs; i++)
+        // A few seeds cannot draw everything. Which seed draws a rare command changes with every new one.
+        bool wantsAll = runs >= LeastRuns;
+        for (ulong i = 0; i < runs || (wantsAll && missing.Count > 0 && i < MostRuns); i++)
         {
             var run = new AgreementRun(first + i);
             run.Run();
-            succeeded.UnionWith(run.Succeeded);
+            missing.ExceptWith(run.Succeeded);
             (keys, fields) = (keys + run.Expired.Keys, fields + run.Expired.Fields);
         }
 
-        // A few seeds cannot draw everything.
-        if (runs < FixedRuns) return;
-        Assert.Empty(CommandTable.AllRows().Where(row => (row.Flags & Flags.Write) != 0 && !succeeded.Contains(row))
-            .Select(static row => row.FullName));
+        if (!wantsAll) return;
+        Assert.Empty(missing.Select(static row => row.FullName));
         Assert.True(keys > 200 && fields > 200, $"Only {keys} keys and {fields} fields have expired.");
     }
 

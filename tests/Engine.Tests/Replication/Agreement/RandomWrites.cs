@@ -73,6 +73,7 @@ internal sealed class RandomWrites
         else if (kind < 82) Send("PEXPIRE", AnyKey(), $"{1 + _random.Below(_random.Pick(30, 3000))}");
         else if (kind < 83) Select();
         else if (kind < 86) Administer();
+        else if (kind < 87) ExpireField();
         else _net.Run(1 + _random.Below(_random.Pick(5, 30, 150)));
     }
 
@@ -129,6 +130,10 @@ internal sealed class RandomWrites
     }
 
     private string AnyKey() => _random.Pick([.. _calls.Keys, .. _json.Keys, .. _vectors.Keys, .. _sketches.Keys, .. _series.Keys]);
+
+    // The generator's own calls of this kind get rarer with each new command.
+    private void ExpireField() =>
+        Send("HSETEX", _random.Pick([.. _calls.Keys]), "PX", $"{1 + _random.Below(300)}", "FIELDS", "1", $"f{_random.Below(4)}", "v");
 
     private void Select() => Send("SELECT", $"{_random.Below(ObservedState.DatabaseCount)}");
 
