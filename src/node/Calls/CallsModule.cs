@@ -167,7 +167,8 @@ public sealed class CallsModule : IModule
     }
 
     /// <summary>The session that runs the calls of another node's client here, or null.</summary>
-    public Session? SessionOf(NodeId origin, long clientId) => Find(origin) is { } peer ? Peers.From(peer)?.SessionOf(clientId) : null;
+    public Session? SessionOf(NodeId origin, long clientId) =>
+        Find(origin) is { } peer ? Peers.From(peer)?.GuestOf(clientId)?.Session : null;
 
     /// <summary>The client that a session runs calls for, and whether it tracks keys; null for any other session.</summary>
     public static (ClusterNode Node, long ClientId, bool Tracks)? OriginOf(Session? session) =>

@@ -1,4 +1,5 @@
 using System.Linq;
+using System.Text;
 using Hexad.Engine.Tests.Cluster;
 using Hexad.Serving.Seam;
 using Xunit;
@@ -55,6 +56,21 @@ public sealed class LeavingClientTests
         Break(cluster.Port().Post(call));
         cluster.Net.Run(8000);
         Assert.Equal(":1", cluster.Talk("LLEN a"));
+    }
+
+    [Theory]
+    [InlineData("a")]
+    [InlineData("b")]
+    public void A_worker_takes_no_job_that_is_pushed_in_the_batch_in_which_it_has_left(string key)
+    {
+        ShardedCluster cluster = PortScene.Start();
+        (NetClient worker, NetClient producer) = (cluster.Blocked($"BLPOP {key} 0"), cluster.Port());
+        cluster[0].Step(() =>
+        {
+            cluster[0].Node.LinkClosed(cluster.Net.Time, worker.Session.Link!, LinkFault.ClosedByPeer);
+            producer.Deliver(Encoding.ASCII.GetBytes($"RPUSH {key} job\r\nLLEN {key}\r\n"));
+        });
+        Assert.Equal(":1 :1", cluster.Hear(producer, 2));
     }
 
     [Fact]

@@ -134,8 +134,8 @@ internal sealed class Guest : Activity, ILinkCarrier
         if (hasLeft || (_session.IsClosing && _outcomes.Count == 0)) End();
     }
 
-    // An element that arrives before the end of this batch must not go to a client that has left.
-    private void StopWaiting()
+    /// <summary>An element that arrives before the end of this batch must not go to a client that has left.</summary>
+    public void StopWaiting()
     {
         if (_session.WaitsFor is KeyWaits && _serving.Dispatcher.Depth == 0) _serving.Sessions.Remove(_session);
     }

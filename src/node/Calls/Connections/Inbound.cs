@@ -30,7 +30,7 @@ internal sealed class Inbound(NodeState node, ServingModule serving, CallsModule
 
     public bool IsLocal => Link is null || Link.IsLocal;
 
-    public Session? SessionOf(long clientId) => _guestsByClient.GetValueOrDefault(clientId)?.Session;
+    public Guest? GuestOf(long clientId) => _guestsByClient.GetValueOrDefault(clientId);
 
     public void Remove(Guest guest)
     {
