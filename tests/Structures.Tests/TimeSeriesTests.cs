@@ -70,6 +70,43 @@ public sealed class TimeSeriesTests : IDisposable
         Assert.Equal(0, _slabs.UsedBytes);
     }
 
+    [Theory]
+    [InlineData("forwards")]
+    [InlineData("backwards")]
+    [InlineData("pairs swapped")]
+    public void History_that_is_filled_in_later_takes_few_chunks(string order)
+    {
+        const int Count = 4000;
+        var series = new TimeSeries(_store.Create(new SeriesSettings { ChunkBytes = 4096 }));
+        for (int i = 0; i < 1024; i++) _store.Samples.Put(series, new Sample(Count + i, 1));
+        for (int i = 0; i < Count; i++)
+            _store.Samples.Put(series, new Sample(order == "forwards" ? i : order == "backwards" ? Count - 1 - i : i ^ 1, 1));
+        Assert.InRange(series.ChunkCount, 10, 30);
+    }
+
+    [Fact]
+    public void Samples_that_are_a_little_late_do_not_keep_chunks_small()
+    {
+        var series = new TimeSeries(_store.Create(new SeriesSettings { ChunkBytes = 4096 }));
+        for (int i = 100; i < 10_100; i++) _store.Samples.Put(series, new Sample(i % 20 == 0 ? 2 * i - 151 : 2 * i, 1));
+        Assert.InRange(series.ChunkCount, 20, 40);
+    }
+
+    [Theory]
+    [InlineData(0, 99_000)]
+    [InlineData(700, 60_000)]
+    [InlineData(40_000, long.MaxValue)]
+    public void A_wide_removal_leaves_the_samples_on_both_sides(long from, long to)
+    {
+        nint root = _store.Create(new SeriesSettings { ChunkBytes = 4096 });
+        Sample[] samples = [.. Enumerable.Range(0, 100_000).Select(static time => new Sample(time, time % 7))];
+        foreach (Sample sample in samples) _store.Samples.Append(new TimeSeries(root), sample);
+        Assert.Equal(Math.Min(to, 99_999) - from + 1, _store.Samples.Remove(new TimeSeries(root), from, to));
+        AssertHolds(samples.Where(sample => sample.Time < from || sample.Time > to), root);
+        Free(root);
+        Assert.Equal(0, _slabs.UsedBytes);
+    }
+
     private double Next(string kind, ref double last) => kind switch
     {
         "constant" => last,

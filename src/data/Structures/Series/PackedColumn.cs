@@ -9,6 +9,7 @@
 // A step is the difference to the number before. All arithmetic wraps around, so any numbers come back as they were.
 using System;
 using System.Numerics;
+using System.Runtime.CompilerServices;
 
 namespace Hexad.Structures;
 
@@ -58,6 +59,7 @@ internal static class PackedColumn
 
     public static long ReadSigned(ref BitReader from) => FromZigZag(from.Read((int)from.Read(WidthBits)));
 
+    [SkipLocalsInit]
     private static void WriteGroup(ref BitWriter to, scoped ReadOnlySpan<long> group, long previous)
     {
         Span<long> steps = (stackalloc long[GroupSize])[..group.Length];

@@ -92,6 +92,7 @@ internal static class SampleCodec
         return BitConverter.DoubleToInt64Bits(scaled / power) == BitConverter.DoubleToInt64Bits(value);
     }
 
+    [SkipLocalsInit]
     private static bool TryWriteDecimals(ref BitWriter to, scoped ReadOnlySpan<Sample> samples, scoped Span<long> numbers, int places)
     {
         Span<short> patches = stackalloc short[MaxSamples / 4];

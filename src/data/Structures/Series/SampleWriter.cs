@@ -7,7 +7,7 @@ namespace Hexad.Structures;
 /// <summary>Adds and removes the samples of time series, within an edit.</summary>
 public sealed unsafe class SampleWriter(CollectionMemory memory)
 {
-    private const int MaxTail = 64, MaxChunk = SampleCodec.MaxSamples, ExpiredChunksAtOnce = 256;
+    private const int MaxTail = 64, MaxChunk = SampleCodec.MaxSamples, ExpiredLeavesAtOnce = 4;
 
     private readonly IdTrees _trees = new(memory);
     private long _lastRevision;
@@ -36,15 +36,15 @@ public sealed unsafe class SampleWriter(CollectionMemory memory)
         }
 
         Revise(series);
-        IdPosition at = sample.Time >= series.Tail[0].Time ? default : series.ChunkFrom(sample.Time);
+        IdPosition at = PieceFor(series, sample.Time);
         int count = at.Found ? TakeChunk(series, at).Length : CopyTail(series, 0).Length;
         int index = Sample.CountUpTo(Scratch.AsSpan(0, count), sample.Time - 1);
-        if (Scratch[index].Time != sample.Time) Array.Copy(Scratch, index, Scratch, index + 1, count++ - index);
+        if (index == count || Scratch[index].Time != sample.Time) Array.Copy(Scratch, index, Scratch, index + 1, count++ - index);
         Scratch[index] = sample;
         Span<Sample> samples = Scratch.AsSpan(0, count);
         if (at.Found)
         {
-            // Filling a series backwards leaves full chunks.
+            // Filling a gap from either end leaves full chunks.
             int split = count <= MaxChunk ? 0 : index == 0 ? 1 : count / 2;
             AddChunk(series, samples[..split]);
             AddChunk(series, samples[split..]);
@@ -91,6 +91,14 @@ public sealed unsafe class SampleWriter(CollectionMemory memory)
         SetTail(series, samples[encoded..]);
     }
 
+    // The chunk that takes an older sample; no position stands for the tail. In the gap before a full chunk, it is the one before that.
+    private static IdPosition PieceFor(TimeSeries series, long time)
+    {
+        IdPosition at = time >= series.Tail[0].Time ? default : series.ChunkFrom(time);
+        if (!at.Found || SampleChunk.At(at)->Count < MaxChunk || SampleChunk.At(at)->First.Time <= time) return at;
+        return at.Previous is { Found: true } earlier && SampleChunk.At(earlier)->Count < MaxChunk ? earlier : at;
+    }
+
     private void ResizeTail(SeriesRoot* root, int room)
     {
         nuint old = (nuint)(root->TailRoom * Sample.Bytes), bytes = (nuint)(room * Sample.Bytes);
@@ -108,18 +116,33 @@ public sealed unsafe class SampleWriter(CollectionMemory memory)
             return;
         }
 
-        for (int i = 0; i < ExpiredChunksAtOnce && IdTrees.First(root->Chunks) is { Found: true } oldest; i++)
+        for (int i = 0; i < ExpiredLeavesAtOnce && IdTrees.First(root->Chunks) is { Found: true } oldest; i++)
         {
             if (SampleChunk.LastTimeAt(oldest) >= series.Floor) break;
-            FreeChunk(series, oldest);
+            FreeChunks(series, oldest, series.Floor - 1);
             Revise(series);
         }
 
-        IdPosition last = IdTrees.Last(root->Chunks);
-        bool joins = last.Found && SampleChunk.At(last)->Count + MaxTail <= MaxChunk;
-        AddChunk(series, CopyTail(series, joins ? TakeChunk(series, last).Length : 0));
+        AddChunk(series, CopyTail(series, TakeSmallChunks(series)));
         SetTail(series, []);
-        ResizeTail(root, Step);
+    }
+
+    // Moves the last chunks to the scratch buffer, if they and the tail make a chunk without room for another tail. Returns the number of
+    // their samples. So a sample is encoded twice, and not again with each later tail.
+    private int TakeSmallChunks(TimeSeries series)
+    {
+        int count = 0;
+        IdPosition at = IdTrees.Last(series.Root->Chunks);
+        for (; at.Found && count + SampleChunk.At(at)->Count + MaxTail <= MaxChunk; at = at.Previous) count += SampleChunk.At(at)->Count;
+        if (count + 2 * MaxTail <= MaxChunk) return 0;
+        for (int left = count; left > 0;)
+        {
+            at = IdTrees.Last(series.Root->Chunks);
+            left -= SampleChunk.At(at)->Count;
+            TakeChunk(series, at, left);
+        }
+
+        return count;
     }
 
     private long Cut(TimeSeries series, long from, long to)
@@ -128,7 +151,7 @@ public sealed unsafe class SampleWriter(CollectionMemory memory)
         while (series.ChunkFrom(from) is { Found: true } at && SampleChunk.At(at)->First.Time <= to)
         {
             long last = SampleChunk.LastTimeAt(at);
-            if (SampleChunk.At(at)->First.Time >= from && last <= to) FreeChunk(series, at);
+            if (SampleChunk.At(at)->First.Time >= from && last <= to) FreeChunks(series, at, to);
             else AddChunk(series, Without(TakeChunk(series, at), from, to));
             if (last >= to) break;
         }
@@ -163,19 +186,25 @@ public sealed unsafe class SampleWriter(CollectionMemory memory)
         samples.CopyTo(series.Tail);
     }
 
-    private Span<Sample> TakeChunk(TimeSeries series, IdPosition at)
+    private Span<Sample> TakeChunk(TimeSeries series, IdPosition at, int scratchStart = 0)
     {
-        Span<Sample> samples = SampleChunk.Decode(SampleChunk.BlockOf(SampleChunk.At(at)), Scratch);
-        FreeChunk(series, at);
+        Span<Sample> samples = SampleChunk.Decode(SampleChunk.BlockOf(SampleChunk.At(at)), Scratch.AsSpan(scratchStart));
+        FreeChunks(series, at, SampleChunk.LastTimeAt(at));
         return samples;
     }
 
-    private void FreeChunk(TimeSeries series, IdPosition at)
+    // Frees a chunk, and the later ones in its leaf of the tree that end at or before a timestamp.
+    private void FreeChunks(TimeSeries series, IdPosition first, long until)
     {
-        SampleChunk* chunk = SampleChunk.At(at);
-        memory.BeforeChange((nint)chunk);
-        series.Root->Count -= chunk->Count;
-        memory.Slabs.Free((nint)chunk, chunk->Bytes);
-        _trees.Remove(ref series.Root->Chunks, at.Id);
+        int count = 0;
+        for (IdPosition at = first; at.Leaf == first.Leaf && SampleChunk.LastTimeAt(at) <= until; at = at.Next, count++)
+        {
+            SampleChunk* chunk = SampleChunk.At(at);
+            memory.BeforeChange((nint)chunk);
+            series.Root->Count -= chunk->Count;
+            memory.Slabs.Free((nint)chunk, chunk->Bytes);
+        }
+
+        _trees.RemoveInLeaf(ref series.Root->Chunks, first, count);
     }
 }

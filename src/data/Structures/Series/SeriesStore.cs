@@ -29,12 +29,13 @@ public sealed unsafe class SeriesStore(CollectionMemory memory) : ICollection
     /// <summary>Creates an empty index of labels.</summary>
     public LabelPostings CreatePostings(KeyHasher hasher) => new(memory, hasher, ++_lastIndex);
 
-    /// <summary>Changes the options. Samples beyond the old or the new retention are freed.</summary>
+    /// <summary>Changes the options. If the retention changes, samples beyond the old or the new one are freed.</summary>
     public void Alter(TimeSeries series, in SeriesSettings settings)
     {
-        Samples.DropHidden(series);
+        bool movesFloor = settings.Retention != series.Settings.Retention;
+        if (movesFloor) Samples.DropHidden(series);
         series.Root->Settings = settings;
-        Samples.DropHidden(series);
+        if (movesFloor) Samples.DropHidden(series);
     }
 
     public void SetLabels(TimeSeries series, ReadOnlySpan<byte> labels)

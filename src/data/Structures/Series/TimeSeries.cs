@@ -4,7 +4,7 @@
 //        ├ tail: the newest 1 to 64 samples, plain
 //        └ labels, the key of its source, its rules
 //
-// Appending writes 16 bytes to the tail. A full tail is merged into the last chunk, or begins a new one. Any other write replaces one
+// Appending writes 16 bytes to the tail. A full tail becomes a small chunk, and eight of these become one. Any other write replaces one
 // chunk. The division into chunks follows from the writes alone, and saving and loading keep it. So a replica adds up the same totals in
 // the same order as its primary, and their destinations are equal to the bit.
 //

@@ -121,6 +121,19 @@ internal sealed unsafe class IdTrees(CollectionMemory memory)
         return true;
     }
 
+    /// <summary>Removes one or more consecutive IDs of a leaf, with one search.</summary>
+    public void RemoveInLeaf(ref IdTree tree, IdPosition first, int count)
+    {
+        IdNode* header = IdNode.Of(first.Leaf);
+        long bytes = (long)(header->Count - first.Index - count) * header->Stride;
+        Invariant.That(count > 0 && bytes >= 0);
+        BeforeChange(tree, first.Leaf);
+        Buffer.MemoryCopy(IdNode.KeyAt(first.Leaf, first.Index + count), IdNode.KeyAt(first.Leaf, first.Index + 1), bytes, bytes);
+        header->Count -= (ushort)(count - 1);
+        tree.Count -= count - 1;
+        Remove(ref tree, first.Id);
+    }
+
     /// <summary>Frees the leaf with the greatest IDs, and the inner nodes that become empty. For trees that are being freed.</summary>
     public void DropLastLeaf(ref IdTree tree)
     {
