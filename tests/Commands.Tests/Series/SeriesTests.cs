@@ -1,7 +1,10 @@
 using System;
 using System.Buffers.Binary;
+using System.Globalization;
 using System.Linq;
 using Hexad.Core;
+using Hexad.RandomCalls;
+using Hexad.Structures;
 using Xunit;
 
 namespace Hexad.Commands.Tests;
@@ -58,6 +61,70 @@ public sealed class SeriesTests
             $"TS.ADD k {now} 1", "EXEC", $"TS.MADD s {now} 3", $"TS.DECRBY k 2 TIMESTAMP {now}",
         ];
         Assert.Equal(expected, _node.Sink.Lines);
+    }
+
+    [Theory]
+    [InlineData("TS.ADD old 1 7", "1 7")]
+    [InlineData("TS.MADD old 1 7 old 2 3 old 2 4", "1 7 2 4")]
+    public void A_series_without_a_policy_of_its_own_is_the_same_on_a_replica_with_other_options(string write, string expected)
+    {
+        // RedisTimeSeries 1.x saves 0 for the policy. It follows the count of samples.
+        Run("CONFIG SET ts-duplicate-policy last; TS.ADD old 1 5");
+        byte[] payload = Replies.Bytes(Replies.Body(_client.Run("DUMP old")));
+        payload[payload.AsSpan().IndexOf((ReadOnlySpan<byte>)[0x40, 2, 1, 2, 2]) + 4] = 0;
+        BinaryPrimitives.WriteUInt64LittleEndian(payload.AsSpan(^8), Crc64.Of(payload.AsSpan(..^8)));
+        TestClient replica = new TestNode().Connect();
+        foreach (TestClient client in new[] { _client, replica }) client.Call("RESTORE", "old", "0", Replies.Latin(payload), "REPLACE");
+        Assert.Contains("duplicatePolicy nil", Run("TS.INFO old"), StringComparison.Ordinal);
+        _node.Sink.Take();
+        Run(write);
+        foreach (string line in _node.Sink.Lines) replica.Run(line);
+        Assert.Equal((expected, expected), (Run("TS.RANGE old - +"), Replies.Of(replica, "TS.RANGE old - +")));
+    }
+
+    [Theory]
+    [InlineData("TS.RANGE s 60000 60019 # twa 10 EMPTY", "60000 5 60010 5")]
+    [InlineData("TS.REVRANGE s 60000 60019 # last 10 EMPTY", "60010 5 60000 5")]
+    [InlineData("TS.RANGE s 0 9 # twa 10", "0 5")]
+    public void The_search_for_the_numbers_around_a_bucket_takes_slices(string call, string expected)
+    {
+        Run("TS.ADD s 0 5");
+        _node.Sink.IsWanted = false;
+        _client.Run("TS.MADD" + string.Concat(Enumerable.Range(2, 120_000).Select(static time => $" s {time} {time % 2 * 9}")));
+        _client.Read();
+        Run("TS.ADD s 200000 5");
+        _node.Host.InterruptsAtEachChance = true;
+        CollectionMemory memory = _node.Node.State.Databases.Collections.Memory;
+        long before = memory.Steps;
+        string reply = _client.Run(call.Replace("#", "FILTER_BY_VALUE 4 6 AGGREGATION", StringComparison.Ordinal));
+        for (; reply.Length == 0 && memory.Steps - before < 20_000; reply = _client.Read())
+        {
+            before = memory.Steps;
+            _node.Tick();
+        }
+
+        Assert.InRange(memory.Steps - before, 0, 20_000);
+        Assert.Equal(expected, Replies.Flat(reply));
+    }
+
+    [Fact]
+    public void Timestamps_and_values_of_every_length_are_read_exactly()
+    {
+        var random = new SeededRandom(1);
+        for (int i = 0; i < 400; i++)
+        {
+            string time = Digits(1 + i % 18), value = $"{random.Pick("", "-")}{random.Pick("0", Digits(1 + i % 9))}.{Digits(1 + i % 11)}";
+            string[] found = Run($"DEL k; TS.ADD k {time} {value}; TS.GET k").Split(' ');
+            Assert.Equal((time + ";", time, Parsed(value)), (found[1], found[2], Parsed(found[3])));
+            int at = random.Below(time.Length);
+            Assert.StartsWith("ERR", Run($"TS.ADD k {time[..at]}{random.Pick("/", ":", "x")}{time[(at + 1)..]} 1"));
+        }
+
+        foreach (string bad in (string[])["0123456789 1", "5 01", "5 1.", "5 .5", "5 -", "5 1.2.3", "5 -.5", "5 00.5"])
+            Assert.StartsWith("ERR", Run($"TS.ADD other {bad}"));
+
+        string Digits(int count) => string.Concat(Enumerable.Range(0, count).Select(i => i == 0 ? 1 + random.Below(9) : random.Below(10)));
+        static double Parsed(string text) => double.Parse(text, CultureInfo.InvariantCulture);
     }
 
     [Fact]

@@ -26,20 +26,6 @@ internal readonly ref struct SeriesArguments(string command, Arguments all, int 
     /// <summary>An argument; an empty one from the end on.</summary>
     public ReadOnlySpan<byte> this[int index] => index < end ? _all[index] : default;
 
-    /// <summary>Parses the value of a sample: a finite number in the notation of JSON, or NaN. Redis reads no other.</summary>
-    public static bool TryValue(ReadOnlySpan<byte> text, out double value)
-    {
-        value = Sample.NaN;
-        ReadOnlySpan<byte> digits = text is [(byte)'-', ..] ? text[1..] : text;
-        int whole = 0;
-        while (whole < digits.Length && char.IsAsciiDigit((char)digits[whole])) whole++;
-        if (whole == 0) return Ascii.EqualsIgnoreCase(text is [(byte)'+', ..] ? text[1..] : digits, "nan"u8);
-        if (whole > 1 && digits[0] == '0') return false;
-        if (digits[whole..] is not ([] or [(byte)'.', >= (byte)'0' and <= (byte)'9', ..] or [(byte)'e' or (byte)'E', ..])) return false;
-        return FloatText.TryPlain(text, out value)
-            || (!text.Contains((byte)0) && FloatText.TryParseBound(text, out value) && double.IsFinite(value));
-    }
-
     public static Aggregator AggregatorOf(ReadOnlySpan<byte> name) => (Aggregator)NumberOf(name, CompactionPolicy.Aggregators);
 
     public static string NameOf(Aggregator aggregator) => CompactionPolicy.Aggregators[(int)aggregator];

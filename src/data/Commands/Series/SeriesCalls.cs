@@ -1,4 +1,5 @@
 using System;
+using System.Runtime.CompilerServices;
 using Hexad.Keyspace;
 using Hexad.Structures;
 
@@ -15,6 +16,7 @@ internal static class SeriesCalls
 
     public static bool IsSeries(EntryRef entry) => entry.Found && entry.Type == ObjectType.TimeSeries;
 
+    [MethodImpl(MethodImplOptions.AggressiveInlining)]
     public static TimeSeries SeriesOf(EntryRef entry) => new(entry.Root);
 
     /// <summary>The error if an entry is no series, or null.</summary>

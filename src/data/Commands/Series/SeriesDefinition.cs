@@ -20,7 +20,9 @@ internal static class SeriesDefinition
 
     public static SeriesSettings DefaultsOf(NodeOptions options) => new(
         options.SeriesRetentionMs, options.SeriesIgnoredMs, options.SeriesIgnoredChange.Value, options.SeriesChunkBytes / 8 * 8,
-        DuplicatePolicy.Block + (byte)options.SeriesDuplicates, IsPlain: false);
+        PolicyOf(options), IsPlain: false);
+
+    public static DuplicatePolicy PolicyOf(NodeOptions options) => DuplicatePolicy.Block + (byte)options.SeriesDuplicates;
 
     /// <summary>Replaces the settings that the arguments have, and fills in their labels. Returns the error, or null.</summary>
     public static string? Read(in SeriesArguments args, ref SeriesSettings settings, ElementBuffer labels)

@@ -59,6 +59,16 @@ internal static class SeriesReplies
         }
     }
 
+    /// <summary>Writes an integer that has been formatted.</summary>
+    public static void Integer(ReplyWriter reply, ReadOnlySpan<byte> digits)
+    {
+        Span<byte> to = reply.Target.Reserve(digits.Length + 3);
+        to[0] = (byte)':';
+        digits.CopyTo(to[1..]);
+        BinaryPrimitives.WriteUInt16LittleEndian(to[(1 + digits.Length)..], LineEnd);
+        reply.Target.Advance(digits.Length + 3);
+    }
+
     public static void Sample(ReplyWriter reply, Sample sample)
     {
         Span<byte> to = reply.Target.Reserve(MaxSampleBytes);

@@ -1,7 +1,8 @@
 // The commands that add and remove samples. What they propagate has the timestamp in place of "*", and follows a TS.CREATE if the series
-// is new.
+// is new. A series from an old Redis may have no duplicate policy; then each sample is propagated with the one that was used.
 using System;
 using System.Collections.Generic;
+using System.Runtime.CompilerServices;
 using Hexad.Core;
 using Hexad.Keyspace;
 using Hexad.Options;
@@ -34,21 +35,34 @@ internal static class SeriesWrites
 
         List<int> stored = SeriesWork.Of(call.Services).Indexes;
         var keys = new KeysAhead(call.Count, step: 3);
-        bool usesClock = false;
+        bool usesClock = false, usesDefault = false;
         call.Reply.Array(call.Count / 3);
         for (int i = 1; i < call.Count; i += 3)
         {
-            EntryRef entry = call.Db.Find(call[i], keys.Next(call, i));
-            if (IsSeries(entry)) SeriesOf(entry).PrefetchEnd();
-            string? error = ReadSample(call, i + 1, out Sample sample) ?? (IsSeries(entry) ? null : SeriesErrors.NotSeries);
-            End(call, error);
-            if (error is not null || !TryStore(call, call[i], entry, sample, SeriesOf(entry).Settings.Duplicates)) continue;
-            call.Wrote(call[i], EventClass.Module, "ts.add");
+            ReadOnlySpan<byte> key = call[i], time = call[i + 1];
+            EntryRef entry = call.Db.Find(key, keys.Next(call, i));
+            bool isSeries = IsSeries(entry);
+            TimeSeries series = isSeries ? SeriesOf(entry) : default;
+            if (isSeries) series.PrefetchEnd();
+            if ((ReadSample(call, time, call[i + 2], out Sample sample) ?? (isSeries ? null : SeriesErrors.NotSeries)) is { } error)
+            {
+                call.Reply.Error(error);
+                continue;
+            }
+
+            if (!TryStore(call, key, ref entry, series, sample, PolicyOf(call, series))) continue;
+            ReplyTime(call, time);
+            call.Wrote(key, EventClass.Module, "ts.add");
             stored.Add(i);
-            usesClock |= IsNow(call[i + 1]);
+            usesClock |= IsNow(time);
+            usesDefault |= series.Settings.Duplicates == DuplicatePolicy.None;
         }
 
-        if (stored.Count > 0 && (usesClock || stored.Count < call.Count / 3) && call.Services.IsPropagating)
+        if (usesDefault && call.Services.IsPropagating)
+        {
+            foreach (int index in stored) PropagateAdd(call, index, PolicyOf(call, SeriesOf(call.Db.Peek(call[index]))));
+        }
+        else if (stored.Count > 0 && (usesClock || stored.Count < call.Count / 3) && call.Services.IsPropagating)
         {
             call.Propagation.Instead(call.Db.Index, 1 + 3 * stored.Count);
             call.Propagation.Add("TS.MADD"u8);
@@ -84,35 +98,55 @@ internal static class SeriesWrites
         return IsNow(text) ? null : SeriesErrors.BadTime;
     }
 
-    private static string? ReadSample(in CommandContext call, int index, out Sample sample)
+    [MethodImpl(MethodImplOptions.AggressiveInlining)]
+    private static string? ReadSample(in CommandContext call, ReadOnlySpan<byte> timeText, ReadOnlySpan<byte> valueText, out Sample sample)
     {
-        string? badTime = ReadTime(call, call[index], out long time);
-        bool isValue = SeriesArguments.TryValue(call[index + 1], out double value);
+        string? badTime = SampleText.TryUsualTime(timeText, out long time) ? null : ReadTime(call, timeText, out time);
+        bool isValue = SampleText.TryValue(valueText, out double value);
         sample = new Sample(time, value);
         return isValue ? badTime : SeriesErrors.BadValue;
     }
 
+    // A number has only one valid text, so that is copied.
+    private static void ReplyTime(in CommandContext call, ReadOnlySpan<byte> text)
+    {
+        if (IsNow(text)) call.Reply.Integer(call.Now.Value);
+        else SeriesReplies.Integer(call.Reply, text);
+    }
+
+    [MethodImpl(MethodImplOptions.AggressiveInlining)]
+    private static DuplicatePolicy PolicyOf(in CommandContext call, TimeSeries series) =>
+        series.Settings.Duplicates is not DuplicatePolicy.None and var own ? own : SeriesDefinition.PolicyOf(call.Services.Options);
+
     private static string? AddOne(in CommandContext call)
     {
-        if (ReadSample(call, 2, out Sample sample) is { } error) return error;
+        if (ReadSample(call, call[2], call[3], out Sample sample) is { } error) return error;
         EntryRef entry = call.FindForWrite(call[1]);
         bool isNew = !entry.Found;
         if (isNew && SeriesSetup.CreateForSample(call, firstOption: 4) is { } refusal) return refusal;
         if (isNew) entry = call.FindForWrite(call[1]);
         if (!IsSeries(entry)) return SeriesErrors.NotSeries;
-        DuplicatePolicy own = SeriesOf(entry).Settings.Duplicates, policy = own;
+        TimeSeries series = SeriesOf(entry);
+        DuplicatePolicy policy = PolicyOf(call, series);
         if (!isNew && call.Count > 4 && SeriesDefinition.ReadPolicy(new SeriesArguments(call, 4), "ON_DUPLICATE"u8, ref policy) is { } bad)
             return bad;
-        if (!TryStore(call, call[1], entry, sample, policy)) return null;
+        if (!TryStore(call, call[1], ref entry, series, sample, policy)) return null;
+        ReplyTime(call, call[2]);
         call.Wrote(call[1], EventClass.Module, "ts.add");
-        if (!(isNew || call.Count > 4 || IsNow(call[2])) || !call.Services.IsPropagating) return null;
-        call.Propagation.Instead(call.Db.Index, policy == own ? 4 : 6);
-        call.Propagation.Add("TS.ADD"u8);
-        PropagateSample(call, 1);
-        if (policy == own) return null;
-        call.Propagation.Add("ON_DUPLICATE"u8);
-        call.Propagation.Add(SeriesDefinition.NameOf(policy));
+        bool isOwn = policy == series.Settings.Duplicates;
+        if ((isNew || call.Count > 4 || !isOwn || IsNow(call[2])) && call.Services.IsPropagating)
+            PropagateAdd(call, 1, isOwn ? null : policy);
         return null;
+    }
+
+    private static void PropagateAdd(in CommandContext call, int index, DuplicatePolicy? policy)
+    {
+        call.Propagation.Instead(call.Db.Index, policy is null ? 4 : 6);
+        call.Propagation.Add("TS.ADD"u8);
+        PropagateSample(call, index);
+        if (policy is null) return;
+        call.Propagation.Add("ON_DUPLICATE"u8);
+        call.Propagation.Add(SeriesDefinition.NameOf(policy.Value));
     }
 
     private static void PropagateSample(in CommandContext call, int index)
@@ -136,7 +170,9 @@ internal static class SeriesWrites
         if (time < newest.Time) return SeriesErrors.IncrementInPast;
         if (double.IsNaN(newest.Value)) return SeriesErrors.IncrementOfNaN;
         double value = isDown ? newest.Value - change : newest.Value + change;
-        if (!TryStore(call, call[1], entry, new Sample(time, double.IsNaN(value) ? Sample.NaN : value), DuplicatePolicy.Last)) return null;
+        var sample = new Sample(time, double.IsNaN(value) ? Sample.NaN : value);
+        if (!TryStore(call, call[1], ref entry, SeriesOf(entry), sample, DuplicatePolicy.Last)) return null;
+        call.Reply.Integer(time);
         // As Redis: these two events are of the generic class.
         call.Wrote(call[1], EventClass.Generic, isDown ? "ts.decrby" : "ts.incrby");
         if (!call.Services.IsPropagating) return null;
@@ -149,22 +185,20 @@ internal static class SeriesWrites
         return null;
     }
 
-    // Replies, and returns whether the sample was stored.
-    private static bool TryStore(in CommandContext call, ReadOnlySpan<byte> key, EntryRef entry, Sample sample, DuplicatePolicy policy)
+    // Returns whether the sample was stored. If not, it has replied.
+    private static bool TryStore(
+        in CommandContext call, ReadOnlySpan<byte> key, ref EntryRef entry, TimeSeries series, Sample sample, DuplicatePolicy policy)
     {
-        TimeSeries series = SeriesOf(entry);
-        if (policy == DuplicatePolicy.None) policy = SeriesDefinition.DefaultsOf(call.Services.Options).Duplicates;
         if (policy == DuplicatePolicy.Last && IsIgnored(series, sample))
         {
             call.Reply.Integer(series.LastTime);
             return false;
         }
 
-        if (sample.Time <= series.LastTime) return TryStoreOlder(call, key, entry, sample, policy);
+        if (sample.Time <= series.LastTime) return TryStoreOlder(call, key, ref entry, sample, policy);
         CollectionEdit edit = call.Db.Edit(ref entry);
         StoreOf(call.Db).Samples.Append(series, sample);
         edit.Commit(ref entry);
-        call.Reply.Integer(sample.Time);
         if (series.HasRules) Compaction.Appended(call, key, series, sample);
         return true;
     }
@@ -173,7 +207,8 @@ internal static class SeriesWrites
         sample.Time >= series.LastTime && !series.IsEmpty && sample.Time - series.LastTime <= series.Settings.IgnoredTime
         && Math.Abs(sample.Value - series.Newest!.Value.Value) <= series.Settings.IgnoredChange;
 
-    private static bool TryStoreOlder(in CommandContext call, ReadOnlySpan<byte> key, EntryRef entry, Sample sample, DuplicatePolicy policy)
+    private static bool TryStoreOlder(
+        in CommandContext call, ReadOnlySpan<byte> key, ref EntryRef entry, Sample sample, DuplicatePolicy policy)
     {
         TimeSeries series = SeriesOf(entry);
         Sample next = (sample.Time == series.LastTime ? series.Newest : ReaderOf(call, series).SampleFrom(sample.Time))!.Value;
@@ -187,7 +222,6 @@ internal static class SeriesWrites
         CollectionEdit edit = call.Db.Edit(ref entry);
         StoreOf(call.Db).Samples.Put(series, sample with { Value = value.Value });
         edit.Commit(ref entry);
-        call.Reply.Integer(sample.Time);
         if (series.HasRules) Compaction.Revised(call, key, series, sample.Time, sample.Time);
         return true;
     }

@@ -13,7 +13,7 @@ public readonly record struct SampleFilter((double Min, double Max)? Values, lon
 /// </summary>
 public sealed unsafe class SampleReader(CollectionMemory memory)
 {
-    private const int SeekWork = 16;
+    private const int SeekWork = 16, LeastSearchWork = 4 * SampleCodec.MaxSamples;
 
     private readonly Sample[] _decoded = new Sample[SampleCodec.MaxSamples];
     private TimeSeries _series;
@@ -25,6 +25,13 @@ public sealed unsafe class SampleReader(CollectionMemory memory)
 
     // The last search in each direction: from where (-1: none yet), and its result. A gap is searched once, not for each of its buckets.
     private (long Until, Sample? Number) _before, _after;
+
+    // The search in each direction that was interrupted: from where (-1: none), and where it goes on.
+    private (long From, long At) _pausedBefore, _pausedAfter;
+    private long _searchEnd;
+
+    /// <summary>Whether a search for a number has given up since <see cref="Resume"/>. The same search then goes on where it was.</summary>
+    public bool IsInterrupted { get; private set; }
 
     /// <summary>The timestamps that the piece spans, whatever the filter leaves of it.</summary>
     public long FirstTime { get; private set; }
@@ -48,12 +55,16 @@ public sealed unsafe class SampleReader(CollectionMemory memory)
         (_filter, _floor, _newest) = (filter, series.Floor, series.LastTime);
         _extra = extra?.Time > _newest ? extra : null;
         _before = _after = (-1, null);
+        _pausedBefore = _pausedAfter = (-1, 0);
         Resume(series);
         return this;
     }
 
     /// <summary>Goes on after other calls have run: the series may have moved and grown.</summary>
-    public void Resume(TimeSeries series) => (_series, _at, FirstTime, LastTime) = (series, default, 0, -1);
+    /// <param name="series">The series.</param>
+    /// <param name="searchEnd">The <see cref="CollectionMemory.Steps"/> at which a long search for a number is interrupted.</param>
+    public void Resume(TimeSeries series, long searchEnd = long.MaxValue) =>
+        (_series, _at, FirstTime, LastTime, _searchEnd, IsInterrupted) = (series, default, 0, -1, searchEnd, false);
 
     /// <summary>Moves to the first piece that ends at or after a timestamp. False if there is none.</summary>
     public bool SeekForward(long time)
@@ -119,10 +130,12 @@ public sealed unsafe class SampleReader(CollectionMemory memory)
     public Sample? NumberBefore(long time)
     {
         Sample? found = null;
-        for (long at = time - 1; found is null && at >= 0; at = FirstTime - 1)
+        long start = _pausedBefore.From == time ? _pausedBefore.At : time - 1, began = memory.Steps;
+        for (long at = start; found is null && at >= 0; at = FirstTime - 1)
         {
             if (at < _before.Until && !(at < _before.Number?.Time))
                 return (_before = (Math.Max(time, _before.Until), _before.Number)).Number;
+            if (Pauses(began, (time, at), ref _pausedBefore)) return null;
             if (!SeekBackward(at)) break;
             ReadOnlySpan<Sample> samples = HasOnlyNaN ? default : Samples;
             for (int i = Sample.CountUpTo(samples, at) - 1; i >= 0 && found is null; i--)
@@ -136,10 +149,12 @@ public sealed unsafe class SampleReader(CollectionMemory memory)
     public Sample? NumberAfter(long time)
     {
         Sample? found = null;
-        for (long at = time; found is null && at < long.MaxValue; at = LastTime)
+        long start = _pausedAfter.From == time ? _pausedAfter.At : time, began = memory.Steps;
+        for (long at = start; found is null && at < long.MaxValue; at = LastTime)
         {
             if (_after.Until >= 0 && at >= _after.Until && !(at >= _after.Number?.Time))
                 return (_after = (Math.Min(time, _after.Until), _after.Number)).Number;
+            if (Pauses(began, (time, at), ref _pausedAfter)) return null;
             if (!SeekForward(at + 1)) break;
             ReadOnlySpan<Sample> samples = HasOnlyNaN ? default : Samples;
             for (int i = Sample.CountUpTo(samples, at); i < samples.Length && found is null; i++)
@@ -161,6 +176,14 @@ public sealed unsafe class SampleReader(CollectionMemory memory)
     }
 
     private bool HasOnlyNaN => _at.Found && SampleChunk.At(_at)->NaNs == SampleChunk.At(_at)->Count;
+
+    // Each search passes some pieces first, so a short one is never interrupted, and a long one advances.
+    private bool Pauses(long began, (long From, long At) search, ref (long From, long At) paused)
+    {
+        if (memory.Steps < _searchEnd || memory.Steps - began < LeastSearchWork) return false;
+        (paused, IsInterrupted) = (search, true);
+        return true;
+    }
 
     // No position stands for the tail.
     private bool MoveTo(IdPosition at)

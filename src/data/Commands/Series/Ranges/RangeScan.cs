@@ -38,7 +38,7 @@ internal sealed class RangeScan(SeriesWork work)
     {
         if (_attempts == 0 || series.Revision != _revision) Start(key, series);
         work.Reader.Resume(series);
-        _around.Resume(series);
+        _around.Resume(series, _attempts <= SlicedAttempts ? work.SliceEndSteps : long.MaxValue);
         do ReadPiece(work.Reader); while (_rowsLeft > 0 && !MustPause);
         return _rowsLeft == 0 && work.Error is null;
     }
@@ -118,7 +118,7 @@ internal sealed class RangeScan(SeriesWork work)
         if (_bucket is { } open)
         {
             if (time >= open.Start && time <= open.Last) return true;
-            AddRow(open, _totals);
+            if (!TryAddRow(open, _totals)) return false;
             _bucket = null;
         }
 
@@ -131,7 +131,8 @@ internal sealed class RangeScan(SeriesWork work)
     private bool TryFillGap(long? until)
     {
         if (_uncovered is not { } start) return true;
-        if ((!_hasBegun || until is null) && (_around.NumberBefore(start) is null || _around.NumberAfter(start) is null)) return true;
+        if ((!_hasBegun || until is null) && (_around.NumberBefore(start) is null || _around.NumberAfter(start) is null))
+            return !_around.IsInterrupted;
         long distance = Math.Abs((until ?? (Query.IsReverse ? Query.From : Query.To)) - start);
         int width = Query.WidthOf(_list);
         if (Math.Min(_rowsLeft, distance / Query.Buckets.Duration) > (SeriesWork.MaxEmptyValues - work.EmptyValues) / width)
@@ -143,7 +144,7 @@ internal sealed class RangeScan(SeriesWork work)
         while (_rowsLeft > 0 && _uncovered is { } time && Query.Buckets.Around(time) is var gap
             && !(until >= gap.Start && until <= gap.Last))
         {
-            AddRow(gap, default);
+            if (!TryAddRow(gap, default)) return false;
             work.EmptyValues += width;
             if (MustPause) return false;
         }
@@ -151,9 +152,17 @@ internal sealed class RangeScan(SeriesWork work)
         return true;
     }
 
+    // False if the slice has ended in the search for a number. Nothing is added then.
+    private bool TryAddRow(TimeBucket bucket, in Totals totals)
+    {
+        AddRow(bucket, totals);
+        if (_around.IsInterrupted) return false;
+        _uncovered = Query.IsReverse ? (bucket.Start > Query.From ? bucket.Start - 1 : null) : bucket.Last < Query.To ? bucket.End : null;
+        return true;
+    }
+
     private void AddRow(TimeBucket bucket, in Totals totals)
     {
-        _uncovered = Query.IsReverse ? (bucket.Start > Query.From ? bucket.Start - 1 : null) : bucket.Last < Query.To ? bucket.End : null;
         ReadOnlySpan<Aggregator> aggregators = Query.AggregatorsOf(_list);
         bool isReported = Query.ReportsEmpty;
         foreach (Aggregator aggregator in aggregators) isReported |= totals.Values.Feeds(aggregator);
@@ -172,6 +181,7 @@ internal sealed class RangeScan(SeriesWork work)
             });
         }
 
+        if (_around.IsInterrupted) return;
         work.Rows.Advance(bytes);
         work.Spend(aggregators.Length * SeriesWork.ValueWork);
         _rowsLeft--;

@@ -24,7 +24,6 @@ public sealed class SeriesWork : IDisposable
     private const long MaxResultBytes = 512L << 20, SmallResultBytes = 64 * 1024;
 
     private readonly CollectionMemory _memory;
-    private long _sliceEnd;
 
     // The most that this call has needed, as a part of CommandServices.SeriesResultBytes.
     private long _countedBytes;
@@ -60,8 +59,11 @@ public sealed class SeriesWork : IDisposable
     /// <summary>The number of values that EMPTY has added.</summary>
     internal long EmptyValues { get; set; }
 
+    /// <summary>The <see cref="CollectionMemory.Steps"/> at which the slice is spent.</summary>
+    internal long SliceEndSteps { get; private set; }
+
     /// <summary>Whether the task is to yield. After an error, it is not continued.</summary>
-    internal bool IsSpent => _memory.Steps >= _sliceEnd || Error is not null;
+    internal bool IsSpent => _memory.Steps >= SliceEndSteps || Error is not null;
 
     /// <summary>Takes the node's object for a task that may outlive the running call. Disposing it gives it back.</summary>
     public static SeriesWork Take(CommandServices services)
@@ -85,7 +87,9 @@ public sealed class SeriesWork : IDisposable
         Labels.Clear();
         Services.SeriesResultBytes -= _countedBytes;
         (Error, EmptyValues, _countedBytes) = (null, 0, 0);
-        if ((Services.SpareSeriesWork ??= this) != this) Rows.Dispose();
+        if ((Services.SpareSeriesWork ??= this) == this) return;
+        Rows.Dispose();
+        Labels.Dispose();
     }
 
     internal static SeriesWork Of(CommandServices services) => services.SpareSeriesWork ??= new SeriesWork(services);
@@ -93,7 +97,7 @@ public sealed class SeriesWork : IDisposable
     internal static int RowBytes(int width) => (1 + width) * sizeof(long);
 
     internal void BeginSlice(Database db, bool mayYield) =>
-        (Db, _sliceEnd) = (db, mayYield ? _memory.Steps + (Services.YieldsAtEachChance ? 1 : SliceWork) : long.MaxValue);
+        (Db, SliceEndSteps) = (db, mayYield ? _memory.Steps + (Services.YieldsAtEachChance ? 1 : SliceWork) : long.MaxValue);
 
     /// <summary>Counts work. Returns <see cref="IsSpent"/>.</summary>
     internal bool Spend(long work)
