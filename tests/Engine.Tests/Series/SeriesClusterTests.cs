@@ -123,6 +123,26 @@ public sealed class SeriesClusterTests
         }
     }
 
+    [Theory]
+    [InlineData("{b}s $ BLOCK 0 2", "{b}s", "3 7 4 8")]
+    [InlineData("{b}s + BLOCK 0 3", "{b}s", "2 3 3 7 4 8")]
+    [InlineData("{b}new $ BLOCK 0 2", "{b}new", "3 7 4 8")]
+    public void A_reader_on_the_port_keeps_its_position_when_the_slot_moves(string read, string key, string expected)
+    {
+        ShardedCluster cluster = WithRules(new ShardedCluster(hasPort: true));
+        NetClient reader = cluster.Port(2);
+        reader.Run($"TS.READ {read}");
+        cluster.Net.Run(100);
+        cluster.Ask(cluster[0], $"TS.ADD {key} 3 7");
+        cluster.Move(Slot, cluster[1]);
+        cluster.Net.Run(2000);
+        cluster.Ask(cluster[1], $"TS.ADD {key} 4 8");
+        cluster.Net.Run(100);
+        Assert.Equal(expected, Flat(reader.ReadAll()));
+        cluster.Ask(reader, "SET {b}text 1");
+        Assert.StartsWith("-WRONGTYPE", cluster.Ask(reader, "TS.READ {b}text $ BLOCK 0 1"));
+    }
+
     [Fact]
     public void A_query_fails_rather_than_leave_a_shard_out()
     {

@@ -123,6 +123,20 @@ internal sealed class Pipeline(OneServerModule port, ServingModule serving, Sess
         Calls.Send(slot, call, traits, _isSilent ? Silent : writes ? Writing : null);
     }
 
+    /// <summary>The same for a read whose arguments follow from the reply to another read. An error of that one is the reply.</summary>
+    public void ForwardBlocking(byte[][] look, Func<byte[], byte[][]> readAfter, int slot)
+    {
+        Begin(this);
+        _endsWithCall = true;
+        CallEnded ended = (reply, _) =>
+        {
+            if (session.IsClosing) return;
+            if (!RawReply.IsError(reply)) Calls.Send(slot, port.Encode(readAfter(reply)), CallTraits.None, _isSilent ? Silent : null);
+            else if (!_isSilent) Write([reply]);
+        };
+        Calls.Send(slot, port.Encode(look), CallTraits.None, ended);
+    }
+
     public PortVerdict RunEverywhere(CommandRow row, in Arguments call)
     {
         if ((row.Flags & DataFlags.Uses) != 0 && !Calls.IsSettled)

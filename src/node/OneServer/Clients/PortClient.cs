@@ -137,7 +137,8 @@ internal sealed class PortClient : IPortClient
     private void RunAlone(CommandRow row, in Arguments call, int slot)
     {
         // A call that follows its slot to another node begins anew there, and "$" would then skip the entries that have come meanwhile.
-        if (slot >= 0 && !(row.Group == Group.Stream && StreamReads.HasRelativeId(call))) Line.ForwardBlocking(row, call, slot);
+        if (slot >= 0 && SeriesPositions.IsRelative(row, call)) SeriesPositions.Forward(Line, RequestOf(row, call).Words, slot);
+        else if (slot >= 0 && !(row.Group == Group.Stream && StreamReads.HasRelativeId(call))) Line.ForwardBlocking(row, call, slot);
         else if (Blocks(row, call)) BlockedCall.Begin(_port, Line, RequestOf(row, call));
         else Line.RunAlone(_port.PlanOf(RequestOf(row, call)));
     }
