@@ -19,7 +19,7 @@ function ceiling(value, base) {
 function rangeOf(kind, values) {
   if (!kind.isFitted) return [0, kind.top ?? ceiling(Math.max(0, kind.least, ...values), kind.base ?? 10)];
   const least = Math.min(...values), most = Math.max(...values), margin = least < most ? 0 : Math.abs(most) / 2 || 1;
-  return [least - margin, most + margin];
+  return [Math.max(-Number.MAX_VALUE, least - margin), Math.min(Number.MAX_VALUE, most + margin)];
 }
 
 export class Chart {
@@ -78,7 +78,8 @@ export class Chart {
     this.paths.forEach((path, line) => {
       let last = -Infinity;
       path.setAttribute('d', points.filter(point => point.values[line] !== null).map(({ at, values }) => {
-        const place = `${this.x(at)} ${(size - size * ((values[line] - bottom) / (top - bottom))).toFixed(1)}`;
+        // The difference of two halves is finite.
+        const place = `${this.x(at)} ${(size - size * ((values[line] / 2 - bottom / 2) / (top / 2 - bottom / 2) || 0)).toFixed(1)}`;
         const isJoined = at - last <= gapMs;
         last = at;
         // With its round ends, a line without length is a dot.
