@@ -44,10 +44,21 @@ internal sealed class Comparison(SeriesServer ours, SeriesServer peer)
         bool fills = words.Contains("EMPTY"), isWhole = call.Zip(call.Skip(1)).Contains(("-", "+"));
         if (words.Contains("last") && ((fills && !isWhole) || (traits.HasFlag(SeriesTraits.NaN) && (fills || words.Length > call.Length))))
             return true;
+        if (fills && !isWhole && BeginsBeforeZero(call)) return true;
         if (traits.HasFlag(SeriesTraits.Rules | SeriesTraits.Late) && call[0] is "TS.GET" or "TS.MGET" or "TS.INFO" or "TS.READ")
             return true;
         return traits.HasFlag(SeriesTraits.Rules) && words.Contains("LATEST")
             && (traits.HasFlag(SeriesTraits.NaN) || fills || words.Contains("twa") || call.Zip(call.Skip(1)).Contains(("0", "0")));
+    }
+
+    // Whether a forward range has its start in a bucket that begins before 0. Redis takes that for the latest bucket of all.
+    private static bool BeginsBeforeZero(string[] call)
+    {
+        int align = Array.IndexOf(call, "ALIGN"), first = call[0] switch { "TS.MRANGE" => 1, "TS.RANGE" => 2, "TS.NRANGE" => 4, _ => 0 };
+        if (align < 0 || first == 0) return false;
+        long NumberAt(int index) => long.Parse(call[index], CultureInfo.InvariantCulture);
+        long alignment = NumberAt(call[align + 1] switch { "start" => first, "end" => first + 1, _ => align + 1 });
+        return NumberAt(first) < alignment % NumberAt(Array.IndexOf(call, "AGGREGATION") + (call[0] == "TS.NRANGE" ? 3 : 2));
     }
 
     private bool Agrees(int seed)
