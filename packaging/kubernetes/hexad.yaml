@@ -37,7 +37,6 @@ data:
     cluster-preferred-endpoint-type hostname
     # The job decides which node replicates which.
     cluster-allow-replica-migration no
-    primary-port 6380
     metrics-port 9121
 ---
 # The EndpointSlices of the Service have the zone of each pod. Their names are generated, so the rule cannot name them.
@@ -205,7 +204,10 @@ spec:
             - --maxmemory
             - 75% of $(MEMORY_LIMIT)
             - --proc-title-template
-            - "{title} {listen-addr} {server-mode} c16f98fc43 hexad:latest"
+            - "{title} {listen-addr} {server-mode} d9e1602665 hexad:latest"
+            # Not in the file, which pods of version 0.3.0 also read if they restart during an upgrade. They refuse this option.
+            - --primary-port
+            - "6380"
             # The file comes last, so that its lines win.
             - --include
             - /etc/hexad/*.conf
@@ -345,7 +347,7 @@ spec:
             - "scale"
             - "--follow"
             - "--when"
-            - "proc-title-template={title} {listen-addr} {server-mode} c16f98fc43 hexad:latest"
+            - "proc-title-template={title} {listen-addr} {server-mode} d9e1602665 hexad:latest"
             - --replicas
             - "1"
             - --patience

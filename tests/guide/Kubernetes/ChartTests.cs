@@ -78,11 +78,14 @@ public sealed partial class ChartTests
     public void Each_Service_leads_to_a_port_that_the_nodes_open(string values, int client, int? server)
     {
         List<object> objects = Chart.Render(values);
-        IList<V1ContainerPort> ports = objects.OfType<V1StatefulSet>().Single().Spec.Template.Spec.Containers[0].Ports;
+        V1Container node = objects.OfType<V1StatefulSet>().Single().Spec.Template.Spec.Containers[0];
         int? TargetOf(string name) => objects.OfType<V1Service>().SingleOrDefault(each => each.Name() == name) is { } service
-            ? ports.Single(port => port.Name == service.Spec.Ports[0].TargetPort.Value).ContainerPort : null;
+            ? node.Ports.Single(port => port.Name == service.Spec.Ports[0].TargetPort.Value).ContainerPort : null;
         Assert.Equal((client, server), (TargetOf("hexad-client"), TargetOf("hexad-server")));
-        Assert.Equal((server ?? client) == 6380, objects.OfType<V1ConfigMap>().Single().Data["hexad.conf"].Contains("primary-port 6380\n"));
+
+        // A sharded node of version 0.3.0 that restarts during the upgrade reads the new file, and would refuse the option.
+        Assert.Equal(client == 6380, objects.OfType<V1ConfigMap>().Single().Data["hexad.conf"].Contains("primary-port 6380\n"));
+        Assert.Equal(client == 6379 && server == 6380, string.Join(' ', node.Args).Contains("--primary-port 6380"));
     }
 
     [Fact]

@@ -52,7 +52,7 @@ cluster-node-timeout 5000
 cluster-preferred-endpoint-type hostname
 # The job decides which node replicates which.
 cluster-allow-replica-migration no
-{{- if or (include "hexad.standalone" .) (include "hexad.oneServer" .) }}
+{{- if include "hexad.standalone" . }}
 primary-port 6380
 {{- end }}
 metrics-port 9121
@@ -173,6 +173,11 @@ args:
   - {{ int .Values.maxmemoryPercent }}% of $(MEMORY_LIMIT)
   - --proc-title-template
   - {{ quote .title }}
+  {{- if and (include "hexad.oneServer" .) (not (include "hexad.standalone" .)) }}
+  # Not in the file, which pods of version 0.3.0 also read if they restart during an upgrade. They refuse this option.
+  - --primary-port
+  - "6380"
+  {{- end }}
   {{- if .Values.auth.secret }}
   - --requirepass
   - $(REDISCLI_AUTH)
