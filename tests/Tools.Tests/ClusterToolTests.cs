@@ -139,6 +139,21 @@ public sealed class ClusterToolTests
         }
     }
 
+    [Theory]
+    [InlineData(1, 1)]
+    [InlineData(2, 0)]
+    [InlineData(3, 0)]
+    public void Add_node_refuses_a_node_with_fewer_databases(int databases, int exitCode)
+    {
+        ScriptedNode old = new('a', "0-16383"), added = new('b', "");
+        old.Databases.Add([]);
+        while (added.Databases.Count < databases) added.Databases.Add([]);
+        using ScriptedCluster cluster = new(old), alone = new(added);
+        (int code, string output) = Run("add-node", "--dry-run", "--slave", added.Address, old.Address);
+        Assert.True(code == exitCode, output);
+        Assert.Equal(exitCode == 1, output.Contains("Restart it with cluster-databases 2.", StringComparison.Ordinal));
+    }
+
     [Fact]
     public void Add_node_refuses_a_master_id_for_a_master()
     {

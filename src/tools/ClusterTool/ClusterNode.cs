@@ -286,6 +286,9 @@ public sealed class ClusterNode : IDisposable
         return null;
     }
 
+    /// <summary>Its <c>cluster-databases</c>; null if the server does not have or show the option.</summary>
+    public int? ClusterDatabases => !IsSingleShard && Option("cluster-databases") is { } count ? CNumber.Int32(count) : null;
+
     /// <summary>Whether its server has the option <c>availability-zone</c>.</summary>
     public bool CanNameZone => ZoneOption.Exists;
 
