@@ -47,6 +47,8 @@ public sealed class CallsModule : IModule
         Peers = new Peers(node, serving, cluster, this);
         _doorway = new Doorway(node, serving, this);
         serving.Sessions.TakesSurplus = _doorway.TryTake;
+        cluster.Sources = new SlotSources(cluster, this);
+        cluster.WhyNoCalls = () => Access.RefusesItself ? CallAccess.Advice : null;
         serving.Sessions.Ended += session => _clients.GetValueOrDefault(session)?.Close();
         serving.Sessions.Drained += session =>
         {

@@ -368,6 +368,9 @@ public static class ClusterCommands
         };
         if (command is null) call.Reply.Error("ERR Invalid CLUSTER SETSLOT action or number of arguments. Try CLUSTER HELP"u8);
         else if (action != "STABLE" && cluster!.Moves.WhyNoSetSlot(slot) is { } reason) call.Reply.Error($"ERR {reason}");
+        else if (action == "NODE" && call.MayBlock && call.Services.Databases.VisibleCount > 1
+            && id == part.Machine.Myself.Id.ToString() && part.Machine.Slots.ImportingFrom(slot) is { TakesCalls: true } source)
+            part.EndImport(session, source, slot, command);
         else part.Operate(ref call, session, command);
     }
 

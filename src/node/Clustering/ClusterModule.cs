@@ -60,6 +60,12 @@ public sealed class ClusterModule : IModule, IClusterNeighbours, IClusterChannel
     /// <summary>The atomic migrations of slots.</summary>
     public ISlotMoves Moves { get; set; } = null!;
 
+    /// <summary>The sources of slots that move key by key.</summary>
+    public ISlotSources Sources { get; set; } = null!;
+
+    /// <summary>Returns what to set if nodes with this one's options and users cannot call each other; else null.</summary>
+    public Func<string?> WhyNoCalls { get; set; } = null!;
+
     /// <summary>The bus and the routing table, for the rules of durable shards.</summary>
     public ShardRouting Routing { get; }
 
@@ -270,6 +276,29 @@ public sealed class ClusterModule : IModule, IClusterNeighbours, IClusterChannel
         else if (Machine.SyncVersion == before || !call.MayBlock) call.Reply.Ok();
         else AnswerWhenSaved(session, Machine.SyncVersion, s => _serving.Dispatcher.ReplyTo(s).Ok());
     }
+
+    /// <summary>
+    /// CLUSTER SETSLOT NODE at the target of a move. A tool that knows only database 0 sends it while the source has keys in the others,
+    /// so the source is asked first. If it does not answer, the operator decides, and the source keeps these keys.
+    /// </summary>
+    internal void EndImport(Session session, ClusterNode source, int slot, Func<Operator, string?> command)
+    {
+        session.Wait();
+        Sources.CountInOtherDatabases(source, slot, left =>
+        {
+            long before = Machine.SyncVersion;
+            string? error = left > 0
+                ? $"Slot {slot} stays with {source.Address}:{source.Port}, which still has {left} keys of it in other databases than 0. "
+                    + Operator.OtherDatabasesAdvice
+                : Moves.WhyNoSetSlot(slot) ?? Machine.Operate(_node.Now, command);
+            if (error is not null) session.EndWait(reply => reply.Error("ERR " + error));
+            else if (Machine.SyncVersion == before) session.EndWait(static reply => reply.Ok());
+            else _awaitingSave.Add((Machine.SyncVersion, s => _serving.Dispatcher.ReplyTo(s).Ok(), session));
+        });
+    }
+
+    /// <summary>How many keys of a slot are in other databases than 0.</summary>
+    public long KeysInOtherDatabases(SlotIndex slot) => _node.Databases.CountInSlot(slot) - _node.Databases[0].CountInSlot(slot);
 
     /// <summary>Logs a warning about the cluster.</summary>
     public void Warn(string line) => _effects.Log(ClusterLogLevel.Warning, line);

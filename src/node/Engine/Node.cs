@@ -423,6 +423,7 @@ public sealed class Node : INode, IEngineCommands, IDisposable
     {
         if (SingleShard is not null && session.Transaction is { Next: 0 } queued && Serving.Transactions.IsExec(row) && session.IsClient)
             UnshardableTransactions.Count(queued, session.IsWatching, State.Statistics);
+        if (SingleShard is not null && session.IsClient) UnshardableTransactions.CountCall(row, call.Arguments, session, State.Statistics);
         if (SingleShard?.RefusalOf(row, session) is { } refusal) call.Reply.Error(refusal);
         else CommandTable.Invoke(row, ref call, session, this);
     }

@@ -3,12 +3,21 @@ using System.Linq;
 using System.Runtime.InteropServices;
 using Hexad.Commands;
 using Hexad.Serving;
+using Hexad.Wire.Resp;
 
 namespace Hexad.OneServer;
 
 /// <summary>On a single shard: counts the transactions that <see cref="QueuedCalls"/> would refuse after a conversion.</summary>
 public static class UnshardableTransactions
 {
+    /// <summary>A command of the node is about to run: counts MIGRATE across slots, and what needs the ordinary port.</summary>
+    public static void CountCall(CommandRow row, in Arguments call, Session session, Statistics statistics)
+    {
+        if ((row.Has(Traits.MigratesKeys) && Ways.RefusalOf(row, call) is not null)
+            || (row.Has(Traits.NeedsOrdinaryPort) && session.Link?.Listener is { LeadsToPrimary: true }))
+            statistics.CountUnshardable("the command", row.FullName);
+    }
+
     /// <summary>EXEC is about to run these calls. It allocates only if one of them is of a kind that can be refused.</summary>
     public static void Count(Transaction transaction, bool isWatching, Statistics statistics)
     {

@@ -1,6 +1,7 @@
 using System.Collections.Generic;
 using System.Linq;
 using Hexad.Cluster;
+using Hexad.Clustering;
 using Hexad.Commands;
 using Hexad.Serving;
 
@@ -14,11 +15,12 @@ internal static class ConversionCheck
         (node.Statistics.UnshardableCalls > 0 ? ShardUses.UnshardableCalls : 0)
             | (node.Statistics.SentinelLookups > 0 ? ShardUses.Sentinel : 0);
 
-    public static IEnumerable<string> Warnings(NodeState node, ServingModule serving, ClusterMachine cluster)
+    public static IEnumerable<string> Warnings(NodeState node, ServingModule serving, ClusterModule cluster)
     {
+        if (cluster.WhyNoCalls() is { } advice) yield return $"The nodes could not pass the commands of clients to each other. {advice}";
         if (node.Statistics.UnshardableCalls > 0)
             yield return $"{node.Statistics.UnshardableCalls} calls on this node would fail, such as {node.Statistics.LastUnshardableCall}";
-        foreach (ClusterNode member in cluster.Nodes.All)
+        foreach (ClusterNode member in cluster.Machine.Nodes.All)
         {
             ShardUses uses = member.Services?.Uses ?? ShardUses.None;
             string name = $"{member.Address}:{member.Port}";

@@ -93,6 +93,7 @@ public sealed class SingleShardModule : IModule, IRelayEnd
     public void EndBatch()
     {
         if (!_cluster.IsStarted) return;
+        if (_cluster.Machine.HasMissedConversion) Stop();
         LookAtRole();
         _former.Look(IsServing);
         Redelivery.PutBackDue();
@@ -114,7 +115,7 @@ public sealed class SingleShardModule : IModule, IRelayEnd
     }
 
     /// <summary>What would fail if the shard were converted now.</summary>
-    internal string[] Warnings() => [.. ConversionCheck.Warnings(_node, _serving, _cluster.Machine)];
+    internal string[] Warnings() => [.. ConversionCheck.Warnings(_node, _serving, _cluster)];
 
     internal string? WhyNoConversion(bool isForced) => !IsServing ? NotPrimary
         : !isForced && Warnings() is [_, ..] warnings ? $"{string.Join(". ", warnings)}. To convert all the same, add FORCE" : null;
@@ -124,6 +125,14 @@ public sealed class SingleShardModule : IModule, IRelayEnd
     {
         if (!IsServing) return NotPrimary;
         return OtherDatabaseWithKeys() is { } index ? $"Database {index} has keys. END keeps only database 0, and CONVERT all" : null;
+    }
+
+    // It knows no slots. As a primary, it would take writes for the keys of every shard.
+    private void Stop()
+    {
+        _node.Host.Log(LogLevel.Warning, "The single shard of this node has become a sharded cluster. Start the node without "
+            + $"cluster-single-shard and sentinel-port, and with cluster-databases {_node.Options.Databases}.");
+        _node.Host.Exit(1);
     }
 
     private int? OtherDatabaseWithKeys()

@@ -69,6 +69,9 @@ public sealed class ClusterMachine
 
     /// <summary>What the nodes of a single shard have in common; null in an ordinary cluster.</summary>
     public ShardLayout? Layout => _state.SingleShard.Layout;
+
+    /// <summary>Whether this node runs as one of a single shard, which has become a sharded cluster.</summary>
+    public bool HasMissedConversion => _state.SingleShard.IsLeftBehind;
     public SlotMap Slots => _state.Slots;
     public ulong CurrentEpoch => _state.CurrentEpoch;
     public ulong LastVoteEpoch => _state.LastVoteEpoch;

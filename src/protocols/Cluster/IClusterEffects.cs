@@ -92,6 +92,9 @@ public interface IClusterNeighbours
     /// <summary>How many keys a slot holds.</summary>
     long KeysIn(SlotIndex slot);
 
+    /// <summary>How many of these are in other databases than 0. A tool that knows no databases does not see them.</summary>
+    long KeysInOtherDatabases(SlotIndex slot) => 0;
+
     /// <summary>Whether the node holds no key at all.</summary>
     bool HasNoKeys { get; }
 }

@@ -12,6 +12,10 @@ namespace Hexad.Cluster;
 /// </summary>
 public sealed class Operator
 {
+    /// <summary>What to do about a slot of which a tool has moved only database 0.</summary>
+    public const string OtherDatabasesAdvice =
+        "Finish the move with hexad cli --cluster fix, and use a tool that moves all databases, as redis-cli does not";
+
     private readonly ClusterState _state;
     private readonly SlotClaims _claims;
     private readonly Election _election;
@@ -38,6 +42,7 @@ public sealed class Operator
         if (_state.Myself.Primary == node) return "Can't forget my master!";
         _state.Nodes.Forget(node.Id, new UnixMs(_state.Time.Wall.Value + _state.Options.ClusterForgetSeconds * 1000L));
         _state.RemoveNode(node);
+        _state.SingleShard.FinishIfAllConverted();
         Changed();
         return null;
     }
@@ -136,6 +141,8 @@ public sealed class Operator
         bool hasKeys = _state.Neighbours.KeysIn(new SlotIndex((ushort)slot)) > 0;
         if (wasMine && owner != me && hasKeys)
             return $"Can't assign hashslot {slot} to a different node while I still hold keys for this hash slot.";
+        if (_state.Slots.ImportingFrom(slot) == owner && _state.Neighbours.KeysInOtherDatabases(new SlotIndex((ushort)slot)) > 0)
+            return $"This node still has keys of slot {slot} in other databases than 0. {OtherDatabasesAdvice}";
         if (!hasKeys) _state.Slots.SetMigrating(slot, null);
         _state.Slots.Release(slot);
         _state.Slots.Assign(slot, owner!);

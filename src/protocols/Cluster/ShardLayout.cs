@@ -111,6 +111,9 @@ internal sealed class SingleShardRules(ClusterState state)
     /// <summary>Null in an ordinary cluster.</summary>
     public ShardLayout? Layout { get; private set; }
 
+    /// <summary>Whether this node still has the options of a single shard, and the other members have finished the conversion.</summary>
+    public bool IsLeftBehind { get; private set; }
+
     /// <summary>The variable of nodes.conf.</summary>
     public string Describe() => Layout is null ? "" : $" singleShard {Layout}";
 
@@ -182,7 +185,9 @@ internal sealed class SingleShardRules(ClusterState state)
     public void Heard(ClusterNode sender, string text)
     {
         if (Layout is null) return;
-        if (text.Length == 0 && Layout.Stage == ShardStage.Converted && (sender.ServesSlots || sender.IsReplica)) FinishConversion();
+        bool hasFinished = text.Length == 0 && (sender.ServesSlots || sender.IsReplica);
+        IsLeftBehind |= hasFinished && Layout.Stage == ShardStage.Converting;
+        if (hasFinished && Layout.Stage == ShardStage.Converted) FinishConversion();
         string[] parts = text.Split(' ');
         if (Layout is null || ShardLayout.Parse(parts[0]) is not { } other) return;
         if (parts.Length > 1) sender.Services = ShardServices.Parse(parts[1]);
@@ -191,7 +196,13 @@ internal sealed class SingleShardRules(ClusterState state)
             Enter(other.Stage == ShardStage.Converted ? ShardStage.Converting : other.Stage);
         if (other.Stage == ShardStage.Converted) _converted.Add(sender.Id);
         else _converted.Remove(sender.Id);
-        if (Layout.Stage == ShardStage.Converted && state.Nodes.All.All(node => node.IsMyself || _converted.Contains(node.Id)))
+        FinishIfAllConverted();
+    }
+
+    /// <summary>A member has been heard or forgotten.</summary>
+    public void FinishIfAllConverted()
+    {
+        if (Layout?.Stage == ShardStage.Converted && state.Nodes.All.All(node => node.IsMyself || _converted.Contains(node.Id)))
             FinishConversion();
     }
 

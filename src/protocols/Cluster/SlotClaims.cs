@@ -317,6 +317,7 @@ internal sealed class SlotClaims(ClusterState state)
         // The record of a durable shard decides about the role and the keys of its members.
         ClusterNode? mine = state.Role.IsMember ? null : me.IsPrimary ? me : me.Primary;
         int taken = 0, claimed = 0, takenFromMine = 0;
+        bool keepsKeys = false;
         ClusterNode? replaced = null;
         SlotMap map = state.Slots;
         for (int slot = 0; slot < SlotIndex.Count; slot++)
@@ -343,7 +344,8 @@ internal sealed class SlotClaims(ClusterState state)
                 if (owner is not null && owner == mine)
                 {
                     takenFromMine++;
-                    _departed.Add(slot);
+                    if (mine == me && TryKeepOverlookedKeys(slot, claimant)) keepsKeys = true;
+                    else _departed.Add(slot);
                     if (claimant.ShardId != mine!.ShardId) map.SetMigrating(slot, null);
                     else _replacedAt = state.Now;
                 }
@@ -366,7 +368,24 @@ internal sealed class SlotClaims(ClusterState state)
 
         if (takenFromMine > 0) _departedBy = state.Outbox.Version + 1;
         if (takenFromMine > 0 && mine!.Slots.Count == 0)
-            LostLastSlot(claimant, follows: state.Options.ClusterAllowReplicaMigration || takenFromMine == claimed);
+            LostLastSlot(claimant, follows: !keepsKeys && (state.Options.ClusterAllowReplicaMigration || takenFromMine == claimed));
+    }
+
+    /// <summary>
+    /// A slot that moves key by key has been taken, and other databases than 0 still have keys of it. They are the only copies. The slot
+    /// stays open as an import, which is the state in which tools carry keys to the owner. After a start, they may be those of an old file.
+    /// </summary>
+    private bool TryKeepOverlookedKeys(int slot, ClusterNode claimant)
+    {
+        if (state.Slots.MigratingTo(slot) is null || claimant.ShardId == state.Myself.ShardId) return false;
+        if (state.Replication.IsLoading || state.Comeback.IsOpen) return false;
+        long keys = state.Neighbours.KeysInOtherDatabases(new SlotIndex((ushort)slot));
+        if (keys == 0) return false;
+        state.Log(ClusterLogLevel.Warning, $"Node {ClusterState.Name(claimant)} has taken slot {slot} without {keys} keys in other "
+            + $"databases than 0. They are kept here, and not served. {Operator.OtherDatabasesAdvice}");
+        state.FormerSlots.Remove(slot);
+        state.Slots.SetImporting(slot, claimant);
+        return true;
     }
 
     /// <summary>

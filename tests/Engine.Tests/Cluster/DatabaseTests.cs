@@ -91,6 +91,49 @@ public sealed class DatabaseTests
     }
 
     [Fact]
+    public void The_target_of_a_slot_takes_it_only_when_the_keys_of_all_databases_have_come()
+    {
+        MoveDatabaseZero();
+        string take = $"CLUSTER SETSLOT {Slot} NODE {NetScene.Id(_other)}";
+        Assert.Contains("still has 1 keys of it in other databases", NetScene.Await(_net, _there, take), StringComparison.Ordinal);
+        _net.Run(3_000);
+        Assert.Equal("$3\r\none\r\n", _here.Run("GET {a}k"));
+
+        Assert.Equal("+OK\r\n", NetScene.Await(_net, _here, "MIGRATE 127.0.0.1 7001 {a}k 2 1000"));
+        Assert.Equal("+OK\r\n", NetScene.Await(_net, _there, take));
+        Assert.Equal("+OK\r\n", NetScene.Await(_net, _here, take));
+        Assert.Equal([1, 0, 1, 0], Counts(_other));
+    }
+
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public void A_source_that_was_not_asked_keeps_the_keys_of_other_databases_for_the_new_owner(bool restarts)
+    {
+        MoveDatabaseZero();
+        string take = $"CLUSTER SETSLOT {Slot} NODE {NetScene.Id(_other)}";
+        _there.Run("MULTI");
+        _there.Run(take);
+        Assert.Equal("*1\r\n+OK\r\n", _there.Run("EXEC"));
+        _net.Run(3_000);
+        NetClient source = _here;
+        if (restarts)
+        {
+            Assert.Equal("+OK\r\n", NetScene.Await(_net, _here, "SAVE"));
+            _owner.Kill();
+            _owner.Boot();
+            _net.Run(8_000);
+            (source = _owner.Connect()).Run("SELECT 2");
+        }
+
+        Assert.Contains("still has keys of slot", NetScene.Await(_net, source, take), StringComparison.Ordinal);
+        Assert.Contains($"[{Slot}-<-{NetScene.Id(_other)}]", source.Run("CLUSTER NODES"), StringComparison.Ordinal);
+        Assert.Equal("+OK\r\n", NetScene.Await(_net, source, "MIGRATE 127.0.0.1 7001 {a}k 2 1000"));
+        Assert.Equal("+OK\r\n", NetScene.Await(_net, source, take));
+        Assert.Equal([1, 0, 1, 0], Counts(_other));
+    }
+
+    [Fact]
     public void Slots_pass_in_one_step_with_the_keys_of_all_databases_and_what_is_written_meanwhile()
     {
         NetHost replica = NetScene.AddReplica(_net, _other, 7004, options => options.ClusterDatabases = 4);
@@ -168,6 +211,17 @@ public sealed class DatabaseTests
         var counts = new long[host.Node.State.Databases.VisibleCount];
         for (int i = 0; i < counts.Length; i++) counts[i] = host.Node.State.Databases[i].KeyCount;
         return counts;
+    }
+
+    /// <summary>Does what redis-cli does, for a slot with a key in the databases 0 and 2. The latter stays selected.</summary>
+    private void MoveDatabaseZero()
+    {
+        Assert.Equal("*4\r\n+OK\r\n+OK\r\n+OK\r\n+OK\r\n", Exec("SET {a}z zero", "SELECT 2", "SET {a}k one", "SELECT 0"));
+        _there.Run($"CLUSTER SETSLOT {Slot} IMPORTING {NetScene.Id(_owner)}");
+        _here.Run($"CLUSTER SETSLOT {Slot} MIGRATING {NetScene.Id(_other)}");
+        _net.Run(200);
+        Assert.Equal("+OK\r\n", NetScene.Await(_net, _here, "MIGRATE 127.0.0.1 7001 {a}z 0 1000"));
+        _here.Run("SELECT 2");
     }
 
     private string Exec(params string[] commands)

@@ -77,7 +77,8 @@ public sealed class ConversionTests
         [
             $"{Get} 2 a b a", $"{Get} 1 a b", $"{Get} 0 a", "EVAL redis.call('keys','*') 1 a", "SORT l BY w* GET v*", "SORT_RO l GET v*",
             "MULTI; SET a 1; RENAME a b; EXEC", "MULTI; GET a; DBSIZE; GET b; EXEC",
-            "WATCH a; MULTI; DBSIZE; GET b; EXEC", "EVAL return(1) 2 a b",
+            "WATCH a; MULTI; DBSIZE; GET b; EXEC", "EVAL return(1) 2 a b", "SCRIPT DEBUG NO",
+            "MIGRATE 127.0.0.1 7009  0 100 KEYS none other", "EVAL #!lua\tflags=no-cluster\nreturn(1) 0",
         ];
         string[] working =
         [

@@ -41,6 +41,10 @@ public sealed class CallAccess(NodeState node, UserTable users)
     /// <summary>Whether a node that is configured like this one admits it without a user.</summary>
     public bool NeedsNoLogin => !BusGreeting.NeedsNoSecret(node.Options) || IsOpen(users.Default.Rights);
 
+    /// <summary>Whether nodes that are configured like this one are known to refuse each other's calls.</summary>
+    internal bool RefusesItself => node.Options.TlsAuthClientsUser == TlsUserField.Off
+        && !AdmitsItself(new Dictionary<OptionId, string>(), name => users.Find(name)?.Rights);
+
     /// <summary>The name and the password with which this node logs in; empty without <c>masterauth</c>.</summary>
     internal string[] Login => node.Options.MasterAuth is { Length: > 0 } password ? [NameOr(node.Options.MasterUser), password] : [];
 

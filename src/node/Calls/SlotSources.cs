@@ -1,0 +1,39 @@
+using System;
+using System.Buffers.Binary;
+using Hexad.Cluster;
+using Hexad.Clustering;
+using Hexad.Core;
+
+namespace Hexad.Calls;
+
+/// <summary>The question of the target of a slot to its source, as a call between nodes.</summary>
+internal sealed class SlotSources : ISlotSources
+{
+    private const string Topic = "slot.other-databases";
+    private const int PatienceMs = 3_000;
+
+    private readonly CallsModule _calls;
+
+    public SlotSources(ClusterModule cluster, CallsModule calls)
+    {
+        _calls = calls;
+        calls.Handle(Topic, call =>
+        {
+            if (Decode(call.Body) is not (>= 0 and < SlotIndex.Count and var slot)) call.Fail("ERR Invalid slot");
+            else if (calls.OwnerOf((int)slot) is not { IsMyself: true }) call.AnswerAtOnce(Encode(0));
+            else call.AnswerAtOnce(Encode(cluster.KeysInOtherDatabases(new SlotIndex((ushort)slot))));
+        });
+    }
+
+    public void CountInOtherDatabases(ClusterNode source, int slot, Action<long?> done) =>
+        _calls.AskNode(source, new Question(Topic, Encode(slot)) { TimeoutMs = PatienceMs }, answer => done(Decode(answer.Body)));
+
+    private static byte[] Encode(long number)
+    {
+        byte[] bytes = new byte[sizeof(long)];
+        BinaryPrimitives.WriteInt64LittleEndian(bytes, number);
+        return bytes;
+    }
+
+    private static long? Decode(byte[] body) => BinaryPrimitives.TryReadInt64LittleEndian(body, out long number) ? number : null;
+}
