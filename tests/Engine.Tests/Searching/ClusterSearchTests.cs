@@ -124,7 +124,23 @@ public sealed class ClusterSearchTests
         NetClient client = _cluster[0].Connect();
         client.SpeakResp3();
         Assert.Matches(@"total_results [34]\d warning The result lacks 546\d hash slots", Flat(_cluster.Ask(client, Count)));
-        Assert.Equal("i", Ask(0, "FT._LIST"));
+    }
+
+    [Fact]
+    public void Definitions_are_read_without_a_failed_shard_and_flushes_of_the_others_drop_none()
+    {
+        Start(change: static options => options.ClusterRequireFullCoverage = false);
+        _cluster[2].Kill();
+        _cluster.Until(() => _cluster[0].Node.Calls!.Nodes.Any(static node => node.IsFailed));
+        Assert.Equal("OK OK i", $"{Ask(0, "FLUSHALL")} {Ask(1, "FLUSHALL")} {Ask(0, "FT._LIST")}");
+    }
+
+    [Fact]
+    public void The_error_names_a_slot_whose_move_has_stopped()
+    {
+        Start(change: static options => options.ClusterCallTimeoutMs = 200);
+        _cluster.BeginMove(7, _cluster[0], _cluster[1]);
+        Assert.Matches("^-CLUSTERDOWN .* Slot 7 .* fix", Ask(2, Count));
     }
 
     [Theory]

@@ -49,12 +49,13 @@ internal sealed class ClusterCatalog
     /// <summary>Whether this shard has been flushed a short time ago, when it had this definition.</summary>
     public bool WasFlushed(CatalogEntry entry) => RecentFlush?.Concerns(entry) == true;
 
-    /// <summary>Finds the newest state of all definitions.</summary>
-    public void Gather(Action<Catalog> then, Action<string> failed) => Compare(forChange: false, (whole, _) => then(whole), failed);
+    /// <summary>Finds the newest state of all definitions. Every shard has confirmed each change, so a failed one is not needed.</summary>
+    public void Gather(Action<Catalog> then, Action<string> failed) =>
+        Compare(_calls.AskLiving, forChange: false, (whole, _) => then(whole), failed);
 
-    /// <summary>The same, and gives each shard what it lacks. Before a change, it fails if any shard could not store one.</summary>
+    /// <summary>The same with all, which get what they lack. Before a change, it fails if any shard could not store one.</summary>
     public void Level(Action<Catalog> then, Action<string> failed, bool forChange = false) =>
-        Compare(forChange, (whole, lacking) => Spread(lacking, () => then(whole), failed), failed);
+        Compare(_calls.AskAll, forChange, (whole, lacking) => Spread(lacking, () => then(whole), failed), failed);
 
     /// <summary>Runs a command that changes definitions. It goes on if its client leaves.</summary>
     public void Change(Caller caller, ChangeKind kind, SearchCall call)
@@ -123,16 +124,17 @@ internal sealed class ClusterCatalog
     {
         (FlushNote, MonotonicMs, MonotonicMs NextLook) looking = _flush!.Value;
         _flush = looking = looking with { NextLook = new(long.MaxValue) };
-        Gather(static _ => { }, _ =>
+        Level(static _ => { }, _ =>
         {
             if (_flush == looking) _flush = looking with { NextLook = _module.Node.Now.Monotonic + CompareEveryMs };
         });
     }
 
-    private void Compare(bool forChange, Action<Catalog, List<CatalogEntry>> then, Action<string> failed)
+    private void Compare(
+        Func<Question, Action<Answers>, OpenQuestion> ask, bool forChange, Action<Catalog, List<CatalogEntry>> then, Action<string> failed)
     {
         Catalog own = _own.Current;
-        _calls.AskAll(Comparison(own, forChange, invites: false), answers =>
+        ask(Comparison(own, forChange, invites: false), answers =>
         {
             // Most shards give the same answer.
             List<CatalogDifference?> read = [.. answers.Parts.Select(static answer => answer.Body)
@@ -145,7 +147,8 @@ internal sealed class ClusterCatalog
             }
 
             (Catalog whole, List<CatalogEntry> lacking) = CatalogDifference.Combine(own, read!);
-            if (CatalogDifference.DropsOf(whole, read!) is not [_, ..] drops) then(whole, lacking);
+            bool hasAll = answers.Parts.Sum(static answer => answer.Slots!.Count) == SlotIndex.Count;
+            if (!hasAll || CatalogDifference.DropsOf(whole, read!) is not [_, ..] drops) then(whole, lacking);
             else Spread([.. drops, .. lacking], () => then(whole.Merge(drops), []), failed);
         });
     }

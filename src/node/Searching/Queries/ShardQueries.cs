@@ -2,11 +2,9 @@ using System;
 using System.Collections.Generic;
 using System.Linq;
 using Hexad.Calls;
-using Hexad.Cluster;
 using Hexad.Core;
 using Hexad.Search;
 using Hexad.Serving;
-using Hexad.Wire.Bus;
 
 namespace Hexad.Searching;
 
@@ -66,9 +64,7 @@ internal sealed class ShardQueries
             GivesUpEarly = true,
             TimeoutMs = leftMs == 0 ? int.MaxValue : leftMs + GraceMs,
         };
-        OpenQuestion open = mayLackSlots && LivingSlots() is { Count: > 0 } slots
-            ? _calls.AskSlots(slots, question, Answered)
-            : _calls.AskAll(question, Answered);
+        OpenQuestion open = mayLackSlots ? _calls.AskLiving(question, Answered) : _calls.AskAll(question, Answered);
         if (client is not null) _open[client] = (open, done);
 
         void Answered(Answers answers)
@@ -78,10 +74,10 @@ internal sealed class ShardQueries
         }
     }
 
-    private static ShardResults Read(Answers answers, bool mayLackSlots)
+    private ShardResults Read(Answers answers, bool mayLackSlots)
     {
         bool isEnough = mayLackSlots && answers.Fault != CallFault.Error && answers.Parts.Count > 0;
-        var results = new ShardResults { Error = isEnough ? null : answers.Error };
+        var results = new ShardResults { Error = isEnough || answers.Error is null ? null : answers.Error + HintAtMove(answers) };
         int missing = SlotIndex.Count, flushed = 0;
         foreach (Answer answer in answers.Parts)
         {
@@ -100,15 +96,16 @@ internal sealed class ShardQueries
         return results;
     }
 
-    private SlotSet LivingSlots()
+    // The owner of such a slot refuses it, and answers for its others.
+    private string HintAtMove(Answers answers)
     {
-        Span<byte> bits = stackalloc byte[SlotSet.Bytes];
-        bits.Clear();
-        foreach (ClusterNode owner in _calls.Nodes.Where(static node => node.ServesSlots && !node.IsFailed))
-            for (int i = 0; i < bits.Length; i++) bits[i] |= owner.Slots.Bits[i];
-        var slots = new SlotSet();
-        slots.Set(bits);
-        return slots;
+        for (int slot = 0; slot < SlotIndex.Count && answers.Fault != CallFault.Error; slot++)
+        {
+            if (answers.Parts.Any(part => part.Slots!.Has(slot))) continue;
+            return answers.Parts.Any(part => part.Node == _calls.OwnerOf(slot)) ? SearchErrors.SlotMoves(slot) : "";
+        }
+
+        return "";
     }
 
     private ShardRequest? Read(TaggedReader reader)

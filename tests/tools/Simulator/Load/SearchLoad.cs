@@ -23,7 +23,7 @@ namespace Hexad.Simulator.Load;
 /// <summary>Documents that stay, documents that change, and indexes that come and go.</summary>
 public sealed class SearchLoad : ISideLoad
 {
-    private const int FixedCount = 48, ChangingCount = 24, MaxOpenSearches = 8;
+    private const int FixedCount = 48, ChangingCount = 24, MaxOpenSearches = 8, MaxChanges = 40;
     private const string Main = "main", Schema = "PREFIX 1 doc: SCHEMA text TEXT kind TAG n NUMERIC SORTABLE";
     private static readonly string[] Queries = ["@kind:{fixed}", "common", "@n:[0,+inf]", "*", "com*"];
 
@@ -34,6 +34,7 @@ public sealed class SearchLoad : ISideLoad
     private long _restUs;
     private int _openSearches;
     private int _indexCount;
+    private int _changeCount;
     private bool _isDefining;
 
     public SearchLoad(VirtualCluster cluster)
@@ -42,6 +43,7 @@ public sealed class SearchLoad : ISideLoad
         cluster.Every(40_000, Write);
         cluster.Every(40_000, Search);
         cluster.Every(500_000, Define);
+        cluster.Every(700_000, Alter);
         Define();
         for (int i = 0; i < FixedCount; i++) Store(i);
     }
@@ -110,13 +112,15 @@ public sealed class SearchLoad : ISideLoad
     {
         Store(Below(FixedCount));
         string key = $"doc:{{{Below(ChangingCount)}}}";
-        Send(Owner(key), Below(10) switch
+        Send(Owner(key), Below(14) switch
         {
             0 => $"DEL {key}",
             1 => $"HDEL {key} text",
             2 => $"RENAME {key} {key}renamed",
             3 => $"SET {key}renamed string",
             4 => $"HSET {key} n none",
+            5 => $"PEXPIRE {key} {Below(500)}",
+            6 => $"HPEXPIRE {key} {Below(500)} FIELDS 1 text",
             _ => $"HSET {key} text common,word{Below(9)},word{Below(9)} kind k{Below(3)} n {Below(100)}",
         }, static _ => { });
     }
@@ -136,6 +140,19 @@ public sealed class SearchLoad : ISideLoad
         });
     }
 
+    // Each makes all shards build the index again, and gives queries under way an older definition.
+    private void Alter()
+    {
+        if (_changeCount == MaxChanges) return;
+        Send(_cluster.Server(Below(SlotIndex.Count)), Below(3) switch
+        {
+            0 => $"FT.ALTER {Main} SCHEMA ADD text AS other{_changeCount} TAG",
+            1 => $"FT.SYNUPDATE {Main} {_changeCount} word{Below(9)} word{Below(9)}",
+            _ => $"FT.DICTADD words word{_changeCount}",
+        }, static _ => { });
+        _changeCount++;
+    }
+
     private void Search()
     {
         // The replica of a single shard searches its own data, which may be behind.
@@ -143,12 +160,14 @@ public sealed class SearchLoad : ISideLoad
         if (_openSearches == MaxOpenSearches || seat.View is null) return;
         string[] expected = ModuleOf(seat).Node.Options.IsSharded ? [.. _stored] : [];
         _openSearches++;
-        Send(seat, $"FT.SEARCH {Main} {Queries[Below(Queries.Length)]} NOCONTENT LIMIT 0 1000", reply =>
+        bool aggregates = Below(4) == 0;
+        string query = $"{Main} {Queries[Below(Queries.Length)]}";
+        Send(seat, aggregates ? $"FT.AGGREGATE {query} LOAD 1 @__key" : $"FT.SEARCH {query} NOCONTENT LIMIT 0 1000", reply =>
         {
             _openSearches--;
             if (reply is not { Sign: '*', Text: var text }) return;
             _cluster.World.Counters.Count(Counter.SearchesAnswered);
-            string[] words = text.Split(' ');
+            string[] words = [.. text.Split(' ').Where(static word => word.StartsWith("doc:", StringComparison.Ordinal))];
             string[] unchanged = [.. words.Where(static word => word.StartsWith("doc:fixed", StringComparison.Ordinal))];
             if (words.Distinct().Count() != words.Length)
                 _cluster.Verdict.Violated($"A search at {seat.Name} has found a key twice: {text}", "Twice");
