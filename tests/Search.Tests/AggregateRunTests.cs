@@ -42,6 +42,21 @@ public sealed class AggregateRunTests : IDisposable
         Assert.Equal(Enumerable.Range(0, 600).Select(static i => $"d{i}"), lines.Where(static line => line is ['d', ..]));
     }
 
+    [Fact]
+    public void A_key_that_is_deleted_and_written_again_between_slices_does_not_come_twice()
+    {
+        for (int i = 600; i < Documents; i++) _keys.Write("DEL", $"d{i}");
+        int steps = 0;
+        string[] keys = [.. Run("@t:{open} LOAD 2 __key t", isAlone: true, () =>
+        {
+            if (++steps % 2 != 0 || steps > 40) return;
+            _keys.Write("DEL", $"d{steps / 2}");
+            _keys.Write("HSET", $"d{steps / 2}", "t", "open");
+        }).Split(' ').Where(static line => line is ['d', ..])];
+        Assert.Equal(keys.Distinct(), keys);
+        Assert.InRange(keys.Length, 580, 600);
+    }
+
     public void Dispose() => _keys.Dispose();
 
     private string Run(string line, bool isAlone, Action? betweenSteps = null) => Run(_keys, line, resp3: false, isAlone, betweenSteps);

@@ -58,6 +58,7 @@ public sealed class SearchIndex
     private readonly DocumentReader _lookedUp;
     private readonly FieldValues _lookedUpValues = new();
     private readonly List<DocumentSet> _changeLogs = [];
+    private readonly List<DocumentSet> _additionLogs = [];
     private readonly Backlog _backlog = new();
     private readonly TextIndex _draft;
     private DocumentFilter? _filter;
@@ -152,7 +153,7 @@ public sealed class SearchIndex
             return;
         }
 
-        if (document < 0) NoteChange(document = Documents.Add(key));
+        if (document < 0) NoteAddition(document = Documents.Add(key));
         Documents.SetWeights(document, Documents.Weights[document] with { Score = ReadScore() });
         Documents.SetDeadline(document, _written.DeadlineMs);
         Change(document, language, bytes);
@@ -263,6 +264,15 @@ public sealed class SearchIndex
     }
 
     internal void EndChangeLog(DocumentSet log) => _changeLogs.Remove(log);
+
+    /// <summary>A set that gets the documents which are added from now on.</summary>
+    internal DocumentSet BeginAdditionLog()
+    {
+        _additionLogs.Add(new DocumentSet());
+        return _additionLogs[^1];
+    }
+
+    internal void EndAdditionLog(DocumentSet log) => _additionLogs.Remove(log);
 
     private static ulong HashOf(string text, ulong seed) => XxHash3.HashToUInt64(MemoryMarshal.AsBytes(text.AsSpan()), (long)seed);
 
@@ -396,6 +406,12 @@ public sealed class SearchIndex
 
         Change(document, Definition.Language, 0);
         Documents.Remove(document);
+    }
+
+    private void NoteAddition(int document)
+    {
+        NoteChange(document);
+        foreach (DocumentSet added in _additionLogs) added.Add(document);
     }
 
     private void NoteChange(int document)

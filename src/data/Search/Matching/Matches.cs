@@ -209,6 +209,10 @@ public sealed class Matches(SearchIndex index, Query query, SearchScope scope, T
         _next = window.End;
         _candidates.CopyFrom(index.Documents.Live, window);
         _candidates[0] &= ulong.MaxValue << (first - window.Start);
+        // A key that is deleted and written again has another number, and may have been found under its old one.
+        ReadOnlySpan<ulong> added = _plan.Added.Words;
+        for (int word = window.Start / 64; word < Math.Min(added.Length, window.End / 64); word++)
+            _candidates[word - window.Start / 64] &= ~added[word];
         _only?.Narrow(ref _candidates, window);
         Match();
         return true;

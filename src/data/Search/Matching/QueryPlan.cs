@@ -58,6 +58,8 @@ internal sealed class QueryPlan(SearchIndex index, Query query, SearchScope scop
 
     public DocumentSet Changed { get; } = index.BeginChangeLog();
 
+    public DocumentSet Added { get; } = index.BeginAdditionLog();
+
     public bool IsWithinSlots { get; private set; }
 
     public string? Error { get; private set; }
@@ -112,6 +114,7 @@ internal sealed class QueryPlan(SearchIndex index, Query query, SearchScope scop
         _isDisposed = true;
         foreach (Matcher clause in Clauses) (clause as SearchMatcher)?.Dispose();
         index.EndChangeLog(Changed);
+        index.EndAdditionLog(Added);
         index.Documents.Unpin(_pin);
         index.Settings.Return(Window);
     }
