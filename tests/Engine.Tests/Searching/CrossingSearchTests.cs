@@ -53,7 +53,8 @@ public sealed class CrossingSearchTests
     [MemberData(nameof(Runs))]
     public void Every_call_gets_its_reply_and_no_index_goes_wrong(int seed, bool isSharded)
     {
-        NodeNet net = isSharded ? new ShardedCluster(replicas: 1, isDurable: seed % 4 == 0, Configure, hasPort: true).Net : Pair();
+        bool isDurable = seed % 4 == 0;
+        NodeNet net = isSharded ? new ShardedCluster(replicas: 1, isDurable, Configure, hasPort: true).Net : Pair(Configure);
         var random = new SeededRandom((ulong)seed);
         List<Client> clients = [.. Enumerable.Range(0, ClientsPerNode * 3).Select(_ => Connect())];
         net.Hosts.ForEach(static host => host.InterruptsAtEachChance = true);
@@ -70,9 +71,13 @@ public sealed class CrossingSearchTests
 
         foreach (NetHost host in net.Hosts) host.Connect().Run("CONFIG SET maxmemory 0");
         net.RunUntil(() => clients.TrueForAll(static client => client.IsIdle) && IsSettled(net), 60_000);
-        Assert.All(clients, static client => Assert.True(client.IsIdle, client.Last));
-        Assert.True(IsSettled(net));
+        string[] unanswered = [.. clients.Where(static client => !client.IsIdle).Select(static client => client.Last)];
+        Assert.True(unanswered is [] && IsSettled(net), string.Join('\n', [.. unanswered, .. net.Hosts.Select(Describe)]));
         net.Hosts.ForEach(CompareWithNew);
+
+        // Members that reload their data can stop a durable shard, until an operator decides.
+        void Configure(NodeOptions options) => (options.AppendOnly, options.EnableDebugCommand, options.DisklessSyncDelaySeconds) =
+            (true, isDurable ? ProtectedAction.No : ProtectedAction.Yes, 0);
 
         Client Connect()
         {
@@ -85,14 +90,11 @@ public sealed class CrossingSearchTests
             line.Replace("#", $"{1 + random.Below(Keys)}", StringComparison.Ordinal).Replace('?', "iiijka"[random.Below(6)]);
     }
 
-    private static void Configure(NodeOptions options) =>
-        (options.AppendOnly, options.EnableDebugCommand, options.DisklessSyncDelaySeconds) = (true, ProtectedAction.Yes, 0);
-
-    private static NodeNet Pair()
+    private static NodeNet Pair(Action<NodeOptions> configure)
     {
         var family = new Family();
-        NetHost primary = family.Add(7001, Configure);
-        family.Follow(family.Add(7002, Configure), primary);
+        NetHost primary = family.Add(7001, configure);
+        family.Follow(family.Add(7002, configure), primary);
         return family.Net;
     }
 
@@ -100,6 +102,9 @@ public sealed class CrossingSearchTests
         net.Hosts.DistinctBy(static host => host.Node.Search.Definitions.Current.Digest).Count() == 1
         && net.Hosts.Select(static host => host.Node.Search).All(static search => search.Jobs.Count == 0 && search.Cursors.Bytes == 0
             && !search.Indexes.IsLoading && search.Indexes.All.All(static live => live is { IsComplete: true, HasLeftovers: false }));
+
+    private static string Describe(NetHost host) => $"{host.Port}: {host.Node.Search.Jobs.Count} jobs, {host.Node.Search.Cursors.Bytes} "
+        + $"bytes, {host.Node.Search.Definitions.Current.Digest:x}, {host.Lines[^1]}";
 
     private static void CompareWithNew(NetHost host)
     {

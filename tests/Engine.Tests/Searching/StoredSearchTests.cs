@@ -3,6 +3,7 @@ using System.Collections.Generic;
 using System.IO;
 using System.Linq;
 using System.Text;
+using Hexad.Commands;
 using Hexad.Engine.Tests.Cluster;
 using Hexad.Engine.Tests.Replication;
 using Hexad.Persistence.Rdb;
@@ -160,6 +161,29 @@ public sealed class StoredSearchTests
         NetHost host = _family.Add(7001);
         Assert.Equal("+OK\r\n", host.Connect().Call("FT._RESTOREIFNX", "SCHEMA", $"{version}", Encoding.Latin1.GetString(index.ToArray())));
         Assert.EndsWith("DIM 2 DISTANCE_METRIC L2 M 5 EF_CONSTRUCTION 100 EF_RUNTIME 20 EPSILON 0.5", Run(host, "FT._DEFINITIONS"));
+    }
+
+    // The values of a vector field in the order in which each release saves them. A number with a point is a double.
+    [Theory]
+    [InlineData(23, "8 0 0 2 1 0 1024 1024", "FLAT 6 TYPE FLOAT32 DIM 2 DISTANCE_METRIC IP")]
+    [InlineData(23, "4 2 1 0 3 2 2 1 1024 5 100 20", "TYPE FLOAT16 DIM 2 DISTANCE_METRIC COSINE M 5 EF_CONSTRUCTION 100 EF_RUNTIME 20")]
+    [InlineData(25, "2 0 5 2 0 0", "FLAT 6 TYPE UINT8 DIM 2 DISTANCE_METRIC L2")]
+    [InlineData(25, "8 2 1 0 0 2 0 0 5 100 20 0.0", "M 5 EF_CONSTRUCTION 100 EF_RUNTIME 20 EPSILON 0.01")]
+    [InlineData(26, "32 2 3 0 0 8 0 0 0 32 200 0 0 0.0", "GRAPH_MAX_DEGREE 32 CONSTRUCTION_WINDOW_SIZE 200 SEARCH_WINDOW_SIZE 10")]
+    [InlineData(27, "32 2 3 10240 0 8 0 0 67588 40 90 4 7 0.5", "7 EPSILON 0.5 COMPRESSION LeanVec4x8 TRAINING_THRESHOLD 10240 REDUCE 4")]
+    [InlineData(27, "8 2 1 0 0 2 0 0 5 100 20 0.5 1", "M 5 EF_CONSTRUCTION 100 EF_RUNTIME 20 EPSILON 0.5")]
+    public void Each_version_of_the_format_of_Redis_is_read(int version, string vector, string expected)
+    {
+        TaggedWriter record = new TaggedWriter().Number(1).Number(1).Text("i").Number(0x8053).Number(1).Text("v");
+        foreach (string value in ("0 16 0 -1 " + vector).Split(' '))
+            _ = value.Contains('.') ? record.Double(double.Parse(value)) : record.Number(long.Parse(value));
+        record.Text("HASH").Number(1).Text("d").Number(0).Number(0).Number(0).Number(0).Double(1).Number(0);
+        if (version > 23) record.Flag(false);
+        byte[] body = record.Number(0).Number(1).Text("alias").ToArray();
+        List<CatalogEntry> read = [];
+        Assert.Null(RedisIndexReader.Read(new SearchRecord(ModuleId.Of(SearchRecord.Indexes, version), body), read));
+        Assert.Equal(["i", "alias"], read.Select(static entry => entry.Name));
+        Assert.Contains(expected, string.Join(' ', read[0].Definition!.ToArguments().Select(Encoding.ASCII.GetString)));
     }
 
     private string StateOf(NetHost host) =>

@@ -56,6 +56,6 @@ internal static class RedisIndexFormat
     [
         "english", "arabic", "basque", "catalan", "chinese", "danish", "dutch", "finnish", "french", "german", "greek", "hindi",
         "hungarian", "italian", "indonesian", "irish", "lithuanian", "nepali", "norwegian", "portuguese", "romanian", "russian", "spanish",
-        "swedish", "tamil", "turkish", "armenian", "serbian", "yiddish",
+        "swedish", "tamil", "turkish", "armenian", "serbian", "yiddish", "tagalog", "malay",
     ];
 }
