@@ -68,11 +68,16 @@ public sealed class ViewCheck(Verdict verdict)
         return false;
     }
 
-    /// <summary>The receiver's entry for a sender. In a handshake, the entry gets the sender's id from its first answer.</summary>
+    /// <summary>
+    /// The receiver's entry for a sender. In a handshake, the entry gets the sender's id from its first answer. Null if the sender has
+    /// another one by then: the handshake is dropped with its answer.
+    /// </summary>
     private static ClusterNode? EntryOf(Process process, Link link, NodeId sender)
     {
         if (process.Occupant is not ClusterOccupant { Cluster: { } cluster }) return null;
-        return cluster.Nodes.Find(sender) ?? cluster.Nodes.All.FirstOrDefault(node => node.InHandshake && LeadsTo(link, node));
+        ClusterNode? known = cluster.Nodes.Find(sender);
+        ClusterNode? unnamed = cluster.Nodes.All.FirstOrDefault(node => node.InHandshake && LeadsTo(link, node));
+        return known is null ? unnamed : unnamed is null ? known : null;
     }
 
     private static bool LeadsTo(Link link, ClusterNode node) =>

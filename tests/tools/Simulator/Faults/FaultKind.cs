@@ -65,4 +65,7 @@ public enum FaultKind
     HandOverInTransaction,
     DelayInTransaction,
     MoveInTransaction,
+    PauseInTransaction,
+    LateYes,
+    LateCommit,
 }

@@ -3,6 +3,7 @@ using System.Collections.Generic;
 using System.Linq;
 using System.Threading.Tasks;
 using Hexad.Core;
+using Hexad.CrossShard;
 using Hexad.Engine;
 using Hexad.Simulator.Schedules;
 using Hexad.Simulator.Virtual;
@@ -14,7 +15,7 @@ namespace Hexad.Simulator.Faults;
 public sealed class TransactionFaults(VirtualCluster cluster, SeededRandom random) : FaultSource(cluster, random)
 {
     private NodeSeat _seat = null!;
-    private int _slot;
+    private OpenPart _part = null!;
 
     public Task<Mend?> Begin(FaultKind kind) => kind switch
     {
@@ -22,6 +23,9 @@ public sealed class TransactionFaults(VirtualCluster cluster, SeededRandom rando
         FaultKind.HandOverInTransaction => HandOver(),
         FaultKind.DelayInTransaction => DelayMessages(),
         FaultKind.MoveInTransaction => MoveSlot(),
+        FaultKind.PauseInTransaction => PauseWrites(),
+        FaultKind.LateYes => HandOverBeforeYes(),
+        FaultKind.LateCommit => DelayCommit(),
         _ => throw new ArgumentOutOfRangeException(nameof(kind)),
     };
 
@@ -51,7 +55,7 @@ public sealed class TransactionFaults(VirtualCluster cluster, SeededRandom rando
         if (OneIn(4))
         {
             Tell("its connections for calls are reset");
-            CallSockets().ForEach(static socket => socket.BreakBothEnds());
+            CallSockets(_seat).ForEach(static socket => socket.BreakBothEnds());
         }
         else Stall(Second / 2 + Random.Below(3 * Second));
         return Nothing;
@@ -63,43 +67,104 @@ public sealed class TransactionFaults(VirtualCluster cluster, SeededRandom rando
         NodeSeat? target = AnySeat(seat => seat != _seat && seat.View is { IsHealthy: true, Myself.IsPrimary: true });
         if (target is null || Cluster.Durable?.TryBegin(Procedure.Upkeep) == false) return null;
         Stall(Second / 5 + Random.Below(Second));
-        Tell($"{target} is to import the slot {_slot}");
-        Cluster.Inspector.Durable?.Excuses.Migrates(_slot, _slot);
-        Cluster.Operator.Send(target.Address, null, "CLUSTER", "MIGRATION", "IMPORT", $"{_slot}", $"{_slot}");
+        // Their requests for the slot arrive when it has left.
+        foreach (NodeSeat other in Cluster.Seats.FindAll(seat => seat.IsRunning && !IsPrimary(seat) && OneIn(2)))
+            StallAll(other, Second / 5 + Random.Below(Second));
+        int slot = _part.Id.Slot;
+        Tell($"{target} is to import the slot {slot}");
+        Cluster.Inspector.Durable?.Excuses.Migrates(slot, slot);
+        Cluster.Operator.Send(target.Address, null, "CLUSTER", "MIGRATION", "IMPORT", $"{slot}", $"{slot}");
         return Nothing;
     }
 
-    private async Task<bool> Catch()
+    /// <summary>The decision finds a shard that cannot run its part yet.</summary>
+    private async Task<Mend?> PauseWrites()
+    {
+        if (!await Catch(static part => part.Stage == Stage.Intended)) return null;
+        long us = Second / 10 + Random.Below(3 * Second / 2);
+        StallAll(_seat, Second / 20);
+        Tell($"{_seat} pauses writes for {us / 1000} ms");
+        Cluster.Operator.Send(_seat.Address, null, "CLIENT", "PAUSE", $"{us / 1000}", "WRITE");
+        await Delay(us);
+        return Nothing;
+    }
+
+    /// <summary>A successor asks the home about its intent while the "yes" of its predecessor is on its way.</summary>
+    private async Task<Mend?> HandOverBeforeYes()
+    {
+        if (!await Catch(static part => part.Stage == Stage.Intended) || AnySeat(seat => PrimaryOf(seat) == _seat) is not { } replica)
+            return null;
+        StallAll(_seat, Second / 4 + Random.Below(Second * 3 / 4));
+        return new OperatorFaults(Cluster, Random).ManualFailover(replica);
+    }
+
+    /// <summary>A transaction that has checked its watched keys goes on only when its locks have ended, and others have written.</summary>
+    private async Task<Mend?> DelayCommit()
+    {
+        bool IsLockedElsewhere(OpenPart part) => Cluster.Seats.Exists(seat => seat.IsRunning && PartsOf(seat).Any(other =>
+            other != part && other.Stage == Stage.Locked && other.Id.Transaction == part.Id.Transaction));
+
+        // A primary would hold up the other transactions too.
+        NodeSeat? OriginOf(OpenPart part) => PartWork.Decode(part.Part!.Work) is { Watched.Length: > 0 } work
+            && Cluster.Find(work.Caller.Origin) is { IsRunning: true } origin && !IsPrimary(origin) ? origin : null;
+
+        if (!await Catch(part => part is { Stage: Stage.Locked, Part.Exclusive.Length: > 0 } && OriginOf(part) is not null
+            && IsLockedElsewhere(part))) return null;
+        StallAll(OriginOf(_part)!, 2 * Second + Random.Below(Second));
+        await Delay(2 * Second);
+        Cluster.Load.Hurry(Second / 4);
+        // The stalled request is sent again only after three seconds, and must not meet an audit.
+        await Delay(3 * Second / 2);
+        return Nothing;
+    }
+
+    private Task<bool> Catch()
     {
         var stage = (Stage)(1 + Random.Below((int)Stage.Decided));
+        return Catch(part => part.Stage == stage);
+    }
+
+    private async Task<bool> Catch(Predicate<OpenPart> fits)
+    {
         Cluster.Load.Hurry(Second);
-        if (!await Until(() => Cluster.Seats.Exists(seat => IsIn(seat, stage)), Second)) return false;
-        Tell($"{_seat} has a part of a transaction in the stage {stage}");
+        Predicate<NodeSeat> hasOne = seat => Has(seat, fits);
+        if (!await Until(() => Cluster.Seats.Exists(hasOne), Second)) return false;
+        Tell($"{_seat} has a part of a transaction in the stage {_part.Stage}");
         return true;
     }
 
-    private bool IsIn(NodeSeat seat, Stage stage)
+    private bool Has(NodeSeat seat, Predicate<OpenPart> fits)
     {
         if (!seat.IsRunning || !IsPrimary(seat)) return false;
-        foreach (OpenPart part in ((Node)seat.Occupant.Node).CrossShard!.Shard.Parts.All)
+        foreach (OpenPart part in PartsOf(seat))
         {
-            if (part.Stage != stage) continue;
-            (_seat, _slot) = (seat, part.Id.Slot);
+            if (!fits(part)) continue;
+            (_seat, _part) = (seat, part);
             return true;
         }
 
         return false;
     }
 
+    private static Dictionary<PartId, OpenPart>.ValueCollection PartsOf(NodeSeat seat) =>
+        ((Node)seat.Occupant.Node).CrossShard!.Shard.Parts.All;
+
     private void Stall(long us)
     {
         Tell($"most of its connections for calls stall for {us / 1000} ms");
-        foreach (Socket socket in CallSockets().FindAll(_ => !OneIn(3))) Cluster.Stall(socket, World.NowUs + us);
+        foreach (Socket socket in CallSockets(_seat).FindAll(_ => !OneIn(3))) Cluster.Stall(socket, World.NowUs + us);
     }
 
-    private List<Socket> CallSockets() =>
+    private void StallAll(NodeSeat seat, long us)
+    {
+        Tell($"what {seat} sends on its connections for calls stalls for {us / 1000} ms");
+        foreach (Socket socket in CallSockets(seat)) Cluster.Stall(socket, World.NowUs + us);
+    }
+
+    // Those with its requests, and those with its answers.
+    private static List<Socket> CallSockets(NodeSeat seat) =>
     [
-        .. _seat.Process!.Links.Where(static link => link.CarriesCalls).Select(static link => link.HostState).OfType<Socket>()
-            .Where(static socket => socket.IsOpen),
+        .. seat.Process!.Links.Where(static link => link.Owner?.GetType().Namespace == "Hexad.Calls")
+            .Select(static link => link.HostState).OfType<Socket>().Where(static socket => socket.IsOpen),
     ];
 }

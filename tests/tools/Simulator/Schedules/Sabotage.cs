@@ -63,6 +63,9 @@ public enum InjectedBug
     IntentDropped,
     CheckAfterYes,
     LockedSlotMoved,
+    DecidedAfterNo,
+    DecisionForgotten,
+    LockNotConfirmed,
 }
 
 /// <summary>Gives a node a bug from outside, by changing its rules, its inputs or its files.</summary>
@@ -100,6 +103,9 @@ internal sealed class Sabotage
         InjectedBug.IntentDropped => TransactionRule.AskHome,
         InjectedBug.CheckAfterYes => TransactionRule.CheckFirst,
         InjectedBug.LockedSlotMoved => TransactionRule.HoldMoves,
+        InjectedBug.DecidedAfterNo => TransactionRule.NoteDecides,
+        InjectedBug.DecisionForgotten => TransactionRule.KeepDecision,
+        InjectedBug.LockNotConfirmed => TransactionRule.ConfirmLocks,
         _ => TransactionRule.None,
     };
 

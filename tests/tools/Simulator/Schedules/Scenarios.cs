@@ -52,6 +52,9 @@ public static class Scenarios
         [InjectedBug.IntentDropped] = Repeat(Tries, Transacting, DelayInTransaction, KillPrimary),
         [InjectedBug.CheckAfterYes] = Repeat(Tries, Transacting with { Log = AppendFsync.Always }, FullDisk),
         [InjectedBug.LockedSlotMoved] = Repeat(Tries, Transacting, MoveInTransaction),
+        [InjectedBug.DecidedAfterNo] = Repeat(Tries, Transacting, LateYes),
+        [InjectedBug.DecisionForgotten] = Repeat(Tries, Transacting, PauseInTransaction),
+        [InjectedBug.LockNotConfirmed] = Repeat(Tries, Transacting with { NodeTimeoutMs = 8_000 }, LateCommit),
     };
 
     /// <summary>Combinations of faults for which the nodes have rules of their own.</summary>

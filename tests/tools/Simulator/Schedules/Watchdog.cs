@@ -7,10 +7,14 @@ namespace Hexad.Simulator.Schedules;
 
 /// <summary>
 /// Ends the program when a schedule stands still: a node that loops within one step, perhaps filling the memory, can be found from
-/// outside only. The time is real, and far longer than any step takes on a busy machine.
+/// outside only. The time is real, and far longer than any step takes on a busy machine. Nodes that keep each other busy while hardly any
+/// virtual time passes are found by the number of events.
 /// </summary>
 internal sealed class Watchdog : IDisposable
 {
+    // A schedule has about 100,000.
+    private const long MaxEvents = 50_000_000;
+
     private static readonly TimeSpan Period = TimeSpan.FromSeconds(30);
     private readonly World _world;
     private readonly string _command;
@@ -29,13 +33,14 @@ internal sealed class Watchdog : IDisposable
     private void Look()
     {
         long events = _world.EventCount;
-        if (events != _events)
+        if (events != _events && events < MaxEvents)
         {
             _events = events;
             return;
         }
 
-        _output.WriteLine("VIOLATION one step of a node does not end");
+        _output.WriteLine(events < MaxEvents ? "VIOLATION one step of a node does not end"
+            : $"VIOLATION the schedule has not ended after {events} events, at {_world.NowUs / 1000} ms");
         _output.WriteLine($"again: {_command}");
         _output.Flush();
         Environment.Exit(1);

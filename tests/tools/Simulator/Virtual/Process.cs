@@ -305,6 +305,8 @@ public sealed class Process : IHost, IStation, IScheduled
         MonotonicMs next = _occupant.Node.NextWake;
         if (next.Value > long.MaxValue / 4000) return;
         long atUs = Math.Max(Math.Max(Machine.WorldTimeUs(next), _world.NowUs + 1), _busyUntilUs);
+        // A script that is aborted cannot end before those that run the world from within it. Its node can do nothing that is due.
+        if (_isPumping && _occupant.IsScriptAborted) atUs = Math.Max(atUs, _world.NowUs + 1000);
         if (atUs >= _wakeAtUs) return;
         _wakeAtUs = atUs;
         _world.At(atUs, this, WakeEvent, atUs);
