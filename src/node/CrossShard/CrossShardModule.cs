@@ -67,6 +67,10 @@ public sealed class CrossShardModule : IModule, IMemoryUser
     public OpenTransaction Run(Session client, IReadOnlyList<SlotCall> calls, IReadOnlyList<KeyName> watched, Action<Outcome> done) =>
         new OpenTransaction(_node, _calls, this, client, Step.Commit(calls), watched, done).Begin();
 
+    /// <summary>Runs reads as one if their replies are short. It is refused when those of a shard exceed their room.</summary>
+    public OpenTransaction TryRead(Session client, IReadOnlyList<SlotCall> reads, int roomBytes, Action<Outcome> done) =>
+        new OpenTransaction(_node, _calls, this, client, Step.Commit(reads), [], done, roomBytes).Begin();
+
     /// <summary>Locks, looks, and then runs the calls that are chosen.</summary>
     public OpenTransaction Run(Session client, Choice choice, Action<Outcome> done)
     {

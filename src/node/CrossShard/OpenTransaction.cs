@@ -38,10 +38,11 @@ public sealed class OpenTransaction : IOrigin
 
     internal OpenTransaction(
         NodeState node, CallsModule calls, CrossShardModule module, Session client, Step first, IReadOnlyList<KeyName> watched,
-        Action<Outcome> done)
+        Action<Outcome> done, int roomBytes = Reply.MaxResultBytes)
     {
         (_node, _calls, _module, _first, _step, _watched, _done) = (node, calls, module, first, first, watched, done);
-        _caller = new Caller(calls.Myself.Id, client.Id, client.User?.Name, client.Resp3, (client.Flags & SessionFlags.NoTouch) != 0);
+        bool noTouch = (client.Flags & SessionFlags.NoTouch) != 0;
+        _caller = new Caller(calls.Myself.Id, client.Id, client.User?.Name, client.Resp3, noTouch, roomBytes);
         _deadline = node.Now.Monotonic + calls.TimeoutMs;
         module.OpenCount++;
         Lock(watched, isExclusive: false);

@@ -151,8 +151,9 @@ internal sealed class PartRunner
 
         if (result is null && !ShardPlan.Writes(row)) return;
         (session.Db, session.Resp3) = (_node.Databases[call.Database], caller.Resp3 && !call.IsResp2);
-        OutputQueue reply = _serving.Part.Call(row, call.Arguments, call.Slot, RoomBytes - result?.Length ?? 0);
-        if (result is null || reply.IsCut || result.Length + reply.Length > RoomBytes) result = null;
+        long roomBytes = Math.Min(RoomBytes, caller.RoomBytes) - result?.Length ?? 0;
+        OutputQueue reply = _serving.Part.Call(row, call.Arguments, call.Slot, roomBytes);
+        if (result is null || reply.IsCut || reply.Length > roomBytes) result = null;
         else if (reply.FirstPart.Length < reply.Length) result.Bytes(reply.ToArray());
         else result.Bytes(reply.FirstPart);
     }

@@ -1,6 +1,7 @@
 // The commands of a part, as messages and intents hold them. A part with nothing to do has no bytes.
 //
-//   node, client, user?, RESP3, no-touch │ watched: (database, key)… │ calls: (slot, database, trusted, RESP2, arguments…)… │ scripts…
+//   node, client, user?, RESP3, no-touch, room │ watched: (database, key)…
+//   calls: (slot, database, trusted, RESP2, arguments…)… │ scripts…
 using System;
 using System.Collections.Generic;
 using Hexad.Core;
@@ -9,8 +10,8 @@ using Hexad.Wire.Resp;
 
 namespace Hexad.CrossShard;
 
-/// <summary>The client of a transaction.</summary>
-internal readonly record struct Caller(NodeId Origin, long ClientId, string? User, bool Resp3, bool NoTouch);
+/// <summary>The client of a transaction, and the length of the replies that it takes from one shard.</summary>
+internal readonly record struct Caller(NodeId Origin, long ClientId, string? User, bool Resp3, bool NoTouch, int RoomBytes);
 
 /// <summary>A call whose arguments stay in the bytes of its part.</summary>
 internal readonly record struct PartCall(int Slot, int Database, bool IsTrusted, bool IsResp2, byte[] Bytes, ArgumentRange[] Ranges)
@@ -30,7 +31,7 @@ internal sealed record PartWork(Caller Caller, KeyName[] Watched, PartCall[] Cal
         caller.Origin.Value.Write(origin);
         Packer fields = new Packer().Bytes(origin).Number(caller.ClientId).Flag(caller.User is not null);
         if (caller.User is { } user) fields.Text(user);
-        fields.Flag(caller.Resp3).Flag(caller.NoTouch).Number(watched.Count);
+        fields.Flag(caller.Resp3).Flag(caller.NoTouch).Number(caller.RoomBytes).Number(watched.Count);
         foreach (KeyName key in watched) fields.Number(key.Database).Bytes(key.Key);
         fields.Number(calls.Count);
         foreach (SlotCall call in calls)
@@ -56,7 +57,8 @@ internal sealed record PartWork(Caller Caller, KeyName[] Watched, PartCall[] Cal
         if (bytes.Length == 0) return Nothing;
         var fields = new Unpacker(bytes);
         fields.Require(NodeId.TryParse(fields.Bytes(), out NodeId origin));
-        var caller = new Caller(origin, fields.Number(), fields.Flag() ? fields.Text() : null, fields.Flag(), fields.Flag());
+        var caller = new Caller(
+            origin, fields.Number(), fields.Flag() ? fields.Text() : null, fields.Flag(), fields.Flag(), fields.Below(int.MaxValue));
         var watched = new KeyName[fields.Count()];
         for (int i = 0; i < watched.Length; i++) watched[i] = new KeyName(fields.Below(int.MaxValue), fields.Bytes().ToArray());
         var calls = new PartCall[fields.Count()];

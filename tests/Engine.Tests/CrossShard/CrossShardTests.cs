@@ -5,6 +5,7 @@ using System.Text;
 using Hexad.Core;
 using Hexad.CrossShard;
 using Hexad.Engine.Tests.Cluster;
+using Hexad.Engine.Tests.OneServer;
 using Hexad.TransactionRules;
 using Xunit;
 using static Hexad.Engine.Tests.CrossShard.TransactionScene;
@@ -137,6 +138,17 @@ public sealed class CrossShardTests
     }
 
     [Fact]
+    public void A_pipeline_of_reads_whose_replies_turn_out_long_is_no_transaction()
+    {
+        ShardedCluster cluster = PortScene.Start();
+        string value = new('x', 200_000);
+        Assert.Equal("+OK +OK +OK", cluster.Talk($"SET b 1; SET c {value}; SET a 2"));
+        string replies = cluster.Talk(string.Join("; ", Enumerable.Repeat("GET a; GET c", 8)));
+        Assert.Equal(string.Join(' ', Enumerable.Repeat($"$1 2 $200000 {value}", 8)), replies);
+        Assert.Contains("txn_reads:0\r\ntxn_refused:1\r\n", cluster.Ask(cluster[0], "INFO transactions"), StringComparison.Ordinal);
+    }
+
+    [Fact]
     public void A_transaction_above_the_limit_is_refused()
     {
         var scene = new TransactionScene(change: static options => options.ClusterTransactionMaxBytes = 1024);
@@ -242,7 +254,7 @@ public sealed class CrossShardTests
     {
         var scene = new TransactionScene();
         var random = new SeededRandom(1);
-        byte[] work = PartWork.Encode(new Caller(scene[2].Node.Calls!.Myself.Id, 1, null, false, false), [], [CallOf("INCR {c}")]);
+        byte[] work = PartWork.Encode(new Caller(scene[2].Node.Calls!.Myself.Id, 1, null, false, false, 99), [], [CallOf("INCR {c}")]);
         List<Hexad.Calls.Answer> answers = [];
         for (int i = 0; i < 1000; i++)
         {

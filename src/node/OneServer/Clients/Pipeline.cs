@@ -28,7 +28,7 @@ internal sealed class Pipeline(OneServerModule port, ServingModule serving, Sess
     private const int MaxReads = 256, MaxReadBytes = 4096;
 
     // A transaction has all its replies in memory, on several nodes, while forwarded calls have a window.
-    private const long MaxReadReplyBytes = 1024 * 1024;
+    private const int MaxReadReplyBytes = 1024 * 1024;
 
     // A read transaction takes about as long as this many calls, one after the other.
     private const int TransactionTrips = 3;
@@ -219,7 +219,7 @@ internal sealed class Pipeline(OneServerModule port, ServingModule serving, Sess
     }
 
     /// <summary>Runs a plan as a transaction, also if the client leaves. The outcome has the reply that the plan makes.</summary>
-    public void Run(Plan plan, IReadOnlyList<KeyName> watched, Action<Outcome> done)
+    public void Run(Plan plan, IReadOnlyList<KeyName> watched, Action<Outcome> done, bool mayGiveUp = false)
     {
         Plan last = plan;
         if (plan.Calls.Count == 0 && watched.Count == 0) Ended(new Outcome(OutcomeKind.Done, [], null));
@@ -228,7 +228,8 @@ internal sealed class Pipeline(OneServerModule port, ServingModule serving, Sess
 
         void Start()
         {
-            if (plan.Next is null) port.CrossShard.Run(session, plan.Calls, watched, Ended);
+            if (mayGiveUp) port.CrossShard.TryRead(session, plan.Calls, MaxReadReplyBytes, Ended);
+            else if (plan.Next is null) port.CrossShard.Run(session, plan.Calls, watched, Ended);
             else port.CrossShard.Run(session, new Choice(Locked(false), Locked(true), watched, plan.Calls, After(plan)), Ended);
         }
 
@@ -363,8 +364,8 @@ internal sealed class Pipeline(OneServerModule port, ServingModule serving, Sess
 
         (_isAlone, _isSilent) = (true, false);
         Hold();
-        // What refuses the transaction may concern only one of its reads.
-        Run(Plan.Run(reads), [], outcome =>
+        // What refuses the transaction may concern only one of its reads, or the length of all their replies.
+        Run(Plan.Run(reads), [], mayGiveUp: true, done: outcome =>
         {
             if (outcome.Kind != OutcomeKind.Done) SendEach();
             else Array.ForEach(outcome.Replies, reply => NoteReply(reply.Length));
