@@ -100,6 +100,7 @@ public sealed class IndexingTests
         Assert.Equal(("a b", "b", ""), (keys.Find("fox"), keys.Find("\"hat fox\""), keys.Find("@n:[2 6]")));
         Assert.Equal("a", keys.Find("@n:[9 10] @g:{x\\,y} @g:{true} @p:[50 50 1 km]"));
         Assert.Equal("*3 :1 a *4 n 1 $.t[0] red hat", keys.Reply("red", "RETURN 2 n $.t[0]"));
+        Assert.Equal("*3 :1 a *2 __key a", keys.Reply("red", "RETURN 1 __key"));
         Assert.Equal("*3 :1 a *2 n [1,[7,7,9.5]]", keys.Reply("red", "RETURN 1 n DIALECT 3"));
         Assert.Equal("""*3 :1 b *2 $ {"t":"hat fox","n":null}""", keys.Reply("-red"));
         keys.Write("JSON.SET", "a", "$.o.n[2]", "3");

@@ -347,11 +347,17 @@ public sealed class SearchIndex
     // Gives a document the values that the fields hold.
     private void Change(int document, string language, long bytes)
     {
-        bytes += Words.RemovalBytes(document);
-        foreach (IndexedField field in Fields) bytes += (field.Index as IManyValues)?.RemovalBytes(document) ?? 0;
-        List<IEnumerable<int>>? later = bytes >= Backlog.LargeBytes || _backlog.Has(document) ? [] : null;
         bool hasNewText = false;
-        foreach (IndexedField field in Fields) hasNewText |= Apply(field, document, later) && field.TextBit != 0;
+        foreach (IndexedField field in Fields)
+        {
+            if (field.NewFingerprint == field.Fingerprints.Get(document)) continue;
+            hasNewText |= field.TextBit != 0;
+            bytes += (field.Index as IManyValues)?.RemovalBytes(document) ?? 0;
+        }
+
+        if (hasNewText) bytes += Words.RemovalBytes(document);
+        List<IEnumerable<int>>? later = bytes >= Backlog.LargeBytes || _backlog.Has(document) ? [] : null;
+        foreach (IndexedField field in Fields) Apply(field, document, later);
         if (hasNewText && later is null) ReplaceText(document, language);
         else if (hasNewText) later!.Add(_draft.Replace(Words, document, CopyTexts(language)));
         if (later is [_, ..]) _backlog.Add(document, bytes, later.SelectMany(static steps => steps));
@@ -373,8 +379,8 @@ public sealed class SearchIndex
         [.. Fields.Where(static field => field.TextBit != 0)
             .Select(field => (new TextSource(Definition, field.Definition, field.TextBit, language), field.Values.CopyTexts()))];
 
-    // Returns whether the field has changed. Snapshots carry no texts for sorting, so an unchanged field may lack its own.
-    private bool Apply(IndexedField field, int document, List<IEnumerable<int>>? later)
+    // Snapshots carry no texts for sorting, so an unchanged field may lack its own.
+    private void Apply(IndexedField field, int document, List<IEnumerable<int>>? later)
     {
         ulong old = field.Fingerprints.Get(document);
         if (field.NewFingerprint != old)
@@ -391,8 +397,6 @@ public sealed class SearchIndex
             ReadOnlySpan<byte> text = field.Values.ItemText(0);
             texts.Set(document, field.Definition.Has(FieldOptions.Unnormalized) ? text : Tokenizer.Fold(text, Scratch));
         }
-
-        return field.NewFingerprint != old;
     }
 
     private void Remove(int document)

@@ -152,7 +152,11 @@ public sealed class Matches(SearchIndex index, Query query, SearchScope scope, T
             _plan.OnlyFilters = true;
             while (_nearest!.Filter is { } filter && MatchWindow())
             {
-                for (int i = 0; i < _width / 64; i++) filter.AddWord(_plan.Window.Start / 64 + i, _found[i]);
+                for (int i = 0, first = _plan.Window.Start / 64; i < _width / 64; i++)
+                {
+                    if (_found[i] != 0) filter.AddWord(first + i, _found[i]);
+                }
+
                 if (!Spend(ref budget) || Error is not null) return false;
             }
 

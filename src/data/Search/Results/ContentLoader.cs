@@ -77,6 +77,8 @@ internal sealed class ContentLoader
     private byte[]? ValueOf(ReturnedField field, int document)
     {
         QueryOptions options = _request.Options;
+        if (field is { Distance: < 0, Path: Aggregation.PlanBuilder.KeyName })
+            return options.Expands ? ExpandedValues.Of(_index.Reader.Key) : _index.Reader.Key.ToArray();
         if (field.Distance < 0) return options.Expands ? _index.Reader.Expand(field.Path) : _index.Reader.Load(field.Path, options.Dialect);
         double distance = _matches.DistanceOf(field.Distance, document);
         return options.Expands && !double.IsNaN(distance) ? ExpandedValues.Of(distance) : TextOf(distance);

@@ -25,6 +25,8 @@ internal static class ExpandedValues
         return [(byte)(isWhole ? ':' : ','), .. digits[..length], .. "\r\n"u8];
     }
 
+    public static byte[] Of(ReadOnlySpan<byte> text) => [.. LosslessUtf8.GetBytes($"${text.Length}\r\n"), .. text, .. "\r\n"u8];
+
     public static void Write(GrowableBuffer to, in JsonValue value)
     {
         switch (value.Kind)

@@ -21,13 +21,11 @@ public sealed class DocumentSet(int end = 0)
     /// <summary>The first member that is not less than a number; -1 if there is none.</summary>
     public int Next(int from)
     {
-        for (int word = from >> 6; word < _words.Length; from = ++word << 6)
-        {
-            ulong bits = _words[word] >> from;
-            if (bits != 0) return from + BitOperations.TrailingZeroCount(bits);
-        }
-
-        return -1;
+        int word = from >> 6;
+        if (word >= _words.Length) return -1;
+        if (_words[word] >> from is not 0 and var bits) return from + BitOperations.TrailingZeroCount(bits);
+        int skipped = _words.AsSpan(++word).IndexOfAnyExcept(0UL);
+        return skipped < 0 ? -1 : (word + skipped) * 64 + BitOperations.TrailingZeroCount(_words[word + skipped]);
     }
 
     [MethodImpl(MethodImplOptions.AggressiveInlining)]

@@ -36,16 +36,23 @@ public sealed class EncodedVector
     public unsafe void Quantize(in VectorShape shape, ReadOnlySpan<double> components, VectorMeasure measure)
     {
         const double MaxComponent = 1e16, MinStep = 1e-18;
+        // Adding this rounds to a whole number, which is then in the lowest bits.
+        const double Rounder = 3L << 51;
         Span<byte> to = Reset(shape);
         // The bits of magnitudes sort as these do, with NaN last.
+        ReadOnlySpan<long> bits = MemoryMarshal.Cast<double, long>(components);
+        Vector<long> most = default;
+        for (; bits.Length >= Vector<long>.Count; bits = bits[Vector<long>.Count..])
+            most = Vector.Max(most, new Vector<long>(bits) & new Vector<long>(long.MaxValue));
         long largestBits = 0;
-        foreach (long bits in MemoryMarshal.Cast<double, long>(components)) largestBits = Math.Max(largestBits, bits & long.MaxValue);
+        for (int i = 0; i < Vector<long>.Count; i++) largestBits = Math.Max(largestBits, most[i]);
+        foreach (long rest in bits) largestBits = Math.Max(largestBits, rest & long.MaxValue);
         double largest = BitConverter.Int64BitsToDouble(largestBits);
         (Measure, Range, Norm) = (measure, 0, float.PositiveInfinity);
         if (largest is not <= MaxComponent) return;
         Range = (float)Math.Max(largest / Int8Steps, MinStep);
         double scale = 1.0 / Range;
-        for (int i = 0; i < components.Length; i++) to[i] = (byte)double.ConvertToIntegerNative<int>(Math.Round(components[i] * scale));
+        for (int i = 0; i < components.Length; i++) to[i] = (byte)BitConverter.DoubleToInt64Bits(components[i] * scale + Rounder);
         fixed (byte* code = to) Norm = VectorKernels.DotInt8(code, code, to.Length) * (Range * Range);
     }
 

@@ -14,7 +14,7 @@ namespace Hexad.Structures;
 public readonly unsafe struct VectorSet(nint root)
 {
     private const int LineBytes = 64;
-    private const int PrefetchedBytes = 8 * LineBytes;
+    private const int PrefetchedBytes = 16 * LineBytes;
 
     // What it costs to reach a vector, in the time that it takes to compare one byte.
     private const int ReachCost = 256;

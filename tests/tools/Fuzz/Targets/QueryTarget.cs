@@ -6,8 +6,8 @@ using System.Text;
 namespace Hexad.Fuzz.Targets;
 
 /// <summary>
-/// Any bytes as a search query, its arguments, an indexed text and further fields of the schema. A query that is answered can be explained,
-/// and counts the same documents whether it scores them or not.
+/// Any bytes as a search query, its arguments or steps, an indexed text and further fields of the schema. A query that is answered can be
+/// explained, and counts the same documents whether it scores them or not.
 ///
 /// <code>input = query, arguments, text and fields, each on its line</code>
 /// </summary>
@@ -29,6 +29,7 @@ internal sealed class QueryTarget : NodeTarget
         foreach (string dialect in (string[])["1", "2"])
         {
             string[] query = ["i", lines[0], "DIALECT", dialect, "PARAMS", "6", "b", "ab", "k", "1", "x", lines[2], .. Words(lines[1])];
+            Call(node, ["FT.AGGREGATE", .. query]);
             byte[] found = Call(node, ["FT.SEARCH", .. query]);
             if (Replies.IsError(found)) continue;
             Must(!Replies.IsError(Call(node, ["FT.EXPLAIN", .. query])), "a query cannot be explained");
@@ -46,6 +47,8 @@ internal sealed class QueryTarget : NodeTarget
         "@g:{x | a\\ b | 'q' | y*} @n:[(-inf 1e3] @n!=-$k | ismissing(@g) | @t:\"\"\nSORTBY t DESC WITHSORTKEYS RETURN 3 n AS m",
         "(@p:[1 1 5 km] | @s:[WITHIN $x])=>[KNN $k @v $b AS d]\nSORTBY d LIMIT 0 5\nPOLYGON((0 0,0 2,2 2,2 0,0 0))",
         "@v:[VECTOR_RANGE 9 $b]=>{$yield_distance_as: d} | red\nFILTER n 0 (5 GEOFILTER p 1 1 9 mi INKEYS 1 a SCORER DISMAX WITHSCORES",
+        "red | $x\nADDSCORES LOAD 1 g APPLY split(@g) AS l GROUPBY 1 @l REDUCE TOLIST 1 t AS a REDUCE QUANTILE 2 n 0.5 SORTBY 2 @a DESC\nx",
+        "*\nAPPLY timefmt(@n^2,'%c') AS d FILTER !contains(@d,$x)||@n<0 APPLY parsetime(@d,'%c') AS e LIMIT 1 2\nJan",
         "@h:{x} | @w:red\nINFIELDS 1 w SLOP 0 INORDER\nx;y\ng AS h TAG SEPARATOR ; SORTABLE UNF t AS w TEXT WEIGHT 7 NOSTEM",
     ]).Select(Encoding.Latin1.GetBytes);
 
