@@ -33,14 +33,16 @@ public sealed class LeavingClientTests
     public void A_call_is_being_answered_until_it_blocks_and_is_then_given_up(string call)
     {
         ShardedCluster cluster = PortScene.Start();
-        NetClient client = cluster.Port(1).Post("INCR d; " + call);
+        NetClient client = cluster.Port(1);
+        cluster.Talk(client, "DEL a");
+        client.Post(call);
         Assert.True(client.IsBeingAnswered);
         cluster.Net.Run(100);
         Assert.False(client.IsBeingAnswered);
         Break(client);
         Break(cluster.Port(1).Post($"INCR d; {call}; INCR d"));
         cluster.Net.Run(100);
-        Assert.Equal(":1 :1 :2 $1 2", cluster.Talk("RPUSH a job; RPUSH b job; EXISTS a b; GET d"));
+        Assert.Equal(":1 :1 :2 $1 1", cluster.Talk("RPUSH a job; RPUSH b job; EXISTS a b; GET d"));
     }
 
     [Theory]
