@@ -77,7 +77,11 @@ public sealed class RestoreTests : IDisposable
         string[] lines =
             ["FT.CREATE i SCHEMA t TEXT", "FT.ALIASADD a i", "FT.SYNUPDATE i 1 red rot", "HSET k t red", "ACL SETUSER default " + rule];
         Assert.All(lines, line => Assert.False(old.Call(line.Split(' ')).IsError));
-        Assert.Equal(0, Tool("import", Address, "--cluster-from", $"127.0.0.1:{endpoint.Port}").Code);
+        Assert.Equal("OK", old.Call("FT.CREATE", "j", "SCHEMA", "t", "TEXT").Text);
+        Patience.Until(() => Ask(0, "FT.CREATE", "j", "SCHEMA", "g", "TAG") == "OK", "all shards serve");
+        Outcome import = Tool("import", Address, "--cluster-from", $"127.0.0.1:{endpoint.Port}");
+        Assert.Equal(0, import.Code);
+        Assert.Contains("another index named \"j\"", import.Output, StringComparison.Ordinal);
         Assert.Equal(way == "SYNC", old.Call("INFO", "commandstats").Text.Contains("cmdstat_sync:", StringComparison.Ordinal));
         using var cluster = Connection.Open(new Endpoint("127.0.0.1", _port));
         Assert.Equal("k", cluster.Call("FT.SEARCH", "a", "rot").Elements[1].Text);

@@ -1,4 +1,5 @@
 using System;
+using System.Collections.Generic;
 using System.IO;
 using System.Linq;
 using System.Text;
@@ -54,6 +55,17 @@ internal sealed class SearchDefinitions(ClusterRequest request, ClusterMap map, 
     private static bool IsKept(Reply error) => error.Text.EndsWith("already exists", StringComparison.Ordinal)
         || error.Text.Contains("existing index name", StringComparison.Ordinal);
 
+    private static IEnumerable<Reply> Creations(Reply list) =>
+        list.Elements.Where(static command => command.Elements[0].Text == "FT.CREATE");
+
+    private static string IndexOf(Reply command) =>
+        Encoding.Latin1.GetString(command.Elements[command.Elements[0].Text == "FT.ALIASADD" ? 2 : 1].Bytes);
+
+    private static byte[][] Words(Reply command) => [.. command.Elements.Select(static word => word.Bytes)];
+
+    private static bool AreEqual(byte[][] a, byte[][] b) =>
+        a.Length == b.Length && a.Zip(b).All(static pair => pair.First.AsSpan().SequenceEqual(pair.Second));
+
     private void WarnOfFailure(string reason) =>
         log.Warn($"*** Not imported: the definitions of search ({reason}). Create them with FT.CREATE.");
 
@@ -72,11 +84,20 @@ internal sealed class SearchDefinitions(ClusterRequest request, ClusterMap map, 
         byte Next() => source.Connection.ReadRaw(1)[0];
     }
 
+    // Synonyms and aliases that were meant for another schema are left out.
     private bool Create(Reply list)
     {
         if (list.Elements.Count == 0) return true;
-        byte[][][] commands = [.. list.Elements.Select(static command => command.Elements.Select(static word => word.Bytes).ToArray())];
         ClusterNode target = map.Masters.First(static master => master.Slots.Count > 0);
+        if (!target.Ask(out Reply existing, List)) return false;
+        var schemas = Creations(existing).ToDictionary(IndexOf, Words);
+        HashSet<string> differing = [.. Creations(list)
+            .Where(command => schemas.TryGetValue(IndexOf(command), out byte[][]? schema) && !AreEqual(schema, Words(command)))
+            .Select(IndexOf)];
+        foreach (string name in differing)
+            log.Warn($"*** The cluster has another index named {QuotedText.Quote(Encoding.Latin1.GetBytes(name))}, which stays as it is.");
+        byte[][][] commands = [.. list.Elements
+            .Where(command => command.Elements[0].Text == "FT.DICTADD" || !differing.Contains(IndexOf(command))).Select(Words)];
         return target.InDatabase(0, () => target.CallAll(commands, IsKept) is not null);
     }
 }
