@@ -29,6 +29,7 @@ internal static class SearchErrors
     public const string KeepsChanging = "TRYAGAIN The definition of the index keeps changing";
     public const string CannotWait =
         "ERR This command needs all shards, so it cannot run in a script, or before calls with keys in MULTI";
+    public const string NoSlots = "CLUSTERDOWN No hash slot is served: create the cluster first";
     public const string Abandoned = "ERR The client has left";
     public const string CommandDenied = "NOPERM User may not run this command in database 0 of every shard";
     public const string TimeoutWarning = "Timeout limit was reached";

@@ -135,6 +135,16 @@ public sealed class ClusterSearchTests
         Assert.Equal("OK OK i", $"{Ask(0, "FLUSHALL")} {Ask(1, "FLUSHALL")} {Ask(0, "FT._LIST")}");
     }
 
+    [Theory]
+    [InlineData(Create), InlineData(Count), InlineData("FT._LIST")]
+    public void A_node_without_a_cluster_refuses_at_once(string line)
+    {
+        var net = new NodeNet();
+        NetHost host = net.Add(7001);
+        net.Run(100);
+        Assert.StartsWith("-CLUSTERDOWN No hash slot", host.Connect().Run(line));
+    }
+
     [Fact]
     public void The_error_names_a_slot_whose_move_has_stopped()
     {

@@ -133,6 +133,12 @@ internal sealed class ClusterCatalog
     private void Compare(
         Func<Question, Action<Answers>, OpenQuestion> ask, bool forChange, Action<Catalog, List<CatalogEntry>> then, Action<string> failed)
     {
+        if (!_calls.Nodes.Any(static node => node.ServesSlots))
+        {
+            failed(SearchErrors.NoSlots);
+            return;
+        }
+
         Catalog own = _own.Current;
         ask(Comparison(own, forChange, invites: false), answers =>
         {
