@@ -16,11 +16,12 @@ public sealed class HexadResource : ExecutableResource, IHexadResource
 {
     internal const string ClientEndpoint = "tcp", RelayEndpoint = "primary";
 
-    // The app host has the settings of another program, and perhaps needs another framework.
+    // The app host has the settings of another program. Its framework is ASP.NET Core, so the assemblies of that framework which
+    // Lucene.Net needs are not copied beside this one.
     private const string RuntimeConfig = """
         {
           "runtimeOptions": {
-            "framework": { "name": "Microsoft.NETCore.App", "version": "10.0.0" },
+            "framework": { "name": "Microsoft.AspNetCore.App", "version": "10.0.0" },
             "configProperties": { "System.GC.Concurrent": false, "System.GC.Gen0Size": 4194304, "System.Globalization.Invariant": true }
           }
         }

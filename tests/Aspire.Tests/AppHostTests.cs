@@ -64,6 +64,10 @@ public class AppHostTests
         string address = (await app.GetConnectionStringAsync("cache", Stop))!;
         await using ConnectionMultiplexer single = await ConnectionMultiplexer.ConnectAsync(address);
         Assert.Equal("PONG", (string?)await single.GetDatabase().ExecuteAsync("PING"));
+        // This stemmer loads more assemblies than any other code of a node.
+        await single.GetDatabase().ExecuteAsync("FT.CREATE", "books", "LANGUAGE", "arabic", "SCHEMA", "text", "TEXT");
+        await single.GetDatabase().HashSetAsync("doc", "text", "الكتاب");
+        Assert.Contains("كتاب", (string?)await single.GetDatabase().ExecuteAsync("FT.EXPLAIN", "books", "الكتاب", "LANGUAGE", "arabic"));
         using HttpClient dashboard = app.CreateHttpClient("cache", "dashboard");
         Assert.Contains("<title>Hexad</title>", await dashboard.GetStringAsync(new Uri("/", UriKind.Relative), Stop));
     }
