@@ -14,10 +14,11 @@ internal static class SeriesCalls
 
     public static SeriesStore StoreOf(Database db) => (SeriesStore)db.Collections.Of(ObjectType.TimeSeries);
 
-    public static bool IsSeries(EntryRef entry) => entry.Found && entry.Type == ObjectType.TimeSeries;
+    // These two take a reference: a copy of an entry that has just been returned stalls the processor.
+    public static bool IsSeries(in EntryRef entry) => entry.Found && entry.Type == ObjectType.TimeSeries;
 
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
-    public static TimeSeries SeriesOf(EntryRef entry) => new(entry.Root);
+    public static TimeSeries SeriesOf(in EntryRef entry) => new(entry.Root);
 
     /// <summary>The error if an entry is no series, or null.</summary>
     public static string? Check(EntryRef entry) => IsSeries(entry) ? null : entry.Found ? SeriesErrors.WrongType : SeriesErrors.NoKey;

@@ -24,8 +24,9 @@ internal static class SavedRule
 
     public static void Write(ModuleWriter to, in CompactionRule rule)
     {
-        (Totals totals, Moments values) = (rule.Totals, rule.Totals.Values);
-        bool isFed = values.Feeds(rule.Aggregator);
+        bool isFed = rule.Totals.Values.Feeds(rule.Aggregator);
+        Totals totals = isFed ? rule.Totals : default;
+        Moments values = totals.Values;
         to.String(rule.Destination);
         foreach (long number in (ReadOnlySpan<long>)[rule.Buckets.Duration, rule.Buckets.Alignment, (long)rule.Aggregator, rule.Open.Start])
             to.Unsigned((ulong)number);
@@ -75,6 +76,7 @@ internal static class SavedRule
             Aggregator.CountNaN => new() { NaNs = (long)first },
             _ => new() { Count = 1, Sum = first },
         };
+        if (!rule.Totals.Values.Feeds(rule.Aggregator)) rule.Totals = default;
     }
 
     private static long Bits(double value) => BitConverter.DoubleToInt64Bits(value);
