@@ -28,6 +28,9 @@ internal sealed record Report(string Server, bool IsJudged, int Faults, int Fail
     /// <summary>Null without the load through primary-port.</summary>
     public TransactionCounts? Transactions { get; init; }
 
+    /// <summary>How many buckets of time series were compared with their sources.</summary>
+    public long Buckets { get; init; }
+
     /// <summary>The first violations of each server, and a table with a column for each.</summary>
     public static string Table(Report[] reports, Settings settings)
     {
@@ -55,6 +58,7 @@ internal sealed record Report(string Server, bool IsJudged, int Faults, int Fail
                 ("transactions of unknown outcome", static report => report.Transactions!.Unknown),
                 ("slot moves begun", static report => report.Transactions!.Moves),
             ],
+            .. settings.HasSeries ? [("buckets of time series checked", static report => report.Buckets)] : none,
             ("violations of Hexad's promise", static report => report.Violations.Length),
             ("verdict", static report => !report.IsJudged ? "not judged" : report.Violations.Length == 0 ? "kept" : "BROKEN"),
         ];

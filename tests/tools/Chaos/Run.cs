@@ -21,6 +21,7 @@ internal sealed class Run
     private readonly Dictionary<Excuse, FaultKind> _causes = [];
     private readonly List<Violation> _violations = [];
     private PortTransactions? _transactions;
+    private SeriesLoad? _series;
     private int _faultCount, _failoverCount, _handOverCount, _takeoverCount;
 
     public Run(string name, Settings settings, Network network)
@@ -41,6 +42,7 @@ internal sealed class Run
         string[] addresses = [.. _cluster.Servers.Select(static server => server.Address)];
         Func<ITransport, IClient> Client(int number) =>
             transport => new LoadClient(workload, transport, addresses, ((ulong)_settings.Seed << 8) + (ulong)number);
+        using (_series = _settings.HasSeries ? new SeriesLoad(_cluster, _settings.Seed) : null)
         using (var load = new SocketLoad([.. Enumerable.Range(0, ClientCount).Select(Client), .. _transactions?.Clients ?? []]))
         {
             try
@@ -62,7 +64,7 @@ internal sealed class Run
 
         Judgment judgment = Judge();
         violations.AddRange(_violations.Select(static violation => violation.ToString()));
-        violations.AddRange(_transactions?.Violations ?? []);
+        violations.AddRange([.. _transactions?.Violations ?? [], .. _series?.Violations ?? []]);
         if (violations.Count > 0) KeepLogs();
         Dictionary<FaultKind, int> excused = Enum.GetValues<FaultKind>().ToDictionary(static kind => kind,
             kind => judgment.Losses.Where(loss => _causes.TryGetValue(loss.Excuse, out FaultKind cause) && cause == kind)
@@ -72,6 +74,7 @@ internal sealed class Run
             [.. violations])
         {
             Transactions = _transactions?.Counts,
+            Buckets = _series?.ComparedBuckets ?? 0,
             HandOvers = _handOverCount,
             Takeovers = _takeoverCount,
             Unconfirmed = judgment.Losses.Where(static loss => loss.Excuse.Fault == Fault.OptOut).Sum(static loss => loss.Writes),
@@ -148,11 +151,12 @@ internal sealed class Run
             using (load.Hold()) return workload.Unread is [string key, ..] ? $"{key} cannot be read" : null;
         });
         _transactions?.Audit(load);
+        _series?.Audit();
         Judgment judgment;
         using (load.Hold()) judgment = Judge();
         Console.Error.WriteLine($"{_name}, fault {_faultCount} at {incident.FromUs / 1000} ms: {kind} {victim.Address}, " +
             $"{replaced.Length} replaced; so far {judgment.LostWrites} of {judgment.AcknowledgedWrites} writes lost, " +
-            $"{_violations.Count + (_transactions?.Violations.Count ?? 0)} violations");
+            $"{_violations.Count + (_transactions?.Violations.Count ?? 0) + (_series?.Violations.Count ?? 0)} violations");
     }
 
     /// <summary>Waits until the load flows, so that a fault has something to lose.</summary>

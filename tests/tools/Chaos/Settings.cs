@@ -26,6 +26,7 @@ internal sealed record Settings
           --mode MODE        none, snapshots, everysec or always (everysec)
           --durable          switches durable shards on; other servers get WAIT 1 after every write instead
           --transactions     adds transactions across shards through primary-port, and moves slots; Hexad only, with --durable
+          --series           adds time series with compaction rules; Hexad only
           --strict           allows no loss at all, whatever the mode
           --wait             sends WAIT after every write
           --shards N         (3)
@@ -69,6 +70,8 @@ internal sealed record Settings
 
     public bool HasTransactions { get; init; }
 
+    public bool HasSeries { get; init; }
+
     public bool IsStrict { get; init; }
 
     public bool AlwaysWaits { get; init; }
@@ -107,6 +110,7 @@ internal sealed record Settings
                 "--minutes" => settings with { Minutes = Number(1, 600) },
                 "--durable" => settings with { IsDurable = true },
                 "--transactions" => settings with { HasTransactions = true },
+                "--series" => settings with { HasSeries = true },
                 "--kinds" => settings with { Kinds = [.. Value().Split(',').Select(kind => Choice(KindNames, kind))] },
                 "--mode" => settings with { Mode = Choice(Modes, Value()) },
                 "--strict" => settings with { IsStrict = true },
@@ -126,7 +130,7 @@ internal sealed record Settings
         if (settings.HasTransactions && (!settings.IsDurable || settings.Shards == 1 || settings.Mode.Promise.Allows(Fault.ProcessRestart)))
             throw new SetupException("--transactions needs --durable, several shards, and the mode everysec or always");
         if (settings.Servers.Length > 0) return settings;
-        return settings with { Servers = settings.HasTransactions ? ["hexad"] : ["hexad", "redis-8.8"] };
+        return settings with { Servers = settings.HasTransactions || settings.HasSeries ? ["hexad"] : ["hexad", "redis-8.8"] };
     }
 
     /// <summary>The command that starts a server, without its options.</summary>
