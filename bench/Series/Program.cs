@@ -11,7 +11,7 @@ try
 {
     var given = new GivenOptions(args, Usage);
     if (given.Find("module") is not { } module || given.Find("peer") is null) throw new UsageException(Usage);
-    using var ours = new SeriesServer(given.Server("server"));
+    using var ours = new SeriesServer(given.Server("server"), "--repl-assumed-version", "8.8");
     using var peer = new SeriesServer(given.Server("peer"), "--loadmodule", Path.GetFullPath(module));
     bool isGood = given.Number("episodes", 0) is > 0 and var episodes
         ? new Comparison(ours, peer).Run(given.Number("seed", 1), episodes)
