@@ -47,8 +47,9 @@ internal sealed class Comparison(SeriesServer ours, SeriesServer peer)
         if (fills && !isWhole && BeginsBeforeZero(call)) return true;
         if (traits.HasFlag(SeriesTraits.Rules | SeriesTraits.Late) && call[0] is "TS.GET" or "TS.MGET" or "TS.INFO" or "TS.READ")
             return true;
-        return traits.HasFlag(SeriesTraits.Rules) && words.Contains("LATEST")
-            && (traits.HasFlag(SeriesTraits.NaN) || fills || words.Contains("twa") || call.Zip(call.Skip(1)).Contains(("0", "0")));
+        bool aggregatesBackwards = call[0].Contains("REV", StringComparison.Ordinal) && words.Contains("AGGREGATION") && !isWhole;
+        return traits.HasFlag(SeriesTraits.Rules) && words.Contains("LATEST") && (traits.HasFlag(SeriesTraits.NaN) || fills
+            || aggregatesBackwards || words.Contains("twa") || call.Zip(call.Skip(1)).Contains(("0", "0")));
     }
 
     // Whether a forward range has its start in a bucket that begins before 0. Redis takes that for the latest bucket of all.
