@@ -31,6 +31,24 @@ public sealed class AofRewriteTests
         Assert.StartsWith("file appendonly.aof.2.base.rdb", Text(node, Manifest), StringComparison.Ordinal);
     }
 
+    [Theory]
+    [InlineData(1, 30)]
+    [InlineData(30, 1)]
+    public void The_directory_does_not_change_after_INFO_has_shown_the_end_of_a_rewrite(int deleteMs, int replaceMs)
+    {
+        NetHost node = Logging();
+        _family.Run(node, "SET a 1");
+        (node.DeleteMs, node.ReplaceMs) = (deleteMs, replaceMs);
+        NetClient client = _family.Client(node);
+        client.Run("BGREWRITEAOF");
+        bool IsOver() => client.Run("INFO persistence").Contains("aof_rewrite_in_progress:0", StringComparison.Ordinal);
+        Assert.True(_family.Net.RunUntil(IsOver, 1000) >= 0);
+        Assert.Equal("file appendonly.aof.2.base.rdb seq 2 type b\nfile appendonly.aof.2.incr.aof seq 2 type i\n", Text(node, Manifest));
+        string[] files = [.. node.Disk.Keys.Order()];
+        _family.Net.Run(200);
+        Assert.Equal(files, node.Disk.Keys.Order());
+    }
+
     [Fact]
     public void A_rewrite_makes_the_files_short_and_keeps_what_is_written_meanwhile()
     {

@@ -30,7 +30,6 @@ internal sealed class AofFiles(NodeState node, StorageModule storage, Action whe
 
     private int _manifestsInProgress;
     private bool _hasFailed;
-    private bool _isDeleting;
     private (AofManifest? Manifest, string Directory, string? Path) _last;
 
     /// <summary>The manifest, which may be on its way to the disk.</summary>
@@ -38,6 +37,9 @@ internal sealed class AofFiles(NodeState node, StorageModule storage, Action whe
 
     /// <summary>Whether the manifest is on disk.</summary>
     public bool IsSaved => _manifestsInProgress == 0 && !_hasFailed;
+
+    /// <summary>Whether old files are being removed, or the manifest without them is on its way to the disk.</summary>
+    public bool IsRemovingHistory { get; private set; }
 
     /// <summary>After <see cref="Open"/>: whether a sync of a file that is loaded has failed in an earlier process.</summary>
     public bool HasUnsynced { get; private set; }
@@ -190,10 +192,10 @@ internal sealed class AofFiles(NodeState node, StorageModule storage, Action whe
     /// </summary>
     public void RemoveHistory()
     {
-        if (_isDeleting || !IsTaken || !IsSaved) return;
+        if (IsRemovingHistory || !IsTaken || !IsSaved) return;
         AofFile[] old = [.. Manifest.History.Where(file => file.KeptIn is not null || !node.Options.AppendKeepHistory)];
         if (old.Length == 0) return;
-        _isDeleting = true;
+        IsRemovingHistory = true;
         string folder = Folder;
         // Deleting a large file can take long, and writes wait for the other worker.
         foreach (AofFile file in old)
@@ -218,8 +220,8 @@ internal sealed class AofFiles(NodeState node, StorageModule storage, Action whe
 
     private void Removed(string folder, AofFile[] old)
     {
-        _isDeleting = false;
-        if (IsTaken && folder == Folder) Save(Manifest.Without(old));
+        if (IsTaken && folder == Folder) Save(Manifest.Without(old), _ => IsRemovingHistory = false);
+        else IsRemovingHistory = false;
     }
 
     private void Lock(Action<string?> then) => node.Host.Submit(new FileWork

@@ -309,7 +309,8 @@ public sealed class AofModule : IModule
     public void AddInfo(InfoText text)
     {
         text.Line("aof_enabled", _isOn);
-        text.Line("aof_rewrite_in_progress", IsRewriting || (_isScheduled && !HasToWait));
+        // A backup copies the directory when this is 0, so no file may vanish after that.
+        text.Line("aof_rewrite_in_progress", IsRewriting || _files.IsRemovingHistory || (_isScheduled && !HasToWait));
         text.Line("aof_rewrite_scheduled", _isScheduled && !IsRewriting && HasToWait);
         text.Line("aof_last_rewrite_time_sec", _lastRewriteSeconds);
         text.Line("aof_current_rewrite_time_sec", IsRewriting ? (_node.Now.Monotonic - _rewriteStartedAt) / 1000 : -1);
