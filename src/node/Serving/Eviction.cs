@@ -133,15 +133,20 @@ public sealed class Eviction(NodeState node, ServingModule serving)
         long start = node.Host.Ticks();
         // Messages about evicted keys take memory as well. They must not cause further evictions, so the keyspace alone is measured.
         long target = node.Databases.UsedBytes - (UsedBytes - (long)node.Options.MaxMemoryBytes);
-        long clientBytes = serving.ClientMemory.NormalBytes, evicted = node.Statistics.EvictedKeys;
+        long clientBytes = serving.ClientMemory.Bytes, evicted = node.Statistics.EvictedKeys;
         bool enough = Evict(target, start + SliceUs * 1000);
-        // Clients that track prefixes get their messages only when the batch ends.
-        bool isReported = node.Statistics.EvictedKeys > evicted && (serving.IsTracking || serving.ClientMemory.NormalBytes > clientBytes);
-        if (isReported && !IsInGrace) _grace = (clientBytes, node.Now.Monotonic + MessageGraceMs);
+        if (node.Statistics.EvictedKeys > evicted && !IsInGrace) BeginGrace(serving.ClientMemory.Bytes - clientBytes);
         if (serving.Latency.IsOn) serving.Latency.Add("eviction-cycle", node.Host.Ticks() - start);
         // Not together with the command that waits for memory: it is no transaction.
         serving.Dispatcher.PropagatePending();
         return enough;
+    }
+
+    // Clients that track prefixes get their messages only when the batch ends. NormalBytes visits each replica, so it is read last.
+    private void BeginGrace(long messageBytes)
+    {
+        if (messageBytes > 0 || serving.IsTracking)
+            _grace = (serving.ClientMemory.NormalBytes - messageBytes, node.Now.Monotonic + MessageGraceMs);
     }
 
     private bool Evict(long target, long until)
