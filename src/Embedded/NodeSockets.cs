@@ -129,6 +129,8 @@ internal sealed class NodeSockets(SocketLayer system, Switchboard switchboard, i
 
     public override SocketAddress Local(int socket) => system.Local(socket);
 
+    public override void EndOutput(int socket) => system.EndOutput(socket);
+
     public override void Close(int socket)
     {
         if (_peers.Remove(socket, out Peer? peer) && peer.Call is var (from, to)) switchboard.Remove(from, to);

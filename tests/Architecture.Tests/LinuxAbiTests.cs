@@ -38,7 +38,7 @@ public sealed class LinuxAbiTests
             LockRelease=LOCK_UN ClockRealtime=CLOCK_REALTIME ClockMonotonic=CLOCK_MONOTONIC ClockThreadCpu=CLOCK_THREAD_CPUTIME_ID
             ResourceOpenFiles=RLIMIT_NOFILE UsageOfProcess=RUSAGE_SELF UsageOfThread=RUSAGE_THREAD HangUp=SIGHUP Interrupt=SIGINT
             Terminate=SIGTERM DefaultSignalAction=SIG_DFL IgnoreSignal=SIG_IGN LevelIP=IPPROTO_IP
-            IPBindAddressNoPort=IP_BIND_ADDRESS_NO_PORT
+            IPBindAddressNoPort=IP_BIND_ADDRESS_NO_PORT ShutdownOutput=SHUT_WR
             """,
         ["Host.Native.SystemError"] = """
             None=0 NotPermitted=EPERM NotFound=ENOENT Interrupted=EINTR InputOutput=EIO BadDescriptor=EBADF WouldBlock=EAGAIN

@@ -18,6 +18,7 @@ public sealed class ThreadLoadTests
             node.Pass(100);
         }
 
-        Assert.Contains($"\r\nmain_thread_cpu_percent:{percent}\r\n", node.Connect().Run("INFO stats"));
+        Assert.Contains($"\r\nmain_thread_cpu_percent:{percent}\r\nmain_thread_busy_percent:{percent}\r\n",
+            node.Connect().Run("INFO stats"));
     }
 }

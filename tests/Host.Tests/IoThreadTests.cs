@@ -3,6 +3,7 @@ using System.Collections.Generic;
 using System.IO;
 using System.Linq;
 using System.Net.Sockets;
+using System.Runtime.InteropServices;
 using System.Text;
 using System.Threading;
 using System.Threading.Tasks;
@@ -213,12 +214,14 @@ public sealed class IoThreadTests : TlsScene
     {
         using ScriptedNode node = Listen(usesTls: false);
         var reads = new Dictionary<Link, int>();
+        Stream[] clients = [.. Enumerable.Range(0, 32).Select(_ => Open(node, usesTls: false))];
+        // A thread that has yet to adopt the others would find the request first.
+        foreach (Stream client in clients) Echo(client);
         node.OnReceivedInPlace = (n, link, _) =>
         {
             if (link == _links[0]) n.Note($"{reads.Values.Max()}");
             reads[link] = reads.GetValueOrDefault(link) + 1;
         };
-        Stream[] clients = [.. Enumerable.Range(0, 32).Select(_ => Open(node, usesTls: false))];
         node.InOneWake(() =>
         {
             // Every other connection is on the first one's thread.
@@ -314,6 +317,42 @@ public sealed class IoThreadTests : TlsScene
         Assert.Equal("closed ClosedByPeer", node.Next());
     }
 
+    [Fact]
+    public void A_node_that_asks_for_Drained_after_long_output_was_lent_is_woken_for_it()
+    {
+        const int Size = 1024 * 1024;
+        using ScriptedNode node = Listen(usesTls: false);
+        node.OnDrained = static (n, _) => n.Note("drained");
+        using Stream client = Open(node, usesTls: false);
+        using var socket = new Socket(new SafeSocketHandle(_links[0].Descriptor, ownsHandle: false)) { SendBufferSize = Size / 16 };
+        node.Do(n =>
+        {
+            _links[0].Output.Reserve(Size);
+            Reply(n, _links[0], Pattern.AsSpan(0, Size));
+        });
+        Assert.Equal(0, client.ReadByte());
+        node.Ask(() => _links[0].WantsDrained = true);
+        Read(client, Size - 1);
+        Assert.Equal("drained", node.Next());
+    }
+
+    [Fact]
+    public void A_closed_connection_is_not_reported_to_its_thread_while_something_else_refers_to_its_socket()
+    {
+        using ScriptedNode node = Listen(usesTls: false);
+        using Stream first = Open(node, usesTls: false), second = Open(node, usesTls: false), third = Open(node, usesTls: false);
+        // As a child process has between fork and exec.
+        using var copy = new SafeSocketHandle(Duplicate(_links[0].Descriptor), ownsHandle: true);
+        node.Ask(() =>
+        {
+            node.Host.Close(_links[0], CloseMode.Now);
+            return true;
+        });
+        Echo(third);
+        first.WriteByte(1);
+        Echo(third);
+    }
+
     [Theory]
     [InlineData("*2\r\n$3\r\nGET\r\n$5\r\nhello\r\n", "hello")]
     [InlineData("*12\r\n$4\r\nMSET\r\n$10\r\n0123456789\r\n$1", "0123456789")]
@@ -328,6 +367,9 @@ public sealed class IoThreadTests : TlsScene
         for (int length = 0; length < bytes.Length; length++)
             Assert.Contains(Encoding.ASCII.GetString(Foresight.LikelyKey(bytes.AsSpan(0, length))), (string[])["", key]);
     }
+
+    [DllImport("libc", EntryPoint = "dup")]
+    private static extern int Duplicate(int descriptor);
 
     private static void Reply(ScriptedNode node, Link link, ReadOnlySpan<byte> bytes)
     {

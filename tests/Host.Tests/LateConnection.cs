@@ -8,9 +8,10 @@ namespace Hexad.Host.Tests;
 /// Connects at its first write. <see cref="System.Net.Security.SslStream"/> loads its library and certificates before it says hello, and a
 /// crowded node drops a client that is silent for so long.
 /// </summary>
-internal sealed class LateConnection(int port) : Stream
+internal sealed class LateConnection(int port, Action<Socket>? afterHello) : Stream
 {
     private NetworkStream? _connection;
+    private bool _hasWritten;
 
     public override bool CanRead => true;
 
@@ -30,7 +31,12 @@ internal sealed class LateConnection(int port) : Stream
 
     public override int Read(byte[] buffer, int offset, int count) => Connection.Read(buffer, offset, count);
 
-    public override void Write(byte[] buffer, int offset, int count) => Connection.Write(buffer, offset, count);
+    public override void Write(byte[] buffer, int offset, int count)
+    {
+        Connection.Write(buffer, offset, count);
+        if (!_hasWritten) afterHello?.Invoke(Connection.Socket);
+        _hasWritten = true;
+    }
 
     public override void Flush() => _connection?.Flush();
 

@@ -539,7 +539,7 @@ public sealed class LoopTests
     {
         using ScriptedNode node = new ScriptedNode(ground).Start();
         long asked = 0;
-        node.OnTick = n => n.Note(System.Diagnostics.Stopwatch.GetTimestamp() / 1_000_000 >= asked ? "in time" : "early");
+        node.OnTick = n => n.Note(n.Host.Ticks() / 1_000_000 >= asked ? "in time" : "early");
         node.Do(n =>
         {
             asked = (n.Host.Ticks() / 1_000_000) + 30;

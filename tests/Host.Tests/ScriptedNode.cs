@@ -33,15 +33,16 @@ internal sealed class ScriptedNode : INode, IDisposable
     private int _exitCode = -1;
 
     internal ScriptedNode(string ground, params Listener[] listeners)
-        : this(ground, maxClients: 0, listeners)
+        : this(ground, clock: null, maxClients: 0, listeners)
     {
     }
 
-    internal ScriptedNode(string ground, int maxClients, params Listener[] listeners)
+    internal ScriptedNode(string ground, TimeProvider? clock, int maxClients, params Listener[] listeners)
     {
         SocketLayer sockets = ground == "portable" ? new PortableSockets() : SocketLayer.Create();
         _loop = new NodeLoop(sockets, new NoLog(), () => "/tmp", new HostFacts(ground, "", maxClients), e => _crash = e)
         {
+            Clock = clock ?? HostClock.Monotonic,
             ThreadCount = ground == "threads" ? 3 : 1,
         };
         _listeners = [.. listeners];
@@ -95,6 +96,15 @@ internal sealed class ScriptedNode : INode, IDisposable
         Assert.True(held.Task.Wait(Patience), "The loop was not held");
         acts();
         done.SetResult();
+    }
+
+    /// <summary>Reads a value on the thread of the node.</summary>
+    internal T Ask<T>(Func<T> read)
+    {
+        var result = new TaskCompletionSource<T>();
+        Do(_ => result.SetResult(read()));
+        Assert.True(result.Task.Wait(Patience), "The loop did not reply. " + _crash);
+        return result.Task.Result;
     }
 
     internal void Stop() => _loop.RequestStop(StopReason.Terminate);

@@ -3,6 +3,7 @@ using System.IO;
 using System.Linq;
 using System.Net.Sockets;
 using System.Text;
+using System.Text.RegularExpressions;
 
 using Hexad.Core;
 using Hexad.Processes;
@@ -27,6 +28,8 @@ public sealed class ThreadedServerTests
             Call(admin, "INFO threads"));
         Assert.Contains(" io-thread=2 ", Call(other, "CLIENT INFO"), StringComparison.Ordinal);
 
+        Assert.Matches("\navailable_cpus:[1-9]", Call(admin, "INFO server"));
+        Patience.Until(() => Regex.IsMatch(Call(admin, "INFO stats"), @"main_thread_busy_percent:[1-8]?\d\r"), "waiting is not counted");
         MetricsShowTheThreads();
         ScriptIsKilled(admin, other);
         OutputLimitCountsWhatIsLent(admin);

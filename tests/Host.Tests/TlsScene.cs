@@ -36,9 +36,10 @@ public abstract class TlsScene : IDisposable
     }
 
     private protected ScriptedNode Start(string ground, Action<ScriptedNode>? script = null,
-        TlsClientAuth authentication = TlsClientAuth.Optional)
+        TlsClientAuth authentication = TlsClientAuth.Optional, TimeProvider? clock = null)
     {
-        var node = new ScriptedNode(ground, new Listener { Kind = LinkKind.Client, At = new Endpoint("127.0.0.1", Port), UsesTls = true });
+        var node = new ScriptedNode(ground, clock, maxClients: 0,
+            new Listener { Kind = LinkKind.Client, At = new Endpoint("127.0.0.1", Port), UsesTls = true });
         script?.Invoke(node);
         node.Start();
         LoadCertificates(node, authentication);
@@ -98,9 +99,9 @@ public abstract class TlsScene : IDisposable
         },
     };
 
-    private protected SslStream Connect(SslClientAuthenticationOptions? options = null)
+    private protected SslStream Connect(SslClientAuthenticationOptions? options = null, Action<Socket>? afterHello = null)
     {
-        var stream = new SslStream(new LateConnection(Port));
+        var stream = new SslStream(new LateConnection(Port, afterHello));
         try
         {
             stream.AuthenticateAsClient(options ?? Options(null));

@@ -21,6 +21,8 @@ namespace Hexad.Host.Tests;
 /// <summary>Peers that do not finish their handshakes.</summary>
 public sealed class TlsStrangerTests : TlsScene
 {
+    private const int HelloMs = 100;
+
     // Handshakes never reach an I/O thread.
     public static new TheoryData<string> Grounds => ScriptedNode.Grounds;
 
@@ -44,7 +46,8 @@ public sealed class TlsStrangerTests : TlsScene
             }
             catch (SocketException e)
             {
-                Assert.Equal(SocketError.ConnectionReset, e.SocketErrorCode);
+                // A reset that follows an orderly end is a broken pipe.
+                Assert.Contains(e.SocketErrorCode, (SocketError[])[SocketError.ConnectionReset, SocketError.Shutdown]);
             }
         }
 
@@ -74,43 +77,25 @@ public sealed class TlsStrangerTests : TlsScene
     public void Silent_strangers_who_come_back_at_once_do_not_keep_others_out()
     {
         HostLimits.Raise();
-        using ScriptedNode node = Start("epoll", n => n.OnOpened = (self, _) => self.Note("opened"));
-        using var ends = new CancellationTokenSource();
-        var strangers = new Thread(() =>
+        var clock = new ManualClock();
+        using ScriptedNode node = Start("epoll", n => n.OnOpened = (self, _) => self.Note("opened"), clock: clock);
+        List<Socket> silent = Strangers(1000);
+        for (int round = 0; round < 4; round++)
         {
-            var silent = new Socket[3000];
-            for (int i = 0; !ends.IsCancellationRequested; i = (i + 1) % silent.Length)
-            {
-                if (silent[i] is { } socket && !socket.Poll(0, SelectMode.SelectRead)) continue;
-                silent[i]?.Dispose();
-                silent[i] = new Socket(AddressFamily.InterNetwork, SocketType.Stream, ProtocolType.Tcp) { Blocking = false };
-                _ = silent[i].ConnectAsync("127.0.0.1", Port).ContinueWith(static done => done.Exception, TaskScheduler.Default);
-            }
+            // They have all places and nearly the whole backlog. The client behind them waits only as long as one may be silent.
+            silent.AddRange(Strangers(500));
+            using SslStream client = Connect(afterHello: _ => clock.Advance(HelloMs));
+            Assert.Equal("opened", NextOpened(node));
+        }
 
-            foreach (Socket socket in silent) socket?.Dispose();
-        });
-        strangers.Start();
-        Thread.Sleep(500);
-        try
-        {
-            for (int i = 0; i < 20; i++)
-            {
-                using SslStream client = Connect();
-                Assert.Equal("opened", NextOpened(node));
-            }
-        }
-        finally
-        {
-            ends.Cancel();
-            strangers.Join();
-        }
+        foreach (Socket socket in silent) socket.Dispose();
     }
 
     [Fact]
     public void Thousands_of_clients_may_connect_before_the_first_begins_its_handshake()
     {
         HostLimits.Raise();
-        using ScriptedNode node = new("epoll", maxClients: 20_000,
+        using ScriptedNode node = new("epoll", new ManualClock(), maxClients: 20_000,
             new Listener { Kind = LinkKind.Client, At = new Endpoint("127.0.0.1", Port), UsesTls = true });
         node.OnOpened = (self, _) => self.Note("opened");
         node.Start();
@@ -145,11 +130,14 @@ public sealed class TlsStrangerTests : TlsScene
     public void A_slow_client_keeps_its_place_until_another_needs_it()
     {
         HostLimits.Raise();
-        using ScriptedNode node = Start("epoll", n => n.OnOpened = (self, _) => self.Note("opened"));
-        var silent = new List<Socket>();
-        for (int i = 0; i < 999; i++) silent.Add(ScriptedNode.Client("127.0.0.1", Port));
-        // They count as slow after that. The next client takes the last place.
-        Thread.Sleep(300);
+        var clock = new ManualClock();
+        using ScriptedNode node = Start("epoll", n => n.OnOpened = (self, _) => self.Note("opened"), clock: clock);
+        List<Socket> silent = Strangers(998);
+        // The node accepts in order, so it has all of those. They count as slow after that. The next client takes the last place.
+        using SslStream first = Connect();
+        Assert.Equal("opened", node.Next());
+        silent.AddRange(Strangers(1));
+        clock.Advance(3 * HelloMs);
         using SslStream client = Connect();
         Assert.Equal("opened", node.Next());
         Assert.DoesNotContain(silent, static socket => socket.Poll(0, SelectMode.SelectRead));
@@ -168,39 +156,26 @@ public sealed class TlsStrangerTests : TlsScene
         HostLimits.Raise();
         using ScriptedNode node = Start("epoll", n => n.OnOpened = (self, _) => self.Note("opened"));
         byte[] hello = Hello();
+        List<Socket> slow = Strangers(1100);
         int sent = 0;
-        var slow = new List<Socket>();
-        using var timer = new Timer(_ =>
+        void SendNext()
         {
-            lock (slow) slow.RemoveAll(socket => !TrySend(socket, hello[sent]));
+            Assert.True(sent < 40, "The strangers have kept their places");
+            foreach (Socket socket in slow) socket.Send(hello.AsSpan(sent, 1), SocketFlags.None, out _);
             sent++;
+        }
+
+        SendNext();
+        // Nobody comes after the client, so it keeps its place however slow it is.
+        using SslStream client = Connect(afterHello: socket =>
+        {
+            while (!socket.Poll(TimeSpan.FromMilliseconds(500), SelectMode.SelectRead)) SendNext();
         });
-        try
-        {
-            for (int i = 0; i < 1100; i++) slow.Add(ScriptedNode.Client("127.0.0.1", Port));
-            timer.Change(0, 500);
-            using SslStream client = Connect();
-            Assert.Equal("opened", node.Next());
-        }
-        finally
-        {
-            timer.Change(Timeout.Infinite, Timeout.Infinite);
-            lock (slow)
-                foreach (Socket socket in slow) socket.Dispose();
-        }
+        Assert.Equal("opened", node.Next());
+        foreach (Socket socket in slow) socket.Dispose();
     }
 
-    private static bool TrySend(Socket socket, byte one)
-    {
-        try
-        {
-            return socket.Send([one]) == 1;
-        }
-        catch (SocketException)
-        {
-            return false;
-        }
-    }
+    private List<Socket> Strangers(int count) => [.. Enumerable.Range(0, count).Select(_ => ScriptedNode.Client("127.0.0.1", Port))];
 
     /// <summary>The first bytes of a client's handshake.</summary>
     private byte[] Hello()

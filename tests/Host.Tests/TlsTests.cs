@@ -99,6 +99,8 @@ public sealed class TlsTests : TlsScene
         client.Write([1]);
         Assert.Equal("written", node.Next());
         Assert.Equal("sent"u8, Read(client, 4));
+        // The receipt of an I/O thread follows its bytes.
+        Patience.Until(() => node.Ask(() => held!.Output.Sent) >= 4, "the node knows what has been sent");
         node.Do(n =>
         {
             n.Note($"{held!.Output.Length} left");
@@ -260,7 +262,8 @@ public sealed class TlsTests : TlsScene
     [MemberData(nameof(Grounds))]
     public void Nodes_connect_to_each_other_and_learn_when_the_other_side_has_no_TLS(string ground)
     {
-        using ScriptedNode node = new(ground,
+        var clock = new ManualClock();
+        using ScriptedNode node = new(ground, clock, maxClients: 0,
             new Listener { Kind = LinkKind.BusInbound, At = new Endpoint("127.0.0.1", Port), UsesTls = true },
             new Listener { Kind = LinkKind.BusInbound, At = new Endpoint("127.0.0.1", Port + 1) });
         node.OnOpened = (self, link) =>
@@ -287,6 +290,7 @@ public sealed class TlsTests : TlsScene
         node.Do(n => n.Host.Connect(Outgoing(n, Port + 1, timeoutMs: 200)));
         Assert.Equal("accepted", node.Next());
         Assert.StartsWith("BusInbound got", node.Next());
+        clock.Advance(200);
         Assert.Equal(["closed ClosedByPeer", "closed TimedOut"], new[] { node.Next(), node.Next() }.Order());
     }
 

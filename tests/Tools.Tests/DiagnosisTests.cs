@@ -102,10 +102,29 @@ public sealed class DiagnosisTests
     public void A_saturated_thread_is_named_with_the_option_that_relieves_it()
     {
         List<Patient> nodes = Patients(Sound);
-        (nodes[0], nodes[1]) = (nodes[0] with { ThreadPercent = 89 }, nodes[1] with { ThreadPercent = 97 });
+        (nodes[0], nodes[1]) = (nodes[0] with { ThreadPercent = 89 }, nodes[1] with { ThreadPercent = 97, ThreadCpuPercent = 96 });
         Finding finding = Assert.Single(Find(nodes, []));
         Assert.Equal("The thread that runs the commands of m2:2 is 97% busy.", finding.Problem);
         Assert.Contains("raise io-threads (now 1)", finding.Remedy, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public void A_saturated_thread_that_gets_half_a_CPU_is_not_advised_to_share_it_with_more_threads()
+    {
+        List<Patient> nodes = Patients(Sound);
+        nodes[1] = nodes[1] with { ThreadPercent = 100, ThreadCpuPercent = 48 };
+        Finding finding = Assert.Single(Find(nodes, []));
+        Assert.Contains("gets only 48% of a CPU", finding.Remedy, StringComparison.Ordinal);
+        Assert.DoesNotContain("io-threads", finding.Remedy, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public void More_threads_than_CPUs_are_named()
+    {
+        List<Patient> nodes = [.. Patients(Sound).Select(static node =>
+            node with { Options = new Dictionary<string, string>(node.Options) { ["io-threads"] = "4" } })];
+        (nodes[0], nodes[1]) = (nodes[0] with { CpusOfThreads = 4 }, nodes[1] with { CpusOfThreads = 2 });
+        Assert.Equal("m2:2 has io-threads 4, but may use only 2 of the CPUs.", Assert.Single(Find(nodes, [])).Problem);
     }
 
     [Fact]

@@ -158,6 +158,7 @@ public sealed class InfoReport(Node node) : IInfoSections
         text.Line("executable", facts.Executable);
         text.Line("config_file", facts.ConfigFile);
         text.Line("io_threads_active", node.State.Host.IoThreads.Count > 0 ? 1 : 0);
+        text.Line("available_cpus", facts.CpuCount);
         if (node.Shutdown.IsInProgress) text.Line("shutdown_in_milliseconds", node.Shutdown.LeftMs);
         string addresses = string.Join(",bind=", options.Bind.Addresses);
         if (options.Port != 0) text.Line("listener0", $"name=tcp,bind={addresses},port={options.Port}");

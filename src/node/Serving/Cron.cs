@@ -215,7 +215,8 @@ public sealed class Cron(NodeState node, ServingModule serving) : IModule, ITick
     {
         _nextSample = node.Now.Monotonic + SampleEveryMs;
         serving.Eviction.Measure();
-        node.Statistics.Sample(node.Now.Monotonic, node.Host.CpuTicks());
+        long cpuNs = node.Host.CpuTicks();
+        node.Statistics.Sample(node.Now.Monotonic, cpuNs, node.Host.BusyTicks(cpuNs));
         serving.ClientMemory.Enforce();
     }
 }

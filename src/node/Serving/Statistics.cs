@@ -17,7 +17,7 @@ public sealed class Statistics(int commandCount)
     private const int MaxErrorCodeLength = 128;
 
     private readonly Sampler _commands = new(), _input = new(), _output = new(), _replicationInput = new(), _replicationOutput = new();
-    private readonly Sampler _cycles = new(), _cycleTime = new(), _clientCommands = new(), _busyUs = new();
+    private readonly Sampler _cycles = new(), _cycleTime = new(), _clientCommands = new(), _cpuUs = new(), _busyUs = new();
 
     // Those of CommandsProcessed that other nodes have sent: streams, acknowledgements and reports.
     private long _nodeCommands;
@@ -111,8 +111,9 @@ public sealed class Statistics(int commandCount)
     public void CountAsNodeCommands(long clientCommandsBefore) => _nodeCommands = CommandsProcessed - clientCommandsBefore;
 
     /// <summary>Samples what INFO shows per second. Called ten times a second.</summary>
-    internal void Sample(MonotonicMs now, long busyNs)
+    internal void Sample(MonotonicMs now, long cpuNs, long busyNs)
     {
+        _cpuUs.Take(now, cpuNs / 1000);
         _busyUs.Take(now, busyNs / 1000);
         _commands.Take(now, CommandsProcessed);
         _clientCommands.Take(now, ClientCommands);
@@ -179,7 +180,8 @@ public sealed class Statistics(int commandCount)
         long cycles = _cycles.PerSecond;
         text.Line("instantaneous_eventloop_cycles_per_sec", cycles);
         text.Line("instantaneous_eventloop_duration_usec", cycles == 0 ? 0 : _cycleTime.PerSecond / cycles);
-        text.Line("main_thread_cpu_percent", Math.Min(100, _busyUs.PerSecond / 10_000));
+        text.Line("main_thread_cpu_percent", Math.Min(100, _cpuUs.PerSecond / 10_000));
+        text.Line("main_thread_busy_percent", Math.Min(100, _busyUs.PerSecond / 10_000));
     }
 
     /// <summary>A slice of defragmentation has ended.</summary>

@@ -37,7 +37,7 @@ internal sealed class MetricsText : InfoText
         else if (After("durability_", name) is { } field) DurabilityMetrics.Add(_page, field, value);
         else if (After("txn_", name) is { } figure) TransactionMetrics.Add(_page, figure, value);
         else if (After("io_thread_", name) is { } thread) Thread(thread, Fields(value));
-        else if (name is "main_thread_cpu_percent") Add("hexad_main_thread_cpu_percent", value);
+        else if (name is "main_thread_cpu_percent" or "main_thread_busy_percent" or "available_cpus") Add("hexad_" + name, value);
         // The value alone does not tell: master_host may be any text.
         else if (After("db", name) is not null && After("keys=", value) is not null) Database(name, Fields(value));
         else if (After("slave", name) is not null && After("ip=", value) is not null) Replica(Fields(value));

@@ -74,6 +74,12 @@ public sealed record Patient(
     /// <summary>How busy the thread that runs its commands has been in the last seconds, in percent; 0 if that is unknown.</summary>
     public long ThreadPercent { get; init; }
 
+    /// <summary>The part of a CPU that this thread has used meanwhile, in percent.</summary>
+    public long ThreadCpuPercent { get; init; }
+
+    /// <summary>The CPUs that it may use, if it has I/O threads; 0 otherwise, and if that is unknown.</summary>
+    public long CpusOfThreads { get; init; }
+
     /// <summary>Whether any of its keys has an expiration time.</summary>
     public bool HasExpiringKeys { get; init; }
 
@@ -100,7 +106,7 @@ public sealed class Diagnosis(IReadOnlyList<Patient> nodes, IReadOnlyList<NodeVi
     private const int ClockToleranceMs = 500;
     private const double LoadTolerance = 0.25;
     private const double NearlyFull = 0.9;
-    private const int SaturatedPercent = 90;
+    private const int SaturatedPercent = 90, StarvedPercent = 75;
     private const long FewKeys = 1000;
     private const int FewestVoters = 3;
 
@@ -286,13 +292,31 @@ public sealed class Diagnosis(IReadOnlyList<Patient> nodes, IReadOnlyList<NodeVi
     }
 
     // A replica that loads its first data is as busy as it can be, and is reported for that.
-    private IEnumerable<Finding> Threads() =>
-        nodes.Where(static node => node.ThreadPercent >= SaturatedPercent && node.IsInStep).Select(node => new Finding(
-            $"The thread that runs the commands of {node.Address} is {node.ThreadPercent}% busy.",
-            "Calls wait for each other, and the node cannot take more of them.",
-            $"If {commands.Node(node.Host, node.Port, "SLOWLOG GET")} shows long calls, change those. If the machine has idle CPUs, raise "
-            + $"io-threads (now {node.Options.GetValueOrDefault("io-threads", "1")}) in the configuration file, and restart the node. "
-            + "Otherwise, add a shard."));
+    private IEnumerable<Finding> Threads()
+    {
+        foreach (Patient node in nodes)
+        {
+            long threads = CNumber.Integer(node.Options.GetValueOrDefault("io-threads", "1"));
+            if (node.CpusOfThreads > 0 && threads > node.CpusOfThreads)
+            {
+                yield return new Finding(
+                    $"{node.Address} has io-threads {threads}, but may use only {node.CpusOfThreads} of the CPUs.",
+                    "The threads take turns, and calls wait for them.",
+                    $"Set io-threads to at most {node.CpusOfThreads} in the configuration file, and restart the node.");
+            }
+
+            if (node.ThreadPercent < SaturatedPercent || !node.IsInStep) continue;
+            string remedy = node.ThreadCpuPercent < StarvedPercent
+                ? $"The thread gets only {node.ThreadCpuPercent}% of a CPU, so it waits for one or for the disk. Raise the CPU limit of "
+                    + "its container, or move other work off its machine."
+                : $"If the machine has idle CPUs, raise io-threads (now {threads}) in the configuration file, and restart the node.";
+            yield return new Finding(
+                $"The thread that runs the commands of {node.Address} is {node.ThreadPercent}% busy.",
+                "Calls wait for each other, and the node cannot take more of them.",
+                $"If {commands.Node(node.Host, node.Port, "SLOWLOG GET")} shows long calls, change those. {remedy} "
+                + "Otherwise, add a shard.");
+        }
+    }
 
     /// <summary>A node that has just refused a write is a little below its limit again, because that request is gone.</summary>
     private IEnumerable<Finding> Memory()

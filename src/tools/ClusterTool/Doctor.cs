@@ -65,7 +65,9 @@ public sealed class Doctor(ClusterRequest request, ClusterLog log)
                 ?? InfoText.Field(info, "redis_version") ?? "",
             Users = UsersOf(node),
             UsedBytes = InfoText.Number(info, "used_memory") - InfoText.Number(info, "mem_not_counted_for_evict"),
-            ThreadPercent = InfoText.Number(info, "main_thread_cpu_percent"),
+            ThreadPercent = InfoText.Number(info, "main_thread_busy_percent"),
+            ThreadCpuPercent = InfoText.Number(info, "main_thread_cpu_percent"),
+            CpusOfThreads = InfoText.Number(info, "io_threads_active") == 1 ? InfoText.Number(info, "available_cpus") : 0,
             HasExpiringKeys = InfoText.Databases(info).Exists(database => InfoText.KeyCount(info, database, "expires") > 0),
         };
     }

@@ -52,11 +52,17 @@ internal sealed class LinkState
     /// <summary>Whether output is waiting to be sent.</summary>
     internal bool HasOutput => !Link!.Output.IsEmpty || Tls is { Encrypted.IsEmpty: false };
 
-    /// <summary>Whether output is waiting to be sent, or the node works on a request.</summary>
-    internal bool ExpectsOutput => HasOutput || Link!.Owner is { IsAnswering: true };
+    /// <summary>Whether output is waiting to be sent, or this node or another one works on a request.</summary>
+    internal bool ExpectsOutput => HasOutput || Link!.PassesEndTo is not null || Link.Owner is { IsAnswering: true };
 
     /// <summary>Whether the peer has ended its input. The connection is closed when the replies have been sent.</summary>
     internal bool HasInputEnded { get; set; }
+
+    /// <summary>Whether the peer is to get the end of the stream after the present output, while its own bytes are still read.</summary>
+    internal bool EndsOutput { get; set; }
+
+    /// <summary>Whether that has been done. The end of the input then looks like a failure to epoll.</summary>
+    internal bool HasOutputEnded { get; set; }
 
     /// <summary>Whether the node has closed it, so that nothing about it is reported any more.</summary>
     internal bool Forgotten { get; set; }

@@ -372,7 +372,7 @@ internal sealed class Links : IDisposable
         {
             // The node does not read, so this is an error of the connection.
             if (state.Phase == LinkPhase.Ending) Drop(state);
-            else if (state.Phase == LinkPhase.Open) EndNow(state, now, LinkFault.Reset);
+            else if (state is { Phase: LinkPhase.Open, HasOutputEnded: false }) EndNow(state, now, LinkFault.Reset);
             return;
         }
 
@@ -393,6 +393,8 @@ internal sealed class Links : IDisposable
     {
         if (got <= 0)
         {
+            // What OpenSSL has kept while the node did not read comes before the end.
+            if (got == 0 && state.Tls is { Connection.HasInput: true } && !(Tls.Deliver(state, now, depth) && state.Reading)) return;
             if (got == 0) EndInput(state, now);
             else if (got != SocketLayer.WouldBlock) EndNow(state, now, ((SystemError)(-got)).Fault());
             return;
@@ -451,10 +453,25 @@ internal sealed class Links : IDisposable
             return;
         }
 
+        if (state.HasInputEnded && link.PassesEndTo?.HostState is LinkState { EndsOutput: false } next)
+        {
+            next.EndsOutput = true;
+            QueueFlush(link.PassesEndTo);
+        }
+
         if (left > 0 || !output.IsEmpty) return;
+        if (state is { EndsOutput: true, HasOutputEnded: false }) EndOutput(state);
         if (state.Phase == LinkPhase.Ending) Drop(state);
         else if (state is { HasInputEnded: true, ExpectsOutput: false }) Fail(state, LinkFault.ClosedByPeer);
         else if (link.WantsDrained) _reports.Enqueue(new Report(ReportKind.Drained, state, null, link, default, null));
+    }
+
+    // The peer is a node, which needs no close_notify of TLS.
+    private void EndOutput(LinkState state)
+    {
+        state.HasOutputEnded = true;
+        if (state.Port is null) _sockets.EndOutput(state.Socket);
+        else state.Port.Orders.Add(new Order(OrderKind.EndOutput, state.Socket));
     }
 
     /// <summary>

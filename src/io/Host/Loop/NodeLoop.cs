@@ -50,6 +50,7 @@ public sealed class NodeLoop : IHost, IDisposable
     private int _depth;
     private int? _exitCode;
     private long _exitAtMs;
+    private long _readAtNs, _idleNs;
 
     /// <summary>
     /// Creates the loop of a node. <paramref name="folder"/> returns the working directory, <paramref name="crashed"/> is called when a
@@ -91,6 +92,7 @@ public sealed class NodeLoop : IHost, IDisposable
         _connector = new Connector(_links, Post);
         if (ThreadCount > 1) StartThreads();
         ReadClocks();
+        _idleNs = _readAtNs;
         node.Start(_now);
         EndIteration();
         while (!IsOver()) RunIteration(TimeoutMs());
@@ -118,6 +120,9 @@ public sealed class NodeLoop : IHost, IDisposable
 
     /// <inheritdoc/>
     public long CpuTicks() => HostFacts.ThreadCpuNs(_sockets);
+
+    /// <inheritdoc/>
+    public long BusyTicks(long cpuTicks) => _readAtNs - _idleNs;
 
     /// <inheritdoc/>
     public void Pump()
@@ -205,8 +210,10 @@ public sealed class NodeLoop : IHost, IDisposable
 
     private void RunIteration(int timeoutMs)
     {
+        long waitsSinceNs = Clock.GetTimestamp();
         _links!.Wait(_ready[0], timeoutMs);
         ReadClocks();
+        if (timeoutMs > 0) _idleNs += _readAtNs - waitsSinceNs;
         if (_sockets.WasWoken) DeliverPosted();
         if (_links.HasReports) _links.DeliverReports(_now);
         if (_mayHaveFinishedWork) DeliverFinishedWork();
@@ -274,5 +281,5 @@ public sealed class NodeLoop : IHost, IDisposable
 
     private void ReadClocks() => _now = new StepTime(
         (DateTime.UtcNow.Ticks - DateTime.UnixEpoch.Ticks) / TimeSpan.TicksPerMicrosecond,
-        Clock.GetTimestamp() / (Clock.TimestampFrequency / 1_000_000));
+        (_readAtNs = Clock.GetTimestamp()) / (Clock.TimestampFrequency / 1_000_000));
 }

@@ -11,7 +11,7 @@ namespace Hexad.Host.Native;
 internal static unsafe partial class LibC
 {
     internal const int FamilyUnix = 1, FamilyIPv4 = 2, FamilyIPv6 = 10;
-    internal const int SocketStream = 1, SocketNonBlocking = 0x800, SocketCloseOnExec = 0x80000;
+    internal const int SocketStream = 1, SocketNonBlocking = 0x800, SocketCloseOnExec = 0x80000, ShutdownOutput = 1;
     internal const int LevelSocket = 1, LevelTcp = 6, LevelIPv6 = 41;
     internal const int OptionReuseAddress = 2, OptionError = 4, OptionSendBuffer = 7, OptionKeepAlive = 9, OptionReusePort = 15;
     internal const int TcpNoDelay = 1, TcpKeepIdle = 4, TcpKeepInterval = 5, TcpKeepCount = 6, TcpUserTimeout = 18;
@@ -83,6 +83,9 @@ internal static unsafe partial class LibC
 
     [LibraryImport("libc", EntryPoint = "sendmsg"), SuppressGCTransition]
     internal static partial nint SendMessage(int fd, MessageHeader* message, int flags);
+
+    [LibraryImport("libc", EntryPoint = "shutdown")]
+    internal static partial int Shutdown(int fd, int how);
 
     [LibraryImport("libc", EntryPoint = "close", SetLastError = true)]
     internal static partial int Close(int fd);

@@ -41,7 +41,7 @@ public sealed class HostFacts(
             usage.ThreadSystem,
             (int)maxClients,
             supervisor,
-            build) { CapBytes = _capBytes };
+            build) { CapBytes = _capBytes, CpuCount = Environment.ProcessorCount };
     }
 
     /// <summary>The resident memory of the process.</summary>

@@ -25,6 +25,9 @@ public sealed unsafe class EpollSockets : SocketLayer
     private const int AddressBytes = 128;
     private const uint InputAlone = LibC.EpollIn | LibC.EpollUrgent | LibC.EpollPeerEnded | LibC.EpollEdge;
 
+    // Reported once: a connection that has ended in both directions can have bytes left that the node does not want yet.
+    private const uint FailureAlone = LibC.EpollEdge;
+
     // Of the descriptors that the process may have, the last ones are kept free for files: whoever connects must not keep the
     // node from saving or logging. The system gives out the lowest free number, so a high one says that nearly all are taken.
     private const ulong KeptForFiles = 16;
@@ -193,7 +196,7 @@ public sealed unsafe class EpollSockets : SocketLayer
 
     /// <inheritdoc/>
     public override void Watch(int socket, bool input, bool output) =>
-        Control(LibC.EpollModify, socket, input && !output ? InputAlone : (input ? LibC.EpollIn : 0) | (output ? LibC.EpollOut : 0));
+        Control(LibC.EpollModify, socket, output ? (input ? LibC.EpollIn : 0) | LibC.EpollOut : input ? InputAlone : FailureAlone);
 
     /// <summary>Watches a socket of another epoll for input, from now on. What it has already is reported.</summary>
     internal bool TryAdopt(int socket) => Control(LibC.EpollAdd, socket, InputAlone) == 0;
@@ -248,6 +251,9 @@ public sealed unsafe class EpollSockets : SocketLayer
             ? default
             : SocketAddress.Read(new ReadOnlySpan<byte>(native, (int)Math.Min(length, AddressBytes)));
     }
+
+    /// <inheritdoc/>
+    public override void EndOutput(int socket) => LibC.Shutdown(socket, LibC.ShutdownOutput);
 
     /// <inheritdoc/>
     public override void Close(int socket) => LibC.Close(socket);

@@ -224,6 +224,19 @@ public sealed class PortableSockets : SocketLayer
     }
 
     /// <inheritdoc/>
+    public override void EndOutput(int socket)
+    {
+        try
+        {
+            SocketOf(socket).Shutdown(SocketShutdown.Send);
+        }
+        catch (SocketException)
+        {
+            // The connection has been reset. The next read reports that.
+        }
+    }
+
+    /// <inheritdoc/>
     public override void Close(int socket)
     {
         Entry entry = _entries[socket]!;

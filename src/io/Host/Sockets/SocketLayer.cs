@@ -83,6 +83,9 @@ public abstract class SocketLayer : IDisposable
     /// <summary>The local address of the socket, nothing when the system has none.</summary>
     public abstract SocketAddress Local(int socket);
 
+    /// <summary>Sends the end of the stream; the socket can still be read. A failure is left for the next read to find.</summary>
+    public abstract void EndOutput(int socket);
+
     /// <summary>Closes the socket; its number may be given out again.</summary>
     public abstract void Close(int socket);
 

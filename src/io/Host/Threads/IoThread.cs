@@ -188,6 +188,10 @@ internal sealed class IoThread
             case OrderKind.WakeAtReceipt:
                 connection.WakeAtReceipt();
                 break;
+            case OrderKind.EndOutput:
+                connection.EndsOutput = true;
+                ListToSend(connection);
+                break;
             case OrderKind.StopReading or OrderKind.ResumeReading:
                 connection.IsReading = order.Kind == OrderKind.ResumeReading;
                 ListToReceive(connection);

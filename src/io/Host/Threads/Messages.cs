@@ -1,7 +1,7 @@
 // What the node's thread and an I/O thread say to each other.
 //
-//   Adopt ─▶ ( Send | WakeAtReceipt | StopReading | ResumeReading )* ─▶ Close | Recall   orders, for one socket
-//            ( Received | Sent )* ─▶ InputEnded? ─▶ Failed? ─▶ Returned?                 notices; each Send gets one Sent, also after Close
+//   orders    Adopt ─▶ ( Send | WakeAtReceipt | StopReading | ResumeReading | EndOutput )* ─▶ Close | Recall
+//   notices   ( Received | Sent )* ─▶ InputEnded? ─▶ Failed? ─▶ Returned?      each Send gets one Sent, also after Close
 //
 // Only the node's thread ends a connection. So a socket is open for as long as that thread knows it, and its number is not given out again
 // before the I/O thread has seen the last order for it.
@@ -23,6 +23,9 @@ internal enum OrderKind : byte
     WakeAtReceipt,
     StopReading,
     ResumeReading,
+
+    /// <summary>Send the end of the stream after what the partner has passed on, and read on.</summary>
+    EndOutput,
 
     /// <summary>Send what the socket takes at once, and close it.</summary>
     Close,

@@ -48,6 +48,9 @@ internal sealed class ThreadConnection(Handover handover, IoThread thread, Epoll
     /// <summary>Whether its socket was full at the last attempt.</summary>
     internal bool AwaitsRoom { get; private set; }
 
+    /// <summary>Whether the end of the stream is to follow its output.</summary>
+    internal bool EndsOutput { get; set; }
+
     internal bool IsListedToReceive { get; set; }
 
     internal bool IsListedToSend { get; set; }
@@ -125,6 +128,12 @@ internal sealed class ThreadConnection(Handover handover, IoThread thread, Epoll
         if (_isOver) return;
         if (_tls is null) GiveReceipts();
         if (!hasRoom || AwaitsRoom) sockets.WatchChanges(_socket, output: AwaitsRoom = !hasRoom);
+        if (hasRoom && EndsOutput)
+        {
+            EndsOutput = false;
+            sockets.EndOutput(_socket);
+        }
+
         if (Partner is null) return;
         thread.ListToReceive(Partner);
         thread.ListToReceive(this);
@@ -151,7 +160,6 @@ internal sealed class ThreadConnection(Handover handover, IoThread thread, Epoll
     {
         var back = new Handover(_socket, _state, _tls) { Unsent = _own.ToArray() };
         Leave();
-        sockets.Forget(_socket);
         thread.Notify(new Notice(NoticeKind.Returned, _state, back));
     }
 
@@ -287,8 +295,10 @@ internal sealed class ThreadConnection(Handover handover, IoThread thread, Epoll
         _isReceiptAwaited = false;
     }
 
+    // Closing a socket does not take it out of epoll while something else refers to it, such as a child process before its exec.
     private void Leave()
     {
+        sockets.Forget(_socket);
         _isOver = true;
         foreach (Order loan in _loans) GiveReceipt(loan);
         _loans.Clear();

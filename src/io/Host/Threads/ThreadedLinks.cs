@@ -148,7 +148,9 @@ internal sealed class ThreadedLinks
         if (output.LoanCount == 0) return 0;
         long sendable = output.Sendable;
         port.Pace.CountQueued(sendable, state.LastLoan);
-        bool awaits = sendable > output.LentBytes || link.WantsDrained || state.Phase == LinkPhase.Ending || state.HasInputEnded;
+        // With much output, the node may ask for Drained later, without another flush.
+        bool awaits = sendable > output.LentBytes || link.WantsDrained || output.Length >= Link.LongOutputBytes
+            || state.Phase == LinkPhase.Ending || state.HasInputEnded || state.EndsOutput;
         if (awaits && !state.AwaitsReceipt) port.Orders.Add(new Order(OrderKind.WakeAtReceipt, state.Socket));
         state.AwaitsReceipt = awaits;
         return 1;

@@ -27,6 +27,12 @@ public interface IHost
     long CpuTicks() => Ticks();
 
     /// <summary>
+    /// The time in nanoseconds in which the node has not waited for input, only for statistics. It exceeds the CPU time by waits for a CPU
+    /// or a disk; a host that knows of none returns that.
+    /// </summary>
+    long BusyTicks(long cpuTicks) => cpuTicks;
+
+    /// <summary>
     /// Fills a buffer with random bytes that nobody can predict, for passwords (ACL GENPASS). The numbers of the node's own generator can
     /// be computed from earlier ones.
     /// </summary>
@@ -271,6 +277,9 @@ public readonly record struct ProcessFacts(
 {
     /// <summary>The memory that a container or a resource limit allows the process; 0 if none is known.</summary>
     public long CapBytes { get; init; }
+
+    /// <summary>The CPUs that the process may use, with the limit of a container rounded up; 0 if that is not known.</summary>
+    public int CpuCount { get; init; }
 
     /// <summary>The memory of the machine, or the cap if that is lower; 0 if it is not known.</summary>
     public long UsableBytes => CapBytes > 0 ? Math.Min(CapBytes, TotalSystemBytes) : TotalSystemBytes;

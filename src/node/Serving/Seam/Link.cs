@@ -48,6 +48,9 @@ public readonly record struct Endpoint(string Address, int Port)
 /// </summary>
 public sealed class Link(LinkKind kind, SegmentPool pool)
 {
+    /// <summary>From this length on, the host watches output leave although nothing waits for that yet.</summary>
+    public const int LongOutputBytes = 128 * 1024;
+
     /// <summary>Whether the client of an accepted link is on this machine.</summary>
     public bool IsLocal => Carrier?.IsLocal ?? !_isRelayedFromAfar
         && (Listener!.IsUnix || Remote.Address.StartsWith("127.", StringComparison.Ordinal) || Remote.Address == "::1");
@@ -88,7 +91,10 @@ public sealed class Link(LinkKind kind, SegmentPool pool)
     /// <summary>The bytes to send. They are held until they are released.</summary>
     public OutputQueue Output { get; } = new(pool, isHeld: true);
 
-    /// <summary>Whether to call <see cref="INode.Drained"/> once when <see cref="Output"/> is empty.</summary>
+    /// <summary>
+    /// Whether to call <see cref="INode.Drained"/> once when <see cref="Output"/> is empty. Unless that has <see cref="LongOutputBytes"/>,
+    /// set this in the iteration of a flush, or the call may come only with the next input.
+    /// </summary>
     public bool WantsDrained { get; set; }
 
     /// <summary>
@@ -105,6 +111,12 @@ public sealed class Link(LinkKind kind, SegmentPool pool)
     /// then reports only the end of either.
     /// </summary>
     public Link? RelaysTo { get; set; }
+
+    /// <summary>
+    /// The connection whose peer replies to the input of this client. When that input ends, the host ends the output of that connection,
+    /// and keeps this one open for the replies.
+    /// </summary>
+    public Link? PassesEndTo { get; set; }
 
     /// <summary>The number of the I/O thread that serves the connection, for CLIENT LIST; 0 is the thread of the node.</summary>
     public int IoThread { get; set; }

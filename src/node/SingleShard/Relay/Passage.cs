@@ -6,7 +6,8 @@
 //                              └─ none is ─▶ wait, and try again
 //
 // No byte of the client is passed on before a primary has accepted it, so an attempt that fails is repeated without the client noticing.
-// Once bytes have passed, the end of either connection or a change of the primary ends the other.
+// Once bytes have passed, the end of either connection or a change of the primary ends the other. The end of the client's input alone is
+// passed on, so the primary decides which replies still follow, as for its own clients.
 using System;
 using System.Text;
 using Hexad.Cluster;
@@ -221,13 +222,13 @@ internal sealed class Passage(NodeState node, ServingModule serving, PrimaryPort
             return;
         }
 
-        _stage = Stage.Relaying;
+        (_stage, client.PassesEndTo) = (Stage.Relaying, _upstream);
         port.EndWait(this);
         client.SetReading(node.Host, ReadingStop.Owner, true);
         Pass(_upstream!, bytes[1..]);
         Pass(client, _kept.Waiting);
         _kept.Release();
-        // The host closes a client whose input has ended at this flush.
+        // If the client's input has ended already, the host passes that on at this flush.
         serving.Commit.SendIndependent(client);
     }
 

@@ -61,7 +61,9 @@ function health(node) {
 function cpu({ cpu: percent, figures }) {
   if (percent === null) return '';
   const text = `${Math.round(percent)} %`;
-  if (!(Number(figures.main_thread_cpu_percent) >= 90) || figures.loading === '1') return text;
+  const used = Number(figures.main_thread_cpu_percent);
+  if (!(Number(figures.main_thread_busy_percent ?? used) >= 90) || figures.loading === '1') return text;
+  if (used < 75) return [`${text}, saturated: waits for a CPU or the disk`, 'warn'];
   return [`${text}, saturated: ${figures.io_threads_active === '1' ? 'add a shard' : 'raise io-threads or add a shard'}`, 'warn'];
 }
 
