@@ -237,6 +237,16 @@ public sealed class ClusterSearchTests
     }
 
     [Fact]
+    public void Flushes_drop_more_terms_than_one_message_has()
+    {
+        Start();
+        foreach (string name in (string[])["v", "w"]) Ask(0, $"FT.DICTADD {name} {string.Join(' ', Enumerable.Range(0, 5100))}");
+        for (int node = 0; node < 3; node++) Ask(node, "FLUSHALL");
+        Assert.Equal("", Ask(0, "FT._DEFINITIONS"));
+        Assert.All(_cluster.Net.Hosts, static host => Assert.False(host.Node.Search.Definitions.Current.HasDefinitions));
+    }
+
+    [Fact]
     public void What_has_been_dropped_leaves_room_for_new_definitions()
     {
         Start();

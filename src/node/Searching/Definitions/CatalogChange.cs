@@ -22,10 +22,10 @@ internal sealed class CatalogChange
     /// <summary>A node looks at each index ten times a second.</summary>
     public const int MaxIndexes = 10_000;
 
-    /// <summary>A node that is behind gets the catalog in one message.</summary>
+    /// <summary>A load takes the catalog in one step.</summary>
     public const long MaxCatalogBytes = 64L << 20;
 
-    private const int MaxTermsInCall = 10_000;
+    public const int MaxTermsInCall = 10_000;
 
     private readonly Catalog _catalog;
     private readonly ReadableKeys _rights;

@@ -159,22 +159,24 @@ internal sealed class ClusterCatalog
         });
     }
 
-    private void Spread(List<CatalogEntry> entries, Action then, Action<string> failed)
+    // A message has no more than a command can change, so that a shard merges it in a short step.
+    private void Spread(List<CatalogEntry> entries, Action then, Action<string> failed, int sent = 0)
     {
-        if (entries.Count == 0)
+        if (sent >= entries.Count)
         {
             then();
             return;
         }
 
-        var question = new Question(MergeTopic, CatalogEntry.Encode(entries)) { IsRepeatable = true, AllowsMoving = true };
+        byte[] body = CatalogEntry.Encode(entries.Skip(sent).Take(CatalogChange.MaxTermsInCall));
+        var question = new Question(MergeTopic, body) { IsRepeatable = true, AllowsMoving = true };
         // A primary without slots may be about to get some. If this does not reach it, a comparison will.
         foreach (ClusterNode empty in _calls.Nodes.Where(static node => node is { IsPrimary: true, ServesSlots: false, IsMissing: false }))
             _calls.AskNode(empty, question, static _ => { });
         _calls.AskAll(question, answers =>
         {
             if (answers.Error is { } error) failed(error);
-            else then();
+            else Spread(entries, then, failed, sent + CatalogChange.MaxTermsInCall);
         });
     }
 
