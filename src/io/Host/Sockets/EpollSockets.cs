@@ -253,7 +253,7 @@ public sealed unsafe class EpollSockets : SocketLayer
     }
 
     /// <inheritdoc/>
-    public override void EndOutput(int socket) => LibC.Shutdown(socket, LibC.ShutdownOutput);
+    public override void EndOutput(int socket) => _ = LibC.Shutdown(socket, LibC.ShutdownOutput);
 
     /// <inheritdoc/>
     public override void Close(int socket) => LibC.Close(socket);
