@@ -42,10 +42,12 @@ internal static class Agreement
             HashSet<string> expected = [.. documents.Keys.Where(key => query.Matches(documents[key]))];
             string counts = $"{query.Text}: scan {expected.Count}, Hexad {own.Count}, RediSearch {other.Count}";
             outcomes.Add(!expected.SetEquals(own.Keys) ? ("Hexad differs from the scan", counts)
-                : !expected.SetEquals(other.Keys) ? ("RediSearch differs from the scan" + CauseOf(ours, peer, call, hasScores: false), counts)
+                : !expected.SetEquals(other.Keys)
+                    ? ("RediSearch differs from the scan" + CauseOf(ours, peer, call, hasScores: false), counts)
                 : query.Text.AsSpan().ContainsAny('*', '%') ? ("same matches of patterns", "")
                 : expected.FirstOrDefault(key => Math.Abs(own[key] - other[key]) > 1e-9) is { } key
-                    ? ($"other scores, {scorer}{CauseOf(ours, peer, call, hasScores: true)}", $"{query.Text}: {key} {own[key]:F4} and {other[key]:F4}")
+                    ? ($"other scores, {scorer}{CauseOf(ours, peer, call, hasScores: true)}",
+                        $"{query.Text}: {key} {own[key]:F4} and {other[key]:F4}")
                     : ($"same matches and scores, {scorer}", ""));
         }
 

@@ -76,6 +76,6 @@ internal interface IManyValues
     /// <summary>What the removal of a document's values costs, in bytes of text that take as long to index.</summary>
     long RemovalBytes(int document);
 
-    /// <summary>Copies checked values at once, and returns the steps for a <see cref="Backlog"/> that put them in place of the old.</summary>
+    /// <summary>Copies checked values at once, and returns the steps for a <see cref="Backlog"/> that replace the old ones.</summary>
     IEnumerable<int> Replace(int document, FieldValues values);
 }

@@ -27,7 +27,8 @@ public sealed class VectorFieldTests
             Assert.Equal(scene.Nearest(query, 10), scene.Find(Ten, query, halves));
             Assert.Equal(scene.Nearest(query, 5, upTo: 99), scene.Find("@n:[0 99]=>[KNN 5 @v $q]", query));
             double radius = Math.Abs(scene.DistanceOf(scene.Model.Keys.First(), query));
-            Assert.Equal(scene.Model.Keys.Where(n => scene.DistanceOf(n, query) <= radius), scene.Find($"@v:[VECTOR_RANGE {radius} $q]", query));
+            Assert.Equal(scene.Model.Keys.Where(n => scene.DistanceOf(n, query) <= radius),
+                scene.Find($"@v:[VECTOR_RANGE {radius} $q]", query));
         }
     }
 

@@ -11,7 +11,8 @@ namespace Hexad.Search.Tests;
 /// <summary>An index of hashes with a vector and their number, and a model that compares a query with every vector.</summary>
 internal sealed class VectorScene(string algorithm, string type, int dimensions, string metric) : IDisposable
 {
-    public IndexedKeys Keys { get; } = new("SCHEMA n NUMERIC v VECTOR " + (algorithm == "HNSW" ? "HNSW 8 EF_CONSTRUCTION 60" : algorithm + " 6")
+    public IndexedKeys Keys { get; } = new("SCHEMA n NUMERIC v VECTOR "
+        + (algorithm == "HNSW" ? "HNSW 8 EF_CONSTRUCTION 60" : algorithm + " 6")
         + $" TYPE {type} DIM {dimensions} DISTANCE_METRIC {metric}");
 
     public SortedDictionary<int, double[]> Model { get; } = [];
@@ -69,7 +70,8 @@ internal sealed class VectorScene(string algorithm, string type, int dimensions,
             (product, square, querySquare, gap) = (product + a * b, square + a * a, querySquare + b * b, gap + (a - b) * (a - b));
         }
 
-        double distance = metric == "L2" ? gap : metric == "IP" || product == 0 ? 1 - product : 1 - product / Math.Sqrt(square * querySquare);
+        double distance =
+            metric == "L2" ? gap : metric == "IP" || product == 0 ? 1 - product : 1 - product / Math.Sqrt(square * querySquare);
         return double.IsNaN(distance) ? double.PositiveInfinity : type == "FLOAT64" ? distance : (float)distance;
     }
 

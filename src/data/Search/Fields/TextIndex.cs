@@ -102,7 +102,8 @@ internal sealed class TextIndex(SearchIndex index, IndexMemory memory)
     private void BeginValue(in TextSource source, int position, bool isEmpty)
     {
         if (position > 0) _position += ValueGap - 1;
-        if (isEmpty && source.Field.Has(FieldOptions.IndexEmpty)) NoteWord(Words.FindOrAdd(default), source.Bit, Whole(source.Field.Weight));
+        if (isEmpty && source.Field.Has(FieldOptions.IndexEmpty))
+            NoteWord(Words.FindOrAdd(default), source.Bit, Whole(source.Field.Weight));
     }
 
     // Returns the number of bytes that it has passed.
