@@ -12,8 +12,9 @@ internal static class SeriesPositions
     // The name, the key, the position, and BLOCK with its two numbers.
     private const int LeastWords = 6, Position = 2;
 
-    public static bool IsRelative(CommandRow row, in Arguments call) =>
-        row.FullName == "ts.read" && call.Count >= LeastWords && call[Position] is [(byte)'$' or (byte)'+'];
+    /// <summary>No other command of a module blocks.</summary>
+    public static bool IsRelative(CommandRow row, in Arguments call) => row.Group == Group.Module && (row.Flags & Flags.Blocking) != 0
+        && call.Count >= LeastWords && call[Position] is [(byte)'$' or (byte)'+'];
 
     /// <summary>The same command finds the newest sample, so the user needs no other permission.</summary>
     public static void Forward(Pipeline line, byte[][] words, int slot) =>
