@@ -14,7 +14,8 @@ using Hexad.VectorSearch;
 const double WantedRecall = 0.95;
 const int MaxWidth = 500;
 var given = new GivenOptions(args);
-var images = new Images(given.Text("data", "/usr/share/datasets/fashion-mnist"), given.Number("size", 60_000), given.Number("queries", 400));
+var images = new Images(given.Text("data", "/usr/share/datasets/fashion-mnist"), given.Number("size", 60_000),
+    given.Number("queries", 400));
 (string module, string python) = (given.Text("module", ""), given.Text("python", ""));
 using var ours = new ServerContender("Hexad", given.Server("server"), images);
 using ServerContender? peer = module == "" ? null : new("RediSearch", given.Server("peer"), images, "--loadmodule", module);

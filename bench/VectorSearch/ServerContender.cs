@@ -92,6 +92,8 @@ internal sealed class ServerContender(string name, string[] program, Images imag
             replies.AddRange(batch.Select(_ => _connection.Read()));
         }
 
-        return replies.Find(static reply => reply.IsError) is { } bad ? throw new InvalidOperationException($"{name}: {bad.Text}") : replies;
+        return replies.Find(static reply => reply.IsError) is { } bad
+            ? throw new InvalidOperationException($"{name}: {bad.Text}")
+            : replies;
     }
 }

@@ -39,7 +39,8 @@ internal sealed class Bank(Func<string, string> newKey, SeededRandom random)
         return new Attempt(whole, [["WATCH", from, to], ["MGET", from, to]], replies => before = Balances(replies[1].Tuple(2)))
         {
             Then = () => new Attempt(whole, [["MSET", from, $"{before[0] - amount}", to, $"{before[1] + amount}"]],
-                static replies => replies[0].Expect("OK")) { IsMulti = true, IsWatched = true },
+                static replies => replies[0].Expect("OK"))
+            { IsMulti = true, IsWatched = true },
         };
     }
 
