@@ -2,7 +2,6 @@ using System;
 using System.Numerics;
 using System.Runtime.InteropServices;
 using System.Runtime.Intrinsics;
-using System.Runtime.Intrinsics.X86;
 using Hexad.Structures;
 
 namespace Hexad.Search.Vectors;
@@ -26,7 +25,8 @@ internal sealed class VectorComponents(VectorOptions options)
     public bool TryRead(ReadOnlySpan<byte> blob)
     {
         if (blob.Length != options.VectorBytes) return false;
-        Prefetch(blob);
+        // The vector of a key is rarely in the cache.
+        CacheLines.Prefetch(blob);
         switch (options.ElementType)
         {
             case VectorElementType.Float32:
@@ -96,16 +96,6 @@ internal sealed class VectorComponents(VectorOptions options)
         code.Quantize(shape, Values, measure);
         // A vector without a direction is at a right angle to all.
         if (square == 0) code.SetFactors(norm: 1, code.Range);
-    }
-
-    // The vector of a key is rarely in the cache, and its lines arrive sooner when they are asked for together.
-    private static unsafe void Prefetch(ReadOnlySpan<byte> blob)
-    {
-        const int LineBytes = 64, MaxBytes = 4096;
-        fixed (byte* start = blob)
-        {
-            for (int at = 0; Sse.IsSupported && at < Math.Min(blob.Length, MaxBytes); at += LineBytes) Sse.Prefetch1(start + at);
-        }
     }
 
     // NaN if an integer type cannot hold it.
