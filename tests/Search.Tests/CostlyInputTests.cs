@@ -1,4 +1,5 @@
 using System;
+using System.Collections.Generic;
 using System.Linq;
 using System.Text;
 using Hexad.Search.Shapes;
@@ -55,6 +56,41 @@ public sealed class CostlyInputTests
         using var keys = new IndexedKeys("ON JSON SCHEMA $.t AS t TEXT");
         keys.Write("JSON.SET", "k", "$", "{\"a\":" + new string('[', 100) + new string(']', 100) + "}");
         Assert.Equal(DocumentReader.TooMuchWork, keys.ErrorOf(keys.Request("*", "RETURN 1 $..*..*..*..*..*")));
+    }
+
+    [Fact]
+    public void Numbers_count_towards_the_size_of_a_document()
+    {
+        // Each of 64 fields reads the whole array.
+        using var keys = new IndexedKeys("ON JSON SCHEMA" + string.Concat(Enumerable.Range(0, 64).Select(i => $" $ AS n{i} NUMERIC")));
+        keys.Write("JSON.SET", "over", "$", $"[{string.Join(',', new int[SearchLimits.DocumentBytes / sizeof(double) / 64 + 1])}]");
+        keys.Write("JSON.SET", "within", "$", "[0,1]");
+        Assert.Contains("bytes of text, tags and numbers", keys.Index.Failures.LastError, StringComparison.Ordinal);
+        Assert.Equal("within", keys.Find("@n63:[0 0]"));
+    }
+
+    [Fact]
+    public void Patterns_keep_only_so_many_matches_in_one_step()
+    {
+        using var keys = new IndexedKeys("SCHEMA t TEXT");
+        keys.Settings.MaxHits = 100;
+        string words = string.Join(' ', Enumerable.Range(0, 100).Select(static i => $"ab{i}"));
+        foreach (string key in (string[])["j", "k"]) keys.Write("HSET", key, "t", words);
+        Assert.Contains("too many words", keys.ErrorOf(keys.Request("ab*")), StringComparison.Ordinal);
+        Assert.Equal("j k", keys.Find("ab1*"));
+    }
+
+    [Theory]
+    [InlineData(100 * DocumentReader.BytesPerField - 1, 0)]
+    [InlineData(100 * DocumentReader.BytesPerField + 109, 10)]
+    [InlineData(100 * DocumentReader.BytesPerField + 1000, 100)]
+    public void A_hash_is_loaded_only_up_to_a_limit(long maxBytes, int loaded)
+    {
+        using var keys = new IndexedKeys("SCHEMA t TEXT");
+        keys.Write(["HSET", "k", .. Enumerable.Range(0, 200).Select(static i => $"f{i:0000}")]);
+        List<(byte[] Name, byte[] Value)> fields = [];
+        Assert.True(keys.Index.Reader.Open("k"u8));
+        Assert.Equal((loaded == 100, loaded), (keys.Index.Reader.LoadAll(fields, dialect: 2, expands: false, maxBytes), fields.Count));
     }
 
     private static string Comb(int teeth, int slant) =>

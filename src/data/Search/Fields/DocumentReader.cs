@@ -98,7 +98,7 @@ public sealed class DocumentReader(ValueServices services, DocumentType type)
     }
 
     /// <summary>Adds all fields. Returns false as soon as they take more than a limit.</summary>
-    public bool LoadAll(List<(byte[] Name, byte[] Value)> into, int dialect, bool expands = false, long maxBytes = long.MaxValue)
+    public bool LoadAll(List<(byte[] Name, byte[] Value)> into, int dialect, bool expands, long maxBytes)
     {
         if (type == DocumentType.Json)
         {

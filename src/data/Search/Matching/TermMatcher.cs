@@ -10,7 +10,7 @@ namespace Hexad.Search;
 /// <summary>A word or a tag, or all that a pattern expands to. Of several terms in one document, the best one scores.</summary>
 internal sealed class TermMatcher : Matcher
 {
-    private const int TermsPerUnit = 16, MaxWildcardWork = 1 << 26, MaxHits = 1 << 24, MaxMarkedTags = 8;
+    private const int TermsPerUnit = 16, MaxWildcardWork = 1 << 26, MaxMarkedTags = 8;
 
     private readonly TermDictionary _dictionary;
     private readonly PatternNode? _pattern;
@@ -245,7 +245,8 @@ internal sealed class TermMatcher : Matcher
         }
 
         foreach (ref TermHit hit in hits) into.Add(hit.Offset);
-        if (window.HitCount > MaxHits) Plan.Fail("The patterns of the query match too many words in neighbouring documents");
+        if (window.HitCount > Plan.Index.Settings.MaxHits)
+            Plan.Fail("The patterns of the query match too many words in neighbouring documents");
         else if (KeepsHits) window.HitCount += hits.Length;
     }
 

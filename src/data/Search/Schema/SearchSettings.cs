@@ -20,6 +20,9 @@ public sealed class SearchSettings
 
     public Scorer DefaultScorer { get; set; }
 
+    /// <summary>The matches of terms that one step of a query may keep. It is no option: only tests lower it.</summary>
+    internal int MaxHits { get; set; } = 1 << 24;
+
     internal Analyzer Analyzer => field ??= new();
 
     internal GrowableBuffer Scratch => field ??= new();

@@ -61,8 +61,9 @@ internal sealed class DocumentsQuery(bool isSingle) : IndexQuery
                 if (shard.Scope.Slots?.Has(SlotIndex.Of(key).Value) == false || shard.Scope.MayRead?.Invoke(key) == false) continue;
                 if (index.Documents.Find(key) < 0 || !index.Reader.Open(key)) continue;
                 List<(byte[] Name, byte[] Value)> fields = [];
-                index.Reader.LoadAll(fields, dialect: 1);
-                long bytes = fields.Sum(static field => (long)BytesPerField + field.Name.Length + field.Value.Length);
+                long bytes = index.Reader.LoadAll(fields, dialect: 1, expands: false, SearchLimits.ResultBytes)
+                    ? fields.Sum(static field => (long)BytesPerField + field.Name.Length + field.Value.Length)
+                    : SearchLimits.ResultBytes + 1L;
                 _bytes += bytes;
                 budget.Spend((int)(bytes / BytesPerUnit));
                 if (Error is null) _found.Number(_next).Arguments([.. fields.SelectMany(static pair => new[] { pair.Name, pair.Value })]);
