@@ -29,7 +29,7 @@ public sealed partial class NodeOptions
 
     [Option("search-on-timeout", SearchTimeoutPolicy.Auto, Live = true,
         Help = "What a query returns when its time is over: fail (an error), return (what it has found, with a warning), or auto (return "
-            + "for a query with its own TIMEOUT whose reply can have the warning, and fail for others).")]
+            + "for a query with its own TIMEOUT, and fail for others).")]
     public partial SearchTimeoutPolicy SearchOnTimeout { get; set; }
 
     [Option("search-partial-results", false, Live = true,

@@ -87,6 +87,22 @@ public sealed class AggregateTests
     }
 
     [Theory]
+    [InlineData("resetkeys ~d1", false)]
+    [InlineData("-ft.aggregate", false)]
+    [InlineData(">another (+get ~*)", true)]
+    [InlineData("~* &*", true)]
+    public void A_cursor_ends_when_its_user_may_have_lost_its_rows(string rules, bool lasts)
+    {
+        Fill(6);
+        for (int node = 0; node < 3; node++) Run("ACL SETUSER u on >any +@all ~d*", node);
+        for (int node = 0; node < 3; node++) Run("AUTH u any", node);
+        string id = OpenCursor("COUNT 1");
+        for (int node = 0; node < 3; node++) Run($"ACL SETUSER u {rules}", node);
+        for (int node = 0; node < 3; node++)
+            Assert.StartsWith(lasts ? "6 __key" : "-Cursor not found", Run($"FT.CURSOR READ i {id}", node), StringComparison.Ordinal);
+    }
+
+    [Theory]
     [InlineData("MAXIDLE 1000", "FT.CURSOR GC i")]
     [InlineData("MAXIDLE 9000", "FT.CURSOR DEL i ID")]
     [InlineData("MAXIDLE 9000", "FT.DROPINDEX i;" + Create)]

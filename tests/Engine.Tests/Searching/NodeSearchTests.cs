@@ -97,14 +97,17 @@ public sealed class NodeSearchTests
     }
 
     [Theory]
-    [InlineData(Count, "-SEARCH_TIMEOUT")]
-    [InlineData("FT.AGGREGATE i *", "-SEARCH_TIMEOUT")]
-    [InlineData("FT.PROFILE i SEARCH QUERY *", "Warning Timeout limit was reached")]
-    public void A_timeout_is_not_silent_in_RESP2(string query, string sign)
+    [InlineData(Count, "^-SEARCH_TIMEOUT")]
+    [InlineData("FT.AGGREGATE i *", "^-SEARCH_TIMEOUT")]
+    [InlineData(Count + " TIMEOUT 1", @"^\d\d?$")]
+    [InlineData("FT.AGGREGATE i * TIMEOUT 1", @"^\d")]
+    [InlineData("FT.PROFILE i SEARCH QUERY * TIMEOUT 1", "Warning Timeout limit was reached")]
+    public void In_RESP2_too_only_a_query_with_its_own_timeout_gets_a_part(string query, string reply)
     {
         Fill(500);
         (_host.InterruptsAtEachChance, _host.TickNs) = (true, 100_000);
-        Assert.Contains(sign, Run($"{Create}; {query} TIMEOUT 1"));
+        Assert.Matches(reply, Run($"FT.CONFIG SET TIMEOUT 1; {Create}; {query}"));
+        Assert.Contains("search_timeouts:1", Run("INFO search"));
     }
 
     [Fact]
@@ -168,8 +171,10 @@ public sealed class NodeSearchTests
         long before = _host.Node.State.Databases.UsedBytes;
         Assert.Equal("OK", Run($"CONFIG SET maxmemory {_host.Node.Serving.Eviction.UsedBytes + 60_000}; {Create}"));
         Assert.StartsWith("-OOM The index is still being built", Run(Count));
+        Assert.Contains("indexing status OOM", Run("FT.INFO i"));
         _host.InterruptsAtEachChance = false;
         Assert.Equal("3000", Run($"CONFIG SET maxmemory 0; {Count}"));
+        Assert.Contains("indexing status OK", Run("FT.INFO i"));
         Run("FT.DROPINDEX i");
         _family.Net.Run(2000);
         Assert.Equal(before, _host.Node.State.Databases.UsedBytes);
@@ -206,6 +211,7 @@ public sealed class NodeSearchTests
     [InlineData("CONFIG SET search-default-dialect 2; FT.CONFIG GET default_dialect", "DEFAULT_DIALECT 2")]
     [InlineData("FT.CONFIG SET DEFAULT_SCORER docscore; FT.SEARCH i red NOCONTENT WITHSCORES", "2 d0 1 d1 1")]
     [InlineData("_FT._CREATEIFNX i SCHEMA t TEXT", "OK")]
+    [InlineData("_FT._CREATEIFNX j ASYNC SCHEMA t TEXT; FT.SEARCH j red LIMIT 0 0", "2")]
     [InlineData("FT._DROPINDEXIFX j _FORCEKEEPDOCS", "OK")]
     [InlineData("_FT._DROPINDEXIFX i _FORCEKEEPDOCS; FT._LIST", "")]
     [InlineData("FT._MERGE junk", "-ERR A message or payload of search is damaged, or comes from a newer Hexad")]

@@ -25,6 +25,7 @@ internal enum Figure
     Dialect2,
     Dialect3,
     Dialect4,
+    ShardsWithoutMemory,
     IndexingShards,
 }
 
@@ -41,6 +42,8 @@ public sealed class IndexFigures
     public long Bytes => this[Figure.AllBytes];
 
     public bool IsIndexing { get => this[Figure.IndexingShards] > 0; set => this[Figure.IndexingShards] = value ? 1 : 0; }
+
+    public bool WaitsForMemory { get => this[Figure.ShardsWithoutMemory] > 0; set => this[Figure.ShardsWithoutMemory] = value ? 1 : 0; }
 
     /// <summary>From 0 to 1; of several shards, the least.</summary>
     public double PercentIndexed { get; set; } = 1;

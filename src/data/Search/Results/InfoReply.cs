@@ -41,7 +41,8 @@ public static class InfoReply
             ("index_capacity", figures.CursorLimit), ("index_total", figures.Cursors)])),
         ("stopwords_list", index.StopWords is null ? null : ListOf(index.StopWords, word => word)),
         ("dialect_stats", MapOf([.. Enumerable.Range(0, 4).Select(i => ($"dialect_{i + 1}", Math.Min(1, figures[Figure.Dialect1 + i])))])),
-        ("Index Errors", MapOf([.. Describe(figures.Failures), ("background indexing status", "OK")])),
+        ("Index Errors", MapOf([.. Describe(figures.Failures),
+            ("background indexing status", figures.WaitsForMemory ? "OOM: the build waits for memory" : "OK")])),
         ("field statistics", ListOf(index.Fields.Index(), field =>
             MapOf([("identifier", field.Item.Path), ("attribute", field.Item.Name),
                 ("Index Errors", Describe(figures.FailuresOf(field.Index)))]))),

@@ -60,6 +60,8 @@ public static class DefinitionParser
             "PAYLOAD_FIELD" => index with { PayloadField = cursor.Text(word) },
             "TEMPORARY" => index with { TemporarySeconds = cursor.Integer(word, 1, int.MaxValue) },
             "STOPWORDS" => index with { StopWords = cursor.CountedTexts(word).ConvertAll(Tokenizer.Fold) },
+            // Every build runs in the background.
+            "ASYNC" => index,
             "INDEXALL" when cursor.Accept("ENABLE") => index with { Options = index.Options | IndexOptions.IndexAll },
             "INDEXALL" when cursor.Accept("DISABLE") => index with { Options = index.Options & ~IndexOptions.IndexAll },
             "INDEXALL" => Refuse("Invalid argument for `INDEXALL`, use ENABLE/DISABLE"),

@@ -18,8 +18,6 @@ internal sealed class AggregateQuery(bool isHybrid) : IndexQuery
 
     public override long? TimeoutMs => _request!.Options.TimeoutMs;
 
-    public override bool WarnsInResp2 => isHybrid;
-
     private NodeState Node => _context!.Module.Node;
 
     private Cursors Cursors => _context!.Module.Cursors;

@@ -5,6 +5,7 @@ using System;
 using System.Collections.Generic;
 using System.Linq;
 using System.Runtime.InteropServices;
+using Hexad.Access;
 using Hexad.Calls;
 using Hexad.Cluster;
 using Hexad.Core;
@@ -20,6 +21,21 @@ internal sealed record Cursor(int Id, string Index, SessionUser? User, Aggregate
 {
     /// <summary>The index on this node, with which the cursor ends. Null on a replica that has yet to learn of it.</summary>
     public LiveIndex? Live { get; init; }
+
+    /// <summary>Those of its user when the query began.</summary>
+    public UserRights? Rights { get; init; }
+
+    /// <summary>Whether its user still has those rules. Rows cannot be checked one by one: they may sum up many keys.</summary>
+    public bool IsAllowed
+    {
+        get
+        {
+            if (User is not User { Rights: { IsUnrestricted: false } now } || now == Rights) return true;
+            return Rights is not null && !RulesOf(Rights).Except(RulesOf(now)).Any();
+
+            static IEnumerable<string> RulesOf(UserRights rights) => rights.Selectors.ToArray().Select(static rules => rules.ToString());
+        }
+    }
 
     public int RowsPerRead { get; set; }
 
@@ -73,6 +89,7 @@ internal sealed class Cursors
         return _open[id] = new(id, context.Definition.Name, context.User, result, warnings, maxIdleMs)
         {
             Live = context.Module.Indexes.Find(context.Definition.Name),
+            Rights = context.Rights,
             RowsPerRead = options.Count,
             Deadline = _node.Now.Monotonic + maxIdleMs,
         };
@@ -128,7 +145,7 @@ internal sealed class Cursors
         if (_open.Count > 0 && _node.Now.Monotonic >= _nextSweep) Sweep();
     }
 
-    /// <summary>Deletes the cursors that have been idle too long or whose index is gone, and returns their number.</summary>
+    /// <summary>Deletes the cursors that have been idle too long or whose index or rights are gone, and returns their number.</summary>
     public int Sweep()
     {
         _nextSweep = _node.Now.Monotonic + SweepMs;
@@ -139,7 +156,8 @@ internal sealed class Cursors
 
     private static byte TagOf(ClusterNode? node) => node is null ? default : Convert.ToByte(node.Id.ToString()[^2..], 16);
 
-    private bool HasEnded(Cursor cursor) => cursor.Deadline < _node.Now.Monotonic || cursor.Live is { IsDropped: true };
+    private bool HasEnded(Cursor cursor) =>
+        cursor.Deadline < _node.Now.Monotonic || cursor.Live is { IsDropped: true } || !cursor.IsAllowed;
 
     private Cursor? Find(int id, SessionUser? user) =>
         _open.GetValueOrDefault(id) is { } cursor && cursor.User == user && !HasEnded(cursor) ? cursor : null;

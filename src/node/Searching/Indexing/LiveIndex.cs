@@ -31,6 +31,9 @@ internal sealed class LiveIndex(LiveIndexes all, Database db, CatalogEntry entry
     /// <summary>Whether a command has asked for the running build, which then stops at <c>maxmemory</c>.</summary>
     public bool IsNewBuild => _scan is not null;
 
+    /// <summary>Whether the last slice of a build has found no memory.</summary>
+    public bool LacksMemory { get; set; }
+
     /// <summary>Whether a job advances its build.</summary>
     public bool HasBuilder { get; set; }
 
@@ -88,7 +91,6 @@ internal sealed class LiveIndex(LiveIndexes all, Database db, CatalogEntry entry
     public bool CatchUp(ref SliceBudget budget)
     {
         KeyFeed feed = all.Follow();
-        if (!index.WorkOff(ref budget)) return false;
         for (; _unswept > 0 && !budget.IsSpent; budget.Spend())
         {
             int document = --_unswept;

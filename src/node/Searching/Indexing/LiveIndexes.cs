@@ -108,10 +108,12 @@ internal sealed class LiveIndexes(NodeState node, ServingModule serving, SlicedJ
     /// <summary>One slice of a build. It waits while memory is over the limit and nothing can be evicted.</summary>
     public JobState Advance(LiveIndex live, ref SliceBudget budget)
     {
+        // The backlog can have the removals that make room.
+        if (!live.Index.WorkOff(ref budget)) return JobState.HasMore;
         Eviction eviction = serving.Eviction;
-        if (live.IsNewBuild && eviction.IsOverLimit && (serving.Dispatcher.Depth > 0 ? eviction.HasFailed : !eviction.EnsureCapacity()))
-            return JobState.Waits;
-        return live.CatchUp(ref budget) ? JobState.Done : JobState.HasMore;
+        live.LacksMemory =
+            live.IsNewBuild && eviction.IsOverLimit && (serving.Dispatcher.Depth > 0 ? eviction.HasFailed : !eviction.EnsureCapacity());
+        return live.LacksMemory ? JobState.Waits : live.CatchUp(ref budget) ? JobState.Done : JobState.HasMore;
     }
 
     private void StopFeed()

@@ -51,7 +51,7 @@ internal sealed class Coordination(SearchModule module, Caller caller, SearchCal
             return;
         }
 
-        (_limit, _fingerprint) = (_limit ?? TimeLimit.Of(_node, Query, caller.Session is { Resp3: true }), index!.Fingerprint);
+        (_limit, _fingerprint) = (_limit ?? TimeLimit.Of(_node, Query), index!.Fingerprint);
         if (_shards is null) RunHere(module.Indexes[index.Name]);
         else if (Query.Scored is null) Ask(countsTerms: false, null, AddParts);
         else Ask(countsTerms: true, null, AddStatistics);

@@ -1,5 +1,6 @@
 using System;
 using System.Collections.Generic;
+using Hexad.Access;
 using Hexad.Core;
 using Hexad.Search;
 using Hexad.Serving;
@@ -14,7 +15,14 @@ public sealed record QueryContext(SearchModule Module, Catalog Catalog, IndexDef
     /// <summary>Those of the coordinator, on every node.</summary>
     public required SearchSettings Settings { get; init; }
 
-    public SessionUser? User { get; init; }
+    public SessionUser? User
+    {
+        get;
+        init => (field, Rights) = (value, (value as User)?.Rights);
+    }
+
+    /// <summary>Those that the user had when the query began.</summary>
+    internal UserRights? Rights { get; private init; }
 
     public bool Resp3 { get; init; }
 
@@ -56,9 +64,6 @@ public abstract class IndexQuery : IDisposable
 
     /// <summary>Whether a part of the result is of use to a client that has asked for it.</summary>
     public virtual bool MayBePartial => true;
-
-    /// <summary>Whether its reply has a place for warnings in RESP2 too.</summary>
-    public virtual bool WarnsInResp2 => false;
 
     /// <summary>Whether it counts as a use of the index.</summary>
     public virtual bool ReadsDocuments => true;

@@ -28,6 +28,7 @@ internal sealed class InfoQuery : IndexQuery
         LiveIndex live = shard.Live;
         var figures = IndexFigures.Of(shard.Index, shard.Scope);
         (figures.IsIndexing, figures.PercentIndexed, figures.Uses) = (!live.IsComplete, live.Progress, live.QueryCount);
+        figures.WaitsForMemory = live.IsNewBuild && live.LacksMemory;
         figures.Cursors = _context!.Module.Cursors.CountOf(live.Entry.Name);
         figures.CursorLimit = _context.Module.Node.Options.SearchIndexCursorLimit;
         long idleMs = live.WasUsed ? 0 : _context!.Module.Node.Now.Monotonic - live.UsedAt;

@@ -21,8 +21,6 @@ internal sealed class ProfileQuery : IndexQuery
 
     public override long? TimeoutMs => _inner!.TimeoutMs;
 
-    public override bool WarnsInResp2 => true;
-
     public override string? Parse(QueryContext context)
     {
         (_node, _beganNs) = (context.Module.Node, context.Module.Node.Host.Ticks());

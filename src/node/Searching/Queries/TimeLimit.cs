@@ -19,12 +19,11 @@ internal sealed class TimeLimit(NodeState node, long timeoutMs, bool allowsPart)
     /// <summary>At least 1, or 0 for no limit.</summary>
     public int LeftMs => timeoutMs == 0 ? 0 : (int)Math.Clamp(timeoutMs - (node.Now.Monotonic - _began), 1, int.MaxValue / 2);
 
-    /// <summary>By default, only a client that can see the warning gets a part.</summary>
-    public static TimeLimit Of(NodeState node, IndexQuery query, bool isResp3)
+    /// <summary>By default, a query asks for a part by having a TIMEOUT of its own.</summary>
+    public static TimeLimit Of(NodeState node, IndexQuery query)
     {
         SearchTimeoutPolicy policy = node.Options.SearchOnTimeout;
-        bool isRequested = policy == SearchTimeoutPolicy.Return
-            || (policy == SearchTimeoutPolicy.Auto && query.TimeoutMs is not null && (isResp3 || query.WarnsInResp2));
+        bool isRequested = policy == SearchTimeoutPolicy.Return || (policy == SearchTimeoutPolicy.Auto && query.TimeoutMs is not null);
         return new TimeLimit(node, query.TimeoutMs ?? node.Options.SearchTimeoutMs, isRequested && query.MayBePartial);
     }
 
