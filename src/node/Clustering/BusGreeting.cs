@@ -20,9 +20,11 @@ namespace Hexad.Clustering;
 /// <summary>The greeting at the start of one connection.</summary>
 public sealed class BusGreeting(NodeState node, Action<byte[]> send)
 {
+    /// <summary>The value of <c>cluster-bus-accepted-secret</c> that admits nodes without a secret.</summary>
+    public const string NoSecret = "none";
+
     private const int NonceBytes = 16;
     private const int IdBytes = 8;
-    private const string NoSecret = "none";
 
     private static ReadOnlySpan<byte> Magic => "HexadBus"u8;
 
@@ -127,8 +129,10 @@ public sealed class BusGreeting(NodeState node, Action<byte[]> send)
     private bool AcceptsStrangers => NeedsNoSecret(node.Options);
 
     /// <summary>Whether a node can join the bus without a secret.</summary>
-    public static bool NeedsNoSecret(NodeOptions options) =>
-        string.IsNullOrEmpty(options.ClusterBusSecret) || options.ClusterBusAcceptedSecret == NoSecret;
+    public static bool NeedsNoSecret(NodeOptions options) => NeedsNoSecret(options.ClusterBusSecret, options.ClusterBusAcceptedSecret);
+
+    /// <summary>The same for values of the two options.</summary>
+    public static bool NeedsNoSecret(string? secret, string? accepted) => string.IsNullOrEmpty(secret) || accepted == NoSecret;
 
     private byte[] Proof(string role) => Hmac.Of(_secret, [.. Encoding.ASCII.GetBytes(role), .. _nonces]);
 

@@ -34,19 +34,18 @@ public sealed class CallAccess(NodeState node, UserTable users)
     public const string Advice = "Give all nodes the same cluster-bus-secret, without accepting \"none\", "
         + "or set masterauth and masteruser to a user with a password and the right +cluster|calls";
 
-    private const string NoSecret = "none";
-
     private readonly CommandRow _command = node.Commands.FindFull("cluster|calls"u8)!;
 
     /// <summary>Whether a node that is configured like this one admits it without a user.</summary>
     public bool NeedsNoLogin => !BusGreeting.NeedsNoSecret(node.Options) || IsOpen(users.Default.Rights);
 
     /// <summary>Whether nodes that are configured like this one are known to refuse each other's calls.</summary>
-    internal bool RefusesItself => node.Options.TlsAuthClientsUser == TlsUserField.Off
-        && !AdmitsItself(new Dictionary<OptionId, string>(), name => users.Find(name)?.Rights);
+    internal bool RefusesItself => node.Options.TlsAuthClientsUser == TlsUserField.Off && !AdmitsItselfNow;
 
     /// <summary>The name and the password with which this node logs in; empty without <c>masterauth</c>.</summary>
     internal string[] Login => node.Options.MasterAuth is { Length: > 0 } password ? [NameOr(node.Options.MasterUser), password] : [];
+
+    private bool AdmitsItselfNow => AdmitsItself(new Dictionary<OptionId, string>(), name => users.Find(name)?.Rights);
 
     /// <summary>Whether CONFIG SET with these values would end the calls between nodes that are configured like this one.</summary>
     public bool LocksOut(IReadOnlyDictionary<OptionId, string> values)
@@ -65,8 +64,8 @@ public sealed class CallAccess(NodeState node, UserTable users)
         && LocksOut(new Dictionary<OptionId, string>(), name => deleted.Contains(name) ? null : users.Find(name)?.Rights);
 
     /// <summary>The bus may be signed and not encrypted. Reading a token there is then of no use without the secret.</summary>
-    internal static string ProofOf(ClusterNode caller, ClusterNode target, string? secret) => secret is null or "" or NoSecret
-        ? caller.CallToken!
+    internal static string ProofOf(ClusterNode caller, ClusterNode target, string? secret) =>
+        secret is null or "" or BusGreeting.NoSecret ? caller.CallToken!
         : Convert.ToHexStringLower(Hmac.Of(LosslessUtf8.GetBytes(secret), Encoding.Latin1.GetBytes($"calls{target.Id}{caller.CallToken}")));
 
     /// <summary>The secret with which a caller has signed its token: empty if it needs none, null if the proof is wrong.</summary>
@@ -78,7 +77,7 @@ public sealed class CallAccess(NodeState node, UserTable users)
         foreach (string secret in (ReadOnlySpan<string>)[own, accepted])
         {
             if (CryptographicOperations.FixedTimeEquals(proof, Encoding.Latin1.GetBytes(ProofOf(caller, myself, secret))))
-                return secret == NoSecret ? "" : secret;
+                return secret == BusGreeting.NoSecret ? "" : secret;
         }
 
         return null;
@@ -90,12 +89,10 @@ public sealed class CallAccess(NodeState node, UserTable users)
     internal bool Admits(Credentials shown)
     {
         (string? own, string? accepted) = (node.Options.ClusterBusSecret, node.Options.ClusterBusAcceptedSecret);
-        if (IsEnforced(own, accepted)) return shown.Secret.Length > 0 && (shown.Secret == own || shown.Secret == accepted);
+        if (!BusGreeting.NeedsNoSecret(own, accepted)) return shown.Secret.Length > 0 && (shown.Secret == own || shown.Secret == accepted);
         return IsOpen(users.Default.Rights) || MayCall(shown.Certified?.Rights)
             || (shown.User?.Rights is { } rights && MayCall(rights) && rights.HasPassword(shown.Digest));
     }
-
-    private static bool IsEnforced(string? secret, string? accepted) => !string.IsNullOrEmpty(secret) && accepted != NoSecret;
 
     private static bool IsOpen(UserRights rights) => rights is { IsOn: true, HasNoPassword: true, IsUnrestricted: true };
 
@@ -113,14 +110,13 @@ public sealed class CallAccess(NodeState node, UserTable users)
 
     // Which user the certificate of this node names is not known here.
     private bool LocksOut(IReadOnlyDictionary<OptionId, string> values, Func<string, UserRights?> rightsOf) =>
-        node.Options.TlsAuthClientsUser == TlsUserField.Off
-        && AdmitsItself(new Dictionary<OptionId, string>(), name => users.Find(name)?.Rights) && !AdmitsItself(values, rightsOf);
+        node.Options.TlsAuthClientsUser == TlsUserField.Off && AdmitsItselfNow && !AdmitsItself(values, rightsOf);
 
     private bool AdmitsItself(IReadOnlyDictionary<OptionId, string> values, Func<string, UserRights?> rightsOf)
     {
         NodeOptions options = node.Options;
         string? secret = Value(OptionId.ClusterBusSecret, options.ClusterBusSecret);
-        if (IsEnforced(secret, Value(OptionId.ClusterBusAcceptedSecret, options.ClusterBusAcceptedSecret))) return true;
+        if (!BusGreeting.NeedsNoSecret(secret, Value(OptionId.ClusterBusAcceptedSecret, options.ClusterBusAcceptedSecret))) return true;
         if (IsOpen(rightsOf(UserTable.DefaultName)!)) return true;
         string name = Encoding.Latin1.GetString(LosslessUtf8.GetBytes(NameOr(Value(OptionId.MasterUser, options.MasterUser))));
         return Value(OptionId.MasterAuth, options.MasterAuth) is { Length: > 0 } password && rightsOf(name) is { } rights
