@@ -279,6 +279,12 @@ public sealed class OutputQueue(SegmentPool pool, bool isHeld = false)
         _isClosed = IsCut = true;
     }
 
+    /// <summary>Lets <see cref="Written"/> of a closed queue continue at a position, as if it had kept its data.</summary>
+    public void ContinueAt(long position)
+    {
+        if (_isClosed) Length = Math.Max(Length, position - Sent);
+    }
+
     /// <summary>A copy of all data.</summary>
     public byte[] ToArray()
     {

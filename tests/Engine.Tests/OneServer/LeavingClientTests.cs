@@ -26,6 +26,49 @@ public sealed class LeavingClientTests
     }
 
     [Theory]
+    [InlineData(0)]
+    [InlineData(100)]
+    public void Replies_that_nobody_reads_do_not_hold_up_the_rest(int readsNothingForMs)
+    {
+        ShardedCluster cluster = PortScene.Start();
+        cluster.Talk("SETRANGE a 20000 x");
+        NetClient client = cluster.Port().Post(string.Join("; ", Enumerable.Repeat("GET a", 100)) + "; INCR c");
+        cluster.Net.Run(readsNothingForMs);
+        Break(client);
+        cluster.Net.Run(200);
+        Assert.Equal("$1 1", cluster.Talk("GET c"));
+    }
+
+    [Fact]
+    public void A_pipeline_on_durable_shards_runs_whenever_its_connection_breaks()
+    {
+        const int Moments = 20;
+        ShardedCluster cluster = PortScene.Start(replicas: 1, isDurable: true);
+        for (int ms = 0; ms < Moments; ms++)
+        {
+            NetClient client = cluster.Port().Post("INCR b; INCR a; INCR b; INCR c");
+            cluster.Net.Run(ms);
+            Break(client);
+            cluster.Net.Run(100);
+        }
+
+        Assert.Equal($"*3 $2 {Moments} $2 {2 * Moments} $2 {Moments}", cluster.Talk("MGET a b c"));
+    }
+
+    [Fact]
+    public void Nothing_of_a_client_that_has_left_follows_a_write_that_is_not_committed()
+    {
+        ShardedCluster cluster = PortScene.Start(replicas: 1, isDurable: true);
+        cluster.Talk("MGET a b c");
+        cluster[3].ReceivesAtMs = cluster.Net.NowMs + 200;
+        Break(cluster.Port().Post("INCR b; INCR a"));
+        cluster.Net.Run(100);
+        Assert.Equal("$-1", cluster.Talk(cluster.Port(2), "GET a"));
+        cluster.Net.Run(200);
+        Assert.Equal("$1 1", cluster.Talk(cluster.Port(2), "GET a"));
+    }
+
+    [Theory]
     [InlineData("BLPOP a 0")]
     [InlineData("BLPOP b 0")]
     [InlineData("BLPOP c a 0")]

@@ -371,7 +371,7 @@ public sealed class ClientCalls : Activity
     // Replies stay at their nodes while the client does not read, or while they would only wait here for that of another node.
     private void GrantCredit()
     {
-        _owesCredit = Client.Link is { Output.Length: > Frame.WindowBytes };
+        _owesCredit = Client is { HasLostLink: false, Link.Output.Length: > Frame.WindowBytes };
         if (_owesCredit)
         {
             Client.Link!.WantsDrained = true;

@@ -84,6 +84,12 @@ public sealed class CommitPoint(NodeState node, ServingModule serving)
     public static bool HoldsWrites(Link link) =>
         (link.Commit.HasWrites && link.Commit.IsOpen) || link.Commit.WritesTo > link.Commit.ClearTo;
 
+    /// <summary>
+    /// The host has discarded the output of a session that goes on. Its later calls still wait for its writes, so the positions of the
+    /// holds must stay valid. One more byte stands for the output that was not sealed.
+    /// </summary>
+    internal static void KeepHolds(Link link) => link.Output.ContinueAt(link.Commit.SealedTo + 1);
+
     /// <summary>Sends the replication stream: it has only writes that have been propagated, so it does not wait for a script.</summary>
     public void SendStream(Link link)
     {

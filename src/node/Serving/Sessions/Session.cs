@@ -267,7 +267,9 @@ public sealed class Session : ILinkOwner
         }
 
         HasLostLink = MayHaveMissedOutput = true;
+        CommitPoint.KeepHolds(link);
         Port.GoOnWithoutLink();
+        if (link.WantsDrained) Drained(link);
     }
 
     /// <summary>Whether its connection has ended, and it still runs the requests that came before. Its output is discarded.</summary>
