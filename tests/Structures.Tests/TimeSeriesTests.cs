@@ -107,6 +107,22 @@ public sealed class TimeSeriesTests : IDisposable
         Assert.Equal(0, _slabs.UsedBytes);
     }
 
+    [Fact]
+    public void A_loaded_copy_keeps_the_same_chunks_when_a_jump_in_time_hides_many()
+    {
+        nint root = _store.Create(new SeriesSettings { ChunkBytes = 4096, Retention = 250 * 512 });
+        for (int time = 0; time < (280 * 512) + (7 * 64); time++) _store.Samples.Append(new TimeSeries(root), new Sample(time, 1));
+        (TimeSeries original, TimeSeries copy) = (new(root), new(Reload(root)));
+        for (int time = 1_000_000; time < 1_001_000; time++)
+        {
+            _store.Samples.Append(original, new Sample(time, 1));
+            _store.Samples.Append(copy, new Sample(time, 1));
+            Assert.Equal(original.ChunkCount, copy.ChunkCount);
+        }
+
+        Assert.Equal(original.ListChunks()[..^1], copy.ListChunks()[..^1]);
+    }
+
     private double Next(string kind, ref double last) => kind switch
     {
         "constant" => last,

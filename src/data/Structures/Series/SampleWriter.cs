@@ -7,7 +7,7 @@ namespace Hexad.Structures;
 /// <summary>Adds and removes the samples of time series, within an edit.</summary>
 public sealed unsafe class SampleWriter(CollectionMemory memory)
 {
-    private const int MaxTail = 64, MaxChunk = SampleCodec.MaxSamples, ExpiredLeavesAtOnce = 4;
+    private const int MaxTail = 64, MaxChunk = SampleCodec.MaxSamples, ExpiredChunksAtOnce = 256;
 
     private readonly IdTrees _trees = new(memory);
     private long _lastRevision;
@@ -116,10 +116,11 @@ public sealed unsafe class SampleWriter(CollectionMemory memory)
             return;
         }
 
-        for (int i = 0; i < ExpiredLeavesAtOnce && IdTrees.First(root->Chunks) is { Found: true } oldest; i++)
+        // Counted in chunks: a copy of the series has other leaves, and must keep the same chunks.
+        for (int left = ExpiredChunksAtOnce; left > 0 && IdTrees.First(root->Chunks) is { Found: true } oldest;)
         {
             if (SampleChunk.LastTimeAt(oldest) >= series.Floor) break;
-            FreeChunks(series, oldest, series.Floor - 1);
+            left -= FreeChunks(series, oldest, series.Floor - 1, left);
             Revise(series);
         }
 
@@ -193,11 +194,11 @@ public sealed unsafe class SampleWriter(CollectionMemory memory)
         return samples;
     }
 
-    // Frees a chunk, and the later ones in its leaf of the tree that end at or before a timestamp.
-    private void FreeChunks(TimeSeries series, IdPosition first, long until)
+    // Frees a chunk, and the later ones in its leaf of the tree that end at or before a timestamp. Returns their number.
+    private int FreeChunks(TimeSeries series, IdPosition first, long until, int most = int.MaxValue)
     {
         int count = 0;
-        for (IdPosition at = first; at.Leaf == first.Leaf && SampleChunk.LastTimeAt(at) <= until; at = at.Next, count++)
+        for (IdPosition at = first; count < most && at.Leaf == first.Leaf && SampleChunk.LastTimeAt(at) <= until; at = at.Next, count++)
         {
             SampleChunk* chunk = SampleChunk.At(at);
             memory.BeforeChange((nint)chunk);
@@ -206,5 +207,6 @@ public sealed unsafe class SampleWriter(CollectionMemory memory)
         }
 
         _trees.RemoveInLeaf(ref series.Root->Chunks, first, count);
+        return count;
     }
 }
