@@ -163,6 +163,13 @@ public sealed class LoadTests
         Assert.Contains(loader.Warnings, w => w.Contains("my_module.so", StringComparison.Ordinal));
     }
 
+    [Theory]
+    [InlineData("bind \"\"", "")]
+    [InlineData("bind \"\" \"\"", "")]
+    [InlineData("bind ::1 \"\"", "::1")]
+    public void An_empty_argument_of_bind_names_no_address(string line, string address) =>
+        Assert.Equal(address.Length == 0 ? [] : [address], Load(line).Options.Bind.Addresses);
+
     [Fact]
     public void Later_lines_win_and_save_lines_add_up()
     {

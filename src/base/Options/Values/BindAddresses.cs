@@ -22,7 +22,7 @@ public sealed class BindAddresses : IOptionValue<BindAddresses>
         if (words.Length > MaxCount) return OptionErrors.TooManyAddresses;
         foreach (string word in words)
             if (word.StartsWith('#') || (word.Length > 0 && ConfigTokens.QuoteIfNeeded(word) != word)) return OptionErrors.NotAnAddress;
-        value = new BindAddresses(words.Length == 1 && words[0].Length == 0 ? [] : words.ToArray());
+        value = new BindAddresses([.. words.ToArray().Where(static word => word.Length > 0)]);
         return null;
     }
 
