@@ -126,6 +126,29 @@ public sealed class ClusterSearchTests
         Assert.Matches(@"total_results [34]\d warning The result lacks 546\d hash slots", Flat(_cluster.Ask(client, Count)));
     }
 
+    [Theory]
+    [InlineData("FT.SEARCH j *", NoIndex)]
+    [InlineData("FT.SEARCH i (", "Syntax error")]
+    public void A_wrong_query_that_needs_no_failed_shard_gets_its_own_error(string line, string error)
+    {
+        Start(change: static options => (options.ClusterRequireFullCoverage, options.SearchPartialResults) = (false, true));
+        _cluster[2].Kill();
+        _cluster.Until(() => _cluster[0].Node.Calls!.Nodes.Any(static node => node.IsFailed));
+        Assert.Contains(error, Ask(0, line));
+    }
+
+    [Fact]
+    public void Each_query_of_a_transaction_waits_for_a_dead_shard_and_then_fails()
+    {
+        Start(change: static options => (options.ClusterRequireFullCoverage, options.ClusterCallTimeoutMs) = (false, 1000));
+        _cluster[2].Kill();
+        NetClient client = _cluster[0].Connect();
+        foreach (string line in (string[])["MULTI", "FT.SEARCH j *", "FT.AGGREGATE i *"]) client.Run(line);
+        Assert.Equal("*2\r\n", client.Run("EXEC"));
+        _cluster.Net.Run(2500);
+        Assert.Matches(@"^(-.*7003.*\r\n){2}$", client.ReadAll());
+    }
+
     [Fact]
     public void Definitions_are_read_without_a_failed_shard_and_flushes_of_the_others_drop_none()
     {

@@ -31,6 +31,8 @@ internal sealed class Coordination(SearchModule module, Caller caller, SearchCal
 
     private IndexQuery Query => _query!;
 
+    private bool MayLackSlots => Query.MayBePartial && _node.Options.SearchPartialResults;
+
     public void Begin(Catalog catalog)
     {
         _query?.Dispose();
@@ -46,8 +48,9 @@ internal sealed class Coordination(SearchModule module, Caller caller, SearchCal
             });
         if (error is not null)
         {
-            if (_shards is not null && _levellings == 0) Level();
-            else Fail(error);
+            if (_shards is null || _levellings++ > 0) Fail(error);
+            else if (MayLackSlots) module.Cluster!.Gather(Begin, Fail);
+            else module.Cluster!.Level(Begin, Fail);
             return;
         }
 
@@ -81,7 +84,7 @@ internal sealed class Coordination(SearchModule module, Caller caller, SearchCal
     private void Ask(bool countsTerms, TextStatistics? statistics, Action<List<byte[]>> then)
     {
         var request = new ShardRequest(call, _fingerprint, _settings, _limit!, countsTerms, statistics);
-        _shards!.Ask(caller.Session, request, Query.MayBePartial && _node.Options.SearchPartialResults, results =>
+        _shards!.Ask(caller.Session, request, MayLackSlots, results =>
         {
             Query.Warnings.AddRange([.. results.Warnings.Except(Query.Warnings)]);
             if (results.Error is { } error) Fail(error);
