@@ -3,6 +3,7 @@ using System.Collections.Generic;
 using System.Linq;
 using System.Text;
 using Hexad.Core;
+using Hexad.Durability;
 using Hexad.Engine.Tests.Cluster;
 using Hexad.Engine.Tests.Replication;
 using Hexad.Keyspace;
@@ -24,6 +25,9 @@ public sealed class CrossingSearchTests
 {
     private const int Keys = 120, Steps = 500, ClientsPerNode = 4;
 
+    // Enough for a backlog, with words for several slices.
+    private static readonly string LargeText = string.Join(',', Enumerable.Range(0, 60)) + new string('.', 256 * 1024) + "red";
+
     // # stands for a number, and ? for the name of an index.
     private static readonly string[] Frequent =
     [
@@ -35,6 +39,7 @@ public sealed class CrossingSearchTests
         Create, "FT.CREATE j ON JSON SCHEMA $.t AS t TEXT", "FT.CREATE k FILTER @n>50 SCHEMA t TEXT SORTABLE n NUMERIC",
         "FT.ALIASUPDATE a ?", "MULTI; HSET d# t red; FT.SEARCH ? red; FT.AGGREGATE ? *; EXEC",
         "EVAL return(redis.pcall('FT.SEARCH','?','red')) 0",
+        "HSET d# g g# n # t " + LargeText, "HSET d1 n # t word#," + LargeText, "DEL d1",
     ];
 
     private static readonly string[] Rare =
@@ -70,14 +75,14 @@ public sealed class CrossingSearchTests
         }
 
         foreach (NetHost host in net.Hosts) host.Connect().Run("CONFIG SET maxmemory 0");
-        net.RunUntil(() => clients.TrueForAll(static client => client.IsIdle) && IsSettled(net), 60_000);
+        // Members that reload their data can stop a durable shard. Each of the three calls of a transaction then waits 30 s for it.
+        net.RunUntil(() => clients.TrueForAll(static client => client.IsIdle) && IsSettled(net), 100_000);
         string[] unanswered = [.. clients.Where(static client => !client.IsIdle).Select(static client => client.Last)];
         Assert.True(unanswered is [] && IsSettled(net), string.Join('\n', [.. unanswered, .. net.Hosts.Select(Describe)]));
         net.Hosts.ForEach(CompareWithNew);
 
-        // Members that reload their data can stop a durable shard, until an operator decides.
-        void Configure(NodeOptions options) => (options.AppendOnly, options.EnableDebugCommand, options.DisklessSyncDelaySeconds) =
-            (true, isDurable ? ProtectedAction.No : ProtectedAction.Yes, 0);
+        static void Configure(NodeOptions options) =>
+            (options.AppendOnly, options.EnableDebugCommand, options.DisklessSyncDelaySeconds) = (true, ProtectedAction.Yes, 0);
 
         Client Connect()
         {
@@ -98,8 +103,11 @@ public sealed class CrossingSearchTests
         return family.Net;
     }
 
+    // The members of a shard that has stopped take no definitions.
     private static bool IsSettled(NodeNet net) =>
-        net.Hosts.DistinctBy(static host => host.Node.Search.Definitions.Current.Digest).Count() == 1
+        net.Hosts
+            .Where(static host => host.Node.Cluster?.Shards is not ShardMachine { Status.State: MemberState.Stopped })
+            .DistinctBy(static host => host.Node.Search.Definitions.Current.Digest).Count() <= 1
         && net.Hosts.Select(static host => host.Node.Search).All(static search => search.Jobs.Count == 0 && search.Cursors.Bytes == 0
             && !search.Indexes.IsLoading && search.Indexes.All.All(static live => live is { IsComplete: true, HasLeftovers: false }));
 
