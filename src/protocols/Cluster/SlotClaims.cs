@@ -317,7 +317,6 @@ internal sealed class SlotClaims(ClusterState state)
         // The record of a durable shard decides about the role and the keys of its members.
         ClusterNode? mine = state.Role.IsMember ? null : me.IsPrimary ? me : me.Primary;
         int taken = 0, claimed = 0, takenFromMine = 0;
-        bool keepsKeys = false;
         ClusterNode? replaced = null;
         SlotMap map = state.Slots;
         for (int slot = 0; slot < SlotIndex.Count; slot++)
@@ -344,8 +343,7 @@ internal sealed class SlotClaims(ClusterState state)
                 if (owner is not null && owner == mine)
                 {
                     takenFromMine++;
-                    if (mine == me && TryKeepOverlookedKeys(slot, claimant)) keepsKeys = true;
-                    else _departed.Add(slot);
+                    if (mine != me || !TryKeepOverlookedKeys(slot, claimant)) _departed.Add(slot);
                     if (claimant.ShardId != mine!.ShardId) map.SetMigrating(slot, null);
                     else _replacedAt = state.Now;
                 }
@@ -368,7 +366,7 @@ internal sealed class SlotClaims(ClusterState state)
 
         if (takenFromMine > 0) _departedBy = state.Outbox.Version + 1;
         if (takenFromMine > 0 && mine!.Slots.Count == 0)
-            LostLastSlot(claimant, follows: !keepsKeys && (state.Options.ClusterAllowReplicaMigration || takenFromMine == claimed));
+            LostLastSlot(claimant, follows: state.Options.ClusterAllowReplicaMigration || takenFromMine == claimed);
     }
 
     /// <summary>
@@ -388,6 +386,18 @@ internal sealed class SlotClaims(ClusterState state)
         return true;
     }
 
+    // A replica would drop them.
+    private bool HasOverlookedKeys()
+    {
+        for (int slot = 0; slot < SlotIndex.Count && state.Myself.IsPrimary; slot++)
+        {
+            if (state.Slots.ImportingFrom(slot) is not null && state.Neighbours.KeysInOtherDatabases(new SlotIndex((ushort)slot)) > 0)
+                return true;
+        }
+
+        return false;
+    }
+
     /// <summary>
     /// This node, or its primary, has lost its last slot: it <paramref name="follows"/> the new owner, or stays what it is. Whoever was
     /// replaced follows the successor, even if the last slot has moved to another shard: the successor would be without a replica. There
@@ -396,8 +406,8 @@ internal sealed class SlotClaims(ClusterState state)
     public void LostLastSlot(ClusterNode owner, bool follows)
     {
         ClusterNode? successor = owner.ShardId == state.Myself.ShardId ? owner : Successor();
-        if (successor is not null) (owner, follows) = (successor, true);
-        if (follows)
+        if (successor is not null) owner = successor;
+        if (successor is not null || (follows && !HasOverlookedKeys()))
         {
             state.Notice($"Configuration change detected. Reconfiguring myself as a replica of {ClusterState.Name(owner)}");
             SetMyPrimary(owner);

@@ -133,6 +133,31 @@ public sealed class DatabaseTests
         Assert.Equal([1, 0, 1, 0], Counts(_other));
     }
 
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public void A_source_that_keeps_keys_for_the_new_owner_stays_a_primary_without_its_last_slot(bool isTold)
+    {
+        int last = Slot + 1;
+        string take = $"CLUSTER SETSLOT {Slot} NODE {NetScene.Id(_other)}", takeLast = $"CLUSTER SETSLOT {last} NODE {NetScene.Id(_other)}";
+        string others = $"{NetScene.Machine(_owner).Myself.Slots.Next(0, present: true)} {Slot - 1} {last + 1} {SlotIndex.Count - 1}";
+        foreach (string line in (string[])["MULTI", $"CLUSTER DELSLOTSRANGE {others}", $"CLUSTER ADDSLOTSRANGE {others}", "EXEC"])
+            NetScene.Await(_net, _there, line);
+        NetScene.Await(_net, _there, "CLUSTER BUMPEPOCH");
+        _net.Run(3_000);
+        Assert.Equal(2, NetScene.Machine(_owner).Myself.Slots.Count);
+        MoveDatabaseZero();
+        foreach (string line in (string[])["MULTI", take, "EXEC"]) _there.Run(line);
+        _net.Run(3_000);
+        if (isTold) Assert.Equal("+OK\r\n", NetScene.Await(_net, _here, takeLast));
+        Assert.Equal("+OK\r\n", NetScene.Await(_net, _there, takeLast));
+        _net.Run(8_000);
+
+        Assert.True(NetScene.Machine(_owner).Myself is { IsPrimary: true, Slots.Count: 0 });
+        Assert.Equal("+OK\r\n", NetScene.Await(_net, _here, "MIGRATE 127.0.0.1 7001 {a}k 2 1000"));
+        Assert.Equal([1, 0, 1, 0], Counts(_other));
+    }
+
     [Fact]
     public void Slots_pass_in_one_step_with_the_keys_of_all_databases_and_what_is_written_meanwhile()
     {
