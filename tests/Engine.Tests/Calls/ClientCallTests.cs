@@ -182,6 +182,23 @@ public sealed class ClientCallTests
     }
 
     [Fact]
+    public void Only_the_calls_that_were_open_share_the_timeout_of_a_shard()
+    {
+        var cluster = new ShardedCluster(change: static options =>
+            (options.ClusterCallTimeoutMs, options.ClusterRequireFullCoverage) = (500, false));
+        var client = new Caller(cluster);
+        cluster[2].Kill();
+        client.Send("SET a 1", "SET a 2", "BLPOP c 0");
+        cluster.Net.Run(700);
+        Assert.Equal(1, client.Calls.Count);
+        client.Send("SET a 3");
+        Assert.Equal(":1\r\n", cluster.Ask(cluster[1], "RPUSH c job"));
+        cluster.Net.Run(200);
+        Assert.Equal(1, client.Calls.Count);
+        Assert.Matches("^(-Refused .*\n){2}\\*2[^-]*job\r\n-Refused ", client.Await());
+    }
+
+    [Fact]
     public void An_older_node_is_named_at_once()
     {
         var cluster = new ShardedCluster();

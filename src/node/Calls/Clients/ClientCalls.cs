@@ -36,8 +36,9 @@ public sealed class ClientCalls : Activity
     private MonotonicMs? _failingSince;
     private (MonotonicMs At, long Chances)? _retry;
 
-    // The owners for which a call has waited in vain, null for none. The calls that were open by then do not wait for them again.
-    private HashSet<ClusterNode?>? _givenUp;
+    // The owners for which a call has been given up, null for none. The calls that were open by then do not wait for them again.
+    private List<(ClusterNode? Owner, long NewestCall)>? _givenUp;
+    private long _lastNumber;
 
     internal ClientCalls(NodeState node, CallsModule calls, Session client, ICallReceiver receiver) =>
         (_node, _calls, Client, _receiver, _settings) = (node, calls, client, receiver, ClientSettings.Of(client));
@@ -230,7 +231,7 @@ public sealed class ClientCalls : Activity
     {
         if (_isClosed) return;
         if (!_settings.Describes(Client)) _settings = ClientSettings.Of(Client);
-        (call.Slot, call.Traits, call.Tag, call.Settings) = (slot, traits, tag, _settings);
+        (call.Slot, call.Traits, call.Tag, call.Settings, call.Number) = (slot, traits, tag, _settings, ++_lastNumber);
         if (_newest is null) _oldest = call;
         else _newest.Next = call;
         _newest = call;
@@ -305,9 +306,11 @@ public sealed class ClientCalls : Activity
     {
         MonotonicMs since = _failingSince ??= _node.Now.Monotonic;
         ClusterNode? owner = call.Target ?? _calls.OwnerOf(call.Slot);
-        if (_node.Now.Monotonic - since >= _calls.TimeoutMs || _givenUp?.Contains(owner) == true)
+        int known = _givenUp?.FindIndex(each => each.Owner == owner) ?? -1;
+        if (_node.Now.Monotonic - since >= _calls.TimeoutMs || (known >= 0 && call.Number <= _givenUp![known].NewestCall))
         {
-            (_givenUp ??= []).Add(owner);
+            if (known >= 0) _givenUp!.RemoveAt(known);
+            (_givenUp ??= []).Add((owner, _lastNumber));
             _failingSince = null;
             Fail(call, CallFault.Refused, error);
             return;

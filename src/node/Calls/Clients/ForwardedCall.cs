@@ -53,6 +53,9 @@ internal sealed class ForwardedCall
     public CallStage Stage;
     public int Slot;
 
+    /// <summary>Its place among all calls of its client.</summary>
+    public long Number;
+
     /// <summary>The node that it is addressed to, in place of a slot.</summary>
     public ClusterNode? Target;
 
