@@ -20,6 +20,8 @@ internal static class Courier
             Verb.Run or Verb.Inquire => calls.TimeoutMs,
             Verb.Abort or Verb.Release => ShortMs,
             Verb.Commit => (long)request.WaitMs + request.PatienceMs + calls.TimeoutMs,
+            // A read has a slot to itself for a script, which may run long. A new attempt would run it again, also after SCRIPT KILL.
+            Verb.Confirm when request.Part.Exclusive.Length > 0 => calls.TimeoutMs,
             _ => (long)request.WaitMs + request.PatienceMs,
         };
         var question = new Question(Topic, request.Encode())

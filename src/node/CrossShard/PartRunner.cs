@@ -30,7 +30,7 @@ internal sealed class PartRunner
     private readonly CallsModule _calls;
     private Session? _session;
     private bool _hasRecord;
-    private long _interruptedAtMs, _longestGapMs;
+    private long _beganNs, _interruptedAtMs, _longestGapMs, _secondGapMs;
 
     public PartRunner(NodeState node, ServingModule serving, UserTable users, Scripts scripts, CallsModule calls)
     {
@@ -92,8 +92,9 @@ internal sealed class PartRunner
         Session session = SessionFor(work.Caller);
         StepTime present = _node.Now, then = present with { WallUs = time.Value * 1000 };
         _node.SetClock(then);
-        (Running, _hasRecord, _interruptedAtMs, _longestGapMs) = (work.Caller, change is not null, 0, 0);
+        (Running, _hasRecord, _interruptedAtMs, _longestGapMs, _secondGapMs) = (work.Caller, change is not null, 0, 0, 0);
         _serving.Part.Begin(session, mayRunLong: part.Exclusive.Length > 0 && Array.Exists(work.Calls, RunsScript));
+        _beganNs = _serving.Dispatcher.Clock.LastReading;
         if (change is { } record)
         {
             Propagate(record);
@@ -185,15 +186,17 @@ internal sealed class PartRunner
             foreach (IPropagationSink sink in _serving.Sinks) sink.NotePosition(client);
     }
 
-    // Before a replica would take over, and run the same intent. The longest step does not count: the process may have stood still.
+    // Before a replica would take over, and run the same intent. The process may have stood still once, so the longest step counts only
+    // as much as the second longest.
     private void StopOverdueScript()
     {
         if (!_hasRecord) return;
-        long elapsedMs = _serving.Atomic.ElapsedMs;
-        (_longestGapMs, _interruptedAtMs) = (Math.Max(_longestGapMs, elapsedMs - _interruptedAtMs), elapsedMs);
+        long elapsedMs = (_node.Host.Ticks() - _beganNs) / 1_000_000, gapMs = elapsedMs - _interruptedAtMs;
+        _secondGapMs = Math.Max(_secondGapMs, Math.Min(_longestGapMs, gapMs));
+        (_longestGapMs, _interruptedAtMs) = (Math.Max(_longestGapMs, gapMs), elapsedMs);
         int takeOverMs = _node.Options.ClusterDurableScriptTimeoutMs;
         int limitMs = takeOverMs == 0 ? MaxScriptMs : Math.Min(MaxScriptMs, takeOverMs / 2);
-        if (elapsedMs - _longestGapMs > limitMs)
+        if (elapsedMs - _longestGapMs + _secondGapMs > limitMs)
             _scripts.Running?.EndWith($"Script killed: the scripts of a transaction across shards may run for {limitMs} ms on each shard");
     }
 }

@@ -172,6 +172,31 @@ public sealed class CrossShardTests
         scene.AwaitIdle();
     }
 
+    [Theory]
+    [InlineData(340)]
+    [InlineData(450)]
+    public void An_endless_script_of_slow_commands_is_stopped_before_a_takeover(int stepMs)
+    {
+        var scene = new TransactionScene(change: static options => options.ClusterDurableScriptTimeoutMs = 1000);
+        int steps = 0;
+        (scene[1].InterruptsAtEachChance, scene[1].PumpMs) = (true, stepMs);
+        scene[1].OnPump = () => steps += scene[1].Node.Serving.LongScripts.Running is { StopReason: null } ? 1 : 0;
+        Assert.Matches("^:1 -.*may run for 500 ms", scene.Run("INCR {b}", "EVAL for~i=1,99~do~redis.call('incr',KEYS[1])~end 1 {c}"));
+        Assert.InRange(steps * stepMs, 500, 999);
+    }
+
+    [Theory]
+    [InlineData("GET {b}", "$-1")]
+    [InlineData("INCR {b}", ":1")]
+    public void A_script_that_only_reads_does_not_begin_again_after_it_was_killed(string other, string reply)
+    {
+        var scene = new TransactionScene(change: static options => options.BusyReplyThresholdMs = 100);
+        NetClient killer = scene[1].Connect();
+        (scene[1].InterruptsAtEachChance, scene[1].PumpMs) = (true, 20);
+        scene.Net.At(3000, () => killer.Run("SCRIPT KILL"));
+        Begins($"{reply} -ERR Script killed by user", scene.Run(other, "EVAL_RO for~i=1,500~do~redis.call('get',KEYS[1])~end 1 {c}"));
+    }
+
     [Fact]
     public void A_node_that_stands_still_once_does_not_cut_a_short_script()
     {

@@ -53,9 +53,6 @@ public sealed class AtomicRun(NodeState node, ServingModule serving)
     /// <summary>How long it has been running, while inputs are delivered.</summary>
     public long DurationMs => node.Now.Monotonic - _beganAt;
 
-    /// <summary>How long it had been running when inputs were last delivered.</summary>
-    public long ElapsedMs => Math.Max(0, _latest.Monotonic - _beganAt);
-
     /// <summary>When its scripts let inputs in next, by the ticks of the host; null before its first script.</summary>
     internal long? InputsDueNs { get; set; }
 
