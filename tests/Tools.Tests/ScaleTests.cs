@@ -75,6 +75,39 @@ public sealed class ScaleTests : IDisposable
         Assert.Empty(nodes.SelectMany(static node => node.Changes));
     }
 
+    [Theory]
+    [InlineData("create", "--yes")]
+    [InlineData("scale", "--patience", "0")]
+    public void Nodes_that_differ_in_their_databases_form_no_cluster(params string[] command)
+    {
+        foreach (ScriptedNode node in _nodes)
+            node.Replies["CLUSTER NODES"] = ScriptedCluster.Bulk($"{node.Id} {node.Address}@1 myself,master - 0 0 0 connected\n");
+        _nodes[2].Databases.Add([]);
+        (int code, string output) = ScriptedCluster.Run([.. command, "--dry-run", .. _nodes.Select(static node => node.Address)]);
+        Assert.True(code == 1, output);
+        Assert.Contains($"has cluster-databases 1, and {_nodes[2].Address} has 2.", output, StringComparison.Ordinal);
+    }
+
+    [Theory]
+    [InlineData(1, 1)]
+    [InlineData(3, 0)]
+    public void Scale_refuses_a_new_node_with_fewer_databases(int databases, int exitCode)
+    {
+        ScriptedNode added = new('e', "");
+        using var alone = new ScriptedCluster(added);
+        foreach (ScriptedNode node in _nodes) node.Databases.Add([]);
+        while (added.Databases.Count < databases) added.Databases.Add([]);
+        AssertUnchanged(exitCode, exitCode == 1 ? "Restart it with cluster-databases 2." : "Would be done", "scale", 4, added.Address,
+            "--dry-run");
+    }
+
+    [Fact]
+    public void Members_may_differ_in_their_databases()
+    {
+        _nodes[2].Databases.Add([]);
+        AssertUnchanged(0, "4 nodes in 4 shards", "scale", 4);
+    }
+
     [Fact]
     public void Shrink_warns_if_the_nodes_are_in_no_cluster()
     {

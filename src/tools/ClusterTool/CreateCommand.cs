@@ -77,7 +77,7 @@ public sealed class CreateCommand(ClusterRequest request, ClusterLog log)
 
     private bool FitTogether()
     {
-        string? refusal = SingleShard.Difference(_nodes);
+        string? refusal = SingleShard.Difference(_nodes) ?? DatabaseCounts.Difference(_nodes);
         if (refusal is null && _nodes[0].IsSingleShard && CreationPlan.MasterCount(_nodes.Count, Replicas) != 1)
             refusal = $"{SingleShard.StaysOne} Leave out {log.Option("replicas")}: all other nodes become its replicas.";
         if (refusal is null && _nodes[0].IsSingleShard && _nodes.Count < FewestMasters)

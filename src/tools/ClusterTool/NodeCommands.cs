@@ -42,7 +42,8 @@ public sealed class NodeCommands(ClusterRequest request, ClusterLog log)
             return 1;
         }
 
-        string? misfit = SingleShard.Difference([map.Nodes[0], node]) ?? MissingDatabases(map, node);
+        string? misfit = SingleShard.Difference([map.Nodes[0], node]);
+        if (misfit is null && DatabaseCounts.Lack(node, map.Masters) is { } lack) misfit = $"{lack} Nothing was changed.";
         if (misfit is null && node.IsSingleShard && !request.Slave)
             misfit = $"{SingleShard.StaysOne} To add the node as a replica, use {log.Option("slave")}.";
         if (misfit is not null)
@@ -71,13 +72,6 @@ public sealed class NodeCommands(ClusterRequest request, ClusterLog log)
         if (exitCode == 0 && !request.DryRun) log.Good("[OK] New node added correctly.");
         return exitCode;
     }
-
-    // More databases do no harm, and let a cluster get more of them node by node.
-    private static string? MissingDatabases(ClusterMap map, ClusterNode node) =>
-        node.ClusterDatabases is { } own && map.Masters.Min(static master => master.ClusterDatabases) is { } usual && own < usual
-            ? $"Node {node.Address} has cluster-databases {own}, and the cluster has {usual}. It could not load or serve the other "
-                + $"databases. Restart it with cluster-databases {usual}. Nothing was changed."
-            : null;
 
     /// <summary>Whether an earlier run of the same command has done everything.</summary>
     private bool IsAddedReplica(ClusterMap map, ClusterNode node) => request.Slave && node.IsReplica

@@ -162,6 +162,10 @@ public sealed class ScaleCommand(ClusterRequest request, ClusterLog log)
             return $"Node {twice.Last().Address} is specified twice.";
         if (SingleShard.Difference(survey.Listed) is { } difference) return difference;
         if (survey.Listed[0].IsSingleShard && shards > 1) return SingleShard.StaysOne;
+        string? databases = survey.IsUnformed ? DatabaseCounts.Difference(survey.Listed)
+            : survey.Outsiders.Select(node => DatabaseCounts.Lack(node, survey.Members.Where(static member => !member.IsReplica)))
+                .FirstOrDefault(static lack => lack is not null);
+        if (databases is not null) return databases;
         return Shrinks || survey.Unlisted.Count == 0 ? null
             : $"The cluster has members that are not listed: {string.Join(", ", survey.Unlisted.Select(static view => view.Name))}. "
                 + "List them, or take them out with the command shrink.";
