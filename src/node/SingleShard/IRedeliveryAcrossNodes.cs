@@ -7,9 +7,10 @@ namespace Hexad.SingleShard;
 public interface IRedeliveryAcrossNodes
 {
     /// <summary>
-    /// The node of the worker that the running pop is for, and its session here if it has one. Null if the pop is not to be remembered.
+    /// The node of the worker that the running pop is for, its id there, and its session here if it has one. Null if the pop is not to be
+    /// remembered.
     /// </summary>
-    (ClusterNode Origin, Session? Guest)? WorkerOf(Session running, bool mayBlock);
+    (ClusterNode Origin, long ClientId, Session? Guest)? WorkerOf(Session running, bool mayBlock);
 
     /// <summary>Whether this node may write a key at this moment.</summary>
     bool MayWrite(byte[] key);

@@ -61,7 +61,7 @@ public sealed class Redelivery : IRedelivery
     /// <inheritdoc/>
     public bool Asked(Session session, bool mayBlock)
     {
-        (ClusterNode Origin, Session? Guest)? remote = _cluster?.WorkerOf(session, mayBlock);
+        (ClusterNode Origin, long ClientId, Session? Guest)? remote = _cluster?.WorkerOf(session, mayBlock);
         if (_cluster is null ? !mayBlock : remote is null) return false;
         long id = (remote?.Guest ?? session).Id;
         if (!_isAllDue && _taken.Remove(id)) Settle(session.Db.Index, id);
@@ -72,12 +72,14 @@ public sealed class Redelivery : IRedelivery
     public void Taken(Session session, in PoppedElement popped)
     {
         if (_node.Options.RedeliveryWindowMs == 0 || _isAllDue) return;
-        (ClusterNode Origin, Session? Guest)? remote = _cluster?.WorkerOf(session, mayBlock: session.Link is not null);
+        (ClusterNode Origin, long ClientId, Session? Guest)? remote = _cluster?.WorkerOf(session, mayBlock: session.Link is not null);
         Session worker = remote?.Guest ?? session;
         // The element of a worker without a session here gets a number that no session has.
         long id = worker.Link is null ? ~_lastOrder : worker.Id;
         Element element = Remember(id, session.Db.Index, popped, worker.Link?.Output);
-        (element.Client, element.Origin) = (_relayed.GetValueOrDefault(id), remote?.Origin);
+        // A sharded node has relayed clients from the time of its conversion. Their calls run in sessions other than their own.
+        long clientId = remote is { Origin.IsMyself: true, ClientId: var own } ? own : id;
+        (element.Client, element.Origin) = (_relayed.GetValueOrDefault(clientId), remote?.Origin);
         Propagation note = _serving.Services.Propagation;
         note.Also(session.Db.Index, 7, PropagationTarget.Replicas);
         note.Add("REPLCONF"u8);
@@ -159,10 +161,11 @@ public sealed class Redelivery : IRedelivery
 
         if (_undelivered.Count == 0) return;
         // All connections of a lost relay go first, or one that waits would take the element again.
-        HashSet<long> due = [.. _undelivered];
+        HashSet<RelayedClient?> due =
+            new(_undelivered.Select(id => _taken.GetValueOrDefault(id)?.Client), ReferenceEqualityComparer.Instance);
         foreach ((long id, RelayedClient client) in _relayed.ToList())
         {
-            if ((client.Relay.IsMissing || due.Contains(id)) && _serving.Sessions.Find(id) is { } session)
+            if ((client.Relay.IsMissing || due.Contains(client)) && _serving.Sessions.Find(id) is { } session)
                 _serving.Sessions.Close(session, CloseMode.Now);
         }
 

@@ -185,6 +185,44 @@ public sealed class RedeliveryTests
         Assert.Equal(jobs, Jobs(scene, 0));
     }
 
+    [Theory]
+    [InlineData("is killed", "a")]
+    [InlineData("restarts at once", "a")]
+    [InlineData("hangs", "a")]
+    [InlineData("loses its client by a reset", "a")]
+    [InlineData("sees its client leave", "")]
+    [InlineData("lives", "")]
+    public void A_primary_that_has_been_converted_puts_an_element_back_if_the_relay(string story, string jobs)
+    {
+        var scene = new ShardScene(change: static options => (options.RedeliveryWindowMs, options.ClusterNodeTimeoutMs) = (3000, 6000));
+        Assert.Equal("+OK\r\n", scene.Ask(scene[0], "CLUSTER SINGLE-SHARD CONVERT FORCE"));
+        scene.Net.Run(1000);
+        scene[2].Kill();
+        scene[2].Change = static options => (options.ClusterSingleShard, options.SentinelPort, options.ClusterDatabases) = (false, 0, 16);
+        scene[2].Boot();
+        scene.Net.Run(8000);
+        Assert.Equal("+OK\r\n", scene.Ask(scene[2], "CLUSTER FAILOVER"));
+        scene.Net.Run(3000);
+        NetClient[] workers = [ShardScene.Relayed(scene[1]), ShardScene.Relayed(scene[1], "127.0.0.9")];
+        foreach (NetClient worker in workers) Assert.Equal("+PONG\r\n", scene.Ask(worker, "PING"));
+        foreach (NetClient worker in workers) worker.Run("BLPOP jobs 0");
+        scene.Net.Run(10);
+        scene[1].IsFrozen = story == "hangs";
+        Assert.Equal(":1\r\n", scene.Ask(scene[2], "RPUSH jobs a"));
+        scene.Net.Run(10);
+        if (story.Contains("client", StringComparison.Ordinal))
+        {
+            workers[1].Leave();
+            Assert.StartsWith("*2", workers[0].Read(), StringComparison.Ordinal);
+            workers[0].Leave(story.Contains("reset", StringComparison.Ordinal) ? LinkFault.Reset : LinkFault.ClosedByPeer);
+        }
+
+        if (story is "is killed" or "restarts at once") scene[1].Kill(LinkFault.ClosedByPeer);
+        if (story == "restarts at once") scene[1].Boot();
+        scene.Net.Run(10_000);
+        Assert.Equal($":{jobs.Length}\r\n", scene.Ask(scene[2], "LLEN jobs"));
+    }
+
     [Fact]
     public void A_packet_that_a_relay_has_sent_before_it_hung_does_not_settle_an_element()
     {

@@ -61,12 +61,12 @@ internal sealed class PortRedelivery : IRedeliveryAcrossNodes
         if (isServing) _taken.PutBackDue();
     }
 
-    public (ClusterNode Origin, Session? Guest)? WorkerOf(Session running, bool mayBlock)
+    public (ClusterNode Origin, long ClientId, Session? Guest)? WorkerOf(Session running, bool mayBlock)
     {
         if (_node.Options.RedeliveryWindowMs == 0) return null;
-        if (mayBlock) return CallsModule.OriginOf(running) is { } from ? (from.Node, running) : null;
+        if (mayBlock) return CallsModule.OriginOf(running) is { } from ? (from.Node, from.ClientId, running) : null;
         return _serving.LongScripts.Running is null && _crossShard.RunningFor is var (id, client) && _calls.Find(id) is { } origin
-            ? (origin, _calls.SessionOf(id, client))
+            ? (origin, client, _calls.SessionOf(id, client))
             : null;
     }
 
