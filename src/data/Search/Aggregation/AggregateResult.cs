@@ -18,6 +18,7 @@ public sealed class AggregateResult : IDisposable
     private readonly Queue<byte[]> _rows = [];
     private readonly List<Output> _outputs;
     private readonly HashSet<byte[]> _names = new(ByteStrings.Comparer);
+    private readonly List<(byte[] Name, Value Value, bool IsExpanded)> _shown = [];
     private readonly Account _account;
     private readonly bool _expands;
 
@@ -83,7 +84,7 @@ public sealed class AggregateResult : IDisposable
     /// <summary>Returns the error if there is no room.</summary>
     internal string? Add(Value[] row, Packer packer)
     {
-        List<(byte[] Name, Value Value, bool IsExpanded)> shown = new(_outputs.Count);
+        List<(byte[] Name, Value Value, bool IsExpanded)> shown = _shown;
         long bytes = 0;
         foreach ((byte[]? name, int column, bool isExpanded) in _outputs)
         {
@@ -104,6 +105,7 @@ public sealed class AggregateResult : IDisposable
             Pack(value, isExpanded, packer);
         }
 
+        shown.Clear();
         _account.Charge(BytesPerRow + packer.Length);
         _rows.Enqueue(packer.Take());
         return _account.Error;

@@ -112,6 +112,7 @@ public sealed class AggregateRun(PipelineRequest request, SearchIndex index, Sea
 
         while (_position < documents.Length)
         {
+            if (row.HasReadKey && _position % BlockFetch.MaxCount == 0) index.Reader.Fetch(index.Documents, documents[_position..]);
             int document = documents[_position];
             row.MoveTo(document, _position++);
             stage.Pass(row, collector);

@@ -16,6 +16,9 @@ internal sealed class DocumentRow(Account account, Column[] columns, SearchIndex
 
     public required QueryOptions Options { get; init; }
 
+    /// <summary>Whether the current row has needed its key.</summary>
+    public bool HasReadKey => _isOpen is not null;
+
     private bool IsOpen => _isOpen ??= index.Reader.Open(index.Documents.KeyOf(_document));
 
     /// <summary>The first value at a path of the open document.</summary>

@@ -1,5 +1,6 @@
 using System;
 using System.Collections.Generic;
+using System.Runtime.InteropServices;
 
 namespace Hexad.Search.Aggregation;
 
@@ -16,7 +17,7 @@ internal sealed class Grouper(GroupStage stage, Account account) : Collector
     private const int BytesPerCombination = 256;
 
     private readonly Dictionary<Value[], Reducer[]> _groups = new(new KeyComparer());
-    private readonly Value[] _keys = new Value[stage.Keys.Length];
+    private Value[] _keys = new Value[stage.Keys.Length];
 
     public override void Add(Row row) => Add(row, 0);
 
@@ -89,11 +90,13 @@ internal sealed class Grouper(GroupStage stage, Account account) : Collector
 
     private Reducer[] GroupOfKeys()
     {
-        if (_groups.TryGetValue(_keys, out Reducer[]? reducers)) return reducers;
+        ref Reducer[]? reducers = ref CollectionsMarshal.GetValueRefOrAddDefault(_groups, _keys, out _);
+        if (reducers is not null) return reducers;
         reducers = new Reducer[stage.Reducers.Length];
         for (int i = 0; i < reducers.Length; i++) reducers[i] = stage.Reducers[i](account);
         account.Charge(Value.BytesOf(_keys) + (2 + reducers.Length) * Reducer.OverheadBytes);
-        _groups.Add([.. _keys], reducers);
+        // The table has kept the array.
+        _keys = [.. _keys];
         return reducers;
     }
 

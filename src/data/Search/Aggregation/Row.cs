@@ -5,6 +5,7 @@ namespace Hexad.Search.Aggregation;
 /// <summary>
 /// The row that passes the steps. Its columns are read from the document when a step asks for them, so a row that is filtered out or
 /// sorts too late costs little. Column 0 is its place among equal rows: the key of a document, the values of a group, or a rank.
+/// A row of width 0 has no array of its own, but takes each over with <see cref="Become"/>.
 /// </summary>
 internal class Row(Account account, int width)
 {
@@ -35,10 +36,10 @@ internal class Row(Account account, int width)
 
     public void Become(Value[] values) => (Values, _workBytes) = (values, 0);
 
-    /// <summary>A copy with all columns.</summary>
+    /// <summary>All columns, in an array that the next row does not use.</summary>
     public Value[] Keep()
     {
-        var kept = new Value[Values.Length];
+        Value[] kept = width == 0 ? Values : new Value[width];
         for (int i = 0; i < kept.Length; i++) kept[i] = this[i];
         _workBytes += BytesPerUnit;
         return kept;

@@ -1,4 +1,5 @@
 using System;
+using System.Buffers.Binary;
 using System.Collections.Generic;
 using System.Linq;
 
@@ -11,6 +12,31 @@ internal readonly record struct SortKey(int Column, bool IsDescending = false)
     {
         int order = Column == Row.Place ? Row.ComparePlaces(a, b) : a.CompareTo(b);
         return IsDescending || a.Kind == ValueKind.Missing || b.Kind == ValueKind.Missing ? -order : order;
+    }
+
+    /// <summary>The kind and the start of a value. Where these differ for two values, they compare as the values do.</summary>
+    public UInt128 PrefixOf(in Value value)
+    {
+        if (value.Kind <= ValueKind.Missing) return UInt128.MaxValue;
+        Span<byte> bytes = stackalloc byte[16];
+        bytes.Clear();
+        WriteStart(value, Column == Row.Place, bytes);
+        UInt128 prefix = BinaryPrimitives.ReadUInt128BigEndian(bytes);
+        return IsDescending ? ~prefix : prefix;
+    }
+
+    private static void WriteStart(in Value value, bool isPlace, Span<byte> into)
+    {
+        if (into.Length <= sizeof(ulong)) return;
+        into[0] = (byte)value.Kind;
+        into = into[1..];
+        if (value.IsList && value.Items is [var first, ..]) WriteStart(first, isPlace: false, into);
+        if (value.Kind == ValueKind.Number && !double.IsNaN(value.Number))
+            BinaryPrimitives.WriteUInt64BigEndian(into, NumericIndex.KeyOf(value.Number));
+        if (!value.IsText) return;
+        if (isPlace) BinaryPrimitives.WriteInt32BigEndian(into, value.Text.Length);
+        into = into[(isPlace ? sizeof(int) : 0)..];
+        value.Text.AsSpan(0, Math.Min(value.Text.Length, into.Length)).CopyTo(into);
     }
 }
 
@@ -30,29 +56,38 @@ internal sealed record SortStage(List<Column> Columns, RowStep[] Steps, SortKey[
 /// Keeps the first rows in an order. Those that arrive in order go to a list at one comparison each, the others to a heap with the last
 /// on top. Both give up their rows from the last to the first, which sorts them a row at a time.
 /// </summary>
-internal sealed class Sorter(SortStage stage, Account account) : Collector
+internal sealed class Sorter(SortStage stage, Account account) : Collector, IComparer<Sorter.Ranked>
 {
     private readonly List<Value[]> _run = [];
-    private readonly PriorityQueue<Value[], Value[]> _heap = new(Comparer<Value[]>.Create((a, b) => Compare(stage.Keys, b, a)));
     private Value[]? _last;
 
-    private int Count => _run.Count + _heap.Count;
+    /// <summary>A row with the prefix of its first key, which decides most comparisons without a look at the row.</summary>
+    internal readonly record struct Ranked(ulong High, ulong Low, Value[] Row);
 
-    private bool IsLastInHeap => _heap.Count > 0 && (_run.Count == 0 || Compare(stage.Keys, _heap.Peek(), _run[^1]) > 0);
+    private PriorityQueue<ValueTuple, Ranked> Heap => field ??= new(this);
+
+    private int Count => _run.Count + Heap.Count;
+
+    private Value[]? LastIfInHeap =>
+        Heap.TryPeek(out _, out Ranked top) && (_run.Count == 0 || Compare(stage.Keys, top.Row, _run[^1]) > 0) ? top.Row : null;
+
+    /// <summary>Orders from the last to the first.</summary>
+    public int Compare(Ranked x, Ranked y) =>
+        x.High != y.High ? (x.High < y.High ? 1 : -1) : x.Low != y.Low ? (x.Low < y.Low ? 1 : -1) : Compare(stage.Keys, y.Row, x.Row);
 
     public override void Add(Row row)
     {
         if (Count < stage.End || (stage.End > 0 && PrecedesLast(row))) Merge(row.Keep());
     }
 
-    public override IEnumerable<Value[]> Parts() => _run.Concat(_heap.UnorderedItems.Select(static item => item.Element));
+    public override IEnumerable<Value[]> Parts() => _run.Concat(Heap.UnorderedItems.Select(static item => item.Priority.Row));
 
     public override bool Merge(Value[] part)
     {
         if (part.Length != stage.Columns.Count) return false;
         account.Charge(BytesOf(part));
         if (_run.Count == 0 || Compare(stage.Keys, _run[^1], part) <= 0) _run.Add(part);
-        else _heap.Enqueue(part, part);
+        else Heap.Enqueue(default, RankOf(part));
         if (Count > stage.End) account.Charge(-BytesOf(TakeLast()));
         _last = null;
         return true;
@@ -87,9 +122,15 @@ internal sealed class Sorter(SortStage stage, Account account) : Collector
         return 0;
     }
 
+    private Ranked RankOf(Value[] row)
+    {
+        UInt128 prefix = stage.Keys[0].PrefixOf(row[stage.Keys[0].Column]);
+        return new((ulong)(prefix >> 64), (ulong)prefix, row);
+    }
+
     private bool PrecedesLast(Row row)
     {
-        _last ??= IsLastInHeap ? _heap.Peek() : _run[^1];
+        _last ??= LastIfInHeap ?? _run[^1];
         foreach (SortKey key in stage.Keys)
         {
             if (key.Compare(row[key.Column], _last[key.Column]) is var order and not 0) return order < 0;
@@ -100,7 +141,12 @@ internal sealed class Sorter(SortStage stage, Account account) : Collector
 
     private Value[] TakeLast()
     {
-        if (IsLastInHeap) return _heap.Dequeue();
+        if (LastIfInHeap is { } top)
+        {
+            Heap.Dequeue();
+            return top;
+        }
+
         Value[] last = _run[^1];
         _run.RemoveAt(_run.Count - 1);
         return last;

@@ -15,7 +15,7 @@ public sealed class DocumentReader(ValueServices services, DocumentType type)
     /// <summary>What a loaded field takes besides its name and value.</summary>
     internal const int BytesPerField = 64;
 
-    private const int MaxKeptPaths = 2 * SearchLimits.Fields, MaxKeptPathLength = 1024;
+    private const int MaxKeptPaths = 2 * SearchLimits.Fields, MaxKeptPathLength = 1024, MaxFetchedKeyBytes = 1024;
 
     private readonly Dictionary<string, Selector> _selectors = [];
     private readonly FieldValues _values = new();
@@ -47,6 +47,22 @@ public sealed class DocumentReader(ValueServices services, DocumentType type)
         if (!_entry.Found || db.IsExpired(_entry)) return false;
         (DeadlineMs, HasFailed) = (_entry.TryGetExpiry(out UnixMs expiry) ? expiry.Value : 0, false);
         return _entry.Type == (type == DocumentType.Json ? ObjectType.Json : ObjectType.Hash);
+    }
+
+    /// <summary>Brings the keys of the first <see cref="BlockFetch.MaxCount"/> documents into the cache, all at once.</summary>
+    internal void Fetch(DocumentTable table, ReadOnlySpan<int> documents)
+    {
+        Database db = services.Databases[0];
+        Span<KeyHash> keys = stackalloc KeyHash[BlockFetch.MaxCount];
+        keys = keys[..Math.Min(keys.Length, documents.Length)];
+        for (int i = 0; i < keys.Length; i++)
+        {
+            ReadOnlySpan<byte> key = table.KeyOf(documents[i]);
+            keys[i] = db.HashOf(key[..Math.Min(key.Length, MaxFetchedKeyBytes)]);
+        }
+
+        db.Fetch(keys);
+        foreach (KeyHash key in keys) db.PrefetchValue(key);
     }
 
     /// <summary>The values at a path, valid until the next read.</summary>
