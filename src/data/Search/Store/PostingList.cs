@@ -1,4 +1,5 @@
 using System;
+using System.Buffers.Binary;
 using System.Numerics;
 using System.Runtime.CompilerServices;
 using System.Runtime.Intrinsics.X86;
@@ -274,8 +275,10 @@ internal unsafe struct PostingCursor
         int count = 0;
         for (Seek(start); Document < end; Advance())
         {
+            int last = Math.Min(end - 1, _lastOfBlock) - start;
+            count += MarkDenseTags(start, last, ref into);
             byte* at = _posting;
-            int offset = Document - start, last = Math.Min(end - 1, _lastOfBlock) - start;
+            int offset = Document - start;
             // The word stays in a register: reading it back after each store would take longer than the rest.
             for (ulong bits = into[offset >> 6]; ; count++)
             {
@@ -292,6 +295,28 @@ internal unsafe struct PostingCursor
             if (Document >= end) break;
         }
 
+        return count;
+    }
+
+    // Passes four postings at a time while their gaps are below 16. They are then eight bytes, and one product adds up the gaps.
+    private int MarkDenseTags(int start, int last, ref WindowBits into)
+    {
+        const ulong Gaps = 0x0F00_0F00_0F00_0F00, EachLane = 0x0001_0001_0001_0001;
+        PostingList.Block* block = _list->BlockAt(_block);
+        byte* at = _posting, end = block->Start + block->Length;
+        int offset = Document - start, count = 0;
+        for (; at + sizeof(ulong) <= end && offset < Window.MaxWidth - 64; at += sizeof(ulong), count += 4)
+        {
+            ulong four = BinaryPrimitives.ReadUInt64LittleEndian(new(at, sizeof(ulong))), sums = (four >> 8) * EachLane;
+            if ((four & ~Gaps) != 0 || offset + (int)(sums >> 48) > last) break;
+            ulong bits = 1 | 1UL << (int)sums | 1UL << (int)(sums >> 16) | 1UL << (int)(sums >> 32);
+            into[offset >> 6] |= bits << offset;
+            into[(offset >> 6) + 1] |= bits >> 1 >> ~offset;
+            offset += (int)(sums >> 48);
+        }
+
+        _posting = at;
+        Document = start + offset;
         return count;
     }
 

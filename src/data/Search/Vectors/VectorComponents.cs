@@ -78,7 +78,32 @@ internal sealed class VectorComponents(VectorOptions options)
             VectorMetric.InnerProduct => 1 - sum,
             _ => sum == 0 ? 1 : Math.Clamp(1 - sum / Math.Sqrt(Square * otherSquare), 0, 2),
         };
-        return double.IsNaN(distance) ? double.PositiveInfinity : AsShown(distance);
+        return Finish(distance);
+    }
+
+    /// <summary>
+    /// As <see cref="DistanceTo"/>, with the same sums, but straight from the bytes of another vector. Returns false unless they are whole
+    /// lanes of FLOAT32, and the metric needs only one sum.
+    /// </summary>
+    public bool TryMeasure(ReadOnlySpan<byte> blob, out double distance)
+    {
+        distance = 0;
+        if (options.ElementType != VectorElementType.Float32 || options.Metric == VectorMetric.Cosine) return false;
+        if (blob.Length != options.VectorBytes || options.Dimensions % Lanes != 0) return false;
+        CacheLines.Prefetch(blob);
+        ReadOnlySpan<Vector256<float>> blocks = MemoryMarshal.Cast<byte, Vector256<float>>(blob);
+        ReadOnlySpan<Vector256<double>> own = MemoryMarshal.Cast<double, Vector256<double>>(_values);
+        bool isL2 = options.Metric == VectorMetric.L2;
+        Vector256<double> low = default, high = default;
+        for (int i = 0; i < blocks.Length; i++)
+        {
+            (Vector256<double> a, Vector256<double> b) = Vector256.Widen(blocks[i]);
+            low += isL2 ? (a - own[2 * i]) * (a - own[2 * i]) : a * own[2 * i];
+            high += isL2 ? (b - own[2 * i + 1]) * (b - own[2 * i + 1]) : b * own[2 * i + 1];
+        }
+
+        distance = Finish(isL2 ? Total(low + high) : 1 - Total(low + high));
+        return true;
     }
 
     /// <summary>Rounds a distance to the precision that the field has.</summary>
@@ -137,7 +162,10 @@ internal sealed class VectorComponents(VectorOptions options)
             high += ofDifferences ? (a[i] - b[i]) * (a[i] - b[i]) : a[i] * b[i];
         }
 
-        Vector256<double> sum = low + high;
-        return sum[0] + sum[1] + (sum[2] + sum[3]);
+        return Total(low + high);
     }
+
+    private static double Total(Vector256<double> sum) => sum[0] + sum[1] + (sum[2] + sum[3]);
+
+    private double Finish(double distance) => double.IsNaN(distance) ? double.PositiveInfinity : AsShown(distance);
 }

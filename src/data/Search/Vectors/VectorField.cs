@@ -80,6 +80,7 @@ internal sealed class VectorField : FieldIndex, INodeGuard
         double least = double.NaN;
         for (int i = 0; i < values.Count; i++)
         {
+            if (!values.IsJson && query.TryMeasure(values.Text(i), out double distance)) return distance;
             if (TryRead(values, i)) least = double.MinNumber(least, Components.DistanceTo(query, querySquare));
         }
 

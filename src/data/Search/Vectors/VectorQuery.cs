@@ -113,6 +113,7 @@ internal sealed class VectorQuery : FieldSearch, IElementFilter
     private Stage Propose(ref long work)
     {
         (VectorSet set, int count) = (_field.Set, _ranking.Walk.Found.Length);
+        if (_next == 0) FetchKeys(set, _ranking.Walk.Found);
         for (; _next < count && work > 0; work -= set.DistanceCost)
         {
             int slot = _ranking.Walk.Found[_next++].Slot;
@@ -120,6 +121,18 @@ internal sealed class VectorQuery : FieldSearch, IElementFilter
         }
 
         return _next < count ? Stage.Proposing : Stage.Judging;
+    }
+
+    private void FetchKeys(VectorSet set, ReadOnlySpan<Neighbour> found)
+    {
+        Span<int> documents = stackalloc int[BlockFetch.MaxCount];
+        int count = 0;
+        foreach (Neighbour element in found[..Math.Min(found.Length, documents.Length)])
+        {
+            if (set.Has(element.Slot)) documents[count++] = _field.DocumentOf(element.Slot);
+        }
+
+        _field.Index.Reader.Fetch(_field.Index.Documents, documents[..count]);
     }
 
     private Stage Judge()
