@@ -223,7 +223,9 @@ public sealed class OutputQueue(SegmentPool pool, bool isHeld = false)
         if (_clearedLoans > 0)
         {
             _clearedLoans--;
-            if (segment.Loans == 0) _pool.Return(segment);
+            if (segment.Loans > 0) return;
+            _pool.AbandonedBytes -= segment.Length;
+            _pool.Return(segment);
             return;
         }
 
@@ -261,7 +263,7 @@ public sealed class OutputQueue(SegmentPool pool, bool isHeld = false)
             Segment done = _head;
             _head = done.Next;
             if (done.Loans == 0) Release(done);
-            else Capacity -= done.Length;
+            else Abandon(done);
         }
 
         _tail = null;
@@ -317,6 +319,12 @@ public sealed class OutputQueue(SegmentPool pool, bool isHeld = false)
         _tail = fresh;
         Capacity += fresh.Length;
         return fresh;
+    }
+
+    private void Abandon(Segment lent)
+    {
+        Capacity -= lent.Length;
+        _pool.AbandonedBytes += lent.Length;
     }
 
     private void Release(Segment segment)

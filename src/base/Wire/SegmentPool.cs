@@ -32,6 +32,9 @@ public sealed class SegmentPool : IDisposable
     /// <summary>The memory of all queues.</summary>
     public long RentedBytes { get; private set; }
 
+    /// <summary>The part of it that cleared queues had lent: it returns as soon as its thread has let go of it.</summary>
+    public long AbandonedBytes { get; internal set; }
+
     /// <summary>The memory of free segments.</summary>
     public long KeptBytes { get; private set; }
 

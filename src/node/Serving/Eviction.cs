@@ -34,13 +34,14 @@ public sealed class Eviction(NodeState node, ServingModule serving)
 
     /// <summary>
     /// What does not count against the limit: memory that waits for replicas and for the append-only file, and messages about evicted keys
-    /// until they have had time to leave. Every evicted key adds to it.
+    /// until they have had time to leave. Every evicted key adds to it. Nor does the output of closed clients that an I/O thread still has.
     /// </summary>
     public long UncountedBytes
     {
         get
         {
-            long bytes = IsInGrace ? Math.Max(0, serving.ClientMemory.NormalBytes - _grace.ClientBytes) : 0;
+            long bytes = node.Segments.AbandonedBytes;
+            if (IsInGrace) bytes = Math.Max(bytes, serving.ClientMemory.NormalBytes - _grace.ClientBytes);
             for (int i = 0; i < serving.MemoryUsers.Count; i++) bytes += serving.MemoryUsers[i].UncountedBytes;
             return bytes;
         }

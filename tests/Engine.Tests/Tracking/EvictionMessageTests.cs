@@ -1,6 +1,9 @@
+using System;
+using System.Collections.Generic;
 using System.Linq;
 using Hexad.Engine.Tests.Cluster;
 using Hexad.Engine.Tests.Replication;
+using Hexad.Wire;
 using Xunit;
 
 namespace Hexad.Engine.Tests.Tracking;
@@ -9,6 +12,25 @@ namespace Hexad.Engine.Tests.Tracking;
 public sealed class EvictionMessageTests
 {
     private static readonly string[] Keys = [.. Enumerable.Range(0, 300).Select(static i => i + new string('x', 1000))];
+
+    [Fact]
+    public void Output_that_a_thread_still_has_of_a_closed_client_evicts_no_keys()
+    {
+        NetHost host = new Family().Add(25051);
+        NetClient writer = host.Connect();
+        foreach (string key in Keys) writer.Run($"SET {key} x");
+        writer.Run($"CONFIG SET maxmemory-policy allkeys-lru maxmemory {host.Node.Serving.Eviction.UsedBytes + 100_000}");
+        var output = new OutputQueue(host.Node.State.Segments);
+        output.Write(new byte[300_000]);
+        List<(Segment Segment, int Length)> loans = [];
+        while (output.TryLend(10_000, out Segment? segment, out ReadOnlySpan<byte> bytes)) loans.Add((segment, bytes.Length));
+        output.Close();
+
+        writer.Run("SET a 1");
+        Assert.Equal($":{Keys.Length + 1}\r\n", writer.Run("DBSIZE"));
+        foreach ((Segment segment, int length) in loans) output.EndLoan(segment, length, sent: 0);
+        Assert.Equal(0, host.Node.Serving.Eviction.UncountedBytes);
+    }
 
     [Theory]
     [InlineData("CLIENT TRACKING ON")]
