@@ -50,6 +50,21 @@ public sealed class AofRewriteTests
     }
 
     [Fact]
+    public void A_first_base_is_over_when_WAITAOF_counts_it_although_files_of_an_earlier_log_remain()
+    {
+        NetHost node = Logging();
+        _family.Run(node, "CONFIG SET appendonly no");
+        node.DeleteMs = 300;
+        _family.Run(node, "CONFIG SET appendonly yes");
+        NetClient client = _family.Client(node);
+        client.Run("SET a 1");
+        string reply = client.Run("WAITAOF 1 0 0");
+        Assert.True(_family.Net.RunUntil(() => (reply += client.Read()).Length > 0, 3000) >= 0);
+        Assert.Equal("*2\r\n:1\r\n:0\r\n", reply);
+        Assert.Contains("aof_rewrite_in_progress:0", client.Run("INFO persistence"), StringComparison.Ordinal);
+    }
+
+    [Fact]
     public void A_rewrite_makes_the_files_short_and_keeps_what_is_written_meanwhile()
     {
         NetHost node = Logging();

@@ -39,6 +39,7 @@ public sealed class AofModule : IModule
     private bool _hasForeignBase;
     private bool _needsRdb;
     private bool _isPreparing;
+    private bool _wasFirstBase;
     private bool _lastRewriteFailed;
     private string _error = "";
     private string? _keepIn;
@@ -309,8 +310,9 @@ public sealed class AofModule : IModule
     public void AddInfo(InfoText text)
     {
         text.Line("aof_enabled", _isOn);
-        // A backup copies the directory when this is 0, so no file may vanish after that.
-        text.Line("aof_rewrite_in_progress", IsRewriting || _files.IsRemovingHistory || (_isScheduled && !HasToWait));
+        // A backup copies the directory when this is 0, so no file of the log may vanish after that. A first base replaces no log, and is
+        // over when WAITAOF counts it.
+        text.Line("aof_rewrite_in_progress", IsRewriting || (_files.IsRemovingHistory && !_wasFirstBase) || (_isScheduled && !HasToWait));
         text.Line("aof_rewrite_scheduled", _isScheduled && !IsRewriting && HasToWait);
         text.Line("aof_last_rewrite_time_sec", _lastRewriteSeconds);
         text.Line("aof_current_rewrite_time_sec", IsRewriting ? (_node.Now.Monotonic - _rewriteStartedAt) / 1000 : -1);
@@ -469,6 +471,7 @@ public sealed class AofModule : IModule
 
     private void UseBase(SnapshotFile rewrite, AofManifest manifest)
     {
+        _wasFirstBase = LacksBase;
         _files.Save(manifest, isSaved =>
         {
             // Cancelled meanwhile: the files do not have the present data.
