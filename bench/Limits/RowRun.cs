@@ -2,9 +2,9 @@
 //
 //   limits rows [--server "out/hexad server"] [--rows TEXT,TEXT] [--first-port 21500] [--page docs/limits.md]
 //
-// Each probe has a node of its own, whose memory is capped as in a container: by prlimit, and for the managed heap at three
-// quarters. --rows chooses the rows that contain one of the texts. Ends with 1 if a row has no probe, a refusal is missing or comes more
-// than a second late, or the node does not go on.
+// Each probe has a node or a cluster of its own, on up to 23 ports. The memory of a node is capped as in a container: by prlimit, and for
+// the managed heap at three quarters. --rows chooses the rows that contain one of the texts. Ends with 1 if a row has no probe, a refusal
+// is missing or comes more than a second late, or the node does not go on.
 using System;
 using System.Collections.Generic;
 using System.Globalization;
@@ -22,7 +22,10 @@ internal static class RowRun
 
     public static int Run(GivenOptions given)
     {
-        Probe[] probes = [.. ClientProbes.All, .. ValueProbes.All, .. ScriptProbes.All];
+        Probe[] probes =
+        [
+            .. ClientProbes.All, .. ValueProbes.All, .. SearchProbes.All, .. ScriptProbes.All, .. TransactionProbes.All, .. CallProbes.All,
+        ];
         string[] rows = [.. RowsOf(File.ReadLines(given.Text("page", "docs/limits.md")))];
         string[] chosen = given.Text("rows", "").Split(',');
         bool isGood = true;
@@ -51,23 +54,23 @@ internal static class RowRun
         foreach (string line in page)
         {
             if (isInTable && line.StartsWith("| ", StringComparison.Ordinal)) yield return line.Split('|')[1].Trim();
-            isInTable = line == "| what | limit |" || (isInTable && line.StartsWith('|'));
+            isInTable = line.StartsWith("| what | limit |", StringComparison.Ordinal) || (isInTable && line.StartsWith('|'));
         }
     }
 
     private static bool Passes(GivenOptions given, string row, Probe probe)
     {
-        long capBytes = (long)probe.CapMb << 20;
-        string[] capped = ["env", $"DOTNET_GCHeapHardLimit={capBytes / 4 * 3:x}", "prlimit", $"--data={capBytes}"];
         string folder = Directory.CreateTempSubdirectory("hexad-limits").FullName;
-        using ServerProcess server = ServerProcess.At([.. capped, .. given.Server("server")], folder, "127.0.0.1",
-            given.Number("first-port", 21_500), ["--save", "", .. probe.Options.Split(' ', StringSplitOptions.RemoveEmptyEntries)]);
-        var trial = new Trial(server);
+        ServerProcess[] nodes = [.. Enumerable.Range(given.Number("first-port", 21_500), Math.Max(1, probe.ClusterNodes))
+            .Select(port => NodeOf(given, probe, folder, port))];
+        ServerProcess server = nodes[0];
+        var trial = new Trial(nodes, probe.ClusterNodes > 0 ? ProbedCluster.PrimaryPortOf(server) : server.Endpoint);
         long peakMb = 0;
         try
         {
-            server.Start();
-            server.AwaitAnswer();
+            foreach (ServerProcess node in nodes) node.Start();
+            foreach (ServerProcess node in nodes) node.AwaitAnswer();
+            if (probe.ClusterNodes > 0) ProbedCluster.Form(nodes);
             string status = $"/proc/{server.Field("process_id", "INFO", "server")}/status";
             probe.Run(trial);
             trial.Prepare("SET", "afterwards", "1");
@@ -78,12 +81,28 @@ internal static class RowRun
         {
             trial.Faults.Add($"{e.Message}\n{string.Join('\n', server.Log.Split('\n').TakeLast(20))}");
         }
+        finally
+        {
+            foreach (ServerProcess node in nodes)
+            {
+                if (node.Runs) node.Kill();
+                node.Dispose();
+            }
+        }
 
         if (trial.LatestMs > AllowedMs) trial.Faults.Add($"a refusal came more than {AllowedMs} ms after its limit");
         Console.WriteLine(string.Create(CultureInfo.InvariantCulture, $"{trial.LatestMs,7:F0} {peakMb,8}  {row}"));
         foreach (string fault in trial.Faults) Console.WriteLine($"FAULT: {fault}");
-        if (server.Runs) server.Kill();
         Directory.Delete(folder, recursive: true);
         return trial.Faults.Count == 0;
+    }
+
+    private static ServerProcess NodeOf(GivenOptions given, Probe probe, string folder, int port)
+    {
+        long capBytes = (long)probe.CapMb << 20;
+        string[] capped = ["env", $"DOTNET_GCHeapHardLimit={capBytes / 4 * 3:x}", "prlimit", $"--data={capBytes}"];
+        string[] cluster = probe.ClusterNodes > 0 ? ProbedCluster.Options(port) : [];
+        return ServerProcess.At([.. capped, .. given.Server("server")], Path.Combine(folder, $"{port}"), "127.0.0.1", port,
+            ["--save", "", .. cluster, .. probe.Options.Split(' ', StringSplitOptions.RemoveEmptyEntries)]);
     }
 }

@@ -15,16 +15,24 @@ internal sealed record Probe(string Row, string Options, Action<Trial> Run)
 {
     /// <summary>The cap on the node's memory.</summary>
     public int CapMb { get; init; } = 4096;
+
+    /// <summary>The size of its <see cref="ProbedCluster"/>, which is called on primary-port. 0 means one ordinary node.</summary>
+    public int ClusterNodes { get; init; }
 }
 
 /// <summary>
 /// The calls of one probe to a node of its own. A refusal is timed from the last byte of its request. If the node has to work to reach the
 /// limit, the probe first sends a call just below it, whose time is subtracted.
 /// </summary>
-internal sealed class Trial(ServerProcess server)
+internal sealed class Trial(IReadOnlyList<ServerProcess> nodes, Endpoint endpoint)
 {
-    private static readonly ConnectOptions Patient = new() { ConnectTimeoutMs = 5_000, ReplyTimeoutMs = 60_000 };
-    private double _belowMs;
+    public static readonly ConnectOptions Patient = new() { ConnectTimeoutMs = 5_000, ReplyTimeoutMs = 60_000 };
+
+    private readonly ServerProcess _server = nodes[0];
+    private double _belowMs, _earliestMs;
+
+    /// <summary>The node that is called, and then the others of its cluster.</summary>
+    public IReadOnlyList<ServerProcess> Nodes => nodes;
 
     /// <summary>What went wrong.</summary>
     public List<string> Faults { get; } = [];
@@ -32,7 +40,7 @@ internal sealed class Trial(ServerProcess server)
     /// <summary>The longest time from a limit to its refusal.</summary>
     public double LatestMs { get; private set; }
 
-    public Connection Connect() => Connection.Open(server.Endpoint, Patient);
+    public Connection Connect() => Connection.Open(endpoint, Patient);
 
     /// <summary>Makes the node propagate its writes, as it does from its first replica on.</summary>
     public void Propagate()
@@ -51,11 +59,14 @@ internal sealed class Trial(ServerProcess server)
     }
 
     /// <summary>Sends a call that must succeed, and takes as long as the next one needs to reach the limit.</summary>
-    public void Below(params string[] call)
+    public void Below(params string[] call) => Below(Shown(call), link => link.Write(call));
+
+    /// <summary>The same for whatever is sent.</summary>
+    public void Below(string what, Action<Connection> send)
     {
         using Connection connection = Connect();
-        Reply? reply = Exchange(connection, link => link.Write(call), out _belowMs);
-        if (reply is not { IsError: false }) Faults.Add($"{Shown(call)} is refused: {Short(reply?.Text ?? "the connection is closed")}");
+        Reply? reply = Exchange(connection, send, out _belowMs);
+        if (reply is not { IsError: false }) Faults.Add($"{what} is refused: {Short(reply?.Text ?? "the connection is closed")}");
     }
 
     /// <summary>The same for a call with a long reply, which the node has built when its first bytes arrive.</summary>
@@ -68,8 +79,28 @@ internal sealed class Trial(ServerProcess server)
         _belowMs = Stopwatch.GetElapsedTime(start).TotalMilliseconds;
     }
 
+    /// <summary>The next limit is this duration. It may have begun a little earlier, but ending after less than half is a fault.</summary>
+    public void Awaits(int limitMs) => (_belowMs, _earliestMs) = (limitMs, limitMs / 2.0);
+
+    /// <summary>Times something that ends at a limit.</summary>
+    public void Timed(string what, Action run)
+    {
+        long start = Stopwatch.GetTimestamp();
+        run();
+        Conclude(what, Stopwatch.GetElapsedTime(start).TotalMilliseconds);
+    }
+
+    /// <summary>Sends what is answered at a limit. Returns null if the connection is closed instead.</summary>
+    public Reply? Answered(string what, Action<Connection> send)
+    {
+        using Connection connection = Connect();
+        Reply? reply = Exchange(connection, send, out double ms);
+        Conclude(what, ms);
+        return reply;
+    }
+
     /// <summary>A field of INFO.</summary>
-    public string Info(string name) => server.Field(name, "INFO");
+    public string Info(string name) => _server.Field(name, "INFO", "everything");
 
     /// <summary>Sends a call that must get an error with this text.</summary>
     public void Refused(string error, params string[] call) => Refused(error, Shown(call), connection => connection.Write(call));
@@ -77,11 +108,9 @@ internal sealed class Trial(ServerProcess server)
     /// <summary>Sends what must get an error with this text.</summary>
     public void Refused(string error, string what, Action<Connection> send)
     {
-        using Connection connection = Connect();
-        Reply? reply = Exchange(connection, send, out double ms);
+        Reply? reply = Answered(what, send);
         if (reply is not { IsError: true } || !reply.Text.Contains(error, StringComparison.Ordinal))
             Faults.Add($"{what}: expected '{error}', got {(reply is null ? "no reply" : $"{reply.Kind} '{Short(reply.Text)}'")}");
-        Conclude(ms);
     }
 
     /// <summary>Sends a call whose connection must be closed.</summary>
@@ -90,18 +119,18 @@ internal sealed class Trial(ServerProcess server)
     /// <summary>Sends what must end with a closed connection, and with this reason in the log. No reply is read before.</summary>
     public void Closed(string reason, string what, Action<Connection> send)
     {
-        int before = server.Log.Split(reason).Length;
+        int before = _server.Log.Split(reason).Length;
         using Connection connection = Connect();
         bool isOpen = TrySend(connection, send);
         long start = Stopwatch.GetTimestamp();
-        Patience.Until(() => server.Log.Split(reason).Length > before || !server.Runs, $"{what}: the log has '{reason}'");
+        Patience.Until(() => _server.Log.Split(reason).Length > before || !_server.Runs, $"{what}: the log has '{reason}'");
         double ms = Stopwatch.GetElapsedTime(start).TotalMilliseconds;
         while (isOpen && TryRead(connection) is not null)
         {
             // Replies that were sent before the connection was closed.
         }
 
-        Conclude(ms);
+        Conclude(what, ms);
     }
 
     /// <summary>Notes a fault unless something holds.</summary>
@@ -110,10 +139,11 @@ internal sealed class Trial(ServerProcess server)
         if (!holds) Faults.Add($"expected that {what}");
     }
 
-    private void Conclude(double ms)
+    private void Conclude(string what, double ms)
     {
+        if (ms < _earliestMs) Faults.Add($"{what}: ended after {ms:F0} ms, with a limit of {_belowMs:F0} ms");
         LatestMs = Math.Max(LatestMs, ms - _belowMs);
-        _belowMs = 0;
+        (_belowMs, _earliestMs) = (0, 0);
         Prepare("PING");
     }
 
