@@ -11,10 +11,12 @@ const kind = {
   timeOf: at => at < 25e13 ? `${new Date(at).toISOString().slice(0, 19).replace('T', ' ')} UTC` : String(at),
 };
 
-const chart = new Chart(kind, at => {
+const chart = new Chart(kind, pointAt);
+
+function pointAt(at) {
   const when = chart.point(at);
   chart.title.textContent = at === null ? `${title}, with the figures from ${when} on` : `${title} from ${when}`;
-});
+}
 
 // The line breaks where points are much further apart than usual, and a stretch between them has no number.
 function gapOf(points) {
@@ -27,5 +29,5 @@ export function showSeries(rows = []) {
   if (rows.length === 0) return;
   const points = rows.map(([at, least, mean, greatest]) => ({ at, values: [least, greatest, mean] })), from = points[0].at;
   chart.draw(title, points, from, Math.max(points.at(-1).at, from + 1, from * (1 + Number.EPSILON)), gapOf(points));
-  chart.point(null);
+  pointAt(null);
 }

@@ -56,6 +56,7 @@ async function showsValues(page, { hostile, picture }) {
   assert.equal(await text(), '{\n  "id": 9007199254740993,\n  "items": [\n    {\n      "sku": "a,b"\n    }\n  ],\n  "tags": []\n}');
   await open(page, 'attic');
   assert.deepEqual(await page.locator('#chart-series .scale').allTextContents(), ['11', '-9']);
+  assert.match(await page.locator('#chart-series h3').textContent(), /^Samples, with the figures from .* UTC on$/);
   await page.locator('#chart-series .plot').press('Home');
   assert.equal(await page.locator('#chart-series h3').textContent(), 'Samples from 2027-01-15 08:00:00 UTC');
   await picture(page, 'series');
