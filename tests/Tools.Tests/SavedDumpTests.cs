@@ -20,6 +20,21 @@ public sealed class SavedDumpTests : IDisposable
 
     public void Dispose() => Directory.Delete(_folder, recursive: true);
 
+    [Theory]
+    [InlineData("NOMASTERLINK", 60, true)]
+    [InlineData("NOMASTERLINK", 0, false)]
+    [InlineData("NOPERM", 60, false)]
+    public void Only_a_replica_without_a_link_is_asked_again_and_only_with_patience(string refusal, int seconds, bool isSaved)
+    {
+        int asked = 0;
+        using var server = new ScriptedServer(_ => ++asked < 3 ? $"-{refusal} not now\r\n" : "$5\r\nREDIS");
+        using Connection connection = Connection.Open(new Endpoint("127.0.0.1", server.Port), new ConnectOptions());
+        var console = new ToolConsole(Stream.Null, Stream.Null, Stream.Null);
+        string file = Path.Combine(_folder, "kept.rdb");
+        int code = new ReplicationStream(connection, console) { Patience = TimeSpan.FromSeconds(seconds) }.SaveDump(file);
+        Assert.Equal(isSaved ? (0, 3, true) : (1, 1, false), (code, asked, File.Exists(file)));
+    }
+
     [Fact]
     public void A_transfer_that_breaks_off_leaves_the_older_dump_as_it_was()
     {

@@ -1,6 +1,8 @@
 using System;
+using System.Diagnostics;
 using System.IO;
 using System.Text;
+using System.Threading;
 
 namespace Hexad.Client;
 
@@ -10,12 +12,15 @@ namespace Hexad.Client;
 /// </summary>
 public sealed class ReplicationStream(Connection connection, ToolConsole console)
 {
-    private const int MarkLength = 40;
+    private const int MarkLength = 40, AskAgainMs = 50;
 
     private bool _isRequested;
 
     /// <summary>Called with the length of each received part of the RDB file.</summary>
     public Action<int>? Transferred { get; init; }
+
+    /// <summary>For how long a replica that has no link to its primary is asked again for the snapshot.</summary>
+    public TimeSpan Patience { get; init; }
 
     /// <summary>Sends REPLCONF; false if the server returns an error, which is printed.</summary>
     /// <exception cref="ConnectionException">The connection failed.</exception>
@@ -153,13 +158,13 @@ public sealed class ReplicationStream(Connection connection, ToolConsole console
     private bool TryStart(out long length, out byte[] mark)
     {
         (length, mark) = (0, []);
-        if (!_isRequested) connection.Raw("SYNC\r\n"u8);
-        string header;
-        do
+        string header = AskForSnapshot();
+        long start = Stopwatch.GetTimestamp();
+        while (header.StartsWith("-NOMASTERLINK", StringComparison.Ordinal) && Stopwatch.GetElapsedTime(start) < Patience)
         {
-            header = ReadLine();
+            Thread.Sleep(AskAgainMs);
+            header = AskForSnapshot();
         }
-        while (header.Length == 0);
 
         if (header[0] == '-')
         {
@@ -178,6 +183,15 @@ public sealed class ReplicationStream(Connection connection, ToolConsole console
         }
 
         return true;
+    }
+
+    private string AskForSnapshot()
+    {
+        if (!_isRequested) connection.Raw("SYNC\r\n"u8);
+        _isRequested = false;
+        string header = "";
+        while (header.Length == 0) header = ReadLine();
+        return header;
     }
 
     private string ReadLine()

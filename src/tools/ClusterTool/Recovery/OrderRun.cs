@@ -57,7 +57,9 @@ internal sealed class OrderRun(ClusterRequest request, ClusterLog log, int patie
 
     private bool Fetch(ClusterNode node, string file)
     {
-        if (new ReplicationStream(node.Connection, log.Console).SaveDump(file) == 0) return true;
+        // Members that have just been started elect a primary, and send no snapshot meanwhile.
+        var stream = new ReplicationStream(node.Connection, log.Console) { Patience = TimeSpan.FromMilliseconds(patienceMs) };
+        if (stream.SaveDump(file) == 0) return true;
         log.Bad($"[ERR] The data of {node.Address} has not been saved as {file}. If its release sends no snapshot while it has no "
             + "primary, upgrade it.");
         return false;
