@@ -1,7 +1,7 @@
 // Calls between nodes. There are two kinds, on the same connections, and both work alike when the target is this node:
 //
-//   a client's commands   ClientCalls ─▶ Channel ═══════▶ Guest: a session at the owner of the slot
-//   a module's questions  OpenQuestion ═════════════════▶ IncomingCall: the handler of its topic
+//   a client's commands   ClientCalls ─▶ Channel ═══════▶ ForwardedSession: a session at the owner of the slot
+//   a module's questions  PendingRpc ═════════════════▶ IncomingRpc: the handler of its topic
 //
 // A call names its slots. A node that does not serve them refuses it, and the caller tries again until a deadline. What may have run is
 // sent again only if it changes nothing.
@@ -19,7 +19,7 @@ using Hexad.Wire.Bus;
 namespace Hexad.Calls;
 
 /// <summary>What the answers of a node depend on.</summary>
-internal readonly record struct Standing(long MapVersion, long Term, bool IsServing);
+internal readonly record struct OwnershipVersion(long MapVersion, long Term, bool IsServing);
 
 /// <summary>Runs calls on other nodes, and theirs on this one. No handler or callback runs inside a command or a script.</summary>
 public sealed class CallsModule : IModule
@@ -30,29 +30,29 @@ public sealed class CallsModule : IModule
     private readonly ServingModule _serving;
     private readonly UserTable _users;
     private readonly ClusterModule _cluster;
-    private readonly Dictionary<string, (Action<IncomingCall> Run, bool PassesScripts)> _handlers = [];
+    private readonly Dictionary<string, (Action<IncomingRpc> Run, bool PassesScripts)> _handlers = [];
     private readonly Dictionary<Session, ClientCalls> _clients = [];
     private readonly Queue<ClientCalls> _awaitingCommit = new();
-    private readonly Doorway _doorway;
+    private readonly ReservedConnections _reserved;
     private ForwardedCall? _spare;
     private int _spareCount;
-    private Standing _seen;
+    private OwnershipVersion _seen;
     private bool _isUsed;
 
     public CallsModule(NodeState node, ServingModule serving, UserTable users, ClusterModule cluster)
     {
         (_node, _serving, _users, _cluster, Map) = (node, serving, users, cluster, cluster.Machine.Slots);
-        Agenda = new Agenda(node, serving);
+        Scheduler = new Scheduler(node, serving);
         Access = new CallAccess(node, users);
         Peers = new Peers(node, serving, cluster, this);
-        _doorway = new Doorway(node, serving, this);
-        serving.Sessions.TakesSurplus = _doorway.TryTake;
+        _reserved = new ReservedConnections(node, serving, this);
+        serving.Sessions.TakesSurplus = _reserved.TryTake;
         cluster.Sources = new SlotSources(cluster, this);
         cluster.WhyNoCalls = () => Access.RefusesItself ? CallAccess.Advice : null;
         serving.Sessions.Ended += session => _clients.GetValueOrDefault(session)?.Close();
         serving.Sessions.Drained += session =>
         {
-            if (_clients.TryGetValue(session, out ClientCalls? client)) Agenda.Soon(client);
+            if (_clients.TryGetValue(session, out ClientCalls? client)) Scheduler.Soon(client);
         };
     }
 
@@ -86,12 +86,12 @@ public sealed class CallsModule : IModule
     }
 
     /// <inheritdoc/>
-    public MonotonicMs NextWake => !_isUsed ? Agenda.Never
-        : Peers.HasOutput ? _node.Now.Monotonic : new MonotonicMs(Math.Min(Agenda.NextWake.Value, Peers.NextLook.Value));
+    public MonotonicMs NextWake => !_isUsed ? Scheduler.Never
+        : Peers.HasOutput ? _node.Now.Monotonic : new MonotonicMs(Math.Min(Scheduler.NextWake.Value, Peers.NextLook.Value));
 
     internal bool IsStarted => _cluster.IsStarted;
 
-    internal Agenda Agenda { get; }
+    internal Scheduler Scheduler { get; }
 
     internal Peers Peers { get; }
 
@@ -99,7 +99,7 @@ public sealed class CallsModule : IModule
 
     internal SlotMap Map { get; }
 
-    internal Standing Standing => new(Map.Version, _serving.Commit.Gate.EndedTerms, IsServing);
+    internal OwnershipVersion OwnershipVersion => new(Map.Version, _serving.Commit.Gate.EndedTerms, IsServing);
 
     private bool IsServing => _cluster.IsServingPrimary && !_node.IsLoading && (!_node.IsDurableMember || _serving.Commit.Gate.IsOn);
 
@@ -121,24 +121,24 @@ public sealed class CallsModule : IModule
     /// <summary>
     /// Sets the handler of a topic. With <paramref name="passesScripts"/> it touches no data, and also runs while clients get BUSY.
     /// </summary>
-    public void Handle(string topic, Action<IncomingCall> handler, bool passesScripts = false) =>
+    public void Handle(string topic, Action<IncomingRpc> handler, bool passesScripts = false) =>
         _handlers.Add(topic, (handler, passesScripts));
 
     /// <summary>Asks the owner of a slot.</summary>
-    public OpenQuestion Ask(int slot, Question question, Action<Answer> done) =>
-        Begin(new OpenQuestion(_node, this, question, answers => done(Only(answers, null))) { Slot = slot });
+    public PendingRpc RequestFromSlot(int slot, RpcRequest question, Action<RpcResponse> done) =>
+        Begin(new PendingRpc(_node, this, question, answers => done(Only(answers, null))) { Slot = slot });
 
     /// <summary>Asks a node, whatever its role is. It is not tried again.</summary>
-    public OpenQuestion AskNode(ClusterNode node, Question question, Action<Answer> done) =>
-        Begin(new OpenQuestion(_node, this, question, answers => done(Only(answers, node))) { Target = node });
+    public PendingRpc RequestFromNode(ClusterNode node, RpcRequest question, Action<RpcResponse> done) =>
+        Begin(new PendingRpc(_node, this, question, answers => done(Only(answers, node))) { Target = node });
 
     /// <summary>Asks the owners of all slots. A node may be asked more than once, each time about other slots.</summary>
-    public OpenQuestion AskAll(Question question, Action<Answers> done) =>
-        Begin(new OpenQuestion(_node, this, question, done) { Unsent = SlotSets.All() });
+    public PendingRpc RequestFromAllSlots(RpcRequest question, Action<RpcResponses> done) =>
+        Begin(new PendingRpc(_node, this, question, done) { Unsent = SlotSets.All() });
 
     /// <summary>The same for some slots.</summary>
-    public OpenQuestion AskSlots(SlotSet slots, Question question, Action<Answers> done) =>
-        Begin(new OpenQuestion(_node, this, question, done) { Unsent = SlotSets.Of(slots.Bits) });
+    public PendingRpc RequestFromSlots(SlotSet slots, RpcRequest question, Action<RpcResponses> done) =>
+        Begin(new PendingRpc(_node, this, question, done) { Unsent = SlotSets.Of(slots.Bits) });
 
     /// <summary>
     /// Waits at the commit point as an answer does, for a question that reports this node's state. The action learns whether all writes so
@@ -147,15 +147,15 @@ public sealed class CallsModule : IModule
     public void WhenCommitted(Action<bool> then)
     {
         _isUsed = true;
-        if (_node.IsDurableMember && !_serving.Commit.Gate.IsOn) Agenda.Soon(() => then(false));
-        else Holds.Add(isCommitted => Agenda.Soon(() => then(isCommitted)));
+        if (_node.IsDurableMember && !_serving.Commit.Gate.IsOn) Scheduler.Soon(() => then(false));
+        else Holds.Add(isCommitted => Scheduler.Soon(() => then(isCommitted)));
     }
 
     /// <summary>Runs an action when callbacks run: at the end of the batch.</summary>
     public void Soon(Action action)
     {
         _isUsed = true;
-        Agenda.Soon(action);
+        Scheduler.Soon(action);
     }
 
     /// <summary>Begins the calls of a client. They are closed when its session ends.</summary>
@@ -170,11 +170,11 @@ public sealed class CallsModule : IModule
 
     /// <summary>The session that runs the calls of another node's client here, or null.</summary>
     public Session? SessionOf(NodeId origin, long clientId) =>
-        Find(origin) is { } peer ? Peers.From(peer)?.GuestOf(clientId)?.Session : null;
+        Find(origin) is { } peer ? Peers.From(peer)?.SessionOf(clientId)?.Session : null;
 
     /// <summary>The client that a session runs calls for, and whether it tracks keys; null for any other session.</summary>
     public static (ClusterNode Node, long ClientId, bool Tracks)? OriginOf(Session? session) =>
-        session?.Link?.Carrier is Guest guest ? (guest.From, guest.ClientId, guest.Tracks) : null;
+        session?.Link?.Carrier is ForwardedSession forwarded ? (forwarded.From, forwarded.ClientId, forwarded.Tracks) : null;
 
     /// <inheritdoc/>
     public void Start()
@@ -185,7 +185,7 @@ public sealed class CallsModule : IModule
     public void Tick()
     {
         Peers.Tick();
-        _doorway.Tick();
+        _reserved.Tick();
     }
 
     /// <summary>Time passes in the middle of a script: other nodes must not give their calls up.</summary>
@@ -193,25 +193,25 @@ public sealed class CallsModule : IModule
     {
         if (!_isUsed) return;
         Peers.Tick();
-        if (_serving.LongScripts.IsBusy) Agenda.RunWhileBusy();
+        if (_serving.LongScripts.IsBusy) Scheduler.RunWhileBusy();
     }
 
     /// <summary>Runs the calls that have arrived, and delivers results.</summary>
     public void Run()
     {
-        if (!_isUsed || !Agenda.MayRun) return;
-        if (Standing is var now && now != _seen)
+        if (!_isUsed || !Scheduler.MayRun) return;
+        if (OwnershipVersion is var now && now != _seen)
         {
             _seen = now;
-            Peers.CheckQuestions();
-            Agenda.RetryNow();
+            Peers.CheckRpcs();
+            Scheduler.RetryNow();
         }
 
         // What a handler or a callback asks of this node needs no further iteration.
-        for (int round = 0; round < MaxRounds && Agenda.MayRun; round++)
+        for (int round = 0; round < MaxRounds && Scheduler.MayRun; round++)
         {
             Peers.DeliverOwn();
-            if (!Agenda.Run()) return;
+            if (!Scheduler.Run()) return;
         }
     }
 
@@ -220,7 +220,7 @@ public sealed class CallsModule : IModule
     {
         if (!_isUsed) return;
         for (int left = _awaitingCommit.Count; left > 0; left--) _awaitingCommit.Dequeue().LookAtOwnWrites();
-        Agenda.EndIteration();
+        Scheduler.EndIteration();
         Peers.Flush();
     }
 
@@ -230,13 +230,13 @@ public sealed class CallsModule : IModule
         Peers.Accept(peer, link, shown);
     }
 
-    internal void Arrived(IncomingCall call)
+    internal void Arrived(IncomingRpc call)
     {
         _node.Statistics.CallsReceived++;
-        Agenda.Soon(call);
+        Scheduler.Soon(call);
     }
 
-    internal Action<IncomingCall>? HandlerOf(string topic) => _handlers.GetValueOrDefault(topic).Run;
+    internal Action<IncomingRpc>? HandlerOf(string topic) => _handlers.GetValueOrDefault(topic).Run;
 
     internal bool PassesScripts(string topic) => _handlers.GetValueOrDefault(topic).PassesScripts;
 
@@ -267,10 +267,10 @@ public sealed class CallsModule : IModule
         _spareCount++;
     }
 
-    private static Answer Only(Answers answers, ClusterNode? node) =>
-        answers.Fault == CallFault.None ? answers.Parts[0] : new Answer(answers.Fault, answers.Error, [], node, null);
+    private static RpcResponse Only(RpcResponses answers, ClusterNode? node) =>
+        answers.Fault == CallFault.None ? answers.Parts[0] : new RpcResponse(answers.Fault, answers.Error, [], node, null);
 
-    private OpenQuestion Begin(OpenQuestion question)
+    private PendingRpc Begin(PendingRpc question)
     {
         _isUsed = true;
         return question.Begin();

@@ -20,13 +20,13 @@ internal sealed class SlotSources : ISlotSources
         calls.Handle(Topic, call =>
         {
             if (Decode(call.Body) is not (>= 0 and < SlotIndex.Count and var slot)) call.Fail("ERR Invalid slot");
-            else if (calls.OwnerOf((int)slot) is not { IsMyself: true }) call.AnswerAtOnce(Encode(0));
-            else call.AnswerAtOnce(Encode(cluster.KeysInOtherDatabases(new SlotIndex((ushort)slot))));
+            else if (calls.OwnerOf((int)slot) is not { IsMyself: true }) call.RespondAtOnce(Encode(0));
+            else call.RespondAtOnce(Encode(cluster.KeysInOtherDatabases(new SlotIndex((ushort)slot))));
         });
     }
 
     public void CountInOtherDatabases(ClusterNode source, int slot, Action<long?> done) =>
-        _calls.AskNode(source, new Question(Topic, Encode(slot)) { TimeoutMs = PatienceMs }, answer => done(Decode(answer.Body)));
+        _calls.RequestFromNode(source, new RpcRequest(Topic, Encode(slot)) { TimeoutMs = PatienceMs }, answer => done(Decode(answer.Body)));
 
     private static byte[] Encode(long number)
     {

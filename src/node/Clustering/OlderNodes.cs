@@ -16,7 +16,8 @@ public sealed class OlderNodes
     private (ClusterNode Node, FeatureSet Features)[] _reported = [];
 
     /// <summary>What an older Hexad can read, by its flags on the bus.</summary>
-    public static FeatureSet FeaturesOf(ClusterNode older) => older.HasRedis88Features ? Features.OfVersion03 : Features.OfVersion01;
+    public static FeatureSet FeaturesOf(ClusterNode older) =>
+        older.ReadsValueParts ? Features.OfVersion04 : older.HasRedis88Features ? Features.OfVersion03 : Features.OfVersion01;
 
     internal void Look(ClusterMachine machine, OlderMembers members)
     {

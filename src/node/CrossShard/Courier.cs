@@ -24,17 +24,17 @@ internal static class Courier
             Verb.Confirm when request.Part.Exclusive.Length > 0 => calls.TimeoutMs,
             _ => (long)request.WaitMs + request.PatienceMs,
         };
-        var question = new Question(Topic, request.Encode())
+        var question = new RpcRequest(Topic, request.Encode())
         {
             IsRepeatable = insists,
             IsTriedOnce = !insists,
             TimeoutMs = (int)Math.Clamp(timeoutMs, 1, int.MaxValue),
         };
         // A call to a slot ends with the term as unknown. The home knows better, and the rules check the slot themselves.
-        if (request.Verb == Verb.Commit && calls.OwnerOf(request.Id.Slot) is { } home) calls.AskNode(home, question, Answered);
-        else calls.Ask(request.Id.Slot, question, Answered);
+        if (request.Verb == Verb.Commit && calls.OwnerOf(request.Id.Slot) is { } home) calls.RequestFromNode(home, question, Answered);
+        else calls.RequestFromSlot(request.Id.Slot, question, Answered);
 
-        void Answered(Answer answer) => done(answer.Fault switch
+        void Answered(RpcResponse answer) => done(answer.Fault switch
         {
             CallFault.None => Reply.Decode(answer.Body),
             CallFault.Refused => Reply.Later($"hash slot {request.Id.Slot} is being moved, or has no primary that serves"),

@@ -163,11 +163,11 @@ internal sealed class LocalShard : IShardLinks, IOpenTransactions
 
     void IShardLinks.Answer(Request request, Reply reply, bool afterCommit)
     {
-        var call = (IncomingCall)request.Sender!;
-        if (afterCommit && MayBeReplaced) call.AnswerAtOnce(Reply.Unknown("a primary has lost its role during a script").Encode());
+        var call = (IncomingRpc)request.Sender!;
+        if (afterCommit && MayBeReplaced) call.RespondAtOnce(Reply.Unknown("a primary has lost its role during a script").Encode());
         else if (_node.Options.MinReplicasToWrite > 0 && ReportsWrites(request, reply)) AnswerIfCopied(call, request, reply, afterCommit);
-        else if (afterCommit) call.Answer(reply.Encode());
-        else call.AnswerAtOnce(reply.Encode());
+        else if (afterCommit) call.Respond(reply.Encode());
+        else call.RespondAtOnce(reply.Encode());
     }
 
     void IShardLinks.AwaitCommit(PartId id)
@@ -186,19 +186,19 @@ internal sealed class LocalShard : IShardLinks, IOpenTransactions
         reply.Verdict == Verdict.Yes && (request.Verb == Verb.Run || (request.Verb == Verb.Commit && request.Part.Writes));
 
     // Nothing can refuse a part that has been decided, but its client need not be told that it is safe. "Done" then has no replies.
-    private void AnswerIfCopied(IncomingCall call, Request request, Reply reply, bool afterCommit)
+    private void AnswerIfCopied(IncomingRpc call, Request request, Reply reply, bool afterCommit)
     {
         if (afterCommit) _calls.WhenCommitted(Answer);
         else Answer(isCommitted: true);
 
-        void Answer(bool isCommitted) => call.AnswerAtOnce((
+        void Answer(bool isCommitted) => call.RespondAtOnce((
             !isCommitted ? Reply.Unknown("a primary has lost its role or its log")
             : !_serving.Commit.Gate.HasTooFewReplicas ? reply
             : request.Verb == Verb.Run ? Reply.Yes
             : Reply.Unknown("a shard has fewer replicas than min-replicas-to-write")).Encode());
     }
 
-    private void Receive(IncomingCall call)
+    private void Receive(IncomingRpc call)
     {
         if (Request.Decode(call.Body, call) is not { } request)
         {
@@ -259,7 +259,7 @@ internal sealed class LocalShard : IShardLinks, IOpenTransactions
     {
         FormerHome? term = null;
         return term = new FormerHome(request => Courier.Send(_calls, request, reply => term!.Answered(request, reply)),
-            static (request, reply) => ((IncomingCall)request.Sender!).AnswerAtOnce(reply.Encode()));
+            static (request, reply) => ((IncomingRpc)request.Sender!).RespondAtOnce(reply.Encode()));
     }
 
     // Only force takes a slot that a record names: a takeover, or SETSLOT on another node.

@@ -1,6 +1,6 @@
 // primary-port of a sharded cluster: there, any node is a standalone server with all keys.
 //
-//   Ways         where each command runs, by its declaration
+//   CommandRouting         where each command runs, by its declaration
 //   Clients/     the requests of one connection: their order, MULTI, WATCH and WAIT
 //   Plans/       a call with keys in several slots, as a transaction of calls with one slot each
 //   Blocking/    such a call that waits for its keys
@@ -31,7 +31,7 @@ public sealed class OneServerModule : IModule, IDisposable
     private readonly StorageModule _storage;
     private readonly ClusterModule _cluster;
     private readonly CommandEncoder _encoder = new();
-    private Workbench? _bench;
+    private ScratchKeyspace? _scratch;
 
     public OneServerModule(
         ServingModule serving, Scripts scripts, StorageModule storage, ClusterModule cluster, CallsModule calls,
@@ -39,9 +39,9 @@ public sealed class OneServerModule : IModule, IDisposable
     {
         (_node, _serving, _storage, _cluster, Calls, CrossShard) = (serving.State, serving, storage, cluster, calls, crossShard);
         Scripts = new KnownScripts(serving, scripts);
-        Everywhere = new EverywhereWays(serving, calls, scripts.Functions, pubSub, tracking);
+        Broadcasts = new BroadcastRouting(serving, calls, scripts.Functions, pubSub, tracking);
         Queues = new KeyQueues(_node, serving.KeyWaits, calls);
-        Departures = new Departures(_node, serving);
+        DrainingSessions = new DrainingSessions(_node, serving);
         Redelivery = new PortRedelivery(serving, cluster, calls, crossShard);
         serving.Sessions.Accepted += session =>
         {
@@ -51,7 +51,7 @@ public sealed class OneServerModule : IModule, IDisposable
     }
 
     /// <inheritdoc/>
-    public MonotonicMs NextWake => Queues.NextWake < Everywhere.NextWake ? Queues.NextWake : Everywhere.NextWake;
+    public MonotonicMs NextWake => Queues.NextWake < Broadcasts.NextWake ? Queues.NextWake : Broadcasts.NextWake;
 
     /// <summary>The number of list elements that this node has put back.</summary>
     public long RedeliveredCount => Redelivery.Count;
@@ -64,16 +64,16 @@ public sealed class OneServerModule : IModule, IDisposable
 
     internal KnownScripts Scripts { get; }
 
-    internal EverywhereWays Everywhere { get; }
+    internal BroadcastRouting Broadcasts { get; }
 
     internal KeyQueues Queues { get; }
 
-    internal Departures Departures { get; }
+    internal DrainingSessions DrainingSessions { get; }
 
-    internal Workbench Bench => _bench ??= new Workbench(_node) { FurtherClasses = ~Options.EventClass.None };
+    internal ScratchKeyspace Scratch => _scratch ??= new ScratchKeyspace(_node) { FurtherClasses = ~Options.EventClass.None };
 
     /// <summary>The way of each command, by its id.</summary>
-    internal Way[] WayById => field ??= AllWays();
+    internal Route[] RouteById => field ??= AllRoutes();
 
     internal MonotonicMs Now => _node.Now.Monotonic;
 
@@ -88,32 +88,32 @@ public sealed class OneServerModule : IModule, IDisposable
     public void Tick()
     {
         Queues.Tick();
-        Everywhere.Tick();
+        Broadcasts.Tick();
         Redelivery.Tick();
     }
 
     /// <summary>All inputs of an iteration have been taken: follows the node's role, and puts jobs back.</summary>
     public void EndBatch()
     {
-        Departures.Look();
+        DrainingSessions.Look();
         Redelivery.EndBatch();
     }
 
     /// <summary>Frees the memory in which values are computed.</summary>
-    public void Dispose() => _bench?.Databases.Dispose();
+    public void Dispose() => _scratch?.Databases.Dispose();
 
     /// <summary>Begins a call on all shards or nodes; false if it is to run on this node alone.</summary>
-    internal bool TryRunEverywhere(Session session, CommandRow row, in Arguments call, Action<byte[]> done) =>
-        Everywhere.TryRun(session, row, call, done);
+    internal bool TryBroadcast(Session session, CommandRow row, in Arguments call, Action<byte[]> done) =>
+        Broadcasts.TryRun(session, row, call, done);
 
     internal Plan PlanOf(Request request)
     {
         if (request.Keys.TrueForAll(key => key.Slot == request.Keys[0].Slot)) return Plan.Run(request.Whole);
-        return WayById[request.Row.Id] switch
+        return RouteById[request.Row.Id] switch
         {
-            Way.Row => Rows.PlanOf(request),
-            Way.Choice => Choices.PlanOf(request, Bench),
-            _ => Computation.PlanOf(request, Bench, _storage.Persistence),
+            Route.SplitByKey => Rows.PlanOf(request),
+            Route.Choice => Choices.PlanOf(request, Scratch),
+            _ => Computation.PlanOf(request, Scratch, _storage.Persistence),
         };
     }
 
@@ -138,10 +138,10 @@ public sealed class OneServerModule : IModule, IDisposable
         return command;
     }
 
-    private Way[] AllWays()
+    private Route[] AllRoutes()
     {
-        var ways = new Way[_node.Commands.Count];
-        foreach (CommandRow row in _node.Commands.All) ways[row.Id] = Ways.Of(row);
-        return ways;
+        var routes = new Route[_node.Commands.Count];
+        foreach (CommandRow row in _node.Commands.All) routes[row.Id] = CommandRouting.Of(row);
+        return routes;
     }
 }

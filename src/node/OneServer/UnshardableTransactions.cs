@@ -13,7 +13,7 @@ public static class UnshardableTransactions
     /// <summary>A command of the node is about to run: counts MIGRATE across slots, and what needs the ordinary port.</summary>
     public static void CountCall(CommandRow row, in Arguments call, Session session, Statistics statistics)
     {
-        if ((row.Has(Traits.MigratesKeys) && Ways.RefusalOf(row, call) is not null)
+        if ((row.Has(Traits.MigratesKeys) && CommandRouting.RefusalOf(row, call) is not null)
             || (row.Has(Traits.NeedsOrdinaryPort) && session.Link?.Listener is { LeadsToPrimary: true }))
             statistics.CountUnshardable("the command", row.FullName);
     }
@@ -28,7 +28,7 @@ public static class UnshardableTransactions
         {
             if (row.Keys.Length == 0)
             {
-                if ((hasKeys || isWatching) && (row.Flags & DataFlags.Uses) != 0 && Ways.Of(row) != Way.Here) usesAllKeys = row;
+                if ((hasKeys || isWatching) && (row.Flags & DataFlags.Uses) != 0 && CommandRouting.Of(row) != Route.Here) usesAllKeys = row;
                 continue;
             }
 
@@ -38,13 +38,13 @@ public static class UnshardableTransactions
                 return;
             }
 
-            looksLate |= hasKeys && row.Has(Looking) && Ways.SlotOf(row, call.Words) == Ways.SeveralSlots;
+            looksLate |= hasKeys && row.Has(Looking) && CommandRouting.SlotOf(row, call.Words) == CommandRouting.SeveralSlots;
             hasKeys = true;
         }
 
         if (!looksLate) return;
         IEnumerable<(Request, bool)> requests = transaction.Calls.Select(static each => (new Request(each.Row, each.Call.Words, 0, false),
-            each.Row.Has(Looking) && Ways.SlotOf(each.Row, each.Call.Words) == Ways.SeveralSlots));
+            each.Row.Has(Looking) && CommandRouting.SlotOf(each.Row, each.Call.Words) == CommandRouting.SeveralSlots));
         if (QueuedCalls.LookAfterWrite(requests) is { } late) statistics.CountUnshardable("multi with", late.FullName);
     }
 }

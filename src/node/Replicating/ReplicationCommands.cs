@@ -230,7 +230,7 @@ public static class ReplicationCommands
     private static bool MayWait(ref CommandContext call, Session session, StorageModule storage, ReplicationModule replication, string name)
     {
         // The client of another node also writes in transactions, before it has this session.
-        if (session.IsGuest && !WaitTable.IsInDoubt(session))
+        if (session.IsForwarded && !WaitTable.IsInDoubt(session))
             (session.WrittenTo, session.LoggedTo) = (replication.Offset.Value, storage.Aof.Writer.End);
         if (!replication.IsReplica) return true;
         call.Reply.Error(Encoding.ASCII.GetBytes(

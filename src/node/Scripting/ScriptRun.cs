@@ -225,7 +225,7 @@ public class ScriptRun(
     // Keys that the caller has not declared may be elsewhere, or in another slot than the others.
     private string? ByNode(CommandRow row, in Arguments call)
     {
-        if ((caller.Port is not null || caller.IsGuest) && LeavesSlot(row, call)) return BeyondSlot;
+        if ((caller.Port is not null || caller.IsForwarded) && LeavesSlot(row, call)) return BeyondSlot;
         if (node.Options.ClusterSingleShard && !_isUnshardable && (_isUnshardable = LeavesSlot(row, call)))
             node.Statistics.CountUnshardable(IsFunction ? "the function" : "the script", Name);
         bool isShortOfMemory = _isShortOfMemory && !HasWritten && (request.Flags & ScriptFlags.AllowOom) == 0;

@@ -10,7 +10,7 @@ namespace Hexad.Searching;
 internal static class LivingShards
 {
     /// <summary>Asks about the slots whose owners do not count as failed; about all if there is none.</summary>
-    public static OpenQuestion AskLiving(this CallsModule calls, Question question, Action<Answers> done)
+    public static PendingRpc RequestFromLiving(this CallsModule calls, RpcRequest question, Action<RpcResponses> done)
     {
         Span<byte> bits = stackalloc byte[SlotSet.Bytes];
         bits.Clear();
@@ -18,6 +18,6 @@ internal static class LivingShards
             for (int i = 0; i < bits.Length; i++) bits[i] |= owner.Slots.Bits[i];
         var slots = new SlotSet();
         slots.Set(bits);
-        return slots.Count > 0 ? calls.AskSlots(slots, question, done) : calls.AskAll(question, done);
+        return slots.Count > 0 ? calls.RequestFromSlots(slots, question, done) : calls.RequestFromAllSlots(question, done);
     }
 }

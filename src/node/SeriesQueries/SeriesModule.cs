@@ -61,8 +61,8 @@ public sealed class SeriesModule
         encoded.Add(call.Arguments);
         List<byte[]> parts = [];
         (var merged, bool yields) = (new LabelReply(query, parts), call.MayBlock);
-        var question = new Question(Topic, [(byte)kind, .. encoded.Bytes]) { Client = session, IsRepeatable = true };
-        OpenQuestion open = _calls!.AskAll(question, answers =>
+        var question = new RpcRequest(Topic, [(byte)kind, .. encoded.Bytes]) { Client = session, IsRepeatable = true };
+        PendingRpc open = _calls!.RequestFromAllSlots(question, answers =>
         {
             query.Work.Error = answers.Error;
             parts.AddRange(answers.Parts.Select(static part => part.Body));
@@ -84,7 +84,7 @@ public sealed class SeriesModule
         work.Dispose();
     }
 
-    private void Answer(IncomingCall incoming)
+    private void Answer(IncomingRpc incoming)
     {
         var parser = new RequestParser();
         ReadOnlySpan<byte> request = incoming.Body.AsSpan(Math.Min(1, incoming.Body.Length));
@@ -105,7 +105,7 @@ public sealed class SeriesModule
         incoming.Cancelled = Release;
         RunSlice(incoming);
 
-        void RunSlice(IncomingCall _)
+        void RunSlice(IncomingRpc _)
         {
             if (!work.Run(task, _node.Databases[incoming.Database].With(ExpiredKeys.Hide), mayYield: true))
             {
@@ -115,7 +115,7 @@ public sealed class SeriesModule
 
             incoming.Cancelled = null;
             if (work.Error is { } error) incoming.Fail(error);
-            else incoming.Answer(work.Rows.Written);
+            else incoming.Respond(work.Rows.Written);
             Release();
         }
 

@@ -119,7 +119,7 @@ public sealed class EngineServices(NodeState node, ServingModule serving, Databa
 
     /// <inheritdoc/>
     public override bool RunsOnAllShards => serving.Dispatcher.Outermost is { } session
-        && (session.IsGuest ? serving.Dispatcher.Depth == 1 : (session.Flags & SessionFlags.Primary) != 0 || node.IsLoading);
+        && (session.IsForwarded ? serving.Dispatcher.Depth == 1 : (session.Flags & SessionFlags.Primary) != 0 || node.IsLoading);
 
     /// <inheritdoc/>
     public override void Yield(object progress)

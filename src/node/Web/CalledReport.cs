@@ -28,7 +28,7 @@ public interface IPeerReport
 /// <summary>The report of a node that takes calls.</summary>
 internal sealed class CalledReport(NodeState node, ReportCalls calls, ClusterNode peer) : IPeerReport
 {
-    private OpenQuestion? _open;
+    private PendingRpc? _open;
 
     public string? Json { get; private set; }
 

@@ -20,23 +20,23 @@ public sealed class ReportCalls
         _calls = calls;
         calls.Handle(Topic, Run, passesScripts: true);
 
-        void Run(IncomingCall call) => new CommandRun(node, serving, call, replies => call.AnswerAtOnce(replies)).Begin(call.Body);
+        void Run(IncomingRpc call) => new CommandRun(node, serving, call, replies => call.RespondAtOnce(replies)).Begin(call.Body);
     }
 
     /// <summary>Whether a node is asked by calls. Where those need a login, the client port needs fewer rights.</summary>
     internal bool Reaches(ClusterNode peer) => peer.TakesCalls && _calls.Access.NeedsNoLogin && !_calls.IsDeniedBy(peer);
 
     /// <summary>This node asks for itself. A viewer logs in at the client port.</summary>
-    internal OpenQuestion Ask(ClusterNode peer, PeerQuestion question)
+    internal PendingRpc Ask(ClusterNode peer, PeerQuestion question)
     {
         var commands = new CommandEncoder();
         Add(commands, question.Command);
-        var asked = new Question(Topic, commands.Bytes.ToArray())
+        var asked = new RpcRequest(Topic, commands.Bytes.ToArray())
         {
             IsRepeatable = true,
             TimeoutMs = PatienceMs,
         };
-        return _calls.AskNode(peer, asked, answer => question.Done(Read(answer)));
+        return _calls.RequestFromNode(peer, asked, answer => question.Done(Read(answer)));
     }
 
     private static void Add(CommandEncoder commands, string[] arguments)
@@ -45,7 +45,7 @@ public sealed class ReportCalls
         foreach (string argument in arguments) commands.Add(LosslessUtf8.GetBytes(argument));
     }
 
-    private static ReportAnswer Read(Answer answer)
+    private static ReportAnswer Read(RpcResponse answer)
     {
         if (answer.Error is { } error) return ReportAnswer.Failure(error);
         var replies = new RespReader(answer.Body);

@@ -101,7 +101,10 @@ public sealed class ClusterNode
     public bool IsStoringImport => Is(HexadFlags.StoringImport);
 
     /// <summary>Whether its last packet came from a Hexad that cannot read all that this one may write.</summary>
-    public bool IsOlderHexad => Badge is not null && !ReadsValueParts;
+    public bool IsOlderHexad => Badge is not null && !(ReadsValueParts && HasVersion05Features);
+
+    /// <summary>Whether it is known to run Hexad 0.5.0 or later.</summary>
+    public bool HasVersion05Features => IsMyself || Is(HexadFlags.HasVersion05Features);
 
     /// <summary>Whether it is known to load values in parts. Redis and Valkey do not.</summary>
     public bool ReadsValueParts => IsMyself || Is(HexadFlags.ReadsValueParts);

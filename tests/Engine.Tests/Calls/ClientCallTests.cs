@@ -75,7 +75,7 @@ public sealed class ClientCallTests
         Assert.Equal("*-1\r\n", waiter.Await());
         waiter.Client.Leave();
         other.Client.Leave();
-        cluster.Until(() => cluster.Net.Hosts.TrueForAll(static host => host.Node.Serving.Sessions.GuestCount == 0));
+        cluster.Until(() => cluster.Net.Hosts.TrueForAll(static host => host.Node.Serving.Sessions.ForwardedCount == 0));
     }
 
     [Theory]

@@ -280,13 +280,13 @@ public sealed class CrossShardTests
         var scene = new TransactionScene();
         var random = new SeededRandom(1);
         byte[] work = PartWork.Encode(new Caller(scene[2].Node.Calls!.Myself.Id, 1, null, false, false, 99), [], [CallOf("INCR {c}")]);
-        List<Hexad.Calls.Answer> answers = [];
+        List<Hexad.Calls.RpcResponse> answers = [];
         for (int i = 0; i < 1000; i++)
         {
             var request = new Request((Verb)(i % 9), new PartId(new TransactionId(1, i / 9), SlotC), [new Part([], [SlotC], work, true)]);
             byte[] bytes = request.Encode();
             bytes[random.Below(bytes.Length)] = (byte)random.Below(i % 2 == 0 ? 4 : 256);
-            scene[2].Step(() => scene[2].Node.Calls!.Ask(SlotC, new Hexad.Calls.Question(Courier.Topic, bytes), answers.Add));
+            scene[2].Step(() => scene[2].Node.Calls!.RequestFromSlot(SlotC, new Hexad.Calls.RpcRequest(Courier.Topic, bytes), answers.Add));
             scene.Net.Run(10);
         }
 

@@ -45,7 +45,7 @@ public sealed class PortCommandTests
 
     [Fact]
     public void Every_command_has_a_way() =>
-        Assert.Equal("", string.Join(' ', CommandTable.AllRows().Where(row => Ways.Of(row) == Way.None).Select(row => row.FullName)));
+        Assert.Equal("", string.Join(' ', CommandTable.AllRows().Where(row => CommandRouting.Of(row) == Route.None).Select(row => row.FullName)));
 
     [Theory]
     [InlineData(0, false, PortOrder.Strict)]

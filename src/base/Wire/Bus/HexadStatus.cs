@@ -94,6 +94,9 @@ public enum HexadFlags : uint
 
     /// <summary>It takes calls from other nodes (CLUSTER CALLS).</summary>
     TakesCalls = 1 << 28,
+
+    /// <summary>It knows the records and the requests of version 0.5.0. Without this, a node has the features of 0.4.0 at most.</summary>
+    HasVersion05Features = 1 << 29,
 }
 
 /// <summary>

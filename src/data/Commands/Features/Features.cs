@@ -45,6 +45,10 @@ public static class Features
     /// <summary>What version 0.3.0 has.</summary>
     public static FeatureSet OfVersion03 { get; } = OfVersion01.With(FeatureSet.Parse("streams-8.8 json sketches vector-sets arrays"));
 
+    /// <summary>What version 0.4.0 has.</summary>
+    public static FeatureSet OfVersion04 { get; } =
+        OfVersion03.With(FeatureSet.Parse("value-parts transactions search-catalog search time-series"));
+
     /// <summary>RESTORE-PART.</summary>
     public static FeatureSet ValueParts { get; } = FeatureSet.Parse("value-parts");
 

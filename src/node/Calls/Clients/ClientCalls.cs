@@ -15,7 +15,7 @@ using Hexad.Wire.Resp;
 namespace Hexad.Calls;
 
 /// <summary>Runs the commands of a client at the owners of their slots.</summary>
-public sealed class ClientCalls : Activity
+public sealed class ClientCalls : ScheduledTask
 {
     private const int MaxCalls = 256, MaxBytes = 1024 * 1024;
 
@@ -113,11 +113,11 @@ public sealed class ClientCalls : Activity
         _isClosed = true;
         foreach (Channel channel in _channels) channel.Close(Client.MayHaveMissedOutput || Count > 0);
         // A push of the same batch would be served before this node has read its own frame.
-        if (_channels.Exists(static channel => channel.Node.IsMyself)) _calls.Peers.From(_calls.Myself)!.GuestOf(Client.Id)?.StopWaiting();
+        if (_channels.Exists(static channel => channel.Node.IsMyself)) _calls.Peers.From(_calls.Myself)!.SessionOf(Client.Id)?.StopWaiting();
         _channels.Clear();
         for (ForwardedCall? call = _oldest; call is not null; call = call.Next) call.Request.Clear();
         (_oldest, _unsent, _newest, _partlySent, Count, Bytes) = (null, null, null, null, 0, 0);
-        _calls.Agenda.Cancel(this);
+        _calls.Scheduler.Cancel(this);
         _calls.Forget(this);
     }
 
@@ -133,7 +133,7 @@ public sealed class ClientCalls : Activity
     {
         _awaitsCommit = false;
         if (_isClosed) return;
-        if (IsSettled) _calls.Agenda.Soon(this);
+        if (IsSettled) _calls.Scheduler.Soon(this);
         else AwaitCommit();
     }
 
@@ -247,7 +247,7 @@ public sealed class ClientCalls : Activity
     {
         bool isOrdered = (call.Traits & CallTraits.Unordered) == 0, isAsking = call.Importer is not null;
         if (_sentCount > 0 && (_sentCount >= _maxSentCount || isAsking || _mapVersion != _calls.Map.Version)) return;
-        if (_retry is { } retry && _node.Now.Monotonic < retry.At && retry.Chances == _calls.Agenda.Chances) return;
+        if (_retry is { } retry && _node.Now.Monotonic < retry.At && retry.Chances == _calls.Scheduler.Chances) return;
         _retry = null;
         if (isOrdered && !IsSettled)
         {
@@ -316,8 +316,8 @@ public sealed class ClientCalls : Activity
             return;
         }
 
-        _retry = (_calls.Agenda.NextAttempt(since), _calls.Agenda.Chances);
-        _calls.Agenda.At(this, _retry.Value.At, isRetry: true);
+        _retry = (_calls.Scheduler.NextAttempt(since), _calls.Scheduler.Chances);
+        _calls.Scheduler.At(this, _retry.Value.At, isRetry: true);
     }
 
     // A read that was lost before it cannot be repeated: it might see this later write.
@@ -332,7 +332,7 @@ public sealed class ClientCalls : Activity
     {
         (call.Stage, call.Fault, call.Error) = (CallStage.Ended, fault, error);
         _node.Statistics.CallsFailed++;
-        _calls.Agenda.Soon(this);
+        _calls.Scheduler.Soon(this);
     }
 
     private void Deliver()

@@ -25,7 +25,7 @@ public static class CallsCommand
         {
             call.Reply.Error(ErrorReplies.Syntax);
         }
-        else if (session is not { IsClient: true, IsGuest: false, Link: { Output.Written: 0 } link })
+        else if (session is not { IsClient: true, IsForwarded: false, Link: { Output.Written: 0 } link })
         {
             call.Reply.Error("ERR CLUSTER CALLS must be the first command of a connection"u8);
         }

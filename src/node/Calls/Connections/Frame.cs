@@ -29,13 +29,13 @@ internal enum FrameKind : byte
 
     /// <summary>CLIENT UNBLOCK for the request with this number.</summary>
     Unblock,
-    Question,
+    RpcRequest,
     Cancel,
 
     Reply,
-    Answer,
+    RpcResponse,
 
-    /// <summary>Bytes of a <see cref="NewsStream"/>.</summary>
+    /// <summary>Bytes of a <see cref="ResponseStream"/>.</summary>
     Push,
 
     /// <summary>The answer will not cover these slots of the question.</summary>
@@ -81,7 +81,7 @@ internal enum FrameFlags : byte
     /// <summary>A wait has to end with an error; or the client of a channel that ends may have missed replies.</summary>
     WithError = 16,
 
-    /// <summary>A question: see <see cref="Question.AllowsMoving"/>.</summary>
+    /// <summary>A question: see <see cref="RpcRequest.AllowsMoving"/>.</summary>
     AllowsMoving = 32,
 
     /// <summary>A question: the node may answer for those of the slots that it serves.</summary>

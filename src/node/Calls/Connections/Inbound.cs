@@ -16,9 +16,9 @@ internal sealed class Inbound(NodeState node, ServingModule serving, CallsModule
     // Passwords are changed on one node after the other, and the calls that are under way should outlast that.
     private const int MaxLoginRequests = 4;
 
-    private readonly Dictionary<int, Guest> _guests = [];
-    private readonly Dictionary<long, Guest> _guestsByClient = [];
-    private readonly Dictionary<int, IncomingCall> _questions = [];
+    private readonly Dictionary<int, ForwardedSession> _sessions = [];
+    private readonly Dictionary<long, ForwardedSession> _sessionsByClient = [];
+    private readonly Dictionary<int, IncomingRpc> _rpcs = [];
     private readonly Dictionary<int, CommandEncoder> _arriving = [];
     private int _loginRequests;
     private bool _awaitsLogin;
@@ -26,24 +26,24 @@ internal sealed class Inbound(NodeState node, ServingModule serving, CallsModule
     /// <summary>What the caller has shown; null if that is this node.</summary>
     public Credentials? Shown { get; set; }
 
-    public override bool IsInUse => _guests.Count + _questions.Count + _arriving.Count > 0;
+    public override bool IsInUse => _sessions.Count + _rpcs.Count + _arriving.Count > 0;
 
     public bool IsLocal => Link is null || Link.IsLocal;
 
-    public Guest? GuestOf(long clientId) => _guestsByClient.GetValueOrDefault(clientId);
+    public ForwardedSession? SessionOf(long clientId) => _sessionsByClient.GetValueOrDefault(clientId);
 
-    public void Remove(Guest guest)
+    public void Remove(ForwardedSession forwarded)
     {
-        _guests.Remove(guest.Id);
-        if (_guestsByClient.GetValueOrDefault(guest.ClientId) == guest) _guestsByClient.Remove(guest.ClientId);
+        _sessions.Remove(forwarded.Id);
+        if (_sessionsByClient.GetValueOrDefault(forwarded.ClientId) == forwarded) _sessionsByClient.Remove(forwarded.ClientId);
     }
 
-    public void Remove(IncomingCall call) => _questions.Remove(call.Id);
+    public void Remove(IncomingRpc call) => _rpcs.Remove(call.Id);
 
     /// <summary>Slots, the health of the cluster or the term have changed.</summary>
-    public void CheckQuestions()
+    public void CheckRpcs()
     {
-        foreach (IncomingCall call in _questions.Values) call.CheckStanding();
+        foreach (IncomingRpc call in _rpcs.Values) call.CheckOwnership();
     }
 
     /// <summary>Asks a caller that would not be admitted any more to log in again, and closes it if that does not help.</summary>
@@ -76,19 +76,19 @@ internal sealed class Inbound(NodeState node, ServingModule serving, CallsModule
                 TakeLogin(new RespReader(payload));
                 return true;
             case FrameKind.Open:
-                if (ClientName.Read(payload) is not { } name || _guests.ContainsKey(frame.Id)) return false;
-                _guestsByClient[name.Id] = _guests[frame.Id] = new Guest(Node, Serving, calls, this, frame.Id, name);
+                if (ClientName.Read(payload) is not { } name || _sessions.ContainsKey(frame.Id)) return false;
+                _sessionsByClient[name.Id] = _sessions[frame.Id] = new ForwardedSession(Node, Serving, calls, this, frame.Id, name);
                 if (Link is not null) calls.Peers.Watch();
                 return true;
-            case FrameKind.Question:
-                return TakeQuestion(frame, payload);
+            case FrameKind.RpcRequest:
+                return TakeRpc(frame, payload);
             case FrameKind.Cancel:
                 _arriving.Remove(frame.Id);
                 DropMessage(frame.Id);
-                _questions.GetValueOrDefault(frame.Id)?.Cancel();
+                _rpcs.GetValueOrDefault(frame.Id)?.Cancel();
                 return true;
             default:
-                return !_guests.TryGetValue(frame.Id, out Guest? guest) || guest.Take(frame, payload);
+                return !_sessions.TryGetValue(frame.Id, out ForwardedSession? forwarded) || forwarded.Take(frame, payload);
         }
     }
 
@@ -96,8 +96,8 @@ internal sealed class Inbound(NodeState node, ServingModule serving, CallsModule
     {
         calls.Peers.Remove(this);
         _arriving.Clear();
-        foreach (Guest guest in _guests.Values) guest.Abandon();
-        foreach (IncomingCall call in _questions.Values) call.Cancel();
+        foreach (ForwardedSession forwarded in _sessions.Values) forwarded.Abandon();
+        foreach (IncomingRpc call in _rpcs.Values) call.Cancel();
     }
 
     // One attempt for each request, so that passwords cannot be tried here.
@@ -110,7 +110,7 @@ internal sealed class Inbound(NodeState node, ServingModule serving, CallsModule
         if (!arguments.IsAtEnd) Shown = calls.Access.WithLogin(Shown, arguments.Text(), arguments.Text());
     }
 
-    private bool TakeQuestion(Frame frame, ReadOnlySpan<byte> payload)
+    private bool TakeRpc(Frame frame, ReadOnlySpan<byte> payload)
     {
         if (Link is not null) calls.Peers.Watch();
         if (_arriving.TryGetValue(frame.Id, out CommandEncoder? parts) || !frame.IsLast)
@@ -122,9 +122,9 @@ internal sealed class Inbound(NodeState node, ServingModule serving, CallsModule
             payload = parts.Bytes;
         }
 
-        if (QuestionText.Read(payload) is not { } text) return false;
-        var call = new IncomingCall(calls, this, frame, text);
-        if (!_questions.TryAdd(frame.Id, call)) return false;
+        if (RpcMessage.Read(payload) is not { } text) return false;
+        var call = new IncomingRpc(calls, this, frame, text);
+        if (!_rpcs.TryAdd(frame.Id, call)) return false;
         calls.Arrived(call);
         return true;
     }

@@ -92,7 +92,7 @@ internal sealed class Outbound(NodeState node, ServingModule serving, CallsModul
         (IsReady, EndedAt, Error) = (false, Node.Now.Monotonic, IsDenied ? reason : CallErrors.Unreachable(Peer, reason));
         foreach (int id in (int[])[.. _open.Keys])
             if (_open.Remove(id, out IExchange? exchange)) exchange.Lost(Error);
-        calls.Agenda.RetryNow();
+        calls.Scheduler.RetryNow();
     }
 
     private void ReadGreeting(ReadOnlySpan<byte> bytes)
@@ -101,7 +101,7 @@ internal sealed class Outbound(NodeState node, ServingModule serving, CallsModul
         if (_greeting == "+OK\r\n")
         {
             (IsReady, SilentMs) = (true, 0);
-            calls.Agenda.RetryNow();
+            calls.Scheduler.RetryNow();
         }
         else if (_greeting.Contains('\n', StringComparison.Ordinal) || _greeting.Length >= MaxGreetingBytes)
         {

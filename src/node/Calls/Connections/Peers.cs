@@ -35,7 +35,7 @@ internal sealed class Peers(NodeState node, ServingModule serving, ClusterModule
     private (Outbound Out, Inbound In)? _loop;
     private MonotonicMs _nextLoginCheck;
 
-    public MonotonicMs NextLook { get; private set; } = Agenda.Never;
+    public MonotonicMs NextLook { get; private set; } = Scheduler.Never;
 
     public bool HasOutput => _unflushed.Count > 0 || (_loop is { } loop && (loop.Out.HasOutput || loop.In.HasOutput));
 
@@ -89,9 +89,9 @@ internal sealed class Peers(NodeState node, ServingModule serving, ClusterModule
 
     public void Remove(Inbound connection) => _inbound.Remove(connection.Peer);
 
-    public void CheckQuestions()
+    public void CheckRpcs()
     {
-        foreach (Inbound connection in _inbound.Values) connection.CheckQuestions();
+        foreach (Inbound connection in _inbound.Values) connection.CheckRpcs();
     }
 
     public void FlushLater(Connection connection) => _unflushed.Add(connection);
@@ -113,7 +113,7 @@ internal sealed class Peers(NodeState node, ServingModule serving, ClusterModule
     /// <summary>A connection is in use: its peer has to show that it lives.</summary>
     public void Watch()
     {
-        if (NextLook == Agenda.Never) NextLook = node.Now.Monotonic + LookEveryMs;
+        if (NextLook == Scheduler.Never) NextLook = node.Now.Monotonic + LookEveryMs;
     }
 
     public void Tick()
@@ -125,7 +125,7 @@ internal sealed class Peers(NodeState node, ServingModule serving, ClusterModule
         }
 
         if (node.Now.Monotonic < NextLook) return;
-        NextLook = Agenda.Never;
+        NextLook = Scheduler.Never;
         foreach (Outbound connection in (Outbound[])[.. _outbound.Values]) Look(connection);
         foreach (Inbound connection in _inbound.Values)
         {

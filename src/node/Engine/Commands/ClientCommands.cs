@@ -233,7 +233,7 @@ internal static class ClientCommands
         foreach (Session other in serving.Sessions.ToArray())
         {
             bool itself = ReferenceEquals(other, session);
-            if (other.IsGuest || !filter.Matches(other) || (itself && filter.SkipMe)) continue;
+            if (other.IsForwarded || !filter.Matches(other) || (itself && filter.SkipMe)) continue;
             killed++;
             if (itself) killsItself = true;
             else serving.Sessions.Close(other, CloseMode.Now);

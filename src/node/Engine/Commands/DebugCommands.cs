@@ -73,7 +73,7 @@ internal static class DebugCommands
             case "populate" or "replicate" when node.State.IsDurableMember:
                 call.Reply.Error("ERR This would make the members of a durable shard differ."u8);
                 break;
-            case "populate" when call.Count <= 5: Populate(ref call, session.IsGuest ? node.Calls : null); break;
+            case "populate" when call.Count <= 5: Populate(ref call, session.IsForwarded ? node.Calls : null); break;
             case "protocol" when call.Count == 3: Protocol(ref call); break;
             case "sleep" when call.Count == 3: Sleep(ref call, session, node); break;
             case "set-active-expire" when call.Count == 3:

@@ -26,8 +26,8 @@ internal sealed class BlockedCall(OneServerModule port, Pipeline line, Request r
     private readonly ChoiceKind? _kind = Choices.KindOf(request.Row);
     private readonly MonotonicMs _began = port.Now;
     private readonly long[] _places = new long[wait.KeyCount];
-    private readonly PriorityQueue<IncomingCall, int> _signs = new();
-    private readonly List<IncomingCall> _usedSigns = [];
+    private readonly PriorityQueue<IncomingRpc, int> _signs = new();
+    private readonly List<IncomingRpc> _usedSigns = [];
     private int _openCount, _timedOutCount;
     private bool _isTrying, _hasLostPlace, _hasTriedAll;
 
@@ -37,7 +37,7 @@ internal sealed class BlockedCall(OneServerModule port, Pipeline line, Request r
     public static void Begin(OneServerModule port, Pipeline line, Request request)
     {
         BlockedCall? call = request.Row.Group == Group.Stream ? OfStreams(port, line, request)
-            : port.Bench.WaitOf(request) is { } wait ? new BlockedCall(port, line, request, wait, null) : null;
+            : port.Scratch.WaitOf(request) is { } wait ? new BlockedCall(port, line, request, wait, null) : null;
         if (call is null)
         {
             line.RunAlone(port.PlanOf(request));
@@ -59,12 +59,12 @@ internal sealed class BlockedCall(OneServerModule port, Pipeline line, Request r
     {
         foreach (long id in _places) port.Queues.Leave(id);
         ReturnUsedSigns(stays: false);
-        while (_signs.TryDequeue(out IncomingCall? sign, out _)) KeyQueues.Return(sign, stays: false);
+        while (_signs.TryDequeue(out IncomingRpc? sign, out _)) KeyQueues.Return(sign, stays: false);
     }
 
     private static BlockedCall OfStreams(OneServerModule port, Pipeline line, Request request)
     {
-        var options = StreamOptions.Of(Workbench.ArgumentsOf(request.Words));
+        var options = StreamOptions.Of(ScratchKeyspace.ArgumentsOf(request.Words));
         long againInMs = options.ClaimMs < 0 ? long.MaxValue : Math.Clamp(options.ClaimMs, ShortestClaimIntervalMs, LongestClaimIntervalMs);
         var wait = new KeyWait(ObjectType.Stream, request.Keys[0].At, request.Keys.Count, options.BlockMs, options.GroupAt > 0, againInMs);
         return new BlockedCall(port, line, request, wait, options.GroupAt > 0 ? request.Words[options.GroupAt] : null);
@@ -79,8 +79,8 @@ internal sealed class BlockedCall(OneServerModule port, Pipeline line, Request r
         Plan plan = _kind switch
         {
             ChoiceKind.Pop => Choices.Pop(request, keyCount),
-            ChoiceKind.Streams => StreamReads.PlanOf(request, port.Bench, fixesIds: true),
-            _ => Choices.PlanOf(request, port.Bench),
+            ChoiceKind.Streams => StreamReads.PlanOf(request, port.Scratch, fixesIds: true),
+            _ => Choices.PlanOf(request, port.Scratch),
         };
         if (port.Redelivery.Covers(request.Row)) line.Introduce(request.Keys[..keyCount], () => line.Run(plan, [], Tried));
         else line.Run(plan, [], Tried);
@@ -106,7 +106,7 @@ internal sealed class BlockedCall(OneServerModule port, Pipeline line, Request r
 
     private void ReturnUsedSigns(bool stays)
     {
-        foreach (IncomingCall sign in _usedSigns) KeyQueues.Return(sign, stays);
+        foreach (IncomingRpc sign in _usedSigns) KeyQueues.Return(sign, stays);
         _usedSigns.Clear();
     }
 
@@ -157,14 +157,14 @@ internal sealed class BlockedCall(OneServerModule port, Pipeline line, Request r
         _places[index] = port.Queues.Join(line.Session, place, Signed, Ended);
         _openCount++;
 
-        void Signed(IncomingCall sign)
+        void Signed(IncomingRpc sign)
         {
             _signs.Enqueue(sign, index);
             GoOn();
         }
 
         // A try on all keys waits until each of their slots is served again.
-        void Ended(Answer answer)
+        void Ended(RpcResponse answer)
         {
             _openCount--;
             if (answer.Fault == CallFault.Error) _ending = RawReply.Error(answer.Error!);

@@ -28,7 +28,7 @@ internal sealed class KeyQueues
     private readonly NodeState _node;
     private readonly KeyWaits _waits;
     private readonly CallsModule _calls;
-    private readonly Dictionary<long, (OpenQuestion Question, Action<IncomingCall> Signed)> _asked = [];
+    private readonly Dictionary<long, (PendingRpc Rpc, Action<IncomingRpc> Signed)> _asked = [];
     private readonly SortedSet<Kept> _deadlines = new(Comparer<Kept>.Create(static (a, b) =>
         a.Until != b.Until ? a.Until.Value.CompareTo(b.Until.Value) : a.Number.CompareTo(b.Number)));
     private long _lastId;
@@ -43,22 +43,22 @@ internal sealed class KeyQueues
     public MonotonicMs NextWake => _deadlines.Min?.Until ?? new MonotonicMs(long.MaxValue);
 
     /// <summary>Passes a sign on. A place that stays remains the first.</summary>
-    public static void Return(IncomingCall sign, bool stays) => sign.AnswerAtOnce(stays ? [1] : []);
+    public static void Return(IncomingRpc sign, bool stays) => sign.RespondAtOnce(stays ? [1] : []);
 
     /// <summary>Asks for a place, and returns its id. It ends with a fault, or without one at its timeout.</summary>
-    public long Join(Session client, Place place, Action<IncomingCall> signed, Action<Answer> ended)
+    public long Join(Session client, Place place, Action<IncomingRpc> signed, Action<RpcResponse> ended)
     {
         long id = ++_lastId;
-        var question = new Question(PlaceTopic, (place with { Id = id }).ToBytes())
+        var question = new RpcRequest(PlaceTopic, (place with { Id = id }).ToBytes())
         {
             Client = client,
             IsTriedOnce = true,
             TimeoutMs = int.MaxValue,
         };
-        _asked[id] = (_calls.Ask(SlotIndex.Of(place.Key).Value, question, Ended), signed);
+        _asked[id] = (_calls.RequestFromSlot(SlotIndex.Of(place.Key).Value, question, Ended), signed);
         return id;
 
-        void Ended(Answer answer)
+        void Ended(RpcResponse answer)
         {
             _asked.Remove(id);
             ended(answer);
@@ -67,7 +67,7 @@ internal sealed class KeyQueues
 
     public void Leave(long id)
     {
-        if (_asked.Remove(id, out (OpenQuestion Question, Action<IncomingCall>) asked)) asked.Question.Cancel();
+        if (_asked.Remove(id, out (PendingRpc Rpc, Action<IncomingRpc>) asked)) asked.Rpc.Cancel();
     }
 
     public void Tick()
@@ -79,22 +79,22 @@ internal sealed class KeyQueues
         }
     }
 
-    private void Signed(IncomingCall sign)
+    private void Signed(IncomingRpc sign)
     {
         if (BinaryPrimitives.TryReadInt64LittleEndian(sign.Body, out long id)
-            && _asked.TryGetValue(id, out (OpenQuestion, Action<IncomingCall> Signed) asked)) asked.Signed(sign);
+            && _asked.TryGetValue(id, out (PendingRpc, Action<IncomingRpc> Signed) asked)) asked.Signed(sign);
         else Return(sign, stays: false);
     }
 
-    private void Keep(IncomingCall call)
+    private void Keep(IncomingRpc call)
     {
         if (Place.Read(call.Body) is { } place) new Kept(this, call, place).Begin();
         else call.Fail("ERR Invalid request for a place in the queue of a key");
     }
 
-    private sealed class Kept(KeyQueues all, IncomingCall call, Place place) : IKeyWaiter
+    private sealed class Kept(KeyQueues all, IncomingRpc call, Place place) : IKeyWaiter
     {
-        private OpenQuestion? _sign;
+        private PendingRpc? _sign;
 
         public long Number { get; private set; }
 
@@ -130,7 +130,7 @@ internal sealed class KeyQueues
             if (Until > all._node.Now.Monotonic) return;
             TakesTurn();
             if (_sign is not null) return;
-            call.Answer([]);
+            call.Respond([]);
             Leave();
         }
 
@@ -138,10 +138,10 @@ internal sealed class KeyQueues
         {
             byte[] body = new byte[sizeof(long)];
             BinaryPrimitives.WriteInt64LittleEndian(body, place.Id);
-            _sign = all._calls.AskNode(call.From, new Question(SignTopic, body) { TimeoutMs = SignTimeoutMs }, Returned);
+            _sign = all._calls.RequestFromNode(call.From, new RpcRequest(SignTopic, body) { TimeoutMs = SignTimeoutMs }, Returned);
         }
 
-        private void Returned(Answer answer)
+        private void Returned(RpcResponse answer)
         {
             _sign = null;
             if (answer is { Fault: CallFault.None, Body.Length: > 0 })

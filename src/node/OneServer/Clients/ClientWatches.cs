@@ -32,8 +32,8 @@ internal sealed class ClientWatches
     /// <summary>Whether a key has been without a watch.</summary>
     public bool IsInDoubt { get; private set; }
 
-    /// <summary>The slot of all keys, if the client's own session watches them. Otherwise as for <see cref="Ways.SlotOf"/>.</summary>
-    public int OwnSlot { get; private set; } = Ways.NoSlot;
+    /// <summary>The slot of all keys, if the client's own session watches them. Otherwise as for <see cref="CommandRouting.SlotOf"/>.</summary>
+    public int OwnSlot { get; private set; } = CommandRouting.NoSlot;
 
     public void Add(Request request)
     {
@@ -53,7 +53,7 @@ internal sealed class ClientWatches
             Keys.AddRange(keys.ConvertAll(static key => key.FullName));
             int slot = keys[0].Slot;
             bool isOwn = _port.Calls.Serves(slot) && !_serving.LongScripts.IsServing;
-            OwnSlot = isOwn && (OwnSlot == Ways.NoSlot || OwnSlot == slot) ? slot : Ways.SeveralSlots;
+            OwnSlot = isOwn && (OwnSlot == CommandRouting.NoSlot || OwnSlot == slot) ? slot : CommandRouting.SeveralSlots;
             if (isOwn) keys.ForEach(key => _serving.Watches.Add(_line.Session, key.Name));
             else _line.Calls.Send(slot, _port.Encode(request.With(keys).Arguments), CallTraits.Unordered, ended);
             if (!isOwn) open++;
@@ -78,6 +78,6 @@ internal sealed class ClientWatches
         foreach (ClusterNode owner in _owners) _line.Calls.SendTo(owner, _port.Encode(unwatch), CallTraits.Unordered, Ignore);
         _owners.Clear();
         _known.Clear();
-        (Keys, IsInDoubt, OwnSlot) = ([], false, Ways.NoSlot);
+        (Keys, IsInDoubt, OwnSlot) = ([], false, CommandRouting.NoSlot);
     }
 }

@@ -137,7 +137,7 @@ internal sealed class Pipeline(OneServerModule port, ServingModule serving, Sess
         Calls.Send(slot, port.Encode(look), CallTraits.None, ended);
     }
 
-    public PortVerdict RunEverywhere(CommandRow row, in Arguments call)
+    public PortVerdict Broadcast(CommandRow row, in Arguments call)
     {
         if ((row.Flags & DataFlags.Uses) != 0 && !Calls.IsSettled)
         {
@@ -145,7 +145,7 @@ internal sealed class Pipeline(OneServerModule port, ServingModule serving, Sess
             return Hold();
         }
 
-        if (!port.TryRunEverywhere(session, row, call, Ended)) return PortVerdict.RunsHere;
+        if (!port.TryBroadcast(session, row, call, Ended)) return PortVerdict.RunsHere;
         Begin();
         if ((row.Flags & Flags.Write) != 0) Written.AddAll();
         return PortVerdict.Taken;
@@ -177,7 +177,7 @@ internal sealed class Pipeline(OneServerModule port, ServingModule serving, Sess
         (_isAlone, _isWaiting, _isSilent) = (true, true, WantsNoReply);
         session.Wait(wait);
         _aloneCount++;
-        if (wait is not null) port.Departures.MayBlock(this, _aloneCount);
+        if (wait is not null) port.DrainingSessions.MayBlock(this, _aloneCount);
     }
 
     /// <summary>The request that runs alone waits for other clients: one that has ended its input, or left, has given it up.</summary>

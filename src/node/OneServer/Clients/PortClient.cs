@@ -20,12 +20,12 @@ internal sealed class PortClient : IPortClient
     private readonly OneServerModule _port;
     private readonly ServingModule _serving;
     private readonly Session _session;
-    private readonly Way[] _ways;
+    private readonly Route[] _routes;
     private ClientWatches? _watches;
 
     public PortClient(OneServerModule port, ServingModule serving, Session session)
     {
-        (_port, _serving, _session, _ways) = (port, serving, session, port.WayById);
+        (_port, _serving, _session, _routes) = (port, serving, session, port.RouteById);
         Line = new Pipeline(port, serving, session);
     }
 
@@ -37,9 +37,9 @@ internal sealed class PortClient : IPortClient
 
     public PortVerdict Take(CommandRow row, in Arguments call, KeyHash key)
     {
-        Way way = _ways[row.Id];
-        if (way != Way.OneKey || key.IsNone) return Route(row, way, call, Ways.SlotOf(row, call));
-        return Line.IsIdle && _port.Calls.Serves(key.Slot) ? RunHere(row) : Route(row, way, call, key.Slot);
+        Route route = _routes[row.Id];
+        if (route != Route.OneKey || key.IsNone) return RouteCommand(row, route, call, CommandRouting.SlotOf(row, call));
+        return Line.IsIdle && _port.Calls.Serves(key.Slot) ? RunHere(row) : RouteCommand(row, route, call, key.Slot);
     }
 
     public bool WaitsForEarlier()
@@ -48,7 +48,7 @@ internal sealed class PortClient : IPortClient
         return !Line.IsIdle && Line.Hold() == PortVerdict.Held;
     }
 
-    public void GoOnWithoutLink() => _port.Departures.GoOnWithoutLink(_session);
+    public void GoOnWithoutLink() => _port.DrainingSessions.GoOnWithoutLink(_session);
 
     private PortVerdict RunHere(CommandRow row)
     {
@@ -56,19 +56,19 @@ internal sealed class PortClient : IPortClient
         return PortVerdict.RunsHere;
     }
 
-    private PortVerdict Route(CommandRow row, Way way, in Arguments call, int slot)
+    private PortVerdict RouteCommand(CommandRow row, Route route, in Arguments call, int slot)
     {
-        bool mayListen = way is Way.Here or Way.Channels || _session.Tracking is not null;
-        if (mayListen && !_port.Everywhere.Admits(Line, row, call)) return Line.Hold();
-        bool hasKeys = Ways.LeadsToKeys(way) && slot != Ways.NoSlot;
-        string? refusal = RefusalOf(row, way, call, slot);
+        bool mayListen = route is Route.Here or Route.Channels || _session.Tracking is not null;
+        if (mayListen && !_port.Broadcasts.Admits(Line, row, call)) return Line.Hold();
+        bool hasKeys = CommandRouting.LeadsToKeys(route) && slot != CommandRouting.NoSlot;
+        string? refusal = RefusalOf(row, route, call, slot);
         bool isPlain = hasKeys && refusal is null && !Blocks(row, call);
         if (isPlain && slot >= 0 && Line.IsIdle && _port.Calls.Serves(slot)) return RunHere(row);
-        bool isPipelined = isPlain && (slot >= 0 || (way == Way.Row && Line.IsRelaxed));
+        bool isPipelined = isPlain && (slot >= 0 || (route == Route.SplitByKey && Line.IsRelaxed));
         if (isPipelined && IsSurelyAllowed(row, call)) return Forward(row, call, slot);
 
         if (WaitsForEarlier()) return PortVerdict.Held;
-        if (refusal is null && !hasKeys && StaysHere(row, way)) return PortVerdict.RunsHere;
+        if (refusal is null && !hasKeys && StaysHere(row, route)) return PortVerdict.RunsHere;
         if (_serving.Dispatcher.RefusesClient(_session, row, call)) return PortVerdict.Taken;
         _session.LastCommand = row;
         if (_serving.LongScripts.IsServing && (row.Flags & Flags.AllowBusy) == 0) refusal = _serving.LongScripts.BusyError;
@@ -76,27 +76,27 @@ internal sealed class PortClient : IPortClient
         else if (IsInMulti && _serving.Transactions.Queues(row)) Queue(row, call);
         else if (isPipelined) return Forward(row, call, slot);
         else if (hasKeys) RunAlone(row, call, slot);
-        else return RunWithoutKeys(row, way, call);
+        else return RunWithoutKeys(row, route, call);
         return PortVerdict.Taken;
     }
 
-    private string? RefusalOf(CommandRow row, Way way, in Arguments call, int slot) => way switch
+    private string? RefusalOf(CommandRow row, Route route, in Arguments call, int slot) => route switch
     {
-        Way.None or Way.Refused => PortErrors.NeedsOrdinaryPort(row),
-        Way.Hidden => _session.SeesCluster ? null : PortErrors.ClusterHidden,
-        not (Way.Here or Way.Channels) when _port.Calls.IsAlone && (row.Flags & DataFlags.Uses) != 0 => PortErrors.NoCluster,
-        _ => Ways.RefusalOf(row, way, call, slot) ?? (slot == Ways.SeveralSlots ? ExceededLimit(row, way, call) : null),
+        Route.None or Route.Refused => PortErrors.NeedsOrdinaryPort(row),
+        Route.Hidden => _session.SeesCluster ? null : PortErrors.ClusterHidden,
+        not (Route.Here or Route.Channels) when _port.Calls.IsAlone && (row.Flags & DataFlags.Uses) != 0 => PortErrors.NoCluster,
+        _ => CommandRouting.RefusalOf(row, route, call, slot) ?? (slot == CommandRouting.SeveralSlots ? ExceededLimit(row, route, call) : null),
     };
 
     // Before anything is copied. The call for each key repeats the arguments that belong to none.
-    private string? ExceededLimit(CommandRow row, Way way, in Arguments call)
+    private string? ExceededLimit(CommandRow row, Route route, in Arguments call)
     {
         int count = 0, first = 0, end = 0;
         for (var keys = new CallKeys(row, call); keys.MoveNext(); end = keys.Position + row.Keys[0].Step)
             if (count++ == 0) first = keys.Position;
         if (count > BlockedCall.MaxKeys && Blocks(row, call)) return PortErrors.TooManyKeys(row);
         long bytes = _serving.Dispatcher.RunningBytes, maxBytes = _serving.State.Options.ClusterTransactionMaxBytes;
-        for (int i = 1; i < call.Count && way is Way.Row or Way.Choice; i++)
+        for (int i = 1; i < call.Count && route is Route.SplitByKey or Route.Choice; i++)
             if (i < first || (i >= end && row.Group != Group.Stream)) bytes += (call[i].Length + ArgumentOverheadBytes) * (count - 1);
         return bytes > maxBytes ? PortErrors.TooLarge(row, maxBytes) : null;
     }
@@ -113,11 +113,11 @@ internal sealed class PortClient : IPortClient
     }
 
     // A command with keys that names none is a script, or wrong. A replica would refuse it as a write.
-    private bool StaysHere(CommandRow row, Way way) => way switch
+    private bool StaysHere(CommandRow row, Route route) => route switch
     {
-        Way.Here or Way.Hidden => true,
-        Way.Channels or Way.Transaction or Way.WrittenShards => false,
-        Way.Everywhere => _serving.LongScripts.IsServing,
+        Route.Here or Route.Hidden => true,
+        Route.Channels or Route.Transaction or Route.WrittenShards => false,
+        Route.Broadcast => _serving.LongScripts.IsServing,
         _ => _port.IsServingPrimary,
     };
 
@@ -143,19 +143,19 @@ internal sealed class PortClient : IPortClient
         else Line.RunAlone(_port.PlanOf(RequestOf(row, call)));
     }
 
-    private PortVerdict RunWithoutKeys(CommandRow row, Way way, in Arguments call)
+    private PortVerdict RunWithoutKeys(CommandRow row, Route route, in Arguments call)
     {
-        switch (way)
+        switch (route)
         {
-            case Way.Channels:
+            case Route.Channels:
                 _serving.Dispatcher.Call(_session, row, call, _serving.Dispatcher.ReplyTo(_session));
                 return PortVerdict.Taken;
-            case Way.WrittenShards:
+            case Route.WrittenShards:
                 Line.Written.Wait(call);
                 return PortVerdict.Taken;
-            case Way.Everywhere:
-                return Line.RunEverywhere(row, call);
-            case Way.Transaction:
+            case Route.Broadcast:
+                return Line.Broadcast(row, call);
+            case Route.Transaction:
                 return Transact(row, call);
             default:
                 return Line.Forward(row, call, _port.Calls.AnySlot);

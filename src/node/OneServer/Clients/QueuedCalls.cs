@@ -31,7 +31,7 @@ internal sealed class QueuedCalls(OneServerModule port, ServingModule serving, P
     public static PortVerdict Execute(OneServerModule port, ServingModule serving, Pipeline line, ClientWatches? watches)
     {
         Session session = line.Session;
-        if (RunsHere(port, session.Transaction!, watches?.OwnSlot ?? Ways.NoSlot))
+        if (RunsHere(port, session.Transaction!, watches?.OwnSlot ?? CommandRouting.NoSlot))
         {
             if ((session.Transaction!.Any & (Flags.Write | Flags.RunsScript)) != 0) line.Written.AddOwn();
             return PortVerdict.RunsHere;
@@ -46,14 +46,14 @@ internal sealed class QueuedCalls(OneServerModule port, ServingModule serving, P
     {
         foreach ((CommandRow row, SavedCall call) in transaction.Calls)
         {
-            if (port.WayById[row.Id] is Way.Everywhere or Way.Channels or Way.WrittenShards || row.Has(Traits.Coordinates))
+            if (port.RouteById[row.Id] is Route.Broadcast or Route.Channels or Route.WrittenShards || row.Has(Traits.Coordinates))
                 return false;
-            int next = Ways.SlotOf(row, call.Words);
-            if (next != Ways.NoSlot && slot != Ways.NoSlot && next != slot) return false;
-            if (next != Ways.NoSlot) slot = next;
+            int next = CommandRouting.SlotOf(row, call.Words);
+            if (next != CommandRouting.NoSlot && slot != CommandRouting.NoSlot && next != slot) return false;
+            if (next != CommandRouting.NoSlot) slot = next;
         }
 
-        return slot == Ways.NoSlot ? port.IsServingPrimary : slot >= 0 && port.Calls.Serves(slot);
+        return slot == CommandRouting.NoSlot ? port.IsServingPrimary : slot >= 0 && port.Calls.Serves(slot);
     }
 
     private void Begin()
@@ -61,7 +61,7 @@ internal sealed class QueuedCalls(OneServerModule port, ServingModule serving, P
         if ((_session.Flags & SessionFlags.DirtyExec) != 0) Fail("EXECABORT Transaction discarded because of previous errors.");
         else if ((_session.Flags & SessionFlags.DirtyWatch) != 0 || watches is { IsInDoubt: true }) End(RawReply.NullArray(_session.Resp3));
         else if ((Sort() ?? Conflict()) is { } error) Fail(error);
-        else RunEverywhere(before: _watched.Count > 0 || _keyed.Count == 0 ? 0 : _keyed[0].Index, Transact);
+        else Broadcast(before: _watched.Count > 0 || _keyed.Count == 0 ? 0 : _keyed[0].Index, Transact);
     }
 
     private string? Sort()
@@ -71,10 +71,10 @@ internal sealed class QueuedCalls(OneServerModule port, ServingModule serving, P
         for (int i = 0; i < _calls.Count; i++)
         {
             (CommandRow row, SavedCall call) = _calls[i];
-            Way way = port.WayById[row.Id];
-            bool hasKeys = Ways.LeadsToKeys(way) && Ways.SlotOf(row, call.Words) != Ways.NoSlot;
-            bool needsPrimary = way == Way.AnyPrimary || (Ways.LeadsToKeys(way) && !hasKeys);
-            bool isElsewhere = way is Way.Everywhere or Way.WrittenShards || (needsPrimary && !port.IsServingPrimary);
+            Route route = port.RouteById[row.Id];
+            bool hasKeys = CommandRouting.LeadsToKeys(route) && CommandRouting.SlotOf(row, call.Words) != CommandRouting.NoSlot;
+            bool needsPrimary = route == Route.AnyPrimary || (CommandRouting.LeadsToKeys(route) && !hasKeys);
+            bool isElsewhere = route is Route.Broadcast or Route.WrittenShards || (needsPrimary && !port.IsServingPrimary);
             if ((hasKeys || isElsewhere) && Denial(row, call, database) is { } denial)
             {
                 _replies[i] = [RawReply.Error(denial)];
@@ -88,7 +88,7 @@ internal sealed class QueuedCalls(OneServerModule port, ServingModule serving, P
             {
                 _everywhere.Enqueue((i, database));
                 bool followsKeys = _keyed.Count > 0 || _watched.Count > 0;
-                if (way == Way.Everywhere && (row.Flags & DataFlags.Uses) != 0 && followsKeys) usesAllKeys = row;
+                if (route == Route.Broadcast && (row.Flags & DataFlags.Uses) != 0 && followsKeys) usesAllKeys = row;
             }
             else if (hasKeys)
             {
@@ -132,7 +132,7 @@ internal sealed class QueuedCalls(OneServerModule port, ServingModule serving, P
         return null;
     }
 
-    private void RunEverywhere(int before, Action then)
+    private void Broadcast(int before, Action then)
     {
         if (_session.IsClosing) return;
         while (_everywhere.TryPeek(out (int Index, int Database) next) && next.Index < before)
@@ -146,7 +146,7 @@ internal sealed class QueuedCalls(OneServerModule port, ServingModule serving, P
             void Replied(byte[][] reply)
             {
                 _replies[next.Index] = reply;
-                RunEverywhere(before, then);
+                Broadcast(before, then);
             }
         }
 
@@ -156,10 +156,10 @@ internal sealed class QueuedCalls(OneServerModule port, ServingModule serving, P
 
     private bool TryRunElsewhere(CommandRow row, SavedCall call, Action<byte[][]> replied)
     {
-        Way way = port.WayById[row.Id];
-        if (way == Way.Everywhere)
+        Route route = port.RouteById[row.Id];
+        if (route == Route.Broadcast)
         {
-            return port.TryRunEverywhere(_session, row, call.Words, reply =>
+            return port.TryBroadcast(_session, row, call.Words, reply =>
             {
                 if (!line.EndsAsUnknown(reply)) replied([reply]);
             });
@@ -168,7 +168,7 @@ internal sealed class QueuedCalls(OneServerModule port, ServingModule serving, P
         byte[][] words = new Request(row, call.Words, _session.Db.Index, _session.Resp3).Words;
         if ((row.Flags & Flags.RunsScript) != 0) words = port.Scripts.WithSource(_session, row, call.Words, null) ?? words;
         // Within a transaction, WAIT does not block.
-        if (way == Way.WrittenShards)
+        if (route == Route.WrittenShards)
             line.Written.Ask(port.Encode([Request.Word("multi")], words, [Request.Word("exec")]), words.Length - 2, replied);
         else line.Calls.Send(port.Calls.AnySlot, port.Encode(words), CallTraits.Writes, (CallEnded)((reply, _) => replied([reply])));
         return true;
@@ -228,7 +228,7 @@ internal sealed class QueuedCalls(OneServerModule port, ServingModule serving, P
     private void Transacted(Outcome outcome)
     {
         if (_session.IsClosing) return;
-        if (outcome.Kind == OutcomeKind.Done) RunEverywhere(before: int.MaxValue, Complete);
+        if (outcome.Kind == OutcomeKind.Done) Broadcast(before: int.MaxValue, Complete);
         else if (outcome.Kind == OutcomeKind.Unknown) line.End(outcome);
         else if (outcome.Kind == OutcomeKind.WatchedKeyChanged) End(RawReply.NullArray(_session.Resp3));
         else if (Array.TrueForAll(_replies, static reply => reply is null)) Fail(PortErrors.Aborted(outcome.Error!));

@@ -35,13 +35,13 @@ internal static class Choices
     };
 
     /// <summary>The plan of a call, in its form that does not block.</summary>
-    public static Plan PlanOf(Request request, Workbench bench)
+    public static Plan PlanOf(Request request, ScratchKeyspace scratch)
     {
         ChoiceKind? kind = KindOf(request.Row);
-        if (kind == ChoiceKind.Streams) return StreamReads.PlanOf(request, bench);
-        if (kind == ChoiceKind.AllOrNone) return AllOrNone(request, bench);
+        if (kind == ChoiceKind.Streams) return StreamReads.PlanOf(request, scratch);
+        if (kind == ChoiceKind.AllOrNone) return AllOrNone(request, scratch);
         if (kind == ChoiceKind.SetMove) return SetMove(request);
-        byte[] withoutKeys = bench.ReplyWithoutKeys(request);
+        byte[] withoutKeys = scratch.ReplyWithoutKeys(request);
         if (RawReply.IsError(withoutKeys)) return Plan.Answer(withoutKeys);
         return kind == ChoiceKind.Pop ? Pop(request, request.Keys.Count) : ListMove(request, withoutKeys);
     }
@@ -90,12 +90,12 @@ internal static class Choices
     }
 
     // MSETNX key value …, or MSETEX count key value … [NX | XX] [expiration]
-    private static Plan AllOrNone(Request request, Workbench bench)
+    private static Plan AllOrNone(Request request, ScratchKeyspace scratch)
     {
         int end = request.Keys[^1].At + 2;
         bool isCounted = request.Row.Keys[0].Find == KeyFind.KeyNum;
         if (end > request.Words.Length || (isCounted && !(NumberText.TryInt64(request.Words[1], out long n) && n == request.Keys.Count)))
-            return Plan.Answer(bench.ReplyWithoutKeys(request));
+            return Plan.Answer(scratch.ReplyWithoutKeys(request));
         Plan all = Plan.Run(request.BySlot().ConvertAll(request.With), RawReply.Integer(1));
         bool mustExist = HasOption("XX");
         if (isCounted && !mustExist && !HasOption("NX")) return all;
@@ -107,6 +107,6 @@ internal static class Choices
         bool HasOption(string name) => request.Words.Skip(end).Any(word => Ascii.EqualsIgnoreCase(word, name));
 
         byte[] Declined(RequestKey key) =>
-            RawReply.FirstError([bench.ReplyWithoutKeys(request, request.With([key]).Arguments)]) ?? RawReply.Integer(0);
+            RawReply.FirstError([scratch.ReplyWithoutKeys(request, request.With([key]).Arguments)]) ?? RawReply.Integer(0);
     }
 }

@@ -37,13 +37,13 @@ internal static class StreamReads
     /// <summary>
     /// With <paramref name="fixesIds"/>, a read that finds nothing replaces "$" and "+" in the request by what they mean at that moment.
     /// </summary>
-    public static Plan PlanOf(Request request, Workbench bench, bool fixesIds = false)
+    public static Plan PlanOf(Request request, ScratchKeyspace scratch, bool fixesIds = false)
     {
         List<RequestKey> keys = request.Keys;
-        int groupAt = StreamOptions.Of(Workbench.ArgumentsOf(request.Words)).GroupAt;
+        int groupAt = StreamOptions.Of(ScratchKeyspace.ArgumentsOf(request.Words)).GroupAt;
         bool isGroup = (request.Row.Flags & Flags.Write) != 0;
         if (keys[0].At + 2 * keys.Count != request.Words.Length || isGroup != groupAt > 0)
-            return Plan.Answer(bench.ReplyWithoutKeys(request));
+            return Plan.Answer(scratch.ReplyWithoutKeys(request));
         List<SlotCall> reads = keys.ConvertAll(key =>
             new SlotCall(key.Slot, key.Database, [.. request.Words[..keys[0].At], key.Name, IdOf(request, key)]));
         if (isGroup) return OfGroup(request, reads, request.Words[groupAt]);

@@ -122,17 +122,17 @@ internal sealed class Cursors
         }
 
         var others = new Queue<ClusterNode>((_calls?.Nodes ?? []).Where(node => node != _calls!.Myself && TagOf(node) == (byte)id));
-        var question = new Question(Topic, [.. MemoryMarshal.AsBytes([id, rows])]) { Client = caller.Session };
+        var question = new RpcRequest(Topic, [.. MemoryMarshal.AsBytes([id, rows])]) { Client = caller.Session };
         AskNext(rows == Delete ? "Cursor does not exist" : $"Cursor not found, id: {id}");
 
         void AskNext(string error)
         {
             if (!caller.MayWait || !others.TryDequeue(out ClusterNode? next)) caller.Fail(error);
-            else _calls!.AskNode(next, question, answer => Take(answer, error));
+            else _calls!.RequestFromNode(next, question, answer => Take(answer, error));
         }
 
         // Rows may have been lost with an answer, so the error must not invite the client to read on.
-        void Take(Answer answer, string error)
+        void Take(RpcResponse answer, string error)
         {
             if (answer.Error is not null) AskNext($"ERR The cursor is lost, run the query again: {answer.Error}");
             else if (answer.Body.Length == 0) AskNext(error);
@@ -168,14 +168,14 @@ internal sealed class Cursors
         cursor.Result.Dispose();
     }
 
-    private void Answer(IncomingCall call)
+    private void Answer(IncomingRpc call)
     {
         var output = new OutputQueue(_node.Segments);
         var reply = new ReplyWriter(output, _node.Segments);
         reply.TurnTo(output, call.Resp3);
         if (MemoryMarshal.Cast<byte, int>(call.Body) is [int id, int rows] && Find(id, call.User) is { } cursor) Read(cursor, rows, reply);
         // The rows were committed before their client learned the id.
-        if (output.Length <= Search.SearchLimits.ResultBytes) call.AnswerAtOnce(output.ToArray());
+        if (output.Length <= Search.SearchLimits.ResultBytes) call.RespondAtOnce(output.ToArray());
         else call.Fail("ERR one read through another node may have at most 512 MB");
         output.Close();
     }

@@ -51,20 +51,20 @@ internal sealed class ClusterCatalog
 
     /// <summary>Finds the newest state of all definitions. Every shard has confirmed each change, so a failed one is not needed.</summary>
     public void Gather(Action<Catalog> then, Action<string> failed) =>
-        Compare(_calls.AskLiving, forChange: false, (whole, _) => then(whole), failed);
+        Compare(_calls.RequestFromLiving, forChange: false, (whole, _) => then(whole), failed);
 
     /// <summary>The same with all, which get what they lack. Before a change, it fails if any shard could not store one.</summary>
     public void Level(Action<Catalog> then, Action<string> failed, bool forChange = false) =>
-        Compare(_calls.AskAll, forChange, (whole, lacking) => Spread(lacking, () => then(whole), failed), failed);
+        Compare(_calls.RequestFromAllSlots, forChange, (whole, lacking) => Spread(lacking, () => then(whole), failed), failed);
 
     /// <summary>Runs a command that changes definitions. It goes on if its client leaves.</summary>
     public void Change(Caller caller, ChangeKind kind, SearchCall call)
     {
         byte[] body = call.Write().Number((int)kind).ToArray();
-        var question = new Question(ChangeTopic, body) { Client = caller.Session, AllowsMoving = true };
-        Level(_ => _calls.Ask(DecidingSlot, question, Decided), caller.Fail, forChange: true);
+        var question = new RpcRequest(ChangeTopic, body) { Client = caller.Session, AllowsMoving = true };
+        Level(_ => _calls.RequestFromSlot(DecidingSlot, question, Decided), caller.Fail, forChange: true);
 
-        void Decided(Answer answer)
+        void Decided(RpcResponse answer)
         {
             if (answer.Error is not null || CatalogEntry.Decode(answer.Body) is not { } entries)
             {
@@ -112,7 +112,7 @@ internal sealed class ClusterCatalog
 
     private static bool IsPeer(ClusterNode node) => node is { IsPrimary: true, IsMyself: false, InHandshake: false, IsMissing: false };
 
-    private static Question Comparison(Catalog own, bool forChange, bool invites) =>
+    private static RpcRequest Comparison(Catalog own, bool forChange, bool invites) =>
         new(CompareTopic, new TaggedWriter().Bytes(MemoryMarshal.AsBytes(own.Digests)).Flag(forChange).Flag(invites).ToArray())
         {
             IsRepeatable = true,
@@ -131,7 +131,8 @@ internal sealed class ClusterCatalog
     }
 
     private void Compare(
-        Func<Question, Action<Answers>, OpenQuestion> ask, bool forChange, Action<Catalog, List<CatalogEntry>> then, Action<string> failed)
+        Func<RpcRequest, Action<RpcResponses>, PendingRpc> ask, bool forChange, Action<Catalog, List<CatalogEntry>> then,
+        Action<string> failed)
     {
         if (!_calls.Nodes.Any(static node => node.ServesSlots))
         {
@@ -169,11 +170,11 @@ internal sealed class ClusterCatalog
         }
 
         byte[] body = CatalogEntry.Encode(entries.Skip(sent).Take(CatalogChange.MaxTermsInCall));
-        var question = new Question(MergeTopic, body) { IsRepeatable = true, AllowsMoving = true };
+        var question = new RpcRequest(MergeTopic, body) { IsRepeatable = true, AllowsMoving = true };
         // A primary without slots may be about to get some. If this does not reach it, a comparison will.
         foreach (ClusterNode empty in _calls.Nodes.Where(static node => node is { IsPrimary: true, ServesSlots: false, IsMissing: false }))
-            _calls.AskNode(empty, question, static _ => { });
-        _calls.AskAll(question, answers =>
+            _calls.RequestFromNode(empty, question, static _ => { });
+        _calls.RequestFromAllSlots(question, answers =>
         {
             if (answers.Error is { } error) failed(error);
             else Spread(entries, then, failed, sent + CatalogChange.MaxTermsInCall);
@@ -184,7 +185,7 @@ internal sealed class ClusterCatalog
     private void CompareWith(ClusterNode peer, bool invites)
     {
         if (!_comparing.Add(peer)) return;
-        _calls.AskNode(peer, Comparison(_own.Current, forChange: false, invites), answer =>
+        _calls.RequestFromNode(peer, Comparison(_own.Current, forChange: false, invites), answer =>
         {
             _comparing.Remove(peer);
             if (!IsPrimary || _own.IsPaused || _own.Refusal is not null || CatalogDifference.Read(answer.Body) is not { } read) return;
@@ -194,7 +195,7 @@ internal sealed class ClusterCatalog
         });
     }
 
-    private void ServeComparison(IncomingCall incoming)
+    private void ServeComparison(IncomingRpc incoming)
     {
         var reader = new TaggedReader(incoming.Body);
         ReadOnlySpan<long> digests = MemoryMarshal.Cast<byte, long>(reader.Bytes());
@@ -203,11 +204,11 @@ internal sealed class ClusterCatalog
         if (!reader.IsDone || digests.Length != Catalog.BucketCount) incoming.Fail(SearchErrors.BadMessage);
         else if (!IsPrimary || (_module.Node.IsDurableMember && !_module.Serving.Commit.Gate.IsOn)) incoming.Refuse();
         else if (forChange && _own.Refusal is { } refusal) incoming.Fail(refusal);
-        else incoming.Answer(CatalogDifference.Of(_own.Current, digests, RecentFlush, enough).ToBytes());
+        else incoming.Respond(CatalogDifference.Of(_own.Current, digests, RecentFlush, enough).ToBytes());
         if (invites && !isEqual && IsPrimary && _own.Refusal is null) CompareWith(incoming.From, invites: false);
     }
 
-    private void ServeChange(IncomingCall incoming)
+    private void ServeChange(IncomingRpc incoming)
     {
         var reader = new TaggedReader(incoming.Body);
         (SearchCall? call, var kind) = (SearchCall.Read(reader, _module.Node), (ChangeKind)reader.UpTo());
@@ -225,19 +226,19 @@ internal sealed class ClusterCatalog
 
         List<CatalogEntry> entries = _own.Stamp(change.Entries);
         _own.Merge(entries);
-        incoming.Answer(CatalogEntry.Encode(entries));
+        incoming.Respond(CatalogEntry.Encode(entries));
     }
 
-    private void ServeMerge(IncomingCall incoming)
+    private void ServeMerge(IncomingRpc incoming)
     {
         List<CatalogEntry>? entries = CatalogEntry.Decode(incoming.Body);
         _own.Merge(entries ?? []);
         if (entries is null) incoming.Fail(SearchErrors.BadMessage);
-        else incoming.Answer([]);
+        else incoming.Respond([]);
     }
 
     // The caller tries again after a refusal, so a pause delays a change as it does any write.
-    private void WhenWritable(IncomingCall incoming, Action<IncomingCall> write)
+    private void WhenWritable(IncomingRpc incoming, Action<IncomingRpc> write)
     {
         if (!IsPrimary || _own.IsPaused) incoming.Refuse();
         else if (_own.Refusal is { } refusal) incoming.Fail(refusal);

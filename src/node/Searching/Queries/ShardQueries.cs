@@ -37,7 +37,7 @@ internal sealed class ShardQueries
 
     private readonly SearchModule _module;
     private readonly CallsModule _calls;
-    private readonly Dictionary<Session, (OpenQuestion Question, Action<ShardResults> Done)> _open = [];
+    private readonly Dictionary<Session, (PendingRpc Rpc, Action<ShardResults> Done)> _open = [];
 
     public ShardQueries(SearchModule module, CallsModule calls)
     {
@@ -46,7 +46,7 @@ internal sealed class ShardQueries
         module.Serving.Sessions.Ended += session =>
         {
             if (!_open.Remove(session, out var open)) return;
-            open.Question.Cancel();
+            open.Rpc.Cancel();
             open.Done(new ShardResults { Error = SearchErrors.Abandoned });
         };
     }
@@ -57,29 +57,29 @@ internal sealed class ShardQueries
         int leftMs = request.Limit.LeftMs;
         TaggedWriter body = NodeSettings.Write(request.Call.Write().Number(request.Fingerprint), request.Settings);
         body.Number(leftMs).Flag(request.Limit.AllowsPart).Flag(request.CountsTerms).Bytes(request.Statistics?.ToBytes());
-        var question = new Question(Topic, body.ToArray())
+        var question = new RpcRequest(Topic, body.ToArray())
         {
             Client = client,
             IsRepeatable = true,
             GivesUpEarly = true,
             TimeoutMs = leftMs == 0 ? int.MaxValue : leftMs + GraceMs,
         };
-        OpenQuestion open = mayLackSlots ? _calls.AskLiving(question, Answered) : _calls.AskAll(question, Answered);
+        PendingRpc open = mayLackSlots ? _calls.RequestFromLiving(question, Answered) : _calls.RequestFromAllSlots(question, Answered);
         if (client is not null) _open[client] = (open, done);
 
-        void Answered(Answers answers)
+        void Answered(RpcResponses answers)
         {
             if (client is not null) _open.Remove(client);
             done(Read(answers, mayLackSlots));
         }
     }
 
-    private ShardResults Read(Answers answers, bool mayLackSlots)
+    private ShardResults Read(RpcResponses answers, bool mayLackSlots)
     {
         bool isEnough = mayLackSlots && answers.Fault != CallFault.Error && answers.Parts.Count > 0;
         var results = new ShardResults { Error = isEnough || answers.Error is null ? null : answers.Error + HintAtMove(answers) };
         int missing = SlotIndex.Count, flushed = 0;
-        foreach (Answer answer in answers.Parts)
+        foreach (RpcResponse answer in answers.Parts)
         {
             var reader = new TaggedReader(answer.Body);
             results.Warnings.AddRange(reader.List(reader.Text));
@@ -97,7 +97,7 @@ internal sealed class ShardQueries
     }
 
     // The owner of such a slot refuses it, and answers for its others.
-    private string HintAtMove(Answers answers)
+    private string HintAtMove(RpcResponses answers)
     {
         for (int slot = 0; slot < SlotIndex.Count && answers.Fault != CallFault.Error; slot++)
         {
@@ -119,17 +119,17 @@ internal sealed class ShardQueries
         return reader.IsDone && (statistics.Length == 0 || request.Statistics is not null) ? request : null;
     }
 
-    private void Serve(IncomingCall incoming)
+    private void Serve(IncomingRpc incoming)
     {
         Catalog catalog = _module.Definitions.Current;
         ShardRequest? request = incoming.Slots is null ? null : Read(new TaggedReader(incoming.Body));
         CatalogEntry? index = request is null ? null : catalog.Resolve(request.Call.Name);
-        if (request is not null && index?.Fingerprint != request.Fingerprint) incoming.AnswerAtOnce([]);
+        if (request is not null && index?.Fingerprint != request.Fingerprint) incoming.RespondAtOnce([]);
         else if (request is null || QueryKinds.Create(request.Call.Row.Name) is not { } query) incoming.Fail(SearchErrors.BadMessage);
         else Serve(incoming, request, index!, query);
     }
 
-    private void Serve(IncomingCall incoming, ShardRequest request, CatalogEntry index, IndexQuery query)
+    private void Serve(IncomingRpc incoming, ShardRequest request, CatalogEntry index, IndexQuery query)
     {
         var rights = new ReadableKeys(incoming.User, request.Call);
         string? error = query.Parse(new(_module, _module.Definitions.Current, index.Definition!, [.. request.Call.Arguments.Skip(2)])
@@ -151,7 +151,7 @@ internal sealed class ShardQueries
             var answer = new TaggedWriter();
             if ((error ?? job.Error) is { } failure) incoming.Fail(failure);
             else if (!incoming.IsCancelled)
-                incoming.Answer(answer.List(job.Warnings, warning => answer.Text(warning)).Bytes(job.Run!.ToBytes())
+                incoming.Respond(answer.List(job.Warnings, warning => answer.Text(warning)).Bytes(job.Run!.ToBytes())
                     .Flag(_module.Cluster!.WasFlushed(index)).ToArray());
             job.Dispose();
             query.Dispose();

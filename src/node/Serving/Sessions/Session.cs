@@ -84,7 +84,7 @@ public sealed class Session : ILinkOwner
     public IPortClient? Port { get; set; }
 
     /// <summary>Whether it runs the calls that another node, or this one, forwards for a client.</summary>
-    public bool IsGuest => Link?.Carrier is not null;
+    public bool IsForwarded => Link?.Carrier is not null;
 
     /// <summary>Whether all its requests have their replies.</summary>
     public bool IsIdle => MayGoOn && !_consuming && PendingBytes == 0 && Stopped is null;

@@ -39,7 +39,7 @@ public sealed class SessionTable(NodeState node, ServingModule serving)
     public int Count => _byId.Count;
 
     /// <summary>How many of them are guests. Their clients are counted and listed by the nodes that they are connected to.</summary>
-    public int GuestCount { get; private set; }
+    public int ForwardedCount { get; private set; }
 
     /// <summary>The session with this id, or null.</summary>
     public Session? Find(long id) => _byId.GetValueOrDefault(id);
@@ -53,7 +53,7 @@ public sealed class SessionTable(NodeState node, ServingModule serving)
     /// <summary>The same without guests, the oldest first.</summary>
     public Session[] ByAge()
     {
-        Session[] sessions = Array.FindAll(ToArray(), static session => !session.IsGuest);
+        Session[] sessions = Array.FindAll(ToArray(), static session => !session.IsForwarded);
         Array.Sort(sessions, static (a, b) => a.Id.CompareTo(b.Id));
         return sessions;
     }
@@ -64,7 +64,7 @@ public sealed class SessionTable(NodeState node, ServingModule serving)
         int clients = 0, blocked = 0, subscribed = 0, watching = 0;
         foreach (Session session in _byId.Values)
         {
-            if (session.IsGuest) continue;
+            if (session.IsForwarded) continue;
             if ((session.Flags & SessionFlags.Replica) == 0) clients++;
             if ((session.Flags & SessionFlags.Blocked) != 0 && session.Port is not { IsAnswering: true }) blocked++;
             if ((session.Flags & SessionFlags.PubSub) != 0) subscribed++;
@@ -75,7 +75,7 @@ public sealed class SessionTable(NodeState node, ServingModule serving)
         text.Line("blocked_clients", blocked);
         text.Line("pubsub_clients", subscribed);
         text.Line("watching_clients", watching);
-        if (node.Options.ClusterEnabled) text.Line("guest_clients", GuestCount);
+        if (node.Options.ClusterEnabled) text.Line("guest_clients", ForwardedCount);
     }
 
     /// <summary>Their periodic check.</summary>
@@ -95,7 +95,7 @@ public sealed class SessionTable(NodeState node, ServingModule serving)
 
     /// <summary>Whether <c>maxclients</c> allows so many more connections for the client of a link.</summary>
     public bool HasRoomFor(Link link, int count) =>
-        _byId.Count - GuestCount + OtherLinks + count <= node.Options.MaxClients - (link.IsLocal ? 0 : node.Options.MaxClientsReserved);
+        _byId.Count - ForwardedCount + OtherLinks + count <= node.Options.MaxClients - (link.IsLocal ? 0 : node.Options.MaxClientsReserved);
 
     /// <summary>A client has connected.</summary>
     public void Accept(Link link)
@@ -134,7 +134,7 @@ public sealed class SessionTable(NodeState node, ServingModule serving)
         var session = new Session(node, serving, ++_lastId, link);
         link.Owner = session;
         _byId.Add(session.Id, session);
-        if (session.IsGuest) GuestCount++;
+        if (session.IsForwarded) ForwardedCount++;
         Sweep.Add(session);
         return session;
     }
@@ -320,7 +320,7 @@ public sealed class SessionTable(NodeState node, ServingModule serving)
         session.ReleaseInput();
         session.EndProgress();
         serving.ClientMemory.Changed(session);
-        if (session.IsGuest) GuestCount--;
+        if (session.IsForwarded) ForwardedCount--;
         if (_byId.Remove(session.Id)) Sweep.Remove(session);
         Ended?.Invoke(session);
         if (session.Link is not null) session.Link.Owner = Gone.Instance;

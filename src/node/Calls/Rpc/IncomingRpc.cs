@@ -11,17 +11,17 @@ namespace Hexad.Calls;
 /// A question at the node that is asked. Its handler ends it once, at any later time. If the node loses one of its slots or its term
 /// before that, it is cancelled: so an answer means that the node has served the slots from the start of the handler on.
 /// </summary>
-public sealed class IncomingCall : Activity
+public sealed class IncomingRpc : ScheduledTask
 {
     private readonly CallsModule _calls;
     private readonly Inbound _connection;
     private readonly Frame _frame;
-    private readonly QuestionText _text;
-    private Action<IncomingCall>? _next;
-    private Standing? _standing;
+    private readonly RpcMessage _text;
+    private Action<IncomingRpc>? _next;
+    private OwnershipVersion? _ownership;
     private bool _isEnded;
 
-    internal IncomingCall(CallsModule calls, Inbound connection, Frame frame, QuestionText text) =>
+    internal IncomingRpc(CallsModule calls, Inbound connection, Frame frame, RpcMessage text) =>
         (_calls, _connection, _frame, _text, Slots) = (calls, connection, frame, text, text.Slots);
 
     /// <summary>What the caller has sent.</summary>
@@ -67,21 +67,21 @@ public sealed class IncomingCall : Activity
     internal bool PassesScripts => _calls.PassesScripts(_text.Topic);
 
     /// <summary>Answers when all writes so far are committed, and this node is known to have been the primary.</summary>
-    public void Answer(ReadOnlySpan<byte> body)
+    public void Respond(ReadOnlySpan<byte> body)
     {
         if (!TryEndWith(body)) return;
         byte[] copy = body.ToArray();
         _calls.Holds.Add(isCommitted =>
         {
-            if (isCommitted) _connection.WriteMessage(new Frame(FrameKind.Answer, Id), copy);
+            if (isCommitted) _connection.WriteMessage(new Frame(FrameKind.RpcResponse, Id), copy);
             else _connection.Write(new Frame(FrameKind.Lost, Id));
         });
     }
 
     /// <summary>Answers with something that shows no data.</summary>
-    public void AnswerAtOnce(ReadOnlySpan<byte> body)
+    public void RespondAtOnce(ReadOnlySpan<byte> body)
     {
-        if (TryEndWith(body)) _connection.WriteMessage(new Frame(FrameKind.Answer, Id), body.ToArray());
+        if (TryEndWith(body)) _connection.WriteMessage(new Frame(FrameKind.RpcResponse, Id), body.ToArray());
     }
 
     /// <summary>Ends the whole question with an error for the client.</summary>
@@ -97,18 +97,18 @@ public sealed class IncomingCall : Activity
     }
 
     /// <summary>Continues in the next iteration, unless it is cancelled by then.</summary>
-    public void Yield(Action<IncomingCall> next)
+    public void Yield(Action<IncomingRpc> next)
     {
         _next = next;
-        _calls.Agenda.InNextIteration(this);
+        _calls.Scheduler.InNextIteration(this);
     }
 
     internal override void Continue()
     {
-        CheckStanding();
+        CheckOwnership();
         if (_isEnded) return;
-        if (_standing is null) Admit();
-        Action<IncomingCall>? next = _next;
+        if (_ownership is null) Admit();
+        Action<IncomingRpc>? next = _next;
         _next = null;
         next?.Invoke(this);
     }
@@ -117,15 +117,15 @@ public sealed class IncomingCall : Activity
     {
         if (!TryEnd()) return;
         IsCancelled = true;
-        _calls.Agenda.Soon(() => Cancelled?.Invoke());
+        _calls.Scheduler.Soon(() => Cancelled?.Invoke());
     }
 
-    internal void CheckStanding()
+    internal void CheckOwnership()
     {
-        if (_isEnded || _standing is not { } before || (Slot < 0 && Slots is null)) return;
-        Standing now = _calls.Standing;
+        if (_isEnded || _ownership is not { } before || (Slot < 0 && Slots is null)) return;
+        OwnershipVersion now = _calls.OwnershipVersion;
         if (now == before) return;
-        _standing = now;
+        _ownership = now;
         bool hasSlots = Slots is null ? _calls.OwnerOf(Slot) is { IsMyself: true } : Served(Slots, isNew: false).Count == Slots.Count;
         if (!hasSlots || !now.IsServing || now.Term != before.Term) Lose();
     }
@@ -138,7 +138,7 @@ public sealed class IncomingCall : Activity
 
     private void Admit()
     {
-        _standing = _calls.Standing;
+        _ownership = _calls.OwnershipVersion;
         if (!TakeSlots()) Refuse(WhyNotServed());
         else if (_calls.Resolve(_text.Settings, out SessionUser? user) is { } error) Fail(error);
         else if (_calls.HandlerOf(_text.Topic) is { } handler) (User, _next) = (user, handler);
@@ -148,7 +148,7 @@ public sealed class IncomingCall : Activity
     private bool TakeSlots()
     {
         if (Slot < 0 && Slots is null) return true;
-        if (!_calls.Standing.IsServing) return false;
+        if (!_calls.OwnershipVersion.IsServing) return false;
         if (Slots is null) return _calls.OwnerOf(Slot) is { IsMyself: true } && !IsLeaving(Slot, isNew: true);
         SlotSet served = Served(Slots, isNew: true);
         if (served.Count == Slots.Count) return true;
@@ -179,7 +179,7 @@ public sealed class IncomingCall : Activity
 
     private bool TryEndWith(ReadOnlySpan<byte> body)
     {
-        CheckStanding();
+        CheckOwnership();
         if (body.Length > Frame.MaxMessageBytes) Fail(CallErrors.TooLong);
         return TryEnd();
     }

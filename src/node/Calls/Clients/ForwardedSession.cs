@@ -14,7 +14,7 @@ using Hexad.Serving.Seam;
 namespace Hexad.Calls;
 
 /// <summary>The other end of a <see cref="Channel"/>.</summary>
-internal sealed class Guest : Activity, ILinkCarrier
+internal sealed class ForwardedSession : ScheduledTask, ILinkCarrier
 {
     private const long ShareNs = 2_000_000;
 
@@ -43,7 +43,7 @@ internal sealed class Guest : Activity, ILinkCarrier
     private long _validTo = long.MaxValue;
     private bool _isRunning, _skips, _isLeaving, _isAbandoned, _wasWithdrawn, _isGone;
 
-    public Guest(NodeState node, ServingModule serving, CallsModule calls, Inbound connection, int id, ClientName name)
+    public ForwardedSession(NodeState node, ServingModule serving, CallsModule calls, Inbound connection, int id, ClientName name)
     {
         (_node, _serving, _calls, _connection, Id, ClientId) = (node, serving, calls, connection, id, name.Id);
         _link = new Link(LinkKind.Client, node.Segments) { Carrier = this, Remote = name.Address, Local = Endpoint.None };
@@ -77,7 +77,7 @@ internal sealed class Guest : Activity, ILinkCarrier
         else if (frame.Kind == FrameKind.Close) (_isLeaving, _session.MayHaveMissedOutput) = (true, frame.Has(FrameFlags.WithError));
         else return false;
         if (_isLeaving) StopWaiting();
-        _calls.Agenda.Soon(this);
+        _calls.Scheduler.Soon(this);
         return _requests.Length <= MaxQueuedBytes;
     }
 
@@ -86,7 +86,7 @@ internal sealed class Guest : Activity, ILinkCarrier
     {
         _isAbandoned = _session.MayHaveMissedOutput = true;
         StopWaiting();
-        _calls.Agenda.Soon(this);
+        _calls.Scheduler.Soon(this);
     }
 
     void ILinkCarrier.Released() => SendOutcomes();
@@ -94,16 +94,16 @@ internal sealed class Guest : Activity, ILinkCarrier
     void ILinkCarrier.Withdrawn(long from)
     {
         (_validTo, _wasWithdrawn) = (Math.Min(_validTo, from), true);
-        _calls.Agenda.Soon(this);
+        _calls.Scheduler.Soon(this);
     }
 
     void ILinkCarrier.Closed(CloseMode mode)
     {
         _validTo = Math.Min(_validTo, mode == CloseMode.Now ? _link.Output.Sent + _link.Output.Sendable : _link.Output.Written);
-        _calls.Agenda.Soon(this);
+        _calls.Scheduler.Soon(this);
     }
 
-    void ILinkCarrier.Continued() => _calls.Agenda.Soon(this);
+    void ILinkCarrier.Continued() => _calls.Scheduler.Soon(this);
 
     void ILinkCarrier.Refused(string error)
     {
@@ -121,7 +121,7 @@ internal sealed class Guest : Activity, ILinkCarrier
         _isRunning = true;
         bool hasMore = !_isAbandoned && RunRequests();
         _isRunning = false;
-        if (hasMore) _calls.Agenda.InNextIteration(this);
+        if (hasMore) _calls.Scheduler.InNextIteration(this);
         if (_takenBytes >= Frame.WindowBytes / 4)
         {
             _connection.Write(new Frame(FrameKind.Credit, Id), _takenBytes);
@@ -251,7 +251,7 @@ internal sealed class Guest : Activity, ILinkCarrier
             _outcomes.Dequeue();
         }
 
-        if (_outcomes.Count < count && (_requests.Length > 0 || _session.IsClosing)) _calls.Agenda.InNextIteration(this);
+        if (_outcomes.Count < count && (_requests.Length > 0 || _session.IsClosing)) _calls.Scheduler.InNextIteration(this);
     }
 
     private bool TrySendReply(long length)

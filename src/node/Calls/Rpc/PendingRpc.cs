@@ -13,28 +13,28 @@ using Hexad.Wire.Resp;
 namespace Hexad.Calls;
 
 /// <summary>A question whose result has not come.</summary>
-public sealed class OpenQuestion : Activity
+public sealed class PendingRpc : ScheduledTask
 {
     private readonly NodeState _node;
     private readonly CallsModule _calls;
-    private readonly Question _question;
-    private readonly QuestionText _text;
+    private readonly RpcRequest _question;
+    private readonly RpcMessage _text;
     private readonly List<Attempt> _attempts = [];
-    private readonly List<Answer> _answers = [];
+    private readonly List<RpcResponse> _answers = [];
     private readonly MonotonicMs _began, _deadline;
-    private Action<Answers>? _done;
-    private Answers? _result;
+    private Action<RpcResponses>? _done;
+    private RpcResponses? _result;
     private string _obstacle = CallErrors.NoOwner;
     private bool _mayHaveRun;
     private MonotonicMs? _failingSince;
 
-    internal OpenQuestion(NodeState node, CallsModule calls, Question question, Action<Answers> done)
+    internal PendingRpc(NodeState node, CallsModule calls, RpcRequest question, Action<RpcResponses> done)
     {
         (_node, _calls, _question, _done, _began) = (node, calls, question, done, node.Now.Monotonic);
         ClientName name = question.Client is { } client ? ClientName.Of(client) : default;
-        _text = new QuestionText(question.Topic, name, ClientSettings.Of(question.Client), null, question.Body);
+        _text = new RpcMessage(question.Topic, name, ClientSettings.Of(question.Client), null, question.Body);
         int timeoutMs = question.TimeoutMs == 0 ? calls.TimeoutMs : question.TimeoutMs;
-        _deadline = timeoutMs == int.MaxValue ? Agenda.Never : _began + timeoutMs;
+        _deadline = timeoutMs == int.MaxValue ? Scheduler.Never : _began + timeoutMs;
     }
 
     // It is addressed to one of these three.
@@ -55,7 +55,7 @@ public sealed class OpenQuestion : Activity
         Withdraw();
     }
 
-    internal OpenQuestion Begin()
+    internal PendingRpc Begin()
     {
         if (_text.Body.Length > Frame.MaxMessageBytes - 2 * Frame.MaxPayloadBytes) End(CallFault.Error, CallErrors.TooLong);
         else if (!_text.Settings.FitsFrame) End(CallFault.Error, CallErrors.LongUserName);
@@ -122,7 +122,7 @@ public sealed class OpenQuestion : Activity
         _attempts.Add(attempt);
         FrameFlags flags = (_question.AllowsMoving ? FrameFlags.AllowsMoving : 0)
             | (_question.IsRepeatable && !IsTriedOnce ? FrameFlags.AllowsPart : 0);
-        connection.WriteMessage(new Frame(FrameKind.Question, attempt.Id, flags, (short)Slot), (_text with { Slots = slots }).ToBytes());
+        connection.WriteMessage(new Frame(FrameKind.RpcRequest, attempt.Id, flags, (short)Slot), (_text with { Slots = slots }).ToBytes());
         _node.Statistics.CallsSent++;
         return true;
     }
@@ -138,9 +138,9 @@ public sealed class OpenQuestion : Activity
     private void Settle()
     {
         if (_result is not null) return;
-        MonotonicMs retryAt = HasUnsent ? _calls.Agenda.NextAttempt(_began) : Agenda.Never;
+        MonotonicMs retryAt = HasUnsent ? _calls.Scheduler.NextAttempt(_began) : Scheduler.Never;
         if (!HasUnsent && _attempts.Count == 0) End(CallFault.None, null);
-        else _calls.Agenda.At(this, retryAt < _deadline ? retryAt : _deadline, HasUnsent);
+        else _calls.Scheduler.At(this, retryAt < _deadline ? retryAt : _deadline, HasUnsent);
     }
 
     private void Ended(Attempt attempt, FrameKind kind, byte[] body, string error)
@@ -148,7 +148,7 @@ public sealed class OpenQuestion : Activity
         _attempts.Remove(attempt);
         attempt.Connection.Remove(attempt.Id);
         _mayHaveRun |= kind != FrameKind.Refused;
-        if (kind == FrameKind.Answer) _answers.Add(new Answer(CallFault.None, null, body, attempt.Connection.Peer, attempt.Slots));
+        if (kind == FrameKind.RpcResponse) _answers.Add(new RpcResponse(CallFault.None, null, body, attempt.Connection.Peer, attempt.Slots));
         else if (kind == FrameKind.Error) End(CallFault.Error, error);
         else if (kind == FrameKind.Lost && !_question.IsRepeatable) End(CallFault.Unknown, error);
         else
@@ -168,14 +168,14 @@ public sealed class OpenQuestion : Activity
         if (fault == CallFault.Unknown && !_question.IsRepeatable) error = CallErrors.Uncommitted;
         if (fault is CallFault.Refused or CallFault.Unknown) _node.Statistics.CallsFailed++;
         if (Unsent is not null) _answers.Sort(static (a, b) => a.Slots!.Next(0, present: true) - b.Slots!.Next(0, present: true));
-        _result = new Answers(fault, error, _answers);
+        _result = new RpcResponses(fault, error, _answers);
         Withdraw();
-        _calls.Agenda.Soon(this);
+        _calls.Scheduler.Soon(this);
     }
 
     private void Withdraw()
     {
-        _calls.Agenda.Cancel(this);
+        _calls.Scheduler.Cancel(this);
         foreach (Attempt attempt in _attempts)
         {
             attempt.Connection.Remove(attempt.Id);
@@ -189,10 +189,10 @@ public sealed class OpenQuestion : Activity
     /// <summary>The question at one node.</summary>
     private sealed class Attempt : IExchange
     {
-        private readonly OpenQuestion _question;
+        private readonly PendingRpc _question;
         private CommandEncoder? _parts;
 
-        public Attempt(OpenQuestion question, Outbound connection, SlotSet? slots) =>
+        public Attempt(PendingRpc question, Outbound connection, SlotSet? slots) =>
             (_question, Connection, Slots, Id) = (question, connection, slots, connection.Add(this));
 
         public Outbound Connection { get; }
@@ -205,11 +205,11 @@ public sealed class OpenQuestion : Activity
         {
             switch (frame.Kind)
             {
-                case FrameKind.Answer:
+                case FrameKind.RpcResponse:
                     if (!frame.IsLast || _parts is not null) (_parts ??= new CommandEncoder()).AddEncoded(payload);
                     if (frame.IsLast) _question.Ended(this, frame.Kind, _parts?.Bytes.ToArray() ?? payload.ToArray(), "");
                     return _parts is not { Length: > Frame.MaxMessageBytes };
-                case FrameKind.Push when _question._question.Heard is { } heard:
+                case FrameKind.Push when _question._question.OnData is { } heard:
                     heard(payload);
                     return true;
                 case FrameKind.SlotsLeft when Slots is not null && payload.Length == SlotSet.Bytes:

@@ -10,7 +10,7 @@ using Hexad.Serving;
 namespace Hexad.OneServer;
 
 /// <summary>Ends the sessions of clients that have left.</summary>
-internal sealed class Departures(NodeState node, ServingModule serving)
+internal sealed class DrainingSessions(NodeState node, ServingModule serving)
 {
     private const int BlocksAfterMs = 250;
 

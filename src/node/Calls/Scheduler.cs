@@ -5,8 +5,8 @@ using Hexad.Serving;
 
 namespace Hexad.Calls;
 
-/// <summary>Something that the <see cref="Agenda"/> continues. It may be continued early, and looks for itself what is due.</summary>
-public abstract class Activity
+/// <summary>Something that the <see cref="Scheduler"/> continues. It may be continued early, and looks for itself what is due.</summary>
+public abstract class ScheduledTask
 {
     internal bool IsQueued { get; set; }
 
@@ -20,15 +20,15 @@ public abstract class Activity
 /// What has to be done next, and when. All of it runs at the end of a batch, so that no handler or callback runs inside a command, a
 /// script or another one.
 /// </summary>
-internal sealed class Agenda(NodeState node, ServingModule serving)
+internal sealed class Scheduler(NodeState node, ServingModule serving)
 {
     public static readonly MonotonicMs Never = new(long.MaxValue);
     private const int MaxRetryMs = 50;
 
-    private readonly Queue<Activity> _ready = new();
-    private readonly List<Activity> _next = [];
-    private readonly HashSet<Activity> _retrying = [];
-    private readonly SortedSet<Activity> _timers = new(Comparer<Activity>.Create(static (a, b) => a.Timer.CompareTo(b.Timer)));
+    private readonly Queue<ScheduledTask> _ready = new();
+    private readonly List<ScheduledTask> _next = [];
+    private readonly HashSet<ScheduledTask> _retrying = [];
+    private readonly SortedSet<ScheduledTask> _timers = new(Comparer<ScheduledTask>.Create(static (a, b) => a.Timer.CompareTo(b.Timer)));
     private long _lastNumber;
 
     public MonotonicMs NextWake => _ready.Count + _next.Count > 0 ? node.Now.Monotonic : _timers.Count == 0 ? Never : _timers.Min!.Timer.At;
@@ -42,33 +42,33 @@ internal sealed class Agenda(NodeState node, ServingModule serving)
     /// <summary>The pause before another attempt, which grows with the time that has been spent.</summary>
     public MonotonicMs NextAttempt(MonotonicMs since) => node.Now.Monotonic + Math.Clamp((node.Now.Monotonic - since) / 2, 1, MaxRetryMs);
 
-    public void Soon(Activity activity)
+    public void Soon(ScheduledTask task)
     {
-        if (activity.IsQueued) return;
-        activity.IsQueued = true;
-        _ready.Enqueue(activity);
+        if (task.IsQueued) return;
+        task.IsQueued = true;
+        _ready.Enqueue(task);
     }
 
     public void Soon(Action action) => Soon(new Callback(action));
 
-    public void InNextIteration(Activity activity) => _next.Add(activity);
+    public void InNextIteration(ScheduledTask task) => _next.Add(task);
 
     /// <summary>Sets the one timer of an activity. For a retry, it ends early when <see cref="Chances"/> grows.</summary>
-    public void At(Activity activity, MonotonicMs time, bool isRetry)
+    public void At(ScheduledTask task, MonotonicMs time, bool isRetry)
     {
-        Cancel(activity);
+        Cancel(task);
         if (time == Never) return;
-        activity.Timer = (time, ++_lastNumber);
-        _timers.Add(activity);
-        if (isRetry) _retrying.Add(activity);
+        task.Timer = (time, ++_lastNumber);
+        _timers.Add(task);
+        if (isRetry) _retrying.Add(task);
     }
 
-    public void Cancel(Activity activity)
+    public void Cancel(ScheduledTask task)
     {
-        if (activity.Timer.Number == 0) return;
-        _timers.Remove(activity);
-        _retrying.Remove(activity);
-        activity.Timer = default;
+        if (task.Timer.Number == 0) return;
+        _timers.Remove(task);
+        _retrying.Remove(task);
+        task.Timer = default;
     }
 
     public void RetryNow()
@@ -76,9 +76,9 @@ internal sealed class Agenda(NodeState node, ServingModule serving)
         Chances++;
         if (_retrying.Count == 0) return;
         // In the order in which they began to wait.
-        List<Activity> waiting = [.. _retrying];
+        List<ScheduledTask> waiting = [.. _retrying];
         waiting.Sort(static (a, b) => a.Timer.Number.CompareTo(b.Timer.Number));
-        foreach (Activity activity in waiting) Soon(activity);
+        foreach (ScheduledTask task in waiting) Soon(task);
     }
 
     /// <summary>Continues what is due; false if nothing was. What that causes waits for the next call.</summary>
@@ -91,10 +91,10 @@ internal sealed class Agenda(NodeState node, ServingModule serving)
         }
 
         if (_ready.Count == 0) return false;
-        for (int left = _ready.Count; left > 0 && MayRun && _ready.TryDequeue(out Activity? activity); left--)
+        for (int left = _ready.Count; left > 0 && MayRun && _ready.TryDequeue(out ScheduledTask? task); left--)
         {
-            activity.IsQueued = false;
-            activity.Continue();
+            task.IsQueued = false;
+            task.Continue();
         }
 
         return true;
@@ -103,8 +103,8 @@ internal sealed class Agenda(NodeState node, ServingModule serving)
     /// <summary>In the middle of a script that has run for too long, guests get BUSY, and a few topics are served.</summary>
     public void RunWhileBusy()
     {
-        foreach (Activity activity in _ready.ToArray())
-            if (activity is Guest or IncomingCall { PassesScripts: true }) activity.Continue();
+        foreach (ScheduledTask task in _ready.ToArray())
+            if (task is ForwardedSession or IncomingRpc { PassesScripts: true }) task.Continue();
     }
 
     public void EndIteration()
@@ -113,7 +113,7 @@ internal sealed class Agenda(NodeState node, ServingModule serving)
         _next.Clear();
     }
 
-    private sealed class Callback(Action action) : Activity
+    private sealed class Callback(Action action) : ScheduledTask
     {
         internal override void Continue() => action();
     }

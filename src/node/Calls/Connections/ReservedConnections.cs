@@ -11,7 +11,7 @@ namespace Hexad.Calls;
 /// Lets other nodes in when clients have used up <c>maxclients</c>; otherwise one full node would stop the clients of all. A connection
 /// beyond the limit gets its error when its first bytes show that it is no node, or when it has not become one for calls in time.
 /// </summary>
-internal sealed class Doorway(NodeState node, ServingModule serving, CallsModule calls) : ILinkOwner
+internal sealed class ReservedConnections(NodeState node, ServingModule serving, CallsModule calls) : ILinkOwner
 {
     private const int MaxWaiting = 16, PatienceMs = 500;
 

@@ -21,46 +21,46 @@ internal sealed class AllKeysScan
     private const int SlotBits = 14, ProcessBits = 20, DefaultCount = 10, MaxHops = 64;
     private const ulong SlotMask = SlotIndex.Count - 1, ProcessMask = (1 << ProcessBits) - 1;
 
-    private readonly ErrandRunner _runner;
+    private readonly BroadcastRunner _runner;
     private readonly ulong _process;
 
-    public AllKeysScan(NodeState node, ErrandRunner runner)
+    public AllKeysScan(NodeState node, BroadcastRunner runner)
     {
         (_runner, _process) = (runner, (uint)node.RunId.GetHashCode() & ProcessMask);
         runner.Calls.Handle(Topic, Step);
     }
 
-    public void Scan(Errand errand)
+    public void Scan(BroadcastCommand broadcast)
     {
         long wanted = DefaultCount;
-        for (int i = 2; i + 1 < errand.Words.Length; i += 2)
-            if (errand.Word(i) == "count" && NumberText.TryInt64(errand.Words[i + 1], out long number)) wanted = number;
+        for (int i = 2; i + 1 < broadcast.Words.Length; i += 2)
+            if (broadcast.Word(i) == "count" && NumberText.TryInt64(broadcast.Words[i + 1], out long number)) wanted = number;
         var keys = new CommandEncoder();
         (long count, int hops) = (0, 0);
         Ask();
 
         // An invalid cursor gets its error from any owner.
-        void Ask() => _runner.Calls.Ask(ScanOptions.TryCursor(errand.Words[1], out ulong cursor) ? (int)(cursor & SlotMask) : 0,
-            errand.For(Topic, isRepeatable: true), Take);
+        void Ask() => _runner.Calls.RequestFromSlot(ScanOptions.TryCursor(broadcast.Words[1], out ulong cursor) ? (int)(cursor & SlotMask) : 0,
+            broadcast.For(Topic, isRepeatable: true), Take);
 
         // The end of a shard does not end the call: one with a large COUNT returns a small database whole, as on one server.
-        void Take(Answer answer)
+        void Take(RpcResponse answer)
         {
-            if (errand.FailsWith(answer)) return;
+            if (broadcast.FailsWith(answer)) return;
             var reader = new RespReader(answer.Body);
             (bool isAtBorder, long cursor) = (reader.Number() == 1, reader.Number());
             count += reader.Number();
             keys.AddEncoded(reader.Rest);
-            byte[] next = errand.Words[1] = Errand.Ascii($"{cursor}");
+            byte[] next = broadcast.Words[1] = BroadcastCommand.Ascii($"{cursor}");
             if (isAtBorder && cursor != 0 && count < wanted && ++hops < MaxHops && keys.Length < 1 << 29) Ask();
-            else errand.Done([.. Errand.Ascii($"*2\r\n${next.Length}\r\n{cursor}\r\n*{count}\r\n"), .. keys.Bytes]);
+            else broadcast.Done([.. BroadcastCommand.Ascii($"*2\r\n${next.Length}\r\n{cursor}\r\n*{count}\r\n"), .. keys.Bytes]);
         }
     }
 
     // The owner runs its own SCAN, whose cursor lacks only the process.
-    private void Step(IncomingCall call)
+    private void Step(IncomingRpc call)
     {
-        var reader = new RespReader(ErrandRunner.CommandOf(call));
+        var reader = new RespReader(BroadcastRunner.CommandOf(call));
         var command = new CommandEncoder();
         command.Begin((int)reader.Number());
         command.Add(reader.Text());
@@ -71,9 +71,9 @@ internal sealed class AllKeysScan
         command.AddEncoded(reader.Rest);
         _runner.Run(call, command.Bytes, reply =>
         {
-            if (Errand.IsError(reply)) call.Answer(reply);
+            if (BroadcastCommand.IsError(reply)) call.Respond(reply);
             else if (call.Slot < 0 || !_runner.Calls.Serves(call.Slot)) call.Refuse();
-            else call.Answer(UpToBorder(reply, call.Slot));
+            else call.Respond(UpToBorder(reply, call.Slot));
         });
     }
 
@@ -87,6 +87,6 @@ internal sealed class AllKeysScan
         while (border <= reached && border < SlotIndex.Count && _runner.Calls.Serves(border)) border++;
         bool isAtBorder = border <= reached;
         ulong cursor = isAtBorder ? (uint)border & SlotMask : (own >> SlotBits << ProcessBits | _process) << SlotBits | (uint)reached;
-        return [.. Errand.Ascii($":{(isAtBorder ? 1 : 0)}\r\n:{cursor}\r\n"), .. AllKeys.Only(reader.Rest, slot => slot < border)];
+        return [.. BroadcastCommand.Ascii($":{(isAtBorder ? 1 : 0)}\r\n:{cursor}\r\n"), .. AllKeys.Only(reader.Rest, slot => slot < border)];
     }
 }

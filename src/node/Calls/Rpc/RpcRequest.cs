@@ -9,7 +9,7 @@ using Hexad.Wire.Bus;
 namespace Hexad.Calls;
 
 /// <summary>A message for the handler of a topic, at another node or at this one.</summary>
-public sealed record Question(string Topic, byte[] Body)
+public sealed record RpcRequest(string Topic, byte[] Body)
 {
     /// <summary>The client that it is asked for; null for the node itself.</summary>
     public Session? Client { get; init; }
@@ -29,22 +29,22 @@ public sealed record Question(string Topic, byte[] Body)
     /// <summary>Whether it ends when attempts have failed for <c>cluster-call-timeout</c>, however long an answer may take.</summary>
     public bool GivesUpEarly { get; init; }
 
-    /// <summary>Gets what the handler writes to its <see cref="NewsStream"/>, in order and cut anywhere.</summary>
-    public Action<ReadOnlySpan<byte>>? Heard { get; init; }
+    /// <summary>Gets what the handler writes to its <see cref="ResponseStream"/>, in order and cut anywhere.</summary>
+    public Action<ReadOnlySpan<byte>>? OnData { get; init; }
 }
 
 /// <summary>The result of a question to one node. <paramref name="Error"/> is for a client, and null without a fault.</summary>
-public sealed record Answer(CallFault Fault, string? Error, byte[] Body, ClusterNode? Node, SlotSet? Slots);
+public sealed record RpcResponse(CallFault Fault, string? Error, byte[] Body, ClusterNode? Node, SlotSet? Slots);
 
 /// <summary>
 /// The result of a question about several slots, in the order of the lowest slots. Without a fault, each slot is in exactly one part.
 /// </summary>
-public sealed record Answers(CallFault Fault, string? Error, IReadOnlyList<Answer> Parts);
+public sealed record RpcResponses(CallFault Fault, string? Error, IReadOnlyList<RpcResponse> Parts);
 
 /// <summary>A question as it travels: five fields, each after its length in 32 bits.</summary>
-internal sealed record QuestionText(string Topic, ClientName Client, ClientSettings Settings, SlotSet? Slots, byte[] Body)
+internal sealed record RpcMessage(string Topic, ClientName Client, ClientSettings Settings, SlotSet? Slots, byte[] Body)
 {
-    public static QuestionText? Read(ReadOnlySpan<byte> bytes)
+    public static RpcMessage? Read(ReadOnlySpan<byte> bytes)
     {
         if (!TryField(ref bytes, out ReadOnlySpan<byte> topic)
             || !TryField(ref bytes, out ReadOnlySpan<byte> name) || ClientName.Read(name) is not { } client
@@ -53,7 +53,7 @@ internal sealed record QuestionText(string Topic, ClientName Client, ClientSetti
             || !TryField(ref bytes, out ReadOnlySpan<byte> body))
             return null;
         SlotSet? slots = bits.IsEmpty ? null : SlotSets.Of(bits);
-        return new QuestionText(Encoding.Latin1.GetString(topic), client, settings, slots, body.ToArray());
+        return new RpcMessage(Encoding.Latin1.GetString(topic), client, settings, slots, body.ToArray());
     }
 
     public byte[] ToBytes()

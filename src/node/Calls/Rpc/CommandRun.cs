@@ -8,7 +8,7 @@ namespace Hexad.Calls;
 /// Runs commands for a question, in a session of their own with the client's user, database and protocol. They are checked and wait as
 /// any client's do. Their replies go to the handler and have not passed the commit point: its answer does that.
 /// </summary>
-public sealed class CommandRun(NodeState node, ServingModule serving, IncomingCall call, Action<byte[]> done) : ILinkCarrier
+public sealed class CommandRun(NodeState node, ServingModule serving, IncomingRpc call, Action<byte[]> done) : ILinkCarrier
 {
     private Session? _session;
     private string? _refusal;

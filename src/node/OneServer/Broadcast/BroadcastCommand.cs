@@ -11,32 +11,32 @@ using Hexad.Wire.Resp;
 namespace Hexad.OneServer;
 
 /// <summary>A client's command that needs several nodes. <paramref name="Done"/> takes its reply.</summary>
-internal sealed record Errand(Session? Client, byte[][] Words, Action<byte[]> Done)
+internal sealed record BroadcastCommand(Session? Client, byte[][] Words, Action<byte[]> Done)
 {
     /// <summary>An argument in lower case; empty if there is none.</summary>
     public string Word(int index) => index < Words.Length ? Encoding.Latin1.GetString(Words[index]).ToLowerInvariant() : "";
 
     /// <summary>The body of its questions: whether the client is on this machine, and the command.</summary>
-    public Question For(string topic, bool isRepeatable) =>
+    public RpcRequest For(string topic, bool isRepeatable) =>
         new(topic, [Convert.ToByte(Client?.Link?.IsLocal == true), .. Encode(Words)]) { Client = Client, IsRepeatable = isRepeatable };
 
     public void Fail(string error) => Done(LosslessUtf8.GetBytes($"-{error.ReplaceLineEndings(" ")}\r\n"));
 
     /// <summary>Replies with the fault or the error in an answer; false if it has neither.</summary>
-    public bool FailsWith(Answer answer)
+    public bool FailsWith(RpcResponse answer)
     {
         if (answer.Error is { } error) Fail(error);
         else if (IsError(answer.Body)) Done(answer.Body);
         return answer.Error is not null || IsError(answer.Body);
     }
 
-    public bool FailsWith(Answers answers)
+    public bool FailsWith(RpcResponses answers)
     {
         if (answers.Error is { } error) Fail(error);
         return answers.Error is not null || answers.Parts.Any(FailsWith);
     }
 
-    public void Relay(Answer answer)
+    public void Relay(RpcResponse answer)
     {
         if (!FailsWith(answer)) Done(answer.Body);
     }
@@ -55,7 +55,7 @@ internal sealed record Errand(Session? Client, byte[][] Words, Action<byte[]> Do
 }
 
 /// <summary>Runs the command of an errand on single nodes.</summary>
-internal sealed class ErrandRunner
+internal sealed class BroadcastRunner
 {
     /// <summary>Its reply shows no data.</summary>
     public const string OnNode = "port.node";
@@ -69,32 +69,32 @@ internal sealed class ErrandRunner
     private readonly NodeState _node;
     private readonly ServingModule _serving;
 
-    public ErrandRunner(NodeState node, ServingModule serving, CallsModule calls)
+    public BroadcastRunner(NodeState node, ServingModule serving, CallsModule calls)
     {
         (_node, _serving, Calls) = (node, serving, calls);
-        calls.Handle(OnNode, call => Run(call, reply => call.AnswerAtOnce(reply)));
-        calls.Handle(OnBusyNode, call => Run(call, reply => call.AnswerAtOnce(reply)), passesScripts: true);
-        calls.Handle(OnData, call => Run(call, reply => call.Answer(reply)));
+        calls.Handle(OnNode, call => Run(call, reply => call.RespondAtOnce(reply)));
+        calls.Handle(OnBusyNode, call => Run(call, reply => call.RespondAtOnce(reply)), passesScripts: true);
+        calls.Handle(OnData, call => Run(call, reply => call.Respond(reply)));
     }
 
     public CallsModule Calls { get; }
 
     public IEnumerable<ClusterNode> Members => Calls.Nodes.Where(static node => !node.InHandshake);
 
-    public static ReadOnlySpan<byte> CommandOf(IncomingCall call) => call.Body.AsSpan(Math.Min(1, call.Body.Length));
+    public static ReadOnlySpan<byte> CommandOf(IncomingRpc call) => call.Body.AsSpan(Math.Min(1, call.Body.Length));
 
-    public void Run(IncomingCall call, Action<byte[]> done) => Run(call, CommandOf(call), done);
+    public void Run(IncomingRpc call, Action<byte[]> done) => Run(call, CommandOf(call), done);
 
-    public void Run(IncomingCall call, ReadOnlySpan<byte> command, Action<byte[]> done) =>
+    public void Run(IncomingRpc call, ReadOnlySpan<byte> command, Action<byte[]> done) =>
         new CommandRun(_node, _serving, call, done) { IsLocal = call is { IsFromThisMachine: true, Body: [1, ..] } }.Begin(command);
 
     /// <summary>Asks nodes at the same time. The answers are in their order.</summary>
-    public void AskEach(IEnumerable<ClusterNode> nodes, Question question, Action<Answer[]> done) =>
-        Gather([.. nodes], (node, answered) => Calls.AskNode(node, question, answered), done);
+    public void AskEach(IEnumerable<ClusterNode> nodes, RpcRequest question, Action<RpcResponse[]> done) =>
+        Gather([.. nodes], (node, answered) => Calls.RequestFromNode(node, question, answered), done);
 
-    public static void Gather<T>(T[] items, Action<T, Action<Answer>> ask, Action<Answer[]> done)
+    public static void Gather<T>(T[] items, Action<T, Action<RpcResponse>> ask, Action<RpcResponse[]> done)
     {
-        var answers = new Answer[items.Length];
+        var answers = new RpcResponse[items.Length];
         int left = items.Length;
         if (left == 0) done(answers);
         foreach ((int index, T item) in items.Index())

@@ -5,18 +5,18 @@ using Hexad.Serving.Seam;
 namespace Hexad.Calls;
 
 /// <summary>
-/// Bytes that a handler sends while its question stays open (<see cref="Question.Heard"/>). They pass the commit point in order, together
+/// Bytes that a handler sends while its question stays open (<see cref="RpcRequest.OnData"/>). They pass the commit point in order, together
 /// with the replies to the writes that they report. If any is withdrawn, or the caller falls too far behind, the question is lost.
 /// </summary>
-public sealed class NewsStream : ILinkCarrier
+public sealed class ResponseStream : ILinkCarrier
 {
     private const int MaxWaitingBytes = 64 * 1024 * 1024;
 
     private readonly ServingModule _serving;
-    private readonly IncomingCall _call;
+    private readonly IncomingRpc _call;
     private readonly Link _link;
 
-    public NewsStream(NodeState node, ServingModule serving, IncomingCall call) =>
+    public ResponseStream(NodeState node, ServingModule serving, IncomingRpc call) =>
         (_serving, _call, _link) = (serving, call, new Link(LinkKind.Client, node.Segments) { Carrier = this });
 
     /// <summary>Sends bytes. It may be called inside a command.</summary>

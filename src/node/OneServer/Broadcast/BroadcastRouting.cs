@@ -10,25 +10,25 @@ using Hexad.Wire.Resp;
 namespace Hexad.OneServer;
 
 /// <summary>What the port does with the commands that concern all shards or nodes, and with the events that come from them.</summary>
-internal sealed class EverywhereWays
+internal sealed class BroadcastRouting
 {
-    private static readonly (Traits Traits, Func<EverywhereWays, Action<Errand>> Way)[] table =
+    private static readonly (Traits Traits, Func<BroadcastRouting, Action<BroadcastCommand>> Route)[] table =
     [
-        (Traits.ListsKeys, static ways => ways._keys.Keys),
-        (Traits.CountsKeys, static ways => ways._keys.Count),
-        (Traits.DrawsKey, static ways => ways._keys.RandomKey),
-        (Traits.ScansKeys, static ways => ways._scan.Scan),
-        (Traits.EmptiesDatabase | Traits.EmptiesAllDatabases, static ways => ways._shards.Write),
-        (Traits.SwapsDatabases, static ways => ways._shards.Swap),
-        (Traits.ChangesLibraries, static ways => ways._shards.ChangeFunctions),
-        (Traits.ReadsLibraries, static ways => ways._shards.ReadFunctions),
-        (Traits.ChangesScriptCache, static ways => ways._nodes.ChangeScripts),
-        (Traits.KillsScript, static ways => ways._nodes.Kill),
-        (Traits.SetsOptions, static ways => ways._nodes.SetOptions),
-        (Traits.ChangesNode, static ways => ways._nodes.ChangeNode),
-        (Traits.SavesData, static ways => ways._nodes.OnPrimaries),
-        (Traits.ReportsSave, static ways => ways._nodes.LastSave),
-        (Traits.ReportsFigures, static ways => ways._info.Info),
+        (Traits.ListsKeys, static routes => routes._keys.Keys),
+        (Traits.CountsKeys, static routes => routes._keys.Count),
+        (Traits.DrawsKey, static routes => routes._keys.RandomKey),
+        (Traits.ScansKeys, static routes => routes._scan.Scan),
+        (Traits.EmptiesDatabase | Traits.EmptiesAllDatabases, static routes => routes._shards.Write),
+        (Traits.SwapsDatabases, static routes => routes._shards.Swap),
+        (Traits.ChangesLibraries, static routes => routes._shards.ChangeFunctions),
+        (Traits.ReadsLibraries, static routes => routes._shards.ReadFunctions),
+        (Traits.ChangesScriptCache, static routes => routes._nodes.ChangeScripts),
+        (Traits.KillsScript, static routes => routes._nodes.Kill),
+        (Traits.SetsOptions, static routes => routes._nodes.SetOptions),
+        (Traits.ChangesNode, static routes => routes._nodes.ChangeNode),
+        (Traits.SavesData, static routes => routes._nodes.OnPrimaries),
+        (Traits.ReportsSave, static routes => routes._nodes.LastSave),
+        (Traits.ReportsFigures, static routes => routes._info.Info),
         (Traits.ReportsRole, static _ => ClusterInfo.Role),
     ];
 
@@ -42,10 +42,10 @@ internal sealed class EverywhereWays
     private readonly ClusterInfo _info;
     private readonly EventFeeds _feeds;
 
-    public EverywhereWays(ServingModule serving, CallsModule calls, Functions functions, PubSubModule pubSub, KeyTracking tracking)
+    public BroadcastRouting(ServingModule serving, CallsModule calls, Functions functions, PubSubModule pubSub, KeyTracking tracking)
     {
         NodeState node = serving.State;
-        var runner = new ErrandRunner(node, serving, calls);
+        var runner = new BroadcastRunner(node, serving, calls);
         (_serving, _tracking, _calls) = (serving, tracking, calls);
         (_keys, _scan) = (new AllKeys(node, runner), new AllKeysScan(node, runner));
         (_shards, _nodes, _info) = (new AllShards(node, runner, functions), new AllNodes(runner), new ClusterInfo(runner));
@@ -55,7 +55,7 @@ internal sealed class EverywhereWays
 
     public MonotonicMs NextWake => _feeds.NextWake;
 
-    public static bool Has(CommandRow row) => row.Has(Traits.Debugs) || WayOf(row) is not null;
+    public static bool Has(CommandRow row) => row.Has(Traits.Debugs) || HandlerOf(row) is not null;
 
     public void Tick()
     {
@@ -68,9 +68,9 @@ internal sealed class EverywhereWays
     {
         var words = new byte[call.Count][];
         for (int i = 0; i < words.Length; i++) words[i] = call[i].ToArray();
-        var errand = new Errand(session, words, done);
-        Action<Errand>? run = row.Has(Traits.Debugs) ? WayOfDebug(errand) : WayOf(row)!(this);
-        if (run is not null) _calls.Soon(() => run(errand));
+        var broadcast = new BroadcastCommand(session, words, done);
+        Action<BroadcastCommand>? run = row.Has(Traits.Debugs) ? HandlerOfDebug(broadcast) : HandlerOf(row)!(this);
+        if (run is not null) _calls.Soon(() => run(broadcast));
         return run is not null;
     }
 
@@ -92,12 +92,12 @@ internal sealed class EverywhereWays
         return true;
     }
 
-    private static Func<EverywhereWays, Action<Errand>>? WayOf(CommandRow row) => Array.Find(table, entry => row.Has(entry.Traits)).Way;
+    private static Func<BroadcastRouting, Action<BroadcastCommand>>? HandlerOf(CommandRow row) => Array.Find(table, entry => row.Has(entry.Traits)).Route;
 
     // Those that only reply, or that break this node or its links, stay here.
-    private Action<Errand>? WayOfDebug(Errand errand) => errand.Word(1) switch
+    private Action<BroadcastCommand>? HandlerOfDebug(BroadcastCommand broadcast) => broadcast.Word(1) switch
     {
-        "object" or "sdslen" or "listpack" or "quicklist" => errand.Words.Length > 2 ? _nodes.DebugKey : null,
+        "object" or "sdslen" or "listpack" or "quicklist" => broadcast.Words.Length > 2 ? _nodes.DebugKey : null,
         "digest-value" => _nodes.DigestValues,
         "digest" => _nodes.Digest,
         "populate" => _shards.Write,

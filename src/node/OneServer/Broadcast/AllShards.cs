@@ -15,71 +15,71 @@ internal sealed class AllShards
     private const int CopyEveryMs = 1_000;
 
     private readonly NodeState _node;
-    private readonly ErrandRunner _runner;
+    private readonly BroadcastRunner _runner;
     private readonly CallsModule _calls;
     private readonly Functions _functions;
     private MonotonicMs _nextCopy;
     private bool _hasCopied;
 
-    public AllShards(NodeState node, ErrandRunner runner, Functions functions)
+    public AllShards(NodeState node, BroadcastRunner runner, Functions functions)
     {
         (_node, _runner, _calls, _functions) = (node, runner, runner.Calls, functions);
         _calls.Handle(SwapTopic, call =>
         {
             if (call.Slots?.Count != _calls.Myself.Slots.Count) call.Refuse();
-            else runner.Run(call, reply => call.Answer(reply));
+            else runner.Run(call, reply => call.Respond(reply));
         });
     }
 
     /// <summary>A node that gets a slot meanwhile runs the command again, for the keys of that slot.</summary>
-    public void Write(Errand errand) => _calls.AskAll(errand.For(ErrandRunner.OnData, isRepeatable: false), answers =>
+    public void Write(BroadcastCommand broadcast) => _calls.RequestFromAllSlots(broadcast.For(BroadcastRunner.OnData, isRepeatable: false), answers =>
     {
-        if (!errand.FailsWith(answers)) errand.Done(answers.Parts[0].Body);
+        if (!broadcast.FailsWith(answers)) broadcast.Done(answers.Parts[0].Body);
     });
 
     /// <summary>No slot may swap twice: none is asked until all are ready, and only a shard that has refused is asked again.</summary>
-    public void Swap(Errand errand)
+    public void Swap(BroadcastCommand broadcast)
     {
         if (_runner.Members.FirstOrDefault(static node => node.RefusesCalls) is { } older)
         {
-            errand.Fail($"ERR SWAPDB is refused: {CallErrors.NameOf(older)} is another server, or a Hexad before 0.4.0");
+            broadcast.Fail($"ERR SWAPDB is refused: {CallErrors.NameOf(older)} is another server, or a Hexad before 0.4.0");
             return;
         }
 
         // Swapping a database with itself passes the same checks, and changes nothing.
-        Errand trial = errand with { Words = [errand.Words[0], errand.Words[1], errand.Words[1]] };
-        _calls.AskAll(trial.For(SwapTopic, isRepeatable: true), ready =>
+        BroadcastCommand trial = broadcast with { Words = [broadcast.Words[0], broadcast.Words[1], broadcast.Words[1]] };
+        _calls.RequestFromAllSlots(trial.For(SwapTopic, isRepeatable: true), ready =>
         {
-            if (errand.FailsWith(ready)) return;
-            Question swap = errand.For(SwapTopic, isRepeatable: false);
-            ErrandRunner.Gather([.. ready.Parts], (part, answered) => _calls.AskSlots(part.Slots!, swap, result =>
+            if (broadcast.FailsWith(ready)) return;
+            RpcRequest swap = broadcast.For(SwapTopic, isRepeatable: false);
+            BroadcastRunner.Gather([.. ready.Parts], (part, answered) => _calls.RequestFromSlots(part.Slots!, swap, result =>
                 answered(result.Error is null ? result.Parts[0] : part with { Fault = result.Fault, Error = result.Error })),
-                answers => AllNodes.Conclude(errand, answers));
+                answers => AllNodes.Conclude(broadcast, answers));
         });
     }
 
     /// <summary>FUNCTION LOAD, DELETE, FLUSH and RESTORE. Primaries without slots may get some later, and run it if they can.</summary>
-    public void ChangeFunctions(Errand errand)
+    public void ChangeFunctions(BroadcastCommand broadcast)
     {
-        Question question = errand.For(ErrandRunner.OnData, isRepeatable: false) with { AllowsMoving = true };
-        _calls.AskAll(question, answers =>
+        RpcRequest question = broadcast.For(BroadcastRunner.OnData, isRepeatable: false) with { AllowsMoving = true };
+        _calls.RequestFromAllSlots(question, answers =>
         {
             if (answers.Error is { } error)
             {
-                errand.Fail(error);
+                broadcast.Fail(error);
                 return;
             }
 
             // A node that was asked twice has refused the repetition.
-            Answer[] results = [.. answers.Parts.OrderBy(static part => Errand.IsError(part.Body)).DistinctBy(static part => part.Node)];
-            _runner.AskEach(_runner.Members.Where(node => node is { IsPrimary: true, IsFailed: false } && !Errand.IsError(results[0].Body)
-                && !Array.Exists(results, result => result.Node == node)), question, _ => AllNodes.Conclude(errand, results));
+            RpcResponse[] results = [.. answers.Parts.OrderBy(static part => BroadcastCommand.IsError(part.Body)).DistinctBy(static part => part.Node)];
+            _runner.AskEach(_runner.Members.Where(node => node is { IsPrimary: true, IsFailed: false } && !BroadcastCommand.IsError(results[0].Body)
+                && !Array.Exists(results, result => result.Node == node)), question, _ => AllNodes.Conclude(broadcast, results));
         });
     }
 
     /// <summary>FUNCTION LIST and DUMP: this node may be a replica that is behind.</summary>
-    public void ReadFunctions(Errand errand) =>
-        _calls.Ask(_calls.AnySlot, errand.For(ErrandRunner.OnData, isRepeatable: true) with { AllowsMoving = true }, errand.Relay);
+    public void ReadFunctions(BroadcastCommand broadcast) =>
+        _calls.RequestFromSlot(_calls.AnySlot, broadcast.For(BroadcastRunner.OnData, isRepeatable: true) with { AllowsMoving = true }, broadcast.Relay);
 
     /// <summary>A primary that has joined without slots and functions takes the functions of the cluster.</summary>
     public void Tick()
@@ -87,7 +87,7 @@ internal sealed class AllShards
         if (_hasCopied || _node.Now.Monotonic < _nextCopy || _calls.OwnerOf(0) is not { TakesCalls: true } || !IsEmpty) return;
         if (_calls.Myself.Slots.Count > 0 || _node.Phase != NodePhase.Ready) return;
         _hasCopied = true;
-        ReadFunctions(new Errand(null, [Errand.Ascii("FUNCTION"), Errand.Ascii("DUMP")], Restore));
+        ReadFunctions(new BroadcastCommand(null, [BroadcastCommand.Ascii("FUNCTION"), BroadcastCommand.Ascii("DUMP")], Restore));
     }
 
     private bool IsEmpty => _calls.Myself.IsPrimary && _functions.Libraries.Count == 0;
@@ -98,9 +98,9 @@ internal sealed class AllShards
         byte[] dump = new RespReader(reply).Text().ToArray();
         Copied(reply);
         if (!_hasCopied || dump.Length <= EmptyDumpBytes || !_calls.Myself.IsPrimary) return;
-        var errand = new Errand(null, [Errand.Ascii("FUNCTION"), Errand.Ascii("RESTORE"), dump, Errand.Ascii("REPLACE")], Copied);
-        _calls.AskNode(_calls.Myself, errand.For(ErrandRunner.OnData, isRepeatable: false), errand.Relay);
+        var broadcast = new BroadcastCommand(null, [BroadcastCommand.Ascii("FUNCTION"), BroadcastCommand.Ascii("RESTORE"), dump, BroadcastCommand.Ascii("REPLACE")], Copied);
+        _calls.RequestFromNode(_calls.Myself, broadcast.For(BroadcastRunner.OnData, isRepeatable: false), broadcast.Relay);
     }
 
-    private void Copied(byte[] reply) => (_hasCopied, _nextCopy) = (!Errand.IsError(reply), _node.Now.Monotonic + CopyEveryMs);
+    private void Copied(byte[] reply) => (_hasCopied, _nextCopy) = (!BroadcastCommand.IsError(reply), _node.Now.Monotonic + CopyEveryMs);
 }

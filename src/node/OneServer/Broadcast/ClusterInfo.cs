@@ -13,7 +13,7 @@ namespace Hexad.OneServer;
 /// INFO through the port: that of this node, as a standalone primary without replicas, with the keys and the memory of all primaries.
 /// Clients send it when they connect, so it does not wait for a failover: <c>slots_not_counted</c> says what the sums lack.
 /// </summary>
-internal sealed class ClusterInfo(ErrandRunner runner)
+internal sealed class ClusterInfo(BroadcastRunner runner)
 {
     private const int PatienceMs = 1_000;
 
@@ -30,27 +30,27 @@ internal sealed class ClusterInfo(ErrandRunner runner)
     private static readonly HashSet<string> states =
         ["loading", "rdb_bgsave_in_progress", "aof_rewrite_in_progress", "aof_rewrite_scheduled"];
 
-    public void Info(Errand errand) => runner.Calls.AskNode(runner.Calls.Myself, errand.For(ErrandRunner.OnNode, isRepeatable: true), own =>
+    public void Info(BroadcastCommand broadcast) => runner.Calls.RequestFromNode(runner.Calls.Myself, broadcast.For(BroadcastRunner.OnNode, isRepeatable: true), own =>
     {
-        if (errand.FailsWith(own)) return;
+        if (broadcast.FailsWith(own)) return;
         string[] lines = LinesOf(own);
-        byte[][] sections = [.. summedSections.Where(title => lines.Contains("# " + title)).Select(Errand.Ascii)];
-        Question question = (errand with { Words = [errand.Words[0], .. sections] }).For(ErrandRunner.OnBusyNode, isRepeatable: true);
+        byte[][] sections = [.. summedSections.Where(title => lines.Contains("# " + title)).Select(BroadcastCommand.Ascii)];
+        RpcRequest question = (broadcast with { Words = [broadcast.Words[0], .. sections] }).For(BroadcastRunner.OnBusyNode, isRepeatable: true);
         runner.AskEach(runner.Members.Where(node => sections.Length > 0 && node is { ServesSlots: true, IsMyself: false, IsFailed: false }),
             question with { TimeoutMs = PatienceMs }, others =>
             {
                 string text = Merge(lines, [.. others.Append(own).Where(static answer =>
-                    answer is { Error: null, Node.ServesSlots: true } && !Errand.IsError(answer.Body))]);
-                errand.Done(Errand.Ascii(errand.Client!.Resp3 ? $"={text.Length + 4}\r\ntxt:{text}\r\n" : $"${text.Length}\r\n{text}\r\n"));
+                    answer is { Error: null, Node.ServesSlots: true } && !BroadcastCommand.IsError(answer.Body))]);
+                broadcast.Done(BroadcastCommand.Ascii(broadcast.Client!.Resp3 ? $"={text.Length + 4}\r\ntxt:{text}\r\n" : $"${text.Length}\r\n{text}\r\n"));
             });
     });
 
-    public static void Role(Errand errand) => errand.Done(Errand.Ascii("*3\r\n$6\r\nmaster\r\n:0\r\n*0\r\n"));
+    public static void Role(BroadcastCommand broadcast) => broadcast.Done(BroadcastCommand.Ascii("*3\r\n$6\r\nmaster\r\n:0\r\n*0\r\n"));
 
-    private static string[] LinesOf(Answer answer) =>
+    private static string[] LinesOf(RpcResponse answer) =>
         Encoding.Latin1.GetString(new RespReader(answer.Body).Text()).Split("\r\n", StringSplitOptions.RemoveEmptyEntries);
 
-    private static string Merge(string[] lines, Answer[] primaries)
+    private static string Merge(string[] lines, RpcResponse[] primaries)
     {
         ILookup<string, string> all = primaries.SelectMany(LinesOf).Select(static line => line.Split(':', 2))
             .ToLookup(static pair => pair[0], static pair => pair[^1]);

@@ -20,7 +20,7 @@ internal readonly record struct KeyEvent(EventClass Class, string Name);
 /// Databases without slots that no client sees, and that are empty between two uses. A data command runs in them as on one server: on
 /// copies of its keys, or without keys, to have its arguments checked. What it reports is recorded, and nothing is propagated.
 /// </summary>
-internal sealed class Workbench(NodeState node) : CommandServices(DatabasesFor(node), node.Options, node.SeededRandom)
+internal sealed class ScratchKeyspace(NodeState node) : CommandServices(DatabasesFor(node), node.Options, node.SeededRandom)
 {
     private readonly ReplyWriter _reply = new(new OutputQueue(node.Segments), node.Segments);
     private KeyWait? _wait;

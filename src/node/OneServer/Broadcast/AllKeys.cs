@@ -20,11 +20,11 @@ internal sealed class AllKeys
     private readonly NodeState _node;
     private readonly CallsModule _calls;
 
-    public AllKeys(NodeState node, ErrandRunner runner)
+    public AllKeys(NodeState node, BroadcastRunner runner)
     {
         (_node, _calls) = (node, runner.Calls);
-        _calls.Handle(ListTopic, call => runner.Run(call, reply => call.Answer(Errand.IsError(reply) ? reply : Only(reply, call.Slots))));
-        _calls.Handle(CountTopic, call => runner.Run(call, reply => call.Answer(Errand.IsError(reply) ? reply : Counted(reply, call))));
+        _calls.Handle(ListTopic, call => runner.Run(call, reply => call.Respond(BroadcastCommand.IsError(reply) ? reply : Only(reply, call.Slots))));
+        _calls.Handle(CountTopic, call => runner.Run(call, reply => call.Respond(BroadcastCommand.IsError(reply) ? reply : Counted(reply, call))));
     }
 
     /// <summary>Of an array of keys, those whose slot passes a test.</summary>
@@ -40,44 +40,44 @@ internal sealed class AllKeys
             count++;
         }
 
-        return [.. Errand.Ascii($"*{count}\r\n"), .. keys.Bytes];
+        return [.. BroadcastCommand.Ascii($"*{count}\r\n"), .. keys.Bytes];
     }
 
-    public void Keys(Errand errand) => Ask(errand, ListTopic, (answers, count) =>
+    public void Keys(BroadcastCommand broadcast) => Ask(broadcast, ListTopic, (answers, count) =>
     {
         const long MaxBytes = 1L << 30;
         if (answers.Parts.Sum(static part => (long)part.Body.Length) > MaxBytes)
-            return Errand.Ascii("-ERR The names of these keys take more than 1 GB: use SCAN\r\n");
+            return BroadcastCommand.Ascii("-ERR The names of these keys take more than 1 GB: use SCAN\r\n");
         var reply = new CommandEncoder();
         reply.Begin((int)count);
-        foreach (Answer part in answers.Parts) reply.AddEncoded(KeysOf(part));
+        foreach (RpcResponse part in answers.Parts) reply.AddEncoded(KeysOf(part));
         return reply.Bytes.ToArray();
     });
 
-    public void Count(Errand errand) => Ask(errand, CountTopic, static (_, count) => Errand.Ascii($":{count}\r\n"));
+    public void Count(BroadcastCommand broadcast) => Ask(broadcast, CountTopic, static (_, count) => BroadcastCommand.Ascii($":{count}\r\n"));
 
     /// <summary>A shard is chosen by its number of keys.</summary>
-    public void RandomKey(Errand errand) => Ask(errand, CountTopic, (answers, count) =>
+    public void RandomKey(BroadcastCommand broadcast) => Ask(broadcast, CountTopic, (answers, count) =>
     {
         long rank = count <= 0 ? 0 : (long)(_node.SeededRandom.Next() % (ulong)count);
-        foreach (Answer part in answers.Parts)
+        foreach (RpcResponse part in answers.Parts)
             if ((rank -= CountOf(part)) < 0) return KeysOf(part).ToArray();
-        return Errand.Ascii(errand.Client!.Resp3 ? "_\r\n" : "$-1\r\n");
+        return BroadcastCommand.Ascii(broadcast.Client!.Resp3 ? "_\r\n" : "$-1\r\n");
     });
 
     private static byte[] Only(byte[] array, SlotSet? slots) => Only(array, slot => slots?.Has(slot) == true);
 
-    private static long CountOf(Answer part) => new RespReader(part.Body).Number();
+    private static long CountOf(RpcResponse part) => new RespReader(part.Body).Number();
 
-    private static ReadOnlySpan<byte> KeysOf(Answer part) => part.Body.AsSpan(Array.IndexOf(part.Body, (byte)'\n') + 1);
+    private static ReadOnlySpan<byte> KeysOf(RpcResponse part) => part.Body.AsSpan(Array.IndexOf(part.Body, (byte)'\n') + 1);
 
-    private void Ask(Errand errand, string topic, Func<Answers, long, byte[]> merge) =>
-        _calls.AskAll(errand.For(topic, isRepeatable: true), answers =>
+    private void Ask(BroadcastCommand broadcast, string topic, Func<RpcResponses, long, byte[]> merge) =>
+        _calls.RequestFromAllSlots(broadcast.For(topic, isRepeatable: true), answers =>
         {
-            if (!errand.FailsWith(answers)) errand.Done(merge(answers, answers.Parts.Sum(CountOf)));
+            if (!broadcast.FailsWith(answers)) broadcast.Done(merge(answers, answers.Parts.Sum(CountOf)));
         });
 
-    private byte[] Counted(byte[] reply, IncomingCall call)
+    private byte[] Counted(byte[] reply, IncomingRpc call)
     {
         Database db = _node.Databases[call.Database];
         SlotSet slots = call.Slots ?? new SlotSet();
@@ -89,7 +89,7 @@ internal sealed class AllKeys
         }
 
         var answer = new CommandEncoder();
-        answer.AddEncoded(Errand.Ascii($":{count}\r\n"));
+        answer.AddEncoded(BroadcastCommand.Ascii($":{count}\r\n"));
         if (reply[0] == ':' || count == 0) return answer.Bytes.ToArray();
         ReadOnlySpan<byte> key = new RespReader(reply).Text();
         if (!slots.Has(SlotIndex.Of(key).Value) || !db.PeekRaw(key).Found)

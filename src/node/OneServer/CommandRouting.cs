@@ -8,7 +8,7 @@ using Hexad.Wire.Resp;
 namespace Hexad.OneServer;
 
 /// <summary>Where a command of the port runs. A call whose keys are all in one slot always goes to the owner of that slot.</summary>
-public enum Way : byte
+public enum Route : byte
 {
     /// <summary>Its declaration does not tell, which a test forbids.</summary>
     None,
@@ -29,7 +29,7 @@ public enum Way : byte
     OneSlot,
 
     /// <summary>A transaction of one call for each slot.</summary>
-    Row,
+    SplitByKey,
 
     /// <summary>A transaction that follows from a look at its keys.</summary>
     Choice,
@@ -38,7 +38,7 @@ public enum Way : byte
     Computed,
 
     /// <summary>On all shards or nodes.</summary>
-    Everywhere,
+    Broadcast,
 
     /// <summary>At the shards that the client has written to (WAIT).</summary>
     WrittenShards,
@@ -54,36 +54,36 @@ public enum Way : byte
 }
 
 /// <summary>Derives the way of a command from its declaration.</summary>
-public static class Ways
+public static class CommandRouting
 {
     /// <summary>What <see cref="SlotOf"/> returns instead of a slot.</summary>
     internal const int NoSlot = -1, SeveralSlots = -2;
 
     /// <summary>The way of a command.</summary>
-    public static Way Of(CommandRow row)
+    public static Route Of(CommandRow row)
     {
-        if (EverywhereWays.Has(row)) return Way.Everywhere;
-        if (row.Has(Traits.Coordinates)) return (row.Flags & Flags.Write) != 0 ? Way.AnyPrimary : Way.Here;
-        if (row.Group == Group.Cluster || row.Has(Traits.NeedsSlots | Traits.EmptiesSlots)) return Way.Hidden;
-        if (row.Group == Group.Transactions || row.Has(Traits.EndsWatches)) return Way.Transaction;
-        if (row.Has(Traits.NeedsOrdinaryPort)) return Way.Refused;
+        if (BroadcastRouting.Has(row)) return Route.Broadcast;
+        if (row.Has(Traits.Coordinates)) return (row.Flags & Flags.Write) != 0 ? Route.AnyPrimary : Route.Here;
+        if (row.Group == Group.Cluster || row.Has(Traits.NeedsSlots | Traits.EmptiesSlots)) return Route.Hidden;
+        if (row.Group == Group.Transactions || row.Has(Traits.EndsWatches)) return Route.Transaction;
+        if (row.Has(Traits.NeedsOrdinaryPort)) return Route.Refused;
         if (row.Keys.Length > 0) return OfKeys(row);
-        if ((row.Flags & Flags.Blocking) != 0) return Way.WrittenShards;
-        return (row.Flags & DataFlags.Uses) == 0 || row.Has(Traits.UsesNoData) ? Way.Here : Way.None;
+        if ((row.Flags & Flags.Blocking) != 0) return Route.WrittenShards;
+        return (row.Flags & DataFlags.Uses) == 0 || row.Has(Traits.UsesNoData) ? Route.Here : Route.None;
     }
 
     /// <summary>The error for a call that one server would run, but that has no way across slots; otherwise null.</summary>
     public static string? RefusalOf(CommandRow row, in Arguments call) =>
         row.Keys.Length == 0 ? null : RefusalOf(row, Of(row), call, SlotOf(row, call));
 
-    internal static string? RefusalOf(CommandRow row, Way way, in Arguments call, int slot)
+    internal static string? RefusalOf(CommandRow row, Route route, in Arguments call, int slot)
     {
-        if (way == Way.OneSlot && slot == SeveralSlots) return PortErrors.CrossSlot;
-        bool findsKeysInData = way == Way.Computed && row.Keys[^1].Begin == KeyBegin.Unknown;
+        if (route == Route.OneSlot && slot == SeveralSlots) return PortErrors.CrossSlot;
+        bool findsKeysInData = route == Route.Computed && row.Keys[^1].Begin == KeyBegin.Unknown;
         return findsKeysInData && HasPatternBeyond(call, slot) ? PortErrors.SortPattern : null;
     }
 
-    internal static bool LeadsToKeys(Way way) => way is Way.OneKey or Way.OneSlot or Way.Row or Way.Choice or Way.Computed;
+    internal static bool LeadsToKeys(Route route) => route is Route.OneKey or Route.OneSlot or Route.SplitByKey or Route.Choice or Route.Computed;
 
     /// <summary>The slot of all keys of a call.</summary>
     internal static int SlotOf(CommandRow row, in Arguments call)
@@ -99,15 +99,15 @@ public static class Ways
         return slot;
     }
 
-    private static Way OfKeys(CommandRow row)
+    private static Route OfKeys(CommandRow row)
     {
-        if (row.Group == Group.PubSub) return Way.Channels;
-        if (row.Has(Traits.KeyByKey)) return Way.Row;
-        if (row.Has(Traits.ChoosesByKeys)) return Choices.KindOf(row) is null ? Way.None : Way.Choice;
-        if (row.Has(Traits.ComputesFromKeys)) return row.IsDataCommand ? Way.Computed : Way.None;
-        if (row.Has(Traits.KeepsToOneSlot | Traits.MigratesKeys) || (row.Flags & Flags.RunsScript) != 0) return Way.OneSlot;
-        if (row.Keys.Length > 1 || row.FirstKey == 0 || row.LastKey != row.FirstKey) return Way.None;
-        return (row.Flags & Flags.Blocking) != 0 ? Way.OneSlot : Way.OneKey;
+        if (row.Group == Group.PubSub) return Route.Channels;
+        if (row.Has(Traits.KeyByKey)) return Route.SplitByKey;
+        if (row.Has(Traits.ChoosesByKeys)) return Choices.KindOf(row) is null ? Route.None : Route.Choice;
+        if (row.Has(Traits.ComputesFromKeys)) return row.IsDataCommand ? Route.Computed : Route.None;
+        if (row.Has(Traits.KeepsToOneSlot | Traits.MigratesKeys) || (row.Flags & Flags.RunsScript) != 0) return Route.OneSlot;
+        if (row.Keys.Length > 1 || row.FirstKey == 0 || row.LastKey != row.FirstKey) return Route.None;
+        return (row.Flags & Flags.Blocking) != 0 ? Route.OneSlot : Route.OneKey;
     }
 
     // SORT key [BY pattern] [LIMIT offset count] [GET pattern …] [STORE destination]

@@ -9,9 +9,9 @@ using static Hexad.Engine.Tests.Cluster.ShardedCluster;
 
 namespace Hexad.Engine.Tests.Calls;
 
-public sealed class QuestionTests
+public sealed class RpcTests
 {
-    private static readonly Question once = new("test", []), repeatable = once with { IsRepeatable = true };
+    private static readonly RpcRequest once = new("test", []), repeatable = once with { IsRepeatable = true };
 
     [Fact]
     public void Each_slot_is_covered_once_although_one_moves_while_the_handlers_work()
@@ -19,8 +19,8 @@ public sealed class QuestionTests
         var cluster = new ShardedCluster();
         (bool mayAnswer, int cancelled) = (false, 0);
         Handle(cluster, Work);
-        Answers? result = null;
-        cluster[0].Step(() => cluster[0].Node.Calls!.AskAll(repeatable, answers => result = answers));
+        RpcResponses? result = null;
+        cluster[0].Step(() => cluster[0].Node.Calls!.RequestFromAllSlots(repeatable, answers => result = answers));
         cluster.Net.Run(50);
         cluster.Move(SlotOf("a"), cluster[0]);
         cluster.BeginMove(SlotOf("c"), cluster[1], cluster[0]);
@@ -35,10 +35,10 @@ public sealed class QuestionTests
         for (int slot = 0; slot < SlotIndex.Count; slot++)
             Assert.Same(cluster[0].Node.Calls!.OwnerOf(slot), result.Parts.Single(part => part.Slots!.Has(slot)).Node);
 
-        void Work(IncomingCall call)
+        void Work(IncomingRpc call)
         {
             call.Cancelled = () => cancelled++;
-            if (mayAnswer) call.Answer(call.Slots!.Bits);
+            if (mayAnswer) call.Respond(call.Slots!.Bits);
             else call.Yield(Work);
         }
     }
@@ -49,10 +49,10 @@ public sealed class QuestionTests
     public void A_long_message_does_not_delay_a_short_one(string key)
     {
         var cluster = new ShardedCluster();
-        Handle(cluster, static call => call.Answer(call.Body));
+        Handle(cluster, static call => call.Respond(call.Body));
         var body = new byte[2_000_000];
         new Random(1).NextBytes(body);
-        List<Answer> answers = Ask(cluster, key, once with { Body = body }, once);
+        List<RpcResponse> answers = Ask(cluster, key, once with { Body = body }, once);
         cluster.Until(() => answers.Count == 2);
         Assert.Empty(answers[0].Body);
         Assert.True(body.AsSpan().SequenceEqual(answers[1].Body));
@@ -63,10 +63,10 @@ public sealed class QuestionTests
     {
         var cluster = new ShardedCluster(replicas: 1, isDurable: true);
         int runs = 0;
-        Handle(cluster, call => call.Answer([(byte)++runs]));
+        Handle(cluster, call => call.Respond([(byte)++runs]));
         cluster[5].ReceivesAtMs = cluster.Net.NowMs + 60;
         cluster[2].Connect().Run("SET foo 1");
-        List<Answer> answers = Ask(cluster, "a", once, repeatable);
+        List<RpcResponse> answers = Ask(cluster, "a", once, repeatable);
         cluster.Net.Run(50);
         Assert.Equal((2, 0), (runs, answers.Count));
         cluster[2].Kill();
@@ -79,13 +79,13 @@ public sealed class QuestionTests
     public void A_question_ends_at_a_refusal_an_unknown_topic_or_its_deadline()
     {
         var cluster = new ShardedCluster();
-        IncomingCall? kept = null;
+        IncomingRpc? kept = null;
         Handle(cluster, call =>
         {
             if (call.Body.Length == 0) call.Refuse("TRYAGAIN Busy");
             else kept = call;
         });
-        List<Answer> answers = Ask(cluster, "a", once with { IsTriedOnce = true }, once with { Topic = "other" },
+        List<RpcResponse> answers = Ask(cluster, "a", once with { IsTriedOnce = true }, once with { Topic = "other" },
             repeatable with { Body = [1], TimeoutMs = 300 });
         cluster.Until(() => kept is { IsCancelled: true });
         Assert.Equal([CallFault.Refused, CallFault.Error, CallFault.Unknown], answers.Select(static answer => answer.Fault));
@@ -98,18 +98,18 @@ public sealed class QuestionTests
     {
         var cluster = new ShardedCluster(change: static options => options.ClusterCallTimeoutMs = 500);
         cluster[2].Kill();
-        List<Answer> answers = Ask(cluster, "a", repeatable with { TimeoutMs = int.MaxValue, GivesUpEarly = true });
+        List<RpcResponse> answers = Ask(cluster, "a", repeatable with { TimeoutMs = int.MaxValue, GivesUpEarly = true });
         cluster.Until(() => answers.Count == 1);
         Assert.Contains(":7003 cannot be reached", answers[0].Error, StringComparison.Ordinal);
     }
 
-    private static void Handle(ShardedCluster cluster, Action<IncomingCall> handler) =>
+    private static void Handle(ShardedCluster cluster, Action<IncomingRpc> handler) =>
         cluster.Net.Hosts.ForEach(host => host.Node.Calls!.Handle("test", handler));
 
-    private static List<Answer> Ask(ShardedCluster cluster, string key, params Question[] questions)
+    private static List<RpcResponse> Ask(ShardedCluster cluster, string key, params RpcRequest[] questions)
     {
-        List<Answer> answers = [];
-        cluster[0].Step(() => Array.ForEach(questions, question => cluster[0].Node.Calls!.Ask(SlotOf(key), question, answers.Add)));
+        List<RpcResponse> answers = [];
+        cluster[0].Step(() => Array.ForEach(questions, question => cluster[0].Node.Calls!.RequestFromSlot(SlotOf(key), question, answers.Add)));
         return answers;
     }
 }

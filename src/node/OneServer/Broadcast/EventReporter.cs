@@ -23,14 +23,14 @@ internal sealed class EventReporter : IEventListeners
         (_pubSub, _tracking) = (pubSub, tracking);
         calls.Handle(ListenTopic, call =>
         {
-            _listeners.Add(new Listener(call, new NewsStream(node, serving, call)));
+            _listeners.Add(new Listener(call, new ResponseStream(node, serving, call)));
             call.Cancelled = Switch;
             TakeInterest(call);
         });
         calls.Handle(InterestTopic, call =>
         {
             TakeInterest(call);
-            call.AnswerAtOnce([]);
+            call.RespondAtOnce([]);
         });
     }
 
@@ -44,7 +44,7 @@ internal sealed class EventReporter : IEventListeners
     }
 
     // The parts of a transaction run in a session of the node's own.
-    public bool MayTrack(Session reader) => CallsModule.OriginOf(reader)?.Tracks ?? (reader.Link is null || reader.IsGuest);
+    public bool MayTrack(Session reader) => CallsModule.OriginOf(reader)?.Tracks ?? (reader.Link is null || reader.IsForwarded);
 
     public void KeyChanged(ReadOnlySpan<byte> key, bool wasRead, Session? by)
     {
@@ -62,7 +62,7 @@ internal sealed class EventReporter : IEventListeners
             if (listener.Interest.Has(EventKinds.Invalidations)) listener.Send(NewsKind.EverythingChanged, 0);
     }
 
-    private void TakeInterest(IncomingCall call)
+    private void TakeInterest(IncomingRpc call)
     {
         if (_listeners.FindLast(listener => listener.Call.From == call.From) is not { } found) return;
         found.Interest = Interest.Read(call.Body, out long version);
@@ -77,9 +77,9 @@ internal sealed class EventReporter : IEventListeners
         _tracking.Listeners = _listeners.Exists(static listener => listener.Interest.Has(EventKinds.Invalidations)) ? this : null;
     }
 
-    private sealed class Listener(IncomingCall call, NewsStream stream)
+    private sealed class Listener(IncomingRpc call, ResponseStream stream)
     {
-        public IncomingCall Call => call;
+        public IncomingRpc Call => call;
 
         public Interest Interest { get; set; } = Interest.None;
 

@@ -127,12 +127,12 @@ internal sealed class EventFeeds(NodeState node, ServingModule serving, CallsMod
 
     private void Begin(Feed feed)
     {
-        var question = new Question(EventReporter.ListenTopic, _interest.ToBytes(feed.Asked = _version))
+        var question = new RpcRequest(EventReporter.ListenTopic, _interest.ToBytes(feed.Asked = _version))
         {
             TimeoutMs = int.MaxValue,
-            Heard = bytes => Read(feed, bytes),
+            OnData = bytes => Read(feed, bytes),
         };
-        feed.Question = calls.AskNode(feed.Peer, question, _ =>
+        feed.Question = calls.RequestFromNode(feed.Peer, question, _ =>
         {
             End(feed);
             if (feed.Served > 0 && feed.Peer.ServesSlots) tracking.EverythingChangedElsewhere();
@@ -144,8 +144,8 @@ internal sealed class EventFeeds(NodeState node, ServingModule serving, CallsMod
     private void Update(Feed feed)
     {
         if (feed.Served != feed.Asked || feed.Asked == _version) return;
-        var question = new Question(EventReporter.InterestTopic, _interest.ToBytes(feed.Asked = _version)) { TimeoutMs = int.MaxValue };
-        calls.AskNode(feed.Peer, question, static _ => { });
+        var question = new RpcRequest(EventReporter.InterestTopic, _interest.ToBytes(feed.Asked = _version)) { TimeoutMs = int.MaxValue };
+        calls.RequestFromNode(feed.Peer, question, static _ => { });
     }
 
     private void End(Feed feed)
@@ -199,7 +199,7 @@ internal sealed class EventFeeds(NodeState node, ServingModule serving, CallsMod
     private sealed class Feed(ClusterNode peer)
     {
         public readonly InputBuffer Input = new();
-        public OpenQuestion? Question;
+        public PendingRpc? Question;
         public long Asked, Served, LateFor;
 
         public ClusterNode Peer => peer;
