@@ -1,7 +1,7 @@
 // Calls between nodes. There are two kinds, on the same connections, and both work alike when the target is this node:
 //
 //   a client's commands   ClientCalls ─▶ Channel ═══════▶ ForwardedSession: a session at the owner of the slot
-//   a module's questions  PendingRpc ═════════════════▶ IncomingRpc: the handler of its topic
+//   a module's RPCs       PendingRpc ═════════════════▶ IncomingRpc: the handler of its topic
 //
 // A call names its slots. A node that does not serve them refuses it, and the caller tries again until a deadline. What may have run is
 // sent again only if it changes nothing.
@@ -18,7 +18,7 @@ using Hexad.Wire.Bus;
 
 namespace Hexad.Calls;
 
-/// <summary>What the answers of a node depend on.</summary>
+/// <summary>What the responses of a node depend on.</summary>
 internal readonly record struct OwnershipVersion(long MapVersion, long Term, bool IsServing);
 
 /// <summary>Runs calls on other nodes, and theirs on this one. No handler or callback runs inside a command or a script.</summary>
@@ -125,23 +125,23 @@ public sealed class CallsModule : IModule
         _handlers.Add(topic, (handler, passesScripts));
 
     /// <summary>Asks the owner of a slot.</summary>
-    public PendingRpc RequestFromSlot(int slot, RpcRequest question, Action<RpcResponse> done) =>
-        Begin(new PendingRpc(_node, this, question, answers => done(Only(answers, null))) { Slot = slot });
+    public PendingRpc RequestFromSlot(int slot, RpcRequest request, Action<RpcResponse> done) =>
+        Begin(new PendingRpc(_node, this, request, responses => done(Only(responses, null))) { Slot = slot });
 
     /// <summary>Asks a node, whatever its role is. It is not tried again.</summary>
-    public PendingRpc RequestFromNode(ClusterNode node, RpcRequest question, Action<RpcResponse> done) =>
-        Begin(new PendingRpc(_node, this, question, answers => done(Only(answers, node))) { Target = node });
+    public PendingRpc RequestFromNode(ClusterNode node, RpcRequest request, Action<RpcResponse> done) =>
+        Begin(new PendingRpc(_node, this, request, responses => done(Only(responses, node))) { Target = node });
 
     /// <summary>Asks the owners of all slots. A node may be asked more than once, each time about other slots.</summary>
-    public PendingRpc RequestFromAllSlots(RpcRequest question, Action<RpcResponses> done) =>
-        Begin(new PendingRpc(_node, this, question, done) { Unsent = SlotSets.All() });
+    public PendingRpc RequestFromAllSlots(RpcRequest request, Action<RpcResponses> done) =>
+        Begin(new PendingRpc(_node, this, request, done) { Unsent = SlotSets.All() });
 
     /// <summary>The same for some slots.</summary>
-    public PendingRpc RequestFromSlots(SlotSet slots, RpcRequest question, Action<RpcResponses> done) =>
-        Begin(new PendingRpc(_node, this, question, done) { Unsent = SlotSets.Of(slots.Bits) });
+    public PendingRpc RequestFromSlots(SlotSet slots, RpcRequest request, Action<RpcResponses> done) =>
+        Begin(new PendingRpc(_node, this, request, done) { Unsent = SlotSets.Of(slots.Bits) });
 
     /// <summary>
-    /// Waits at the commit point as an answer does, for a question that reports this node's state. The action learns whether all writes so
+    /// Waits at the commit point as a response does, for an RPC that reports this node's state. The action learns whether all writes so
     /// far are committed; false if that is unknown, since the term or the log has ended.
     /// </summary>
     public void WhenCommitted(Action<bool> then)
@@ -267,12 +267,12 @@ public sealed class CallsModule : IModule
         _spareCount++;
     }
 
-    private static RpcResponse Only(RpcResponses answers, ClusterNode? node) =>
-        answers.Fault == CallFault.None ? answers.Parts[0] : new RpcResponse(answers.Fault, answers.Error, [], node, null);
+    private static RpcResponse Only(RpcResponses responses, ClusterNode? node) =>
+        responses.Fault == CallFault.None ? responses.Parts[0] : new RpcResponse(responses.Fault, responses.Error, [], node, null);
 
-    private PendingRpc Begin(PendingRpc question)
+    private PendingRpc Begin(PendingRpc rpc)
     {
         _isUsed = true;
-        return question.Begin();
+        return rpc.Begin();
     }
 }

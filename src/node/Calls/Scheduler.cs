@@ -100,7 +100,7 @@ internal sealed class Scheduler(NodeState node, ServingModule serving)
         return true;
     }
 
-    /// <summary>In the middle of a script that has run for too long, guests get BUSY, and a few topics are served.</summary>
+    /// <summary>In the middle of a script that has run for too long, forwarded sessions get BUSY, and a few topics are served.</summary>
     public void RunWhileBusy()
     {
         foreach (ScheduledTask task in _ready.ToArray())

@@ -6,7 +6,7 @@ using Hexad.Core;
 
 namespace Hexad.Calls;
 
-/// <summary>The question of the target of a slot to its source, as a call between nodes.</summary>
+/// <summary>The RPC from the target of a slot to its source.</summary>
 internal sealed class SlotSources : ISlotSources
 {
     private const string Topic = "slot.other-databases";
@@ -26,7 +26,8 @@ internal sealed class SlotSources : ISlotSources
     }
 
     public void CountInOtherDatabases(ClusterNode source, int slot, Action<long?> done) =>
-        _calls.RequestFromNode(source, new RpcRequest(Topic, Encode(slot)) { TimeoutMs = PatienceMs }, answer => done(Decode(answer.Body)));
+        _calls.RequestFromNode(source, new RpcRequest(Topic, Encode(slot)) { TimeoutMs = PatienceMs },
+            response => done(Decode(response.Body)));
 
     private static byte[] Encode(long number)
     {

@@ -53,13 +53,13 @@ public enum Route : byte
     Refused,
 }
 
-/// <summary>Derives the way of a command from its declaration.</summary>
+/// <summary>Derives the route of a command from its declaration.</summary>
 public static class CommandRouting
 {
     /// <summary>What <see cref="SlotOf"/> returns instead of a slot.</summary>
     internal const int NoSlot = -1, SeveralSlots = -2;
 
-    /// <summary>The way of a command.</summary>
+    /// <summary>The route of a command.</summary>
     public static Route Of(CommandRow row)
     {
         if (BroadcastRouting.Has(row)) return Route.Broadcast;
@@ -72,7 +72,7 @@ public static class CommandRouting
         return (row.Flags & DataFlags.Uses) == 0 || row.Has(Traits.UsesNoData) ? Route.Here : Route.None;
     }
 
-    /// <summary>The error for a call that one server would run, but that has no way across slots; otherwise null.</summary>
+    /// <summary>The error for a call that one server would run, but that has no route across slots; otherwise null.</summary>
     public static string? RefusalOf(CommandRow row, in Arguments call) =>
         row.Keys.Length == 0 ? null : RefusalOf(row, Of(row), call, SlotOf(row, call));
 
@@ -83,7 +83,8 @@ public static class CommandRouting
         return findsKeysInData && HasPatternBeyond(call, slot) ? PortErrors.SortPattern : null;
     }
 
-    internal static bool LeadsToKeys(Route route) => route is Route.OneKey or Route.OneSlot or Route.SplitByKey or Route.Choice or Route.Computed;
+    internal static bool LeadsToKeys(Route route) =>
+        route is Route.OneKey or Route.OneSlot or Route.SplitByKey or Route.Choice or Route.Computed;
 
     /// <summary>The slot of all keys of a call.</summary>
     internal static int SlotOf(CommandRow row, in Arguments call)

@@ -20,7 +20,7 @@ public sealed class RpcTests
         (bool mayAnswer, int cancelled) = (false, 0);
         Handle(cluster, Work);
         RpcResponses? result = null;
-        cluster[0].Step(() => cluster[0].Node.Calls!.RequestFromAllSlots(repeatable, answers => result = answers));
+        cluster[0].Step(() => cluster[0].Node.Calls!.RequestFromAllSlots(repeatable, responses => result = responses));
         cluster.Net.Run(50);
         cluster.Move(SlotOf("a"), cluster[0]);
         cluster.BeginMove(SlotOf("c"), cluster[1], cluster[0]);
@@ -52,31 +52,31 @@ public sealed class RpcTests
         Handle(cluster, static call => call.Respond(call.Body));
         var body = new byte[2_000_000];
         new Random(1).NextBytes(body);
-        List<RpcResponse> answers = Ask(cluster, key, once with { Body = body }, once);
-        cluster.Until(() => answers.Count == 2);
-        Assert.Empty(answers[0].Body);
-        Assert.True(body.AsSpan().SequenceEqual(answers[1].Body));
+        List<RpcResponse> responses = Ask(cluster, key, once with { Body = body }, once);
+        cluster.Until(() => responses.Count == 2);
+        Assert.Empty(responses[0].Body);
+        Assert.True(body.AsSpan().SequenceEqual(responses[1].Body));
     }
 
     [Fact]
-    public void An_answer_waits_for_the_commit_and_only_a_repeatable_question_goes_to_the_successor()
+    public void A_response_waits_for_the_commit_and_only_a_repeatable_request_goes_to_the_successor()
     {
         var cluster = new ShardedCluster(replicas: 1, isDurable: true);
         int runs = 0;
         Handle(cluster, call => call.Respond([(byte)++runs]));
         cluster[5].ReceivesAtMs = cluster.Net.NowMs + 60;
         cluster[2].Connect().Run("SET foo 1");
-        List<RpcResponse> answers = Ask(cluster, "a", once, repeatable);
+        List<RpcResponse> responses = Ask(cluster, "a", once, repeatable);
         cluster.Net.Run(50);
-        Assert.Equal((2, 0), (runs, answers.Count));
+        Assert.Equal((2, 0), (runs, responses.Count));
         cluster[2].Kill();
-        cluster.Until(() => answers.Count == 2);
-        Assert.Equal((CallFault.Unknown, CallErrors.Uncommitted), (answers[0].Fault, answers[0].Error));
-        Assert.Equal((7006, 3), (answers[1].Node!.Port, answers[1].Body[0]));
+        cluster.Until(() => responses.Count == 2);
+        Assert.Equal((CallFault.Unknown, CallErrors.Uncommitted), (responses[0].Fault, responses[0].Error));
+        Assert.Equal((7006, 3), (responses[1].Node!.Port, responses[1].Body[0]));
     }
 
     [Fact]
-    public void A_question_ends_at_a_refusal_an_unknown_topic_or_its_deadline()
+    public void An_RPC_ends_at_a_refusal_an_unknown_topic_or_its_deadline()
     {
         var cluster = new ShardedCluster();
         IncomingRpc? kept = null;
@@ -85,31 +85,32 @@ public sealed class RpcTests
             if (call.Body.Length == 0) call.Refuse("TRYAGAIN Busy");
             else kept = call;
         });
-        List<RpcResponse> answers = Ask(cluster, "a", once with { IsTriedOnce = true }, once with { Topic = "other" },
+        List<RpcResponse> responses = Ask(cluster, "a", once with { IsTriedOnce = true }, once with { Topic = "other" },
             repeatable with { Body = [1], TimeoutMs = 300 });
         cluster.Until(() => kept is { IsCancelled: true });
-        Assert.Equal([CallFault.Refused, CallFault.Error, CallFault.Unknown], answers.Select(static answer => answer.Fault));
-        Assert.Equal("TRYAGAIN Busy", answers[0].Error);
-        Assert.EndsWith(":7003 has not answered in time", answers[2].Error, StringComparison.Ordinal);
+        Assert.Equal([CallFault.Refused, CallFault.Error, CallFault.Unknown], responses.Select(static response => response.Fault));
+        Assert.Equal("TRYAGAIN Busy", responses[0].Error);
+        Assert.EndsWith(":7003 has not answered in time", responses[2].Error, StringComparison.Ordinal);
     }
 
     [Fact]
-    public void A_question_without_a_deadline_can_give_a_dead_shard_up()
+    public void An_RPC_without_a_deadline_can_give_a_dead_shard_up()
     {
         var cluster = new ShardedCluster(change: static options => options.ClusterCallTimeoutMs = 500);
         cluster[2].Kill();
-        List<RpcResponse> answers = Ask(cluster, "a", repeatable with { TimeoutMs = int.MaxValue, GivesUpEarly = true });
-        cluster.Until(() => answers.Count == 1);
-        Assert.Contains(":7003 cannot be reached", answers[0].Error, StringComparison.Ordinal);
+        List<RpcResponse> responses = Ask(cluster, "a", repeatable with { TimeoutMs = int.MaxValue, GivesUpEarly = true });
+        cluster.Until(() => responses.Count == 1);
+        Assert.Contains(":7003 cannot be reached", responses[0].Error, StringComparison.Ordinal);
     }
 
     private static void Handle(ShardedCluster cluster, Action<IncomingRpc> handler) =>
         cluster.Net.Hosts.ForEach(host => host.Node.Calls!.Handle("test", handler));
 
-    private static List<RpcResponse> Ask(ShardedCluster cluster, string key, params RpcRequest[] questions)
+    private static List<RpcResponse> Ask(ShardedCluster cluster, string key, params RpcRequest[] requests)
     {
-        List<RpcResponse> answers = [];
-        cluster[0].Step(() => Array.ForEach(questions, question => cluster[0].Node.Calls!.RequestFromSlot(SlotOf(key), question, answers.Add)));
-        return answers;
+        List<RpcResponse> responses = [];
+        cluster[0].Step(() => Array.ForEach(requests,
+            request => cluster[0].Node.Calls!.RequestFromSlot(SlotOf(key), request, responses.Add)));
+        return responses;
     }
 }

@@ -280,20 +280,22 @@ public sealed class CrossShardTests
         var scene = new TransactionScene();
         var random = new SeededRandom(1);
         byte[] work = PartWork.Encode(new Caller(scene[2].Node.Calls!.Myself.Id, 1, null, false, false, 99), [], [CallOf("INCR {c}")]);
-        List<Hexad.Calls.RpcResponse> answers = [];
+        List<Hexad.Calls.RpcResponse> responses = [];
         for (int i = 0; i < 1000; i++)
         {
             var request = new Request((Verb)(i % 9), new PartId(new TransactionId(1, i / 9), SlotC), [new Part([], [SlotC], work, true)]);
             byte[] bytes = request.Encode();
             bytes[random.Below(bytes.Length)] = (byte)random.Below(i % 2 == 0 ? 4 : 256);
-            scene[2].Step(() => scene[2].Node.Calls!.RequestFromSlot(SlotC, new Hexad.Calls.RpcRequest(Courier.Topic, bytes), answers.Add));
+            scene[2].Step(() =>
+                scene[2].Node.Calls!.RequestFromSlot(SlotC, new Hexad.Calls.RpcRequest(Courier.Topic, bytes), responses.Add));
             scene.Net.Run(10);
         }
 
-        scene.Cluster.Until(() => answers.Count == 1000);
+        scene.Cluster.Until(() => responses.Count == 1000);
         scene.AwaitIdle();
-        Assert.Contains(answers, static answer => answer.Error is not null);
-        Assert.Contains(answers, static answer => Encoding.Latin1.GetString(answer.Body).Contains("malformed", StringComparison.Ordinal));
+        Assert.Contains(responses, static response => response.Error is not null);
+        Assert.Contains(responses, static response =>
+            Encoding.Latin1.GetString(response.Body).Contains("malformed", StringComparison.Ordinal));
     }
 
     // A script of 100 KB.

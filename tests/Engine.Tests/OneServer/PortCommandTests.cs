@@ -44,8 +44,8 @@ public sealed class PortCommandTests
     ];
 
     [Fact]
-    public void Every_command_has_a_way() =>
-        Assert.Equal("", string.Join(' ', CommandTable.AllRows().Where(row => CommandRouting.Of(row) == Route.None).Select(row => row.FullName)));
+    public void Every_command_has_a_route() => Assert.Equal("",
+        string.Join(' ', CommandTable.AllRows().Where(row => CommandRouting.Of(row) == Route.None).Select(row => row.FullName)));
 
     [Theory]
     [InlineData(0, false, PortOrder.Strict)]

@@ -5,7 +5,9 @@ using Hexad.Cluster;
 
 namespace Hexad.Calls;
 
-/// <summary>The calls of one client at one node, where it is a <see cref="ForwardedSession"/>. Each request gets one outcome, in order.</summary>
+/// <summary>
+/// The calls of one client at one node, where it is a <see cref="ForwardedSession"/>. Each request gets one outcome, in order.
+/// </summary>
 internal sealed class Channel : IExchange
 {
     private readonly ClientCalls _client;

@@ -113,7 +113,8 @@ public sealed class ClientCalls : ScheduledTask
         _isClosed = true;
         foreach (Channel channel in _channels) channel.Close(Client.MayHaveMissedOutput || Count > 0);
         // A push of the same batch would be served before this node has read its own frame.
-        if (_channels.Exists(static channel => channel.Node.IsMyself)) _calls.Peers.From(_calls.Myself)!.SessionOf(Client.Id)?.StopWaiting();
+        if (_channels.Exists(static channel => channel.Node.IsMyself))
+            _calls.Peers.From(_calls.Myself)!.SessionOf(Client.Id)?.StopWaiting();
         _channels.Clear();
         for (ForwardedCall? call = _oldest; call is not null; call = call.Next) call.Request.Clear();
         (_oldest, _unsent, _newest, _partlySent, Count, Bytes) = (null, null, null, null, 0, 0);

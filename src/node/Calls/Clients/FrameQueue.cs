@@ -3,8 +3,8 @@ using System;
 namespace Hexad.Calls;
 
 /// <summary>
-/// The frames that wait for a guest. There is one for each client and shard, so it begins small. Bytes never move within an array: the
-/// first frame stays valid while a long script lets others arrive.
+/// The frames that wait for a forwarded session. There is one for each client and shard, so it begins small. Bytes never move within
+/// an array: the first frame stays valid while a long script lets others arrive.
 /// </summary>
 internal sealed class FrameQueue
 {

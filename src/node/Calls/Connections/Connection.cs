@@ -65,7 +65,7 @@ internal abstract class Connection(NodeState node, ServingModule serving, Peers 
         Write(frame, bytes.AsSpan(0, Math.Min(bytes.Length, Frame.MaxPayloadBytes)));
     }
 
-    /// <summary>Sends a question or an answer of any length.</summary>
+    /// <summary>Sends an RPC request or response of any length.</summary>
     public void WriteMessage(Frame frame, ReadOnlyMemory<byte> message)
     {
         if (message.Length <= Frame.MaxPayloadBytes) Write(frame, message.Span);

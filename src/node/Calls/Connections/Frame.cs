@@ -1,8 +1,8 @@
 // What travels on a connection for calls. Numbers are little-endian.
 //
-//   0 length of the payload   4 id of a channel or a question   8 kind   9 flags   10 slot, or -1   12 payload
+//   0 length of the payload   4 id of a channel or an RPC   8 kind   9 flags   10 slot, or -1   12 payload
 //
-// A request, a reply, a question or an answer that is longer than a frame continues in the next one with its id. Frames with an id that is
+// A request, a reply or an RPC message that is longer than a frame continues in the next one with its id. Frames with an id that is
 // not open are ignored: they have crossed its end.
 using System;
 using System.Buffers.Binary;
@@ -38,7 +38,7 @@ internal enum FrameKind : byte
     /// <summary>Bytes of a <see cref="ResponseStream"/>.</summary>
     Push,
 
-    /// <summary>The answer will not cover these slots of the question.</summary>
+    /// <summary>The response will not cover these slots of the RPC.</summary>
     SlotsLeft,
 
     /// <summary>Nothing has run. The payload is the error, or with <see cref="FrameFlags.Asking"/> the id of the node to ask.</summary>
@@ -81,10 +81,10 @@ internal enum FrameFlags : byte
     /// <summary>A wait has to end with an error; or the client of a channel that ends may have missed replies.</summary>
     WithError = 16,
 
-    /// <summary>A question: see <see cref="RpcRequest.AllowsMoving"/>.</summary>
+    /// <summary>An RPC request: see <see cref="RpcRequest.AllowsMoving"/>.</summary>
     AllowsMoving = 32,
 
-    /// <summary>A question: the node may answer for those of the slots that it serves.</summary>
+    /// <summary>An RPC request: the node may answer for those of the slots that it serves.</summary>
     AllowsPart = 64,
 }
 
@@ -96,7 +96,7 @@ internal readonly record struct Frame(FrameKind Kind, int Id, FrameFlags Flags =
     /// <summary>The bytes of requests, and those of replies, that a channel may have on their way.</summary>
     public const int WindowBytes = 256 * 1024;
 
-    /// <summary>The longest question or answer.</summary>
+    /// <summary>The longest RPC request or response.</summary>
     public const int MaxMessageBytes = 1024 * 1024 * 1024;
 
     public bool IsLast => !Has(FrameFlags.More);

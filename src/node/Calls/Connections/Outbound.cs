@@ -10,7 +10,7 @@ using Hexad.Wire.Resp;
 
 namespace Hexad.Calls;
 
-/// <summary>What has an id on a connection of this node: the channel of a client, or a question.</summary>
+/// <summary>What has an id on a connection of this node: the channel of a client, or an RPC.</summary>
 internal interface IExchange
 {
     /// <summary>Handles a frame; false if it breaks the protocol.</summary>

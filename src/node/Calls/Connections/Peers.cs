@@ -43,7 +43,7 @@ internal sealed class Peers(NodeState node, ServingModule serving, ClusterModule
 
     private long PatienceMs => Math.Max(node.Options.ClusterNodeTimeoutMs, MinPatienceMs);
 
-    /// <summary>The connection to a node, if it is ready. Otherwise one is opened, and the agenda is notified of the result.</summary>
+    /// <summary>The connection to a node, if it is ready. Otherwise one is opened, and the scheduler is notified of the result.</summary>
     public Outbound? To(ClusterNode peer, out Obstacle obstacle, out string error)
     {
         (obstacle, error) = (Obstacle.None, "");

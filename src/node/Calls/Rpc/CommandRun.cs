@@ -5,8 +5,8 @@ using Hexad.Serving.Seam;
 namespace Hexad.Calls;
 
 /// <summary>
-/// Runs commands for a question, in a session of their own with the client's user, database and protocol. They are checked and wait as
-/// any client's do. Their replies go to the handler and have not passed the commit point: its answer does that.
+/// Runs commands for an RPC, in a session of their own with the client's user, database and protocol. They are checked and wait as
+/// any client's do. Their replies go to the handler and have not passed the commit point: its response does that.
 /// </summary>
 public sealed class CommandRun(NodeState node, ServingModule serving, IncomingRpc call, Action<byte[]> done) : ILinkCarrier
 {

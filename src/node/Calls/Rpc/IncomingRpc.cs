@@ -8,8 +8,8 @@ using Hexad.Wire.Bus;
 namespace Hexad.Calls;
 
 /// <summary>
-/// A question at the node that is asked. Its handler ends it once, at any later time. If the node loses one of its slots or its term
-/// before that, it is cancelled: so an answer means that the node has served the slots from the start of the handler on.
+/// An RPC at the node that is asked. Its handler ends it once, at any later time. If the node loses one of its slots or its term
+/// before that, it is cancelled: so a response means that the node has served the slots from the start of the handler on.
 /// </summary>
 public sealed class IncomingRpc : ScheduledTask
 {
@@ -33,7 +33,7 @@ public sealed class IncomingRpc : ScheduledTask
     /// <summary>The one slot that it is addressed to, or -1.</summary>
     public int Slot => _frame.Slot;
 
-    /// <summary>The slots that the answer has to cover, if the question is about several.</summary>
+    /// <summary>The slots that the response has to cover, if the RPC is about several.</summary>
     public SlotSet? Slots { get; private set; }
 
     /// <summary>The client's user at this node, whose permissions the handler checks; null if a node asks for itself.</summary>
@@ -51,7 +51,7 @@ public sealed class IncomingRpc : ScheduledTask
     /// <summary>The address of the client.</summary>
     public Endpoint ClientAddress => _text.Client.Address;
 
-    /// <summary>Whether an answer is of no use any more.</summary>
+    /// <summary>Whether a response is of no use any more.</summary>
     public bool IsCancelled { get; private set; }
 
     /// <summary>Is called when it has been cancelled.</summary>
@@ -84,7 +84,7 @@ public sealed class IncomingRpc : ScheduledTask
         if (TryEndWith(body)) _connection.WriteMessage(new Frame(FrameKind.RpcResponse, Id), body.ToArray());
     }
 
-    /// <summary>Ends the whole question with an error for the client.</summary>
+    /// <summary>Ends the whole RPC with an error for the client.</summary>
     public void Fail(string error)
     {
         if (TryEnd()) _connection.WriteText(new Frame(FrameKind.Error, Id), error);
@@ -160,7 +160,7 @@ public sealed class IncomingRpc : ScheduledTask
         return true;
     }
 
-    // A question about several slots is refused for the last of them, when the others have been answered.
+    // An RPC about several slots is refused for the last of them, when the others have been answered.
     private string WhyNotServed() => (Slots?.Next(0, present: true) ?? Slot) is >= 0 and < SlotIndex.Count and var slot
         && _calls.Map.MigratingTo(slot) is { } importer ? CallErrors.Moving(slot, importer) : "";
 

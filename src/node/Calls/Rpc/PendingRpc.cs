@@ -1,6 +1,6 @@
-// A question at the node that asks. Each of its slots is in exactly one place, which is why a result covers it exactly once:
+// An RPC at the node that asks. Each of its slots is in exactly one place, which is why a result covers it exactly once:
 //
-//   unsent ─▶ an attempt at its owner ─▶ an answer
+//   unsent ─▶ an attempt at its owner ─▶ a response
 //      ▲──────── refused, or lost and repeatable
 using System;
 using System.Collections.Generic;
@@ -12,15 +12,15 @@ using Hexad.Wire.Resp;
 
 namespace Hexad.Calls;
 
-/// <summary>A question whose result has not come.</summary>
+/// <summary>An RPC whose result has not come.</summary>
 public sealed class PendingRpc : ScheduledTask
 {
     private readonly NodeState _node;
     private readonly CallsModule _calls;
-    private readonly RpcRequest _question;
+    private readonly RpcRequest _request;
     private readonly RpcMessage _text;
     private readonly List<Attempt> _attempts = [];
-    private readonly List<RpcResponse> _answers = [];
+    private readonly List<RpcResponse> _responses = [];
     private readonly MonotonicMs _began, _deadline;
     private Action<RpcResponses>? _done;
     private RpcResponses? _result;
@@ -28,12 +28,12 @@ public sealed class PendingRpc : ScheduledTask
     private bool _mayHaveRun;
     private MonotonicMs? _failingSince;
 
-    internal PendingRpc(NodeState node, CallsModule calls, RpcRequest question, Action<RpcResponses> done)
+    internal PendingRpc(NodeState node, CallsModule calls, RpcRequest request, Action<RpcResponses> done)
     {
-        (_node, _calls, _question, _done, _began) = (node, calls, question, done, node.Now.Monotonic);
-        ClientName name = question.Client is { } client ? ClientName.Of(client) : default;
-        _text = new RpcMessage(question.Topic, name, ClientSettings.Of(question.Client), null, question.Body);
-        int timeoutMs = question.TimeoutMs == 0 ? calls.TimeoutMs : question.TimeoutMs;
+        (_node, _calls, _request, _done, _began) = (node, calls, request, done, node.Now.Monotonic);
+        ClientName name = request.Client is { } client ? ClientName.Of(client) : default;
+        _text = new RpcMessage(request.Topic, name, ClientSettings.Of(request.Client), null, request.Body);
+        int timeoutMs = request.TimeoutMs == 0 ? calls.TimeoutMs : request.TimeoutMs;
         _deadline = timeoutMs == int.MaxValue ? Scheduler.Never : _began + timeoutMs;
     }
 
@@ -44,9 +44,9 @@ public sealed class PendingRpc : ScheduledTask
 
     internal SlotSet? Unsent { get; init; }
 
-    private bool HasUnsent => Unsent is null ? _attempts.Count + _answers.Count == 0 : Unsent.Count > 0;
+    private bool HasUnsent => Unsent is null ? _attempts.Count + _responses.Count == 0 : Unsent.Count > 0;
 
-    private bool IsTriedOnce => _question.IsTriedOnce || Target is not null;
+    private bool IsTriedOnce => _request.IsTriedOnce || Target is not null;
 
     /// <summary>Ends it without a result. Handlers that have not answered are notified.</summary>
     public void Cancel()
@@ -120,8 +120,8 @@ public sealed class PendingRpc : ScheduledTask
 
         var attempt = new Attempt(this, connection, slots);
         _attempts.Add(attempt);
-        FrameFlags flags = (_question.AllowsMoving ? FrameFlags.AllowsMoving : 0)
-            | (_question.IsRepeatable && !IsTriedOnce ? FrameFlags.AllowsPart : 0);
+        FrameFlags flags = (_request.AllowsMoving ? FrameFlags.AllowsMoving : 0)
+            | (_request.IsRepeatable && !IsTriedOnce ? FrameFlags.AllowsPart : 0);
         connection.WriteMessage(new Frame(FrameKind.RpcRequest, attempt.Id, flags, (short)Slot), (_text with { Slots = slots }).ToBytes());
         _node.Statistics.CallsSent++;
         return true;
@@ -131,7 +131,7 @@ public sealed class PendingRpc : ScheduledTask
     {
         _obstacle = error;
         long failingMs = _node.Now.Monotonic - (_failingSince ??= _node.Now.Monotonic);
-        if (IsTriedOnce || (_question.GivesUpEarly && failingMs >= _calls.TimeoutMs)) End(CallFault.Refused, error);
+        if (IsTriedOnce || (_request.GivesUpEarly && failingMs >= _calls.TimeoutMs)) End(CallFault.Refused, error);
     }
 
     // Decides what it waits for next.
@@ -148,9 +148,10 @@ public sealed class PendingRpc : ScheduledTask
         _attempts.Remove(attempt);
         attempt.Connection.Remove(attempt.Id);
         _mayHaveRun |= kind != FrameKind.Refused;
-        if (kind == FrameKind.RpcResponse) _answers.Add(new RpcResponse(CallFault.None, null, body, attempt.Connection.Peer, attempt.Slots));
+        if (kind == FrameKind.RpcResponse)
+            _responses.Add(new RpcResponse(CallFault.None, null, body, attempt.Connection.Peer, attempt.Slots));
         else if (kind == FrameKind.Error) End(CallFault.Error, error);
-        else if (kind == FrameKind.Lost && !_question.IsRepeatable) End(CallFault.Unknown, error);
+        else if (kind == FrameKind.Lost && !_request.IsRepeatable) End(CallFault.Unknown, error);
         else
         {
             if (Unsent is not null) SlotSets.Toggle(Unsent, attempt.Slots!);
@@ -165,10 +166,10 @@ public sealed class PendingRpc : ScheduledTask
     {
         if (_result is not null) return;
         if (fault == CallFault.Refused && (_mayHaveRun || _attempts.Count > 0)) fault = CallFault.Unknown;
-        if (fault == CallFault.Unknown && !_question.IsRepeatable) error = CallErrors.Uncommitted;
+        if (fault == CallFault.Unknown && !_request.IsRepeatable) error = CallErrors.Uncommitted;
         if (fault is CallFault.Refused or CallFault.Unknown) _node.Statistics.CallsFailed++;
-        if (Unsent is not null) _answers.Sort(static (a, b) => a.Slots!.Next(0, present: true) - b.Slots!.Next(0, present: true));
-        _result = new RpcResponses(fault, error, _answers);
+        if (Unsent is not null) _responses.Sort(static (a, b) => a.Slots!.Next(0, present: true) - b.Slots!.Next(0, present: true));
+        _result = new RpcResponses(fault, error, _responses);
         Withdraw();
         _calls.Scheduler.Soon(this);
     }
@@ -186,14 +187,14 @@ public sealed class PendingRpc : ScheduledTask
         _attempts.Clear();
     }
 
-    /// <summary>The question at one node.</summary>
+    /// <summary>The RPC at one node.</summary>
     private sealed class Attempt : IExchange
     {
-        private readonly PendingRpc _question;
+        private readonly PendingRpc _rpc;
         private CommandEncoder? _parts;
 
-        public Attempt(PendingRpc question, Outbound connection, SlotSet? slots) =>
-            (_question, Connection, Slots, Id) = (question, connection, slots, connection.Add(this));
+        public Attempt(PendingRpc rpc, Outbound connection, SlotSet? slots) =>
+            (_rpc, Connection, Slots, Id) = (rpc, connection, slots, connection.Add(this));
 
         public Outbound Connection { get; }
 
@@ -207,27 +208,27 @@ public sealed class PendingRpc : ScheduledTask
             {
                 case FrameKind.RpcResponse:
                     if (!frame.IsLast || _parts is not null) (_parts ??= new CommandEncoder()).AddEncoded(payload);
-                    if (frame.IsLast) _question.Ended(this, frame.Kind, _parts?.Bytes.ToArray() ?? payload.ToArray(), "");
+                    if (frame.IsLast) _rpc.Ended(this, frame.Kind, _parts?.Bytes.ToArray() ?? payload.ToArray(), "");
                     return _parts is not { Length: > Frame.MaxMessageBytes };
-                case FrameKind.Push when _question._question.OnData is { } heard:
+                case FrameKind.Push when _rpc._request.OnData is { } heard:
                     heard(payload);
                     return true;
                 case FrameKind.SlotsLeft when Slots is not null && payload.Length == SlotSet.Bytes:
                     SlotSet left = SlotSets.Common(Slots, SlotSets.Of(payload));
                     SlotSets.Toggle(Slots, left);
-                    SlotSets.Toggle(_question.Unsent!, left);
-                    _question._obstacle = CallErrors.NotServing(Connection.Peer);
-                    _question.Settle();
+                    SlotSets.Toggle(_rpc.Unsent!, left);
+                    _rpc._obstacle = CallErrors.NotServing(Connection.Peer);
+                    _rpc.Settle();
                     return true;
                 case FrameKind.Refused or FrameKind.Lost or FrameKind.Error:
                     string error = payload.IsEmpty ? CallErrors.NotServing(Connection.Peer) : LosslessUtf8.GetString(payload);
-                    _question.Ended(this, frame.Kind, [], error);
+                    _rpc.Ended(this, frame.Kind, [], error);
                     return true;
                 default:
                     return false;
             }
         }
 
-        public void Lost(string error) => _question.Ended(this, FrameKind.Lost, [], error);
+        public void Lost(string error) => _rpc.Ended(this, FrameKind.Lost, [], error);
     }
 }

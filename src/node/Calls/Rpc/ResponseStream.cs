@@ -5,8 +5,8 @@ using Hexad.Serving.Seam;
 namespace Hexad.Calls;
 
 /// <summary>
-/// Bytes that a handler sends while its question stays open (<see cref="RpcRequest.OnData"/>). They pass the commit point in order, together
-/// with the replies to the writes that they report. If any is withdrawn, or the caller falls too far behind, the question is lost.
+/// Bytes that a handler sends while its RPC stays open (<see cref="RpcRequest.OnData"/>). They pass the commit point in order, together
+/// with the replies to the writes that they report. If any is withdrawn, or the caller falls too far behind, the RPC is lost.
 /// </summary>
 public sealed class ResponseStream : ILinkCarrier
 {

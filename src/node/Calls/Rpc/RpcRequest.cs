@@ -23,25 +23,25 @@ public sealed record RpcRequest(string Topic, byte[] Body)
     /// <summary>Whether the owner of a slot also takes it while the slot moves key by key.</summary>
     public bool AllowsMoving { get; init; }
 
-    /// <summary>The time for all attempts and the answer; 0: <c>cluster-call-timeout</c>; <see cref="int.MaxValue"/>: no limit.</summary>
+    /// <summary>The time for all attempts and the response; 0: <c>cluster-call-timeout</c>; <see cref="int.MaxValue"/>: no limit.</summary>
     public int TimeoutMs { get; init; }
 
-    /// <summary>Whether it ends when attempts have failed for <c>cluster-call-timeout</c>, however long an answer may take.</summary>
+    /// <summary>Whether it ends when attempts have failed for <c>cluster-call-timeout</c>, however long a response may take.</summary>
     public bool GivesUpEarly { get; init; }
 
     /// <summary>Gets what the handler writes to its <see cref="ResponseStream"/>, in order and cut anywhere.</summary>
     public Action<ReadOnlySpan<byte>>? OnData { get; init; }
 }
 
-/// <summary>The result of a question to one node. <paramref name="Error"/> is for a client, and null without a fault.</summary>
+/// <summary>The result of an RPC to one node. <paramref name="Error"/> is for a client, and null without a fault.</summary>
 public sealed record RpcResponse(CallFault Fault, string? Error, byte[] Body, ClusterNode? Node, SlotSet? Slots);
 
 /// <summary>
-/// The result of a question about several slots, in the order of the lowest slots. Without a fault, each slot is in exactly one part.
+/// The result of an RPC about several slots, in the order of the lowest slots. Without a fault, each slot is in exactly one part.
 /// </summary>
 public sealed record RpcResponses(CallFault Fault, string? Error, IReadOnlyList<RpcResponse> Parts);
 
-/// <summary>A question as it travels: five fields, each after its length in 32 bits.</summary>
+/// <summary>An RPC as it travels: five fields, each after its length in 32 bits.</summary>
 internal sealed record RpcMessage(string Topic, ClientName Client, ClientSettings Settings, SlotSet? Slots, byte[] Body)
 {
     public static RpcMessage? Read(ReadOnlySpan<byte> bytes)

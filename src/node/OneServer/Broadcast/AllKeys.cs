@@ -11,7 +11,7 @@ namespace Hexad.OneServer;
 
 /// <summary>
 /// KEYS, DBSIZE and RANDOMKEY. Each owner runs the command, with all its checks, and cuts the reply down to the slots that it was asked
-/// about: it may have keys of others, which are arriving or have left. An answer is a count, and then keys.
+/// about: it may have keys of others, which are arriving or have left. A response is a count, and then keys.
 /// </summary>
 internal sealed class AllKeys
 {
@@ -23,8 +23,10 @@ internal sealed class AllKeys
     public AllKeys(NodeState node, BroadcastRunner runner)
     {
         (_node, _calls) = (node, runner.Calls);
-        _calls.Handle(ListTopic, call => runner.Run(call, reply => call.Respond(BroadcastCommand.IsError(reply) ? reply : Only(reply, call.Slots))));
-        _calls.Handle(CountTopic, call => runner.Run(call, reply => call.Respond(BroadcastCommand.IsError(reply) ? reply : Counted(reply, call))));
+        _calls.Handle(ListTopic, call =>
+            runner.Run(call, reply => call.Respond(BroadcastCommand.IsError(reply) ? reply : Only(reply, call.Slots))));
+        _calls.Handle(CountTopic, call =>
+            runner.Run(call, reply => call.Respond(BroadcastCommand.IsError(reply) ? reply : Counted(reply, call))));
     }
 
     /// <summary>Of an array of keys, those whose slot passes a test.</summary>
@@ -43,24 +45,25 @@ internal sealed class AllKeys
         return [.. BroadcastCommand.Ascii($"*{count}\r\n"), .. keys.Bytes];
     }
 
-    public void Keys(BroadcastCommand broadcast) => Ask(broadcast, ListTopic, (answers, count) =>
+    public void Keys(BroadcastCommand broadcast) => Ask(broadcast, ListTopic, (responses, count) =>
     {
         const long MaxBytes = 1L << 30;
-        if (answers.Parts.Sum(static part => (long)part.Body.Length) > MaxBytes)
+        if (responses.Parts.Sum(static part => (long)part.Body.Length) > MaxBytes)
             return BroadcastCommand.Ascii("-ERR The names of these keys take more than 1 GB: use SCAN\r\n");
         var reply = new CommandEncoder();
         reply.Begin((int)count);
-        foreach (RpcResponse part in answers.Parts) reply.AddEncoded(KeysOf(part));
+        foreach (RpcResponse part in responses.Parts) reply.AddEncoded(KeysOf(part));
         return reply.Bytes.ToArray();
     });
 
-    public void Count(BroadcastCommand broadcast) => Ask(broadcast, CountTopic, static (_, count) => BroadcastCommand.Ascii($":{count}\r\n"));
+    public void Count(BroadcastCommand broadcast) =>
+        Ask(broadcast, CountTopic, static (_, count) => BroadcastCommand.Ascii($":{count}\r\n"));
 
     /// <summary>A shard is chosen by its number of keys.</summary>
-    public void RandomKey(BroadcastCommand broadcast) => Ask(broadcast, CountTopic, (answers, count) =>
+    public void RandomKey(BroadcastCommand broadcast) => Ask(broadcast, CountTopic, (responses, count) =>
     {
         long rank = count <= 0 ? 0 : (long)(_node.SeededRandom.Next() % (ulong)count);
-        foreach (RpcResponse part in answers.Parts)
+        foreach (RpcResponse part in responses.Parts)
             if ((rank -= CountOf(part)) < 0) return KeysOf(part).ToArray();
         return BroadcastCommand.Ascii(broadcast.Client!.Resp3 ? "_\r\n" : "$-1\r\n");
     });
@@ -72,9 +75,9 @@ internal sealed class AllKeys
     private static ReadOnlySpan<byte> KeysOf(RpcResponse part) => part.Body.AsSpan(Array.IndexOf(part.Body, (byte)'\n') + 1);
 
     private void Ask(BroadcastCommand broadcast, string topic, Func<RpcResponses, long, byte[]> merge) =>
-        _calls.RequestFromAllSlots(broadcast.For(topic, isRepeatable: true), answers =>
+        _calls.RequestFromAllSlots(broadcast.For(topic, isRepeatable: true), responses =>
         {
-            if (!broadcast.FailsWith(answers)) broadcast.Done(merge(answers, answers.Parts.Sum(CountOf)));
+            if (!broadcast.FailsWith(responses)) broadcast.Done(merge(responses, responses.Parts.Sum(CountOf)));
         });
 
     private byte[] Counted(byte[] reply, IncomingRpc call)
@@ -88,9 +91,9 @@ internal sealed class AllKeys
             if (slots.Has(number) && db.CountInSlot(slot) is > 0 and long keys) (count, filled) = (count + keys, slot);
         }
 
-        var answer = new CommandEncoder();
-        answer.AddEncoded(BroadcastCommand.Ascii($":{count}\r\n"));
-        if (reply[0] == ':' || count == 0) return answer.Bytes.ToArray();
+        var response = new CommandEncoder();
+        response.AddEncoded(BroadcastCommand.Ascii($":{count}\r\n"));
+        if (reply[0] == ':' || count == 0) return response.Bytes.ToArray();
         ReadOnlySpan<byte> key = new RespReader(reply).Text();
         if (!slots.Has(SlotIndex.Of(key).Value) || !db.PeekRaw(key).Found)
         {
@@ -99,7 +102,7 @@ internal sealed class AllKeys
             key = first[0];
         }
 
-        answer.Add(key);
-        return answer.Bytes.ToArray();
+        response.Add(key);
+        return response.Bytes.ToArray();
     }
 }

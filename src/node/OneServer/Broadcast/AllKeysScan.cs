@@ -40,14 +40,15 @@ internal sealed class AllKeysScan
         Ask();
 
         // An invalid cursor gets its error from any owner.
-        void Ask() => _runner.Calls.RequestFromSlot(ScanOptions.TryCursor(broadcast.Words[1], out ulong cursor) ? (int)(cursor & SlotMask) : 0,
+        void Ask() => _runner.Calls.RequestFromSlot(
+            ScanOptions.TryCursor(broadcast.Words[1], out ulong cursor) ? (int)(cursor & SlotMask) : 0,
             broadcast.For(Topic, isRepeatable: true), Take);
 
         // The end of a shard does not end the call: one with a large COUNT returns a small database whole, as on one server.
-        void Take(RpcResponse answer)
+        void Take(RpcResponse response)
         {
-            if (broadcast.FailsWith(answer)) return;
-            var reader = new RespReader(answer.Body);
+            if (broadcast.FailsWith(response)) return;
+            var reader = new RespReader(response.Body);
             (bool isAtBorder, long cursor) = (reader.Number() == 1, reader.Number());
             count += reader.Number();
             keys.AddEncoded(reader.Rest);
@@ -87,6 +88,7 @@ internal sealed class AllKeysScan
         while (border <= reached && border < SlotIndex.Count && _runner.Calls.Serves(border)) border++;
         bool isAtBorder = border <= reached;
         ulong cursor = isAtBorder ? (uint)border & SlotMask : (own >> SlotBits << ProcessBits | _process) << SlotBits | (uint)reached;
-        return [.. BroadcastCommand.Ascii($":{(isAtBorder ? 1 : 0)}\r\n:{cursor}\r\n"), .. AllKeys.Only(reader.Rest, slot => slot < border)];
+        return [.. BroadcastCommand.Ascii($":{(isAtBorder ? 1 : 0)}\r\n:{cursor}\r\n"),
+            .. AllKeys.Only(reader.Rest, slot => slot < border)];
     }
 }

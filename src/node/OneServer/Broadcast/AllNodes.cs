@@ -19,14 +19,14 @@ internal sealed class AllNodes(BroadcastRunner runner)
     private CallsModule Calls => runner.Calls;
 
     /// <summary>Replies as the first node has, if all have succeeded or none has. Otherwise the error names those that have not.</summary>
-    public static void Conclude(BroadcastCommand broadcast, RpcResponse[] answers)
+    public static void Conclude(BroadcastCommand broadcast, RpcResponse[] responses)
     {
-        RpcResponse[] failed = Array.FindAll(answers, static answer => ErrorOf(answer) is not null);
-        if (answers.Length == 0) broadcast.Fail("CLUSTERDOWN Hash slot not served");
-        else if (failed.Length == 0 || failed.Length == answers.Length) broadcast.Relay(answers[0]);
+        RpcResponse[] failed = Array.FindAll(responses, static response => ErrorOf(response) is not null);
+        if (responses.Length == 0) broadcast.Fail("CLUSTERDOWN Hash slot not served");
+        else if (failed.Length == 0 || failed.Length == responses.Length) broadcast.Relay(responses[0]);
         else
         {
-            broadcast.Fail($"ERR Only {answers.Length - failed.Length} of {answers.Length} nodes have confirmed this command. "
+            broadcast.Fail($"ERR Only {responses.Length - failed.Length} of {responses.Length} nodes have confirmed this command. "
                 + string.Join("; ", failed.Take(MaxNamedNodes).Select(static one => $"{CallErrors.NameOf(one.Node!)}: {ErrorOf(one)}")));
         }
     }
@@ -48,7 +48,7 @@ internal sealed class AllNodes(BroadcastRunner runner)
     }
 
     /// <summary>This node runs it first: what it refuses changes no other.</summary>
-    public void Change(BroadcastCommand broadcast) => HereAndThere(broadcast, timeoutMs: 0, answers => Conclude(broadcast, answers));
+    public void Change(BroadcastCommand broadcast) => HereAndThere(broadcast, timeoutMs: 0, responses => Conclude(broadcast, responses));
 
     /// <summary>The same for ACL SETUSER, DELUSER and their like.</summary>
     public void ChangeNode(BroadcastCommand broadcast)
@@ -61,65 +61,71 @@ internal sealed class AllNodes(BroadcastRunner runner)
     }
 
     /// <summary>SCRIPT LOAD and FLUSH. A node that misses one has a cache that differs, which NOSCRIPT mends.</summary>
-    public void ChangeScripts(BroadcastCommand broadcast) => HereAndThere(broadcast, ScriptPatienceMs, answers => broadcast.Relay(answers[0]));
+    public void ChangeScripts(BroadcastCommand broadcast) =>
+        HereAndThere(broadcast, ScriptPatienceMs, responses => broadcast.Relay(responses[0]));
 
     /// <summary>SAVE, DEBUG RELOAD and their like.</summary>
     public void OnPrimaries(BroadcastCommand broadcast) => runner.AskEach(runner.Members.Where(static node => node.ServesSlots),
-        broadcast.For(BroadcastRunner.OnNode, isRepeatable: true) with { TimeoutMs = int.MaxValue }, answers => Conclude(broadcast, answers));
+        broadcast.For(BroadcastRunner.OnNode, isRepeatable: true) with { TimeoutMs = int.MaxValue },
+        responses => Conclude(broadcast, responses));
 
     /// <summary>All data has been saved when the primary with the oldest dump has.</summary>
-    public void LastSave(BroadcastCommand broadcast) => Calls.RequestFromAllSlots(broadcast.For(BroadcastRunner.OnNode, isRepeatable: true) with { AllowsMoving = true },
-        answers =>
+    public void LastSave(BroadcastCommand broadcast) => Calls.RequestFromAllSlots(
+        broadcast.For(BroadcastRunner.OnNode, isRepeatable: true) with { AllowsMoving = true }, responses =>
         {
-            if (!broadcast.FailsWith(answers)) broadcast.Relay(answers.Parts.MinBy(static part => new RespReader(part.Body).Number())!);
+            if (!broadcast.FailsWith(responses))
+                broadcast.Relay(responses.Parts.MinBy(static part => new RespReader(part.Body).Number())!);
         });
 
-    public void OnAll(BroadcastCommand broadcast) =>
-        runner.AskEach(runner.Members, broadcast.For(BroadcastRunner.OnNode, isRepeatable: true), answers => Conclude(broadcast, answers));
+    public void OnAll(BroadcastCommand broadcast) => runner.AskEach(runner.Members,
+        broadcast.For(BroadcastRunner.OnNode, isRepeatable: true), responses => Conclude(broadcast, responses));
 
     /// <summary>SCRIPT KILL and FUNCTION KILL. The reply is that of a node with a script, and of one that goes on before all.</summary>
     public void Kill(BroadcastCommand broadcast) => runner.AskEach(runner.Members.Where(static node => node.IsMyself || node.ServesSlots),
-        broadcast.For(BroadcastRunner.OnBusyNode, isRepeatable: true), answers => broadcast.Relay(answers.MinBy(static answer =>
-            answer.Body.AsSpan().StartsWith("-NOTBUSY"u8) ? 3 : answer.Error is not null ? 2 : BroadcastCommand.IsError(answer.Body) ? 0 : 1)!));
+        broadcast.For(BroadcastRunner.OnBusyNode, isRepeatable: true), responses => broadcast.Relay(responses.MinBy(static response =>
+            response.Body.AsSpan().StartsWith("-NOTBUSY"u8) ? 3
+            : response.Error is not null ? 2 : BroadcastCommand.IsError(response.Body) ? 0 : 1)!));
 
     /// <summary>The subcommands of DEBUG that look at one key.</summary>
     public void DebugKey(BroadcastCommand broadcast) => AskOwner(broadcast, broadcast.Relay);
 
     public void DigestValues(BroadcastCommand broadcast) => BroadcastRunner.Gather(broadcast.Words[2..],
-        (key, answered) => AskOwner(broadcast with { Words = [broadcast.Words[0], broadcast.Words[1], key] }, answered), answers =>
+        (key, answered) => AskOwner(broadcast with { Words = [broadcast.Words[0], broadcast.Words[1], key] }, answered), responses =>
         {
-            if (answers.Any(broadcast.FailsWith)) return;
-            broadcast.Done([.. BroadcastCommand.Ascii($"*{answers.Length}\r\n"), .. answers.SelectMany(static one => one.Body.Skip("*1\r\n".Length))]);
+            if (responses.Any(broadcast.FailsWith)) return;
+            broadcast.Done([.. BroadcastCommand.Ascii($"*{responses.Length}\r\n"),
+                .. responses.SelectMany(static one => one.Body.Skip("*1\r\n".Length))]);
         });
 
     /// <summary>The digests of the shards, joined by XOR.</summary>
-    public void Digest(BroadcastCommand broadcast) => Calls.RequestFromAllSlots(broadcast.For(BroadcastRunner.OnData, isRepeatable: true), answers =>
-    {
-        if (broadcast.FailsWith(answers)) return;
-        byte[] sum = new byte[Sha1.Length], own = new byte[Sha1.Length];
-        foreach (RpcResponse part in answers.Parts.DistinctBy(static part => part.Node))
+    public void Digest(BroadcastCommand broadcast) =>
+        Calls.RequestFromAllSlots(broadcast.For(BroadcastRunner.OnData, isRepeatable: true), responses =>
         {
-            _ = Convert.FromHexString(new RespReader(part.Body).Text(), own, out _, out int length);
-            for (int i = 0; i < length; i++) sum[i] ^= own[i];
-        }
+            if (broadcast.FailsWith(responses)) return;
+            byte[] sum = new byte[Sha1.Length], own = new byte[Sha1.Length];
+            foreach (RpcResponse part in responses.Parts.DistinctBy(static part => part.Node))
+            {
+                _ = Convert.FromHexString(new RespReader(part.Body).Text(), own, out _, out int length);
+                for (int i = 0; i < length; i++) sum[i] ^= own[i];
+            }
 
-        broadcast.Done(BroadcastCommand.Ascii($"+{Convert.ToHexStringLower(sum)}\r\n"));
-    });
+            broadcast.Done(BroadcastCommand.Ascii($"+{Convert.ToHexStringLower(sum)}\r\n"));
+        });
 
-    private static string? ErrorOf(RpcResponse answer) =>
-        answer.Error ?? (BroadcastCommand.IsError(answer.Body) ? Encoding.UTF8.GetString(new RespReader(answer.Body).Text()) : null);
+    private static string? ErrorOf(RpcResponse response) =>
+        response.Error ?? (BroadcastCommand.IsError(response.Body) ? Encoding.UTF8.GetString(new RespReader(response.Body).Text()) : null);
 
     private void AskOwner(BroadcastCommand broadcast, Action<RpcResponse> done) =>
         Calls.RequestFromSlot(SlotIndex.Of(broadcast.Words[2]).Value, broadcast.For(BroadcastRunner.OnData, isRepeatable: true), done);
 
     private void HereAndThere(BroadcastCommand broadcast, int timeoutMs, Action<RpcResponse[]> done)
     {
-        RpcRequest question = broadcast.For(BroadcastRunner.OnNode, isRepeatable: true);
-        Calls.RequestFromNode(Calls.Myself, question, own =>
+        RpcRequest request = broadcast.For(BroadcastRunner.OnNode, isRepeatable: true);
+        Calls.RequestFromNode(Calls.Myself, request, own =>
         {
             if (broadcast.FailsWith(own)) return;
             runner.AskEach(runner.Members.Where(node => !node.IsMyself && (timeoutMs == 0 || !node.IsFailed)),
-                question with { TimeoutMs = timeoutMs }, others => done([own, .. others]));
+                request with { TimeoutMs = timeoutMs }, others => done([own, .. others]));
         });
     }
 }

@@ -32,10 +32,11 @@ internal sealed class AllShards
     }
 
     /// <summary>A node that gets a slot meanwhile runs the command again, for the keys of that slot.</summary>
-    public void Write(BroadcastCommand broadcast) => _calls.RequestFromAllSlots(broadcast.For(BroadcastRunner.OnData, isRepeatable: false), answers =>
-    {
-        if (!broadcast.FailsWith(answers)) broadcast.Done(answers.Parts[0].Body);
-    });
+    public void Write(BroadcastCommand broadcast) =>
+        _calls.RequestFromAllSlots(broadcast.For(BroadcastRunner.OnData, isRepeatable: false), responses =>
+        {
+            if (!broadcast.FailsWith(responses)) broadcast.Done(responses.Parts[0].Body);
+        });
 
     /// <summary>No slot may swap twice: none is asked until all are ready, and only a shard that has refused is asked again.</summary>
     public void Swap(BroadcastCommand broadcast)
@@ -54,32 +55,34 @@ internal sealed class AllShards
             RpcRequest swap = broadcast.For(SwapTopic, isRepeatable: false);
             BroadcastRunner.Gather([.. ready.Parts], (part, answered) => _calls.RequestFromSlots(part.Slots!, swap, result =>
                 answered(result.Error is null ? result.Parts[0] : part with { Fault = result.Fault, Error = result.Error })),
-                answers => AllNodes.Conclude(broadcast, answers));
+                responses => AllNodes.Conclude(broadcast, responses));
         });
     }
 
     /// <summary>FUNCTION LOAD, DELETE, FLUSH and RESTORE. Primaries without slots may get some later, and run it if they can.</summary>
     public void ChangeFunctions(BroadcastCommand broadcast)
     {
-        RpcRequest question = broadcast.For(BroadcastRunner.OnData, isRepeatable: false) with { AllowsMoving = true };
-        _calls.RequestFromAllSlots(question, answers =>
+        RpcRequest request = broadcast.For(BroadcastRunner.OnData, isRepeatable: false) with { AllowsMoving = true };
+        _calls.RequestFromAllSlots(request, responses =>
         {
-            if (answers.Error is { } error)
+            if (responses.Error is { } error)
             {
                 broadcast.Fail(error);
                 return;
             }
 
             // A node that was asked twice has refused the repetition.
-            RpcResponse[] results = [.. answers.Parts.OrderBy(static part => BroadcastCommand.IsError(part.Body)).DistinctBy(static part => part.Node)];
-            _runner.AskEach(_runner.Members.Where(node => node is { IsPrimary: true, IsFailed: false } && !BroadcastCommand.IsError(results[0].Body)
-                && !Array.Exists(results, result => result.Node == node)), question, _ => AllNodes.Conclude(broadcast, results));
+            RpcResponse[] results =
+                [.. responses.Parts.OrderBy(static part => BroadcastCommand.IsError(part.Body)).DistinctBy(static part => part.Node)];
+            _runner.AskEach(_runner.Members.Where(node => node is { IsPrimary: true, IsFailed: false }
+                && !BroadcastCommand.IsError(results[0].Body) && !Array.Exists(results, result => result.Node == node)),
+                request, _ => AllNodes.Conclude(broadcast, results));
         });
     }
 
     /// <summary>FUNCTION LIST and DUMP: this node may be a replica that is behind.</summary>
-    public void ReadFunctions(BroadcastCommand broadcast) =>
-        _calls.RequestFromSlot(_calls.AnySlot, broadcast.For(BroadcastRunner.OnData, isRepeatable: true) with { AllowsMoving = true }, broadcast.Relay);
+    public void ReadFunctions(BroadcastCommand broadcast) => _calls.RequestFromSlot(_calls.AnySlot,
+        broadcast.For(BroadcastRunner.OnData, isRepeatable: true) with { AllowsMoving = true }, broadcast.Relay);
 
     /// <summary>A primary that has joined without slots and functions takes the functions of the cluster.</summary>
     public void Tick()
@@ -87,7 +90,8 @@ internal sealed class AllShards
         if (_hasCopied || _node.Now.Monotonic < _nextCopy || _calls.OwnerOf(0) is not { TakesCalls: true } || !IsEmpty) return;
         if (_calls.Myself.Slots.Count > 0 || _node.Phase != NodePhase.Ready) return;
         _hasCopied = true;
-        ReadFunctions(new BroadcastCommand(null, [BroadcastCommand.Ascii("FUNCTION"), BroadcastCommand.Ascii("DUMP")], Restore));
+        ReadFunctions(new BroadcastCommand(null,
+            [BroadcastCommand.Ascii("FUNCTION"), BroadcastCommand.Ascii("DUMP")], Restore));
     }
 
     private bool IsEmpty => _calls.Myself.IsPrimary && _functions.Libraries.Count == 0;
@@ -98,7 +102,8 @@ internal sealed class AllShards
         byte[] dump = new RespReader(reply).Text().ToArray();
         Copied(reply);
         if (!_hasCopied || dump.Length <= EmptyDumpBytes || !_calls.Myself.IsPrimary) return;
-        var broadcast = new BroadcastCommand(null, [BroadcastCommand.Ascii("FUNCTION"), BroadcastCommand.Ascii("RESTORE"), dump, BroadcastCommand.Ascii("REPLACE")], Copied);
+        var broadcast = new BroadcastCommand(null,
+            [BroadcastCommand.Ascii("FUNCTION"), BroadcastCommand.Ascii("RESTORE"), dump, BroadcastCommand.Ascii("REPLACE")], Copied);
         _calls.RequestFromNode(_calls.Myself, broadcast.For(BroadcastRunner.OnData, isRepeatable: false), broadcast.Relay);
     }
 

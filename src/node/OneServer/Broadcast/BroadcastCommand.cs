@@ -16,29 +16,29 @@ internal sealed record BroadcastCommand(Session? Client, byte[][] Words, Action<
     /// <summary>An argument in lower case; empty if there is none.</summary>
     public string Word(int index) => index < Words.Length ? Encoding.Latin1.GetString(Words[index]).ToLowerInvariant() : "";
 
-    /// <summary>The body of its questions: whether the client is on this machine, and the command.</summary>
+    /// <summary>The body of its RPC requests: whether the client is on this machine, and the command.</summary>
     public RpcRequest For(string topic, bool isRepeatable) =>
         new(topic, [Convert.ToByte(Client?.Link?.IsLocal == true), .. Encode(Words)]) { Client = Client, IsRepeatable = isRepeatable };
 
     public void Fail(string error) => Done(LosslessUtf8.GetBytes($"-{error.ReplaceLineEndings(" ")}\r\n"));
 
-    /// <summary>Replies with the fault or the error in an answer; false if it has neither.</summary>
-    public bool FailsWith(RpcResponse answer)
+    /// <summary>Replies with the fault or the error in a response; false if it has neither.</summary>
+    public bool FailsWith(RpcResponse response)
     {
-        if (answer.Error is { } error) Fail(error);
-        else if (IsError(answer.Body)) Done(answer.Body);
-        return answer.Error is not null || IsError(answer.Body);
+        if (response.Error is { } error) Fail(error);
+        else if (IsError(response.Body)) Done(response.Body);
+        return response.Error is not null || IsError(response.Body);
     }
 
-    public bool FailsWith(RpcResponses answers)
+    public bool FailsWith(RpcResponses responses)
     {
-        if (answers.Error is { } error) Fail(error);
-        return answers.Error is not null || answers.Parts.Any(FailsWith);
+        if (responses.Error is { } error) Fail(error);
+        return responses.Error is not null || responses.Parts.Any(FailsWith);
     }
 
-    public void Relay(RpcResponse answer)
+    public void Relay(RpcResponse response)
     {
-        if (!FailsWith(answer)) Done(answer.Body);
+        if (!FailsWith(response)) Done(response.Body);
     }
 
     public static bool IsError(ReadOnlySpan<byte> reply) => reply.StartsWith((byte)'-');
@@ -54,7 +54,7 @@ internal sealed record BroadcastCommand(Session? Client, byte[][] Words, Action<
     public static byte[] Ascii(string text) => Encoding.Latin1.GetBytes(text);
 }
 
-/// <summary>Runs the command of an errand on single nodes.</summary>
+/// <summary>Runs the command of a broadcast on single nodes.</summary>
 internal sealed class BroadcastRunner
 {
     /// <summary>Its reply shows no data.</summary>
@@ -88,21 +88,21 @@ internal sealed class BroadcastRunner
     public void Run(IncomingRpc call, ReadOnlySpan<byte> command, Action<byte[]> done) =>
         new CommandRun(_node, _serving, call, done) { IsLocal = call is { IsFromThisMachine: true, Body: [1, ..] } }.Begin(command);
 
-    /// <summary>Asks nodes at the same time. The answers are in their order.</summary>
-    public void AskEach(IEnumerable<ClusterNode> nodes, RpcRequest question, Action<RpcResponse[]> done) =>
-        Gather([.. nodes], (node, answered) => Calls.RequestFromNode(node, question, answered), done);
+    /// <summary>Asks nodes at the same time. The responses are in their order.</summary>
+    public void AskEach(IEnumerable<ClusterNode> nodes, RpcRequest request, Action<RpcResponse[]> done) =>
+        Gather([.. nodes], (node, answered) => Calls.RequestFromNode(node, request, answered), done);
 
     public static void Gather<T>(T[] items, Action<T, Action<RpcResponse>> ask, Action<RpcResponse[]> done)
     {
-        var answers = new RpcResponse[items.Length];
+        var responses = new RpcResponse[items.Length];
         int left = items.Length;
-        if (left == 0) done(answers);
+        if (left == 0) done(responses);
         foreach ((int index, T item) in items.Index())
         {
-            ask(item, answer =>
+            ask(item, response =>
             {
-                answers[index] = answer;
-                if (--left == 0) done(answers);
+                responses[index] = response;
+                if (--left == 0) done(responses);
             });
         }
     }

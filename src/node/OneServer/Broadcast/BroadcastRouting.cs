@@ -92,7 +92,8 @@ internal sealed class BroadcastRouting
         return true;
     }
 
-    private static Func<BroadcastRouting, Action<BroadcastCommand>>? HandlerOf(CommandRow row) => Array.Find(table, entry => row.Has(entry.Traits)).Route;
+    private static Func<BroadcastRouting, Action<BroadcastCommand>>? HandlerOf(CommandRow row) =>
+        Array.Find(table, entry => row.Has(entry.Traits)).Route;
 
     // Those that only reply, or that break this node or its links, stay here.
     private Action<BroadcastCommand>? HandlerOfDebug(BroadcastCommand broadcast) => broadcast.Word(1) switch

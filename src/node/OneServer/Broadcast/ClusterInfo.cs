@@ -30,31 +30,34 @@ internal sealed class ClusterInfo(BroadcastRunner runner)
     private static readonly HashSet<string> states =
         ["loading", "rdb_bgsave_in_progress", "aof_rewrite_in_progress", "aof_rewrite_scheduled"];
 
-    public void Info(BroadcastCommand broadcast) => runner.Calls.RequestFromNode(runner.Calls.Myself, broadcast.For(BroadcastRunner.OnNode, isRepeatable: true), own =>
-    {
-        if (broadcast.FailsWith(own)) return;
-        string[] lines = LinesOf(own);
-        byte[][] sections = [.. summedSections.Where(title => lines.Contains("# " + title)).Select(BroadcastCommand.Ascii)];
-        RpcRequest question = (broadcast with { Words = [broadcast.Words[0], .. sections] }).For(BroadcastRunner.OnBusyNode, isRepeatable: true);
-        runner.AskEach(runner.Members.Where(node => sections.Length > 0 && node is { ServesSlots: true, IsMyself: false, IsFailed: false }),
-            question with { TimeoutMs = PatienceMs }, others =>
-            {
-                string text = Merge(lines, [.. others.Append(own).Where(static answer =>
-                    answer is { Error: null, Node.ServesSlots: true } && !BroadcastCommand.IsError(answer.Body))]);
-                broadcast.Done(BroadcastCommand.Ascii(broadcast.Client!.Resp3 ? $"={text.Length + 4}\r\ntxt:{text}\r\n" : $"${text.Length}\r\n{text}\r\n"));
-            });
-    });
+    public void Info(BroadcastCommand broadcast) =>
+        runner.Calls.RequestFromNode(runner.Calls.Myself, broadcast.For(BroadcastRunner.OnNode, isRepeatable: true), own =>
+        {
+            if (broadcast.FailsWith(own)) return;
+            string[] lines = LinesOf(own);
+            byte[][] sections = [.. summedSections.Where(title => lines.Contains("# " + title)).Select(BroadcastCommand.Ascii)];
+            RpcRequest request = (broadcast with { Words = [broadcast.Words[0], .. sections] })
+                .For(BroadcastRunner.OnBusyNode, isRepeatable: true);
+            runner.AskEach(runner.Members.Where(node => sections.Length > 0
+                && node is { ServesSlots: true, IsMyself: false, IsFailed: false }), request with { TimeoutMs = PatienceMs }, others =>
+                {
+                    string text = Merge(lines, [.. others.Append(own).Where(static response =>
+                        response is { Error: null, Node.ServesSlots: true } && !BroadcastCommand.IsError(response.Body))]);
+                    broadcast.Done(BroadcastCommand.Ascii(broadcast.Client!.Resp3
+                        ? $"={text.Length + 4}\r\ntxt:{text}\r\n" : $"${text.Length}\r\n{text}\r\n"));
+                });
+        });
 
     public static void Role(BroadcastCommand broadcast) => broadcast.Done(BroadcastCommand.Ascii("*3\r\n$6\r\nmaster\r\n:0\r\n*0\r\n"));
 
-    private static string[] LinesOf(RpcResponse answer) =>
-        Encoding.Latin1.GetString(new RespReader(answer.Body).Text()).Split("\r\n", StringSplitOptions.RemoveEmptyEntries);
+    private static string[] LinesOf(RpcResponse response) =>
+        Encoding.Latin1.GetString(new RespReader(response.Body).Text()).Split("\r\n", StringSplitOptions.RemoveEmptyEntries);
 
     private static string Merge(string[] lines, RpcResponse[] primaries)
     {
         ILookup<string, string> all = primaries.SelectMany(LinesOf).Select(static line => line.Split(':', 2))
             .ToLookup(static pair => pair[0], static pair => pair[^1]);
-        int missing = SlotIndex.Count - primaries.Sum(static answer => answer.Node!.Slots.Count);
+        int missing = SlotIndex.Count - primaries.Sum(static response => response.Node!.Slots.Count);
         var text = new InfoText();
         string section = "";
         foreach (string line in lines)

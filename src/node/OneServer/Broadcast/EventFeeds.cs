@@ -127,12 +127,12 @@ internal sealed class EventFeeds(NodeState node, ServingModule serving, CallsMod
 
     private void Begin(Feed feed)
     {
-        var question = new RpcRequest(EventReporter.ListenTopic, _interest.ToBytes(feed.Asked = _version))
+        var request = new RpcRequest(EventReporter.ListenTopic, _interest.ToBytes(feed.Asked = _version))
         {
             TimeoutMs = int.MaxValue,
             OnData = bytes => Read(feed, bytes),
         };
-        feed.Question = calls.RequestFromNode(feed.Peer, question, _ =>
+        feed.Rpc = calls.RequestFromNode(feed.Peer, request, _ =>
         {
             End(feed);
             if (feed.Served > 0 && feed.Peer.ServesSlots) tracking.EverythingChangedElsewhere();
@@ -144,13 +144,13 @@ internal sealed class EventFeeds(NodeState node, ServingModule serving, CallsMod
     private void Update(Feed feed)
     {
         if (feed.Served != feed.Asked || feed.Asked == _version) return;
-        var question = new RpcRequest(EventReporter.InterestTopic, _interest.ToBytes(feed.Asked = _version)) { TimeoutMs = int.MaxValue };
-        calls.RequestFromNode(feed.Peer, question, static _ => { });
+        var request = new RpcRequest(EventReporter.InterestTopic, _interest.ToBytes(feed.Asked = _version)) { TimeoutMs = int.MaxValue };
+        calls.RequestFromNode(feed.Peer, request, static _ => { });
     }
 
     private void End(Feed feed)
     {
-        feed.Question!.Cancel();
+        feed.Rpc!.Cancel();
         feed.Input.Release();
         _feeds.Remove(feed.Peer);
     }
@@ -199,7 +199,7 @@ internal sealed class EventFeeds(NodeState node, ServingModule serving, CallsMod
     private sealed class Feed(ClusterNode peer)
     {
         public readonly InputBuffer Input = new();
-        public PendingRpc? Question;
+        public PendingRpc? Rpc;
         public long Asked, Served, LateFor;
 
         public ClusterNode Peer => peer;

@@ -31,7 +31,8 @@ internal sealed record Interest(EventKinds Kinds, byte[][] Prefixes)
         return interest;
     }
 
-    public byte[] ToBytes(long version) => [.. BroadcastCommand.Ascii($":{version}\r\n:{(int)Kinds}\r\n"), .. BroadcastCommand.Encode(Prefixes)];
+    public byte[] ToBytes(long version) =>
+        [.. BroadcastCommand.Ascii($":{version}\r\n:{(int)Kinds}\r\n"), .. BroadcastCommand.Encode(Prefixes)];
 
     public bool Has(EventKinds kinds) => (Kinds & kinds) == kinds;
 

@@ -85,7 +85,8 @@ internal sealed class PortClient : IPortClient
         Route.None or Route.Refused => PortErrors.NeedsOrdinaryPort(row),
         Route.Hidden => _session.SeesCluster ? null : PortErrors.ClusterHidden,
         not (Route.Here or Route.Channels) when _port.Calls.IsAlone && (row.Flags & DataFlags.Uses) != 0 => PortErrors.NoCluster,
-        _ => CommandRouting.RefusalOf(row, route, call, slot) ?? (slot == CommandRouting.SeveralSlots ? ExceededLimit(row, route, call) : null),
+        _ => CommandRouting.RefusalOf(row, route, call, slot)
+            ?? (slot == CommandRouting.SeveralSlots ? ExceededLimit(row, route, call) : null),
     };
 
     // Before anything is copied. The call for each key repeats the arguments that belong to none.
