@@ -3,7 +3,10 @@
 //   Holds ─▶ a claim in the queue of its slot ─┬─ granted ─▶ the session goes on ─▶ the batch ends ─▶ the claim is released
 //                                              └─ deadline ─▶ the session goes on, and its call gets an error
 //
-// A call takes no time, so one that meets no lock runs at once, also if others wait.
+// A call holds no lock, so one that meets no lock runs at once, also if others wait.
+//
+// The claim of a call on all keys keeps new locks from every slot. Behind a lock that has lasted long, it would stop the whole shard for
+// one stuck transaction. Such a call then waits without a claim, and is checked again at each tick.
 using System.Collections.Generic;
 using System.Linq;
 using System.Text;
@@ -18,6 +21,8 @@ namespace Hexad.CrossShard;
 
 internal sealed class LockWaits : ISlotLocks
 {
+    private const int StuckAfterMs = 250;
+
     private readonly NodeState _node;
     private readonly ServingModule _serving;
     private readonly OpenParts _parts;
@@ -41,6 +46,9 @@ internal sealed class LockWaits : ISlotLocks
     // A replica has the locks of intents only for the day that it takes over.
     private bool IsReplica => (_node.Conditions & (uint)NodeConditions.Replica) != 0;
 
+    private bool HasStuckLock =>
+        _locks.LockAgainst(LockTable.Everything, writes: true) is { } oldest && _node.Now.Wall.Value - oldest.Time.Value > StuckAfterMs;
+
     /// <summary>Whether a key or field of a call has expired at this time, and still exists for the holder of a lock.</summary>
     public static bool MeetsExpired(Databases databases, int database, CommandRow row, in Arguments call, int slot, UnixMs time)
     {
@@ -58,22 +66,32 @@ internal sealed class LockWaits : ISlotLocks
     {
         bool movesSlot = ReferenceEquals(row, _setSlot);
         if (!MayWait(session, row) || (movesSlot ? !DelaysMove(call) : LockAgainst(session, row, call, effective) is null)) return false;
-        // Only SETSLOT is resumed before its turn. After a claim, this is the next call of the session.
-        bool hasWaited = _resumed.TryGetValue(session, out Waiter earlier) && earlier.Claim is null && movesSlot;
+        bool needsAll = !movesSlot && (_written.Contains(LockTable.Everything) || _read.Contains(LockTable.Everything));
+        // Only these two are resumed before their turn. After a claim that was granted, this is the next call of the session.
+        bool hasWaited = _resumed.TryGetValue(session, out Waiter earlier) && earlier.Claim is not { IsGranted: true }
+            && (movesSlot || needsAll);
         if (earlier.IsOverdue) return false;
-        Claim? claim = movesSlot ? null : Claim.OfCall(session, [.. _read.Except(_written)], [.. _written]);
+        Claim? claim = movesSlot || (needsAll && HasStuckLock) ? null : Claim.OfCall(session, [.. _read.Except(_written)], [.. _written]);
         if (claim is not null) _locks.Enqueue(claim);
         if (!hasWaited) _node.Statistics.Transactions.LockWaits++;
-        _waiting[session] = new Waiter(claim, hasWaited ? earlier.Until : _node.Now.Monotonic + _node.Options.ClusterCallTimeoutMs);
+        MonotonicMs until = hasWaited ? earlier.Until : _node.Now.Monotonic + _node.Options.ClusterCallTimeoutMs;
+        _waiting[session] = new Waiter(claim, until, needsAll, MayBlock: (row.Flags & Flags.Blocking) != 0);
         session.Wait();
         return true;
     }
 
     /// <inheritdoc/>
-    public string? Refusal(Session session, CommandRow row, in Arguments call, Flags effective) =>
-        _resumed.GetValueOrDefault(session).IsOverdue && MayWait(session, row) && LockAgainst(session, row, call, effective) is { } held
-            ? $"TRYAGAIN The command has not run: {((OpenPart)held.Owner).DescribeLock()}"
-            : null;
+    public bool Delays(Session session) =>
+        (_waiting.TryGetValue(session, out Waiter waiter) || _resumed.TryGetValue(session, out waiter)) && !waiter.MayBlock;
+
+    /// <inheritdoc/>
+    public string? Refusal(Session session, CommandRow row, in Arguments call, Flags effective)
+    {
+        if (!_resumed.GetValueOrDefault(session).IsOverdue || !MayWait(session, row)) return null;
+        if (LockAgainst(session, row, call, effective) is not { } held) return null;
+        if ((effective & (Flags.Write | Flags.MayReplicate)) != 0) session.Port?.WriteTimedOut();
+        return $"TRYAGAIN The command has not run: {((OpenPart)held.Owner).DescribeLock()}";
+    }
 
     /// <inheritdoc/>
     public string? ScriptRefusal(Session session, CommandRow row, in Arguments call) =>
@@ -100,12 +118,15 @@ internal sealed class LockWaits : ISlotLocks
         _resumed.Clear();
     }
 
-    /// <summary>Resumes the calls that have waited too long, those without a claim, and all if this node is no primary any more.</summary>
+    /// <summary>Resumes the calls that have waited too long or may keep no claim, and all if this node is no primary any more.</summary>
     public void Tick(bool isLeading)
     {
         MonotonicMs now = _node.Now.Monotonic;
-        var due = _waiting.Where(entry => !isLeading || entry.Value.Claim is null || entry.Value.Until <= now).ToList();
+        bool isStuck = HasStuckLock;
+        var due = _waiting.Where(entry => !isLeading || IsDue(entry.Value)).ToList();
         foreach ((Session session, Waiter waiter) in due) Resume(session, isOverdue: waiter.Until <= now);
+
+        bool IsDue(Waiter waiter) => waiter.Claim is null || waiter.Until <= now || (waiter.NeedsAll && isStuck);
     }
 
     // A call is queued whatever is locked. The rest of an EXEC that was interrupted runs.
@@ -158,5 +179,5 @@ internal sealed class LockWaits : ISlotLocks
     private bool CallsFunction(OpenPart part) => part.Stage is Stage.Noted or Stage.Intended
         && PartWork.Decode(part.Part!.Work)!.Calls.Any(call => _node.Commands.Find(call.Arguments)?.Has(Traits.NamesFunction) == true);
 
-    private readonly record struct Waiter(Claim? Claim, MonotonicMs Until, bool IsOverdue = false);
+    private readonly record struct Waiter(Claim? Claim, MonotonicMs Until, bool NeedsAll, bool MayBlock, bool IsOverdue = false);
 }

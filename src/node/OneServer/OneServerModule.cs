@@ -47,6 +47,7 @@ public sealed class OneServerModule : IModule, IDisposable
         {
             if (session.Link!.Listener is { LeadsToPrimary: true }) session.Port = new PortClient(this, serving, session);
         };
+        serving.Sessions.LinkLost += DrainingSessions.GoOnWithoutLink;
         serving.Sessions.Ended += static session => (session.Port as PortClient)?.Line.Close();
     }
 

@@ -17,7 +17,7 @@ public sealed class SlotLockTests
     public void Calls_and_transactions_get_a_slot_in_the_order_of_their_arrival()
     {
         _scene.Stall(200, "INCR {b}", "INCR {c}");
-        NetClient second = _scene.Waiting(1, "INCR", "{c}"), gone = _scene.Waiting(1, "INCR", "{c}");
+        NetClient second = _scene.Waiting(1, "INCR", "{c}"), gone = _scene.Waiting(1, "BLPOP", "{c}", "0");
         Result third = _scene.Begin("INCR {c}");
         _scene.Net.Run(10);
         NetClient fourth = _scene.Waiting(1, "GET", "{c}");

@@ -15,13 +15,13 @@ internal sealed class TransactionScene
     public const string Ok = ShardedCluster.Ok;
     public const int SlotB = 3300, SlotC = 7365;
 
-    public TransactionScene(int replicas = 0, bool isDurable = false, Action<NodeOptions>? change = null)
+    public TransactionScene(int replicas = 0, bool isDurable = false, Action<NodeOptions>? change = null, bool hasPort = false)
     {
         Cluster = new ShardedCluster(replicas, isDurable, options =>
         {
             (options.ClusterRequireFullCoverage, options.ClusterCallTimeoutMs) = (false, 8000);
             change?.Invoke(options);
-        });
+        }, hasPort);
         Client = Cluster[2].Connect();
         // Connects the nodes.
         Assert.Equal(":0 :0", Run("DEL {b}", "DEL {c}"));

@@ -232,7 +232,8 @@ public sealed class ClientCalls : ScheduledTask
     {
         if (_isClosed) return;
         if (!_settings.Describes(Client)) _settings = ClientSettings.Of(Client);
-        (call.Slot, call.Traits, call.Tag, call.Settings, call.Number) = (slot, traits, tag, _settings, ++_lastNumber);
+        ClientSettings settings = (traits & CallTraits.NeedsNoRights) == 0 ? _settings : _settings with { User = null };
+        (call.Slot, call.Traits, call.Tag, call.Settings, call.Number) = (slot, traits, tag, settings, ++_lastNumber);
         if (_newest is null) _oldest = call;
         else _newest.Next = call;
         _newest = call;

@@ -15,6 +15,9 @@ public enum CallTraits
 
     /// <summary>Among such calls, only those of one slot keep their order. Not for a call that may block.</summary>
     Unordered = 2,
+
+    /// <summary>The node makes it on its own behalf, so it runs without the client's user.</summary>
+    NeedsNoRights = 4,
 }
 
 /// <summary>Gets the outcomes of a client's calls, in the order in which they were sent, and never inside a command or a script.</summary>

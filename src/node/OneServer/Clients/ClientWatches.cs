@@ -32,7 +32,7 @@ internal sealed class ClientWatches
     /// <summary>Whether a key has been without a watch.</summary>
     public bool IsInDoubt { get; private set; }
 
-    /// <summary>The slot of all keys, if the client's own session watches them. Otherwise as for <see cref="CommandRouting.SlotOf"/>.</summary>
+    /// <summary>The slot of all keys, if the client's own session watches them. Otherwise no slot, or several.</summary>
     public int OwnSlot { get; private set; } = CommandRouting.NoSlot;
 
     public void Add(Request request)
@@ -75,7 +75,8 @@ internal sealed class ClientWatches
     {
         if (Keys.Count == 0) return;
         byte[][] unwatch = [Request.Word("unwatch")];
-        foreach (ClusterNode owner in _owners) _line.Calls.SendTo(owner, _port.Encode(unwatch), CallTraits.Unordered, Ignore);
+        foreach (ClusterNode owner in _owners)
+            _line.Calls.SendTo(owner, _port.Encode(unwatch), CallTraits.Unordered | CallTraits.NeedsNoRights, Ignore);
         _owners.Clear();
         _known.Clear();
         (Keys, IsInDoubt, OwnSlot) = ([], false, CommandRouting.NoSlot);

@@ -199,14 +199,22 @@ internal sealed class Pipeline(OneServerModule port, ServingModule serving, Sess
     /// A write has not run, because its shard was not served in time. What the client has sent after it must not run as if it had, so the
     /// connection then ends with the error.
     /// </summary>
-    public void GiveUp() => _dropsRest = !IsRelaxed && (Calls.Count > 0 || _reads is not null || session.PendingBytes > 0);
+    /// <param name="ownBytes">How much of the session's input is the write itself.</param>
+    public void GiveUp(long ownBytes = 0) =>
+        _dropsRest = !IsRelaxed && (Calls.Count > 0 || _reads is not null || session.PendingBytes > ownBytes);
+
+    /// <summary>A request has its reply: closes the connection if <see cref="GiveUp"/> has asked for that.</summary>
+    public void CloseIfGivenUp()
+    {
+        if (_dropsRest) serving.Sessions.Close(session, CloseMode.AfterFlush);
+    }
 
     /// <summary>Replies to the request that runs alone.</summary>
     public void End(params byte[][] pieces)
     {
         if (!_isSilent) Write(pieces);
         _isAlone = _isBlocked = false;
-        if (_dropsRest) serving.Sessions.Close(session, CloseMode.AfterFlush);
+        CloseIfGivenUp();
         GoOn();
     }
 
@@ -345,7 +353,7 @@ internal sealed class Pipeline(OneServerModule port, ServingModule serving, Sess
 
     private void CallHasEnded()
     {
-        if (_dropsRest) serving.Sessions.Close(session, CloseMode.AfterFlush);
+        CloseIfGivenUp();
         if (Calls.Count > 0 || session.IsClosing) return;
         if (_endsWithCall) _endsWithCall = _isAlone = _isBlocked = false;
         if (_reads is { } reads) RunReads(reads);

@@ -48,7 +48,9 @@ internal sealed class PortClient : IPortClient
         return !Line.IsIdle && Line.Hold() == PortVerdict.Held;
     }
 
-    public void GoOnWithoutLink() => _port.DrainingSessions.GoOnWithoutLink(_session);
+    public void WriteTimedOut() => Line.GiveUp(ownBytes: _serving.Dispatcher.RunningBytes);
+
+    public void Refused() => Line.CloseIfGivenUp();
 
     private PortVerdict RunHere(CommandRow row)
     {

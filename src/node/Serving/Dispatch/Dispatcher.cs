@@ -358,6 +358,7 @@ public sealed class Dispatcher
         {
             Refuse(session, row, reply, _serving.Transactions.Refused(session, row, refusal, isRedirection));
             Finish(session, row);
+            session.Port?.Refused();
             return true;
         }
 

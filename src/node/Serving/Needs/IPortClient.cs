@@ -29,6 +29,9 @@ public interface IPortClient
     /// <summary>Whether replies to earlier requests are missing. The session then waits for them.</summary>
     bool WaitsForEarlier();
 
-    /// <summary>The connection has ended with requests under way. The port removes the session when they have run.</summary>
-    void GoOnWithoutLink();
+    /// <summary>The present request is a write that has waited too long for a lock, and is about to get its error.</summary>
+    void WriteTimedOut();
+
+    /// <summary>This node has replied with an error instead of running the present request.</summary>
+    void Refused();
 }

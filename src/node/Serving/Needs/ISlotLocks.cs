@@ -10,6 +10,9 @@ public interface ISlotLocks : IFrozenSlots
     /// <summary>Whether a call has to wait for a lock. Its session is blocked then, and the call stays its next one.</summary>
     bool Holds(Session session, CommandRow row, in Arguments call, Flags effective);
 
+    /// <summary>Whether a session's next call would have run by now, but for a lock. It then runs also if its client leaves.</summary>
+    bool Delays(Session session);
+
     /// <summary>The error for a call that has waited too long, or null.</summary>
     string? Refusal(Session session, CommandRow row, in Arguments call, Flags effective);
 

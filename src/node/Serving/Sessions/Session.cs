@@ -239,10 +239,14 @@ public sealed class Session : ILinkOwner
 
     /// <summary>
     /// Whether it runs, or waits for the node's own work, such as a file. A client that waits for other clients, or for the end of a pause,
-    /// has given up when it ends its input. On <see cref="Port"/>, pauses and locks stand for what one server does at once.
+    /// has given up when it ends its input. Locks, and on <see cref="Port"/> pauses too, stand for what one server does at once.
     /// </summary>
     public bool IsAnswering => !IsClosing && (_consuming || (Flags & SessionFlags.Yielded) != 0 || Port is { IsAnswering: true }
-        || ((Flags & SessionFlags.Blocked) != 0 ? WaitsFor is null && (!_isHeldBack || Port is not null) : Stopped is not null));
+        || ((Flags & SessionFlags.Blocked) != 0 ? WaitsFor is null && (!_isHeldBack || Port is not null) : Stopped is not null)
+        || IsDelayedByLock);
+
+    // The node of a forwarded client keeps that client's session until its calls have ended.
+    private bool IsDelayedByLock => _serving.Locks is { } locks && !IsForwarded && locks.Delays(this);
 
     /// <summary>Whether it may execute a request now.</summary>
     private bool MayGoOn => (Flags & (SessionFlags.Blocked | SessionFlags.Closing | SessionFlags.Yielded)) == 0;
@@ -260,7 +264,7 @@ public sealed class Session : ILinkOwner
     public void Closed(Link link, LinkFault fault)
     {
         MayHaveMissedOutput = fault != LinkFault.ClosedByPeer || !link.Output.IsEmpty;
-        if (Port is null || !IsAnswering)
+        if (!IsAnswering || (Port is null && !IsDelayedByLock))
         {
             _serving.Sessions.Remove(this);
             return;
@@ -268,7 +272,7 @@ public sealed class Session : ILinkOwner
 
         HasLostLink = MayHaveMissedOutput = true;
         CommitPoint.KeepHolds(link);
-        Port.GoOnWithoutLink();
+        _serving.Sessions.GoOnWithoutLink(this);
         if (link.WantsDrained) Drained(link);
     }
 

@@ -172,6 +172,11 @@ public sealed class SessionTable(NodeState node, ServingModule serving)
     /// <summary>Raised when a session ends: modules forget what they keep about it.</summary>
     public event Action<Session>? Ended;
 
+    /// <summary>Raised when a connection has ended with requests under way. The handler removes the session when they have run.</summary>
+    public event Action<Session>? LinkLost;
+
+    internal void GoOnWithoutLink(Session session) => LinkLost!(session);
+
     /// <summary>Raised when a client with <see cref="Link.WantsDrained"/> has taken all its output.</summary>
     public event Action<Session>? Drained;
 
