@@ -7,6 +7,7 @@ namespace Hexad.Options.Tests;
 public sealed class ModuleSettingTests
 {
     private const string Bloom = "loadmodule /opt/redisbloom.so INITIAL_SIZE 20000 error_rate 0.0001 CF_MAX_EXPANSIONS 5\n";
+    private const string Series = "loadmodule redistimeseries.so RETENTION_POLICY 1000\n";
 
     [Theory]
     [InlineData(Bloom, "")]
@@ -65,6 +66,46 @@ public sealed class ModuleSettingTests
         Assert.Contains("does not support modules", Assert.Single(loader.Warnings), StringComparison.Ordinal);
         Assert.Equal(100, loader.Options.BloomCapacity);
     }
+
+    [Theory]
+    [InlineData("ts-retention-policy 30\n" + Series, "", 30)]
+    [InlineData(Series + "ts-retention-policy 30\n", "", 30)]
+    [InlineData("ts-retention-policy 0\n" + Series, "", 0)]
+    [InlineData("ts-retention-policy 30\n", "--loadmodule redistimeseries.so RETENTION_POLICY 1000", 30)]
+    public void An_option_of_series_wins_in_any_order_with_a_warning(string file, string arguments, int retention)
+    {
+        ConfigLoader loader = Load(file, arguments);
+        OptionRow row = NodeOptions.Find("ts-retention-policy")!;
+        foreach (NodeOptions options in new[] { loader.Options, Load(ConfigRewriter.Rewrite(file, loader.Options, null)).Options })
+            Assert.Equal($"{retention}", options.GetText(row));
+        Assert.Contains("Argument 'RETENTION_POLICY' of module 'redistimeseries.so' conflicts with option 'ts-retention-policy': "
+            + $"'{retention}' is used, and not '1000'.", loader.Warnings);
+    }
+
+    [Theory]
+    [InlineData("bf-initial-size 7\n" + Bloom, 20_000, 7)]
+    [InlineData(Bloom + "bf-initial-size 7\n", 7, 20_000)]
+    public void For_filters_the_later_line_wins_with_a_warning(string file, int used, int other)
+    {
+        ConfigLoader loader = Load(file);
+        Assert.Equal(used, loader.Options.BloomCapacity);
+        Assert.Contains("Argument 'INITIAL_SIZE' of module '/opt/redisbloom.so' conflicts with option 'bf-initial-size': "
+            + $"'{used}' is used, and not '{other}'.", loader.Warnings);
+    }
+
+    [Theory]
+    [InlineData(Series)]
+    [InlineData("ts-retention-policy 1000\n" + Series)]
+    [InlineData("ts-retention-policy 5\n" + Series + "ts-retention-policy 1000\n")]
+    public void Equal_values_are_no_conflict(string file)
+    {
+        ConfigLoader loader = Load(file);
+        Assert.Equal("1000", loader.Options.GetText(NodeOptions.Find("ts-retention-policy")!));
+        Assert.Contains("built in", Assert.Single(loader.Warnings), StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public void Threads_that_read_are_no_reason_for_a_warning() => Assert.Empty(Load("io-threads-do-reads yes").Warnings);
 
     private static ConfigLoader Load(string file, string arguments = "")
     {

@@ -64,6 +64,10 @@ public sealed class ConfigLoader
     // Whether there is a command of this name, for the names that rename-command has changed.
     private readonly Dictionary<string, bool> _renamed = new(StringComparer.OrdinalIgnoreCase);
 
+    // The last value that a line with the name of an option has given it, and the last one from a setting of a module.
+    private readonly Dictionary<OptionId, (string[] Values, string Text)> _ofOptions = [];
+    private readonly Dictionary<OptionId, (OptionRow Row, string Setting, string Text)> _ofModules = [];
+
     // The options of the command line follow the lines of the file.
     private int _fileLines;
     private bool _isRewritten;
@@ -174,7 +178,7 @@ public sealed class ConfigLoader
         string directive = words[0].ToLowerInvariant();
         ReadOnlySpan<string> values = words.AsSpan(1);
         OptionRow? row = NodeOptions.Find(directive);
-        if (row is not null) return Option(row, values, isIncluded: depth > 0);
+        if (row is not null) return NamedOption(row, values, isIncluded: depth > 0);
         if (values.Length == 1 && Array.IndexOf(Obsolete, directive) >= 0) return null;
         if (ForeignOptions.Has(directive))
         {
@@ -192,6 +196,13 @@ public sealed class ConfigLoader
             _ when ForeignOptions.IsOfModule(directive) => ModuleOption(directive, values, isOnCommandLine),
             _ => NodeOptions.Suggest(directive) is { } question ? OptionErrors.BadDirective + "\n" + question : OptionErrors.BadDirective,
         };
+    }
+
+    private string? NamedOption(OptionRow row, ReadOnlySpan<string> values, bool isIncluded)
+    {
+        if (Option(row, values, isIncluded) is { } fault) return fault;
+        _ofOptions[row.Id] = (values.ToArray(), Options.GetText(row));
+        return null;
     }
 
     private string? Option(OptionRow row, ReadOnlySpan<string> values, bool isIncluded)
@@ -294,8 +305,23 @@ public sealed class ConfigLoader
     // of included files.
     private void ModuleSetting(string setting, OptionRow row, ReadOnlySpan<string> value, bool isOnCommandLine)
     {
-        if (Option(row, value, isIncluded: !isOnCommandLine) is { } fault)
+        // As in RedisTimeSeries, an option of series wins over the argument wherever its line is.
+        bool yields = row.Name.StartsWith("ts-", StringComparison.Ordinal) && _ofOptions.ContainsKey(row.Id);
+        if (Option(row, value, isIncluded: !isOnCommandLine && !yields) is { } fault)
             Warn(setting, setting + " has no effect, since it is no value for " + row.Name + ": " + fault);
+        else _ofModules[row.Id] = (row, setting, Options.GetText(row));
+        if (yields) _ = Options.SetFromFile(row, _ofOptions[row.Id].Values);
+    }
+
+    private void WarnOfConflicts()
+    {
+        foreach ((OptionRow row, string setting, string ofModule) in _ofModules.Values)
+        {
+            if (!_ofOptions.TryGetValue(row.Id, out (string[] Values, string Text) named) || named.Text == ofModule) continue;
+            string used = Options.GetText(row);
+            string other = used == ofModule ? named.Text : ofModule;
+            _warnings.Add(setting + " conflicts with option '" + row.Name + "': '" + used + "' is used, and not '" + other + "'.");
+        }
     }
 
     private void Warn(string about, string warning)
@@ -305,6 +331,7 @@ public sealed class ConfigLoader
 
     private void Conclude()
     {
+        WarnOfConflicts();
         Fault = Options.ClusterEnabled && Options.ReplicaOf.Host is not null ? OptionErrors.ReplicaOfInCluster : Options.Contradiction;
         if (Fault is not null) Error = Head() + Fault + "\n";
 

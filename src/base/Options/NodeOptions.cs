@@ -89,7 +89,8 @@ public sealed partial class NodeOptions
     public bool IsDefault(OptionRow row) => GetText(row) == row.DefaultText;
 
     /// <summary>The warning for the log if the value of an option does not do what it does in Redis or Valkey; else null.</summary>
-    public string? WarningAbout(OptionRow row) => IsDefault(row) ? null : row.PendingWarning;
+    /// <remarks>I/O threads always read, which is what "io-threads-do-reads yes" asks for.</remarks>
+    public string? WarningAbout(OptionRow row) => IsDefault(row) || row.Id == OptionId.IoThreadsDoReads ? null : row.PendingWarning;
 
     private static Dictionary<string, OptionRow> IndexNames()
     {
