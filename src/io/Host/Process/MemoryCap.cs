@@ -32,6 +32,8 @@ public static class MemoryCap
             yield return controllers.Length == 0
                 ? $"/sys/fs/cgroup{path}/memory.max"
                 : $"/sys/fs/cgroup/memory{path}/memory.limit_in_bytes";
+            // Above this limit a process is not killed, but slowed down until it is of no use.
+            if (controllers.Length == 0) yield return $"/sys/fs/cgroup{path}/memory.high";
             if (path.Length == 0) yield break;
         }
     }
