@@ -101,6 +101,20 @@ public sealed class BackupTests : IDisposable
         string Plan(string folder) => ScriptedCluster.Run("restore", "--dry-run", _other.Address, folder).Output;
     }
 
+    [Fact]
+    public void A_backup_that_fails_names_the_node_and_leaves_the_earlier_one_as_it_was()
+    {
+        string[] before = Files();
+        _a.Replies["SYNC"] = "$5\r\nnewer";
+        _b.Replies["SYNC"] = "-ERR BGSAVE failed\r\n";
+        (int code, string output) = ScriptedCluster.Run("backup", _a.Address, _folder);
+        Assert.Equal(1, code);
+        Assert.Equal(before, Files());
+        Assert.Contains($"[ERR] The snapshot of node {_b.Address}", output, StringComparison.Ordinal);
+
+        string[] Files() => [.. Directory.GetFiles(_folder).Order(StringComparer.Ordinal).Select(static f => f + File.ReadAllText(f))];
+    }
+
     [Theory]
     [InlineData("no", 1)]
     [InlineData("yes", 0)]

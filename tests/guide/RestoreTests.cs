@@ -61,6 +61,63 @@ public sealed class RestoreTests : IDisposable
         Assert.Equal("OK", Ask(1, "FT.DROPINDEX", "alias"));
     }
 
+    [Fact]
+    public void A_restore_of_one_shard_revives_no_index_and_no_library_unless_the_cluster_has_no_keys()
+    {
+        string backup = BackUp(() =>
+        {
+            Assert.Equal("OK", Ask(0, "FT.CREATE", "i", "SCHEMA", "t", "TEXT"));
+            Assert.Equal("OK", Ask(0, "FT.CREATE", "brief", "TEMPORARY", "600", "SCHEMA", "t", "TEXT"));
+        });
+        Assert.Equal(["OK", "OK"], [Ask(0, "FT.DROPINDEX", "i"), Ask(0, "FT.DROPINDEX", "brief")]);
+        OnAll("FUNCTION", "FLUSH");
+        Ask(0, "DEL", "{b}lost");
+        Ask(2, "HSET", "{a}new", "t", "new");
+        string[] shard = ["restore", Address, backup, "--cluster-only-slots", "0-5460", "--cluster-only-missing"];
+        string output = Tool(shard).Output;
+        Assert.Equal(("old", 0, 0), (Ask(0, "GET", "{b}lost"), Count("FT._LIST"), Count("FUNCTION", "LIST")));
+        Assert.Matches("(?s)Not restored.*\"brief\".*Not restored: the function library l,", output);
+
+        Assert.Equal(0, Tool("restore", Address, backup, "--cluster-only-missing").Code);
+        Assert.Equal((1, 1), (Count("FT._LIST"), Count("FUNCTION", "LIST")));
+
+        OnAll("FLUSHALL");
+        Patience.Until(() => Count("FT._LIST") == 0, "the flush has dropped the index");
+        Assert.Equal(0, Tool(shard).Code);
+        Assert.Equal(2, Count("FT._LIST"));
+    }
+
+    [Fact]
+    public void A_restore_names_a_library_that_differs_and_replaces_it_in_a_cluster_without_keys()
+    {
+        string backup = BackUp(static () => { });
+        LoadLibrary("new");
+        string kept = Tool("restore", Address, backup, "--cluster-only-missing").Output;
+        Assert.Equal("new", Ask(2, "FCALL", "v", "0"));
+        OnAll("FLUSHALL");
+        string replaced = Tool("restore", Address, backup).Output;
+        Assert.Equal("old", Ask(2, "FCALL", "v", "0"));
+        Assert.Contains("keeps its own function library l,", kept, StringComparison.Ordinal);
+        Assert.Contains("library l of the backup replaces", replaced, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public void A_restore_fails_if_the_cluster_evicts_keys_meanwhile()
+    {
+        string backup = BackUp(() =>
+        {
+            for (int i = 0; i < 40; i++) Ask(0, "SETRANGE", $"{{b}}{i}", "500000", "x");
+        });
+        OnAll("FLUSHALL", "SYNC");
+        long limit = InfoText.Number(Ask(0, "INFO", "memory"), "used_memory") + 8_000_000;
+        Assert.Equal("OK", Ask(0, "CONFIG", "SET", "maxmemory", $"{limit}", "maxmemory-policy", "allkeys-lru"));
+        Outcome evicting = Tool("restore", Address, backup);
+        Assert.True(evicting.Code == 1 && evicting.Output.Contains("has evicted", StringComparison.Ordinal), evicting.ToString());
+        Ask(0, "CONFIG", "SET", "maxmemory", "0");
+        Assert.Equal(0, Tool("restore", Address, backup, "--cluster-only-missing").Code);
+        Assert.Contains("keys=41,", Ask(0, "INFO", "keyspace"), StringComparison.Ordinal);
+    }
+
     // Without FT._DEFINITIONS the source is like Redis, whose dump has them.
     [Theory]
     [InlineData("FT._DEFINITIONS", "+ft._definitions")]
@@ -133,6 +190,29 @@ public sealed class RestoreTests : IDisposable
             Assert.Equal(["owner", "owner", "2"],
                 [Ask(2, "GET", tag + "both"), Ask(2, "GET", tag + "one"), $"{CountKeys(2, slot)}"]);
         }
+    }
+
+    private string BackUp(Action fill)
+    {
+        Assert.Equal(0, Tool("create", Address, $"127.0.0.1:{_port + 1}", $"127.0.0.1:{_port + 2}").Code);
+        Patience.Until(() => Ask(0, "SET", "{b}lost", "old") == "OK", "the first shard serves");
+        Patience.Until(() => Ask(2, "SET", "{a}old", "old") == "OK", "the third shard serves");
+        LoadLibrary("old");
+        fill();
+        string backup = Path.Combine(_folder, "backup");
+        Assert.Equal(0, Tool("backup", Address, backup).Code);
+        return backup;
+    }
+
+    private void OnAll(params string[] command)
+    {
+        for (int node = 0; node < _nodes.Length; node++) Assert.Equal("OK", Ask(node, command));
+    }
+
+    private int Count(params string[] command)
+    {
+        using var connection = Connection.Open(new Endpoint("127.0.0.1", _port));
+        return connection.Call(command).Elements.Count;
     }
 
     private long CountKeys(int node, string slot)

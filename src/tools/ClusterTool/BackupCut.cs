@@ -74,6 +74,12 @@ internal sealed class BackupCut(ClusterMap map, ClusterRequest request, ClusterL
         return download.Saving.Result == 0;
     }
 
+    /// <summary>Waits until no file is written any more.</summary>
+    public void AwaitAll()
+    {
+        foreach (Download download in _downloads.Values) download.Saving?.Wait();
+    }
+
     public void Dispose()
     {
         foreach (Download download in _downloads.Values) download.Dispose();

@@ -24,6 +24,28 @@ internal sealed class BackupFolder(string folder)
     /// <summary>The path of the manifest.</summary>
     public string Manifest { get; } = Path.Combine(folder, "nodes.json");
 
+    /// <summary>What follows the names of new files until all are whole. Empty if the folder has no earlier backup to spare.</summary>
+    public string DraftSuffix { get; } = File.Exists(Path.Combine(folder, "nodes.json")) ? ".new" : "";
+
+    /// <summary>Gives the drafts their names. Meanwhile there is no manifest, so that dumps of two times never pass as a backup.</summary>
+    public void Publish(IEnumerable<string> dumps)
+    {
+        if (DraftSuffix.Length == 0) return;
+        File.Delete(Manifest);
+        foreach (string file in dumps.Append(Manifest)) File.Move(file + DraftSuffix, file, overwrite: true);
+    }
+
+    /// <summary>Deletes the drafts of a backup that has failed, unless the earlier one has given way to them.</summary>
+    public void Discard(IEnumerable<string> dumps)
+    {
+        if (DraftSuffix.Length == 0 || !File.Exists(Manifest)) return;
+        foreach (string file in dumps.Append(Manifest))
+        {
+            File.Delete(file + DraftSuffix);
+            File.Delete(file + DraftSuffix + ".part");
+        }
+    }
+
     /// <summary>The path of the dump of a primary.</summary>
     public string DumpOf(string host, int port, string id) => Path.Combine(folder, $"redis-node-{host}-{port}-{id}.rdb");
 

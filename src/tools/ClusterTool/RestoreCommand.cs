@@ -29,10 +29,12 @@ internal sealed class RestoreCommand(ClusterRequest request, ClusterLog log)
         string[] key = [map.Identity, Path.GetFullPath(path), .. request.OnlySlots is null ? (string[])[] : [request.OnlySlots]];
         var state = new StateFile(request, log, key);
         var import = new KeyImport(request, map, log, _run) { KeepsExisting = state.Exists || request.OnlyMissing, Slots = slots };
+        var shared = new RestoredDefinitions(request, map, log, IsOfOneShard(path));
+        long evictedBefore = EvictedKeys(map);
         string which = request.OnlySlots is null ? "" : $" in slots {Layout.Text(slots, brackets: false)}";
         IEnumerable<PlanStep> steps = dumps.Select(dump => new PlanStep("restore",
             $"Copy the {(request.OnlyMissing ? "missing " : "")}keys of {dump.File}{which} to {map.Masters.Count()} masters",
-            () => Restore(map, dump.File, import, state))
+            () => Restore(map, dump.File, import, shared, state))
         {
             Facts = [("file", dump.File), ("keys", dump.Keys)],
             Size = dump.Keys,
@@ -40,9 +42,14 @@ internal sealed class RestoreCommand(ClusterRequest request, ClusterLog log)
         int exitCode = _run.Run(new Plan([.. steps]) { Unit = "keys" });
         if (exitCode != 0 || request.DryRun) return exitCode;
         state.Delete();
-        Report(import, map.Nodes[0].Address, path, isComplete);
-        return isComplete ? 0 : 1;
+        long evicted = EvictedKeys(map) - evictedBefore;
+        Report(import, map.Nodes[0].Address, path, isComplete, evicted);
+        return isComplete && evicted <= 0 ? 0 : 1;
     }
+
+    // The files of one node may also be those of a whole server, unless they only fill gaps.
+    private bool IsOfOneShard(string path) =>
+        request.OnlySlots is not null || (request.OnlyMissing && (File.Exists(path) || DumpServer.ManifestIn(path) is not null));
 
     private SlotSet? ChosenSlots()
     {
@@ -80,21 +87,28 @@ internal sealed class RestoreCommand(ClusterRequest request, ClusterLog log)
     private void WarnOfWhatIsUndone()
     {
         string where = request.OnlySlots is null ? "in all slots" : "in the chosen slots";
+        string functions = request.OnlySlots is null ? ", and to its functions" : "";
         if (request.Replace)
-            log.Warn($"*** {log.Option("replace")} undoes every write since the backup to its keys {where}, and to its functions.");
+            log.Warn($"*** {log.Option("replace")} undoes every write since the backup to its keys {where}{functions}.");
         else if (request.OnlyMissing)
             log.Warn($"*** Keys that have been deleted since the backup are missing, too, and come back {where}.");
     }
 
-    private void Report(KeyImport import, string address, string path, bool isComplete)
+    private void Report(KeyImport import, string address, string path, bool isComplete, long evicted)
     {
         long count = import.KeyCount - (request.OnlyMissing ? import.KeptCount : 0);
         if (!request.OnlyMissing) TransferCommands.WarnOfKeptKeys(import, log);
         else log.Line($"{import.KeptCount} keys were in the cluster already, and keep their values.");
         if (import.DifferingCount > 0) WarnOfDifferences(import, address, path);
         log.Report.Results.Add([("keys", count)]);
-        if (isComplete) log.Good($"[OK] Restored {count} keys from {path}.");
-        else log.Bad($"[ERR] Restored {count} keys from {path}, but this backup lacks the keys of some slots.");
+        if (evicted > 0)
+        {
+            log.Bad($"[ERR] Copied {count} keys from {path}, but the cluster has evicted {evicted} keys meanwhile. Raise maxmemory or add "
+                + $"shards, and run this command again with {log.Option("only-missing")}.");
+        }
+
+        if (!isComplete) log.Bad($"[ERR] Restored {count} keys from {path}, but this backup lacks the keys of some slots.");
+        else if (evicted <= 0) log.Good($"[OK] Restored {count} keys from {path}.");
     }
 
     // The file may be the newer one: that of a member which returns after a backup has been restored.
@@ -107,7 +121,7 @@ internal sealed class RestoreCommand(ClusterRequest request, ClusterLog log)
             + log.Commands.Tool($"restore {address} {Invocation.Word(path)}{slots} {log.Option("replace")}"));
     }
 
-    private bool Restore(ClusterMap map, string file, KeyImport import, StateFile state)
+    private bool Restore(ClusterMap map, string file, KeyImport import, RestoredDefinitions shared, StateFile state)
     {
         log.Step($">>> Loading {file}");
         int most = map.Masters.Min(static master => master.Databases() ?? 0);
@@ -126,7 +140,7 @@ internal sealed class RestoreCommand(ClusterRequest request, ClusterLog log)
                 return false;
             }
 
-            if (!new SearchDefinitions(request, map, log).MoveFrom(source) || !CopyFunctions(source, map)) return false;
+            if (!shared.TakeFrom(source)) return false;
             if (import.Run(source, databases, state)) return true;
         }
 
@@ -137,21 +151,6 @@ internal sealed class RestoreCommand(ClusterRequest request, ClusterLog log)
         return false;
     }
 
-    // One payload for each library, since a payload is refused whole if the cluster has one of its libraries.
-    private bool CopyFunctions(ClusterNode source, ClusterMap map)
-    {
-        if (!source.Ask(out Reply libraries, "FUNCTION", "LIST", "WITHCODE")) return false;
-        byte[] function = "FUNCTION"u8.ToArray(), policy = request.Replace ? "REPLACE"u8.ToArray() : "APPEND"u8.ToArray();
-        foreach (Reply library in libraries.Elements)
-        {
-            byte[][] load = [function, "LOAD"u8.ToArray(), library.Elements[^1].Bytes];
-            if (source.CallAll([[function, "FLUSH"u8.ToArray()], load, [function, "DUMP"u8.ToArray()]]) is not { } replies) return false;
-            byte[][] restore = [function, "RESTORE"u8.ToArray(), replies[^1].Bytes, policy];
-            if (!map.Masters.All(master => master.CallAll([restore], IsKept) is not null)) return false;
-        }
-
-        return true;
-    }
-
-    private bool IsKept(Reply error) => !request.Replace && error.Text.EndsWith("already exists", StringComparison.Ordinal);
+    private static long EvictedKeys(ClusterMap map) => map.Masters.Sum(static master =>
+        master.TryRequest(out Reply info, out _, "INFO", "stats") ? InfoText.Number(info.Text, "evicted_keys") : 0);
 }

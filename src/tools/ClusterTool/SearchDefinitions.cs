@@ -14,6 +14,15 @@ internal sealed class SearchDefinitions(ClusterRequest request, ClusterMap map, 
 {
     private const string List = "FT._DEFINITIONS";
 
+    /// <summary>Whether what the cluster lacks is only named.</summary>
+    public bool CreatesNothing { get; init; }
+
+    /// <summary>The same for TEMPORARY indexes, with their aliases and synonyms.</summary>
+    public bool CreatesNoTemporary { get; init; }
+
+    /// <summary>Takes the warnings about definitions that are not created, in place of the log.</summary>
+    public Action<string>? Warn { get; init; }
+
     /// <summary>Whether a server has any.</summary>
     public static bool AreOn(ClusterNode source) =>
         (source.TryRequest(out Reply list, out _, List) || source.TryRequest(out list, out _, "FT._LIST")) && list.Elements.Count > 0;
@@ -63,6 +72,11 @@ internal sealed class SearchDefinitions(ClusterRequest request, ClusterMap map, 
 
     private static byte[][] Words(Reply command) => [.. command.Elements.Select(static word => word.Bytes)];
 
+    private static string Line(byte[][] words) => string.Join(' ', words.Select(static word => QuotedText.Quote(word)));
+
+    private static bool IsTemporary(Reply creation) =>
+        creation.Elements.Skip(2).Select(static word => word.Text).TakeWhile(static word => word != "SCHEMA").Contains("TEMPORARY");
+
     private static bool AreEqual(byte[][] a, byte[][] b) =>
         a.Length == b.Length && a.Zip(b).All(static pair => pair.First.AsSpan().SequenceEqual(pair.Second));
 
@@ -94,10 +108,21 @@ internal sealed class SearchDefinitions(ClusterRequest request, ClusterMap map, 
         HashSet<string> differing = [.. Creations(list)
             .Where(command => schemas.TryGetValue(IndexOf(command), out byte[][]? schema) && !AreEqual(schema, Words(command)))
             .Select(IndexOf)];
+        Action<string> warn = Warn ?? (text => log.Warn(text));
         foreach (string name in differing)
-            log.Warn($"*** The cluster has another index named {QuotedText.Quote(Encoding.Latin1.GetBytes(name))}, which stays as it is.");
-        byte[][][] commands = [.. list.Elements
-            .Where(command => command.Elements[0].Text == "FT.DICTADD" || !differing.Contains(IndexOf(command))).Select(Words)];
+            warn($"*** The cluster has another index named {QuotedText.Quote(Encoding.Latin1.GetBytes(name))}, which stays as it is.");
+        HashSet<string> temporary = [.. Creations(list).Where(command => CreatesNoTemporary && IsTemporary(command)).Select(IndexOf)];
+        List<byte[][]> commands = [], present = [.. existing.Elements.Select(Words)];
+        foreach (Reply command in list.Elements)
+        {
+            bool isOfIndex = command.Elements[0].Text != "FT.DICTADD";
+            if (isOfIndex && differing.Contains(IndexOf(command))) continue;
+            byte[][] words = Words(command);
+            if (!CreatesNothing && !(isOfIndex && temporary.Contains(IndexOf(command)))) commands.Add(words);
+            else if (!present.Exists(other => AreEqual(other, words)))
+                warn($"*** Not restored, as it may have been dropped since: {Line(words)}");
+        }
+
         return target.InDatabase(0, () => target.CallAll(commands, IsKept) is not null);
     }
 }

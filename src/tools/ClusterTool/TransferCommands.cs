@@ -128,19 +128,29 @@ public sealed class TransferCommands(ClusterRequest request, ClusterLog log)
         }
 
         if (earlier is not null) log.Warn($"*** {folder} has a backup already, which the new one replaces.");
-        List<string> stale = [.. (earlier ?? []).Select(static dump => dump.File).Except(map.Masters.Select(m => FileOf(backup, m)))];
+        List<string> files = [.. map.Masters.Select(master => FileOf(backup, master))];
+        List<string> stale = [.. (earlier ?? []).Select(static dump => dump.File).Except(files)];
         using var cut = new BackupCut(map, request, log);
         if (SavingSteps(map, cut, backup, folder) is not { } steps) return 1;
         steps.Add(new PlanStep("describe", $"Save the nodes and their slots to {backup.Manifest}",
-            () => Describe(map, endpoint, errors, backup.Manifest)) { Facts = [("file", backup.Manifest)] });
+            () => Describe(map, endpoint, errors, backup) && Change(folder, () => backup.Publish(files)))
+        {
+            Facts = [("file", backup.Manifest)],
+        });
         steps.AddRange(stale.Select(file =>
             new PlanStep("delete", $"Delete {file} of the earlier backup", () => Delete(file)) { Facts = [("file", file)] }));
 
         // Scripts that were written for redis-cli use the same folder again and again, and expect no question.
         string? question = earlier is not null && log.Console.InputIsTerminal ? "Replace it? (type 'yes' to accept): " : null;
         int exitCode = _run.Run(new Plan(steps) { Question = question, Unit = "bytes" });
-        if (exitCode != 0) log.Bad("[ERR] Failed to back cluster!");
-        if (exitCode != 0) return exitCode;
+        if (exitCode != 0)
+        {
+            cut.AwaitAll();
+            Change(folder, () => backup.Discard(files));
+            log.Bad("[ERR] Failed to back cluster!");
+            return exitCode;
+        }
+
         if (missing.Count > 0) return 1;
         if (request.DryRun) return 0;
         if (!isHealthy) log.Warn("*** Cluster seems to have some problems, please be aware of it if you're going to restore this backup.");
@@ -153,14 +163,14 @@ public sealed class TransferCommands(ClusterRequest request, ClusterLog log)
 
     private List<PlanStep>? SavingSteps(ClusterMap map, BackupCut cut, BackupFolder backup, string folder)
     {
-        bool Prepare() => Change(folder, () => Directory.CreateDirectory(folder)) && Delete(backup.Manifest);
+        bool Prepare() => Change(folder, () => Directory.CreateDirectory(folder));
         var steps = new List<PlanStep>();
         if (BackupCut.IsNeeded(map))
         {
             steps.Add(new PlanStep("hold", "Hold back transactions across shards until all snapshots have begun", () =>
             {
                 if (!cut.Begin() || !Prepare()) return false;
-                cut.Receive(master => FileOf(backup, master));
+                cut.Receive(master => FileOf(backup, master) + backup.DraftSuffix);
                 return true;
             }));
         }
@@ -173,9 +183,9 @@ public sealed class TransferCommands(ClusterRequest request, ClusterLog log)
             {
                 if (!cut.Has(master) && !(new DurableShards(map, log).HasAllWrites(master) && Prepare())) return false;
                 log.Step($">>> Node {master.Address} -> Saving RDB...");
-                if (cut.Has(master)) return cut.Await(master, _run.Advance);
+                if (cut.Has(master)) return cut.Await(master, _run.Advance) || NotSaved(master);
                 var stream = new ReplicationStream(master.Connection, log.Console) { Transferred = count => _run.Advance(count) };
-                return stream.SaveDump(file) == 0;
+                return stream.SaveDump(file + backup.DraftSuffix) == 0 || NotSaved(master);
             })
             {
                 Facts = [("node", master.Address), ("id", master.Id), ("file", file)],
@@ -184,6 +194,13 @@ public sealed class TransferCommands(ClusterRequest request, ClusterLog log)
         }
 
         return steps;
+    }
+
+    private bool NotSaved(ClusterNode master)
+    {
+        log.Bad($"[ERR] The snapshot of node {master.Address} has not been saved. See its log, and check the free space on its disk "
+            + "and in the folder of the backup.");
+        return false;
     }
 
     private bool IsUsable(string folder)
@@ -231,9 +248,9 @@ public sealed class TransferCommands(ClusterRequest request, ClusterLog log)
     }
 
     /// <summary>Writes the manifest, unless slots have moved since the first dump: then keys may be missing in all dumps.</summary>
-    private bool Describe(ClusterMap map, Endpoint endpoint, int errors, string file)
+    private bool Describe(ClusterMap map, Endpoint endpoint, int errors, BackupFolder backup)
     {
-        log.Step($"Saving cluster configuration to: {file}");
+        log.Step($"Saving cluster configuration to: {backup.Manifest}");
         using ClusterMap? now = ClusterMap.Load(endpoint, log, request.Credentials);
         if (now is null) return false;
         if (Layout.Signature(now.Masters.Select(static m => m.View)) != Layout.Signature(map.Masters.Select(static m => m.View))
@@ -244,6 +261,7 @@ public sealed class TransferCommands(ClusterRequest request, ClusterLog log)
         }
 
         string text = "[\n" + string.Join(",\n", now.Nodes.Select(n => Description(n, errors))) + "\n]";
+        string file = backup.Manifest + backup.DraftSuffix;
         return Change(file, () => File.WriteAllText(file, text));
     }
 

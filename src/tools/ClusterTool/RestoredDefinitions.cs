@@ -1,0 +1,78 @@
+// What a restore does with the definitions of search and the function libraries, which belong to all shards and are in every dump.
+//
+//                          into a cluster without keys                     into one with keys
+//   a whole backup         missing ones are created, libraries replaced    missing ones are created, but no TEMPORARY index
+//   one shard              missing ones are created                        nothing changes
+//
+// What a cluster with keys lacks may have been dropped on purpose. A TEMPORARY index would take those keys along when it expires.
+using System;
+using System.Collections.Generic;
+using System.Linq;
+using Hexad.Client;
+
+namespace Hexad.ClusterTool;
+
+/// <summary>Is created before the first key is restored.</summary>
+internal sealed class RestoredDefinitions(ClusterRequest request, ClusterMap map, ClusterLog log, bool isOfOneShard)
+{
+    private const string HowToLoad = "To take only that of the backup, start a server on a copy of the dump. There, FUNCTION LIST WITHCODE "
+        + "shows the code for FUNCTION LOAD REPLACE on every master.";
+
+    private readonly bool _hasKeys = map.Masters.Any(static master => master.CountKeys() != 0);
+    private readonly HashSet<string> _warnings = [];
+
+    private bool ChangesNothing => isOfOneShard && _hasKeys;
+
+    private bool Replaces => request.Replace || !(_hasKeys || isOfOneShard || request.OnlyMissing);
+
+    /// <summary>Takes them from the temporary server that has loaded a dump; false after an error, which is printed.</summary>
+    public bool TakeFrom(ClusterNode dump) =>
+        new SearchDefinitions(request, map, log) { CreatesNothing = ChangesNothing, CreatesNoTemporary = _hasKeys, Warn = WarnOnce }
+            .MoveFrom(dump)
+        && dump.Ask(out Reply libraries, "FUNCTION", "LIST", "WITHCODE") && libraries.Elements.All(library => Copy(dump, library));
+
+    // Null if the master lacks the library, or does not show it to this user.
+    private static byte[]? CodeOn(ClusterNode master, string name) =>
+        master.TryRequest(out Reply list, out _, "FUNCTION", "LIST", "LIBRARYNAME", name, "WITHCODE")
+            ? list.Elements.Where(library => library.Elements[1].Text == name).Select(static library => library.Elements[^1].Bytes)
+                .FirstOrDefault()
+            : null;
+
+    private void WarnOnce(string text)
+    {
+        if (_warnings.Add(text)) log.Warn(text);
+    }
+
+    // One payload for each library, since a payload is refused whole if the cluster has one of its libraries.
+    private bool Copy(ClusterNode dump, Reply library)
+    {
+        (string name, byte[] code) = (library.Elements[1].Text, library.Elements[^1].Bytes);
+        List<byte[]?> present = [.. map.Masters.Select(master => CodeOn(master, name))];
+        if (present.TrueForAll(other => other is not null && other.SequenceEqual(code))) return true;
+        bool differs = present.Exists(other => other is not null && !other.SequenceEqual(code));
+        string kept = $"*** The cluster keeps its own function library {name}, which differs from that of the backup. {HowToLoad}";
+        if (ChangesNothing)
+        {
+            WarnOnce(differs ? kept : $"*** Not restored: the function library {name}, which may have been deleted since. {HowToLoad}");
+            return true;
+        }
+
+        byte[] function = "FUNCTION"u8.ToArray(), policy = Replaces ? "REPLACE"u8.ToArray() : "APPEND"u8.ToArray();
+        byte[][] load = [function, "LOAD"u8.ToArray(), code];
+        if (dump.CallAll([[function, "FLUSH"u8.ToArray()], load, [function, "DUMP"u8.ToArray()]]) is not { } replies) return false;
+        byte[][] restore = [function, "RESTORE"u8.ToArray(), replies[^1].Bytes, policy];
+        int refusals = 0;
+        foreach (ClusterNode master in map.Masters)
+        {
+            if (master.CallAll([restore], IsKept) is not { } answers) return false;
+            if (answers[0].IsError) refusals++;
+        }
+
+        if (refusals > (Replaces ? 0 : present.Count(static other => other is not null)))
+            WarnOnce($"*** Not restored: the function library {name}, since the cluster has its name or that of one of its functions.");
+        else if (differs) WarnOnce(Replaces ? $"*** The function library {name} of the backup replaces that of the cluster." : kept);
+        return true;
+    }
+
+    private bool IsKept(Reply error) => !request.Replace && error.Text.EndsWith("already exists", StringComparison.Ordinal);
+}
