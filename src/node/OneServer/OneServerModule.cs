@@ -1,10 +1,10 @@
 // primary-port of a sharded cluster: there, any node is a standalone server with all keys.
 //
-//   CommandRouting         where each command runs, by its declaration
-//   Clients/     the requests of one connection: their order, MULTI, WATCH and WAIT
-//   Plans/       a call with keys in several slots, as a transaction of calls with one slot each
-//   Blocking/    such a call that waits for its keys
-//   Everywhere/  calls on all shards or nodes
+//   CommandRouting  where each command runs, by its declaration
+//   Clients/        the requests of one connection: their order, MULTI, WATCH and WAIT
+//   Plans/          a call with keys in several slots, as a transaction of calls with one slot each
+//   Blocking/       such a call that waits for its keys
+//   Broadcast/      calls on all shards or nodes
 //
 // Calls are split by slot also where one node has all the slots, so that a reshard changes no behaviour. Every node of a sharded cluster
 // has this module, since it serves the clients of the others.
