@@ -76,7 +76,8 @@ clusterDomain: ""
 dnsCacheSeconds: 30
 # Whether a pod asks the API server for its zone before its node starts. For that, the chart makes a service account that may list the
 # EndpointSlices of the namespace. Without it, a node has a zone only if its pod has the label topology.kubernetes.io/zone.
-zoneLookup: true
+# Unless it is true or false, an installation has the lookup, and an upgrade keeps what the release has.
+zoneLookup: null
 # Seconds for a node to stop. It waits for a successor for half of them at most, and then saves its data.
 terminationGracePeriodSeconds: 120
 # Seconds after which growing or shrinking fails if it has made no progress: 60 at least.

@@ -180,6 +180,20 @@ public sealed partial class ChartTests
         Assert.Equal(Tenant.ZoneLabel, pod.TopologySpreadConstraints.Single().TopologyKey);
     }
 
+    [Theory]
+    [InlineData("durable=true", false)]
+    [InlineData("zoneLookup=null", false)]
+    [InlineData("zoneLookup=false", false)]
+    [InlineData("zoneLookup=true", true)]
+    public void An_upgrade_of_a_release_without_a_role_makes_one_only_on_request(string value, bool hasRole)
+    {
+        Outcome outcome = Chart.Helm("template", "hexad", Chart.Folder, "--is-upgrade", "--set", value);
+        Assert.True(outcome.Code == 0, outcome.ToString());
+        List<object> objects = Chart.Parse(outcome.Output);
+        Assert.Equal(hasRole, objects.Exists(static each => each is V1Role or V1RoleBinding or V1ServiceAccount));
+        Assert.Equal(hasRole, objects.OfType<V1StatefulSet>().Single().Spec.Template.Spec.ServiceAccountName is not null);
+    }
+
     [Fact]
     public void Optional_values_can_be_removed_and_a_parent_chart_can_set_enabled()
     {

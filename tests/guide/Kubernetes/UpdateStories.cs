@@ -80,6 +80,8 @@ public sealed class UpdateStories
         story.Step("upgrade with --reuse-values",
             () => story.Complete(story.Tenant.Helm("upgrade", "hexad", Chart.Folder, "--reuse-values", "--set=image.tag=latest")));
         story.AssertShape(3, 1);
+        Assert.DoesNotContain("kind: Role", story.Tenant.Helm("get", "manifest", "hexad").Output, StringComparison.Ordinal);
+        story.Upgrade("ask for the lookup of zones", 3, 1, "zoneLookup=true");
         story.AssertZones();
     });
 }

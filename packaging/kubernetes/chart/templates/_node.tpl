@@ -3,11 +3,19 @@
 {{ mul .Values.shards (add1 .Values.replicas) }}
 {{- end -}}
 
-{{/* The values that earlier charts lack have their defaults here too, for "helm upgrade --reuse-values". */}}
+{{/* Unless the value is set, an upgrade keeps what the release has. It asks the StatefulSet, since it may have no right to read a Role. */}}
 {{- define "hexad.zoneLookup" -}}
-{{ if or .Values.zoneLookup (not (hasKey .Values "zoneLookup")) }}yes{{ end }}
+{{- if kindIs "bool" .Values.zoneLookup -}}
+{{ if .Values.zoneLookup }}yes{{ end }}
+{{- else if .Release.IsUpgrade -}}
+{{- $running := lookup "apps/v1" "StatefulSet" .Release.Namespace .Release.Name -}}
+{{ if eq (dig "spec" "template" "spec" "serviceAccountName" "" $running) (print .Release.Name "-zone") }}yes{{ end }}
+{{- else -}}
+yes
+{{- end -}}
 {{- end -}}
 
+{{/* The values that earlier charts lack have their defaults here too, for "helm upgrade --reuse-values". */}}
 {{- define "hexad.oneServer" -}}
 {{ if dig "enabled" true (default dict .Values.oneServer) }}yes{{ end }}
 {{- end -}}
