@@ -76,6 +76,19 @@ internal static class SampleData
         if (server.Has("EVAL"))
             Add("scripted", ["EVAL redis.call('RPUSH',KEYS[1],'a');redis.call('RPUSH',KEYS[1],'b') 1 *"], "LRANGE * 0 -1");
         if (server.Has("JSON.SET")) Array.ForEach(OfRedis8, sample => Add(sample.Name, sample.Writes, sample.Reads));
+        if (server.Has("TS.ADD"))
+        {
+            Add("averages", ["TS.CREATE * ENCODING UNCOMPRESSED"], "TS.RANGE * - +", "TS.GET * LATEST");
+            Add("series",
+                [
+                    $"TS.CREATE * RETENTION 100000 LABELS group {tag}", $"TS.CREATERULE * {{{tag}}}averages AGGREGATION avg 1000",
+                    "TS.MADD * 1000 1.5 * 1500 -2.25 * 1700 7 * 2000 1e100 * 3000 0.1 * 3100 4", "TS.DEL * 1700 1700",
+                ],
+                "TS.RANGE * - +");
+            reads.Add($"TS.QUERYINDEX group={tag}");
+        }
+
+        if (server.Has("FT.CREATE")) reads.AddRange(Indexes(server, tag));
         return reads;
 
         // A star stands for the key.
@@ -85,5 +98,40 @@ internal static class SampleData
             foreach (string write in writes) server.Require([.. write.Split(' ').Select(argument => argument == "*" ? key : argument)]);
             reads.AddRange(keyReads.Append("PEXPIRETIME *").Select(read => read.Replace("*", key, StringComparison.Ordinal)));
         }
+    }
+
+    // An index of hashes and one of JSON documents, with an alias, synonyms, a dictionary and suggestions.
+    private static string[] Indexes(Endpoint server, string tag)
+    {
+        string key = $"{{{tag}}}";
+        string[] writes =
+        [
+            $"FT.CREATE shops-{tag} PREFIX 1 {key}shop: SCHEMA name TEXT kind TAG size NUMERIC SORTABLE place GEO",
+            $"FT.ALIASADD stores-{tag} shops-{tag}",
+            $"FT.SYNUPDATE shops-{tag} group bakery boulangerie",
+            $"HSET {key}shop:1 name running-shoes kind sport,clothes size 20 place 13.4,52.5",
+            $"HSET {key}shop:2 name bakery kind food size 10 place 2.35,48.85",
+            $"HSET {key}shop:3 name running-gear kind sport size 30",
+            $"DEL {key}shop:3",
+            $"FT.CREATE items-{tag} ON JSON PREFIX 1 {key}item: SCHEMA $.name AS name TEXT "
+                + "$.vector AS vector VECTOR HNSW 6 TYPE FLOAT32 DIM 2 DISTANCE_METRIC L2",
+            $$"""JSON.SET {{key}}item:1 $ {"name":"apples","vector":[1,0]}""",
+            $$"""JSON.SET {{key}}item:2 $ {"name":"pears","vector":[100,100]}""",
+            $"FT.DICTADD words-{tag} hexad",
+            $"FT.SUGADD {key}suggestions bakery 1",
+        ];
+        foreach (string write in writes) server.Require(write.Split(' '));
+
+        // Spaces separate the arguments in a transcript, so queries have tabs.
+        string[] queries = ["run", "boulangerie", "@kind:{sport}", "@size:[5\t15]", "@place:[13.4\t52.5\t10\tkm]"];
+        return
+        [
+            .. queries.Select(query => $"FT.SEARCH shops-{tag} {query} NOCONTENT DIALECT 2"),
+            $"FT.SEARCH stores-{tag} * NOCONTENT SORTBY size",
+            $"FT.SEARCH items-{tag} apple NOCONTENT",
+            $"FT.SEARCH items-{tag} *=>[KNN\t1\t@vector\t$near] NOCONTENT PARAMS 2 near AAAAAAAA DIALECT 2",
+            $"FT.DICTDUMP words-{tag}",
+            $"FT.SUGGET {key}suggestions bak",
+        ];
     }
 }

@@ -70,6 +70,17 @@ public sealed class StoredFileTests
     }
 
     [Theory]
+    [MemberData(nameof(With), OpenTransaction.Folder)]
+    public void A_transaction_that_was_open_in_a_crash_runs_once_on_each_shard(string release)
+    {
+        using Workspace workspace = Open(release, OpenTransaction.Folder);
+        ServerProcess[] nodes = OpenTransaction.Start(workspace);
+        foreach (ServerProcess node in nodes) node.Endpoint.AwaitLine("cluster_state:ok", "CLUSTER", "INFO");
+        Patience.Until(() => !nodes.Any(OpenTransaction.IsOpenOn), "the transaction has ended");
+        AssertContents(workspace, nodes[0].Endpoint);
+    }
+
+    [Theory]
     [MemberData(nameof(With), "backup")]
     public void A_backup_is_restored(string release)
     {

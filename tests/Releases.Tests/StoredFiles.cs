@@ -15,6 +15,7 @@ namespace Hexad.Releases.Tests;
 /// nodes-conf    the nodes.conf of one of them
 /// backup        what "--cluster backup" has saved of that cluster
 /// durable       the folder of "hexad up --durable" after a slot has moved, with the logs, records and lives of six nodes
+/// transaction   the folders of three durable shards after a crash, with a decision and an intent
 /// </code>
 /// </summary>
 internal sealed class StoredFiles(Release release, string program)
@@ -42,18 +43,19 @@ internal sealed class StoredFiles(Release release, string program)
 
     public void Record()
     {
-        (bool hasUsers, bool hasLog, bool hasDurability) = Features();
+        (bool hasUsers, bool hasLog, bool hasDurability, bool hasTransactions) = Features();
         Snapshot(hasUsers);
         if (hasLog) AppendOnly();
         Cluster();
         if (hasDurability) DurableCluster();
+        if (hasTransactions) OpenTransaction.Record(release, program);
     }
 
-    private (bool HasUsers, bool HasLog, bool HasDurability) Features()
+    private (bool HasUsers, bool HasLog, bool HasDurability, bool HasTransactions) Features()
     {
         using var workspace = new Workspace(program);
         Endpoint server = workspace.Start("server", workspace.Port);
-        return (server.Has("ACL"), server.Has("BGREWRITEAOF"), server.Has("CLUSTER|DURABILITY"));
+        return (server.Has("ACL"), server.Has("BGREWRITEAOF"), server.Has("CLUSTER|DURABILITY"), server.Has("CLUSTER|TRANSACTIONS"));
     }
 
     private void Snapshot(bool hasUsers)

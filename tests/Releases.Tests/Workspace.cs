@@ -33,6 +33,13 @@ internal sealed class Workspace(string program) : IDisposable
     public Endpoint Start(string name, int port, params string[] options) =>
         Start(ServerProcess.At([program, "server"], PathTo(name), "127.0.0.1", port, options));
 
+    /// <summary>The same, for a server that is to hang or crash.</summary>
+    public ServerProcess StartProcess(string name, int port, params string[] options)
+    {
+        Start(name, port, options);
+        return _servers[^1];
+    }
+
     /// <summary>Starts the server that <c>hexad.conf</c> in the folder describes.</summary>
     public Endpoint StartConfigured(params string[] options) =>
         Start(new ServerProcess([program, "server", PathTo("hexad.conf"), .. options], Folder, new Endpoint("127.0.0.1", Port)));
