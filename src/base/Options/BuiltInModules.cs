@@ -47,4 +47,10 @@ internal static class BuiltInModules
     /// <summary>The option that a directive such as <c>bf.bloom-capacity</c> sets, or null.</summary>
     public static OptionRow? OptionOfDirective(string name) =>
         name.StartsWith(ValkeyPrefix, StringComparison.OrdinalIgnoreCase) ? OptionOfArgument(name[ValkeyPrefix.Length..]) : null;
+
+    /// <summary>Whether an option is a default of time series, which their module also takes as an argument.</summary>
+    public static bool IsOfSeries(OptionRow row) => row.Id is
+        OptionId.SeriesRetentionMs or OptionId.SeriesDuplicates or OptionId.SeriesIgnoredMs
+        or OptionId.SeriesIgnoredChange or OptionId.SeriesCompaction
+        or OptionId.SeriesEncoding or OptionId.SeriesChunkBytes;
 }

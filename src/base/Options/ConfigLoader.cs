@@ -306,7 +306,7 @@ public sealed class ConfigLoader
     private void ModuleSetting(string setting, OptionRow row, ReadOnlySpan<string> value, bool isOnCommandLine)
     {
         // As in RedisTimeSeries, an option of series wins over the argument wherever its line is.
-        bool yields = row.Name.StartsWith("ts-", StringComparison.Ordinal) && _ofOptions.ContainsKey(row.Id);
+        bool yields = BuiltInModules.IsOfSeries(row) && _ofOptions.ContainsKey(row.Id);
         if (Option(row, value, isIncluded: !isOnCommandLine && !yields) is { } fault)
             Warn(setting, setting + " has no effect, since it is no value for " + row.Name + ": " + fault);
         else _ofModules[row.Id] = (row, setting, Options.GetText(row));
