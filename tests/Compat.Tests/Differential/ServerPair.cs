@@ -72,7 +72,7 @@ internal sealed class ServerPair : IDisposable
         _ours.Dispose();
     }
 
-    private static Mismatch? CompareReplies(Comparison comparison, int index, Call[] step, List<string> expected, List<string> actual)
+    public static Mismatch? CompareReplies(Comparison comparison, int index, Call[] step, List<string> expected, List<string> actual)
     {
         if (expected.Count != actual.Count)
             return new Mismatch(index, $"number of replies to {Subject(step)}", Text(expected), Text(actual), IsHarmless: false);
