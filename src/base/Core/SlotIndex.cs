@@ -1,4 +1,5 @@
 using System;
+using System.Runtime.CompilerServices;
 
 namespace Hexad.Core;
 
@@ -12,18 +13,8 @@ public readonly record struct SlotIndex(ushort Value)
     /// The slot of a key: the CRC16 of the key or its hash tag, modulo 16384. The hash tag is the part between the first '{' and the next
     /// '}', unless it is empty (Redis Cluster specification, "Hash tags").
     /// </summary>
-    public static SlotIndex Of(ReadOnlySpan<byte> key)
-    {
-        int open = key.IndexOf((byte)'{');
-        if (open >= 0)
-        {
-            ReadOnlySpan<byte> rest = key[(open + 1)..];
-            int close = rest.IndexOf((byte)'}');
-            if (close > 0) key = rest[..close];
-        }
-
-        return new SlotIndex((ushort)(Crc16.Of(key) & (Count - 1)));
-    }
+    /// <remarks>This knows no key groups. A node asks its <see cref="KeySlots"/>.</remarks>
+    public static SlotIndex Of(ReadOnlySpan<byte> key) => OfWhole(TagOf(key) is { IsEmpty: false } tag ? tag : key);
 
     /// <summary>
     /// Finds the slot of all keys that match a glob-style pattern. This is possible if the pattern has a hash tag before any special
@@ -33,11 +24,22 @@ public readonly record struct SlotIndex(ushort Value)
     {
         int end = pattern.IndexOfAny("*?[\\"u8);
         ReadOnlySpan<byte> literal = end < 0 ? pattern : pattern[..end];
-        int open = literal.IndexOf((byte)'{');
-        bool hasTag = open >= 0 && literal[(open + 1)..].IndexOf((byte)'}') > 0;
         slot = Of(literal);
-        return end < 0 || hasTag;
+        return end < 0 || !TagOf(literal).IsEmpty;
     }
 
     public override string ToString() => Value.ToString();
+
+    internal static SlotIndex OfWhole(ReadOnlySpan<byte> text) => new((ushort)(Crc16.Of(text) & (Count - 1)));
+
+    /// <summary>The hash tag of a key; empty if it has none.</summary>
+    [MethodImpl(MethodImplOptions.AggressiveInlining)]
+    internal static ReadOnlySpan<byte> TagOf(ReadOnlySpan<byte> key)
+    {
+        int open = key.IndexOf((byte)'{');
+        if (open < 0) return default;
+        ReadOnlySpan<byte> rest = key[(open + 1)..];
+        int close = rest.IndexOf((byte)'}');
+        return close > 0 ? rest[..close] : default;
+    }
 }

@@ -587,9 +587,12 @@ public sealed class Database
         _all.Free(entry.Entry, FreeMode.Now);
     }
 
+    /// <summary>The function from key to slot.</summary>
+    public KeySlots KeySlots => _all.KeySlots;
+
     private bool MayHide => Expired == ExpiredKeys.Hide || _all.Frozen is not null;
 
-    private int SlotOf(ReadOnlySpan<byte> key) => Set.TableCount == 1 ? 0 : SlotIndex.Of(key).Value;
+    private int SlotOf(ReadOnlySpan<byte> key) => Set.TableCount == 1 ? 0 : KeySlots.Of(key).Value;
 
     // As Redis: a key is there for the whole millisecond that its expiry names.
     private bool IsExpired(Entry entry) => entry.HasExpiry && entry.ExpiryMs < _all.Now.Value;

@@ -58,6 +58,8 @@ public sealed class Databases : IDisposable
     /// <summary>The structures of collections.</summary>
     public Collections Collections { get; }
 
+    public KeySlots KeySlots { get; } = new();
+
     /// <summary>What this keyspace was made with.</summary>
     public KeyspaceSettings Settings { get; }
 
@@ -382,7 +384,7 @@ public sealed class Databases : IDisposable
     internal AccessClock Clock { get; }
 
     internal TableSet CreateSet(int database) =>
-        new(Tables, Memory, Collections, Settings.ClusterMode ? SlotIndex.Count : 1, isIndexed: database < VisibleCount);
+        new(Tables, Memory, Collections, KeySlots, Settings.ClusterMode ? SlotIndex.Count : 1, isIndexed: database < VisibleCount);
 
     internal void BeginEdit()
     {

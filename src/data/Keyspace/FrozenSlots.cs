@@ -28,7 +28,7 @@ public static class FrozenSlots
 
     /// <summary>The time before which a key or its fields must have expired to be removed.</summary>
     internal static long RemovalMsOf(this Databases all, ReadOnlySpan<byte> key) =>
-        Math.Min(all.Now.Value, all.Frozen?.Since(SlotIndex.Of(key).Value)?.Value ?? long.MaxValue);
+        Math.Min(all.Now.Value, all.Frozen?.Since(all.KeySlots.Of(key).Value)?.Value ?? long.MaxValue);
 
     /// <summary>Tells which of the entries that are due in an index of expiration have to stay.</summary>
     internal static Predicate<Entry> KeeperOf(Databases all) => due => due.ExpiryMs >= all.RemovalMsOf(due.Key);

@@ -49,7 +49,7 @@ internal struct KeyObservers(TableSet set)
     public readonly void Dropped(nint address)
     {
         ReadOnlySpan<byte> key = new Entry(NativeTable.BlockAt(address)).Key;
-        int slot = SlotIndex.Of(key).Value;
+        int slot = set.KeySlots.Of(key).Value;
         var entry = new EntryRef(address, slot);
         var newer = new EntryRef(set.Table(slot).Count == 0 ? 0 : set.Tables.Find(set.Table(slot), set.Tables.HashOf(key), key), slot);
         foreach (KeyObserver observer in _all)

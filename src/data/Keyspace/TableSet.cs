@@ -38,16 +38,19 @@ internal sealed class TableSet
     /// <param name="tables">Works with the tables.</param>
     /// <param name="memory">Where the headers and the index are.</param>
     /// <param name="collections">The structures of the values.</param>
+    /// <param name="keySlots">The function from key to slot.</param>
     /// <param name="tableCount">One, or the number of slots.</param>
     /// <param name="isIndexed">
     /// Whether keys and fields that expire are found without being asked for. If not, <see cref="TakeSlot"/> can take slots from here.
     /// </param>
-    public TableSet(BucketTables<Entry> tables, SlabAllocator memory, Collections collections, int tableCount, bool isIndexed)
+    public TableSet(
+        BucketTables<Entry> tables, SlabAllocator memory, Collections collections, KeySlots keySlots, int tableCount, bool isIndexed)
     {
         _isIndexed = isIndexed;
         _slotBytes = new long[tableCount];
         Tables = tables;
         Memory = memory;
+        KeySlots = keySlots;
         TableCount = tableCount;
         First = tables.CreateArray(tableCount, jitter: tableCount > 1);
         Expiries = new ExpiryIndex(memory);
@@ -59,6 +62,7 @@ internal sealed class TableSet
 
     public BucketTables<Entry> Tables { get; }
     public SlabAllocator Memory { get; }
+    public KeySlots KeySlots { get; }
     public NativeTable First { get; }
     public int TableCount { get; }
     public ExpiryIndex Expiries { get; }

@@ -69,7 +69,7 @@ public sealed class SearchIndex
         (_services, Definition, Settings, MinStemLength) = (services, definition, settings, settings.MinStemLength);
         Memory = new IndexMemory(services.Databases.Collections.Memory.Slabs);
         SortMemory = Memory.NewAccount();
-        Documents = new DocumentTable(Memory.NewAccount(), Hasher);
+        Documents = new DocumentTable(Memory.NewAccount(), Hasher, services.Databases.KeySlots);
         Text = new TextIndex(this, Memory.NewAccount());
         _draft = new TextIndex(this, Memory);
         (Reader, _written, _lookedUp) = (new(services, definition.On), new(services, definition.On), new(services, definition.On));

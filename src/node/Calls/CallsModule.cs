@@ -56,6 +56,9 @@ public sealed class CallsModule : IModule
         };
     }
 
+    /// <summary>The function from key to slot.</summary>
+    public KeySlots KeySlots => _node.KeySlots;
+
     /// <summary>For how long a call is tried.</summary>
     public int TimeoutMs => _node.Options.ClusterCallTimeoutMs;
 

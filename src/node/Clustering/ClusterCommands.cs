@@ -201,7 +201,7 @@ public static class ClusterCommands
         Summary = "Returns the hash slot of a key.", Complexity = "O(N) where N is the number of bytes in the key.")]
     public static void KeySlot(ref CommandContext call, Session session, ClusterModule? cluster)
     {
-        if (IsReady(ref call, cluster, out _)) call.Reply.Integer(SlotIndex.Of(call[2]).Value);
+        if (IsReady(ref call, cluster, out _)) call.Reply.Integer(call.Db.KeySlots.Of(call[2]).Value);
     }
 
     [Command("CLUSTER|LINKS", arity: 2, Flags.Loading | Flags.Stale, Group.Cluster, since: "7.0.0", Tips = "nondeterministic_output",

@@ -49,7 +49,7 @@ public sealed class SlotRouter(NodeState node, ServingModule serving, ClusterMod
     public string? ScriptRefusal(Session session, CommandRow row, in Arguments call, out int slot)
     {
         var keys = new CallKeys(row, call);
-        slot = keys.MoveNext() ? SlotIndex.Of(call[keys.Position]).Value : -1;
+        slot = keys.MoveNext() ? keys.SlotBy(node.KeySlots) : -1;
         return Redirection(session, row, call, default) switch
         {
             null => null,
@@ -72,7 +72,7 @@ public sealed class SlotRouter(NodeState node, ServingModule serving, ClusterMod
         bool loads = (node.Conditions & (uint)NodeConditions.Loading) != 0;
         if (loads || (session.Flags & SessionFlags.Internal) != 0) return -1;
         var keys = new CallKeys(row, call);
-        return keys.MoveNext() ? SlotIndex.Of(call[keys.Position]).Value : -1;
+        return keys.MoveNext() ? keys.SlotBy(node.KeySlots) : -1;
     }
 
     /// <summary>The slot of the last transaction that was looked at; -1 when it had no keys.</summary>
@@ -131,7 +131,7 @@ public sealed class SlotRouter(NodeState node, ServingModule serving, ClusterMod
         {
             found.HasKeys |= namesKeys;
             ReadOnlySpan<byte> key = call[keys.Position];
-            int here = SlotIndex.Of(key).Value;
+            int here = keys.SlotBy(node.KeySlots);
             if (found.Slot < 0)
             {
                 found.Slot = here;
@@ -200,7 +200,7 @@ public sealed class SlotRouter(NodeState node, ServingModule serving, ClusterMod
     {
         bool reads = (row.Flags & Flags.ReadOnly) != 0;
         // Even where reads are allowed meanwhile: what would end the wait is a write.
-        int slot = SlotIndex.Of(key).Value;
+        int slot = node.KeySlots.Of(key).Value;
         if (!view.IsHealthy && !view.IsWaiting) return Down;
         if (!view.IsHealthy && IsOfShard(slot)) return NoPrimary;
         ClusterNode? owner = view.Slots.Owner(slot);

@@ -155,7 +155,7 @@ internal sealed class LockWaits : ISlotLocks
 
     private void Gather(Session session, Transaction transaction)
     {
-        Watches.AddSlots(session, _read);
+        _serving.Watches.AddSlots(session, _read);
         int database = session.Db.Index;
         foreach ((CommandRow row, SavedCall call) in transaction.Calls)
         {
@@ -172,7 +172,7 @@ internal sealed class LockWaits : ISlotLocks
         // FUNCTION LOAD and its kind write no key.
         if (row.Group == Group.Scripting && (row.Flags & Flags.RunsScript) == 0 && !_parts.All.Any(CallsFunction)) return;
         var keys = new CallKeys(row, call);
-        int slot = keys.MoveNext() ? SlotIndex.Of(call[keys.Position]).Value : LockTable.Everything;
+        int slot = keys.MoveNext() ? keys.SlotBy(_node.KeySlots) : LockTable.Everything;
         (writes || MeetsExpired(_node.Databases, database, row, call, slot, _node.Now.Wall) ? _written : _read).Add(slot);
     }
 

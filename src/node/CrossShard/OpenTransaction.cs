@@ -62,7 +62,7 @@ public sealed class OpenTransaction : IOrigin
 
     internal void Lock(IReadOnlyList<KeyName> keys, bool isExclusive)
     {
-        foreach (KeyName key in keys) Lock(SlotIndex.Of(key.Key).Value, isExclusive);
+        foreach (KeyName key in keys) Lock(_node.KeySlots.Of(key.Key).Value, isExclusive);
     }
 
     internal OpenTransaction Begin()

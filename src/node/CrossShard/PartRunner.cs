@@ -73,7 +73,7 @@ internal sealed class PartRunner
         if (call.Database >= _node.Databases.VisibleCount) return "ERR DB index is out of range";
         bool hasKeys = false;
         for (var keys = new CallKeys(row, arguments); keys.MoveNext(); hasKeys = true)
-            if (SlotIndex.Of(arguments[keys.Position]).Value != call.Slot) return "CROSSSLOT Keys in request don't hash to the same slot";
+            if (keys.SlotBy(_node.KeySlots) != call.Slot) return "CROSSSLOT Keys in request don't hash to the same slot";
         bool isOnData = (row.Flags & (DataFlags.Uses | Flags.RunsScript)) != 0 && (row.Flags & (Flags.NoMulti | Flags.Protected)) == 0;
         // The commands of a migration wait, or leave something open in their session.
         return hasKeys && isOnData && !row.Has(Traits.MigratesKeys) && (row.Flags & Flags.Asking) == 0

@@ -14,11 +14,13 @@ internal sealed class ShardPlan
 {
     private readonly Dictionary<int, Group> _bySlot;
     private readonly List<Group> _groups = [];
+    private readonly KeySlots _keySlots;
 
     /// <param name="slots">Each slot, and whether it is locked exclusively.</param>
     /// <param name="calls">Knows the owners. Slots without one are a group, whose request is refused.</param>
     public ShardPlan(Dictionary<int, bool> slots, CallsModule calls)
     {
+        _keySlots = calls.KeySlots;
         _bySlot = new Dictionary<int, Group>(slots.Count);
         int[] sorted = [.. slots.Keys];
         Array.Sort(sorted);
@@ -50,7 +52,7 @@ internal sealed class ShardPlan
     public Part[] Split(CommandSet commands, Caller caller, IReadOnlyList<SlotCall> calls, IReadOnlyList<KeyName> watched)
     {
         foreach (Group group in _groups) (group.Calls, group.Positions, group.Watched, group.Writes) = ([], [], [], false);
-        foreach (KeyName key in watched) _bySlot[SlotIndex.Of(key.Key).Value].Watched.Add(key);
+        foreach (KeyName key in watched) _bySlot[_keySlots.Of(key.Key).Value].Watched.Add(key);
         for (int i = 0; i < calls.Count; i++)
         {
             Group group = _bySlot[calls[i].Slot];

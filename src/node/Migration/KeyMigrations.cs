@@ -128,7 +128,7 @@ public sealed class KeyMigrations(NodeState node, ServingModule serving, Storage
     public bool MovesKeysOf(int slot)
     {
         foreach (byte[] key in _held)
-            if (SlotIndex.Of(key).Value == slot) return true;
+            if (node.KeySlots.Of(key).Value == slot) return true;
         return false;
     }
 

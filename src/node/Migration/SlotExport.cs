@@ -227,7 +227,7 @@ public sealed class SlotExport(
         else if (row.Has(Traits.SwapsDatabases)) Fail("SWAPDB has exchanged two databases");
         var keys = new CallKeys(row, call);
         if (!keys.MoveNext()) return;
-        int slot = SlotIndex.Of(call[keys.Position]).Value;
+        int slot = keys.SlotBy(node.KeySlots);
         if (!_begun.Has(slot) || !TargetReads(Features.Of(row, call))) return;
         bool waits = slot == _slot && _walk is not null;
         CommandEncoder to = waits ? _kept : _encoded;

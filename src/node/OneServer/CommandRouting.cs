@@ -73,26 +73,26 @@ public static class CommandRouting
     }
 
     /// <summary>The error for a call that one server would run, but that has no route across slots; otherwise null.</summary>
-    public static string? RefusalOf(CommandRow row, in Arguments call) =>
-        row.Keys.Length == 0 ? null : RefusalOf(row, Of(row), call, SlotOf(row, call));
+    public static string? RefusalOf(CommandRow row, in Arguments call, KeySlots slots) =>
+        row.Keys.Length == 0 ? null : RefusalOf(row, Of(row), call, SlotOf(row, call, slots), slots);
 
-    internal static string? RefusalOf(CommandRow row, Route route, in Arguments call, int slot)
+    internal static string? RefusalOf(CommandRow row, Route route, in Arguments call, int slot, KeySlots slots)
     {
         if (route == Route.OneSlot && slot == SeveralSlots) return PortErrors.CrossSlot;
         bool findsKeysInData = route == Route.Computed && row.Keys[^1].Begin == KeyBegin.Unknown;
-        return findsKeysInData && HasPatternBeyond(call, slot) ? PortErrors.SortPattern : null;
+        return findsKeysInData && HasPatternBeyond(call, slot, slots) ? PortErrors.SortPattern : null;
     }
 
     internal static bool LeadsToKeys(Route route) =>
         route is Route.OneKey or Route.OneSlot or Route.SplitByKey or Route.Choice or Route.Computed;
 
     /// <summary>The slot of all keys of a call.</summary>
-    internal static int SlotOf(CommandRow row, in Arguments call)
+    internal static int SlotOf(CommandRow row, in Arguments call, KeySlots slots)
     {
         int slot = NoSlot;
         for (var keys = new CallKeys(row, call); keys.MoveNext();)
         {
-            int next = SlotIndex.Of(call[keys.Position]).Value;
+            int next = keys.SlotBy(slots);
             if (slot != NoSlot && next != slot) return SeveralSlots;
             slot = next;
         }
@@ -112,7 +112,7 @@ public static class CommandRouting
     }
 
     // SORT key [BY pattern] [LIMIT offset count] [GET pattern …] [STORE destination]
-    private static bool HasPatternBeyond(in Arguments call, int slot)
+    private static bool HasPatternBeyond(in Arguments call, int slot, KeySlots slots)
     {
         for (int i = 2; i < call.Count - 1; i++)
         {
@@ -120,7 +120,7 @@ public static class CommandRouting
             if (!isBy && !isGet && !Ascii.EqualsIgnoreCase(call[i], "STORE"u8)) continue;
             ReadOnlySpan<byte> pattern = call[++i];
             bool namesKeys = isBy ? pattern.Contains((byte)'*') : isGet && !pattern.SequenceEqual("#"u8);
-            if (namesKeys && !(SlotIndex.TryOfPattern(pattern, out SlotIndex own) && own.Value == slot)) return true;
+            if (namesKeys && !(slots.TryOfPattern(pattern, out SlotIndex own) && own.Value == slot)) return true;
         }
 
         return false;

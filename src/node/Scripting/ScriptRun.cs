@@ -71,7 +71,8 @@ public class ScriptRun(
     {
         const int FirstKey = 3;
         _isUnshardable = (request.Flags & ScriptFlags.NoCluster) != 0;
-        for (int i = 1; i < Arguments.Keys.Length; i++) _isUnshardable |= SlotIndex.Of(call[FirstKey + i]) != SlotIndex.Of(call[FirstKey]);
+        for (int i = 1; i < Arguments.Keys.Length; i++)
+            _isUnshardable |= node.KeySlots.Of(call[FirstKey + i]) != node.KeySlots.Of(call[FirstKey]);
         if (_isUnshardable) node.Statistics.CountUnshardable(IsFunction ? "the function" : "the script", Name);
     }
 
@@ -241,7 +242,7 @@ public class ScriptRun(
     {
         if (row.Keys.Length == 0) return (row.Flags & DataFlags.Uses) != 0 && (row.Categories & Acl.Keyspace) != 0;
         for (var keys = new CallKeys(row, call); keys.MoveNext();)
-            if (SlotIndex.Of(call[keys.Position]).Value != _slot) return true;
+            if (keys.SlotBy(node.KeySlots) != _slot) return true;
         return false;
     }
 

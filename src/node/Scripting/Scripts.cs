@@ -187,11 +187,11 @@ public sealed class Scripts : IScriptFlags, IMemoryUser
     public int SlotOf(in Arguments call, int keyCount)
     {
         if (!_serving.State.Options.ClusterEnabled || keyCount == 0) return -1;
-        int slot = SlotIndex.Of(call[3]).Value;
+        int slot = _serving.State.KeySlots.Of(call[3]).Value;
 
         // Only in a single shard can they differ.
         for (int i = 1; i < keyCount && _serving.Router is null; i++)
-            if (SlotIndex.Of(call[3 + i]).Value != slot) return -1;
+            if (_serving.State.KeySlots.Of(call[3 + i]).Value != slot) return -1;
         return slot;
     }
 

@@ -52,6 +52,9 @@ public sealed class NodeState
     /// <summary>The keys.</summary>
     public Databases Databases { get; }
 
+    /// <summary>The function from key to slot.</summary>
+    public KeySlots KeySlots => Databases.KeySlots;
+
     /// <summary>Memory of the keyspace without keys.</summary>
     public long StartupBytes { get; }
 

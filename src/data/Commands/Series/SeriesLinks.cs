@@ -20,7 +20,7 @@ internal readonly struct SeriesLinks(CommandServices services, Database db)
 
     public bool MayLink(ReadOnlySpan<byte> key, ReadOnlySpan<byte> other)
     {
-        if (!services.Options.ClusterEnabled || SlotIndex.Of(key) == SlotIndex.Of(other)) return !key.SequenceEqual(other);
+        if (!services.Options.ClusterEnabled || db.KeySlots.Of(key) == db.KeySlots.Of(other)) return !key.SequenceEqual(other);
         if (services.Options.IsSharded) return false;
         services.CountUnshardable("one that uses", "a compaction rule");
         return true;

@@ -31,12 +31,14 @@ public sealed class DocumentTable
     private long _removalCount;
     private int _heldCount;
 
-    internal DocumentTable(IndexMemory memory, KeyHasher hasher)
+    internal DocumentTable(IndexMemory memory, KeyHasher hasher, KeySlots keySlots)
     {
-        Memory = memory;
+        (Memory, KeySlots) = (memory, keySlots);
         (_keys, _live, _slots, _weights) = (new(memory, hasher), new(memory), new(memory), new(memory));
         (_deadlinesMs, _byDeadline, _removed, _bySlot) = (new(memory), new(memory), new(memory), new(memory));
     }
+
+    public KeySlots KeySlots { get; }
 
     public int Count => _keys.Count;
 
@@ -165,7 +167,7 @@ public sealed class DocumentTable
     private int Enter(int document)
     {
         _live.Reach(document >> 6) |= 1UL << document;
-        _slots.Reach(document) = SlotIndex.Of(KeyOf(document)).Value;
+        _slots.Reach(document) = KeySlots.Of(KeyOf(document)).Value;
         _weights.Reach(document) = default;
         CountInSlot(document, 1, 0);
         return document;

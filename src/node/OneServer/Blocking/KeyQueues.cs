@@ -55,7 +55,7 @@ internal sealed class KeyQueues
             IsTriedOnce = true,
             TimeoutMs = int.MaxValue,
         };
-        _asked[id] = (_calls.RequestFromSlot(SlotIndex.Of(place.Key).Value, question, Ended), signed);
+        _asked[id] = (_calls.RequestFromSlot(_node.KeySlots.Of(place.Key).Value, question, Ended), signed);
         return id;
 
         void Ended(RpcResponse answer)

@@ -70,11 +70,12 @@ internal sealed class PortRedelivery : IRedeliveryAcrossNodes
             : null;
     }
 
-    public bool MayWrite(byte[] key) => SlotIndex.Of(key).Value is var slot && _calls.Serves(slot) && _serving.Locks?.Since(slot) is null;
+    public bool MayWrite(byte[] key) =>
+        _node.KeySlots.Of(key).Value is var slot && _calls.Serves(slot) && _serving.Locks?.Since(slot) is null;
 
     public void PutBackLater(int database, byte[] key, bool atHead, byte[] element)
     {
-        var push = new SlotCall(SlotIndex.Of(key).Value, database, [Request.Word(atHead ? "LPUSH" : "RPUSH"), key, element]);
+        var push = new SlotCall(_node.KeySlots.Of(key).Value, database, [Request.Word(atHead ? "LPUSH" : "RPUSH"), key, element]);
         _crossShard.Run(_session ??= _serving.Sessions.AddInternal(), [push], [], outcome =>
         {
             if (outcome.Kind == OutcomeKind.Unknown) PutBackLater(database, key, atHead, element);

@@ -30,14 +30,14 @@ internal sealed class AllKeys
     }
 
     /// <summary>Of an array of keys, those whose slot passes a test.</summary>
-    public static byte[] Only(ReadOnlySpan<byte> array, Func<int, bool> isWanted)
+    public static byte[] Only(ReadOnlySpan<byte> array, KeySlots keySlots, Func<int, bool> isWanted)
     {
         var (keys, count) = (new CommandEncoder(), 0);
         var reader = new RespReader(array);
         for (reader.Number(); !reader.IsAtEnd;)
         {
             ReadOnlySpan<byte> key = reader.Text();
-            if (!isWanted(SlotIndex.Of(key).Value)) continue;
+            if (!isWanted(keySlots.Of(key).Value)) continue;
             keys.Add(key);
             count++;
         }
@@ -68,7 +68,7 @@ internal sealed class AllKeys
         return BroadcastCommand.Ascii(broadcast.Client!.Resp3 ? "_\r\n" : "$-1\r\n");
     });
 
-    private static byte[] Only(byte[] array, SlotSet? slots) => Only(array, slot => slots?.Has(slot) == true);
+    private byte[] Only(byte[] array, SlotSet? slots) => Only(array, _node.KeySlots, slot => slots?.Has(slot) == true);
 
     private static long CountOf(RpcResponse part) => new RespReader(part.Body).Number();
 
@@ -95,7 +95,7 @@ internal sealed class AllKeys
         response.AddEncoded(BroadcastCommand.Ascii($":{count}\r\n"));
         if (reply[0] == ':' || count == 0) return response.Bytes.ToArray();
         ReadOnlySpan<byte> key = new RespReader(reply).Text();
-        if (!slots.Has(SlotIndex.Of(key).Value) || !db.PeekRaw(key).Found)
+        if (!slots.Has(_node.KeySlots.Of(key).Value) || !db.PeekRaw(key).Found)
         {
             var first = new KeyBuffer();
             db.KeysInSlot(filled, 1, first);

@@ -89,6 +89,6 @@ internal sealed class AllKeysScan
         bool isAtBorder = border <= reached;
         ulong cursor = isAtBorder ? (uint)border & SlotMask : (own >> SlotBits << ProcessBits | _process) << SlotBits | (uint)reached;
         return [.. BroadcastCommand.Ascii($":{(isAtBorder ? 1 : 0)}\r\n:{cursor}\r\n"),
-            .. AllKeys.Only(reader.Rest, slot => slot < border)];
+            .. AllKeys.Only(reader.Rest, _runner.Calls.KeySlots, slot => slot < border)];
     }
 }

@@ -116,7 +116,8 @@ internal sealed class AllNodes(BroadcastRunner runner)
         response.Error ?? (BroadcastCommand.IsError(response.Body) ? Encoding.UTF8.GetString(new RespReader(response.Body).Text()) : null);
 
     private void AskOwner(BroadcastCommand broadcast, Action<RpcResponse> done) =>
-        Calls.RequestFromSlot(SlotIndex.Of(broadcast.Words[2]).Value, broadcast.For(BroadcastRunner.OnData, isRepeatable: true), done);
+        Calls.RequestFromSlot(Calls.KeySlots.Of(broadcast.Words[2]).Value,
+            broadcast.For(BroadcastRunner.OnData, isRepeatable: true), done);
 
     private void HereAndThere(BroadcastCommand broadcast, int timeoutMs, Action<RpcResponse[]> done)
     {

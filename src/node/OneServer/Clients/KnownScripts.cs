@@ -34,7 +34,7 @@ internal sealed class KnownScripts(ServingModule serving, Scripts scripts)
         if (owner is not null && !_sent.Add((id, owner))) return null;
         CommandRow eval = serving.State.Commands[(row.Flags & Flags.ReadOnly) != 0 ? "eval_ro"u8 : "eval"u8];
         if (client.User is { IsUnrestricted: false } user && !serving.AccessControl.AllowsAtOnce(user, eval, call)) return null;
-        byte[][] words = new Request(eval, call, client.Db.Index, client.Resp3).Words;
+        byte[][] words = new Request(eval, call, client.Db.Index, client.Resp3, client.Db.KeySlots).Words;
         words[1] = script.Source;
         return serving.Dispatcher.Names.Top(words[0]) == eval ? words : null;
     }

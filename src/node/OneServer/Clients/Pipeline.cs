@@ -346,7 +346,7 @@ internal sealed class Pipeline(OneServerModule port, ServingModule serving, Sess
             && row is { IsDataCommand: true, FirstKey: 1 };
         if (IsRelaxed || !isPlainRead || WantsNoReply || session.Tracking is not null) return false;
         if (_reads?.Count >= MaxReads || serving.Dispatcher.RunningBytes > MaxReadBytes) return false;
-        (_reads ??= []).Add(new Request(row, call, session.Db.Index, session.Resp3).Whole);
+        (_reads ??= []).Add(new Request(row, call, session.Db.Index, session.Resp3, session.Db.KeySlots).Whole);
         if (owner != _lastOwner) (_lastOwner, _readTrips) = (owner, _readTrips + 1);
         return true;
     }

@@ -38,7 +38,8 @@ internal sealed class PortClient : IPortClient
     public PortVerdict Take(CommandRow row, in Arguments call, KeyHash key)
     {
         Route route = _routes[row.Id];
-        if (route != Route.OneKey || key.IsNone) return RouteCommand(row, route, call, CommandRouting.SlotOf(row, call));
+        if (route != Route.OneKey || key.IsNone)
+            return RouteCommand(row, route, call, CommandRouting.SlotOf(row, call, _session.Db.KeySlots));
         return Line.IsIdle && _port.Calls.Serves(key.Slot) ? RunHere(row) : RouteCommand(row, route, call, key.Slot);
     }
 
@@ -87,7 +88,7 @@ internal sealed class PortClient : IPortClient
         Route.None or Route.Refused => PortErrors.NeedsOrdinaryPort(row),
         Route.Hidden => _session.SeesCluster ? null : PortErrors.ClusterHidden,
         not (Route.Here or Route.Channels) when _port.Calls.IsAlone && (row.Flags & DataFlags.Uses) != 0 => PortErrors.NoCluster,
-        _ => CommandRouting.RefusalOf(row, route, call, slot)
+        _ => CommandRouting.RefusalOf(row, route, call, slot, _session.Db.KeySlots)
             ?? (slot == CommandRouting.SeveralSlots ? ExceededLimit(row, route, call) : null),
     };
 
@@ -175,5 +176,5 @@ internal sealed class PortClient : IPortClient
         return PortVerdict.Taken;
     }
 
-    private Request RequestOf(CommandRow row, in Arguments call) => new(row, call, _session.Db.Index, _session.Resp3);
+    private Request RequestOf(CommandRow row, in Arguments call) => new(row, call, _session.Db.Index, _session.Resp3, _session.Db.KeySlots);
 }

@@ -1,9 +1,3 @@
-// EXEC on the port. The calls with keys are one transaction. The others cannot be a part of it, and run around it:
-//
-//   1. those for all shards that precede the first call with keys, if no key is watched
-//   2. the transaction
-//   3. the other calls for all shards, WAIT, and on a replica those that need a primary
-//   4. those for the client's node, such as SELECT and PUBLISH, while the reply is written
 using System;
 using System.Collections.Generic;
 using System.Linq;
@@ -15,6 +9,13 @@ using Hexad.CrossShard;
 using Hexad.Keyspace;
 using Hexad.Serving;
 
+// EXEC on the port. The calls with keys are one transaction. The others cannot be a part of it, and run around it:
+//
+//   1. those for all shards that precede the first call with keys, if no key is watched
+//   2. the transaction
+//   3. the other calls for all shards, WAIT, and on a replica those that need a primary
+//   4. those for the client's node, such as SELECT and PUBLISH, while the reply is written
+
 namespace Hexad.OneServer;
 
 /// <summary>The calls between MULTI and EXEC, on their way.</summary>
@@ -23,6 +24,7 @@ internal sealed class QueuedCalls(OneServerModule port, ServingModule serving, P
     private readonly Session _session = line.Session;
     private readonly Database _database = line.Session.Db;
     private readonly List<(CommandRow Row, SavedCall Call)> _calls = line.Session.Transaction!.Calls;
+    private readonly KeySlots _slots = serving.State.KeySlots;
     private readonly byte[][]?[] _replies = new byte[line.Session.Transaction!.Calls.Count][][];
     private readonly List<(int Index, Request Request, Plan Plan)> _keyed = [];
     private readonly Queue<(int Index, int Database)> _everywhere = new();
@@ -48,7 +50,7 @@ internal sealed class QueuedCalls(OneServerModule port, ServingModule serving, P
         {
             if (port.RouteById[row.Id] is Route.Broadcast or Route.Channels or Route.WrittenShards || row.Has(Traits.Coordinates))
                 return false;
-            int next = CommandRouting.SlotOf(row, call.Words);
+            int next = CommandRouting.SlotOf(row, call.Words, port.Calls.KeySlots);
             if (next != CommandRouting.NoSlot && slot != CommandRouting.NoSlot && next != slot) return false;
             if (next != CommandRouting.NoSlot) slot = next;
         }
@@ -72,7 +74,7 @@ internal sealed class QueuedCalls(OneServerModule port, ServingModule serving, P
         {
             (CommandRow row, SavedCall call) = _calls[i];
             Route route = port.RouteById[row.Id];
-            bool hasKeys = CommandRouting.LeadsToKeys(route) && CommandRouting.SlotOf(row, call.Words) != CommandRouting.NoSlot;
+            bool hasKeys = CommandRouting.LeadsToKeys(route) && CommandRouting.SlotOf(row, call.Words, _slots) != CommandRouting.NoSlot;
             bool needsPrimary = route == Route.AnyPrimary || (CommandRouting.LeadsToKeys(route) && !hasKeys);
             bool isElsewhere = route is Route.Broadcast or Route.WrittenShards || (needsPrimary && !port.IsServingPrimary);
             if ((hasKeys || isElsewhere) && Denial(row, call, database) is { } denial)
@@ -92,7 +94,7 @@ internal sealed class QueuedCalls(OneServerModule port, ServingModule serving, P
             }
             else if (hasKeys)
             {
-                var request = new Request(row, call.Words, database, _session.Resp3);
+                var request = new Request(row, call.Words, database, _session.Resp3, _slots);
                 if (usesAllKeys is not null) return PortErrors.AllKeysInTransaction(usesAllKeys);
                 byte[][]? eval = (row.Flags & Flags.RunsScript) != 0 ? port.Scripts.WithSource(_session, row, call.Words, null) : null;
                 _keyed.Add((i, request, eval is null ? port.PlanOf(request) : Plan.Run(request.Whole with { Arguments = eval })));
@@ -165,7 +167,7 @@ internal sealed class QueuedCalls(OneServerModule port, ServingModule serving, P
             });
         }
 
-        byte[][] words = new Request(row, call.Words, _session.Db.Index, _session.Resp3).Words;
+        byte[][] words = new Request(row, call.Words, _session.Db.Index, _session.Resp3, _slots).Words;
         if ((row.Flags & Flags.RunsScript) != 0) words = port.Scripts.WithSource(_session, row, call.Words, null) ?? words;
         // Within a transaction, WAIT does not block.
         if (route == Route.WrittenShards)
@@ -196,7 +198,7 @@ internal sealed class QueuedCalls(OneServerModule port, ServingModule serving, P
         for (int left = _everywhere.Count; left > 0; left--)
         {
             (int index, int database) = _everywhere.Dequeue();
-            var request = new Request(_calls[index].Row, _calls[index].Call.Words, database, _session.Resp3);
+            var request = new Request(_calls[index].Row, _calls[index].Call.Words, database, _session.Resp3, _slots);
             if (request.Row.Has(Traits.Debugs) && request.Words is [_, var verb, _] && Ascii.EqualsIgnoreCase(verb, "SLEEP"u8))
                 _keyed.Add((index, request, Plan.Run(new SlotCall(slot, database, request.Words))));
             else _everywhere.Enqueue((index, database));

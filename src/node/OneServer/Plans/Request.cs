@@ -26,7 +26,7 @@ internal readonly record struct RequestKey(int At, byte[] Name, int Slot, int Da
 /// <summary>A copy of a client's call that becomes a transaction, or a part of one.</summary>
 internal sealed class Request
 {
-    public Request(CommandRow row, in Arguments call, int database, bool isResp3)
+    public Request(CommandRow row, in Arguments call, int database, bool isResp3, KeySlots slots)
     {
         (Row, Database, IsResp3, Words) = (row, database, isResp3, new byte[call.Count][]);
         for (int i = 0; i < call.Count; i++) Words[i] = call[i].ToArray();
@@ -34,7 +34,7 @@ internal sealed class Request
         string name = row.FullName == row.Name ? row.Name : row.FullName[..^(row.Name.Length + 1)];
         if (!Ascii.EqualsIgnoreCase(Words[0], name)) Words[0] = Word(name);
         for (var keys = new CallKeys(row, call); keys.MoveNext();)
-            Keys.Add(new RequestKey(keys.Position, Words[keys.Position], SlotIndex.Of(call[keys.Position]).Value, database, keys.Flags));
+            Keys.Add(new RequestKey(keys.Position, Words[keys.Position], keys.SlotBy(slots), database, keys.Flags));
     }
 
     public CommandRow Row { get; }

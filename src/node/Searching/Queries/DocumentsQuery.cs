@@ -58,7 +58,8 @@ internal sealed class DocumentsQuery(bool isSingle) : IndexQuery
             for (; _next < keys.Count && Error is null && !budget.IsSpent; _next++, budget.Spend())
             {
                 byte[] key = keys[_next];
-                if (shard.Scope.Slots?.Has(SlotIndex.Of(key).Value) == false || shard.Scope.MayRead?.Invoke(key) == false) continue;
+                if (shard.Scope.Slots?.Has(index.Documents.KeySlots.Of(key).Value) == false) continue;
+                if (shard.Scope.MayRead?.Invoke(key) == false) continue;
                 if (index.Documents.Find(key) < 0 || !index.Reader.Open(key)) continue;
                 List<(byte[] Name, byte[] Value)> fields = [];
                 long bytes = index.Reader.LoadAll(fields, dialect: 1, expands: false, SearchLimits.ResultBytes)

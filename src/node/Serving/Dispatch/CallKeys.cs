@@ -2,6 +2,7 @@ using System;
 using System.Globalization;
 using System.Text;
 using Hexad.Commands;
+using Hexad.Core;
 using Hexad.Wire.Resp;
 
 namespace Hexad.Serving;
@@ -26,6 +27,10 @@ public ref struct CallKeys(CommandRow row, Arguments call)
 
     /// <summary>What the command does with that key.</summary>
     public readonly KeyFlags Flags => _row.Keys[_spec].Flags;
+
+    /// <summary>The slot of that key. Key groups do not apply to a shard channel or a cursor in the place of a key.</summary>
+    public readonly int SlotBy(KeySlots slots) =>
+        (slots.HasGroups && (Flags & KeyFlags.NotKey) == 0 ? slots.Of(_call[Position]) : SlotIndex.Of(_call[Position])).Value;
 
     /// <summary>Goes to the next key; false when there is none.</summary>
     public bool MoveNext()

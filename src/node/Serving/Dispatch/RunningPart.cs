@@ -64,7 +64,7 @@ public sealed class RunningPart(NodeState node, ServingModule serving)
         if ((row.Flags & DataFlags.Uses) == 0) return null;
         bool hasKeys = false, leaves = false;
         for (var keys = new CallKeys(row, call); keys.MoveNext(); hasKeys = true)
-            leaves |= SlotIndex.Of(call[keys.Position]).Value != _slot;
+            leaves |= keys.SlotBy(node.KeySlots) != _slot;
         return hasKeys && !leaves && !row.Has(Traits.MigratesKeys) ? null
             : "CROSSSLOT Script attempted to access keys outside the hash slot of its declared keys. Give them all the same {hash tag}";
     }

@@ -145,7 +145,7 @@ public sealed class ReplyGate(NodeState node, ServingModule serving) : IReplyGat
     }
 
     /// <summary>A key has changed without a call that names it.</summary>
-    internal void KeyChanged(ReadOnlySpan<byte> key) => Use(SlotIndex.Of(key).Value, writes: true);
+    internal void KeyChanged(ReadOnlySpan<byte> key) => Use(node.KeySlots.Of(key).Value, writes: true);
 
     /// <summary>Any key may have changed.</summary>
     internal void EverythingChanged() => _writtenAnywhere = Open;
@@ -206,7 +206,7 @@ public sealed class ReplyGate(NodeState node, ServingModule serving) : IReplyGat
         long written = Nothing;
         bool hasKeys = false;
         for (var keys = new CallKeys(row, call); keys.MoveNext(); hasKeys = true)
-            written = Math.Max(written, Use(SlotIndex.Of(call[keys.Position]).Value, writes));
+            written = Math.Max(written, Use(keys.SlotBy(node.KeySlots), writes));
         if (!hasKeys && writes) EverythingChanged();
         foreach (KeySpec spec in row.Keys) hasKeys &= NamesKeys(spec);
         return hasKeys ? written : Open;

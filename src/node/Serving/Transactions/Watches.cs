@@ -64,10 +64,10 @@ public sealed class Watches : IDisposable
         _keys.Find(database, key) is { Exists: true } watched && _keys.PositionOf(watched, session.Id).Exists;
 
     /// <summary>Adds the slots of the keys that a session watches.</summary>
-    public static void AddSlots(Session session, HashSet<int> slots)
+    public void AddSlots(Session session, HashSet<int> slots)
     {
         for (QueuePosition place = NameQueues.FirstOf(session.Watched); place.Exists; place = NameQueues.NextOf(place))
-            slots.Add(SlotIndex.Of(NameQueues.TextOf(NameQueues.NameOf(place))).Value);
+            slots.Add(_node.KeySlots.Of(NameQueues.TextOf(NameQueues.NameOf(place))).Value);
     }
 
     /// <summary>Removes all watches of a session.</summary>

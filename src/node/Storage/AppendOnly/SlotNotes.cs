@@ -62,7 +62,7 @@ internal static class SlotNotes
             cursor = database.Scan(cursor, keys);
             for (int i = 0; i < keys.Count; i++)
             {
-                if (!slots.Has(SlotIndex.Of(keys[i]).Value)) continue;
+                if (!slots.Has(database.KeySlots.Of(keys[i]).Value)) continue;
                 EntryRef entry = database.PeekRaw(keys[i]);
                 if (!entry.Found) continue;
                 if (target is null) database.Delete(entry);

@@ -21,7 +21,7 @@ internal static class KeyJson
         json.WritePropertyName("name");
         WriteCell(json, name[..Math.Min(name.Length, MaxNameBytes)], name.Length);
         if (name.Length <= MaxNameBytes) json.WriteString("id", Base64Url.EncodeToString(name));
-        if (name.Length <= MaxNameBytes && node.Options.IsSharded) json.WriteNumber("slot", SlotIndex.Of(name).Value);
+        if (name.Length <= MaxNameBytes && node.Options.IsSharded) json.WriteNumber("slot", node.KeySlots.Of(name).Value);
         json.WriteString("type", preview.Title);
         json.WriteString("encoding", DataType.EncodingNameOf(entry));
         json.WriteNumber("memory", db.MemoryUsage(entry));

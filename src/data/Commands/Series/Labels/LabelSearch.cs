@@ -66,8 +66,8 @@ public sealed class LabelSearch(LabelQuery query, SlotSet? slots, Func<ReadOnlyS
     // The key is in the memory of the index, so the look-up must not remove it.
     private void Consider(ReadOnlySpan<byte> key)
     {
-        if (slots?.Has(SlotIndex.Of(key).Value) == false || !Matches(_work.Db.With(ExpiredKeys.Hide).Peek(key), out TimeSeries series))
-            return;
+        if (slots?.Has(_work.Db.KeySlots.Of(key).Value) == false) return;
+        if (!Matches(_work.Db.With(ExpiredKeys.Hide).Peek(key), out TimeSeries series)) return;
         var label = new LabelReader(series.Labels);
         if (mayRead?.Invoke(key) == false)
         {

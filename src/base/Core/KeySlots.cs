@@ -1,0 +1,28 @@
+using System;
+using System.Runtime.CompilerServices;
+
+namespace Hexad.Core;
+
+/// <summary>
+/// The function from key to slot of one node. Shard channels and cursors are no keys, and have the slot of <see cref="SlotIndex.Of"/>.
+/// </summary>
+public sealed class KeySlots
+{
+    // Null without groups, so that they cost a node without any one comparison.
+    private KeyGroups? _groups;
+
+    /// <summary>Whoever sets them has made sure that no stored key changes its slot.</summary>
+    public KeyGroups Groups
+    {
+        get => _groups ?? KeyGroups.None;
+        set => _groups = value.IsEmpty ? null : value;
+    }
+
+    public bool HasGroups => _groups is not null;
+
+    [MethodImpl(MethodImplOptions.AggressiveInlining)]
+    public SlotIndex Of(ReadOnlySpan<byte> key) => _groups is null ? SlotIndex.Of(key) : _groups.SlotOf(key);
+
+    /// <summary>Finds the slot of all keys that match a glob-style pattern, if they must have the same.</summary>
+    public bool TryOfPattern(ReadOnlySpan<byte> pattern, out SlotIndex slot) => Groups.TrySlotOfPattern(pattern, out slot);
+}
