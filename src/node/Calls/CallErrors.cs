@@ -1,22 +1,6 @@
-using System;
 using Hexad.Cluster;
 
 namespace Hexad.Calls;
-
-/// <summary>Why a call has no result.</summary>
-public enum CallFault
-{
-    None,
-
-    /// <summary>It has not run.</summary>
-    Refused,
-
-    /// <summary>It may have run.</summary>
-    Unknown,
-
-    /// <summary>Another attempt would fail too: its handler has failed it, or the node lacks its user, its topic or calls.</summary>
-    Error,
-}
 
 /// <summary>The errors that clients get for calls without a result.</summary>
 public static class CallErrors
@@ -30,11 +14,6 @@ public static class CallErrors
 
     /// <summary>A node, as errors name it.</summary>
     public static string NameOf(ClusterNode node) => $"Node {node.Id} at {node.Address}:{(node.Port != 0 ? node.Port : node.TlsPort)}";
-
-    /// <summary>Whether a refusal is about a state of the node that ends by itself.</summary>
-    internal static bool IsPassing(string error) => CodeOf(error) is "TRYAGAIN" or "CLUSTERDOWN" or "LOADING" or "MASTERDOWN" or "READONLY";
-
-    internal static ReadOnlySpan<char> CodeOf(string error) => error.AsSpan(0, Math.Max(0, error.IndexOf(' ', StringComparison.Ordinal)));
 
     internal static string Unreachable(ClusterNode node, string reason) => $"CLUSTERDOWN {NameOf(node)} cannot be reached: {reason}";
 

@@ -132,7 +132,7 @@ public sealed class OpenTransaction : IOrigin
         MonotonicMs now = _node.Now.Monotonic;
         if (now >= _deadline)
         {
-            End(OutcomeKind.Refused, $"TRYAGAIN The command has not run within cluster-call-timeout: {failure.Reason}");
+            End(OutcomeKind.TimedOut, $"TRYAGAIN The command has not run within cluster-call-timeout: {failure.Reason}");
             return;
         }
 

@@ -26,6 +26,9 @@ public enum OutcomeKind
     /// <summary>Nothing has run, and the error says why.</summary>
     Refused,
 
+    /// <summary>Nothing has run within <c>cluster-call-timeout</c>, and the error says why.</summary>
+    TimedOut,
+
     /// <summary>All calls run, or none. The client gets the error, and its connection is closed.</summary>
     Unknown,
 }

@@ -104,7 +104,7 @@ public sealed class OneServerModule : IModule, IDisposable
     public void Dispose() => _scratch?.Databases.Dispose();
 
     /// <summary>Begins a call on all shards or nodes; false if it is to run on this node alone.</summary>
-    internal bool TryBroadcast(Session session, CommandRow row, in Arguments call, Action<byte[]> done) =>
+    internal bool TryBroadcast(Session session, CommandRow row, in Arguments call, CallEnded done) =>
         Broadcasts.TryRun(session, row, call, done);
 
     internal Plan PlanOf(Request request)

@@ -88,7 +88,7 @@ public sealed class RpcTests
         List<RpcResponse> responses = Ask(cluster, "a", once with { IsTriedOnce = true }, once with { Topic = "other" },
             repeatable with { Body = [1], TimeoutMs = 300 });
         cluster.Until(() => kept is { IsCancelled: true });
-        Assert.Equal([CallFault.Refused, CallFault.Error, CallFault.Unknown], responses.Select(static response => response.Fault));
+        Assert.Equal([CallFault.Refused, CallFault.Error, CallFault.Unanswered], responses.Select(static response => response.Fault));
         Assert.Equal("TRYAGAIN Busy", responses[0].Error);
         Assert.EndsWith(":7003 has not answered in time", responses[2].Error, StringComparison.Ordinal);
     }

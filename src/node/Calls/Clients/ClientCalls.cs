@@ -182,7 +182,9 @@ public sealed class ClientCalls : ScheduledTask
         _node.Statistics.CallsRefused++;
         if (frame.Has(FrameFlags.HasBlocked)) _failingSince = null;
         if (frame.Has(FrameFlags.Asking) && NodeId.TryParse(payload, out NodeId id)) call.Importer = _calls.Find(id);
-        if (call.Importer is null) Refused(call, error);
+        if (call.Importer is not null) return;
+        if (RefusalDecoder.FaultOf(frame, error, call.Channel!.Node) == CallFault.LockTimeout) Fail(call, CallFault.LockTimeout, error);
+        else Refused(call, error);
     }
 
     internal void Lost(ForwardedCall call, bool mayHaveRun, string error)
@@ -220,10 +222,10 @@ public sealed class ClientCalls : ScheduledTask
         }
 
         // The receiver may end the pipeline at a call that has failed.
-        while (_unsent is { Fault: not (CallFault.Unknown or CallFault.Refused) } call && _partlySent is null)
+        while (_unsent is { Fault: CallFault.None or CallFault.Error } call && _partlySent is null)
         {
             if (call.Stage == CallStage.Unsent) TrySend(call);
-            if (call.Stage == CallStage.Unsent || call.Fault == CallFault.Refused) return;
+            if (call.Stage == CallStage.Unsent || call.Fault.IsTimeout()) return;
             _unsent = call.Next;
         }
     }

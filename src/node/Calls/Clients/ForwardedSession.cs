@@ -105,14 +105,20 @@ internal sealed class ForwardedSession : ScheduledTask, ILinkCarrier
 
     void ILinkCarrier.Continued() => _calls.Scheduler.Soon(this);
 
+    void ILinkCarrier.TimedOutAtLock(string error)
+    {
+        if (_stage != Stage.Idle && _current.Kind == FrameKind.Reply)
+            _current = new Outcome(FrameKind.Refused, _current.Flags | FrameFlags.LockTimeout, error);
+    }
+
     void ILinkCarrier.Refused(string error)
     {
         if (_stage == Stage.Idle || _current.Kind != FrameKind.Reply) return;
-        ReadOnlySpan<char> code = CallErrors.CodeOf(error);
-        if (code is "ASK" && _slot >= 0 && _calls.Map.MigratingTo(_slot) is { } importer)
+        RefusalKind kind = RefusalDecoder.KindOf(error);
+        if (kind == RefusalKind.Ask && _slot >= 0 && _calls.Map.MigratingTo(_slot) is { } importer)
             _current = new Outcome(FrameKind.Refused, _current.Flags | FrameFlags.Asking, importer.Id.ToString());
-        else if (code is "MOVED" or "ASK" or "UNBLOCKED" or "READONLY") _current.Kind = FrameKind.Refused;
-        else if (CallErrors.IsPassing(error)) _current = new Outcome(FrameKind.Refused, _current.Flags, error);
+        else if (kind is RefusalKind.NotOwner or RefusalKind.ReadOnly or RefusalKind.Ask) _current.Kind = FrameKind.Refused;
+        else if (kind == RefusalKind.Temporary) _current = new Outcome(FrameKind.Refused, _current.Flags, error);
     }
 
     internal override void Continue()

@@ -86,6 +86,9 @@ internal enum FrameFlags : byte
 
     /// <summary>An RPC request: the node may answer for those of the slots that it serves.</summary>
     AllowsPart = 64,
+
+    /// <summary>A refusal: see <see cref="CallFault.LockTimeout"/>. Nodes before 0.5.0 neither set nor read it.</summary>
+    LockTimeout = 128,
 }
 
 /// <summary>The header of a frame.</summary>

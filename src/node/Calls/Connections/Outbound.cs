@@ -111,12 +111,12 @@ internal sealed class Outbound(NodeState node, ServingModule serving, CallsModul
 
     private void Refused(string error)
     {
-        ReadOnlySpan<char> code = CallErrors.CodeOf(error);
-        WasEarly = code is "TRYAGAIN";
-        NeedsLogin = code is "NOAUTH" && !LogsIn && calls.Access.Login.Length > 0;
-        IsDenied = code is "NOAUTH" or "WRONGPASS" or "NOPERM" && !NeedsLogin;
-        string reason = IsDenied ? CallErrors.Denied(Peer, error[(code.Length + 1)..]) : "it replies " + error;
-        if (IsDenied) calls.Peers.Warn(reason["ERR ".Length..]);
+        RefusalKind kind = RefusalDecoder.KindOf(error);
+        WasEarly = kind == RefusalKind.Temporary;
+        NeedsLogin = kind == RefusalKind.NeedsLogin && !LogsIn && calls.Access.Login.Length > 0;
+        IsDenied = kind is RefusalKind.NeedsLogin or RefusalKind.BadLogin && !NeedsLogin;
+        string reason = IsDenied ? CallErrors.Denied(Peer, RefusalDecoder.SentenceOf(error)) : "it replies " + error;
+        if (IsDenied) calls.Peers.Warn(RefusalDecoder.SentenceOf(reason));
         Close(reason);
     }
 

@@ -12,6 +12,7 @@ public sealed class CommandRun(NodeState node, ServingModule serving, IncomingRp
 {
     private Session? _session;
     private string? _refusal;
+    private FrameFlags _refusalFlags;
 
     /// <inheritdoc/>
     public bool IsLocal { get; init; }
@@ -40,9 +41,11 @@ public sealed class CommandRun(NodeState node, ServingModule serving, IncomingRp
 
     void ILinkCarrier.Continued() => Look();
 
+    void ILinkCarrier.TimedOutAtLock(string error) => (_refusal, _refusalFlags) = (error, FrameFlags.LockTimeout);
+
     void ILinkCarrier.Refused(string error)
     {
-        if (CallErrors.IsPassing(error)) _refusal = error;
+        if (RefusalDecoder.KindOf(error) is RefusalKind.Temporary or RefusalKind.ReadOnly) _refusal = error;
     }
 
     private void Look()
@@ -50,7 +53,7 @@ public sealed class CommandRun(NodeState node, ServingModule serving, IncomingRp
         if (_session is not { Link.Output: var output } session || !(session.IsIdle || session.IsClosing)) return;
         byte[] replies = output.IsCut || output.Length > Frame.MaxMessageBytes ? [] : output.ToArray();
         End();
-        if (_refusal is not null) call.Refuse(_refusal);
+        if (_refusal is not null) call.Refuse(_refusal, _refusalFlags);
         else if (replies.Length > 0) done(replies);
         else call.Fail("ERR A node has dropped its reply: that was too long, or the user has been deleted");
     }

@@ -91,10 +91,7 @@ public sealed class IncomingRpc : ScheduledTask
     }
 
     /// <summary>Nothing was done: the caller tries again, and reports this error if its time is up.</summary>
-    public void Refuse(string error = "")
-    {
-        if (TryEnd()) _connection.WriteText(new Frame(FrameKind.Refused, Id), error);
-    }
+    public void Refuse(string error = "") => Refuse(error, FrameFlags.None);
 
     /// <summary>Continues in the next iteration, unless it is cancelled by then.</summary>
     public void Yield(Action<IncomingRpc> next)
@@ -111,6 +108,11 @@ public sealed class IncomingRpc : ScheduledTask
         Action<IncomingRpc>? next = _next;
         _next = null;
         next?.Invoke(this);
+    }
+
+    internal void Refuse(string error, FrameFlags flags)
+    {
+        if (TryEnd()) _connection.WriteText(new Frame(FrameKind.Refused, Id, flags), error);
     }
 
     internal void Cancel()

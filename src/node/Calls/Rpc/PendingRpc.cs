@@ -24,7 +24,7 @@ public sealed class PendingRpc : ScheduledTask
     private readonly MonotonicMs _began, _deadline;
     private Action<RpcResponses>? _done;
     private RpcResponses? _result;
-    private string _obstacle = CallErrors.NoOwner;
+    private (CallFault Fault, string Error) _obstacle = (CallFault.Refused, CallErrors.NoOwner);
     private bool _mayHaveRun;
     private MonotonicMs? _failingSince;
 
@@ -77,7 +77,7 @@ public sealed class PendingRpc : ScheduledTask
         }
         else
         {
-            End(CallFault.Refused, _attempts.Count > 0 ? CallErrors.Late(_attempts[0].Connection.Peer) : _obstacle);
+            End(_obstacle.Fault, _attempts.Count > 0 ? CallErrors.Late(_attempts[0].Connection.Peer) : _obstacle.Error);
         }
     }
 
@@ -114,7 +114,7 @@ public sealed class PendingRpc : ScheduledTask
         {
             if (obstacle == Obstacle.TakesNoCalls) End(CallFault.Error, error);
             else if (obstacle == Obstacle.Down) Refused(error);
-            else _obstacle = error;
+            else _obstacle = (CallFault.Refused, error);
             return false;
         }
 
@@ -127,11 +127,11 @@ public sealed class PendingRpc : ScheduledTask
         return true;
     }
 
-    private void Refused(string error)
+    private void Refused(string error, CallFault fault = CallFault.Refused)
     {
-        _obstacle = error;
+        _obstacle = (fault, error);
         long failingMs = _node.Now.Monotonic - (_failingSince ??= _node.Now.Monotonic);
-        if (IsTriedOnce || (_request.GivesUpEarly && failingMs >= _calls.TimeoutMs)) End(CallFault.Refused, error);
+        if (IsTriedOnce || (_request.GivesUpEarly && failingMs >= _calls.TimeoutMs)) End(fault, error);
     }
 
     // Decides what it waits for next.
@@ -143,8 +143,9 @@ public sealed class PendingRpc : ScheduledTask
         else _calls.Scheduler.At(this, retryAt < _deadline ? retryAt : _deadline, HasUnsent);
     }
 
-    private void Ended(Attempt attempt, FrameKind kind, byte[] body, string error)
+    private void Ended(Attempt attempt, Frame frame, byte[] body, string error)
     {
+        FrameKind kind = frame.Kind;
         _attempts.Remove(attempt);
         attempt.Connection.Remove(attempt.Id);
         _mayHaveRun |= kind != FrameKind.Refused;
@@ -156,7 +157,7 @@ public sealed class PendingRpc : ScheduledTask
         {
             if (Unsent is not null) SlotSets.Toggle(Unsent, attempt.Slots!);
             _node.Statistics.CallsRefused++;
-            Refused(error);
+            Refused(error, RefusalDecoder.FaultOf(frame, error, attempt.Connection.Peer));
         }
 
         Settle();
@@ -165,9 +166,10 @@ public sealed class PendingRpc : ScheduledTask
     private void End(CallFault fault, string? error)
     {
         if (_result is not null) return;
-        if (fault == CallFault.Refused && (_mayHaveRun || _attempts.Count > 0)) fault = CallFault.Unknown;
-        if (fault == CallFault.Unknown && !_request.IsRepeatable) error = CallErrors.Uncommitted;
-        if (fault is CallFault.Refused or CallFault.Unknown) _node.Statistics.CallsFailed++;
+        if (fault.IsTimeout() && (_mayHaveRun || _attempts.Count > 0)) fault = CallFault.Unknown;
+        if (fault == CallFault.Unknown && _request.IsRepeatable) fault = CallFault.Unanswered;
+        if (fault == CallFault.Unknown) error = CallErrors.Uncommitted;
+        if (fault is not (CallFault.None or CallFault.Error)) _node.Statistics.CallsFailed++;
         if (Unsent is not null) _responses.Sort(static (a, b) => a.Slots!.Next(0, present: true) - b.Slots!.Next(0, present: true));
         _result = new RpcResponses(fault, error, _responses);
         Withdraw();
@@ -208,7 +210,7 @@ public sealed class PendingRpc : ScheduledTask
             {
                 case FrameKind.RpcResponse:
                     if (!frame.IsLast || _parts is not null) (_parts ??= new CommandEncoder()).AddEncoded(payload);
-                    if (frame.IsLast) _rpc.Ended(this, frame.Kind, _parts?.Bytes.ToArray() ?? payload.ToArray(), "");
+                    if (frame.IsLast) _rpc.Ended(this, frame, _parts?.Bytes.ToArray() ?? payload.ToArray(), "");
                     return _parts is not { Length: > Frame.MaxMessageBytes };
                 case FrameKind.Push when _rpc._request.OnData is { } heard:
                     heard(payload);
@@ -217,18 +219,18 @@ public sealed class PendingRpc : ScheduledTask
                     SlotSet left = SlotSets.Common(Slots, SlotSets.Of(payload));
                     SlotSets.Toggle(Slots, left);
                     SlotSets.Toggle(_rpc.Unsent!, left);
-                    _rpc._obstacle = CallErrors.NotServing(Connection.Peer);
+                    _rpc._obstacle = (CallFault.Refused, CallErrors.NotServing(Connection.Peer));
                     _rpc.Settle();
                     return true;
                 case FrameKind.Refused or FrameKind.Lost or FrameKind.Error:
                     string error = payload.IsEmpty ? CallErrors.NotServing(Connection.Peer) : LosslessUtf8.GetString(payload);
-                    _rpc.Ended(this, frame.Kind, [], error);
+                    _rpc.Ended(this, frame, [], error);
                     return true;
                 default:
                     return false;
             }
         }
 
-        public void Lost(string error) => _rpc.Ended(this, FrameKind.Lost, [], error);
+        public void Lost(string error) => _rpc.Ended(this, new Frame(FrameKind.Lost, Id), [], error);
     }
 }

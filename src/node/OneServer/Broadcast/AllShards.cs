@@ -67,7 +67,7 @@ internal sealed class AllShards
         {
             if (responses.Error is { } error)
             {
-                broadcast.Fail(error);
+                broadcast.Fail(error, responses.Fault);
                 return;
             }
 
@@ -96,16 +96,17 @@ internal sealed class AllShards
 
     private bool IsEmpty => _calls.Myself.IsPrimary && _functions.Libraries.Count == 0;
 
-    private void Restore(byte[] reply)
+    private void Restore(byte[] reply, CallFault fault)
     {
         const int EmptyDumpBytes = 10;
         byte[] dump = new RespReader(reply).Text().ToArray();
-        Copied(reply);
+        Copied(reply, fault);
         if (!_hasCopied || dump.Length <= EmptyDumpBytes || !_calls.Myself.IsPrimary) return;
         var broadcast = new BroadcastCommand(null,
             [BroadcastCommand.Ascii("FUNCTION"), BroadcastCommand.Ascii("RESTORE"), dump, BroadcastCommand.Ascii("REPLACE")], Copied);
         _calls.RequestFromNode(_calls.Myself, broadcast.For(BroadcastRunner.OnData, isRepeatable: false), broadcast.Relay);
     }
 
-    private void Copied(byte[] reply) => (_hasCopied, _nextCopy) = (!BroadcastCommand.IsError(reply), _node.Now.Monotonic + CopyEveryMs);
+    private void Copied(byte[] reply, CallFault fault) =>
+        (_hasCopied, _nextCopy) = (fault == CallFault.None && !BroadcastCommand.IsError(reply), _node.Now.Monotonic + CopyEveryMs);
 }

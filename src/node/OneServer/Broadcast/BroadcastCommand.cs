@@ -10,8 +10,8 @@ using Hexad.Wire.Resp;
 
 namespace Hexad.OneServer;
 
-/// <summary>A client's command that needs several nodes. <paramref name="Done"/> takes its reply.</summary>
-internal sealed record BroadcastCommand(Session? Client, byte[][] Words, Action<byte[]> Done)
+/// <summary>A client's command that needs several nodes. <paramref name="Ended"/> takes its reply and its outcome.</summary>
+internal sealed record BroadcastCommand(Session? Client, byte[][] Words, CallEnded Ended)
 {
     /// <summary>An argument in lower case; empty if there is none.</summary>
     public string Word(int index) => index < Words.Length ? Encoding.Latin1.GetString(Words[index]).ToLowerInvariant() : "";
@@ -20,19 +20,22 @@ internal sealed record BroadcastCommand(Session? Client, byte[][] Words, Action<
     public RpcRequest For(string topic, bool isRepeatable) =>
         new(topic, [Convert.ToByte(Client?.Link?.IsLocal == true), .. Encode(Words)]) { Client = Client, IsRepeatable = isRepeatable };
 
-    public void Fail(string error) => Done(LosslessUtf8.GetBytes($"-{error.ReplaceLineEndings(" ")}\r\n"));
+    public void Done(byte[] reply) => Ended(reply, CallFault.None);
+
+    public void Fail(string error, CallFault fault = CallFault.Error) =>
+        Ended(LosslessUtf8.GetBytes($"-{error.ReplaceLineEndings(" ")}\r\n"), fault);
 
     /// <summary>Replies with the fault or the error in a response; false if it has neither.</summary>
     public bool FailsWith(RpcResponse response)
     {
-        if (response.Error is { } error) Fail(error);
+        if (response.Error is { } error) Fail(error, response.Fault);
         else if (IsError(response.Body)) Done(response.Body);
         return response.Error is not null || IsError(response.Body);
     }
 
     public bool FailsWith(RpcResponses responses)
     {
-        if (responses.Error is { } error) Fail(error);
+        if (responses.Error is { } error) Fail(error, responses.Fault);
         return responses.Error is not null || responses.Parts.Any(FailsWith);
     }
 

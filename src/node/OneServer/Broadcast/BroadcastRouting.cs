@@ -64,7 +64,7 @@ internal sealed class BroadcastRouting
     }
 
     /// <summary>Begins a call, whose reply comes later; false if it is for this node alone. It goes on if the client leaves.</summary>
-    public bool TryRun(Session session, CommandRow row, in Arguments call, Action<byte[]> done)
+    public bool TryRun(Session session, CommandRow row, in Arguments call, CallEnded done)
     {
         var words = new byte[call.Count][];
         for (int i = 0; i < words.Length; i++) words[i] = call[i].ToArray();

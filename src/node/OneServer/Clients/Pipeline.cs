@@ -150,16 +150,16 @@ internal sealed class Pipeline(OneServerModule port, ServingModule serving, Sess
         if ((row.Flags & Flags.Write) != 0) Written.AddAll();
         return PortVerdict.Taken;
 
-        void Ended(byte[] reply)
+        void Ended(byte[] reply, CallFault fault)
         {
-            if (!EndsAsUnknown(reply)) End(reply);
+            if (!EndsAsUnknown(fault)) End(reply);
         }
     }
 
-    /// <summary>Closes the connection if a reply is that of a write to all shards which may still run; otherwise false.</summary>
-    public bool EndsAsUnknown(byte[] reply)
+    /// <summary>Closes the connection if a write to all shards may still run; otherwise false.</summary>
+    public bool EndsAsUnknown(CallFault fault)
     {
-        bool isUnknown = reply.AsSpan().StartsWith("-UNCOMMITTED"u8);
+        bool isUnknown = fault == CallFault.Unknown;
         if (isUnknown) Abandon(CallErrors.Uncommitted, _isSilent);
         return isUnknown;
     }
@@ -223,7 +223,7 @@ internal sealed class Pipeline(OneServerModule port, ServingModule serving, Sess
     {
         if (outcome.Kind == OutcomeKind.Unknown) Abandon(outcome.Error!, _isSilent);
         else if (outcome.Kind == OutcomeKind.Done) End(outcome.Replies);
-        else End(outcome.Kind == OutcomeKind.Refused ? RawReply.Error(outcome.Error!) : RawReply.NullArray(session.Resp3));
+        else End(outcome.Kind == OutcomeKind.WatchedKeyChanged ? RawReply.NullArray(session.Resp3) : RawReply.Error(outcome.Error!));
     }
 
     /// <summary>Runs a plan as a transaction, also if the client leaves. The outcome has the reply that the plan makes.</summary>
@@ -255,7 +255,7 @@ internal sealed class Pipeline(OneServerModule port, ServingModule serving, Sess
                 outcome = outcome with { Replies = last.Reply!(outcome.Replies) };
             }
 
-            bool isLate = outcome.Kind == OutcomeKind.Refused && outcome.Error!.StartsWith("TRYAGAIN", StringComparison.Ordinal);
+            bool isLate = outcome.Kind == OutcomeKind.TimedOut;
             if (isLate && !session.IsClosing && (plan.Locks.Any(static l => l.MayWrite) || plan.Calls.Any(Writes))) GiveUp();
             done(outcome);
         }
@@ -322,7 +322,7 @@ internal sealed class Pipeline(OneServerModule port, ServingModule serving, Sess
     void ICallReceiver.Failed(object? tag, CallFault fault, string error)
     {
         _parts?.Clear();
-        if (fault == CallFault.Refused && (tag == Writing || tag == Silent)) GiveUp();
+        if (fault.IsTimeout() && (tag == Writing || tag == Silent)) GiveUp();
         if (fault == CallFault.Unknown) Abandon(error, tag == Silent);
         else if (tag is CallEnded ended) ended(RawReply.Error(error), fault);
         else if (tag != Silent) Write([RawReply.Error(error)]);

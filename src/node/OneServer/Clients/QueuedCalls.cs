@@ -161,9 +161,9 @@ internal sealed class QueuedCalls(OneServerModule port, ServingModule serving, P
         Route route = port.RouteById[row.Id];
         if (route == Route.Broadcast)
         {
-            return port.TryBroadcast(_session, row, call.Words, reply =>
+            return port.TryBroadcast(_session, row, call.Words, (reply, fault) =>
             {
-                if (!line.EndsAsUnknown(reply)) replied([reply]);
+                if (!line.EndsAsUnknown(fault)) replied([reply]);
             });
         }
 
@@ -214,7 +214,7 @@ internal sealed class QueuedCalls(OneServerModule port, ServingModule serving, P
         bool writes = _keyed.Exists(static call => (call.Request.Row.Flags & Flags.ReadOnly) == 0);
         CallEnded ended = (all, fault) =>
         {
-            if (writes && fault == CallFault.Refused) line.GiveUp();
+            if (writes && fault.IsTimeout()) line.GiveUp();
             byte[][] replies = RawReply.Split(all);
             string? error = RawReply.FirstError(replies) is { } first ? LosslessUtf8.GetString(RawReply.TextOf(first)) : null;
             byte[][] results = RawReply.ElementsOf(replies[^1]);

@@ -40,7 +40,7 @@ internal sealed class Gatekeeper(NodeState node, ServingModule serving, CommandN
         return isRedirection
             ? $"REDIRECT {node.Options.ReplicaOf.Host}:{node.Options.ReplicaOf.Port}"
             : ByCondition(session, row, does, obeyed) ?? (obeyed ? null : serving.Refusals.OlderMembers.RefusalOf(row, call))
-                ?? serving.Locks?.Refusal(session, row, call, does);
+                ?? LockTimeout(session, row, call, does);
     }
 
     /// <summary>
@@ -78,6 +78,13 @@ internal sealed class Gatekeeper(NodeState node, ServingModule serving, CommandN
             ? "ERR Can't execute '" + row.FullName
                 + "': only (P|S)SUBSCRIBE / (P|S)UNSUBSCRIBE / PING / QUIT / RESET are allowed in this context"
             : null;
+
+    private string? LockTimeout(Session session, CommandRow row, in Arguments call, Flags effective)
+    {
+        string? error = serving.Locks?.Refusal(session, row, call, effective);
+        if (error is not null) session.Link?.Carrier?.TimedOutAtLock(error);
+        return error;
+    }
 
     private bool IsRouted(CommandRow row) => row.Keys.Length > 0 || row.FirstKey > 0
         || (row.Flags & (node.IsDurableMember ? DataFlags.Uses : Flags.Write)) != 0;

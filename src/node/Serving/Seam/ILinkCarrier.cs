@@ -21,6 +21,9 @@ public interface ILinkCarrier
     /// <summary>The session has gone on after a wait.</summary>
     void Continued() { }
 
+    /// <summary>A call of the session has waited too long for the lock of a transaction. <see cref="Refused"/> follows.</summary>
+    void TimedOutAtLock(string error) { }
+
     /// <summary>A call of the session gets this error, and has had no effect.</summary>
     void Refused(string error) { }
 }

@@ -1,0 +1,57 @@
+using System;
+using Hexad.Cluster;
+
+namespace Hexad.Calls;
+
+/// <summary>Why a node has not run a command.</summary>
+internal enum RefusalKind : byte
+{
+    /// <summary>Another attempt would be refused too, so the error is the reply.</summary>
+    Final,
+
+    /// <summary>The node does not have the slot, or has lost it while the command was blocked.</summary>
+    NotOwner,
+
+    /// <summary>The node is a replica.</summary>
+    ReadOnly,
+
+    /// <summary>The slot moves key by key, and the key is at the importing node.</summary>
+    Ask,
+
+    /// <summary>The state of the node ends by itself.</summary>
+    Temporary,
+
+    /// <summary>The node wants a login.</summary>
+    NeedsLogin,
+
+    /// <summary>The node does not accept the login.</summary>
+    BadLogin,
+}
+
+/// <summary>The one place that reads the texts of refusals: the error codes of the Redis protocol, and a sentence of 0.4.0.</summary>
+internal static class RefusalDecoder
+{
+    private const string LockTimeoutOf040 = "TRYAGAIN The command has not run: ";
+
+    /// <summary>Decodes the code with which an error begins. Only for an error in place of a command: a script can return any.</summary>
+    public static RefusalKind KindOf(string error) => CodeOf(error) switch
+    {
+        "MOVED" or "UNBLOCKED" => RefusalKind.NotOwner,
+        "READONLY" => RefusalKind.ReadOnly,
+        "ASK" => RefusalKind.Ask,
+        "TRYAGAIN" or "CLUSTERDOWN" or "LOADING" or "MASTERDOWN" => RefusalKind.Temporary,
+        "NOAUTH" => RefusalKind.NeedsLogin,
+        "WRONGPASS" or "NOPERM" => RefusalKind.BadLogin,
+        _ => RefusalKind.Final,
+    };
+
+    /// <summary>The outcome that a <see cref="FrameKind.Refused"/> reports. A node before 0.5.0 sets no flag for it.</summary>
+    public static CallFault FaultOf(Frame frame, string error, ClusterNode sender) => frame.Has(FrameFlags.LockTimeout)
+        || (!sender.HasVersion05Features && error.StartsWith(LockTimeoutOf040, StringComparison.Ordinal))
+            ? CallFault.LockTimeout : CallFault.Refused;
+
+    /// <summary>An error without its code.</summary>
+    public static string SentenceOf(string error) => error[CodeOf(error).Length..].TrimStart(' ');
+
+    private static ReadOnlySpan<char> CodeOf(string error) => error.AsSpan(0, Math.Max(0, error.IndexOf(' ', StringComparison.Ordinal)));
+}
