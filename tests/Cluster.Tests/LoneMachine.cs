@@ -164,7 +164,7 @@ internal sealed class LoneMachine : IClusterEffects, IClusterNeighbours
     {
     }
 
-    void IClusterEffects.Log(ClusterLogLevel level, string line) => Log.Add(line);
+    void IClusterEffects.Log(ClusterLogLevel level, string line, EventKind kind) => Log.Add(line);
 }
 
 /// <summary>A node that a test speaks for.</summary>

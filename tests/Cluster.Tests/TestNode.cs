@@ -209,7 +209,7 @@ internal sealed class TestNode(TestNetwork network, int index) : IClusterEffects
         Offset = 0;
     }
 
-    void IClusterEffects.Log(ClusterLogLevel level, string line) => Log.Add($"{network.NowMs} {line}");
+    void IClusterEffects.Log(ClusterLogLevel level, string line, EventKind kind) => Log.Add($"{network.NowMs} {line}");
 
     private bool IsLoading => network.NowMs < _loadedAt;
 

@@ -69,6 +69,17 @@ public sealed class SlotImportTests : IDisposable
         Assert.Empty(_a.Changes.Concat(_b.Changes));
     }
 
+    [Fact]
+    public void The_code_of_a_failure_counts_and_not_its_text()
+    {
+        _a.OnMigration = words => Reply(words, Task("failed", ""));
+        _b.OnMigration = words => Reply(words,
+            Task("failed", "no room").Replace("*4", "*6", StringComparison.Ordinal) + "$10\r\nerror_code\r\n$12\r\ntarget-unfit\r\n");
+        (int code, string output) = Reshard();
+        Assert.Equal(1, code);
+        Assert.Contains($"[ERR] Slots cannot be moved to {_b.Address}: no room", output, StringComparison.Ordinal);
+    }
+
     [Theory]
     [InlineData("reshard", true)]
     [InlineData("reshard", false)]

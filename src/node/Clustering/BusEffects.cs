@@ -207,9 +207,9 @@ internal sealed class BusEffects(
         serving.Services.Propagation.Add("FLUSHALL"u8);
     }
 
-    public void Log(ClusterLogLevel level, string line)
+    public void Log(ClusterLogLevel level, string line, EventKind kind)
     {
-        if (level >= ClusterLogLevel.Notice) part.Events.Add(node.Now.Wall, line);
+        if (level >= ClusterLogLevel.Notice) part.Events.Add(node.Now.Wall, line, kind);
         node.Host.Log(
             level switch
             {

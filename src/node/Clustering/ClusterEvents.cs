@@ -7,15 +7,15 @@ namespace Hexad.Clustering;
 public sealed class ClusterEvents
 {
     private const int MaxCount = 100;
-    private readonly Queue<(UnixMs At, string Text)> _lines = new();
+    private readonly Queue<(UnixMs At, string Text, EventKind Kind)> _lines = new();
 
     /// <summary>The lines, the oldest first.</summary>
-    public IReadOnlyCollection<(UnixMs At, string Text)> All => _lines;
+    public IReadOnlyCollection<(UnixMs At, string Text, EventKind Kind)> All => _lines;
 
     /// <summary>Adds a line.</summary>
-    public void Add(UnixMs at, string text)
+    public void Add(UnixMs at, string text, EventKind kind)
     {
         if (_lines.Count == MaxCount) _lines.Dequeue();
-        _lines.Enqueue((at, text));
+        _lines.Enqueue((at, text, kind));
     }
 }

@@ -301,10 +301,10 @@ public sealed class ClusterModule : IModule, IClusterNeighbours, IClusterChannel
     public long KeysInOtherDatabases(SlotIndex slot) => _node.Databases.CountInSlot(slot) - _node.Databases[0].CountInSlot(slot);
 
     /// <summary>Logs a warning about the cluster.</summary>
-    public void Warn(string line) => _effects.Log(ClusterLogLevel.Warning, line);
+    public void Warn(string line, EventKind kind = EventKind.Detail) => _effects.Log(ClusterLogLevel.Warning, line, kind);
 
     /// <summary>Logs an event of the cluster, which the dashboard lists.</summary>
-    public void Notice(string line) => _effects.Log(ClusterLogLevel.Notice, line);
+    public void Notice(string line, EventKind kind = EventKind.Detail) => _effects.Log(ClusterLogLevel.Notice, line, kind);
 
     /// <summary>For tests: breaks a connection to another node, if it stands.</summary>
     public void BreakLink(ClusterLink? link)

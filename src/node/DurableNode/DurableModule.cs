@@ -148,12 +148,13 @@ public sealed class DurableModule(NodeState node, ServingModule serving, Replica
         string place = cluster.Routing.Find(primary)?.Endpoint ?? "address unknown";
         string since = silentMs < 0 ? "which still answers"
             : string.Create(CultureInfo.InvariantCulture, $"{silentMs / 1000.0:F3} seconds after it stopped answering");
-        cluster.Notice($"Failover completed: took over {Machine!.Leading!.Slots.ToSet().Count} slots from {primary} ({place}), {since}");
+        cluster.Notice($"Failover completed: took over {Machine!.Leading!.Slots.ToSet().Count} slots from {primary} ({place}), {since}",
+            EventKind.Takeover);
     }
 
-    void IShardHost.Notice(string line) => cluster.Notice(line);
+    void IShardHost.Notice(string line, EventKind kind) => cluster.Notice(line, kind);
 
-    void IShardHost.Warn(string line) => cluster.Warn(line);
+    void IShardHost.Warn(string line, EventKind kind) => cluster.Warn(line, kind);
 
     private void Loaded(FileWork work, Action then)
     {

@@ -84,7 +84,7 @@ internal sealed class ImportOrder(
     {
         // The length of the task's id, which follows; or the reply to AUTH.
         if (line.StartsWith('$') || (!line.StartsWith('-') && _greetingsAwaited-- > 0)) return true;
-        if (line == "-ERR syntax error" && _offer is not null) SendImport();
+        if (ForeignText.ErrorOf(line) == KnownError.Syntax && _offer is not null) SendImport();
         else if (line.StartsWith('-')) End($"ERR Target node refuses: {line[1..]}");
         else if (HexId.TryParse(line, out HexId task)) Accepted(task);
         else End($"ERR Target node {orders[_next].Target.Id} does not answer as Hexad does");

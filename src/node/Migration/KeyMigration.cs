@@ -264,7 +264,7 @@ public sealed class KeyMigration(
     private void Answered(string line, string? error)
     {
         _awaitsAnswer = false;
-        if (line.StartsWith("-ERR unknown command", StringComparison.Ordinal)) _connection!.LacksParts = true;
+        if (ForeignText.ErrorOf(line) == KnownError.UnknownCommand) _connection!.LacksParts = true;
         if (error is null || line.StartsWith("-ERR", StringComparison.Ordinal) || line.StartsWith("-NOPERM", StringComparison.Ordinal))
         {
             _large!.Answered(takesParts: error is null);

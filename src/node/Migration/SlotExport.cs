@@ -143,7 +143,7 @@ public sealed class SlotExport(
     public void Fail(string why, SlotTaskState state = SlotTaskState.Failed)
     {
         if (task.IsOver) return;
-        cluster.Warn($"Migration of slots {task.Slots.Describe(' ')} to {task.Target}: {why}");
+        cluster.Warn($"Migration of slots {task.Slots.Describe(' ')} to {task.Target}: {why}", EventKind.Trouble);
         task.Become(state, node.Now.Wall, why);
         serving.Sessions.Close(session, CloseMode.Now);
     }

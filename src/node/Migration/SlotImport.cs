@@ -1,4 +1,5 @@
 using System;
+using System.Collections.Generic;
 using System.Text;
 using Hexad.Cluster;
 using Hexad.Clustering;
@@ -131,14 +132,15 @@ internal sealed class SlotImport : ILinkOwner, IStreamTarget
         if (_replication.IsReplica) return "this node has become a replica";
         // A majority may agree at any moment: whatever happens here, the keys stay until that is certain.
         if (_isClaimed) return LookAtClaim();
-        if (!Task.IsForced && TargetReplicas.WhyUnsafe(Machine, Machine.Myself) is { } missing) return missing;
+        if (!Task.IsForced && TargetReplicas.WhyUnsafe(Machine, Machine.Myself) is { } missing)
+            return Because(MigrationFault.ReplicaMissing, missing);
         if (_fault is not null) return _fault;
         if (_serving.Refusals.OlderMembers.Lack(Features.SlotMigration) is { } lack) return lack;
         if (_stage >= Stage.Storing && Storage.Fault is { } fault)
-            return $"the target {(_replicas.Any ? "" : "has no replica, and ")}cannot save the keys: {fault}";
-        if (IsOutOfMemory) return "the target has no memory left";
+            return Unfit($"the target {(_replicas.Any ? "" : "has no replica, and ")}cannot save the keys: {fault}");
+        if (IsOutOfMemory) return Unfit("the target has no memory left");
         if ((_node.Conditions & (uint)(NodeConditions.DiskFailed | NodeConditions.AofFailed)) != 0)
-            return "the target cannot write to its disk";
+            return Unfit("the target cannot write to its disk");
         BeginSlice();
         ApplyReceived(default);
         if (_fault is not null) return _fault;
@@ -308,9 +310,21 @@ internal sealed class SlotImport : ILinkOwner, IStreamTarget
         MonotonicMs now = _node.Now.Monotonic;
         if (_applied > _confirmed && now - _askedAt > ReplicaMs && _replicas.Lacking(_appliedAt) is { Count: > 0 } lacking
             && now - _askedAt > StalledMs)
-            return TargetReplicas.Refusal("a replica of the target does not keep up", lacking);
+            return Lacking("a replica of the target does not keep up", lacking);
         if (now - _heardAt <= SlotTask.SilentMs) return null;
-        return _applied > _confirmed ? "no replica of the target keeps up" : "the source does not answer";
+        return _applied > _confirmed ? Because(MigrationFault.ReplicasBehind, "no replica of the target keeps up")
+            : "the source does not answer";
+    }
+
+    private string Unfit(string reason) => Because(MigrationFault.TargetUnfit, reason);
+
+    private string Lacking(string what, List<ClusterNode> replicas) =>
+        Because(MigrationFault.ReplicaMissing, TargetReplicas.Refusal(what, replicas));
+
+    private string Because(string code, string reason)
+    {
+        Task.FaultCode = code;
+        return reason;
     }
 
     // The source has given the slots away. They are claimed when everything that it has sent is safe.
@@ -318,13 +332,13 @@ internal sealed class SlotImport : ILinkOwner, IStreamTarget
     {
         bool isLate = _node.Now.Monotonic - _givenAt > ReplicaMs;
         if (_replicas.Lacking(_appliedAt, isStored: true) is { Count: > 0 } lacking)
-            return isLate ? TargetReplicas.Refusal("a replica of the target has not confirmed the keys in time", lacking) : null;
+            return isLate ? Lacking("a replica of the target has not confirmed the keys in time", lacking) : null;
         if (!_replicas.HaveAcknowledged(_appliedAt) && !isLate) return null;
         if (Storage.IsPending) return isLate ? "the files of the target do not have the keys in time" : null;
         if (_move is not null)
         {
             _isClaimed = _move.Slots.ToSet().Equals(Task.Slots.Bits) && _cluster.Shards?.BeginReceiving(_move) == true;
-            return _isClaimed ? null : "the target is not the primary of a durable shard that can take these slots now";
+            return _isClaimed ? null : Unfit("the target is not the primary of a durable shard that can take these slots now");
         }
 
         // One decision at a time: this node's own slots may be on their way to another.
@@ -370,7 +384,7 @@ internal sealed class SlotImport : ILinkOwner, IStreamTarget
             string which = lacking.Count == Machine.Myself.Replicas.Count ? "no" : "not every";
             string what = _stage == Stage.Copied ? "synchronized" : "stored the keys";
             if (_heardAt > _replicaDueAt)
-                _fault = TargetReplicas.Refusal($"{which} replica of the target has {what} within repl-timeout", lacking);
+                _fault = Lacking($"{which} replica of the target has {what} within repl-timeout", lacking);
         }
         else if (_stage == Stage.Copied)
         {

@@ -270,7 +270,8 @@ public static class SlotMigrationCommands
         foreach (SlotTask task in tasks)
         {
             bool isPaused = task.PausedAt.Value != 0;
-            reply.Map(12);
+            bool hasCode = task is { State: SlotTaskState.Failed, FaultCode.Length: > 0 };
+            reply.Map(hasCode ? 13 : 12);
             Field(reply, "id", task.Id.ToString());
             Field(reply, "slots", task.Slots.Describe(' '));
             Field(reply, "source", task.Source.ToString());
@@ -278,6 +279,7 @@ public static class SlotMigrationCommands
             Field(reply, "operation", task.IsImport ? "import" : "migrate");
             Field(reply, "state", RedisState(task));
             Field(reply, "last_error", task.Message);
+            if (hasCode) Field(reply, "error_code", task.FaultCode);
             Field(reply, "retries", 0);
             Field(reply, "create_time", task.CreatedAt.Value);
             Field(reply, "start_time", task.StartedAt.Value);

@@ -411,7 +411,7 @@ public sealed class SlotMigrations : IModule, ISlotMoves
     private void Lose(SlotTask order, string why)
     {
         order.Become(SlotTaskState.Failed, _node.Now.Wall, why);
-        _cluster!.Warn($"Migration of slots {order.Slots.Describe(' ')} to {order.Target}: {why}");
+        _cluster!.Warn($"Migration of slots {order.Slots.Describe(' ')} to {order.Target}: {why}", EventKind.Trouble);
     }
 
     private void LookAtExport()
@@ -468,7 +468,7 @@ public sealed class SlotMigrations : IModule, ISlotMoves
         _import = null;
         import.Close();
         import.Task.Become(state, _node.Now.Wall, why);
-        _cluster!.Warn($"Migration of slots {import.Task.Slots.Describe(' ')} from {import.Task.Source}: {why}");
+        _cluster!.Warn($"Migration of slots {import.Task.Slots.Describe(' ')} from {import.Task.Source}: {why}", EventKind.Trouble);
         if (!_replication.IsReplica) DropUnclaimed();
     }
 

@@ -62,6 +62,9 @@ public sealed class SlotTask(HexId id, bool isImport, SlotSet slots, NodeId sour
     /// <summary>Why it has failed.</summary>
     public string Message { get; private set; } = "";
 
+    /// <summary>Why an import has failed, for programs: a <see cref="MigrationFault"/>, or empty.</summary>
+    public string FaultCode { get; set; } = "";
+
     /// <summary>Whether the target has been asked to import, and has not come for the slots yet.</summary>
     public bool IsOrder => !isImport && State == SlotTaskState.Waiting;
 

@@ -64,12 +64,12 @@ internal sealed class TargetReplicas(NodeState node, ReplicationModule replicati
         return silent.Count == 0 ? null : Refusal(Missing, silent);
     }
 
-    /// <summary>The text of a refusal. The cluster tool recognizes it by CLUSTER FORGET.</summary>
+    /// <summary>The text of a refusal.</summary>
     public static string Refusal(string what, List<ClusterNode> replicas)
     {
         string names = string.Join(", ", replicas.ConvertAll(static replica =>
             $"{replica.Id} ({replica.Address}:{(replica.Port != 0 ? replica.Port : replica.TlsPort)})"));
-        return $"{what}: {names}. It could be elected without the keys. Bring it back, or remove it with CLUSTER FORGET on all nodes. " +
+        return $"{what}: {names}. It could be elected without the keys. Bring it back, or remove it with {ForeignText.ForgetAdvice} " +
             "To accept the risk, add FORCE to the command";
     }
 

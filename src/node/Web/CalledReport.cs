@@ -1,4 +1,3 @@
-using System.Text.Json;
 using Hexad.Calls;
 using Hexad.Cluster;
 using Hexad.Core;
@@ -15,8 +14,8 @@ public interface IPeerReport
     /// <summary>When that has come.</summary>
     MonotonicMs ReceivedAt { get; }
 
-    /// <summary>Why there is no newer report; empty if there is one.</summary>
-    string Fault { get; }
+    /// <summary>Why there is no newer report.</summary>
+    PeerFault Fault { get; }
 
     /// <summary>Asks for another report, if the last one has come.</summary>
     void Ask();
@@ -34,7 +33,7 @@ internal sealed class CalledReport(NodeState node, ReportCalls calls, ClusterNod
 
     public MonotonicMs ReceivedAt { get; private set; }
 
-    public string Fault { get; private set; } = "";
+    public PeerFault Fault { get; private set; } = PeerFault.None;
 
     public void Ask() => _open ??= calls.Ask(peer, new PeerQuestion(null, ["CLUSTER", "REPORT"], Take));
 
@@ -42,16 +41,9 @@ internal sealed class CalledReport(NodeState node, ReportCalls calls, ClusterNod
 
     private void Take(ReportAnswer answer)
     {
-        (_open, Fault) = (null, answer.Error.Split(' ', 2)[^1]);
-        if (answer.Json is not { } json) return;
-        try
-        {
-            JsonDocument.Parse(json).Dispose();
-            (Json, ReceivedAt) = (json, node.Now.Monotonic);
-        }
-        catch (JsonException)
-        {
-            Fault = "Its report cannot be read.";
-        }
+        _open = null;
+        if (answer.Json is null) Fault = PeerFault.Of(answer.Fault, answer.Error);
+        else if (ReceivedReport.Read(answer.Json) is { } json) (Json, ReceivedAt, Fault) = (json, node.Now.Monotonic, PeerFault.None);
+        else Fault = ReceivedReport.Unreadable;
     }
 }

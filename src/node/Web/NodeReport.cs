@@ -162,7 +162,8 @@ public static class NodeReport
 
     private static IEnumerable<(string, object)[]> Events(ClusterModule cluster)
     {
-        foreach ((UnixMs at, string text) in cluster.Events.All) yield return [("at", at.Value), ("text", text)];
+        foreach ((UnixMs at, string text, EventKind kind) in cluster.Events.All)
+            yield return [("at", at.Value), ("text", text), ("kind", kind)];
     }
 
     private static void Load(Utf8JsonWriter json, NodeState node, SlotSet slots)

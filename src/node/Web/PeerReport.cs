@@ -1,5 +1,4 @@
 using System;
-using System.Text.Json;
 using Hexad.Cluster;
 using Hexad.Clustering;
 using Hexad.Core;
@@ -57,8 +56,8 @@ public sealed class PeerReport : ILinkOwner, IPeerReport
     /// <summary>When the latest report has come.</summary>
     public MonotonicMs ReceivedAt { get; private set; }
 
-    /// <summary>Why there is no newer report; empty if there is one.</summary>
-    public string Fault { get; private set; } = "";
+    /// <summary>Why there is no newer report.</summary>
+    public PeerFault Fault { get; private set; } = PeerFault.None;
 
     /// <summary>Whether the connection is closed.</summary>
     public bool IsClosed { get; private set; }
@@ -71,7 +70,7 @@ public sealed class PeerReport : ILinkOwner, IPeerReport
     {
         if (_isWaiting || !_isOpen)
         {
-            if (_node.Now.Monotonic - _askedAt > PatienceMs) Fail("It does not answer.");
+            if (_node.Now.Monotonic - _askedAt > PatienceMs) Fail(PeerFault.Silent("It does not answer."));
             return;
         }
 
@@ -101,10 +100,10 @@ public sealed class PeerReport : ILinkOwner, IPeerReport
     {
         if (IsClosed) return;
         _input.Append(bytes);
-        if (_input.Length > MaxBytes) Fail("Its reply is too long.");
+        if (_input.Length > MaxBytes) Fail(PeerFault.Unreadable("Its reply is too long."));
         while (!IsClosed && _isWaiting && Read(_input.Waiting, out int length)) _input.Consume(length);
         // Replies that nobody has asked for could keep the node busy.
-        if (!_isWaiting && _input.Length > 0) Fail("It is not a Redis server.");
+        if (!_isWaiting && _input.Length > 0) Fail(PeerFault.Unreadable("It is not a Redis server."));
     }
 
     void ILinkOwner.Drained(Link link)
@@ -113,7 +112,7 @@ public sealed class PeerReport : ILinkOwner, IPeerReport
 
     void ILinkOwner.Closed(Link link, LinkFault fault)
     {
-        Fault = "There is no connection to its client port.";
+        Fault = PeerFault.Silent("There is no connection to its client port.");
         IsClosed = true;
         _input.Release();
     }
@@ -126,18 +125,18 @@ public sealed class PeerReport : ILinkOwner, IPeerReport
         if (reply.Kind == PeerReplyKind.Error) Refused(reply.Text);
         else if (_isLoggingIn && reply.Kind == PeerReplyKind.Status) _isLoggingIn = false;
         else if (reply.Kind == PeerReplyKind.Text) Take(reply.Text);
-        else Fail("It is not a Redis server.");
+        else Fail(PeerFault.Unreadable("It is not a Redis server."));
         return !IsClosed;
     }
 
     private void Refused(string error)
     {
-        if (_isLoggingIn) Fail("It refuses masteruser and masterauth: " + error);
-        else if (_request == Requests.Length - 1) Fail("It refuses CLUSTER REPORT and INFO: " + _refusal);
+        if (_isLoggingIn) Fail(PeerFault.Refused("It refuses masteruser and masterauth: " + error));
+        else if (_request == Requests.Length - 1) Fail(PeerFault.Refused("It refuses CLUSTER REPORT and INFO: " + _refusal));
         else
         {
             // A right may be granted, and a script ends. Only a server that lacks the command stays as it is until it restarts.
-            if (_request == 0 && !error.StartsWith("ERR unknown", StringComparison.OrdinalIgnoreCase))
+            if (_request == 0 && ForeignText.ErrorOf(error) is not (KnownError.UnknownCommand or KnownError.UnknownSubcommand))
                 _retryAt = _node.Now.Monotonic + RetryMs;
             (_request, _refusal) = (_request + 1, error);
             _isWaiting = false;
@@ -148,20 +147,12 @@ public sealed class PeerReport : ILinkOwner, IPeerReport
     private void Take(string text)
     {
         _isWaiting = false;
-        try
-        {
-            bool isInfo = Requests[_request] is ["INFO"];
-            if (!isInfo) JsonDocument.Parse(text).Dispose();
-            Json = isInfo ? NodeReport.Of(text) : text;
-            (ReceivedAt, Fault) = (_node.Now.Monotonic, "");
-        }
-        catch (JsonException)
-        {
-            Fail("Its report cannot be read.");
-        }
+        string? json = Requests[_request] is ["INFO"] ? NodeReport.Of(text) : ReceivedReport.Read(text);
+        if (json is null) Fail(ReceivedReport.Unreadable);
+        else (Json, ReceivedAt, Fault) = (json, _node.Now.Monotonic, PeerFault.None);
     }
 
-    private void Fail(string fault)
+    private void Fail(PeerFault fault)
     {
         Fault = fault;
         Close();

@@ -1,10 +1,14 @@
-using System;
+using Hexad.Calls;
+using Hexad.Core;
 
 namespace Hexad.Web;
 
 /// <summary>What a node answers to a question of the page: JSON, or an error that begins with its code, as in RESP.</summary>
 internal readonly record struct ReportAnswer(string? Json, string Error = "")
 {
+    /// <summary>Why an RPC has brought no reply.</summary>
+    public CallFault Fault { get; init; }
+
     public static ReportAnswer Failure(string error) => new(null, error);
 
     /// <summary>An error is never 401: the browser would forget the login, which is good at this node.</summary>
@@ -17,6 +21,6 @@ internal readonly record struct ReportAnswer(string? Json, string Error = "")
         string[] parts => new WebResponse("503 Service Unavailable", parts[^1] + "\n"),
     };
 
-    private bool IsOfOtherServer => Error.StartsWith("ERR unknown", StringComparison.OrdinalIgnoreCase)
-        || Error.StartsWith("ERR wrong number", StringComparison.Ordinal);
+    private bool IsOfOtherServer =>
+        ForeignText.ErrorOf(Error) is KnownError.UnknownCommand or KnownError.UnknownSubcommand or KnownError.WrongArity;
 }

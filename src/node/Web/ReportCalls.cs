@@ -47,7 +47,7 @@ public sealed class ReportCalls
 
     private static ReportAnswer Read(RpcResponse answer)
     {
-        if (answer.Error is { } error) return ReportAnswer.Failure(error);
+        if (answer.Error is { } error) return ReportAnswer.Failure(error) with { Fault = answer.Fault };
         var replies = new RespReader(answer.Body);
         bool isReport = replies.Type == '$';
         string text = Encoding.UTF8.GetString(replies.Text());

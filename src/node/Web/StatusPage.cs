@@ -56,7 +56,12 @@ internal static class StatusPage
         json.WriteBoolean("isMyself", member.IsMyself);
         if (cluster!.Routing.IsDurable(member)) json.WriteBoolean("isDurable", true);
         IPeerReport? peer = web.Peers.Of(member);
-        if (peer is not null) json.WriteString("fault", peer.Fault);
+        if (peer is not null)
+        {
+            json.WriteString("fault", peer.Fault.Text);
+            json.WriteString("faultCode", peer.Fault.Code);
+        }
+
         if (peer?.Json is not null) json.WriteNumber("ageMs", node.Now.Monotonic - peer.ReceivedAt);
         if ((member.IsMyself ? NodeReport.Of(node, serving, cluster, slotMigrations, web) : peer?.Json) is { } report)
         {

@@ -28,7 +28,7 @@ internal sealed class Ballot(ClusterState state)
             ?? WhyNotTheseSlots(request) ?? state.Pledges.WhyNot(candidate.Primary!, request.Slots);
         if (refusal is not null)
         {
-            state.Log(ClusterLogLevel.Warning, $"Failover auth denied to {ClusterState.Name(candidate)}: {refusal}");
+            state.Log(ClusterLogLevel.Warning, $"Failover auth denied to {ClusterState.Name(candidate)}: {refusal}", EventKind.Change);
             if (candidate.Link is { ReadsShortPackets: true } && WhyNotNow(request) is not null && WhyNotThisOne(candidate, force) is null)
                 state.Packets.SendGossip(candidate.Link, PacketType.Pong, HexadFlags.EpochTaken);
             return;

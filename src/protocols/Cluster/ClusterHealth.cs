@@ -59,8 +59,10 @@ internal sealed class ClusterHealth(ClusterState state, Lease lease)
     {
         if (healthy == state.Healthy) return;
         state.Healthy = healthy;
-        if (lease.HasLapsed) state.Log(ClusterLogLevel.Warning, "No majority of the masters has answered for a node timeout.");
-        state.Log(healthy ? ClusterLogLevel.Notice : ClusterLogLevel.Warning, $"Cluster state changed: {(healthy ? "ok" : "fail")}");
+        if (lease.HasLapsed) state.Log(ClusterLogLevel.Warning, "No majority of the masters has answered for a node timeout.",
+            EventKind.Trouble);
+        state.Log(healthy ? ClusterLogLevel.Notice : ClusterLogLevel.Warning, $"Cluster state changed: {(healthy ? "ok" : "fail")}",
+            healthy ? EventKind.Change : EventKind.Trouble);
     }
 
     private int CountPrimaries()

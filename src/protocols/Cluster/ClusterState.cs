@@ -175,7 +175,7 @@ internal sealed class ClusterState
 
     public void SaveDone() => (SaveDue, SyncDue, IsSaveUrgent) = (false, false, false);
 
-    public void Log(ClusterLogLevel level, string line) => Effects.Log(level, line);
+    public void Log(ClusterLogLevel level, string line, EventKind kind = EventKind.Detail) => Effects.Log(level, line, kind);
 
     /// <summary>Logs what anybody can cause who reaches the bus port: at most once a minute, so that the disk does not fill up.</summary>
     public void LogFault(string line)
@@ -185,7 +185,7 @@ internal sealed class ClusterState
         Log(ClusterLogLevel.Warning, line);
     }
 
-    public void Notice(string line) => Effects.Log(ClusterLogLevel.Notice, line);
+    public void Notice(string line, EventKind kind = EventKind.Detail) => Effects.Log(ClusterLogLevel.Notice, line, kind);
 
     /// <summary>A monotonic time as wall-clock milliseconds, 0 for never: for texts and packets.</summary>
     public long WallMs(MonotonicMs at) => at.Value == 0 ? 0 : at.Value + (Time.WallUs - Time.MonotonicUs) / 1000;

@@ -152,7 +152,7 @@ internal sealed class Election(ClusterState state, SlotClaims claims, Ballot bal
         }
 
         // "hexad up" reads this line.
-        state.Notice($"Failover completed: took over {taken} slots from {ClusterState.Name(old)}, {Since(old)}");
+        state.Notice($"Failover completed: took over {taken} slots from {ClusterState.Name(old)}, {Since(old)}", EventKind.Takeover);
         state.Slots.Reroute();
         state.ManualFailover.Reset();
         Stop();
@@ -288,7 +288,7 @@ internal sealed class Election(ClusterState state, SlotClaims claims, Ballot bal
         }
 
         if (manual || (state.Now >= _eligibleAt && _queue.IsMyTurn())) Ask(force: manual);
-        else Explain("Waiting the delay before I can start a new failover.");
+        else Explain("Waiting the delay before I can start a new failover.", isExpected: true);
     }
 
     /// <summary>The number of eligible siblings that are preferred, have more, or have the same and the smaller id.</summary>
@@ -351,7 +351,7 @@ internal sealed class Election(ClusterState state, SlotClaims claims, Ballot bal
         }
 
         if (state.Now - _since < _retryAfterMs) return;
-        Explain("Waiting for votes, but majority still not reached.");
+        Explain("Waiting for votes, but majority still not reached.", isExpected: true);
         state.Notice($"Needed quorum: {tally.Needed}. Number of votes received so far: {_votes.Count}");
         Rank(manual);
     }
@@ -376,14 +376,14 @@ internal sealed class Election(ClusterState state, SlotClaims claims, Ballot bal
         ReplacePrimary();
     }
 
-    private void Explain(string reason)
+    private void Explain(string reason, bool isExpected = false)
     {
         if (reason == _lastReason && state.Now - _lastReasonAt < RelogMs) return;
         bool early = state.Myself.Primary is { IsFailed: true } primary
             && state.Now - primary.FailedAt < state.NodeTimeoutMs + 5_000;
         _lastReason = reason;
-        if (early && reason.StartsWith("Waiting", StringComparison.Ordinal)) return;
+        if (early && isExpected) return;
         _lastReasonAt = state.Now;
-        state.Notice($"Currently unable to failover: {reason}");
+        state.Notice($"Currently unable to failover: {reason}", EventKind.Trouble);
     }
 }

@@ -216,7 +216,7 @@ internal sealed class FailureDetector(ClusterState state)
         Electorate.Tally suspecting = node.Reports.Count(state);
         suspecting.Add(state.Myself);
         if (!suspecting.IsMajority) return;
-        state.Notice($"Marking node {ClusterState.Name(node)} as failing (quorum reached).");
+        state.Notice($"Marking node {ClusterState.Name(node)} as failing (quorum reached).", EventKind.Trouble);
         MarkFailed(node);
         state.Packets.BroadcastFail(node);
     }
@@ -250,7 +250,7 @@ internal sealed class FailureDetector(ClusterState state)
     {
         bool mayBeLost = node == state.Myself.Primary && !node.FailedFast && state.Now - node.FailedAt <= state.NodeTimeoutMs * 2;
         if (mayBeLost) return;
-        state.Notice($"Clear FAIL state for node {ClusterState.Name(node)}: it is reachable again.");
+        state.Notice($"Clear FAIL state for node {ClusterState.Name(node)}: it is reachable again.", EventKind.Change);
         node.Clear(NodeFlags.Failed);
         node.FailedFast = false;
         state.Gossip.Note(node);

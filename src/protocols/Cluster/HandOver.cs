@@ -36,7 +36,7 @@ internal sealed class HandOver(ClusterState state)
                 canCatchUp: true) is not { } successor)
             return HandOverState.NotNeeded;
         _running = true;
-        state.Notice($"Handing over to replica {ClusterState.Name(successor)} before shutting down.");
+        state.Notice($"Handing over to replica {ClusterState.Name(successor)} before shutting down.", EventKind.Change);
         state.ManualFailover.Begin(successor, handOver: true);
         state.ManualFailover.PingSuccessor();
         return HandOverState.Running;

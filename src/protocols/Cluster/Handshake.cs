@@ -148,7 +148,7 @@ internal sealed class Handshake(ClusterState state, FailureDetector failures, Go
         node.Clear(NodeFlags.NoAddress);
         node.NextConnectAt = default;
         state.Gossip.Note(node);
-        state.Notice($"Address updated for node {before}, now {address}:{node.ClusterPort(state.Options.TlsCluster)}");
+        state.Notice($"Address updated for node {before}, now {address}:{node.ClusterPort(state.Options.TlsCluster)}", EventKind.Change);
         state.HealthDue = true;
         state.Save();
     }

@@ -65,7 +65,7 @@ public interface IClusterEffects
     void DropAllData();
 
     /// <summary>A line for the log.</summary>
-    void Log(ClusterLogLevel level, string line);
+    void Log(ClusterLogLevel level, string line, EventKind kind);
 }
 
 /// <summary>How this node's replication stands, read at the start of every step.</summary>

@@ -83,7 +83,7 @@ internal sealed class ManualFailover(ClusterState state)
         }
         else
         {
-            state.Notice("Manual failover user request accepted.");
+            state.Notice("Manual failover user request accepted.", EventKind.Change);
             state.Packets.SendManualFailoverStart(primary);
         }
     }
@@ -95,7 +95,7 @@ internal sealed class ManualFailover(ClusterState state)
         _handOver = handOver;
         Successor = successor;
         state.Effects.PauseWrites(state.Now + 2 * TimeoutMs);
-        if (!handOver) state.Notice($"Manual failover requested by replica {ClusterState.Name(successor)}.");
+        if (!handOver) state.Notice($"Manual failover requested by replica {ClusterState.Name(successor)}.", EventKind.Change);
     }
 
     /// <summary>On the primary: says again and again that the offset stands still.</summary>
@@ -133,7 +133,7 @@ internal sealed class ManualFailover(ClusterState state)
         if (!IsRunning) return;
         if (_end < state.Now)
         {
-            state.Log(ClusterLogLevel.Warning, "Manual failover timed out.");
+            state.Log(ClusterLogLevel.Warning, "Manual failover timed out.", EventKind.Change);
             Reset();
             return;
         }

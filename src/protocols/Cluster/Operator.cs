@@ -239,7 +239,7 @@ public sealed class Operator
             return "Master is down or failed, please use CLUSTER FAILOVER FORCE";
         if (takeover)
         {
-            _state.Notice("Taking over the master (user request).");
+            _state.Notice("Taking over the master (user request).", EventKind.Change);
             _state.ManualFailover.Reset();
             BumpEpoch();
             _election.ReplacePrimary();

@@ -41,7 +41,7 @@ internal sealed class ReplicaMigration(ClusterState state, SlotClaims claims)
         if (OldestOrphan() is not { } oldest) return;
         (ClusterNode mover, ClusterNode target) = Choose(most, oldest);
         if (!mover.IsMyself || state.Now - target.OrphanedAt <= DelayMs) return;
-        state.Notice($"Migrating to orphaned master {target.Id}");
+        state.Notice($"Migrating to orphaned master {target.Id}", EventKind.Change);
         claims.SetMyPrimary(target);
     }
 

@@ -414,7 +414,7 @@ internal sealed class SlotClaims(ClusterState state)
         }
         else if (state.Myself.IsPrimary)
         {
-            state.Notice($"My last slot was migrated to node {ClusterState.Name(owner)}. I am now an empty primary.");
+            state.Notice($"My last slot was migrated to node {ClusterState.Name(owner)}. I am now an empty primary.", EventKind.Change);
         }
     }
 

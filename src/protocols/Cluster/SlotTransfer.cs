@@ -442,7 +442,7 @@ internal sealed class SlotTransfer(ClusterState state, Ballot ballot, Lease leas
         state.MarkMigrationTarget(me);
         state.HealthDue = true;
         state.Save(sync: true);
-        state.Notice($"{_wanted.Count} slots are mine {(isTaking ? "now" : "still")}, in epoch {_epoch}");
+        state.Notice($"{_wanted.Count} slots are mine {(isTaking ? "now" : "still")}, in epoch {_epoch}", EventKind.Takeover);
         state.Packets.BroadcastPong();
     }
 

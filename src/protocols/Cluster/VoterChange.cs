@@ -232,6 +232,7 @@ internal sealed class VoterChange(ClusterState state, Ballot ballot, Lease lease
         if (list.IsNewerThan(_newest)) _newest = list;
         _storedWith = state.Outbox.Version + 1;
         state.Save(sync: true);
-        if (list.IsSettled) state.Notice($"Voters in epoch {list.Version}: {(list.Members.Length == 0 ? "the masters" : list.Describe())}");
+        if (list.IsSettled) state.Notice($"Voters in epoch {list.Version}: {(list.Members.Length == 0 ? "the masters" : list.Describe())}",
+            EventKind.Change);
     }
 }

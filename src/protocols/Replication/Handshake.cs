@@ -187,7 +187,7 @@ public sealed class Handshake(Introduction introduction)
     // most.
     private static bool MayGoOn(string error) =>
         error.StartsWith("-NOAUTH", StringComparison.Ordinal) || error.StartsWith("-NOPERM", StringComparison.Ordinal)
-        || error.StartsWith("-ERR operation not permitted", StringComparison.Ordinal)
+        || ForeignText.ErrorOf(error) == KnownError.NotPermitted
         || error.StartsWith("-MISCONF", StringComparison.Ordinal);
 
     private HandshakeOutcome PingReplied(string line, bool isError)

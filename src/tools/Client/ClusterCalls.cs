@@ -1,3 +1,5 @@
+using Hexad.Core;
+
 namespace Hexad.Client;
 
 /// <summary>Calls of a tool that manages a cluster. The nodes of a single shard show their cluster only to a client that asks.</summary>
@@ -19,5 +21,5 @@ public static class ClusterCalls
         return reply;
     }
 
-    private static bool IsHidden(Reply reply) => reply.IsError && reply.StartsWith("ERR This instance has cluster support disabled"u8);
+    private static bool IsHidden(Reply reply) => reply.IsError && ForeignText.ErrorOf(reply.Text) == KnownError.ClusterDisabled;
 }

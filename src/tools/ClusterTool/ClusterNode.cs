@@ -423,7 +423,7 @@ public sealed class ClusterNode : IDisposable
         for (int tries = 0; tries < ReplicateTries; tries++)
         {
             if (TryRequest(out _, out fault, "CLUSTER", "REPLICATE", masterId)) return true;
-            if (!fault.Contains("Unknown node", StringComparison.Ordinal)) break;
+            if (ForeignText.ErrorOf(fault) != KnownError.UnknownNode) break;
             Thread.Sleep(ReplicatePauseMs);
         }
 
@@ -434,7 +434,7 @@ public sealed class ClusterNode : IDisposable
     /// <summary>Makes this node forget another one; true if it does not know it.</summary>
     public bool Forget(string id)
     {
-        if (TryRequest(out _, out string fault, "CLUSTER", "FORGET", id) || fault.Contains("Unknown node", StringComparison.Ordinal))
+        if (TryRequest(out _, out string fault, "CLUSTER", "FORGET", id) || ForeignText.ErrorOf(fault) == KnownError.UnknownNode)
             return true;
         _log.Bad($"Node {Address} replied with error:\n{fault}");
         return false;

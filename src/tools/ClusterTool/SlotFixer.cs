@@ -1,6 +1,7 @@
 using System;
 using System.Collections.Generic;
 using System.Linq;
+using Hexad.Core;
 using Hexad.Wire.Bus;
 
 namespace Hexad.ClusterTool;
@@ -294,7 +295,7 @@ public sealed class SlotFixer(ClusterMap map, ClusterLog log, ClusterRequest req
             && !DurableShards.Has(node)
             && node.TryRequest(out _, out fault, ["CLUSTER", "ADDSLOTS", .. slots.Select(static slot => $"{slot}")]))
             return node.Do("CLUSTER", "BUMPEPOCH");
-        if (fault.Length > 0 && !fault.Contains("durable shard", StringComparison.Ordinal))
+        if (fault.Length > 0 && ForeignText.ErrorOf(fault) != KnownError.DurableShard)
         {
             log.Bad($"Node {node.Address} replied with error:\n{fault}");
             return false;

@@ -4,6 +4,7 @@ using System.Diagnostics;
 using System.Linq;
 using System.Threading;
 using Hexad.Client;
+using Hexad.Core;
 using Hexad.Wire.Bus;
 
 namespace Hexad.ClusterTool;
@@ -18,7 +19,6 @@ internal sealed class SlotImport(ClusterMap map, ClusterLog log, ClusterRequest 
     private const int AgreementMs = 10_000;
 
     // In the refusal of a target whose replica is missing. The sentence after it is about the override of the node's own commands.
-    private const string Forget = "CLUSTER FORGET on all nodes.";
 
     private readonly Dictionary<ClusterNode, bool> _isHexad = [];
     private string _explained = "";
@@ -42,7 +42,7 @@ internal sealed class SlotImport(ClusterMap map, ClusterLog log, ClusterRequest 
             .Select(static view => $"{view.Id} ({view.Host}:{view.Port})")];
         if (missing.Length == 0) return true;
         RefuseForReplica(target, $"a replica of the target is missing: {string.Join(", ", missing)}. It could be elected without the "
-            + $"keys. Bring it back, or remove it with {Forget}");
+            + $"keys. Bring it back, or remove it with {ForeignText.ForgetAdvice}");
         return false;
     }
 
@@ -84,13 +84,14 @@ internal sealed class SlotImport(ClusterMap map, ClusterLog log, ClusterRequest 
         if (request.AllowMissingReplicas && KnowsForce(target)) ranges = ranges.Append("FORCE");
         if (!target.TryRequest(out Reply task, out string refusal, ["CLUSTER", "MIGRATION", "IMPORT", .. ranges]))
         {
-            if (refusal.Contains(Forget, StringComparison.Ordinal)) RefuseForReplica(target, refusal);
+            KnownError error = ForeignText.ErrorOf(refusal);
+            if (error == KnownError.ReplicaMissing) RefuseForReplica(target, refusal);
             // Other servers do not know the command.
-            else if (!refusal.Contains("unknown subcommand", StringComparison.OrdinalIgnoreCase)) Explain(refusal);
+            else if (error != KnownError.UnknownSubcommand) Explain(refusal);
             return false;
         }
 
-        string state, reason = "";
+        string state, reason = "", code = "";
         do
         {
             Thread.Sleep(LookEveryMs);
@@ -101,7 +102,9 @@ internal sealed class SlotImport(ClusterMap map, ClusterLog log, ClusterRequest 
             }
 
             state = status.Elements is [var only] ? only.Find("state")?.Text ?? "" : "failed";
-            if (state == "failed") reason = status.Elements is [var failed] ? failed.Find("last_error")?.Text ?? "" : "";
+            if (state != "failed" || status.Elements is not [var failed]) continue;
+            reason = failed.Find("last_error")?.Text ?? "";
+            code = failed.Find("error_code")?.Text ?? ForeignText.MigrationFaultOf(reason);
         }
         while (!IsOver(state));
         if (state != "completed")
@@ -109,10 +112,9 @@ internal sealed class SlotImport(ClusterMap map, ClusterLog log, ClusterRequest 
             // Until the source has noticed it, it refuses everything else that is done with these slots.
             while (IsRunning(source, "ID", task.Text)) Thread.Sleep(LookEveryMs);
             // A target says this of itself: it has no memory left, for example, or no replica and no room on its disk.
-            bool isUnfit = reason.StartsWith("the target ", StringComparison.Ordinal)
-                || (reason.StartsWith("no replica of the target ", StringComparison.Ordinal) && !request.AllowMissingReplicas);
+            bool isUnfit = code == MigrationFault.TargetUnfit || (code == MigrationFault.ReplicasBehind && !request.AllowMissingReplicas);
             IsForbidden = isUnfit || state == "canceled";
-            if (reason.Contains(Forget, StringComparison.Ordinal)) RefuseForReplica(target, reason);
+            if (code == MigrationFault.ReplicaMissing) RefuseForReplica(target, reason);
             else if (isUnfit) log.Bad($"[ERR] Slots cannot be moved to {target.Address}: {reason}");
             else if (IsForbidden) log.Bad($"[ERR] The move from {source.Address} to {target.Address} was cancelled.");
             else Explain(reason);
@@ -141,7 +143,9 @@ internal sealed class SlotImport(ClusterMap map, ClusterLog log, ClusterRequest 
     private void RefuseForReplica(ClusterNode target, string refusal)
     {
         IsForbidden = true;
-        string reason = refusal[..(refusal.IndexOf(Forget, StringComparison.Ordinal) + Forget.Length)];
+        // The node's last sentence is about FORCE, for which this program has an option.
+        int end = refusal.IndexOf(ForeignText.ForgetAdvice, StringComparison.Ordinal);
+        string reason = end < 0 ? refusal : refusal[..(end + ForeignText.ForgetAdvice.Length)];
         if (reason.StartsWith("ERR ", StringComparison.Ordinal)) reason = reason["ERR ".Length..];
         log.Bad($"[ERR] Slots cannot be moved to {target.Address}: {reason} To accept the risk, add "
             + $"{log.Option("allow-missing-replicas")}.");

@@ -109,8 +109,7 @@ public sealed class SlotMover(ClusterMap map, ClusterLog log, ClusterRequest req
         if (!isDone) return false;
         foreach (ClusterNode node in nodes)
         {
-            if (node.TryReceive(out string fault) || fault.StartsWith("ERR Please use SETSLOT only with masters", StringComparison.Ordinal))
-                continue;
+            if (node.TryReceive(out string fault) || ForeignText.ErrorOf(fault) == KnownError.SetSlotOnReplica) continue;
             log.Bad($"Node {node.Address} replied with error:\n{fault}");
             isDone = false;
         }

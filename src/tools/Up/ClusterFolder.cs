@@ -3,7 +3,6 @@ using System.Collections.Generic;
 using System.Globalization;
 using System.IO;
 using System.Linq;
-using System.Text.RegularExpressions;
 using Hexad.Client;
 using Hexad.Core;
 
@@ -13,7 +12,7 @@ namespace Hexad.Up;
 /// The directory of a local cluster. It has a list of the instances, and for each of them a directory with its configuration, data, log and
 /// process id.
 /// </summary>
-public sealed partial class ClusterFolder(string root)
+public sealed class ClusterFolder(string root)
 {
     private const string TimeoutOption = "cluster-node-timeout ";
 
@@ -174,13 +173,9 @@ public sealed partial class ClusterFolder(string root)
     public string? LastFailover(LocalNode node)
     {
         if (!File.Exists(LogFile(node))) return null;
-        Match match = Lines(LogFile(node)).Select(line => FailoverLine().Match(line)).LastOrDefault(m => m.Success) ?? Match.Empty;
-        return match.Success ? $"{node} replaced {match.Groups[1].Value} after {match.Groups[2].Value} s" : null;
+        return Lines(LogFile(node)).Select(ForeignText.FailoverIn).LastOrDefault(static found => found is not null) is { } last
+            ? $"{node} replaced {last.Address} after {last.Seconds} s" : null;
     }
-
-    // See Election.ReplacePrimary.
-    [GeneratedRegex(@"Failover completed: .* \((\S+)\), (\S+) seconds after it stopped answering")]
-    private static partial Regex FailoverLine();
 
     // On Windows, a reader must allow that the server has the file open for writing.
     private static IEnumerable<string> Lines(string file)

@@ -138,7 +138,8 @@ public sealed class SlotMigrationTests
         _target.WriteFault = "No space left on device";
         _to.Run("CLUSTER MIGRATION IMPORT 0 5000");
         _net.Run(2_000);
-        Assert.Contains("the target cannot write to its disk", _target.Connect().Run("CLUSTER MIGRATION STATUS ALL"));
+        Assert.Contains("the target cannot write to its disk\r\n$10\r\nerror_code\r\n$12\r\ntarget-unfit",
+            _target.Connect().Run("CLUSTER MIGRATION STATUS ALL"));
         Assert.True(_net.RunUntil(() => _from.Run($"SET {key} w") == "+OK\r\n", 10_000) >= 0);
     }
 

@@ -2,7 +2,9 @@ using System;
 using System.Linq;
 using System.Text;
 using System.Text.Json;
+using System.Text.RegularExpressions;
 using Hexad.Engine.Tests.Cluster;
+using Hexad.Web;
 using Xunit;
 
 namespace Hexad.Engine.Tests.Web;
@@ -100,6 +102,37 @@ public sealed class ReportTests
         other.IsFrozen = true;
         page.Watch(4);
         Assert.True(page.StatusOf(other).GetProperty("ageMs").GetInt32() >= 4000);
+    }
+
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public void A_node_that_does_not_answer_has_the_code_silent_before_it_is_suspected(bool refusesCalls)
+    {
+        WebScene page = WebScene.Three();
+        foreach (NetHost host in page.Net.Hosts) host.Connect().Run("CONFIG SET cluster-node-timeout 60000");
+        NetHost other = page.Net.Hosts[1];
+        if (refusesCalls) NetScene.RefuseCalls(page.Net, other);
+        page.Watch(2);
+        Assert.Equal("", page.StatusOf(other).GetProperty("faultCode").GetString());
+        other.IsFrozen = true;
+        page.Watch(8);
+        Assert.Equal("ok", page.StatusOf(other).GetProperty("health").GetString());
+        Assert.Equal("silent", page.StatusOf(other).GetProperty("faultCode").GetString());
+    }
+
+    [Fact]
+    public void Events_have_kinds_and_those_of_an_older_node_get_the_same()
+    {
+        WebScene page = WebScene.Three();
+        page.Net.Hosts[1].IsFrozen = true;
+        page.Net.Run(30_000);
+        JsonElement events = Report(page.Host).GetProperty("events");
+        Assert.Contains("as failing (quorum reached).\",\"kind\":\"Trouble\"", events.ToString(), StringComparison.Ordinal);
+        string older = $"{{\"events\":{Regex.Replace(events.ToString(), ",\"kind\":\"\\w+\"", "")}}}";
+        Assert.DoesNotContain("kind", older, StringComparison.Ordinal);
+        Assert.Equal($"{{\"events\":{events}}}", ReceivedReport.Read(older));
+        Assert.Null(ReceivedReport.Read("{\"events\":[5]}"));
     }
 
     [Fact]

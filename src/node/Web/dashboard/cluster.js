@@ -5,9 +5,6 @@ export const slotCount = 16384, slotsPerGroup = 64;
 // Nodes report once a second.
 const staleMs = 3500;
 
-// The second text is that of PeerReport.cs.
-const noAnswer = 'It does not answer.', noConnection = 'There is no connection to its client port.';
-
 export const cluster = { nodes: [], shards: [], durable: [], moves: [], endedMoves: [], owners: [] };
 
 export const nameOf = id => cluster.nodes.find(node => node.id === id)?.title ?? id;
@@ -17,7 +14,7 @@ export const withNames = text => text.replace(/\b[0-9a-f]{40}\b( \([^)]*\))?/g, 
 export const isAlive = node => node.health === 'ok';
 
 // The cluster suspects a node only after the node timeout. The page knows sooner.
-export const isSilent = node => !isAlive(node) || node.fault === noAnswer || node.fault === noConnection;
+export const isSilent = node => !isAlive(node) || node.faultCode === 'silent';
 
 // The shards that have data: those with slots, or a single server.
 export const servingShards = () => cluster.shards.filter(([first]) => !cluster.isCluster || first.slots);
@@ -36,7 +33,7 @@ export function take(status) {
   for (const node of status.nodes) {
     Object.assign(node, { id: node.id ?? '', title: node.address, health: node.health ?? 'ok' });
     if (!isReadable(node.report)) Object.assign(node, { report: undefined, fault: 'Its report cannot be read.' });
-    if (node.ageMs > staleMs) node.fault ||= noAnswer;
+    if (node.ageMs > staleMs && !node.fault) Object.assign(node, { fault: 'It does not answer.', faultCode: 'silent' });
     setFigures(node, node.fault || node.health === 'failed' ? undefined : node.report?.figures);
     node.cpu = cpuOf(node, before.get(node.id));
   }
@@ -50,7 +47,7 @@ export function lose(reason) {
   cluster.lostBecause = reason;
   for (const node of cluster.nodes) {
     node.webPort = node.report?.webPort ?? node.webPort;
-    Object.assign(node, { health: node.isMyself ? 'suspected' : 'unknown', fault: '', cpu: null });
+    Object.assign(node, { health: node.isMyself ? 'suspected' : 'unknown', fault: '', faultCode: '', cpu: null });
     setFigures(node, undefined);
   }
   arrange();

@@ -2,20 +2,17 @@
 import { cluster, withNames } from './cluster.js';
 import { byId, fill, make, show, time } from './dom.js';
 
-const important = new RegExp('^(Failover completed|Marking node|Clear FAIL|Cluster state|No majority|Handing over|Migration of'
-  + '|Manual failover|Taking over|Currently unable|Address updated|Migrating to|My last slot|No replica|Voters|Failover auth denied'
-  + '|Durability is|The durable shard|No hand-over)|slots are mine|in-sync set|durable shard ends|primary of the durable shard');
-const grave = /^(Marking node|Cluster state changed: fail|No majority|Currently unable|No replica|Migration of|The durable shard)/;
+const styles = new Map([['Change', ''], ['Trouble', 'bad'], ['Takeover', 'good']]);
 
 // Several nodes log the same: one line, with all of them.
 export function showEvents() {
   const lines = new Map();
   for (const node of cluster.nodes) {
     for (const event of node.report?.events ?? []) {
-      if (!byId('details').checked && !important.test(event.text)) continue;
+      if (!byId('details').checked && !styles.has(event.kind)) continue;
       const text = withNames(event.text);
       const key = `${Math.floor(event.at / 1000)} ${text}`;
-      const line = lines.get(key) ?? { key, text, at: event.at, nodes: [] };
+      const line = lines.get(key) ?? { key, text, kind: event.kind, at: event.at, nodes: [] };
       line.at = Math.min(line.at, event.at);
       line.nodes.push(node.title);
       lines.set(key, line);
@@ -26,9 +23,8 @@ export function showEvents() {
   byId('no-events').hidden = latest.length > 0;
   fill(byId('event-rows'), latest, line => line.key, (element, line) => {
     if (!element.firstChild) element.append(time(line.at), make('span'));
-    const style = grave.test(line.text) ? 'bad' : /^Failover completed|slots are mine/.test(line.text) ? 'good' : '';
     const who = line.nodes.length > 2 ? `${line.nodes.length} nodes` : line.nodes.join(', ');
-    show(element.lastChild, `${who}: ${line.text}`, style);
+    show(element.lastChild, `${who}: ${line.text}`, styles.get(line.kind) ?? '');
   }, 'li');
 }
 

@@ -38,7 +38,7 @@ public interface IShardHost
     /// <summary>This node has replaced a primary that it had not heard for this long; negative after a hand-over.</summary>
     void Replaced(NodeId primary, long silentMs);
 
-    void Notice(string line);
+    void Notice(string line, EventKind kind = EventKind.Detail);
 
-    void Warn(string line);
+    void Warn(string line, EventKind kind = EventKind.Detail);
 }

@@ -91,7 +91,7 @@ internal sealed class InSyncPolicy(
         if (why is null || !tenure.TryRemove(member)) return;
         Removals++;
         Dismiss(member.Node, replica, isSlow);
-        host.Warn($"Removing {local.Name(member.Node)} from the in-sync set: {why}.");
+        host.Warn($"Removing {local.Name(member.Node)} from the in-sync set: {why}.", EventKind.Change);
     }
 
     private string? WhyItCannotConfirm(Member member, Replica replica)
@@ -123,7 +123,7 @@ internal sealed class InSyncPolicy(
         if (!tenure.Proposed.IsInSync(progress.Member)) return;
         // An answer that is on its way may be from before the snapshot with which this life began.
         (replica.LifeToRemove, replica.TrustedFrom) = (default, host.Now + (answer.Life == progress.Member.Life ? 0 : host.TimeoutMs / 2));
-        host.Notice($"Adding {local.Name(node)} to the in-sync set.");
+        host.Notice($"Adding {local.Name(node)} to the in-sync set.", EventKind.Change);
     }
 
     // A replica that is too slow again and again would stall the writes each time.

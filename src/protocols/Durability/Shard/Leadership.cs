@@ -229,7 +229,7 @@ internal sealed class Leadership : ITermCommit
         if (isPossible && (Committed == StreamEnd || (then.IsUnfit && _host.Now >= deadline))) return then;
         if (isPossible && _host.Now < deadline) return null;
         if (then.Successor.IsNone || then.Successor == _local.Myself) return then;
-        _host.Warn($"No hand-over to {_local.Name(then.Successor)}: it has not confirmed all writes in time.");
+        _host.Warn($"No hand-over to {_local.Name(then.Successor)}: it has not confirmed all writes in time.", EventKind.Change);
         _handOver = null;
         return null;
     }

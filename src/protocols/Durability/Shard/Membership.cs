@@ -221,7 +221,7 @@ internal sealed class Membership(ShardState state, Witness witness, LocalNode lo
         ports.Gate.TermBegan(leadership);
         (_handedOver, _stopReason) = (null, null);
         _host.Notice($"This node is the primary of the durable shard in term {tenure.Term.Number}, with {tenure.Proposed.InSync.Length} " +
-            "in-sync copies.");
+            "in-sync copies.", EventKind.Change);
         if (leadership.IsFirst)
         {
             bool isProposed = tenure.TryStart();
@@ -245,7 +245,7 @@ internal sealed class Membership(ShardState state, Witness witness, LocalNode lo
     private void Resign(Resignation resignation)
     {
         Leadership ended = Leadership!;
-        _host.Warn($"Term {ended.Tenure.Term.Number} of the durable shard ends: {resignation.Why}.");
+        _host.Warn($"Term {ended.Tenure.Term.Number} of the durable shard ends: {resignation.Why}.", EventKind.Change);
         counts.Removals += ended.InSync.Removals;
         (Leadership, _routed, witness.HasTerm, _lostAt) = (null, null, false, _host.Now);
         if (ended.HasBegun) ports.Gate.TermEnded();
@@ -306,7 +306,7 @@ internal sealed class Membership(ShardState state, Witness witness, LocalNode lo
         }
 
         if (succession.WhyStopped() is not var (reason, _) || reason == _stopReason) return;
-        _host.Warn($"The durable shard has stopped. {_stopReason = reason}.");
+        _host.Warn($"The durable shard has stopped. {_stopReason = reason}.", EventKind.Trouble);
     }
 
     // With this node as its only voter, the record is decided on its own disk. More voters follow one by one.
@@ -326,7 +326,8 @@ internal sealed class Membership(ShardState state, Witness witness, LocalNode lo
         ShardMode mode = old.Mode == ShardMode.Offered ? ShardMode.Starting : old.Mode;
         var first = new ShardRecord(state.Shard, new Stamp(term, 1), mode, [Me], [local.Myself], _routing.WithoutOutdated(old.Slots),
             dropsMoves ? [] : old.Moves);
-        _host.Warn($"Taking over the durable shard at offset {_data.Position.Offset}, as an operator has asked: later writes are lost.");
+        _host.Warn($"Taking over the durable shard at offset {_data.Position.Offset}, as an operator has asked: later writes are lost.",
+            EventKind.Change);
         Propose(new Tenure(first), old);
     }
 

@@ -340,7 +340,8 @@ public sealed class ShardMachine : IShardDecisions
     {
         (_member, _file.Membership) = (null, default);
         member.Leave(last);
-        _host.Notice(last is null ? "This node has left its durable shard." : "Durability is switched off for this shard.");
+        _host.Notice(last is null ? "This node has left its durable shard." : "Durability is switched off for this shard.",
+            EventKind.Change);
     }
 
     private void Step()

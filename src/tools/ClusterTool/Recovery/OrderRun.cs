@@ -1,6 +1,7 @@
 using System;
 using System.Diagnostics;
 using Hexad.Client;
+using Hexad.Core;
 
 namespace Hexad.ClusterTool;
 
@@ -36,7 +37,7 @@ internal sealed class OrderRun(ClusterRequest request, ClusterLog log, int patie
         string fault = "";
         // A node takes the slots of another only when it suspects that one itself, which can take the node timeout.
         Polling.Until(() => node.TryRequest(out _, out fault, [.. order.Arguments])
-            || !fault.EndsWith("is already busy", StringComparison.Ordinal), patienceMs);
+            || ForeignText.ErrorOf(fault) != KnownError.SlotBusy, patienceMs);
         if (fault.Length > 0) log.Bad($"[ERR] Node {order.Address}: {fault}");
         return fault.Length == 0;
     }

@@ -80,11 +80,17 @@ exports.states = async (browser, { open, address, picture }) => {
   await page.locator('#state.good').waitFor();
   assert.deepEqual(await totals(), ['Keys20', 'Memory4.0 KB', 'Commands/s200', 'Connections4']);
   await charts(page);
+  const silent = { fault: 'Any sentence.', faultCode: 'silent' };
   await reach(all => { all[1].fault = 'It refuses.'; all[3].ageMs = 4000; }, 'The cluster is up. No figures: 2 of 4 nodes', 'warn');
   assert.deepEqual(await totals(),
     ['Keys≥ 101 of 2 shards', 'Memory≥ 2.0 KB2 of 4 nodes', 'Commands/s≥ 1002 of 4 nodes', 'Connections≥ 22 of 4 nodes']);
-  await reach(all => { all[1].health = 'failed'; all[3].fault = 'There is no connection to its client port.'; },
+  await reach(all => { all[1].health = 'failed'; Object.assign(all[3], silent); },
     'Shards of which no node answers: 1 of 2', 'bad');
+  await reach(all => [all[1], all[3]].forEach(node => Object.assign(node, silent, { faultCode: 'refused' })),
+    'The cluster is up. No figures: 2 of 4 nodes', 'warn');
+  await reach(all => [all[1], all[3]].forEach(node => Object.assign(node, silent, { isDurable: true })),
+    'Shards of which no node answers: 1 of 2', 'bad');
+  await page.locator('#durable-rows tr', { hasText: 'no member answers: nobody serves slots 8192-16383' }).waitFor();
   await reach(all => { all[1].report = undefined; }, 'The cluster is up. Asking its nodes …', 'quiet');
   await reach(all => delete all[1].report.history, 'The cluster is up: 4 nodes', 'good');
   await page.locator('#chart-note', { hasText: 'Not in the charts: 10.0.0.1:6379.' }).waitFor();

@@ -122,7 +122,7 @@ internal sealed class SilentNode : IClusterEffects, IClusterNeighbours
     {
     }
 
-    public void Log(ClusterLogLevel level, string line)
+    public void Log(ClusterLogLevel level, string line, EventKind kind)
     {
     }
 

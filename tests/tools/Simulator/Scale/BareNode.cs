@@ -138,7 +138,7 @@ internal sealed class BareNode : IClusterEffects, IClusterNeighbours
 
     public void DropAllData() => throw Unexpected();
 
-    public void Log(ClusterLogLevel level, string line)
+    public void Log(ClusterLogLevel level, string line, EventKind kind)
     {
         if (level >= ClusterLogLevel.Notice) _cluster.Log?.WriteLine($"{_cluster.Time.Monotonic.Value} {Machine.Myself.Port} {line}");
     }

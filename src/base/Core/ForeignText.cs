@@ -1,0 +1,112 @@
+// The parts of Hexad pass codes to each other: an enum, a field, or the first word of a RESP error. This file is the only one that reads
+// sentences. It knows those that Redis sends under the general code ERR, which Hexad must send too, and those of releases up to 0.4.0.
+using System;
+using System.Linq;
+
+namespace Hexad.Core;
+
+/// <summary>An error that has no code of its own in RESP.</summary>
+public enum KnownError
+{
+    Other,
+    UnknownCommand,
+    UnknownSubcommand,
+    WrongArity,
+    Syntax,
+
+    /// <summary>How servers before Redis 2.8 ask for a password.</summary>
+    NotPermitted,
+    ClusterDisabled,
+    UnknownNode,
+    SlotBusy,
+    SetSlotOnReplica,
+
+    /// <summary>The slot or the node is of a durable shard, whose slots change only by its record.</summary>
+    DurableShard,
+
+    /// <summary>The target of a slot move has a replica that could be elected without the keys.</summary>
+    ReplicaMissing,
+}
+
+/// <summary>The values of <c>error_code</c> in CLUSTER MIGRATION STATUS.</summary>
+public static class MigrationFault
+{
+    /// <summary>The target cannot take the keys: it lacks memory or disk space, for example.</summary>
+    public const string TargetUnfit = "target-unfit";
+
+    /// <summary>A replica of the target could be elected without the keys.</summary>
+    public const string ReplicaMissing = "replica-missing";
+
+    /// <summary>No replica of the target keeps up.</summary>
+    public const string ReplicasBehind = "replicas-behind";
+}
+
+/// <summary>Turns the sentences of Redis and of older nodes into codes.</summary>
+public static class ForeignText
+{
+    /// <summary>The end of the advice in an error of the kind <see cref="KnownError.ReplicaMissing"/>.</summary>
+    public const string ForgetAdvice = "CLUSTER FORGET on all nodes.";
+
+    private static readonly (string Beginning, KnownError Error)[] Errors =
+    [
+        ("unknown command", KnownError.UnknownCommand), ("unknown subcommand", KnownError.UnknownSubcommand),
+        ("wrong number", KnownError.WrongArity), ("syntax error", KnownError.Syntax), ("operation not permitted", KnownError.NotPermitted),
+        ("This instance has cluster support disabled", KnownError.ClusterDisabled), ("Unknown node", KnownError.UnknownNode),
+        ("Please use SETSLOT only with masters", KnownError.SetSlotOnReplica),
+        ("Please use SETSLOT only with primaries", KnownError.SetSlotOnReplica),
+    ];
+
+    private static readonly string[] TroubleBeginnings =
+        ["Marking node", "Cluster state changed: fail", "No majority", "Currently unable", "Migration of", "The durable shard"];
+
+    private static readonly string[] ChangeBeginnings =
+    [
+        "Clear FAIL", "Cluster state", "Handing over", "Manual failover", "Taking over", "Address updated", "Migrating to", "My last slot",
+        "Voters", "Failover auth denied", "Durability is", "No hand-over",
+    ];
+
+    private static readonly string[] ChangeParts = ["in-sync set", "durable shard ends", "primary of the durable shard"];
+
+    /// <summary>What an error reply means, with or without its leading minus.</summary>
+    public static KnownError ErrorOf(ReadOnlySpan<char> reply)
+    {
+        if (reply.StartsWith('-')) reply = reply[1..];
+        if (!reply.StartsWith("ERR ")) return KnownError.Other;
+        reply = reply["ERR ".Length..];
+        foreach ((string beginning, KnownError error) in Errors)
+        {
+            if (reply.StartsWith(beginning, StringComparison.OrdinalIgnoreCase)) return error;
+        }
+
+        return reply.EndsWith("is already busy") ? KnownError.SlotBusy
+            : reply.Contains(ForgetAdvice, StringComparison.Ordinal) ? KnownError.ReplicaMissing
+            : reply.Contains("durable shard", StringComparison.Ordinal) ? KnownError.DurableShard
+            : KnownError.Other;
+    }
+
+    /// <summary>The <see cref="MigrationFault"/> of a <c>last_error</c> that came without one; empty for any other failure.</summary>
+    public static string MigrationFaultOf(string reason) =>
+        reason.Contains(ForgetAdvice, StringComparison.Ordinal) ? MigrationFault.ReplicaMissing
+        : reason.StartsWith("the target ", StringComparison.Ordinal) ? MigrationFault.TargetUnfit
+        : reason.StartsWith("no replica of the target ", StringComparison.Ordinal) ? MigrationFault.ReplicasBehind
+        : "";
+
+    /// <summary>The kind of an event that came without one.</summary>
+    public static EventKind KindOfEvent(string text)
+    {
+        return Begins("Failover completed") || Has("slots are mine") ? EventKind.Takeover
+            : TroubleBeginnings.Any(Begins) ? EventKind.Trouble
+            : ChangeBeginnings.Any(Begins) || ChangeParts.Any(Has) ? EventKind.Change
+            : EventKind.Detail;
+
+        bool Begins(string beginning) => text.StartsWith(beginning, StringComparison.Ordinal);
+
+        bool Has(string part) => text.Contains(part, StringComparison.Ordinal);
+    }
+
+    /// <summary>Whom a node has replaced and after how many seconds, if this line of its log is about a failover.</summary>
+    public static (string Address, string Seconds)? FailoverIn(string line) =>
+        line.Contains("Failover completed: ", StringComparison.Ordinal)
+        && line.Split(' ') is [.., ['(', .. string address, ')', ','], string seconds, "seconds", "after", "it", "stopped", "answering"]
+            ? (address, seconds) : null;
+}
