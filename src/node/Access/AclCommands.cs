@@ -175,7 +175,7 @@ public static class AclCommands
         syntax: "[operation:(count:integer | RESET)]",
         Summary = "Lists the latest denied calls and logins, or clears this log.",
         Complexity = "O(N) where N is the number of entries returned.",
-        History = ["7.2.0|Added the fields `entry-id`, `timestamp-created` and `timestamp-last-updated`."])]
+        History = ["7.2.0|Added the fields `entry-id`, `timestamp-created` and `timestamp-last-updated`."], Traits = Traits.CoversNodes)]
     public static void Log(ref CommandContext call, Session session, Permissions permissions)
     {
         AccessLog log = permissions.Log;

@@ -5,6 +5,7 @@
 //   Plans/          a call with keys in several slots, as a transaction of calls with one slot each
 //   Blocking/       such a call that waits for its keys
 //   Broadcast/      calls on all shards or nodes
+//   Administration/ those about the clients, subscribers and logs of all nodes
 //
 // Calls are split by slot also where one node has all the slots, so that a reshard changes no behaviour. Every node of a sharded cluster
 // has this module, since it serves the clients of the others.

@@ -122,6 +122,10 @@ public sealed class EngineServices(NodeState node, ServingModule serving, Databa
         && (session.IsForwarded ? serving.Dispatcher.Depth == 1 : (session.Flags & SessionFlags.Primary) != 0 || node.IsLoading);
 
     /// <inheritdoc/>
+    public override bool ShowsOneServer =>
+        serving.Dispatcher.Outermost is { } session && (session.Port is not null || session.IsForwarded || session == serving.Part.Session);
+
+    /// <inheritdoc/>
     public override void Yield(object progress)
     {
         Session session = serving.Dispatcher.Running!;

@@ -89,7 +89,7 @@ public sealed class SeveralClientsTests : IDisposable
         Run(Admin, start,
         [
             Call.Of($"DEBUG SET-ACTIVE-EXPIRE {random.Pick(0, 0, 1)}"),
-            Call.Of($"ACL SETUSER c{FewCommands} reset on nopass ~* +@read +@write +multi +exec +watch +eval +eval_ro +echo {denied}"),
+            Call.Of($"ACL SETUSER c{FewCommands} reset on nopass ~* +@all -@admin -@connection +echo {denied}"),
             Call.Of($"ACL SETUSER c{FewKeys} reset on nopass %R~?* ~*{random.Pick("1", "[12]", "[^1]")} +@all -@admin"),
         ]);
         for (int client = 1; client < ClientGroup.Size; client++)

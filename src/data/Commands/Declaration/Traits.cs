@@ -153,4 +153,10 @@ public enum Traits : ulong
 
     /// <summary>Returns the role of the server (ROLE).</summary>
     ReportsRole = 1L << 54,
+
+    /// <summary>Shows or controls the clients, the subscribers or the logs of a node: <c>primary-port</c> runs it on all nodes.</summary>
+    CoversNodes = 1L << 55,
+
+    /// <summary>Makes its client a monitor.</summary>
+    StartsMonitor = 1L << 56,
 }

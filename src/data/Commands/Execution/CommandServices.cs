@@ -110,6 +110,9 @@ public abstract class CommandServices(Databases databases, NodeOptions options, 
     /// <summary>Whether all shards run the present call, or it is repeated from a primary or a log.</summary>
     public virtual bool RunsOnAllShards => false;
 
+    /// <summary>Whether the present call is for a client of <c>primary-port</c> of a sharded cluster.</summary>
+    public virtual bool ShowsOneServer => false;
+
     /// <summary>Gives back the buffers that large calls have made grow. Must be called between calls.</summary>
     public void ShrinkBuffers()
     {

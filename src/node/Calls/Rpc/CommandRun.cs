@@ -17,6 +17,9 @@ public sealed class CommandRun(NodeState node, ServingModule serving, IncomingRp
     /// <inheritdoc/>
     public bool IsLocal { get; init; }
 
+    /// <inheritdoc/>
+    public long? CallerId => call.ClientId;
+
     /// <summary>Runs encoded commands. Nothing else runs between the last of them and the delivery of the replies.</summary>
     public void Begin(ReadOnlySpan<byte> commands)
     {

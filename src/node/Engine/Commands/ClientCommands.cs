@@ -23,7 +23,8 @@ internal static class ClientCommands
 
     [Command("CLIENT|INFO", arity: 2, Flags.NoScript | Flags.Loading | Flags.Stale, Group.Connection, since: "6.2.0",
         Summary = "Returns details about this connection.", Complexity = "O(1)", Tips = "nondeterministic_output")]
-    internal static void Info(ref CommandContext call, Session session) => Reply(ref call, [session]);
+    internal static void Info(ref CommandContext call, Session session, ServingModule serving) =>
+        Reply(ref call, new ClientView(serving, session), [session]);
 
     [Command("CLIENT|LIST", arity: -2, Flags.Admin | Flags.NoScript | Flags.Loading | Flags.Stale, Group.Connection, since: "2.4.0",
         syntax: "[TYPE client-type:(NORMAL | MASTER | REPLICA | PUBSUB)^5.0.0] [ID client-id:integer^6.2.0+] [USER username^8.1.0] "
@@ -49,30 +50,31 @@ internal static class ClientCommands
             "8.0.0|Added the field `io-thread`.",
             "9.0.0|Added the filters of CLIENT KILL and many more.",
         ],
-        Tips = "nondeterministic_output")]
+        Tips = "nondeterministic_output", Traits = Traits.CoversNodes)]
     internal static void List(ref CommandContext call, Session session, NodeState node, ServingModule serving, UserTable users)
     {
         var sessions = new List<Session>();
-        if (call.Count == 2) sessions.AddRange(serving.Sessions.ByAge());
+        var view = new ClientView(serving, session);
+        if (call.Count == 2) sessions.AddRange(view.All());
         else if (call.Count > 3 && call.IsKeyword(2, "ID"u8) && IsOnlyIds(call))
         {
             for (int i = 3; i < call.Count; i++)
             {
                 if (!call.TryLong(i, out long id, "ERR Invalid client ID"u8)) return;
-                if (serving.Sessions.Find(id) is { } found) sessions.Add(found);
+                if (view.Find(id) is { } found) sessions.Add(found);
             }
         }
         else
         {
-            if (ClientFilter.Read(node, users, call, 2, skipMe: false) is not { } filter) return;
-            foreach (Session other in serving.Sessions.ByAge())
-                if (filter.Matches(other) && !(filter.SkipMe && ReferenceEquals(other, session))) sessions.Add(other);
+            if (ClientFilter.Read(node, users, view, call, 2, skipMe: false) is not { } filter) return;
+            foreach (Session other in view.All())
+                if (filter.Matches(other) && !(filter.SkipMe && ReferenceEquals(other, view.Caller))) sessions.Add(other);
         }
 
-        Reply(ref call, sessions);
+        Reply(ref call, view, sessions);
     }
 
-    private static void Reply(ref CommandContext call, List<Session> sessions)
+    private static void Reply(ref CommandContext call, ClientView view, List<Session> sessions)
     {
         const long MaxBytes = 1L << 30;
         long bytes = 0;
@@ -86,7 +88,7 @@ internal static class ClientCommands
         using var text = new GrowableBuffer();
         foreach (Session session in sessions)
         {
-            SessionText.Append(text, session);
+            SessionText.Append(text, session, view.IdOf(session));
             text.Append((byte)'\n');
         }
 
@@ -221,19 +223,21 @@ internal static class ClientCommands
             "6.2.0|Added the `LADDR` filter.",
             "7.4.0|Added the `MAXAGE` filter.",
             "9.0.0|Added many more filters.",
-        ])]
+        ],
+        Traits = Traits.CoversNodes)]
     internal static void Kill(ref CommandContext call, Session session, NodeState node, ServingModule serving, UserTable users)
     {
+        var view = new ClientView(serving, session);
         ClientFilter? filter = call.Count == 3
-            ? ClientFilter.OfAddress(users, Encoding.UTF8.GetString(call[2]))
-            : ClientFilter.Read(node, users, call, 2, skipMe: true);
+            ? ClientFilter.OfAddress(users, view, Encoding.UTF8.GetString(call[2]))
+            : ClientFilter.Read(node, users, view, call, 2, skipMe: true);
         if (filter is null) return;
         int killed = 0;
         bool killsItself = false;
-        foreach (Session other in serving.Sessions.ToArray())
+        foreach (Session other in view.All())
         {
-            bool itself = ReferenceEquals(other, session);
-            if (other.IsForwarded || !filter.Matches(other) || (itself && filter.SkipMe)) continue;
+            bool itself = ReferenceEquals(other, view.Caller);
+            if (!filter.Matches(other) || (itself && filter.SkipMe)) continue;
             killed++;
             if (itself) killsItself = true;
             else serving.Sessions.Close(other, CloseMode.Now);
@@ -242,13 +246,14 @@ internal static class ClientCommands
         if (call.Count > 3) call.Reply.Integer(killed);
         else if (killed > 0) call.Reply.Ok();
         else call.Reply.Error("ERR No such client"u8);
-        if (killsItself) serving.Sessions.Close(session, CloseMode.AfterFlush);
+        if (killsItself && ReferenceEquals(view.Caller, session)) serving.Sessions.Close(session, CloseMode.AfterFlush);
+        else if (killsItself) view.Caller!.Flags |= SessionFlags.KilledItself;
     }
 
     [Command("CLIENT|PAUSE", arity: -3, Flags.Admin | Flags.NoScript | Flags.Loading | Flags.Stale, Group.Connection, since: "3.0.0",
         syntax: "timeout:integer [mode:(WRITE | ALL)^6.2.0]",
         Summary = "Suspends commands from all clients for a number of milliseconds.", Complexity = "O(1)",
-        History = ["6.2.0|Added the `WRITE` and `ALL` modes."])]
+        History = ["6.2.0|Added the `WRITE` and `ALL` modes."], Traits = Traits.CoversNodes)]
     internal static void Pause(ref CommandContext call, Session session, NodeState node, ServingModule serving)
     {
         bool all = true;
@@ -273,23 +278,26 @@ internal static class ClientCommands
         else if (milliseconds > long.MaxValue - node.Now.Monotonic.Value) call.Reply.Error("ERR timeout is out of range"u8);
         else
         {
-            serving.Pause.ByCommand.Begin(all ? PauseScope.Everything : PauseScope.Writes, node.Now.Monotonic + milliseconds);
+            PauseSwitch pause = session.CallerId is null ? serving.Pause.ByCommand : serving.Pause.OfCluster;
+            pause.Begin(all ? PauseScope.Everything : PauseScope.Writes, node.Now.Monotonic + milliseconds);
             call.Reply.Ok();
         }
     }
 
     [Command("CLIENT|UNPAUSE", arity: 2, Flags.Admin | Flags.NoScript | Flags.Loading | Flags.Stale, Group.Connection, since: "6.2.0",
-        Summary = "Resumes the clients that CLIENT PAUSE suspended.", Complexity = "O(N) where N is the number of suspended clients.")]
+        Summary = "Resumes the clients that CLIENT PAUSE suspended.", Complexity = "O(N) where N is the number of suspended clients.",
+        Traits = Traits.CoversNodes)]
     internal static void Unpause(ref CommandContext call, Session session, ServingModule serving)
     {
         call.Reply.Ok();
         serving.Pause.ByCommand.End();
+        serving.Pause.OfCluster.End();
     }
 
     [Command("CLIENT|UNBLOCK", arity: -3, Flags.Admin | Flags.NoScript | Flags.Loading | Flags.Stale, Group.Connection, since: "5.0.0",
         syntax: "client-id:integer [unblock-type:(TIMEOUT | ERROR)]",
         Summary = "Ends the blocking command of another client, as if it had timed out or failed.",
-        Complexity = "O(log(N)) where N is the number of connections.")]
+        Complexity = "O(log(N)) where N is the number of connections.", Traits = Traits.CoversNodes)]
     internal static void Unblock(ref CommandContext call, Session session, ServingModule serving)
     {
         bool withError = call.Count == 4 && call.IsKeyword(3, "ERROR"u8);
@@ -306,7 +314,7 @@ internal static class ClientCommands
         }
 
         if (!call.TryLong(2, out long id)) return;
-        Session? target = serving.Sessions.Find(id);
+        Session? target = new ClientView(serving, session).Find(id);
         if (target?.WaitsFor is not { } wait)
         {
             call.Reply.Integer(0);

@@ -15,7 +15,7 @@ using Hexad.Serving;
 namespace Hexad.Engine;
 
 /// <summary>Filters of connections, read from a call.</summary>
-internal sealed class ClientFilter(UserTable users)
+internal sealed class ClientFilter(UserTable users, ClientView view)
 {
     private const string FlagLetters = "AbBcdeiIMNOPrRStTuUx";
 
@@ -25,9 +25,9 @@ internal sealed class ClientFilter(UserTable users)
     public bool SkipMe { get; private set; }
 
     /// <summary>The connections from an address and port.</summary>
-    public static ClientFilter OfAddress(UserTable users, string address)
+    public static ClientFilter OfAddress(UserTable users, ClientView view, string address)
     {
-        var filter = new ClientFilter(users);
+        var filter = new ClientFilter(users, view);
         filter._tests.Add(session => session.PeerText == address);
         return filter;
     }
@@ -35,9 +35,9 @@ internal sealed class ClientFilter(UserTable users)
     /// <summary>
     /// Reads the arguments from <paramref name="from"/> on; replies with an error and returns null if they are not valid.
     /// </summary>
-    public static ClientFilter? Read(NodeState node, UserTable users, in CommandContext call, int from, bool skipMe)
+    public static ClientFilter? Read(NodeState node, UserTable users, ClientView view, in CommandContext call, int from, bool skipMe)
     {
-        var filter = new ClientFilter(users) { SkipMe = skipMe };
+        var filter = new ClientFilter(users, view) { SkipMe = skipMe };
         for (int at = from; at < call.Count;)
             if (!filter.TryAdd(node, call, ref at)) return null;
         return filter;
@@ -107,7 +107,7 @@ internal sealed class ClientFilter(UserTable users)
         }
 
         at--;
-        _tests.Add(session => ids.Contains(session.Id));
+        _tests.Add(session => view.HasId(session, ids.Contains));
         return true;
     }
 

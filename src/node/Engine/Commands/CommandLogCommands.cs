@@ -16,25 +16,26 @@ internal static class CommandLogCommands
     [Command("COMMANDLOG|GET", arity: 4, Flags.Admin | Flags.Loading | Flags.Stale, Group.Server, since: "8.1.0",
         syntax: "count:integer type:(SLOW | LARGE-REQUEST | LARGE-REPLY)",
         Summary = "Returns the latest entries of a log.",
-        Complexity = "O(N) where N is the number of entries returned.", Tips = "request_policy:all_nodes nondeterministic_output")]
+        Complexity = "O(N) where N is the number of entries returned.", Tips = "request_policy:all_nodes nondeterministic_output",
+        Traits = Traits.CoversNodes)]
     internal static void Get(ref CommandContext call, Session session, ServingModule serving)
     {
         if (TryCount(ref call, out long count) && TryLog(ref call, session, serving, 3, out CommandLog? log))
-            Write(call.Reply, log!, count);
+            Write(call.Reply, session, log!, count);
     }
 
     [Command("COMMANDLOG|LEN", arity: 3, Flags.Admin | Flags.Loading | Flags.Stale, Group.Server, since: "8.1.0",
         syntax: "type:(SLOW | LARGE-REQUEST | LARGE-REPLY)", Summary = "Returns the number of entries in a log.", Complexity = "O(1)",
-        Tips = "request_policy:all_nodes response_policy:agg_sum nondeterministic_output")]
+        Tips = "request_policy:all_nodes response_policy:agg_sum nondeterministic_output", Traits = Traits.CoversNodes)]
     internal static void Length(ref CommandContext call, Session session, ServingModule serving)
     {
-        if (TryLog(ref call, session, serving, 2, out CommandLog? log)) call.Reply.Integer(log!.Count);
+        if (TryLog(ref call, session, serving, 2, out CommandLog? log)) call.Reply.Integer(CountOf(session, log!));
     }
 
     [Command("COMMANDLOG|RESET", arity: 3, Flags.Admin | Flags.Loading | Flags.Stale, Group.Server, since: "8.1.0",
         syntax: "type:(SLOW | LARGE-REQUEST | LARGE-REPLY)", Summary = "Deletes all entries of a log.",
         Complexity = "O(N) where N is the number of entries in the log.",
-        Tips = "request_policy:all_nodes response_policy:all_succeeded")]
+        Tips = "request_policy:all_nodes response_policy:all_succeeded", Traits = Traits.CoversNodes)]
     internal static void Reset(ref CommandContext call, Session session, ServingModule serving)
     {
         if (TryLog(ref call, session, serving, 2, out CommandLog? log)) Clear(ref call, log!);
@@ -76,13 +77,18 @@ internal static class CommandLogCommands
         return log is not null;
     }
 
-    internal static void Write(ReplyWriter reply, CommandLog log, long count)
+    // In the log of a whole cluster, a write is only that of its primary.
+    internal static int CountOf(Session session, CommandLog log) => log.Count - (session.CallerId is null ? 0 : log.ReplicatedCount);
+
+    internal static void Write(ReplyWriter reply, Session session, CommandLog log, long count)
     {
-        if (count < 0 || count > log.Count) count = log.Count;
+        if (count < 0 || count > CountOf(session, log)) count = CountOf(session, log);
         reply.Array(count);
-        for (int i = 0; i < count; i++)
+        for (int i = 0; count > 0; i++)
         {
             LoggedCall logged = log.Latest(i);
+            if (logged.IsReplicated && session.CallerId is not null) continue;
+            count--;
             reply.Array(6);
             reply.Integer(logged.Id);
             reply.Integer(logged.UnixSeconds);

@@ -83,7 +83,8 @@ internal static class ConnectionCommands
         Keyspace.Databases all = node.Databases;
         bool exists = isFromLog ? all.Has(index) : index >= 0 && index < all.SelectableCount;
         if (index is < int.MinValue or > int.MaxValue) call.Reply.Error(ErrorReplies.IntegerOutOfRange);
-        else if (!exists && all is { Settings.ClusterMode: true, VisibleCount: 1 }) call.Reply.Error(ErrorReplies.SelectInCluster);
+        else if (!exists && all is { Settings.ClusterMode: true, VisibleCount: 1 })
+            call.Reply.Error(call.Services.ShowsOneServer ? ErrorReplies.OneDatabase : ErrorReplies.SelectInCluster);
         else if (!exists) call.Reply.Error(ErrorReplies.DbIndexOutOfRange);
         else
         {

@@ -37,7 +37,8 @@ internal static class LatencyCommands
 
     [Command("LATENCY|LATEST", arity: 2, Flags.Admin | Flags.NoScript | Flags.Loading | Flags.Stale, Group.Server, since: "2.8.13",
         Summary = "Returns the latest latency sample of each event.",
-        Complexity = "O(1)", Tips = "nondeterministic_output request_policy:all_nodes response_policy:special")]
+        Complexity = "O(1)", Tips = "nondeterministic_output request_policy:all_nodes response_policy:special",
+        Traits = Traits.CoversNodes)]
     internal static void Latest(ref CommandContext call, Session session, ServingModule serving)
     {
         LatencyMonitor monitor = serving.Latency;
@@ -55,7 +56,8 @@ internal static class LatencyCommands
     [Command("LATENCY|HISTORY", arity: 3, Flags.Admin | Flags.NoScript | Flags.Loading | Flags.Stale, Group.Server, since: "2.8.13",
         syntax: "event",
         Summary = "Returns the recorded latency samples of an event.",
-        Complexity = "O(1)", Tips = "nondeterministic_output request_policy:all_nodes response_policy:special")]
+        Complexity = "O(1)", Tips = "nondeterministic_output request_policy:all_nodes response_policy:special",
+        Traits = Traits.CoversNodes)]
     internal static void History(ref CommandContext call, Session session, ServingModule serving)
     {
         LatencySeries? series = serving.Latency.Find(Encoding.Latin1.GetString(call[2]));
@@ -72,7 +74,7 @@ internal static class LatencyCommands
     [Command("LATENCY|RESET", arity: -2, Flags.Admin | Flags.NoScript | Flags.Loading | Flags.Stale, Group.Server, since: "2.8.13",
         syntax: "[event+]",
         Summary = "Deletes the latency samples of the given events, or of all.",
-        Complexity = "O(1)", Tips = "request_policy:all_nodes response_policy:agg_sum")]
+        Complexity = "O(1)", Tips = "request_policy:all_nodes response_policy:agg_sum", Traits = Traits.CoversNodes)]
     internal static void Reset(ref CommandContext call, Session session, ServingModule serving)
     {
         LatencyMonitor monitor = serving.Latency;

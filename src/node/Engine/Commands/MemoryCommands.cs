@@ -136,7 +136,8 @@ internal static class MemoryCommands
 
     [Command("MEMORY|PURGE", arity: 2, Flags.None, Group.Server, since: "4.0.0",
         Summary = "Returns unused memory to the operating system.",
-        Complexity = "Depends on the amount of unused memory.", Tips = "request_policy:all_shards response_policy:all_succeeded")]
+        Complexity = "Depends on the amount of unused memory.", Tips = "request_policy:all_shards response_policy:all_succeeded",
+        Traits = Traits.CoversNodes)]
     internal static void Purge(ref CommandContext call, Session session, NodeState node, ServingModule serving)
     {
         var budget = Structures.SliceBudget.Unlimited;

@@ -35,7 +35,7 @@ internal static class ServerCommands
     }
 
     [Command("MONITOR", arity: 1, Flags.Admin | Flags.NoScript | Flags.Loading | Flags.Stale, Group.Server, since: "1.0.0",
-        Summary = "Streams all commands that the server processes to this connection.", Complexity = "O(1)")]
+        Summary = "Streams all commands that the server processes to this connection.", Complexity = "O(1)", Traits = Traits.StartsMonitor)]
     internal static void Monitor(ref CommandContext call, Session session, ServingModule serving)
     {
         if (!call.MayBlock)

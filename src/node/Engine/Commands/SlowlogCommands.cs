@@ -12,24 +12,25 @@ internal static class SlowlogCommands
         syntax: "[count:integer]",
         Summary = "Returns the latest entries of the slow log.",
         Complexity = "O(N) where N is the number of entries returned.", Tips = "request_policy:all_nodes nondeterministic_output",
-        History = ["4.0.0|Entries include the address and the name of the client."])]
+        History = ["4.0.0|Entries include the address and the name of the client."], Traits = Traits.CoversNodes)]
     internal static void Get(ref CommandContext call, Session session, ServingModule serving)
     {
         long count = 10;
         if (call.Count > 3) call.Reply.Error(ErrorReplies.WrongSubcommand(call[0], call[1]));
         else if (call.Count < 3 || CommandLogCommands.TryCount(ref call, out count))
-            CommandLogCommands.Write(call.Reply, serving.Observer.SlowLog, count);
+            CommandLogCommands.Write(call.Reply, session, serving.Observer.SlowLog, count);
     }
 
     [Command("SLOWLOG|LEN", arity: 2, Flags.Admin | Flags.Loading | Flags.Stale, Group.Server, since: "2.2.12",
         Summary = "Returns the number of entries in the slow log.",
-        Complexity = "O(1)", Tips = "request_policy:all_nodes response_policy:agg_sum nondeterministic_output")]
+        Complexity = "O(1)", Tips = "request_policy:all_nodes response_policy:agg_sum nondeterministic_output",
+        Traits = Traits.CoversNodes)]
     internal static void Length(ref CommandContext call, Session session, ServingModule serving) =>
-        call.Reply.Integer(serving.Observer.SlowLog.Count);
+        call.Reply.Integer(CommandLogCommands.CountOf(session, serving.Observer.SlowLog));
 
     [Command("SLOWLOG|RESET", arity: 2, Flags.Admin | Flags.Loading | Flags.Stale, Group.Server, since: "2.2.12",
         Summary = "Deletes all entries of the slow log.", Complexity = "O(N) where N is the number of entries in the slow log.",
-        Tips = "request_policy:all_nodes response_policy:all_succeeded")]
+        Tips = "request_policy:all_nodes response_policy:all_succeeded", Traits = Traits.CoversNodes)]
     internal static void Reset(ref CommandContext call, Session session, ServingModule serving) =>
         CommandLogCommands.Clear(ref call, serving.Observer.SlowLog);
 

@@ -109,7 +109,8 @@ public static class PubSubCommands
             for (int i = 0; i < 3; i++) call.Propagation.Add(call[i]);
         }
 
-        call.Reply.Integer(receivers);
+        IRemoteSubscribers? remote = call.Services.ShowsOneServer ? pubSub.RemoteSubscribers : null;
+        call.Reply.Integer(receivers + (remote?.CountReceivers(call[1], sharded) ?? 0));
     }
 }
 
@@ -120,32 +121,34 @@ public static class PubSubIntrospection
 {
     [Command("PUBSUB|CHANNELS", arity: -2, Flags.PubSub | Flags.Loading | Flags.Stale, Group.PubSub, since: "2.8.0",
         syntax: "[pattern:pattern]",
-        Summary = "Lists the channels that have subscribers.", Complexity = "O(N) where N is the number of channels.")]
+        Summary = "Lists the channels that have subscribers.", Complexity = "O(N) where N is the number of channels.",
+        Traits = Traits.CoversNodes)]
     public static void Channels(ref CommandContext call, Session session, PubSubModule pubSub) =>
         List(ref call, session, pubSub, ChannelKind.Channel);
 
     [Command("PUBSUB|SHARDCHANNELS", arity: -2, Flags.PubSub | Flags.Loading | Flags.Stale, Group.PubSub, since: "7.0.0",
         syntax: "[pattern:pattern]",
-        Summary = "Lists the shard channels that have subscribers.", Complexity = "O(N) where N is the number of channels.")]
+        Summary = "Lists the shard channels that have subscribers.", Complexity = "O(N) where N is the number of channels.",
+        Traits = Traits.CoversNodes)]
     public static void ShardChannels(ref CommandContext call, Session session, PubSubModule pubSub) =>
         List(ref call, session, pubSub, ChannelKind.Shard);
 
     [Command("PUBSUB|NUMSUB", arity: -2, Flags.PubSub | Flags.Loading | Flags.Stale, Group.PubSub, since: "2.8.0",
         syntax: "[channel+]",
         Summary = "Returns the number of subscribers of each given channel.",
-        Complexity = "O(N) where N is the number of given channels.")]
+        Complexity = "O(N) where N is the number of given channels.", Traits = Traits.CoversNodes)]
     public static void Subscribers(ref CommandContext call, Session session, PubSubModule pubSub) =>
         Count(ref call, session, pubSub, ChannelKind.Channel);
 
     [Command("PUBSUB|SHARDNUMSUB", arity: -2, Flags.PubSub | Flags.Loading | Flags.Stale, Group.PubSub, since: "7.0.0",
         syntax: "[shardchannel+]",
         Summary = "Returns the number of subscribers of each given shard channel.",
-        Complexity = "O(N) where N is the number of given channels.")]
+        Complexity = "O(N) where N is the number of given channels.", Traits = Traits.CoversNodes)]
     public static void ShardSubscribers(ref CommandContext call, Session session, PubSubModule pubSub) =>
         Count(ref call, session, pubSub, ChannelKind.Shard);
 
     [Command("PUBSUB|NUMPAT", arity: 2, Flags.PubSub | Flags.Loading | Flags.Stale, Group.PubSub, since: "2.8.0",
-        Summary = "Returns the number of patterns that have subscribers.", Complexity = "O(1)")]
+        Summary = "Returns the number of patterns that have subscribers.", Complexity = "O(1)", Traits = Traits.CoversNodes)]
     public static void Patterns(ref CommandContext call, Session session, PubSubModule pubSub) =>
         call.Reply.Integer(pubSub.Count(ChannelKind.Pattern));
 
@@ -182,11 +185,13 @@ public static class PubSubIntrospection
 
     private static void Count(ref CommandContext call, Session session, PubSubModule pubSub, ChannelKind kind)
     {
+        // A script cannot wait for the other nodes.
+        IRemoteSubscribers? remote = session.Link is null && call.Services.ShowsOneServer ? pubSub.RemoteSubscribers : null;
         call.Reply.Array((call.Count - 2) * 2);
         for (int i = 2; i < call.Count; i++)
         {
             call.Reply.Bulk(call[i]);
-            call.Reply.Integer(pubSub.CountSubscribers(kind, call[i]));
+            call.Reply.Integer(pubSub.CountSubscribers(kind, call[i]) + (remote?.CountSubscribers(kind, call[i]) ?? 0));
         }
     }
 }

@@ -69,6 +69,12 @@ public sealed class PubSubModule : IModule, IMessages, IDisposable
     /// <summary>Null while no other node listens.</summary>
     public IEventListeners? Listeners { get; set; }
 
+    /// <summary>Null outside a sharded cluster.</summary>
+    public IRemoteSubscribers? RemoteSubscribers { get; set; }
+
+    /// <summary>Is notified when a channel or a pattern gains or loses a subscriber.</summary>
+    public Action<ChannelKind, ReadOnlySpan<byte>>? SubscribersChanged { get; set; }
+
     /// <summary>Delivers what another node has reported to its <see cref="Listeners"/>.</summary>
     public void Heard(ReadOnlySpan<byte> channel, ReadOnlySpan<byte> message, bool isSharded) =>
         Send(channel, message, isSharded, Audience.Port);
@@ -143,6 +149,7 @@ public sealed class PubSubModule : IModule, IMessages, IDisposable
         Subscriptions subscriptions = session.Subscriptions ??= new Subscriptions();
         int space = SpaceOf(kind, name, session.Port is not null);
         _channels.Join(space, name, session.Id, ref subscriptions.Of(kind));
+        SubscribersChanged?.Invoke(kind, name);
         if (space >= FirstSlotSpace) _slots.Add(space - FirstSlotSpace);
         session.Flags |= SessionFlags.PubSub;
         Tell(reply, SubscribeName(kind), name, subscriptions.AnsweredCount(kind));
@@ -319,6 +326,7 @@ public sealed class PubSubModule : IModule, IMessages, IDisposable
     {
         int space = NameQueues.SpaceOf(NameQueues.NameOf(place));
         Subscriptions subscriptions = session.Subscriptions!;
+        SubscribersChanged?.Invoke(kind, NameQueues.TextOf(NameQueues.NameOf(place)));
         _channels.Leave(place, ref subscriptions.Of(kind));
         if (subscriptions.IsEmpty) session.Flags &= ~SessionFlags.PubSub;
         if (space >= FirstSlotSpace && _channels.CountOf(space) == 0) _slots.Remove(space - FirstSlotSpace);

@@ -22,6 +22,10 @@ internal sealed record BroadcastCommand(Session? Client, byte[][] Words, CallEnd
 
     public void Done(byte[] reply) => Ended(reply, CallFault.None);
 
+    /// <summary>Replies with lines of text, which have one character for each byte.</summary>
+    public void DoneWithText(string text) =>
+        Done(Ascii(Client!.Resp3 ? $"={text.Length + 4}\r\ntxt:{text}\r\n" : $"${text.Length}\r\n{text}\r\n"));
+
     public void Fail(string error, CallFault fault = CallFault.Error) =>
         Ended(LosslessUtf8.GetBytes($"-{error.ReplaceLineEndings(" ")}\r\n"), fault);
 

@@ -41,6 +41,7 @@ internal sealed class BroadcastRouting
     private readonly AllNodes _nodes;
     private readonly ClusterInfo _info;
     private readonly EventFeeds _feeds;
+    private readonly AdminRouting _admin;
 
     public BroadcastRouting(ServingModule serving, CallsModule calls, Functions functions, PubSubModule pubSub, KeyTracking tracking)
     {
@@ -50,16 +51,18 @@ internal sealed class BroadcastRouting
         (_keys, _scan) = (new AllKeys(node, runner), new AllKeysScan(node, runner));
         (_shards, _nodes, _info) = (new AllShards(node, runner, functions), new AllNodes(runner), new ClusterInfo(runner));
         _feeds = new EventFeeds(node, serving, calls, pubSub, tracking);
+        _admin = new AdminRouting(serving, runner, pubSub);
         _ = new EventReporter(node, serving, calls, pubSub, tracking);
     }
 
-    public MonotonicMs NextWake => _feeds.NextWake;
+    public MonotonicMs NextWake => _feeds.NextWake < _admin.NextWake ? _feeds.NextWake : _admin.NextWake;
 
-    public static bool Has(CommandRow row) => row.Has(Traits.Debugs) || HandlerOf(row) is not null;
+    public static bool Has(CommandRow row) => row.Has(Traits.Debugs | Traits.CoversNodes) || HandlerOf(row) is not null;
 
     public void Tick()
     {
         _feeds.Tick();
+        _admin.Tick();
         if (_serving.State.Options.PrimaryPort != 0) _shards.Tick();
     }
 
@@ -69,9 +72,12 @@ internal sealed class BroadcastRouting
         var words = new byte[call.Count][];
         for (int i = 0; i < words.Length; i++) words[i] = call[i].ToArray();
         var broadcast = new BroadcastCommand(session, words, done);
-        Action<BroadcastCommand>? run = row.Has(Traits.Debugs) ? HandlerOfDebug(broadcast) : HandlerOf(row)!(this);
-        if (run is not null) _calls.Soon(() => run(broadcast));
-        return run is not null;
+        Action<BroadcastCommand>? run = row.Has(Traits.Debugs) ? HandlerOfDebug(broadcast)
+            : row.Has(Traits.CoversNodes) ? _admin.HandlerOf(row) : HandlerOf(row)!(this);
+        if (run is null) return false;
+        _serving.Monitors.FeedBroadcast(session, row, call);
+        _calls.Soon(() => run(broadcast));
+        return true;
     }
 
     /// <summary>

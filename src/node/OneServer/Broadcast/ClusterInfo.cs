@@ -43,8 +43,7 @@ internal sealed class ClusterInfo(BroadcastRunner runner)
                 {
                     string text = Merge(lines, [.. others.Append(own).Where(static response =>
                         response is { Error: null, Node.ServesSlots: true } && !BroadcastCommand.IsError(response.Body))]);
-                    broadcast.Done(BroadcastCommand.Ascii(broadcast.Client!.Resp3
-                        ? $"={text.Length + 4}\r\ntxt:{text}\r\n" : $"${text.Length}\r\n{text}\r\n"));
+                    broadcast.DoneWithText(text);
                 });
         });
 

@@ -67,6 +67,7 @@ internal sealed class EventFeeds(NodeState node, ServingModule serving, CallsMod
 
     private static Interest Widened(Interest interest, CommandRow row, in Arguments call)
     {
+        if (row.Has(Traits.StartsMonitor)) return interest.With(EventKinds.Commands);
         if (row.Has(Traits.NamesChannels) && row.Keys.Length > 0) return interest.With(EventKinds.ShardMessages);
         for (int i = 1; i < call.Count && row.Has(Traits.NamesChannels | Traits.NamesPatterns); i++)
             if (MayBeNotified(call[i], row.Has(Traits.NamesPatterns))) return interest.With(EventKinds.Notifications);
@@ -99,6 +100,7 @@ internal sealed class EventFeeds(NodeState node, ServingModule serving, CallsMod
             foreach ((CommandRow row, SavedCall call) in session.Transaction?.Calls ?? []) needed = Widened(needed, row, call.Words);
             if (PubSubModule.AnySubscription(session, MayBeNotified)) needed = needed.With(EventKinds.Notifications);
             if (session.Subscriptions?.Count(ChannelKind.Shard) > 0) needed = needed.With(EventKinds.ShardMessages);
+            if ((session.Flags & SessionFlags.Monitor) != 0) needed = needed.With(EventKinds.Commands);
             if (session.Tracking is not { } client) continue;
             needed = needed.With(EventKinds.Invalidations);
             for (QueuePosition place = NameQueues.FirstOf(client.Prefixes); place.Exists; place = NameQueues.NextOf(place))
@@ -182,6 +184,7 @@ internal sealed class EventFeeds(NodeState node, ServingModule serving, CallsMod
             if (header.Kind == NewsKind.Serving) Serves(feed, header.Number);
             else if (header.Kind == NewsKind.KeyChanged) tracking.ChangedElsewhere(name, serving.Sessions.Find(header.Number));
             else if (header.Kind == NewsKind.EverythingChanged) tracking.EverythingChangedElsewhere();
+            else if (header.Kind == NewsKind.Command) serving.Monitors.Heard(body);
             else pubSub.Heard(name, body[name.Length..], header.Kind == NewsKind.ShardMessage);
             input.Consume((int)header.TotalBytes);
         }

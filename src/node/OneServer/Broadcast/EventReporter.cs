@@ -16,11 +16,12 @@ internal sealed class EventReporter : IEventListeners
 
     private readonly PubSubModule _pubSub;
     private readonly KeyTracking _tracking;
+    private readonly Monitors _monitors;
     private readonly List<Listener> _listeners = [];
 
     public EventReporter(NodeState node, ServingModule serving, CallsModule calls, PubSubModule pubSub, KeyTracking tracking)
     {
-        (_pubSub, _tracking) = (pubSub, tracking);
+        (_pubSub, _tracking, _monitors) = (pubSub, tracking, serving.Monitors);
         calls.Handle(ListenTopic, call =>
         {
             _listeners.Add(new Listener(call, new ResponseStream(node, serving, call)));
@@ -62,6 +63,12 @@ internal sealed class EventReporter : IEventListeners
             if (listener.Interest.Has(EventKinds.Invalidations)) listener.Send(NewsKind.EverythingChanged, 0);
     }
 
+    private void CommandRan(byte[] line)
+    {
+        foreach (Listener listener in _listeners)
+            if (listener.Interest.Has(EventKinds.Commands)) listener.Send(NewsKind.Command, 0, message: line);
+    }
+
     private void TakeInterest(IncomingRpc call)
     {
         if (_listeners.FindLast(listener => listener.Call.From == call.From) is not { } found) return;
@@ -75,6 +82,7 @@ internal sealed class EventReporter : IEventListeners
         _listeners.RemoveAll(static listener => listener.Call.IsCancelled);
         _pubSub.Listeners = _listeners.Count > 0 ? this : null;
         _tracking.Listeners = _listeners.Exists(static listener => listener.Interest.Has(EventKinds.Invalidations)) ? this : null;
+        _monitors.Reporter = _listeners.Exists(static listener => listener.Interest.Has(EventKinds.Commands)) ? CommandRan : null;
     }
 
     private sealed class Listener(IncomingRpc call, ResponseStream stream)

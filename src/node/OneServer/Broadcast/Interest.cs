@@ -12,6 +12,9 @@ internal enum EventKinds : byte
     Notifications = 1,
     ShardMessages = 2,
     Invalidations = 4,
+
+    /// <summary>The lines of MONITOR. A node before 0.5.0 sends none.</summary>
+    Commands = 8,
 }
 
 /// <summary>What the clients of a node's port have to hear from other nodes. The prefixes are those of CLIENT TRACKING BCAST.</summary>
@@ -63,6 +66,7 @@ internal enum NewsKind : byte
     /// <summary>The number is the id of the listener's client that has changed the key, or 0.</summary>
     KeyChanged,
     EverythingChanged,
+    Command,
 }
 
 /// <summary>The header of an event on its way to a listener. A channel or a key follows, and then a message.</summary>

@@ -34,10 +34,14 @@ public sealed class ClientPause
         _node = node;
         _serving = serving;
         ByCommand = new PauseSwitch(this, "client_pause");
+        OfCluster = new PauseSwitch(this, "client_pause");
     }
 
     /// <summary>The pause of CLIENT PAUSE and CLIENT UNPAUSE.</summary>
     public PauseSwitch ByCommand { get; }
+
+    /// <summary>The same if it is for all nodes. A replica then goes on following its primary, which is paused too.</summary>
+    public PauseSwitch OfCluster { get; }
 
     /// <summary>Which commands are paused now.</summary>
     public PauseScope Scope => _scope;

@@ -68,8 +68,12 @@ internal sealed class Gatekeeper(NodeState node, ServingModule serving, CommandN
         if ((row.Flags & Flags.Protected) != 0 && !IsProtectedAllowed(session, row)) return ProtectedText(row);
         if ((flags & SessionFlags.Unauthenticated) != 0 && (row.Flags & Flags.NoAuth) == 0) return Text(ErrorReplies.NoAuth);
         if ((flags & SessionFlags.Multi) != 0 && (row.Flags & Flags.NoMulti) != 0) return NotInTransactionText(row);
-        return (flags & SessionFlags.Restricted) != 0 ? NoPermission(session, row, call) : null;
+        return (flags & SessionFlags.Restricted) != 0 && !IsFrameOfNode(session, row) ? NoPermission(session, row, call) : null;
     }
+
+    // The MULTI and EXEC around forwarded calls are those of the client's node, which has checked the client's own.
+    private static bool IsFrameOfNode(Session session, CommandRow row) =>
+        session.IsForwarded && row is { Group: Group.Transactions, Keys.Length: 0 };
 
     /// <summary>In RESP2, a subscriber could not tell most replies from messages.</summary>
     [MethodImpl(MethodImplOptions.AggressiveInlining)]

@@ -33,6 +33,9 @@ public sealed class CommandLog(NodeState node, ServingModule serving)
     /// <summary>Number of calls.</summary>
     public int Count { get; private set; }
 
+    /// <summary>Number of those that came from the primary of this node.</summary>
+    public int ReplicatedCount { get; private set; }
+
     /// <summary>The call that is <paramref name="index"/> calls before the latest.</summary>
     public LoggedCall Latest(int index) => _ring[PositionOf(Count - 1 - index)];
 
@@ -40,7 +43,7 @@ public sealed class CommandLog(NodeState node, ServingModule serving)
     public void Clear()
     {
         _ring = [];
-        _oldest = Count = 0;
+        _oldest = Count = ReplicatedCount = 0;
     }
 
     /// <summary>Adds a call.</summary>
@@ -58,6 +61,7 @@ public sealed class CommandLog(NodeState node, ServingModule serving)
         {
             IsReplicated = (client.Flags & SessionFlags.Primary) != 0,
         };
+        if (Latest(0).IsReplicated) ReplicatedCount++;
     }
 
     /// <summary>Keeps at most this many calls from now on.</summary>
@@ -95,6 +99,7 @@ public sealed class CommandLog(NodeState node, ServingModule serving)
 
     private void RemoveOldest()
     {
+        if (_ring[_oldest].IsReplicated) ReplicatedCount--;
         _ring[_oldest] = default;
         _oldest = PositionOf(1);
         Count--;

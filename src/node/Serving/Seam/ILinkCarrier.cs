@@ -9,6 +9,9 @@ public interface ILinkCarrier
     /// <summary>Whether the client counts as one on this machine.</summary>
     bool IsLocal => false;
 
+    /// <summary>If the session runs one command that a client has sent for several nodes: the id of that client.</summary>
+    long? CallerId => null;
+
     /// <summary>More of the output may be sent.</summary>
     void Released();
 

@@ -86,6 +86,13 @@ public sealed class Session : ILinkOwner
     /// <summary>Whether it runs the calls that another node, or this one, forwards for a client.</summary>
     public bool IsForwarded => Link?.Carrier is not null;
 
+    /// <summary>See <see cref="ILinkCarrier.CallerId"/>.</summary>
+    public long? CallerId => Link?.Carrier?.CallerId;
+
+    /// <summary>Whether it replicates, moves keys, or runs what a node sends on its own behalf.</summary>
+    public bool IsOfNode => !IsClient || _serving.MigrationHolds.IsExport(this)
+        || (IsForwarded ? User is null : Port is null && (LastCommand?.Flags & Commands.Flags.Asking) == Commands.Flags.Asking);
+
     /// <summary>Whether all its requests have their replies.</summary>
     public bool IsIdle => MayGoOn && !_consuming && PendingBytes == 0 && Stopped is null;
 

@@ -64,6 +64,9 @@ public enum SessionFlags : uint
     /// <summary>Its next request has run for a slice, and runs again: see <see cref="Session.Progress"/>.</summary>
     Unfinished = 1 << 25,
 
+    /// <summary>Its CLIENT KILL on all nodes has matched itself: it is closed after the reply.</summary>
+    KilledItself = 1 << 27,
+
     /// <summary>CLIENT DURABILITY OFF: its replies do not wait for the in-sync members of a durable shard.</summary>
     SkipsCommit = 1 << 30,
 

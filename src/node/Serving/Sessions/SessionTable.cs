@@ -41,6 +41,15 @@ public sealed class SessionTable(NodeState node, ServingModule serving)
     /// <summary>How many of them are guests. Their clients are counted and listed by the nodes that they are connected to.</summary>
     public int ForwardedCount { get; private set; }
 
+    /// <summary>
+    /// What is added to the number of a session to make an id that no other node has: a random number in a sharded cluster, otherwise 0.
+    /// A client of <c>primary-port</c> has only that id.
+    /// </summary>
+    public long ClusterIdBase { get; set; }
+
+    /// <summary>The id that names a session in the whole cluster.</summary>
+    public long ClusterIdOf(Session session) => session.Id > ClusterIdBase ? session.Id : ClusterIdBase + session.Id;
+
     /// <summary>The session with this id, or null.</summary>
     public Session? Find(long id) => _byId.GetValueOrDefault(id);
 
@@ -54,7 +63,7 @@ public sealed class SessionTable(NodeState node, ServingModule serving)
     public Session[] ByAge()
     {
         Session[] sessions = Array.FindAll(ToArray(), static session => !session.IsForwarded);
-        Array.Sort(sessions, static (a, b) => a.Id.CompareTo(b.Id));
+        Array.Sort(sessions, (a, b) => ClusterIdOf(a).CompareTo(ClusterIdOf(b)));
         return sessions;
     }
 
@@ -131,7 +140,8 @@ public sealed class SessionTable(NodeState node, ServingModule serving)
     /// <summary>Makes a session for a link that the node already has.</summary>
     public Session Add(Link link)
     {
-        var session = new Session(node, serving, ++_lastId, link);
+        long id = ++_lastId + (link.Listener is { LeadsToPrimary: true } ? ClusterIdBase : 0);
+        var session = new Session(node, serving, id, link);
         link.Owner = session;
         _byId.Add(session.Id, session);
         if (session.IsForwarded) ForwardedCount++;

@@ -46,12 +46,12 @@ public static class SessionText
     public static string Of(Session session)
     {
         using var text = new GrowableBuffer();
-        Append(text, session);
+        Append(text, session, session.Id);
         return Encoding.ASCII.GetString(text.Written);
     }
 
     /// <summary>Appends the line of a session, without a line break.</summary>
-    public static void Append(GrowableBuffer text, Session session)
+    public static void Append(GrowableBuffer text, Session session, long id)
     {
         ServingModule serving = session.Serving;
         MonotonicMs now = serving.State.Now.Monotonic;
@@ -64,7 +64,7 @@ public static class SessionText
         long total = ObjectBytes + used + room + session.ArgumentBytes + outputRoom + argumentBytes + MemoryBeyond(session);
         Span<byte> part = text.Reserve(MaxPartBytes);
         bool fits = Utf8.TryWrite(part, CultureInfo.InvariantCulture,
-            $"id={session.Id} addr={session.PeerText} laddr={session.LocalText} fd={session.Link?.Descriptor ?? -1} name=",
+            $"id={id} addr={session.PeerText} laddr={session.LocalText} fd={session.Link?.Descriptor ?? -1} name=",
             out int length);
         Invariant.That(fits);
         text.Advance(length);
@@ -119,7 +119,7 @@ public static class SessionText
         Letter(SessionFlags.Primary, 'M');
         Letter(SessionFlags.PubSub, 'P');
         Letter(SessionFlags.Multi, 'x');
-        Letter(SessionFlags.Blocked, 'b');
+        if (session.Port is not { IsAnswering: true }) Letter(SessionFlags.Blocked, 'b');
         Letter(SessionFlags.DirtyWatch, 'd');
         Letter(SessionFlags.Closing, 'c');
         Letter(SessionFlags.Unix, 'U');
