@@ -1,4 +1,4 @@
-// RESTORE for a payload that comes in parts. Only Hexad has it, and only nodes send it.
+// RESTORE for a payload that comes in parts. Only Hexad has it, and only nodes and the cluster tool send it.
 //
 //   RESTORE-PART key BEGIN [REPLACE]            an error here makes MIGRATE send one RESTORE instead
 //   RESTORE-PART key ADD rdb-version bytes      the bytes of all parts together are a DUMP payload
@@ -51,7 +51,7 @@ public static class RestorePartCommand
         }
         else if (!adds && !ends) call.Reply.Error(ErrorReplies.Syntax);
         else if (value is null) call.Reply.Error(ArrivingValues.NotOpen);
-        else if (adds ? !TryAdd(ref call, node, value) : !TryEnd(ref call, session, value)) arriving.Drop(value);
+        else if (adds ? !TryAdd(ref call, session, node, value) : !TryEnd(ref call, session, value)) arriving.Drop(value);
         else if (ends) arriving.Close(call.Db.Index, call[1]);
     }
 
@@ -71,7 +71,7 @@ public static class RestorePartCommand
         }
     }
 
-    private static bool TryAdd(ref CommandContext call, NodeState node, ArrivingValue value)
+    private static bool TryAdd(ref CommandContext call, Session session, NodeState node, ArrivingValue value)
     {
         if (!NumberText.TryInt64(call[3], out long version) || version is < 0 or > ushort.MaxValue || !RdbVersion.IsReadable((int)version))
         {
@@ -81,6 +81,7 @@ public static class RestorePartCommand
 
         value.HeardAt = node.Now.Monotonic;
         value.Value ??= new IncomingValue(call.Services, (int)version);
+        long rounded = JsonPlan.RoundedIntegersOf(node.Databases);
         if (!value.Value.Feed(call.Db, call[4]))
         {
             node.Host.Log(LogLevel.Warning, $"RESTORE-PART refused a payload: {value.Value.Fault}");
@@ -88,6 +89,8 @@ public static class RestorePartCommand
             return false;
         }
 
+        bool isExact = JsonPlan.RoundedIntegersOf(node.Databases) == rounded;
+        if (!isExact && !DumpCommands.MayRound(ref call, node, isRepeated: !session.IsClient)) return false;
         call.Propagation.Force();
         call.Reply.Ok();
         return true;

@@ -142,6 +142,18 @@ public sealed class ForeignLogTests
     }
 
     [Fact]
+    public void A_value_that_comes_in_parts_is_not_rounded_either()
+    {
+        Start(server: null, "");
+        string payload = Payload("[12345678901234567890123]");
+        NetClient client = _node.Connect();
+        string replies = client.Call("RESTORE-PART", "k", "BEGIN")
+            + client.Call("RESTORE-PART", "k", "ADD", $"{(int)payload[^10]}", payload) + client.Call("RESTORE-PART", "k", "END", "0");
+        _family.Net.Run(100);
+        Assert.Matches("^\\+OK\r\n-ERR .*beyond 64 bits.*\r\n-ERR ", replies + client.Read());
+    }
+
+    [Fact]
     public void A_server_that_has_restarted_keeps_its_rules_in_a_long_file()
     {
         Start(Valkey, Encoded("SELECT 0", "SET a 1") + Emptied + Padding);

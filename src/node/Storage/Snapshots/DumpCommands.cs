@@ -178,8 +178,11 @@ public static class DumpCommands
         return isTaken;
     }
 
-    // MIGRATE would delete the exact number at its source. A command of a log or a primary has been accepted already.
-    private static bool MayRound(ref CommandContext call, NodeState node, bool isRepeated)
+    /// <summary>
+    /// Whether a value may be stored whose integers were rounded; false after an error reply. MIGRATE would delete the exact number at its
+    /// source. A command of a log or a primary has been accepted already.
+    /// </summary>
+    public static bool MayRound(ref CommandContext call, NodeState node, bool isRepeated)
     {
         if (isRepeated || node.Options.PropagationErrorBehavior == PropagationError.Ignore)
         {
