@@ -407,7 +407,8 @@ public sealed class PrimarySide : IReplicaSessions
         SnapshotSpool? spool = null;
         foreach ((Replica replica, Session session) in chosen)
         {
-            if (options.DisklessSync && replica.Has(ReplicaCapabilities.EndMark))
+            // A backup is needed most when the disk is full.
+            if ((options.DisklessSync || replica.Has(ReplicaCapabilities.SnapshotOnly)) && replica.Has(ReplicaCapabilities.EndMark))
                 targets.Add(new SnapshotToReplica(_node, _serving, _replication, replica, session, TransferOver));
             else (spool ??= new SnapshotSpool(_node, _serving, _storage, _replication, TransferOver)).Add(replica, session);
         }
@@ -427,7 +428,7 @@ public sealed class PrimarySide : IReplicaSessions
             _serving.Commit.Send(session.Link!);
         }
 
-        Log($"Starting BGSAVE for SYNC with target: {(options.DisklessSync ? "replicas sockets" : "disk")}");
+        Log($"Starting BGSAVE for SYNC with target: {(options.DisklessSync || spool is null ? "replicas sockets" : "disk")}");
     }
 
     private void TransferOver(IReplicaTransfer transfer) => _transfers.Remove(transfer);

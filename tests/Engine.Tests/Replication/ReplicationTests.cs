@@ -413,10 +413,11 @@ public sealed class ReplicationTests
     }
 
     [Fact]
-    public void A_snapshot_alone_ends_the_connection()
+    public void A_snapshot_alone_needs_no_disk_and_ends_the_connection()
     {
         NetHost primary = Filled(6379, 10);
         NetClient client = primary.Connect();
+        Assert.Equal("+OK\r\n", client.Run("CONFIG SET repl-diskless-sync no"));
         Assert.Equal("+OK\r\n", client.Run("REPLCONF rdb-only 1 capa eof"));
         Assert.StartsWith("+FULLRESYNC ", client.Run("PSYNC ? -1"), StringComparison.Ordinal);
         _family.Net.Run(200);
