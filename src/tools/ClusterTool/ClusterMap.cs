@@ -40,10 +40,10 @@ public sealed class ClusterMap : IDisposable
     public string Identity => _nodes.SelectMany(static node => node.Others.Append(node.View))
         .Where(static view => !view.InHandshake).Min(static view => view.Id)!;
 
-    /// <summary>Loads a cluster from one of its nodes; null after an error, which is printed.</summary>
+    /// <summary>Loads a cluster from one of its nodes, or from its <c>primary-port</c>; null after an error, which is printed.</summary>
     public static ClusterMap? Load(Endpoint endpoint, ClusterLog log, Credentials credentials)
     {
-        ClusterNode? start = ClusterNode.Load(endpoint, log, credentials);
+        ClusterNode? start = ClusterNode.LoadAny(endpoint, log, credentials);
         if (start is null) return null;
         var map = new ClusterMap();
         map._nodes.Add(start);

@@ -88,8 +88,32 @@ public sealed class ClusterNode : IDisposable
     /// <summary>The same; <paramref name="isAbsent"/> is <see cref="ConnectionException.IsAbsent"/>.</summary>
     public static ClusterNode? Load(Endpoint endpoint, ClusterLog log, Credentials credentials, out bool isAbsent)
     {
+        ClusterNode? node = Load(endpoint, log, credentials, out isAbsent, out NodeView? behind);
+        if (behind is null) return node;
+        log.Bad($"[ERR] {endpoint.Host}:{endpoint.Port} is a primary-port, which several nodes can share. Name each node by its ordinary "
+            + $"port, such as {behind.OrdinaryPort(endpoint).Host}:{behind.Port}.");
+        return null;
+    }
+
+    /// <summary>The same for any node of a cluster: the <c>primary-port</c> of a sharded one leads to the node behind it.</summary>
+    public static ClusterNode? LoadAny(Endpoint endpoint, ClusterLog log, Credentials credentials)
+    {
+        ClusterNode? node = Load(endpoint, log, credentials, out _, out NodeView? behind);
+        if (behind is null) return node;
+        Endpoint own = behind.OrdinaryPort(endpoint);
+        node = Load(own, log, credentials);
+        if (node?.Id == behind.Id) return node;
+        node?.Dispose();
+        log.Bad($"[ERR] {endpoint.Host}:{endpoint.Port} is a primary-port. This command needs the ordinary ports of all nodes, and does "
+            + $"not reach node {behind.Id} at {own.Host}:{own.Port}.");
+        return null;
+    }
+
+    private static ClusterNode? Load(Endpoint endpoint, ClusterLog log, Credentials credentials, out bool isAbsent, out NodeView? behind)
+    {
+        behind = null;
         var node = new ClusterNode(endpoint, log, credentials);
-        if (node.Reconnect(out isAbsent) && node.IsClusterNode() && node.LoadView()) return node.Direct();
+        if (node.Reconnect(out isAbsent) && node.IsClusterNode(out behind) && node.LoadView()) return node.Direct();
         node.Dispose();
         return null;
     }
@@ -99,7 +123,7 @@ public sealed class ClusterNode : IDisposable
     {
         if (!IsSingleShard || Others.Count == 0 || View.BehindRelay(Endpoint) is not { } own) return this;
         ClusterNode? direct = Connect(own, _log, _credentials);
-        bool isSame = direct is not null && direct.IsClusterNode() && direct.LoadView() && direct.Id == Id;
+        bool isSame = direct is not null && direct.IsClusterNode(out _) && direct.LoadView() && direct.Id == Id;
         (isSame ? this : direct)?.Dispose();
         return isSame ? direct! : this;
     }
@@ -475,8 +499,10 @@ public sealed class ClusterNode : IDisposable
     /// <summary>Whether it is a Hexad node: replicas of those vote where there are too few primaries.</summary>
     public bool IsHexad() => TryRequest(out Reply info, out _, "INFO", "server") && InfoText.Field(info.Text, "hexad_version") is not null;
 
-    private bool IsClusterNode()
+    /// <summary><paramref name="behind"/>: the node of a sharded cluster whose <c>primary-port</c> this is, instead of an error.</summary>
+    private bool IsClusterNode(out NodeView? behind)
     {
+        behind = null;
         if (!TryRequest(out Reply info, out string fault, "INFO", "cluster"))
         {
             _log.Bad($"[ERR] Node {Address} {fault}");
@@ -484,7 +510,9 @@ public sealed class ClusterNode : IDisposable
         }
 
         if (InfoText.Number(info.Text, "cluster_enabled") == 1 || InfoText.Number(info.Text, "cluster_single_shard") == 1) return true;
-        _log.Bad($"[ERR] Node {Address} is not configured as a cluster node.");
+        if (TryRequest(out Reply nodes, out _, "CLUSTER", "NODES") && NodeView.TryParse(nodes.Text, out List<NodeView> views))
+            behind = views.Find(static view => view.IsMyself);
+        if (behind is null) _log.Bad($"[ERR] Node {Address} is not configured as a cluster node.");
         return false;
     }
 }

@@ -64,6 +64,9 @@ public sealed record NodeView(
     public Endpoint? BehindRelay(Endpoint asked) =>
         Host.Length > 0 && Port != asked.Port && asked.SocketPath is null ? new Endpoint(Host, Port) : null;
 
+    /// <summary>Its ordinary port, given an address at which it has answered. A node that has met no other has no host yet.</summary>
+    public Endpoint OrdinaryPort(Endpoint asked) => new(Host.Length > 0 ? Host : asked.Host, Port);
+
     /// <summary>Whether a flag is set.</summary>
     public bool Has(string flag) => Flags.Contains(flag);
 

@@ -77,8 +77,11 @@ internal sealed class ClusterPoll
     private static Answer AskDirectly(Endpoint endpoint, Credentials credentials)
     {
         Answer answer = Ask(endpoint, credentials);
-        return answer.Self?.BehindRelay(endpoint) is { } own && Ask(own, credentials) is var direct && direct.Self?.Id == answer.Self.Id
-            ? direct : answer;
+        if ((answer.IsOneServer ? answer.Self!.OrdinaryPort(endpoint) : answer.Self?.BehindRelay(endpoint)) is not { } own) return answer;
+        Answer direct = Ask(own, credentials);
+        if (direct.Self?.Id == answer.Self!.Id) return direct;
+        return !answer.IsOneServer ? answer
+            : new Answer(endpoint, $"This is a primary-port, and its node is not reached at {AddressOf(own)}") { IsRunning = true };
     }
 
     public Endpoint EndpointOf(string address) => _answers[address].Endpoint;
@@ -95,7 +98,7 @@ internal sealed class ClusterPoll
             using Connection connection = Connection.Open(
                 endpoint, new ConnectOptions { ConnectTimeoutMs = TimeoutMs, ReplyTimeoutMs = TimeoutMs, Tls = credentials.Tls });
             if (credentials.Authenticate(connection) is { } refusal) return new Answer(endpoint, refusal) { IsRunning = true };
-            Reply nodes = connection.CallAsOperator(["CLUSTER", "NODES"], out _), state = connection.Call("CLUSTER", "INFO");
+            Reply nodes = connection.CallAsOperator(["CLUSTER", "NODES"], out bool wasHidden), state = connection.Call("CLUSTER", "INFO");
             Reply info = connection.Call("INFO", "everything");
             if (nodes.IsError || info.IsError) return new Answer(endpoint, (nodes.IsError ? nodes : info).Text) { IsRunning = true };
             if (!NodeView.TryParse(nodes.Text, out List<NodeView> views) || !views.Exists(static view => view.IsMyself))
@@ -105,6 +108,7 @@ internal sealed class ClusterPoll
             {
                 Replies = new NodeReplies(AddressOf(endpoint), info.Text, nodes.Text) { OldRecords = OpenTransactions.OldOf(open) },
                 Views = views,
+                IsOneServer = wasHidden && InfoText.Number(info.Text, "cluster_single_shard") != 1,
                 IsDown = InfoText.Field(state.Text, "cluster_state") == "fail",
             };
         }
@@ -121,6 +125,9 @@ internal sealed class ClusterPoll
         public IReadOnlyList<NodeView> Views { get; init; } = [];
 
         public NodeView? Self => Views.FirstOrDefault(static view => view.IsMyself);
+
+        /// <summary>Whether this is the <c>primary-port</c> of a sharded cluster, whose INFO is not that of a node.</summary>
+        public bool IsOneServer { get; init; }
 
         public bool IsRunning { get; init; }
 
