@@ -50,6 +50,7 @@ public sealed class BackupTests : IDisposable
     [InlineData("takes slots and ranges", "--only-slots", "5-1")]
     [InlineData("takes slots and ranges", "--only-slots", "16384")]
     [InlineData("takes slots and ranges", "--only-slots", "")]
+    [InlineData("copies no keys", "--only-definitions", "--only-slots", "5")]
     [InlineData("Choose one", "--only-missing", "--replace")]
     public void A_restore_refuses_options_that_make_no_sense(string fault, params string[] options)
     {
@@ -111,8 +112,39 @@ public sealed class BackupTests : IDisposable
         Assert.Equal(1, code);
         Assert.Equal(before, Files());
         Assert.Contains($"[ERR] The snapshot of node {_b.Address}", output, StringComparison.Ordinal);
+    }
 
-        string[] Files() => [.. Directory.GetFiles(_folder).Order(StringComparer.Ordinal).Select(static f => f + File.ReadAllText(f))];
+    [Theory]
+    [InlineData(0)]
+    [InlineData(1)]
+    [InlineData(2)]
+    public void A_backup_that_was_interrupted_in_its_renames_is_whole_and_survives_one_that_fails(int renamedCount)
+    {
+        string manifest = Path.Combine(_folder, "nodes.json");
+        string[] before = Files(), drafts = [.. ((string[])[DumpOf(_a), DumpOf(_b)]).Skip(renamedCount)];
+        foreach (string file in drafts.Append(manifest)) File.Move(file, file + ".new");
+        foreach (string file in drafts) File.WriteAllText(file, "of the earlier backup");
+        (int code, string output) = ScriptedCluster.Run("restore", "--dry-run", _other.Address, _folder);
+        Assert.True(code == 0, output);
+        Assert.All(drafts, file => Assert.Contains($"Copy the keys of {file}.new ", output, StringComparison.Ordinal));
+
+        _b.Replies["SYNC"] = "-ERR BGSAVE failed\r\n";
+        Assert.Equal(1, ScriptedCluster.Run("backup", _a.Address, _folder).Code);
+        Assert.Equal(before, Files());
+    }
+
+    [Fact]
+    public void A_backup_asks_for_a_snapshot_that_needs_no_disk() =>
+        Assert.Equal("REPLCONF capa eof rdb-only 1", _b.Server.Asked.TakeWhile(static asked => asked != "SYNC").Last());
+
+    [Fact]
+    public void An_intact_dump_of_another_backup_is_refused()
+    {
+        byte[] other = [.. "REDIS0009"u8, 0xFF];
+        File.WriteAllBytes(DumpOf(_b), [.. other, .. BitConverter.GetBytes(Crc64.Of(other))]);
+        (int code, string output) = ScriptedCluster.Run("restore", "--dry-run", _other.Address, _folder);
+        Assert.Equal(1, code);
+        Assert.Contains($"{DumpOf(_b)} is damaged, or belongs to another backup", output, StringComparison.Ordinal);
     }
 
     [Theory]
@@ -123,6 +155,8 @@ public sealed class BackupTests : IDisposable
         Assert.Equal(code, ScriptedCluster.RunWithAnswer(answer, "backup", _other.Address, _folder).Code);
         Assert.Equal((code == 1, code == 0), (File.Exists(DumpOf(_a)), File.Exists(DumpOf(_other))));
     }
+
+    private string[] Files() => [.. Directory.GetFiles(_folder).Order(StringComparer.Ordinal).Select(static f => f + File.ReadAllText(f))];
 
     private string DumpOf(ScriptedNode node) => Path.Combine(_folder, $"redis-node-127.0.0.1-{node.Server.Port}-{node.Id}.rdb");
 }

@@ -214,6 +214,68 @@ public sealed class RecoveryPageTests : PageScene
         await 'All shards serve' hexad cli --cluster recover 127.0.0.1:6379
         """, Step("A disk is full", 0), "write 101 200", "test $(count 200) = 200");
 
+    [Theory]
+    [Trait("length", "long")]
+    [InlineData("")]
+    [InlineData("--primary-port 0")]
+    public void Primaries_with_a_full_disk_are_backed_up(string port) => Run(Tools, $$"""
+        mkdir c
+        mount -t tmpfs -o size=128m none c
+        hexad up --durable --nodes 3 --replicas 0 --detach --dir c {{port}}
+        hexad cli --cluster call 127.0.0.1:6379 config set repl-diskless-sync no appendfsync always
+        write 1 100
+        cat /dev/zero > c/filler || :
+        until head -c 4000000 /dev/zero | timeout 3 hexad cli -c -x set large 2>&1 | grep -c '^OK' | grep -q 0; do :; done
+        await 'cannot store' hexad cli --cluster recover 127.0.0.1:6379 --cluster-patience 0
+        hexad cli --cluster backup 127.0.0.1:6379 backup
+        hexad cli --cluster backup-check backup | grep 'is whole: 10[01] keys'
+        """);
+
+    [Fact]
+    public void The_tools_take_the_primary_port_that_up_prints_except_as_the_name_of_a_node() => Run(Tools, """
+        hexad up --durable --nodes 3 --replicas 0 --detach --dir c
+        port=$(sed -n 's/^primary-port-bind //p' c/127.0.0.1-6379/*-6379.conf | head -1):6379
+        write 1 30
+        hexad cli --cluster check $port | grep 'All 16384 slots covered'
+        hexad cli --cluster info $port | grep '30 keys in 3 masters'
+        hexad cli --cluster doctor $port | grep 'To mend it'
+        hexad cli --cluster backup $port backup
+        test $(hexad cli --cluster call $port flushall | grep -c ': OK') = 3
+        hexad cli --cluster restore $port backup
+        test $(count 30) = 30
+        hexad cli --cluster recover $port --cluster-json | grep '"ok":true'
+        hexad cli --cluster add-node $port $port | grep 'Name each node by its ordinary port'
+        """);
+
+    // The steps for the ports 6701 to 6703 are repeated for those of two other shards.
+    [Fact]
+    [Trait("length", "long")]
+    public void The_way_back_from_a_flush_shard_by_shard_ends_with_all_keys_and_their_index()
+    {
+        string[] blocks = Commands(Section("docs/persistence.md", "In a cluster"));
+        string start = blocks[0][..(blocks[0].IndexOf("\n}\n", StringComparison.Ordinal) + 3)];
+        Run([Tools, start, """
+            for shard in 670 671 672; do for n in 1 2 3; do start $shard$n; done; done
+            hexad cli --cluster create 127.0.0.1:6701 127.0.0.1:6711 127.0.0.1:6721 --cluster-yes
+            for shard in 670 671 672; do for n in 2 3; do
+              hexad cli --cluster add-node 127.0.0.1:$shard$n 127.0.0.1:6701 --cluster-slave --cluster-master-id 127.0.0.1:${shard}1
+            done; done
+            at='-p 6701'
+            await OK hexad cli $at ft.create docs schema title text
+            seq 30 | sed 's/.*/hset doc& title word/' | hexad cli -c $at
+            hexad cli -c $at set price "before the mistake"
+            time=$(date +%s)
+            sleep 1
+            hexad cli --cluster call 127.0.0.1:6701 flushall --cluster-only-masters
+            await 'No such index\|Unknown index\|not found' hexad cli $at ft.info docs
+            hexad cli -c $at set newer value
+            """,
+            .. ((string[])["670", "671", "672"]).Select(shard => blocks[1].Replace("670", shard, StringComparison.Ordinal)),
+            "test -z \"$(hexad cli $at ft._list)\"",
+            blocks[2][..blocks[2].IndexOf("for port", StringComparison.Ordinal)],
+            "await '^30$' hexad cli $at ft.search docs word limit 0 0"]);
+    }
+
     [Fact]
     public void The_command_of_doctor_for_stray_keys_deletes_only_those() => Run(Tools, """
         hexad up --nodes 3 --replicas 0 --detach --dir c

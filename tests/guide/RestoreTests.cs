@@ -88,6 +88,29 @@ public sealed class RestoreTests : IDisposable
     }
 
     [Fact]
+    public void After_a_flush_and_new_writes_the_restore_of_each_shard_advises_the_command_that_creates_the_indexes()
+    {
+        string backup = BackUp(() =>
+        {
+            Assert.Equal(["OK", "OK"], [Ask(0, "FT.CREATE", "i", "SCHEMA", "t", "TEXT"), Ask(0, "FT.ALIASADD", "alias", "i")]);
+            Ask(0, "HSET", "{b}old", "t", "word");
+        });
+        OnAll("FLUSHALL");
+        OnAll("FUNCTION", "FLUSH");
+        Patience.Until(() => Count("FT._LIST") == 0, "the flush has dropped the index");
+        Ask(2, "HSET", "{a}new", "t", "word");
+        string output = "";
+        foreach (string slots in (string[])["0-5460", "5461-10922", "10923-16383"])
+            output = Tool("restore", Address, backup, "--cluster-only-slots", slots, "--cluster-only-missing").Output;
+        Ask(0, "DEL", "{b}lost");
+
+        string advice = Assert.Single(output.Split('\n'), static line => line.Contains(" --cluster restore ", StringComparison.Ordinal));
+        Assert.Equal(0, Tool(advice.Split(" --cluster ")[1].Split(' ')).Code);
+        Patience.Until(() => Count("FT.SEARCH", "alias", "word", "NOCONTENT") == 3, "the old and the new document are found");
+        Assert.Equal(["old", "0"], [Ask(2, "FCALL", "v", "0"), Ask(0, "EXISTS", "{b}lost")]);
+    }
+
+    [Fact]
     public void A_restore_names_a_library_that_differs_and_replaces_it_in_a_cluster_without_keys()
     {
         string backup = BackUp(static () => { });

@@ -1,6 +1,8 @@
 using System;
 using System.IO;
 using System.Runtime.InteropServices;
+using System.Text;
+using Microsoft.Win32.SafeHandles;
 
 namespace Hexad.Client;
 
@@ -16,18 +18,36 @@ public static class PosixSync
         if (OperatingSystem.IsLinux() || OperatingSystem.IsMacOS())
         {
             file.Flush();
-            int errno;
-            do errno = Fsync((int)file.SafeFileHandle.DangerousGetHandle()) < 0 ? Marshal.GetLastPInvokeError() : 0;
-            while (errno == Interrupted);
-            if (errno is InputOutput or NoSpace or LinuxQuota or MacQuota)
-                throw new IOException(Marshal.GetPInvokeErrorMessage(errno), errno);
+            Sync(file.SafeFileHandle);
         }
 
         // On macOS, this also empties the cache of the drive.
         file.Flush(flushToDisk: true);
     }
 
+    /// <summary>Waits until the names in a directory are on disk, on systems that can sync a directory.</summary>
+    /// <exception cref="IOException">The directory cannot be read, or the disk has not taken the data.</exception>
+    public static void FlushFolder(string path)
+    {
+        if (!OperatingSystem.IsLinux() && !OperatingSystem.IsMacOS()) return;
+        int descriptor = Open(Encoding.UTF8.GetBytes(path + '\0'), flags: 0);
+        if (descriptor < 0) throw new IOException(Marshal.GetLastPInvokeErrorMessage());
+        using var folder = new SafeFileHandle(descriptor, ownsHandle: true);
+        Sync(folder);
+    }
+
+    private static void Sync(SafeFileHandle file)
+    {
+        int errno;
+        do errno = Fsync((int)file.DangerousGetHandle()) < 0 ? Marshal.GetLastPInvokeError() : 0;
+        while (errno == Interrupted);
+        if (errno is InputOutput or NoSpace or LinuxQuota or MacQuota) throw new IOException(Marshal.GetPInvokeErrorMessage(errno), errno);
+    }
+
 #pragma warning disable SYSLIB1054 // The generated form needs unsafe code, which the tools do not have.
+    [DllImport("libc", EntryPoint = "open", SetLastError = true)]
+    private static extern int Open(byte[] path, int flags);
+
     [DllImport("libc", EntryPoint = "fsync", SetLastError = true)]
     private static extern int Fsync(int descriptor);
 #pragma warning restore SYSLIB1054

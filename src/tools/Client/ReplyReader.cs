@@ -108,7 +108,8 @@ public sealed class ReplyReader
         if (_buffer.Length - _end < count)
         {
             int pending = PendingBytes;
-            byte[] target = pending + count > _buffer.Length ? new byte[Math.Max(_buffer.Length * 2, pending + count)] : _buffer;
+            long doubled = Math.Min(2L * _buffer.Length, Array.MaxLength);
+            byte[] target = pending + count > _buffer.Length ? new byte[Math.Max(doubled, pending + count)] : _buffer;
             Array.Copy(_buffer, _start, target, 0, pending);
             _buffer = target;
             _searched = Math.Max(0, _searched - _start);

@@ -19,11 +19,19 @@ internal sealed class BackupCut(ClusterMap map, ClusterRequest request, ClusterL
     // Well below the default of cluster-call-timeout, and above that of repl-diskless-sync-delay.
     private const int HoldMs = 15_000, DrainMs = 5_000, ProgressEveryMs = 100;
 
+    private static readonly string[] StreamedSnapshot = ["REPLCONF", "capa", "eof", "rdb-only", "1"];
+
     private readonly Dictionary<ClusterNode, Download> _downloads = [];
 
     /// <summary>Whether clients can run transactions across shards.</summary>
     public static bool IsNeeded(ClusterMap map) =>
         map.Masters.Count() > 1 && map.Nodes.Any(static node => InfoText.Number(Info(node, "transactions"), "txn_enabled") == 1);
+
+    /// <summary>
+    /// Asks a primary to send the snapshot of this connection without writing it to its disk, which may be full. One that refuses, as for
+    /// a user without the right to REPLCONF, writes it first.
+    /// </summary>
+    public static void AskToStream(ClusterNode master) => master.TryRequest(out _, out _, StreamedSnapshot);
 
     /// <summary>Whether the snapshot of a primary has begun here. Other servers and older releases have no part in a transaction.</summary>
     public bool Has(ClusterNode master) => _downloads.ContainsKey(master);
@@ -37,7 +45,7 @@ internal sealed class BackupCut(ClusterMap map, ClusterRequest request, ClusterL
             if (InfoText.Field(info.Text, "txn_intents") is null) continue;
             if (ClusterNode.Connect(master.Endpoint, log, request.Credentials) is not { } source) return false;
             _downloads[master] = new Download(source);
-            if (!source.Do("REPLCONF", "rdb-only", "1")) return false;
+            if (!source.Do(StreamedSnapshot)) return false;
         }
 
         // A node makes one snapshot at a time, and clients should not wait for the end of another.

@@ -1,50 +1,86 @@
+// A backup replaces the one in its folder so that a crash at any time leaves one of them whole:
+//
+//   write *.rdb.new ─▶ write nodes.json.new ─▶ delete nodes.json ─▶ rename the dumps ─▶ rename nodes.json.new
+//   the earlier backup counts                  the new one counts, with the names that it has
+//
+// Meanwhile a reader that knows only nodes.json finds no backup, and never one with dumps of two times.
 using System;
 using System.Buffers.Binary;
 using System.Collections.Generic;
 using System.IO;
 using System.Linq;
+using System.Text;
 using System.Text.Json;
+using Hexad.Client;
 using Hexad.Core;
 using Hexad.Wire.Bus;
 
 namespace Hexad.ClusterTool;
 
 /// <summary>The RDB file of a primary in a backup, with its number of keys and its slots.</summary>
-internal sealed record BackupDump(string File, long Keys, SlotSet Slots);
+internal sealed record BackupDump(string File, long Keys, SlotSet Slots)
+{
+    /// <summary>Its <see cref="BackupFolder.ChecksumOf"/>; null if the manifest has none, as that of redis-cli.</summary>
+    public string? Checksum { get; init; }
 
-/// <summary>
-/// The files of a backup, which are those of redis-cli: an RDB file for each primary, and a manifest that lists the nodes. The manifest is
-/// written last. Without it, the folder is no backup.
-/// </summary>
+    /// <summary>Whether <c>check</c> has found errors in the cluster before the backup.</summary>
+    public bool HadErrors { get; init; }
+}
+
+/// <summary>The files of a backup, as those of redis-cli: an RDB file for each primary, and a manifest that lists the nodes.</summary>
 internal sealed class BackupFolder(string folder)
 {
     private const int PieceBytes = 1 << 20;
     private const int ShortestDumpBytes = 18;
+    private const string ManifestName = "nodes.json", Draft = ".new";
+
+    private readonly bool _hasEarlier = Path.Combine(folder, ManifestName) is var path && (File.Exists(path) || File.Exists(path + Draft));
 
     /// <summary>The path of the manifest.</summary>
-    public string Manifest { get; } = Path.Combine(folder, "nodes.json");
+    public string Manifest { get; } = Path.Combine(folder, ManifestName);
 
-    /// <summary>What follows the names of new files until all are whole. Empty if the folder has no earlier backup to spare.</summary>
-    public string DraftSuffix { get; } = File.Exists(Path.Combine(folder, "nodes.json")) ? ".new" : "";
+    // The earlier backup has given way, and some files of its successor are still drafts.
+    private bool IsHalfPublished => !File.Exists(Manifest) && File.Exists(Manifest + Draft);
 
-    /// <summary>Gives the drafts their names. Meanwhile there is no manifest, so that dumps of two times never pass as a backup.</summary>
-    public void Publish(IEnumerable<string> dumps)
+    /// <summary>Where a new dump is written. It is a draft only if the folder has an earlier backup to spare.</summary>
+    public string DraftOf(string dump) => _hasEarlier ? dump + Draft : dump;
+
+    /// <summary>Before the first draft: creates the folder, and finishes what an interrupted <see cref="Publish"/> has left.</summary>
+    public void Prepare()
     {
-        if (DraftSuffix.Length == 0) return;
+        Directory.CreateDirectory(folder);
+        if (IsHalfPublished && Read(out _) is { } dumps) Rename(dumps.Select(static dump => dump.File));
+        File.Delete(Manifest + Draft);
+    }
+
+    /// <summary>Writes the manifest, and lets the drafts of these dumps replace the earlier backup.</summary>
+    public void Publish(IEnumerable<string> dumps, string manifest)
+    {
+        using (FileStream file = File.Create(Manifest + Draft))
+        {
+            file.Write(Encoding.UTF8.GetBytes(manifest));
+            PosixSync.Flush(file);
+        }
+
+        PosixSync.FlushFolder(folder);
         File.Delete(Manifest);
-        foreach (string file in dumps.Append(Manifest)) File.Move(file + DraftSuffix, file, overwrite: true);
+        PosixSync.FlushFolder(folder);
+        Rename(dumps.Select(DraftOf));
     }
 
     /// <summary>Deletes the drafts of a backup that has failed, unless the earlier one has given way to them.</summary>
     public void Discard(IEnumerable<string> dumps)
     {
-        if (DraftSuffix.Length == 0 || !File.Exists(Manifest)) return;
-        foreach (string file in dumps.Append(Manifest))
+        if (!File.Exists(Manifest)) return;
+        foreach (string file in dumps.Prepend(Manifest))
         {
-            File.Delete(file + DraftSuffix);
-            File.Delete(file + DraftSuffix + ".part");
+            File.Delete(file + Draft);
+            File.Delete(file + Draft + ".part");
         }
     }
+
+    /// <summary>The name that a dump has when its backup is published.</summary>
+    public static string PublishedName(string dump) => dump.EndsWith(Draft, StringComparison.Ordinal) ? dump[..^Draft.Length] : dump;
 
     /// <summary>The path of the dump of a primary.</summary>
     public string DumpOf(string host, int port, string id) => Path.Combine(folder, $"redis-node-{host}-{port}-{id}.rdb");
@@ -53,15 +89,14 @@ internal sealed class BackupFolder(string folder)
     public List<BackupDump>? Read(out string fault)
     {
         fault = "";
+        bool readsDrafts = IsHalfPublished;
+        string manifest = readsDrafts ? Manifest + Draft : Manifest;
         try
         {
-            using JsonDocument document = JsonDocument.Parse(File.ReadAllBytes(Manifest));
+            using JsonDocument document = JsonDocument.Parse(File.ReadAllBytes(manifest));
             return [.. document.RootElement.EnumerateArray()
                 .Where(static node => node.GetProperty("replicate").ValueKind == JsonValueKind.Null)
-                .Select(node => new BackupDump(
-                    DumpOf(node.GetProperty("host").GetString()!, node.GetProperty("port").GetInt32(),
-                        node.GetProperty("name").GetString()!),
-                    node.TryGetProperty("keys", out JsonElement keys) ? keys.GetInt64() : 0, SlotsOf(node)))];
+                .Select(node => DumpOf(node, readsDrafts))];
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException)
         {
@@ -69,7 +104,7 @@ internal sealed class BackupFolder(string folder)
         }
         catch (Exception e) when (e is JsonException or KeyNotFoundException or InvalidOperationException or FormatException)
         {
-            fault = $"{Manifest} is damaged: {e.Message}";
+            fault = $"{manifest} is damaged: {e.Message}";
         }
 
         return null;
@@ -81,8 +116,10 @@ internal sealed class BackupFolder(string folder)
         if (!File.Exists(dump.File)) return $"{dump.File} is missing.";
         try
         {
-            using FileStream file = File.OpenRead(dump.File);
-            return IsIntact(file) ? null : $"{dump.File} is damaged: it does not end with its checksum.";
+            string checksum = ChecksumOf(dump.File, out bool isIntact);
+            if (!isIntact) return $"{dump.File} is damaged: it does not end with its checksum.";
+            return (dump.Checksum ?? checksum) == checksum ? null
+                : $"{dump.File} is damaged, or belongs to another backup: its checksum is not the one in nodes.json.";
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException)
         {
@@ -90,16 +127,10 @@ internal sealed class BackupFolder(string folder)
         }
     }
 
-    // "slots": [[0,5460],[7000]]
-    private static SlotSet SlotsOf(JsonElement node) =>
-        SlotSet.Parse(string.Join(',', node.GetProperty("slots").EnumerateArray()
-            .Select(static range => string.Join('-', range.EnumerateArray().Select(static end => end.GetRawText())))), ',')
-        ?? throw new FormatException("A node has a slot that does not exist.");
-
-    /// <summary>An RDB file ends with the CRC-64 of the rest, or with 0 if <c>rdbchecksum</c> was off.</summary>
-    private static bool IsIntact(FileStream file)
+    /// <summary>The CRC-64 of a dump without its last 8 bytes. In an intact one, those are this number, or 0 without rdbchecksum.</summary>
+    public static string ChecksumOf(string dump, out bool isIntact)
     {
-        if (file.Length < ShortestDumpBytes) return false;
+        using FileStream file = File.OpenRead(dump);
         byte[] piece = new byte[PieceBytes];
         ulong checksum = 0;
         for (long left = file.Length - sizeof(ulong); left > 0; left -= PieceBytes)
@@ -109,8 +140,35 @@ internal sealed class BackupFolder(string folder)
             checksum = Crc64.Continue(checksum, bytes);
         }
 
-        file.ReadExactly(piece, 0, sizeof(ulong));
-        ulong stored = BinaryPrimitives.ReadUInt64LittleEndian(piece);
-        return stored == checksum || stored == 0;
+        isIntact = file.Length >= ShortestDumpBytes && file.Read(piece, 0, sizeof(ulong)) == sizeof(ulong)
+            && BinaryPrimitives.ReadUInt64LittleEndian(piece) is var stored && (stored == checksum || stored == 0);
+        return $"{checksum:x16}";
+    }
+
+    // "slots": [[0,5460],[7000]]
+    private static SlotSet SlotsOf(JsonElement node) =>
+        SlotSet.Parse(string.Join(',', node.GetProperty("slots").EnumerateArray()
+            .Select(static range => string.Join('-', range.EnumerateArray().Select(static end => end.GetRawText())))), ',')
+        ?? throw new FormatException("A node has a slot that does not exist.");
+
+    private BackupDump DumpOf(JsonElement node, bool readsDrafts)
+    {
+        string file = DumpOf(
+            node.GetProperty("host").GetString()!, node.GetProperty("port").GetInt32(), node.GetProperty("name").GetString()!);
+        return new BackupDump(readsDrafts && File.Exists(file + Draft) ? file + Draft : file,
+            node.TryGetProperty("keys", out JsonElement keys) ? keys.GetInt64() : 0, SlotsOf(node))
+        {
+            Checksum = node.TryGetProperty("checksum", out JsonElement checksum) ? checksum.GetString() : null,
+            HadErrors = node.TryGetProperty("cluster_errors", out _),
+        };
+    }
+
+    private void Rename(IEnumerable<string> dumps)
+    {
+        foreach (string file in dumps)
+            if (file != PublishedName(file)) File.Move(file, PublishedName(file), overwrite: true);
+        PosixSync.FlushFolder(folder);
+        File.Move(Manifest + Draft, Manifest);
+        PosixSync.FlushFolder(folder);
     }
 }

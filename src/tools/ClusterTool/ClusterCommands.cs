@@ -80,9 +80,11 @@ public static class ClusterCommands
             ("from-pass <arg>", "Password for that server"), ("from-askpass", "Asks for that password"),
             ("copy", "Keeps the keys on that server instead of deleting them"), Replace),
         new("backup", 2, "host:port backup_directory", "Saves an RDB file of each master, and the list of nodes."),
+        new("backup-check", 1, "backup_directory", "Checks without a cluster that a backup has all slots, and that its files load."),
         new("restore", 2, "host:port backup_directory", "Copies the keys of a backup, or of one RDB file, to a cluster.",
             ("only-slots <arg>", "Copies only the keys of these slots, such as 0-5460,7000"),
             ("only-missing", "Copies only the keys that the cluster lacks"),
+            ("only-definitions", "Copies no keys, only the search indexes and function libraries that the cluster lacks"),
             ("replace", "Overwrites existing keys, which undoes all writes to them since the backup")),
         new("doctor", -1, AnyNode, "Reports what is wrong with a cluster, and how to mend it."),
         new("recover", -1, AnyNode, "Explains why a shard does not serve and what each way out loses, and takes the best one.",
@@ -143,7 +145,7 @@ public static class ClusterCommands
 
         text.WriteLine(
             "\nFor check, fix, reshard, del-node, set-timeout, info, rebalance, call, import, backup, restore, doctor, durability, "
-            + "recover you can specify the host and port of any working node in the cluster.");
+            + "recover you can specify the host and port of any working node in the cluster, or its primary-port.");
         text.WriteLine($"\nCluster Manager Options:\n  {prefix + "yes",-19}Automatic yes to cluster commands prompts\n"
             + $"  {prefix + "dry-run",-19}Shows the plan of a command, and changes nothing\n"
             + $"  {prefix + "json",-19}Writes plan and result as one JSON document; all other text goes to standard error\n");
@@ -162,6 +164,8 @@ public static class ClusterCommands
             case "help":
                 log.Console.Write(Help(log.Form));
                 return 0;
+            case "backup-check":
+                return new TransferCommands(request, log).CheckBackup(arguments[0]);
             case "add-node":
                 return TryEndpoint([arguments[0]], log, out Endpoint added) && TryEndpoint([arguments[1]], log, out Endpoint existing)
                     ? new NodeCommands(request, log).Add(added, existing) : 1;

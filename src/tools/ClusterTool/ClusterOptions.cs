@@ -24,6 +24,7 @@ public static class ClusterOptions
         "copy" => request with { Copy = true },
         "replace" => request with { Replace = true },
         "only-missing" => request with { OnlyMissing = true },
+        "only-definitions" => request with { OnlyDefinitions = true },
         "simulate" => request with { Simulate = true },
         "use-empty-masters" => request with { UseEmptyMasters = true },
         "allow-missing-replicas" => request with { AllowMissingReplicas = true },

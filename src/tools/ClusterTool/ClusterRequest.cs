@@ -10,8 +10,8 @@ namespace Hexad.ClusterTool;
 public sealed record ClusterRequest
 {
     /// <summary>
-    /// The command: create, check, info, fix, reshard, rebalance, add-node, del-node, call, set-timeout, import, backup, restore, doctor,
-    /// durability, recover, scale, shrink, help.
+    /// The command: create, check, info, fix, reshard, rebalance, add-node, del-node, call, set-timeout, import, backup, backup-check,
+    /// restore, doctor, durability, recover, scale, shrink, help.
     /// </summary>
     public required string Command { get; init; }
 
@@ -101,6 +101,9 @@ public sealed record ClusterRequest
 
     /// <summary>Whether restore leaves the keys that the cluster has as they are.</summary>
     public bool OnlyMissing { get; init; }
+
+    /// <summary>Whether restore copies search indexes and function libraries, and no keys.</summary>
+    public bool OnlyDefinitions { get; init; }
 
     /// <summary>The slots whose keys restore copies, as <c>0-5460,7000</c>; null for all.</summary>
     public string? OnlySlots { get; init; }

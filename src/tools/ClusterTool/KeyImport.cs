@@ -10,16 +10,16 @@ namespace Hexad.ClusterTool;
 
 /// <summary>
 /// Transfers all keys of a server to the nodes of a cluster that own their slots. Keys are moved with MIGRATE, which connects the servers
-/// to each other, or copied through this machine with DUMP and RESTORE.
+/// to each other, or copied through this machine with DUMP and RESTORE. A large value travels alone, and reaches the cluster in parts.
 /// </summary>
 public sealed class KeyImport(ClusterRequest request, ClusterMap map, ClusterLog log, PlanRun run)
 {
     private const string ScanPage = "1000";
     private const int ExampleCount = 10;
 
-    // The version and the checksum at the end of a payload.
-    private const int FooterBytes = 10;
-    private static readonly byte[] Dump = "DUMP"u8.ToArray(), TimeToLive = "PTTL"u8.ToArray(), Restore = "RESTORE"u8.ToArray();
+    // MIGRATE host port "" database timeout
+    private const int MigrateOptionsAt = 6;
+    private static readonly byte[] Dump = "DUMP"u8.ToArray(), Restore = "RESTORE"u8.ToArray();
     private readonly ClusterNode?[] _owners = Owners(map);
     private readonly List<byte[]> _differing = [];
 
@@ -28,6 +28,12 @@ public sealed class KeyImport(ClusterRequest request, ClusterMap map, ClusterLog
 
     /// <summary>Whether existing keys are no error and keep their values, as those that an interrupted run has copied.</summary>
     public bool KeepsExisting { get; init; }
+
+    /// <summary>
+    /// Whether a key keeps the timestamp at which it expires. Otherwise it keeps its time to live, which allows for a source whose clock
+    /// differs from that of the cluster.
+    /// </summary>
+    public bool KeepsDeadlines { get; init; }
 
     /// <summary>The slots whose keys are transferred; null for all.</summary>
     public SlotSet? Slots { get; init; }
@@ -63,19 +69,20 @@ public sealed class KeyImport(ClusterRequest request, ClusterMap map, ClusterLog
 
     private bool RunSelected(ClusterNode source, int database)
     {
+        bool sendsParts = source.TryRequest(out Reply known, out _, "COMMAND", "INFO", "RESTORE-PART")
+            && known.Elements is [{ IsNull: false }];
         string cursor = "0";
         do
         {
             if (!source.Ask(out Reply page, "SCAN", cursor, "COUNT", ScanPage) || page.Elements.Count != 2) return false;
             cursor = page.Elements[0].Text;
-            foreach (IGrouping<ClusterNode, byte[]> keys in page.Elements[1].Elements.Select(static key => key.Bytes)
-                .Where(key => Slots?.Has(SlotIndex.Of(key).Value) ?? true).GroupBy(key => _owners[SlotIndex.Of(key).Value]!))
+            byte[][] keys = [.. page.Elements[1].Elements.Select(static key => key.Bytes)
+                .Where(key => Slots?.Has(SlotIndex.Of(key).Value) ?? true)];
+            if ((Moves && sendsParts ? new long[keys.Length] : SizesOf(source, keys)) is not { } sizes) return false;
+            foreach (IGrouping<ClusterNode, (byte[] Key, long Bytes)> values in keys.Zip(sizes)
+                .GroupBy(value => _owners[SlotIndex.Of(value.First).Value]!))
             {
-                foreach (byte[][] batch in keys.Chunk(Math.Max(1, request.Pipeline)))
-                {
-                    if (Moves ? !Move(source, keys.Key, database, batch) : !Copy(source, keys.Key, database, batch)) return false;
-                    run.Advance(batch.Length);
-                }
+                if (!Transfer(new Route(source, values.Key, database, sendsParts), values)) return false;
             }
         }
         while (cursor != "0");
@@ -97,38 +104,90 @@ public sealed class KeyImport(ClusterRequest request, ClusterMap map, ClusterLog
         return owners;
     }
 
-    private bool Move(ClusterNode source, ClusterNode target, int database, byte[][] keys)
+    // A server that does not report the memory of a key has only small ones, as far as this command can know.
+    private static long[]? SizesOf(ClusterNode source, byte[][] keys) => source
+        .CallAll(Array.ConvertAll(keys, static key => (byte[][])[.. Words("MEMORY", "USAGE"), key, .. Words("SAMPLES", "0")]), _ => true)
+        ?.Select(static size => size.Integer).ToArray();
+
+    private static byte[][] Words(params string[] words) => Array.ConvertAll(words, Encoding.ASCII.GetBytes);
+
+    private bool Transfer(Route route, IEnumerable<(byte[] Key, long Bytes)> values)
     {
-        if (source.Call(SlotMover.MigrateCommand(request, target, database, keys, request.Replace)) is not { } reply) return false;
-        if (reply.IsError)
+        ILookup<bool, (byte[] Key, long Bytes)> byIsLarge = values.ToLookup(static value => value.Bytes > ValueParts.WholeBytes);
+        foreach (byte[][] batch in byIsLarge[false].Select(static value => value.Key).Chunk(Math.Max(1, request.Pipeline)))
         {
-            FoundExisting = reply.Text.Contains("BUSYKEY", StringComparison.Ordinal);
-            log.Bad($"Source {source.Address} replied with error:\n{reply.Text}");
-            return false;
+            if (!(Moves ? Migrate(route, batch) : Copy(route, batch))) return false;
+            run.Advance(batch.Length);
         }
 
-        if (reply.Text != "NOKEY") KeyCount += keys.Length;
-        Report(target, keys);
+        foreach ((byte[] key, long bytes) in byIsLarge[true])
+        {
+            // A payload can be larger than its value in memory.
+            bool isDone = !Moves ? Copy(route, [key])
+                : bytes > ValueParts.LimitOf(route.Target) / 2 ? CopyAndDelete(route, key) : Migrate(route, [key]);
+            if (!isDone) return false;
+            run.Advance();
+        }
+
         return true;
     }
 
-    private bool Copy(ClusterNode source, ClusterNode target, int database, byte[][] keys)
+    private bool Migrate(Route route, byte[][] keys)
     {
-        byte[][][] questions = [.. keys.SelectMany(static key => (byte[][][])[[Dump, key], [TimeToLive, key]])];
-        if (source.CallAll(questions) is not { } values) return false;
+        byte[][] command = SlotMover.MigrateCommand(request, route.Target, route.Database, keys, request.Replace);
+        if (route.Source.Call(Moves ? command : [.. command[..MigrateOptionsAt], .. Words("COPY"), .. command[MigrateOptionsAt..]])
+            is not { } reply) return false;
+        if (reply.IsError)
+        {
+            if (!Accepts(isExisting: reply.Text.Contains("BUSYKEY", StringComparison.Ordinal)))
+            {
+                log.Bad($"Source {route.Source.Address} replied with error:\n{reply.Text}");
+                return false;
+            }
+
+            KeptCount += keys.Length;
+            if (request.OnlyMissing) Array.ForEach(keys, NoteDifference);
+        }
+
+        if (reply.Text != "NOKEY") KeyCount += keys.Length;
+        Report(route.Target, keys);
+        return true;
+    }
+
+    // MIGRATE of Redis would send one RESTORE. A key that a client changes meanwhile stays at the source, and only there.
+    private bool CopyAndDelete(Route route, byte[] key)
+    {
+        long before = KeyCount;
+        byte[][] unlink = [.. Words("UNLINK"), key];
+        if (route.Source.CallAll([[.. Words("WATCH"), key]]) is null || !Copy(route, [key])) return false;
+        if (KeyCount == before) return route.Source.Do("UNWATCH");
+        if (route.Source.CallAll([Words("MULTI"), unlink, Words("EXEC")]) is not { } replies) return false;
+        if (!replies[^1].IsNull) return true;
+        KeyCount = before;
+        return route.Target.InDatabase(route.Database, () => route.Target.CallAll([unlink]) is not null);
+    }
+
+    private bool Copy(Route route, byte[][] keys)
+    {
+        (ClusterNode source, ClusterNode target) = (route.Source, route.Target);
+        byte[][] expiry = Words(KeepsDeadlines ? "PEXPIRETIME" : "PTTL");
+        byte[][][] questions = [.. keys.SelectMany(key => (byte[][][])[[Dump, key], [.. expiry, key]])];
+        // DUMP refuses a payload of 2 GB, and MIGRATE has no limit. But the source may not know how to reach a cluster with TLS.
+        bool mayMigrate = keys.Length == 1 && route.SendsParts && request.Credentials.Tls is null;
+        if (source.CallAll(questions, error => mayMigrate && error.StartsWith("ERR "u8)) is not { } values) return false;
+        if (values.Exists(static value => value.IsError)) return Migrate(route, keys);
+        byte[][] options = [.. request.Replace ? Words("REPLACE") : [], .. KeepsDeadlines ? Words("ABSTTL") : []];
         var commands = new List<byte[][]>();
         for (int i = 0; i < keys.Length; i++)
         {
-            // The key may have expired before DUMP or before PTTL. To RESTORE, 0 means that it never does.
-            long leftMs = values[2 * i + 1].Integer;
-            if (values[2 * i].IsNull || leftMs is 0 or -2) continue;
-            byte[] timeToLive = Encoding.ASCII.GetBytes(Math.Max(0, leftMs).ToString());
-            byte[][] command = [Restore, keys[i], timeToLive, values[2 * i].Bytes];
-            commands.Add(request.Replace ? [.. command, "REPLACE"u8.ToArray()] : command);
+            // The key may have expired before either question. To RESTORE, 0 means that it never does.
+            long expiryMs = values[2 * i + 1].Integer;
+            if (values[2 * i].IsNull || expiryMs is 0 or -2) continue;
+            commands.Add([Restore, keys[i], .. Words($"{Math.Max(0, expiryMs)}"), values[2 * i].Bytes, .. options]);
         }
 
         List<Reply>? replies = null;
-        bool isCopied = target.InDatabase(database, () => (replies = target.CallAll(commands, IsAccepted)) is not null
+        bool isCopied = target.InDatabase(route.Database, () => (replies = RestoreAll(target, commands)) is not null
             && (!request.OnlyMissing || Compare(target, [.. commands.Where((_, i) => replies[i].IsError)])));
         if (!isCopied) return false;
         KeptCount += replies!.Count(static reply => reply.IsError);
@@ -137,26 +196,45 @@ public sealed class KeyImport(ClusterRequest request, ClusterMap map, ClusterLog
         return true;
     }
 
+    private List<Reply>? RestoreAll(ClusterNode target, List<byte[][]> commands)
+    {
+        if (commands.TrueForAll(static restore => restore[3].Length <= ValueParts.WholeBytes)) return target.CallAll(commands, IsAccepted);
+        var replies = new List<Reply>();
+        foreach (byte[][] restore in commands)
+        {
+            if (ValueParts.Restore(target, restore, IsAccepted, log) is not { } reply) return null;
+            replies.Add(reply);
+        }
+
+        return replies;
+    }
+
     // The arguments of each RESTORE that has found its key.
     private bool Compare(ClusterNode target, List<byte[][]> refused)
     {
-        if (target.CallAll(refused.ConvertAll(static restore => (byte[][])[Dump, restore[1]])) is not { } present) return false;
+        List<byte[][]> dumps = refused.ConvertAll(static restore => (byte[][])[Dump, restore[1]]);
+        // A value that is too large for DUMP differs from one that was not.
+        if (target.CallAll(dumps, static error => error.StartsWith("ERR "u8)) is not { } present) return false;
         for (int i = 0; i < refused.Count; i++)
-        {
-            if (present[i].IsNull || ValueOf(present[i].Bytes).SequenceEqual(ValueOf(refused[i][3]))) continue;
-            if (DifferingCount++ < ExampleCount) _differing.Add(refused[i][1]);
-        }
-
+            if (!present[i].IsNull && !ValueOf(present[i].Bytes).SequenceEqual(ValueOf(refused[i][3]))) NoteDifference(refused[i][1]);
         return true;
     }
 
-    private static ReadOnlySpan<byte> ValueOf(byte[] payload) => payload.AsSpan(0, Math.Max(0, payload.Length - FooterBytes));
-
-    private bool IsAccepted(Reply error)
+    private void NoteDifference(byte[] key)
     {
-        bool exists = error.StartsWith("BUSYKEY"u8);
-        FoundExisting |= exists && !KeepsExisting;
-        return exists && KeepsExisting;
+        if (DifferingCount++ < ExampleCount) _differing.Add(key);
+    }
+
+    private static ReadOnlySpan<byte> ValueOf(byte[] payload) => payload.AsSpan(0, Math.Max(0, payload.Length - ValueParts.FooterBytes));
+
+    private bool IsAccepted(Reply error) => Accepts(isExisting: error.StartsWith("BUSYKEY"u8));
+
+    // A move must not delete a value that the cluster has not taken.
+    private bool Accepts(bool isExisting)
+    {
+        bool keeps = KeepsExisting && !Moves;
+        FoundExisting |= isExisting && !keeps;
+        return isExisting && keeps;
     }
 
     /// <summary>As redis-cli: a line for each key. A terminal shows the progress instead.</summary>
@@ -165,4 +243,7 @@ public sealed class KeyImport(ClusterRequest request, ClusterMap map, ClusterLog
         if (log.Console.OutputIsTerminal || request.Json || request.Command != "import") return;
         foreach (byte[] key in keys) log.Line($"Migrating {LosslessUtf8.GetString(key)} to {target.Address}: OK");
     }
+
+    /// <summary><paramref name="SendsParts"/>: whether MIGRATE of the source sends a large value in parts, as that of Hexad does.</summary>
+    private sealed record Route(ClusterNode Source, ClusterNode Target, int Database, bool SendsParts);
 }

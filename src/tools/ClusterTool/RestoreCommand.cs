@@ -25,10 +25,16 @@ internal sealed class RestoreCommand(ClusterRequest request, ClusterLog log)
         using ClusterMap? map = ClusterMap.Load(endpoint, log, request.Credentials);
         if (map is null || !TransferCommands.CanTakeKeys(map, log, request, quiet: true)) return 1;
         foreach (ClusterNode node in map.Nodes) node.SetTimeout(2 * request.TimeoutMs);
+        if (request.OnlyDefinitions) return RestoreDefinitions(map, path, dumps);
         WarnOfWhatIsUndone();
         string[] key = [map.Identity, Path.GetFullPath(path), .. request.OnlySlots is null ? (string[])[] : [request.OnlySlots]];
         var state = new StateFile(request, log, key);
-        var import = new KeyImport(request, map, log, _run) { KeepsExisting = state.Exists || request.OnlyMissing, Slots = slots };
+        var import = new KeyImport(request, map, log, _run)
+        {
+            KeepsExisting = state.Exists || request.OnlyMissing,
+            KeepsDeadlines = true,
+            Slots = slots,
+        };
         var shared = new RestoredDefinitions(request, map, log, IsOfOneShard(path));
         long evictedBefore = EvictedKeys(map);
         string which = request.OnlySlots is null ? "" : $" in slots {Layout.Text(slots, brackets: false)}";
@@ -43,8 +49,25 @@ internal sealed class RestoreCommand(ClusterRequest request, ClusterLog log)
         if (exitCode != 0 || request.DryRun) return exitCode;
         state.Delete();
         long evicted = EvictedKeys(map) - evictedBefore;
+        if (shared.HasLeftOut)
+        {
+            log.Warn("*** If these definitions were not dropped on purpose, as after a flush of all shards, this creates them:\n"
+                + log.Commands.Tool($"restore {map.Nodes[0].Address} {Invocation.Word(path)} {log.Option("only-definitions")}"));
+        }
+
         Report(import, map.Nodes[0].Address, path, isComplete, evicted);
         return isComplete && evicted <= 0 ? 0 : 1;
+    }
+
+    // Every shard has all definitions, but a dump may have missed a change that the others have.
+    private int RestoreDefinitions(ClusterMap map, string path, List<BackupDump> dumps)
+    {
+        var shared = new RestoredDefinitions(request, map, log, isOfOneShard: false);
+        int exitCode = _run.Run(new Plan([.. dumps.Select(dump => new PlanStep("definitions",
+            $"Create the search indexes and function libraries of {dump.File} that the cluster lacks",
+            () => WithLoaded(map, dump.File, (source, _) => shared.TakeFrom(source))) { Facts = [("file", dump.File)] })]));
+        if (exitCode == 0 && !request.DryRun) log.Good($"[OK] Restored the definitions from {path}.");
+        return exitCode;
     }
 
     // The files of one node may also be those of a whole server, unless they only fill gaps.
@@ -58,6 +81,8 @@ internal sealed class RestoreCommand(ClusterRequest request, ClusterLog log)
             log.Refuse($"[ERR] {log.Option("only-slots")} takes slots and ranges of 0 to {Layout.SlotCount - 1}, such as 0-5460,7000.");
         else if (request is { Replace: true, OnlyMissing: true })
             log.Refuse($"[ERR] {log.Option("replace")} overwrites existing keys, and {log.Option("only-missing")} keeps them. Choose one.");
+        else if (request is { OnlyDefinitions: true, OnlySlots: not null })
+            log.Refuse($"[ERR] {log.Option("only-definitions")} copies no keys, so it takes no {log.Option("only-slots")}.");
         else return slots;
         return null;
     }
@@ -121,7 +146,8 @@ internal sealed class RestoreCommand(ClusterRequest request, ClusterLog log)
             + log.Commands.Tool($"restore {address} {Invocation.Word(path)}{slots} {log.Option("replace")}"));
     }
 
-    private bool Restore(ClusterMap map, string file, KeyImport import, RestoredDefinitions shared, StateFile state)
+    /// <summary>Runs an action with a temporary server that has loaded a file, and with its databases that have keys.</summary>
+    private bool WithLoaded(ClusterMap map, string file, Func<ClusterNode, List<int>, bool> action)
     {
         log.Step($">>> Loading {file}");
         int most = map.Masters.Min(static master => master.Databases() ?? 0);
@@ -133,17 +159,16 @@ internal sealed class RestoreCommand(ClusterRequest request, ClusterLog log)
             source!.SetTimeout(2 * request.TimeoutMs);
             if (!source.Ask(out Reply info, "INFO", "keyspace")) return false;
             List<int> databases = InfoText.Databases(info.Text);
-            if (databases.Exists(database => database >= most))
-            {
-                log.Bad($"[ERR] {file} has keys in database {databases.Max()}, and the cluster has {most}. Start its nodes with a greater "
-                    + "cluster-databases.");
-                return false;
-            }
-
-            if (!shared.TakeFrom(source)) return false;
-            if (import.Run(source, databases, state)) return true;
+            if (request.OnlyDefinitions || databases.TrueForAll(database => database < most)) return action(source, databases);
+            log.Bad($"[ERR] {file} has keys in database {databases.Max()}, and the cluster has {most}. Start its nodes with a greater "
+                + "cluster-databases.");
+            return false;
         }
+    }
 
+    private bool Restore(ClusterMap map, string file, KeyImport import, RestoredDefinitions shared, StateFile state)
+    {
+        if (WithLoaded(map, file, (source, databases) => shared.TakeFrom(source) && import.Run(source, databases, state))) return true;
         if (!import.FoundExisting) return false;
         log.Bad($"The cluster has this key already, and its value may be newer. To keep such keys, add {log.Option("only-missing")}. "
             + $"After the loss of a shard, also name its slots with {log.Option("only-slots")}, so that other shards do not get deleted "

@@ -4,7 +4,8 @@
 //   a whole backup         missing ones are created, libraries replaced    missing ones are created, but no TEMPORARY index
 //   one shard              missing ones are created                        nothing changes
 //
-// What a cluster with keys lacks may have been dropped on purpose. A TEMPORARY index would take those keys along when it expires.
+// What a cluster with keys lacks may have been dropped on purpose; if it was not, only-definitions acts like a whole backup. A TEMPORARY
+// index would take those keys along when it expires.
 using System;
 using System.Collections.Generic;
 using System.Linq;
@@ -21,15 +22,26 @@ internal sealed class RestoredDefinitions(ClusterRequest request, ClusterMap map
     private readonly bool _hasKeys = map.Masters.Any(static master => master.CountKeys() != 0);
     private readonly HashSet<string> _warnings = [];
 
+    /// <summary>Whether definitions have been left out that <c>only-definitions</c> would create.</summary>
+    public bool HasLeftOut { get; private set; }
+
     private bool ChangesNothing => isOfOneShard && _hasKeys;
 
-    private bool Replaces => request.Replace || !(_hasKeys || isOfOneShard || request.OnlyMissing);
+    private bool Replaces => request.Replace || !(_hasKeys || isOfOneShard || request.OnlyMissing || request.OnlyDefinitions);
 
     /// <summary>Takes them from the temporary server that has loaded a dump; false after an error, which is printed.</summary>
-    public bool TakeFrom(ClusterNode dump) =>
-        new SearchDefinitions(request, map, log) { CreatesNothing = ChangesNothing, CreatesNoTemporary = _hasKeys, Warn = WarnOnce }
-            .MoveFrom(dump)
-        && dump.Ask(out Reply libraries, "FUNCTION", "LIST", "WITHCODE") && libraries.Elements.All(library => Copy(dump, library));
+    public bool TakeFrom(ClusterNode dump)
+    {
+        var search = new SearchDefinitions(request, map, log)
+        {
+            CreatesNothing = ChangesNothing,
+            CreatesNoTemporary = _hasKeys,
+            Warn = WarnOnce,
+        };
+        if (!search.MoveFrom(dump)) return false;
+        HasLeftOut |= search.HasLeftOut;
+        return dump.Ask(out Reply libraries, "FUNCTION", "LIST", "WITHCODE") && libraries.Elements.All(library => Copy(dump, library));
+    }
 
     // Null if the master lacks the library, or does not show it to this user.
     private static byte[]? CodeOn(ClusterNode master, string name) =>
@@ -53,6 +65,7 @@ internal sealed class RestoredDefinitions(ClusterRequest request, ClusterMap map
         string kept = $"*** The cluster keeps its own function library {name}, which differs from that of the backup. {HowToLoad}";
         if (ChangesNothing)
         {
+            HasLeftOut |= !differs;
             WarnOnce(differs ? kept : $"*** Not restored: the function library {name}, which may have been deleted since. {HowToLoad}");
             return true;
         }

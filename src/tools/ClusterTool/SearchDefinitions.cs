@@ -23,6 +23,9 @@ internal sealed class SearchDefinitions(ClusterRequest request, ClusterMap map, 
     /// <summary>Takes the warnings about definitions that are not created, in place of the log.</summary>
     public Action<string>? Warn { get; init; }
 
+    /// <summary>Whether <see cref="CreatesNothing"/> alone has kept a definition from being created.</summary>
+    public bool HasLeftOut { get; private set; }
+
     /// <summary>Whether a server has any.</summary>
     public static bool AreOn(ClusterNode source) =>
         (source.TryRequest(out Reply list, out _, List) || source.TryRequest(out list, out _, "FT._LIST")) && list.Elements.Count > 0;
@@ -118,9 +121,16 @@ internal sealed class SearchDefinitions(ClusterRequest request, ClusterMap map, 
             bool isOfIndex = command.Elements[0].Text != "FT.DICTADD";
             if (isOfIndex && differing.Contains(IndexOf(command))) continue;
             byte[][] words = Words(command);
-            if (!CreatesNothing && !(isOfIndex && temporary.Contains(IndexOf(command)))) commands.Add(words);
+            bool isTemporary = isOfIndex && temporary.Contains(IndexOf(command));
+            if (!CreatesNothing && !isTemporary)
+            {
+                commands.Add(words);
+            }
             else if (!present.Exists(other => AreEqual(other, words)))
+            {
+                HasLeftOut |= !isTemporary;
                 warn($"*** Not restored, as it may have been dropped since: {Line(words)}");
+            }
         }
 
         return target.InDatabase(0, () => target.CallAll(commands, IsKept) is not null);

@@ -6,7 +6,7 @@ using Hexad.Client;
 
 namespace Hexad.ClusterTool;
 
-/// <summary>The commands import, backup and restore.</summary>
+/// <summary>The commands import, backup, backup-check and restore.</summary>
 public sealed class TransferCommands(ClusterRequest request, ClusterLog log)
 {
     private readonly PlanRun _run = new(request, log);
@@ -22,9 +22,10 @@ public sealed class TransferCommands(ClusterRequest request, ClusterLog log)
             return 1;
         }
 
-        if (request is { OnlySlots: not null } or { OnlyMissing: true })
+        if (request is { OnlySlots: not null } or { OnlyMissing: true } or { OnlyDefinitions: true })
         {
-            log.Refuse($"[ERR] {log.Option("only-slots")} and {log.Option("only-missing")} are options of restore.");
+            log.Refuse($"[ERR] {log.Option("only-slots")}, {log.Option("only-missing")} and {log.Option("only-definitions")} are options "
+                + "of restore.");
             return 1;
         }
 
@@ -129,11 +130,11 @@ public sealed class TransferCommands(ClusterRequest request, ClusterLog log)
 
         if (earlier is not null) log.Warn($"*** {folder} has a backup already, which the new one replaces.");
         List<string> files = [.. map.Masters.Select(master => FileOf(backup, master))];
-        List<string> stale = [.. (earlier ?? []).Select(static dump => dump.File).Except(files)];
+        List<string> stale = [.. (earlier ?? []).Select(static dump => BackupFolder.PublishedName(dump.File)).Except(files)];
         using var cut = new BackupCut(map, request, log);
         if (SavingSteps(map, cut, backup, folder) is not { } steps) return 1;
         steps.Add(new PlanStep("describe", $"Save the nodes and their slots to {backup.Manifest}",
-            () => Describe(map, endpoint, errors, backup) && Change(folder, () => backup.Publish(files)))
+            () => Publish(map, errors, backup, files))
         {
             Facts = [("file", backup.Manifest)],
         });
@@ -163,14 +164,14 @@ public sealed class TransferCommands(ClusterRequest request, ClusterLog log)
 
     private List<PlanStep>? SavingSteps(ClusterMap map, BackupCut cut, BackupFolder backup, string folder)
     {
-        bool Prepare() => Change(folder, () => Directory.CreateDirectory(folder));
+        bool Prepare() => Change(folder, backup.Prepare);
         var steps = new List<PlanStep>();
         if (BackupCut.IsNeeded(map))
         {
             steps.Add(new PlanStep("hold", "Hold back transactions across shards until all snapshots have begun", () =>
             {
                 if (!cut.Begin() || !Prepare()) return false;
-                cut.Receive(master => FileOf(backup, master) + backup.DraftSuffix);
+                cut.Receive(master => backup.DraftOf(FileOf(backup, master)));
                 return true;
             }));
         }
@@ -184,8 +185,9 @@ public sealed class TransferCommands(ClusterRequest request, ClusterLog log)
                 if (!cut.Has(master) && !(new DurableShards(map, log).HasAllWrites(master) && Prepare())) return false;
                 log.Step($">>> Node {master.Address} -> Saving RDB...");
                 if (cut.Has(master)) return cut.Await(master, _run.Advance) || NotSaved(master);
+                BackupCut.AskToStream(master);
                 var stream = new ReplicationStream(master.Connection, log.Console) { Transferred = count => _run.Advance(count) };
-                return stream.SaveDump(file + backup.DraftSuffix) == 0 || NotSaved(master);
+                return stream.SaveDump(backup.DraftOf(file)) == 0 || NotSaved(master);
             })
             {
                 Facts = [("node", master.Address), ("id", master.Id), ("file", file)],
@@ -198,8 +200,8 @@ public sealed class TransferCommands(ClusterRequest request, ClusterLog log)
 
     private bool NotSaved(ClusterNode master)
     {
-        log.Bad($"[ERR] The snapshot of node {master.Address} has not been saved. See its log, and check the free space on its disk "
-            + "and in the folder of the backup.");
+        log.Bad($"[ERR] The snapshot of node {master.Address} has not been saved. See its log, and check the free space in the "
+            + "folder of the backup, and on the disk of the node if that has written the snapshot to a file first.");
         return false;
     }
 
@@ -227,6 +229,9 @@ public sealed class TransferCommands(ClusterRequest request, ClusterLog log)
         }
     }
 
+    /// <summary>backup-check folder — see <see cref="BackupCheck"/>; returns the exit code.</summary>
+    public int CheckBackup(string folder) => IsUsable(folder) ? new BackupCheck(log).Run(folder) : 1;
+
     /// <summary>restore host:port path — see <see cref="RestoreCommand"/>; returns the exit code.</summary>
     public int Restore(Endpoint endpoint, string folder) => IsUsable(folder) ? new RestoreCommand(request, log).Run(endpoint, folder) : 1;
 
@@ -248,10 +253,10 @@ public sealed class TransferCommands(ClusterRequest request, ClusterLog log)
     }
 
     /// <summary>Writes the manifest, unless slots have moved since the first dump: then keys may be missing in all dumps.</summary>
-    private bool Describe(ClusterMap map, Endpoint endpoint, int errors, BackupFolder backup)
+    private bool Publish(ClusterMap map, int errors, BackupFolder backup, List<string> files)
     {
         log.Step($"Saving cluster configuration to: {backup.Manifest}");
-        using ClusterMap? now = ClusterMap.Load(endpoint, log, request.Credentials);
+        using ClusterMap? now = ClusterMap.Load(map.Nodes[0].Endpoint, log, request.Credentials);
         if (now is null) return false;
         if (Layout.Signature(now.Masters.Select(static m => m.View)) != Layout.Signature(map.Masters.Select(static m => m.View))
             || !new DurableShards(now, log).IsAtRestSince(map))
@@ -260,12 +265,15 @@ public sealed class TransferCommands(ClusterRequest request, ClusterLog log)
             return false;
         }
 
-        string text = "[\n" + string.Join(",\n", now.Nodes.Select(n => Description(n, errors))) + "\n]";
-        string file = backup.Manifest + backup.DraftSuffix;
-        return Change(file, () => File.WriteAllText(file, text));
+        // A primary without slots that has joined meanwhile has no dump.
+        IEnumerable<ClusterNode> nodes = now.Nodes.Where(node => node.IsReplica || files.Contains(FileOf(backup, node)));
+        return Change(backup.Manifest, () => backup.Publish(files, $"[\n{string.Join(",\n", nodes.Select(Describe))}\n]"));
+
+        string Describe(ClusterNode node) =>
+            Description(node, errors, node.IsReplica ? null : BackupFolder.ChecksumOf(backup.DraftOf(FileOf(backup, node)), out _));
     }
 
-    private static string Description(ClusterNode node, int errors)
+    private static string Description(ClusterNode node, int errors, string? checksum)
     {
         NodeView view = node.View;
         IEnumerable<string> ranges = Layout.Ranges(view.Slots).Select(r => r.First == r.Last ? $"[{r.First}]" : $"[{r.First},{r.Last}]");
@@ -276,6 +284,7 @@ public sealed class TransferCommands(ClusterRequest request, ClusterLog log)
             + $"    \"slots_count\": {view.Slots.Count},\n    \"flags\": \"{string.Join(',', view.Flags.Where(f => f != "myself"))}\",\n"
             + $"    \"current_epoch\": {view.Epoch}";
         if (!node.IsReplica && node.CountKeys() is >= 0 and var keys) text += $",\n    \"keys\": {keys}";
+        if (checksum is not null) text += $",\n    \"checksum\": \"{checksum}\"";
         if (errors > 0) text += $",\n    \"cluster_errors\": {errors}";
         text += Open("migrating", view.Migrating) + Open("importing", view.Importing);
         return text + "\n  }";
