@@ -37,6 +37,19 @@ public sealed class QueryLanguageTests : IDisposable
         Assert.Equal((inFirst, inSecond), (_keys.Find(query, "DIALECT 1"), _keys.Find(query)));
 
     [Theory]
+    [InlineData("*=>[KNN 3 @v $b]", "DIALECT 1", true)]
+    [InlineData("(*) => [ knn 3 @v $b]", "DIALECT 1", true)]
+    [InlineData("(@g:{$g})=>[KNN 3 @v $b]", "DIALECT 1", true)]
+    [InlineData("red=>[x]", "DIALECT 1", false)]
+    [InlineData("*=>[KNN 3]", "DIALECT 2", false)]
+    public void A_KNN_query_in_the_first_dialect_is_told_what_it_needs(string query, string options, bool hasHint)
+    {
+        string error = _keys.Find(query, options);
+        Assert.StartsWith("Syntax error at offset ", error, StringComparison.Ordinal);
+        Assert.Equal(hasHint, error.EndsWith(". A KNN query needs DIALECT 2", StringComparison.Ordinal));
+    }
+
+    [Theory]
     [InlineData("apple", "VERBATIM", "2")]
     [InlineData("run", "", "")]
     [InlineData("jon", "", "2")]

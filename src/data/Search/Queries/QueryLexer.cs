@@ -95,7 +95,8 @@ internal sealed class QueryLexer
     }
 
     public NothingNode Fail(string what, Token at) =>
-        Fail($"{what} at offset {at.Offset} near {ArgumentCursor.Shown(TextOf(at.Kind >= TokenKind.Field ? at : _lastText))}");
+        Fail($"{what} at offset {at.Offset} near {ArgumentCursor.Shown(TextOf(at.Kind >= TokenKind.Field ? at : _lastText))}"
+            + (Error is null && IsFirstDialect && HasNearestClause(_text) ? ". A KNN query needs DIALECT 2" : ""));
 
     public NothingNode FailSyntax() => Fail("Syntax error", Current);
 
@@ -148,6 +149,20 @@ internal sealed class QueryLexer
         int length = 0;
         for (int i = 0; i < text.Length; i++) plain[length++] = text[IsEscape(text, i) ? ++i : i];
         return length == plain.Length ? plain : plain[..length];
+    }
+
+    // Judged by the text, since dialect 1 may fail in the filter, before the clause is reached.
+    private static bool HasNearestClause(ReadOnlySpan<byte> text)
+    {
+        for (int arrow = text.IndexOf("=>"u8); arrow >= 0; arrow = text.IndexOf("=>"u8))
+        {
+            text = text[(arrow + 2)..].TrimStart(" \t\r\n"u8);
+            if (text is not [(byte)'[', ..]) continue;
+            text = text[1..].TrimStart(" \t\r\n"u8);
+            if (text.Length >= 3 && Ascii.EqualsIgnoreCase(text[..3], "KNN"u8)) return true;
+        }
+
+        return false;
     }
 
     private static bool IsEscape(ReadOnlySpan<byte> text, int at) =>
