@@ -35,6 +35,9 @@ internal static class SearchErrors
     public const string TimeoutWarning = "Timeout limit was reached";
     public const string Timeout = "SEARCH_TIMEOUT Timeout limit was reached. See the options search-timeout and search-on-timeout";
 
+    /// <summary>In place of <see cref="NoIndex"/>. Redis OM for Node compares it for equality before it creates an index.</summary>
+    public const string NoIndexToDrop = "Unknown Index name";
+
     private const int MaxShownLength = 128;
 
     /// <summary>Has the text of each release of Redis, since every library looks for another one.</summary>

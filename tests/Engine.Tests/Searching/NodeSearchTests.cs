@@ -214,6 +214,9 @@ public sealed class NodeSearchTests
     [InlineData("_FT._CREATEIFNX j ASYNC SCHEMA t TEXT; FT.SEARCH j red LIMIT 0 0", "2")]
     [InlineData("FT._DROPINDEXIFX j _FORCEKEEPDOCS", "OK")]
     [InlineData("_FT._DROPINDEXIFX i _FORCEKEEPDOCS; FT._LIST", "")]
+    [InlineData("FT.DROPINDEX j", "-Unknown Index name")]
+    [InlineData("FT.DROPINDEX j DD", "-Unknown Index name")]
+    [InlineData("FT.DROP j", "-Unknown Index name")]
     [InlineData("FT._MERGE junk", "-ERR A message or payload of search is damaged, or comes from a newer Hexad")]
     public void Commands_change_and_show_definitions(string lines, string reply)
     {

@@ -39,7 +39,7 @@ internal sealed class Coordination(SearchModule module, Caller caller, SearchCal
         _query = QueryKinds.Create(call.Row.Name);
         CatalogEntry? index = catalog.Resolve(call.Name);
         string? error = index is null
-            ? SearchErrors.NoIndex(call.Name)
+            ? Query.NoIndex(call.Name)
             : Query.Parse(new QueryContext(module, catalog, index.Definition!, [.. call.Arguments.Skip(2)])
             {
                 Settings = _settings,

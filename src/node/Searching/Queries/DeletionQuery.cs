@@ -26,6 +26,8 @@ internal sealed class DeletionQuery(bool isSingle) : IndexQuery
 
     public override bool MayBePartial => false;
 
+    public override string NoIndex(string name) => isSingle ? base.NoIndex(name) : SearchErrors.NoIndexToDrop;
+
     public override string? Parse(QueryContext context)
     {
         (_module, _key) = (context.Module, isSingle ? context.Arguments[0] : null);

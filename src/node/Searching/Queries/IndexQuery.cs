@@ -71,6 +71,9 @@ public abstract class IndexQuery : IDisposable
     /// <summary>Whether it begins only when the index has all keys.</summary>
     public virtual bool WaitsForBuild => ReadsDocuments;
 
+    /// <summary>The error for an index that does not exist.</summary>
+    public virtual string NoIndex(string name) => SearchErrors.NoIndex(name);
+
     /// <summary>Returns the error, if any.</summary>
     public abstract string? Parse(QueryContext context);
 

@@ -32,7 +32,7 @@ internal sealed class ShardJob(SearchModule module, LiveIndex live, IndexQuery q
         if (!rights.AllowsCommand) return Fail(SearchErrors.CommandDenied);
         if (module.Indexes.IsLoading) return Fail(SearchErrors.RoleChanged);
         if (live.IsDropped)
-            return Fail(module.Indexes.Find(live.Entry.Name) is null ? SearchErrors.NoIndex(live.Entry.Name) : SearchErrors.RoleChanged);
+            return Fail(module.Indexes.Find(live.Entry.Name) is null ? query.NoIndex(live.Entry.Name) : SearchErrors.RoleChanged);
         module.Indexes.Follow().Refresh();
         if (live.Generation != _generation) Dispose();
         if (_hasStepped && !_isLate && limit.IsOver())
