@@ -39,7 +39,7 @@ internal sealed class MissingMatcher(QueryPlan plan, MissingNode node) : SetMatc
 
 /// <summary>
 /// A range of numbers, or a circle. If it has fewer values than there will be candidates, it collects its documents from the sorted values.
-/// Otherwise, and once the index has changed, it looks at the values of the candidates.
+/// Otherwise, and for documents that change meanwhile, it looks at the values of the candidates.
 /// </summary>
 internal sealed class RangeMatcher : SetMatcher
 {
@@ -73,7 +73,7 @@ internal sealed class RangeMatcher : SetMatcher
 
     protected override string Kind => _isNumeric ? "NUMERIC" : "GEO";
 
-    private PickedDocuments? Picked => Plan.HasChanged ? null : _picked;
+    protected override bool Scans => _picked is null;
 
     public override void Arrange(long candidates)
     {
@@ -84,7 +84,7 @@ internal sealed class RangeMatcher : SetMatcher
 
     public override bool Prepare(ref SliceBudget budget)
     {
-        for (; Picked is { } picked && _range < _ranges.Count; (_range, _next) = (_range + 1, default))
+        for (; _picked is { } picked && _range < _ranges.Count; (_range, _next) = (_range + 1, default))
         {
             (ulong min, ulong max) = _ranges[_range];
             while (_values.Sorted.From(_next.Key == 0 ? new(min, 0) : _next, max) is [.., var last] pairs)
@@ -102,16 +102,27 @@ internal sealed class RangeMatcher : SetMatcher
         return true;
     }
 
-    public override int Skip(int from) => Picked?.Next(from) ?? from;
+    public override int Skip(int from) =>
+        _picked is null ? from : Math.Min(_picked.Next(from), Plan.Changed.Next(from) is >= 0 and int next ? next : PostingCursor.End);
 
     protected override void Narrow()
     {
-        if (Picked is { } picked)
+        if (_picked is null)
         {
-            picked.Narrow(ref Matched, Window);
+            Compare();
             return;
         }
 
+        WindowBits unchanged = Matched, changed = default;
+        _picked.Narrow(ref unchanged, Window);
+        changed.CopyFrom(Plan.Changed.Words, Window);
+        Matched.IntersectWith(changed);
+        if (!Matched.IsEmpty) Compare();
+        for (int i = 0; i < WindowBits.WordCount; i++) Matched[i] |= unchanged[i] & ~changed[i];
+    }
+
+    private void Compare()
+    {
         bool isPlain = _isNumeric && _ranges.Count == 1 && !_values.MayHaveSeveral;
         Window.Work += Matched.Count;
         for (int word = 0, first = Window.Start; word < WindowBits.WordCount; word++, first += 64)
@@ -195,6 +206,8 @@ internal sealed class SearchMatcher(QueryPlan plan, FieldNode node) : SetMatcher
     public override long Estimate => Picked.Count;
 
     protected override string Kind => node is VectorNode ? "VECTOR" : "GEOSHAPE";
+
+    protected override bool Scans => false;
 
     public override bool Prepare(ref SliceBudget budget)
     {

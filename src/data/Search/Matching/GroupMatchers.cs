@@ -8,7 +8,7 @@ internal sealed class AndMatcher(QueryPlan plan, QueryNode node, Matcher[] child
 {
     private readonly Matcher[] _rarestFirst = [.. children];
     private readonly bool _isPhrase = node is AndNode { IsExact: true };
-    private readonly Proximity? _proximity = slop >= 0 && children.Length > 1 ? new Proximity(plan, children) : null;
+    private Proximity? _proximity;
     private long? _estimate;
 
     public override Matcher[] Children => children;
@@ -16,6 +16,8 @@ internal sealed class AndMatcher(QueryPlan plan, QueryNode node, Matcher[] child
     public override long Estimate => _estimate ??= children.Select(child => child.Estimate).Min();
 
     protected override string Kind => "INTERSECT";
+
+    protected override bool Scans => false;
 
     public override void Arrange(long candidates)
     {
@@ -53,7 +55,8 @@ internal sealed class AndMatcher(QueryPlan plan, QueryNode node, Matcher[] child
             if (left.IsEmpty) return;
         }
 
-        if (_proximity is null) return;
+        if (slop < 0 || children.Length < 2) return;
+        _proximity ??= new Proximity(Plan, this);
         for (int i = 0; _isPhrase && i < children.Length; i++) ((TermMatcher)children[i]).SiftPhrase(i, ref Matched);
         for (int offset = Matched.Next(0); offset < Window.MaxWidth; offset = Matched.Next(offset + 1))
         {
@@ -64,16 +67,22 @@ internal sealed class AndMatcher(QueryPlan plan, QueryNode node, Matcher[] child
 
 internal sealed class OrMatcher(QueryPlan plan, QueryNode node, Matcher[] children) : Matcher(plan, node)
 {
+    private readonly UnionQueue? _queue = children.Length >= UnionQueue.MinMembers ? new(plan, children) : null;
     private long? _estimate;
 
     public override Matcher[] Children => children;
 
     public override long Estimate => _estimate ??= children.Sum(child => child.Estimate);
 
+    public override ReadOnlySpan<Matcher> Present => _queue is null ? children : _queue.Present;
+
+    protected override bool Scans => false;
+
     protected override string Kind => children.Length == 0 ? "EMPTY" : "UNION";
 
     public override int Skip(int from)
     {
+        if (_queue is not null) return _queue.Skip(from);
         int first = PostingCursor.End;
         foreach (Matcher child in children) first = Math.Min(first, child.Skip(from));
         return first;
@@ -81,7 +90,7 @@ internal sealed class OrMatcher(QueryPlan plan, QueryNode node, Matcher[] childr
 
     public override bool Has(int offset)
     {
-        foreach (Matcher child in children)
+        foreach (Matcher child in Present)
         {
             if (child.Has(offset)) return true;
         }
@@ -92,18 +101,19 @@ internal sealed class OrMatcher(QueryPlan plan, QueryNode node, Matcher[] childr
     public override void Score(in WindowBits documents, double weight, double[] scores)
     {
         if (Plan.Query.Options.Scorer == Scorer.DisMax) ScoreBest(documents, weight * Weight, scores);
-        else foreach (Matcher child in children) child.Score(documents, weight * Weight, scores);
+        else foreach (Matcher child in Present) child.Score(documents, weight * Weight, scores);
     }
 
     protected override void Find(in WindowBits candidates, ref WindowBits into)
     {
-        foreach (Matcher child in children) child.Match(candidates, ref into);
+        _queue?.EnterWindow();
+        foreach (Matcher child in Present) child.Match(candidates, ref into);
     }
 
     private void ScoreBest(in WindowBits documents, double weight, double[] scores)
     {
         double[] best = Window.RentScores(), own = Window.RentScores();
-        foreach (Matcher child in children)
+        foreach (Matcher child in Present)
         {
             child.Score(documents, weight, own);
             for (int i = documents.Next(0); i < Window.MaxWidth; i = documents.Next(i + 1))
@@ -111,7 +121,7 @@ internal sealed class OrMatcher(QueryPlan plan, QueryNode node, Matcher[] childr
         }
 
         for (int i = documents.Next(0); i < Window.MaxWidth; i = documents.Next(i + 1)) (scores[i], best[i]) = (scores[i] + best[i], 0);
-        Window.Work += documents.Count * children.Length;
+        Window.Work += documents.Count * Present.Length;
         Window.Return(best);
         Window.Return(own);
     }

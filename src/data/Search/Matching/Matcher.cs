@@ -1,4 +1,5 @@
 using System;
+using System.Linq;
 using System.Numerics;
 using Hexad.Structures;
 
@@ -19,6 +20,12 @@ internal abstract class Matcher(QueryPlan plan, QueryNode node)
 
     public virtual Matcher[] Children => [];
 
+    /// <summary>The children that may have a match in this window, in the order of the query.</summary>
+    public virtual ReadOnlySpan<Matcher> Present => Children;
+
+    /// <summary>The number of matchers from here down that work for each candidate, from <see cref="Arrange"/> on.</summary>
+    public int ScanCount => (Scans ? 1 : 0) + Children.Sum(static child => child.ScanCount);
+
     protected QueryPlan Plan => plan;
 
     protected Window Window => plan.Window;
@@ -27,6 +34,9 @@ internal abstract class Matcher(QueryPlan plan, QueryNode node)
 
     /// <summary>The name in FT.PROFILE.</summary>
     protected abstract string Kind { get; }
+
+    /// <summary>Whether its work follows the candidates, and not its own matches.</summary>
+    protected virtual bool Scans => true;
 
     /// <summary>Whether it has been asked about this window. An intersection does not ask on once nothing is left.</summary>
     protected bool IsCurrent => _matchedIn == plan.WindowCount;
@@ -47,6 +57,7 @@ internal abstract class Matcher(QueryPlan plan, QueryNode node)
     public void Match(in WindowBits candidates, ref WindowBits into)
     {
         _matchedIn = plan.WindowCount;
+        plan.Window.Work += QueryPlan.WorkPerUnit / 4;
         if (plan.Query.Options.Profiles) MatchAndCount(candidates, ref into);
         else Find(candidates, ref into);
     }
@@ -60,7 +71,7 @@ internal abstract class Matcher(QueryPlan plan, QueryNode node)
     /// <summary>Appends the positions of the words that have matched in a document to those of the window.</summary>
     public virtual void AddPositions(int offset)
     {
-        foreach (Matcher child in Children) child.AddPositions(offset);
+        foreach (Matcher child in Present) child.AddPositions(offset);
     }
 
     public QueryProfile Profile() => new(

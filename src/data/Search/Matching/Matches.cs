@@ -187,7 +187,9 @@ public sealed class Matches(SearchIndex index, Query query, SearchScope scope, T
         long postings = 0;
         foreach (TermMatcher term in _plan.Terms) postings += term.Estimate;
         double repeats = 1 + index.Documents.TotalLength / (64.0 * (_end + 1));
-        double work = 1 + repeats * postings / (_end + 1) + _plan.MatcherCount / 2;
+        // Positions and DISMAX take each match to all the terms of its window.
+        bool comparesTerms = _plan.HasSlop || (scores && query.Options.Scorer is >= Scorer.Bm25 and <= Scorer.DisMax);
+        double work = 1 + repeats * postings / (_end + 1) + (comparesTerms ? _plan.MatcherCount : root.ScanCount) / 2;
         _width = (int)Math.Clamp(TargetWindowWork / work, 64, Window.MaxWidth) & -64;
         if (query.Nearest is { } nearest)
         {
@@ -201,7 +203,7 @@ public sealed class Matches(SearchIndex index, Query query, SearchScope scope, T
         foreach (TermMatcher term in _plan.Terms) term.Weigh(whole);
         while (root is OptionalMatcher) root = root.Children[0];
         if (query.Options.Scorer is >= Scorer.Bm25 and <= Scorer.TfIdfDocNorm && root.Children.Length > 1)
-            _spread = new(_plan, root.Children);
+            _spread = new(_plan, root);
     }
 
     private bool MatchWindow()
@@ -239,8 +241,7 @@ public sealed class Matches(SearchIndex index, Query query, SearchScope scope, T
         _plan.Root.Match(_candidates, ref _found);
     }
 
-    private bool Spend(ref SliceBudget budget) =>
-        budget.Spend(1 + _plan.MatcherCount / 4 + (int)((_plan.Window.Work + _count) / QueryPlan.WorkPerUnit));
+    private bool Spend(ref SliceBudget budget) => budget.Spend(1 + (int)((_plan.Window.Work + _count) / QueryPlan.WorkPerUnit));
 
     private void Collect()
     {

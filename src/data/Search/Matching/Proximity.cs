@@ -7,10 +7,10 @@ namespace Hexad.Search;
 /// <summary>
 /// Compares the positions at which the children of a group have matched in a document. Children without words are left out.
 /// </summary>
-internal sealed class Proximity(QueryPlan plan, Matcher[] children)
+internal sealed class Proximity(QueryPlan plan, Matcher group)
 {
     // For each child, the positions that have not been passed yet.
-    private readonly (int At, int End)[] _runs = new (int, int)[children.Length];
+    private readonly (int At, int End)[] _runs = new (int, int)[group.Children.Length];
 
     private Span<int> Positions => CollectionsMarshal.AsSpan(plan.Window.Positions);
 
@@ -42,7 +42,7 @@ internal sealed class Proximity(QueryPlan plan, Matcher[] children)
 
         if (sum > 0) return (int)Math.Sqrt(sum);
         int matched = 0;
-        foreach (Matcher child in children) matched += child.Has(offset) ? 1 : 0;
+        foreach (Matcher child in group.Present) matched += child.Has(offset) ? 1 : 0;
         return Math.Max(1, matched - 1);
     }
 
@@ -51,7 +51,7 @@ internal sealed class Proximity(QueryPlan plan, Matcher[] children)
         List<int> positions = plan.Window.Positions;
         positions.Clear();
         int count = 0;
-        foreach (Matcher child in children)
+        foreach (Matcher child in group.Present)
         {
             int start = positions.Count;
             child.AddPositions(offset);

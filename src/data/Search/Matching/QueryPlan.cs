@@ -48,6 +48,9 @@ internal sealed class QueryPlan(SearchIndex index, Query query, SearchScope scop
 
     public int MatcherCount { get; private set; }
 
+    /// <summary>Whether the positions of words decide about matches.</summary>
+    public bool HasSlop { get; private set; }
+
     public long WindowCount { get; set; }
 
     /// <summary>Grows when cursors become void: the index has changed, or the query goes back to an earlier document.</summary>
@@ -132,6 +135,7 @@ internal sealed class QueryPlan(SearchIndex index, Query query, SearchScope scop
                 bool isInOrder = and.IsExact || (and.IsInOrder ?? query.Options.IsInOrder);
                 int slop = and.IsExact ? 0 : and.Slop >= 0 ? and.Slop : query.Options.Slop;
                 if (slop < 0 && isInOrder) slop = int.MaxValue;
+                HasSlop |= slop >= 0;
                 return new AndMatcher(this, node, BuildAll(and.Members, keepsHits || slop >= 0, isNegated), slop, isInOrder);
             case OrNode:
                 return new OrMatcher(this, node, BuildAll(node.Children, keepsHits, isNegated));

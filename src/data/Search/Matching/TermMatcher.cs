@@ -59,6 +59,8 @@ internal sealed class TermMatcher : Matcher
 
     protected override string Kind => _tagField < 0 ? "TEXT" : "TAG";
 
+    protected override bool Scans => false;
+
     private Span<QueryTerm> Terms => CollectionsMarshal.AsSpan(_terms);
 
     private Span<TermHit> Hits => IsCurrent ? Window.Hits.AsSpan(_hits.Start.._hits.End) : default;
