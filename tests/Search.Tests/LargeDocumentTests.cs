@@ -1,5 +1,7 @@
 using System;
 using System.Linq;
+using System.Text;
+using Hexad.Search.Vectors;
 using Hexad.Structures;
 using Xunit;
 
@@ -63,17 +65,68 @@ public sealed class LargeDocumentTests
     }
 
     [Fact]
-    public void Writers_that_outrun_the_slices_finish_the_work_themselves()
+    public void A_query_waits_for_the_writes_before_it_and_leaves_out_those_after_it()
     {
-        var backlog = new Backlog();
-        int finished = 0, most = 0;
-        for (int added = 1; added <= 100; added++)
-        {
-            backlog.Add(added, SearchLimits.DocumentBytes / 4, Enumerable.Range(0, 1).Select(_ => ++finished));
-            most = Math.Max(most, added - finished);
-        }
+        using var keys = new IndexedKeys("SCHEMA t TEXT");
+        keys.Write("HSET", "changed", "t", "red");
+        Offer(keys, "HSET", "first", "t", "blue" + Padding);
+        Offer(keys, "HSET", "first", "t", "red" + Padding);
+        long ticket = keys.Index.Ticket;
+        Offer(keys, "HSET", "later", "t", "blue" + Padding);
+        Offer(keys, "HSET", "changed", "t", "blue" + Padding);
+        Assert.Equal((1, 3, 1), (ticket, keys.Index.Documents.Count, keys.Index.Words.PostingCount));
+        CatchUp(keys, ticket);
+        Assert.Equal(("first", "first"), (keys.Find("red"), keys.Find("-blue")));
+        CatchUp(keys, keys.Index.Ticket);
+        Assert.Equal(("changed later", false), (keys.Find("blue"), keys.Index.HasBacklog));
+    }
 
-        Assert.InRange(most, 2, 8);
+    [Fact]
+    public void Pending_documents_give_the_index_of_single_steps()
+    {
+        const string Schema =
+            "ON JSON SCHEMA $.t AS t TEXT $.g AS g TAG SORTABLE $.v[*] AS v VECTOR HNSW 6 TYPE INT8 DIM 2 DISTANCE_METRIC L2";
+        using IndexedKeys sliced = new(Schema), plain = new(Schema);
+        var corpus = new RandomCorpus(2);
+        for (int write = 1; write <= 600; write++)
+        {
+            string key = $"k{corpus.Below(6)}", padding = corpus.Below(3) == 0 ? Padding : "";
+            string vectors = string.Join(',', Enumerable.Range(0, corpus.Below(5)).Select(_ => $"[{corpus.Below(2)},{corpus.Below(2)}]"));
+            string rest = $$"""{{corpus.Word()}}","g":"{{corpus.Word()}}","v":[{{vectors}}]}""";
+            bool deletes = corpus.Below(4) == 0;
+            Offer(sliced, deletes ? ["DEL", key] : ["JSON.SET", key, "$", "{\"t\":\"" + padding + rest]);
+            plain.Write(deletes ? ["DEL", key] : ["JSON.SET", key, "$", "{\"t\":\"" + rest]);
+            var budget = new SliceBudget(1 + corpus.Below(60));
+            sliced.Index.WorkOff(ref budget);
+            if (write % 20 == 0) Assert.Equal(plain.Index.Digest(), sliced.Index.Digest());
+        }
+    }
+
+    [Fact]
+    public void A_vector_that_is_appended_to_many_is_added_in_slices_and_alone()
+    {
+        using var keys = new IndexedKeys("ON JSON SCHEMA $.v[*] AS v VECTOR HNSW 6 TYPE UINT8 DIM 2 DISTANCE_METRIC L2");
+        var field = (VectorField)keys.Index.Fields[0].Index!;
+        string vectors = string.Join(',', Enumerable.Range(0, 400).Select(static i => $"[{i % 20},{i / 20}]"));
+        Offer(keys, "JSON.SET", "k", "$", $$"""{"v":[{{vectors}}]}""");
+        Assert.Equal(0, field.Count);
+        CatchUp(keys, keys.Index.Ticket);
+        Offer(keys, "JSON.ARRAPPEND", "k", "$.v", "[122,122]");
+        Assert.Equal(400, field.Count);
+        CatchUp(keys, keys.Index.Ticket);
+        Assert.Equal((401, 401), (field.Count, field.Set.LastElementId));
+        Assert.Equal("k", keys.Find("@v:[VECTOR_RANGE 0.5 $q]", "PARAMS 2 q zz"));
+    }
+
+    [Fact]
+    public void A_long_text_for_sorting_is_folded_in_slices()
+    {
+        using var keys = new IndexedKeys("SCHEMA t TEXT SORTABLE NOINDEX");
+        keys.Write("HSET", "k", "t", "X" + new string('Ж', Backlog.LargeBytes));
+        Assert.False(keys.Index.TryGetSortText(0, 0, out _));
+        CatchUp(keys, keys.Index.Ticket);
+        Assert.True(keys.Index.TryGetSortText(0, 0, out ReadOnlySpan<byte> text));
+        Assert.Equal("x" + new string('ж', Backlog.LargeBytes), Encoding.UTF8.GetString(text));
     }
 
     [Fact]
@@ -84,5 +137,18 @@ public sealed class LargeDocumentTests
         keys.Write("HSET", "a", "t", string.Concat(Enumerable.Repeat("x y ", 4000)));
         keys.Write("HSET", "b", "t", string.Concat(Enumerable.Repeat("z y ", 4000)));
         Assert.Equal(("b", "a"), (keys.Find("y"), keys.Index.Failures.LastKey));
+    }
+
+    // Writes as a command of a node does.
+    private static void Offer(IndexedKeys keys, params string[] words)
+    {
+        Assert.NotEqual('-', keys.Client.Call(words)[0]);
+        Allowance allowance = default;
+        keys.Index.Update(Encoding.UTF8.GetBytes(words[1]), ref allowance);
+    }
+
+    private static void CatchUp(IndexedKeys keys, long ticket)
+    {
+        for (var budget = new SliceBudget(1); !keys.Index.CatchUp(ticket, ref budget);) budget = new SliceBudget(1);
     }
 }

@@ -4,69 +4,106 @@ using Hexad.Structures;
 namespace Hexad.Search;
 
 /// <summary>
-/// The changes of large documents, which are made in slices and in their order. Queries wait until none is left, so they never see half a
-/// document. A change is a sequence of steps, each of which gives its units of work.
+/// The work that writes have left to the slices of an index.
+///
+/// <code>
+/// a write   ─▶ pending: the number of the document, and a ticket ─▶ its key is read ─┐
+/// a removal ─────────────────────────────────────────────────────────────────────────┴─▶ a change, in steps
+/// </code>
+///
+/// A pending document holds no copy, and further writes to it add nothing, so the backlog stays small however fast the writers are. A query
+/// waits for the tickets that precede it, and before each step until no change is left, so it never sees half a document. Work is
+/// estimated in bytes of text that take as long to index. Each step of a change gives its units of a <see cref="SliceBudget"/>.
 /// </summary>
-internal sealed class Backlog
+internal sealed class Backlog(IndexMemory memory)
 {
-    /// <summary>From this size on, a change takes too long for one step.</summary>
-    public const int LargeBytes = 256 * 1024;
+    /// <summary>The work that one command may do at once, for all its documents in all indexes: about 10 ms.</summary>
+    public const int LargeBytes = 64 * 1024;
+
+    /// <summary>The work of one unit.</summary>
+    public const int BytesPerUnit = 8;
 
     /// <summary>The values, terms or postings of one step.</summary>
     public const int StepItems = 16;
 
-    // Beyond this, writers are faster than the slices. Each then finishes twice its own work, so that memory is bounded and queries end.
-    private const long MaxBytesSinceEmpty = 2L * SearchLimits.DocumentBytes;
-
-    private readonly Queue<(int Document, long Bytes, IEnumerator<int> Steps)> _changes = [];
+    private readonly Queue<(int Document, bool IsRemoval, IEnumerator<int> Steps)> _changes = [];
     private readonly Dictionary<int, int> _countsByDocument = [];
-    private long _bytesSinceEmpty;
+    private readonly SparseArray<(long Ticket, long Bytes)> _pending = new(memory);
+    private readonly OrderedPairs _byTicket = new(memory);
 
-    public bool IsEmpty => _changes.Count == 0;
+    public bool IsEmpty => !HasChanges && _pending.Count == 0;
 
-    public IEnumerable<int> Documents => _countsByDocument.Keys;
+    public bool HasChanges => _changes.Count > 0;
 
-    public bool Has(int document) => !IsEmpty && _countsByDocument.ContainsKey(document);
+    public int RemovalCount { get; private set; }
 
-    public void Add(int document, long bytes, IEnumerable<int> steps)
+    public long LastTicket { get; private set; }
+
+    public long PendingBytes { get; private set; }
+
+    /// <summary>The pending documents whose keys are new or have changed. Queries that do not wait for them leave them out.</summary>
+    public SparseArray<bool> Outdated { get; } = new(memory);
+
+    public IEnumerable<int> Changing => _countsByDocument.Keys;
+
+    public bool IsChanging(int document) => HasChanges && _countsByDocument.ContainsKey(document);
+
+    public bool IsPending(int document) => _pending.Has(document);
+
+    /// <summary>The document with the first ticket, unless that is later than the given one; or -1.</summary>
+    public int FirstPending(long lastTicket) => _byTicket.From(default, (ulong)lastTicket) is [var first, ..] ? first.Number : -1;
+
+    /// <summary>A document that is pending already keeps its ticket.</summary>
+    public void Postpone(int document, long bytes, bool isOutdated)
     {
-        const int BytesPerChange = 1024;
-        _changes.Enqueue((document, bytes += BytesPerChange, steps.GetEnumerator()));
-        _countsByDocument[document] = _countsByDocument.GetValueOrDefault(document) + 1;
-        if ((_bytesSinceEmpty += bytes) <= MaxBytesSinceEmpty) return;
-        SliceBudget budget = SliceBudget.Unlimited;
-        for (long owed = 2 * bytes; owed > 0 && !IsEmpty; AdvanceFirst(ref budget)) owed -= _changes.Peek().Bytes;
+        if (isOutdated) Outdated.Reach(document) = true;
+        if (IsPending(document)) return;
+        _pending.Reach(document) = (++LastTicket, bytes);
+        _byTicket.Add(new((ulong)LastTicket, document));
+        PendingBytes += bytes;
     }
 
-    /// <summary>Returns whether nothing is left.</summary>
+    public void EndPending(int document)
+    {
+        if (!IsPending(document)) return;
+        _byTicket.Remove(new((ulong)_pending[document].Ticket, document));
+        PendingBytes -= _pending[document].Bytes;
+        _pending.Remove(document);
+        Outdated.Remove(document);
+    }
+
+    public void AddChange(int document, bool isRemoval, IEnumerable<int> steps)
+    {
+        _changes.Enqueue((document, isRemoval, steps.GetEnumerator()));
+        _countsByDocument[document] = _countsByDocument.GetValueOrDefault(document) + 1;
+        if (isRemoval) RemovalCount++;
+    }
+
+    /// <summary>Returns whether no change is left.</summary>
     public bool Advance(ref SliceBudget budget)
     {
-        while (!IsEmpty)
+        while (HasChanges)
         {
-            if (!AdvanceFirst(ref budget)) return false;
+            (int document, bool isRemoval, IEnumerator<int> steps) = _changes.Peek();
+            while (steps.MoveNext())
+            {
+                if (!budget.Spend(steps.Current)) return false;
+            }
+
+            _changes.Dequeue();
+            if (isRemoval) RemovalCount--;
+            if (--_countsByDocument[document] == 0) _countsByDocument.Remove(document);
         }
 
         return true;
     }
 
-    public void Clear()
+    public bool FreeSlice(ref SliceBudget budget)
     {
         _changes.Clear();
         _countsByDocument.Clear();
-    }
-
-    private bool AdvanceFirst(ref SliceBudget budget)
-    {
-        (int document, _, IEnumerator<int> steps) = _changes.Peek();
-        while (steps.MoveNext())
-        {
-            if (!budget.Spend(steps.Current)) return false;
-        }
-
-        _changes.Dequeue();
-        if (--_countsByDocument[document] == 0) _countsByDocument.Remove(document);
-        if (IsEmpty) _bytesSinceEmpty = 0;
-        return true;
+        (RemovalCount, PendingBytes) = (0, 0);
+        return _pending.FreeSlice(ref budget) && _byTicket.FreeSlice(ref budget) && Outdated.FreeSlice(ref budget);
     }
 }
 
@@ -78,4 +115,23 @@ internal interface IManyValues
 
     /// <summary>Copies checked values at once, and returns the steps for a <see cref="Backlog"/> that replace the old ones.</summary>
     IEnumerable<int> Replace(int document, FieldValues values);
+}
+
+/// <summary>The indexing that may still be done at once, for one command or one slice of a scan. The rest is left to backlogs.</summary>
+/// <param name="isScan">Whether the keys are read for a build, and not because they have changed.</param>
+public struct Allowance(bool isScan)
+{
+    private long _spentBytes;
+
+    public readonly bool IsScan => isScan;
+
+    /// <summary>Whether it has not sufficed for a document since this was cleared.</summary>
+    public bool HasPostponed { get; set; }
+
+    internal bool TrySpend(long bytes)
+    {
+        if (_spentBytes + bytes > Backlog.LargeBytes) return false;
+        _spentBytes += bytes;
+        return true;
+    }
 }

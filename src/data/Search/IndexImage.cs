@@ -103,8 +103,8 @@ public sealed class IndexSaver : IDisposable
         body.Number(isWritten ? 1 : 0);
         if (!isWritten) return;
         body.Bytes(documents.KeyOf(document));
-        body.Number(documents.Weights[document].Length);
-        body.Number(documents.Weights[document].MaxFrequency);
+        body.Number(documents.WeightsOf(document).Length);
+        body.Number(documents.WeightsOf(document).MaxFrequency);
         foreach (IndexedField field in fields) body.Number((long)field.Fingerprints.Get(document));
     }
 }
@@ -144,7 +144,7 @@ public sealed class IndexLoader(SearchIndex index)
         for (int document = 0; document < documents.End; document++)
         {
             if (kept.Has(document) || !documents.IsLive(document)) continue;
-            foreach (IndexedField field in _saved) field.Fingerprints[document] = 0;
+            foreach (IndexedField field in _saved) field.Fingerprints.Remove(document);
             documents.Remove(document);
         }
 
@@ -186,7 +186,7 @@ public sealed class IndexLoader(SearchIndex index)
             if (!index.Definition.Covers(key) || index.Documents.Find(key) >= 0) return false;
             index.Documents.AddAt(_nextDocument, key);
             index.Documents.SetWeights(_nextDocument, new((float)index.Definition.Score, body.UpTo(int.MaxValue), body.UpTo(int.MaxValue)));
-            foreach (IndexedField field in fields) field.Fingerprints.Reach(_nextDocument) = (ulong)body.Number();
+            foreach (IndexedField field in fields) field.SetFingerprint(_nextDocument, (ulong)body.Number());
         }
 
         return body.IsWhole;

@@ -6,39 +6,13 @@ using System.Runtime.InteropServices;
 using Hexad.Commands;
 using Hexad.Core;
 using Hexad.Search.Aggregation;
+using Hexad.Search.Vectors;
 using Hexad.Structures;
 
 namespace Hexad.Search;
 
 /// <summary>The writes whose documents could not be indexed.</summary>
 public readonly record struct IndexFailures(long Count, string? LastError, string? LastKey);
-
-/// <summary>What an index keeps for one field of its schema.</summary>
-internal sealed class IndexedField(FieldDefinition definition, DocumentReader.Selector selector, IndexMemory memory, IndexMemory sortMemory)
-{
-    public FieldDefinition Definition => definition;
-
-    public DocumentReader.Selector Selector => selector;
-
-    public IndexMemory Memory => memory;
-
-    public FieldIndex? Index { get; init; }
-
-    public UInt128 TextBit { get; init; }
-
-    /// <summary>For each document, a hash of the values that are indexed; 0 if it lacks the field.</summary>
-    public NativeArray<ulong> Fingerprints { get; } = new(memory);
-
-    public ByteColumn? SortTexts { get; } =
-        definition.Has(FieldOptions.Sortable) && definition.Type != FieldType.Numeric ? new(sortMemory) : null;
-
-    public IndexFailures Failures { get; set; }
-
-    /// <summary>The values of the document that is being indexed.</summary>
-    public FieldValues Values { get; } = new();
-
-    public ulong NewFingerprint { get; set; }
-}
 
 /// <summary>
 /// One index on one node: data derived from the keys of database 0.
@@ -47,9 +21,9 @@ internal sealed class IndexedField(FieldDefinition definition, DocumentReader.Se
 /// key ─▶ DocumentTable ─▶ document number ─▶ TextIndex (all TEXT fields), and a FieldIndex for each other field
 /// </code>
 ///
-/// <see cref="Update"/> makes the index agree with a key, whatever has happened to it. It touches only the fields whose fingerprints have
-/// changed, and removes old entries at once, so there is no garbage to collect and all statistics are exact. For a large document it leaves
-/// the words, tags and numbers to a <see cref="Backlog"/>.
+/// An update makes the index agree with a key, whatever has happened to it. It touches only the fields whose fingerprints have
+/// changed, and removes old entries at once, so there is no garbage to collect and all statistics are exact. What takes too long for one step
+/// is left to a <see cref="Backlog"/>.
 /// </summary>
 public sealed class SearchIndex
 {
@@ -59,10 +33,10 @@ public sealed class SearchIndex
     private readonly FieldValues _lookedUpValues = new();
     private readonly List<DocumentSet> _changeLogs = [];
     private readonly List<DocumentSet> _additionLogs = [];
-    private readonly Backlog _backlog = new();
     private readonly TextIndex _draft;
     private DocumentFilter? _filter;
     private ulong _textRules;
+    private bool _hasServedQuery;
 
     public SearchIndex(IndexDefinition definition, ValueServices services, SearchSettings settings)
     {
@@ -71,7 +45,7 @@ public sealed class SearchIndex
         SortMemory = Memory.NewAccount();
         Documents = new DocumentTable(Memory.NewAccount(), Hasher, services.Databases.KeySlots);
         Text = new TextIndex(this, Memory.NewAccount());
-        _draft = new TextIndex(this, Memory);
+        (_draft, Backlog) = (new TextIndex(this, Memory), new Backlog(Memory));
         (Reader, _written, _lookedUp) = (new(services, definition.On), new(services, definition.On), new(services, definition.On));
         Seed = Hasher.Hash("fingerprints"u8);
         Redefine(definition);
@@ -98,8 +72,19 @@ public sealed class SearchIndex
 
     public bool IsDropped { get; private set; }
 
-    /// <summary>Whether large documents wait for <see cref="WorkOff"/>.</summary>
-    public bool HasBacklog => !_backlog.IsEmpty;
+    /// <summary>Whether documents wait for <see cref="WorkOff"/>.</summary>
+    public bool HasBacklog => !Backlog.IsEmpty;
+
+    /// <summary>Whether <see cref="FinishChanges"/> would free the memory of removed documents.</summary>
+    public bool HasRemovals => Backlog.RemovalCount > 0;
+
+    /// <summary>Whether the pending documents take some seconds, so that their writers should wait.</summary>
+    public bool IsFarBehind => Backlog.PendingBytes > SearchLimits.DocumentBytes;
+
+    /// <summary>Stands for all updates so far, in <see cref="CatchUp"/>.</summary>
+    public long Ticket => Backlog.LastTicket;
+
+    internal Backlog Backlog { get; }
 
     internal List<IndexedField> Fields { get; } = [];
 
@@ -120,7 +105,7 @@ public sealed class SearchIndex
     /// <summary>A bit for each dialect that a query has had.</summary>
     internal int UsedDialects { get; set; }
 
-    /// <summary>Takes a definition with more fields or synonyms. A document gets them with its next <see cref="Update"/>.</summary>
+    /// <summary>Takes a definition with more fields or synonyms. A document gets them with its next update.</summary>
     public void Redefine(IndexDefinition definition)
     {
         Definition = definition;
@@ -141,27 +126,51 @@ public sealed class SearchIndex
         foreach ((string term, string group) in definition.Synonyms) _textRules += HashOf(term, HashOf(group, 0));
     }
 
-    /// <summary>Adds, changes or removes the document of a key.</summary>
-    public void Update(ReadOnlySpan<byte> key)
+    /// <summary>Adds, changes or removes the document of a key. If that exceeds the allowance, the document becomes pending.</summary>
+    public void Update(ReadOnlySpan<byte> key, ref Allowance allowance)
     {
-        Invariant.That(!IsDropped);
         if (!Definition.Covers(key)) return;
         int document = Documents.Find(key);
-        if (!_written.Open(key) || _filter?.Accepts(key, _written) == false || !TryRead(document, out string language, out long bytes))
+        bool isOutdated = document < 0 || !allowance.IsScan;
+        if (!TryOpen(key, ref document, out string language))
         {
-            if (document >= 0) Remove(document);
+            if (document >= 0) Remove(document, ref allowance);
             return;
         }
 
-        if (document < 0) NoteAddition(document = Documents.Add(key));
-        Documents.SetWeights(document, Documents.Weights[document] with { Score = ReadScore() });
-        Documents.SetDeadline(document, _written.DeadlineMs);
-        Change(document, language, bytes);
+        long bytes = CostOfChange(document);
+        if (bytes == 0 || (!Backlog.IsPending(document) && !Backlog.IsChanging(document) && allowance.TrySpend(bytes)))
+        {
+            Change(document, language, inSteps: false);
+            return;
+        }
+
+        NoteChange(document);
+        Backlog.Postpone(document, bytes, isOutdated);
+        allowance.HasPostponed = true;
     }
 
-    public void Remove(ReadOnlySpan<byte> key)
+    /// <summary>Adds, changes or removes the document of a key, or begins to if it is large. Returns the units of work done.</summary>
+    public int Update(ReadOnlySpan<byte> key)
     {
-        if (Documents.Find(key) is >= 0 and int document) Remove(document);
+        if (!Definition.Covers(key)) return 1;
+        int document = Documents.Find(key);
+        Allowance allowance = default;
+        if (TryOpen(key, ref document, out string language))
+        {
+            long bytes = CostOfChange(document);
+            Change(document, language, inSteps: !allowance.TrySpend(bytes));
+            return 1 + (int)Math.Min(bytes, Backlog.LargeBytes) / Backlog.BytesPerUnit;
+        }
+
+        if (document >= 0) Remove(document, ref allowance);
+        return Backlog.StepItems;
+    }
+
+    /// <summary>Removes the document of a key. If that exceeds the allowance, its entries go in steps.</summary>
+    public void Remove(ReadOnlySpan<byte> key, ref Allowance allowance)
+    {
+        if (Documents.Find(key) is >= 0 and int document) Remove(document, ref allowance);
     }
 
     /// <summary>Updates the documents from a number on. Returns true after the last one.</summary>
@@ -177,36 +186,64 @@ public sealed class SearchIndex
         return cursor >= Documents.End;
     }
 
-    /// <summary>Goes on with the changes of large documents. Returns whether none is left.</summary>
+    /// <summary>Works in the background. Returns whether nothing is left.</summary>
     public bool WorkOff(ref SliceBudget budget)
     {
-        if (HasBacklog) Version++;
-        return _backlog.Advance(ref budget);
+        const int UnitsPerRelease = 128;
+        while (Documents.HasUnneededKeys)
+        {
+            Documents.ReleaseSome();
+            if (!budget.Spend(UnitsPerRelease)) break;
+        }
+
+        // A running query would have to wait for each change that begins between its steps.
+        bool yields = _hasServedQuery;
+        _hasServedQuery = false;
+        return CatchUp(yields ? 0 : Ticket, ref budget) && !HasBacklog && !Documents.HasUnneededKeys;
+    }
+
+    /// <summary>Precedes a query: indexes the documents that were pending at a <see cref="Ticket"/>. Returns true when done.</summary>
+    public bool CatchUp(long ticket, ref SliceBudget budget)
+    {
+        while (FinishChanges(ref budget))
+        {
+            if (Backlog.FirstPending(ticket) is not (>= 0 and int document)) return true;
+            if (!budget.Spend(Update(Documents.KeyOf(document)))) break;
+        }
+
+        return false;
+    }
+
+    /// <summary>Goes on with the changes that have begun, and reads no key. Returns whether none is left.</summary>
+    public bool FinishChanges(ref SliceBudget budget)
+    {
+        if (Backlog.HasChanges) Version++;
+        return Backlog.Advance(ref budget);
     }
 
     /// <summary>
-    /// Precedes each step of a query: takes out the keys and fields that have expired but still exist, and works off the backlog. Returns
-    /// whether that is done.
+    /// Precedes each step of a query: finishes the changes that have begun, and takes out the keys and fields that have expired but still
+    /// exist. Returns whether that is done.
     /// </summary>
     public bool Settle(ref SliceBudget budget)
     {
-        while (Documents.FirstDue(_services.Databases.Now) is >= 0 and int document)
+        while (FinishChanges(ref budget))
         {
-            Update(Documents.KeyOf(document));
-            if (!budget.Spend(8)) return false;
+            if (Documents.FirstDue(_services.Databases.Now) is not (>= 0 and int document)) return _hasServedQuery = true;
+            if (!budget.Spend(Update(Documents.KeyOf(document)))) break;
         }
 
-        return WorkOff(ref budget);
+        return false;
     }
 
     /// <summary>Drops the index. Returns whether all of its memory is free.</summary>
     public bool FreeSlice(ref SliceBudget budget)
     {
         IsDropped = true;
-        _backlog.Clear();
+        if (!Backlog.FreeSlice(ref budget)) return false;
         foreach (IndexedField field in Fields)
         {
-            field.Fingerprints.Free();
+            if (!field.Fingerprints.FreeSlice(ref budget)) return false;
             if (field.Index?.FreeSlice(ref budget) == false || field.SortTexts?.FreeSlice(ref budget) == false) return false;
         }
 
@@ -236,13 +273,14 @@ public sealed class SearchIndex
     public string Digest()
     {
         SliceBudget budget = SliceBudget.Unlimited;
+        CatchUp(Ticket, ref budget);
         Settle(ref budget);
         ulong sum = Words.Digest(Documents);
         foreach (IndexedField field in Fields) sum = 31 * sum + (field.Index?.Digest(Documents) ?? 0);
         for (int document = 0; document < Documents.End; document++)
         {
             if (!Documents.IsLive(document)) continue;
-            ulong hash = XxHash3.HashToUInt64(MemoryMarshal.AsBytes(Documents.Weights.Slice(document, 1)));
+            ulong hash = XxHash3.HashToUInt64(MemoryMarshal.AsBytes([Documents.WeightsOf(document)]));
             for (int i = 0; i < Fields.Count; i++)
             {
                 TryGetSortText(i, document, out ReadOnlySpan<byte> text);
@@ -259,7 +297,7 @@ public sealed class SearchIndex
     internal DocumentSet BeginChangeLog()
     {
         _changeLogs.Add(new DocumentSet());
-        foreach (int document in HasBacklog ? _backlog.Documents : []) _changeLogs[^1].Add(document);
+        foreach (int document in Backlog.HasChanges ? Backlog.Changing : []) _changeLogs[^1].Add(document);
         return _changeLogs[^1];
     }
 
@@ -276,46 +314,61 @@ public sealed class SearchIndex
 
     private static ulong HashOf(string text, ulong seed) => XxHash3.HashToUInt64(MemoryMarshal.AsBytes(text.AsSpan()), (long)seed);
 
-    // Reads all fields, and checks those that have changed, before anything is indexed. The bytes stand for the work of that.
-    private bool TryRead(int document, out string language, out long bytes)
+    // Returns whether a key is a document, which then has a number, and its new values in the fields.
+    private bool TryOpen(ReadOnlySpan<byte> key, ref int document, out string language)
     {
-        (language, bytes) = (ReadLanguage(), 0);
+        Invariant.That(!IsDropped);
+        language = Definition.Language;
+        if (!_written.Open(key) || _filter?.Accepts(key, _written) == false || !TryRead(document, out language)) return false;
+        if (document < 0) NoteAddition(document = Documents.Add(key));
+        Documents.SetWeights(document, Documents.WeightsOf(document) with { Score = ReadScore() });
+        Documents.SetDeadline(document, _written.DeadlineMs);
+        return true;
+    }
+
+    // Reads all fields, and checks those that have changed, before anything is indexed.
+    private bool TryRead(int document, out string language)
+    {
+        language = ReadLanguage();
         ulong textSeed = HashOf(language, Seed + _textRules);
-        long synonyms = 0;
+        long bytes = 0;
         foreach (IndexedField field in Fields)
         {
             FieldValues values = _written.Read(field.Selector, field.Values);
             if (_written.HasFailed) return Fail(field, DocumentReader.TooMuchWork);
-            long own = BytesOf(field);
-            if ((bytes += own) > SearchLimits.DocumentBytes)
+            if ((bytes += field.NewBytes = BytesOf(field)) > SearchLimits.DocumentBytes)
                 return Fail(field, $"More than {SearchLimits.DocumentBytes} bytes of text, tags and numbers");
-            if (field.TextBit != 0 && (synonyms += CountSynonyms(values, own, language)) > SearchLimits.DocumentSynonyms)
-                return Fail(field, $"The words stand for synonym groups more than {SearchLimits.DocumentSynonyms} times");
             field.NewFingerprint = values.Fingerprint(field.TextBit != 0 ? textSeed : Seed);
             if (values.Count == 0 || field.NewFingerprint == field.Fingerprints.Get(document)) continue;
             string? error = field.Definition.Type == FieldType.Text ? values.CheckTexts(allowsBooleans: false) : field.Index?.Check(values);
             if (error is not null) return Fail(field, error);
         }
 
-        bytes += synonyms;
+        if (MostSynonymsIn(bytes) <= SearchLimits.DocumentSynonyms) return true;
+        long synonyms = 0;
+        foreach (IndexedField field in Fields)
+        {
+            if (field.TextBit != 0 && (synonyms += CountSynonyms(field.Values, language)) > SearchLimits.DocumentSynonyms)
+                return Fail(field, $"The words stand for synonym groups more than {SearchLimits.DocumentSynonyms} times");
+        }
+
         return true;
     }
 
     private static long BytesOf(IndexedField field)
     {
-        int count = field.Index is Vectors.VectorField ? 0 : field.Values.ItemCount;
+        int count = field.Index is VectorField ? 0 : field.Values.ItemCount;
         long bytes = field.Index is RangeIndex ? (long)count * sizeof(double) : 0;
         if (field.TextBit == 0 && field.Index is not TagIndex && field.SortTexts is null) return bytes;
         for (int i = 0; i < count; i++) bytes += 1 + field.Values.ItemText(i).Length;
         return bytes;
     }
 
-    // An upper bound, as long as that keeps all TEXT fields together within the limit.
-    private long CountSynonyms(FieldValues values, long bytes, string language)
+    private long MostSynonymsIn(long bytes) => bytes * Definition.MaxGroupsOfWord / 2;
+
+    private long CountSynonyms(FieldValues values, string language)
     {
-        long count = bytes * Definition.MaxGroupsOfWord / 2;
-        if (count <= SearchLimits.DocumentSynonyms / SearchLimits.TextFields) return count;
-        count = 0;
+        long count = 0;
         for (int i = 0, items = values.ItemCount; i < items; i++)
         {
             for (var words = new Tokenizer(values.ItemText(i), Scratch, Analyzer.SplitsIdeographs(language)); words.MoveNext();)
@@ -344,23 +397,41 @@ public sealed class SearchIndex
             ? (float)Math.Clamp(score, float.MinValue, float.MaxValue)
             : (float)Definition.Score;
 
-    // Gives a document the values that the fields hold.
-    private void Change(int document, string language, long bytes)
+    // The work of giving a document the values that the fields hold; 0 if it has them.
+    private long CostOfChange(int document)
     {
+        const int BytesPerField = 16;
+        long bytes = 0, textBytes = 0;
         bool hasNewText = false;
         foreach (IndexedField field in Fields)
         {
+            if (field.TextBit != 0) textBytes += field.NewBytes;
+            if (field.SortTexts?.Has(document) == false) bytes += field.NewBytes / Backlog.BytesPerUnit;
             if (field.NewFingerprint == field.Fingerprints.Get(document)) continue;
             hasNewText |= field.TextBit != 0;
-            bytes += (field.Index as IManyValues)?.RemovalBytes(document) ?? 0;
+            bytes += BytesPerField + (field.TextBit == 0 ? field.NewBytes : 0);
+            if (field.Index is IManyValues many) bytes += many.RemovalBytes(document);
+            if (field.Index is VectorField vectors) bytes += vectors.AdditionBytes(field.Values.Count);
         }
 
-        if (hasNewText) bytes += Words.RemovalBytes(document);
-        List<IEnumerable<int>>? later = bytes >= Backlog.LargeBytes || _backlog.Has(document) ? [] : null;
-        foreach (IndexedField field in Fields) Apply(field, document, later);
+        return hasNewText ? bytes + textBytes + MostSynonymsIn(textBytes) + Words.RemovalBytes(document) : bytes;
+    }
+
+    // Gives a document the values that the fields hold.
+    private void Change(int document, string language, bool inSteps, bool isRemoval = false)
+    {
+        Backlog.EndPending(document);
+        List<IEnumerable<int>>? later = inSteps || Backlog.IsChanging(document) ? [] : null;
+        bool hasNewText = false;
+        foreach (IndexedField field in Fields)
+        {
+            hasNewText |= field.TextBit != 0 && field.NewFingerprint != field.Fingerprints.Get(document);
+            Apply(field, document, later);
+        }
+
         if (hasNewText && later is null) ReplaceText(document, language);
         else if (hasNewText) later!.Add(_draft.Replace(Words, document, CopyTexts(language)));
-        if (later is [_, ..]) _backlog.Add(document, bytes, later.SelectMany(static steps => steps));
+        if (later is [_, ..]) Backlog.AddChange(document, isRemoval, later.SelectMany(static steps => steps));
     }
 
     private void ReplaceText(int document, string language)
@@ -372,7 +443,7 @@ public sealed class SearchIndex
         }
 
         (int length, int maxFrequency) = Text.Commit(document);
-        Documents.SetWeights(document, new(Documents.Weights[document].Score, length, maxFrequency));
+        Documents.SetWeights(document, new(Documents.WeightsOf(document).Score, length, maxFrequency));
     }
 
     private List<(TextSource, IEnumerable<ReadOnlyMemory<byte>>)> CopyTexts(string language) =>
@@ -386,29 +457,26 @@ public sealed class SearchIndex
         if (field.NewFingerprint != old)
         {
             NoteChange(document);
-            field.SortTexts?.Clear(document);
-            field.Fingerprints.Reach(document) = field.NewFingerprint;
+            field.SetFingerprint(document, field.NewFingerprint);
             if (later is not null && field.Index is IManyValues many) later.Add(many.Replace(document, field.Values));
             else field.Index?.Replace(document, old != 0, field.Values);
         }
 
-        if (field.SortTexts is { } texts && !texts.Has(document) && field.Values.ItemCount > 0)
-        {
-            ReadOnlySpan<byte> text = field.Values.ItemText(0);
-            texts.Set(document, field.Definition.Has(FieldOptions.Unnormalized) ? text : Tokenizer.Fold(text, Scratch));
-        }
+        if (field.SortTexts is not { } texts || (field.NewFingerprint == old && (old == 0 || texts.Has(document)))) return;
+        if (later is null) field.SetSortText(document, Scratch);
+        else later.Add(field.SetSortTextInSteps(document));
     }
 
-    private void Remove(int document)
+    private void Remove(int document, ref Allowance allowance)
     {
         NoteChange(document);
         foreach (IndexedField field in Fields)
         {
             field.Values.Clear();
-            field.NewFingerprint = 0;
+            (field.NewFingerprint, field.NewBytes) = (0, 0);
         }
 
-        Change(document, Definition.Language, 0);
+        Change(document, Definition.Language, inSteps: !allowance.TrySpend(CostOfChange(document)), isRemoval: true);
         Documents.Remove(document);
     }
 

@@ -92,6 +92,9 @@ public sealed class SearchModule : IModule, IMemoryUser, IDisposable
         Cluster?.Tick();
     }
 
+    /// <inheritdoc/>
+    public bool FreeRemoved(ref SliceBudget budget) => Indexes.FreeRemoved(ref budget);
+
     /// <summary>Runs a command of <see cref="QueryKinds"/>, whose first argument names an index.</summary>
     public void Query(ref CommandContext call, Session session)
     {

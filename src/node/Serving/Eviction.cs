@@ -179,6 +179,26 @@ public sealed class Eviction(NodeState node, ServingModule serving)
             return !IsPending;
         }
 
+        // What indexes free can take long, so growth is made up for by evicting instead.
+        while (node.Databases.UsedBytes > target && !FreeDerived())
+        {
+            if (node.Host.Ticks() < until) continue;
+            if (node.Databases.UsedBytes > _settledBytes) break;
+            IsPending = node.Databases.UsedBytes > target;
+            return !IsPending;
+        }
+
+        return true;
+    }
+
+    private bool FreeDerived()
+    {
+        var budget = new SliceBudget(BlocksPerReading);
+        for (int i = 0; i < serving.MemoryUsers.Count; i++)
+        {
+            if (!serving.MemoryUsers[i].FreeRemoved(ref budget)) return false;
+        }
+
         return true;
     }
 

@@ -1,3 +1,5 @@
+using System.Globalization;
+using System.Linq;
 using Hexad.Engine.Tests.Cluster;
 using Hexad.Engine.Tests.Replication;
 using Xunit;
@@ -31,5 +33,58 @@ public sealed class BacklogTests
         foreach (string line in lines) family.Run(host, line);
         family.Net.Run(300);
         Assert.True(host.Node.Search.Indexes["i"] is { IsNewBuild: true, Index.HasBacklog: false });
+    }
+
+    [Fact]
+    public void A_transaction_indexes_only_some_of_its_documents_at_once_and_a_search_waits_for_the_rest()
+    {
+        NetHost host = new Family().Add(7001);
+        NetClient client = host.Connect();
+        client.Run(Create);
+        host.InterruptsAtEachChance = true;
+        client.Run("MULTI");
+        for (int i = 0; i < 20; i++) client.Run($"HSET d{i} t red{new string('.', 20_000)}");
+        client.Run("EXEC");
+        Assert.InRange(host.Node.Search.Indexes["i"].Index.Words.CountOf(0), 1, 10);
+        host.InterruptsAtEachChance = false;
+        Assert.Equal("20", Flat(client.Run("FT.SEARCH i red LIMIT 0 0")));
+    }
+
+    [Fact]
+    public void Only_the_writer_waits_for_an_index_that_is_far_behind()
+    {
+        var family = new Family();
+        NetHost host = family.Add(7001);
+        NetClient writer = host.Connect(), other = host.Connect();
+        writer.Run(Create);
+        host.InterruptsAtEachChance = true;
+        string[] lines = [$"HSET d0 t {new string('.', 9 << 20)}", "MULTI", "COPY d0 d1", "COPY d0 d2", "COPY d0 d3", "COPY d0 d4"];
+        foreach (string line in lines) writer.Call(line.Split(' '));
+        writer.Send("EXEC\r\n"u8.ToArray());
+        Assert.NotNull(writer.Session.WaitsWhile);
+        other.Send("HSET d5 t red\r\n"u8.ToArray());
+        Assert.Null(other.Session.WaitsWhile);
+        writer.Send("SET done 1\r\n"u8.ToArray());
+        Assert.NotEqual(-1, family.Net.RunUntil(() => other.Run("EXISTS done") == ":1\r\n", 1000));
+        Assert.False(host.Node.Search.Indexes["i"].Index.IsFarBehind);
+    }
+
+    [Theory]
+    [InlineData(1000, 20)]
+    [InlineData(8, 9000)]
+    public void Half_the_memory_keeps_about_half_the_documents(int count, int words)
+    {
+        var family = new Family();
+        NetHost host = family.Add(7001);
+        family.Run(host, "FT.CREATE i SCHEMA t TEXT NOSTEM");
+        long empty = host.Node.Serving.Eviction.UsedBytes;
+        for (int i = 0; i < count; i++)
+            family.Run(host, $"HSET d{i} t {string.Join(',', Enumerable.Range(0, words).Select(word => $"w{i}x{word}"))}");
+        family.Net.Run(300);
+        long half = (empty + host.Node.Serving.Eviction.UsedBytes) / 2;
+        family.Run(host, $"CONFIG SET maxmemory-policy allkeys-random maxmemory {half}");
+        family.Net.Run(300);
+        Assert.Equal("OK", Flat(family.Run(host, "SET k v")));
+        Assert.InRange(int.Parse(Flat(family.Run(host, Count)), CultureInfo.InvariantCulture), count / 4, count * 3 / 4);
     }
 }

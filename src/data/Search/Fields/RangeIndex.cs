@@ -19,9 +19,9 @@ internal abstract class RangeIndex(IndexMemory memory, FieldDefinition field) : 
     public OrderedPairs Sorted { get; } = new(memory);
 
     /// <summary>The first key of each document; 0 if it has none.</summary>
-    public NativeArray<ulong> First { get; } = new(memory);
+    public SparseArray<ulong> First { get; } = new(memory);
 
-    public bool MayHaveSeveral => _further.End > 0;
+    public bool MayHaveSeveral => _further.Count > 0;
 
     public ReadOnlySpan<ulong> FurtherOf(int document) => MemoryMarshal.Cast<byte, ulong>(_further[document]);
 
@@ -54,7 +54,7 @@ internal abstract class RangeIndex(IndexMemory memory, FieldDefinition field) : 
         if (First.Get(document) == 0) return;
         Sorted.Remove(new(First[document], document));
         foreach (ulong key in FurtherOf(document)) Sorted.Remove(new(key, document));
-        First[document] = 0;
+        First.Remove(document);
         _further.Clear(document);
     }
 
@@ -67,11 +67,8 @@ internal abstract class RangeIndex(IndexMemory memory, FieldDefinition field) : 
         return Replace(document, keys);
     }
 
-    public override bool FreeSlice(ref SliceBudget budget)
-    {
-        First.Free();
-        return Sorted.FreeSlice(ref budget) && _further.FreeSlice(ref budget);
-    }
+    public override bool FreeSlice(ref SliceBudget budget) =>
+        First.FreeSlice(ref budget) && Sorted.FreeSlice(ref budget) && _further.FreeSlice(ref budget);
 
     public override ulong Digest(DocumentTable documents)
     {

@@ -95,7 +95,7 @@ internal sealed class TextIndex(SearchIndex index, IndexMemory memory)
         foreach (int units in words.FinishInSteps(document, added)) yield return units;
         (int length, int maxFrequency) = EndDocument();
         DocumentTable documents = index.Documents;
-        if (documents.IsLive(document)) documents.SetWeights(document, new(documents.Weights[document].Score, length, maxFrequency));
+        if (documents.IsLive(document)) documents.SetWeights(document, new(documents.WeightsOf(document).Score, length, maxFrequency));
         for (var step = new SliceBudget(Backlog.StepItems); !Words.FreeSlice(ref step); step = new(Backlog.StepItems)) yield return 1;
     }
 

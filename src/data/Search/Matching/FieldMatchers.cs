@@ -28,12 +28,8 @@ internal sealed class MissingMatcher(QueryPlan plan, MissingNode node) : SetMatc
 
     protected override void Narrow()
     {
-        NativeArray<ulong> fingerprints = Plan.Index.Fields[node.Field].Fingerprints;
-        Window.Work += Matched.Count;
-        for (int offset = Matched.Next(0); offset < Window.MaxWidth; offset = Matched.Next(offset + 1))
-        {
-            if (fingerprints.Get(Window.Start + offset) != 0) Matched.Remove(offset);
-        }
+        SparseArray<ulong> fingerprints = Plan.Index.Fields[node.Field].Fingerprints;
+        for (int word = 0; word < WindowBits.WordCount; word++) Matched[word] &= ~fingerprints.MaskOf(Window.Start / 64 + word);
     }
 }
 
@@ -127,9 +123,9 @@ internal sealed class RangeMatcher : SetMatcher
         Window.Work += Matched.Count;
         for (int word = 0, first = Window.Start; word < WindowBits.WordCount; word++, first += 64)
         {
-            if (isPlain && BitOperations.PopCount(Matched[word]) > 8 && first + 64 <= _values.First.Length)
+            if (isPlain && BitOperations.PopCount(Matched[word]) > 8)
             {
-                Matched[word] &= Within(_values.First.Span.Slice(first, 64), _ranges[0].Min, _ranges[0].Max - _ranges[0].Min);
+                Matched[word] &= Within(first / 64, _ranges[0].Min, _ranges[0].Max - _ranges[0].Min);
                 continue;
             }
 
@@ -141,10 +137,16 @@ internal sealed class RangeMatcher : SetMatcher
         }
     }
 
-    private static ulong Within(ReadOnlySpan<ulong> keys, ulong min, ulong width)
+    private ulong Within(int page, ulong min, ulong width)
     {
-        ulong bits = 0;
-        for (int i = keys.Length - 1; i >= 0; i--) bits = 2 * bits + (keys[i] - min <= width ? 1u : 0);
+        ulong bits = 0, rest = _values.First.MaskOf(page);
+        foreach (ulong key in _values.First.ItemsOf(page))
+        {
+            // A product, because a branch would often be mispredicted.
+            bits |= (rest & (0 - rest)) * (key - min <= width ? 1u : 0);
+            rest &= rest - 1;
+        }
+
         return bits;
     }
 

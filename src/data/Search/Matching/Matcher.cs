@@ -106,14 +106,14 @@ internal abstract class SetMatcher(QueryPlan plan, QueryNode node) : Matcher(pla
     {
         Scoring scoring = Plan.Scoring;
         if (!IsCurrent || (scoring.IsStandard && !CountsAsWord)) return;
-        ReadOnlySpan<DocumentWeights> weights = Plan.Index.Documents.Weights[Window.Start..];
+        (DocumentTable table, int start) = (Plan.Index.Documents, Window.Start);
         for (int word = 0; word < WindowBits.WordCount; word++)
         {
             for (ulong bits = Matched[word] & documents[word]; bits != 0; bits &= bits - 1)
             {
-                int offset = word * 64 + BitOperations.TrailingZeroCount(bits);
-                scores[offset] += scoring.Of(weight * Weight, 1, weights[offset].Length);
-                Plan.Explanation?.Add(scoring.Explain(Kind, weight * Weight, 1, 1, weights[offset].Length));
+                int offset = word * 64 + BitOperations.TrailingZeroCount(bits), length = table.WeightsOf(start + offset).Length;
+                scores[offset] += scoring.Of(weight * Weight, 1, length);
+                Plan.Explanation?.Add(scoring.Explain(Kind, weight * Weight, 1, 1, length));
             }
         }
     }

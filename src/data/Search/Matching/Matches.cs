@@ -109,7 +109,7 @@ public sealed class Matches(SearchIndex index, Query query, SearchScope scope, T
     internal bool StillMatches(int document, ref SliceBudget budget)
     {
         if (!_plan.Changed.Has(document)) return true;
-        bool matches = index.Documents.IsLive(document) && MatchAgain(document);
+        bool matches = index.Documents.IsLive(document) && !index.Backlog.Outdated.Has(document) && MatchAgain(document);
         Spend(ref budget);
         return matches;
     }
@@ -122,7 +122,7 @@ public sealed class Matches(SearchIndex index, Query query, SearchScope scope, T
         Collect();
         Spend(ref budget);
         _plan.Explanation = null;
-        (float score, int length, int maxFrequency) = index.Documents.Weights[document];
+        (float score, int length, int maxFrequency) = index.Documents.WeightsOf(document);
         lines.Insert(0, $"Score {_plan.Window.Scores[0]:F2} from the parts below, document score {score:F2}, length {length}, "
             + $"greatest frequency {maxFrequency}, spread {_spread?.Spread(document - _plan.Window.Start) ?? 1}");
         return lines;
@@ -219,6 +219,9 @@ public sealed class Matches(SearchIndex index, Query query, SearchScope scope, T
         ReadOnlySpan<ulong> added = _plan.Added.Words;
         for (int word = window.Start / 64; word < Math.Min(added.Length, window.End / 64); word++)
             _candidates[word - window.Start / 64] &= ~added[word];
+        SparseArray<bool> outdated = index.Backlog.Outdated;
+        for (int word = 0; outdated.Count > 0 && word < _width / 64; word++)
+            _candidates[word] &= ~outdated.MaskOf(window.Start / 64 + word);
         _only?.Narrow(ref _candidates, window);
         Match();
         return true;
@@ -271,13 +274,14 @@ public sealed class Matches(SearchIndex index, Query query, SearchScope scope, T
         Scorer scorer = query.Options.Scorer;
         double[] sums = window.RentScores(), results = window.Scores;
         if (scorer <= Scorer.DisMax) _plan.Root.Score(_found, 1, sums);
-        ReadOnlySpan<DocumentWeights> weights = index.Documents.Weights;
+        DocumentTable table = index.Documents;
         ReadOnlySpan<int> documents = Documents;
         for (int i = 0, start = window.Start; i < documents.Length; i++)
         {
             int document = documents[i];
             ref double sum = ref sums[document - start];
-            double score = scorer <= Scorer.Bm25StdNorm ? sum * weights[document].Score : Finish(sum, document, weights[document]);
+            DocumentWeights weights = table.WeightsOf(document);
+            double score = scorer <= Scorer.Bm25StdNorm ? sum * weights.Score : Finish(sum, document, weights);
             (results[i], sum) = (double.IsNaN(score) ? 0 : score, 0);
         }
 

@@ -153,7 +153,7 @@ internal sealed class TermMatcher : Matcher
         if (hits.IsEmpty) return;
         Span<QueryTerm> terms = Terms;
         Scoring scoring = Plan.Scoring;
-        ReadOnlySpan<DocumentWeights> lengths = Plan.Index.Documents.Weights[Window.Start..];
+        (DocumentTable table, int start) = (Plan.Index.Documents, Window.Start);
         int[]? fieldWeights = _tagField >= 0 || Plan.Query.Definition.Has(IndexOptions.NoFrequencies) ? null
             : _dictionary.KindOf(terms[0].Text) == TermKind.Stem ? Plan.Index.Text.StemWeights : Plan.Index.Text.WordWeights;
         double[]? best = terms.Length > 1 ? Window.RentScores() : null;
@@ -163,13 +163,13 @@ internal sealed class TermMatcher : Matcher
             int offset = hit.Offset;
             if (!documents.Has(offset)) continue;
             int frequency = fieldWeights is null ? 1 : hit.Posting.Frequency(fieldWeights);
-            double score = scoring.Of(weight * terms[hit.Term].Rarity, frequency, lengths[offset].Length);
+            double score = scoring.Of(weight * terms[hit.Term].Rarity, frequency, table.WeightsOf(start + offset).Length);
             if (best is null) scores[offset] += score;
             else best[offset] = double.MaxNative(best[offset], score);
         }
 
         if (Plan.Explanation is { } lines && documents.Has(hits[0].Offset))
-            Explain(lines, weight, fieldWeights, lengths[hits[0].Offset].Length);
+            Explain(lines, weight, fieldWeights, table.WeightsOf(start + hits[0].Offset).Length);
         if (best is null) return;
         foreach (ref TermHit hit in hits) (scores[hit.Offset], best[hit.Offset]) = (scores[hit.Offset] + best[hit.Offset], 0);
         Window.Return(best);

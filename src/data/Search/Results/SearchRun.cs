@@ -85,7 +85,7 @@ public sealed class SearchRun(SearchIndex index, SearchRequest request, SearchSc
         }
         else
         {
-            NativeArray<ulong>? keys = request.SortField < 0 ? null : ((RangeIndex)index.Fields[request.SortField].Index!).First;
+            SparseArray<ulong>? keys = request.SortField < 0 ? null : ((RangeIndex)index.Fields[request.SortField].Index!).First;
             ulong flip = request.IsDescending ? ulong.MaxValue : 0;
             for (int i = 0; i < documents.Length; i++)
             {

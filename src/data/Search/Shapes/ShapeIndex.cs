@@ -11,7 +11,7 @@ namespace Hexad.Search.Shapes;
 /// </summary>
 internal sealed class ShapeIndex(SearchIndex index, int position, FieldDefinition field, IndexMemory memory) : FieldIndex
 {
-    private readonly NativeArray<Box> _boxes = new(memory);
+    private readonly SparseArray<Box> _boxes = new(memory);
     private readonly bool _isFlat = field.Has(FieldOptions.Flat);
 
     public override string? Check(FieldValues values)
@@ -25,13 +25,9 @@ internal sealed class ShapeIndex(SearchIndex index, int position, FieldDefinitio
     public override void Add(int document, FieldValues values) =>
         _boxes.Reach(document) = ShapeOf(values) is { } shape ? Box.Of(shape) : default;
 
-    public override void Remove(int document) => _boxes[document] = default;
+    public override void Remove(int document) => _boxes.Remove(document);
 
-    public override bool FreeSlice(ref SliceBudget budget)
-    {
-        _boxes.Free();
-        return true;
-    }
+    public override bool FreeSlice(ref SliceBudget budget) => _boxes.FreeSlice(ref budget);
 
     public override FieldSearch Search(FieldNode node, DocumentSet? filter) => new ShapeSearch(this, (ShapeNode)node, filter);
 
@@ -80,10 +76,10 @@ internal sealed class ShapeIndex(SearchIndex index, int position, FieldDefinitio
 
         public override bool Step(ref SliceBudget budget)
         {
-            while (Error is null && _next < _field._boxes.Length)
+            while (Error is null && _next < _field._boxes.End)
             {
                 int document = _next++;
-                if (!_field._boxes[document].IsEmpty && _filter?.Has(document) != false
+                if (!_field._boxes.Get(document).IsEmpty && _filter?.Has(document) != false
                     && Relates(document, ref budget) != (_relation == ShapeRelation.Disjoint) && IsVisible?.Invoke(document) != false)
                 {
                     Found.Add((document, 0));

@@ -19,9 +19,11 @@ internal sealed unsafe class ByteColumn(IndexMemory memory)
 {
     private const int MaxInlineBytes = 7;
 
-    private readonly NativeArray<nint> _cells = new(memory);
+    private readonly SparseArray<nint> _cells = new(memory);
 
-    public int End => _cells.Length;
+    public int Count => _cells.Count;
+
+    public int End => _cells.End;
 
     public ReadOnlySpan<byte> this[int index]
     {
@@ -34,11 +36,11 @@ internal sealed unsafe class ByteColumn(IndexMemory memory)
         }
     }
 
-    public bool Has(int index) => _cells.Get(index) != 0;
+    public bool Has(int index) => _cells.Has(index);
 
     public void Set(int index, ReadOnlySpan<byte> bytes)
     {
-        Clear(index);
+        Release(_cells.Get(index));
         bool isInline = bytes.Length <= MaxInlineBytes;
         nint cell = isInline ? bytes.Length * 2 + 1 : memory.Allocate(sizeof(int) + (long)bytes.Length);
         if (!isInline) *(int*)cell = bytes.Length;
@@ -48,21 +50,14 @@ internal sealed unsafe class ByteColumn(IndexMemory memory)
 
     public void Clear(int index)
     {
-        nint cell = _cells.Get(index);
-        if (cell == 0) return;
-        if ((cell & 1) == 0) memory.Free(cell, sizeof(int) + (long)*(int*)cell);
-        _cells[index] = 0;
+        Release(_cells.Get(index));
+        _cells.Remove(index);
     }
 
-    public bool FreeSlice(ref SliceBudget budget)
-    {
-        while (End > 0)
-        {
-            Clear(End - 1);
-            _cells.Pop();
-            if (End % 16 == 0 && !budget.Spend()) break;
-        }
+    public bool FreeSlice(ref SliceBudget budget) => _cells.FreeSlice(ref budget, Release);
 
-        return End == 0;
+    private void Release(nint cell)
+    {
+        if (cell != 0 && (cell & 1) == 0) memory.Free(cell, sizeof(int) + (long)*(int*)cell);
     }
 }

@@ -79,11 +79,11 @@ internal sealed class DictionaryImage(TermDictionary terms, DocumentTable docume
     // An unused number is written too, so that the memory of a loaded index is in proportion to the bytes read.
     private void Write(Packer part, int term)
     {
-        ref PostingList list = ref terms[term].Postings;
+        int blocks = terms.CountOf(term) == 0 ? 0 : terms[term].Postings.BlockCount;
         part.Number(term);
         part.Bytes(terms.TextOf(term));
-        part.Number(list.BlockCount);
-        for (int i = 0; i < list.BlockCount; i++) part.Bytes(list.BytesOf(i));
+        part.Number(blocks);
+        for (int i = 0; i < blocks; i++) part.Bytes(terms[term].Postings.BytesOf(i));
     }
 
     private bool TryLoadTerm(int term, ReadOnlySpan<byte> text, ref Unpacker part)

@@ -1,5 +1,6 @@
 using System;
 using System.Collections.Generic;
+using System.Runtime.CompilerServices;
 using System.Runtime.InteropServices;
 using Hexad.Core;
 using Hexad.Structures;
@@ -18,9 +19,9 @@ public sealed class DocumentTable
 {
     private readonly NumberedNames _keys;
     private readonly NativeArray<ulong> _live;
-    private readonly NativeArray<ushort> _slots;
-    private readonly NativeArray<DocumentWeights> _weights;
-    private readonly NativeArray<long> _deadlinesMs;
+    private readonly SparseArray<ushort> _slots;
+    private readonly SparseArray<DocumentWeights> _weights;
+    private readonly SparseArray<long> _deadlinesMs;
     private readonly OrderedPairs _byDeadline;
     private readonly NativeArray<int> _removed;
     private readonly NativeArray<(int Count, long Length)> _bySlot;
@@ -51,16 +52,20 @@ public sealed class DocumentTable
 
     internal ReadOnlySpan<ulong> Live => _live.Span;
 
-    internal ReadOnlySpan<DocumentWeights> Weights => _weights.Span;
+    /// <summary>Whether <see cref="ReleaseSome"/> has removed keys to free, which no query needs any more.</summary>
+    public bool HasUnneededKeys => _heldCount > (_pins.Count == 0 ? 0 : _removalCount - _pins[0]);
 
     public bool IsLive(int document) => (_live.Get(document >> 6) >> document & 1) != 0;
 
     public ReadOnlySpan<byte> KeyOf(int document) => _keys[document];
 
-    public int SlotOf(int document) => _slots[document];
+    public int SlotOf(int document) => _slots.Get(document);
 
     /// <summary>The number of a key, or -1.</summary>
     public int Find(ReadOnlySpan<byte> key) => _keys.Find(key);
+
+    [MethodImpl(MethodImplOptions.AggressiveInlining)]
+    internal DocumentWeights WeightsOf(int document) => _weights.Get(document);
 
     internal int Add(ReadOnlySpan<byte> key)
     {
@@ -68,11 +73,7 @@ public sealed class DocumentTable
         return Enter(_keys.Add(key));
     }
 
-    internal void AddAt(int document, ReadOnlySpan<byte> key)
-    {
-        _keys.AddAt(document, key);
-        Enter(document);
-    }
+    internal void AddAt(int document, ReadOnlySpan<byte> key) => Enter(_keys.AddAt(document, key));
 
     internal void Remove(int document)
     {
@@ -80,6 +81,7 @@ public sealed class DocumentTable
         SetDeadline(document, 0);
         CountInSlot(document, -1, 0);
         _live[document >> 6] &= ~(1UL << document);
+        _weights.Remove(document);
         _keys.Unlink(document);
         _removed.Add(document);
         (_removalCount, _heldCount) = (_removalCount + 1, _heldCount + 1);
@@ -100,8 +102,8 @@ public sealed class DocumentTable
         long oldMs = _deadlinesMs.Get(document);
         if (oldMs == deadlineMs) return;
         if (oldMs != 0) _byDeadline.Remove(new((ulong)oldMs, document));
-        if (deadlineMs != 0) _byDeadline.Add(new((ulong)deadlineMs, document));
-        _deadlinesMs.Reach(document) = deadlineMs;
+        if (deadlineMs == 0) _deadlinesMs.Remove(document);
+        else _byDeadline.Add(new((ulong)(_deadlinesMs.Reach(document) = deadlineMs), document));
     }
 
     /// <summary>A document whose deadline has passed, or -1.</summary>
@@ -156,12 +158,25 @@ public sealed class DocumentTable
     {
         _heldCount = 0;
         _live.Free();
-        _slots.Free();
-        _weights.Free();
-        _deadlinesMs.Free();
         _removed.Free();
         _bySlot.Free();
-        return _keys.FreeSlice(ref budget) && _byDeadline.FreeSlice(ref budget);
+        return _slots.FreeSlice(ref budget) && _weights.FreeSlice(ref budget) && _deadlinesMs.FreeSlice(ref budget)
+            && _keys.FreeSlice(ref budget) && _byDeadline.FreeSlice(ref budget);
+    }
+
+    internal void ReleaseSome()
+    {
+        const int MaxAtOnce = 1024;
+        for (int i = 0; i < MaxAtOnce && HasUnneededKeys; i++)
+        {
+            int document = _removed[_removed.Length - _heldCount--];
+            _keys.Release(document);
+            _slots.Remove(document);
+        }
+
+        if (_heldCount > _removed.Length / 2) return;
+        _removed.Span[^_heldCount..].CopyTo(_removed.Span);
+        _removed.Resize(_heldCount);
     }
 
     private int Enter(int document)
@@ -180,16 +195,6 @@ public sealed class DocumentTable
         _bySlot[slot].Length += length;
         if ((_bySlot[slot].Count += count) == 0) _usedSlots.Remove(slot);
         else _usedSlots.Add(slot);
-    }
-
-    private void ReleaseSome()
-    {
-        const int MaxAtOnce = 1024;
-        long pinned = _pins.Count == 0 ? 0 : _removalCount - _pins[0];
-        for (int i = 0; i < MaxAtOnce && _heldCount > pinned; i++) _keys.Release(_removed[_removed.Length - _heldCount--]);
-        if (_heldCount >= _removed.Length / 2) return;
-        _removed.Span[^_heldCount..].CopyTo(_removed.Span);
-        _removed.Resize(_heldCount);
     }
 }
 

@@ -53,7 +53,7 @@ public sealed unsafe class NativeArray<T>(IndexMemory memory) where T : unmanage
 
     public void Resize(int length)
     {
-        if (length > _capacity || length < _capacity / 4)
+        if (length > _capacity || length < _capacity / 2 || length == 0)
         {
             int capacity = length == 0 ? 0 : (int)Math.Min(int.MaxValue, length + length / 8L + 4);
             _items = (T*)memory.Reallocate((nint)_items, (long)_capacity * sizeof(T), (long)capacity * sizeof(T));

@@ -5,25 +5,28 @@ using Hexad.Structures;
 namespace Hexad.Search;
 
 /// <summary>
-/// Gives dense numbers to strings of bytes. The table grows by linear hashing, one bucket for each new name, so that no write pays for a
-/// whole rehash. A name leaves in two steps: after <see cref="Unlink"/> it is not found, and after <see cref="Release"/> its number is
-/// free.
+/// Gives each string of bytes the lowest free number. The table grows and shrinks by linear hashing, a bucket at a time, so that no write
+/// pays for a whole rehash. A name leaves in two steps: after <see cref="Unlink"/> it is not found, and after <see cref="Release"/> its
+/// number is free.
 /// </summary>
 internal sealed class NumberedNames(IndexMemory memory, KeyHasher hasher)
 {
     public const int None = -1;
 
     private readonly ByteColumn _names = new(memory);
-    private readonly NativeArray<int> _free = new(memory);
 
     // Buckets and links hold a number plus one.
     private readonly NativeArray<int> _buckets = new(memory);
-    private readonly NativeArray<(uint Hash, int Next)> _links = new(memory);
+    private readonly SparseArray<(uint Hash, int Next)> _links = new(memory);
+
+    // A bit for each page of the links that has no free number. The words before the first open one have all bits.
+    private readonly NativeArray<ulong> _fullPages = new(memory);
+    private int _firstOpenWord;
 
     public int Count { get; private set; }
 
     /// <summary>All numbers are less than this.</summary>
-    public int End => _links.Length;
+    public int End { get; private set; }
 
     public ReadOnlySpan<byte> this[int number] => _names[number];
 
@@ -33,18 +36,33 @@ internal sealed class NumberedNames(IndexMemory memory, KeyHasher hasher)
     {
         if (Count == 0) return None;
         uint hash = (uint)hasher.Hash(name);
-        int number = BucketOf(hash) - 1;
-        while (number != None && (_links[number].Hash != hash || !_names[number].SequenceEqual(name))) number = _links[number].Next - 1;
-        return number;
+        for (int number = BucketOf(hash) - 1; number != None;)
+        {
+            (uint own, int next) = _links[number];
+            if (own == hash && _names[number].SequenceEqual(name)) return number;
+            number = next - 1;
+        }
+
+        return None;
     }
 
-    public int Add(ReadOnlySpan<byte> name) => Link(_free.Length > 0 ? _free.Pop() : End, name);
-
-    /// <summary>Adds a name under a number from <see cref="End"/> on.</summary>
-    public void AddAt(int number, ReadOnlySpan<byte> name)
+    public int Add(ReadOnlySpan<byte> name)
     {
-        for (int skipped = End; skipped < number; skipped++) _free.Add(skipped);
-        Link(number, name);
+        while (_fullPages.Get(_firstOpenWord) == ulong.MaxValue) _firstOpenWord++;
+        int page = _firstOpenWord * 64 + BitOperations.TrailingZeroCount(~_fullPages.Get(_firstOpenWord));
+        return AddAt(page * 64 + BitOperations.TrailingZeroCount(~_links.MaskOf(page)), name);
+    }
+
+    /// <summary>Adds a name under a free number, and returns that.</summary>
+    public int AddAt(int number, ReadOnlySpan<byte> name)
+    {
+        if (++Count > _buckets.Length) AddBucket();
+        _names.Set(number, name);
+        _links.Reach(number).Hash = (uint)hasher.Hash(name);
+        if (_links.MaskOf(number >> 6) == ulong.MaxValue) _fullPages.Reach(number >> 12) |= 1UL << (number >> 6);
+        End = Math.Max(End, number + 1);
+        Push(number);
+        return number;
     }
 
     public void Unlink(int number)
@@ -53,30 +71,23 @@ internal sealed class NumberedNames(IndexMemory memory, KeyHasher hasher)
         while (link != number + 1) link = ref _links[link - 1].Next;
         link = _links[number].Next;
         Count--;
+        while (_buckets.Length > 2 * Count) RemoveBucket();
     }
 
     public void Release(int number)
     {
         _names.Clear(number);
-        _free.Add(number);
+        _links.Remove(number);
+        if (number >> 12 < _fullPages.Length) _fullPages[number >> 12] &= ~(1UL << (number >> 6));
+        _firstOpenWord = Math.Min(_firstOpenWord, number >> 12);
     }
 
     public bool FreeSlice(ref SliceBudget budget)
     {
-        Count = 0;
-        _free.Free();
+        Count = End = _firstOpenWord = 0;
+        _fullPages.Free();
         _buckets.Free();
-        _links.Free();
-        return _names.FreeSlice(ref budget);
-    }
-
-    private int Link(int number, ReadOnlySpan<byte> name)
-    {
-        if (++Count > _buckets.Length) AddBucket();
-        _names.Set(number, name);
-        _links.Reach(number).Hash = (uint)hasher.Hash(name);
-        Push(number);
-        return number;
+        return _links.FreeSlice(ref budget) && _names.FreeSlice(ref budget);
     }
 
     private void AddBucket()
@@ -85,8 +96,16 @@ internal sealed class NumberedNames(IndexMemory memory, KeyHasher hasher)
         _buckets.Add(0);
         if (added == 0) return;
         ref int split = ref _buckets[added - (1 << BitOperations.Log2((uint)added))];
-        int next = split;
-        for (split = 0; next != 0;)
+        int first = split;
+        split = 0;
+        PushChain(first);
+    }
+
+    private void RemoveBucket() => PushChain(_buckets.Pop());
+
+    private void PushChain(int next)
+    {
+        while (next != 0)
         {
             int number = next - 1;
             next = _links[number].Next;

@@ -22,8 +22,9 @@ public enum TermKind : byte
 public sealed class TermDictionary
 {
     private readonly NumberedNames _names;
-    private readonly NativeArray<Term> _terms;
+    private readonly SparseArray<Term> _terms;
     private readonly List<int> _added = [];
+    private int _freedCount;
 
     internal TermDictionary(IndexMemory memory, KeyHasher hasher, bool isText)
     {
@@ -48,7 +49,7 @@ public sealed class TermDictionary
     public int Count => _names.Count;
 
     /// <summary>All numbers of terms are less than this.</summary>
-    public int End => _terms.Length;
+    public int End => _terms.End;
 
     internal IndexMemory Memory { get; }
 
@@ -70,7 +71,7 @@ public sealed class TermDictionary
     public ReadOnlySpan<byte> TextOf(int term) => _names[term];
 
     /// <summary>The number of documents with a term.</summary>
-    public int CountOf(int term) => _terms[term].Postings.Count;
+    public int CountOf(int term) => _terms.Get(term).Postings.Count;
 
     /// <summary>The same, within a scope.</summary>
     public int CountOf(int term, DocumentTable documents, SearchScope scope)
@@ -98,16 +99,12 @@ public sealed class TermDictionary
         return start;
     }
 
-    internal PostingCursor Open(int term, int first = 0) => term < 0 ? PostingCursor.Empty : new(ref _terms[term].Postings, first);
+    internal PostingCursor Open(int term, int first = 0) => _terms.Has(term) ? new(ref _terms[term].Postings, first) : PostingCursor.Empty;
 
     /// <summary>Adds a term, for which the caller then adds a document.</summary>
     internal int Add(ReadOnlySpan<byte> text) => Enter(_names.Add(text));
 
-    internal void AddAt(int term, ReadOnlySpan<byte> text)
-    {
-        _names.AddAt(term, text);
-        Enter(term);
-    }
+    internal void AddAt(int term, ReadOnlySpan<byte> text) => Enter(_names.AddAt(term, text));
 
     internal int FindOrAdd(ReadOnlySpan<byte> text) => Find(text) is >= 0 and int term ? term : Add(text);
 
@@ -202,15 +199,18 @@ public sealed class TermDictionary
 
     internal bool FreeSlice(ref SliceBudget budget)
     {
-        while (End > 0)
+        while (_terms.Count > 0)
         {
-            int blocks = _terms[End - 1].Postings.BlockCount;
-            _terms[End - 1].Postings.Free(Memory);
-            _terms.Pop();
+            // A term can have very many blocks, so each is a step of its own.
+            int term = _freedCount++, blocks = _terms.Get(term).Postings.BlockCount;
+            if (blocks > 0) _terms[term].Postings.Free(Memory);
+            _terms.Remove(term);
             if (!budget.Spend(1 + blocks / 16)) return false;
         }
 
-        return _names.FreeSlice(ref budget) && ByStart.FreeSlice(ref budget) && TermsOfDocuments.FreeSlice(ref budget);
+        _freedCount = 0;
+        return _terms.FreeSlice(ref budget) && _names.FreeSlice(ref budget) && ByStart.FreeSlice(ref budget)
+            && TermsOfDocuments.FreeSlice(ref budget);
     }
 
     private int Enter(int term)
@@ -227,6 +227,7 @@ public sealed class TermDictionary
         _names.Unlink(term);
         _names.Release(term);
         int stem = _terms[term].Stem - 1;
+        _terms.Remove(term);
         if (stem < 0 || stem == term) return;
         _terms[stem].Holders--;
         DropIfUnused(stem);

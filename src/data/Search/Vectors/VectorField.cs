@@ -2,6 +2,7 @@ using System;
 using System.Buffers.Binary;
 using System.Collections.Generic;
 using System.IO.Hashing;
+using System.Linq;
 using Hexad.Structures;
 
 namespace Hexad.Search.Vectors;
@@ -16,18 +17,21 @@ namespace Hexad.Search.Vectors;
 ///
 /// Costs: a byte for each dimension, and about 200 more with M = 16, or 70 for FLAT.
 /// </summary>
-internal sealed class VectorField : FieldIndex, INodeGuard
+internal sealed class VectorField : FieldIndex, IManyValues, INodeGuard
 {
-    /// <summary>A write is indexed in one step, so these bound its time. A larger M or EF_CONSTRUCTION acts as the limit.</summary>
+    /// <summary>These bound the time for a document and a vector. A larger M or EF_CONSTRUCTION acts as the limit.</summary>
     public const int MaxVectors = 1024, MaxLinks = 256, MaxConstructionWidth = 4096;
 
     private const int NameBytes = 2 * sizeof(int);
 
+    // The work of the graph that takes as long as indexing a byte of text, and that of one step of an insertion.
+    private const int WorkPerByte = 1024, WorkPerStep = 16 << 20;
+
     private readonly int _position;
     private readonly IndexMemory _memory;
     private readonly VectorSets _sets;
-    private readonly NativeArray<int> _lastSlots;
-    private readonly NativeArray<(int Document, int Previous)> _elements;
+    private readonly SparseArray<int> _lastSlots;
+    private readonly SparseArray<(int Document, int Previous)> _elements;
     private readonly List<VectorImage> _images = [];
     private VectorReader? _reader;
     private nint _root;
@@ -54,7 +58,7 @@ internal sealed class VectorField : FieldIndex, INodeGuard
     public VectorSet Set => new(_root);
 
     /// <summary>All documents with vectors have smaller numbers.</summary>
-    public int DocumentEnd => _lastSlots.Length;
+    public int DocumentEnd => _lastSlots.End;
 
     /// <summary>The buffers for the next query.</summary>
     public VectorRanking? SpareRanking { get; set; }
@@ -62,6 +66,11 @@ internal sealed class VectorField : FieldIndex, INodeGuard
     private VectorComponents Components => field ??= new VectorComponents(Options);
 
     private VectorInsertion Insertion => field ??= new VectorInsertion();
+
+    // Other documents are added between its steps.
+    private VectorInsertion SlicedInsertion => field ??= new VectorInsertion();
+
+    private int ConstructionWidth => Math.Clamp(Options.EfConstruction, Shape.Links, MaxConstructionWidth);
 
     private VectorMeasure Measure => Options.Metric == VectorMetric.InnerProduct ? VectorMeasure.Inverted : VectorMeasure.Euclidean;
 
@@ -109,21 +118,43 @@ internal sealed class VectorField : FieldIndex, INodeGuard
     /// <inheritdoc/>
     public override void Add(int document, FieldValues values)
     {
-        Span<byte> name = stackalloc byte[NameBytes];
         for (int i = 0; i < values.Count; i++)
         {
             if (!TryRead(values, i)) continue;
             Components.Encode(Shape, Measure, Insertion.Search.Query);
-            BinaryPrimitives.WriteInt64BigEndian(name, (long)document << 32 | (uint)i);
-            Attach(Insert(name), document);
+            BeginInsertion(Insertion, document, i);
+            TryEndInsertion(Insertion, document, i, long.MaxValue);
         }
     }
 
     /// <inheritdoc/>
     public override void Remove(int document)
     {
-        using var charge = new Charge(_memory);
-        for (int slot = LastSlotOf(document); slot != 0; slot = _lastSlots[document] = SlotBefore(slot)) _sets.Remove(Set, slot);
+        for (int slot = LastSlotOf(document); slot != 0;) slot = Discard(slot);
+        _lastSlots.Remove(document);
+    }
+
+    /// <summary>What adding vectors costs, in bytes of text that take as long to index.</summary>
+    public long AdditionBytes(int count) => count * BytesOfDistances((long)ConstructionWidth * Shape.Links, Count + count);
+
+    /// <inheritdoc/>
+    public long RemovalBytes(int document)
+    {
+        int count = 0;
+        for (int slot = LastSlotOf(document); slot != 0; slot = SlotBefore(slot)) count++;
+        return count * BytesOfDistances(4L * Shape.Links * Shape.Links, Count);
+    }
+
+    /// <inheritdoc/>
+    public IEnumerable<int> Replace(int document, FieldValues values)
+    {
+        var codes = new EncodedVector?[values.Count];
+        for (int i = 0; i < codes.Length; i++)
+        {
+            if (TryRead(values, i)) Components.Encode(Shape, Measure, codes[i] = new EncodedVector());
+        }
+
+        return Replace(document, codes);
     }
 
     /// <inheritdoc/>
@@ -132,8 +163,7 @@ internal sealed class VectorField : FieldIndex, INodeGuard
     /// <inheritdoc/>
     public override bool FreeSlice(ref SliceBudget budget)
     {
-        _lastSlots.Free();
-        _elements.Free();
+        if (!_lastSlots.FreeSlice(ref budget) || !_elements.FreeSlice(ref budget)) return false;
         using var charge = new Charge(_memory);
         if (_root != 0 && _sets.FreeSlice(_root, ref budget)) _root = 0;
         return _root == 0;
@@ -178,7 +208,7 @@ internal sealed class VectorField : FieldIndex, INodeGuard
     public override ulong Digest(DocumentTable documents)
     {
         ulong sum = 0;
-        for (int slot = 1; slot < _elements.Length; slot++)
+        for (int slot = 1; slot < _elements.End; slot++)
         {
             if (!Set.Has(slot)) continue;
             ulong code = XxHash3.HashToUInt64(Set.VectorOf(slot), BitConverter.SingleToInt32Bits(Set.RangeOf(slot)));
@@ -197,21 +227,80 @@ internal sealed class VectorField : FieldIndex, INodeGuard
     private bool TryRead(FieldValues values, int i) =>
         values.IsJson ? Components.TryRead(values.Json(i)) : Components.TryRead(values.Text(i));
 
-    private int Insert(ReadOnlySpan<byte> name)
+    // No search compares more than all vectors, though choosing the links compares each several times.
+    private long BytesOfDistances(long count, int vectorCount)
+    {
+        const int WorkToReach = 256, ComparisonsOfVector = 8;
+        if (Options.Algorithm == VectorAlgorithm.Flat) count = 0;
+        return Backlog.BytesPerUnit + Options.Dimensions / 16
+            + Math.Min(count, (long)ComparisonsOfVector * vectorCount) * (Options.Dimensions + WorkToReach) / WorkPerByte;
+    }
+
+    // A vector that is at its position already stays in the graph, so appending one costs one insertion.
+    private IEnumerable<int> Replace(int document, EncodedVector?[] codes)
+    {
+        int slot = LastSlotOf(document);
+        for (_lastSlots.Remove(document); slot != 0;)
+        {
+            int position = BinaryPrimitives.ReadInt32BigEndian(Set.NameOf(slot)[sizeof(int)..]), previous = SlotBefore(slot);
+            bool stays = codes.ElementAtOrDefault(position) is { } code && Set.HasDirection(slot, code) && Set.NormOf(slot) == code.Norm;
+            if (stays) codes[position] = null;
+            if (stays) Attach(slot, document);
+            else Discard(slot);
+            slot = previous;
+            yield return stays ? 1 : Backlog.StepItems;
+        }
+
+        for (int i = 0; i < codes.Length; i++)
+        {
+            if (codes[i] is not { } code) continue;
+            SlicedInsertion.Search.Query.CopyFrom(code);
+            BeginInsertion(SlicedInsertion, document, i);
+            while (!TryEndInsertion(SlicedInsertion, document, i, WorkPerStep))
+                yield return WorkPerStep / WorkPerByte / Backlog.BytesPerUnit;
+            yield return Backlog.StepItems;
+        }
+    }
+
+    private void BeginInsertion(VectorInsertion insertion, int document, int position)
     {
         using var charge = new Charge(_memory);
         if (_root == 0) new VectorSet(_root = _sets.Create(Shape)).Measure = Measure;
-        if (Options.Algorithm == VectorAlgorithm.Flat) return _sets.AddUnlinked(Set, name, Insertion.Search.Query);
-        long work = long.MaxValue;
-        Insertion.Begin(Set, name, Math.Clamp(Options.EfConstruction, Shape.Links, MaxConstructionWidth));
-        Insertion.Run(Set, ref work);
-        return _sets.Add(Set, name, Insertion);
+        if (Options.Algorithm != VectorAlgorithm.Flat)
+            insertion.Begin(Set, NameOf(document, position, stackalloc byte[NameBytes]), ConstructionWidth);
+    }
+
+    private bool TryEndInsertion(VectorInsertion insertion, int document, int position, long work)
+    {
+        bool isFlat = Options.Algorithm == VectorAlgorithm.Flat;
+        if (!isFlat && !insertion.Run(Set, ref work)) return false;
+        ReadOnlySpan<byte> name = NameOf(document, position, stackalloc byte[NameBytes]);
+        int slot;
+        using (new Charge(_memory)) slot = isFlat ? _sets.AddUnlinked(Set, name, insertion.Search.Query) : _sets.Add(Set, name, insertion);
+        Attach(slot, document);
+        return true;
+    }
+
+    private static Span<byte> NameOf(int document, int position, Span<byte> room)
+    {
+        BinaryPrimitives.WriteInt64BigEndian(room, (long)document << 32 | (uint)position);
+        return room;
     }
 
     private void Attach(int slot, int document)
     {
         _elements.Reach(slot) = (document, LastSlotOf(document));
         _lastSlots.Reach(document) = slot;
+    }
+
+    // Returns the slot before it.
+    private int Discard(int slot)
+    {
+        int previous = SlotBefore(slot);
+        _elements.Remove(slot);
+        using var charge = new Charge(_memory);
+        _sets.Remove(Set, slot);
+        return previous;
     }
 
     private IEnumerable<byte[]> Parts()

@@ -67,6 +67,14 @@ public sealed class EncodedVector
         else ToBits(components, to);
     }
 
+    /// <summary>Becomes equal to another vector.</summary>
+    public void CopyFrom(EncodedVector other)
+    {
+        if (_bytes.Length < other._length) _bytes = new byte[other._length];
+        other.Bytes.CopyTo(_bytes);
+        (_length, Norm, Range, Measure) = (other._length, other.Norm, other.Range, other.Measure);
+    }
+
     /// <summary>Takes a vector that is encoded already. Returns false if <see cref="Encode"/> cannot have produced these bytes.</summary>
     public bool TryTake(in VectorShape shape, ReadOnlySpan<byte> bytes)
     {

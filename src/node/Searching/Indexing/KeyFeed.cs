@@ -1,6 +1,7 @@
 using System;
 using System.Collections.Generic;
 using Hexad.Keyspace;
+using Hexad.Search;
 using Hexad.Serving;
 using Hexad.Structures;
 
@@ -13,13 +14,19 @@ namespace Hexad.Searching;
 /// a key is removed   ─▶ leaves its indexes at once, so that eviction sees the memory
 /// a key changes      ─▶ is indexed when its command has ended, which may change it again or be in the middle of reading it
 /// </code>
+///
+/// A command, with all that it calls, has one <see cref="Allowance"/>. A client that exceeds it while an index is far behind is slowed down
+/// to the pace of that index.
 /// </summary>
-internal sealed class KeyFeed(EngineServices services, IndexesByPrefix indexes) : KeyObserver(ObjectType.Hash, ObjectType.Json)
+internal sealed class KeyFeed(LiveIndexes all, ServingModule serving, IndexesByPrefix indexes)
+    : KeyObserver(ObjectType.Hash, ObjectType.Json)
 {
-    private readonly Database _db = services.Databases[0];
+    private readonly Database _db = serving.Services.Databases[0];
     private readonly List<LiveIndex> _changedIndexes = [];
     private readonly KeyBuffer _changedKeys = new();
     private Action? _refresh;
+    private Allowance _ofCommand;
+    private Allowance _ofScan;
     private bool _isScanning;
 
     /// <summary>False when the database has got other contents, by a load or SWAPDB.</summary>
@@ -28,7 +35,7 @@ internal sealed class KeyFeed(EngineServices services, IndexesByPrefix indexes) 
     /// <summary>Indexes keys that have not been reported yet.</summary>
     public void Scan(ref SliceBudget budget)
     {
-        _isScanning = true;
+        (_isScanning, _ofScan) = (true, new Allowance(isScan: true));
         CatchUp(ref budget);
         _isScanning = false;
     }
@@ -36,12 +43,12 @@ internal sealed class KeyFeed(EngineServices services, IndexesByPrefix indexes) 
     /// <summary>Indexes the keys that have changed.</summary>
     public void Refresh()
     {
-        if (_changedIndexes.Count == 0) return;
-        services.AfterCall = null;
+        if (serving.Services.AfterCall is null) return;
         for (int i = 0; i < _changedIndexes.Count && TakesChange(); i++)
-            if (!_changedIndexes[i].IsDropped) _changedIndexes[i].Index.Update(_changedKeys[i]);
+            if (!_changedIndexes[i].IsDropped) Update(_changedIndexes[i], _changedKeys[i]);
         _changedIndexes.Clear();
         _changedKeys.Shrink();
+        if (serving.Dispatcher.Depth <= 1) (serving.Services.AfterCall, _ofCommand) = (null, default);
     }
 
     protected override void Changed(EntryRef entry)
@@ -50,7 +57,7 @@ internal sealed class KeyFeed(EngineServices services, IndexesByPrefix indexes) 
         foreach (LiveIndex live in indexes.Of(entry.Key))
         {
             live.WasUsed |= live.Type == entry.Type;
-            if (_isScanning) live.Index.Update(entry.Key);
+            if (_isScanning) live.Index.Update(entry.Key, ref _ofScan);
             else Note(live, entry.Key);
         }
     }
@@ -58,7 +65,14 @@ internal sealed class KeyFeed(EngineServices services, IndexesByPrefix indexes) 
     protected override void Removed(EntryRef entry)
     {
         foreach (LiveIndex live in indexes.Of(entry.Key))
-            if (TakesChange()) live.Index.Remove(entry.Key);
+        {
+            if (!TakesChange()) return;
+            // Outside a command, expiration and eviction have slices of their own.
+            Allowance ofKey = default;
+            live.Index.Remove(entry.Key, ref serving.Dispatcher.Depth == 0 ? ref ofKey : ref _ofCommand);
+            if (serving.Dispatcher.Depth > 0) serving.Services.AfterCall = _refresh ??= Refresh;
+            all.NoteBacklog(live);
+        }
     }
 
     // An index lives as long as its definition.
@@ -69,7 +83,15 @@ internal sealed class KeyFeed(EngineServices services, IndexesByPrefix indexes) 
         if (_changedIndexes is [.., var last] && last == live && _changedKeys[^1].SequenceEqual(key)) return;
         _changedIndexes.Add(live);
         _changedKeys.Add(key);
-        services.AfterCall = _refresh ??= Refresh;
+        serving.Services.AfterCall = _refresh ??= Refresh;
+    }
+
+    private void Update(LiveIndex live, ReadOnlySpan<byte> key)
+    {
+        _ofCommand.HasPostponed = false;
+        live.Index.Update(key, ref _ofCommand);
+        all.NoteBacklog(live);
+        if (_ofCommand.HasPostponed && live.Index.IsFarBehind) serving.Dispatcher.Outermost?.WaitsWhile = live.HoldsWriters;
     }
 
     // After SWAPDB it observes another database. Once it has missed a change there, a second SWAPDB must not make it valid again.

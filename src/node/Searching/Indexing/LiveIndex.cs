@@ -44,6 +44,9 @@ internal sealed class LiveIndex(LiveIndexes all, Database db, CatalogEntry entry
 
     public long QueryCount { get; set; }
 
+    /// <summary>Stands for the documents that the last slice of a build has left pending.</summary>
+    public long BuildTicket { get; private set; }
+
     public bool IsComplete => Covers(null) && !index.HasBacklog;
 
     public double Progress => all.Feed is { } feed && _unswept == 0 ? Math.Min(feed.Progress, _scan?.Progress ?? 1) : 0;
@@ -56,6 +59,9 @@ internal sealed class LiveIndex(LiveIndexes all, Database db, CatalogEntry entry
         && all.Feed is { } feed && (feed.IsComplete || (slots is not null && !feed.Lacks(slots.Has)));
 
     public bool HasKey(ReadOnlySpan<byte> key) => db.PeekRaw(key) is { Found: true } found && found.Type == Type;
+
+    /// <summary>Whether clients that have added to its backlog must still wait.</summary>
+    public bool HoldsWriters() => !IsDropped && index.IsFarBehind && !all.IsLoading;
 
     /// <summary>Begins to index the keys that exist.</summary>
     public void BeginScan()
@@ -87,20 +93,22 @@ internal sealed class LiveIndex(LiveIndexes all, Database db, CatalogEntry entry
         return true;
     }
 
-    /// <summary>Goes on with the build; true when it is complete.</summary>
-    public bool CatchUp(ref SliceBudget budget)
+    /// <summary>Goes on with the build.</summary>
+    public void CatchUp(ref SliceBudget budget)
     {
         KeyFeed feed = all.Follow();
+        Allowance allowance = default;
+        bool isBuilding = !Covers(null);
         for (; _unswept > 0 && !budget.IsSpent; budget.Spend())
         {
             int document = --_unswept;
             if (document < index.Documents.End && index.Documents.IsLive(document) && !HasKey(index.Documents.KeyOf(document)))
-                index.Remove(index.Documents.KeyOf(document).ToArray());
+                index.Remove(index.Documents.KeyOf(document).ToArray(), ref allowance);
         }
 
         feed.Scan(ref budget);
         if (_scan?.Advance(ref budget) == true) EndScan();
-        return IsComplete;
+        if (isBuilding) BuildTicket = index.Ticket;
     }
 
     public void Drop()
@@ -118,11 +126,12 @@ internal sealed class LiveIndex(LiveIndexes all, Database db, CatalogEntry entry
     /// <summary>Takes only the keys that its scan finds: the feed has the changes.</summary>
     private sealed class FirstScan(LiveIndex live) : KeyObserver(live.Type)
     {
+        private Allowance _allowance;
         private bool _isAdvancing;
 
         public bool Advance(ref SliceBudget budget)
         {
-            _isAdvancing = true;
+            (_isAdvancing, _allowance) = (true, new Allowance(isScan: true));
             CatchUp(ref budget);
             _isAdvancing = false;
             return IsComplete;
@@ -130,7 +139,7 @@ internal sealed class LiveIndex(LiveIndexes all, Database db, CatalogEntry entry
 
         protected override void Changed(EntryRef entry)
         {
-            if (_isAdvancing) live.Index.Update(entry.Key);
+            if (_isAdvancing) live.Index.Update(entry.Key, ref _allowance);
         }
 
         protected override void Removed(EntryRef entry)

@@ -12,6 +12,7 @@ internal sealed class LiveIndexes(NodeState node, ServingModule serving, SlicedJ
 {
     private readonly Dictionary<string, LiveIndex> _byName = [];
     private readonly List<SearchIndex> _freeing = [];
+    private readonly HashSet<LiveIndex> _shrinking = [];
     private readonly IndexesByPrefix _byPrefix = new();
     private KeyFeed? _feed;
 
@@ -57,6 +58,7 @@ internal sealed class LiveIndexes(NodeState node, ServingModule serving, SlicedJ
         if (!_byName.Remove(name, out LiveIndex? live)) return;
         live.Drop();
         _byPrefix.Remove(live);
+        _shrinking.Remove(live);
         Free(live.Index);
         if (_byName.Count == 0) StopFeed();
     }
@@ -79,12 +81,31 @@ internal sealed class LiveIndexes(NodeState node, ServingModule serving, SlicedJ
         return _freeing.Count == 0 ? JobState.Done : JobState.HasMore;
     }
 
+    /// <summary>Frees dropped indexes and the entries of removed documents. Returns whether none are left.</summary>
+    public bool FreeRemoved(ref SliceBudget budget)
+    {
+        foreach (LiveIndex live in _shrinking)
+        {
+            if (live.Index.HasRemovals && !live.Index.FinishChanges(ref budget)) return false;
+            _shrinking.Remove(live);
+        }
+
+        return FreeSlice(ref budget) == JobState.Done;
+    }
+
+    /// <summary>Follows a change of an index, and sees to the work that it has left.</summary>
+    public void NoteBacklog(LiveIndex live)
+    {
+        if (live.Index.HasRemovals) _shrinking.Add(live);
+        if (live.Index.HasBacklog) Build(live);
+    }
+
     /// <summary>Observes the present contents of the database, if it does not yet.</summary>
     public KeyFeed Follow()
     {
         if (Feed is { } current) return current;
         StopFeed();
-        node.Databases[0].Observe(_feed = new KeyFeed(serving.Services, _byPrefix), reportsExisting: _byName.Count > 0);
+        node.Databases[0].Observe(_feed = new KeyFeed(this, serving, _byPrefix), reportsExisting: _byName.Count > 0);
         foreach (LiveIndex live in All) live.BeginSweep();
         return _feed;
     }
@@ -95,7 +116,24 @@ internal sealed class LiveIndexes(NodeState node, ServingModule serving, SlicedJ
     /// <summary>Sees that an index which lacks keys gets them in the background.</summary>
     public void Build(LiveIndex live)
     {
-        if (live.HasBuilder || live.IsComplete) return;
+        if (!live.HasBuilder && (!live.IsComplete || live.Index.Documents.HasUnneededKeys)) AddBuilder(live);
+    }
+
+    /// <summary>One slice of a build. It waits while memory is over the limit and nothing can be evicted.</summary>
+    public JobState Advance(LiveIndex live, ref SliceBudget budget)
+    {
+        // The backlog can have the removals that make room.
+        if (!live.Index.CatchUp(live.BuildTicket, ref budget)) return JobState.HasMore;
+        Eviction eviction = serving.Eviction;
+        live.LacksMemory =
+            live.IsNewBuild && eviction.IsOverLimit && (serving.Dispatcher.Depth > 0 ? eviction.HasFailed : !eviction.EnsureCapacity());
+        if (!live.LacksMemory) live.CatchUp(ref budget);
+        if (!live.Index.WorkOff(ref budget)) return JobState.HasMore;
+        return live.LacksMemory ? JobState.Waits : live.IsComplete ? JobState.Done : JobState.HasMore;
+    }
+
+    private void AddBuilder(LiveIndex live)
+    {
         live.HasBuilder = true;
         jobs.Add((ref budget) =>
         {
@@ -103,17 +141,6 @@ internal sealed class LiveIndexes(NodeState node, ServingModule serving, SlicedJ
             live.HasBuilder = state != JobState.Done;
             return state;
         });
-    }
-
-    /// <summary>One slice of a build. It waits while memory is over the limit and nothing can be evicted.</summary>
-    public JobState Advance(LiveIndex live, ref SliceBudget budget)
-    {
-        // The backlog can have the removals that make room.
-        if (!live.Index.WorkOff(ref budget)) return JobState.HasMore;
-        Eviction eviction = serving.Eviction;
-        live.LacksMemory =
-            live.IsNewBuild && eviction.IsOverLimit && (serving.Dispatcher.Depth > 0 ? eviction.HasFailed : !eviction.EnsureCapacity());
-        return live.LacksMemory ? JobState.Waits : live.CatchUp(ref budget) ? JobState.Done : JobState.HasMore;
     }
 
     private void StopFeed()

@@ -6,10 +6,11 @@ using Hexad.Wire.Bus;
 
 namespace Hexad.Searching;
 
-/// <summary>The part of a query on one node: waits until the index has the keys of its slots, and then runs it in slices.</summary>
+/// <summary>The part of a query on one node: waits until the index has the writes to its slots, and then runs in slices.</summary>
 internal sealed class ShardJob(SearchModule module, LiveIndex live, IndexQuery query, ReadableKeys rights, TimeLimit limit) : IDisposable
 {
     private int _generation;
+    private long? _ticket;
     private bool _hasStepped;
     private bool _isLate;
 
@@ -46,9 +47,13 @@ internal sealed class ShardJob(SearchModule module, LiveIndex live, IndexQuery q
         _hasStepped = true;
         if (Run is null && query.WaitsForBuild && !_isLate && !live.Covers(Slots))
         {
+            _ticket = null;
             if (module.Indexes.Advance(live, ref budget) == JobState.Waits) return Fail(SearchErrors.OutOfMemory(live.Progress));
-            if (budget.IsSpent) return JobState.HasMore;
+            if (budget.IsSpent || !live.Covers(Slots)) return JobState.HasMore;
         }
+
+        if (Run is null && query.WaitsForBuild && !_isLate && !live.Index.CatchUp(_ticket ??= live.Index.Ticket, ref budget))
+            return JobState.HasMore;
 
         Run ??= Begin();
         bool isDone = Run.Step(ref budget);
@@ -65,7 +70,7 @@ internal sealed class ShardJob(SearchModule module, LiveIndex live, IndexQuery q
 
     private ShardRun Begin()
     {
-        _generation = live.Generation;
+        (_generation, _ticket) = (live.Generation, null);
         live.WasUsed |= query.ReadsDocuments;
         if (query.ReadsDocuments && !CountsTerms) live.QueryCount++;
         KeyFilter? mayRead = rights.Filter;

@@ -152,6 +152,9 @@ public sealed class Session : ILinkOwner
     /// <summary>What it waits for while it is blocked, if CLIENT UNBLOCK can end that.</summary>
     public ISessionWait? WaitsFor { get; private set; }
 
+    /// <summary>While this holds, a client's next requests wait for work that its writes have left to the background.</summary>
+    public Func<bool>? WaitsWhile { get; set; }
+
     /// <summary>How far its unfinished call has come, as the command has noted it; otherwise null.</summary>
     internal object? Progress { get; set; }
 
@@ -494,11 +497,19 @@ public sealed class Session : ILinkOwner
         }
     }
 
+    private bool YieldsToOwnWork()
+    {
+        if (IsClient && Link is not null && WaitsWhile!()) Flags |= SessionFlags.Yielded;
+        else WaitsWhile = null;
+        return WaitsWhile is not null;
+    }
+
     /// <summary>Executes the whole requests at the front of <paramref name="bytes"/>; returns how many bytes they took.</summary>
     private int Consume(ReadOnlySpan<byte> bytes)
     {
         Invariant.That(_serving.Dispatcher.MayExecute);
         Invariant.That(!_consuming && MayGoOn && Stopped is null);
+        if (WaitsWhile is not null && YieldsToOwnWork()) return 0;
         _consuming = _isNewPipeline = true;
         BeginShare();
         int total = 0;
