@@ -3,6 +3,7 @@ using System.Collections.Generic;
 using System.IO.Hashing;
 using System.Linq;
 using System.Runtime.InteropServices;
+using Hexad.Wire;
 
 namespace Hexad.Search;
 
@@ -65,7 +66,7 @@ public sealed class IndexSaver : IDisposable
     // A checksum continues that of the part before, so none can be missing.
     private byte[] Seal(ImageSection section, byte[] body)
     {
-        var part = new Packer();
+        var part = new FieldWriter();
         part.Number((int)section);
         part.Number(_checksum = (long)XxHash3.HashToUInt64(body, _checksum + (int)section));
         part.Bytes(body);
@@ -76,7 +77,7 @@ public sealed class IndexSaver : IDisposable
     {
         List<IEnumerable<byte[]>?> images = _index.Fields.ConvertAll(field => field.Index is null ? [] : field.Index.Save());
         List<IndexedField> saved = [.. _index.Fields.Where((_, i) => images[i] is not null)];
-        var body = new Packer();
+        var body = new FieldWriter();
         body.Number(SignatureOf(_index.Definition));
         body.Number((long)_index.Seed);
         foreach (IEnumerable<byte[]>? image in images) body.Number(image is null ? 0 : 1);
@@ -96,7 +97,7 @@ public sealed class IndexSaver : IDisposable
         yield return Seal(ImageSection.Changed, MemoryMarshal.AsBytes(_changed.Words).ToArray());
     }
 
-    private void Write(Packer body, int document, List<IndexedField> fields)
+    private void Write(FieldWriter body, int document, List<IndexedField> fields)
     {
         DocumentTable documents = _index.Documents;
         bool isWritten = documents.IsLive(document) && !_changed.Has(document);
@@ -124,12 +125,12 @@ public sealed class IndexLoader(SearchIndex index)
 
     public bool Add(ReadOnlySpan<byte> bytes)
     {
-        var part = new Unpacker(bytes);
+        var part = new FieldReader(bytes);
         var section = (ImageSection)part.UpTo((int)ImageSection.FirstField + index.Fields.Count - 1);
         long checksum = part.Number();
         ReadOnlySpan<byte> body = part.Bytes();
         _checksum = (long)XxHash3.HashToUInt64(body, _checksum + (int)section);
-        _hasFailed = _hasFailed || !part.IsWhole || checksum != _checksum || !TryLoad(section, body);
+        _hasFailed = _hasFailed || !part.IsComplete || checksum != _checksum || !TryLoad(section, body);
         return !_hasFailed;
     }
 
@@ -153,19 +154,19 @@ public sealed class IndexLoader(SearchIndex index)
 
     private bool TryLoad(ImageSection section, ReadOnlySpan<byte> body)
     {
-        if (_saved is null) return section == ImageSection.Header && TryLoadHeader(new Unpacker(body));
+        if (_saved is null) return section == ImageSection.Header && TryLoadHeader(new FieldReader(body));
         if (section == ImageSection.Changed) _changed = body.ToArray();
         return section switch
         {
             ImageSection.Header => false,
-            ImageSection.Documents => TryLoadDocuments(new Unpacker(body), _saved),
+            ImageSection.Documents => TryLoadDocuments(new FieldReader(body), _saved),
             ImageSection.Text => _text.Load(body),
             ImageSection.Changed => true,
             _ => index.Fields[section - ImageSection.FirstField] is var field && _saved.Contains(field) && field.Index?.Load(body) == true,
         };
     }
 
-    private bool TryLoadHeader(Unpacker body)
+    private bool TryLoadHeader(FieldReader body)
     {
         if (index.Documents.End > 0 || body.Number() != IndexSaver.SignatureOf(index.Definition)) return false;
         (index.Seed, _saved) = ((ulong)body.Number(), []);
@@ -174,10 +175,10 @@ public sealed class IndexLoader(SearchIndex index)
             if (body.Number() != 0) _saved.Add(field);
         }
 
-        return body.IsWhole;
+        return body.IsComplete;
     }
 
-    private bool TryLoadDocuments(Unpacker body, List<IndexedField> fields)
+    private bool TryLoadDocuments(FieldReader body, List<IndexedField> fields)
     {
         for (; body.HasMore; _nextDocument++)
         {
@@ -189,6 +190,6 @@ public sealed class IndexLoader(SearchIndex index)
             foreach (IndexedField field in fields) field.SetFingerprint(_nextDocument, (ulong)body.Number());
         }
 
-        return body.IsWhole;
+        return body.IsComplete;
     }
 }

@@ -77,6 +77,9 @@ public sealed class CallsModule : IModule
     /// <summary>Whether this node has no slots and knows no other: it is new, or has been removed.</summary>
     public bool IsAlone => IsStarted && Nodes.Count == 1 && Myself.Slots.Count == 0;
 
+    /// <summary>Whether this node is a primary that may serve its slots now.</summary>
+    public bool IsServing => _cluster.IsServingPrimary && !_node.IsLoading && _serving.Commit.Gate.MayServe;
+
     /// <summary>A slot for a call that any primary can run: one of this shard, or else of one that is up.</summary>
     public int AnySlot
     {
@@ -103,8 +106,6 @@ public sealed class CallsModule : IModule
     internal SlotMap Map { get; }
 
     internal OwnershipVersion OwnershipVersion => new(Map.Version, _serving.Commit.Gate.EndedTerms, IsServing);
-
-    private bool IsServing => _cluster.IsServingPrimary && !_node.IsLoading && (!_node.IsDurableMember || _serving.Commit.Gate.IsOn);
 
     /// <summary>The primary that has a slot, as far as this node knows.</summary>
     public ClusterNode? OwnerOf(int slot) => Map.Owner(slot);
@@ -150,7 +151,7 @@ public sealed class CallsModule : IModule
     public void WhenCommitted(Action<bool> then)
     {
         _isUsed = true;
-        if (_node.IsDurableMember && !_serving.Commit.Gate.IsOn) Scheduler.Soon(() => then(false));
+        if (!_serving.Commit.Gate.MayServe) Scheduler.Soon(() => then(false));
         else Holds.Add(isCommitted => Scheduler.Soon(() => then(isCommitted)));
     }
 

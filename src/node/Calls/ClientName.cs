@@ -1,60 +1,61 @@
 using System;
-using System.Buffers.Binary;
 using System.Text;
 using Hexad.Serving;
 using Hexad.Serving.Seam;
+using Hexad.Wire;
 
 namespace Hexad.Calls;
 
 /// <summary>Who a call is made for: the id that the client has at its node, and its address.</summary>
 internal readonly record struct ClientName(long Id, Endpoint Address)
 {
-    private const int FixedBytes = 10;
+    private const int FixedBytes = sizeof(long) + sizeof(ushort);
+
+    /// <summary>The number of bytes that <see cref="Write"/> adds.</summary>
+    public int Length => FixedBytes + Host.Length;
+
+    private string Host => Address.IsNone ? "" : Address.Address;
 
     public static ClientName Of(Session session) => new(session.Id, session.Link?.Remote ?? Endpoint.None);
 
-    public static ClientName? Read(ReadOnlySpan<byte> bytes) => bytes.Length < FixedBytes ? null : new ClientName(
-        BinaryPrimitives.ReadInt64LittleEndian(bytes),
-        new Endpoint(Encoding.Latin1.GetString(bytes[FixedBytes..]), BinaryPrimitives.ReadUInt16LittleEndian(bytes[8..])));
-
-    public byte[] ToBytes()
+    public static ClientName? Read(ReadOnlySpan<byte> bytes)
     {
-        string address = Address.IsNone ? "" : Address.Address;
-        var bytes = new byte[FixedBytes + address.Length];
-        BinaryPrimitives.WriteInt64LittleEndian(bytes, Id);
-        BinaryPrimitives.WriteUInt16LittleEndian(bytes.AsSpan(8), (ushort)Address.Port);
-        Encoding.Latin1.GetBytes(address, bytes.AsSpan(FixedBytes));
-        return bytes;
+        var fields = new FieldReader(bytes);
+        (long id, int port, string host) = (fields.Int64(), fields.UInt16(), Encoding.Latin1.GetString(fields.Rest()));
+        return fields.IsComplete ? new ClientName(id, new Endpoint(host, port)) : null;
     }
+
+    public FieldWriter Write(FieldWriter fields) => fields.Int64(Id).UInt16((ushort)Address.Port).RawText(Host);
 }
 
 /// <summary>What a call depends on besides its arguments. Without a user, it is made for the node itself.</summary>
 internal sealed record ClientSettings(string? User, int Database, bool Resp3, SessionFlags Flags, bool Tracks)
 {
     public const SessionFlags Carried = SessionFlags.NoTouch | SessionFlags.NoEvict | SessionFlags.SkipsCommit | SessionFlags.ImportSource;
-    private const int FixedBytes = 11;
+    private const int FixedBytes = 2 * sizeof(int) + 3;
 
-    public bool FitsFrame => FixedBytes + (User?.Length ?? 0) <= Frame.MaxPayloadBytes;
+    /// <summary>The number of bytes that <see cref="Write"/> adds.</summary>
+    public int Length => FixedBytes + (User?.Length ?? 0);
+
+    public bool FitsFrame => Length <= Frame.MaxPayloadBytes;
 
     public static ClientSettings Of(Session? session) => session is null
         ? new(null, 0, false, SessionFlags.None, false)
         : new(session.User?.Name, session.Db.Index, session.Resp3, session.Flags & Carried, session.Tracking is not null);
 
-    public static ClientSettings? Read(ReadOnlySpan<byte> bytes) => bytes.Length < FixedBytes ? null : new ClientSettings(
-        bytes[9] == 0 ? null : Encoding.Latin1.GetString(bytes[FixedBytes..]), BinaryPrimitives.ReadInt32LittleEndian(bytes), bytes[8] != 0,
-        (SessionFlags)BinaryPrimitives.ReadUInt32LittleEndian(bytes[4..]) & Carried, bytes[10] != 0);
+    public static ClientSettings? Read(ReadOnlySpan<byte> bytes)
+    {
+        var fields = new FieldReader(bytes);
+        (int database, SessionFlags flags) = (fields.Int32(), (SessionFlags)fields.Int32() & Carried);
+        (bool resp3, bool hasUser, bool tracks) = (fields.Flag(), fields.Flag(), fields.Flag());
+        string user = Encoding.Latin1.GetString(fields.Rest());
+        return fields.IsComplete ? new ClientSettings(hasUser ? user : null, database, resp3, flags, tracks) : null;
+    }
 
     public bool Describes(Session session) =>
         Database == session.Db.Index && Resp3 == session.Resp3 && Flags == (session.Flags & Carried) && User == session.User?.Name
         && Tracks == session.Tracking is not null;
 
-    public byte[] ToBytes()
-    {
-        var bytes = new byte[FixedBytes + (User?.Length ?? 0)];
-        BinaryPrimitives.WriteInt32LittleEndian(bytes, Database);
-        BinaryPrimitives.WriteUInt32LittleEndian(bytes.AsSpan(4), (uint)Flags);
-        (bytes[8], bytes[9], bytes[10]) = (Convert.ToByte(Resp3), Convert.ToByte(User is not null), Convert.ToByte(Tracks));
-        Encoding.Latin1.GetBytes(User, bytes.AsSpan(FixedBytes));
-        return bytes;
-    }
+    public FieldWriter Write(FieldWriter fields) =>
+        fields.Int32(Database).Int32((int)Flags).Flag(Resp3).Flag(User is not null).Flag(Tracks).RawText(User);
 }

@@ -1,8 +1,8 @@
 using System;
-using System.Buffers.Binary;
 using Hexad.Cluster;
 using Hexad.Clustering;
 using Hexad.Core;
+using Hexad.Wire;
 
 namespace Hexad.Calls;
 
@@ -29,12 +29,12 @@ internal sealed class SlotSources : ISlotSources
         _calls.RequestFromNode(source, new RpcRequest(Topic, Encode(slot)) { TimeoutMs = PatienceMs },
             response => done(Decode(response.Body)));
 
-    private static byte[] Encode(long number)
-    {
-        byte[] bytes = new byte[sizeof(long)];
-        BinaryPrimitives.WriteInt64LittleEndian(bytes, number);
-        return bytes;
-    }
+    private static byte[] Encode(long number) => new FieldWriter().Int64(number).ToArray();
 
-    private static long? Decode(byte[] body) => BinaryPrimitives.TryReadInt64LittleEndian(body, out long number) ? number : null;
+    private static long? Decode(byte[] body)
+    {
+        var fields = new FieldReader(body);
+        long number = fields.Int64();
+        return fields.HasFailed ? null : number;
+    }
 }

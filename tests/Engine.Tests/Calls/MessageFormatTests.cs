@@ -3,6 +3,7 @@ using Hexad.Calls;
 using Hexad.Search;
 using Hexad.Serving;
 using Hexad.Serving.Seam;
+using Hexad.Wire;
 using Xunit;
 
 namespace Hexad.Engine.Tests.Calls;
@@ -18,8 +19,9 @@ public sealed class MessageFormatTests
     {
         var client = new ClientName(258, new Endpoint("::1", 7000));
         var settings = new ClientSettings("an\u00e9", 3, Resp3: true, SessionFlags.None, Tracks: false);
-        Assert.Equal(Rpc, Convert.ToHexStringLower(new RpcMessage("tp", client, settings, null, [0, 255]).ToBytes()));
-        RpcMessage read = RpcMessage.Read(Convert.FromHexString(Rpc))!;
+        var message = new RpcMessage("tp", client, settings, null, [0, 255]);
+        Assert.Equal(Rpc, Convert.ToHexStringLower(message.WriteHeader(new FieldWriter()).Raw(message.Body).Written));
+        RpcMessage read = RpcMessage.Read(Convert.FromHexString(Rpc))!.Value;
         Assert.Equal(("tp", client, settings, "00FF"), (read.Topic, read.Client, read.Settings, Convert.ToHexString(read.Body)));
     }
 

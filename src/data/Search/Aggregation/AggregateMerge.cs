@@ -1,6 +1,7 @@
 using System;
 using System.Collections.Generic;
 using Hexad.Structures;
+using Hexad.Wire;
 
 namespace Hexad.Search.Aggregation;
 
@@ -40,7 +41,7 @@ public sealed class AggregateMerge : IDisposable
     /// <summary>Takes what an <see cref="AggregateRun"/> has made. Returns false if it is malformed.</summary>
     public bool Add(ReadOnlySpan<byte> part)
     {
-        var from = new Unpacker(part);
+        var from = new FieldReader(part);
         for (int i = 0; i < _collectors.Length; i++)
         {
             if (from.Number() != 0) Warnings.Add("Timeout limit was reached" + (_request.Sources[i].Name is { } name ? $" ({name})" : ""));
@@ -53,7 +54,7 @@ public sealed class AggregateMerge : IDisposable
             }
         }
 
-        return from.IsWhole;
+        return from.IsComplete;
     }
 
     /// <summary>Returns true when the results are there, or an error.</summary>
@@ -76,13 +77,13 @@ public sealed class AggregateMerge : IDisposable
 
     private static bool Merge(Collector collector, byte[] chunk)
     {
-        var from = new Unpacker(chunk);
+        var from = new FieldReader(chunk);
         while (from.HasMore)
         {
             if (Value.Unpack(ref from) is not { IsList: true } part || !collector.Merge(part.Items)) return false;
         }
 
-        return from.IsWhole;
+        return from.IsComplete;
     }
 
     // Gives the units of work between the chances to yield.
@@ -119,10 +120,10 @@ public sealed class AggregateMerge : IDisposable
             rows = collector.Drain();
         }
 
-        var packer = new Packer();
+        var writer = new FieldWriter();
         foreach (Value[]? values in rows)
         {
-            if (values is not null) _account.Fail(result.Add(values, packer));
+            if (values is not null) _account.Fail(result.Add(values, writer));
             yield return 1;
         }
     }

@@ -1,5 +1,6 @@
 using System;
 using System.Collections.Generic;
+using Hexad.Wire;
 using Hexad.Wire.Resp;
 
 namespace Hexad.Search.Aggregation;
@@ -82,7 +83,7 @@ public sealed class AggregateResult : IDisposable
     public void Dispose() => _account.Dispose();
 
     /// <summary>Returns the error if there is no room.</summary>
-    internal string? Add(Value[] row, Packer packer)
+    internal string? Add(Value[] row, FieldWriter writer)
     {
         List<(byte[] Name, Value Value, bool IsExpanded)> shown = _shown;
         long bytes = 0;
@@ -98,20 +99,20 @@ public sealed class AggregateResult : IDisposable
         }
 
         if (bytes > SearchLimits.ResultBytes) return "ERR a row has more than 512 MB";
-        packer.Number(shown.Count);
+        writer.Number(shown.Count);
         foreach ((byte[] name, Value value, bool isExpanded) in shown)
         {
-            packer.Bytes(name);
-            Pack(value, isExpanded, packer);
+            writer.Bytes(name);
+            Pack(value, isExpanded, writer);
         }
 
         shown.Clear();
-        _account.Charge(BytesPerRow + packer.Length);
-        _rows.Enqueue(packer.Take());
+        _account.Charge(BytesPerRow + writer.Length);
+        _rows.Enqueue(writer.Take());
         return _account.Error;
     }
 
-    private void Pack(Value value, bool isExpanded, Packer into)
+    private void Pack(Value value, bool isExpanded, FieldWriter into)
     {
         bool isNumber = _expands && value.Kind == ValueKind.Number;
         int tag = isExpanded || isNumber ? ExpandedTag : TextTag;
@@ -121,7 +122,7 @@ public sealed class AggregateResult : IDisposable
     }
 
     // A cursor may be read in RESP2, which can hold an expanded value only as a string.
-    private static void WriteValue(ReplyWriter reply, ref Unpacker row)
+    private static void WriteValue(ReplyWriter reply, ref FieldReader row)
     {
         long tag = row.Number();
         if (tag == NullTag) reply.Null();
@@ -142,7 +143,7 @@ public sealed class AggregateResult : IDisposable
     {
         byte[] bytes = _rows.Dequeue();
         _account.Charge(-BytesPerRow - bytes.Length);
-        var row = new Unpacker(bytes);
+        var row = new FieldReader(bytes);
         reply.Map(row.Number());
         while (row.HasMore)
         {

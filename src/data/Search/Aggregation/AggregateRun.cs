@@ -3,6 +3,7 @@ using System;
 using System.Collections.Generic;
 using Hexad.Core;
 using Hexad.Structures;
+using Hexad.Wire;
 
 namespace Hexad.Search.Aggregation;
 
@@ -12,7 +13,7 @@ public sealed class AggregateRun(PipelineRequest request, SearchIndex index, Sea
 {
     private const int RowsPerUnit = 8, ChunkBytes = 4096, UnitsPerChunk = 64;
 
-    private readonly Packer _part = new(), _chunk = new();
+    private readonly FieldWriter _part = new(), _chunk = new();
     private readonly List<Collector> _kept = [];
     private (Matches Matches, DocumentRow Row, Collector Collector)? _scan;
     private IEnumerator<Value[]>? _unpacked;

@@ -2,6 +2,7 @@ using System;
 using System.Buffers.Text;
 using System.Globalization;
 using Hexad.Core;
+using Hexad.Wire;
 
 namespace Hexad.Search.Aggregation;
 
@@ -72,18 +73,18 @@ internal readonly struct Value : IEquatable<Value>, IComparable<Value>
         return hash.ToHashCode();
     }
 
-    public static Value Unpack(ref Unpacker from, int depth = 0)
+    public static Value Unpack(ref FieldReader from, int depth = 0)
     {
         var kind = (ValueKind)from.UpTo((int)(depth < MaxPackedDepth ? ValueKind.List : ValueKind.Text));
         if (kind == ValueKind.Number) return from.Real();
         if (kind == ValueKind.Text) return Of(from.Bytes().ToArray());
         if (kind != ValueKind.List) return kind == ValueKind.Null ? Null : Missing;
-        var items = new Value[from.Items()];
+        var items = new Value[from.Count()];
         foreach (ref Value item in items.AsSpan()) item = Unpack(ref from, depth + 1);
         return ListOf(items);
     }
 
-    public void Pack(Packer into)
+    public void Pack(FieldWriter into)
     {
         into.Number((int)Kind);
         if (Kind == ValueKind.Number) into.Real(Number);

@@ -1,6 +1,7 @@
 using System;
 using System.Collections.Generic;
 using Hexad.Structures;
+using Hexad.Wire;
 
 namespace Hexad.Search;
 
@@ -16,15 +17,15 @@ public sealed class TextStatistics
     /// <summary>Null if the bytes are malformed.</summary>
     public static TextStatistics? FromBytes(ReadOnlySpan<byte> bytes)
     {
-        var from = new Unpacker(bytes);
+        var from = new FieldReader(bytes);
         var statistics = new TextStatistics { DocumentCount = from.Number(), TotalLength = from.Number() };
-        for (int left = from.Items(); left > 0; left--) statistics._counts[from.Bytes().ToArray()] = from.Number();
-        return from.IsWhole ? statistics : null;
+        for (int left = from.Count(); left > 0; left--) statistics._counts[from.Bytes().ToArray()] = from.Number();
+        return from.IsComplete ? statistics : null;
     }
 
     public byte[] ToBytes()
     {
-        var to = new Packer();
+        var to = new FieldWriter();
         to.Number(DocumentCount);
         to.Number(TotalLength);
         to.Number(_counts.Count);

@@ -2,6 +2,7 @@ using System;
 using System.Collections.Generic;
 using Hexad.Core;
 using Hexad.Structures;
+using Hexad.Wire;
 
 namespace Hexad.Search;
 
@@ -92,29 +93,29 @@ public sealed class IndexFigures
     /// <summary>Null if the bytes are malformed.</summary>
     public static IndexFigures? FromBytes(ReadOnlySpan<byte> bytes)
     {
-        var from = new Unpacker(bytes);
+        var from = new FieldReader(bytes);
         var figures = new IndexFigures { PercentIndexed = from.Real() };
         foreach (ref long figure in figures._figures.AsSpan()) figure = from.Number();
-        for (int left = from.Items(); left > 0; left--)
+        for (int left = from.Count(); left > 0; left--)
         {
-            var failures = new IndexFailures(from.Number(), from.Text(), from.Text());
+            var failures = new IndexFailures(from.Number(), from.Utf8Text(), from.Utf8Text());
             figures._failures.Add(failures.LastError == "" ? new(failures.Count, null, null) : failures);
         }
 
-        return from.IsWhole ? figures : null;
+        return from.IsComplete ? figures : null;
     }
 
     public byte[] ToBytes()
     {
-        var to = new Packer();
+        var to = new FieldWriter();
         to.Real(PercentIndexed);
-        Array.ForEach(_figures, to.Number);
+        foreach (long figure in _figures) to.Number(figure);
         to.Number(_failures.Count);
         foreach ((long count, string? error, string? key) in _failures)
         {
             to.Number(count);
-            to.Text(error ?? "");
-            to.Text(key ?? "");
+            to.Utf8Text(error ?? "");
+            to.Utf8Text(key ?? "");
         }
 
         return to.Take();

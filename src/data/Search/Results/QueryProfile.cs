@@ -1,5 +1,6 @@
 using System;
 using System.Collections.Generic;
+using Hexad.Wire;
 using Hexad.Wire.Resp;
 
 namespace Hexad.Search;
@@ -9,19 +10,19 @@ namespace Hexad.Search;
 /// </summary>
 public sealed record QueryProfile(string Kind, string Term, long Count, long Size, IReadOnlyList<QueryProfile> Children)
 {
-    internal static QueryProfile Read(ref Unpacker from, int depth = 0)
+    internal static QueryProfile Read(ref FieldReader from, int depth = 0)
     {
         var children = new List<QueryProfile>();
-        var profile = new QueryProfile(from.Text(), from.Text(), from.Number(), from.Number(), children);
-        int count = depth > 2 * SearchLimits.QueryDepth ? from.UpTo(0) : from.Items();
+        var profile = new QueryProfile(from.Utf8Text(), from.Utf8Text(), from.Number(), from.Number(), children);
+        int count = depth > 2 * SearchLimits.QueryDepth ? from.UpTo(0) : from.Count();
         while (children.Count < count && from.HasMore) children.Add(Read(ref from, depth + 1));
         return profile;
     }
 
-    internal void Write(Packer to)
+    internal void Write(FieldWriter to)
     {
-        to.Text(Kind);
-        to.Text(Term);
+        to.Utf8Text(Kind);
+        to.Utf8Text(Term);
         to.Number(Count);
         to.Number(Size);
         to.Number(Children.Count);

@@ -1,6 +1,7 @@
 using System;
 using System.Collections.Generic;
 using Hexad.Structures;
+using Hexad.Wire;
 
 namespace Hexad.Search;
 
@@ -41,9 +42,10 @@ public sealed class SearchMerge(SearchRequest request) : IDisposable
     {
         foreach (byte[] bytes in _packed)
         {
-            var from = new Unpacker(bytes);
+            var from = new FieldReader(bytes);
             _parts.Add(SearchPart.UnpackHead(ref from, out int count));
-            int at = from.At;
+            int at = from.Position;
+            IsMalformed |= from.HasFailed;
             for (; count > 0; count--) yield return 1 + UnpackHit(bytes, ref at) / 1024;
             IsMalformed |= at != bytes.Length;
         }
@@ -73,10 +75,10 @@ public sealed class SearchMerge(SearchRequest request) : IDisposable
     // Returns its bytes.
     private int UnpackHit(byte[] bytes, ref int at)
     {
-        var from = new Unpacker(bytes, at);
+        var from = new FieldReader(bytes, at);
         _parts[^1].Hits.Add(SearchHit.Unpack(ref from));
-        int length = from.At - at;
-        at = from.At;
+        int length = from.Position - at;
+        (at, IsMalformed) = (from.Position, IsMalformed || from.HasFailed);
         return length;
     }
 

@@ -1,6 +1,7 @@
 using System.Collections.Generic;
 using System.Runtime.InteropServices;
 using Hexad.Structures;
+using Hexad.Wire;
 
 namespace Hexad.Search;
 
@@ -12,18 +13,18 @@ internal sealed record SearchHit(byte[] Key, Placing Placing, double Score)
 
     public List<string>? Explanation { get; set; }
 
-    public static SearchHit Unpack(ref Unpacker from)
+    public static SearchHit Unpack(ref FieldReader from)
     {
         var hit = new SearchHit(from.Bytes().ToArray(), new((ulong)from.Number(), from.OptionalBytes(), from.Real()), from.Real())
         {
             Payload = from.OptionalBytes(),
         };
-        for (int left = from.Items(); left > 0; left--) (hit.Fields ??= []).Add((from.Bytes().ToArray(), from.Bytes().ToArray()));
-        for (int left = from.Items(); left > 0; left--) (hit.Explanation ??= []).Add(from.Text());
+        for (int left = from.Count(); left > 0; left--) (hit.Fields ??= []).Add((from.Bytes().ToArray(), from.Bytes().ToArray()));
+        for (int left = from.Count(); left > 0; left--) (hit.Explanation ??= []).Add(from.Utf8Text());
         return hit;
     }
 
-    public void Pack(Packer to)
+    public void Pack(FieldWriter to)
     {
         to.Bytes(Key);
         to.Number((long)Placing.Rank);
@@ -39,14 +40,14 @@ internal sealed record SearchHit(byte[] Key, Placing Placing, double Score)
         }
 
         to.Number(Explanation?.Count ?? 0);
-        Explanation?.ForEach(to.Text);
+        foreach (string line in Explanation ?? []) to.Utf8Text(line);
     }
 }
 
 /// <summary>The sorted results of FT.SEARCH from some slots; after a <see cref="SearchMerge"/>, the page of the whole cluster.</summary>
 public sealed class SearchPart
 {
-    private Packer? _packed;
+    private FieldWriter? _packed;
     private int _packedCount;
 
     public long Total { get; internal set; }
@@ -72,7 +73,7 @@ public sealed class SearchPart
     /// <summary>Prepares <see cref="ToBytes"/>. Returns true when that has little left to do.</summary>
     public bool Pack(ref SliceBudget budget)
     {
-        if (_packed is null) PackHead(_packed = new Packer());
+        if (_packed is null) PackHead(_packed = new FieldWriter());
         while (_packedCount < Hits.Count)
         {
             int before = _packed.Length;
@@ -93,21 +94,21 @@ public sealed class SearchPart
     }
 
     /// <summary>Reads what precedes the hits.</summary>
-    internal static SearchPart UnpackHead(ref Unpacker from, out int hitCount)
+    internal static SearchPart UnpackHead(ref FieldReader from, out int hitCount)
     {
         var part = new SearchPart { Total = from.Number(), MaxScore = from.Real() };
-        for (int left = from.Items(); left > 0; left--) part.Warnings.Add(from.Text());
-        for (int left = from.Items(); left > 0; left--) part.Profiles.Add(QueryProfile.Read(ref from));
-        hitCount = from.Items();
+        for (int left = from.Count(); left > 0; left--) part.Warnings.Add(from.Utf8Text());
+        for (int left = from.Count(); left > 0; left--) part.Profiles.Add(QueryProfile.Read(ref from));
+        hitCount = from.Count();
         return part;
     }
 
-    private void PackHead(Packer to)
+    private void PackHead(FieldWriter to)
     {
         to.Number(Total);
         to.Real(MaxScore);
         to.Number(Warnings.Count);
-        Warnings.ForEach(to.Text);
+        foreach (string warning in Warnings) to.Utf8Text(warning);
         to.Number(Profiles.Count);
         foreach (QueryProfile profile in Profiles) profile.Write(to);
         to.Number(Hits.Count);

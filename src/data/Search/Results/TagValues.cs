@@ -1,12 +1,13 @@
 using System.Collections.Generic;
 using Hexad.Structures;
+using Hexad.Wire;
 
 namespace Hexad.Search;
 
 /// <summary>FT.TAGVALS on one shard: the tags that documents in a scope have. A tag that stays keeps its number, so it is found.</summary>
 public sealed class TagValuesRun(SearchIndex index, string name, SearchScope scope)
 {
-    private readonly Packer _part = new();
+    private readonly FieldWriter _part = new();
     private int _tag;
     private int _document;
 
@@ -59,15 +60,15 @@ public sealed class TagValues
     {
         for (; _parts.TryPeek(out byte[]? part); _parts.Dequeue(), _at = 0)
         {
-            var from = new Unpacker(part, _at);
+            var from = new FieldReader(part, _at);
             while (from.HasMore)
             {
                 Values.Add(from.Bytes().ToArray());
-                _at = from.At;
+                _at = from.Position;
                 if (!budget.Spend()) return false;
             }
 
-            IsMalformed |= !from.IsWhole;
+            IsMalformed |= !from.IsComplete;
         }
 
         return true;

@@ -3,6 +3,7 @@ using System.Collections.Generic;
 using System.Linq;
 using Hexad.Core;
 using Hexad.Structures;
+using Hexad.Wire;
 using Hexad.Wire.Resp;
 
 namespace Hexad.Search.Spelling;
@@ -55,7 +56,7 @@ public sealed class SpellCheck
     /// <summary>Takes what a <see cref="SpellRun"/> has made. Returns false if it is malformed.</summary>
     public bool Add(ReadOnlySpan<byte> part)
     {
-        var from = new Unpacker(part);
+        var from = new FieldReader(part);
         _documents += from.UpTo(int.MaxValue);
         while (from.HasMore && Words.Length > 0)
         {
@@ -64,7 +65,7 @@ public sealed class SpellCheck
             if (correction.AsSpan().SequenceEqual(Words[word])) _correct.Add(word);
         }
 
-        return from.IsWhole;
+        return from.IsComplete;
     }
 
     /// <summary>Returns true when the dictionaries have been read.</summary>

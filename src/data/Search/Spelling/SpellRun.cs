@@ -1,4 +1,5 @@
 using Hexad.Structures;
+using Hexad.Wire;
 
 namespace Hexad.Search.Spelling;
 
@@ -7,7 +8,7 @@ public sealed class SpellRun(SpellCheck check, SearchIndex index, SearchScope sc
 {
     private const int PostingsPerUnit = 64;
 
-    private readonly Packer _part = new();
+    private readonly FieldWriter _part = new();
     private int _word, _term, _found;
 
     public string? Error => index.IsDropped ? "ERR the index was dropped during the query" : SpellCheck.TooMany(_found);

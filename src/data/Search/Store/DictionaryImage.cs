@@ -1,5 +1,6 @@
 using System;
 using System.Collections.Generic;
+using Hexad.Wire;
 
 namespace Hexad.Search;
 
@@ -22,7 +23,7 @@ internal sealed class DictionaryImage(TermDictionary terms, DocumentTable docume
 
     public IEnumerable<byte[]> Save()
     {
-        var part = new Packer();
+        var part = new FieldWriter();
         // What is added from now on belongs to changed documents.
         for (int term = 0, end = terms.End; term < end;)
         {
@@ -44,7 +45,7 @@ internal sealed class DictionaryImage(TermDictionary terms, DocumentTable docume
 
     public bool Load(ReadOnlySpan<byte> bytes)
     {
-        var part = new Unpacker(bytes);
+        var part = new FieldReader(bytes);
         for (int kind = part.UpTo(OfDocuments); part.HasMore;)
         {
             int number = part.UpTo(int.MaxValue - 1);
@@ -53,7 +54,7 @@ internal sealed class DictionaryImage(TermDictionary terms, DocumentTable docume
             if (kind == OfDocuments && !text.IsEmpty && documents.IsLive(number)) terms.TermsOfDocuments.Set(number, text);
         }
 
-        return part.IsWhole;
+        return part.IsComplete;
     }
 
     public bool FinishLoad(DocumentSet kept)
@@ -77,7 +78,7 @@ internal sealed class DictionaryImage(TermDictionary terms, DocumentTable docume
     }
 
     // An unused number is written too, so that the memory of a loaded index is in proportion to the bytes read.
-    private void Write(Packer part, int term)
+    private void Write(FieldWriter part, int term)
     {
         int blocks = terms.CountOf(term) == 0 ? 0 : terms[term].Postings.BlockCount;
         part.Number(term);
@@ -86,10 +87,10 @@ internal sealed class DictionaryImage(TermDictionary terms, DocumentTable docume
         for (int i = 0; i < blocks; i++) part.Bytes(terms[term].Postings.BytesOf(i));
     }
 
-    private bool TryLoadTerm(int term, ReadOnlySpan<byte> text, ref Unpacker part)
+    private bool TryLoadTerm(int term, ReadOnlySpan<byte> text, ref FieldReader part)
     {
         if (term != _nextTerm++) return false;
-        int blocks = part.Items();
+        int blocks = part.Count();
         // A term that went and came back during the snapshot is there twice, both times with changed documents only.
         bool isWanted = blocks > 0 && terms.Find(text) < 0;
         if (isWanted) terms.AddAt(term, text);

@@ -3,6 +3,7 @@ using System.Collections.Generic;
 using System.IO.Hashing;
 using Hexad.Core;
 using Hexad.Structures;
+using Hexad.Wire;
 
 namespace Hexad.Search;
 
@@ -164,7 +165,7 @@ public sealed class TermDictionary
     /// <summary>The last steps for such a document.</summary>
     internal IEnumerable<int> FinishInSteps(int document, DocumentSet added)
     {
-        var list = new Packer();
+        var list = new FieldWriter();
         for (int term = added.Next(0), previous = 0, count = 1; term >= 0; (previous, term) = (term, added.Next(term + 1)))
         {
             list.Number(term - previous);

@@ -21,7 +21,7 @@ internal sealed class Channel : IExchange
     public Channel(ClientCalls client, Outbound connection, ClientName name)
     {
         (_client, _connection, _id, Node) = (client, connection, connection.Add(this), connection.Peer);
-        connection.Write(new Frame(FrameKind.Open, _id), name.ToBytes());
+        connection.Write(new Frame(FrameKind.Open, _id), name.Write(connection.NewPayload()).Written);
     }
 
     public ClusterNode Node { get; }
@@ -38,7 +38,7 @@ internal sealed class Channel : IExchange
     public void Begin(ForwardedCall call, bool isAsking)
     {
         if (!ReferenceEquals(call.Settings, _settings))
-            _connection.Write(new Frame(FrameKind.Settings, _id), (_settings = call.Settings).ToBytes());
+            _connection.Write(new Frame(FrameKind.Settings, _id), (_settings = call.Settings).Write(_connection.NewPayload()).Written);
         _flags = (_sent.Count == 0 ? FrameFlags.Resumes : 0) | (isAsking ? FrameFlags.Asking : 0);
         (call.Stage, call.Channel, call.SentBytes) = (CallStage.Sent, this, 0);
         _sent.Enqueue(call);

@@ -1,6 +1,6 @@
 using System;
-using System.Buffers.Binary;
 using System.Collections.Generic;
+using System.Linq;
 using Hexad.Cluster;
 using Hexad.Core;
 using Hexad.Serving;
@@ -17,6 +17,7 @@ internal abstract class Connection(NodeState node, ServingModule serving, Peers 
 {
     private readonly OutputQueue _output = link?.Output ?? new OutputQueue(node.Segments);
     private readonly InputBuffer _input = new();
+    private readonly FieldWriter _payload = new();
 
     // Long messages take turns, and leave the buffer short for the frames of others.
     private readonly Queue<(Frame Frame, ReadOnlyMemory<byte> Unsent)> _long = new();
@@ -46,18 +47,15 @@ internal abstract class Connection(NodeState node, ServingModule serving, Peers 
     {
         Invariant.That(payload.Length <= Frame.MaxPayloadBytes);
         if (IsClosed) return;
-        frame.Write(_output.Reserve(Frame.HeaderBytes), payload.Length);
-        _output.Advance(Frame.HeaderBytes);
+        WriteHeader(frame, payload.Length);
         _output.Write(payload);
         List();
     }
 
-    public void Write(Frame frame, int number)
-    {
-        Span<byte> payload = stackalloc byte[sizeof(int)];
-        BinaryPrimitives.WriteInt32LittleEndian(payload, number);
-        Write(frame, payload);
-    }
+    public void Write(Frame frame, int number) => Write(frame, NewPayload().Int32(number).Written);
+
+    /// <summary>An empty writer for the payload of the next frame.</summary>
+    public FieldWriter NewPayload() => _payload.Clear();
 
     public void WriteText(Frame frame, string text)
     {
@@ -65,11 +63,22 @@ internal abstract class Connection(NodeState node, ServingModule serving, Peers 
         Write(frame, bytes.AsSpan(0, Math.Min(bytes.Length, Frame.MaxPayloadBytes)));
     }
 
-    /// <summary>Sends an RPC request or response of any length.</summary>
-    public void WriteMessage(Frame frame, ReadOnlyMemory<byte> message)
+    /// <summary>Sends an RPC request or response of any length: a header, and then a body that must not change any more.</summary>
+    public void WriteMessage(Frame frame, ReadOnlySpan<byte> header, ReadOnlyMemory<byte> body)
     {
-        if (message.Length <= Frame.MaxPayloadBytes) Write(frame, message.Span);
-        else if (!IsClosed) _long.Enqueue((frame, message));
+        if (IsClosed) return;
+        if (header.Length + body.Length <= Frame.MaxPayloadBytes)
+        {
+            WriteHeader(frame, header.Length + body.Length);
+            _output.Write(header);
+            _output.Write(body.Span);
+        }
+        else
+        {
+            foreach (byte[] part in header.ToArray().Chunk(Frame.MaxPayloadBytes)) Write(frame.Continued(), part);
+            _long.Enqueue((frame, body));
+        }
+
         List();
     }
 
@@ -88,7 +97,7 @@ internal abstract class Connection(NodeState node, ServingModule serving, Peers 
             (Frame frame, ReadOnlyMemory<byte> unsent) = message;
             bool isLast = unsent.Length <= Frame.MaxPayloadBytes;
             if (isLast) Write(frame, unsent.Span);
-            else Write(frame with { Flags = frame.Flags | FrameFlags.More }, unsent.Span[..Frame.MaxPayloadBytes]);
+            else Write(frame.Continued(), unsent.Span[..Frame.MaxPayloadBytes]);
             if (!isLast) _long.Enqueue((frame, unsent[Frame.MaxPayloadBytes..]));
         }
 
@@ -134,6 +143,12 @@ internal abstract class Connection(NodeState node, ServingModule serving, Peers 
     protected abstract bool Take(Frame frame, ReadOnlySpan<byte> payload);
 
     protected abstract void Ended(string reason);
+
+    private void WriteHeader(Frame frame, int payloadBytes)
+    {
+        frame.Write(_output.Reserve(Frame.HeaderBytes), payloadBytes);
+        _output.Advance(Frame.HeaderBytes);
+    }
 
     private void List()
     {

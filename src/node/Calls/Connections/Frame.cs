@@ -106,6 +106,9 @@ internal readonly record struct Frame(FrameKind Kind, int Id, FrameFlags Flags =
 
     public bool Has(FrameFlags flag) => (Flags & flag) != 0;
 
+    /// <summary>The same frame, if another one continues it.</summary>
+    public Frame Continued() => this with { Flags = Flags | FrameFlags.More };
+
     public static Frame Read(ReadOnlySpan<byte> bytes, out int payloadBytes)
     {
         payloadBytes = BinaryPrimitives.ReadInt32LittleEndian(bytes);

@@ -73,7 +73,7 @@ public sealed class IncomingRpc : ScheduledTask
         byte[] copy = body.ToArray();
         _calls.Holds.Add(isCommitted =>
         {
-            if (isCommitted) _connection.WriteMessage(new Frame(FrameKind.RpcResponse, Id), copy);
+            if (isCommitted) _connection.WriteMessage(new Frame(FrameKind.RpcResponse, Id), [], copy);
             else _connection.Write(new Frame(FrameKind.Lost, Id));
         });
     }
@@ -81,7 +81,7 @@ public sealed class IncomingRpc : ScheduledTask
     /// <summary>Answers with something that shows no data.</summary>
     public void RespondAtOnce(ReadOnlySpan<byte> body)
     {
-        if (TryEndWith(body)) _connection.WriteMessage(new Frame(FrameKind.RpcResponse, Id), body.ToArray());
+        if (TryEndWith(body)) _connection.WriteMessage(new Frame(FrameKind.RpcResponse, Id), [], body.ToArray());
     }
 
     /// <summary>Ends the whole RPC with an error for the client.</summary>

@@ -122,7 +122,8 @@ public sealed class PendingRpc : ScheduledTask
         _attempts.Add(attempt);
         FrameFlags flags = (_request.AllowsMoving ? FrameFlags.AllowsMoving : 0)
             | (_request.IsRepeatable && !IsTriedOnce ? FrameFlags.AllowsPart : 0);
-        connection.WriteMessage(new Frame(FrameKind.RpcRequest, attempt.Id, flags, (short)Slot), (_text with { Slots = slots }).ToBytes());
+        ReadOnlySpan<byte> header = (_text with { Slots = slots }).WriteHeader(connection.NewPayload()).Written;
+        connection.WriteMessage(new Frame(FrameKind.RpcRequest, attempt.Id, flags, (short)Slot), header, _text.Body);
         _node.Statistics.CallsSent++;
         return true;
     }

@@ -202,7 +202,7 @@ internal sealed class ClusterCatalog
         (bool isEqual, bool forChange, bool invites) = (digests.SequenceEqual(_own.Current.Digests), reader.Flag(), reader.Flag());
         int enough = incoming.Slots is null ? EntriesInBackground : int.MaxValue;
         if (!reader.IsDone || digests.Length != Catalog.BucketCount) incoming.Fail(SearchErrors.BadMessage);
-        else if (!IsPrimary || (_module.Node.IsDurableMember && !_module.Serving.Commit.Gate.IsOn)) incoming.Refuse();
+        else if (!IsPrimary || !_module.Serving.Commit.Gate.MayServe) incoming.Refuse();
         else if (forChange && _own.Refusal is { } refusal) incoming.Fail(refusal);
         else incoming.Respond(CatalogDifference.Of(_own.Current, digests, RecentFlush, enough).ToBytes());
         if (invites && !isEqual && IsPrimary && _own.Refusal is null) CompareWith(incoming.From, invites: false);

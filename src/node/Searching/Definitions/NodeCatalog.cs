@@ -29,7 +29,7 @@ internal sealed class NodeCatalog(NodeState node, ServingModule serving, LiveInd
 
     /// <summary>Why this node cannot store a change outside a command, or null.</summary>
     public string? Refusal => serving.Dispatcher.Depth > 0 ? null
-        : node.IsLoading || (node.IsDurableMember && !serving.Commit.Gate.IsOn) ? SearchErrors.RoleChanged
+        : node.IsLoading || !serving.Commit.Gate.MayServe ? SearchErrors.RoleChanged
         : serving.Refusals.OfCall(Flags.Write, isShortOfMemory: false, out _)
             ?? (serving.Refusals.OlderMembers.Lack(Features.Search) is { } lack ? "ERR Search is refused: " + lack : null);
 

@@ -1,9 +1,9 @@
 using System;
-using System.Buffers;
 using System.Buffers.Binary;
 using System.Collections.Generic;
 using Hexad.Core;
 using Hexad.Structures;
+using Hexad.Wire;
 
 namespace Hexad.Searching;
 
@@ -12,7 +12,7 @@ namespace Hexad.Searching;
 /// </summary>
 internal sealed class TaggedWriter
 {
-    private readonly ArrayBufferWriter<byte> _bytes = new();
+    private readonly FieldWriter _fields = new();
 
     public TaggedWriter Number(long number) => Length((long)ModuleTag.Unsigned).Length(number);
 
@@ -21,15 +21,14 @@ internal sealed class TaggedWriter
     public TaggedWriter Double(double number)
     {
         Length((long)ModuleTag.Double);
-        BinaryPrimitives.WriteDoubleLittleEndian(_bytes.GetSpan(sizeof(double)), number);
-        _bytes.Advance(sizeof(double));
+        _fields.Int64(BitConverter.DoubleToInt64Bits(number));
         return this;
     }
 
     public TaggedWriter Bytes(ReadOnlySpan<byte> bytes)
     {
         Length((long)ModuleTag.String).Length(bytes.Length);
-        _bytes.Write(bytes);
+        _fields.Raw(bytes);
         return this;
     }
 
@@ -47,15 +46,12 @@ internal sealed class TaggedWriter
 
     public TaggedWriter Arguments(IReadOnlyList<byte[]> arguments) => List(arguments, argument => Bytes(argument));
 
-    public byte[] ToArray() => _bytes.WrittenSpan.ToArray();
+    public byte[] ToArray() => _fields.ToArray();
 
     private TaggedWriter Length(long length)
     {
-        Span<byte> room = _bytes.GetSpan(1 + sizeof(long));
-        bool isShort = length is >= 0 and < 64;
-        room[0] = isShort ? (byte)length : (byte)0x81;
-        BinaryPrimitives.WriteInt64BigEndian(room[1..], length);
-        _bytes.Advance(isShort ? 1 : 1 + sizeof(long));
+        if (length is >= 0 and < 64) _fields.Byte((byte)length);
+        else _fields.Byte(0x81).Int64(BinaryPrimitives.ReverseEndianness(length));
         return this;
     }
 }

@@ -50,6 +50,9 @@ public sealed class ReplyGate(NodeState node, ServingModule serving) : IReplyGat
     /// <summary>Whether this node is the primary of a running term. Otherwise nothing is noted, and nothing waits.</summary>
     public bool IsOn => _term is not null;
 
+    /// <summary>Whether durability lets this node serve as a primary: a member of a durable shard may only in its own term.</summary>
+    public bool MayServe => IsOn || !node.IsDurableMember;
+
     /// <summary>The number of terms that this node has lost.</summary>
     public long EndedTerms { get; private set; }
 
