@@ -1,171 +1,204 @@
 #!/usr/bin/env python3
-"""What primary-port of three shards costs: CPU time of all server processes for a call, and latency.
+"""What primary-port of three shards costs. It prints a table for each part:
 
-The peer is twemproxy (Debian's nutcracker) before three Redis servers. Needs Linux and redis-benchmark. The sides of a case run in turn,
-and a ratio is the median over the rounds. The latency is measured under load, and for a pipeline only up to its first reply.
+  durable  six durable nodes without a disk, against Redis, and against Redis with a replica and WAIT after each batch
+  proxy    three asynchronous nodes, against their ordinary port, and against twemproxy (Debian's nutcracker) before three Redis servers
+  delay    a pipeline of 1,000 SETs on six durable nodes, with a round trip of 1 ms between them
+  hung     writes to healthy shards while both members of one are stopped, and other clients repeat calls that need it
+
+Needs Linux and redis-benchmark. CPU time is that of all server processes. The sides of a case run in turn, and a figure is the median
+over the rounds. The latency is measured under load, and by redis-benchmark only up to the first reply of a pipeline.
 """
 import argparse
-import binascii
 import contextlib
-import glob
-import selectors
-import socket
+import signal
 import statistics
-import subprocess
-import tempfile
-import time
+import sys
 
-parser = argparse.ArgumentParser(description=__doc__)
+sys.dont_write_bytecode = True
+
+import servers
+from loads import CLIENTS, KEYS, Load, Result, batches, commands, pipeline_of_sets, random_key, shard_of, writes_beside
+from servers import Servers, ask, encode
+
+parser = argparse.ArgumentParser(description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter)
 parser.add_argument("hexad")
 parser.add_argument("--peer", default="redis-server")
 parser.add_argument("--proxy", default="/usr/sbin/nutcracker")
-parser.add_argument("--port", type=int, default=21000, help="the first of 30 ports")
-parser.add_argument("--rounds", type=int, default=5)
-parser.add_argument("--calls", type=int, default=20000, help="of an unpipelined run")
+parser.add_argument("--port", type=int, default=21000, help="the first of 50 ports")
+parser.add_argument("--parts", default="durable,proxy,delay,hung")
+parser.add_argument("--rounds", type=int, help="5, or 3 with --short")
+parser.add_argument("--calls", type=int, help="of an unpipelined run; 20000, or 10000 with --short")
 parser.add_argument("--cases", default="", help="only those whose name contains this")
+parser.add_argument("--short", action="store_true", help="only the cases that have a target, and briefly")
 options = parser.parse_args()
-DIRECT, PORT, REDIS, PROXY = (options.port + offset for offset in (0, 10, 20, 25))
-CLIENTS, KEYS = 50, 100000
+ROUNDS, CALLS = options.rounds or (3 if options.short else 5), options.calls or (10000 if options.short else 20000)
+DIRECT, PEERS = options.port, options.port + 40
 LOCAL, REMOTE, ANY = "{b}__rand_int__", "{a}__rand_int__", "key__rand_int__"
+Side = tuple[Servers, Load]
+Measurement = tuple[float, Result]
 
 
-def cli(*words):
-    return subprocess.run([options.hexad, "cli", *map(str, words)], capture_output=True, text=True, timeout=60).stdout.strip()
+def row(*cells: object) -> None:
+    print("| " + " | ".join(map(str, cells)) + " |", flush=True)
 
 
-def await_reply(port):
-    for _ in range(200):
-        if cli("-p", port, "set", "a", "1").startswith(("OK", "CLUSTERDOWN")):
+def head(*titles: str) -> None:
+    print()
+    row(*titles)
+    print("|---" * len(titles) + "|")
+
+
+def measure(*sides: Side) -> list[list[Measurement]]:
+    """For each side and round: the µs of CPU time for a call, and the result."""
+    rounds: list[list[Measurement]] = [[] for _ in sides]
+    for _ in range(ROUNDS):
+        for measurements, (group, load) in zip(rounds, sides):
+            before = group.cpu_us()
+            result = load()
+            measurements.append(((group.cpu_us() - before) / result.calls, result))
+    return rounds
+
+
+def ratio(ours: list[float], theirs: list[float]) -> float:
+    return statistics.median(one / other for one, other in zip(ours, theirs))
+
+
+def set_order(ours: Servers, order: str) -> None:
+    assert ask(ours.port, "CONFIG", "SET", "primary-port-order", order) == "OK"
+
+
+def fill(ours: Servers, others: list[Servers], *keys: str) -> None:
+    set_order(ours, "relaxed")
+    for group in ours, *others:
+        for key in keys:
+            commands(group.port, f"SET {key} value", 3 * KEYS, 64)()
+    set_order(ours, "strict")
+
+
+def durable(stack: contextlib.ExitStack) -> None:
+    ours = servers.hexad(stack, options.hexad, DIRECT, durable=True)
+    alone, pair = servers.redis(stack, options.peer, PEERS), servers.redis(stack, options.peer, PEERS + 1, with_replica=True)
+    fill(ours, [alone, pair], ANY)
+    head("six durable nodes", "unit", "Hexad", "Redis", "with a replica and WAIT", "Hexad / Redis", "target")
+
+    def case(name: str, target: str, line: str, calls: int, depth: int = 1, clients: int = CLIENTS) -> None:
+        if options.cases not in name:
             return
-        time.sleep(0.05)
-    raise SystemExit(f"Nothing answers on port {port}.")
+
+        def with_wait(_: int) -> bytes:
+            batch = (encode(*(random_key() if word == ANY else word for word in line.split())) for _ in range(depth))
+            return b"".join(batch) + encode("WAIT", 1, 0)
+
+        sides = [(group, commands(group.port, line, calls, depth, clients)) for group in (ours, alone)]
+        if "SET" in line:
+            sides.append((pair, batches(pair.port, with_wait, depth + 1, calls // depth, depth, clients)))
+        is_rate = clients == 1
+        figures = [[result.calls / result.seconds if is_rate else cpu for cpu, result in side] for side in measure(*sides)]
+        medians = [f"{statistics.median(side):{',.0f' if is_rate else '.2f'}}" for side in figures] + [""]
+        row(name, "calls a second" if is_rate else "µs of CPU", *medians[:3], f"{ratio(figures[0], figures[1]):.3g}", target)
+
+    case("one client, SET by 16", "≥ 0.15", f"SET {ANY} value", 2 * CALLS, 16, clients=1)
+    case("one client, SET by 1,000", "≥ 0.25", f"SET {ANY} value", 5 * CALLS, 1000, clients=1)
+    case("GET by 16", "≤ 3.5", f"GET {ANY}", 10 * CALLS, 16)
+    case("SET by 16", "≤ 6", f"SET {ANY} value", 10 * CALLS, 16)
+    for keys, target in (20, 3), (200, 4):
+        case(f"MGET of {keys} keys", f"≤ {target}", "MGET" + f" {ANY}" * keys, 10 * CALLS // keys)
+    for keys, target in (10, 6), (100, 8):
+        case(f"MSET of {keys} keys", f"≤ {target}", "MSET" + f" {ANY} value" * keys, 5 * CALLS // keys)
 
 
-def start(stack, *command):
-    folder = stack.enter_context(tempfile.TemporaryDirectory())
-    process = stack.enter_context(subprocess.Popen([str(word).replace("FOLDER", folder) for word in command], stdout=subprocess.DEVNULL))
-    stack.callback(process.kill)
-    return process
-
-
-def start_all(stack):
-    common = ["--bind", "127.0.0.1", "--save", "", "--dir", "FOLDER"]
-    ours = [start(stack, options.hexad, "server", "--port", DIRECT + i, "--cluster-port", DIRECT + 5 + i, "--primary-port", PORT + i,
-                  "--cluster-enabled", "yes", *common) for i in range(3)]
-    theirs = [start(stack, options.peer, "--port", REDIS + i, *common) for i in range(3)]
-    for i in range(3):
-        await_reply(DIRECT + i)
-        await_reply(REDIS + i)
-    cli("--cluster", "create", *(f"127.0.0.1:{DIRECT + i}" for i in range(3)), "--cluster-yes")
-    config = stack.enter_context(tempfile.NamedTemporaryFile("w"))
-    config.write(f'pool:\n  listen: 127.0.0.1:{PROXY}\n  redis: true\n  hash: murmur\n  hash_tag: "{{}}"\n  servers:\n')
-    config.writelines(f"    - 127.0.0.1:{REDIS + i}:1\n" for i in range(3))
-    config.flush()
-    theirs.append(start(stack, options.proxy, "-c", config.name, "-a", "127.0.0.1", "-s", PROXY + 1, "-o", "FOLDER/log"))
-    await_reply(PROXY)
-    await_reply(PORT)
-    return ours, theirs
-
-
-def cpu_us(processes):
-    return sum(int(open(path).read().split()[0]) for p in processes for path in glob.glob(f"/proc/{p.pid}/task/*/schedstat")) / 1000
-
-
-def commands(port, line, calls, depth=1, clients=CLIENTS):
-    """A load. It returns its number of calls, and the median and the 99th percentile of the latency in microseconds."""
-    def run():
-        command = f"redis-benchmark -p {port} -c {clients} -P {depth} -n {calls} -r {KEYS} --csv {line}".split()
-        row = subprocess.run(command, capture_output=True, text=True, timeout=120, check=True).stdout.replace('"', "").split(",")
-        return calls, float(row[-4]) * 1000, float(row[-2]) * 1000
-    return run
-
-
-def tags_of(shard):
-    return [n for n in range(1000) if binascii.crc_hqx(b"%d" % n, 0) % 16384 * 3 // 16384 == shard]
-
-
-def transfers(accounts, clients=CLIENTS, nodes=1, shares=None):
-    """Each client moves 1 between its two accounts, again and again."""
-    def run():
-        waits, counts = [], [0] * clients
-        with contextlib.ExitStack() as stack:
-            selector = stack.enter_context(selectors.DefaultSelector())
-            links = [stack.enter_context(socket.create_connection(("127.0.0.1", PORT + i % nodes))) for i in range(clients)]
-            state = {}
-
-            def send(i):
-                state[i] = [time.perf_counter(), b""]
-                links[i].sendall("MULTI\r\nDECR {}\r\nINCR {}\r\nEXEC\r\n".format(*accounts(i)).encode())
-
-            for i, link in enumerate(links):
-                selector.register(link, selectors.EVENT_READ, i)
-                send(i)
-            while state:
-                ready = selector.select(60)
-                assert ready, "no reply"
-                for i in (key.data for key, _ in ready):
-                    state[i][1] += (received := links[i].recv(4096))
-                    assert received and b"\n-" not in state[i][1], state[i][1]
-                    if state[i][1].count(b"\n") == 6:
-                        waits.append((time.perf_counter() - state.pop(i)[0]) * 1e6)
-                        counts[i] += 1
-                        if len(waits) < options.calls // 8:
-                            send(i)
-        waits.sort()
-        if shares is not None:
-            shares.append((min(counts), max(counts), waits[-1]))
-        return len(waits), waits[len(waits) // 2], waits[len(waits) * 99 // 100]
-    return run
-
-
-def compare(name, order, side, against, other):
+def compare(name: str, order: str, side: Side, against: str, other: Side) -> None:
     if options.cases not in name:
         return
-    assert cli("-p", PORT, "config", "set", "primary-port-order", order) == "OK"
-    rounds = []
-    for _ in range(options.rounds):
-        figures = []
-        for processes, load in (side, other):
-            before = cpu_us(processes)
-            calls, median, slow = load()
-            figures += [(cpu_us(processes) - before) / calls, median, slow]
-        rounds.append(figures + [figures[0] / figures[3]])
-    medians = map(statistics.median, zip(*rounds))
-    print("| {} | {} | {:.2f} | {:.0f} / {:.0f} | {:.2f} | {:.0f} / {:.0f} | {:.2f} |".format(name, against, *medians), flush=True)
+    set_order(side[0], order)
+    rounds, cells = measure(side, other), []
+    for measurements in rounds:
+        cpu, median, slow = map(statistics.median, zip(*((cpu, result.median_us, result.slow_us) for cpu, result in measurements)))
+        cells += [f"{cpu:.2f}", f"{median:.0f} / {slow:.0f}"]
+    row(name, against, *cells, f"{ratio(*([cpu for cpu, _ in measurements] for measurements in rounds)):.2f}")
 
 
-def measure(ours, theirs):
-    def both(name, order, line, calls, depth=1, clients=CLIENTS):
-        against, processes, port = ("ordinary port", ours, DIRECT) if LOCAL in line else ("twemproxy", theirs, PROXY)
-        compare(name, order, (ours, commands(PORT, line, calls, depth, clients)),
-                against, (processes, commands(port, line, calls, depth, clients)))
+def proxy(stack: contextlib.ExitStack) -> None:
+    ours, theirs = servers.hexad(stack, options.hexad, DIRECT, durable=False), servers.twemproxy(stack, options.proxy, options.peer, PEERS)
+    fill(ours, [theirs], LOCAL, REMOTE, ANY)
+    head("call", "against", "µs of CPU", "latency, 50 / 99 %", "its µs", "its latency", "ratio of CPU")
 
-    n = options.calls
-    cli("-p", PORT, "config", "set", "primary-port-order", "relaxed")
-    for port in PORT, PROXY:
-        for key in LOCAL, REMOTE, ANY:
-            commands(port, f"SET {key} value", 3 * KEYS, 64)()
-    print("| call | against | µs of CPU | latency, 50 / 99 % | its µs | its latency | ratio of CPU |\n|---|---|---|---|---|---|---|")
+    def case(name: str, order: str, line: str, calls: int, depth: int = 1, clients: int = CLIENTS, has_target: bool = False) -> None:
+        against, group, port = ("ordinary port", ours, DIRECT) if LOCAL in line else (theirs.name, theirs, theirs.port)
+        if has_target or not options.short:
+            compare(name, order, (ours, commands(ours.port, line, calls, depth, clients)),
+                    against, (group, commands(port, line, calls, depth, clients)))
+
     for verb, rest in ("GET", ""), ("SET", " value"):
-        both(f"{verb}, local slot", "strict", f"{verb} {LOCAL}{rest}", n)
-        both(f"{verb}, local slot, by 16", "strict", f"{verb} {LOCAL}{rest}", 10 * n, 16)
-        both(f"{verb}, other node", "strict", f"{verb} {REMOTE}{rest}", n)
-        both(f"{verb}, other node, one client", "strict", f"{verb} {REMOTE}{rest}", n // 8, clients=1)
-        both(f"{verb}, other node, by 16", "relaxed", f"{verb} {REMOTE}{rest}", 5 * n, 16)
+        case(f"{verb}, local slot", "strict", f"{verb} {LOCAL}{rest}", CALLS)
+        case(f"{verb}, local slot, by 16", "strict", f"{verb} {LOCAL}{rest}", 10 * CALLS, 16)
+        case(f"{verb}, other node", "strict", f"{verb} {REMOTE}{rest}", CALLS, has_target=True)
+        case(f"{verb}, other node, one client", "strict", f"{verb} {REMOTE}{rest}", CALLS // 8, clients=1)
+        case(f"{verb}, other node, by 16", "relaxed", f"{verb} {REMOTE}{rest}", 5 * CALLS, 16)
         for order in "relaxed", "strict":
-            both(f"{verb}, all shards, by 16, {order}", order, f"{verb} {ANY}{rest}", 5 * n, 16)
+            case(f"{verb}, all shards, by 16, {order}", order, f"{verb} {ANY}{rest}", 5 * CALLS, 16, has_target=order == "strict")
     for order in "relaxed", "strict":
-        both(f"MGET of 20 keys, {order}", order, "MGET" + f" {ANY}" * 20, n // 4)
-    one, two, shares = tags_of(1), tags_of(2), []
+        case(f"MGET of 20 keys, {order}", order, "MGET" + f" {ANY}" * 20, CALLS // 4, has_target=order == "strict")
+    if not options.short:
+        transfers(ours)
+
+
+def transfers(ours: Servers) -> None:
+    """Each client moves 1 between its two accounts, again and again."""
+    one, two = ([n for n in range(1000) if shard_of(str(n)) == shard] for shard in (1, 2))
+    shares: list[list[int]] = []
+
+    def between(sources: list[int], targets: list[int] | list[str], clients: int = CLIENTS, nodes: int = 1) -> Side:
+        def request(i: int) -> bytes:
+            return f"MULTI\r\nDECR {sources[i % len(sources)]}\r\nINCR {targets[i % len(targets)]}\r\nEXEC\r\n".encode()
+        return ours, batches(ours.port, request, 6, CALLS // 8, 1, clients, nodes, shares if len(sources) == 1 else None)
+
     for name, clients in ("transfer across two shards", CLIENTS), ("transfer across two shards, one client", 1):
-        compare(name, "strict", (ours, transfers(lambda i: (one[i], two[i]), clients)),
-                "within a slot", (ours, transfers(lambda i: (one[i], f"{{{one[i]}}}"), clients)))
-    compare("transfer, all on two slots", "strict", (ours, transfers(lambda i: (one[0], two[0]), nodes=3, shares=shares)),
-            "own slots", (ours, transfers(lambda i: (one[i], two[i]), nodes=3)))
+        compare(name, "strict", between(one, two, clients), "within a slot", between(one, [f"{{{tag}}}" for tag in one], clients))
+    compare("transfer, all on two slots", "strict", between(one[:1], two[:1], nodes=3), "own slots", between(one, two, nodes=3))
     if shares:
-        fewest, most, longest = zip(*shares)
-        print(f"\nOn two slots, each client made {min(fewest)} to {max(most)} transfers in a round, in {max(longest) / 1000:.0f} ms at most.")
+        print(f"\nOn two slots, each client made {min(map(min, shares))} to {max(map(max, shares))} transfers in a round.")
 
 
-with contextlib.ExitStack() as everything:
-    measure(*start_all(everything))
+def delay(stack: contextlib.ExitStack) -> None:
+    ours = servers.hexad(stack, options.hexad, DIRECT, durable=True, round_trip_ms=1)
+    head("a round trip of 1 ms between nodes", "ms, median", "ms, longest", "target")
+    for name, port, request, lines, count, target in (
+            ("PING through the delay, for comparison", DIRECT + 30, lambda _: encode("PING"), 1, 100, ""),
+            ("a pipeline of 1,000 SETs", ours.port, lambda _: pipeline_of_sets(1000), 1000, 2 * ROUNDS + 1, "≤ 25")):
+        result = batches(port, request, lines, count, clients=1)()
+        row(name, f"{result.median_us / 1000:.1f}", f"{result.longest_us / 1000:.1f}", target)
+
+
+def hung(stack: contextlib.ExitStack) -> None:
+    ours = servers.hexad(stack, options.hexad, DIRECT, durable=True)
+    fill(ours, [], ANY)
+    seconds = 3 if options.short else 20
+    healthy = [key for key in (random_key() for _ in range(KEYS)) if shard_of(key) != 2]
+    primary = ask(DIRECT + 2, "CLUSTER", "MYID")
+    members = [ours.processes[i] for i in range(6) if i == 2 or f"myself,slave {primary}" in ask(DIRECT + i, "CLUSTER", "NODES")]
+    assert len(members) == 2
+    head("one shard hangs, and ten clients repeat", "SETs a second before", "meanwhile", "share (≥ 0.8)", "longest wait in ms (≤ 300)")
+    for name, others, lines in (
+            ("MGET of 100 keys", [encode("MGET", *(random_key() for _ in range(100))) for _ in range(200)], 101),
+            ("SET by 100", [pipeline_of_sets(100) for _ in range(200)], 100)):
+        if options.cases not in name:
+            continue
+        # No reply to the others comes while the shard hangs, so the rate before is measured without them.
+        before = writes_beside(ours.port, healthy, [], 0, 3)
+        for member in members:
+            member.send_signal(signal.SIGSTOP)
+        meanwhile = writes_beside(ours.port, healthy, others, lines, seconds)
+        for member in members:
+            member.send_signal(signal.SIGCONT)
+        rates = [result.calls / result.seconds for result in (before, meanwhile)]
+        row(name, f"{rates[0]:,.0f}", f"{rates[1]:,.0f}", f"{rates[1] / rates[0]:.2f}", f"{meanwhile.longest_us / 1000:.0f}")
+        servers.await_reply(ours.port, "OK", "MSET", "a", 1, "b", 1, "c", 1)
+
+
+signal.signal(signal.SIGTERM, lambda *_: sys.exit(1))
+for part in durable, proxy, delay, hung:
+    if part.__name__ in options.parts.split(","):
+        with contextlib.ExitStack() as started:
+            part(started)

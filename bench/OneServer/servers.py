@@ -1,0 +1,143 @@
+"""Starts the servers that run.py compares, on loopback."""
+import collections
+import contextlib
+import glob
+import multiprocessing
+import os
+import select
+import socket
+import subprocess
+import tempfile
+import time
+
+HOST = "127.0.0.1"
+COMMON = ["--bind", HOST, "--save", "", "--dir", "FOLDER"]
+
+
+def encode(*words: object) -> bytes:
+    parts = [str(word).encode() for word in words]
+    return b"*%d\r\n" % len(parts) + b"".join(b"$%d\r\n%s\r\n" % (len(part), part) for part in parts)
+
+
+def connect(port: int) -> socket.socket:
+    link = socket.create_connection((HOST, port), timeout=60)
+    link.setsockopt(socket.IPPROTO_TCP, socket.TCP_NODELAY, 1)
+    return link
+
+
+def ask(port: int, *words: object) -> str:
+    """The text of a reply that is no array."""
+    with connect(port) as link, link.makefile("rb") as replies:
+        link.sendall(encode(*words))
+        line = replies.readline()
+        return (replies.read(int(line[1:])) if line.startswith(b"$") else line[1:].strip()).decode()
+
+
+def await_reply(port: int, expected: str, *words: object) -> None:
+    reply = ""
+    for _ in range(600):
+        with contextlib.suppress(ConnectionError):
+            if expected in (reply := ask(port, *words)):
+                return
+        time.sleep(0.05)
+    raise SystemExit(f"Port {port} does not reply {expected} to {words}: {reply}")
+
+
+class Servers:
+    """Processes whose CPU time counts together, and the port that takes the load."""
+
+    def __init__(self, stack: contextlib.ExitStack, name: str, port: int) -> None:
+        self.stack, self.name, self.port = stack, name, port
+        self.processes: list[subprocess.Popen[bytes]] = []
+
+    def start(self, *command: object) -> None:
+        folder = self.stack.enter_context(tempfile.TemporaryDirectory())
+        words = [str(word).replace("FOLDER", folder) for word in command]
+        self.processes.append(self.stack.enter_context(subprocess.Popen(words, stdout=subprocess.DEVNULL)))
+        self.stack.callback(self.processes[-1].kill)
+
+    def cpu_us(self) -> float:
+        paths = [path for process in self.processes for path in glob.glob(f"/proc/{process.pid}/task/*/schedstat")]
+        nanoseconds = 0
+        for path in paths:
+            with contextlib.suppress(FileNotFoundError, ProcessLookupError), open(path) as file:
+                nanoseconds += int(file.read().split()[0])
+        return nanoseconds / 1000
+
+
+def hexad(stack: contextlib.ExitStack, program: str, first: int, durable: bool, round_trip_ms: float = 0) -> Servers:
+    """Three shards on 40 ports: the ordinary ones, those of the bus, primary-port, and those of the delay."""
+    count = 6 if durable else 3
+    servers = Servers(stack, "Hexad", first + 20)
+    announced = first + 30 if round_trip_ms else first
+    if round_trip_ms:
+        targets = {announced + i: first + i for i in range(count)}
+        process = multiprocessing.get_context("fork").Process(target=delay, args=(targets, round_trip_ms / 2000), daemon=True)
+        process.start()
+        stack.callback(process.kill)
+    for i in range(count):
+        servers.start(program, "server", "--port", first + i, "--cluster-port", first + 10 + i, "--primary-port", servers.port + i,
+                      "--cluster-enabled", "yes", "--cluster-require-full-coverage", "no", *COMMON,
+                      *(["--cluster-announce-port", announced + i, "--replica-announce-port", announced + i] if round_trip_ms else []))
+    for i in range(count):
+        await_reply(announced + i, "PONG", "PING")
+    subprocess.run([program, "cli", "--cluster", "create", *(f"{HOST}:{announced + i}" for i in range(count)), "--cluster-yes",
+                    *(["--cluster-replicas", "1", "--cluster-durable"] if durable else [])],
+                   stdout=subprocess.DEVNULL, timeout=90, check=True)
+    for key in "abc":
+        await_reply(servers.port, "OK", "SET", key, 1)
+    return servers
+
+
+def redis(stack: contextlib.ExitStack, program: str, first: int, with_replica: bool = False) -> Servers:
+    servers = Servers(stack, "Redis with a replica and WAIT" if with_replica else "Redis", first)
+    servers.start(program, "--port", first, "--repl-diskless-sync-delay", 0, *COMMON)
+    await_reply(first, "PONG", "PING")
+    if with_replica:
+        servers.start(program, "--port", first + 1, "--replicaof", HOST, first, *COMMON)
+        await_reply(first, "state=online", "INFO", "replication")
+    return servers
+
+
+def twemproxy(stack: contextlib.ExitStack, program: str, peer: str, first: int) -> Servers:
+    """Before three Redis servers, on five ports."""
+    servers = Servers(stack, "twemproxy", first + 3)
+    for i in range(3):
+        servers.processes += redis(stack, peer, first + i).processes
+    config = stack.enter_context(tempfile.NamedTemporaryFile("w"))
+    config.write(f'pool:\n  listen: {HOST}:{servers.port}\n  redis: true\n  hash: murmur\n  hash_tag: "{{}}"\n  servers:\n')
+    config.writelines(f"    - {HOST}:{first + i}:1\n" for i in range(3))
+    config.flush()
+    servers.start(program, "-c", config.name, "-a", HOST, "-s", first + 4, "-o", "FOLDER/log")
+    await_reply(servers.port, "OK", "SET", "a", 1)
+    return servers
+
+
+def delay(targets: dict[int, int], seconds: float) -> None:
+    """Passes the bytes of each port to its target and back, each way after a delay. It ends with its parent."""
+    listeners = {socket.create_server((HOST, port)): target for port, target in targets.items()}
+    peers: dict[socket.socket, socket.socket] = {}
+    queue: collections.deque[tuple[float, socket.socket, bytes]] = collections.deque()
+    parent = os.getppid()
+    while os.getppid() == parent:
+        timeout = max(0, queue[0][0] - time.perf_counter()) if queue else 1
+        for link in select.select([*listeners, *peers], [], [], timeout)[0]:
+            if link in listeners:
+                accepted = link.accept()[0]
+                accepted.setsockopt(socket.IPPROTO_TCP, socket.TCP_NODELAY, 1)
+                try:
+                    peers[accepted] = connect(listeners[link])
+                    peers[peers[accepted]] = accepted
+                except ConnectionError:
+                    accepted.close()
+                continue
+            try:
+                data = link.recv(1 << 20)
+            except ConnectionError:
+                data = b""
+            queue.append((time.perf_counter() + seconds, peers[link] if data else peers.pop(link), data))
+        while queue and queue[0][0] <= time.perf_counter():
+            _, link, data = queue.popleft()
+            # A link whose other end has gone ends at its next read.
+            with contextlib.suppress(OSError):
+                link.sendall(data) if data else link.shutdown(socket.SHUT_WR)
