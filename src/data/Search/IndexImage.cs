@@ -54,7 +54,7 @@ public sealed class IndexSaver : IDisposable
     internal static long SignatureOf(IndexDefinition definition)
     {
         long hash = Format;
-        const IndexOptions Relevant = IndexOptions.NoOffsets;
+        const IndexOptions Relevant = IndexOptions.NoOffsets | IndexOptions.UnicodeWords;
         foreach (byte[] argument in (definition with { Options = definition.Options & Relevant, Score = 1 }).ToArguments())
         {
             hash = (long)XxHash3.HashToUInt64(argument, hash);

@@ -371,7 +371,7 @@ public sealed class SearchIndex
         long count = 0;
         for (int i = 0, items = values.ItemCount; i < items; i++)
         {
-            for (var words = new Tokenizer(values.ItemText(i), Scratch, Analyzer.SplitsIdeographs(language)); words.MoveNext();)
+            for (var words = new Tokenizer(values.ItemText(i), Scratch, Definition.BreaksOf(language)); words.MoveNext();)
                 count += Definition.GroupsOf(words.Word).Length;
         }
 

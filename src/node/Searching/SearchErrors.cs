@@ -22,6 +22,7 @@ internal static class SearchErrors
     public const string MayNotMerge = "NOPERM FT._MERGE needs the permission to read and write all keys";
     public const string NotStorable =
         "ERR The index could not be created again from this definition: a field is named like an option, or does not fit its FILTER";
+    public const string OlderNode = "ERR UNICODEWORDS is refused: a node of the cluster runs a Hexad before 0.5.0";
     public const string TooManyIndexes = "ERR There are 10000 indexes already, which is the limit";
     public const string CatalogFull = "ERR Definitions, synonyms and dictionaries would take more than 64 MB, which is the limit";
     public const string BadMessage = "ERR A message or payload of search is damaged, or comes from a newer Hexad";

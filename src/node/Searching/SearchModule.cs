@@ -167,7 +167,7 @@ public sealed class SearchModule : IModule, IMemoryUser, IDisposable
         }
 
         var change = new CatalogChange(Definitions.Current, kind, call, caller.Session?.User, caller.IsRepeated);
-        if (change.Error is { } error)
+        if ((change.Error ?? (caller.IsRepeated ? null : Definitions.RefusalOf(change))) is { } error)
         {
             caller.Fail(error);
             return;

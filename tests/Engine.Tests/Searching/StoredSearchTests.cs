@@ -94,20 +94,22 @@ public sealed class StoredSearchTests
         }
     }
 
-    [Fact]
-    public void An_older_replica_stops_new_definitions_and_is_refused_if_there_are_some()
+    [Theory]
+    [InlineData("functions,json", Create, "search")]
+    [InlineData("functions,json,search", "FT.CREATE i UNICODEWORDS SCHEMA t TEXT", "unicode-words")]
+    public void An_older_replica_stops_new_definitions_and_is_refused_if_there_are_some(string features, string create, string lacked)
     {
         NetHost host = _family.Add(7001, static options => options.DisklessSyncDelaySeconds = 0);
         NetClient first = Older();
-        Assert.Contains("without the feature 'search'", Run(host, Create));
+        Assert.Contains($"without the feature '{lacked}'", Run(host, create));
         first.Leave();
-        Assert.Equal("OK", Run(host, Create));
+        Assert.Equal("OK", Run(host, create));
         Assert.True(Older().IsClosed);
 
         NetClient Older()
         {
             NetClient replica = host.Connect();
-            replica.Run("REPLCONF capa hexad capa eof capa features=functions,json");
+            replica.Run("REPLCONF capa hexad capa eof capa features=" + features);
             replica.Run("PSYNC ? -1");
             _family.Net.Run(500);
             return replica;

@@ -34,6 +34,7 @@ public static class Features
         new("value-parts", int.MaxValue), new("transactions", int.MaxValue), new("search-catalog", int.MaxValue),
         .. DataTypes.All.Where(static type => type.Feature is not null)
             .Select(static type => new Feature(type.Feature!, type.OldestRedis)).Distinct(),
+        new("unicode-words", int.MaxValue),
     ];
 
     /// <summary>What this release has.</summary>
@@ -60,6 +61,9 @@ public static class Features
 
     /// <summary>Indexes, dictionaries and suggestions.</summary>
     public static FeatureSet Search { get; } = FeatureSet.Parse("search");
+
+    /// <summary>Indexes with UNICODEWORDS.</summary>
+    public static FeatureSet UnicodeWords { get; } = FeatureSet.Parse("unicode-words");
 
     private static FeatureSet NewerPayloads { get; } = FeatureSet.Parse("newer-payloads");
 

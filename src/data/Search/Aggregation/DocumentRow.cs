@@ -84,12 +84,13 @@ internal sealed class DocumentRow(Account account, Column[] columns, SearchIndex
     private Value MatchedTerms()
     {
         HashSet<Value> terms = [];
+        WordBreaks breaks = index.Definition.BreaksOf(index.Definition.Language);
         foreach (FieldDefinition field in index.Definition.Fields.Where(static field => field.Type == FieldType.Text))
         {
             FieldValues values = index.Reader.Values(field.Path);
             for (int i = 0; values.Count > 0 && i < values.ItemCount && Works(values.ItemText(i).Length); i++)
             {
-                for (var words = new Tokenizer(values.ItemText(i), index.Scratch); words.MoveNext();)
+                for (var words = new Tokenizer(values.ItemText(i), index.Scratch, breaks); words.MoveNext();)
                 {
                     if (words.Word.ToArray() is var word && matches.IsMatchedWord(word)) terms.Add(Value.Of(word));
                 }

@@ -23,7 +23,7 @@ internal sealed class Excerpt
         (_text, _tags) = (text, tags);
         using var scratch = new GrowableBuffer();
         int position = 0, hits = 0;
-        for (var words = new Tokenizer(text, scratch, definition.Language == "chinese"); hits < MaxHits && words.MoveNext();)
+        for (var words = new Tokenizer(text, scratch, definition.BreaksOf(definition.Language)); hits < MaxHits && words.MoveNext();)
         {
             if (definition.IsStopWord(words.Word)) continue;
             position++;

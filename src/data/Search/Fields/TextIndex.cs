@@ -113,7 +113,7 @@ internal sealed class TextIndex(SearchIndex index, IndexMemory memory)
         int weight = Whole(field.Weight), stemWeight = Whole(field.Weight / 5);
         int minStemBytes = field.Has(FieldOptions.NoStem) ? int.MaxValue : index.MinStemLength;
         bool isOwnLanguage = language == definition.Language;
-        var tokens = new Tokenizer(text, index.Scratch, Analyzer.SplitsIdeographs(language));
+        var tokens = new Tokenizer(text, index.Scratch, definition.BreaksOf(language));
         for (; maxWords > 0; maxWords--)
         {
             if (!tokens.MoveNext()) return text.Length;

@@ -4,11 +4,23 @@ using Hexad.Search.Languages;
 
 namespace Hexad.Search;
 
+/// <summary>Where words end.</summary>
+public enum WordBreaks : byte
+{
+    Ascii,
+
+    /// <summary>Also after each ideograph.</summary>
+    Chinese,
+
+    /// <summary>See <see cref="UnicodeWords"/>.</summary>
+    Unicode,
+}
+
 /// <summary>
 /// Splits text into words at white space, control characters and ASCII punctuation other than the underscore, and folds their case.
-/// A backslash makes the next printable character part of the word. For Chinese, each ideograph is a word.
+/// A backslash makes the next printable character part of the word. <see cref="WordBreaks"/> has further rules.
 /// </summary>
-public ref struct Tokenizer(ReadOnlySpan<byte> text, GrowableBuffer scratch, bool splitsIdeographs = false)
+public ref struct Tokenizer(ReadOnlySpan<byte> text, GrowableBuffer scratch, WordBreaks breaks)
 {
     private const int FoldedGrowth = 3, IdeographBytes = 3;
 
@@ -21,6 +33,9 @@ public ref struct Tokenizer(ReadOnlySpan<byte> text, GrowableBuffer scratch, boo
     public int Start { get; private set; }
 
     public int End { get; private set; }
+
+    /// <summary>Whether the word is one character of a script without spaces.</summary>
+    public bool IsSingle { get; private set; }
 
     public static bool IsLetter(byte value) => char.IsAsciiLetterOrDigit((char)value) || value is (byte)'_' or >= 0x80;
 
@@ -35,6 +50,13 @@ public ref struct Tokenizer(ReadOnlySpan<byte> text, GrowableBuffer scratch, boo
 
     public bool MoveNext()
     {
+        if (breaks == WordBreaks.Unicode)
+        {
+            (Start, End, IsSingle) = UnicodeWords.Find(_text, End);
+            Word = UnicodeWords.Normalize(_text[Start..End], scratch);
+            return End > Start;
+        }
+
         int at = End;
         while (at < _text.Length && !IsLetter(_text[at]) && !IsEscape(at)) at++;
         if (at == _text.Length) return false;
@@ -42,7 +64,8 @@ public ref struct Tokenizer(ReadOnlySpan<byte> text, GrowableBuffer scratch, boo
         while (at < _text.Length && (char.IsAsciiLetterLower((char)_text[at]) || char.IsAsciiDigit((char)_text[at]))) at++;
         int plainEnd = at;
         while (at < _text.Length && (IsLetter(_text[at]) || IsEscape(at)) && !IsIdeograph(at)) at += IsEscape(at) ? 2 : 1;
-        End = at == Start ? at + IdeographBytes : at;
+        IsSingle = at == Start;
+        End = IsSingle ? at + IdeographBytes : at;
         Word = End == plainEnd ? _text[Start..End] : Normalize(_text[Start..End]);
         return true;
     }
@@ -51,7 +74,7 @@ public ref struct Tokenizer(ReadOnlySpan<byte> text, GrowableBuffer scratch, boo
 
     // U+3000 to U+9FFF, and the full-width forms.
     private readonly bool IsIdeograph(int at) =>
-        splitsIdeographs && _text[at] is (>= 0xE3 and <= 0xE9) or 0xEF && at + IdeographBytes <= _text.Length;
+        breaks == WordBreaks.Chinese && _text[at] is (>= 0xE3 and <= 0xE9) or 0xEF && at + IdeographBytes <= _text.Length;
 
     private readonly ReadOnlySpan<byte> Normalize(ReadOnlySpan<byte> raw)
     {

@@ -76,7 +76,7 @@ internal sealed class ClauseParser(IndexDefinition index, QueryLexer tokens)
             token = token with { Kind = TokenKind.Parameter, Start = token.Start + 1 };
         }
 
-        byte[] text = kind == PatternKind.Wildcard ? GlobOf(tokens.RawValueOf(token)) : QueryLexer.Unescape(tokens.RawValueOf(token));
+        byte[] text = kind == PatternKind.Wildcard ? GlobOf(tokens.RawValueOf(token)) : tokens.ValueOf(token);
         return Checked(new PatternNode(kind, folds ? CaseFolding.Fold(text) : text));
     }
 

@@ -126,10 +126,14 @@ internal sealed class QueryLexer
         return default;
     }
 
+    public bool IsPlain(Token token) => token.Kind == TokenKind.Parameter && _options.HasPlainParameters;
+
+    public byte[] ValueOf(Token token) => IsPlain(token) ? RawValueOf(token).ToArray() : Unescape(RawValueOf(token));
+
     public byte[] TakeValue()
     {
         if (!Current.IsValue) FailSyntax();
-        return Unescape(RawValueOf(Take()));
+        return ValueOf(Take());
     }
 
     public double TakeNumber()

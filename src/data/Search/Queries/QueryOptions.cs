@@ -39,6 +39,9 @@ public sealed class QueryOptions(SearchSettings settings)
 
     public bool KeepsStopWords { get; set; }
 
+    /// <summary>PLAINPARAMS: a parameter is text as a person has typed it, with any number of words and without escapes.</summary>
+    public bool HasPlainParameters { get; private set; }
+
     /// <summary>Whether the parts of the query count their matches for FT.PROFILE.</summary>
     public bool Profiles { get; set; }
 
@@ -90,6 +93,7 @@ public sealed class QueryOptions(SearchSettings settings)
         else if (cursor.Accept("PARAMS")) TakeParameters(cursor);
         else if (cursor.Accept("VERBATIM")) IsVerbatim = true;
         else if (cursor.Accept("NOSTOPWORDS")) KeepsStopWords = true;
+        else if (cursor.Accept("PLAINPARAMS")) HasPlainParameters = true;
         else if (cursor.Accept("INORDER")) IsInOrder = true;
         else if (cursor.Accept("SLOP")) Slop = (int)cursor.Integer("SLOP", -1, int.MaxValue);
         else if (cursor.Accept("TIMEOUT"))

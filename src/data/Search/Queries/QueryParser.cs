@@ -33,7 +33,7 @@ internal sealed class QueryParser(IndexDefinition index, QueryLexer tokens, Quer
         Field,
     }
 
-    private bool SplitsIdeographs => Analyzer.SplitsIdeographs(options.Language ?? index.Language);
+    private TextParser Texts => field ??= new(index, tokens, options, _clauses);
 
     public QueryNode Parse(out VectorNode? nearest)
     {
@@ -119,6 +119,7 @@ internal sealed class QueryParser(IndexDefinition index, QueryLexer tokens, Quer
         if (!isText && (_depth == 1 || !tokens.IsFirstDialect) && tokens.Accept('*')) return new AllNode();
         if (tokens.Sees('%')) return ParseFuzzy();
         if (token.Kind == TokenKind.Field) return isText ? tokens.FailSyntax() : ParseField();
+        if (token.IsAffix && Texts.Takes(token)) return Texts.Parse();
         if (token.IsAffix || token.Kind == TokenKind.Wildcard) return _clauses.ParsePattern(folds: true);
         if (token.Kind == TokenKind.Quoted) return PhraseOf(tokens.RawValueOf(tokens.Take()));
         if (!isText && !tokens.IsFirstDialect && tokens.MarkOf(tokens.Following) == '(' && tokens.Accept("ismissing"))
@@ -144,9 +145,10 @@ internal sealed class QueryParser(IndexDefinition index, QueryLexer tokens, Quer
 
     private QueryNode? ParseWord()
     {
+        if (Texts.Takes(tokens.Current)) return Texts.Parse();
         bool isParameter = tokens.Current.Kind == TokenKind.Parameter;
         byte[] word = CaseFolding.Fold(tokens.TakeValue());
-        if (SplitsIdeographs && !Ascii.IsValid(word)) return PhraseOf(word);
+        if (Texts.Breaks == WordBreaks.Chinese && !Ascii.IsValid(word)) return PhraseOf(word);
         // A parameter never drops out, which would widen the query. A control character would make it a derived term.
         return word is [<= (byte)TermKind.Synonym, ..] ? new NothingNode() : !isParameter && IsStopWord(word) ? null : new TermNode(word);
     }
@@ -155,7 +157,7 @@ internal sealed class QueryParser(IndexDefinition index, QueryLexer tokens, Quer
     {
         if (text.IsEmpty) return tokens.IsFirstDialect ? tokens.FailSyntax() : new TermNode([]) { IsVerbatim = true };
         var words = new List<QueryNode>();
-        for (var parts = new Tokenizer(text, options.Settings.Scratch, SplitsIdeographs); parts.MoveNext() && tokens.CountNode();)
+        for (var parts = new Tokenizer(text, options.Settings.Scratch, Texts.Breaks); parts.MoveNext() && tokens.CountNode();)
         {
             if (!IsStopWord(parts.Word)) words.Add(new TermNode(parts.Word.ToArray()) { IsVerbatim = true });
         }

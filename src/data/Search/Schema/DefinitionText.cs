@@ -12,7 +12,7 @@ internal static class DefinitionText
     [
         (IndexOptions.NoFrequencies, "NOFREQS"), (IndexOptions.NoFields, "NOFIELDS"), (IndexOptions.NoOffsets, "NOOFFSETS"),
         (IndexOptions.NoHighlight, "NOHL"), (IndexOptions.MaxTextFields, "MAXTEXTFIELDS"),
-        (IndexOptions.SkipInitialScan, "SKIPINITIALSCAN"),
+        (IndexOptions.SkipInitialScan, "SKIPINITIALSCAN"), (IndexOptions.UnicodeWords, "UNICODEWORDS"),
     ];
 
     /// <summary>In the order of FT.INFO.</summary>

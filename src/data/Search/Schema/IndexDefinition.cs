@@ -34,6 +34,7 @@ public enum IndexOptions
     MaxTextFields = 16,
     SkipInitialScan = 32,
     IndexAll = 64,
+    UnicodeWords = 128,
 }
 
 [Flags]
@@ -180,6 +181,9 @@ public sealed record IndexDefinition
 
         return false;
     }
+
+    public WordBreaks BreaksOf(string language) =>
+        Has(IndexOptions.UnicodeWords) ? WordBreaks.Unicode : Analyzer.SplitsIdeographs(language) ? WordBreaks.Chinese : WordBreaks.Ascii;
 
     public bool IsStopWord(ReadOnlySpan<byte> word) => _stopWords.Has(word);
 

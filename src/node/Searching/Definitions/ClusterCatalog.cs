@@ -60,6 +60,14 @@ internal sealed class ClusterCatalog
     /// <summary>Runs a command that changes definitions. It goes on if its client leaves.</summary>
     public void Change(Caller caller, ChangeKind kind, SearchCall call)
     {
+        // Any node may have to store the definition, and the one that decides may be too old to know that.
+        if (kind == ChangeKind.Create && _calls.Nodes.Any(static node => node.IsOlderHexad && !node.HasVersion05Features)
+            && new CatalogChange(Catalog.Empty, kind, call, null).Entries is [{ HasUnicodeWords: true }])
+        {
+            caller.Fail(SearchErrors.OlderNode);
+            return;
+        }
+
         byte[] body = call.Write().Number((int)kind).ToArray();
         var question = new RpcRequest(ChangeTopic, body) { Client = caller.Session, AllowsMoving = true };
         Level(_ => _calls.RequestFromSlot(DecidingSlot, question, Decided), caller.Fail, forChange: true);

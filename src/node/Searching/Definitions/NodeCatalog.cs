@@ -36,6 +36,12 @@ internal sealed class NodeCatalog(NodeState node, ServingModule serving, LiveInd
     /// <summary>A version that supersedes all known ones.</summary>
     public long NextVersion => Math.Max(Current.Clock + 1, node.Now.Wall.Value);
 
+    /// <summary>Why a member of this shard could not follow a change, or null.</summary>
+    public string? RefusalOf(CatalogChange change) =>
+        change.Entries is [{ HasUnicodeWords: true }, ..] && serving.Refusals.OlderMembers.Lack(Features.UnicodeWords) is { } lack
+            ? "ERR UNICODEWORDS is refused: " + lack
+            : null;
+
     public List<CatalogEntry> Stamp(IEnumerable<CatalogEntry> entries) =>
         [.. entries.Select(entry => entry with { Version = NextVersion })];
 

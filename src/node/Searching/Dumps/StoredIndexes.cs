@@ -26,7 +26,8 @@ internal enum StoredPart
 /// <summary>Definitions and indexes for snapshots and logs.</summary>
 internal sealed class StoredIndexes(NodeState node, NodeCatalog catalog, LiveIndexes indexes) : IStoredIndexes
 {
-    public FeatureSet Needs => !catalog.IsEmpty && catalog.Current.HasDefinitions ? Features.Search : default;
+    public FeatureSet Needs => catalog.IsEmpty || !catalog.Current.HasDefinitions ? default
+        : Features.Search.With(indexes.All.Any(static live => live.Entry.HasUnicodeWords) ? Features.UnicodeWords : default);
 
     public IEnumerable<SearchRecord> Definitions() => catalog.IsEmpty ? [] : RecordsOf(catalog.Current);
 
