@@ -22,8 +22,8 @@ public readonly record struct IndexFailures(long Count, string? LastError, strin
 /// </code>
 ///
 /// An update makes the index agree with a key, whatever has happened to it. It touches only the fields whose fingerprints have
-/// changed, and removes old entries at once, so there is no garbage to collect and all statistics are exact. What takes too long for one step
-/// is left to a <see cref="Backlog"/>.
+/// changed, and removes old entries at once, so there is no garbage to collect and all statistics are exact. What takes too long for one
+/// step is left to a <see cref="Backlog"/>.
 /// </summary>
 public sealed class SearchIndex
 {
