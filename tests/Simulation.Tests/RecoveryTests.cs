@@ -4,6 +4,7 @@ using System.Linq;
 using Hexad.ClusterTool;
 using Hexad.Options;
 using Hexad.Simulator.Schedules;
+using Hexad.Simulator.Virtual;
 using Xunit;
 using static Hexad.Simulation.Tests.DurableScene;
 
@@ -65,6 +66,56 @@ public sealed class RecoveryTests
         Assert.Contains("keys=10", scene.Ask(0, "INFO", "keyspace"), StringComparison.Ordinal);
         string kept = scene.File(0, scene.Status(0, "kept_file"))!;
         Assert.Equal(30, Keys(0, 30).Count(key => kept.Contains(key, StringComparison.Ordinal)));
+    }
+
+    // Without the old copy, the primary only has a write that was never committed.
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public void A_primary_keeps_the_committed_writes_that_a_replica_from_an_old_copy_was_elected_without(bool isOldCopy)
+    {
+        using var scene = new DurableScene(new ClusterPlan { Log = AppendFsync.Always });
+        Disk disk = scene[3].Machine.Disk;
+        Write(scene, 0, 0, 10);
+        scene.World.RunFor(2 * Second);
+        (string Path, byte[] Bytes)[] copy = [.. ((string[])[scene[3].Folder, scene[3].Folder + "/appendonlydir"])
+            .SelectMany(folder => disk.List(folder).Select(name => $"{folder}/{name}")).Where(path => disk.Peek(path) is not null)
+            .Select(path => (path, disk.Peek(path)!))];
+        Write(scene, 0, 10, 30);
+        scene.World.RunFor(15 * Second);
+        scene[3].Process!.Pause();
+        scene.Send(0, "SET", Key, "uncommitted");
+        scene.World.RunFor(Second / 10);
+        scene.Kill(0, 3);
+        foreach ((string path, byte[] bytes) in isOldCopy ? copy : []) disk.Place(path, bytes);
+        scene.Start(3);
+        scene.AwaitStatus(3, "state", "primary", 20 * Second);
+        Write(scene, 3, 100, 200);
+        scene.Start(0);
+        scene.AwaitStatus(0, "state", "in-sync", 40 * Second);
+
+        string kept = scene.File(0, scene.Status(0, "kept_file")) ?? "";
+        Assert.Equal(isOldCopy ? (10, 30) : (30, 0),
+            (Count(scene, 3, 30), Keys(0, 30).Count(key => kept.Contains(key, StringComparison.Ordinal))));
+        Assert.Equal(isOldCopy ? [IncidentKind.KeptFile] : [], Look(scene).Incidents.Select(static incident => incident.Kind));
+    }
+
+    [Fact]
+    public void A_new_node_with_a_function_library_keeps_no_file_after_a_takeover()
+    {
+        using var scene = new DurableScene(OneShard);
+        Write(scene, 0, 0, 10);
+        scene.Kill(2);
+        Assert.Equal("OK", scene.Ask(1, "CLUSTER", "FAILOVER", "TAKEOVER"));
+        scene.AwaitStatus(1, "state", "primary");
+        scene[2].Folder += "-new";
+        scene.Start(2);
+        string library = "#!lua name=l\nredis.register_function('f', function() return 1 end)";
+        scene.Await(() => scene.Ask(2, "FUNCTION", "LOAD", library) == "l", 5 * Second, "the library");
+        Assert.Equal("OK", scene.Ask(2, "CLUSTER", "MEET", scene[1].Machine.Address, $"{scene[1].Port}"));
+        scene.Await(() => scene.Ask(2, "CLUSTER", "REPLICATE", scene.Id(1)) == "OK", 10 * Second, "the new node knows its primary");
+        scene.AwaitStatus(2, "state", "in-sync", 40 * Second);
+        Assert.Equal("", scene.Status(2, "kept_file"));
     }
 
     [Fact]

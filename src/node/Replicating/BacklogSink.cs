@@ -32,6 +32,7 @@ internal sealed class BacklogSink(ReplicationModule replication) : IPropagationS
         if ((target & PropagationTarget.Replicas) == 0) return;
         Invariant.That(WantsOwn);
         Select(database);
+        if ((target & PropagationTarget.AppendOnlyFile) != 0) replication.Member.Committed.LastWrite = replication.Offset + 1;
         replication.Append(encoded);
     }
 

@@ -1,4 +1,5 @@
-// What a member of a durable shard gives up because of a takeover. It may have acknowledged writes that the new primary lacks.
+// What a member of a durable shard gives up because of a takeover. It may have acknowledged writes that the new primary lacks. It has
+// such writes for sure if the primary was elected without one that the member knows to be committed (CommittedWrites).
 //
 //   in memory                      saved as kept-*.rdb; no full copy begins before that
 //   in the append-only file        the next rewrite moves the files into a subdirectory
@@ -50,11 +51,11 @@ public sealed class KeptData(NodeState node, Functions functions, StorageModule 
     public bool IsOnlyInLog => storage.Aof is { IsOnlyCopy: true, IsComplete: true } && _spare is null;
 
     /// <summary>Whether it is of no use to ask the primary for a full copy now.</summary>
-    internal bool IsBusy => _isSaving || node.Now.Monotonic < _retryAt;
+    internal bool IsBusy => _isSaving || replication.Member.Committed.IsLoading || node.Now.Monotonic < _retryAt;
 
-    // Null if the node is no member, or has no data of its shard.
+    // Null if the node is no member, or has no data of its shard. A new node gets function libraries from the tool that adds it.
     private MemberClaim? ClaimWithData => replication.Member.Claim is { } claim
-        && (node.Databases.KeyCount > 0 || functions.Libraries.Count > 0)
+        && (node.Databases.KeyCount > 0 || (functions.Libraries.Count > 0 && !claim.Position.Term.IsNone))
         && (replication.History.Marker.Shard.IsNone || replication.History.Marker.Shard == claim.Shard) ? claim : null;
 
     /// <summary>The node has loaded its data. Files that an earlier run has kept are reported, too.</summary>
@@ -75,18 +76,28 @@ public sealed class KeptData(NodeState node, Functions functions, StorageModule 
     }
 
     /// <summary>A full copy is about to replace the data. False if that has to be saved first, which then begins.</summary>
-    internal bool TryGiveUp()
+    /// <param name="began">The term of the primary, and the offset at which it has begun.</param>
+    internal bool TryGiveUp(Position began)
     {
         long takeover = TakeoverTime();
-        if (takeover > _emptiedAfter) KeepFiles();
-        if (ClaimWithData is not { } claim || takeover <= claim.Position.Term.TakeoverTime) return true;
+        bool isLost = replication.Member.Committed.IsLostIn(began);
+        if (takeover > _emptiedAfter || (isLost && _emptiedAfter is not null)) KeepFiles();
+        if (ClaimWithData is not { } claim) return true;
+        bool isTakenOver = takeover > claim.Position.Term.TakeoverTime;
+        if (!isTakenOver && !isLost) return true;
         storage.Aof.KeepFiles();
         // With the offset in the name, a member that restarts with less data does not overwrite what it has saved.
-        string name = $"kept-{takeover}-{claim.Member.Node.ToString()[..8]}-{claim.Position.Offset.Value}.rdb";
-        if (name == _settled) return true;
+        string cause = isTakenOver ? $"{takeover}" : "committed";
+        string name = $"kept-{cause}-{claim.Member.Node.ToString()[..8]}-{claim.Position.Offset.Value}.rdb";
+        if (name == _settled)
+        {
+            replication.Member.Committed.Forget();
+            return true;
+        }
+
         if (_isSaving) return false;
         _isSaving = true;
-        if (!SideDump.TryBegin(node, storage, node.InFolder(name), fault => Saved(name, fault))) _isSaving = false;
+        if (!SideDump.TryBegin(node, storage, node.InFolder(name), fault => Saved(name, isTakenOver, fault))) _isSaving = false;
         return false;
     }
 
@@ -121,6 +132,7 @@ public sealed class KeptData(NodeState node, Functions functions, StorageModule 
     internal void Copied()
     {
         _emptiedAfter = null;
+        replication.Member.Committed.Forget();
         storage.LastDump.Release();
         if (_spare is null) return;
         node.Host.Submit(new FileWork { Worker = Worker.Snapshot, Verb = FileVerb.Delete, Path = node.InFolder(_spare) });
@@ -130,7 +142,9 @@ public sealed class KeptData(NodeState node, Functions functions, StorageModule 
     /// <summary>The node becomes a primary. With emptied memory, only an operator makes it one.</summary>
     internal void BecomesPrimary()
     {
-        if (_emptiedAfter is not null) KeepFiles();
+        if (_emptiedAfter is null) return;
+        KeepFiles();
+        replication.Member.Committed.Forget();
     }
 
     // The name of a takeover's file begins with its time, and a file with a part of a script comes last.
@@ -146,14 +160,16 @@ public sealed class KeptData(NodeState node, Functions functions, StorageModule 
         (_emptiedAfter, _spare, storage.Aof.IsOnlyCopy) = (null, null, false);
     }
 
-    private void Saved(string name, string? fault)
+    private void Saved(string name, bool isTakenOver, string? fault)
     {
         _isSaving = false;
         if (fault is null)
         {
             _settled = LastFile = name;
-            node.Host.Log(LogLevel.Warning, "An operator has let the durable shard go on with the data of another member. What this one "
-                + $"had is kept in {node.InFolder(name)}. Delete that file when nobody needs it.");
+            string why = isTakenOver ? "An operator has let the durable shard go on with the data of another member."
+                : "The durable shard has elected a member that lacks committed writes, as after a start from an old copy of its files.";
+            node.Host.Log(LogLevel.Warning, $"{why} What this one had is kept in {node.InFolder(name)}. "
+                + "Delete that file when nobody needs it.");
             return;
         }
 
@@ -161,7 +177,7 @@ public sealed class KeptData(NodeState node, Functions functions, StorageModule 
         bool persists = node.Options.AppendOnly || node.Options.Save.Rules.Length > 0;
         if (persists) _retryAt = node.Now.Monotonic + RetryMs;
         else _settled = name;
-        node.Host.Log(LogLevel.Warning, $"The data that a takeover has given up cannot be saved in {name}: {fault}. " + (persists
+        node.Host.Log(LogLevel.Warning, $"The data that this member gives up cannot be saved in {name}: {fault}. " + (persists
             ? "This member copies nothing from its primary until it is saved. Free space on its disk." : "It is dropped."));
     }
 }

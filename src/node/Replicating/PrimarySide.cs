@@ -424,7 +424,7 @@ public sealed class PrimarySide : IReplicaSessions
             replica.Position = _replication.Offset;
             if (!replica.Has(ReplicaCapabilities.Sync))
                 session.Link!.Output.Write(Encoding.ASCII.GetBytes(
-                    $"+FULLRESYNC {_replication.History.Id} {_replication.Offset}{replica.Admission}\r\n"));
+                    $"+FULLRESYNC {_replication.History.Id} {_replication.Offset}{_replication.Member.SnapshotAdmission(replica)}\r\n"));
             _serving.Commit.Send(session.Link!);
         }
 

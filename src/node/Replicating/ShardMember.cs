@@ -2,7 +2,7 @@
 //
 //   replica                                                            primary
 //   REPLCONF capa member=shard,node/life,position    PSYNC  ───────▶   IStreamRules.Admit
-//                                                           ◀───────   +CONTINUE or +FULLRESYNC … admitted
+//                                                           ◀───────   +CONTINUE or +FULLRESYNC … began=position admitted
 //                                                           ◀───────   … PING term=shard:term, the writes of the term
 //   REPLCONF ACK applied CONFIRM offset LIFE life           ───────▶   IStreamRules.Confirmed
 //
@@ -30,6 +30,7 @@ public sealed class ShardMember(NodeState node, StorageModule storage, Replicati
     private ShardId _shard;
     private NodeId _myself;
     private Position _marker;
+    private Position _began;
     private (Life Life, ReplicationOffset Offset) _sent;
     private MonotonicMs _grantedAt;
     private bool _isGranting;
@@ -72,6 +73,9 @@ public sealed class ShardMember(NodeState node, StorageModule storage, Replicati
     }
 
     /// <inheritdoc/>
+    public ReplicationOffset CommittedWrite => Committed.Known.Offset;
+
+    /// <inheritdoc/>
     public MonotonicMs GrantedUntil =>
         (_isGranting ? node.Now.Monotonic + 1 : _grantedAt > node.StartedAt.Monotonic ? _grantedAt : node.StartedAt.Monotonic)
         + ReadLease.GrantedMs;
@@ -93,6 +97,9 @@ public sealed class ShardMember(NodeState node, StorageModule storage, Replicati
 
     /// <summary>Whether the node saves its data for a shutdown, and neither confirms nor follows any more.</summary>
     internal bool IsStopped => IsJoined && _life.IsStopped;
+
+    /// <summary>How far this member knows that writes are committed.</summary>
+    internal CommittedWrites Committed { get; } = new(node);
 
     /// <summary>What files say about the data besides its place in the history.</summary>
     internal MemberNote Note => IsJoined ? new MemberNote(replication.History.Marker, _life.Life) : default;
@@ -128,6 +135,7 @@ public sealed class ShardMember(NodeState node, StorageModule storage, Replicati
     {
         (_shard, _rules, _marker, node.IsDurableMember) = (default, null, default, false);
         (IsIncomplete, _filesNameShard) = (false, false);
+        Committed.Forget();
         _life.Begin(default);
         replication.Replica.MembershipChanged();
         replication.Primary.CountGood();
@@ -149,10 +157,20 @@ public sealed class ShardMember(NodeState node, StorageModule storage, Replicati
         if ((IsIncomplete || storage.Aof.HasFailedCommands) && node.Options.AppendOnly) storage.Aof.Rewrite(atOnce: false);
         storage.Aof.AcceptFailedCommands();
         IsIncomplete = false;
+        _began = new Position(term, replication.Offset);
         replication.History.Marker = new TermMarker(_shard, term);
         replication.Append(replication.History.Marker.Encode());
         _marker = new Position(term, replication.Offset);
         return _marker.Offset;
+    }
+
+    /// <inheritdoc/>
+    public void NoteCommitted(Position position)
+    {
+        if (!IsLoaded || position.Term != Position.Term || position.Offset > replication.Offset) return;
+        if (IsLeading) Committed.Advance(position);
+        else Committed.Raise(position);
+        Committed.Store(_shard);
     }
 
     /// <inheritdoc/>
@@ -184,6 +202,7 @@ public sealed class ShardMember(NodeState node, StorageModule storage, Replicati
     {
         if (!IsJoined) return;
         (IsIncomplete, _filesNameShard) = (place.IsIncomplete, State == DataState.Known);
+        Committed.Load(_shard, replication.Offset);
         bool resumes = !place.IsPassed && !IsIncomplete && _life.TryResume(place.Member.Life, place.Offset, place.IsFromLog);
         if (!resumes) _life.Begin(Life.Next(node.SeededRandom));
         node.Host.Log(LogLevel.Notice, resumes ? "The files have every write that this member of a durable shard has confirmed."
@@ -262,6 +281,9 @@ public sealed class ShardMember(NodeState node, StorageModule storage, Replicati
         replica.IsAdmitted = _rules!.Admit(claim.Member, claim.Position, replication.Primary.CanContinue(replica, history, next));
         return replica.IsAdmitted ? null : "NOMASTERLINK The record of the shard does not admit this member yet";
     }
+
+    /// <summary>What the reply to PSYNC ends with, if a snapshot follows.</summary>
+    internal string SnapshotAdmission(Replica replica) => replica.IsAdmitted ? $" {MemberClaim.Began}{_began}{replica.Admission}" : "";
 
     /// <summary>Whether a replica that continues at this offset will know the term: it has seen the marker, or will get it.</summary>
     internal bool WillKnowTerm(Replica replica, ReplicationOffset from) =>

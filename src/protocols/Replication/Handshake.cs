@@ -14,6 +14,7 @@ using System;
 using System.Collections.Generic;
 using System.Text;
 using Hexad.Core;
+using Hexad.Durability;
 using Hexad.Wire.Resp;
 
 namespace Hexad.Replication;
@@ -94,6 +95,9 @@ public sealed class Handshake(Introduction introduction)
 
     /// <summary>After <see cref="HandshakeOutcome.SendsSnapshot"/>: the replication offset of the snapshot.</summary>
     public ReplicationOffset Offset { get; private set; }
+
+    /// <summary>The same: see <see cref="MemberClaim.Began"/>. Its term is none if the primary has not sent it.</summary>
+    public Position Began { get; private set; }
 
     /// <summary>Whether the replica had to use SYNC: then there are no offsets and no acknowledgements.</summary>
     public bool UsesSync => _sentSync;
@@ -248,6 +252,8 @@ public sealed class Handshake(Introduction introduction)
                 return Fail("Master replied with wrong +FULLRESYNC syntax.");
             History = new ReplicationId(id);
             Offset = new ReplicationOffset(offset);
+            if (arguments is [_, _, _, var text, ..] && text.StartsWith(MemberClaim.Began, StringComparison.Ordinal)
+                && Position.TryParse(text[MemberClaim.Began.Length..], out Position began)) Began = began;
             return HandshakeOutcome.SendsSnapshot;
         }
 

@@ -8,6 +8,9 @@ public readonly record struct MemberClaim(ShardId Shard, Member Member, Position
     /// <summary>The last word of the primary's reply to PSYNC, if it admits the member.</summary>
     public const string Admitted = "admitted";
 
+    /// <summary>Before that, if a snapshot follows: precedes the primary's term, and the offset of the data that it began with.</summary>
+    public const string Began = "began=";
+
     /// <summary>Reads what <see cref="ToString"/> returns; null for any other text.</summary>
     public static MemberClaim? Parse(string text) =>
         text.Split(',') is [var first, var second, var third] && ShardId.TryParse(first, out ShardId shard)

@@ -19,8 +19,11 @@ internal static class NodeFindings
     {
         string restore = commands.Tool($"restore {address} {Invocation.Word(path)} {commands.Option("only-missing")}");
         bool hasScript = path.Contains("kept-script-", StringComparison.Ordinal);
+        string reason = path.Contains("kept-committed-", StringComparison.Ordinal)
+            ? "That has acknowledged writes which the cluster has lost: a member was elected with old files, such as a copy of its own."
+            : "That may have acknowledged writes which the cluster lacks.";
         return new Finding($"Node {address} has given up data, and keeps it in {path}.",
-            "That may have acknowledged writes which the cluster lacks." + (hasScript ? " It also has a part of a script's writes." : ""),
+            reason + (hasScript ? " It also has a part of a script's writes." : ""),
             $"Copy its missing keys, on that machine: {restore}\n"
             + "Existing keys keep their values, and deleted ones come back. Then move the file out of that directory.");
     }

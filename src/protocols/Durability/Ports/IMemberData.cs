@@ -40,6 +40,9 @@ public interface IMemberData
     /// <summary>The offset that this node may confirm in its life, also as a primary: with a stored life, what is on disk.</summary>
     ReplicationOffset Confirmable { get; }
 
+    /// <summary>An offset within the last write that this member knows to be committed; 0 if it knows none.</summary>
+    ReplicationOffset CommittedWrite { get; }
+
     /// <summary>The time of the last confirmation, or of the node's start, plus <see cref="ReadLease.GrantedMs"/>.</summary>
     MonotonicMs GrantedUntil { get; }
 
@@ -75,6 +78,9 @@ public interface IMemberData
     /// marker is appended to the stream. Returns the offset after the marker.
     /// </summary>
     ReplicationOffset BeginTerm(Term term);
+
+    /// <summary>The stream is committed up to here: the commit offset of a primary, or the <see cref="CommittedWrite"/> of one.</summary>
+    void NoteCommitted(Position position);
 
     /// <summary>Appends bytes without an effect to the stream, also while writes are paused, so that replicas confirm again.</summary>
     void Probe();

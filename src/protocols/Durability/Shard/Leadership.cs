@@ -177,6 +177,7 @@ internal sealed class Leadership : ITermCommit
         _commitLag.Update(Committed, StreamEnd, _host.Now);
         if (_ownLag.PendingMs(_host.Now) > _host.TimeoutMs / 2) InSync.ResetLags();
         if (Tenure.Decided!.Mode == ShardMode.Offered) return;
+        if (Tenure.Decided.Mode == ShardMode.On && !HasLostData) _data.NoteCommitted(new Position(Tenure.Term, Committed));
         InSync.Step();
         if (IsHandingOver) return;
         if (Tenure.Proposed.Mode == ShardMode.Starting && MaySwitchOn()) Tenure.TrySwitchOn();

@@ -43,6 +43,7 @@ internal sealed class LocalNode(IShardHost host, IShardRouting routing, IMemberD
                 Traits = message.Traits | Traits,
                 Life = data.IsLoaded ? data.Life : default,
                 Position = data.IsLoaded ? data.Position : default,
+                CommittedWrite = message.Kind == MessageKind.Heartbeat ? data.CommittedWrite : default,
             };
         }
 

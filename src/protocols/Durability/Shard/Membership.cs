@@ -110,6 +110,7 @@ internal sealed class Membership(ShardState state, Witness witness, LocalNode lo
             case MessageKind.Heartbeat when sender != local.Myself && message.Has(MessageTraits.Serving)
                 && message.Term >= state.Record!.Term && message.Term >= (_heartbeat?.Term ?? _followed):
                 _heartbeat = message;
+                _data.NoteCommitted(new Position(message.Term, message.CommittedWrite));
                 if (message.Has(MessageTraits.AsksForTest) && local.Health.State == StorageState.Ok) local.Health.Test();
                 break;
             case MessageKind.Stored:

@@ -2,6 +2,7 @@ using System;
 using System.Diagnostics.CodeAnalysis;
 using System.Globalization;
 using System.Text;
+using Hexad.Core;
 
 namespace Hexad.Durability;
 
@@ -94,7 +95,7 @@ internal enum MessageTraits
 /// <summary>
 /// A message, as three lines of text. A node ignores kinds and traits that it does not know, and further lines.
 ///
-///     kind shard traits term stamp life position
+///     kind shard traits term stamp life position [committed-write]
 ///     record, or nothing
 ///     move, or nothing
 /// </summary>
@@ -112,12 +113,18 @@ internal sealed record ShardMessage(MessageKind Kind, ShardId Shard)
 
     public Position Position { get; init; }
 
+    /// <summary>In a heartbeat: the sender's <see cref="IMemberData.CommittedWrite"/>; 0 from a release before 0.5.0.</summary>
+    public ReplicationOffset CommittedWrite { get; init; }
+
     public ShardRecord? Record { get; init; }
 
     public Move? Move { get; init; }
 
     /// <summary>Whether the sender would stand, and can store.</summary>
     public bool IsAble => Has(MessageTraits.Eligible | MessageTraits.LastResort) && !Has(MessageTraits.CannotStore);
+
+    private string CommittedField =>
+        CommittedWrite.Value == 0 ? "" : string.Create(CultureInfo.InvariantCulture, $" {CommittedWrite.Value}");
 
     public static bool TryParse(ReadOnlySpan<byte> bytes, [NotNullWhen(true)] out ShardMessage? message)
     {
@@ -139,6 +146,7 @@ internal sealed record ShardMessage(MessageKind Kind, ShardId Shard)
             Stamp = stamp,
             Life = life,
             Position = position,
+            CommittedWrite = fields.Length > 7 && Fields.TryCount(fields[7], out long write) ? new ReplicationOffset(write) : default,
             Record = record,
             Move = move,
         };
@@ -148,5 +156,5 @@ internal sealed record ShardMessage(MessageKind Kind, ShardId Shard)
     public bool Has(MessageTraits trait) => (Traits & trait) != 0;
 
     public byte[] ToBytes() => Encoding.Latin1.GetBytes(string.Create(CultureInfo.InvariantCulture,
-        $"{(int)Kind} {Shard} {(int)Traits} {Term} {Stamp} {Life} {Position}\n{Record}\n{Move}"));
+        $"{(int)Kind} {Shard} {(int)Traits} {Term} {Stamp} {Life} {Position}{CommittedField}\n{Record}\n{Move}"));
 }

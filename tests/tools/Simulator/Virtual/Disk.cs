@@ -191,7 +191,7 @@ public sealed class Disk
 
     private static string FolderOf(string path) => path[..path.LastIndexOf('/')];
 
-    internal string[] List(string folder)
+    public string[] List(string folder)
     {
         var found = new List<string>();
         string prefix = folder.EndsWith('/') ? folder : folder + "/";
@@ -240,8 +240,9 @@ public sealed class Disk
     /// <summary>The path of a file that a lying drive tore, not yet put back; null: none.</summary>
     public string? TornPath => _torn?.Path;
 
-    // A member whose life file is torn starts with a new life. No promise covers that.
-    internal void Replaced(string path) => _lastReplaced = path.EndsWith(".life", StringComparison.Ordinal) ? _lastReplaced : path;
+    // A member whose life file is torn starts with a new life. No promise covers that, or the note of its committed writes.
+    internal void Replaced(string path) => _lastReplaced =
+        path.EndsWith(".life", StringComparison.Ordinal) || path.EndsWith(".committed", StringComparison.Ordinal) ? _lastReplaced : path;
 
     /// <summary>What a file held when a process was last told that the file, under its name, is on the platter; null: never.</summary>
     public byte[]? LastKept(string path) => _kept.GetValueOrDefault(path).Bytes;
