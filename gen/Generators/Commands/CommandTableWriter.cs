@@ -114,10 +114,12 @@ internal sealed class CommandTableWriter
         Property("Complexity", command.Complexity);
         Property("DeprecatedSince", command.DeprecatedSince);
         Property("Feature", command.Feature);
+        Property("ProlongsTransactionWith", command.ProlongsTransactionWith);
         Property("ReplacedBy", command.ReplacedBy);
         Strings("Tips", command.Tips?.Split([' '], StringSplitOptions.RemoveEmptyEntries));
         Strings("History", command.History);
         if (command.Traits != 0) Line($"        Traits = (Traits){command.Traits},");
+        if (command.AcrossSlots != 0) Line($"        AcrossSlots = (AcrossSlots){command.AcrossSlots},");
         if (command.Doc != 0) Line($"        Doc = (DocFlags){command.Doc},");
         Keys(command);
         if (command.Subcommands.Count > 0) Line($"        Subcommands = {Table(command.Subcommands, command.Name)},");

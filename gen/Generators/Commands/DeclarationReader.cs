@@ -81,6 +81,8 @@ internal sealed class DeclarationReader
                 case "Tips": command.Tips = named.Value.Value as string; break;
                 case "Categories": command.Categories = named.Value.Value as uint? ?? 0; break;
                 case "Traits": command.Traits = named.Value.Value as ulong? ?? 0; break;
+                case "AcrossSlots": command.AcrossSlots = named.Value.Value as byte? ?? 0; break;
+                case "ProlongsTransactionWith": command.ProlongsTransactionWith = named.Value.Value as string; break;
                 case "Doc": command.Doc = named.Value.Value as byte? ?? 0; break;
                 case "DeprecatedSince": command.DeprecatedSince = named.Value.Value as string; break;
                 case "Feature": command.Feature = named.Value.Value as string; break;

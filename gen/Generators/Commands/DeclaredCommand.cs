@@ -34,6 +34,8 @@ internal sealed class DeclaredCommand
     public byte Doc;
     public string? DeprecatedSince;
     public string? Feature;
+    public byte AcrossSlots;
+    public string? ProlongsTransactionWith;
     public string? ReplacedBy;
     public string[] History = Array.Empty<string>();
     public List<DeclaredKey> Keys = new List<DeclaredKey>();

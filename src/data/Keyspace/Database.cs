@@ -66,6 +66,9 @@ public sealed class Database
     /// <summary>Number of keys with an expiration time.</summary>
     public long VolatileCount => Set.VolatileCount;
 
+    /// <summary>Whether one of its keys or fields may have an expiration.</summary>
+    public bool MayExpire => Set.VolatileCount > 0 || Set.Parts.HasFields;
+
     /// <summary>Estimated mean TTL of the keys that have one, in ms; 0 without any (INFO <c>avg_ttl</c>).</summary>
     public long AverageTtlMs
     {

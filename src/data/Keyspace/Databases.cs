@@ -49,7 +49,7 @@ public sealed class Databases : IDisposable
         Collections = new Collections(Memory, hasher);
         _freeQueue = new FreeQueue(Tables, this);
         _pool = new EvictionPool(this);
-        _fieldRemoval = new FieldRemoval(this, _stays = FrozenSlots.KeeperOf(this));
+        _fieldRemoval = new FieldRemoval(this, _stays = FrozenKeys.KeeperOf(this));
         _moves = new LargeMoves(this);
         ValueWalks = new ValueWalks(this);
         _databases = MakeEmpty();
@@ -315,7 +315,7 @@ public sealed class Databases : IDisposable
     public bool HasSparedFrozen => !Eviction.IsImporting && _pool.HasSpared;
 
     /// <summary>The slots in which nothing expires or is evicted; null if there are none.</summary>
-    public IFrozenSlots? Frozen { get; set; }
+    public IFrozenKeys? Frozen { get; set; }
 
     /// <summary>Begins a snapshot of all databases as they are now. None may be running over any of their tables.</summary>
     public SnapshotWalk StartWalk()

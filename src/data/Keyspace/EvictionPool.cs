@@ -64,7 +64,7 @@ internal sealed class EvictionPool(Databases all)
 
     private bool Spares(EntryRef entry)
     {
-        bool isFrozen = all.Frozen?.Since(entry.Slot) is not null;
+        bool isFrozen = all.Frozen?.Since(entry.Slot, entry.Key) is not null;
         HasSpared |= isFrozen;
         return isFrozen;
     }

@@ -1,8 +1,18 @@
 // Transactions across slots and shards. The rules are in the project Transactions, and this module gives them a node:
 //
-//   the client's node   OpenTransaction ─▶ Attempt ══ calls between nodes ══╗
-//   each primary        LocalShard ─▶ Participant, Home ◀═══════════════════╝ ─▶ ShardData: PartChecks, PartRunner
+//   the client's node   Plan ─▶ OpenTransaction ─▶ ShardParts ─▶ Attempt ══ TransactionTransport ══╗
+//   each primary        LocalShard ─▶ Participant, Coordinator ◀═══════════════════════════════════╝ ─▶ ShardData: PartChecks, PartRunner
 //                       LockWaits: the other calls that meet a lock
+//
+// MSET a 1 b 2, with a on this node's shard and b on another:
+//
+//   this node                                                the other shard
+//   ShardParts: MSET a 1 here, MSET b 2 there
+//   coordinates: locks a, checks its part ── Prepare ──▶     locks b, checks its part, stores it as an intent
+//                                         ◀── yes ──────     when its replicas have the intent
+//   runs MSET a 1, stores the decision, unlocks a
+//   when its replicas have both           ── Commit ───▶     runs MSET b 2, deletes the intent, unlocks b
+//   deletes the decision, replies         ◀── yes, +OK ─     when its replicas have that
 using System;
 using System.Collections.Generic;
 using System.Globalization;
@@ -34,11 +44,12 @@ public sealed class CrossShardModule : IModule, IMemoryUser
         (_node, _serving, _calls) = (node, serving, calls);
         _runner = new PartRunner(node, serving, users, scripts, calls);
         var data = new ShardData(node, serving, replication, cluster, calls, new PartChecks(node, serving, scripts, _runner), _runner);
-        serving.OpenTransactions = Shard = new LocalShard(node, serving, calls, data, _runner);
+        Transport = new TransactionTransport(node, calls);
+        serving.OpenTransactions = Shard = new LocalShard(node, serving, calls, Transport, data, _runner);
         serving.MemoryUsers.Add(this);
     }
 
-    /// <summary>Whether this node has no lock, waiter, note, intent or decision.</summary>
+    /// <summary>Whether this node has no open part, and no call that waits for a lock.</summary>
     public bool IsIdle => Shard.IsIdle;
 
     /// <summary>The client for which a part is running here, or null.</summary>
@@ -54,30 +65,33 @@ public sealed class CrossShardModule : IModule, IMemoryUser
     public MonotonicMs NextWake =>
         _delayed.TryPeek(out _, out long dueMs) && dueMs < Shard.NextWake.Value ? new MonotonicMs(dueMs) : Shard.NextWake;
 
+    /// <summary>For how long a transaction keeps its locks while a shard that usually answers at once is silent.</summary>
+    internal int MinStepTimeoutMs { get; set; } = 100;
+
     internal LocalShard Shard { get; }
+
+    internal TransactionTransport Transport { get; }
 
     internal long RoomBytes => _runner.RoomBytes;
 
     /// <summary>The number of transactions of this node's clients that have no outcome yet.</summary>
     internal int OpenCount { get; set; }
 
-    /// <summary>
-    /// Runs calls as one, unless a key has changed that the client watches at its owner. Blocking commands reply at once, as in EXEC.
-    /// </summary>
-    public OpenTransaction Run(Session client, IReadOnlyList<SlotCall> calls, IReadOnlyList<KeyName> watched, Action<Outcome> done) =>
-        new OpenTransaction(_node, _calls, this, client, Step.Commit(calls), watched, done).Begin();
-
-    /// <summary>Runs reads as one if their replies are short. It is refused when those of a shard exceed their room.</summary>
-    public OpenTransaction TryRead(Session client, IReadOnlyList<SlotCall> reads, int roomBytes, Action<Outcome> done) =>
-        new OpenTransaction(_node, _calls, this, client, Step.Commit(reads), [], done, roomBytes).Begin();
-
-    /// <summary>Locks, looks, and then runs the calls that are chosen.</summary>
-    public OpenTransaction Run(Session client, Choice choice, Action<Outcome> done)
+    /// <summary>Runs a plan that has calls or watched keys as one transaction. Blocking commands reply at once, as in EXEC.</summary>
+    /// <param name="client">Gives it a user and a protocol.</param>
+    /// <param name="plan">Its calls.</param>
+    /// <param name="watched">Keys that the client watches at their owners. If one has changed, nothing runs.</param>
+    /// <param name="done">Gets the outcome, between commands.</param>
+    /// <param name="retries">Whether it waits for locks, failovers and moves.</param>
+    /// <param name="roomBytes">A limit on the replies of each shard, besides that of its memory.</param>
+    public OpenTransaction Run(
+        Session client, Plan plan, IReadOnlyList<KeyName> watched, Action<Outcome> done, Retries retries = Retries.UntilTimeout,
+        int roomBytes = int.MaxValue)
     {
-        var transaction = new OpenTransaction(_node, _calls, this, client, Step.Look(choice.Looks, choice.Choose), choice.Watched, done);
-        transaction.Lock(choice.Read, isExclusive: false);
-        transaction.Lock(choice.Written, isExclusive: true);
-        return transaction.Begin();
+        bool noTouch = (client.Flags & SessionFlags.NoTouch) != 0;
+        var caller = new Caller(
+            _calls.Myself.Id, client.Id, client.User?.Name, client.Resp3, noTouch, Math.Min(roomBytes, Response.MaxResultBytes));
+        return new OpenTransaction(_node, _calls, this, caller, plan, done) { Watched = watched, Retries = retries }.Begin();
     }
 
     /// <inheritdoc/>
@@ -99,12 +113,12 @@ public sealed class CrossShardModule : IModule, IMemoryUser
     public void AddSection(InfoText text)
     {
         TransactionCounts counts = _node.Statistics.Transactions;
-        int notes = 0, intents = 0, decisions = 0;
+        int preparing = 0, intents = 0, decisions = 0;
         long oldestMs = 0;
         foreach (OpenPart part in Shard.Parts.All)
         {
-            notes += part.Stage == Stage.Noted ? 1 : 0;
-            intents += part.Stage == Stage.Intended ? 1 : 0;
+            preparing += part.Stage == Stage.Preparing ? 1 : 0;
+            intents += part.Stage == Stage.Prepared ? 1 : 0;
             decisions += part.Stage == Stage.Decided ? 1 : 0;
             if (part.Record is { } record) oldestMs = Math.Max(oldestMs, _node.Now.Wall.Value - record.Time.Value);
         }
@@ -121,7 +135,7 @@ public sealed class CrossShardModule : IModule, IMemoryUser
         text.Line("txn_lock_waiters", Shard.Parts.Locks.WaitingCount);
         text.Line("txn_lock_waits", counts.LockWaits);
         text.Line("txn_lock_timeouts", counts.LockTimeouts);
-        text.Line("txn_notes", notes);
+        text.Line("txn_notes", preparing);
         text.Line("txn_intents", intents);
         text.Line("txn_decisions", decisions);
         text.Line("txn_oldest_record_ms", oldestMs);

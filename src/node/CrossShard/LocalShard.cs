@@ -7,6 +7,7 @@ using System;
 using System.Collections.Generic;
 using System.Linq;
 using Hexad.Calls;
+using Hexad.Commands;
 using Hexad.Core;
 using Hexad.Serving;
 using Hexad.Serving.Seam;
@@ -23,22 +24,24 @@ internal sealed class LocalShard : IShardLinks, IOpenTransactions
     private readonly NodeState _node;
     private readonly ServingModule _serving;
     private readonly CallsModule _calls;
+    private readonly TransactionTransport _transport;
     private readonly PartRunner _runner;
     private readonly LockWaits _waits;
-    private readonly Participant _rules;
-    private (bool IsLeading, long Breaks) _standing;
+    private readonly Participant _participant;
+    private (bool IsLeading, long Breaks) _role;
 
     // Stands for the present term, and gets what comes back after its end.
-    private FormerHome _term;
+    private FormerCoordinator _term;
     private MonotonicMs _nextTick;
 
-    public LocalShard(NodeState node, ServingModule serving, CallsModule calls, ShardData data, PartRunner runner)
+    public LocalShard(
+        NodeState node, ServingModule serving, CallsModule calls, TransactionTransport transport, ShardData data, PartRunner runner)
     {
-        (_node, _serving, _calls, Data, _runner) = (node, serving, calls, data, runner);
+        (_node, _serving, _calls, _transport, Data, _runner) = (node, serving, calls, transport, data, runner);
         _waits = new LockWaits(node, serving, Parts);
-        _rules = new Participant(Parts, data, this);
+        _participant = new Participant(Parts, data, this);
         _term = NewTerm();
-        calls.Handle(Courier.Topic, Receive);
+        calls.Handle(TransactionTransport.Topic, Receive);
         serving.Sessions.Ended += session => data.Holds.Remove(session.Id);
     }
 
@@ -51,21 +54,23 @@ internal sealed class LocalShard : IShardLinks, IOpenTransactions
     public MonotonicMs NextWake => IsIdle ? new MonotonicMs(long.MaxValue) : Parts.Locks.HasReady ? _node.Now.Monotonic : _nextTick;
 
     /// <inheritdoc/>
-    public bool HasRecords => Parts.Records.Any();
+    public FeatureSet Needs => !Parts.Records.Any() ? default
+        : Parts.Records.Any(static record => record is Intent { Part.Format: PartFormat.KeyLocks })
+            ? Features.Transactions.With(Features.KeyLocks)
+            : Features.Transactions;
 
+    // Counts the times that this node has lost its role, or may have.
     private long Breaks => _serving.Commit.Gate.EndedTerms + _runner.LostRuns;
 
     // Within a step, only a long script lets that happen.
-    private bool MayBeReplaced => _standing.Breaks != Breaks;
+    private bool MayBeReplaced => _role.Breaks != Breaks;
 
     /// <inheritdoc/>
     public List<byte[]> EncodeRecords() => [.. Parts.Records.Select(static record => record.Encode())];
 
     /// <summary>Null if the bytes are no record that this node could act on.</summary>
-    public static TransactionRecord? Decode(ReadOnlySpan<byte> bytes) =>
-        TransactionRecord.Decode(bytes) is var record && record is Intent intent && PartWork.Decode(intent.Part.Work) is null
-            ? null
-            : record;
+    public static TransactionRecord? Decode(byte[] bytes) =>
+        TransactionRecord.Decode(bytes) is var record && record is Intent intent && PartWork.Of(intent.Part.Work) is null ? null : record;
 
     /// <inheritdoc/>
     public bool TryLoad(IReadOnlyList<byte[]> records)
@@ -102,7 +107,7 @@ internal sealed class LocalShard : IShardLinks, IOpenTransactions
         ShowLocks(!IsIdle);
     }
 
-    /// <summary>Ends the records of a transaction without asking its home. Returns their number.</summary>
+    /// <summary>Ends the records of a transaction without asking its coordinator. Returns their number.</summary>
     public int End(string id, bool commits)
     {
         BeginStep();
@@ -110,8 +115,8 @@ internal sealed class LocalShard : IShardLinks, IOpenTransactions
         for (; Data.CanWrite && RecordsOf(id).FirstOrDefault() is { } part; count++)
         {
             _node.Host.Log(LogLevel.Warning, $"An operator has ended the transaction {id} here with {(commits ? "COMMIT" : "ABORT")}.");
-            if (commits && part.Record is Intent) _rules.Run(part);
-            else _rules.Drop(part);
+            if (commits && part.Record is Intent) _participant.Commit(part);
+            else _participant.Drop(part);
         }
 
         EndStep();
@@ -126,10 +131,10 @@ internal sealed class LocalShard : IShardLinks, IOpenTransactions
         if (IsIdle || _node.Now.Monotonic < _nextTick) return;
         _nextTick = _node.Now.Monotonic + TickMs;
         FollowRole();
-        _waits.Tick(_standing.IsLeading);
-        if (!_standing.IsLeading) return;
+        _waits.Tick(_role.IsLeading);
+        if (!_role.IsLeading) return;
         if (Data.CanWrite) DropLost();
-        _rules.Tick();
+        _participant.Tick();
     }
 
     /// <summary>The sessions that were queued have run.</summary>
@@ -143,74 +148,74 @@ internal sealed class LocalShard : IShardLinks, IOpenTransactions
     /// <summary>What is only in memory ends when the node has lost its role, also if it has it again by now.</summary>
     public void FollowRole()
     {
-        (bool, long) standing = (Data.IsLeading, Breaks);
-        if (standing == _standing) return;
-        _standing = standing;
+        (bool, long) role = (Data.IsLeading, Breaks);
+        if (role == _role) return;
+        _role = role;
         EndTerm();
     }
 
     void IShardLinks.Send(Request request)
     {
-        FormerHome term = _term;
-        Courier.Send(_calls, request, reply =>
+        FormerCoordinator term = _term;
+        _transport.Send(request, isFromCoordinator: true, response =>
         {
             BeginStep();
-            if (term == _term) _rules.Answered(request, reply);
-            else term.Answered(request, reply);
+            if (term == _term) _participant.Responded(request, response);
+            else term.Responded(request, response);
             EndStep();
         });
     }
 
-    void IShardLinks.Answer(Request request, Reply reply, bool afterCommit)
+    void IShardLinks.Respond(Request request, Response response, bool afterCommit)
     {
-        var call = (IncomingRpc)request.Sender!;
-        if (afterCommit && MayBeReplaced) call.RespondAtOnce(Reply.Unknown("a primary has lost its role during a script").Encode());
-        else if (_node.Options.MinReplicasToWrite > 0 && ReportsWrites(request, reply)) AnswerIfCopied(call, request, reply, afterCommit);
-        else if (afterCommit) call.Respond(reply.Encode());
-        else call.RespondAtOnce(reply.Encode());
+        var rpc = (IncomingRpc)request.Sender!;
+        if (afterCommit && MayBeReplaced) rpc.RespondAtOnce(Response.Unknown("a primary has lost its role during a script").Encode());
+        else if (_node.Options.MinReplicasToWrite > 0 && ReportsWrites(request, response)) RespondIfCopied(rpc, request, response, afterCommit);
+        else if (afterCommit) rpc.Respond(response.Encode());
+        else rpc.RespondAtOnce(response.Encode());
     }
 
-    void IShardLinks.AwaitCommit(PartId id)
+    void IShardLinks.AwaitReplication(PartId id)
     {
-        FormerHome term = _term;
+        FormerCoordinator term = _term;
         bool isStored = !MayBeReplaced;
         _calls.WhenCommitted(hasPassed =>
         {
             FollowRole();
-            if (term == _term) _rules.Committed(id, hasPassed && Data.Serves(id.Slot));
-            else term.Committed(id, hasPassed && isStored);
+            if (term == _term) _participant.Replicated(id, hasPassed && Data.Serves(id.Slot));
+            else term.Replicated(id, hasPassed && isStored);
         });
     }
 
-    private static bool ReportsWrites(Request request, Reply reply) =>
-        reply.Verdict == Verdict.Yes && (request.Verb == Verb.Run || (request.Verb == Verb.Commit && request.Part.Writes));
+    private static bool ReportsWrites(Request request, Response response) =>
+        response.Verdict == Verdict.Yes && (request.Verb == Verb.Commit || (request.Verb == Verb.Coordinate && request.Part.Writes));
 
-    // Nothing can refuse a part that has been decided, but its client need not be told that it is safe. "Done" then has no replies.
-    private void AnswerIfCopied(IncomingRpc call, Request request, Reply reply, bool afterCommit)
+    // Nothing can refuse a part that has been decided, but its client need not be told that it is safe. The response to Commit then has no results.
+    private void RespondIfCopied(IncomingRpc rpc, Request request, Response response, bool afterCommit)
     {
-        if (afterCommit) _calls.WhenCommitted(Answer);
-        else Answer(isCommitted: true);
+        if (afterCommit) _calls.WhenCommitted(Respond);
+        else Respond(isCommitted: true);
 
-        void Answer(bool isCommitted) => call.RespondAtOnce((
-            !isCommitted ? Reply.Unknown("a primary has lost its role or its log")
-            : !_serving.Commit.Gate.HasTooFewReplicas ? reply
-            : request.Verb == Verb.Run ? Reply.Yes
-            : Reply.Unknown("a shard has fewer replicas than min-replicas-to-write")).Encode());
+        void Respond(bool isCommitted) => rpc.RespondAtOnce((
+            !isCommitted ? Response.Unknown("a primary has lost its role or its log")
+            : !_serving.Commit.Gate.HasTooFewReplicas ? response
+            : request.Verb == Verb.Commit ? Response.Yes
+            : Response.Unknown("a shard has fewer replicas than min-replicas-to-write")).Encode());
     }
 
-    private void Receive(IncomingRpc call)
+    private void Receive(IncomingRpc rpc)
     {
-        if (Request.Decode(call.Body, call) is not { } request)
+        if (Request.Decode(rpc.Body, rpc) is not { } request)
         {
-            call.Fail("ERR A node has sent a malformed message of a transaction");
+            rpc.Fail("ERR A node has sent a malformed message of a transaction");
             return;
         }
 
-        if (request.WaitMs > 0) call.Cancelled = () => _rules.Withdraw(request.Id);
+        if (request.WaitMs > 0) rpc.Cancelled = () => _participant.Withdraw(request.Id);
         BeginStep();
-        if (request.Verb < Verb.Release) MakeRoom();
+        if (request.HasParts) MakeRoom();
         int waiting = Parts.Locks.WaitingCount;
-        _rules.Receive(request);
+        _participant.Receive(request);
         if (Parts.Locks.WaitingCount > waiting) _node.Statistics.Transactions.LockWaits++;
         EndStep();
     }
@@ -231,7 +236,7 @@ internal sealed class LocalShard : IShardLinks, IOpenTransactions
             _serving.KeyWaits.Serve();
             if (Parts.Locks.HasReady) MakeRoom();
             if (!Parts.Locks.TryGrant(_node.Now.Wall, out Claim? claim)) break;
-            if (claim.Owner is OpenPart part) _rules.Granted(part);
+            if (claim.Owner is OpenPart part) _participant.Granted(part);
             else _waits.Resume((Session)claim.Owner);
         }
 
@@ -241,7 +246,7 @@ internal sealed class LocalShard : IShardLinks, IOpenTransactions
     // Before a lock is taken, since its slots may have the only keys to evict.
     private void MakeRoom()
     {
-        if ((_node.Conditions & (uint)NodeConditions.MemoryLimited) != 0 && _standing.IsLeading) _serving.Eviction.EnsureCapacity();
+        if ((_node.Conditions & (uint)NodeConditions.MemoryLimited) != 0 && _role.IsLeading) _serving.Eviction.EnsureCapacity();
     }
 
     private void ShowLocks(bool areShown) => _node.Databases.Frozen = _serving.Locks = areShown ? _waits : null;
@@ -249,29 +254,28 @@ internal sealed class LocalShard : IShardLinks, IOpenTransactions
     private void EndTerm()
     {
         Data.Holds.Clear();
-        _rules.EndTerm(_term);
+        _participant.EndTerm(_term);
         // The part that is running has lost its data, and nothing will come back for it.
         if (_runner.Running is not null) _term.GiveUp();
         _term = NewTerm();
     }
 
-    private FormerHome NewTerm()
+    private FormerCoordinator NewTerm()
     {
-        FormerHome? term = null;
-        return term = new FormerHome(request => Courier.Send(_calls, request, reply => term!.Answered(request, reply)),
-            static (request, reply) => ((IncomingRpc)request.Sender!).RespondAtOnce(reply.Encode()));
+        FormerCoordinator? term = null;
+        return term = new FormerCoordinator(
+            request => _transport.Send(request, isFromCoordinator: true, response => term!.Responded(request, response)),
+            static (request, response) => ((IncomingRpc)request.Sender!).RespondAtOnce(response.Encode()));
     }
 
     // Only force takes a slot that a record names: a takeover, or SETSLOT on another node.
     private void DropLost()
     {
-        foreach (OpenPart part in Parts.All.Where(part => part.Record is not null && IsLost(part.Id.Slot)).ToArray())
+        foreach (OpenPart part in Parts.All.Where(part => part.Record is not null && _runner.IsLost(part.Id.Slot)).ToArray())
         {
             _node.Host.Log(LogLevel.Warning, $"Slot {part.Id.Slot} has another owner, so this node drops its record of the transaction " +
                 $"{part.Id.Transaction}. That transaction may have run in part.");
-            _rules.Drop(part);
+            _participant.Drop(part);
         }
     }
-
-    private bool IsLost(int slot) => _calls.OwnerOf(slot) is { } owner && owner.ShardId != _calls.Myself.ShardId;
 }

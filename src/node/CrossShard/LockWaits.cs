@@ -1,12 +1,13 @@
 // Calls of any port that meet the lock of a transaction.
 //
-//   Holds ─▶ a claim in the queue of its slot ─┬─ granted ─▶ the session goes on ─▶ the batch ends ─▶ the claim is released
+//   Holds ─▶ a claim in the queue of its keys ─┬─ granted ─▶ the session goes on ─▶ the batch ends ─▶ the claim is released
 //                                              └─ deadline ─▶ the session goes on, and its call gets an error
 //
 // A call holds no lock, so one that meets no lock runs at once, also if others wait.
 //
-// The claim of a call on all keys keeps new locks from every slot. Behind a lock that has lasted long, it would stop the whole shard for
-// one stuck transaction. Such a call then waits without a claim, and is checked again at each tick.
+// A claim on more than one key keeps new locks from all of them. Behind a lock that is stuck, it would stop transactions that have nothing
+// to do with that lock. Such a call then waits without a claim, and is checked again at each tick.
+using System;
 using System.Collections.Generic;
 using System.Linq;
 using System.Text;
@@ -19,10 +20,8 @@ using Hexad.Wire.Resp;
 
 namespace Hexad.CrossShard;
 
-internal sealed class LockWaits : ISlotLocks
+internal sealed class LockWaits : ITransactionLocks
 {
-    private const int StuckAfterMs = 250;
-
     private readonly NodeState _node;
     private readonly ServingModule _serving;
     private readonly OpenParts _parts;
@@ -30,7 +29,9 @@ internal sealed class LockWaits : ISlotLocks
     private readonly CommandRow _setSlot;
     private readonly Dictionary<Session, Waiter> _waiting = [];
     private readonly Dictionary<Session, Waiter> _resumed = [];
-    private readonly HashSet<int> _read = [], _written = [];
+
+    // What the call uses that was looked at last.
+    private readonly LockSet.Builder _used = new();
 
     public LockWaits(NodeState node, ServingModule serving, OpenParts parts)
     {
@@ -46,36 +47,31 @@ internal sealed class LockWaits : ISlotLocks
     // A replica has the locks of intents only for the day that it takes over.
     private bool IsReplica => (_node.Conditions & (uint)NodeConditions.Replica) != 0;
 
-    private bool HasStuckLock =>
-        _locks.LockAgainst(LockTable.Everything, writes: true) is { } oldest && _node.Now.Wall.Value - oldest.Time.Value > StuckAfterMs;
-
-    /// <summary>Whether a key or field of a call has expired at this time, and still exists for the holder of a lock.</summary>
-    public static bool MeetsExpired(Databases databases, int database, CommandRow row, in Arguments call, int slot, UnixMs time)
-    {
-        if (databases.Frozen?.Since(slot) is not { } since || since >= time) return false;
-        for (var keys = new CallKeys(row, call); keys.MoveNext();)
-            if (FrozenSlots.MayExpireWithin(databases[database], call[keys.Position], since, time)) return true;
-        return false;
-    }
+    /// <summary>Whether a key or one of its fields has expired at this time, and still exists for the holder of a lock.</summary>
+    public static bool MeetsExpired(Databases databases, int database, int slot, ReadOnlySpan<byte> key, UnixMs time) =>
+        databases[database] is { MayExpire: true } db && databases.Frozen?.Since(slot, key) is { } since && since < time
+        && FrozenKeys.MayExpireWithin(db, key, since, time);
 
     /// <inheritdoc/>
-    public UnixMs? Since(int slot) => IsReplica ? null : _locks.LockAgainst(slot, writes: true)?.Time;
+    public UnixMs? Since(int slot, ReadOnlySpan<byte> key) =>
+        IsReplica ? null : _locks.LockAgainst(Resource.OfKey(slot, key), writes: true)?.Time;
 
     /// <inheritdoc/>
     public bool Holds(Session session, CommandRow row, in Arguments call, Flags effective)
     {
         bool movesSlot = ReferenceEquals(row, _setSlot);
         if (!MayWait(session, row) || (movesSlot ? !DelaysMove(call) : LockAgainst(session, row, call, effective) is null)) return false;
-        bool needsAll = !movesSlot && (_written.Contains(LockTable.Everything) || _read.Contains(LockTable.Everything));
-        // Only these two are resumed before their turn. After a claim that was granted, this is the next call of the session.
-        bool hasWaited = _resumed.TryGetValue(session, out Waiter earlier) && earlier.Claim is not { IsGranted: true }
-            && (movesSlot || needsAll);
+        LockSet? used = movesSlot ? null : _used.Build();
+        bool isWide = used is not { Count: 1 } || !used[0].Resource.IsKey;
+        // Only these are resumed before their turn. After a claim that was granted, this is the next call of the session.
+        bool hasWaited = _resumed.TryGetValue(session, out Waiter earlier) && earlier.Claim is not { IsGranted: true } && isWide;
         if (earlier.IsOverdue) return false;
-        Claim? claim = movesSlot || (needsAll && HasStuckLock) ? null : Claim.OfCall(session, [.. _read.Except(_written)], [.. _written]);
+        Claim? claim = used is null ? null : Claim.OfCall(session, used);
+        if (claim is not null && isWide && IsBehindStuckLock(claim)) claim = null;
         if (claim is not null) _locks.Enqueue(claim);
         if (!hasWaited) _node.Statistics.Transactions.LockWaits++;
         MonotonicMs until = hasWaited ? earlier.Until : _node.Now.Monotonic + _node.Options.ClusterCallTimeoutMs;
-        _waiting[session] = new Waiter(claim, until, needsAll, MayBlock: (row.Flags & Flags.Blocking) != 0);
+        _waiting[session] = new Waiter(claim, until, isWide, MayBlock: (row.Flags & Flags.Blocking) != 0);
         session.Wait();
         return true;
     }
@@ -85,13 +81,10 @@ internal sealed class LockWaits : ISlotLocks
         (_waiting.TryGetValue(session, out Waiter waiter) || _resumed.TryGetValue(session, out waiter)) && !waiter.MayBlock;
 
     /// <inheritdoc/>
-    public string? Refusal(Session session, CommandRow row, in Arguments call, Flags effective)
-    {
-        if (!_resumed.GetValueOrDefault(session).IsOverdue || !MayWait(session, row)) return null;
-        if (LockAgainst(session, row, call, effective) is not { } held) return null;
-        if ((effective & (Flags.Write | Flags.MayReplicate)) != 0) session.Port?.WriteTimedOut();
-        return $"TRYAGAIN The command has not run: {((OpenPart)held.Owner).DescribeLock()}";
-    }
+    public string? Refusal(Session session, CommandRow row, in Arguments call, Flags effective) =>
+        _resumed.GetValueOrDefault(session).IsOverdue && MayWait(session, row) && LockAgainst(session, row, call, effective) is { } held
+            ? $"TRYAGAIN The command has not run: {((OpenPart)held.Owner).DescribeLock()}"
+            : null;
 
     /// <inheritdoc/>
     public string? ScriptRefusal(Session session, CommandRow row, in Arguments call) =>
@@ -122,12 +115,13 @@ internal sealed class LockWaits : ISlotLocks
     public void Tick(bool isLeading)
     {
         MonotonicMs now = _node.Now.Monotonic;
-        bool isStuck = HasStuckLock;
         var due = _waiting.Where(entry => !isLeading || IsDue(entry.Value)).ToList();
         foreach ((Session session, Waiter waiter) in due) Resume(session, isOverdue: waiter.Until <= now);
 
-        bool IsDue(Waiter waiter) => waiter.Claim is null || waiter.Until <= now || (waiter.NeedsAll && isStuck);
+        bool IsDue(Waiter waiter) => waiter.Claim is null || waiter.Until <= now || (waiter.IsWide && IsBehindStuckLock(waiter.Claim));
     }
+
+    private bool IsBehindStuckLock(Claim claim) => _parts.StuckBefore(claim, _node.Now.Monotonic) is not null;
 
     // A call is queued whatever is locked. The rest of an EXEC that was interrupted runs.
     private bool MayWait(Session session, CommandRow row) => session.IsClient && !IsReplica && !_serving.LongScripts.IsServing
@@ -137,25 +131,22 @@ internal sealed class LockWaits : ISlotLocks
         && NumberText.TryInt64(call[2], out long slot) && slot is >= 0 and < SlotIndex.Count
         && _serving.OpenTransactions!.WhyStays((int)slot) is not null;
 
-    // Leaves the slots of the call in the two sets.
     private Claim? LockAgainst(Session session, CommandRow row, in Arguments call, Flags effective)
     {
-        _read.Clear();
-        _written.Clear();
+        _used.Clear();
         if (_serving.Transactions.IsExec(row) && session.Transaction is { } transaction) Gather(session, transaction);
         else Gather(session.Db.Index, row, call);
         if (_serving.Eviction.WaitsForLocks && _serving.Refusals.Concerns(RefusalCause.Memory, effective))
-            _written.Add(LockTable.Everything);
-        foreach (int slot in _written)
-            if (_locks.LockAgainst(slot, writes: true) is { } held) return held;
-        foreach (int slot in _read)
-            if (_locks.LockAgainst(slot, writes: false) is { } held) return held;
+            _used.Add(Resource.Everything, isExclusive: true);
+        for (int i = 0; i < _used.Count; i++)
+            if (_locks.LockAgainst(_used[i].Resource, _used[i].IsExclusive) is { } held) return held;
         return null;
     }
 
     private void Gather(Session session, Transaction transaction)
     {
-        _serving.Watches.AddSlots(session, _read);
+        if (session.IsWatching)
+            Watches.ForEachKey(session, key => _used.Add(Resource.OfKey(_node.KeySlots.Of(key).Value, key), isExclusive: false));
         int database = session.Db.Index;
         foreach ((CommandRow row, SavedCall call) in transaction.Calls)
         {
@@ -167,17 +158,25 @@ internal sealed class LockWaits : ISlotLocks
 
     private void Gather(int database, CommandRow row, in Arguments call)
     {
-        bool writes = (row.Flags & (Flags.Write | Flags.RunsScript)) != 0 || row.Has(Traits.EmptiesSlots);
-        if (!writes && (row.Flags & DataFlags.Shows) == 0) return;
+        bool isExclusive = KeyLock.IsExclusiveFor(row) || row.Has(Traits.EmptiesSlots);
+        if (!isExclusive && (row.Flags & DataFlags.Shows) == 0) return;
         // FUNCTION LOAD and its kind write no key.
         if (row.Group == Group.Scripting && (row.Flags & Flags.RunsScript) == 0 && !_parts.All.Any(CallsFunction)) return;
-        var keys = new CallKeys(row, call);
-        int slot = keys.MoveNext() ? keys.SlotBy(_node.KeySlots) : LockTable.Everything;
-        (writes || MeetsExpired(_node.Databases, database, row, call, slot, _node.Now.Wall) ? _written : _read).Add(slot);
+        int before = _used.Count;
+        for (var keys = new CallKeys(row, call); keys.MoveNext();)
+        {
+            ReadOnlySpan<byte> key = call[keys.Position];
+            int slot = keys.SlotBy(_node.KeySlots);
+            bool writes = isExclusive || MeetsExpired(_node.Databases, database, slot, key, _node.Now.Wall);
+            _used.Add(KeyLock.ResourceOf(row, slot, key), writes);
+        }
+
+        if (_used.Count == before) _used.Add(Resource.Everything, isExclusive);
     }
 
-    private bool CallsFunction(OpenPart part) => part.Stage is Stage.Noted or Stage.Intended
-        && PartWork.Decode(part.Part!.Work)!.Calls.Any(call => _node.Commands.Find(call.Arguments)?.Has(Traits.NamesFunction) == true);
+    private bool CallsFunction(OpenPart part) => part.Stage is Stage.Preparing or Stage.Prepared
+        && PartWork.Of(part.Part!.Work)!.Calls.Any(call => _node.Commands.Find(call.Arguments)?.Has(Traits.NamesFunction) == true);
 
-    private readonly record struct Waiter(Claim? Claim, MonotonicMs Until, bool NeedsAll, bool MayBlock, bool IsOverdue = false);
+    /// <summary>A call that waits. One that is wide needs more than one key: several, a slot, or all.</summary>
+    private readonly record struct Waiter(Claim? Claim, MonotonicMs Until, bool IsWide, bool MayBlock, bool IsOverdue = false);
 }

@@ -1,22 +1,37 @@
 // A transaction on the node of its client, through all its attempts.
 //
-//   attempt, waiting nowhere ─ busy ─▶ attempt, waiting in order ─ a failover, a move, a pause ─▶ after a delay: the next one …
+//   Attempting, waiting nowhere ─ a lock is busy ─▶ Attempting, waiting in order ─▶ Ended
+//                     │                                 │              ▲
+//                     └─ a timeout, a failover, a move ─┴─▶ Pausing ─▶ Probing: until all its shards answer
 //
 // Each attempt has a new id and reads the slot map anew. Waits for locks are in order of arrival, so the second attempt cannot starve.
+// While it pauses and probes, it holds no locks. A step has about 100 ms, and more when a shard has answered late.
 using System;
 using System.Collections.Generic;
 using Hexad.Calls;
-using Hexad.Commands;
 using Hexad.Core;
 using Hexad.Serving;
 using Hexad.TransactionRules;
 
 namespace Hexad.CrossShard;
 
-/// <summary>A transaction whose client has no outcome yet.</summary>
-public sealed class OpenTransaction : IOrigin
+/// <summary>What a transaction does when an attempt has failed for a reason that passes.</summary>
+public enum Retries
 {
-    private const int FirstPatienceMs = 1_000, MaxDelayMs = 50, ArgumentOverheadBytes = 16;
+    /// <summary>It tries again until <c>cluster-call-timeout</c>.</summary>
+    UntilTimeout,
+
+    /// <summary>After a conflict it waits once for the locks, as long as for a step. Otherwise as <see cref="None"/>.</summary>
+    AfterConflict,
+
+    /// <summary>It is refused: its client has another way.</summary>
+    None,
+}
+
+/// <summary>A transaction whose client has no outcome yet.</summary>
+public sealed class OpenTransaction : IClientNode
+{
+    private const int MaxPauseMs = 50, ArgumentOverheadBytes = 16, BytesPerMs = 20_000, RoundTripsPerStep = 3, TimeoutGrowth = 4;
 
     private const string Room = "512 MB, and a 24th of a machine's memory";
 
@@ -24,161 +39,225 @@ public sealed class OpenTransaction : IOrigin
     private readonly CallsModule _calls;
     private readonly CrossShardModule _module;
     private readonly Caller _caller;
-    private readonly Step _first;
-    private readonly IReadOnlyList<KeyName> _watched;
+    private readonly Plan _first;
+    private readonly Action<Outcome> _done;
     private readonly MonotonicMs _deadline;
-    private readonly Dictionary<int, bool> _slots = [];
-    private Action<Outcome>? _done;
-    private ShardPlan _plan = null!;
-    private Attempt? _attempt;
-    private Step _step;
-    private MonotonicMs _attemptedAt;
-    private int _patienceMs = FirstPatienceMs, _delayMs;
-    private bool _waits, _writes;
+    private State _state = State.Pausing;
+    private PartFormat _newestFormat = PartFormat.KeyLocks;
+    private List<PendingRpc>? _probes;
+    private int _failures, _pauseMs, _leastStepTimeoutMs;
 
-    internal OpenTransaction(
-        NodeState node, CallsModule calls, CrossShardModule module, Session client, Step first, IReadOnlyList<KeyName> watched,
-        Action<Outcome> done, int roomBytes = Reply.MaxResultBytes)
+    // Of the present attempt.
+    private ShardParts _parts = null!;
+    private Attempt? _attempt;
+    private Plan _phase;
+    private MonotonicMs _attemptedAt;
+
+    internal OpenTransaction(NodeState node, CallsModule calls, CrossShardModule module, Caller caller, Plan plan, Action<Outcome> done)
     {
-        (_node, _calls, _module, _first, _step, _watched, _done) = (node, calls, module, first, first, watched, done);
-        bool noTouch = (client.Flags & SessionFlags.NoTouch) != 0;
-        _caller = new Caller(calls.Myself.Id, client.Id, client.User?.Name, client.Resp3, noTouch, roomBytes);
+        (_node, _calls, _module, _caller, _first, _phase, _done) = (node, calls, module, caller, plan, plan, done);
         _deadline = node.Now.Monotonic + calls.TimeoutMs;
         module.OpenCount++;
-        Lock(watched, isExclusive: false);
-        // A script may meet expired keys that it has not declared, so it shares its slot with nobody.
-        foreach (SlotCall call in first.Calls)
-            Lock(call.Slot, ShardPlan.RowOf(node.Commands, call) is { } row && (row.Flags & (Flags.Write | Flags.RunsScript)) != 0);
     }
+
+    private enum State { Attempting, Pausing, Probing, Ended }
+
+    internal IReadOnlyList<KeyName> Watched { get; init; } = [];
+
+    internal Retries Retries { get; init; }
+
+    private TransactionTransport Transport => _module.Transport;
 
     /// <summary>The client has gone, and gets no outcome. The transaction runs whole or not at all.</summary>
     public void Cancel()
     {
-        if (_done is null) return;
+        if (_state == State.Ended) return;
         _attempt?.Cancel();
-        _done = null;
+        _probes?.ForEach(static probe => probe.Cancel());
+        _state = State.Ended;
         _module.OpenCount--;
-    }
-
-    internal void Lock(IReadOnlyList<KeyName> keys, bool isExclusive)
-    {
-        foreach (KeyName key in keys) Lock(_node.KeySlots.Of(key.Key).Value, isExclusive);
     }
 
     internal OpenTransaction Begin()
     {
         if (Excess(_first) is { } excess) _module.After(0, () => End(OutcomeKind.Refused, excess));
-        else if (_slots.Count == 0) _module.After(0, () => End(OutcomeKind.Done, null));
         else Try();
         return this;
     }
 
-    void IOrigin.Send(Request request)
+    void IClientNode.Send(Request request)
     {
         Attempt attempt = _attempt!;
-        Courier.Send(_calls, request, reply => attempt.Answered(request, reply));
+        Transport.Send(request, isFromCoordinator: false, response => attempt.Responded(request, response));
     }
 
-    void IOrigin.Looked(byte[][] results)
+    void IClientNode.HasRead(byte[][] results)
     {
-        if (_step.Choose is { } choose)
+        Invariant.That(_state == State.Attempting);
+        if (_phase.Next is { } next)
         {
             if (RepliesOf(results) is not { } replies) return;
-            _step = choose(replies);
-            if (Excess(_step) is { } excess) End(OutcomeKind.Refused, excess);
-            if (_done is null) return;
+            _phase = next(Plan.ArraysOf(replies));
+            if (Excess(_phase) is { } excess) End(OutcomeKind.Refused, excess);
+            if (_state == State.Ended) return;
+            _parts.Assign(_phase.Calls);
+            _attempt!.StepTimeoutMs = StepTimeoutMs();
         }
 
-        if (_step.Choose is null) Finish(Split(_step.Calls, []));
-        else _attempt!.Look(Split(_step.Calls, []));
+        if (_phase.Next is null) _attempt!.Finish(_parts.Next(_caller), _parts.Coordinator);
+        else _attempt!.Read(_parts.Next(_caller));
     }
 
-    void IOrigin.Ended(Reply outcome)
+    void IClientNode.Ended(Response outcome)
     {
+        Invariant.That(_state == State.Attempting);
         switch (outcome.Verdict)
         {
             case Verdict.Yes:
-                if (RepliesOf(outcome.Results) is { } replies) End(OutcomeKind.Done, null, replies);
+                if (RepliesOf(outcome.Results) is { } replies) End(OutcomeKind.Done, null, _phase.ReplyOf(replies));
                 break;
             case Verdict.Changed: End(OutcomeKind.WatchedKeyChanged, null); break;
             case Verdict.Refused: End(OutcomeKind.Refused, outcome.Reason); break;
             case Verdict.Unknown: EndUnknown(outcome.Reason); break;
-            default: TryAgain(outcome); break;
+            default: Failed(outcome); break;
         }
     }
 
-    private void Lock(int slot, bool isExclusive) => _slots[slot] = isExclusive || _slots.GetValueOrDefault(slot);
+    private void MoveTo(State next)
+    {
+        Invariant.That((_state, next) is (not State.Ended, State.Attempting) or (State.Attempting or State.Probing, State.Pausing)
+            or (State.Pausing, State.Probing));
+        _state = next;
+    }
 
     private void Try()
     {
-        if (_done is null) return;
-        (_plan, _step, _attemptedAt, _writes) = (new ShardPlan(_slots, _calls), _first, _node.Now.Monotonic, false);
-        int waitMs = _waits || _plan.Count == 1 ? (int)Math.Max(1, _deadline - _attemptedAt) : 0;
-        _attempt = new Attempt(this, _module.NewId(), waitMs, _patienceMs);
-        bool mayBeDirect = _plan.Count == 1 || (!_waits && _slots.ContainsValue(true));
-        if (_first.Choose is not null) _attempt.Lock(Split(_first.Calls, _watched));
-        else if (mayBeDirect && Split(_first.Calls, _watched) is var parts && _attempt.MaySkipLock(parts)) Finish(parts);
-        else _attempt.Lock(Split([], _watched));
+        MoveTo(State.Attempting);
+        PartFormat format = Transport.AllKnowKeyLocks ? _newestFormat : PartFormat.SlotLocks;
+        (_parts, _phase, _attemptedAt) = (new ShardParts(_node, _calls, format, _first, Watched), _first, _node.Now.Monotonic);
+        Invariant.That(_parts.Count > 0);
+        (bool mayWait, int stepTimeoutMs) = (_failures > 0 || _parts.Count == 1, StepTimeoutMs());
+        int waitMs = !mayWait ? 0 : Retries == Retries.UntilTimeout ? (int)Math.Max(1, _deadline - _attemptedAt) : stepTimeoutMs;
+        Attempt attempt = _attempt = new Attempt(this, _module.NewId(), waitMs) { StepTimeoutMs = stepTimeoutMs };
+        // A watched key must not expire before the time of the transaction, which is known only when all locks are granted.
+        bool mayBeDirect = _parts.Count == 1 || (!mayWait && _parts.Writes && Watched.Count == 0);
+        if (_parts.Count > 1 && SilentSlot() is { } slot) _calls.Soon(() => Failed(TransactionTransport.NoAnswer(slot)));
+        else if (_first.Next is not null) attempt.Lock(_parts.First(_caller, withCalls: true));
+        else if (mayBeDirect && _parts.First(_caller, withCalls: true) is var parts && attempt.MaySkipLock(parts))
+            attempt.Finish(parts, _parts.Coordinator);
+        else attempt.Lock(_parts.First(_caller, withCalls: false));
     }
 
-    private void Finish(Part[] parts)
+    private int? SilentSlot()
     {
-        _writes = Array.Exists(parts, static part => part.Writes);
-        _attempt!.Finish(parts);
+        for (int i = 0; i < _parts.Count; i++)
+            if (Transport.IsSilent(_parts.SlotOf(i))) return _parts.SlotOf(i);
+        return null;
     }
 
-    private void TryAgain(Reply failure)
+    private int StepTimeoutMs()
     {
-        MonotonicMs now = _node.Now.Monotonic;
-        if (now >= _deadline)
-        {
-            End(OutcomeKind.TimedOut, $"TRYAGAIN The command has not run within cluster-call-timeout: {failure.Reason}");
-            return;
-        }
+        int roundTripMs = 0;
+        for (int i = 0; i < _parts.Count; i++) roundTripMs = Math.Max(roundTripMs, Transport.RoundTripMs(_parts.SlotOf(i)));
+        long ms = _module.MinStepTimeoutMs + RoundTripsPerStep * roundTripMs + (BytesOf(_phase) + _phase.ReplyBytes) / BytesPerMs;
+        return (int)Math.Min(Math.Max(ms, _leastStepTimeoutMs), _calls.TimeoutMs);
+    }
 
+    private void Failed(Response failure)
+    {
+        if (_state == State.Ended || EndsAfter(failure)) return;
         _node.Statistics.Transactions.Retries++;
-        // A slow shard or a large transaction must not fail in the same way for ever.
-        if (now - _attemptedAt >= _patienceMs) _patienceMs = (int)Math.Min(2L * _patienceMs, _calls.TimeoutMs);
-        _waits = true;
-        if (failure.Verdict == Verdict.Busy) Try();
-        else _module.After(_delayMs = Math.Clamp(2 * _delayMs, 1, MaxDelayMs), Try);
+        _failures++;
+        // A slow link or a large transaction must not fail in the same way for ever.
+        if (_node.Now.Monotonic - _attemptedAt >= _attempt!.StepTimeoutMs && failure.Verdict != Verdict.Busy)
+            _leastStepTimeoutMs = (int)Math.Min((long)TimeoutGrowth * _attempt.StepTimeoutMs, _calls.TimeoutMs);
+        if (failure.Verdict == Verdict.Unsupported) _newestFormat = PartFormat.SlotLocks;
+        if (failure.Verdict is Verdict.Busy or Verdict.Unsupported) Try();
+        else Pause();
     }
 
-    private Part[] Split(IReadOnlyList<SlotCall> calls, IReadOnlyList<KeyName> watched) =>
-        _plan.Split(_node.Commands, _caller, calls, watched);
+    private bool EndsAfter(Response failure)
+    {
+        bool isRetried = Retries == Retries.UntilTimeout || failure.Verdict == Verdict.Unsupported
+            || (Retries == Retries.AfterConflict && failure.Verdict == Verdict.Busy);
+        if (!isRetried) End(OutcomeKind.Refused, $"TRYAGAIN {failure.Reason}");
+        else if (_node.Now.Monotonic >= _deadline) EndTimedOut(failure.Reason);
+        return _state == State.Ended;
+    }
+
+    private void Pause()
+    {
+        MoveTo(State.Pausing);
+        _module.After(_pauseMs = Math.Clamp(2 * _pauseMs, 1, MaxPauseMs), () =>
+        {
+            if (_state == State.Ended) return;
+            if (_parts.Count == 1) Try();
+            else Probe();
+        });
+    }
+
+    private void Probe()
+    {
+        MoveTo(State.Probing);
+        (int open, int timeoutMs) = (_parts.Count, (int)Math.Max(MaxPauseMs, _deadline - _node.Now.Monotonic));
+        _probes = [];
+        for (int i = 0; i < _parts.Count; i++) _probes.Add(Transport.Probe(_parts.SlotOf(i), timeoutMs, Answered));
+
+        void Answered(Response response)
+        {
+            if (response.Verdict == Verdict.Refused) End(OutcomeKind.Refused, response.Reason);
+            else if (response.Verdict != Verdict.No && _node.Now.Monotonic >= _deadline) EndTimedOut(response.Reason);
+            else if (--open == 0 && MayHaveBeenKilled()) EndTimedOut("its script has run long, and may have been killed");
+            else if (open == 0) Try();
+        }
+    }
+
+    // Without a write, scripts run before the outcome is known. One that an operator has killed must not begin again.
+    private bool MayHaveBeenKilled() => _parts is { RunsScript: true, Writes: false } && _attempt!.HasConfirmed
+        && _node.Now.Monotonic - _attemptedAt > _node.Options.BusyReplyThresholdMs;
 
     // Null if the transaction has ended instead.
-    private byte[][]? RepliesOf(byte[][] results)
+    private ReadOnlyMemory<byte>[]? RepliesOf(byte[][] results)
     {
-        if (_plan.Merge(results, _step.Calls.Count) is { } replies) return replies;
-        if (_writes) EndUnknown($"its replies may have at most {Room}");
+        if (_parts.Merge(results) is { } replies) return replies;
+        if (_parts.Writes) EndUnknown($"its replies may have at most {Room}");
         else End(OutcomeKind.Refused, $"ERR The replies of a transaction across hash slots may have at most {Room}");
         return null;
     }
 
-    private string? Excess(Step step)
+    private long BytesOf(Plan phase)
     {
-        long bytes = 0, limit = Math.Min(_node.Options.ClusterTransactionMaxBytes, _module.RoomBytes);
-        foreach (KeyName key in _watched) bytes += key.Key.Length + ArgumentOverheadBytes;
-        foreach (SlotCall call in step.Calls)
-            foreach (byte[] argument in call.Arguments) bytes += argument.Length + ArgumentOverheadBytes;
+        long bytes = 0;
+        for (int i = 0; i < Watched.Count; i++) bytes += Watched[i].Key.Length + ArgumentOverheadBytes;
+        for (int i = 0; i < phase.Calls.Count; i++)
+            bytes += phase.Calls[i].Bytes.Length + (long)phase.Calls[i].Ranges.Length * ArgumentOverheadBytes;
+        return bytes;
+    }
+
+    private string? Excess(Plan phase)
+    {
+        long bytes = BytesOf(phase), limit = Math.Min(_node.Options.ClusterTransactionMaxBytes, _module.RoomBytes);
         string cause = limit == _module.RoomBytes ? "a 24th of the machine's memory" : "cluster-transaction-max-bytes";
         return bytes <= limit ? null
             : $"ERR A transaction across hash slots may have at most {limit} bytes ({cause}). This one has {bytes}";
     }
 
+    private void EndTimedOut(string reason) =>
+        End(OutcomeKind.TimedOut, $"TRYAGAIN The command has not run within cluster-call-timeout: {reason}");
+
     private void EndUnknown(string reason) =>
         End(OutcomeKind.Unknown, $"UNCOMMITTED The command may or may not have taken effect: {reason}");
 
-    private void End(OutcomeKind kind, string? error, byte[][]? replies = null)
+    private void End(OutcomeKind kind, string? error, ReadOnlyMemory<byte>[]? reply = null)
     {
-        if (_done is not { } done) return;
+        if (_state == State.Ended) return;
         Cancel();
         ref TransactionCounts counts = ref _node.Statistics.Transactions;
         if (kind == OutcomeKind.Unknown) counts.Unknown++;
         else if (kind != OutcomeKind.Done) counts.Refused++;
-        else if (_writes) counts.Committed++;
+        else if (_parts.Writes) counts.Committed++;
         else counts.Reads++;
-        done(new Outcome(kind, replies ?? [], error));
+        bool isWrite = kind == OutcomeKind.TimedOut || (kind == OutcomeKind.Done && _parts.Writes);
+        _done(new Outcome(kind, reply ?? [], error) { WrittenSlots = isWrite ? _parts.WrittenSlots() : [] });
     }
 }

@@ -2,6 +2,7 @@ using System;
 using System.Linq;
 using Hexad.Commands;
 using Hexad.Core;
+using Hexad.Keyspace;
 using Hexad.Scripting;
 using Hexad.Serving;
 using Hexad.TransactionRules;
@@ -9,32 +10,69 @@ using Hexad.Wire.Resp;
 
 namespace Hexad.CrossShard;
 
-/// <summary>All that can refuse the commands of a part. It is asked before "yes", and never afterwards.</summary>
+/// <summary>All that can refuse the calls of a part. It is asked before "yes", and never afterwards.</summary>
 internal sealed class PartChecks(NodeState node, ServingModule serving, Scripts scripts, PartRunner runner)
 {
-    private static readonly Reply Malformed = Reply.Refused("ERR A node has sent a malformed part of a transaction");
+    private static readonly Response Malformed = Response.Refused("ERR A node has sent a malformed part of a transaction");
 
-    public Reply? Check(ref Part part, UnixMs time)
+    /// <summary>Leaves the part with its work decoded.</summary>
+    public Response? Check(ref Part part, UnixMs time)
     {
-        if (PartWork.Decode(part.Work) is not { } work) return Malformed;
-        if (work.Watched.Length > 0 && HasChanged(work)) return new Reply(Verdict.Changed, []);
+        if (part.Work.Bytes.IsEmpty) return null;
+        if (PartWork.Of(part.Work) is not { } work) return Malformed;
+        part = part with { Work = work };
+        if (work.Watched.Length > 0 && HasChanged(work)) return new Response(Verdict.Changed, []);
         if (work.Calls.Length == 0) return null;
         Session session = runner.SessionFor(work.Caller);
-        if (session.User is null && work.Caller.User is { } name) return Reply.Refused($"NOPERM A shard does not know the user {name}");
+        if (session.User is null && work.Caller.User is { } name) return Response.Refused($"NOPERM A shard does not know the user {name}");
         Flags does = Flags.None;
-        foreach (PartCall call in work.Calls)
+        var rows = new CommandRow[work.Calls.Length];
+        for (int i = 0; i < rows.Length; i++)
         {
-            if (runner.WhyUnfit(call, out CommandRow row) is { } unfit) return Reply.Refused(unfit);
-            bool writes = ShardPlan.Writes(row);
-            if (!part.Covers(call.Slot, writes) || (writes && !part.Writes)) return Malformed;
+            ref readonly TransactionCall call = ref work.Calls[i];
+            if (runner.WhyUnfit(call, out CommandRow row) is { } unfit) return Response.Refused(unfit);
+            if (CheckKeys(part, call, rows[i] = row, time) is { } refusal) return refusal;
             if ((NoPermission(session, row, call) ?? serving.Refusals.OlderMembers.RefusalOf(row, call.Arguments)) is { } error)
-                return Reply.Refused(error);
-            if (LockWaits.MeetsExpired(node.Databases, call.Database, row, call.Arguments, call.Slot, time))
-                return Reply.Later("a key expires while another transaction reads it");
+                return Response.Refused(error);
             does |= FlagsOf(row, call.Arguments);
         }
 
+        work.Rows = rows;
         return ByConditions(does) ?? ((does & Flags.RunsScript) == 0 ? null : AddScripts(ref part, work));
+    }
+
+    /// <summary>Whether a key that a checked part has read or watched exists at the first time, and has expired at the second.</summary>
+    public bool ExpiresBetween(Part part, UnixMs earlier, UnixMs later)
+    {
+        PartWork work = PartWork.Of(part.Work)!;
+        foreach (KeyName key in work.Watched)
+            if (FrozenKeys.MayExpireWithin(node.Databases[key.Database], key.Key, earlier, later)) return true;
+        for (int i = 0; i < work.Calls.Length; i++)
+        {
+            Arguments call = work.Calls[i].Arguments;
+            for (var keys = new CallKeys(work.Rows![i], call); keys.MoveNext();)
+                if (FrozenKeys.MayExpireWithin(node.Databases[work.Calls[i].Database], call[keys.Position], earlier, later)) return true;
+        }
+
+        return false;
+    }
+
+    private Response? CheckKeys(Part part, in TransactionCall call, CommandRow row, UnixMs time)
+    {
+        Arguments arguments = call.Arguments;
+        bool hasKeys = false, writes = row.MayWrite;
+        if ((writes && !part.Writes) || (call.Slot < 0 && part.Format != PartFormat.KeyLocks)) return Malformed;
+        for (var keys = new CallKeys(row, arguments); keys.MoveNext(); hasKeys = true)
+        {
+            ReadOnlySpan<byte> key = arguments[keys.Position];
+            int slot = keys.SlotBy(node.KeySlots);
+            if (call.Slot >= 0 && slot != call.Slot) return Response.Refused("CROSSSLOT Keys in request don't hash to the same slot");
+            if (!part.Locks.Covers(call.ResourceOf(row, slot, key), writes)) return Malformed;
+            if (!writes && LockWaits.MeetsExpired(node.Databases, call.Database, slot, key, time))
+                return Response.Later("a key expires while another transaction reads it");
+        }
+
+        return hasKeys ? null : Response.Refused(PartRunner.NotAllowed(row));
     }
 
     // A session that has lost its watches, or never had them, cannot vouch for a key.
@@ -45,7 +83,7 @@ internal sealed class PartChecks(NodeState node, ServingModule serving, Scripts 
             && Array.Exists(clean, session => serving.Watches.Has(session, key.Database, key.Key)));
     }
 
-    private string? NoPermission(Session session, CommandRow row, PartCall call)
+    private string? NoPermission(Session session, CommandRow row, in TransactionCall call)
     {
         if (call.IsTrusted || (session.Flags & SessionFlags.Restricted) == 0) return null;
         session.Db = node.Databases[call.Database];
@@ -61,24 +99,25 @@ internal sealed class PartChecks(NodeState node, ServingModule serving, Scripts 
         return (declared & Flags.MayReplicate) != 0 ? declared | Flags.Write | Flags.DenyOom : declared;
     }
 
-    private Reply? ByConditions(Flags does)
+    private Response? ByConditions(Flags does)
     {
         if (serving.Pause.Scope == PauseScope.Everything || serving.Refusals.Concerns(RefusalCause.Pause, does))
-            return Reply.Later("clients are paused");
+            return Response.Later("clients are paused");
         bool needsMemory = serving.Refusals.Concerns(RefusalCause.Memory, does);
-        if (needsMemory && serving.Eviction.WaitsForLocks) return Reply.Later("the keys that could be evicted are in locked hash slots");
-        return serving.Refusals.OfCall(does, needsMemory && serving.Eviction.HasFailed, out _) is { } error ? Reply.Refused(error) : null;
+        if (needsMemory && serving.Eviction.WaitsForLocks) return Response.Later("the keys that could be evicted are locked");
+        string? error = serving.Refusals.OfCall(does, needsMemory && serving.Eviction.HasFailed, out _);
+        return error is null ? null : Response.Refused(error);
     }
 
-    private Reply? AddScripts(ref Part part, PartWork work)
+    private Response? AddScripts(ref Part part, PartWork work)
     {
         byte[][] sources =
             [.. work.Calls.Select(runner.ScriptNamedBy).OfType<ScriptId>().Distinct().Select(scripts.Cache.Find).OfType<Script>()
                 .Select(static script => script.Source)];
         if (sources.Length == 0) return null;
-        if (part.Work.Length + sources.Sum(static source => (long)source.Length) > runner.RoomBytes)
-            return Reply.Refused($"ERR The commands and scripts of a transaction may have at most {runner.RoomBytes} bytes on a shard");
-        part = part with { Work = work.WithScripts(part.Work, sources) };
+        if (work.Bytes.Length + sources.Sum(static source => (long)source.Length) > runner.RoomBytes)
+            return Response.Refused($"ERR The commands and scripts of a transaction may have at most {runner.RoomBytes} bytes on a shard");
+        part = part with { Work = work.WithScripts(sources) };
         return null;
     }
 }

@@ -9,9 +9,11 @@ using Hexad.Access;
 using Hexad.Calls;
 using Hexad.Commands;
 using Hexad.Core;
+using Hexad.Keyspace;
 using Hexad.Scripting;
 using Hexad.Serving;
 using Hexad.Serving.Seam;
+using Hexad.Structures;
 using Hexad.TransactionRules;
 using Hexad.Wire;
 using Hexad.Wire.Resp;
@@ -42,7 +44,7 @@ internal sealed class PartRunner
     public Caller? Running { get; private set; }
 
     /// <summary>The limit on the commands and on the replies of a transaction, of which a node has several copies at a time.</summary>
-    public long RoomBytes => Math.Min(Reply.MaxResultBytes, _serving.Services.Propagation.AssuredBytes / 3);
+    public long RoomBytes => Math.Min(Response.MaxResultBytes, _serving.Services.Propagation.AssuredBytes / 3);
 
     /// <summary>Counts the runs during which this node may have been replaced.</summary>
     public long LostRuns { get; private set; }
@@ -60,40 +62,38 @@ internal sealed class PartRunner
     public IEnumerable<Session> SessionsOf(Caller caller)
     {
         if (caller.Origin == _calls.Myself.Id && _serving.Sessions.Find(caller.ClientId) is { } own) yield return own;
-        if (_calls.SessionOf(caller.Origin, caller.ClientId) is { } guest) yield return guest;
+        if (_calls.SessionOf(caller.Origin, caller.ClientId) is { } forwarded) yield return forwarded;
     }
 
+    public static string NotAllowed(CommandRow row) => $"ERR Command '{row.FullName}' is not allowed in a transaction across hash slots";
+
     /// <summary>Why a call can be in no transaction on this node, or null.</summary>
-    public string? WhyUnfit(PartCall call, out CommandRow row)
+    public string? WhyUnfit(in TransactionCall call, out CommandRow row)
     {
         Arguments arguments = call.Arguments;
         row = _node.Commands.Find(arguments)!;
         if (row is null) return "ERR A shard does not know a command of the transaction";
         if (!row.Accepts(arguments.Count)) return ErrorReplies.WrongArity(row.FullName);
         if (call.Database >= _node.Databases.VisibleCount) return "ERR DB index is out of range";
-        bool hasKeys = false;
-        for (var keys = new CallKeys(row, arguments); keys.MoveNext(); hasKeys = true)
-            if (keys.SlotBy(_node.KeySlots) != call.Slot) return "CROSSSLOT Keys in request don't hash to the same slot";
         bool isOnData = (row.Flags & (DataFlags.Uses | Flags.RunsScript)) != 0 && (row.Flags & (Flags.NoMulti | Flags.Protected)) == 0;
+        bool hasSlots = call.Slot >= 0 || (MergedReply.Splits(row) && row.NamesAllKeys);
         // The commands of a migration wait, or leave something open in their session.
-        return hasKeys && isOnData && !row.Has(Traits.MigratesKeys) && (row.Flags & Flags.Asking) == 0
-            ? null
-            : $"ERR Command '{row.FullName}' is not allowed in a transaction across hash slots";
+        return isOnData && hasSlots && !row.Has(Traits.MigratesKeys) && (row.Flags & Flags.Asking) == 0 ? null : NotAllowed(row);
     }
 
     /// <summary>The script that a call names by its SHA-1, or null.</summary>
-    public ScriptId? ScriptNamedBy(PartCall call) => _node.Commands.Find(call.Arguments)?.Has(Traits.NamesScript) == true
+    public ScriptId? ScriptNamedBy(TransactionCall call) => _node.Commands.Find(call.Arguments)?.Has(Traits.NamesScript) == true
         && call.Arguments.Count > 1 && ScriptId.TryParse(call.Arguments[1], out ScriptId id) ? id : null;
 
     public byte[] Run(Part part, UnixMs time, RecordChange? change)
     {
-        if (part.Work.Length == 0 && change is null) return [];
-        PartWork work = PartWork.Decode(part.Work)!;
+        if (part.Work.Bytes.IsEmpty && change is null) return [];
+        PartWork work = PartWork.Of(part.Work)!;
         Session session = SessionFor(work.Caller);
         StepTime present = _node.Now, then = present with { WallUs = time.Value * 1000 };
         _node.SetClock(then);
         (Running, _hasRecord, _interruptedAtMs, _longestGapMs, _secondGapMs) = (work.Caller, change is not null, 0, 0, 0);
-        _serving.Part.Begin(session, mayRunLong: part.Exclusive.Length > 0 && Array.Exists(work.Calls, RunsScript));
+        _serving.Part.Begin(session, mayRunLong: part.Locks.HasExclusive && RunsScript(work));
         _beganNs = _serving.Dispatcher.Clock.LastReading;
         if (change is { } record)
         {
@@ -101,14 +101,7 @@ internal sealed class PartRunner
             _serving.Atomic.Writes();
         }
 
-        Packer? result = new();
-        Dictionary<ScriptId, byte[]>? sources = null;
-        foreach (PartCall call in work.Calls)
-        {
-            if (work.Scripts.Length > 0) LoadScript(call, work, ref sources);
-            Run(session, work.Caller, call, ref result);
-        }
-
+        Packer? result = RunCalls(session, work, mayLackSlots: part.Writes && part.Locks.HasSlot(IsLost));
         _serving.Part.End();
         (Running, _hasRecord) = (null, false);
         // After a long script, the clock has the time of its end.
@@ -124,10 +117,66 @@ internal sealed class PartRunner
         _serving.Dispatcher.PropagatePending();
     }
 
-    private bool RunsScript(PartCall call) => _node.Commands.Find(call.Arguments) is { } row && (row.Flags & Flags.RunsScript) != 0;
+    /// <summary>Whether a slot belongs to another shard. If a record names it, only force can have done that.</summary>
+    public bool IsLost(int slot) => _calls.OwnerOf(slot) is { IsMyself: false } owner && owner.ShardId != _calls.Myself.ShardId;
+
+    private bool RunsScript(PartWork work)
+    {
+        for (int i = 0; i < work.Calls.Length; i++)
+            if (work.RowOf(_node.Commands, i) is { } row && (row.Flags & Flags.RunsScript) != 0) return true;
+        return false;
+    }
+
+    // Returns the replies, or null if they have found no room.
+    private Packer? RunCalls(Session session, PartWork work, bool mayLackSlots)
+    {
+        Packer? result = new();
+        Dictionary<ScriptId, byte[]>? sources = null;
+        Span<KeyHash> keys = stackalloc KeyHash[BlockFetch.MaxCount];
+        for (int i = 0; i < work.Calls.Length; i++)
+        {
+            ref readonly TransactionCall call = ref work.Calls[i];
+            if (i % keys.Length == 0) Prefetch(work, i, keys);
+            if (work.Scripts.Length > 0) LoadScript(call, work, ref sources);
+            CommandRow row = work.Rows?[i]!;
+            if (((row is null ? WhyUnfit(call, out row) : null) ?? WhySkipped(session, work.Caller, row, call, mayLackSlots)) is { } error)
+            {
+                if (_serving.Atomic.StopReason is null)
+                    _node.Host.Log(LogLevel.Warning, $"A command of a transaction across shards cannot run: {error}");
+                result?.Text($"-{error}\r\n");
+                continue;
+            }
+
+            if (result is null && !row.MayWrite) continue;
+            (session.Db, session.Resp3) = (_node.Databases[call.Database], work.Caller.Resp3 && !call.IsResp2);
+            long roomBytes = Math.Min(RoomBytes, work.Caller.RoomBytes) - result?.Length ?? 0;
+            bool isRepeated = i + 1 < work.Calls.Length && work.Rows?[i + 1] == row;
+            OutputQueue reply = _serving.Part.Call(row, call.Arguments, call.Slot, keys[i % keys.Length], isRepeated, roomBytes);
+            if (result is null || reply.IsCut || reply.Length > roomBytes) result = null;
+            else if (reply.FirstPart.Length < reply.Length) result.Bytes(reply.ToArray());
+            else result.Bytes(reply.FirstPart);
+        }
+
+        return result;
+    }
+
+    // Hashes the first keys of the next calls, and fetches their entries together. A call with many keys does that itself.
+    private void Prefetch(PartWork work, int from, Span<KeyHash> keys)
+    {
+        keys.Clear();
+        if (work.Rows is not { Length: > 1 } rows) return;
+        Database database = _node.Databases[work.Calls[from].Database];
+        for (int i = from; i < Math.Min(from + keys.Length, rows.Length); i++)
+        {
+            Arguments call = work.Calls[i].Arguments;
+            if (rows[i].FirstKey is > 0 and int at && at < call.Count) keys[i - from] = database.HashOf(call[at]);
+        }
+
+        database.Fetch(keys);
+    }
 
     // Right before its call, since other scripts of the part could evict it. One that fails to load gets NOSCRIPT.
-    private void LoadScript(PartCall call, PartWork work, ref Dictionary<ScriptId, byte[]>? sources)
+    private void LoadScript(TransactionCall call, PartWork work, ref Dictionary<ScriptId, byte[]>? sources)
     {
         if (ScriptNamedBy(call) is not { } id || _scripts.Cache.Find(id) is not null) return;
         if (sources is null)
@@ -140,33 +189,21 @@ internal sealed class PartRunner
             _node.Host.Log(LogLevel.Warning, $"A script of a transaction across shards cannot be loaded: {error}");
     }
 
-    private void Run(Session session, Caller caller, PartCall call, ref Packer? result)
-    {
-        if ((WhyUnfit(call, out CommandRow row) ?? WhySkipped(session, caller, row, call)) is { } error)
-        {
-            if (_serving.Atomic.StopReason is null)
-                _node.Host.Log(LogLevel.Warning, $"A command of a transaction across shards cannot run: {error}");
-            result?.Text($"-{error}\r\n");
-            return;
-        }
-
-        if (result is null && !ShardPlan.Writes(row)) return;
-        (session.Db, session.Resp3) = (_node.Databases[call.Database], caller.Resp3 && !call.IsResp2);
-        long roomBytes = Math.Min(RoomBytes, caller.RoomBytes) - result?.Length ?? 0;
-        OutputQueue reply = _serving.Part.Call(row, call.Arguments, call.Slot, roomBytes);
-        if (result is null || reply.IsCut || reply.Length > roomBytes) result = null;
-        else if (reply.FirstPart.Length < reply.Length) result.Bytes(reply.ToArray());
-        else result.Bytes(reply.FirstPart);
-    }
-
     // What an operator has taken away by force since the part was checked.
-    private string? WhySkipped(Session session, Caller caller, CommandRow row, PartCall call) =>
+    private string? WhySkipped(Session session, Caller caller, CommandRow row, in TransactionCall call, bool mayLackSlots) =>
         _serving.Atomic.StopReason is not null ? "ERR Command not executed: an earlier script of this transaction was killed"
-        : _calls.OwnerOf(call.Slot) is { } owner && owner.ShardId != _calls.Myself.ShardId
-            ? $"ERR Hash slot {call.Slot} has been given to another shard in the middle of the transaction"
+        : mayLackSlots && LostSlotOf(row, call.Arguments) is { } slot
+            ? $"ERR Hash slot {slot} has been given to another shard in the middle of the transaction"
         : (row.Flags & Flags.RunsScript) != 0 && session.User is null && caller.User is { } name
             ? $"NOPERM The user {name} of the script does not exist any more"
         : null;
+
+    private int? LostSlotOf(CommandRow row, in Arguments call)
+    {
+        for (var keys = new CallKeys(row, call); keys.MoveNext();)
+            if (keys.SlotBy(_node.KeySlots) is var slot && IsLost(slot)) return slot;
+        return null;
+    }
 
     private void Propagate(RecordChange change)
     {

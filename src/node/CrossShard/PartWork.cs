@@ -1,10 +1,14 @@
-// The commands of a part, as messages and intents hold them. A part with nothing to do has no bytes.
+// The calls of a part, as requests and intents hold them. A part with nothing to do has no bytes.
 //
 //   node, client, user?, RESP3, no-touch, room │ watched: (database, key)…
 //   calls: (slot, database, trusted, RESP2, arguments…)… │ scripts…
+//
+// The slot of a call with keys of several slots is 16384. Only PartFormat.KeyLocks has such calls.
 using System;
 using System.Collections.Generic;
+using Hexad.Commands;
 using Hexad.Core;
+using Hexad.Serving;
 using Hexad.TransactionRules;
 using Hexad.Wire.Resp;
 
@@ -13,73 +17,106 @@ namespace Hexad.CrossShard;
 /// <summary>The client of a transaction, and the length of the replies that it takes from one shard.</summary>
 internal readonly record struct Caller(NodeId Origin, long ClientId, string? User, bool Resp3, bool NoTouch, int RoomBytes);
 
-/// <summary>A call whose arguments stay in the bytes of its part.</summary>
-internal readonly record struct PartCall(int Slot, int Database, bool IsTrusted, bool IsResp2, byte[] Bytes, ArgumentRange[] Ranges)
+/// <summary>The work of a part, decoded. The arguments of its calls stay in its bytes.</summary>
+internal sealed class PartWork : Work
 {
-    public Arguments Arguments => new(Bytes, Ranges);
-}
+    private static readonly PartWork Nothing = new(default);
 
-/// <summary>The cache of scripts is no data, so a part that has been checked has the sources of those that its calls name.</summary>
-internal sealed record PartWork(Caller Caller, KeyName[] Watched, PartCall[] Calls, int ScriptsAt, byte[][] Scripts)
-{
-    private static readonly PartWork Nothing = new(default, [], [], 0, []);
+    private int _scriptsAt;
 
-    public static byte[] Encode(Caller caller, IReadOnlyList<KeyName> watched, IReadOnlyList<SlotCall> calls)
+    private PartWork(ReadOnlyMemory<byte> bytes) : base(bytes)
     {
-        if (watched.Count + calls.Count == 0) return [];
-        Span<byte> origin = stackalloc byte[HexId.TextLength];
-        caller.Origin.Value.Write(origin);
-        Packer fields = new Packer().Bytes(origin).Number(caller.ClientId).Flag(caller.User is not null);
-        if (caller.User is { } user) fields.Text(user);
-        fields.Flag(caller.Resp3).Flag(caller.NoTouch).Number(caller.RoomBytes).Number(watched.Count);
-        foreach (KeyName key in watched) fields.Number(key.Database).Bytes(key.Key);
-        fields.Number(calls.Count);
-        foreach (SlotCall call in calls)
-        {
-            fields.Number(call.Slot).Number(call.Database).Flag(call.IsTrusted).Flag(call.IsResp2).Number(call.Arguments.Length);
-            foreach (byte[] argument in call.Arguments) fields.Bytes(argument);
-        }
-
-        return fields.Number(0).ToArray();
     }
 
-    /// <summary>The bytes that it was decoded from, with these sources.</summary>
-    public byte[] WithScripts(byte[] bytes, IReadOnlyCollection<byte[]> sources)
+    public Caller Caller { get; private init; }
+
+    public KeyName[] Watched { get; private init; } = [];
+
+    public TransactionCall[] Calls { get; private init; } = [];
+
+    /// <summary>The cache of scripts is no data, so a part that has been checked has the sources of those that its calls name.</summary>
+    public byte[][] Scripts { get; private init; } = [];
+
+    /// <summary>The command of each call, once this node has found that all of them fit into a transaction.</summary>
+    public CommandRow[]? Rows { get; set; }
+
+    /// <summary>Null if the bytes are malformed.</summary>
+    public static PartWork? Of(Work work) => work as PartWork ?? Decode(work.Bytes);
+
+    /// <summary>Begins the bytes. Each call follows with <see cref="WriteCall"/> and its arguments, and then <see cref="End"/>.</summary>
+    public static Packer Begin(Caller caller, IReadOnlyList<KeyName> watched, int callCount, int callBytes)
+    {
+        const int CallerBytes = 128;
+        Span<byte> origin = stackalloc byte[HexId.TextLength];
+        caller.Origin.Value.Write(origin);
+        Packer fields = new Packer(CallerBytes + callBytes).Bytes(origin).Number(caller.ClientId).Flag(caller.User is not null);
+        if (caller.User is { } user) fields.Text(user);
+        fields.Flag(caller.Resp3).Flag(caller.NoTouch).Number(caller.RoomBytes).Number(watched.Count);
+        for (int i = 0; i < watched.Count; i++) fields.Number(watched[i].Database).Bytes(watched[i].Key);
+        return fields.Number(callCount);
+    }
+
+    public static void WriteCall(Packer fields, in TransactionCall call, int slot, int argumentCount) => fields
+        .Number(slot < 0 ? SlotIndex.Count : slot).Number(call.Database).Flag(call.IsTrusted).Flag(call.IsResp2).Number(argumentCount);
+
+    public static Work End(Packer fields) => new(fields.Number(0).ToMemory());
+
+    /// <summary>The same work with the sources of scripts.</summary>
+    public PartWork WithScripts(IReadOnlyCollection<byte[]> sources)
     {
         Packer fields = new Packer().Number(sources.Count);
         foreach (byte[] source in sources) fields.Bytes(source);
-        return [.. bytes.AsSpan(0, ScriptsAt), .. fields.ToArray()];
+        PartWork work = Decode((byte[])[.. Bytes.Span[.._scriptsAt], .. fields.ToArray()])!;
+        work.Rows = Rows;
+        return work;
     }
 
-    /// <summary>Null if the bytes are malformed.</summary>
-    public static PartWork? Decode(byte[] bytes)
+    /// <summary>The command of a call; null if this node does not know it.</summary>
+    public CommandRow? RowOf(CommandSet commands, int index) => Rows?[index] ?? commands.Find(Calls[index].Arguments);
+
+    private static PartWork? Decode(ReadOnlyMemory<byte> bytes)
     {
         if (bytes.Length == 0) return Nothing;
-        var fields = new Unpacker(bytes);
+        var fields = new Unpacker(bytes.Span);
         fields.Require(NodeId.TryParse(fields.Bytes(), out NodeId origin));
         var caller = new Caller(
             origin, fields.Number(), fields.Flag() ? fields.Text() : null, fields.Flag(), fields.Flag(), fields.Below(int.MaxValue));
-        var watched = new KeyName[fields.Count()];
+        KeyName[] watched = fields.Count() is > 0 and int watchedCount ? new KeyName[watchedCount] : [];
         for (int i = 0; i < watched.Length; i++) watched[i] = new KeyName(fields.Below(int.MaxValue), fields.Bytes().ToArray());
-        var calls = new PartCall[fields.Count()];
-        for (int i = 0; i < calls.Length; i++)
-            calls[i] = new PartCall(fields.Slot(), fields.Below(int.MaxValue), fields.Flag(), fields.Flag(), bytes, ReadRanges(ref fields));
+        TransactionCall[] calls = ReadCalls(ref fields, bytes);
         int scriptsAt = fields.Position;
-        byte[][] scripts = new byte[fields.Count()][];
+        byte[][] scripts = fields.Count() is > 0 and int scriptCount ? new byte[scriptCount][] : [];
         for (int i = 0; i < scripts.Length; i++) scripts[i] = fields.Bytes().ToArray();
-        return fields.IsComplete ? new PartWork(caller, watched, calls, scriptsAt, scripts) : null;
+        return !fields.IsComplete ? null
+            : new PartWork(bytes) { Caller = caller, Watched = watched, Calls = calls, Scripts = scripts, _scriptsAt = scriptsAt };
     }
 
-    private static ArgumentRange[] ReadRanges(ref Unpacker fields)
+    // Calls share an array for the ranges of their arguments, as far as they fit.
+    private static TransactionCall[] ReadCalls(ref Unpacker fields, ReadOnlyMemory<byte> bytes)
     {
-        var ranges = new ArgumentRange[fields.Count()];
-        fields.Require(ranges.Length > 0);
-        for (int i = 0; i < ranges.Length; i++)
+        const int MaxSharedRanges = 256;
+        var calls = new TransactionCall[fields.Count()];
+        Memory<ArgumentRange> room = default;
+        for (int i = 0; i < calls.Length; i++)
         {
-            int length = fields.Bytes().Length;
-            ranges[i] = new ArgumentRange(fields.Position - length, length);
+            (int slot, int database) = (fields.Below(SlotIndex.Count + 1), fields.Below(int.MaxValue));
+            (bool isTrusted, bool isResp2, int count) = (fields.Flag(), fields.Flag(), fields.Count());
+            fields.Require(count > 0);
+            if (count > room.Length) room = new ArgumentRange[Math.Max(count, Math.Min((long)count * (calls.Length - i), MaxSharedRanges))];
+            foreach (ref ArgumentRange range in room.Span[..count])
+            {
+                int length = fields.Bytes().Length;
+                range = new ArgumentRange(fields.Position - length, length);
+            }
+
+            calls[i] = new TransactionCall(slot == SlotIndex.Count ? TransactionCall.SeveralSlots : slot, database, bytes, room[..count])
+            {
+                IsTrusted = isTrusted,
+                IsResp2 = isResp2,
+            };
+            room = room[count..];
         }
 
-        return ranges;
+        return calls;
     }
 }

@@ -43,7 +43,7 @@ public static class RecordCommands
         else if (ChangeOf(call) is not { } change) call.Reply.Error("ERR The record of a transaction is malformed"u8);
         else
         {
-            // A server without cluster mode takes the keys of a cluster node, and could ask no home.
+            // A server without cluster mode takes the keys of a cluster node, and could ask no coordinator.
             crossShard?.Shard.Apply(change);
             call.Services.Changes++;
             call.Reply.Ok();
@@ -52,7 +52,8 @@ public static class RecordCommands
 
     private static RecordChange? ChangeOf(in CommandContext call)
     {
-        if (call.IsKeyword(2, "STORE"u8)) return LocalShard.Decode(call[3]) is { } record ? new RecordChange(record.Id, record) : null;
+        if (call.IsKeyword(2, "STORE"u8))
+            return LocalShard.Decode(call[3].ToArray()) is { } record ? new RecordChange(record.Id, record) : null;
         var fields = new Unpacker(call[3]);
         var id = PartId.Read(ref fields);
         return call.IsKeyword(2, "DELETE"u8) && fields.IsComplete ? new RecordChange(id, null) : null;
@@ -72,10 +73,12 @@ public static class RecordCommands
             reply.Bulk(intent is null ? "decision"u8 : "intent"u8);
             reply.Bulk("age-ms"u8);
             reply.Integer(Math.Max(0, now.Value - part.Record!.Time.Value));
-            Slots(reply, "slots"u8, intent is null ? [part.Id.Slot] : [.. intent.Part.Exclusive, .. intent.Part.Shared]);
-            Slots(reply, "waits-for"u8, intent is null ? [.. part.Awaited] : [intent.HomeSlot]);
+            Slots(reply, "slots"u8, intent is null ? [part.Id.Slot] : SlotsOf(intent.Part.Locks));
+            Slots(reply, "waits-for"u8, intent is null ? [.. part.Awaited] : [intent.CoordinatorSlot]);
         }
     }
+
+    private static int[] SlotsOf(LockSet locks) => [.. locks.Slots(isExclusive: true).Union(locks.Slots(isExclusive: false))];
 
     private static void Slots(ReplyWriter reply, ReadOnlySpan<byte> name, int[] slots)
     {

@@ -61,18 +61,23 @@ internal sealed class ShardData(
         _leaving.Add((slots, Now.Monotonic + LeavingMs));
     }
 
-    public Reply? Check(ref Part part, UnixMs time, bool storesRecord)
+    public Response? Check(ref Part part, UnixMs time, bool storesRecord)
     {
-        if (storesRecord && Lack() is { } lack) return Reply.Refused($"ERR A transaction that writes on several shards is refused: {lack}");
-        return storesRecord && IsHeld ? Reply.Later("a backup holds back transactions") : checks.Check(ref part, time);
+        if (!storesRecord) return checks.Check(ref part, time);
+        if (Lack(Features.Transactions) is { } lack)
+            return Response.Refused($"ERR A transaction that writes on several shards is refused: {lack}");
+        if (part.Format == PartFormat.KeyLocks && Lack(Features.KeyLocks) is { } older) return new Response(Verdict.Unsupported, [], older);
+        return IsHeld ? Response.Later("a backup holds back transactions") : checks.Check(ref part, time);
     }
+
+    public bool ExpiresBetween(Part part, UnixMs earlier, UnixMs later) => checks.ExpiresBetween(part, earlier, later);
 
     public byte[] Run(Part part, UnixMs time, RecordChange? change) => runner.Run(part, time, change);
 
     public void Store(RecordChange change) => runner.Store(change);
 
-    private string? Lack() =>
-        ((node.Conditions & (uint)NodeConditions.OlderMember) != 0 ? serving.Refusals.OlderMembers.Lack(Features.Transactions) : null)
-        ?? (replication.Primary.AllRead(Features.Transactions) ? null
-            : $"a replica of node {calls.Myself.Id} lacks the feature '{Features.Transactions}'. Upgrade or remove it first");
+    private string? Lack(FeatureSet needed) =>
+        ((node.Conditions & (uint)NodeConditions.OlderMember) != 0 ? serving.Refusals.OlderMembers.Lack(needed) : null)
+        ?? (replication.Primary.AllRead(needed) ? null
+            : $"a replica of node {calls.Myself.Id} lacks the feature '{needed}'. Upgrade or remove it first");
 }

@@ -2,6 +2,7 @@ using System;
 using System.Text;
 using Hexad.Commands;
 using Hexad.Core;
+using Hexad.CrossShard;
 using Hexad.Serving;
 using Hexad.Wire.Resp;
 
@@ -28,11 +29,11 @@ public enum Route : byte
     /// <summary>Its keys must be in one slot.</summary>
     OneSlot,
 
-    /// <summary>A transaction of one call for each slot.</summary>
+    /// <summary>A transaction of one call for each shard.</summary>
     SplitByKey,
 
-    /// <summary>A transaction that follows from a look at its keys.</summary>
-    Choice,
+    /// <summary>A transaction whose writes depend on what it reads first.</summary>
+    Conditional,
 
     /// <summary>On copies of its keys; a transaction stores the result.</summary>
     Computed,
@@ -57,7 +58,7 @@ public enum Route : byte
 public static class CommandRouting
 {
     /// <summary>What <see cref="SlotOf"/> returns instead of a slot.</summary>
-    internal const int NoSlot = -1, SeveralSlots = -2;
+    internal const int NoSlot = -1, SeveralSlots = TransactionCall.SeveralSlots;
 
     /// <summary>The route of a command.</summary>
     public static Route Of(CommandRow row)
@@ -83,8 +84,12 @@ public static class CommandRouting
         return findsKeysInData && HasPatternBeyond(call, slot, slots) ? PortErrors.SortPattern : null;
     }
 
+    /// <summary>Whether the last key of a call that is split has all its values.</summary>
+    internal static bool HasAllValues(CommandRow row, int argumentCount) =>
+        (argumentCount + row.LastKey + 1 - row.FirstKey) % row.KeyStep == 0;
+
     internal static bool LeadsToKeys(Route route) =>
-        route is Route.OneKey or Route.OneSlot or Route.SplitByKey or Route.Choice or Route.Computed;
+        route is Route.OneKey or Route.OneSlot or Route.SplitByKey or Route.Conditional or Route.Computed;
 
     /// <summary>The slot of all keys of a call.</summary>
     internal static int SlotOf(CommandRow row, in Arguments call, KeySlots slots)
@@ -103,10 +108,11 @@ public static class CommandRouting
     private static Route OfKeys(CommandRow row)
     {
         if (row.Group == Group.PubSub) return Route.Channels;
-        if (row.Has(Traits.KeyByKey)) return Route.SplitByKey;
-        if (row.Has(Traits.ChoosesByKeys)) return Choices.KindOf(row) is null ? Route.None : Route.Choice;
-        if (row.Has(Traits.ComputesFromKeys)) return row.IsDataCommand ? Route.Computed : Route.None;
-        if (row.Has(Traits.KeepsToOneSlot | Traits.MigratesKeys) || (row.Flags & Flags.RunsScript) != 0) return Route.OneSlot;
+        if (MergedReply.Splits(row)) return Route.SplitByKey;
+        if (row.AcrossSlots == AcrossSlots.Compute) return row.IsDataCommand ? Route.Computed : Route.None;
+        if (row.AcrossSlots == AcrossSlots.Refused || row.Has(Traits.MigratesKeys) || (row.Flags & Flags.RunsScript) != 0)
+            return Route.OneSlot;
+        if (row.AcrossSlots != AcrossSlots.None) return Route.Conditional;
         if (row.Keys.Length > 1 || row.FirstKey == 0 || row.LastKey != row.FirstKey) return Route.None;
         return (row.Flags & Flags.Blocking) != 0 ? Route.OneSlot : Route.OneKey;
     }

@@ -2,14 +2,15 @@
 //
 //   CommandRouting  where each command runs, by its declaration
 //   Clients/        the requests of one connection: their order, MULTI, WATCH and WAIT
-//   Plans/          a call with keys in several slots, as a transaction of calls with one slot each
+//   Plans/          a call with keys in several slots, as the plan of a transaction
 //   Blocking/       such a call that waits for its keys
 //   Broadcast/      calls on all shards or nodes
 //   Administration/ those about the clients, subscribers and logs of all nodes
 //
-// Calls are split by slot also where one node has all the slots, so that a reshard changes no behaviour. Every node of a sharded cluster
+// Calls are transactions also where one node has all the slots, so that a reshard changes no behaviour. Every node of a sharded cluster
 // has this module, since it serves the clients of the others.
 using System;
+using System.Collections.Generic;
 using System.Text;
 using Hexad.Calls;
 using Hexad.Clustering;
@@ -49,7 +50,7 @@ public sealed class OneServerModule : IModule, IDisposable
             if (session.Link!.Listener is { LeadsToPrimary: true }) session.Port = new PortClient(this, serving, session);
         };
         serving.Sessions.LinkLost += DrainingSessions.GoOnWithoutLink;
-        serving.Sessions.Ended += static session => (session.Port as PortClient)?.Line.Close();
+        serving.Sessions.Ended += static session => (session.Port as PortClient)?.Pipeline.Close();
     }
 
     /// <inheritdoc/>
@@ -74,7 +75,7 @@ public sealed class OneServerModule : IModule, IDisposable
 
     internal ScratchKeyspace Scratch => _scratch ??= new ScratchKeyspace(_node) { FurtherClasses = ~Options.EventClass.None };
 
-    /// <summary>The way of each command, by its id.</summary>
+    /// <summary>The route of each command, by its id.</summary>
     internal Route[] RouteById => field ??= AllRoutes();
 
     internal MonotonicMs Now => _node.Now.Monotonic;
@@ -97,7 +98,7 @@ public sealed class OneServerModule : IModule, IDisposable
     /// <summary>All inputs of an iteration have been taken: follows the node's role, and puts jobs back.</summary>
     public void EndBatch()
     {
-        DrainingSessions.Look();
+        DrainingSessions.Poll();
         Redelivery.EndBatch();
     }
 
@@ -108,32 +109,39 @@ public sealed class OneServerModule : IModule, IDisposable
     internal bool TryBroadcast(Session session, CommandRow row, in Arguments call, CallEnded done) =>
         Broadcasts.TryRun(session, row, call, done);
 
-    internal Plan PlanOf(Request request)
+    internal Plan PlanOf(ClientCall request)
     {
-        if (request.Keys.TrueForAll(key => key.Slot == request.Keys[0].Slot)) return Plan.Run(request.Whole);
+        if (request.Whole.Slot >= 0) return Plan.Run(request.Whole);
         return RouteById[request.Row.Id] switch
         {
-            Route.SplitByKey => Rows.PlanOf(request),
-            Route.Choice => Choices.PlanOf(request, Scratch),
+            Route.SplitByKey => CommandRouting.HasAllValues(request.Row, request.Whole.Ranges.Length)
+                ? Plan.Run(request.Whole)
+                : Plan.Answer(RawReply.Error(ErrorReplies.WrongArity(request.Row.FullName))),
+            Route.Conditional => ConditionalPlans.PlanOf(request, Scratch),
             _ => Computation.PlanOf(request, Scratch, _storage.Persistence),
         };
     }
 
-    /// <summary>Commands as a client would send them. The bytes are valid until the next call.</summary>
-    internal ReadOnlySpan<byte> Encode(params ReadOnlySpan<byte[][]> commands)
+    /// <summary>Calls as a client would send them. The bytes are valid until the next time.</summary>
+    internal ReadOnlySpan<byte> Encode(params ReadOnlySpan<TransactionCall> calls)
     {
         _encoder.Clear();
-        foreach (byte[][] words in commands)
+        foreach (TransactionCall call in calls)
         {
-            _encoder.Begin(words.Length);
-            _encoder.Add(PresentNameOf(words[0]));
-            foreach (byte[] word in words.AsSpan(1)) _encoder.Add(word);
+            Arguments arguments = call.Arguments;
+            _encoder.Begin(arguments.Count);
+            _encoder.Add(PresentNameOf(arguments[0]));
+            for (int i = 1; i < arguments.Count; i++) _encoder.Add(arguments[i]);
         }
 
         return _encoder.Bytes;
     }
 
-    private byte[] PresentNameOf(byte[] command)
+    /// <summary>The same between MULTI and EXEC.</summary>
+    internal ReadOnlySpan<byte> EncodeTransaction(IEnumerable<TransactionCall> calls) =>
+        Encode([ClientCall.WithoutKeys("multi"), .. calls, ClientCall.WithoutKeys("exec")]);
+
+    private ReadOnlySpan<byte> PresentNameOf(ReadOnlySpan<byte> command)
     {
         foreach ((string name, string newName) in _node.Options.RenamedCommands)
             if (Ascii.EqualsIgnoreCase(command, name)) command = LosslessUtf8.GetBytes(newName);

@@ -11,8 +11,6 @@ namespace Hexad.OneServer;
 /// <summary>On a single shard: counts the transactions that <see cref="QueuedCalls"/> would refuse after a conversion.</summary>
 public static class UnshardableTransactions
 {
-    private const Traits Looking = Traits.ChoosesByKeys | Traits.ComputesFromKeys;
-
     /// <summary>A command of the node is about to run: counts MIGRATE across slots, and what needs the ordinary port.</summary>
     public static void CountCall(CommandRow row, in Arguments call, Session session, Statistics statistics)
     {
@@ -25,7 +23,7 @@ public static class UnshardableTransactions
     public static void Count(Transaction transaction, bool isWatching, KeySlots slots, Statistics statistics)
     {
         CommandRow? usesAllKeys = null;
-        bool hasKeys = false, looksLate = false;
+        bool hasKeys = false, readsLate = false;
         foreach ((CommandRow row, SavedCall call) in CollectionsMarshal.AsSpan(transaction.Calls))
         {
             if (row.Keys.Length == 0)
@@ -40,17 +38,21 @@ public static class UnshardableTransactions
                 return;
             }
 
-            looksLate |= hasKeys && row.Has(Looking) && CommandRouting.SlotOf(row, call.Words, slots) == CommandRouting.SeveralSlots;
+            readsLate |= hasKeys && ReadsFirst(row, call.Words, slots);
             hasKeys = true;
         }
 
-        if (looksLate) CountLateLook(transaction, slots, statistics);
+        if (readsLate) CountLateRead(transaction, slots, statistics);
     }
 
-    private static void CountLateLook(Transaction transaction, KeySlots slots, Statistics statistics)
+    private static void CountLateRead(Transaction transaction, KeySlots slots, Statistics statistics)
     {
-        IEnumerable<(Request, bool)> requests = transaction.Calls.Select(each => (new Request(each.Row, each.Call.Words, 0, false, slots),
-            each.Row.Has(Looking) && CommandRouting.SlotOf(each.Row, each.Call.Words, slots) == CommandRouting.SeveralSlots));
-        if (QueuedCalls.LookAfterWrite(requests) is { } late) statistics.CountUnshardable("multi with", late.FullName);
+        IEnumerable<(ClientCall, bool)> requests = transaction.Calls.Select(each =>
+            (new ClientCall(each.Row, each.Call.Words, 0, false, slots), ReadsFirst(each.Row, each.Call.Words, slots)));
+        if (QueuedCalls.ReadAfterWrite(requests) is { } late) statistics.CountUnshardable("multi with", late.FullName);
     }
+
+    private static bool ReadsFirst(CommandRow row, in Arguments call, KeySlots slots) =>
+        row.AcrossSlots != AcrossSlots.None && CommandRouting.Of(row) is Route.Conditional or Route.Computed
+        && CommandRouting.SlotOf(row, call, slots) == CommandRouting.SeveralSlots;
 }

@@ -72,7 +72,7 @@ internal sealed class ReplicaScreen(NodeState node, ServingModule serving, Stora
         ReplicaReach reach = ReachOf(replica);
         if (node.Databases.HasExpiringFields && !reach.Form(RdbForm.Lowest).HoldsExpiringFields) return "expiration times of hash fields";
         FeatureSet missing = Features.Of(node.Databases).With(storage.Indexes.Needs).Without(reach.Features);
-        if (serving.OpenTransactions is { HasRecords: true }) missing = missing.With(Features.Transactions.Without(reach.Features));
+        if (serving.OpenTransactions is { } open) missing = missing.With(open.Needs.Without(reach.Features));
         return missing.IsEmpty ? null : $"the feature '{missing.First.Name}'";
     }
 }

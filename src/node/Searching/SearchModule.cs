@@ -137,10 +137,10 @@ public sealed class SearchModule : IModule, IMemoryUser, IDisposable
         caller.WaitUnlessEnded();
     }
 
-    /// <summary>Whether a key of this slot cannot be deleted outside a command now.</summary>
-    internal bool IsHeld(int slot) => Serving.Dispatcher.Depth == 0
+    /// <summary>Whether a key cannot be deleted outside a command now.</summary>
+    internal bool IsHeld(int slot, ReadOnlySpan<byte> key) => Serving.Dispatcher.Depth == 0
         && ((Node.Conditions & (uint)NodeConditions.MovingKeys) != 0 || _calls?.Serves(slot) == false
-            || Serving.Locks?.Since(slot) is not null);
+            || Serving.Locks?.Since(slot, key) is not null);
 
     private static bool HasExpired(LiveIndex live, long idleMs) =>
         live.Index.Definition.TemporarySeconds is > 0 and long seconds && idleMs / 1000 >= seconds;

@@ -130,7 +130,7 @@ public sealed class ServingModule : IDisposable
     public IOpenTransactions? OpenTransactions { get; set; }
 
     /// <summary>Their locks; null while none of them is open here.</summary>
-    public ISlotLocks? Locks { get; set; }
+    public ITransactionLocks? Locks { get; set; }
 
     /// <summary>Checks the writes of the running script; null unless that comes from the log or the stream of another server.</summary>
     public IScriptScreen? ScriptScreen { get; set; }

@@ -10,7 +10,7 @@ public interface IRedeliveryAcrossNodes
     /// The node of the worker that the running pop is for, its id there, and its session here if it has one. Null if the pop is not to be
     /// remembered.
     /// </summary>
-    (ClusterNode Origin, long ClientId, Session? Guest)? WorkerOf(Session running, bool mayBlock);
+    (ClusterNode Origin, long ClientId, Session? Forwarded)? WorkerOf(Session running, bool mayBlock);
 
     /// <summary>Whether this node may write a key at this moment.</summary>
     bool MayWrite(byte[] key);

@@ -61,9 +61,9 @@ public sealed class Redelivery : IRedelivery
     /// <inheritdoc/>
     public bool Asked(Session session, bool mayBlock)
     {
-        (ClusterNode Origin, long ClientId, Session? Guest)? remote = _cluster?.WorkerOf(session, mayBlock);
+        (ClusterNode Origin, long ClientId, Session? Forwarded)? remote = _cluster?.WorkerOf(session, mayBlock);
         if (_cluster is null ? !mayBlock : remote is null) return false;
-        long id = (remote?.Guest ?? session).Id;
+        long id = (remote?.Forwarded ?? session).Id;
         if (!_isAllDue && _taken.Remove(id)) Settle(session.Db.Index, id);
         return true;
     }
@@ -72,8 +72,8 @@ public sealed class Redelivery : IRedelivery
     public void Taken(Session session, in PoppedElement popped)
     {
         if (_node.Options.RedeliveryWindowMs == 0 || _isAllDue) return;
-        (ClusterNode Origin, long ClientId, Session? Guest)? remote = _cluster?.WorkerOf(session, mayBlock: session.Link is not null);
-        Session worker = remote?.Guest ?? session;
+        (ClusterNode Origin, long ClientId, Session? Forwarded)? remote = _cluster?.WorkerOf(session, mayBlock: session.Link is not null);
+        Session worker = remote?.Forwarded ?? session;
         // The element of a worker without a session here gets a number that no session has.
         long id = worker.Link is null ? ~_lastOrder : worker.Id;
         Element element = Remember(id, session.Db.Index, popped, worker.Link?.Output);

@@ -1,136 +1,153 @@
 // One attempt of a transaction, on the client's node. That node stores nothing and decides nothing, so it may die at any point.
 //
-//   Lock ─▶ Look … ─▶ Finish ─┬─ a part writes ─▶ Commit, to the home
+//   Lock ─▶ Read … ─▶ Finish ─┬─ a part writes ─▶ Coordinate, to one of the shards that write
 //                             └─ none does ─────▶ Confirm, to each shard
 //
 // A first attempt asks all shards at once, and none waits. One that may wait asks them one by one, in the order of its parts. All nodes
 // order shards alike, so transactions do not wait for each other in a cycle.
 using System;
-using System.Linq;
 using Hexad.Core;
 
 namespace Hexad.TransactionRules;
 
 /// <summary>The client's node, as an attempt needs it.</summary>
-public interface IOrigin
+public interface IClientNode
 {
-    /// <summary>Delivers a request at most once. <see cref="Attempt.Answered"/> follows later, also if it was lost.</summary>
+    /// <summary>Delivers a request at most once. <see cref="Attempt.Responded"/> follows later, also if it was lost.</summary>
     void Send(Request request);
 
-    /// <summary>All parts are locked and have these results. <see cref="Attempt.Look"/> or <see cref="Attempt.Finish"/> is next.</summary>
-    void Looked(byte[][] results);
+    /// <summary>All parts are locked, and their reads have these results. Read or Finish is next.</summary>
+    void HasRead(byte[][] results);
 
     /// <summary>The attempt is over. Unless the verdict is Yes or Unknown, nothing has been written.</summary>
-    void Ended(Reply outcome);
+    void Ended(Response outcome);
 }
 
-/// <summary>Every step takes parts with the same slots, in the same order.</summary>
-/// <param name="origin">Sends the requests.</param>
+/// <summary>Every step takes parts with the same locks, in the same order.</summary>
+/// <param name="node">Sends the requests.</param>
 /// <param name="id">An id that has not been used.</param>
 /// <param name="waitMs">How long it may wait for the locks of its first shard; 0 if it waits nowhere.</param>
-/// <param name="patienceMs">How long a step may take once it holds locks.</param>
-public sealed class Attempt(IOrigin origin, TransactionId id, int waitMs, int patienceMs)
+public sealed class Attempt(IClientNode node, TransactionId id, int waitMs)
 {
-    private IOrigin _origin = origin;
+    private IClientNode _node = node;
     private Part[] _parts = [];
 
-    // The number of parts whose locks it has asked for.
+    // The number of parts whose locks it has asked for, and the latest time at which one has got them.
     private int _lockCount;
+    private UnixMs _time;
 
+    /// <summary>How long the next steps may take once it holds locks.</summary>
+    public int StepTimeoutMs { get; set; }
+
+    /// <summary>The verb of the requests that are under way, or were last; null before the first and after the end.</summary>
     internal Verb? Step { get; private set; }
+
+    /// <summary>Whether it has sent Confirm, so that its last reads may have run.</summary>
+    public bool HasConfirmed { get; private set; }
 
     internal byte[]?[] Results { get; private set; } = [];
 
-    /// <summary>Whether parts that depend on no look can begin with <see cref="Finish"/>: the home then takes the locks.</summary>
+    /// <summary>Whether parts that depend on no read can begin with <see cref="Finish"/>: the coordinator then takes the locks.</summary>
     public bool MaySkipLock(Part[] parts) => parts.Length == 1 || (waitMs == 0 && Array.TrueForAll(parts, static part => part.Writes));
 
     public void Lock(Part[] parts)
     {
+        Invariant.That(Step is null);
         Begin(Verb.Lock, parts);
         do LockNext();
         while (waitMs == 0 && _lockCount < parts.Length);
     }
 
-    public void Look(Part[] parts) => AskAll(Verb.Look, parts);
+    public void Read(Part[] parts) => SendToAll(Verb.Read, parts);
 
-    public void Finish(Part[] parts)
+    /// <summary>The coordinator is the shard of the preferred part if that writes, and otherwise of the first part that does.</summary>
+    public void Finish(Part[] parts, int preferred)
     {
-        Invariant.That(_lockCount == parts.Length || MaySkipLock(parts));
-        Part? home = parts.Length == 1 ? parts[0] : parts.Where(static part => part.Writes).MinBy(static part => part.Slot);
-        if (home is null)
+        Part? coordinator = parts.Length == 1 || parts[preferred].Writes ? parts[preferred] : Array.Find(parts, static part => part.Writes);
+        if (coordinator is null)
         {
-            AskAll(Verb.Confirm, parts);
+            HasConfirmed = true;
+            SendToAll(Verb.Confirm, parts);
             return;
         }
 
-        Begin(Verb.Commit, parts);
-        _origin.Send(new Request(Verb.Commit, new PartId(id, home.Slot), parts)
+        Invariant.That(Step is null ? MaySkipLock(parts) : HasAllLocks(parts));
+        Begin(Verb.Coordinate, parts);
+        _node.Send(new Request(Verb.Coordinate, new PartId(id, coordinator.Slot), parts)
         {
             IsLocked = _lockCount > 0,
             WaitMs = waitMs,
-            PatienceMs = patienceMs,
+            StepTimeoutMs = StepTimeoutMs,
+            Time = _time,
         });
     }
 
-    /// <summary>Releases its locks. A transaction that its home has got may still run.</summary>
+    /// <summary>Releases its locks. A transaction that its coordinator has got may still run.</summary>
     public void Cancel()
     {
-        for (int i = 0; i < _lockCount; i++) _origin.Send(new Request(Verb.Release, new PartId(id, _parts[i].Slot), []));
+        for (int i = 0; i < _lockCount; i++) _node.Send(new Request(Verb.Release, new PartId(id, _parts[i].Slot), []));
         (Step, _lockCount, Results) = (null, 0, []);
     }
 
-    public void Answered(Request request, Reply reply)
+    public void Responded(Request request, Response response)
     {
         // A release can overtake its lock.
-        if (Step is null && request.Verb == Verb.Lock && reply.Verdict == Verdict.Yes)
-            _origin.Send(new Request(Verb.Release, request.Id, []));
+        if (Step is null && request.Verb == Verb.Lock && response.Verdict == Verdict.Yes)
+            _node.Send(new Request(Verb.Release, request.Id, []));
         if (request.Verb != Step) return;
-        if (reply.Verdict != Verdict.Yes || reply.Results.Length != request.Parts.Length)
+        if (response.Verdict != Verdict.Yes || response.Results.Length != request.Parts.Length)
         {
-            bool mayHaveWritten = Step == Verb.Commit && request.Part.Writes && reply.Verdict is Verdict.Unknown or Verdict.Yes;
+            bool mayHaveWritten = Step == Verb.Coordinate && request.Part.Writes && response.Verdict is Verdict.Unknown or Verdict.Yes;
             Cancel();
-            _origin.Ended(mayHaveWritten ? Reply.Unknown(reply.Reason) : reply.BeforeDecision());
+            _node.Ended(mayHaveWritten ? Response.Unknown(response.Reason) : response.BeforeDecision());
             return;
         }
 
-        if (Step == Verb.Commit) Results = reply.Results;
-        else Results[Array.FindIndex(_parts, part => part.Slot == request.Id.Slot)] = reply.Results[0];
+        if (Step == Verb.Coordinate) Results = response.Results;
+        else Results[Request.IndexOf(_parts, request.Id.Slot)] = response.Results[0];
+        if (Step == Verb.Lock && response.LockTime > _time) _time = response.LockTime;
         if (Step == Verb.Lock && _lockCount < _parts.Length) LockNext();
         if (Array.IndexOf(Results, null) >= 0) return;
-        if (Step is Verb.Lock or Verb.Look)
+        if (Step is Verb.Lock or Verb.Read)
         {
-            _origin.Looked(Results!);
+            _node.HasRead(Results!);
             return;
         }
 
         (Step, _lockCount) = (null, 0);
-        _origin.Ended(new Reply(Verdict.Yes, Results!));
+        _node.Ended(new Response(Verdict.Yes, Results!));
     }
 
     /// <summary>For the exploration of all states.</summary>
-    internal Attempt Copy(IOrigin other)
+    internal Attempt Copy(IClientNode other)
     {
         var copy = (Attempt)MemberwiseClone();
-        (copy._origin, copy.Results) = (other, [.. Results]);
+        (copy._node, copy.Results) = (other, [.. Results]);
         return copy;
     }
+
+    private bool HasAllLocks(Part[] parts) => Step is Verb.Lock or Verb.Read && _lockCount == parts.Length;
 
     private void Begin(Verb step, Part[] parts) => (Step, _parts, Results) = (step, parts, new byte[parts.Length][]);
 
     private void LockNext()
     {
         Part part = _parts[_lockCount++];
-        _origin.Send(new Request(Verb.Lock, new PartId(id, part.Slot), [part])
+        _node.Send(new Request(Verb.Lock, new PartId(id, part.Slot), [part])
         {
-            WaitMs = _lockCount == 1 ? waitMs : Math.Min(waitMs, patienceMs),
-            PatienceMs = patienceMs,
+            WaitMs = _lockCount == 1 ? waitMs : Math.Min(waitMs, StepTimeoutMs),
+            StepTimeoutMs = StepTimeoutMs,
         });
     }
 
-    private void AskAll(Verb verb, Part[] parts)
+    private void SendToAll(Verb verb, Part[] parts)
     {
+        Invariant.That(HasAllLocks(parts));
         Begin(verb, parts);
         foreach (Part part in parts)
-            _origin.Send(new Request(verb, new PartId(id, part.Slot), [part]) { IsLocked = true, PatienceMs = patienceMs });
+        {
+            var partId = new PartId(id, part.Slot);
+            _node.Send(new Request(verb, partId, [part]) { IsLocked = true, StepTimeoutMs = StepTimeoutMs, Time = _time });
+        }
     }
 }

@@ -16,9 +16,12 @@ public interface IShardData
     bool IsLeaving(int slot);
 
     /// <summary>
-    /// Why a part cannot run as at <paramref name="time"/>, or null. It may replace the part by one that depends on nothing but the data.
+    /// Why a part cannot run at <paramref name="time"/>, or null. It may replace the part by one that depends on nothing but the data.
     /// </summary>
-    Reply? Check(ref Part part, UnixMs time, bool storesRecord);
+    Response? Check(ref Part part, UnixMs time, bool storesRecord);
+
+    /// <summary>Whether a key that a part has read or watched exists at the first time, and has expired at the second.</summary>
+    bool ExpiresBetween(Part part, UnixMs earlier, UnixMs later);
 
     /// <summary>Runs a part and propagates the change of a record, as one step of the stream. Returns its result.</summary>
     byte[] Run(Part part, UnixMs time, RecordChange? change);
@@ -30,12 +33,12 @@ public interface IShardData
 /// <summary>The messages of a primary. Nothing comes back within a call, or after the end of its term.</summary>
 public interface IShardLinks
 {
-    /// <summary>Delivers a request at most once. <see cref="Participant.Answered"/> follows, also if it was lost.</summary>
+    /// <summary>Delivers a request at most once. <see cref="Participant.Responded"/> follows, also if it was lost.</summary>
     void Send(Request request);
 
-    /// <summary>Replies; with <paramref name="afterCommit"/> only when all writes so far are committed in this term.</summary>
-    void Answer(Request request, Reply reply, bool afterCommit);
+    /// <summary>With <paramref name="afterCommit"/>, the response leaves only when all writes so far are committed in this term.</summary>
+    void Respond(Request request, Response response, bool afterCommit);
 
-    /// <summary><see cref="Participant.Committed"/> follows when all writes so far are committed in this term.</summary>
-    void AwaitCommit(PartId id);
+    /// <summary><see cref="Participant.Replicated"/> follows when all writes so far are committed in this term.</summary>
+    void AwaitReplication(PartId id);
 }

@@ -1,72 +1,31 @@
-// Locks on slots. A claim joins the queues of all its slots in one step, so the claims of a node cannot wait for each other in a cycle.
+// Locks on keys and slots. A lock on a key is also an intention lock on its slot, and every lock is one on Everything.
 //
-//   slot 7:  admitted { shared T1, shared T2 }   waiting [ write call ] [ exclusive T3 ] [ shared T4 ]
+//   key k:  admitted { shared T1, shared T2 }   waiting [ write call ] [ exclusive T3 ] [ shared T4 ]
 //
-// The head of a queue is admitted when it agrees with those before it, and a claim is ready when all its slots have admitted it. An
-// ordinary call has a claim only after it has met a lock. That claim locks nothing: it keeps later locks back until the call has run.
-// Every lock shares the slot Everything, which a call claims that may write any key.
-using System;
+// A claim joins the queues of all its resources in one step, so the claims of a node cannot wait for each other in a cycle. The head of a
+// queue is admitted when it conflicts with none before it, and a claim is ready when all its resources have admitted it. An ordinary call
+// has a claim only after it has met a lock. That claim locks nothing: it keeps later locks back until the call has run.
 using System.Collections.Generic;
 using System.Diagnostics.CodeAnalysis;
+using System.Runtime.CompilerServices;
+using System.Runtime.InteropServices;
 using Hexad.Core;
 
 namespace Hexad.TransactionRules;
 
-/// <summary>The lock of a transaction on its slots of one node, or the turn of a call that has met one.</summary>
-public sealed class Claim
-{
-    private Claim(object owner, bool isLock, ReadOnlySpan<int> read, ReadOnlySpan<int> written)
-    {
-        (Owner, IsLock) = (owner, isLock);
-        Places = new Place[read.Length + written.Length];
-        for (int i = 0; i < read.Length; i++) Places[i] = new Place(read[i], isLock ? Use.Shared : Use.Read);
-        for (int i = 0; i < written.Length; i++) Places[read.Length + i] = new Place(written[i], isLock ? Use.Exclusive : Use.Write);
-    }
-
-    internal enum Use { Shared, Exclusive, Read, Write }
-
-    public object Owner { get; }
-
-    public bool IsLock { get; }
-
-    public bool IsGranted { get; internal set; }
-
-    /// <summary>When it was granted. For its transaction, no key expires after that.</summary>
-    public UnixMs Time { get; internal set; }
-
-    internal Place[] Places { get; }
-
-    internal long Order { get; set; }
-
-    internal int WaitingCount { get; set; }
-
-    internal bool IsListed { get; set; }
-
-    public static Claim OfCall(object owner, ReadOnlySpan<int> read, ReadOnlySpan<int> written) => new(owner, isLock: false, read, written);
-
-    internal static Claim OfPart(object owner, Part part) =>
-        new(owner, isLock: true, [LockTable.Everything, .. part.Shared], part.Exclusive);
-
-    internal record struct Place(int Slot, Use Use, LinkedListNode<(Claim Claim, Use Use)>? Waiting = null);
-}
-
 /// <summary>The locks of one node.</summary>
 public sealed class LockTable
 {
-    /// <summary>Stands for all slots.</summary>
-    public const int Everything = -1;
+    private const int ModeCount = 8, KeptCapacity = 64 * 1024;
 
-    private const int MaxSpares = 256;
-
-    private readonly Dictionary<int, SlotState> _slots = [];
-    private readonly Stack<SlotState> _spares = [];
+    private readonly Dictionary<long, ResourceState> _resources = [];
     private readonly Queue<Claim> _ready = [];
     private long _lastOrder;
-    private int _lockedCount;
 
-    public bool IsEmpty => _slots.Count == 0;
+    public bool IsEmpty => _resources.Count == 0;
 
-    public int LockedSlotCount => Math.Max(0, _lockedCount - 1);
+    /// <summary>The number of slots that are locked, or have a locked key.</summary>
+    public int LockedSlotCount { get; private set; }
 
     /// <summary>The number of claims that have not been granted.</summary>
     public int WaitingCount { get; private set; }
@@ -74,16 +33,43 @@ public sealed class LockTable
     /// <summary>Whether <see cref="TryGrant"/> may find a claim.</summary>
     public bool HasReady => _ready.Count > 0;
 
-    /// <summary>The oldest lock that keeps a call from reading a slot, or from writing to it; null if there is none.</summary>
-    public Claim? LockAgainst(int slot, bool writes) =>
-        _slots.TryGetValue(slot, out SlotState? state) && state.Locks.Count > 0 && (writes || state[Claim.Use.Exclusive] > 0)
-            ? state.Locks[0]
-            : null;
+    /// <summary>The lock with the earliest time that keeps a call from reading a resource, or from writing it; null if none does.</summary>
+    public Claim? LockAgainst(Resource resource, bool writes)
+    {
+        LockMode mode = writes ? LockMode.Call | LockMode.Writes : LockMode.Call;
+        if (!resource.IsKey) return Find(resource).EarliestAgainst(mode, null);
+        ref readonly ResourceState slot = ref Find(Resource.OfSlot(resource.Slot));
+        return slot.IsLocked ? Find(resource).EarliestAgainst(mode, slot.EarliestAgainst(mode | LockMode.Intention, null)) : null;
+    }
+
+    /// <summary>The lock with the earliest time that a claim has to wait for, or null.</summary>
+    public Claim? LockAgainst(Claim claim)
+    {
+        Claim? earliest = null;
+        foreach ((Resource resource, LockMode mode) in claim.Entries) earliest = Find(resource).EarliestAgainst(mode, earliest);
+        return earliest;
+    }
 
     /// <summary>Queues a claim. <see cref="TryGrant"/> returns it when its turn has come.</summary>
     public void Enqueue(Claim claim)
     {
-        Join(claim, overtakes: false);
+        Begin(claim, ClaimState.Waiting);
+        WaitingCount++;
+        for (int i = 0; i < claim.Entries.Length; i++)
+        {
+            (Resource resource, LockMode mode) = claim.Entries[i];
+            ref ResourceState state = ref FindOrAdd(resource);
+            if (state.IsFreeFor(mode))
+            {
+                state.Admit(mode);
+                continue;
+            }
+
+            claim.Places ??= new LinkedListNode<(Claim, LockMode)>?[claim.Entries.Length];
+            claim.Places[i] = (state.Waiting ??= []).AddLast((claim, mode));
+            claim.WaitingCount++;
+        }
+
         if (claim.WaitingCount == 0) _ready.Enqueue(claim);
     }
 
@@ -92,8 +78,12 @@ public sealed class LockTable
     {
         while (_ready.TryDequeue(out claim))
         {
-            if (!claim.IsListed) continue;
-            Grant(claim, now);
+            if (claim.State == ClaimState.Released) continue;
+            Invariant.That(claim is { State: ClaimState.Waiting, WaitingCount: 0 });
+            (claim.State, claim.Time) = (ClaimState.Granted, now);
+            WaitingCount--;
+            if (!claim.IsLock) return true;
+            foreach (Claim.Entry entry in claim.Entries) AddHolder(ref FindOrAdd(entry.Resource), claim, entry);
             return true;
         }
 
@@ -103,99 +93,151 @@ public sealed class LockTable
     /// <summary>Ends a claim, granted or not, unless it has ended.</summary>
     public void Release(Claim claim)
     {
-        if (!claim.IsListed) return;
-        claim.IsListed = false;
+        if (claim.State is ClaimState.New or ClaimState.Released) return;
+        bool isHolder = claim is { IsLock: true, IsGranted: true };
         if (!claim.IsGranted) WaitingCount--;
-        foreach (Claim.Place place in claim.Places)
+        claim.State = ClaimState.Released;
+        for (int i = 0; i < claim.Entries.Length; i++)
         {
-            SlotState state = _slots[place.Slot];
-            if (place.Waiting is { List: not null } waiting) state.Waiting.Remove(waiting);
-            else state[place.Use]--;
-            if (claim is { IsLock: true, IsGranted: true } && state.Locks.Remove(claim) && state.Locks.Count == 0) _lockedCount--;
-            Admit(state);
-            if (!state.Admits(Claim.Use.Exclusive)) continue;
-            _slots.Remove(place.Slot);
-            if (_spares.Count < MaxSpares) _spares.Push(state);
+            (Resource resource, LockMode mode) = claim.Entries[i];
+            ref ResourceState state = ref FindOrAdd(resource);
+            if (claim.Places?[i] is { List: { } queue } place) queue.Remove(place);
+            else state.Leave(mode);
+            if (isHolder) state.RemoveHolder(claim, mode);
+            if (isHolder && !state.IsLocked && IsSlot(resource)) LockedSlotCount--;
+            AdmitWaiting(ref state);
+            if (state.IsUnused) _resources.Remove(resource.Id);
         }
+
+        if (IsEmpty && _resources.Capacity > KeptCapacity) _resources.TrimExcess();
     }
 
     /// <summary>Whether a claim would not have to wait.</summary>
     internal bool IsFree(Claim claim)
     {
-        foreach (Claim.Place place in claim.Places)
-            if (_slots.TryGetValue(place.Slot, out SlotState? state) && (state.Waiting.Count > 0 || !state.Admits(place.Use))) return false;
+        if (IsEmpty) return true;
+        foreach ((Resource resource, LockMode mode) in claim.Entries)
+            if (!Find(resource).IsFreeFor(mode)) return false;
         return true;
     }
 
-    /// <summary>Grants a claim at once: one that is free, or that of a stored intent.</summary>
+    /// <summary>Grants the claim of a part at once: one that is free, or that of a stored intent.</summary>
     internal void Take(Claim claim, UnixMs time)
     {
-        Join(claim, overtakes: true);
-        Grant(claim, time);
-    }
-
-    private void Join(Claim claim, bool overtakes)
-    {
-        Invariant.That(claim.Order == 0);
-        (claim.IsListed, claim.Order) = (true, ++_lastOrder);
-        WaitingCount++;
-        foreach (ref Claim.Place place in claim.Places.AsSpan())
+        Invariant.That(claim.IsLock);
+        Begin(claim, ClaimState.Granted);
+        claim.Time = time;
+        foreach (Claim.Entry entry in claim.Entries)
         {
-            if (!_slots.TryGetValue(place.Slot, out SlotState? state))
-                _slots.Add(place.Slot, state = _spares.Count > 0 ? _spares.Pop() : new SlotState());
-            if (overtakes || (state.Waiting.Count == 0 && state.Admits(place.Use)))
-            {
-                state[place.Use]++;
-                continue;
-            }
-
-            place.Waiting = state.Waiting.AddLast((claim, place.Use));
-            claim.WaitingCount++;
+            ref ResourceState state = ref FindOrAdd(entry.Resource);
+            state.Admit(entry.Mode);
+            AddHolder(ref state, claim, entry);
         }
     }
 
-    private void Admit(SlotState state)
+    private static bool IsSlot(Resource resource) => !resource.IsKey && resource != Resource.Everything;
+
+    // A bit for each mode that conflicts with this one.
+    private static int ConflictsOf(LockMode mode)
     {
-        while (state.Waiting.First is { Value: var (claim, use) } && state.Admits(use))
+        const int Writing = 0b1010_1010, Locks = 0b0011_0011, Whole = 0b0000_1111, All = 0b1111_1111;
+        return ((mode & LockMode.Writes) != 0 ? All : Writing) & ((mode & LockMode.Call) != 0 ? Locks : All)
+            & ((mode & LockMode.Intention) != 0 ? Whole : All);
+    }
+
+    private void Begin(Claim claim, ClaimState state)
+    {
+        Invariant.That(claim.State == ClaimState.New);
+        (claim.State, claim.Order) = (state, ++_lastOrder);
+    }
+
+    private ref readonly ResourceState Find(Resource resource)
+    {
+        ref ResourceState state = ref CollectionsMarshal.GetValueRefOrNullRef(_resources, resource.Id);
+        return ref Unsafe.IsNullRef(ref state) ? ref ResourceState.Unused : ref state;
+    }
+
+    private ref ResourceState FindOrAdd(Resource resource) => ref CollectionsMarshal.GetValueRefOrAddDefault(_resources, resource.Id, out _);
+
+    private void AddHolder(ref ResourceState state, Claim claim, Claim.Entry entry)
+    {
+        if (!state.IsLocked && IsSlot(entry.Resource)) LockedSlotCount++;
+        state.AddHolder(claim, entry.Mode);
+    }
+
+    private void AdmitWaiting(ref ResourceState state)
+    {
+        while (state.Waiting?.First is { Value: var (claim, mode) } && state.Admits(mode))
         {
             state.Waiting.RemoveFirst();
-            state[use]++;
+            state.Admit(mode);
             if (--claim.WaitingCount == 0) _ready.Enqueue(claim);
         }
     }
 
-    private void Grant(Claim claim, UnixMs time)
+    [InlineArray(ModeCount)]
+    private struct ModeCounts
     {
-        (claim.IsGranted, claim.Time) = (true, time);
-        WaitingCount--;
-        if (!claim.IsLock) return;
-        foreach (Claim.Place place in claim.Places)
-        {
-            List<Claim> locks = _slots[place.Slot].Locks;
-            int at = locks.Count;
-            if (at == 0) _lockedCount++;
-            while (at > 0 && locks[at - 1].Time > time) at--;
-            locks.Insert(at, claim);
-        }
+        private int _first;
     }
 
-    private sealed class SlotState
+    // A resource with one claim needs no object.
+    private struct ResourceState
     {
-        private readonly int[] _admitted = new int[4];
+        public static readonly ResourceState Unused;
 
-        public LinkedList<(Claim Claim, Claim.Use Use)> Waiting { get; } = [];
+        public LinkedList<(Claim Claim, LockMode Mode)>? Waiting;
 
-        /// <summary>The locks that have been granted, the earliest first.</summary>
-        public List<Claim> Locks { get; } = [];
+        // The locks that have been granted.
+        private Claim? _holder;
+        private List<(Claim Claim, LockMode Mode)>? _moreHolders;
+        private LockMode _holderMode;
 
-        public ref int this[Claim.Use use] => ref _admitted[(int)use];
+        // The claims that have been admitted, and a bit for each mode that one of them has.
+        private ModeCounts _counts;
+        private byte _modes;
 
-        public bool Admits(Claim.Use use) => this[Claim.Use.Exclusive] == 0 && use switch
+        public readonly bool IsLocked => _holder is not null || _moreHolders is { Count: > 0 };
+
+        public readonly bool IsUnused => _modes == 0;
+
+        public readonly bool Admits(LockMode mode) => (_modes & ConflictsOf(mode)) == 0;
+
+        public readonly bool IsFreeFor(LockMode mode) => Waiting is not { Count: > 0 } && Admits(mode);
+
+        public void Admit(LockMode mode)
         {
-            Claim.Use.Shared => this[Claim.Use.Write] == 0,
-            Claim.Use.Write => this[Claim.Use.Shared] == 0,
-            Claim.Use.Exclusive => this[Claim.Use.Shared] + this[Claim.Use.Read] + this[Claim.Use.Write] == 0,
-            _ => true,
-        };
+            _counts[(int)mode]++;
+            _modes |= (byte)(1 << (int)mode);
+        }
+
+        public void Leave(LockMode mode)
+        {
+            if (--_counts[(int)mode] == 0) _modes &= (byte)~(1 << (int)mode);
+        }
+
+        public void AddHolder(Claim claim, LockMode mode)
+        {
+            if (_holder is null) (_holder, _holderMode) = (claim, mode);
+            else (_moreHolders ??= []).Add((claim, mode));
+        }
+
+        public void RemoveHolder(Claim claim, LockMode mode)
+        {
+            if (_holder == claim) _holder = null;
+            else Invariant.That(_moreHolders!.Remove((claim, mode)));
+        }
+
+        public readonly Claim? EarliestAgainst(LockMode mode, Claim? earliest)
+        {
+            if (Admits(mode)) return earliest;
+            if (_holder is not null) earliest = Earlier(_holder, _holderMode, mode, earliest);
+            foreach ((Claim holder, LockMode held) in CollectionsMarshal.AsSpan(_moreHolders))
+                earliest = Earlier(holder, held, mode, earliest);
+            return earliest;
+        }
+
+        private static Claim? Earlier(Claim holder, LockMode held, LockMode wanted, Claim? earliest) =>
+            (ConflictsOf(wanted) >> (int)held & 1) != 0 && (earliest is null || holder.Time < earliest.Time) ? holder : earliest;
     }
 }

@@ -8,14 +8,14 @@ using Hexad.Core;
 namespace Hexad.TransactionRules;
 
 /// <summary>Writes fields.</summary>
-public sealed class Packer
+public sealed class Packer(int capacity = 64)
 {
     private const int LongBytes = 4096;
 
-    private readonly ArrayBufferWriter<byte> _buffer = new();
+    private readonly ArrayBufferWriter<byte> _buffer = new(capacity);
 
     // Long arrays are copied only once, into the result. Each has its position in the buffer.
-    private List<(int Position, byte[] Bytes)>? _long;
+    private List<(int Position, ReadOnlyMemory<byte> Bytes)>? _long;
     private int _longBytes;
 
     public int Length => _buffer.WrittenCount + _longBytes;
@@ -42,9 +42,11 @@ public sealed class Packer
     }
 
     /// <summary>The array must not change before <see cref="ToArray"/>.</summary>
-    public Packer Bytes(byte[] bytes)
+    public Packer Bytes(byte[] bytes) => Bytes(bytes.AsMemory());
+
+    public Packer Bytes(ReadOnlyMemory<byte> bytes)
     {
-        if (bytes.Length < LongBytes) return Bytes(bytes.AsSpan());
+        if (bytes.Length < LongBytes) return Bytes(bytes.Span);
         Number(bytes.Length);
         (_long ??= []).Add((_buffer.WrittenCount, bytes));
         _longBytes += bytes.Length;
@@ -60,16 +62,18 @@ public sealed class Packer
         return this;
     }
 
+    public ReadOnlyMemory<byte> ToMemory() => _long is null ? _buffer.WrittenMemory : ToArray();
+
     public byte[] ToArray()
     {
         ReadOnlySpan<byte> buffered = _buffer.WrittenSpan;
         if (_long is null) return buffered.ToArray();
         byte[] all = new byte[Length];
         int from = 0, shift = 0;
-        foreach ((int position, byte[] bytes) in _long)
+        foreach ((int position, ReadOnlyMemory<byte> bytes) in _long)
         {
             buffered[from..position].CopyTo(all.AsSpan(from + shift));
-            bytes.CopyTo(all, position + shift);
+            bytes.CopyTo(all.AsMemory(position + shift));
             (from, shift) = (position, shift + bytes.Length);
         }
 

@@ -17,31 +17,39 @@ public readonly record struct PartId(TransactionId Transaction, int Slot)
     public Packer Write(Packer fields) => fields.Number(Transaction.Run).Number(Transaction.Number).Number(Slot);
 }
 
-/// <summary>What a transaction does on one shard.</summary>
-/// <param name="Shared">The slots that it only reads, ascending.</param>
-/// <param name="Exclusive">The other slots, ascending.</param>
-/// <param name="Work">The commands, which only the node understands.</param>
-/// <param name="Writes">Whether they may change data.</param>
-public sealed record Part(int[] Shared, int[] Exclusive, byte[] Work, bool Writes)
+/// <summary>What a part may contain, by the nodes that have to read it. All parts of an attempt have the same format.</summary>
+public enum PartFormat
 {
-    /// <summary>The slot to which its messages are addressed.</summary>
-    public int Slot => Exclusive.Length > 0 ? Exclusive[0] : Shared[0];
+    /// <summary>That of 0.4.0. It locks whole slots, each of its calls has one slot, and it runs at the time of its own lock.</summary>
+    SlotLocks,
 
-    public bool HasAny(Predicate<int> isMeant) => Array.Exists(Exclusive, isMeant) || Array.Exists(Shared, isMeant);
+    /// <summary>It may lock keys, a call may have keys of several slots, and all parts run at one time.</summary>
+    KeyLocks,
+}
 
-    /// <summary>Whether its locks allow a read, or a write, of a slot.</summary>
-    public bool Covers(int slot, bool writes) =>
-        Array.BinarySearch(Exclusive, slot) >= 0 || (!writes && Array.BinarySearch(Shared, slot) >= 0);
+/// <summary>The encoded calls of a part. Only the node understands them, and it may derive a class that has them decoded.</summary>
+public class Work(ReadOnlyMemory<byte> bytes)
+{
+    public ReadOnlyMemory<byte> Bytes => bytes;
+}
 
-    internal bool HasSlotsOf(Part other) => Shared.SequenceEqual(other.Shared) && Exclusive.SequenceEqual(other.Exclusive);
+/// <summary>What a transaction does on one shard.</summary>
+/// <param name="Locks">What it reads and writes, in all its steps.</param>
+/// <param name="Work">The calls of this step.</param>
+/// <param name="Writes">Whether they must wait for the decision, and run only once.</param>
+/// <param name="Format">Its encoding.</param>
+public sealed record Part(LockSet Locks, Work Work, bool Writes, PartFormat Format)
+{
+    /// <summary>The slot to which its requests are addressed.</summary>
+    public int Slot => Locks.Slot;
 
-    internal static Part Read(ref Unpacker fields)
+    /// <summary>The work stays in the bytes that the fields are read from.</summary>
+    internal static Part Read(ref Unpacker fields, ReadOnlyMemory<byte> bytes, PartFormat format)
     {
-        var part = new Part(fields.Slots(), fields.Slots(), fields.Bytes().ToArray(), fields.Flag());
-        fields.Require(part.Shared.Length + part.Exclusive.Length > 0);
-        foreach (int slot in part.Shared) fields.Require(!part.Covers(slot, writes: true));
-        return part;
+        var locks = LockSet.Read(ref fields, format);
+        int length = fields.Bytes().Length;
+        return new Part(locks, new Work(bytes.Slice(fields.Position - length, length)), fields.Flag(), format);
     }
 
-    internal Packer Write(Packer fields) => fields.Slots(Shared).Slots(Exclusive).Bytes(Work).Flag(Writes);
+    internal Packer Write(Packer fields) => Locks.Write(fields, Format).Bytes(Work.Bytes).Flag(Writes);
 }

@@ -1,10 +1,11 @@
 // What a primary does with the requests of transactions.
 //
-//   Lock ─▶ Waiting ─▶ Locked ─┬─ Confirm, Release, its deadline, the end of the term ─▶ gone
-//                              ├─ Prepare ─▶ Intended ─ Run, Abort, "no" to its inquiry ─▶ gone
-//                              └─ Commit ──▶ Noted: see Home
+//   Lock ─▶ Waiting ─▶ Locked ─┬─ Confirm, Release, the end of its lease or of the term ─▶ gone
+//                              ├─ Prepare ────▶ Prepared ─ Commit, Abort, "no" to its inquiry ─▶ gone
+//                              └─ Coordinate ─▶ Preparing: see Coordinator
 //
-// Prepare and Commit take the locks themselves if no Lock has come before.
+// Prepare and Coordinate take the locks themselves if no Lock has come before. No part waits for a lock that is stuck: meanwhile it would
+// keep its other keys from other transactions, here and on other shards.
 using System.Linq;
 using Hexad.Core;
 
@@ -15,13 +16,14 @@ public sealed class Participant(OpenParts parts, IShardData data, IShardLinks li
 {
     private const int InquireEveryMs = 200;
 
-    private static readonly Reply LockLost = Reply.Later("a lock has ended before the other shards had answered");
+    private static readonly Response LockLost = Response.Later("a lock has ended before the other shards had answered");
+    private static readonly Response Conflict = new(Verdict.Busy, [], "other transactions keep a key or its hash slot locked");
 
-    private readonly Home _home = new(parts, data, links);
+    private readonly Coordinator _coordinator = new(parts, data, links);
 
-    internal static Reply NotServed { get; } = Reply.Later("a hash slot is being moved, or has no primary that serves");
+    internal static Response NotServed { get; } = Response.Later("a hash slot is being moved, or has no primary that serves");
 
-    internal static Reply Paused { get; } = Reply.Later("writes are paused");
+    internal static Response Paused { get; } = Response.Later("writes are paused");
 
     public void Receive(Request request)
     {
@@ -29,54 +31,58 @@ public sealed class Participant(OpenParts parts, IShardData data, IShardLinks li
         if (request.Verb == Verb.Release)
         {
             Withdraw(request.Id);
-            links.Answer(request, Reply.Yes, afterCommit: false);
+            links.Respond(request, Response.Yes, afterCommit: false);
         }
         else if (!Serves(request.Id.Slot)) Refuse(request, NotServed);
-        else if (request.Verb == Verb.Inquire) _home.Inquired(request, part);
-        else if (request.Verb is Verb.Run or Verb.Abort) Told(request, part);
+        else if (request.Verb == Verb.Inquire) _coordinator.Inquired(request, part);
+        else if (request.Verb is Verb.Commit or Verb.Abort) Finish(request, part);
         else if (!request.IsLocked || (part is null && !parts.Obeys(TransactionRule.ConfirmLocks))) Lock(request, part);
-        else if (part is { Stage: Stage.Locked } && part.Part!.HasSlotsOf(request.Part)) Proceed(part, request);
+        else if (part is { Stage: Stage.Locked } && part.Part!.Locks.IsSameAs(request.Part.Locks)) Proceed(part, request);
         else Refuse(request, LockLost);
     }
 
     /// <summary>The table has granted the claim of a part that has waited.</summary>
-    public void Granted(OpenPart part) => Proceed(part, part.Request!);
-
-    /// <summary>A request of this node has its reply, or will never have one.</summary>
-    public void Answered(Request request, Reply reply)
+    public void Granted(OpenPart part)
     {
-        if (parts.Find(request.Id with { Slot = request.FromSlot }) is not { } part) return;
-        if (request.Verb != Verb.Inquire) _home.Answered(part, request, reply);
-        else if (reply.Verdict == Verdict.No && data.CanWrite) Drop(part);
-        // A home that has decided goes on telling, and wants the result.
-        else part.Due = data.Now.Monotonic + InquireEveryMs;
+        Invariant.That(part.Stage == Stage.Waiting);
+        Proceed(part, part.Request!);
     }
 
-    /// <summary>Follows <see cref="IShardLinks.AwaitCommit"/>. It can fail within a term, when the log cannot be written.</summary>
-    public void Committed(PartId id, bool hasPassed)
+    /// <summary>A request of this node has its response, or will never have one.</summary>
+    public void Responded(Request request, Response response)
     {
-        if (parts.Find(id) is { Stage: Stage.Decided } part) _home.Committed(part, hasPassed);
+        if (parts.Find(request.Id with { Slot = request.FromSlot }) is not { } part) return;
+        if (request.Verb != Verb.Inquire) _coordinator.Responded(part, request, response);
+        else if (part.Stage == Stage.Prepared) Inquired(part, response);
+    }
+
+    /// <summary>Follows <see cref="IShardLinks.AwaitReplication"/>. It can fail within a term, when the log cannot be written.</summary>
+    public void Replicated(PartId id, bool hasPassed)
+    {
+        if (parts.Find(id) is { Stage: Stage.Decided } part) _coordinator.Replicated(part, hasPassed);
     }
 
     /// <summary>Ends a lock that is only in memory, or the wait for one.</summary>
     public void Withdraw(PartId id)
     {
-        if (parts.Find(id) is { Stage: Stage.Waiting or Stage.Locked } part) Overdue(part);
+        if (parts.Find(id) is { Stage: Stage.Waiting or Stage.Locked } part) TimeOut(part);
     }
 
     /// <summary>Acts on the parts that have waited too long.</summary>
     public void Tick()
     {
-        OpenPart[] due = [.. parts.All.Where(part => part.Due <= data.Now.Monotonic)];
-        foreach (OpenPart part in due) Overdue(part);
-        // A node that has left a lock unused may hang. Each of its waiting parts would keep the slots for as long.
+        MonotonicMs now = data.Now.Monotonic;
+        OpenPart[] due = [.. parts.All.Where(part => part.Due <= now)];
+        foreach (OpenPart part in due) TimeOut(part);
+        // A node that has left a lock unused may hang. Each of its waiting parts would keep the keys for as long.
         long[] silent = [.. due.Where(static part => part.Stage == Stage.Locked).Select(static part => part.Id.Transaction.Run).Distinct()];
-        due = [.. parts.All.Where(part => part.Stage == Stage.Waiting && silent.Contains(part.Id.Transaction.Run))];
-        foreach (OpenPart part in due) Overdue(part);
+        due = [.. parts.All.Where(part => part.Stage == Stage.Waiting
+            && (silent.Contains(part.Id.Transaction.Run) || parts.StuckBefore(part.Claim!, now) is not null))];
+        foreach (OpenPart part in due) TimeOut(part);
     }
 
-    /// <summary>Notes and locks end with the term. Their requests have not run, and their senders may try again.</summary>
-    public void EndTerm(FormerHome former)
+    /// <summary>What is only in memory ends with the term. Its requests have not run, and their senders may try again.</summary>
+    public void EndTerm(FormerCoordinator former)
     {
         foreach (OpenPart part in parts.All)
         {
@@ -88,11 +94,12 @@ public sealed class Participant(OpenParts parts, IShardData data, IShardLinks li
         parts.Reset([.. parts.Records]);
     }
 
-    /// <summary>Runs an intent and deletes it, in one step. Returns its result.</summary>
-    public byte[] Run(OpenPart part)
+    /// <summary>Runs an intent at the time of its transaction and deletes it, in one step. Returns its result.</summary>
+    public byte[] Commit(OpenPart part, UnixMs time = default)
     {
-        var intent = (Intent)part.Record!;
-        byte[] result = data.Run(intent.Part, intent.Time, new RecordChange(part.Id, null));
+        Invariant.That(part.Stage == Stage.Prepared);
+        part.Claim!.Time = part.TimeFor(time, data.Now.Wall);
+        byte[] result = data.Run(part.Part!, part.Claim.Time, new RecordChange(part.Id, null));
         parts.Remove(part);
         return result;
     }
@@ -100,114 +107,145 @@ public sealed class Participant(OpenParts parts, IShardData data, IShardLinks li
     /// <summary>Deletes an intent or a decision.</summary>
     public void Drop(OpenPart part)
     {
-        if (part.Request is { } request) Refuse(request, Reply.Unknown("the transaction has been ended before all shards had run it"));
+        Invariant.That(part.Stage is Stage.Prepared or Stage.Decided);
+        if (part.Request is { } request) Refuse(request, Response.Unknown("the transaction has been ended before all shards had run it"));
         parts.Remove(part);
         data.Store(new RecordChange(part.Id, null));
     }
 
-    internal void Overdue(OpenPart part)
+    internal void TimeOut(OpenPart part)
     {
+        Invariant.That(part.Stage != Stage.Preparing);
         part.Due = OpenPart.Never;
-        if (part.Stage == Stage.Decided) _home.Resume(part);
-        else if (part.Record is not Intent intent) End(part, part.Stage == Stage.Waiting ? Reply.Later(WhyBusy(part.Part!)) : LockLost);
-        else if (!parts.Obeys(TransactionRule.AskHome) && data.CanWrite) Drop(part);
-        else links.Send(new Request(Verb.Inquire, part.Id with { Slot = intent.HomeSlot }, []) { FromSlot = part.Id.Slot });
+        if (part.Stage == Stage.Decided) _coordinator.BeginRound(part);
+        else if (part.Record is not Intent intent) End(part, part.Stage == Stage.Waiting ? WhyWaits(part) : LockLost);
+        else if (!parts.Obeys(TransactionRule.AskCoordinator) && data.CanWrite) Drop(part);
+        else links.Send(new Request(Verb.Inquire, part.Id with { Slot = intent.CoordinatorSlot }, []) { FromSlot = part.Id.Slot });
     }
 
     private bool Serves(int slot) => data.Serves(slot) || !parts.Obeys(TransactionRule.OwnSlots);
+
+    // A coordinator that has decided sends Commit, and wants the result.
+    private void Inquired(OpenPart part, Response response)
+    {
+        if (response.Verdict == Verdict.No && data.CanWrite) Drop(part);
+        else part.Due = data.Now.Monotonic + InquireEveryMs;
+    }
 
     private void Lock(Request request, OpenPart? known)
     {
         if (known is not null)
         {
-            Refuse(request, Reply.Later("the id of the transaction is in use"));
+            Refuse(request, Response.Later("the id of the transaction is in use"));
             return;
         }
 
-        OpenPart part = parts.Add(request.Id);
+        OpenPart part = parts.Add(request.Id, Stage.Waiting);
         (part.Request, part.Part, part.Due) = (request, request.Part, data.Now.Monotonic + request.WaitMs);
-        Claim claim = part.Claim = Claim.OfPart(part, part.Part);
+        Claim claim = parts.NewClaim(part);
         if (parts.Locks.IsFree(claim))
         {
             parts.Locks.Take(claim, data.Now.Wall);
             Proceed(part, request);
         }
-        else if (request.WaitMs > 0) parts.Locks.Enqueue(claim);
-        else End(part, new Reply(Verdict.Busy, [], "other transactions keep a hash slot locked"));
+        else if (request.WaitMs == 0) End(part, Conflict);
+        else if (parts.StuckBefore(claim, data.Now.Monotonic) is not null) End(part, WhyWaits(part));
+        else parts.Locks.Enqueue(claim);
     }
 
     // The part has its locks.
     private void Proceed(OpenPart part, Request request)
     {
-        (Part work, UnixMs time, bool isNew) = (request.Part, part.Claim!.Time, part.Stage == Stage.Waiting);
-        bool stores = request.Verb == Verb.Prepare || request.Parts.Count(static other => other.Writes) > 1;
+        Part work = request.Part;
         part.Request = request;
-        Reply? refusal = work.HasAny(slot => !Serves(slot) || (isNew && data.IsLeaving(slot))) ? NotServed
-            : (work.Writes || stores) && !data.CanWrite ? Paused
-            : request.Verb == Verb.Prepare && !parts.Obeys(TransactionRule.CheckFirst) ? null
-            : data.Check(ref work, time, stores);
-        if (refusal is not null)
+        if ((AdoptTime(part, request.Time) ?? Check(part, request, ref work)) is { } refusal)
         {
             End(part, refusal);
             return;
         }
 
-        (part.Stage, part.Part, part.Request) = (Stage.Locked, work, null);
-        part.Due = data.Now.Monotonic + 2L * request.PatienceMs;
-        if (request.Verb == Verb.Commit) _home.Begin(part, request);
-        else if (request.Verb == Verb.Prepare)
-        {
-            parts.Keep(part, new Intent(part.Id, time, request.FromSlot, work));
-            part.Due = data.Now.Monotonic + request.PatienceMs;
-            data.Store(new RecordChange(part.Id, part.Record));
-            Vouch(request, Reply.Yes);
-        }
-        else Read(part, request, time);
+        long leaseMs = 2L * request.StepTimeoutMs;
+        part.StuckAt = data.Now.Monotonic + leaseMs + request.StepTimeoutMs / 2;
+        part.MoveTo(Stage.Locked);
+        (part.Part, part.Request, part.Due) = (work, null, data.Now.Monotonic + leaseMs);
+        if (request.Verb == Verb.Coordinate) _coordinator.Begin(part, request);
+        else if (request.Verb == Verb.Prepare) Prepare(part, request);
+        else Read(part, request);
     }
 
-    // What a look has seen counts only when its lock is confirmed, so it need not wait.
-    private void Read(OpenPart part, Request request, UnixMs time)
+    // What the part has read at the time of its own lock must still be true at that of the transaction.
+    private Response? AdoptTime(OpenPart part, UnixMs ofTransaction)
     {
-        var reply = new Reply(Verdict.Yes, [data.Run(part.Part!, time, null)]);
+        (UnixMs own, UnixMs time) = (part.Claim!.Time, part.TimeFor(ofTransaction, data.Now.Wall));
+        if (time > own && data.ExpiresBetween(part.Part!, own, time)) return Response.Later("a key has expired while locks were taken");
+        part.Claim.Time = time;
+        return null;
+    }
+
+    private Response? Check(OpenPart part, Request request, ref Part work)
+    {
+        bool isNew = part.Stage == Stage.Waiting;
+        if (work.Locks.HasSlot(slot => !Serves(slot) || (isNew && data.IsLeaving(slot)))) return NotServed;
+        bool storesRecord = request.Verb == Verb.Prepare || (request.Parts.Length > 1 && request.Parts.Count(static p => p.Writes) > 1);
+        if ((work.Writes || storesRecord) && !data.CanWrite) return Paused;
+        bool isChecked = request.Verb != Verb.Prepare || parts.Obeys(TransactionRule.CheckFirst);
+        return isChecked ? data.Check(ref work, part.Claim!.Time, storesRecord) : null;
+    }
+
+    private void Prepare(OpenPart part, Request request)
+    {
+        part.MoveTo(Stage.Prepared);
+        parts.Keep(part, new Intent(part.Id, part.Claim!.Time, request.FromSlot, part.Part!));
+        data.Store(new RecordChange(part.Id, part.Record));
+        RespondWhenCommitted(request, Response.Yes with { LockTime = LockTimeOf(part) });
+    }
+
+    // What a read has seen counts only when its lock is confirmed, so it need not wait for the commit point.
+    private void Read(OpenPart part, Request request)
+    {
+        UnixMs lockTime = LockTimeOf(part);
+        var response = new Response(Verdict.Yes, [data.Run(part.Part!, part.Claim!.Time, null)]) { LockTime = lockTime };
         if (request.Verb == Verb.Confirm)
         {
             parts.Remove(part);
-            Vouch(request, reply);
+            RespondWhenCommitted(request, response);
         }
-        else links.Answer(request, reply, afterCommit: false);
+        else links.Respond(request, response, afterCommit: false);
     }
 
-    private void Told(Request request, OpenPart? part)
+    // Commit or Abort. Without an intent, that has been done before, or Prepare has not come yet and must not succeed under an old lock.
+    private void Finish(Request request, OpenPart? part)
     {
         if (part is not { Record: Intent { Part: var work } intent })
         {
             Withdraw(request.Id);
-            Vouch(request, Reply.Yes);
+            RespondWhenCommitted(request, Response.Yes);
         }
         else if (!data.CanWrite) Refuse(request, Paused);
         else if (request.Verb == Verb.Abort
             || (!parts.Obeys(TransactionRule.CheckFirst) && data.Check(ref work, intent.Time, storesRecord: true) is not null))
         {
             Drop(part);
-            Vouch(request, Reply.Yes);
+            RespondWhenCommitted(request, Response.Yes);
         }
-        else Vouch(request, new Reply(Verdict.Yes, [Run(part)]));
+        else RespondWhenCommitted(request, new Response(Verdict.Yes, [Commit(part, request.Time)]));
     }
 
-    private void End(OpenPart part, Reply refusal)
+    private void End(OpenPart part, Response refusal)
     {
         parts.Remove(part);
         if (part.Request is { } request) Refuse(request, refusal);
     }
 
-    private string WhyBusy(Part part) =>
-        part.Exclusive.Concat(part.Shared).Select(slot => parts.Locks.LockAgainst(slot, writes: true)).OfType<Claim>()
-            .MinBy(static claim => claim.Time)?.Owner is OpenPart holder
-            ? holder.DescribeLock()
-            : "earlier calls wait for a hash slot";
+    private static UnixMs LockTimeOf(OpenPart part) => part.Part!.Format == PartFormat.KeyLocks ? part.Claim!.Time : default;
 
-    private void Vouch(Request request, Reply reply) => links.Answer(request, reply, parts.Obeys(TransactionRule.CommitFirst));
+    private Response WhyWaits(OpenPart part) => Response.Later(parts.Locks.LockAgainst(part.Claim!)?.Owner is OpenPart holder
+        ? holder.DescribeLock()
+        : "earlier calls wait for a key or its hash slot");
+
+    private void RespondWhenCommitted(Request request, Response response) =>
+        links.Respond(request, response, parts.Obeys(TransactionRule.CommitFirst));
 
     // That a watched key has changed is a read.
-    private void Refuse(Request request, Reply refusal) => links.Answer(request, refusal, refusal.Verdict == Verdict.Changed);
+    private void Refuse(Request request, Response refusal) => links.Respond(request, refusal, refusal.Verdict == Verdict.Changed);
 }

@@ -1,42 +1,45 @@
 using System;
 using System.Linq;
+using Hexad.Core;
 
 namespace Hexad.TransactionRules;
 
+/// <summary>What a request asks of a primary. The numbers are sent. The first five carry parts.</summary>
 public enum Verb
 {
-    /// <summary>Locks the slots of a part in memory, and runs its reads.</summary>
+    /// <summary>Take the locks of a part in memory, and run its reads.</summary>
     Lock,
 
-    /// <summary>Runs more reads under that lock.</summary>
-    Look,
+    /// <summary>Run more reads under these locks.</summary>
+    Read,
 
-    /// <summary>Runs the last reads under that lock, ends it, and vouches that it has been held.</summary>
+    /// <summary>Run the last reads under these locks, release them, and confirm that they have been held.</summary>
     Confirm,
 
-    /// <summary>Hands all parts to the home.</summary>
-    Commit,
+    /// <summary>Be the coordinator of these parts.</summary>
+    Coordinate,
 
-    /// <summary>The home asks a shard to store an intent.</summary>
+    /// <summary>The first phase: check a part, and store it as an intent.</summary>
     Prepare,
 
-    /// <summary>Ends a lock that is only in memory.</summary>
+    /// <summary>Release locks that are only in memory.</summary>
     Release,
 
-    /// <summary>The home has decided.</summary>
-    Run,
+    /// <summary>The second phase: run the intent.</summary>
+    Commit,
 
-    /// <summary>The home will never decide.</summary>
+    /// <summary>Drop the intent: the coordinator will never decide.</summary>
     Abort,
 
-    /// <summary>Asks the home whether it has decided.</summary>
+    /// <summary>Say, as the coordinator, whether there is a decision.</summary>
     Inquire,
 }
 
 /// <summary>A message to the primary of the slot in <paramref name="Id"/>.</summary>
 public sealed record Request(Verb Verb, PartId Id, Part[] Parts)
 {
-    private const int MaxMs = int.MaxValue / 8;
+    // Is added to the verb of a request that 0.4.0 cannot read: its parts may lock keys, and it ends with a time.
+    private const int Extended = 16, MaxMs = int.MaxValue / 8;
 
     /// <summary>The slot of the sender's own part, if that is a shard.</summary>
     public int FromSlot { get; init; }
@@ -48,39 +51,58 @@ public sealed record Request(Verb Verb, PartId Id, Part[] Parts)
     public int WaitMs { get; init => field = Math.Min(value, MaxMs); }
 
     /// <summary>How long a step of its transaction may take while locks are held.</summary>
-    public int PatienceMs { get; init => field = Math.Min(value, MaxMs); }
+    public int StepTimeoutMs { get; init => field = Math.Min(value, MaxMs); }
 
-    /// <summary>Where the receiver sends its reply. It is not a part of the message.</summary>
+    /// <summary>The time at which all parts run, which is that of the latest lock; 0 until all locks are granted.</summary>
+    public UnixMs Time { get; init; }
+
+    /// <summary>Where the receiver sends its response. It is not a part of the message.</summary>
     public object? Sender { get; init; }
+
+    public bool HasParts => Verb < Verb.Release;
 
     /// <summary>The receiver's part.</summary>
     public Part Part => Parts.Length == 1 ? Parts[0] : Parts[IndexOf(Id.Slot)];
 
-    /// <summary>Null if the bytes are no request.</summary>
-    public static Request? Decode(ReadOnlySpan<byte> bytes, object sender)
+    /// <summary>Null if the bytes are no request. The work of its parts stays in them.</summary>
+    public static Request? Decode(ReadOnlyMemory<byte> bytes, object sender)
     {
-        var fields = new Unpacker(bytes);
-        var request = new Request((Verb)fields.Below((int)Verb.Inquire + 1), PartId.Read(ref fields), new Part[fields.Slot()])
+        var fields = new Unpacker(bytes.Span);
+        (int extension, int verb) = Math.DivRem(fields.Below(2 * Extended), Extended);
+        (PartId id, var parts) = (PartId.Read(ref fields), new Part[fields.Slot()]);
+        (int fromSlot, bool isLocked) = (fields.Slot(), fields.Flag());
+        (int waitMs, int stepTimeoutMs) = (fields.Below(int.MaxValue), fields.Below(int.MaxValue));
+        for (int i = 0; i < parts.Length; i++)
+            parts[i] = Part.Read(ref fields, bytes, extension == 0 ? PartFormat.SlotLocks : PartFormat.KeyLocks);
+        var request = new Request((Verb)verb, id, parts)
         {
-            FromSlot = fields.Slot(),
-            IsLocked = fields.Flag(),
-            WaitMs = fields.Below(int.MaxValue),
-            PatienceMs = fields.Below(int.MaxValue),
+            FromSlot = fromSlot,
+            IsLocked = isLocked,
+            WaitMs = waitMs,
+            StepTimeoutMs = stepTimeoutMs,
+            Time = extension == 0 ? default : TransactionRecord.ReadTime(ref fields),
             Sender = sender,
         };
-        Part[] parts = request.Parts;
-        for (int i = 0; i < parts.Length; i++) parts[i] = Part.Read(ref fields);
-        if (!fields.IsComplete || (request.Verb < Verb.Release && request.IndexOf(request.Id.Slot) < 0)) return null;
+        if (!fields.IsComplete || request.Verb > Verb.Inquire || (request.HasParts && request.IndexOf(id.Slot) < 0)) return null;
         return parts.Length < 2 || parts.DistinctBy(static part => part.Slot).Count() == parts.Length ? request : null;
     }
 
     public byte[] Encode()
     {
-        Packer fields = Id.Write(new Packer().Number((int)Verb)).Number(Parts.Length);
-        fields.Number(FromSlot).Flag(IsLocked).Number(WaitMs).Number(PatienceMs);
+        bool isExtended = Parts.Length == 0 ? Time != default : Parts[0].Format == PartFormat.KeyLocks;
+        Packer fields = Id.Write(new Packer().Number((int)Verb + (isExtended ? Extended : 0))).Number(Parts.Length);
+        fields.Number(FromSlot).Flag(IsLocked).Number(WaitMs).Number(StepTimeoutMs);
         foreach (Part part in Parts) part.Write(fields);
+        if (isExtended) fields.Number(Time.Value);
         return fields.ToArray();
     }
 
-    internal int IndexOf(int slot) => Array.FindIndex(Parts, part => part.Slot == slot);
+    internal static int IndexOf(Part[] parts, int slot)
+    {
+        for (int i = 0; i < parts.Length; i++)
+            if (parts[i].Slot == slot) return i;
+        return -1;
+    }
+
+    internal int IndexOf(int slot) => IndexOf(Parts, slot);
 }

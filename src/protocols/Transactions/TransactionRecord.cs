@@ -6,17 +6,17 @@ namespace Hexad.TransactionRules;
 /// <summary>What a shard stores of an open transaction. It is data: in the stream, the log and snapshots.</summary>
 public abstract record TransactionRecord(PartId Id, UnixMs Time)
 {
-    private protected const int IntentKind = 1, DecisionKind = 2;
+    private protected const int SlotIntentKind = 1, DecisionKind = 2, KeyIntentKind = 3;
 
-    /// <summary>Null if the bytes are no record.</summary>
-    public static TransactionRecord? Decode(ReadOnlySpan<byte> bytes)
+    /// <summary>Null if the bytes are no record. The work of an intent stays in them.</summary>
+    public static TransactionRecord? Decode(ReadOnlyMemory<byte> bytes)
     {
-        var fields = new Unpacker(bytes);
-        (long kind, PartId id, var time) = (fields.Number(), PartId.Read(ref fields), new UnixMs(fields.Number()));
-        fields.Require(time.Value is >= 0 and < long.MaxValue / 1000);
+        var fields = new Unpacker(bytes.Span);
+        (long kind, PartId id, UnixMs time) = (fields.Number(), PartId.Read(ref fields), ReadTime(ref fields));
         TransactionRecord? record = kind switch
         {
-            IntentKind => new Intent(id, time, fields.Slot(), Part.Read(ref fields)),
+            SlotIntentKind => new Intent(id, time, fields.Slot(), Part.Read(ref fields, bytes, PartFormat.SlotLocks)),
+            KeyIntentKind => new Intent(id, time, fields.Slot(), Part.Read(ref fields, bytes, PartFormat.KeyLocks)),
             DecisionKind => new Decision(id, time, fields.Slots()),
             _ => null,
         };
@@ -25,16 +25,24 @@ public abstract record TransactionRecord(PartId Id, UnixMs Time)
 
     public abstract byte[] Encode();
 
+    internal static UnixMs ReadTime(ref Unpacker fields)
+    {
+        long ms = fields.Number();
+        fields.Require(ms is >= 0 and < long.MaxValue / 1000);
+        return new UnixMs(ms);
+    }
+
     private protected Packer Begin(int kind) => Id.Write(new Packer().Number(kind)).Number(Time.Value);
 }
 
-/// <summary>A part that runs if its home decides so. It keeps its slots locked, and sees expiration as at its time.</summary>
-public sealed record Intent(PartId Id, UnixMs Time, int HomeSlot, Part Part) : TransactionRecord(Id, Time)
+/// <summary>A prepared part, which runs if its coordinator decides so. It keeps its locks, which it has had since its time.</summary>
+public sealed record Intent(PartId Id, UnixMs Time, int CoordinatorSlot, Part Part) : TransactionRecord(Id, Time)
 {
-    public override byte[] Encode() => Part.Write(Begin(IntentKind).Number(HomeSlot)).ToArray();
+    public override byte[] Encode() =>
+        Part.Write(Begin(Part.Format == PartFormat.SlotLocks ? SlotIntentKind : KeyIntentKind).Number(CoordinatorSlot)).ToArray();
 }
 
-/// <summary>The home has run its part, and the intents at the slots <paramref name="Others"/> must run too.</summary>
+/// <summary>The coordinator has run its part, and the intents at the slots <paramref name="Others"/> must run too, at its time.</summary>
 public sealed record Decision(PartId Id, UnixMs Time, int[] Others) : TransactionRecord(Id, Time)
 {
     public override byte[] Encode() => Begin(DecisionKind).Slots(Others).ToArray();

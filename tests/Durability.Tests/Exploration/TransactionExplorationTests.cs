@@ -20,6 +20,8 @@ public sealed class TransactionExplorationTests(ITestOutputHelper output)
     [InlineData("ww", 0, 1, 1, 1)]
     [InlineData("ww! ww?!", 0, 0, 0, 0)]
     [InlineData("ww rr", 0, 0, 1, 0)]
+    [InlineData("AA BB$", 0, 0, 0, 0)]
+    [InlineData("AB! wa!$", 0, 0, 0, 0)]
     public void No_state_within_small_bounds_breaks_a_promise(string plans, int failovers, int losses, int timeouts, int moves) =>
         AssertSafe(Explorer.All(new TransactionWorld(plans, new Faults(failovers, losses, timeouts, moves))), "states");
 
@@ -31,12 +33,16 @@ public sealed class TransactionExplorationTests(ITestOutputHelper output)
     [InlineData("ww rr", 1, 0, 0, 0)]
     [InlineData("wr? rw?", 1, 0, 0, 0)]
     [InlineData("ww ww!", 0, 1, 0, 1)]
+    [InlineData("AA BB$", 1, 0, 0, 0)]
+    [InlineData("AA rr", 1, 0, 0, 0)]
+    [InlineData("AB ww!$", 0, 1, 0, 1)]
     public void No_state_within_wider_bounds_breaks_a_promise(string plans, int failovers, int losses, int timeouts, int moves) =>
         No_state_within_small_bounds_breaks_a_promise(plans, failovers, losses, timeouts, moves);
 
     [Theory]
     [InlineData("www -ww! rrr!")]
     [InlineData("wwr?! rww?! r-r --w!")]
+    [InlineData("AAB BBB$ -wa!$ rar!")]
     public void No_random_walk_beyond_these_bounds_breaks_a_promise(string plans) =>
         AssertSafe(Explorer.Walk(new TransactionWorld(plans, Many), 300 * Scale), "walks");
 
@@ -49,10 +55,11 @@ public sealed class TransactionExplorationTests(ITestOutputHelper output)
         {
             TransactionRule.CommitFirst => ("ww", new Faults(Failovers: 1)),
             TransactionRule.OwnSlots or TransactionRule.HoldMoves => ("ww", new Faults(Moves: 1)),
-            TransactionRule.NoteDecides or TransactionRule.AskHome => ("ww", new Faults(Timeouts: 1)),
-            TransactionRule.AskedOnce => ("ww", new Faults(Losses: 2)),
+            TransactionRule.AbortOnInquiry or TransactionRule.AskCoordinator => ("ww", new Faults(Timeouts: 1)),
+            TransactionRule.PrepareOnce => ("ww", new Faults(Losses: 2)),
             TransactionRule.KeepDecision => ("ww", new Faults(Losses: 1, Timeouts: 1)),
             TransactionRule.CheckFirst => ("ww", new Faults(Shortages: 1)),
+            TransactionRule.IntentionLocks => ("AA rr", new Faults()),
             _ => ("ww rr", new Faults(Timeouts: 1)),
         };
         Finding finding = Explorer.All(new TransactionWorld(plans, faults, rule));

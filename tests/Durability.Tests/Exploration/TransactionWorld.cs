@@ -1,9 +1,9 @@
 // The real rules of transactions across shards, on a model of durable shards:
 //
-//   data       each slot has the set of the transactions that have written it
+//   data       each slot has two keys, each with the set of the transactions that have written it
 //   shard      a committed state, and a primary whose later steps are not committed yet
 //   failover   the successor starts from any prefix of these steps; the old primary goes on and takes messages, but commits nothing
-//   messages   arrive in any order; a request can be given up and still arrive, and a reply can be lost
+//   messages   arrive in any order; a request can be given up and still arrive, and a response can be lost
 //   timeouts   happen at any time
 //   moves      a slot passes to the next shard with its committed data; messages may still reach the old one
 using System;
@@ -20,7 +20,8 @@ internal readonly record struct Faults(int Failovers = 0, int Losses = 0, int Ti
 
 internal sealed class TransactionWorld : IWorld<TransactionWorld>
 {
-    private const int Clients = 8;
+    // The writers of a slot have four bits for each key.
+    private const int Clients = 8, KeyA = 0x0F, KeyB = 0xF0, BothKeys = 0x11;
 
     private readonly string[] _plans;
     private readonly TransactionRule _disabled;
@@ -34,13 +35,14 @@ internal sealed class TransactionWorld : IWorld<TransactionWorld>
     private int[] _after;
 
     /// <param name="plans">
-    /// Transactions, with a letter for each slot: w writes it, r reads it, - leaves it. Then ? looks first, and ! waits for locks in order.
+    /// Up to four transactions, with a letter for each slot: w writes all of it and r reads all of it; A and B write one of its keys,
+    /// and a and b read one; - leaves it. Then ? reads first, ! waits for locks in order, and $ prefers the last shard as the coordinator.
     /// Slot n begins on shard n.
     /// </param>
     public TransactionWorld(string plans, Faults faults, TransactionRule disabled = TransactionRule.None)
     {
         (_plans, _left, _disabled) = (plans.Split(' '), faults, disabled);
-        _owners = [.. Enumerable.Range(0, _plans[0].TrimEnd('?', '!').Length)];
+        _owners = [.. Enumerable.Range(0, _plans[0].TrimEnd('?', '!', '$').Length)];
         (_formerOwners, _after) = ([.. _owners], new int[_plans.Length]);
         var empty = new State([.. new int[_owners.Length]], []);
         _primaries = [.. _owners.Select(shard => new Primary(this, shard, shard, empty, new OpenParts { Disabled = disabled }))];
@@ -70,8 +72,8 @@ internal sealed class TransactionWorld : IWorld<TransactionWorld>
         bool isAtRest = IsQuiet && _primaries.TrueForAll(static primary => primary.IsReplaced || primary.Parts.All.Count == 0);
         foreach (Client client in _clients)
         {
-            int[] written = client.Slots('w');
-            int count = written.Count(slot => (OwnerOf(slot).Committed.Writers[slot] >> client.Index & 1) != 0);
+            int[] written = client.Slots('w', 'A', 'B');
+            int count = written.Count(slot => (OwnerOf(slot).Committed.Writers[slot] & WriteOf(client.Index, slot)) != 0);
             if (client.Outcome == Verdict.Yes && count < written.Length) Violation ??= "an acknowledged transaction lacks a part";
             if (client.Outcome is not (null or Verdict.Yes or Verdict.Unknown) && count > 0) Violation ??= "a refused transaction has run";
             if (isAtRest && count > 0 && count < written.Length) Violation ??= "a transaction has run in part";
@@ -129,8 +131,8 @@ internal sealed class TransactionWorld : IWorld<TransactionWorld>
     {
         Request request = message.Request;
         string name = $"{request.Verb} {request.Id.Transaction.Number}/{request.Id.Slot}";
-        if (message.Reply is { } reply)
-            steps.Add(new($"hears {reply.Verdict} to {name}", (int)request.Sender!, 1, world => world.Deliver(message, reply)));
+        if (message.Response is { } response)
+            steps.Add(new($"hears {response.Verdict} to {name}", (int)request.Sender!, 1, world => world.Deliver(message, response)));
         else
         {
             int slot = request.Id.Slot;
@@ -142,8 +144,8 @@ internal sealed class TransactionWorld : IWorld<TransactionWorld>
         steps.Add(new($"gives up {name}", sender, 0.1, world =>
         {
             world.Spend(_left with { Losses = _left.Losses - 1 });
-            if (message.Reply is null) world._messages.Add(new Message(request with { Sender = null }, null));
-            world.Deliver(message, Reply.Unknown(""));
+            if (message.Response is null) world._messages.Add(new Message(request with { Sender = null }, null));
+            world.Deliver(message, Response.Unknown(""));
         }));
     }
 
@@ -159,7 +161,7 @@ internal sealed class TransactionWorld : IWorld<TransactionWorld>
             steps.Add(new($"times out {id.Transaction.Number}/{id.Slot}", index, isFree ? 1 : 0.1, world =>
             {
                 if (!isFree) world.Spend(_left with { Timeouts = _left.Timeouts - 1 });
-                world._primaries[index].Rules.Overdue(world._primaries[index].Parts.Find(id)!);
+                world._primaries[index].Rules.TimeOut(world._primaries[index].Parts.Find(id)!);
             }));
         }
 
@@ -180,15 +182,15 @@ internal sealed class TransactionWorld : IWorld<TransactionWorld>
         _primaries[primary].Rules.Receive(message.Request);
     }
 
-    private void Deliver(Message message, Reply reply)
+    private void Deliver(Message message, Response response)
     {
         _messages.Remove(message);
         int sender = (int)message.Request.Sender!;
-        if (sender >= Clients) _clients[sender - Clients].Attempt.Answered(message.Request, reply);
-        else _primaries[sender].Rules.Answered(message.Request, reply);
+        if (sender >= Clients) _clients[sender - Clients].Attempt.Responded(message.Request, response);
+        else _primaries[sender].Rules.Responded(message.Request, response);
     }
 
-    // Nobody acts on the replies to Release and Abort.
+    // Nobody acts on the responses to Release and Abort.
     private void Send(Request request, int sender) =>
         _messages.Add(new Message(request with { Sender = request.Verb is Verb.Release or Verb.Abort ? null : sender }, null));
 
@@ -217,12 +219,24 @@ internal sealed class TransactionWorld : IWorld<TransactionWorld>
         source.SlotMask &= ~(1 << slot);
     }
 
-    /// <summary>A transaction has seen exactly these writers of a slot.</summary>
+    private int KeysOf(int transaction, int slot) => _plans[transaction][slot] switch
+    {
+        'A' or 'a' => KeyA,
+        'B' or 'b' => KeyB,
+        _ => KeyA | KeyB,
+    };
+
+    /// <summary>The bits that a transaction adds to the writers of a slot.</summary>
+    private int WriteOf(int transaction, int slot) =>
+        _plans[transaction][slot] is 'w' or 'A' or 'B' ? BothKeys << transaction & KeysOf(transaction, slot) : 0;
+
+    /// <summary>A transaction has seen exactly these writers of its keys in a slot.</summary>
     private void Saw(int reader, int slot, int writers)
     {
-        _after[reader] |= writers;
+        int keys = KeysOf(reader, slot);
+        _after[reader] |= (writers & keys & KeyA) | (writers & keys) >> 4;
         foreach (Client other in _clients)
-            if (other.Index != reader && _plans[other.Index][slot] == 'w' && (writers >> other.Index & 1) == 0) other.Missed(reader);
+            if (other.Index != reader && (WriteOf(other.Index, slot) & keys & ~writers) != 0) other.Missed(reader);
     }
 
     private sealed record State(ImmutableArray<int> Writers, ImmutableArray<TransactionRecord> Records)
@@ -234,9 +248,9 @@ internal sealed class TransactionWorld : IWorld<TransactionWorld>
             .And(Sum(Records, static record => Of(record.Id))).And(Ran?.Found ?? -1);
     }
 
-    private sealed record Message(Request Request, Reply? Reply)
+    private sealed record Message(Request Request, Response? Response)
     {
-        public Digest Digest => And(Of(Request).And((int?)Reply?.Verdict ?? -1), Reply?.Results ?? []);
+        public Digest Digest => And(Of(Request).And((int?)Response?.Verdict ?? -1), Response?.Results ?? []);
     }
 
     private sealed class Primary(TransactionWorld world, int index, int shard, State committed, OpenParts parts) : IShardData, IShardLinks
@@ -275,13 +289,15 @@ internal sealed class TransactionWorld : IWorld<TransactionWorld>
 
         public bool IsLeaving(int slot) => false;
 
-        public Reply? Check(ref Part part, UnixMs time, bool storesRecord) => IsShort && part.Writes ? Reply.Refused("OOM") : null;
+        public bool ExpiresBetween(Part part, UnixMs earlier, UnixMs later) => false;
+
+        public Response? Check(ref Part part, UnixMs time, bool storesRecord) => IsShort && part.Writes ? Response.Refused("OOM") : null;
 
         public byte[] Run(Part part, UnixMs time, RecordChange? change)
         {
-            if (part.Work is not [var transaction]) return [];
+            if (part.Work.Bytes.Span is not [var transaction]) return [];
             int found = Latest.Writers[part.Slot];
-            ImmutableArray<int> writers = Latest.Writers.SetItem(part.Slot, found | 1 << transaction);
+            ImmutableArray<int> writers = Latest.Writers.SetItem(part.Slot, found | world.WriteOf(transaction, part.Slot));
             if (part.Writes) Append(new State(writers, With(change)) { Ran = (transaction, part.Slot, found) });
             return [(byte)found];
         }
@@ -290,40 +306,40 @@ internal sealed class TransactionWorld : IWorld<TransactionWorld>
 
         public void Send(Request request) => world.Send(request, index);
 
-        public void Answer(Request request, Reply reply, bool afterCommit)
+        public void Respond(Request request, Response response, bool afterCommit)
         {
             if (request.Sender is null) return;
-            if (afterCommit && !IsReplaced) Held = Held.Add(new Message(request, reply));
-            else world._messages.Add(new Message(request, afterCommit ? Reply.Unknown("") : reply));
+            if (afterCommit && !IsReplaced) Held = Held.Add(new Message(request, response));
+            else world._messages.Add(new Message(request, afterCommit ? Response.Unknown("") : response));
         }
 
-        public void AwaitCommit(PartId id) => Awaited = IsReplaced ? [] : Awaited.Add(id);
+        public void AwaitReplication(PartId id) => Awaited = IsReplaced ? [] : Awaited.Add(id);
 
         public void Commit()
         {
             foreach (State step in Steps)
             {
                 if (step.Ran is not var (transaction, slot, found)) continue;
-                if ((found >> transaction & 1) != 0) world.Violation ??= "a part has run twice";
+                if ((found & world.WriteOf(transaction, slot)) != 0) world.Violation ??= "a part has run twice";
                 world._clients[transaction].TookEffect();
                 world.Saw(transaction, slot, found);
             }
 
             world._messages.AddRange(Held);
-            foreach (PartId id in Awaited) Rules.Committed(id, hasPassed: true);
+            foreach (PartId id in Awaited) Rules.Replicated(id, hasPassed: true);
             (Committed, Steps, Held, Awaited) = (Latest with { Ran = null }, [], [], []);
         }
 
         public void Depose()
         {
-            world._messages.AddRange(Held.Select(static message => message with { Reply = Reply.Unknown("") }));
+            world._messages.AddRange(Held.Select(static message => message with { Response = Response.Unknown("") }));
             (IsReplaced, Committed, Steps, Held, Awaited) = (true, Latest with { Ran = null }, [], [], []);
         }
 
         public Digest AddTo(Digest digest) => Steps.Aggregate(Committed.AddTo(digest), static (all, step) => step.AddTo(all))
             .And(shard).And(SlotMask).And(IsShort).And(Sum(Held, static message => message.Digest)).And(Sum(Awaited, Of))
-            .And(Sum(parts.All, part => And(Of(part.Id), part.Results).And((int)part.Stage).And(part.Due.Value).And(part.Unanswered)
-                .And(part.Open.Sum(static slot => 1 << slot)).And(Of(part.Request).Value)
+            .And(Sum(parts.All, part => And(Of(part.Id), part.Results).And((int)part.Stage).And(part.Due.Value).And(part.CommitsUnderWay)
+                .And(part.Awaited.Sum(static slot => 1 << slot)).And(Of(part.Request).Value)
                 .And(part.Stage == Stage.Waiting ? parts.All.Count(other => other.Claim?.Order < part.Claim!.Order) : -1)));
 
         public Primary Copy(TransactionWorld other) => new(other, index, shard, Committed, parts.Copy())
@@ -346,9 +362,9 @@ internal sealed class TransactionWorld : IWorld<TransactionWorld>
         }
     }
 
-    private sealed class Client(TransactionWorld world, int index) : IOrigin
+    private sealed class Client(TransactionWorld world, int index) : IClientNode
     {
-        private byte[][] _looked = [];
+        private byte[][] _read = [];
 
         // The transactions that come before this one if it takes effect: they had ended when it began, or have missed its writes.
         private int _earlier;
@@ -364,25 +380,27 @@ internal sealed class TransactionWorld : IWorld<TransactionWorld>
 
         private string Plan => world._plans[index];
 
+        private int[] Used => Slots('r', 'w', 'a', 'b', 'A', 'B');
+
         public int[] Slots(params char[] uses) => [.. Enumerable.Range(0, Plan.Length).Where(slot => uses.Contains(Plan[slot]))];
 
         public void Begin()
         {
             foreach (Client other in world._clients.Where(static other => other.Outcome == Verdict.Yes)) Missed(other.Index);
-            Attempt = new Attempt(this, new TransactionId(0, index), waitMs: Plan.Contains('!') ? 1 : 0, patienceMs: 1);
-            if (!Plan.Contains('?') && Attempt.MaySkipLock(PartsOf(isLast: true))) Attempt.Finish(PartsOf(isLast: true));
+            Attempt = new Attempt(this, new TransactionId(0, index), waitMs: Plan.Contains('!') ? 1 : 0) { StepTimeoutMs = 1_000 };
+            if (!Plan.Contains('?') && Attempt.MaySkipLock(PartsOf(isLast: true))) Finish();
             else Attempt.Lock(PartsOf(isLast: false));
         }
 
         public void Send(Request request) => world.Send(request, Clients + index);
 
-        public void Looked(byte[][] results)
+        public void HasRead(byte[][] results)
         {
-            _looked = results;
-            Attempt.Finish(PartsOf(isLast: true));
+            _read = results;
+            Finish();
         }
 
-        public void Ended(Reply outcome)
+        public void Ended(Response outcome)
         {
             Outcome = outcome.Verdict;
             if (Outcome != Verdict.Yes) return;
@@ -400,31 +418,38 @@ internal sealed class TransactionWorld : IWorld<TransactionWorld>
         {
             _hasEffect = true;
             world._after[index] |= _earlier;
-            Saw(_looked);
+            Saw(_read);
         }
 
         public Digest AddTo(Digest digest) => !HasBegun ? digest.And(-1).And(_earlier)
-            : And(And(digest, _looked), Attempt.Results).And((int?)Attempt.Step ?? -1).And((int?)Outcome ?? -1)
+            : And(And(digest, _read), Attempt.Results).And((int?)Attempt.Step ?? -1).And((int?)Outcome ?? -1)
                 .And(_earlier).And(_hasEffect);
 
         public Client Copy(TransactionWorld other)
         {
-            var copy = new Client(other, index) { _looked = _looked, _earlier = _earlier, _hasEffect = _hasEffect, Outcome = Outcome };
+            var copy = new Client(other, index) { _read = _read, _earlier = _earlier, _hasEffect = _hasEffect, Outcome = Outcome };
             copy.Attempt = Attempt?.Copy(copy)!;
             return copy;
         }
 
+        private void Finish() => Attempt.Finish(PartsOf(isLast: true), preferred: Plan.Contains('$') ? Used.Length - 1 : 0);
+
         private void Saw(byte[][] results)
         {
-            foreach ((int slot, byte[] result) in Slots('r', 'w').Zip(results))
+            foreach ((int slot, byte[] result) in Used.Zip(results))
                 if (result is [var writers]) world.Saw(index, slot, writers);
         }
 
         private Part[] PartsOf(bool isLast)
         {
-            byte[] work = isLast || Plan.Contains('?') ? [(byte)index] : [];
-            return Array.ConvertAll(Slots('r', 'w'),
-                slot => Plan[slot] == 'w' ? new Part([], [slot], work, Writes: isLast) : new Part([slot], [], work, Writes: false));
+            var work = new Work(isLast || Plan.Contains('?') ? new[] { (byte)index } : []);
+            return Array.ConvertAll(Used, slot =>
+            {
+                (var locks, bool writes) = (new LockSet.Builder(), world.WriteOf(index, slot) != 0);
+                var key = Resource.OfKey(slot, [(byte)world.KeysOf(index, slot)]);
+                locks.Add(Plan[slot] is 'r' or 'w' ? Resource.OfSlot(slot) : key, writes);
+                return new Part(locks.Build(), work, writes && isLast, PartFormat.KeyLocks);
+            });
         }
     }
 }

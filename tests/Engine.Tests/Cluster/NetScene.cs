@@ -70,18 +70,24 @@ internal static class NetScene
     }
 
     /// <summary>Makes a node announce, as releases before 0.4.0 do, that it takes no calls.</summary>
-    public static void RefuseCalls(NodeNet net, NetHost host)
+    public static void RefuseCalls(NodeNet net, NetHost host) => Hide(net, host, HexadFlags.TakesCalls, static node => node.RefusesCalls);
+
+    /// <summary>Makes a node announce the flags of 0.4.0.</summary>
+    public static void AnnounceVersion04(NodeNet net, NetHost host) =>
+        Hide(net, host, HexadFlags.HasVersion05Features, static node => node.IsOlderHexad);
+
+    private static void Hide(NodeNet net, NetHost host, HexadFlags hidden, Predicate<ClusterNode> isKnown)
     {
-        host.ChangesOutput = static bytes =>
+        host.ChangesOutput = bytes =>
         {
             for (Span<byte> rest = bytes; rest.IndexOf("Hexad\x01"u8) is >= 0 and var at; rest = rest[(at + 1)..])
             {
                 HexadStatus status = HexadStatus.Read(rest[at..])!.Value;
-                (status with { HexadFlags = status.HexadFlags & ~HexadFlags.TakesCalls }).Write(rest[at..]);
+                (status with { HexadFlags = status.HexadFlags & ~hidden }).Write(rest[at..]);
             }
         };
         NodeId id = Machine(host).Myself.Id;
-        Assert.True(net.RunUntil(() => net.Hosts.TrueForAll(h => h == host || Machine(h).Nodes.Find(id)!.RefusesCalls), 20_000) >= 0);
+        Assert.True(net.RunUntil(() => net.Hosts.TrueForAll(h => h == host || isKnown(Machine(h).Nodes.Find(id)!)), 20_000) >= 0);
     }
 
     public static ClusterMachine Machine(NetHost host) => host.Node.Cluster!.Machine;

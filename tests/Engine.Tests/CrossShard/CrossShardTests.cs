@@ -38,13 +38,14 @@ public sealed class CrossShardTests
     }
 
     [Fact]
-    public void A_choice_writes_what_it_has_seen_under_its_locks()
+    public void A_plan_writes_what_it_has_seen_under_its_locks()
     {
         var scene = new TransactionScene();
         scene.Ask("RPUSH {b} 1 2 3 4 5");
-        var move = new Choice([], Keys("{b}", "{c}"), [], [CallOf("TYPE {c}")], static _ => Step.Look([CallOf("LINDEX {b} 0")],
-            static seen => Step.Commit(seen[0][1] == '-' ? [] : [CallOf("LPOP {b}"), CallOf($"RPUSH {{c}} {(char)seen[0][4]}")])));
-        Result[] all = [.. Enumerable.Range(0, 7).Select(_ => scene.Begin((module, done) => module.Run(scene.Client.Session, move, done)))];
+        Plan move = Plan.Read(scene.Locks("{b}", "{c}"), [CallOf("TYPE {c}")], static _ => Plan.ReadMore([CallOf("LINDEX {b} 0")],
+            static seen => seen[0][1] == '-' ? PlanOf() : PlanOf("LPOP {b}", $"RPUSH {{c}} {(char)seen[0][4]}")));
+        Result[] all =
+            [.. Enumerable.Range(0, 7).Select(_ => scene.Begin((module, done) => module.Run(scene.Client.Session, move, [], done)))];
         Assert.Equal(2, all.Count(result => scene.Await(result).Length == 0));
         Assert.Equal("*5 $1 1 $1 2 $1 3 $1 4 $1 5", scene.Ask("LRANGE {c} 0 -1"));
         scene.AwaitIdle();
@@ -65,9 +66,9 @@ public sealed class CrossShardTests
         Assert.InRange(counts.Max() - counts.Min(), 0, 2);
 
         void Loop(int index, NetClient client) => scene[index % 3].Node.CrossShard!.Run(client.Session,
-            index % 2 == 0 ? [CallOf("INCR {b}"), CallOf("INCR {c}")] : [CallOf("GET {c}"), CallOf("GET {b}")], [], outcome =>
+            index % 2 == 0 ? PlanOf("INCR {b}", "INCR {c}") : PlanOf("GET {c}", "GET {b}"), [], outcome =>
             {
-                Assert.Equal(outcome.Replies[0], outcome.Replies[1]);
+                Assert.Equal(outcome.Reply[0].ToArray(), outcome.Reply[1].ToArray());
                 counts[index]++;
                 Loop(index, client);
             });
@@ -82,7 +83,7 @@ public sealed class CrossShardTests
         var scene = new TransactionScene();
         scene.Client.Run(watch);
         scene.Ask(2, other);
-        SlotCall[] calls = [CallOf("INCR {b}"), CallOf("INCR {c}")];
+        Plan calls = PlanOf("INCR {b}", "INCR {c}");
         Assert.Equal(expected, scene.Await(scene.Begin((module, done) => module.Run(scene.Client.Session, calls, Keys("{a}"), done))));
         Assert.Equal(expected[0] == ':' ? ":1" : ":0", scene.Ask("EXISTS {c}"));
     }
@@ -96,7 +97,6 @@ public sealed class CrossShardTests
     [InlineData(1, "PING", "MIGRATE 127.0.0.1 7001 {c} 0 10", "ERR Command 'migrate' is not allowed")]
     [InlineData(1, "PING", "RESTORE-PART {c} BEGIN", "ERR Command 'restore-part' is not allowed")]
     [InlineData(1, "PING", "RENAME {c} {b}", "CROSSSLOT")]
-    [InlineData(1, "PING", "NOTHING {c}", "ERR A shard does not know")]
     public void What_one_shard_refuses_runs_on_none(int node, string setting, string call, string error)
     {
         var scene = new TransactionScene();
@@ -236,7 +236,7 @@ public sealed class CrossShardTests
         var scene = new TransactionScene(replicas: 1, isDurable: true);
         Assert.Equal(Ok, scene.Ask(shard, "CONFIG SET min-replicas-to-write 1"));
         Result result = scene.Begin("INCR {b}", second);
-        scene.Cluster.Until(() => Has(scene[shard], shard == 0 ? Stage.Noted : Stage.Intended));
+        scene.Cluster.Until(() => Has(scene[shard], shard == 0 ? Stage.Preparing : Stage.Prepared));
         scene[shard + 3].Kill();
         Assert.Matches("^UNCOMMITTED", scene.Await(result));
         scene.AwaitIdle();
@@ -279,15 +279,17 @@ public sealed class CrossShardTests
     {
         var scene = new TransactionScene();
         var random = new SeededRandom(1);
-        byte[] work = PartWork.Encode(new Caller(scene[2].Node.Calls!.Myself.Id, 1, null, false, false, 99), [], [CallOf("INCR {c}")]);
+        var caller = new Caller(scene[2].Node.Calls!.Myself.Id, 1, null, false, false, 99);
+        Part[][] parts = [.. Enum.GetValues<PartFormat>().Select(format =>
+            new ShardParts(scene[2].Node.State, scene[2].Node.Calls!, format, PlanOf("INCR {c}"), []).First(caller, withCalls: true))];
         List<Hexad.Calls.RpcResponse> responses = [];
         for (int i = 0; i < 1000; i++)
         {
-            var request = new Request((Verb)(i % 9), new PartId(new TransactionId(1, i / 9), SlotC), [new Part([], [SlotC], work, true)]);
+            var request = new Request((Verb)(i % 9), new PartId(new TransactionId(1, i / 9), SlotC), parts[i / 9 % 2]);
             byte[] bytes = request.Encode();
             bytes[random.Below(bytes.Length)] = (byte)random.Below(i % 2 == 0 ? 4 : 256);
             scene[2].Step(() =>
-                scene[2].Node.Calls!.RequestFromSlot(SlotC, new Hexad.Calls.RpcRequest(Courier.Topic, bytes), responses.Add));
+                scene[2].Node.Calls!.RequestFromSlot(SlotC, new Hexad.Calls.RpcRequest(TransactionTransport.Topic, bytes), responses.Add));
             scene.Net.Run(10);
         }
 

@@ -57,7 +57,7 @@ public sealed class IntentTests
     }
 
     [Fact]
-    public void A_home_that_has_handed_over_still_passes_on_the_replies()
+    public void A_coordinator_that_has_handed_over_still_passes_on_the_replies()
     {
         var scene = new TransactionScene(replicas: 1, isDurable: true);
         Result result = scene.StallDecided(200, "INCR {b}", "INCR {c}");
@@ -128,9 +128,9 @@ public sealed class IntentTests
     [Fact]
     public void A_full_copy_has_the_intent_and_a_replica_reads_past_it()
     {
-        TransactionScene scene = WithStoppedHome();
+        TransactionScene scene = WithStoppedCoordinator();
         NetHost replica = NetScene.AddReplica(scene.Net, scene[1], 7010, scene.Cluster.Configure);
-        scene.Cluster.Until(() => Has(replica, Stage.Intended));
+        scene.Cluster.Until(() => Has(replica, Stage.Prepared));
         scene.Net.Run(5000);
         NetClient reader = replica.Connect();
         reader.Run("READONLY");
@@ -142,9 +142,9 @@ public sealed class IntentTests
     [Theory]
     [InlineData("COMMIT", ":2\r\n")]
     [InlineData("ABORT", ":1\r\n")]
-    public void An_intent_whose_home_has_stopped_keeps_its_slot_until_an_operator_ends_it(string outcome, string expected)
+    public void An_intent_whose_coordinator_has_stopped_keeps_its_slot_until_an_operator_ends_it(string outcome, string expected)
     {
-        TransactionScene scene = WithStoppedHome();
+        TransactionScene scene = WithStoppedCoordinator();
         string id = Regex.Match(scene.Ask(1, "CLUSTER TRANSACTIONS LIST"), "[0-9a-f]{16}-[0-9]+").Value;
         Result transaction = scene.Begin("GET {c}", "GET {a}");
         NetClient move = scene.Waiting(1, "CLUSTER", "SETSLOT", $"{SlotC}", "MIGRATING", NetScene.Id(scene[2]));
@@ -160,7 +160,7 @@ public sealed class IntentTests
     }
 
     [Fact]
-    public void A_decision_that_an_operator_gives_up_leaves_only_the_part_of_its_home()
+    public void A_decision_that_an_operator_gives_up_leaves_only_the_part_of_its_coordinator()
     {
         var scene = new TransactionScene(change: static options => options.AppendOnly = true);
         scene.StallDecided(500, "INCR {b}", "INCR {c}");
@@ -186,9 +186,9 @@ public sealed class IntentTests
     }
 
     [Fact]
-    public void An_intent_is_dropped_when_its_home_returns_without_a_decision()
+    public void An_intent_is_dropped_when_its_coordinator_returns_without_a_decision()
     {
-        TransactionScene scene = WithStoppedHome();
+        TransactionScene scene = WithStoppedCoordinator();
         scene[0].Boot();
         Assert.Equal("$-1", scene.Ask("GET {c}"));
     }
@@ -196,7 +196,7 @@ public sealed class IntentTests
     [Fact]
     public void An_intent_goes_with_a_slot_that_is_taken_by_force()
     {
-        TransactionScene scene = WithStoppedHome();
+        TransactionScene scene = WithStoppedCoordinator();
         scene.Ask(2, $"CLUSTER SETSLOT {SlotC} IMPORTING {NetScene.Id(scene[1])}");
         Assert.Equal(Ok, scene.Ask(2, $"CLUSTER SETSLOT {SlotC} NODE {NetScene.Id(scene[2])}"));
         scene.AwaitIdle();
@@ -212,7 +212,7 @@ public sealed class IntentTests
             Begins("-ERR", client.Run($"CLUSTER TRANSACTIONS {rest}"));
     }
 
-    private static TransactionScene WithStoppedHome()
+    private static TransactionScene WithStoppedCoordinator()
     {
         var scene = new TransactionScene();
         scene.Stall(100, "INCR {b}", "INCR {c}");

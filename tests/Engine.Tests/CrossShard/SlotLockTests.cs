@@ -1,5 +1,6 @@
 using System;
 using System.Linq;
+using Hexad.Commands;
 using Hexad.CrossShard;
 using Hexad.Engine.Tests.Cluster;
 using Hexad.TransactionRules;
@@ -26,6 +27,42 @@ public sealed class SlotLockTests
         Assert.Contains("txn_locked_slots:1\r\ntxn_lock_waiters:3\r\n", _scene.Ask(1, "INFO transactions"), StringComparison.Ordinal);
         Assert.Equal((":2\r\n", ":3", "$1\r\n3\r\n"), (_scene.Cluster.Read(second), _scene.Await(third), _scene.Cluster.Read(fourth)));
         _scene.AwaitIdle();
+    }
+
+    [Theory]
+    [InlineData("INCR {c}", "INCR {c}other", false)]
+    [InlineData("INCR {c}", "MGET {c}other {c}", true)]
+    [InlineData("INCR {c}", "EVAL return(1) 1 {c}other", true)]
+    [InlineData("INCR {c}", "SORT {c}other", true)]
+    [InlineData("INCR {c}", "TS.ADD {c}other 1 1", true)]
+    [InlineData("EVAL return(1) 1 {c}", "GET {c}other", true)]
+    [InlineData("TS.ADD {c} 1 1", "GET {c}other", true)]
+    [InlineData("TS.ADD {c} 1 1", "GET {g}", false)]
+    public void A_lock_covers_the_whole_slot_only_for_a_command_that_reaches_other_keys(string locking, string other, bool waits)
+    {
+        _scene.Stall(200, "INCR {b}", locking);
+        NetClient client = _scene[1].Connect();
+        Assert.Equal(waits, client.Run(other) == "");
+        Result transaction = _scene.Begin("GET {a}", other);
+        _scene.Net.Run(50);
+        Assert.Equal(waits, transaction.Text is null);
+        _scene.Await(transaction);
+    }
+
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public void With_a_node_or_a_replica_of_the_last_release_transactions_lock_slots(bool isNode)
+    {
+        if (isNode) NetScene.AnnounceVersion04(_scene.Net, _scene[0]);
+        NetClient replica = _scene[1].Connect();
+        if (!isNode) replica.Run("REPLCONF capa hexad capa features=" + Features.OfVersion04.ToString()!.Replace(' ', ','));
+        if (!isNode) replica.Run("PSYNC ? -1");
+        Result result = _scene.Begin("INCR {b}", "INCR {c}");
+        _scene.Cluster.Until(() => Has(_scene[1], Stage.Prepared));
+        Assert.Equal(PartFormat.SlotLocks, _scene[1].Node.CrossShard!.Shard.Parts.All.Single().Part!.Format);
+        NetClient writer = _scene.Waiting(1, "INCR", "{c}other");
+        Assert.Equal((":1 :1", ":1\r\n"), (_scene.Await(result), _scene.Cluster.Read(writer)));
     }
 
     [Fact]
@@ -111,14 +148,14 @@ public sealed class SlotLockTests
     [Theory]
     [InlineData("SET KEY v PX 600", "GET {c}")]
     [InlineData("HSETEX KEY PX 600 FIELDS 1 f v", "HGET {c} f")]
-    public void An_old_intent_keeps_only_the_expired_keys_of_its_own_slots(string write, string read)
+    public void An_old_intent_keeps_only_those_expired_keys_that_it_names(string write, string read)
     {
         _scene.Ask(write.Replace("KEY", "{c}", StringComparison.Ordinal));
         for (int i = 0; i < 40; i++)
             _scene.Ask(write.Replace("KEY", (i % 2 == 0 ? "{c}" : "{g}") + i, StringComparison.Ordinal));
         Result result = _scene.StallDecided(1500, "INCR {b}", "DEL {c}x", read);
         _scene.Net.Run(1200);
-        Assert.Equal(21, _scene[1].Node.State.Databases.KeyCount);
+        Assert.Equal(1, _scene[1].Node.State.Databases.KeyCount);
         Assert.Equal(":1 :0 $1 v", _scene.Await(result));
         _scene.Net.Run(300);
         Assert.Equal(0, _scene[1].Node.State.Databases.KeyCount);
@@ -153,8 +190,8 @@ public sealed class SlotLockTests
     {
         var scene = new TransactionScene(change: static options => options.ClusterNodeTimeoutMs = 60_000);
         scene.Stall(200, "INCR {b}", "INCR {c}");
-        var choice = new Choice([], Keys("{c}"), [], [], static _ => Step.Commit([]));
-        for (int i = 0; i < 20; i++) scene.Begin((module, done) => module.Run(scene.Client.Session, choice, done));
+        Plan plan = Plan.Read(scene.Locks("{c}"), [], static _ => Plan.Run());
+        for (int i = 0; i < 20; i++) scene.Begin((module, done) => module.Run(scene.Client.Session, plan, [], done));
         scene.Net.Run(20);
         scene[2].IsFrozen = true;
         NetClient writer = scene.Waiting(1, "INCR", "{c}");
@@ -184,7 +221,7 @@ public sealed class SlotLockTests
     {
         Result first = _scene.Stall(300, "INCR {b}", "INCR {c}");
         _scene.Cluster.BeginMove(SlotC, _scene[1], _scene[2]);
-        Assert.False(Has(_scene[1], Stage.Intended));
+        Assert.False(Has(_scene[1], Stage.Prepared));
         Result second = _scene.Begin("INCR {b}", "INCR {c}");
         _scene.Net.Run(500);
         Assert.Equal((":1 :1", null), (first.Text, second.Text));

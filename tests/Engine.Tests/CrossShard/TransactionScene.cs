@@ -15,13 +15,17 @@ internal sealed class TransactionScene
     public const string Ok = ShardedCluster.Ok;
     public const int SlotB = 3300, SlotC = 7365;
 
-    public TransactionScene(int replicas = 0, bool isDurable = false, Action<NodeOptions>? change = null, bool hasPort = false)
+    /// <summary>Unless a test says otherwise, a step has a second, so that a transaction can be watched while it is stalled.</summary>
+    public TransactionScene(
+        int replicas = 0, bool isDurable = false, Action<NodeOptions>? change = null, bool hasPort = false, int? stepTimeoutMs = 1000)
     {
         Cluster = new ShardedCluster(replicas, isDurable, options =>
         {
             (options.ClusterRequireFullCoverage, options.ClusterCallTimeoutMs) = (false, 8000);
             change?.Invoke(options);
         }, hasPort);
+        foreach (NetHost host in Net.Hosts)
+            if (stepTimeoutMs is { } ms) host.Node.CrossShard!.MinStepTimeoutMs = ms;
         Client = Cluster[2].Connect();
         // Connects the nodes.
         Assert.Equal(":0 :0", Run("DEL {b}", "DEL {c}"));
@@ -37,9 +41,14 @@ internal sealed class TransactionScene
     public NetHost this[int node] => Cluster[node];
 
     /// <summary>A call whose first key has a tag. A tilde stands for a blank within an argument.</summary>
-    public static SlotCall CallOf(string line) => new(
+    public static TransactionCall CallOf(string line) => TransactionCall.Of(
         ShardedCluster.SlotOf(line.Split(' ').First(static word => word.StartsWith('{'))), 0,
         [.. line.Split(' ').Select(static word => Encoding.Latin1.GetBytes(word.Replace('~', ' ')))]);
+
+    public static Plan PlanOf(params string[] lines) => Plan.Run([.. lines.Select(CallOf)]);
+
+    public KeyLock[] Locks(params string[] keys) => [.. keys.Select(key =>
+        new KeyLock(this[0].Node.State.Commands["set"u8], ShardedCluster.SlotOf(key), Encoding.Latin1.GetBytes(key), isExclusive: true))];
 
     public static KeyName[] Keys(params string[] keys) => [.. keys.Select(static key => new KeyName(0, Encoding.Latin1.GetBytes(key)))];
 
@@ -47,7 +56,7 @@ internal sealed class TransactionScene
 
     public static void Begins(string expected, string? text) => Assert.StartsWith(expected, text, StringComparison.Ordinal);
 
-    public Result Begin(params string[] lines) => Begin((module, done) => module.Run(Client.Session, [.. lines.Select(CallOf)], [], done));
+    public Result Begin(params string[] lines) => Begin((module, done) => module.Run(Client.Session, PlanOf(lines), [], done));
 
     public Result Begin(Func<CrossShardModule, Action<Outcome>, OpenTransaction> begin, int node = 2)
     {
@@ -64,17 +73,17 @@ internal sealed class TransactionScene
         return result.Text!;
     }
 
-    /// <summary>Runs until the second shard has stored its intent. The home gets that "yes" only after a delay.</summary>
+    /// <summary>Runs until the second shard has stored its intent. The coordinator gets that "yes" only after a delay.</summary>
     public Result Stall(int delayMs, params string[] lines)
     {
         Result result = Begin(lines);
-        Cluster.Until(() => Has(this[0], Stage.Noted));
+        Cluster.Until(() => Has(this[0], Stage.Preparing));
         this[0].ReceivesAtMs = Net.NowMs + delayMs;
-        Cluster.Until(() => Has(this[1], Stage.Intended));
+        Cluster.Until(() => Has(this[1], Stage.Prepared));
         return result;
     }
 
-    /// <summary>Runs until the home has decided. The second shard has an intent, and is told after a delay.</summary>
+    /// <summary>Runs until the coordinator has decided. The second shard has an intent, and is told after a delay.</summary>
     public Result StallDecided(int delayMs, params string[] lines)
     {
         Result result = Stall(50, lines);
@@ -108,7 +117,7 @@ internal sealed class TransactionScene
         public string? Text { get; private set; }
 
         public void Set(Outcome outcome) => Text = outcome.Kind == OutcomeKind.Done
-            ? string.Concat(outcome.Replies.Select(Encoding.Latin1.GetString)).Replace("\r\n", " ").TrimEnd()
+            ? string.Concat(outcome.Reply.Select(static piece => Encoding.Latin1.GetString(piece.Span))).Replace("\r\n", " ").TrimEnd()
             : outcome.Error ?? outcome.Kind.ToString();
     }
 }

@@ -45,11 +45,13 @@ public sealed class WaitingCallTests
     [InlineData("CLUSTER FLUSHSLOT 7365")]
     public void A_call_on_all_keys_behind_an_old_lock_holds_back_no_other_slot(string line)
     {
-        var scene = new TransactionScene();
-        Result stalled = scene.Stall(900, "INCR {b}", "INCR {c}");
+        var scene = new TransactionScene(stepTimeoutMs: null);
+        Result stalled = scene.Stall(50, "INCR {b}", "INCR {c}");
+        scene[0].IsFrozen = true;
         NetClient client = scene.Waiting(1, line.Split(' '));
         Assert.Equal(":1 :1", scene.Run("INCR {g}", "INCR {a}"));
         Assert.Equal((null, ""), (stalled.Text, client.Read()));
+        scene[0].IsFrozen = false;
         Assert.DoesNotContain("TRYAGAIN", scene.Cluster.Read(client), StringComparison.Ordinal);
     }
 

@@ -59,7 +59,7 @@ internal static class BitCombinations
     [Command("BITOP", arity: -4, Flags.Write | Flags.DenyOom, Group.Bitmap, since: "2.6.0",
         syntax: "operation:(AND | OR | XOR | NOT | DIFF | DIFF1 | ANDOR | ONE) destkey:key key:key+",
         Summary = "Combines strings with a bitwise operation and stores the result at another key.", Complexity = "O(N)",
-        History = ["8.2.0|Added the `DIFF`, `DIFF1`, `ANDOR` and `ONE` operations."], Traits = Traits.ComputesFromKeys)]
+        History = ["8.2.0|Added the `DIFF`, `DIFF1`, `ANDOR` and `ONE` operations."], AcrossSlots = AcrossSlots.Compute)]
     [Key(2, KeyFlags.Overwrite | KeyFlags.Update)]
     [Key(3, KeyFlags.ReadOnly | KeyFlags.Access, Last = -1)]
     internal static void BitOp(ref CommandContext call)

@@ -62,6 +62,15 @@ public sealed class CommandAttribute : Attribute
     /// <summary>What other modules have to know about it.</summary>
     public Traits Traits { get; set; }
 
+    /// <summary>For a command with several keys: how it runs when they are in several slots.</summary>
+    public AcrossSlots AcrossSlots { get; set; }
+
+    /// <summary>
+    /// For a command without keys: a first argument with which it is meant to prolong its transaction. On <c>primary-port</c>, such a call
+    /// keeps its place in a transaction with one slot, and does not run around it.
+    /// </summary>
+    public string? ProlongsTransactionWith { get; set; }
+
     /// <summary>For a write of an older type that not every release can repeat: its name in <see cref="Features.All"/>.</summary>
     public string? Feature { get; set; }
 

@@ -80,6 +80,10 @@ public sealed unsafe class CommandRow
 
     public Traits Traits { get; init; }
 
+    public AcrossSlots AcrossSlots { get; init; }
+
+    public string? ProlongsTransactionWith { get; init; }
+
     public string? Feature { get; init; }
 
     public DocFlags Doc { get; init; }
@@ -94,6 +98,16 @@ public sealed unsafe class CommandRow
 
     /// <summary>Whether it needs nothing but its <see cref="CommandContext"/>.</summary>
     public bool IsDataCommand => DataEntry != null;
+
+    /// <summary>Whether a call may change data. The flags in the first line of a script are not looked at.</summary>
+    public bool MayWrite => (Flags & Flags.Write) != 0 || (Flags & (Flags.RunsScript | Flags.ReadOnly)) == Flags.RunsScript;
+
+    /// <summary>
+    /// Whether a call uses only the keys that it names. Scripts, the rules of time series and the patterns of SORT reach other keys of
+    /// their slot.
+    /// </summary>
+    public bool NamesAllKeys =>
+        (Flags & Flags.RunsScript) == 0 && (Categories & Acl.TimeSeries) == 0 && Keys is not [.., { Begin: KeyBegin.Unknown }];
 
     /// <summary>Runs a data command.</summary>
     [MethodImpl(MethodImplOptions.AggressiveInlining)]

@@ -79,17 +79,11 @@ public enum Traits : ulong
     /// <summary>Has the options IDMP and IDMPAUTO, which an older server lacks (XADD).</summary>
     MayNameProducer = 1 << 22,
 
-    /// <summary>With keys of several slots, it is a row of calls with one key each (MGET, DEL).</summary>
-    KeyByKey = 1 << 26,
+    /// <summary>A write whose reply is short, although it reads its key or belongs to a module (INCR, JSON.SET).</summary>
+    RepliesBriefly = 1 << 26,
 
-    /// <summary>With keys of several slots, a look at them decides which calls with one key it stands for (MSETNX, LMOVE).</summary>
-    ChoosesByKeys = 1 << 27,
-
-    /// <summary>With keys of several slots, it can run on copies of their values (RENAME, SUNIONSTORE).</summary>
-    ComputesFromKeys = 1 << 28,
-
-    /// <summary>Its keys must be in one slot, also on <c>primary-port</c>.</summary>
-    KeepsToOneSlot = 1 << 29,
+    /// <summary>Its second argument may be $ or +, which stand for the newest sample at the time of the call (TS.READ).</summary>
+    NamesNewestSample = 1 << 27,
 
     /// <summary>Asks the other shards itself.</summary>
     Coordinates = 1 << 30,

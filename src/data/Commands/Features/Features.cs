@@ -32,6 +32,7 @@ public static class Features
     [
         new("functions", 0), new("slot-migration", 0), new("newer-payloads", 0), new("streams-8.8", 8_08_00),
         new("value-parts", int.MaxValue), new("transactions", int.MaxValue), new("search-catalog", int.MaxValue),
+        new("key-locks", int.MaxValue),
         .. DataTypes.All.Where(static type => type.Feature is not null)
             .Select(static type => new Feature(type.Feature!, type.OldestRedis)).Distinct(),
         new("unicode-words", int.MaxValue),
@@ -55,6 +56,9 @@ public static class Features
 
     /// <summary>The intents and decisions of transactions across shards.</summary>
     public static FeatureSet Transactions { get; } = FeatureSet.Parse("transactions");
+
+    /// <summary>Intents that lock keys, and whose calls have keys of several slots.</summary>
+    public static FeatureSet KeyLocks { get; } = FeatureSet.Parse("key-locks");
 
     /// <summary>The hidden databases of an atomic slot migration, and the commands that end it.</summary>
     public static FeatureSet SlotMigration { get; } = FeatureSet.Parse("slot-migration");

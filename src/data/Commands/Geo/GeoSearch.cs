@@ -28,7 +28,7 @@ internal static class GeoSearch
             + "[count-block:{COUNT count:integer [ANY]}] [STOREDIST]",
         Summary = "Finds the members of a geospatial index inside a circle, a box or a polygon, and stores them at another key.",
         Complexity = "O(N+log(M)) where N is the number of members near the area and M the number of members inside it.",
-        History = ["7.0.0|Accepts unit names in upper case."], Traits = Traits.ComputesFromKeys)]
+        History = ["7.0.0|Accepts unit names in upper case."], AcrossSlots = AcrossSlots.Compute)]
     [Key(1, KeyFlags.Overwrite | KeyFlags.Update)]
     [Key(2, KeyFlags.ReadOnly | KeyFlags.Access)]
     internal static void SearchStore(ref CommandContext call) => Run(ref call, new GeoRequest(GeoForm.SearchStore));
@@ -42,7 +42,7 @@ internal static class GeoSearch
         Doc = DocFlags.Deprecated, DeprecatedSince = "6.2.0",
         ReplacedBy = "`GEOSEARCH` and `GEOSEARCHSTORE` with the `BYRADIUS` argument",
         History = ["6.2.0|Added the `ANY` option for `COUNT`.", "7.0.0|Accepts unit names in upper case."],
-        Traits = Traits.ComputesFromKeys)]
+        AcrossSlots = AcrossSlots.Compute)]
     [Key(1, KeyFlags.ReadOnly | KeyFlags.Access)]
     [Key("STORE", KeyFlags.Overwrite | KeyFlags.Update, StartFrom = 6)]
     [Key("STOREDIST", KeyFlags.Overwrite | KeyFlags.Update, StartFrom = 6)]
@@ -66,7 +66,7 @@ internal static class GeoSearch
         Doc = DocFlags.Deprecated, DeprecatedSince = "6.2.0",
         ReplacedBy = "`GEOSEARCH` and `GEOSEARCHSTORE` with the `BYRADIUS` and `FROMMEMBER` arguments",
         History = ["6.2.0|Added the `ANY` option for `COUNT`.", "7.0.0|Accepts unit names in upper case."],
-        Traits = Traits.ComputesFromKeys)]
+        AcrossSlots = AcrossSlots.Compute)]
     [Key(1, KeyFlags.ReadOnly | KeyFlags.Access)]
     [Key("STORE", KeyFlags.Overwrite | KeyFlags.Update, StartFrom = 5)]
     [Key("STOREDIST", KeyFlags.Overwrite | KeyFlags.Update, StartFrom = 5)]

@@ -80,7 +80,8 @@ internal static class HashWrites
 
     [Command("HINCRBY", arity: 4, Flags.Write | Flags.DenyOom | Flags.Fast, Group.Hash, since: "2.0.0",
         syntax: "key:key field increment:integer",
-        Summary = "Adds an integer to the value of a hash field; a missing field counts as 0.", Complexity = "O(1)")]
+        Summary = "Adds an integer to the value of a hash field; a missing field counts as 0.", Complexity = "O(1)",
+        Traits = Traits.RepliesBriefly)]
     [Key(1, KeyFlags.ReadWrite | KeyFlags.Access | KeyFlags.Update)]
     internal static void HIncrBy(ref CommandContext call)
     {
@@ -109,7 +110,8 @@ internal static class HashWrites
 
     [Command("HINCRBYFLOAT", arity: 4, Flags.Write | Flags.DenyOom | Flags.Fast, Group.Hash, since: "2.6.0",
         syntax: "key:key field increment:double",
-        Summary = "Adds a floating-point number to the value of a hash field; a missing field counts as 0.", Complexity = "O(1)")]
+        Summary = "Adds a floating-point number to the value of a hash field; a missing field counts as 0.", Complexity = "O(1)",
+        Traits = Traits.RepliesBriefly)]
     [Key(1, KeyFlags.ReadWrite | KeyFlags.Access | KeyFlags.Update)]
     internal static void HIncrByFloat(ref CommandContext call)
     {

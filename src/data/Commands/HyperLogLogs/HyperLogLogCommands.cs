@@ -42,7 +42,7 @@ internal static class HyperLogLogCommands
         syntax: "key:key+",
         Summary = "Returns the estimated number of distinct elements in a HyperLogLog, or in the union of several.",
         Complexity = "O(1) for one key, O(N) where N is the number of keys, with a high constant factor.",
-        Traits = Traits.ComputesFromKeys)]
+        AcrossSlots = AcrossSlots.Compute)]
     [Key(1, KeyFlags.ReadWrite | KeyFlags.Access, Last = -1)]
     internal static void PfCount(ref CommandContext call)
     {
@@ -89,7 +89,7 @@ internal static class HyperLogLogCommands
     [Command("PFMERGE", arity: -2, Flags.Write | Flags.DenyOom, Group.HyperLogLog, since: "2.8.9",
         syntax: "destkey:key [sourcekey:key+]",
         Summary = "Merges HyperLogLogs into one that counts the elements of all of them.",
-        Complexity = "O(N) where N is the number of HyperLogLogs, with a high constant factor.", Traits = Traits.ComputesFromKeys)]
+        Complexity = "O(N) where N is the number of HyperLogLogs, with a high constant factor.", AcrossSlots = AcrossSlots.Compute)]
     [Key(1, KeyFlags.ReadWrite | KeyFlags.Access | KeyFlags.Insert)]
     [Key(2, KeyFlags.ReadOnly | KeyFlags.Access, Last = -1)]
     internal static void PfMerge(ref CommandContext call)

@@ -32,7 +32,7 @@ internal static class JsonGets
 
     [Command("JSON.MGET", arity: -3, Reading, Group.Module, since: "8.0.0", syntax: "key:key+ path", Categories = Acl.Json,
         Summary = "Returns the values at a path of several JSON documents.", Complexity = "O(N) where N is the size of the values.",
-        Traits = Traits.KeyByKey)]
+        AcrossSlots = AcrossSlots.SplitAndCollect)]
     [Key(1, KeyFlags.ReadOnly | KeyFlags.Access, Last = -2)]
     internal static void GetMany(ref CommandContext call)
     {

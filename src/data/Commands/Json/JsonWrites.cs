@@ -22,7 +22,7 @@ internal static class JsonWrites
     [Command("JSON.SET", arity: -4, Adding, Group.Module, since: "8.0.0",
         syntax: "key:key path value [condition:(NX | XX)] [FPHA precision:(BF16 | FP16 | FP32 | FP64)]", Categories = Acl.Json,
         Summary = "Sets the values at a path of a JSON document, or creates the document.",
-        Complexity = "O(N) where N is the size of the new and the old values.")]
+        Complexity = "O(N) where N is the size of the new and the old values.", Traits = Traits.RepliesBriefly)]
     [Key(1, KeyFlags.ReadWrite | KeyFlags.Access | KeyFlags.Update)]
     internal static void Set(ref CommandContext call)
     {
@@ -42,7 +42,7 @@ internal static class JsonWrites
 
     [Command("JSON.MSET", arity: -4, Adding, Group.Module, since: "8.0.0", syntax: "triplet:{key:key path value}+", Categories = Acl.Json,
         Summary = "Sets the values at paths of several JSON documents.",
-        Complexity = "O(N) where N is the size of the new and the old values.", Traits = Traits.ComputesFromKeys)]
+        Complexity = "O(N) where N is the size of the new and the old values.", AcrossSlots = AcrossSlots.Compute)]
     [Key(1, KeyFlags.ReadWrite | KeyFlags.Access | KeyFlags.Update, Last = -1, Step = 3)]
     internal static void SetMany(ref CommandContext call)
     {

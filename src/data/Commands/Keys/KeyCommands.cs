@@ -13,7 +13,7 @@ internal static class KeyCommands
         syntax: "key:key+",
         Summary = "Deletes keys and returns how many of them existed.",
         Complexity = "O(N) where N is the number of keys, plus the number of elements in each deleted collection.",
-        Tips = "request_policy:multi_shard response_policy:agg_sum", Traits = Traits.KeyByKey)]
+        Tips = "request_policy:multi_shard response_policy:agg_sum", AcrossSlots = AcrossSlots.SplitAndSum)]
     [Key(1, KeyFlags.Remove | KeyFlags.Delete, Last = -1)]
     internal static void Del(ref CommandContext call) =>
         Remove(ref call, call.Services.Options.LazyUserDelete ? FreeMode.Later : FreeMode.Now);
@@ -22,7 +22,7 @@ internal static class KeyCommands
         syntax: "key:key+",
         Summary = "Deletes keys right away and frees the memory of large values later, in small steps.",
         Complexity = "O(1) for each key, whatever it holds.", Tips = "request_policy:multi_shard response_policy:agg_sum",
-        Traits = Traits.KeyByKey)]
+        AcrossSlots = AcrossSlots.SplitAndSum)]
     [Key(1, KeyFlags.Remove | KeyFlags.Delete, Last = -1)]
     internal static void Unlink(ref CommandContext call) => Remove(ref call, FreeMode.Later);
 
@@ -30,7 +30,7 @@ internal static class KeyCommands
         syntax: "key:key+",
         Summary = "Returns how many of the given keys exist.",
         Complexity = "O(N) where N is the number of keys.", Tips = "request_policy:multi_shard response_policy:agg_sum",
-        History = ["3.0.3|Accepts several `key` arguments."], Traits = Traits.KeyByKey)]
+        History = ["3.0.3|Accepts several `key` arguments."], AcrossSlots = AcrossSlots.SplitAndSum)]
     [Key(1, KeyFlags.ReadOnly, Last = -1)]
     internal static void Exists(ref CommandContext call)
     {
@@ -45,7 +45,7 @@ internal static class KeyCommands
         syntax: "key:key+",
         Summary = "Updates the last access time of keys and returns how many of them exist.",
         Complexity = "O(N) where N is the number of keys.", Tips = "request_policy:multi_shard response_policy:agg_sum",
-        Traits = Traits.KeyByKey)]
+        AcrossSlots = AcrossSlots.SplitAndSum)]
     [Key(1, KeyFlags.ReadOnly, Last = -1)]
     internal static void Touch(ref CommandContext call)
     {
@@ -69,7 +69,7 @@ internal static class KeyCommands
     [Command("RENAME", arity: 3, Flags.Write, Group.Generic, since: "1.0.0",
         syntax: "key:key newkey:key",
         Summary = "Renames a key, replacing any key that already has the new name.",
-        Complexity = "O(1), unless a large value is replaced.", Traits = Traits.ComputesFromKeys)]
+        Complexity = "O(1), unless a large value is replaced.", AcrossSlots = AcrossSlots.Compute)]
     [Key(1, KeyFlags.ReadWrite | KeyFlags.Access | KeyFlags.Delete)]
     [Key(2, KeyFlags.Overwrite | KeyFlags.Update)]
     internal static void Rename(ref CommandContext call) => Rename(ref call, onlyIfFree: false);
@@ -77,7 +77,7 @@ internal static class KeyCommands
     [Command("RENAMENX", arity: 3, Flags.Write | Flags.Fast, Group.Generic, since: "1.0.0",
         syntax: "key:key newkey:key",
         Summary = "Renames a key only if no key has the new name.", Complexity = "O(1)",
-        History = ["3.2.0|Renaming a key to its own name is no longer an error."], Traits = Traits.ComputesFromKeys)]
+        History = ["3.2.0|Renaming a key to its own name is no longer an error."], AcrossSlots = AcrossSlots.Compute)]
     [Key(1, KeyFlags.ReadWrite | KeyFlags.Access | KeyFlags.Delete)]
     [Key(2, KeyFlags.Overwrite | KeyFlags.Insert)]
     internal static void RenameNx(ref CommandContext call) => Rename(ref call, onlyIfFree: true);
@@ -86,7 +86,7 @@ internal static class KeyCommands
         syntax: "source:key destination:key [DB destination-db:integer] [REPLACE]",
         Summary = "Copies the value and the expiration time of a key to another key.",
         Complexity = "O(N) for collections of N elements, O(1) for strings.",
-        Traits = Traits.ComputesFromKeys | Traits.MayWriteOtherDatabase)]
+        Traits = Traits.MayWriteOtherDatabase, AcrossSlots = AcrossSlots.Compute)]
     [Key(1, KeyFlags.ReadOnly | KeyFlags.Access)]
     [Key(2, KeyFlags.Overwrite | KeyFlags.Update)]
     internal static void Copy(ref CommandContext call)

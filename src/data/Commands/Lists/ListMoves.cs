@@ -15,7 +15,7 @@ internal static class ListMoves
     [Command("LMOVE", arity: 5, Flags.Write | Flags.DenyOom, Group.List, since: "6.2.0",
         syntax: "source:key destination:key wherefrom:(LEFT | RIGHT) whereto:(LEFT | RIGHT)",
         Summary = "Moves an element from either end of a list to either end of another list and returns it.", Complexity = "O(1)",
-        Traits = Traits.ChoosesByKeys)]
+        AcrossSlots = AcrossSlots.MoveElement)]
     [Key(1, KeyFlags.ReadWrite | KeyFlags.Access | KeyFlags.Delete)]
     [Key(2, KeyFlags.ReadWrite | KeyFlags.Insert)]
     internal static void LMove(ref CommandContext call)
@@ -27,7 +27,7 @@ internal static class ListMoves
         syntax: "source:key destination:key",
         Summary = "Moves the last element of a list to the head of another list and returns it.",
         Complexity = "O(1)", Doc = DocFlags.Deprecated, DeprecatedSince = "6.2.0",
-        ReplacedBy = "`LMOVE` with the `RIGHT` and `LEFT` arguments", Traits = Traits.ChoosesByKeys)]
+        ReplacedBy = "`LMOVE` with the `RIGHT` and `LEFT` arguments", AcrossSlots = AcrossSlots.MoveElement)]
     [Key(1, KeyFlags.ReadWrite | KeyFlags.Access | KeyFlags.Delete)]
     [Key(2, KeyFlags.ReadWrite | KeyFlags.Insert)]
     internal static void RPopLPush(ref CommandContext call) => MoveOrNull(ref call, fromHead: false, toHead: true);
@@ -35,7 +35,7 @@ internal static class ListMoves
     [Command("BLMOVE", arity: 6, Flags.Write | Flags.DenyOom | Flags.Blocking, Group.List, since: "6.2.0",
         syntax: "source:key destination:key wherefrom:(LEFT | RIGHT) whereto:(LEFT | RIGHT) timeout:double",
         Summary = "Moves an element from either end of a list to either end of another list and returns it. Blocks until there is one.",
-        Complexity = "O(1)", Traits = Traits.ChoosesByKeys)]
+        Complexity = "O(1)", AcrossSlots = AcrossSlots.MoveElement)]
     [Key(1, KeyFlags.ReadWrite | KeyFlags.Access | KeyFlags.Delete)]
     [Key(2, KeyFlags.ReadWrite | KeyFlags.Insert)]
     internal static void BLMove(ref CommandContext call)
@@ -50,7 +50,7 @@ internal static class ListMoves
         Summary = "Moves the last element of a list to the head of another list and returns it. Blocks until there is one.",
         Complexity = "O(1)",
         History = ["6.0.0|`timeout` may be a fraction of a second."], Doc = DocFlags.Deprecated, DeprecatedSince = "6.2.0",
-        ReplacedBy = "`BLMOVE` with the `RIGHT` and `LEFT` arguments", Traits = Traits.ChoosesByKeys)]
+        ReplacedBy = "`BLMOVE` with the `RIGHT` and `LEFT` arguments", AcrossSlots = AcrossSlots.MoveElement)]
     [Key(1, KeyFlags.ReadWrite | KeyFlags.Access | KeyFlags.Delete)]
     [Key(2, KeyFlags.ReadWrite | KeyFlags.Insert)]
     internal static void BRPopLPush(ref CommandContext call)

@@ -31,7 +31,7 @@ internal static class ListPops
         syntax: "key:key+ timeout:double",
         Summary = "Removes and returns the first element of the first list that is not empty. Blocks until there is one.",
         Complexity = "O(N) where N is the number of keys.",
-        History = ["6.0.0|`timeout` may be a fraction of a second."], Traits = Traits.TakesFirstJob | Traits.ChoosesByKeys)]
+        History = ["6.0.0|`timeout` may be a fraction of a second."], Traits = Traits.TakesFirstJob, AcrossSlots = AcrossSlots.PopFirst)]
     [Key(1, KeyFlags.ReadWrite | KeyFlags.Access | KeyFlags.Delete, Last = -2)]
     internal static void BLPop(ref CommandContext call) => PopOrBlock(ref call, atHead: true);
 
@@ -39,14 +39,14 @@ internal static class ListPops
         syntax: "key:key+ timeout:double",
         Summary = "Removes and returns the last element of the first list that is not empty. Blocks until there is one.",
         Complexity = "O(N) where N is the number of keys.",
-        History = ["6.0.0|`timeout` may be a fraction of a second."], Traits = Traits.TakesLastJob | Traits.ChoosesByKeys)]
+        History = ["6.0.0|`timeout` may be a fraction of a second."], Traits = Traits.TakesLastJob, AcrossSlots = AcrossSlots.PopFirst)]
     [Key(1, KeyFlags.ReadWrite | KeyFlags.Access | KeyFlags.Delete, Last = -2)]
     internal static void BRPop(ref CommandContext call) => PopOrBlock(ref call, atHead: false);
 
     [Command("LMPOP", arity: -4, Flags.Write, Group.List, since: "7.0.0",
         syntax: "numkeys:integer key:key+ where:(LEFT | RIGHT) [COUNT count:integer]",
         Summary = "Removes and returns elements from either end of the first list that is not empty.",
-        Complexity = "O(N+M) where N is the number of keys and M the number of elements returned.", Traits = Traits.ChoosesByKeys)]
+        Complexity = "O(N+M) where N is the number of keys and M the number of elements returned.", AcrossSlots = AcrossSlots.PopFirst)]
     [Key(1, KeyFlags.ReadWrite | KeyFlags.Access | KeyFlags.Delete, KeyNum = 0, FirstKey = 1)]
     internal static void LMPop(ref CommandContext call)
     {
@@ -57,7 +57,7 @@ internal static class ListPops
     [Command("BLMPOP", arity: -5, Flags.Write | Flags.Blocking, Group.List, since: "7.0.0",
         syntax: "timeout:double numkeys:integer key:key+ where:(LEFT | RIGHT) [COUNT count:integer]",
         Summary = "Removes and returns elements from either end of the first list that is not empty. Blocks until there is one.",
-        Complexity = "O(N+M) where N is the number of keys and M the number of elements returned.", Traits = Traits.ChoosesByKeys)]
+        Complexity = "O(N+M) where N is the number of keys and M the number of elements returned.", AcrossSlots = AcrossSlots.PopFirst)]
     [Key(2, KeyFlags.ReadWrite | KeyFlags.Access | KeyFlags.Delete, KeyNum = 0, FirstKey = 1)]
     internal static void BLMPop(ref CommandContext call)
     {

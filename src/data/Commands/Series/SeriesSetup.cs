@@ -27,14 +27,14 @@ internal static class SeriesSetup
     [Command("TS.CREATERULE", arity: -5, Writes, Group.Module, Since,
         syntax: "source:key destination:key AGGREGATION aggregator duration:integer [alignment:integer]", Categories = Acl.TimeSeries,
         Summary = "Makes a time series aggregate its future samples into another one.", Complexity = "O(R) for a series with R rules.",
-        Traits = Traits.KeepsToOneSlot)]
+        AcrossSlots = AcrossSlots.Refused)]
     [Key(1, Updated | KeyFlags.Access)]
     [Key(2, Updated)]
     internal static void CreateRule(ref CommandContext call) => End(call, ReadRule(call, out CompactionRule rule) ?? AddRule(call, rule));
 
     [Command("TS.DELETERULE", arity: 3, Removes, Group.Module, Since, syntax: "source:key destination:key", Categories = Acl.TimeSeries,
         Summary = "Removes a compaction rule, and keeps its destination.", Complexity = "O(R) for a series with R rules.",
-        Traits = Traits.KeepsToOneSlot)]
+        AcrossSlots = AcrossSlots.Refused)]
     [Key(1, Updated)]
     [Key(2, Updated)]
     internal static void DeleteRule(ref CommandContext call) => End(call, RemoveRule(call));

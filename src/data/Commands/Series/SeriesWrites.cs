@@ -18,12 +18,14 @@ internal static class SeriesWrites
 
     [Command("TS.ADD", arity: -4, Writes | Flags.Short, Group.Module, Since,
         syntax: "key:key timestamp value:double [ON_DUPLICATE on-duplicate-" + SeriesDefinition.Policies + "] " + Creation,
-        Categories = Acl.TimeSeries, Summary = "Adds a sample to a time series, which is created if necessary.", Complexity = Cost)]
+        Categories = Acl.TimeSeries, Summary = "Adds a sample to a time series, which is created if necessary.", Complexity = Cost,
+        Traits = Traits.RepliesBriefly)]
     [Key(1, Updated)]
     internal static void Add(ref CommandContext call) => End(call, AddOne(call));
 
     [Command("TS.MADD", arity: -4, Writes, Group.Module, Since, syntax: "samples:{key:key timestamp value:double}+",
-        Categories = Acl.TimeSeries, Summary = "Adds samples to time series that exist.", Complexity = Cost, Traits = Traits.KeyByKey)]
+        Categories = Acl.TimeSeries, Summary = "Adds samples to time series that exist.", Complexity = Cost,
+        AcrossSlots = AcrossSlots.SplitAndCollect)]
     [Key(1, Updated, Last = -1, Step = 3)]
     internal static void AddMany(ref CommandContext call)
     {
@@ -74,13 +76,14 @@ internal static class SeriesWrites
 
     [Command("TS.INCRBY", arity: -3, Writes | Flags.Short, Group.Module, Since,
         syntax: "key:key addend:double [TIMESTAMP timestamp] " + Creation, Categories = Acl.TimeSeries,
-        Summary = "Adds a sample with the newest value of a time series plus a number.", Complexity = Cost)]
+        Summary = "Adds a sample with the newest value of a time series plus a number.", Complexity = Cost, Traits = Traits.RepliesBriefly)]
     [Key(1, Updated)]
     internal static void Increase(ref CommandContext call) => End(call, Increment(call, isDown: false));
 
     [Command("TS.DECRBY", arity: -3, Writes | Flags.Short, Group.Module, Since,
         syntax: "key:key subtrahend:double [TIMESTAMP timestamp] " + Creation, Categories = Acl.TimeSeries,
-        Summary = "Adds a sample with the newest value of a time series minus a number.", Complexity = Cost)]
+        Summary = "Adds a sample with the newest value of a time series minus a number.", Complexity = Cost,
+        Traits = Traits.RepliesBriefly)]
     [Key(1, Updated)]
     internal static void Decrease(ref CommandContext call) => End(call, Increment(call, isDown: true));
 

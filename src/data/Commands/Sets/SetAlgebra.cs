@@ -25,7 +25,7 @@ internal static class SetAlgebra
         syntax: "key:key+",
         Summary = "Returns the intersection of several sets.",
         Complexity = "O(N*M) in the worst case, where N is the size of the smallest set and M the number of sets.",
-        Tips = "nondeterministic_output_order", Traits = Traits.ComputesFromKeys)]
+        Tips = "nondeterministic_output_order", AcrossSlots = AcrossSlots.Compute)]
     [Key(1, KeyFlags.ReadOnly | KeyFlags.Access, Last = -1)]
     internal static void SInter(ref CommandContext call)
     {
@@ -54,7 +54,7 @@ internal static class SetAlgebra
         syntax: "numkeys:integer key:key+ [LIMIT limit:integer]",
         Summary = "Returns the number of members in the intersection of several sets.",
         Complexity = "O(N*M) in the worst case, where N is the size of the smallest set and M the number of sets.",
-        Traits = Traits.ComputesFromKeys)]
+        AcrossSlots = AcrossSlots.Compute)]
     [Key(1, KeyFlags.ReadOnly | KeyFlags.Access, KeyNum = 0, FirstKey = 1)]
     internal static void SInterCard(ref CommandContext call)
     {
@@ -78,7 +78,7 @@ internal static class SetAlgebra
         syntax: "key:key+",
         Summary = "Returns the union of several sets.",
         Complexity = "O(N) where N is the number of members in all given sets together.", Tips = "nondeterministic_output_order",
-        Traits = Traits.ComputesFromKeys)]
+        AcrossSlots = AcrossSlots.Compute)]
     [Key(1, KeyFlags.ReadOnly | KeyFlags.Access, Last = -1)]
     internal static void SUnion(ref CommandContext call) => Reply(ref call, Operation.Union);
 
@@ -86,7 +86,7 @@ internal static class SetAlgebra
         syntax: "key:key+",
         Summary = "Returns the members of the first set that are in none of the other sets.",
         Complexity = "O(N) where N is the number of members in all given sets together.", Tips = "nondeterministic_output_order",
-        Traits = Traits.ComputesFromKeys)]
+        AcrossSlots = AcrossSlots.Compute)]
     [Key(1, KeyFlags.ReadOnly | KeyFlags.Access, Last = -1)]
     internal static void SDiff(ref CommandContext call) => Reply(ref call, Operation.Difference);
 
@@ -94,7 +94,7 @@ internal static class SetAlgebra
         syntax: "destination:key key:key+",
         Summary = "Stores the intersection of several sets at another key.",
         Complexity = "O(N*M) in the worst case, where N is the size of the smallest set and M the number of sets.",
-        Traits = Traits.ComputesFromKeys)]
+        AcrossSlots = AcrossSlots.Compute)]
     [Key(1, KeyFlags.Overwrite | KeyFlags.Update)]
     [Key(2, KeyFlags.ReadOnly | KeyFlags.Access, Last = -1)]
     internal static void SInterStore(ref CommandContext call) => Store(ref call, Operation.Intersection, "sinterstore");
@@ -102,7 +102,7 @@ internal static class SetAlgebra
     [Command("SUNIONSTORE", arity: -3, Flags.Write | Flags.DenyOom, Group.Set, since: "1.0.0",
         syntax: "destination:key key:key+",
         Summary = "Stores the union of several sets at another key.",
-        Complexity = "O(N) where N is the number of members in all given sets together.", Traits = Traits.ComputesFromKeys)]
+        Complexity = "O(N) where N is the number of members in all given sets together.", AcrossSlots = AcrossSlots.Compute)]
     [Key(1, KeyFlags.Overwrite | KeyFlags.Update)]
     [Key(2, KeyFlags.ReadOnly | KeyFlags.Access, Last = -1)]
     internal static void SUnionStore(ref CommandContext call) => Store(ref call, Operation.Union, "sunionstore");
@@ -110,7 +110,7 @@ internal static class SetAlgebra
     [Command("SDIFFSTORE", arity: -3, Flags.Write | Flags.DenyOom, Group.Set, since: "1.0.0",
         syntax: "destination:key key:key+",
         Summary = "Finds the members of the first set that are in none of the other sets, and stores them at another key.",
-        Complexity = "O(N) where N is the number of members in all given sets together.", Traits = Traits.ComputesFromKeys)]
+        Complexity = "O(N) where N is the number of members in all given sets together.", AcrossSlots = AcrossSlots.Compute)]
     [Key(1, KeyFlags.Overwrite | KeyFlags.Update)]
     [Key(2, KeyFlags.ReadOnly | KeyFlags.Access, Last = -1)]
     internal static void SDiffStore(ref CommandContext call) => Store(ref call, Operation.Difference, "sdiffstore");

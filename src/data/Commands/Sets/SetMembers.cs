@@ -50,7 +50,7 @@ internal static class SetMembers
 
     [Command("SMOVE", arity: 4, Flags.Write | Flags.Fast, Group.Set, since: "1.0.0",
         syntax: "source:key destination:key member",
-        Summary = "Moves a member of one set to another set.", Complexity = "O(1)", Traits = Traits.ChoosesByKeys)]
+        Summary = "Moves a member of one set to another set.", Complexity = "O(1)", AcrossSlots = AcrossSlots.MoveMember)]
     [Key(1, KeyFlags.ReadWrite | KeyFlags.Access | KeyFlags.Delete)]
     [Key(2, KeyFlags.ReadWrite | KeyFlags.Insert)]
     internal static void SMove(ref CommandContext call)

@@ -93,7 +93,7 @@ internal static class CountMinCommands
     [Command("CMS.MERGE", arity: -4, Writes, Group.Module, Since,
         syntax: "destination:key numkeys:integer source:key+ [WEIGHTS weight:integer+]", Categories = Acl.Cms,
         Summary = "Replaces the counts of a count-min sketch by the weighted sums of sketches of the same shape.",
-        Complexity = "O(N * C) for N sketches of C counters.", Traits = Traits.ComputesFromKeys)]
+        Complexity = "O(N * C) for N sketches of C counters.", AcrossSlots = AcrossSlots.Compute)]
     [Key(1, KeyFlags.ReadWrite | KeyFlags.Update)]
     [Key(2, Read, KeyNum = 0, FirstKey = 1)]
     internal static void Merge(ref CommandContext call)

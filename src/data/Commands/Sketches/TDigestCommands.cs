@@ -82,7 +82,7 @@ internal static class TDigestCommands
     [Command("TDIGEST.MERGE", arity: -4, Writes, Group.Module, Since,
         syntax: "destination:key numkeys:integer source:key+ [COMPRESSION compression:integer] [OVERRIDE]", Categories = Acl.TDigest,
         Summary = "Adds the observations of t-digests to another one, or replaces it by them.",
-        Complexity = "O(C * log(C)) for C centroids in all.", Traits = Traits.ComputesFromKeys)]
+        Complexity = "O(C * log(C)) for C centroids in all.", AcrossSlots = AcrossSlots.Compute)]
     [Key(1, Updated)]
     [Key(2, Read, KeyNum = 0, FirstKey = 1)]
     internal static void Merge(ref CommandContext call)

@@ -29,7 +29,7 @@ internal static class SortedSetAlgebra
         syntax: "numkeys:integer key:key+ [WEIGHTS weight:integer+] [AGGREGATE aggregate:(SUM | MIN | MAX | COUNT^8.8.0)] [WITHSCORES]",
         Summary = "Returns the union of several sorted sets. The scores of a member are combined.",
         Complexity = "O(N)+O(M*log(M)) where N is the number of members in all sorted sets together and M the size of the result.",
-        Traits = Traits.ComputesFromKeys)]
+        AcrossSlots = AcrossSlots.Compute)]
     [Key(1, KeyFlags.ReadOnly | KeyFlags.Access, KeyNum = 0, FirstKey = 1)]
     internal static void ZUnion(ref CommandContext call) => Reply(ref call, Operation.Union);
 
@@ -37,7 +37,7 @@ internal static class SortedSetAlgebra
         syntax: "numkeys:integer key:key+ [WEIGHTS weight:integer+] [AGGREGATE aggregate:(SUM | MIN | MAX | COUNT^8.8.0)] [WITHSCORES]",
         Summary = "Returns the intersection of several sorted sets. The scores of a member are combined.",
         Complexity = "O(N*K)+O(M*log(M)) where N is the size of the smallest sorted set, K the number of sorted sets and M the size of "
-            + "the result.", Traits = Traits.ComputesFromKeys)]
+            + "the result.", AcrossSlots = AcrossSlots.Compute)]
     [Key(1, KeyFlags.ReadOnly | KeyFlags.Access, KeyNum = 0, FirstKey = 1)]
     internal static void ZInter(ref CommandContext call) => Reply(ref call, Operation.Intersection);
 
@@ -45,7 +45,7 @@ internal static class SortedSetAlgebra
         syntax: "numkeys:integer key:key+ [WITHSCORES]",
         Summary = "Returns the members of the first sorted set that are in none of the other sorted sets.",
         Complexity = "O(L + (N-K)log(N)) where L is the number of members in all sorted sets together, N the size of the first one and K "
-            + "the size of the result.", Traits = Traits.ComputesFromKeys)]
+            + "the size of the result.", AcrossSlots = AcrossSlots.Compute)]
     [Key(1, KeyFlags.ReadOnly | KeyFlags.Access, KeyNum = 0, FirstKey = 1)]
     internal static void ZDiff(ref CommandContext call) => Reply(ref call, Operation.Difference);
 
@@ -53,7 +53,7 @@ internal static class SortedSetAlgebra
         syntax: "destination:key numkeys:integer key:key+ [WEIGHTS weight:integer+] [AGGREGATE aggregate:(SUM | MIN | MAX | COUNT^8.8.0)]",
         Summary = "Stores the union of several sorted sets at another key. The scores of a member are combined.",
         Complexity = "O(N)+O(M*log(M)) where N is the number of members in all sorted sets together and M the size of the result.",
-        Traits = Traits.ComputesFromKeys)]
+        AcrossSlots = AcrossSlots.Compute)]
     [Key(1, KeyFlags.Overwrite | KeyFlags.Update)]
     [Key(2, KeyFlags.ReadOnly | KeyFlags.Access, KeyNum = 0, FirstKey = 1)]
     internal static void ZUnionStore(ref CommandContext call) => Store(ref call, Operation.Union, "zunionstore");
@@ -62,7 +62,7 @@ internal static class SortedSetAlgebra
         syntax: "destination:key numkeys:integer key:key+ [WEIGHTS weight:integer+] [AGGREGATE aggregate:(SUM | MIN | MAX | COUNT^8.8.0)]",
         Summary = "Stores the intersection of several sorted sets at another key. The scores of a member are combined.",
         Complexity = "O(N*K)+O(M*log(M)) where N is the size of the smallest sorted set, K the number of sorted sets and M the size of "
-            + "the result.", Traits = Traits.ComputesFromKeys)]
+            + "the result.", AcrossSlots = AcrossSlots.Compute)]
     [Key(1, KeyFlags.Overwrite | KeyFlags.Update)]
     [Key(2, KeyFlags.ReadOnly | KeyFlags.Access, KeyNum = 0, FirstKey = 1)]
     internal static void ZInterStore(ref CommandContext call) => Store(ref call, Operation.Intersection, "zinterstore");
@@ -71,7 +71,7 @@ internal static class SortedSetAlgebra
         syntax: "destination:key numkeys:integer key:key+",
         Summary = "Finds the members of the first sorted set that are in none of the other sorted sets, and stores them at another key.",
         Complexity = "O(L + (N-K)log(N)) where L is the number of members in all sorted sets together, N the size of the first one and K "
-            + "the size of the result.", Traits = Traits.ComputesFromKeys)]
+            + "the size of the result.", AcrossSlots = AcrossSlots.Compute)]
     [Key(1, KeyFlags.Overwrite | KeyFlags.Update)]
     [Key(2, KeyFlags.ReadOnly | KeyFlags.Access, KeyNum = 0, FirstKey = 1)]
     internal static void ZDiffStore(ref CommandContext call) => Store(ref call, Operation.Difference, "zdiffstore");
@@ -80,7 +80,7 @@ internal static class SortedSetAlgebra
         syntax: "numkeys:integer key:key+ [LIMIT limit:integer]",
         Summary = "Returns the number of members in the intersection of several sorted sets.",
         Complexity = "O(N*K) where N is the size of the smallest sorted set and K the number of sorted sets.",
-        Traits = Traits.ComputesFromKeys)]
+        AcrossSlots = AcrossSlots.Compute)]
     [Key(1, KeyFlags.ReadOnly | KeyFlags.Access, KeyNum = 0, FirstKey = 1)]
     internal static void ZInterCard(ref CommandContext call)
     {

@@ -75,7 +75,7 @@ internal static class SortedSetRanges
         syntax: "dst:key src:key min max [sortby:(BYSCORE | BYLEX)] [REV] [LIMIT limit:{offset:integer count:integer}]",
         Summary = "Stores a range of members of a sorted set, with their scores, at another key.",
         Complexity = "O(log(N)+M) where N is the number of members in the sorted set and M the number of members in the range.",
-        Traits = Traits.ComputesFromKeys)]
+        AcrossSlots = AcrossSlots.Compute)]
     [Key(1, KeyFlags.Overwrite | KeyFlags.Update)]
     [Key(2, KeyFlags.ReadOnly | KeyFlags.Access)]
     internal static void ZRangeStore(ref CommandContext call)

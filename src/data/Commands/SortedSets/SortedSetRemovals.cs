@@ -65,7 +65,7 @@ internal static class SortedSetRemovals
         Summary = "Removes and returns the member with the lowest score in the first sorted set that is not empty. Blocks until there is "
             + "one.",
         Complexity = "O(log(N)) where N is the number of members in the sorted set.",
-        History = ["6.0.0|`timeout` may be a fraction of a second."], Traits = Traits.ChoosesByKeys)]
+        History = ["6.0.0|`timeout` may be a fraction of a second."], AcrossSlots = AcrossSlots.PopFirst)]
     [Key(1, KeyFlags.ReadWrite | KeyFlags.Access | KeyFlags.Delete, Last = -2)]
     internal static void BZPopMin(ref CommandContext call) => BlockingPop(ref call, fromEnd: false);
 
@@ -74,7 +74,7 @@ internal static class SortedSetRemovals
         Summary = "Removes and returns the member with the highest score in the first sorted set that is not empty. Blocks until there "
             + "is one.",
         Complexity = "O(log(N)) where N is the number of members in the sorted set.",
-        History = ["6.0.0|`timeout` may be a fraction of a second."], Traits = Traits.ChoosesByKeys)]
+        History = ["6.0.0|`timeout` may be a fraction of a second."], AcrossSlots = AcrossSlots.PopFirst)]
     [Key(1, KeyFlags.ReadWrite | KeyFlags.Access | KeyFlags.Delete, Last = -2)]
     internal static void BZPopMax(ref CommandContext call) => BlockingPop(ref call, fromEnd: true);
 
@@ -82,7 +82,7 @@ internal static class SortedSetRemovals
         syntax: "numkeys:integer key:key+ where:(MIN | MAX) [COUNT count:integer]",
         Summary = "Removes and returns the members with the lowest or highest scores in the first sorted set that is not empty.",
         Complexity = "O(K)+O(M*log(N)) where K is the number of keys, N the number of members in the sorted set and M the number of "
-            + "members returned.", Traits = Traits.ChoosesByKeys)]
+            + "members returned.", AcrossSlots = AcrossSlots.PopFirst)]
     [Key(1, KeyFlags.ReadWrite | KeyFlags.Access | KeyFlags.Delete, KeyNum = 0, FirstKey = 1)]
     internal static void ZMPop(ref CommandContext call)
     {
@@ -97,7 +97,7 @@ internal static class SortedSetRemovals
         Summary = "Removes and returns the members with the lowest or highest scores in the first sorted set that is not empty. Blocks "
             + "until there is one.",
         Complexity = "O(K)+O(M*log(N)) where K is the number of keys, N the number of members in the sorted set and M the number of "
-            + "members returned.", Traits = Traits.ChoosesByKeys)]
+            + "members returned.", AcrossSlots = AcrossSlots.PopFirst)]
     [Key(2, KeyFlags.ReadWrite | KeyFlags.Access | KeyFlags.Delete, KeyNum = 0, FirstKey = 1)]
     internal static void BZMPop(ref CommandContext call)
     {

@@ -47,7 +47,7 @@ internal static class SortedSetWrites
     [Command("ZINCRBY", arity: 4, Flags.Write | Flags.DenyOom | Flags.Fast, Group.SortedSet, since: "1.2.0",
         syntax: "key:key increment:integer member",
         Summary = "Adds a number to the score of a member of a sorted set; a missing member counts as 0.",
-        Complexity = "O(log(N)) where N is the number of members in the sorted set.")]
+        Complexity = "O(log(N)) where N is the number of members in the sorted set.", Traits = Traits.RepliesBriefly)]
     [Key(1, KeyFlags.ReadWrite | KeyFlags.Access | KeyFlags.Update)]
     internal static void ZIncrBy(ref CommandContext call) => AddWithOptions(ref call, AddOptions.Increment);
 

@@ -18,7 +18,7 @@ internal static class SortCommands
         syntax: "key:key [BY by-pattern:pattern@1=pattern] [LIMIT limit:{offset:integer count:integer}] [GET "
             + "get-pattern:pattern@1=pattern++] [order:(ASC | DESC)] [sorting:ALPHA] [STORE destination:key@2]",
         Summary = "Sorts the elements of a list, a set or a sorted set, and returns or stores the result.",
-        Complexity = "", Categories = Acl.Set | Acl.SortedSet | Acl.List | Acl.Dangerous, Traits = Traits.ComputesFromKeys)]
+        Complexity = "", Categories = Acl.Set | Acl.SortedSet | Acl.List | Acl.Dangerous, AcrossSlots = AcrossSlots.Compute)]
     [Key(1, KeyFlags.ReadOnly | KeyFlags.Access)]
     [Key(KeyFlags.ReadOnly | KeyFlags.Access)]
     [Key(KeyFlags.Overwrite | KeyFlags.Update)]
@@ -28,7 +28,7 @@ internal static class SortCommands
         syntax: "key:key [BY by-pattern:pattern@1=pattern] [LIMIT limit:{offset:integer count:integer}] [GET "
             + "get-pattern:pattern@1=pattern++] [order:(ASC | DESC)] [sorting:ALPHA]",
         Summary = "Returns the elements of a list, a set or a sorted set in sorted order.",
-        Complexity = "", Categories = Acl.Set | Acl.SortedSet | Acl.List | Acl.Dangerous, Traits = Traits.ComputesFromKeys)]
+        Complexity = "", Categories = Acl.Set | Acl.SortedSet | Acl.List | Acl.Dangerous, AcrossSlots = AcrossSlots.Compute)]
     [Key(1, KeyFlags.ReadOnly | KeyFlags.Access)]
     [Key(KeyFlags.ReadOnly | KeyFlags.Access)]
     internal static void SortRo(ref CommandContext call) => Sort(ref call, mayStore: false);

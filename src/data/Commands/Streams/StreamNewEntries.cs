@@ -35,7 +35,7 @@ internal static class StreamNewEntries
         syntax: "[COUNT count:integer] [BLOCK milliseconds:integer] STREAMS streams:{key:key+ id+}",
         Summary = "Returns the entries of streams after a given ID in each. Optionally blocks until there are some.",
         Complexity = "O(N) for each stream, where N is the number of entries returned.",
-        History = ["7.4.0|Accepts the ID `+` for the last entry."], Traits = Traits.ChoosesByKeys)]
+        History = ["7.4.0|Accepts the ID `+` for the last entry."], AcrossSlots = AcrossSlots.ReadStreams)]
     [Key("STREAMS", KeyFlags.ReadOnly | KeyFlags.Access, StartFrom = 1, Last = -1, Limit = 2)]
     internal static void Read(ref CommandContext call) => Read(call, isGroup: false);
 
@@ -45,7 +45,7 @@ internal static class StreamNewEntries
         Summary = "Delivers new stream entries to a consumer of a group, or returns entries that are pending for it. Optionally blocks "
             + "until there are some.",
         Complexity = "O(M*log(N)) for each stream, where M is the number of entries returned and N the number of pending entries.",
-        History = ["8.4.0|Added the `CLAIM` option."], Traits = Traits.ChoosesByKeys)]
+        History = ["8.4.0|Added the `CLAIM` option."], AcrossSlots = AcrossSlots.ReadStreams)]
     [Key("STREAMS", KeyFlags.ReadOnly | KeyFlags.Access, StartFrom = 4, Last = -1, Limit = 2)]
     internal static void ReadGroup(ref CommandContext call)
     {

@@ -34,7 +34,8 @@ internal static class BoundedCounters
         syntax: "key:key [increment:(BYFLOAT float:double | BYINT integer:integer)] [saturate:SATURATE] [LBOUND lowerbound] "
             + "[UBOUND upperbound] [expiration:(EX seconds:integer | PX milliseconds:integer | EXAT unix-time-seconds:unix-time | "
             + "PXAT unix-time-milliseconds:unix-time | PERSIST)] [ENX]",
-        Summary = "Adds a number to the value of a key within bounds, and optionally sets its expiration time.", Complexity = "O(1)")]
+        Summary = "Adds a number to the value of a key within bounds, and optionally sets its expiration time.", Complexity = "O(1)",
+        Traits = Traits.RepliesBriefly)]
     [Key(1, KeyFlags.ReadWrite | KeyFlags.Access | KeyFlags.Update)]
     internal static void IncrEx(ref CommandContext call)
     {

@@ -27,7 +27,7 @@ internal static class CommonSubsequence
     [Command("LCS", arity: -3, Flags.ReadOnly, Group.String, since: "7.0.0",
         syntax: "key1:key key2:key [LEN] [IDX] [MINMATCHLEN min-match-len:integer] [WITHMATCHLEN]",
         Summary = "Returns the longest common subsequence of two strings.",
-        Complexity = "O(N*M) where N and M are the lengths of the two strings.", Traits = Traits.ComputesFromKeys)]
+        Complexity = "O(N*M) where N and M are the lengths of the two strings.", AcrossSlots = AcrossSlots.Compute)]
     [Key(1, KeyFlags.ReadOnly | KeyFlags.Access, Last = 1)]
     internal static void Lcs(ref CommandContext call)
     {

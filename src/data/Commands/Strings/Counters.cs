@@ -11,19 +11,21 @@ internal static class Counters
 {
     [Command("INCR", arity: 2, Flags.Write | Flags.DenyOom | Flags.Fast, Group.String, since: "1.0.0",
         syntax: "key:key",
-        Summary = "Adds 1 to the integer value of a key; a missing key counts as 0.", Complexity = "O(1)")]
+        Summary = "Adds 1 to the integer value of a key; a missing key counts as 0.", Complexity = "O(1)", Traits = Traits.RepliesBriefly)]
     [Key(1, KeyFlags.ReadWrite | KeyFlags.Access | KeyFlags.Update)]
     internal static void Incr(ref CommandContext call) => Add(ref call, 1);
 
     [Command("DECR", arity: 2, Flags.Write | Flags.DenyOom | Flags.Fast, Group.String, since: "1.0.0",
         syntax: "key:key",
-        Summary = "Subtracts 1 from the integer value of a key; a missing key counts as 0.", Complexity = "O(1)")]
+        Summary = "Subtracts 1 from the integer value of a key; a missing key counts as 0.", Complexity = "O(1)",
+        Traits = Traits.RepliesBriefly)]
     [Key(1, KeyFlags.ReadWrite | KeyFlags.Access | KeyFlags.Update)]
     internal static void Decr(ref CommandContext call) => Add(ref call, -1);
 
     [Command("INCRBY", arity: 3, Flags.Write | Flags.DenyOom | Flags.Fast, Group.String, since: "1.0.0",
         syntax: "key:key increment:integer",
-        Summary = "Adds an integer to the integer value of a key; a missing key counts as 0.", Complexity = "O(1)")]
+        Summary = "Adds an integer to the integer value of a key; a missing key counts as 0.", Complexity = "O(1)",
+        Traits = Traits.RepliesBriefly)]
     [Key(1, KeyFlags.ReadWrite | KeyFlags.Access | KeyFlags.Update)]
     internal static void IncrBy(ref CommandContext call)
     {
@@ -32,7 +34,8 @@ internal static class Counters
 
     [Command("DECRBY", arity: 3, Flags.Write | Flags.DenyOom | Flags.Fast, Group.String, since: "1.0.0",
         syntax: "key:key decrement:integer",
-        Summary = "Subtracts an integer from the integer value of a key; a missing key counts as 0.", Complexity = "O(1)")]
+        Summary = "Subtracts an integer from the integer value of a key; a missing key counts as 0.", Complexity = "O(1)",
+        Traits = Traits.RepliesBriefly)]
     [Key(1, KeyFlags.ReadWrite | KeyFlags.Access | KeyFlags.Update)]
     internal static void DecrBy(ref CommandContext call)
     {
@@ -43,7 +46,8 @@ internal static class Counters
 
     [Command("INCRBYFLOAT", arity: 3, Flags.Write | Flags.DenyOom | Flags.Fast, Group.String, since: "2.6.0",
         syntax: "key:key increment:double",
-        Summary = "Adds a floating-point number to the numeric value of a key; a missing key counts as 0.", Complexity = "O(1)")]
+        Summary = "Adds a floating-point number to the numeric value of a key; a missing key counts as 0.", Complexity = "O(1)",
+        Traits = Traits.RepliesBriefly)]
     [Key(1, KeyFlags.ReadWrite | KeyFlags.Access | KeyFlags.Update)]
     internal static void IncrByFloat(ref CommandContext call)
     {

@@ -16,7 +16,7 @@ internal static class StringReads
     [Command("MGET", arity: -2, Flags.ReadOnly | Flags.Fast, Group.String, since: "1.0.0",
         syntax: "key:key+",
         Summary = "Returns the string values of several keys.",
-        Complexity = "O(N) where N is the number of keys.", Tips = "request_policy:multi_shard", Traits = Traits.KeyByKey)]
+        Complexity = "O(N) where N is the number of keys.", Tips = "request_policy:multi_shard", AcrossSlots = AcrossSlots.SplitAndCollect)]
     [Key(1, KeyFlags.ReadOnly | KeyFlags.Access, Last = -1)]
     internal static void MGet(ref CommandContext call)
     {

@@ -91,7 +91,7 @@ internal static class StringWrites
         syntax: "data:{key:key value}+",
         Summary = "Sets the string values of several keys in one atomic step.",
         Complexity = "O(N) where N is the number of keys.", Tips = "request_policy:multi_shard response_policy:all_succeeded",
-        Traits = Traits.KeyByKey)]
+        AcrossSlots = AcrossSlots.SplitAndAgree)]
     [Key(1, KeyFlags.Overwrite | KeyFlags.Update, Last = -1, Step = 2)]
     internal static void MSet(ref CommandContext call)
     {
@@ -103,7 +103,7 @@ internal static class StringWrites
     [Command("MSETNX", arity: -3, Flags.Write | Flags.DenyOom, Group.String, since: "1.0.1",
         syntax: "data:{key:key value}+",
         Summary = "Sets the string values of several keys only if none of the keys exists.",
-        Complexity = "O(N) where N is the number of keys.", Traits = Traits.ChoosesByKeys)]
+        Complexity = "O(N) where N is the number of keys.", AcrossSlots = AcrossSlots.SetAllOrNone)]
     [Key(1, KeyFlags.Overwrite | KeyFlags.Insert, Last = -1, Step = 2)]
     internal static void MSetNx(ref CommandContext call)
     {
@@ -125,7 +125,7 @@ internal static class StringWrites
             + "EXAT unix-time-seconds:unix-time | PXAT unix-time-milliseconds:unix-time | KEEPTTL)]",
         Summary = "Sets the string values of several keys, optionally with one expiration time for all.",
         Complexity = "O(N) where N is the number of keys.", Tips = "request_policy:multi_shard response_policy:all_succeeded",
-        Traits = Traits.ChoosesByKeys)]
+        AcrossSlots = AcrossSlots.SetAllOrNone)]
     [Key(1, KeyFlags.Overwrite | KeyFlags.Update, KeyNum = 0, FirstKey = 1, Step = 2)]
     internal static void MSetEx(ref CommandContext call)
     {

@@ -21,7 +21,7 @@ internal static class DebugCommands
 
     [Command("DEBUG", arity: -2, Flags.Admin | Flags.NoScript | Flags.Loading | Flags.Stale | Flags.Protected, Group.Server, since: "1.0.0",
         Summary = "Contains the subcommands for testing and debugging the server.",
-        Complexity = "Depends on the subcommand.", Doc = DocFlags.SysCmd, Traits = Traits.Debugs)]
+        Complexity = "Depends on the subcommand.", Doc = DocFlags.SysCmd, Traits = Traits.Debugs, ProlongsTransactionWith = "SLEEP")]
     internal static void Debug(ref CommandContext call, Session session, Node node)
     {
         string name = Encoding.Latin1.GetString(call[1]).ToLowerInvariant();

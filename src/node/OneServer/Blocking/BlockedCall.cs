@@ -15,7 +15,8 @@ using Hexad.Structures;
 namespace Hexad.OneServer;
 
 /// <summary>A client that waits for keys in several slots.</summary>
-internal sealed class BlockedCall(OneServerModule port, Pipeline line, Request request, KeyWait wait, byte[]? group) : ISessionWait
+internal sealed class BlockedCall(OneServerModule port, Pipeline pipeline, ClientCall request, KeyWait wait, byte[]? group)
+    : ISessionWait
 {
     public const int MaxKeys = 10_000;
 
@@ -23,7 +24,7 @@ internal sealed class BlockedCall(OneServerModule port, Pipeline line, Request r
     private const long ShortestClaimIntervalMs = 20, LongestClaimIntervalMs = 1000;
     private const long NoPlace = 0, TimedOut = -1;
 
-    private readonly ChoiceKind? _kind = Choices.KindOf(request.Row);
+    private readonly AcrossSlots _kind = request.Row.AcrossSlots;
     private readonly MonotonicMs _began = port.Now;
     private readonly long[] _places = new long[wait.KeyCount];
     private readonly PriorityQueue<IncomingRpc, int> _signs = new();
@@ -34,18 +35,18 @@ internal sealed class BlockedCall(OneServerModule port, Pipeline line, Request r
     // The reply if the try that is under way finds nothing.
     private byte[]? _ending;
 
-    public static void Begin(OneServerModule port, Pipeline line, Request request)
+    public static void Begin(OneServerModule port, Pipeline pipeline, ClientCall request)
     {
-        BlockedCall? call = request.Row.Group == Group.Stream ? OfStreams(port, line, request)
-            : port.Scratch.WaitOf(request) is { } wait ? new BlockedCall(port, line, request, wait, null) : null;
+        BlockedCall? call = request.Row.AcrossSlots == AcrossSlots.ReadStreams ? OfStreams(port, pipeline, request)
+            : port.Scratch.WaitOf(request) is { } wait ? new BlockedCall(port, pipeline, request, wait, null) : null;
         if (call is null)
         {
-            line.RunAlone(port.PlanOf(request));
+            pipeline.RunAlone(port.PlanOf(request));
             return;
         }
 
-        line.Begin(call);
-        call.Try(line.PopsFromLaterKeys ? request.Keys.Count : 1);
+        pipeline.Begin(call);
+        call.Try(pipeline.PopsFromLaterKeys ? request.Keys.Count : 1);
     }
 
     public void Unblock(Session session, bool withError)
@@ -62,28 +63,28 @@ internal sealed class BlockedCall(OneServerModule port, Pipeline line, Request r
         while (_signs.TryDequeue(out IncomingRpc? sign, out _)) KeyQueues.Return(sign, stays: false);
     }
 
-    private static BlockedCall OfStreams(OneServerModule port, Pipeline line, Request request)
+    private static BlockedCall OfStreams(OneServerModule port, Pipeline pipeline, ClientCall request)
     {
-        var options = StreamOptions.Of(ScratchKeyspace.ArgumentsOf(request.Words));
+        var options = StreamOptions.Of(request.Whole.Arguments);
         long againInMs = options.ClaimMs < 0 ? long.MaxValue : Math.Clamp(options.ClaimMs, ShortestClaimIntervalMs, LongestClaimIntervalMs);
         var wait = new KeyWait(ObjectType.Stream, request.Keys[0].At, request.Keys.Count, options.BlockMs, options.GroupAt > 0, againInMs);
-        return new BlockedCall(port, line, request, wait, options.GroupAt > 0 ? request.Words[options.GroupAt] : null);
+        return new BlockedCall(port, pipeline, request, wait, options.GroupAt > 0 ? request.Words[options.GroupAt] : null);
     }
 
     private void Try(int keyCount)
     {
-        if (_kind != ChoiceKind.Pop) keyCount = request.Keys.Count;
+        if (_kind != AcrossSlots.PopFirst) keyCount = request.Keys.Count;
         while (_signs.TryPeek(out _, out int index) && index < keyCount) _usedSigns.Add(_signs.Dequeue());
         (_isTrying, _hasLostPlace) = (true, false);
         _hasTriedAll |= keyCount == request.Keys.Count;
         Plan plan = _kind switch
         {
-            ChoiceKind.Pop => Choices.Pop(request, keyCount),
-            ChoiceKind.Streams => StreamReads.PlanOf(request, port.Scratch, fixesIds: true),
-            _ => Choices.PlanOf(request, port.Scratch),
+            AcrossSlots.PopFirst => ConditionalPlans.Pop(request, keyCount),
+            AcrossSlots.ReadStreams => StreamReads.PlanOf(request, port.Scratch, fixesIds: true),
+            _ => ConditionalPlans.PlanOf(request, port.Scratch),
         };
-        if (port.Redelivery.Covers(request.Row)) line.Introduce(request.Keys[..keyCount], () => line.Run(plan, [], Tried));
-        else line.Run(plan, [], Tried);
+        if (port.Redelivery.Covers(request.Row)) pipeline.OpenSessions(request.Keys[..keyCount], () => pipeline.Run(plan, [], Tried));
+        else pipeline.Run(plan, [], Tried);
     }
 
     private void Tried(Outcome outcome)
@@ -91,7 +92,7 @@ internal sealed class BlockedCall(OneServerModule port, Pipeline line, Request r
         _isTrying = false;
         // What a lost pop may have taken is put back, so it can be repeated.
         bool isRepeated = outcome.Kind == OutcomeKind.Unknown && port.Redelivery.Covers(request.Row);
-        if (isRepeated || (outcome.Kind == OutcomeKind.Done && RawReply.IsNull(outcome.Replies[0])))
+        if (isRepeated || (outcome.Kind == OutcomeKind.Done && RawReply.IsNull(outcome.Reply[0].Span)))
         {
             _hasLostPlace |= isRepeated;
             ReturnUsedSigns(stays: true);
@@ -100,8 +101,9 @@ internal sealed class BlockedCall(OneServerModule port, Pipeline line, Request r
         }
 
         Leave();
-        if (_kind == ChoiceKind.Pop && outcome is { Kind: OutcomeKind.Done, Replies: [[(byte)'*', ..] reply] }) Popped(reply);
-        line.End(outcome);
+        if (_kind == AcrossSlots.PopFirst && outcome is { Kind: OutcomeKind.Done, Reply: [{ Span: [(byte)'*', ..] reply }] })
+            Popped(reply);
+        pipeline.End(outcome);
     }
 
     private void ReturnUsedSigns(bool stays)
@@ -111,29 +113,29 @@ internal sealed class BlockedCall(OneServerModule port, Pipeline line, Request r
     }
 
     // One server would not have given a job to a worker that has left.
-    private void Popped(byte[] reply)
+    private void Popped(ReadOnlySpan<byte> reply)
     {
         var reader = new RespReader(reply);
         reader.Number();
         ReadOnlySpan<byte> key = reader.Text();
-        line.PopsFromLaterKeys = !key.SequenceEqual(request.Keys[0].Name);
-        if ((line.Session.IsClosing || line.Session.HasLostLink) && PortRedelivery.TakesJobs(request.Row))
+        pipeline.PopsFromLaterKeys = !key.SequenceEqual(request.Keys[0].Name);
+        if ((pipeline.Session.IsClosing || pipeline.Session.HasLostLink) && PortRedelivery.TakesJobs(request.Row))
             port.Redelivery.PutBackLater(request.Database, key.ToArray(), request.Row.Has(Traits.TakesFirstJob), reader.Text().ToArray());
     }
 
     private void GoOn()
     {
-        if (_isTrying || line.Session.IsClosing) return;
+        if (_isTrying || pipeline.Session.IsClosing) return;
         if (_ending is not null || _timedOutCount == _places.Length)
         {
             Leave();
-            line.PopsFromLaterKeys = false;
-            line.End(_ending ?? RawReply.NullArray(request.IsResp3));
+            pipeline.PopsFromLaterKeys = false;
+            pipeline.End(_ending ?? RawReply.NullArray(request.IsResp3));
         }
         else if (_hasLostPlace) Try(request.Keys.Count);
         else if (_signs.TryPeek(out _, out int index)) Try(index + 1);
         // Requests behind it are dropped if it blocks and the client has left, so it must not block while a later key has an element.
-        else if (!_hasTriedAll && line.Session.PendingBytes > 0) Try(request.Keys.Count);
+        else if (!_hasTriedAll && pipeline.Session.PendingBytes > 0) Try(request.Keys.Count);
         else JoinMissing();
     }
 
@@ -146,15 +148,15 @@ internal sealed class BlockedCall(OneServerModule port, Pipeline line, Request r
             if (_places[i] == NoPlace) Join(i, i == 0 ? Math.Min(leftMs, wait.AgainInMs) : leftMs, leftMs);
         }
 
-        line.Blocks();
+        pipeline.Blocks();
     }
 
     private void Join(int index, long timeoutMs, long leftMs)
     {
-        RequestKey key = request.Keys[index];
-        byte[] position = group ?? (_kind == ChoiceKind.Streams ? StreamReads.IdOf(request, key) : []);
+        CallKey key = request.Keys[index];
+        byte[] position = group ?? (_kind == AcrossSlots.ReadStreams ? StreamReads.IdOf(request, key) : []);
         var place = new Place(0, timeoutMs == long.MaxValue ? 0 : timeoutMs, wait.Type, group is not null, key.Name, position);
-        _places[index] = port.Queues.Join(line.Session, place, Signed, Ended);
+        _places[index] = port.Queues.Join(pipeline.Session, place, Signed, Ended);
         _openCount++;
 
         void Signed(IncomingRpc sign)

@@ -7,15 +7,15 @@ namespace Hexad.OneServer;
 /// <summary>Notices that another node has failed, restarted or been replaced: clients anywhere may have got errors from that.</summary>
 internal sealed class NodeLosses
 {
-    private const int LookEveryMs = 50;
+    private const int PollEveryMs = 50;
     private Dictionary<ClusterNode, (string? Token, bool ServesSlots)> _living = [], _before = [];
-    private MonotonicMs _nextLook;
+    private MonotonicMs _nextPoll;
 
-    /// <summary>Whether one has been lost since the last look.</summary>
-    public bool Look(IReadOnlyList<ClusterNode> nodes, MonotonicMs now)
+    /// <summary>Whether one has been lost since the last time.</summary>
+    public bool Poll(IReadOnlyList<ClusterNode> nodes, MonotonicMs now)
     {
-        if (now < _nextLook) return false;
-        (_nextLook, _before, _living) = (now + LookEveryMs, _living, _before);
+        if (now < _nextPoll) return false;
+        (_nextPoll, _before, _living) = (now + PollEveryMs, _living, _before);
         _living.Clear();
         for (int i = 0; i < nodes.Count; i++)
             if (nodes[i] is { IsMyself: false, IsMissing: false } node) _living[node] = (node.CallToken, node.ServesSlots);

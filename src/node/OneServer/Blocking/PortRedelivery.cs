@@ -55,13 +55,13 @@ internal sealed class PortRedelivery : IRedeliveryAcrossNodes
 
         // A worker's next write, which notes its job, may have gone to or through any node.
         if (_node.Options.RedeliveryWindowMs > 0 && _cluster.IsStarted)
-            _hasLostNode |= _losses.Look(_cluster.Machine.Nodes.All, _node.Now.Monotonic);
+            _hasLostNode |= _losses.Poll(_cluster.Machine.Nodes.All, _node.Now.Monotonic);
         if (isPrimary != _isPrimary || (_hasLostNode && isServing)) _taken.RoleChanged(_isPrimary = isPrimary);
         _hasLostNode &= !isServing;
         if (isServing) _taken.PutBackDue();
     }
 
-    public (ClusterNode Origin, long ClientId, Session? Guest)? WorkerOf(Session running, bool mayBlock)
+    public (ClusterNode Origin, long ClientId, Session? Forwarded)? WorkerOf(Session running, bool mayBlock)
     {
         if (_node.Options.RedeliveryWindowMs == 0) return null;
         if (mayBlock) return CallsModule.OriginOf(running) is { } from ? (from.Node, from.ClientId, running) : null;
@@ -71,15 +71,15 @@ internal sealed class PortRedelivery : IRedeliveryAcrossNodes
     }
 
     public bool MayWrite(byte[] key) =>
-        _node.KeySlots.Of(key).Value is var slot && _calls.Serves(slot) && _serving.Locks?.Since(slot) is null;
+        _node.KeySlots.Of(key).Value is var slot && _calls.Serves(slot) && _serving.Locks?.Since(slot, key) is null;
 
     public void PutBackLater(int database, byte[] key, bool atHead, byte[] element)
     {
-        var push = new SlotCall(_node.KeySlots.Of(key).Value, database, [Request.Word(atHead ? "LPUSH" : "RPUSH"), key, element]);
-        _crossShard.Run(_session ??= _serving.Sessions.AddInternal(), [push], [], outcome =>
+        var push = TransactionCall.Of(_node.KeySlots.Of(key).Value, database, ClientCall.Word(atHead ? "LPUSH" : "RPUSH"), key, element);
+        _crossShard.Run(_session ??= _serving.Sessions.AddInternal(), Plan.Run(push), [], outcome =>
         {
             if (outcome.Kind == OutcomeKind.Unknown) PutBackLater(database, key, atHead, element);
-            else if (outcome.Kind == OutcomeKind.Done && !RawReply.IsError(outcome.Replies[0])) _laterCount++;
+            else if (outcome.Kind == OutcomeKind.Done && outcome.Reply[0].Span is not [(byte)'-', ..]) _laterCount++;
             else _node.Host.Log(LogLevel.Warning, $"Could not redeliver a list element: {outcome.Error ?? "its key holds another type"}");
         });
     }

@@ -83,15 +83,15 @@ internal sealed class BroadcastRouting
     /// <summary>
     /// Sees each request that may subscribe, and each of a tracking client that may leave this node, before it begins. False if it waits.
     /// </summary>
-    public bool Admits(Pipeline line, CommandRow row, in Arguments call)
+    public bool Admits(Pipeline pipeline, CommandRow row, in Arguments call)
     {
-        Session session = line.Session;
+        Session session = pipeline.Session;
         bool listens = EventFeeds.Concerns(row, call) && IsAllowed(session, row, call);
         // Invalidations wait for the replies that are on their way, so more of those would starve them.
-        if ((!line.IsIdle && (listens || session.Tracking?.Postponed is not null)) || (listens && !_feeds.IsReadyFor(row, call, line.GoOn)))
+        if ((!pipeline.IsIdle && (listens || session.Tracking?.Postponed is not null)) || (listens && !_feeds.IsReadyFor(row, call, pipeline.Advance)))
             return false;
         if (session.Tracking is not { } client) return true;
-        if (line.IsIdle) _tracking.SendPostponed(client);
+        if (pipeline.IsIdle) _tracking.SendPostponed(client);
         if (session.Transaction is not { } transaction) WillRun(session, row, call);
         else if (_serving.Transactions.IsExec(row))
             foreach ((CommandRow queued, SavedCall saved) in transaction.Calls) WillRun(session, queued, saved.Words);

@@ -16,15 +16,15 @@ internal sealed class ClientWatches
 
     private readonly OneServerModule _port;
     private readonly ServingModule _serving;
-    private readonly Pipeline _line;
+    private readonly Pipeline _pipeline;
     private readonly HashSet<(int, string)> _known = [];
     private readonly List<ClusterNode> _owners = [];
     private bool _wasInMulti;
 
-    public ClientWatches(OneServerModule port, ServingModule serving, Pipeline line)
+    public ClientWatches(OneServerModule port, ServingModule serving, Pipeline pipeline)
     {
-        (_port, _serving, _line) = (port, serving, line);
-        line.Lost += node => IsInDoubt |= _owners.Remove(node);
+        (_port, _serving, _pipeline) = (port, serving, pipeline);
+        pipeline.Lost += node => IsInDoubt |= _owners.Remove(node);
     }
 
     public List<KeyName> Keys { get; private set; } = [];
@@ -35,17 +35,17 @@ internal sealed class ClientWatches
     /// <summary>The slot of all keys, if the client's own session watches them. Otherwise no slot, or several.</summary>
     public int OwnSlot { get; private set; } = CommandRouting.NoSlot;
 
-    public void Add(Request request)
+    public void Add(ClientCall request)
     {
         int open = 0;
         byte[]? error = null;
         CallEnded ended = (reply, _) =>
         {
             if (RawReply.IsError(reply)) (error, IsInDoubt) = (reply, true);
-            else if (!_owners.Contains(_line.Calls.Replier!)) _owners.Add(_line.Calls.Replier!);
-            if (--open == 0) _line.End(error ?? reply);
+            else if (!_owners.Contains(_pipeline.Calls.Replier!)) _owners.Add(_pipeline.Calls.Replier!);
+            if (--open == 0) _pipeline.End(error ?? reply);
         };
-        foreach (List<RequestKey> keys in request.BySlot())
+        foreach (List<CallKey> keys in request.BySlot())
         {
             // A second WATCH must not make a new owner vouch for the time before.
             keys.RemoveAll(key => !_known.Add(key.Identity));
@@ -54,19 +54,19 @@ internal sealed class ClientWatches
             int slot = keys[0].Slot;
             bool isOwn = _port.Calls.Serves(slot) && !_serving.LongScripts.IsServing;
             OwnSlot = isOwn && (OwnSlot == CommandRouting.NoSlot || OwnSlot == slot) ? slot : CommandRouting.SeveralSlots;
-            if (isOwn) keys.ForEach(key => _serving.Watches.Add(_line.Session, key.Name));
-            else _line.Calls.Send(slot, _port.Encode(request.With(keys).Arguments), CallTraits.Unordered, ended);
+            if (isOwn) keys.ForEach(key => _serving.Watches.Add(_pipeline.Session, key.Name));
+            else _pipeline.Calls.Send(slot, _port.Encode(request.With(keys)), CallTraits.Unordered, ended);
             if (!isOwn) open++;
         }
 
-        if (open > 0) _line.Begin();
-        else _serving.Dispatcher.ReplyTo(_line.Session).Ok();
+        if (open > 0) _pipeline.Begin();
+        else _serving.Dispatcher.ReplyTo(_pipeline.Session).Ok();
     }
 
     /// <summary>Before a request: the watches have ended with a transaction, also if this node has run or refused it by itself.</summary>
     public void FollowSession()
     {
-        bool isInMulti = (_line.Session.Flags & SessionFlags.Multi) != 0;
+        bool isInMulti = (_pipeline.Session.Flags & SessionFlags.Multi) != 0;
         if (_wasInMulti && !isInMulti) Forget();
         _wasInMulti = isInMulti;
     }
@@ -74,9 +74,9 @@ internal sealed class ClientWatches
     public void Forget()
     {
         if (Keys.Count == 0) return;
-        byte[][] unwatch = [Request.Word("unwatch")];
+        TransactionCall unwatch = ClientCall.WithoutKeys("unwatch");
         foreach (ClusterNode owner in _owners)
-            _line.Calls.SendTo(owner, _port.Encode(unwatch), CallTraits.Unordered | CallTraits.NeedsNoRights, Ignore);
+            _pipeline.Calls.SendTo(owner, _port.Encode(unwatch), CallTraits.Unordered | CallTraits.NeedsNoRights, Ignore);
         _owners.Clear();
         _known.Clear();
         (Keys, IsInDoubt, OwnSlot) = ([], false, CommandRouting.NoSlot);

@@ -15,16 +15,16 @@ internal sealed class DrainingSessions(NodeState node, ServingModule serving)
     private const int BlocksAfterMs = 250;
 
     private readonly List<(Session Session, MonotonicMs Until)> _gone = [];
-    private readonly Queue<(Pipeline Line, long Request, MonotonicMs At)> _mayBlock = new();
+    private readonly Queue<(Pipeline Pipeline, long ClientCall, MonotonicMs At)> _mayBlock = new();
 
     public void GoOnWithoutLink(Session session) => _gone.Add((session, node.Now.Monotonic + node.Options.ClusterCallTimeoutMs));
 
-    public void MayBlock(Pipeline line, long request) => _mayBlock.Enqueue((line, request, node.Now.Monotonic + BlocksAfterMs));
+    public void MayBlock(Pipeline pipeline, long request) => _mayBlock.Enqueue((pipeline, request, node.Now.Monotonic + BlocksAfterMs));
 
-    public void Look()
+    public void Poll()
     {
-        while (_mayBlock.TryPeek(out (Pipeline Line, long Request, MonotonicMs At) first) && first.At <= node.Now.Monotonic)
-            _mayBlock.Dequeue().Line.Blocks(first.Request);
+        while (_mayBlock.TryPeek(out (Pipeline Pipeline, long ClientCall, MonotonicMs At) first) && first.At <= node.Now.Monotonic)
+            _mayBlock.Dequeue().Pipeline.Blocks(first.ClientCall);
         for (int i = _gone.Count - 1; i >= 0; i--)
         {
             (Session session, MonotonicMs until) = _gone[i];

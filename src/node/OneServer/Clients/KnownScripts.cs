@@ -1,6 +1,7 @@
 using System.Collections.Generic;
 using Hexad.Cluster;
 using Hexad.Commands;
+using Hexad.CrossShard;
 using Hexad.Scripting;
 using Hexad.Serving;
 using Hexad.Wire.Resp;
@@ -17,8 +18,8 @@ internal sealed class KnownScripts(ServingModule serving, Scripts scripts)
 
     private readonly HashSet<(ScriptId, ClusterNode)> _sent = [];
 
-    /// <summary>The arguments of an EVAL that is to run instead of a call, or null. Without an owner, the source is always sent.</summary>
-    public byte[][]? WithSource(Session client, CommandRow row, in Arguments call, ClusterNode? owner)
+    /// <summary>An EVAL that is to run instead of a call, or null. Without an owner, the source is always sent.</summary>
+    public TransactionCall? WithSource(Session client, CommandRow row, in Arguments call, ClusterNode? owner)
     {
         if (row.Has(Traits.NamesFunction)) return null;
         if (!row.Has(Traits.NamesScript))
@@ -34,9 +35,10 @@ internal sealed class KnownScripts(ServingModule serving, Scripts scripts)
         if (owner is not null && !_sent.Add((id, owner))) return null;
         CommandRow eval = serving.State.Commands[(row.Flags & Flags.ReadOnly) != 0 ? "eval_ro"u8 : "eval"u8];
         if (client.User is { IsUnrestricted: false } user && !serving.AccessControl.AllowsAtOnce(user, eval, call)) return null;
-        byte[][] words = new Request(eval, call, client.Db.Index, client.Resp3, client.Db.KeySlots).Words;
+        var copy = new ClientCall(eval, call, client.Db.Index, client.Resp3, client.Db.KeySlots);
+        byte[][] words = copy.Words;
         words[1] = script.Source;
-        return serving.Dispatcher.Names.Top(words[0]) == eval ? words : null;
+        return serving.Dispatcher.Names.Top(words[0]) == eval ? TransactionCall.Of(copy.Whole.Slot, copy.Database, words) : null;
     }
 
     /// <summary>A node lacks a script, so it may have lost all.</summary>

@@ -1,7 +1,7 @@
 // One client of the port: decides where each of its requests runs.
 //
 //   a slot of this node, and nothing is open   here, as on the ordinary port
-//   one slot                                   forwarded; the next request is taken at once
+//   one slot                                   forwarded, or collected for a run; the next request is taken at once
 //   anything else                              waits until nothing is open, and then runs alone
 //
 // So the requests of a connection take effect in their order. ClientCalls keeps that order among those that are forwarded.
@@ -26,12 +26,12 @@ internal sealed class PortClient : IPortClient
     public PortClient(OneServerModule port, ServingModule serving, Session session)
     {
         (_port, _serving, _session, _routes) = (port, serving, session, port.RouteById);
-        Line = new Pipeline(port, serving, session);
+        Pipeline = new Pipeline(port, serving, session);
     }
 
-    public Pipeline Line { get; }
+    public Pipeline Pipeline { get; }
 
-    public bool IsAnswering => Line.IsAnswering;
+    public bool IsAnswering => Pipeline.IsAnswering;
 
     private bool IsInMulti => (_session.Flags & SessionFlags.Multi) != 0;
 
@@ -40,34 +40,33 @@ internal sealed class PortClient : IPortClient
         Route route = _routes[row.Id];
         if (route != Route.OneKey || key.IsNone)
             return RouteCommand(row, route, call, CommandRouting.SlotOf(row, call, _session.Db.KeySlots));
-        return Line.IsIdle && _port.Calls.Serves(key.Slot) ? RunHere(row) : RouteCommand(row, route, call, key.Slot);
+        return Pipeline.RunsHere(key.Slot) ? RunHere(row) : RouteCommand(row, route, call, key.Slot);
     }
 
     public bool WaitsForEarlier()
     {
         _watches?.FollowSession();
-        return !Line.IsIdle && Line.Hold() == PortVerdict.Held;
+        return !Pipeline.IsIdle && Pipeline.Hold() == PortVerdict.Held;
     }
 
-    public void WriteTimedOut() => Line.GiveUp(ownBytes: _serving.Dispatcher.RunningBytes);
-
-    public void Refused() => Line.CloseIfGivenUp();
+    public void WriteTimedOut() => Pipeline.WriteTimedOut(ownBytes: _serving.Dispatcher.RunningBytes);
 
     private PortVerdict RunHere(CommandRow row)
     {
-        if ((row.Flags & Flags.ReadOnly) == 0) Line.Written.AddOwn();
+        if (row.MayWrite) Pipeline.Written.AddOwn();
         return PortVerdict.RunsHere;
     }
 
     private PortVerdict RouteCommand(CommandRow row, Route route, in Arguments call, int slot)
     {
         bool mayListen = route is Route.Here or Route.Channels || _session.Tracking is not null;
-        if (mayListen && !_port.Broadcasts.Admits(Line, row, call)) return Line.Hold();
+        if (mayListen && !_port.Broadcasts.Admits(Pipeline, row, call)) return Pipeline.Hold();
         bool hasKeys = CommandRouting.LeadsToKeys(route) && slot != CommandRouting.NoSlot;
         string? refusal = RefusalOf(row, route, call, slot);
         bool isPlain = hasKeys && refusal is null && !Blocks(row, call);
-        if (isPlain && slot >= 0 && Line.IsIdle && _port.Calls.Serves(slot)) return RunHere(row);
-        bool isPipelined = isPlain && (slot >= 0 || (route == Route.SplitByKey && Line.IsRelaxed));
+        if (isPlain && slot >= 0 && Pipeline.RunsHere(slot)) return RunHere(row);
+        bool isPipelined = isPlain && (slot >= 0
+            || (route == Route.SplitByKey && Pipeline.IsRelaxed && CommandRouting.HasAllValues(row, call.Count)));
         if (isPipelined && IsSurelyAllowed(row, call)) return Forward(row, call, slot);
 
         if (WaitsForEarlier()) return PortVerdict.Held;
@@ -100,13 +99,13 @@ internal sealed class PortClient : IPortClient
             if (count++ == 0) first = keys.Position;
         if (count > BlockedCall.MaxKeys && Blocks(row, call)) return PortErrors.TooManyKeys(row);
         long bytes = _serving.Dispatcher.RunningBytes, maxBytes = _serving.State.Options.ClusterTransactionMaxBytes;
-        for (int i = 1; i < call.Count && route is Route.SplitByKey or Route.Choice; i++)
-            if (i < first || (i >= end && row.Group != Group.Stream)) bytes += (call[i].Length + ArgumentOverheadBytes) * (count - 1);
+        for (int i = 1; i < call.Count && route is Route.SplitByKey or Route.Conditional; i++)
+            if (i < first || (i >= end && row.AcrossSlots != AcrossSlots.ReadStreams)) bytes += (call[i].Length + ArgumentOverheadBytes) * (count - 1);
         return bytes > maxBytes ? PortErrors.TooLarge(row, maxBytes) : null;
     }
 
     private static bool Blocks(CommandRow row, in Arguments call) =>
-        (row.Flags & Flags.Blocking) != 0 && (row.Group != Group.Stream || StreamOptions.Of(call).BlockMs >= 0);
+        (row.Flags & Flags.Blocking) != 0 && (row.AcrossSlots != AcrossSlots.ReadStreams || StreamOptions.Of(call).BlockMs >= 0);
 
     // An error of this node has to wait for the earlier replies. The owner checks permissions in any case.
     private bool IsSurelyAllowed(CommandRow row, in Arguments call)
@@ -128,7 +127,7 @@ internal sealed class PortClient : IPortClient
     private PortVerdict Forward(CommandRow row, in Arguments call, int slot)
     {
         if (!ReferenceEquals(_session.LastCommand, row)) _session.LastCommand = row;
-        return slot >= 0 ? Line.Forward(row, call, slot) : Line.ForwardParts(RequestOf(row, call));
+        return slot >= 0 ? Pipeline.Forward(row, call, slot) : Pipeline.ForwardBySlot(CopyOf(row, call));
     }
 
     private void Queue(CommandRow row, in Arguments call)
@@ -141,10 +140,11 @@ internal sealed class PortClient : IPortClient
     private void RunAlone(CommandRow row, in Arguments call, int slot)
     {
         // A call that follows its slot to another node begins anew there, and "$" would then skip the entries that have come meanwhile.
-        if (slot >= 0 && SeriesPositions.IsRelative(row, call)) SeriesPositions.Forward(Line, RequestOf(row, call).Words, slot);
-        else if (slot >= 0 && !(row.Group == Group.Stream && StreamReads.HasRelativeId(call))) Line.ForwardBlocking(row, call, slot);
-        else if (Blocks(row, call)) BlockedCall.Begin(_port, Line, RequestOf(row, call));
-        else Line.RunAlone(_port.PlanOf(RequestOf(row, call)));
+        if (slot >= 0 && SeriesPositions.IsRelative(row, call)) SeriesPositions.Forward(Pipeline, CopyOf(row, call));
+        else if (slot >= 0 && !(row.AcrossSlots == AcrossSlots.ReadStreams && StreamReads.HasRelativeId(call)))
+            Pipeline.ForwardBlocking(row, call, slot);
+        else if (Blocks(row, call)) BlockedCall.Begin(_port, Pipeline, CopyOf(row, call));
+        else Pipeline.RunAlone(_port.PlanOf(CopyOf(row, call)));
     }
 
     private PortVerdict RunWithoutKeys(CommandRow row, Route route, in Arguments call)
@@ -155,26 +155,27 @@ internal sealed class PortClient : IPortClient
                 _serving.Dispatcher.Call(_session, row, call, _serving.Dispatcher.ReplyTo(_session));
                 return PortVerdict.Taken;
             case Route.WrittenShards:
-                Line.Written.Wait(call);
+                Pipeline.Written.Wait(call);
                 return PortVerdict.Taken;
             case Route.Broadcast:
-                return Line.Broadcast(row, call);
+                return Pipeline.Broadcast(row, call);
             case Route.Transaction:
                 return Transact(row, call);
             default:
-                return Line.Forward(row, call, _port.Calls.AnySlot);
+                return Pipeline.Forward(row, call, _port.Calls.AnySlot);
         }
     }
 
     private PortVerdict Transact(CommandRow row, in Arguments call)
     {
-        if (IsInMulti && _serving.Transactions.IsExec(row)) return QueuedCalls.Execute(_port, _serving, Line, _watches);
+        if (IsInMulti && _serving.Transactions.IsExec(row)) return QueuedCalls.Execute(_port, _serving, Pipeline, _watches);
         if (row.Has(Traits.EndsWatches)) _watches?.Forget();
         if (row.Keys.Length == 0) return PortVerdict.RunsHere;
         if (IsInMulti) _serving.Dispatcher.ReplyTo(_session).Error("ERR WATCH inside MULTI is not allowed"u8);
-        else (_watches ??= new ClientWatches(_port, _serving, Line)).Add(RequestOf(row, call));
+        else (_watches ??= new ClientWatches(_port, _serving, Pipeline)).Add(CopyOf(row, call));
         return PortVerdict.Taken;
     }
 
-    private Request RequestOf(CommandRow row, in Arguments call) => new(row, call, _session.Db.Index, _session.Resp3, _session.Db.KeySlots);
+    private ClientCall CopyOf(CommandRow row, in Arguments call) =>
+        new(row, call, _session.Db.Index, _session.Resp3, _session.Db.KeySlots);
 }

@@ -19,28 +19,28 @@ using Hexad.Serving;
 namespace Hexad.OneServer;
 
 /// <summary>The calls between MULTI and EXEC, on their way.</summary>
-internal sealed class QueuedCalls(OneServerModule port, ServingModule serving, Pipeline line, ClientWatches? watches)
+internal sealed class QueuedCalls(OneServerModule port, ServingModule serving, Pipeline pipeline, ClientWatches? watches)
 {
-    private readonly Session _session = line.Session;
-    private readonly Database _database = line.Session.Db;
-    private readonly List<(CommandRow Row, SavedCall Call)> _calls = line.Session.Transaction!.Calls;
+    private readonly Session _session = pipeline.Session;
+    private readonly Database _database = pipeline.Session.Db;
+    private readonly List<(CommandRow Row, SavedCall Call)> _calls = pipeline.Session.Transaction!.Calls;
     private readonly KeySlots _slots = serving.State.KeySlots;
-    private readonly byte[][]?[] _replies = new byte[line.Session.Transaction!.Calls.Count][][];
-    private readonly List<(int Index, Request Request, Plan Plan)> _keyed = [];
-    private readonly Queue<(int Index, int Database)> _everywhere = new();
+    private readonly byte[][]?[] _replies = new byte[pipeline.Session.Transaction!.Calls.Count][][];
+    private readonly List<(int Index, ClientCall Request, Plan Plan)> _keyed = [];
+    private readonly Queue<(int Index, int Database)> _elsewhere = new();
     private readonly List<KeyName> _watched = watches?.Keys ?? [];
 
-    public static PortVerdict Execute(OneServerModule port, ServingModule serving, Pipeline line, ClientWatches? watches)
+    public static PortVerdict Execute(OneServerModule port, ServingModule serving, Pipeline pipeline, ClientWatches? watches)
     {
-        Session session = line.Session;
+        Session session = pipeline.Session;
         if (RunsHere(port, session.Transaction!, watches?.OwnSlot ?? CommandRouting.NoSlot))
         {
-            if ((session.Transaction!.Any & (Flags.Write | Flags.RunsScript)) != 0) line.Written.AddOwn();
+            if ((session.Transaction!.Any & (Flags.Write | Flags.RunsScript)) != 0) pipeline.Written.AddOwn();
             return PortVerdict.RunsHere;
         }
 
-        line.Begin();
-        new QueuedCalls(port, serving, line, watches).Begin();
+        pipeline.Begin();
+        new QueuedCalls(port, serving, pipeline, watches).Begin();
         return PortVerdict.Taken;
     }
 
@@ -88,21 +88,25 @@ internal sealed class QueuedCalls(OneServerModule port, ServingModule serving, P
             }
             else if (isElsewhere)
             {
-                _everywhere.Enqueue((i, database));
+                _elsewhere.Enqueue((i, database));
                 bool followsKeys = _keyed.Count > 0 || _watched.Count > 0;
                 if (route == Route.Broadcast && (row.Flags & DataFlags.Uses) != 0 && followsKeys) usesAllKeys = row;
             }
             else if (hasKeys)
             {
-                var request = new Request(row, call.Words, database, _session.Resp3, _slots);
+                var request = new ClientCall(row, call.Words, database, _session.Resp3, _slots);
                 if (usesAllKeys is not null) return PortErrors.AllKeysInTransaction(usesAllKeys);
-                byte[][]? eval = (row.Flags & Flags.RunsScript) != 0 ? port.Scripts.WithSource(_session, row, call.Words, null) : null;
-                _keyed.Add((i, request, eval is null ? port.PlanOf(request) : Plan.Run(request.Whole with { Arguments = eval })));
+                _keyed.Add((i, request, WithSource(row, call, database) is { } eval ? Plan.Run(eval) : port.PlanOf(request)));
             }
         }
 
         return null;
     }
+
+    private TransactionCall? WithSource(CommandRow row, SavedCall call, int database) =>
+        (row.Flags & Flags.RunsScript) != 0 && port.Scripts.WithSource(_session, row, call.Words, null) is { } eval
+            ? eval with { Database = database }
+            : null;
 
     // The rights of the user may have changed since the call was queued.
     private string? Denial(CommandRow row, SavedCall call, int database)
@@ -113,21 +117,21 @@ internal sealed class QueuedCalls(OneServerModule port, ServingModule serving, P
     }
 
     private string? Conflict() => _keyed.Exists(static call => call.Plan.Next is not null)
-        && LookAfterWrite(_keyed.Select(static call => (call.Request, call.Plan.Next is not null))) is { } row
+        && ReadAfterWrite(_keyed.Select(static call => (call.Request, call.Plan.Next is not null))) is { } row
             ? PortErrors.AfterWrite(row) : null;
 
-    // All looks precede all writes. Names count in every database, because of MOVE and COPY; a script may write any key of its slot.
-    internal static CommandRow? LookAfterWrite(IEnumerable<(Request Request, bool Looks)> calls)
+    // All read phases precede all writes. Names count in every database, because of MOVE and COPY.
+    internal static CommandRow? ReadAfterWrite(IEnumerable<(ClientCall Request, bool ReadsFirst)> calls)
     {
         (HashSet<string> names, HashSet<int> slots) = ([], []);
-        foreach ((Request request, bool looks) in calls)
+        foreach ((ClientCall request, bool readsFirst) in calls)
         {
-            if (looks && request.Keys.Exists(key => slots.Contains(key.Slot) || names.Contains(key.Identity.Name)))
+            if (readsFirst && request.Keys.Exists(key => slots.Contains(key.Slot) || names.Contains(key.Identity.Name)))
                 return request.Row;
-            foreach (RequestKey key in request.Keys.Where(request.MayWrite))
+            foreach (CallKey key in request.Keys.Where(request.MayWrite))
             {
-                if ((request.Row.Flags & Flags.RunsScript) != 0) slots.Add(key.Slot);
-                else names.Add(key.Identity.Name);
+                if (request.Row.NamesAllKeys || request.Row.AcrossSlots == AcrossSlots.Compute) names.Add(key.Identity.Name);
+                else slots.Add(key.Slot);
             }
         }
 
@@ -137,12 +141,12 @@ internal sealed class QueuedCalls(OneServerModule port, ServingModule serving, P
     private void Broadcast(int before, Action then)
     {
         if (_session.IsClosing) return;
-        while (_everywhere.TryPeek(out (int Index, int Database) next) && next.Index < before)
+        while (_elsewhere.TryPeek(out (int Index, int Database) next) && next.Index < before)
         {
-            _everywhere.Dequeue();
+            _elsewhere.Dequeue();
             (CommandRow row, SavedCall call) = _calls[next.Index];
             _session.Db = serving.State.Databases[next.Database];
-            if ((row.Flags & Flags.Write) != 0) line.Written.AddAll();
+            if (row.MayWrite) pipeline.Written.AddAll();
             if (TryRunElsewhere(row, call, Replied)) return;
 
             void Replied(byte[][] reply)
@@ -163,45 +167,43 @@ internal sealed class QueuedCalls(OneServerModule port, ServingModule serving, P
         {
             return port.TryBroadcast(_session, row, call.Words, (reply, fault) =>
             {
-                if (!line.EndsAsUnknown(fault)) replied([reply]);
+                if (!pipeline.EndsAsUnknown(fault)) replied([reply]);
             });
         }
 
-        byte[][] words = new Request(row, call.Words, _session.Db.Index, _session.Resp3, _slots).Words;
-        if ((row.Flags & Flags.RunsScript) != 0) words = port.Scripts.WithSource(_session, row, call.Words, null) ?? words;
+        TransactionCall copy = WithSource(row, call, _session.Db.Index)
+            ?? TransactionCall.Of(CommandRouting.NoSlot, _session.Db.Index, row, call.Words);
         // Within a transaction, WAIT does not block.
-        if (route == Route.WrittenShards)
-            line.Written.Ask(port.Encode([Request.Word("multi")], words, [Request.Word("exec")]), words.Length - 2, replied);
-        else line.Calls.Send(port.Calls.AnySlot, port.Encode(words), CallTraits.Writes, (CallEnded)((reply, _) => replied([reply])));
+        if (route == Route.WrittenShards) pipeline.Written.Ask(port.EncodeTransaction([copy]), call.Words.Count - 2, replied);
+        else pipeline.Calls.Send(port.Calls.AnySlot, port.Encode(copy), CallTraits.Writes, (CallEnded)((reply, _) => replied([reply])));
         return true;
     }
 
     private void Transact()
     {
-        // A command that runs as it is needs its slot for itself if it can write at all, as SORT without STORE can.
-        IEnumerable<(RequestKey, bool)> locks = _keyed.SelectMany(static call => call.Plan.Next is not null ? call.Plan.Locks
-            : call.Request.Keys.Select(key => (key, (call.Request.Row.Flags & (Flags.Write | Flags.RunsScript)) != 0)));
         Plan plan = Together();
-        bool isOneCall = plan is { Next: null, Calls.Count: > 0 } && _watched.Count == 0
+        bool isOneCall = plan is { Next: null, Calls: [{ Slot: >= 0 }, ..] } && _watched.Count == 0
             && plan.Calls.All(call => call.Slot == plan.Calls[0].Slot && call.Database == _database.Index);
-        if (isOneCall) Forward(TakeSleeps(plan.Calls[0].Slot) ? Together() : plan);
-        else line.Run(plan, _watched, Transacted);
+        if (isOneCall) Forward(TakeProlonging(plan.Calls[0].Slot) ? Together() : plan);
+        else pipeline.Run(plan, _watched, Transacted);
 
-        Plan Together() =>
-            Plan.Together([.. _keyed.Select(static call => call.Plan)], locks, (i, reply) => _replies[_keyed[i].Index] = reply);
+        Plan Together() => Plan.Together([.. _keyed.Select(static call => call.Plan)], (i, reply) => _replies[_keyed[i].Index] = reply);
     }
 
-    // DEBUG SLEEP is there to make its transaction last. Where that runs on one node, it keeps its place in it.
-    private bool TakeSleeps(int slot)
+    // A call that is there to make its transaction last keeps its place in it, where that runs on one node.
+    private bool TakeProlonging(int slot)
     {
         int count = _keyed.Count;
-        for (int left = _everywhere.Count; left > 0; left--)
+        for (int left = _elsewhere.Count; left > 0; left--)
         {
-            (int index, int database) = _everywhere.Dequeue();
-            var request = new Request(_calls[index].Row, _calls[index].Call.Words, database, _session.Resp3, _slots);
-            if (request.Row.Has(Traits.Debugs) && request.Words is [_, var verb, _] && Ascii.EqualsIgnoreCase(verb, "SLEEP"u8))
-                _keyed.Add((index, request, Plan.Run(new SlotCall(slot, database, request.Words))));
-            else _everywhere.Enqueue((index, database));
+            (int index, int database) = _elsewhere.Dequeue();
+            (CommandRow row, SavedCall call) = _calls[index];
+            if (row.ProlongsTransactionWith is { } first && call.Words.Count > 1 && Ascii.EqualsIgnoreCase(call.Words[1], first))
+            {
+                var request = new ClientCall(row, call.Words, database, _session.Resp3, _slots);
+                _keyed.Add((index, request, Plan.Run(request.Whole with { Slot = slot })));
+            }
+            else _elsewhere.Enqueue((index, database));
         }
 
         if (_keyed.Count > count) _keyed.Sort(static (a, b) => a.Index - b.Index);
@@ -211,31 +213,36 @@ internal sealed class QueuedCalls(OneServerModule port, ServingModule serving, P
     // One slot needs no locks, and is served also while it moves key by key.
     private void Forward(Plan plan)
     {
-        bool writes = _keyed.Exists(static call => (call.Request.Row.Flags & Flags.ReadOnly) == 0);
+        (int slot, bool writes) = (plan.Calls[0].Slot, _keyed.Exists(static call => call.Request.Row.MayWrite));
         CallEnded ended = (all, fault) =>
         {
-            if (writes && fault.IsTimeout()) line.GiveUp();
             byte[][] replies = RawReply.Split(all);
             string? error = RawReply.FirstError(replies) is { } first ? LosslessUtf8.GetString(RawReply.TextOf(first)) : null;
             byte[][] results = RawReply.ElementsOf(replies[^1]);
-            if (writes && error is null) line.Written.Add(line.Calls.Replier);
-            Transacted(error is not null ? new Outcome(OutcomeKind.Refused, [], error)
-                : results.Length != plan.Calls.Count ? new Outcome(OutcomeKind.WatchedKeyChanged, [], null)
-                : new Outcome(OutcomeKind.Done, plan.Reply!(results), null));
+            if (writes && error is null) pipeline.Written.Add(pipeline.Calls.Replier);
+            Transacted(fault.IsTimeout() ? new Outcome(OutcomeKind.TimedOut, [], error) { WrittenSlots = writes ? [slot] : [] }
+                : error is not null ? new Outcome(OutcomeKind.Refused, [], error)
+                : results.Length != plan.Calls.Count ? new Outcome(OutcomeKind.WatchedKeyChanged, [])
+                : new Outcome(OutcomeKind.Done, plan.ReplyOf(RawReply.Pieces(results))));
         };
-        byte[][][] commands = [[Request.Word("multi")], .. plan.Calls.Select(static call => call.Arguments), [Request.Word("exec")]];
-        line.Calls.Send(plan.Calls[0].Slot, port.Encode(commands), writes ? CallTraits.Writes : CallTraits.None, ended);
+        pipeline.Calls.Send(slot, port.EncodeTransaction(plan.Calls), writes ? CallTraits.Writes : CallTraits.None, ended);
     }
 
     private void Transacted(Outcome outcome)
     {
         if (_session.IsClosing) return;
         if (outcome.Kind == OutcomeKind.Done) Broadcast(before: int.MaxValue, Complete);
-        else if (outcome.Kind == OutcomeKind.Unknown) line.End(outcome);
+        else if (outcome.Kind == OutcomeKind.Unknown) pipeline.End(outcome);
         else if (outcome.Kind == OutcomeKind.WatchedKeyChanged) End(RawReply.NullArray(_session.Resp3));
-        else if (Array.TrueForAll(_replies, static reply => reply is null)) Fail(PortErrors.Aborted(outcome.Error!));
-        // Calls for all shards have run, so EXECABORT would not be true.
-        else End([RawReply.Header('*', _calls.Count), .. _replies.SelectMany(reply => reply ?? [RawReply.Error(outcome.Error!)])]);
+        else
+        {
+            // If calls for all shards have run, EXECABORT would not be true.
+            byte[][] reply = Array.TrueForAll(_replies, static each => each is null)
+                ? [RawReply.Error(PortErrors.Aborted(outcome.Error!))]
+                : [RawReply.Header('*', _calls.Count), .. _replies.SelectMany(each => each ?? [RawReply.Error(outcome.Error!)])];
+            Discard();
+            pipeline.End(outcome, RawReply.Pieces(reply));
+        }
     }
 
     private void Complete()
@@ -265,7 +272,7 @@ internal sealed class QueuedCalls(OneServerModule port, ServingModule serving, P
             if (_session.IsClosing) return;
             Transactions.ContinueWith(_session, rest);
             watches?.Forget();
-            line.End();
+            pipeline.End();
         });
     }
 
@@ -273,8 +280,13 @@ internal sealed class QueuedCalls(OneServerModule port, ServingModule serving, P
 
     private void End(params byte[][] reply)
     {
+        Discard();
+        pipeline.End(RawReply.Pieces(reply));
+    }
+
+    private void Discard()
+    {
         serving.Transactions.Discard(_session);
         watches?.Forget();
-        line.End(reply);
     }
 }

@@ -15,15 +15,15 @@ namespace Hexad.OneServer;
 internal sealed class WrittenShards : ISessionWait
 {
     private readonly CallsModule _calls;
-    private readonly Pipeline _line;
+    private readonly Pipeline _pipeline;
     private readonly List<ClusterNode> _nodes = [];
     private bool _hasOwn, _hasLoss, _hasReportedLoss;
     private bool? _unblocksWithError;
 
-    public WrittenShards(CallsModule calls, Pipeline line)
+    public WrittenShards(CallsModule calls, Pipeline pipeline)
     {
-        (_calls, _line) = (calls, line);
-        line.Lost += Lose;
+        (_calls, _pipeline) = (calls, pipeline);
+        pipeline.Lost += Lose;
     }
 
     private IEnumerable<ClusterNode> Primaries => _calls.Nodes.Where(static node => node.ServesSlots);
@@ -49,8 +49,8 @@ internal sealed class WrittenShards : ISessionWait
     {
         var command = new CommandEncoder();
         command.Add(call);
-        _line.Begin(this);
-        Ask(command.Bytes, goals: call.Count - 2, _line.End);
+        _pipeline.Begin(this);
+        Ask(command.Bytes, goals: call.Count - 2, reply => _pipeline.End(RawReply.Pieces(reply)));
     }
 
     /// <summary>Sends encoded commands, of which the last reply counts: that to the call, or to a transaction with only the call.</summary>
@@ -65,15 +65,15 @@ internal sealed class WrittenShards : ISessionWait
             if (fault != CallFault.None) Lose(asked[replies.Count]);
             replies.Add(fault == CallFault.None ? ReplyToCall(reply) : []);
             if (replies.Count == asked.Length) done(Least(goals, [.. replies]));
-            else if (_unblocksWithError is { } withError) _line.Calls.Unblock(withError);
+            else if (_unblocksWithError is { } withError) _pipeline.Calls.Unblock(withError);
         };
-        foreach (ClusterNode node in asked) _line.Calls.SendTo(node, commands, CallTraits.Unordered, ended);
+        foreach (ClusterNode node in asked) _pipeline.Calls.SendTo(node, commands, CallTraits.Unordered, ended);
     }
 
     public void Unblock(Session session, bool withError)
     {
         _unblocksWithError = withError;
-        _line.Calls.Unblock(withError);
+        _pipeline.Calls.Unblock(withError);
     }
 
     private static byte[] ReplyToCall(byte[] replies) => RawReply.Split(replies) is [_, _, byte[] ofExec]

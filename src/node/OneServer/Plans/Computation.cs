@@ -1,6 +1,6 @@
 // A command whose result follows from whole values in several slots: RENAME, SUNIONSTORE, PFCOUNT.
 //
-//   sizes ─▶ DUMP of the sources ─▶ the command itself, on the workbench ─▶ RESTORE-RESULT for each key that it has changed
+//   sizes ─▶ DUMP of the sources ─▶ the command itself, in the scratch keyspace ─▶ RESTORE-RESULT for each key that it has changed
 //
 // Of a key that is only overwritten, it matters just whether it exists. An empty string stands in for it.
 using System;
@@ -17,24 +17,24 @@ using Hexad.Storage;
 
 namespace Hexad.OneServer;
 
-/// <summary>The plan of a command with <see cref="Traits.ComputesFromKeys"/>.</summary>
+/// <summary>The plan of a command with <see cref="AcrossSlots.Compute"/>.</summary>
 internal sealed class Computation
 {
-    private readonly Request _request;
+    private readonly ClientCall _request;
     private readonly ScratchKeyspace _scratch;
     private readonly PersistenceModule _persistence;
-    private readonly RequestKey[] _sources, _targets;
+    private readonly CallKey[] _sources, _targets;
 
-    private Computation(Request request, ScratchKeyspace scratch, PersistenceModule persistence)
+    private Computation(ClientCall request, ScratchKeyspace scratch, PersistenceModule persistence)
     {
         (_request, _scratch, _persistence) = (request, scratch, persistence);
         _sources = [.. request.Keys.Where(static key => (key.Flags & KeyFlags.Overwrite) == 0).DistinctBy(static key => key.Identity)];
         _targets = [.. request.Keys.ExceptBy(_sources.Select(static key => key.Identity), static key => key.Identity)];
     }
 
-    public static Plan PlanOf(Request request, ScratchKeyspace scratch, PersistenceModule persistence)
+    public static Plan PlanOf(ClientCall request, ScratchKeyspace scratch, PersistenceModule persistence)
     {
-        // COPY source destination [DB index]. A wrong index is an error on the workbench.
+        // COPY source destination [DB index]. A wrong index is an error in the scratch keyspace.
         for (int i = 3; request.Row.Has(Traits.MayWriteOtherDatabase) && i < request.Words.Length - 1; i++)
         {
             if (Ascii.EqualsIgnoreCase(request.Words[i], "DB"u8) && NumberText.TryInt64(request.Words[++i], out long index)
@@ -44,22 +44,22 @@ internal sealed class Computation
         return new Computation(request, scratch, persistence).Measure();
     }
 
-    private static IEnumerable<SlotCall> Each(IEnumerable<RequestKey> keys, string command) => keys.Select(key => key.Call(command));
+    private static IEnumerable<TransactionCall> Each(IEnumerable<CallKey> keys, string command) => keys.Select(key => key.Call(command));
 
     private Plan Measure() =>
-        Plan.Look(_request, _request.Keys, [.. Each(_sources, "MEMORY USAGE"), .. Each([.. _sources, .. _targets], "TYPE")], seen =>
+        _request.Read(_request.Keys, [.. Each(_sources, "MEMORY USAGE"), .. Each([.. _sources, .. _targets], "TYPE")], seen =>
         {
             (byte[][] sizes, byte[][] targetTypes) = (seen[.._sources.Length], seen[(2 * _sources.Length)..]);
-            RequestKey[] series = [.. _sources.Where((_, i) => RawReply.TextOf(seen[_sources.Length + i]).SequenceEqual("TSDB-TYPE"u8))];
+            CallKey[] series = [.. _sources.Where((_, i) => RawReply.TextOf(seen[_sources.Length + i]).SequenceEqual("TSDB-TYPE"u8))];
             return series.Length == 0
                 ? Fetch(_sources, sizes, targetTypes)
-                : Plan.LookAgain([.. Each(series, "TS.INFO")], infos => FollowRules(series, infos, sizes, targetTypes));
+                : Plan.ReadMore([.. Each(series, "TS.INFO")], infos => FollowRules(series, infos, sizes, targetTypes));
         });
 
     // The rules of a time series link keys of one slot. None of them can leave alone, and LATEST reads from the source of a rule.
-    private Plan FollowRules(RequestKey[] series, byte[][] infos, byte[][] sizes, byte[][] targetTypes)
+    private Plan FollowRules(CallKey[] series, byte[][] infos, byte[][] sizes, byte[][] targetTypes)
     {
-        List<RequestKey> linked = [];
+        List<CallKey> linked = [];
         bool readsLatest = Array.Exists(_request.Words, static word => Ascii.EqualsIgnoreCase(word, "LATEST"u8));
         for (int i = 0; i < series.Length; i++)
         {
@@ -70,18 +70,18 @@ internal sealed class Computation
         }
 
         linked = [.. linked.ExceptBy(_request.Keys.Select(static key => key.Identity), static key => key.Identity)];
-        return linked.Count == 0 ? WithSizes([]) : Plan.LookAgain([.. Each(linked, "MEMORY USAGE")], WithSizes);
+        return linked.Count == 0 ? WithSizes([]) : Plan.ReadMore([.. Each(linked, "MEMORY USAGE")], WithSizes);
 
         Plan WithSizes(byte[][] more) => Fetch([.. _sources, .. linked], [.. sizes, .. more], targetTypes);
     }
 
-    private Plan Fetch(RequestKey[] sources, byte[][] sizes, byte[][] targetTypes)
+    private Plan Fetch(CallKey[] sources, byte[][] sizes, byte[][] targetTypes)
     {
         long maxBytes = _scratch.Options.ClusterTransactionMaxBytes;
         if (sizes.Sum(RawReply.NumberOf) > maxBytes) return Plan.Answer(RawReply.Error(PortErrors.TooLarge(_request.Row, maxBytes)));
-        RequestKey[] existing = [.. sources.Where((_, i) => !RawReply.IsNull(sizes[i]))];
-        SlotCall[] looks = [.. existing.SelectMany(static key => new[] { key.Call("DUMP"), key.Call("PEXPIRETIME") })];
-        return looks.Length == 0 ? WithValues([]) : Plan.LookAgain(looks, WithValues);
+        CallKey[] existing = [.. sources.Where((_, i) => !RawReply.IsNull(sizes[i]))];
+        TransactionCall[] reads = [.. existing.SelectMany(static key => new[] { key.Call("DUMP"), key.Call("PEXPIRETIME") })];
+        return reads.Length == 0 ? WithValues([]) : Plan.ReadMore(reads, WithValues, replyBytes: sizes.Sum(RawReply.NumberOf));
 
         Plan WithValues(byte[][] values)
         {
@@ -91,7 +91,7 @@ internal sealed class Computation
         }
     }
 
-    private byte[]? Load(RequestKey[] keys, byte[][] values)
+    private byte[]? Load(CallKey[] keys, byte[][] values)
     {
         if (RawReply.FirstError(values) is { } error) return error;
         for (int i = 0; i < keys.Length; i++)
@@ -109,26 +109,26 @@ internal sealed class Computation
     private Plan Compute(byte[][] targetTypes)
     {
         for (int i = 0; i < _targets.Length; i++)
-            if (Choices.Exists(targetTypes[i])) _scratch.DatabaseAt(_targets[i].Database).SetString(_targets[i].Name, [], Lifetime.Forever);
+            if (ConditionalPlans.Exists(targetTypes[i])) _scratch.DatabaseAt(_targets[i].Database).SetString(_targets[i].Name, [], Lifetime.Forever);
         byte[] reply = _scratch.Run(_request);
         for (int i = 0; i < _targets.Length; i++) CorrectTypeEvent(_targets[i], targetTypes[i]);
-        List<SlotCall> stores = [];
-        foreach (RequestKey key in _request.Keys)
+        List<TransactionCall> stores = [];
+        foreach (CallKey key in _request.Keys)
             if (_request.MayWrite(key) && _scratch.Changed.Remove(key.Identity, out List<KeyEvent>? events)) stores.Add(Store(key, events));
         return Plan.Run(stores, reply);
     }
 
     // The command has compared the new type with that of the stand-in.
-    private void CorrectTypeEvent(RequestKey key, byte[] oldType)
+    private void CorrectTypeEvent(CallKey key, byte[] oldType)
     {
         EntryRef entry = _scratch.DatabaseAt(key.Database).PeekRaw(key.Name);
-        if (!entry.Found || !Choices.Exists(oldType) || !_scratch.Changed.TryGetValue(key.Identity, out List<KeyEvent>? events)) return;
+        if (!entry.Found || !ConditionalPlans.Exists(oldType) || !_scratch.Changed.TryGetValue(key.Identity, out List<KeyEvent>? events)) return;
         var changed = new KeyEvent(EventClass.TypeChanged, "type_changed");
         if (RawReply.TextOf(oldType).SequenceEqual(DataType.Of(entry.Type).Name)) events.Remove(changed);
         else if (entry.IsString) events.Insert(events.FindIndex(static e => e.Class == EventClass.Overwritten) + 1, changed);
     }
 
-    private SlotCall Store(RequestKey key, List<KeyEvent> events)
+    private TransactionCall Store(CallKey key, List<KeyEvent> events)
     {
         EntryRef entry = _scratch.DatabaseAt(key.Database).PeekRaw(key.Name);
         using DumpPayload writer = _persistence.PayloadWriter();

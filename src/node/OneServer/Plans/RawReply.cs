@@ -22,9 +22,12 @@ internal static class RawReply
 
     public static byte[] NullArray(bool isResp3) => [.. isResp3 ? "_\r\n"u8 : "*-1\r\n"u8];
 
+    public static ReadOnlyMemory<byte>[] Pieces(byte[][] pieces) =>
+        Array.ConvertAll(pieces, static piece => new ReadOnlyMemory<byte>(piece));
+
     public static bool IsError(byte[] reply) => reply is [(byte)'-', ..];
 
-    public static bool IsNull(byte[] reply) => reply is [(byte)'_', ..] or [(byte)'$' or (byte)'*', (byte)'-', ..];
+    public static bool IsNull(ReadOnlySpan<byte> reply) => reply is [(byte)'_', ..] or [(byte)'$' or (byte)'*', (byte)'-', ..];
 
     public static byte[]? FirstError(byte[][] replies) => Array.Find(replies, IsError);
 

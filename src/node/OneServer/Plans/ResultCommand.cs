@@ -51,8 +51,11 @@ public static class ResultCommand
         call.Reply.Ok();
     }
 
-    internal static SlotCall CallOf(RequestKey key, long expiry, byte[] payload, List<KeyEvent> events) => key.Call("RESTORE-RESULT",
-        [Request.Word(expiry), payload, .. events.SelectMany(static e => new[] { Request.Word((long)e.Class), Request.Word(e.Name) })]);
+    internal static TransactionCall CallOf(CallKey key, long expiry, byte[] payload, List<KeyEvent> events) => key.Call("RESTORE-RESULT",
+    [
+        ClientCall.Word(expiry), payload,
+        .. events.SelectMany(static e => new[] { ClientCall.Word((long)e.Class), ClientCall.Word(e.Name) }),
+    ]);
 
     internal static Lifetime LifetimeOf(long expiry) => expiry > 0 ? Lifetime.Until(new UnixMs(expiry)) : Lifetime.Forever;
 

@@ -1,9 +1,9 @@
 using System;
 using System.Collections.Generic;
-using System.Linq;
 using System.Text;
 using Hexad.Commands;
 using Hexad.Core;
+using Hexad.CrossShard;
 using Hexad.Keyspace;
 using Hexad.Options;
 using Hexad.Serving;
@@ -13,7 +13,7 @@ using Hexad.Wire.Resp;
 
 namespace Hexad.OneServer;
 
-/// <summary>A notification that a command has published on the workbench.</summary>
+/// <summary>A notification that a command has published in the scratch keyspace.</summary>
 internal readonly record struct KeyEvent(EventClass Class, string Name);
 
 /// <summary>
@@ -34,38 +34,25 @@ internal sealed class ScratchKeyspace(NodeState node) : CommandServices(Database
 
     public override bool YieldsAtEachChance => false;
 
-    public static Arguments ArgumentsOf(byte[][] words)
-    {
-        byte[] bytes = new byte[words.Sum(static word => word.Length)];
-        var ranges = new ArgumentRange[words.Length];
-        for (int i = 0, at = 0; i < words.Length; at += words[i++].Length)
-        {
-            ranges[i] = new ArgumentRange(at, words[i].Length);
-            words[i].CopyTo(bytes, at);
-        }
-
-        return new Arguments(bytes, ranges);
-    }
-
     /// <summary>The owners have decided which keys exist, so none expires here.</summary>
     public Database DatabaseAt(int index) => Databases[index].With(ExpiredKeys.Ignore);
 
     /// <summary>Runs a call on the keys that have been put here. <see cref="Clear"/> must follow.</summary>
-    public byte[] Run(Request request) => Run(request, request.Words, mayBlock: false);
+    public byte[] Run(ClientCall request) => Run(request, request.Whole, mayBlock: false);
 
     /// <summary>The reply to a call, or to the same command with other arguments, if none of its keys existed.</summary>
-    public byte[] ReplyWithoutKeys(Request request, byte[][]? words = null)
+    public byte[] ReplyWithoutKeys(ClientCall request, TransactionCall? other = null)
     {
-        byte[] reply = Run(request, words ?? request.Words, mayBlock: false);
+        byte[] reply = Run(request, other ?? request.Whole, mayBlock: false);
         Clear();
         return reply;
     }
 
     /// <summary>What a pop or a move would wait for; null if its arguments are wrong.</summary>
-    public KeyWait? WaitOf(Request request)
+    public KeyWait? WaitOf(ClientCall request)
     {
         _wait = null;
-        Run(request, request.Words, mayBlock: true);
+        Run(request, request.Whole, mayBlock: true);
         Clear();
         return _wait;
     }
@@ -109,11 +96,11 @@ internal sealed class ScratchKeyspace(NodeState node) : CommandServices(Database
         new KeyspaceSettings(node.Databases.VisibleCount, ClusterMode: false, HugePages: false), node.Options, node.SeededRandom,
         new NoRemovals());
 
-    private byte[] Run(Request request, byte[][] words, bool mayBlock)
+    private byte[] Run(ClientCall request, TransactionCall copy, bool mayBlock)
     {
         Databases.Now = node.Databases.Now;
         _reply.TurnTo(_reply.Target, request.IsResp3);
-        var call = new CommandContext(this, request.Row, ArgumentsOf(words), _reply, DatabaseAt(request.Database), mayBlock);
+        var call = new CommandContext(this, request.Row, copy.Arguments, _reply, DatabaseAt(request.Database), mayBlock);
         request.Row.Run(ref call);
         bool isTooLong = _reply.IsCut || _reply.Target.Length > Array.MaxLength;
         byte[] reply = isTooLong ? RawReply.Error(PortErrors.TooLarge(request.Row, Array.MaxLength)) : _reply.Target.ToArray();

@@ -37,18 +37,19 @@ internal static class StreamReads
     /// <summary>
     /// With <paramref name="fixesIds"/>, a read that finds nothing replaces "$" and "+" in the request by what they mean at that moment.
     /// </summary>
-    public static Plan PlanOf(Request request, ScratchKeyspace scratch, bool fixesIds = false)
+    public static Plan PlanOf(ClientCall request, ScratchKeyspace scratch, bool fixesIds = false)
     {
-        List<RequestKey> keys = request.Keys;
-        int groupAt = StreamOptions.Of(ScratchKeyspace.ArgumentsOf(request.Words)).GroupAt;
+        List<CallKey> keys = request.Keys;
+        int groupAt = StreamOptions.Of(request.Whole.Arguments).GroupAt;
         bool isGroup = (request.Row.Flags & Flags.Write) != 0;
         if (keys[0].At + 2 * keys.Count != request.Words.Length || isGroup != groupAt > 0)
             return Plan.Answer(scratch.ReplyWithoutKeys(request));
-        List<SlotCall> reads = keys.ConvertAll(key =>
-            new SlotCall(key.Slot, key.Database, [.. request.Words[..keys[0].At], key.Name, IdOf(request, key)]));
+        List<TransactionCall> reads = keys.ConvertAll(key =>
+            TransactionCall.Of(key.Slot, key.Database, [.. request.Words[..keys[0].At], key.Name, IdOf(request, key)]));
         if (isGroup) return OfGroup(request, reads, request.Words[groupAt]);
-        List<RequestKey> relative = keys.FindAll(key => fixesIds && IdOf(request, key) is [(byte)'$' or (byte)'+']);
-        reads.AddRange(relative.Select(static key => key.Call("XREVRANGE", [(byte)'+'], [(byte)'-'], Request.Word("COUNT"), [(byte)'1'])));
+        List<CallKey> relative = keys.FindAll(key => fixesIds && IdOf(request, key) is [(byte)'$' or (byte)'+']);
+        reads.AddRange(relative.Select(static key =>
+            key.Call("XREVRANGE", [(byte)'+'], [(byte)'-'], ClientCall.Word("COUNT"), [(byte)'1'])));
         return Plan.Run(reads, replies =>
         {
             for (int i = 0; i < relative.Count; i++) request.Words[relative[i].At + keys.Count] = LastIdOf(replies[keys.Count + i]);
@@ -63,13 +64,13 @@ internal static class StreamReads
         return false;
     }
 
-    public static byte[] IdOf(Request request, RequestKey key) => request.Words[key.At + request.Keys.Count];
+    public static byte[] IdOf(ClientCall request, CallKey key) => request.Words[key.At + request.Keys.Count];
 
     // Nothing is delivered if the call is wrong for any stream. The read of that stream alone has the error.
-    private static Plan OfGroup(Request request, List<SlotCall> reads, byte[] group)
+    private static Plan OfGroup(ClientCall request, List<TransactionCall> reads, byte[] group)
     {
-        List<SlotCall> looks = request.Keys.ConvertAll(key => key.Call("XPENDING", group, [(byte)'-'], [(byte)'+'], [(byte)'1']));
-        return Plan.Look(request, request.Keys, looks, seen =>
+        List<TransactionCall> checks = request.Keys.ConvertAll(key => key.Call("XPENDING", group, [(byte)'-'], [(byte)'+'], [(byte)'1']));
+        return request.Read(request.Keys, checks, seen =>
         {
             for (int i = 0; i < seen.Length; i++)
             {
@@ -88,7 +89,7 @@ internal static class StreamReads
     }
 
     // Each reply is null, or an array or a map with one stream.
-    private static byte[][] Merge(Request request, byte[][] replies)
+    private static byte[][] Merge(ClientCall request, byte[][] replies)
     {
         if (RawReply.FirstError(replies) is { } error) return [error];
         byte[][] served = Array.FindAll(replies, static reply => !RawReply.IsNull(reply));

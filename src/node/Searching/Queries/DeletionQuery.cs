@@ -95,7 +95,7 @@ internal sealed class DeletionQuery(bool isSingle) : IndexQuery
             if (document < 0 || !documents.IsLive(document) || shard.Scope.Slots?.Has(documents.SlotOf(document)) == false) return;
             byte[] key = documents.KeyOf(document).ToArray();
             if (!shard.Rights.MayDelete(key)) _error = SearchErrors.MayNotDelete;
-            _isWaiting = module.IsHeld(documents.SlotOf(document));
+            _isWaiting = module.IsHeld(documents.SlotOf(document), key);
             if (_error is not null || _isWaiting || !shard.Live.HasKey(key)) return;
             (EngineServices services, Database db) = (_serving.Services, module.Node.Databases[0]);
             db.Delete(db.PeekRaw(key), FreeMode.Later);

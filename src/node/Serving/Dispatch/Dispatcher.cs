@@ -298,7 +298,7 @@ public sealed class Dispatcher
 
     /// <summary>Why a call of an interrupted transaction may not run now, or null.</summary>
     internal string? RefusalOfQueued(Session session, CommandRow row, in Arguments call) =>
-        _gatekeeper.Refusal(session, row, call, HashForRouter(session, row, call), out _);
+        _gatekeeper.Refusal(session, row, call, HashForRouter(session, row, call), out _) ?? _gatekeeper.LockTimeout(session, row, call);
 
     /// <summary>Continues EXEC after a call that was blocked. Meanwhile, writes may have been paused.</summary>
     internal void GoOn(Session session, Transaction transaction)
@@ -354,11 +354,12 @@ public sealed class Dispatcher
         if (_serving.MigrationHolds.HoldsSlot(session, row, call)) return false;
         string? refusal = _gatekeeper.Refusal(session, row, call, key, out bool isRedirection);
         if (session.IsClosing) return true;
-        if (refusal is not null)
+        if ((refusal ?? (_serving.Locks is null ? null : _gatekeeper.LockTimeout(session, row, call))) is { } error)
         {
-            Refuse(session, row, reply, _serving.Transactions.Refused(session, row, refusal, isRedirection));
+            bool isLateWrite = refusal is null && (_gatekeeper.Effective(session, row, call) & (Flags.Write | Flags.MayReplicate)) != 0;
+            Refuse(session, row, reply, _serving.Transactions.Refused(session, row, error, isRedirection));
             Finish(session, row);
-            session.Port?.Refused();
+            if (isLateWrite) session.Port?.WriteTimedOut();
             return true;
         }
 

@@ -39,8 +39,7 @@ internal sealed class Gatekeeper(NodeState node, ServingModule serving, CommandN
         isRedirection = (flags & SessionFlags.Redirects) != 0 && !obeyed && BelongsToPrimary(session, does);
         return isRedirection
             ? $"REDIRECT {node.Options.ReplicaOf.Host}:{node.Options.ReplicaOf.Port}"
-            : ByCondition(session, row, does, obeyed) ?? (obeyed ? null : serving.Refusals.OlderMembers.RefusalOf(row, call))
-                ?? LockTimeout(session, row, call, does);
+            : ByCondition(session, row, does, obeyed) ?? (obeyed ? null : serving.Refusals.OlderMembers.RefusalOf(row, call));
     }
 
     /// <summary>
@@ -83,9 +82,10 @@ internal sealed class Gatekeeper(NodeState node, ServingModule serving, CommandN
                 + "': only (P|S)SUBSCRIBE / (P|S)UNSUBSCRIBE / PING / QUIT / RESET are allowed in this context"
             : null;
 
-    private string? LockTimeout(Session session, CommandRow row, in Arguments call, Flags effective)
+    /// <summary>The error for a call that has passed all other checks, and has waited too long for a lock; otherwise null.</summary>
+    public string? LockTimeout(Session session, CommandRow row, in Arguments call)
     {
-        string? error = serving.Locks?.Refusal(session, row, call, effective);
+        string? error = serving.Locks?.Refusal(session, row, call, Effective(session, row, call));
         if (error is not null) session.Link?.Carrier?.TimedOutAtLock(error);
         return error;
     }

@@ -38,7 +38,12 @@ internal sealed class PropagationWriter(ServingModule serving)
     {
         Propagation said = serving.Services.Propagation;
         bool itself = (changed || said.Forced) && !said.InsteadOfCall;
-        if (itself && IsWanted(session)) said.Also(session.Db.Index, call);
+        if (itself && IsWanted(session))
+        {
+            if (serving.Part.SpansSlots) AlsoKeyByKey(said, session.Db.Index, row, call);
+            else said.Also(session.Db.Index, call);
+        }
+
         _hasInnerWrite |= said.Count > 0 && (row.Flags & Flags.Write) != 0;
         said.EndInnerCall();
     }
@@ -54,6 +59,17 @@ internal sealed class PropagationWriter(ServingModule serving)
         }
 
         said.Clear();
+    }
+
+    // Replicas, the log and slot moves know only commands with one slot.
+    private static void AlsoKeyByKey(Propagation said, int database, CommandRow row, in Arguments call)
+    {
+        for (int key = row.FirstKey; key < call.Count; key += row.KeyStep)
+        {
+            said.Also(database, 1 + row.KeyStep);
+            said.Add(call[0]);
+            for (int i = 0; i < row.KeyStep; i++) said.Add(call[key + i]);
+        }
     }
 
     private bool IsWanted(Session session)

@@ -1,5 +1,6 @@
 using Hexad.Commands;
 using Hexad.Core;
+using Hexad.Keyspace;
 using Hexad.Wire;
 using Hexad.Wire.Resp;
 
@@ -17,6 +18,9 @@ public sealed class RunningPart(NodeState node, ServingModule serving)
     /// <summary>The reply of the running call.</summary>
     internal OutputQueue Output { get; } = new(node.Segments);
 
+    /// <summary>Whether the running call has keys of several slots. It is then propagated key by key.</summary>
+    internal bool SpansSlots => Session is not null && _slot < 0;
+
     /// <summary>What is propagated until <see cref="End"/> is one unit, as in EXEC.</summary>
     public void Begin(Session session, bool mayRunLong)
     {
@@ -29,7 +33,13 @@ public sealed class RunningPart(NodeState node, ServingModule serving)
     }
 
     /// <summary>Runs a call. Its reply is valid until the next one, and is cut when it exceeds its room.</summary>
-    public OutputQueue Call(CommandRow row, in Arguments call, int slot, long roomBytes)
+    /// <param name="row">Its command.</param>
+    /// <param name="call">Its arguments.</param>
+    /// <param name="slot">That of its keys; negative if they have several.</param>
+    /// <param name="key">The hash of its first key, if that is known.</param>
+    /// <param name="isRepeated">Whether the next call has the same command.</param>
+    /// <param name="roomBytes">The limit on its reply.</param>
+    public OutputQueue Call(CommandRow row, in Arguments call, int slot, KeyHash key, bool isRepeated, long roomBytes)
     {
         (_slot, _roomBytes) = (slot, roomBytes);
         Dispatcher dispatcher = serving.Dispatcher;
@@ -38,7 +48,8 @@ public sealed class RunningPart(NodeState node, ServingModule serving)
         for (int i = 0; i < call.Count; i++) dispatcher.RunningBytes += call[i].Length;
         if ((row.Flags & Flags.Write) != 0) serving.Atomic.Writes();
         long beganNs = dispatcher.Clock.LastReading;
-        dispatcher.Call(Session!, row, call, dispatcher.ReplyTo(Session!));
+        bool sharesTime = isRepeated && dispatcher.Clock.MayShare(row, call.Count, dispatcher.RunningBytes);
+        dispatcher.Call(Session!, row, call, dispatcher.ReplyTo(Session!), key, sharesTime);
         if (node.Options.ClusterSlotStats)
             serving.SlotUse.Add(slot, dispatcher.Clock.LastReading - beganNs, dispatcher.RunningBytes, Output.Length);
         return Output;

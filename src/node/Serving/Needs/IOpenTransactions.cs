@@ -1,4 +1,5 @@
 using System.Collections.Generic;
+using Hexad.Commands;
 using Hexad.Wire.Bus;
 
 namespace Hexad.Serving;
@@ -6,8 +7,8 @@ namespace Hexad.Serving;
 /// <summary>Open transactions across shards. Their records, intents and decisions, are data beside the keys.</summary>
 public interface IOpenTransactions
 {
-    /// <summary>Whether this node has an intent or a decision.</summary>
-    bool HasRecords { get; }
+    /// <summary>What it takes to read the intents and decisions of this node.</summary>
+    FeatureSet Needs { get; }
 
     /// <summary>The records for a snapshot that begins now.</summary>
     List<byte[]> EncodeRecords();

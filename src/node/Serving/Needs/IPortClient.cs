@@ -29,9 +29,6 @@ public interface IPortClient
     /// <summary>Whether replies to earlier requests are missing. The session then waits for them.</summary>
     bool WaitsForEarlier();
 
-    /// <summary>The present request is a write that has waited too long for a lock, and is about to get its error.</summary>
+    /// <summary>The present request is a write that has waited too long for a lock, and has got its error.</summary>
     void WriteTimedOut();
-
-    /// <summary>This node has replied with an error instead of running the present request.</summary>
-    void Refused();
 }

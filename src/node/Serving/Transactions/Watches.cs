@@ -63,11 +63,11 @@ public sealed class Watches : IDisposable
     public bool Has(Session session, int database, ReadOnlySpan<byte> key) =>
         _keys.Find(database, key) is { Exists: true } watched && _keys.PositionOf(watched, session.Id).Exists;
 
-    /// <summary>Adds the slots of the keys that a session watches.</summary>
-    public void AddSlots(Session session, HashSet<int> slots)
+    /// <summary>Shows the keys that a session watches.</summary>
+    public static void ForEachKey(Session session, Action<ReadOnlySpan<byte>> take)
     {
         for (QueuePosition place = NameQueues.FirstOf(session.Watched); place.Exists; place = NameQueues.NextOf(place))
-            slots.Add(_node.KeySlots.Of(NameQueues.TextOf(NameQueues.NameOf(place))).Value);
+            take(NameQueues.TextOf(NameQueues.NameOf(place)));
     }
 
     /// <summary>Removes all watches of a session.</summary>

@@ -80,7 +80,7 @@ public sealed class TransactionFaults(VirtualCluster cluster, SeededRandom rando
     /// <summary>The decision finds a shard that cannot run its part yet.</summary>
     private async Task<Mend?> PauseWrites()
     {
-        if (!await Catch(static part => part.Stage == Stage.Intended)) return null;
+        if (!await Catch(static part => part.Stage == Stage.Prepared)) return null;
         long us = Second / 10 + Random.Below(3 * Second / 2);
         StallAll(_seat, Second / 20);
         Tell($"{_seat} pauses writes for {us / 1000} ms");
@@ -89,10 +89,10 @@ public sealed class TransactionFaults(VirtualCluster cluster, SeededRandom rando
         return Nothing;
     }
 
-    /// <summary>A successor asks the home about its intent while the "yes" of its predecessor is on its way.</summary>
+    /// <summary>A successor asks the coordinator about its intent while the "yes" of its predecessor is on its way.</summary>
     private async Task<Mend?> HandOverBeforeYes()
     {
-        if (!await Catch(static part => part.Stage == Stage.Intended) || AnySeat(seat => PrimaryOf(seat) == _seat) is not { } replica)
+        if (!await Catch(static part => part.Stage == Stage.Prepared) || AnySeat(seat => PrimaryOf(seat) == _seat) is not { } replica)
             return null;
         StallAll(_seat, Second / 4 + Random.Below(Second * 3 / 4));
         return new OperatorFaults(Cluster, Random).ManualFailover(replica);
@@ -105,10 +105,10 @@ public sealed class TransactionFaults(VirtualCluster cluster, SeededRandom rando
             other != part && other.Stage == Stage.Locked && other.Id.Transaction == part.Id.Transaction));
 
         // A primary would hold up the other transactions too.
-        NodeSeat? OriginOf(OpenPart part) => PartWork.Decode(part.Part!.Work) is { Watched.Length: > 0 } work
+        NodeSeat? OriginOf(OpenPart part) => PartWork.Of(part.Part!.Work) is { Watched.Length: > 0 } work
             && Cluster.Find(work.Caller.Origin) is { IsRunning: true } origin && !IsPrimary(origin) ? origin : null;
 
-        if (!await Catch(part => part is { Stage: Stage.Locked, Part.Exclusive.Length: > 0 } && OriginOf(part) is not null
+        if (!await Catch(part => part is { Stage: Stage.Locked, Part.Locks.HasExclusive: true } && OriginOf(part) is not null
             && IsLockedElsewhere(part))) return null;
         StallAll(OriginOf(_part)!, 2 * Second + Random.Below(Second));
         await Delay(2 * Second);

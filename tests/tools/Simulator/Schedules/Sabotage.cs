@@ -100,10 +100,10 @@ internal sealed class Sabotage
     {
         InjectedBug.MessageBeforeCommit => TransactionRule.CommitFirst,
         InjectedBug.ForeignSlotServed => TransactionRule.OwnSlots,
-        InjectedBug.IntentDropped => TransactionRule.AskHome,
+        InjectedBug.IntentDropped => TransactionRule.AskCoordinator,
         InjectedBug.CheckAfterYes => TransactionRule.CheckFirst,
         InjectedBug.LockedSlotMoved => TransactionRule.HoldMoves,
-        InjectedBug.DecidedAfterNo => TransactionRule.NoteDecides,
+        InjectedBug.DecidedAfterNo => TransactionRule.AbortOnInquiry,
         InjectedBug.DecisionForgotten => TransactionRule.KeepDecision,
         InjectedBug.LockNotConfirmed => TransactionRule.ConfirmLocks,
         _ => TransactionRule.None,

@@ -15,7 +15,8 @@ internal static class SeriesFeed
     [Command("TS.READ", arity: -3, Reads | Flags.Blocking, Group.Module, since: "8.10.0",
         syntax: "key:key timestamp [BLOCK block:{milliseconds:integer min-count:integer}] [MAX_COUNT max-count:integer]",
         Categories = Acl.TimeSeries, Complexity = "O(log(C)+N) for C chunks and N returned samples.", Tips = "dont_cache",
-        Summary = "Returns the samples of a time series from a timestamp on. Can block until there are enough.")]
+        Summary = "Returns the samples of a time series from a timestamp on. Can block until there are enough.",
+        Traits = Traits.NamesNewestSample)]
     [Key(1, Shown)]
     internal static void Read(ref CommandContext call)
     {

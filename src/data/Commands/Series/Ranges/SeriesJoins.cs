@@ -14,13 +14,13 @@ internal static class SeriesJoins
     private const string Cost = "As TS.RANGE for each key, plus O(K*R) for K keys and R rows.";
 
     [Command("TS.NRANGE", arity: -5, Reads, Group.Module, since: "8.10.0", Syntax, Categories = Acl.TimeSeries, Complexity = Cost,
-        Summary = "Returns a range of several time series, with one row for each timestamp.", Traits = Traits.ComputesFromKeys)]
+        Summary = "Returns a range of several time series, with one row for each timestamp.", AcrossSlots = AcrossSlots.Compute)]
     [Key(1, Shown, KeyNum = 0, FirstKey = 1)]
     internal static void Range(ref CommandContext call) => End(call, Begin(call, isReverse: false));
 
     [Command("TS.NREVRANGE", arity: -5, Reads, Group.Module, since: "8.10.0", Syntax, Categories = Acl.TimeSeries, Complexity = Cost,
         Summary = "Returns a range of several time series, with one row for each timestamp, the newest first.",
-        Traits = Traits.ComputesFromKeys)]
+        AcrossSlots = AcrossSlots.Compute)]
     [Key(1, Shown, KeyNum = 0, FirstKey = 1)]
     internal static void ReverseRange(ref CommandContext call) => End(call, Begin(call, isReverse: true));
 

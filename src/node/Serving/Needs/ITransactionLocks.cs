@@ -4,8 +4,8 @@ using Hexad.Wire.Resp;
 
 namespace Hexad.Serving;
 
-/// <summary>The locks that transactions across shards have on the slots of this node.</summary>
-public interface ISlotLocks : IFrozenSlots
+/// <summary>The locks that transactions across shards have on the keys and slots of this node.</summary>
+public interface ITransactionLocks : IFrozenKeys
 {
     /// <summary>Whether a call has to wait for a lock. Its session is blocked then, and the call stays its next one.</summary>
     bool Holds(Session session, CommandRow row, in Arguments call, Flags effective);

@@ -1,57 +1,36 @@
-// Commands that choose by what exists. A look copies one element at most. Wherever possible the command itself then runs with fewer keys,
-// so that replies, errors and notifications are its own.
+// Commands whose writes depend on what exists. The read phase copies one element at most. Wherever possible the command itself then runs
+// with fewer keys, so that replies, errors and notifications are its own.
 using System;
 using System.Collections.Generic;
 using System.Linq;
 using System.Text;
 using Hexad.Commands;
 using Hexad.Core;
+using Hexad.CrossShard;
 
 namespace Hexad.OneServer;
 
-internal enum ChoiceKind
+/// <summary>The plans of commands with <see cref="Route.Conditional"/>.</summary>
+internal static class ConditionalPlans
 {
-    /// <summary>Takes from the first key that exists: BLPOP, ZMPOP.</summary>
-    Pop,
-    ListMove,
-    SetMove,
-
-    /// <summary>Sets all strings or none: MSETNX, MSETEX.</summary>
-    AllOrNone,
-    Streams,
-}
-
-/// <summary>The plans of commands with <see cref="Traits.ChoosesByKeys"/>.</summary>
-internal static class Choices
-{
-    public static ChoiceKind? KindOf(CommandRow row) => (row.Group, row.Keys.Length) switch
-    {
-        (Group.List or Group.SortedSet, 1) => ChoiceKind.Pop,
-        (Group.List, 2) => ChoiceKind.ListMove,
-        (Group.Set, 2) => ChoiceKind.SetMove,
-        (Group.String, 1) => ChoiceKind.AllOrNone,
-        (Group.Stream, 1) => ChoiceKind.Streams,
-        _ => null,
-    };
-
     /// <summary>The plan of a call, in its form that does not block.</summary>
-    public static Plan PlanOf(Request request, ScratchKeyspace scratch)
+    public static Plan PlanOf(ClientCall request, ScratchKeyspace scratch)
     {
-        ChoiceKind? kind = KindOf(request.Row);
-        if (kind == ChoiceKind.Streams) return StreamReads.PlanOf(request, scratch);
-        if (kind == ChoiceKind.AllOrNone) return AllOrNone(request, scratch);
-        if (kind == ChoiceKind.SetMove) return SetMove(request);
+        AcrossSlots kind = request.Row.AcrossSlots;
+        if (kind == AcrossSlots.ReadStreams) return StreamReads.PlanOf(request, scratch);
+        if (kind == AcrossSlots.SetAllOrNone) return AllOrNone(request, scratch);
+        if (kind == AcrossSlots.MoveMember) return SetMove(request);
         byte[] withoutKeys = scratch.ReplyWithoutKeys(request);
         if (RawReply.IsError(withoutKeys)) return Plan.Answer(withoutKeys);
-        return kind == ChoiceKind.Pop ? Pop(request, request.Keys.Count) : ListMove(request, withoutKeys);
+        return kind == AcrossSlots.PopFirst ? Pop(request, request.Keys.Count) : ListMove(request, withoutKeys);
     }
 
     /// <summary>A valid pop, as if it had only its first keys. What it takes from these, it would also take with all.</summary>
-    public static Plan Pop(Request request, int keyCount)
+    public static Plan Pop(ClientCall request, int keyCount)
     {
-        List<RequestKey> keys = request.Keys[..keyCount];
+        List<CallKey> keys = request.Keys[..keyCount];
         if (keys.TrueForAll(key => key.Slot == keys[0].Slot)) return Plan.Run(request.With(keys));
-        return Plan.Look(request, keys, keys.ConvertAll(static key => key.Call("TYPE")), types =>
+        return request.Read(keys, keys.ConvertAll(static key => key.Call("TYPE")), types =>
             Array.FindIndex(types, Exists) is >= 0 and var first
                 ? Plan.Run(request.With([keys[first]]))
                 : Plan.Answer(RawReply.NullArray(request.IsResp3)));
@@ -63,13 +42,13 @@ internal static class Choices
     private static bool IsOther(byte[] type, ReadOnlySpan<byte> wanted) => Exists(type) && !RawReply.TextOf(type).SequenceEqual(wanted);
 
     // [B]LMOVE source destination LEFT|RIGHT LEFT|RIGHT [timeout], or [B]RPOPLPUSH source destination [timeout]
-    private static Plan ListMove(Request request, byte[] nothing)
+    private static Plan ListMove(ClientCall request, byte[] nothing)
     {
-        (RequestKey source, RequestKey target) = (request.Keys[0], request.Keys[1]);
+        (CallKey source, CallKey target) = (request.Keys[0], request.Keys[1]);
         bool namesEnds = request.Words.Length > 4;
         bool fromHead = namesEnds && Ascii.EqualsIgnoreCase(request.Words[3], "LEFT"u8);
         bool toHead = !namesEnds || Ascii.EqualsIgnoreCase(request.Words[4], "LEFT"u8);
-        return Plan.Look(request, request.Keys, [source.Call("LINDEX", Request.Word(fromHead ? 0 : -1)), target.Call("TYPE")], seen =>
+        return request.Read(request.Keys, [source.Call("LINDEX", ClientCall.Word(fromHead ? 0 : -1)), target.Call("TYPE")], seen =>
         {
             if (RawReply.IsNull(seen[0])) return Plan.Answer(nothing);
             if (RawReply.IsError(seen[0]) || IsOther(seen[1], "list"u8)) return Plan.Answer(RawReply.WrongType);
@@ -79,10 +58,10 @@ internal static class Choices
     }
 
     // SMOVE source destination member
-    private static Plan SetMove(Request request)
+    private static Plan SetMove(ClientCall request)
     {
-        (RequestKey source, RequestKey target, byte[] member) = (request.Keys[0], request.Keys[1], request.Words[3]);
-        return Plan.Look(request, request.Keys, [source.Call("TYPE"), target.Call("TYPE"), source.Call("SISMEMBER", member)], seen =>
+        (CallKey source, CallKey target, byte[] member) = (request.Keys[0], request.Keys[1], request.Words[3]);
+        return request.Read(request.Keys, [source.Call("TYPE"), target.Call("TYPE"), source.Call("SISMEMBER", member)], seen =>
         {
             if (Exists(seen[0]) && (IsOther(seen[0], "set"u8) || IsOther(seen[1], "set"u8))) return Plan.Answer(RawReply.WrongType);
             return Plan.Run(RawReply.NumberOf(seen[2]) == 0 ? [] : [source.Call("SREM", member), target.Call("SADD", member)], seen[2]);
@@ -90,7 +69,7 @@ internal static class Choices
     }
 
     // MSETNX key value …, or MSETEX count key value … [NX | XX] [expiration]
-    private static Plan AllOrNone(Request request, ScratchKeyspace scratch)
+    private static Plan AllOrNone(ClientCall request, ScratchKeyspace scratch)
     {
         int end = request.Keys[^1].At + 2;
         bool isCounted = request.Row.Keys[0].Find == KeyFind.KeyNum;
@@ -99,14 +78,14 @@ internal static class Choices
         Plan all = Plan.Run(request.BySlot().ConvertAll(request.With), RawReply.Integer(1));
         bool mustExist = HasOption("XX");
         if (isCounted && !mustExist && !HasOption("NX")) return all;
-        return Plan.Look(request, request.Keys, request.Keys.ConvertAll(static key => key.Call("TYPE")), types =>
+        return request.Read(request.Keys, request.Keys.ConvertAll(static key => key.Call("TYPE")), types =>
             Array.FindIndex(types, type => Exists(type) != mustExist) is >= 0 and var obstacle
                 ? Plan.Answer(Declined(request.Keys[obstacle]))
                 : all);
 
         bool HasOption(string name) => request.Words.Skip(end).Any(word => Ascii.EqualsIgnoreCase(word, name));
 
-        byte[] Declined(RequestKey key) =>
-            RawReply.FirstError([scratch.ReplyWithoutKeys(request, request.With([key]).Arguments)]) ?? RawReply.Integer(0);
+        byte[] Declined(CallKey key) =>
+            RawReply.FirstError([scratch.ReplyWithoutKeys(request, request.With([key]))]) ?? RawReply.Integer(0);
     }
 }

@@ -1,0 +1,93 @@
+// What a transaction does: any number of read phases, each of which decides what follows, and then the calls that end it.
+//
+//   read ─ replies ─▶ read ─ replies ─▶ calls ─ replies ─▶ the client's reply
+//   └───────────── under the same locks ─────┘
+//
+// A plan does not change, since a transaction that is tried again begins with its first read. What a read has seen counts only when the
+// outcome is Done.
+using System;
+using System.Collections.Generic;
+using System.Linq;
+
+namespace Hexad.CrossShard;
+
+/// <summary>A read phase with what follows from it, or the calls that end a transaction.</summary>
+public sealed class Plan
+{
+    private Plan(IReadOnlyList<TransactionCall> calls) => Calls = calls;
+
+    public IReadOnlyList<TransactionCall> Calls { get; }
+
+    /// <summary>For a read phase: what follows from its replies.</summary>
+    public Func<byte[][], Plan>? Next { get; private init; }
+
+    /// <summary>What the first phase locks for later ones, besides the keys of its own calls.</summary>
+    internal IReadOnlyList<KeyLock> Locks { get; private init; } = [];
+
+    /// <summary>Calls of the last phase that are known in the first, which locks their keys too.</summary>
+    internal IReadOnlyList<TransactionCall> LaterCalls { get; private init; } = [];
+
+    /// <summary>How long its replies are expected to be, if they are long.</summary>
+    internal long ReplyBytes { get; private init; }
+
+    // Makes the client's reply of those of the calls. Null if it is these.
+    private Func<byte[][], byte[][]>? MakeReply { get; init; }
+
+    /// <summary>The first read phase. The locks must cover all later calls.</summary>
+    public static Plan Read(IReadOnlyList<KeyLock> locks, IReadOnlyList<TransactionCall> reads, Func<byte[][], Plan> next) =>
+        new(reads) { Next = next, Locks = locks };
+
+    public static Plan ReadMore(IReadOnlyList<TransactionCall> reads, Func<byte[][], Plan> next, long replyBytes = 0) =>
+        new(reads) { Next = next, ReplyBytes = replyBytes };
+
+    /// <summary>Calls whose replies are those of the client.</summary>
+    public static Plan Run(params IReadOnlyList<TransactionCall> calls) => new(calls);
+
+    /// <summary>Calls of whose replies a function makes that of the client, in pieces.</summary>
+    public static Plan Run(IReadOnlyList<TransactionCall> calls, Func<byte[][], byte[][]> reply) => new(calls) { MakeReply = reply };
+
+    /// <summary>Calls that stand for a reply which is known, unless one of them fails.</summary>
+    public static Plan Run(IReadOnlyList<TransactionCall> calls, byte[] reply) =>
+        Run(calls, replies => [Array.Find(replies, static each => each is [(byte)'-', ..]) ?? reply]);
+
+    public static Plan Answer(byte[] reply) => Run([], reply);
+
+    /// <summary>Several plans as one: first all their reads, then all their calls. <paramref name="replied"/> gets each reply.</summary>
+    public static Plan Together(Plan[] plans, Action<int, byte[][]> replied)
+    {
+        TransactionCall[] last = [.. plans.Where(static plan => plan.Next is null).SelectMany(static plan => plan.Calls)];
+        Plan[] reading = Array.FindAll(plans, static plan => plan.Next is not null);
+        return reading.Length == 0 ? Run(last, Distribute) : new Plan([.. reading.SelectMany(static plan => plan.Calls)])
+        {
+            Next = GoOn,
+            Locks = [.. reading.SelectMany(static plan => plan.Locks)],
+            LaterCalls = last,
+            ReplyBytes = reading.Sum(static plan => plan.ReplyBytes),
+        };
+
+        Plan GoOn(byte[][] seen)
+        {
+            Plan[] next = [.. plans];
+            for (int i = 0, at = 0; i < plans.Length; i++)
+                if (plans[i].Next is { } choose) next[i] = choose(seen[at..(at += plans[i].Calls.Count)]);
+            return Together(next, replied);
+        }
+
+        byte[][] Distribute(byte[][] replies)
+        {
+            for (int i = 0, at = 0; i < plans.Length; i++)
+            {
+                byte[][] own = replies[at..(at += plans[i].Calls.Count)];
+                replied(i, plans[i].MakeReply?.Invoke(own) ?? own);
+            }
+
+            return [];
+        }
+    }
+
+    /// <summary>The client's reply, in pieces, if the calls of the last phase have these replies.</summary>
+    public ReadOnlyMemory<byte>[] ReplyOf(ReadOnlyMemory<byte>[] replies) =>
+        MakeReply is null ? replies : Array.ConvertAll(MakeReply(ArraysOf(replies)), static piece => new ReadOnlyMemory<byte>(piece));
+
+    internal static byte[][] ArraysOf(ReadOnlyMemory<byte>[] replies) => Array.ConvertAll(replies, static reply => reply.ToArray());
+}

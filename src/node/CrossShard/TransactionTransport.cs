@@ -1,0 +1,111 @@
+// Carries the requests of transactions as RPCs, and keeps one sick shard from holding the locks of the others.
+//
+// A node that lets a step time out is silent until it has answered a probe. Meanwhile no transaction waits for it with locks in hand.
+using System;
+using System.Collections.Generic;
+using Hexad.Calls;
+using Hexad.Cluster;
+using Hexad.Core;
+using Hexad.Serving;
+using Hexad.TransactionRules;
+
+namespace Hexad.CrossShard;
+
+internal sealed class TransactionTransport(NodeState node, CallsModule calls)
+{
+    public const string Topic = "txn";
+
+    private const int ShortMs = 1_000, MaxRoundTripMs = 300;
+
+    // No transaction has this id. An inquiry about it changes nothing, and its response passes the commit point.
+    private static readonly TransactionId ProbeId = new(0, 0);
+
+    private readonly HashSet<ClusterNode> _silent = [];
+
+    // The nodes whose recent steps have taken a millisecond or more.
+    private readonly Dictionary<ClusterNode, int> _roundTripMs = [];
+
+    /// <summary>Whether all nodes read <see cref="PartFormat.KeyLocks"/>, as far as they take calls at all.</summary>
+    public bool AllKnowKeyLocks
+    {
+        get
+        {
+            IReadOnlyList<ClusterNode> nodes = calls.Nodes;
+            for (int i = 0; i < nodes.Count; i++)
+                if (nodes[i].IsOlderHexad) return false;
+            return true;
+        }
+    }
+
+    public bool IsSilent(int slot) => _silent.Count > 0 && calls.OwnerOf(slot) is { } owner && _silent.Contains(owner);
+
+    /// <summary>How long the recent steps at the owner of a slot have taken, at most.</summary>
+    public int RoundTripMs(int slot) =>
+        _roundTripMs.Count > 0 && calls.OwnerOf(slot) is { } owner ? _roundTripMs.GetValueOrDefault(owner) : 0;
+
+    public static Response NoAnswer(int slot) => Response.Unknown($"the primary of hash slot {slot} has not answered");
+
+    /// <summary>Delivers a request. A Confirm of the client's node is the last step at its shard, and holds no locks elsewhere.</summary>
+    public void Send(Request request, bool isFromCoordinator, Action<Response> done)
+    {
+        (int slot, ClusterNode? owner) = (request.Id.Slot, calls.OwnerOf(request.Id.Slot));
+        // While locks are held elsewhere, a step has little time, and is not tried again. After the decision there is nothing else to do.
+        bool isStep = request.Verb is Verb.Lock or Verb.Read or Verb.Prepare || (request.Verb == Verb.Confirm && isFromCoordinator);
+        bool insists = request.Verb is Verb.Commit or Verb.Inquire;
+        if (isStep && IsSilent(slot))
+        {
+            calls.Soon(() => done(NoAnswer(slot)));
+            return;
+        }
+
+        long timeoutMs = isStep ? (long)request.WaitMs + request.StepTimeoutMs
+            : request.Verb is Verb.Abort or Verb.Release ? ShortMs
+            : (long)request.WaitMs + request.StepTimeoutMs + calls.TimeoutMs;
+        if (request.Verb == Verb.Commit && !AllKnowKeyLocks) request = request with { Time = default };
+        var rpc = new RpcRequest(Topic, request.Encode())
+        {
+            IsRepeatable = insists,
+            IsTriedOnce = !insists,
+            TimeoutMs = (int)Math.Clamp(timeoutMs, 1, int.MaxValue - 1),
+        };
+        (MonotonicMs sentAt, bool mayWait) = (node.Now.Monotonic, request.WaitMs > 0);
+        // An RPC to a slot ends with the term as unknown. The coordinator knows better, and the rules check the slot themselves.
+        if (request.Verb == Verb.Coordinate && owner is not null) calls.RequestFromNode(owner, rpc, Ended);
+        else calls.RequestFromSlot(slot, rpc, Ended);
+
+        void Ended(RpcResponse response)
+        {
+            long tookMs = node.Now.Monotonic - sentAt;
+            if (isStep && owner is not null && response.Fault != CallFault.None && tookMs >= timeoutMs) Suspect(owner, slot);
+            if (isStep && owner is not null && response.Fault == CallFault.None && !mayWait) NoteRoundTrip(owner, tookMs);
+            done(ResponseOf(response, slot));
+        }
+    }
+
+    /// <summary>Calls back when the owner of a slot serves it and can commit, or with the reason why it has not in time.</summary>
+    public PendingRpc Probe(int slot, int timeoutMs, Action<Response> done) => calls.RequestFromSlot(
+        slot, ProbeOf(slot) with { IsRepeatable = true, TimeoutMs = timeoutMs }, response => done(ResponseOf(response, slot)));
+
+    private static RpcRequest ProbeOf(int slot) => new(Topic, new Request(Verb.Inquire, new PartId(ProbeId, slot), []).Encode());
+
+    private static Response ResponseOf(RpcResponse response, int slot) => response.Fault switch
+    {
+        CallFault.None => Response.Decode(response.Body),
+        CallFault.Refused => Response.Later($"hash slot {slot} is being moved, or has no primary that serves"),
+        CallFault.Error => Response.Refused(response.Error!),
+        _ => NoAnswer(slot),
+    };
+
+    // The probe also ends when the connection does. Requests then fail at once.
+    private void Suspect(ClusterNode owner, int slot)
+    {
+        if (_silent.Add(owner)) calls.RequestFromNode(owner, ProbeOf(slot) with { TimeoutMs = int.MaxValue }, _ => _silent.Remove(owner));
+    }
+
+    private void NoteRoundTrip(ClusterNode owner, long tookMs)
+    {
+        int ms = (int)Math.Max(Math.Min(tookMs, MaxRoundTripMs), _roundTripMs.GetValueOrDefault(owner) * 7 / 8);
+        if (ms == 0) _roundTripMs.Remove(owner);
+        else _roundTripMs[owner] = ms;
+    }
+}

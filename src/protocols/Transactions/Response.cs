@@ -1,0 +1,73 @@
+using System;
+using Hexad.Core;
+
+namespace Hexad.TransactionRules;
+
+/// <summary>How a request has ended. The numbers are sent.</summary>
+public enum Verdict
+{
+    /// <summary>Locked, prepared, decided or committed.</summary>
+    Yes,
+
+    /// <summary>There is no decision, and there never will be.</summary>
+    No,
+
+    /// <summary>A resource is locked or waited for. Nothing has been done.</summary>
+    Busy,
+
+    /// <summary>Nothing has been done, for a reason that passes: a failover, a move, a pause, a timeout.</summary>
+    Later,
+
+    /// <summary>A watched key has changed.</summary>
+    Changed,
+
+    /// <summary>Nothing has been done, and the client gets the reason.</summary>
+    Refused,
+
+    /// <summary>The request may have been carried out.</summary>
+    Unknown,
+
+    /// <summary>Nothing has been done: a replica could read the part only as <see cref="PartFormat.SlotLocks"/>.</summary>
+    Unsupported,
+}
+
+/// <summary>The response to a request, with the results of its parts, or with the reason why there are none.</summary>
+public sealed record Response(Verdict Verdict, byte[][] Results, string Reason = "")
+{
+    /// <summary>The results in one response have at most this many bytes.</summary>
+    public const int MaxResultBytes = 512 << 20;
+
+    public static Response Yes { get; } = new(Verdict.Yes, []);
+
+    /// <summary>When a part with <see cref="PartFormat.KeyLocks"/> has got its locks; otherwise 0, which is not sent.</summary>
+    public UnixMs LockTime { get; init; }
+
+    public static Response Later(string reason) => new(Verdict.Later, [], reason);
+
+    public static Response Refused(string error) => new(Verdict.Refused, [], error);
+
+    public static Response Unknown(string reason) => new(Verdict.Unknown, [], reason);
+
+    public static Response Decode(ReadOnlySpan<byte> bytes)
+    {
+        var fields = new Unpacker(bytes);
+        (var verdict, byte[][] results) = ((Verdict)fields.Below((int)Verdict.Unsupported + 1), new byte[fields.Count()][]);
+        string reason = fields.Text();
+        for (int i = 0; i < results.Length; i++) results[i] = fields.Bytes().ToArray();
+        UnixMs lockTime = fields.IsComplete ? default : TransactionRecord.ReadTime(ref fields);
+        return fields.IsComplete
+            ? new Response(verdict, results, reason) { LockTime = lockTime }
+            : Unknown("a node has sent a malformed response");
+    }
+
+    public byte[] Encode()
+    {
+        Packer fields = new Packer().Number((int)Verdict).Number(Results.Length).Text(Reason);
+        foreach (byte[] result in Results) fields.Bytes(result);
+        if (LockTime != default) fields.Number(LockTime.Value);
+        return fields.ToArray();
+    }
+
+    /// <summary>The same failure for a transaction that has certainly not run.</summary>
+    internal Response BeforeDecision() => Verdict is Verdict.Yes or Verdict.No or Verdict.Unknown ? Later(Reason) : this;
+}
