@@ -18,7 +18,7 @@ using Hexad.Wire.Bus;
 
 namespace Hexad.Calls;
 
-/// <summary>What the responses of a node depend on.</summary>
+/// <summary>Changes when this node may have gained or lost a slot, or the right to serve.</summary>
 internal readonly record struct OwnershipVersion(long MapVersion, long Term, bool IsServing);
 
 /// <summary>Runs calls on other nodes, and theirs on this one. No handler or callback runs inside a command or a script.</summary>
@@ -93,7 +93,7 @@ public sealed class CallsModule : IModule
 
     /// <inheritdoc/>
     public MonotonicMs NextWake => !_isUsed ? Scheduler.Never
-        : Peers.HasOutput ? _node.Now.Monotonic : new MonotonicMs(Math.Min(Scheduler.NextWake.Value, Peers.NextLook.Value));
+        : Peers.HasOutput ? _node.Now.Monotonic : new MonotonicMs(Math.Min(Scheduler.NextWake.Value, Peers.NextCheck.Value));
 
     internal bool IsStarted => _cluster.IsStarted;
 
@@ -128,15 +128,15 @@ public sealed class CallsModule : IModule
     public void Handle(string topic, Action<IncomingRpc> handler, bool passesScripts = false) =>
         _handlers.Add(topic, (handler, passesScripts));
 
-    /// <summary>Asks the owner of a slot.</summary>
+    /// <summary>Sends a request to the owner of a slot.</summary>
     public PendingRpc RequestFromSlot(int slot, RpcRequest request, Action<RpcResponse> done) =>
         Begin(new PendingRpc(_node, this, request, responses => done(Only(responses, null))) { Slot = slot });
 
-    /// <summary>Asks a node, whatever its role is. It is not tried again.</summary>
+    /// <summary>Sends a request to a node, whatever its role is. It is not tried again.</summary>
     public PendingRpc RequestFromNode(ClusterNode node, RpcRequest request, Action<RpcResponse> done) =>
         Begin(new PendingRpc(_node, this, request, responses => done(Only(responses, node))) { Target = node });
 
-    /// <summary>Asks the owners of all slots. A node may be asked more than once, each time about other slots.</summary>
+    /// <summary>Sends a request to the owners of all slots. A node may get it more than once, each time for other slots.</summary>
     public PendingRpc RequestFromAllSlots(RpcRequest request, Action<RpcResponses> done) =>
         Begin(new PendingRpc(_node, this, request, done) { Unsent = SlotSets.All() });
 
@@ -223,7 +223,7 @@ public sealed class CallsModule : IModule
     public void Flush()
     {
         if (!_isUsed) return;
-        for (int left = _awaitingCommit.Count; left > 0; left--) _awaitingCommit.Dequeue().LookAtOwnWrites();
+        for (int left = _awaitingCommit.Count; left > 0; left--) _awaitingCommit.Dequeue().CheckOwnWrites();
         Scheduler.EndIteration();
         Peers.Flush();
     }

@@ -5,7 +5,7 @@ using Hexad.Serving;
 
 namespace Hexad.Calls;
 
-/// <summary>Something that the <see cref="Scheduler"/> continues. It may be continued early, and looks for itself what is due.</summary>
+/// <summary>Something that the <see cref="Scheduler"/> continues. It may be continued early, and checks for itself what is due.</summary>
 public abstract class ScheduledTask
 {
     internal bool IsQueued { get; set; }
@@ -37,7 +37,7 @@ internal sealed class Scheduler(NodeState node, ServingModule serving)
     public bool MayRun => !serving.LongScripts.HasEffects && !serving.Atomic.IsAbandoned;
 
     /// <summary>Grows when a new attempt has a better chance: slots or connections have changed.</summary>
-    public long Chances { get; private set; }
+    public long RetryEpoch { get; private set; }
 
     /// <summary>The pause before another attempt, which grows with the time that has been spent.</summary>
     public MonotonicMs NextAttempt(MonotonicMs since) => node.Now.Monotonic + Math.Clamp((node.Now.Monotonic - since) / 2, 1, MaxRetryMs);
@@ -53,7 +53,7 @@ internal sealed class Scheduler(NodeState node, ServingModule serving)
 
     public void InNextIteration(ScheduledTask task) => _next.Add(task);
 
-    /// <summary>Sets the one timer of an activity. For a retry, it ends early when <see cref="Chances"/> grows.</summary>
+    /// <summary>Sets the one timer of a task. For a retry, it ends early when <see cref="RetryEpoch"/> grows.</summary>
     public void At(ScheduledTask task, MonotonicMs time, bool isRetry)
     {
         Cancel(task);
@@ -73,7 +73,7 @@ internal sealed class Scheduler(NodeState node, ServingModule serving)
 
     public void RetryNow()
     {
-        Chances++;
+        RetryEpoch++;
         if (_retrying.Count == 0) return;
         // In the order in which they began to wait.
         List<ScheduledTask> waiting = [.. _retrying];

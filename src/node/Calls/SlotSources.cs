@@ -10,7 +10,7 @@ namespace Hexad.Calls;
 internal sealed class SlotSources : ISlotSources
 {
     private const string Topic = "slot.other-databases";
-    private const int PatienceMs = 3_000;
+    private const int TimeoutMs = 3_000;
 
     private readonly CallsModule _calls;
 
@@ -26,7 +26,7 @@ internal sealed class SlotSources : ISlotSources
     }
 
     public void CountInOtherDatabases(ClusterNode source, int slot, Action<long?> done) =>
-        _calls.RequestFromNode(source, new RpcRequest(Topic, Encode(slot)) { TimeoutMs = PatienceMs },
+        _calls.RequestFromNode(source, new RpcRequest(Topic, Encode(slot)) { TimeoutMs = TimeoutMs },
             response => done(Decode(response.Body)));
 
     private static byte[] Encode(long number) => new FieldWriter().Int64(number).ToArray();

@@ -40,7 +40,8 @@ internal sealed class Channel : IExchange
         if (!ReferenceEquals(call.Settings, _settings))
             _connection.Write(new Frame(FrameKind.Settings, _id), (_settings = call.Settings).Write(_connection.NewPayload()).Written);
         _flags = (_sent.Count == 0 ? FrameFlags.Resumes : 0) | (isAsking ? FrameFlags.Asking : 0);
-        (call.Stage, call.Channel, call.SentBytes) = (CallStage.Sent, this, 0);
+        call.Enter(CallStage.Sent);
+        (call.Channel, call.SentBytes) = (this, 0);
         _sent.Enqueue(call);
         if (call.Unblocks is { } withError) Unblock(withError);
     }

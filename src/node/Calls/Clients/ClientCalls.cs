@@ -2,9 +2,11 @@
 //
 //   _oldest ─▶ sent or ended ─▶ … ─▶ _unsent ─▶ … ─▶ _newest
 //
-// They take effect in their order. Calls for one node follow each other without a pause; one for another node waits for their replies. A
-// node that refuses a call skips those behind it. When nothing is on its way any more, sending begins again with the oldest call, alone,
-// and speeds up with each reply. After a change of the slot map, too, nothing is sent until all outcomes are known.
+// They take effect in their order. Calls for one node are pipelined; one for another node waits for their replies. A node that refuses a
+// call skips those behind it. When all sent calls have an outcome, sending begins again with the oldest call alone, and each reply allows
+// one more to be in flight. After a change of the slot map, too, nothing is sent until all outcomes are known.
+//
+//   Sending ◀─▶ Rewinding, and from either to Closed
 using System;
 using System.Collections.Generic;
 using Hexad.Cluster;
@@ -29,19 +31,41 @@ public sealed class ClientCalls : ScheduledTask
     private Channel? _replying;
     private int _sentCount, _orderedCount, _maxSentCount = MaxCalls;
     private long _mapVersion;
-    private bool _startsOver, _owesCredit, _awaitsCommit, _isClosed;
+    private State _state;
+    private OwnWrites _ownWrites;
+
+    // Whether a channel has room to announce that GrantCredit has held back.
+    private bool _owesCredit;
     private Action? _whenSettled;
 
     // Since when no attempt has succeeded, and what the next one waits for.
     private MonotonicMs? _failingSince;
-    private (MonotonicMs At, long Chances)? _retry;
+    private (MonotonicMs At, long RetryEpoch)? _retry;
 
-    // The owners for which a call has been given up, null for none. The calls that were open by then do not wait for them again.
-    private List<(ClusterNode? Owner, long NewestCall)>? _givenUp;
+    // The nodes at which a call has timed out; a null owner is a slot without one. Calls that were open by then fail there at once.
+    private List<(ClusterNode? Owner, long NewestCall)>? _timedOutOwners;
     private long _lastNumber;
 
     internal ClientCalls(NodeState node, CallsModule calls, Session client, ICallReceiver receiver) =>
         (_node, _calls, Client, _receiver, _settings) = (node, calls, client, receiver, ClientSettings.Of(client));
+
+    private enum State : byte
+    {
+        Sending,
+
+        /// <summary>A call has to be sent again. Nothing is sent until the calls in flight have their outcomes.</summary>
+        Rewinding,
+        Closed,
+    }
+
+    /// <summary>Whether something waits until the writes of the client's own session are committed.</summary>
+    private enum OwnWrites : byte
+    {
+        NotAwaited,
+
+        /// <summary>The module calls <see cref="CheckOwnWrites"/> at the end of the iteration.</summary>
+        Awaited,
+    }
 
     /// <summary>The number of calls whose outcome has not been delivered.</summary>
     public int Count { get; private set; }
@@ -58,7 +82,7 @@ public sealed class ClientCalls : ScheduledTask
     /// <summary>The nodes that have replied to a write.</summary>
     public IEnumerable<ClusterNode> WrittenNodes => _written;
 
-    /// <summary>Whether what the client's own session has written here is committed. A failover could else keep only later calls.</summary>
+    /// <summary>Whether the client's writes on this node are committed. Else a failover could lose them and keep later calls.</summary>
     public bool IsSettled => Client.Link is not { } link || !CommitPoint.HoldsWrites(link);
 
     internal Session Client { get; }
@@ -109,10 +133,10 @@ public sealed class ClientCalls : ScheduledTask
     /// <summary>Ends the client's sessions at other nodes. Calls that have left may still run; no outcome is delivered.</summary>
     public void Close()
     {
-        if (_isClosed) return;
-        _isClosed = true;
+        if (_state == State.Closed) return;
+        Enter(State.Closed);
         foreach (Channel channel in _channels) channel.Close(Client.MayHaveMissedOutput || Count > 0);
-        // A push of the same batch would be served before this node has read its own frame.
+        // This node reads its own Close frame only later. Until then, a pushed element must not go to the blocked call.
         if (_channels.Exists(static channel => channel.Node.IsMyself))
             _calls.Peers.From(_calls.Myself)!.SessionOf(Client.Id)?.StopWaiting();
         _channels.Clear();
@@ -125,15 +149,16 @@ public sealed class ClientCalls : ScheduledTask
     internal override void Continue()
     {
         Continue(owesCredit: false);
-        if (_whenSettled is not { } then || _awaitsCommit || _isClosed) return;
+        if (_whenSettled is not { } then || _ownWrites == OwnWrites.Awaited || _state == State.Closed) return;
         _whenSettled = null;
         then();
     }
 
-    internal void LookAtOwnWrites()
+    internal void CheckOwnWrites()
     {
-        _awaitsCommit = false;
-        if (_isClosed) return;
+        Invariant.That(_ownWrites == OwnWrites.Awaited);
+        _ownWrites = OwnWrites.NotAwaited;
+        if (_state == State.Closed) return;
         if (IsSettled) _calls.Scheduler.Soon(this);
         else AwaitCommit();
     }
@@ -149,7 +174,7 @@ public sealed class ClientCalls : ScheduledTask
     {
         if (isLast)
         {
-            Returned(call, CallStage.Ended);
+            EndAttempt(call, CallStage.Ended);
             _maxSentCount = Math.Min(_maxSentCount + 1, MaxCalls);
             if (call == _oldest) _failingSince = null;
             if ((call.Traits & CallTraits.Writes) != 0 && call.Channel is { HasWrites: false } channel)
@@ -175,7 +200,7 @@ public sealed class ClientCalls : ScheduledTask
             return;
         }
 
-        Returned(call, CallStage.Unsent);
+        EndAttempt(call, CallStage.Unsent);
         if (frame.Kind == FrameKind.Error) Fail(call, CallFault.Error, error);
         else if (frame.Kind == FrameKind.Killed) FailAsUnknown(call);
         if (frame.Kind != FrameKind.Refused) return;
@@ -189,7 +214,7 @@ public sealed class ClientCalls : ScheduledTask
 
     internal void Lost(ForwardedCall call, bool mayHaveRun, string error)
     {
-        Returned(call, CallStage.Unsent);
+        EndAttempt(call, CallStage.Unsent);
         call.DropReply();
         call.WasLost = mayHaveRun;
         if (call.IsPartlyDelivered || (mayHaveRun && (call.Traits & CallTraits.Writes) != 0)) FailAsUnknown(call);
@@ -206,8 +231,16 @@ public sealed class ClientCalls : ScheduledTask
 
     private void AwaitCommit()
     {
-        if (!_awaitsCommit) _calls.AwaitCommit(this);
-        _awaitsCommit = true;
+        if (_ownWrites == OwnWrites.Awaited) return;
+        _ownWrites = OwnWrites.Awaited;
+        _calls.AwaitCommit(this);
+    }
+
+    private void Enter(State state)
+    {
+        Invariant.That(_state != State.Closed && state != _state);
+        Invariant.That(state != State.Sending || _sentCount == 0);
+        _state = state;
     }
 
     // Sends what may leave now. It calls no receiver.
@@ -215,10 +248,11 @@ public sealed class ClientCalls : ScheduledTask
     {
         if (_partlySent is { } begun && !begun.Channel!.TryWrite(begun)) return;
         _partlySent = null;
-        if (_startsOver)
+        if (_state == State.Rewinding)
         {
             if (_sentCount > 0) return;
-            (_startsOver, _unsent, _maxSentCount) = (false, _oldest, 1);
+            Enter(State.Sending);
+            (_unsent, _maxSentCount) = (_oldest, 1);
         }
 
         // The receiver may end the pipeline at a call that has failed.
@@ -232,7 +266,7 @@ public sealed class ClientCalls : ScheduledTask
 
     private void Add(ForwardedCall call, int slot, CallTraits traits, object? tag)
     {
-        if (_isClosed) return;
+        if (_state == State.Closed) return;
         if (!_settings.Describes(Client)) _settings = ClientSettings.Of(Client);
         ClientSettings settings = (traits & CallTraits.NeedsNoRights) == 0 ? _settings : _settings with { User = null };
         (call.Slot, call.Traits, call.Tag, call.Settings, call.Number) = (slot, traits, tag, settings, ++_lastNumber);
@@ -251,7 +285,7 @@ public sealed class ClientCalls : ScheduledTask
     {
         bool isOrdered = (call.Traits & CallTraits.Unordered) == 0, isAsking = call.Importer is not null;
         if (_sentCount > 0 && (_sentCount >= _maxSentCount || isAsking || _mapVersion != _calls.Map.Version)) return;
-        if (_retry is { } retry && _node.Now.Monotonic < retry.At && retry.Chances == _calls.Scheduler.Chances) return;
+        if (_retry is { } retry && _node.Now.Monotonic < retry.At && retry.RetryEpoch == _calls.Scheduler.RetryEpoch) return;
         _retry = null;
         if (isOrdered && !IsSettled)
         {
@@ -282,7 +316,7 @@ public sealed class ClientCalls : ScheduledTask
             return _channels[^1];
         }
 
-        // Its time begins when the calls before it have ended.
+        // Its timeout begins only when the calls before it have ended.
         if (_sentCount > 0) return null;
         call.Importer = null;
         if (obstacle == Obstacle.TakesNoCalls) Fail(call, CallFault.Error, error);
@@ -291,10 +325,11 @@ public sealed class ClientCalls : ScheduledTask
         return null;
     }
 
-    private void Returned(ForwardedCall call, CallStage stage)
+    private void EndAttempt(ForwardedCall call, CallStage stage)
     {
-        call.Stage = stage;
-        _startsOver |= stage == CallStage.Unsent;
+        Invariant.That(call.Stage == CallStage.Sent && _sentCount > 0);
+        call.Enter(stage);
+        if (stage == CallStage.Unsent && _state == State.Sending) Enter(State.Rewinding);
         _sentCount--;
         if ((call.Traits & CallTraits.Unordered) == 0) _orderedCount--;
         if (_partlySent == call) _partlySent = null;
@@ -310,21 +345,21 @@ public sealed class ClientCalls : ScheduledTask
     {
         MonotonicMs since = _failingSince ??= _node.Now.Monotonic;
         ClusterNode? owner = call.Target ?? _calls.OwnerOf(call.Slot);
-        int known = _givenUp?.FindIndex(each => each.Owner == owner) ?? -1;
-        if (_node.Now.Monotonic - since >= _calls.TimeoutMs || (known >= 0 && call.Number <= _givenUp![known].NewestCall))
+        int known = _timedOutOwners?.FindIndex(each => each.Owner == owner) ?? -1;
+        if (_node.Now.Monotonic - since >= _calls.TimeoutMs || (known >= 0 && call.Number <= _timedOutOwners![known].NewestCall))
         {
-            if (known >= 0) _givenUp!.RemoveAt(known);
-            (_givenUp ??= []).Add((owner, _lastNumber));
+            if (known >= 0) _timedOutOwners!.RemoveAt(known);
+            (_timedOutOwners ??= []).Add((owner, _lastNumber));
             _failingSince = null;
             Fail(call, CallFault.Refused, error);
             return;
         }
 
-        _retry = (_calls.Scheduler.NextAttempt(since), _calls.Scheduler.Chances);
+        _retry = (_calls.Scheduler.NextAttempt(since), _calls.Scheduler.RetryEpoch);
         _calls.Scheduler.At(this, _retry.Value.At, isRetry: true);
     }
 
-    // A read that was lost before it cannot be repeated: it might see this later write.
+    // An earlier read whose reply was lost cannot be repeated either: it might now see this write.
     private void FailAsUnknown(ForwardedCall call)
     {
         for (ForwardedCall earlier = _oldest!; earlier != call; earlier = earlier.Next!)
@@ -334,7 +369,8 @@ public sealed class ClientCalls : ScheduledTask
 
     private void Fail(ForwardedCall call, CallFault fault, string error)
     {
-        (call.Stage, call.Fault, call.Error) = (CallStage.Ended, fault, error);
+        call.Enter(CallStage.Ended);
+        (call.Fault, call.Error) = (fault, error);
         _node.Statistics.CallsFailed++;
         _calls.Scheduler.Soon(this);
     }
@@ -370,12 +406,12 @@ public sealed class ClientCalls : ScheduledTask
     {
         _oldest = call.Next;
         if (_unsent == call) _unsent = call.Next;
-        if (_oldest is null) (_newest, _failingSince, _retry, _givenUp) = (null, null, null, null);
+        if (_oldest is null) (_newest, _failingSince, _retry, _timedOutOwners) = (null, null, null, null);
         Count--;
         Bytes -= call.Request.Length;
     }
 
-    // Replies stay at their nodes while the client does not read, or while they would only wait here for that of another node.
+    // A channel gets no credit while the client does not read, or while its replies would only queue here behind that of another node.
     private void GrantCredit()
     {
         _owesCredit = Client is { HasLostLink: false, Link.Output.Length: > Frame.WindowBytes };

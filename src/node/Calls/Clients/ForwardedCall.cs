@@ -1,5 +1,6 @@
 using System;
 using Hexad.Cluster;
+using Hexad.Core;
 using Hexad.Wire.Resp;
 
 namespace Hexad.Calls;
@@ -36,6 +37,7 @@ public interface ICallReceiver
     void StateLost(ClusterNode node);
 }
 
+/// <summary>A sent call becomes unsent again if it has to be repeated. An unsent one ends if it fails.</summary>
 internal enum CallStage : byte
 {
     Unsent,
@@ -53,7 +55,6 @@ internal sealed class ForwardedCall
     public ClientSettings Settings = null!;
     public object? Tag;
     public CallTraits Traits;
-    public CallStage Stage;
     public int Slot;
 
     /// <summary>Its place among all calls of its client.</summary>
@@ -82,6 +83,14 @@ internal sealed class ForwardedCall
     public bool? Unblocks;
     public CallFault Fault;
     public string? Error;
+
+    public CallStage Stage { get; private set; }
+
+    public void Enter(CallStage stage)
+    {
+        Invariant.That(Stage != CallStage.Ended && stage != Stage);
+        Stage = stage;
+    }
 
     /// <summary>Prepares it for another call; false if it has too much memory to be kept.</summary>
     public bool Reset()

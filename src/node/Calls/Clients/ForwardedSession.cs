@@ -4,10 +4,14 @@
 //                                                         _outcomes: where the output of each call ends
 //
 // So its calls are checked, wait and are held as those of a local client, and delay nobody else on the connection.
+//
+//   the session   Open ─▶ Draining ─▶ Abandoned ─▶ Ended                             it may skip states, and never goes back
+//   its call      Idle ─▶ Receiving or Discarding ─▶ Running ─▶ Blocked ─▶ Idle      the same, but for its end
 using System;
 using System.Buffers.Binary;
 using System.Collections.Generic;
 using Hexad.Cluster;
+using Hexad.Core;
 using Hexad.Serving;
 using Hexad.Serving.Seam;
 
@@ -29,19 +33,27 @@ internal sealed class ForwardedSession : ScheduledTask, ILinkCarrier
     private readonly FrameQueue _requests = new();
     private readonly Queue<Outcome> _outcomes = new();
     private readonly Session _session;
-    private ClientSettings? _settings;
-    private bool _hasNewSettings = true;
+    private SessionState _state;
     private int _roomBytes = Frame.WindowBytes, _takenBytes, _endedCount;
     private (int Number, bool WithError)? _unblock;
 
+    // Those of the next call, and those that the session has.
+    private ClientSettings? _settings, _appliedSettings;
+
     // The call that has begun, and its outcome as far as it is known.
-    private Stage _stage;
+    private CallState _call;
     private Outcome _current;
     private int _slot;
-    private bool _isFed, _hasReportedWait;
 
+    // Whether the next request runs. After a refusal none does, until the caller has learned of it.
+    private RequestGate _gate;
+
+    // Output from this position on must not leave, and the calls that it belongs to get this outcome instead.
     private long _validTo = long.MaxValue;
-    private bool _isRunning, _skips, _isLeaving, _isAbandoned, _wasWithdrawn, _isGone;
+    private FrameKind _invalidOutcome = FrameKind.Killed;
+
+    // A long script lets the scheduler run in the middle of RunRequests.
+    private bool _isInRunRequests;
 
     public ForwardedSession(NodeState node, ServingModule serving, CallsModule calls, Inbound connection, int id, ClientName name)
     {
@@ -50,11 +62,39 @@ internal sealed class ForwardedSession : ScheduledTask, ILinkCarrier
         _session = serving.Sessions.Add(_link);
     }
 
-    private enum Stage : byte
+    private enum SessionState : byte
+    {
+        Open,
+
+        /// <summary>The client has closed its channel. The requests that have arrived still run, and get no reply.</summary>
+        Draining,
+
+        /// <summary>The connection has ended: nothing more may run.</summary>
+        Abandoned,
+        Ended,
+    }
+
+    private enum CallState : byte
     {
         Idle,
-        Arriving,
+
+        /// <summary>More frames of the request will follow, which the session gets.</summary>
+        Receiving,
+
+        /// <summary>The same for a request that will not run. Its frames are dropped.</summary>
+        Discarding,
+
+        /// <summary>The request is complete.</summary>
         Running,
+
+        /// <summary>The same, and the caller has been told that it waits.</summary>
+        Blocked,
+    }
+
+    private enum RequestGate : byte
+    {
+        Admitting,
+        Skipping,
     }
 
     public int Id { get; }
@@ -65,7 +105,13 @@ internal sealed class ForwardedSession : ScheduledTask, ILinkCarrier
 
     public bool Tracks => _settings is { Tracks: true };
 
-    public Session? Session => _session.IsClosing || _isLeaving || _isAbandoned ? null : _session;
+    public Session? Session => _state == SessionState.Open && !_session.IsClosing ? _session : null;
+
+    private bool MayRunRequests => _state is SessionState.Open or SessionState.Draining;
+
+    private bool HasWholeRequest => _call is CallState.Running or CallState.Blocked;
+
+    private bool IsOutcomeOpen => _call != CallState.Idle && _current.Kind == FrameKind.Reply;
 
     /// <summary>Takes a frame of its channel; false if it breaks the protocol.</summary>
     public bool Take(Frame frame, ReadOnlySpan<byte> payload)
@@ -74,9 +120,9 @@ internal sealed class ForwardedSession : ScheduledTask, ILinkCarrier
         if (frame.Kind is FrameKind.Request or FrameKind.Settings) _requests.Add(frame, payload);
         else if (frame.Kind == FrameKind.Credit && hasNumber) _roomBytes += number;
         else if (frame.Kind == FrameKind.Unblock && hasNumber) _unblock = (number, frame.Has(FrameFlags.WithError));
-        else if (frame.Kind == FrameKind.Close) (_isLeaving, _session.MayHaveMissedOutput) = (true, frame.Has(FrameFlags.WithError));
+        else if (frame.Kind == FrameKind.Close && _state == SessionState.Open) Drain(frame.Has(FrameFlags.WithError));
         else return false;
-        if (_isLeaving) StopWaiting();
+        if (_state == SessionState.Draining) StopWaiting();
         _calls.Scheduler.Soon(this);
         return _requests.Length <= MaxQueuedBytes;
     }
@@ -84,7 +130,8 @@ internal sealed class ForwardedSession : ScheduledTask, ILinkCarrier
     /// <summary>The connection has ended: nothing more may run.</summary>
     public void Abandon()
     {
-        _isAbandoned = _session.MayHaveMissedOutput = true;
+        Enter(SessionState.Abandoned);
+        _session.MayHaveMissedOutput = true;
         StopWaiting();
         _calls.Scheduler.Soon(this);
     }
@@ -93,7 +140,7 @@ internal sealed class ForwardedSession : ScheduledTask, ILinkCarrier
 
     void ILinkCarrier.Withdrawn(long from)
     {
-        (_validTo, _wasWithdrawn) = (Math.Min(_validTo, from), true);
+        (_validTo, _invalidOutcome) = (Math.Min(_validTo, from), FrameKind.Lost);
         _calls.Scheduler.Soon(this);
     }
 
@@ -107,13 +154,12 @@ internal sealed class ForwardedSession : ScheduledTask, ILinkCarrier
 
     void ILinkCarrier.TimedOutAtLock(string error)
     {
-        if (_stage != Stage.Idle && _current.Kind == FrameKind.Reply)
-            _current = new Outcome(FrameKind.Refused, _current.Flags | FrameFlags.LockTimeout, error);
+        if (IsOutcomeOpen) _current = new Outcome(FrameKind.Refused, _current.Flags | FrameFlags.LockTimeout, error);
     }
 
     void ILinkCarrier.Refused(string error)
     {
-        if (_stage == Stage.Idle || _current.Kind != FrameKind.Reply) return;
+        if (!IsOutcomeOpen) return;
         RefusalKind kind = RefusalDecoder.KindOf(error);
         if (kind == RefusalKind.Ask && _slot >= 0 && _calls.Map.MigratingTo(_slot) is { } importer)
             _current = new Outcome(FrameKind.Refused, _current.Flags | FrameFlags.Asking, importer.Id.ToString());
@@ -123,10 +169,10 @@ internal sealed class ForwardedSession : ScheduledTask, ILinkCarrier
 
     internal override void Continue()
     {
-        if (_isGone || _isRunning || _serving.LongScripts.Running?.Caller == _session) return;
-        _isRunning = true;
-        bool hasMore = !_isAbandoned && RunRequests();
-        _isRunning = false;
+        if (_state == SessionState.Ended || _isInRunRequests || _serving.LongScripts.Running?.Caller == _session) return;
+        _isInRunRequests = true;
+        bool hasMore = RunRequests();
+        _isInRunRequests = false;
         if (hasMore) _calls.Scheduler.InNextIteration(this);
         if (_takenBytes >= Frame.WindowBytes / 4)
         {
@@ -134,56 +180,79 @@ internal sealed class ForwardedSession : ScheduledTask, ILinkCarrier
             _takenBytes = 0;
         }
 
-        if (_session.IsClosing && _stage != Stage.Idle) EndInterruptedCall();
+        if (_session.IsClosing && _call != CallState.Idle) EndInterruptedCall();
         SendOutcomes();
-        bool hasLeft = _isAbandoned || (_isLeaving && !hasMore && !_session.IsAnswering);
+        bool hasLeft = _state == SessionState.Abandoned || (_state == SessionState.Draining && !hasMore && !_session.IsAnswering);
         if (hasLeft || (_session.IsClosing && _outcomes.Count == 0)) End();
     }
 
-    /// <summary>An element that arrives before the end of this batch must not go to a client that has left.</summary>
+    /// <summary>Ends a blocked call at once: an element that is pushed in this batch must not go to a client that has left.</summary>
     public void StopWaiting()
     {
         if (_session.WaitsFor is KeyWaits && _serving.Dispatcher.Depth == 0) _serving.Sessions.Remove(_session);
+    }
+
+    private void Enter(SessionState state)
+    {
+        Invariant.That(state > _state);
+        _state = state;
+    }
+
+    private void Enter(CallState state)
+    {
+        Invariant.That(state switch
+        {
+            CallState.Idle => HasWholeRequest || (_call != CallState.Idle && _session.IsClosing),
+            CallState.Receiving or CallState.Discarding => _call == CallState.Idle,
+            CallState.Running => _call is CallState.Receiving or CallState.Discarding,
+            _ => _call == CallState.Running,
+        });
+        _call = state;
+    }
+
+    private void Drain(bool mayHaveMissedOutput)
+    {
+        Enter(SessionState.Draining);
+        _session.MayHaveMissedOutput = mayHaveMissedOutput;
     }
 
     // Returns whether it has stopped because it has used its share of the iteration.
     private bool RunRequests()
     {
         long endNs = _serving.Dispatcher.Clock.LastReading + ShareNs;
-        while (!_session.IsClosing && !_isAbandoned && (_stage != Stage.Running || TryEndCall()) && _requests.Length > 0)
+        while (!_session.IsClosing && MayRunRequests && (!HasWholeRequest || TryEndCall()) && _requests.Length > 0)
         {
-            if (_stage == Stage.Idle && _link.Output.Length >= Frame.WindowBytes) return false;
+            if (_call == CallState.Idle && _link.Output.Length >= Frame.WindowBytes) return false;
             if (_serving.Dispatcher.Clock.LastReading >= endNs) return true;
             Frame frame = _requests.Peek(out ReadOnlySpan<byte> payload);
-            if (frame.Kind == FrameKind.Settings)
-            {
-                (_settings, _hasNewSettings) = (ClientSettings.Read(payload), true);
-            }
-            else
-            {
-                if (_stage == Stage.Idle) BeginCall(frame);
-                _stage = frame.IsLast ? Stage.Running : Stage.Arriving;
-                _takenBytes += payload.Length;
-                if (_isFed) _session.Receive(payload);
-            }
-
+            if (frame.Kind == FrameKind.Settings) _settings = ClientSettings.Read(payload);
+            else TakeRequest(frame, payload);
             _requests.Remove(payload.Length);
         }
 
         return false;
     }
 
+    private void TakeRequest(Frame frame, ReadOnlySpan<byte> part)
+    {
+        if (_call == CallState.Idle) BeginCall(frame);
+        bool runs = _call == CallState.Receiving;
+        if (frame.IsLast) Enter(CallState.Running);
+        _takenBytes += part.Length;
+        if (runs) _session.Receive(part);
+    }
+
     private void BeginCall(Frame frame)
     {
         _node.Statistics.CallsReceived++;
-        (_slot, _hasReportedWait) = (frame.Slot, false);
+        _slot = frame.Slot;
         bool isAsking = frame.Has(FrameFlags.Asking);
-        if (frame.Has(FrameFlags.Resumes)) _skips = false;
-        if (_skips) _current = new Outcome(FrameKind.Skipped);
+        if (frame.Has(FrameFlags.Resumes)) _gate = RequestGate.Admitting;
+        if (_gate == RequestGate.Skipping) _current = new Outcome(FrameKind.Skipped);
         else if (_slot >= 0 && !isAsking && _calls.OwnerOf(_slot) is not { IsMyself: true }) _current = new Outcome(FrameKind.Refused);
         else if (ApplySettings() is { } error) _current = new Outcome(FrameKind.Error, Text: error);
         else _current = new Outcome(FrameKind.Reply);
-        _isFed = _current.Kind == FrameKind.Reply;
+        Enter(_current.Kind == FrameKind.Reply ? CallState.Receiving : CallState.Discarding);
         _session.Flags = isAsking ? _session.Flags | SessionFlags.Asking : _session.Flags & ~SessionFlags.Asking;
     }
 
@@ -191,9 +260,10 @@ internal sealed class ForwardedSession : ScheduledTask, ILinkCarrier
     {
         if (_settings is not { } settings) return "ERR The call does not name its client";
         // A transaction may have selected another database.
-        if (!_hasNewSettings && settings.Database == _session.Db.Index) return null;
+        if (ReferenceEquals(settings, _appliedSettings) && settings.Database == _session.Db.Index) return null;
         if (_calls.Resolve(settings, out SessionUser? user) is { } error) return error;
-        (_session.User, _session.Db, _session.Resp3, _hasNewSettings) = (user, _node.Databases[settings.Database], settings.Resp3, false);
+        (_session.User, _session.Db, _session.Resp3) = (user, _node.Databases[settings.Database], settings.Resp3);
+        _appliedSettings = settings;
         _session.Flags = (_session.Flags & ~ClientSettings.Carried) | settings.Flags;
         return null;
     }
@@ -202,8 +272,7 @@ internal sealed class ForwardedSession : ScheduledTask, ILinkCarrier
     {
         if (_session.WaitsFor is { } wait)
         {
-            if (!_hasReportedWait) _connection.Write(new Frame(FrameKind.Blocked, Id));
-            _hasReportedWait = true;
+            if (_call == CallState.Running) ReportBlocked();
             if (wait is KeyWaits) _current.Flags |= FrameFlags.HasBlocked;
             if (_unblock is { } unblock && unblock.Number == _endedCount) wait.Unblock(_session, unblock.WithError);
         }
@@ -213,13 +282,19 @@ internal sealed class ForwardedSession : ScheduledTask, ILinkCarrier
         return true;
     }
 
-    // A call that was still waiting for a key, or for its own end, has done nothing.
+    private void ReportBlocked()
+    {
+        Enter(CallState.Blocked);
+        _connection.Write(new Frame(FrameKind.Blocked, Id));
+    }
+
+    // A call that was still waiting for a key, or for the rest of its request, has done nothing.
     private void EndInterruptedCall()
     {
         if (_current.Kind == FrameKind.Reply)
         {
-            bool hasNotRun = _stage == Stage.Arriving || _session.WaitsFor is KeyWaits;
-            _current.Kind = !_wasWithdrawn ? FrameKind.Killed : hasNotRun ? FrameKind.Refused : FrameKind.Lost;
+            bool hasNotRun = !HasWholeRequest || _session.WaitsFor is KeyWaits;
+            _current.Kind = _invalidOutcome == FrameKind.Lost && hasNotRun ? FrameKind.Refused : _invalidOutcome;
         }
 
         EndCall();
@@ -227,31 +302,31 @@ internal sealed class ForwardedSession : ScheduledTask, ILinkCarrier
 
     private void EndCall()
     {
-        _skips |= _current.Kind == FrameKind.Refused;
+        if (_current.Kind == FrameKind.Refused) _gate = RequestGate.Skipping;
         _current.End = _link.Output.Written;
         _outcomes.Enqueue(_current);
-        (_stage, _endedCount) = (Stage.Idle, unchecked(_endedCount + 1));
+        _endedCount = unchecked(_endedCount + 1);
+        Enter(CallState.Idle);
     }
 
     // A reply begins to leave only when all of it may, so that one which is withdrawn has not left in part.
     private void SendOutcomes()
     {
-        if (_isGone || (_link.Output.IsCut && !_session.IsClosing)) return;
+        if (_state == SessionState.Ended || (_link.Output.IsCut && !_session.IsClosing)) return;
         int count = _outcomes.Count;
         while (_outcomes.TryPeek(out Outcome outcome))
         {
             bool hasBytes = outcome.Kind == FrameKind.Reply, isValid = outcome.End <= _validTo && !_link.Output.IsCut;
             long length = outcome.End - _link.Output.Sent;
             if (isValid && length > _link.Output.Sendable) break;
-            if (isValid && hasBytes && !_isLeaving)
+            if (isValid && hasBytes && _state == SessionState.Open)
             {
                 if (!TrySendReply(length)) break;
             }
             else
             {
                 if (isValid && length > 0) _link.Output.Consume(length);
-                FrameKind kind = !hasBytes ? outcome.Kind : _wasWithdrawn ? FrameKind.Lost : FrameKind.Killed;
-                _connection.WriteText(new Frame(kind, Id, outcome.Flags), outcome.Text ?? "");
+                _connection.WriteText(new Frame(hasBytes ? _invalidOutcome : outcome.Kind, Id, outcome.Flags), outcome.Text ?? "");
             }
 
             _outcomes.Dequeue();
@@ -278,11 +353,12 @@ internal sealed class ForwardedSession : ScheduledTask, ILinkCarrier
 
     private void End()
     {
-        _isGone = true;
+        bool mustTellCaller = _state == SessionState.Open;
+        Enter(SessionState.Ended);
         _serving.Sessions.Remove(_session);
         _link.Output.Close();
         _connection.Remove(this);
-        if (!_isLeaving) _connection.Write(new Frame(FrameKind.Close, Id));
+        if (mustTellCaller) _connection.Write(new Frame(FrameKind.Close, Id));
     }
 
     /// <summary>What the caller learns of a call. <paramref name="End"/> is the position in the output after its reply.</summary>

@@ -11,7 +11,7 @@ namespace Hexad.Calls;
 
 /// <summary>
 /// One end of a connection for calls: writes frames, and cuts its input into frames. Nothing on it waits for the commit point, which
-/// replies and answers have passed before. The two ends of a node's connection to itself have no link.
+/// replies and responses have passed before. The two ends of a node's connection to itself have no link.
 /// </summary>
 internal abstract class Connection(NodeState node, ServingModule serving, Peers peers, ClusterNode peer, Link? link) : ILinkOwner
 {
@@ -21,7 +21,7 @@ internal abstract class Connection(NodeState node, ServingModule serving, Peers 
 
     // Long messages take turns, and leave the buffer short for the frames of others.
     private readonly Queue<(Frame Frame, ReadOnlyMemory<byte> Unsent)> _long = new();
-    private bool _isListed;
+    private bool _awaitsFlush;
 
     public ClusterNode Peer => peer;
 
@@ -49,7 +49,7 @@ internal abstract class Connection(NodeState node, ServingModule serving, Peers 
         if (IsClosed) return;
         WriteHeader(frame, payload.Length);
         _output.Write(payload);
-        List();
+        FlushLater();
     }
 
     public void Write(Frame frame, int number) => Write(frame, NewPayload().Int32(number).Written);
@@ -79,7 +79,7 @@ internal abstract class Connection(NodeState node, ServingModule serving, Peers 
             _long.Enqueue((frame, body));
         }
 
-        List();
+        FlushLater();
     }
 
     /// <summary>Sends no more of a long message.</summary>
@@ -101,7 +101,7 @@ internal abstract class Connection(NodeState node, ServingModule serving, Peers 
             if (!isLast) _long.Enqueue((frame, unsent[Frame.MaxPayloadBytes..]));
         }
 
-        _isListed = false;
+        _awaitsFlush = false;
         if (link is null || IsClosed) return;
         link.WantsDrained = _long.Count > 0;
         serving.Commit.SendIndependent(link);
@@ -117,7 +117,7 @@ internal abstract class Connection(NodeState node, ServingModule serving, Peers 
             _output.Consume(part.Length);
         }
 
-        if (_long.Count > 0) List();
+        if (_long.Count > 0) FlushLater();
     }
 
     public void Close(string reason)
@@ -132,7 +132,7 @@ internal abstract class Connection(NodeState node, ServingModule serving, Peers 
 
     public virtual void Received(Link link, ReadOnlySpan<byte> bytes) => Receive(bytes);
 
-    public void Drained(Link link) => List();
+    public void Drained(Link link) => FlushLater();
 
     public void Closed(Link link, LinkFault fault)
     {
@@ -150,10 +150,10 @@ internal abstract class Connection(NodeState node, ServingModule serving, Peers 
         _output.Advance(Frame.HeaderBytes);
     }
 
-    private void List()
+    private void FlushLater()
     {
-        if (_isListed) return;
-        _isListed = true;
+        if (_awaitsFlush) return;
+        _awaitsFlush = true;
         peers.FlushLater(this);
     }
 

@@ -122,8 +122,8 @@ internal sealed class Inbound(NodeState node, ServingModule serving, CallsModule
             payload = parts.Bytes;
         }
 
-        if (RpcMessage.Read(payload) is not { } text) return false;
-        var call = new IncomingRpc(calls, this, frame, text);
+        if (RpcMessage.Read(payload) is not { } message) return false;
+        var call = new IncomingRpc(calls, this, frame, message);
         if (!_rpcs.TryAdd(frame.Id, call)) return false;
         calls.Arrived(call);
         return true;

@@ -23,10 +23,10 @@ internal enum Obstacle
 /// <summary>The connections for calls: one to each node that this one has called, and one from each that has called it.</summary>
 internal sealed class Peers(NodeState node, ServingModule serving, ClusterModule cluster, CallsModule calls)
 {
-    private const int LookEveryMs = 250, ReconnectMs = 50, TokenBytes = 16, RunIdLength = 8;
+    private const int CheckEveryMs = 250, ReconnectMs = 50, TokenBytes = 16, RunIdLength = 8;
 
     // The least silence after which a connection is given up, and that for a node which the cluster has given up.
-    private const int MinPatienceMs = 3_000, ReplacedPatienceMs = 3 * LookEveryMs;
+    private const int MinSilenceLimitMs = 3_000, ReplacedSilenceLimitMs = 3 * CheckEveryMs;
 
     private readonly Dictionary<ClusterNode, Outbound> _outbound = [];
     private readonly Dictionary<ClusterNode, Inbound> _inbound = [];
@@ -35,13 +35,13 @@ internal sealed class Peers(NodeState node, ServingModule serving, ClusterModule
     private (Outbound Out, Inbound In)? _loop;
     private MonotonicMs _nextLoginCheck;
 
-    public MonotonicMs NextLook { get; private set; } = Scheduler.Never;
+    public MonotonicMs NextCheck { get; private set; } = Scheduler.Never;
 
     public bool HasOutput => _unflushed.Count > 0 || (_loop is { } loop && (loop.Out.HasOutput || loop.In.HasOutput));
 
     public int InboundCount => _inbound.Count - (_loop is null ? 0 : 1);
 
-    private long PatienceMs => Math.Max(node.Options.ClusterNodeTimeoutMs, MinPatienceMs);
+    private long SilenceLimitMs => Math.Max(node.Options.ClusterNodeTimeoutMs, MinSilenceLimitMs);
 
     /// <summary>The connection to a node, if it is ready. Otherwise one is opened, and the scheduler is notified of the result.</summary>
     public Outbound? To(ClusterNode peer, out Obstacle obstacle, out string error)
@@ -63,8 +63,8 @@ internal sealed class Peers(NodeState node, ServingModule serving, ClusterModule
         else
         {
             string? earlier = connection?.Error;
-            bool hasRested = connection is { IsClosed: true } && node.Now.Monotonic - connection.EndedAt >= ReconnectMs;
-            if (connection is null || connection.NeedsLogin || hasRested)
+            bool mayReconnect = connection is { IsClosed: true } && node.Now.Monotonic - connection.EndedAt >= ReconnectMs;
+            if (connection is null || connection.NeedsLogin || mayReconnect)
                 connection = Connect(peer, logsIn: connection is { NeedsLogin: true });
             bool isDown = connection is { IsClosed: true, WasEarly: false };
             obstacle = connection.IsDenied ? Obstacle.TakesNoCalls : isDown ? Obstacle.Down : Obstacle.Connecting;
@@ -113,25 +113,25 @@ internal sealed class Peers(NodeState node, ServingModule serving, ClusterModule
     /// <summary>A connection is in use: its peer has to show that it lives.</summary>
     public void Watch()
     {
-        if (NextLook == Scheduler.Never) NextLook = node.Now.Monotonic + LookEveryMs;
+        if (NextCheck == Scheduler.Never) NextCheck = node.Now.Monotonic + CheckEveryMs;
     }
 
     public void Tick()
     {
         if (node.Now.Monotonic >= _nextLoginCheck)
         {
-            _nextLoginCheck = node.Now.Monotonic + LookEveryMs;
+            _nextLoginCheck = node.Now.Monotonic + CheckEveryMs;
             foreach (Inbound connection in _inbound.Values) connection.CheckLogin();
         }
 
-        if (node.Now.Monotonic < NextLook) return;
-        NextLook = Scheduler.Never;
-        foreach (Outbound connection in (Outbound[])[.. _outbound.Values]) Look(connection);
+        if (node.Now.Monotonic < NextCheck) return;
+        NextCheck = Scheduler.Never;
+        foreach (Outbound connection in (Outbound[])[.. _outbound.Values]) CheckSilence(connection);
         foreach (Inbound connection in _inbound.Values)
         {
             if (connection.Peer.IsMyself) continue;
             CountSilence(connection);
-            if (!IsMember(connection.Peer) || connection.SilentMs > PatienceMs) connection.Close("it is silent");
+            if (!IsMember(connection.Peer) || connection.SilentMs > SilenceLimitMs) connection.Close("it is silent");
         }
     }
 
@@ -151,7 +151,7 @@ internal sealed class Peers(NodeState node, ServingModule serving, ClusterModule
 
     public bool IsMember(ClusterNode peer) => cluster.Machine.Nodes.Find(peer.Id) == peer;
 
-    private void Look(Outbound connection)
+    private void CheckSilence(Outbound connection)
     {
         ClusterNode peer = connection.Peer;
         CountSilence(connection);
@@ -164,10 +164,10 @@ internal sealed class Peers(NodeState node, ServingModule serving, ClusterModule
         }
 
         bool isReplaced = peer.IsFailed || (connection.HadSlots && !peer.ServesSlots);
-        if (connection.SilentMs <= LookEveryMs) connection.HadSlots |= peer.ServesSlots;
+        if (connection.SilentMs <= CheckEveryMs) connection.HadSlots |= peer.ServesSlots;
         // A node that is heard on the bus may be running a script, and then greets only when its clients get BUSY.
         long scriptMs = connection.IsReady || peer.IsMissing ? 0 : Math.Min(node.Options.BusyReplyThresholdMs, calls.TimeoutMs);
-        if (connection.SilentMs >= (isReplaced ? ReplacedPatienceMs : PatienceMs + scriptMs)) connection.Close("it does not answer");
+        if (connection.SilentMs >= (isReplaced ? ReplacedSilenceLimitMs : SilenceLimitMs + scriptMs)) connection.Close("it does not answer");
         if (IsMember(peer)) return;
         _outbound.Remove(peer);
         connection.Close("it has left the cluster");
@@ -175,7 +175,7 @@ internal sealed class Peers(NodeState node, ServingModule serving, ClusterModule
 
     private void CountSilence(Connection connection)
     {
-        connection.SilentMs = connection.IsInUse ? connection.SilentMs + LookEveryMs : 0;
+        connection.SilentMs = connection.IsInUse ? connection.SilentMs + CheckEveryMs : 0;
         if (connection.IsInUse) Watch();
     }
 
@@ -192,7 +192,7 @@ internal sealed class Peers(NodeState node, ServingModule serving, ClusterModule
             Remote = new Endpoint(peer.Address, peer.ClusterPort(usesTls)),
             Local = node.Source,
             UsesTls = usesTls,
-            ConnectTimeoutMs = MinPatienceMs,
+            ConnectTimeoutMs = MinSilenceLimitMs,
             KeepAliveSeconds = options.TcpKeepaliveSeconds,
         };
         var connection = new Outbound(node, serving, calls, peer, link) { LogsIn = logsIn };

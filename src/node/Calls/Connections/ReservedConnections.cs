@@ -13,7 +13,7 @@ namespace Hexad.Calls;
 /// </summary>
 internal sealed class ReservedConnections(NodeState node, ServingModule serving, CallsModule calls) : ILinkOwner
 {
-    private const int MaxWaiting = 16, PatienceMs = 500;
+    private const int MaxWaiting = 16, GreetingTimeoutMs = 500;
 
     private readonly List<(Link Link, MonotonicMs Until)> _waiting = [];
 
@@ -23,7 +23,7 @@ internal sealed class ReservedConnections(NodeState node, ServingModule serving,
         if (_waiting.Count == MaxWaiting || link.Listener is not { LeadsToPrimary: false, IsUnix: false }) return false;
         if (!calls.IsStarted || !calls.Nodes.Any(static peer => peer is { IsMyself: false, CallToken: not null })) return false;
         link.Owner = this;
-        _waiting.Add((link, node.Now.Monotonic + PatienceMs));
+        _waiting.Add((link, node.Now.Monotonic + GreetingTimeoutMs));
         return true;
     }
 

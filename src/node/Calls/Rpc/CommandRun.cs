@@ -29,7 +29,7 @@ public sealed class CommandRun(NodeState node, ServingModule serving, IncomingRp
         session.Flags |= SessionFlags.SkipsCommit;
         call.Cancelled = End;
         session.Receive(commands);
-        Look();
+        EndIfDone();
     }
 
     void ILinkCarrier.Released()
@@ -40,9 +40,9 @@ public sealed class CommandRun(NodeState node, ServingModule serving, IncomingRp
     {
     }
 
-    void ILinkCarrier.Closed(CloseMode mode) => call.Yield(_ => Look());
+    void ILinkCarrier.Closed(CloseMode mode) => call.Yield(_ => EndIfDone());
 
-    void ILinkCarrier.Continued() => Look();
+    void ILinkCarrier.Continued() => EndIfDone();
 
     void ILinkCarrier.TimedOutAtLock(string error) => (_refusal, _refusalFlags) = (error, FrameFlags.LockTimeout);
 
@@ -51,7 +51,7 @@ public sealed class CommandRun(NodeState node, ServingModule serving, IncomingRp
         if (RefusalDecoder.KindOf(error) is RefusalKind.Temporary or RefusalKind.ReadOnly) _refusal = error;
     }
 
-    private void Look()
+    private void EndIfDone()
     {
         if (_session is not { Link.Output: var output } session || !(session.IsIdle || session.IsClosing)) return;
         byte[] replies = output.IsCut || output.Length > Frame.MaxMessageBytes ? [] : output.ToArray();

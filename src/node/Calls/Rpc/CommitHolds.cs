@@ -6,7 +6,7 @@ using Hexad.Serving.Seam;
 namespace Hexad.Calls;
 
 /// <summary>
-/// Lets answers wait at the commit point as a read of all keys does. Each is one byte in the output of a link without a socket, so that
+/// Lets responses wait at the commit point as a read of all keys does. Each is one byte in the output of a link without a socket, so
 /// whatever releases or withdraws the replies of clients does the same to them. They all wait for the end of the stream, and so none is
 /// delayed by an earlier one.
 /// </summary>

@@ -8,7 +8,7 @@ using Hexad.Wire.Bus;
 namespace Hexad.Calls;
 
 /// <summary>
-/// An RPC at the node that is asked. Its handler ends it once, at any later time. If the node loses one of its slots or its term
+/// An RPC at the node that receives it. Its handler ends it once, at any later time. If the node loses one of its slots or its term
 /// before that, it is cancelled: so a response means that the node has served the slots from the start of the handler on.
 /// </summary>
 public sealed class IncomingRpc : ScheduledTask
@@ -16,18 +16,18 @@ public sealed class IncomingRpc : ScheduledTask
     private readonly CallsModule _calls;
     private readonly Inbound _connection;
     private readonly Frame _frame;
-    private readonly RpcMessage _text;
+    private readonly RpcMessage _message;
     private Action<IncomingRpc>? _next;
     private OwnershipVersion? _ownership;
     private bool _isEnded;
 
-    internal IncomingRpc(CallsModule calls, Inbound connection, Frame frame, RpcMessage text) =>
-        (_calls, _connection, _frame, _text, Slots) = (calls, connection, frame, text, text.Slots);
+    internal IncomingRpc(CallsModule calls, Inbound connection, Frame frame, RpcMessage message) =>
+        (_calls, _connection, _frame, _message, Slots) = (calls, connection, frame, message, message.Slots);
 
     /// <summary>What the caller has sent.</summary>
-    public byte[] Body => _text.Body;
+    public byte[] Body => _message.Body;
 
-    /// <summary>The node that asks, which may be this one.</summary>
+    /// <summary>The caller, which may be this one.</summary>
     public ClusterNode From => _connection.Peer;
 
     /// <summary>The one slot that it is addressed to, or -1.</summary>
@@ -40,16 +40,16 @@ public sealed class IncomingRpc : ScheduledTask
     public SessionUser? User { get; private set; }
 
     /// <summary>The index of the client's database.</summary>
-    public int Database => _text.Settings.Database;
+    public int Database => _message.Settings.Database;
 
     /// <summary>Whether the client speaks RESP3.</summary>
-    public bool Resp3 => _text.Settings.Resp3;
+    public bool Resp3 => _message.Settings.Resp3;
 
     /// <summary>The id that the client has at its node; 0 without a client.</summary>
-    public long ClientId => _text.Client.Id;
+    public long ClientId => _message.Client.Id;
 
     /// <summary>The address of the client.</summary>
-    public Endpoint ClientAddress => _text.Client.Address;
+    public Endpoint ClientAddress => _message.Client.Address;
 
     /// <summary>Whether a response is of no use any more.</summary>
     public bool IsCancelled { get; private set; }
@@ -57,16 +57,16 @@ public sealed class IncomingRpc : ScheduledTask
     /// <summary>Is called when it has been cancelled.</summary>
     public Action? Cancelled { get; set; }
 
-    /// <summary>Whether the node that asks is on this machine.</summary>
+    /// <summary>Whether the caller is on this machine.</summary>
     public bool IsFromThisMachine => _connection.IsLocal;
 
     internal Inbound Connection => _connection;
 
     internal int Id => _frame.Id;
 
-    internal bool PassesScripts => _calls.PassesScripts(_text.Topic);
+    internal bool PassesScripts => _calls.PassesScripts(_message.Topic);
 
-    /// <summary>Answers when all writes so far are committed, and this node is known to have been the primary.</summary>
+    /// <summary>Responds when all writes so far are committed, and this node is known to have been the primary.</summary>
     public void Respond(ReadOnlySpan<byte> body)
     {
         if (!TryEndWith(body)) return;
@@ -78,7 +78,7 @@ public sealed class IncomingRpc : ScheduledTask
         });
     }
 
-    /// <summary>Answers with something that shows no data.</summary>
+    /// <summary>Responds with something that shows no data.</summary>
     public void RespondAtOnce(ReadOnlySpan<byte> body)
     {
         if (TryEndWith(body)) _connection.WriteMessage(new Frame(FrameKind.RpcResponse, Id), [], body.ToArray());
@@ -142,9 +142,9 @@ public sealed class IncomingRpc : ScheduledTask
     {
         _ownership = _calls.OwnershipVersion;
         if (!TakeSlots()) Refuse(WhyNotServed());
-        else if (_calls.Resolve(_text.Settings, out SessionUser? user) is { } error) Fail(error);
-        else if (_calls.HandlerOf(_text.Topic) is { } handler) (User, _next) = (user, handler);
-        else Fail($"ERR {CallErrors.NameOf(_calls.Myself)} does not know calls about '{_text.Topic}'");
+        else if (_calls.Resolve(_message.Settings, out SessionUser? user) is { } error) Fail(error);
+        else if (_calls.HandlerOf(_message.Topic) is { } handler) (User, _next) = (user, handler);
+        else Fail($"ERR {CallErrors.NameOf(_calls.Myself)} does not know calls about '{_message.Topic}'");
     }
 
     private bool TakeSlots()

@@ -1,4 +1,4 @@
-// An RPC at the node that asks. Each of its slots is in exactly one place, which is why a result covers it exactly once:
+// An RPC at its caller. Each of its slots is in exactly one place, which is why a result covers it exactly once:
 //
 //   unsent ─▶ an attempt at its owner ─▶ a response
 //      ▲──────── refused, or lost and repeatable
@@ -18,7 +18,7 @@ public sealed class PendingRpc : ScheduledTask
     private readonly NodeState _node;
     private readonly CallsModule _calls;
     private readonly RpcRequest _request;
-    private readonly RpcMessage _text;
+    private readonly RpcMessage _message;
     private readonly List<Attempt> _attempts = [];
     private readonly List<RpcResponse> _responses = [];
     private readonly MonotonicMs _began, _deadline;
@@ -32,7 +32,7 @@ public sealed class PendingRpc : ScheduledTask
     {
         (_node, _calls, _request, _done, _began) = (node, calls, request, done, node.Now.Monotonic);
         ClientName name = request.Client is { } client ? ClientName.Of(client) : default;
-        _text = new RpcMessage(request.Topic, name, ClientSettings.Of(request.Client), null, request.Body);
+        _message = new RpcMessage(request.Topic, name, ClientSettings.Of(request.Client), null, request.Body);
         int timeoutMs = request.TimeoutMs == 0 ? calls.TimeoutMs : request.TimeoutMs;
         _deadline = timeoutMs == int.MaxValue ? Scheduler.Never : _began + timeoutMs;
     }
@@ -57,8 +57,8 @@ public sealed class PendingRpc : ScheduledTask
 
     internal PendingRpc Begin()
     {
-        if (_text.Body.Length > Frame.MaxMessageBytes - 2 * Frame.MaxPayloadBytes) End(CallFault.Error, CallErrors.TooLong);
-        else if (!_text.Settings.FitsFrame) End(CallFault.Error, CallErrors.LongUserName);
+        if (_message.Body.Length > Frame.MaxMessageBytes - 2 * Frame.MaxPayloadBytes) End(CallFault.Error, CallErrors.TooLong);
+        else if (!_message.Settings.FitsFrame) End(CallFault.Error, CallErrors.LongUserName);
         else SendUnsent();
         return this;
     }
@@ -85,7 +85,7 @@ public sealed class PendingRpc : ScheduledTask
     {
         if (Unsent is not null) SendSlots(Unsent);
         else if (HasUnsent) TrySend(Target ?? _calls.OwnerOf(Slot), null);
-        Settle();
+        ScheduleNextStep();
     }
 
     private void SendSlots(SlotSet unsent)
@@ -122,8 +122,8 @@ public sealed class PendingRpc : ScheduledTask
         _attempts.Add(attempt);
         FrameFlags flags = (_request.AllowsMoving ? FrameFlags.AllowsMoving : 0)
             | (_request.IsRepeatable && !IsTriedOnce ? FrameFlags.AllowsPart : 0);
-        ReadOnlySpan<byte> header = (_text with { Slots = slots }).WriteHeader(connection.NewPayload()).Written;
-        connection.WriteMessage(new Frame(FrameKind.RpcRequest, attempt.Id, flags, (short)Slot), header, _text.Body);
+        ReadOnlySpan<byte> header = (_message with { Slots = slots }).WriteHeader(connection.NewPayload()).Written;
+        connection.WriteMessage(new Frame(FrameKind.RpcRequest, attempt.Id, flags, (short)Slot), header, _message.Body);
         _node.Statistics.CallsSent++;
         return true;
     }
@@ -135,8 +135,7 @@ public sealed class PendingRpc : ScheduledTask
         if (IsTriedOnce || (_request.GivesUpEarly && failingMs >= _calls.TimeoutMs)) End(fault, error);
     }
 
-    // Decides what it waits for next.
-    private void Settle()
+    private void ScheduleNextStep()
     {
         if (_result is not null) return;
         MonotonicMs retryAt = HasUnsent ? _calls.Scheduler.NextAttempt(_began) : Scheduler.Never;
@@ -161,7 +160,7 @@ public sealed class PendingRpc : ScheduledTask
             Refused(error, RefusalDecoder.FaultOf(frame, error, attempt.Connection.Peer));
         }
 
-        Settle();
+        ScheduleNextStep();
     }
 
     private void End(CallFault fault, string? error)
@@ -213,15 +212,15 @@ public sealed class PendingRpc : ScheduledTask
                     if (!frame.IsLast || _parts is not null) (_parts ??= new CommandEncoder()).AddEncoded(payload);
                     if (frame.IsLast) _rpc.Ended(this, frame, _parts?.Bytes.ToArray() ?? payload.ToArray(), "");
                     return _parts is not { Length: > Frame.MaxMessageBytes };
-                case FrameKind.Push when _rpc._request.OnData is { } heard:
-                    heard(payload);
+                case FrameKind.Push when _rpc._request.OnData is { } onData:
+                    onData(payload);
                     return true;
                 case FrameKind.SlotsLeft when Slots is not null && payload.Length == SlotSet.Bytes:
                     SlotSet left = SlotSets.Common(Slots, SlotSets.Of(payload));
                     SlotSets.Toggle(Slots, left);
                     SlotSets.Toggle(_rpc.Unsent!, left);
                     _rpc._obstacle = (CallFault.Refused, CallErrors.NotServing(Connection.Peer));
-                    _rpc.Settle();
+                    _rpc.ScheduleNextStep();
                     return true;
                 case FrameKind.Refused or FrameKind.Lost or FrameKind.Error:
                     string error = payload.IsEmpty ? CallErrors.NotServing(Connection.Peer) : LosslessUtf8.GetString(payload);

@@ -38,7 +38,7 @@ public sealed class SessionTable(NodeState node, ServingModule serving)
     /// <summary>How many there are.</summary>
     public int Count => _byId.Count;
 
-    /// <summary>How many of them are guests. Their clients are counted and listed by the nodes that they are connected to.</summary>
+    /// <summary>How many of them are forwarded. Their clients are counted and listed by the nodes that they are connected to.</summary>
     public int ForwardedCount { get; private set; }
 
     /// <summary>
@@ -59,7 +59,7 @@ public sealed class SessionTable(NodeState node, ServingModule serving)
     /// <summary>All sessions that have a link, in an array that stays as it is while sessions end.</summary>
     public Session[] ToArray() => [.. _byId.Values];
 
-    /// <summary>The same without guests, the oldest first.</summary>
+    /// <summary>The same without forwarded sessions, the oldest first.</summary>
     public Session[] ByAge()
     {
         Session[] sessions = Array.FindAll(ToArray(), static session => !session.IsForwarded);
