@@ -130,11 +130,11 @@ public sealed class CallsModule : IModule
 
     /// <summary>Sends a request to the owner of a slot.</summary>
     public PendingRpc RequestFromSlot(int slot, RpcRequest request, Action<RpcResponse> done) =>
-        Begin(new PendingRpc(_node, this, request, responses => done(Only(responses, null))) { Slot = slot });
+        Begin(new PendingRpc(_node, this, request, done) { Slot = slot });
 
     /// <summary>Sends a request to a node, whatever its role is. It is not tried again.</summary>
     public PendingRpc RequestFromNode(ClusterNode node, RpcRequest request, Action<RpcResponse> done) =>
-        Begin(new PendingRpc(_node, this, request, responses => done(Only(responses, node))) { Target = node });
+        Begin(new PendingRpc(_node, this, request, done) { Target = node });
 
     /// <summary>Sends a request to the owners of all slots. A node may get it more than once, each time for other slots.</summary>
     public PendingRpc RequestFromAllSlots(RpcRequest request, Action<RpcResponses> done) =>
@@ -151,8 +151,9 @@ public sealed class CallsModule : IModule
     public void WhenCommitted(Action<bool> then)
     {
         _isUsed = true;
-        if (!_serving.Commit.Gate.MayServe) Scheduler.Soon(() => then(false));
-        else Holds.Add(isCommitted => Scheduler.Soon(() => then(isCommitted)));
+        var callback = new CommitCallback(Scheduler, then);
+        if (_serving.Commit.Gate.MayServe) Holds.Add(callback);
+        else callback.CommitEnded(isCommitted: false);
     }
 
     /// <summary>Runs an action when callbacks run: at the end of the batch.</summary>
@@ -271,12 +272,22 @@ public sealed class CallsModule : IModule
         _spareCount++;
     }
 
-    private static RpcResponse Only(RpcResponses responses, ClusterNode? node) =>
-        responses.Fault == CallFault.None ? responses.Parts[0] : new RpcResponse(responses.Fault, responses.Error, [], node, null);
-
     private PendingRpc Begin(PendingRpc rpc)
     {
         _isUsed = true;
         return rpc.Begin();
+    }
+
+    private sealed class CommitCallback(Scheduler scheduler, Action<bool> then) : ScheduledTask, ICommitWaiter
+    {
+        private bool _isCommitted;
+
+        public void CommitEnded(bool isCommitted)
+        {
+            _isCommitted = isCommitted;
+            scheduler.Soon(this);
+        }
+
+        internal override void Continue() => then(_isCommitted);
     }
 }

@@ -34,17 +34,21 @@ internal sealed record ClientSettings(string? User, int Database, bool Resp3, Se
     public const SessionFlags Carried = SessionFlags.NoTouch | SessionFlags.NoEvict | SessionFlags.SkipsCommit | SessionFlags.ImportSource;
     private const int FixedBytes = 2 * sizeof(int) + 3;
 
+    /// <summary>Those of a call that a node makes for itself.</summary>
+    public static ClientSettings OfNode { get; } = new(null, 0, false, SessionFlags.None, false);
+
     /// <summary>The number of bytes that <see cref="Write"/> adds.</summary>
     public int Length => FixedBytes + (User?.Length ?? 0);
 
     public bool FitsFrame => Length <= Frame.MaxPayloadBytes;
 
     public static ClientSettings Of(Session? session) => session is null
-        ? new(null, 0, false, SessionFlags.None, false)
+        ? OfNode
         : new(session.User?.Name, session.Db.Index, session.Resp3, session.Flags & Carried, session.Tracking is not null);
 
     public static ClientSettings? Read(ReadOnlySpan<byte> bytes)
     {
+        if (bytes.Length == FixedBytes && !bytes.ContainsAnyExcept((byte)0)) return OfNode;
         var fields = new FieldReader(bytes);
         (int database, SessionFlags flags) = (fields.Int32(), (SessionFlags)fields.Int32() & Carried);
         (bool resp3, bool hasUser, bool tracks) = (fields.Flag(), fields.Flag(), fields.Flag());

@@ -10,8 +10,11 @@ public abstract class ScheduledTask
 {
     internal bool IsQueued { get; set; }
 
-    /// <summary>Its place among the timers; the number is 0 if it has none.</summary>
+    /// <summary>When its timer ends, and a number that orders equal times; 0 if it has no timer.</summary>
     internal (MonotonicMs At, long Number) Timer { get; set; }
+
+    /// <summary>Its index in the <see cref="TimerHeap"/>, while it has a timer.</summary>
+    internal int TimerIndex { get; set; }
 
     internal abstract void Continue();
 }
@@ -28,10 +31,10 @@ internal sealed class Scheduler(NodeState node, ServingModule serving)
     private readonly Queue<ScheduledTask> _ready = new();
     private readonly List<ScheduledTask> _next = [];
     private readonly HashSet<ScheduledTask> _retrying = [];
-    private readonly SortedSet<ScheduledTask> _timers = new(Comparer<ScheduledTask>.Create(static (a, b) => a.Timer.CompareTo(b.Timer)));
+    private readonly TimerHeap _timers = new();
     private long _lastNumber;
 
-    public MonotonicMs NextWake => _ready.Count + _next.Count > 0 ? node.Now.Monotonic : _timers.Count == 0 ? Never : _timers.Min!.Timer.At;
+    public MonotonicMs NextWake => _ready.Count + _next.Count > 0 ? node.Now.Monotonic : _timers.First?.Timer.At ?? Never;
 
     /// <summary>After a long script, the data may have yet to follow a new role or new slots.</summary>
     public bool MayRun => !serving.LongScripts.HasEffects && !serving.Atomic.IsAbandoned;
@@ -67,7 +70,7 @@ internal sealed class Scheduler(NodeState node, ServingModule serving)
     {
         if (task.Timer.Number == 0) return;
         _timers.Remove(task);
-        _retrying.Remove(task);
+        if (_retrying.Count > 0) _retrying.Remove(task);
         task.Timer = default;
     }
 
@@ -84,7 +87,7 @@ internal sealed class Scheduler(NodeState node, ServingModule serving)
     /// <summary>Continues what is due; false if nothing was. What that causes waits for the next call.</summary>
     public bool Run()
     {
-        while (_timers.Count > 0 && _timers.Min is { } first && first.Timer.At <= node.Now.Monotonic)
+        while (_timers.First is { } first && first.Timer.At <= node.Now.Monotonic)
         {
             Cancel(first);
             Soon(first);

@@ -20,6 +20,7 @@ internal sealed class Inbound(NodeState node, ServingModule serving, CallsModule
     private readonly Dictionary<long, ForwardedSession> _sessionsByClient = [];
     private readonly Dictionary<int, IncomingRpc> _rpcs = [];
     private readonly Dictionary<int, CommandEncoder> _arriving = [];
+    private string _lastTopic = "";
     private int _loginRequests;
     private bool _awaitsLogin;
 
@@ -122,7 +123,8 @@ internal sealed class Inbound(NodeState node, ServingModule serving, CallsModule
             payload = parts.Bytes;
         }
 
-        if (RpcMessage.Read(payload) is not { } message) return false;
+        if (RpcMessage.Read(payload, _lastTopic) is not { } message) return false;
+        _lastTopic = message.Topic;
         var call = new IncomingRpc(calls, this, frame, message);
         if (!_rpcs.TryAdd(frame.Id, call)) return false;
         calls.Arrived(call);

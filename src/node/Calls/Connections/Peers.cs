@@ -167,7 +167,8 @@ internal sealed class Peers(NodeState node, ServingModule serving, ClusterModule
         if (connection.SilentMs <= CheckEveryMs) connection.HadSlots |= peer.ServesSlots;
         // A node that is heard on the bus may be running a script, and then greets only when its clients get BUSY.
         long scriptMs = connection.IsReady || peer.IsMissing ? 0 : Math.Min(node.Options.BusyReplyThresholdMs, calls.TimeoutMs);
-        if (connection.SilentMs >= (isReplaced ? ReplacedSilenceLimitMs : SilenceLimitMs + scriptMs)) connection.Close("it does not answer");
+        long limitMs = isReplaced ? ReplacedSilenceLimitMs : SilenceLimitMs + scriptMs;
+        if (connection.SilentMs >= limitMs) connection.Close("it does not answer");
         if (IsMember(peer)) return;
         _outbound.Remove(peer);
         connection.Close("it has left the cluster");

@@ -1,9 +1,15 @@
-using System;
 using System.Collections.Generic;
 using Hexad.Serving;
 using Hexad.Serving.Seam;
 
 namespace Hexad.Calls;
+
+/// <summary>Something that waits at the commit point.</summary>
+internal interface ICommitWaiter
+{
+    /// <summary>Runs inside the commit point, and learns whether the writes are committed.</summary>
+    void CommitEnded(bool isCommitted);
+}
 
 /// <summary>
 /// Lets responses wait at the commit point as a read of all keys does. Each is one byte in the output of a link without a socket, so
@@ -12,17 +18,16 @@ namespace Hexad.Calls;
 /// </summary>
 internal sealed class CommitHolds : ILinkCarrier
 {
-    private readonly Queue<Action<bool>> _waiting = new();
+    private readonly Queue<ICommitWaiter> _waiting = new();
     private readonly ServingModule _serving;
     private readonly Link _link;
 
     public CommitHolds(NodeState node, ServingModule serving) =>
         (_serving, _link) = (serving, new Link(LinkKind.Client, node.Segments) { Carrier = this });
 
-    /// <summary>The action runs inside the commit point, and learns whether the writes are committed.</summary>
-    public void Add(Action<bool> then)
+    public void Add(ICommitWaiter waiter)
     {
-        _waiting.Enqueue(then);
+        _waiting.Enqueue(waiter);
         _link.Output.Write([0]);
         _serving.Commit.SendAsReadOfEverything(_link);
     }
@@ -39,6 +44,6 @@ internal sealed class CommitHolds : ILinkCarrier
     {
         if (count == 0) return;
         _link.Output.Consume(count);
-        for (; count > 0; count--) _waiting.Dequeue()(isCommitted);
+        for (; count > 0; count--) _waiting.Dequeue().CommitEnded(isCommitted);
     }
 }

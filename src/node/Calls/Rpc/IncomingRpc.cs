@@ -11,7 +11,7 @@ namespace Hexad.Calls;
 /// An RPC at the node that receives it. Its handler ends it once, at any later time. If the node loses one of its slots or its term
 /// before that, it is cancelled: so a response means that the node has served the slots from the start of the handler on.
 /// </summary>
-public sealed class IncomingRpc : ScheduledTask
+public sealed class IncomingRpc : ScheduledTask, ICommitWaiter
 {
     private readonly CallsModule _calls;
     private readonly Inbound _connection;
@@ -19,6 +19,7 @@ public sealed class IncomingRpc : ScheduledTask
     private readonly RpcMessage _message;
     private Action<IncomingRpc>? _next;
     private OwnershipVersion? _ownership;
+    private byte[] _heldResponse = [];
     private bool _isEnded;
 
     internal IncomingRpc(CallsModule calls, Inbound connection, Frame frame, RpcMessage message) =>
@@ -67,15 +68,14 @@ public sealed class IncomingRpc : ScheduledTask
     internal bool PassesScripts => _calls.PassesScripts(_message.Topic);
 
     /// <summary>Responds when all writes so far are committed, and this node is known to have been the primary.</summary>
-    public void Respond(ReadOnlySpan<byte> body)
+    public void Respond(ReadOnlySpan<byte> body) => Respond(body.ToArray());
+
+    /// <summary>The same without a copy: the array must not change any more.</summary>
+    public void Respond(byte[] body)
     {
         if (!TryEndWith(body)) return;
-        byte[] copy = body.ToArray();
-        _calls.Holds.Add(isCommitted =>
-        {
-            if (isCommitted) _connection.WriteMessage(new Frame(FrameKind.RpcResponse, Id), [], copy);
-            else _connection.Write(new Frame(FrameKind.Lost, Id));
-        });
+        _heldResponse = body;
+        _calls.Holds.Add(this);
     }
 
     /// <summary>Responds with something that shows no data.</summary>
@@ -98,6 +98,13 @@ public sealed class IncomingRpc : ScheduledTask
     {
         _next = next;
         _calls.Scheduler.InNextIteration(this);
+    }
+
+    void ICommitWaiter.CommitEnded(bool isCommitted)
+    {
+        if (isCommitted) _connection.WriteMessage(new Frame(FrameKind.RpcResponse, Id), [], _heldResponse);
+        else _connection.Write(new Frame(FrameKind.Lost, Id));
+        _heldResponse = [];
     }
 
     internal override void Continue()

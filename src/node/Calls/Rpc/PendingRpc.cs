@@ -19,22 +19,45 @@ public sealed class PendingRpc : ScheduledTask
     private readonly CallsModule _calls;
     private readonly RpcRequest _request;
     private readonly RpcMessage _message;
-    private readonly List<Attempt> _attempts = [];
-    private readonly List<RpcResponse> _responses = [];
+    private readonly List<Attempt> _attempts = new(1);
     private readonly MonotonicMs _began, _deadline;
-    private Action<RpcResponses>? _done;
-    private RpcResponses? _result;
+
+    // An RPC to one slot or node has the first callback and at most one response. One to a set of slots has the others.
+    private readonly Action<RpcResponse>? _doneOne;
+    private readonly Action<RpcResponses>? _doneAll;
+    private readonly List<RpcResponse>? _responses;
+    private RpcResponse? _response;
+
+    private State _state;
+    private (CallFault Fault, string? Error) _result;
     private (CallFault Fault, string Error) _obstacle = (CallFault.Refused, CallErrors.NoOwner);
     private bool _mayHaveRun;
     private MonotonicMs? _failingSince;
 
+    internal PendingRpc(NodeState node, CallsModule calls, RpcRequest request, Action<RpcResponse> done)
+        : this(node, calls, request) => _doneOne = done;
+
     internal PendingRpc(NodeState node, CallsModule calls, RpcRequest request, Action<RpcResponses> done)
+        : this(node, calls, request) => (_doneAll, _responses) = (done, []);
+
+    private PendingRpc(NodeState node, CallsModule calls, RpcRequest request)
     {
-        (_node, _calls, _request, _done, _began) = (node, calls, request, done, node.Now.Monotonic);
+        (_node, _calls, _request, _began) = (node, calls, request, node.Now.Monotonic);
         ClientName name = request.Client is { } client ? ClientName.Of(client) : default;
         _message = new RpcMessage(request.Topic, name, ClientSettings.Of(request.Client), null, request.Body);
         int timeoutMs = request.TimeoutMs == 0 ? calls.TimeoutMs : request.TimeoutMs;
         _deadline = timeoutMs == int.MaxValue ? Scheduler.Never : _began + timeoutMs;
+    }
+
+    private enum State : byte
+    {
+        Open,
+
+        /// <summary>It has its result, which the scheduler will deliver.</summary>
+        Ended,
+
+        /// <summary>The result has been delivered, or is not wanted any more.</summary>
+        Closed,
     }
 
     // It is addressed to one of these three.
@@ -44,14 +67,14 @@ public sealed class PendingRpc : ScheduledTask
 
     internal SlotSet? Unsent { get; init; }
 
-    private bool HasUnsent => Unsent is null ? _attempts.Count + _responses.Count == 0 : Unsent.Count > 0;
+    private bool HasUnsent => Unsent is null ? _attempts.Count == 0 && _response is null : Unsent.Count > 0;
 
     private bool IsTriedOnce => _request.IsTriedOnce || Target is not null;
 
     /// <summary>Ends it without a result. Handlers that have not answered are notified.</summary>
     public void Cancel()
     {
-        _done = null;
+        _state = State.Closed;
         Withdraw();
     }
 
@@ -65,11 +88,12 @@ public sealed class PendingRpc : ScheduledTask
 
     internal override void Continue()
     {
-        if (_done is not { } done) return;
-        if (_result is not null)
+        if (_state == State.Closed) return;
+        if (_state == State.Ended)
         {
-            _done = null;
-            done(_result);
+            _state = State.Closed;
+            if (_doneAll is not null) _doneAll(new RpcResponses(_result.Fault, _result.Error, _responses!));
+            else _doneOne!(_response ?? new RpcResponse(_result.Fault, _result.Error, [], Target, null));
         }
         else if (_node.Now.Monotonic < _deadline)
         {
@@ -93,7 +117,7 @@ public sealed class PendingRpc : ScheduledTask
         int owned = 0, count = unsent.Count;
         foreach (ClusterNode owner in _calls.Nodes)
         {
-            if (_result is not null || owner.Slots.Count == 0 || !owner.Slots.Overlaps(unsent.Bits)) continue;
+            if (_state != State.Open || owner.Slots.Count == 0 || !owner.Slots.Overlaps(unsent.Bits)) continue;
             SlotSet slots = SlotSets.Common(unsent, owner.Slots);
             owned += slots.Count;
             if (TrySend(owner, slots)) SlotSets.Toggle(unsent, slots);
@@ -137,7 +161,7 @@ public sealed class PendingRpc : ScheduledTask
 
     private void ScheduleNextStep()
     {
-        if (_result is not null) return;
+        if (_state != State.Open) return;
         MonotonicMs retryAt = HasUnsent ? _calls.Scheduler.NextAttempt(_began) : Scheduler.Never;
         if (!HasUnsent && _attempts.Count == 0) End(CallFault.None, null);
         else _calls.Scheduler.At(this, retryAt < _deadline ? retryAt : _deadline, HasUnsent);
@@ -150,7 +174,10 @@ public sealed class PendingRpc : ScheduledTask
         attempt.Connection.Remove(attempt.Id);
         _mayHaveRun |= kind != FrameKind.Refused;
         if (kind == FrameKind.RpcResponse)
-            _responses.Add(new RpcResponse(CallFault.None, null, body, attempt.Connection.Peer, attempt.Slots));
+        {
+            _response = new RpcResponse(CallFault.None, null, body, attempt.Connection.Peer, attempt.Slots);
+            _responses?.Add(_response);
+        }
         else if (kind == FrameKind.Error) End(CallFault.Error, error);
         else if (kind == FrameKind.Lost && !_request.IsRepeatable) End(CallFault.Unknown, error);
         else
@@ -165,13 +192,13 @@ public sealed class PendingRpc : ScheduledTask
 
     private void End(CallFault fault, string? error)
     {
-        if (_result is not null) return;
+        if (_state != State.Open) return;
         if (fault.IsTimeout() && (_mayHaveRun || _attempts.Count > 0)) fault = CallFault.Unknown;
         if (fault == CallFault.Unknown && _request.IsRepeatable) fault = CallFault.Unanswered;
         if (fault == CallFault.Unknown) error = CallErrors.Uncommitted;
         if (fault is not (CallFault.None or CallFault.Error)) _node.Statistics.CallsFailed++;
-        if (Unsent is not null) _responses.Sort(static (a, b) => a.Slots!.Next(0, present: true) - b.Slots!.Next(0, present: true));
-        _result = new RpcResponses(fault, error, _responses);
+        _responses?.Sort(static (a, b) => a.Slots!.Next(0, present: true) - b.Slots!.Next(0, present: true));
+        (_state, _result) = (State.Ended, (fault, error));
         Withdraw();
         _calls.Scheduler.Soon(this);
     }

@@ -8,10 +8,12 @@ namespace Hexad.Calls;
 /// <summary>An RPC request as it travels: five fields, each after its length in 32 bits.</summary>
 internal readonly record struct RpcMessage(string Topic, ClientName Client, ClientSettings Settings, SlotSet? Slots, byte[] Body)
 {
-    public static RpcMessage? Read(ReadOnlySpan<byte> bytes)
+    /// <summary>Null if the bytes are malformed. No string is made for a topic that equals <paramref name="likelyTopic"/>.</summary>
+    public static RpcMessage? Read(ReadOnlySpan<byte> bytes, string likelyTopic = "")
     {
         var fields = new FieldReader(bytes);
-        string topic = Encoding.Latin1.GetString(fields.Bytes32());
+        ReadOnlySpan<byte> name = fields.Bytes32();
+        string topic = Ascii.Equals(name, likelyTopic) ? likelyTopic : Encoding.Latin1.GetString(name);
         if (ClientName.Read(fields.Bytes32()) is not { } client || ClientSettings.Read(fields.Bytes32()) is not { } settings) return null;
         ReadOnlySpan<byte> slots = fields.Bytes32(), body = fields.Bytes32();
         fields.Require(slots.Length is 0 or SlotSet.Bytes);
