@@ -1,7 +1,9 @@
 using System;
 using System.Collections.Generic;
 using System.Diagnostics.CodeAnalysis;
+using System.Globalization;
 using System.Linq;
+using System.Text;
 
 namespace Hexad.Core;
 
@@ -11,7 +13,10 @@ namespace Hexad.Core;
 /// </summary>
 public sealed class KeyGroups : IEquatable<KeyGroups>
 {
-    public const int MaxGroups = 64, MaxPrefixes = 128, MaxNameLength = 64, MaxPrefixBytes = 128;
+    public const int MaxGroups = 64, MaxPrefixes = 128, MaxNameLength = 64, MaxPrefixBytes = 128, MaxTextLength = 2048;
+
+    /// <summary>How the reason begins if a change was called off for keys. The tool looks for it.</summary>
+    public const string KeysExist = "there are keys that would get another hash slot";
 
     /// <summary>The word that stands for the groups of <see cref="Known"/>.</summary>
     public const string KnownWord = "known";
@@ -43,7 +48,12 @@ public sealed class KeyGroups : IEquatable<KeyGroups>
     /// <summary>The groups of the libraries that always use the same prefixes.</summary>
     public static KeyGroups Known { get; } = Parse(KnownText);
 
+    public static string TooLong => $"The names and prefixes of all key groups together can have {MaxTextLength} characters";
+
     public IReadOnlyList<KeyGroup> All { get; }
+
+    /// <summary>A checksum, by which nodes compare their groups.</summary>
+    public string Digest => Crc64.Continue(0, Encoding.ASCII.GetBytes(_text)).ToString("x16", CultureInfo.InvariantCulture);
 
     public bool IsEmpty => _text.Length == 0;
 
@@ -65,8 +75,35 @@ public sealed class KeyGroups : IEquatable<KeyGroups>
             all.Add(group!);
         }
 
-        groups = new KeyGroups(all);
-        return true;
+        var parsed = new KeyGroups(all);
+        if (parsed._text.Length > MaxTextLength) error = TooLong;
+        else groups = parsed;
+        return groups is not null;
+    }
+
+    /// <summary>These groups and those of a text, which replace any of the same name.</summary>
+    public bool TryAdd(string text, [NotNullWhen(true)] out KeyGroups? groups, [NotNullWhen(false)] out string? error)
+    {
+        groups = null;
+        return TryParse(text, out KeyGroups? added, out error)
+            && TryParse($"{string.Join(';', All.Where(group => added.Find(group.Name) is null))};{added}", out groups, out error);
+    }
+
+    /// <summary>A further group that would give two keys one slot: a known one, or their common prefix up to its last separator.</summary>
+    public KeyGroup? Suggest(ReadOnlySpan<byte> one, ReadOnlySpan<byte> other)
+    {
+        KeyGroup? group = Known.GroupOf(one);
+        if (group is null || group != Known.GroupOf(other))
+        {
+            ReadOnlySpan<byte> common = one[..Math.Min(one.CommonPrefixLength(other), MaxPrefixBytes)];
+            common = common[..(common.LastIndexOfAny(":_-./"u8) + 1)];
+            string name = new([.. Encoding.Latin1.GetString(common).TrimStart(':', '_', '-', '.', '/')
+                .TakeWhile(char.IsAsciiLetterOrDigit).Take(MaxNameLength)]);
+            if (Read($"{name}={KeyGroup.Escape(common)}", out group) is not null) return null;
+        }
+
+        return Find(group!.Name) is null && TryAdd(group.ToString(), out KeyGroups? all, out _) && all.SlotOf(one) == all.SlotOf(other)
+            ? group : null;
     }
 
     public KeyGroup? Find(string name) => All.FirstOrDefault(group => group.Name == name);

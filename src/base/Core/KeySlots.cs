@@ -18,10 +18,16 @@ public sealed class KeySlots
         set => _groups = value.IsEmpty ? null : value;
     }
 
+    /// <summary>The groups by which another node may place keys, as during a change; otherwise null.</summary>
+    public KeyGroups? Rival { get; set; }
+
     public bool HasGroups => _groups is not null;
 
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
     public SlotIndex Of(ReadOnlySpan<byte> key) => _groups is null ? SlotIndex.Of(key) : _groups.SlotOf(key);
+
+    /// <summary>Whether a key must not be used, since another node may give it another slot.</summary>
+    public bool IsClosed(ReadOnlySpan<byte> key) => Rival is not null && Rival.SlotOf(key) != Of(key);
 
     /// <summary>Finds the slot of all keys that match a glob-style pattern, if they must have the same.</summary>
     public bool TryOfPattern(ReadOnlySpan<byte> pattern, out SlotIndex slot) => Groups.TrySlotOfPattern(pattern, out slot);

@@ -476,9 +476,9 @@ public sealed class Database
     public ulong Scan(ulong cursor, SlotIndex slot, KeyBuffer keys) => Scan(cursor, Set.TableCount == 1 ? 0 : slot.Value, keys);
 
     /// <summary>Visits every entry once, expired ones included (KEYS, DEBUG DIGEST). The visitor must not change the keyspace.</summary>
-    public void Visit<TVisitor>(ref TVisitor visitor) where TVisitor : IEntryVisitor
+    public void Visit<TVisitor>(ref TVisitor visitor, int firstSlot = 0, int lastSlot = SlotIndex.Count - 1) where TVisitor : IEntryVisitor
     {
-        for (int slot = Set.NextSlot(0); slot >= 0; slot = Set.NextSlot(slot + 1))
+        for (int slot = Set.NextSlot(firstSlot); slot >= 0 && slot <= lastSlot; slot = Set.NextSlot(slot + 1))
         {
             for (BlockWalk walk = _all.Tables.Walk(Set.Table(slot)); walk.MoveNext();)
                 if (!visitor.Visit(new EntryRef(walk.Current, slot))) return;
@@ -503,6 +503,9 @@ public sealed class Database
     }
 
     // ---- Slots (cluster mode) ----
+
+    /// <summary>Whether each slot has a table of its own.</summary>
+    public bool HasSlots => Set.TableCount > 1;
 
     /// <summary>How many keys a slot has (CLUSTER COUNTKEYSINSLOT); constant time.</summary>
     public long CountInSlot(SlotIndex slot) => Set.TableCount == 1 ? 0 : Set.Table(slot.Value).Count;

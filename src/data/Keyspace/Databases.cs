@@ -9,9 +9,7 @@ namespace Hexad.Keyspace;
 
 /// <summary>
 /// All databases of one node, and what they share: memory, hash seed, time, eviction settings, snapshot walks and
-/// background work.
-///
-/// The engine sets <see cref="Now"/> when the time advances; callers work on a <see cref="Database"/>.
+/// background work. The engine sets <see cref="Now"/> when the time advances; callers work on a <see cref="Database"/>.
 /// </summary>
 public sealed class Databases : IDisposable
 {
@@ -59,6 +57,7 @@ public sealed class Databases : IDisposable
     public Collections Collections { get; }
 
     public KeySlots KeySlots { get; } = new();
+    public long SwapCount { get; private set; }
 
     /// <summary>What this keyspace was made with.</summary>
     public KeyspaceSettings Settings { get; }
@@ -170,7 +169,7 @@ public sealed class Databases : IDisposable
 
     /// <summary>Exchanges the contents of two databases (SWAPDB). Running snapshots keep the old numbers.</summary>
     public void Swap(int first, int second) =>
-        (_databases[first].Set, _databases[second].Set) = (_databases[second].Set, _databases[first].Set);
+        (_databases[first].Set, _databases[second].Set, SwapCount) = (_databases[second].Set, _databases[first].Set, SwapCount + 1);
 
     /// <summary>Empties all databases.</summary>
     public void Flush(FreeMode mode)

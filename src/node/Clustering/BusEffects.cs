@@ -207,6 +207,11 @@ internal sealed class BusEffects(
         serving.Services.Propagation.Add("FLUSHALL"u8);
     }
 
+    public void UseKeyGroups(GroupStatus status)
+    {
+        if (!IsLater(() => UseKeyGroups(status))) part.KeyGroups.Use(status);
+    }
+
     public void Log(ClusterLogLevel level, string line, EventKind kind)
     {
         if (level >= ClusterLogLevel.Notice) part.Events.Add(node.Now.Wall, line, kind);

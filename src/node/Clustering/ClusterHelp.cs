@@ -42,6 +42,8 @@ internal static class ClusterHelp
         "    List the running and the last atomic migrations of hash slots.",
         "INFO",
         "    Return the state and the statistics of the cluster as this node sees them.",
+        "KEY-GROUPS (ADD <name>=<prefix>[,<prefix> ...]|REMOVE <name>)",
+        "    Begin to add or remove a group of prefixes whose keys share one hash slot. INFO cluster shows the result.",
         "KEYSLOT <key>",
         "    Return the hash slot of <key>.",
         "LINKS",

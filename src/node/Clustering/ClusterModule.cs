@@ -54,6 +54,7 @@ public sealed class ClusterModule : IModule, IClusterNeighbours, IClusterChannel
         Members = new MemberCommands(node, this);
         View = new RoutingView(node, serving, this);
         Router = new SlotRouter(node, serving, this, View);
+        KeyGroups = new KeyGroupsModule(node, serving, storage, this);
         Machine.Slots.Released = pubSub.DropSlot;
     }
 
@@ -130,6 +131,9 @@ public sealed class ClusterModule : IModule, IClusterNeighbours, IClusterChannel
 
     /// <summary>Sends clients where their keys are.</summary>
     public SlotRouter Router { get; }
+
+    /// <summary>The prefixes whose keys share a slot.</summary>
+    public KeyGroupsModule KeyGroups { get; }
 
     /// <summary>What the cluster has logged here.</summary>
     public ClusterEvents Events { get; } = new();

@@ -26,6 +26,9 @@ public sealed class SlotRouter(NodeState node, ServingModule serving, ClusterMod
     private const string NotServed = "CLUSTERDOWN Hash slot not served";
     private const string AddressUnknown = "CLUSTERDOWN The address of the node that serves the hash slot is not known at the moment";
 
+    // By slot, while there are key groups.
+    private long[]? _calls;
+
     /// <inheritdoc/>
     public bool HasYetToServe => part is { IsStarted: true, Machine.HasYetToServe: true };
 
@@ -39,8 +42,15 @@ public sealed class SlotRouter(NodeState node, ServingModule serving, ClusterMod
         bool single = row.Keys.Length <= 1 && first > 0 && row.LastKey == first && first < call.Count;
         if (!single) return Look(session, row, call);
         bool isServed = !firstKey.IsNone && view.Slots.IsMine(new SlotIndex((ushort)firstKey.Slot)) && view.IsHealthy;
-        return isServed ? null : Look(session, row, call);
+        if (!isServed || node.KeySlots.Rival is not null) return Look(session, row, call);
+        if (_calls is not null) _calls[firstKey.Slot]++;
+        return null;
     }
+
+    /// <summary>The number of calls on the keys of a slot that have passed here, also within scripts, while there are key groups.</summary>
+    internal long CallsIn(SlotIndex slot) => _calls?[slot.Value] ?? 0;
+
+    internal void CountCalls(bool isOn) => _calls = isOn ? _calls ?? new long[SlotIndex.Count] : null;
 
     /// <summary>
     /// The same for a call within a script, whose client cannot be sent elsewhere. <paramref name="slot"/> is that of its keys, -1 for
@@ -53,6 +63,7 @@ public sealed class SlotRouter(NodeState node, ServingModule serving, ClusterMod
         return Redirection(session, row, call, default) switch
         {
             null => null,
+            GroupedCalls.Closed => GroupedCalls.Closed,
             DownReadsOnly => "ERR Script attempted to execute a write command while the cluster is down and readonly",
             CrossSlot => $"ERR Command '{row.FullName}' in script attempted to access keys that don't hash to the same slot",
             TryAgain => $"ERR Unable to execute command '{row.FullName}' in script because undeclared keys were accessed during rehashing "
@@ -64,6 +75,10 @@ public sealed class SlotRouter(NodeState node, ServingModule serving, ClusterMod
             _ => "ERR Script attempted to access a non local key in a cluster node",
         };
     }
+
+    /// <inheritdoc/>
+    public bool HasAllKeysOf(int slot) => view.Slots.Owner(slot) is { } owner && (owner.IsMyself || view.Primary == owner)
+        && view.Slots.MigratingTo(slot) is null;
 
     /// <summary>The slot that a call of a client or the primary counts for in the statistics of slots, -1 for none.</summary>
     public int SlotOf(Session session, CommandRow row, in Arguments call)
@@ -119,12 +134,15 @@ public sealed class SlotRouter(NodeState node, ServingModule serving, ClusterMod
         string? refusal = Unhealthy(found);
         bool serves = refusal is null && view.IsPrimary && IsMoving(found) && row.Has(Traits.MigratesKeys);
         if (refusal is not null || serves) return refusal;
-        return IsMoving(found) ? Moving(session, found, Count(DatabaseOf(session), row, call)) : Elsewhere(session, found);
+        refusal = IsMoving(found) ? Moving(session, found, Count(DatabaseOf(session), row, call)) : Elsewhere(session, found);
+        if (refusal is null && _calls is not null) _calls[found.Slot]++;
+        return refusal;
     }
 
     /// <summary>Adds the keys of a call to what was found; an error when they cannot be served together, or by anybody.</summary>
     private string? Gather(CommandRow row, Arguments call, ref FoundKeys found)
     {
+        if (GroupedCalls.RefusalOf(row, call, node.KeySlots) is { } closed) return closed;
         var keys = new CallKeys(row, call);
         bool namesKeys = row.Keys.Length == 0 || (row.Keys[0].Flags & KeyFlags.NotKey) == 0;
         while (keys.MoveNext())
@@ -192,7 +210,7 @@ public sealed class SlotRouter(NodeState node, ServingModule serving, ClusterMod
         ClusterNode owner = view.Slots.Owner(found.Slot)!;
         if (owner.IsMyself) return null;
         bool mayRead = (session.Flags & SessionFlags.ReadOnly) != 0 || !found.HasKeys;
-        return mayRead && !found.Writes && view.Primary == owner ? null : ToOwner(session, found.Slot, owner);
+        return mayRead && !found.Writes && view.Primary == owner ? null : ToOwner(session, found.First, found.Slot, owner);
     }
 
     /// <summary>The error that ends the wait of a client for this key, or null while the key may still be served here.</summary>
@@ -201,21 +219,25 @@ public sealed class SlotRouter(NodeState node, ServingModule serving, ClusterMod
         bool reads = (row.Flags & Flags.ReadOnly) != 0;
         // Even where reads are allowed meanwhile: what would end the wait is a write.
         int slot = node.KeySlots.Of(key).Value;
+        if (node.KeySlots.IsClosed(key)) return GroupedCalls.Closed;
         if (!view.IsHealthy && !view.IsWaiting) return Down;
         if (!view.IsHealthy && IsOfShard(slot)) return NoPrimary;
         ClusterNode? owner = view.Slots.Owner(slot);
         if (owner is { IsMyself: true } || view.Slots.ImportingFrom(slot) is not null) return null;
         if (owner is null) return NotServed;
         bool mayRead = reads && (session.Flags & SessionFlags.ReadOnly) != 0 && view.Primary == owner;
-        return mayRead ? null : ToOwner(session, slot, owner);
+        return mayRead ? null : ToOwner(session, key, slot, owner);
     }
 
     /// <summary>Whether a slot is this node's or its primary's.</summary>
     internal bool IsOfShard(int slot) => view.Slots.Owner(slot) is { } owner && (owner.IsMyself || view.Primary == owner);
 
     // A replica of a shard that has stopped knows that its primary does not serve, and why.
-    private string ToOwner(Session session, int slot, ClusterNode owner) =>
-        view.Primary == owner && part.Shards is { HasStopped: true } ? NoPrimary : Moved(session, slot, owner);
+    // A client would compute the wrong slot for a key of a group again after MOVED. ASK sends it to the owner without that.
+    private string ToOwner(Session session, ReadOnlySpan<byte> key, int slot, ClusterNode owner) =>
+        view.Primary == owner && part.Shards is { HasStopped: true } ? NoPrimary
+        : node.KeySlots.HasGroups && !session.IsForwarded && SlotIndex.Of(key).Value != slot ? Ask(session, slot, owner)
+        : Moved(session, slot, owner);
 
     /// <summary>MOVED slot endpoint:port; another error while it is not known where the owner is.</summary>
     public string Moved(Session session, int slot, ClusterNode owner) =>

@@ -171,7 +171,9 @@ internal sealed class LockWaits : ITransactionLocks
             _used.Add(KeyLock.ResourceOf(row, slot, key), writes);
         }
 
-        if (_used.Count == before) _used.Add(Resource.Everything, isExclusive);
+        if (_used.Count != before) return;
+        int ofGroup = GroupedCalls.SlotOfPattern(row, call, _node.KeySlots);
+        _used.Add(ofGroup >= 0 ? Resource.OfSlot(ofGroup) : Resource.Everything, isExclusive);
     }
 
     private bool CallsFunction(OpenPart part) => part.Stage is Stage.Preparing or Stage.Prepared

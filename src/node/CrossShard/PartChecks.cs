@@ -34,6 +34,7 @@ internal sealed class PartChecks(NodeState node, ServingModule serving, Scripts 
             if (CheckKeys(part, call, rows[i] = row, time) is { } refusal) return refusal;
             if ((NoPermission(session, row, call) ?? serving.Refusals.OlderMembers.RefusalOf(row, call.Arguments)) is { } error)
                 return Response.Refused(error);
+            if (GroupedCalls.RefusalOf(row, call.Arguments, node.KeySlots) is { } closed) return Response.Refused(closed);
             does |= FlagsOf(row, call.Arguments);
         }
 

@@ -334,6 +334,7 @@ public sealed class InfoReport(Node node) : IInfoSections
             text.Line("cluster_redelivered_elements", port.RedeliveredCount);
         if (node.Cluster is { IsStarted: true, Machine.Layout.Stage: >= Hexad.Cluster.ShardStage.Converting })
             text.Line("cluster_converting", true);
+        node.Cluster?.KeyGroups.AddInfo(text);
         if (node.SingleShard is null) return;
         text.Line("cluster_single_shard", true);
         text.Line("cluster_sentinel_lookups", node.State.Statistics.SentinelLookups);

@@ -84,7 +84,7 @@ public sealed class Node : INode, IEngineCommands, IDisposable
         Listeners = new Listeners(State);
         Shutdown = new Shutdown(State, Serving, Storage, Replication, Cluster, Durable);
         Connect();
-        IModule[] cluster = Cluster is null ? [] : [Cluster, Durable!, SlotMigrations!, Calls!, CrossShard!];
+        IModule[] cluster = Cluster is null ? [] : [Cluster, Cluster.KeyGroups, Durable!, SlotMigrations!, Calls!, CrossShard!];
         if (SingleShard is not null) cluster = [.. cluster, SingleShard];
         if (OneServer is not null) cluster = [.. cluster, OneServer];
         if (options is { IsSharded: true, PrimaryPort: > 0 })

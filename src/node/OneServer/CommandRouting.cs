@@ -79,7 +79,7 @@ public static class CommandRouting
 
     internal static string? RefusalOf(CommandRow row, Route route, in Arguments call, int slot, KeySlots slots)
     {
-        if (route == Route.OneSlot && slot == SeveralSlots) return PortErrors.CrossSlot;
+        if (route == Route.OneSlot && slot == SeveralSlots) return PortErrors.CrossSlot + Advice(row, call, slots);
         bool findsKeysInData = route == Route.Computed && row.Keys[^1].Begin == KeyBegin.Unknown;
         return findsKeysInData && HasPatternBeyond(call, slot, slots) ? PortErrors.SortPattern : null;
     }
@@ -103,6 +103,13 @@ public static class CommandRouting
         }
 
         return slot;
+    }
+
+    private static string Advice(CommandRow row, in Arguments call, KeySlots slots)
+    {
+        var keys = new CallKeys(row, call);
+        return (row.Flags & Flags.RunsScript) != 0 && keys.MoveNext()
+            ? GroupedCalls.Advice(call[keys.Position], GroupedCalls.FirstBeyond(row, call, keys.SlotBy(slots), slots), slots) : "";
     }
 
     private static Route OfKeys(CommandRow row)

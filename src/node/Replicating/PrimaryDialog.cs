@@ -34,6 +34,7 @@ internal sealed class PrimaryDialog(NodeState node, ServingModule serving, Stora
         {
             Claim = replication.Member.Claim,
             Features = Features.Own.ToString(),
+            KeyGroups = options.IsSharded ? node.KeySlots.Groups.Digest : null,
             AsksIdentity = replication.Member.Claim is null,
         });
         Handshake.Begin();

@@ -490,8 +490,14 @@ public static class ReplicationCommands
             replica.Claim = MemberClaim.Parse(Encoding.Latin1.GetString(value[7..]));
         else if (value.StartsWith("node="u8) && replication.Shard?.NodeId is { } mine && !Ascii.Equals(value[5..], mine))
             return Refuse(ref call, Encoding.ASCII.GetBytes($"WRONGNODE This is node {mine}"));
+        else if (value.StartsWith("groups="u8) && call.Services.Options.IsSharded && !PlacesAlike(value[7..], call.Db.KeySlots))
+            return Refuse(ref call, Encoding.ASCII.GetBytes($"WRONGGROUPS This node has the key groups '{call.Db.KeySlots.Groups}'"));
         return true;
     }
+
+    // During a change, either of the two may have switched. Neither has a key then that the other would place differently.
+    private static bool PlacesAlike(ReadOnlySpan<byte> digest, KeySlots own) =>
+        Ascii.Equals(digest, own.Groups.Digest) || (own.Rival is { } rival && Ascii.Equals(digest, rival.Digest));
 
     private static void Mark(Replica replica, ReplicaCapabilities ability, bool on) =>
         replica.Capabilities = on ? replica.Capabilities | ability : replica.Capabilities & ~ability;

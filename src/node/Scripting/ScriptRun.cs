@@ -27,7 +27,8 @@ public class ScriptRun(
 
     private const long MaxCommandBytes = 1L << 30;
     private const string BeyondSlot = "CROSSSLOT On primary-port, a script may use only keys in the slot of those that it declares. Pass a "
-        + "key in KEYS, and give the others its hash tag. Commands on all keys, such as KEYS and SCAN, work only outside scripts";
+        + "key in KEYS, and give the others its hash tag. Commands on all keys, such as KEYS and SCAN, work only outside scripts, "
+        + "or with a pattern within the key group of the script";
 
     private readonly bool _isObeyed = (caller.Flags & (SessionFlags.Primary | SessionFlags.Internal)) != 0;
     private readonly bool _isShortOfMemory = (node.Conditions & (uint)NodeConditions.MemoryLimited) != 0 && serving.Eviction.HasFailed;
@@ -73,7 +74,9 @@ public class ScriptRun(
         _isUnshardable = (request.Flags & ScriptFlags.NoCluster) != 0;
         for (int i = 1; i < Arguments.Keys.Length; i++)
             _isUnshardable |= node.KeySlots.Of(call[FirstKey + i]) != node.KeySlots.Of(call[FirstKey]);
-        if (_isUnshardable) node.Statistics.CountUnshardable(IsFunction ? "the function" : "the script", Name);
+        if (!_isUnshardable) return;
+        string advice = Arguments.Keys.Length > 1 ? GroupedCalls.Advice(call[FirstKey], call[FirstKey + 1], node.KeySlots) : "";
+        node.Statistics.CountUnshardable(IsFunction ? "the function" : "the script", Name + advice);
     }
 
     /// <summary><c>redis.call</c> and <c>redis.pcall</c>.</summary>
@@ -226,9 +229,15 @@ public class ScriptRun(
     // Keys that the caller has not declared may be elsewhere, or in another slot than the others.
     private string? ByNode(CommandRow row, in Arguments call)
     {
-        if ((caller.Port is not null || caller.IsForwarded) && LeavesSlot(row, call)) return BeyondSlot;
+        if (caller.Port is not null || caller.IsForwarded)
+        {
+            if (LeavesSlot(row, call)) return BeyondSlot + Aftermath + Advice(row, call);
+            if (GroupedCalls.SlotOfPattern(row, call, node.KeySlots) >= 0 && serving.Router?.HasAllKeysOf(_slot) == false)
+                return "TRYAGAIN A script cannot list the keys of a group while its hash slot moves key by key" + Aftermath;
+        }
+
         if (node.Options.ClusterSingleShard && !_isUnshardable && (_isUnshardable = LeavesSlot(row, call)))
-            node.Statistics.CountUnshardable(IsFunction ? "the function" : "the script", Name);
+            node.Statistics.CountUnshardable(IsFunction ? "the function" : "the script", Name + Advice(row, call));
         bool isShortOfMemory = _isShortOfMemory && !HasWritten && (request.Flags & ScriptFlags.AllowOom) == 0;
         if (serving.Dispatcher.RefusalInScript(session, row, call, isShortOfMemory, out int slot) is { } refusal) return refusal;
         if (slot >= 0) serving.SlotUse.Use(slot);
@@ -240,11 +249,17 @@ public class ScriptRun(
     // Also if this node has the other slot: the script must not work only until the next reshard.
     private bool LeavesSlot(CommandRow row, in Arguments call)
     {
+        if (GroupedCalls.SlotOfPattern(row, call, node.KeySlots) is >= 0 and var ofGroup) return ofGroup != _slot;
         if (row.Keys.Length == 0) return (row.Flags & DataFlags.Uses) != 0 && (row.Categories & Acl.Keyspace) != 0;
         for (var keys = new CallKeys(row, call); keys.MoveNext();)
             if (keys.SlotBy(node.KeySlots) != _slot) return true;
         return false;
     }
+
+    private string Aftermath => HasWritten ? ". What the script has written before stays" : ". The script has written nothing";
+
+    private string Advice(CommandRow row, in Arguments call) => Arguments.Keys[1].AsString is { } declared
+        ? GroupedCalls.Advice(declared.Span, GroupedCalls.FirstBeyond(row, call, _slot, node.KeySlots), node.KeySlots) : "";
 
     private bool Holds(NodeConditions condition) => (node.Conditions & (uint)condition) != 0;
 }

@@ -1,3 +1,5 @@
+using System;
+using Hexad.Core;
 using Hexad.Scripting;
 using Hexad.Serving;
 
@@ -47,6 +49,12 @@ public sealed class StorageModule
 
     /// <summary>The replication history of the data.</summary>
     public IDataHistory DataHistory { get; set; } = null!;
+
+    /// <summary>The key groups that the files name with which this node would start; null if that is not known.</summary>
+    public KeyGroups? GroupsOfFiles { get; set; } = KeyGroups.None;
+
+    /// <summary>A file has other key groups than this node: returns whether its keys may get other slots here than they had.</summary>
+    public Func<KeyGroups, bool> PlacesFreely { get; set; } = static _ => true;
 
     /// <summary>Migrations of keys and slots.</summary>
     public IOpenMigrations? OpenMigrations { get; set; }

@@ -72,6 +72,7 @@ public sealed class ClusterMachine
 
     /// <summary>Whether this node runs as one of a single shard, which has become a sharded cluster.</summary>
     public bool HasMissedConversion => _state.SingleShard.IsLeftBehind;
+    public GroupMembership KeyGroups => _state.KeyGroups;
     public SlotMap Slots => _state.Slots;
     public ulong CurrentEpoch => _state.CurrentEpoch;
     public ulong LastVoteEpoch => _state.LastVoteEpoch;

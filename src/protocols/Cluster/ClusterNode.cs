@@ -106,6 +106,11 @@ public sealed class ClusterNode
     /// <summary>Whether it is known to run Hexad 0.5.0 or later.</summary>
     public bool HasVersion05Features => IsMyself || Is(HexadFlags.HasVersion05Features);
 
+    /// <summary>The key groups that it has last announced; null before it is heard.</summary>
+    public GroupStatus? KeyGroups { get; internal set; }
+
+    internal string KeyGroupsText { get; set; } = "";
+
     /// <summary>Whether it is known to load values in parts. Redis and Valkey do not.</summary>
     public bool ReadsValueParts => IsMyself || Is(HexadFlags.ReadsValueParts);
 

@@ -36,6 +36,7 @@ internal sealed class ClusterState
         Comeback = new Comeback(this);
         Records = new RecordBus(this);
         SingleShard = new SingleShardRules(this);
+        KeyGroups = new GroupMembership(this);
         Rejoin = new Rejoin(this);
         DurableSlots = new DurableSlots(this);
         Refusals = new DurableRefusals(this);
@@ -84,6 +85,7 @@ internal sealed class ClusterState
     public IShardDecisions? Shards { get; set; }
     public RecordBus Records { get; }
     public SingleShardRules SingleShard { get; }
+    public GroupMembership KeyGroups { get; }
     public Rejoin Rejoin { get; }
     public DurableSlots DurableSlots { get; }
     public DurableRefusals Refusals { get; }

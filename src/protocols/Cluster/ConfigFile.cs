@@ -32,13 +32,14 @@ public enum ConfigFault
 ///     vars currentEpoch N [votedFor PRIMARY:REPLICA]... [pledged CLAIMANT:EPOCH:SLOTS]...
 ///          [giving TARGET:SLOTS] [taken SOURCE:EPOCH:SLOTS] [votersPromised EPOCH] [voters EPOCH:NODES[:NODES]]
 ///          [formerSlots SLOTS] [history ID] [durableSlots SLOTS] [generations RANGES] [endedGenerations RANGES]
-///          [singleShard LAYOUT] [zones ZONES] lastVoteEpoch M
+///          [singleShard LAYOUT] [zones ZONES] [keyGroups STATUS] lastVoteEpoch M
 ///
 /// as the last line, with the votes whose result is not known (<see cref="Succession"/>,
 /// <see cref="Pledges"/>, <see cref="SlotTransfer"/>), the list of voters (<see cref="VoterChange"/>), and what the data files may be too
 /// old to know (<see cref="FormerSlots"/>, <see cref="Comeback"/>). The last line proves that the file is whole: a file without it, or cut
 /// within it, is refused, since a node that starts with half of its memory could vote twice in an epoch. Redis 7.0 and 7.2 read what is
 /// written here, unless the node holds a record of a durable shard: then a first line keeps out every program that does not know records.
+/// So does the line of the key groups (<see cref="GroupMembership"/>).
 /// </summary>
 internal static class ConfigFile
 {
@@ -50,10 +51,11 @@ internal static class ConfigFile
     {
         state.FormerSlots.NoteOwn();
         string history = state.OwnHistory.IsNone ? "" : $" history {state.OwnHistory}";
-        return (state.Records.HoldsRecords ? RecordsLine + "\n" : "") + NodeText.ForConfigFile(state) +
+        return (state.Records.HoldsRecords ? RecordsLine + "\n" : "") + state.KeyGroups.DescribeLine() + NodeText.ForConfigFile(state) +
             $"vars currentEpoch {state.CurrentEpoch}{UnsettledVotes(state)}{state.Pledges.Describe()}{state.Transfer.Describe()}" +
             $"{state.VoterChange.Describe()}{state.FormerSlots.Describe()}{history}{state.DurableSlots.Describe()}" +
-            $"{state.SingleShard.Describe()}{ZoneText.Describe(state.Nodes)} lastVoteEpoch {state.LastVoteEpoch}\n";
+            $"{state.SingleShard.Describe()}{ZoneText.Describe(state.Nodes)}{state.KeyGroups.DescribeVersion()}" +
+            $" lastVoteEpoch {state.LastVoteEpoch}\n";
     }
 
     private static string UnsettledVotes(ClusterState state)
@@ -85,7 +87,8 @@ internal static class ConfigFile
                 continue;
             }
 
-            bool good = arguments.Length == 0 || (arguments[0] == "vars" ? loader.TakeVariables(arguments) : loader.TakeNode(arguments));
+            bool good = arguments is [GroupMembership.LineName, var status, ..] ? state.KeyGroups.TryLoad(status)
+                : arguments.Length == 0 || (arguments[0] == "vars" ? loader.TakeVariables(arguments) : loader.TakeNode(arguments));
             if (!good) return ConfigFault.Corrupt;
         }
 
@@ -132,6 +135,7 @@ internal static class ConfigFile
                 if (arguments[i] == "generations" && !state.DurableSlots.TryLoadGenerations(arguments[i + 1])) return false;
                 if (arguments[i] == "endedGenerations" && !state.DurableSlots.TryLoadEnded(arguments[i + 1])) return false;
                 if (arguments[i] == "singleShard" && !state.SingleShard.TryLoad(arguments[i + 1])) return false;
+                if (arguments[i] == "keyGroups" && !state.KeyGroups.TryLoad(arguments[i + 1])) return false;
                 if (arguments[i] == "zones" && !ZoneText.TryLoad(arguments[i + 1], state.Nodes)) return false;
                 if (arguments[i] == "history" && !TakeHistory(arguments[i + 1])) return false;
                 if (arguments[i] is not ("currentEpoch" or "lastVoteEpoch")) continue;

@@ -90,6 +90,7 @@ internal sealed class GossipReader(ClusterState state, FailureDetector failures,
 
         if (state.Nodes.Find(sender.Id) != sender) return;
         state.SingleShard.Heard(sender, SingleShardRules.TextIn(packet, ExtensionType.SingleShard));
+        state.KeyGroups.Heard(sender, SingleShardRules.TextIn(packet, ExtensionType.KeyGroups));
         // A node that has just started sends neither its shard nor its place before it has heard that we know extensions.
         if (!hasShard) said = said with { Machine = sender.Announced.Machine, Zone = sender.Zone };
         if (sender.Announced != said)

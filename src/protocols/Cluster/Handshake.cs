@@ -84,6 +84,14 @@ internal sealed class Handshake(ClusterState state, FailureDetector failures, Go
             return false;
         }
 
+        // It takes the groups when the answer to its own packet arrives. The next connection asks again.
+        if (state.KeyGroups.MayAdopt(packet))
+        {
+            state.Close(link);
+            failures.ConnectLater(node, link);
+            return false;
+        }
+
         if (FindRobbed(packet) is { } robbed)
         {
             state.Log(
@@ -202,7 +210,9 @@ internal sealed class Handshake(ClusterState state, FailureDetector failures, Go
 
     private bool IsForeign(in BusPacket packet, string address, int port)
     {
-        if (state.SingleShard.WhyForeign(packet) is not { } reason) return false;
+        string? reason = state.SingleShard.WhyForeign(packet)
+            ?? (state.KeyGroups.MayAdopt(packet) ? null : state.KeyGroups.WhyForeign(packet));
+        if (reason is null) return false;
         state.Log(ClusterLogLevel.Warning, $"Node {packet.Sender} at {address}:{port} may not join: {reason}.");
         return true;
     }

@@ -64,6 +64,11 @@ public interface IClusterEffects
     /// <summary>Delete all data (CLUSTER RESET of a replica).</summary>
     void DropAllData();
 
+    /// <summary>Place keys by these groups from now on.</summary>
+    void UseKeyGroups(GroupStatus status)
+    {
+    }
+
     /// <summary>A line for the log.</summary>
     void Log(ClusterLogLevel level, string line, EventKind kind);
 }

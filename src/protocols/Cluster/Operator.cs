@@ -89,7 +89,7 @@ public sealed class Operator
         if (_state.Myself.IsReplica) return "Please use SETSLOT only with masters.";
         if (_state.Slots.Owner(slot) != _state.Myself) return $"I'm not the owner of hash slot {slot}";
         string? error = FindPrimary(id, $"I don't know about node {id}", out ClusterNode? target)
-            ?? _state.Refusals.WhyNoSetSlot(slot, target!);
+            ?? _state.Refusals.WhyNoSetSlot(slot, target!) ?? _state.KeyGroups.WhyNoMove(target!);
         if (error is not null) return error;
         _state.Slots.SetMigrating(slot, target);
         return MovesChanged();
@@ -101,7 +101,7 @@ public sealed class Operator
         if (_state.Myself.IsReplica) return "Please use SETSLOT only with masters.";
         if (_state.Slots.Owner(slot) == _state.Myself) return $"I'm already the owner of hash slot {slot}";
         string? error = FindPrimary(id, $"I don't know about node {id}", out ClusterNode? source)
-            ?? _state.Refusals.WhyNoSetSlot(slot, source!);
+            ?? _state.Refusals.WhyNoSetSlot(slot, source!) ?? _state.KeyGroups.WhyNoMove(source!);
         if (error is not null) return error;
         _claims.ComesBack(slot);
         _state.Slots.SetImporting(slot, source);
@@ -224,6 +224,7 @@ public sealed class Operator
         ClusterNode me = _state.Myself;
         if (primary == me) return "Can't replicate myself";
         if (primary.IsReplica) return "I can only replicate a master, not a replica.";
+        if (me.Primary != primary && _state.KeyGroups.WhyFrozen is { } frozen) return frozen;
         return me.IsPrimary && (me.Slots.Count > 0 || !_state.Neighbours.HasNoKeys)
             ? "To set a master the node must be empty and without assigned slots." : null;
     }
@@ -279,6 +280,7 @@ public sealed class Operator
 
         for (int slot = 0; slot < SlotIndex.Count; slot++) _state.Slots.Release(slot);
         _state.Nodes.RememberAll();
+        _state.KeyGroups.Adopt(GroupStatus.Initial);
         if (hard)
         {
             _state.CurrentEpoch = _state.LastVoteEpoch = me.ConfigEpoch = 0;
@@ -354,8 +356,31 @@ public sealed class Operator
     /// <summary>CLUSTER SINGLE-SHARD END and CONVERT.</summary>
     public string? EndSingleShard(ShardStage stage)
     {
+        if (_state.KeyGroups.WhyFrozen is { } frozen) return frozen;
         _state.SingleShard.Enter(stage);
         _state.Packets.BroadcastPong();
+        return null;
+    }
+
+    /// <summary>Writes the next status of the key groups to nodes.conf.</summary>
+    public string? StoreKeyGroups(GroupStatus status)
+    {
+        _state.KeyGroups.Store(status);
+        return null;
+    }
+
+    /// <summary>That status is on disk: acts on it, and announces it.</summary>
+    public string? ActivateKeyGroups()
+    {
+        Invariant.That(_state.KeyGroups.IsOnDisk);
+        _state.KeyGroups.Activate();
+        return null;
+    }
+
+    /// <summary>Takes key groups at once, on a node whose keys have no slots yet.</summary>
+    public string? AdoptKeyGroups(GroupStatus status)
+    {
+        _state.KeyGroups.Adopt(status);
         return null;
     }
 

@@ -265,6 +265,7 @@ internal sealed class PacketBuilder(ClusterState state)
         ClusterNode me = state.Myself;
         if (me.Hostname.Length > 0) _extensions.Add(ExtensionData.Hostname(me.Hostname));
         if (state.SingleShard.ExtensionFor(to) is { } layout) _extensions.Add(layout);
+        if (state.KeyGroups.ExtensionFor(to) is { } groups) _extensions.Add(groups);
         if (to is null || (to.Flags & NodeFlags.Extensions) == 0) return;
         if (to.Badge is not null && me.Announced.Machine.Length > 0) _extensions.Add(ExtensionData.Machine(me.Announced.Machine));
         // Redis and older releases of Valkey log every extension that they do not know. A node that names its own zone knows this one.

@@ -23,6 +23,7 @@ internal sealed class ReplicaMigration(ClusterState state, SlotClaims claims)
         if (state.Now < _lookAt) return;
         _lookAt = state.Now + LookMs;
         if (!state.Options.ClusterAllowReplicaMigration || !state.Healthy || state.Role.IsBound) return;
+        if (state.KeyGroups.WhyFrozen is not null) return;
         if (state.Myself is not { IsReplica: true, Primary: { IsPrimary: true } mine } || state.DurableSlots.IsDurable(mine)) return;
         // An only replica never moves. It looks at all nodes only to forget since when they were orphans.
         if (mine.LivingReplicas() < 2 && !_hadOrphans) return;

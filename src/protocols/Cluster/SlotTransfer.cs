@@ -129,6 +129,7 @@ internal sealed class SlotTransfer(ClusterState state, Ballot ballot, Lease leas
     public string? WhyNot(ClusterNode source, ClusterNode target, SlotSet slots)
     {
         ClusterNode other = source.IsMyself ? target : source;
+        if (state.KeyGroups.WhyNoMove(other) is { } refusal) return refusal;
         bool isDurable = state.DurableSlots.IsDurable(source);
         if (isDurable != state.DurableSlots.IsDurable(target))
             return "Slots move only between shards of the same mode. " +

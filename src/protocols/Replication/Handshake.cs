@@ -3,7 +3,7 @@
 //   replica ──▶ PING                                           ◀── +PONG, or an error that requests AUTH
 //   replica ──▶ [AUTH …]  REPLCONF listening-port …  [REPLCONF ip-address …]
 //               REPLCONF capa eof capa psync2 capa hexad capa spool=… [capa node=…] [capa member=…]  [HELLO 2]  REPLCONF version …
-//                                                              ◀── one reply for each; only errors of AUTH and WRONGNODE are fatal
+//                                                              ◀── one reply for each; AUTH, WRONGNODE and WRONGGROUPS can be fatal
 //   replica ──▶ PSYNC id offset                                ◀── +CONTINUE [id] | +FULLRESYNC id offset | error
 //
 // A member of a durable shard accepts CONTINUE and FULLRESYNC only with "admitted" at the end of the line.
@@ -45,6 +45,9 @@ public readonly record struct Introduction(
     /// <summary>The names of the features that the replica can read, with commas.</summary>
     public string? Features { get; init; }
 
+    /// <summary>The digest of its key groups; null if its keys have no slots.</summary>
+    public string? KeyGroups { get; init; }
+
     /// <summary>Whether the replica asks for the <see cref="ServerIdentity"/> of the primary.</summary>
     public bool AsksIdentity { get; init; }
 }
@@ -74,7 +77,7 @@ public enum HandshakeOutcome
 public sealed class Handshake(Introduction introduction)
 {
     private const int MaxLineLength = 4096;
-    private const string WrongNode = "-WRONGNODE";
+    private const string WrongNode = "-WRONGNODE", WrongGroups = "-WRONGGROUPS";
 
     // The first version of Valkey that replicates hash fields with their expiration times. Valkey primaries go by it; Redis ignores it.
     private const string ReadsLike = "9.0.0";
@@ -179,6 +182,8 @@ public sealed class Handshake(Introduction introduction)
                 TakesVersion = !isError;
                 RequestStream();
                 return HandshakeOutcome.More;
+            case Step.Capabilities when line.StartsWith(WrongGroups, StringComparison.Ordinal):
+                return Fail($"The master places keys differently: {line}");
             case Step.Capabilities:
                 return line.StartsWith(WrongNode, StringComparison.Ordinal)
                     ? Fail($"The address of the master leads to another node: {line}") : WarnOnError(isError, "capa", line);
@@ -211,6 +216,7 @@ public sealed class Handshake(Introduction introduction)
         if (introduction.Node.Length > 0) capabilities = [.. capabilities, "capa", $"node={introduction.Node}"];
         if (introduction.Claim is { } claim) capabilities = [.. capabilities, "capa", $"member={claim}"];
         if (introduction.Features is { } features) capabilities = [.. capabilities, "capa", $"features={features}"];
+        if (introduction.KeyGroups is { } groups) capabilities = [.. capabilities, "capa", $"groups={groups}"];
         Send(Step.Capabilities, capabilities);
         if (introduction.AsksIdentity) Send(Step.Hello, "HELLO", "2");
         Send(Step.Version, "REPLCONF", "version", ReadsLike);

@@ -15,6 +15,7 @@ public sealed partial class CommandFactsTests
     // No other server has these.
     private static readonly string[] Own =
         ["cluster|report", "cluster|calls", "client|durability", "cluster|durability", "cluster|single-shard", "restore-part",
+            "cluster|key-groups",
             "restore-result", "cluster|synctxn", "cluster|transactions"];
 
     /// <summary>Where a running node says something else than the recorded table, by command and column, with the reason.</summary>

@@ -43,6 +43,9 @@ public enum ExtensionType
 
     /// <summary>Only between Hexad nodes: the secret with which the sender opens connections for calls.</summary>
     CallToken = 0x485E,
+
+    /// <summary>Only from a node that has had key groups: these, and how far their change is, as text.</summary>
+    KeyGroups = 0x485F,
     InternalSecret = 0x1_0004,
     Unknown = 0x1_FFFF,
 }
@@ -109,7 +112,7 @@ public ref struct ExtensionReader(ReadOnlySpan<byte> rest, int count)
         2 => dataLength == 48 ? ExtensionType.ForgottenNode : ExtensionType.Unknown,
         3 => dataLength == 40 ? ExtensionType.ShardId : ExtensionType.Unknown,
         4 => dataLength == 40 ? ExtensionType.InternalSecret : dataLength <= 16 ? ExtensionType.ClientAddressV4 : ExtensionType.Unknown,
-        >= (int)ExtensionType.Voters and <= (int)ExtensionType.CallToken => (ExtensionType)type,
+        >= (int)ExtensionType.Voters and <= (int)ExtensionType.KeyGroups => (ExtensionType)type,
         _ => ExtensionType.Unknown,
     };
 }

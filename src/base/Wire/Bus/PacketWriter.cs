@@ -56,6 +56,9 @@ public readonly struct ExtensionData
     /// <summary>The secret with which the sender opens connections for calls.</summary>
     public static ExtensionData CallToken(string token) => new(ExtensionType.CallToken, Terminated(token));
 
+    /// <summary>The key groups of the sender.</summary>
+    public static ExtensionData KeyGroups(string status) => new(ExtensionType.KeyGroups, Terminated(status));
+
     /// <summary>The machine that the sender runs on.</summary>
     public static ExtensionData Machine(string name) => new(ExtensionType.Machine, Terminated(name));
 

@@ -8,6 +8,10 @@ namespace Hexad.Commands;
 
 internal static class KeySearch
 {
+    // primary-port adds 20 bits, and clients with floating-point numbers need cursors below 2^53. A scan counts from the highest bit of
+    // the position, so a greater cursor is a few buckets away from one that fits: 64 in a slot of 100 million keys.
+    private const ulong LargestClusterCursor = (1UL << 33) - 1;
+
     [Command("KEYS", arity: 2, Flags.ReadOnly, Group.Generic, since: "1.0.0",
         syntax: "pattern:pattern",
         Summary = "Returns the names of all keys that match a pattern.",
@@ -17,7 +21,8 @@ internal static class KeySearch
     {
         call.Reply.BeginCounted();
         var visitor = new MatchingKeys(call.Db, call.Reply, call[1].ToArray());
-        call.Db.Visit(ref visitor);
+        if (SlotOfGroup(call.Db, call[1]) is { } slot) call.Db.Visit(ref visitor, slot, slot);
+        else call.Db.Visit(ref visitor);
         call.Reply.EndCountedArray(visitor.Count);
     }
 
@@ -42,8 +47,16 @@ internal static class KeySearch
         KeyBuffer keys = call.Services.Scanned;
         keys.Clear();
         long steps = options.MostSteps;
-        do cursor = call.Db.Scan(cursor, keys);
-        while (cursor != 0 && steps-- > 0 && keys.Count < options.Count);
+        int? only = SlotOfGroup(call.Db, options.Pattern);
+        if (only > (int)(cursor % SlotIndex.Count)) cursor = (ulong)only.Value;
+        ulong largest = call.Services.Options.IsSharded ? LargestClusterCursor : ulong.MaxValue;
+        do
+        {
+            cursor = call.Db.Scan(cursor, keys);
+            if (only < (int)(cursor % SlotIndex.Count)) cursor = 0;
+        }
+        while (cursor != 0 && ((steps-- > 0 && keys.Count < options.Count) || cursor > largest));
+
         Span<byte> digits = stackalloc byte[20];
         System.Buffers.Text.Utf8Formatter.TryFormat(cursor, digits, out int length);
         options.Reply(ref call, digits[..length], keys);
@@ -133,6 +146,10 @@ internal static class KeySearch
         call.Services.Changes++;
         call.Reply.Ok();
     }
+
+    // The other slots have no key that matches.
+    private static int? SlotOfGroup(Database db, ReadOnlySpan<byte> pattern) =>
+        db.HasSlots && db.KeySlots.HasGroups ? db.KeySlots.Groups.GroupOfPattern(pattern)?.Slot.Value : null;
 
     private static bool TryIndex(ref CommandContext call, int index, ReadOnlySpan<byte> error, out int number)
     {

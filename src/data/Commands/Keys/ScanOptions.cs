@@ -15,6 +15,9 @@ public ref struct ScanOptions()
     /// <summary>About how many keys are wanted.</summary>
     public readonly long Count => _count;
 
+    /// <summary>The pattern of MATCH.</summary>
+    public readonly ReadOnlySpan<byte> Pattern => _pattern;
+
     /// <summary>How many steps a call may take, since many find no key.</summary>
     public readonly long MostSteps => _count > long.MaxValue / StepsPerKey ? long.MaxValue : _count * StepsPerKey;
 

@@ -258,6 +258,7 @@ internal static class DebugCommands
         for (long i = 0; i < count; i++)
         {
             byte[] key = Encoding.Latin1.GetBytes(string.Create(CultureInfo.InvariantCulture, $"{prefix}:{i}"));
+            if (call.Db.KeySlots.IsClosed(key)) continue;
             if (shard?.Serves(call.Db.KeySlots.Of(key).Value) == false || call.FindForWrite(key).Found) continue;
             byte[] value = Encoding.ASCII.GetBytes(string.Create(CultureInfo.InvariantCulture, $"value:{i}"));
             if (size > 0) Array.Resize(ref value, (int)size);

@@ -71,7 +71,8 @@ internal sealed class PortRedelivery : IRedeliveryAcrossNodes
     }
 
     public bool MayWrite(byte[] key) =>
-        _node.KeySlots.Of(key).Value is var slot && _calls.Serves(slot) && _serving.Locks?.Since(slot, key) is null;
+        _node.KeySlots.Of(key).Value is var slot && _calls.Serves(slot) && _serving.Locks?.Since(slot, key) is null
+        && !_node.KeySlots.IsClosed(key);
 
     public void PutBackLater(int database, byte[] key, bool atHead, byte[] element)
     {

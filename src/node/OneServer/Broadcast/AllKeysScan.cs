@@ -3,8 +3,8 @@
 //   the slot (14 bits)   the process that has returned it (20 bits)   the position in the table of the slot
 //
 // A position means nothing to another process, so after a move or a failover the slot begins again. A slot that moves key by key is not
-// scanned until it has arrived. So a key that exists all the time is returned at least once. While a slot has fewer than about two million
-// keys, cursors are below 2^53, which clients with floating-point numbers need.
+// scanned until it has arrived. So a key that exists all the time is returned at least once. Positions have 19 bits, also in a large slot,
+// so cursors are below 2^53, which clients with floating-point numbers need.
 using System;
 using Hexad.Calls;
 using Hexad.Commands;

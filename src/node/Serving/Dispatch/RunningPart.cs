@@ -73,7 +73,8 @@ public sealed class RunningPart(NodeState node, ServingModule serving)
     internal string? ScriptRefusal(CommandRow row, in Arguments call)
     {
         if ((row.Flags & DataFlags.Uses) == 0) return null;
-        bool hasKeys = false, leaves = false;
+        if (GroupedCalls.RefusalOf(row, call, node.KeySlots) is { } closed) return closed;
+        bool hasKeys = GroupedCalls.SlotOfPattern(row, call, node.KeySlots) == _slot, leaves = false;
         for (var keys = new CallKeys(row, call); keys.MoveNext(); hasKeys = true)
             leaves |= keys.SlotBy(node.KeySlots) != _slot;
         return hasKeys && !leaves && !row.Has(Traits.MigratesKeys) ? null

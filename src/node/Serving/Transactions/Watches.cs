@@ -108,6 +108,17 @@ public sealed class Watches : IDisposable
         }
     }
 
+    /// <summary>Lets EXEC fail for the sessions that watch a key whose slot may change.</summary>
+    public void EndThoseOfClosedKeys()
+    {
+        foreach (Session session in _serving.Sessions.ToArray())
+        {
+            QueuePosition place = NameQueues.FirstOf(session.Watched);
+            while (place.Exists && !_node.KeySlots.IsClosed(NameQueues.TextOf(NameQueues.NameOf(place)))) place = NameQueues.NextOf(place);
+            if (place.Exists) MakeDirty(place);
+        }
+    }
+
     /// <summary>
     /// Whether a watched key that counted as absent exists now, or the reverse: it has expired and has not been removed yet, or it has come
     /// or gone together with others.

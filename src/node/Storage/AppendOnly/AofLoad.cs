@@ -44,6 +44,7 @@ internal sealed class AofLoad : IStreamTarget
     private ReplicationId _history;
     private MemberNote _member;
     private MemberNote _announced;
+    private KeyGroups _groups = KeyGroups.None;
     private long _offset;
     private long _zeros;
     private bool _notesSyncs;
@@ -136,6 +137,7 @@ internal sealed class AofLoad : IStreamTarget
 
     private string? Run(in Arguments call, int size)
     {
+        if (SlotNotes.TryApply(_node.Databases, _groups, call)) return null;
         if (StreamErrors.Execute(_serving, _session, call, size) is not { } error) return null;
         string name = _node.Commands.Find(call)!.FullName;
         if (name == "select") return $"The file uses more than the {_node.Databases.VisibleCount} databases of the configuration";
@@ -259,6 +261,7 @@ internal sealed class AofLoad : IStreamTarget
         else
         {
             Place = ReplicationPlace.Of(_snapshot!.Decoder.Facts);
+            _groups = _snapshot.Decoder.Facts.KeyGroups;
             Authors.BaseLoaded(_snapshot.Decoder);
             Apply(_snapshot.Decoder.Rest);
         }

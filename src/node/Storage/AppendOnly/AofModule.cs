@@ -91,6 +91,9 @@ public sealed class AofModule : IModule
     /// <summary>Whether the files have data that is gone from memory, for a copy that has not arrived. A rewrite keeps them then.</summary>
     public bool IsOnlyCopy { get; set; }
 
+    /// <summary>The number of rewrites that have succeeded, and of those that have failed since the last of them.</summary>
+    public (long Done, long Failed) RewriteCounts => (_rewrites, _failures);
+
     /// <summary>Whether the folder is this node's.</summary>
     public bool UsesFolder => _files.IsTaken;
 
@@ -420,7 +423,7 @@ public sealed class AofModule : IModule
             Writer.Open(_files.PathOf(next.Name), 0);
         }
 
-        bool isRdb = Options.AppendRdbPreamble || _needsRdb;
+        bool isRdb = Options.AppendRdbPreamble || _needsRdb || _node.KeySlots.HasGroups;
         _needsRdb = false;
         AofFile fresh = _files.NextBase(isRdb);
         _isBaseOfEmptiedMemory = IsOnlyCopy;

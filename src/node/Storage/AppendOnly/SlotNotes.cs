@@ -19,7 +19,8 @@ namespace Hexad.Storage;
 internal static class SlotNotes
 {
     /// <summary>Applies a command while such databases load a log. False otherwise, and for any other command.</summary>
-    public static bool TryApply(Databases databases, in Arguments call)
+    /// <remarks>The slots are those by <paramref name="groups"/>, which the base of the log names.</remarks>
+    public static bool TryApply(Databases databases, KeyGroups groups, in Arguments call)
     {
         if (databases.Settings.ClusterMode || databases.All.Length == databases.VisibleCount) return false;
         if (!Ascii.EqualsIgnoreCase(call[0], "CLUSTER"u8) && !Ascii.EqualsIgnoreCase(call[0], "TRIMSLOTS"u8)) return false;
@@ -27,32 +28,34 @@ internal static class SlotNotes
         for (int i = 0; i < words.Length; i++) words[i] = Encoding.Latin1.GetString(call[i]).ToUpperInvariant();
         return words switch
         {
-            ["CLUSTER", "SYNCSLOTS", "TAKEN", _, _, string slots] => TryTake(databases, SlotSet.Parse(slots, ',')),
-            ["CLUSTER", "SYNCSLOTS", "DROPPED", string slots] => TryDrop(databases, SlotSet.Parse(slots, ',')),
+            ["CLUSTER", "SYNCSLOTS", "TAKEN", _, _, string slots] => TryTake(databases, groups, SlotSet.Parse(slots, ',')),
+            ["CLUSTER", "SYNCSLOTS", "DROPPED", string slots] => TryDrop(databases, groups, SlotSet.Parse(slots, ',')),
             ["TRIMSLOTS", "RANGES", _, .. string[] ends] =>
-                TryDrop(databases, SlotSet.Parse(string.Join(',', ends.Chunk(2).Select(static range => string.Join('-', range))), ',')),
+                TryDrop(databases, groups,
+                    SlotSet.Parse(string.Join(',', ends.Chunk(2).Select(static range => string.Join('-', range))), ',')),
             // The others change no keys.
             ["CLUSTER", "SYNCSLOTS", ..] => true,
             _ => false,
         };
     }
 
-    private static bool TryTake(Databases databases, SlotSet? slots)
+    private static bool TryTake(Databases databases, KeyGroups groups, SlotSet? slots)
     {
         if (slots is null) return false;
-        for (int i = 0; i < databases.VisibleCount; i++) Remove(databases.Incoming(i), slots, databases[i].With(ExpiredKeys.Ignore));
+        for (int i = 0; i < databases.VisibleCount; i++)
+            Remove(databases.Incoming(i), groups, slots, databases[i].With(ExpiredKeys.Ignore));
         return true;
     }
 
-    private static bool TryDrop(Databases databases, SlotSet? slots)
+    private static bool TryDrop(Databases databases, KeyGroups groups, SlotSet? slots)
     {
         if (slots is null) return false;
-        foreach (Database database in databases.Visible) Remove(database, slots, target: null);
+        foreach (Database database in databases.Visible) Remove(database, groups, slots, target: null);
         return true;
     }
 
     // Moves the keys of the slots to the target, or deletes them without one.
-    private static void Remove(Database database, SlotSet slots, Database? target)
+    private static void Remove(Database database, KeyGroups groups, SlotSet slots, Database? target)
     {
         var keys = new KeyBuffer();
         ulong cursor = 0;
@@ -62,7 +65,7 @@ internal static class SlotNotes
             cursor = database.Scan(cursor, keys);
             for (int i = 0; i < keys.Count; i++)
             {
-                if (!slots.Has(database.KeySlots.Of(keys[i]).Value)) continue;
+                if (!slots.Has(groups.SlotOf(keys[i]).Value)) continue;
                 EntryRef entry = database.PeekRaw(keys[i]);
                 if (!entry.Found) continue;
                 if (target is null) database.Delete(entry);

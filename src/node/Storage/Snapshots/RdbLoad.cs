@@ -35,6 +35,7 @@ public sealed class RdbLoad
     private bool _decoding;
     private bool _ended;
     private bool _hasExpired;
+    private bool? _keepsAllKeys;
     private FunctionLibraries? _libraries;
     private IIndexLoad? _indexes;
     private DecodeWork? _delayed;
@@ -215,12 +216,23 @@ public sealed class RdbLoad
                 break;
             }
 
+            if ((fault = WhyMisplaced(record)) is not null) break;
             if (!OnlyChecks) fault = record.Type == ObjectType.Json ? StoreJson(record) : Store(record);
             if (fault is not null) break;
         }
 
         batch.Clear();
         return fault;
+    }
+
+    // The key would be in a slot that may be another shard's, where no client finds it. The file names its groups before its first key.
+    private string? WhyMisplaced(RdbRecord record)
+    {
+        KeyGroups named = Decoder.Facts.KeyGroups;
+        _keepsAllKeys ??= named.Equals(_node.KeySlots.Groups) || _storage.PlacesFreely(named);
+        return _keepsAllKeys.Value || named.SlotOf(record.Key) == _node.KeySlots.Of(record.Key) ? null
+            : $"The file was written with the key groups '{named}'. This node has '{_node.KeySlots.Groups}', which give the key "
+                + $"'{RdbDecoder.Printable(record.Key)}' another hash slot. hexad cli --cluster restore copies a file to the right shards";
     }
 
     private void Fetch(ref RdbBatch.Enumerator next)
@@ -310,6 +322,7 @@ public sealed class RdbLoad
     {
         if (fault is null && !OnlyChecks && IsFirstData && _serving.OpenTransactions?.TryLoad(Decoder.Facts.Transactions) == false)
             fault = "Bad data format: the record of a transaction across shards";
+        if (fault is null && !_storage.Persistence.IsReady) _storage.GroupsOfFiles = Decoder.Facts.KeyGroups;
         // The file has all libraries, as it has all keys.
         if (fault is null && !OnlyChecks) _functions.Replace(Libraries);
         if (fault is null && !OnlyChecks) Indexes.Install(keepsOthers: !IsFirstData);

@@ -32,6 +32,7 @@ internal sealed class RdbOfNode : ISnapshotEncoder
                 _ => AccessMetadata.None,
             },
         };
+        if (walk is not null) facts.KeyGroups = node.KeySlots.Groups;
         _encoder.Begin(facts);
         foreach (FunctionLibrary library in functions.Libraries.All) _libraries.Enqueue(library.Source);
     }

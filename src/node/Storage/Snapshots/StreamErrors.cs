@@ -79,7 +79,6 @@ public sealed class StreamErrors(NodeState node, ServingModule serving, Scripts 
     /// <summary>Runs a command that has succeeded elsewhere. Returns its error reply, which it should never get, or null.</summary>
     public static string? Execute(ServingModule serving, Session session, in Arguments call, int size)
     {
-        if (SlotNotes.TryApply(serving.State.Databases, call)) return null;
         ReplyWriter reply = serving.Dispatcher.ReplyTo(session);
         long errors = reply.Errors;
         reply.KeepsErrorTexts = true;

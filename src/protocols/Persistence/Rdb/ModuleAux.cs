@@ -1,27 +1,35 @@
+using System;
+using System.Text;
+using Hexad.Commands;
+using Hexad.Core;
+using Hexad.Structures;
+
 // Data of a module that belongs to no key:
 //
 //   record = id  UINT when  (tag value)*  EOF          id: nine characters of six bits, then ten bits of version
 //
 // The modules of Redis Stack write such records even if they are not used, with a count of 0 for their indexes, dictionaries, libraries or
 // graphs. Nothing is lost by skipping those. The records of search are passed on, and any other is refused.
-using Hexad.Commands;
-using Hexad.Core;
-using Hexad.Structures;
+//
+// Hexad writes its key groups as such a record, with one string.
 
 namespace Hexad.Persistence.Rdb;
 
 /// <summary>Reads the AUX records of modules.</summary>
 internal static class ModuleAux
 {
+    private const string KeyGroupsName = "keygroups";
+    private const int BeforeKeys = 1;
     private const int EndTag = 0;
     private const int SignedTag = 1;
     private const int UnsignedTag = 2;
     private const int MaxCounts = 8;
 
     /// <summary>Reads a record. Returns why it cannot be loaded, or null.</summary>
-    public static string? Read(ref RdbCursor cursor, GrowableBuffer scratch, RdbBatch batch)
+    public static string? Read(ref RdbCursor cursor, GrowableBuffer scratch, RdbBatch batch, RdbFacts facts)
     {
         var module = new ModuleId(cursor.Unsigned());
+        if (module == ModuleId.Of(KeyGroupsName, 0)) return ReadKeyGroups(ref cursor, scratch, facts);
         bool isOfSearch = module.Name is SearchRecord.Indexes or SearchRecord.Dictionaries;
         RdbCursor start = cursor;
         bool isEmpty = (isOfSearch || module.Name is "GearsType" or "graphdata") && HasOnlyZeros(ref cursor);
@@ -30,6 +38,29 @@ internal static class ModuleAux
         cursor = start;
         int end = SkipValues(ref cursor, scratch);
         if (cursor.IsGood) batch.SearchRecords.Add(new SearchRecord(module, start.Take(end - start.Place).ToArray()));
+        return null;
+    }
+
+    public static void WriteKeyGroups(RdbBuffer buffer, KeyGroups groups)
+    {
+        buffer.Byte(RdbOpcode.ModuleAux);
+        buffer.Unsigned(ModuleId.Of(KeyGroupsName, 0).Bits);
+        buffer.LengthOf(UnsignedTag);
+        buffer.LengthOf(BeforeKeys);
+        buffer.LengthOf((long)ModuleTag.String);
+        buffer.String(Encoding.ASCII.GetBytes(groups.ToString()));
+        buffer.LengthOf(EndTag);
+    }
+
+    private static string? ReadKeyGroups(ref RdbCursor cursor, GrowableBuffer scratch, RdbFacts facts)
+    {
+        bool isKnown = cursor.Length() == UnsignedTag & cursor.Length() == BeforeKeys & cursor.Length() == (long)ModuleTag.String;
+        ReadOnlySpan<byte> text = cursor.String(scratch);
+        isKnown &= cursor.Length() == EndTag && text.Length <= KeyGroups.MaxTextLength;
+        if (!cursor.IsGood) return null;
+        if (!isKnown || !KeyGroups.TryParse(Encoding.Latin1.GetString(text), out KeyGroups? groups, out _))
+            return "Bad data format: the record of the key groups";
+        facts.KeyGroups = groups;
         return null;
     }
 

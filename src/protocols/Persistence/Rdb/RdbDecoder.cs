@@ -220,7 +220,7 @@ public sealed class RdbDecoder : IDisposable
                 Aux(ref cursor, batch);
                 break;
             case RdbOpcode.ModuleAux:
-                if (ModuleAux.Read(ref cursor, _scratch, batch) is { } refusal) Fail(refusal);
+                if (ModuleAux.Read(ref cursor, _scratch, batch, Facts) is { } refusal) Fail(refusal);
                 break;
             case RdbOpcode.Function2:
                 ReadOnlySpan<byte> source = cursor.String(_otherScratch);

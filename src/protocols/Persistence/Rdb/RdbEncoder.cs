@@ -86,6 +86,7 @@ public sealed class RdbEncoder
 
         foreach (byte[] record in facts.Transactions) Aux("hexad-transaction"u8, record);
         Aux("aof-base"u8, facts.IsAofBase ? 1 : 0);
+        if (!facts.KeyGroups.IsEmpty) ModuleAux.WriteKeyGroups(_buffer, facts.KeyGroups);
     }
 
     /// <summary>Encodes the source of a library of functions; before all keys.</summary>

@@ -38,6 +38,9 @@ public sealed class RdbFacts
     /// <summary>The intents and decisions of open transactions across shards (<c>hexad-transaction</c>, once for each).</summary>
     public List<byte[]> Transactions { get; set; } = [];
 
+    /// <summary>The key groups of the writer. They are no aux field, so that a server which does not know them refuses the file.</summary>
+    public KeyGroups KeyGroups { get; set; } = KeyGroups.None;
+
     /// <summary>Whether it is the base file of an append-only log (<c>aof-base</c>).</summary>
     public bool IsAofBase { get; set; }
 

@@ -1,0 +1,164 @@
+using System;
+using System.Linq;
+using System.Text;
+using Hexad.Cluster;
+using Hexad.Engine.Tests.Cluster;
+using Hexad.Engine.Tests.OneServer;
+using Hexad.Engine.Tests.SingleShard;
+using Hexad.Options;
+using Xunit;
+using static Hexad.Engine.Tests.Groups.GroupScene;
+
+namespace Hexad.Engine.Tests.Groups;
+
+/// <summary>Groups are added and removed while the cluster runs.</summary>
+public sealed class GroupChangeTests
+{
+    private const string Ok = ShardedCluster.Ok, Add = $"CLUSTER KEY-GROUPS ADD {Rq}";
+
+    [Fact]
+    public void A_change_is_called_off_while_any_database_has_a_key_that_would_move()
+    {
+        ShardedCluster cluster = PortScene.Start(replicas: 1, change: static options => options.ClusterDatabases = 4);
+        Assert.Equal("+OK +OK", cluster.Talk($"SELECT 3; SET {Stray} 1"));
+        cluster.Change($"ADD {Rq}");
+        cluster.AssertAllHave("");
+        Assert.Contains($"called_off:there are keys that would get another hash slot, such as {Stray}",
+            cluster.Ask(cluster[ShardOf(ShardedCluster.SlotOf(Stray))], "INFO cluster"), StringComparison.Ordinal);
+        Assert.Equal("+OK :1", cluster.Talk($"SELECT 3; DEL {Stray}"));
+        cluster.Change($"ADD {Rq}");
+        Assert.Equal("+OK", cluster.Talk($"SET {Stray} 2"));
+        cluster.Change("REMOVE rq");
+        cluster.AssertAllHave(Rq);
+        Assert.Equal(":1", cluster.Talk($"DEL {Stray}"));
+        cluster.Change("REMOVE rq");
+        cluster.AssertAllHave("");
+        Assert.All(cluster.Net.Hosts, static host =>
+            Assert.DoesNotContain("key-groups", Encoding.ASCII.GetString(host.Disk["nodes.conf"]), StringComparison.Ordinal));
+    }
+
+    [Theory]
+    [InlineData(GroupStage.Closed)]
+    [InlineData(GroupStage.Clean)]
+    [InlineData(GroupStage.Switched)]
+    public void A_change_ends_alike_on_all_nodes_after_a_crash_and_can_be_repeated(GroupStage stage)
+    {
+        ShardedCluster cluster = PortScene.Start(replicas: 1, isDurable: true, static options => options.AppendOnly = true);
+        Assert.Equal("+OK :1 +OK", cluster.Talk($"SET {Stray} old; DEL {Stray}; MSET a 1 b 2 c 3"));
+        NetHost victim = Interrupt(cluster, stage, 1);
+        victim.Kill();
+        cluster.Net.Run(8000);
+        Assert.Equal("*3 $1 1 $1 2 $1 3", cluster.Talk("MGET a b c"));
+        cluster.Restart(victim);
+        cluster.Settle();
+        cluster.Change($"ADD {Rq}");
+        cluster.AssertAllHave(Rq);
+        Assert.Equal("+OK", cluster.Talk($"SET {Stray} new"));
+        cluster.Net.Run(2000);
+        foreach (NetHost host in cluster.Net.Hosts) cluster.Restart(host);
+        Assert.Equal("$3 new :4", cluster.Talk($"GET {Stray}; DBSIZE"));
+    }
+
+    [Fact]
+    public void While_a_clean_node_is_lost_only_the_prefix_is_closed_until_it_is_forgotten()
+    {
+        ShardedCluster cluster = PortScene.Start(replicas: 1);
+        NetClient watcher = cluster[ShardOf(ShardedCluster.SlotOf(Stray))].Connect();
+        Assert.Equal("+OK", cluster.Talk(watcher, $"WATCH {Stray}"));
+        NetClient waiter = cluster[ShardOf(ShardedCluster.SlotOf(Stray))].Connect().Post($"BLPOP {Stray} 0");
+        NetHost lost = Interrupt(cluster, GroupStage.Clean, 4);
+        string id = NetScene.Id(lost);
+        lost.Kill();
+        cluster.Net.Hosts.Remove(lost);
+        cluster.Net.Run(1000);
+        Assert.StartsWith("-TRYAGAIN", cluster.Hear(waiter), StringComparison.Ordinal);
+        Assert.Equal("+OK *-1", cluster.Talk(watcher, "MULTI; EXEC"));
+        foreach (string call in (string[])[$"SET {Stray} 1", $"MSET a 1 {Stray} 1", $"EVAL redis.call('set','rq:x:{{a}}',1) 1 a"])
+            Assert.StartsWith("-", cluster.Talk(call), StringComparison.Ordinal);
+        Assert.Equal("+OK :2", cluster.Talk("MSET b 1 c 2; DBSIZE"));
+        Assert.Contains("being changed", cluster.Ask(cluster[0], "CLUSTER MIGRATION IMPORT 9000 9000"), StringComparison.Ordinal);
+        Assert.Contains("not ended yet", cluster.Ask(cluster[0], "CLUSTER KEY-GROUPS ADD x=x:"), StringComparison.Ordinal);
+        foreach (NetHost host in cluster.Net.Hosts) Assert.Equal(Ok, cluster.Ask(host, $"CLUSTER FORGET {id}"));
+        cluster.Settle();
+        cluster.AssertAllHave(Rq);
+    }
+
+    [Fact]
+    public void A_log_that_has_dropped_the_slot_of_a_key_does_not_bring_it_back_under_the_new_groups()
+    {
+        ShardedCluster cluster = PortScene.Start(change: static options => options.AppendOnly = true);
+        int slot = ShardedCluster.SlotOf(Stray);
+        NetHost first = cluster[ShardOf(slot)];
+        Assert.Equal("+OK", cluster.Talk($"SET {Stray} old"));
+        cluster.Move(slot, cluster[ShardOf(Slot)]);
+        Assert.Equal(":1", cluster.Talk($"DEL {Stray}"));
+        cluster.Net.Run(1000);
+        Interrupt(cluster, GroupStage.Switched, ShardOf(slot));
+        cluster.Restart(first);
+        cluster.Settle();
+        cluster.AssertAllHave(Rq);
+        Assert.Equal(0, first.Node.State.Databases.KeyCount);
+    }
+
+    [Fact]
+    public void A_full_disk_calls_a_change_off_and_a_node_that_is_down_prevents_it()
+    {
+        ShardedCluster cluster = PortScene.Start(replicas: 1);
+        Assert.Equal(Ok, cluster.Ask(cluster[4], "SAVE"));
+        cluster[4].Failing = Serving.Seam.FileVerb.Append;
+        cluster.Change($"ADD {Rq}");
+        cluster.AssertAllHave("");
+        Assert.Contains("cannot write its files", cluster.Ask(cluster[4], "INFO cluster"), StringComparison.Ordinal);
+        cluster[4].Kill();
+        cluster.Net.Run(5000);
+        Assert.Contains("127.0.0.1:7005 does not answer", cluster.Ask(cluster[0], Add), StringComparison.Ordinal);
+    }
+
+    [Theory]
+    [InlineData("ADD a", "-ERR A key group is written")]
+    [InlineData("ADD mine=rq:a", "-ERR The prefix")]
+    [InlineData("LIST x", "-ERR syntax error")]
+    [InlineData("REMOVE unknown", "+OK")]
+    public void Bad_arguments_change_nothing(string arguments, string reply)
+    {
+        (NodeNet net, NetHost host, NetClient client) = NetScene.Fresh();
+        Assert.Equal(Ok, NetScene.Await(net, client, Add));
+        Assert.StartsWith(reply, NetScene.Await(net, client, $"CLUSTER KEY-GROUPS {arguments}"), StringComparison.Ordinal);
+        Assert.Equal(GroupStatus.Settled(1, Core.KeyGroups.Parse(Rq)), StatusOf(host));
+    }
+
+    [Fact]
+    public void A_single_shard_gets_groups_with_its_keys_in_place_and_keeps_them_in_its_conversion()
+    {
+        const string Script = "EVAL return(redis.call('get',ARGV[1])) 1 rq:queue";
+        var scene = new ShardScene(change: static options => options.AppendOnly = true);
+        Assert.Equal(Ok, scene.Ask(scene[0], $"SET {Stray} 1"));
+        Assert.Equal("$1\r\n1\r\n", scene.Ask(ShardScene.Relayed(scene[0]), $"{Script} {Stray}"));
+        Assert.Contains($"add {Rq}", scene.Ask(scene[0], "CLUSTER SINGLE-SHARD CHECK"), StringComparison.Ordinal);
+        Assert.Equal(Ok, scene.Ask(scene[0], Add));
+        scene.Until(() => scene.Net.Hosts.All(static host => StatusOf(host) is { Stage: GroupStage.Open, Groups.IsEmpty: false }));
+        Assert.Equal(Ok, scene.Ask(scene[0], "CLUSTER SINGLE-SHARD CONVERT FORCE"));
+        foreach (NetHost host in scene.Net.Hosts)
+        {
+            scene.Net.Run(1000);
+            host.Kill();
+            host.Change = Sharded;
+            host.Boot();
+            scene.Net.Run(8000);
+        }
+
+        Assert.Equal("$1\r\n1\r\n", scene.Ask(ShardScene.Relayed(scene[0]), $"{Script} {Stray}"));
+        Assert.All(scene.Net.Hosts, static host => Assert.Equal(1, host.Node.State.Databases.CountInSlot(new((ushort)Slot))));
+    }
+
+    private static void Sharded(NodeOptions options) =>
+        (options.ClusterSingleShard, options.SentinelPort, options.ClusterDatabases) = (false, 0, 16);
+
+    private static NetHost Interrupt(ShardedCluster cluster, GroupStage stage, int node)
+    {
+        cluster[0].Connect().Post(Add);
+        for (int ms = 0; ms < 20_000 && StatusOf(cluster[node]).Stage != stage; ms++) cluster.Net.Run(1);
+        Assert.Equal(stage, StatusOf(cluster[node]).Stage);
+        return cluster[node];
+    }
+}
