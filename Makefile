@@ -52,7 +52,7 @@ dist:
 demo:
 	@scripts/prepare build
 	@scripts/build
-	@out/hexad up --durable
+	@out/hexad up --durable --key-groups
 
 test:
 	@scripts/prepare build

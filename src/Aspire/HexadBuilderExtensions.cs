@@ -96,6 +96,21 @@ public static class HexadBuilderExtensions
         return builder.WithHealthCheck(key).OnInitializeResource((_, _, cancellation) => start.RunAsync(cancellation));
     }
 
+    /// <summary>Gives a new cluster prefixes whose keys share a slot, so that a library's scripts work on its primary ports.</summary>
+    /// <param name="builder">The cluster.</param>
+    /// <param name="groups">Each is <c>name=prefix,prefix</c>, or <c>known</c>. Without any: the groups of the known job queues.</param>
+    public static IResourceBuilder<HexadClusterResource> WithKeyGroups(this IResourceBuilder<HexadClusterResource> builder,
+        params string[] groups)
+    {
+        ArgumentNullException.ThrowIfNull(builder);
+        ArgumentNullException.ThrowIfNull(groups);
+        HexadOptions options = ((IHexadResource)builder.Resource).Options;
+        string text = groups.Length == 0 ? KeyGroups.KnownWord : string.Join(';', groups);
+        options.KeyGroups = options.KeyGroups.TryAdd(text, out KeyGroups? all, out string? error)
+            ? all : throw new ArgumentException($"{error}.", nameof(groups));
+        return builder;
+    }
+
     /// <summary>
     /// Makes a cluster of one shard a standalone server to clients: any keys may meet in a command, and there are several databases. The
     /// connection string names the primary ports, on which every node leads to the current primary.

@@ -4,6 +4,7 @@ using System.Globalization;
 using System.Threading;
 using System.Threading.Tasks;
 using Aspire.Hosting.ApplicationModel;
+using Hexad.Core;
 using Hexad.Options;
 
 namespace Hexad.Hosting.Aspire;
@@ -24,6 +25,9 @@ internal sealed class HexadOptions
 
     /// <summary>Makes the shards of a cluster durable; null if they are not meant to be.</summary>
     public DurableStart? Durability { get; set; }
+
+    /// <summary>The key groups of a new cluster.</summary>
+    public KeyGroups KeyGroups { get; set; } = KeyGroups.None;
 
     /// <summary>The option <c>databases</c>. The server itself refuses a value that is no number.</summary>
     public int Databases => int.TryParse(_values.GetValueOrDefault("databases"), CultureInfo.InvariantCulture, out int count)

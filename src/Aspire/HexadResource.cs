@@ -81,7 +81,8 @@ public sealed class HexadResource : ExecutableResource, IHexadResource
         // A node that starts again has its own list.
         string nodes = Path.Combine(folder, "nodes.conf");
         string? list = SentinelPort is null ? NodeList : NewCluster.AsSingleShard(NodeList!, _options.Databases);
-        if (list is not null && !File.Exists(nodes)) await File.WriteAllTextAsync(nodes, list, cancellation).ConfigureAwait(false);
+        if (list is not null && !File.Exists(nodes))
+            await File.WriteAllTextAsync(nodes, NewCluster.WithKeyGroups(list, _options.KeyGroups), cancellation).ConfigureAwait(false);
         return ["exec", "--runtimeconfig", runtime, typeof(HexadResource).Assembly.Location, config];
     }
 

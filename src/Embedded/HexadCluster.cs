@@ -8,6 +8,7 @@ using System.Text;
 using System.Threading;
 using System.Threading.Tasks;
 using Hexad.Cluster;
+using Hexad.Core;
 
 namespace Hexad.Embedded;
 
@@ -26,6 +27,7 @@ public sealed class HexadCluster : IAsyncDisposable
 {
     private const int MaxNodes = 200;
     private const int MinDurableNodes = 3;
+    private readonly KeyGroups _keyGroups;
     private const int LookEveryMs = 5;
 
     private readonly int _shards;
@@ -49,7 +51,9 @@ public sealed class HexadCluster : IAsyncDisposable
         if (_options.Durable && shards * (replicasPerShard + 1) < MinDurableNodes)
             throw new ArgumentException($"A durable cluster needs {MinDurableNodes} nodes or more, so that a majority outlives each one.");
         if (_options.SingleShard && shards != 1) throw new ArgumentException("The option SingleShard needs shards: 1.", nameof(shards));
-        _group = new NodeGroup(_options);
+        if (!KeyGroups.TryParse(string.Join(';', _options.KeyGroups), out KeyGroups? groups, out string? error))
+            throw new ArgumentException($"{error}.");
+        (_group, _keyGroups) = (new NodeGroup(_options), groups);
     }
 
     /// <summary>
@@ -84,7 +88,7 @@ public sealed class HexadCluster : IAsyncDisposable
         {
             _group.Create(_shards * (_replicasPerShard + 1), _shards, firstAddress: 2);
             string[] files = NewCluster.Files([.. _group.Nodes.Select(static node => node.Describe())], _shards);
-            for (int i = 0; i < files.Length; i++) _group.Nodes[i].NodeList = files[i];
+            for (int i = 0; i < files.Length; i++) _group.Nodes[i].NodeList = NewCluster.WithKeyGroups(files[i], _keyGroups);
             await Task.WhenAll(_group.Nodes.Select(static node => node.StartAsync())).ConfigureAwait(false);
             await WaitAsync(cancellationToken).ConfigureAwait(false);
             if (!_options.Durable) return;

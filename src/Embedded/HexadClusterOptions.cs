@@ -1,4 +1,5 @@
 using System;
+using System.Collections.Generic;
 
 namespace Hexad.Embedded;
 
@@ -28,6 +29,12 @@ public sealed class HexadClusterOptions : HexadServerOptions
     /// <see cref="HexadNode.PrimaryPort"/>, which the connection string names. The keys of a script must still share a slot.
     /// </summary>
     public bool OneServer { get; set; }
+
+    /// <summary>
+    /// Prefixes whose keys share a slot, so that a library's scripts work with <see cref="OneServer"/>. Each is <c>name=prefix,prefix</c>,
+    /// or <c>known</c> for the groups of BullMQ, RQ and other job queues.
+    /// </summary>
+    public IList<string> KeyGroups { get; } = [];
 
     /// <summary>
     /// How long <see cref="HexadCluster"/> waits at most for a healthy cluster: at the start, after a failover, and in

@@ -69,7 +69,8 @@ public abstract partial class PageScene : IDisposable
         Directory.CreateDirectory(Path.Combine(Folder, "bin"));
         Script("out/hexad", $"exec '{SourceTree.Hexad}' \"$@\"");
         Script("bin/make",
-            $"/usr/bin/make -n -C '{SourceTree.Root}' \"$@\" >/dev/null\nif [ \"$1\" = demo ]; then out/hexad up --durable --detach; fi");
+            $"/usr/bin/make -n -C '{SourceTree.Root}' \"$@\" >/dev/null\n"
+            + "if [ \"$1\" = demo ]; then out/hexad up --durable --key-groups --detach; fi");
     }
 
     private void Script(string name, string text)

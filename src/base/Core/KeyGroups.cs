@@ -8,7 +8,7 @@ using System.Text;
 namespace Hexad.Core;
 
 /// <summary>
-/// The key groups of a cluster, and the function from key to slot that they define (decision 170). Immutable. As text, the groups are
+/// The key groups of a cluster, and the function from key to slot that they define (decision 180). Immutable. As text, the groups are
 /// written <c>name=prefix,prefix;name=prefix</c>, in the order of their names.
 /// </summary>
 public sealed class KeyGroups : IEquatable<KeyGroups>
@@ -17,6 +17,9 @@ public sealed class KeyGroups : IEquatable<KeyGroups>
 
     /// <summary>How the reason begins if a change was called off for keys. The tool looks for it.</summary>
     public const string KeysExist = "there are keys that would get another hash slot";
+
+    /// <summary>The id of their record in an RDB file: the module name "keygroups", version 0.</summary>
+    public const ulong RecordId = 0x91ECA0AE8BA9B000;
 
     /// <summary>The word that stands for the groups of <see cref="Known"/>.</summary>
     public const string KnownWord = "known";

@@ -36,6 +36,7 @@ internal sealed class MetricsText : InfoText
         else if (After("latency_percentiles_usec_", name) is { } timed) Latencies(timed, value);
         else if (After("durability_", name) is { } field) DurabilityMetrics.Add(_page, field, value);
         else if (After("txn_", name) is { } figure) TransactionMetrics.Add(_page, figure, value);
+        else if (After("key_group_", name) is { } group) KeyGroup(group, Fields(value));
         else if (After("io_thread_", name) is { } thread) Thread(thread, Fields(value));
         else if (name is "main_thread_cpu_percent" or "main_thread_busy_percent" or "available_cpus") Add("hexad_" + name, value);
         // The value alone does not tell: master_host may be any text.
@@ -63,6 +64,13 @@ internal sealed class MetricsText : InfoText
         bool isAboutPrimary = name is "master_link_up" or "master_last_io_seconds_ago" or "master_sync_in_progress" or "slave_repl_offset";
         if (isAboutPrimary) Add(MetricNames.Of(name), value, ("master_host", Fact("master_host")), ("master_port", Fact("master_port")));
         else Add(MetricNames.Of(name), value);
+    }
+
+    private void KeyGroup(string group, Dictionary<string, string> fields)
+    {
+        Add("hexad_key_group_keys", fields["keys"], ("group", group));
+        Add("hexad_key_group_bytes", fields["bytes"], ("group", group));
+        Add("hexad_key_group_calls_total", fields["calls"], ("group", group));
     }
 
     private void Command(string command, Dictionary<string, string> fields)

@@ -54,6 +54,7 @@ public static class NodeReport
         json.WriteBoolean("countsHotKeys", serving.Observer.HotKeys.Rates is not null);
         if (cluster is not { IsStarted: true }) return;
         Write(json, "events", Events(cluster));
+        Write(json, "groups", Groups(cluster));
         Write(json, "moves", MoveReport.Running(node, slotMigrations!, cluster.Machine));
         Write(json, "endedMoves", MoveReport.Ended(node, slotMigrations!));
         if (cluster.Machine.Myself.ServesSlots) Load(json, node, cluster.Machine.Myself.Slots);
@@ -156,6 +157,18 @@ public static class NodeReport
             [
                 ("name", NameOf(index)), ("on", index.IsJson ? "JSON" : "hashes"), ("documents", index.Documents), ("bytes", index.Bytes),
                 ("percent", (long)(index.Progress * 100)), ("failures", index.Failures),
+            ];
+        }
+    }
+
+    private static IEnumerable<(string, object)[]> Groups(ClusterModule cluster)
+    {
+        foreach ((KeyGroup group, long keys, long bytes, long calls) in cluster.KeyGroups.Uses())
+        {
+            yield return
+            [
+                ("name", group.Name), ("prefixes", group.PrefixText), ("slot", (long)group.Slot.Value), ("keys", keys), ("bytes", bytes),
+                ("calls", calls),
             ];
         }
     }

@@ -46,9 +46,10 @@ public static class NewCluster
     public static string AsSingleShard(string file, int databases) =>
         file.Replace(" lastVoteEpoch ", $" singleShard {databases},{file[..HexId.TextLength]},0 lastVoteEpoch ", StringComparison.Ordinal);
 
-    /// <summary>Gives the cluster in one of these files key groups. This has to be the last change of the file.</summary>
+    /// <summary>Gives the cluster in one of these files key groups.</summary>
     public static string WithKeyGroups(string file, KeyGroups groups) =>
-        groups.IsEmpty ? file : $"{GroupMembership.LineName} {GroupStatus.Settled(1, groups)}\n{file}";
+        groups.IsEmpty ? file
+            : file.Replace("\nvars ", $"\n{GroupMembership.LineName} {GroupStatus.Settled(1, groups)}\nvars ", StringComparison.Ordinal);
 
     private static int FirstSlot(int shard, int shards) => shard * SlotIndex.Count / shards;
 

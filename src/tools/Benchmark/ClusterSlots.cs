@@ -20,19 +20,20 @@ public sealed class ClusterSlots
     private readonly Lock _lock = new();
     private long _readAt;
 
-    private ClusterSlots(Credentials credentials) => _credentials = credentials;
+    private ClusterSlots(Credentials credentials, KeyGroups groups) => (_credentials, Tags) = (credentials, Workload.MakeTags(groups));
 
     /// <summary>The primaries.</summary>
     public List<LoadTarget> Targets { get; } = [];
 
     /// <summary>A hash tag for each slot.</summary>
-    public byte[][] Tags { get; } = Workload.MakeTags();
+    public byte[][] Tags { get; }
 
     /// <summary>Asks a node for the primaries and their slots.</summary>
     /// <exception cref="ConnectionException">That failed; the message is the reason.</exception>
     internal static ClusterSlots Read(Connection connection, Credentials credentials)
     {
-        var cluster = new ClusterSlots(credentials);
+        string named = InfoText.Field(connection.Call("INFO", "cluster").Text, "cluster_key_groups") ?? "";
+        var cluster = new ClusterSlots(credentials, KeyGroups.TryParse(named, out KeyGroups? groups, out _) ? groups : KeyGroups.None);
         foreach ((Endpoint primary, List<ushort> slots) in cluster.Ask(connection))
         {
             if (!SocketAddress.TryResolve(primary.Host, primary.Port, out SocketAddress address))

@@ -118,8 +118,8 @@ public sealed class Workload
         for (int i = RandomMark.Length - 1; i >= 0; i--, number /= 10) request[position + i] = (byte)('0' + number % 10);
     }
 
-    /// <summary>A hash tag for each slot, such as <c>{06S}</c> for slot 0.</summary>
-    public static byte[][] MakeTags()
+    /// <summary>A hash tag for each slot, such as <c>{06S}</c> for slot 0. One that is in a key group is the last choice.</summary>
+    public static byte[][] MakeTags(KeyGroups groups)
     {
         var tags = new byte[SlotIndex.Count][];
         int missing = tags.Length;
@@ -129,7 +129,7 @@ public sealed class Workload
             int rest = n;
             for (int i = 0; i < inner.Length; i++, rest /= TagDigits.Length) inner[i] = TagDigits[rest % TagDigits.Length];
             int slot = SlotIndex.Of(inner).Value;
-            if (tags[slot] is not null) continue;
+            if (tags[slot] is not null || (n < Math.Pow(TagDigits.Length, inner.Length) && groups.GroupOf(inner) is not null)) continue;
             tags[slot] = [(byte)'{', .. inner, (byte)'}'];
             missing--;
         }

@@ -38,13 +38,15 @@ public static class ClusterCommands
         Patience = ("patience <arg>", "Seconds to wait without progress (default: 60)"),
         Require = ("require <option=value>", "Fails at once if a node has another value"),
         Uptime = ("uptime <arg>", "Waits until all nodes have run for this many seconds, as for caches of the DNS"),
+        KnownGroups = ("key-groups", "Gives a new cluster the key groups of BullMQ, RQ, Dramatiq and other job queues"),
+        OwnGroup = ("key-group <name=prefix,...>", "Gives a new cluster a key group: all keys with these prefixes share a slot"),
         Eviction = ("allow-eviction", "Moves slots although their target has to evict keys"),
         MissingReplicas = ("allow-missing-replicas", "Moves slots although a replica of the target could be elected without them");
 
     private static readonly Row[] Rows =
     [
         new("create", -2, "host1:port1 ... hostN:portN", "Makes a cluster of empty nodes.", ShardReplicas,
-            ("durable", "Makes every shard durable: no acknowledged write is lost")),
+            ("durable", "Makes every shard durable: no acknowledged write is lost"), KnownGroups, OwnGroup),
         new("check", -1, AnyNode, "Checks that all slots are served, and that the nodes agree and are ready.", Owners),
         new("info", -1, AnyNode, "Lists the masters with their numbers of keys, slots and replicas."),
         new("fix", -1, AnyNode, "Finishes half-moved slots, and assigns slots that have no master.", Owners,
@@ -64,7 +66,7 @@ public static class ClusterCommands
             ("master-id <arg>", "ID or address of its master (default: one with the fewest replicas, far from the new node)")),
         new("del-node", 2, "host:port node_id", "Removes a node that has no slots."),
         new("scale", -1, "host1:port1 ... hostN:portN", "Creates, grows or regroups a cluster until these nodes are equal shards.",
-            KeptReplicas, ("durable", "Makes every shard durable"), Patience, Require, Uptime, Eviction,
+            KeptReplicas, ("durable", "Makes every shard durable"), KnownGroups, OwnGroup, Patience, Require, Uptime, Eviction,
             ("follow", "Waits while the latest run of scale or shrink has asked for another shape"),
             ("when <option=value>", "Moves no data until all nodes have this value, as after a rolling update")),
         new("shrink", -1, "host1:port1 ... hostN:portN", "Moves slots, replicas and votes to these nodes, and removes all others.",
@@ -75,6 +77,9 @@ public static class ClusterCommands
             ("only-masters", "Sends it only to masters"), ("only-replicas", "Sends it only to replicas")),
         new("set-timeout", 2, "host:port milliseconds", "Sets cluster-node-timeout on all nodes."),
         new("durability", 2, "host:port on|off", "Makes all shards durable, so that no acknowledged write is lost, or ends that."),
+        new("key-groups", -1, "host:port [add known|name=prefix,... | remove name]",
+            "Lists or changes the prefixes whose keys share a slot.",
+            ("delete-keys", "Deletes the keys that would get another slot; make a backup first")),
         new("import", 1, "host:port", "Moves the keys in database 0 of a single server to the cluster.",
             ("from <arg>", "host:port of that server"), ("from-user <arg>", "Username for that server"),
             ("from-pass <arg>", "Password for that server"), ("from-askpass", "Asks for that password"),
@@ -83,6 +88,7 @@ public static class ClusterCommands
         new("backup-check", 1, "backup_directory", "Checks without a cluster that a backup has all slots, and that its files load."),
         new("restore", 2, "host:port backup_directory", "Copies the keys of a backup, or of one RDB file, to a cluster.",
             ("only-slots <arg>", "Copies only the keys of these slots, such as 0-5460,7000"),
+            ("only-regrouped", "Copies only the keys that a change of the key groups has given another slot"),
             ("only-missing", "Copies only the keys that the cluster lacks"),
             ("only-definitions", "Copies no keys, only the search indexes and function libraries that the cluster lacks"),
             ("replace", "Overwrites existing keys, which undoes all writes to them since the backup")),
@@ -128,7 +134,9 @@ public static class ClusterCommands
             return 1;
         }
 
-        return Dispatch(request, log);
+        if (KeyGroups.TryParse(request.KeyGroups, out _, out string? error)) return Dispatch(request, log);
+        log.Refuse($"[ERR] {error}.");
+        return 1;
     }
 
     /// <summary>The help: all commands with their options.</summary>
@@ -169,7 +177,7 @@ public static class ClusterCommands
             case "add-node":
                 return TryEndpoint([arguments[0]], log, out Endpoint added) && TryEndpoint([arguments[1]], log, out Endpoint existing)
                     ? new NodeCommands(request, log).Add(added, existing) : 1;
-            case "del-node" or "call" or "set-timeout" or "durability" or "backup" or "restore":
+            case "del-node" or "call" or "set-timeout" or "durability" or "key-groups" or "backup" or "restore":
                 return TryEndpoint([arguments[0]], log, out Endpoint first) ? OnNode(request, log, first) : 1;
             default:
                 return TryEndpoint(arguments, log, out Endpoint any) ? OnCluster(request, log, any) : 1;
@@ -181,6 +189,7 @@ public static class ClusterCommands
         "del-node" => new NodeCommands(request, log).Remove(node, request.Arguments[1]),
         "call" => new NodeCommands(request, log).Call(node, request.Arguments.Skip(1).ToList()),
         "set-timeout" => new NodeCommands(request, log).SetTimeout(node, request.Arguments[1]),
+        "key-groups" => new KeyGroupsCommand(request, log).Run(node, [.. request.Arguments.Skip(1)]),
         "durability" => new DurabilityCommand(request, log).Run(node, request.Arguments[1]),
         "backup" => new TransferCommands(request, log).Backup(node, request.Arguments[1]),
         _ => new TransferCommands(request, log).Restore(node, request.Arguments[1]),
@@ -202,7 +211,7 @@ public static class ClusterCommands
         using ClusterMap? map = ClusterMap.Load(node, log, request.Credentials);
         if (map is null) return 1;
         var check = new ClusterCheck(map, log, request) { Fixer = request.Command == "fix" ? new SlotFixer(map, log, request) : null };
-        bool shown = check.ShowSummary();
+        bool shown = check.ShowSummary() && GroupState.Show(map, log);
         return summaryOnly ? (shown ? 0 : 1) : check.Run(quiet: false) ? 0 : 1;
     }
 

@@ -1,5 +1,6 @@
 using System;
 using Hexad.Client;
+using Hexad.Core;
 
 namespace Hexad.ClusterTool;
 
@@ -17,6 +18,9 @@ public static class ClusterOptions
         "json" => request with { Json = true },
         "slave" => request with { Slave = true },
         "durable" => request with { Durable = true },
+        "key-groups" => request with { KeyGroups = $"{request.KeyGroups};{KeyGroups.KnownWord}" },
+        "delete-keys" => request with { DeleteKeys = true },
+        "only-regrouped" => request with { OnlyRegrouped = true },
         "before-update" => request with { BeforeUpdate = true },
         "reshape" => request with { Reshape = true },
         "follow" => request with { Follow = true },
@@ -41,6 +45,7 @@ public static class ClusterOptions
         "replicas" => request with { Replicas = CNumber.Int32(value), ReplicasText = value },
         "patience" => request with { PatienceSeconds = int.TryParse(value, out int seconds) ? seconds : -1 },
         "uptime" => request with { UptimeSeconds = int.TryParse(value, out int uptime) ? uptime : -1 },
+        "key-group" => request with { KeyGroups = $"{request.KeyGroups};{value}" },
         "when" => request with { When = value },
         "require" => request with { Require = value },
         "master-id" => request with { MasterId = value },

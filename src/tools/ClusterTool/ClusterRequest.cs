@@ -39,6 +39,15 @@ public sealed record ClusterRequest
     /// <summary>Whether the shards of a new cluster are durable.</summary>
     public bool Durable { get; init; }
 
+    /// <summary>The key groups of a new cluster, as text.</summary>
+    public string KeyGroups { get; init; } = "";
+
+    /// <summary>Whether key-groups deletes the keys that would get another slot.</summary>
+    public bool DeleteKeys { get; init; }
+
+    /// <summary>Whether restore copies only the keys that have another slot in the cluster than in the backup.</summary>
+    public bool OnlyRegrouped { get; init; }
+
     /// <summary>How long scale, shrink and recover wait without progress.</summary>
     public int PatienceSeconds { get; init; } = 60;
 

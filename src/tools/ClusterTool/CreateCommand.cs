@@ -24,6 +24,8 @@ public sealed class CreateCommand(ClusterRequest request, ClusterLog log)
 
     private DurabilityCommand Durability => new(request, log) { PatienceMs = ConnectReplicasMs };
 
+    private KeyGroups Groups => KeyGroups.Parse(request.KeyGroups);
+
     // Without a number, all nodes of a single shard but one are replicas.
     private int Replicas => request.Replicas == 0 && _nodes[0].IsSingleShard ? _nodes.Count - 1 : request.Replicas;
 
@@ -37,6 +39,7 @@ public sealed class CreateCommand(ClusterRequest request, ClusterLog log)
             if (IsCreated())
             {
                 log.Good("[OK] These nodes already form this cluster.");
+                if (!Groups.IsEmpty && new KeyGroupsCommand(request, log).Run(_nodes[0].Endpoint, ["add", $"{Groups}"]) != 0) return 1;
                 return request.Durable ? Durability.Run(_nodes[0].Endpoint, "on") : 0;
             }
 
@@ -204,6 +207,15 @@ public sealed class CreateCommand(ClusterRequest request, ClusterLog log)
     private List<PlanStep> Steps(CreationPlan plan)
     {
         var steps = new List<PlanStep>();
+        if (!Groups.IsEmpty)
+        {
+            steps.Add(new PlanStep("key-groups", $"Set the key groups '{Groups}'",
+                () => _nodes.TrueForAll(node => node.Do("CLUSTER", "KEY-GROUPS", "ADD", $"{Groups}")))
+            {
+                Facts = [("groups", $"{Groups}")],
+            });
+        }
+
         for (int i = 0; i < _nodes.Count; i++)
         {
             (ClusterNode node, PlannedNode planned) = (_nodes[i], plan.Nodes[i]);
@@ -255,7 +267,7 @@ public sealed class CreateCommand(ClusterRequest request, ClusterLog log)
         bool needsVoters = !request.Durable && plan.Masters.Count < FewestMasters;
         if (needsVoters && plan.Nodes.Any(static node => node.Master is not null)) AwaitVoters();
         using ClusterMap? map = ClusterMap.Load(_nodes[0].Endpoint, log, request.Credentials);
-        if (map is null || !new ClusterCheck(map, log, request).Run(quiet: false)) return false;
+        if (map is null || !new ClusterCheck(map, log, request).Run(quiet: false) || !GroupState.Show(map, log)) return false;
         if (request.Durable)
         {
             if (ShardHealth.Of(map, log.Commands)?.Show(log) is null) return false;

@@ -22,7 +22,8 @@ public sealed class Doctor(ClusterRequest request, ClusterLog log)
         }
 
         var diagnosis = new Diagnosis(patients, [.. map.Missing], log.Commands) { LeftOut = map.LeftOut, Busy = map.Busy };
-        List<Finding> findings = diagnosis.Findings();
+        List<Finding> findings = [.. diagnosis.Findings(), .. GroupFindings(map)];
+        if (!GroupState.Show(map, log)) return 1;
         foreach ((string problem, string reason, string remedy) in findings)
         {
             log.Bad(problem);
@@ -33,6 +34,25 @@ public sealed class Doctor(ClusterRequest request, ClusterLog log)
         if (diagnosis.Outages.SingleZone is { } note) log.Note(note);
         if (findings.Count == 0) log.Good($"[OK] Nothing is wrong with the {map.Nodes.Count} nodes.");
         return findings.Count == 0 ? 0 : 1;
+    }
+
+    private IEnumerable<Finding> GroupFindings(ClusterMap map)
+    {
+        (ClusterNode Node, GroupState? State)[] all = [.. map.Nodes.Select(static node => (node, GroupState.Of(node)))];
+        if (all.Any(static each => each.State is { IsChanging: true }))
+        {
+            yield return new Finding("A change of the key groups has not ended.",
+                "The keys that it concerns get TRYAGAIN, and no slot moves.",
+                "It ends by itself when all nodes are up. Remove a node that is lost for good.");
+            yield break;
+        }
+
+        GroupState? newest = all.Select(static each => each.State).MaxBy(static state => state?.Version);
+        foreach ((ClusterNode node, _) in all.Where(each => each.State?.Groups.Equals(newest!.Groups) == false))
+        {
+            yield return new Finding($"Node {node.Address} has other key groups than the cluster.",
+                "It refuses their keys, and neither replicates nor moves slots.", "Start it with its newest nodes.conf.");
+        }
     }
 
     private Patient? Examine(ClusterNode node)

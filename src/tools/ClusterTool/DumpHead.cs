@@ -1,11 +1,15 @@
+using System;
+using System.Buffers.Binary;
+using System.IO;
+using System.Linq;
+using System.Text;
+using Hexad.Core;
+
 // What an RDB file has before its keys, as a file of its own:
 //
 //   magic and version   (AUX name value | MODULE_AUX id (tag value)* 0 | FUNCTION source)*   │   keys …
 //
 // Redis has no command that returns the whole definition of a search index, but the definitions are in this part.
-using System;
-using System.Buffers.Binary;
-using System.IO;
 
 namespace Hexad.ClusterTool;
 
@@ -17,6 +21,29 @@ public sealed class DumpHead(Func<byte> next)
     private const int FloatTag = 3, DoubleTag = 4, StringTag = 5, Compressed = 3;
 
     private readonly System.Buffers.ArrayBufferWriter<byte> _taken = new();
+
+    /// <summary>The key groups that the head has named.</summary>
+    public KeyGroups KeyGroups { get; private set; } = KeyGroups.None;
+
+    /// <summary>The key groups of an RDB file, or of the append-only file in a directory. Loading reports a damaged file.</summary>
+    public static KeyGroups KeyGroupsOf(string path)
+    {
+        try
+        {
+            string? name = DumpServer.ManifestIn(path) is not { } manifest ? path : File.ReadLines(manifest)
+                .Select(line => line.Split(' ') is ["file", var file, _, _, "type", "b", ..] ? Path.Combine(path, file) : null)
+                .FirstOrDefault(static file => file is not null);
+            if (name is null) return KeyGroups.None;
+            using var reader = new BinaryReader(File.OpenRead(name));
+            var head = new DumpHead(reader.ReadByte);
+            head.Read();
+            return head.KeyGroups;
+        }
+        catch (Exception e) when (e is IOException or InvalidDataException or UnauthorizedAccessException)
+        {
+            return KeyGroups.None;
+        }
+    }
 
     /// <summary>Returns a whole file without keys, and without a checksum.</summary>
     /// <exception cref="InvalidDataException">It is too long.</exception>
@@ -35,13 +62,19 @@ public sealed class DumpHead(Func<byte> next)
 
     private void SkipModule()
     {
-        Length(out _);
+        bool namesGroups = Length(out _) == KeyGroups.RecordId;
         for (ulong tag; (tag = Length(out _)) != 0;)
         {
-            if (tag == StringTag) SkipString();
+            if (tag == StringTag && namesGroups) TakeKeyGroups();
+            else if (tag == StringTag) SkipString();
             else if (tag is FloatTag or DoubleTag) Take(tag == FloatTag ? 4u : 8u);
             else Length(out _);
         }
+    }
+
+    private void TakeKeyGroups()
+    {
+        if (KeyGroups.TryParse(Encoding.Latin1.GetString(Take(Length(out _))), out KeyGroups? groups, out _)) KeyGroups = groups;
     }
 
     private void SkipString()

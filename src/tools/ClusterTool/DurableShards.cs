@@ -83,7 +83,8 @@ internal sealed class DurableShards(ClusterMap map, ClusterLog log)
     public bool HasAllWrites(ClusterNode master)
     {
         if (master.Slots.Count == 0 || !Has(master)) return true;
-        if (master.TryRequest(out _, out string fault, "EXISTS", KeyIn(master.Slots))) return true;
+        if (GroupState.Of(master) is not { } state) return false;
+        if (master.TryRequest(out _, out string fault, "EXISTS", KeyIn(master.Slots, state.Groups))) return true;
         log.Bad($"[ERR] {master.Address} does not serve its durable shard, so it may lack acknowledged writes: {fault}");
         return false;
     }
@@ -123,6 +124,7 @@ internal sealed class DurableShards(ClusterMap map, ClusterLog log)
 
     private static string[] Voters(ClusterNode node) => [.. Status(node)?.Voters ?? []];
 
-    private static string KeyIn(SlotSet slots) => Enumerable.Range(0, int.MaxValue).Select(static number => $"{number}")
-        .First(key => slots.Has(SlotIndex.Of(Encoding.ASCII.GetBytes(key)).Value));
+    private static string KeyIn(SlotSet slots, KeyGroups groups) => Enumerable.Range(0, int.MaxValue)
+        .Select(static number => $"{(char)('0' + (number % 64))}{number / 64}")
+        .First(key => slots.Has(groups.SlotOf(Encoding.ASCII.GetBytes(key)).Value));
 }

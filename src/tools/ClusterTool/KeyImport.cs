@@ -22,6 +22,7 @@ public sealed class KeyImport(ClusterRequest request, ClusterMap map, ClusterLog
     private static readonly byte[] Dump = "DUMP"u8.ToArray(), Restore = "RESTORE"u8.ToArray();
     private readonly ClusterNode?[] _owners = Owners(map);
     private readonly List<byte[]> _differing = [];
+    private KeyGroups _groups = KeyGroups.None;
 
     /// <summary>Whether keys are moved instead of copied.</summary>
     public bool Moves { get; init; }
@@ -37,6 +38,9 @@ public sealed class KeyImport(ClusterRequest request, ClusterMap map, ClusterLog
 
     /// <summary>The slots whose keys are transferred; null for all.</summary>
     public SlotSet? Slots { get; init; }
+
+    /// <summary>The key groups of the source, to which <see cref="Slots"/> refer.</summary>
+    public KeyGroups SourceGroups { get; set; } = KeyGroups.None;
 
     /// <summary>Whether the import failed because the cluster has a key already.</summary>
     public bool FoundExisting { get; private set; }
@@ -61,6 +65,8 @@ public sealed class KeyImport(ClusterRequest request, ClusterMap map, ClusterLog
     /// </summary>
     public bool Run(ClusterNode source, List<int> databases, StateFile state)
     {
+        if (GroupState.Of(map.Nodes[0]) is not { } cluster) return false;
+        _groups = cluster.Groups;
         state.Write([]);
         if (databases.TrueForAll(database => source.InDatabase(database, () => RunSelected(source, database)))) return true;
         if (FoundExisting) state.Delete();
@@ -76,11 +82,10 @@ public sealed class KeyImport(ClusterRequest request, ClusterMap map, ClusterLog
         {
             if (!source.Ask(out Reply page, "SCAN", cursor, "COUNT", ScanPage) || page.Elements.Count != 2) return false;
             cursor = page.Elements[0].Text;
-            byte[][] keys = [.. page.Elements[1].Elements.Select(static key => key.Bytes)
-                .Where(key => Slots?.Has(SlotIndex.Of(key).Value) ?? true)];
+            byte[][] keys = [.. page.Elements[1].Elements.Select(static key => key.Bytes).Where(IsWanted)];
             if ((Moves && sendsParts ? new long[keys.Length] : SizesOf(source, keys)) is not { } sizes) return false;
             foreach (IGrouping<ClusterNode, (byte[] Key, long Bytes)> values in keys.Zip(sizes)
-                .GroupBy(value => _owners[SlotIndex.Of(value.First).Value]!))
+                .GroupBy(value => _owners[_groups.SlotOf(value.First).Value]!))
             {
                 if (!Transfer(new Route(source, values.Key, database, sendsParts), values)) return false;
             }
@@ -89,6 +94,9 @@ public sealed class KeyImport(ClusterRequest request, ClusterMap map, ClusterLog
 
         return true;
     }
+
+    private bool IsWanted(byte[] key) =>
+        Slots?.Has(SourceGroups.SlotOf(key).Value) != false && !(request.OnlyRegrouped && SourceGroups.SlotOf(key) == _groups.SlotOf(key));
 
     private static ClusterNode?[] Owners(ClusterMap map)
     {

@@ -45,7 +45,8 @@ internal sealed class RestoreCommand(ClusterRequest request, ClusterLog log)
             Facts = [("file", dump.File), ("keys", dump.Keys)],
             Size = dump.Keys,
         });
-        int exitCode = _run.Run(new Plan([.. steps]) { Unit = "keys" });
+        if (Adoption(map, dumps) is not { } adoption) return 1;
+        int exitCode = _run.Run(new Plan([.. adoption, .. steps]) { Unit = "keys" });
         if (exitCode != 0 || request.DryRun) return exitCode;
         state.Delete();
         long evicted = EvictedKeys(map) - evictedBefore;
@@ -57,6 +58,19 @@ internal sealed class RestoreCommand(ClusterRequest request, ClusterLog log)
 
         Report(import, map.Nodes[0].Address, path, isComplete, evicted);
         return isComplete && evicted <= 0 ? 0 : 1;
+    }
+
+    // A cluster whose groups have been removed does not get them back. Null after an error.
+    private PlanStep[]? Adoption(ClusterMap map, List<BackupDump> dumps)
+    {
+        if (dumps.Count == 0 || DumpHead.KeyGroupsOf(dumps[0].File) is not { IsEmpty: false } groups) return [];
+        if (GroupState.Of(map.Nodes[0]) is not { } state) return null;
+        if (state.Groups.Equals(groups) || request.OnlyRegrouped) return [];
+        bool isNew = state.Version == 0 && map.Masters.All(static master => master.CountKeys() == 0);
+        if (isNew && map.Nodes.All(static node => node.Knows("CLUSTER|KEY-GROUPS")))
+            return [new KeyGroupsCommand(request, log).Adding(map, groups)];
+        log.Warn($"*** The backup has the key groups '{groups}'. The cluster keeps its own, which are '{state.Groups}'.");
+        return [];
     }
 
     // Every shard has all definitions, but a dump may have missed a change that the others have.
@@ -72,7 +86,8 @@ internal sealed class RestoreCommand(ClusterRequest request, ClusterLog log)
 
     // The files of one node may also be those of a whole server, unless they only fill gaps.
     private bool IsOfOneShard(string path) =>
-        request.OnlySlots is not null || (request.OnlyMissing && (File.Exists(path) || DumpServer.ManifestIn(path) is not null));
+        request.OnlySlots is not null || request.OnlyRegrouped
+        || (request.OnlyMissing && (File.Exists(path) || DumpServer.ManifestIn(path) is not null));
 
     private SlotSet? ChosenSlots()
     {
@@ -168,6 +183,7 @@ internal sealed class RestoreCommand(ClusterRequest request, ClusterLog log)
 
     private bool Restore(ClusterMap map, string file, KeyImport import, RestoredDefinitions shared, StateFile state)
     {
+        import.SourceGroups = DumpHead.KeyGroupsOf(file);
         if (WithLoaded(map, file, (source, databases) => shared.TakeFrom(source) && import.Run(source, databases, state))) return true;
         if (!import.FoundExisting) return false;
         log.Bad($"The cluster has this key already, and its value may be newer. To keep such keys, add {log.Option("only-missing")}. "

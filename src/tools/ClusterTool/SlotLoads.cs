@@ -10,13 +10,32 @@ namespace Hexad.ClusterTool;
 /// Reads how many keys the slots of a node have, or how much memory these use. Memory is estimated from a few keys of each slot, with
 /// commands that every server has.
 /// </summary>
-internal static class SlotLoads
+public static class SlotLoads
 {
     private const string SampledKeys = "5";
+
+    // So a small group does not push all other slots off its shard in a cluster that is almost empty.
+    private const long LeastSlotBytes = 64 * 1024;
 
     /// <summary>Adds the loads of all slots of a node; false after an error, which is printed.</summary>
     public static bool TryRead(ClusterNode node, bool inBytes, long[] loads) =>
         node.InEachDatabase(_ => TryAdd(node, inBytes, loads));
+
+    /// <summary>The memory of a node's keys and values; 0 if it does not report that.</summary>
+    public static long DatasetBytes(ClusterNode node) =>
+        node.TryRequest(out Reply info, out _, "INFO", "memory") ? InfoText.Number(info.Text, "used_memory_dataset") : 0;
+
+    /// <summary>
+    /// Loads in which a slot counts as one, and that of a key group as many as have its bytes on average; null if all count as one.
+    /// </summary>
+    public static long[]? WithGroups(IReadOnlyList<GroupFigures> groups, long datasetBytes)
+    {
+        long usualBytes = Math.Max(LeastSlotBytes, (datasetBytes - groups.Sum(static group => group.Bytes)) / Layout.SlotCount);
+        long[] loads = [.. Enumerable.Repeat(1L, Layout.SlotCount)];
+        foreach (GroupFigures group in groups) loads[group.Group.Slot.Value] = Math.Max(1, group.Bytes / usualBytes);
+        return loads.Any(static load => load > 1) ? loads : null;
+    }
+
     private static bool TryAdd(ClusterNode node, bool inBytes, long[] loads)
     {
         int[] slots = [.. Enumerable.Range(0, Layout.SlotCount).Where(node.Slots.Has)];

@@ -83,7 +83,8 @@ public sealed record ClusterStatus(string Summary, bool IsHealthy, IReadOnlyList
             [.. selves.Select(self => new ShardNode($"{self.Key}", self.Value, StatusOf(shown.First(a => a.Endpoint == self.Key))))],
             members, CommandText.Plain);
         if (durable.Count > 0) summary += durable.WithOneCopy == 0 ? ", durable" : $", durable, {durable.WithOneCopy} with one copy";
-        int sampleSlot = SlotIndex.Of(Encoding.ASCII.GetBytes(Hints.SampleKey)).Value;
+        KeyGroups groups = new GroupState(shown.Find(static a => a.Info is not null)?.Info ?? "").Groups;
+        int sampleSlot = groups.SlotOf(Encoding.ASCII.GetBytes(Hints.SampleKey)).Value;
         int outside = answers.Except(shown).Count(static a => a.Info is not null);
         if (outside > 0) summary += $"; {outside} more {(outside == 1 ? "runs" : "run")} outside the cluster";
         return new ClusterStatus(summary, isHealthy, rows)

@@ -8,6 +8,7 @@ using System.Threading;
 using System.Threading.Tasks;
 using Hexad.Client;
 using Hexad.ClusterTool;
+using Hexad.Core;
 
 namespace Hexad.Up;
 
@@ -112,16 +113,18 @@ public sealed class LocalCluster(IReadOnlyList<LocalNode> nodes, ClusterFolder f
     /// Creates the cluster, or waits until the nodes of an existing one are connected. False after an error, which is printed, or when
     /// <paramref name="stop"/> is set.
     /// </summary>
-    public bool Form(ManualResetEventSlim stop)
+    public bool Form(KeyGroups groups, ManualResetEventSlim stop)
     {
-        if (Exists()) return WaitForConnections(stop);
+        if (Exists()) return WaitForConnections(stop) && (groups.IsEmpty || AddKeyGroups(groups, stop));
         console.WriteLine("Creating the cluster");
+        if (!groups.IsEmpty) console.WriteLine($"Key groups, each on one shard: {string.Join(' ', groups.All)}");
         console.Flush();
         var request = new ClusterRequest
         {
             Command = "create",
             Arguments = nodes.Select(n => n.ToString()).ToList(),
             Yes = true,
+            KeyGroups = groups.ToString(),
             Replicas = nodes.Count / nodes.Count(n => n.IsMaster) - 1,
         };
         return RunTool(log => new CreateCommand(request, log) { Planner = Plan }.Run(), stop);
@@ -137,6 +140,10 @@ public sealed class LocalCluster(IReadOnlyList<LocalNode> nodes, ClusterFolder f
         var request = new ClusterRequest { Command = "durability" };
         return RunTool(log => new DurabilityCommand(request, log) { PatienceMs = ConnectTimeoutMs }.Run(plain.Endpoint, "on"), stop);
     }
+
+    private bool AddKeyGroups(KeyGroups groups, ManualResetEventSlim stop) => RunTool(log =>
+        new KeyGroupsCommand(new ClusterRequest { Command = "key-groups" }, log) { PatienceMs = ConnectTimeoutMs }
+            .Run(nodes[0].Endpoint, ["add", groups.ToString()]), stop);
 
     // The output of the cluster tool is shown only if it fails.
     private bool RunTool(Func<ClusterLog, int> tool, ManualResetEventSlim stop)

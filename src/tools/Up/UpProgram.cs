@@ -29,6 +29,9 @@ public sealed record UpRequest(int? Nodes, int? Replicas, int? Port, string Fold
     /// <summary>The <c>primary-port</c> of a cluster with several shards, also of an existing one; 0 for none.</summary>
     public int? PrimaryPort { get; init; }
 
+    /// <summary>The key groups that the cluster gets, also an existing one, as text.</summary>
+    public string KeyGroups { get; init; } = "";
+
     /// <summary>The number of databases.</summary>
     public int? Databases { get; init; }
 
@@ -54,6 +57,7 @@ public sealed record UpRequest(int? Nodes, int? Replicas, int? Port, string Fold
     public string? Misfit(ClusterFolder folder, IReadOnlyList<LocalNode> nodes)
     {
         if (Databases is < 1 or > MaxDatabases) return $"--databases must be between 1 and {MaxDatabases}.";
+        if (!Core.KeyGroups.TryParse(KeyGroups, out _, out string? error)) return $"{error}.";
         string usual = LocalPlan.IsSingleShard(nodes) ? "16" : "1";
         bool Differs(LocalNode node) =>
             !folder.IsRemoved(node) && (folder.ReadOption(node, DatabasesOption(nodes)) ?? usual) != $"{Databases}";
@@ -153,13 +157,15 @@ public static class UpProgram
         {
             Description = "One shard of three nodes that looks like a standalone server, for clients without cluster support",
         };
+        var known = new Option<bool>("--key-groups") { Description = "Keep the keys of BullMQ, RQ and other job queues in one slot each" };
+        var groups = new Option<string[]>("--key-group") { Description = "Keep these prefixes in one slot: NAME=PREFIX,PREFIX" };
         var server = new Option<string?>("--server") { Description = "Server program to run instead of Hexad" };
         string addresses = Platform.IsNative ? "addresses 127.0.0.1, 127.0.0.2 and so on" : "address 127.0.0.1, with different ports";
         string summary = $"Starts a cluster on this machine. Its nodes use the {addresses}.\n"
             + "The directory keeps the cluster: run the same command again to restart it.";
         var command = new Command("up", summary)
         {
-            nodes, replicas, port, primaryPort, databases, folder, timeout, durable, single, detach, server,
+            nodes, replicas, port, primaryPort, databases, folder, timeout, durable, single, known, groups, detach, server,
         };
         command.SetAction(parsed => Up(
             new UpRequest(
@@ -170,6 +176,7 @@ public static class UpProgram
                 Durable = parsed.GetValue(durable),
                 SingleShard = parsed.GetValue(single),
                 PrimaryPort = parsed.GetValue(primaryPort),
+                KeyGroups = string.Join(';', [parsed.GetValue(known) ? KeyGroups.KnownWord : "", .. parsed.GetValue(groups) ?? []]),
                 Databases = parsed.GetValue(databases),
             },
             console));
@@ -264,7 +271,7 @@ public static class UpProgram
             if (access is null) return Busy(folder, console);
             request.RenewRemoved(folder, nodes, console);
             if (request.PrimaryPort is { } port) new OneServerPort(nodes, folder).Write(port);
-            if (!cluster.Start(program, leading, stop) || !cluster.Form(stop)
+            if (!cluster.Start(program, leading, stop) || !cluster.Form(KeyGroups.Parse(request.KeyGroups), stop)
                 || (request.Durable && !(cluster.MakeDurable(stop) && new SyncedWrites(nodes, folder, console).SwitchOn(stop))))
             {
                 cluster.StopStarted();

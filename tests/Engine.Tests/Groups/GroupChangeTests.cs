@@ -105,7 +105,7 @@ public sealed class GroupChangeTests
     {
         ShardedCluster cluster = PortScene.Start(replicas: 1);
         Assert.Equal(Ok, cluster.Ask(cluster[4], "SAVE"));
-        cluster[4].Failing = Serving.Seam.FileVerb.Append;
+        cluster[4].WriteFault = "No space left on device";
         cluster.Change($"ADD {Rq}");
         cluster.AssertAllHave("");
         Assert.Contains("cannot write its files", cluster.Ask(cluster[4], "INFO cluster"), StringComparison.Ordinal);

@@ -38,12 +38,13 @@ public class WorkloadTests
     [Fact]
     public void In_a_cluster_each_slot_has_a_tag_that_leads_to_it()
     {
-        byte[][] tags = Workload.MakeTags();
+        KeyGroups groups = KeyGroups.Parse("bayes=RS");
+        byte[][] tags = Workload.MakeTags(groups);
         for (int slot = 0; slot < tags.Length; slot++)
         {
             Assert.Equal(5, tags[slot].Length);
             byte[] key = [.. "key:"u8, .. tags[slot], .. ":000000000001"u8];
-            Assert.Equal(slot, SlotIndex.Of(key).Value);
+            Assert.Equal(slot, groups.SlotOf(key).Value);
         }
 
         Workload set = Workload.Standard(new HashSet<string> { "set" }, "xxx"u8.ToArray(), cluster: true)[0];

@@ -229,11 +229,13 @@ public sealed class RdbLoad
     private string? WhyMisplaced(RdbRecord record)
     {
         KeyGroups named = Decoder.Facts.KeyGroups;
-        _keepsAllKeys ??= named.Equals(_node.KeySlots.Groups) || _storage.PlacesFreely(named);
-        return _keepsAllKeys.Value || named.SlotOf(record.Key) == _node.KeySlots.Of(record.Key) ? null
+        return AdmitGroups() || named.SlotOf(record.Key) == _node.KeySlots.Of(record.Key) ? null
             : $"The file was written with the key groups '{named}'. This node has '{_node.KeySlots.Groups}', which give the key "
                 + $"'{RdbDecoder.Printable(record.Key)}' another hash slot. hexad cli --cluster restore copies a file to the right shards";
     }
+
+    private bool AdmitGroups() =>
+        _keepsAllKeys ??= Decoder.Facts.KeyGroups.Equals(_node.KeySlots.Groups) || _storage.PlacesFreely(Decoder.Facts.KeyGroups);
 
     private void Fetch(ref RdbBatch.Enumerator next)
     {
@@ -322,7 +324,13 @@ public sealed class RdbLoad
     {
         if (fault is null && !OnlyChecks && IsFirstData && _serving.OpenTransactions?.TryLoad(Decoder.Facts.Transactions) == false)
             fault = "Bad data format: the record of a transaction across shards";
-        if (fault is null && !_storage.Persistence.IsReady) _storage.GroupsOfFiles = Decoder.Facts.KeyGroups;
+        if (fault is null && !_storage.Persistence.IsReady)
+        {
+            // The base of a log may have no key.
+            _ = AdmitGroups();
+            _storage.GroupsOfFiles = Decoder.Facts.KeyGroups;
+        }
+
         // The file has all libraries, as it has all keys.
         if (fault is null && !OnlyChecks) _functions.Replace(Libraries);
         if (fault is null && !OnlyChecks) Indexes.Install(keepsOthers: !IsFirstData);

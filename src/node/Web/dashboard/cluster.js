@@ -86,6 +86,7 @@ function isReadable(report) {
   const lists = {
     events: item => isNumber(item.at) && isText(item.text),
     slow: item => [item.id, item.at, item.us].every(isNumber) && isText(item.call),
+    groups: group => isText(group.name) && isText(group.prefixes) && areNumbers(group.slot, group.keys, group.bytes, group.calls),
     indexes: index => isText(index.name) && isText(index.on) && areNumbers(index.documents, index.bytes, index.percent, index.failures),
     hot: item => isText(item.key) && [item.db, item.perSecond].every(isNumber),
     moves: isMove,

@@ -7,6 +7,7 @@ import { showDurableShards } from './durable.js';
 import { showEvents } from './events.js';
 import { showHeader } from './header.js';
 import { updateHistory } from './history.js';
+import { showGroups } from './groups.js';
 import { showIndexes } from './indexes.js';
 import { showKeyBrowser } from './keys.js';
 import { showMoves } from './moves.js';
@@ -43,7 +44,7 @@ function showAll() {
   }
   if (cluster.nodes.length === 0 && cluster.lostBecause === undefined) return;
   showHeader();
-  const overview = [showMoves, showCharts, showMap, showDurableShards, showTransactions, showNodes, showIndexes, showEvents,
+  const overview = [showMoves, showCharts, showMap, showDurableShards, showTransactions, showNodes, showGroups, showIndexes, showEvents,
     showSlowCommands, showHotKeys];
   for (const showPart of view === 'keys' ? [showKeyBrowser] : overview) showPart();
 }

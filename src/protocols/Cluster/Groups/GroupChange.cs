@@ -1,4 +1,4 @@
-// How all nodes change their key groups together (decision 170). Nobody leads: each node stores its status, announces it, and takes its
+// How all nodes change their key groups together (decision 180). Nobody leads: each node stores its status, announces it, and takes its
 // next step by what the others have announced.
 //
 //   Open ─ is asked, or hears of a change ─▶ Closed ─ has no key ─▶ Clean ─ all are clean ─▶ Switched ─ all have switched ─▶ Open

@@ -11,14 +11,13 @@ using Hexad.Structures;
 // The modules of Redis Stack write such records even if they are not used, with a count of 0 for their indexes, dictionaries, libraries or
 // graphs. Nothing is lost by skipping those. The records of search are passed on, and any other is refused.
 //
-// Hexad writes its key groups as such a record, with one string.
+// Hexad writes its key groups as such a record, with one string. That is not compressed, since the cluster tool reads it.
 
 namespace Hexad.Persistence.Rdb;
 
 /// <summary>Reads the AUX records of modules.</summary>
 internal static class ModuleAux
 {
-    private const string KeyGroupsName = "keygroups";
     private const int BeforeKeys = 1;
     private const int EndTag = 0;
     private const int SignedTag = 1;
@@ -29,7 +28,7 @@ internal static class ModuleAux
     public static string? Read(ref RdbCursor cursor, GrowableBuffer scratch, RdbBatch batch, RdbFacts facts)
     {
         var module = new ModuleId(cursor.Unsigned());
-        if (module == ModuleId.Of(KeyGroupsName, 0)) return ReadKeyGroups(ref cursor, scratch, facts);
+        if (module.Bits == KeyGroups.RecordId) return ReadKeyGroups(ref cursor, scratch, facts);
         bool isOfSearch = module.Name is SearchRecord.Indexes or SearchRecord.Dictionaries;
         RdbCursor start = cursor;
         bool isEmpty = (isOfSearch || module.Name is "GearsType" or "graphdata") && HasOnlyZeros(ref cursor);
@@ -43,12 +42,14 @@ internal static class ModuleAux
 
     public static void WriteKeyGroups(RdbBuffer buffer, KeyGroups groups)
     {
+        byte[] text = Encoding.ASCII.GetBytes(groups.ToString());
         buffer.Byte(RdbOpcode.ModuleAux);
-        buffer.Unsigned(ModuleId.Of(KeyGroupsName, 0).Bits);
+        buffer.Unsigned(KeyGroups.RecordId);
         buffer.LengthOf(UnsignedTag);
         buffer.LengthOf(BeforeKeys);
         buffer.LengthOf((long)ModuleTag.String);
-        buffer.String(Encoding.ASCII.GetBytes(groups.ToString()));
+        buffer.LengthOf(text.Length);
+        buffer.Raw(text);
         buffer.LengthOf(EndTag);
     }
 

@@ -1,0 +1,66 @@
+using System.Collections.Generic;
+using System.Linq;
+using Hexad.Client;
+using Hexad.Core;
+
+namespace Hexad.ClusterTool;
+
+/// <summary>What a node's reply to INFO says about its key groups. Other servers and older releases have none.</summary>
+public sealed class GroupState(string info)
+{
+    public KeyGroups Groups { get; } =
+        KeyGroups.TryParse(InfoText.Field(info, "cluster_key_groups") ?? "", out KeyGroups? groups, out _) ? groups : KeyGroups.None;
+
+    /// <summary>The number of changes that have been made or called off.</summary>
+    public long Version => InfoText.Number(info, "cluster_key_groups_version");
+
+    public bool IsChanging => InfoText.Number(info, "cluster_key_groups_changing") == 1;
+
+    /// <summary>Why this node has called the last change off, or null.</summary>
+    public string? CalledOff => InfoText.Field(info, "cluster_key_groups_called_off");
+
+    /// <summary>Null after an error, which is printed.</summary>
+    public static GroupState? Of(ClusterNode node) => node.Ask(out Reply info, "INFO", "cluster") ? new GroupState(info.Text) : null;
+
+    /// <summary>The groups of a cluster with the figures of their slots; null after an error, which is printed.</summary>
+    public static List<GroupFigures>? Figures(ClusterMap map)
+    {
+        var all = new Dictionary<string, GroupFigures>();
+        foreach (ClusterNode master in map.Masters)
+        {
+            if (Of(master) is not { } state) return null;
+            foreach (KeyGroup group in state.Groups.All)
+            {
+                if (state.FiguresOf(group, master) is { } figures) all[group.Name] = figures;
+                else all.TryAdd(group.Name, new GroupFigures(group, null, 0, 0, 0));
+            }
+        }
+
+        return [.. all.Values];
+    }
+
+    /// <summary>Prints the groups of a cluster; false after an error.</summary>
+    public static bool Show(ClusterMap map, ClusterLog log)
+    {
+        if (Figures(map) is not { } all) return false;
+        if (all.Count > 0) log.Step(">>> Key groups. All keys of a group are in one slot, and so on one shard");
+        foreach ((KeyGroup group, ClusterNode? owner, long keys, long bytes, long calls) in all)
+        {
+            string use = owner is null ? "" : $" on {owner.Address} | {keys} keys | {bytes} bytes | {calls} calls";
+            log.Line($"{group} -> slot {group.Slot}{use}");
+        }
+
+        return true;
+    }
+
+    private GroupFigures? FiguresOf(KeyGroup group, ClusterNode node)
+    {
+        if (InfoText.Field(info, $"key_group_{group.Name}") is not { } line) return null;
+        long Figure(string name) =>
+            line.Split(',').Select(static pair => pair.Split('=')).Where(pair => pair[0] == name).Sum(pair => CNumber.Integer(pair[^1]));
+        return new GroupFigures(group, node, Figure("keys"), Figure("bytes"), Figure("calls"));
+    }
+}
+
+/// <summary>A key group, the primary that reports its slot, and what that slot has.</summary>
+public sealed record GroupFigures(KeyGroup Group, ClusterNode? Owner, long Keys, long Bytes, long Calls);
