@@ -15,6 +15,7 @@ public sealed partial class DocumentationTests : PageScene
 {
     [Theory]
     [InlineData("docs/modes.md")]
+    [InlineData("docs/key-groups.md")]
     [InlineData("docs/single-shard.md")]
     [InlineData("docs/migrate.md")]
     [InlineData("docs/monitoring.md")]
