@@ -24,6 +24,7 @@ public static class SideLoads
         {
             ["search"] = static cluster => new SearchLoad(cluster),
             ["series"] = static cluster => new SeriesLoad(cluster),
+            [GroupLoad.Name] = static cluster => new GroupLoad(cluster),
             [PortTransactions.Name] = static cluster => new PortTransactions(cluster),
         };
 

@@ -177,6 +177,8 @@ public sealed class VirtualCluster
     {
         foreach (NodeSeat seat in Seats) Start(seat);
         if (!World.RunUntil(AllListen, 10 * Second)) return Failed("not all nodes came up");
+        if (Plan.SideLoads.Contains(GroupLoad.Name) && !Seats.All(seat => Tell(seat, "CLUSTER", "KEY-GROUPS", "ADD", GroupLoad.Groups)))
+            return false;
         for (int i = 0; i < Plan.Primaries; i++)
         {
             int first = i * SlotIndex.Count / Plan.Primaries, last = (i + 1) * SlotIndex.Count / Plan.Primaries - 1;

@@ -56,6 +56,7 @@ public enum Counter
     ComparedReplicas,
     SearchesAnswered,
     SeriesQueriesAnswered,
+    KeyGroupsCompared,
     DestinationsCompared,
     Verdicts,
     WritesAcknowledged,
