@@ -22,6 +22,7 @@ public sealed partial class AdviceTests
         ["protocols/Cluster/Ballot.cs"] = (1, NoAdvice),
         ["protocols/Cluster/Comeback.cs"] = (1, "A_primary_without_data_stops_waiting"),
         ["protocols/Cluster/Durable/DurableRefusals.cs"] = (1, "The_slots_of_a_lost_shard_go_to_the_others"),
+        ["protocols/Cluster/Groups/GroupMembership.cs"] = (1, "An_empty_node_takes_the_groups_and_one_with_keys"),
         ["protocols/Cluster/Handshake.cs"] = (1, "A_node_that_claims_foreign_slots_is_reset"),
         ["protocols/Cluster/Operator.cs"] = (2, NoAdvice),
         ["node/Clustering/ClusterModule.cs"] = (1, "Keys_that_are_in_the_way_of_a_move_survive"),
